@@ -29,7 +29,7 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "unknown type|malformed|own frame|duplicate node id|unknown node|another ring|"
 	    "outdated|duplicate|beyond the window|no use in this state|wrong checksum"),
 	[SITE_TIMER] = NAMES("timer", "node list|token loss|token retransmission|token hold|"
-	    "token request|join|commit|commit limit|heartbeat|probe|search for nodes"),
+	    "token request|join|commit|commit limit|failure detection|search for nodes"),
 	[SITE_CALL] = NAMES("call", "confchg|quorum|expire|sync_init|sync_process|sync_activate|"
 	    "sync_abort|leave"),
 	[SITE_CONFIGURATION_KIND] = NAMES("configuration_kind", "transitional|regular"),

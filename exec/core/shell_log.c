@@ -206,8 +206,8 @@ notice_pause_ns(enum totem_notice notice)
 	return notice == TOTEM_NOTICE_VERSION || notice == TOTEM_NOTICE_REFUSED_VERSION
 	    || notice == TOTEM_NOTICE_DUPLICATE_ID || notice == TOTEM_NOTICE_DUPLICATE_SEEN
 	    || notice == TOTEM_NOTICE_REFUSED_DUPLICATE || notice == TOTEM_NOTICE_FAR
-	    || notice == TOTEM_NOTICE_REFUSED_UNLISTED
-	    ? MISTAKE_PAUSE_NS : NOTICE_PAUSE_NS;
+	    || notice == TOTEM_NOTICE_REFUSED_UNLISTED || notice == TOTEM_NOTICE_OUTDATED
+	    || notice == TOTEM_NOTICE_REFUSED_OUTDATED ? MISTAKE_PAUSE_NS : NOTICE_PAUSE_NS;
 }
 
 /* Lines with the same key are similar, so their number is limited.  A daemon with this node's id is
@@ -222,7 +222,8 @@ notice_key(const struct shell *shell, const struct totem_output *output)
 	if (key.kind == TOTEM_NOTICE_REFUSED_DUPLICATE && key.node == shell->config.totem.node_id)
 		key.kind = TOTEM_NOTICE_DUPLICATE_ID;
 	if (key.kind == TOTEM_NOTICE_DUPLICATE_SEEN || key.kind == TOTEM_NOTICE_REFUSED_DUPLICATE
-	    || key.kind == TOTEM_NOTICE_REFUSED_UNLISTED)
+	    || key.kind == TOTEM_NOTICE_REFUSED_UNLISTED
+	    || key.kind == TOTEM_NOTICE_REFUSED_OUTDATED)
 		key.node = 0;
 	/* Such a frame has no node id that could be believed. */
 	if ((key.kind == TOTEM_NOTICE_VERSION || key.kind == TOTEM_NOTICE_REFUSED_VERSION)
@@ -425,6 +426,11 @@ refused_text(const struct shell *shell, const struct totem_output *output, const
 		add(line, "%s ignores this node, because it uses version %" PRIu64
 		    " of the ring protocol. Install the same version on all nodes.", source,
 		    output->value);
+	else if (output->notice == TOTEM_NOTICE_REFUSED_OUTDATED)
+		add(line, "This node stays out of the cluster, because its configuration is"
+		    " outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy that"
+		    " corosync.conf to this node, which then joins by itself.", output->node,
+		    output->value);
 	else
 		add(line, "Node %" PRIu32 " at %s ignores this node, because its node list has no"
 		    " node %" PRIu32 ". If this node was removed from the cluster, stop corosync"
@@ -463,7 +469,13 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_REFUSED_CLUSTER:
 	case TOTEM_NOTICE_REFUSED_VERSION:
 	case TOTEM_NOTICE_REFUSED_UNLISTED:
+	case TOTEM_NOTICE_REFUSED_OUTDATED:
 		refused_text(shell, output, source, line);
+		break;
+	case TOTEM_NOTICE_OUTDATED:
+		add(line, "Node %" PRIu32 " stays out of the cluster, because its configuration is"
+		    " outdated: it has the older config_version %" PRIu64 ". It joins by itself when"
+		    " it has the current corosync.conf.", output->node, output->value);
 		break;
 	case TOTEM_NOTICE_TOKEN_LOST:
 		add(line, "A processor failed, forming new configuration: token timed out (%"

@@ -55,6 +55,10 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		ring->epoch[i] = m->epoch;
 		ring->slot[i] = slot;
 		nodebits_add(&ring->set, slot);
+		if (!nodebits_has(&totem_installed(t)->set, slot)) {
+			detector_begin(t, slot);
+			t->peer[slot].lease.renewed_ns = t->now_ns;
+		}
 		if (slot == SELF)
 			ring->my_index = i;
 		else

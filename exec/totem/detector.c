@@ -1,270 +1,115 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The failure detector.  Each member sends heartbeats to the next two members of the ring, to the
- * farther one half as often.  So two members watch each one, whatever the ring's size.  Any frame
- * is a sign of life.  Evidence against a member only makes it suspected.  It is then probed, and
- * given up when it does not answer.
+ * The failure detector.  A member shows that it lives and hears us by a *confirmation*: the token
+ * that we passed on comes back, or the member answers a probe.  The token of an idle ring goes round
+ * twice in each heartbeat_ns, so a sound ring needs no other frames.  When the token is overdue,
+ * each member probes all others.  So all of them know within the same time who is left, however
+ * many have failed, and whichever direction of a path is cut.
  *
- *   silent for silence_ns          It gets probe_count probes, one each probe_ns.  Any frame from
- *                                  it ends the suspicion.
- *   port closed (ICMP)             It gets a few quick probes, the next one sooner when the port is
- *                                  reported closed again.  Only an answer to a probe ends the
- *                                  suspicion, since older frames may still arrive.  The report
- *                                  alone is not enough, because it can be forged.
+ *   no confirmation for silence_ns The member is suspected.  It gets probe_count more probes, one
+ *                                  each probe_ns, and is then given up.
+ *   port closed (ICMP)             A firewall may report the same as a dead daemon.  So this only
+ *                                  counts when a member that lives would have probed us by now,
+ *                                  and never with timing.ignores_closed_port.
  *   left, or another incarnation   The node says so itself, and is given up at once.
  *   died                           Another process sends its last words (totem_last_words()), and
  *                                  it is given up at once.
  *
- * In GATHER all members of the old ring are watched, because all of them send JOINs.  After a pause
- * of this process nobody is accused (detector_forgive_all()).  That follows the idea of local
- * health in Lifeguard, arXiv 1707.00788.
+ * After a pause of this process nobody is accused (detector_forgive_all()).  That follows the idea
+ * of local health in Lifeguard, arXiv 1707.00788.
  */
 #include "exec/totem/internal.h"
 
-#define CLOSED_PROBE_NS		(5 * MS_NS)	/* a few round trips on a local network */
-/* between two reports of a closed port: longer than a firewall needs to reload its rules */
-#define CLOSED_AGAIN_NS		(1 * MS_NS)
-#define CLOSED_PROBE_COUNT	3u
-#define PROBE_BYTES		16u
-#define FAR_BEATS		2u	/* the farther neighbour gets every second heartbeat */
-#define MEASURE_BEATS		8u	/* and with every eighth, a member is asked for an answer */
+#define ASK_NODE_NS		(8 * MS_NS)	/* for each member, between two rounds of probes */
+#define MEASURE_BEATS		8u	/* heartbeat intervals between two measurements */
 
-/* Asks which incarnation lives at that node's address. */
+/* --- times --- */
+
+/* The time between two probes of a member that is not suspected yet.  A round costs the square of
+ * the members, so large rings ask less often. */
+static uint64_t
+ask_ns(const struct totem *t)
+{
+	uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
+
+	if (large_ns > t->timing.silence_ns / 4)
+		large_ns = t->timing.silence_ns / 4;
+	return large_ns > t->timing.heartbeat_ns ? large_ns : t->timing.heartbeat_ns;
+}
+
+/* A confirmation by the token is up to two rests old. */
+static uint64_t
+overdue_ns(const struct totem *t)
+{
+	return ask_ns(t) + ask_ns(t) / 8;
+}
+
+uint64_t
+totem_verdict_ns(const struct totem_timing *timing)
+{
+	return timing->silence_ns + timing->probe_count * timing->probe_ns;
+}
+
+/* The token timeout is the last resort, so it never comes before the detector's verdict. */
+uint64_t
+detector_token_wait_ns(const struct totem *t)
+{
+	uint64_t least_ns = totem_verdict_ns(&t->timing) + 3 * t->timing.heartbeat_ns;
+
+	return t->timing.token_ns > least_ns ? t->timing.token_ns : least_ns;
+}
+
+static uint64_t
+later(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns > b_ns ? a_ns : b_ns;
+}
+
+static uint64_t
+sooner(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns < b_ns ? a_ns : b_ns;
+}
+
+/* --- probes --- */
+
+static void
+probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_probe *probe)
+{
+	struct control control = send_begin(t, type, WIRE_PROBE_BYTES);
+
+	lease_tell(t, slot, probe);
+	outdated_tell(t, slot, probe);
+	if (control.frame != NULL)
+		wire_probe_put(&control.body, probe);
+	send_to_one(t, &control, t->peer[slot].node_id);
+}
+
 void
 detector_ask(struct totem *t, uint32_t slot)
 {
-	struct control control = send_begin(t, WIRE_PROBE, PROBE_BYTES);
+	struct peer *peer = &t->peer[slot];
+	struct wire_probe probe = { .sent_ns = t->now_ns, .lease_ns = lease_ask(t, slot) };
 
-	if (control.frame != NULL) {
-		buf_put_u64(&control.body, t->peer[slot].probe_stamp);
-		buf_put_u64(&control.body, t->now_ns);
-	}
-	send_to_one(t, &control, t->peer[slot].node_id);
+	if (peer->probe_stamp == 0)
+		peer->probe_stamp = prng_u64(&t->prng);
+	probe.stamp = peer->probe_stamp;
+	peer->asked_ns = t->now_ns;
+	probe_send(t, slot, WIRE_PROBE, &probe);
 	t->stats.probe_tx++;
 }
 
-static void
-probe_send(struct totem *t, uint32_t slot)
-{
-	detector_ask(t, slot);
-	t->peer[slot].probes_sent++;
-	t->peer[slot].probe_sent_ns = t->now_ns;
-}
-
-/* The time between two probes, and also the time that the last one is given. */
-static uint64_t
-probe_interval(const struct totem *t, const struct peer *peer)
-{
-	uint64_t round_trips_ns = 2 * peer->round_trips.least_ns;
-	uint64_t quick_ns = round_trips_ns > CLOSED_PROBE_NS ? round_trips_ns : CLOSED_PROBE_NS;
-
-	return peer->suspect_cause == TOTEM_CAUSE_PORT_CLOSED && quick_ns < t->timing.probe_ns
-	    ? quick_ns : t->timing.probe_ns;
-}
-
-static uint32_t
-probe_limit(const struct totem *t, const struct peer *peer)
-{
-	return peer->suspect_cause == TOTEM_CAUSE_PORT_CLOSED ? CLOSED_PROBE_COUNT
-	    : t->timing.probe_count;
-}
-
-static void
-probe_timer_arm(struct totem *t)
-{
-	uint64_t next = NEVER;
-
-	for (size_t i = 1; i < t->peer_count; i++)
-		if (t->peer[i].suspected && t->peer[i].probe_next_ns < next)
-			next = t->peer[i].probe_next_ns;
-	if (next == NEVER)
-		totem_timer_stop(t, TIMER_PROBE);
-	else
-		totem_timer_set(t, TIMER_PROBE, next);
-}
-
-static void
-suspect(struct totem *t, uint32_t slot, enum totem_cause cause)
-{
-	struct peer *peer = &t->peer[slot];
-
-	cs_assert(slot != SELF);
-	if (peer->given_up != TOTEM_CAUSE_NONE
-	    || (peer->suspected && peer->suspect_cause == TOTEM_CAUSE_PORT_CLOSED))
-		return;
-	if (peer->suspected && peer->suspect_cause == cause)
-		return;
-	peer->suspected = true;
-	peer->suspect_cause = cause;
-	peer->suspected_ns = t->now_ns;
-	peer->probes_sent = 0;
-	peer->probe_stamp = prng_u64(&t->prng);
-	totem_trace(t, TOTEM_TRACE_SUSPECT, peer->node_id, 0, 0, cause);
-	probe_send(t, slot);
-	peer->probe_next_ns = t->now_ns + probe_interval(t, peer);
-	probe_timer_arm(t);
-}
-
-/* Returns the members that we watch: in GATHER the whole old ring, otherwise the two members before
- * us. */
-static struct nodebits
-watched(struct totem *t)
-{
-	struct ring *ring = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY
-	    ? totem_forming(t) : totem_installed(t);
-	struct nodebits set = { { 0, 0 } };
-
-	if (wire_ring_id_none(&ring->id) && t->state != TOTEM_COMMIT)
-		return set;
-	if (t->state == TOTEM_GATHER) {
-		set = ring->set;
-		nodebits_remove(&set, SELF);
-		return set;
-	}
-	for (size_t i = 1; i <= NEIGHBOURS && i < ring->member_count; i++)
-		nodebits_add(&set, ring->slot[(ring->my_index + ring->member_count - i)
-		    % ring->member_count]);
-	return set;
-}
-
-static void
-heartbeats_send(struct totem *t)
-{
-	struct ring *ring = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY
-	    ? totem_forming(t) : totem_installed(t);
-
-	size_t count = t->beats++ % FAR_BEATS == 0 ? NEIGHBOURS : 1;
-	uint32_t ids[NEIGHBOURS];
-	const uint32_t *to;
-	struct control control;
-
-	if (count > ring->member_count - 1)
-		count = ring->member_count - 1;
-	if (count == 0)
-		return;
-	for (size_t i = 0; i < count; i++)
-		ids[i] = ring->member[(ring->my_index + 1 + i) % ring->member_count].node_id;
-	to = send_ids(t, ids, count);
-	control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
-	if (to == NULL || control.frame == NULL)
-		return;
-	wire_ring_id_put(&control.body, &totem_installed(t)->id);
-	send_to(t, &control, to, count);
-	t->stats.heartbeat_tx += count;
-}
-
-/* Statistics show how long the answers of each member take.  So the members are asked in turn, even
- * if none is suspected. */
-static void
-member_measure(struct totem *t)
-{
-	const struct ring *ring = totem_installed(t);
-	uint32_t slot;
-
-	if (t->state != TOTEM_OPERATIONAL || t->beats % MEASURE_BEATS != 0)
-		return;
-	slot = ring->slot[t->beats / MEASURE_BEATS % ring->member_count];
-	if (slot == SELF || t->peer[slot].suspected)
-		return;
-	t->peer[slot].probe_stamp = prng_u64(&t->prng);
-	detector_ask(t, slot);
-}
-
-/* When a heartbeat arrives and ours is due soon, ours goes out at once.  The nodes of an idle ring
- * then wake up once for all heartbeats instead of once for each. */
 void
-detector_on_heartbeat(struct totem *t)
+detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	t->stats.heartbeat_rx++;
-	if (t->state == TOTEM_OPERATIONAL
-	    && t->timer[TIMER_HEARTBEAT] < t->now_ns + t->timing.heartbeat_ns / 2)
-		totem_timer_set(t, TIMER_HEARTBEAT, t->now_ns);
-}
+	struct wire_probe answer = { .stamp = probe->stamp, .sent_ns = probe->sent_ns };
 
-void
-detector_heartbeat(struct totem *t)
-{
-	struct nodebits set = watched(t);
-	uint64_t jitter = prng_below(&t->prng, t->timing.heartbeat_ns / 8 + 1);
-
-	if (t->state != TOTEM_GATHER)	/* in GATHER the JOINs serve as heartbeats */
-		heartbeats_send(t);
-	member_measure(t);
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		struct peer *peer = &t->peer[slot];
-		uint64_t since = peer->heard_ns;
-
-		if (!nodebits_has(&set, slot))
-			continue;
-		/* Members that are not our neighbours begin to send to us only when all members
-		 * gather. */
-		if (t->state == TOTEM_GATHER && since < t->gather.since_ns)
-			since = t->gather.since_ns;
-		if (t->now_ns - since > t->timing.silence_ns)
-			suspect(t, slot, TOTEM_CAUSE_SILENT);
-	}
-	totem_timer_set(t, TIMER_HEARTBEAT, t->now_ns + t->timing.heartbeat_ns - jitter);
-}
-
-void
-detector_probe_timer(struct totem *t)
-{
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		struct peer *peer = &t->peer[slot];
-
-		if (!peer->suspected || peer->probe_next_ns > t->now_ns)
-			continue;
-		if (peer->probes_sent >= probe_limit(t, peer)) {
-			enum totem_cause cause = peer->suspect_cause;
-
-			peer->suspected = false;
-			detector_condemn(t, slot, cause);
-			continue;
-		}
-		probe_send(t, slot);
-		peer->probe_next_ns = t->now_ns + probe_interval(t, peer);
-	}
-	probe_timer_arm(t);
-}
-
-/* The port was reported closed again, so the next probe goes out sooner. */
-static void
-refused_again(struct totem *t, uint32_t slot)
-{
-	struct peer *peer = &t->peer[slot];
-	uint64_t next_ns = peer->probe_sent_ns + CLOSED_AGAIN_NS;
-
-	if (peer->probes_sent >= CLOSED_PROBE_COUNT || next_ns >= peer->probe_next_ns)
-		return;
-	peer->probe_next_ns = next_ns > t->now_ns ? next_ns : t->now_ns;
-	probe_timer_arm(t);
-}
-
-void
-detector_refused(struct totem *t, uint32_t slot)
-{
-	bool member = nodebits_has(&totem_installed(t)->set, slot)
-	    || ((t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY)
-	    && nodebits_has(&totem_forming(t)->set, slot));
-
-	t->peer[slot].refused = true;
-	if (t->peer[slot].suspected && t->peer[slot].suspect_cause == TOTEM_CAUSE_PORT_CLOSED)
-		refused_again(t, slot);
-	else if (member)
-		suspect(t, slot, TOTEM_CAUSE_PORT_CLOSED);
-	else if (t->state == TOTEM_GATHER)
-		gather_evaluate(t);	/* there is no need to wait for this node */
-}
-
-void
-detector_on_probe(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
-{
-	struct control control = send_begin(t, WIRE_PROBE_ACK, PROBE_BYTES);
-
-	if (control.frame != NULL)
-		buf_put_bytes(&control.body, body, len < PROBE_BYTES ? len : PROBE_BYTES);
-	send_to_one(t, &control, t->peer[slot].node_id);
+	t->peer[slot].has_leases |= probe->complete;
+	lease_on_release(t, slot, probe);
+	answer.lease_ns = lease_grant(t, slot, probe);
+	outdated_on_probe(t, slot, probe);
+	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
 	t->stats.probe_rx++;
 }
 
@@ -274,7 +119,7 @@ round_trip_count(struct totem *t, uint32_t slot, uint64_t round_trip_ns)
 	struct totem_round_trips *trips = &t->peer[slot].round_trips;
 
 	/* One of the two nodes did not run for a while, so this is not the time of the way. */
-	if (round_trip_ns > t->timing.silence_ns)
+	if (round_trip_ns > sooner(t->timing.silence_ns, SEC_NS))
 		return;
 	trips->last_ns = round_trip_ns;
 	trips->sum_ns += round_trip_ns;
@@ -286,37 +131,216 @@ round_trip_count(struct totem *t, uint32_t slot, uint64_t round_trip_ns)
 }
 
 void
-detector_on_probe_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
+detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
-	struct buf_reader in = buf_reader(body, len);
 	struct peer *peer = &t->peer[slot];
-	uint64_t stamp = buf_get_u64(&in), sent_ns = buf_get_u64(&in);
 
 	/* An answer to a probe that we did not send proves nothing. */
-	if (!buf_reader_ok(&in) || stamp != peer->probe_stamp || stamp == 0 || sent_ns > t->now_ns)
+	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
 		return;
-	round_trip_count(t, slot, t->now_ns - sent_ns);
-	if (!nodebits_has(&totem_installed(t)->set, slot)) {
-		distance_answer(t, slot, sent_ns);
-		if (t->state == TOTEM_OPERATIONAL && peer_row_fresh(t, slot))
-			merge_consider(t, slot);
+	peer->has_leases |= answer->complete;
+	round_trip_count(t, slot, t->now_ns - answer->sent_ns);
+	detector_confirm(t, slot, t->now_ns);
+	lease_on_release(t, slot, answer);
+	lease_on_grant(t, slot, answer);
+	outdated_on_probe(t, slot, answer);
+	if (nodebits_has(&totem_installed(t)->set, slot))
+		return;
+	distance_answer(t, slot, answer->sent_ns);
+	if (t->state == TOTEM_OPERATIONAL && peer_row_fresh(t, slot))
+		merge_consider(t, slot);
+}
+
+/* --- watching the members --- */
+
+void
+detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns)
+{
+	struct peer *peer = &t->peer[slot];
+	uint64_t *most_ns = &peer->round_trips.silence_most_ns;
+
+	if (at_ns <= peer->confirmed_ns)
+		return;
+	if (nodebits_has(&totem_installed(t)->set, slot) && peer->given_up == TOTEM_CAUSE_NONE)
+		*most_ns = later(*most_ns, at_ns - peer->confirmed_ns);
+	peer->confirmed_ns = at_ns;
+	if (at_ns >= peer->closed_ns)
+		peer->closed_ns = 0;
+	peer->probes_sent = 0;
+}
+
+void
+detector_begin(struct totem *t, uint32_t slot)
+{
+	t->peer[slot].confirmed_ns = t->now_ns;
+	t->peer[slot].closed_ns = t->peer[slot].probes_sent = 0;
+	totem_timer_set(t, TIMER_WATCH, t->now_ns);
+}
+
+/* Probes a suspect, or gives it up.  Returns when the next step is due. */
+static uint64_t
+suspect_watch(struct totem *t, uint32_t slot)
+{
+	struct peer *peer = &t->peer[slot];
+
+	if (peer->probes_sent > 0 && t->now_ns < peer->asked_ns + t->timing.probe_ns)
+		return peer->asked_ns + t->timing.probe_ns;
+	if (peer->probes_sent >= t->timing.probe_count) {
+		detector_condemn(t, slot, peer->closed_ns != 0 ? TOTEM_CAUSE_PORT_CLOSED
+		    : TOTEM_CAUSE_SILENT);
+		return NEVER;
 	}
-	/* An answer to a probe from before the suspicion does not disprove it. */
-	if (peer->suspected_ns == 0 || sent_ns < peer->suspected_ns)
+	if (peer->probes_sent++ == 0)
+		totem_trace(t, TOTEM_TRACE_SUSPECT, peer->node_id, 0, 0, TOTEM_CAUSE_SILENT);
+	detector_ask(t, slot);
+	return t->now_ns + t->timing.probe_ns;
+}
+
+/* When a closed port excludes this member.  If only its firewall rejects our frames, it misses the
+ * token as well, and its probes arrive before that. */
+static uint64_t
+closed_due_ns(const struct totem *t, const struct peer *peer)
+{
+	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
+		return NEVER;
+	return later(later(peer->heard_ns, peer->confirmed_ns), t->stats.token_last_ns)
+	    + overdue_ns(t) + t->timing.probe_ns + peer->distance.round_trip_ns;
+}
+
+/* Returns when this member must be looked at again. */
+static uint64_t
+member_watch(struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const uint64_t silent_ns = peer->confirmed_ns + t->timing.silence_ns
+	    + peer->distance.round_trip_ns;
+	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (lease_is_new(t, slot) ? 4 : 1);
+
+	if (closed_due_ns(t, peer) <= t->now_ns) {
+		detector_condemn(t, slot, TOTEM_CAUSE_PORT_CLOSED);
+		return NEVER;
+	}
+	if (silent_ns <= t->now_ns)
+		return suspect_watch(t, slot);
+	if (!lease_is_new(t, slot))
+		due_ns = later(due_ns, peer->lease.renewed_ns + overdue_ns(t));
+	if (due_ns <= t->now_ns) {
+		detector_ask(t, slot);
+		due_ns = t->now_ns + ask_ns(t) / 4;
+	}
+	return sooner(sooner(due_ns, silent_ns), closed_due_ns(t, peer));
+}
+
+/* A node outside the ring that may still have a lease from us is asked to give it back. */
+static uint64_t
+holder_watch(struct totem *t, uint32_t slot)
+{
+	if (t->promises->entry[slot].until_ns <= t->now_ns)
+		return NEVER;
+	if (t->peer[slot].asked_ns + ask_ns(t) <= t->now_ns)
+		detector_ask(t, slot);
+	return t->peer[slot].asked_ns + ask_ns(t);
+}
+
+/* Nodes of released versions watch the two members before them, and need their heartbeats. */
+static uint64_t
+heartbeats_send(struct totem *t)
+{
+	const struct ring *ring = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY
+	    ? totem_forming(t) : totem_installed(t);
+	const bool due = t->beat_ns <= t->now_ns;
+	bool wanted = ring->member_count <= 1;	/* A node that is alone still notices its pauses. */
+
+	if (due)
+		t->beat_ns = t->now_ns + t->timing.heartbeat_ns;
+	for (size_t i = 1; i <= NEIGHBOURS && i < ring->member_count; i++) {
+		const struct peer *peer = &t->peer[ring->slot[(ring->my_index + i)
+		    % ring->member_count]];
+		struct control control;
+
+		wanted |= !peer->has_leases;
+		if (peer->has_leases || !due || t->state == TOTEM_GATHER)
+			continue;
+		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
+		if (control.frame != NULL)
+			wire_ring_id_put(&control.body, &totem_installed(t)->id);
+		send_to_one(t, &control, peer->node_id);
+		t->stats.heartbeat_tx++;
+	}
+	return wanted ? t->beat_ns : NEVER;
+}
+
+void
+detector_watch(struct totem *t)
+{
+	uint64_t next_ns = sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!peer_is_member(t, slot))
+			next_ns = sooner(next_ns, holder_watch(t, slot));
+		else if (t->peer[slot].given_up == TOTEM_CAUSE_NONE)
+			next_ns = sooner(next_ns, member_watch(t, slot));
+	}
+	totem_timer_set(t, TIMER_WATCH, next_ns);
+}
+
+/* Statistics show how long the answers of each member take.  So the members are asked in turn. */
+static void
+member_measure(struct totem *t, const struct ring *ring)
+{
+	uint32_t slot = ring->slot[t->measured_count % ring->member_count];
+
+	if (t->now_ns < t->measure_ns)
 		return;
-	if (peer->suspected) {
-		peer->suspected = false;
-		probe_timer_arm(t);
+	t->measure_ns = t->now_ns + MEASURE_BEATS * t->timing.heartbeat_ns;
+	t->measured_count++;
+	if (slot != SELF)
+		detector_ask(t, slot);
+}
+
+/* The token has come.  All members have had it since we passed it on at `passed_ns`, and they will
+ * take its return for our confirmation. */
+void
+detector_on_token(struct totem *t, uint64_t passed_ns)
+{
+	const struct ring *ring = totem_current(t);
+
+	if (t->order.renewed_ns != 0 && t->now_ns < t->order.renewed_ns + RENEW_NS)
+		return;
+	t->order.renewed_ns = t->now_ns;
+	for (size_t i = 0; i < ring->member_count; i++) {
+		if (ring->slot[i] == SELF)
+			continue;
+		detector_confirm(t, ring->slot[i], passed_ns);
+		lease_on_token(t, ring->slot[i], passed_ns);
+	}
+	if (t->state != TOTEM_OPERATIONAL)
+		return;
+	member_measure(t, ring);
+	detector_watch(t);
+}
+
+/* --- other evidence --- */
+
+void
+detector_refused(struct totem *t, uint32_t slot)
+{
+	t->peer[slot].refused = true;
+	if (!peer_is_member(t, slot)) {
+		gather_evaluate(t);	/* there is no need to wait for this node */
+	} else if (t->peer[slot].closed_ns == 0) {
+		t->peer[slot].closed_ns = t->now_ns;
+		detector_ask(t, slot);	/* An answer disproves the report. */
+		totem_timer_set(t, TIMER_WATCH, t->now_ns);
 	}
 }
 
 void
 detector_clear(struct totem *t, uint32_t slot)
 {
-	t->peer[slot].suspected = false;
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
 	t->peer[slot].refused = false;
-	probe_timer_arm(t);
+	detector_begin(t, slot);
 }
 
 /* Gives a member up.  That ends the ring that it was in, or shortens the gathering. */
@@ -325,17 +349,16 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 {
 	struct peer *peer = &t->peer[slot];
 	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
-	bool member = nodebits_has(&totem_installed(t)->set, slot)
-	    || (forming && nodebits_has(&totem_forming(t)->set, slot));
+	bool member = peer_is_member(t, slot);
+	uint64_t alive_ns = later(peer->heard_ns, peer->confirmed_ns);
 
 	cs_assert(slot != SELF);
-	peer->suspected = false;
 	peer->unanswered_ns = 0;
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return;
 	peer->given_up = cause;
 	peer->left_how = cause;
-	peer->left_silent_ns = peer->heard_ns == 0 ? 0 : t->now_ns - peer->heard_ns;
+	peer->left_silent_ns = peer->heard_ns == 0 ? 0 : t->now_ns - alive_ns;
 	totem_trace(t, TOTEM_TRACE_CONDEMN, peer->node_id, 0, 0, cause);
 	if (member && cause != TOTEM_CAUSE_LEFT)
 		totem_notify(t, TOTEM_NOTICE_CONDEMNED, peer->node_id, cause);
@@ -346,8 +369,7 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 		gather_begin(t, cause, peer->node_id);
 }
 
-/* Handles a LEAVE. When the process died, another process sent its last words for it.  Those are as
- * certain as a closed port in the kernel, and need no probe. */
+/* Handles a LEAVE.  When the process died, another process sent its last words for it. */
 void
 detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_t *body, size_t len)
 {
@@ -357,6 +379,8 @@ detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_
 	memset(row, 0, sizeof *row);
 	row->received_ns = 1;	/* the node is known, but its last status is old */
 	row->counter = counter;	/* JOINs from before the LEAVE are void */
+	lease_holder_end(t, slot);
+	t->peer[slot].ended = true;
 	detector_condemn(t, slot, died ? TOTEM_CAUSE_PORT_CLOSED : TOTEM_CAUSE_LEFT);
 }
 
@@ -364,12 +388,11 @@ detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_
 void
 detector_forgive_all(struct totem *t)
 {
-	for (size_t i = 1; i < t->peer_count; i++) {
-		t->peer[i].suspected = false;
-		if (t->peer[i].heard_ns != 0)
-			t->peer[i].heard_ns = t->now_ns;
-		if (t->peer[i].row.received_ns != 0)
-			t->peer[i].row.received_ns = 1;	/* this status may be out of date */
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		detector_begin(t, slot);
+		if (t->peer[slot].heard_ns != 0)
+			t->peer[slot].heard_ns = t->now_ns;
+		if (t->peer[slot].row.received_ns != 0)
+			t->peer[slot].row.received_ns = 1;	/* this status may be out of date */
 	}
-	totem_timer_stop(t, TIMER_PROBE);
 }

@@ -50,8 +50,6 @@ distance_ask(struct totem *t, uint32_t slot)
 	if (distance->asked_ns == 0 || t->now_ns - distance->asked_ns > SERIES_PAUSE_NS)
 		distance->asked_since_ns = t->now_ns;
 	distance->asked_ns = t->now_ns;
-	if (t->peer[slot].probe_stamp == 0)
-		t->peer[slot].probe_stamp = prng_u64(&t->prng);
 	detector_ask(t, slot);
 }
 
@@ -65,15 +63,6 @@ distance_known(const struct totem *t, uint32_t slot)
 	    && t->now_ns - distance->answered_ns > ANSWER_LIMIT_NS);
 }
 
-static bool
-is_member(const struct totem *t, uint32_t slot)
-{
-	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
-
-	return nodebits_has(&t->ring[t->installed].set, slot)
-	    || (forming && nodebits_has(&t->ring[1 - t->installed].set, slot));
-}
-
 /* Whether the node must stay outside our ring at present.  Its line may be so slow that the token
  * would often be lost, or the members of our ring may be much nearer to each other than to this
  * node. */
@@ -82,7 +71,7 @@ is_outside(const struct totem *t, uint32_t slot)
 {
 	uint64_t round_trip_ns = t->peer[slot].distance.round_trip_ns;
 
-	if (!is_far(t, &t->peer[slot].distance) || is_member(t, slot))
+	if (!is_far(t, &t->peer[slot].distance) || peer_is_member(t, slot))
 		return false;
 	return TOKEN_ROUND_TRIPS * round_trip_ns > t->timing.token_ns
 	    || (t->ring[t->installed].member_count > 1 && t->stats.rotation_ns < round_trip_ns / 2);
@@ -107,7 +96,7 @@ near_node_may_come(const struct totem *t, uint32_t far_slot)
 bool
 distance_too_far(const struct totem *t, uint32_t slot)
 {
-	return is_far(t, &t->peer[slot].distance) && !is_member(t, slot)
+	return is_far(t, &t->peer[slot].distance) && !peer_is_member(t, slot)
 	    && (is_outside(t, slot) || near_node_may_come(t, slot));
 }
 

@@ -73,13 +73,38 @@ on_notice(struct totem *t, const struct wire_header *header, const uint8_t *body
 	return TOTEM_ACCEPTED;
 }
 
+static enum totem_drop
+frame_open(const struct totem *t, const uint8_t *data, size_t len, struct wire_header *header)
+{
+	return t->config.sealed ? wire_open_sealed(data, len, header)
+	    : wire_open(data, len, header);
+}
+
+void
+door_after_leave(struct totem *t, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+	struct wire_probe probe;
+	uint32_t slot;
+
+	if (frame_open(t, data, len, &header) != TOTEM_ACCEPTED)
+		return;
+	slot = peer_slot(t, header.sender);
+	if (slot == NO_SLOT || slot == SELF || t->peer[slot].incarnation != header.incarnation)
+		return;
+	if (header.type == WIRE_LEAVE)
+		lease_holder_end(t, slot);
+	else if (header.type == WIRE_PROBE
+	    && wire_probe_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &probe))
+		lease_on_release(t, slot, &probe);
+}
+
 /* Decides what the frame's header alone can decide. */
 enum totem_drop
 door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header *header,
     uint32_t *ret_slot)
 {
-	enum totem_drop drop = t->config.sealed ? wire_open_sealed(data, len, header)
-	    : wire_open(data, len, header);
+	enum totem_drop drop = frame_open(t, data, len, header);
 
 	if (drop == TOTEM_DROP_VERSION) {
 		totem_notify(t, TOTEM_NOTICE_VERSION, 0, header->version);
@@ -141,6 +166,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 {
 	const uint8_t *body = frame + TOTEM_HEADER_BYTES;
 	size_t len = frame_len - TOTEM_HEADER_BYTES;
+	struct wire_probe probe;
 
 	switch ((enum wire_type) header->type) {
 	case WIRE_DATA:
@@ -154,13 +180,16 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		gather_on_status(t, slot, header, &t->scratch_status);
 		break;
 	case WIRE_HEARTBEAT:
-		detector_on_heartbeat(t);
+		t->stats.heartbeat_rx++;
 		break;
 	case WIRE_PROBE:
-		detector_on_probe(t, slot, body, len);
-		break;
 	case WIRE_PROBE_ACK:
-		detector_on_probe_ack(t, slot, body, len);
+		if (!wire_probe_get(body, len, &probe))
+			return TOTEM_DROP_MALFORMED;
+		if (header->type == WIRE_PROBE)
+			detector_on_probe(t, slot, &probe);
+		else
+			detector_on_probe_ack(t, slot, &probe);
 		break;
 	case WIRE_LEAVE:
 		detector_on_leave(t, slot, header->counter, body, len);

@@ -67,12 +67,18 @@ gather_joined(const struct totem *t, uint32_t slot)
 	    && peer->given_up == TOTEM_CAUSE_NONE && peer_mutual(t, slot);
 }
 
-/* A member of the old ring is worth waiting for until its time is up. */
+/* A member of the old ring is worth waiting for until its time is up.  If it has gone on in a later
+ * ring, it is worth no more than a node outside. */
 static bool
 is_awaited_mate(const struct totem *t, uint32_t slot)
 {
-	return nodebits_has(&t->ring[t->installed].set, slot) && !t->peer[slot].row.unready
-	    && t->now_ns < t->gather.mates_until_ns;
+	const struct row *row = &t->peer[slot].row;
+	const struct ring *ring = &t->ring[t->installed];
+
+	return nodebits_has(&ring->set, slot) && !row->unready
+	    && t->now_ns < (row->state == TOTEM_OPERATIONAL && row->ring.seq > ring->id.seq
+	    && !nodebits_has(&row->ring_members, SELF) ? t->gather.foreign_until_ns
+	    : t->gather.mates_until_ns);
 }
 
 /* A node outside the old ring is worth a short wait, unless its port is closed. */
@@ -276,8 +282,7 @@ gather_ready(struct totem *t)
 static bool
 timer_stays(enum timer timer)
 {
-	return timer == TIMER_HEARTBEAT || timer == TIMER_BEACON || timer == TIMER_PROBE
-	    || timer == TIMER_NODES;
+	return timer == TIMER_WATCH || timer == TIMER_BEACON || timer == TIMER_NODES;
 }
 
 void
@@ -490,14 +495,15 @@ excluded(struct totem *t, uint32_t slot)
 }
 
 /* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts
- * only with a newer epoch, because it may have died since it sent an older frame. */
+ * only with a newer epoch, because it may have died since it sent an older frame, and only if it
+ * hears us. */
 static bool
 shows_life(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 
 	return t->now_ns >= peer->quarantine_until_ns && !nodebits_has(&t->removed, slot)
-	    && (peer->row.epoch > peer->committed_epoch
+	    && ((peer->row.epoch > peer->committed_epoch && nodebits_has(&peer->row.hears, SELF))
 	    || !nodebits_has(&t->ring[t->installed].set, slot));
 }
 
@@ -519,8 +525,10 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 	row_fill(t, &peer->row, header, status);
 	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)
 		commit_number_heard(t, status->ring_seq_max);
-	if (shows_life(t, slot))
-		peer->given_up = TOTEM_CAUSE_NONE;
+	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
+		detector_clear(t, slot);
+	if (!peer_is_member(t, slot))
+		outdated_ask(t, slot);
 
 	switch (t->state) {
 	case TOTEM_IDLE:

@@ -40,7 +40,8 @@
 /* for the control frames that are queued between two inputs */
 #define ARENA_BYTES		(128u * 1024u)
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
-#define NEIGHBOURS		2u	/* number of ring neighbours that get our heartbeats */
+#define NEIGHBOURS		2u	/* a released node watches so many members before it */
+#define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
 #define RATE_LIMIT_NS		(10 * MS_NS)	/* between two answers to the BEACONs of one peer */
 
 enum timer {
@@ -53,8 +54,7 @@ enum timer {
 	TIMER_JOIN,		/* GATHER: the next JOIN, after a change or a period */
 	TIMER_COMMIT,		/* COMMIT: repeats what was not answered */
 	TIMER_COMMIT_LIMIT,	/* COMMIT: gives up */
-	TIMER_HEARTBEAT,	/* sends heartbeats and checks the neighbours' silence */
-	TIMER_PROBE,		/* a suspect must be probed or given up */
+	TIMER_WATCH,		/* a member must be probed or given up */
 	TIMER_BEACON,		/* sends to nodes outside our ring */
 	TIMER_COUNT
 };
@@ -95,6 +95,19 @@ struct distance {
 	uint64_t asked_ns, asked_since_ns;
 };
 
+struct lease {
+	/* from that node */
+	uint64_t until_ns;
+	uint64_t renewed_ns;	/* when we asked for its last renewal */
+	uint64_t asked_ns;	/* the length for which our probes ask, */
+	uint64_t since_ns;	/* since this time */
+	uint64_t granted_ns;	/* the length by which the token renews it; 0: not known yet */
+	bool denied;		/* we are no member of its ring */
+	/* to that node */
+	uint64_t promised_ns;	/* the length */
+	uint64_t request_ns;	/* the time in the probe that named it */
+};
+
 struct peer {
 	uint32_t node_id;
 	uint64_t incarnation;	/* 0: the node was never heard */
@@ -102,10 +115,16 @@ struct peer {
 	bool configured;	/* it is in the node list */
 	uint64_t removed_ns;	/* since when it is in `removed` */
 	/* for the failure detector */
-	bool suspected;
-	enum totem_cause suspect_cause;
-	uint64_t suspected_ns, probe_sent_ns, probe_next_ns, probe_stamp;
-	uint32_t probes_sent;
+	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
+	uint64_t asked_ns, probe_stamp;	/* of our last probe */
+	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
+	uint32_t probes_sent;	/* since it is suspected */
+	bool has_leases;	/* its version has them, and needs no heartbeats */
+	bool ended;		/* this incarnation has left or died */
+	struct lease lease;
+	/* of its configuration and its ring, as its last probe or answer told them */
+	uint64_t version, version_ns;
+	uint16_t weight;
 	enum totem_cause given_up;	/* TOTEM_CAUSE_NONE: it was not given up */
 	enum totem_cause left_how;	/* why it was last given up; kept when it returns */
 	uint64_t left_silent_ns;	/* how long it had been silent then */
@@ -171,6 +190,7 @@ struct order {			/* the token's rotation on the current ring */
 	bool lossy;	/* frames of ours were requested again since we last sent new ones */
 	uint32_t window;	/* frames that we may send in one visit */
 	uint64_t passed_ns;	/* when we passed the token on; 0: not yet */
+	uint64_t renewed_ns;	/* when the token last confirmed the members */
 	uint64_t retransmit_wait_ns;
 	/* rotations in which our requests stayed unanswered */
 	uint32_t asked_aru, asked_rounds;
@@ -262,7 +282,12 @@ struct totem {
 	uint64_t counter;		/* number of frames sent */
 	uint64_t epoch;
 	uint64_t company_ns;		/* when we started, or last were in a ring with others */
-	uint32_t beats;			/* number of heartbeats sent */
+	uint64_t beat_ns, measure_ns;	/* the next heartbeat, and the next measuring probe */
+	uint32_t measured_count;
+	struct totem_promises *promises;	/* by slot */
+	struct totem_promises own_promises;	/* if the host has no memory for them */
+	bool quorate, had_company;
+	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
 	uint64_t ring_seq_max;		/* highest ring sequence that we heard of */
 	uint64_t ring_seq_reserved;	/* ring sequences up to this one may be used */
 	uint64_t ring_seq_asked;
@@ -323,6 +348,8 @@ struct ring *totem_current(struct totem *t);
  * to do. */
 enum totem_drop door_admit(struct totem *t, const uint8_t *data, size_t len,
     struct wire_header *header, uint32_t *ret_slot);
+/* After this node has left: a holder may give its lease back. */
+void door_after_leave(struct totem *t, const uint8_t *data, size_t len);
 enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
     const uint8_t *frame, size_t frame_len);
 
@@ -365,6 +392,8 @@ uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
 enum totem_drop peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot);
 void peer_heard(struct totem *t, uint32_t slot);
 uint64_t peer_hear_window(const struct totem *t);	/* how long a sign of life counts */
+/* Whether it is in the installed ring, or in the one that is being formed. */
+bool peer_is_member(const struct totem *t, uint32_t slot);
 bool peer_hears(const struct totem *t, uint32_t slot);
 bool peer_row_fresh(const struct totem *t, uint32_t slot);
 bool peer_mutual(const struct totem *t, uint32_t slot);
@@ -387,19 +416,41 @@ void nodes_on_unlisted(struct totem *t, uint32_t node_id);
 bool nodes_make_room(struct totem *t);
 
 /* detector.c */
-void detector_heartbeat(struct totem *t);
-void detector_on_heartbeat(struct totem *t);
-void detector_probe_timer(struct totem *t);
+void detector_watch(struct totem *t);
+void detector_begin(struct totem *t, uint32_t slot);	/* its silence counts from now on */
+void detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns);
+void detector_on_token(struct totem *t, uint64_t passed_ns);
+uint64_t detector_token_wait_ns(const struct totem *t);
 void detector_refused(struct totem *t, uint32_t slot);
-void detector_on_probe(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
-void detector_on_probe_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
+void detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+void detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer);
 void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_t *body,
     size_t len);
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
-/* sends a probe although the node is not suspected */
-void detector_ask(struct totem *t, uint32_t slot);
+void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
 void detector_clear(struct totem *t, uint32_t slot);
+
+/* lease.c */
+void lease_begin(struct totem *t, uint32_t slot);	/* the node is a new member */
+/* Whether the member has yet to grant the length that we need. */
+bool lease_is_new(const struct totem *t, uint32_t slot);
+uint64_t lease_ask(struct totem *t, uint32_t slot);	/* returns the length for a probe */
+/* Returns the length for the answer. */
+uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+void lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
+void lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer);
+void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+void lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns);
+void lease_holder_end(struct totem *t, uint32_t slot);
+void leases_release(struct totem *t);	/* those from nodes outside the ring */
+void promises_inherit(struct totem *t);
+
+/* outdated.c */
+bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
+void outdated_ask(struct totem *t, uint32_t slot);
+void outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
+void outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
 
 /* distance.c: the distance of nodes outside our ring */
 void distance_ask(struct totem *t, uint32_t slot);

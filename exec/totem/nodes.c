@@ -74,10 +74,7 @@ bits_move(struct totem *t, uint32_t from, uint32_t to)
 static bool
 is_in_use(const struct totem *t, uint32_t slot)
 {
-	return slot == SELF || t->recovery.phase != INSTALL_NONE
-	    || nodebits_has(&t->ring[t->installed].set, slot)
-	    || ((t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY)
-	    && nodebits_has(&t->ring[1 - t->installed].set, slot));
+	return slot == SELF || t->recovery.phase != INSTALL_NONE || peer_is_member(t, slot);
 }
 
 /* Forgets a node.  The last slot moves to its place, so that the table has no holes.  No function
@@ -102,6 +99,8 @@ peer_forget(struct totem *t, uint32_t slot)
 	    (t->peer_ids_count - at) * sizeof t->peer_ids[0]);
 	t->peer[slot] = t->peer[last];
 	memset(&t->peer[last], 0, sizeof t->peer[last]);
+	t->promises->entry[slot] = t->promises->entry[last];
+	t->promises->entry[last] = (struct totem_promise) { .until_ns = 0 };
 	t->peer_count--;
 	cs_assert(count == t->peer_count && t->peer_ids_count + 1 == t->peer_count);
 }

@@ -437,8 +437,10 @@ order_settle(struct totem *t)
 	totem_timer_stop(t, TIMER_TOKEN_RETRANSMIT);
 	totem_timer_stop(t, TIMER_HOLD_CANCEL);
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + (t->state == TOTEM_RECOVERY
-	    ? recovery_token_wait_ns(t) : t->timing.token_ns));
-	order_visit(t, true);
+	    ? recovery_token_wait_ns(t) : detector_token_wait_ns(t)));
+	detector_on_token(t, order->passed_ns);
+	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY)
+		order_visit(t, true);
 }
 
 void
@@ -499,7 +501,9 @@ order_retransmit_timer(struct totem *t)
 	if ((t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY) || order->sent_len == 0)
 		return;
 	token_repeat(t);
-	order->retransmit_wait_ns *= 2;
+	/* The ring must go on soon after an outage has ended. */
+	if (order->retransmit_wait_ns < t->timing.heartbeat_ns)
+		order->retransmit_wait_ns *= 2;
 	if (order->retransmit_wait_ns > t->timing.token_retransmit_ns)
 		order->retransmit_wait_ns = t->timing.token_retransmit_ns;
 	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + order->retransmit_wait_ns);

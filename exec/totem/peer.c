@@ -114,6 +114,10 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
 	peer->unanswered_ns = 0;
 	memset(&peer->distance, 0, sizeof peer->distance);
+	peer->has_leases = peer->ended = false;
+	peer->version = peer->version_ns = 0;
+	lease_holder_end(t, slot);
+	lease_begin(t, slot);
 	if (was_known && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_COMMIT
 	    || t->state == TOTEM_RECOVERY || t->state == TOTEM_GATHER)) {
 		if (nodebits_has(&totem_installed(t)->set, slot)
@@ -217,14 +221,17 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 void
 peer_heard(struct totem *t, uint32_t slot)
 {
-	struct peer *peer = &t->peer[slot];
+	t->peer[slot].heard_ns = t->now_ns;
+	t->peer[slot].refused = false;
+}
 
-	peer->heard_ns = t->now_ns;
-	peer->refused = false;
-	/* Only an answer to a probe disproves a closed port.  Other frames may have been sent
-	 * before the process died and still be on their way. */
-	if (peer->suspected && peer->suspect_cause == TOTEM_CAUSE_SILENT)
-		peer->suspected = false;
+bool
+peer_is_member(const struct totem *t, uint32_t slot)
+{
+	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
+
+	return nodebits_has(&t->ring[t->installed].set, slot)
+	    || (forming && nodebits_has(&t->ring[1 - t->installed].set, slot));
 }
 
 /* A live node sends us at least one frame within this time: a JOIN, or else a BEACON. */
@@ -242,7 +249,8 @@ peer_hears(const struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 
 	return peer->heard_ns != 0 && t->now_ns - peer->heard_ns <= peer_hear_window(t)
-	    && t->now_ns >= peer->quarantine_until_ns && !distance_too_far(t, slot);
+	    && t->now_ns >= peer->quarantine_until_ns && !distance_too_far(t, slot)
+	    && !outdated_keeps_apart(t, slot);
 }
 
 bool

@@ -223,13 +223,18 @@ recovery_install(struct totem *t)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		/* Nodes outside the ring keep their entry, because a ring without them may be one
 		 * of many attempts. */
-		if (nodebits_has(&totem_installed(t)->set, slot))
-			t->peer[slot].unanswered_ns = 0;
-		else
-			t->peer[slot].suspected = false;
+		if (!nodebits_has(&totem_installed(t)->set, slot))
+			continue;
+		t->peer[slot].unanswered_ns = 0;
+		detector_begin(t, slot);
+		if (!nodebits_has(&recovery->transitional, slot)) {
+			lease_begin(t, slot);
+			detector_ask(t, slot);
+		}
 	}
+	t->had_company |= totem_installed(t)->member_count > 1;
 	if (totem_installed(t)->member_count > 1)
-		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + t->timing.token_ns);
+		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + detector_token_wait_ns(t));
 	else
 		totem_timer_stop(t, TIMER_TOKEN_LOSS);
 	/* Nodes outside the ring hear from us soon, so that a node that was left out can ask to be

@@ -6,8 +6,8 @@
  * members have all frames, the keeper marks the token (HOLD).  When the marked token comes back,
  * the keeper may keep it:
  *
- *   idle   Nothing was sent for `idle_rotations`.  The token rests for `hold`.  Meanwhile no
- *          node has any work.
+ *   idle   Nothing was sent for `idle_rotations`.  The token rests for `hold`, but at most for
+ *          half of heartbeat_ns.  Meanwhile no node has any work.
  *   kept   The keeper sends now and then.  It numbers its frames while it keeps the token, for at
  *          most KEPT_NS.  So a single sender's message does not wait for the token.
  *
@@ -103,8 +103,9 @@ void
 rest_begin(struct totem *t, struct ring *ring)
 {
 	struct order *order = &t->order;
-	uint64_t hold_ns = t->timing.hold_ns < t->timing.token_ns / 3 ? t->timing.hold_ns
-	    : t->timing.token_ns / 3;
+	/* The token confirms the members to each other. */
+	uint64_t hold_ns = t->timing.hold_ns < t->timing.heartbeat_ns / 2 ? t->timing.hold_ns
+	    : t->timing.heartbeat_ns / 2;
 
 	order->holding = true;
 	order->hold_flag = false;
@@ -161,7 +162,7 @@ rest_hold_timer(struct totem *t)
 		return;
 	}
 	if (ring->member_count > 1)
-		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + t->timing.token_ns);
+		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + detector_token_wait_ns(t));
 	order_visit(t, false);
 }
 

@@ -144,6 +144,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	t->timing = config->timing;
 	totem_timing_fill(&t->timing, config->peer_count + 1);
 	t->prng.state = config->seed;
+	t->promises = config->promises != NULL ? config->promises : &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
 	t->deadline_told_ns = NEVER;
 	for (size_t i = 0; i < TIMER_COUNT; i++)
@@ -194,7 +195,7 @@ pause_check(struct totem *t, uint64_t now_ns)
 	detector_forgive_all(t);
 	totem_notify(t, TOTEM_NOTICE_PAUSED, t->config.node_id, late);
 	if (t->timer[TIMER_TOKEN_LOSS] != NEVER)
-		totem_timer_set(t, TIMER_TOKEN_LOSS, now_ns + t->timing.token_ns);
+		totem_timer_set(t, TIMER_TOKEN_LOSS, now_ns + detector_token_wait_ns(t));
 	t->token_pending = false;
 	if (t->state == TOTEM_GATHER)
 		gather_forgive(t, late);
@@ -226,7 +227,8 @@ totem_start(struct totem *t, uint64_t now_ns)
 	cs_assert(t->state == TOTEM_IDLE);
 	t->now_ns = now_ns;
 	commit_reserve_ahead(t);
-	totem_timer_set(t, TIMER_HEARTBEAT, now_ns + t->timing.heartbeat_ns);
+	promises_inherit(t);
+	totem_timer_set(t, TIMER_WATCH, now_ns + t->timing.heartbeat_ns);
 	totem_timer_set(t, TIMER_BEACON, now_ns + t->timing.merge_ns);
 	gather_begin(t, TOTEM_CAUSE_START, t->config.node_id);
 	input_end(t);
@@ -288,8 +290,10 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 	uint32_t slot = NO_SLOT;
 	enum totem_drop drop;
 
-	if (t->state == TOTEM_IDLE)
+	if (t->state == TOTEM_IDLE) {
+		door_after_leave(t, data, len);
 		return TOTEM_DROP_STATE;
+	}
 	input_begin(t, now_ns);
 	drop = door_admit(t, data, len, &header, &slot);
 	if (drop == TOTEM_ACCEPTED && t->recovery.phase != INSTALL_NONE)
@@ -377,6 +381,7 @@ totem_app_open(struct totem *t, uint64_t now_ns)
 	input_begin(t, now_ns);
 	if (t->state == TOTEM_OPERATIONAL) {
 		t->app_open = true;
+		leases_release(t);
 		rest_wake(t);
 	}
 	input_end(t);
@@ -457,11 +462,8 @@ fire(struct totem *t, enum timer timer)
 	case TIMER_COMMIT_LIMIT:
 		gather_begin(t, TOTEM_CAUSE_COMMIT_FAILED, 0);
 		break;
-	case TIMER_HEARTBEAT:
-		detector_heartbeat(t);
-		break;
-	case TIMER_PROBE:
-		detector_probe_timer(t);
+	case TIMER_WATCH:
+		detector_watch(t);
 		break;
 	case TIMER_BEACON:
 		merge_beacon_timer(t);

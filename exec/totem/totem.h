@@ -52,7 +52,7 @@ enum totem_cause {
 	TOTEM_CAUSE_NONE,
 	TOTEM_CAUSE_START,
 	TOTEM_CAUSE_TOKEN_LOST,		/* no token came for token_ns */
-	/* the kernel reported it and probes stayed unanswered, or last words came */
+	/* the kernel reported it and the node stayed silent, or last words came */
 	TOTEM_CAUSE_PORT_CLOSED,
 	TOTEM_CAUSE_SILENT,	/* nothing came for silence_ns, and probes stayed unanswered */
 	TOTEM_CAUSE_LEFT,		/* the node said that it leaves */
@@ -93,14 +93,25 @@ struct totem_timing {
 	uint64_t join_ns;		/* GATHER: time between two JOINs */
 	uint64_t consensus_ns;		/* the setting `consensus`; the ring does not use it */
 	uint64_t merge_ns;		/* time between two searches for nodes outside our ring */
-	uint64_t heartbeat_ns;	/* time between two heartbeats to the neighbours in the ring */
-	uint64_t silence_ns;		/* a neighbour that was silent for so long is suspected */
+	uint64_t heartbeat_ns;		/* each member is confirmed at least so often */
+	uint64_t silence_ns;		/* a member that was silent for so long is suspected */
 	uint64_t probe_ns;		/* time between two probes of a suspect */
 	uint32_t probe_count;		/* after so many unanswered probes a suspect is given up */
 	/* rotations without a change before the token rests; at least 2 */
 	uint32_t idle_rotations;
 	/* rotations without progress of a member before it is given up */
 	uint32_t fail_recv_rotations;
+	bool ignores_closed_port;	/* it excludes no member sooner than silence does */
+};
+
+/* The promises of this node to the holders of leases (lease.c). */
+struct totem_promises {
+	struct totem_promise {
+		uint64_t until_ns;
+		uint64_t ring_seq;	/* of the last ring in which it was renewed */
+		uint32_t node_id;
+		uint32_t unused;
+	} entry[TOTEM_NODES_MAX];
 };
 
 /* Trace events are not outputs, because the host need not act on them.  The library calls the trace
@@ -172,6 +183,7 @@ enum totem_limit {
 struct totem_round_trips {
 	uint64_t last_ns, least_ns, most_ns, sum_ns;
 	uint32_t count;
+	uint64_t silence_most_ns;	/* longest time in which it was not confirmed as a member */
 };
 
 struct totem_stats {
@@ -214,6 +226,9 @@ struct totem_config {
 	const uint32_t *peers;		/* node ids without our own; copied */
 	size_t peer_count;
 	struct totem_timing timing;
+	/* Memory that outlives this daemon, with the promises of the one before it; or NULL. */
+	struct totem_promises *promises;
+	uint64_t promises_since_ns;	/* earlier promises were lost; 0: none were */
 	totem_trace_fn trace;		/* may be NULL */
 	void *trace_host;
 };
@@ -273,6 +288,8 @@ enum totem_notice {
 	/* A node looks for a ring, but is not in our node list.  Only sent to that node. */
 	TOTEM_NOTICE_UNLISTED,
 	TOTEM_NOTICE_REFUSED_UNLISTED,	/* node: does not have us in its node list */
+	TOTEM_NOTICE_OUTDATED,		/* node: stays out; value: its older version */
+	TOTEM_NOTICE_REFUSED_OUTDATED,	/* node: keeps us out; value: its newer version */
 	TOTEM_NOTICE_COUNT
 };
 
@@ -317,6 +334,8 @@ struct totem_timing totem_timing_default(size_t node_count);
 /* Returns the default time between heartbeats when members are suspected after `silence_ns`.
  * Several heartbeats fit into that time, since some may be lost or late. */
 uint64_t totem_heartbeat_default(uint64_t silence_ns);
+/* Returns the time from the last confirmation of a member until it is given up. */
+uint64_t totem_verdict_ns(const struct totem_timing *timing);
 uint64_t totem_cluster_hash(const char *name);
 
 /* Returns 0, -EINVAL (wrong configuration) or -ENOMEM. The configuration is copied.  Equal seeds
@@ -328,7 +347,7 @@ struct totem *totem_free(struct totem *totem);
 /* Starts to look for other nodes and to form a ring. */
 void totem_start(struct totem *totem, uint64_t now_ns);
 /* Tells the other members that this node leaves.  After the outputs of this call there are no
- * others. */
+ * others.  Datagrams can still end its promises. */
 void totem_leave(struct totem *totem, uint64_t now_ns);
 
 /* Writes the last-words frame, which tells the members of the installed ring that this process
@@ -360,7 +379,8 @@ int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue qu
     uint64_t *ret_number);
 /* Returns the number of bytes that totem_submit(APP) would accept now, 0 while it is closed. */
 size_t totem_app_room(const struct totem *totem);
-/* Opens the APP queue, after the engines have synchronised.  Has an effect only in OPERATIONAL. */
+/* Opens the APP queue after the engines have synchronised, and gives the leases of former members
+ * back.  Has an effect only in OPERATIONAL. */
 void totem_app_open(struct totem *totem, uint64_t now_ns);
 /* Forms a new ring with the same members, so that the engines synchronise again.  Has an effect
  * only in OPERATIONAL, because every other state leads to a new ring anyway. */
@@ -387,6 +407,20 @@ bool totem_output(struct totem *totem, struct totem_output *ret_output);
  * -EINVAL. */
 int totem_reconfigure(struct totem *totem, uint64_t now_ns, const struct totem_timing *timing,
     const uint32_t *peers, size_t peer_count);
+
+/* Sets the version of this node's configuration (0: none), and whether it has quorum.  May be
+ * called at any time. */
+void totem_standing(struct totem *totem, uint64_t version, bool quorate);
+/* Returns the version that this node needs before the others take it in, or 0. */
+uint64_t totem_newer_version(const struct totem *totem);
+
+/* Returns until when that node takes part in no quorum without this one. */
+uint64_t totem_lease_ns(const struct totem *totem, uint32_t node_id);
+/* Returns until when nodes outside the installed ring may have a lease from this one.  After
+ * totem_leave() all nodes are outside. */
+uint64_t totem_promised_ns(const struct totem *totem);
+/* Whether that daemon has left or died, and no other one was heard from that node since. */
+bool totem_has_ended(const struct totem *totem, uint32_t node_id);
 
 enum totem_state totem_state(const struct totem *totem);
 const struct totem_stats *totem_stats(const struct totem *totem);

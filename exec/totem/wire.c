@@ -459,6 +459,42 @@ wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
 }
 
 void
+wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
+{
+	buf_put_u64(out, probe->stamp);
+	buf_put_u64(out, probe->sent_ns);
+	buf_put_u64(out, probe->lease_ns);
+	buf_put_u64(out, probe->ring_seq);
+	buf_put_u64(out, probe->version);
+	buf_put_u64(out, probe->newer_version);
+	buf_put_u16(out, probe->weight);
+	buf_put_u8(out, probe->released);
+}
+
+/* Later versions may append more. */
+bool
+wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
+{
+	struct buf_reader in = buf_reader(body, len);
+	struct wire_probe probe = { .complete = len >= WIRE_PROBE_BYTES };
+
+	probe.stamp = buf_get_u64(&in);
+	probe.sent_ns = buf_get_u64(&in);
+	if (probe.complete) {
+		probe.lease_ns = buf_get_u64(&in);
+		probe.ring_seq = buf_get_u64(&in);
+		probe.version = buf_get_u64(&in);
+		probe.newer_version = buf_get_u64(&in);
+		probe.weight = buf_get_u16(&in);
+		probe.released = (buf_get_u8(&in) & 1) != 0;
+	}
+	if (!buf_reader_ok(&in))
+		return false;
+	*ret_probe = probe;
+	return true;
+}
+
+void
 wire_segment_put(struct buf_writer *out, const struct wire_segment *segment)
 {
 	wire_ring_id_put(out, &segment->ring);

@@ -22,6 +22,7 @@
 #define WIRE_RING_SEQ_HEARD_MAX	(UINT64_C(1) << 56)
 /* follows the ring id of a LEAVE that another process sent for a dead one */
 #define WIRE_LEAVE_DIED		1u
+#define WIRE_PROBE_BYTES	51u
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
 #define WIRE_CONTROL_BYTES_MAX	TOTEM_FRAME_BYTES_MIN
 
@@ -157,6 +158,17 @@ struct wire_ack {		/* COMMIT_ACK */
 	uint32_t obliged[TOTEM_NODES_MAX];
 };
 
+struct wire_probe {		/* PROBE and PROBE_ACK */
+	uint64_t stamp, sent_ns;	/* of the prober; the answer repeats them */
+	bool complete;			/* false: a released version, which sends nothing more */
+	uint64_t lease_ns;		/* the length that is asked for, or granted; 0: none */
+	uint64_t ring_seq;		/* of the sender's installed ring */
+	bool released;			/* the sender has no lease from the receiver */
+	uint64_t version;		/* of the sender's configuration */
+	uint64_t newer_version;		/* the receiver stays out until it has this one; or 0 */
+	uint16_t weight;		/* of the sender's ring */
+};
+
 struct wire_segment {		/* a piece of a wire_commit */
 	struct totem_ring_id ring;
 	uint8_t index, count;
@@ -189,6 +201,8 @@ void wire_commit_put(struct buf_writer *out, const struct wire_commit *commit);
 bool wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit);
 void wire_ack_put(struct buf_writer *out, const struct wire_ack *ack);
 bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack);
+void wire_probe_put(struct buf_writer *out, const struct wire_probe *probe);
+bool wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe);
 void wire_segment_put(struct buf_writer *out, const struct wire_segment *segment);
 bool wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *ret_segment);
 

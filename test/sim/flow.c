@@ -10,7 +10,8 @@
  *   fcc          It is at most the number of frames that were numbered in the last rotation.
  *   brake        It counts exactly the members that ask for it.  Then each member numbers at most
  *                two frames in a visit, and the representative four.  The token rests there.
- *   repetition   A token is repeated after 2 ms at the earliest, then after twice that, and so on.
+ *   repetition   A token is repeated after 2 ms at the earliest, then after twice that, and so on,
+ *                until the time between two heartbeats is reached.
  */
 #include <inttypes.h>
 
@@ -133,6 +134,8 @@ flow_repeated(struct sim *sim, struct host *host)
 
 	if (longest_ns > sim->timing.token_retransmit_ns)
 		longest_ns = sim->timing.token_retransmit_ns;
+	if (longest_ns > sim->timing.heartbeat_ns)
+		longest_ns = sim->timing.heartbeat_ns;
 	if (least_ns > longest_ns)
 		least_ns = longest_ns;
 

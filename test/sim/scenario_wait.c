@@ -284,7 +284,7 @@ START_TEST(decides_for_another)
 END_TEST
 
 /* Frames that a daemon sent before it was killed arrive after the report that its port is closed.
- * They are no sign of life, unlike an answer to a probe. */
+ * They delay the verdict, but do not disprove the report, unlike an answer to a probe. */
 START_TEST(last_frames_come_late)
 {
 	struct sim *sim = world(3, 1, 600 + (uint64_t) _i);
@@ -303,7 +303,7 @@ START_TEST(last_frames_come_late)
 	killed_ns = sim->now_ns;
 	while (sim->now_ns < killed_ns + 3 * SEC_NS && !in_one_ring(sim, 0, 2))
 		sim_run_for(sim, MS_NS);
-	ck_assert_uint_le(sim->now_ns - killed_ns, 150 * MS_NS);
+	ck_assert_uint_le(sim->now_ns - killed_ns, 10 * MS_NS + 150 * MS_NS);
 	all_is_well(sim);
 }
 END_TEST

@@ -152,7 +152,7 @@ trial_unchanged(struct sim *sim, uint64_t change_ns)
 }
 
 /* The victim dies while frames that it sent earlier still arrive, one every few milliseconds.  The
- * others must notice its closed port all the same. */
+ * others must notice its closed port soon after the last one. */
 static void
 trial_late(struct sim *sim, struct host *victim)
 {
@@ -169,8 +169,8 @@ trial_late(struct sim *sim, struct host *victim)
 	host_kill(sim, victim);
 	for (uint32_t k = 0; k < sim->host_count; k++)
 		network_link(sim, victim->index, k)->extra_ns = 0;
-	trial_must(sim, trial_settled, 200 * MS_NS, "the others form a ring while late frames of"
-	    " the dead node arrive");
+	trial_must(sim, trial_settled, LATE_FRAMES * LATE_GAP_NS + 200 * MS_NS, "the others form a"
+	    " ring after the late frames of the dead node");
 	host_start(sim, victim, HOST_INTACT);
 	trial_must(sim, trial_settled, SEC_NS, "the node is a member again");
 }

@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Leases (Gray and Cheriton, SOSP 1989).  Each confirmation of a member (detector.c) is a promise:
+ * until the lease ends, its host takes part in no quorum without the holder.  The holder counts the
+ * time from before it asked, and the member from when it answered, so the promise outlasts the
+ * lease.  PROTOCOL.md section 11 has the proof.
+ *
+ * The holder names the length in a probe, so nodes may have different settings.  The token renews
+ * the lease by the length that was granted last.  A lease is a little longer than the detector's
+ * verdict takes, so it does not end while the membership lasts.
+ *
+ * A promise ends early when the holder has ended, or has given the lease back.  It does that when
+ * its host has told the programs of a ring without the member.  Promises are kept in memory of the
+ * host, so that they also bind the next daemon.
+ */
+#include "exec/totem/internal.h"
+
+#define LEASE_NS_MAX	(3600 * SEC_NS)
+#define DRIFT_PART	1000u		/* by which the rates of two clocks may differ */
+#define TELL_NS		(10 * MS_NS)	/* for the holder to tell its programs */
+
+/* --- leases that we hold --- */
+
+static uint64_t
+length_ns(const struct totem *t, const struct peer *peer)
+{
+	/* The round trip is rounded down, because each new length needs a probe. */
+	uint64_t length = totem_verdict_ns(&t->timing) + t->timing.probe_ns
+	    + 2 * peer->distance.round_trip_ns / TELL_NS * TELL_NS;
+
+	return length < LEASE_NS_MAX ? length : LEASE_NS_MAX;
+}
+
+bool
+lease_is_new(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	return nodebits_has(&t->ring[t->installed].set, slot)
+	    && peer->lease.granted_ns != length_ns(t, peer) && !peer->lease.denied
+	    && t->now_ns < peer->lease.since_ns + t->timing.silence_ns;
+}
+
+/* Answers to earlier probes do not count any more. */
+void
+lease_begin(struct totem *t, uint32_t slot)
+{
+	struct lease *lease = &t->peer[slot].lease;
+
+	lease->since_ns = t->now_ns;
+	lease->granted_ns = 0;
+	lease->denied = false;
+}
+
+uint64_t
+lease_ask(struct totem *t, uint32_t slot)
+{
+	struct lease *lease = &t->peer[slot].lease;
+
+	if (!nodebits_has(&totem_installed(t)->set, slot))
+		return 0;
+	if (lease->asked_ns != length_ns(t, &t->peer[slot]))
+		lease_begin(t, slot);
+	lease->asked_ns = length_ns(t, &t->peer[slot]);
+	return lease->asked_ns;
+}
+
+static void
+renew(struct lease *lease, uint64_t from_ns)
+{
+	if (from_ns > lease->renewed_ns)
+		lease->renewed_ns = from_ns;
+	if (from_ns + lease->granted_ns > lease->until_ns)
+		lease->until_ns = from_ns + lease->granted_ns;
+}
+
+/* A node of a released version promises nothing.  Its answer is the best that we can get. */
+void
+lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
+{
+	struct lease *lease = &t->peer[slot].lease;
+
+	if (!nodebits_has(&totem_installed(t)->set, slot) || answer->sent_ns < lease->since_ns)
+		return;
+	lease->denied = answer->complete && answer->lease_ns != lease->asked_ns;
+	if (lease->denied)
+		return;
+	lease->granted_ns = lease->asked_ns;
+	renew(lease, answer->sent_ns);
+}
+
+void
+lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
+{
+	const struct ring *ring = &t->ring[t->installed];
+
+	probe->ring_seq = ring->id.seq;
+	probe->released = !nodebits_has(&ring->set, slot)
+	    && t->peer[slot].lease.until_ns <= t->now_ns;
+}
+
+void
+leases_release(struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		struct lease *lease = &t->peer[slot].lease;
+
+		if (nodebits_has(&totem_installed(t)->set, slot) || lease->until_ns == 0)
+			continue;
+		lease->until_ns = 0;
+		detector_ask(t, slot);
+	}
+}
+
+/* --- promises that we give --- */
+
+/* The promise also covers the tokens that come too soon to renew it. */
+static uint64_t
+promise_ns(uint64_t length)
+{
+	return length + length / DRIFT_PART + TELL_NS + RENEW_NS;
+}
+
+static void
+promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
+{
+	struct totem_promise *entry = &t->promises->entry[slot];
+	const uint64_t length = t->peer[slot].lease.promised_ns;
+	const uint64_t until_ns = t->now_ns + promise_ns(length);
+
+	cs_assert(length > 0 && length <= LEASE_NS_MAX && !t->peer[slot].ended);
+	entry->node_id = t->peer[slot].node_id;
+	if (ring_seq > entry->ring_seq)
+		entry->ring_seq = ring_seq;
+	if (until_ns > entry->until_ns)
+		entry->until_ns = until_ns;
+}
+
+uint64_t
+lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	struct peer *peer = &t->peer[slot];
+
+	if (probe->lease_ns == 0 || probe->lease_ns > LEASE_NS_MAX || peer->ended
+	    || !peer_is_member(t, slot)
+	    || (probe->sent_ns < peer->lease.request_ns
+	    && probe->lease_ns != peer->lease.promised_ns))
+		return 0;
+	if (probe->sent_ns > peer->lease.request_ns)
+		peer->lease.request_ns = probe->sent_ns;
+	peer->lease.promised_ns = probe->lease_ns;
+	promise(t, slot, probe->ring_seq);
+	return probe->lease_ns;
+}
+
+void
+lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
+{
+	struct lease *lease = &t->peer[slot].lease;
+
+	if (lease->promised_ns != 0)
+		promise(t, slot, totem_current(t)->id.seq);
+	if (lease->granted_ns != 0 && passed_ns != 0
+	    && nodebits_has(&totem_installed(t)->set, slot))
+		renew(lease, passed_ns);
+}
+
+void
+lease_holder_end(struct totem *t, uint32_t slot)
+{
+	t->promises->entry[slot].until_ns = 0;
+	t->peer[slot].lease.promised_ns = t->peer[slot].lease.request_ns = 0;
+}
+
+/* A frame from before our last promise comes from an older ring. */
+void
+lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	struct totem_promise *entry = &t->promises->entry[slot];
+
+	if (probe->released && probe->ring_seq > entry->ring_seq)
+		entry->until_ns = 0;
+}
+
+/* The daemon before us had other slots.  A node that is not in the list any more is off. */
+void
+promises_inherit(struct totem *t)
+{
+	const struct totem_promises before = *t->promises;
+	struct totem_promises now = { .entry[SELF].until_ns = 0 };
+
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		const struct totem_promise *entry = &before.entry[i];
+		uint32_t slot = peer_slot(t, entry->node_id);
+
+		if (entry->until_ns <= t->now_ns || entry->node_id == 0)
+			continue;
+		if (slot == NO_SLOT && t->config.learn_peers)
+			slot = peer_add(t, entry->node_id, false);
+		if (slot != NO_SLOT && slot != SELF)
+			now.entry[slot] = *entry;
+	}
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const uint64_t until_ns = t->config.promises_since_ns
+		    + promise_ns(length_ns(t, &t->peer[slot]));
+
+		now.entry[slot].node_id = t->peer[slot].node_id;
+		if (t->config.promises_since_ns != 0 && now.entry[slot].until_ns < until_ns)
+			now.entry[slot].until_ns = until_ns;
+	}
+	*t->promises = now;
+}
+
+/* --- the host's questions --- */
+
+uint64_t
+totem_lease_ns(const struct totem *t, uint32_t node_id)
+{
+	uint32_t slot = peer_slot(t, node_id);
+
+	return slot == SELF ? NEVER : slot == NO_SLOT ? 0 : t->peer[slot].lease.until_ns;
+}
+
+uint64_t
+totem_promised_ns(const struct totem *t)
+{
+	uint64_t until_ns = 0;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if ((t->state == TOTEM_IDLE || !nodebits_has(&t->ring[t->installed].set, slot))
+		    && t->promises->entry[slot].until_ns > until_ns)
+			until_ns = t->promises->entry[slot].until_ns;
+	return until_ns;
+}
+
+bool
+totem_has_ended(const struct totem *t, uint32_t node_id)
+{
+	uint32_t slot = peer_slot(t, node_id);
+
+	return slot != NO_SLOT && t->peer[slot].ended;
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Keeps nodes with an older configuration out.  Probes and their answers tell the version of the
+ * sender's configuration, and the weight of its ring.  We refuse a node outside our ring whose
+ * version is lower than that of a member, unless its ring weighs more than ours.  Then that ring is
+ * the one that runs, and we are the newcomers who got the new file first.
+ *
+ * A node that is refused hears no other node, so it stays alone.  That ends when its version changes,
+ * or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
+ */
+#include "exec/totem/internal.h"
+
+#define KNOWN_NS	SEC_NS		/* how long the content of a probe counts */
+#define WEIGHT_QUORATE	0x8000u
+
+/* The highest version in our ring. */
+static uint64_t
+ring_version(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	uint64_t version = t->peer[SELF].version;
+
+	for (size_t i = 0; i < ring->member_count && version != 0; i++)
+		if (t->peer[ring->slot[i]].version > version)
+			version = t->peer[ring->slot[i]].version;
+	return version;
+}
+
+/* Quorum counts first, then the members that still answer, and then whether we ever had any. */
+static uint16_t
+weight(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	uint32_t sum = (t->quorate ? WEIGHT_QUORATE : 0) + t->had_company;
+
+	for (size_t i = 0; i < ring->member_count; i++)
+		sum += t->peer[ring->slot[i]].lease.until_ns > t->now_ns ? 2 : 0;
+	return totem_newer_version(t) != 0 ? 0 : (uint16_t) sum;
+}
+
+static bool
+is_known(const struct totem *t, const struct peer *peer, uint64_t span_ns)
+{
+	return peer->version_ns != 0 && t->now_ns - peer->version_ns < span_ns;
+}
+
+static bool
+refuses(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	return peer->version != 0 && !peer_is_member(t, slot) && is_known(t, peer, KNOWN_NS)
+	    && peer->version < ring_version(t) && peer->weight <= weight(t);
+}
+
+bool
+outdated_keeps_apart(const struct totem *t, uint32_t slot)
+{
+	if (t->peer[SELF].version == 0)
+		return false;
+	return totem_newer_version(t) != 0 || (!peer_is_member(t, slot)
+	    && (!is_known(t, &t->peer[slot], KNOWN_NS) || refuses(t, slot)));
+}
+
+/* A node outside our ring has sent its status. */
+void
+outdated_ask(struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	if (t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
+	    && t->now_ns >= peer->asked_ns + RATE_LIMIT_NS)
+		detector_ask(t, slot);
+}
+
+void
+outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
+{
+	probe->version = t->peer[SELF].version;
+	probe->weight = weight(t);
+	probe->newer_version = refuses(t, slot) ? ring_version(t) : 0;
+}
+
+void
+outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	struct peer *peer = &t->peer[slot];
+	const uint64_t own = t->peer[SELF].version;
+
+	peer->version = probe->version;
+	peer->weight = probe->weight;
+	peer->version_ns = t->now_ns;
+	if (refuses(t, slot))
+		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
+	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot)) {
+		t->newer_version = probe->newer_version;
+		t->newer_until_ns = t->now_ns + 2 * KNOWN_NS;
+		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
+		if (t->state != TOTEM_GATHER && (t->state != TOTEM_OPERATIONAL
+		    || totem_installed(t)->member_count > 1))
+			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
+	}
+	if (own != 0)
+		gather_evaluate(t);
+}
+
+void
+totem_standing(struct totem *t, uint64_t version, bool quorate)
+{
+	t->quorate = quorate;
+	if (version == t->peer[SELF].version)
+		return;
+	/* The members change their versions at the same place in the order. */
+	for (size_t i = 0; i < t->peer_count; i++)
+		t->peer[i].version = t->peer[i].version_ns = 0;
+	t->peer[SELF].version = version;
+	t->newer_until_ns = 0;
+}
+
+uint64_t
+totem_newer_version(const struct totem *t)
+{
+	return t->now_ns < t->newer_until_ns ? t->newer_version : 0;
+}
