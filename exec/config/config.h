@@ -146,6 +146,7 @@ struct config {
 	uint64_t cipher;		/* enum config_cipher, never CONFIG_CIPHER_UNSET */
 	unsigned int cipher_line;	/* that asks for it */
 	struct config_link link;	/* the one in use */
+	bool token_written;		/* the file has a line for it */
 	struct totem_timing timing;
 };
 
@@ -189,6 +190,9 @@ int config_load_text(struct config *config, const char *file, struct config_repo
 /* Settings of the section quorum that contradict each other; `text` is the file's. */
 void config_check_votes(const struct config *config, const char *file, const char *text, size_t len,
     struct config_reports *reports);
+
+/* One line that says how long a node may be silent, and how to change that. */
+void config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX]);
 
 /* Parts of config_finish(). */
 void config_finish_nodes(struct config *config, const char *file, struct config_reports *reports);

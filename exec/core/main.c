@@ -54,7 +54,12 @@ verdict_print(const struct daemon *d, int result)
 {
 	const char *file = d->options->config_file;
 	size_t count = d->reports.error_count;
+	char timing[CONFIG_TEXT_MAX];
 
+	if (starts(result)) {
+		config_timing_text(&d->config, timing);
+		fprintf(stderr, "corosync: %s\n", timing);
+	}
 	if (!starts(result))
 		fprintf(stderr, "corosync: the daemon does not start with %s: %zu error%s\n", file,
 		    count, count == 1 ? "" : "s");
@@ -271,7 +276,7 @@ recorder_start(const struct daemon *d)
 static enum process_exit
 life(struct daemon *d)
 {
-	char ident[INSTANCE_SERVICE_MAX];
+	char ident[INSTANCE_SERVICE_MAX], timing[CONFIG_TEXT_MAX];
 	enum process_exit status = lock_begin(d);
 	int r;
 
@@ -295,6 +300,8 @@ life(struct daemon *d)
 	notify_starting(d->ready_fd >= 0);
 	reports_log(&d->reports);
 	config_reports_done(&d->reports);
+	config_timing_text(&d->config, timing);
+	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", timing);
 	status = daemon_run(d);
 	log_line(LOG_SUBSYS_MAIN, status == PROCESS_EXIT_DONE ? LOG_NOTICE : LOG_ERR,
 	    "Corosync Cluster Engine exiting with status %d%s.", (int) status,

@@ -23,7 +23,11 @@ void
 reload_settings_take(struct reload *reload, const struct config *next)
 {
 	struct daemon *d = reload->daemon;
+	char text[CONFIG_TEXT_MAX];
 
+	config_timing_text(next, text);
+	if (totem_verdict_ns(&next->timing) != totem_verdict_ns(&d->config.timing))
+		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", text);
 	nodes_change(d, next, &reload->local.address);
 	config_change_take(&d->config, next);
 	if (d->shell != NULL)
@@ -110,6 +114,7 @@ static void
 settings_read(struct reload *reload, struct config *config, struct config_reports *reports)
 {
 	struct config *defaults = malloc(sizeof *defaults);
+	struct cs_value token;
 
 	if (defaults == NULL)
 		return;
@@ -127,6 +132,7 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 		value_take(reload, config, row, row->scope == CONFIG_SCOPE_LOG
 		    ? (void *) &config->log : (void *) config, key, reports);
 	}
+	config->token_written = kv_get(reload->daemon->store, "totem.token", &token) == 0;
 	subsystems_take(reload, config, reports);
 }
 
