@@ -37,9 +37,4 @@ config_finish_quorum(const struct config *config, const char *file, struct confi
 		config_report(reports, CONFIG_WARNING, file, line, "quorum.provider: '%.100s' is "
 		    "not known, so each part of a divided cluster provides service; allowed: "
 		    PROVIDER, config->quorum_provider);
-	else if (config->node_count == 0
-	    && config_key_line(config, "quorum", "expected_votes") == 0)
-		config_report(reports, CONFIG_WARNING, file, line, "quorum.expected_votes is "
-		    "missing, so each part of a divided cluster provides service; without a node "
-		    "list it says how many votes there are");
 }

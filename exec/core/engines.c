@@ -118,12 +118,15 @@ barrier_send(struct engines *set)
 	uint8_t data[SYNC_BARRIER_BYTES_MAX], head[ENGINES_HEAD_BYTES];
 	struct buf_writer out = buf_writer(head, sizeof head);
 	struct totem_part part[2] = { { head, sizeof head }, { data, 0 } };
+	int r;
 
 	part[1].len = sync_barrier(&set->sync, data);
 	buf_put_u16(&out, ENGINES_SYNC_SERVICE);
 	buf_put_u16(&out, 0);
-	return totem_submit_parts(set->config.totem, shell_now_ns(), TOTEM_QUEUE_SYNC,
-	    TOTEM_AGREED, part, 2, NULL);
+	r = totem_submit_parts(set->config.totem, shell_now_ns(), TOTEM_QUEUE_SYNC, TOTEM_AGREED,
+	    part, 2, NULL);
+	set->sent_count += r == 0;
+	return r;
 }
 
 static void
@@ -132,8 +135,8 @@ activated(struct engines *set)
 	set->open_wanted = true;
 	hold(set, false);
 	if (!set->quiet || !set->was_ready)
-		engines_log(set, "SYNC", LOG_NOTICE,
-		    "Completed service synchronization, ready to provide service.");
+		engines_log(set, "SYNC", LOG_NOTICE, "Completed service synchronization, ready to "
+		    "provide service%s.", set->quorum.quorate ? "" : " when there is quorum");
 	if (!set->was_ready)
 		set->config.ready(set->config.host);
 	set->was_ready = true;
@@ -398,6 +401,7 @@ engines_wait(struct engines *set, uint64_t now_ns)
 bool
 engines_turn(struct engines *set, uint64_t now_ns)
 {
+	const uint64_t sent_count = set->sent_count;
 	bool input = false;
 
 	if (set->open_wanted) {
@@ -415,10 +419,11 @@ engines_turn(struct engines *set, uint64_t now_ns)
 		input = true;
 	}
 	input = brake(set, now_ns) || input;
+	engines_standing(set);
 	input = engines_expire(set, now_ns) || input;
 	sync_retry(&set->sync);
 	drive(set);
 	feed(set);
 	engines_report(set);
-	return input;
+	return input || set->open_wanted || set->sent_count != sent_count;
 }

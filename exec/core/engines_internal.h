@@ -49,6 +49,7 @@ struct engines {
 	size_t count;
 	int fatal;			/* 0, or -errno: why we cannot run at all */
 	struct sync sync;
+	uint64_t sent_count;		/* messages of all engines, and barriers */
 	bool gather_wanted;		/* a new ring, by command */
 	bool open_wanted;		/* all active: open the application queue */
 	bool held;			/* clients wait for the synchronisation */
@@ -60,6 +61,9 @@ struct engines {
 	struct cs_member transitional[TOTEM_NODES_MAX], regular[TOTEM_NODES_MAX];
 	struct cs_configuration transitional_config, regular_config;
 	struct cs_quorum quorum;	/* as the last quorum_set() said */
+	struct cs_quorum quorum_unsure;	/* the same without quorum */
+	bool quorum_ended;		/* during this synchronisation; engines must be told */
+	uint64_t newer_version;		/* as CS_KEY_OUTDATED has it */
 	char quorum_provider[64];
 	bool quorum_is_new;		/* engines have not heard of it yet */
 	bool no_quorum_told;		/* the log says that there is no provider */
@@ -117,6 +121,12 @@ void host_timer(struct cs_host *host, uint64_t at_ns);
 uint16_t host_peer_version(const struct cs_host *host, uint32_t node_id);
 void host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum);
 const struct cs_quorum *host_quorum(const struct cs_host *host);
+uint64_t host_lease_ns(const struct cs_host *host, uint32_t node_id);
+uint64_t host_promised_ns(const struct cs_host *host);
+bool host_has_ended(const struct cs_host *host, uint32_t node_id);
+bool host_peer_is_done(const struct cs_host *host, uint32_t node_id);
+/* Tell the ring how this node stands, and the engines whether it is outdated. */
+void engines_standing(struct engines *set);
 /* Call expire() where a timer has ended.  True: there was one. */
 bool engines_expire(struct engines *set, uint64_t now_ns);
 /* Tell all engines about quorum: now, or only if it changed and they are active. */

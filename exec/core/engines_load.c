@@ -47,7 +47,7 @@ descriptor_copy(const struct cs_engine *from, struct cs_engine *ret_engine)
 	size_t size = offsetof(struct cs_engine, size);
 
 	memset(ret_engine, 0, sizeof *ret_engine);
-	if (from->abi == CS_ENGINE_ABI_2) {
+	if (from->abi == CS_ENGINE_ABI_2 || from->abi == CS_ENGINE_ABI_3) {
 		size = from->size;
 		/* Members that we do not know do no harm if they are not used. */
 		if (size > sizeof *from && is_zero((const uint8_t *) from + sizeof *from,

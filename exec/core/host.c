@@ -95,6 +95,7 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 	if (queue == TOTEM_QUEUE_APP && set->config.latency != NULL)
 		latency_sent(set->config.latency, number, now_ns);
 	host->sent_count++;
+	set->sent_count++;
 	set->config.wake(set->config.host);
 	return 0;
 }
@@ -383,6 +384,10 @@ const struct cs_host_ops host_ops = {
 	.config_use = host_config_use,
 	.config_common = host_config_common,
 	.record = host_record,
+	.lease_ns = host_lease_ns,
+	.promised_ns = host_promised_ns,
+	.has_ended = host_has_ended,
+	.peer_is_done = host_peer_is_done,
 };
 
 /* ---- reports of the connections ---- */

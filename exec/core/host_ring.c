@@ -2,14 +2,16 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * What engines share about the ring beyond messages: their timers, the versions of their peers,
- * quorum, and the good-bye.
+ * quorum with its leases, and the good-bye.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/config/config.h"
 #include "exec/core/engines_internal.h"
+#include "exec/core/shell.h"
 
 void
 host_timer(struct cs_host *host, uint64_t at_ns)
@@ -55,11 +57,68 @@ host_peer_version(const struct cs_host *host, uint32_t node_id)
 	return sync_version(&host->set->sync, node_id, host->engine.service_id);
 }
 
+bool
+host_peer_is_done(const struct cs_host *host, uint32_t node_id)
+{
+	return sync_has_seen(&host->set->sync, node_id);
+}
+
+uint64_t
+host_lease_ns(const struct cs_host *host, uint32_t node_id)
+{
+	return engines_have_no_ring(host->set) ? 0 : totem_lease_ns(host->set->config.totem, node_id);
+}
+
+uint64_t
+host_promised_ns(const struct cs_host *host)
+{
+	return engines_have_no_ring(host->set) ? 0 : totem_promised_ns(host->set->config.totem);
+}
+
+bool
+host_has_ended(const struct cs_host *host, uint32_t node_id)
+{
+	return !engines_have_no_ring(host->set) && totem_has_ended(host->set->config.totem, node_id);
+}
+
+void
+engines_standing(struct engines *set)
+{
+	uint64_t version;
+
+	totem_standing(set->config.totem, set->config.config->config_version,
+	    set->quorum.provider != NULL && set->quorum.quorate);
+	version = totem_newer_version(set->config.totem);
+	if (version == set->newer_version)
+		return;
+	if (version == 0)
+		(void) kv_remove(set->config.store, KV_DAEMON, CS_KEY_OUTDATED);
+	if (version == 0 || kv_set_u64(set->config.store, CS_KEY_OUTDATED, version) == 0)
+		set->newer_version = version;
+}
+
+static bool
+is_unsure(const struct cs_quorum *quorum)
+{
+	return quorum->quorate && quorum->until_ns != 0 && quorum->until_ns <= shell_now_ns();
+}
+
+/* Has only the time moved forward, before any program could see it pass? */
+static bool
+is_renewal(const struct cs_quorum *before, const struct cs_quorum *now)
+{
+	return now->until_ns != before->until_ns && !is_unsure(before)
+	    && now->quorate == before->quorate && now->ring.seq == before->ring.seq
+	    && now->expected_votes == before->expected_votes
+	    && now->total_votes == before->total_votes && now->quorum_votes == before->quorum_votes;
+}
+
 /* The name is copied, because the engine that owns the text may be unloaded later. */
 void
 host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 {
 	struct engines *set = host->set;
+	const struct cs_quorum before = set->quorum;
 	size_t size = quorum->size < sizeof set->quorum ? quorum->size : sizeof set->quorum;
 
 	memset(&set->quorum, 0, sizeof set->quorum);
@@ -70,13 +129,32 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		    quorum->provider);
 		set->quorum.provider = set->quorum_provider;
 	}
-	set->quorum_is_new = true;
+	set->quorum_unsure = set->quorum;
+	set->quorum_unsure.quorate = false;
+	set->quorum_is_new |= !is_renewal(&before, &set->quorum);
+	set->quorum_ended |= before.quorate && before.until_ns != 0 && !set->quorum.quorate;
 }
 
 const struct cs_quorum *
 host_quorum(const struct cs_host *host)
 {
-	return &host->set->quorum;
+	return is_unsure(&host->set->quorum) ? &host->set->quorum_unsure : &host->set->quorum;
+}
+
+/* `all`: also the engines that synchronise and serve no clients meanwhile. */
+static void
+quorum_tell(struct engines *set, bool all)
+{
+	set->quorum_ended = false;
+	for (size_t i = 0; i < set->count; i++) {
+		const struct cs_engine *engine = &set->host[i]->engine;
+
+		if (engine->quorum == NULL || !(all || engine->sync_process == NULL
+		    || (engine->flags & CS_ENGINE_ALWAYS) != 0))
+			continue;
+		engine_calling(set->host[i], CALL_QUORUM);
+		engine->quorum(set->host[i]->instance, &set->quorum);
+	}
 }
 
 void
@@ -88,20 +166,19 @@ engines_quorum(struct engines *set)
 		engines_log(set, "QUORUM", LOG_NOTICE, "No quorum provider is configured, so each "
 		    "part of a divided cluster continues; see votequorum(5).");
 	}
-	for (size_t i = 0; i < set->count; i++)
-		if (set->host[i]->engine.quorum != NULL) {
-			engine_calling(set->host[i], CALL_QUORUM);
-			set->host[i]->engine.quorum(set->host[i]->instance, &set->quorum);
-		}
+	quorum_tell(set, /* all= */ true);
 }
 
 /* Reports the decision of the quorum provider as soon as its function has returned.  During a
- * synchronisation all engines get the report after the last activation. */
+ * synchronisation all engines get the report after the last activation, but the end of a lease
+ * cannot wait for that. */
 void
 engines_quorum_look(struct engines *set)
 {
 	if (set->quorum_is_new && engines_active(set))
 		engines_quorum(set);
+	else if (set->quorum_ended && !set->quorum.quorate)
+		quorum_tell(set, /* all= */ false);
 }
 
 /* The engine's last messages keep their order, because all earlier ones were sent before. */

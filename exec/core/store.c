@@ -146,6 +146,9 @@ key_is_valid(const char *key)
 static bool
 is_protected(const struct kv *store, const char *key, bool removing)
 {
+	/* Of the node list, the quorum provider follows the votes. */
+	if (begins(key, "nodelist.node.") && strcmp(strrchr(key, '.'), ".quorum_votes") == 0)
+		return false;
 	for (size_t i = 0; i < store->protected_count; i++) {
 		const struct kv_protection *p = &store->protected[i];
 

@@ -205,18 +205,30 @@ sync_deliver(struct sync *s, uint32_t node_id, const uint8_t *data, size_t len,
 	return note;
 }
 
+static const struct sync_peer *
+peer_find(const struct sync *s, uint32_t node_id)
+{
+	for (size_t i = 0; i < s->member_count; i++) {
+		if (s->members[i] == node_id && s->seen[i])
+			return &s->peers[i];
+	}
+	return NULL;
+}
+
+bool
+sync_has_seen(const struct sync *s, uint32_t node_id)
+{
+	return peer_find(s, node_id) != NULL;
+}
+
 uint16_t
 sync_version(const struct sync *s, uint32_t node_id, uint16_t service_id)
 {
-	for (size_t i = 0; i < s->member_count; i++) {
-		const struct sync_engine *engine;
+	const struct sync_peer *peer = peer_find(s, node_id);
+	const struct sync_engine *engine = peer == NULL ? NULL
+	    : engine_find(peer->engines, peer->count, service_id);
 
-		if (s->members[i] != node_id || !s->seen[i])
-			continue;
-		engine = engine_find(s->peers[i].engines, s->peers[i].count, service_id);
-		return engine == NULL ? 0 : engine->version;
-	}
-	return 0;
+	return engine == NULL ? 0 : engine->version;
 }
 
 static enum sync_do

@@ -102,6 +102,8 @@ void sync_regular(struct sync *sync, const struct totem_ring_id *ring,
 enum sync_note sync_deliver(struct sync *sync, uint32_t node_id, const uint8_t *data, size_t len,
     uint16_t *ret_service);
 
+/* Was the barrier of that member delivered? */
+bool sync_has_seen(const struct sync *sync, uint32_t node_id);
 /* The version of an engine on that member; 0: it has none, or its barrier was not delivered. */
 uint16_t sync_version(const struct sync *sync, uint32_t node_id, uint16_t service_id);
 

@@ -7,7 +7,8 @@
  *
  * Clients get events only from the hook quorum().  The daemon calls it after each synchronisation,
  * when the process groups have their new view and before messages of the new ring are sent.  That
- * gives the order of events that quorum_overview(3) promises.
+ * gives the order of events that quorum_overview(3) promises.  When quorum ends in between, the event
+ * belongs to the last ring that clients know.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -32,6 +33,7 @@ struct client {				/* has called trackstart */
 	LIST_ENTRY(client) link;
 	struct cs_conn *conn;
 	bool changes;			/* it wants to know them, not only the present state */
+	bool was_unsure;		/* its last event said less than the others know */
 };
 
 struct quorum {
@@ -39,6 +41,7 @@ struct quorum {
 	const struct cs_host_ops *ops;
 	struct cs_ring_id next_ring;	/* of the last configuration */
 	struct nodes next;
+	struct nodes stayed;		/* members that were in each configuration since `ring` */
 	struct cs_ring_id ring;		/* the last ring that was activated, as clients know it */
 	struct nodes members;
 	bool quorate;
@@ -84,17 +87,25 @@ event_nodes(struct quorum *quorum, const struct client *client, const struct nod
 }
 
 static void
-event_quorum(struct quorum *quorum, const struct client *client)
+event_quorum(struct quorum *quorum, struct client *client, bool quorate)
 {
 	const struct quorum_wire_quorum head = {
 		.ring_seq = quorum->ring.seq,
 		.ring_rep = quorum->ring.rep,
-		.quorate = quorum->quorate,
+		.quorate = quorate,
 		.member_count = (uint32_t) quorum->members.count,
 	};
 	const struct iovec iov[2] = { part(&head, sizeof head), part_nodes(&quorum->members) };
 
+	client->was_unsure = quorate != quorum->quorate;
 	(void) quorum->ops->event(quorum->host, client->conn, QUORUM_EVENT_QUORUM, iov, 2);
+}
+
+/* Events may wait for a moment when the leases have ended, but answers never do. */
+static bool
+is_sure(const struct quorum *quorum)
+{
+	return quorum->quorate && quorum->ops->quorum(quorum->host)->quorate;
 }
 
 /* --- the ring --- */
@@ -116,15 +127,15 @@ nodes_without(const struct nodes *all, const struct nodes *some)
 }
 
 /* Clients have never seen rings whose synchronisation was aborted.  The difference covers these,
- * too. */
+ * too.  A node that left and came back is in both lists. */
 static void
 ring_activate(struct quorum *quorum)
 {
-	const struct nodes joined = nodes_without(&quorum->next, &quorum->members);
-	const struct nodes left = nodes_without(&quorum->members, &quorum->next);
+	const struct nodes joined = nodes_without(&quorum->next, &quorum->stayed);
+	const struct nodes left = nodes_without(&quorum->members, &quorum->stayed);
 	const struct client *client;
 
-	quorum->members = quorum->next;
+	quorum->members = quorum->stayed = quorum->next;
 	quorum->ring = quorum->next_ring;
 	LIST_FOREACH(client, &quorum->trackers, link)
 		if (client->changes)
@@ -152,18 +163,18 @@ static void
 quorum_quorum(void *instance, const struct cs_quorum *result)
 {
 	struct quorum *quorum = instance;
-	const bool new_ring = quorum->ring.seq != quorum->next_ring.seq
-	    || quorum->ring.rep != quorum->next_ring.rep
-	    || quorum->ring.nonce != quorum->next_ring.nonce;
-	const struct client *client;
+	const bool new_ring = quorum->ops->is_active(quorum->host)
+	    && (quorum->ring.seq != quorum->next_ring.seq || quorum->ring.rep != quorum->next_ring.rep
+	    || quorum->ring.nonce != quorum->next_ring.nonce);
+	struct client *client;
+	bool changed;
 
 	if (new_ring)
 		ring_activate(quorum);
-	if (!result_take(quorum, result) && !new_ring)
-		return;
+	changed = result_take(quorum, result) || new_ring;
 	LIST_FOREACH(client, &quorum->trackers, link) {
-		if (client->changes)
-			event_quorum(quorum, client);
+		if (client->changes && (changed || (client->was_unsure && is_sure(quorum))))
+			event_quorum(quorum, client, quorum->quorate);
 	}
 }
 
@@ -171,13 +182,16 @@ static void
 quorum_confchg(void *instance, const struct cs_configuration *configuration)
 {
 	struct quorum *quorum = instance;
+	struct nodes members = { .count = 0 }, gone;
 
+	for (size_t i = 0; i < configuration->member_count && i < NODES_MAX; i++)
+		members.id[members.count++] = configuration->members[i].node_id;
+	gone = nodes_without(&quorum->stayed, &members);
+	quorum->stayed = nodes_without(&quorum->stayed, &gone);
 	if (configuration->kind != CS_CONFIG_REGULAR)
 		return;
 	quorum->next_ring = configuration->ring;
-	quorum->next.count = 0;
-	for (size_t i = 0; i < configuration->member_count && i < NODES_MAX; i++)
-		quorum->next.id[quorum->next.count++] = configuration->members[i].node_id;
+	quorum->next = members;
 	/* Otherwise the hook quorum() follows.  An engine that was loaded at run time gets the
 	 * present ring, whose synchronisation is over. */
 	if (quorum->ops->is_active(quorum->host))
@@ -212,7 +226,7 @@ call_state(const struct quorum *quorum, struct cs_conn *conn)
 		.error = CS_OK,
 		.type = quorum->ops->quorum(quorum->host)->provider != NULL ? QUORUM_SET
 		    : QUORUM_FREE,
-		.quorate = quorum->quorate,
+		.quorate = is_sure(quorum),
 	};
 
 	quorum->ops->reply(quorum->host, conn, &state, sizeof state);
@@ -238,12 +252,12 @@ client_obtain(struct quorum *quorum, struct cs_conn *conn)
 /* The present state, in which nobody joins or leaves.  It also comes with CS_TRACK_CHANGES alone:
  * programs of the 3.x generation wait for it. */
 static void
-event_present(struct quorum *quorum, const struct client *client)
+event_present(struct quorum *quorum, struct client *client)
 {
 	const struct nodes nobody = { .count = 0 };
 
 	event_nodes(quorum, client, &nobody, &nobody);
-	event_quorum(quorum, client);
+	event_quorum(quorum, client, is_sure(quorum));
 }
 
 static void

@@ -6,186 +6,98 @@
  */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <syslog.h>
 
 #include <corosync/votequorum.h>
 
-#include "exec/base/assert.h"
 #include "exec/engines/votequorum_engine.h"
 
-#define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */
+#define BOUND_LOOK_NS	(10 * VQ_MS_NS)	/* a lease may be given back at any time */
+#define LATE_NS		(50 * VQ_MS_NS)	/* a timer that is later shows a pause of this node */
+#define GRACE_NS	(100 * VQ_MS_NS)	/* for the leases to return after it */
+#define STICKY		(VQ_INFO_WAITED | VQ_INFO_REMEMBERS)	/* set on all members at once */
 
-/* --- nodes --- */
-
-struct vq_node *
-vq_node_find(struct vq *vq, uint32_t node_id)
-{
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].node_id == node_id)
-			return &vq->node[i];
-	}
-	return NULL;
-}
-
-/* The table has room for all members of a ring, and for as many others as fit. */
-static void
-absent_forget(struct vq *vq)
-{
-	size_t at = 0;
-
-	while (at < vq->node_count && vq->node[at].state == VOTEQUORUM_NODESTATE_MEMBER)
-		at++;
-	cs_assert(at < vq->node_count);
-	vq->node_count--;
-	memmove(&vq->node[at], &vq->node[at + 1], (vq->node_count - at) * sizeof vq->node[0]);
-}
-
-struct vq_node *
-vq_node_obtain(struct vq *vq, uint32_t node_id)
-{
-	struct vq_node *node = vq_node_find(vq, node_id);
-	size_t at;
-
-	if (node != NULL)
-		return node;
-	if (vq->node_count == VQ_NODES_MAX)
-		absent_forget(vq);
-	at = vq->node_count;
-	while (at > 0 && vq->node[at - 1].node_id > node_id)
-		at--;
-	memmove(&vq->node[at + 1], &vq->node[at], (vq->node_count - at) * sizeof vq->node[0]);
-	vq->node_count++;
-	vq->node[at] = (struct vq_node) { .node_id = node_id, .state = VOTEQUORUM_NODESTATE_DEAD };
-	return &vq->node[at];
-}
-
-size_t
-vq_members(const struct vq *vq, struct vq_member members[VQ_NODES_MAX])
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < vq->node_count; i++) {
-		const struct vq_node *node = &vq->node[i];
-
-		if (!node->heard)
-			continue;
-		members[count++] = (struct vq_member) {
-			.node_id = node->node_id,
-			.votes = node->votes,
-			.waited = (node->flags & VQ_INFO_WAITED) != 0,
-			.device_votes = (node->flags & VQ_INFO_DEVICE_VOTES) != 0
-			    && !vq->device_votes_expired,
-			.master_wins = (node->flags & VQ_INFO_MASTER_WINS) != 0,
-			.removed = node->removed,
-			.follows = (node->flags & VQ_INFO_FOLLOWS) != 0,
-		};
-	}
-	return count;
-}
-
-/* No member has announced that it will leave. */
-static bool
-all_stay(const struct vq *vq)
-{
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present && vq->node[i].leaving)
-			return false;
-	}
-	return true;
-}
+/* --- the flags of the members --- */
 
 uint32_t
 vq_own_flags(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
 
-	return (vq->waited ? VQ_INFO_WAITED : 0)
-	    | (vq->follows && all_stay(vq) ? VQ_INFO_FOLLOWS : 0)
+	return VQ_INFO_SETS | (vq->waited ? VQ_INFO_WAITED : 0)
+	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
+	    | (vq->outdated || vq->ops->promised_ns(vq->host) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
 	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
 	    | (device->alive ? VQ_INFO_DEVICE_ALIVE : 0)
-	    | (device->alive && device->votes ? VQ_INFO_DEVICE_VOTES : 0)
+	    | (vq_device_votes(vq) ? VQ_INFO_DEVICE_VOTES : 0)
 	    | (device->master_wins ? VQ_INFO_MASTER_WINS : 0);
+}
+
+void
+vq_state_look(struct vq *vq)
+{
+	const uint32_t flags = vq_own_flags(vq);
+
+	if (!vq->active)
+		return;
+	if (((flags ^ vq->announced) & ~STICKY) != 0)
+		vq_unsent_add(vq, VQ_UNSENT_STATE);
+	if ((flags & VQ_INFO_BOUND) != 0 && !vq->outdated)
+		vq_timer_set(vq, VQ_TIMER_LOOK, vq_now_ns(vq) + BOUND_LOOK_NS);
+}
+
+void
+vq_flag_all(struct vq *vq, uint32_t flag)
+{
+	vq->waited |= flag == VQ_INFO_WAITED;
+	vq->remembers |= flag == VQ_INFO_REMEMBERS;
+	for (size_t i = 0; i < vq->ring.count; i++)
+		vq->ring.member[i].flags |= flag;
 }
 
 /* --- the result --- */
 
-void
-vq_waited_set(struct vq *vq)
-{
-	vq->waited = true;
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].heard)
-			vq->node[i].flags |= VQ_INFO_WAITED;
-	}
-}
-
-uint32_t
-vq_votes_of(const struct vq *vq, const struct vq_node *node)
-{
-	const struct vq_voters *voters = vq->result.by_file && vq->settings.file != NULL
-	    ? vq->settings.file : &vq->record.current;
-
-	for (size_t i = 0; i < voters->count; i++) {
-		if (voters->voter[i].node_id == node->node_id)
-			return voters->voter[i].votes;
-	}
-	/* After a change, only the voters count. */
-	return voters->epoch > 0 && voters->count > 0 ? 0 : node->votes;
-}
-
-static bool
-result_equal(const struct vq_result *a, const struct vq_result *b)
-{
-	return a->quorate == b->quorate && a->waiting_for_all == b->waiting_for_all
-	    && a->expected_votes == b->expected_votes && a->total_votes == b->total_votes
-	    && a->quorum_votes == b->quorum_votes;
-}
-
+/* Remember the votes that an administrator gave to this node: the others may remove it from the
+ * voters while it is absent. */
 static void
-result_tell(struct vq *vq)
+votes_learn(struct vq *vq)
 {
-	const struct cs_quorum quorum = {
-		.size = sizeof quorum,
-		.provider = "corosync_votequorum",
-		.quorate = vq->result.quorate,
-		.ring = vq->ring,
-		.expected_votes = vq->result.expected_votes,
-		.total_votes = vq->result.total_votes,
-		.quorum_votes = vq->result.quorum_votes,
-	};
+	const struct vq_voters *voters = &vq->ring.record.current;
+	const struct vq_voter *own = vq_voter_find(voters, vq->own_id);
 
-	vq->ops->quorum_set(vq->host, &quorum);
+	if (own != NULL && voters->file == vq->settings.file.file
+	    && (voters->flags & VQ_FORCED) == 0)
+		vq->own_votes = own->votes;
 }
 
-/* Do all members have our configuration? */
+/* Do the members know all that a node must remember?  Where the voters change by themselves, only a
+ * ring that may change them does. */
 static bool
-config_is_common(const struct vq *vq)
+knows_all(const struct vq_ring *ring)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].heard && vq->node[i].config != vq->configured.config)
-			return false;
-	}
-	return true;
+	const uint32_t flags = ring->record.current.flags;
+
+	return (flags & VQ_FORCED) == 0
+	    && ((flags & (VQ_TIE_MOVES | VQ_SHRINKS)) == 0 || vq_may_change(ring));
 }
 
 void
 vq_compute(struct vq *vq)
 {
-	struct vq_member members[VQ_NODES_MAX];
-	const struct vq_result before = vq->result;
-	size_t count = vq_members(vq, members);
-
-	if (!vq->active)
+	if (!vq->active) {
+		vq_store(vq);
 		return;
-	vq_votes_learn(vq);
-	vq->settings.file = config_is_common(vq) ? &vq->configured : NULL;
-	vq->result = vq_decide(&vq->settings, &vq->record, members, count);
-	if (vq->result.quorate)
-		vq_waited_set(vq);
-	if (!result_equal(&before, &vq->result))
-		result_tell(vq);
-	else if (vq->report_ns != 0)
+	}
+	votes_learn(vq);
+	vq->result = vq_decide(&vq->ring);
+	if (vq->result.lack == VQ_LACK_NOTHING) {
+		vq_flag_all(vq, VQ_INFO_WAITED);
+		if (knows_all(&vq->ring))
+			vq_flag_all(vq, VQ_INFO_REMEMBERS);
+	}
+	vq_store(vq);
+	vq_lease_look(vq);
+	if (!vq->news && vq->timer[VQ_TIMER_REPORT] != 0)
 		vq_report(vq);
 	vq_keys_set(vq);
 }
@@ -196,151 +108,16 @@ vq_quorum(void *instance, const struct cs_quorum *quorum)
 	struct vq *vq = instance;
 
 	(void) quorum;
-	vq_report(vq);
-	vq_event_quorum(vq, NULL);
-	if (vq->expected_told != vq->result.expected_votes)
-		vq_event_expected(vq);
-	vq->expected_told = vq->result.expected_votes;
-}
-
-/* --- changes of the ring --- */
-
-/* A node that was removed from the node list has left.  One that left in good order is needed until
- * the voters have changed. */
-static void
-removed_forget(struct vq *vq)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (!vq->node[i].removed || vq->node[i].state != VOTEQUORUM_NODESTATE_DEAD)
-			vq->node[count++] = vq->node[i];
-	}
-	vq->node_count = count;
-}
-
-/* The same daemon is in the last ring and in the new one. */
-static bool
-node_stays(const struct vq_node *node, const struct cs_configuration *configuration)
-{
-	for (size_t i = 0; i < configuration->member_count; i++) {
-		if (configuration->members[i].node_id == node->node_id)
-			return node->present
-			    && configuration->members[i].incarnation == node->incarnation;
-	}
-	return false;
-}
-
-/* The new ring has no new members, and who is missing had announced that. */
-static bool
-ring_follows(const struct vq *vq, const struct cs_configuration *configuration)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (node_stays(&vq->node[i], configuration))
-			count++;
-		else if (vq->node[i].present && !vq->node[i].leaving)
-			return false;
-	}
-	return count == configuration->member_count;
-}
-
-static void
-members_set(struct vq *vq, const struct cs_configuration *configuration)
-{
-	for (size_t i = 0; i < vq->node_count; i++) {
-		struct vq_node *node = &vq->node[i];
-		bool stays = node_stays(node, configuration);
-
-		if (node->present)
-			node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING
-			    : VOTEQUORUM_NODESTATE_DEAD;
-		node->leaving = node->leaving && stays;
-		node->heard = node->confirmed = node->present = false;
-	}
-	for (size_t i = 0; i < configuration->member_count; i++) {
-		struct vq_node *node = vq_node_obtain(vq, configuration->members[i].node_id);
-
-		node->state = VOTEQUORUM_NODESTATE_MEMBER;
-		node->present = true;
-		node->incarnation = configuration->members[i].incarnation;
-	}
-}
-
-static void
-ring_begin(struct vq *vq, const struct cs_configuration *configuration)
-{
-	vq->ring = configuration->ring;
-	vq->follows = vq->follows && ring_follows(vq, configuration);
-	members_set(vq, configuration);
-	removed_forget(vq);
-	/* Nodes may have been restarted with another configuration since.  After a reload the
-	 * voters of the old one must agree to those of the new one. */
-	if (vq->record.current.epoch == 0 && vq->record.next.epoch == 0 && !vq->reloaded)
-		vq->record.current = vq->configured;
-	vq->newest_known = vq->proposing = vq->shrink_due = vq->device_votes_expired = false;
-	vq->unsent &= ~(VQ_UNSENT_PROPOSAL | VQ_UNSENT_CONFIRM);
-	vq->shrink_ns = 0;		/* set again when the new ring is synchronised */
-	vq_device_ring(vq);
-	vq_timer_set(vq);
-	vq_event_nodes(vq, NULL);
-}
-
-static void
-vq_confchg(void *instance, const struct cs_configuration *configuration)
-{
-	struct vq *vq = instance;
-	struct vq_member members[VQ_NODES_MAX];
-
-	if (configuration->kind == CS_CONFIG_REGULAR) {
-		ring_begin(vq, configuration);
+	if (!vq->news) {
+		vq_event_sure(vq);
 		return;
 	}
-	if (vq->active)
-		vq->follows = vq_may_change(&vq->settings, &vq->record, members,
-		    vq_members(vq, members));
-	/* A change that is not complete stays in the record, but no client waits for it. */
-	vq->active = false;
-	vq->report_ns = 0;
-	vq_requester_end(vq, CS_ERR_TRY_AGAIN);
-}
-
-static int
-vq_sync_process(void *instance)
-{
-	struct vq *vq = instance;
-	struct vq_message message = {
-		.type = VQ_MESSAGE_INFO, .ring = vq->ring, .votes = vq->own_votes,
-		.expected_votes = vq->configured.expected_votes, .config = vq->configured.config,
-		.record = vq->record,
-	};
-	uint8_t data[VQ_MESSAGE_BYTES_MAX];
-	struct iovec iov = { .iov_base = data };
-
-	if (vq_device_is_awaited(vq))
-		return -EAGAIN;
-	message.flags = vq_own_flags(vq);
-	iov.iov_len = vq_message_encode(&message, data);
-	return vq->ops->multicast(vq->host, CS_AGREED, &iov, 1);
-}
-
-static void
-vq_sync_activate(void *instance)
-{
-	struct vq *vq = instance;
-
-	if (vq->newest_known)
-		vq->record = vq->newest;
-	vq->active = true;
-	vq_compute(vq);
-	result_tell(vq);		/* also when it is the same: the ring is new */
-	/* The quorum device may have voted after vq_sync_process(). */
-	if (vq_node_find(vq, vq->own_id)->flags != vq_own_flags(vq))
-		vq->unsent |= VQ_UNSENT_STATE;
-	vq->shrink_ns = vq->settings.last_man_standing
-	    ? vq->ops->now_ns(vq->host) + vq->shrink_window_ns : 0;
-	vq_timer_set(vq);
+	vq->news = false;
+	vq_report(vq);
+	vq_event_quorum(vq, NULL);
+	if (vq->expected_told != vq->told.expected_votes)
+		vq_event_expected(vq);
+	vq->expected_told = vq->told.expected_votes;
 }
 
 static void
@@ -348,6 +125,7 @@ vq_room(void *instance)
 {
 	struct vq *vq = instance;
 
+	vq_state_look(vq);
 	vq_propose_due(vq);
 	vq_flush(vq);
 }
@@ -355,31 +133,17 @@ vq_room(void *instance)
 /* --- ordered messages --- */
 
 static void
-deliver_info(struct vq *vq, struct vq_node *node, const struct vq_message *message)
-{
-	/* A late one of an earlier ring. */
-	if (message->ring.seq != vq->ring.seq || message->ring.rep != vq->ring.rep
-	    || message->ring.nonce != vq->ring.nonce)
-		return;
-	node->heard = true;
-	node->votes = message->votes;
-	node->expected_votes = message->expected_votes;
-	node->flags = message->flags;
-	node->config = message->config;
-	/* All members get these messages in the same order, so they choose the same one of two that
-	 * are equally new. */
-	if (!vq->newest_known || vq_record_is_newer(&message->record, &vq->newest))
-		vq->newest = message->record;
-	vq->newest_known = true;
-}
-
-static void
 deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *message)
 {
-	if (message->ring_seq != vq->ring.seq)
+	if (message->ring_seq != vq->ring_id.seq)
 		return;			/* a vote for an earlier ring */
-	node->flags = (message->flags & ~VQ_INFO_FOLLOWS)
-	    | (node->flags & (VQ_INFO_WAITED | VQ_INFO_FOLLOWS));
+	node->flags = message->flags;
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		struct vq_member *member = &vq->ring.member[i];
+
+		if (member->node_id == node->node_id)
+			member->flags = (message->flags & ~STICKY) | (member->flags & STICKY);
+	}
 	vq_compute(vq);
 	vq_propose_due(vq);
 }
@@ -387,13 +151,15 @@ deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *mess
 static void
 deliver_cancel(struct vq *vq)
 {
-	if (vq->settings.wait_for_all && !vq->result.quorate)
+	const bool waits = vq->settings.wait_for_all && vq->result.lack != VQ_LACK_NOTHING;
+
+	if (waits)
 		vq->ops->log(vq->host, LOG_NOTICE, "Waiting for all nodes was cancelled by an "
 		    "administrator.");
-	vq_waited_set(vq);
+	vq_flag_all(vq, VQ_INFO_WAITED);
 	vq_compute(vq);
 	/* The last line said that quorum waits for all nodes. */
-	if (vq->active && vq->settings.wait_for_all && !vq->result.quorate)
+	if (vq->active && waits && !vq->news)
 		vq_report(vq);
 	vq_propose_due(vq);
 }
@@ -415,9 +181,16 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 	}
 	switch (message.type) {
 	case VQ_MESSAGE_INFO:
-		deliver_info(vq, node, &message);
+		vq_deliver_info(vq, node, &message);
+		break;
+	case VQ_MESSAGE_SETS:
+		vq_deliver_sets(vq, node, &message);
 		break;
 	case VQ_MESSAGE_PROPOSE:
+		vq_voters_complete(&message.record.next, &vq->settings.file, &vq->ring.record);
+		vq_deliver_proposal(vq, node_id, &message.record.next);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
 		vq_deliver_proposal(vq, node_id, &message.record.next);
 		break;
 	case VQ_MESSAGE_CONFIRM:
@@ -433,6 +206,11 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 		node->state = VOTEQUORUM_NODESTATE_LEAVING;
 		node->leaving = true;
 		break;
+	case VQ_MESSAGE_RAISE:
+		vq->ring.raised_votes = message.expected_votes;
+		vq_compute(vq);
+		vq_propose_due(vq);
+		break;
 	}
 }
 
@@ -441,58 +219,71 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 static int
 vq_leave(void *instance)
 {
-	struct vq *vq = instance;
-	const struct vq_message message = { .type = VQ_MESSAGE_LEAVE };
-	uint8_t data[VQ_MESSAGE_BYTES_MAX];
-	struct iovec iov = { .iov_base = data };
+	const struct vq *vq = instance;
 
-	if (!vq->settings.allow_downscale)
+	if ((vq->settings.file.flags & VQ_DOWNSCALES) == 0)
 		return 0;
-	iov.iov_len = vq_message_encode(&message, data);
 	/* Safe: when it is delivered here, all others have it. */
-	return vq->ops->multicast(vq->host, CS_SAFE, &iov, 1) == 0 ? -EAGAIN : 0;
+	return vq_send(vq, CS_SAFE, &(struct vq_message) { .type = VQ_MESSAGE_LEAVE }) == 0
+	    ? -EAGAIN : 0;
 }
 
 /* --- time --- */
 
-void
-vq_timer_set(struct vq *vq)
+static uint64_t
+sooner(uint64_t a_ns, uint64_t b_ns)
 {
-	const uint64_t times[] = {
-		vq->shrink_ns, vq->store_ns, vq->request_ns, vq->device.expire_ns,
-		vq->pause_check_ns, vq->report_ns,
-	};
-	uint64_t at_ns = 0;
+	return a_ns == 0 || (b_ns != 0 && b_ns < a_ns) ? b_ns : a_ns;
+}
 
-	for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-		if (times[i] != 0 && (at_ns == 0 || times[i] < at_ns))
-			at_ns = times[i];
-	}
-	vq->ops->timer(vq->host, at_ns);
+void
+vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns)
+{
+	uint64_t first_ns = vq->device.expire_ns;
+
+	vq->timer[timer] = timer == VQ_TIMER_LOOK ? sooner(vq->timer[timer], at_ns) : at_ns;
+	for (size_t i = 0; i < VQ_TIMER_COUNT; i++)
+		first_ns = sooner(first_ns, vq->timer[i]);
+	vq->ops->timer(vq->host, first_ns);
+}
+
+/* Stops the timer if it is due.  `*ret_late_ns` gets since when. */
+static bool
+is_due(struct vq *vq, enum vq_timer timer, uint64_t now_ns, uint64_t *ret_late_ns)
+{
+	if (vq->timer[timer] == 0 || vq->timer[timer] > now_ns)
+		return false;
+	*ret_late_ns = now_ns - vq->timer[timer];
+	vq->timer[timer] = 0;
+	return true;
 }
 
 static void
 vq_expire(void *instance)
 {
 	struct vq *vq = instance;
-	uint64_t now_ns = vq->ops->now_ns(vq->host);
+	const uint64_t now_ns = vq_now_ns(vq);
+	uint64_t late_ns;
 
-	if (vq->store_ns != 0 && vq->store_ns <= now_ns) {
-		vq->store_ns = 0;
+	if (is_due(vq, VQ_TIMER_LEASE, now_ns, &late_ns) && late_ns > LATE_NS && vq->doubt_ns == 0)
+		vq->grace_ns = now_ns + GRACE_NS;
+	if (is_due(vq, VQ_TIMER_PAUSE, now_ns, &late_ns))
+		vq_pause_check(vq, late_ns);
+	if (is_due(vq, VQ_TIMER_STORE, now_ns, &late_ns))
 		vq_store(vq);
-	}
-	vq_pause_check(vq, now_ns);
-	vq_device_expire(vq, now_ns);
-	vq_report_expire(vq, now_ns);
-	if (vq->request_ns != 0 && vq->request_ns <= now_ns)
+	if (is_due(vq, VQ_TIMER_REPORT, now_ns, &late_ns))
+		vq_report_now(vq);
+	if (is_due(vq, VQ_TIMER_REQUEST, now_ns, &late_ns))
 		vq_requester_end(vq, CS_ERR_TIMEOUT);
-	if (vq->shrink_ns != 0 && vq->shrink_ns <= now_ns) {
-		vq->shrink_ns = 0;
+	if (is_due(vq, VQ_TIMER_SHRINK, now_ns, &late_ns)) {
 		vq->shrink_due = true;
 		vq_propose_due(vq);
 	}
+	(void) is_due(vq, VQ_TIMER_LOOK, now_ns, &late_ns);
+	vq_device_expire(vq, now_ns);
+	vq_state_look(vq);
 	vq_flush(vq);
-	vq_timer_set(vq);
+	vq_lease_look(vq);
 }
 
 /* --- beginning and end --- */
@@ -501,7 +292,6 @@ static int
 vq_init(struct cs_host *host, void **ret_instance)
 {
 	struct vq *vq = calloc(1, sizeof *vq);
-	uint64_t track_id;
 	int r;
 
 	if (vq == NULL)
@@ -511,25 +301,20 @@ vq_init(struct cs_host *host, void **ret_instance)
 	vq->store = vq->ops->store(host);
 	vq->own_id = vq->ops->node_id(host);
 	LIST_INIT(&vq->clients);
-	r = vq_settings_read(vq);
-	if (r == 0)
-		r = vq->store->track(host, "quorum.cancel_wait_for_all",
-		    CS_STORE_ADD | CS_STORE_MODIFY, &track_id);
-	if (r == 0)
-		r = vq->store->track(host, "quorum.expected_votes",
-		    CS_STORE_ADD | CS_STORE_MODIFY, &track_id);
-	if (r == 0)
-		r = vq->store->track(host, RELOAD_KEY, CS_STORE_ADD | CS_STORE_MODIFY, &track_id);
+	r = vq_settings_begin(vq);
 	if (r < 0) {
 		free(vq);
 		return r;
 	}
 	vq_restore(vq);
+	votes_learn(vq);
 	vq_pause_watch(vq);
-	vq_timer_set(vq);
-	vq->expected_told = vq->result.expected_votes = vq->record.current.expected_votes;
-	vq->ops->quorum_set(host, &(struct cs_quorum) { .size = sizeof(struct cs_quorum),
-	    .provider = "corosync_votequorum" });
+	vq->expected_told = vq->ring.record.current.expected_votes;
+	vq->result = (struct vq_result) { .lack = VQ_LACK_VOTES,
+	    .voters = &vq->ring.record.current, .expected_votes = vq->expected_told };
+	vq->told = (struct cs_quorum) { .size = sizeof vq->told, .provider = "corosync_votequorum",
+	    .expected_votes = vq->expected_told };
+	vq->ops->quorum_set(host, &vq->told);
 	*ret_instance = vq;
 	return 0;
 }
@@ -540,43 +325,12 @@ vq_exit(void *instance)
 	free(instance);
 }
 
-/* An administrator sets quorum.cancel_wait_for_all to 1 or quorum.expected_votes, or all members
- * have applied their files. */
-static void
-vq_changed(void *instance, const struct cs_store_change *change)
-{
-	struct vq *vq = instance;
-	uint32_t expected_votes = 0;
-	uint8_t one = 0;
-
-	if (strcmp(change->key, RELOAD_KEY) == 0) {
-		if (change->new_value.len == sizeof one)
-			memcpy(&one, change->new_value.data, sizeof one);
-		if (vq->reloading && one == 0)
-			vq_settings_change(vq);
-		vq->reloading = one == 1;
-		return;
-	}
-	if (vq->reloading)
-		return;
-	if (strcmp(change->key, "quorum.expected_votes") == 0) {
-		if (change->new_value.type == CS_VALUE_UINT32)
-			memcpy(&expected_votes, change->new_value.data, sizeof expected_votes);
-		vq_propose_key(vq, expected_votes);
-		return;
-	}
-	if (change->new_value.len == sizeof one)
-		memcpy(&one, change->new_value.data, sizeof one);
-	if (one == 1)
-		vq_unsent_add(vq, VQ_UNSENT_CANCEL);
-}
-
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2,
+	.abi = CS_ENGINE_ABI_3,
 	.service_id = 5,
-	.version = 1,
+	.version = 2,
 	.name = "votequorum",
 	.description = "corosync vote quorum service v1.0",
 	.subsystem = "VOTEQ",

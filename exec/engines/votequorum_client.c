@@ -75,7 +75,7 @@ event_send(struct vq *vq, struct vq_client *only, uint32_t function, uint64_t *c
 void
 vq_event_nodes(struct vq *vq, struct vq_client *client)
 {
-	struct vq_wire_nodes head = { .ring_seq = vq->ring.seq, .ring_rep = vq->ring.rep };
+	struct vq_wire_nodes head = { .ring_seq = vq->ring_id.seq, .ring_rep = vq->ring_id.rep };
 	uint32_t ids[VQ_NODES_MAX];
 
 	for (size_t i = 0; i < vq->node_count; i++) {
@@ -90,14 +90,28 @@ void
 vq_event_quorum(struct vq *vq, struct vq_client *client)
 {
 	struct vq_wire_quorum head = {
-		.quorate = vq->result.quorate, .count = (uint32_t) vq->node_count,
+		.quorate = client == NULL ? vq->told.quorate : vq_is_sure(vq),
+		.count = (uint32_t) vq->node_count,
 	};
 	struct vq_wire_state states[VQ_NODES_MAX];
 
+	if (client != NULL)
+		client->was_unsure = head.quorate != vq->told.quorate;
 	for (size_t i = 0; i < vq->node_count; i++)
 		states[i] = (struct vq_wire_state) { vq->node[i].node_id, vq->node[i].state };
 	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
 	    vq->node_count * sizeof states[0]);
+}
+
+void
+vq_event_sure(struct vq *vq)
+{
+	struct vq_client *client;
+
+	LIST_FOREACH(client, &vq->clients, link) {
+		if (client->was_unsure && vq_is_sure(vq))
+			vq_event_quorum(vq, client);
+	}
 }
 
 void
@@ -122,12 +136,12 @@ info_flags(const struct vq *vq, const struct vq_node *node)
 	const struct vq_settings *settings = &vq->settings;
 	/* This node knows its own state before the others have heard of it. */
 	const uint32_t ours = node->flags | (node->node_id == vq->own_id ? vq_own_flags(vq) : 0);
-	uint32_t result = (vq->result.quorate ? VOTEQUORUM_INFO_QUORATE : 0)
-	    | (settings->two_node ? VOTEQUORUM_INFO_TWONODE : 0)
+	uint32_t result = (vq_is_sure(vq) ? VOTEQUORUM_INFO_QUORATE : 0)
+	    | ((settings->file.flags & VQ_TWO_NODE) != 0 ? VOTEQUORUM_INFO_TWONODE : 0)
 	    | (settings->wait_for_all ? VOTEQUORUM_INFO_WAIT_FOR_ALL : 0)
 	    | (settings->last_man_standing ? VOTEQUORUM_INFO_LAST_MAN_STANDING : 0)
 	    | (settings->tie != VQ_TIE_NONE ? VOTEQUORUM_INFO_AUTO_TIE_BREAKER : 0)
-	    | (settings->allow_downscale ? VOTEQUORUM_INFO_ALLOW_DOWNSCALE : 0);
+	    | ((settings->file.flags & VQ_DOWNSCALES) != 0 ? VOTEQUORUM_INFO_ALLOW_DOWNSCALE : 0);
 
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
 		if ((ours & flags[i].ours) != 0)
@@ -155,7 +169,7 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 	info.total_votes = vq->result.total_votes;
 	info.quorum = vq->result.quorum_votes;
 	info.flags = info_flags(vq, node);
-	info.device_votes = vq->settings.device_votes;
+	info.device_votes = vq->settings.file.device_votes;
 	if (node->node_id == vq->own_id)
 		(void) snprintf(info.device_name, sizeof info.device_name, "%s", vq->device.name);
 	vq->ops->reply(vq->host, client->conn, &info, sizeof info);
@@ -164,12 +178,9 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 static void
 call_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes)
 {
-	struct vq_member members[VQ_NODES_MAX];
-	size_t count = vq_members(vq, members);
 	struct vq_voters next;
 	int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
-	    : vq_propose_expected(&vq->settings, &vq->record, members, count, expected_votes,
-	    &next);
+	    : vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next);
 
 	vq_propose_for(vq, client, r, &next);
 }
@@ -177,11 +188,9 @@ call_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes)
 static void
 call_votes(struct vq *vq, struct vq_client *client, const struct vq_wire_node *ask)
 {
-	struct vq_member members[VQ_NODES_MAX];
-	size_t count = vq_members(vq, members);
 	struct vq_voters next;
 
-	vq_propose_for(vq, client, vq_propose_votes(&vq->settings, &vq->record, members, count,
+	vq_propose_for(vq, client, vq_propose_votes(&vq->settings, &vq->ring,
 	    ask->node_id == 0 ? vq->own_id : ask->node_id, ask->votes, &next), &next);
 }
 

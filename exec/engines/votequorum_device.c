@@ -4,6 +4,10 @@
  * The quorum device of this node: a program that votes for one partition, because it can see
  * something that the nodes cannot, such as a witness host.  It must poll regularly.  After a change
  * of the ring the synchronisation waits for its vote, because the result may depend on it.
+ *
+ * A witness that no longer hears a node gives its vote to another partition, and that node's device
+ * may learn of it only later.  So after a member went silent while its device voted, a vote counts
+ * only when it has stood for half of the device's timeout.
  */
 #include <stdio.h>
 #include <string.h>
@@ -26,15 +30,14 @@ is_registered_as(const struct vq_device *device, const char *name)
 static void
 state_changed(struct vq *vq)
 {
-	if (vq->active)
-		vq_unsent_add(vq, VQ_UNSENT_STATE);
+	vq_state_look(vq);
+	vq_lease_look(vq);
 }
 
 static void
 device_end(struct vq *vq)
 {
 	vq->device = (struct vq_device) { .client = NULL };
-	vq_timer_set(vq);
 	state_changed(vq);
 }
 
@@ -48,6 +51,7 @@ device_register(struct vq *vq, struct vq_client *client, const char *name)
 	if (device->client != NULL && !is_registered_as(device, name))
 		return CS_ERR_EXIST;
 	client->was_device = true;
+	client->was_removed = false;
 	if (device->client != NULL) {
 		device->client = client;
 		return CS_OK;
@@ -62,17 +66,21 @@ static cs_error_t
 device_poll(struct vq *vq, const struct vq_wire_device *ask)
 {
 	struct vq_device *device = &vq->device;
-	const struct vq_device before = *device;
+	const uint64_t now_ns = vq_now_ns(vq);
 
-	if (ask->ring_seq != vq->ring.seq || ask->ring_rep != vq->ring.rep)
+	if (ask->ring_seq != vq->ring_id.seq || ask->ring_rep != vq->ring_id.rep)
 		return CS_ERR_MESSAGE_ERROR;
 	device->alive = true;
 	device->votes = ask->value != 0;
 	device->answered = true;
-	device->expire_ns = vq->ops->now_ns(vq->host) + vq->device_timeout_ns;
-	vq_timer_set(vq);
-	if (before.alive != device->alive || before.votes != device->votes)
-		state_changed(vq);
+	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
+	if (!device->votes)
+		device->mature_ns = 0;
+	else if (device->mature_ns == 0)
+		device->mature_ns = now_ns + vq->settings.device_timeout_ns / 2;
+	if (device->mature_ns > now_ns)
+		vq_timer_set(vq, VQ_TIMER_LOOK, device->mature_ns);
+	state_changed(vq);
 	return CS_OK;
 }
 
@@ -84,8 +92,8 @@ vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
 	cs_error_t error = CS_OK;
 
 	/* A program learns why it is no device, or is none any more. */
-	if (vq->settings.device_votes == 0
-	    && (function == VQ_CALL_DEVICE_REGISTER || client->was_device))
+	if (function == VQ_CALL_DEVICE_REGISTER ? vq->settings.excludes_device != VQ_KEY_COUNT
+	    : client->was_removed)
 		error = CS_ERR_ACCESS;
 	else if (function == VQ_CALL_DEVICE_REGISTER)
 		error = device_register(vq, client, ask->name);
@@ -119,10 +127,11 @@ vq_device_close(struct vq *vq, const struct vq_client *client)
 }
 
 void
-vq_device_settings(struct vq *vq)
+vq_device_remove(struct vq *vq)
 {
-	if (vq->device.client == NULL || vq->settings.device_votes != 0)
+	if (vq->device.client == NULL)
 		return;
+	vq->device.client->was_removed = true;
 	vq->ops->log(vq->host, LOG_NOTICE, "The quorum device %s does not vote any more, because "
 	    "no device is configured.", vq->device.name);
 	device_end(vq);
@@ -133,43 +142,32 @@ vq_device_ring(struct vq *vq)
 {
 	struct vq_device *device = &vq->device;
 
-	device->answered = false;
-	if (device->client == NULL || !device->alive)
-		return;
-	/* The vote for the last ring does not count for this one. */
-	device->votes = false;
-	device->expire_ns = vq->ops->now_ns(vq->host) + vq->device_sync_timeout_ns;
-	vq_timer_set(vq);
+	device->answered = vq->device_votes_old = false;
+	if (device->alive)
+		device->expire_ns = vq_now_ns(vq) + vq->settings.device_sync_timeout_ns;
+	vq_lease_look(vq);
 }
 
-/* Would the vote change the result?  What the members announce may still differ from what this node
- * knows of them; then the vote counts when it comes. */
 static bool
-vote_matters(const struct vq *vq)
+is_mature(const struct vq *vq)
 {
-	struct vq_member members[VQ_NODES_MAX];
-	size_t count = 0, own = 0;
-	bool without;
-
 	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].state != VOTEQUORUM_NODESTATE_MEMBER)
-			continue;
-		if (vq->node[i].node_id == vq->own_id)
-			own = count;
-		members[count++] = (struct vq_member) { .node_id = vq->node[i].node_id,
-		    .votes = vq->node[i].votes, .waited = true };
+		if (vq->node[i].rival && !vq->node[i].removed)
+			return vq->device.mature_ns != 0 && vq->device.mature_ns <= vq_now_ns(vq);
 	}
-	without = vq_decide(&vq->settings, &vq->record, members, count).quorate;
-	members[own].device_votes = true;
-	members[own].master_wins = vq->device.master_wins;
-	return vq_decide(&vq->settings, &vq->record, members, count).quorate != without;
+	return true;
+}
+
+bool
+vq_device_votes(const struct vq *vq)
+{
+	return vq->device.answered && vq->device.votes && is_mature(vq);
 }
 
 bool
 vq_device_is_awaited(const struct vq *vq)
 {
-	return vq->device.client != NULL && vq->device.alive && !vq->device.answered
-	    && vote_matters(vq);
+	return vq->device.alive && (!vq->device.answered || (vq->device.votes && !is_mature(vq)));
 }
 
 void
@@ -177,13 +175,15 @@ vq_device_expire(struct vq *vq, uint64_t now_ns)
 {
 	struct vq_device *device = &vq->device;
 
+	if (device->mature_ns > now_ns)
+		vq_timer_set(vq, VQ_TIMER_LOOK, device->mature_ns);
 	if (device->expire_ns == 0 || device->expire_ns > now_ns)
 		return;
-	device->expire_ns = 0;
+	device->expire_ns = device->mature_ns = 0;
 	device->alive = device->votes = false;
+	device->answered = true;
 	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has not polled in time, so its "
 	    "votes do not count until it does.", device->name);
-	state_changed(vq);
 }
 
 /* --- pauses of this node --- */
@@ -194,21 +194,35 @@ at_least(uint64_t ns)
 	return ns > PAUSE_LEAST_NS ? ns : PAUSE_LEAST_NS;
 }
 
+/* A pause that is longer may outlast the votes of the devices. */
+static uint64_t
+pause_least_ns(const struct vq *vq)
+{
+	const uint64_t timeout_ns = vq->settings.device_timeout_ns;
+
+	return at_least(timeout_ns / 2 - timeout_ns / PAUSE_CHECKS);
+}
+
 void
 vq_pause_watch(struct vq *vq)
 {
-	vq->pause_check_ns = vq->settings.device_votes == 0 ? 0
-	    : vq->ops->now_ns(vq->host) + at_least(vq->device_timeout_ns / PAUSE_CHECKS);
+	vq_timer_set(vq, VQ_TIMER_PAUSE, vq->settings.file.device_votes == 0 ? 0
+	    : vq_now_ns(vq) + at_least(vq->settings.device_timeout_ns / PAUSE_CHECKS));
 }
 
-static bool
-device_votes_count(const struct vq *vq)
+/* This node knows sooner than the ring that its own device has stopped voting. */
+uint64_t
+vq_device_until_ns(const struct vq *vq)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].heard && (vq->node[i].flags & VQ_INFO_DEVICE_VOTES) != 0)
-			return true;
+	for (size_t i = 0; i < vq->ring.count && !vq->device_votes_expired; i++) {
+		const struct vq_member *member = &vq->ring.member[i];
+
+		if ((member->flags & VQ_INFO_DEVICE_VOTES) != 0
+		    && (member->node_id != vq->own_id || vq->device.votes))
+			return vq->timer[VQ_TIMER_PAUSE] == 0 ? UINT64_MAX
+			    : vq->timer[VQ_TIMER_PAUSE] + pause_least_ns(vq);
 	}
-	return false;
+	return 0;
 }
 
 static void
@@ -223,25 +237,17 @@ ring_renew(const struct vq *vq)
  * devices may vote for another partition now.  So the votes do not count any more, and a new ring
  * is formed, in which the devices vote again. */
 void
-vq_pause_check(struct vq *vq, uint64_t now_ns)
+vq_pause_check(struct vq *vq, uint64_t late_ns)
 {
-	uint64_t due_ns = vq->pause_check_ns;
-	uint64_t least_ns = at_least(vq->device_timeout_ns / 2
-	    - vq->device_timeout_ns / PAUSE_CHECKS);
-
-	if (due_ns == 0 || due_ns > now_ns)
-		return;
 	vq_pause_watch(vq);
-	if (vq->device_votes_expired) {
-		ring_renew(vq);		/* The new ring has not formed yet. */
-		return;
+	if (!vq->device_votes_expired && late_ns >= pause_least_ns(vq)
+	    && vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES)) {
+		vq->ops->log(vq->host, LOG_WARNING, "This node was stopped for %llu ms. The votes of "
+		    "quorum devices do not count until they are repeated in a new ring.",
+		    (unsigned long long) (late_ns / VQ_MS_NS));
+		vq->device_votes_expired = true;
 	}
-	if (now_ns - due_ns < least_ns || !device_votes_count(vq))
-		return;
-	vq->ops->log(vq->host, LOG_WARNING, "This node was stopped for %llu ms. The votes of "
-	    "quorum devices do not count until they are repeated in a new ring.",
-	    (unsigned long long) ((now_ns - due_ns) / 1000000));
-	vq->device_votes_expired = true;
-	vq_compute(vq);
-	ring_renew(vq);
+	vq->device_votes_old |= late_ns >= pause_least_ns(vq);
+	if (vq->device_votes_expired)
+		ring_renew(vq);
 }

@@ -7,7 +7,8 @@
 #include "exec/base/buf.h"
 #include "exec/engines/votequorum_message.h"
 
-#define FILE_MAGIC	UINT64_C(0x3130535245544f56)	/* "VOTERS01" in the file */
+#define MAGIC_1	UINT64_C(0x3130535245544f56)	/* "VOTERS01" in the file */
+#define MAGIC_2	UINT64_C(0x3230535245544f56)
 
 static void
 put_voters(struct buf_writer *out, const struct vq_voters *voters)
@@ -50,6 +51,42 @@ get_voters(struct buf_reader *in, struct vq_voters *voters)
 	return buf_reader_ok(in) && sum <= VQ_EXPECTED_MAX;
 }
 
+static void
+put_set(struct buf_writer *out, const struct vq_voters *voters)
+{
+	put_voters(out, voters);
+	buf_put_u64(out, voters->file);
+	buf_put_u32(out, voters->device_votes);
+	buf_put_u32(out, voters->flags);
+}
+
+static bool
+get_set(struct buf_reader *in, struct vq_voters *voters)
+{
+	if (!get_voters(in, voters))
+		return false;
+	voters->file = buf_get_u64(in);
+	voters->device_votes = buf_get_u32(in);
+	voters->flags = buf_get_u32(in);
+	return voters->device_votes <= VQ_NODE_VOTES_MAX;
+}
+
+static void
+put_ring(struct buf_writer *out, const struct cs_ring_id *ring)
+{
+	buf_put_u32(out, ring->rep);
+	buf_put_u64(out, ring->seq);
+	buf_put_u64(out, ring->nonce);
+}
+
+static void
+get_ring(struct buf_reader *in, struct cs_ring_id *ring)
+{
+	ring->rep = buf_get_u32(in);
+	ring->seq = buf_get_u64(in);
+	ring->nonce = buf_get_u64(in);
+}
+
 size_t
 vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTES_MAX])
 {
@@ -58,9 +95,7 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 	buf_put_u8(&out, (uint8_t) message->type);
 	switch (message->type) {
 	case VQ_MESSAGE_INFO:
-		buf_put_u32(&out, message->ring.rep);
-		buf_put_u64(&out, message->ring.seq);
-		buf_put_u64(&out, message->ring.nonce);
+		put_ring(&out, &message->ring);
 		buf_put_u32(&out, message->votes);
 		buf_put_u32(&out, message->expected_votes);
 		buf_put_u32(&out, message->flags);
@@ -82,6 +117,21 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 	case VQ_MESSAGE_CANCEL:
 	case VQ_MESSAGE_LEAVE:
 		break;
+	case VQ_MESSAGE_SETS:
+		put_ring(&out, &message->ring);
+		buf_put_u32(&out, message->expected_votes);
+		buf_put_u8(&out, message->stale);
+		put_set(&out, &message->file);
+		put_set(&out, &message->record.current);
+		put_set(&out, &message->record.next);
+		put_voters(&out, &message->ended);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
+		put_set(&out, &message->record.next);
+		break;
+	case VQ_MESSAGE_RAISE:
+		buf_put_u32(&out, message->expected_votes);
+		break;
 	}
 	cs_assert(buf_writer_ok(&out));
 	return buf_written(&out);
@@ -90,9 +140,7 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 static bool
 decode_info(struct buf_reader *in, struct vq_message *message)
 {
-	message->ring.rep = buf_get_u32(in);
-	message->ring.seq = buf_get_u64(in);
-	message->ring.nonce = buf_get_u64(in);
+	get_ring(in, &message->ring);
 	message->votes = buf_get_u32(in);
 	message->expected_votes = buf_get_u32(in);
 	message->flags = buf_get_u32(in);
@@ -100,6 +148,16 @@ decode_info(struct buf_reader *in, struct vq_message *message)
 	return message->votes <= VQ_NODE_VOTES_MAX
 	    && get_voters(in, &message->record.current)
 	    && get_voters(in, &message->record.next);
+}
+
+static bool
+decode_sets(struct buf_reader *in, struct vq_message *message)
+{
+	get_ring(in, &message->ring);
+	message->expected_votes = buf_get_u32(in);
+	message->stale = buf_get_u8(in) != 0;
+	return get_set(in, &message->file) && get_set(in, &message->record.current)
+	    && get_set(in, &message->record.next) && get_voters(in, &message->ended);
 }
 
 int
@@ -127,6 +185,15 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 	case VQ_MESSAGE_CANCEL:
 	case VQ_MESSAGE_LEAVE:
 		break;
+	case VQ_MESSAGE_SETS:
+		valid = decode_sets(&in, &message);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
+		valid = get_set(&in, &message.record.next) && message.record.next.epoch > 0;
+		break;
+	case VQ_MESSAGE_RAISE:
+		message.expected_votes = buf_get_u32(&in);
+		break;
 	default:	/* tidy: open set: a later version may have more */
 		return -EBADMSG;
 	}
@@ -137,31 +204,39 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 }
 
 size_t
-vq_file_encode(const struct vq_record *record, uint64_t config_hash,
-    uint8_t data[VQ_FILE_BYTES_MAX])
+vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MAX])
 {
-	struct buf_writer out = buf_writer(data, VQ_FILE_BYTES_MAX);
+	struct buf_writer out = buf_writer(data, VQ_STORED_BYTES_MAX);
 
-	buf_put_u64(&out, FILE_MAGIC);
-	buf_put_u64(&out, config_hash);
-	put_voters(&out, &record->current);
-	put_voters(&out, &record->next);
+	buf_put_u64(&out, MAGIC_2);
+	buf_put_u64(&out, stored->cluster);
+	buf_put_u64(&out, stored->uuid);
+	buf_put_u64(&out, stored->stale_file);
+	put_set(&out, &stored->record.current);
+	put_set(&out, &stored->record.next);
 	cs_assert(buf_writer_ok(&out));
 	return buf_written(&out);
 }
 
 int
-vq_file_decode(const void *data, size_t len, struct vq_record *ret_record,
-    uint64_t *ret_config_hash)
+vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored)
 {
 	struct buf_reader in = buf_reader(data, len);
-	struct vq_record record;
+	const uint64_t magic = buf_get_u64(&in);
+	struct vq_stored stored = { .has_settings = magic == MAGIC_2 };
+	bool (*const get)(struct buf_reader *, struct vq_voters *) = stored.has_settings ? get_set
+	    : get_voters;
 
-	if (buf_get_u64(&in) != FILE_MAGIC)
+	if (stored.has_settings) {
+		stored.cluster = buf_get_u64(&in);
+		stored.uuid = buf_get_u64(&in);
+		stored.stale_file = buf_get_u64(&in);
+	} else {
+		stored.config = buf_get_u64(&in);
+	}
+	if ((magic != MAGIC_1 && magic != MAGIC_2) || !get(&in, &stored.record.current)
+	    || !get(&in, &stored.record.next) || !buf_done(&in))
 		return -EBADMSG;
-	*ret_config_hash = buf_get_u64(&in);
-	if (!get_voters(&in, &record.current) || !get_voters(&in, &record.next) || !buf_done(&in))
-		return -EBADMSG;
-	*ret_record = record;
+	*ret_stored = stored;
 	return 0;
 }

@@ -28,33 +28,23 @@ node_add(char text[LINE_BYTES], uint32_t node_id)
 static bool
 is_voter(const struct vq *vq, uint32_t node_id)
 {
-	const struct vq_voters *voters = &vq->record.current;
+	const struct vq_voters *voters = &vq->ring.record.current;
 
-	for (size_t i = 0; i < voters->count; i++) {
-		if (voters->voter[i].node_id == node_id)
-			return true;
-	}
-	return voters->epoch == 0 || voters->count == 0;
+	return vq_voter_find(voters, node_id) != NULL || voters->epoch == 0 || voters->count == 0;
 }
 
 static bool
 is_present(const struct vq *vq, uint32_t node_id)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].node_id == node_id)
-			return vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER;
-	}
-	return false;
+	return vq_member_find(&vq->ring, node_id) != NULL;
 }
 
 /* The voters behind the result. */
 static const struct vq_voters *
 voters_of(const struct vq *vq)
 {
-	if (vq->result.by_file && vq->settings.file != NULL)
-		return vq->settings.file;
-	return vq->result.waiting_for_all ? vq_voters_awaited(&vq->settings, &vq->record)
-	    : &vq->record.current;
+	return vq->result.lack == VQ_LACK_ALL_NODES ? vq_voters_awaited(&vq->ring)
+	    : vq->result.voters;
 }
 
 /* The absent nodes whose return would add votes.  Returns these votes. */
@@ -78,16 +68,6 @@ absent_find(const struct vq *vq, char absent[LINE_BYTES])
 		node_add(absent, vq->node[i].node_id);
 	}
 	return votes;
-}
-
-static bool
-any_has(const struct vq *vq, uint32_t flag)
-{
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].heard && (vq->node[i].flags & flag) != 0)
-			return true;
-	}
-	return false;
 }
 
 /* Half of the votes is enough here, because the node that decides is present. */
@@ -120,12 +100,12 @@ other_way_find(const struct vq *vq, uint32_t missing)
 	const struct vq_result *result = &vq->result;
 	const uint32_t tie_node = voters_of(vq)->tie_node;
 	struct other_way way = { .what = "" };
-	uint32_t votes = vq->settings.device_votes;
+	uint32_t votes = voters_of(vq)->device_votes;
 
-	if (votes > 0 && (vq->device_votes_expired || !any_has(vq, VQ_INFO_DEVICE_VOTES))) {
+	if (votes > 0 && !vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES)) {
 		(void) snprintf(way.what, sizeof way.what, "the quorum device votes for this "
 		    "partition");
-		way.votes = missing > votes && !any_has(vq, VQ_INFO_MASTER_WINS)
+		way.votes = missing > votes && !vq_any_has(&vq->ring, VQ_INFO_MASTER_WINS)
 		    ? missing - votes : 0;
 	} else if (tie_node != 0 && result->expected_votes % 2 == 0 && missing > 1
 	    && !is_present(vq, tie_node)) {
@@ -172,27 +152,47 @@ votes_remedy(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
 	(void) snprintf(text + at, LINE_BYTES - at, ".");
 }
 
+/* Why there is no quorum if that is not a matter of missing votes, or NULL. */
+static const char *
+reason_find(const struct vq *vq, uint32_t absent_votes)
+{
+	const enum vq_lack lack = vq->result.lack;
+
+	if (vq->outdated)
+		return " The configuration of this node is outdated.";
+	if (lack == VQ_LACK_NOTHING)
+		return " Too few members have answered lately, so they may have gone on without this "
+		    "node.";
+	if (lack == VQ_LACK_FREEDOM)
+		return " Quorum waits until absent nodes can no longer count on these members.";
+	if (lack == VQ_LACK_ALL_NODES && absent_votes == 0)
+		return " Quorum waits for nodes that have not joined yet (wait_for_all). "
+		    "'corosync-quorumtool -e' changes the expected votes.";
+	if (lack == VQ_LACK_ALL_NODES || (vq->settings.wait_for_all && absent_votes > 0
+	    && !vq_any_has(&vq->ring, VQ_INFO_WAITED)))
+		return " Quorum waits until all nodes have been present once (wait_for_all).";
+	if (lack == VQ_LACK_MEMORY)
+		return " A member has no stored votes, so absent nodes may know of a change that it "
+		    "has forgotten. If they are off, 'corosync-quorumtool -e' gives quorum.";
+	if (lack == VQ_LACK_OLD_VOTES)
+		return " The new votes of the configuration do not count yet, because absent nodes "
+		    "may have quorum by the old ones. If they are off, delete them from the node "
+		    "list, or use 'corosync-quorumtool -e'.";
+	if (vq->ring.too_many_files)
+		return " The members have too many different node lists.";
+	return NULL;
+}
+
 /* What would bring quorum back. */
 static void
 remedy_find(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
 {
-	const struct vq_result *result = &vq->result;
-	const char *why;
+	const char *why = reason_find(vq, absent_votes);
 
-	if (result->waiting_for_all && absent_votes == 0)
-		why = " Quorum waits for nodes that have not joined yet (wait_for_all). "
-		    "'corosync-quorumtool -e' changes the expected votes.";
-	else if (result->waiting_for_all || (vq->settings.wait_for_all && absent_votes > 0
-	    && !any_has(vq, VQ_INFO_WAITED)))
-		why = " Quorum waits until all nodes have been present once (wait_for_all).";
-	else if (missing_votes(vq) == 0)
-		why = " Votes were being changed when the ring broke. Quorum returns when more "
-		    "nodes join.";
-	else {
+	if (why != NULL)
+		(void) snprintf(text, LINE_BYTES, "%s", why);
+	else
 		votes_remedy(vq, absent_votes, text);
-		return;
-	}
-	(void) snprintf(text, LINE_BYTES, "%s", why);
 }
 
 /* Members that came after quorum was lost. */
@@ -225,10 +225,11 @@ voteless_log(const struct vq *vq)
 }
 
 /* One line says all, with the lists of nodes at its end, because they can be long. */
-static void
-result_log(const struct vq *vq)
+void
+vq_report_now(struct vq *vq)
 {
 	const struct vq_result *result = &vq->result;
+	const bool quorate = vq->told.quorate;
 	char members[LINE_BYTES] = "", absent[LINE_BYTES], remedy[LINE_BYTES] = "";
 	char newcomers[LINE_BYTES] = "";
 	uint32_t absent_votes = absent_find(vq, absent);
@@ -237,64 +238,33 @@ result_log(const struct vq *vq)
 		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER)
 			node_add(members, vq->node[i].node_id);
 	}
-	if (!result->quorate) {
+	if (!quorate)
 		remedy_find(vq, absent_votes, remedy);
-		if (!result->waiting_for_all && !result->by_file)
-			newcomers_find(vq, newcomers);
-	}
-	vq->ops->log(vq->host, LOG_NOTICE, "%s %" PRIu32 " of %" PRIu32 " votes are present, and "
-	    "the quorum is %" PRIu32 ".%s%s Members:%s.%s%s%s", result->quorate
+	if (result->lack == VQ_LACK_VOTES)
+		newcomers_find(vq, newcomers);
+	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
+	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s%s Members:%s.%s%s%s",
+	    quorate
 	    ? "This node is within the primary component and will provide service."
 	    : "This node is within the non-primary component and will NOT provide any services.",
 	    result->total_votes, result->expected_votes, result->quorum_votes, remedy, newcomers,
 	    members, absent[0] != '\0' ? " Absent:" : "", absent, absent[0] != '\0' ? "." : "");
-	voteless_log(vq);
+	vq->was_quorate = quorate;
+	vq->timer[VQ_TIMER_REPORT] = 0;
+	if (vq->active)
+		voteless_log(vq);
 }
 
-/* Will the voters change, because nodes have joined or left in good order? */
-static bool
-change_follows(const struct vq *vq)
-{
-	struct vq_member members[VQ_NODES_MAX];
-	size_t count = vq_members(vq, members);
-	struct vq_voters next;
-
-	if (!vq->result.quorate)
-		return false;
-	if (vq->record.next.epoch != 0)
-		return vq_may_change(&vq->settings, &vq->record, members, count);
-	for (size_t i = 0; i < vq->node_count; i++) {
-		const struct vq_node *node = &vq->node[i];
-
-		if (node->state == VOTEQUORUM_NODESTATE_LEAVING && !node->heard
-		    && vq_propose_leave(&vq->settings, &vq->record, members, count, node->node_id,
-		    &next))
-			return true;
-	}
-	return vq_propose(&vq->settings, &vq->record, members, count, VQ_CHANGE_GROW, &next);
-}
-
-/* Until the voters have changed, the numbers do not fit the members. */
+/* Until the voters have followed a change of the ring, the numbers do not fit the members. */
 void
 vq_report(struct vq *vq)
 {
-	if (change_follows(vq)) {
-		if (vq->report_ns == 0)
-			vq->report_ns = vq->ops->now_ns(vq->host) + DELAY_MAX_NS;
-		vq_timer_set(vq);
-		return;
-	}
-	vq->report_ns = 0;
-	result_log(vq);
-}
+	struct vq_voters next;
 
-void
-vq_report_expire(struct vq *vq, uint64_t now_ns)
-{
-	if (vq->report_ns == 0 || vq->report_ns > now_ns)
-		return;
-	vq->report_ns = 0;
-	result_log(vq);
+	if (!vq->told.quorate || !vq_propose(&vq->settings, &vq->ring, false, &next))
+		vq_report_now(vq);
+	else if (vq->timer[VQ_TIMER_REPORT] == 0)
+		vq_timer_set(vq, VQ_TIMER_REPORT, vq_now_ns(vq) + DELAY_MAX_NS);
 }
 
 /* --- keys --- */
@@ -330,14 +300,14 @@ vq_keys_set(struct vq *vq)
 	key_u32(vq, VQ_KEY_PREFIX "lowest_node_id", lowest);
 	key_u32(vq, VQ_KEY_PREFIX "highest_node_id", highest);
 	key_u32(vq, VQ_KEY_PREFIX "ev_barrier", vq->result.expected_votes);
-	if (vq->tracks_expected)
+	if (vq->settings.tracks_expected)
 		key_u32(vq, VQ_KEY_PREFIX "ev_tracking_barrier", vq->result.expected_votes);
-	key_u8(vq, VQ_KEY_PREFIX "two_node", vq->settings.two_node);
+	key_u8(vq, VQ_KEY_PREFIX "two_node", (vq->settings.file.flags & VQ_TWO_NODE) != 0);
 	if (vq->settings.wait_for_all)
 		key_u8(vq, VQ_KEY_PREFIX "wait_for_all_status", !vq->waited);
 	if (vq->settings.tie != VQ_TIE_NONE)
 		key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);
-	if (vq->settings.device_votes > 0) {
+	if (vq->settings.file.device_votes > 0 || vq->device.client != NULL) {
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_can_operate", 1);
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_master_wins", vq->device.master_wins);
 	}

@@ -12,6 +12,7 @@
 
 #include "exec/vqsim/cluster.h"
 
+#define DEVICE_TIMEOUT_MS	10000u
 #define TIMERS_MAX	100000u		/* in one wait */
 
 struct message {
@@ -170,6 +171,39 @@ host_kept_before(struct cs_host *host, const char *name, void *data, size_t size
 	return (ssize_t) host->disk_len;
 }
 
+/* Rings change at once here, so no lease outlasts its ring. */
+static uint64_t
+host_lease_ns(const struct cs_host *host, uint32_t node_id)
+{
+	(void) host;
+	(void) node_id;
+	return UINT64_MAX;
+}
+
+static uint64_t
+host_promised_ns(const struct cs_host *host)
+{
+	(void) host;
+	return 0;
+}
+
+static bool
+host_has_ended(const struct cs_host *host, uint32_t node_id)
+{
+	const struct cs_host *node = cluster_node(host->cluster, node_id, false);
+
+	return node != NULL && !node->up && node->partition == host->partition
+	    && node->ring.seq >= host->first_ring_seq;
+}
+
+static bool
+host_peer_is_done(const struct cs_host *host, uint32_t node_id)
+{
+	(void) host;
+	(void) node_id;
+	return false;			/* all nodes run the engine, and it hears them */
+}
+
 /* --- the store: the configuration --- */
 
 static void
@@ -259,6 +293,8 @@ static const struct cs_host_ops host_ops = {
 	.conn_private_set = conn_private_set, .node_info = host_node_info, .log = host_log,
 	.store = host_store, .timer = host_timer, .conn_may_change = conn_may_change,
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
+	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
+	.peer_is_done = host_peer_is_done,
 };
 
 /* --- the ring --- */
@@ -351,6 +387,36 @@ configure(struct cluster *cluster, unsigned int partition, enum cs_config_kind k
 	}
 }
 
+/* A vote of a device may need some time until it counts. */
+static void
+device_wait(struct cs_host *node)
+{
+	struct cs_value value;
+	uint32_t timeout_ms = DEVICE_TIMEOUT_MS;
+
+	if (store_get(node, "quorum.device.timeout", &value) == 0 && value.type == CS_VALUE_UINT32)
+		memcpy(&timeout_ms, value.data, sizeof timeout_ms);
+	cluster_wait(node->cluster, timeout_ms * UINT64_C(1000000));
+}
+
+static void
+synchronise(struct cluster *cluster, unsigned int partition)
+{
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		if (!is_member(cluster->node[i], partition) || !cluster->node[i]->device)
+			continue;
+		device_call(cluster->node[i], VQ_CALL_DEVICE_POLL);
+		device_wait(cluster->node[i]);
+	}
+	/* The engines have two steps. */
+	for (size_t i = 0; i < 2 * cluster->node_count; i++) {
+		if (is_member(cluster->node[i % cluster->node_count], partition))
+			(void) engine->sync_process(cluster->node[i % cluster->node_count]->instance);
+		if ((i + 1) % cluster->node_count == 0)
+			deliver_all(cluster);
+	}
+}
+
 void
 cluster_settle(struct cluster *cluster, unsigned int partition)
 {
@@ -361,14 +427,7 @@ cluster_settle(struct cluster *cluster, unsigned int partition)
 	configure(cluster, partition, CS_CONFIG_TRANSITIONAL);
 	cluster->ring_seq++;
 	configure(cluster, partition, CS_CONFIG_REGULAR);
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		if (!is_member(cluster->node[i], partition))
-			continue;
-		if (cluster->node[i]->device)
-			device_call(cluster->node[i], VQ_CALL_DEVICE_POLL);
-		(void) engine->sync_process(cluster->node[i]->instance);
-	}
-	deliver_all(cluster);
+	synchronise(cluster, partition);
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		if (is_member(cluster->node[i], partition))
 			engine->sync_activate(cluster->node[i]->instance);
@@ -417,6 +476,7 @@ cluster_up(struct cs_host *node)
 	if (node->up)
 		return true;
 	node->instance = NULL;
+	node->first_ring_seq = node->cluster->ring_seq + 1;
 	r = engine->init(node, &node->instance);
 	if (r < 0)
 		node->quorum = (struct cs_quorum) { .quorate = true };
@@ -443,10 +503,12 @@ cluster_down(struct cs_host *node, bool clean)
 bool
 cluster_device(struct cs_host *node, bool on)
 {
+	struct cs_value model;
+
 	if (node->device == on)
 		return true;
 	node->device = false;
-	if (node->instance == NULL)
+	if (node->instance == NULL || (on && store_get(node, "quorum.device.model", &model) < 0))
 		return false;
 	if (on && engine->conn_open(node->instance, &node->conn) < 0)
 		return false;
@@ -455,6 +517,7 @@ cluster_device(struct cs_host *node, bool on)
 	if (on && node->error == CS_OK) {
 		device_call(node, VQ_CALL_DEVICE_POLL);
 		node->device = true;
+		device_wait(node);
 	} else {
 		engine->conn_close(node->instance, &node->conn);
 	}

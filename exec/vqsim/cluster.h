@@ -38,6 +38,7 @@ struct cs_host {			/* a node */
 	void *instance;			/* of the engine; NULL: there is no quorum provider */
 	uint64_t timer_ns;
 	struct cs_ring_id ring;
+	uint64_t first_ring_seq;	/* since its start */
 	struct cs_quorum quorum;
 	bool storing;
 	uint8_t disk[CS_ENGINE_KEEP_MAX];	/* survives a restart */

@@ -33,7 +33,8 @@
  * Editions.  Engines of edition 1 set `.abi = CS_ENGINE_ABI`, and end with the member `room`.  An
  * engine that uses a later member sets `.abi = CS_ENGINE_ABI_2, .size = sizeof (struct cs_engine)`.
  * The members of struct cs_host_ops behind conn_is_closing exist in daemons of edition 2 only; an
- * older daemon does not load an engine of edition 2.
+ * older daemon does not load an engine of edition 2.  Edition 3 has the same descriptor, and more
+ * members in struct cs_host_ops.
  */
 #ifndef COROSYNC_ENGINE_ENGINE_H
 #define COROSYNC_ENGINE_ENGINE_H
@@ -51,6 +52,7 @@ extern "C" {
 
 #define CS_ENGINE_ABI		1u
 #define CS_ENGINE_ABI_2		2u
+#define CS_ENGINE_ABI_3		3u
 #define CS_ENGINE_SYMBOL	"cs_engine_descriptor"
 #define CS_ENGINE_MEMBERS_MAX	128u
 
@@ -119,7 +121,13 @@ struct cs_quorum {
 	bool quorate;			/* true when there is no provider */
 	struct cs_ring_id ring;		/* for which this was decided */
 	uint32_t expected_votes, total_votes, quorum_votes;	/* 0: the provider has no votes */
+	/* From this time of now_ns() on, the node is not sure of its quorum; 0: there is no limit.  A
+	 * provider moves it forward without a call of the hook quorum(). */
+	uint64_t until_ns;
 };
+
+/* While the other nodes keep this one out because of its file: the config_version that they have. */
+#define CS_KEY_OUTDATED		"runtime.config.newer_version"
 
 #define CS_ENGINE_KEEP_MAX	4096u	/* bytes of keep() */
 
@@ -203,7 +211,8 @@ struct cs_host_ops {
 	 * and reported to all engines as soon as this engine returns; during a synchronisation
 	 * after the last sync_activate(). */
 	void (*quorum_set)(struct cs_host *host, const struct cs_quorum *quorum);
-	const struct cs_quorum *(*quorum)(const struct cs_host *host);	/* never NULL */
+	/* Never NULL.  It says "not quorate" while the node is not sure. */
+	const struct cs_quorum *(*quorum)(const struct cs_host *host);
 	/* Write 1 to CS_ENGINE_KEEP_MAX bytes to a file of this name in the state directory, in the
 	 * background, so that they survive a restart.  kept() says when they are durable.  Copies.
 	 * All engines share the directory, so begin the name with that of the engine.  It has at
@@ -227,6 +236,19 @@ struct cs_host_ops {
 	/* Adds an event to the flight record, as a few words and two numbers.  Never record what
 	 * messages or keys contain, because users send the record to strangers. */
 	void (*record)(const struct cs_host *host, const char *text, uint64_t a, uint64_t b);
+
+	/* ---- edition 3: for an engine that decides about quorum ---- */
+
+	/* Until when that member has promised to take part in no quorum without this node.
+	 * UINT64_MAX for this node.  After a change of the ring, the leases from former members last
+	 * until the activation at most. */
+	uint64_t (*lease_ns)(const struct cs_host *host, uint32_t node_id);
+	/* Until when this node has promised the same to nodes outside the newest ring. */
+	uint64_t (*promised_ns)(const struct cs_host *host);
+	/* Has the daemon of that node left or died, and not been heard since? */
+	bool (*has_ended)(const struct cs_host *host, uint32_t node_id);
+	/* Have all synchronisation messages of that member been delivered? */
+	bool (*peer_is_done)(const struct cs_host *host, uint32_t node_id);
 };
 
 /* The first member of every struct cs_host. */
@@ -253,7 +275,7 @@ cs_host_ops(const struct cs_host *host)
 #define CS_ENGINE_EARLY		4u
 
 struct cs_engine {
-	uint32_t abi;			/* CS_ENGINE_ABI or CS_ENGINE_ABI_2 */
+	uint32_t abi;			/* CS_ENGINE_ABI, or a later one */
 	uint16_t service_id;		/* cmap 0, cfg 1, cpg 2, quorum 3, pload 4, votequorum 5;
 					 * 0x8000 to 0xfffe are free for engines of others */
 	uint16_t version;		/* of its messages; carried in the sync barrier */
@@ -314,7 +336,8 @@ struct cs_engine {
 	/* A key changed that track() was called for.  May call the store. */
 	void (*changed)(void *instance, const struct cs_store_change *change);
 	/* After each synchronisation, when all engines are active and before applications' messages
-	 * of the new ring are sent; and when the result changes in between. */
+	 * of the new ring are sent; and when the result changes in between.  With CS_ENGINE_ALWAYS,
+	 * or without sync_process(), also when quorum ends during a synchronisation. */
 	void (*quorum)(void *instance, const struct cs_quorum *quorum);
 	/* What keep() was given is durable (error 0), or could not be written (-errno). */
 	void (*kept)(void *instance, const char *name, int error);

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "exec/base/assert.h"
+#include "exec/base/votes.h"
+
+#define MS_NS	UINT64_C(1000000)
+
+const char *const vq_key_names[VQ_KEY_COUNT] = {
+	[VQ_KEY_EXPECTED] = "quorum.expected_votes",
+	[VQ_KEY_VOTES] = "quorum.votes",
+	[VQ_KEY_TWO_NODE] = "quorum.two_node",
+	[VQ_KEY_WAIT_FOR_ALL] = "quorum.wait_for_all",
+	[VQ_KEY_LAST_MAN] = "quorum.last_man_standing",
+	[VQ_KEY_LAST_MAN_WINDOW] = "quorum.last_man_standing_window",
+	[VQ_KEY_TIE_BREAKER] = "quorum.auto_tie_breaker",
+	[VQ_KEY_DOWNSCALE] = "quorum.allow_downscale",
+	[VQ_KEY_TRACKING] = "quorum.expected_votes_tracking",
+	[VQ_KEY_DEVICE_VOTES] = "quorum.device.votes",
+	[VQ_KEY_DEVICE_TIMEOUT] = "quorum.device.timeout",
+	[VQ_KEY_DEVICE_SYNC_TIMEOUT] = "quorum.device.sync_timeout",
+};
+
+/* --- sets of voters --- */
+
+/* The place of the node, or where it belongs. */
+static size_t
+place_of(const struct vq_voters *voters, uint32_t node_id)
+{
+	size_t low = 0, high = voters->count;
+
+	while (low < high) {
+		size_t middle = (low + high) / 2;
+
+		if (voters->voter[middle].node_id < node_id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+const struct vq_voter *
+vq_voter_find(const struct vq_voters *voters, uint32_t node_id)
+{
+	size_t at = place_of(voters, node_id);
+
+	return at < voters->count && voters->voter[at].node_id == node_id ? &voters->voter[at]
+	    : NULL;
+}
+
+void
+vq_voter_set(struct vq_voters *voters, uint32_t node_id, uint32_t votes)
+{
+	size_t at = place_of(voters, node_id);
+
+	if (vq_voter_find(voters, node_id) == NULL) {
+		cs_assert(voters->count < VQ_NODES_MAX);
+		memmove(&voters->voter[at + 1], &voters->voter[at],
+		    (voters->count++ - at) * sizeof voters->voter[0]);
+	}
+	voters->voter[at] = (struct vq_voter) { node_id, votes };
+}
+
+void
+vq_voter_remove(struct vq_voters *voters, uint32_t node_id)
+{
+	size_t at = place_of(voters, node_id);
+
+	if (vq_voter_find(voters, node_id) != NULL)
+		memmove(&voters->voter[at], &voters->voter[at + 1],
+		    (--voters->count - at) * sizeof voters->voter[0]);
+}
+
+uint32_t
+vq_votes_sum(const struct vq_voters *voters)
+{
+	uint32_t sum = 0;
+
+	for (size_t i = 0; i < voters->count; i++)
+		sum += voters->voter[i].votes;
+	return sum;
+}
+
+uint32_t
+vq_tie_node(const struct vq_settings *settings, const struct vq_voters *among)
+{
+	if (among->count == 0 || settings->tie == VQ_TIE_NONE)
+		return 0;
+	if (settings->tie != VQ_TIE_LIST)
+		return among->voter[settings->tie == VQ_TIE_LOWEST ? 0 : among->count - 1].node_id;
+	for (size_t i = 0; i < settings->tie_count; i++) {
+		if (vq_voter_find(among, settings->tie_list[i]) != NULL)
+			return settings->tie_list[i];
+	}
+	return 0;
+}
+
+/* --- the keys --- */
+
+static uint32_t
+number_or(struct vq_number number, uint32_t otherwise)
+{
+	return number.is_set ? number.value : otherwise;
+}
+
+static uint32_t
+votes_or(struct vq_number number, uint32_t otherwise)
+{
+	uint32_t votes = number_or(number, otherwise);
+
+	return votes < VQ_NODE_VOTES_MAX ? votes : VQ_NODE_VOTES_MAX;
+}
+
+static bool
+is_on(const struct vq_keys *keys, enum vq_key key)
+{
+	return number_or(keys->number[key], 0) != 0;
+}
+
+/* `word` has small letters, and the text may have capital ones. */
+static bool
+is_word(const char *text, const char *word)
+{
+	while (*word != '\0' && (*text | 0x20) == *word) {
+		text++;
+		word++;
+	}
+	return *text == '\0' && *word == '\0';
+}
+
+static void
+tie_read(const struct vq_keys *keys, struct vq_settings *s)
+{
+	const char *at = keys->tie_nodes;
+	char *end;
+
+	s->tie_end = strlen(at);
+	if (!is_on(keys, VQ_KEY_TIE_BREAKER))
+		return;
+	s->tie = *at == '\0' || is_word(at, "lowest") ? VQ_TIE_LOWEST
+	    : is_word(at, "highest") ? VQ_TIE_HIGHEST : VQ_TIE_LIST;
+	for (; s->tie == VQ_TIE_LIST && s->tie_count < VQ_NODES_MAX; at = end) {
+		unsigned long node_id = strtoul(at, &end, 10);
+
+		s->tie_end = (size_t) (end - keys->tie_nodes) + strspn(end, " \t");
+		if (end == at)
+			break;
+		s->tie_list[s->tie_count++] = (uint32_t) node_id;
+	}
+}
+
+/* A quorum device excludes the settings that change who votes. */
+static void
+device_read(const struct vq_keys *keys, struct vq_settings *s)
+{
+	s->device_timeout_ns = MS_NS * number_or(keys->number[VQ_KEY_DEVICE_TIMEOUT], 10000);
+	s->device_sync_timeout_ns = MS_NS
+	    * number_or(keys->number[VQ_KEY_DEVICE_SYNC_TIMEOUT], 30000);
+	s->excludes_device = !keys->has_device ? VQ_KEY_COUNT
+	    : is_on(keys, VQ_KEY_LAST_MAN) ? VQ_KEY_LAST_MAN
+	    : is_on(keys, VQ_KEY_TIE_BREAKER) ? VQ_KEY_TIE_BREAKER
+	    : is_on(keys, VQ_KEY_DOWNSCALE) ? VQ_KEY_DOWNSCALE : VQ_KEY_COUNT;
+	if (keys->has_device && s->excludes_device == VQ_KEY_COUNT)
+		s->file.device_votes = votes_or(keys->number[VQ_KEY_DEVICE_VOTES],
+		    s->nodes.count > 1 ? (uint32_t) s->nodes.count - 1 : 1);
+}
+
+static void
+expected_set(struct vq_settings *s)
+{
+	struct vq_voters *file = &s->file;
+	const uint32_t sum = vq_votes_sum(file) + file->device_votes;
+
+	file->expected_votes = s->least_votes;
+	/* A number that was meant for the nodes alone would give quorum to one node with the
+	 * device, and to the other nodes without it. */
+	if (file->expected_votes == 0 || (file->device_votes > 0 && file->expected_votes < sum))
+		file->expected_votes = sum;
+	/* Fewer expected votes than nodes would allow two majorities, so then the nodes are not
+	 * listed, and those that are there count. */
+	if (file->expected_votes < sum)
+		file->count = 0;
+}
+
+static void
+flags_set(const struct vq_keys *keys, struct vq_settings *s)
+{
+	struct vq_voters *file = &s->file;
+
+	s->last_man_standing = is_on(keys, VQ_KEY_LAST_MAN);
+	for (size_t i = 0; i < file->count; i++)
+		s->last_man_standing &= file->voter[i].votes == 1;
+	if (is_on(keys, VQ_KEY_TWO_NODE) && file->expected_votes == 2 && file->device_votes == 0
+	    && s->tie == VQ_TIE_NONE)
+		file->flags |= VQ_TWO_NODE;
+	file->flags |= (s->tie != VQ_TIE_NONE ? VQ_TIE_MOVES : 0)
+	    | (s->last_man_standing ? VQ_SHRINKS : 0)
+	    | (is_on(keys, VQ_KEY_DOWNSCALE) ? VQ_SHRINKS | VQ_DOWNSCALES : 0);
+	s->wait_for_all = number_or(keys->number[VQ_KEY_WAIT_FOR_ALL],
+	    file->flags & VQ_TWO_NODE) != 0;
+}
+
+static uint64_t
+hash_add(uint64_t hash, uint32_t word)
+{
+	return (hash ^ word) * UINT64_C(0x100000001b3);
+}
+
+/* FNV-1a over words.  `config` is compared with that of released versions. */
+static void
+prints_set(struct vq_voters *file)
+{
+	uint64_t hash = hash_add(UINT64_C(0xcbf29ce484222325), file->expected_votes);
+
+	hash = hash_add(hash_add(hash, file->tie_node), (uint32_t) file->count);
+	for (size_t i = 0; i < file->count; i++)
+		hash = hash_add(hash_add(hash, file->voter[i].node_id), file->voter[i].votes);
+	file->config = hash;
+	file->file = hash_add(hash_add(hash, file->device_votes), file->flags);
+}
+
+bool
+vq_settings_make(const struct vq_keys *keys, struct vq_settings *ret_settings)
+{
+	struct vq_settings s = {
+		.least_votes = votes_or(keys->number[VQ_KEY_EXPECTED], 0),
+		.votes = votes_or(keys->number[VQ_KEY_VOTES], 1),
+		.tracks_expected = is_on(keys, VQ_KEY_TRACKING),
+		.shrink_window_ns = MS_NS * number_or(keys->number[VQ_KEY_LAST_MAN_WINDOW], 10000),
+	};
+
+	for (size_t i = 0; i < keys->node_count; i++) {
+		const uint32_t node_id = keys->node[i].node_id;
+
+		if (node_id != 0 && vq_voter_find(&s.nodes, node_id) == NULL)
+			vq_voter_set(&s.nodes, node_id, votes_or(keys->node[i].votes, s.votes));
+	}
+	if (s.nodes.count == 0 && s.least_votes == 0)
+		return false;
+	s.file = s.nodes;
+	tie_read(keys, &s);
+	device_read(keys, &s);
+	expected_set(&s);
+	s.file.tie_node = vq_tie_node(&s, &s.file);
+	flags_set(keys, &s);
+	prints_set(&s.file);
+	*ret_settings = s;
+	return true;
+}
