@@ -132,6 +132,23 @@ totem_config_fill(const struct daemon *d, uint32_t node_id, uint32_t frame_bytes
 		totem->window_frames_max = (uint32_t) config->window_count;
 	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
 	totem->timing = config->timing;
+	totem->promises = d->promises.table;
+	totem->promises_since_ns = d->promises_since_ns;
+}
+
+/* Only quorum depends on promises.  Those from before the machine's start are always lost. */
+static void
+promises_begin(struct daemon *d)
+{
+	int r;
+
+	if (d->config.quorum_provider[0] == '\0')
+		return;
+	r = promises_open(&d->promises, d->instance.run_dir);
+	d->promises_since_ns = r < 0 ? shell_now_ns() : 1;
+	if (r < 0)
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
+		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
 }
 
 void
@@ -291,10 +308,13 @@ take_down(struct daemon *d)
 	if (d->shell != NULL)
 		shell_engines_set(d->shell, NULL);
 	d->engines = engines_free(d->engines);
+	if (d->shell != NULL && d->promises.table != NULL)
+		shell_linger(d->shell);
 	d->reload = reload_free(d->reload);
 	d->clients = ipc_shared_free(d->clients);
 	d->store = kv_free(d->store);
 	d->shell = shell_free(d->shell);
+	promises_close(&d->promises);
 	d->crypto = crypto_free(d->crypto);
 	d->state = state_close(d->state);
 	d->words = last_words_free(d->words);
@@ -329,6 +349,7 @@ daemon_run(struct daemon *d)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The process that reports a crash of this "
 		    "daemon to the other nodes could not be started: %s.  They may notice a crash "
 		    "later.", strerror(-r));
+	promises_begin(d);
 	r = daemon_state_begin(d);
 	if (r < 0) {
 		daemon_refuse(d, PROCESS_EXIT_FATAL, "%s", strerror(-r));

@@ -13,6 +13,7 @@
 #include "exec/core/key_file.h"
 #include "exec/core/options.h"
 #include "exec/core/process.h"
+#include "exec/core/promises.h"
 #include "exec/net/net.h"
 
 struct local_found;
@@ -41,6 +42,8 @@ struct daemon {
 	uint8_t key_seed[CRYPTO_SEED_BYTES];	/* random */
 	uint64_t key_print;		/* made from the seed and the key of the ring */
 	uint64_t ring_seq_floor;
+	struct promises promises;
+	uint64_t promises_since_ns;	/* as in struct totem_config */
 	uint32_t window_default;	/* see window.h */
 	struct start *start;
 	struct last_words *words;	/* NULL: could not be made */

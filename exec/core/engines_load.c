@@ -39,6 +39,12 @@ is_zero(const uint8_t *byte, size_t count)
 	return true;
 }
 
+static bool
+has_size(const struct cs_engine *descriptor)
+{
+	return descriptor->abi == CS_ENGINE_ABI_2 || descriptor->abi == CS_ENGINE_ABI_3;
+}
+
 /* Copy what the module has of its descriptor, by its edition; the rest is zero.  False: it was
  * built for an interface that this daemon does not know. */
 static bool
@@ -47,7 +53,7 @@ descriptor_copy(const struct cs_engine *from, struct cs_engine *ret_engine)
 	size_t size = offsetof(struct cs_engine, size);
 
 	memset(ret_engine, 0, sizeof *ret_engine);
-	if (from->abi == CS_ENGINE_ABI_2 || from->abi == CS_ENGINE_ABI_3) {
+	if (has_size(from)) {
 		size = from->size;
 		/* Members that we do not know do no harm if they are not used. */
 		if (size > sizeof *from && is_zero((const uint8_t *) from + sizeof *from,
@@ -151,7 +157,7 @@ host_new(struct engines *set, const char *path, void *module)
 	else if (descriptor == NULL)
 		fault = "it exports no " CS_ENGINE_SYMBOL;
 	else if (!descriptor_copy(descriptor, &host->engine))
-		fault = descriptor->abi == CS_ENGINE_ABI_2 && descriptor->size < sizeof host->engine
+		fault = has_size(descriptor) && descriptor->size < sizeof host->engine
 		    ? "its descriptor has no valid size: set .size = sizeof (struct cs_engine)"
 		    : "it was built for another engine interface";
 	else

@@ -24,6 +24,7 @@
 #define ALONE_LOOK_NS		UINT64_C(10000000000)
 #define ARM_SLACK_NS		UINT64_C(8000000)
 #define FAREWELL_NS		UINT64_C(10000000)	/* for the last messages of engines */
+#define LINGER_NS		UINT64_C(50000000)	/* for leases that are given back */
 #define EMPTY_TURNS_MAX		4u
 #define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
 
@@ -542,27 +543,44 @@ shell_start(struct shell *shell)
 	run(shell);
 }
 
+/* A turn without the main loop, which waits for 1 ms at most. */
+static void
+turn_alone(struct shell *shell)
+{
+	int fds[NET_FDS_MAX];
+	struct pollfd look[NET_FDS_MAX];
+	size_t count = net_fds(shell->net, fds);
+
+	for (size_t i = 0; i < count; i++)
+		look[i] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
+	(void) poll(look, count, 1);
+	for (size_t i = 0; i < count; i++)
+		net_ready(shell->net, fds[i]);
+	(void) on_readable(fds[0], POLLIN, shell);
+}
+
 /* Let the engines send their last messages, and wait until these were delivered here, because then
  * all members get them. */
 static void
 farewell(struct shell *shell)
 {
 	uint64_t until_ns = shell_now_ns() + FAREWELL_NS;
-	int fds[NET_FDS_MAX];
-	struct pollfd look[NET_FDS_MAX];
-	size_t count = net_fds(shell->net, fds);
 
 	if (shell->engines == NULL || !engines_leave(shell->engines))
 		return;
-	for (size_t i = 0; i < count; i++)
-		look[i] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
 	run(shell);
-	while (!engines_have_left(shell->engines) && shell_now_ns() < until_ns) {
-		(void) poll(look, count, 1);
-		for (size_t i = 0; i < count; i++)
-			net_ready(shell->net, fds[i]);
-		(void) on_readable(fds[0], POLLIN, shell);
-	}
+	while (!engines_have_left(shell->engines) && shell_now_ns() < until_ns)
+		turn_alone(shell);
+}
+
+void
+shell_linger(struct shell *shell)
+{
+	uint64_t until_ns = shell_now_ns() + LINGER_NS;
+
+	while (shell->words_silent && shell_now_ns() < until_ns
+	    && totem_promised_ns(shell->totem) > until_ns)
+		turn_alone(shell);
 }
 
 void

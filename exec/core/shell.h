@@ -45,6 +45,9 @@ void shell_engines_set(struct shell *shell, struct engines *engines);
 void shell_start(struct shell *shell);
 /* Announce to the other nodes that this one leaves.  The main loop may be stopped afterwards. */
 void shell_leave(struct shell *shell);
+/* After shell_leave(), wait a moment until the members have given their leases back.  The next
+ * daemon of this node then inherits no promises. */
+void shell_linger(struct shell *shell);
 /* Accepts NULL; returns NULL. */
 struct shell *shell_free(struct shell *shell);
 

@@ -22,11 +22,18 @@ static int
 cfg_init(struct cs_host *host, void **ret_instance)
 {
 	struct cfg *cfg = calloc(1, sizeof *cfg);
+	uint64_t track_id;
+	int r;
 
 	if (cfg == NULL)
 		return -ENOMEM;
 	cfg->host = host;
 	cfg->ops = cs_host_ops(host);
+	r = cfg->ops->store(host)->track(host, CS_KEY_OUTDATED, CS_STORE_ALL_EVENTS, &track_id);
+	if (r < 0) {
+		free(cfg);
+		return r;
+	}
 	LIST_INIT(&cfg->clients);
 	*ret_instance = cfg;
 	return 0;
@@ -306,7 +313,7 @@ void
 cfg_timer_set(struct cfg *cfg)
 {
 	const uint64_t times[] = {
-		cfg->shutdown_ns, cfg->reload.expire_ns, cfg->reload.leave_ns,
+		cfg->shutdown_ns, cfg->reload.expire_ns, cfg->reload.leave_ns, cfg->reload.look_ns,
 	};
 	uint64_t at_ns = 0;
 
@@ -335,6 +342,8 @@ cfg_expire(void *instance)
 		cfg->reload.leave_ns = 0;
 		cfg_reload_leave(cfg);
 	}
+	if (cfg->reload.look_ns != 0 && cfg->reload.look_ns <= now_ns)
+		cfg_outdated_look(cfg);
 	cfg_timer_set(cfg);
 }
 
@@ -356,6 +365,7 @@ const struct cs_engine cs_engine_descriptor = {
 	.flags = CS_ENGINE_ALWAYS | CS_ENGINE_LOCAL | CS_ENGINE_EARLY,
 	.room = cfg_room,
 	.expire = cfg_expire,
+	.changed = cfg_outdated_changed,
 	.leave = cfg_shutdown_leave,
 	.config_was_read = cfg_config_was_read,
 };

@@ -56,6 +56,9 @@ struct cfg_reload {
 	bool leaves;			/* this node is not in the new node list */
 	uint64_t leave_ns;		/* this node was removed and leaves then; 0: it stays */
 	uint64_t expire_ns;		/* the file must have been read; 0: it is not being read */
+	uint64_t look_ns;		/* an outdated node reads its file again; 0: it is current */
+	bool looks;			/* that is why it reads the file now */
+	uint64_t look_said;		/* hash of the last error that it has logged */
 };
 
 /* Do all members of the ring have the same settings? */
@@ -121,6 +124,8 @@ void cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
 void cfg_reload_leave(struct cfg *cfg);
+void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
+void cfg_outdated_look(struct cfg *cfg);
 void cfg_reload_close(struct cfg *cfg, const struct cfg_client *client);
 
 /* cfg_compare.c */

@@ -8,6 +8,8 @@
  *	2. Each member reads its own file, compares it with that list, and votes (VOTE).  A node
  *	   that is not in the new node list need not have the file: it agrees and will leave.
  *	3. The last vote decides (cfg_round.h).  When the ring changes before it, the request ends.
+ *
+ * A node that the others keep out because of its old file reloads by itself when it has a newer one.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -23,6 +25,7 @@
  * others wait a little longer for it. */
 #define LEAVE_NS	UINT64_C(150000000)
 #define READ_NS		UINT64_C(10000000000)	/* for the file and the names in it */
+#define LOOK_NS		UINT64_C(500000000)	/* between two readings of an outdated file */
 #define STATUS_KEY	"config.reload_status"
 #define WHY_KEY		"config.reload_error_message"
 
@@ -53,6 +56,7 @@ reload_end(struct cfg *cfg, cs_error_t error, const char *why)
 
 	reload->state = CFG_RELOAD_IDLE;
 	reload->caller = NULL;
+	reload->looks = false;
 	free(reload->theirs);
 	reload->theirs = NULL;
 	reload->expire_ns = 0;
@@ -104,11 +108,12 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client)
 		cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
 		return;
 	}
-	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0
+	if ((reload->state != CFG_RELOAD_IDLE && !reload->looks) || cfg->ring_seq == 0
 	    || !cfg->ops->is_active(cfg->host)) {
 		cfg_reply(cfg, client->conn, CS_ERR_TRY_AGAIN);
 		return;
 	}
+	reload->looks = false;
 	reload->caller = client;
 	old = old_member(cfg);
 	if (old != 0) {
@@ -136,6 +141,58 @@ ask_send(struct cfg *cfg, const char *common)
 	buf_put_u64(&out, ++cfg->reload.number);
 	cfg->reload.leaves = cfg_list_lacks_node(common, cfg->ops->node_id(cfg->host));
 	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, common);
+}
+
+/* --- an outdated file ------------------------------------------------------------------------ */
+
+void
+cfg_outdated_changed(void *instance, const struct cs_store_change *change)
+{
+	struct cfg *cfg = instance;
+
+	cfg->reload.look_ns = change->event == CS_STORE_DELETE ? 0 : cfg->ops->now_ns(cfg->host);
+	cfg_timer_set(cfg);
+}
+
+void
+cfg_outdated_look(struct cfg *cfg)
+{
+	struct cfg_reload *reload = &cfg->reload;
+
+	reload->look_ns = cfg->ops->now_ns(cfg->host) + LOOK_NS;
+	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0 || cfg->member_count > 1
+	    || !cfg->ops->is_active(cfg->host) || file_read(cfg) < 0)
+		return;
+	reload->state = CFG_RELOAD_ASKING;
+	reload->looks = true;
+}
+
+static uint64_t
+version_of(const char *list)
+{
+	static const char key[] = "totem.config_version ";
+	const char *at = strstr(list, key);
+
+	return at == NULL ? 0 : strtoull(at + strlen(key), NULL, 10);
+}
+
+/* False: there is no newer file that this daemon can use, and nothing else happens. */
+static bool
+look_end(struct cfg *cfg, const struct cs_config_file *file)
+{
+	struct cfg_reload *reload = &cfg->reload;
+	const uint64_t said = file->error < 0 ? cfg_list_hash(file->why) : 0;
+
+	if (said != 0 && said != reload->look_said)
+		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
+		    "cannot use its file: %s", file->why);
+	reload->look_said = said;
+	reload->looks = false;
+	if (file->error == 0
+	    && version_of(file->common) > version_of(cfg->ops->config_common(cfg->host)))
+		return true;
+	reload->state = CFG_RELOAD_IDLE;
+	return false;
 }
 
 /* --- voting ---------------------------------------------------------------------------------- */
@@ -226,6 +283,8 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	}
 	reload->expire_ns = 0;
 	cfg_timer_set(cfg);
+	if (reload->looks && !look_end(cfg, file))
+		return;
 	if (file->error == 0 && !id_changes(cfg, file->common, why)) {
 		ask_send(cfg, file->common);
 		return;

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The file is in the run directory if that is in memory, and otherwise in /dev/shm.  On a disk, a
+ * store into a mapped page can wait for the device, and the ring would wait with it.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <inttypes.h>
+#include <linux/magic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "exec/core/promises.h"
+#include "exec/core/shell.h"
+
+#define FILE_NAME	"promises.1"	/* The number is that of the format. */
+#define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
+
+static bool
+have_ended(const struct totem_promises *table)
+{
+	const uint64_t now_ns = shell_now_ns();
+
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
+		if (table->entry[i].until_ns > now_ns)
+			return false;
+	return true;
+}
+
+/* Removes what killed daemons have left in /dev/shm.  A daemon that lives holds the lock. */
+static void
+others_remove(void)
+{
+	struct totem_promises table;
+	glob_t found;
+
+	if (glob(OTHER_PREFIX "*", GLOB_NOSORT, NULL, &found) != 0)
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+
+		if (fd < 0)
+			continue;
+		if (flock(fd, LOCK_EX | LOCK_NB) == 0
+		    && read(fd, &table, sizeof table) == sizeof table && have_ended(&table))
+			(void) unlink(found.gl_pathv[i]);
+		(void) close(fd);
+	}
+	globfree(&found);
+}
+
+static char *
+path_make(const char *run_dir)
+{
+	struct statfs fs;
+	char *path;
+	int r;
+
+	if (statfs(run_dir, &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC)) {
+		r = asprintf(&path, "%s/" FILE_NAME, run_dir);
+	} else {
+		others_remove();
+		r = asprintf(&path, OTHER_PREFIX "%016" PRIx64, totem_cluster_hash(run_dir));
+	}
+	return r < 0 ? NULL : path;
+}
+
+/* Anybody can create a file in /dev/shm, and another daemon may just have removed this one. */
+static int
+file_map(struct promises *promises)
+{
+	const size_t bytes = sizeof *promises->table;
+	struct stat st;
+	void *map;
+	int r;
+
+	if (flock(promises->fd, LOCK_SH | LOCK_NB) < 0 || fstat(promises->fd, &st) < 0)
+		return -errno;
+	if (!S_ISREG(st.st_mode) || st.st_uid != geteuid() || st.st_nlink != 1)
+		return -EPERM;
+	r = posix_fallocate(promises->fd, 0, (off_t) bytes);
+	if (r != 0)
+		return -r;
+	map = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, promises->fd, 0);
+	if (map == MAP_FAILED)
+		return -errno;
+	promises->table = map;
+	return 0;
+}
+
+int
+promises_open(struct promises *promises, const char *run_dir)
+{
+	int r;
+
+	*promises = (struct promises) { .path = path_make(run_dir) };
+	if (promises->path == NULL)
+		return -ENOMEM;
+	promises->fd = open(promises->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	r = promises->fd < 0 ? -errno : file_map(promises);
+	if (r < 0)
+		promises_close(promises);
+	return r;
+}
+
+void
+promises_close(struct promises *promises)
+{
+	if (promises->table != NULL) {
+		if (have_ended(promises->table))
+			(void) unlink(promises->path);
+		(void) munmap(promises->table, sizeof *promises->table);
+	}
+	if (promises->path != NULL && promises->fd >= 0)
+		(void) close(promises->fd);
+	free(promises->path);
+	*promises = (struct promises) { .table = NULL };
+}
