@@ -33,7 +33,7 @@ cluster_tests += test/cluster/device.test
 cluster_tests += test/cluster/savings_quorum.test
 cluster_tests += test/cluster/quorum_changes.test
 cluster_tests += test/cluster/quorum_device.test
-cluster_tests += test/cluster/upgrade.test
+cluster_tests += test/cluster/upgrade_8e6b513.test test/cluster/upgrade_544c6014.test
 cluster_tests += test/cluster/keys.test
 cluster_tests += test/cluster/shutdown.test
 cluster_tests += test/cluster/log.test
@@ -50,7 +50,7 @@ cluster_tests += test/cluster/record.test test/cluster/diagnosis.test
 cluster_tests += test/cluster/stats.test
 TESTS += $(cluster_tests)
 EXTRA_DIST += $(cluster_tests) test/cluster/lib.bash test/cluster/measures.bash \
-	test/cluster/measure
+	test/cluster/measure test/cluster/upgrade.bash
 
 check_PROGRAMS += test/cluster/fault
 test_cluster_fault_SOURCES = test/cluster/fault.c
@@ -67,6 +67,12 @@ check_PROGRAMS += test/cluster/tracker
 test_cluster_tracker_SOURCES = test/cluster/tracker.c
 test_cluster_tracker_LDADD = libcfg.la libcorosync_common.la
 
+# The client of the example engine, for the upgrade tests.
+check_PROGRAMS += test/cluster/counter
+test_cluster_counter_SOURCES = examples/engine/counter.c examples/engine/counter.h
+test_cluster_counter_CFLAGS = $(AM_CFLAGS) -Wno-unused-parameter
+test_cluster_counter_LDADD = libcorosync_client.la libcorosync_common.la
+
 check_LTLIBRARIES += test/cluster/slow_disk.la
 test_cluster_slow_disk_la_SOURCES = test/cluster/slow_disk.c
 test_cluster_slow_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
@@ -80,7 +86,7 @@ include test/cluster/savings.mk
 
 CLEANFILES += test/cluster/lock
 
-# upgrade.test keeps its build of the released version until `make distclean`.
+# The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked
 

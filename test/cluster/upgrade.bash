@@ -1,0 +1,293 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# A cluster is upgraded node by node, and programs keep their old libraries meanwhile.  So each
+# released version and this version must work together: daemons in one ring, clients with daemons of
+# the other version, and engines that were built against the released header in this daemon.  There
+# is one test upgrade_COMMIT.test for each release, and this file has what they share.
+#
+# A VERSION is `old` for the release and `new` for this build.  A daemon can also be `mixed`, which
+# is the new daemon with the engines of the release.
+#
+# The release is built from the history of the source tree, once for each build directory.
+#
+# Environment:	RELEASED	the directory for these builds (default: test/cluster/released)
+# shellcheck shell=bash source-path=SCRIPTDIR
+. "$(dirname "$0")/lib.bash"
+
+top=$here/../..
+declare -A tree		# the build tree of each version
+client_version=()	# of the programs on each node
+load=(--rate 50)	# options of each node's cpgload
+
+# The releases have this default, and all nodes should notice a failure after the same time.
+totem_extra=$'\tsilence_timeout: 700\n'
+
+# --- the two versions -----------------------------------------------------------------------------
+
+# A source tree that was unpacked inside another repository has no history either.
+history_missing()	# COMMIT; prints the reason
+{
+	command -v git > /dev/null || { echo "there is no git"; return 0; }
+	[ -e "$top/.git" ] || { echo "this source tree is no git repository"; return 0; }
+	git -C "$top" cat-file -e "$1^{commit}" 2> /dev/null && return 1
+	echo "the history here does not contain it (git fetch --unshallow gets the whole history)"
+}
+
+# The settings of an outer make are not meant for this tree.  A test can add rules for make in the
+# variable released_rules.
+released_build()	# COMMIT TARGET...
+(
+	unset MAKEFLAGS MFLAGS MAKELEVEL CFLAGS CPPFLAGS LDFLAGS srcdir
+	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
+		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
+		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
+		    CFLAGS=-O1 &&
+		make -j2 -f Makefile -f - "${@:2}" <<< "${released_rules-}" && echo "$*" > built
+)
+
+released_is_built() { [ "$(cat "${tree[old]}/built" 2> /dev/null)" = "$*" ]; }
+
+# Unlike program() this never takes an installed program, whose version would be unknown.
+program_of()		# VERSION PATH
+{
+	local real
+	real=${tree[$1]}/$(dirname "$2")/.libs/${2##*/}
+	[ -x "$real" ] || real=${tree[$1]}/$2
+	realpath -e "$real"
+}
+
+# The loader could also choose the libraries of the other version, or installed ones.
+libraries_are_own()	# VERSION PATH...
+{
+	local path names='cfg|cmap|confdb|corosync_[a-z]*|cpg|quorum|sam|votequorum'
+	for path in "${@:2}"; do
+		LD_LIBRARY_PATH=${tree[$1]}/.libs ldd "$(program_of "$1" "$path")" || return 1
+	done > "$work/libraries"
+	grep -q -F "=> ${tree[$1]}/.libs/" "$work/libraries" &&
+		! grep -E "lib($names)\.so" "$work/libraries" | grep -v -F "=> ${tree[$1]}/.libs/"
+}
+
+# engines_add VERSION MODULE...: the daemons of this version load these engines too.
+engines_add()
+{
+	local file
+	mkdir -p "$work/engines/$1"
+	for file in "${@:2}"; do
+		[[ ${file##*/} == lib* ]] || ln -sf "$file" "$work/engines/$1/"
+	done
+}
+
+# upgrade_begin N COMMIT "PROGRAMS" "OTHER TARGETS": makes N nodes, and builds only these targets of
+# the release.  The programs are those that the test runs in both versions.
+upgrade_begin()
+{
+	local reason version programs targets
+	read -r -d "" -a programs <<< "$3"
+	read -r -d "" -a targets <<< "$3 $4"
+	tree[old]=$(realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$2")
+	tree[new]=$(realpath "$BUILD")
+	released_is_built "$2" "${targets[@]}" || ! reason=$(history_missing "$2") ||
+		skip_all "the released version, commit $2, cannot be built: $reason"
+	cluster_begin "$1"
+	: > "$work/said"
+	mkdir -p "${tree[old]%/*}"
+	released_is_built "$2" "${targets[@]}" ||
+		released_build "$2" "${targets[@]}" > "${tree[old]}.log" 2>&1 ||
+		bail "the released version does not build, see ${tree[old]}.log"
+	for version in old new; do
+		ok "the $version programs load the $version libraries" \
+		    libraries_are_own $version "${programs[@]}" || finish
+		engines_add $version "${tree[$version]}"/.libs/*.so
+	done
+	engines_add mixed "${tree[new]}"/.libs/*.so "${tree[old]}"/.libs/*.so
+}
+
+# --- programs -------------------------------------------------------------------------------------
+
+# run I VERSION PATH ARGUMENT...: runs a program with the libraries of its version on node I.  Its
+# output is in $work/said.
+run()
+{
+	(LD_LIBRARY_PATH=${tree[$2]}/.libs client_exec "$1" timeout 10 "$(program_of "$2" "$3")" \
+	    "${@:4}") > "$work/said" 2>&1
+}
+
+said() { grep -q -E -e "$1" "$work/said"; }
+# says PATTERN I VERSION PATH ARGUMENT...: the program succeeds, and prints a line with the pattern.
+says() { run "${@:2}" && said "$1"; }
+
+# Like ok(), but a failure shows what the last program has said.  ok_soon() waits for success.
+ok_said() { ok "$@" || { sed 's/^/# /' "$work/said"; return 1; }; }
+ok_soon() { ok_said "$1" until_true 10 "${@:2}"; }
+
+# spawn FILE I VERSION PATH ARGUMENT...: starts a program in the background, and sets `spawned` to
+# its pid.
+spawn()
+{
+	: > "$1"
+	LD_LIBRARY_PATH=${tree[$3]}/.libs client_exec "$2" "$(program_of "$3" "$4")" "${@:5}" \
+	    >> "$1" 2>&1 &
+	spawned=$!
+	pids+=("$spawned")
+	disown "$spawned"
+}
+
+# --- nodes ----------------------------------------------------------------------------------------
+
+daemon_is()		# I PROGRAM ENGINE_DIRECTORY
+{
+	[ "$(readlink "/proc/${daemon[$1]}/exe")" = "$2" ] &&
+		grep -q -F "$(realpath "$3/cpg.so")" "/proc/${daemon[$1]}/maps"
+}
+
+# node_start I VERSION_OF_DAEMON VERSION_OF_CLIENTS: starts a daemon and a cpgload.  Each version of
+# the daemon has a log of its own.
+node_start()
+{
+	local version=${2/mixed/new} engines=$work/engines/$2 corosync cpgload
+	corosync=$(program_of "$version" corosync)
+	cpgload=$(program_of "$3" test/cluster/cpgload)
+	client_version[$1]=$3
+	ln -sf "$2.log" "$work/n$1/daemon.log"
+	: > "$work/n$1/client"
+	LD_LIBRARY_PATH=${tree[$version]}/.libs COROSYNC_ENGINE_DIR=$engines daemon_start "$1"
+	LD_LIBRARY_PATH=${tree[$3]}/.libs client_start "$1" "${load[@]}"
+	until_true 20 client_ready "$1" && daemon_is "$1" "$corosync" "$engines" ||
+		ok "node $1 runs the $2 daemon, which serves $3 clients" false || finish
+}
+
+node_stop()		# SIGNAL I...
+{
+	local i
+	for i in "${@:2}"; do
+		fault_signal "$1" "$i" > /dev/null
+		until_true 10 process_gone "${daemon[i]}" ||
+			ok "SIG$1 ends the daemon of node $i" false || finish
+		until_true 5 process_gone "${client[i]}"
+	done
+}
+
+# Each client checks the order and the content of all messages, and ends when it finds an error.
+clients_well()		# WHEN
+{
+	local i
+	for i in 1 2 3; do
+		ok "the client of node $i has lost nothing $1" client_well "$i"
+	done
+}
+
+# The released engines log each message that they do not know.  Their wording cannot change.
+released_ignored_nothing()
+{
+	local logs
+	mapfile -t logs < <(find "$work" -name old.log -o -name mixed.log)
+	[ ${#logs[@]} -gt 0 ] && grep -q Members "${logs[@]}" &&
+		! grep -E 'Ignored a message|is of a later version|Malformed message' "${logs[@]}"
+}
+
+upgrade_finish()
+{
+	ok "no released engine has ignored a message" released_ignored_nothing
+	finish
+}
+
+# --- checks for all releases ----------------------------------------------------------------------
+
+tool_lists_members()	# I VERSION
+{
+	run "$1" "$2" corosync-cfgtool -s &&
+		[ "$(grep -c -E 'nodeid: *[123]:.(connected|localhost)$' "$work/said")" -eq 3 ]
+}
+
+# Whether all clients receive the same messages: the totals and the hash over all content are equal.
+totals_equal()
+{
+	local i pid=()
+	for i in 1 2 3; do
+		spawn "$work/total$i" "$i" "${client_version[i]}" test/cluster/cpgload \
+		    --group totals --members 3 --seconds 1 --sizes 24-1048576
+		pid+=("$spawned")
+	done
+	for i in "${pid[@]}"; do
+		until_true 30 process_gone "$i" || return 1
+	done
+	sed -n -e '/ ready$/d' -e 's/^total sent [0-9]* //' -e p "$work"/total[123] |
+		sort -u > "$work/totals"
+	sed 's/^/# /' "$work/totals"
+	[ "$(cat "$work"/total[123] | grep -c '^total.* received [1-9]')" -eq 3 ] &&
+		[ "$(wc -l < "$work/totals")" -eq 1 ]
+}
+
+# Starts the released daemon on nodes 1 and 3, and the new one on node 2.
+ring_start()
+{
+	# The messages have up to 1 MiB, and half of them are small.
+	local load=(--sizes 24-1048576 --rate 50)
+	node_start 1 old new
+	node_start 2 new old
+	node_start 3 old old
+	ok "old and new daemons form one ring" until_true 20 all_members_are 3 || finish
+	ok "old and new clients receive the messages in the same order" totals_equal
+	ok "the old corosync-cfgtool shows all members at the new daemon" tool_lists_members 2 old
+	ok "the new corosync-cfgtool shows all members at an old daemon" tool_lists_members 1 new
+}
+
+# Continues ring_start().  At the end node 1 is new, node 2 is old, and node 3 is mixed.
+ring_upgrade()
+{
+	local load=(--sizes 24-1048576 --rate 50)
+	partition "1 2" "3"
+	ok "an old and a new node continue together after a partition" \
+	    until_true 10 all_members_are 2 1 2
+	ok "the other old node continues alone" until_true 10 all_members_are 1 3
+	heal
+	ok "the two rings merge after the partition" until_true 10 all_members_are 3
+	clients_well "during partition and merge"
+
+	node_stop KILL 3
+	ok "an old and a new node continue after a daemon was killed" \
+	    until_true 10 all_members_are 2 1 2
+	node_start 3 mixed new
+	ok "the upgraded node joins with released engines" until_true 10 all_members_are 3
+	node_stop KILL 1
+	ok "two new nodes continue after a daemon was killed" until_true 10 all_members_are 2 2 3
+	node_start 1 new old
+	ok "the last node joins after its upgrade" until_true 10 all_members_are 3
+	ok "clients receive the same order with released engines on one node" totals_equal
+	node_stop KILL 2
+	node_start 2 old new
+	ok "a node joins after its return to the released version" until_true 10 all_members_are 3
+	clients_well "during kills and restarts"
+}
+
+# --- quorum ---------------------------------------------------------------------------------------
+
+confs_write()
+{
+	local i
+	for ((i = 1; i <= node_count; i++)); do
+		conf_write "$i"
+	done
+}
+
+# cluster_new N [LINE...]: N nodes that have stored nothing, with votequorum and these settings.
+cluster_new()
+{
+	node_count=$1
+	rm -rf "$work"/n?/state-*
+	conf_extra=$(printf '%s\n' "quorum {" "provider: corosync_votequorum" "${@:2}" "}")
+	confs_write
+}
+
+# votes_are Yes|No TOTAL EXPECTED I...: what corosync-quorumtool shows on these nodes.  The tool has
+# the version of the node's clients, unless tool_version is set.
+votes_are()
+{
+	local i
+	for i in "${@:4}"; do
+		run "$i" "${tool_version:-${client_version[i]}}" corosync-quorumtool -s
+		said "^Quorate: *$1\$" && said "^Total votes: *$2\$" &&
+			said "^Expected votes: *$3\$" || return 1
+	done
+}
