@@ -7,208 +7,269 @@
  */
 #include <check.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/base/prng.h"
 #include "exec/engines/votequorum_rules.h"
 
-/* --- the table --- */
-
-#define MEMBERS_MAX	8u
-
-struct row {
-	const char *name;
+/* One node's view: its file, and the ring that it is in. */
+struct view {
 	struct vq_settings settings;
-	unsigned int nodes;		/* in the node list, with one vote each; 0: no list */
-	const char *members;		/* digits: node ids; a dot before one: it has not waited */
-	bool quorate;
-	uint32_t expected, total, quorum;
+	struct vq_ring ring;
+	struct vq_voters next;
 };
 
-static size_t
-members_parse(const char *text, struct vq_member members[MEMBERS_MAX])
+/* `nodes`: digits are node ids.  `text`: "KEY=NUMBER" for keys below "quorum.", "tie=TEXT". */
+static void
+file_read(struct view *v, const char *nodes, const char *text)
 {
-	size_t count = 0;
-	bool waited = true;
+	struct vq_keys keys = { .has_device = strstr(text, "device") != NULL };
+	const char *tie = strstr(text, "tie=");
+	char name[64];
 
-	for (; *text != '\0'; text++) {
-		if (*text == '.') {
-			waited = false;
-			continue;
-		}
-		ck_assert_uint_lt(count, MEMBERS_MAX);
-		members[count++] = (struct vq_member) { .node_id = (uint32_t) (*text - '0'),
-		    .votes = 1, .waited = waited };
-		waited = true;
+	for (; *nodes != '\0'; nodes++)
+		keys.node[keys.node_count++].node_id = (uint32_t) (*nodes - '0');
+	for (size_t i = 0; i < VQ_KEY_COUNT; i++) {
+		const int len = snprintf(name, sizeof name, "%s=", strchr(vq_key_names[i], '.') + 1);
+		const char *at = strstr(text, name);
+
+		if (at != NULL && (at == text || at[-1] == ' '))
+			keys.number[i] = (struct vq_number) { true, (uint32_t) atoi(at + len) };
 	}
-	return count;
+	if (tie != NULL) {
+		keys.number[VQ_KEY_TIE_BREAKER] = (struct vq_number) { true, 1 };
+		(void) snprintf(keys.tie_nodes, sizeof keys.tie_nodes, "%s", tie + strlen("tie="));
+	}
+	ck_assert(vq_settings_make(&keys, &v->settings));
 }
 
-static struct vq_record
-record_new(const struct vq_settings *settings, unsigned int nodes)
+static struct view
+view_new(const char *nodes, const char *text)
 {
-	struct vq_voter list[MEMBERS_MAX] = { { 0 } };
-	struct vq_record record = { .next.epoch = 0 };
+	struct view v = { .ring.count = 0 };
 
-	for (unsigned int i = 0; i < nodes; i++)
-		list[i] = (struct vq_voter) { i + 1, 1 };
-	record.current = vq_voters_configured(settings, list, nodes);
-	return record;
+	file_read(&v, nodes, text);
+	v.ring.record.current = v.settings.file;
+	return v;
 }
 
-static const struct row rows[] = {
-	{ "one node", { 0 }, 1, "1", true, 1, 1, 1 },
-	{ "two of three", { 0 }, 3, "13", true, 3, 2, 2 },
-	{ "one of three", { 0 }, 3, "2", false, 3, 1, 2 },
-	{ "half of four", { 0 }, 4, "12", false, 4, 2, 3 },
-	{ "one of two", { 0 }, 2, "1", false, 2, 1, 2 },
-	{ "expected votes without a list", { .expected_votes = 5 }, 0, "123", true, 5, 3, 3 },
-	{ "too few of them", { .expected_votes = 5 }, 0, "12", false, 5, 2, 3 },
-	{ "a tie breaker without a list", { .expected_votes = 4, .tie = VQ_TIE_LOWEST }, 0, "12",
-	    false, 4, 2, 3 },
-	{ "more than expected", { .expected_votes = 2 }, 0, "1234", true, 4, 4, 3 },
-	{ "two_node", { .two_node = true }, 2, "2", true, 2, 1, 1 },
-	{ "two_node with three nodes", { .two_node = true }, 3, "2", false, 3, 1, 2 },
-	{ "wait_for_all: not all", { .wait_for_all = true }, 3, ".1.2", false, 3, 2, 2 },
-	{ "wait_for_all: all", { .wait_for_all = true }, 3, ".1.2.3", true, 3, 3, 2 },
-	{ "wait_for_all: one has waited", { .wait_for_all = true }, 3, ".12", true, 3, 2, 2 },
-	{ "wait_for_all and two_node", { .two_node = true, .wait_for_all = true }, 2, ".1", false,
-	    2, 1, 1 },
-	{ "tie: lowest", { .tie = VQ_TIE_LOWEST }, 4, "13", true, 4, 2, 3 },
-	{ "tie: the other half", { .tie = VQ_TIE_LOWEST }, 4, "24", false, 4, 2, 3 },
-	{ "tie: highest", { .tie = VQ_TIE_HIGHEST }, 4, "24", true, 4, 2, 3 },
-	{ "tie: list", { .tie = VQ_TIE_LIST, .tie_list = { 9, 3 }, .tie_count = 2 }, 4, "23", true,
+/* Digits are the members, which all have the node's file.  Before one of them stands
+ *	.  it has not waited for all	?  it has lost its disk		!  it is bound by a lease
+ *	d  its device votes		m  its device may decide alone
+ *	x  it is no member: it died	l  it is no member: it left in good order */
+static const struct vq_ring *
+ring_of(struct view *v, const char *text)
+{
+	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS;
+	struct vq_ring *ring = &v->ring;
+	uint32_t flags = usual;
+
+	*ring = (struct vq_ring) { .record = ring->record, .least_votes = v->settings.least_votes,
+	    .wait_for_all = v->settings.wait_for_all };
+	vq_file_add(ring, &v->settings.file);
+	for (; *text != '\0'; text++) {
+		if (*text == 'x' || *text == 'l') {
+			vq_voter_set(&ring->ended, (uint32_t) (text[1] - '0'), *text == 'l');
+			text++;
+		} else if (*text < '1' || *text > '9') {
+			flags ^= *text == '.' ? VQ_INFO_WAITED : *text == '?' ? VQ_INFO_REMEMBERS
+			    : *text == '!' ? VQ_INFO_BOUND : *text == 'd' ? VQ_INFO_DEVICE_VOTES
+			    : VQ_INFO_MASTER_WINS;
+		} else {
+			ring->member[ring->count++] = (struct vq_member) { .votes = 1, .flags = flags,
+			    .node_id = (uint32_t) (*text - '0'), .file = v->settings.file.file };
+			flags = usual;
+		}
+	}
+	return ring;
+}
+
+static bool
+quorate(struct view *v, const char *members)
+{
+	return vq_decide(ring_of(v, members)).lack == VQ_LACK_NOTHING;
+}
+
+static void
+commit(struct vq_record *record)
+{
+	*record = (struct vq_record) { .current = record->next };
+}
+
+static int
+expect(struct view *v, const char *members, uint32_t votes)
+{
+	return vq_propose_expected(&v->settings, ring_of(v, members), votes, &v->next);
+}
+
+static int
+votes_set(struct view *v, const char *members, uint32_t node_id, uint32_t votes)
+{
+	return vq_propose_votes(&v->settings, ring_of(v, members), node_id, votes, &v->next);
+}
+
+static bool
+proposes(struct view *v, const char *members, bool shrinks)
+{
+	return vq_propose(&v->settings, ring_of(v, members), shrinks, &v->next);
+}
+
+/* --- the table --- */
+
+static const struct row {
+	const char *name, *settings, *nodes, *members;
+	bool quorate;
+	uint32_t expected, total, quorum;
+} rows[] = {
+	{ "one node", "", "1", "1", true, 1, 1, 1 },
+	{ "two of three", "", "123", "13", true, 3, 2, 2 },
+	{ "one of three", "", "123", "2", false, 3, 1, 2 },
+	{ "half of four", "", "1234", "12", false, 4, 2, 3 },
+	{ "one of two", "", "12", "1", false, 2, 1, 2 },
+	{ "the other one has left", "", "12", "1l2", false, 2, 1, 2 },
+	{ "expected votes without a list", "expected_votes=5", "", "123", true, 5, 3, 3 },
+	{ "too few of them", "expected_votes=5", "", "12", false, 5, 2, 3 },
+	{ "a tie breaker without a list", "expected_votes=4 tie=", "", "12", false, 4, 2, 3 },
+	{ "more than expected", "expected_votes=2", "", "1234", true, 4, 4, 3 },
+	{ "two_node", "two_node=1", "12", "2", true, 2, 1, 1 },
+	{ "two_node with three nodes", "two_node=1", "123", "2", false, 3, 1, 2 },
+	{ "wait_for_all: not all", "wait_for_all=1", "123", ".1.2", false, 3, 2, 2 },
+	{ "wait_for_all: all", "wait_for_all=1", "123", ".1.2.3", true, 3, 3, 2 },
+	{ "wait_for_all: one has waited", "wait_for_all=1", "123", ".12", true, 3, 2, 2 },
+	{ "wait_for_all and two_node", "two_node=1", "12", ".1", false, 2, 1, 1 },
+	{ "tie: lowest", "tie=lowest", "1234", "13", true, 4, 2, 3 },
+	{ "tie: the other half", "tie=lowest", "1234", "24", false, 4, 2, 3 },
+	{ "tie: highest", "tie=highest", "1234", "24", true, 4, 2, 3 },
+	{ "tie: list", "tie=9 3", "1234", "23", true, 4, 2, 3 },
+	{ "tie: less than half", "tie=lowest", "12345", "12", false, 5, 2, 3 },
+	{ "tie: a lost disk", "tie=lowest", "1234", "?12", false, 4, 2, 3 },
+	{ "tie: a lost disk in a majority", "tie=lowest", "1234", "?123", true, 4, 3, 3 },
+	{ "a lost disk", "", "123", "?12", true, 3, 2, 2 },
+	{ "a lost disk, and voters shrink", "last_man_standing=1", "123", "?12", false, 3, 2, 2 },
+	{ "a member is bound", "", "123", "!12", false, 3, 2, 2 },
+	{ "it is not needed", "", "12345", "!1234", true, 5, 4, 3 },
+	{ "device that does not vote", "device.votes=1", "12", "1", false, 3, 1, 2 },
+	{ "device that votes", "device.votes=1", "12", "d2", true, 3, 2, 2 },
+	{ "device beside the nodes' votes", "device.votes=1 expected_votes=3", "123", "12", false,
 	    4, 2, 3 },
-	{ "tie: less than half", { .tie = VQ_TIE_LOWEST }, 5, "12", false, 5, 2, 3 },
-	{ "device that does not vote", { .device_votes = 1 }, 2, "1", false, 3, 1, 2 },
-	{ "device beside the nodes' votes", { .device_votes = 1, .expected_votes = 3 }, 3, "12",
-	    false, 4, 2, 3 },
-	{ "device within the expected votes", { .device_votes = 1, .expected_votes = 4 }, 3, "123",
-	    true, 4, 3, 3 },
+	{ "device within the expected votes", "device.votes=1 expected_votes=4", "123", "123", true,
+	    4, 3, 3 },
+	{ "master_wins", "device.votes=1", "123", "dm2", true, 4, 2, 3 },
+	{ "master_wins without a vote", "device.votes=1", "123", "m2", false, 4, 1, 3 },
+	{ "master_wins without a section", "", "123", "dm2", false, 3, 1, 2 },
 };
 
 START_TEST(table)
 {
 	const struct row *row = &rows[_i];
-	const struct vq_record record = record_new(&row->settings, row->nodes);
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse(row->members, members);
-	struct vq_result r = vq_decide(&row->settings, &record, members, count);
+	struct view v = view_new(row->nodes, row->settings);
+	struct vq_result r = vq_decide(ring_of(&v, row->members));
 
-	ck_assert_msg(r.quorate == row->quorate && r.expected_votes == row->expected
-	    && r.total_votes == row->total && r.quorum_votes == row->quorum,
-	    "%s: quorate %d, expected %u, total %u, quorum %u", row->name, r.quorate,
-	    r.expected_votes, r.total_votes, r.quorum_votes);
+	ck_assert_msg((r.lack == VQ_LACK_NOTHING) == row->quorate
+	    && r.expected_votes == row->expected && r.total_votes == row->total
+	    && r.quorum_votes == row->quorum, "%s: lack %d, expected %u, total %u, quorum %u",
+	    row->name, r.lack, r.expected_votes, r.total_votes, r.quorum_votes);
 }
 END_TEST
 
-START_TEST(quorum_device)
-{
-	const struct vq_settings settings = { .device_votes = 1 }, removed = { .device_votes = 0 };
-	const struct vq_record record = record_new(&settings, 2);
-	struct vq_member member = { .node_id = 2, .votes = 1, .device_votes = true };
+/* The members have read a new file, and still have the voters of the old one. */
+static const struct file_row {
+	const char *name, *old_settings, *old_nodes, *settings, *nodes, *members;
+	bool quorate;
+} file_rows[] = {
+	{ "two more", "", "123", "", "12345", "123", true },
+	{ "the absent and the new ones", "", "123", "", "12345", "12", false },
+	{ "half of the new list", "", "123", "", "1234", "12", false },
+	{ "with its tie breaker", "tie=lowest", "123", "tie=lowest", "1234", "12", true },
+	{ "without it", "tie=highest", "123", "tie=highest", "1234", "12", false },
+	{ "new nodes beside a minority", "", "123", "", "1234567", "1456", false },
+	{ "new nodes beside a majority", "", "123", "", "1234567", "1245", true },
+	{ "new nodes beside a half", "", "12", "", "12345", "134", false },
+	{ "two_node ends", "two_node=1", "12", "", "1", "1", true },
+	{ "two to one", "", "12", "", "2", "2", true },
+	{ "four to three", "", "1234", "", "234", "34", true },
+	{ "five to two", "", "12345", "", "45", "45", true },
+	{ "five to four", "", "12345", "", "2345", "45", false },
+	{ "the device is removed", "device.votes=1", "123", "", "123", "23", true },
+	{ "a device is added", "", "123", "device.votes=1", "123", "d3", false },
+	{ "a tie breaker is added", "", "1234", "tie=lowest", "1234", "12", true },
+	{ "the other half", "", "1234", "tie=lowest", "1234", "34", false },
+};
 
-	ck_assert(vq_decide(&settings, &record, &member, 1).quorate);
-	ck_assert_uint_eq(vq_decide(&settings, &record, &member, 1).total_votes, 2);
-	member = (struct vq_member) { .node_id = 2, .master_wins = true, .device_votes = true };
-	ck_assert(vq_decide(&settings, &record, &member, 1).quorate);
-	ck_assert(!vq_decide(&removed, &record, &member, 1).quorate);
-	member.device_votes = false;
-	ck_assert(!vq_decide(&settings, &record, &member, 1).quorate);
+START_TEST(file_table)
+{
+	const struct file_row *row = &file_rows[_i];
+	struct view v = view_new(row->old_nodes, row->old_settings);
+
+	file_read(&v, row->nodes, row->settings);
+	ck_assert_msg(quorate(&v, row->members) == row->quorate, "%s", row->name);
+	ck_assert_msg(proposes(&v, row->members, false) == row->quorate, "%s: change", row->name);
 }
 END_TEST
 
 /* --- changes of the voters --- */
 
 static void
-change(const struct vq_settings *settings, struct vq_record *record, const char *present,
-    enum vq_change why, uint32_t expected)
+change(struct view *v, const char *members, bool shrinks, uint32_t expected)
 {
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse(present, members);
-	struct vq_voters next;
-
-	ck_assert(vq_propose(settings, record, members, count, why, &next));
-	ck_assert(vq_next_set(record, &next));
-	ck_assert(vq_decide(settings, record, members, count).quorate);
-	vq_next_commit(record);
-	ck_assert_uint_eq(record->current.expected_votes, expected);
-	ck_assert(!vq_propose(settings, record, members, count, why, &next));
+	ck_assert(proposes(v, members, shrinks));
+	ck_assert(vq_next_set(&v->ring.record, &v->next));
+	ck_assert(quorate(v, members));
+	commit(&v->ring.record);
+	ck_assert_uint_eq(v->ring.record.current.expected_votes, expected);
+	ck_assert(!proposes(v, members, shrinks));
 }
 
 /* The example of votequorum(5): eight nodes, of which two are left; with a tie breaker one. */
 START_TEST(last_man_standing)
 {
-	struct vq_settings settings = { .last_man_standing = true, .expected_votes = 8 };
-	struct vq_record record = record_new(&settings, 8);
-	struct vq_member members[MEMBERS_MAX];
+	struct view v = view_new("12345678", "last_man_standing=1 expected_votes=8");
 
-	change(&settings, &record, "45678", VQ_CHANGE_SHRINK, 5);
-	change(&settings, &record, "678", VQ_CHANGE_SHRINK, 3);
-	change(&settings, &record, "78", VQ_CHANGE_SHRINK, 2);
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("7", members)).quorate);
+	change(&v, "45678", true, 5);
+	change(&v, "678", true, 3);
+	change(&v, "78", true, 2);
+	ck_assert(!quorate(&v, "7"));
 	/* The nodes that were left behind are more, and have no quorum. */
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("123456", members))
-	    .quorate);
-	change(&settings, &record, "12378", VQ_CHANGE_GROW, 5);
+	ck_assert(!quorate(&v, "123456"));
+	change(&v, "12378", false, 5);
 
-	settings.tie = VQ_TIE_LOWEST;
-	record = record_new(&settings, 2);
-	record.current.expected_votes = 2;
-	change(&settings, &record, "1", VQ_CHANGE_SHRINK, 1);
-	record = record_new(&settings, 3);
-	record.current.expected_votes = 3;
-	change(&settings, &record, "23", VQ_CHANGE_SHRINK, 2);
-	ck_assert_uint_eq(record.current.tie_node, 2);
+	v = view_new("12", "last_man_standing=1 tie=lowest");
+	change(&v, "1", true, 1);
+	v = view_new("123", "last_man_standing=1 tie=lowest");
+	change(&v, "23", true, 2);
+	ck_assert_uint_eq(v.ring.record.current.tie_node, 2);
 }
 END_TEST
 
 START_TEST(allow_downscale)
 {
-	const struct vq_settings settings = { .allow_downscale = true, .expected_votes = 3 };
-	struct vq_record record = record_new(&settings, 0);
-	struct vq_member members[MEMBERS_MAX];
-	struct vq_voters next;
+	struct view v = view_new("", "allow_downscale=1 expected_votes=3");
 
-	change(&settings, &record, "12345", VQ_CHANGE_GROW, 5);
-	for (uint32_t node_id = 5; node_id > 3; node_id--) {
-		size_t count = members_parse("123", members);
-
-		ck_assert(vq_propose_leave(&settings, &record, members, count, node_id, &next));
-		ck_assert(vq_next_set(&record, &next));
-		vq_next_commit(&record);
-		ck_assert_uint_eq(record.current.expected_votes, node_id - 1);
-	}
-	ck_assert(!vq_propose_leave(&settings, &record, members, members_parse("12", members), 3,
-	    &next));
+	change(&v, "12345", false, 5);
+	ck_assert(!proposes(&v, "1234x5", false));
+	change(&v, "1234l5", false, 4);
+	change(&v, "123l4", false, 3);
+	ck_assert(!proposes(&v, "12l3", false));
 }
 END_TEST
 
 START_TEST(commands)
 {
-	const struct vq_settings settings = { 0 };
-	struct vq_record record = record_new(&settings, 5);
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse("123", members);
-	struct vq_voters next;
+	struct view v = view_new("12345", "");
 
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 2, &next),
-	    -EINVAL);
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 6, &next),
-	    -EINVAL);
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 3, &next), 0);
-	ck_assert_uint_eq(next.count, 3);
-	ck_assert_uint_eq(next.expected_votes, 3);
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, members, count, 9, 1, &next),
-	    -ENOENT);
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, members, count, 5, 9, &next),
-	    -EINVAL);
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, members, count, 1, 3, &next), 0);
-	ck_assert_uint_eq(next.expected_votes, 7);
-	ck_assert(vq_next_set(&record, &next));
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, members, count, 1, 1, &next),
-	    -EAGAIN);
+	ck_assert_int_eq(expect(&v, "123", 2), -EINVAL);
+	ck_assert_int_eq(expect(&v, "123", 6), -EINVAL);
+	ck_assert_int_eq(expect(&v, "123", 3), 0);
+	ck_assert_uint_eq(v.next.count, 3);
+	ck_assert_uint_eq(v.next.expected_votes, 3);
+	ck_assert_int_eq(votes_set(&v, "123", 9, 1), -ENOENT);
+	ck_assert_int_eq(votes_set(&v, "123", 5, 9), -EINVAL);
+	ck_assert_int_eq(votes_set(&v, "123", 1, 3), 0);
+	ck_assert_uint_eq(v.next.expected_votes, 7);
+	ck_assert(vq_next_set(&v.ring.record, &v.next));
+	ck_assert_int_eq(votes_set(&v, "123", 1, 1), -EAGAIN);
 }
 END_TEST
 
@@ -216,18 +277,16 @@ END_TEST
  * take the fifth vote in two partitions at once. */
 START_TEST(removed_voters)
 {
-	const struct vq_settings settings = { .wait_for_all = false };
-	struct vq_record record = record_new(&settings, 7);
-	struct vq_member members[MEMBERS_MAX];
-	struct vq_voters next;
+	struct view v = view_new("1234567", "");
 
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members,
-	    members_parse("1234", members), 5, &next), 0);
-	ck_assert(vq_next_set(&record, &next));
-	vq_next_commit(&record);
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("125", members)).quorate);
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("3467", members)).quorate);
-	ck_assert(vq_decide(&settings, &record, members, members_parse("123", members)).quorate);
+	ck_assert_int_eq(expect(&v, "1234", 5), 0);
+	v.ring.record.current = v.next;
+	ck_assert(!quorate(&v, "125"));
+	ck_assert(quorate(&v, "123"));
+	/* Of the two halves of the voters, only one can have a majority in the file. */
+	ck_assert(quorate(&v, "3467"));
+	ck_assert(!quorate(&v, "3567"));
+	ck_assert(!quorate(&v, "34"));
 }
 END_TEST
 
@@ -235,31 +294,26 @@ END_TEST
  * completed in a later ring.  Node 3 has confirmed it there, so it wins when 3 and 5 meet. */
 START_TEST(repeated_change)
 {
-	const struct vq_settings settings = { .last_man_standing = true };
-	struct vq_record one = record_new(&settings, 5), three = one, five = one;
-	struct vq_member members[MEMBERS_MAX];
-	struct vq_voters first, second;
+	struct view one = view_new("12345", "last_man_standing=1"), three = one, five = one;
 
-	ck_assert(vq_propose(&settings, &one, members, members_parse("123", members),
-	    VQ_CHANGE_SHRINK, &first));
-	first.ring_seq = 5;
-	ck_assert(vq_next_set(&one, &first));
-	ck_assert(vq_propose(&settings, &five, members, members_parse("345", members),
-	    VQ_CHANGE_SHRINK, &second));
-	second.ring_seq = 7;
-	ck_assert(vq_next_set(&five, &second));
-	ck_assert(!vq_next_set(&one, &second));
+	ck_assert(proposes(&one, "123", true));
+	one.next.ring_seq = 5;
+	ck_assert(vq_next_set(&one.ring.record, &one.next));
+	ck_assert(proposes(&five, "345", true));
+	five.next.ring_seq = 7;
+	ck_assert(vq_next_set(&five.ring.record, &five.next));
+	ck_assert(!vq_next_set(&one.ring.record, &five.next));
 
-	ck_assert(vq_record_is_newer(&one, &three));
+	ck_assert(vq_record_is_newer(&one.ring.record, true, &three.ring.record, true));
 	three = one;
-	first.ring_seq = 9;
-	ck_assert(vq_next_set(&one, &first));
-	ck_assert(vq_next_set(&three, &first));
-	vq_next_commit(&one);
-	ck_assert(vq_decide(&settings, &one, members, members_parse("12", members)).quorate);
-	ck_assert(vq_record_is_newer(&three, &five));
-	ck_assert(!vq_decide(&settings, &three, members, members_parse("345", members)).quorate);
-	ck_assert(vq_record_is_newer(&one, &three));
+	one.next.ring_seq = 9;
+	ck_assert(vq_next_set(&one.ring.record, &one.next));
+	ck_assert(vq_next_set(&three.ring.record, &one.next));
+	commit(&one.ring.record);
+	ck_assert(quorate(&one, "12"));
+	ck_assert(vq_record_is_newer(&three.ring.record, true, &five.ring.record, true));
+	ck_assert(!quorate(&three, "345"));
+	ck_assert(vq_record_is_newer(&one.ring.record, true, &three.ring.record, true));
 }
 END_TEST
 
@@ -267,49 +321,48 @@ END_TEST
  * all of them are there. */
 START_TEST(device_without_list)
 {
-	const struct vq_settings settings = { .device_votes = 1, .expected_votes = 3 };
-	struct vq_record record = record_new(&settings, 0);
-	struct vq_member members[MEMBERS_MAX];
+	struct view v = view_new("", "device.votes=1 expected_votes=3");
 
-	change(&settings, &record, "123", VQ_CHANGE_GROW, 4);
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("12", members)).quorate);
+	change(&v, "123", false, 4);
+	ck_assert(!quorate(&v, "12"));
 }
 END_TEST
 
 /* Changes need a majority of the nodes' own votes: a device does not remember them. */
 START_TEST(device_changes_nothing)
 {
-	const struct vq_settings settings = { .device_votes = 1 };
-	struct vq_record record = record_new(&settings, 2);
-	struct vq_member member = { .node_id = 1, .votes = 1, .device_votes = true };
-	struct vq_voters next;
+	struct view v = view_new("12", "device.votes=1");
 
-	ck_assert(vq_decide(&settings, &record, &member, 1).quorate);
-	ck_assert(!vq_may_change(&settings, &record, &member, 1));
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, &member, 1, 1, 5, &next), -EINVAL);
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, &member, 1, 2, &next), -EINVAL);
+	ck_assert(quorate(&v, "d1"));
+	ck_assert(!vq_may_change(&v.ring));
+	ck_assert_int_eq(votes_set(&v, "d1", 1, 5), -EINVAL);
+	ck_assert_int_eq(expect(&v, "d1", 2), -EINVAL);
 }
 END_TEST
+
+static void
+force(struct view *v, const char *members, uint32_t votes)
+{
+	ck_assert_int_eq(expect(v, members, votes), 0);
+	ck_assert(!vq_next_set(&v->ring.record, &v->next));
+	ck_assert_uint_eq(v->next.epoch, vq_epoch_forced(v->ring.record.current.epoch));
+	ck_assert_uint_ne(v->next.flags & VQ_FORCED, 0);
+	v->ring.record.current = v->next;
+	ck_assert(quorate(v, members));
+}
 
 /* Two of five nodes are left.  An administrator gives them quorum; the others adopt that later. */
 START_TEST(forced)
 {
-	const struct vq_settings settings = { 0 };
-	struct vq_record record = record_new(&settings, 5), other = record;
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse("12", members);
-	struct vq_voters next;
+	struct view v = view_new("12345", ""), other = v;
 
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 4, &next),
-	    -EINVAL);
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 3, &next), 0);
-	ck_assert(!vq_next_set(&record, &next));
-	ck_assert(vq_next_force(&record, &next));
-	ck_assert(vq_decide(&settings, &record, members, count).quorate);
-	other.current.epoch = 1000;
-	ck_assert(vq_record_is_newer(&record, &other));
-	change(&settings, &record, "123", VQ_CHANGE_GROW, 3);
-	ck_assert(!vq_next_force(&record, &next));
+	ck_assert_int_eq(expect(&v, "12", 4), -EINVAL);
+	force(&v, "12", 3);
+	other.ring.record.current.epoch = 1000;
+	ck_assert(vq_record_is_newer(&v.ring.record, false, &other.ring.record, true));
+	/* With a majority of the file the force ends. */
+	change(&v, "123", false, 5);
+	ck_assert_uint_eq(v.ring.record.current.flags, 0);
 }
 END_TEST
 
@@ -317,113 +370,42 @@ END_TEST
  * have a majority beside it. */
 START_TEST(forced_without_device)
 {
-	const struct vq_settings settings = { .device_votes = 1 };
-	struct vq_record record = record_new(&settings, 2);
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse("1", members);
-	struct vq_voters next;
+	struct view v = view_new("12", "device.votes=1");
 
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 2, &next),
-	    -EINVAL);
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 1, &next), 0);
-	ck_assert(vq_next_force(&record, &next));
-	ck_assert(vq_decide(&settings, &record, members, count).quorate);
-	ck_assert(!vq_propose(&settings, &record, members, count, VQ_CHANGE_GROW, &next));
-	members[0].device_votes = true;
-	ck_assert_uint_eq(vq_decide(&settings, &record, members, count).expected_votes, 1);
-	change(&settings, &record, "12", VQ_CHANGE_GROW, 3);
-	ck_assert(!vq_decide(&settings, &record, members, members_parse("1", members)).quorate);
+	ck_assert_int_eq(expect(&v, "1", 2), -EINVAL);
+	force(&v, "1", 1);
+	ck_assert(!proposes(&v, "1", false));
+	ck_assert_uint_eq(vq_decide(ring_of(&v, "d1")).expected_votes, 1);
+	change(&v, "12", false, 3);
+	ck_assert(!quorate(&v, "1"));
 	/* All nodes are there.  The device's votes cannot be declared absent. */
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members,
-	    members_parse("12", members), 2, &next), -EINVAL);
+	ck_assert_int_eq(expect(&v, "12", 2), -EINVAL);
 }
 END_TEST
 
-/* The device was added by a reload, and the voters have not changed yet. */
-START_TEST(device_before_change)
-{
-	const struct vq_settings before = { .device_votes = 0 }, settings = { .device_votes = 1 };
-	const struct vq_record record = record_new(&before, 3);
-	const struct vq_member member = { .node_id = 3, .votes = 1, .device_votes = true };
-
-	ck_assert(!vq_decide(&settings, &record, &member, 1).quorate);
-}
-END_TEST
-
-/* All nodes have been restarted with another node list, one after the other. */
-START_TEST(new_configuration)
-{
-	const struct vq_settings settings = { .tie = VQ_TIE_LOWEST };
-	struct vq_record record = record_new(&settings, 5);
-	struct vq_voters configured = record_new(&settings, 3).current, next;
-	struct vq_member members[MEMBERS_MAX];
-
-	configured.config = 1;
-	ck_assert(!vq_propose_config(&settings, &record, members, members_parse("23", members),
-	    &configured, &next));
-	ck_assert(vq_propose_config(&settings, &record, members, members_parse("123", members),
-	    &configured, &next));
-	ck_assert(vq_next_set(&record, &next));
-	vq_next_commit(&record);
-	ck_assert_uint_eq(record.current.expected_votes, 3);
-	ck_assert(!vq_propose_config(&settings, &record, members, members_parse("123", members),
-	    &configured, &next));
-}
-END_TEST
-
-/* Three nodes have read a longer node list.  Absent and new nodes may have started with it, so the
- * three stop where those could have quorum by it. */
-static const struct {
-	const char *members;
-	unsigned int nodes;
-	enum vq_tie tie;
-	bool wait, quorate;
-}
-longer_lists[] = {
-	{ "123", 5, VQ_TIE_NONE, false, true }, { "12", 5, VQ_TIE_NONE, false, false },
-	{ "12", 5, VQ_TIE_NONE, true, false }, { "12", 4, VQ_TIE_NONE, false, true },
-	{ "12", 4, VQ_TIE_LOWEST, false, true }, { "12", 4, VQ_TIE_HIGHEST, false, false },
-};
-
+/* The absent and the new nodes may have quorum by the longer list.  Only a command overrules that. */
 START_TEST(longer_node_list)
 {
-	struct vq_settings settings = { .tie = longer_lists[_i].tie,
-		.wait_for_all = longer_lists[_i].wait };
-	struct vq_record record = record_new(&settings, 3);
-	struct vq_voters file = record_new(&settings, longer_lists[_i].nodes).current, next;
-	struct vq_member members[MEMBERS_MAX];
-	size_t count = members_parse(longer_lists[_i].members, members);
+	struct view v = view_new("123", "");
 
-	file.config = 1;
-	settings.file = &file;
-	ck_assert(vq_decide(&settings, &record, members, count).quorate
-	    == longer_lists[_i].quorate);
-	if (longer_lists[_i].quorate)
-		return;
-	ck_assert(!vq_propose_config(&settings, &record, members, count, &file, &next));
-	ck_assert_int_eq(vq_propose_votes(&settings, &record, members, count, 1, 2, &next),
-	    -EINVAL);
-	/* An administrator says that the others do not run. */
-	ck_assert_int_eq(vq_propose_expected(&settings, &record, members, count, 2, &next), 0);
-	ck_assert(vq_next_force(&record, &next));
-	ck_assert(vq_decide(&settings, &record, members, count).quorate);
+	file_read(&v, "12345", "");
+	ck_assert_int_eq(votes_set(&v, "12", 1, 2), 0);
+	ck_assert_uint_ne(v.next.flags & VQ_FORCED, 0);
+	force(&v, "12", 2);
 }
 END_TEST
 
 /* A tie breaker that is in no partition ends the search; one that comes back decides again. */
 START_TEST(tie_breaker_changes)
 {
-	const struct vq_settings settings = {
-		.tie = VQ_TIE_LIST, .tie_list = { 1, 3 }, .tie_count = 2,
-	};
-	struct vq_record record = record_new(&settings, 5);
+	struct view v = view_new("12345", "tie=1 3");
 
-	change(&settings, &record, "345", VQ_CHANGE_GROW, 5);
-	ck_assert_uint_eq(record.current.tie_node, 3);
-	change(&settings, &record, "245", VQ_CHANGE_GROW, 5);
-	ck_assert_uint_eq(record.current.tie_node, 0);
-	change(&settings, &record, "12345", VQ_CHANGE_GROW, 5);
-	ck_assert_uint_eq(record.current.tie_node, 1);
+	change(&v, "345", false, 5);
+	ck_assert_uint_eq(v.ring.record.current.tie_node, 3);
+	change(&v, "245", false, 5);
+	ck_assert_uint_eq(v.ring.record.current.tie_node, 0);
+	change(&v, "12345", false, 5);
+	ck_assert_uint_eq(v.ring.record.current.tie_node, 1);
 }
 END_TEST
 
@@ -433,81 +415,62 @@ END_TEST
 
 struct model {
 	struct prng prng;
-	struct vq_settings settings;
+	struct view view;
 	struct vq_record record[MODEL_NODES];	/* on disk, so a restart does not lose it */
 	bool waited[MODEL_NODES];
-	bool quorate[MODEL_NODES];		/* the last result that the node knows */
 	unsigned int ring[MODEL_NODES];		/* which partition it is in */
 	uint64_t ring_seq;
 	unsigned int changes;			/* that were completed */
 };
 
-static size_t
-ring_members(const struct model *m, unsigned int ring, struct vq_member members[MODEL_NODES])
-{
-	size_t count = 0;
-
-	for (unsigned int i = 0; i < MODEL_NODES; i++) {
-		if (m->ring[i] == ring)
-			members[count++] = (struct vq_member) { .node_id = i + 1, .votes = 1,
-			    .waited = m->waited[i] };
-	}
-	return count;
-}
-
 /* A change that may be cut off at any time: some members store it, and some see it end. */
 static void
-ring_change(struct model *m, const struct vq_member *members, size_t count)
+ring_change(struct model *m)
 {
-	const struct vq_record *record = &m->record[members[0].node_id - 1];
+	const struct vq_ring *ring = &m->view.ring;
 	bool cut = prng_below(&m->prng, 2) == 0, cut_late = prng_below(&m->prng, 2) == 0;
-	struct vq_voters next = record->next;
+	struct vq_voters next;
 	size_t stored = 0;
 
-	if (next.epoch != 0 ? !vq_may_change(&m->settings, record, members, count)
-	    : !vq_propose(&m->settings, record, members, count,
-	    prng_below(&m->prng, 2) == 0 ? VQ_CHANGE_GROW : VQ_CHANGE_SHRINK, &next))
+	if (!vq_propose(&m->view.settings, ring, prng_below(&m->prng, 2) == 0, &next))
 		return;
 	next.ring_seq = m->ring_seq;
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < ring->count; i++) {
 		if (cut && prng_below(&m->prng, 2) == 0)
 			continue;
-		ck_assert(vq_next_set(&m->record[members[i].node_id - 1], &next));
+		ck_assert(vq_next_set(&m->record[ring->member[i].node_id - 1], &next));
 		stored++;
 	}
-	for (size_t i = 0; i < count && stored == count; i++) {
+	for (size_t i = 0; i < ring->count && stored == ring->count; i++) {
 		if (!cut_late || prng_below(&m->prng, 2) == 0)
-			vq_next_commit(&m->record[members[i].node_id - 1]);
+			commit(&m->record[ring->member[i].node_id - 1]);
 	}
-	m->changes += stored == count;
+	m->changes += stored == ring->count;
 }
 
 static bool
 ring_settle(struct model *m, unsigned int ring)
 {
-	struct vq_member members[MODEL_NODES];
-	size_t count = ring_members(m, ring, members);
-	const struct vq_record *best;
-	struct vq_record adopted;
-	bool quorate;
+	struct vq_record *best = &m->view.ring.record;
+	char members[2 * MODEL_NODES + 1] = "", *at = members;
+	bool has_quorum;
 
-	if (count == 0)
+	for (unsigned int i = 0; i < MODEL_NODES; i++) {
+		if (m->ring[i] != ring)
+			continue;
+		if (at == members || vq_record_is_newer(&m->record[i], true, best, true))
+			*best = m->record[i];
+		at += sprintf(at, "%s%u", m->waited[i] ? "" : ".", i + 1);
+	}
+	if (at == members)
 		return false;
-	best = &m->record[members[0].node_id - 1];
-	for (size_t i = 1; i < count; i++) {
-		if (vq_record_is_newer(&m->record[members[i].node_id - 1], best))
-			best = &m->record[members[i].node_id - 1];
+	has_quorum = quorate(&m->view, members);
+	for (size_t i = 0; i < m->view.ring.count; i++) {
+		m->record[m->view.ring.member[i].node_id - 1] = *best;
+		m->waited[m->view.ring.member[i].node_id - 1] |= has_quorum;
 	}
-	adopted = *best;
-	quorate = vq_decide(&m->settings, &adopted, members, count).quorate;
-	for (size_t i = 0; i < count; i++) {
-		m->record[members[i].node_id - 1] = adopted;
-		m->quorate[members[i].node_id - 1] = quorate;
-		m->waited[members[i].node_id - 1] |= quorate;
-	}
-	if (quorate)
-		ring_change(m, members, count);
-	return quorate;
+	ring_change(m);
+	return has_quorum;
 }
 
 /* One or more nodes move to another ring.  Nodes that stay behind keep the result that they had. */
@@ -515,7 +478,7 @@ static void
 model_step(struct model *m)
 {
 	unsigned int from = (unsigned int) prng_below(&m->prng, MODEL_NODES);
-	unsigned int to = (unsigned int) prng_below(&m->prng, MODEL_NODES), quorate = 0;
+	unsigned int to = (unsigned int) prng_below(&m->prng, MODEL_NODES), count = 0;
 
 	if (prng_below(&m->prng, 3) != 0)
 		to = m->ring[to];		/* partitions meet */
@@ -527,30 +490,29 @@ model_step(struct model *m)
 	}
 	m->ring_seq++;
 	for (unsigned int ring = 0; ring < MODEL_NODES; ring++)
-		quorate += ring_settle(m, ring);
-	ck_assert_uint_le(quorate, 1);
+		count += ring_settle(m, ring);
+	ck_assert_uint_le(count, 1);
 }
 
 START_TEST(never_two_partitions_with_quorum)
 {
-	static const enum vq_tie ties[] = { VQ_TIE_NONE, VQ_TIE_LOWEST, VQ_TIE_HIGHEST };
+	static const char *const ties[] = { "", "tie=lowest", "tie=highest" };
 	struct model m = { .prng = { (uint64_t) _i + 1 } };
-	unsigned int nodes = 3 + (unsigned int) prng_below(&m.prng, MODEL_NODES - 2);
+	const unsigned int count = 3 + (unsigned int) prng_below(&m.prng, MODEL_NODES - 2);
+	const bool shrinks = prng_below(&m.prng, 4) != 0, waits = prng_below(&m.prng, 2) == 0;
+	char nodes[] = "1234567", text[80];
 
-	m.settings = (struct vq_settings) {
-		.last_man_standing = prng_below(&m.prng, 4) != 0,
-		.wait_for_all = prng_below(&m.prng, 2) == 0,
-		.tie = ties[prng_below(&m.prng, 3)],
-	};
-	for (unsigned int i = 0; i < MODEL_NODES; i++) {
-		m.record[i] = record_new(&m.settings, nodes);
-		m.ring[i] = 0;
-	}
+	nodes[count] = '\0';
+	(void) snprintf(text, sizeof text, "last_man_standing=%d wait_for_all=%d %s", shrinks, waits,
+	    ties[prng_below(&m.prng, 3)]);
+	m.view = view_new(nodes, text);
+	for (unsigned int i = 0; i < MODEL_NODES; i++)
+		m.record[i] = m.view.ring.record;
 	ck_assert(ring_settle(&m, 0));
 	for (unsigned int step = 0; step < 2000; step++)
 		model_step(&m);
-	ck_assert(m.changes > 0 || (!m.settings.last_man_standing && nodes == MODEL_NODES
-	    && m.settings.tie == VQ_TIE_NONE));
+	ck_assert(m.changes > 0 || (!shrinks && count == MODEL_NODES
+	    && m.view.settings.tie == VQ_TIE_NONE));
 	/* When all meet again, they have quorum. */
 	memset(m.ring, 0, sizeof m.ring);
 	m.ring_seq++;
@@ -568,7 +530,7 @@ main(void)
 
 	tcase_set_timeout(tcase, 60);
 	tcase_add_loop_test(tcase, table, 0, (int) (sizeof rows / sizeof rows[0]));
-	tcase_add_test(tcase, quorum_device);
+	tcase_add_loop_test(tcase, file_table, 0, (int) (sizeof file_rows / sizeof file_rows[0]));
 	tcase_add_test(tcase, last_man_standing);
 	tcase_add_test(tcase, allow_downscale);
 	tcase_add_test(tcase, commands);
@@ -578,10 +540,7 @@ main(void)
 	tcase_add_test(tcase, device_changes_nothing);
 	tcase_add_test(tcase, forced);
 	tcase_add_test(tcase, forced_without_device);
-	tcase_add_test(tcase, device_before_change);
-	tcase_add_test(tcase, new_configuration);
-	tcase_add_loop_test(tcase, longer_node_list, 0,
-	    sizeof longer_lists / sizeof longer_lists[0]);
+	tcase_add_test(tcase, longer_node_list);
 	tcase_add_test(tcase, tie_breaker_changes);
 	suite_add_tcase(suite, tcase);
 	tcase = tcase_create("model");
