@@ -29,9 +29,8 @@ daemon_on_storage(void *host, int error)
 		    (unsigned int) (SHELL_STORAGE_SLOW_NS / 1000000000));
 	else if (error < 0)
 		log_line(LOG_SUBSYS_STATE, LOG_ERR, "The ring number cannot be written to %s: %s.  "
-		    "The ring is not affected.  After a restart, ring numbers continue from the "
-		    "system clock, so none is used twice.", d->instance.state_dir,
-		    strerror(-error));
+		    "The ring is not affected, and the daemon keeps trying.",
+		    d->instance.state_dir, strerror(-error));
 	else
 		log_line(LOG_SUBSYS_STATE, LOG_NOTICE, "The ring number is kept in %s again.",
 		    d->instance.state_dir);

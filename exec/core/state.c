@@ -74,10 +74,12 @@ state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq)
 	return 0;
 }
 
+/* The upper half counts periods of 2,048 s, and is above that of the released versions, which start
+ * at `now << 16`.  The lower half has 512 numbers for each second of the period, so it is small. */
 uint64_t
 state_floor_of_clock(time_t now)
 {
-	return now > 0 ? (uint64_t) now << 16 : 0;
+	return now > 0 ? (uint64_t) now / 2048 << 32 | (uint64_t) now % 2048 * 512 : 0;
 }
 
 /* Read a file of the distribution's corosync: eight bytes in the machine's order.  0 or -errno. */
@@ -214,7 +216,7 @@ state_find(const char *dir, time_t now, struct state_found *found)
 {
 	char path[STATE_PATH_MAX + 64];
 	uint8_t data[STATE_FILE_BYTES + 1] = { 0 };
-	uint64_t clock = state_floor_of_clock(now), foreign;
+	uint64_t clock, foreign;
 	ssize_t n;
 
 	(void) snprintf(path, sizeof path, "%s/%s", dir, STATE_FILE_NAME);
@@ -225,16 +227,18 @@ state_find(const char *dir, time_t now, struct state_found *found)
 		found->damaged = true;
 	else if (n != -ENOENT)
 		found->read_error = (int) n;
-	/* The clock also counts when the file is intact, as later numbers may not have been
-	 * stored. */
-	if (clock > found->ring_seq_floor)
-		found->ring_seq_floor = clock;
 	found->foreign_error = foreign_floor(dir, &foreign);
 	if (foreign > found->ring_seq_floor) {
 		found->foreign = true;
 		found->ring_seq_floor = foreign;
 	}
 	found->write_error = state_write(dir, found->ring_seq_floor, false);
+	if (found->intact && found->write_error == 0 && found->foreign_error == 0)
+		return;
+	/* Higher numbers may have been used.  The lower half continues from what is known. */
+	clock = state_floor_of_clock(now) + (uint32_t) found->ring_seq_floor;
+	if (clock > found->ring_seq_floor)
+		found->ring_seq_floor = clock;
 }
 
 int

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The highest ring number that may have been used, in a small file.  A helper thread replaces the
- * file atomically, so the main loop never waits for a disk.  When the file is lost, damaged or old,
- * ring numbers continue from the system clock, so none is used twice.
+ * file atomically, so the main loop never waits for a disk.  When the file is lost, damaged or
+ * cannot be written, ring numbers continue from the system clock, so none is used twice.
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H

@@ -28,7 +28,7 @@
 #define TOTEM_APP_QUEUE_BYTES	(4u * 1024u * 1024u)
 #define TOTEM_SYNC_QUEUE_BYTES	(2u * 1024u * 1024u)
 
-/* ring sequences that are reserved at once on stable storage */
-#define TOTEM_RING_SEQ_BLOCK	(UINT64_C(1) << 20)
+/* ring sequences that are reserved at once on stable storage; a restart skips about as many */
+#define TOTEM_RING_SEQ_BLOCK	UINT64_C(256)
 
 #endif

@@ -17,6 +17,7 @@ cluster_tests += test/cluster/churn.test
 cluster_tests += test/cluster/receive.test
 cluster_tests += test/cluster/alone.test
 cluster_tests += test/cluster/disk.test
+cluster_tests += test/cluster/numbers.test
 cluster_tests += test/cluster/hosts.test
 cluster_tests += test/cluster/token_pause.test
 cluster_tests += test/cluster/notify.test

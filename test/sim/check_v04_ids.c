@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * V4, ids: a configuration id stands for one set of members, everywhere and for ever.  The numbers
- * of the rings that a process installs grow, also across a restart with intact storage.  The
- * representative of a ring is its lowest member.
+ * of the rings that a process installs grow, and so do their lower halves, also across a restart
+ * with intact storage.  The representative of a ring is its lowest member.
  */
 #include <inttypes.h>
 
@@ -19,7 +19,8 @@ v04_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	p = &h->proc[event->proc];
-	if (event->ring.seq <= p->ring_seq_max) {
+	if (event->ring.seq <= p->ring_seq_max
+	    || (uint32_t) event->ring.seq <= (uint32_t) p->ring_seq_max) {
 		check_fail(check, V4_IDS, "%s installs %s after one of sequence %" PRIx64,
 		    check_proc(h, event->proc), check_ring_id(&event->ring), p->ring_seq_max);
 		return;

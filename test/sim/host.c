@@ -475,7 +475,7 @@ host_flush(struct sim *sim, struct host *host)
 static uint64_t
 host_floor(const struct sim *sim, struct host *host, enum host_storage storage)
 {
-	uint64_t value = 0;
+	uint64_t value = 0, wall_s = host_wall(sim, host) / SEC_NS;
 
 	if (storage == HOST_INTACT)
 		value = host->storage.value;
@@ -483,9 +483,8 @@ host_floor(const struct sim *sim, struct host *host, enum host_storage storage)
 		value = host->storage.older;
 	host->storage.older = host->storage.value;
 	host->storage.value = value;
-	/* If the file is missing or damaged, the daemon takes a higher number from the wall clock.
-	 * */
-	return value > 0 ? value : host_wall(sim, host) / SEC_NS << 16;
+	/* If the file is missing or damaged, the daemon calls state_floor_of_clock(). */
+	return value > 0 ? value : wall_s / 2048 << 32 | wall_s % 2048 * 512;
 }
 
 void

@@ -95,7 +95,7 @@ START_TEST(state_is_kept)
 	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
 	ck_assert(!found.intact && !found.damaged && !found.foreign);
 	ck_assert_int_eq(found.write_error, 0);
-	ck_assert_uint_eq(found.ring_seq_floor, UINT64_C(1000) << 16);
+	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
 	state_reserve(state, 70000000);
 	state_wait(state, &seq, &error);
 	ck_assert_uint_eq(seq, 70000000);
@@ -120,7 +120,7 @@ START_TEST(state_damage_and_stock_files)
 	file_put(STATE_FILE_NAME, "garbage", 7);
 	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
 	ck_assert(found.damaged && !found.intact);
-	ck_assert_uint_eq(found.ring_seq_floor, UINT64_C(1000) << 16);
+	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
 	state = state_close(state);
 	file_put("ringid_1", &stock, sizeof stock);
 	file_put("ringid_2", &absurd, sizeof absurd);
@@ -144,7 +144,7 @@ START_TEST(state_that_is_no_file)
 	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
 	ck_assert(!found.damaged && !found.intact);
 	ck_assert_int_eq(found.read_error, -EISDIR);
-	ck_assert_uint_eq(found.ring_seq_floor, UINT64_C(1000) << 16);
+	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
 	state = state_close(state);
 	file_put("plain", "x", 1);
 	(void) snprintf(path, sizeof path, "%s/plain", dir);
@@ -202,19 +202,43 @@ START_TEST(state_is_tried_again)
 }
 END_TEST
 
-/* A correct file may be old.  Then the numbers continue above that of the clock. */
-START_TEST(state_file_that_is_old)
+/* The clock counts only when the file may lack numbers that were used. */
+START_TEST(state_file_is_trusted_while_it_can_be_written)
 {
+	const uint64_t stored = UINT64_C(1700000000) << 16;
+	const time_t now = 1800000000;
 	struct state_found found;
 	struct state *state;
 	uint8_t data[STATE_FILE_BYTES];
+	char path[128];
 
-	state_encode(UINT64_C(1000) << 16, data);
+	state_encode(stored, data);
 	file_put(STATE_FILE_NAME, data, sizeof data);
-	ck_assert_int_eq(state_open(dir, 2000, &found, &state), 0);
+	ck_assert_int_eq(state_open(dir, now, &found, &state), 0);
 	ck_assert(found.intact);
-	ck_assert_uint_eq(found.ring_seq_floor, UINT64_C(2000) << 16);
+	ck_assert_uint_eq(found.ring_seq_floor, stored);
 	state = state_close(state);
+	(void) snprintf(path, sizeof path, "%s/" STATE_FILE_NAME ".new", dir);
+	ck_assert_int_eq(mkdir(path, 0700), 0);
+	ck_assert_int_eq(state_open(dir, now, &found, &state), 0);
+	ck_assert(found.intact && found.write_error < 0);
+	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(now) + (uint32_t) stored);
+	state = state_close(state);
+}
+END_TEST
+
+/* The numbers grow, lie above those of the released versions, and have a small lower half.  They
+ * are exact in a double, as in JSON. */
+START_TEST(state_numbers_of_the_clock)
+{
+	for (time_t now = 1800000000; now < 1800005000; now++) {
+		uint64_t number = state_floor_of_clock(now);
+
+		ck_assert_uint_ge(state_floor_of_clock(now + 1), number + 512);
+		ck_assert_uint_gt(number, (uint64_t) UINT32_MAX << 16);
+		ck_assert_uint_lt((uint32_t) number, 1u << 20);
+	}
+	ck_assert_uint_lt(state_floor_of_clock((time_t) INT32_MAX), UINT64_C(1) << 52);
 }
 END_TEST
 
@@ -374,7 +398,8 @@ main(void)
 	tcase_add_test(tc, state_is_kept);
 	tcase_add_test(tc, state_damage_and_stock_files);
 	tcase_add_test(tc, state_is_tried_again);
-	tcase_add_test(tc, state_file_that_is_old);
+	tcase_add_test(tc, state_file_is_trusted_while_it_can_be_written);
+	tcase_add_test(tc, state_numbers_of_the_clock);
 	tcase_add_test(tc, state_that_is_no_file);
 	tcase_add_test(tc, state_without_storage);
 	tcase_add_test(tc, instance_names);
