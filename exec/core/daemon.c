@@ -342,6 +342,7 @@ daemon_run(struct daemon *d)
 	}
 	loop_room_make(d->loop);
 	notify_watchdog_begin(d->loop);
+	notify_watchdog_allow(d->config.timing.silence_ns);
 	process_privilege(&d->config, d->options->plain_priority);
 	/* With the priority, and before there is much memory that both have. */
 	r = last_words_new(&d->words);

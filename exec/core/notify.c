@@ -32,6 +32,7 @@ static struct {
 	socklen_t address_len;		/* 0: no manager listens */
 	int fd;
 	uint64_t watchdog_usec;		/* 0: the manager does not watch us */
+	uint64_t pause_usec;		/* the ring keeps a node that pauses for so long */
 	pthread_mutex_t lock;		/* of what follows */
 	pthread_cond_t wake;
 	bool starting;			/* the thread runs */
@@ -200,6 +201,34 @@ notify_stopping(void)
 	(void) message_send("STOPPING=1\nSTATUS=leaving the ring", MSG_DONTWAIT);
 }
 
+/* The manager acts when it has heard nothing for its whole time: two reports may get lost. */
+static uint64_t
+watchdog_interval_usec(void)
+{
+	return notify.watchdog_usec / 3;
+}
+
+/* A pause may begin just before a report is due, and the manager must wait for its end.  A second
+ * interval is the margin.  Each report has the time, because any of them may get lost. */
+static void
+watchdog_report(void)
+{
+	uint64_t needed_usec = notify.pause_usec + 2 * watchdog_interval_usec();
+	char text[64];
+
+	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64,
+	    needed_usec > notify.watchdog_usec ? needed_usec : notify.watchdog_usec);
+	(void) message_send(text, MSG_DONTWAIT);
+}
+
+void
+notify_watchdog_allow(uint64_t pause_ns)
+{
+	notify.pause_usec = pause_ns / 1000;
+	if (notify.watchdog_usec > 0)
+		watchdog_report();
+}
+
 static int32_t
 on_watchdog(int32_t fd, int32_t revents, void *data)
 {
@@ -207,15 +236,14 @@ on_watchdog(int32_t fd, int32_t revents, void *data)
 
 	(void) revents, (void) data;
 	(void) !read(fd, &count, sizeof count);
-	(void) message_send("WATCHDOG=1", MSG_DONTWAIT);
+	watchdog_report();
 	return 0;
 }
 
-/* The manager acts when it has heard nothing for the whole time: two messages may get lost. */
 void
 notify_watchdog_begin(qb_loop_t *loop)
 {
-	uint64_t every_ns = notify.watchdog_usec * 1000 / 3;
+	uint64_t every_ns = watchdog_interval_usec() * 1000;
 	const struct timespec every = { .tv_sec = (time_t) (every_ns / 1000000000),
 	    .tv_nsec = (long) (every_ns % 1000000000) };
 	const struct itimerspec timer = { .it_interval = every, .it_value = every };

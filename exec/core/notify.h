@@ -9,6 +9,7 @@
 #define CORE_NOTIFY_H
 #include <qb/qbloop.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 /* Reads the environment.  Call it in the process that the manager started, before any other. */
 void notify_init(void);
@@ -22,4 +23,6 @@ void notify_ready(const char *status);
 void notify_stopping(void);
 /* From now on the main loop reports regularly that it runs, if the manager wants that. */
 void notify_watchdog_begin(qb_loop_t *loop);
+/* Lengthens the manager's time, so that it does not end a daemon that pauses for so long. */
+void notify_watchdog_allow(uint64_t pause_ns);
 #endif

@@ -13,6 +13,7 @@
 #include "exec/config/value.h"
 #include "exec/core/log.h"
 #include "exec/core/nodes.h"
+#include "exec/core/notify.h"
 #include "exec/core/reload_internal.h"
 #include "exec/core/shell.h"
 
@@ -33,6 +34,7 @@ reload_settings_take(struct reload *reload, const struct config *next)
 	if (d->shell != NULL)
 		shell_timing_change(d->shell, &d->config.timing,
 		    (unsigned int) d->config.token_warning_percent);
+	notify_watchdog_allow(d->config.timing.silence_ns);
 	log_change();
 }
 
