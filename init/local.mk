@@ -4,6 +4,9 @@ EXTRA_DIST += init/corosync.service.in
 CLEANFILES += init/corosync.service
 systemdsystemunit_DATA = init/corosync.service
 
+# The daemon obeys StateDirectory=, which is always below /var/lib.  Its tools would not look there
+# in a build with another localstatedir.
 init/corosync.service: $(srcdir)/init/corosync.service.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) init && sed -e 's,@sbindir\@,$(sbindir),g' \
+		-e "$$(test '$(localstatedir)' = /var || echo '/^StateDirectory/d')" \
 		-e 's,@sysconfdir\@,$(sysconfdir),g' $(srcdir)/init/corosync.service.in > $@

@@ -89,6 +89,7 @@ fplay_configuration(void)
 bool
 fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[PATH_MAX])
 {
+	const char *managed = getenv("STATE_DIRECTORY");
 	char used[PATH_MAX], run[PATH_MAX];
 
 	if (instance == NULL)
@@ -98,6 +99,8 @@ fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[P
 	if (instance[strspn(instance, NAME_CHARACTERS)] != '\0'
 	    || !default_directories(instance, ret_run, ret_state))
 		return false;
+	if (managed != NULL && managed[0] == '/' && instance[0] == '\0')
+		(void) snprintf(ret_state, PATH_MAX, "%.*s", (int) strcspn(managed, ":"), managed);
 	configured_directories(fplay_configuration(), instance, ret_run, ret_state);
 	/* The daemon may use another file, which was given with its option -c. */
 	(void) snprintf(used, sizeof used, "%.4000s/" FPLAY_USED_NAME, ret_run);

@@ -37,6 +37,7 @@ struct daemon {
 	int signal_fd;
 	int state_dir_error;		/* 0, or -errno of making the state directory */
 	int run_dir_error;		/* why there is no lock file; 0: there is one */
+	int pid_file_error;		/* the same for the pid file */
 	struct state *state;
 	struct crypto *crypto;		/* NULL: frames go in clear */
 	uint8_t key_seed[CRYPTO_SEED_BYTES];	/* random */

@@ -13,6 +13,7 @@
 #include "exec/core/instance.h"
 
 #define LOCK_FILE_NAME	"corosync.pid"
+#define USUAL_PID_FILE	CS_RUNSTATEDIR "/" LOCK_FILE_NAME
 #define LOCK_TRIES	100
 #define LOCK_PAUSE_NS	5000000
 
@@ -61,12 +62,38 @@ default_dirs(struct instance *instance)
 	return r < 0 ? r : path_with_name(instance->state_dir, base, instance->name, "/state");
 }
 
+/* The service manager names its directories, with colons between them.  They are meant for the
+ * default instance. */
+static int
+manager_dir_take(struct instance *instance)
+{
+	const char *dirs = secure_getenv("STATE_DIRECTORY");
+	size_t len;
+
+	if (dirs == NULL || dirs[0] != '/' || instance->name[0] != '\0')
+		return 0;
+	len = strcspn(dirs, ":");
+	if (len >= sizeof instance->state_dir)
+		return -ENAMETOOLONG;
+	(void) snprintf(instance->state_dir, sizeof instance->state_dir, "%.*s", (int) len, dirs);
+	return 0;
+}
+
+/* Scripts look for the machine's own daemon in the usual place.  Others must not take it. */
+static const char *
+pid_file_choose(const struct instance *instance, const struct instance_paths *paths)
+{
+	if (paths->option_pid_file[0] != '\0')
+		return paths->option_pid_file;
+	return strcmp(instance->run_dir, CS_RUNSTATEDIR "/corosync") == 0 ? USUAL_PID_FILE : "";
+}
+
 int
 instance_init(struct instance *instance, const char *name, const struct instance_paths *paths)
 {
 	int r;
 
-	*instance = (struct instance) { .lock_fd = -1 };
+	*instance = (struct instance) { .lock_fd = -1, .pid_fd = -1 };
 	if (name[0] == '\0') {
 		name = secure_getenv("COROSYNC_INSTANCE");
 		if (name == NULL)
@@ -86,7 +113,10 @@ instance_init(struct instance *instance, const char *name, const struct instance
 		r = path_with_name(instance->state_dir, paths->option_state_dir, "", "");
 	else if (paths->file_state_dir[0] != '\0')
 		r = path_with_name(instance->state_dir, paths->file_state_dir, name, "");
-	return r;
+	else
+		r = manager_dir_take(instance);
+	return r < 0 ? r
+	    : path_with_name(instance->pid_file, pid_file_choose(instance, paths), "", "");
 }
 
 void
@@ -144,15 +174,13 @@ lock_take(int fd, const struct flock *lock)
 	return fcntl(fd, F_SETLK, lock);
 }
 
-int
-instance_lock(struct instance *instance, pid_t *ret_holder)
+static int
+file_lock(const char *path, int *ret_fd, pid_t *ret_holder)
 {
 	struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
-	char path[INSTANCE_PATH_MAX + 32], text[16];
-	int fd, len, r;
+	char text[16];
+	int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644), len, r;
 
-	(void) snprintf(path, sizeof path, "%s/" LOCK_FILE_NAME, instance->run_dir);
-	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
 	if (fd < 0)
 		return -errno;
 	if (lock_take(fd, &lock) < 0) {
@@ -169,8 +197,35 @@ instance_lock(struct instance *instance, pid_t *ret_holder)
 		/* The lock works without the number; a full disk must not prevent the start. */
 		(void) !ftruncate(fd, 0);
 	}
-	instance->lock_fd = fd;
+	*ret_fd = fd;
 	return 0;
+}
+
+int
+instance_lock(struct instance *instance, pid_t *ret_holder)
+{
+	char path[INSTANCE_PATH_MAX + 32];
+
+	(void) snprintf(path, sizeof path, "%s/" LOCK_FILE_NAME, instance->run_dir);
+	return file_lock(path, &instance->lock_fd, ret_holder);
+}
+
+int
+instance_pid_lock(struct instance *instance, pid_t *ret_holder)
+{
+	const char *path = instance->pid_file;
+	struct stat st;
+
+	if (path[0] == '\0')
+		return 0;
+	if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode)) {
+		/* The init script of the released versions leaves a link in the usual place.
+		 * Anything else, such as /dev/null, must not be removed at the end. */
+		if (!S_ISLNK(st.st_mode) || strcmp(path, USUAL_PID_FILE) != 0)
+			return -EEXIST;
+		(void) unlink(path);
+	}
+	return file_lock(path, &instance->pid_fd, ret_holder);
 }
 
 bool
@@ -193,6 +248,11 @@ instance_is_running(const struct instance *instance)
 void
 instance_unlock(struct instance *instance)
 {
+	if (instance->pid_fd >= 0) {
+		(void) unlink(instance->pid_file);
+		(void) close(instance->pid_fd);
+		instance->pid_fd = -1;
+	}
 	if (instance->lock_fd < 0)
 		return;
 	/* Empty the file but keep it, because the next daemon may have it open already. */

@@ -18,12 +18,14 @@ struct instance {
 	char name[INSTANCE_NAME_MAX + 1];	/* "": the default instance */
 	char run_dir[INSTANCE_PATH_MAX];
 	char state_dir[INSTANCE_PATH_MAX];
-	int lock_fd;				/* -1: not locked */
+	char pid_file[INSTANCE_PATH_MAX];	/* a second lock file; "": there is none */
+	int lock_fd, pid_fd;			/* -1: not locked */
 };
 
 struct instance_paths {		/* "": the default.  The name is appended to those of the file. */
 	const char *option_run_dir, *option_state_dir;
 	const char *file_run_dir, *file_state_dir;
+	const char *option_pid_file;
 };
 
 /* Letters, digits, '-' and '_'; at most INSTANCE_NAME_MAX of them. */
@@ -40,6 +42,8 @@ int instance_dir_make(const char *path, mode_t mode);
 /* Take the lock and write the process id.  0, -errno, or -EBUSY with the process that holds the
  * lock (0 when that is unknown). */
 int instance_lock(struct instance *instance, pid_t *ret_holder);
+/* The same for the pid file, after instance_lock(). */
+int instance_pid_lock(struct instance *instance, pid_t *ret_holder);
 /* Does a daemon hold the lock? */
 bool instance_is_running(const struct instance *instance);
 void instance_unlock(struct instance *instance);

@@ -148,6 +148,7 @@ paths_absolute(struct daemon *d)
 	const struct { char *path; size_t size; } paths[] = {
 		{ d->instance.run_dir, sizeof d->instance.run_dir },
 		{ d->instance.state_dir, sizeof d->instance.state_dir },
+		{ d->instance.pid_file, sizeof d->instance.pid_file },
 		{ d->config.log.logfile, sizeof d->config.log.logfile },
 		{ d->config.keyfile, sizeof d->config.keyfile },
 		{ d->engine_dir, sizeof d->engine_dir },
@@ -190,6 +191,7 @@ instance_find(struct daemon *d)
 	const struct instance_paths paths = {
 		.option_run_dir = d->options->run_dir, .option_state_dir = d->options->state_dir,
 		.file_run_dir = d->config.run_dir, .file_state_dir = d->config.state_dir,
+		.option_pid_file = d->options->pid_file,
 	};
 	int r = instance_init(&d->instance, d->options->instance, &paths);
 
@@ -218,6 +220,20 @@ instance_begin(struct daemon *d)
 	return PROCESS_EXIT_DONE;
 }
 
+/* `directory` and `name` together are the path. */
+static enum process_exit
+lock_refuse(const char *directory, const char *name, int error, pid_t holder)
+{
+	if (error == -EBUSY) {
+		fprintf(stderr, "corosync: already running: process %ld holds %s%s\n",
+		    (long) holder, directory, name);
+		return PROCESS_EXIT_RUNNING;
+	}
+	fprintf(stderr, "corosync: lock file %s%s: %s\n", directory, name,
+	    error == -EEXIST ? "it is not a regular file" : strerror(-error));
+	return PROCESS_EXIT_LOCK;
+}
+
 static enum process_exit
 lock_begin(struct daemon *d)
 {
@@ -226,20 +242,16 @@ lock_begin(struct daemon *d)
 
 	if (r == 0)
 		r = instance_lock(&d->instance, &holder);
-	if (lock_is_dispensable(r)) {
-		d->run_dir_error = r;
-		return PROCESS_EXIT_DONE;
+	if (r < 0 && !lock_is_dispensable(r))
+		return lock_refuse(d->instance.run_dir, "/corosync.pid", r, holder);
+	d->run_dir_error = r;
+	/* The node runs without a pid file that nobody asked for. */
+	r = instance_pid_lock(&d->instance, &holder);
+	if (r == -EBUSY || (r < 0 && !lock_is_dispensable(r) && d->options->pid_file[0] != '\0')) {
+		instance_unlock(&d->instance);
+		return lock_refuse("", d->instance.pid_file, r, holder);
 	}
-	if (r == -EBUSY) {
-		fprintf(stderr, "corosync: already running: process %ld holds %s/corosync.pid\n",
-		    (long) holder, d->instance.run_dir);
-		return PROCESS_EXIT_RUNNING;
-	}
-	if (r < 0) {
-		fprintf(stderr, "corosync: lock file %s/corosync.pid: %s\n", d->instance.run_dir,
-		    strerror(-r));
-		return PROCESS_EXIT_LOCK;
-	}
+	d->pid_file_error = r;
 	return PROCESS_EXIT_DONE;
 }
 
@@ -297,6 +309,9 @@ life(struct daemon *d)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "There is no lock file in %s: %s.  The node "
 		    "runs without; a second daemon is noticed by its port and its sockets.",
 		    d->instance.run_dir, strerror(-d->run_dir_error));
+	if (d->pid_file_error < 0)
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The pid file %s cannot be written: %s.",
+		    d->instance.pid_file, strerror(-d->pid_file_error));
 	notify_starting(d->ready_fd >= 0);
 	reports_log(&d->reports);
 	config_reports_done(&d->reports);
@@ -358,8 +373,7 @@ main(int argc, char **argv)
 		return 0;
 	}
 	if (options.version) {
-		printf("Corosync Cluster Engine, version '%s'\n"
-		    "Copyright (c) 2026 The cluster executive authors\n", PACKAGE_VERSION);
+		options_version(stdout);
 		return 0;
 	}
 	daemon.options = &options;

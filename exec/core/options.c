@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <config.h>
+
 #include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
@@ -10,6 +12,14 @@
 #include "exec/core/instance.h"
 #include "exec/core/options.h"
 
+/* The packages replace those of version 3, so their version begins with this. */
+#define GENERATION	"3.99"
+#ifdef HAVE_NSS
+#define CRYPTO_MODELS	" nss"
+#else
+#define CRYPTO_MODELS	""
+#endif
+
 enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT };
 
 static const struct option long_options[] = {
@@ -18,6 +28,7 @@ static const struct option long_options[] = {
 	{ "test", no_argument, NULL, 't' },
 	{ "instance", required_argument, NULL, 'i' },
 	{ "engine-dir", required_argument, NULL, 'e' },
+	{ "pid-file", required_argument, NULL, 'l' },
 	{ "run-dir", required_argument, NULL, OPTION_RUN_DIR },
 	{ "state-dir", required_argument, NULL, OPTION_STATE_DIR },
 	{ "nodeid", required_argument, NULL, OPTION_NODE_ID },
@@ -39,11 +50,25 @@ options_help(FILE *to)
 	    "  -i, --instance NAME    be this one of several daemons on one machine\n"
 	    "      --nodeid ID        be this node of the node list\n"
 	    "  -e, --engine-dir DIR   load the engines from there\n"
-	    "      --run-dir DIR      directory of the lock and pid file\n"
+	    "  -l, --pid-file FILE    write the process id there, and lock the file\n"
+	    "      --run-dir DIR      directory of the lock file and the flight record\n"
 	    "      --state-dir DIR    directory of the ring number\n"
 	    "  -p                     no real-time priority\n"
 	    "  -v, --version          print the version and exit\n"
 	    "  -h, --help             print this and exit\n", to);
+}
+
+/* Tools read these lines.  crmsh accepts only digits and dots between the quotes after "version",
+ * so the last line is there. */
+void
+options_version(FILE *to)
+{
+	fputs("Corosync Cluster Engine, version '" GENERATION "+" PACKAGE_VERSION "'\n"
+	    "Copyright (c) 2026 The cluster executive authors\n\n"
+	    "Built-in features: systemd vqsim\n"
+	    "Available crypto models:" CRYPTO_MODELS "\n"
+	    "Available compression models:\n"
+	    "Compatible with programs for version '" GENERATION "'\n", to);
 }
 
 static int
@@ -83,6 +108,9 @@ option_take(int option, struct options *o)
 	case 'e':
 		o->engine_dir = optarg;
 		return 0;
+	case 'l':
+		o->pid_file = optarg;
+		return 0;
 	case OPTION_RUN_DIR:
 		o->run_dir = optarg;
 		return 0;
@@ -112,7 +140,7 @@ option_take(int option, struct options *o)
 int
 options_parse(int argc, char **argv, struct options *ret_options)
 {
-	struct options o = { .instance = "", .run_dir = "", .state_dir = "",
+	struct options o = { .instance = "", .run_dir = "", .state_dir = "", .pid_file = "",
 	    .node_id = CONFIG_UNSET };
 	int option, r;
 
@@ -123,7 +151,7 @@ options_parse(int argc, char **argv, struct options *ret_options)
 	o.engine_dir = secure_getenv("COROSYNC_ENGINE_DIR");
 	if (o.engine_dir == NULL)
 		o.engine_dir = CS_ENGINEDIR;
-	while ((option = getopt_long(argc, argv, "fc:ti:e:pvh", long_options, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "fc:ti:e:l:pvh", long_options, NULL)) != -1) {
 		r = option_take(option, &o);
 		if (r < 0)
 			return r;

@@ -12,10 +12,12 @@
 struct options {
 	bool foreground, test, print, version, help, plain_priority;
 	const char *config_file, *instance, *engine_dir, *run_dir, *state_dir;	/* never NULL */
+	const char *pid_file;
 	uint64_t node_id;	/* CONFIG_UNSET: not given */
 };
 
 /* 0, or -EINVAL: a line about it was printed. */
 int options_parse(int argc, char **argv, struct options *ret_options);
 void options_help(FILE *to);
+void options_version(FILE *to);
 #endif

@@ -246,8 +246,8 @@ END_TEST
 
 START_TEST(instance_names)
 {
-	static const struct instance_paths none = { "", "", "", "" };
-	const struct instance_paths file = { "", "/opt/state", "/r", "/s" };
+	static const struct instance_paths none = { "", "", "", "", "" };
+	const struct instance_paths file = { "", "/opt/state", "/r", "/s", "" };
 	char service[INSTANCE_SERVICE_MAX];
 	struct instance instance;
 
@@ -274,9 +274,31 @@ START_TEST(instance_names)
 }
 END_TEST
 
+START_TEST(instance_paths_of_the_machine)
+{
+	struct instance_paths paths = { CS_RUNSTATEDIR "/corosync", "", "", "", "" };
+	struct instance instance;
+
+	ck_assert_int_eq(setenv("STATE_DIRECTORY", "/managed:/second", 1), 0);
+	ck_assert_int_eq(instance_init(&instance, "", &paths), 0);
+	ck_assert_str_eq(instance.state_dir, "/managed");
+	ck_assert_str_eq(instance.pid_file, CS_RUNSTATEDIR "/corosync.pid");
+	paths.option_run_dir = "";
+	ck_assert_int_eq(instance_init(&instance, "named", &paths), 0);
+	ck_assert_ptr_null(strstr(instance.state_dir, "managed"));
+	ck_assert_str_eq(instance.pid_file, "");
+	paths.file_state_dir = "/s";
+	paths.option_pid_file = "/p";
+	ck_assert_int_eq(instance_init(&instance, "", &paths), 0);
+	ck_assert_str_eq(instance.state_dir, "/s");
+	ck_assert_str_eq(instance.pid_file, "/p");
+	ck_assert_int_eq(unsetenv("STATE_DIRECTORY"), 0);
+}
+END_TEST
+
 START_TEST(instance_admits_one)
 {
-	const struct instance_paths paths = { dir, dir, "", "" };
+	const struct instance_paths paths = { dir, dir, "", "", "" };
 	struct instance instance, second;
 	pid_t child, holder = 0;
 	int status, fds[2];
@@ -403,6 +425,7 @@ main(void)
 	tcase_add_test(tc, state_that_is_no_file);
 	tcase_add_test(tc, state_without_storage);
 	tcase_add_test(tc, instance_names);
+	tcase_add_test(tc, instance_paths_of_the_machine);
 	tcase_add_test(tc, instance_admits_one);
 	tcase_add_test(tc, instance_directories);
 	tcase_add_test(tc, names_resolve_in_a_thread);

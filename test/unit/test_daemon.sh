@@ -127,7 +127,13 @@ check "the manual page names these statuses" \
 	grep -q '^not after 1, 8, 16, 17 and 18,' "$top/man/corosync.8"
 
 check "corosync -v" status 0 -v
-check "text of corosync -v" said "Corosync Cluster Engine, version"
+packaged=$(sed -n '1s/.*(\(.*\)-.*/\1/p' "$top/debian/changelog")
+check "corosync -v has the version of the packages" \
+	said "^Corosync Cluster Engine, version '$packaged'$"
+check "corosync -v has a version that crmsh can read" said "version '3[.0-9]*'"
+for line in "Built-in features" "Available crypto models" "Available compression models"; do
+	check "corosync -v has the line $line" said "^$line:"
+done
 check "help" status 0 --help
 check "unknown option" status 1 --frobnicate
 check "argument that is not an option" status 1 start
@@ -238,6 +244,19 @@ check "relative path of the key in the environment" in_key_dir 0 "$@" -c "$dir/u
 pid=$(daemon_pid)
 kill "$pid"
 check "the daemon with that key ends" gone "$pid"
+
+check "relative path of the pid file" in_key_dir 0 "$@" -l pid
+pid=$(daemon_pid)
+check "the pid file has the process id" test "$(cat "$dir/pid")" = "$pid"
+check "second daemon with that pid file: exit status" \
+	status 18 "$@" --run-dir "$dir/run2" -l "$dir/pid"
+check "second daemon with that pid file: message" said "process $pid holds $dir/pid"
+kill "$pid"
+check "the daemon with that pid file ends" gone "$pid"
+check "the pid file is removed" test ! -e "$dir/pid"
+check "pid file in a missing directory" status 17 "$@" -l "$dir/none/pid"
+mkfifo "$dir/pid"
+check "pid file that is no regular file" status 17 "$@" -l "$dir/pid"
 
 # A log file that cannot be opened must not prevent the start.  The user gets a message.
 check "log file that cannot be opened: the daemon starts" status 0 "$@" -c "$dir/nolog"
