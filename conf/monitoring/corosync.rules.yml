@@ -69,7 +69,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} drops frames because its receive buffer is full"
-          description: "The daemon gets too little processor time, or net.core.rmem_max is small."
+          description: "The daemon gets too little processor time, or totem.socket_buffer is small."
 
       - alert: CorosyncSlowClient
         expr: corosync_client_unread_bytes > 8e6
