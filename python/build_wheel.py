@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import io
 import sys
 import tarfile
 import tomllib
@@ -26,9 +27,15 @@ def _project() -> dict[str, Any]:
     return project
 
 
+def _license() -> bytes:
+    """Return the licence, which is here in a source archive, and above in the repository."""
+    here = HERE / "LICENSE"
+    return (here if here.exists() else HERE.parent / "LICENSE").read_bytes()
+
+
 def _metadata(project: dict[str, Any]) -> str:
     head = [
-        "Metadata-Version: 2.1",
+        "Metadata-Version: 2.2",
         f"Name: {project['name']}",
         f"Version: {project['version']}",
         f"Summary: {project['description']}",
@@ -47,6 +54,7 @@ def _wheel(directory: str, files: dict[str, bytes]) -> str:
     stem = f"{project['name']}-{project['version']}"
     info = f"{stem}.dist-info"
     files = files | {
+        f"{info}/LICENSE": _license(),
         f"{info}/METADATA": _metadata(project).encode(),
         f"{info}/WHEEL": b"Wheel-Version: 1.0\nGenerator: corosync\nRoot-Is-Purelib: true\n"
                          b"Tag: py3-none-any\n",
@@ -85,9 +93,14 @@ def build_sdist(sdist_directory: str, config_settings: Any = None) -> str:
     stem = f"{project['name']}-{project['version']}"
     names = ["pyproject.toml", "README.md", "build_wheel.py", "corosync/py.typed",
              *(f"corosync/{path.name}" for path in sorted((HERE / "corosync").glob("*.py")))]
+    made = {"LICENSE": _license(), "PKG-INFO": _metadata(project).encode()}
     with tarfile.open(Path(sdist_directory) / f"{stem}.tar.gz", "w:gz") as archive:
         for name in names:
             archive.add(HERE / name, f"{stem}/{name}")
+        for name, data in made.items():
+            entry = archive.gettarinfo(HERE / "pyproject.toml", f"{stem}/{name}")
+            entry.size = len(data)
+            archive.addfile(entry, io.BytesIO(data))
     return f"{stem}.tar.gz"
 
 

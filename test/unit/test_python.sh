@@ -111,9 +111,15 @@ if "$python" -m mypy --version > /dev/null 2>&1; then
 	(cd "$source/python" && "$python" -m mypy --strict --cache-dir "$dir/mypy" corosync tests \
 	    build_wheel.py "$dir"/*.py) > "$dir/out" 2>&1 || fail "mypy" "$dir/out"
 fi
+archive=$dir/$("$python" -c 'import build_wheel, sys; print(build_wheel.build_sdist(sys.argv[1]))' \
+    "$dir")
+tar -xOf "$archive" --wildcards '*/PKG-INFO' | grep -q '^Name: corosync$' ||
+	fail "the source archive has no PKG-INFO"
 if "$python" -m pip --version > /dev/null 2>&1; then
-	"$python" -m pip install --no-index --target "$dir/installed" "$source/python" \
+	"$python" -m pip install --no-index --no-cache-dir --target "$dir/installed" "$archive" \
 	    > "$dir/out" 2>&1 || fail "pip" "$dir/out"
+	cmp "$source/LICENSE" "$dir"/installed/*.dist-info/LICENSE ||
+		fail "the package has no licence"
 	(cd / && PYTHONPATH=$dir/installed "$python" -c 'import corosync, importlib.metadata as m
 assert corosync.__file__.startswith("'"$dir"'"), corosync.__file__
 assert m.version("corosync")') || fail "the installed package"
