@@ -16,7 +16,8 @@ install-data-local: logrotate-install
 uninstall-local: logrotate-uninstall
 .PHONY: logrotate-install logrotate-uninstall
 logrotate-install: conf/corosync.logrotate
-	@$(MKDIR_P) "$(DESTDIR)$(logrotatedir)" "$(DESTDIR)$(localstatedir)/log/corosync"
+	@$(MKDIR_P) "$(DESTDIR)$(logrotatedir)" "$(DESTDIR)$(localstatedir)/log/corosync" \
+		"$(DESTDIR)$(localstatedir)/log/cluster"
 	@if test ! -e "$(logrotate_file)"; then \
 		echo " $(INSTALL_DATA) conf/corosync.logrotate '$(logrotate_file)'"; \
 		$(INSTALL_DATA) conf/corosync.logrotate "$(logrotate_file)"; \

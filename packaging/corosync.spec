@@ -16,6 +16,7 @@ Source0:        corosync-%{executive}.tar.gz
 BuildRequires:  gcc
 BuildRequires:  make
 BuildRequires:  pkgconfig(libqb) >= 2.0
+BuildRequires:  pkgconfig(ncursesw)
 BuildRequires:  pkgconfig(nss) >= 3.67
 BuildRequires:  pkgconfig(libibverbs)
 BuildRequires:  pkgconfig(librdmacm)
@@ -28,6 +29,9 @@ The cluster executive gives all messages and all membership changes of a
 cluster the same order on all nodes.  It replaces the Corosync Cluster
 Engine under Pacemaker and other programs that use the libraries of its
 version 3.  The daemons of the two cannot form one cluster.
+
+This package has no corosync-notifyd, so its SNMP traps and D-Bus signals
+end.  corosync-top offers metrics for monitoring.
 
 %package -n corosynclib
 Summary:        Libraries of the cluster executive
@@ -74,7 +78,7 @@ of the ring over InfiniBand or RoCE.
 find %{buildroot} -name '*.la' -delete
 cd %{buildroot}
 mkdir -p .%{_sysconfdir}/corosync/uidgid.d .%{_sysconfdir}/sysconfig .%{_var}/lib/corosync \
-    .%{_var}/log/corosync
+    .%{_var}/log/cluster .%{_var}/log/corosync
 # The path in Fedora's package, unless both directories are the same.
 [ -e .%{_bindir}/corosync-blackbox ] || ln -s ../sbin/corosync-blackbox .%{_bindir}
 touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
@@ -111,6 +115,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync.8*
 %{_mandir}/man8/corosync-[!v]*.8*
 %dir %{_var}/lib/corosync
+%dir %{_var}/log/cluster
 %dir %{_var}/log/corosync
 
 %files -n corosynclib

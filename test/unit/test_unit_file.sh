@@ -56,6 +56,13 @@ esac
 	exit 1
 }
 
+for key in Wants After; do
+	grep -q "^$key=network-online.target" init/corosync.service || {
+		echo "Pacemaker can start before the network is ready"
+		exit 1
+	}
+done
+
 command -v systemd-analyze > /dev/null || {
 	echo "SKIP: no systemd-analyze"
 	exit 77
