@@ -142,6 +142,8 @@ export CLUSTER_TEST=$$
 is_ours()		# PID
 {
 	local entry
+	# A subshell shows the environment with which this script began.
+	! grep -qs "^PPid:.$$\$" "/proc/$1/status" || return 0
 	while read -r -d "" entry; do
 		[ "$entry" != "CLUSTER_TEST=$$" ] || return 0
 	done 2> /dev/null < "/proc/$1/environ"
