@@ -4,6 +4,7 @@
 cluster_tests += test/cluster/pacemaker.test
 cluster_tests += test/cluster/qnetd.test
 cluster_tests += test/cluster/sbd.test
+cluster_tests += test/cluster/fencing.test
 cluster_tests += test/cluster/booth.test
 cluster_tests += test/cluster/shells.test
 cluster_tests += test/cluster/stock.test

@@ -4,7 +4,8 @@
 # Pacemaker of the distribution on whole machines, with one resource "place" and one fencing device
 # "switch".  Both agents are written here.
 #
-# With fencing=sbd there is no such device, and machines switch themselves off.
+# With fencing=sbd there is no such device, and machines switch themselves off.  sbd has
+# sbd_seconds for that, and Pacemaker waits for sbd_wait_seconds.  With fencing=none nothing does.
 #
 # The resource agent writes a line for each start and stop to $work/events: the time, the node, and
 # what happened.  The fencing device asks the test to switch a machine off, and answers when all
@@ -20,7 +21,7 @@ pacemaker_begin()
 	fence_agent > "$agents/usr/sbin/fence_switch"
 	chmod +x "$agents/usr/sbin/fence_switch" "$agents/usr/lib/ocf/resource.d/test/place"
 	layers=$agents:$layers
-	[ "${fencing-}" != sbd ] || machine_environment="SBD_WATCHDOG_TIMEOUT=2
+	[ "${fencing-}" != sbd ] || machine_environment="SBD_WATCHDOG_TIMEOUT=${sbd_seconds:-2}
 	    SBD_WATCHDOG_DEV=/dev/null SBD_PACEMAKER=yes SBD_STARTMODE=always SBD_DELAY_START=no"
 	: > "$work/events"
 	echo 0 > "$work/switch_delay"
@@ -122,17 +123,18 @@ switch_run()
 cib()
 {
 	local fencing_option=stonith-action fencing_value=off device=
-	if [ "${fencing-}" = sbd ]; then
-		fencing_option=stonith-watchdog-timeout fencing_value=5s
-	else
-		device=$(cib_switch)
-	fi
+	local enabled=true
+	case ${fencing-} in
+	sbd) fencing_option=stonith-watchdog-timeout fencing_value=${sbd_wait_seconds:-5}s ;;
+	none) enabled=false ;;
+	*) device=$(cib_switch) ;;
+	esac
 	cat << END
 <cib crm_feature_set="3.6.0" validate-with="pacemaker-3.4" admin_epoch="0" epoch="1"
     num_updates="0">
 <configuration>
 <crm_config><cluster_property_set id="options">
-<nvpair id="o1" name="stonith-enabled" value="true"/>
+<nvpair id="o1" name="stonith-enabled" value="$enabled"/>
 <nvpair id="o2" name="$fencing_option" value="$fencing_value"/>
 <nvpair id="o3" name="no-quorum-policy" value="stop"/>
 <nvpair id="o4" name="dc-deadtime" value="2s"/>

@@ -78,4 +78,4 @@ TESTS += test/unit/test_conf.sh
 EXTRA_DIST += test/unit/test_conf.sh test/unit/conf
 
 TESTS += test/unit/test_unit_file.sh
-EXTRA_DIST += test/unit/test_unit_file.sh
+EXTRA_DIST += test/unit/test_unit_file.sh test/unit/unit_command.sh

@@ -104,14 +104,13 @@ set -- -p -c "$dir/conf" -i "$name" --run-dir "$dir/run" --state-dir "$dir/state
 # Runs the commands of the unit that follow the end of the daemon, with another systemctl.
 unit=$top/init/corosync.service.in
 mkdir "$dir/stubs"
-printf '#!/bin/sh\necho "$@" >"%s/started"\n' "$dir" >"$dir/stubs/systemctl"
+printf '#!/bin/sh\necho "$@" >"%s/started"\n[ "$1" != is-active ]\n' "$dir" >"$dir/stubs/systemctl"
 printf '#!/bin/sh\n' >"$dir/stubs/sleep"
 chmod +x "$dir/stubs/"*
 restarts()		# SERVICE_RESULT EXIT_STATUS
 {
 	rm -f "$dir/started"
-	after=$(sed -n "/^ExecStopPost=-/,/^	esac'/p" "$unit" |
-		sed -e "s/^ExecStopPost=-.bin.sh -c '//" -e 's/\\$//' -e "s/'$//" -e 's/\$\$/$/g')
+	after=$("$top/test/unit/unit_command.sh" "$unit")
 	SERVICE_RESULT=$1 EXIT_STATUS=$2 PATH=$dir/stubs:$PATH sh -c "$after" &&
 		grep -q ' start ' "$dir/started" 2>/dev/null
 }

@@ -13,10 +13,11 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
 
 # These programs stand for those of systemd.  JOB is the job that the service has, and for which
-# Pacemaker waits.
+# Pacemaker waits.  SBD is not empty while sbd runs.
 cat > "$work/systemctl" << 'END'
 #!/bin/sh
 case $1 in
+is-active) [ -n "$SBD" ] ;;
 show) echo pacemaker.service ;;
 list-jobs) [ -z "$JOB" ] || printf '%s\n' "7 corosync.service  $JOB running" \
     "8 pacemaker.service $JOB waiting" ;;
@@ -32,9 +33,7 @@ after_end()		# JOB RESULT STATUS
 {
 	JOB=$1 SERVICE_RESULT=$2 EXIT_STATUS=$3 PATH=$work:$PATH sh -c "$command"
 }
-command=$(sed -n '/^ExecStopPost=/,/[^\\]$/p' init/corosync.service |
-    sed -e "s/^ExecStopPost=-.bin.sh -c '//" -e "s/'\$//" -e 's/\$\$/$/g' \
-	-e 's/%n/corosync.service/g')
+command=$("$(dirname "$0")/unit_command.sh" init/corosync.service)
 start="systemctl --no-block --job-mode=fail start corosync.service"
 [ "$(after_end "" signal KILL)" = "$start" ] || {
 	echo "a daemon that crashed is not started again"
@@ -56,6 +55,10 @@ esac
 	exit 1
 }
 
+if SBD=runs after_end "" signal KILL | grep "^system"; then
+	echo "a daemon is started again while sbd runs"
+	exit 1
+fi
 for key in Wants After; do
 	grep -q "^$key=network-online.target" init/corosync.service || {
 		echo "Pacemaker can start before the network is ready"
