@@ -248,6 +248,6 @@ vq_pause_check(struct vq *vq, uint64_t late_ns)
 		vq->device_votes_expired = true;
 	}
 	vq->device_votes_old |= late_ns >= pause_least_ns(vq);
-	if (vq->device_votes_expired)
+	if (vq->device_votes_expired && vq->active)
 		ring_renew(vq);
 }

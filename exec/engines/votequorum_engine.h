@@ -131,6 +131,8 @@ struct vq {
 	bool news;			/* clients and the log do not know that yet */
 	bool was_quorate;		/* as the log says */
 	uint32_t expected_told;		/* expected votes of the last event about them */
+	/* By the places in `ring`: the lease of a member that has parted ends then; 0: it has not. */
+	uint64_t parted_ns[VQ_NODES_MAX];
 	uint64_t doubt_ns;		/* since when the leases do not suffice; 0: they do */
 	uint64_t grace_ns;		/* after a pause of this node, they may return until then */
 
@@ -188,6 +190,8 @@ void vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_messag
 /* votequorum_lease.c */
 /* Tell the daemon the result, as far as the leases back it. */
 void vq_lease_look(struct vq *vq);
+/* Only these members go on from the old ring together with this node. */
+void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
 /* Has this node quorum at this moment? */
 bool vq_is_sure(const struct vq *vq);
 

@@ -13,6 +13,29 @@
 
 #define LOOK_NS		(5 * VQ_MS_NS)	/* while the leases do not suffice */
 
+static uint64_t
+lease_ns(const struct vq *vq, size_t place)
+{
+	const uint64_t until_ns = vq->ops->lease_ns(vq->host, vq->ring.member[place].node_id);
+
+	return vq->parted_ns[place] != 0 && vq->parted_ns[place] < until_ns ? vq->parted_ns[place]
+	    : until_ns;
+}
+
+/* What the others promise from now on is for the next ring, of which this node knows nothing yet. */
+void
+vq_lease_part(struct vq *vq, const struct cs_configuration *transitional)
+{
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		bool stays = false;
+
+		for (size_t k = 0; k < transitional->member_count; k++)
+			stays |= transitional->members[k].node_id == vq->ring.member[i].node_id;
+		if (!stays)
+			vq->parted_ns[i] = lease_ns(vq, i) > 0 ? lease_ns(vq, i) : 1;
+	}
+}
+
 /* Would there be quorum if only the members counted whose leases last until then? */
 static bool
 holds_at(const struct vq *vq, uint64_t at_ns, bool device)
@@ -20,7 +43,7 @@ holds_at(const struct vq *vq, uint64_t at_ns, bool device)
 	bool out[VQ_NODES_MAX];
 
 	for (size_t i = 0; i < vq->ring.count; i++)
-		out[i] = vq->ops->lease_ns(vq->host, vq->ring.member[i].node_id) < at_ns;
+		out[i] = lease_ns(vq, i) < at_ns;
 	return vq_holds(&vq->ring, out, device);
 }
 
@@ -32,7 +55,7 @@ until_find(const struct vq *vq, uint64_t now_ns)
 	uint64_t good_ns = now_ns, bad_ns = 0, all_ns = vq_device_until_ns(vq);
 
 	for (size_t i = 0; i < vq->ring.count; i++) {
-		const uint64_t at_ns = vq->ops->lease_ns(vq->host, vq->ring.member[i].node_id);
+		const uint64_t at_ns = lease_ns(vq, i);
 
 		all_ns = at_ns < all_ns ? at_ns : all_ns;
 		if (at_ns <= good_ns || (bad_ns != 0 && at_ns >= bad_ns))

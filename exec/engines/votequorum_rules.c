@@ -115,7 +115,7 @@ static bool
 is_majority(const struct vq_voters *voters, uint32_t votes, bool breaks_tie)
 {
 	return 2 * votes > voters->expected_votes
-	    || (breaks_tie && 2 * votes == voters->expected_votes);
+	    || (breaks_tie && votes > 0 && 2 * votes == voters->expected_votes);
 }
 
 /* A device that may decide alone does so only if the absent voters cannot have quorum, because they
@@ -243,7 +243,7 @@ rest_make(const struct side *side, const struct vq_voters *voters, struct tally 
 static bool
 downscales(const struct side *side, const struct vq_voters *voters, const struct rest *rest)
 {
-	return (voters->flags & VQ_DOWNSCALES) != 0 && rest->have_left
+	return (voters->flags & VQ_DOWNSCALES) != 0 && rest->have_left && rest->absent > 0
 	    && voters->expected_votes == 2 * rest->absent && rest->absent >= side->ring->least_votes;
 }
 

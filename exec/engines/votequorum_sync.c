@@ -5,6 +5,7 @@
  * Version 1 of the engine has only INFO, so a ring with such a member decides by these.
  */
 #include <errno.h>
+#include <string.h>
 
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum_engine.h"
@@ -20,8 +21,10 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->active = false;
 	vq->timer[VQ_TIMER_REPORT] = vq->timer[VQ_TIMER_SHRINK] = 0;
 	vq_requester_end(vq, CS_ERR_TRY_AGAIN);
-	if (configuration->kind != CS_CONFIG_REGULAR)
+	if (configuration->kind != CS_CONFIG_REGULAR) {
+		vq_lease_part(vq, configuration);
 		return;
+	}
 	vq->ring_id = configuration->ring;
 	vq->forming = (struct vq_ring) { .count = 0 };
 	vq->sets_count = 0;
@@ -270,6 +273,7 @@ vq_sync_activate(void *instance)
 	vq->active = vq->news = true;
 	vq->device_votes_expired = vq->device_votes_old;
 	vq->doubt_ns = vq->grace_ns = 0;
+	memset(vq->parted_ns, 0, sizeof vq->parted_ns);
 	if (vq->settings.last_man_standing)
 		vq->timer[VQ_TIMER_SHRINK] = vq_now_ns(vq) + vq->settings.shrink_window_ns;
 	vq_compute(vq);

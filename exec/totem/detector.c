@@ -106,7 +106,7 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	struct wire_probe answer = { .stamp = probe->stamp, .sent_ns = probe->sent_ns };
 
 	t->peer[slot].has_leases |= probe->complete;
-	lease_on_release(t, slot, probe);
+	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	answer.lease_ns = lease_grant(t, slot, probe);
 	outdated_on_probe(t, slot, probe);
 	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
@@ -141,7 +141,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	peer->has_leases |= answer->complete;
 	round_trip_count(t, slot, t->now_ns - answer->sent_ns);
 	detector_confirm(t, slot, t->now_ns);
-	lease_on_release(t, slot, answer);
+	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
 	outdated_on_probe(t, slot, answer);
 	if (nodebits_has(&totem_installed(t)->set, slot))
@@ -379,7 +379,7 @@ detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_
 	memset(row, 0, sizeof *row);
 	row->received_ns = 1;	/* the node is known, but its last status is old */
 	row->counter = counter;	/* JOINs from before the LEAVE are void */
-	lease_holder_end(t, slot);
+	lease_holder_end(t, slot, t->peer[slot].incarnation);
 	t->peer[slot].ended = true;
 	detector_condemn(t, slot, died ? TOTEM_CAUSE_PORT_CLOSED : TOTEM_CAUSE_LEFT);
 }

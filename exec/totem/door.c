@@ -93,10 +93,10 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 	if (slot == NO_SLOT || slot == SELF || t->peer[slot].incarnation != header.incarnation)
 		return;
 	if (header.type == WIRE_LEAVE)
-		lease_holder_end(t, slot);
+		lease_holder_end(t, slot, header.incarnation);
 	else if (header.type == WIRE_PROBE
 	    && wire_probe_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &probe))
-		lease_on_release(t, slot, &probe);
+		lease_on_release(t, slot, &probe, /* is_answer= */ false);
 }
 
 /* Decides what the frame's header alone can decide. */

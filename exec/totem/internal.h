@@ -440,9 +440,10 @@ uint64_t lease_ask(struct totem *t, uint32_t slot);	/* returns the length for a 
 uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe);
 void lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
 void lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer);
-void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe,
+    bool is_answer);
 void lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns);
-void lease_holder_end(struct totem *t, uint32_t slot);
+void lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation);
 void leases_release(struct totem *t);	/* those from nodes outside the ring */
 void promises_inherit(struct totem *t);
 

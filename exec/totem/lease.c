@@ -66,11 +66,15 @@ lease_ask(struct totem *t, uint32_t slot)
 	return lease->asked_ns;
 }
 
+/* After a lease has ended, the member may have had quorum without us.  Then it promises something for
+ * the next ring, but our host still decides for the old one. */
 static void
-renew(struct lease *lease, uint64_t from_ns)
+renew(const struct totem *t, struct lease *lease, uint64_t from_ns)
 {
 	if (from_ns > lease->renewed_ns)
 		lease->renewed_ns = from_ns;
+	if (t->state != TOTEM_OPERATIONAL && lease->until_ns <= t->now_ns)
+		return;
 	if (from_ns + lease->granted_ns > lease->until_ns)
 		lease->until_ns = from_ns + lease->granted_ns;
 }
@@ -87,7 +91,7 @@ lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 	if (lease->denied)
 		return;
 	lease->granted_ns = lease->asked_ns;
-	renew(lease, answer->sent_ns);
+	renew(t, lease, answer->sent_ns);
 }
 
 void
@@ -131,8 +135,9 @@ promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
 
 	cs_assert(length > 0 && length <= LEASE_NS_MAX && !t->peer[slot].ended);
 	entry->node_id = t->peer[slot].node_id;
-	if (ring_seq > entry->ring_seq)
+	if (ring_seq > entry->ring_seq || entry->incarnation != t->peer[slot].incarnation)
 		entry->ring_seq = ring_seq;
+	entry->incarnation = t->peer[slot].incarnation;
 	if (until_ns > entry->until_ns)
 		entry->until_ns = until_ns;
 }
@@ -163,23 +168,27 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 		promise(t, slot, totem_current(t)->id.seq);
 	if (lease->granted_ns != 0 && passed_ns != 0
 	    && nodebits_has(&totem_installed(t)->set, slot))
-		renew(lease, passed_ns);
+		renew(t, lease, passed_ns);
 }
 
 void
-lease_holder_end(struct totem *t, uint32_t slot)
-{
-	t->promises->entry[slot].until_ns = 0;
-	t->peer[slot].lease.promised_ns = t->peer[slot].lease.request_ns = 0;
-}
-
-/* A frame from before our last promise comes from an older ring. */
-void
-lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 {
 	struct totem_promise *entry = &t->promises->entry[slot];
 
-	if (probe->released && probe->ring_seq > entry->ring_seq)
+	if (entry->incarnation != 0 && entry->incarnation <= incarnation)
+		entry->until_ns = 0;
+	t->peer[slot].lease.promised_ns = t->peer[slot].lease.request_ns = 0;
+}
+
+/* The frame must be newer than our last promise.  If we do not know that one, only an answer is. */
+void
+lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe, bool is_answer)
+{
+	struct totem_promise *entry = &t->promises->entry[slot];
+
+	if (probe->released && (entry->incarnation == t->peer[slot].incarnation
+	    ? probe->ring_seq > entry->ring_seq : is_answer && entry->incarnation == 0))
 		entry->until_ns = 0;
 }
 
@@ -187,11 +196,11 @@ lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 void
 promises_inherit(struct totem *t)
 {
-	const struct totem_promises before = *t->promises;
+	struct totem_promises *kept = t->config.promises != NULL ? t->config.promises : t->promises;
 	struct totem_promises now = { .entry[SELF].until_ns = 0 };
 
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
-		const struct totem_promise *entry = &before.entry[i];
+		const struct totem_promise *entry = &kept->entry[i];
 		uint32_t slot = peer_slot(t, entry->node_id);
 
 		if (entry->until_ns <= t->now_ns || entry->node_id == 0)
@@ -201,15 +210,18 @@ promises_inherit(struct totem *t)
 		if (slot != NO_SLOT && slot != SELF)
 			now.entry[slot] = *entry;
 	}
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+	/* Our own slot stands for the nodes that we do not know yet. */
+	for (uint32_t slot = t->config.learn_peers ? SELF : 1; slot < t->peer_count; slot++) {
 		const uint64_t until_ns = t->config.promises_since_ns
 		    + promise_ns(length_ns(t, &t->peer[slot]));
 
-		now.entry[slot].node_id = t->peer[slot].node_id;
-		if (t->config.promises_since_ns != 0 && now.entry[slot].until_ns < until_ns)
-			now.entry[slot].until_ns = until_ns;
+		if (t->config.promises_since_ns != 0 && until_ns > t->now_ns)
+			now.entry[slot] = (struct totem_promise) { .node_id = t->peer[slot].node_id,
+			    .until_ns = until_ns > now.entry[slot].until_ns ? until_ns
+			    : now.entry[slot].until_ns };
 	}
-	*t->promises = now;
+	*kept = now;
+	t->promises = kept;
 }
 
 /* --- the host's questions --- */
@@ -225,7 +237,7 @@ totem_lease_ns(const struct totem *t, uint32_t node_id)
 uint64_t
 totem_promised_ns(const struct totem *t)
 {
-	uint64_t until_ns = 0;
+	uint64_t until_ns = t->promises->entry[SELF].until_ns;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if ((t->state == TOTEM_IDLE || !nodebits_has(&t->ring[t->installed].set, slot))

@@ -116,7 +116,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	memset(&peer->distance, 0, sizeof peer->distance);
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = 0;
-	lease_holder_end(t, slot);
+	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
 	if (was_known && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_COMMIT
 	    || t->state == TOTEM_RECOVERY || t->state == TOTEM_GATHER)) {

@@ -144,7 +144,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	t->timing = config->timing;
 	totem_timing_fill(&t->timing, config->peer_count + 1);
 	t->prng.state = config->seed;
-	t->promises = config->promises != NULL ? config->promises : &t->own_promises;
+	t->promises = &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
 	t->deadline_told_ns = NEVER;
 	for (size_t i = 0; i < TIMER_COUNT; i++)

@@ -109,6 +109,7 @@ struct totem_promises {
 	struct totem_promise {
 		uint64_t until_ns;
 		uint64_t ring_seq;	/* of the last ring in which it was renewed */
+		uint64_t incarnation;	/* of the holder; 0: it is not known */
 		uint32_t node_id;
 		uint32_t unused;
 	} entry[TOTEM_NODES_MAX];

@@ -188,7 +188,7 @@ static void
 act_on_daemon(struct sim *sim, struct host *host, const struct act *act)
 {
 	if (act->kind == ACT_START) {
-		if (host->totem == NULL)
+		if (host->totem == NULL && !host->off)
 			host_start(sim, host, (enum host_storage) act->value);
 		return;
 	}

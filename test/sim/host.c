@@ -524,6 +524,12 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	while (history_proc_find(&sim->history, host->node_id, host->incarnation) != NONE)
 		host->incarnation++;
 	config.incarnation = host->incarnation;
+	if (!host->up && host->generation > 0) {
+		host->promises = (struct totem_promises) { 0 };
+		host->boot_ns = host_clock(sim, host);
+	}
+	config.promises = &host->promises;
+	config.promises_since_ns = host->boot_ns;
 	host->up = true;
 	host->generation++;
 	host->timer_at_ns = NEVER;

@@ -52,7 +52,8 @@ test_sim_vc_CFLAGS = $(AM_CFLAGS)
 test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event
 test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
-test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c
+test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c
+test_sim_vc_SOURCES += lib/cfg.c lib/cfg_orders.c lib/cfg_private.h
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum.c lib/session.c lib/session.h lib/votequorum.c
 
 if HAVE_CHECK

@@ -33,7 +33,7 @@
 #define SIM_RECORDED_MAX	128u
 #define SIM_LOST_MAX		64u	/* lost frames that are kept to arrive late */
 #define SIM_STEPS_MAX		UINT64_C(60000000)
-#define SIM_APP_COUNTS		48u
+#define SIM_APP_COUNTS		56u
 
 enum sim_happening {
 	HAPPEN_ARRIVE,		/* a frame from `other` arrives at `host` */
@@ -238,6 +238,9 @@ struct host {
 	uint32_t index, node_id;
 	bool watched;		/* its events are recorded; false for the stranger */
 	bool up;		/* the machine runs; the daemon runs when `totem` is not NULL */
+	bool off;		/* its daemon is not started */
+	struct totem_promises promises;	/* outlive the daemon, but not the machine */
+	uint64_t boot_ns;	/* its clock when it lost them last; 0: never */
 	struct totem *totem;
 	uint32_t generation;	/* changes at each start and end of the daemon */
 	uint32_t proc;

@@ -270,6 +270,9 @@ START_TEST(commands)
 	ck_assert_uint_eq(v.next.expected_votes, 7);
 	ck_assert(vq_next_set(&v.ring.record, &v.next));
 	ck_assert_int_eq(votes_set(&v, "123", 1, 1), -EAGAIN);
+	/* Without any vote, each partition would have all of them. */
+	v = view_new("1", "allow_downscale=1 tie=lowest");
+	ck_assert_int_eq(votes_set(&v, "1", 1, 0), -EINVAL);
 }
 END_TEST
 

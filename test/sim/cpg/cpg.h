@@ -13,6 +13,7 @@
  *       exec/core/{engines,host,sync}.c, and the modules of the build: production
  *     node.c                         connects all this with a host of test/sim/host.c
  *     guard.c, device.c, quorum.c    use and check libquorum, libvotequorum and their engines
+ *     files.c                        changes the configuration files
  *
  * watch.c observes for C12 what waits for slow processes.  trace.c records what the processes did
  * and saw, and test/sim/check_c*.c check that.
@@ -100,6 +101,19 @@ struct node_disk {			/* what an engine stores; it outlives the daemon */
 	struct cs_host *engine;		/* the engine that waits for the end of the write */
 };
 
+#define FILES_MAX		32u
+#define FILES_TEXT_BYTES	2048u
+
+struct files {				/* the versions of the configuration */
+	struct file {
+		uint32_t nodes;		/* one bit for each host */
+		uint32_t settings;	/* chooses the votes and the other settings */
+	} file[FILES_MAX];
+	uint32_t newest;
+	bool change, has_versions, loses_disks;	/* in this run; it has config_version */
+	bool have_ended;		/* the last version is on all disks */
+};
+
 struct cpg_node {
 	struct sim *sim;
 	struct host *host;
@@ -117,6 +131,11 @@ struct cpg_node {
 	uint32_t barrier_from[TOTEM_NODES_MAX];
 	bool was_active;
 	bool has_met;			/* two_node: it has been in a ring with the other node */
+	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
+	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
+	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
+	uint32_t members;		/* of the newest ring; one bit for each host */
+	uint32_t told_members;		/* of the ring for which it tells its programs about quorum */
 	uint64_t engines_ns;		/* when a timer of an engine wakes the daemon */
 };
 
@@ -134,7 +153,16 @@ extern struct cpg_node *cpg_now_acting;
 void keep_turn(struct cpg_node *node);
 /* The daemon has died: the write that was in progress is complete or lost. */
 void keep_end(struct cpg_node *node);
+/* files.c */
+void files_init(struct sim *sim);
+void files_run(struct sim *sim, uint64_t span_ns);	/* as sim_run_for() */
+void files_take(struct cpg_node *node, uint32_t number);	/* the daemon uses this file */
+void files_turn(struct cpg_node *node);
+int files_read(void *node);		/* These three are those of struct engines_config. */
+int files_use(void *node);
+const char *files_common(const void *node);
 /* quorum.c */
+bool quorum_has_files(const struct sim *sim);	/* whether the files change */
 /* Returns whether this run is about quorum alone, because SIM_QUORUM=only is set.  Then there are
  * no other processes, and many more partitions and restarts, so a seed takes much less time. */
 bool quorum_alone(void);
@@ -150,7 +178,7 @@ bool quorum_waits_for_all(const struct sim *sim);	/* whether wait_for_all is set
 bool quorum_may_change(const struct sim *sim);
 /* Notes that an administrator has forced quorum, so two rings may have it. */
 void quorum_forced(const struct cpg_node *node, const char *log_line);
-/* Checks C15: two rings never have quorum at once, and the members of a ring agree about it. */
+/* Checks C15: two sides never answer that they have quorum at the same moment. */
 void quorum_check(struct cpg_node *node);
 
 /* --- slow processes ------------------------------------------------------------------------ */
@@ -368,7 +396,7 @@ enum cpg_count {
 	CPG_COUNT_UNKNOWN, CPG_COUNT_ROUNDS, CPG_COUNT_MERGED, CPG_COUNT_OVERDRAWN,
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
-	CPG_COUNT_FORCED,
+	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST, CPG_COUNT_EXCUSED,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
@@ -405,7 +433,9 @@ struct cpg_sim {
 	uint64_t gap_ns;		/* mean time between two acts of one process */
 	uint32_t acts_left;		/* acts that all processes together may still do */
 	bool quorum;			/* the run has votequorum */
-	bool quorum_is_forced;		/* and an administrator has given quorum to a ring */
+	bool quorum_is_void;		/* and an exception to its promise has happened */
+	uint32_t quorum_births;		/* files by which nodes without memory had quorum */
+	struct files files;
 	struct witness witness;
 	bool bank, parts;		/* the run has a bank; it has messages in parts */
 	bool played;			/* the processes do the acts of the plan */

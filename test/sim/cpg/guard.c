@@ -7,10 +7,11 @@
  * compares the rings and the numbers of the events.
  *
  * When the run is about quorum alone, these programs also change the votes of nodes and the
- * expected votes, and are the quorum devices of their nodes.
+ * expected votes, ask for reloads, and are the quorum devices of their nodes.
  */
 #include <inttypes.h>
 
+#include <corosync/cfg.h>
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
@@ -196,36 +197,52 @@ votes_change(const struct guard *guard)
 	record_note(sim, "node %u has %u votes", node, votes);
 }
 
-/* In a partition without quorum this command would force it, and the promise would end.  With
- * wait_for_all, votes that no node has would be awaited for ever after a restart of all nodes. */
+/* With wait_for_all, votes that no node has would be awaited for ever after a restart of all nodes. */
 static void
-expected_change(const struct guard *guard)
+expected_change(const struct guard *guard, uint32_t total_votes)
 {
 	struct sim *sim = guard->client->sim;
 	uint32_t more = quorum_waits_for_all(sim) ? 0
 	    : (uint32_t) prng_below(&sim->prng, VOTES_MAX);
-	struct votequorum_info info;
 
-	if (votequorum_getinfo(guard->device.votes, 0, &info) != CS_OK
-	    || (info.flags & VOTEQUORUM_INFO_QUORATE) == 0
-	    || votequorum_setexpected(guard->device.votes, info.total_votes + more) != CS_OK)
+	if (votequorum_setexpected(guard->device.votes, total_votes + more) != CS_OK)
 		return;
 	cpg_counted(sim, CPG_COUNT_EXPECTED_CHANGED);
-	record_note(sim, "%u votes are expected", info.total_votes + more);
+	record_note(sim, "%u votes are expected", total_votes + more);
 }
 
+/* In a partition without quorum these commands would force it, and the promise would end. */
 static void
 settings_change(const struct guard *guard)
 {
 	struct sim *sim = guard->client->sim;
+	struct votequorum_info info;
 
 	if (!quorum_may_change(sim) || cpg_of(sim)->closing
-	    || prng_below(&sim->prng, VOTES_PERIOD) != 0)
+	    || prng_below(&sim->prng, VOTES_PERIOD) != 0
+	    || votequorum_getinfo(guard->device.votes, 0, &info) != CS_OK
+	    || (info.flags & VOTEQUORUM_INFO_QUORATE) == 0)
 		return;
 	if (prng_below(&sim->prng, 3) == 0)
-		expected_change(guard);
+		expected_change(guard, info.total_votes);
 	else
 		votes_change(guard);
+}
+
+/* Some files wait on the disk for a restart. */
+static void
+file_reload(const struct guard *guard)
+{
+	struct sim *sim = guard->client->sim;
+	const struct cpg_node *node = cpg_node_of(sim, guard->client->host);
+	corosync_cfg_handle_t handle;
+
+	if (node->file_on_disk == node->file_used
+	    || (!cpg_of(sim)->files.have_ended && prng_below(&sim->prng, VOTES_PERIOD) != 0)
+	    || corosync_cfg_initialize(&handle, NULL) != CS_OK)
+		return;
+	(void) corosync_cfg_reload_config(handle);
+	(void) corosync_cfg_finalize(handle);
 }
 
 void
@@ -238,6 +255,7 @@ guard_life(struct client *client)
 		if (guard_connect(&guard)) {
 			while (guard_read(&guard) && device_poll(&guard.device)) {
 				settings_change(&guard);
+				file_reload(&guard);
 				link_wait(client, SLEEP_NS);
 			}
 		}

@@ -357,7 +357,8 @@ client_call(struct client *client, uint32_t function, const struct iovec *iov, s
 		return CS_ERR_TOO_BIG;
 	if (page->reply_len > 0)
 		memcpy(reply, link->wire->memory + IPC_PAGE_BYTES, page->reply_len);
-	*ret_len = page->reply_len;
+	if (ret_len != NULL)
+		*ret_len = page->reply_len;
 	return CS_OK;
 }
 

@@ -13,7 +13,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
-#include "exec/core/engines.h"
+#include "exec/core/engines_internal.h"
 #include "exec/core/shell.h"
 #include "exec/core/store.h"
 #include "test/sim/cpg/cpg.h"
@@ -100,7 +100,8 @@ net_address_text(const struct net_address *address, char *text, size_t size)
 	return text;
 }
 
-/* All peers and clients are honest here, so an error message of an engine means a bug. */
+/* All peers and clients are honest here, so an error message of an engine means a bug.  Only
+ * reloads may fail. */
 static void
 node_log(void *argument, const char *subsystem, int priority, const char *text)
 {
@@ -109,7 +110,7 @@ node_log(void *argument, const char *subsystem, int priority, const char *text)
 	quorum_forced(node, text);
 	if (priority < LOG_INFO)
 		record_note(node->sim, "%u: %s: %s", node->host->node_id, subsystem, text);
-	if (priority <= LOG_ERR)
+	if (priority <= LOG_ERR && strstr(text, "The configuration stays as it is") == NULL)
 		judge_fail(node->sim, C6_NO_GHOSTS, "node %u says: %s", node->host->node_id, text);
 }
 
@@ -177,6 +178,8 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	node->tag.place = node_message_place(node, output);
 	node_barrier(node, output);
 	engines_deliver(node->engines, output);
+	if (node->engines->quorum.ring.seq == node->ring.seq)
+		node->told_members = node->members;
 	watch_settle(node);
 	node->tag.place = 0;
 }
@@ -238,7 +241,9 @@ node_configuration(struct sim *sim, struct host *host, const struct totem_config
 		node->ring = config->ring;
 		node->tag = (struct tag) { .ring = node_ring_hash(&config->ring) };
 		node->member_count = (uint32_t) config->member_count;
-		node->barrier_count = 0;
+		node->barrier_count = node->members = 0;
+		for (size_t i = 0; i < config->member_count && quorum_alone(); i++)
+			node->members |= 1u << network_find(sim, config->members[i].node_id)->index;
 		node_crowd(sim, node);
 	}
 	engines_configuration(node->engines, config);
@@ -265,6 +270,7 @@ node_start(struct sim *sim, struct host *host)
 		.totem = host->totem, .config = node->config, .store = kv_new(0),
 		.directory = cpg_engines_directory(),
 		.instance = "", .log = node_log,
+		.config_read = files_read, .config_use = files_use, .config_common = files_common,
 		.wake = node_quiet, .turned = node_quiet, .ready = node_quiet, .host = node,
 	};
 
@@ -276,7 +282,8 @@ node_start(struct sim *sim, struct host *host)
 	node->tag = (struct tag) { 0 };
 	node->member_count = node->barrier_count = 0;
 	node->was_active = node->has_met = false;
-	quorum_configure(node, config.store);
+	node->read_ns = 0;
+	files_take(node, node->file_on_disk);
 	cs_assert(engines_new(&config, &node->engines) == 0);
 	cs_assert(engines_count(node->engines) >= 2);
 }
@@ -327,6 +334,7 @@ node_turn(struct sim *sim, struct host *host)
 		cpg_counted(sim, CPG_COUNT_ACTIVATED);
 	node->was_active = active;
 	keep_turn(node);
+	files_turn(node);
 	input = engines_turn(node->engines, host_clock(sim, host));
 	node_timer(sim, node);
 	quorum_check(node);
@@ -436,6 +444,7 @@ node_init(struct sim *sim)
 			    .host = i, .index = k, .ended = true };
 	}
 	node_profile(sim, cpg);
+	files_init(sim);
 	if (sim->options.lie != NULL)
 		cpg_mutation_init(sim, (const struct cpg_mutant *) sim->options.lie);
 }

@@ -4,8 +4,9 @@
  * Votequorum in the simulated cluster.  One seed in three has it, with settings that promise that
  * two partitions never have quorum at once.
  *
- * A node that has not noticed a partition yet still has the result of its last ring.  So a ring
- * counts here when all its members are in it at this moment.
+ * In seeds about quorum alone, two sides must not answer "quorate" at any moment.  The other seeds
+ * have clocks that jump and forged frames, which leases do not survive.  There a ring counts when
+ * all its members are in it.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -62,9 +63,16 @@ quorum_waits_for_all(const struct sim *sim)
 }
 
 bool
+quorum_has_files(const struct sim *sim)
+{
+	return quorum_alone() && !has_two_node(sim) && choice(sim, 13, 2) == 0;
+}
+
+/* No file shows such a change, so a node that loses its disk cannot know that it has forgotten one. */
+bool
 quorum_may_change(const struct sim *sim)
 {
-	return quorum_alone() && !has_two_node(sim);
+	return quorum_alone() && !has_two_node(sim) && !cpg_of(sim)->files.loses_disks;
 }
 
 void
@@ -74,6 +82,7 @@ quorum_faults(struct sim *sim)
 		[FAULT_PARTITION] = 12, [FAULT_CRASH] = 4, [FAULT_CRASH_HOST] = 2,
 		[FAULT_POWER] = 1, [FAULT_LEAVE] = 3, [FAULT_CUT_ONE_WAY] = 1, [FAULT_CUT_PAIR] = 2,
 		[FAULT_ISOLATE] = 2, [FAULT_PAUSE] = 2, [FAULT_RECONFIGURE] = 1,
+		[FAULT_LOSS] = 1, [FAULT_LATE] = 1, [FAULT_TYPE] = 1, [FAULT_REPLAY] = 1,
 	};
 
 	for (int kind = 0; kind < FAULT_COUNT; kind++)
@@ -82,20 +91,18 @@ quorum_faults(struct sim *sim)
 	sim->fault_gap_ns = dice_scaled(&sim->chance, 100 * MS_NS, SEC_NS);
 }
 
-/* The first node always has a vote, because a cluster without votes never has quorum. */
-static uint32_t
-votes_choose(const struct sim *sim, uint32_t host)
+/* A choice that changes with the settings of a file. */
+static uint64_t
+setting(const struct sim *sim, const struct file *file, uint64_t what, uint64_t limit)
 {
-	uint32_t votes = (uint32_t) choice(sim, 100 + host, 4);
-
-	return host == 0 && votes == 0 ? 1 : votes;
+	return choice(sim, 1000 * file->settings + what, limit);
 }
 
 /* last_man_standing and two_node need equal votes. */
 static bool
-votes_are_equal(const struct sim *sim)
+votes_are_equal(const struct sim *sim, const struct file *file)
 {
-	return choice(sim, 1, 3) != 0 || has_two_node(sim);
+	return setting(sim, file, 1, 3) != 0 || has_two_node(sim);
 }
 
 /* Returns 0 if the nodes have no devices. */
@@ -105,23 +112,29 @@ device_votes(const struct sim *sim)
 	return quorum_has_device(sim) ? 1 + (uint32_t) choice(sim, 11, sim->node_count - 1) : 0;
 }
 
-/* Writes the node list.  Some clusters have none, but only the number of votes. */
+/* Writes the node list.  Some clusters have none, but only the number of votes.  The first node
+ * always has a vote, because a cluster without votes never has quorum. */
 static void
-nodes_configure(const struct sim *sim, struct kv *store)
+nodes_configure(const struct sim *sim, const struct file *file, struct kv *store)
 {
+	uint32_t count = 0;
 	char key[64];
 
-	if (votes_are_equal(sim) && choice(sim, 7, 4) == 0) {
+	if (votes_are_equal(sim, file) && choice(sim, 7, 4) == 0 && !quorum_has_files(sim)) {
 		(void) kv_set_u32(store, "quorum.expected_votes",
 		    sim->node_count + device_votes(sim));
 		return;
 	}
 	for (uint32_t i = 0; i < sim->node_count; i++) {
-		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", i);
+		const uint32_t votes = (uint32_t) setting(sim, file, 100 + i, 4);
+
+		if ((file->nodes >> i % 32 & 1) == 0)
+			continue;
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", count);
 		(void) kv_set_u32(store, key, sim->host[i].node_id);
-		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", i);
-		if (!votes_are_equal(sim))
-			(void) kv_set_u32(store, key, votes_choose(sim, i));
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", count++);
+		if (!votes_are_equal(sim, file))
+			(void) kv_set_u32(store, key, count == 1 && votes == 0 ? 1 : votes);
 	}
 }
 
@@ -136,23 +149,24 @@ device_configure(const struct sim *sim, struct kv *store)
 
 /* These exclude a device and two_node. */
 static void
-changes_configure(const struct sim *sim, struct kv *store)
+changes_configure(const struct sim *sim, const struct file *file, struct kv *store)
 {
 	char list[64];
 	const char *const ties[] = { "lowest", "highest", list };
 
-	if (votes_are_equal(sim)) {
+	if (votes_are_equal(sim, file) && setting(sim, file, 14, 2) == 0) {
 		(void) kv_set_u8(store, "quorum.last_man_standing", 1);
 		(void) kv_set_u32(store, "quorum.last_man_standing_window",
 		    (uint32_t) choice(sim, 2, 2000));
 	}
-	if (choice(sim, 3, 2) != 0) {
+	if (setting(sim, file, 3, 2) != 0) {
 		(void) snprintf(list, sizeof list, "%" PRIu32 " %" PRIu32, sim->host[1].node_id,
 		    sim->host[0].node_id);
 		(void) kv_set_u8(store, "quorum.auto_tie_breaker", 1);
-		(void) kv_set_text(store, "quorum.auto_tie_breaker_node", ties[choice(sim, 4, 3)]);
+		(void) kv_set_text(store, "quorum.auto_tie_breaker_node",
+		    ties[setting(sim, file, 4, 3)]);
 	}
-	if (choice(sim, 6, 4) == 0)
+	if (setting(sim, file, 6, 4) == 0)
 		(void) kv_set_u8(store, "quorum.allow_downscale", 1);
 }
 
@@ -160,17 +174,18 @@ void
 quorum_configure(struct cpg_node *node, struct kv *store)
 {
 	const struct sim *sim = node->sim;
+	const struct file *file = &cpg_of(sim)->files.file[node->file_used];
 
 	if (!cpg_of(sim)->quorum)
 		return;
 	(void) kv_set_text(store, "quorum.provider", "corosync_votequorum");
-	nodes_configure(sim, store);
+	nodes_configure(sim, file, store);
 	if (has_two_node(sim))
 		(void) kv_set_u8(store, "quorum.two_node", 1);
 	else if (quorum_has_device(sim))
 		device_configure(sim, store);
 	else
-		changes_configure(sim, store);
+		changes_configure(sim, file, store);
 	if (quorum_waits_for_all(sim))
 		(void) kv_set_u8(store, "quorum.wait_for_all", 1);
 }
@@ -180,9 +195,9 @@ quorum_forced(const struct cpg_node *node, const char *log_line)
 {
 	struct cpg_sim *cpg = cpg_of(node->sim);
 
-	if (cpg->quorum_is_forced || strstr(log_line, "By command of an administrator") == NULL)
+	if (cpg->quorum_is_void || strstr(log_line, "By command of an administrator") == NULL)
 		return;
-	cpg->quorum_is_forced = true;
+	cpg->quorum_is_void = true;
 	cpg_counted(node->sim, CPG_COUNT_FORCED);
 }
 
@@ -233,6 +248,78 @@ two_node_check(const struct cpg_node *node)
 		    "other node", node->host->node_id);
 }
 
+/* What a program would be told now, also by a daemon that is just stopped. */
+static bool
+answers_quorate(const struct cpg_node *node)
+{
+	return node->engines != NULL && node->engines->quorum.quorate
+	    && node->engines->quorum.until_ns > host_clock(node->sim, node->host);
+}
+
+static uint32_t
+files_known(struct sim *sim, uint32_t members)
+{
+	uint32_t known = 0;
+
+	for (uint32_t i = 0; i < sim->node_count; i++)
+		known |= (members >> i & 1) << cpg_node_of(sim, i)->file_used;
+	return known;
+}
+
+/* Nodes without any memory cannot respect voters that they have never heard of. */
+static void
+birth_note(struct sim *sim, const struct cpg_node *node)
+{
+	bool first = sim->result.app[CPG_COUNT_DISKS_LOST] == 0;
+
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		if ((node->told_members >> i & 1) != 0 && cpg_node_of(sim, i)->disk.len > 0)
+			return;
+		first &= cpg_node_of(sim, i)->file_used == 0;
+	}
+	if (!first)
+		cpg_of(sim)->quorum_births |= files_known(sim, node->told_members);
+}
+
+static bool
+is_excused(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
+{
+	(void) a; (void) b;
+	return cpg_of(sim)->quorum_births != 0;
+}
+
+/* The other node is not in our ring.  That is harmless only if we are about to join its ring. */
+static void
+sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node *other)
+{
+	if ((node->told_members >> other->host->index & 1) != 0 || !answers_quorate(other)
+	    || ((other->told_members >> node->host->index & 1) != 0
+	    && other->engines->quorum.ring.seq > node->engines->quorum.ring.seq)
+	    || cpg_of(sim)->quorum_is_void)
+		return;
+	if (is_excused(sim, node, other)) {
+		cpg_counted(sim, CPG_COUNT_EXCUSED);
+		cpg_of(sim)->quorum_is_void = true;
+		return;
+	}
+	judge_fail(sim, C15_QUORUM, "node %" PRIu32 " with the hosts %" PRIx32 " and node %" PRIu32
+	    " with the hosts %" PRIx32 " both say that they have quorum", node->host->node_id,
+	    node->told_members, other->host->node_id, other->told_members);
+}
+
+static void
+moment_check(struct sim *sim, struct cpg_node *node)
+{
+	if (!answers_quorate(node) || has_two_node(sim))
+		return;
+	birth_note(sim, node);
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		sides_check(sim, node, cpg_node_of(sim, i));
+		if (answers_quorate(cpg_node_of(sim, i)))
+			sides_check(sim, cpg_node_of(sim, i), node);
+	}
+}
+
 void
 quorum_check(struct cpg_node *node)
 {
@@ -240,7 +327,9 @@ quorum_check(struct cpg_node *node)
 
 	if (has_result(node) && node->member_count == 2)
 		node->has_met = true;
-	if (!cpg_of(sim)->quorum || cpg_of(sim)->quorum_is_forced || !has_result(node)
+	if (quorum_alone())
+		moment_check(sim, node);
+	if (!cpg_of(sim)->quorum || cpg_of(sim)->quorum_is_void || !has_result(node)
 	    || !node->engines->quorum.quorate || !ring_is_whole(sim, node))
 		return;
 	cpg_counted(sim, CPG_COUNT_QUORATE);
@@ -248,7 +337,7 @@ quorum_check(struct cpg_node *node)
 		two_node_check(node);
 		return;
 	}
-	for (uint32_t i = 0; i < sim->host_count; i++) {
+	for (uint32_t i = 0; i < sim->host_count && !quorum_alone(); i++) {
 		const struct cpg_node *other = cpg_node_of(sim, i);
 
 		if (has_result(other) && other->engines->quorum.quorate
@@ -270,7 +359,7 @@ quorum_final(struct sim *sim)
 		const struct cpg_node *node = cpg_node_of(sim, i);
 
 		if (has_result(node) && node->member_count == sim->node_count
-		    && !node->engines->quorum.quorate)
+		    && !answers_quorate(node))
 			judge_fail(sim, C15_QUORUM, "all nodes are there, and node %" PRIu32
 			    " has no quorum", node->host->node_id);
 	}

@@ -357,7 +357,7 @@ run_seed(struct sim *sim)
 
 	sim_start_hosts(sim);
 	fault_start(sim);
-	sim_run_for(sim, sim->options.seconds * SEC_NS);
+	files_run(sim, sim->options.seconds * SEC_NS);
 	for (int kind = 0; kind < FAULT_COUNT; kind++)
 		faults += sim->result.fault[kind];
 	for (; faults < FAULTS_MIN; faults++) {
@@ -422,7 +422,9 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_VOTES_CHANGED] = "votes changed",
 	[CPG_COUNT_EXPECTED_CHANGED] = "expected votes changed",
 	[CPG_COUNT_DEVICE_VOTES] = "rings with votes of devices",
-	[CPG_COUNT_FORCED] = "quorum forced",
+	[CPG_COUNT_FORCED] = "quorum forced", [CPG_COUNT_FILES] = "files written",
+	[CPG_COUNT_RELOADS] = "files reloaded", [CPG_COUNT_DISKS_LOST] = "disks lost",
+	[CPG_COUNT_EXCUSED] = "two sides by a stated exception",
 };
 
 void
