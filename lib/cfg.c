@@ -97,60 +97,30 @@ corosync_cfg_fd_get(corosync_cfg_handle_t cfg_handle, int32_t *selection_fd)
 /* --- dispatch --- */
 
 /* Unknown events of a later daemon are ignored. */
-static void
-cfg_event(const struct cfg *cfg, corosync_cfg_handle_t handle, const struct client_record *record)
+static cs_error_t
+cfg_event(void *object, corosync_cfg_handle_t handle, const struct client_record *record)
 {
+	const struct cfg *cfg = object;
 	struct cfg_wire_flags question;
 
 	if (record->function != CFG_EVENT_SHUTDOWN || record->len != sizeof question
 	    || cfg->callbacks.corosync_cfg_shutdown_callback == NULL)
-		return;
+		return CS_OK;
 	memcpy(&question, record->data, sizeof question);
 	cfg->callbacks.corosync_cfg_shutdown_callback(handle,
 	    (corosync_cfg_shutdown_flags_t) question.flags);
-}
-
-static cs_error_t
-cfg_dispatch_one(struct cfg *cfg, corosync_cfg_handle_t handle, int timeout_ms)
-{
-	struct client_record record;
-	cs_error_t error = client_next(cfg->client, timeout_ms, &record);
-
-	if (error == CS_OK) {
-		cfg_event(cfg, handle, &record);
-		client_done(cfg->client);
-	}
-	return error;
-}
-
-static cs_error_t
-cfg_dispatch_loop(struct cfg *cfg, corosync_cfg_handle_t handle, cs_dispatch_flags_t flags)
-{
-	const bool wait = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_BLOCKING;
-	const bool once = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_ONE_NONBLOCKING;
-	cs_error_t error;
-
-	do {
-		error = cfg_dispatch_one(cfg, handle, wait ? -1 : 0);
-		if (client_handle_closed(&handles, handle))
-			/* the handle was finalised meanwhile, which ends the loop */
-			return CS_OK;
-	} while (error == CS_OK && !once);
-	return error == CS_ERR_TRY_AGAIN && flags == CS_DISPATCH_ALL ? CS_OK : error;
+	return CS_OK;
 }
 
 cs_error_t
 corosync_cfg_dispatch(corosync_cfg_handle_t cfg_handle, cs_dispatch_flags_t dispatch_flags)
 {
 	struct cfg *cfg;
-	cs_error_t error;
+	cs_error_t error = cfg_get(cfg_handle, &cfg);
 
-	if (dispatch_flags < CS_DISPATCH_ONE || dispatch_flags > CS_DISPATCH_ONE_NONBLOCKING)
-		return CS_ERR_INVALID_PARAM;
-	error = cfg_get(cfg_handle, &cfg);
 	if (error != CS_OK)
 		return error;
-	error = cfg_dispatch_loop(cfg, cfg_handle, dispatch_flags);
+	error = client_dispatch(&handles, cfg_handle, cfg->client, dispatch_flags, cfg_event, cfg);
 	cfg_put(cfg_handle);
 	return error;
 }

@@ -354,6 +354,7 @@ client_fd(struct client *client, int *ret_fd)
 {
 	if (!client_is_ours(client))
 		return CS_ERR_BAD_HANDLE;
+	__atomic_store_n(&client->fd_given, true, __ATOMIC_RELAXED);
 	*ret_fd = client->fd;
 	return CS_OK;
 }

@@ -47,6 +47,8 @@ void client_interrupt(struct client *client);
 /* A descriptor that is readable while there are events, and hangs up when the daemon has ended.  It
  * is the connected unix socket, so its peer credentials are the daemon's. */
 cs_error_t client_fd(struct client *client, int *ret_fd);
+/* Can the application have seen the descriptor readable?  False if it never asked for it. */
+bool client_fd_is_ready(struct client *client);
 
 /* A synchronous call of at most 32 KiB, with a reply of at most reply_size bytes and 64 KiB.  The
  * daemon handles records that were sent earlier first.  Returns CS_OK, CS_ERR_LIBRARY (the daemon
@@ -110,4 +112,13 @@ void client_handle_put(struct client_handles *handles, uint64_t handle);
 cs_error_t client_handle_close(struct client_handles *handles, uint64_t handle);
 /* Was the handle closed since client_handle_get()?  Dispatching asks this between callbacks. */
 bool client_handle_closed(struct client_handles *handles, uint64_t handle);
+
+/* Handles one event.  CS_OK: it counts as a callback; CS_ERR_TRY_AGAIN: it needs none; another
+ * error ends the dispatch. */
+typedef cs_error_t (*client_event_fn)(void *object, uint64_t handle,
+    const struct client_record *record);
+/* The dispatch function of a library, as cpg_dispatch(3) describes it.  The caller has got `object`
+ * from the handle, and `client` is its connection. */
+cs_error_t client_dispatch(struct client_handles *handles, uint64_t handle, struct client *client,
+    cs_dispatch_flags_t flags, client_event_fn event, void *object);
 #endif

@@ -336,6 +336,20 @@ client_wait(struct client *client, int timeout_ms, int64_t deadline_ms)
 	}
 }
 
+/* The ring is looked at first, which saves a system call for most events. */
+bool
+client_fd_is_ready(struct client *client)
+{
+	bool events;
+
+	if (!client_is_ours(client) || !__atomic_load_n(&client->fd_given, __ATOMIC_RELAXED))
+		return false;
+	(void) pthread_mutex_lock(&client->ring_lock);
+	events = client->ahead != NULL || !ipc_ring_empty(&client->to_client);
+	(void) pthread_mutex_unlock(&client->ring_lock);
+	return events || client_wait(client, 0, 0);
+}
+
 cs_error_t
 client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
 {

@@ -45,6 +45,7 @@ struct client {
 	int fd, memory_fd;
 	dev_t memory_dev;		/* of memory_fd, which the application may close */
 	ino_t memory_ino;		/* atomic; 0: not known yet */
+	bool fd_given;			/* atomic; client_fd() was called */
 	bool dead;			/* atomic; one side has hung up */
 	struct ipc_page *page;
 	const uint8_t *reply;

@@ -43,12 +43,6 @@ cmap_put(cmap_handle_t handle)
 	client_handle_put(&handles, handle);
 }
 
-bool
-cmap_is_closed(cmap_handle_t handle)
-{
-	return client_handle_closed(&handles, handle);
-}
-
 /* --- parts --- */
 
 cs_error_t
@@ -209,64 +203,38 @@ cmap_context_set(cmap_handle_t handle, const void *context)
 
 /* --- dispatch --- */
 
-/* Handles events until one callback was called.  Returns TRY_AGAIN when there is no event and the
- * caller does not wait. */
+/* A later daemon may send unknown events, and the tracker of an event may have ended. */
 static cs_error_t
-dispatch_one(struct cmap *cmap, cmap_handle_t handle, bool wait)
+on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 {
+	struct cmap_notify_value new_value, old_value;
 	struct cmap_track *track = NULL;
-	struct client_record record;
 	struct cmap_event event;
-	cs_error_t error;
 
-	while (track == NULL) {
-		error = client_next(cmap->calls.client, wait ? -1 : 0, &record);
-		if (error != CS_OK)
-			return error;
-		/* A later daemon may send unknown events, and the tracker of an event may have
-		 * ended. */
-		if (cmap_event_decode(&record, &event) == CS_OK)
-			track = cmap_track_use(cmap, event.head.cookie);
-		if (track != NULL) {
-			const struct cmap_notify_value new_value = {
-				.type = event.head.new_type, .len = event.head.new_len,
-				.data = event.new_data,
-			}, old_value = {
-				.type = event.head.old_type, .len = event.head.old_len,
-				.data = event.old_data,
-			};
-
-			track->notify_fn(handle, event.head.cookie, (int32_t) event.head.event,
-			    event.key, new_value, old_value, track->user_data);
-			cmap_track_put(event.head.cookie);
-		}
-		client_done(cmap->calls.client);
-	}
+	if (cmap_event_decode(record, &event) == CS_OK)
+		track = cmap_track_use(object, event.head.cookie);
+	if (track == NULL)
+		return CS_ERR_TRY_AGAIN;
+	new_value = (struct cmap_notify_value) { .type = event.head.new_type,
+	    .len = event.head.new_len, .data = event.new_data };
+	old_value = (struct cmap_notify_value) { .type = event.head.old_type,
+	    .len = event.head.old_len, .data = event.old_data };
+	track->notify_fn(handle, event.head.cookie, (int32_t) event.head.event, event.key,
+	    new_value, old_value, track->user_data);
+	cmap_track_put(event.head.cookie);
 	return CS_OK;
 }
 
 cs_error_t
 cmap_dispatch(cmap_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	const bool wait = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_BLOCKING;
-	const bool once = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_ONE_NONBLOCKING;
 	struct cmap *cmap;
 	cs_error_t error = cmap_use(handle, &cmap);
 
 	if (error != CS_OK)
 		return error;
-	if (dispatch_types < CS_DISPATCH_ONE || dispatch_types > CS_DISPATCH_ONE_NONBLOCKING) {
-		cmap_put(handle);
-		return CS_ERR_INVALID_PARAM;
-	}
-	do {
-		error = dispatch_one(cmap, handle, wait);
-	} while (error == CS_OK && !once && !cmap_is_closed(handle));
-	if (cmap_is_closed(handle)
-	    || (error == CS_ERR_TRY_AGAIN && dispatch_types == CS_DISPATCH_ALL))
-		error = CS_OK;
+	error = client_dispatch(&handles, handle, cmap->calls.client, dispatch_types, on_event,
+	    cmap);
 	cmap_put(handle);
 	return error;
 }

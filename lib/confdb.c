@@ -151,50 +151,26 @@ confdb_context_set(confdb_handle_t handle, const void *context)
 
 /* --- dispatch --- */
 
-/* Handles events until one callback was called.  Returns TRY_AGAIN when there is no event and the
- * caller does not wait. */
 static cs_error_t
-dispatch_one(struct confdb *confdb, confdb_handle_t handle, bool wait)
+on_event(void *object, confdb_handle_t handle, const struct client_record *record)
 {
-	struct client_record record;
 	struct cmap_event event;
-	bool due = false;
-	cs_error_t error;
 
-	while (!due) {
-		error = client_next(confdb->calls.client, wait ? -1 : 0, &record);
-		if (error != CS_OK)
-			return error;
-		if (cmap_event_decode(&record, &event) == CS_OK)
-			due = confdb_event(confdb, handle, &event);
-		client_done(confdb->calls.client);
-		due = due || confdb_is_closed(handle);
-	}
+	if (cmap_event_decode(record, &event) != CS_OK || !confdb_event(object, handle, &event))
+		return CS_ERR_TRY_AGAIN;
 	return CS_OK;
 }
 
 cs_error_t
 confdb_dispatch(confdb_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	const bool wait = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_BLOCKING;
-	const bool once = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_ONE_NONBLOCKING;
 	struct confdb *confdb;
 	cs_error_t error = confdb_use(handle, &confdb);
 
 	if (error != CS_OK)
 		return error;
-	if (dispatch_types < CS_DISPATCH_ONE || dispatch_types > CS_DISPATCH_ONE_NONBLOCKING) {
-		confdb_put(handle);
-		return CS_ERR_INVALID_PARAM;
-	}
-	do {
-		error = dispatch_one(confdb, handle, wait);
-	} while (error == CS_OK && !once && !confdb_is_closed(handle));
-	if (confdb_is_closed(handle)
-	    || (error == CS_ERR_TRY_AGAIN && dispatch_types == CS_DISPATCH_ALL))
-		error = CS_OK;
+	error = client_dispatch(&handles, handle, confdb->calls.client, dispatch_types, on_event,
+	    confdb);
 	confdb_put(handle);
 	return error;
 }

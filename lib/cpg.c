@@ -14,7 +14,7 @@
 
 static void cpg_destroy(void *object);
 
-static struct client_handles handles = { .destroy = cpg_destroy };
+struct client_handles cpg_handles = { .destroy = cpg_destroy };
 
 static void
 cpg_destroy(void *object)
@@ -45,7 +45,7 @@ cs_error_t
 cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
 {
 	void *object;
-	cs_error_t error = client_handle_get(&handles, handle, &object);
+	cs_error_t error = client_handle_get(&cpg_handles, handle, &object);
 
 	if (error == CS_OK)
 		*ret_cpg = object;
@@ -55,13 +55,7 @@ cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
 void
 cpg_put(cpg_handle_t handle)
 {
-	client_handle_put(&handles, handle);
-}
-
-bool
-cpg_is_closed(cpg_handle_t handle)
-{
-	return client_handle_closed(&handles, handle);
+	client_handle_put(&cpg_handles, handle);
 }
 
 cs_error_t
@@ -175,7 +169,7 @@ cpg_new(const cpg_model_v1_data_t *model, void *context, cpg_handle_t *ret_handl
 	if (error == CS_OK)
 		error = say_open(cpg);
 	if (error == CS_OK)
-		error = client_handle_new(&handles, cpg, ret_handle);
+		error = client_handle_new(&cpg_handles, cpg, ret_handle);
 	if (error != CS_OK)
 		cpg_destroy(cpg);
 	return error;
@@ -218,7 +212,7 @@ cpg_finalize(cpg_handle_t handle)
 
 	if (error != CS_OK)
 		return error;
-	error = client_handle_close(&handles, handle);
+	error = client_handle_close(&cpg_handles, handle);
 	if (error == CS_OK) {
 		/* This call makes the other members see a leave, not a death.  Afterwards this
 		 * process can join again with another handle at once. */

@@ -260,24 +260,16 @@ run(struct cpg *cpg, cpg_handle_t handle, const struct client_record *record)
 	}
 }
 
-/* Handle events until one callback was called.  CS_ERR_TRY_AGAIN: no event came in time. */
 static cs_error_t
-dispatch_one(struct cpg *cpg, cpg_handle_t handle, bool wait)
+on_event(void *object, cpg_handle_t handle, const struct client_record *record)
 {
-	struct client_record record;
-	enum outcome outcome;
-	cs_error_t error;
+	struct cpg *cpg = object;
+	const enum outcome outcome = run(cpg, handle, record);
 
-	do {
-		error = client_next(cpg->client, wait ? -1 : 0, &record);
-		if (error != CS_OK)
-			return error;
-		/* Another thread finalizes the handle, so the remaining events need no callback. */
-		outcome = cpg_is_closed(handle) ? DONE : run(cpg, handle, &record);
-		client_done(cpg->client);
-	} while (outcome == NOTHING_DUE);
 	if (outcome == DONE)
 		return CS_OK;
+	if (outcome == NOTHING_DUE)
+		return CS_ERR_TRY_AGAIN;
 	/* An event that cannot be delivered must not be skipped.  So this process leaves the group
 	 * by hanging up. */
 	client_interrupt(cpg->client);
@@ -287,25 +279,12 @@ dispatch_one(struct cpg *cpg, cpg_handle_t handle, bool wait)
 cs_error_t
 cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	const bool wait = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_BLOCKING;
-	const bool once = dispatch_types == CS_DISPATCH_ONE
-	    || dispatch_types == CS_DISPATCH_ONE_NONBLOCKING;
 	struct cpg *cpg;
 	cs_error_t error = cpg_get(handle, &cpg);
 
 	if (error != CS_OK)
 		return error;
-	if (dispatch_types < CS_DISPATCH_ONE || dispatch_types > CS_DISPATCH_ONE_NONBLOCKING) {
-		cpg_put(handle);
-		return CS_ERR_INVALID_PARAM;
-	}
-	do {
-		error = dispatch_one(cpg, handle, wait);
-	} while (error == CS_OK && !once && !cpg_is_closed(handle));
-	if (cpg_is_closed(handle)
-	    || (error == CS_ERR_TRY_AGAIN && dispatch_types == CS_DISPATCH_ALL))
-		error = CS_OK;
+	error = client_dispatch(&cpg_handles, handle, cpg->client, dispatch_types, on_event, cpg);
 	cpg_put(handle);
 	return error;
 }

@@ -174,48 +174,26 @@ corosync_client_fd_get(corosync_client_handle_t handle, int *fd)
 }
 
 static cs_error_t
-dispatch_one(const struct connection *connection, corosync_client_handle_t handle, int timeout_ms)
+connection_event(void *object, corosync_client_handle_t handle, const struct client_record *record)
 {
-	struct client_record record;
-	cs_error_t error = client_next(connection->client, timeout_ms, &record);
+	const struct connection *connection = object;
 
-	if (error != CS_OK)
-		return error;
 	if (connection->on_event != NULL)
-		connection->on_event(handle, record.function, record.data, record.len,
+		connection->on_event(handle, record->function, record->data, record->len,
 		    connection->context);
-	client_done(connection->client);
 	return CS_OK;
-}
-
-static cs_error_t
-dispatch(const struct connection *connection, corosync_client_handle_t handle,
-    cs_dispatch_flags_t flags)
-{
-	const bool wait = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_BLOCKING;
-	const bool once = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_ONE_NONBLOCKING;
-	cs_error_t error;
-
-	do {
-		error = dispatch_one(connection, handle, wait ? -1 : 0);
-		if (client_handle_closed(&handles, handle))
-			return CS_OK;
-	} while (error == CS_OK && !once);
-	return error == CS_ERR_TRY_AGAIN && flags == CS_DISPATCH_ALL ? CS_OK : error;
 }
 
 cs_error_t
 corosync_client_dispatch(corosync_client_handle_t handle, cs_dispatch_flags_t dispatch_flags)
 {
 	struct connection *connection;
-	cs_error_t error;
+	cs_error_t error = connection_get(handle, &connection);
 
-	if (dispatch_flags < CS_DISPATCH_ONE || dispatch_flags > CS_DISPATCH_ONE_NONBLOCKING)
-		return CS_ERR_INVALID_PARAM;
-	error = connection_get(handle, &connection);
 	if (error != CS_OK)
 		return error;
-	error = dispatch(connection, handle, dispatch_flags);
+	error = client_dispatch(&handles, handle, connection->client, dispatch_flags,
+	    connection_event, connection);
 	client_handle_put(&handles, handle);
 	return error;
 }

@@ -2,7 +2,7 @@
 # The client libraries.  Sonames and version nodes are those of the distributions' libraries.
 noinst_LTLIBRARIES += libclient.la
 libclient_la_SOURCES = lib/client.c lib/client.h lib/client_events.c lib/client_private.h \
-	lib/connect.c lib/foreign.c lib/handles.c lib/private.h
+	lib/connect.c lib/dispatch.c lib/foreign.c lib/handles.c lib/private.h
 libclient_la_CFLAGS = $(AM_CFLAGS) -pthread
 
 # .so.4

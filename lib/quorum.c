@@ -173,14 +173,17 @@ event_quorum(const struct quorum *quorum, quorum_handle_t handle,
 	return quorum->notify_v0 != NULL || quorum->notify_v1 != NULL;
 }
 
-static bool
-event(struct session *session, uint64_t handle, const struct client_record *record)
+/* Events without a callback are skipped, and so are those of a later daemon. */
+static cs_error_t
+event(void *quorum, uint64_t handle, const struct client_record *record)
 {
-	const struct quorum *quorum = (const struct quorum *) session;
+	bool called = false;
 
 	if (record->function == QUORUM_EVENT_NODES)
-		return event_nodes(quorum, handle, record);
-	return record->function == QUORUM_EVENT_QUORUM && event_quorum(quorum, handle, record);
+		called = event_nodes(quorum, handle, record);
+	else if (record->function == QUORUM_EVENT_QUORUM)
+		called = event_quorum(quorum, handle, record);
+	return called ? CS_OK : CS_ERR_TRY_AGAIN;
 }
 
 cs_error_t

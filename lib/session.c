@@ -100,47 +100,16 @@ session_context_set(struct client_handles *handles, uint64_t handle, void *conte
 	return CS_OK;
 }
 
-/* --- dispatch --- */
-
-/* Until a callback was called. */
-static cs_error_t
-dispatch_one(struct session *session, uint64_t handle, bool wait, session_event_fn event)
-{
-	struct client_record record;
-	cs_error_t error;
-	bool called;
-
-	do {
-		error = client_next(session->client, wait ? -1 : 0, &record);
-		if (error != CS_OK)
-			return error;
-		called = event(session, handle, &record);
-		client_done(session->client);
-	} while (!called);
-	return CS_OK;
-}
-
 cs_error_t
 session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_flags_t flags,
-    session_event_fn event)
+    client_event_fn event)
 {
-	const bool wait = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_BLOCKING;
-	const bool once = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_ONE_NONBLOCKING;
 	struct session *session;
-	cs_error_t error;
+	cs_error_t error = session_use(handles, handle, &session);
 
-	if (flags < CS_DISPATCH_ONE || flags > CS_DISPATCH_ONE_NONBLOCKING)
-		return CS_ERR_INVALID_PARAM;
-	error = session_use(handles, handle, &session);
 	if (error != CS_OK)
 		return error;
-	do {
-		error = dispatch_one(session, handle, wait, event);
-	} while (error == CS_OK && !once && !client_handle_closed(handles, handle));
-	/* A callback or another thread may have ended the session, which ends the loop. */
-	if (client_handle_closed(handles, handle)
-	    || (error == CS_ERR_TRY_AGAIN && flags == CS_DISPATCH_ALL))
-		error = CS_OK;
+	error = client_dispatch(handles, handle, session->client, flags, event, session);
 	client_handle_put(handles, handle);
 	return error;
 }

@@ -15,11 +15,6 @@ struct session {			/* first member of the library's object */
 	_Atomic(void *) context;	/* the application's */
 };
 
-/* Calls the callback for one event.  Returns false if there is none, and for events of a later
- * daemon; dispatching then goes on to the next event. */
-typedef bool (*session_event_fn)(struct session *session, uint64_t handle,
-    const struct client_record *record);
-
 /* The `destroy` of the library's table of handles: the object is a session and one allocation. */
 void session_destroy(void *session);
 /* Connect, and give the session a handle.  The session is freed after an error. */
@@ -30,7 +25,7 @@ cs_error_t session_fd(struct client_handles *handles, uint64_t handle, int *ret_
 cs_error_t session_context(struct client_handles *handles, uint64_t handle, void **ret_context);
 cs_error_t session_context_set(struct client_handles *handles, uint64_t handle, void *context);
 cs_error_t session_dispatch(struct client_handles *handles, uint64_t handle,
-    cs_dispatch_flags_t flags, session_event_fn event);
+    cs_dispatch_flags_t flags, client_event_fn event);
 
 /* A call whose reply begins with a cs_error_t of 32 bits.  That error is returned; the rest of the
  * reply is valid after CS_OK. */

@@ -130,16 +130,20 @@ event_expected(const votequorum_callbacks_t *callbacks, uint64_t handle,
 	return true;
 }
 
-static bool
-event(struct session *session, uint64_t handle, const struct client_record *record)
+/* Events without a callback are skipped, and so are those of a later daemon. */
+static cs_error_t
+event(void *object, uint64_t handle, const struct client_record *record)
 {
-	const votequorum_callbacks_t *callbacks = &((const struct votequorum *) session)->callbacks;
+	const votequorum_callbacks_t *callbacks = &((const struct votequorum *) object)->callbacks;
+	bool called = false;
 
 	if (record->function == VQ_EVENT_NODES)
-		return event_nodes(callbacks, handle, record);
-	if (record->function == VQ_EVENT_QUORUM)
-		return event_quorum(callbacks, handle, record);
-	return record->function == VQ_EVENT_EXPECTED && event_expected(callbacks, handle, record);
+		called = event_nodes(callbacks, handle, record);
+	else if (record->function == VQ_EVENT_QUORUM)
+		called = event_quorum(callbacks, handle, record);
+	else if (record->function == VQ_EVENT_EXPECTED)
+		called = event_expected(callbacks, handle, record);
+	return called ? CS_OK : CS_ERR_TRY_AGAIN;
 }
 
 cs_error_t

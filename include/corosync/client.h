@@ -57,9 +57,9 @@ cs_error_t corosync_client_send(corosync_client_handle_t handle, uint32_t functi
  * library.  CS_ERR_INVALID_PARAM. */
 cs_error_t corosync_client_fd_get(corosync_client_handle_t handle, int *fd);
 
-/* Call `on_event` for events.  CS_DISPATCH_ONE waits for one event, CS_DISPATCH_ALL handles those
- * that are there, CS_DISPATCH_BLOCKING continues until the handle is closed.
- * CS_DISPATCH_ONE_NONBLOCKING handles one at most.
+/* Call `on_event` for events.  CS_DISPATCH_ONE waits for one event unless the descriptor is
+ * readable, CS_DISPATCH_ALL handles those that are there, CS_DISPATCH_BLOCKING continues until the
+ * handle is closed.  CS_DISPATCH_ONE_NONBLOCKING handles one at most.
  * CS_ERR_TRY_AGAIN: CS_DISPATCH_ONE_NONBLOCKING found none; CS_ERR_INVALID_PARAM: unknown flag. */
 cs_error_t corosync_client_dispatch(corosync_client_handle_t handle,
     cs_dispatch_flags_t dispatch_flags);

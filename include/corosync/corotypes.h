@@ -42,7 +42,7 @@ typedef struct {
 
 /* How much one dispatch call does. */
 typedef enum {
-	CS_DISPATCH_ONE = 1,			/* wait for one event and handle it */
+	CS_DISPATCH_ONE = 1,			/* one; wait unless the descriptor is readable */
 	CS_DISPATCH_ALL = 2,			/* handle what is there, don't wait */
 	CS_DISPATCH_BLOCKING = 3,		/* until finalized, or an error */
 	CS_DISPATCH_ONE_NONBLOCKING = 4		/* one at most; none: CS_ERR_TRY_AGAIN */

@@ -167,7 +167,7 @@ cs_error_t cpg_context_get(cpg_handle_t handle, void **context);
 cs_error_t cpg_context_set(cpg_handle_t handle, void *context);
 
 /* Run callbacks in this thread.
- *   CS_DISPATCH_ONE              waits for an event and runs one callback
+ *   CS_DISPATCH_ONE              one callback at most; waits unless the descriptor is readable
  *   CS_DISPATCH_ONE_NONBLOCKING  one callback, or CS_ERR_TRY_AGAIN when nothing waits
  *   CS_DISPATCH_ALL              all that wait; CS_OK also when none does
  *   CS_DISPATCH_BLOCKING         until the handle is finalised

@@ -45,7 +45,8 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/core/latency.h exec/core/stats_latency.c exec/core/stats_links.c \
 	exec/core/stats_members.c exec/core/stats_rows.c exec/core/sync.h \
 	lib/cpg.c lib/cpg_dispatch.c lib/cpg_iterate.c lib/cpg_private.h lib/cpg_send.c \
-	lib/handles.c examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \
+	lib/dispatch.c lib/handles.c \
+	examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \
 	examples/savings/wire.c
 test_sim_vc_CPPFLAGS = $(AM_CPPFLAGS) -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
 test_sim_vc_CFLAGS = $(AM_CFLAGS)

@@ -349,6 +349,82 @@ START_TEST(polling_daemon_is_woken_by_a_full_ring)
 }
 END_TEST
 
+/* --- CS_DISPATCH_ONE, which all libraries share --- */
+
+static cs_error_t
+event_count(void *count, uint64_t handle, const struct client_record *record)
+{
+	(void) handle;
+	(void) record;
+	++*(int *) count;
+	return CS_OK;
+}
+
+static void *
+hand_event_later(void *hand)
+{
+	(void) poll(NULL, 0, 100);
+	hand_event(hand);
+	return NULL;
+}
+
+/* Returns the number of callbacks. */
+static int
+dispatch_one(struct client *client)
+{
+	static struct client_handles handles;
+	uint64_t handle;
+	int count = 0;
+
+	ck_assert_int_eq(client_handle_new(&handles, client, &handle), CS_OK);
+	ck_assert_int_eq(client_dispatch(&handles, handle, client, CS_DISPATCH_ONE, event_count,
+	    &count), CS_OK);
+	return count;
+}
+
+/* The client can read an event before the daemon rings for it. */
+static void
+hand_bell_late(const struct hand *hand)
+{
+	ck_assert(ipc_wish_change(&hand->page->to_client.consumer_wish, IPC_ARMED, IPC_RUNG));
+	ck_assert_int_eq(send(hand->fd, "", 1, MSG_NOSIGNAL), 1);
+}
+
+START_TEST(late_doorbell_blocks_no_main_loop)
+{
+	struct hand hand;
+	struct client *client = hand_open(&hand);
+	struct pollfd poller = { .events = POLLIN };
+
+	ck_assert_int_eq(client_fd(client, &poller.fd), CS_OK);
+	hand_bell_late(&hand);
+	ck_assert_int_eq(poll(&poller, 1, 0), 1);
+	ck_assert_int_eq(dispatch_one(client), 0);
+	ck_assert_int_eq(poll(&poller, 1, 0), 0);
+	hand_close(&hand, client);
+}
+END_TEST
+
+/* The program has not seen the descriptor readable: either it is not, or the program does not have
+ * it. */
+START_TEST(other_callers_wait_for_a_callback)
+{
+	struct hand hand;
+	struct client *client = hand_open(&hand);
+	pthread_t thread;
+	int fd;
+
+	if (_i == 0)
+		ck_assert_int_eq(client_fd(client, &fd), CS_OK);
+	else
+		hand_bell_late(&hand);
+	ck_assert_int_eq(pthread_create(&thread, NULL, hand_event_later, &hand), 0);
+	ck_assert_int_eq(dispatch_one(client), 1);
+	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	hand_close(&hand, client);
+}
+END_TEST
+
 static Suite *
 polling_suite(void)
 {
@@ -363,6 +439,8 @@ polling_suite(void)
 	tcase_add_test(tc, polling_ends_when_all_is_read);
 	tcase_add_test(tc, polling_daemon_is_woken_for_a_call);
 	tcase_add_test(tc, polling_daemon_is_woken_by_a_full_ring);
+	tcase_add_test(tc, late_doorbell_blocks_no_main_loop);
+	tcase_add_loop_test(tc, other_callers_wait_for_a_callback, 0, 2);
 	suite_add_tcase(suite, tc);
 	return suite;
 }

@@ -381,6 +381,24 @@ START_TEST(change_comes_before_the_answer)
 }
 END_TEST
 
+/* The descriptor is readable for an event that needs no callback any more. */
+START_TEST(ended_tracker_blocks_no_main_loop)
+{
+	struct pollfd poller = { .events = POLLIN };
+	cmap_track_handle_t track;
+
+	ck_assert_int_eq(cmap_track_add(cmap, "k.k", CMAP_TRACK_ADD, on_change, &seen, &track),
+	    CS_OK);
+	ck_assert_int_eq(cmap_set_uint32(cmap, "k.k", 1), CS_OK);
+	ck_assert_int_eq(cmap_track_delete(cmap, track), CS_OK);
+	ck_assert_int_eq(cmap_fd_get(cmap, &poller.fd), CS_OK);
+	ck_assert_int_eq(poll(&poller, 1, 0), 1);
+	ck_assert_int_eq(cmap_dispatch(cmap, CS_DISPATCH_ONE), CS_OK);
+	ck_assert_int_eq(seen.count, 0);
+	ck_assert_int_eq(poll(&poller, 1, 0), 0);
+}
+END_TEST
+
 /* One dispatch gives all of them, also if they are large. */
 START_TEST(many_large_changes)
 {
@@ -541,6 +559,7 @@ main(void)
 	tcase_add_test(tc, iteration_over_changing_keys);
 	tcase_add_test(tc, every_change_of_a_key);
 	tcase_add_test(tc, change_comes_before_the_answer);
+	tcase_add_test(tc, ended_tracker_blocks_no_main_loop);
 	tcase_add_test(tc, many_large_changes);
 	tcase_add_test(tc, every_flag);
 	tcase_add_test(tc, statistics_map);

@@ -129,6 +129,35 @@ START_TEST(joins_leave_messages_complete)
 }
 END_TEST
 
+/* A main loop dispatches while the sender is stopped in the middle of a message. */
+START_TEST(stopped_sender_blocks_no_main_loop)
+{
+	struct seen seen;
+	cpg_handle_t h = open_joined(&seen, "stopped");
+	struct pollfd poller = { .events = POLLIN };
+	pid_t child = fork();
+
+	if (child == 0) {
+		uint8_t *data = calloc(60, MIB);
+		struct seen own;
+
+		_exit(send_bytes(open_joined(&own, "stopped"), data, 60 * MIB) != CS_OK);
+	}
+	while (seen.members < 2)
+		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
+	ck_assert_int_eq(cpg_fd_get(h, &poller.fd), CS_OK);
+	ck_assert_int_eq(poll(&poller, 1, 20000), 1);
+	ck_assert_int_eq(kill(child, SIGSTOP), 0);
+	while (poll(&poller, 1, 100) == 1)
+		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
+	ck_assert_int_eq(kill(child, SIGCONT), 0);
+	wait_messages(h, &seen, 1);
+	ck_assert_uint_eq(seen.bytes, 60 * MIB);
+	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+	ck_assert_int_eq(cpg_finalize(h), CS_OK);
+}
+END_TEST
+
 /* When the sender is killed in the middle of a message, the parts are dropped. */
 START_TEST(killed_sender_leaves_nothing)
 {
@@ -278,6 +307,7 @@ large_tests(void)
 	tcase_set_timeout(tc, 120);
 	tcase_add_test(tc, large_messages_come_whole);
 	tcase_add_test(tc, joins_leave_messages_complete);
+	tcase_add_test(tc, stopped_sender_blocks_no_main_loop);
 	tcase_add_test(tc, killed_sender_leaves_nothing);
 	tcase_add_test(tc, nested_dispatches_past_the_ring);
 	tcase_add_test(tc, calls_behind_full_rings);

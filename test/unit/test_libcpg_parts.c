@@ -14,6 +14,7 @@
 
 static struct cpg cpg = { .partial = LIST_HEAD_INITIALIZER(cpg.partial),
     .own = STAILQ_HEAD_INITIALIZER(cpg.own), .lock = PTHREAD_MUTEX_INITIALIZER };
+struct client_handles cpg_handles;
 static struct client_record next;	/* function 0: there is no event */
 static bool hung_up;
 static char delivered[64];
@@ -42,10 +43,18 @@ cpg_put(cpg_handle_t handle)
 }
 
 bool
-cpg_is_closed(cpg_handle_t handle)
+client_handle_closed(struct client_handles *handles, uint64_t handle)
 {
+	(void) handles;
 	(void) handle;
 	return false;
+}
+
+bool
+client_fd_is_ready(struct client *client)
+{
+	(void) client;
+	return next.function != 0;
 }
 
 cs_error_t

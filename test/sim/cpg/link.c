@@ -295,6 +295,13 @@ client_fd(struct client *client, int *ret_fd)
 	return CS_ERR_NOT_SUPPORTED;	/* processes wait in virtual time */
 }
 
+bool
+client_fd_is_ready(struct client *client)
+{
+	(void) client;
+	return false;
+}
+
 /* --- to the daemon --- */
 
 static cs_error_t
