@@ -21,6 +21,8 @@
 #include "lib/client_private.h"
 
 #define EVENTS_BYTES		1048576u	/* the ring to a client without data rings */
+/* A daemon that accepts a connection and does not answer for so long is stopped. */
+#define WELCOME_WAIT_NS		(UINT64_C(10) * CS_TIME_NS_IN_SEC)
 #define CALL_PARTS_MAX		16u
 #define CALL_LOOK_NS		20000000	/* between two checks that the daemon lives */
 #define CALL_READ_NS		1000000		/* the same while events are read ahead */
@@ -76,7 +78,7 @@ client_memory_is_ours(const struct client *client)
 	const ino_t ino = __atomic_load_n(&client->memory_ino, __ATOMIC_ACQUIRE);
 	struct stat st;
 
-	if (client->memory_fd < 0 || ino == 0)	/* the memory is being created */
+	if (client->memory_fd < 0 || ino == 0)	/* the memory is not mapped yet */
 		return client->memory_fd >= 0;
 	return fstat(client->memory_fd, &st) == 0 && st.st_dev == client->memory_dev
 	    && st.st_ino == ino;
@@ -174,56 +176,70 @@ client_ring_bell(struct client *client)
 		client_died(client);
 }
 
-static void
-client_map_init(struct client *client, uint8_t *map, uint32_t to_daemon_bytes,
-    uint32_t to_client_bytes)
+/* Sends the hello.  Memory of this process is only the reserve, so the hello is also sent without
+ * it. */
+static int
+client_hello(struct client *client, const char *service, bool data_rings)
 {
-	client->page = (struct ipc_page *) (void *) map;
-	client->reply = map + IPC_PAGE_BYTES;
-	client->to_daemon = (struct ipc_ring) {
-		.shared = &client->page->to_daemon,
-		.data = map + IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX,
-		.size = to_daemon_bytes,
+	const struct ipc_hello hello = {
+		.magic = IPC_MAGIC, .version = IPC_VERSION,
+		.to_daemon_bytes = data_rings ? IPC_RING_LARGE_BYTES : IPC_RING_SMALL_BYTES,
+		.to_client_bytes = data_rings ? IPC_RING_LARGE_BYTES : EVENTS_BYTES,
 	};
-	client->to_client = (struct ipc_ring) {
-		.shared = &client->page->to_client,
-		.data = client->to_daemon.data + to_daemon_bytes,
-		.size = to_client_bytes,
-	};
-	client->page->to_daemon.consumer_wish = IPC_ASLEEP;
-	client->page->to_client.consumer_wish = IPC_ARMED;
+
+	client->to_daemon.size = hello.to_daemon_bytes;
+	client->to_client.size = hello.to_client_bytes;
+	client->head_bytes = ipc_map_bytes(hello.to_daemon_bytes, 0);
+	client->reserve_error = connect_memory(client->head_bytes + client->to_client.size,
+	    &client->memory_fd);
+	return connect_begin(service, &hello, client->memory_fd, &client->fd);
+}
+
+/* Reads the welcome.  The daemon's memory replaces the reserve. */
+static int
+client_welcome(struct client *client)
+{
+	int memory_fd, r;
+
+	client_lock();		/* against a fork() before the descriptor is stored */
+	r = connect_end(client->fd, &memory_fd);
+	if (memory_fd >= 0) {
+		if (client->memory_fd >= 0)
+			(void) close(client->memory_fd);
+		client->memory_fd = memory_fd;
+	}
+	client_unlock();
+	/* An older daemon needs the reserve. */
+	return r == -EPROTO && client->reserve_error < 0 ? client->reserve_error : r;
 }
 
 static int
-client_connect(struct client *client, const char *service, bool data_rings, bool wait)
+client_map(struct client *client)
 {
-	const uint32_t to_daemon = data_rings ? IPC_RING_LARGE_BYTES : IPC_RING_SMALL_BYTES;
-	const uint32_t to_client = data_rings ? IPC_RING_LARGE_BYTES : EVENTS_BYTES;
-	struct ipc_hello hello = {
-		.magic = IPC_MAGIC, .version = IPC_VERSION,
-		.to_daemon_bytes = to_daemon, .to_client_bytes = to_client,
-	};
-	const size_t map_bytes = ipc_map_bytes(to_daemon, to_client);
 	struct stat st;
-	void *map;
-	int r;
+	uint8_t *map;
 
-	client->head_bytes = map_bytes - to_client;
-	r = connect_memory(map_bytes, &client->memory_fd);
-	if (r == 0 && fstat(client->memory_fd, &st) < 0)
-		r = -errno;
-	if (r < 0)
-		return r;
+	if (fstat(client->memory_fd, &st) < 0)
+		return -errno;
 	client->memory_dev = st.st_dev;
 	__atomic_store_n(&client->memory_ino, st.st_ino, __ATOMIC_RELEASE);
-	map = mmap(NULL, map_bytes, PROT_READ | PROT_WRITE, MAP_SHARED, client->memory_fd, 0);
+	if ((uint64_t) st.st_size != client->head_bytes + client->to_client.size)
+		return -EPROTO;
+	map = mmap(NULL, (size_t) st.st_size, PROT_READ | PROT_WRITE, MAP_SHARED,
+	    client->memory_fd, 0);
+	/* EAGAIN is the limit of locked memory, and does not mean that the caller should repeat. */
 	if (map == MAP_FAILED)
-		return -ENOMEM;
-	client_map_init(client, map, to_daemon, to_client);
-	r = (wait ? connect_open : connect_begin)(service, &hello, client->memory_fd, &client->fd);
-	if (r < 0)
-		(void) munmap(map, map_bytes);
-	return r;
+		return errno == EACCES || errno == EPERM ? -EACCES : -ENOMEM;
+	client->page = (struct ipc_page *) (void *) map;
+	client->reply = map + IPC_PAGE_BYTES;
+	client->to_daemon.shared = &client->page->to_daemon;
+	client->to_daemon.data = map + IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX;
+	client->to_client.shared = &client->page->to_client;
+	client->to_client.data = map + client->head_bytes;
+	__atomic_store_n(&client->page->to_client.consumer_wish, IPC_ARMED, __ATOMIC_SEQ_CST);
+	if (!ipc_ring_empty(&client->to_client))
+		client_ring_bell(client);	/* an event came before IPC_ARMED was set */
+	return 0;
 }
 
 static void
@@ -274,8 +290,8 @@ client_hang_up(struct client *client)
 	client_unlock();
 }
 
-static cs_error_t
-client_new(const char *service, bool data_rings, bool wait, struct client **ret_client)
+cs_error_t
+client_open_begin(const char *service, bool data_rings, struct client **ret_client)
 {
 	struct client *client;
 	int r;
@@ -286,43 +302,51 @@ client_new(const char *service, bool data_rings, bool wait, struct client **ret_
 	/* This comes before the socket exists, so that the child of another thread's fork() can
 	 * close it. */
 	client_enlist(client);
-	r = client_connect(client, service, data_rings, wait);
+	r = client_hello(client, service, data_rings);
 	if (r < 0) {
-		client_hang_up(client);
-		locks_destroy(client);
-		free(client);
+		(void) client_close(client);
 		return connect_error(r);
 	}
-	client_lock();
-	client->open = wait;
-	client_unlock();
 	*ret_client = client;
 	return CS_OK;
 }
 
-cs_error_t
-client_open(const char *service, bool data_rings, struct client **ret_client)
+static cs_error_t
+client_open_wait(struct client *client, uint64_t wait_ns)
 {
-	return client_new(service, data_rings, /* wait= */ true, ret_client);
-}
+	int r = connect_wait(client->fd, wait_ns);
 
-cs_error_t
-client_open_begin(const char *service, bool data_rings, struct client **ret_client)
-{
-	return client_new(service, data_rings, /* wait= */ false, ret_client);
-}
-
-cs_error_t
-client_open_end(struct client *client)
-{
-	int r = connect_end(client->fd, 0);
-
+	if (r == 0)
+		r = client_welcome(client);
+	if (r == 0)
+		r = client_map(client);
 	if (r < 0)
 		return connect_error(r);
 	client_lock();
 	client->open = true;
 	client_unlock();
 	return CS_OK;
+}
+
+cs_error_t
+client_open_end(struct client *client)
+{
+	return client_open_wait(client, 0);
+}
+
+cs_error_t
+client_open(const char *service, bool data_rings, struct client **ret_client)
+{
+	struct client *client = NULL;
+	cs_error_t error = client_open_begin(service, data_rings, &client);
+
+	if (error == CS_OK)
+		error = client_open_wait(client, WELCOME_WAIT_NS);
+	if (error == CS_OK)
+		*ret_client = client;
+	else
+		(void) client_close(client);
+	return error == CS_ERR_TIMEOUT ? CS_ERR_TRY_AGAIN : error;
 }
 
 struct client *
@@ -334,8 +358,10 @@ client_close(struct client *client)
 		client_hang_up(client);
 		locks_destroy(client);
 	}
-	client_events_end(client);
-	(void) munmap(client->page, client->head_bytes);
+	if (client->page != NULL) {
+		client_events_end(client);
+		(void) munmap(client->page, client->head_bytes);
+	}
 	free(client);
 	return NULL;
 }

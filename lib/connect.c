@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Connecting to the daemon: find its socket, create the shared memory, pass it, wait for the
- * welcome.
+ * Connecting to the daemon: find its socket, send the hello, wait for the welcome.
  */
 #include "config.h"
 #include <fcntl.h>
@@ -10,79 +9,47 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/ipc/memory.h>
 #include "lib/private.h"
 
-/* A daemon that accepts a connection and does not answer for so long is stopped. */
-#define WELCOME_WAIT_NS	(UINT64_C(10) * CS_TIME_NS_IN_SEC)
 #define UID_UNKNOWN	65534u	/* the usual value of kernel.overflowuid */
-
-#ifndef MFD_NOEXEC_SEAL
-#define MFD_NOEXEC_SEAL	8u	/* Linux 6.3 */
-#endif
 
 int
 connect_memory(size_t size, int *ret_fd)
 {
-	int fd, r;
+	int r;
 
 	/* The lock prevents a fork() before `*ret_fd` is set; the child closes what is there. */
 	client_lock();
-	fd = memfd_create("corosync", MFD_CLOEXEC | MFD_ALLOW_SEALING | MFD_NOEXEC_SEAL);
-	if (fd < 0 && errno == EINVAL)
-		fd = memfd_create("corosync", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-	r = fd < 0 ? -errno : 0;
-	*ret_fd = fd;
+	r = ipc_memory_new(size);
+	*ret_fd = r < 0 ? -1 : r;
 	client_unlock();
-	if (r == 0 && (ftruncate(fd, (off_t) size) < 0
-	    || fcntl(fd, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) < 0))
-		r = -errno;
-	return r;
+	return r < 0 ? r : 0;
 }
 
 static int
 hello_send(int fd, const struct ipc_hello *hello, int memory_fd)
 {
-	union {
-		struct cmsghdr align;
-		char bytes[CMSG_SPACE(sizeof(int))];
-	} control;
-	struct ipc_hello copy = *hello;
-	struct iovec iov = { .iov_base = &copy, .iov_len = sizeof copy };
-	struct msghdr message = {
-		.msg_iov = &iov, .msg_iovlen = 1,
-		.msg_control = control.bytes, .msg_controllen = sizeof control.bytes,
-	};
-	struct cmsghdr *cmsg;
-	ssize_t n;
+	uint8_t bytes[sizeof *hello + 1];
+	int r;
 
-	memset(&control, 0, sizeof control);
-	cmsg = CMSG_FIRSTHDR(&message);
-	cmsg->cmsg_level = SOL_SOCKET;
-	cmsg->cmsg_type = SCM_RIGHTS;
-	cmsg->cmsg_len = CMSG_LEN(sizeof memory_fd);
-	memcpy(CMSG_DATA(cmsg), &memory_fd, sizeof memory_fd);
-	do {
-		n = sendmsg(fd, &message, MSG_NOSIGNAL);
-	} while (n < 0 && errno == EINTR);
+	memcpy(bytes, hello, sizeof *hello);
+	bytes[sizeof *hello] = IPC_ASK_MEMORY;
+	r = ipc_memory_send(fd, bytes, sizeof bytes, memory_fd);
 	/* EPIPE, ECONNRESET, or since Linux 6.16 EPERM, because the daemon takes no descriptor any
 	 * more: it has refused us, and its reason can still be read. */
-	if (n < 0 && errno != EPIPE && errno != ECONNRESET && errno != EPERM)
-		return -errno;
-	return 0;
+	return r == -EPIPE || r == -ECONNRESET || r == -EPERM ? 0 : r;
 }
 
 int
-connect_end(int fd, uint64_t wait_ns)
+connect_wait(int fd, uint64_t wait_ns)
 {
-	struct ipc_welcome welcome;
 	struct pollfd poller = { .fd = fd, .events = POLLIN };
 	const uint64_t end = cs_timestamp_get() + wait_ns;
-	ssize_t n;
 	int r;
 
 	/* A signal does not extend the time limit. */
@@ -93,13 +60,44 @@ connect_end(int fd, uint64_t wait_ns)
 	} while (r < 0 && errno == EINTR);
 	if (r < 0)
 		return -errno;
-	if (r == 0)
-		return -ETIME;
-	n = recv(fd, &welcome, sizeof welcome, MSG_DONTWAIT);
+	return r == 0 ? -ETIME : 0;
+}
+
+/* The kernel has dropped a descriptor that came with a message, and does not say why.  Either this
+ * process has no free one, or a security policy forbids it. */
+static int
+loss_reason(int fd)
+{
+	int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+
+	if (copy < 0)
+		return -EMFILE;
+	(void) close(copy);
+	return -EACCES;
+}
+
+int
+connect_end(int fd, int *ret_memory_fd)
+{
+	union ipc_memory_control control;
+	struct ipc_welcome welcome;
+	struct iovec iov = { .iov_base = &welcome, .iov_len = sizeof welcome };
+	struct msghdr message = {
+		.msg_iov = &iov, .msg_iovlen = 1,
+		.msg_control = control.bytes, .msg_controllen = CMSG_LEN(sizeof(int)),
+	};
+	const ssize_t n = recvmsg(fd, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+	const struct cmsghdr *cmsg = n < 0 ? NULL : CMSG_FIRSTHDR(&message);
+
+	*ret_memory_fd = -1;
+	if (cmsg != NULL && cmsg->cmsg_type == SCM_RIGHTS && cmsg->cmsg_len >= CMSG_LEN(sizeof(int)))
+		memcpy(ret_memory_fd, control.bytes + CMSG_LEN(0), sizeof(int));
 	if (n < 0 && errno != ECONNRESET)
 		return -errno;
 	if (n != sizeof welcome || welcome.magic != IPC_MAGIC || welcome.error > 0)
 		return -ECONNREFUSED;	/* the daemon ended, or another program listens there */
+	if (*ret_memory_fd < 0 && (message.msg_flags & MSG_CTRUNC) != 0)
+		return loss_reason(fd);
 	return welcome.error;
 }
 
@@ -180,19 +178,6 @@ connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd,
 fail:
 	connect_close(ret_fd);
 	return r;
-}
-
-int
-connect_open(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd)
-{
-	int r = connect_begin(service, hello, memory_fd, ret_fd);
-
-	if (r < 0)
-		return r;
-	r = connect_end(*ret_fd, WELCOME_WAIT_NS);
-	if (r < 0)
-		connect_close(ret_fd);
-	return r == -ETIME ? -EAGAIN : r;
 }
 
 uint32_t

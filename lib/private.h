@@ -15,18 +15,18 @@ void client_unlock(void);
 /* How many times this process or its ancestors have forked since the library was loaded. */
 unsigned int client_fork_count(void);
 
-/* Connect a socket and pass `memory_fd` to the daemon.  `*ret_fd` is set while the socket is still
- * being connected, so that the child of a fork() can close it.  Returns 0 or -errno; -ECONNREFUSED:
- * there is no daemon; -EPROTONOSUPPORT: it is a daemon of another kind; -EAGAIN: it is not ready;
- * -EACCES: the user may not connect, or the process that listens belongs neither to root nor to
- * this user; or another error that the daemon answered. */
-int connect_open(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd);
-/* The same in two steps.  connect_begin() does not wait for the daemon, and connect_end() returns
- * -ETIME when it has not answered in time. */
+/* Connect a socket and send the hello, with `memory_fd` unless that is -1.  It does not wait for
+ * the daemon.  `*ret_fd` is set while the socket is still being connected, so that the child of a
+ * fork() can close it.  Returns 0 or -errno; -ECONNREFUSED: there is no daemon; -EPROTONOSUPPORT:
+ * it is a daemon of another kind; -EACCES: the process that listens belongs neither to root nor to
+ * this user. */
 int connect_begin(const char *service, const struct ipc_hello *hello, int memory_fd, int *ret_fd);
-int connect_end(int fd, uint64_t wait_ns);
-/* Create anonymous memory whose size is sealed.  0 or -errno.  The caller closes `*ret_fd`, also
- * after an error. */
+/* Wait for the daemon's answer.  0 or -errno; -ETIME: it has not answered in time. */
+int connect_wait(int fd, uint64_t wait_ns);
+/* Read that answer.  Returns 0 or -errno; -EAGAIN: the daemon is not ready; -EACCES: the user may
+ * not connect.  `*ret_memory_fd` is the daemon's memory or -1, also after an error. */
+int connect_end(int fd, int *ret_memory_fd);
+/* Create anonymous memory whose size is sealed.  0 or -errno.  After an error `*ret_fd` is -1. */
 int connect_memory(size_t size, int *ret_fd);
 /* Convert an -errno of these functions. */
 cs_error_t connect_error(int r);

@@ -53,18 +53,22 @@ memory_check(int fd, size_t size)
 }
 
 int
-ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd)
+ipc_hello_check(const struct ipc_hello *hello)
 {
-	uint8_t *map;
-	size_t size;
-	int r;
-
 	if (hello->magic != IPC_MAGIC || hello->version != IPC_VERSION)
 		return -EPROTO;
 	if (!ring_size_ok(hello->to_daemon_bytes) || !ring_size_ok(hello->to_client_bytes))
 		return -EINVAL;
-	size = ipc_map_bytes(hello->to_daemon_bytes, hello->to_client_bytes);
-	r = memory_check(memory_fd, size);
+	return 0;
+}
+
+int
+ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd)
+{
+	const size_t size = ipc_map_bytes(hello->to_daemon_bytes, hello->to_client_bytes);
+	const int r = memory_check(memory_fd, size);
+	uint8_t *map;
+
 	if (r < 0)
 		return r;
 	map = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, memory_fd, 0);

@@ -228,7 +228,8 @@ bool ipc_tick_wanted(struct ipc_server *server);
 void ipc_conn_rest(struct ipc_conn *conn);
 
 /* conn.c */
-/* 0, or -errno: refused. */
+/* Both return 0, or -errno: refused.  The hello is checked first. */
+int ipc_hello_check(const struct ipc_hello *hello);
 int ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd);
 void ipc_conn_unmap(struct ipc_conn *conn);
 /* Do everything that is due for an open or closing connection.  The caller checks `cut` then. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * IPC server: one per engine.  A client connects to an abstract unix socket and passes one sealed
+ * IPC server: one per engine.  A client connects to an abstract unix socket and shares one sealed
  * memfd (include/corosync/ipc/link.h).  Calls and bulk data come through one single-producer
  * single-consumer ring in it, events go back through another (ring.h); a byte on the socket is the
  * doorbell, rung only when the other side sleeps.  The daemon does not trust that memory: it copies

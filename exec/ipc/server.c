@@ -21,6 +21,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include <corosync/ipc/memory.h>
 #include "exec/ipc/closer.h"
 #include "exec/ipc/internal.h"
 #include "exec/ipc/rights.h"
@@ -128,11 +129,11 @@ ipc_turn(struct ipc_conn *conn)
 
 /* 0 or -errno.  A refused client sees the end of the connection even if this fails. */
 static int
-welcome_send(int fd, int error)
+welcome_send(int fd, int error, int memory_fd)
 {
-	const struct ipc_welcome welcome = { .magic = IPC_MAGIC, .error = error };
+	struct ipc_welcome welcome = { .magic = IPC_MAGIC, .error = error };
 
-	return send(fd, &welcome, sizeof welcome, MSG_DONTWAIT | MSG_NOSIGNAL) < 0 ? -errno : 0;
+	return ipc_memory_send(fd, &welcome, sizeof welcome, memory_fd);
 }
 
 static void
@@ -143,67 +144,72 @@ conn_refuse(struct ipc_conn *conn, int error, const char *why)
 	server->stats.refused++;
 	ipc_log(server, LOG_NOTICE, "%s: refused client pid %d (uid %u): %s (%s)", server->name,
 	    (int) conn->pid, (unsigned int) conn->uid, why, strerror(-error));
-	(void) welcome_send(conn->fd, error);
+	(void) welcome_send(conn->fd, error, -1);
 	conn_free(conn);
 }
 
 /* --- the hello --- */
 
-/* Bytes of the hello, 0 at end of file, or -errno.  Keeps the first descriptor. */
-static ssize_t
-hello_receive(struct ipc_conn *conn, struct ipc_hello *hello, int *ret_memory_fd)
+struct hello {
+	struct ipc_hello words;
+	bool asks;		/* The client takes memory from the daemon. */
+	int offered_fd;		/* the client's memory, or -1 */
+	int created_fd;		/* the daemon's memory, or -1 */
+};
+
+/* 0 or -errno.  Keeps the first descriptor. */
+static int
+hello_receive(struct ipc_conn *conn, struct hello *hello)
 {
+	uint8_t bytes[sizeof hello->words + 1] = { 0 };
 	int fds[RIGHTS_MAX];
 	size_t count;
 	bool lost;
 	ssize_t n;
 
-	n = ipc_socket_receive(conn->fd, hello, sizeof *hello, fds, &count, &lost);
+	n = ipc_socket_receive(conn->fd, bytes, sizeof bytes, fds, &count, &lost);
 	if (n < 0)
-		return n;
+		return (int) n;
 	for (size_t i = 1; i < count; i++)
 		ipc_foreign_close(conn->server, fds[i]);
-	*ret_memory_fd = count > 0 ? fds[0] : -1;
-	/* A descriptor came, but this process has no free one. */
-	return count == 0 && lost ? -EMFILE : n;
+	hello->offered_fd = count > 0 ? fds[0] : -1;
+	memcpy(&hello->words, bytes, sizeof hello->words);
+	hello->asks = bytes[sizeof hello->words] == IPC_ASK_MEMORY;
+	/* `lost`: a descriptor came, but this process has no free one. */
+	if (count == 0 && !hello->asks)
+		return lost ? -EMFILE : -EPROTO;
+	return (size_t) n < sizeof hello->words ? -EPROTO : 0;
 }
 
-/* 0, or -errno: refused.  Closes the descriptor in both cases. */
+/* Maps new memory, or else the client's.  0, or -errno: refused. */
 static int
-hello_take(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd)
+hello_map(struct ipc_conn *conn, struct hello *hello)
 {
-	int r = ipc_conn_map(conn, hello, memory_fd);
+	const struct ipc_hello *words = &hello->words;
+	int r = ipc_hello_check(words);
 
-	/* A descriptor that cannot be mapped may be anything, and closing it may take long. */
 	if (r < 0)
-		ipc_foreign_close(conn->server, memory_fd);
-	else
-		(void) close(memory_fd);
-	return r;
+		return r;
+	if (hello->asks) {
+		r = ipc_memory_new(ipc_map_bytes(words->to_daemon_bytes, words->to_client_bytes));
+		if (r >= 0) {
+			hello->created_fd = r;
+			return ipc_conn_map(conn, words, hello->created_fd);
+		}
+	}
+	return hello->offered_fd < 0 ? r : ipc_conn_map(conn, words, hello->offered_fd);
 }
 
-static void
-conn_hello(struct ipc_conn *conn)
+/* False: the connection was refused and is freed. */
+static bool
+hello_answer(struct ipc_conn *conn, struct hello *hello)
 {
 	struct ipc_server *server = conn->server;
-	struct ipc_hello hello;
-	int memory_fd = -1, r;
-	ssize_t n;
+	int r = hello_map(conn, hello);
 
-	n = hello_receive(conn, &hello, &memory_fd);
-	if (n == -EAGAIN || n == -EINTR)
-		return;
-	rights_refuse(conn->fd);
-	if (n != sizeof hello || memory_fd < 0) {
-		if (memory_fd >= 0)
-			ipc_foreign_close(server, memory_fd);
-		conn_refuse(conn, n < 0 ? (int) n : -EPROTO, "its first message was not taken");
-		return;
-	}
-	r = hello_take(conn, &hello, memory_fd);
 	if (r < 0) {
-		conn_refuse(conn, r, "its shared memory is not what was agreed");
-		return;
+		conn_refuse(conn, r, "no memory can be shared with it");
+		return false;
 	}
 	(void) qb_loop_timer_del(server->loop, conn->hello_timer);
 	conn->state = IPC_CONN_OPEN;
@@ -211,13 +217,38 @@ conn_hello(struct ipc_conn *conn)
 	if (r < 0) {
 		conn->state = IPC_CONN_CLOSING;		/* the timer was deleted above */
 		conn_refuse(conn, r, "not taken by the service");
-		return;
+		return false;
 	}
-	r = welcome_send(conn->fd, 0);
+	r = welcome_send(conn->fd, 0, hello->created_fd);
 	/* The client waits for the welcome.  -EPIPE means that it has gone. */
 	if (r < 0 && r != -EPIPE)
 		ipc_disconnect(conn, "its welcome could not be sent");
-	ipc_turn(conn);
+	return true;
+}
+
+static void
+conn_hello(struct ipc_conn *conn)
+{
+	struct ipc_server *server = conn->server;
+	struct hello hello = { .offered_fd = -1, .created_fd = -1 };
+	int r = hello_receive(conn, &hello);
+	bool open;
+
+	if (r == -EAGAIN || r == -EINTR)
+		return;
+	rights_refuse(conn->fd);
+	if (r < 0)
+		conn_refuse(conn, r, "its first message was not taken");
+	open = r == 0 && hello_answer(conn, &hello);
+	/* A descriptor that was not mapped may be anything, and closing it may take long. */
+	if (open && hello.created_fd < 0)
+		(void) close(hello.offered_fd);
+	else if (hello.offered_fd >= 0)
+		ipc_foreign_close(server, hello.offered_fd);
+	if (hello.created_fd >= 0)
+		(void) close(hello.created_fd);
+	if (open)
+		ipc_turn(conn);
 }
 
 /* --- what the loop calls --- */
@@ -316,7 +347,7 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 		    "%s: refused client pid %d (uid %u, gid %u): %s", server->name,
 		    (int) peer->pid, (unsigned int) peer->uid, (unsigned int) peer->gid,
 		    r == -EAGAIN ? "not ready yet" : strerror(-r));
-		(void) welcome_send(fd, r);
+		(void) welcome_send(fd, r, -1);
 		ipc_socket_close(server, fd);
 		return;
 	}
@@ -372,7 +403,7 @@ accept_starved(struct ipc_server *server)
 		(void) close(server->shared->spare_fd);
 	fd = accept4(server->listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	if (fd >= 0) {
-		(void) welcome_send(fd, -EMFILE);
+		(void) welcome_send(fd, -EMFILE, -1);
 		ipc_socket_close(server, fd);
 		server->stats.refused++;
 	}

@@ -4,6 +4,9 @@
 #include <check.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "lib/client_private.h"
 #include "test/unit/ipc_ask.h"
@@ -58,4 +61,26 @@ ask_active_wait(struct client *client, uint64_t count)
 	} while (cs_timestamp_get() < until);
 	ck_abort_msg("%" PRIu64 " connections after 5 s", state.active);
 	return state;
+}
+
+static bool
+has_memory_fd(pid_t pid)
+{
+	char path[64], target[8];
+
+	for (int fd = 0; fd < 64; fd++) {
+		(void) snprintf(path, sizeof path, "/proc/%d/fd/%d", (int) pid, fd);
+		if (readlink(path, target, sizeof target) > 6 && memcmp(target, "/memfd", 6) == 0)
+			return true;
+	}
+	return false;
+}
+
+struct toy_state
+ask_state_settled(struct client *client, pid_t pid)
+{
+	for (int i = 0; i < 250 && has_memory_fd(pid); i++)
+		(void) poll(NULL, 0, 20);
+	ck_assert(!has_memory_fd(pid));
+	return ask_state(client);
 }

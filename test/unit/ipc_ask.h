@@ -17,4 +17,6 @@ void ask_call(struct client *client, uint32_t function, void *data, size_t len);
 struct toy_state ask_state(struct client *client);
 /* Waits at most 5 s until only `count` connections are left. */
 struct toy_state ask_active_wait(struct client *client, uint64_t count);
+/* The state when the server with that pid has closed the memory that clients offered. */
+struct toy_state ask_state_settled(struct client *client, pid_t pid);
 #endif

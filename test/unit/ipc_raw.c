@@ -2,13 +2,37 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <check.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <corosync/ipc/memory.h>
 #include "lib/private.h"
 #include "test/unit/ipc_raw.h"
+
+int
+raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd)
+{
+	struct ipc_hello words = *hello;
+	char name[IPC_NAME_BYTES_MAX];
+	struct sockaddr_un address;
+	socklen_t len;
+	int other_fd, r;
+
+	ck_assert_int_eq(ipc_name(name, sizeof name, "toy", getenv("COROSYNC_INSTANCE")), 0);
+	len = ipc_address(&address, name);
+	*ret_fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	ck_assert_int_eq(connect(*ret_fd, (struct sockaddr *) &address, len), 0);
+	ck_assert_int_eq(ipc_memory_send(*ret_fd, &words, sizeof words, memory_fd), 0);
+	ck_assert_int_eq(connect_wait(*ret_fd, 10 * CS_TIME_NS_IN_SEC), 0);
+	r = connect_end(*ret_fd, &other_fd);
+	ck_assert_int_eq(other_fd, -1);
+	if (r < 0)
+		(void) close(*ret_fd);
+	return r;
+}
 
 void
 raw_open(struct raw *raw)
@@ -29,7 +53,7 @@ raw_open(struct raw *raw)
 		.data = raw->map + IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX,
 		.size = hello.to_daemon_bytes,
 	};
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &raw->fd), 0);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &raw->fd), 0);
 	(void) close(memory_fd);
 }
 

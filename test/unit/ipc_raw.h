@@ -16,6 +16,9 @@ struct raw {
 	struct ipc_ring to_daemon;
 };
 
+/* Connects as the released libraries do, which use memory of their own.  Returns the daemon's
+ * answer.  After an error the socket is closed. */
+int raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd);
 void raw_open(struct raw *raw);
 void raw_close(struct raw *raw);
 /* Returns the client's view of the ring with events. */

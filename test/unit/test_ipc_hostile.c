@@ -284,22 +284,22 @@ START_TEST(hello_is_checked)
 	(void) close(fd);
 	memory_fd = memfd_create("unsealed", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	ck_assert_int_eq(ftruncate(memory_fd, (off_t) bytes), 0);
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), -EPERM);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), -EPERM);
 	ck_assert_int_eq(ftruncate(memory_fd, (off_t) bytes - 1), 0);
 	ck_assert_int_eq(fcntl(memory_fd, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW), 0);
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), -EINVAL);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), -EINVAL);
 	(void) close(memory_fd);
 	memory_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-	ck_assert_int_lt(connect_open("toy", &hello, memory_fd, &fd), 0);
+	ck_assert_int_lt(raw_connect(&hello, memory_fd, &fd), 0);
 	(void) close(memory_fd);
 	ck_assert_int_eq(connect_memory(bytes, &memory_fd), 0);
 	hello.to_daemon_bytes += 8;
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), -EINVAL);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), -EINVAL);
 	hello.to_daemon_bytes = IPC_RING_SMALL_BYTES;
 	hello.version++;
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), -EPROTO);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), -EPROTO);
 	hello.version--;
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), 0);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), 0);
 	(void) close(fd);
 	(void) close(memory_fd);
 	client = ask_open();
@@ -336,7 +336,7 @@ START_TEST(memory_that_shrinks_when_seen)
 	pid = toy_start(TOY_DOOR_OPEN);
 	memory_fd = memfd_create("shrinks", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	ck_assert_int_eq(ftruncate(memory_fd, (off_t) bytes), 0);
-	ck_assert_int_eq(connect_open("toy", &hello, memory_fd, &fd), -EPERM);
+	ck_assert_int_eq(raw_connect(&hello, memory_fd, &fd), -EPERM);
 	(void) close(memory_fd);
 	toy_kill(pid, SIGTERM);
 }
@@ -532,7 +532,7 @@ START_TEST(killed_clients_leave_nothing)
 	pid_t pid = toy_start(TOY_DOOR_OPEN), child;
 	struct client *client = ask_open();
 	struct prng prng = { .state = 4 };
-	struct toy_state before = ask_state(client), after;
+	struct toy_state before = ask_state_settled(client, pid), after;
 	uint64_t files = shm_entries();
 
 	for (int round = 0; round < 80; round++) {

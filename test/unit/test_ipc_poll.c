@@ -151,9 +151,11 @@ hand_accept(void *argument)
 	struct msghdr message = { .msg_iov = &iov, .msg_iovlen = 1,
 	    .msg_control = control.bytes, .msg_controllen = sizeof control.bytes };
 	int memory_fd;
+	char ask;
 
 	hand->fd = accept4(hand->listen_fd, NULL, NULL, SOCK_CLOEXEC);
-	if (recvmsg(hand->fd, &message, MSG_CMSG_CLOEXEC) != sizeof hello)
+	if (recvmsg(hand->fd, &message, MSG_CMSG_CLOEXEC) != sizeof hello
+	    || recv(hand->fd, &ask, 1, 0) != 1)		/* a doorbell for the released daemons */
 		return NULL;
 	memcpy(&memory_fd, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof memory_fd);
 	hand->map = mmap(NULL, ipc_map_bytes(hello.to_daemon_bytes, hello.to_client_bytes),

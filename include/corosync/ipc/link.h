@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * How a client library connects to the daemon: an abstract unix stream socket, over which the
- * client passes one sealed memfd, and the layout of that memory.
+ * How a client library connects to the daemon: an abstract unix stream socket, over which one
+ * sealed memfd is passed, and the layout of that memory.
  *
  *	client                                  daemon
  *	connect()  ---------------------------> accept(), SO_PEERCRED, check the user's rights
- *	ipc_hello + memfd (SCM_RIGHTS) -------> check seals, size and magic; ask the engine
- *	           <--------------------------- ipc_welcome: 0 or -errno
+ *	ipc_hello, IPC_ASK_MEMORY + memfd ----> check the hello; create the memory; ask the engine
+ *	           <--------------------------- ipc_welcome: 0 or -errno, + memfd (SCM_RIGHTS)
  *	          then single bytes in both directions: the doorbells
  *
  * The memory holds a page of words, the reply to the current synchronous call, the ring to the
- * daemon and the ring to the client.  The client creates it and seals its size.  It has no name in
- * a file system, so nothing is left behind when a process is killed.
+ * daemon and the ring to the client.  Its size is sealed.  It has no name in a file system, so
+ * nothing is left behind when a process is killed.
+ *
+ * The daemon creates the memory, because SELinux lets confined programs map the daemon's memory but
+ * not their own.  The client's memfd is the reserve, and is used when the welcome brings none.
+ * That happens with an older daemon, which takes IPC_ASK_MEMORY for a doorbell; with an older
+ * library, which does not send that byte; and when the daemon cannot create memory.
  *
  * A call is a record in the ring to the daemon, marked IPC_FUNCTION_CALL, so calls and data stay in
  * order.  IPC_CALL_RESERVE_BYTES of that ring are kept free for calls.
@@ -41,6 +46,7 @@
 
 #define IPC_MAGIC		0x43735031u
 #define IPC_VERSION		3u
+#define IPC_ASK_MEMORY		0x4du		/* a byte behind the hello */
 #define IPC_NAME_BYTES_MAX	96u		/* service, dot, instance */
 #define IPC_PAGE_BYTES		65536u		/* rings begin on a page; this is the largest one */
 #define IPC_REPLY_BYTES_MAX	65536u
