@@ -203,21 +203,12 @@ memory_lockable(void)
 	return lockable;
 }
 
-/* A page is locked when it is first used.  Otherwise all stacks and pools would need real memory at
- * once. */
-#define LOCKS	(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)
-
-/* The kernel takes back no locked pages, and events that waited have left holes in the heap. */
+/* The lists of events that waited have made the heap grow.  The locks stay as they are, because
+ * locking anew would also lock the events that wait now (exec/ipc/backlog.c). */
 void
 process_memory_trim(void)
 {
-	bool locks = memory_lockable();
-
-	if (locks)
-		(void) munlockall();
 	(void) malloc_trim(0);
-	if (locks)
-		(void) mlockall(LOCKS);
 }
 
 static void
@@ -234,7 +225,9 @@ memory_lock(void)
 		    "A machine that swaps may delay the daemon.");
 		return;
 	}
-	if (mlockall(LOCKS) < 0)
+	/* A page is locked when it is first used.  Otherwise all stacks and pools would need real
+	 * memory at once. */
+	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Running without locked memory: %s. "
 		    "A machine that swaps may delay the daemon.", strerror(errno));
 }

@@ -1,186 +1,317 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Events that wait in the daemon because a client's ring has no room.  An event for several clients
- * is stored once.  The engine sends a group's message to its local members one after the other, so
- * it is enough to compare each event with the one that was queued last.
+ * Events that wait in the daemon because a client's ring has no room.  Millions of them may wait
+ * for a client that pauses.  So they are packed into blocks, and the backlog of a client is a list
+ * of runs: parts of blocks with events that follow each other.  Counting or dropping a backlog
+ * looks at its runs only.
+ *
+ *	event in a block: function u32, len u32, payload, without alignment
+ *
+ * Each block is a mapping that is not locked, and counts against the limit with all pages that were
+ * written.  Without runs it is spent, and returns to the system.  That is done a few blocks at a
+ * time, because a full backlog would stop the daemon for a tenth of a second.
+ *
+ * An event for several clients is stored once.  The engine sends a group's message to its local
+ * members one after the other, so it is enough to compare each event with the one that was stored
+ * last.  New events go into a block of their first receiver, so that a client that pauses does not
+ * keep the events of other groups.
  */
 #include "config.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "exec/ipc/internal.h"
 
-#define BLOCK_BYTES	16u	/* that malloc() needs for itself for each block */
-#define PENDING_COST	(sizeof(struct ipc_pending) + BLOCK_BYTES)
+#define HEAD_BYTES	8u
+#define PAGE_BYTES	4096u
+#define BLOCK_BYTES_MAX	262144u		/* unless one event needs more */
+#define BLOCK_PARTS	16u		/* A block is at most this part of a small limit. */
+#define MALLOC_BYTES	16u		/* that malloc() needs for itself */
+#define RUN_COST	(sizeof(struct ipc_run) + MALLOC_BYTES)
 
 static size_t
-content_cost(size_t len)
+pages_round(size_t bytes)
 {
-	return sizeof(struct ipc_content) + BLOCK_BYTES + len;
+	return (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
 }
 
+static size_t
+block_cost(size_t used)
+{
+	return used == 0 ? 0 : sizeof(struct ipc_block) + MALLOC_BYTES + pages_round(used);
+}
+
+static void
+cost_add(struct ipc_server *server, size_t bytes)
+{
+	server->stats.backlog_bytes += bytes;
+	server->queued_since += bytes;
+}
+
+/* --- blocks --- */
+
 static bool
-content_is(const struct ipc_content *content, uint32_t function, const struct iovec *iov,
+block_has_room(const struct ipc_block *block, size_t len)
+{
+	return block != NULL && block->size - block->used >= HEAD_BYTES + len;
+}
+
+void
+ipc_backlog_sweep(struct ipc_server *server, size_t bytes)
+{
+	struct ipc_block *block;
+
+	for (size_t freed = 0; freed < bytes && (block = server->spent) != NULL; free(block)) {
+		server->spent = block->spent_next;
+		freed += block_cost(block->used);
+		(void) munmap(block->data, block->size);
+	}
+	if (server->spent != NULL)
+		ipc_work(server);
+}
+
+/* Gives the client a new block with room for the event.  0 or -ENOMEM. */
+static int
+block_open(struct ipc_conn *conn, size_t len)
+{
+	struct ipc_block *block = malloc(sizeof *block);
+	size_t size = conn->server->backlog_bytes_max / BLOCK_PARTS;
+	void *data;
+
+	if (block == NULL)
+		return -ENOMEM;
+	size = size < BLOCK_BYTES_MAX ? size : BLOCK_BYTES_MAX;
+	size = pages_round(size > HEAD_BYTES + len ? size : HEAD_BYTES + len);
+	ipc_backlog_sweep(conn->server, size);	/* Spent blocks must not add to the limit. */
+	data = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	if (data == MAP_FAILED) {
+		free(block);
+		return -ENOMEM;
+	}
+	(void) munlock(data, size);	/* The daemon's new mappings are locked. */
+	*block = (struct ipc_block) { .data = data, .writer = conn, .size = (uint32_t) size };
+	if (conn->block != NULL)
+		conn->block->writer = NULL;
+	conn->block = block;
+	return 0;
+}
+
+static void
+block_put(struct ipc_server *server, struct ipc_block *block)
+{
+	cs_assert(block->users > 0);
+	if (--block->users > 0)
+		return;
+	if (block->writer != NULL)
+		block->writer->block = NULL;
+	if (server->last_block == block)
+		server->last_block = NULL;
+	cs_assert(server->stats.backlog_bytes >= block_cost(block->used));
+	server->stats.backlog_bytes -= block_cost(block->used);
+	block->spent_next = server->spent;
+	server->spent = block;
+}
+
+/* --- events --- */
+
+static bool
+last_event_is(const struct ipc_server *server, uint32_t function, const struct iovec *iov,
     size_t count, size_t len)
 {
-	size_t at = 0;
+	const uint32_t head[2] = { function, (uint32_t) len };
+	const uint8_t *at = server->last_block->data + server->last_at;
 
-	if (content == NULL || content->function != function || content->len != len)
+	if (memcmp(at, head, HEAD_BYTES) != 0)
 		return false;
-	for (size_t i = 0; i < count; i++) {
-		if (iov[i].iov_len > 0
-		    && memcmp(content->data + at, iov[i].iov_base, iov[i].iov_len) != 0)
+	at += HEAD_BYTES;
+	for (size_t i = 0; i < count; at += iov[i++].iov_len)
+		if (iov[i].iov_len > 0 && memcmp(at, iov[i].iov_base, iov[i].iov_len) != 0)
 			return false;
-		at += iov[i].iov_len;
-	}
 	return true;
 }
 
-/* NULL: no memory. */
-static struct ipc_content *
-content_new(struct ipc_server *server, uint32_t function, const struct iovec *iov, size_t count,
+/* Whether the client can use the event that was stored last.  If that one already waits for it, the
+ * message was sent twice.  It is then stored twice, because each repetition would need a run. */
+static bool
+event_is_stored(const struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
+    size_t count, size_t len)
+{
+	const struct ipc_server *server = conn->server;
+	const struct ipc_run *run = conn->run_last;
+
+	return server->last_block != NULL
+	    && (run == NULL || run->block != server->last_block || run->to <= server->last_at)
+	    && last_event_is(server, function, iov, count, len);
+}
+
+/* Appends the event to the client's block, which has room for it. */
+static void
+event_store(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, size_t count,
     size_t len)
 {
-	struct ipc_content *content = malloc(sizeof *content + len);
-	size_t at = 0;
-
-	if (content == NULL)
-		return NULL;
-	content->users = 0;
-	content->function = function;
-	content->len = (uint32_t) len;
-	for (size_t i = 0; i < count; i++) {
-		if (iov[i].iov_len > 0)
-			memcpy(content->data + at, iov[i].iov_base, iov[i].iov_len);
-		at += iov[i].iov_len;
-	}
-	server->stats.backlog_bytes += content_cost(len);
-	server->queued_since += content_cost(len);
-	return content;
-}
-
-static void
-content_put(struct ipc_server *server, struct ipc_content *content)
-{
-	size_t cost = content_cost(content->len);
-
-	cs_assert(content->users > 0);
-	if (--content->users > 0)
-		return;
-	if (server->queued_last == content)
-		server->queued_last = NULL;
-	cs_assert(server->stats.backlog_bytes >= cost);
-	server->stats.backlog_bytes -= cost;
-	free(content);
-}
-
-/* Remove the client's oldest event. */
-static void
-pending_remove(struct ipc_conn *conn)
-{
-	struct ipc_pending *pending = STAILQ_FIRST(&conn->backlog);
+	const uint32_t head[2] = { function, (uint32_t) len };
 	struct ipc_server *server = conn->server;
-	size_t cost = PENDING_COST + content_cost(pending->content->len);
+	struct ipc_block *block = conn->block;
+	uint8_t *at = block->data + block->used;
+
+	memcpy(at, head, HEAD_BYTES);
+	at += HEAD_BYTES;
+	for (size_t i = 0; i < count; at += iov[i++].iov_len)
+		if (iov[i].iov_len > 0)
+			memcpy(at, iov[i].iov_base, iov[i].iov_len);
+	server->last_block = block;
+	server->last_at = block->used;
+	block->used += HEAD_BYTES + head[1];
+	cost_add(server, block_cost(block->used) - block_cost(server->last_at));
+}
+
+/* --- runs --- */
+
+static bool
+run_ends_at(const struct ipc_run *run, const struct ipc_block *block, uint32_t at)
+{
+	return run != NULL && run->block == block && run->to == at;
+}
+
+/* The client's backlog goes on with the event that was stored last. */
+static void
+run_begin(struct ipc_conn *conn, struct ipc_run *run)
+{
+	struct ipc_server *server = conn->server;
+
+	if (STAILQ_EMPTY(&conn->backlog))
+		ipc_slow_begin(conn);
+	*run = (struct ipc_run) { .block = server->last_block, .from = server->last_at,
+	    .to = server->last_at };
+	run->block->users++;
+	STAILQ_INSERT_TAIL(&conn->backlog, run, link);
+	conn->run_last = run;
+	cost_add(server, RUN_COST);
+}
+
+/* Removes the client's oldest run. */
+static void
+run_remove(struct ipc_conn *conn)
+{
+	struct ipc_run *run = STAILQ_FIRST(&conn->backlog);
 
 	STAILQ_REMOVE_HEAD(&conn->backlog, link);
-	conn->stats.queued--;
-	conn->backlog_bytes -= cost;
-	server->stats.backlog_bytes -= PENDING_COST;
-	content_put(server, pending->content);
-	free(pending);
+	if (conn->run_last == run)
+		conn->run_last = NULL;
+	conn->server->stats.backlog_bytes -= RUN_COST;
+	block_put(conn->server, run->block);
+	free(run);
+}
+
+/* --- the backlog of a client --- */
+
+/* Where an event will be.  `block` is NULL if it needs a new one. */
+struct place {
+	const struct ipc_block *block;
+	uint32_t at;
+	bool stored;
+};
+
+static struct place
+place_find(const struct ipc_conn *conn, uint32_t function, const struct iovec *iov, size_t count,
+    size_t len)
+{
+	if (event_is_stored(conn, function, iov, count, len))
+		return (struct place) { conn->server->last_block, conn->server->last_at, true };
+	if (block_has_room(conn->block, len))
+		return (struct place) { conn->block, conn->block->used, false };
+	return (struct place) { NULL, 0, false };
+}
+
+size_t
+ipc_backlog_cost(const struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
+    size_t count, size_t len)
+{
+	const struct place place = place_find(conn, function, iov, count, len);
+
+	return (run_ends_at(conn->run_last, place.block, place.at) ? 0 : RUN_COST)
+	    + (place.stored ? 0 : block_cost(place.at + HEAD_BYTES + len) - block_cost(place.at));
 }
 
 int
 ipc_backlog_add(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, size_t count,
     size_t len)
 {
-	struct ipc_server *server = conn->server;
-	struct ipc_content *content = server->queued_last;
-	struct ipc_pending *pending;
+	const struct place place = place_find(conn, function, iov, count, len);
+	struct ipc_run *run = NULL;
 
-	pending = malloc(sizeof *pending);
-	if (pending == NULL)
-		return -ENOMEM;
-	if (!content_is(content, function, iov, count, len))
-		content = content_new(server, function, iov, count, len);
-	if (content == NULL) {
-		free(pending);
-		return -ENOMEM;
+	if (!run_ends_at(conn->run_last, place.block, place.at)) {
+		run = malloc(sizeof *run);
+		if (run == NULL || (place.block == NULL && block_open(conn, len) < 0)) {
+			free(run);
+			return -ENOMEM;
+		}
 	}
-	if (STAILQ_EMPTY(&conn->backlog))
-		ipc_slow_begin(conn);
-	content->users++;
-	server->queued_last = content;
-	pending->content = content;
-	STAILQ_INSERT_TAIL(&conn->backlog, pending, link);
+	if (!place.stored)
+		event_store(conn, function, iov, count, len);
+	if (run != NULL)
+		run_begin(conn, run);
+	conn->run_last->to += HEAD_BYTES + (uint32_t) len;
+	conn->backlog_bytes += HEAD_BYTES + len;
 	conn->stats.queued++;
 	conn->stats.waits++;
-	conn->backlog_bytes += PENDING_COST + content_cost(len);
-	server->stats.backlog_bytes += PENDING_COST;
-	server->queued_since += PENDING_COST;
 	return 0;
-}
-
-size_t
-ipc_backlog_cost(const struct ipc_server *server, uint32_t function, const struct iovec *iov,
-    size_t count, size_t len)
-{
-	if (content_is(server->queued_last, function, iov, count, len))
-		return PENDING_COST;
-	return PENDING_COST + content_cost(len);
 }
 
 size_t
 ipc_backlog_share(struct ipc_conn *conn)
 {
-	const struct ipc_pending *pending;
+	const struct ipc_run *run;
 	size_t share = 0, count = 0;
 
-	STAILQ_FOREACH(pending, &conn->backlog, link) {
-		share += PENDING_COST
-		    + content_cost(pending->content->len) / pending->content->users;
+	STAILQ_FOREACH(run, &conn->backlog, link) {
+		share += RUN_COST + block_cost(run->block->used) / run->block->users;
 		count++;
 	}
 	conn->slow.share = share;
 	return count;
 }
 
-static int
-content_to_ring(struct ipc_conn *conn, const struct ipc_content *content)
+void
+ipc_backlog_move(struct ipc_conn *conn, size_t bytes)
 {
-	union {
-		const uint8_t *data;
-		void *base;	/* struct iovec serves reading and writing; this is only read */
-	} from = { .data = content->data };
-	struct iovec iov = { .iov_base = from.base, .iov_len = content->len };
-
-	return ipc_ring_put(&conn->to_client, content->function, &iov, 1, 0);
-}
-
-bool
-ipc_backlog_move(struct ipc_conn *conn)
-{
+	struct ipc_run *run;
+	struct iovec iov;
+	uint32_t head[2];
 	int r;
 
-	while (!STAILQ_EMPTY(&conn->backlog)) {
-		r = content_to_ring(conn, STAILQ_FIRST(&conn->backlog)->content);
-		if (r == -EAGAIN)
-			return false;
-		if (r < 0) {
+	for (size_t moved = 0; moved < bytes && (run = STAILQ_FIRST(&conn->backlog)) != NULL;) {
+		memcpy(head, run->block->data + run->from, HEAD_BYTES);
+		iov = (struct iovec) { .iov_base = run->block->data + run->from + HEAD_BYTES,
+		    .iov_len = head[1] };
+		r = ipc_ring_put(&conn->to_client, head[0], &iov, 1, 0);
+		if (r < 0 && r != -EAGAIN)
 			ipc_conn_garbage(conn, "tail of the event ring");
-			return true;
-		}
-		pending_remove(conn);
+		if (r < 0)
+			return;
+		moved += HEAD_BYTES + head[1];
+		run->from += HEAD_BYTES + head[1];
+		conn->backlog_bytes -= HEAD_BYTES + head[1];
+		conn->stats.queued--;
+		if (run->from < run->to)
+			continue;
+		run_remove(conn);
+		ipc_backlog_sweep(conn->server, 1);
 	}
-	return true;
 }
 
 void
 ipc_backlog_drop(struct ipc_conn *conn)
 {
 	while (!STAILQ_EMPTY(&conn->backlog))
-		pending_remove(conn);
-	cs_assert(conn->backlog_bytes == 0);
+		run_remove(conn);
+	if (conn->block != NULL)
+		conn->block->writer = NULL;
+	conn->block = NULL;
+	conn->backlog_bytes = 0;
+	conn->stats.queued = 0;
+	ipc_backlog_sweep(conn->server, 1);
 }

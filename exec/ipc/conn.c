@@ -141,26 +141,35 @@ ipc_conn_garbage(struct ipc_conn *conn, const char *what)
 	ipc_cut(conn, /* drain= */ false);
 }
 
-/* Ask the client to ring when its ring is at most half full.  Then check whether it already is. */
+/* Moves about `bytes` of the backlog into the ring.  A client that reads quickly could otherwise
+ * keep the daemon here until all of it is moved. */
 static void
-conn_flush(struct ipc_conn *conn)
+conn_flush(struct ipc_conn *conn, size_t bytes)
 {
-	uint32_t *wish = &conn->page->to_client.producer_wish;
-	unsigned int tries = 0;
-
-	while (!ipc_backlog_move(conn)) {
-		/* Each attempt fills at least half a ring, so with a correct client the loop
-		 * ends. */
-		if (tries++ == IPC_FLUSH_MAX) {
-			ipc_conn_garbage(conn, "tail of the event ring");
-			return;
-		}
-		__atomic_store_n(wish, 1, __ATOMIC_SEQ_CST);
-		if (ipc_ring_used(&conn->to_client) > conn->to_client.size / 2)
-			break;
-	}
+	ipc_backlog_move(conn, bytes);
 	if (ipc_ring_used(&conn->to_client) > 0)
 		conn_bell(conn);
+}
+
+static bool
+conn_is_tight(const struct ipc_conn *conn)
+{
+	return ipc_ring_used(&conn->to_client) > conn->to_client.size / 2;
+}
+
+/* Arranges the next move.  While the client's ring is at most half full, the connection gets
+ * another turn.  Otherwise the client is asked to ring when it is. */
+static void
+conn_flush_later(struct ipc_conn *conn)
+{
+	if (STAILQ_EMPTY(&conn->backlog) || conn->queue == IPC_QUEUE_READY)
+		return;
+	if (conn_is_tight(conn)) {
+		__atomic_store_n(&conn->page->to_client.producer_wish, 1, __ATOMIC_SEQ_CST);
+		if (conn_is_tight(conn))
+			return;
+	}
+	ipc_queue_move(conn, IPC_QUEUE_READY);
 }
 
 int
@@ -187,7 +196,8 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 			ipc_disconnect(conn, "no memory for its events");
 			return -ENOBUFS;
 		}
-		conn_flush(conn);
+		conn_flush(conn, IPC_RING_HEAD_BYTES + len);
+		conn_flush_later(conn);
 		ipc_congestion_notice(server);
 	}
 	server->stats.events++;
@@ -359,17 +369,12 @@ conn_drain(struct ipc_conn *conn)
 		conn->drain_until = conn->to_daemon.at;		/* the client moved its head back */
 }
 
-void
-ipc_conn_turn(struct ipc_conn *conn)
+static void
+conn_take(struct ipc_conn *conn)
 {
-	bool blocked = conn->queue == IPC_QUEUE_BLOCKED || conn->queue == IPC_QUEUE_STARVED;
 	uint64_t requests = conn->stats.requests;
 	uint32_t at = conn->to_daemon.at;
 
-	if (conn->state == IPC_CONN_OPEN)
-		conn_flush(conn);
-	if (blocked || conn->cut)
-		return;
 	if (conn->queue == IPC_QUEUE_POLLED)
 		__atomic_store_n(&conn->page->to_daemon.consumer_wish, IPC_AWAKE, __ATOMIC_SEQ_CST);
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
@@ -377,9 +382,18 @@ ipc_conn_turn(struct ipc_conn *conn)
 	if (conn->stats.requests != requests && conn->server->handlers.taken != NULL)
 		conn->server->handlers.taken(conn->server->host, conn,
 		    conn->stats.requests - requests, conn->to_daemon.at - at);
-	if (conn->state != IPC_CONN_OPEN || conn->cut || conn->queue != IPC_QUEUE_NONE)
-		return;
-	ipc_conn_rest(conn);
+}
+
+void
+ipc_conn_turn(struct ipc_conn *conn)
+{
+	if (conn->state == IPC_CONN_OPEN)
+		conn_flush(conn, IPC_TURN_BYTES);
+	if (!ipc_conn_is_refused(conn) && !conn->cut)
+		conn_take(conn);
+	conn_flush_later(conn);
+	if (conn->state == IPC_CONN_OPEN && !conn->cut && conn->queue == IPC_QUEUE_NONE)
+		ipc_conn_rest(conn);
 }
 
 /* --- properties --- */

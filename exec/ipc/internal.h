@@ -38,12 +38,12 @@
 #define IPC_NEXT_CALL_LOOKS	100u		/* 2 to 5 us */
 #define IPC_TURN_BYTES		262144u
 #define IPC_TURN_CONNECTIONS	16u		/* then the main loop does its other work */
+#define IPC_SWEEP_BYTES		4194304u	/* are given back in one turn, which takes 1 ms */
 #define IPC_RECORD_BYTES_MAX	(IPC_RING_LARGE_BYTES / 2u)
 #define IPC_TICK_NS		UINT64_C(1000000)
 #define IPC_STREAM_RECORDS	8u	/* a client that sends so many in a tick is streaming */
 #define IPC_STREAM_BYTES	8192u	/* each so many bytes of a record count as another one */
 #define IPC_BELL_TRIES_MAX	1000u	/* ticks */
-#define IPC_FLUSH_MAX		4096u	/* times that a client's ring is filled in one turn */
 
 _Static_assert(IPC_RECORD_BYTES_MAX > 1048576u + 1024u, "a message of 1 MiB is one record");
 
@@ -51,16 +51,18 @@ enum ipc_conn_state { IPC_CONN_HELLO, IPC_CONN_OPEN, IPC_CONN_CLOSING };
 enum ipc_queue { IPC_QUEUE_NONE, IPC_QUEUE_READY, IPC_QUEUE_BLOCKED, IPC_QUEUE_STARVED,
 	IPC_QUEUE_POLLED };
 
-struct ipc_content {		/* of an event that waits, for one client or several */
-	uint32_t users;
-	uint32_t function;
-	uint32_t len;
-	uint8_t data[];
+struct ipc_block {		/* events that wait, for one client or several */
+	uint8_t *data;
+	struct ipc_conn *writer;	/* the client whose new events go here, or NULL */
+	struct ipc_block *spent_next;
+	uint32_t size, used;
+	uint32_t users;			/* runs */
 };
 
-struct ipc_pending {		/* an event that waits for room in the ring to the client */
-	STAILQ_ENTRY(ipc_pending) link;
-	struct ipc_content *content;
+struct ipc_run {		/* events in a block that wait for room in the ring to a client */
+	STAILQ_ENTRY(ipc_run) link;
+	struct ipc_block *block;
+	uint32_t from, to;
 };
 
 struct ipc_slow {		/* while something waits for the client */
@@ -96,7 +98,9 @@ struct ipc_conn {
 	bool cut;			/* hang up at the next turn */
 	bool drain;			/* ... after its last records were handled */
 	unsigned int bell_tries;	/* failed attempts to ring; above 0 a doorbell is due */
-	STAILQ_HEAD(, ipc_pending) backlog;
+	STAILQ_HEAD(, ipc_run) backlog;
+	struct ipc_run *run_last;	/* NULL: nothing waits */
+	struct ipc_block *block;	/* of which it is the writer, or NULL */
 	size_t backlog_bytes;		/* events shared with other clients count in full */
 	struct ipc_slow slow;
 	bool slow_told;			/* the log says that the ring waits for this client */
@@ -142,13 +146,15 @@ struct ipc_server {
 	int tick_fd;			/* a timer */
 	bool work_watched, tick_watched;	/* The main loop has work_fd and tick_fd. */
 	bool held;
-	struct ipc_content *queued_last;	/* NULL: no client waits for it any more */
+	struct ipc_block *last_block;	/* with the event that was stored last; NULL: it is gone */
+	uint32_t last_at;		/* where that event begins */
+	struct ipc_block *spent;	/* blocks that are still to be given back */
 	bool congested;
 	bool check_due;			/* check clients now; otherwise check_timer runs */
 	uint32_t checks;		/* since the ring was slowed */
 	bool slow_told;			/* the log names a client for which the ring is slowed */
 	bool shares_known;		/* shares were counted since the last check */
-	size_t shares_walked;		/* events looked at since the last full count */
+	size_t shares_walked;		/* runs looked at since the last full count */
 	uint64_t queued_since;		/* bytes queued since the shares were counted */
 	qb_loop_timer_handle check_timer;
 	uint32_t calls_near;		/* in a row that came from our processor */
@@ -194,13 +200,15 @@ void ipc_queue_move(struct ipc_conn *conn, enum ipc_queue queue);
 int ipc_backlog_add(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, size_t count,
     size_t len);
 /* How many bytes the event would add to the backlog of all clients. */
-size_t ipc_backlog_cost(const struct ipc_server *server, uint32_t function, const struct iovec *iov,
+size_t ipc_backlog_cost(const struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
     size_t count, size_t len);
-/* Count the client's part of the backlog into conn->slow.share.  Returns how many events wait. */
+/* Count the client's part of the backlog into conn->slow.share.  Returns the number of runs. */
 size_t ipc_backlog_share(struct ipc_conn *conn);
-/* Move waiting events into the client's ring while there is room.  False: some are left. */
-bool ipc_backlog_move(struct ipc_conn *conn);
+/* Move waiting events into the client's ring while there is room, until `bytes` were moved. */
+void ipc_backlog_move(struct ipc_conn *conn, size_t bytes);
 void ipc_backlog_drop(struct ipc_conn *conn);
+/* Give spent blocks back until `bytes` are reached.  The work handler is called for the rest. */
+void ipc_backlog_sweep(struct ipc_server *server, size_t bytes);
 
 /* slow.c */
 /* To be called when a backlog grew.  May slow the ring.  It may be called from anywhere, because it

@@ -72,10 +72,10 @@ struct ipc_config {
 	bool gives_way;
 	const char *name;		/* service, with the instance's suffix: ipc_name() */
 	/* Limit of the events that wait for all clients outside their rings.  Only a single event
-	 * that is larger may exceed it.  An event for several clients counts once.  The ring is
-	 * slowed when half of the limit is reached, until the backlog is down to a quarter. */
+	 * that is larger may exceed it.  An event for several clients counts once.  slow.c says
+	 * when the ring is slowed. */
 	size_t backlog_bytes_max;
-	/* While the ring is slowed, a client that reads less than 128 KiB/s for so long is
+	/* While the ring is slowed, a client that reads less than 128 KiB/s for so long can be
 	 * disconnected. */
 	uint64_t grace_ns;
 	ipc_thread_start_fn thread_start;	/* of helper threads */

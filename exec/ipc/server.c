@@ -559,6 +559,7 @@ ipc_server_free(struct ipc_server *server)
 		}
 		conn_free(conn);
 	}
+	ipc_backlog_sweep(server, SIZE_MAX);
 	if (server->congested && !server->check_due)
 		(void) qb_loop_timer_del(server->loop, server->check_timer);
 	server_fd_close(server, server->signpost_fd);

@@ -2,10 +2,17 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Handles clients that read slowly, or not at all.  The limit is for the events that wait for all
- * clients of the daemon.  When those of one server exceed half of it, the ring is slowed.  Clients
- * that then read next to nothing for the grace time are disconnected one after the other, but only
- * while the ring must still be slow.  When a new event would exceed the limit, the slowest client
- * is disconnected at once.  fullest() says of which server.
+ * clients of the daemon.  Its last FLOW_BYTES_MAX are for flow control, and what comes before them
+ * is room for pauses.
+ *
+ *	|<--------- room for pauses --------->|<------ flow control ------>|
+ *	0                                            1/4    1/2          limit
+ *
+ * When the events of one server exceed half of the part for flow control, the ring is slowed, until
+ * they are down to a quarter.  Clients that then read next to nothing for the grace time are
+ * disconnected one after the other, but only while the ring must still be slow.  When a new event
+ * would exceed the limit, the slowest client is disconnected at once.  fullest() says of which
+ * server.  Clients that pause are spared as long as their events fit into the room for pauses.
  *
  * The slowest client is the one that would need the longest time to read what waits for it, at its
  * present speed: slowness().
@@ -20,9 +27,20 @@
 #define STUCK_CHECKS		7	/* without reading enough; then the client is cut off */
 #define ENOUGH_CHECKS		6	/* the client must read the amount below in these checks */
 #define READ_BYTES_SECOND	131072u	/* a slower client counts as one that does not read */
-#define SHARES_WALK_MAX		65536u	/* events; looking at them takes half a millisecond */
+#define SHARES_WALK_MAX		65536u	/* runs; looking at them takes half a millisecond */
 #define SHARES_PARTS		16u	/* count anew when this part of the limit was queued */
 #define SLOWNESS_UNIT		(UINT64_C(1) << 24)
+#define FLOW_BYTES_MAX		134217728u
+
+/* The size of the backlog at which so many quarters of the part for flow control are used. */
+static uint64_t
+flow_mark(const struct ipc_server *server, unsigned int quarters)
+{
+	const uint64_t limit = server->backlog_bytes_max;
+	const uint64_t flow = limit < FLOW_BYTES_MAX ? limit : FLOW_BYTES_MAX;
+
+	return limit - flow + flow * quarters / 4;
+}
 
 static uint32_t
 conn_tail(const struct ipc_conn *conn)
@@ -73,18 +91,53 @@ shares_count(struct ipc_server *server)
 	server->queued_since = 0;
 }
 
+static bool
+conn_pauses(const struct ipc_conn *conn)
+{
+	return conn->slow.still >= STUCK_CHECKS || conn_tail(conn) == conn->slow.seen_before;
+}
+
+/* Whether the events for clients that pause fit into their room.  Then the backlog is large because
+ * of other clients, which read too slowly.  A client may keep more than its share, because it keeps
+ * shared events when the others have read them. */
+static bool
+pauses_fit(struct ipc_server *server)
+{
+	const struct ipc_conn *conn;
+	const uint64_t room = flow_mark(server, 0);
+	uint64_t bytes = 0;
+
+	shares_count(server);
+	TAILQ_FOREACH(conn, &server->conns, link) {
+		if (STAILQ_EMPTY(&conn->backlog) || !conn_pauses(conn))
+			continue;
+		bytes += conn->slow.share;
+		if (bytes > room || conn->backlog_bytes > room)
+			return false;
+	}
+	return true;
+}
+
 /* Returns the slowest client of those that have not read enough in the last `still` checks, or
- * NULL.  With -1 all clients for which events wait are compared. */
+ * NULL.  With -1 all clients for which events wait are compared.  Spared clients come last. */
 static struct ipc_conn *
 slowest(struct ipc_server *server, int32_t still)
 {
+	const bool spare = pauses_fit(server);
 	struct ipc_conn *conn, *ret = NULL;
+	uint64_t most = 0;
 
-	shares_count(server);
-	TAILQ_FOREACH(conn, &server->conns, link)
-		if (!STAILQ_EMPTY(&conn->backlog) && conn->slow.still >= still
-		    && (ret == NULL || slowness(conn) > slowness(ret)))
+	TAILQ_FOREACH(conn, &server->conns, link) {
+		uint64_t rank;
+
+		if (STAILQ_EMPTY(&conn->backlog) || conn->slow.still < still)
+			continue;
+		rank = spare && conn_pauses(conn) ? 1 : 2 + slowness(conn);
+		if (rank > most) {
 			ret = conn;
+			most = rank;
+		}
+	}
 	return ret;
 }
 
@@ -142,7 +195,7 @@ ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *i
 
 	/* Compute the cost each time, because a disconnected client may have shared the event. */
 	while (!conn->cut && shared_bytes(server) > 0
-	    && shared_bytes(server) + ipc_backlog_cost(server, function, iov, count, len)
+	    && shared_bytes(server) + ipc_backlog_cost(conn, function, iov, count, len)
 	    > server->backlog_bytes_max) {
 		victim = slowest(fullest(server), -1);
 		cs_assert(victim != NULL);
@@ -253,7 +306,7 @@ readers_check(struct ipc_server *server, uint64_t target)
 		if (!STAILQ_EMPTY(&conn->backlog))
 			conn_check(conn);
 	server->shares_known = false;
-	while (server->stats.backlog_bytes > target
+	while (server->stats.backlog_bytes > target && !pauses_fit(server)
 	    && (conn = slowest(server, STUCK_CHECKS)) != NULL)
 		slow_cut(conn);
 	if (server->stats.backlog_bytes > target && ++server->checks % CHECKS == 0)
@@ -266,14 +319,14 @@ readers_check(struct ipc_server *server, uint64_t target)
 void
 ipc_congestion_notice(struct ipc_server *server)
 {
-	if (!server->congested && server->stats.backlog_bytes > server->backlog_bytes_max / 2)
+	if (!server->congested && server->stats.backlog_bytes > flow_mark(server, 2))
 		congestion_begin(server);
 }
 
 void
 ipc_congestion_check(struct ipc_server *server)
 {
-	uint64_t enough = server->backlog_bytes_max / 4;
+	uint64_t enough = flow_mark(server, 1);
 
 	if (server->congested && server->check_due)
 		readers_check(server, enough);

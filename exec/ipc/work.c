@@ -35,6 +35,7 @@ work_ready(int32_t fd, int32_t revents, void *data)
 		ipc_turn(conn);
 	}
 	ipc_congestion_check(server);
+	ipc_backlog_sweep(server, IPC_SWEEP_BYTES);
 	if (!TAILQ_EMPTY(&server->ready))
 		ipc_work(server);
 	ipc_server_turned(server);

@@ -13,6 +13,7 @@ cluster_tests += test/cluster/token.test
 cluster_tests += test/cluster/alarms.test
 cluster_tests += test/cluster/many.test
 cluster_tests += test/cluster/slow.test
+cluster_tests += test/cluster/paused.test
 cluster_tests += test/cluster/churn.test
 cluster_tests += test/cluster/receive.test
 cluster_tests += test/cluster/alone.test

@@ -20,7 +20,8 @@
 
 /* a process that reads so much is not cut off for slow reading */
 #define READS_BYTES_SECOND	131072u
-#define EVENT_MORE_BYTES	4096u	/* an event is larger than its message by this at most */
+/* An event costs at most so much more than its message: its heads, and the rest of a page. */
+#define EVENT_MORE_BYTES	(512u + 4096u)
 
 static uint64_t
 c12_event_bytes_max(const struct cpg_sim *cpg)

@@ -442,16 +442,16 @@ worked_ns(void)
 	return (uint64_t) t.tv_sec * 1000 * MS_NS + (uint64_t) t.tv_nsec;
 }
 
-/* Adds each event to all clients in turn, as for messages to a group. */
+/* Adds each event to all clients in turn, as for messages to a group.  Each fills a block. */
 static void
 stopped_fill(struct ipc_conn *conns)
 {
-	for (uint64_t i = 0; i < STOPPED_EVENTS; i++)
-		for (size_t k = 0; k < STOPPED; k++) {
-			struct iovec iov = { .iov_base = &i, .iov_len = sizeof i };
+	uint64_t event[300] = { 0 };
+	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
 
-			ck_assert_int_eq(ipc_backlog_add(&conns[k], 1, &iov, 1, sizeof i), 0);
-		}
+	for (; event[0] < STOPPED_EVENTS; event[0]++)
+		for (size_t k = 0; k < STOPPED; k++)
+			ck_assert_int_eq(ipc_backlog_add(&conns[k], 1, &iov, 1, sizeof event), 0);
 }
 
 /* All services share one limit.  Clients that wait for local events are disconnected first, even if
@@ -462,7 +462,7 @@ START_TEST(local_clients_give_way)
 	struct ipc_server servers[2] = { { .gives_way = true }, { .gives_way = false } };
 	struct ipc_conn conns[2] = { { .fd = -1 }, { .fd = -1 } };
 	struct ipc_page *page = calloc(1, sizeof *page);
-	uint8_t bytes[4096] = { 0 };
+	uint8_t bytes[4088] = { 0 };	/* a page, with its head */
 	struct iovec iov = { .iov_base = bytes, .iov_len = sizeof bytes };
 
 	TAILQ_INIT(&shared.servers);
@@ -491,11 +491,13 @@ START_TEST(local_clients_give_way)
 	ck_assert(conns[0].cut && !conns[1].cut);
 	ck_assert_uint_eq(servers[0].stats.backlog_bytes, 0);
 	ipc_backlog_drop(&conns[1]);
+	for (size_t i = 0; i < 2; i++)
+		ipc_backlog_sweep(&servers[i], SIZE_MAX);
 	free(page);
 }
 END_TEST
 
-/* Many clients have stopped, and the same small events wait for all of them.  They are disconnected
+/* Many clients have stopped, and the same events wait for all of them.  They are disconnected
  * together, by a check or for a new event.  This may take only a few passes over the waiting
  * events, not one pass for each client. */
 START_TEST(many_clients_are_cut_quickly)
@@ -504,7 +506,8 @@ START_TEST(many_clients_are_cut_quickly)
 	struct ipc_conn *conns = calloc(STOPPED, sizeof *conns);
 	struct ipc_page *page = calloc(1, sizeof *page);
 	uint64_t start, walk_ns, cut_ns;
-	struct iovec iov = { .iov_base = page, .iov_len = 64 };
+	uint8_t event[4096] = { 0 };
+	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
 	struct ipc_shared shared = { .closer = NULL };
 
 	TAILQ_INIT(&shared.servers);
@@ -543,10 +546,112 @@ START_TEST(many_clients_are_cut_quickly)
 	for (size_t k = 0; k < STOPPED; k++)
 		ipc_backlog_drop(&conns[k]);
 	ck_assert_uint_eq(server->stats.backlog_bytes, 0);
+	ipc_backlog_sweep(server, SIZE_MAX);
 	qb_loop_destroy(server->loop);
 	free(page);
 	free(conns);
 	free(server);
+}
+END_TEST
+
+/* --- room for pauses --- */
+
+#define MIB		((size_t) 1024 * 1024)
+
+static struct {
+	struct ipc_shared shared;
+	struct ipc_server server;
+	struct ipc_conn paused, reader;
+	struct ipc_page pages[2];
+} pair;
+
+/* The limit has 8 MiB of room for pauses. */
+static void
+pair_open(void)
+{
+	TAILQ_INIT(&pair.shared.servers);
+	TAILQ_INSERT_TAIL(&pair.shared.servers, &pair.server, link);
+	pair.server.shared = &pair.shared;
+	pair.server.loop = qb_loop_create();
+	pair.server.handlers.congested = nothing_congested;
+	pair.server.handlers.log = nothing_logged;
+	pair.server.work_fd = -1;
+	pair.server.backlog_bytes_max = 136 * MIB;
+	pair.server.grace_ns = 1000 * 1000 * MS_NS;	/* the timer never expires */
+	ipc_queues_init(&pair.server);
+	stopped_open(&pair.server, &pair.paused, &pair.pages[0]);
+	stopped_open(&pair.server, &pair.reader, &pair.pages[1]);
+}
+
+static void
+pair_close(void)
+{
+	ipc_backlog_drop(&pair.paused);
+	ipc_backlog_drop(&pair.reader);
+	ck_assert_uint_eq(pair.server.stats.backlog_bytes, 0);
+	ipc_backlog_sweep(&pair.server, SIZE_MAX);
+	qb_loop_destroy(pair.server.loop);
+}
+
+/* Queues events of 1 MiB, unless the client is disconnected for them. */
+static void
+pair_queue(struct ipc_conn *conn, size_t count)
+{
+	static uint8_t event[MIB];
+	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
+
+	for (; count > 0; count--) {
+		event[0]++;
+		if (ipc_backlog_room(conn, 1, &iov, 1, sizeof event))
+			ck_assert_int_eq(ipc_backlog_add(conn, 1, &iov, 1, sizeof event), 0);
+	}
+}
+
+/* The ring is slowed for a slow reader, and the limit is reached.  A client that pauses meanwhile
+ * stays connected if its events fit into the room for pauses. */
+START_TEST(pause_is_spared_beside_a_slow_reader)
+{
+	const bool fits = _i == 0;
+
+	pair_open();
+	pair_queue(&pair.paused, fits ? 7 : 9);
+	pair_queue(&pair.reader, 62);
+	ipc_congestion_check(&pair.server);
+	ck_assert(!pair.server.congested);
+	pair_queue(&pair.reader, 4);
+	for (int checks = 0; checks < 20; checks++) {
+		pair.pages[1].to_client.tail = pair.reader.to_client.at += 1024;
+		ipc_congestion_check(&pair.server);
+		pair.server.check_due = pair.server.congested;
+	}
+	ck_assert(pair.server.congested && !pair.reader.cut);
+	ck_assert_int_eq(pair.paused.cut, !fits);
+	pair_queue(&pair.reader, 70);
+	ck_assert(pair.reader.cut);
+	ck_assert_int_eq(pair.paused.cut, !fits);
+	pair_close();
+}
+END_TEST
+
+/* A small event costs little more than its bytes, also when it is repeated.  It is not kept for a
+ * client that it is not for. */
+START_TEST(small_events_are_packed)
+{
+	uint64_t event[3] = { 0 };
+	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
+
+	pair_open();
+	for (uint64_t i = 0; i < 100000; i++) {
+		event[0] = i;
+		if (ipc_backlog_add(&pair.reader, 2, &iov, 1, sizeof event) < 0
+		    || ipc_backlog_add(&pair.paused, 1, &iov, 1, sizeof event) < 0
+		    || ipc_backlog_add(&pair.paused, 1, &iov, 1, sizeof event) < 0)
+			ck_abort_msg("no memory");
+	}
+	ipc_backlog_drop(&pair.reader);
+	ck_assert_uint_eq(pair.paused.stats.queued, 200000);
+	ck_assert_uint_le(pair.server.stats.backlog_bytes, 200000 * (sizeof event + 9));
+	pair_close();
 }
 END_TEST
 
@@ -569,6 +674,8 @@ slow_suite(void)
 	tcase_add_test(tc, local_clients_give_way);
 	tcase_add_loop_test(tc, moving_the_tail_gains_no_time, 0, 2);
 	tcase_add_loop_test(tc, many_clients_are_cut_quickly, 0, 2);
+	tcase_add_loop_test(tc, pause_is_spared_beside_a_slow_reader, 0, 2);
+	tcase_add_test(tc, small_events_are_packed);
 	suite_add_tcase(suite, tc);
 	return suite;
 }

@@ -321,6 +321,7 @@ service_work(struct service *service)
 		ipc_turn(conn);
 	}
 	service_check(service);
+	ipc_backlog_sweep(server, IPC_SWEEP_BYTES);
 	if (!TAILQ_EMPTY(&server->ready))
 		ipc_work(server);
 }
@@ -433,6 +434,7 @@ ipc_server_free(struct ipc_server *server)
 		wire_of(conn)->orphan = true;
 		conn_free(conn);
 	}
+	ipc_backlog_sweep(server, SIZE_MAX);
 	if (server->congested && !server->check_due)
 		(void) qb_loop_timer_del(server->loop, server->check_timer);
 	service = service_of(server);

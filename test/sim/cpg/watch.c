@@ -170,19 +170,15 @@ watch_cut(struct wire *wire, bool slow)
 
 /* --- what waits ------------------------------------------------------------------------------ */
 
-/* Returns the bytes of the waiting events.  Events that share their content count once. */
+/* Returns the bytes of the waiting events. */
 static uint64_t
 wire_waiting(const struct wire *wire)
 {
-	const struct ipc_content *before = NULL;
-	const struct ipc_pending *pending;
+	const struct ipc_run *run;
 	uint64_t bytes = 0;
 
-	STAILQ_FOREACH(pending, &wire->conn.backlog, link) {
-		if (pending->content != before)
-			bytes += pending->content->len;
-		before = pending->content;
-	}
+	STAILQ_FOREACH(run, &wire->conn.backlog, link)
+		bytes += run->to - run->from;
 	return bytes;
 }
 
