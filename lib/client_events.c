@@ -336,18 +336,20 @@ client_wait(struct client *client, int timeout_ms, int64_t deadline_ms)
 	}
 }
 
-/* The ring is looked at first, which saves a system call for most events. */
+/* The ring is looked at first, which saves a system call for most events.  In a callback the
+ * descriptor tells nothing, because it stays readable for the event of that callback. */
 bool
 client_fd_is_ready(struct client *client)
 {
-	bool events;
+	bool events, nested;
 
 	if (!client_is_ours(client) || !__atomic_load_n(&client->fd_given, __ATOMIC_RELAXED))
 		return false;
 	(void) pthread_mutex_lock(&client->ring_lock);
 	events = client->ahead != NULL || !ipc_ring_empty(&client->to_client);
+	nested = client->lent > 0 && client_in_callback();
 	(void) pthread_mutex_unlock(&client->ring_lock);
-	return events || client_wait(client, 0, 0);
+	return events || (!nested && client_wait(client, 0, 0));
 }
 
 cs_error_t
