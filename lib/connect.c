@@ -90,7 +90,8 @@ connect_end(int fd, int *ret_memory_fd)
 	const struct cmsghdr *cmsg = n < 0 ? NULL : CMSG_FIRSTHDR(&message);
 
 	*ret_memory_fd = -1;
-	if (cmsg != NULL && cmsg->cmsg_type == SCM_RIGHTS && cmsg->cmsg_len >= CMSG_LEN(sizeof(int)))
+	if (cmsg != NULL && cmsg->cmsg_type == SCM_RIGHTS
+	    && cmsg->cmsg_len >= CMSG_LEN(sizeof(int)))
 		memcpy(ret_memory_fd, control.bytes + CMSG_LEN(0), sizeof(int));
 	if (n < 0 && errno != ECONNRESET)
 		return -errno;
