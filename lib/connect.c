@@ -80,7 +80,7 @@ int
 connect_end(int fd, int *ret_memory_fd)
 {
 	union ipc_memory_control control;
-	struct ipc_welcome welcome;
+	struct ipc_welcome welcome = { .magic = 0 };
 	struct iovec iov = { .iov_base = &welcome, .iov_len = sizeof welcome };
 	struct msghdr message = {
 		.msg_iov = &iov, .msg_iovlen = 1,

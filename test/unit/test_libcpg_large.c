@@ -141,7 +141,7 @@ START_TEST(stopped_sender_blocks_no_main_loop)
 		uint8_t *data = calloc(60, MIB);
 		struct seen own;
 
-		_exit(send_bytes(open_joined(&own, "stopped"), data, 60 * MIB) != CS_OK);
+		_exit(send_bytes(open_joined(&own, "stopped"), data, 60 * MIB) == CS_OK ? 0 : 1);
 	}
 	while (seen.members < 2)
 		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
