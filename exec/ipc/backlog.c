@@ -182,8 +182,10 @@ run_begin(struct ipc_conn *conn, struct ipc_run *run)
 {
 	struct ipc_server *server = conn->server;
 
-	if (STAILQ_EMPTY(&conn->backlog))
+	if (STAILQ_EMPTY(&conn->backlog)) {
 		ipc_slow_begin(conn);
+		conn->lag = (struct ipc_lag) { .given_up = false };
+	}
 	*run = (struct ipc_run) { .block = server->last_block, .from = server->last_at,
 	    .to = server->last_at };
 	run->block->users++;

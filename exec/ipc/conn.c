@@ -198,7 +198,7 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 		}
 		conn_flush(conn, IPC_RING_HEAD_BYTES + len);
 		conn_flush_later(conn);
-		ipc_congestion_notice(server);
+		ipc_congestion_notice(conn, IPC_RING_HEAD_BYTES + len);
 	}
 	server->stats.events++;
 	conn->stats.events++;

@@ -10,14 +10,15 @@
  *	conn.c		one connection: its memory, calls, records and events
  *	poll.c		clients that are streaming, and the timer
  *	slow.c		clients that do not read their events
+ *	lag.c		which of them pause, and which fall behind
  *	backlog.c	events that wait for such clients
  *	aside.c		the daemon's processor, and that of a client with many calls
  *	rights.c	sockets and descriptors of clients
  *	closer.c	the thread that closes them
  *	signpost.c	programs with libraries of another kind
  *
- * The simulator of process groups uses conn.c, queue.c, slow.c, backlog.c and aside.c, and has
- * test/sim/cpg/ipc.c instead of the others.
+ * The simulator of process groups uses conn.c, queue.c, slow.c, lag.c, backlog.c and aside.c, and
+ * has test/sim/cpg/ipc.c instead of the others.
  *
  * A connection is freed by server.c only, from the main loop, never while a handler runs:
  *
@@ -72,6 +73,13 @@ struct ipc_slow {		/* while something waits for the client */
 	size_t share;			/* the client's part of the backlog at the last count */
 };
 
+struct ipc_lag {		/* since the client's backlog was empty */
+	uint32_t tail;			/* the client's position at the last event */
+	uint64_t still_bytes;		/* that have come since it moved */
+	size_t excused_bytes;		/* of its backlog */
+	bool given_up;			/* A slow ring did not help it, so all is excused. */
+};
+
 struct ipc_conn {
 	TAILQ_ENTRY(ipc_conn) link;		/* in server->conns */
 	TAILQ_ENTRY(ipc_conn) queue_link;	/* in the queue that `queue` names */
@@ -103,6 +111,7 @@ struct ipc_conn {
 	struct ipc_block *block;	/* of which it is the writer, or NULL */
 	size_t backlog_bytes;		/* events shared with other clients count in full */
 	struct ipc_slow slow;
+	struct ipc_lag lag;
 	bool slow_told;			/* the log says that the ring waits for this client */
 	struct ipc_conn_stats stats;
 };
@@ -210,10 +219,17 @@ void ipc_backlog_drop(struct ipc_conn *conn);
 /* Give spent blocks back until `bytes` are reached.  The work handler is called for the rest. */
 void ipc_backlog_sweep(struct ipc_server *server, size_t bytes);
 
+/* lag.c */
+/* An event of so many bytes was queued for the client.  True: it has read since the last one. */
+bool ipc_lag_count(struct ipc_conn *conn, size_t bytes);
+/* The client pauses, so what waits for it now is no lag. */
+void ipc_lag_excuse(struct ipc_conn *conn);
+size_t ipc_lag_bytes(const struct ipc_conn *conn);
+
 /* slow.c */
-/* To be called when a backlog grew.  May slow the ring.  It may be called from anywhere, because it
- * disconnects no client. */
-void ipc_congestion_notice(struct ipc_server *server);
+/* To be called when the client's backlog grew by so many bytes.  May slow the ring.  It may be
+ * called from anywhere, because it disconnects no client. */
+void ipc_congestion_notice(struct ipc_conn *conn, size_t bytes);
 /* To be called when a backlog grew or shrank; from the main loop only. */
 void ipc_congestion_check(struct ipc_server *server);
 /* Begin to measure how fast the client reads. */

@@ -14,6 +14,9 @@
  * would exceed the limit, the slowest client is disconnected at once.  fullest() says of which
  * server.  Clients that pause are spared as long as their events fit into the room for pauses.
  *
+ * The room for pauses is not meant for clients that read but fall behind (lag.c).  The ring is
+ * slowed for them earlier, but for one grace time at most.
+ *
  * The slowest client is the one that would need the longest time to read what waits for it, at its
  * present speed: slowness().
  */
@@ -31,6 +34,7 @@
 #define SHARES_PARTS		16u	/* count anew when this part of the limit was queued */
 #define SLOWNESS_UNIT		(UINT64_C(1) << 24)
 #define FLOW_BYTES_MAX		134217728u
+#define LAG_BYTES		8388608u	/* slow the ring until half of it is left */
 
 /* The size of the backlog at which so many quarters of the part for flow control are used. */
 static uint64_t
@@ -40,6 +44,13 @@ flow_mark(const struct ipc_server *server, unsigned int quarters)
 	const uint64_t flow = limit < FLOW_BYTES_MAX ? limit : FLOW_BYTES_MAX;
 
 	return limit - flow + flow * quarters / 4;
+}
+
+/* Without room for pauses the marks alone decide. */
+static bool
+conn_lags(const struct ipc_conn *conn, size_t bytes)
+{
+	return ipc_lag_bytes(conn) > bytes && flow_mark(conn->server, 0) > 0;
 }
 
 static uint32_t
@@ -287,6 +298,10 @@ conn_check(struct ipc_conn *conn)
 	}
 	conn->slow.seen_before = conn->slow.seen;
 	conn->slow.seen = tail;
+	if (tail == conn->slow.seen_before)
+		ipc_lag_excuse(conn);
+	if (conn->server->checks >= CHECKS && conn_lags(conn, LAG_BYTES / 2))
+		conn->lag.given_up = true;
 	if (read > 0 && (used == 0 || (uint64_t) read >= enough)) {
 		conn->slow.tail = tail;
 		conn->slow.still = 0;
@@ -302,6 +317,7 @@ readers_check(struct ipc_server *server, uint64_t target)
 {
 	struct ipc_conn *conn;
 
+	server->checks++;
 	TAILQ_FOREACH(conn, &server->conns, link)
 		if (!STAILQ_EMPTY(&conn->backlog))
 			conn_check(conn);
@@ -309,7 +325,7 @@ readers_check(struct ipc_server *server, uint64_t target)
 	while (server->stats.backlog_bytes > target && !pauses_fit(server)
 	    && (conn = slowest(server, STUCK_CHECKS)) != NULL)
 		slow_cut(conn);
-	if (server->stats.backlog_bytes > target && ++server->checks % CHECKS == 0)
+	if (server->stats.backlog_bytes > target && server->checks % CHECKS == 0)
 		reader_tell(server);
 	check_later(server);
 }
@@ -317,10 +333,24 @@ readers_check(struct ipc_server *server, uint64_t target)
 /* This does not wait for the next turn of the main loop, because many tokens may pass until then,
  * and each brings new messages of all nodes. */
 void
-ipc_congestion_notice(struct ipc_server *server)
+ipc_congestion_notice(struct ipc_conn *conn, size_t bytes)
 {
-	if (!server->congested && server->stats.backlog_bytes > flow_mark(server, 2))
+	struct ipc_server *server = conn->server;
+	const bool behind = ipc_lag_count(conn, bytes) && conn_lags(conn, LAG_BYTES);
+
+	if (!server->congested && (behind || server->stats.backlog_bytes > flow_mark(server, 2)))
 		congestion_begin(server);
+}
+
+static bool
+any_lags(const struct ipc_server *server)
+{
+	const struct ipc_conn *conn;
+
+	TAILQ_FOREACH(conn, &server->conns, link)
+		if (conn_lags(conn, LAG_BYTES / 2))
+			return true;
+	return false;
 }
 
 void
@@ -330,7 +360,8 @@ ipc_congestion_check(struct ipc_server *server)
 
 	if (server->congested && server->check_due)
 		readers_check(server, enough);
-	ipc_congestion_notice(server);
-	if (server->congested && server->stats.backlog_bytes <= enough)
+	if (!server->congested && server->stats.backlog_bytes > flow_mark(server, 2))
+		congestion_begin(server);
+	if (server->congested && server->stats.backlog_bytes <= enough && !any_lags(server))
 		congestion_end(server);
 }

@@ -14,10 +14,9 @@
  *     These four are not repeated below where they mean nothing else.
  *   - One thread may send while another dispatches the same handle; callbacks run in the thread
  *     that dispatches and may call every function here, cpg_finalize() included.
- *   - The daemon keeps the events of a process that pauses or dispatches slowly.  Near its limit
- *     all senders are slowed down, and a process that does not dispatch is disconnected: see
- *     client_backlog and client_grace in corosync.conf(5).  It gets CS_ERR_LIBRARY, and the others
- *     see it leave.
+ *   - When a process dispatches more slowly than events arrive, all senders are slowed down.  The
+ *     daemon keeps the events of a process that pauses, and disconnects it at a limit: see
+ *     client_backlog in corosync.conf(5).  It gets CS_ERR_LIBRARY, and the others see it leave.
  *   - Sizes are in bytes.  The length of a group's name includes a zero byte at its end only if the
  *     caller counts it.
  */

@@ -633,6 +633,43 @@ START_TEST(pause_is_spared_beside_a_slow_reader)
 }
 END_TEST
 
+/* Events come for the reader as from an engine.  It reads a little after each, or nothing. */
+static void
+pair_flow(size_t count, bool reads)
+{
+	for (; count > 0; count--) {
+		pair_queue(&pair.reader, 1);
+		if (reads)
+			pair.pages[1].to_client.tail = pair.reader.to_client.at += 1024;
+		ipc_congestion_notice(&pair.reader, MIB);
+	}
+}
+
+/* The ring is not slowed for a pause, but it is for a client that reads and falls behind.  That
+ * ends at the first check if the client pauses again, and else after the grace time. */
+START_TEST(ring_is_slowed_for_lag_only)
+{
+	const bool reads = _i == 1;
+	int checks = 0;
+
+	pair_open();
+	pair_flow(20, false);
+	pair_flow(7, true);
+	ck_assert(!pair.server.congested);
+	pair_flow(1, true);
+	ck_assert(pair.server.congested);
+	for (; pair.server.congested && checks < 20; checks++) {
+		pair_flow(1, reads);
+		pair.server.check_due = true;
+		ipc_congestion_check(&pair.server);
+	}
+	ck_assert_int_eq(checks, reads ? 8 : 1);
+	pair_flow(20, reads);
+	ck_assert(!pair.server.congested && !pair.reader.cut);
+	pair_close();
+}
+END_TEST
+
 /* A small event costs little more than its bytes, also when it is repeated.  It is not kept for a
  * client that it is not for. */
 START_TEST(small_events_are_packed)
@@ -675,6 +712,7 @@ slow_suite(void)
 	tcase_add_loop_test(tc, moving_the_tail_gains_no_time, 0, 2);
 	tcase_add_loop_test(tc, many_clients_are_cut_quickly, 0, 2);
 	tcase_add_loop_test(tc, pause_is_spared_beside_a_slow_reader, 0, 2);
+	tcase_add_loop_test(tc, ring_is_slowed_for_lag_only, 0, 2);
 	tcase_add_test(tc, small_events_are_packed);
 	suite_add_tcase(suite, tc);
 	return suite;
