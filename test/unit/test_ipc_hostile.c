@@ -273,11 +273,10 @@ START_TEST(hello_is_checked)
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct ipc_hello hello = HELLO_SMALL;
 	size_t bytes = ipc_map_bytes(IPC_RING_SMALL_BYTES, IPC_RING_SMALL_BYTES);
-	int fd, memory_fd;
+	int fd = plain_connect(), memory_fd;
 	struct ipc_welcome welcome;
 	struct client *client;
 
-	fd = plain_connect();
 	ck_assert_int_eq(send(fd, "hello, world", 12, 0), 12);
 	ck_assert_int_eq(recv(fd, &welcome, sizeof welcome, 0), sizeof welcome);
 	ck_assert_int_eq(welcome.error, -EPROTO);
@@ -594,6 +593,7 @@ START_TEST(lack_of_descriptors_is_reported)
 	size_t count = 0;
 	cs_error_t error = CS_OK;
 
+	(void) ask_state_settled(client, pid);
 	ask_call(client, TOY_CALL_LIMIT_FDS, NULL, 0);
 	while (count < 10 && (error = client_open("toy", true, &other[count])) == CS_OK)
 		count++;
