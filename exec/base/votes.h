@@ -31,7 +31,7 @@ struct vq_voters {
 	uint64_t epoch;			/* 0: as a file has them */
 	uint64_t ring_seq;		/* of the ring in which it was proposed last */
 	uint64_t config;		/* stands for the votes of the file behind it */
-	uint64_t file;			/* stands for these votes and the settings; 0: for no file */
+	uint64_t file;	/* stands for these votes and the settings; 0: for no file */
 	uint32_t expected_votes;	/* at least the listed votes and the device's */
 	uint32_t device_votes;
 	uint32_t tie_node;		/* decides with exactly half of the votes; 0: none does */

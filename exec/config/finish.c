@@ -27,8 +27,8 @@ line_of(const struct config *config, const char *key, const char *other)
 	return line != 0 ? line : config_key_line(config, "totem", other);
 }
 
-/* With a token line or with quorum, a node that is excluded by mistake may be switched off.  So such
- * a file survives each pause up to `token`, unless it names another time. */
+/* With a token line or with quorum, a node that is excluded by mistake may be switched off.  So
+ * such a file survives each pause up to `token`, unless it names another time. */
 static bool
 survives_token(const struct config *config)
 {
@@ -66,8 +66,8 @@ config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 	const struct totem_timing *t = &config->timing;
 	const bool token = survives_token(config);
 
-	(void) snprintf(text, CONFIG_TEXT_MAX, "A node may be silent for %" PRIu64 " ms (%s), and is "
-	    "excluded after %" PRIu64 " ms. A shorter totem.silence_timeout, such as 200, suits "
+	(void) snprintf(text, CONFIG_TEXT_MAX, "A node may be silent for %" PRIu64 " ms (%s), and "
+	    "is excluded after %" PRIu64 " ms. A shorter totem.silence_timeout, such as 200, suits "
 	    "dedicated machines.", (token ? t->token_ns : t->silence_ns) / MS_NS,
 	    token ? "totem.token, with token_coefficient" : config->silence_ms != CONFIG_UNSET
 	    ? "totem.silence_timeout" : "the default", totem_verdict_ns(t) / MS_NS);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Names the settings of the section quorum that have no effect, or with which there is never quorum.
- * exec/base/votes.c decides what is in effect.  The daemon starts with such settings, so there are no
- * errors here.
+ * Names the settings of the section quorum that have no effect, or with which there is never
+ * quorum.  exec/base/votes.c decides what is in effect.  The daemon starts with such settings, so
+ * there are no errors here.
  */
 #include <inttypes.h>
 #include <stdio.h>

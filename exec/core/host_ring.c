@@ -66,7 +66,8 @@ host_peer_is_done(const struct cs_host *host, uint32_t node_id)
 uint64_t
 host_lease_ns(const struct cs_host *host, uint32_t node_id)
 {
-	return engines_have_no_ring(host->set) ? 0 : totem_lease_ns(host->set->config.totem, node_id);
+	return engines_have_no_ring(host->set) ? 0
+	    : totem_lease_ns(host->set->config.totem, node_id);
 }
 
 uint64_t
@@ -78,7 +79,8 @@ host_promised_ns(const struct cs_host *host)
 bool
 host_has_ended(const struct cs_host *host, uint32_t node_id)
 {
-	return !engines_have_no_ring(host->set) && totem_has_ended(host->set->config.totem, node_id);
+	return !engines_have_no_ring(host->set)
+	    && totem_has_ended(host->set->config.totem, node_id);
 }
 
 void

@@ -63,6 +63,7 @@ corosync_SOURCES += exec/core/reload_copy.c
 corosync_SOURCES += exec/core/reload_follow.c
 corosync_SOURCES += exec/core/reload_internal.h
 corosync_SOURCES += exec/core/reload_read.c
+corosync_SOURCES += exec/core/shell_leave.c
 corosync_SOURCES += exec/core/promises.c exec/core/promises.h
 corosync_SOURCES += exec/core/recorder.c
 corosync_SOURCES += exec/core/recorder_crash.c

@@ -23,8 +23,6 @@
 #define EXPIRE_ROUNDS_MAX	64
 #define ALONE_LOOK_NS		UINT64_C(10000000000)
 #define ARM_SLACK_NS		UINT64_C(8000000)
-#define FAREWELL_NS		UINT64_C(10000000)	/* for the last messages of engines */
-#define LINGER_NS		UINT64_C(50000000)	/* for leases that are given back */
 #define EMPTY_TURNS_MAX		4u
 #define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
 
@@ -196,8 +194,8 @@ carry_out(struct shell *shell, const struct totem_output *output)
 	}
 }
 
-static void
-drain(struct shell *shell)
+void
+shell_drain(struct shell *shell)
 {
 	struct totem_output output;
 
@@ -242,20 +240,20 @@ run(struct shell *shell)
 {
 	uint64_t end_ns;
 
-	drain(shell);
+	shell_drain(shell);
 	for (int i = 0; i < EXPIRE_ROUNDS_MAX; i++) {
 		uint64_t now_ns = shell_now_ns();
 		bool input = shell->engines != NULL && engines_turn(shell->engines, now_ns);
 
 		if (totem_deadline(shell->totem) <= now_ns) {
 			if (input)
-				drain(shell);
+				shell_drain(shell);
 			totem_expire(shell->totem, now_ns);
 			input = true;
 		}
 		if (!input)
 			break;
-		drain(shell);
+		shell_drain(shell);
 	}
 	end_ns = shell_now_ns();
 	token_watch_look(&shell->watch, end_ns);
@@ -300,7 +298,7 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	drop = totem_datagram(shell->totem, shell_now_ns(), data, len, &sender);
 	if (drop == TOTEM_ACCEPTED && sender != 0)
 		address_learn(shell, sender, source);
-	drain(shell);
+	shell_drain(shell);
 	shell_log_heard(shell, drop);
 	shell_lists_look(shell, drop, sender);
 	shell->source = NULL;
@@ -350,18 +348,33 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 		size_t got = net_receive(shell->net, RECEIVE_BUDGET, on_datagram, on_refused,
 		    shell);
 
-		drain(shell);
+		shell_drain(shell);
 		if (shell->engines != NULL)
 			shell->streams = engines_look(shell->engines, shell_now_ns());
-		drain(shell);
+		shell_drain(shell);
 		totem_settle(shell->totem, shell_now_ns());
-		drain(shell);
+		shell_drain(shell);
 		if (!must_look_again(shell, got, i + 1 == RECEIVE_ROUNDS_MAX))
 			break;
 	}
 	shell->received_ns = shell_now_ns();
 	run(shell);
 	return 0;
+}
+
+void
+shell_turn_alone(struct shell *shell, int wait_ms)
+{
+	int fds[NET_FDS_MAX];
+	struct pollfd look[NET_FDS_MAX];
+	size_t count = net_fds(shell->net, fds);
+
+	for (size_t i = 0; i < count; i++)
+		look[i] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
+	(void) poll(look, count, wait_ms);
+	for (size_t i = 0; i < count; i++)
+		net_ready(shell->net, fds[i]);
+	(void) on_readable(fds[0], POLLIN, shell);
 }
 
 static int32_t
@@ -395,7 +408,7 @@ on_state(int32_t fd, int32_t revents, void *argument)
 		/* A ring must be able to form even when the disk is full.  The log has the
 		 * error. */
 		totem_reserved(shell->totem, shell_now_ns(), ring_seq);
-		drain(shell);
+		shell_drain(shell);
 	}
 	run(shell);
 	return 0;
@@ -541,57 +554,6 @@ shell_start(struct shell *shell)
 		    alone_look, &shell->alone_timer);
 	totem_start(shell->totem, shell_now_ns());
 	run(shell);
-}
-
-/* A turn without the main loop, which waits for 1 ms at most. */
-static void
-turn_alone(struct shell *shell)
-{
-	int fds[NET_FDS_MAX];
-	struct pollfd look[NET_FDS_MAX];
-	size_t count = net_fds(shell->net, fds);
-
-	for (size_t i = 0; i < count; i++)
-		look[i] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
-	(void) poll(look, count, 1);
-	for (size_t i = 0; i < count; i++)
-		net_ready(shell->net, fds[i]);
-	(void) on_readable(fds[0], POLLIN, shell);
-}
-
-/* Let the engines send their last messages, and wait until these were delivered here, because then
- * all members get them. */
-static void
-farewell(struct shell *shell)
-{
-	uint64_t until_ns = shell_now_ns() + FAREWELL_NS;
-
-	if (shell->engines == NULL || !engines_leave(shell->engines))
-		return;
-	run(shell);
-	while (!engines_have_left(shell->engines) && shell_now_ns() < until_ns)
-		turn_alone(shell);
-}
-
-void
-shell_linger(struct shell *shell)
-{
-	uint64_t until_ns = shell_now_ns() + LINGER_NS;
-
-	while (shell->words_silent && shell_now_ns() < until_ns
-	    && totem_promised_ns(shell->totem) > until_ns)
-		turn_alone(shell);
-}
-
-void
-shell_leave(struct shell *shell)
-{
-	farewell(shell);
-	totem_leave(shell->totem, shell_now_ns());
-	drain(shell);
-	shell->words_silent = true;
-	if (shell->config.words != NULL)
-		last_words_silence(shell->config.words);
 }
 
 struct totem *

@@ -116,6 +116,10 @@ struct shell {
 
 /* shell.c: called when a descriptor of the network is readable. */
 int shell_poll(struct shell *shell, int fd);
+/* Carries out all outputs of the core. */
+void shell_drain(struct shell *shell);
+/* A turn without the main loop, which waits so long for a datagram. */
+void shell_turn_alone(struct shell *shell, int wait_ms);
 
 /* shell_log.c */
 /* True: it is a regular configuration, and it was logged. */

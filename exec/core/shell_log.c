@@ -428,8 +428,8 @@ refused_text(const struct shell *shell, const struct totem_output *output, const
 		    output->value);
 	else if (output->notice == TOTEM_NOTICE_REFUSED_OUTDATED)
 		add(line, "This node stays out of the cluster, because its configuration is"
-		    " outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy that"
-		    " corosync.conf to this node, which then joins by itself.", output->node,
+		    " outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy "
+		    "that corosync.conf to this node, which then joins by itself.", output->node,
 		    output->value);
 	else
 		add(line, "Node %" PRIu32 " at %s ignores this node, because its node list has no"
@@ -474,8 +474,8 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		break;
 	case TOTEM_NOTICE_OUTDATED:
 		add(line, "Node %" PRIu32 " stays out of the cluster, because its configuration is"
-		    " outdated: it has the older config_version %" PRIu64 ". It joins by itself when"
-		    " it has the current corosync.conf.", output->node, output->value);
+		    " outdated: it has the older config_version %" PRIu64 ". It joins by itself "
+		    "when it has the current corosync.conf.", output->node, output->value);
 		break;
 	case TOTEM_NOTICE_TOKEN_LOST:
 		add(line, "A processor failed, forming new configuration: token timed out (%"

@@ -56,7 +56,7 @@ struct cfg_reload {
 	bool leaves;			/* this node is not in the new node list */
 	uint64_t leave_ns;		/* this node was removed and leaves then; 0: it stays */
 	uint64_t expire_ns;		/* the file must have been read; 0: it is not being read */
-	uint64_t look_ns;		/* an outdated node reads its file again; 0: it is current */
+	uint64_t look_ns;	/* an outdated node reads its file again; 0: it is current */
 	bool looks;			/* that is why it reads the file now */
 	uint64_t look_said;		/* hash of the last error that it has logged */
 };

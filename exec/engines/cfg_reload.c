@@ -9,7 +9,8 @@
  *	   that is not in the new node list need not have the file: it agrees and will leave.
  *	3. The last vote decides (cfg_round.h).  When the ring changes before it, the request ends.
  *
- * A node that the others keep out because of its old file reloads by itself when it has a newer one.
+ * A node that the others keep out because of its old file reloads by itself when it has a newer
+ * one.
  */
 #include <errno.h>
 #include <inttypes.h>

@@ -151,7 +151,6 @@ cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group)
 	if (group->member_count > 0)
 		return;
 	cs_assert(group->locals == NULL);
-	cpg_departed_unlink(state, group);
 	while (*link != group)
 		link = &(*link)->next;
 	*link = group->next;
@@ -418,8 +417,6 @@ departed_check(const struct cpg_state *state)
 		cs_assert(process_find(state, d->node_id, d->id) == NULL);
 		for (size_t k = 0; k < state->shared_count; k++)
 			cs_assert(state->shared[k].node.node_id != d->node_id);
-		cs_assert(d->group == NULL || (d->group->has_departed
-		    && cpg_state_group(state, &d->group->name) == d->group));
 	}
 }
 

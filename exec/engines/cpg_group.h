@@ -71,7 +71,6 @@ struct cpg_group {
 	struct cpg_group_name name;
 	struct cpg_member *members;
 	size_t member_count, member_size;
-	bool has_departed;		/* a remembered departed process points here */
 	struct cpg_local *locals;	/* list of the engine; NULL in a new group */
 	struct cpg_group *next;		/* of the bucket */
 };
@@ -99,9 +98,8 @@ struct cpg_state *cpg_state_free(struct cpg_state *state);
 
 int cpg_name_compare(const struct cpg_group_name *a, const struct cpg_group_name *b);
 
-/* Apply an ordered JOIN.  0; -ENODEV: its node has left, and the group has no member that must see
- * it; -EEXIST: the process is a member already; -ENOSPC: that node has too many processes; -ESTALE:
- * synchronisation is running. */
+/* Apply an ordered JOIN.  0; -ENODEV: its node is not in the ring; -EEXIST: the process is a member
+ * already; -ENOSPC: that node has too many processes; -ESTALE: synchronisation is running. */
 int cpg_state_join(struct cpg_state *state, uint32_t node_id, uint32_t id, uint32_t pid,
     const struct cpg_group_name *name);
 /* Apply an ordered DEPART with CPG_REASON_LEAVE or CPG_REASON_PROCDOWN.  0; -ENOENT: it is not a

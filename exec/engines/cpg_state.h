@@ -30,7 +30,7 @@ struct cpg_shared {
 
 struct cpg_departed {			/* left at the transitional configuration */
 	uint32_t node_id, id, pid;
-	struct cpg_group *group;	/* NULL: the group has no members any more */
+	struct cpg_group_name name;	/* of its group, which may be empty and get new members */
 };
 
 struct cpg_newcomer {			/* an entry of a newcomer's joinlist */
@@ -77,8 +77,6 @@ void cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group);
  * leaves at once.  Returns the same as cpg_state_join(). */
 int cpg_departed_join(struct cpg_state *state, const struct cpg_member *member,
     const struct cpg_group_name *name);
-/* The group is about to be freed, so forget which departed processes were in it. */
-void cpg_departed_unlink(struct cpg_state *state, struct cpg_group *group);
 /* Add a process to the group and to the table.  The caller has checked that it is in neither. */
 void cpg_process_add(struct cpg_state *state, struct cpg_group *group,
     const struct cpg_member *member);

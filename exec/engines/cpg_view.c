@@ -79,7 +79,7 @@ departed_sort(struct cpg_state *state)
 
 /* Remember that the first `count` members in state->scratch have left that group. */
 static void
-departed_keep(struct cpg_state *state, struct cpg_group *group, size_t count)
+departed_keep(struct cpg_state *state, const struct cpg_group_name *name, size_t count)
 {
 	state->departed = cpg_grow(state, state->departed, &state->departed_size,
 	    state->departed_count + count, sizeof(state->departed[0]));
@@ -88,31 +88,16 @@ departed_keep(struct cpg_state *state, struct cpg_group *group, size_t count)
 
 		state->departed[state->departed_count++] = (struct cpg_departed) {
 		    .node_id = member->node_id, .id = member->id, .pid = member->pid,
-		    .group = group };
+		    .name = *name };
 	}
-	group->has_departed = true;
 }
 
 static void
 departed_forget(struct cpg_state *state)
 {
-	for (size_t i = 0; i < state->departed_count; i++)
-		if (state->departed[i].group != NULL)
-			state->departed[i].group->has_departed = false;
 	free(state->departed);
 	state->departed = NULL;
 	state->departed_count = state->departed_size = 0;
-}
-
-void
-cpg_departed_unlink(struct cpg_state *state, struct cpg_group *group)
-{
-	if (!group->has_departed)
-		return;
-	for (size_t i = 0; i < state->departed_count; i++)
-		if (state->departed[i].group == group)
-			state->departed[i].group = NULL;
-	group->has_departed = false;
 }
 
 static const struct cpg_departed *
@@ -137,23 +122,25 @@ cpg_departed_join(struct cpg_state *state, const struct cpg_member *member,
 	struct cpg_change come = { .group = group, .joined = &one, .joined_count = 1 };
 	struct cpg_change go = { .group = group, .left = &one, .left_count = 1 };
 
-	if (state->phase != CPG_MOVING || group == NULL
+	if (state->phase != CPG_MOVING
 	    || member_of(state->nodes, state->node_count, member->node_id) == NULL)
 		return -ENODEV;
 	if (departed_find(state, member->node_id, member->id) != NULL)
 		return -EEXIST;
 	if (state->departed_count >= (size_t) CPG_PROCESSES_MAX * state->node_count)
 		return -ENOSPC;
-	cpg_process_add(state, group, &one);
-	one.reason = CPG_REASON_JOIN;
-	state->sink->change(state->sink, &come);
-	cpg_process_remove(state, group, &one);
-	one.reason = CPG_REASON_NODEDOWN;
-	state->sink->change(state->sink, &go);
+	if (group != NULL) {
+		cpg_process_add(state, group, &one);
+		one.reason = CPG_REASON_JOIN;
+		state->sink->change(state->sink, &come);
+		cpg_process_remove(state, group, &one);
+		one.reason = CPG_REASON_NODEDOWN;
+		state->sink->change(state->sink, &go);
+	}
 	state->scratch = cpg_grow(state, state->scratch, &state->scratch_size, 1,
 	    sizeof(state->scratch[0]));
 	state->scratch[0] = one;
-	departed_keep(state, group, 1);
+	departed_keep(state, name, 1);
 	departed_sort(state);
 	return 0;
 }
@@ -164,10 +151,10 @@ cpg_state_departed(const struct cpg_state *state, uint32_t node_id, uint32_t id,
 {
 	const struct cpg_departed *found = departed_find(state, node_id, id);
 
-	if (found == NULL || found->group == NULL)
+	if (found == NULL)
 		return NULL;
 	*ret_pid = found->pid;
-	return found->group;
+	return cpg_state_group(state, &found->name);
 }
 
 /* --- configurations and rounds ------------------------------------------------------------- */
@@ -205,8 +192,7 @@ cpg_state_transitional(struct cpg_state *state, const struct cs_member *members,
 			change.group = group;
 			change.left = state->scratch;
 			state->sink->change(state->sink, &change);
-			if (group->member_count > 0)
-				departed_keep(state, group, change.left_count);
+			departed_keep(state, &group->name, change.left_count);
 			cpg_group_drop_if_empty(state, group);
 		}
 	}

@@ -7,8 +7,8 @@
  *
  * Clients get events only from the hook quorum().  The daemon calls it after each synchronisation,
  * when the process groups have their new view and before messages of the new ring are sent.  That
- * gives the order of events that quorum_overview(3) promises.  When quorum ends in between, the event
- * belongs to the last ring that clients know.
+ * gives the order of events that quorum_overview(3) promises.  When quorum ends in between, the
+ * event belongs to the last ring that clients know.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -164,7 +164,8 @@ quorum_quorum(void *instance, const struct cs_quorum *result)
 {
 	struct quorum *quorum = instance;
 	const bool new_ring = quorum->ops->is_active(quorum->host)
-	    && (quorum->ring.seq != quorum->next_ring.seq || quorum->ring.rep != quorum->next_ring.rep
+	    && (quorum->ring.seq != quorum->next_ring.seq
+	    || quorum->ring.rep != quorum->next_ring.rep
 	    || quorum->ring.nonce != quorum->next_ring.nonce);
 	struct client *client;
 	bool changed;

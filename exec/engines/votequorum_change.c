@@ -113,9 +113,9 @@ keys_follow(struct vq *vq)
 		if (r == -EAGAIN)
 			return false;
 		if (r < 0)
-			vq->ops->log(vq->host, LOG_WARNING, "A key of %s was changed to a number that "
-			    "is not possible with the present nodes.  The votes stay as they are.",
-			    expected ? "the expected votes" : "the votes of a node");
+			vq->ops->log(vq->host, LOG_WARNING, "A key of %s was changed to a number "
+			    "that is not possible with the present nodes.  The votes stay as they "
+			    "are.", expected ? "the expected votes" : "the votes of a node");
 		if (expected)
 			vq->key_expected = 0;
 		else
@@ -134,14 +134,16 @@ is_lowest(const struct vq *vq)
 	return true;
 }
 
-/* One member proposes for all of them.  A change that an earlier ring has begun is proposed again. */
+/* One member proposes for all of them.  A change that an earlier ring has begun is proposed
+ * again. */
 void
 vq_propose_due(struct vq *vq)
 {
 	const struct vq_voters *begun = &vq->ring.record.next;
 	struct vq_voters next;
 
-	if (!vq->active || vq->proposing || (begun->epoch != 0 && begun->ring_seq == vq->ring_id.seq))
+	if (!vq->active || vq->proposing || (begun->epoch != 0
+	    && begun->ring_seq == vq->ring_id.seq))
 		return;
 	if (!keys_follow(vq) && is_lowest(vq)
 	    && vq_propose(&vq->settings, &vq->ring, vq->shrink_due, &next))

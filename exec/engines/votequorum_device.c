@@ -242,8 +242,8 @@ vq_pause_check(struct vq *vq, uint64_t late_ns)
 	vq_pause_watch(vq);
 	if (!vq->device_votes_expired && late_ns >= pause_least_ns(vq)
 	    && vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES)) {
-		vq->ops->log(vq->host, LOG_WARNING, "This node was stopped for %llu ms. The votes of "
-		    "quorum devices do not count until they are repeated in a new ring.",
+		vq->ops->log(vq->host, LOG_WARNING, "This node was stopped for %llu ms. The votes "
+		    "of quorum devices do not count until they are repeated in a new ring.",
 		    (unsigned long long) (late_ns / VQ_MS_NS));
 		vq->device_votes_expired = true;
 	}

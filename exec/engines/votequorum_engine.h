@@ -46,7 +46,7 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	uint64_t incarnation;		/* with this start of its daemon, */
 	bool leaving;			/* which has said that it is about to leave */
 	bool rival;			/* it went silent while its device voted */
-	uint64_t file_epoch;		/* of its stored voters if they come from its file, plus 1 */
+	uint64_t file_epoch;	/* of its stored voters if they come from its file, plus 1 */
 };
 
 struct vq_client {
@@ -67,7 +67,7 @@ struct vq_device {
 	bool master_wins;
 	bool answered;			/* it has polled since the ring began */
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
-	uint64_t mature_ns;		/* beside a rival its vote counts from then on; 0: not set */
+	uint64_t mature_ns;	/* beside a rival its vote counts from then on; 0: not set */
 };
 
 /* Messages that multicast() has not accepted yet. */
@@ -131,7 +131,8 @@ struct vq {
 	bool news;			/* clients and the log do not know that yet */
 	bool was_quorate;		/* as the log says */
 	uint32_t expected_told;		/* expected votes of the last event about them */
-	/* By the places in `ring`: the lease of a member that has parted ends then; 0: it has not. */
+	/* By the places in `ring`: the lease of a member that has parted ends then; 0: it has
+	 * not. */
 	uint64_t parted_ns[VQ_NODES_MAX];
 	uint64_t doubt_ns;		/* since when the leases do not suffice; 0: they do */
 	uint64_t grace_ns;		/* after a pause of this node, they may return until then */

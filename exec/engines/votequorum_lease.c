@@ -4,9 +4,9 @@
  * What this node may say now.  The rules give a ring quorum, but its members may be in another ring
  * by now.  So this node has quorum only while the members from which it has a lease would have it.
  *
- * When the leases end, all answers say "no quorum" at once.  The event about that makes programs stop
- * their work, so it waits in two cases in which the ring may well go on: for a moment after a pause of
- * this node, and while a quorum device has yet to decide between the sides.
+ * When the leases end, all answers say "no quorum" at once.  The event about that makes programs
+ * stop their work, so it waits in two cases in which the ring may well go on: for a moment after a
+ * pause of this node, and while a quorum device has yet to decide between the sides.
  */
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum_engine.h"
@@ -22,7 +22,8 @@ lease_ns(const struct vq *vq, size_t place)
 	    : until_ns;
 }
 
-/* What the others promise from now on is for the next ring, of which this node knows nothing yet. */
+/* What the others promise from now on is for the next ring, of which this node knows nothing
+ * yet. */
 void
 vq_lease_part(struct vq *vq, const struct cs_configuration *transitional)
 {
@@ -47,8 +48,8 @@ holds_at(const struct vq *vq, uint64_t at_ns, bool device)
 	return vq_holds(&vq->ring, out, device);
 }
 
-/* Until when the leases suffice.  A device may give its vote to any members that have left the ring,
- * so that vote needs the leases of all. */
+/* Until when the leases suffice.  A device may give its vote to any members that have left the
+ * ring, so that vote needs the leases of all. */
 static uint64_t
 until_find(const struct vq *vq, uint64_t now_ns)
 {

@@ -23,7 +23,8 @@
  *   PROPOSE_SET  u8 8, set
  *   RAISE        u8 9, u32 raised votes
  *
- * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time after.
+ * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time
+ * after.
  */
 #ifndef ENGINES_VOTEQUORUM_MESSAGE_H
 #define ENGINES_VOTEQUORUM_MESSAGE_H

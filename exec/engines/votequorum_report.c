@@ -161,8 +161,8 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 	if (vq->outdated)
 		return " The configuration of this node is outdated.";
 	if (lack == VQ_LACK_NOTHING)
-		return " Too few members have answered lately, so they may have gone on without this "
-		    "node.";
+		return " Too few members have answered lately, so they may have gone on without "
+		    "this node.";
 	if (lack == VQ_LACK_FREEDOM)
 		return " Quorum waits until absent nodes can no longer count on these members.";
 	if (lack == VQ_LACK_ALL_NODES && absent_votes == 0)
@@ -172,8 +172,8 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 	    && !vq_any_has(&vq->ring, VQ_INFO_WAITED)))
 		return " Quorum waits until all nodes have been present once (wait_for_all).";
 	if (lack == VQ_LACK_MEMORY)
-		return " A member has no stored votes, so absent nodes may know of a change that it "
-		    "has forgotten. If they are off, 'corosync-quorumtool -e' gives quorum.";
+		return " A member has no stored votes, so absent nodes may know of a change that "
+		    "it has forgotten. If they are off, 'corosync-quorumtool -e' gives quorum.";
 	if (lack == VQ_LACK_OLD_VOTES)
 		return " The new votes of the configuration do not count yet, because absent nodes "
 		    "may have quorum by the old ones. If they are off, delete them from the node "
@@ -243,8 +243,8 @@ vq_report_now(struct vq *vq)
 	if (result->lack == VQ_LACK_VOTES)
 		newcomers_find(vq, newcomers);
 	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
-	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s%s Members:%s.%s%s%s",
-	    quorate
+	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s%s "
+	    "Members:%s.%s%s%s", quorate
 	    ? "This node is within the primary component and will provide service."
 	    : "This node is within the non-primary component and will NOT provide any services.",
 	    result->total_votes, result->expected_votes, result->quorum_votes, remedy, newcomers,

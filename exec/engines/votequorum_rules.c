@@ -10,7 +10,7 @@ struct side {
 	const bool *out;		/* by the places of the members; NULL: all count */
 	bool device;			/* the device votes for them */
 	bool changes;			/* the question is whether they may change the voters */
-	uint32_t doubted;		/* if a set has these flags, forgetful members may be wrong */
+	uint32_t doubted;	/* if a set has these flags, forgetful members may be wrong */
 	const struct vq_voters *target;	/* NULL: there is none */
 };
 
@@ -244,7 +244,8 @@ static bool
 downscales(const struct side *side, const struct vq_voters *voters, const struct rest *rest)
 {
 	return (voters->flags & VQ_DOWNSCALES) != 0 && rest->have_left && rest->absent > 0
-	    && voters->expected_votes == 2 * rest->absent && rest->absent >= side->ring->least_votes;
+	    && voters->expected_votes == 2 * rest->absent
+	    && rest->absent >= side->ring->least_votes;
 }
 
 /* The side has as many votes as the rest.  At most one of the two may get true. */
@@ -320,7 +321,8 @@ file_common(const struct vq_ring *ring)
 		bool common = is_in_use(ring, &ring->file[i]);
 
 		for (size_t k = 0; k < ring->count; k++)
-			common &= ring->member[k].stale || ring->member[k].file == ring->file[i].file;
+			common &= ring->member[k].stale
+			    || ring->member[k].file == ring->file[i].file;
 		if (common)
 			return &ring->file[i];
 	}

@@ -19,9 +19,9 @@
  *
  * THE ADMINISTRATOR'S WORD.  When all files propose the same set, that is the ring's *target*.  A
  * ring with quorum in its target needs only to outweigh the older sets, and what the target has
- * deleted is off and weighs nothing.  If the old voters that are present have quorum in the target by
- * themselves, the same holds for nodes that all members have seen stop, and an even split is theirs.
- * Forcing quorum is the word that all absent nodes are off.
+ * deleted is off and weighs nothing.  If the old voters that are present have quorum in the target
+ * by themselves, the same holds for nodes that all members have seen stop, and an even split is
+ * theirs.  Forcing quorum is the word that all absent nodes are off.
  *
  * WHO COUNTS.  A member does not count while a node outside the ring may have a lease from it.  A
  * member that may have lost its disk may have forgotten a change that no file shows.  Where such
@@ -138,7 +138,8 @@ bool vq_record_is_newer(const struct vq_record *a, bool a_is_stored, const struc
 bool vq_voters_equal(const struct vq_voters *a, const struct vq_voters *b);
 /* The epoch of a forced change.  The upper half of an epoch counts these changes. */
 uint64_t vq_epoch_forced(uint64_t epoch);
-/* False: the proposal is not for the epoch after the current one, or another change is under way. */
+/* False: the proposal is not for the epoch after the current one, or another change is under
+ * way. */
 bool vq_next_set(struct vq_record *record, const struct vq_voters *next);
 /* Adds a member's file to those of the ring. */
 void vq_file_add(struct vq_ring *ring, const struct vq_voters *file);

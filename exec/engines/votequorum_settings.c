@@ -149,7 +149,8 @@ settings_read(struct vq *vq)
 int
 vq_settings_begin(struct vq *vq)
 {
-	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY, CS_KEY_OUTDATED };
+	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY,
+	    CS_KEY_OUTDATED };
 	uint64_t track_id;
 	int r = settings_read(vq);
 
@@ -233,7 +234,8 @@ key_changed(struct vq *vq, const char *key, struct vq_number number)
 {
 	const size_t len = strlen(NODE_PREFIX);
 	char *rest = NULL;
-	const size_t section = strncmp(key, NODE_PREFIX, len) == 0 ? strtoul(key + len, &rest, 10) : 0;
+	const size_t section = strncmp(key, NODE_PREFIX, len) == 0 ? strtoul(key + len, &rest, 10)
+	    : 0;
 
 	if (strcmp(key, vq_key_names[VQ_KEY_EXPECTED]) == 0)
 		vq->key_expected = number.value != 0 ? number.value : VQ_BACK_TO_FILE;

@@ -53,8 +53,8 @@ vq_kept(void *instance, const char *name, int error)
 
 	(void) name;
 	if (error < 0 && !disk->failed)
-		vq->ops->log(vq->host, LOG_WARNING, "Changes of votes wait, because this node cannot "
-		    "store them: %s", strerror(-error));
+		vq->ops->log(vq->host, LOG_WARNING, "Changes of votes wait, because this node "
+		    "cannot store them: %s", strerror(-error));
 	if (error == 0 && disk->failed)
 		vq->ops->log(vq->host, LOG_NOTICE, "This node can store changes of votes again.");
 	disk->writing = false;
@@ -106,7 +106,8 @@ void
 vq_restore(struct vq *vq)
 {
 	struct vq_disk *disk = &vq->disk;
-	const ssize_t len = vq->ops->kept_before(vq->host, FILE_NAME, disk->data, sizeof disk->data);
+	const ssize_t len = vq->ops->kept_before(vq->host, FILE_NAME, disk->data,
+	    sizeof disk->data);
 	struct vq_stored stored;
 
 	if (len == -ENOENT)

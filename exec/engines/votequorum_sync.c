@@ -44,7 +44,8 @@ static bool
 quorum_is_likely(const struct vq *vq, bool device)
 {
 	const uint32_t flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS
-	    | (device ? VQ_INFO_DEVICE_VOTES : 0) | (vq->device.master_wins ? VQ_INFO_MASTER_WINS : 0);
+	    | (device ? VQ_INFO_DEVICE_VOTES : 0)
+	    | (vq->device.master_wins ? VQ_INFO_MASTER_WINS : 0);
 	struct vq_ring ring = { .record = vq->ring.record, .ended = vq_nodes_ended(vq),
 	    .least_votes = vq->settings.least_votes };
 
@@ -63,14 +64,15 @@ static bool
 has_all_leases(const struct vq *vq, uint64_t now_ns)
 {
 	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present && vq->ops->lease_ns(vq->host, vq->node[i].node_id) <= now_ns)
+		if (vq->node[i].present && vq->ops->lease_ns(vq->host, vq->node[i].node_id)
+		    <= now_ns)
 			return false;
 	}
 	return true;
 }
 
-/* The ring would be safe without waiting, but it would lack quorum at first, and programs would stop
- * their work.  A ring that has no quorum anyway tells them at once. */
+/* The ring would be safe without waiting, but it would lack quorum at first, and programs would
+ * stop their work.  A ring that has no quorum anyway tells them at once. */
 static bool
 must_wait(struct vq *vq)
 {
@@ -111,7 +113,8 @@ all_are_heard(const struct vq *vq)
 	for (size_t i = 0; i < vq->node_count; i++) {
 		const struct vq_node *node = &vq->node[i];
 
-		if (node->present && !node->heard && !vq->ops->peer_is_done(vq->host, node->node_id))
+		if (node->present && !node->heard
+		    && !vq->ops->peer_is_done(vq->host, node->node_id))
 			return false;
 	}
 	return true;
@@ -228,7 +231,8 @@ vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *me
 	if (message->expected_votes > ring->raised_votes)
 		ring->raised_votes = message->expected_votes;
 	vq_file_add(ring, &message->file);
-	node->file_epoch = remembers && current->file == message->file.file ? current->epoch + 1 : 0;
+	node->file_epoch = remembers && current->file == message->file.file ? current->epoch + 1
+	    : 0;
 	for (size_t i = 0; i < ring->count; i++) {
 		if (ring->member[i].node_id != node->node_id)
 			continue;
@@ -237,8 +241,8 @@ vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *me
 	}
 }
 
-/* A file is stale if its node has used it for voters that others have replaced since.  Forced voters
- * were agreed upon with no other node, so they make no file stale. */
+/* A file is stale if its node has used it for voters that others have replaced since.  Forced
+ * voters were agreed upon with no other node, so they make no file stale. */
 static void
 stale_find(struct vq *vq)
 {

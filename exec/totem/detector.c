@@ -2,10 +2,10 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The failure detector.  A member shows that it lives and hears us by a *confirmation*: the token
- * that we passed on comes back, or the member answers a probe.  The token of an idle ring goes round
- * twice in each heartbeat_ns, so a sound ring needs no other frames.  When the token is overdue,
- * each member probes all others.  So all of them know within the same time who is left, however
- * many have failed, and whichever direction of a path is cut.
+ * that we passed on comes back, or the member answers a probe.  The token of an idle ring goes
+ * round twice in each heartbeat_ns, so a sound ring needs no other frames.  When the token is
+ * overdue, each member probes all others.  So all of them know within the same time who is left,
+ * however many have failed, and whichever direction of a path is cut.
  *
  *   no confirmation for silence_ns The member is suspected.  It gets probe_count more probes, one
  *                                  each probe_ns, and is then given up.

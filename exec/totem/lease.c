@@ -66,8 +66,8 @@ lease_ask(struct totem *t, uint32_t slot)
 	return lease->asked_ns;
 }
 
-/* After a lease has ended, the member may have had quorum without us.  Then it promises something for
- * the next ring, but our host still decides for the old one. */
+/* After a lease has ended, the member may have had quorum without us.  Then it promises something
+ * for the next ring, but our host still decides for the old one. */
 static void
 renew(const struct totem *t, struct lease *lease, uint64_t from_ns)
 {

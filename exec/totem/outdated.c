@@ -6,8 +6,8 @@
  * version is lower than that of a member, unless its ring weighs more than ours.  Then that ring is
  * the one that runs, and we are the newcomers who got the new file first.
  *
- * A node that is refused hears no other node, so it stays alone.  That ends when its version changes,
- * or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
+ * A node that is refused hears no other node, so it stays alone.  That ends when its version
+ * changes, or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
  */
 #include "exec/totem/internal.h"
 

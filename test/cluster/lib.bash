@@ -237,7 +237,7 @@ node_new()		# I
 	local i=$1
 	namespace_new || skip_all "network namespaces are not permitted"
 	ns[i]=$holder
-	gone[i]= large_dropped[i]=
+	gone[i]= rejects[i]= large_dropped[i]=
 	in_switch ip link add "sw$i" type veth peer name eth0 netns "${ns[i]}" ||
 		skip_all "no veth devices"
 	in_switch ip link set "sw$i" master br0 up
@@ -255,8 +255,8 @@ node_new()		# I
 
 # --- faults in the network -----------------------------------------------------------------------
 
-# Sets the receive rules of a node from gone[], large_dropped[], loss_permille, icmp_filtered and
-# frames_dropped.
+# Sets the receive rules of a node from gone[], rejects[], large_dropped[], loss_permille,
+# icmp_filtered and frames_dropped.
 rules_apply()		# I
 {
 	local i=$1 peer
@@ -268,6 +268,7 @@ rules_apply()		# I
 			echo "ip saddr 10.77.0.$peer drop"
 			echo "ip6 saddr fd77::$peer drop"
 		done
+		[ -z "${rejects[i]}" ] || echo "udp dport 5405 reject"
 		if [ -n "$icmp_filtered" ]; then
 			echo "icmp type destination-unreachable drop"
 			echo "icmpv6 type destination-unreachable drop"
@@ -319,10 +320,13 @@ heal()
 {
 	local i
 	for ((i = 1; i <= node_count; i++)); do
-		gone[i]=
+		gone[i]= rejects[i]=
 	done
 	rules_apply_all
 }
+
+# The firewall of node I answers frames with "port unreachable".
+port_reject() { rejects[$1]=yes; rules_apply "$1"; }
 
 # large_drop I BYTES: node I no longer receives datagrams larger than BYTES, as on a path with a
 # smaller MTU than expected.  An empty BYTES ends this.
@@ -350,7 +354,8 @@ transport_name()
 }
 
 # conf_write I: writes the configuration of a node.  It uses the variables transport, cluster_name,
-# family, totem_extra, system_extra and conf_extra (whole sections).
+# family, listed (the nodes; default: all), totem_extra,
+# system_extra and conf_extra (whole sections).
 conf_write()
 {
 	local i=$1 k
@@ -362,7 +367,7 @@ conf_write()
 		printf '%s' "${totem_extra-}"
 		echo "}"
 		echo "nodelist {"
-		for ((k = 1; k <= node_count; k++)); do
+		for k in ${listed-$(seq "$node_count")}; do
 			echo "	node {"
 			echo "		ring0_addr: $(address "$k")"
 			echo "		nodeid: $k"

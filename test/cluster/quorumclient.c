@@ -11,6 +11,8 @@
  *					one of a new ring comes before the quorum event of that ring
  *					can be read.
  *	quorumclient listen		the same, but send nothing
+ *	quorumclient ask		ask for quorum all the time, and print each new answer:
+ *					    MS answer 0|1 MS_OF_THE_LAST_YES
  *	quorumclient device NAME MS	be a quorum device that votes MS after each new ring
  *	quorumclient calls		try all calls of libvotequorum on a ring of three nodes
  */
@@ -155,6 +157,25 @@ watch(void)
 		/* The group first, so that a quorum event which is late would be found. */
 		must("cpg_dispatch", cpg_dispatch(cpg, CS_DISPATCH_ALL));
 		must("quorum_dispatch", quorum_dispatch(quorum, CS_DISPATCH_ALL));
+	}
+}
+
+/* The time of a yes is taken after the answer, so it is never too early. */
+__attribute__((noreturn)) static void
+ask(void)
+{
+	double yes_ms = 0;
+	uint32_t type;
+	int before = -1, quorate;
+
+	must("quorum_initialize", quorum_initialize(&quorum, NULL, &type));
+	for (;; (void) usleep(500)) {
+		must("quorum_getquorate", quorum_getquorate(quorum, &quorate));
+		yes_ms = quorate != 0 ? now_ms() : yes_ms;
+		if (quorate != before)
+			(void) printf("%.3f answer %d %.3f\n", now_ms(), quorate, yes_ms);
+		(void) fflush(stdout);
+		before = quorate;
 	}
 }
 
@@ -326,7 +347,8 @@ calls_device(votequorum_handle_t handle)
 
 	memset(name, 'n', sizeof name - 1);
 	name[sizeof name - 1] = '\0';
-	CHECK(votequorum_qdevice_register(handle, "d"), CS_ERR_ACCESS);
+	CHECK(votequorum_qdevice_register(handle, "d"), CS_OK);
+	CHECK(votequorum_qdevice_unregister(handle, "d"), CS_OK);
 	CHECK(votequorum_qdevice_register(handle, NULL), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_register(handle, ""), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_qdevice_register(handle, name), CS_ERR_INVALID_PARAM);
@@ -383,10 +405,12 @@ main(int argc, char **argv)
 	sends = argc == 2 && strcmp(argv[1], "watch") == 0;
 	if (sends || (argc == 2 && strcmp(argv[1], "listen") == 0))
 		watch();
+	if (argc == 2 && strcmp(argv[1], "ask") == 0)
+		ask();
 	if (argc == 2 && strcmp(argv[1], "calls") == 0)
 		return calls();
 	if (argc == 4 && strcmp(argv[1], "device") == 0)
 		device(argv[2], argv[3]);
-	(void) fprintf(stderr, "usage: quorumclient watch|listen|calls|device NAME MS\n");
+	(void) fprintf(stderr, "usage: quorumclient watch|listen|ask|calls|device NAME MS\n");
 	return 2;
 }

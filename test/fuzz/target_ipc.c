@@ -440,10 +440,20 @@ host_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
 	return -ENOENT;
 }
 
+static int
+host_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_track_id)
+{
+	(void) host;
+	(void) key;
+	*ret_track_id = events;
+	return 0;
+}
+
 static const struct cs_store_ops *
 host_store(struct cs_host *host)
 {
-	static const struct cs_store_ops store = { .size = sizeof store, .get = host_get };
+	static const struct cs_store_ops store = { .size = sizeof store, .get = host_get,
+		.track = host_track };
 
 	(void) host;
 	return &store;

@@ -5,13 +5,8 @@
  * quality of service of failure detectors", 2002).  The detection time T_D is the time from a crash
  * until a survivor gets a configuration without the dead node.  A mistake is a membership change
  * without a fault; T_MR is the time between two mistakes, and T_M is the duration of one.  Rings of
- * production cores run on virtual time in several surroundings, with our detector and, for
- * comparison, with nothing but a token timeout.
- *
- * The plain token timeout is the same core without its detector.  There are no heartbeats, and the
- * core looks for silent members only when it sends these.  Refused ports are not reported to it.
- * After the loss of a token it waits 1.2 token timeouts for members that do not join, as usual in
- * such rings.  The checkers of V1 to V14 are active all the time.
+ * production cores run on virtual time in several surroundings.  The checkers of V1 to V14 are
+ * active all the time.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -25,8 +20,6 @@
 #define TICK_NS			MS_NS		/* resolution of the measured times */
 #define MINUTE_NS		(60 * SEC_NS)
 #define HOUR_NS			(60 * MINUTE_NS)
-#define DAY_NS			(24 * HOUR_NS)
-#define GATHER_EXTRA_NS		(152 * MS_NS)	/* GATHER waits so much longer than silence_ns */
 #define LOAD_GAP_NS		(5 * MS_NS)	/* time between two messages of the cluster */
 /* time for one datagram on a machine with other work */
 #define LOAD_COST_NS		(200 * US_NS)
@@ -40,14 +33,6 @@ static const char usage[] =
     "       detect --check [--silence MS] [--minutes M] [--crashes C] [--seed S]\n";
 
 enum crash { CRASH_KILLED, CRASH_SILENT, CRASH_FROZEN, CRASH_COUNT };
-
-struct detector {
-	const char *name;
-	bool plain;
-	uint64_t silence_ns;	/* without `plain` */
-	/* with `plain`; 0: the default, 3000 ms and 650 ms for each node above two */
-	uint64_t token_ns;
-};
 
 struct place {
 	const char *name;
@@ -93,16 +78,7 @@ struct world {
 	struct watch watch[TOTEM_NODES_MAX];
 };
 
-static const struct detector detectors[] = {
-	{ .name = "ours, silence 300 ms", .silence_ns = 300 * MS_NS },
-	{ .name = "ours, silence 700 ms (default)", .silence_ns = 700 * MS_NS },
-	{ .name = "ours, silence 1500 ms", .silence_ns = 1500 * MS_NS },
-	{ .name = "token 250 ms", .plain = true, .token_ns = 250 * MS_NS },
-	{ .name = "token 500 ms", .plain = true, .token_ns = 500 * MS_NS },
-	{ .name = "token 1000 ms", .plain = true, .token_ns = 1000 * MS_NS },
-	{ .name = "token 3000 ms", .plain = true, .token_ns = 3000 * MS_NS },
-	{ .name = "token 3000 ms + 650 ms a node", .plain = true },
-};
+static const uint64_t silences_ms[] = { 200, 700, 3000 };
 
 static const struct place places[PLACE_COUNT] = {
 	{ .name = "calm" },
@@ -115,29 +91,14 @@ static const struct place places[PLACE_COUNT] = {
 };
 
 static struct totem_timing
-detector_timing(const struct detector *detector, uint32_t nodes)
+detector_timing(uint64_t silence_ns, uint32_t nodes)
 {
 	struct totem_timing t = totem_timing_default(nodes);
 
-	if (!detector->plain) {
-		t.silence_ns = detector->silence_ns;
-		t.heartbeat_ns = totem_heartbeat_default(t.silence_ns);
-		return t;
-	}
-	if (detector->token_ns != 0)
-		t.token_ns = detector->token_ns;
-	t.token_retransmit_ns = t.token_ns * 10 / 42;
-	t.hold_ns = t.token_retransmit_ns * 8 / 10 - 10 * MS_NS;
-	t.consensus_ns = t.token_ns * 12 / 10;
-	t.heartbeat_ns = DAY_NS;
-	t.probe_ns = MS_NS;
-	t.probe_count = 1;
-	/* GATHER waits for about silence_ns.  The value must not be below the token timeout,
-	 * because the core also uses it to notice that its own process was stopped, and then
-	 * gathers. */
-	t.silence_ns = t.consensus_ns - GATHER_EXTRA_NS;
-	if (t.silence_ns < t.token_ns)
-		t.silence_ns = t.token_ns;
+	t.silence_ns = silence_ns;
+	t.heartbeat_ns = totem_heartbeat_default(silence_ns);
+	if (t.probe_ns > silence_ns / 20)
+		t.probe_ns = silence_ns / 20;
 	return t;
 }
 
@@ -251,7 +212,7 @@ world_settle(struct world *w)
 }
 
 static struct world *
-world_new(const struct detector *detector, const struct place *place, uint32_t nodes, uint64_t seed)
+world_new(uint64_t silence_ns, const struct place *place, uint32_t nodes, uint64_t seed)
 {
 	struct world *w = util_alloc(sizeof *w);
 	struct sim *sim = sim_new(&(struct sim_options) {
@@ -262,8 +223,8 @@ world_new(const struct detector *detector, const struct place *place, uint32_t n
 	w->place = place;
 	w->prng.state = seed ^ UINT64_C(0x5851f42d4c957f2d);
 	w->paused = NONE;
-	sim->timing = detector_timing(detector, nodes);
-	sim->icmp_filtered = detector->plain;
+	sim->timing = detector_timing(silence_ns, nodes);
+	sim->icmp_filtered = false;
 	sim->network.loss = place->loss_ppm;
 	sim->network.jitter_ns += place->jitter_ns;
 	sim->usual = sim->network;
@@ -409,10 +370,10 @@ crash_try(struct world *w, struct score *score, enum crash crash)
 }
 
 static void
-measure(const struct detector *detector, const struct place *place, uint32_t nodes,
+measure(uint64_t silence_ns, const struct place *place, uint32_t nodes,
     const struct effort *effort, struct score *score, uint32_t place_index)
 {
-	struct world *w = world_new(detector, place, nodes, effort->seed);
+	struct world *w = world_new(silence_ns, place, nodes, effort->seed);
 
 	cs_assert(place_index < PLACE_MAX);
 	(void) world_settle(w);
@@ -449,10 +410,10 @@ score_sum(const struct score *score)
 static void
 table_head(void)
 {
-	(void) printf("| N | detector | killed | silent host | frozen | any, loss 10 %% |");
+	(void) printf("| N | silence_timeout | killed | silent host | frozen | any, loss 10 %% |");
 	for (uint32_t i = 0; i < PLACE_COUNT; i++)
 		(void) printf(" %s |", places[i].name);
-	(void) printf(" T_MR | T_M | excl. | unn. |\n|--:|---|--:|--:|--:|--:|");
+	(void) printf(" T_MR | T_M | excl. | unn. |\n|--:|--:|--:|--:|--:|--:|");
 	for (uint32_t i = 0; i < PLACE_COUNT; i++)
 		(void) printf("--:|");
 	(void) printf("--:|--:|--:|--:|\n");
@@ -466,11 +427,11 @@ table_time(struct samples *time)
 }
 
 static void
-table_row(const struct detector *detector, uint32_t nodes, struct score *score)
+table_row(uint64_t silence_ns, uint32_t nodes, struct score *score)
 {
 	struct mistakes sum = score_sum(score);
 
-	(void) printf("| %" PRIu32 " | %s |", nodes, detector->name);
+	(void) printf("| %" PRIu32 " | %" PRIu64 " |", nodes, silence_ns / MS_NS);
 	for (int crash = 0; crash < CRASH_COUNT; crash++)
 		table_time(&score->time[crash]);
 	table_time(&score->harsh);
@@ -508,11 +469,11 @@ table(const struct effort *asked, uint32_t only_nodes)
 
 		if (only_nodes != 0 && sizes[n].nodes != only_nodes)
 			continue;
-		for (size_t d = 0; d < sizeof detectors / sizeof *detectors; d++) {
+		for (size_t d = 0; d < sizeof silences_ms / sizeof *silences_ms; d++) {
 			for (uint32_t p = 0; p < PLACE_COUNT; p++)
-				measure(&detectors[d], &places[p], sizes[n].nodes, &effort,
+				measure(silences_ms[d] * MS_NS, &places[p], sizes[n].nodes, &effort,
 				    &score, p);
-			table_row(&detectors[d], sizes[n].nodes, &score);
+			table_row(silences_ms[d] * MS_NS, sizes[n].nodes, &score);
 			score_done(&score);
 		}
 	}
@@ -526,65 +487,32 @@ expect(bool holds, const char *what, uint64_t value, uint64_t bound)
 	return holds ? 0 : 1;
 }
 
-/* Checks the comparison itself: a plain token timeout must take its known time, and must make
- * mistakes when pauses are longer than it. */
-static int
-check_plain(const struct effort *effort, struct score *plain)
-{
-	static const struct detector hasty = { .plain = true, .token_ns = 250 * MS_NS };
-	static const struct place rough = { .name = "pauses 400 ms", .pause_ns = 400 * MS_NS };
-	struct score score = { 0 };
-	int failures = 0;
-
-	measure(&hasty, &rough, 3, &(struct effort) { .seed = effort->seed, .minutes = 1 }, &score,
-	    0);
-	failures += expect(score.mistakes[0].count > 0,
-	    "a token timeout makes mistakes during long pauses", score.mistakes[0].count, 1);
-	score_done(&score);
-	for (int crash = 0; crash < CRASH_COUNT; crash++) {
-		uint64_t median_ms = samples_at(&plain->time[crash], 50) / MS_NS;
-
-		failures += expect(median_ms >= 1700 && median_ms <= 2400,
-		    "a token timeout of 1000 ms takes about 2200 ms", median_ms, 2200);
-	}
-	return failures;
-}
-
+/* The limits are those of the default setting. */
 static int
 check(const struct effort *effort, uint64_t silence_ns)
 {
-	static const char *const kind[] = {
-		"a killed daemon is detected sooner", "a silent host is detected sooner",
-		"a frozen daemon is detected sooner",
-	};
+	static const uint64_t median_ms[CRASH_COUNT] = { 150, 850, 850 };
+	static const uint64_t most_ms[CRASH_COUNT] = { 400, 1100, 1100 };
 	/* index of places[]: loss, long pauses, jitter */
 	static const uint32_t rough[] = { 1, 4, 5 };
-	struct detector ours = { .name = "ours", .silence_ns = silence_ns };
-	struct score score[2] = { { .unnoticed = 0 }, { .unnoticed = 0 } };
-	uint64_t mistakes[2];
+	struct score score = { .unnoticed = 0 };
 	int failures = 0;
 
-	for (size_t i = 0; i < sizeof rough / sizeof *rough; i++) {
-		measure(&ours, &places[rough[i]], 5, effort, &score[0], rough[i]);
-		measure(&detectors[5], &places[rough[i]], 5, effort, &score[1], rough[i]);
-	}
-	failures += check_plain(effort, &score[1]);
+	for (size_t i = 0; i < sizeof rough / sizeof *rough; i++)
+		measure(silence_ns, &places[rough[i]], 5, effort, &score, rough[i]);
 	for (int crash = 0; crash < CRASH_COUNT; crash++) {
-		struct samples *a = &score[0].time[crash], *b = &score[1].time[crash];
+		struct samples *time = &score.time[crash];
 
-		failures += expect(a->count == 12 * effort->crashes,
-		    "all survivors noticed the crash", a->count, 12 * effort->crashes);
-		failures += expect(samples_at(a, 50) < samples_at(b, 50), kind[crash],
-		    samples_at(a, 50) / MS_NS, samples_at(b, 50) / MS_NS);
-		failures += expect(samples_at(a, 100) < samples_at(b, 1), kind[crash],
-		    samples_at(a, 100) / MS_NS, samples_at(b, 1) / MS_NS);
+		failures += expect(time->count == 12 * effort->crashes,
+		    "all survivors noticed the crash", time->count, 12 * effort->crashes);
+		failures += expect(samples_at(time, 50) <= median_ms[crash] * MS_NS,
+		    "half of them in time", samples_at(time, 50) / MS_NS, median_ms[crash]);
+		failures += expect(samples_at(time, 100) <= most_ms[crash] * MS_NS,
+		    "the last one in time", samples_at(time, 100) / MS_NS, most_ms[crash]);
 	}
-	for (int i = 0; i < 2; i++)
-		mistakes[i] = score_sum(&score[i]).count;
-	failures += expect(mistakes[0] <= mistakes[1],
-	    "not more mistakes than with a token timeout", mistakes[0], mistakes[1]);
-	score_done(&score[0]);
-	score_done(&score[1]);
+	failures += expect(score_sum(&score).count == 0, "there was no mistake",
+	    score_sum(&score).count, 0);
+	score_done(&score);
 	return failures == 0 ? 0 : 1;
 }
 

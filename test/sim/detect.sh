@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
-# Checks that our failure detector is faster than a token timeout of 1000 ms and makes no more
-# mistakes.  A detector that is too slow or too hasty must fail, or the comparison proves nothing.
+# Checks that the failure detector is in time and makes no mistakes.  A detector that is too slow or
+# too hasty must fail, or the check proves nothing.
 set -u
 detect=${SIM_DETECT:-test/sim/detect}
 "$detect" --check || exit 1

@@ -132,9 +132,8 @@ START_TEST(start_is_quick)
 }
 END_TEST
 
-/* A daemon is killed without last words, and its host still answers.  The others need 100 ms if the
- * last heartbeats have just been sent, since only the next ones find the closed port.  They may be
- * late by 2 ms.  Under load the limit is 100 ms. */
+/* A daemon is killed without last words, and its host still answers.  A firewall could send the
+ * same reports, so the others wait until a node that lives would have probed them. */
 START_TEST(crash_is_noticed)
 {
 	struct sim *sim = world(3, 1, 2);
@@ -142,7 +141,7 @@ START_TEST(crash_is_noticed)
 	host_kill(sim, &sim->host[_i % 3]);
 	if (_i >= 3)
 		load_all(sim, 30, 2000);
-	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), (_i < 3 ? 102 : 100) * MS_NS);
+	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), 150 * MS_NS);
 	all_is_well(sim);
 }
 END_TEST
@@ -665,7 +664,7 @@ START_TEST(no_ring_of_a_few)
 		{ "leaves", host_leave, 20 * MS_NS },
 		{ "is back", one_is_back, 65 * MS_NS },
 		{ "thaws", one_thaws, 50 * MS_NS },
-		{ "dies", host_kill, 125 * MS_NS },
+		{ "dies", host_kill, 150 * MS_NS },
 	};
 
 	for (uint64_t seed = 1; seed <= 200; seed++) {

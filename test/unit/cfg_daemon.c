@@ -207,11 +207,21 @@ host_store_set(struct cs_host *host, const struct cs_conn *client, const char *k
 	return 0;
 }
 
+static int
+host_store_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_track_id)
+{
+	(void) host;
+	(void) key;
+	(void) events;
+	*ret_track_id = 1;
+	return 0;
+}
+
 static const struct cs_store_ops *
 host_store(struct cs_host *host)
 {
 	static const struct cs_store_ops store = { .size = sizeof store, .get = host_store_get,
-		.set = host_store_set };
+		.set = host_store_set, .track = host_store_track };
 
 	(void) host;
 	return &store;

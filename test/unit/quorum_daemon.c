@@ -58,11 +58,13 @@ host_private_set(struct cs_conn *conn, void *value)
 	ipc_conn_private_set((struct ipc_conn *) conn, value);
 }
 
+static bool is_active;
+
 static bool
 host_is_active(const struct cs_host *host)
 {
 	(void) host;
-	return false;
+	return is_active;
 }
 
 static const struct cs_quorum *
@@ -115,8 +117,10 @@ on_step(int32_t fd, int32_t events, void *data)
 		.size = sizeof host->quorum, .provider = step.has_provider ? "test" : NULL,
 		.quorate = step.quorate, .total_votes = step.total_votes,
 	};
+	is_active = false;
 	if (step.ring_seq != 0)
 		ring_change(host, &step);
+	is_active = !step.aborted;
 	if (!step.aborted)
 		cs_engine_descriptor.quorum(host->instance, &host->quorum);
 	(void) !write(host->answer_fd, "+", 1);

@@ -502,7 +502,7 @@ START_TEST(timing_by_default)
 }
 END_TEST
 
-/* A pause that the detector allows must end before the token counts as lost, wherever it rested. */
+/* Each pause up to the token time is survived, and the verdict comes soon after it. */
 START_TEST(timing_of_long_tokens)
 {
 	for (uint64_t token_ms = 3000; token_ms <= 3600000; token_ms += token_ms / 3) {
@@ -512,10 +512,9 @@ START_TEST(timing_of_long_tokens)
 		(void) snprintf(keys, sizeof keys, "token: %llu", (unsigned long long) token_ms);
 		read_totem(keys);
 		ck_assert_uint_eq(reports.count, 0);
-		ck_assert_uint_eq(t->silence_ns / MS_NS, 700 + token_ms - 3000);
-		ck_assert_uint_eq(t->hold_ns / MS_NS, 561);
-		ck_assert_uint_lt(t->silence_ns + t->probe_ns * t->probe_count + t->hold_ns,
-		    t->token_ns);
+		ck_assert_uint_eq(t->silence_ns, token_ms * MS_NS + t->heartbeat_ns);
+		ck_assert_uint_le(totem_verdict_ns(t), (token_ms + 250) * MS_NS);
+		ck_assert(t->ignores_closed_port);
 	}
 }
 END_TEST
@@ -543,16 +542,10 @@ START_TEST(timing_checked)
 	read_config("totem {\nversion: 2\n}\n" LIST "logging {\nto_logfile: yes\n}\n");
 	expect(CONFIG_ERROR, "t.conf:15: logging.logfile is missing");
 	read_totem("silence_timeout: 5000");
-	expect(CONFIG_NOTE, "but token is 3000 ms and comes first");
-	/* If the detector is too slow for the token, it becomes faster where possible, but never
-	 * slower. */
-	read_totem("probe_count: 100");
-	expect(CONFIG_NOTE, "the failure detector needs 3200 ms");
-	read_totem("silence_timeout: 2900");
-	expect(CONFIG_NOTE, "the failure detector needs 3050 ms");
-	read_totem("token: 600");
-	ck_assert_uint_eq(config.timing.silence_ns, 300 * MS_NS);
-	ck_assert_uint_eq(config.timing.probe_ns, 20 * MS_NS);
+	ck_assert_uint_eq(reports.count, 0);
+	ck_assert_uint_eq(config.timing.silence_ns, 5000 * MS_NS);
+	read_totem("silence_timeout: 200");
+	ck_assert_uint_eq(totem_verdict_ns(&config.timing), 260 * MS_NS);
 	/* With a short silence timeout, the number of heartbeats before it stays the same. */
 	read_totem("silence_timeout: 300");
 	ck_assert_uint_eq(reports.count, 0);

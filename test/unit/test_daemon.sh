@@ -162,7 +162,7 @@ stock_says() {
 		}
 	done <"$dir/says"
 	grep -v -e ': nodelist: the daemon would wait on this machine' -e '^corosync: the daemon ' \
-		"$dir/out" >"$dir/reports"
+		-e '^corosync: A node may be silent for ' "$dir/out" >"$dir/reports"
 	! grep -v -E '^(note|warning|error): [^ ]*:[0-9]+: ' "$dir/reports"
 }
 for stock in "$top"/test/unit/stock/*.conf; do

@@ -260,8 +260,8 @@ check "--shutdown: the daemon ends" wait_for gone
 check "--shutdown: the log names the process" grep -q "Node was shut down by process " "$dir/log"
 export COROSYNC_MAIN_CONFIG_FILE="$dir/conf"
 check "corosync-fplay finds the record where the configuration file says" run 0 corosync-fplay
-check "the timers have their names" grep -q "The timer for heartbeat expired" "$dir/out"
-check "no member was probed" eval '! grep -q "The timer for probe expired" "$dir/out"'
+check "the timers have their names" grep -q "The timer for failure detection expired" "$dir/out"
+check "no ring was being formed" eval '! grep -q "The timer for commit limit expired" "$dir/out"'
 
 echo "$count checks, $failed failed"
 [ "$failed" = 0 ]

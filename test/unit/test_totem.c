@@ -663,7 +663,8 @@ START_TEST(lone_sender_waits_for_no_rotation)
 }
 END_TEST
 
-/* An idle token makes a few rotations, so that all messages become safe, and then rests. */
+/* An idle token makes a few rotations, so that all messages become safe, and then rests.  It goes
+ * round twice in each heartbeat interval, because its return confirms the members. */
 START_TEST(idle_token_rests)
 {
 	uint64_t tokens;
@@ -671,11 +672,12 @@ START_TEST(idle_token_rests)
 	keeper_setup();
 	run_until(clock_ns + 10 * MS_NS);
 	tokens = totem_stats(pair[0])->token_tx;
-	run_until(clock_ns + 100 * MS_NS);
+	run_until(clock_ns + 30 * MS_NS);
 	ck_assert_uint_eq(totem_stats(pair[0])->token_tx, tokens);
 	run_until(clock_ns + 2 * SEC_NS);
 	ck_assert_uint_gt(totem_stats(pair[0])->token_tx, tokens);
-	ck_assert_uint_le(totem_stats(pair[0])->token_tx, tokens + 6);
+	ck_assert_uint_le(totem_stats(pair[0])->token_tx, tokens + 42);
+	ck_assert_uint_eq(totem_stats(pair[0])->heartbeat_tx, 0);
 	ck_assert_int_eq(totem_state(pair[0]), TOTEM_OPERATIONAL);
 	pair_teardown();
 }

@@ -21,7 +21,7 @@ struct view {
 	struct vq_voters next;
 };
 
-/* `nodes`: digits are node ids.  `text`: "KEY=NUMBER" for keys below "quorum.", "tie=TEXT". */
+/* `nodes`: digits are node ids.  `text`: "KEY=DIGIT" for keys below "quorum.", "tie=TEXT". */
 static void
 file_read(struct view *v, const char *nodes, const char *text)
 {
@@ -32,11 +32,12 @@ file_read(struct view *v, const char *nodes, const char *text)
 	for (; *nodes != '\0'; nodes++)
 		keys.node[keys.node_count++].node_id = (uint32_t) (*nodes - '0');
 	for (size_t i = 0; i < VQ_KEY_COUNT; i++) {
-		const int len = snprintf(name, sizeof name, "%s=", strchr(vq_key_names[i], '.') + 1);
+		const int len = snprintf(name, sizeof name, "%s=",
+		    strchr(vq_key_names[i], '.') + 1);
 		const char *at = strstr(text, name);
 
 		if (at != NULL && (at == text || at[-1] == ' '))
-			keys.number[i] = (struct vq_number) { true, (uint32_t) atoi(at + len) };
+			keys.number[i] = (struct vq_number) { true, (uint32_t) (at[len] - '0') };
 	}
 	if (tie != NULL) {
 		keys.number[VQ_KEY_TIE_BREAKER] = (struct vq_number) { true, 1 };
@@ -78,7 +79,8 @@ ring_of(struct view *v, const char *text)
 			    : *text == '!' ? VQ_INFO_BOUND : *text == 'd' ? VQ_INFO_DEVICE_VOTES
 			    : VQ_INFO_MASTER_WINS;
 		} else {
-			ring->member[ring->count++] = (struct vq_member) { .votes = 1, .flags = flags,
+			ring->member[ring->count++] = (struct vq_member) { .votes = 1,
+			    .flags = flags,
 			    .node_id = (uint32_t) (*text - '0'), .file = v->settings.file.file };
 			flags = usual;
 		}
@@ -386,7 +388,8 @@ START_TEST(forced_without_device)
 }
 END_TEST
 
-/* The absent and the new nodes may have quorum by the longer list.  Only a command overrules that. */
+/* The absent and the new nodes may have quorum by the longer list.  Only a command overrules
+ * that. */
 START_TEST(longer_node_list)
 {
 	struct view v = view_new("123", "");
@@ -463,7 +466,9 @@ ring_settle(struct model *m, unsigned int ring)
 			continue;
 		if (at == members || vq_record_is_newer(&m->record[i], true, best, true))
 			*best = m->record[i];
-		at += sprintf(at, "%s%u", m->waited[i] ? "" : ".", i + 1);
+		if (!m->waited[i])
+			*at++ = '.';
+		*at++ = (char) ('1' + i);
 	}
 	if (at == members)
 		return false;
@@ -506,8 +511,8 @@ START_TEST(never_two_partitions_with_quorum)
 	char nodes[] = "1234567", text[80];
 
 	nodes[count] = '\0';
-	(void) snprintf(text, sizeof text, "last_man_standing=%d wait_for_all=%d %s", shrinks, waits,
-	    ties[prng_below(&m.prng, 3)]);
+	(void) snprintf(text, sizeof text, "last_man_standing=%d wait_for_all=%d %s", shrinks,
+	    waits, ties[prng_below(&m.prng, 3)]);
 	m.view = view_new(nodes, text);
 	for (unsigned int i = 0; i < MODEL_NODES; i++)
 		m.record[i] = m.view.ring.record;

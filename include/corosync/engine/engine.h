@@ -121,12 +121,13 @@ struct cs_quorum {
 	bool quorate;			/* true when there is no provider */
 	struct cs_ring_id ring;		/* for which this was decided */
 	uint32_t expected_votes, total_votes, quorum_votes;	/* 0: the provider has no votes */
-	/* From this time of now_ns() on, the node is not sure of its quorum; 0: there is no limit.  A
-	 * provider moves it forward without a call of the hook quorum(). */
+	/* From this time of now_ns() on, the node is not sure of its quorum; 0: there is no limit.
+	 * A provider moves it forward without a call of the hook quorum(). */
 	uint64_t until_ns;
 };
 
-/* While the other nodes keep this one out because of its file: the config_version that they have. */
+/* While the other nodes keep this one out because of its file: the config_version that they
+ * have. */
 #define CS_KEY_OUTDATED		"runtime.config.newer_version"
 
 #define CS_ENGINE_KEEP_MAX	4096u	/* bytes of keep() */
@@ -240,8 +241,8 @@ struct cs_host_ops {
 	/* ---- edition 3: for an engine that decides about quorum ---- */
 
 	/* Until when that member has promised to take part in no quorum without this node.
-	 * UINT64_MAX for this node.  After a change of the ring, the leases from former members last
-	 * until the activation at most. */
+	 * UINT64_MAX for this node.  After a change of the ring, the leases from former members
+	 * last until the activation at most. */
 	uint64_t (*lease_ns)(const struct cs_host *host, uint32_t node_id);
 	/* Until when this node has promised the same to nodes outside the newest ring. */
 	uint64_t (*promised_ns)(const struct cs_host *host);

@@ -135,7 +135,7 @@ struct cpg_node {
 	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
 	uint32_t members;		/* of the newest ring; one bit for each host */
-	uint32_t told_members;		/* of the ring for which it tells its programs about quorum */
+	uint32_t told_members;	/* of the ring for which it tells its programs about quorum */
 	uint64_t engines_ns;		/* when a timer of an engine wakes the daemon */
 };
 
@@ -396,7 +396,8 @@ enum cpg_count {
 	CPG_COUNT_UNKNOWN, CPG_COUNT_ROUNDS, CPG_COUNT_MERGED, CPG_COUNT_OVERDRAWN,
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
-	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST, CPG_COUNT_EXCUSED,
+	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
+	CPG_COUNT_EXCUSED,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");

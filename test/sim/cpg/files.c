@@ -34,13 +34,14 @@ static void
 common_write(const struct sim *sim, uint32_t number, char text[FILES_TEXT_BYTES])
 {
 	const struct files *files = &cpg_of(sim)->files;
+	size_t len = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		if (files->file[number].nodes >> i & 1)
-			text += sprintf(text, "nodelist.node:%" PRIu32 ".nodeid %" PRIu32 "\n",
-			    sim->host[i].node_id, sim->host[i].node_id);
-	(void) sprintf(text, "totem.cluster_name %" PRIu32 "\ntotem.config_version %" PRIu32 "\n",
-	    number, files->has_versions ? number + 1 : 0);
+			len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
+			    "nodelist.node:%" PRIu32 ".port 1\n", sim->host[i].node_id);
+	(void) snprintf(text + len, FILES_TEXT_BYTES - len, "totem.cluster_name %" PRIu32
+	    "\ntotem.config_version %" PRIu32 "\n", number, files->has_versions ? number + 1 : 0);
 }
 
 static void

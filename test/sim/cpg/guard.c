@@ -197,7 +197,8 @@ votes_change(const struct guard *guard)
 	record_note(sim, "node %u has %u votes", node, votes);
 }
 
-/* With wait_for_all, votes that no node has would be awaited for ever after a restart of all nodes. */
+/* With wait_for_all, votes that no node has would be awaited for ever after a restart of all
+ * nodes. */
 static void
 expected_change(const struct guard *guard, uint32_t total_votes)
 {

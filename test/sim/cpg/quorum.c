@@ -68,7 +68,8 @@ quorum_has_files(const struct sim *sim)
 	return quorum_alone() && !has_two_node(sim) && choice(sim, 13, 2) == 0;
 }
 
-/* No file shows such a change, so a node that loses its disk cannot know that it has forgotten one. */
+/* No file shows such a change, so a node that loses its disk cannot know that it has forgotten
+ * one. */
 bool
 quorum_may_change(const struct sim *sim)
 {
