@@ -84,6 +84,8 @@ struct view {
 	struct quorum_ring_id ring;
 	corosync_cfg_node_t node[VIEW_NODES_MAX];
 	size_t node_count;
+	uint64_t silence_us[VIEW_NODES_MAX];	/* the longest of each node; 0: not known */
+	uint64_t silence_limit_ms;
 	bool known[COUNT_COUNT];	/* older daemons do not have all keys */
 	uint64_t count[COUNT_COUNT];
 	char limit[NAME_BYTES];		/* what limits the window now */

@@ -60,9 +60,12 @@ nodes(const struct view *view)
 		(void) printf(", ");
 		text_field("address", node->address);
 		(void) printf(", \"local\": %s, \"member\": %s, \"heard\": %s, \"ignored\": %s, "
-		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u}", truth(node->local),
+		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u, "
+		    "\"silence_max_us\": %" PRIu64 ", \"silence_limit_us\": %" PRIu64 "}",
+		    truth(node->local),
 		    truth(node->member || node->local), truth(node->connected || node->local),
-		    truth(node->ignored), node->round_trip_ns / 1000, node->mtu);
+		    truth(node->ignored), node->round_trip_ns / 1000, node->mtu,
+		    view->silence_us[i], view->silence_limit_ms * 1000);
 	}
 	(void) printf("\n  ],\n");
 }

@@ -96,6 +96,8 @@ duration(uint64_t time_us, char text[16])
 {
 	if (time_us < 1000)
 		(void) snprintf(text, 16, "%" PRIu64 " us", time_us);
+	else if (time_us >= 100000 && time_us < 1000000)
+		(void) snprintf(text, 16, "%" PRIu64 " ms", time_us / 1000);
 	else if (time_us < 1000000)
 		(void) snprintf(text, 16, "%.1f ms", (double) time_us / 1e3);
 	else
@@ -325,13 +327,14 @@ static void
 nodes(const struct page *page, const struct span *span, size_t shown)
 {
 	const struct view *view = span->now;
-	int width = name_columns(page);
+	int width = name_columns(page) - (page->columns == 0 ? 0 : 6);
 	struct row row = { .len = 0 };
-	char text[256];
+	char text[256], limit[16];
 
+	duration(view->silence_limit_ms * 1000, limit);
 	row_add(&row, "      NODE ");
 	row_cell(&row, "NAME", width);
-	row_add(&row, "STATE       ROUND TRIP  PACKET ADDRESS");
+	row_add(&row, "STATE       ROUND TRIP  PACKET ADDRESS         SILENCE/LIMIT");
 	row_end(page, &row, STYLE_HEAD);
 	for (size_t i = 0; i < shown; i++) {
 		const corosync_cfg_node_t *node = &view->node[i];
@@ -346,7 +349,11 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 			(void) snprintf(text, sizeof text, "-");
 		else
 			duration(node->round_trip_ns / 1000, text);
-		row_add(&row, "%10s  %6u %s", text, node->mtu, node->address);
+		row_add(&row, "%10s  %6u %-*s", text, node->mtu, view->silence_us[i] > 0 ? 15 : 0,
+		    node->address);
+		duration(view->silence_us[i], text);
+		if (view->silence_us[i] > 0)
+			row_add(&row, " %s/%s", text, limit);
 		row_end(page, &row, member ? STYLE_PLAIN : STYLE_BAD);
 	}
 	others(page, shown, view->node_count);

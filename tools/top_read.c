@@ -295,6 +295,20 @@ view_group(const struct view *view, size_t first)
 	return end - first;
 }
 
+static void
+silences_get(const struct source *source, struct view *view)
+{
+	char key[64];
+
+	(void) number_get(source->keys, "runtime.config.totem.silence_timeout",
+	    &view->silence_limit_ms);
+	for (size_t i = 0; i < view->node_count; i++) {
+		(void) snprintf(key, sizeof key, "stats.knet.node%u.link0.silence_max",
+		    view->node[i].nodeid);
+		(void) number_get(source->stats, key, &view->silence_us[i]);
+	}
+}
+
 /* --- all --- */
 
 static cs_error_t
@@ -317,6 +331,7 @@ view_fill(struct source *source, struct view *view)
 		    view->node);
 	if (view->node_count > VIEW_NODES_MAX)
 		view->node_count = VIEW_NODES_MAX;
+	silences_get(source, view);
 	if (error == CS_OK && source->quorum != 0
 	    && quorum_dispatch(source->quorum, CS_DISPATCH_ALL) == CS_OK) {
 		view->has_quorum = true;

@@ -77,6 +77,8 @@ static const struct stats_row rows[] = {
 	{ "latency_min", CS_VALUE_UINT32, latency_us, offsetof(struct link, latency.least_ns) },
 	{ "latency_samples", CS_VALUE_UINT32, count_of, offsetof(struct link, latency.count) },
 	{ "mtu", CS_VALUE_UINT32, mtu, 0 },
+	{ "silence_max", CS_VALUE_UINT64, latency_us,
+	    offsetof(struct link, latency.silence_most_ns) },
 	{ "up_count", CS_VALUE_UINT32, count_of, offsetof(struct link, changes.up_count) },
 };
 #define ROWS	(sizeof rows / sizeof rows[0])

@@ -142,8 +142,8 @@ vq_propose_due(struct vq *vq)
 	const struct vq_voters *begun = &vq->ring.record.next;
 	struct vq_voters next;
 
-	if (!vq->active || vq->proposing || (begun->epoch != 0
-	    && begun->ring_seq == vq->ring_id.seq))
+	if (!vq->active || vq->proposing
+	    || (begun->epoch != 0 && begun->ring_seq == vq->ring_id.seq))
 		return;
 	if (!keys_follow(vq) && is_lowest(vq)
 	    && vq_propose(&vq->settings, &vq->ring, vq->shrink_due, &next))

@@ -180,9 +180,9 @@ ring_reload(struct vq *vq)
 		const struct vq_node *node = vq_node_find(vq, member->node_id);
 
 		if (node != NULL)
-			*member = (struct vq_member) { .node_id = node->node_id, .votes = node->votes,
-			    .flags = member->flags, .file = settings->file.file,
-			    .removed = node->removed };
+			*member = (struct vq_member) { .node_id = node->node_id,
+			    .votes = node->votes, .flags = member->flags,
+			    .file = settings->file.file, .removed = node->removed };
 	}
 	ring->file_count = ring->raised_votes = 0;
 	ring->too_many_files = false;

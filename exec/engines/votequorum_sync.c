@@ -64,8 +64,8 @@ static bool
 has_all_leases(const struct vq *vq, uint64_t now_ns)
 {
 	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present && vq->ops->lease_ns(vq->host, vq->node[i].node_id)
-		    <= now_ns)
+		if (vq->node[i].present
+		    && vq->ops->lease_ns(vq->host, vq->node[i].node_id) <= now_ns)
 			return false;
 	}
 	return true;

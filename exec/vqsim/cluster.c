@@ -411,7 +411,8 @@ synchronise(struct cluster *cluster, unsigned int partition)
 	/* The engines have two steps. */
 	for (size_t i = 0; i < 2 * cluster->node_count; i++) {
 		if (is_member(cluster->node[i % cluster->node_count], partition))
-			(void) engine->sync_process(cluster->node[i % cluster->node_count]->instance);
+			(void) engine->sync_process(
+			    cluster->node[i % cluster->node_count]->instance);
 		if ((i + 1) % cluster->node_count == 0)
 			deliver_all(cluster);
 	}

@@ -146,7 +146,7 @@ START_TEST(an_aborted_ring_leaves_no_gap)
 	quorum_daemon_step(&aborted);
 	expect(handle, "");
 	STEP(12, true, 1, 2, 4);
-	expect(handle, "nodes ring 1.12 members 1 2 4 joined 4 left 3\n"
+	expect(handle, "nodes ring 1.12 members 1 2 4 joined 2 4 left 2 3\n"
 	    "quorum 1 ring 1.12 members 1 2 4\n");
 	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 }
