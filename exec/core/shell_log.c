@@ -449,6 +449,23 @@ lost_add(struct line *line, const struct shell *shell, const char *path)
 }
 
 static void
+slow_text(const struct totem_output *output, struct line *line)
+{
+	if (output->notice == TOTEM_NOTICE_UNANSWERED)
+		add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
+		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
+		    " between it and the other nodes? Is its node id used twice? Is its disk"
+		    " slow?", output->node, output->value / (1000 * MS_NS));
+	else if (output->notice == TOTEM_NOTICE_FAR)
+		add(line, "Node %" PRIu32 " is too far away for this ring: its round trip takes %"
+		    PRIu64 " ms. It stays outside until its line is faster, because it would delay"
+		    " the messages of all members.", output->node, output->value / MS_NS);
+	else
+		add(line, "This node cannot keep up with the frames of the others. It repeats less"
+		    " often and waits longer for silent nodes until its processor has time.");
+}
+
+static void
 notice_text(const struct shell *shell, const struct totem_output *output, const char *source,
     struct line *line)
 {
@@ -516,15 +533,9 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		lost_add(line, shell, "the path between two parts of the network");
 		break;
 	case TOTEM_NOTICE_UNANSWERED:
-		add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
-		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
-		    " between it and the other nodes? Is its node id used twice? Is its disk"
-		    " slow?", output->node, output->value / (1000 * MS_NS));
-		break;
 	case TOTEM_NOTICE_FAR:
-		add(line, "Node %" PRIu32 " is too far away for this ring: its round trip takes %"
-		    PRIu64 " ms. It stays outside until its line is faster, because it would delay"
-		    " the messages of all members.", output->node, output->value / MS_NS);
+	case TOTEM_NOTICE_PACE:
+		slow_text(output, line);
 		break;
 	case TOTEM_NOTICE_PAUSED:
 	case TOTEM_NOTICE_UNLISTED:

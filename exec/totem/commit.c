@@ -182,7 +182,7 @@ info_make(struct totem *t)
 	commit->info = true;
 	commit->waiting = ring->set;
 	nodebits_remove(&commit->waiting, SELF);
-	commit->resend_wait_ns = RESEND_FIRST_NS;
+	commit->resend_wait_ns = paced_ns(t, RESEND_FIRST_NS);
 	message_send(t);
 	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
 }
@@ -244,7 +244,7 @@ commit_begin(struct totem *t)
 	commit->waiting = totem_forming(t)->set;
 	nodebits_remove(&commit->waiting, SELF);
 	ack_fill(t, &commit->ack[totem_forming(t)->my_index]);
-	commit->resend_wait_ns = RESEND_FIRST_NS;
+	commit->resend_wait_ns = paced_ns(t, RESEND_FIRST_NS);
 	limit_set(t);
 	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
 	message_send(t);
@@ -267,11 +267,11 @@ static void
 unanswered_look(struct totem *t)
 {
 	struct commit *commit = &t->commit;
-	uint64_t span_ns = t->now_ns - commit->looked_ns, alive_ns = 2 * RESEND_MAX_NS;
+	uint64_t span_ns = t->now_ns - commit->looked_ns, alive_ns = 2 * paced_ns(t, RESEND_MAX_NS);
 
 	commit->looked_ns = t->now_ns;
-	if (span_ns > 2 * RESEND_MAX_NS)
-		span_ns = 2 * RESEND_MAX_NS;
+	if (span_ns > 2 * paced_ns(t, RESEND_MAX_NS))
+		span_ns = 2 * paced_ns(t, RESEND_MAX_NS);
 	if (alive_ns < 2 * t->timing.join_ns)
 		alive_ns = 2 * t->timing.join_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
@@ -289,8 +289,8 @@ commit_timer(struct totem *t)
 		return;
 	unanswered_look(t);
 	message_send(t);
-	commit->resend_wait_ns = commit->resend_wait_ns * 2 < RESEND_MAX_NS
-	    ? commit->resend_wait_ns * 2 : RESEND_MAX_NS;
+	commit->resend_wait_ns = commit->resend_wait_ns * 2 < paced_ns(t, RESEND_MAX_NS)
+	    ? commit->resend_wait_ns * 2 : paced_ns(t, RESEND_MAX_NS);
 	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
 }
 

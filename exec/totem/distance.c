@@ -27,13 +27,14 @@
 static bool
 is_measured(const struct totem *t, const struct distance *distance)
 {
-	return distance->round_trip_ns != 0 && t->now_ns - distance->answered_ns < ANSWER_OLD_NS;
+	return distance->round_trip_ns != 0 && t->now_ns - distance->answered_ns < paced_ns(t,
+	    ANSWER_OLD_NS);
 }
 
 static bool
 is_far(const struct totem *t, const struct distance *distance)
 {
-	return distance->round_trip_ns > NEAR_NS && is_measured(t, distance);
+	return distance->round_trip_ns > paced_ns(t, NEAR_NS) && is_measured(t, distance);
 }
 
 /* Measures the round trip, unless that was done just now. */
@@ -43,11 +44,12 @@ distance_ask(struct totem *t, uint32_t slot)
 	struct distance *distance = &t->peer[slot].distance;
 
 	if (is_measured(t, distance) && !is_far(t, distance)
-	    && t->now_ns - distance->answered_ns < ANSWER_ENOUGH_NS)
+	    && t->now_ns - distance->answered_ns < paced_ns(t, ANSWER_ENOUGH_NS))
 		return;
-	if (distance->asked_ns != 0 && t->now_ns - distance->asked_ns < ASK_AGAIN_NS)
+	if (distance->asked_ns != 0 && t->now_ns - distance->asked_ns < paced_ns(t, ASK_AGAIN_NS))
 		return;
-	if (distance->asked_ns == 0 || t->now_ns - distance->asked_ns > SERIES_PAUSE_NS)
+	if (distance->asked_ns == 0 || t->now_ns - distance->asked_ns > paced_ns(t,
+	    SERIES_PAUSE_NS))
 		distance->asked_since_ns = t->now_ns;
 	distance->asked_ns = t->now_ns;
 	detector_ask(t, slot);
@@ -59,8 +61,8 @@ distance_known(const struct totem *t, uint32_t slot)
 	const struct distance *distance = &t->peer[slot].distance;
 
 	return is_measured(t, distance) || (distance->asked_ns != 0
-	    && t->now_ns - distance->asked_since_ns > ANSWER_LIMIT_NS
-	    && t->now_ns - distance->answered_ns > ANSWER_LIMIT_NS);
+	    && t->now_ns - distance->asked_since_ns > paced_ns(t, ANSWER_LIMIT_NS)
+	    && t->now_ns - distance->answered_ns > paced_ns(t, ANSWER_LIMIT_NS));
 }
 
 /* Whether the node must stay outside our ring at present.  Its line may be so slow that the token
@@ -112,12 +114,12 @@ distance_answer(struct totem *t, uint32_t slot, uint64_t sent_ns)
 
 	if (distance->asked_ns == 0 || sent_ns < distance->asked_since_ns)
 		return;	/* the failure detector sent this probe, because the node was silent */
-	if (t->now_ns - distance->answered_ns >= ANSWER_OLD_NS)
+	if (t->now_ns - distance->answered_ns >= paced_ns(t, ANSWER_OLD_NS))
 		distance->latest_ns = distance->late_at_ns = 0;
 	previous_ns = distance->latest_ns;
 	distance->latest_ns = round_trip_ns;
 	distance->answered_ns = t->now_ns;
-	if (round_trip_ns <= NEAR_NS) {
+	if (round_trip_ns <= paced_ns(t, NEAR_NS)) {
 		distance->late_at_ns = 0;
 	} else if (distance->late_at_ns == 0) {
 		distance->late_at_ns = t->now_ns;
@@ -137,7 +139,7 @@ uint64_t
 distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t round_trips,
     uint64_t least_ns)
 {
-	uint64_t wait_ns = least_ns;
+	uint64_t wait_ns = paced_ns(t, least_ns);
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		uint64_t need_ns = round_trips * t->peer[slot].distance.round_trip_ns;

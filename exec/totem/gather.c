@@ -42,8 +42,11 @@ longer_ns(const struct totem *t, uint32_t round_trips, uint64_t least_ns)
 static uint64_t
 mates_wait_ns(const struct totem *t)
 {
-	return longer_ns(t, MATES_ROUND_TRIPS, t->timing.silence_ns
-	    + (t->timing.probe_count + 1) * t->timing.probe_ns + MATES_EXTRA_NS);
+	const uint64_t least_ns = totem_verdict_ns(&t->timing) + t->timing.probe_ns
+	    + MATES_EXTRA_NS;
+	const uint64_t far_ns = longer_ns(t, MATES_ROUND_TRIPS, 0);
+
+	return far_ns > least_ns ? far_ns : least_ns;
 }
 
 static uint64_t
@@ -212,7 +215,7 @@ join_send(struct totem *t)
 	send_to_all(t, &control);
 	t->stats.join_tx++;
 	gather->join_sent_ns = t->now_ns;
-	wait_ns = JOIN_FIRST_NS << (gather->repeats < 8 ? gather->repeats : 8);
+	wait_ns = paced_ns(t, JOIN_FIRST_NS) << (gather->repeats < 8 ? gather->repeats : 8);
 	gather->repeats++;
 	if (wait_ns > t->timing.join_ns)
 		wait_ns = t->timing.join_ns;
@@ -227,8 +230,8 @@ join_send(struct totem *t)
 static void
 join_soon(struct totem *t)
 {
-	uint64_t at_ns = t->gather.join_sent_ns + COALESCE_BASE_NS
-	    + COALESCE_NODE_NS * t->peer_count;
+	uint64_t at_ns = t->gather.join_sent_ns + (t->pace.doublings > 0 ? t->timing.join_ns / 2
+	    : COALESCE_BASE_NS + COALESCE_NODE_NS * t->peer_count);
 
 	t->gather.repeats = 0;
 	if (at_ns < t->now_ns)

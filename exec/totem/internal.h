@@ -270,9 +270,16 @@ struct packed {			/* a frame that was made in this visit */
 	size_t len;
 };
 
+struct pace {
+	uint32_t doublings;		/* of all intervals and waits */
+	uint32_t late_count;		/* inputs in a row that came late */
+	uint64_t late_at_ns;		/* the last one */
+};
+
 struct totem {
 	struct totem_config config;
-	struct totem_timing timing;
+	struct totem_timing timing;	/* that of `config`, at the present pace */
+	struct pace pace;
 	enum totem_state state;
 	struct totem_stats stats;
 	struct prng prng;
@@ -430,6 +437,12 @@ void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
 void detector_clear(struct totem *t, uint32_t slot);
+
+/* pace.c */
+uint64_t paced_ns(const struct totem *t, uint64_t span_ns);
+void pace_apply(struct totem *t);	/* sets t->timing */
+/* An input comes so long after the deadline that we named. */
+void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
 
 /* lease.c */
 void lease_begin(struct totem *t, uint32_t slot);	/* the node is a new member */

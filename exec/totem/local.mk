@@ -8,6 +8,7 @@ libtotem_la_SOURCES += exec/totem/detector.c
 libtotem_la_SOURCES += exec/totem/distance.c
 libtotem_la_SOURCES += exec/totem/door.c
 libtotem_la_SOURCES += exec/totem/gather.c
+libtotem_la_SOURCES += exec/totem/pace.c
 libtotem_la_SOURCES += exec/totem/info.c
 libtotem_la_SOURCES += exec/totem/internal.h
 libtotem_la_SOURCES += exec/totem/lease.c

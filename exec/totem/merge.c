@@ -33,7 +33,8 @@ merge_beacon_to(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 
-	if (peer->beacon_sent_ns != 0 && t->now_ns - peer->beacon_sent_ns < RATE_LIMIT_NS)
+	if (peer->beacon_sent_ns != 0 && t->now_ns - peer->beacon_sent_ns < paced_ns(t,
+	    RATE_LIMIT_NS))
 		return;
 	peer->beacon_sent_ns = t->now_ns;
 	beacon_send(t, peer);

@@ -285,8 +285,9 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	}
 	if (now_ns > t->now_ns)
 		t->now_ns = now_ns;
-	t->timing = *timing;
-	totem_timing_fill(&t->timing, peers == NULL ? t->peer_count : count + 1);
+	t->config.timing = *timing;
+	totem_timing_fill(&t->config.timing, peers == NULL ? t->peer_count : count + 1);
+	pace_apply(t);
 	if (peers == NULL)
 		return 0;
 	if (!t->list_changed && is_same_list(t, peers, count))

@@ -42,7 +42,7 @@ weight(const struct totem *t)
 static bool
 is_known(const struct totem *t, const struct peer *peer, uint64_t span_ns)
 {
-	return peer->version_ns != 0 && t->now_ns - peer->version_ns < span_ns;
+	return peer->version_ns != 0 && t->now_ns - peer->version_ns < paced_ns(t, span_ns);
 }
 
 static bool
@@ -70,7 +70,7 @@ outdated_ask(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 
 	if (t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
-	    && t->now_ns >= peer->asked_ns + RATE_LIMIT_NS)
+	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS))
 		detector_ask(t, slot);
 }
 
@@ -95,7 +95,7 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
 	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot)) {
 		t->newer_version = probe->newer_version;
-		t->newer_until_ns = t->now_ns + 2 * KNOWN_NS;
+		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
 		if (t->state != TOTEM_GATHER && (t->state != TOTEM_OPERATIONAL
 		    || totem_installed(t)->member_count > 1))

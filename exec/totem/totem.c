@@ -141,8 +141,8 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	if (t == NULL)
 		return -ENOMEM;
 	t->config = *config;
-	t->timing = config->timing;
-	totem_timing_fill(&t->timing, config->peer_count + 1);
+	totem_timing_fill(&t->config.timing, config->peer_count + 1);
+	pace_apply(t);
 	t->prng.state = config->seed;
 	t->promises = &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
@@ -188,6 +188,7 @@ pause_check(struct totem *t, uint64_t now_ns)
 	if (wanted == NEVER || now_ns <= wanted || t->state == TOTEM_IDLE)
 		return;
 	late = now_ns - wanted;
+	pace_look(t, now_ns, late);
 	if (late <= t->timing.silence_ns / 3)
 		return;
 	t->now_ns = now_ns;

@@ -291,6 +291,7 @@ enum totem_notice {
 	TOTEM_NOTICE_REFUSED_UNLISTED,	/* node: does not have us in its node list */
 	TOTEM_NOTICE_OUTDATED,		/* node: stays out; value: its older version */
 	TOTEM_NOTICE_REFUSED_OUTDATED,	/* node: keeps us out; value: its newer version */
+	TOTEM_NOTICE_PACE,		/* this node is overloaded, and slows down */
 	TOTEM_NOTICE_COUNT
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Lines that need a long time for each frame, as a satellite link does.
+ * Lines that need a long time for each frame, as a satellite link does, and hosts that do.
  */
 #include <inttypes.h>
 
@@ -161,6 +161,21 @@ START_TEST(three_far_nodes)
 }
 END_TEST
 
+/* A host needs longer for the JOINs of all others than they wait before they repeat them. */
+START_TEST(overload_ends)
+{
+	struct sim *sim = slow_world(32, 32, 0, 790 + (uint64_t) _i);
+
+	for (uint32_t i = 0; i < 32; i++) {
+		sim->host[i].cost_ns = 4 * MS_NS;
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	}
+	ck_assert_msg(sim_run_until(sim, sim_settled, 60 * SEC_NS), "no ring: %s",
+	    check_v14_unsettled(&sim->history, false));
+	sim = sim_free(sim);
+}
+END_TEST
+
 TCase *
 scenario_slow(void)
 {
@@ -172,5 +187,6 @@ scenario_slow(void)
 	tcase_add_loop_test(tc, far_node_stops_nobody, 0, 12);
 	tcase_add_loop_test(tc, distant_node_comes_in, 0, 6);
 	tcase_add_loop_test(tc, three_far_nodes, 0, 4);
+	tcase_add_loop_test(tc, overload_ends, 0, 2);
 	return tc;
 }

@@ -267,26 +267,41 @@ files_known(struct sim *sim, uint32_t members)
 	return known;
 }
 
-/* Nodes without any memory cannot respect voters that they have never heard of. */
+/* Do the voters of this node change in ways that no file shows? */
+static bool
+has_hidden_changes(const struct cpg_node *node)
+{
+	struct cs_value value;
+
+	return kv_get(node->store, "quorum.last_man_standing", &value) == 0
+	    || kv_get(node->store, "quorum.auto_tie_breaker", &value) == 0
+	    || kv_get(node->store, "quorum.allow_downscale", &value) == 0
+	    || node->sim->result.app[CPG_COUNT_VOTES_CHANGED] > 0
+	    || node->sim->result.app[CPG_COUNT_EXPECTED_CHANGED] > 0;
+}
+
+/* Notes when nodes that have all stored nothing get quorum, other than at the first start. */
 static void
 birth_note(struct sim *sim, const struct cpg_node *node)
 {
-	bool first = sim->result.app[CPG_COUNT_DISKS_LOST] == 0;
-
-	for (uint32_t i = 0; i < sim->node_count; i++) {
+	if (sim->result.app[CPG_COUNT_DISKS_LOST] == 0 && cpg_of(sim)->files.newest == 0)
+		return;
+	for (uint32_t i = 0; i < sim->node_count; i++)
 		if ((node->told_members >> i & 1) != 0 && cpg_node_of(sim, i)->disk.len > 0)
 			return;
-		first &= cpg_node_of(sim, i)->file_used == 0;
-	}
-	if (!first)
-		cpg_of(sim)->quorum_births |= files_known(sim, node->told_members);
+	cpg_of(sim)->quorum_births |= files_known(sim, node->told_members);
 }
 
+/* Those nodes cannot respect voters that they have never heard of.  The others respect theirs only
+ * if they have the same file. */
 static bool
 is_excused(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
 {
-	(void) a; (void) b;
-	return cpg_of(sim)->quorum_births != 0;
+	const uint32_t known = files_known(sim, a->told_members) & files_known(sim,
+	    b->told_members);
+
+	return cpg_of(sim)->quorum_births != 0 && ((cpg_of(sim)->quorum_births & ~known) != 0
+	    || has_hidden_changes(a) || has_hidden_changes(b));
 }
 
 /* The other node is not in our ring.  That is harmless only if we are about to join its ring. */
