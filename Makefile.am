@@ -41,6 +41,7 @@ include include/local.mk
 include tools/local.mk
 include test/unit/local.mk
 include test/sim/local.mk
+include test/model/local.mk
 include test/mutants/local.mk
 include test/fault/local.mk
 include test/cluster/local.mk

@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # For tests of quorum: files with chosen nodes, and what programs are told.
-. "$(dirname "${BASH_SOURCE[0]}")/lib.bash"
+[ -n "${here-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/lib.bash"
 
 timing=$'\tsilence_timeout: 300\n'
 on() { local i=$1; shift; (client_exec "$i" "$@"); }
@@ -52,13 +52,13 @@ ring_is()
 becomes() { until_true 10 ring_is "$@"; }
 expects() { quorumtool "$1" -s | grep -q "^Expected votes: *$2$"; }
 
-# Starts the program `quorumclient MODE` on a node.  It writes to $work/nI/MODE.
+# Starts the program `quorumclient MODE` on a node.  It writes to $work/nI/MODE.log.
 observe()		# I MODE
 {
-	client_exec "$1" "$(program test/cluster/quorumclient)" "$2" > "$work/n$1/$2" 2>&1 &
+	client_exec "$1" "$(program test/cluster/quorumclient)" "$2" > "$work/n$1/$2.log" 2>&1 &
 	pids+=($!)
 	disown $!
-	until_true 10 test -s "$work/n$1/$2"
+	until_true 10 test -s "$work/n$1/$2.log"
 }
 
 # Prints when a program of node I was first told of a ring of COUNT nodes with quorum after T0.
@@ -69,11 +69,11 @@ quorum_time()		# I T0 COUNT
 		$2 == "quorum" && $4 == 1 && n == count && $1 + 0 >= t0 + 0 {
 			print $1; found = 1; exit
 		}
-		END { exit !found }' "$work/n$1/listen"
+		END { exit !found }' "$work/n$1/listen.log"
 }
 
 # Prints when node I last answered "quorate", if it has given another answer since.
-last_yes() { tail -n 1 "$work/n$1/ask" | awk '$3 == 0 { print $4 } END { exit $3 != 0 }'; }
+last_yes() { tail -n 1 "$work/n$1/ask.log" | awk '$3 == 0 { print $4 } END { exit $3 != 0 }'; }
 
 # Prints by how many ms the last "quorate" of the losers came after the winner's new ring.  The
 # number is negative when they knew first.

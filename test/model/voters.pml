@@ -88,7 +88,8 @@ inline voters_ask(ring, v, t)
 	counted = (moves && (list[v] & ~ring) != 0
 	    && ((ring & remembers) != 0 || epoch[best] > 0) -> ring & remembers : ring);
 	outweighs(ring, v, t, with_device);
-	quorate = quorate && yes;
+	/* A majority stays one wherever the tie breaker has gone. */
+	quorate = quorate && (yes || QUORUM(ring, v, 0, with_device));
 	outweighs(ring, v, t, false);
 	may_change = may_change && yes
 }
@@ -224,7 +225,8 @@ inline ring_form(ring)
 		:: else
 		fi
 	}
-	remembers = (quorate -> remembers | ring : remembers);
+	remembers = (quorate && (may_change || kind[version[best]] != TIE)
+	    -> remembers | ring : remembers);
 	ring_ask(ring)
 }
 
