@@ -164,13 +164,14 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 {
 	struct lease *lease = &t->peer[slot].lease;
 
-	if (lease->promised_ns != 0)
+	if (lease->promised_ns != 0 && !t->peer[slot].ended)
 		promise(t, slot, totem_current(t)->id.seq);
 	if (lease->granted_ns != 0 && passed_ns != 0
 	    && nodebits_has(&totem_installed(t)->set, slot))
 		renew(t, lease, passed_ns);
 }
 
+/* The length stays, because an old frame may have made us mistake a holder that lives. */
 void
 lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 {
@@ -178,7 +179,7 @@ lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 
 	if (entry->incarnation != 0 && entry->incarnation <= incarnation)
 		entry->until_ns = 0;
-	t->peer[slot].lease.promised_ns = t->peer[slot].lease.request_ns = 0;
+	t->peer[slot].lease.request_ns = 0;
 }
 
 /* The frame must be newer than our last promise.  If we do not know that one, only an answer is. */

@@ -6,7 +6,7 @@
  * which use them after a reload or a restart.  Disks are lost, too.  At the end all nodes get one
  * file that lists them all.
  *
- * A node that is deleted from the list is switched off, as the manual demands.
+ * A node that is deleted from the list is switched off for a while first, as the manual demands.
  */
 #include <inttypes.h>
 
@@ -173,6 +173,15 @@ file_write(struct sim *sim, struct file file)
 	struct files *files = &cpg_of(sim)->files;
 	const uint32_t before = files->file[files->newest].nodes;
 
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		if (((before & ~file.nodes) >> i & 1) == 0)
+			continue;
+		sim->host[i].off = true;
+		daemon_end(sim, i);
+		cpg_node_of(sim, i)->disk.len = 0;
+	}
+	if ((before & ~file.nodes) != 0)
+		sim_run_for(sim, SEC_NS);
 	files->file[++files->newest] = file;
 	cpg_counted(sim, CPG_COUNT_FILES);
 	record_note(sim, "file %u has the hosts %x and the settings %u", files->newest, file.nodes,
@@ -180,12 +189,8 @@ file_write(struct sim *sim, struct file file)
 	file_copy(sim, ~before);
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		sim->host[i].off = (file.nodes >> i & 1) == 0;
-		if (sim->host[i].off) {
-			daemon_end(sim, i);
-			cpg_node_of(sim, i)->disk.len = 0;
-		} else if ((before >> i & 1) == 0) {
+		if ((before >> i & 1) == 0)
 			daemon_begin(sim, i);
-		}
 	}
 }
 

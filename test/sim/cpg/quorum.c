@@ -292,8 +292,20 @@ birth_note(struct sim *sim, const struct cpg_node *node)
 	cpg_of(sim)->quorum_births |= files_known(sim, node->told_members);
 }
 
-/* Those nodes cannot respect voters that they have never heard of.  The others respect theirs only
- * if they have the same file. */
+/* Was a node of `b` added again, which the file of `a` has deleted and so declared to be off? */
+static bool
+has_deleted(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
+{
+	const struct file *file = cpg_of(sim)->files.file;
+	uint32_t before = 0;
+
+	for (uint32_t i = 0; i < a->file_used; i++)
+		before |= file[i].nodes;
+	return (before & ~file[a->file_used].nodes & b->told_members) != 0;
+}
+
+/* Nodes without memory cannot respect voters that they have never heard of.  The others respect
+ * theirs only if they have the same file. */
 static bool
 is_excused(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
 {
@@ -313,7 +325,8 @@ sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node 
 	    && other->engines->quorum.ring.seq > node->engines->quorum.ring.seq)
 	    || cpg_of(sim)->quorum_is_void)
 		return;
-	if (is_excused(sim, node, other)) {
+	if (is_excused(sim, node, other) || has_deleted(sim, node, other)
+	    || has_deleted(sim, other, node)) {
 		cpg_counted(sim, CPG_COUNT_EXCUSED);
 		cpg_of(sim)->quorum_is_void = true;
 		return;
