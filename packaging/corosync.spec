@@ -94,7 +94,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
 %files
 %license LICENSE
-%doc README.md SECURITY.md docs/*.md
+%doc NEWS.md README.md SECURITY.md docs/*.md
 %dir %{_sysconfdir}/corosync
 %dir %{_sysconfdir}/corosync/uidgid.d
 %ghost %config(noreplace) %{_sysconfdir}/corosync/corosync.conf
