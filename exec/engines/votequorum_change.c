@@ -237,5 +237,6 @@ vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch, uin
 		if (vq->node[i].heard && !vq->node[i].confirmed)
 			return;
 	}
+	cs_assert(!vq->confirm_due);	/* this node has stored them, too */
 	voters_replace(vq, *next);
 }

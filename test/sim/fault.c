@@ -544,6 +544,8 @@ fault_ambush(struct sim *sim, struct host *host)
 
 	if (sim->ambush_sure > 0)
 		kind = tender[prng_below(&sim->chance, sizeof tender / sizeof *tender)];
+	if (kind == FAULT_CLOCK_JUMP && sim->steady_clocks)
+		kind = FAULT_POWER;
 	if (kind != FAULT_STRAGGLERS && dice_ppm(&sim->chance, 300000))
 		host = fault_victim(sim);
 	sim->result.fault[FAULT_AMBUSH]++;

@@ -384,6 +384,7 @@ struct sim {
 	uint32_t fault_round;	/* counts the heals; undo events of earlier rounds are void */
 	uint64_t fault_gap_ns, fault_weight[FAULT_COUNT];
 	bool stops_islands;		/* half of the pauses stop all nodes of a partition */
+	bool steady_clocks;		/* no ambush makes one jump */
 	uint64_t ambush_ppm;
 	uint32_t ambush_left;
 	uint32_t ambush_sure;	/* so many of the next state entries are likely to be ambushed */
@@ -430,7 +431,6 @@ uint64_t sim_apart_ns(const struct sim *sim);
 uint64_t sim_rotation_ns(const struct sim *sim);
 /* Whether all live nodes are in one ring and have delivered all messages. */
 bool sim_settled(struct sim *sim);
-void sim_later(struct sim *sim, uint64_t span_ns, struct happening happening);
 void sim_finish(struct sim *sim);		/* does the final checks and counts */
 void sim_start_hosts(struct sim *sim);
 void sim_play(struct sim *sim);			/* plays the plan up to the end of all faults */

@@ -33,6 +33,11 @@ host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 	disk->engine = host;
 	disk->due_ns = host_clock(node->sim, node->host) + span_ns;
 	host_later(node->sim, node->host, HAPPEN_APP, span_ns, 0);
+	/* Random faults would rarely interrupt a change of the voters. */
+	if (quorum_alone() && node->sim->faults_on && span_ns % node->sim->node_count == 0)
+		heap_push(&node->sim->heap, (struct happening) { .kind = HAPPEN_AMBUSH,
+		    .at_ns = node->sim->now_ns + span_ns / 2, .host = node->host->index,
+		    .generation = node->sim->fault_round });
 	return 0;
 }
 

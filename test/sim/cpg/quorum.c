@@ -65,7 +65,8 @@ quorum_waits_for_all(const struct sim *sim)
 bool
 quorum_has_files(const struct sim *sim)
 {
-	return quorum_alone() && !has_two_node(sim) && choice(sim, 13, 2) == 0;
+	return quorum_alone() && !has_two_node(sim) && choice(sim, 13, 2) == 0
+	    && sim->options.plan == NULL;
 }
 
 /* No file shows such a change, so a node that loses its disk cannot know that it has forgotten
@@ -88,6 +89,7 @@ quorum_faults(struct sim *sim)
 
 	for (int kind = 0; kind < FAULT_COUNT; kind++)
 		sim->fault_weight[kind] = weights[kind];
+	sim->steady_clocks = true;
 	sim->stops_islands = quorum_has_device(sim);
 	sim->fault_gap_ns = dice_scaled(&sim->chance, 100 * MS_NS, SEC_NS);
 }
