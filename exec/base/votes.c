@@ -223,6 +223,21 @@ prints_set(struct vq_voters *file)
 	file->file = hash_add(hash_add(hash, file->device_votes), file->flags);
 }
 
+/* With allow_downscale, fewer expected votes than the list has are only the limit of the
+ * downscaling.  Released versions began with that number, and `config` stays theirs. */
+static void
+downscale_list(struct vq_settings *s)
+{
+	const struct vq_voters unlisted = s->file;
+
+	s->file = s->nodes;
+	s->file.expected_votes = vq_votes_sum(&s->nodes);
+	s->file.tie_node = vq_tie_node(s, &s->file);
+	s->file.flags = unlisted.flags & ~VQ_TWO_NODE;
+	prints_set(&s->file);
+	s->file.config = unlisted.config;
+}
+
 bool
 vq_settings_make(const struct vq_keys *keys, struct vq_settings *ret_settings)
 {
@@ -248,6 +263,8 @@ vq_settings_make(const struct vq_keys *keys, struct vq_settings *ret_settings)
 	s.file.tie_node = vq_tie_node(&s, &s.file);
 	flags_set(keys, &s);
 	prints_set(&s.file);
+	if ((s.file.flags & VQ_DOWNSCALES) != 0 && s.file.count < s.nodes.count)
+		downscale_list(&s);
 	*ret_settings = s;
 	return true;
 }

@@ -363,6 +363,19 @@ side_make(const struct vq_ring *ring, const bool *out, bool device)
 	return side;
 }
 
+static const struct vq_voters *
+file_lacking(const struct side *side, bool proposals)
+{
+	for (size_t i = 0; i < side->ring->file_count; i++) {
+		const struct vq_voters *file = &side->ring->file[i];
+
+		if (is_proposal(side->ring, file) == proposals && is_in_use(side->ring, file)
+		    && !has_file_quorum(*side, file))
+			return file;
+	}
+	return NULL;
+}
+
 /* The first set in which the side lacks quorum, or NULL. */
 static const struct vq_voters *
 set_lacking(const struct side *side)
@@ -370,19 +383,16 @@ set_lacking(const struct side *side)
 	const struct vq_ring *ring = side->ring;
 	const uint32_t votes = tally_make(side, &ring->record.current, false).ours
 	    + (side->device ? ring->record.current.device_votes : 0);
+	const struct vq_voters *file = file_lacking(side, /* proposals= */ true);
 
-	for (size_t i = 0; i < ring->file_count; i++) {
-		const struct vq_voters *file = &ring->file[i];
-
-		if (is_proposal(ring, file) && is_in_use(ring, file)
-		    && !has_file_quorum(*side, file))
-			return file;
-	}
+	if (file != NULL)
+		return file;
 	if (!satisfies(side, &ring->record.current) || ring->too_many_files
 	    || (ring->raised_votes != 0 && 2 * votes <= ring->raised_votes))
 		return &ring->record.current;
-	return ring->record.next.epoch != 0 && !satisfies(side, &ring->record.next)
-	    ? &ring->record.next : NULL;
+	if (ring->record.next.epoch != 0 && !satisfies(side, &ring->record.next))
+		return &ring->record.next;
+	return vq_any_has(ring, VQ_INFO_WAITED) ? NULL : file_lacking(side, /* proposals= */ false);
 }
 
 /* Returns whether any member does not count. */

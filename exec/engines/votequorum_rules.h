@@ -11,6 +11,9 @@
  *	next		the set to which some ring has begun to change
  *	files		what the members' files propose, unless a file is older than `current`
  *
+ * A ring of nodes that have just started also needs quorum in the file behind `current`, because
+ * the other nodes may have lost the changes that no file shows.
+ *
  * RETIRING A SET.  A change is agreed upon as in Paxos, with the number of the ring as the ballot.
  * All members store `next` and confirm that, and then it becomes `current`.  A ring that finds a
  * `next` completes that change first.  To change a set, the ring must *outweigh* it: its nodes have

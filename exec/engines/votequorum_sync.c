@@ -72,7 +72,8 @@ has_all_leases(const struct vq *vq, uint64_t now_ns)
 }
 
 /* The ring would be safe without waiting, but it would lack quorum at first, and programs would
- * stop their work.  A ring that has no quorum anyway tells them at once. */
+ * stop their work.  A ring that has no quorum anyway tells them at once.  One member's promises
+ * also take the vote of a device away from the others, which may have quorum by it. */
 static bool
 must_wait(struct vq *vq)
 {
@@ -81,7 +82,8 @@ must_wait(struct vq *vq)
 
 	if (vq_device_is_awaited(vq) && quorum_is_likely(vq, true) && !quorum_is_likely(vq, false))
 		return true;
-	if (promised_ns > now_ns && vq->told.quorate && quorum_is_likely(vq, !refused)) {
+	if (promised_ns > now_ns && (vq->told.quorate || vq->settings.file.device_votes > 0)
+	    && quorum_is_likely(vq, !refused)) {
 		vq_timer_set(vq, VQ_TIMER_LOOK, promised_ns);
 		return true;
 	}

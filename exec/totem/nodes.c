@@ -274,6 +274,8 @@ int
 totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *timing,
     const uint32_t *peers, size_t count)
 {
+	const uint64_t before_ns = totem_verdict_ns(&t->timing);
+
 	if (count >= TOTEM_NODES_MAX)
 		return -EINVAL;
 	for (size_t i = 0; i < count; i++) {
@@ -288,6 +290,10 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	t->config.timing = *timing;
 	totem_timing_fill(&t->config.timing, peers == NULL ? t->peer_count : count + 1);
 	pace_apply(t);
+	/* The leases must be as long as the new time at once, or an outage would end them. */
+	for (uint32_t slot = 1; slot < t->peer_count && totem_verdict_ns(&t->timing) > before_ns;
+	    slot++)
+		lease_begin(t, slot);
 	if (peers == NULL)
 		return 0;
 	if (!t->list_changed && is_same_list(t, peers, count))

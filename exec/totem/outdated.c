@@ -3,8 +3,8 @@
  *
  * Keeps nodes with an older configuration out.  Probes and their answers tell the version of the
  * sender's configuration, and the weight of its ring.  We refuse a node outside our ring whose
- * version is lower than that of a member, unless its ring weighs more than ours.  Then that ring is
- * the one that runs, and we are the newcomers who got the new file first.
+ * version is lower than that of all members, unless its ring weighs more than ours.  Then that ring
+ * is the one that runs, and we are the newcomers who got the new file first.
  *
  * A node that is refused hears no other node, so it stays alone.  That ends when its version
  * changes, or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
@@ -14,7 +14,7 @@
 #define KNOWN_NS	SEC_NS		/* how long the content of a probe counts */
 #define WEIGHT_QUORATE	0x8000u
 
-/* The highest version in our ring. */
+/* The lowest version in our ring. */
 static uint64_t
 ring_version(const struct totem *t)
 {
@@ -22,7 +22,7 @@ ring_version(const struct totem *t)
 	uint64_t version = t->peer[SELF].version;
 
 	for (size_t i = 0; i < ring->member_count && version != 0; i++)
-		if (t->peer[ring->slot[i]].version > version)
+		if (t->peer[ring->slot[i]].version != 0 && t->peer[ring->slot[i]].version < version)
 			version = t->peer[ring->slot[i]].version;
 	return version;
 }

@@ -4,7 +4,8 @@
  * Overload.  While nodes gather or look for each other, each of them sends to all.  If they repeat
  * that faster than their processors can follow, no ring forms, and so the load never ends.  A node
  * whose timers are late again and again therefore doubles all its intervals and waits.  It halves
- * them when it has been in time for a while.
+ * them when it has been in time for a while.  In a ring that runs it does not double them, because
+ * the others would wait that much longer if its host then failed.
  */
 #include "exec/totem/internal.h"
 
@@ -51,7 +52,8 @@ pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns)
 		pace->late_count = now_ns - pace->late_at_ns < 2 * late_ns ? pace->late_count + 1
 		    : 1;
 		pace->late_at_ns = now_ns;
-		if (pace->late_count >= LATE_COUNT && pace->doublings < DOUBLINGS_MAX)
+		if (pace->late_count >= LATE_COUNT && pace->doublings < DOUBLINGS_MAX
+		    && t->state != TOTEM_OPERATIONAL)
 			pace->doublings++;
 	} else if (pace->doublings > 0 && now_ns > pace->late_at_ns + paced_ns(t, CALM_NS) / 2) {
 		pace->late_at_ns = now_ns;

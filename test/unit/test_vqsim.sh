@@ -102,7 +102,7 @@ expect 'wait_for_all after all nodes have left' 0 3 'allow_downscale: 1\nwait_fo
 0: nodes 1 2; 2 of 2 votes, 2 needed: quorate
 0: nodes 1; 1 of 1 votes, 1 needed: quorate
 no node is up
-0: nodes 1; 1 of 1 votes, 1 needed: NOT quorate
+0: nodes 1; 1 of 3 votes, 2 needed: NOT quorate
 0: nodes 1 2; 1 of 1 votes, 1 needed: NOT quorate
 0: nodes 1 2 3; 3 of 3 votes, 2 needed: quorate
 no node is up
