@@ -34,6 +34,7 @@ include exec/net/local.mk
 include exec/ipc/local.mk
 include exec/engines/local.mk
 include exec/core/local.mk
+include exec/os/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

@@ -26,7 +26,7 @@
 #include "exec/core/address_watch.h"
 #include "exec/core/log.h"
 #include "exec/core/machine.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define READ_BYTES	16384u
 #define SETTLE_MS	100	/* one change makes several messages; then the log gets one line */

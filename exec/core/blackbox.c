@@ -16,7 +16,7 @@
 #include "exec/core/recorder.h"
 #include "exec/core/shell.h"
 #include "exec/core/store.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define STATE_KEY	"runtime.blackbox.dump_state"
 #define DATA_KEY	"runtime.blackbox.dump_flight_data"

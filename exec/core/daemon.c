@@ -25,7 +25,7 @@
 #include "exec/core/last_words.h"
 #include "exec/core/local.h"
 #include "exec/core/log.h"
-#include "exec/core/loop_room.h"
+#include "exec/os/loop_room.h"
 #include "exec/core/notify.h"
 #include "exec/core/recorder.h"
 #include "exec/core/reload.h"
@@ -33,7 +33,7 @@
 #include "exec/core/start.h"
 #include "exec/core/state.h"
 #include "exec/core/store.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/core/window.h"
 #include "exec/ipc/ipc.h"
 

@@ -19,7 +19,7 @@
 #include "exec/core/notify.h"
 #include "exec/core/reload.h"
 #include "exec/core/shell.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 
 #define LOG_END_NS		(UINT64_C(500) * 1000000)	/* the log may hang, too */

@@ -10,7 +10,7 @@
 #include "exec/core/daemon.h"
 #include "exec/core/local.h"
 #include "exec/core/log.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/totem/totem.h"
 
 #define HEADERS_IPV4_BYTES	28u	/* IP and UDP */

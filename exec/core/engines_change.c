@@ -19,7 +19,7 @@
 
 #include "exec/core/engines_internal.h"
 #include "exec/core/shell.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define NAME_BYTES	64u
 #define PATH_BYTES	4096u

@@ -23,7 +23,7 @@
 #include "exec/core/resolve.h"
 #include "exec/core/shell.h"
 #include "exec/core/stats.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define PARTS_MAX	16u
 #define DENIED_PAUSE_NS	(UINT64_C(10) * 1000000000)	/* between two log lines about it */

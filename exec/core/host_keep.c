@@ -15,8 +15,8 @@
 
 #include "exec/core/engines_internal.h"
 #include "exec/core/state.h"
-#include "exec/core/state_file.h"
-#include "exec/core/thread.h"
+#include "exec/os/state_file.h"
+#include "exec/os/thread.h"
 
 #define NAME_BYTES	64u
 

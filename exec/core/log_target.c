@@ -15,7 +15,7 @@
 #include "exec/base/assert.h"
 #include "exec/core/log.h"
 #include "exec/core/log_target.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define MS_NS			UINT64_C(1000000)
 #define FILE_AGAIN_MS		5000u	/* until a file that did not open is tried again */

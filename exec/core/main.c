@@ -19,7 +19,7 @@
 #include "exec/core/recorder.h"
 #include "exec/core/reload.h"
 #include "exec/core/state.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define LOG_END_NS	(UINT64_C(2) * 1000000000)	/* a log that hangs is given up then */
 

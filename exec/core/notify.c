@@ -21,7 +21,7 @@
 #include "exec/config/value.h"
 #include "exec/core/log.h"
 #include "exec/core/notify.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define EXTEND_EVERY_S	5
 #define EXTEND_USEC	"30000000"

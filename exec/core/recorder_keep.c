@@ -15,7 +15,7 @@
 
 #include "exec/core/log.h"
 #include "exec/core/recorder.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
 #define WAITING_NAME	CS_RECORD_WAITING_NAME

@@ -18,8 +18,8 @@
 #include "exec/core/daemon_keys.h"
 #include "exec/core/log.h"
 #include "exec/core/reload_internal.h"
-#include "exec/core/state_file.h"
-#include "exec/core/thread.h"
+#include "exec/os/state_file.h"
+#include "exec/os/thread.h"
 
 #define COPY_NAME	"corosync.conf.used"
 #define COPY_PATH_MAX	(INSTANCE_PATH_MAX + 32u)

@@ -19,7 +19,7 @@
 
 #include "exec/core/daemon_keys.h"
 #include "exec/core/reload_internal.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 /* The main thread and the reading thread use it, and the last of them frees it. */
 struct reading {

@@ -22,7 +22,7 @@
 #include "exec/base/assert.h"
 #include "exec/core/machine.h"
 #include "exec/core/resolve.h"
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define QUESTIONS_MAX	(CONFIG_NODES_MAX + 1u)
 #define THREADS_MAX	8u

@@ -17,8 +17,8 @@
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/core/state.h"
-#include "exec/core/state_file.h"
-#include "exec/core/thread.h"
+#include "exec/os/state_file.h"
+#include "exec/os/thread.h"
 
 #define STATE_MAGIC	UINT64_C(0x31305453474e4952)	/* "RINGST01" in the file */
 #define RINGID_BYTES	8	/* of a ringid_* file of the distribution's corosync */

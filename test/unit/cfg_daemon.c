@@ -15,7 +15,7 @@
 #include <corosync/corotypes.h>
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/link.h>
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 #include "test/unit/cfg_daemon.h"
 

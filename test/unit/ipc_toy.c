@@ -16,7 +16,7 @@
 
 #include <corosync/corotypes.h>
 #include <corosync/ipc/link.h>
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 #include "test/unit/ipc_toy.h"
 

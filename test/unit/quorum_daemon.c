@@ -13,7 +13,7 @@
 
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/link.h>
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 #include "test/unit/quorum_daemon.h"
 

@@ -5,7 +5,7 @@
 #include <sched.h>
 #include <signal.h>
 
-#include "exec/core/thread.h"
+#include "exec/os/thread.h"
 
 #define THREAD_STACK_BYTES	(256u * 1024u)	/* getaddrinfo() with its plug-ins is the largest */
 

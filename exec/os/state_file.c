@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/core/state_file.h"
+#include "exec/os/state_file.h"
 
 ssize_t
 state_file_read(const char *path, void *data, size_t size)

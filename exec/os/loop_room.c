@@ -5,7 +5,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "exec/core/loop_room.h"
+#include "exec/os/loop_room.h"
 
 #define DESCRIPTORS	24u
 
