@@ -35,6 +35,7 @@ include exec/ipc/local.mk
 include exec/engines/local.mk
 include exec/core/local.mk
 include exec/os/local.mk
+include exec/log/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

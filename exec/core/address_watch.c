@@ -24,7 +24,7 @@
 #include <unistd.h>
 
 #include "exec/core/address_watch.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/machine.h"
 #include "exec/os/thread.h"
 

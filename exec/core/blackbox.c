@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "exec/core/blackbox.h"
-#include "exec/core/log.h"
-#include "exec/core/recorder.h"
+#include "exec/log/log.h"
+#include "exec/log/recorder.h"
 #include "exec/core/shell.h"
 #include "exec/core/store.h"
 #include "exec/os/thread.h"

@@ -15,7 +15,7 @@
 #include "exec/core/daemon_keys.h"
 #include "exec/core/engines.h"
 #include "exec/core/last_words.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/notify.h"
 #include "exec/core/reload.h"
 #include "exec/core/shell.h"

@@ -9,7 +9,7 @@
 #include "exec/config/keys.h"
 #include "exec/config/schema.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/store.h"
 
 #define MS_NS	UINT64_C(1000000)

@@ -14,7 +14,7 @@
 
 #include "exec/config/schema.h"
 #include "exec/core/daemon.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 
 #define KEY_FILE_DEFAULT	CS_SYSCONFDIR "/corosync/authkey"
 

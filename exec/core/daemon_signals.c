@@ -12,7 +12,7 @@
 
 #include "exec/core/daemon.h"
 #include "exec/core/last_words.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/shell.h"
 
 static void

@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "exec/core/daemon.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/shell.h"
 #include "exec/core/state.h"
 

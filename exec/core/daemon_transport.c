@@ -9,7 +9,7 @@
 #include "exec/config/schema.h"
 #include "exec/core/daemon.h"
 #include "exec/core/local.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/os/thread.h"
 #include "exec/totem/totem.h"
 

@@ -12,7 +12,7 @@
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/core/engines_internal.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/core/shell.h"
 #include "exec/core/stats.h"
 

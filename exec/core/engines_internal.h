@@ -9,7 +9,7 @@
 #include <corosync/engine/engine.h>
 
 #include "exec/core/engines.h"
-#include "exec/core/record_sites.h"
+#include "exec/log/record_sites.h"
 #include "exec/core/store.h"
 #include "exec/core/sync.h"
 #include "exec/ipc/ipc.h"

@@ -19,7 +19,7 @@
 #include "exec/config/schema.h"
 #include "exec/core/engines_internal.h"
 #include "exec/core/latency.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/core/resolve.h"
 #include "exec/core/shell.h"
 #include "exec/core/stats.h"

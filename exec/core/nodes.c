@@ -10,7 +10,7 @@
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
 #include "exec/core/engines.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/shell.h"
 #include "exec/core/start.h"

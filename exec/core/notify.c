@@ -19,7 +19,7 @@
 
 #include "exec/base/text.h"
 #include "exec/config/value.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/notify.h"
 #include "exec/os/thread.h"
 

@@ -19,9 +19,9 @@
 
 #include "exec/base/assert.h"
 #include "exec/core/last_words.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/process.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 
 #define CRASH_STACK_BYTES	65536u
 #define CRASH_SECONDS	1u	/* between the last words and the end of the process */

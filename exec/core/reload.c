@@ -11,7 +11,7 @@
 #include "exec/config/change.h"
 #include "exec/core/daemon_keys.h"
 #include "exec/core/engines.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/reload_internal.h"
 

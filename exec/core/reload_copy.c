@@ -16,7 +16,7 @@
 
 #include "exec/config/change.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/reload_internal.h"
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"

@@ -11,7 +11,7 @@
 
 #include "exec/config/change.h"
 #include "exec/config/value.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/notify.h"
 #include "exec/core/reload_internal.h"

@@ -14,7 +14,7 @@
 #include "exec/core/engines.h"
 #include "exec/core/last_words.h"
 #include "exec/core/process.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/core/shell_internal.h"
 #include "exec/core/state.h"
 

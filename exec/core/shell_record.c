@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/core/shell_internal.h"
 
 #define IDS_BYTES	400u

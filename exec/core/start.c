@@ -11,7 +11,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/core/local_why.h"
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/resolve.h"
 #include "exec/core/start_internal.h"
 

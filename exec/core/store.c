@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/core/store_internal.h"
 
 #define BLOCK_BYTES	16u	/* malloc() needs these bytes itself for each block */

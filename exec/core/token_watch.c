@@ -3,7 +3,7 @@
  */
 #include <inttypes.h>
 
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/token_watch.h"
 
 uint64_t

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "test/unit/recordmake.h"
 
 #define STEP_NS		7000u

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "exec/base/prng.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "test/unit/recordmake.h"
 #include "tools/fplay_file.h"
 #include "tools/fplay_print.h"

@@ -14,9 +14,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/core/log.h"
-#include "exec/core/log_format.h"
-#include "exec/core/log_queue.h"
+#include "exec/log/log.h"
+#include "exec/log/log_format.h"
+#include "exec/log/log_queue.h"
 
 #define WRITERS		4u
 #define LINES_EACH	20000u

@@ -13,7 +13,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-#include "exec/core/log.h"
+#include "exec/log/log.h"
 #include "exec/core/process.h"
 
 #define MIB	(UINT64_C(1024) * 1024)

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 #include "exec/totem/totem.h"
 
 #define NODES		4u

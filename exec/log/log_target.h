@@ -7,7 +7,7 @@
  */
 #ifndef CORE_LOG_TARGET_H
 #define CORE_LOG_TARGET_H
-#include "exec/core/log_format.h"
+#include "exec/log/log_format.h"
 
 struct log_targets_config {
 	struct log_style style;		/* copied */

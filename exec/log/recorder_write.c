@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 
 #define HELPERS			16u		/* rings for other threads than the main one */
 #define RINGS			(2 + HELPERS)

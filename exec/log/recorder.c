@@ -19,8 +19,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "exec/core/log.h"
-#include "exec/core/recorder.h"
+#include "exec/log/log.h"
+#include "exec/log/recorder.h"
 
 #define OTHER_DIR	"/dev/shm"	/* when the run directory is on a disk */
 #define OTHER_NAME	"corosync-flight-"

@@ -23,9 +23,9 @@
 
 #include "exec/base/assert.h"
 #include "exec/base/text.h"
-#include "exec/core/log.h"
-#include "exec/core/log_target.h"
-#include "exec/core/recorder.h"
+#include "exec/log/log.h"
+#include "exec/log/log_target.h"
+#include "exec/log/recorder.h"
 
 #define LOG_PIECE_BYTES_MAX	360u	/* of a long line: syslog servers cut longer ones */
 #define LOG_BREAK_BYTES_MAX	80u	/* so much shorter, to end at a blank */

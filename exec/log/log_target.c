@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/log.h"
-#include "exec/core/log_target.h"
+#include "exec/log/log.h"
+#include "exec/log/log_target.h"
 #include "exec/os/thread.h"
 
 #define MS_NS			UINT64_C(1000000)

@@ -13,8 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/core/log.h"
-#include "exec/core/recorder.h"
+#include "exec/log/log.h"
+#include "exec/log/recorder.h"
 #include "exec/os/thread.h"
 
 #define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */

@@ -5,7 +5,7 @@
 #include <syslog.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/log_format.h"
+#include "exec/log/log_format.h"
 
 static const char *
 priority_name(int priority)

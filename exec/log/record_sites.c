@@ -7,7 +7,7 @@
  */
 #include <syslog.h>
 
-#include "exec/core/record_sites.h"
+#include "exec/log/record_sites.h"
 
 #define TRACE	(LOG_DEBUG + 1)
 

@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 #include "exec/config/config.h"
-#include "exec/core/log_queue.h"
+#include "exec/log/log_queue.h"
 
 #define LOG_LINE_BYTES_MAX	1024u
 

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <ucontext.h>
 
-#include "exec/core/recorder.h"
+#include "exec/log/recorder.h"
 
 #define DEPTH_MAX	48
 

@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 #include "exec/base/record.h"
-#include "exec/core/record_sites.h"
+#include "exec/log/record_sites.h"
 
 struct recorder_config {
 	const char *run_dir, *state_dir;

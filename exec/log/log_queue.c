@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/log_queue.h"
+#include "exec/log/log_queue.h"
 
 _Static_assert((LOG_QUEUE_LINES & (LOG_QUEUE_LINES - 1)) == 0, "numbers wrap around");
 

@@ -1,0 +1,7 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The log and the flight recorder.
+libcore_la_SOURCES += exec/log/log_format.c exec/log/log_format.h exec/log/log_queue.c \
+	exec/log/log_queue.h exec/log/record_sites.c exec/log/record_sites.h exec/log/recorder.h \
+	exec/log/recorder_write.c
+corosync_SOURCES += exec/log/log.c exec/log/log.h exec/log/log_target.c exec/log/log_target.h \
+	exec/log/recorder.c exec/log/recorder_crash.c exec/log/recorder_keep.c
