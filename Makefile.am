@@ -36,6 +36,7 @@ include exec/engines/local.mk
 include exec/core/local.mk
 include exec/os/local.mk
 include exec/log/local.mk
+include exec/store/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

@@ -15,7 +15,7 @@
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
 #include "exec/core/shell.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "exec/os/thread.h"
 
 #define STATE_KEY	"runtime.blackbox.dump_state"

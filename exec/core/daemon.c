@@ -32,7 +32,7 @@
 #include "exec/core/shell.h"
 #include "exec/core/start.h"
 #include "exec/core/state.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "exec/os/thread.h"
 #include "exec/core/window.h"
 #include "exec/ipc/ipc.h"

@@ -10,7 +10,7 @@
 #include "exec/config/schema.h"
 #include "exec/core/daemon_keys.h"
 #include "exec/log/log.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 
 #define MS_NS	UINT64_C(1000000)
 

@@ -8,7 +8,7 @@
 #define CORE_DAEMON_KEYS_H
 #include "exec/core/daemon.h"
 #include "exec/core/local.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 
 /* Can be repeated.  `local` says which node this is; NULL: that is not known yet.  0 or -ENOMEM. */
 int daemon_keys_fill(struct daemon *daemon, const struct local_found *local);

@@ -10,7 +10,7 @@
 
 #include "exec/core/engines.h"
 #include "exec/log/record_sites.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "exec/core/sync.h"
 #include "exec/ipc/ipc.h"
 

@@ -11,10 +11,6 @@ libcore_la_SOURCES += exec/core/local_why.c exec/core/local_why.h
 libcore_la_SOURCES += exec/core/machine.c exec/core/machine.h
 libcore_la_SOURCES += exec/core/resolve.c exec/core/resolve.h
 libcore_la_SOURCES += exec/core/state.c exec/core/state.h
-libcore_la_SOURCES += exec/core/store.c exec/core/store.h
-libcore_la_SOURCES += exec/core/store_internal.h
-libcore_la_SOURCES += exec/core/store_map.c exec/core/store_map.h
-libcore_la_SOURCES += exec/core/store_own.c exec/core/store_track.c
 libcore_la_SOURCES += exec/core/sync.c exec/core/sync.h
 
 sbin_PROGRAMS += corosync

@@ -12,7 +12,7 @@
 #ifndef CORE_RELOAD_INTERNAL_H
 #define CORE_RELOAD_INTERNAL_H
 #include "exec/core/reload.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 
 #define RELOAD_WHY_MAX		1200u
 #define RELOAD_HANGING_MAX	4u	/* threads that still wait for a file or a name */

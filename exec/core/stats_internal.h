@@ -8,7 +8,7 @@
 #include "exec/core/engines_internal.h"
 #include "exec/core/latency.h"
 #include "exec/core/stats.h"
-#include "exec/core/store_map.h"
+#include "exec/store/store_map.h"
 
 #define STATS_PAUSES_MAX	10u
 #define STATS_RANGES_MAX	16u

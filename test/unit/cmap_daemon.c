@@ -15,7 +15,7 @@
 
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/link.h>
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "exec/ipc/ipc.h"
 #include "test/unit/cmap_daemon.h"
 

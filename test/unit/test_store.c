@@ -12,7 +12,7 @@
 #include <time.h>
 
 #include "exec/base/prng.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 
 #define SEEDS		300
 #define STEPS		600

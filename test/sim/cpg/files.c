@@ -13,7 +13,7 @@
 #include "exec/base/assert.h"
 #include "exec/config/config.h"
 #include "exec/core/engines.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 
 static uint32_t

@@ -15,7 +15,7 @@
 #include "exec/config/config.h"
 #include "exec/core/engines_internal.h"
 #include "exec/core/shell.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 
 #define BARRIER_SERVICE	0xffffu		/* the number that exec/core/ uses on the ring */

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "exec/core/engines_internal.h"
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 
 static uint64_t

@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "exec/core/store.h"
+#include "exec/store/store.h"
 
 static int
 set_own(struct kv *store, const char *key, uint32_t type, const void *data, size_t len)

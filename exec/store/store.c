@@ -7,7 +7,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/log/recorder.h"
-#include "exec/core/store_internal.h"
+#include "exec/store/store_internal.h"
 
 #define BLOCK_BYTES	16u	/* malloc() needs these bytes itself for each block */
 #define BRANCH_BYTES	40u	/* memory of the map for each key but one */

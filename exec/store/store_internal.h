@@ -7,8 +7,8 @@
 #define CORE_STORE_INTERNAL_H
 #include <sys/queue.h>
 
-#include "exec/core/store.h"
-#include "exec/core/store_map.h"
+#include "exec/store/store.h"
+#include "exec/store/store_map.h"
 
 #define TRACK_BUCKETS		1024u	/* a power of two */
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/store_internal.h"
+#include "exec/store/store_internal.h"
 
 #define HASH_START	UINT32_C(2166136261)	/* FNV-1a */
 #define HASH_FACTOR	UINT32_C(16777619)

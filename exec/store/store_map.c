@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/store_map.h"
+#include "exec/store/store_map.h"
 
 #define MAP_ENTRY	UINT16_MAX
 
