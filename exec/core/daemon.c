@@ -22,7 +22,7 @@
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
 #include "exec/core/engines.h"
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 #include "exec/core/local.h"
 #include "exec/log/log.h"
 #include "exec/os/loop_room.h"

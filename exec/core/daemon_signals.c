@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "exec/core/daemon.h"
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/core/shell.h"
 

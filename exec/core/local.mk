@@ -37,8 +37,6 @@ corosync_SOURCES += exec/core/host_rights.c
 corosync_SOURCES += exec/core/host_ring.c
 corosync_SOURCES += exec/core/host_store.c
 corosync_SOURCES += exec/core/latency.h
-corosync_SOURCES += exec/core/last_words.c exec/core/last_words.h
-corosync_SOURCES += exec/core/last_words_shared.h
 corosync_SOURCES += exec/core/main.c
 corosync_SOURCES += exec/core/window.h
 corosync_SOURCES += exec/core/notify.c exec/core/notify.h
@@ -74,7 +72,3 @@ corosync_SOURCES += exec/core/stats_rows.c
 corosync_SOURCES += exec/core/token_watch.c exec/core/token_watch.h
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \
 	-ldl -lpthread
-
-# The daemon executes this program.
-program_PROGRAMS += lastword
-lastword_SOURCES = exec/core/lastword.c exec/core/last_words.h exec/core/last_words_shared.h

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/core/process.h"
 #include "exec/log/recorder.h"

@@ -12,7 +12,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/core/engines.h"
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 #include "exec/core/process.h"
 #include "exec/log/recorder.h"
 #include "exec/core/shell_internal.h"

@@ -4,7 +4,7 @@
  * The last milliseconds of a node in its ring.
  */
 #include "exec/core/engines.h"
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 #include "exec/core/shell_internal.h"
 
 #define FAREWELL_NS	UINT64_C(10000000)	/* for the last messages of engines */

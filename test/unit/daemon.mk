@@ -18,7 +18,7 @@ test_unit_test_core_LDADD = libcore.la libtotem.la libnet.la libbase.la $(CHECK_
 test_unit_test_local_SOURCES = test/unit/test_local.c
 test_unit_test_local_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_local_LDADD = libcore.la libtotem.la libnet.la libbase.la $(CHECK_LIBS)
-test_unit_test_process_SOURCES = test/unit/test_process.c exec/core/last_words.c \
+test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
 	exec/core/process.c exec/log/recorder_crash.c
 test_unit_test_process_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
@@ -31,7 +31,7 @@ test_unit_test_shell_log_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_log_SOURCES = test/unit/test_log.c exec/log/log.c exec/log/log_target.c
 test_unit_test_log_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_log_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
-test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/core/last_words.c
+test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c
 test_unit_test_last_words_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS) -UCS_PROGRAMDIR -DCS_PROGRAMDIR='"."'
 test_unit_test_last_words_LDADD = libbase.la $(CHECK_LIBS)
 

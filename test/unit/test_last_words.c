@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 
 #define WAIT_MS		5000
 #define SILENCE_MS	200

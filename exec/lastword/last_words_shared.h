@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "exec/core/last_words.h"
+#include "exec/lastword/last_words.h"
 
 #define LASTWORD_NAME		"lastword"
 #define LASTWORD_ARGUMENT	"--started-by-the-daemon"

@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "exec/core/last_words_shared.h"
+#include "exec/lastword/last_words_shared.h"
 
 #define COPIES		2	/* The network may lose one. */
 #define PAUSE_NS	1000000

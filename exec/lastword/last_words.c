@@ -19,8 +19,8 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/last_words.h"
-#include "exec/core/last_words_shared.h"
+#include "exec/lastword/last_words.h"
+#include "exec/lastword/last_words_shared.h"
 
 #define LIFE_NS		INT64_C(2000000000)	/* A program that ends sooner will do so again. */
 
