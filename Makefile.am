@@ -38,6 +38,7 @@ include exec/os/local.mk
 include exec/log/local.mk
 include exec/store/local.mk
 include exec/lastword/local.mk
+include exec/address/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

@@ -7,7 +7,7 @@
 #ifndef CORE_DAEMON_KEYS_H
 #define CORE_DAEMON_KEYS_H
 #include "exec/core/daemon.h"
-#include "exec/core/local.h"
+#include "exec/address/local.h"
 #include "exec/store/store.h"
 
 /* Can be repeated.  `local` says which node this is; NULL: that is not known yet.  0 or -ENOMEM. */

@@ -8,7 +8,7 @@
 
 #include "exec/config/schema.h"
 #include "exec/core/daemon.h"
-#include "exec/core/local.h"
+#include "exec/address/local.h"
 #include "exec/log/log.h"
 #include "exec/os/thread.h"
 #include "exec/totem/totem.h"

@@ -20,7 +20,7 @@
 #include "exec/core/engines_internal.h"
 #include "exec/core/latency.h"
 #include "exec/log/recorder.h"
-#include "exec/core/resolve.h"
+#include "exec/address/resolve.h"
 #include "exec/core/shell.h"
 #include "exec/core/stats.h"
 #include "exec/os/thread.h"

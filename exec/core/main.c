@@ -13,7 +13,7 @@
 
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/local_check.h"
+#include "exec/address/local_check.h"
 #include "exec/log/log.h"
 #include "exec/core/notify.h"
 #include "exec/log/recorder.h"

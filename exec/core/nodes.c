@@ -13,7 +13,7 @@
 #include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/shell.h"
-#include "exec/core/start.h"
+#include "exec/address/start.h"
 
 #define LIST_BYTES	400u
 

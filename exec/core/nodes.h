@@ -13,7 +13,7 @@
 #ifndef CORE_NODES_H
 #define CORE_NODES_H
 #include "exec/config/config.h"
-#include "exec/core/local.h"
+#include "exec/address/local.h"
 
 struct daemon;
 

@@ -17,8 +17,8 @@
 #include <unistd.h>
 
 #include "exec/core/instance.h"
-#include "exec/core/local.h"
-#include "exec/core/resolve.h"
+#include "exec/address/local.h"
+#include "exec/address/resolve.h"
 #include "exec/core/state.h"
 
 static char dir[64];

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/local.h"
-#include "exec/core/local_why.h"
+#include "exec/address/local.h"
+#include "exec/address/local_why.h"
 
 static struct config config;
 static struct resolve_answer answers[CONFIG_NODES_MAX];

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/start_internal.h"
+#include "exec/address/start_internal.h"
 
 static struct config now, next;
 static struct start start;

@@ -5,7 +5,7 @@
  */
 #ifndef CORE_LOCAL_WHY_H
 #define CORE_LOCAL_WHY_H
-#include "exec/core/local.h"
+#include "exec/address/local.h"
 
 void why_add(char why[LOCAL_WHY_MAX], const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -22,8 +22,8 @@
 #include <stddef.h>
 
 #include "exec/config/config.h"
-#include "exec/core/machine.h"
-#include "exec/core/resolve.h"
+#include "exec/address/machine.h"
+#include "exec/address/resolve.h"
 #include "exec/net/net.h"
 
 #define LOCAL_WHY_MAX		640u

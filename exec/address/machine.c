@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/machine.h"
-#include "exec/core/resolve.h"
+#include "exec/address/machine.h"
+#include "exec/address/resolve.h"
 
 static const uint8_t *
 address_bytes(const struct net_address *a, size_t *ret_len)

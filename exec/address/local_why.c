@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/core/local_why.h"
+#include "exec/address/local_why.h"
 
 /* Where the lists end at the latest, so that the advice still fits behind them. */
 #define WHY_NODES_END		360u

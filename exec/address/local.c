@@ -10,9 +10,9 @@
 
 #include "exec/base/assert.h"
 #include "exec/config/schema.h"
-#include "exec/core/local.h"
-#include "exec/core/local_address.h"
-#include "exec/core/local_why.h"
+#include "exec/address/local.h"
+#include "exec/address/local_address.h"
+#include "exec/address/local_why.h"
 
 /* What all steps look at. */
 struct look {

@@ -9,9 +9,9 @@
 #include <time.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/local.h"
-#include "exec/core/local_check.h"
-#include "exec/core/local_why.h"
+#include "exec/address/local.h"
+#include "exec/address/local_check.h"
+#include "exec/address/local_why.h"
 
 #define MS_SECOND	1000
 

@@ -23,9 +23,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "exec/core/address_watch.h"
+#include "exec/address/address_watch.h"
 #include "exec/log/log.h"
-#include "exec/core/machine.h"
+#include "exec/address/machine.h"
 #include "exec/os/thread.h"
 
 #define READ_BYTES	16384u

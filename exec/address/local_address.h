@@ -8,8 +8,8 @@
  */
 #ifndef CORE_LOCAL_ADDRESS_H
 #define CORE_LOCAL_ADDRESS_H
-#include "exec/core/machine.h"
-#include "exec/core/resolve.h"
+#include "exec/address/machine.h"
+#include "exec/address/resolve.h"
 
 enum local_reach { REACH_LOOPBACK, REACH_OTHERS };	/* who can send to an address */
 

@@ -20,8 +20,8 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/machine.h"
-#include "exec/core/resolve.h"
+#include "exec/address/machine.h"
+#include "exec/address/resolve.h"
 #include "exec/os/thread.h"
 
 #define QUESTIONS_MAX	(CONFIG_NODES_MAX + 1u)

@@ -5,7 +5,7 @@
  */
 #ifndef CORE_START_INTERNAL_H
 #define CORE_START_INTERNAL_H
-#include "exec/core/start.h"
+#include "exec/address/start.h"
 
 struct start {
 	qb_loop_t *loop;

@@ -10,10 +10,10 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/local_why.h"
+#include "exec/address/local_why.h"
 #include "exec/log/log.h"
-#include "exec/core/resolve.h"
-#include "exec/core/start_internal.h"
+#include "exec/address/resolve.h"
+#include "exec/address/start_internal.h"
 
 #define MS_NS			UINT64_C(1000000)
 #define TICK_NS			(100 * MS_NS)

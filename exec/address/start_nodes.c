@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/start_internal.h"
+#include "exec/address/start_internal.h"
 
 static int
 index_of_address(const struct config *config, const char *text)

@@ -11,7 +11,7 @@
 #include <qb/qbloop.h>
 
 #include "exec/config/config.h"
-#include "exec/core/local.h"
+#include "exec/address/local.h"
 #include "exec/net/net.h"
 
 struct start;

@@ -3,7 +3,7 @@
  */
 #include <string.h>
 
-#include "exec/core/local_address.h"
+#include "exec/address/local_address.h"
 
 int
 local_address_compare(const struct net_address *a, const struct net_address *b)
