@@ -39,6 +39,7 @@ include exec/log/local.mk
 include exec/store/local.mk
 include exec/lastword/local.mk
 include exec/address/local.mk
+include exec/stats/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

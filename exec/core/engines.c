@@ -14,7 +14,7 @@
 #include "exec/core/engines_internal.h"
 #include "exec/log/recorder.h"
 #include "exec/core/shell.h"
-#include "exec/core/stats.h"
+#include "exec/stats/stats.h"
 
 void
 engines_log(struct engines *set, const char *subsystem, int priority, const char *format, ...)

@@ -15,7 +15,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/core/engines_internal.h"
-#include "exec/core/stats.h"
+#include "exec/stats/stats.h"
 
 #define PATH_BYTES	4096u
 

@@ -18,11 +18,11 @@
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
 #include "exec/core/engines_internal.h"
-#include "exec/core/latency.h"
+#include "exec/stats/latency.h"
 #include "exec/log/recorder.h"
 #include "exec/address/resolve.h"
 #include "exec/core/shell.h"
-#include "exec/core/stats.h"
+#include "exec/stats/stats.h"
 #include "exec/os/thread.h"
 
 #define PARTS_MAX	16u

@@ -3,9 +3,9 @@
  */
 #ifndef CORE_SHELL_INTERNAL_H
 #define CORE_SHELL_INTERNAL_H
-#include "exec/core/latency.h"
+#include "exec/stats/latency.h"
 #include "exec/core/shell.h"
-#include "exec/core/token_watch.h"
+#include "exec/stats/token_watch.h"
 
 #define SHELL_REFUSED_MAX	16u
 #define SHELL_STRANGERS_MAX	16u

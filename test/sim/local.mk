@@ -40,10 +40,10 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/core/engines.c exec/core/engines.h exec/core/engines_internal.h \
 	exec/core/engines_change.c \
 	exec/core/engines_keys.c exec/core/engines_load.c exec/core/host.c exec/core/host_ring.c \
-	exec/core/host_config.c exec/core/host_rights.c exec/core/host_store.c exec/core/stats.c \
-	exec/core/stats.h exec/core/stats_clients.c exec/core/stats_internal.h \
-	exec/core/latency.h exec/core/stats_latency.c exec/core/stats_links.c \
-	exec/core/stats_members.c exec/core/stats_rows.c exec/core/sync.h \
+	exec/core/host_config.c exec/core/host_rights.c exec/core/host_store.c exec/stats/stats.c \
+	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
+	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \
+	exec/stats/stats_members.c exec/stats/stats_rows.c exec/core/sync.h \
 	lib/cpg.c lib/cpg_dispatch.c lib/cpg_iterate.c lib/cpg_private.h lib/cpg_send.c \
 	lib/dispatch.c lib/handles.c \
 	examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \

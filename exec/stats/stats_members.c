@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "exec/config/config.h"
-#include "exec/core/stats_internal.h"
+#include "exec/stats/stats_internal.h"
 
 static const char *const prefixes[] = {
 	"runtime.members.", "runtime.totem.pg.mrp.srp.members.",

@@ -9,8 +9,8 @@
 
 #include "exec/base/assert.h"
 #include "exec/core/shell.h"
-#include "exec/core/stats_internal.h"
-#include "exec/core/token_watch.h"
+#include "exec/stats/stats_internal.h"
+#include "exec/stats/token_watch.h"
 
 #define MS_NS			UINT64_C(1000000)
 #define GATHER_COUNT_MAX	3u	/* the same limit as in the other generations */

@@ -6,8 +6,8 @@
 #ifndef CORE_STATS_INTERNAL_H
 #define CORE_STATS_INTERNAL_H
 #include "exec/core/engines_internal.h"
-#include "exec/core/latency.h"
-#include "exec/core/stats.h"
+#include "exec/stats/latency.h"
+#include "exec/stats/stats.h"
 #include "exec/store/store_map.h"
 
 #define STATS_PAUSES_MAX	10u

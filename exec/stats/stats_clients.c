@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/stats_internal.h"
+#include "exec/stats/stats_internal.h"
 
 #define NAME_BYTES	16u		/* the kernel's process names are shorter */
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/stats_internal.h"
+#include "exec/stats/stats_internal.h"
 
 #define PREFIX	"stats.knet.node"
 #define LINK	".link0."

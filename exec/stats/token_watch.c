@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "exec/log/log.h"
-#include "exec/core/token_watch.h"
+#include "exec/stats/token_watch.h"
 
 uint64_t
 token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)

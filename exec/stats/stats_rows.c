@@ -3,7 +3,7 @@
  */
 #include <string.h>
 
-#include "exec/core/stats_internal.h"
+#include "exec/stats/stats_internal.h"
 
 const struct stats_row *
 stats_row_after(const struct stats_row *rows, size_t count, const char *after)

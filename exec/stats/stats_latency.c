@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "exec/core/stats_internal.h"
+#include "exec/stats/stats_internal.h"
 
 static uint64_t
 counter(const void *of, size_t at)
