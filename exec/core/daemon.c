@@ -21,7 +21,7 @@
 #include "exec/core/blackbox.h"
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/address/local.h"
 #include "exec/log/log.h"

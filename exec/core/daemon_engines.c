@@ -13,7 +13,7 @@
 
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/core/notify.h"

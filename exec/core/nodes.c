@@ -9,7 +9,7 @@
 
 #include "exec/core/daemon.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/shell.h"

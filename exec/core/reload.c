@@ -10,7 +10,7 @@
 
 #include "exec/config/change.h"
 #include "exec/core/daemon_keys.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/log/log.h"
 #include "exec/core/nodes.h"
 #include "exec/core/reload_internal.h"

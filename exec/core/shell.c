@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/core/process.h"
 #include "exec/log/recorder.h"

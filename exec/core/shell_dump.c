@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <syslog.h>
 
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/core/shell_internal.h"
 
 #define LINE_BYTES	512u

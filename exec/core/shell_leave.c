@@ -3,7 +3,7 @@
  *
  * The last milliseconds of a node in its ring.
  */
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/core/shell_internal.h"
 

@@ -5,7 +5,7 @@
  */
 #ifndef CORE_STATS_INTERNAL_H
 #define CORE_STATS_INTERNAL_H
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/stats/latency.h"
 #include "exec/stats/stats.h"
 #include "exec/store/store_map.h"

@@ -9,7 +9,7 @@
  * The test also decodes files with the number of the ring.
  */
 #include "exec/core/state.h"
-#include "exec/core/sync.h"
+#include "exec/services/sync.h"
 #include "test/fuzz/input.h"
 
 #define NODES		4u

@@ -37,13 +37,13 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	test/sim/check_c06_no_ghosts.c test/sim/check_c07_self_delivery.c \
 	test/sim/check_c08_whole.c test/sim/check_c09_barrier.c test/sim/check_c10_paused.c \
 	test/sim/check_c11_rejoin.c test/sim/check_c12_flow.c test/sim/check_safe.c test/sim/check_savings.c \
-	exec/core/engines.c exec/core/engines.h exec/core/engines_internal.h \
-	exec/core/engines_change.c \
-	exec/core/engines_keys.c exec/core/engines_load.c exec/core/host.c exec/core/host_ring.c \
-	exec/core/host_config.c exec/core/host_rights.c exec/core/host_store.c exec/stats/stats.c \
+	exec/services/engines.c exec/services/engines.h exec/services/engines_internal.h \
+	exec/services/engines_change.c \
+	exec/services/engines_keys.c exec/services/engines_load.c exec/services/host.c exec/services/host_ring.c \
+	exec/services/host_config.c exec/services/host_rights.c exec/services/host_store.c exec/stats/stats.c \
 	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
 	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \
-	exec/stats/stats_members.c exec/stats/stats_rows.c exec/core/sync.h \
+	exec/stats/stats_members.c exec/stats/stats_rows.c exec/services/sync.h \
 	lib/cpg.c lib/cpg_dispatch.c lib/cpg_iterate.c lib/cpg_private.h lib/cpg_send.c \
 	lib/dispatch.c lib/handles.c \
 	examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \

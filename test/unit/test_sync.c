@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "exec/base/prng.h"
-#include "exec/core/sync.h"
+#include "exec/services/sync.h"
 
 #define ENGINES		3u
 #define NODES		3u

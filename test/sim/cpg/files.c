@@ -12,7 +12,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/config/config.h"
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 

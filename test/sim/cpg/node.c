@@ -13,7 +13,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/core/shell.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"

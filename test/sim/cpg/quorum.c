@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 

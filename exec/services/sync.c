@@ -5,7 +5,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/core/sync.h"
+#include "exec/services/sync.h"
 
 /* sync.h explains the states and the invariants S1 to S3. */
 

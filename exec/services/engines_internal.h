@@ -8,10 +8,10 @@
 #define CORE_ENGINES_INTERNAL_H
 #include <corosync/engine/engine.h>
 
-#include "exec/core/engines.h"
+#include "exec/services/engines.h"
 #include "exec/log/record_sites.h"
 #include "exec/store/store.h"
-#include "exec/core/sync.h"
+#include "exec/services/sync.h"
 #include "exec/ipc/ipc.h"
 
 #define ENGINES_HEAD_BYTES	4u	/* of a ring message: service id, engine version */

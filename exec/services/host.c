@@ -17,7 +17,7 @@
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/stats/latency.h"
 #include "exec/log/recorder.h"
 #include "exec/address/resolve.h"

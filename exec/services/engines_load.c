@@ -14,7 +14,7 @@
 #include <corosync/ipc/link.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/stats/stats.h"
 
 #define PATH_BYTES	4096u

@@ -13,7 +13,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/core/state.h"
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"

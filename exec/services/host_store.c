@@ -6,7 +6,7 @@
 #include <errno.h>
 
 #include "exec/config/change.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 
 static struct kv *
 store_of(const struct cs_host *host)

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "exec/config/config.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 
 /* Returns 0 when there is no such key. */
 static uint8_t

@@ -10,7 +10,7 @@
 #include <syslog.h>
 
 #include "exec/config/config.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/core/shell.h"
 
 void

@@ -5,7 +5,7 @@
  */
 #include <errno.h>
 
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 
 int
 host_config_read(struct cs_host *host)

@@ -11,7 +11,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/log/recorder.h"
 #include "exec/core/shell.h"
 #include "exec/stats/stats.h"

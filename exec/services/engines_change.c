@@ -17,7 +17,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "exec/core/engines_internal.h"
+#include "exec/services/engines_internal.h"
 #include "exec/core/shell.h"
 #include "exec/os/thread.h"
 
