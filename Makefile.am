@@ -41,6 +41,7 @@ include exec/lastword/local.mk
 include exec/address/local.mk
 include exec/stats/local.mk
 include exec/services/local.mk
+include exec/ring/local.mk
 include exec/config/local.mk
 include exec/vqsim/local.mk
 include lib/local.mk

@@ -14,7 +14,7 @@
 #include "exec/core/blackbox.h"
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 #include "exec/store/store.h"
 #include "exec/os/thread.h"
 

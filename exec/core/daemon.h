@@ -13,7 +13,7 @@
 #include "exec/core/key_file.h"
 #include "exec/core/options.h"
 #include "exec/core/process.h"
-#include "exec/core/promises.h"
+#include "exec/ring/promises.h"
 #include "exec/net/net.h"
 
 struct local_found;

@@ -18,7 +18,7 @@
 #include "exec/log/log.h"
 #include "exec/core/notify.h"
 #include "exec/core/reload.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 

@@ -13,7 +13,7 @@
 #include "exec/core/daemon.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 
 static void
 on_end_signal(struct daemon *d, int signal_number)

@@ -10,8 +10,8 @@
 
 #include "exec/core/daemon.h"
 #include "exec/log/log.h"
-#include "exec/core/shell.h"
-#include "exec/core/state.h"
+#include "exec/ring/shell.h"
+#include "exec/ring/state.h"
 
 /* How numbers stay unique without what the disk should know. */
 #define FROM_CLOCK	"Ring numbers continue from the system clock, so none is used twice."

@@ -4,7 +4,6 @@ noinst_LTLIBRARIES += libcore.la
 libcore_la_SOURCES =
 libcore_la_SOURCES += exec/core/instance.c exec/core/instance.h
 libcore_la_SOURCES += exec/core/key_file.c exec/core/key_file.h
-libcore_la_SOURCES += exec/core/state.c exec/core/state.h
 
 sbin_PROGRAMS += corosync
 corosync_SOURCES =
@@ -28,17 +27,5 @@ corosync_SOURCES += exec/core/reload_copy.c
 corosync_SOURCES += exec/core/reload_follow.c
 corosync_SOURCES += exec/core/reload_internal.h
 corosync_SOURCES += exec/core/reload_read.c
-corosync_SOURCES += exec/core/shell_leave.c
-corosync_SOURCES += exec/core/promises.c exec/core/promises.h
-corosync_SOURCES += exec/core/shell.c exec/core/shell.h
-corosync_SOURCES += exec/core/shell_address.c
-corosync_SOURCES += exec/core/shell_dump.c
-corosync_SOURCES += exec/core/shell_internal.h
-corosync_SOURCES += exec/core/shell_lists.c
-corosync_SOURCES += exec/core/shell_log.c
-corosync_SOURCES += exec/core/shell_nodes.c
-corosync_SOURCES += exec/core/shell_port.c
-corosync_SOURCES += exec/core/shell_record.c
-corosync_SOURCES += exec/core/shell_sealing.c
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \
 	-ldl -lpthread

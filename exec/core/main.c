@@ -18,7 +18,7 @@
 #include "exec/core/notify.h"
 #include "exec/log/recorder.h"
 #include "exec/core/reload.h"
-#include "exec/core/state.h"
+#include "exec/ring/state.h"
 #include "exec/os/thread.h"
 
 #define LOG_END_NS	(UINT64_C(2) * 1000000000)	/* a log that hangs is given up then */

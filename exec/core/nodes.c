@@ -12,7 +12,7 @@
 #include "exec/services/engines.h"
 #include "exec/log/log.h"
 #include "exec/core/nodes.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 #include "exec/address/start.h"
 
 #define LIST_BYTES	400u

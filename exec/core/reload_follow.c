@@ -15,7 +15,7 @@
 #include "exec/core/nodes.h"
 #include "exec/core/notify.h"
 #include "exec/core/reload_internal.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 
 #define SOURCE		"the database"	/* where a wrong value stands, for the log */
 #define SUBSYS_PREFIX	"logging.logger_subsys."

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/core/state.h"
+#include "exec/ring/state.h"
 #include "test/fault/fault.h"
 
 #define NOW		((time_t) 1700000000)

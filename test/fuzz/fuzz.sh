@@ -41,7 +41,7 @@ sources() {
 		"$top/test/fuzz/blocks.c" ;;
 	data_ring) echo "$base" ;;
 	crypto) echo "$top"/exec/crypto/[!c]*.c "$top/exec/crypto/cipher_nss.c $base" ;;
-	sync) echo "$top/exec/services/sync.c $top/exec/core/state.c $top/exec/os/thread.c $base" ;;
+	sync) echo "$top/exec/services/sync.c $top/exec/ring/state.c $top/exec/os/thread.c $base" ;;
 	esac
 }
 

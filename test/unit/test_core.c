@@ -19,7 +19,7 @@
 #include "exec/core/instance.h"
 #include "exec/address/local.h"
 #include "exec/address/resolve.h"
-#include "exec/core/state.h"
+#include "exec/ring/state.h"
 
 static char dir[64];
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define SEC_NS	UINT64_C(1000000000)
 

@@ -9,7 +9,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define SEC_NS	UINT64_C(1000000000)
 

@@ -293,11 +293,11 @@ exec/totem/bad.c <stdio.h>
 exec/totem/bad.c <qb/qblog.h>
 exec/totem/bad.c <corosync/cpg.h>
 exec/totem/bad.c "exec/net/net.h"
-exec/totem/bad.c "exec/core/shell.h"
+exec/totem/bad.c "exec/ring/shell.h"
 exec/totem/bad.c "config.h"
 exec/totem/bad.c "../net/net.h"
 exec/net/bad.c "exec/totem/totem.h"
-exec/net/bad.c "exec/core/shell.h"
+exec/net/bad.c "exec/ring/shell.h"
 exec/net/bad.c <qb/qbloop.h>
 exec/net/bad.c <corosync/corotypes.h>
 exec/ipc/bad.c "exec/totem/totem.h"

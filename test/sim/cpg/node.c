@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Runs a daemon's engines on a simulated host: the production loader, the engines and their
- * synchronisation.  The core's outputs drive them, as in exec/core/shell.c.  This file also
+ * synchronisation.  The core's outputs drive them, as in exec/ring/shell.c.  This file also
  * replaces the parts of the daemon that they use: clock, network and configuration.
  */
 #include <stdlib.h>
@@ -14,7 +14,7 @@
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 

@@ -10,7 +10,7 @@
 #include <syslog.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 bool
 shell_address_change(struct shell *shell, const struct net_address *local)

@@ -9,7 +9,7 @@
 #include <syslog.h>
 
 #include "exec/services/engines.h"
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define LINE_BYTES	512u
 

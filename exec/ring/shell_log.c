@@ -10,7 +10,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define LINE_BYTES		2048u
 /* Between two similar lines: */

@@ -17,8 +17,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "exec/core/promises.h"
-#include "exec/core/shell.h"
+#include "exec/ring/promises.h"
+#include "exec/ring/shell.h"
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"

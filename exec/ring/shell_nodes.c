@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define MOVE_NS		UINT64_C(1000000000)	/* by then a member listens at its new address */
 

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
 #define ANY_PAUSE_NS	(UINT64_C(1) * 1000000000)	/* for all, as sources can be forged */

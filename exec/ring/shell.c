@@ -15,8 +15,8 @@
 #include "exec/lastword/last_words.h"
 #include "exec/core/process.h"
 #include "exec/log/recorder.h"
-#include "exec/core/shell_internal.h"
-#include "exec/core/state.h"
+#include "exec/ring/shell_internal.h"
+#include "exec/ring/state.h"
 
 #define RECEIVE_BUDGET		256u	/* datagrams between two settlements */
 #define RECEIVE_ROUNDS_MAX	8	/* then clients get their turn */

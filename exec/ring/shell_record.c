@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "exec/log/recorder.h"
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define IDS_BYTES	400u
 

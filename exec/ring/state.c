@@ -16,7 +16,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/core/state.h"
+#include "exec/ring/state.h"
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"
 

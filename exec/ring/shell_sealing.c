@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <syslog.h>
 
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
 

@@ -4,7 +4,7 @@
 #ifndef CORE_SHELL_INTERNAL_H
 #define CORE_SHELL_INTERNAL_H
 #include "exec/stats/latency.h"
-#include "exec/core/shell.h"
+#include "exec/ring/shell.h"
 #include "exec/stats/token_watch.h"
 
 #define SHELL_REFUSED_MAX	16u

@@ -5,7 +5,7 @@
  */
 #include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
-#include "exec/core/shell_internal.h"
+#include "exec/ring/shell_internal.h"
 
 #define FAREWELL_NS	UINT64_C(10000000)	/* for the last messages of engines */
 #define LINGER_NS	UINT64_C(50000000)	/* for leases that are given back */
