@@ -33,7 +33,7 @@ include exec/crypto/local.mk
 include exec/net/local.mk
 include exec/ipc/local.mk
 include exec/engines/local.mk
-include exec/core/local.mk
+include exec/daemon/local.mk
 include exec/os/local.mk
 include exec/log/local.mk
 include exec/store/local.mk

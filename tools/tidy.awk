@@ -266,7 +266,7 @@ function check_calls()
 	ban("popen", "^(exec|lib|tools)/", "no shell: fork() and execv() if it must be")
 	ban("assert", "^exec/", "cs_assert(), which release builds keep")
 	if (FILENAME ~ /^exec\// && FILENAME !~ /^exec\/core\/main\.c$/)
-		ban("exit", "", "return a negative errno; only exec/core/main.c ends the process")
+		ban("exit", "", "return a negative errno; only exec/daemon/main.c ends the process")
 	ban("exit", "^lib/", "return a cs_error_t; a library never ends its process")
 	if (FILENAME !~ /^lib\/sam_(supervisor|instance)\.c$/)	# its own processes
 		ban("_exit", "^lib/", "return a cs_error_t; a library never ends its process")

@@ -10,7 +10,7 @@ endif
 test_unit_test_crypto_SOURCES = test/unit/test_crypto.c
 test_unit_test_crypto_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_crypto_LDADD = libseal.la libbase.la $(CHECK_LIBS)
-test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/core/key_file.c
+test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/daemon/key_file.c
 test_unit_test_key_file_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_key_file_LDADD = $(CHECK_LIBS)
 

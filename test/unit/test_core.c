@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "exec/core/instance.h"
+#include "exec/daemon/instance.h"
 #include "exec/address/local.h"
 #include "exec/address/resolve.h"
 #include "exec/ring/state.h"

@@ -12,7 +12,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include "exec/core/key_file.h"
+#include "exec/daemon/key_file.h"
 
 static char path[] = "/tmp/test_key_file.XXXXXX", why[KEY_FILE_WHY_MAX];
 static uint8_t key[CRYPTO_KEY_BYTES_MAX];

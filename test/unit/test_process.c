@@ -14,7 +14,7 @@
 #include <sys/resource.h>
 
 #include "exec/log/log.h"
-#include "exec/core/process.h"
+#include "exec/daemon/process.h"
 
 #define MIB	(UINT64_C(1024) * 1024)
 

@@ -115,7 +115,7 @@ ok_text(enum ok ok, int error, char c)
 END
 put exec/totem/ok.h < /dev/null
 put exec/base/buf.h < /dev/null
-put exec/core/main.c <<'END'
+put exec/daemon/main.c <<'END'
 #include <unistd.h>
 #include <qb/qbloop.h>
 #include "config.h"

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "exec/core/window.h"
+#include "exec/daemon/window.h"
 #include "exec/totem/internal.h"
 
 static uint8_t frame[TOTEM_FRAME_BYTES_MAX];

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/ring/shell.h"

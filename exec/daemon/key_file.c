@@ -11,7 +11,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include "exec/core/key_file.h"
+#include "exec/daemon/key_file.h"
 
 /* The path as one word of a shell. */
 static const char *

@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "exec/core/instance.h"
+#include "exec/daemon/instance.h"
 
 #define LOCK_FILE_NAME	"corosync.pid"
 #define USUAL_PID_FILE	CS_RUNSTATEDIR "/" LOCK_FILE_NAME

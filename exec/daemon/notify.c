@@ -20,7 +20,7 @@
 #include "exec/base/text.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
-#include "exec/core/notify.h"
+#include "exec/daemon/notify.h"
 #include "exec/os/thread.h"
 
 #define EXTEND_EVERY_S	5

@@ -8,7 +8,7 @@
 
 #include "exec/config/keys.h"
 #include "exec/config/schema.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/log/log.h"
 #include "exec/store/store.h"
 

@@ -9,11 +9,11 @@
 #include <string.h>
 
 #include "exec/config/change.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
 #include "exec/log/log.h"
-#include "exec/core/nodes.h"
-#include "exec/core/reload_internal.h"
+#include "exec/daemon/nodes.h"
+#include "exec/daemon/reload_internal.h"
 
 #define NAMES_MAX	400u		/* bytes of a list of keys */
 

@@ -6,7 +6,7 @@
  */
 #ifndef CORE_DAEMON_KEYS_H
 #define CORE_DAEMON_KEYS_H
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/address/local.h"
 #include "exec/store/store.h"
 

@@ -5,7 +5,7 @@
  */
 #ifndef CORE_BLACKBOX_H
 #define CORE_BLACKBOX_H
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 
 /* 0 or -ENOMEM. */
 int blackbox_begin(struct daemon *daemon);

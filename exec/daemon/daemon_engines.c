@@ -11,13 +11,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "exec/core/daemon.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
-#include "exec/core/notify.h"
-#include "exec/core/reload.h"
+#include "exec/daemon/notify.h"
+#include "exec/daemon/reload.h"
 #include "exec/ring/shell.h"
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"

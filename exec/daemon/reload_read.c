@@ -17,8 +17,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "exec/core/daemon_keys.h"
-#include "exec/core/reload_internal.h"
+#include "exec/daemon/daemon_keys.h"
+#include "exec/daemon/reload_internal.h"
 #include "exec/os/thread.h"
 
 /* The main thread and the reading thread use it, and the last of them frees it. */

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/core/blackbox.h"
+#include "exec/daemon/blackbox.h"
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell.h"

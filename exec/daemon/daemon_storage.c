@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
 #include "exec/ring/shell.h"
 #include "exec/ring/state.h"

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "exec/config/schema.h"
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/address/local.h"
 #include "exec/log/log.h"
 #include "exec/os/thread.h"

@@ -15,9 +15,9 @@
 #include <unistd.h>
 
 #include "exec/config/change.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/log/log.h"
-#include "exec/core/reload_internal.h"
+#include "exec/daemon/reload_internal.h"
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"
 

@@ -7,11 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/core/daemon.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
 #include "exec/log/log.h"
-#include "exec/core/nodes.h"
+#include "exec/daemon/nodes.h"
 #include "exec/ring/shell.h"
 #include "exec/address/start.h"
 

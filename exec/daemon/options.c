@@ -9,8 +9,8 @@
 
 #include "exec/config/config.h"
 #include "exec/config/value.h"
-#include "exec/core/instance.h"
-#include "exec/core/options.h"
+#include "exec/daemon/instance.h"
+#include "exec/daemon/options.h"
 
 /* The packages replace those of version 3, so their version begins with this. */
 #define GENERATION	"3.99"

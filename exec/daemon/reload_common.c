@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "exec/config/change.h"
-#include "exec/core/reload_internal.h"
+#include "exec/daemon/reload_internal.h"
 
 #define NODE_PREFIX	"nodelist.node."
 

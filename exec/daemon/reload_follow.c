@@ -12,9 +12,9 @@
 #include "exec/config/change.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
-#include "exec/core/nodes.h"
-#include "exec/core/notify.h"
-#include "exec/core/reload_internal.h"
+#include "exec/daemon/nodes.h"
+#include "exec/daemon/notify.h"
+#include "exec/daemon/reload_internal.h"
 #include "exec/ring/shell.h"
 
 #define SOURCE		"the database"	/* where a wrong value stands, for the log */

@@ -6,7 +6,7 @@
  */
 #ifndef CORE_RELOAD_H
 #define CORE_RELOAD_H
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/address/local.h"
 
 struct reload;

@@ -11,13 +11,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "exec/core/daemon.h"
-#include "exec/core/daemon_keys.h"
+#include "exec/daemon/daemon.h"
+#include "exec/daemon/daemon_keys.h"
 #include "exec/address/local_check.h"
 #include "exec/log/log.h"
-#include "exec/core/notify.h"
+#include "exec/daemon/notify.h"
 #include "exec/log/recorder.h"
-#include "exec/core/reload.h"
+#include "exec/daemon/reload.h"
 #include "exec/ring/state.h"
 #include "exec/os/thread.h"
 

@@ -11,7 +11,7 @@
  */
 #ifndef CORE_RELOAD_INTERNAL_H
 #define CORE_RELOAD_INTERNAL_H
-#include "exec/core/reload.h"
+#include "exec/daemon/reload.h"
 #include "exec/store/store.h"
 
 #define RELOAD_WHY_MAX		1200u

@@ -9,10 +9,10 @@
 #include <qb/qbloop.h>
 
 #include "exec/config/config.h"
-#include "exec/core/instance.h"
-#include "exec/core/key_file.h"
-#include "exec/core/options.h"
-#include "exec/core/process.h"
+#include "exec/daemon/instance.h"
+#include "exec/daemon/key_file.h"
+#include "exec/daemon/options.h"
+#include "exec/daemon/process.h"
 #include "exec/ring/promises.h"
 #include "exec/net/net.h"
 

@@ -20,7 +20,7 @@
 #include "exec/base/assert.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
-#include "exec/core/process.h"
+#include "exec/daemon/process.h"
 #include "exec/log/recorder.h"
 
 #define CRASH_STACK_BYTES	65536u

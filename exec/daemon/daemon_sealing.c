@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "exec/config/schema.h"
-#include "exec/core/daemon.h"
+#include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
 
 #define KEY_FILE_DEFAULT	CS_SYSCONFDIR "/corosync/authkey"
