@@ -69,7 +69,7 @@ smaller exec/totem/limits.h 4 '/define TOTEM_POOL_BYTES/s/(12u \* /(1u * /
 	/define TOTEM_SYNC_QUEUE_BYTES/s/(2u \* 1024u /(256u /'
 # With small hash tables a few groups and processes collide, and the check after each message is
 # fast.
-smaller exec/engines/cpg_state.h 2 's/\(define CPG_GROUP_BUCKETS\).*/\1 4u/
+smaller exec/engines/cpg/cpg_state.h 2 's/\(define CPG_GROUP_BUCKETS\).*/\1 4u/
 	s/\(define CPG_PROCESS_BUCKETS\).*/\1 8u/'
 
 # The heap of the sanitizer reuses freed memory at once, as blocks.c does, and clears shadow memory

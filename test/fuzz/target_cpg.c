@@ -5,7 +5,7 @@
  * content, the ring delivers messages that no correct engine would send, and the ring changes in
  * between.  The engine checks its invariants after each message.
  */
-#include "exec/engines/cpg_message.h"
+#include "exec/engines/cpg/cpg_message.h"
 #include "test/fuzz/input.h"
 #include "test/unit/cpg_world.h"
 

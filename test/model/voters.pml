@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * A model of the rule of quorum (exec/engines/votequorum_rules.h) for the model checker spin.
+ * A model of the rule of quorum (exec/engines/votequorum/votequorum_rules.h) for the model checker spin.
  *
  * An administrator writes versions of the file, each with any list of nodes, a tie breaker or a
  * device.  They reach the nodes by a reload or by a restart, or never.  Nodes form any rings, change

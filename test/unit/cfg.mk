@@ -24,8 +24,8 @@ test_unit_test_cfg_shutdown_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_cfg_shutdown_LDADD = libcfgdaemon.la libcfg.la libcorosync_common.la \
 	$(CHECK_LIBS) -lpthread
 
-test_unit_test_reload_SOURCES = test/unit/test_reload.c exec/engines/cfg_list.c \
-	exec/engines/cfg_round.c
+test_unit_test_reload_SOURCES = test/unit/test_reload.c exec/engines/cfg/cfg_list.c \
+	exec/engines/cfg/cfg_round.c
 test_unit_test_reload_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_reload_LDADD = libcore.la libtotem.la libnet.la libbase.la $(CHECK_LIBS)
 endif

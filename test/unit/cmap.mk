@@ -10,8 +10,8 @@ check_PROGRAMS += $(CMAP_TESTS)
 TESTS += $(CMAP_TESTS)
 
 check_LTLIBRARIES += libcmapdaemon.la
-libcmapdaemon_la_SOURCES = exec/engines/cmap.c exec/engines/cmap_engine.h \
-	exec/engines/cmap_track.c test/unit/cmap_daemon.c test/unit/cmap_daemon.h
+libcmapdaemon_la_SOURCES = exec/engines/cmap/cmap.c exec/engines/cmap/cmap_engine.h \
+	exec/engines/cmap/cmap_track.c test/unit/cmap_daemon.c test/unit/cmap_daemon.h
 libcmapdaemon_la_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 libcmapdaemon_la_LIBADD = libcore.la libipc.la libbase.la $(QB_LIBS)
 

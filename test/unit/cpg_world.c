@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/engines/cpg_engine.h"
+#include "exec/engines/cpg/cpg_engine.h"
 #include "test/unit/cpg_world.h"
 
 static const struct cs_engine *const cpg = &cs_engine_descriptor;

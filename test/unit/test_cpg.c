@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/engines/cpg_message.h"
+#include "exec/engines/cpg/cpg_message.h"
 #include "test/unit/cpg_world.h"
 
 static const uint32_t one_ring[WORLD_NODES];

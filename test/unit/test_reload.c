@@ -10,8 +10,8 @@
 
 #include "exec/base/prng.h"
 #include "exec/config/change.h"
-#include "exec/engines/cfg_list.h"
-#include "exec/engines/cfg_round.h"
+#include "exec/engines/cfg/cfg_list.h"
+#include "exec/engines/cfg/cfg_round.h"
 
 #define NODES_MAX	6u
 #define SEEDS		20000

@@ -128,8 +128,8 @@ main(void)
 	exit(1);
 }
 END
-put exec/engines/cpg_group.c <<'END'
-#include "exec/engines/cpg_group.h"
+put exec/engines/cpg/cpg_group.c <<'END'
+#include "exec/engines/cpg/cpg_group.h"
 #include <corosync/ipc/cpg_wire.h>
 END
 put lib/cpg.c <<'END'
@@ -301,7 +301,7 @@ exec/net/bad.c "exec/ring/shell.h"
 exec/net/bad.c <qb/qbloop.h>
 exec/net/bad.c <corosync/corotypes.h>
 exec/ipc/bad.c "exec/totem/totem.h"
-exec/ipc/bad.c "exec/engines/cpg_group.h"
+exec/ipc/bad.c "exec/engines/cpg/cpg_group.h"
 exec/ipc/bad.c <corosync/engine/engine.h>
 exec/engines/cpg_bad.c "exec/totem/totem.h"
 exec/engines/cpg_bad.c "exec/net/net.h"
@@ -311,7 +311,7 @@ exec/engines/cpg_bad.c "exec/engines/cfg.h"
 exec/engines/cpg_bad.c <qb/qbloop.h>
 exec/core/bad.c "exec/totem/internal.h"
 exec/core/bad.c "exec/net/udp.h"
-exec/core/bad.c "exec/engines/cpg_group.h"
+exec/core/bad.c "exec/engines/cpg/cpg_group.h"
 exec/core/bad.c "lib/client.h"
 lib/bad.c "exec/base/buf.h"
 lib/bad.c <qb/qbipcc.h>

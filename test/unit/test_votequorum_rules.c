@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "exec/base/prng.h"
-#include "exec/engines/votequorum_rules.h"
+#include "exec/engines/votequorum/votequorum_rules.h"
 
 /* One node's view: its file, and the ring that it is in. */
 struct view {

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Shared by the files of the cfg engine.
+ */
+#ifndef EXEC_ENGINES_CFG_ENGINE_H
+#define EXEC_ENGINES_CFG_ENGINE_H
+#include <sys/queue.h>
+
+#include <corosync/corotypes.h>
+#include <corosync/engine/engine.h>
+#include <corosync/ipc/cfg_wire.h>
+
+#include "exec/base/buf.h"
+#include "exec/engines/cfg/cfg_list.h"
+#include "exec/engines/cfg/cfg_round.h"
+
+/* Messages between the nodes.  All but the first begin with
+ *
+ *	u8 type, u64 sequence number of the ring
+ *
+ * because a message can wait until the next ring, where it means nothing.  Texts are at the end,
+ * and have no zero byte. */
+enum cfg_message {
+	CFG_MESSAGE_KILL = 1,		/* cfg_kill.c */
+	CFG_MESSAGE_ASK = 2,		/* to reload: u64 number, the list of the asking node */
+	CFG_MESSAGE_VOTE = 3,		/* u32 asking node, u64 number, u8 agrees, why not */
+	CFG_MESSAGE_HASH = 4,		/* u64 hash of the list in use, u64 config_version */
+	CFG_MESSAGE_LIST = 5,		/* the list in use: some node has another one */
+	CFG_MESSAGE_DIFFERENCE = 6,	/* u32 node that sent the list, how this one differs */
+	CFG_MESSAGE_COUNT
+};
+
+#define CFG_VERSION_KILL	2u	/* versions of this engine: kill messages */
+#define CFG_VERSION_RELOAD	3u	/* and all others */
+
+struct cfg_client {
+	LIST_ENTRY(cfg_client) link;
+	struct cs_conn *conn;
+	bool tracks;			/* it wants to be asked before a shutdown */
+	bool asked;			/* it was asked and has not answered yet */
+};
+
+enum cfg_reload_state {
+	CFG_RELOAD_IDLE,
+	CFG_RELOAD_ASKING,		/* this node reads its file before it asks the others */
+	CFG_RELOAD_VOTING,		/* a member has asked */
+};
+
+struct cfg_reload {
+	enum cfg_reload_state state;
+	struct cfg_round round;
+	struct cfg_client *caller;	/* it waits for the result; NULL: none does */
+	uint64_t number;		/* of this node's last request */
+	char *theirs;			/* the asking node's list, while this node reads its file */
+	bool leaves;			/* this node is not in the new node list */
+	uint64_t leave_ns;		/* this node was removed and leaves then; 0: it stays */
+	uint64_t expire_ns;		/* the file must have been read; 0: it is not being read */
+	uint64_t look_ns;	/* an outdated node reads its file again; 0: it is current */
+	bool looks;			/* that is why it reads the file now */
+	uint64_t look_said;		/* hash of the last error that it has logged */
+};
+
+/* Do all members of the ring have the same settings? */
+struct cfg_compare {
+	bool told;			/* the own hash was sent in this ring */
+	bool done;			/* the answer is known */
+	bool heard[CS_ENGINE_MEMBERS_MAX];
+	uint64_t hash[CS_ENGINE_MEMBERS_MAX];	/* in the order of cfg.member */
+	uint64_t said[CS_ENGINE_MEMBERS_MAX];	/* hashes of the last lines in the log */
+	uint64_t said_ns[CS_ENGINE_MEMBERS_MAX];
+	size_t said_next;
+};
+
+struct cfg_unsent {			/* a message that multicast() did not accept yet */
+	uint8_t *data;			/* NULL: there is none */
+	size_t len;
+};
+
+struct cfg {
+	struct cs_host *host;
+	const struct cs_host_ops *ops;
+	LIST_HEAD(, cfg_client) clients;
+	bool ending;			/* the daemon is about to end */
+	/* the client that requested a shutdown, while others are asked; or NULL */
+	struct cfg_client *requester;
+	uint32_t shutdown_flags;	/* of that request */
+	uint32_t shutdown_ms;		/* time that the clients have for their answers */
+	uint64_t shutdown_ns;		/* when it is over; 0: no client is asked */
+	struct cfg_reload reload;
+	struct cfg_compare compare;
+	struct cfg_unsent unsent[CFG_MESSAGE_COUNT];
+	uint64_t ring_seq;		/* 0: between two rings */
+	struct cs_member member[CS_ENGINE_MEMBERS_MAX];	/* of the ring */
+	size_t member_count;
+	struct {
+		struct cfg_wire_nodes head;
+		struct cfg_wire_node node[CFG_WIRE_PAGE_NODES];
+	} page;				/* the reply being built */
+};
+
+void cfg_reply(const struct cfg *cfg, struct cs_conn *conn, cs_error_t error);
+/* Returns the error code of libcfg for an -errno of the daemon. */
+cs_error_t cfg_error(int r);
+
+/* Set the engine's one timer to what comes first. */
+void cfg_timer_set(struct cfg *cfg);
+
+/* cfg_message.c */
+/* Send a message of this ring, soon.  `body` is encoded already; `text` may be "". */
+void cfg_send(struct cfg *cfg, enum cfg_message type, const void *body, size_t len,
+    const char *text);
+void cfg_room(void *instance);
+void cfg_unsent_drop(struct cfg *cfg);
+void cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data,
+    size_t len);
+
+/* cfg_reload.c */
+void cfg_request_reload(struct cfg *cfg, struct cfg_client *client);
+void cfg_config_was_read(void *instance, const struct cs_config_file *file);
+void cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+void cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+/* The ring has ended. */
+void cfg_reload_abort(struct cfg *cfg);
+void cfg_reload_expire(struct cfg *cfg);
+void cfg_reload_leave(struct cfg *cfg);
+void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
+void cfg_outdated_look(struct cfg *cfg);
+void cfg_reload_close(struct cfg *cfg, const struct cfg_client *client);
+
+/* cfg_compare.c */
+void cfg_compare_begin(struct cfg *cfg);	/* a new ring */
+void cfg_compare_send(struct cfg *cfg);		/* when the ring takes messages */
+void cfg_hash_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+void cfg_list_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+void cfg_difference_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+/* All members have the configuration of this one, and so the same config_version. */
+void cfg_versions_equal(const struct cfg *cfg);
+
+/* cfg_shutdown.c */
+void cfg_request_track(struct cfg *cfg, struct cfg_client *client,
+    const struct cs_request *request);
+void cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client,
+    const struct cs_request *request);
+void cfg_request_answer(struct cfg *cfg, struct cfg_client *client,
+    const struct cs_request *request);
+/* The time for answers is over. */
+void cfg_shutdown_expire(struct cfg *cfg);
+int cfg_shutdown_leave(void *instance);
+void cfg_shutdown_close(struct cfg *cfg, struct cfg_client *client);
+
+/* cfg_kill.c */
+void cfg_request_kill(struct cfg *cfg, struct cfg_client *client,
+    const struct cs_request *request);
+void cfg_kill_take(const struct cfg *cfg, uint32_t from, struct buf_reader *in);
+#endif

@@ -1,4 +1,0 @@
-# SPDX-License-Identifier: BSD-3-Clause
-engine_LTLIBRARIES += cmap.la
-cmap_la_SOURCES = exec/engines/cmap.c exec/engines/cmap_engine.h exec/engines/cmap_track.c
-cmap_la_LDFLAGS = -module -avoid-version -shared -no-undefined

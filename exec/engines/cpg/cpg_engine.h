@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The cpg engine connects the replicated state of groups (cpg_group.h) with the ring (cpg_engine.c)
+ * and with the clients (cpg_client.c).
+ *
+ * A local process (struct cpg_local) is one membership of one connection.  After the connection has
+ * ended it exists until its DEPART message was ordered.  So no member stays in a group after its
+ * process has ended, and a process cannot join twice.
+ *
+ *   state \ event  own JOIN    leave, finalise,   own DEPART    message of
+ *                  ordered     connection gone    ordered       the client
+ *   JOINING        MEMBER      DEPART sent,       -             sent (and ordered
+ *                              -> LEAVING                       after the JOIN)
+ *   MEMBER         -           DEPART sent,       -             sent
+ *                              -> LEAVING
+ *   LEAVING        attached    ignored: there is  freed; then   dropped
+ *                              one DEPART with    a waiting
+ *                              one reason         join begins
+ *
+ * A large message is sent in parts and delivered at the place of its last part.  A process that
+ * joins between the first and the last part cannot get the whole message.  So a join cancels the
+ * message for everyone: the receivers' libraries drop its parts, and the sender's library, which
+ * waits for the last part, gets CS_ERR_TRY_AGAIN and sends the message again.
+ *
+ * Last words: when a client receives a SAFE message, all nodes of the ring have it.  The sender's
+ * node may fail before the token tells the other nodes that this is so.  Then they deliver the
+ * message after the transitional configuration, in which its sender has already left the group.  So
+ * between the transitional and the regular configuration SAFE messages of departed processes are
+ * still delivered to their group, after the leave.  AGREED messages of departed processes are
+ * dropped, because AGREED does not promise this.
+ */
+#ifndef ENGINES_CPG_ENGINE_H
+#define ENGINES_CPG_ENGINE_H
+#include <corosync/corotypes.h>
+#include <corosync/cpg.h>
+#include <corosync/ipc/cpg_wire.h>
+
+#include "exec/base/assert.h"
+#include "exec/engines/cpg/cpg_group.h"
+#include "exec/engines/cpg/cpg_message.h"
+
+enum cpg_local_state { CPG_JOINING, CPG_MEMBER, CPG_LEAVING };
+
+struct cpg_client;
+
+struct cpg_local {
+	uint32_t id;
+	uint32_t pid;
+	struct cpg_group_name name;
+	enum cpg_local_state state;
+	bool depart_unsent;		/* LEAVING, but the ring did not take the DEPART yet */
+	uint32_t depart_reason;
+	bool large_open;		/* of a large message some parts were ordered, not all */
+	bool large_void;		/* a process has joined since that first part */
+	struct cpg_client *client;	/* NULL: the connection has ended */
+	struct cpg_group *group;	/* NULL until the JOIN was ordered */
+	struct cpg_local *next;		/* of the engine */
+	struct cpg_local *group_next;	/* of the group's locals */
+};
+
+struct cpg_client {
+	struct cs_conn *conn;
+	uint32_t pid;			/* as groups know it */
+	uint32_t own_pid;		/* what its getpid() says; 0: an older library */
+	uint32_t flags;			/* CPG_WIRE_WANT_... */
+	struct cpg_local *local;	/* NULL: in no group */
+	bool join_waits;		/* a join waits until the process has left its old group */
+	struct cpg_group_name join_name;
+	bool large_waits;		/* LARGE_END is answered when the last part is ordered */
+	uint32_t large_total;		/* bytes of the large message that the client is sending */
+	uint32_t large_taken;		/* bytes of it that have come; at most large_total */
+	struct cpg_client *next;
+};
+
+struct cpg_counters {
+	uint64_t malformed;		/* messages of peers that could not be decoded */
+	uint64_t orphan;		/* messages of processes that are in no group */
+	uint64_t last_words;		/* delivered SAFE messages of departed processes */
+	uint64_t refused;		/* joins and list entries that contradicted our state */
+	uint64_t large_void;
+};
+
+struct cpg_engine {
+	struct cpg_sink sink;		/* must be first: sink_change() casts it to the engine */
+	struct cs_host *host;
+	const struct cs_host_ops *ops;
+	struct cpg_state *state;
+	struct cpg_client *clients;
+	struct cpg_local *locals;
+	size_t local_count;
+	uint32_t last_id;
+	uint32_t last_outside;		/* of the numbers that no process has */
+	size_t joinlist_index;		/* own processes that this round has already sent */
+	size_t unsent_count;		/* locals with depart_unsent */
+	struct cpg_counters counters;
+};
+
+/* cpg_client.c */
+int cpg_conn_open(void *instance, struct cs_conn *conn);
+void cpg_conn_close(void *instance, struct cs_conn *conn);
+void cpg_request(void *instance, struct cs_conn *conn, const struct cs_request *request);
+int cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *record);
+void cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error);
+/* The local process's DEPART was ordered, or its JOIN was refused.  Frees it. */
+void cpg_local_end(struct cpg_engine *engine, struct cpg_local *local);
+struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
+/* Send the DEPART messages that the ring did not accept before. */
+void cpg_departures_flush(struct cpg_engine *engine);
+int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
+    size_t payload_len);
+
+/* cpg_pid.c */
+/* Find out `client->pid`; its library says that its getpid() is `own_pid`. */
+void cpg_pid_set(struct cpg_engine *engine, struct cpg_client *client, uint32_t own_pid);
+/* Another client has the same pid in a group that this one joins.  If it is of another process,
+ * then ours gets another number: true. */
+bool cpg_pid_yield(struct cpg_engine *engine, struct cpg_client *client,
+    const struct cpg_client *other);
+
+/* cpg_engine.c */
+/* End the daemon, because it cannot apply an ordered message that the other nodes apply. */
+_Noreturn void cpg_out_of_memory(const struct cpg_engine *engine);
+
+/* cpg_events.c */
+void cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change);
+void cpg_event_totem(struct cpg_engine *engine, struct cpg_client *client);
+void cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
+    uint32_t node_id, uint32_t pid, const struct cpg_message *message);
+#endif

@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: BSD-3-Clause
+engine_LTLIBRARIES += votequorum.la
+votequorum_la_SOURCES = exec/engines/votequorum/votequorum.c exec/engines/votequorum/votequorum_change.c \
+	exec/engines/votequorum/votequorum_client.c exec/engines/votequorum/votequorum_device.c \
+	exec/engines/votequorum/votequorum_engine.h exec/engines/votequorum/votequorum_lease.c \
+	exec/engines/votequorum/votequorum_message.c exec/engines/votequorum/votequorum_message.h \
+	exec/engines/votequorum/votequorum_nodes.c exec/engines/votequorum/votequorum_propose.c \
+	exec/engines/votequorum/votequorum_record.c exec/engines/votequorum/votequorum_report.c \
+	exec/engines/votequorum/votequorum_rules.c exec/engines/votequorum/votequorum_rules.h \
+	exec/engines/votequorum/votequorum_settings.c exec/engines/votequorum/votequorum_store.c \
+	exec/engines/votequorum/votequorum_sync.c
+votequorum_la_LDFLAGS = -module -avoid-version -shared -no-undefined
+votequorum_la_LIBADD = libbase.la

@@ -1,0 +1,354 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The votequorum engine: it gives the rules the facts on which all members of a ring agree, and
+ * reports their result.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <syslog.h>
+
+#include <corosync/votequorum.h>
+
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define BOUND_LOOK_NS	(10 * VQ_MS_NS)	/* a lease may be given back at any time */
+#define LATE_NS		(50 * VQ_MS_NS)	/* a timer that is later shows a pause of this node */
+#define GRACE_NS	(100 * VQ_MS_NS)	/* for the leases to return after it */
+#define STICKY		(VQ_INFO_WAITED | VQ_INFO_REMEMBERS)	/* set on all members at once */
+
+/* --- the flags of the members --- */
+
+uint32_t
+vq_own_flags(const struct vq *vq)
+{
+	const struct vq_device *device = &vq->device;
+
+	return VQ_INFO_SETS | (vq->waited ? VQ_INFO_WAITED : 0)
+	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
+	    | (vq->outdated || vq->ops->promised_ns(vq->host) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
+	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
+	    | (device->alive ? VQ_INFO_DEVICE_ALIVE : 0)
+	    | (vq_device_votes(vq) ? VQ_INFO_DEVICE_VOTES : 0)
+	    | (device->master_wins ? VQ_INFO_MASTER_WINS : 0);
+}
+
+void
+vq_state_look(struct vq *vq)
+{
+	const uint32_t flags = vq_own_flags(vq);
+
+	if (!vq->active)
+		return;
+	if (((flags ^ vq->announced) & ~STICKY) != 0)
+		vq_unsent_add(vq, VQ_UNSENT_STATE);
+	if ((flags & VQ_INFO_BOUND) != 0 && !vq->outdated)
+		vq_timer_set(vq, VQ_TIMER_LOOK, vq_now_ns(vq) + BOUND_LOOK_NS);
+}
+
+void
+vq_flag_all(struct vq *vq, uint32_t flag)
+{
+	vq->waited |= flag == VQ_INFO_WAITED;
+	vq->remembers |= flag == VQ_INFO_REMEMBERS;
+	for (size_t i = 0; i < vq->ring.count; i++)
+		vq->ring.member[i].flags |= flag;
+}
+
+/* --- the result --- */
+
+/* Remember the votes that an administrator gave to this node: the others may remove it from the
+ * voters while it is absent. */
+static void
+votes_learn(struct vq *vq)
+{
+	const struct vq_voters *voters = &vq->ring.record.current;
+	const struct vq_voter *own = vq_voter_find(voters, vq->own_id);
+
+	if (own != NULL && voters->file == vq->settings.file.file
+	    && (voters->flags & VQ_FORCED) == 0)
+		vq->own_votes = own->votes;
+}
+
+/* Do the members know all that a node must remember?  Where the voters change by themselves, only a
+ * ring that may change them does. */
+static bool
+knows_all(const struct vq_ring *ring)
+{
+	const uint32_t flags = ring->record.current.flags;
+
+	return (flags & VQ_FORCED) == 0
+	    && ((flags & (VQ_TIE_MOVES | VQ_SHRINKS)) == 0 || vq_may_change(ring));
+}
+
+void
+vq_compute(struct vq *vq)
+{
+	if (!vq->active) {
+		vq_store(vq);
+		return;
+	}
+	votes_learn(vq);
+	vq->result = vq_decide(&vq->ring);
+	if (vq->result.lack == VQ_LACK_NOTHING) {
+		vq_flag_all(vq, VQ_INFO_WAITED);
+		if (knows_all(&vq->ring))
+			vq_flag_all(vq, VQ_INFO_REMEMBERS);
+	}
+	vq_store(vq);
+	vq_lease_look(vq);
+	if (!vq->news && vq->timer[VQ_TIMER_REPORT] != 0)
+		vq_report(vq);
+	vq_keys_set(vq);
+}
+
+static void
+vq_quorum(void *instance, const struct cs_quorum *quorum)
+{
+	struct vq *vq = instance;
+
+	(void) quorum;
+	if (!vq->news) {
+		vq_event_sure(vq);
+		return;
+	}
+	vq->news = false;
+	vq_report(vq);
+	vq_event_quorum(vq, NULL);
+	if (vq->expected_told != vq->told.expected_votes)
+		vq_event_expected(vq);
+	vq->expected_told = vq->told.expected_votes;
+}
+
+static void
+vq_room(void *instance)
+{
+	struct vq *vq = instance;
+
+	vq_state_look(vq);
+	vq_propose_due(vq);
+	vq_flush(vq);
+}
+
+/* --- ordered messages --- */
+
+static void
+deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *message)
+{
+	if (message->ring_seq != vq->ring_id.seq)
+		return;			/* a vote for an earlier ring */
+	node->flags = message->flags;
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		struct vq_member *member = &vq->ring.member[i];
+
+		if (member->node_id == node->node_id)
+			member->flags = (message->flags & ~STICKY) | (member->flags & STICKY);
+	}
+	vq_compute(vq);
+	vq_propose_due(vq);
+}
+
+static void
+deliver_cancel(struct vq *vq)
+{
+	const bool waits = vq->settings.wait_for_all && vq->result.lack != VQ_LACK_NOTHING;
+
+	if (waits)
+		vq->ops->log(vq->host, LOG_NOTICE, "Waiting for all nodes was cancelled by an "
+		    "administrator.");
+	vq_flag_all(vq, VQ_INFO_WAITED);
+	vq_compute(vq);
+	/* The last line said that quorum waits for all nodes. */
+	if (vq->active && waits && !vq->news)
+		vq_report(vq);
+	vq_propose_due(vq);
+}
+
+static void
+vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+{
+	struct vq *vq = instance;
+	struct vq_node *node = vq_node_find(vq, node_id);
+	struct vq_message message;
+
+	(void) incarnation;
+	if (node == NULL)
+		return;
+	if (vq_message_decode(data, len, &message) < 0) {
+		vq->ops->log(vq->host, LOG_WARNING, "Ignored a message of %zu bytes from node %u, "
+		    "which this version does not know.", len, node_id);
+		return;
+	}
+	switch (message.type) {
+	case VQ_MESSAGE_INFO:
+		vq_deliver_info(vq, node, &message);
+		break;
+	case VQ_MESSAGE_SETS:
+		vq_deliver_sets(vq, node, &message);
+		break;
+	case VQ_MESSAGE_PROPOSE:
+		vq_voters_complete(&message.record.next, &vq->settings.file, &vq->ring.record);
+		vq_deliver_proposal(vq, node_id, &message.record.next);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
+		vq_deliver_proposal(vq, node_id, &message.record.next);
+		break;
+	case VQ_MESSAGE_CONFIRM:
+		vq_deliver_confirmation(vq, node, message.epoch, message.ring_seq);
+		break;
+	case VQ_MESSAGE_STATE:
+		deliver_state(vq, node, &message);
+		break;
+	case VQ_MESSAGE_CANCEL:
+		deliver_cancel(vq);
+		break;
+	case VQ_MESSAGE_LEAVE:
+		node->state = VOTEQUORUM_NODESTATE_LEAVING;
+		node->leaving = true;
+		break;
+	case VQ_MESSAGE_RAISE:
+		vq->ring.raised_votes = message.expected_votes;
+		vq_compute(vq);
+		vq_propose_due(vq);
+		break;
+	}
+}
+
+/* Tell the others that this node leaves in good order, if that changes anything.  When several
+ * nodes leave together, the ring may just be changing.  Then the next one gets the message. */
+static int
+vq_leave(void *instance)
+{
+	const struct vq *vq = instance;
+
+	if ((vq->settings.file.flags & VQ_DOWNSCALES) == 0)
+		return 0;
+	/* Safe: when it is delivered here, all others have it. */
+	return vq_send(vq, CS_SAFE, &(struct vq_message) { .type = VQ_MESSAGE_LEAVE }) == 0
+	    ? -EAGAIN : 0;
+}
+
+/* --- time --- */
+
+static uint64_t
+sooner(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns == 0 || (b_ns != 0 && b_ns < a_ns) ? b_ns : a_ns;
+}
+
+void
+vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns)
+{
+	uint64_t first_ns = vq->device.expire_ns;
+
+	vq->timer[timer] = timer == VQ_TIMER_LOOK ? sooner(vq->timer[timer], at_ns) : at_ns;
+	for (size_t i = 0; i < VQ_TIMER_COUNT; i++)
+		first_ns = sooner(first_ns, vq->timer[i]);
+	vq->ops->timer(vq->host, first_ns);
+}
+
+/* Stops the timer if it is due.  `*ret_late_ns` gets since when. */
+static bool
+is_due(struct vq *vq, enum vq_timer timer, uint64_t now_ns, uint64_t *ret_late_ns)
+{
+	if (vq->timer[timer] == 0 || vq->timer[timer] > now_ns)
+		return false;
+	*ret_late_ns = now_ns - vq->timer[timer];
+	vq->timer[timer] = 0;
+	return true;
+}
+
+static void
+vq_expire(void *instance)
+{
+	struct vq *vq = instance;
+	const uint64_t now_ns = vq_now_ns(vq);
+	uint64_t late_ns;
+
+	if (is_due(vq, VQ_TIMER_LEASE, now_ns, &late_ns) && late_ns > LATE_NS && vq->doubt_ns == 0)
+		vq->grace_ns = now_ns + GRACE_NS;
+	if (is_due(vq, VQ_TIMER_PAUSE, now_ns, &late_ns))
+		vq_pause_check(vq, late_ns);
+	if (is_due(vq, VQ_TIMER_STORE, now_ns, &late_ns))
+		vq_store(vq);
+	if (is_due(vq, VQ_TIMER_REPORT, now_ns, &late_ns))
+		vq_report_now(vq);
+	if (is_due(vq, VQ_TIMER_REQUEST, now_ns, &late_ns))
+		vq_requester_end(vq, CS_ERR_TIMEOUT);
+	if (is_due(vq, VQ_TIMER_SHRINK, now_ns, &late_ns)) {
+		vq->shrink_due = true;
+		vq_propose_due(vq);
+	}
+	(void) is_due(vq, VQ_TIMER_LOOK, now_ns, &late_ns);
+	vq_device_expire(vq, now_ns);
+	vq_state_look(vq);
+	vq_flush(vq);
+	vq_lease_look(vq);
+}
+
+/* --- beginning and end --- */
+
+static int
+vq_init(struct cs_host *host, void **ret_instance)
+{
+	struct vq *vq = calloc(1, sizeof *vq);
+	int r;
+
+	if (vq == NULL)
+		return -ENOMEM;
+	vq->host = host;
+	vq->ops = cs_host_ops(host);
+	vq->store = vq->ops->store(host);
+	vq->own_id = vq->ops->node_id(host);
+	LIST_INIT(&vq->clients);
+	r = vq_settings_begin(vq);
+	if (r < 0) {
+		free(vq);
+		return r;
+	}
+	vq_restore(vq);
+	votes_learn(vq);
+	vq_pause_watch(vq);
+	vq->expected_told = vq->ring.record.current.expected_votes;
+	vq->result = (struct vq_result) { .lack = VQ_LACK_VOTES,
+	    .voters = &vq->ring.record.current, .expected_votes = vq->expected_told };
+	vq->told = (struct cs_quorum) { .size = sizeof vq->told, .provider = "corosync_votequorum",
+	    .expected_votes = vq->expected_told };
+	vq->ops->quorum_set(host, &vq->told);
+	*ret_instance = vq;
+	return 0;
+}
+
+static void
+vq_exit(void *instance)
+{
+	free(instance);
+}
+
+extern const struct cs_engine cs_engine_descriptor;
+
+__attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
+	.abi = CS_ENGINE_ABI_3,
+	.service_id = 5,
+	.version = 2,
+	.name = "votequorum",
+	.description = "corosync vote quorum service v1.0",
+	.subsystem = "VOTEQ",
+	.init = vq_init,
+	.exit = vq_exit,
+	.conn_open = vq_conn_open,
+	.conn_close = vq_conn_close,
+	.request = vq_request,
+	.deliver = vq_deliver,
+	.confchg = vq_confchg,
+	.sync_process = vq_sync_process,
+	.sync_activate = vq_sync_activate,
+	.room = vq_room,
+	.size = sizeof(struct cs_engine),
+	.flags = CS_ENGINE_ALWAYS,
+	.expire = vq_expire,
+	.changed = vq_changed,
+	.quorum = vq_quorum,
+	.kept = vq_kept,
+	.leave = vq_leave,
+};

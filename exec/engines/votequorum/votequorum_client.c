@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Calls and events of libvotequorum.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <corosync/votequorum.h>
+
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+int
+vq_conn_open(void *instance, struct cs_conn *conn)
+{
+	struct vq *vq = instance;
+	struct vq_client *client = calloc(1, sizeof *client);
+
+	if (client == NULL)
+		return -ENOMEM;
+	client->conn = conn;
+	LIST_INSERT_HEAD(&vq->clients, client, link);
+	vq->ops->conn_private_set(conn, client);
+	return 0;
+}
+
+void
+vq_conn_close(void *instance, struct cs_conn *conn)
+{
+	struct vq *vq = instance;
+	struct vq_client *client = vq->ops->conn_private(conn);
+
+	LIST_REMOVE(client, link);
+	vq->ops->conn_private_set(conn, NULL);
+	if (vq->requester == client)
+		vq->requester = NULL;
+	vq_device_close(vq, client);
+	free(client);
+}
+
+void
+vq_reply(const struct vq *vq, const struct vq_client *client, cs_error_t error)
+{
+	const struct vq_wire_reply reply = { .error = (uint32_t) error };
+
+	vq->ops->reply(vq->host, client->conn, &reply, sizeof reply);
+}
+
+/* --- events --- */
+
+static void
+event_send(struct vq *vq, struct vq_client *only, uint32_t function, uint64_t *context,
+    const void *head, size_t head_len, const void *list, size_t list_len)
+{
+	union {
+		const void *data;
+		void *base;	/* struct iovec serves reading and writing; this is only read */
+	} from[2] = { { head }, { list } };
+	const struct iovec iov[2] = {
+		{ .iov_base = from[0].base, .iov_len = head_len },
+		{ .iov_base = from[1].base, .iov_len = list_len },
+	};
+	struct vq_client *client;
+
+	LIST_FOREACH(client, &vq->clients, link) {
+		if (!client->tracks || (only != NULL && only != client))
+			continue;
+		*context = client->context;
+		(void) vq->ops->event(vq->host, client->conn, function, iov, 2);
+	}
+}
+
+void
+vq_event_nodes(struct vq *vq, struct vq_client *client)
+{
+	struct vq_wire_nodes head = { .ring_seq = vq->ring_id.seq, .ring_rep = vq->ring_id.rep };
+	uint32_t ids[VQ_NODES_MAX];
+
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER)
+			ids[head.count++] = vq->node[i].node_id;
+	}
+	event_send(vq, client, VQ_EVENT_NODES, &head.context, &head, sizeof head, ids,
+	    head.count * sizeof ids[0]);
+}
+
+void
+vq_event_quorum(struct vq *vq, struct vq_client *client)
+{
+	struct vq_wire_quorum head = {
+		.quorate = client == NULL ? vq->told.quorate : vq_is_sure(vq),
+		.count = (uint32_t) vq->node_count,
+	};
+	struct vq_wire_state states[VQ_NODES_MAX];
+
+	if (client != NULL)
+		client->was_unsure = head.quorate != vq->told.quorate;
+	for (size_t i = 0; i < vq->node_count; i++)
+		states[i] = (struct vq_wire_state) { vq->node[i].node_id, vq->node[i].state };
+	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
+	    vq->node_count * sizeof states[0]);
+}
+
+void
+vq_event_sure(struct vq *vq)
+{
+	struct vq_client *client;
+
+	LIST_FOREACH(client, &vq->clients, link) {
+		if (client->was_unsure && vq_is_sure(vq))
+			vq_event_quorum(vq, client);
+	}
+}
+
+void
+vq_event_expected(struct vq *vq)
+{
+	struct vq_wire_expected head = { .expected_votes = vq->result.expected_votes };
+
+	event_send(vq, NULL, VQ_EVENT_EXPECTED, &head.context, &head, sizeof head, NULL, 0);
+}
+
+/* --- calls --- */
+
+static uint32_t
+info_flags(const struct vq *vq, const struct vq_node *node)
+{
+	static const struct { uint32_t ours, theirs; } flags[] = {
+		{ VQ_INFO_DEVICE, VOTEQUORUM_INFO_QDEVICE_REGISTERED },
+		{ VQ_INFO_DEVICE_ALIVE, VOTEQUORUM_INFO_QDEVICE_ALIVE },
+		{ VQ_INFO_DEVICE_VOTES, VOTEQUORUM_INFO_QDEVICE_CAST_VOTE },
+		{ VQ_INFO_MASTER_WINS, VOTEQUORUM_INFO_QDEVICE_MASTER_WINS },
+	};
+	const struct vq_settings *settings = &vq->settings;
+	/* This node knows its own state before the others have heard of it. */
+	const uint32_t ours = node->flags | (node->node_id == vq->own_id ? vq_own_flags(vq) : 0);
+	uint32_t result = (vq_is_sure(vq) ? VOTEQUORUM_INFO_QUORATE : 0)
+	    | ((settings->file.flags & VQ_TWO_NODE) != 0 ? VOTEQUORUM_INFO_TWONODE : 0)
+	    | (settings->wait_for_all ? VOTEQUORUM_INFO_WAIT_FOR_ALL : 0)
+	    | (settings->last_man_standing ? VOTEQUORUM_INFO_LAST_MAN_STANDING : 0)
+	    | (settings->tie != VQ_TIE_NONE ? VOTEQUORUM_INFO_AUTO_TIE_BREAKER : 0)
+	    | ((settings->file.flags & VQ_DOWNSCALES) != 0 ? VOTEQUORUM_INFO_ALLOW_DOWNSCALE : 0);
+
+	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
+		if ((ours & flags[i].ours) != 0)
+			result |= flags[i].theirs;
+	}
+	return result;
+}
+
+static void
+call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_node *ask)
+{
+	const struct vq_node *node = vq_node_find(vq, ask->node_id == 0 ? vq->own_id
+	    : ask->node_id);
+	struct vq_wire_info info = { .reply.error = CS_OK };
+
+	if (node == NULL) {
+		vq_reply(vq, client, CS_ERR_NOT_EXIST);
+		return;
+	}
+	info.node_id = node->node_id;
+	info.node_state = node->state;
+	info.node_votes = vq_votes_of(vq, node);
+	info.node_expected_votes = node->expected_votes;
+	info.highest_expected = vq->result.expected_votes;
+	info.total_votes = vq->result.total_votes;
+	info.quorum = vq->result.quorum_votes;
+	info.flags = info_flags(vq, node);
+	info.device_votes = vq->settings.file.device_votes;
+	if (node->node_id == vq->own_id)
+		(void) snprintf(info.device_name, sizeof info.device_name, "%s", vq->device.name);
+	vq->ops->reply(vq->host, client->conn, &info, sizeof info);
+}
+
+static void
+call_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes)
+{
+	struct vq_voters next;
+	int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
+	    : vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next);
+
+	vq_propose_for(vq, client, r, &next);
+}
+
+static void
+call_votes(struct vq *vq, struct vq_client *client, const struct vq_wire_node *ask)
+{
+	struct vq_voters next;
+
+	vq_propose_for(vq, client, vq_propose_votes(&vq->settings, &vq->ring,
+	    ask->node_id == 0 ? vq->own_id : ask->node_id, ask->votes, &next), &next);
+}
+
+static void
+call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *track)
+{
+	const uint32_t all = CS_TRACK_CURRENT | CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY;
+
+	if (client->tracks) {
+		vq_reply(vq, client, CS_ERR_EXIST);
+		return;
+	}
+	if (track->flags == 0 || (track->flags & ~all) != 0) {
+		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
+		return;
+	}
+	client->tracks = true;
+	client->context = track->context;
+	vq_reply(vq, client, CS_OK);
+	if (track->flags != CS_TRACK_CHANGES_ONLY) {
+		vq_event_nodes(vq, client);
+		vq_event_quorum(vq, client);
+	}
+	client->tracks = (track->flags & (CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY)) != 0;
+}
+
+static void
+call_device(struct vq *vq, struct vq_client *client, const struct cs_request *request)
+{
+	struct { struct vq_wire_device device; char name[VQ_WIRE_NAME_BYTES]; } ask;
+	size_t len = request->function == VQ_CALL_DEVICE_RENAME ? sizeof ask : sizeof ask.device;
+
+	memset(&ask, 0, sizeof ask);
+	if (request->len == len)
+		memcpy(&ask, request->data, len);
+	if (request->len != len || ask.device.name[0] == '\0'
+	    || ask.device.name[VQ_WIRE_NAME_BYTES - 2] != '\0'
+	    || ask.name[VQ_WIRE_NAME_BYTES - 2] != '\0'
+	    || (request->function == VQ_CALL_DEVICE_RENAME && ask.name[0] == '\0'))
+		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
+	else if (!vq->ops->conn_may_change(vq->host, client->conn))
+		vq_reply(vq, client, CS_ERR_ACCESS);
+	else
+		vq_device_request(vq, client, request->function, &ask.device, ask.name);
+}
+
+void
+vq_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
+{
+	struct vq *vq = instance;
+	struct vq_client *client = vq->ops->conn_private(conn);
+	union {
+		struct vq_wire_node node;
+		struct vq_wire_number number;
+		struct vq_wire_track track;
+	} ask;
+	size_t len = request->function == VQ_CALL_TRACK ? sizeof ask.track : sizeof ask.node;
+
+	if (request->function >= VQ_CALL_DEVICE_REGISTER) {
+		call_device(vq, client, request);
+		return;
+	}
+	if (request->function == VQ_CALL_UNTRACK) {
+		vq_reply(vq, client, client->tracks ? CS_OK : CS_ERR_NOT_EXIST);
+		client->tracks = false;
+		return;
+	}
+	if (request->len != len) {
+		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
+		return;
+	}
+	memcpy(&ask, request->data, len);
+	if (request->function == VQ_CALL_INFO)
+		call_info(vq, client, &ask.node);
+	else if (request->function == VQ_CALL_TRACK)
+		call_track(vq, client, &ask.track);
+	else if (!vq->ops->conn_may_change(vq->host, conn))
+		vq_reply(vq, client, CS_ERR_ACCESS);
+	else if (request->function == VQ_CALL_EXPECTED)
+		call_expected(vq, client, ask.number.number);
+	else if (request->function == VQ_CALL_VOTES)
+		call_votes(vq, client, &ask.node);
+	else
+		vq_reply(vq, client, CS_ERR_NOT_SUPPORTED);
+}

@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Shared by the files of the votequorum engine:
+ *
+ *	votequorum.c		ordered messages, the result, timers
+ *	votequorum_change.c	changes of the voters: proposing and confirming
+ *	votequorum_client.c	calls and events of libvotequorum
+ *	votequorum_device.c	the quorum device of this node
+ *	votequorum_lease.c	what this node may say now
+ *	votequorum_message.c	messages between the nodes
+ *	votequorum_nodes.c	the nodes that programs see
+ *	votequorum_propose.c	the next set of voters
+ *	votequorum_record.c	the voters on which the nodes agree
+ *	votequorum_report.c	log lines and keys
+ *	votequorum_rules.c	which ring has quorum
+ *	votequorum_settings.c	the configuration
+ *	votequorum_store.c	the voters on disk
+ *	votequorum_sync.c	changes of the ring
+ */
+#ifndef ENGINES_VOTEQUORUM_ENGINE_H
+#define ENGINES_VOTEQUORUM_ENGINE_H
+#include <sys/queue.h>
+
+#include <corosync/corotypes.h>
+#include <corosync/engine/engine.h>
+#include <corosync/ipc/votequorum_wire.h>
+
+#include "exec/engines/votequorum/votequorum_message.h"
+#include "exec/engines/votequorum/votequorum_rules.h"
+
+#define VQ_KEY_PREFIX	"runtime.votequorum."
+
+#define VQ_MS_NS	UINT64_C(1000000)
+
+struct vq_node {			/* in the configuration, or seen since the start */
+	uint32_t node_id;
+	uint32_t votes;
+	uint32_t expected_votes;	/* that the node has configured */
+	uint32_t flags;			/* VQ_INFO_*, as it announced them */
+	uint32_t state;			/* VOTEQUORUM_NODESTATE_* */
+	bool heard;			/* it has announced itself in this ring */
+	bool confirmed;			/* it has stored record.next */
+	bool removed;			/* from the node list, since the daemon started */
+	bool present;			/* it is in the ring, */
+	uint64_t incarnation;		/* with this start of its daemon, */
+	bool leaving;			/* which has said that it is about to leave */
+	bool rival;			/* it went silent while its device voted */
+	uint64_t file_epoch;	/* of its stored voters if they come from its file, plus 1 */
+};
+
+struct vq_client {
+	LIST_ENTRY(vq_client) link;
+	struct cs_conn *conn;
+	bool tracks;
+	uint64_t context;
+	bool was_unsure;		/* its first event said less than the others know */
+	bool was_device;		/* it has registered as the quorum device, */
+	bool was_removed;		/* which a reload has removed since */
+};
+
+struct vq_device {
+	struct vq_client *client;	/* NULL: none is registered */
+	char name[VQ_WIRE_NAME_BYTES];
+	bool alive;			/* it has polled in time */
+	bool votes;
+	bool master_wins;
+	bool answered;			/* it has polled since the ring began */
+	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
+	uint64_t mature_ns;	/* beside a rival its vote counts from then on; 0: not set */
+};
+
+/* Messages that multicast() has not accepted yet. */
+#define VQ_UNSENT_CONFIRM	1u
+#define VQ_UNSENT_STATE		2u
+#define VQ_UNSENT_PROPOSAL	4u
+#define VQ_UNSENT_CANCEL	8u
+#define VQ_UNSENT_RAISE		16u
+
+#define VQ_BACK_TO_FILE		UINT32_MAX	/* instead of a number of expected votes */
+
+enum vq_timer {
+	VQ_TIMER_LEASE,			/* quorum may end, or return */
+	VQ_TIMER_LOOK,			/* something that the synchronisation or a flag waits for */
+	VQ_TIMER_SHRINK,		/* last_man_standing */
+	VQ_TIMER_STORE,			/* the next attempt */
+	VQ_TIMER_REQUEST,		/* the client stops waiting for its change */
+	VQ_TIMER_REPORT,		/* the latest time for a line in the log */
+	VQ_TIMER_PAUSE,			/* was this node stopped? */
+	VQ_TIMER_COUNT
+};
+
+struct vq_disk {
+	uint64_t cluster, uuid;		/* of this node's file */
+	uint8_t data[VQ_STORED_BYTES_MAX];	/* that is on the disk, or is being written */
+	size_t len;
+	bool writing;
+	bool failed;			/* and that was reported */
+};
+
+struct vq {
+	struct cs_host *host;
+	const struct cs_host_ops *ops;
+	const struct cs_store_ops *store;
+	uint64_t timer[VQ_TIMER_COUNT];	/* 0: off */
+	struct vq_settings settings;
+	uint32_t own_id;
+	uint32_t own_votes;		/* by the file, or as an administrator has changed them */
+	bool reloading;			/* the keys of the configuration change */
+	bool waited;			/* this node has been in a ring with quorum */
+	bool remembers;			/* it stores the voters */
+	bool outdated;			/* the others keep it out because of its file */
+	uint64_t stale_file;		/* this file is older than the voters; 0: none is */
+	struct vq_disk disk;
+
+	struct vq_node node[VQ_NODES_MAX];	/* ascending node ids */
+	size_t node_count;
+	struct vq_ring ring;		/* the last one that was synchronised */
+	struct vq_result result;	/* of that ring */
+	bool mixed;			/* one of its members has version 1 */
+	bool active;			/* it has not ended */
+	struct cs_ring_id ring_id;	/* of the newest ring */
+	struct vq_ring forming;		/* what the members of that one have announced so far */
+	bool forming_stored;		/* its record comes from a disk */
+	size_t sets_count;		/* messages SETS in it */
+	bool info_sent;			/* by this node in it */
+	uint64_t begin_ns;		/* of its synchronisation */
+	uint32_t announced;		/* the flags that this node has sent last */
+
+	struct cs_quorum told;		/* to the daemon */
+	bool news;			/* clients and the log do not know that yet */
+	bool was_quorate;		/* as the log says */
+	uint32_t expected_told;		/* expected votes of the last event about them */
+	/* By the places in `ring`: the lease of a member that has parted ends then; 0: it has
+	 * not. */
+	uint64_t parted_ns[VQ_NODES_MAX];
+	uint64_t doubt_ns;		/* since when the leases do not suffice; 0: they do */
+	uint64_t grace_ns;		/* after a pause of this node, they may return until then */
+
+	struct vq_voters proposal;	/* of this node, for this ring */
+	bool proposing;			/* it has not been delivered yet */
+	bool confirm_due;		/* when the record is stored */
+	bool shrink_due;		/* the window of last_man_standing has ended */
+	uint32_t unsent;		/* VQ_UNSENT_* */
+	struct vq_client *requester;	/* waits for the change that it proposed; or NULL */
+	/* What an administrator has set in keys, until it is in effect. */
+	uint32_t key_expected, key_raised;
+	struct vq_voters key_votes;
+	bool keys_used;			/* since the file was read */
+
+	struct vq_device device;
+	bool device_votes_expired;	/* this node was stopped, so no vote for `ring` counts */
+	bool device_votes_old;		/* nor one for the ring that was being synchronised then */
+	LIST_HEAD(, vq_client) clients;
+};
+
+static inline uint64_t
+vq_now_ns(const struct vq *vq)
+{
+	return vq->ops->now_ns(vq->host);
+}
+
+/* votequorum.c */
+/* What this node announces about itself. */
+uint32_t vq_own_flags(const struct vq *vq);
+/* Announce that again if it has changed. */
+void vq_state_look(struct vq *vq);
+/* Give all members of the ring this flag. */
+void vq_flag_all(struct vq *vq, uint32_t flag);
+/* The ring has changed in some way.  Compute the result, and act on it. */
+void vq_compute(struct vq *vq);
+void vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns);
+
+/* votequorum_nodes.c */
+struct vq_node *vq_node_find(struct vq *vq, uint32_t node_id);
+/* The same, or a new entry, which can move the others. */
+struct vq_node *vq_node_obtain(struct vq *vq, uint32_t node_id);
+void vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration);
+/* The absent nodes that this one has seen end, as in struct vq_ring. */
+struct vq_voters vq_nodes_ended(const struct vq *vq);
+/* The votes that count for this node. */
+uint32_t vq_votes_of(const struct vq *vq, const struct vq_node *node);
+
+/* votequorum_sync.c */
+void vq_confchg(void *instance, const struct cs_configuration *configuration);
+int vq_sync_process(void *instance);
+void vq_sync_activate(void *instance);
+void vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message);
+void vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *message);
+
+/* votequorum_lease.c */
+/* Tell the daemon the result, as far as the leases back it. */
+void vq_lease_look(struct vq *vq);
+/* Only these members go on from the old ring together with this node. */
+void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
+/* Has this node quorum at this moment? */
+bool vq_is_sure(const struct vq *vq);
+
+/* votequorum_change.c */
+/* 0 or -errno. */
+int vq_send(const struct vq *vq, enum cs_guarantee guarantee, const struct vq_message *message);
+/* Send what multicast() did not accept before. */
+void vq_flush(struct vq *vq);
+void vq_unsent_add(struct vq *vq, uint32_t what);
+/* Propose what the rules or the keys demand. */
+void vq_propose_due(struct vq *vq);
+/* Propose for a client.  `r` is the result of the rule. */
+void vq_propose_for(struct vq *vq, struct vq_client *client, int r, const struct vq_voters *next);
+void vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *next);
+void vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch,
+    uint64_t ring_seq);
+/* The change that a client waits for was made, or was not. */
+void vq_requester_end(struct vq *vq, cs_error_t error);
+
+/* votequorum_store.c */
+/* Store the record if it has changed, and confirm a change when that is done. */
+void vq_store(struct vq *vq);
+void vq_kept(void *instance, const char *name, int error);
+/* These voters replace the current ones.  Note whether this node's file is older than they. */
+void vq_file_judge(struct vq *vq, const struct vq_voters *voters);
+/* Read what an earlier life of this daemon has stored. */
+void vq_restore(struct vq *vq);
+
+/* votequorum_client.c */
+int vq_conn_open(void *instance, struct cs_conn *conn);
+void vq_conn_close(void *instance, struct cs_conn *conn);
+void vq_request(void *instance, struct cs_conn *conn, const struct cs_request *request);
+void vq_reply(const struct vq *vq, const struct vq_client *client, cs_error_t error);
+void vq_event_nodes(struct vq *vq, struct vq_client *client);	/* NULL: to all that track */
+void vq_event_quorum(struct vq *vq, struct vq_client *client);
+void vq_event_expected(struct vq *vq);
+/* This node is sure of its quorum again. */
+void vq_event_sure(struct vq *vq);
+
+/* votequorum_device.c */
+void vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
+    const struct vq_wire_device *ask, const char *new_name);
+void vq_device_close(struct vq *vq, const struct vq_client *client);
+/* The device was removed from the configuration, so the registered one ends. */
+void vq_device_remove(struct vq *vq);
+/* A new ring has begun: the device must vote again. */
+void vq_device_ring(struct vq *vq);
+/* Does the device's vote for the newest ring count? */
+bool vq_device_votes(const struct vq *vq);
+/* May it still do so in time for the synchronisation? */
+bool vq_device_is_awaited(const struct vq *vq);
+/* Until when the votes of the members' devices count for the ring that was synchronised last. */
+uint64_t vq_device_until_ns(const struct vq *vq);
+void vq_device_expire(struct vq *vq, uint64_t now_ns);
+/* Set the timer that notices when this node was stopped. */
+void vq_pause_watch(struct vq *vq);
+void vq_pause_check(struct vq *vq, uint64_t late_ns);
+
+/* votequorum_report.c */
+/* Log the result, as soon as the voters have followed the change of the ring. */
+void vq_report(struct vq *vq);
+void vq_report_now(struct vq *vq);
+void vq_keys_set(struct vq *vq);
+
+/* votequorum_settings.c */
+/* 0; -ENOTSUP: votequorum is not configured; -EINVAL: the settings contradict each other. */
+int vq_settings_begin(struct vq *vq);
+void vq_changed(void *instance, const struct cs_store_change *change);
+#endif

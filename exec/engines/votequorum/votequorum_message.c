@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <errno.h>
+
+#include "exec/base/assert.h"
+#include "exec/base/buf.h"
+#include "exec/engines/votequorum/votequorum_message.h"
+
+#define MAGIC_1	UINT64_C(0x3130535245544f56)	/* "VOTERS01" in the file */
+#define MAGIC_2	UINT64_C(0x3230535245544f56)
+
+static void
+put_voters(struct buf_writer *out, const struct vq_voters *voters)
+{
+	buf_put_u64(out, voters->epoch);
+	buf_put_u64(out, voters->ring_seq);
+	buf_put_u64(out, voters->config);
+	buf_put_u32(out, voters->expected_votes);
+	buf_put_u32(out, voters->tie_node);
+	buf_put_u16(out, (uint16_t) voters->count);
+	for (size_t i = 0; i < voters->count; i++) {
+		buf_put_u32(out, voters->voter[i].node_id);
+		buf_put_u32(out, voters->voter[i].votes);
+	}
+}
+
+/* The sum of the votes must not overflow, also when it is doubled. */
+static bool
+get_voters(struct buf_reader *in, struct vq_voters *voters)
+{
+	uint64_t sum = 0;
+	uint32_t last = 0;
+
+	voters->epoch = buf_get_u64(in);
+	voters->ring_seq = buf_get_u64(in);
+	voters->config = buf_get_u64(in);
+	voters->expected_votes = buf_get_u32(in);
+	voters->tie_node = buf_get_u32(in);
+	voters->count = buf_get_u16(in);
+	if (voters->count > VQ_NODES_MAX || voters->expected_votes > VQ_EXPECTED_MAX)
+		return false;
+	for (size_t i = 0; i < voters->count; i++) {
+		voters->voter[i].node_id = buf_get_u32(in);
+		voters->voter[i].votes = buf_get_u32(in);
+		if (voters->voter[i].node_id <= last)
+			return false;
+		last = voters->voter[i].node_id;
+		sum += voters->voter[i].votes;
+	}
+	return buf_reader_ok(in) && sum <= VQ_EXPECTED_MAX;
+}
+
+static void
+put_set(struct buf_writer *out, const struct vq_voters *voters)
+{
+	put_voters(out, voters);
+	buf_put_u64(out, voters->file);
+	buf_put_u32(out, voters->device_votes);
+	buf_put_u32(out, voters->flags);
+}
+
+static bool
+get_set(struct buf_reader *in, struct vq_voters *voters)
+{
+	if (!get_voters(in, voters))
+		return false;
+	voters->file = buf_get_u64(in);
+	voters->device_votes = buf_get_u32(in);
+	voters->flags = buf_get_u32(in);
+	return voters->device_votes <= VQ_NODE_VOTES_MAX;
+}
+
+static void
+put_ring(struct buf_writer *out, const struct cs_ring_id *ring)
+{
+	buf_put_u32(out, ring->rep);
+	buf_put_u64(out, ring->seq);
+	buf_put_u64(out, ring->nonce);
+}
+
+static void
+get_ring(struct buf_reader *in, struct cs_ring_id *ring)
+{
+	ring->rep = buf_get_u32(in);
+	ring->seq = buf_get_u64(in);
+	ring->nonce = buf_get_u64(in);
+}
+
+size_t
+vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTES_MAX])
+{
+	struct buf_writer out = buf_writer(data, VQ_MESSAGE_BYTES_MAX);
+
+	buf_put_u8(&out, (uint8_t) message->type);
+	switch (message->type) {
+	case VQ_MESSAGE_INFO:
+		put_ring(&out, &message->ring);
+		buf_put_u32(&out, message->votes);
+		buf_put_u32(&out, message->expected_votes);
+		buf_put_u32(&out, message->flags);
+		buf_put_u64(&out, message->config);
+		put_voters(&out, &message->record.current);
+		put_voters(&out, &message->record.next);
+		break;
+	case VQ_MESSAGE_PROPOSE:
+		put_voters(&out, &message->record.next);
+		break;
+	case VQ_MESSAGE_CONFIRM:
+		buf_put_u64(&out, message->epoch);
+		buf_put_u64(&out, message->ring_seq);
+		break;
+	case VQ_MESSAGE_STATE:
+		buf_put_u32(&out, message->flags);
+		buf_put_u64(&out, message->ring_seq);
+		break;
+	case VQ_MESSAGE_CANCEL:
+	case VQ_MESSAGE_LEAVE:
+		break;
+	case VQ_MESSAGE_SETS:
+		put_ring(&out, &message->ring);
+		buf_put_u32(&out, message->expected_votes);
+		buf_put_u8(&out, message->stale);
+		put_set(&out, &message->file);
+		put_set(&out, &message->record.current);
+		put_set(&out, &message->record.next);
+		put_voters(&out, &message->ended);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
+		put_set(&out, &message->record.next);
+		break;
+	case VQ_MESSAGE_RAISE:
+		buf_put_u32(&out, message->expected_votes);
+		break;
+	}
+	cs_assert(buf_writer_ok(&out));
+	return buf_written(&out);
+}
+
+static bool
+decode_info(struct buf_reader *in, struct vq_message *message)
+{
+	get_ring(in, &message->ring);
+	message->votes = buf_get_u32(in);
+	message->expected_votes = buf_get_u32(in);
+	message->flags = buf_get_u32(in);
+	message->config = buf_get_u64(in);
+	return message->votes <= VQ_NODE_VOTES_MAX
+	    && get_voters(in, &message->record.current)
+	    && get_voters(in, &message->record.next);
+}
+
+static bool
+decode_sets(struct buf_reader *in, struct vq_message *message)
+{
+	get_ring(in, &message->ring);
+	message->expected_votes = buf_get_u32(in);
+	message->stale = buf_get_u8(in) != 0;
+	return get_set(in, &message->file) && get_set(in, &message->record.current)
+	    && get_set(in, &message->record.next) && get_voters(in, &message->ended);
+}
+
+int
+vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
+{
+	struct buf_reader in = buf_reader(data, len);
+	struct vq_message message = { .type = (enum vq_message_type) buf_get_u8(&in) };
+	bool valid = true;
+
+	switch ((uint32_t) message.type) {
+	case VQ_MESSAGE_INFO:
+		valid = decode_info(&in, &message);
+		break;
+	case VQ_MESSAGE_PROPOSE:
+		valid = get_voters(&in, &message.record.next) && message.record.next.epoch > 0;
+		break;
+	case VQ_MESSAGE_CONFIRM:
+		message.epoch = buf_get_u64(&in);
+		message.ring_seq = buf_get_u64(&in);
+		break;
+	case VQ_MESSAGE_STATE:
+		message.flags = buf_get_u32(&in);
+		message.ring_seq = buf_get_u64(&in);
+		break;
+	case VQ_MESSAGE_CANCEL:
+	case VQ_MESSAGE_LEAVE:
+		break;
+	case VQ_MESSAGE_SETS:
+		valid = decode_sets(&in, &message);
+		break;
+	case VQ_MESSAGE_PROPOSE_SET:
+		valid = get_set(&in, &message.record.next) && message.record.next.epoch > 0;
+		break;
+	case VQ_MESSAGE_RAISE:
+		message.expected_votes = buf_get_u32(&in);
+		break;
+	default:	/* tidy: open set: a later version may have more */
+		return -EBADMSG;
+	}
+	if (!valid || !buf_done(&in))
+		return -EBADMSG;
+	*ret_message = message;
+	return 0;
+}
+
+size_t
+vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MAX])
+{
+	struct buf_writer out = buf_writer(data, VQ_STORED_BYTES_MAX);
+
+	buf_put_u64(&out, MAGIC_2);
+	buf_put_u64(&out, stored->cluster);
+	buf_put_u64(&out, stored->uuid);
+	buf_put_u64(&out, stored->stale_file);
+	put_set(&out, &stored->record.current);
+	put_set(&out, &stored->record.next);
+	cs_assert(buf_writer_ok(&out));
+	return buf_written(&out);
+}
+
+int
+vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored)
+{
+	struct buf_reader in = buf_reader(data, len);
+	const uint64_t magic = buf_get_u64(&in);
+	struct vq_stored stored = { .has_settings = magic == MAGIC_2 };
+	bool (*const get)(struct buf_reader *, struct vq_voters *) = stored.has_settings ? get_set
+	    : get_voters;
+
+	if (stored.has_settings) {
+		stored.cluster = buf_get_u64(&in);
+		stored.uuid = buf_get_u64(&in);
+		stored.stale_file = buf_get_u64(&in);
+	} else {
+		stored.config = buf_get_u64(&in);
+	}
+	if ((magic != MAGIC_1 && magic != MAGIC_2) || !get(&in, &stored.record.current)
+	    || !get(&in, &stored.record.next) || !buf_done(&in))
+		return -EBADMSG;
+	*ret_stored = stored;
+	return 0;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Messages between the votequorum engines of a ring, little-endian, field by field.
+ *
+ *   voters   u64 epoch, u64 ring_seq, u64 config, u32 expected votes, u32 tie node,
+ *            u16 count, count times: u32 node id, u32 votes
+ *   set      voters, u64 file, u32 device votes, u32 flags
+ *   ring     u32 rep, u64 seq, u64 nonce
+ *
+ *   INFO     u8 1, ring, u32 votes, u32 expected votes, u32 flags, u64 config,
+ *            voters current, voters next
+ *   PROPOSE  u8 2, voters
+ *   CONFIRM  u8 3, u64 epoch, u64 ring_seq
+ *   STATE    u8 4, u32 flags, u64 ring_seq
+ *   CANCEL   u8 5			every node stops waiting for all
+ *   LEAVE    u8 6			the sender leaves in good order
+ *
+ * From version 2 of the engine on, and only in rings without an earlier one:
+ *
+ *   SETS         u8 7, ring, u32 raised votes, u8 stale, set file, set current, set next,
+ *                voters ended
+ *   PROPOSE_SET  u8 8, set
+ *   RAISE        u8 9, u32 raised votes
+ *
+ * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time
+ * after.
+ */
+#ifndef ENGINES_VOTEQUORUM_MESSAGE_H
+#define ENGINES_VOTEQUORUM_MESSAGE_H
+#include <corosync/engine/engine.h>
+
+#include "exec/engines/votequorum/votequorum_rules.h"
+
+enum vq_message_type {
+	VQ_MESSAGE_INFO = 1,
+	VQ_MESSAGE_PROPOSE = 2,
+	VQ_MESSAGE_CONFIRM = 3,
+	VQ_MESSAGE_STATE = 4,
+	VQ_MESSAGE_CANCEL = 5,
+	VQ_MESSAGE_LEAVE = 6,
+	VQ_MESSAGE_SETS = 7,
+	VQ_MESSAGE_PROPOSE_SET = 8,
+	VQ_MESSAGE_RAISE = 9,
+};
+
+#define VQ_SET_BYTES_MAX	(50u + 8u * VQ_NODES_MAX)
+#define VQ_MESSAGE_BYTES_MAX	(41u + 4u * VQ_SET_BYTES_MAX)
+
+struct vq_message {
+	enum vq_message_type type;
+	struct cs_ring_id ring;		/* INFO, SETS */
+	uint32_t votes;			/* INFO */
+	uint32_t expected_votes;	/* INFO; SETS and RAISE: the raised votes */
+	uint32_t flags;			/* INFO, STATE */
+	uint64_t config;		/* INFO: of the sender's file */
+	uint64_t epoch;			/* CONFIRM */
+	uint64_t ring_seq;		/* CONFIRM, STATE */
+	bool stale;			/* SETS */
+	struct vq_record record;	/* INFO, SETS; proposals: only `next` */
+	struct vq_voters file, ended;	/* SETS */
+};
+
+/* Returns the length. */
+size_t vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTES_MAX]);
+/* 0 or -EBADMSG. */
+int vq_message_decode(const void *data, size_t len, struct vq_message *ret_message);
+
+/* What a node keeps on disk:
+ *
+ *   format 1   "VOTERS01", u64 config, voters current, voters next
+ *   format 2   "VOTERS02", u64 cluster, u64 uuid, u64 stale file, set current, set next
+ */
+struct vq_stored {
+	bool has_settings;		/* format 2 */
+	uint64_t config;		/* format 1: of the file of the node that wrote it */
+	uint64_t cluster, uuid;		/* stand for cluster_name and cluster_uuid; 0: none */
+	uint64_t stale_file;		/* this file is older than the voters; 0: none */
+	struct vq_record record;
+};
+#define VQ_STORED_BYTES_MAX	(32u + 2u * VQ_SET_BYTES_MAX)
+size_t vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MAX]);
+int vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored);
+#endif

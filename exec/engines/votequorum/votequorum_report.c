@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What an administrator sees of quorum: log lines and keys.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+
+#include <corosync/votequorum.h>
+
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define LINE_BYTES	1024u
+#define DELAY_MAX_NS	UINT64_C(1000000000)	/* of a line, when a disk is slow */
+
+/* " 1 2 5": nodes.  Those that do not fit are left out. */
+static void
+node_add(char text[LINE_BYTES], uint32_t node_id)
+{
+	size_t at = strlen(text);
+
+	if (at + 16 < LINE_BYTES)
+		(void) snprintf(text + at, LINE_BYTES - at, " %" PRIu32, node_id);
+}
+
+static bool
+is_voter(const struct vq *vq, uint32_t node_id)
+{
+	const struct vq_voters *voters = &vq->ring.record.current;
+
+	return vq_voter_find(voters, node_id) != NULL || voters->epoch == 0 || voters->count == 0;
+}
+
+static bool
+is_present(const struct vq *vq, uint32_t node_id)
+{
+	return vq_member_find(&vq->ring, node_id) != NULL;
+}
+
+/* The voters behind the result. */
+static const struct vq_voters *
+voters_of(const struct vq *vq)
+{
+	return vq->result.lack == VQ_LACK_ALL_NODES ? vq_voters_awaited(&vq->ring)
+	    : vq->result.voters;
+}
+
+/* The absent nodes whose return would add votes.  Returns these votes. */
+static uint32_t
+absent_find(const struct vq *vq, char absent[LINE_BYTES])
+{
+	const struct vq_voters *voters = voters_of(vq);
+	uint32_t votes = 0;
+
+	absent[0] = '\0';
+	for (size_t i = 0; i < voters->count; i++) {
+		if (voters->voter[i].votes == 0 || is_present(vq, voters->voter[i].node_id))
+			continue;
+		votes += voters->voter[i].votes;
+		node_add(absent, voters->voter[i].node_id);
+	}
+	for (size_t i = 0; i < vq->node_count && voters->count == 0; i++) {
+		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER)
+			continue;
+		votes += vq->node[i].votes;
+		node_add(absent, vq->node[i].node_id);
+	}
+	return votes;
+}
+
+/* Half of the votes is enough here, because the node that decides is present. */
+static bool
+half_suffices(const struct vq *vq)
+{
+	const uint32_t tie_node = voters_of(vq)->tie_node;
+
+	return tie_node != 0 && vq->result.expected_votes % 2 == 0 && is_present(vq, tie_node);
+}
+
+/* 0: the votes suffice, so something else is missing. */
+static uint32_t
+missing_votes(const struct vq *vq)
+{
+	const uint32_t needed = vq->result.quorum_votes - (half_suffices(vq) ? 1 : 0);
+
+	return needed > vq->result.total_votes ? needed - vq->result.total_votes : 0;
+}
+
+/* What brings quorum back beside any nodes with enough votes. */
+struct other_way {
+	char what[80];			/* "": there is none */
+	uint32_t votes;			/* of other nodes, which are needed as well */
+};
+
+static struct other_way
+other_way_find(const struct vq *vq, uint32_t missing)
+{
+	const struct vq_result *result = &vq->result;
+	const uint32_t tie_node = voters_of(vq)->tie_node;
+	struct other_way way = { .what = "" };
+	uint32_t votes = voters_of(vq)->device_votes;
+
+	if (votes > 0 && !vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES)) {
+		(void) snprintf(way.what, sizeof way.what, "the quorum device votes for this "
+		    "partition");
+		way.votes = missing > votes && !vq_any_has(&vq->ring, VQ_INFO_MASTER_WINS)
+		    ? missing - votes : 0;
+	} else if (tie_node != 0 && result->expected_votes % 2 == 0 && missing > 1
+	    && !is_present(vq, tie_node)) {
+		const struct vq_node unknown = { .node_id = tie_node };
+
+		votes = vq_votes_of(vq, &unknown);
+		way.votes = missing - 1 > votes ? missing - 1 - votes : 0;
+		(void) snprintf(way.what, sizeof way.what, "node %" PRIu32 "%s", tie_node,
+		    way.votes > 0 ? "" : " joins");
+	}
+	return way;
+}
+
+static const char *
+plural(uint32_t count)
+{
+	return count == 1 ? "" : "s";
+}
+
+/* Too few votes are present. */
+static void
+votes_remedy(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
+{
+	const uint32_t missing = missing_votes(vq);
+	const struct other_way way = other_way_find(vq, missing);
+	size_t at = 0;
+
+	if (voters_of(vq)->count > 0 && absent_votes < missing && way.what[0] == '\0') {
+		(void) snprintf(text, LINE_BYTES, " Quorum needs %" PRIu32 " more vote%s, and the "
+		    "absent nodes have %" PRIu32 ". 'corosync-quorumtool -e' changes the expected "
+		    "votes.", missing, plural(missing), absent_votes);
+		return;
+	}
+	at += (size_t) snprintf(text, LINE_BYTES, " Quorum returns when nodes with %" PRIu32
+	    " more vote%s join", missing, plural(missing));
+	if (half_suffices(vq))
+		at += (size_t) snprintf(text + at, LINE_BYTES - at, ", because half of the votes "
+		    "with node %" PRIu32 " is enough", voters_of(vq)->tie_node);
+	if (way.what[0] != '\0')
+		at += (size_t) snprintf(text + at, LINE_BYTES - at, ", or when %s", way.what);
+	if (way.votes > 0)
+		at += (size_t) snprintf(text + at, LINE_BYTES - at, " and nodes with %" PRIu32
+		    " more vote%s join", way.votes, plural(way.votes));
+	(void) snprintf(text + at, LINE_BYTES - at, ".");
+}
+
+/* Why there is no quorum if that is not a matter of missing votes, or NULL. */
+static const char *
+reason_find(const struct vq *vq, uint32_t absent_votes)
+{
+	const enum vq_lack lack = vq->result.lack;
+
+	if (vq->outdated)
+		return " The configuration of this node is outdated.";
+	if (lack == VQ_LACK_NOTHING)
+		return " Too few members have answered lately, so they may have gone on without "
+		    "this node.";
+	if (lack == VQ_LACK_FREEDOM)
+		return " Quorum waits until absent nodes can no longer count on these members.";
+	if (lack == VQ_LACK_ALL_NODES && absent_votes == 0)
+		return " Quorum waits for nodes that have not joined yet (wait_for_all). "
+		    "'corosync-quorumtool -e' changes the expected votes.";
+	if (lack == VQ_LACK_ALL_NODES || (vq->settings.wait_for_all && absent_votes > 0
+	    && !vq_any_has(&vq->ring, VQ_INFO_WAITED)))
+		return " Quorum waits until all nodes have been present once (wait_for_all).";
+	if (lack == VQ_LACK_MEMORY)
+		return " A member has no stored votes, so absent nodes may know of a change that "
+		    "it has forgotten. If they are off, 'corosync-quorumtool -e' gives quorum.";
+	if (lack == VQ_LACK_OLD_VOTES)
+		return " The new votes of the configuration do not count yet, because absent nodes "
+		    "may have quorum by the old ones. If they are off, delete them from the node "
+		    "list, or use 'corosync-quorumtool -e'.";
+	if (vq->ring.too_many_files)
+		return " The members have too many different node lists.";
+	return NULL;
+}
+
+/* What would bring quorum back. */
+static void
+remedy_find(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
+{
+	const char *why = reason_find(vq, absent_votes);
+
+	if (why != NULL)
+		(void) snprintf(text, LINE_BYTES, "%s", why);
+	else
+		votes_remedy(vq, absent_votes, text);
+}
+
+/* Members that came after quorum was lost. */
+static void
+newcomers_find(const struct vq *vq, char text[LINE_BYTES])
+{
+	char nodes[LINE_BYTES] = "";
+
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].heard && !is_voter(vq, vq->node[i].node_id))
+			node_add(nodes, vq->node[i].node_id);
+	}
+	text[0] = '\0';
+	if (nodes[0] != '\0')
+		(void) snprintf(text, LINE_BYTES, " The votes of these nodes do not count until "
+		    "they have been in a partition with quorum:%s. 'corosync-quorumtool -e' can "
+		    "give quorum to this one.", nodes);
+}
+
+/* Members whose daemon is older, or has another provider. */
+static void
+voteless_log(const struct vq *vq)
+{
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER && !vq->node[i].heard)
+			vq->ops->log(vq->host, LOG_WARNING, "Node %" PRIu32 " does not run "
+			    "votequorum. Its votes do not count, and it continues in each "
+			    "partition.", vq->node[i].node_id);
+	}
+}
+
+/* One line says all, with the lists of nodes at its end, because they can be long. */
+void
+vq_report_now(struct vq *vq)
+{
+	const struct vq_result *result = &vq->result;
+	const bool quorate = vq->told.quorate;
+	char members[LINE_BYTES] = "", absent[LINE_BYTES], remedy[LINE_BYTES] = "";
+	char newcomers[LINE_BYTES] = "";
+	uint32_t absent_votes = absent_find(vq, absent);
+
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER)
+			node_add(members, vq->node[i].node_id);
+	}
+	if (!quorate)
+		remedy_find(vq, absent_votes, remedy);
+	if (result->lack == VQ_LACK_VOTES)
+		newcomers_find(vq, newcomers);
+	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
+	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s%s "
+	    "Members:%s.%s%s%s", quorate
+	    ? "This node is within the primary component and will provide service."
+	    : "This node is within the non-primary component and will NOT provide any services.",
+	    result->total_votes, result->expected_votes, result->quorum_votes, remedy, newcomers,
+	    members, absent[0] != '\0' ? " Absent:" : "", absent, absent[0] != '\0' ? "." : "");
+	vq->was_quorate = quorate;
+	vq->timer[VQ_TIMER_REPORT] = 0;
+	if (vq->active)
+		voteless_log(vq);
+}
+
+/* Until the voters have followed a change of the ring, the numbers do not fit the members. */
+void
+vq_report(struct vq *vq)
+{
+	struct vq_voters next;
+
+	if (!vq->told.quorate || !vq_propose(&vq->settings, &vq->ring, false, &next))
+		vq_report_now(vq);
+	else if (vq->timer[VQ_TIMER_REPORT] == 0)
+		vq_timer_set(vq, VQ_TIMER_REPORT, vq_now_ns(vq) + DELAY_MAX_NS);
+}
+
+/* --- keys --- */
+
+static void
+key_u32(const struct vq *vq, const char *name, uint32_t number)
+{
+	const struct cs_value value = { CS_VALUE_UINT32, &number, sizeof number };
+
+	(void) vq->store->set(vq->host, NULL, name, &value);
+}
+
+static void
+key_u8(const struct vq *vq, const char *name, uint8_t number)
+{
+	const struct cs_value value = { CS_VALUE_UINT8, &number, sizeof number };
+
+	(void) vq->store->set(vq->host, NULL, name, &value);
+}
+
+void
+vq_keys_set(struct vq *vq)
+{
+	uint32_t lowest = 0, highest = 0;
+
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].state != VOTEQUORUM_NODESTATE_MEMBER)
+			continue;
+		lowest = lowest == 0 ? vq->node[i].node_id : lowest;
+		highest = vq->node[i].node_id;
+	}
+	key_u32(vq, VQ_KEY_PREFIX "this_node_id", vq->own_id);
+	key_u32(vq, VQ_KEY_PREFIX "lowest_node_id", lowest);
+	key_u32(vq, VQ_KEY_PREFIX "highest_node_id", highest);
+	key_u32(vq, VQ_KEY_PREFIX "ev_barrier", vq->result.expected_votes);
+	if (vq->settings.tracks_expected)
+		key_u32(vq, VQ_KEY_PREFIX "ev_tracking_barrier", vq->result.expected_votes);
+	key_u8(vq, VQ_KEY_PREFIX "two_node", (vq->settings.file.flags & VQ_TWO_NODE) != 0);
+	if (vq->settings.wait_for_all)
+		key_u8(vq, VQ_KEY_PREFIX "wait_for_all_status", !vq->waited);
+	if (vq->settings.tie != VQ_TIE_NONE)
+		key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);
+	if (vq->settings.file.device_votes > 0 || vq->device.client != NULL) {
+		key_u8(vq, VQ_KEY_PREFIX "qdevice_can_operate", 1);
+		key_u8(vq, VQ_KEY_PREFIX "qdevice_master_wins", vq->device.master_wins);
+	}
+}

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Reads the keys about quorum from the store, and follows their changes: by a reload on all members
+ * at the same place in the order, or by an administrator on this node.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <syslog.h>
+
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */
+#define CANCEL_KEY	"quorum.cancel_wait_for_all"
+#define NODE_PREFIX	"nodelist.node."
+
+/* --- reading --- */
+
+static struct vq_number
+number_of(const struct cs_value *value)
+{
+	struct vq_number number = { value->type == CS_VALUE_UINT8 || value->type == CS_VALUE_UINT32,
+	    0 };
+
+	if (value->type == CS_VALUE_UINT8)
+		number.value = *(const uint8_t *) value->data;
+	else if (number.is_set)
+		memcpy(&number.value, value->data, sizeof number.value);
+	return number;
+}
+
+static struct vq_number
+number_get(const struct vq *vq, const char *key)
+{
+	struct cs_value value;
+
+	return vq->store->get(vq->host, key, &value) < 0 ? (struct vq_number) { false, 0 }
+	    : number_of(&value);
+}
+
+static bool
+text_get(const struct vq *vq, const char *key, char *text, size_t size)
+{
+	struct cs_value value;
+
+	if (vq->store->get(vq->host, key, &value) < 0 || value.type != CS_VALUE_STRING)
+		return false;
+	(void) snprintf(text, size, "%s", (const char *) value.data);
+	return true;
+}
+
+/* A node without a nodeid in its section is found by its name or address. */
+static uint32_t
+node_id_get(const struct vq *vq, size_t section)
+{
+	char key[64], text[256];
+	struct cs_node_info info;
+	uint32_t node_id;
+
+	(void) snprintf(key, sizeof key, NODE_PREFIX "%zu.nodeid", section);
+	node_id = number_get(vq, key).value;
+	(void) snprintf(key, sizeof key, NODE_PREFIX "%zu.ring0_addr", section);
+	if (node_id != 0 || !text_get(vq, key, text, sizeof text))
+		return node_id;
+	for (size_t i = 0; vq->ops->node_info(vq->host, i, &info) == 0; i++) {
+		if (strcasecmp(text, info.name) == 0 || strcasecmp(text, info.address) == 0)
+			return info.node_id;
+	}
+	return 0;
+}
+
+static void
+keys_get(const struct vq *vq, struct vq_keys *keys)
+{
+	struct cs_value value;
+	const char *first;
+	char key[64];
+
+	for (size_t i = 0; i < VQ_KEY_COUNT; i++)
+		keys->number[i] = number_get(vq, vq_key_names[i]);
+	(void) text_get(vq, VQ_KEY_TIE_NODES, keys->tie_nodes, sizeof keys->tie_nodes);
+	keys->has_device = text_get(vq, VQ_KEY_DEVICE_MODEL, key, sizeof key);
+	for (size_t at = 0; at < VQ_NODES_MAX; at = ++keys->node_count) {
+		(void) snprintf(key, sizeof key, NODE_PREFIX "%zu.", at);
+		if (vq->store->next(vq->host, key, "", &first, &value) < 0)
+			break;
+		(void) snprintf(key, sizeof key, NODE_PREFIX "%zu.quorum_votes", at);
+		keys->node[at].votes = number_get(vq, key);
+		keys->node[at].node_id = node_id_get(vq, at);
+	}
+}
+
+/* FNV-1a of a text; 0: there is no such key. */
+static uint64_t
+text_hash(const struct vq *vq, const char *key)
+{
+	uint64_t hash = UINT64_C(0xcbf29ce484222325);
+	char text[256];
+
+	if (!text_get(vq, key, text, sizeof text))
+		return 0;
+	for (const char *at = text; *at != '\0'; at++)
+		hash = (hash ^ (uint8_t) *at) * UINT64_C(0x100000001b3);
+	return hash;
+}
+
+/* The votes of a node by the file. */
+static uint32_t
+file_votes(const struct vq_settings *settings, uint32_t node_id)
+{
+	const struct vq_voter *voter = vq_voter_find(&settings->nodes, node_id);
+
+	return voter != NULL ? voter->votes : settings->votes;
+}
+
+static int
+settings_read(struct vq *vq)
+{
+	const struct vq_settings *settings = &vq->settings;
+	const uint64_t file = settings->file.file;
+	const uint32_t votes = file_votes(settings, vq->own_id);
+	struct vq_keys keys = { .node_count = 0 };
+	char provider[64] = "";
+
+	(void) text_get(vq, "quorum.provider", provider, sizeof provider);
+	if (strcasecmp(provider, "corosync_votequorum") != 0)
+		return -ENOTSUP;
+	keys_get(vq, &keys);
+	if (!vq_settings_make(&keys, &vq->settings)) {
+		vq->ops->log(vq->host, LOG_ERR, "quorum: votequorum needs a node list or "
+		    "expected_votes.");
+		return -EINVAL;
+	}
+	vq->disk.cluster = text_hash(vq, "totem.cluster_name");
+	vq->disk.uuid = text_hash(vq, "totem.cluster_uuid");
+	if (settings->file.file == file && file_votes(settings, vq->own_id) == votes)
+		return 0;
+	vq->own_votes = file_votes(settings, vq->own_id);
+	for (size_t i = 0; i < settings->nodes.count; i++)
+		(void) vq_node_obtain(vq, settings->nodes.voter[i].node_id);
+	for (size_t i = 0; i < vq->node_count; i++)
+		vq->node[i].votes = file_votes(settings, vq->node[i].node_id);
+	return 0;
+}
+
+int
+vq_settings_begin(struct vq *vq)
+{
+	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY,
+	    CS_KEY_OUTDATED };
+	uint64_t track_id;
+	int r = settings_read(vq);
+
+	for (size_t i = 0; r == 0 && i < sizeof prefixes / sizeof prefixes[0]; i++)
+		r = vq->store->track(vq->host, prefixes[i], CS_STORE_ALL_EVENTS | CS_STORE_PREFIX,
+		    &track_id);
+	vq->ring.record.current = vq->settings.file;
+	return r;
+}
+
+/* --- a reload --- */
+
+/* All members have this file now.  It is no older than the voters, and it ends what was forced. */
+static void
+ring_reload(struct vq *vq)
+{
+	const struct vq_settings *settings = &vq->settings;
+	struct vq_ring *ring = &vq->ring;
+
+	for (size_t i = 0; i < vq->node_count; i++) {
+		vq->node[i].removed = settings->nodes.count > 0
+		    && vq_voter_find(&settings->nodes, vq->node[i].node_id) == NULL;
+		vq->node[i].expected_votes = settings->file.expected_votes;
+	}
+	for (size_t i = 0; i < ring->count; i++) {
+		struct vq_member *member = &ring->member[i];
+		const struct vq_node *node = vq_node_find(vq, member->node_id);
+
+		if (node != NULL)
+			*member = (struct vq_member) { .node_id = node->node_id,
+			    .votes = node->votes, .flags = member->flags,
+			    .file = settings->file.file, .removed = node->removed };
+	}
+	ring->file_count = ring->raised_votes = 0;
+	ring->too_many_files = false;
+	vq_file_add(ring, &settings->file);
+	ring->wait_for_all = settings->wait_for_all;
+	ring->least_votes = settings->least_votes;
+	if ((ring->record.current.flags & VQ_FORCED) != 0)
+		ring->record.current.file = 0;
+	vq->stale_file = 0;
+}
+
+static void
+reload_end(struct vq *vq)
+{
+	const bool had_device = vq->settings.file.device_votes > 0;
+	const uint64_t file = vq->settings.file.file;
+
+	if (settings_read(vq) < 0)
+		return;
+	ring_reload(vq);
+	/* The keys that an administrator had set have the values of the file again. */
+	vq->key_expected = vq->keys_used && vq->ring.record.current.file == vq->settings.file.file
+	    ? VQ_BACK_TO_FILE : 0;
+	vq->key_votes.count = 0;
+	vq->keys_used = false;
+	if (had_device && vq->settings.file.device_votes == 0)
+		vq_device_remove(vq);
+	vq_pause_watch(vq);
+	vq_compute(vq);
+	if (vq->active && !vq->news && !vq->told.quorate && vq->settings.file.file != file)
+		vq_report(vq);
+	vq_propose_due(vq);
+	vq_event_nodes(vq, NULL);
+}
+
+/* --- keys that an administrator sets --- */
+
+static void
+votes_want(struct vq *vq, uint32_t node_id, struct vq_number votes)
+{
+	if (node_id != 0 && vq->key_votes.count < VQ_NODES_MAX)
+		vq_voter_set(&vq->key_votes, node_id, votes.is_set ? votes.value
+		    : vq->settings.votes);
+}
+
+/* With a node list, the votes of a node stand there. */
+static void
+key_changed(struct vq *vq, const char *key, struct vq_number number)
+{
+	const size_t len = strlen(NODE_PREFIX);
+	char *rest = NULL;
+	const size_t section = strncmp(key, NODE_PREFIX, len) == 0 ? strtoul(key + len, &rest, 10)
+	    : 0;
+
+	if (strcmp(key, vq_key_names[VQ_KEY_EXPECTED]) == 0)
+		vq->key_expected = number.value != 0 ? number.value : VQ_BACK_TO_FILE;
+	else if (strcmp(key, vq_key_names[VQ_KEY_VOTES]) == 0 && vq->settings.nodes.count == 0)
+		votes_want(vq, vq->own_id, number);
+	else if (rest != NULL && strcmp(rest, ".quorum_votes") == 0)
+		votes_want(vq, node_id_get(vq, section), number);
+	else
+		return;
+	vq->keys_used = true;
+	vq_propose_due(vq);
+}
+
+void
+vq_changed(void *instance, const struct cs_store_change *change)
+{
+	struct vq *vq = instance;
+	const struct vq_number number = number_of(&change->new_value);
+
+	if (strcmp(change->key, CS_KEY_OUTDATED) == 0) {
+		vq->outdated = change->event != CS_STORE_DELETE;
+		vq_state_look(vq);
+		vq_lease_look(vq);
+	} else if (strcmp(change->key, RELOAD_KEY) == 0) {
+		if (vq->reloading && number.value == 0)
+			reload_end(vq);
+		vq->reloading = number.value == 1;
+	} else if (vq->reloading) {
+		return;
+	} else if (strcmp(change->key, CANCEL_KEY) == 0) {
+		if (number.value == 1)
+			vq_unsent_add(vq, VQ_UNSENT_CANCEL);
+	} else if (number.is_set || change->event == CS_STORE_DELETE) {
+		key_changed(vq, change->key, number);
+	}
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The voters on disk.  A node stores them from its first ring with quorum on, so that it still
+ * respects them when its file was changed while it was off.  Forced voters are never stored.
+ */
+#include <errno.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define FILE_NAME	"votequorum"
+#define AGAIN_NS	(1000 * VQ_MS_NS)
+
+/* Begins to write the record, unless the disk has it.  Returns whether it has. */
+static bool
+is_stored(struct vq *vq)
+{
+	struct vq_disk *disk = &vq->disk;
+	const struct vq_stored stored = { .cluster = disk->cluster, .uuid = disk->uuid,
+	    .stale_file = vq->stale_file, .record = vq->ring.record };
+	uint8_t data[VQ_STORED_BYTES_MAX];
+	const size_t len = vq_stored_encode(&stored, data);
+
+	if (disk->writing || vq->timer[VQ_TIMER_STORE] != 0)
+		return false;
+	if (len == disk->len && memcmp(data, disk->data, len) == 0)
+		return true;
+	memcpy(disk->data, data, len);
+	disk->writing = vq->ops->keep(vq->host, FILE_NAME, data, len) == 0;
+	disk->len = disk->writing ? len : 0;
+	if (!disk->writing)
+		vq_timer_set(vq, VQ_TIMER_STORE, vq_now_ns(vq) + AGAIN_NS);
+	return false;
+}
+
+void
+vq_store(struct vq *vq)
+{
+	if (vq->remembers && (vq->ring.record.current.flags & VQ_FORCED) == 0 && !is_stored(vq))
+		return;
+	if (vq->confirm_due)
+		vq_unsent_add(vq, VQ_UNSENT_CONFIRM);
+	vq->confirm_due = false;
+}
+
+void
+vq_kept(void *instance, const char *name, int error)
+{
+	struct vq *vq = instance;
+	struct vq_disk *disk = &vq->disk;
+
+	(void) name;
+	if (error < 0 && !disk->failed)
+		vq->ops->log(vq->host, LOG_WARNING, "Changes of votes wait, because this node "
+		    "cannot store them: %s", strerror(-error));
+	if (error == 0 && disk->failed)
+		vq->ops->log(vq->host, LOG_NOTICE, "This node can store changes of votes again.");
+	disk->writing = false;
+	disk->failed = error < 0;
+	if (disk->failed) {
+		disk->len = 0;
+		vq_timer_set(vq, VQ_TIMER_STORE, vq_now_ns(vq) + AGAIN_NS);
+	}
+	vq_store(vq);
+}
+
+void
+vq_file_judge(struct vq *vq, const struct vq_voters *voters)
+{
+	const struct vq_voters *current = &vq->ring.record.current;
+	const uint64_t file = vq->settings.file.file;
+
+	if (voters->file == file || vq->stale_file != file)
+		vq->stale_file = 0;
+	if (voters->file != file && current->file == file && voters->epoch > current->epoch
+	    && vq->remembers && (voters->flags & VQ_FORCED) == 0)
+		vq->stale_file = file;
+}
+
+/* Format 1 has no identity of the cluster, so it counts only with the same votes in the file. */
+static bool
+is_ours(const struct vq *vq, const struct vq_stored *stored)
+{
+	if (!stored->has_settings)
+		return stored->config == vq->settings.file.config;
+	return stored->cluster == vq->disk.cluster
+	    && (stored->uuid == 0 || vq->disk.uuid == 0 || stored->uuid == vq->disk.uuid);
+}
+
+/* Format 1 also has forced voters.  They come from no file, so the file's are needed as well. */
+static void
+record_migrate(const struct vq *vq, struct vq_record *record)
+{
+	struct vq_voters *const sets[] = { &record->current, &record->next };
+
+	for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+		vq_voters_complete(sets[i], &vq->settings.file, &vq->ring.record);
+		sets[i]->file = (sets[i]->flags & VQ_FORCED) != 0 ? 0 : sets[i]->file;
+		sets[i]->flags &= ~VQ_FORCED;
+	}
+}
+
+void
+vq_restore(struct vq *vq)
+{
+	struct vq_disk *disk = &vq->disk;
+	const ssize_t len = vq->ops->kept_before(vq->host, FILE_NAME, disk->data,
+	    sizeof disk->data);
+	struct vq_stored stored;
+
+	if (len == -ENOENT)
+		return;
+	if (len < 0 || vq_stored_decode(disk->data, (size_t) len, &stored) < 0) {
+		vq->ops->log(vq->host, LOG_WARNING, "The stored votes cannot be read, so those of "
+		    "the configuration are used.");
+		return;
+	}
+	if (!is_ours(vq, &stored)) {
+		vq->ops->log(vq->host, LOG_NOTICE, "The stored votes are not used, because they "
+		    "belong to another %s.", stored.has_settings ? "cluster" : "configuration");
+		return;
+	}
+	if (!stored.has_settings)
+		record_migrate(vq, &stored.record);
+	vq->ring.record = stored.record;
+	vq->stale_file = stored.stale_file;
+	vq->remembers = true;
+	disk->len = (size_t) len;
+}

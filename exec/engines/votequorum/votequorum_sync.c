@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Changes of the ring.  Each member announces itself (INFO), and then its sets of voters (SETS).
+ * Version 1 of the engine has only INFO, so a ring with such a member decides by these.
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "exec/base/assert.h"
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define LEASES_WAIT_NS	(500 * VQ_MS_NS)	/* for the first leases from new members */
+
+void
+vq_confchg(void *instance, const struct cs_configuration *configuration)
+{
+	struct vq *vq = instance;
+
+	/* A change that is not complete stays in the record, but no client waits for it. */
+	vq->active = false;
+	vq->timer[VQ_TIMER_REPORT] = vq->timer[VQ_TIMER_SHRINK] = 0;
+	vq_requester_end(vq, CS_ERR_TRY_AGAIN);
+	if (configuration->kind != CS_CONFIG_REGULAR) {
+		vq_lease_part(vq, configuration);
+		return;
+	}
+	vq->ring_id = configuration->ring;
+	vq->forming = (struct vq_ring) { .count = 0 };
+	vq->sets_count = 0;
+	vq->info_sent = false;
+	vq->begin_ns = vq_now_ns(vq);
+	vq->proposing = vq->shrink_due = vq->confirm_due = false;
+	vq->unsent &= ~(VQ_UNSENT_PROPOSAL | VQ_UNSENT_CONFIRM | VQ_UNSENT_STATE);
+	vq_nodes_ring(vq, configuration);
+	vq_device_ring(vq);
+	vq_event_nodes(vq, NULL);
+}
+
+/* --- waiting --- */
+
+/* Would the new ring have quorum if its members knew what this node knows? */
+static bool
+quorum_is_likely(const struct vq *vq, bool device)
+{
+	const uint32_t flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS
+	    | (device ? VQ_INFO_DEVICE_VOTES : 0)
+	    | (vq->device.master_wins ? VQ_INFO_MASTER_WINS : 0);
+	struct vq_ring ring = { .record = vq->ring.record, .ended = vq_nodes_ended(vq),
+	    .least_votes = vq->settings.least_votes };
+
+	vq_file_add(&ring, &vq->settings.file);
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].present)
+			ring.member[ring.count++] = (struct vq_member) { .flags = flags,
+			    .node_id = vq->node[i].node_id, .votes = vq->node[i].votes,
+			    .file = vq->settings.file.file,
+			    .stale = vq->stale_file == vq->settings.file.file };
+	}
+	return vq_decide(&ring).lack == VQ_LACK_NOTHING;
+}
+
+static bool
+has_all_leases(const struct vq *vq, uint64_t now_ns)
+{
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].present
+		    && vq->ops->lease_ns(vq->host, vq->node[i].node_id) <= now_ns)
+			return false;
+	}
+	return true;
+}
+
+/* The ring would be safe without waiting, but it would lack quorum at first, and programs would
+ * stop their work.  A ring that has no quorum anyway tells them at once.  One member's promises
+ * also take the vote of a device away from the others, which may have quorum by it. */
+static bool
+must_wait(struct vq *vq)
+{
+	const uint64_t now_ns = vq_now_ns(vq), promised_ns = vq->ops->promised_ns(vq->host);
+	const bool refused = vq->device.answered && !vq->device.votes;
+
+	if (vq_device_is_awaited(vq) && quorum_is_likely(vq, true) && !quorum_is_likely(vq, false))
+		return true;
+	if (promised_ns > now_ns && (vq->told.quorate || vq->settings.file.device_votes > 0)
+	    && quorum_is_likely(vq, !refused)) {
+		vq_timer_set(vq, VQ_TIMER_LOOK, promised_ns);
+		return true;
+	}
+	if (now_ns >= vq->begin_ns + LEASES_WAIT_NS || has_all_leases(vq, now_ns))
+		return false;
+	vq_timer_set(vq, VQ_TIMER_LOOK, vq->begin_ns + LEASES_WAIT_NS);
+	return true;
+}
+
+/* --- announcing --- */
+
+static int
+info_send(struct vq *vq)
+{
+	const struct vq_message message = {
+		.type = VQ_MESSAGE_INFO, .ring = vq->ring_id, .votes = vq->own_votes,
+		.expected_votes = vq->settings.file.expected_votes, .flags = vq_own_flags(vq),
+		.config = vq->settings.file.config, .record = vq->ring.record,
+	};
+
+	vq->announced = message.flags;
+	return vq_send(vq, CS_AGREED, &message);
+}
+
+/* Has each member announced itself, or shown that it does not run this engine? */
+static bool
+all_are_heard(const struct vq *vq)
+{
+	for (size_t i = 0; i < vq->node_count; i++) {
+		const struct vq_node *node = &vq->node[i];
+
+		if (node->present && !node->heard
+		    && !vq->ops->peer_is_done(vq->host, node->node_id))
+			return false;
+	}
+	return true;
+}
+
+static bool
+is_mixed(const struct vq_ring *ring)
+{
+	for (size_t i = 0; i < ring->count; i++) {
+		if ((ring->member[i].flags & VQ_INFO_SETS) == 0)
+			return true;
+	}
+	return false;
+}
+
+static int
+sets_send(const struct vq *vq)
+{
+	const struct vq_message message = {
+		.type = VQ_MESSAGE_SETS, .ring = vq->ring_id, .record = vq->ring.record,
+		.expected_votes = vq->ring.raised_votes, .file = vq->settings.file,
+		.stale = vq->stale_file == vq->settings.file.file, .ended = vq_nodes_ended(vq),
+	};
+
+	return is_mixed(&vq->forming) ? 0 : vq_send(vq, CS_AGREED, &message);
+}
+
+int
+vq_sync_process(void *instance)
+{
+	struct vq *vq = instance;
+	int r;
+
+	if (!vq->info_sent) {
+		r = must_wait(vq) ? -EAGAIN : info_send(vq);
+		if (r < 0)
+			return r;
+		vq->info_sent = true;
+	}
+	return all_are_heard(vq) ? sets_send(vq) : -EAGAIN;
+}
+
+/* --- collecting --- */
+
+static bool
+is_of_this_ring(const struct vq *vq, const struct vq_message *message)
+{
+	return !vq->active && message->ring.seq == vq->ring_id.seq
+	    && message->ring.rep == vq->ring_id.rep && message->ring.nonce == vq->ring_id.nonce;
+}
+
+/* All members get these messages in the same order, so they choose the same one of two records that
+ * are equally new. */
+static void
+record_offer(struct vq *vq, const struct vq_record *record, bool stored, bool first)
+{
+	if (!first && !vq_record_is_newer(record, stored, &vq->forming.record, vq->forming_stored))
+		return;
+	vq->forming.record = *record;
+	vq->forming_stored = stored;
+}
+
+void
+vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message)
+{
+	const struct vq_voters *file = &vq->settings.file;
+	struct vq_ring *ring = &vq->forming;
+
+	if (!is_of_this_ring(vq, message) || node->heard || !node->present)
+		return;
+	node->heard = true;
+	node->votes = message->votes;
+	node->expected_votes = message->expected_votes;
+	node->flags = message->flags;
+	node->file_epoch = 0;
+	vq_voters_complete(&message->record.current, file, &vq->ring.record);
+	vq_voters_complete(&message->record.next, file, &vq->ring.record);
+	record_offer(vq, &message->record, /* stored= */ false, ring->count == 0);
+	cs_assert(ring->count < VQ_NODES_MAX);
+	ring->member[ring->count++] = (struct vq_member) {
+		.node_id = node->node_id, .votes = node->votes, .removed = node->removed,
+		.flags = node->flags | ((node->flags & VQ_INFO_SETS) == 0 ? VQ_INFO_REMEMBERS : 0),
+		.file = message->config == file->config ? file->file : message->config,
+	};
+}
+
+/* Keeps the nodes that both lists have. */
+static void
+ended_intersect(struct vq_voters *ended, const struct vq_voters *other)
+{
+	for (size_t i = ended->count; i > 0; i--) {
+		const struct vq_voter *voter = vq_voter_find(other, ended->voter[i - 1].node_id);
+
+		if (voter == NULL)
+			vq_voter_remove(ended, ended->voter[i - 1].node_id);
+		else
+			ended->voter[i - 1].votes &= voter->votes;
+	}
+}
+
+void
+vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *message)
+{
+	const struct vq_voters *current = &message->record.current;
+	const bool remembers = (node->flags & VQ_INFO_REMEMBERS) != 0;
+	struct vq_ring *ring = &vq->forming;
+
+	if (!is_of_this_ring(vq, message) || !node->heard)
+		return;
+	record_offer(vq, &message->record, remembers, vq->sets_count == 0);
+	if (vq->sets_count++ == 0)
+		ring->ended = message->ended;
+	ended_intersect(&ring->ended, &message->ended);
+	if (message->expected_votes > ring->raised_votes)
+		ring->raised_votes = message->expected_votes;
+	vq_file_add(ring, &message->file);
+	node->file_epoch = remembers && current->file == message->file.file ? current->epoch + 1
+	    : 0;
+	for (size_t i = 0; i < ring->count; i++) {
+		if (ring->member[i].node_id != node->node_id)
+			continue;
+		ring->member[i].file = message->file.file;
+		ring->member[i].stale = message->stale;
+	}
+}
+
+/* A file is stale if its node has used it for voters that others have replaced since.  Forced
+ * voters were agreed upon with no other node, so they make no file stale. */
+static void
+stale_find(struct vq *vq)
+{
+	const struct vq_voters *current = &vq->ring.record.current;
+
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		struct vq_member *member = &vq->ring.member[i];
+		const uint64_t epoch = vq_node_find(vq, member->node_id)->file_epoch;
+
+		member->stale = (member->stale || (epoch != 0 && epoch <= current->epoch)
+		    || (vq->mixed && member->file == vq->stale_file))
+		    && member->file != current->file && (current->flags & VQ_FORCED) == 0;
+	}
+}
+
+void
+vq_sync_activate(void *instance)
+{
+	struct vq *vq = instance;
+
+	cs_assert(vq_member_find(&vq->forming, vq->own_id) != NULL);
+	vq->mixed = is_mixed(&vq->forming);
+	if (vq->mixed) {
+		vq_file_add(&vq->forming, &vq->settings.file);
+		vq->forming.ended = vq_nodes_ended(vq);
+	}
+	vq_file_judge(vq, &vq->forming.record.current);
+	vq->ring = vq->forming;
+	vq->ring.wait_for_all = vq->settings.wait_for_all;
+	vq->ring.least_votes = vq->settings.least_votes;
+	stale_find(vq);
+	vq->active = vq->news = true;
+	vq->device_votes_expired = vq->device_votes_old;
+	vq->doubt_ns = vq->grace_ns = 0;
+	memset(vq->parted_ns, 0, sizeof vq->parted_ns);
+	if (vq->settings.last_man_standing)
+		vq->timer[VQ_TIMER_SHRINK] = vq_now_ns(vq) + vq->settings.shrink_window_ns;
+	vq_compute(vq);
+}
