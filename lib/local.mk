@@ -42,10 +42,10 @@ include lib/votequorum.mk
 include lib/sam.mk
 
 # Packages are installed by others, who run ldconfig then.
-EXTRA_DIST += lib/installed.sh
+EXTRA_DIST += scripts/installed.sh
 install-exec-hook: libraries-installed
 .PHONY: libraries-installed
 libraries-installed:
-	@test -n "$(DESTDIR)" || $(SHELL) $(srcdir)/lib/installed.sh "$(libdir)" \
+	@test -n "$(DESTDIR)" || $(SHELL) $(srcdir)/scripts/installed.sh "$(libdir)" \
 	    "$(sbindir)/corosync-cpgtool" libcpg.so.4 libcfg.so.7 libcmap.so.4 libquorum.so.5 \
 	    libvotequorum.so.8

@@ -9,12 +9,12 @@ test_unit_test_base_LDADD = libbase.la $(CHECK_LIBS)
 endif
 
 # These tests check the rules of the source tree, and that the checking tool finds errors.
-TESTS += tools/tidy tools/lint test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
-EXTRA_DIST += tools/tidy tools/tidy.awk tools/lint tools/lint.accepted tools/lint.h test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
+TESTS += scripts/tidy scripts/lint test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
+EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
 
 .PHONY: tidy
 tidy:
-	$(srcdir)/tools/tidy $(srcdir)
+	$(srcdir)/scripts/tidy $(srcdir)
 
 include test/unit/totem.mk
 include test/unit/crypto.mk

@@ -72,7 +72,7 @@ END
 chmod +x "$work/bin/ldconfig" "$work/bin/ldd"
 installed()		# WHAT THE LOADER TAKES
 {
-	LOADER_TAKES=$1 PATH=$work/bin:$PATH sh "${srcdir:-.}/lib/installed.sh" "$work/lib" \
+	LOADER_TAKES=$1 PATH=$work/bin:$PATH sh "${srcdir:-.}/scripts/installed.sh" "$work/lib" \
 	    "$work/bin/corosync-cpgtool" libcpg.so.4 > "$work/out" 2>&1
 }
 installed "$work/lib"

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Tests tools/tidy with a small source tree.  The clean tree passes.  Then the test breaks each rule
+# Tests scripts/tidy with a small source tree.  The clean tree passes.  Then the test breaks each rule
 # on purpose, and tidy must print the file, the line and the name of the rule, and return exit
 # status 1.
 here=$(cd "$(dirname "$0")" && pwd) || exit 99
-tidy=$here/../../tools/tidy
+tidy=$here/../../scripts/tidy
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM

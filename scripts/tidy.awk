@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# The rules of tools/tidy, for any POSIX awk in the C locale (mawk has no {n,m} in patterns).
+# The rules of scripts/tidy, for any POSIX awk in the C locale (mawk has no {n,m} in patterns).
 # C is looked at line by line after comments, strings and character constants were taken out; the
 # house style (a function's braces stand alone in column one) makes that enough to see functions.
 #
