@@ -44,8 +44,8 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
 	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \
 	exec/stats/stats_members.c exec/stats/stats_rows.c exec/services/sync.h \
-	lib/cpg.c lib/cpg_dispatch.c lib/cpg_iterate.c lib/cpg_private.h lib/cpg_send.c \
-	lib/dispatch.c lib/handles.c \
+	lib/cpg/cpg.c lib/cpg/cpg_dispatch.c lib/cpg/cpg_iterate.c lib/cpg/cpg_private.h lib/cpg/cpg_send.c \
+	lib/client/dispatch.c lib/client/handles.c \
 	examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \
 	examples/savings/wire.c
 test_sim_vc_CPPFLAGS = $(AM_CPPFLAGS) -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
@@ -54,8 +54,8 @@ test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event
 test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c
-test_sim_vc_SOURCES += lib/cfg.c lib/cfg_orders.c lib/cfg_private.h
-test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum.c lib/session.c lib/session.h lib/votequorum.c
+test_sim_vc_SOURCES += lib/cfg/cfg.c lib/cfg/cfg_orders.c lib/cfg/cfg_private.h
+test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum/quorum.c lib/client/session.c lib/client/session.h lib/votequorum/votequorum.c
 
 if HAVE_CHECK
 check_PROGRAMS += test/sim/scenario

@@ -26,7 +26,7 @@ test_unit_test_confdb_LDADD = libconfdb.la libcmap.la libcorosync_common.la libc
 	$(CHECK_LIBS) -lpthread
 
 # The library does not export these functions.
-test_unit_test_confdb_names_SOURCES = test/unit/test_confdb_names.c lib/confdb_names.c
+test_unit_test_confdb_names_SOURCES = test/unit/test_confdb_names.c lib/confdb/confdb_names.c
 test_unit_test_confdb_names_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_confdb_names_LDADD = $(CHECK_LIBS) -lpthread
 endif

@@ -30,8 +30,8 @@ test_unit_test_libcpg_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_libcpg_LDADD = libcpg.la libcorosync_common.la $(CHECK_LIBS) -lpthread
 
 # The test itself contains the functions that cpg_dispatch.c calls.
-test_unit_test_libcpg_parts_SOURCES = test/unit/test_libcpg_parts.c lib/cpg_dispatch.c \
-	lib/dispatch.c
+test_unit_test_libcpg_parts_SOURCES = test/unit/test_libcpg_parts.c lib/cpg/cpg_dispatch.c \
+	lib/client/dispatch.c
 test_unit_test_libcpg_parts_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_libcpg_parts_LDADD = $(CHECK_LIBS)
 endif

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/client_private.h"
+#include "lib/client/client_private.h"
 #include "test/unit/ipc_ask.h"
 
 #define MS_NS		UINT64_C(1000000)

@@ -8,7 +8,7 @@
 #define TEST_UNIT_IPC_ASK_H
 #include <stdint.h>
 
-#include "lib/private.h"
+#include "lib/client/private.h"
 #include "test/unit/ipc_toy.h"
 
 struct client *ask_open(void);

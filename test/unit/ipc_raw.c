@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
-#include "lib/private.h"
+#include "lib/client/private.h"
 #include "test/unit/ipc_raw.h"
 
 int

@@ -23,7 +23,7 @@ endif
 if HAVE_CHECK
 check_PROGRAMS += test/unit/test_sam_daemon
 TESTS += test/unit/test_sam_daemon
-test_unit_test_sam_daemon_SOURCES = test/unit/test_sam_daemon.c lib/sam_daemon.c
+test_unit_test_sam_daemon_SOURCES = test/unit/test_sam_daemon.c lib/sam/sam_daemon.c
 test_unit_test_sam_daemon_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_sam_daemon_LDADD = $(CHECK_LIBS)
 endif

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include <corosync/cfg.h>
-#include "lib/client.h"
+#include "lib/client/client.h"
 #include "test/unit/cfg_daemon.h"
 #include "tools/trouble.h"
 

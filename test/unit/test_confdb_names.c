@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/confdb_names.h"
+#include "lib/confdb/confdb_names.h"
 
 START_TEST(prefixes_and_objects)
 {

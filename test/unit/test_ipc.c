@@ -19,7 +19,7 @@
 
 #include <corosync/ipc/link.h>
 #include "exec/base/prng.h"
-#include "lib/client.h"
+#include "lib/client/client.h"
 #include "test/unit/ipc_ask.h"
 #include "test/unit/ipc_toy.h"
 

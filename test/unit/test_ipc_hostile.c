@@ -23,7 +23,7 @@
 
 #include <corosync/ipc/link.h>
 #include "exec/base/prng.h"
-#include "lib/private.h"
+#include "lib/client/private.h"
 #include "test/unit/ipc_ask.h"
 #include "test/unit/ipc_raw.h"
 #include "test/unit/ipc_toy.h"

@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-#include "lib/client_private.h"
+#include "lib/client/client_private.h"
 #include "test/unit/ipc_ask.h"
 #include "test/unit/ipc_toy.h"
 

@@ -16,7 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "lib/private.h"
+#include "lib/client/private.h"
 #include "test/unit/ipc_raw.h"
 #include "test/unit/ipc_toy.h"
 

@@ -7,7 +7,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "lib/cpg_private.h"
+#include "lib/cpg/cpg_private.h"
 
 #define SENDER_NODE	9u
 #define SENDER_PID	90u

@@ -7,8 +7,8 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "lib/sam_private.h"
-#include "lib/sam_supervisor.h"
+#include "lib/sam/sam_private.h"
+#include "lib/sam/sam_supervisor.h"
 
 #define SECOND	UINT64_C(1000000000)
 #define DAY	(86400 * SECOND)

@@ -132,8 +132,8 @@ put exec/engines/cpg/cpg_group.c <<'END'
 #include "exec/engines/cpg/cpg_group.h"
 #include <corosync/ipc/cpg_wire.h>
 END
-put lib/cpg.c <<'END'
-#include "lib/client.h"
+put lib/cpg/cpg.c <<'END'
+#include "lib/client/client.h"
 #include <corosync/ipc/cpg_wire.h>
 #include <sys/socket.h>
 END
@@ -143,7 +143,7 @@ put tools/cpgtool.c <<'END'
 END
 put test/unit/test_x.c <<'END'
 #include "exec/totem/internal.h"
-#include "lib/client.h"
+#include "lib/client/client.h"
 END
 clean "a tree that keeps all rules"
 
@@ -312,18 +312,18 @@ exec/engines/cpg_bad.c <qb/qbloop.h>
 exec/core/bad.c "exec/totem/internal.h"
 exec/core/bad.c "exec/net/udp.h"
 exec/core/bad.c "exec/engines/cpg/cpg_group.h"
-exec/core/bad.c "lib/client.h"
+exec/core/bad.c "lib/client/client.h"
 lib/bad.c "exec/base/buf.h"
 lib/bad.c <qb/qbipcc.h>
 lib/bad.c <corosync/engine/engine.h>
-tools/bad.c "lib/client.h"
+tools/bad.c "lib/client/client.h"
 tools/bad.c "exec/base/buf.h"
 tools/bad.c <corosync/ipc/ring.h>
 tools/bad.c <corosync/engine/engine.h>
-examples/bad.c "lib/client.h"
+examples/bad.c "lib/client/client.h"
 examples/bad.c "exec/base/buf.h"
 include/corosync/bad.h "exec/base/buf.h"
-include/corosync/bad.h "lib/client.h"
+include/corosync/bad.h "lib/client/client.h"
 exec/core/bad.c "test/sim/sim.h"
 END
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Implements lib/client.h for simulated processes.  Each process is a coroutine.  Where the library
+ * Implements lib/client/client.h for simulated processes.  Each process is a coroutine.  Where the library
  * would sleep in the kernel, the process returns to the loop of virtual time, which resumes it
  * later.  So a process is written like any program that uses the library.
  *
@@ -13,7 +13,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "lib/private.h"
+#include "lib/client/private.h"
 #include "test/sim/cpg/wire.h"
 
 #define STACK_BYTES	262144u
@@ -200,7 +200,7 @@ nanosleep(const struct timespec *request, struct timespec *remain)
 	return 0;
 }
 
-/* --- lib/private.h: one process, one thread --------------------------------------------------- */
+/* --- lib/client/private.h: one process, one thread --------------------------------------------------- */
 
 void
 client_lock(void)
@@ -218,7 +218,7 @@ client_fork_count(void)
 	return 0;
 }
 
-/* --- lib/client.h ---------------------------------------------------------------------------- */
+/* --- lib/client/client.h ---------------------------------------------------------------------------- */
 
 /* The library's `struct client` is a link here.  In this file `struct client` means the process. */
 static struct client_link *

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * libcfg: orders to the daemon.  Each is one call, and the reply is an error code.
+ */
+#include "config.h"
+#include <string.h>
+
+#include "lib/cfg/cfg_private.h"
+
+static cs_error_t
+order(corosync_cfg_handle_t handle, uint32_t function, const struct iovec *iov, size_t count)
+{
+	struct cfg_wire_reply reply = { .error = CS_ERR_LIBRARY };
+	struct cfg *cfg;
+	cs_error_t error = cfg_get(handle, &cfg);
+
+	if (error != CS_OK)
+		return error;
+	error = client_call(cfg->client, function, iov, count, &reply, sizeof reply, NULL);
+	if (error == CS_OK)
+		error = (cs_error_t) reply.error;
+	cfg_put(handle);
+	return error;
+}
+
+static cs_error_t
+order_flags(corosync_cfg_handle_t handle, uint32_t function, uint32_t flags)
+{
+	struct cfg_wire_flags head = { .flags = flags };
+	const struct iovec iov = { .iov_base = &head, .iov_len = sizeof head };
+
+	return order(handle, function, &iov, 1);
+}
+
+cs_error_t
+corosync_cfg_ignore(corosync_cfg_handle_t cfg_handle, const unsigned int *nodeids, size_t count)
+{
+	struct cfg_wire_ignore head = { .count = (uint32_t) count };
+	uint32_t ids[CFG_WIRE_IGNORE_MAX];
+	struct iovec iov[2] = {
+		{ .iov_base = &head, .iov_len = sizeof head },
+		{ .iov_base = ids, .iov_len = count * sizeof ids[0] },
+	};
+
+	if (count > CFG_WIRE_IGNORE_MAX || (nodeids == NULL && count > 0))
+		return CS_ERR_INVALID_PARAM;
+	for (size_t i = 0; i < count; i++)
+		ids[i] = nodeids[i];
+	return order(cfg_handle, CFG_CALL_IGNORE, iov, 2);
+}
+
+cs_error_t
+corosync_cfg_reopen_log_files(corosync_cfg_handle_t handle)
+{
+	return order(handle, CFG_CALL_REOPEN_LOGS, NULL, 0);
+}
+
+/* Text that is longer than a message allows is cut. */
+cs_error_t
+corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, const char *reason)
+{
+	struct cfg_wire_kill head = { .node_id = nodeid };
+	char text[CFG_WIRE_REASON_MAX] = "";
+	struct iovec iov[2] = {
+		{ .iov_base = &head, .iov_len = sizeof head },
+		{ .iov_base = text },
+	};
+
+	if (reason != NULL) {
+		iov[1].iov_len = strnlen(reason, sizeof text);
+		memcpy(text, reason, iov[1].iov_len);
+	}
+	return order(cfg_handle, CFG_CALL_KILL, iov, 2);
+}
+
+cs_error_t
+corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
+{
+	struct cfg *cfg;
+	cs_error_t error = cfg_get(cfg_handle, &cfg);
+	bool answers;
+
+	(void) track_flags;	/* none is defined */
+	if (error != CS_OK)
+		return error;
+	answers = cfg->callbacks.corosync_cfg_shutdown_callback != NULL;
+	cfg_put(cfg_handle);
+	/* Without a callback the program could not answer, and each shutdown would wait for it. */
+	return answers ? order_flags(cfg_handle, CFG_CALL_TRACK, 1) : CS_OK;
+}
+
+cs_error_t
+corosync_cfg_trackstop(corosync_cfg_handle_t cfg_handle)
+{
+	return order_flags(cfg_handle, CFG_CALL_TRACK, 0);
+}
+
+cs_error_t
+corosync_cfg_try_shutdown(corosync_cfg_handle_t cfg_handle, corosync_cfg_shutdown_flags_t flags)
+{
+	return order_flags(cfg_handle, CFG_CALL_SHUTDOWN, (uint32_t) flags);
+}
+
+cs_error_t
+corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
+    corosync_cfg_shutdown_reply_flags_t flags)
+{
+	return order_flags(cfg_handle, CFG_CALL_ANSWER, (uint32_t) flags);
+}
+
+static cs_error_t
+order_name(corosync_cfg_handle_t handle, uint32_t function, const char *name)
+{
+	char text[CFG_WIRE_NAME_MAX];
+	struct iovec iov = { .iov_base = text };
+
+	if (name == NULL || name[0] == '\0')
+		return CS_ERR_INVALID_PARAM;
+	iov.iov_len = strlen(name);
+	if (iov.iov_len > sizeof text)
+		return CS_ERR_NAME_TOO_LONG;
+	memcpy(text, name, iov.iov_len);
+	return order(handle, function, &iov, 1);
+}
+
+cs_error_t
+corosync_cfg_service_load(corosync_cfg_handle_t cfg_handle, const char *service_name,
+    unsigned int service_ver)
+{
+	(void) service_ver;	/* an engine has one version */
+	return order_name(cfg_handle, CFG_CALL_LOAD, service_name);
+}
+
+cs_error_t
+corosync_cfg_service_unload(corosync_cfg_handle_t cfg_handle, const char *service_name,
+    unsigned int service_ver)
+{
+	(void) service_ver;
+	return order_name(cfg_handle, CFG_CALL_UNLOAD, service_name);
+}
+
+cs_error_t
+corosync_cfg_reload_config(corosync_cfg_handle_t handle)
+{
+	return order(handle, CFG_CALL_RELOAD, NULL, 0);
+}

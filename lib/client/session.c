@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include "config.h"
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/client/session.h"
+
+void
+session_destroy(void *object)
+{
+	struct session *session = object;
+
+	session->client = client_close(session->client);
+	free(session);
+}
+
+cs_error_t
+session_begin(struct client_handles *handles, struct session *session, const char *service,
+    uint64_t *ret_handle)
+{
+	cs_error_t error = client_open(service, /* data_rings= */ false, &session->client);
+
+	if (error == CS_OK)
+		error = client_handle_new(handles, session, ret_handle);
+	if (error != CS_OK)
+		session_destroy(session);
+	return error;
+}
+
+static cs_error_t
+session_use(struct client_handles *handles, uint64_t handle, struct session **ret_session)
+{
+	void *object;
+	cs_error_t error = client_handle_get(handles, handle, &object);
+
+	if (error == CS_OK)
+		*ret_session = object;
+	return error;
+}
+
+cs_error_t
+session_end(struct client_handles *handles, uint64_t handle)
+{
+	struct session *session;
+	cs_error_t error = session_use(handles, handle, &session);
+
+	if (error != CS_OK)
+		return error;
+	error = client_handle_close(handles, handle);
+	if (error == CS_OK)
+		client_interrupt(session->client);	/* threads that wait in dispatch */
+	client_handle_put(handles, handle);
+	return error;
+}
+
+cs_error_t
+session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd)
+{
+	struct session *session;
+	cs_error_t error;
+
+	if (ret_fd == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = session_use(handles, handle, &session);
+	if (error != CS_OK)
+		return error;
+	error = client_fd(session->client, ret_fd);
+	client_handle_put(handles, handle);
+	return error;
+}
+
+cs_error_t
+session_context(struct client_handles *handles, uint64_t handle, void **ret_context)
+{
+	struct session *session;
+	cs_error_t error;
+
+	if (ret_context == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = session_use(handles, handle, &session);
+	if (error != CS_OK)
+		return error;
+	*ret_context = atomic_load(&session->context);
+	client_handle_put(handles, handle);
+	return CS_OK;
+}
+
+cs_error_t
+session_context_set(struct client_handles *handles, uint64_t handle, void *context)
+{
+	struct session *session;
+	cs_error_t error = session_use(handles, handle, &session);
+
+	if (error != CS_OK)
+		return error;
+	atomic_store(&session->context, context);
+	client_handle_put(handles, handle);
+	return CS_OK;
+}
+
+cs_error_t
+session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_flags_t flags,
+    client_event_fn event)
+{
+	struct session *session;
+	cs_error_t error = session_use(handles, handle, &session);
+
+	if (error != CS_OK)
+		return error;
+	error = client_dispatch(handles, handle, session->client, flags, event, session);
+	client_handle_put(handles, handle);
+	return error;
+}
+
+/* --- calls --- */
+
+cs_error_t
+session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
+    const struct iovec *iov, size_t count, void *reply, size_t reply_size)
+{
+	struct session *session;
+	uint32_t answer;
+	size_t len = 0;
+	cs_error_t error = session_use(handles, handle, &session);
+
+	if (error != CS_OK)
+		return error;
+	error = client_call(session->client, function, iov, count, reply, reply_size, &len);
+	client_handle_put(handles, handle);
+	if (error != CS_OK)
+		return error;
+	if (len < sizeof answer)
+		return CS_ERR_LIBRARY;
+	memcpy(&answer, reply, sizeof answer);
+	/* After an error the daemon sends nothing else. */
+	return answer == CS_OK && len < reply_size ? CS_ERR_LIBRARY : (cs_error_t) answer;
+}
+
+cs_error_t
+session_order(struct client_handles *handles, uint64_t handle, uint32_t function, const void *ask,
+    size_t ask_len)
+{
+	/* struct iovec serves reading and writing; this is only read. */
+	const union { const void *data; void *base; } from = { ask };
+	const struct iovec iov = { .iov_base = from.base, .iov_len = ask_len };
+	uint32_t reply[2];
+
+	return session_call(handles, handle, function, &iov, ask_len > 0 ? 1 : 0, reply,
+	    sizeof reply);
+}

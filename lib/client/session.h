@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What libquorum and libvotequorum have in common: a handle with one connection, a context pointer,
+ * and events that are dispatched one after the other.
+ */
+#ifndef LIB_SESSION_H
+#define LIB_SESSION_H
+#include <stdatomic.h>
+
+#include "lib/client/client.h"
+
+struct session {			/* first member of the library's object */
+	struct client *client;
+	_Atomic(void *) context;	/* the application's */
+};
+
+/* The `destroy` of the library's table of handles: the object is a session and one allocation. */
+void session_destroy(void *session);
+/* Connect, and give the session a handle.  The session is freed after an error. */
+cs_error_t session_begin(struct client_handles *handles, struct session *session,
+    const char *service, uint64_t *ret_handle);
+cs_error_t session_end(struct client_handles *handles, uint64_t handle);
+cs_error_t session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd);
+cs_error_t session_context(struct client_handles *handles, uint64_t handle, void **ret_context);
+cs_error_t session_context_set(struct client_handles *handles, uint64_t handle, void *context);
+cs_error_t session_dispatch(struct client_handles *handles, uint64_t handle,
+    cs_dispatch_flags_t flags, client_event_fn event);
+
+/* A call whose reply begins with a cs_error_t of 32 bits.  That error is returned; the rest of the
+ * reply is valid after CS_OK. */
+cs_error_t session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
+    const struct iovec *iov, size_t count, void *reply, size_t reply_size);
+/* The same when the request is one struct, and the reply an error only. */
+cs_error_t session_order(struct client_handles *handles, uint64_t handle, uint32_t function,
+    const void *ask, size_t ask_len);
+#endif

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * libcmap: connections, and what belongs to one.  <corosync/cmap.h> says what the functions do.
+ */
+#include <stdlib.h>
+
+#include "lib/cmap/cmap_private.h"
+
+static void cmap_destroy(void *object);
+
+static struct client_handles handles = { .destroy = cmap_destroy };
+
+static void
+cmap_destroy(void *object)
+{
+	struct cmap *cmap = object;
+	struct cmap_part *part;
+
+	while ((part = LIST_FIRST(&cmap->parts)) != NULL) {
+		LIST_REMOVE(part, link);
+		(void) client_handle_close(part->handles, part->handle);
+	}
+	cmap->calls.client = client_close(cmap->calls.client);
+	(void) pthread_mutex_destroy(&cmap->lock);
+	free(cmap);
+}
+
+cs_error_t
+cmap_use(cmap_handle_t handle, struct cmap **ret_cmap)
+{
+	void *object;
+	cs_error_t error = client_handle_get(&handles, handle, &object);
+
+	if (error == CS_OK)
+		*ret_cmap = object;
+	return error;
+}
+
+void
+cmap_put(cmap_handle_t handle)
+{
+	client_handle_put(&handles, handle);
+}
+
+/* --- parts --- */
+
+cs_error_t
+cmap_part_new(struct cmap *cmap, struct client_handles *part_handles, struct cmap_part *part)
+{
+	cs_error_t error;
+
+	part->cmap = cmap;
+	part->handles = part_handles;
+	error = client_handle_new(part_handles, part, &part->handle);
+	if (error != CS_OK) {
+		part_handles->destroy(part);
+		return error;
+	}
+	(void) pthread_mutex_lock(&cmap->lock);
+	LIST_INSERT_HEAD(&cmap->parts, part, link);
+	(void) pthread_mutex_unlock(&cmap->lock);
+	return CS_OK;
+}
+
+cs_error_t
+cmap_part_use(const struct cmap *cmap, struct client_handles *part_handles, uint64_t handle,
+    struct cmap_part **ret_part)
+{
+	void *object;
+	cs_error_t error = client_handle_get(part_handles, handle, &object);
+
+	if (error != CS_OK)
+		return error;
+	if (((struct cmap_part *) object)->cmap != cmap) {
+		client_handle_put(part_handles, handle);
+		return CS_ERR_BAD_HANDLE;
+	}
+	*ret_part = object;
+	return CS_OK;
+}
+
+void
+cmap_part_put(struct client_handles *part_handles, uint64_t handle)
+{
+	client_handle_put(part_handles, handle);
+}
+
+cs_error_t
+cmap_part_close(struct cmap *cmap, struct client_handles *part_handles, uint64_t handle)
+{
+	struct cmap_part *part;
+	cs_error_t error = cmap_part_use(cmap, part_handles, handle, &part);
+
+	if (error != CS_OK)
+		return error;
+	error = client_handle_close(part_handles, handle);
+	if (error == CS_OK) {
+		(void) pthread_mutex_lock(&cmap->lock);
+		LIST_REMOVE(part, link);
+		(void) pthread_mutex_unlock(&cmap->lock);
+	}
+	cmap_part_put(part_handles, handle);
+	return error;
+}
+
+/* --- connections --- */
+
+cs_error_t
+cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
+{
+	struct cmap *cmap;
+	cs_error_t error;
+
+	if (handle == NULL)
+		return CS_ERR_INVALID_PARAM;
+	if (map != CMAP_MAP_ICMAP && map != CMAP_MAP_STATS)
+		return CS_ERR_NOT_EXIST;
+	cmap = calloc(1, sizeof *cmap);
+	if (cmap == NULL)
+		return CS_ERR_NO_MEMORY;
+	LIST_INIT(&cmap->parts);
+	(void) pthread_mutex_init(&cmap->lock, NULL);
+	cmap->calls.map = map;
+	error = client_open("cmap", /* data_rings= */ false, &cmap->calls.client);
+	if (error == CS_OK)
+		error = client_handle_new(&handles, cmap, handle);
+	if (error != CS_OK)
+		cmap_destroy(cmap);
+	return error;
+}
+
+cs_error_t
+cmap_initialize(cmap_handle_t *handle)
+{
+	return cmap_initialize_map(handle, CMAP_MAP_DEFAULT);
+}
+
+cs_error_t
+cmap_finalize(cmap_handle_t handle)
+{
+	struct cmap *cmap;
+	cs_error_t error = cmap_use(handle, &cmap);
+
+	if (error != CS_OK)
+		return error;
+	error = client_handle_close(&handles, handle);
+	if (error == CS_OK)
+		/* wakes threads that wait in cmap_dispatch() */
+		client_interrupt(cmap->calls.client);
+	cmap_put(handle);
+	return error;
+}
+
+cs_error_t
+cmap_fd_get(cmap_handle_t handle, int *fd)
+{
+	struct cmap *cmap;
+	cs_error_t error;
+
+	if (fd == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = cmap_use(handle, &cmap);
+	if (error != CS_OK)
+		return error;
+	error = client_fd(cmap->calls.client, fd);
+	cmap_put(handle);
+	return error;
+}
+
+cs_error_t
+cmap_context_get(cmap_handle_t handle, const void **context)
+{
+	struct cmap *cmap;
+	cs_error_t error;
+
+	if (context == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = cmap_use(handle, &cmap);
+	if (error != CS_OK)
+		return error;
+	(void) pthread_mutex_lock(&cmap->lock);
+	*context = cmap->context;
+	(void) pthread_mutex_unlock(&cmap->lock);
+	cmap_put(handle);
+	return CS_OK;
+}
+
+cs_error_t
+cmap_context_set(cmap_handle_t handle, const void *context)
+{
+	struct cmap *cmap;
+	cs_error_t error = cmap_use(handle, &cmap);
+
+	if (error != CS_OK)
+		return error;
+	(void) pthread_mutex_lock(&cmap->lock);
+	cmap->context = context;
+	(void) pthread_mutex_unlock(&cmap->lock);
+	cmap_put(handle);
+	return CS_OK;
+}
+
+/* --- dispatch --- */
+
+/* A later daemon may send unknown events, and the tracker of an event may have ended. */
+static cs_error_t
+on_event(void *object, cmap_handle_t handle, const struct client_record *record)
+{
+	struct cmap_notify_value new_value, old_value;
+	struct cmap_track *track = NULL;
+	struct cmap_event event;
+
+	if (cmap_event_decode(record, &event) == CS_OK)
+		track = cmap_track_use(object, event.head.cookie);
+	if (track == NULL)
+		return CS_ERR_TRY_AGAIN;
+	new_value = (struct cmap_notify_value) { .type = event.head.new_type,
+	    .len = event.head.new_len, .data = event.new_data };
+	old_value = (struct cmap_notify_value) { .type = event.head.old_type,
+	    .len = event.head.old_len, .data = event.old_data };
+	track->notify_fn(handle, event.head.cookie, (int32_t) event.head.event, event.key,
+	    new_value, old_value, track->user_data);
+	cmap_track_put(event.head.cookie);
+	return CS_OK;
+}
+
+cs_error_t
+cmap_dispatch(cmap_handle_t handle, cs_dispatch_flags_t dispatch_types)
+{
+	struct cmap *cmap;
+	cs_error_t error = cmap_use(handle, &cmap);
+
+	if (error != CS_OK)
+		return error;
+	error = client_dispatch(&handles, handle, cmap->calls.client, dispatch_types, on_event,
+	    cmap);
+	cmap_put(handle);
+	return error;
+}

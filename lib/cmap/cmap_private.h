@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Shared by the files of libcmap.
+ */
+#ifndef LIB_CMAP_PRIVATE_H
+#define LIB_CMAP_PRIVATE_H
+#include <pthread.h>
+#include <sys/queue.h>
+
+#pragma GCC visibility push(default)
+#include <corosync/cmap.h>
+#pragma GCC visibility pop
+#include "lib/cmap/cmap_calls.h"
+
+/* An iteration or a tracker.  It has a handle of its own, and ends at the latest with its
+ * connection.  This must be the first member of its struct. */
+struct cmap_part {
+	LIST_ENTRY(cmap_part) link;
+	struct cmap *cmap;
+	struct client_handles *handles;
+	uint64_t handle;
+};
+
+struct cmap {
+	struct cmap_calls calls;
+	pthread_mutex_t lock;		/* of what follows */
+	const void *context;
+	LIST_HEAD(, cmap_part) parts;
+};
+
+struct cmap_track {
+	struct cmap_part part;
+	cmap_notify_fn_t notify_fn;
+	void *user_data;
+	uint64_t id;			/* the id in the daemon */
+};
+
+/* Returns the handle's object, which stays in use until cmap_put(). */
+cs_error_t cmap_use(cmap_handle_t handle, struct cmap **ret_cmap);
+void cmap_put(cmap_handle_t handle);
+
+/* Gives the part a handle, and owns the part even after an error. */
+cs_error_t cmap_part_new(struct cmap *cmap, struct client_handles *handles, struct cmap_part *part);
+/* Returns CS_ERR_BAD_HANDLE also when the part belongs to another connection.  The part stays in
+ * use until cmap_part_put(). */
+cs_error_t cmap_part_use(const struct cmap *cmap, struct client_handles *handles, uint64_t handle,
+    struct cmap_part **ret_part);
+void cmap_part_put(struct client_handles *handles, uint64_t handle);
+cs_error_t cmap_part_close(struct cmap *cmap, struct client_handles *handles, uint64_t handle);
+
+/* Returns the tracker of an event, or NULL when it has ended.  It stays in use until
+ * cmap_track_put(). */
+struct cmap_track *cmap_track_use(const struct cmap *cmap, uint64_t handle);
+void cmap_track_put(uint64_t handle);
+
+uint32_t cmap_changes(void);
+#endif

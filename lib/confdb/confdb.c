@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * libconfdb: connections.  <corosync/confdb.h> says what the functions do.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/confdb/confdb_private.h"
+
+static void confdb_destroy(void *object);
+
+static struct client_handles handles = { .destroy = confdb_destroy };
+static unsigned int connection_count;	/* of this process */
+
+static void
+confdb_destroy(void *object)
+{
+	struct confdb *confdb = object;
+
+	confdb_walks_end(confdb);
+	confdb_tracks_end(confdb);
+	confdb->calls.client = client_close(confdb->calls.client);
+	(void) pthread_mutex_destroy(&confdb->lock);
+	free(confdb);
+	if (__atomic_sub_fetch(&connection_count, 1, __ATOMIC_ACQ_REL) == 0)
+		confdb_objects_end();
+}
+
+cs_error_t
+confdb_use(confdb_handle_t handle, struct confdb **ret_confdb)
+{
+	void *object;
+	cs_error_t error = client_handle_get(&handles, handle, &object);
+
+	if (error == CS_OK)
+		*ret_confdb = object;
+	return error;
+}
+
+void
+confdb_put(confdb_handle_t handle)
+{
+	client_handle_put(&handles, handle);
+}
+
+bool
+confdb_is_closed(confdb_handle_t handle)
+{
+	return client_handle_closed(&handles, handle);
+}
+
+cs_error_t
+confdb_error(cs_error_t error)
+{
+	if (error == CS_ERR_NOT_EXIST || error == CS_ERR_NO_SECTIONS)
+		return CS_ERR_ACCESS;
+	return error == CS_ERR_NAME_TOO_LONG ? CS_ERR_INVALID_PARAM : error;
+}
+
+cs_error_t
+confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
+{
+	struct confdb *confdb;
+	cs_error_t error;
+
+	if (handle == NULL)
+		return CS_ERR_INVALID_PARAM;
+	confdb = calloc(1, sizeof *confdb);
+	if (confdb == NULL)
+		return CS_ERR_NO_MEMORY;
+	(void) __atomic_add_fetch(&connection_count, 1, __ATOMIC_ACQ_REL);
+	if (callbacks != NULL)
+		confdb->callbacks = *callbacks;
+	LIST_INIT(&confdb->walks);
+	LIST_INIT(&confdb->tracks);
+	(void) pthread_mutex_init(&confdb->lock, NULL);
+	error = client_open("cmap", /* data_rings= */ false, &confdb->calls.client);
+	if (error == CS_OK)
+		error = client_handle_new(&handles, confdb, handle);
+	if (error != CS_OK)
+		confdb_destroy(confdb);
+	return error;
+}
+
+cs_error_t
+confdb_finalize(confdb_handle_t handle)
+{
+	struct confdb *confdb;
+	cs_error_t error = confdb_use(handle, &confdb);
+
+	if (error != CS_OK)
+		return error;
+	error = client_handle_close(&handles, handle);
+	if (error == CS_OK)
+		/* wakes threads that wait in confdb_dispatch() */
+		client_interrupt(confdb->calls.client);
+	confdb_put(handle);
+	return error;
+}
+
+cs_error_t
+confdb_fd_get(confdb_handle_t handle, int *fd)
+{
+	struct confdb *confdb;
+	cs_error_t error;
+
+	if (fd == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = confdb_use(handle, &confdb);
+	if (error != CS_OK)
+		return error;
+	error = client_fd(confdb->calls.client, fd);
+	confdb_put(handle);
+	return error;
+}
+
+cs_error_t
+confdb_context_get(confdb_handle_t handle, const void **context)
+{
+	struct confdb *confdb;
+	cs_error_t error;
+
+	if (context == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = confdb_use(handle, &confdb);
+	if (error != CS_OK)
+		return error;
+	(void) pthread_mutex_lock(&confdb->lock);
+	*context = confdb->context;
+	(void) pthread_mutex_unlock(&confdb->lock);
+	confdb_put(handle);
+	return CS_OK;
+}
+
+cs_error_t
+confdb_context_set(confdb_handle_t handle, const void *context)
+{
+	struct confdb *confdb;
+	cs_error_t error = confdb_use(handle, &confdb);
+
+	if (error != CS_OK)
+		return error;
+	(void) pthread_mutex_lock(&confdb->lock);
+	confdb->context = context;
+	(void) pthread_mutex_unlock(&confdb->lock);
+	confdb_put(handle);
+	return CS_OK;
+}
+
+/* --- dispatch --- */
+
+static cs_error_t
+on_event(void *object, confdb_handle_t handle, const struct client_record *record)
+{
+	struct cmap_event event;
+
+	if (cmap_event_decode(record, &event) != CS_OK || !confdb_event(object, handle, &event))
+		return CS_ERR_TRY_AGAIN;
+	return CS_OK;
+}
+
+cs_error_t
+confdb_dispatch(confdb_handle_t handle, cs_dispatch_flags_t dispatch_types)
+{
+	struct confdb *confdb;
+	cs_error_t error = confdb_use(handle, &confdb);
+
+	if (error != CS_OK)
+		return error;
+	error = client_dispatch(&handles, handle, confdb->calls.client, dispatch_types, on_event,
+	    confdb);
+	confdb_put(handle);
+	return error;
+}

@@ -1,0 +1,287 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * libconfdb: values as the 1.x generation knows them.  It has no 8-bit integers, and all that comes
+ * from the configuration file is text.  What is written keeps the type that the key has, so that
+ * programs that use cmap still find a number.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/confdb/confdb_private.h"
+
+#define NUMBER_TEXT_SIZE	32u
+
+union number {
+	int8_t i8;
+	uint8_t u8;
+	int16_t i16;
+	uint16_t u16;
+	int32_t i32;
+	uint32_t u32;
+	int64_t i64;
+	uint64_t u64;
+};
+
+/* Types of cmap by those of confdb. */
+static const uint32_t store_types[] = {
+	[CONFDB_VALUETYPE_INT16] = CMAP_VALUETYPE_INT16,
+	[CONFDB_VALUETYPE_UINT16] = CMAP_VALUETYPE_UINT16,
+	[CONFDB_VALUETYPE_INT32] = CMAP_VALUETYPE_INT32,
+	[CONFDB_VALUETYPE_UINT32] = CMAP_VALUETYPE_UINT32,
+	[CONFDB_VALUETYPE_INT64] = CMAP_VALUETYPE_INT64,
+	[CONFDB_VALUETYPE_UINT64] = CMAP_VALUETYPE_UINT64,
+	[CONFDB_VALUETYPE_FLOAT] = CMAP_VALUETYPE_FLOAT,
+	[CONFDB_VALUETYPE_DOUBLE] = CMAP_VALUETYPE_DOUBLE,
+	[CONFDB_VALUETYPE_STRING] = CMAP_VALUETYPE_STRING,
+	[CONFDB_VALUETYPE_ANY] = CMAP_VALUETYPE_BINARY,
+};
+#define TYPE_COUNT	(sizeof store_types / sizeof store_types[0])
+
+static bool
+is_integer(uint32_t type)
+{
+	return type >= CMAP_VALUETYPE_INT8 && type <= CMAP_VALUETYPE_UINT64;
+}
+
+static bool
+is_signed(uint32_t type)
+{
+	return (type - CMAP_VALUETYPE_INT8) % 2 == 0;
+}
+
+static size_t
+integer_size(uint32_t type)
+{
+	return (size_t) 1 << ((type - CMAP_VALUETYPE_INT8) / 2);
+}
+
+/* Returns the integer as 64 bits with its sign. */
+static uint64_t
+integer_widen(uint32_t type, const void *data)
+{
+	union number number = { .u64 = 0 };
+
+	memcpy(&number, data, integer_size(type));
+	if (type == CMAP_VALUETYPE_INT8)
+		return (uint64_t) (int64_t) number.i8;
+	if (type == CMAP_VALUETYPE_UINT8)
+		return number.u8;
+	if (type == CMAP_VALUETYPE_INT16)
+		return (uint64_t) (int64_t) number.i16;
+	if (type == CMAP_VALUETYPE_UINT16)
+		return number.u16;
+	if (type == CMAP_VALUETYPE_INT32)
+		return (uint64_t) (int64_t) number.i32;
+	return type == CMAP_VALUETYPE_UINT32 ? number.u32 : number.u64;
+}
+
+unsigned int
+confdb_value_unsigned(uint32_t type, const void *data)
+{
+	return is_integer(type) ? (unsigned int) integer_widen(type, data) : 0;
+}
+
+/* Returns false when the type cannot hold the number. */
+static bool
+integer_narrow(uint32_t type, uint64_t wide, union number *ret_number)
+{
+	const size_t size = integer_size(type);
+	union number number = { .u64 = 0 };
+
+	if (size == sizeof number.u8)
+		number.u8 = (uint8_t) wide;
+	else if (size == sizeof number.u16)
+		number.u16 = (uint16_t) wide;
+	else if (size == sizeof number.u32)
+		number.u32 = (uint32_t) wide;
+	else
+		number.u64 = wide;
+	*ret_number = number;
+	return integer_widen(type, &number) == wide;
+}
+
+/* --- reading --- */
+
+static cs_error_t
+value_copy(confdb_value_types_t type, const void *data, size_t len, struct confdb_value *ret_value)
+{
+	uint8_t *copy = malloc(len + 1);
+
+	if (copy == NULL)
+		return CS_ERR_NO_MEMORY;
+	if (len > 0)
+		memcpy(copy, data, len);
+	copy[len] = '\0';
+	*ret_value = (struct confdb_value) { .type = type, .len = len, .data = copy };
+	return CS_OK;
+}
+
+static cs_error_t
+integer_convert(const char *key, uint32_t type, const void *data, struct confdb_value *ret_value)
+{
+	const uint64_t number = integer_widen(type, data);
+	char text[NUMBER_TEXT_SIZE];
+	union number narrow;
+	uint32_t shown = type;
+	int len;
+
+	if (confdb_is_from_file(key)) {
+		if (is_signed(type))
+			len = snprintf(text, sizeof text, "%" PRId64, (int64_t) number);
+		else
+			len = snprintf(text, sizeof text, "%" PRIu64, number);
+		return value_copy(CONFDB_VALUETYPE_STRING, text, (size_t) len, ret_value);
+	}
+	if (integer_size(type) == 1)
+		shown = is_signed(type) ? CMAP_VALUETYPE_INT16 : CMAP_VALUETYPE_UINT16;
+	(void) integer_narrow(shown, number, &narrow);
+	/* The numbers of both generations have the same order. */
+	return value_copy((confdb_value_types_t) (shown - CMAP_VALUETYPE_INT16), &narrow,
+	    integer_size(shown), ret_value);
+}
+
+cs_error_t
+confdb_value_convert(const char *key, uint32_t type, const void *data, size_t len,
+    struct confdb_value *ret_value)
+{
+	if (is_integer(type) && len == integer_size(type))
+		return integer_convert(key, type, data, ret_value);
+	if (type == CMAP_VALUETYPE_FLOAT)
+		return value_copy(CONFDB_VALUETYPE_FLOAT, data, len, ret_value);
+	if (type == CMAP_VALUETYPE_DOUBLE)
+		return value_copy(CONFDB_VALUETYPE_DOUBLE, data, len, ret_value);
+	if (type == CMAP_VALUETYPE_STRING)
+		return value_copy(CONFDB_VALUETYPE_STRING, data, strnlen(data, len), ret_value);
+	return value_copy(CONFDB_VALUETYPE_ANY, data, len, ret_value);
+}
+
+/* Converts the value to the type of the store.  The caller frees `*ret_data`. */
+static cs_error_t
+value_fetch(const struct confdb *confdb, const char *key, uint8_t **ret_data, size_t *ret_len,
+    uint32_t *ret_type)
+{
+	uint8_t *data = NULL, *more;
+	size_t room, len = CONFDB_PATH_SIZE;
+	cs_error_t error;
+
+	do {	/* the value may have grown meanwhile */
+		room = len;
+		more = realloc(data, room);
+		if (more == NULL) {
+			free(data);
+			return CS_ERR_NO_MEMORY;
+		}
+		data = more;
+		error = cmap_call_get(&confdb->calls, key, data, room, &len, ret_type);
+	} while (error == CS_OK && len > room);
+	if (error != CS_OK) {
+		free(data);
+		return error;
+	}
+	*ret_data = data;
+	*ret_len = len;
+	return CS_OK;
+}
+
+cs_error_t
+confdb_value_get(const struct confdb *confdb, const char *key, struct confdb_value *ret_value)
+{
+	uint8_t *data;
+	uint32_t type;
+	size_t len;
+	cs_error_t error = value_fetch(confdb, key, &data, &len, &type);
+
+	if (error != CS_OK)
+		return error;
+	error = confdb_value_convert(key, type, data, len, ret_value);
+	free(data);
+	return error;
+}
+
+/* --- writing --- */
+
+static bool
+integer_parse(const void *data, size_t len, uint32_t type, union number *ret_number)
+{
+	char text[NUMBER_TEXT_SIZE], *end;
+	uint64_t number;
+
+	while (len > 0 && ((const char *) data)[len - 1] == '\0')
+		len--;
+	if (len == 0 || len >= sizeof text)
+		return false;
+	memcpy(text, data, len);
+	text[len] = '\0';
+	errno = 0;
+	if (is_signed(type))
+		number = (uint64_t) strtoll(text, &end, 10);
+	else if (text[0] == '-')
+		return false;
+	else
+		number = strtoull(text, &end, 10);
+	return errno == 0 && *end == '\0' && integer_narrow(type, number, ret_number);
+}
+
+/* The object must still exist, because another program may destroy it at the same time. */
+static cs_error_t
+value_store(const struct confdb *confdb, const char *key, const void *data, size_t len,
+    uint32_t type)
+{
+	const char *dot = strrchr(key, '.');
+	const size_t prefix_len = dot != NULL ? (size_t) (dot + 1 - key) : 0;
+
+	return cmap_call_set_in(&confdb->calls, key, prefix_len, data, len, type);
+}
+
+/* A key with an integer keeps its type, even when the new value is text or has another size. */
+static cs_error_t
+integer_set(const struct confdb *confdb, const char *key, uint32_t present, const void *data,
+    size_t len, uint32_t type)
+{
+	union number number;
+	bool valid;
+
+	if (is_integer(type))
+		valid = len == integer_size(type)
+		    && integer_narrow(present, integer_widen(type, data), &number);
+	else if (type == CMAP_VALUETYPE_BINARY && !confdb_is_from_file(key)
+	    && len == integer_size(present))
+		return value_store(confdb, key, data, len, present);
+	else
+		valid = integer_parse(data, len, present, &number);
+	if (!valid)
+		return CS_ERR_ACCESS;
+	return value_store(confdb, key, &number, integer_size(present), present);
+}
+
+cs_error_t
+confdb_value_set(const struct confdb *confdb, const char *key, const void *data, size_t len,
+    confdb_value_types_t type)
+{
+	uint8_t none;
+	uint32_t present = 0, wanted;
+	size_t present_len;
+	cs_error_t error;
+
+	if ((data == NULL && len > 0) || type >= TYPE_COUNT)
+		return CS_ERR_INVALID_PARAM;
+	wanted = store_types[type];
+	error = cmap_call_get(&confdb->calls, key, &none, 0, &present_len, &present);
+	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
+		return error;
+	if (is_integer(present) && (confdb_is_from_file(key) || type == CONFDB_VALUETYPE_ANY))
+		return integer_set(confdb, key, present, data, len, wanted);
+	if (wanted == CMAP_VALUETYPE_BINARY
+	    && (present == CMAP_VALUETYPE_STRING || confdb_is_from_file(key)))
+		wanted = CMAP_VALUETYPE_STRING;
+	if (wanted == CMAP_VALUETYPE_STRING)
+		while (len > 0 && ((const char *) data)[len - 1] == '\0')
+			len--;
+	error = value_store(confdb, key, data, len, wanted);
+	/* The length does not fit the type. */
+	return error == CS_ERR_INVALID_PARAM ? CS_ERR_ACCESS : error;
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Health checks: the time in the shared page, and the thread that asks the program's callback once
+ * an interval.
+ */
+#include "config.h"
+#include <errno.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include "lib/sam/sam_private.h"
+
+#define CHECKS_PER_INTERVAL	4u
+
+/* `thread` calls the callback.  If the callback itself calls sam_stop(), its thread may still run
+ * when the next one begins.  The old thread ends because `round` is no longer its number. */
+static struct {
+	pthread_mutex_t lock;
+	pthread_cond_t changed;
+	pthread_t thread;
+	const struct sam *sam;
+	unsigned int round;
+	bool on;
+} check = { .lock = PTHREAD_MUTEX_INITIALIZER };
+
+void
+sam_check_send(const struct sam *sam)
+{
+	__atomic_store_n(&sam->page->checked_ns, sam_now_ns(), __ATOMIC_RELAXED);
+	/* The kernel ends the process with its supervisor, unless it has changed its user since. */
+	if (getppid() != sam->supervisor)
+		(void) kill(sam->pid, SIGKILL);
+}
+
+/* False: the checks were ended meanwhile. */
+static bool
+quarter_wait(unsigned int round, uint64_t end_ns)
+{
+	const struct timespec end = {
+		.tv_sec = (time_t) (end_ns / UINT64_C(1000000000)),
+		.tv_nsec = (long) (end_ns % UINT64_C(1000000000)),
+	};
+	bool on;
+
+	(void) pthread_mutex_lock(&check.lock);
+	while (check.on && check.round == round
+	    && pthread_cond_timedwait(&check.changed, &check.lock, &end) == 0)
+		;
+	on = check.on && check.round == round;
+	(void) pthread_mutex_unlock(&check.lock);
+	return on;
+}
+
+static void *
+check_run(void *argument)
+{
+	const struct sam *sam = check.sam;
+	const sam_hc_callback_t callback = sam->callback;
+	const unsigned int round = (unsigned int) (uintptr_t) argument;
+	const uint64_t quarter_ns = sam->interval_ms * SAM_MS_NS / CHECKS_PER_INTERVAL;
+	unsigned int count = 0;
+
+	do {
+		if (count++ % CHECKS_PER_INTERVAL == 0 && callback() != 0) {
+			const struct sam_message message = { .what = SAM_TELL_UNWELL };
+
+			(void) sam_message_send(&sam->channel, &message, -1, /* wait= */ true);
+			break;
+		}
+		sam_check_send(sam);
+	} while (quarter_wait(round, sam_now_ns() + quarter_ns));
+	return NULL;
+}
+
+void
+sam_signals_block(sigset_t *ret_before)
+{
+	static const int fault[] = { SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP, SIGSYS };
+	sigset_t all;
+
+	(void) sigfillset(&all);
+	for (size_t i = 0; i < sizeof fault / sizeof fault[0]; i++)
+		(void) sigdelset(&all, fault[i]);
+	(void) pthread_sigmask(SIG_BLOCK, &all, ret_before);
+}
+
+int
+sam_check_begin(const struct sam *sam)
+{
+	pthread_condattr_t monotonic;
+	sigset_t before;
+	int r;
+
+	(void) pthread_mutex_lock(&check.lock);
+	if (check.sam == NULL) {
+		(void) pthread_condattr_init(&monotonic);
+		(void) pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+		(void) pthread_cond_init(&check.changed, &monotonic);
+		(void) pthread_condattr_destroy(&monotonic);
+	}
+	check.sam = sam;
+	check.on = true;
+	check.round++;
+	sam_signals_block(&before);		/* the program's own threads get them */
+	r = pthread_create(&check.thread, NULL, check_run, (void *) (uintptr_t) check.round);
+	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	check.on = r == 0;
+	(void) pthread_mutex_unlock(&check.lock);
+	return -r;
+}
+
+void
+sam_check_end(void)
+{
+	pthread_t thread;
+	bool was_on;
+
+	(void) pthread_mutex_lock(&check.lock);
+	was_on = check.on;
+	thread = check.thread;
+	check.on = false;
+	if (was_on)
+		(void) pthread_cond_broadcast(&check.changed);
+	(void) pthread_mutex_unlock(&check.lock);
+	if (!was_on)
+		return;
+	if (pthread_equal(thread, pthread_self()) != 0)
+		(void) pthread_detach(thread);
+	else
+		(void) pthread_join(thread, NULL);
+}

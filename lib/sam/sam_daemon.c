@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The supervisor's connection to the sam engine.  Supervision does not depend on it, except that
+ * the flag QUORUM needs to know about quorum.
+ */
+#include "config.h"
+#include <string.h>
+
+#include "lib/sam/sam_private.h"
+#include "lib/sam/sam_supervisor.h"
+
+#define RETRY_SOON_NS	UINT64_C(50000000)	/* a daemon that restarts is soon back */
+#define RETRY_NS	UINT64_C(1000000000)
+/* The daemon logs when it refuses a user.  If it is not needed, the time between two attempts then
+ * doubles up to this. */
+#define REFUSED_MAX_NS	UINT64_C(3600000000000)
+/* After this time without a daemon, quorum counts as lost.  It is two seconds, and the time to
+ * notice on a busy machine that the daemon is back. */
+#define PATIENCE_NS	UINT64_C(2200000000)
+/* A daemon that is back has this time to find the other nodes. */
+#define GATHER_NS	UINT64_C(500000000)
+
+static void
+lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
+{
+	const bool was_there = daemon->welcome;
+
+	daemon->client = client_close(daemon->client);
+	if (was_there)
+		daemon->since_ns = now_ns;
+	if (was_there && daemon->lost_ns == 0)
+		daemon->lost_ns = now_ns;
+	daemon->welcome = daemon->heard = false;
+	daemon->next_ns = now_ns
+	    + (now_ns - daemon->since_ns < PATIENCE_NS ? RETRY_SOON_NS : RETRY_NS);
+	if (error != CS_ERR_ACCESS || daemon->needed) {
+		daemon->refused_ns = 0;
+		return;
+	}
+	daemon->refused_ns = daemon->refused_ns == 0 ? RETRY_NS : 2 * daemon->refused_ns;
+	if (daemon->refused_ns > REFUSED_MAX_NS)
+		daemon->refused_ns = REFUSED_MAX_NS;
+	daemon->next_ns = now_ns + daemon->refused_ns;
+}
+
+/* Only a daemon that is back in time gets more time, so one that fails again and again does not. */
+static uint64_t
+patience_end(const struct sam_daemon *daemon)
+{
+	const uint64_t end_ns = daemon->lost_ns + PATIENCE_NS;
+
+	if (daemon->welcome && daemon->since_ns < end_ns && daemon->since_ns + GATHER_NS > end_ns)
+		return daemon->since_ns + GATHER_NS;
+	return end_ns;
+}
+
+static bool
+is_patient(const struct sam_daemon *daemon, uint64_t now_ns)
+{
+	return daemon->lost_ns != 0 && now_ns < patience_end(daemon);
+}
+
+/* Quorum takes effect at once.  After a restart of the daemon, the lack of quorum only counts
+ * later, because the daemon may not have found the other nodes yet. */
+static void
+assume(struct sam_daemon *daemon, uint64_t now_ns)
+{
+	if (daemon->heard && daemon->quorate)
+		daemon->assumed = true;
+	else if (!is_patient(daemon, now_ns))
+		daemon->assumed = false;
+}
+
+static void
+events_read(struct sam_daemon *daemon, uint64_t now_ns)
+{
+	struct client_record record;
+	cs_error_t error;
+
+	while ((error = client_next(daemon->client, 0, &record)) == CS_OK) {
+		struct sam_wire_quorum quorum;
+
+		if (record.function == SAM_EVENT_QUORUM && record.len >= sizeof quorum) {
+			memcpy(&quorum, record.data, sizeof quorum);
+			daemon->heard = true;
+			daemon->quorate = quorum.quorate != 0;
+			if (daemon->quorate)
+				daemon->lost_ns = 0;	/* the next report counts at once */
+		}
+		client_done(daemon->client);
+	}
+	if (error != CS_ERR_TRY_AGAIN)
+		lose(daemon, error, now_ns);
+}
+
+/* True: the connection was accepted just now. */
+static bool
+connect_step(struct sam_daemon *daemon, uint64_t now_ns)
+{
+	cs_error_t error;
+
+	if (daemon->client == NULL) {
+		if (now_ns < daemon->next_ns)
+			return false;
+		error = client_open_begin("sam", /* data_rings= */ false, &daemon->client);
+		if (error != CS_OK) {
+			lose(daemon, error, now_ns);
+			return false;
+		}
+	}
+	error = client_open_end(daemon->client);
+	if (error != CS_OK && error != CS_ERR_TIMEOUT)
+		lose(daemon, error, now_ns);
+	daemon->welcome = error == CS_OK;
+	if (daemon->welcome)
+		daemon->since_ns = now_ns;
+	return daemon->welcome;
+}
+
+bool
+sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
+{
+	const bool is_new = !daemon->welcome && connect_step(daemon, now_ns);
+
+	if (daemon->welcome)
+		events_read(daemon, now_ns);
+	assume(daemon, now_ns);
+	return is_new && daemon->welcome;
+}
+
+bool
+sam_daemon_quorate(const struct sam_daemon *daemon)
+{
+	return daemon->assumed;
+}
+
+uint64_t
+sam_daemon_deadline(const struct sam_daemon *daemon)
+{
+	uint64_t deadline_ns = daemon->client == NULL ? daemon->next_ns : SAM_NEVER;
+
+	if (daemon->assumed && daemon->lost_ns != 0 && patience_end(daemon) < deadline_ns)
+		deadline_ns = patience_end(daemon);
+	return deadline_ns;
+}
+
+int
+sam_daemon_fd(const struct sam_daemon *daemon)
+{
+	int fd = -1;
+
+	if (daemon->client != NULL)
+		(void) client_fd(daemon->client, &fd);
+	return fd;
+}
+
+static void
+send_record(struct sam_daemon *daemon, uint32_t function, const void *data, size_t len)
+{
+	union {
+		const void *data;
+		void *base;	/* struct iovec serves reading and writing; this is only read */
+	} from = { data };
+	const struct iovec iov = { .iov_base = from.base, .iov_len = len };
+
+	/* A record that is lost needs no repetition, because the next one has the whole state. */
+	if (daemon->welcome)
+		(void) client_send(daemon->client, function, &iov, 1);
+}
+
+void
+sam_daemon_tell(struct sam_daemon *daemon, const struct sam_wire_process *process)
+{
+	send_record(daemon, SAM_RECORD_PROCESS, process, sizeof *process);
+}
+
+void
+sam_daemon_end(struct sam_daemon *daemon, bool failed)
+{
+	const struct sam_wire_end end = { .failed = failed };
+
+	send_record(daemon, SAM_RECORD_END, &end, sizeof end);
+	daemon->client = client_close(daemon->client);
+	*daemon = (struct sam_daemon) { .next_ns = SAM_NEVER };
+}

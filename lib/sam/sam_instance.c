@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A new instance: a copy of the supervisor that waits for its number and then returns from
+ * sam_register().  It can be made before it is needed, because copying a large program takes long.
+ */
+#include "config.h"
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include "lib/sam/sam_private.h"
+#include "lib/sam/sam_supervisor.h"
+
+#define SIGNALS_ON	UINT32_C(1)	/* no signal has the number 0 */
+
+/* Block all signals, except those that stop the supervisor together with the process.  It reads the
+ * blocked signals of the list from a descriptor. */
+int
+sam_signals_begin(struct sam_signals *signals)
+{
+	static const int taken[] = {
+		SIGCHLD, SIGCONT, SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2,
+	};
+	const struct sigaction standard = { .sa_handler = SIG_DFL };
+	sigset_t all, some;
+
+	(void) sigemptyset(&some);
+	for (size_t i = 0; i < sizeof taken / sizeof taken[0]; i++)
+		(void) sigaddset(&some, taken[i]);
+	signals->fd = signalfd(-1, &some, SFD_CLOEXEC | SFD_NONBLOCK);
+	if (signals->fd < 0)
+		return -errno;
+	(void) sigfillset(&all);
+	(void) sigdelset(&all, SIGTSTP);
+	(void) sigdelset(&all, SIGTTIN);
+	(void) sigdelset(&all, SIGTTOU);
+	(void) pthread_sigmask(SIG_SETMASK, &all, &signals->mask);
+	/* If the program ignores SIGCHLD, the kernel would keep no exit status. */
+	(void) sigaction(SIGCHLD, &standard, &signals->child_action);
+	return 0;
+}
+
+void
+sam_signals_end(const struct sam_signals *signals)
+{
+	(void) close(signals->fd);
+	(void) sigaction(SIGCHLD, &signals->child_action, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &signals->mask, NULL);
+}
+
+bool
+sam_signal_is_ignored(pid_t pid, int number)
+{
+	static const char label[] = "\nSigIgn:";
+	char path[32], text[4096];
+	const char *mask;
+	ssize_t len;
+	int fd;
+
+	(void) snprintf(path, sizeof path, "/proc/%d/status", (int) pid);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	len = read(fd, text, sizeof text - 1);
+	(void) close(fd);
+	text[len > 0 ? len : 0] = '\0';
+	mask = strstr(text, label);
+	return mask != NULL
+	    && (strtoull(mask + sizeof label - 1, NULL, 16) >> (number - 1) & 1) != 0;
+}
+
+/* The process discards its signals until it has set SIGNALS_ON.  Until then it takes those of the
+ * supervisor from the page, so it gets each signal once. */
+void
+sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it)
+{
+	const uint32_t before = __atomic_fetch_or(&sam->page->signals, UINT32_C(1) << number,
+	    __ATOMIC_SEQ_CST);
+
+	if ((before & SIGNALS_ON) != 0 && !has_it)
+		(void) kill(pid, number);
+}
+
+/* Discard the pending signals, which were sent to the process group while this process was not yet
+ * an instance of the program.  Then take what the supervisor has got for this instance. */
+static void
+signals_take(const struct sam *sam)
+{
+	const struct timespec now = { .tv_sec = 0 };
+	uint32_t passed;
+	sigset_t all;
+
+	(void) sigfillset(&all);
+	while (sigtimedwait(&all, NULL, &now) > 0)
+		;
+	passed = __atomic_exchange_n(&sam->page->signals, SIGNALS_ON, __ATOMIC_SEQ_CST);
+	for (int number = 1; number < 32; number++)
+		if ((passed >> number & 1) != 0)
+			(void) kill(sam->pid, number);
+}
+
+/* False: the supervisor has ended. */
+static bool
+number_wait(struct sam *sam, pid_t supervisor, uint32_t *ret_number)
+{
+	struct sam_message message;
+	int unused;
+
+	sam->pid = getpid();
+	sam->supervisor = supervisor;
+	(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() != supervisor
+	    || sam_message_receive(&sam->channel, &message, &unused, /* wait= */ true) != 1)
+		return false;
+	*ret_number = (uint32_t) message.value;
+	return true;
+}
+
+int
+sam_instance_go(const struct sam_instance *instance, uint32_t number)
+{
+	const struct sam_message message = { .value = number };
+
+	return sam_message_send(&instance->channel, &message, -1, /* wait= */ false);
+}
+
+int
+sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t number,
+    int present_fd, struct sam_instance *ret_instance, uint32_t *ret_number)
+{
+	const pid_t supervisor = getpid();
+	struct sam_channel channel;
+	struct sam_instance instance;
+	int r = sam_channel_pair(&instance.channel, &channel);
+
+	if (r < 0)
+		return r;
+	if (number != 0)
+		(void) sam_instance_go(&instance, number);
+	instance.pid = fork();
+	if (instance.pid == 0) {
+		(void) close(instance.channel.fd);
+		if (present_fd >= 0)
+			(void) close(present_fd);
+		sam->channel = channel;
+		if (!number_wait(sam, supervisor, ret_number))
+			_exit(1);
+		signals_take(sam);
+		sam_signals_end(signals);
+		return 0;
+	}
+	r = instance.pid < 0 ? -errno : 1;
+	(void) close(channel.fd);
+	if (r < 0)
+		(void) close(instance.channel.fd);
+	else
+		*ret_instance = instance;
+	return r;
+}

@@ -1,0 +1,577 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The supervisor: one loop that waits for the end of the present instance, its messages, signals,
+ * the daemon and the next deadline.  It runs none of the program's code, because each instance
+ * begins with a copy of its memory.
+ */
+#include "config.h"
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/sam/sam_private.h"
+#include "lib/sam/sam_supervisor.h"
+
+#define GONE_MAX	16u		/* processes that are ending, perhaps with a core file */
+/* A spare is made when the instance is this old, and has not stored data since. */
+#define SPARE_NS	UINT64_C(300000000)
+#define FORK_AGAIN_NS	UINT64_C(100000000)
+#define TELL_NS		UINT64_C(1000000000)	/* between two reports of health checks */
+
+struct supervisor {
+	struct sam *sam;		/* each instance begins with a copy */
+	struct sam_signals signals;
+	struct sam_instance now;	/* pid 0: it has ended */
+	struct sam_instance spare;	/* made in advance; pid 0: there is none */
+	pid_t dropped_pid;		/* an outdated spare that is ending; 0: there is none */
+	uint64_t spare_ns;		/* when to make one */
+	uint32_t number, restarts;	/* of the present instance */
+	uint64_t begun_ns;
+	bool checked;			/* its end is a failure: it was started, or warned */
+	bool marked;			/* sam_mark_failed() was called */
+	struct sam_watch watch;
+	enum sam_wire_state state;
+	char failure[SAM_WIRE_TEXT_BYTES];
+
+	bool ending;			/* a signal asked for the end of the program */
+	sigset_t received;		/* the signals that the supervisor got in this instance */
+	int status;			/* of the last instance, as waitpid() gives it */
+	uint64_t next_ns;		/* when the next instance starts */
+	unsigned int quick_count;
+	pid_t gone[GONE_MAX];		/* 0: free */
+	struct sam_daemon daemon;
+	uint64_t told_ns;
+};
+
+/* --- reports --- */
+
+static void
+tell(struct supervisor *s)
+{
+	const struct sam *sam = s->sam;
+	struct sam_wire_process process = {
+		.interval_ms = sam->interval_ms,
+		.checked_ns = s->watch.since_ns,
+		.supervisor = (uint32_t) getpid(),
+		.pid = (uint32_t) s->now.pid,
+		.instance = s->number,
+		.restarts = s->restarts,
+		.policy = sam->policy,
+		.state = s->state,
+	};
+
+	(void) snprintf(process.name, sizeof process.name, "%s", program_invocation_short_name);
+	(void) snprintf(process.failure, sizeof process.failure, "%s", s->failure);
+	sam_daemon_tell(&s->daemon, &process);
+	s->told_ns = sam_now_ns();
+}
+
+static void
+state_set(struct supervisor *s, enum sam_wire_state state)
+{
+	if (s->state == state)
+		return;
+	s->state = state;
+	tell(s);
+}
+
+static void
+failure_set(struct supervisor *s, const char *why)
+{
+	(void) snprintf(s->failure, sizeof s->failure, "%s", why);
+}
+
+static void
+failure_of_status(struct supervisor *s)
+{
+	if (WIFSIGNALED(s->status))
+		(void) snprintf(s->failure, sizeof s->failure, "signal %d (%s)",
+		    WTERMSIG(s->status), strsignal(WTERMSIG(s->status)));
+	else
+		(void) snprintf(s->failure, sizeof s->failure, "exit status %d",
+		    WEXITSTATUS(s->status));
+}
+
+/* --- the end of an instance --- */
+
+/* End a spare and wait for it. */
+static void
+spare_end(pid_t pid)
+{
+	if (pid == 0)
+		return;
+	(void) kill(pid, SIGKILL);
+	(void) waitpid(pid, NULL, 0);
+}
+
+/* exit() would run the program's functions, and print what it has buffered. */
+__attribute__((noreturn)) static void
+leave(struct supervisor *s, bool failed)
+{
+	sam_daemon_end(&s->daemon, failed);
+	/* The spares hold the files and ports that the program had when it registered, and the user
+	 * may start the program again at once. */
+	spare_end(s->spare.pid);
+	spare_end(s->dropped_pid);
+	_exit(WIFEXITED(s->status) ? WEXITSTATUS(s->status) : 128 + WTERMSIG(s->status));
+}
+
+static bool
+is_replaced(const struct supervisor *s)
+{
+	return s->checked && !s->marked && !s->ending
+	    && (s->sam->policy & SAM_RECOVERY_POLICY_RESTART) != 0;
+}
+
+static void
+instance_ended(struct supervisor *s)
+{
+	const uint64_t now_ns = sam_now_ns();
+
+	/* Without SAM, this signal would have ended the program. */
+	if (WIFSIGNALED(s->status) && sigismember(&s->received, WTERMSIG(s->status)) == 1)
+		s->ending = true;
+	if (s->failure[0] == '\0' || s->state != SAM_STATE_FAILED)
+		failure_of_status(s);
+	s->now.pid = 0;
+	if (s->now.channel.fd >= 0)
+		(void) close(s->now.channel.fd);
+	if (!s->marked && (!s->checked || s->ending))
+		leave(s, /* failed= */ false);
+	s->state = SAM_STATE_FAILED;
+	tell(s);
+	if (!is_replaced(s))
+		leave(s, /* failed= */ true);
+	s->next_ns = now_ns + sam_restart_delay(&s->quick_count, now_ns - s->begun_ns);
+}
+
+/* Remember a process that ends and must be reaped.  False: too many processes are ending. */
+static bool
+gone_add(struct supervisor *s, pid_t pid)
+{
+	for (size_t i = 0; i < GONE_MAX; i++)
+		if (s->gone[i] == 0) {
+			s->gone[i] = pid;
+			return true;
+		}
+	return false;
+}
+
+/* End the spare, because its copy of the data or of the warning signal is outdated. */
+static void
+spare_drop(struct supervisor *s)
+{
+	s->spare_ns = sam_now_ns() + SPARE_NS;
+	if (s->spare.pid == 0)
+		return;
+	(void) close(s->spare.channel.fd);	/* so it ends */
+	spare_end(s->dropped_pid);		/* it had SPARE_NS to end, so this does not wait */
+	s->dropped_pid = s->spare.pid;
+	s->spare.pid = 0;
+}
+
+/* --- warnings --- */
+
+static void
+warn(struct supervisor *s, const char *why)
+{
+	failure_set(s, why);
+	state_set(s, SAM_STATE_FAILED);
+	if (kill(s->now.pid, s->sam->warn_signal) < 0)
+		(void) kill(s->now.pid, SIGKILL);
+}
+
+static void
+health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
+{
+	if (s->now.pid == 0 || s->watch.since_ns == 0 || s->marked)
+		return;
+	switch (sam_watch_step(&s->watch, checked_ns, now_ns)) {
+	case SAM_STEP_WARN:
+		warn(s, "no health check");
+		break;
+	case SAM_STEP_KILL:
+		(void) kill(s->now.pid, SIGKILL);
+		break;
+	case SAM_STEP_NONE:
+		if (s->state == SAM_STATE_FAILED && s->watch.warned_ns == 0)
+			state_set(s, SAM_STATE_RUNNING);	/* it was only late */
+		else if (s->watch.since_ns > s->told_ns
+		    && now_ns >= s->told_ns + TELL_NS)
+			tell(s);
+		break;
+	}
+}
+
+/* --- quorum --- */
+
+static bool
+quorum_lacks(const struct supervisor *s)
+{
+	return (s->sam->policy & SAM_RECOVERY_POLICY_QUORUM) != 0
+	    && !sam_daemon_quorate(&s->daemon);
+}
+
+static void
+quorum_look(struct supervisor *s)
+{
+	const uint32_t quorate = sam_daemon_quorate(&s->daemon);
+	uint32_t *word = &s->sam->page->quorate;
+
+	if (__atomic_exchange_n(word, quorate, __ATOMIC_SEQ_CST) != quorate && quorate != 0)
+		sam_word_wake(word);
+	if (s->now.pid != 0 && s->state == SAM_STATE_RUNNING && quorum_lacks(s)) {
+		sam_watch_doom(&s->watch, sam_now_ns());
+		warn(s, "quorum was lost");
+	}
+}
+
+/* --- messages of the process --- */
+
+static cs_error_t
+start(struct supervisor *s)
+{
+	s->checked = true;
+	if (s->watch.doomed)			/* it is killed while it waits */
+		return CS_ERR_TRY_AGAIN;
+	if (quorum_lacks(s)) {
+		state_set(s, SAM_STATE_WAITING);
+		/* A handler of the program has got the signal, and the program wants to end. */
+		return s->ending ? CS_ERR_INTERRUPT : CS_ERR_TRY_AGAIN;
+	}
+	sam_watch_begin(&s->watch, s->sam->interval_ms, sam_now_ns());
+	state_set(s, SAM_STATE_RUNNING);
+	return CS_OK;
+}
+
+/* A process that ends in good order because of a warning is replaced like one that crashes. */
+static void
+stop(struct supervisor *s)
+{
+	s->checked = sam_watch_is_obeyed(&s->watch, sam_now_ns());
+	if (!s->watch.doomed)			/* that one must still end in time */
+		sam_watch_end(&s->watch);
+	state_set(s, s->checked ? SAM_STATE_FAILED : SAM_STATE_STOPPED);
+}
+
+static void
+finalize(struct supervisor *s)
+{
+	s->checked = false;
+	sam_watch_end(&s->watch);
+	state_set(s, SAM_STATE_STOPPED);
+	sam_daemon_end(&s->daemon, /* failed= */ false);
+}
+
+static cs_error_t
+answer(struct supervisor *s, const struct sam_message *message, int fd)
+{
+	switch ((enum sam_ask) message->what) {
+	case SAM_ASK_START:
+		return start(s);
+	case SAM_ASK_STOP:
+		stop(s);
+		return CS_OK;
+	case SAM_ASK_FINALIZE:
+		finalize(s);
+		return CS_OK;
+	case SAM_ASK_SIGNAL:
+		spare_drop(s);
+		s->sam->warn_signal = (int) message->value;
+		return CS_OK;
+	case SAM_ASK_DATA:
+		spare_drop(s);
+		return sam_data_take(&s->sam->data, fd, (size_t) message->value) < 0
+		    ? CS_ERR_NO_MEMORY : CS_OK;
+	case SAM_ASK_FAIL:
+		s->marked = true;
+		failure_set(s, "marked as failed");
+		state_set(s, SAM_STATE_FAILED);
+		(void) kill(s->now.pid, SIGKILL);
+		return CS_OK;
+	case SAM_TELL_UNWELL:
+	case SAM_TELL_CRASH:
+		break;
+	}
+	return CS_ERR_NOT_SUPPORTED;
+}
+
+/* The process has released its files and ports.  The next instance starts while it is ending. */
+static void
+crash(struct supervisor *s, int number)
+{
+	if (!is_replaced(s) || !gone_add(s, s->now.pid))
+		return;
+	s->status = number & 0x7f;
+	instance_ended(s);
+}
+
+static void
+messages_read(struct supervisor *s)
+{
+	struct sam_message message;
+	int fd = -1, r = 0;
+
+	while (s->now.pid != 0
+	    && (r = sam_message_receive(&s->now.channel, &message, &fd, /* wait= */ false)) == 1) {
+		if (message.what == SAM_TELL_CRASH) {
+			crash(s, (int) message.value);
+		} else if (message.what == SAM_TELL_UNWELL) {
+			if (s->state == SAM_STATE_RUNNING) {
+				sam_watch_doom(&s->watch, sam_now_ns());
+				warn(s, "its callback reported a failure");
+			}
+		} else {
+			message.what = answer(s, &message, fd);
+			(void) sam_message_send(&s->now.channel, &message, -1, /* wait= */ false);
+		}
+		if (fd >= 0)
+			(void) close(fd);
+	}
+	/* A program may close the descriptor.  Its health checks and its end still count. */
+	if (s->now.pid != 0 && r == 0 && s->now.channel.fd >= 0) {
+		(void) close(s->now.channel.fd);
+		s->now.channel.fd = -1;
+	}
+}
+
+/* A process that has closed its socket asks in this way, and sends SIGCONT to the supervisor. */
+static void
+page_read(struct supervisor *s)
+{
+	struct sam_message message;
+
+	if (s->now.pid != 0 && sam_page_ask(s->sam->page, &message))
+		sam_page_answer(s->sam->page, answer(s, &message, -1));
+}
+
+/* --- signals --- */
+
+static bool
+is_known_child(const struct supervisor *s, pid_t pid)
+{
+	for (size_t i = 0; i < GONE_MAX; i++)
+		if (s->gone[i] == pid)
+			return true;
+	return pid == s->now.pid || pid == s->spare.pid || pid == s->dropped_pid;
+}
+
+/* The supervisor also is the parent of the children that the program had before sam_register(), and
+ * as the first process of a container, of all orphans. */
+static void
+others_reap(const struct supervisor *s)
+{
+	siginfo_t info = { .si_pid = 0 };
+
+	while (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0
+	    && !is_known_child(s, info.si_pid)) {
+		(void) waitpid(info.si_pid, NULL, WNOHANG);
+		info.si_pid = 0;
+	}
+}
+
+static void
+children_look(struct supervisor *s)
+{
+	int status;
+
+	for (size_t i = 0; i < GONE_MAX; i++)
+		if (s->gone[i] != 0 && waitpid(s->gone[i], NULL, WNOHANG) != 0)
+			s->gone[i] = 0;
+	if (s->dropped_pid != 0 && waitpid(s->dropped_pid, NULL, WNOHANG) != 0)
+		s->dropped_pid = 0;
+	if (s->spare.pid != 0 && waitpid(s->spare.pid, NULL, WNOHANG) != 0) {
+		(void) close(s->spare.channel.fd);
+		s->spare.pid = 0;
+	}
+	others_reap(s);
+	if (s->now.pid == 0 || waitpid(s->now.pid, &status, WNOHANG) != s->now.pid)
+		return;
+	messages_read(s);		/* its last message counts, for example sam_stop() */
+	if (s->now.pid == 0)
+		return;
+	s->status = status;
+	instance_ended(s);
+}
+
+/* Does this signal ask for the end of the program? */
+static bool
+is_request_to_end(const struct supervisor *s, int number, bool from_kernel)
+{
+	if (number != SIGTERM && number != SIGINT && number != SIGQUIT
+	    && (number != SIGHUP || !from_kernel))
+		return false;
+	/* Without an instance, the supervisor shows what the next one will ignore. */
+	return !sam_signal_is_ignored(s->now.pid != 0 ? s->now.pid : getpid(), number);
+}
+
+/* For its user, the supervisor is the program, so it passes signals on.  Those that come from the
+ * terminal have also reached the process. */
+static void
+signals_read(struct supervisor *s)
+{
+	struct signalfd_siginfo info;
+
+	while (read(s->signals.fd, &info, sizeof info) == sizeof info) {
+		const int number = (int) info.ssi_signo;
+		const bool from_kernel = info.ssi_code == SI_KERNEL;
+
+		if (number == SIGCONT)
+			sam_watch_resume(&s->watch, sam_now_ns());
+		if (number == SIGCHLD || number == SIGCONT)
+			continue;
+		(void) sigaddset(&s->received, number);
+		if (is_request_to_end(s, number, from_kernel))
+			s->ending = true;
+		if (s->now.pid != 0)
+			sam_signal_pass(s->sam, s->now.pid, number, /* has_it= */ from_kernel);
+	}
+	page_read(s);		/* only now, so no question waits whose SIGCONT was read */
+	children_look(s);
+	if (s->now.pid == 0 && s->ending)
+		leave(s, /* failed= */ false);
+}
+
+/* --- the next instance --- */
+
+static bool
+spare_is_wanted(const struct supervisor *s)
+{
+	return s->spare.pid == 0 && s->now.pid != 0 && is_replaced(s);
+}
+
+/* Returns 0 in the spare when its time has come, else 1. */
+static int
+spare_look(struct supervisor *s)
+{
+	if (!spare_is_wanted(s) || sam_now_ns() < s->spare_ns)
+		return 1;
+	s->spare_ns = sam_now_ns() + SPARE_NS;		/* if this fails */
+	return sam_instance_new(s->sam, &s->signals, 0, s->now.channel.fd, &s->spare,
+	    &s->number) != 0;
+}
+
+/* Returns 0 in the new process, 1 in the supervisor, or -errno. */
+static int
+instance_next(struct supervisor *s)
+{
+	const uint32_t number = s->number < INT_MAX ? s->number + 1 : 1;
+	int r = 1;
+
+	__atomic_store_n(&s->sam->page->signals, 0, __ATOMIC_SEQ_CST);
+	__atomic_store_n(&s->sam->page->ask, 0, __ATOMIC_SEQ_CST);
+	if (s->spare.pid != 0 && sam_instance_go(&s->spare, number) == 0) {
+		s->now = s->spare;
+		s->spare.pid = 0;
+	} else {
+		spare_drop(s);			/* it has ended */
+		r = sam_instance_new(s->sam, &s->signals, number, -1, &s->now, &s->number);
+		if (r <= 0)
+			return r;
+	}
+	s->restarts += s->begun_ns != 0;
+	s->number = number;
+	s->begun_ns = sam_now_ns();
+	s->spare_ns = s->begun_ns + SPARE_NS;
+	s->checked = false;
+	(void) sigemptyset(&s->received);
+	sam_watch_end(&s->watch);
+	s->state = SAM_STATE_STOPPED;
+	tell(s);
+	return 1;
+}
+
+/* --- the loop --- */
+
+static void
+sleep_until_event(struct supervisor *s)
+{
+	struct pollfd pollers[] = {
+		{ .fd = s->signals.fd, .events = POLLIN },
+		{ .fd = s->now.pid != 0 ? s->now.channel.fd : -1, .events = POLLIN },
+		{ .fd = sam_daemon_fd(&s->daemon), .events = POLLIN },
+	};
+	uint64_t deadline_ns = sam_daemon_deadline(&s->daemon), now_ns;
+	struct timespec timeout;
+
+	if (s->now.pid == 0 && s->next_ns < deadline_ns)
+		deadline_ns = s->next_ns;
+	if (spare_is_wanted(s) && s->spare_ns < deadline_ns)
+		deadline_ns = s->spare_ns;
+	if (s->now.pid != 0 && sam_watch_deadline(&s->watch) < deadline_ns)
+		deadline_ns = sam_watch_deadline(&s->watch);
+	now_ns = sam_now_ns();
+	/* A health check wakes nobody, so the supervisor looks for what the keys should show. */
+	if (s->state == SAM_STATE_RUNNING && s->daemon.welcome && now_ns + TELL_NS < deadline_ns)
+		deadline_ns = now_ns + TELL_NS;
+	deadline_ns = deadline_ns > now_ns ? deadline_ns - now_ns : 0;
+	if (deadline_ns > UINT64_C(3600000000000))
+		deadline_ns = UINT64_C(3600000000000);	/* an hour fits into each time_t */
+	timeout = (struct timespec) {
+		.tv_sec = (time_t) (deadline_ns / UINT64_C(1000000000)),
+		.tv_nsec = (long) (deadline_ns % UINT64_C(1000000000)),
+	};
+	(void) ppoll(pollers, sizeof pollers / sizeof pollers[0], &timeout, NULL);
+}
+
+/* Returns 1 when the next instance is due, and 0 in an instance. */
+static int
+supervise_instance(struct supervisor *s)
+{
+	uint64_t checked_ns, now_ns;
+	int r = 1;
+
+	while (r != 0 && (s->now.pid != 0 || sam_now_ns() < s->next_ns)) {
+		sleep_until_event(s);
+		/* The times are read before the signals.  If the job is stopped between here and
+		 * health_look(), SIGCONT is then seen before that time counts. */
+		checked_ns = __atomic_load_n(&s->sam->page->checked_ns, __ATOMIC_RELAXED);
+		now_ns = sam_now_ns();
+		messages_read(s);
+		signals_read(s);
+		if (sam_daemon_step(&s->daemon, sam_now_ns()))
+			tell(s);
+		quorum_look(s);
+		health_look(s, checked_ns, now_ns);
+		r = spare_look(s);
+	}
+	return r;
+}
+
+int
+sam_supervise(struct sam *sam, unsigned int *ret_instance)
+{
+	static struct supervisor supervisor;
+	struct supervisor *s = &supervisor;
+	int r;
+
+	memset(s, 0, sizeof *s);
+	s->sam = sam;
+	s->daemon.needed = (sam->policy & SAM_RECOVERY_POLICY_QUORUM) != 0;
+	r = sam_signals_begin(&s->signals);
+	if (r < 0)
+		return r;
+	r = instance_next(s);
+	if (r < 0) {
+		sam_signals_end(&s->signals);
+		return r;
+	}
+	if (r > 0)
+		sam_inherited_hang_up();
+	while (r != 0) {
+		r = supervise_instance(s);
+		if (r != 0)
+			r = instance_next(s);
+		if (r < 0)
+			s->next_ns = sam_now_ns() + FORK_AGAIN_NS;
+	}
+	*ret_instance = s->number;
+	return 0;
+}

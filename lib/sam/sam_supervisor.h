@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Declarations that the files of the supervisor share.  Times are of CLOCK_MONOTONIC.
+ */
+#ifndef LIB_SAM_SUPERVISOR_H
+#define LIB_SAM_SUPERVISOR_H
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <corosync/ipc/sam_wire.h>
+#include "lib/client/client.h"
+#include "lib/sam/sam_private.h"
+
+#define SAM_NEVER	UINT64_MAX
+
+/* --- instances --- */
+
+struct sam_signals {			/* what the supervisor changes and each instance restores */
+	int fd;				/* the signals that the supervisor reads */
+	sigset_t mask;
+	struct sigaction child_action;
+};
+
+int sam_signals_begin(struct sam_signals *signals);	/* 0 or -errno */
+void sam_signals_end(const struct sam_signals *signals);
+
+struct sam_instance {
+	pid_t pid;			/* 0: none */
+	struct sam_channel channel;	/* to it; its descriptor is -1 when the process closed it */
+};
+
+/* Fork.  Returns 1 in the supervisor, 0 in the instance when it has got its number, or -errno.
+ * `number` 0: the instance waits for sam_instance_go().  It closes `present_fd`, the supervisor's
+ * channel to the present instance, unless that is -1. */
+int sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t number,
+    int present_fd, struct sam_instance *ret_instance, uint32_t *ret_number);
+/* 0 or -errno: the process has ended. */
+int sam_instance_go(const struct sam_instance *instance, uint32_t number);
+/* Pass a signal on to the present instance.  `has_it`: the kernel has sent it to both. */
+void sam_signal_pass(const struct sam *sam, pid_t pid, int number, bool has_it);
+/* Does the process ignore this signal now, as after nohup(1)?  False if this is not known. */
+bool sam_signal_is_ignored(pid_t pid, int number);
+
+/* --- when a process hangs --- */
+
+struct sam_watch {
+	uint64_t interval_ns;		/* 0: health checks do not count */
+	uint64_t since_ns;		/* last health check, or the begin; 0: not watched */
+	uint64_t warned_ns;		/* 0: no warning, or a health check has come since */
+	uint64_t signalled_ns;		/* the last warning, whatever came since; 0: none */
+	bool doomed;			/* it must end, whatever health checks come */
+};
+
+enum sam_step { SAM_STEP_NONE, SAM_STEP_WARN, SAM_STEP_KILL };
+
+void sam_watch_begin(struct sam_watch *watch, uint64_t interval_ms, uint64_t now_ns);
+/* Checks are switched off. */
+void sam_watch_end(struct sam_watch *watch);
+/* The process was warned for another reason than a missing health check. */
+void sam_watch_doom(struct sam_watch *watch, uint64_t now_ns);
+/* The supervisor and the process were stopped until now.  That time does not count. */
+void sam_watch_resume(struct sam_watch *watch, uint64_t now_ns);
+/* Returns the next step.  `checked_ns` comes from the process, and was read before `now_ns`. */
+enum sam_step sam_watch_step(struct sam_watch *watch, uint64_t checked_ns, uint64_t now_ns);
+uint64_t sam_watch_deadline(const struct sam_watch *watch);
+/* How long to wait before the next instance starts.  `quick_count` instances in a row have failed
+ * soon, and the last one has lived for `lived_ns`. */
+uint64_t sam_restart_delay(unsigned int *quick_count, uint64_t lived_ns);
+/* If the process ends now, is the warning the reason? */
+bool sam_watch_is_obeyed(const struct sam_watch *watch, uint64_t now_ns);
+
+/* --- the daemon --- */
+
+struct sam_daemon {
+	bool needed;			/* the process runs only with quorum */
+	struct client *client;		/* NULL: not connected */
+	bool welcome;			/* the daemon has accepted the connection */
+	uint64_t since_ns;		/* when it was accepted, or the last one ended */
+	uint64_t lost_ns;		/* when the last one with quorum ended; 0: it lasts */
+	uint64_t next_ns;		/* when to try again */
+	uint64_t refused_ns;		/* how long to wait after a refusal; 0: there was none */
+	bool heard;			/* it has reported whether there is quorum */
+	bool quorate;			/* what it reported */
+	bool assumed;			/* the result, which survives a restart of the daemon */
+};
+
+/* Connect, read events, connect again.  Never waits.  True: the daemon needs to be told of the
+ * process. */
+bool sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns);
+/* Is there quorum, as far as we know? */
+bool sam_daemon_quorate(const struct sam_daemon *daemon);
+uint64_t sam_daemon_deadline(const struct sam_daemon *daemon);
+int sam_daemon_fd(const struct sam_daemon *daemon);	/* -1: none */
+void sam_daemon_tell(struct sam_daemon *daemon, const struct sam_wire_process *process);
+/* Nothing is supervised any more.  The connection is closed for good. */
+void sam_daemon_end(struct sam_daemon *daemon, bool failed);
+
+/* --- the program --- */
+
+/* End the connections to the daemon that the program had in sam_register(), because the supervisor
+ * does not read from them.  Call this before the supervisor has a connection of its own. */
+void sam_inherited_hang_up(void);
+#endif

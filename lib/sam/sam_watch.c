@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Decides when a process is warned, when it is killed, and when the next one starts.
+ */
+#include "lib/sam/sam_private.h"
+#include "lib/sam/sam_supervisor.h"
+
+/* From the warning to SIGKILL, when there is no interval. */
+#define WARNING_NS	UINT64_C(1000000000)
+/* A process that goes on for so many intervals after a warning has not obeyed it. */
+#define OBEY_INTERVALS	2u
+
+/* Restarts are immediate until more than QUICK_MAX instances in a row have lived less than
+ * QUICK_NS. */
+#define QUICK_MAX	10u
+#define QUICK_NS	UINT64_C(1000000000)
+#define DELAY_NS	UINT64_C(10000000)	/* doubles with each further one */
+#define DELAY_MAX_NS	UINT64_C(1000000000)
+
+void
+sam_watch_begin(struct sam_watch *watch, uint64_t interval_ms, uint64_t now_ns)
+{
+	*watch = (struct sam_watch) {
+		.interval_ns = interval_ms * SAM_MS_NS, .since_ns = now_ns,
+	};
+}
+
+void
+sam_watch_end(struct sam_watch *watch)
+{
+	*watch = (struct sam_watch) { .interval_ns = 0 };
+}
+
+void
+sam_watch_doom(struct sam_watch *watch, uint64_t now_ns)
+{
+	watch->doomed = true;
+	watch->warned_ns = watch->signalled_ns = now_ns;
+}
+
+void
+sam_watch_resume(struct sam_watch *watch, uint64_t now_ns)
+{
+	if (watch->since_ns != 0)
+		watch->since_ns = now_ns;
+	if (watch->warned_ns != 0)
+		watch->warned_ns = now_ns;
+	if (watch->signalled_ns != 0)
+		watch->signalled_ns = now_ns;
+}
+
+bool
+sam_watch_is_obeyed(const struct sam_watch *watch, uint64_t now_ns)
+{
+	return watch->doomed || (watch->signalled_ns != 0
+	    && now_ns - watch->signalled_ns < OBEY_INTERVALS * watch->interval_ns);
+}
+
+uint64_t
+sam_watch_deadline(const struct sam_watch *watch)
+{
+	if (watch->warned_ns != 0)
+		return watch->warned_ns
+		    + (watch->interval_ns != 0 ? watch->interval_ns : WARNING_NS);
+	if (watch->since_ns == 0 || watch->interval_ns == 0)
+		return SAM_NEVER;
+	return watch->since_ns + watch->interval_ns;
+}
+
+/* A time in the future was not written by a health check: the process overwrites its memory. */
+static void
+check_take(struct sam_watch *watch, uint64_t checked_ns, uint64_t now_ns)
+{
+	if (checked_ns <= watch->since_ns || checked_ns > now_ns || watch->since_ns == 0)
+		return;
+	watch->since_ns = checked_ns;
+	if (!watch->doomed)
+		watch->warned_ns = 0;
+}
+
+enum sam_step
+sam_watch_step(struct sam_watch *watch, uint64_t checked_ns, uint64_t now_ns)
+{
+	uint64_t deadline_ns;
+
+	check_take(watch, checked_ns, now_ns);
+	deadline_ns = sam_watch_deadline(watch);
+	if (now_ns < deadline_ns)
+		return SAM_STEP_NONE;
+	/* If the supervisor itself is late by an interval, the machine or the container was
+	 * probably paused, and the process with it. */
+	if (now_ns - deadline_ns > watch->interval_ns && !watch->doomed) {
+		watch->since_ns = now_ns;
+		watch->warned_ns = 0;
+		return SAM_STEP_NONE;
+	}
+	if (watch->warned_ns != 0) {
+		watch->warned_ns = now_ns;
+		return SAM_STEP_KILL;
+	}
+	watch->warned_ns = watch->signalled_ns = now_ns;
+	return SAM_STEP_WARN;
+}
+
+uint64_t
+sam_restart_delay(unsigned int *quick_count, uint64_t lived_ns)
+{
+	uint64_t delay_ns = DELAY_NS;
+
+	*quick_count = lived_ns < QUICK_NS ? *quick_count + 1 : 0;
+	if (*quick_count <= QUICK_MAX)
+		return 0;
+	for (unsigned int i = QUICK_MAX + 1; i < *quick_count && delay_ns < DELAY_MAX_NS; i++)
+		delay_ns *= 2;
+	return delay_ns < DELAY_MAX_NS ? delay_ns : DELAY_MAX_NS;
+}

@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * libvotequorum.  <corosync/votequorum.h> says what the functions do.
+ */
+#include "config.h"
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#pragma GCC visibility push(default)
+#include <corosync/votequorum.h>
+#pragma GCC visibility pop
+#include <corosync/ipc/votequorum_wire.h>
+#include "lib/client/session.h"
+
+/* Lists of nodes are passed on as they came. */
+_Static_assert(sizeof(votequorum_node_t) == sizeof(struct vq_wire_state), "same layout");
+_Static_assert(offsetof(votequorum_node_t, state) == offsetof(struct vq_wire_state, state),
+    "same layout");
+
+struct votequorum {
+	struct session session;
+	votequorum_callbacks_t callbacks;
+};
+
+static struct client_handles handles = { .destroy = session_destroy };
+
+/* --- the connection --- */
+
+cs_error_t
+votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks)
+{
+	struct votequorum *votequorum;
+
+	if (handle == NULL)
+		return CS_ERR_INVALID_PARAM;
+	votequorum = calloc(1, sizeof *votequorum);
+	if (votequorum == NULL)
+		return CS_ERR_NO_MEMORY;
+	if (callbacks != NULL)
+		votequorum->callbacks = *callbacks;
+	return session_begin(&handles, &votequorum->session, "votequorum", handle);
+}
+
+cs_error_t
+votequorum_finalize(votequorum_handle_t handle)
+{
+	return session_end(&handles, handle);
+}
+
+cs_error_t
+votequorum_fd_get(votequorum_handle_t handle, int *fd)
+{
+	return session_fd(&handles, handle, fd);
+}
+
+cs_error_t
+votequorum_context_get(votequorum_handle_t handle, void **context)
+{
+	return session_context(&handles, handle, context);
+}
+
+cs_error_t
+votequorum_context_set(votequorum_handle_t handle, void *context)
+{
+	return session_context_set(&handles, handle, context);
+}
+
+/* --- events --- */
+
+/* The list behind the head of an event; callbacks may write into it.  NULL: the event has another
+ * length. */
+static void *
+list_of(const struct client_record *record, size_t head_len, uint32_t count, size_t entry_len)
+{
+	const union { const void *data; uint8_t *bytes; } from = { record->data };
+
+	return record->len - head_len == (uint64_t) count * entry_len ? from.bytes + head_len
+	    : NULL;
+}
+
+static bool
+event_nodes(const votequorum_callbacks_t *callbacks, uint64_t handle,
+    const struct client_record *record)
+{
+	struct vq_wire_nodes head;
+	uint32_t *list;
+
+	if (callbacks->votequorum_nodelist_notify_fn == NULL || record->len < sizeof head)
+		return false;
+	memcpy(&head, record->data, sizeof head);
+	list = list_of(record, sizeof head, head.count, sizeof *list);
+	if (list == NULL)
+		return false;
+	callbacks->votequorum_nodelist_notify_fn(handle, head.context,
+	    (votequorum_ring_id_t) { head.ring_rep, head.ring_seq }, head.count, list);
+	return true;
+}
+
+static bool
+event_quorum(const votequorum_callbacks_t *callbacks, uint64_t handle,
+    const struct client_record *record)
+{
+	struct vq_wire_quorum head;
+	votequorum_node_t *list;
+
+	if (callbacks->votequorum_quorum_notify_fn == NULL || record->len < sizeof head)
+		return false;
+	memcpy(&head, record->data, sizeof head);
+	list = list_of(record, sizeof head, head.count, sizeof *list);
+	if (list == NULL)
+		return false;
+	callbacks->votequorum_quorum_notify_fn(handle, head.context, head.quorate, head.count,
+	    list);
+	return true;
+}
+
+static bool
+event_expected(const votequorum_callbacks_t *callbacks, uint64_t handle,
+    const struct client_record *record)
+{
+	struct vq_wire_expected head;
+
+	if (callbacks->votequorum_expectedvotes_notify_fn == NULL || record->len != sizeof head)
+		return false;
+	memcpy(&head, record->data, sizeof head);
+	callbacks->votequorum_expectedvotes_notify_fn(handle, head.context, head.expected_votes);
+	return true;
+}
+
+/* Events without a callback are skipped, and so are those of a later daemon. */
+static cs_error_t
+event(void *object, uint64_t handle, const struct client_record *record)
+{
+	const votequorum_callbacks_t *callbacks = &((const struct votequorum *) object)->callbacks;
+	bool called = false;
+
+	if (record->function == VQ_EVENT_NODES)
+		called = event_nodes(callbacks, handle, record);
+	else if (record->function == VQ_EVENT_QUORUM)
+		called = event_quorum(callbacks, handle, record);
+	else if (record->function == VQ_EVENT_EXPECTED)
+		called = event_expected(callbacks, handle, record);
+	return called ? CS_OK : CS_ERR_TRY_AGAIN;
+}
+
+cs_error_t
+votequorum_dispatch(votequorum_handle_t handle, cs_dispatch_flags_t dispatch_types)
+{
+	return session_dispatch(&handles, handle, dispatch_types, event);
+}
+
+/* --- the state --- */
+
+cs_error_t
+votequorum_getinfo(votequorum_handle_t handle, unsigned int nodeid, struct votequorum_info *info)
+{
+	struct vq_wire_node ask = { .node_id = nodeid };
+	const struct iovec iov = { .iov_base = &ask, .iov_len = sizeof ask };
+	struct vq_wire_info found;
+	cs_error_t error;
+
+	if (info == NULL)
+		return CS_ERR_INVALID_PARAM;
+	error = session_call(&handles, handle, VQ_CALL_INFO, &iov, 1, &found, sizeof found);
+	if (error != CS_OK)
+		return error;
+	*info = (struct votequorum_info) {
+		.node_id = found.node_id,
+		.node_state = found.node_state,
+		.node_votes = found.node_votes,
+		/* Programs show it as the expected votes of the cluster, so it follows changes at
+		 * run time, as with the 3.x generation. */
+		.node_expected_votes = found.highest_expected,
+		.highest_expected = found.highest_expected,
+		.total_votes = found.total_votes,
+		.quorum = found.quorum,
+		.flags = found.flags,
+		.qdevice_votes = found.device_votes,
+	};
+	(void) snprintf(info->qdevice_name, sizeof info->qdevice_name, "%.*s",
+	    (int) sizeof info->qdevice_name - 1, found.device_name);
+	return CS_OK;
+}
+
+cs_error_t
+votequorum_trackstart(votequorum_handle_t handle, uint64_t context, unsigned int flags)
+{
+	const struct vq_wire_track ask = { .context = context, .flags = flags };
+
+	return session_order(&handles, handle, VQ_CALL_TRACK, &ask, sizeof ask);
+}
+
+cs_error_t
+votequorum_trackstop(votequorum_handle_t handle)
+{
+	return session_order(&handles, handle, VQ_CALL_UNTRACK, NULL, 0);
+}
+
+/* --- changing votes --- */
+
+cs_error_t
+votequorum_setexpected(votequorum_handle_t handle, unsigned int expected_votes)
+{
+	const struct vq_wire_number ask = { .number = expected_votes };
+
+	return session_order(&handles, handle, VQ_CALL_EXPECTED, &ask, sizeof ask);
+}
+
+cs_error_t
+votequorum_setvotes(votequorum_handle_t handle, unsigned int nodeid, unsigned int votes)
+{
+	const struct vq_wire_node ask = { .node_id = nodeid, .votes = votes };
+
+	return session_order(&handles, handle, VQ_CALL_VOTES, &ask, sizeof ask);
+}
+
+/* --- quorum devices --- */
+
+/* False: there is no name, or it is longer than a program of the 3.x generation can read. */
+static bool
+name_copy(const char *name, char copy[VQ_WIRE_NAME_BYTES])
+{
+	if (name == NULL || name[0] == '\0' || strlen(name) >= VOTEQUORUM_QDEVICE_MAX_NAME_LEN)
+		return false;
+	(void) snprintf(copy, VQ_WIRE_NAME_BYTES, "%s", name);
+	return true;
+}
+
+static cs_error_t
+device_order(votequorum_handle_t handle, uint32_t function, const char *name,
+    struct vq_wire_device *ask)
+{
+	if (!name_copy(name, ask->name))
+		return CS_ERR_INVALID_PARAM;
+	return session_order(&handles, handle, function, ask, sizeof *ask);
+}
+
+cs_error_t
+votequorum_qdevice_register(votequorum_handle_t handle, const char *name)
+{
+	return device_order(handle, VQ_CALL_DEVICE_REGISTER, name,
+	    &(struct vq_wire_device) { .value = 0 });
+}
+
+cs_error_t
+votequorum_qdevice_unregister(votequorum_handle_t handle, const char *name)
+{
+	return device_order(handle, VQ_CALL_DEVICE_UNREGISTER, name,
+	    &(struct vq_wire_device) { .value = 0 });
+}
+
+cs_error_t
+votequorum_qdevice_update(votequorum_handle_t handle, const char *oldname, const char *newname)
+{
+	struct { struct vq_wire_device device; char name[VQ_WIRE_NAME_BYTES]; } ask;
+
+	memset(&ask, 0, sizeof ask);
+	if (!name_copy(oldname, ask.device.name) || !name_copy(newname, ask.name))
+		return CS_ERR_INVALID_PARAM;
+	return session_order(&handles, handle, VQ_CALL_DEVICE_RENAME, &ask, sizeof ask);
+}
+
+cs_error_t
+votequorum_qdevice_poll(votequorum_handle_t handle, const char *name, unsigned int cast_vote,
+    votequorum_ring_id_t ring_id)
+{
+	return device_order(handle, VQ_CALL_DEVICE_POLL, name, &(struct vq_wire_device) {
+	    .ring_seq = ring_id.seq, .ring_rep = ring_id.nodeid, .value = cast_vote });
+}
+
+cs_error_t
+votequorum_qdevice_master_wins(votequorum_handle_t handle, const char *name, unsigned int allow)
+{
+	return device_order(handle, VQ_CALL_DEVICE_MASTER_WINS, name,
+	    &(struct vq_wire_device) { .value = allow });
+}
