@@ -14,7 +14,7 @@ libcfgdaemon_la_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 libcfgdaemon_la_LIBADD = libcore.la libipc.la $(QB_LIBS)
 
 # This test runs ./corosync-cfgtool, which must be built before.
-test_unit_test_cfg_SOURCES = test/unit/test_cfg.c tools/trouble.c
+test_unit_test_cfg_SOURCES = test/unit/test_cfg.c tools/common/trouble.c
 test_unit_test_cfg_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_cfg_LDADD = libcfgdaemon.la libcfg.la libcorosync_common.la libclient.la \
 	$(CHECK_LIBS) -lpthread

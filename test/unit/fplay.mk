@@ -9,8 +9,8 @@ if HAVE_CHECK
 check_PROGRAMS += test/unit/test_fplay
 TESTS += test/unit/test_fplay
 test_unit_test_fplay_SOURCES = test/unit/test_fplay.c test/unit/recordmake.c \
-	test/unit/recordmake.h tools/fplay_file.c tools/fplay_find.c tools/fplay_print.c \
-	tools/fplay_ring.c tools/json.c
+	test/unit/recordmake.h tools/fplay/fplay_file.c tools/fplay/fplay_find.c tools/fplay/fplay_print.c \
+	tools/fplay/fplay_ring.c tools/common/json.c
 test_unit_test_fplay_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_fplay_LDADD = libcore.la libbase.la $(CHECK_LIBS) -lpthread
 endif

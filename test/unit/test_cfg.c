@@ -15,7 +15,7 @@
 #include <corosync/cfg.h>
 #include "lib/client/client.h"
 #include "test/unit/cfg_daemon.h"
-#include "tools/trouble.h"
+#include "tools/common/trouble.h"
 
 static corosync_cfg_handle_t handle;
 

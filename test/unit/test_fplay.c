@@ -13,8 +13,8 @@
 #include "exec/base/prng.h"
 #include "exec/log/recorder.h"
 #include "test/unit/recordmake.h"
-#include "tools/fplay_file.h"
-#include "tools/fplay_print.h"
+#include "tools/fplay/fplay_file.h"
+#include "tools/fplay/fplay_print.h"
 
 #define SEEDS		300u
 #define FILE_BYTES	(1u << 19)

@@ -137,7 +137,7 @@ put lib/cpg/cpg.c <<'END'
 #include <corosync/ipc/cpg_wire.h>
 #include <sys/socket.h>
 END
-put tools/cpgtool.c <<'END'
+put tools/cpgtool/cpgtool.c <<'END'
 #include <corosync/cpg.h>
 #include <stdio.h>
 END

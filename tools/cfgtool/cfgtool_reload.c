@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-cfgtool -R: all nodes read their configuration files again.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <corosync/cfg.h>
+#include <corosync/cmap.h>
+
+#include "tools/cfgtool/cfgtool_print.h"
+#include "tools/common/patience.h"
+#include "tools/common/trouble.h"
+
+#define TRIES	100	/* while the membership changes, or another node reloads */
+#define WHY_KEY	"config.reload_error_message"
+
+/* The daemon leaves the reason in its database.  NULL: there is none. */
+static char *
+reason_get(void)
+{
+	cmap_handle_t handle;
+	char *reason = NULL;
+
+	if (cmap_initialize(&handle) != CS_OK)
+		return NULL;
+	if (cmap_get_string(handle, WHY_KEY, &reason) != CS_OK)
+		reason = NULL;
+	(void) cmap_finalize(handle);
+	return reason;
+}
+
+int
+cfgtool_reload(corosync_cfg_handle_t handle)
+{
+	cs_error_t error;
+	char *reason;
+
+	/* A node may take seconds to read its file. */
+	patience_end();
+	(void) printf("Reloading corosync.conf...\n");
+	(void) fflush(stdout);
+	error = corosync_cfg_reload_config(handle);
+	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
+		patience_pause();
+		error = corosync_cfg_reload_config(handle);
+	}
+	if (error == CS_OK) {
+		(void) printf("Done\n");
+		return 0;
+	}
+	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? NULL : reason_get();
+	if (reason != NULL)
+		(void) fprintf(stderr, "Could not reload configuration, nothing was changed (%s): "
+		    "%s\n", cs_strerror(error), reason);
+	else if (error == CS_ERR_NOT_SUPPORTED)
+		(void) fprintf(stderr, "This daemon reads corosync.conf only when it starts: "
+		    "restart it, one node after the other\n");
+	else
+		trouble_say(error, "Could not reload configuration");
+	free(reason);
+	return 1;
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-cmapctl: following changes.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/cmapctl/cmapctl.h"
+#include "tools/common/quit.h"
+
+static void
+on_change(cmap_handle_t cmap, cmap_track_handle_t track, int32_t event, const char *key,
+    struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *user_data)
+{
+	const struct print *print = user_data;
+
+	(void) cmap;
+	(void) track;
+	if (event == CMAP_TRACK_DELETE)
+		print_change(print, "delete", key, &old_value);
+	else
+		print_change(print, event == CMAP_TRACK_ADD ? "create" : "modify", key, &new_value);
+}
+
+static cs_error_t
+follow_until_told(cmap_handle_t cmap, int fd)
+{
+	struct pollfd poller[2] = {
+		{ .fd = fd, .events = POLLIN }, { .fd = quit_fd(), .events = POLLIN },
+	};
+	cs_error_t error;
+
+	do {
+		if (poll(poller, 2, -1) < 0 && errno != EINTR)
+			return CS_ERR_LIBRARY;
+		error = cmap_dispatch(cmap, CS_DISPATCH_ALL);
+	} while (error == CS_OK && (poller[1].revents == 0 || !quit_is_asked()));
+	return error;
+}
+
+/* A word that ends in a dot names the keys below it, as it does when keys are shown. */
+static bool
+names_group(const char *word)
+{
+	size_t len = strlen(word);
+
+	return len > 0 && word[len - 1] == '.';
+}
+
+int
+follow(cmap_handle_t cmap, const char *const *word, int word_count, int32_t track_type,
+    struct print *print)
+{
+	const int32_t events = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY;
+	cmap_track_handle_t track;
+	int fd = -1;
+	cs_error_t error = cmap_fd_get(cmap, &fd);
+
+	for (int i = 0; i < word_count && error == CS_OK; i++)
+		error = cmap_track_add(cmap, word[i], events | track_type
+		    | (names_group(word[i]) ? CMAP_TRACK_PREFIX : 0), on_change, print, &track);
+	if (error != CS_OK) {
+		fprintf(stderr, "Failed to add tracking function. Error %s\n", cs_strerror(error));
+		return EXIT_FAILURE;
+	}
+	if (!print->json)
+		(void) printf("Type \"q\" to finish\n");
+	(void) fflush(stdout);
+	error = follow_until_told(cmap, fd);
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	fprintf(stderr, "Failed to wait for changes: the daemon has ended or has disconnected us. "
+	    "Error %s\n", cs_strerror(error));
+	return EXIT_FAILURE;
+}

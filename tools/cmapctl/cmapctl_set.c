@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-cmapctl: changing keys, with values as people type them.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/cmapctl/cmapctl.h"
+#include "tools/common/patience.h"
+
+#define VALUE_MAX	16384u	/* bytes; larger ones are refused by the daemon */
+
+/* Decimal, or hexadecimal with 0x; anything behind the number makes it none. */
+static bool
+integer_parse(const char *text, cmap_value_types_t type, uint64_t *ret_number)
+{
+	const char *digits = text + strspn(text, "+-");
+	const int base = digits[0] == '0' && (digits[1] | 0x20) == 'x' ? 16 : 10;
+	char *end;
+
+	errno = 0;
+	if (type == CMAP_VALUETYPE_INT8 || type == CMAP_VALUETYPE_INT16
+	    || type == CMAP_VALUETYPE_INT32 || type == CMAP_VALUETYPE_INT64)
+		*ret_number = (uint64_t) strtoll(text, &end, base);
+	else if (text[0] == '-')
+		return false;
+	else
+		*ret_number = strtoull(text, &end, base);
+	return errno == 0 && end != text && *end == '\0';
+}
+
+/* The number of bytes of the integer, or 0 when the number does not fit. */
+static size_t
+integer_size(cmap_value_types_t type, uint64_t number)
+{
+	const size_t size = (size_t) 1 << ((type - CMAP_VALUETYPE_INT8) / 2);
+	const bool is_signed = (type - CMAP_VALUETYPE_INT8) % 2 == 0;
+	const unsigned int bits = 8 * (unsigned int) size;
+
+	if (bits == 64)
+		return size;
+	if (is_signed) {
+		const int64_t most = (INT64_C(1) << (bits - 1)) - 1;
+
+		return (int64_t) number <= most && (int64_t) number >= -most - 1 ? size : 0;
+	}
+	return number >> bits == 0 ? size : 0;
+}
+
+/* What will be stored. */
+struct value {
+	cmap_value_types_t type;
+	size_t len;
+	union {
+		uint8_t u8;
+		uint16_t u16;
+		uint32_t u32;
+		uint64_t u64;
+		float flt;
+		double dbl;
+		uint8_t bytes[VALUE_MAX + 1];
+	} data;
+};
+
+static bool
+real_parse(const char *text, struct value *value)
+{
+	char *end;
+	const double number = strtod(text, &end);
+
+	if (value->type == CMAP_VALUETYPE_FLOAT) {
+		value->data.flt = (float) number;
+		value->len = sizeof value->data.flt;
+	} else {
+		value->data.dbl = number;
+		value->len = sizeof value->data.dbl;
+	}
+	return end != text && *end == '\0';
+}
+
+static void
+integer_store(uint64_t number, struct value *value)
+{
+	if (value->len == sizeof value->data.u8)
+		value->data.u8 = (uint8_t) number;
+	else if (value->len == sizeof value->data.u16)
+		value->data.u16 = (uint16_t) number;
+	else if (value->len == sizeof value->data.u32)
+		value->data.u32 = (uint32_t) number;
+	else
+		value->data.u64 = number;
+}
+
+/* The value is the content of a file. */
+static bool
+file_read(const char *path, struct value *value)
+{
+	const bool is_stdin = strcmp(path, "-") == 0;
+	FILE *file = is_stdin ? stdin : fopen(path, "re");
+	bool failed;
+
+	if (file == NULL) {
+		fprintf(stderr, "Can't open input file %s: %s\n", path, strerror(errno));
+		return false;
+	}
+	value->len = fread(value->data.bytes, 1, sizeof value->data.bytes, file);
+	failed = ferror(file) != 0;
+	if (failed)
+		fprintf(stderr, "Can't read input file %s: %s\n", path, strerror(errno));
+	else if (value->len > VALUE_MAX)
+		fprintf(stderr, "The input file %s has more than %u bytes, which no key can hold\n",
+		    path, VALUE_MAX);
+	if (!is_stdin)
+		(void) fclose(file);
+	return !failed && value->len <= VALUE_MAX;
+}
+
+static bool
+string_copy(const char *text, struct value *value)
+{
+	value->len = strlen(text) + 1;
+	if (value->len > VALUE_MAX) {
+		fprintf(stderr, "The text has more than %u bytes, which no key can hold\n",
+		    VALUE_MAX - 1);
+		return false;
+	}
+	memcpy(value->data.bytes, text, value->len);
+	return true;
+}
+
+/* False after a message. */
+static bool
+value_parse(const char *type, const char *text, struct value *value)
+{
+	uint64_t number = 0;
+	bool valid;
+
+	if (!type_parse(type, &value->type)) {
+		fprintf(stderr, "Unknown type %s\n", type);
+		return false;
+	}
+	if (value->type == CMAP_VALUETYPE_BINARY)
+		return file_read(text, value);
+	if (value->type == CMAP_VALUETYPE_STRING)
+		return string_copy(text, value);
+	if (value->type == CMAP_VALUETYPE_FLOAT || value->type == CMAP_VALUETYPE_DOUBLE)
+		valid = real_parse(text, value);
+	else
+		valid = integer_parse(text, value->type, &number);
+	if (!valid) {
+		fprintf(stderr, "%s is not valid %s type value\n", text, type);
+		return false;
+	}
+	if (value->type > CMAP_VALUETYPE_UINT64)
+		return true;
+	value->len = integer_size(value->type, number);
+	if (value->len == 0) {
+		fprintf(stderr, "%s is not valid %s integer\n", text, type);
+		return false;
+	}
+	integer_store(number, value);
+	return true;
+}
+
+int
+set_text(cmap_handle_t cmap, const char *key, const char *type, const char *text)
+{
+	static struct value value;
+	cs_error_t error;
+
+	if (!value_parse(type, text, &value))
+		return EXIT_FAILURE;
+	patience_begin(PROGRAM);
+	error = cmap_set(cmap, key, &value.data, value.len, value.type);
+	patience_end();
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	fprintf(stderr, "Failed to set key %s. Error %s\n", key, cs_strerror(error));
+	return EXIT_FAILURE;
+}
+
+int
+delete_key(cmap_handle_t cmap, const char *key)
+{
+	cs_error_t error;
+
+	patience_begin(PROGRAM);
+	error = cmap_delete(cmap, key);
+	patience_end();
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	fprintf(stderr, "Can't delete key %s. Error %s\n", key, cs_strerror(error));
+	return EXIT_FAILURE;
+}
+
+int
+delete_prefix(cmap_handle_t cmap, const char *prefix)
+{
+	char key[CMAP_KEYNAME_MAXLEN + 1];
+	cmap_iter_handle_t iteration;
+	cs_error_t error = cmap_iter_init(cmap, prefix, &iteration);
+	int status = EXIT_SUCCESS;
+
+	if (error != CS_OK) {
+		fprintf(stderr, "Failed to initialize iteration. Error %s\n", cs_strerror(error));
+		return EXIT_FAILURE;
+	}
+	while ((error = cmap_iter_next(cmap, iteration, key, NULL, NULL)) == CS_OK)
+		if (delete_key(cmap, key) != EXIT_SUCCESS)
+			status = EXIT_FAILURE;
+	(void) cmap_iter_finalize(cmap, iteration);
+	if (error == CS_ERR_NO_SECTIONS)
+		return status;
+	fprintf(stderr, "Failed to go to the next key. Error %s\n", cs_strerror(error));
+	return EXIT_FAILURE;
+}
+
+/* --- files --- */
+
+/* The word at `*rest`, which then begins behind the blanks that follow; NULL: there is none. */
+static char *
+word_take(char **rest)
+{
+	char *word = *rest + strspn(*rest, " \t");
+	char *end = word + strcspn(word, " \t");
+
+	*rest = end + strspn(end, " \t");
+	if (end == word)
+		return NULL;
+	*end = '\0';
+	return word;
+}
+
+static int
+line_load(cmap_handle_t cmap, char *line)
+{
+	char *rest = line;
+	const char *key = word_take(&rest), *type;
+
+	if (key == NULL || key[0] == '#')
+		return EXIT_SUCCESS;
+	if (strcmp(key, "^^") == 0) {	/* it would delete all keys */
+		fprintf(stderr, "A prefix is required after ^^\n");
+		return EXIT_FAILURE;
+	}
+	if (key[0] == '^' && key[1] == '^')
+		return delete_prefix(cmap, key + 2);
+	if (key[0] == '^')
+		return delete_key(cmap, key + 1);
+	type = word_take(&rest);
+	if (type == NULL || (rest[0] == '\0' && strcmp(type, "str") != 0)) {
+		fprintf(stderr, "Both type and value for key %s are required\n", key);
+		return EXIT_FAILURE;
+	}
+	return set_text(cmap, key, type, rest);
+}
+
+int
+load_file(cmap_handle_t cmap, const char *path)
+{
+	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	char *line = NULL, *text;
+	size_t size = 0;
+	ssize_t len;
+	int status = EXIT_SUCCESS;
+
+	if (file == NULL) {
+		fprintf(stderr, "Couldn't open file %s: %s\n", path, strerror(errno));
+		return EXIT_FAILURE;
+	}
+	while ((len = getline(&line, &size, file)) >= 0) {
+		while (len > 0 && strchr(" \t\r\n", line[len - 1]) != NULL)
+			line[--len] = '\0';
+		text = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
+		if (line_load(cmap, text) != EXIT_SUCCESS)
+			status = EXIT_FAILURE;
+	}
+	if (ferror(file)) {
+		fprintf(stderr, "Couldn't read file %s: %s\n", path, strerror(errno));
+		status = EXIT_FAILURE;
+	}
+	free(line);
+	if (file != stdin)
+		(void) fclose(file);
+	return status;
+}

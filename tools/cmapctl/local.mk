@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: BSD-3-Clause
+sbin_PROGRAMS += corosync-cmapctl
+corosync_cmapctl_SOURCES = tools/cmapctl/cmapctl.c tools/cmapctl/cmapctl.h tools/cmapctl/cmapctl_follow.c \
+	tools/cmapctl/cmapctl_print.c tools/cmapctl/cmapctl_print.h tools/cmapctl/cmapctl_set.c tools/common/json.c tools/common/json.h \
+	tools/common/quit.c tools/common/quit.h \
+	$(tools_common)
+corosync_cmapctl_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
+corosync_cmapctl_LDADD = libcmap.la libcorosync_common.la

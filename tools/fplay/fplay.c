@@ -1,0 +1,474 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-fplay: prints what the flight recorder of a daemon holds, whether the daemon is dead or
+ * alive.  The lines are those of the 1.x generation.
+ */
+#include "config.h"
+#include <errno.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "tools/fplay/fplay_find.h"
+#include "tools/fplay/fplay_merge.h"
+#include "tools/fplay/fplay_print.h"
+#include "tools/fplay/fplay_report.h"
+#include "tools/fplay/fplay_select.h"
+#include "tools/fplay/fplay_timeline.h"
+
+#define FILES_MAX	256u
+#define LINE_BYTES_MAX	32768u
+#define LIST_BYTES	1024u
+#define OUT_BYTES	(16 * LINE_BYTES_MAX)
+#define FOLLOW_NS	100000000L	/* between two looks at a living daemon */
+#define DAY_NS		(UINT64_C(86400) * 1000000000)
+#define SILENCE_S	2u		/* a living daemon records several events in a second */
+
+enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION };
+
+struct options {
+	const char *instance;
+	const char *since, *until;
+	const char *timeline;
+	unsigned int life;
+	bool follow, json, with_time, report;
+	const char *archive;		/* of the report */
+	char subsystems[LIST_BYTES], events[LIST_BYTES];	/* the lists of `select` */
+	struct fplay_select select;
+	const char *path[FILES_MAX];
+	size_t path_count;
+};
+
+struct replay {
+	const struct options *options;
+	struct fplay_merge merge;
+	bool ended[FILES_MAX];		/* --follow has said so */
+	uint64_t number, found;
+	char buffer[OUT_BYTES];
+	struct fplay_out out;
+};
+
+static void
+usage(FILE *to)
+{
+	(void) fprintf(to, "usage: corosync-fplay [options] [file ...]\n\n"
+	    "Prints the last events of the daemon, which may be dead or alive.  Several files are\n"
+	    "shown on one time axis.\n\n"
+	    "  -t, --time             print time, subsystem and level of each event\n"
+	    "  -j, --json             print one JSON object for each event\n"
+	    "      --timeline PAGE    write an HTML page that shows the events on a time axis\n"
+	    "  -f, --follow           go on with what the daemon does now\n"
+	    "  -p, --previous N       an earlier life of the daemon; 1 is the last one\n"
+	    "  -i, --instance NAME    the daemon of this instance\n"
+	    "      --since TIME       14:05, '2026-12-23 14:05:09.5', @1766498709, -90s: before\n"
+	    "      --until TIME       the last event\n"
+	    "  -s, --subsystem LIST   such as TOTEM,CPG\n"
+	    "  -e, --event LIST       such as state,token\n"
+	    "  -l, --level LEVEL      this one and more urgent ones; error, notice, ...\n"
+	    "  -n, --node ID          events of this node, and events about it\n"
+	    "  -c, --connection PID   events of this client\n"
+	    "      --report[=FILE]    write an archive for a bug report, without secrets\n"
+	    "  -h, --help             show this text\n"
+	    "      --version          show the version\n");
+}
+
+/* --- options --------------------------------------------------------------------------------- */
+
+static bool
+number_read(const char *text, const char *option, uint64_t max, uint64_t *ret_number)
+{
+	char *end;
+
+	errno = 0;
+	*ret_number = strtoull(text, &end, 0);
+	if (end != text && *end == '\0' && errno == 0 && text[0] != '-' && *ret_number <= max)
+		return true;
+	(void) fprintf(stderr, "corosync-fplay: %s needs a number, and '%s' is none\n", option,
+	    text);
+	return false;
+}
+
+/* The same option can be given several times.  `*ret_list` becomes the whole list. */
+static bool
+list_add(char list[LIST_BYTES], const char *more, const char **ret_list)
+{
+	size_t len = strlen(list);
+	int added = snprintf(list + len, LIST_BYTES - len, "%s%s", len > 0 ? "," : "", more);
+
+	*ret_list = list;
+	if (added >= 0 && (size_t) added < LIST_BYTES - len)
+		return true;
+	(void) fprintf(stderr, "corosync-fplay: a list of names has more than %u characters\n",
+	    LIST_BYTES - 1);
+	return false;
+}
+
+/* 0: go on; otherwise the exit status + 1. */
+static int
+option_take(struct options *o, int option)
+{
+	uint64_t number = 0;
+	bool ok = true;
+
+	switch (option) {
+	case 't': o->with_time = true; break;
+	case 'j': o->json = true; break;
+	case 'f': o->follow = true; break;
+	case 'i': o->instance = optarg; break;
+	case 's': ok = list_add(o->subsystems, optarg, &o->select.subsystems); break;
+	case 'e': ok = list_add(o->events, optarg, &o->select.events); break;
+	case OPTION_TIMELINE: o->timeline = optarg; break;
+	case OPTION_SINCE: o->since = optarg; break;
+	case OPTION_UNTIL: o->until = optarg; break;
+	case OPTION_REPORT: o->report = true; o->archive = optarg; break;
+	case 'p':
+		ok = number_read(optarg, "--previous", 1000, &number);
+		o->life = (unsigned int) number;
+		break;
+	case 'n':
+		ok = number_read(optarg, "--node", UINT32_MAX, &number);
+		o->select.node = (uint32_t) number;
+		o->select.with_node = true;
+		break;
+	case 'c':
+		ok = number_read(optarg, "--connection", UINT32_MAX, &o->select.connection);
+		o->select.with_connection = true;
+		break;
+	case 'l':
+		ok = fplay_level_read(optarg, &o->select.level);
+		if (!ok)
+			(void) fprintf(stderr, "corosync-fplay: '%s' is no level; allowed: emerg, "
+			    "alert, crit, error, warning, notice, info, debug, trace\n", optarg);
+		break;
+	case 'h':
+		usage(stdout);
+		return EXIT_SUCCESS + 1;
+	case OPTION_VERSION:
+		(void) printf("corosync-fplay %s\n", PACKAGE_VERSION);
+		return EXIT_SUCCESS + 1;
+	default:	/* tidy: open set: characters */
+		ok = false;
+		usage(stderr);
+	}
+	return ok ? 0 : EXIT_FAILURE + 1;
+}
+
+static int
+options_take(struct options *o, int argc, char **argv)
+{
+	static const struct option longs[] = {
+		{ "time", no_argument, NULL, 't' }, { "json", no_argument, NULL, 'j' },
+		{ "follow", no_argument, NULL, 'f' }, { "previous", required_argument, NULL, 'p' },
+		{ "instance", required_argument, NULL, 'i' },
+		{ "since", required_argument, NULL, OPTION_SINCE },
+		{ "until", required_argument, NULL, OPTION_UNTIL },
+		{ "timeline", required_argument, NULL, OPTION_TIMELINE },
+		{ "subsystem", required_argument, NULL, 's' },
+		{ "event", required_argument, NULL, 'e' },
+		{ "level", required_argument, NULL, 'l' },
+		{ "node", required_argument, NULL, 'n' },
+		{ "connection", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' },
+		{ "report", optional_argument, NULL, OPTION_REPORT },
+		{ "version", no_argument, NULL, OPTION_VERSION }, { NULL, 0, NULL, 0 },
+	};
+	static const char letters[] = "tjfp:i:s:e:l:n:c:h";
+	int option, r = 0;
+
+	while (r == 0 && (option = getopt_long(argc, argv, letters, longs, NULL)) != -1)
+		r = option_take(o, option);
+	for (; r == 0 && optind < argc; optind++) {
+		if (o->path_count == FILES_MAX) {
+			(void) fprintf(stderr, "corosync-fplay: more than %u files\n", FILES_MAX);
+			return EXIT_FAILURE + 1;
+		}
+		o->path[o->path_count++] = argv[optind];
+	}
+	return r;
+}
+
+/* Times are relative to the last event, because the daemon may have died long ago. */
+static bool
+times_take(struct options *o, const struct fplay_merge *merge)
+{
+	const struct { const char *text; uint64_t *ns; } times[] = {
+		{ o->since, &o->select.since_ns }, { o->until, &o->select.until_ns },
+	};
+	uint64_t last_ns = fplay_merge_last_ns(merge);
+
+	for (size_t i = 0; i < 2; i++)
+		if (times[i].text != NULL
+		    && !fplay_time_read(times[i].text, last_ns, times[i].ns)) {
+			(void) fprintf(stderr, "corosync-fplay: '%s' is no time; allowed: 14:05, "
+			    "14:05:09.5, '2026-12-23 14:05', @1766498709, -90s\n", times[i].text);
+			return false;
+		}
+	o->select.since_ago = o->since != NULL && o->since[strspn(o->since, " ")] == '-';
+	o->select.until_ago = o->until != NULL && o->until[strspn(o->until, " ")] == '-';
+	/* After midnight, 23:50 is a time of yesterday. */
+	if (o->since != NULL && o->select.since_ns > last_ns)
+		for (size_t i = 0; i < 2; i++)
+			if (times[i].text != NULL && *times[i].ns > last_ns)
+				(void) fplay_time_read(times[i].text, last_ns - DAY_NS,
+				    times[i].ns);
+	return true;
+}
+
+/* --- files ----------------------------------------------------------------------------------- */
+
+/* What else there is to say about a missing file that the user has not named. */
+static const char *
+missing_why(const struct options *o)
+{
+	if (o->path_count > 0)
+		return "";
+	if (o->life > 0)
+		return ".  There are fewer records of earlier lives; blackbox_history in "
+		    "corosync.conf(5) says how many are kept";
+	return ".  No daemon of this instance has run since the start of the machine, or it has "
+	    "another run directory.  Name a file, or use --instance";
+}
+
+static bool
+file_add(struct fplay_merge *merge, const char *path, const struct options *o)
+{
+	struct fplay_file *file;
+	const char *why;
+	int r = fplay_file_open(path, &file, &why);
+
+	if (r == 0)
+		r = fplay_merge_add(merge, file);
+	if (r == 0)
+		return true;
+	(void) fprintf(stderr, "corosync-fplay: %s: %s%s\n", path, why != NULL ? why : strerror(-r),
+	    r == -ENOENT ? missing_why(o) : "");
+	return false;
+}
+
+/* One good file is enough. */
+static bool
+files_add(struct fplay_merge *merge, const struct options *o)
+{
+	char path[PATH_MAX];
+	size_t good = 0;
+
+	for (size_t i = 0; i < o->path_count; i++)
+		good += file_add(merge, o->path[i], o);
+	if (o->path_count > 0)
+		return good > 0;
+	if (!fplay_find(o->instance, o->life, path)) {
+		(void) fprintf(stderr, "corosync-fplay: the name of the instance is not allowed; "
+		    "allowed: letters, digits, '-' and '_'\n");
+		return false;
+	}
+	if (!file_add(merge, path, o))
+		return false;
+	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == NULL)
+		(void) fprintf(stderr, "corosync-fplay: the present daemon has no record, or none "
+		    "has run since the start of the machine.  This is an earlier one: %s\n", path);
+	return true;
+}
+
+/* --- output ---------------------------------------------------------------------------------- */
+
+static bool
+flush(struct replay *replay)
+{
+	size_t len = (size_t) (replay->out.at - replay->buffer);
+	bool ok = fwrite(replay->buffer, 1, len, stdout) == len && fflush(stdout) == 0;
+
+	replay->out.at = replay->buffer;
+	return ok;
+}
+
+static bool
+event_print(struct replay *replay, const struct fplay_event *event)
+{
+	const struct options *o = replay->options;
+
+	replay->number++;
+	if (!fplay_selected(&o->select, event))
+		return true;
+	replay->found++;
+	if (o->json)
+		fplay_json(&replay->out, event, replay->number);
+	else
+		fplay_line(&replay->out, event, replay->number, o->with_time
+		    || replay->merge.count > 1, replay->merge.count > 1);
+	return (size_t) (replay->out.end - replay->out.at) > LINE_BYTES_MAX || flush(replay);
+}
+
+/* A daemon that hangs or was stopped looks like an idle one, apart from the time. */
+static void
+silence_print(const struct fplay_file *file)
+{
+	uint64_t now_s = (uint64_t) time(NULL), last_s = fplay_file_last_ns(file) / 1000000000;
+
+	if (last_s != 0 && now_s > last_s + SILENCE_S && fplay_is_written(file))
+		(void) printf("The daemon of node %u runs, but has recorded nothing for %llu s: it "
+		    "hangs, was stopped, or gets no processor.\n",
+		    (unsigned int) fplay_file_head(file)->node_id,
+		    (unsigned long long) (now_s - last_s));
+}
+
+/* What the threads of a dead daemon were doing, and how it ended.  The record of a living daemon
+ * may have been copied, and the copy looks as if the daemon had been killed. */
+static void
+end_print(const struct fplay_file *file, bool named)
+{
+	const struct cs_record_head *h = fplay_file_head(file);
+	bool alive = fplay_is_alive(file);
+	struct fplay_event event;
+	char text[LINE_BYTES_MAX];
+
+	for (size_t i = 0; fplay_file_doing(file, i, &event); i++) {
+		struct fplay_out out = { text, text + sizeof text };
+
+		if (event.site == NULL || h->end == CS_RECORD_STOPPED)
+			continue;
+		fplay_text(&out, &event);
+		(void) printf("%s of node %u %s: %.*s\n", event.thread, (unsigned int) h->node_id,
+		    alive ? "is in" : "ended in", (int) (out.at - text), text);
+	}
+	if (h->end == CS_RECORD_CRASHED)
+		(void) printf("The daemon of node %u was ended by signal %u (%s).\n",
+		    (unsigned int) h->node_id, (unsigned int) h->end_value,
+		    strsignal((int) h->end_value));
+	else if (h->end == CS_RECORD_RUNNING && !alive)
+		(void) printf("The daemon of node %u ended without notice, for example by SIGKILL, "
+		    "for want of memory, or with its machine%s.\n", (unsigned int) h->node_id,
+		    named ? "; or this file was copied while it ran" : "");
+	else if (alive)
+		silence_print(file);
+}
+
+/* A dead daemon is often started again before anybody looks. */
+static void
+previous_print(const struct options *o)
+{
+	struct fplay_file *file;
+	char path[PATH_MAX];
+	const char *why;
+
+	if (o->path_count > 0 || o->life > 0 || !fplay_find(o->instance, 1, path)
+	    || fplay_file_open(path, &file, &why) < 0)
+		return;
+	if (fplay_file_head(file)->end != CS_RECORD_STOPPED)
+		(void) printf("An earlier daemon did not end in order: see corosync-fplay "
+		    "--previous 1\n");
+	(void) fplay_file_close(file);
+}
+
+static bool
+replay_all(struct replay *replay)
+{
+	struct fplay_event event;
+
+	while (fplay_merge_next(&replay->merge, &event))
+		if (!event_print(replay, &event))
+			return false;
+	return flush(replay);
+}
+
+/* Looks for dead daemons first, so that their last events are printed before their end. */
+static bool
+follow_once(struct replay *replay)
+{
+	struct fplay_merge *merge = &replay->merge;
+	bool dead[FILES_MAX];
+
+	for (size_t i = 0; i < merge->count; i++)
+		dead[i] = !fplay_is_alive(merge->source[i].file);
+	if (!fplay_merge_renew(merge) || !replay_all(replay))
+		return false;
+	for (size_t i = 0; i < merge->count && !replay->options->json; i++) {
+		const struct fplay_file *file = merge->source[i].file;
+
+		dead[i] = dead[i] && !fplay_is_alive(file);
+		if (dead[i] && !replay->ended[i])
+			end_print(file, false);
+		replay->ended[i] = dead[i];
+	}
+	return fflush(stdout) == 0;
+}
+
+static bool
+follow(struct replay *replay)
+{
+	const struct timespec pause = { .tv_nsec = FOLLOW_NS };
+
+	do
+		(void) nanosleep(&pause, NULL);
+	while (follow_once(replay));
+	return false;
+}
+
+static int
+replay_run(struct replay *replay)
+{
+	const struct options *o = replay->options;
+	bool ok;
+
+	replay->out = (struct fplay_out) { replay->buffer, replay->buffer + sizeof replay->buffer };
+	for (size_t i = 0; o->json && i < replay->merge.count; i++)
+		fplay_json_file(&replay->out, replay->merge.source[i].file);
+	ok = replay_all(replay) && (!o->follow || follow(replay));
+	for (size_t i = 0; i < replay->merge.count; i++) {
+		fplay_file_say(replay->merge.source[i].file, stderr);
+		if (!o->json && ok)
+			end_print(replay->merge.source[i].file, o->path_count > 0);
+	}
+	if (!o->json && ok && fplay_is_alive(replay->merge.source[0].file))
+		previous_print(o);
+	if (replay->found == 0)
+		(void) fplay_words_check(&replay->merge, o->select.subsystems, true);
+	if (!o->json && ok)
+		ok = printf("Finishing replay: records found [%llu]\n",
+		    (unsigned long long) replay->found) > 0 && fflush(stdout) == 0;
+	if (!ok && errno != EPIPE)
+		(void) fprintf(stderr, "corosync-fplay: cannot write: %s\n", strerror(errno));
+	return ok ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+static int
+timeline_run(struct replay *replay)
+{
+	const char *path = replay->options->timeline;
+	uint64_t count = 0;
+	int r = fplay_timeline_write(path, &replay->merge, &replay->options->select, &count);
+
+	for (size_t i = 0; i < replay->merge.count; i++)
+		fplay_file_say(replay->merge.source[i].file, stderr);
+	if (r < 0) {
+		(void) fprintf(stderr, "corosync-fplay: cannot write %s: %s\n", path, strerror(-r));
+		return EXIT_FAILURE;
+	}
+	(void) printf("%s shows %llu records.  Open it in a browser.\n", path,
+	    (unsigned long long) count);
+	return EXIT_SUCCESS;
+}
+
+int
+main(int argc, char **argv)
+{
+	static struct options options = { .select = { .until_ns = UINT64_MAX,
+	    .level = FPLAY_LEVEL_ALL } };
+	static struct replay replay = { .options = &options };
+	int r = options_take(&options, argc, argv);
+
+	if (r != 0)
+		return r - 1;
+	if (options.report)
+		return fplay_report_write(&(struct fplay_report) { .instance = options.instance,
+		    .archive = options.archive, .path = options.path,
+		    .path_count = options.path_count });
+	r = EXIT_FAILURE;
+	if (files_add(&replay.merge, &options) && times_take(&options, &replay.merge)
+	    && fplay_words_check(&replay.merge, options.select.events, false))
+		r = options.timeline != NULL ? timeline_run(&replay) : replay_run(&replay);
+	fplay_merge_done(&replay.merge);
+	return r;
+}

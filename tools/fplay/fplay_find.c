@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tools/fplay/fplay_find.h"
+
+#define NAME_CHARACTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+
+/* Reads the line "KEY: VALUE".  Returns false for other lines. */
+static bool
+line_value(char *line, const char *key, char ret_value[PATH_MAX])
+{
+	char *at = line + strspn(line, " \t");
+	size_t len = strlen(key);
+
+	if (strncmp(at, key, len) != 0)
+		return false;
+	at += len + strspn(at + len, " \t");
+	if (*at != ':')
+		return false;
+	at++;
+	at += strspn(at, " \t");
+	len = strlen(at);
+	while (len > 0 && strchr(" \t\r\n", at[len - 1]) != NULL)
+		len--;
+	if (len == 0 || len >= PATH_MAX)
+		return false;
+	memcpy(ret_value, at, len);
+	ret_value[len] = '\0';
+	return true;
+}
+
+/* The configuration file can name other directories.  The daemon adds the name of the instance. */
+static void
+configured_directories(const char *path, const char *instance, char ret_run[PATH_MAX],
+    char ret_state[PATH_MAX])
+{
+	const char *dash = instance[0] != '\0' ? "-" : "";
+	FILE *file = fopen(path, "re");
+	char line[PATH_MAX + 64], value[PATH_MAX];
+
+	if (file == NULL)
+		return;
+	while (fgets(line, sizeof line, file) != NULL) {
+		if (line_value(line, "run_dir", value))
+			(void) snprintf(ret_run, PATH_MAX, "%.4000s%s%s", value, dash, instance);
+		else if (line_value(line, "state_dir", value))
+			(void) snprintf(ret_state, PATH_MAX, "%.4000s%s%s", value, dash, instance);
+	}
+	(void) fclose(file);
+}
+
+static bool
+default_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[PATH_MAX])
+{
+	const char *xdg = getenv("XDG_RUNTIME_DIR"), *dash = instance[0] != '\0' ? "-" : "";
+	char base[PATH_MAX];
+
+	if (geteuid() == 0) {
+		(void) snprintf(ret_run, PATH_MAX, "%s/corosync%s%s", CS_RUNSTATEDIR, dash,
+		    instance);
+		(void) snprintf(ret_state, PATH_MAX, "%s/lib/corosync%s%s", CS_LOCALSTATEDIR, dash,
+		    instance);
+		return true;
+	}
+	if (xdg != NULL && xdg[0] == '/')
+		(void) snprintf(base, sizeof base, "%s/corosync", xdg);
+	else
+		(void) snprintf(base, sizeof base, "/tmp/corosync-%u", (unsigned int) geteuid());
+	return snprintf(ret_run, PATH_MAX, "%s%s%s", base, dash, instance) < PATH_MAX
+	    && snprintf(ret_state, PATH_MAX, "%s%s%s/state", base, dash, instance) < PATH_MAX;
+}
+
+const char *
+fplay_configuration(void)
+{
+	const char *path = getenv("COROSYNC_MAIN_CONFIG_FILE");
+
+	return path != NULL ? path : CS_SYSCONFDIR "/corosync/corosync.conf";
+}
+
+bool
+fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[PATH_MAX])
+{
+	const char *managed = getenv("STATE_DIRECTORY");
+	char used[PATH_MAX], run[PATH_MAX];
+
+	if (instance == NULL)
+		instance = getenv("COROSYNC_INSTANCE");
+	if (instance == NULL)
+		instance = "";
+	if (instance[strspn(instance, NAME_CHARACTERS)] != '\0'
+	    || !default_directories(instance, ret_run, ret_state))
+		return false;
+	if (managed != NULL && managed[0] == '/' && instance[0] == '\0')
+		(void) snprintf(ret_state, PATH_MAX, "%.*s", (int) strcspn(managed, ":"), managed);
+	configured_directories(fplay_configuration(), instance, ret_run, ret_state);
+	/* The daemon may use another file, which was given with its option -c. */
+	(void) snprintf(used, sizeof used, "%.4000s/" FPLAY_USED_NAME, ret_run);
+	configured_directories(used, instance, run, ret_state);
+	return true;
+}
+
+/* The next start copies the last record to the state directory.  If that failed, for example
+ * because the disk is full, it is still in the run directory.  The largest number is the newest. */
+static bool
+waiting_find(const char *run, unsigned int life, char ret_path[PATH_MAX], unsigned int *ret_count)
+{
+	char path[PATH_MAX];
+
+	*ret_count = 0;
+	for (unsigned int i = CS_RECORD_WAITING_MAX; i-- > 0;) {
+		(void) snprintf(path, sizeof path, "%.4000s/" CS_RECORD_WAITING_NAME, run, i);
+		if (access(path, F_OK) != 0 || ++*ret_count != life)
+			continue;
+		memcpy(ret_path, path, PATH_MAX);
+		return true;
+	}
+	return false;
+}
+
+bool
+fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
+{
+	char run[PATH_MAX], state[PATH_MAX], present[PATH_MAX];
+	unsigned int waiting, wanted = life == 0 ? 1 : life;
+
+	if (!fplay_directories(instance, run, state))
+		return false;
+	(void) snprintf(present, sizeof present, "%.4000s/" CS_RECORD_NAME, run);
+	if (life == 0 && access(present, F_OK) == 0) {
+		memcpy(ret_path, present, PATH_MAX);
+		return true;
+	}
+	if (waiting_find(run, wanted, ret_path, &waiting))
+		return true;
+	(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_OLD_NAME, state, wanted - waiting);
+	if (life == 0 && access(ret_path, F_OK) != 0)
+		memcpy(ret_path, present, PATH_MAX);
+	return true;
+}
+
+bool
+fplay_is_alive(const struct fplay_file *file)
+{
+	const struct cs_record_head *h = fplay_file_head(file);
+	char path[64], line[64] = "", host[sizeof h->host], *end;
+	FILE *status;
+
+	if (h->end != CS_RECORD_RUNNING || h->pid == 0 || gethostname(host, sizeof host) != 0
+	    || strncmp(host, h->host, sizeof host - 1) != 0)
+		return false;
+	(void) snprintf(path, sizeof path, "/proc/%u/stat", (unsigned int) h->pid);
+	status = fopen(path, "re");
+	if (status == NULL)
+		return false;
+	if (fgets(line, sizeof line, status) == NULL)
+		line[0] = '\0';
+	(void) fclose(status);
+	/* "4711 (corosync) S ...".  A dead process that nobody has waited for has the state Z. */
+	end = strrchr(line, ')');
+	return strstr(line, "corosync") != NULL && end != NULL && strncmp(end, ") Z", 3) != 0;
+}
+
+bool
+fplay_is_written(const struct fplay_file *file)
+{
+	char path[64], line[PATH_MAX + 128];
+	unsigned long long inode;
+	bool found = false;
+	struct stat st;
+	FILE *maps;
+
+	(void) snprintf(path, sizeof path, "/proc/%u/maps",
+	    (unsigned int) fplay_file_head(file)->pid);
+	maps = stat(fplay_file_path(file), &st) == 0 ? fopen(path, "re") : NULL;
+	while (maps != NULL && !found && fgets(line, sizeof line, maps) != NULL)
+		found = sscanf(line, "%*s %*s %*s %*s %llu", &inode) == 1 && inode == st.st_ino;
+	if (maps != NULL)
+		(void) fclose(maps);
+	return found;
+}

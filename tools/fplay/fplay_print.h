@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Events of the flight recorder as text and as JSON.
+ */
+#ifndef TOOLS_FPLAY_PRINT_H
+#define TOOLS_FPLAY_PRINT_H
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "tools/fplay/fplay_file.h"
+
+/* Text that is being made.  Text that does not fit is cut. */
+struct fplay_out {
+	char *at, *end;
+};
+
+/* The sentence of the event for people.  Control characters in it are written as \x0A. */
+void fplay_text(struct fplay_out *out, const struct fplay_event *event);
+/* The same with quotation marks, as JSON wants it. */
+void fplay_json_text(struct fplay_out *out, const struct fplay_event *event);
+/* One line with a newline.  `number`: of the event in the order of times. */
+void fplay_line(struct fplay_out *out, const struct fplay_event *event, uint64_t number,
+    bool with_time, bool with_node);
+void fplay_json(struct fplay_out *out, const struct fplay_event *event, uint64_t number);
+/* One line of JSON about the file. */
+void fplay_json_file(struct fplay_out *out, const struct fplay_file *file);
+
+/* "error", "debug" and so on. */
+const char *fplay_level_name(unsigned int level);
+/* Log lines have a subsystem and a level of their own. */
+const char *fplay_subsystem(const struct fplay_event *event);
+unsigned int fplay_level(const struct fplay_event *event);
+/* The last part of a log line, which people read. */
+const char *fplay_log_line(const struct fplay_event *event);
+/* The value of the field `name`.  False: the event has none. */
+bool fplay_value(const struct fplay_event *event, const char *name, uint64_t *ret_value);
+
+void fplay_put(struct fplay_out *out, const char *text, size_t len);
+void fplay_put_text(struct fplay_out *out, const char *text);
+void fplay_put_number(struct fplay_out *out, uint64_t value, unsigned int base);
+/* A string of JSON. */
+void fplay_put_string(struct fplay_out *out, const char *text, size_t len);
+#endif

@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The page has three parts: the records as base64, a description of them as JSON, and the program
+ * that shows them.  tools/fplay/timeline/data.js describes the bytes of a record.  The records are
+ * written as they are read, so their number does not matter.
+ *
+ * Log lines, names of clients and the like come from users.  They are only in the base64 part and
+ * in strings of JSON, where '<' is escaped, so none of them can be taken for a part of the page.
+ */
+#include <errno.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/fplay/fplay_find.h"
+#include "tools/fplay/fplay_print.h"
+#include "tools/fplay/fplay_timeline.h"
+#include "tools/fplay/timeline_page.h"
+
+#define RECORD_BYTES_MAX	(FPLAY_TEXT_BYTES_MAX + 128u)
+#define PART_BYTES		(3u << 20)	/* a multiple of 3; browsers decode part by part */
+#define JSON_BYTES		32768u
+#define SITES_MAX		65536u
+
+/* What many records have in common.  Log lines differ in subsystem and level. */
+struct site {
+	const struct cs_record_site *site;
+	const struct fplay_file *file;		/* has the names of its numbers */
+	unsigned int level;
+	char subsystem[24];
+	uint32_t index;
+	struct site *next;
+};
+
+struct timeline {
+	FILE *to;
+	struct fplay_merge *merge;
+	void *tree;				/* of the sites, for tsearch() */
+	struct site *first, **last;
+	uint32_t site_count;
+	uint64_t count, start_ns, time_ns;	/* wall clock of the first and of the last record */
+	size_t len;
+	uint8_t part[PART_BYTES + RECORD_BYTES_MAX];
+};
+
+/* --- base64 ---------------------------------------------------------------------------------- */
+
+static void
+part_write(struct timeline *t, size_t len)
+{
+	static const char letters[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	char line[4096];
+	size_t at = 0;
+
+	(void) fputs("<script type=\"text/plain\" class=\"records\">", t->to);
+	for (size_t i = 0; i < len; i += 3) {
+		const uint8_t *b = t->part + i;
+		const uint32_t bits = (uint32_t) b[0] << 16
+		    | (i + 1 < len ? (uint32_t) b[1] << 8 : 0) | (i + 2 < len ? b[2] : 0);
+
+		line[at++] = letters[bits >> 18];
+		line[at++] = letters[bits >> 12 & 63];
+		line[at++] = i + 1 < len ? letters[bits >> 6 & 63] : '=';
+		line[at++] = i + 2 < len ? letters[bits & 63] : '=';
+		if (at == sizeof line || i + 3 >= len) {
+			(void) fwrite(line, 1, at, t->to);
+			at = 0;
+		}
+	}
+	(void) fputs("</script>\n", t->to);
+	t->len -= len;
+	memmove(t->part, t->part + len, t->len);
+}
+
+static uint8_t *
+number_put(uint8_t *at, uint64_t value)
+{
+	for (; value > 127; value >>= 7)
+		*at++ = (uint8_t) (value & 127) | 128;
+	*at++ = (uint8_t) value;
+	return at;
+}
+
+/* --- sites ----------------------------------------------------------------------------------- */
+
+static int
+site_compare(const void *a, const void *b)
+{
+	const struct site *x = a, *y = b;
+
+	if (x->site != y->site)
+		return x->site < y->site ? -1 : 1;
+	if (x->level != y->level)
+		return x->level < y->level ? -1 : 1;
+	return strcmp(x->subsystem, y->subsystem);
+}
+
+/* The number of the event's site, which is kept if it is new.  0 or -errno. */
+static int
+site_find(struct timeline *t, const struct fplay_event *event, uint32_t *ret_index)
+{
+	struct site key = { .site = event->site, .file = event->file, .level = fplay_level(event) };
+	struct site **found, *site;
+
+	(void) snprintf(key.subsystem, sizeof key.subsystem, "%s", fplay_subsystem(event));
+	found = tfind(&key, &t->tree, site_compare);
+	if (found != NULL) {
+		*ret_index = (*found)->index;
+		return 0;
+	}
+	if (t->site_count == SITES_MAX)
+		return -E2BIG;
+	site = malloc(sizeof *site);
+	if (site == NULL)
+		return -ENOMEM;
+	*site = key;
+	if (tsearch(site, &t->tree, site_compare) == NULL) {
+		free(site);
+		return -ENOMEM;
+	}
+	*ret_index = site->index = t->site_count++;
+	*t->last = site;
+	t->last = &site->next;
+	return 0;
+}
+
+static void
+sites_drop(struct timeline *t)
+{
+	while (t->first != NULL) {
+		struct site *site = t->first;
+
+		t->first = site->next;
+		(void) tdelete(site, &t->tree, site_compare);
+		free(site);
+	}
+}
+
+/* --- records --------------------------------------------------------------------------------- */
+
+static uint32_t
+file_index(const struct fplay_merge *merge, const struct fplay_file *file)
+{
+	uint32_t i = 0;
+
+	while (i + 1 < merge->count && merge->source[i].file != file)
+		i++;
+	return i;
+}
+
+/* What only some records have: the node that it is about, the values, and the text. */
+static size_t
+rest_make(uint8_t *rest, const struct fplay_event *event)
+{
+	const char *text = event->text;
+	size_t values = CS_RECORD_VALUES, len = event->text_len;
+	uint8_t *at = number_put(rest, event->node);
+
+	while (values > 0 && event->value[values - 1] == 0)
+		values--;
+	if (event->site->kind == CS_RECORD_KIND_LOG) {
+		values = 0;
+		text = fplay_log_line(event);
+		len = strlen(text);
+	}
+	at = number_put(at, values);
+	for (size_t i = 0; i < values; i++)
+		at = number_put(at, event->value[i]);
+	if (len > 0)
+		memcpy(at, text, len);
+	return (size_t) (at - rest) + len;
+}
+
+static int
+record_put(struct timeline *t, const struct fplay_event *event)
+{
+	const int64_t change_ns = (int64_t) (event->wall_ns - t->time_ns);
+	uint8_t rest[RECORD_BYTES_MAX], *at = t->part + t->len;
+	uint32_t site;
+	size_t len;
+	int r = site_find(t, event, &site);
+
+	if (r < 0)
+		return r;
+	if (t->count++ == 0)
+		t->start_ns = event->wall_ns;
+	at = number_put(at, t->count == 1 ? 0 : change_ns < 0 ? (uint64_t) -change_ns * 2 - 1
+	    : (uint64_t) change_ns * 2);
+	at = number_put(at, site);
+	at = number_put(at, file_index(t->merge, event->file));
+	len = rest_make(rest, event);
+	at = number_put(at, len);
+	memcpy(at, rest, len);
+	t->len = (size_t) (at - t->part) + len;
+	t->time_ns = event->wall_ns;
+	if (t->len >= PART_BYTES)
+		part_write(t, PART_BYTES);
+	return 0;
+}
+
+/* --- the description ------------------------------------------------------------------------- */
+
+static void
+json_write(struct timeline *t, const char *from, const char *to)
+{
+	for (; from < to; from++)
+		if (*from == '<')
+			(void) fputs("\\u003c", t->to);
+		else if (*from != '\n')
+			(void) fputc(*from, t->to);
+}
+
+/* The names of the numbers that the site's text shows: "names":{"ring_state":["IDLE", ... */
+static void
+names_put(struct fplay_out *out, const struct site *site)
+{
+	const char *at = site->site->text, *mark = "", *name, *end;
+	size_t len;
+
+	fplay_put_text(out, ",\"names\":{");
+	while ((at = strchr(at, ':')) != NULL && (end = strchr(++at, '}')) != NULL) {
+		const size_t kind_len = (size_t) (end - at);
+
+		name = fplay_file_name(site->file, at, kind_len, 0, &len);
+		if (kind_len < 2 || name == NULL)
+			continue;
+		fplay_put_text(out, mark);
+		fplay_put_string(out, at, kind_len);
+		fplay_put_text(out, ":[");
+		for (uint64_t i = 0; name != NULL; mark = ",") {
+			fplay_put_text(out, i > 0 ? "," : "");
+			fplay_put_string(out, name, len);
+			name = fplay_file_name(site->file, at, kind_len, ++i, &len);
+		}
+		fplay_put_text(out, "]");
+	}
+	fplay_put_text(out, "}");
+}
+
+static void
+site_write(struct timeline *t, const struct site *site)
+{
+	const bool is_log = site->site->kind == CS_RECORD_KIND_LOG;
+	char buffer[JSON_BYTES];
+	struct fplay_out out = { buffer, buffer + sizeof buffer };
+
+	fplay_put_text(&out, site == t->first ? "{\"event\":" : ",{\"event\":");
+	fplay_put_string(&out, site->site->name, strlen(site->site->name));
+	fplay_put_text(&out, ",\"subsystem\":");
+	fplay_put_string(&out, site->subsystem, strlen(site->subsystem));
+	fplay_put_text(&out, ",\"level\":");
+	fplay_put_number(&out, site->level, 10);
+	fplay_put_text(&out, ",\"text\":");
+	fplay_put_string(&out, is_log ? "{line:s}" : site->site->text,
+	    is_log ? 8 : strlen(site->site->text));
+	names_put(&out, site);
+	fplay_put_text(&out, "}");
+	json_write(t, buffer, out.at);
+}
+
+/* What the main thread of a dead daemon was doing. */
+static void
+doing_put(struct fplay_out *out, const struct fplay_file *file)
+{
+	struct fplay_event event;
+
+	if (fplay_file_head(file)->end == CS_RECORD_STOPPED || fplay_is_alive(file)
+	    || !fplay_file_doing(file, 0, &event) || event.site == NULL)
+		return;
+	fplay_put_text(out, ",\"doing\":");
+	fplay_json_text(out, &event);
+}
+
+static void
+description_write(struct timeline *t)
+{
+	(void) fprintf(t->to, "<script type=\"application/json\" id=\"meta\">{\"count\":%llu,"
+	    "\"start\":\"%llu\",\"files\":[", (unsigned long long) t->count,
+	    (unsigned long long) t->start_ns);
+	for (size_t i = 0; i < t->merge->count; i++) {
+		const struct fplay_file *file = t->merge->source[i].file;
+		char buffer[JSON_BYTES];
+		struct fplay_out out = { buffer, buffer + sizeof buffer };
+
+		(void) fputs(i > 0 ? "," : "", t->to);
+		fplay_json_file(&out, file);
+		out.at -= 2;			/* without "}\n" */
+		doing_put(&out, file);
+		json_write(t, buffer, out.at);
+		(void) fprintf(t->to, ",\"alive\":%s}", fplay_is_alive(file) ? "true" : "false");
+	}
+	(void) fputs("],\"sites\":[", t->to);
+	for (const struct site *site = t->first; site != NULL; site = site->next)
+		site_write(t, site);
+	(void) fputs("]}</script>\n", t->to);
+}
+
+static int
+page_write(struct timeline *t, const struct fplay_select *select)
+{
+	struct fplay_event event;
+	int r = 0;
+
+	(void) fputs(timeline_page_begin, t->to);
+	while (r == 0 && fplay_merge_next(t->merge, &event))
+		if (fplay_selected(select, &event))
+			r = record_put(t, &event);
+	part_write(t, t->len);
+	description_write(t);
+	(void) fputs(timeline_page_end, t->to);
+	return r;
+}
+
+int
+fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct fplay_select *select,
+    uint64_t *ret_count)
+{
+	struct timeline *t = calloc(1, sizeof *t);
+	int r;
+
+	if (t == NULL)
+		return -ENOMEM;
+	t->merge = merge;
+	t->last = &t->first;
+	t->to = fopen(path, "we");
+	if (t->to == NULL) {
+		r = -errno;
+		free(t);
+		return r;
+	}
+	errno = 0;
+	r = page_write(t, select);
+	if (ferror(t->to) != 0 && r == 0)
+		r = errno != 0 ? -errno : -EIO;
+	if (fclose(t->to) != 0 && r == 0)
+		r = -errno;
+	*ret_count = t->count;
+	sites_drop(t);
+	free(t);
+	return r;
+}

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: BSD-3-Clause
+sbin_PROGRAMS += corosync-fplay
+corosync_fplay_SOURCES =
+corosync_fplay_SOURCES += tools/fplay/fplay.c
+corosync_fplay_SOURCES += tools/fplay/fplay_file.c tools/fplay/fplay_file.h
+corosync_fplay_SOURCES += tools/fplay/fplay_find.c tools/fplay/fplay_find.h
+corosync_fplay_SOURCES += tools/fplay/fplay_merge.c tools/fplay/fplay_merge.h
+corosync_fplay_SOURCES += tools/fplay/fplay_print.c tools/fplay/fplay_print.h
+corosync_fplay_SOURCES += tools/fplay/fplay_report.c tools/fplay/fplay_report.h
+corosync_fplay_SOURCES += tools/fplay/fplay_ring.c tools/fplay/fplay_ring.h
+corosync_fplay_SOURCES += tools/fplay/fplay_select.c tools/fplay/fplay_select.h
+corosync_fplay_SOURCES += tools/common/json.c tools/common/json.h
+noinst_HEADERS += include/corosync/record.h
+dist_sbin_SCRIPTS = tools/fplay/corosync-blackbox
+
+# The page that corosync-fplay --timeline writes.
+corosync_fplay_SOURCES += tools/fplay/fplay_timeline.c tools/fplay/fplay_timeline.h
+timeline_parts = tools/fplay/timeline/data.js tools/fplay/timeline/draw.js tools/fplay/timeline/embed \
+	tools/fplay/timeline/list.js tools/fplay/timeline/main.js tools/fplay/timeline/marks.js \
+	tools/fplay/timeline/page.html tools/fplay/timeline/style.css
+EXTRA_DIST += $(timeline_parts)
+nodist_corosync_fplay_SOURCES = tools/fplay/timeline_page.h
+BUILT_SOURCES += tools/fplay/timeline_page.h
+CLEANFILES += tools/fplay/timeline_page.h
+tools/fplay/timeline_page.h: $(timeline_parts)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && sh $(srcdir)/tools/fplay/timeline/embed \
+	    $(srcdir)/tools/fplay/timeline > $@.new && mv $@.new $@
+tools/fplay/fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-objctl: printing the tree.  The text is that of the 1.x generation, which prints what is
+ * below runtime.connections without the word "connections".
+ */
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/common/json.h"
+#include "tools/objctl/objctl.h"
+
+/* The keys of a connection in the order of the 1.x generation, since scripts may rely on it.  Other
+ * keys follow. */
+static const char *const order[] = { "service_id", "client_pid", "responses", "dispatched",
+	"requests", "sem_retry_count", "send_retry_count", "recv_retry_count", "flow_control",
+	"flow_control_count", "queue_size", "invalid_request", "overload" };
+#define ORDER_COUNT	(sizeof order / sizeof order[0])
+
+static size_t
+rank(const struct entry *entry)
+{
+	const char *key = strrchr(entry->name, '.');
+	size_t i = 0;
+
+	while (key != NULL && i < ORDER_COUNT && strcmp(order[i], key + 1) != 0)
+		i++;
+	return i;
+}
+
+/* Sorts the keys of each connection, and leaves everything else as it is. */
+static void
+connections_sort(const struct entries *entries)
+{
+	static const char prefix[] = CONNECTIONS ".";
+
+	for (size_t i = 1; i < entries->count; i++)
+		for (size_t k = i; k > 0; k--) {
+			struct entry *a = &entries->entry[k - 1], *b = &entries->entry[k];
+			const struct entry later = *a;
+
+			if (a->object_len != b->object_len || a->object_len < sizeof prefix
+			    || strncmp(a->name, prefix, sizeof prefix - 1) != 0
+			    || strncmp(a->name, b->name, a->object_len) != 0 || rank(a) <= rank(b))
+				break;
+			*a = *b;
+			*b = later;
+		}
+}
+
+/* --- values --- */
+
+static bool
+number_print(confdb_value_types_t type, const void *data, size_t len)
+{
+	union {
+		int16_t i16;
+		uint16_t u16;
+		int32_t i32;
+		uint32_t u32;
+		int64_t i64;
+		uint64_t u64;
+		float flt;
+		double dbl;
+	} number = { .u64 = 0 };
+
+	memcpy(&number, data, len < sizeof number ? len : sizeof number);
+	switch (type) {
+	case CONFDB_VALUETYPE_INT16:
+		return printf("%" PRId16, number.i16) > 0;
+	case CONFDB_VALUETYPE_UINT16:
+		return printf("%" PRIu16, number.u16) > 0;
+	case CONFDB_VALUETYPE_INT32:
+		return printf("%" PRId32, number.i32) > 0;
+	case CONFDB_VALUETYPE_UINT32:
+		return printf("%" PRIu32, number.u32) > 0;
+	case CONFDB_VALUETYPE_INT64:
+		return printf("%" PRId64, number.i64) > 0;
+	case CONFDB_VALUETYPE_UINT64:
+		return printf("%" PRIu64, number.u64) > 0;
+	case CONFDB_VALUETYPE_FLOAT:
+		return printf("%f", (double) number.flt) > 0;
+	case CONFDB_VALUETYPE_DOUBLE:
+		return printf("%f", number.dbl) > 0;
+	case CONFDB_VALUETYPE_STRING:
+	case CONFDB_VALUETYPE_ANY:
+		break;
+	}
+	return false;
+}
+
+bool
+is_text(const unsigned char *data, size_t len)
+{
+	while (len > 0 && isprint(data[len - 1]))
+		len--;
+	return len == 0;
+}
+
+void
+value_print(confdb_value_types_t type, const void *data, size_t len, bool binary)
+{
+	const unsigned char *bytes = data;
+
+	if (number_print(type, data, len))
+		return;
+	if (type == CONFDB_VALUETYPE_ANY && !binary && !is_text(bytes, len)) {
+		(void) printf("**binary**(%d)", (int) type);
+		return;
+	}
+	for (size_t i = 0; i < len; i++)
+		if (bytes[i] < 0x20 || bytes[i] == 0x7f
+		    || (bytes[i] > 0x7f && type == CONFDB_VALUETYPE_ANY))
+			(void) printf("\\x%02X", bytes[i]);
+		else
+			(void) putchar(bytes[i]);
+}
+
+static void
+json_value(const struct entry *entry)
+{
+	double wide = 0;
+	float narrow = 0;
+
+	if (entry->type == CONFDB_VALUETYPE_FLOAT && entry->len == sizeof narrow) {
+		memcpy(&narrow, entry->data, sizeof narrow);
+		json_number((double) narrow);
+	} else if (entry->type == CONFDB_VALUETYPE_DOUBLE && entry->len == sizeof wide) {
+		memcpy(&wide, entry->data, sizeof wide);
+		json_number(wide);
+	} else if (!number_print(entry->type, entry->data, entry->len)) {
+		json_text(entry->data, entry->len);
+	}
+}
+
+/* An array, as several keys may have one name.  Bytes that are no text are "hex", not "value". */
+static void
+json_print(const struct entries *entries)
+{
+	(void) putchar('[');
+	for (size_t i = 0; i < entries->count; i++) {
+		const struct entry *entry = &entries->entry[i];
+
+		(void) printf("%s\n  {\"key\": ", i > 0 ? "," : "");
+		json_text(entry->name, strlen(entry->name));
+		if (entry->type == CONFDB_VALUETYPE_ANY && !is_text(entry->data, entry->len)) {
+			(void) printf(", \"hex\": ");
+			json_bytes(entry->data, entry->len);
+		} else {
+			(void) printf(", \"value\": ");
+			json_value(entry);
+		}
+		(void) putchar('}');
+	}
+	(void) printf("%s]\n", entries->count > 0 ? "\n" : "");
+}
+
+/* --- the tree --- */
+
+static bool
+ends_with(const char *text, const char *end)
+{
+	const size_t len = strlen(text), end_len = strlen(end);
+
+	return len >= end_len && strcmp(text + len - end_len, end) == 0;
+}
+
+void
+entries_print(const struct entries *entries, const char *path, bool binary, bool json)
+{
+	static const char runtime[] = "runtime.", connections[] = CONNECTIONS ".";
+	/* Only connections are asked for, with their short names or with the full ones. */
+	const bool is_short = strncmp(path, runtime, sizeof runtime - 1) == 0
+	    && path[sizeof runtime - 1] != '\0';
+
+	connections_sort(entries);
+	if (json) {
+		json_print(entries);
+		return;
+	}
+	for (size_t i = 0; i < entries->count; i++) {
+		const struct entry *entry = &entries->entry[i];
+		const char *name = entry->name;
+
+		if (is_short && strncmp(name, connections, sizeof connections - 1) == 0) {
+			/* The 1.x generation has no such line, because the object's own name
+			 * contains the program's name. */
+			if (ends_with(name, ".name") && !ends_with(path, ".name"))
+				continue;
+			(void) printf("%s", runtime);
+			name += sizeof connections - 1;
+		}
+		(void) printf("%s=", name);
+		value_print(entry->type, entry->data, entry->len, binary);
+		(void) putchar('\n');
+	}
+}

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/objctl/objctl.h"
+#include "tools/objctl/objctl_write.h"
+#include "tools/common/patience.h"
+#include "tools/common/trouble.h"
+
+#define TRIES		100	/* a daemon that starts says: try again */
+
+cs_error_t
+connect_daemon(confdb_handle_t *ret_confdb)
+{
+	static confdb_callbacks_t callbacks;
+	cs_error_t error;
+
+	callbacks = follow_callbacks;
+	patience_begin(PROGRAM);
+	for (int i = 0; (error = confdb_initialize(ret_confdb, &callbacks)) == CS_ERR_TRY_AGAIN
+	    && i < TRIES; i++)
+		patience_pause();
+	patience_end();
+	return error;
+}
+
+/* --- objects --- */
+
+static cs_error_t children_visit(confdb_handle_t confdb, hdb_handle_t parent, const char *path,
+    size_t path_len, object_visitor visitor, void *data);
+
+/* Visits the children whose name is the first `len` characters of the path, or goes on there. */
+static cs_error_t
+named_visit(confdb_handle_t confdb, hdb_handle_t parent, const char *path, size_t len,
+    size_t path_len, object_visitor visitor, void *data)
+{
+	hdb_handle_t child;
+	cs_error_t error = confdb_object_find_start(confdb, parent);
+
+	while (error == CS_OK) {
+		error = confdb_object_find(confdb, parent, path, len, &child);
+		if (error != CS_OK)
+			break;
+		error = len + 1 >= path_len ? visitor(confdb, child, data) :
+		    children_visit(confdb, child, path + len + 1, path_len - len - 1, visitor,
+		    data);
+		if (error != CS_ERR_ACCESS)
+			break;
+		error = CS_OK;
+	}
+	(void) confdb_object_find_destroy(confdb, parent);
+	return error;
+}
+
+static cs_error_t
+children_visit(confdb_handle_t confdb, hdb_handle_t parent, const char *path, size_t path_len,
+    object_visitor visitor, void *data)
+{
+	const char *dot = memchr(path, '.', path_len);
+	size_t len = dot != NULL ? (size_t) (dot - path) : path_len;
+	cs_error_t error = named_visit(confdb, parent, path, len, path_len, visitor, data);
+
+	if (error != CS_ERR_ACCESS)
+		return error;
+	len = section_len(confdb, parent, path, path_len);
+	return len == 0 ? error :
+	    named_visit(confdb, parent, path, len, path_len, visitor, data);
+}
+
+cs_error_t
+objects_visit(confdb_handle_t confdb, const char *path, size_t path_len, object_visitor visitor,
+    void *data)
+{
+	if (path_len == 0)
+		return visitor(confdb, OBJECT_PARENT_HANDLE, data);
+	return children_visit(confdb, OBJECT_PARENT_HANDLE, path, path_len, visitor, data);
+}
+
+static cs_error_t
+visit_take(confdb_handle_t confdb, hdb_handle_t object, void *data)
+{
+	hdb_handle_t *ret_object = data;
+
+	(void) confdb;
+	*ret_object = object;
+	return CS_OK;
+}
+
+/* Finds the object, or creates what is missing of the path.  `is_new`: create the last object in
+ * any case. */
+static cs_error_t
+path_make(confdb_handle_t confdb, const char *path, size_t path_len, bool is_new,
+    hdb_handle_t *ret_object)
+{
+	const char *end = path + path_len;
+	hdb_handle_t object = OBJECT_PARENT_HANDLE, child;
+	cs_error_t error = is_new ? CS_ERR_ACCESS :
+	    objects_visit(confdb, path, path_len, visit_take, ret_object);
+
+	if (error != CS_ERR_ACCESS)
+		return error;
+	error = CS_OK;
+	while (path < end && error == CS_OK) {
+		const char *dot = memchr(path, '.', (size_t) (end - path));
+		size_t len = section_len(confdb, object, path, (size_t) (end - path));
+
+		if (len == 0)
+			len = (size_t) ((dot != NULL ? dot : end) - path);
+		error = is_new && path + len == end ? CS_ERR_ACCESS :
+		    child_find(confdb, object, path, len, &child);
+		if (error == CS_ERR_ACCESS)
+			error = confdb_object_create(confdb, object, path, len, &child);
+		object = child;
+		path += len + (path + len < end);
+	}
+	if (error == CS_OK)
+		*ret_object = object;
+	return error;
+}
+
+int
+create_object(confdb_handle_t confdb, const char *path, bool is_new)
+{
+	hdb_handle_t object;
+	cs_error_t error;
+
+	patience_begin(PROGRAM);
+	error = path_make(confdb, path, strlen(path), is_new, &object);
+	patience_end();
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	trouble_say(error, "Could not create the object %s", path);
+	return EXIT_FAILURE;
+}
+
+static cs_error_t
+visit_destroy(confdb_handle_t confdb, hdb_handle_t object, void *data)
+{
+	(void) data;
+	return confdb_object_destroy(confdb, object);
+}
+
+static cs_error_t
+visit_delete_key(confdb_handle_t confdb, hdb_handle_t object, void *data)
+{
+	const char *key = data;
+
+	return confdb_key_delete(confdb, object, key, strlen(key), "", 0);
+}
+
+/* Several objects may have this path; the first one that can be deleted is. */
+int
+delete_path(confdb_handle_t confdb, char *path)
+{
+	char *dot = strrchr(path, '.'), *key = dot != NULL ? dot + 1 : path;
+	const size_t object_len = dot != NULL ? (size_t) (dot - path) : 0;
+	cs_error_t error;
+
+	patience_begin(PROGRAM);
+	error = objects_visit(confdb, path, strlen(path), visit_destroy, NULL);
+	if (error == CS_ERR_ACCESS)
+		error = objects_visit(confdb, path, object_len, visit_delete_key, key);
+	patience_end();
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	fprintf(stderr, "Could not delete %s (%s): there is no such object or key, or only the "
+	    "daemon may change it\n", path, cs_strerror(error));
+	return EXIT_FAILURE;
+}
+
+/* --- keys --- */
+
+int
+write_key(confdb_handle_t confdb, const char *text, bool is_new)
+{
+	const char *equals = strchr(text, '='), *dot = equals;
+	char key[CONFDB_NAME_MAX + 1];
+	hdb_handle_t object;
+	cs_error_t error;
+
+	while (dot != NULL && dot > text && *dot != '.')
+		dot--;
+	if (equals == NULL || dot == text || equals - dot > CONFDB_NAME_MAX) {
+		fprintf(stderr, "%s: '%s' is not OBJECT.KEY=VALUE\n", PROGRAM, text);
+		return EXIT_FAILURE;
+	}
+	(void) snprintf(key, sizeof key, "%.*s", (int) (equals - dot - 1), dot + 1);
+	patience_begin(PROGRAM);
+	error = path_make(confdb, text, (size_t) (dot - text), is_new, &object);
+	if (error == CS_OK)
+		error = confdb_key_create_typed(confdb, object, key, equals + 1,
+		    strlen(equals + 1), CONFDB_VALUETYPE_STRING);
+	patience_end();
+	if (error == CS_OK)
+		return EXIT_SUCCESS;
+	if (error == CS_ERR_ACCESS)
+		fprintf(stderr, "Could not set %.*s (%s): the value is too long or not of the "
+		    "key's type, only the daemon may change it, or this user may change nothing\n",
+		    (int) (equals - text), text, cs_strerror(error));
+	else
+		trouble_say(error, "Could not set %.*s", (int) (equals - text), text);
+	return EXIT_FAILURE;
+}
+
+/* "OBJECT.KEY = VALUE " becomes "OBJECT.KEY=VALUE". */
+static void
+spaces_drop(char *text)
+{
+	char *equals = strchr(text, '='), *end = equals, *value;
+	size_t len;
+
+	if (equals == NULL)
+		return;
+	while (end > text && strchr(" \t", end[-1]) != NULL)
+		end--;
+	value = equals + 1 + strspn(equals + 1, " \t");
+	len = strlen(value);
+	while (len > 0 && strchr(" \t", value[len - 1]) != NULL)
+		len--;
+	*end = '=';
+	memmove(end + 1, value, len);
+	end[1 + len] = '\0';
+}
+
+int
+load_file(confdb_handle_t confdb, const char *path, bool is_new)
+{
+	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	char *line = NULL, *text;
+	size_t size = 0;
+	int status = EXIT_SUCCESS;
+
+	if (file == NULL) {
+		fprintf(stderr, "%s: cannot open %s: %s\n", PROGRAM, path, strerror(errno));
+		return EXIT_FAILURE;
+	}
+	while (getline(&line, &size, file) >= 0) {
+		text = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
+		text[strcspn(text, "\r\n")] = '\0';
+		text += strspn(text, " \t");
+		spaces_drop(text);
+		if (text[0] != '\0' && text[0] != '#'
+		    && write_key(confdb, text, is_new) != EXIT_SUCCESS)
+			status = EXIT_FAILURE;
+	}
+	if (ferror(file)) {
+		fprintf(stderr, "%s: cannot read %s: %s\n", PROGRAM, path, strerror(errno));
+		status = EXIT_FAILURE;
+	}
+	free(line);
+	if (file != stdin)
+		(void) fclose(file);
+	return status;
+}

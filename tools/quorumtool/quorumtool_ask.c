@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <corosync/cfg.h>
+#include <corosync/cmap.h>
+
+#include "tools/common/patience.h"
+#include "tools/quorumtool/quorumtool.h"
+#include "tools/common/trouble.h"
+
+/* Not in the distribution's libcfg, with which this program also starts, to say so. */
+#pragma weak corosync_cfg_nodes_get
+
+#define TRIES	100	/* a daemon that starts says: try again */
+
+/* Scripts know the words, so only people get the advice. */
+static bool
+complain(const char *words, cs_error_t error)
+{
+	(void) fprintf(stderr, "%s\n", words);
+	if (isatty(STDERR_FILENO) != 0 && trouble_advice(error)[0] != '\0')
+		(void) fprintf(stderr, "%s: %s\n", PROGRAM, trouble_advice(error));
+	return false;
+}
+
+static cs_error_t
+provider_get(char *provider, size_t size)
+{
+	cmap_handle_t cmap;
+	cs_error_t error = cmap_initialize(&cmap);
+	char *text = NULL;
+
+	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
+		patience_pause();
+		error = cmap_initialize(&cmap);
+	}
+	if (error != CS_OK)
+		return error;
+	if (cmap_get_string(cmap, "quorum.provider", &text) == CS_OK)
+		(void) snprintf(provider, size, "%s", text);
+	free(text);
+	(void) cmap_finalize(cmap);
+	return CS_OK;
+}
+
+/* --- events --- */
+
+static void
+on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, uint32_t count,
+    const uint32_t *list)
+{
+	const void *context = NULL;
+	union { const void *context; struct status *status; } to;
+
+	(void) quorum_context_get(handle, &context);
+	to.context = context;
+	to.status->quorate = quorate != 0;
+	to.status->ring = ring;
+	to.status->count = count < NODES_MAX ? count : NODES_MAX;
+	for (size_t i = 0; i < to.status->count; i++)
+		to.status->member[i] = (struct member) { .id = list[i] };
+}
+
+static cs_error_t
+quorum_connect(quorum_handle_t *handle)
+{
+	quorum_model_v1_data_t model = { .quorum_notify_fn = on_quorum };
+	uint32_t type;
+	cs_error_t error = CS_ERR_TRY_AGAIN;
+
+	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
+		if (i > 0)
+			patience_pause();
+		error = quorum_model_initialize(handle, QUORUM_MODEL_V1,
+		    (quorum_model_data_t *) (void *) &model, &type, NULL);
+	}
+	return error == CS_OK ? quorum_trackstart(*handle, CS_TRACK_CHANGES) : error;
+}
+
+bool
+daemon_connect(struct daemon *daemon)
+{
+	cs_error_t error;
+
+	patience_begin(PROGRAM);
+	error = provider_get(daemon->provider, sizeof daemon->provider);
+	if (error != CS_OK)
+		return complain("Cannot initialize CMAP service", error);
+	error = quorum_connect(&daemon->quorum);
+	if (error != CS_OK)
+		return complain("Cannot initialize QUORUM service", error);
+	error = corosync_cfg_initialize(&daemon->cfg, NULL);
+	if (error == CS_OK)
+		error = corosync_cfg_local_get(daemon->cfg, &daemon->own_id);
+	if (error != CS_OK)
+		return complain("Cannot initialise CFG service", error);
+	if (strcmp(daemon->provider, PROVIDER_VOTES) == 0) {
+		error = votequorum_initialize(&daemon->votes, NULL);
+		if (error != CS_OK)
+			return complain("Cannot initialise VOTEQUORUM service", error);
+	}
+	patience_end();
+	return true;
+}
+
+void
+daemon_disconnect(struct daemon *daemon)
+{
+	(void) quorum_finalize(daemon->quorum);
+	(void) corosync_cfg_finalize(daemon->cfg);
+	if (daemon->votes != 0)
+		(void) votequorum_finalize(daemon->votes);
+}
+
+/* --- members --- */
+
+/* The name that the system knows for an address, or the address. */
+static void
+name_resolve(const char *address, char name[NAME_BYTES])
+{
+	struct addrinfo hints = { .ai_flags = AI_NUMERICHOST }, *found = NULL;
+
+	(void) snprintf(name, NAME_BYTES, "%s", address);
+	if (getaddrinfo(address, NULL, &hints, &found) != 0)
+		return;
+	if (getnameinfo(found->ai_addr, found->ai_addrlen, name, NAME_BYTES, NULL, 0,
+	    NI_NAMEREQD) != 0)
+		(void) snprintf(name, NAME_BYTES, "%s", address);
+	freeaddrinfo(found);
+}
+
+static void
+names_get(const struct daemon *daemon, bool addresses, struct status *status)
+{
+	static corosync_cfg_node_t node[NODES_MAX];
+	size_t count = 0;
+
+	if (corosync_cfg_nodes_get(daemon->cfg, NULL, NODES_MAX, &count, node) != CS_OK)
+		return;
+	patience_end();		/* the system's names may take long */
+	for (size_t i = 0; i < status->count; i++) {
+		struct member *member = &status->member[i];
+		size_t at = 0;
+
+		while (at < count && at < NODES_MAX && node[at].nodeid != member->id)
+			at++;
+		if (at == count || at == NODES_MAX)
+			continue;
+		if (addresses || node[at].name[0] != '\0')
+			(void) snprintf(member->name, sizeof member->name, "%s",
+			    addresses ? node[at].address : node[at].name);
+		else
+			name_resolve(node[at].address, member->name);
+	}
+}
+
+static cs_error_t
+votes_get(const struct daemon *daemon, struct status *status)
+{
+	struct votequorum_info info;
+	cs_error_t error = votequorum_getinfo(daemon->votes, 0, &status->votes);
+
+	for (size_t i = 0; error == CS_OK && i < status->count; i++) {
+		error = votequorum_getinfo(daemon->votes, status->member[i].id, &info);
+		if (error == CS_OK) {
+			status->member[i].votes = info.node_votes;
+			status->member[i].flags = info.flags;
+		}
+	}
+	return error;
+}
+
+bool
+daemon_status(const struct daemon *daemon, bool names_are_addresses, struct status *status)
+{
+	cs_error_t error;
+
+	*status = (struct status) { .own_id = daemon->own_id, .has_votes = daemon->votes != 0 };
+	memcpy(status->provider, daemon->provider, sizeof status->provider);
+	error = quorum_context_set(daemon->quorum, status);
+	if (error == CS_OK)
+		error = quorum_dispatch(daemon->quorum, CS_DISPATCH_ONE);
+	if (error != CS_OK) {
+		(void) fprintf(stderr, "Unable to dispatch quorum status: %s\n",
+		    cs_strerror(error));
+		return false;
+	}
+	patience_begin(PROGRAM);
+	if (status->has_votes)
+		error = votes_get(daemon, status);
+	if (error != CS_OK)
+		(void) fprintf(stderr, "Unable to get node info: %s\n", cs_strerror(error));
+	else
+		names_get(daemon, names_are_addresses, status);
+	patience_end();
+	return error == CS_OK;
+}

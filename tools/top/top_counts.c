@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include "tools/top/top.h"
+
+#define SENT		"direction=\"sent\""
+#define RECEIVED	"direction=\"received\""
+
+/* Rows of one metric follow each other. */
+const struct count_info count_info[COUNT_COUNT] = {
+	[COUNT_SENT] = { "stats.srp.message_tx", "messages_total", SENT, 0,
+	    "Messages of engines that this node sent to the ring, or received from it." },
+	[COUNT_DELIVERED] = { "stats.srp.message_rx", "messages_total", RECEIVED, 0, NULL },
+	[COUNT_FRAMES_SENT] = { "stats.srp.mcast_tx", "frames_total", SENT, 0,
+	    "Frames with messages." },
+	[COUNT_FRAMES_RECEIVED] = { "stats.srp.mcast_rx", "frames_total", RECEIVED, 0, NULL },
+	[COUNT_REPEATED_OWN] = { "stats.srp.mcast_retx_own", "frames_repeated_total",
+	    "cause=\"own\"", 0, "Frames that this node sent again because another node "
+	    "lacked them: its own, those of other nodes, and those of an earlier ring." },
+	[COUNT_REPEATED_OTHERS] = { "stats.srp.mcast_retx_others", "frames_repeated_total",
+	    "cause=\"others\"", 0, NULL },
+	[COUNT_REPEATED_RECOVERY] = { "stats.srp.mcast_retx_recovery", "frames_repeated_total",
+	    "cause=\"recovery\"", 0, NULL },
+	[COUNT_LACKED] = { "stats.srp.mcast_requests", "frames_requested_total", NULL, 0,
+	    "Requests of this node for frames that did not arrive." },
+	[COUNT_IGNORED] = { "stats.srp.rx_msg_dropped", "frames_ignored_total", NULL, 0,
+	    "Frames that arrived and were of no use." },
+	[COUNT_TOKENS_SENT] = { "stats.srp.orf_token_tx", "tokens_total", SENT, 0, "Tokens." },
+	[COUNT_TOKENS_RECEIVED] = { "stats.srp.orf_token_rx", "tokens_total", RECEIVED, 0, NULL },
+	[COUNT_TOKENS_TIMEOUT] = { "stats.srp.orf_token_retx_timeout", "tokens_repeated_total",
+	    "cause=\"timeout\"", 0, "Tokens that were sent again: because nothing came back in "
+	    "time, or because the node before sent its token again." },
+	[COUNT_TOKENS_ANSWER] = { "stats.srp.orf_token_retx_answer", "tokens_repeated_total",
+	    "cause=\"answer\"", 0, NULL },
+	[COUNT_TOKENS_LOST] = { "stats.srp.operational_token_lost", "tokens_lost_total", NULL, 0,
+	    "Rings that broke because no token came for the token timeout." },
+	[COUNT_RINGS] = { "stats.srp.operational_entered", "rings_total", NULL, 0,
+	    "Rings that were formed." },
+	[COUNT_GATHERINGS] = { "stats.srp.gather_entered", "gatherings_total", NULL, 0,
+	    "Attempts to form a ring." },
+	[COUNT_LIMIT_NOT] = { "stats.srp.window_limited_not", "window_limited_total",
+	    "by=\"nothing\"", 0, "Visits of the token by what limited the number of new frames." },
+	[COUNT_LIMIT_RING] = { "stats.srp.window_limited_ring", "window_limited_total",
+	    "by=\"ring window\"", 0, NULL },
+	[COUNT_LIMIT_OWN] = { "stats.srp.window_limited_own", "window_limited_total",
+	    "by=\"own window\"", 0, NULL },
+	[COUNT_LIMIT_VISIT] = { "stats.srp.window_limited_visit", "window_limited_total",
+	    "by=\"visit\"", 0, NULL },
+	[COUNT_LIMIT_NODE] = { "stats.srp.window_limited_node", "window_limited_total",
+	    "by=\"slow node\"", 0, NULL },
+	[COUNT_LIMIT_CLIENTS] = { "stats.srp.window_limited_clients", "window_limited_total",
+	    "by=\"slow clients\"", 0, NULL },
+	[COUNT_BYTES_SENT] = { "stats.net.tx_bytes", "network_bytes_total", SENT, 0,
+	    "Bytes of datagrams." },
+	[COUNT_BYTES_RECEIVED] = { "stats.net.rx_bytes", "network_bytes_total", RECEIVED, 0, NULL },
+	[COUNT_NO_ROOM_RECEIVED] = { "stats.net.rx_overflow", "datagrams_lost_total",
+	    "cause=\"receive buffer\"", 0, "Datagrams that this system dropped: its buffers were "
+	    "full, or they could not be sent." },
+	[COUNT_NO_ROOM_SENT] = { "stats.net.tx_dropped", "datagrams_lost_total",
+	    "cause=\"send buffer\"", 0, NULL },
+	[COUNT_SEND_ERRORS] = { "stats.net.tx_errors", "datagrams_lost_total", "cause=\"error\"", 0,
+	    NULL },
+	[COUNT_ROTATION] = { "stats.srp.token_rotation_us", "token_rotation_seconds", NULL, 1000000,
+	    "Time of one rotation of the token." },
+	[COUNT_TOKEN_AGE] = { "stats.srp.time_since_token_last_received", "token_age_seconds", NULL,
+	    1000, "Time since a token came.  It grows while the ring is idle." },
+	[COUNT_ATTEMPTS] = { "stats.srp.continuous_gather", "ring_attempts", NULL, 0,
+	    "Attempts to form a ring since the last one was formed; 0: there is a ring." },
+	[COUNT_WINDOW] = { "stats.srp.window_frames", "window_frames", NULL, 0,
+	    "Frames that this node may send in one visit of the token." },
+	[COUNT_QUEUED] = { "stats.pg.msg_reserved", "queue_bytes", NULL, 0,
+	    "Bytes of messages that wait for the token." },
+	[COUNT_QUEUE_ROOM] = { "stats.pg.msg_queue_avail", "queue_free_bytes", NULL, 0,
+	    "Bytes that the queue of messages has room for." },
+};

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "tools/common/json.h"
+#include "tools/top/top.h"
+
+static void
+text_field(const char *name, const char *text)
+{
+	(void) printf("\"%s\": ", name);
+	json_text(text, strlen(text));
+}
+
+static const char *
+truth(bool is)
+{
+	return is ? "true" : "false";
+}
+
+/* The names are those of the keys. */
+static void
+counts(const struct view *view)
+{
+	const char *comma = "";
+
+	(void) printf("  \"statistics\": {");
+	for (enum count i = 0; i < COUNT_COUNT; i++) {
+		if (!view->known[i])
+			continue;
+		(void) printf("%s\n    \"%s\": %" PRIu64, comma, count_info[i].key, view->count[i]);
+		comma = ",";
+	}
+	(void) printf("\n  },\n");
+}
+
+static void
+latency(const struct view *view)
+{
+	if (!view->has_latency)
+		return;
+	(void) printf("  \"latency\": {\"samples\": %" PRIu64 ", \"sum_us\": %" PRIu64
+	    ", \"below_us\": {", view->latency_samples, view->latency_sum_us);
+	for (unsigned int i = 0; i < LATENCY_BUCKETS; i++)
+		(void) printf("%s\"%u\": %" PRIu64, i == 0 ? "" : ", ", 1u << i, view->latency[i]);
+	(void) printf("}, \"longer\": %" PRIu64 "},\n", view->latency_longer);
+}
+
+static void
+nodes(const struct view *view)
+{
+	(void) printf("  \"nodes\": [");
+	for (size_t i = 0; i < view->node_count; i++) {
+		const corosync_cfg_node_t *node = &view->node[i];
+
+		(void) printf("%s\n    {\"id\": %u, ", i == 0 ? "" : ",", node->nodeid);
+		text_field("name", node->name);
+		(void) printf(", ");
+		text_field("address", node->address);
+		(void) printf(", \"local\": %s, \"member\": %s, \"heard\": %s, \"ignored\": %s, "
+		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u, "
+		    "\"silence_max_us\": %" PRIu64 ", \"silence_limit_us\": %" PRIu64 "}",
+		    truth(node->local),
+		    truth(node->member || node->local), truth(node->connected || node->local),
+		    truth(node->ignored), node->round_trip_ns / 1000, node->mtu,
+		    view->silence_us[i], view->silence_limit_ms * 1000);
+	}
+	(void) printf("\n  ],\n");
+}
+
+static void
+groups(const struct view *view)
+{
+	size_t count;
+
+	(void) printf("  \"groups\": [");
+	for (size_t at = 0; at < view->member_count; at += count) {
+		const struct cpg_name *group = &view->member[at].group;
+
+		count = view_group(view, at);
+		(void) printf("%s\n    {\"name\": ", at == 0 ? "" : ",");
+		json_text(group->value, group->length);
+		(void) printf(", \"members\": [");
+		for (size_t i = at; i < at + count; i++)
+			(void) printf("%s{\"node\": %" PRIu32 ", \"pid\": %" PRIu32 "}",
+			    i == at ? "" : ", ", view->member[i].node_id, view->member[i].pid);
+		(void) printf("]}");
+	}
+	(void) printf("\n  ],\n");
+}
+
+static void
+clients(const struct view *view)
+{
+	char service[NAME_BYTES];
+
+	(void) printf("  \"clients\": [");
+	for (size_t i = 0; i < view->client_count; i++) {
+		const struct client *client = &view->client[i];
+
+		(void) printf("%s\n    {\"pid\": %" PRIu32 ", ", i == 0 ? "" : ",", client->pid);
+		text_field("name", client->name);
+		(void) printf(", ");
+		text_field("service", view_service(view, client->service, service));
+		(void) printf(", \"requests\": %" PRIu64 ", \"events\": %" PRIu64
+		    ", \"unread_bytes\": %" PRIu64 ", \"refusals\": %" PRIu64 ", \"refused\": %s}",
+		    client->requests, client->events, client->unread_bytes, client->refusals,
+		    truth(client->refused != 0));
+	}
+	(void) printf("\n  ]\n");
+}
+
+void
+json_write(const struct view *view)
+{
+	(void) printf("{\n  ");
+	text_field("cluster", view->cluster);
+	(void) printf(",\n  \"node\": %" PRIu32 ",\n", view->own_id);
+	if (view->has_quorum)
+		(void) printf("  \"quorate\": %s,\n  \"ring\": {\"node\": %" PRIu32 ", \"seq\": %"
+		    PRIu64 "},\n", truth(view->quorate), view->ring.nodeid, view->ring.seq);
+	(void) printf("  ");
+	text_field("window_limit", view->limit);
+	(void) printf(",\n");
+	counts(view);
+	latency(view);
+	nodes(view);
+	groups(view);
+	clients(view);
+	(void) printf("}\n");
+}

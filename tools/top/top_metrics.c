@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The text format of Prometheus, version 0.0.4, which the textfile collector of its node exporter
+ * reads.  All metrics begin with "corosync_".  Clients are summed up by program and service,
+ * because a label with process ids would make new series without end.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tools/top/top.h"
+
+#define LABEL_BYTES	(4 * CPG_MAX_NAME_LENGTH + 1)
+
+static void
+head(FILE *to, const char *name, const char *type, const char *help)
+{
+	(void) fprintf(to, "# HELP corosync_%s %s\n", name, help);
+	(void) fprintf(to, "# TYPE corosync_%s %s\n", name, type);
+}
+
+/* Two texts that differ stay different here: Prometheus refuses a file with equal series. */
+static void
+label(FILE *to, const char *name, const void *text, size_t len)
+{
+	char plain[LABEL_BYTES];
+
+	text_plain(text, len, true, plain, sizeof plain);
+	(void) fprintf(to, "%s=\"", name);
+	for (const char *at = plain; *at != '\0'; at++)
+		(void) fprintf(to, *at == '\\' || *at == '"' ? "\\%c" : "%c", *at);
+	(void) fputc('"', to);
+}
+
+static void
+counts(FILE *to, const struct view *view)
+{
+	const struct count_info *named = NULL;
+	const char *told = "";
+
+	for (enum count i = 0; i < COUNT_COUNT; i++) {
+		const struct count_info *info = &count_info[i];
+
+		if (info->help != NULL)
+			named = info;
+		if (!view->known[i] || named == NULL)
+			continue;
+		if (strcmp(told, info->metric) != 0)
+			head(to, info->metric, i < COUNT_ROTATION ? "counter" : "gauge",
+			    named->help);
+		told = info->metric;
+		(void) fprintf(to, "corosync_%s", info->metric);
+		if (info->label != NULL)
+			(void) fprintf(to, "{%s}", info->label);
+		if (info->per_second > 0)
+			(void) fprintf(to, " %.6f\n", (double) view->count[i] / info->per_second);
+		else
+			(void) fprintf(to, " %" PRIu64 "\n", view->count[i]);
+	}
+}
+
+static void
+latency(FILE *to, const struct view *view)
+{
+	static const char name[] = "message_latency_seconds";
+	uint64_t sum = 0;
+
+	if (!view->has_latency)
+		return;
+	head(to, name, "histogram",
+	    "Time from sending to delivery of messages of this node; a sample of them.");
+	for (unsigned int i = 0; i < LATENCY_BUCKETS; i++) {
+		sum += view->latency[i];
+		(void) fprintf(to, "corosync_%s_bucket{le=\"%.6f\"} %" PRIu64 "\n", name,
+		    (double) (UINT64_C(1) << i) / 1e6, sum);
+	}
+	/* The daemon may have counted more between two answers. */
+	sum += view->latency_longer;
+	(void) fprintf(to, "corosync_%s_bucket{le=\"+Inf\"} %" PRIu64 "\ncorosync_%s_sum %.6f\n"
+	    "corosync_%s_count %" PRIu64 "\n", name, sum, name, (double) view->latency_sum_us / 1e6,
+	    name, sum);
+}
+
+/* --- nodes and groups --- */
+
+static uint64_t
+node_is_member(const corosync_cfg_node_t *node)
+{
+	return node->member || node->local;
+}
+
+static uint64_t
+node_is_heard(const corosync_cfg_node_t *node)
+{
+	return node->connected || node->local;
+}
+
+static void
+nodes_flag(FILE *to, const struct view *view, const char *name, const char *help,
+    uint64_t (*value)(const corosync_cfg_node_t *node))
+{
+	head(to, name, "gauge", help);
+	for (size_t i = 0; i < view->node_count; i++) {
+		const corosync_cfg_node_t *node = &view->node[i];
+
+		(void) fprintf(to, "corosync_%s{node=\"%u\",", name, node->nodeid);
+		label(to, "name", node->name, strlen(node->name));
+		(void) fprintf(to, "} %" PRIu64 "\n", value(node));
+	}
+}
+
+static void
+nodes(FILE *to, const struct view *view)
+{
+	static const char name[] = "node_round_trip_seconds";
+
+	nodes_flag(to, view, "node_member", "1: the node is in the ring of this one.",
+	    node_is_member);
+	nodes_flag(to, view, "node_heard", "1: frames of the node arrive.", node_is_heard);
+	head(to, name, "gauge", "Round trip to the node, when it is known.");
+	for (size_t i = 0; i < view->node_count; i++) {
+		const corosync_cfg_node_t *node = &view->node[i];
+
+		if (node->local || node->round_trip_ns == 0)
+			continue;
+		(void) fprintf(to, "corosync_%s{node=\"%u\",", name, node->nodeid);
+		label(to, "name", node->name, strlen(node->name));
+		(void) fprintf(to, "} %.6f\n", (double) node->round_trip_ns / 1e9);
+	}
+}
+
+static void
+groups(FILE *to, const struct view *view)
+{
+	size_t count;
+
+	head(to, "group_members", "gauge", "Members of a process group on all nodes.");
+	for (size_t at = 0; at < view->member_count; at += count) {
+		const struct cpg_name *group = &view->member[at].group;
+
+		count = view_group(view, at);
+		(void) fprintf(to, "corosync_group_members{");
+		label(to, "group", group->value, group->length);
+		(void) fprintf(to, "} %zu\n", count);
+	}
+}
+
+/* --- clients --- */
+
+static int
+program_order(const void *a, const void *b)
+{
+	const struct client *x = a, *y = b;
+	int order = strcmp(x->name, y->name);
+
+	return order != 0 ? order : x->service < y->service ? -1 : x->service > y->service;
+}
+
+/* Adds up the clients with the same program and service.  Returns how many sums there are. */
+static size_t
+programs_sum(const struct view *view, struct client *sum)
+{
+	size_t count = 0;
+
+	memcpy(sum, view->client, view->client_count * sizeof *sum);
+	qsort(sum, view->client_count, sizeof *sum, program_order);
+	for (size_t i = 0; i < view->client_count; i++) {
+		struct client client = sum[i];
+
+		client.connection = 1;		/* from here on the number of connections */
+		if (count == 0 || program_order(&sum[count - 1], &client) != 0) {
+			sum[count++] = client;
+			continue;
+		}
+		sum[count - 1].connection++;
+		sum[count - 1].unread_bytes += client.unread_bytes;
+		sum[count - 1].refused += client.refused;
+	}
+	return count;
+}
+
+static void
+clients(FILE *to, const struct view *view)
+{
+	static const char *const name[] = { "clients", "client_unread_bytes", "clients_refused" };
+	static const char *const help[] = { "Connections of programs.",
+		"Bytes of events that wait because programs do not read them.",
+		"Connections whose messages the daemon does not accept now." };
+	struct client *sum = calloc(view->client_count + 1, sizeof *sum);
+	size_t count = sum == NULL || view->client_count == 0 ? 0 : programs_sum(view, sum);
+	char text[NAME_BYTES];
+
+	for (size_t i = 0; i < sizeof name / sizeof name[0]; i++) {
+		head(to, name[i], "gauge", help[i]);
+		for (size_t k = 0; k < count; k++) {
+			const char *service = view_service(view, sum[k].service, text);
+			const uint64_t value[] = { sum[k].connection, sum[k].unread_bytes,
+				sum[k].refused };
+
+			(void) fprintf(to, "corosync_%s{", name[i]);
+			label(to, "program", sum[k].name, strlen(sum[k].name));
+			(void) fputc(',', to);
+			label(to, "service", service, strlen(service));
+			(void) fprintf(to, "} %" PRIu64 "\n", value[i]);
+		}
+	}
+	free(sum);
+}
+
+/* --- all --- */
+
+void
+metrics_write(FILE *to, const struct view *view)
+{
+	head(to, "up", "gauge", "1: the daemon answers.");
+	(void) fprintf(to, "corosync_up %d\n", view != NULL);
+	if (view == NULL)
+		return;
+	head(to, "cluster_info", "gauge", "Always 1; the labels name the cluster and this node.");
+	(void) fprintf(to, "corosync_cluster_info{");
+	label(to, "cluster", view->cluster, strlen(view->cluster));
+	(void) fprintf(to, ",node=\"%" PRIu32 "\"} 1\n", view->own_id);
+	if (view->has_quorum) {
+		head(to, "quorate", "gauge", "1: this node has quorum.");
+		(void) fprintf(to, "corosync_quorate %d\n", view->quorate);
+	}
+	counts(to, view);
+	latency(to, view);
+	nodes(to, view);
+	groups(to, view);
+	clients(to, view);
+}
+
+/* A collector that reads at any time sees the old file or the new one.  It reads files that end in
+ * ".prom", and the new one does not while it is written. */
+int
+metrics_file(const char *path, const struct view *view)
+{
+	size_t size = strlen(path) + sizeof ".XXXXXX";
+	char *name = malloc(size);
+	FILE *to = NULL;
+	int fd = -1, error;
+
+	if (name == NULL)
+		return -ENOMEM;
+	(void) snprintf(name, size, "%s.XXXXXX", path);
+	errno = 0;
+	fd = mkstemp(name);
+	if (fd >= 0)
+		to = fdopen(fd, "w");
+	if (to == NULL) {
+		error = errno != 0 ? errno : EIO;
+		if (fd >= 0) {
+			(void) close(fd);
+			(void) unlink(name);
+		}
+		free(name);
+		return -error;
+	}
+	metrics_write(to, view);
+	error = fflush(to) != 0 || ferror(to) || fchmod(fd, 0644) != 0 ? errno : 0;
+	if (fclose(to) != 0 && error == 0)
+		error = errno;
+	if (error == 0 && rename(name, path) != 0)
+		error = errno;
+	if (error != 0)
+		(void) unlink(name);
+	free(name);
+	return -error;
+}
