@@ -77,133 +77,94 @@ function calls(code, name)
 
 # --- layering ----------------------------------------------------------------------------------
 
-function system_header_is_pure(name)
+# What each folder may include beside itself.  A word is a folder, a header, or one of these kinds:
+#   memory	the memory and string functions of libc
+#   system	these, all other headers of the system, and config.h
+#   qb		libqb
+#   public	the headers directly in corosync/
+# A folder stands for all its headers but the private ones (is_private()).
+function layers_define(    parts)
 {
-	return name ~ /^(stdbool|stddef|stdint|stdlib|string|errno|limits|inttypes)\.h$/
+	may["exec/base"] = "memory corosync/record.h"
+	may["exec/totem"] = "memory exec/base"
+	may["exec/crypto"] = "system exec/base"
+	may["exec/net"] = "system exec/base exec/crypto"
+	may["exec/ipc"] = "system qb exec/base corosync/ipc corosync/corotypes.h"
+	may["exec/config"] = "system exec/base exec/totem"
+	may["exec/vqsim"] = "system qb public corosync/engine corosync/ipc exec/config"
+	parts = "system qb public corosync/engine corosync/ipc exec/base exec/os"
+	may["exec/os"] = parts
+	may["exec/log"] = parts " exec/config"
+	may["exec/store"] = parts " exec/log"
+	may["exec/lastword"] = parts " exec/net"
+	may["exec/address"] = parts " exec/config exec/net exec/log"
+	may["exec/stats"] = parts " exec/config exec/totem exec/net exec/ipc exec/log exec/store"
+	may["exec/services"] = may["exec/stats"] " exec/address exec/stats"
+	may["exec/ring"] = parts " exec/totem exec/net exec/log exec/lastword exec/stats" \
+	    " exec/services"
+	may["exec/daemon"] = may["exec/services"] " exec/services exec/lastword exec/ring" \
+	    " exec/crypto"
+	may["exec/engines/*"] = "system public corosync/engine corosync/ipc exec/base"
+	may["lib/*"] = "system public corosync/ipc lib/client"
+	may["lib/confdb"] = may["lib/*"] " lib/cmap/cmap_calls.h"
+	may["tools/*"] = "system public tools/common"
+	may["examples"] = "system public corosync/engine"
+	may["include"] = "system public corosync/engine corosync/ipc"
 }
 
-# What `room` may include.  `name` is a path from the top of the tree, or a system header when
-# `angle`.  Returns "" or what the room may use.
-function layer_breach(room, name, angle,    stem, public, target)
+function is_private(name)
 {
-	public = begins(name, "corosync/")
-	if (begins(name, "include/corosync/")) {
-		public = 1
-		sub(/^include\//, "", name)
-	}
-	if (begins(name, "test/") && room != "test")
-		return "nothing but test/ uses test/"
-	if (room == "test")
+	if (name ~ /^exec\/(totem|net|ipc|crypto)\//)
+		return name !~ /\/(totem|limits|net|ipc|crypto)\.h$/ && room != "exec/net"
+	return name ~ /internal\.h$/
+}
+
+# The word of the table for a header that is not named there itself.
+function kind_of(name, angle)
+{
+	if (name ~ /^corosync\/[^\/]*$/)
+		return "public"
+	if (begins(name, "corosync/"))
+		return substr(name, 1, match(name, /\/[^\/]*$/) - 1)
+	if (begins(name, "qb/"))
+		return "qb"
+	if (angle || name == "config.h")
+		return "system"
+	return is_private(name) ? "private" : room_of(name)
+}
+
+function has_word(words, word)
+{
+	return index(" " words " ", " " word " ") > 0
+}
+
+# `name` is a path from the top of the tree, or a system header when `angle`.  Returns "", or what
+# the room may use instead.
+function layer_breach(room, name, angle,    row, words)
+{
+	sub(/^include\//, "", name)
+	if (room == "test" || room == "scripts" || (!angle && room_of(name) == room))
 		return ""
-	if (room == "exec/totem" || room == "exec/base") {
-		if (angle && system_header_is_pure(name))
-			return ""
-		if (FILENAME == "exec/base/assert.c" && name == "stdio.h")
-			return ""
-		if (begins(name, "exec/base/") || begins(name, room "/"))
-			return ""
-		if (FILENAME == "exec/base/record.h" && name == "corosync/record.h")
-			return ""
-		return room " may use exec/base, itself and libc's memory functions"
-	}
-	if (room == "exec/crypto" || room == "exec/net") {
-		if (angle && !public && !begins(name, "qb/"))
-			return ""
-		if (name == "config.h" || name ~ /^exec\/(base|crypto)\//)
-			return ""
-		if (begins(name, room "/"))
-			return ""
-		return room " may use exec/base, exec/crypto, itself and the system"
-	}
-	if (room == "exec/ipc") {
-		if (angle && !public)
-			return ""
-		if (public && (begins(name, "corosync/ipc/") || name == "corosync/corotypes.h"))
-			return ""
-		if (name == "config.h" || begins(name, "exec/base/") || begins(name, "exec/ipc/"))
-			return ""
-		return "exec/ipc may use exec/base, itself, corosync/ipc/, libqb and the system"
-	}
-	if (room == "exec/engines") {
-		stem = FILENAME
-		sub(/^.*\//, "", stem)
-		sub(/[_.].*$/, "", stem)
-		if (public || begins(name, "exec/base/") || name == "config.h")
-			return ""
-		if (begins(name, "exec/engines/" stem))
-			return ""
-		if (angle && !begins(name, "qb/"))
-			return ""
-		return "an engine may use corosync/, exec/base, its own files and libc"
-	}
-	if (room == "exec/config") {
-		if (angle && !public && !begins(name, "qb/"))
-			return ""
-		if (name == "config.h" || name ~ /^exec\/(base|config)\//)
-			return ""
-		if (name ~ /^exec\/totem\/(totem|limits)\.h$/)
-			return ""
-		return "exec/config may use exec/base, itself, totem.h, limits.h and libc"
-	}
-	if (room == "exec/vqsim") {
-		if (angle || public || begins(name, "exec/vqsim/"))
-			return ""
-		if (name ~ /^exec\/config\/[a-z]+\.h$/)
-			return ""
-		return "exec/vqsim may use corosync/, exec/config, itself and the system"
-	}
-	if (room == "exec/core") {
-		if (angle || public || name == "config.h")
-			return ""
-		if (begins(name, "exec/base/") || begins(name, "exec/core/"))
-			return ""
-		if (name ~ /^exec\/config\/[a-z]+\.h$/)
-			return ""
-		if (name ~ /^exec\/(totem\/(totem|limits)|net\/net|ipc\/ipc|crypto\/crypto)\.h$/)
-			return ""
-		return "exec/core may use the rooms' public headers only"
-	}
-	if (room == "lib") {
-		if (angle && !public && !begins(name, "qb/"))
-			return ""
-		if (name == "config.h" || begins(name, "lib/"))
-			return ""
-		if (public && !begins(name, "corosync/engine/"))
-			return ""
-		return "lib may use corosync/ (not engine/) and the system, never libqb or exec/"
-	}
-	if (room == "tools" || room == "examples") {
-		if (public && name !~ /^corosync\/(engine|ipc)\//)
-			return ""
-		if (room == "examples" && begins(name, "corosync/engine/"))
-			return ""
-		if (name == "config.h" || begins(name, room "/"))
-			return ""
-		if (angle && !public && !begins(name, "qb/"))
-			return ""
-		return room " may use installed headers and the system only"
-	}
-	if (room == "include") {
-		if (public)
-			return ""
-		if (FILENAME == "include/corosync/hdb.h" && name == "qb/qbhdb.h")
-			return ""
-		if (angle && !begins(name, "qb/"))
-			return ""
-		return "public headers may use public headers and libc only"
-	}
-	return ""
+	if (has_word("exec/base/assert.c:stdio.h include/corosync/hdb.h:qb/qbhdb.h",
+	    FILENAME ":" name))
+		return ""
+	row = room
+	if (!(row in may))
+		sub(/[^\/]*$/, "*", row)
+	words = may[row]
+	if (has_word(words, name) || has_word(words, kind_of(name, angle)))
+		return ""
+	if (has_word(words, "memory") && angle \
+	    && name ~ /^(stdbool|stddef|stdint|stdlib|string|errno|limits|inttypes)\.h$/)
+		return ""
+	return room " may use only itself and: " words
 }
 
 function room_of(file)
 {
-	if (file ~ /^exec\/[^\/]*\//) {
-		sub(/^exec\//, "", file)
-		sub(/\/.*/, "", file)
-		return "exec/" file
-	}
-	sub(/\/.*/, "", file)
-	return file
+	if (!match(file, /^(exec\/engines|exec|lib|tools)\/[^\/]*\//))
+		match(file, /^[^\/]*\//)
+	return substr(file, 1, RLENGTH - 1)
 }
 
 function check_include(line,    name, angle, folder, why)
@@ -265,10 +226,10 @@ function check_calls()
 	ban("system", "^(exec|lib|tools)/", "no shell: fork() and execv() if it must be")
 	ban("popen", "^(exec|lib|tools)/", "no shell: fork() and execv() if it must be")
 	ban("assert", "^exec/", "cs_assert(), which release builds keep")
-	if (FILENAME ~ /^exec\// && FILENAME !~ /^exec\/core\/main\.c$/)
+	if (FILENAME ~ /^exec\// && FILENAME !~ /^exec\/daemon\/main\.c$/)
 		ban("exit", "", "return a negative errno; only exec/daemon/main.c ends the process")
 	ban("exit", "^lib/", "return a cs_error_t; a library never ends its process")
-	if (FILENAME !~ /^lib\/sam_(supervisor|instance)\.c$/)	# its own processes
+	if (FILENAME !~ /^lib\/sam\/sam_(supervisor|instance)\.c$/)	# its own processes
 		ban("_exit", "^lib/", "return a cs_error_t; a library never ends its process")
 	ban("abort", "^lib/", "return a cs_error_t; a library never ends its process")
 }
@@ -440,6 +401,7 @@ function file_begin()
 }
 
 BEGIN {
+	layers_define()
 	if (list_rules) {
 		n = split("banned-call blank-end columns copyright enum-default file-length " \
 		    "function-head function-length global indent layering line-comment operator " \

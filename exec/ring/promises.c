@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "exec/ring/promises.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"

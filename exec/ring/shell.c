@@ -26,15 +26,6 @@
 #define EMPTY_TURNS_MAX		4u
 #define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
 
-uint64_t
-shell_now_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
-
 static void
 on_refused(void *argument, uint32_t node_id)
 {

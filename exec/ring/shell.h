@@ -12,6 +12,7 @@
 #include <qb/qbloop.h>
 
 #include "exec/net/net.h"
+#include "exec/os/clock.h"
 #include "exec/totem/totem.h"
 
 #define SHELL_STORAGE_SLOW_NS	(UINT64_C(2) * 1000000000)
@@ -59,7 +60,6 @@ struct totem *shell_totem(struct shell *shell);
 struct net *shell_net(struct shell *shell);
 struct latency *shell_latency(struct shell *shell);
 const struct token_watch *shell_tokens(const struct shell *shell);
-uint64_t shell_now_ns(void);		/* monotonic */
 /* A client's message was given to the core.  The core's outputs are carried out in shell_turned(),
  * when all clients have had their turn, so that their messages are sent together. */
 void shell_wake(struct shell *shell);

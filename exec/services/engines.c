@@ -13,7 +13,7 @@
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
 #include "exec/log/recorder.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 #include "exec/stats/stats.h"
 
 void

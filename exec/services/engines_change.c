@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "exec/services/engines_internal.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 #include "exec/os/thread.h"
 
 #define NAME_BYTES	64u

@@ -21,7 +21,7 @@
 #include "exec/stats/latency.h"
 #include "exec/log/recorder.h"
 #include "exec/address/resolve.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 #include "exec/stats/stats.h"
 #include "exec/os/thread.h"
 

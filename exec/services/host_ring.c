@@ -11,7 +11,7 @@
 
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 
 void
 host_timer(struct cs_host *host, uint64_t at_ns)

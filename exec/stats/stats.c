@@ -8,7 +8,7 @@
 #include <time.h>
 
 #include "exec/base/assert.h"
-#include "exec/ring/shell.h"
+#include "exec/os/clock.h"
 #include "exec/stats/stats_internal.h"
 #include "exec/stats/token_watch.h"
 

@@ -9,7 +9,7 @@
  *	client --ring--> cpg engine --> totem --frames--> totems --> cpg engines --ring--> clients
  *
  * All nodes send as fast as possible, and each message is verified at all three nodes.  The
- * functions are called as in the daemon, but exec/core/, exec/ipc/ and system calls are not
+ * functions are called as in the daemon, but its other parts and system calls are not
  * included.  valgrind counts the instructions of measured_work(), which sends and delivers all
  * messages after the ring has formed (--toggle-collect=measured_work).
  *

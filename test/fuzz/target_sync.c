@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Fuzzes the decoders of exec/core/.  Barriers of the synchronisation arrive from any node at any
+ * Fuzzes the decoders of the daemon.  Barriers of the synchronisation arrive from any node at any
  * time, correct, damaged or with arbitrary bytes, while the ring changes.  An engine is activated
  * only after the barriers of all members for exactly this ring, and an ignored barrier must not
  * count.

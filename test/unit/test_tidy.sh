@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Tests scripts/tidy with a small source tree.  The clean tree passes.  Then the test breaks each rule
+# Tests scripts/tidy with a small source tree.  The clean one passes.  Then it breaks each rule
 # on purpose, and tidy must print the file, the line and the name of the rule, and return exit
 # status 1.
 here=$(cd "$(dirname "$0")" && pwd) || exit 99
@@ -175,7 +175,7 @@ printf '\n        x = 1;\n' | breaks indent exec/base/bad.h 5 "eight blanks"
 # --- sizes ---------------------------------------------------------------------------------------
 
 statements 600 | breaks file-length exec/base/bad.h 603 "603 lines in exec"
-statements 600 | breaks file-length tools/bad.c 603 "603 lines in tools"
+statements 600 | breaks file-length tools/top/bad.c 603 "603 lines in tools"
 statements 800 | breaks file-length test/unit/bad.c 803 "803 lines in test"
 { echo int; echo 'f(int x)'; echo '{'; statements 81; echo '}'; } |
 	breaks function-length exec/base/bad.c 6 "81 lines"
@@ -193,21 +193,21 @@ printf 'int f(int x)\n{\n}\n' | breaks function-head exec/base/bad.c 4 "type and
 for call in strcpy stpcpy strcat strncpy strncat sprintf vsprintf gets atoi atol atoll atof strtok \
 	tmpnam mktemp gethostbyname rand alloca ctime; do
 	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call tools/bad.c 7 "$call()"
+		breaks banned-call tools/top/bad.c 7 "$call()"
 done
 for call in sleep usleep exit assert localtime gmtime system popen; do
 	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call exec/core/bad.c 7 "$call() in exec"
+		breaks banned-call exec/daemon/bad.c 7 "$call() in exec"
 done
 for call in exit _exit abort; do
 	printf 'int\nf(int x)\n{\n\treturn %s(x);\n}\n' $call |
-		breaks banned-call lib/bad.c 7 "$call() in lib"
+		breaks banned-call lib/cpg/bad.c 7 "$call() in lib"
 done
-printf 'int\nf(int n)\n{\n\tuint8_t x[n + 1];\n}\n' | breaks vla lib/bad.c 7 "char x[n + 1]"
+printf 'int\nf(int n)\n{\n\tuint8_t x[n + 1];\n}\n' | breaks vla lib/cpg/bad.c 7 "char x[n + 1]"
 printf 'int\nf(int n)\n{\n\tstruct a *x[n];\n}\n' | breaks vla test/unit/bad.c 7 "struct a *x[n]"
 printf 'static int count;\n' | breaks global exec/totem/bad.c 4 "a static variable"
 printf 'int\nf(int n)\n{\n\tstatic int x = 0;\n}\n' |
-	breaks global exec/engines/bad.c 7 "a static variable in a function"
+	breaks global exec/engines/cpg/bad.c 7 "a static variable in a function"
 while IFS= read -r line; do
 	printf '\n%s\n' "$line" | breaks global exec/totem/bad.c 5 "$line"
 	printf '\n%s\n' "$line" | breaks global exec/base/bad.c 5 "$line"
@@ -253,15 +253,15 @@ END
 clean "tables, prototypes and types"
 rm "$tree/exec/base/tables.c"
 printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tcase K_ONE:\n\tdefault:\n\t\tbreak;\n\t}\n}\n' |
-	breaks enum-default exec/core/bad.c 9 "default: over an enum"
+	breaks enum-default exec/daemon/bad.c 9 "default: over an enum"
 printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tdefault:\n\tcase K_ONE:\n\t\tbreak;\n\t}\n}\n' |
-	breaks enum-default exec/core/bad.c 8 "default: first"
+	breaks enum-default exec/daemon/bad.c 8 "default: first"
 
 printf 'int\nf(enum k k)\n{\n\tif (k)\n\t\tswitch (k) {\n\t\tcase K_ONE: default: break; }\n}\n' |
-	breaks enum-default exec/core/bad.c 9 "default: on the line of a case"
+	breaks enum-default exec/daemon/bad.c 9 "default: on the line of a case"
 printf 'int\nf(enum k k)\n{\n\tswitch (k) {\n\tcase 1:\n\tcase (K_TWO):\n\tdefault:\n\t}\n}\n' |
-	breaks enum-default exec/core/bad.c 10 "default: behind an enumerator in brackets"
-put exec/core/open.c <<'END'
+	breaks enum-default exec/daemon/bad.c 10 "default: behind an enumerator in brackets"
+put exec/daemon/open.c <<'END'
 #define WIRE_ONE 1
 
 int
@@ -276,7 +276,7 @@ f(uint32_t function)
 }
 END
 clean "default: over numbers that are macros"
-rm "$tree/exec/core/open.c"
+rm "$tree/exec/daemon/open.c"
 
 # --- layering -------------------------------------------------------------------------------------
 
@@ -303,28 +303,36 @@ exec/net/bad.c <corosync/corotypes.h>
 exec/ipc/bad.c "exec/totem/totem.h"
 exec/ipc/bad.c "exec/engines/cpg/cpg_group.h"
 exec/ipc/bad.c <corosync/engine/engine.h>
-exec/engines/cpg_bad.c "exec/totem/totem.h"
-exec/engines/cpg_bad.c "exec/net/net.h"
-exec/engines/cpg_bad.c "exec/ipc/ipc.h"
-exec/engines/cpg_bad.c "exec/core/host.h"
-exec/engines/cpg_bad.c "exec/engines/cfg.h"
-exec/engines/cpg_bad.c <qb/qbloop.h>
-exec/core/bad.c "exec/totem/internal.h"
-exec/core/bad.c "exec/net/udp.h"
-exec/core/bad.c "exec/engines/cpg/cpg_group.h"
-exec/core/bad.c "lib/client/client.h"
-lib/bad.c "exec/base/buf.h"
-lib/bad.c <qb/qbipcc.h>
-lib/bad.c <corosync/engine/engine.h>
-tools/bad.c "lib/client/client.h"
-tools/bad.c "exec/base/buf.h"
-tools/bad.c <corosync/ipc/ring.h>
-tools/bad.c <corosync/engine/engine.h>
+exec/engines/cpg/bad.c "exec/totem/totem.h"
+exec/engines/cpg/bad.c "exec/net/net.h"
+exec/engines/cpg/bad.c "exec/ipc/ipc.h"
+exec/engines/cpg/bad.c "exec/services/engines.h"
+exec/engines/cpg/bad.c "exec/engines/cfg/cfg_list.h"
+exec/engines/cpg/bad.c <qb/qbloop.h>
+exec/daemon/bad.c "exec/totem/internal.h"
+exec/daemon/bad.c "exec/net/udp.h"
+exec/daemon/bad.c "exec/ring/shell_internal.h"
+exec/os/bad.c "exec/log/log.h"
+exec/stats/bad.c "exec/services/engines.h"
+exec/services/bad.c "exec/ring/shell.h"
+exec/ring/bad.c "exec/daemon/process.h"
+exec/unknown/bad.c "exec/base/buf.h"
+lib/cpg/bad.c "lib/cmap/cmap_calls.h"
+tools/top/bad.c "tools/cfgtool/cfgtool_print.h"
+exec/daemon/bad.c "exec/engines/cpg/cpg_group.h"
+exec/daemon/bad.c "lib/client/client.h"
+lib/cpg/bad.c "exec/base/buf.h"
+lib/cpg/bad.c <qb/qbipcc.h>
+lib/cpg/bad.c <corosync/engine/engine.h>
+tools/top/bad.c "lib/client/client.h"
+tools/top/bad.c "exec/base/buf.h"
+tools/top/bad.c <corosync/ipc/ring.h>
+tools/top/bad.c <corosync/engine/engine.h>
 examples/bad.c "lib/client/client.h"
 examples/bad.c "exec/base/buf.h"
 include/corosync/bad.h "exec/base/buf.h"
 include/corosync/bad.h "lib/client/client.h"
-exec/core/bad.c "test/sim/sim.h"
+exec/daemon/bad.c "test/sim/sim.h"
 END
 
 clean "the tree after all these tests"

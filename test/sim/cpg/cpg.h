@@ -5,12 +5,12 @@
  * the sockets between client and daemon and the time are simulated.  The rest is production code:
  *
  *     program.c, teller.c            play simulated processes as coroutines
- *       lib/cpg*.c                   production
- *         link.c                     replaces lib/client*.c: calls, records, events, waiting
+ *       lib/cpg/                     production
+ *         link.c                     replaces lib/client/: calls, records, events, waiting
  *         corosync/ipc/ring.h        production: the rings, in memory that wire.c allocates
  *         exec/ipc/conn.c, slow.c, backlog.c     production
  *         ipc.c                      replaces exec/ipc/server.c, work.c, poll.c: wake-ups, timers
- *       exec/core/{engines,host,sync}.c, and the modules of the build: production
+ *       exec/services/, and the modules of the build: production
  *     node.c                         connects all this with a host of test/sim/host.c
  *     guard.c, device.c, quorum.c    use and check libquorum, libvotequorum and their engines
  *     files.c                        changes the configuration files

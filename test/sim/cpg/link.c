@@ -200,7 +200,7 @@ nanosleep(const struct timespec *request, struct timespec *remain)
 	return 0;
 }
 
-/* --- lib/client/private.h: one process, one thread --------------------------------------------------- */
+/* --- lib/client/private.h: one process, one thread -------------------------------------------- */
 
 void
 client_lock(void)
@@ -218,7 +218,7 @@ client_fork_count(void)
 	return 0;
 }
 
-/* --- lib/client/client.h ---------------------------------------------------------------------------- */
+/* --- lib/client/client.h --------------------------------------------------------------------- */
 
 /* The library's `struct client` is a link here.  In this file `struct client` means the process. */
 static struct client_link *

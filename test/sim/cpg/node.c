@@ -18,7 +18,7 @@
 #include "exec/store/store.h"
 #include "test/sim/cpg/cpg.h"
 
-#define BARRIER_SERVICE	0xffffu		/* the number that exec/core/ uses on the ring */
+#define BARRIER_SERVICE	0xffffu		/* the number that the daemon uses on the ring */
 #define CROWD_SERVICE	0xfffeu		/* belongs to an engine that no other node has */
 #define CROWD_BYTES	65536u
 #define CROWD_PERIOD	12u		/* at each ring one node in so many does this */
