@@ -6,12 +6,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
@@ -22,6 +20,7 @@
 #include "exec/log/log.h"
 #include "exec/daemon/process.h"
 #include "exec/log/recorder.h"
+#include "exec/os/memory.h"
 
 #define CRASH_STACK_BYTES	65536u
 #define CRASH_SECONDS	1u	/* between the last words and the end of the process */
@@ -177,40 +176,6 @@ realtime_set(const struct config *config)
 		realtime_refused(errno);
 }
 
-/* Whether this process may lock memory without a limit.  It raises the limit if that is allowed.
- * Otherwise the capability CAP_IPC_LOCK would allow it, but in a user namespace a process can seem
- * to have it without any effect.  So the function sets the limit to 0 for a moment and tries to
- * lock one byte. */
-static bool
-memory_lockable(void)
-{
-	static const char probe;
-	struct rlimit unlimited = { .rlim_cur = RLIM_INFINITY, .rlim_max = RLIM_INFINITY };
-	struct rlimit limit, none;
-	bool lockable;
-
-	if (setrlimit(RLIMIT_MEMLOCK, &unlimited) == 0)
-		return true;
-	if (getrlimit(RLIMIT_MEMLOCK, &limit) < 0)
-		return false;
-	none = (struct rlimit) { .rlim_cur = 0, .rlim_max = limit.rlim_max };
-	if (setrlimit(RLIMIT_MEMLOCK, &none) < 0)
-		return false;
-	lockable = mlock(&probe, sizeof probe) == 0;
-	if (lockable)
-		(void) munlock(&probe, sizeof probe);
-	(void) setrlimit(RLIMIT_MEMLOCK, &limit);
-	return lockable;
-}
-
-/* The lists of events that waited have made the heap grow.  The locks stay as they are, because
- * locking anew would also lock the events that wait now (exec/ipc/backlog.c). */
-void
-process_memory_trim(void)
-{
-	(void) malloc_trim(0);
-}
-
 static void
 memory_lock(void)
 {
@@ -225,9 +190,7 @@ memory_lock(void)
 		    "A machine that swaps may delay the daemon.");
 		return;
 	}
-	/* A page is locked when it is first used.  Otherwise all stacks and pools would need real
-	 * memory at once. */
-	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+	if (memory_lock_all() < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Running without locked memory: %s. "
 		    "A machine that swaps may delay the daemon.", strerror(errno));
 }

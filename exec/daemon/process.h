@@ -39,8 +39,6 @@ void process_ready(int *ready_fd);
 void process_failed(int *ready_fd, enum process_exit status);
 /* SCHED_RR unless `plain`, and memory locked; a note says what was not permitted. */
 void process_privilege(const struct config *config, bool plain);
-/* Gives free memory back to the system.  This takes some milliseconds. */
-void process_memory_trim(void);
 /* Signals that we act on wait for the main loop from now on: before the first thread is made. */
 void process_signals_block(void);
 /* A descriptor to read them from, or -errno. */

@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#define STATE_PATH_MAX	4096u
+
 /* At most `size` bytes; returns how many, or -errno. */
 ssize_t state_file_read(const char *path, void *data, size_t size);
 /* Replace the file atomically: written beside, synced, renamed, directory synced.  0 or -errno.

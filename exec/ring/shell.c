@@ -13,7 +13,7 @@
 #include "exec/base/assert.h"
 #include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
-#include "exec/daemon/process.h"
+#include "exec/os/memory.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/ring/state.h"

@@ -10,11 +10,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "exec/os/state_file.h"
 #include <time.h>
 
 #define STATE_FILE_NAME		"ringstate"
 #define STATE_FILE_BYTES	32u
-#define STATE_PATH_MAX		4096u
 
 struct state;
 

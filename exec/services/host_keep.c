@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "exec/services/engines_internal.h"
-#include "exec/ring/state.h"
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"
 

@@ -19,7 +19,7 @@ test_unit_test_local_SOURCES = test/unit/test_local.c
 test_unit_test_local_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_local_LDADD = libcore.la libtotem.la libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
-	exec/daemon/process.c exec/log/recorder_crash.c
+	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
 test_unit_test_process_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <malloc.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+#include "exec/os/memory.h"
+
+/* Whether this process may lock memory without a limit.  It raises the limit if that is allowed.
+ * Otherwise the capability CAP_IPC_LOCK would allow it, but in a user namespace a process can seem
+ * to have it without any effect.  So the function sets the limit to 0 for a moment and tries to
+ * lock one byte. */
+bool
+memory_lockable(void)
+{
+	static const char probe;
+	struct rlimit unlimited = { .rlim_cur = RLIM_INFINITY, .rlim_max = RLIM_INFINITY };
+	struct rlimit limit, none;
+	bool lockable;
+
+	if (setrlimit(RLIMIT_MEMLOCK, &unlimited) == 0)
+		return true;
+	if (getrlimit(RLIMIT_MEMLOCK, &limit) < 0)
+		return false;
+	none = (struct rlimit) { .rlim_cur = 0, .rlim_max = limit.rlim_max };
+	if (setrlimit(RLIMIT_MEMLOCK, &none) < 0)
+		return false;
+	lockable = mlock(&probe, sizeof probe) == 0;
+	if (lockable)
+		(void) munlock(&probe, sizeof probe);
+	(void) setrlimit(RLIMIT_MEMLOCK, &limit);
+	return lockable;
+}
+
+/* A page is locked when it is first used.  Otherwise all stacks and pools would need real memory at
+ * once. */
+int
+memory_lock_all(void)
+{
+	return mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+}
+
+/* The lists of events that waited have made the heap grow.  The locks stay as they are, because
+ * locking anew would also lock the events that wait now (exec/ipc/backlog.c). */
+void
+process_memory_trim(void)
+{
+	(void) malloc_trim(0);
+}
