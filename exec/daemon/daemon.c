@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Makes the parts of the daemon, answers what they ask of it, and takes them down.
+ * Makes the parts of the daemon, and takes them down.
  */
 #include <config.h>
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,73 +35,6 @@
 #include "exec/os/thread.h"
 #include "exec/daemon/window.h"
 #include "exec/ipc/ipc.h"
-
-void
-daemon_stop(struct daemon *d, enum process_exit status)
-{
-	if (!d->stopping)
-		d->status = status;
-	d->stopping = true;
-	qb_loop_stop(d->loop);
-}
-
-void
-daemon_refuse(struct daemon *d, enum process_exit status, const char *format, ...)
-{
-	char text[LOCAL_WHY_MAX + 64];
-	va_list args;
-
-	va_start(args, format);
-	(void) vsnprintf(text, sizeof text, format, args);
-	va_end(args);
-	log_line(LOG_SUBSYS_MAIN, LOG_CRIT, "Cannot start: %s", text);
-	if (d->ready_fd >= 0)
-		fprintf(stderr, "corosync: cannot start: %s\n", text);
-	notify_status(text);
-	daemon_stop(d, status);
-}
-
-/* --- what the parts tell us ------------------------------------------------------------------ */
-
-/* The ring, the connections and the engines do not tell which source line logs. */
-void
-daemon_on_log(void *host, const char *subsystem, int priority, const char *text)
-{
-	(void) host;
-	log_write(log_subsys_number(subsystem), priority, "", "", 0, "%s", text);
-}
-
-/* The others first: they must not wait for our cleaning up. */
-void
-daemon_leave(struct daemon *d, const char *by)
-{
-	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by %s. It is leaving the ring.",
-	    by);
-	if (d->shell != NULL && !d->stopping)
-		shell_leave(d->shell);
-	notify_stopping();
-	daemon_stop(d, PROCESS_EXIT_DONE);
-}
-
-static void
-on_shutdown(void *data)
-{
-	struct daemon *d = data;
-
-	daemon_leave(d, d->shutdown_by);
-}
-
-/* The command comes in the middle of a turn, and its client is still to get the reply. */
-int
-daemon_leave_soon(struct daemon *d, const char *by, size_t len)
-{
-	int r = d->shutdown_by[0] != '\0' ? 0
-	    : qb_loop_job_add(d->loop, QB_LOOP_HIGH, d, on_shutdown);
-
-	if (r == 0)
-		(void) snprintf(d->shutdown_by, sizeof d->shutdown_by, "%.*s", (int) len, by);
-	return r;
-}
 
 /* --- beginning ------------------------------------------------------------------------------- */
 
@@ -149,20 +81,6 @@ promises_begin(struct daemon *d)
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
 		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
-}
-
-void
-daemon_address_follow(struct daemon *d, const struct net_address *local)
-{
-	int r;
-
-	d->address_watch = address_watch_free(d->address_watch);
-	r = machine_is_loopback(local) ? 0 : address_watch_new(d->loop, shell_net(d->shell),
-	    local, &d->address_watch);
-
-	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Changes of this machine's addresses are not "
-		    "followed: %s", strerror(-r));
 }
 
 static int

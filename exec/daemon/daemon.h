@@ -62,7 +62,7 @@ struct daemon {
 enum process_exit daemon_run(struct daemon *daemon);
 
 /* Between the daemon's own files. */
-/* Makes the path independent of the working directory.  0 or -ENAMETOOLONG. */
+/* daemon_control.c: makes the path independent of the working directory.  0 or -ENAMETOOLONG. */
 int daemon_path_absolute(const struct daemon *daemon, char *path, size_t size);
 /* The main loop ends after this turn; the first status counts. */
 void daemon_stop(struct daemon *daemon, enum process_exit status);

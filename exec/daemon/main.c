@@ -124,24 +124,6 @@ machine_check(struct daemon *d, int result)
 	return d->reports.error_count > 0 ? -EBADMSG : result;
 }
 
-/* The daemon goes to the root directory: what it opens later must not depend on where it began. */
-int
-daemon_path_absolute(const struct daemon *d, char *path, size_t size)
-{
-	char whole[INSTANCE_PATH_MAX * 2];
-	int len;
-
-	if (path[0] == '/' || path[0] == '\0')
-		return 0;
-	if (d->start_dir[0] == '\0')
-		return -ENOENT;
-	len = snprintf(whole, sizeof whole, "%s/%s", d->start_dir, path);
-	if (len < 0 || (size_t) len >= size || (size_t) len >= sizeof whole)
-		return -ENAMETOOLONG;
-	memcpy(path, whole, (size_t) len + 1);
-	return 0;
-}
-
 static int
 paths_absolute(struct daemon *d)
 {
