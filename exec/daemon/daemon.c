@@ -33,7 +33,6 @@
 #include "exec/ring/state.h"
 #include "exec/store/store.h"
 #include "exec/os/thread.h"
-#include "exec/daemon/window.h"
 #include "exec/ipc/ipc.h"
 
 /* --- beginning ------------------------------------------------------------------------------- */
@@ -118,7 +117,7 @@ on_begin(void *host, const struct local_found *local, const struct net_peer *pee
 	totem_config_fill(d, local->node_id, config.net.frame_bytes_max
 	    - (d->crypto == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
 	config.totem.sealed = d->crypto != NULL;
-	d->window_default = window_default(config.totem.frame_bytes_max);
+	d->window_default = totem_window_default(config.totem.frame_bytes_max);
 	config.totem.peers = ids;
 	config.totem.peer_count = count;
 	r = shell_new(&config, &d->shell);

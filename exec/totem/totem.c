@@ -98,17 +98,32 @@ totem_timing_fill(struct totem_timing *timing, size_t node_count)
 #undef FILL
 }
 
-static int
-memory_init(struct totem *t)
+static uint32_t
+frame_room(uint32_t frame_bytes_max)
 {
-	uint32_t frame_bytes = (t->config.frame_bytes_max + 63u) & ~63u;
-	uint32_t frames = TOTEM_POOL_BYTES / frame_bytes, window = TOTEM_WINDOW_MIN;
-	int r;
+	return (frame_bytes_max + 63u) & ~63u;
+}
+
+/* A quarter of the frames in one store. */
+uint32_t
+totem_window_default(uint32_t frame_bytes_max)
+{
+	uint32_t frames = TOTEM_POOL_BYTES / frame_room(frame_bytes_max), window = TOTEM_WINDOW_MIN;
 
 	if (frames > TOTEM_POOL_FRAMES_MAX)
 		frames = TOTEM_POOL_FRAMES_MAX;
 	while (window * 4 <= frames)
 		window *= 2;
+	return window / 4;
+}
+
+static int
+memory_init(struct totem *t)
+{
+	const uint32_t frame_bytes = frame_room(t->config.frame_bytes_max);
+	const uint32_t window = 4 * totem_window_default(frame_bytes);
+	int r;
+
 	r = frame_pool_init(&t->pool, frame_bytes, 2 * window);
 	for (size_t i = 0; r == 0 && i < 2; i++)
 		r = store_init(&t->ring[i].store, &t->pool, window);

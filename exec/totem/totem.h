@@ -336,6 +336,8 @@ struct totem_timing totem_timing_default(size_t node_count);
 /* Returns the default time between heartbeats when members are suspected after `silence_ns`.
  * Several heartbeats fit into that time, since some may be lost or late. */
 uint64_t totem_heartbeat_default(uint64_t silence_ns);
+/* The frames that all members may send in one rotation when the configuration does not say it. */
+uint32_t totem_window_default(uint32_t frame_bytes_max);
 /* Returns the time from the last confirmation of a member until it is given up. */
 uint64_t totem_verdict_ns(const struct totem_timing *timing);
 uint64_t totem_cluster_hash(const char *name);

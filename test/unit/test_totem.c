@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "exec/daemon/window.h"
 #include "exec/totem/internal.h"
 
 static uint8_t frame[TOTEM_FRAME_BYTES_MAX];
@@ -496,7 +495,7 @@ START_TEST(window_follows_from_the_size_of_frames)
 		struct totem *t = NULL;
 
 		ck_assert_int_eq(totem_new(&config, &t), 0);
-		ck_assert_uint_eq(window_default(bytes[i]), t->ring[0].store.window / 4);
+		ck_assert_uint_eq(totem_window_default(bytes[i]), t->ring[0].store.window / 4);
 		t = totem_free(t);
 	}
 }
