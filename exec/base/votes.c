@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/base/hash.h"
 #include "exec/base/assert.h"
 #include "exec/base/votes.h"
 
@@ -204,17 +205,11 @@ flags_set(const struct vq_keys *keys, struct vq_settings *s)
 	    file->flags & VQ_TWO_NODE) != 0;
 }
 
-static uint64_t
-hash_add(uint64_t hash, uint32_t word)
-{
-	return (hash ^ word) * UINT64_C(0x100000001b3);
-}
-
 /* FNV-1a over words.  `config` is compared with that of released versions. */
 static void
 prints_set(struct vq_voters *file)
 {
-	uint64_t hash = hash_add(UINT64_C(0xcbf29ce484222325), file->expected_votes);
+	uint64_t hash = hash_add(HASH_START, file->expected_votes);
 
 	hash = hash_add(hash_add(hash, file->tie_node), (uint32_t) file->count);
 	for (size_t i = 0; i < file->count; i++)

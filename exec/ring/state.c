@@ -14,6 +14,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "exec/base/hash.h"
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/ring/state.h"
@@ -41,11 +42,7 @@ struct state {
 static uint64_t
 checksum(const uint8_t *data, size_t len)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);
-
-	for (size_t i = 0; i < len; i++)
-		hash = (hash ^ data[i]) * UINT64_C(0x100000001b3);
-	return hash;
+	return hash_bytes(data, len);
 }
 
 void

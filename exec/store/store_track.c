@@ -8,18 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/base/hash.h"
 #include "exec/base/assert.h"
 #include "exec/store/store_internal.h"
 
-#define HASH_START	UINT32_C(2166136261)	/* FNV-1a */
-#define HASH_FACTOR	UINT32_C(16777619)
 #define FLAGS_KNOWN	(CS_STORE_ALL_EVENTS | CS_STORE_PREFIX)
-
-static uint32_t
-hash_add(uint32_t hash, char c)
-{
-	return (hash ^ (uint8_t) c) * HASH_FACTOR;
-}
 
 static struct kv_bucket *
 bucket_of(struct kv_tracks *tracks, uint32_t hash)
@@ -65,7 +58,7 @@ tracks_add(struct kv_tracks *tracks, struct kv_owner *owner, const char *key,
     uint32_t events, uint64_t *ret_track_id)
 {
 	size_t len = strnlen(key, CS_STORE_KEY_MAX + 1);
-	uint32_t hash = HASH_START;
+	uint32_t hash = HASH32_START;
 	struct kv_tracker *tracker;
 	struct kv_bucket *bucket;
 
@@ -78,7 +71,7 @@ tracks_add(struct kv_tracks *tracks, struct kv_owner *owner, const char *key,
 	if (tracker == NULL)
 		return -ENOMEM;
 	for (size_t i = 0; i < len; i++)
-		hash = hash_add(hash, key[i]);
+		hash = hash32_add(hash, key[i]);
 	bucket = bucket_of(tracks, hash);
 	*tracker = (struct kv_tracker) { .owner = owner, .since = tracks->last_change,
 	    .events = events, .len = len,
@@ -170,14 +163,14 @@ report_change(struct kv_tracks *tracks, const struct kv_pending *pending)
 	struct cs_store_change change = { .size = sizeof change, .event = pending->event,
 	    .key = pending->key, .old_value = value_lent(pending->old_value),
 	    .new_value = value_lent(pending->new_value) };
-	uint32_t hash = HASH_START;
+	uint32_t hash = HASH32_START;
 
 	for (size_t len = 0;; len++) {
 		if (tracks->length_count[len] > 0)
 			report_length(pending, len, bucket_of(tracks, hash), &change);
 		if (pending->key[len] == '\0')
 			break;
-		hash = hash_add(hash, pending->key[len]);
+		hash = hash32_add(hash, pending->key[len]);
 	}
 }
 
@@ -224,7 +217,7 @@ tracks_has(struct kv_tracks *tracks, const char *key, uint32_t event)
 {
 	const struct kv_tracker *tracker;
 	size_t key_len = strlen(key);
-	uint32_t hash = HASH_START;
+	uint32_t hash = HASH32_START;
 
 	if (tracks->count == 0)
 		return false;
@@ -233,7 +226,7 @@ tracks_has(struct kv_tracks *tracks, const char *key, uint32_t event)
 			TAILQ_FOREACH(tracker, bucket_of(tracks, hash), link)
 				if (wants(tracker, key, key_len, len, event))
 					return true;
-		hash = hash_add(hash, key[len]);
+		hash = hash32_add(hash, key[len]);
 	}
 	return false;
 }

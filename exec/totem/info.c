@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 
+#include "exec/base/hash.h"
 #include "exec/totem/internal.h"
 
 #define SILENCE_NS	(700 * MS_NS)
@@ -52,10 +53,8 @@ totem_timing_default(size_t node_count)
 uint64_t
 totem_cluster_hash(const char *name)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);
+	const uint64_t hash = hash_text(name);
 
-	for (; *name != '\0'; name++)
-		hash = (hash ^ (uint8_t) *name) * UINT64_C(0x100000001b3);
 	return hash ^ hash >> 32;
 }
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "exec/base/hash.h"
 #include "exec/engines/cfg/cfg_list.h"
 
 #define NODE_PREFIX	"nodelist.node:"
@@ -135,9 +136,5 @@ cfg_list_lacks_node(const char *list, uint32_t node_id)
 uint64_t
 cfg_list_hash(const char *list)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);
-
-	for (; *list != '\0'; list++)
-		hash = (hash ^ (uint8_t) *list) * UINT64_C(0x100000001b3);
-	return hash;
+	return hash_text(list);
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/base/hash.h"
 #include "exec/engines/cpg/cpg_state.h"
 
 int
@@ -101,10 +102,10 @@ cpg_state_free(struct cpg_state *state)
 static size_t
 name_bucket(const struct cpg_group_name *name)
 {
-	uint32_t hash = 2166136261u;	/* FNV-1a */
+	uint32_t hash = HASH32_START;
 
 	for (size_t i = 0; i < name->len; i++)
-		hash = (hash ^ (uint8_t) name->value[i]) * 16777619u;
+		hash = hash32_add(hash, name->value[i]);
 	return hash % CPG_GROUP_BUCKETS;
 }
 

@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <syslog.h>
 
+#include "exec/base/hash.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */
@@ -97,14 +98,9 @@ keys_get(const struct vq *vq, struct vq_keys *keys)
 static uint64_t
 text_hash(const struct vq *vq, const char *key)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);
 	char text[256];
 
-	if (!text_get(vq, key, text, sizeof text))
-		return 0;
-	for (const char *at = text; *at != '\0'; at++)
-		hash = (hash ^ (uint8_t) *at) * UINT64_C(0x100000001b3);
-	return hash;
+	return text_get(vq, key, text, sizeof text) ? hash_text(text) : 0;
 }
 
 /* The votes of a node by the file. */
