@@ -6,3 +6,4 @@ corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c 
 	exec/ring/shell_leave.c exec/ring/shell_lists.c exec/ring/shell_log.c \
 	exec/ring/shell_nodes.c exec/ring/shell_port.c exec/ring/shell_record.c \
 	exec/ring/shell_sealing.c
+corosync_SOURCES += exec/ring/shell_storage.c

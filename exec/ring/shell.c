@@ -48,42 +48,6 @@ flush(struct shell *shell)
 	net_flush(shell->net, on_refused, shell);
 }
 
-static void
-storage_say(struct shell *shell, int error)
-{
-	if (error != shell->storage_error && shell->config.storage != NULL)
-		shell->config.storage(shell->config.host, error);
-	shell->storage_error = error;
-}
-
-/* A disk that hangs returns no error.  Until it answers, this node cannot join a new ring. */
-static void
-storage_late(void *argument)
-{
-	struct shell *shell = argument;
-
-	shell->storage_timer = 0;
-	storage_say(shell, -EINPROGRESS);
-}
-
-static void
-storage_wait(struct shell *shell, uint64_t ring_seq)
-{
-	shell->storage_wanted = ring_seq;
-	if (shell->storage_timer == 0)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
-		    shell, storage_late, &shell->storage_timer);
-}
-
-static void
-storage_waited(struct shell *shell, uint64_t ring_seq)
-{
-	if (ring_seq < shell->storage_wanted || shell->storage_timer == 0)
-		return;
-	(void) qb_loop_timer_del(shell->config.loop, shell->storage_timer);
-	shell->storage_timer = 0;
-}
-
 /* Prepare the frame that another process sends to the members when this daemon dies. */
 static void
 words_leave(struct shell *shell)
@@ -159,7 +123,7 @@ carry_out(struct shell *shell, const struct totem_output *output)
 		break;
 	case TOTEM_RESERVE:
 		state_reserve(shell->config.state, output->ring_seq);
-		storage_wait(shell, output->ring_seq);
+		shell_storage_wait(shell, output->ring_seq);
 		break;
 	case TOTEM_DELIVER:
 		deliver(shell, output);
@@ -388,19 +352,10 @@ static int32_t
 on_state(int32_t fd, int32_t revents, void *argument)
 {
 	struct shell *shell = argument;
-	uint64_t ring_seq;
-	int error;
 
 	(void) fd;
 	(void) revents;
-	while (state_done(shell->config.state, &ring_seq, &error)) {
-		storage_waited(shell, ring_seq);
-		storage_say(shell, error);
-		/* A ring must be able to form even when the disk is full.  The log has the
-		 * error. */
-		totem_reserved(shell->totem, shell_now_ns(), ring_seq);
-		shell_drain(shell);
-	}
+	shell_storage_done(shell);
 	run(shell);
 	return 0;
 }

@@ -164,4 +164,8 @@ void shell_lists_paused(struct shell *shell);
 void shell_lists_turn(struct shell *shell);
 /* The datagram from shell->source was handled; `sender` as totem_datagram() gave it, or 0. */
 void shell_lists_look(struct shell *shell, enum totem_drop drop, uint32_t sender);
+
+/* shell_storage.c: a ring number is being stored; tell the core of those that are. */
+void shell_storage_wait(struct shell *shell, uint64_t ring_seq);
+void shell_storage_done(struct shell *shell);
 #endif
