@@ -100,7 +100,7 @@ void engines_report(struct engines *set);
 
 /* host.c */
 extern const struct cs_host_ops host_ops;
-int engines_node_info(const struct engines *set, size_t index, struct cs_node_info *ret_info);
+int engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_info);
 /* The IPC server of an engine; 0 or -errno. */
 int host_serve(struct cs_host *host);
 

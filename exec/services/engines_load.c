@@ -378,10 +378,36 @@ start_with_ring(struct engines *set)
 	return set->fatal;
 }
 
+static int
+server_at(const void *argument, size_t index, const struct ipc_server **ret_server)
+{
+	const struct engines *set = argument;
+
+	if (index >= set->count)
+		return -ENOENT;
+	*ret_server = set->host[index]->server;
+	return 0;
+}
+
+static struct stats_sources
+sources_of(const struct engines *set)
+{
+	const struct engines_config *config = &set->config;
+
+	return (struct stats_sources) { .config = config->config, .store = config->store,
+	    .totem = config->totem, .net = config->net, .local = &config->local,
+	    .latency = config->latency, .tokens = config->tokens, .node = engines_node_info,
+	    .server = server_at, .host = set };
+}
+
 int
 engines_ring_begin(struct engines *set, const struct engines_config *config)
 {
+	struct stats_sources sources;
+
 	set->config = *config;
+	sources = sources_of(set);
+	stats_sources_set(set->stats, &sources);
 	set->quorum.quorate = true;	/* until an engine decides about quorum */
 	return start_with_ring(set);
 }
@@ -407,6 +433,7 @@ int
 engines_new(const struct engines_config *config, struct engines **ret_engines)
 {
 	struct engines *set = calloc(1, sizeof *set);
+	struct stats_sources sources;
 	int r;
 
 	if (set == NULL)
@@ -414,7 +441,8 @@ engines_new(const struct engines_config *config, struct engines **ret_engines)
 	set->config = *config;
 	set->quorum = (struct cs_quorum) { .size = sizeof set->quorum,
 	    .quorate = !engines_have_no_ring(set) };
-	r = stats_new(set, &set->stats);
+	sources = sources_of(set);
+	r = stats_new(&sources, &set->stats);
 	if (r == 0)
 		r = engine_keys_provide(set);
 	if (r == 0)

@@ -250,8 +250,9 @@ address_fill(const struct config_node *node, struct cs_node_info *info)
 }
 
 int
-engines_node_info(const struct engines *set, size_t index, struct cs_node_info *ret_info)
+engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_info)
 {
+	const struct engines *set = engines;
 	const struct config *config = set->config.config;
 	const struct config_node *node = index < config->node_count ? &config->nodes[index] : NULL;
 	struct cs_node_info info = { .mtu = (uint32_t) config->netmtu, .link = CS_LINK_DOWN };
@@ -425,7 +426,7 @@ static int
 on_opened(void *argument, struct ipc_conn *conn)
 {
 	struct cs_host *host = argument;
-	int r = stats_client_add(host->set->stats, host, conn);
+	int r = stats_client_add(host->set->stats, host->engine.service_id, conn);
 
 	if (r < 0)
 		return r;

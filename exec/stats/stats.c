@@ -32,7 +32,7 @@ stats_of_ring(const struct stats *stats)
 {
 	static const struct totem_stats none;
 
-	return engines_have_no_ring(stats->set) ? &none : totem_stats(stats->set->config.totem);
+	return stats->from.totem == NULL ? &none : totem_stats(stats->from.totem);
 }
 
 static const struct net_stats *
@@ -40,7 +40,7 @@ stats_of_net(const struct stats *stats)
 {
 	static const struct net_stats none;
 
-	return engines_have_no_ring(stats->set) ? &none : net_stats(stats->set->config.net);
+	return stats->from.totem == NULL ? &none : net_stats(stats->from.net);
 }
 
 static uint64_t
@@ -99,7 +99,7 @@ rotation_ms(const void *of, size_t at)
 static uint64_t
 token_work_ms(const void *of, size_t at)
 {
-	const struct token_watch *tokens = ((const struct stats *) of)->set->config.tokens;
+	const struct token_watch *tokens = ((const struct stats *) of)->from.tokens;
 
 	(void) at;
 	return tokens == NULL ? 0 : tokens->work_ns / TOKEN_WATCH_COUNT / MS_NS;
@@ -109,7 +109,7 @@ token_work_ms(const void *of, size_t at)
 static uint64_t
 backlog_frames(const void *of, size_t at)
 {
-	const struct token_watch *tokens = ((const struct stats *) of)->set->config.tokens;
+	const struct token_watch *tokens = ((const struct stats *) of)->from.tokens;
 
 	(void) at;
 	return tokens == NULL ? 0 : (tokens->waiting_bytes / TOKEN_WATCH_COUNT
@@ -175,7 +175,7 @@ overflow_count(const void *of, size_t at)
 	const struct stats *stats = of;
 
 	(void) at;
-	return engines_have_no_ring(stats->set) ? 0 : net_overflows(stats->set->config.net);
+	return stats->from.totem == NULL ? 0 : net_overflows(stats->from.net);
 }
 
 static uint64_t
@@ -195,7 +195,7 @@ queue_room(const void *of, size_t at)
 	const struct stats *stats = of;
 
 	(void) at;
-	return engines_have_no_ring(stats->set) ? 0 : totem_app_room(stats->set->config.totem);
+	return stats->from.totem == NULL ? 0 : totem_app_room(stats->from.totem);
 }
 
 static uint64_t
@@ -391,8 +391,8 @@ clear(void *instance, const char *key, const struct cs_value *value)
 		stats->pause_count = 0;
 	if (all || strcmp(what, "knet") == 0) {
 		memset(stats->changes, 0, sizeof stats->changes);
-		if (!engines_have_no_ring(stats->set))
-			totem_round_trips_clear(stats->set->config.totem);
+		if (stats->from.totem != NULL)
+			totem_round_trips_clear(stats->from.totem);
 	}
 	if (all || strcmp(what, "ipc") == 0)
 		stats_clients_clear(stats);
@@ -411,21 +411,21 @@ stats_provide(struct stats *stats, const char *prefix, const struct stats_row *r
 	cs_assert(stats->range_count <= STATS_RANGES_MAX);
 	*range = (struct stats_range) { .owner = { .instance = range }, .stats = stats,
 	    .prefix = prefix, .rows = rows, .count = count };
-	return kv_provide(stats->set->config.store, &range->owner, prefix,
+	return kv_provide(stats->from.store, &range->owner, prefix,
 	    rows == clear_rows ? &clearing : &reading);
 }
 
 #define ROWS(rows)	rows, sizeof rows / sizeof rows[0]
 
 int
-stats_new(struct engines *set, struct stats **ret_stats)
+stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 {
 	struct stats *stats = calloc(1, sizeof *stats);
 	int r;
 
 	if (stats == NULL)
 		return -ENOMEM;
-	stats->set = set;
+	stats->from = *sources;
 	r = stats_provide(stats, "stats.srp.", ROWS(ring_rows));
 	if (r == 0)
 		r = stats_provide(stats, "runtime.totem.pg.mrp.srp.", ROWS(ring_rows));
@@ -451,15 +451,21 @@ stats_new(struct engines *set, struct stats **ret_stats)
 	return r;
 }
 
+void
+stats_sources_set(struct stats *stats, const struct stats_sources *sources)
+{
+	stats->from = *sources;
+}
+
 struct stats *
 stats_free(struct stats *stats)
 {
 	if (stats == NULL)
 		return NULL;
 	for (size_t i = 0; i < stats->range_count; i++)
-		kv_disown(stats->set->config.store, &stats->ranges[i].owner);
+		kv_disown(stats->from.store, &stats->ranges[i].owner);
 	stats_clients_free(stats);
-	kv_disown(stats->set->config.store, &stats->link_owner);
+	kv_disown(stats->from.store, &stats->link_owner);
 	free(stats);
 	return NULL;
 }

@@ -19,18 +19,37 @@
 
 #include <corosync/engine/engine.h>
 
-struct cs_host;
-struct engines;
+#include "exec/net/net.h"
+#include "exec/totem/totem.h"
+
 struct ipc_conn;
+struct ipc_server;
 struct stats;
 
-/* 0 or -errno.  The engines' configuration must be complete. */
-int stats_new(struct engines *engines, struct stats **ret_stats);
+/* What the statistics read.  All of it stays the caller's. */
+struct stats_sources {
+	const struct config *config;
+	struct kv *store;
+	struct totem *totem;		/* NULL, like `net`, while the daemon waits for its address */
+	struct net *net;
+	const struct net_address *local;
+	const struct latency *latency;	/* NULL: not measured */
+	const struct token_watch *tokens;	/* NULL: not measured */
+	/* Both give -ENOENT behind the last one.  An engine without a server gives NULL. */
+	int (*node)(const void *host, size_t index, struct cs_node_info *ret_info);
+	int (*server)(const void *host, size_t index, const struct ipc_server **ret_server);
+	const void *host;
+};
+
+/* 0 or -errno. */
+int stats_new(const struct stats_sources *sources, struct stats **ret_stats);
+/* The daemon knows its address, so the sources are complete now. */
+void stats_sources_set(struct stats *stats, const struct stats_sources *sources);
 /* Accepts NULL; returns NULL. */
 struct stats *stats_free(struct stats *stats);
 
 /* A program connected to an engine.  Returns 0 or -ENOMEM. */
-int stats_client_add(struct stats *stats, struct cs_host *host, struct ipc_conn *conn);
+int stats_client_add(struct stats *stats, uint16_t service_id, struct ipc_conn *conn);
 void stats_client_remove(struct stats *stats, struct ipc_conn *conn);
 /* Updates the keys of the members after a regular configuration. */
 void stats_members(struct stats *stats, const struct cs_configuration *configuration);

@@ -22,7 +22,7 @@ enum generation { STATS_3, STATS_1 };
 struct client {
 	struct map_entry entry[2];
 	char prefix[2][96];		/* the prefix of both names of `entry`, with the last dot */
-	struct cs_host *host;
+	uint16_t service_id;
 	struct ipc_conn *conn;
 	char name[NAME_BYTES];
 };
@@ -84,7 +84,7 @@ static uint64_t
 service_id(const void *of, size_t at)
 {
 	(void) at;
-	return ((const struct client *) of)->host->engine.service_id;
+	return ((const struct client *) of)->service_id;
 }
 
 static uint64_t
@@ -99,10 +99,10 @@ static uint64_t
 total(const void *of, size_t at)
 {
 	const struct stats *stats = of;
+	const struct ipc_server *server;
 	uint64_t sum = 0;
 
-	for (size_t i = 0; i < stats->set->count; i++) {
-		const struct ipc_server *server = stats->set->host[i]->server;
+	for (size_t i = 0; stats->from.server(stats->from.host, i, &server) == 0; i++) {
 		uint64_t value;
 
 		if (server == NULL)
@@ -307,7 +307,7 @@ stats_clients_provide(struct stats *stats)
 
 	for (enum generation i = STATS_3; r == 0 && i <= STATS_1; i++) {
 		stats->client_owner[i].instance = stats;
-		r = kv_provide(stats->set->config.store, &stats->client_owner[i],
+		r = kv_provide(stats->from.store, &stats->client_owner[i],
 		    common_prefix[i], &provider[i]);
 	}
 	return r;
@@ -331,7 +331,7 @@ client_tell(struct stats *stats, const struct client *client, bool gone)
 			const struct cs_value value = client_value(stats, client, row);
 
 			memcpy(key + len, row->name, strlen(row->name) + 1);
-			kv_appeared(stats->set->config.store, key, &value, gone);
+			kv_appeared(stats->from.store, key, &value, gone);
 		}
 	}
 }
@@ -361,7 +361,7 @@ prefixes_make(struct client *client, uint64_t number)
 	char *at = client->prefix[STATS_1] + strlen(common_prefix[STATS_1]);
 
 	(void) snprintf(client->prefix[STATS_3], sizeof client->prefix[0], "%sservice%u.%ld.0x%"
-	    PRIx64 ".", common_prefix[STATS_3], client->host->engine.service_id, pid, number);
+	    PRIx64 ".", common_prefix[STATS_3], client->service_id, pid, number);
 	(void) snprintf(client->prefix[STATS_1], sizeof client->prefix[0], "%s%s:%ld:%" PRIu64 ".",
 	    common_prefix[STATS_1], client->name, pid, number);
 	for (size_t i = 0; client->name[i] != '\0'; i++) {
@@ -372,14 +372,14 @@ prefixes_make(struct client *client, uint64_t number)
 }
 
 int
-stats_client_add(struct stats *stats, struct cs_host *host, struct ipc_conn *conn)
+stats_client_add(struct stats *stats, uint16_t service_id, struct ipc_conn *conn)
 {
 	struct client *client = calloc(1, sizeof *client);
 	int r;
 
 	if (client == NULL)
 		return -ENOMEM;
-	client->host = host;
+	client->service_id = service_id;
 	client->conn = conn;
 	name_read(ipc_conn_pid(conn), client->name);
 	prefixes_make(client, ++stats->client_last);
@@ -431,6 +431,6 @@ stats_clients_free(struct stats *stats)
 {
 	for (enum generation i = STATS_3; i <= STATS_1; i++) {
 		cs_assert(stats->clients[i].count == 0);
-		kv_disown(stats->set->config.store, &stats->client_owner[i]);
+		kv_disown(stats->from.store, &stats->client_owner[i]);
 	}
 }

@@ -5,9 +5,10 @@
  */
 #ifndef CORE_STATS_INTERNAL_H
 #define CORE_STATS_INTERNAL_H
-#include "exec/services/engines_internal.h"
+#include "exec/ipc/ipc.h"
 #include "exec/stats/latency.h"
 #include "exec/stats/stats.h"
+#include "exec/store/store.h"
 #include "exec/store/store_map.h"
 
 #define STATS_PAUSES_MAX	10u
@@ -42,7 +43,7 @@ struct stats_changes {			/* of the ring */
 };
 
 struct stats {
-	struct engines *set;
+	struct stats_sources from;
 	struct stats_range ranges[STATS_RANGES_MAX];
 	size_t range_count;
 	struct totem_stats totem_base;	/* the counters when they were last cleared */

@@ -14,9 +14,9 @@ counter(const void *of, size_t at)
 	const struct stats *stats = of;
 	uint64_t value, base;
 
-	if (stats->set->config.latency == NULL)
+	if (stats->from.latency == NULL)
 		return 0;
-	memcpy(&value, (const uint8_t *) stats->set->config.latency + at, sizeof value);
+	memcpy(&value, (const uint8_t *) stats->from.latency + at, sizeof value);
 	memcpy(&base, (const uint8_t *) &stats->latency_base + at, sizeof base);
 	return value - base;
 }
@@ -71,6 +71,6 @@ stats_latency_provide(struct stats *stats)
 void
 stats_latency_clear(struct stats *stats)
 {
-	if (stats->set->config.latency != NULL)
-		stats->latency_base = *stats->set->config.latency;
+	if (stats->from.latency != NULL)
+		stats->latency_base = *stats->from.latency;
 }

@@ -103,8 +103,8 @@ link_value(struct stats *stats, const struct stats_row *row, const struct cs_nod
 {
 	struct link link = { .info = *info };
 
-	if (!engines_have_no_ring(stats->set))
-		link.latency = totem_round_trips(stats->set->config.totem, info->node_id);
+	if (stats->from.totem != NULL)
+		link.latency = totem_round_trips(stats->from.totem, info->node_id);
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
 		if (stats->changes[i].node_id == info->node_id)
 			link.changes = stats->changes[i];
@@ -139,12 +139,12 @@ key_make(char key[CS_STORE_KEY_MAX + 1], uint32_t node_id, const char *name)
 
 /* Finds the first node that has a key after `after`.  Returns false when there is none. */
 static bool
-node_next(const struct engines *set, const char *after, struct cs_node_info *ret_info)
+node_next(const struct stats *stats, const char *after, struct cs_node_info *ret_info)
 {
 	char last[CS_STORE_KEY_MAX + 1], best[CS_STORE_KEY_MAX + 1] = "";
 	struct cs_node_info info;
 
-	for (size_t i = 0; engines_node_info(set, i, &info) == 0; i++) {
+	for (size_t i = 0; stats->from.node(stats->from.host, i, &info) == 0; i++) {
 		key_make(last, info.node_id, rows[ROWS - 1].name);
 		if (strcmp(last, after) <= 0 || (best[0] != '\0' && strcmp(last, best) > 0))
 			continue;
@@ -155,11 +155,11 @@ node_next(const struct engines *set, const char *after, struct cs_node_info *ret
 }
 
 static bool
-node_find(const struct engines *set, const char *node, struct cs_node_info *ret_info)
+node_find(const struct stats *stats, const char *node, struct cs_node_info *ret_info)
 {
 	uint32_t node_id = (uint32_t) strtoul(node, NULL, 10);
 
-	for (size_t i = 0; engines_node_info(set, i, ret_info) == 0; i++) {
+	for (size_t i = 0; stats->from.node(stats->from.host, i, ret_info) == 0; i++) {
 		if (ret_info->node_id == node_id)
 			return true;
 	}
@@ -176,7 +176,7 @@ link_get(void *instance, const char *key, struct cs_value *ret_value)
 	char node[16];
 
 	if (!key_split(key, node, &name) || (row = stats_row_find(rows, ROWS, name)) == NULL
-	    || !node_find(stats->set, node, &info))
+	    || !node_find(stats, node, &info))
 		return -ENOENT;
 	*ret_value = link_value(stats, row, &info);
 	return 0;
@@ -191,10 +191,10 @@ link_next(void *instance, const char *after, const char **ret_key, struct cs_val
 	char node[16];
 	const char *name;
 
-	if (key_split(after, node, &name) && node_find(stats->set, node, &info))
+	if (key_split(after, node, &name) && node_find(stats, node, &info))
 		row = stats_row_after(rows, ROWS, name);
 	if (row == NULL) {
-		if (!node_next(stats->set, after, &info))
+		if (!node_next(stats, after, &info))
 			return -ENOENT;
 		row = &rows[0];
 		key_make(stats->key, info.node_id, row->name);
@@ -214,5 +214,5 @@ stats_links_provide(struct stats *stats)
 	    .next = link_next };
 
 	stats->link_owner.instance = stats;
-	return kv_provide(stats->set->config.store, &stats->link_owner, "stats.knet.", &provider);
+	return kv_provide(stats->from.store, &stats->link_owner, "stats.knet.", &provider);
 }

@@ -46,13 +46,13 @@ join_count(struct kv *store, uint32_t node_id)
 
 /* Other generations also end this text with a blank. */
 static void
-ip_text(const struct engines *set, uint32_t node_id, char *text, size_t size)
+ip_text(const struct stats *stats, uint32_t node_id, char *text, size_t size)
 {
-	struct net_address address = set->config.local;
+	struct net_address address = *stats->from.local;
 	char ip[INET6_ADDRSTRLEN];
 
-	if (node_id != (uint32_t) set->config.config->node_id
-	    && !net_peer_address(set->config.net, node_id, &address))
+	if (node_id != (uint32_t) stats->from.config->node_id
+	    && !net_peer_address(stats->from.net, node_id, &address))
 		(void) snprintf(text, size, "r(0) ip() ");
 	else
 		(void) snprintf(text, size, "r(0) ip(%s) ",
@@ -60,24 +60,24 @@ ip_text(const struct engines *set, uint32_t node_id, char *text, size_t size)
 }
 
 static void
-ip_set(const struct engines *set, uint32_t node_id)
+ip_set(const struct stats *stats, uint32_t node_id)
 {
 	char ip[INET6_ADDRSTRLEN + 16];
 
-	ip_text(set, node_id, ip, sizeof ip);
-	member_set(set->config.store, node_id, "ip", CS_VALUE_STRING, ip, strlen(ip) + 1);
+	ip_text(stats, node_id, ip, sizeof ip);
+	member_set(stats->from.store, node_id, "ip", CS_VALUE_STRING, ip, strlen(ip) + 1);
 }
 
 static void
-member_joined(const struct engines *set, uint32_t node_id)
+member_joined(const struct stats *stats, uint32_t node_id)
 {
-	struct kv *store = set->config.store;
+	struct kv *store = stats->from.store;
 	uint32_t count = join_count(store, node_id) + 1;
 
-	if (node_id == (uint32_t) set->config.config->node_id)
+	if (node_id == (uint32_t) stats->from.config->node_id)
 		member_set(store, node_id, "config_version", CS_VALUE_UINT64,
-		    &set->config.config->config_version, sizeof(uint64_t));
-	ip_set(set, node_id);
+		    &stats->from.config->config_version, sizeof(uint64_t));
+	ip_set(stats, node_id);
 	member_set(store, node_id, "join_count", CS_VALUE_UINT32, &count, sizeof count);
 	member_set(store, node_id, "status", CS_VALUE_STRING, "joined", sizeof "joined");
 }
@@ -96,9 +96,9 @@ has_member(const struct cs_member *members, size_t count, uint32_t node_id)
 static void
 members_forget(struct stats *stats)
 {
-	const struct config *config = stats->set->config.config;
+	const struct config *config = stats->from.config;
 	size_t count = config->node_count == 0 ? 0 : sizeof prefixes / sizeof prefixes[0];
-	struct kv *store = stats->set->config.store;
+	struct kv *store = stats->from.store;
 
 	for (size_t i = 0; i < count; i++) {
 		char key[CS_STORE_KEY_MAX + 1] = "";
@@ -120,15 +120,13 @@ members_forget(struct stats *stats)
 void
 stats_members(struct stats *stats, const struct cs_configuration *configuration)
 {
-	const struct engines *set = stats->set;
-
-	stats->gather_base = totem_stats(set->config.totem)->entered[TOTEM_GATHER];
+	stats->gather_base = totem_stats(stats->from.totem)->entered[TOTEM_GATHER];
 	for (size_t i = 0; i < stats->member_count; i++) {
 		uint32_t node_id = stats->members[i].node_id;
 
 		if (has_member(configuration->members, configuration->member_count, node_id))
 			continue;
-		member_set(set->config.store, node_id, "status", CS_VALUE_STRING, "left",
+		member_set(stats->from.store, node_id, "status", CS_VALUE_STRING, "left",
 		    sizeof "left");
 		stats_link_changed(stats, node_id, /* up= */ false);
 	}
@@ -137,7 +135,7 @@ stats_members(struct stats *stats, const struct cs_configuration *configuration)
 
 		if (has_member(stats->members, stats->member_count, node_id))
 			continue;
-		member_joined(set, node_id);
+		member_joined(stats, node_id);
 		stats_link_changed(stats, node_id, /* up= */ true);
 	}
 	memcpy(stats->members, configuration->members,
@@ -150,6 +148,6 @@ void
 stats_members_listed(struct stats *stats)
 {
 	for (size_t i = 0; i < stats->member_count; i++)
-		ip_set(stats->set, stats->members[i].node_id);
+		ip_set(stats, stats->members[i].node_id);
 	members_forget(stats);
 }
