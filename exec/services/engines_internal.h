@@ -100,8 +100,14 @@ void engines_report(struct engines *set);
 
 /* host.c */
 extern const struct cs_host_ops host_ops;
+
+/* host_nodes.c */
+uint32_t host_node_id(const struct cs_host *host);
+int host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info);
+int host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count);
 int engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_info);
-/* The IPC server of an engine; 0 or -errno. */
+
+/* host_clients.c: the IPC server of an engine; 0 or -errno. */
 int host_serve(struct cs_host *host);
 
 /* host_config.c */
