@@ -30,7 +30,7 @@ struct stats;
 struct stats_sources {
 	const struct config *config;
 	struct kv *store;
-	struct totem *totem;		/* NULL, like `net`, while the daemon waits for its address */
+	struct totem *totem;	/* NULL, like `net`, while the daemon waits for its address */
 	struct net *net;
 	const struct net_address *local;
 	const struct latency *latency;	/* NULL: not measured */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * libcorosync_client: the part of lib/client/client.h that programs with an engine of their own may use.
+ * libcorosync_client: the part of lib/client/client.h that programs with an engine of their own may
+ * use.
  */
 #include "config.h"
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The disk on which an engine keeps a few bytes: exec/services/host_keep.c without its thread.  Writes
- * take up to 30 ms, or in one seed of three up to 2 s.  One engine keeps something, so a node has
- * one file.
+ * The disk on which an engine keeps a few bytes: exec/services/host_keep.c without its thread.
+ * Writes take up to 30 ms, or in one seed of three up to 2 s.  One engine keeps something, so a
+ * node has one file.
  */
 #include <errno.h>
 #include <string.h>

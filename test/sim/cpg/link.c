@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Implements lib/client/client.h for simulated processes.  Each process is a coroutine.  Where the library
- * would sleep in the kernel, the process returns to the loop of virtual time, which resumes it
- * later.  So a process is written like any program that uses the library.
+ * Implements lib/client/client.h for simulated processes.  Each process is a coroutine.  Where the
+ * library would sleep in the kernel, the process returns to the loop of virtual time, which resumes
+ * it later.  So a process is written like any program that uses the library.
  *
  * A process that dies is resumed like any other, but each call of the library then reports that the
  * daemon is gone.  So its program ends by itself and frees its memory.
