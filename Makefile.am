@@ -20,7 +20,7 @@ check_LTLIBRARIES =
 TESTS =
 engine_LTLIBRARIES =
 dist_man_MANS =
-EXTRA_DIST = LICENSE NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md README.md autogen.sh quickstart
+EXTRA_DIST = LICENSE NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md README.md autogen.sh quickstart .ci/run
 CLEANFILES =
 DISTCLEANFILES = directories
 BUILT_SOURCES =
@@ -47,7 +47,10 @@ include exec/vqsim/local.mk
 include lib/local.mk
 include include/local.mk
 include tools/local.mk
+include test/support/local.mk
 include test/unit/local.mk
+include test/daemon/local.mk
+include test/fuzz/local.mk
 include test/sim/local.mk
 include test/model/local.mk
 include test/mutants/local.mk
@@ -62,4 +65,5 @@ include init/local.mk
 include packaging/local.mk
 include man/local.mk
 include python/local.mk
+include scripts/local.mk
 include test/checks.mk

@@ -6,5 +6,3 @@ EXTRA_DIST += python/README.md python/build_wheel.py python/pyproject.toml \
 	python/corosync/group.py python/corosync/py.typed python/corosync/quorum.py \
 	python/tests/__init__.py python/tests/test_aio.py python/tests/test_database.py \
 	python/tests/test_group.py
-TESTS += test/unit/test_python.sh
-EXTRA_DIST += test/unit/test_python.sh

@@ -14,7 +14,7 @@
 
 #include <corosync/cfg.h>
 #include "lib/client/client.h"
-#include "test/unit/cfg_daemon.h"
+#include "test/support/cfg_daemon.h"
 #include "tools/common/trouble.h"
 
 static corosync_cfg_handle_t handle;

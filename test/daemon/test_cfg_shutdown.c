@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include <corosync/cfg.h>
-#include "test/unit/cfg_daemon.h"
+#include "test/support/cfg_daemon.h"
 
 #define REQUEST		COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST
 #define REGARDLESS	COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS

@@ -15,7 +15,7 @@
 
 #include <corosync/cmap.h>
 #include <corosync/confdb.h>
-#include "test/unit/cmap_daemon.h"
+#include "test/support/cmap_daemon.h"
 
 #define ROOT	OBJECT_PARENT_HANDLE
 

@@ -110,7 +110,7 @@ chmod +x "$dir/stubs/"*
 restarts()		# SERVICE_RESULT EXIT_STATUS
 {
 	rm -f "$dir/started"
-	after=$("$top/test/unit/unit_command.sh" "$unit")
+	after=$("$top/test/support/unit_command.sh" "$unit")
 	SERVICE_RESULT=$1 EXIT_STATUS=$2 PATH=$dir/stubs:$PATH sh -c "$after" &&
 		grep -q ' start ' "$dir/started" 2>/dev/null
 }

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include <corosync/client.h>
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_toy.h"
 
 static pid_t server;
 static corosync_client_handle_t handle;

@@ -20,8 +20,8 @@
 #include <corosync/ipc/link.h>
 #include "exec/base/prng.h"
 #include "lib/client/client.h"
-#include "test/unit/ipc_ask.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_ask.h"
+#include "test/support/ipc_toy.h"
 
 #define MS_NS		UINT64_C(1000000)
 #define BIG_BYTES	(1048576u + 1024u)

@@ -24,9 +24,9 @@
 #include <corosync/ipc/link.h>
 #include "exec/base/prng.h"
 #include "lib/client/private.h"
-#include "test/unit/ipc_ask.h"
-#include "test/unit/ipc_raw.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_ask.h"
+#include "test/support/ipc_raw.h"
+#include "test/support/ipc_toy.h"
 
 #define MS_NS		UINT64_C(1000000)
 #define HELLO_SMALL	{ .magic = IPC_MAGIC, .version = IPC_VERSION, \

@@ -13,8 +13,8 @@
 #include <sys/stat.h>
 
 #include "lib/client/client_private.h"
-#include "test/unit/ipc_ask.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_ask.h"
+#include "test/support/ipc_toy.h"
 
 /* What this process may not do with memory of its own.  A server inherits the value. */
 static enum denial { DENY_NOTHING, DENY_MAP, DENY_CREATE } denial;

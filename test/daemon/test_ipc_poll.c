@@ -17,8 +17,8 @@
 #include <unistd.h>
 
 #include "lib/client/private.h"
-#include "test/unit/ipc_raw.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_raw.h"
+#include "test/support/ipc_toy.h"
 
 #define MS_NS		UINT64_C(1000000)
 

@@ -15,9 +15,9 @@
 #include <corosync/ipc/link.h>
 #include "exec/ipc/internal.h"
 #include "lib/client/private.h"
-#include "test/unit/ipc_ask.h"
-#include "test/unit/ipc_raw.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_ask.h"
+#include "test/support/ipc_raw.h"
+#include "test/support/ipc_toy.h"
 
 #define MS_NS		UINT64_C(1000000)
 

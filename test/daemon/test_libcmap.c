@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include <corosync/cmap.h>
-#include "test/unit/cmap_daemon.h"
+#include "test/support/cmap_daemon.h"
 
 #define CLIENT_BYTES_MAX	(1024u * 1024u)
 

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "test/unit/test_libcpg.h"
+#include "test/daemon/test_libcpg.h"
 
 pid_t daemon_pid;
 static char work[64];

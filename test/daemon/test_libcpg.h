@@ -3,8 +3,8 @@
  *
  * Functions that the tests of libcpg share.  The tests use a real daemon with one node.
  */
-#ifndef TEST_UNIT_TEST_LIBCPG_H
-#define TEST_UNIT_TEST_LIBCPG_H
+#ifndef TEST_DAEMON_TEST_LIBCPG_H
+#define TEST_DAEMON_TEST_LIBCPG_H
 #include <check.h>
 #include <stdbool.h>
 #include <stddef.h>

@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "test/unit/test_libcpg.h"
+#include "test/daemon/test_libcpg.h"
 
 #define MIB	((size_t) 1024 * 1024)
 

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "test/unit/test_libcpg.h"
+#include "test/daemon/test_libcpg.h"
 
 #define TURNS	300u
 

@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "test/unit/test_libcpg.h"
+#include "test/daemon/test_libcpg.h"
 
 #define CROWD		5u
 #define FEW		3u

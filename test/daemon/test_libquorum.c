@@ -14,7 +14,7 @@
 
 #include <corosync/quorum.h>
 
-#include "test/unit/quorum_daemon.h"
+#include "test/support/quorum_daemon.h"
 
 static char seen[4096];		/* what callbacks were called with, as text */
 static size_t seen_len;

@@ -10,7 +10,7 @@ for program in prometheus promtool python3; do
 		exit 77
 	}
 done
-. "$(dirname "$0")/top_daemon.sh"
+. "$(dirname "$0")/../support/daemon.sh"
 monitoring=$(cd "$(dirname "$0")/../../conf/monitoring" && pwd) || exit 99
 web=$((20000 + ($$ + 6000) % 20000))
 port=$((20000 + ($$ + 7000) % 20000))

@@ -4,7 +4,7 @@
 #
 # corosync-top with a daemon of one node: text, JSON, metrics and the terminal, names with any
 # bytes, and wrong options.  Run in the build tree.
-. "$(dirname "$0")/top_daemon.sh"
+. "$(dirname "$0")/../support/daemon.sh"
 LC_ALL=C.UTF-8
 export LC_ALL
 

@@ -36,7 +36,7 @@ sources() {
 	totem) echo "$top/test/fuzz/fuzz_cluster.c $top/test/fuzz/fuzz_forge.c" \
 		"$top"/exec/totem/*.c "$base $top/test/fuzz/blocks.c" ;;
 	config) echo "$top"/exec/config/*.c "$top"/exec/totem/*.c "$base" ;;
-	cpg) echo "$top/test/unit/cpg_world.c" "$top"/exec/engines/cpg/*.c "$base" ;;
+	cpg) echo "$top/test/support/cpg_world.c" "$top"/exec/engines/cpg/*.c "$base" ;;
 	ipc) echo "$top"/exec/ipc/[!c]*.c "$top"/exec/engines/cfg/*.c "$top/exec/ipc/conn.c $base" \
 		"$top/test/fuzz/blocks.c" ;;
 	data_ring) echo "$base" ;;

@@ -7,7 +7,7 @@
  */
 #include "exec/engines/cpg/cpg_message.h"
 #include "test/fuzz/input.h"
-#include "test/unit/cpg_world.h"
+#include "test/support/cpg_world.h"
 
 #define NODES		3u
 #define OPERATIONS_MAX	64u

@@ -11,7 +11,7 @@ mutants_environment = MUTANT_SOURCES='$(top_srcdir)' \
 	MUTANT_VC_LIBS='-Wl,--wrap=ipc_event $(QB_LIBS) -ldl -lpthread'
 
 check-mutants: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT) test/sim/scenario$(EXEEXT) \
-		test/unit/test_votequorum_rules$(EXEEXT) test/unit/test_libcpg$(EXEEXT) libcpg.la $(sbin_PROGRAMS)
+		test/unit/test_votequorum_rules$(EXEEXT) test/daemon/test_libcpg$(EXEEXT) libcpg.la $(sbin_PROGRAMS)
 	$(mutants_environment) $(top_srcdir)/test/mutants/run $(MUTANTS)
 
 check-mutants-sample: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)

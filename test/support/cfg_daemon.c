@@ -17,7 +17,7 @@
 #include <corosync/ipc/link.h>
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
-#include "test/unit/cfg_daemon.h"
+#include "test/support/cfg_daemon.h"
 
 #define NODES	CFG_DAEMON_NODES
 #define LOCAL	CFG_DAEMON_LOCAL

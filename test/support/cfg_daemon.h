@@ -5,8 +5,8 @@
  * mock has the nodes 1 to 100.  Node 9 is missing, the daemon hears node 10 but it is in no ring
  * with it, and all other nodes are members.  Nodes with even numbers have IPv6 addresses.
  */
-#ifndef TEST_UNIT_CFG_DAEMON_H
-#define TEST_UNIT_CFG_DAEMON_H
+#ifndef TEST_SUPPORT_CFG_DAEMON_H
+#define TEST_SUPPORT_CFG_DAEMON_H
 #include <stdbool.h>
 #include <sys/types.h>
 

@@ -17,7 +17,7 @@
 #include <corosync/ipc/link.h>
 #include "exec/store/store.h"
 #include "exec/ipc/ipc.h"
-#include "test/unit/cmap_daemon.h"
+#include "test/support/cmap_daemon.h"
 
 extern const struct cs_engine cs_engine_descriptor;
 

@@ -11,8 +11,8 @@
  *	stats.test.calls (u64)	how often this key was read
  *	stats.test.fixed (str)	"fixed"
  */
-#ifndef TEST_UNIT_CMAP_DAEMON_H
-#define TEST_UNIT_CMAP_DAEMON_H
+#ifndef TEST_SUPPORT_CMAP_DAEMON_H
+#define TEST_SUPPORT_CMAP_DAEMON_H
 #include <stddef.h>
 
 #define LARGE_BYTES	40000u

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "exec/engines/cpg/cpg_engine.h"
-#include "test/unit/cpg_world.h"
+#include "test/support/cpg_world.h"
 
 static const struct cs_engine *const cpg = &cs_engine_descriptor;
 

@@ -11,8 +11,8 @@
  *   world_rings()     sets the new rings; crashed nodes are in none
  *   world_settle()    sends and delivers until nothing is left
  */
-#ifndef TEST_UNIT_CPG_WORLD_H
-#define TEST_UNIT_CPG_WORLD_H
+#ifndef TEST_SUPPORT_CPG_WORLD_H
+#define TEST_SUPPORT_CPG_WORLD_H
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "lib/client/client_private.h"
-#include "test/unit/ipc_ask.h"
+#include "test/support/ipc_ask.h"
 
 #define MS_NS		UINT64_C(1000000)
 

@@ -4,12 +4,12 @@
  * A client of the test server in ipc_toy.c that uses the library.  Each of these calls must
  * succeed.
  */
-#ifndef TEST_UNIT_IPC_ASK_H
-#define TEST_UNIT_IPC_ASK_H
+#ifndef TEST_SUPPORT_IPC_ASK_H
+#define TEST_SUPPORT_IPC_ASK_H
 #include <stdint.h>
 
 #include "lib/client/private.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_toy.h"
 
 struct client *ask_open(void);
 /* Makes a call whose reply has no content. */

@@ -10,7 +10,7 @@
 
 #include <corosync/ipc/memory.h>
 #include "lib/client/private.h"
-#include "test/unit/ipc_raw.h"
+#include "test/support/ipc_raw.h"
 
 int
 raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd)

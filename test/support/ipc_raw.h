@@ -4,8 +4,8 @@
  * A client of the test server in ipc_toy.c that does not use the library.  So it can break the
  * rules of the protocol, and examine each word in the shared memory.
  */
-#ifndef TEST_UNIT_IPC_RAW_H
-#define TEST_UNIT_IPC_RAW_H
+#ifndef TEST_SUPPORT_IPC_RAW_H
+#define TEST_SUPPORT_IPC_RAW_H
 #include <corosync/ipc/link.h>
 
 struct raw {

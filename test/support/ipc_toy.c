@@ -18,7 +18,7 @@
 #include <corosync/ipc/link.h>
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
-#include "test/unit/ipc_toy.h"
+#include "test/support/ipc_toy.h"
 
 uint64_t toy_grace_ns = TOY_GRACE_NS;
 

@@ -4,8 +4,8 @@
  * A server process with a small engine, for tests of exec/ipc/ and of the common part of the
  * libraries.
  */
-#ifndef TEST_UNIT_IPC_TOY_H
-#define TEST_UNIT_IPC_TOY_H
+#ifndef TEST_SUPPORT_IPC_TOY_H
+#define TEST_SUPPORT_IPC_TOY_H
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -15,7 +15,7 @@
 #include <corosync/ipc/link.h>
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
-#include "test/unit/quorum_daemon.h"
+#include "test/support/quorum_daemon.h"
 
 extern const struct cs_engine cs_engine_descriptor;
 

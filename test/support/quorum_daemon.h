@@ -4,8 +4,8 @@
  * The quorum engine behind a real server in a process of its own.  The test plays the ring and the
  * quorum provider.
  */
-#ifndef TEST_UNIT_QUORUM_DAEMON_H
-#define TEST_UNIT_QUORUM_DAEMON_H
+#ifndef TEST_SUPPORT_QUORUM_DAEMON_H
+#define TEST_SUPPORT_QUORUM_DAEMON_H
 #include <stdbool.h>
 #include <stdint.h>
 

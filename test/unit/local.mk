@@ -1,38 +1,140 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# The unit tests.  Each part of the source has a file of its own.
+# Tests that start no daemon.  Without _SOURCES, NAME is made of NAME.c.  A test that contains a
+# source of a library has _CFLAGS, because automake then compiles that source separately.
+unit_scripts = test/unit/test_cfg_abi.sh test/unit/test_cmap_abi.sh test/unit/test_conf.sh \
+	test/unit/test_cpg_abi.sh test/unit/test_fplay.sh test/unit/test_headers.sh \
+	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
+	test/unit/test_quickstart.sh test/unit/test_quorum_abi.sh test/unit/test_sam_abi.sh \
+	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
+	test/unit/test_timeline.sh test/unit/test_unit_file.sh
+TESTS += $(unit_scripts)
+EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
+	test/unit/timeline_browser.js
+
+unit_programs = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
+	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \
+	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
+	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
+	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
+	test/unit/test_nodes test/unit/test_process test/unit/test_reload test/unit/test_ring \
+	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
+	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
+	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
+	test/unit/test_votequorum_engine test/unit/test_votequorum_rules
+if HAVE_VERBS
+unit_programs += test/unit/test_verbs
+endif
+if HAVE_NSS
+unit_programs += test/unit/test_crypto
+endif
 if HAVE_CHECK
-check_PROGRAMS += test/unit/test_base
-TESTS += test/unit/test_base
-test_unit_test_base_SOURCES = test/unit/test_base.c
-test_unit_test_base_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
-test_unit_test_base_LDADD = libbase.la $(CHECK_LIBS)
+check_PROGRAMS += $(unit_programs)
+TESTS += $(unit_programs)
+if HAVE_NSS
+TESTS += test/unit/test_crypto_fips.sh
+endif
 endif
 
-# These tests check the rules of the source tree, and that the checking tool finds errors.
-TESTS += scripts/tidy scripts/lint test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
-EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
+# The ring and its network.
+test_unit_test_base_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_crypto_LDADD = libseal.la libbase.la $(CHECK_LIBS)
+test_unit_test_net_SOURCES = test/unit/test_net.c test/unit/test_net.h test/unit/test_net_cable.c \
+	test/unit/test_net_evidence.c test/unit/test_net_fabric.c test/unit/test_net_fabric.h \
+	test/unit/test_net_iba.c test/unit/test_net_trains.c test/unit/test_net_udp.c \
+	test/unit/test_net_udpu.c
+test_unit_test_net_LDADD = libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_totem_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
+test_unit_test_verbs_SOURCES = test/unit/test_verbs.c exec/net/verbs/route.c exec/net/verbs/send.c
+test_unit_test_verbs_CFLAGS = $(AM_CFLAGS) $(VERBS_CFLAGS)
+test_unit_test_verbs_LDADD = libbase.la $(VERBS_LIBS) $(CHECK_LIBS)
 
-.PHONY: tidy
-tidy:
-	$(srcdir)/scripts/tidy $(srcdir)
+# The other parts of the daemon.
+core_test_libs = libcore.la libtotem.la libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_config_LDADD = $(core_test_libs)
+test_unit_test_config_keys_LDADD = $(core_test_libs)
+test_unit_test_config_parse_LDADD = $(core_test_libs)
+test_unit_test_config_styles_LDADD = $(core_test_libs)
+test_unit_test_config_values_LDADD = $(core_test_libs)
+test_unit_test_core_LDADD = $(core_test_libs)
+test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/daemon/key_file.c
+test_unit_test_key_file_CFLAGS = $(AM_CFLAGS)
+test_unit_test_key_file_LDADD = $(CHECK_LIBS)
+test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c
+test_unit_test_last_words_CFLAGS = $(AM_CFLAGS) -UCS_PROGRAMDIR -DCS_PROGRAMDIR='"."'
+test_unit_test_last_words_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_local_LDADD = $(core_test_libs)
+test_unit_test_log_SOURCES = test/unit/test_log.c exec/log/log.c exec/log/log_target.c
+test_unit_test_log_CFLAGS = $(AM_CFLAGS)
+test_unit_test_log_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_nodes_SOURCES = test/unit/test_nodes.c exec/address/start_nodes.c
+test_unit_test_nodes_CFLAGS = $(AM_CFLAGS)
+test_unit_test_nodes_LDADD = $(core_test_libs)
+test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
+	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
+test_unit_test_process_CFLAGS = $(AM_CFLAGS)
+test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c
+test_unit_test_shell_lists_CFLAGS = $(AM_CFLAGS)
+test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c
+test_unit_test_shell_log_CFLAGS = $(AM_CFLAGS)
+test_unit_test_shell_log_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c
+test_unit_test_shell_nodes_CFLAGS = $(AM_CFLAGS)
+test_unit_test_shell_nodes_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_store_LDADD = $(core_test_libs)
+test_unit_test_sync_LDADD = $(core_test_libs)
 
-include test/unit/totem.mk
-include test/unit/crypto.mk
-include test/unit/net.mk
-include test/unit/ipc.mk
-include test/unit/daemon.mk
-include test/unit/engine_client.mk
-include test/unit/cfg.mk
-include test/unit/cpg.mk
-include test/unit/cmap.mk
-include test/unit/savings.mk
-include test/unit/tools.mk
-include test/unit/quorum.mk
-include test/unit/libquorum.mk
-include test/unit/sam.mk
-include test/unit/fplay.mk
-include test/unit/timeline.mk
-include test/unit/top.mk
+# The engines.
+test_unit_test_cpg_LDADD = libcpgengine.la $(CHECK_LIBS)
+test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
+test_unit_test_reload_SOURCES = test/unit/test_reload.c exec/engines/cfg/cfg_list.c \
+	exec/engines/cfg/cfg_round.c
+test_unit_test_reload_CFLAGS = $(AM_CFLAGS)
+test_unit_test_reload_LDADD = $(core_test_libs)
+test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \
+	exec/vqsim/cluster.h $(votequorum_la_SOURCES)
+test_unit_test_votequorum_engine_CFLAGS = $(AM_CFLAGS)
+test_unit_test_votequorum_engine_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_rules_SOURCES = test/unit/test_votequorum_rules.c \
+	exec/engines/votequorum/votequorum_record.c exec/engines/votequorum/votequorum_rules.c \
+	exec/engines/votequorum/votequorum_rules.h exec/engines/votequorum/votequorum_propose.c
+test_unit_test_votequorum_rules_CFLAGS = $(AM_CFLAGS)
+test_unit_test_votequorum_rules_LDADD = libbase.la $(CHECK_LIBS)
+
+# The libraries.  A test with sources of a library contains the functions that these call.
+test_unit_test_confdb_names_SOURCES = test/unit/test_confdb_names.c lib/confdb/confdb_names.c
+test_unit_test_confdb_names_CFLAGS = $(AM_CFLAGS)
+test_unit_test_confdb_names_LDADD = $(CHECK_LIBS) -lpthread
+test_unit_test_libcpg_parts_SOURCES = test/unit/test_libcpg_parts.c lib/cpg/cpg_dispatch.c \
+	lib/client/dispatch.c
+test_unit_test_libcpg_parts_CFLAGS = $(AM_CFLAGS)
+test_unit_test_libcpg_parts_LDADD = $(CHECK_LIBS)
+test_unit_test_ring_LDADD = $(CHECK_LIBS) -lpthread
+test_unit_test_sam_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
+test_unit_test_sam_daemon_SOURCES = test/unit/test_sam_daemon.c lib/sam/sam_daemon.c
+test_unit_test_sam_daemon_CFLAGS = $(AM_CFLAGS)
+test_unit_test_sam_daemon_LDADD = $(CHECK_LIBS)
+test_unit_test_sam_endings_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
+
+# corosync-fplay, and two programs that write records for it.
+check_PROGRAMS += test/unit/recordmake test/unit/timeline_records
+test_unit_recordmake_SOURCES = test/unit/recordmake.c test/unit/recordmake.h
+test_unit_recordmake_CFLAGS = $(AM_CFLAGS) -DRECORDMAKE_MAIN
+test_unit_recordmake_LDADD = libcore.la libbase.la -lpthread
+test_unit_timeline_records_LDADD = libcore.la libbase.la
+test_unit_test_fplay_SOURCES = test/unit/test_fplay.c test/unit/recordmake.c \
+	test/unit/recordmake.h tools/fplay/fplay_file.c tools/fplay/fplay_find.c \
+	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c
+test_unit_test_fplay_LDADD = libcore.la libbase.la $(CHECK_LIBS) -lpthread
+
+# The example of a replicated program.
+test_unit_test_savings_SOURCES = test/unit/test_savings.c test/unit/savings_bus.c \
+	test/unit/savings_bus.h examples/savings/bank.c examples/savings/wire.c \
+	examples/savings/replica.c examples/savings/round.c
+test_unit_test_savings_CPPFLAGS = -I$(srcdir)/examples/savings $(AM_CPPFLAGS)
+test_unit_test_savings_LDFLAGS = -Wl,--wrap=malloc -Wl,--wrap=calloc -Wl,--wrap=realloc
+test_unit_test_savings_LDADD = $(CHECK_LIBS)
 
 # `make install` links libraries again in the build tree, where other tests use them.  So the tests
 # that install run after all others, one after the other.

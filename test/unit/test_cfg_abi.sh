@@ -13,7 +13,7 @@ lib=$libs/libcfg.so.7
 cc=${CC:-cc}
 include=${CFG_INCLUDE:-/usr/include}
 link=${CFG_LIB:+-L$CFG_LIB}
-. "$(dirname "$0")/abi.sh"
+. "$(dirname "$0")/../support/abi.sh"
 [ -e "$lib" ] || { echo "not ok - no $lib"; exit 1; }
 
 # The last line contains functions of the 1.x generation and our own.

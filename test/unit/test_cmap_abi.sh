@@ -12,7 +12,7 @@ libs=${LIBS_DIR:-.libs}
 cc=${CC:-cc}
 include=${CMAP_INCLUDE:-/usr/include}
 link=${CMAP_LIB:+-L$CMAP_LIB}
-. "$(dirname "$0")/abi.sh"
+. "$(dirname "$0")/../support/abi.sh"
 
 # library LIB VERSION < NAMES: the library must export exactly these functions.
 library()
@@ -163,7 +163,7 @@ if [ -e "$include/corosync/cmap.h" ] && ! grep -q SPDX "$include/corosync/cmap.h
 	    "$work/program.seen"
 	# test_libcmap.c calls every function.  Here it is built as a program of the distribution.
 	if [ -e "$libs/libcmapdaemon.a" ] && $cc -I"$include" -I"$top" -o "$work/all" \
-	    "$top/test/unit/test_libcmap.c" "$libs/libcmapdaemon.a" $link -lcmap \
+	    "$top/test/daemon/test_libcmap.c" "$libs/libcmapdaemon.a" $link -lcmap \
 	    -lcorosync_common -lqb $(pkg-config --libs check) -lpthread 2> "$work/why"; then
 		echo "100%" > "$work/all.want"
 		LD_LIBRARY_PATH=$libs "$work/all" > "$work/all.log"

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "exec/engines/cpg/cpg_message.h"
-#include "test/unit/cpg_world.h"
+#include "test/support/cpg_world.h"
 
 static const uint32_t one_ring[WORLD_NODES];
 

@@ -9,7 +9,7 @@ top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 lib=${LIBCPG:-.libs/libcpg.so.4}
 libs=$(dirname "$lib")
 cc=${CC:-cc}
-. "$(dirname "$0")/abi.sh"
+. "$(dirname "$0")/../support/abi.sh"
 [ -e "$lib" ] || { echo "not ok - no $lib"; exit 1; }
 
 for name in context_get context_set dispatch fd_get finalize flow_control_state_get initialize \

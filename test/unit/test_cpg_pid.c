@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "test/unit/cpg_world.h"
+#include "test/support/cpg_world.h"
 
 #define PID_LIMIT	4194304u	/* above all pids */
 

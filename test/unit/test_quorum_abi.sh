@@ -12,7 +12,7 @@ top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 libs=${LIBS_DIR:-.libs}
 cc=${CC:-cc}
 include=${QUORUM_INCLUDE:-/usr/include}
-. "$(dirname "$0")/abi.sh"
+. "$(dirname "$0")/../support/abi.sh"
 
 # library LIB SONAME-NUMBER REST-OF-THE-FILE-NAME NODE < NAMES
 library()

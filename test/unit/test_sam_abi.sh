@@ -10,7 +10,7 @@ lib=${LIBSAM:-.libs/libsam.so.4}
 libs=$(dirname "$lib")
 theirs=${SAM_THEIRS-}
 cc=${CC:-cc}
-. "$(dirname "$0")/abi.sh"
+. "$(dirname "$0")/../support/abi.sh"
 [ -e "$lib" ] || { echo "not ok - no $lib"; exit 1; }
 
 for name in data_getsize data_restore data_store finalize hc_callback_register hc_send initialize \

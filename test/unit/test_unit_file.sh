@@ -33,7 +33,7 @@ after_end()		# JOB RESULT STATUS
 {
 	JOB=$1 SERVICE_RESULT=$2 EXIT_STATUS=$3 PATH=$work:$PATH sh -c "$command"
 }
-command=$("$(dirname "$0")/unit_command.sh" init/corosync.service)
+command=$("$(dirname "$0")/../support/unit_command.sh" init/corosync.service)
 start="systemctl --no-block --job-mode=fail start corosync.service"
 [ "$(after_end "" signal KILL)" = "$start" ] || {
 	echo "a daemon that crashed is not started again"

@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The fixtures that several tests share.
+EXTRA_DIST += test/support/abi.sh test/support/daemon.sh test/support/unit_command.sh
+
+test/support/%.lo test/unit/%.o test/daemon/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
+
+if HAVE_CHECK
+check_LTLIBRARIES += libcfgdaemon.la libcmapdaemon.la libquorumdaemon.la libcpgengine.la \
+	libipctoy.la
+endif
+
+# Each of these has one engine behind a real server, with a mock of its host.
+libcfgdaemon_la_SOURCES = $(cfg_la_SOURCES) test/support/cfg_daemon.c test/support/cfg_daemon.h
+libcfgdaemon_la_LIBADD = libcore.la libipc.la $(QB_LIBS)
+libcmapdaemon_la_SOURCES = $(cmap_la_SOURCES) test/support/cmap_daemon.c test/support/cmap_daemon.h
+libcmapdaemon_la_LIBADD = libcore.la libipc.la libbase.la $(QB_LIBS)
+libquorumdaemon_la_SOURCES = $(quorum_la_SOURCES) test/support/quorum_daemon.c \
+	test/support/quorum_daemon.h
+libquorumdaemon_la_LIBADD = libcore.la libipc.la $(QB_LIBS)
+
+# The cpg engine in simulated clusters.
+libcpgengine_la_SOURCES = $(cpg_la_SOURCES) test/support/cpg_world.c test/support/cpg_world.h
+libcpgengine_la_LIBADD = libbase.la
+
+# A server with a small service of its own, and clients for it.
+libipctoy_la_SOURCES = test/support/ipc_ask.c test/support/ipc_ask.h test/support/ipc_raw.c \
+	test/support/ipc_raw.h test/support/ipc_toy.c test/support/ipc_toy.h
