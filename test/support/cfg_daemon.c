@@ -3,43 +3,23 @@
  */
 #include <check.h>
 #include <errno.h>
-#include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <corosync/corotypes.h>
-#include <corosync/engine/engine.h>
-#include <corosync/ipc/link.h>
-#include "exec/os/thread.h"
-#include "exec/ipc/ipc.h"
 #include "test/support/cfg_daemon.h"
+#include "test/support/mock_daemon.h"
 
 #define NODES	CFG_DAEMON_NODES
 #define LOCAL	CFG_DAEMON_LOCAL
 
-extern const struct cs_engine cs_engine_descriptor;
+static bool ends;			/* when the engine has returned */
+static uint8_t message[512];		/* delivered when the engine has returned */
+static size_t message_len;
+static bool ignored[NODES + 1];
 
-/* --- the mock of the host --- */
-
-static void host_turned(struct cs_host *host);
-
-struct cs_host {
-	struct cs_host_head head;
-	qb_loop_t *loop;
-	void *instance;
-	qb_loop_timer_handle timer;
-	bool timer_runs;
-	bool ends;			/* when the engine has returned */
-	uint8_t message[512];		/* delivered when the engine has returned */
-	size_t message_len;
-	bool ignored[NODES + 1];
-};
-
+pid_t cfg_daemon_pid;
 bool cfg_daemon_waits;
 
 static uint32_t
@@ -49,25 +29,6 @@ host_node_id(const struct cs_host *host)
 	return cfg_daemon_waits ? 0 : LOCAL;
 }
 
-static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
-{
-	(void) host;
-	ipc_reply((struct ipc_conn *) conn, data, len);
-}
-
-static pid_t
-host_pid(const struct cs_conn *conn)
-{
-	return ipc_conn_pid((const struct ipc_conn *) conn);
-}
-
-static uid_t
-host_uid(const struct cs_conn *conn)
-{
-	return ipc_conn_uid((const struct ipc_conn *) conn);
-}
-
 /* Describes nodes 1 to 100.  Node 7 is the local one, node 9 is missing, node 10 is heard but in no
  * ring with it, and nodes with even numbers have an IPv6 address. */
 static int
@@ -75,6 +36,7 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 {
 	uint32_t id = (uint32_t) index + 1;
 
+	(void) host;
 	if (index >= NODES)
 		return -ENOENT;
 	*ret_info = (struct cs_node_info) { .link = CS_LINK_DOWN };
@@ -82,7 +44,7 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 		return 0;
 	*ret_info = (struct cs_node_info) {
 		.node_id = id, .port = 5405, .local = id == LOCAL,
-		.member = id != 9 && id != 10 && !host->ignored[id], .ignored = host->ignored[id],
+		.member = id != 9 && id != 10 && !ignored[id], .ignored = ignored[id],
 		.link = id == LOCAL ? CS_LINK_LOCAL : id == 9 ? CS_LINK_DOWN : CS_LINK_UP,
 		.mtu = 1400, .round_trip_ns = id == LOCAL ? 0 : 123456,
 	};
@@ -96,12 +58,13 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 static int
 host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 {
+	(void) host;
 	for (size_t i = 0; i < count; i++)
 		if (node_ids[i] == LOCAL || node_ids[i] == 0 || node_ids[i] > NODES)
 			return -EINVAL;
-	memset(host->ignored, 0, sizeof host->ignored);
+	memset(ignored, 0, sizeof ignored);
 	for (size_t i = 0; i < count; i++)
-		host->ignored[node_ids[i]] = true;
+		ignored[node_ids[i]] = true;
 	return 0;
 }
 
@@ -115,11 +78,12 @@ host_transport(const struct cs_host *host)
 static int
 host_command(struct cs_host *host, enum cs_command command, const void *data, size_t len)
 {
+	(void) host;
 	switch (command) {
 	case CS_COMMAND_REOPEN_LOGS:
 		return len == 0 ? 0 : -EOPNOTSUPP;
 	case CS_COMMAND_SHUTDOWN:
-		host->ends = true;
+		ends = true;
 		return len > 0 ? 0 : -EINVAL;
 	case CS_COMMAND_LOAD:
 		return len == 4 && memcmp(data, "cmap", 4) == 0 ? -EEXIST : 0;
@@ -130,57 +94,10 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 	}
 }
 
-static uint64_t
-host_now(const struct cs_host *host)
-{
-	(void) host;
-	return cs_timestamp_get();
-}
-
-static void
-on_timer(void *data)
-{
-	struct cs_host *host = data;
-
-	host->timer_runs = false;
-	cs_engine_descriptor.expire(host->instance);
-	host_turned(host);
-}
-
-static void
-host_timer(struct cs_host *host, uint64_t at_ns)
-{
-	if (host->timer_runs)
-		(void) qb_loop_timer_del(host->loop, host->timer);
-	host->timer_runs = at_ns != 0 && qb_loop_timer_add(host->loop, QB_LOOP_MED,
-	    at_ns - host_now(host), host, on_timer, &host->timer) == 0;
-}
-
-static void *
-host_private(const struct cs_conn *conn)
-{
-	return ipc_conn_private((const struct ipc_conn *) conn);
-}
-
-static void
-host_private_set(struct cs_conn *conn, void *value)
-{
-	ipc_conn_private_set((struct ipc_conn *) conn, value);
-}
-
-static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
-    size_t iov_count)
-{
-	(void) host;
-	return ipc_event((struct ipc_conn *) conn, function, iov, iov_count);
-}
-
 static bool
 host_may_change(const struct cs_host *host, const struct cs_conn *conn)
 {
-	(void) host;
-	return host_uid(conn) == getuid();
+	return host->head.ops->conn_uid(conn) == getuid();
 }
 
 static int
@@ -245,38 +162,17 @@ static int
 host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
     size_t count)
 {
-	if (count != 1 || guarantee != CS_AGREED || iov->iov_len > sizeof host->message)
+	(void) host;
+	if (count != 1 || guarantee != CS_AGREED || iov->iov_len > sizeof message)
 		return -EMSGSIZE;
-	memcpy(host->message, iov->iov_base, iov->iov_len);
-	host->message_len = iov->iov_len;
+	memcpy(message, iov->iov_base, iov->iov_len);
+	message_len = iov->iov_len;
 	return 0;
 }
 
-static void
-host_log(const struct cs_host *host, int priority, const char *format, ...)
-{
-	char text[4096];
-	va_list ap;
-
-	(void) host;
-	(void) priority;
-	va_start(ap, format);
-	(void) vsnprintf(text, sizeof text, format, ap);
-	va_end(ap);
-}
-
-static const struct cs_host_ops host_ops = {
-	.node_id = host_node_id, .reply = host_reply, .conn_pid = host_pid, .conn_uid = host_uid,
-	.node_info = host_node_info, .ignore = host_ignore, .transport = host_transport,
-	.log = host_log, .command = host_command, .now_ns = host_now, .timer = host_timer,
-	.conn_private = host_private, .conn_private_set = host_private_set, .event = host_event,
-	.conn_may_change = host_may_change, .store = host_store, .is_active = host_is_active,
-	.peer_version = host_peer_version, .multicast = host_multicast,
-};
-
 /* All nodes except 9 and 10 are members. */
 static void
-ring_form(const struct cs_host *host)
+ring_form(struct cs_host *host)
 {
 	struct cs_member member[NODES];
 	struct cs_configuration ring = { .kind = CS_CONFIG_REGULAR, .ring = { .seq = 4 },
@@ -290,138 +186,39 @@ ring_form(const struct cs_host *host)
 
 /* As in the daemon, the host does what an engine has requested after the engine has returned. */
 static void
-host_turned(struct cs_host *host)
+host_turned(void *data)
 {
-	size_t len = host->message_len;
+	const struct cs_host *host = data;
+	size_t len = message_len;
 
-	host->message_len = 0;
+	message_len = 0;
 	if (len > 0)
-		cs_engine_descriptor.deliver(host->instance, LOCAL, 1000 + LOCAL, host->message,
-		    len);
-	if (host->ends)
+		cs_engine_descriptor.deliver(host->instance, LOCAL, 1000 + LOCAL, message, len);
+	if (ends)
 		_exit(CFG_DAEMON_ENDED);
 }
-
-/* --- its server --- */
-
-static int
-server_authorise(void *instance, uid_t uid, gid_t gid, pid_t pid)
-{
-	(void) instance;
-	(void) uid;
-	(void) gid;
-	(void) pid;
-	return 0;
-}
-
-static int
-server_opened(void *host, struct ipc_conn *conn)
-{
-	return cs_engine_descriptor.conn_open(((struct cs_host *) host)->instance,
-	    (struct cs_conn *) conn);
-}
-
-static void
-server_closed(void *host, struct ipc_conn *conn)
-{
-	cs_engine_descriptor.conn_close(((struct cs_host *) host)->instance,
-	    (struct cs_conn *) conn);
-}
-
-static void
-server_request(void *host, struct ipc_conn *conn, uint32_t function, const void *data, size_t len)
-{
-	struct cs_request request = { .function = function, .data = data, .len = len };
-
-	cs_engine_descriptor.request(((struct cs_host *) host)->instance, (struct cs_conn *) conn,
-	    &request);
-}
-
-static int
-server_record(void *instance, struct ipc_conn *conn, uint32_t function, const void *data,
-    size_t len)
-{
-	(void) instance;
-	(void) conn;
-	(void) function;
-	(void) data;
-	(void) len;
-	return -EBADMSG;
-}
-
-static void
-server_congested(void *instance, bool on)
-{
-	(void) instance;
-	(void) on;
-}
-
-static void
-server_log(void *instance, int priority, const char *text)
-{
-	(void) instance;
-	(void) priority;
-	(void) text;
-}
-
-static void
-server_turned(void *host)
-{
-	host_turned(host);
-}
-
-static void
-server_run(int ready_fd)
-{
-	static const struct ipc_handlers handlers = {
-		.authorise = server_authorise, .opened = server_opened, .closed = server_closed,
-		.request = server_request, .record = server_record,
-		.congested = server_congested, .turned = server_turned, .log = server_log,
-	};
-	static struct cs_host host = { .head = { .ops = &host_ops } };
-	char name[IPC_NAME_BYTES_MAX];
-	struct ipc_config config = { .name = name, .backlog_bytes_max = 1024, .grace_ns = 1,
-	    .thread_start = thread_start };
-	struct ipc_server *server;
-
-	host.loop = qb_loop_create();
-	(void) ipc_name(name, sizeof name, "cfg", getenv("COROSYNC_INSTANCE"));
-	if (cs_engine_descriptor.init(&host, &host.instance) < 0
-	    || ipc_server_new(host.loop, &config, &handlers, &host, &server) < 0)
-		_exit(1);
-	ring_form(&host);
-	(void) !write(ready_fd, "+", 1);
-	qb_loop_run(host.loop);
-	_exit(0);
-}
-
-pid_t cfg_daemon_pid;
 
 void
 cfg_daemon_start(void)
 {
-	char instance[32], byte = '?';
-	int ready[2];
+	static const struct mock_daemon daemon = {
+		.service = "cfg", .backlog_bytes_max = 1024, .grace_ns = 1,
+		.started = ring_form, .turned = host_turned,
+		.ops = {
+			.node_id = host_node_id, .node_info = host_node_info, .ignore = host_ignore,
+			.transport = host_transport, .command = host_command, .store = host_store,
+			.conn_may_change = host_may_change, .is_active = host_is_active,
+			.peer_version = host_peer_version, .multicast = host_multicast,
+		},
+	};
 
-	(void) snprintf(instance, sizeof instance, "cfg%d", (int) getpid());
-	ck_assert_int_eq(setenv("COROSYNC_INSTANCE", instance, 1), 0);
-	ck_assert_int_eq(pipe(ready), 0);
-	cfg_daemon_pid = fork();
-	if (cfg_daemon_pid == 0) {
-		(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-		(void) close(ready[0]);
-		server_run(ready[1]);
-	}
-	(void) close(ready[1]);
-	ck_assert_int_eq(read(ready[0], &byte, 1), 1);
-	(void) close(ready[0]);
+	cfg_daemon_pid = mock_daemon_start(&daemon);
 }
 
 void
 cfg_daemon_stop(void)
 {
-	ck_assert_int_eq(kill(cfg_daemon_pid, SIGKILL), 0);
-	ck_assert_int_eq(waitpid(cfg_daemon_pid, NULL, 0), cfg_daemon_pid);
+	mock_daemon_stop(cfg_daemon_pid);
 }
 
 bool

@@ -10,13 +10,17 @@ check_LTLIBRARIES += libcfgdaemon.la libcmapdaemon.la libquorumdaemon.la libcpge
 endif
 
 # Each of these has one engine behind a real server, with a mock of its host.
-libcfgdaemon_la_SOURCES = $(cfg_la_SOURCES) test/support/cfg_daemon.c test/support/cfg_daemon.h
-libcfgdaemon_la_LIBADD = libcore.la libipc.la $(QB_LIBS)
-libcmapdaemon_la_SOURCES = $(cmap_la_SOURCES) test/support/cmap_daemon.c test/support/cmap_daemon.h
-libcmapdaemon_la_LIBADD = libcore.la libipc.la libbase.la $(QB_LIBS)
-libquorumdaemon_la_SOURCES = $(quorum_la_SOURCES) test/support/quorum_daemon.c \
+mock_sources = test/support/mock_daemon.c test/support/mock_daemon.h
+mock_libs = libcore.la libipc.la $(QB_LIBS)
+libcfgdaemon_la_SOURCES = $(cfg_la_SOURCES) $(mock_sources) test/support/cfg_daemon.c \
+	test/support/cfg_daemon.h
+libcfgdaemon_la_LIBADD = $(mock_libs)
+libcmapdaemon_la_SOURCES = $(cmap_la_SOURCES) $(mock_sources) test/support/cmap_daemon.c \
+	test/support/cmap_daemon.h
+libcmapdaemon_la_LIBADD = $(mock_libs) libbase.la
+libquorumdaemon_la_SOURCES = $(quorum_la_SOURCES) $(mock_sources) test/support/quorum_daemon.c \
 	test/support/quorum_daemon.h
-libquorumdaemon_la_LIBADD = libcore.la libipc.la $(QB_LIBS)
+libquorumdaemon_la_LIBADD = $(mock_libs)
 
 # The cpg engine in simulated clusters.
 libcpgengine_la_SOURCES = $(cpg_la_SOURCES) test/support/cpg_world.c test/support/cpg_world.h
