@@ -25,7 +25,8 @@ stop()			# SIGNAL NODE...
 {
 	local i
 	for i in "${@:2}"; do
-		[ -n "${daemon[i]-}" ] && is_ours "${daemon[i]}" || continue
+		[ -n "${daemon[i]-}" ] || continue
+		is_ours "${daemon[i]}" || continue
 		kill "-$1" "${daemon[i]}"
 		until_true 5 process_gone "${daemon[i]}"
 	done
