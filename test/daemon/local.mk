@@ -6,14 +6,14 @@ daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts)
 
-daemon_programs = test/daemon/test_cfg test/daemon/test_cfg_shutdown test/daemon/test_confdb \
+daemon_tests = test/daemon/test_cfg test/daemon/test_cfg_shutdown test/daemon/test_confdb \
 	test/daemon/test_engine_client test/daemon/test_foreign test/daemon/test_ipc \
 	test/daemon/test_ipc_hostile test/daemon/test_ipc_memory test/daemon/test_ipc_poll \
 	test/daemon/test_ipc_slow test/daemon/test_libcmap test/daemon/test_libcpg \
 	test/daemon/test_libquorum
 if HAVE_CHECK
-check_PROGRAMS += $(daemon_programs)
-TESTS += $(daemon_programs)
+check_PROGRAMS += $(daemon_tests)
+TESTS += $(daemon_tests)
 endif
 
 # The libraries.  test_cfg also runs ./corosync-cfgtool, and test_libcpg runs ./corosync.

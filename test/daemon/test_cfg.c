@@ -16,6 +16,7 @@
 #include "lib/client/client.h"
 #include "test/support/cfg_daemon.h"
 #include "tools/common/trouble.h"
+#include "test/support/skip.h"
 
 static corosync_cfg_handle_t handle;
 
@@ -151,7 +152,7 @@ START_TEST(rights_to_reopen_log_files)
 
 	ck_assert_int_eq(corosync_cfg_reopen_log_files(handle), CS_OK);
 	ck_assert_int_eq(corosync_cfg_reopen_log_files(handle + 1), CS_ERR_BAD_HANDLE);
-	if (geteuid() != 0)
+	if (!test_is_root("rights_to_reopen_log_files"))
 		return;
 	ck_assert_int_eq(seteuid(65534), 0);
 	ck_assert_int_eq(corosync_cfg_initialize(&other, NULL), CS_OK);

@@ -12,6 +12,7 @@
 
 #include <corosync/cfg.h>
 #include "test/support/cfg_daemon.h"
+#include "test/support/skip.h"
 
 #define REQUEST		COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST
 #define REGARDLESS	COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS
@@ -275,7 +276,7 @@ START_TEST(rights)
 	corosync_cfg_handle_t other;
 	unsigned int id;
 
-	if (geteuid() == 0) {
+	if (test_is_root("rights")) {
 		ck_assert_int_eq(seteuid(65534), 0);
 		other = tracker_new();
 		ck_assert_int_eq(corosync_cfg_local_get(other, &id), CS_OK);

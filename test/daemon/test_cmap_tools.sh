@@ -4,41 +4,10 @@
 #
 # Tests corosync-cmapctl and corosync-objctl with a daemon of one node: the output that scripts for
 # 3.x and 1.x read, values as people type them, and wrong input.  Run it in the build tree.
-[ -x corosync-cmapctl ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
-dir=$(mktemp -d /tmp/test_cmap_tools.XXXXXX) || exit 99
-COROSYNC_INSTANCE=tm$$
+. "$(dirname "$0")/../support/daemon.sh"
 PATH=$(pwd):$PATH
 LC_ALL=C
-export COROSYNC_INSTANCE PATH LC_ALL
-unset COROSYNC_MAIN_CONFIG_FILE
-port=$((20000 + ($$ + 9000) % 20000))
-count=0
-failed=0
-processes=
-
-clean_up()
-{
-	# shellcheck disable=SC2086
-	[ -z "$processes" ] || kill -9 $processes 2> /dev/null
-	rm -rf "$dir"
-}
-trap clean_up EXIT
-trap 'exit 1' HUP INT TERM
-
-# check WHAT COMMAND...: prints WHAT if the command fails.
-check()
-{
-	what=$1
-	shift
-	count=$((count + 1))
-	"$@" && return
-	failed=$((failed + 1))
-	echo "FAIL: $what"
-	cat "$dir/out" "$dir/err" 2> /dev/null
-}
+export PATH LC_ALL
 
 # run STATUS PROGRAM ARGUMENT...: checks the exit status.  The output is in $dir/out and $dir/err.
 run()
@@ -53,44 +22,16 @@ run()
 # The output must be exactly the text on standard input.
 printed() { diff - "$dir/out" && [ ! -s "$dir/err" ]; }
 complained() { [ ! -s "$dir/out" ] && grep -q -x -F -e "$1" "$dir/err"; }
-json_is()
+json_is()	# TEXT PYTHON-VALUE
 {
-	python3 -c 'import json, sys; sys.exit(json.load(sys.stdin) != eval(sys.argv[1]))' "$1" \
-	    < "$dir/out"
-}
-wait_for()
-{
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-		"$@" > /dev/null 2>&1 && return
-		sleep 0.5
-	done
-	return 1
+	case_needs python3 "$1" || return
+	check "$1" python3 -c \
+	    'import json, sys; sys.exit(json.load(sys.stdin) != eval(sys.argv[1]))' \
+	    "$2" < "$dir/out"
 }
 
-cat > "$dir/conf" << END
-totem {
-	version: 2
-	cluster_name: $COROSYNC_INSTANCE
-}
-nodelist {
-	node {
-		ring0_addr: 127.0.0.1
-		nodeid: 1
-		port: $port
-	}
-}
-logging {
-	to_stderr: no
-	to_syslog: no
-	to_logfile: yes
-	logfile: $dir/log
-}
-END
-./corosync -f -p -c "$dir/conf" -i "$COROSYNC_INSTANCE" --run-dir "$dir/run" \
-    --state-dir "$dir/state" -e "$(pwd)/.libs" > "$dir/daemon" 2>&1 &
-daemon=$!
-processes=$daemon
-check "the daemon runs" wait_for corosync-cmapctl -s test.ready u8 1
+daemon_start ''
+check "the daemon takes keys" wait_for corosync-cmapctl -s test.ready u8 1
 
 # --- corosync-cmapctl: set and show keys
 printf 'a\0b\377\n' > "$dir/bin"
@@ -137,7 +78,7 @@ check "-q: values only" printed << 'END'
 hello, "world"
 END
 check "--json" run 0 corosync-cmapctl --json t.
-check "--json: Python can read it" json_is '{
+json_is "--json: Python can read it" '{
     "t.bin": {"type": "bin", "value": "610062ff0a"},
     "t.dbl": {"type": "dbl", "value": -2.25}, "t.flt": {"type": "flt", "value": 1.5},
     "t.i16": {"type": "i16", "value": -300}, "t.i8": {"type": "i8", "value": -5},
@@ -147,7 +88,7 @@ check "--json: Python can read it" json_is '{
     "t.u64": {"type": "u64", "value": 18446744073709551615},
     "t.u8": {"type": "u8", "value": 200}}'
 check "--json: another character set" run 0 corosync-cmapctl --json -g l.text
-check "--json: Python can read another character set" json_is \
+json_is "--json: Python can read another character set" \
     '{"l.text": {"type": "str", "value": "a\xe9b\xc3"}}'
 
 # --- delete keys, and read files
@@ -278,7 +219,7 @@ check "objctl -b: output" printed << 'END'
 car.bin=a\x00b\xFF\x0A
 END
 check "objctl --json" run 0 corosync-objctl --json car
-check "objctl --json: Python can read it" json_is '[
+json_is "objctl --json: Python can read it" '[
     {"key": "car.bin", "hex": "610062ff0a"}] + [{"key": "car." + k, "value": v} for k, v in (
     ("colour", "red"), ("number", 7), ("text", "a \"b\t"),
     ("wheel.size", "16"), ("colour", "blue"))]'
@@ -286,7 +227,7 @@ corosync-cmapctl -s real.large dbl 1e300
 corosync-cmapctl -s real.none flt nan
 corosync-cmapctl -s real.small dbl 1e-9
 check "objctl --json with floating-point numbers" run 0 corosync-objctl --json real
-check "objctl --json: Python can read floating-point numbers" json_is '[
+json_is "objctl --json: Python can read floating-point numbers" '[
     {"key": "real.large", "value": 1e300}, {"key": "real.none", "value": None},
     {"key": "real.small", "value": 1e-9}]'
 corosync-cmapctl -D real.
@@ -433,7 +374,7 @@ check "objctl -w without a value: message" \
     complained "corosync-objctl: 'car.colour' is not OBJECT.KEY=VALUE"
 
 # --- cmap_keys(7) describes every key of the daemon
-page=$(cd "$(dirname "$0")/../.." && pwd)/man/cmap_keys.7
+page=$top/man/cmap_keys.7
 corosync-cmapctl > "$dir/all"
 corosync-cmapctl -m stats >> "$dir/all"
 unknown_keys()
@@ -442,7 +383,7 @@ unknown_keys()
 		sort -u > "$dir/words"
 	# Words replace names of programs and numbers.  Keys of the configuration file are removed.
 	sed -e 's/ (.*//; /^[plvtw]\./d; /^car/d; /^boat/d' \
-	    -e '/^test\./d; /^totem\./d; /^logging\./d' \
+	    -e '/^test\./d; /^totem\./d; /^logging\./d; /^system\./d' \
 	    -e '/^nodelist\.node\./d; s/\.service\.[0-9]*\./.service.N./' \
 	    -e 's/^runtime\.members\.[0-9]*\./runtime.members.ID./' \
 	    -e 's/^runtime\.services\.[a-z]*\./runtime.services.NAME./' \
@@ -464,30 +405,28 @@ wait "$daemon"
 check "no daemon" run 1 corosync-cmapctl
 check "no daemon: the message is the one that pcs reads" \
     complained "Failed to initialize the cmap API. Error CS_ERR_LIBRARY"
-if ./corosync --help | grep -q -e --print; then
-	COROSYNC_MAIN_CONFIG_FILE=$dir/conf
-	export COROSYNC_MAIN_CONFIG_FILE
-	check "objctl shows the configuration file" run 0 corosync-objctl totem nodelist
-	sort -o "$dir/out" "$dir/out"
-	check "objctl shows the configuration file: output" printed << END
+COROSYNC_MAIN_CONFIG_FILE=$dir/conf
+export COROSYNC_MAIN_CONFIG_FILE
+check "objctl shows the configuration file" run 0 corosync-objctl totem nodelist
+sort -o "$dir/out" "$dir/out"
+check "objctl shows the configuration file: output" printed << END
 nodelist.node.nodeid=1
 nodelist.node.port=$port
 nodelist.node.ring0_addr=127.0.0.1
 totem.cluster_name=$COROSYNC_INSTANCE
 totem.version=2
 END
-	check "objctl shows a key of the file" run 0 corosync-objctl totem.version
-	check "objctl shows a key of the file: output" printed << 'END'
+check "objctl shows a key of the file" run 0 corosync-objctl totem.version
+check "objctl shows a key of the file: output" printed << 'END'
 totem.version=2
 END
-	check "objctl shows a section of the file" run 0 corosync-objctl nodelist.node.0.nodeid
-	check "objctl shows a section of the file: output" printed << 'END'
+check "objctl shows a section of the file" run 0 corosync-objctl nodelist.node.0.nodeid
+check "objctl shows a section of the file: output" printed << 'END'
 nodelist.node.0.nodeid=1
 END
-	echo "totem {" > "$dir/conf"
-	check "objctl with an invalid file" run 1 corosync-objctl totem
-	check "objctl with an invalid file: message" complained \
-	    "corosync-objctl: no daemon runs, and the configuration file is not valid"
-fi
+echo "totem {" > "$dir/conf"
+check "objctl with an invalid file" run 1 corosync-objctl totem
+check "objctl with an invalid file: message" complained \
+    "corosync-objctl: no daemon runs, and the configuration file is not valid"
 echo "$count checks, $failed failed"
 [ $failed -eq 0 ]

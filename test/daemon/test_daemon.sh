@@ -5,42 +5,17 @@
 # Tests the daemon as users see it, with one node on the loopback interface: options, exit statuses,
 # sample files, background and foreground, the lock, readiness, log rotation and signals.  Run it in
 # the build tree.
-top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
+. "$(dirname "$0")/../support/daemon.sh"
 corosync=$(pwd)/corosync
-[ -x "$corosync" ] || {
-	echo "SKIP: no ./corosync here; run it in the build tree"
-	exit 77
-}
-dir=$(mktemp -d /tmp/test_daemon.XXXXXX) || exit 99
-name=td$$
-port=$((20000 + $$ % 20000))
-count=0
-failed=0
+name=$COROSYNC_INSTANCE
 savings=
-unset COROSYNC_INSTANCE COROSYNC_ENGINE_DIR COROSYNC_MAIN_CONFIG_FILE
+unset COROSYNC_INSTANCE
 
 daemon_pid() {
 	cat "$dir/run/corosync.pid" 2>/dev/null
 }
 
-clean_up() {
-	pid=$(daemon_pid)
-	[ -z "$pid" ] || kill -9 "$pid" 2>/dev/null
-	[ -z "$savings" ] || kill -9 "$savings" 2>/dev/null
-	rm -rf "$dir"
-}
-trap clean_up EXIT
-trap 'exit 1' INT TERM
-
-# check WHAT CONDITION...: prints WHAT if the condition fails.
-check() {
-	what=$1
-	shift
-	count=$((count + 1))
-	"$@" && return
-	failed=$((failed + 1))
-	echo "FAIL: $what"
-}
+trap 'processes="$(daemon_pid) $savings"; processes_kill; rm -rf "$dir"' EXIT
 
 # status WANTED ARGUMENT...: runs the daemon and checks its exit status.  The output is in $dir/out.
 status() {
@@ -77,25 +52,8 @@ gone() {
 }
 
 mkdir "$dir/engines"
-cat >"$dir/conf" <<END
-totem {
-	version: 2
-	cluster_name: $name
-}
-nodelist {
-	node {
-		ring0_addr: 127.0.0.1
-		nodeid: 1
-		port: $port
-	}
-}
-logging {
-	to_stderr: no
-	to_syslog: no
-	to_logfile: yes
-	logfile: $dir/log
-}
-END
+cluster_name=$name
+configuration >"$dir/conf"
 sed 's/nodeid: 1/nodeid: 1x/' "$dir/conf" >"$dir/bad"
 sed 's/version: 2/version: 2\n\tsecauth: on\n\tkeyfile: KEY/' "$dir/conf" |
 	sed "s|KEY|$dir/key|" >"$dir/sealed"
@@ -309,6 +267,8 @@ if [ ! -e /dev/log ]; then
 	pid=$(daemon_pid)
 	kill "$pid"
 	check "the daemon without a log ends" gone "$pid"
+else
+	skip_case "start without any log" "The machine has a syslog."
 fi
 
 # There is something else in place of the state file or its directory.

@@ -19,6 +19,7 @@
 #include <corosync/cfg.h>
 #include <corosync/cpg.h>
 #include "exec/ipc/ipc.h"
+#include "test/support/skip.h"
 
 /* Returns the address of the distribution's daemon: its name, followed by NULs up to the full
  * length. */
@@ -63,7 +64,7 @@ namespace_own(void)
 {
 	if (unshare(CLONE_NEWNET) == 0 || unshare(CLONE_NEWUSER | CLONE_NEWNET) == 0)
 		return true;
-	(void) fprintf(stderr, "not tested: network namespaces are not permitted\n");
+	test_skip("a foreign daemon or client", SKIP_NO_NAMESPACE);
 	return false;
 }
 

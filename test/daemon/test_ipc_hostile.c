@@ -27,6 +27,7 @@
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/skip.h"
 
 #define MS_NS		UINT64_C(1000000)
 #define HELLO_SMALL	{ .magic = IPC_MAGIC, .version = IPC_VERSION, \
@@ -715,11 +716,9 @@ squatter_start(const char *name, uid_t user)
 static bool
 namespace_enter(void)
 {
-	int fd;
-	bool good = unshare(CLONE_NEWUSER) == 0;
+	int fd = unshare(CLONE_NEWUSER) == 0 ? open("/proc/self/uid_map", O_WRONLY) : -1;
+	bool good = fd >= 0 && write(fd, "0 0 1", 5) == 5;
 
-	fd = good ? open("/proc/self/uid_map", O_WRONLY) : -1;
-	good = fd >= 0 && write(fd, "0 0 1", 5) == 5;
 	(void) close(fd);
 	return good;
 }
@@ -735,8 +734,8 @@ START_TEST(foreign_daemon_gets_no_memory)
 	pid_t squatter, pid;
 	int status;
 
-	if (geteuid() != 0)
-		return;		/* root is needed for another user */
+	if (!test_is_root("foreign_daemon_gets_no_memory"))
+		return;
 	(void) snprintf(name, sizeof name, "squat%d", (int) getpid());
 	squatter = squatter_start(name, STRANGER);
 	pid = fork();
@@ -750,11 +749,12 @@ START_TEST(foreign_daemon_gets_no_memory)
 		_exit(client_open(name, false, &client) != wanted);
 	}
 	ck_assert_int_eq(waitpid(pid, &status, 0), pid);
-	if (WEXITSTATUS(status) != 77) {	/* user namespaces may be disabled */
+	if (WEXITSTATUS(status) != 77) {
 		ck_assert_int_eq(status, 0);
 		ck_assert_int_eq(waitpid(squatter, &status, 0), squatter);
 		ck_assert_int_eq(WEXITSTATUS(status), meeting != MEET_STRANGER);
 	} else {
+		test_skip("foreign_daemon_gets_no_memory", "User namespaces are not permitted.");
 		(void) kill(squatter, SIGKILL);
 		(void) waitpid(squatter, NULL, 0);
 	}

@@ -4,23 +4,22 @@
 #
 # Prometheus reads the metrics of a daemon and loads the alerts, and each panel of the dashboard
 # finds its metrics.  Everything runs on loopback.  Run in the build tree.
-for program in prometheus promtool python3; do
-	command -v "$program" > /dev/null || {
-		echo "SKIP: $program is not installed"
-		exit 77
-	}
-done
 . "$(dirname "$0")/../support/daemon.sh"
-monitoring=$(cd "$(dirname "$0")/../../conf/monitoring" && pwd) || exit 99
+test_needs prometheus promtool python3
+monitoring=$top/conf/monitoring
 web=$((20000 + ($$ + 6000) % 20000))
-port=$((20000 + ($$ + 7000) % 20000))
+queries=$((20000 + ($$ + 7000) % 20000))
 
 promtool check rules "$monitoring/corosync.rules.yml" > "$dir/rules" 2>&1 \
     || fail "the alerts" "$dir/rules"
 promtool test rules "$monitoring/corosync.rules.test.yml" > "$dir/rules" 2>&1 \
     || fail "the tests of the alerts" "$dir/rules"
 
-daemon_run
+node_name=one
+daemon_start 'quorum {
+	provider: corosync_votequorum
+	expected_votes: 1
+}'
 mkdir "$dir/web"
 ./corosync-top --metrics="$dir/web/metrics" --interval 0.5 &
 processes="$processes $!"
@@ -34,10 +33,10 @@ scrape_configs:
     static_configs: [{targets: ["127.0.0.1:$web"]}]
 END
 prometheus --config.file="$dir/prometheus.yml" --storage.tsdb.path="$dir/data" \
-    --web.listen-address="127.0.0.1:$port" > "$dir/prometheus" 2>&1 &
+    --web.listen-address="127.0.0.1:$queries" > "$dir/prometheus" 2>&1 &
 processes="$processes $!"
 
-timeout 30 python3 - "$port" "$monitoring/corosync-dashboard.json" << 'END' \
+timeout 30 python3 - "$queries" "$monitoring/corosync-dashboard.json" << 'END' \
     || fail "Prometheus" "$dir/prometheus"
 import json, sys, time, urllib.parse, urllib.request
 

@@ -4,27 +4,11 @@
 #
 # corosync-quorumtool with daemons of one node: the bytes that programs for the 3.x generation read,
 # its exit status, JSON, wrong input, and the provider testquorum.  Run in the build tree.
-[ -x corosync-quorumtool ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
-dir=$(mktemp -d /tmp/test_quorumtool.XXXXXX) || exit 99
-COROSYNC_INSTANCE=tq$$
-export COROSYNC_INSTANCE
+. "$(dirname "$0")/../support/daemon.sh"
+built test/cluster/quorumclient
+node_name=one
 LC_ALL=C
 export LC_ALL
-port=$((20000 + ($$ + 9000) % 20000))
-failed=0
-processes=
-
-clean_up()
-{
-	# shellcheck disable=SC2086
-	[ -z "$processes" ] || kill -9 $processes 2> /dev/null
-	rm -rf "$dir"
-}
-trap clean_up EXIT
-trap 'exit 1' HUP INT TERM
 
 # run STATUS ARGUMENT...: what the tool prints goes to $dir/out and $dir/err.
 run()
@@ -52,50 +36,12 @@ printed()
 	cat "$dir/diff"
 }
 
-# text_wait FILE TEXT: waits until another process has written the text.
-text_wait()
-{
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-		grep -q "$2" "$dir/$1" && break
-		sleep 0.5
-	done
-}
-
 # daemon_run QUORUM-SECTION: a new daemon instead of the last one.
 daemon_run()
 {
-	# shellcheck disable=SC2086
-	[ -z "$processes" ] || { kill -9 $processes; wait; } 2> /dev/null
-	rm -rf "$dir/state" "$dir/run"
-	cat > "$dir/conf" << END
-totem {
-	version: 2
-	cluster_name: $COROSYNC_INSTANCE
-}
-nodelist {
-	node {
-		ring0_addr: 127.0.0.1
-		nodeid: 1
-		name: one
-		port: $port
-	}
-}
-logging {
-	to_stderr: yes
-	to_syslog: no
-}
-$1
-END
-	./corosync -f -p -c "$dir/conf" -i "$COROSYNC_INSTANCE" --run-dir "$dir/run" \
-	    --state-dir "$dir/state" -e "$(pwd)/.libs" > "$dir/daemon" 2>&1 &
-	processes=$!
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-		./corosync-quorumtool -l 2> /dev/null | grep -q ' one (local)$' && return
-		sleep 0.5
-	done
-	echo "FAIL: no daemon"
-	cat "$dir/daemon"
-	exit 1
+	processes_kill
+	wait 2> /dev/null
+	daemon_start "$1"
 }
 
 # --- without a daemon
@@ -174,16 +120,12 @@ run 1 -v 1 -n 9
 printed err "votes for an unknown node" << 'END'
 Unable to set votes 1 for nodeid: 9: CS_ERR_NAME_NOT_FOUND
 END
-if [ -x test/cluster/quorumclient ]; then
-	test/cluster/quorumclient device witness 0 > /dev/null 2>&1 &
-	processes="$processes $!"
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-		./corosync-quorumtool > /dev/null && break
-		sleep 0.5
-	done
-	run 0 -s
-	tail -n 13 "$dir/out" > "$dir/end"
-	printed end "with a quorum device" << 'END'
+test/cluster/quorumclient device witness 0 > /dev/null 2>&1 &
+processes="$processes $!"
+wait_for ./corosync-quorumtool
+run 0 -s
+tail -n 13 "$dir/out" > "$dir/end"
+printed end "with a quorum device" << 'END'
 Votequorum information
 ----------------------
 Expected votes:   2
@@ -198,8 +140,7 @@ Membership information
          1          1    A,V,NMW one (local)
          0          1            witness
 END
-fi
-if command -v python3 > /dev/null; then
+if case_needs python3 JSON; then
 	run 0 -s --json
 	python3 -c 'import json, sys
 d = json.load(sys.stdin)
@@ -250,10 +191,10 @@ END
 daemon_run ''
 run 0 -s
 grep -q '^Quorum provider:  Not configured$' "$dir/out" || failed=$((failed + 1))
-text_wait daemon 'No quorum provider is configured'
-if [ "$(grep -c 'No quorum provider is configured' "$dir/daemon")" != 1 ]; then
+text_wait log 'No quorum provider is configured'
+if [ "$(grep -c 'No quorum provider is configured' "$dir/log")" != 1 ]; then
 	failed=$((failed + 1))
 	echo "FAIL: the log does not say once that there is no provider"
-	cat "$dir/daemon"
+	cat "$dir/log"
 fi
 [ "$failed" -eq 0 ]

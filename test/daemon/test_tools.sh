@@ -4,40 +4,7 @@
 #
 # Tests corosync-cpgtool, corosync-cfgtool and corosync-fplay with a daemon of one node: the output
 # that scripts for 3.x read, the options of 3.x, and wrong input.  Run it in the build tree.
-[ -x corosync-cpgtool ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
-dir=$(mktemp -d /tmp/test_tools.XXXXXX) || exit 99
-top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
-COROSYNC_INSTANCE=tt$$
-export COROSYNC_INSTANCE
-unset COROSYNC_MAIN_CONFIG_FILE
-port=$((20000 + ($$ + 7000) % 20000))
-count=0
-failed=0
-processes=
-
-clean_up()
-{
-	# shellcheck disable=SC2086
-	[ -z "$processes" ] || kill -9 $processes 2> /dev/null
-	rm -rf "$dir"
-}
-trap clean_up EXIT
-trap 'exit 1' HUP INT TERM
-
-# check WHAT CONDITION...: prints WHAT if the condition fails.
-check()
-{
-	what=$1
-	shift
-	count=$((count + 1))
-	"$@" && return
-	failed=$((failed + 1))
-	echo "FAIL: $what"
-	cat "$dir/out" "$dir/err" 2> /dev/null
-}
+. "$(dirname "$0")/../support/daemon.sh"
 
 # run STATUS PROGRAM ARGUMENT...: checks the exit status.  The output is in $dir/out and $dir/err.
 run()
@@ -51,41 +18,8 @@ run()
 }
 printed() { printf "$1" | cmp - "$dir/out"; }
 complained() { [ "$(grep -c . "$dir/err")" -ge 1 ] && grep -q -e "$1" "$dir/err"; }
-wait_for()
-{
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
-		"$@" > /dev/null 2>&1 && return
-		sleep 0.5
-	done
-	return 1
-}
 
-cat > "$dir/conf" << END
-totem {
-	version: 2
-	cluster_name: $COROSYNC_INSTANCE
-}
-nodelist {
-	node {
-		ring0_addr: 127.0.0.1
-		nodeid: 1
-		port: $port
-	}
-}
-logging {
-	to_stderr: no
-	to_syslog: no
-	to_logfile: yes
-	logfile: $dir/log
-}
-system {
-	run_dir: $dir/run
-	state_dir: $dir/state
-}
-END
-./corosync -f -p -c "$dir/conf" -i "$COROSYNC_INSTANCE" -e "$(pwd)/.libs" > "$dir/daemon" 2>&1 &
-processes=$!
-check "the daemon runs" wait_for ./corosync-cfgtool -s
+daemon_start ''
 
 # --- corosync-cpgtool
 check "no groups" run 0 corosync-cpgtool -d ,
@@ -188,7 +122,8 @@ check "an unknown link" run 1 corosync-cfgtool -s -i 3
 check "an unknown link: message" complained '^No link 3: this node has link 0'
 
 # --- the first program of README.md prints what it receives to a pipe
-if command -v "${CC%% *}" > /dev/null 2>&1 || command -v cc > /dev/null; then
+compiler=${CC:-cc}
+if case_needs "${compiler%% *}" "the first program in README.md"; then
 	awk '/^```c$/ && !done { inside = 1; next } /^```$/ { if (inside) done = 1; inside = 0 }
 	    inside' "$top/README.md" > "$dir/first.c"
 	${CC:-cc} -I "$top/include" "$dir/first.c" -L .libs -Wl,-rpath-link,.libs -lcpg \
@@ -204,7 +139,7 @@ if command -v "${CC%% *}" > /dev/null 2>&1 || command -v cc > /dev/null; then
 fi
 
 # --- the distribution's libraries, or files that look like them to the loader
-if command -v "${CC%% *}" > /dev/null 2>&1 || command -v cc > /dev/null; then
+if case_needs "${compiler%% *}" "the tools with another library"; then
 	for library in cpg:4 cfg:7; do
 		echo 'int nothing(void); int nothing(void) { return 0; }' > "$dir/empty.c"
 		${CC:-cc} -shared -fPIC -Wl,-soname,"lib${library%:*}.so.${library#*:}" \

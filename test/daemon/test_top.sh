@@ -5,6 +5,7 @@
 # corosync-top with a daemon of one node: text, JSON, metrics and the terminal, names with any
 # bytes, and wrong options.  Run in the build tree.
 . "$(dirname "$0")/../support/daemon.sh"
+built test/cluster/cpgload
 LC_ALL=C.UTF-8
 export LC_ALL
 
@@ -41,64 +42,61 @@ has err "--once"
 run 0 --help
 run 0 --version
 
-daemon_run
+cluster_name=bank
+node_name=one
+daemon_start 'quorum {
+	provider: corosync_votequorum
+	expected_votes: 1
+}'
 group=$(printf 'Z\303\274rich "x"\\ \033[31m\303')
-if [ -x test/cluster/cpgload ]; then
-	test/cluster/cpgload --group "$group" --seconds 60 --sizes 100 --rate 500 > /dev/null &
-	processes="$processes $!"
-	until_true sh -c './corosync-cmapctl -m stats stats.latency.samples | grep "= [1-9]"' \
-	    || fail "no latency is measured"
-else
-	group=
-fi
+test/cluster/cpgload --group "$group" --seconds 60 --sizes 100 --rate 500 > /dev/null &
+processes="$processes $!"
+wait_for sh -c './corosync-cmapctl -m stats stats.latency.samples | grep "= [1-9]"' \
+    || fail "no latency is measured"
 
 # --- text
 run 0 --once
 has out "Cluster   bank, seen by node 1 (one)" "1 of 1 nodes, quorum" "this node" "127.0.0.1"
-if [ -n "$group" ]; then
-	has out 'Zürich "x"\\ \x1B[31m\xC3' "cpgload" " on average, 50 % below "
-	LC_ALL=C run 0 --once
-	has out 'Z\xC3\xBCrich "x"\\ \x1B[31m\xC3'
-fi
+has out 'Zürich "x"\\ \x1B[31m\xC3' "cpgload" " on average, 50 % below "
+LC_ALL=C run 0 --once
+has out 'Z\xC3\xBCrich "x"\\ \x1B[31m\xC3'
 
 # --- metrics
 run 0 --metrics "$dir/corosync.prom"
 has corosync.prom "corosync_up 1" 'corosync_cluster_info{cluster="bank",node="1"} 1' \
     'corosync_node_member{node="1",name="one"} 1' "corosync_quorate 1"
-[ -z "$group" ] || has corosync.prom \
+has corosync.prom \
     'corosync_group_members{group="Zürich \"x\"\\\\ \\x1B[31m\\xC3"} 1'
 [ "$(ls "$dir"/corosync.prom*)" = "$dir/corosync.prom" ] || fail "a temporary file is left"
 run 1 --metrics="$dir/none/corosync.prom"
 has err "cannot write $dir/none/corosync.prom: No such file or directory"
 run 0 --metrics
-if command -v promtool > /dev/null; then
+if case_needs promtool "the format of the metrics"; then
 	promtool check metrics < "$dir/out" > "$dir/lint" 2>&1 || fail "promtool" "$dir/lint"
 fi
 
-command -v python3 > /dev/null || {
-	echo "SKIP: JSON and the terminal, because there is no python3"
+case_needs python3 "JSON and the terminal" || {
 	[ "$failed" -eq 0 ]
 	exit
 }
 
 # --- JSON
 run 0 --once --json
-python3 - "$dir/out" "$group" << 'END' || fail "JSON" "$dir/out"
+python3 - "$dir/out" << 'END' || fail "JSON" "$dir/out"
 import json, sys
 d = json.load(open(sys.argv[1], encoding="utf-8"))
 assert d["cluster"] == "bank" and d["node"] == 1 and d["quorate"] is True, d
 assert d["nodes"][0]["name"] == "one" and d["nodes"][0]["local"], d["nodes"]
 assert d["statistics"]["stats.srp.operational_entered"] >= 1
-if sys.argv[2]:
-    assert [g["name"] for g in d["groups"]] == ['Zürich "x"\\ \x1b[31mÃ'], d["groups"]
-    assert d["latency"]["samples"] > 0
-    client, = [c for c in d["clients"] if c["name"] == "cpgload"]
-    assert client["service"] == "cpg" and client["events"] > 0, client
+assert [g["name"] for g in d["groups"]] == ['Zürich "x"\\ \x1b[31mÃ'], d["groups"]
+assert d["latency"]["samples"] > 0
+client, = [c for c in d["clients"] if c["name"] == "cpgload"]
+assert client["service"] == "cpg" and client["events"] > 0, client
 END
 
 # --- the terminal: 80x24, then wide, then tiny; q quits
 grep -q 'define HAVE_NCURSES' config.h || {
-	echo "SKIP: the terminal, because this build has no ncurses"
+	skip_case "the terminal" "The build has no ncurses."
 	[ "$failed" -eq 0 ]
 	exit
 }

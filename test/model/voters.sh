@@ -7,7 +7,8 @@
 # events.
 set -u
 model=$(cd "$(dirname "$0")" && pwd)/voters.pml
-command -v spin > /dev/null || { echo "SKIP: no program spin"; exit 77; }
+. "$(dirname "$0")/../support/skip.sh"
+test_needs spin
 dir=$(mktemp -d) || exit 99
 trap 'rm -rf "$dir"' EXIT
 cd "$dir" && cp "$model" . || exit 99

@@ -1,76 +1,102 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# A daemon of one node for the tests of corosync-top.  To be read by a test in the build tree.  Ends
-# with all that the test started when the test ends: their ids are in $processes.
+# A daemon of one node on the loopback interface, for tests that run in the build tree.  When the
+# test ends, its directory $dir is removed, and the processes in $processes are killed.
 # shellcheck shell=sh
-[ -x corosync-top ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
-dir=$(mktemp -d /tmp/test_top.XXXXXX) || exit 99
-COROSYNC_INSTANCE=top$$
-export COROSYNC_INSTANCE
+top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$top/test/support/skip.sh"
+built corosync
+dir=$(mktemp -d "/tmp/$(basename "$0" .sh).XXXXXX") || exit 99
+export COROSYNC_INSTANCE="test$$"
+unset COROSYNC_ENGINE_DIR COROSYNC_MAIN_CONFIG_FILE
+port=$((20000 + $$ % 20000))
+count=0
 failed=0
 processes=
 
-clean_up()
+processes_kill()
 {
-	# shellcheck disable=SC2086
-	[ -z "$processes" ] || kill -9 $processes 2> /dev/null
-	rm -rf "$dir"
+	for process in $processes; do
+		kill -9 "$process" 2> /dev/null
+	done
+	processes=
 }
-trap clean_up EXIT
+trap 'processes_kill; rm -rf "$dir"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# fail TEXT [FILE]
-fail()
+fail()			# TEXT [FILE...]
 {
 	failed=$((failed + 1))
 	echo "FAIL: $1"
-	[ -z "${2-}" ] || cat "$2"
+	shift
+	[ $# -eq 0 ] || cat "$@" 2> /dev/null
 }
 
-# until_true COMMAND...: tries for up to 10 s.
-until_true()
+# Shows the last output of the tested program if the command fails.
+check()			# TEXT COMMAND...
 {
-	tries=0
-	until "$@" > /dev/null 2>&1; do
-		tries=$((tries + 1))
-		[ "$tries" -lt 50 ] || return 1
+	what=$1
+	shift
+	count=$((count + 1))
+	"$@" || fail "$what" "$dir/out" "$dir/err"
+}
+
+# Repeats the command until it succeeds, for about a minute at most.
+wait_for()		# COMMAND...
+{
+	for _ in $(seq 300); do
+		"$@" > /dev/null 2>&1 && return
 		sleep 0.2
 	done
+	return 1
 }
 
-daemon_run()
+# Waits until another process has written the text into a file of $dir.
+text_wait()		# FILE TEXT
 {
-	cat > "$dir/conf" << END
+	wait_for grep -q -e "$2" "$dir/$1" || fail "no \"$2\" in $1" "$dir/$1"
+}
+
+# Prints a configuration with the log in $dir/log.  The test may set $cluster_name and $node_name.
+configuration()
+{
+	cat << END
 totem {
 	version: 2
-	cluster_name: bank
+	cluster_name: ${cluster_name:-$COROSYNC_INSTANCE}
 }
 nodelist {
 	node {
 		ring0_addr: 127.0.0.1
 		nodeid: 1
-		name: one
-		port: $((20000 + ($$ + 5000) % 20000))
+		port: $port${node_name:+
+		name: $node_name}
 	}
-}
-quorum {
-	provider: corosync_votequorum
-	expected_votes: 1
 }
 logging {
-	to_stderr: yes
+	to_stderr: no
 	to_syslog: no
+	to_logfile: yes
+	logfile: $dir/log
 }
 END
-	./corosync -f -p -c "$dir/conf" -i "$COROSYNC_INSTANCE" --run-dir "$dir/run" \
-	    --state-dir "$dir/state" -e "$(pwd)/.libs" > "$dir/daemon" 2>&1 &
-	processes="$processes $!"
-	until_true grep -q 'Completed service' "$dir/daemon" || {
-		fail "no daemon" "$dir/daemon"
-		exit 1
-	}
+}
+
+# Starts a new daemon with all engines, and sets $daemon to its process.
+daemon_start()		# FURTHER-SECTIONS
+{
+	rm -rf "$dir/run" "$dir/state" "$dir/log"
+	{
+		configuration
+		printf 'system {\n\trun_dir: %s\n\tstate_dir: %s\n}\n' "$dir/run" "$dir/state"
+		echo "$1"
+	} > "$dir/conf"
+	./corosync -f -p -c "$dir/conf" -i "$COROSYNC_INSTANCE" -e "$PWD/.libs" \
+	    > "$dir/daemon" 2>&1 &
+	daemon=$!
+	processes="$processes $daemon"
+	wait_for grep -q 'Completed service' "$dir/log" && return
+	fail "the daemon does not start" "$dir/daemon" "$dir/log"
+	exit 1
 }

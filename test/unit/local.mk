@@ -6,12 +6,12 @@ unit_scripts = test/unit/test_cfg_abi.sh test/unit/test_cmap_abi.sh test/unit/te
 	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
 	test/unit/test_quickstart.sh test/unit/test_quorum_abi.sh test/unit/test_sam_abi.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
-	test/unit/test_timeline.sh test/unit/test_unit_file.sh
+	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_configured.sh
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
 	test/unit/timeline_browser.js
 
-unit_programs = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
+unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
 	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
@@ -22,14 +22,14 @@ unit_programs = test/unit/test_base test/unit/test_confdb_names test/unit/test_c
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_votequorum_engine test/unit/test_votequorum_rules
 if HAVE_VERBS
-unit_programs += test/unit/test_verbs
+unit_tests += test/unit/test_verbs
 endif
 if HAVE_NSS
-unit_programs += test/unit/test_crypto
+unit_tests += test/unit/test_crypto
 endif
 if HAVE_CHECK
-check_PROGRAMS += $(unit_programs)
-TESTS += $(unit_programs)
+check_PROGRAMS += $(unit_tests)
+TESTS += $(unit_tests)
 if HAVE_NSS
 TESTS += test/unit/test_crypto_fips.sh
 endif

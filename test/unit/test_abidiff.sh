@@ -11,6 +11,7 @@
 set -u
 export LC_ALL=C
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$(dirname "$0")/../support/skip.sh"
 ours=$(cd .libs && pwd) || exit 99
 unpacked=$PWD/test/cluster/unpacked
 work=$(mktemp -d) || exit 99
@@ -32,9 +33,10 @@ check()			# TEXT COMMAND...
 	fi
 }
 
-command -v abidiff > /dev/null || { echo "no abidiff: install abigail-tools"; exit 77; }
+test_needs abidiff
 mkdir -p test/cluster
-reason=$("$top/test/cluster/distribution" "$unpacked") || { echo "$reason"; exit 77; }
+absent="The distribution's packages are not available."
+"$top/test/cluster/distribution" "$unpacked" || skip_all "$absent"
 headers=$work/headers
 theirs=$work/libraries
 # Packages that this machine has are not unpacked, and it may have some of them only.
@@ -47,8 +49,7 @@ for root in "" "$unpacked/root"; do
 		[ ! -e "$file" ] || ln -sf "$file" "$theirs/"
 	done
 done
-[ -e "$headers/corosync/cpg.h" ] && [ -e "$theirs/libcpg.so.4" ] ||
-	{ echo "the distribution has no libcpg"; exit 77; }
+[ -e "$headers/corosync/cpg.h" ] && [ -e "$theirs/libcpg.so.4" ] || skip_all "$absent"
 
 # Writes the prototypes of all functions that a header declares.
 prototypes()		# HEADER INCLUDE-DIRECTORY
@@ -84,7 +85,7 @@ sed -i 's/uint32_t nodeid;/uint64_t nodeid;/' "$work/changed/corosync/cpg.h"
 library_of_header "$work/changed.so" cpg.h "$work/changed" libcpg.so.4 || exit 99
 types=yes
 if same_interface "$work/changed.so" libcpg.so.4 > /dev/null 2>&1; then
-	echo "# types are not compared, because our libraries have no debugging information"
+	skip_case "the types" "Our libraries have no debugging information."
 	types=
 fi
 

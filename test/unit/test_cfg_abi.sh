@@ -4,15 +4,11 @@
 #
 # Tests the binary interface of libcfg: names of functions, their version and the soname.  Sizes,
 # offsets and constants of cfg.h must be those of distributions.  If the distribution's header is
-# installed, a program is compiled with it and runs with our library.
-#
-# Environment:	CFG_INCLUDE, CFG_LIB	the distribution's header and libraries, if not in /usr
+# available, a program is compiled with it and runs with our library.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 libs=${LIBS_DIR:-.libs}
 lib=$libs/libcfg.so.7
 cc=${CC:-cc}
-include=${CFG_INCLUDE:-/usr/include}
-link=${CFG_LIB:+-L$CFG_LIB}
 . "$(dirname "$0")/../support/abi.sh"
 [ -e "$lib" ] || { echo "not ok - no $lib"; exit 1; }
 
@@ -133,10 +129,9 @@ main(void)
 	return 0;
 }
 END
-if [ -e "$include/corosync/cfg.h" ] && ! grep -q SPDX "$include/corosync/cfg.h" &&
-    $cc -I"$include" -o "$work/theirs" "$work/layout.c" 2> /dev/null &&
-    $cc -I"$include" -o "$work/program" "$work/program.c" $link -lcfg ${link:+-lcorosync_common} \
-    2> /dev/null; then
+if distribution_has cfg.h; then
+	$cc -I"$include" -o "$work/theirs" "$work/layout.c" || exit 1
+	$cc -I"$include" -o "$work/program" "$work/program.c" $link -lcfg || exit 1
 	"$work/theirs" > "$work/layout.theirs"
 	check "the distribution's header has the same layouts and constants" \
 	    "$work/layout.theirs" "$work/layout.seen"
@@ -145,7 +140,5 @@ if [ -e "$include/corosync/cfg.h" ] && ! grep -q SPDX "$include/corosync/cfg.h" 
 	    > "$work/program.seen" 2>&1
 	check "the distribution's program runs with our library" "$work/program.want" \
 	    "$work/program.seen"
-else
-	echo "# the distribution's libcfg-dev is not installed, so there is no comparison with it"
 fi
 [ $failed -eq 0 ]

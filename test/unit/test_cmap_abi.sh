@@ -4,14 +4,10 @@
 #
 # Tests the binary interface of libcmap and libconfdb: names of functions, their versions and the
 # sonames.  Sizes, offsets and constants of cmap.h must be those of distributions.  If the
-# distribution's header is installed, a program is compiled with it and runs with our library.
-#
-# Environment:	CMAP_INCLUDE, CMAP_LIB	the distribution's header and library, if not in /usr
+# distribution's header is available, a program is compiled with it and runs with our library.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 libs=${LIBS_DIR:-.libs}
 cc=${CC:-cc}
-include=${CMAP_INCLUDE:-/usr/include}
-link=${CMAP_LIB:+-L$CMAP_LIB}
 . "$(dirname "$0")/../support/abi.sh"
 
 # library LIB VERSION < NAMES: the library must export exactly these functions.
@@ -149,10 +145,9 @@ main(void)
 	return 0;
 }
 END
-if [ -e "$include/corosync/cmap.h" ] && ! grep -q SPDX "$include/corosync/cmap.h" &&
-    $cc -I"$include" -o "$work/theirs" "$work/layout.c" 2> /dev/null &&
-    $cc -I"$include" -o "$work/program" "$work/program.c" $link -lcmap ${link:+-lcorosync_common} \
-    2> /dev/null; then
+if distribution_has cmap.h; then
+	$cc -I"$include" -o "$work/theirs" "$work/layout.c" || exit 1
+	$cc -I"$include" -o "$work/program" "$work/program.c" $link -lcmap || exit 1
 	"$work/theirs" > "$work/layout.theirs"
 	check "the distribution's header has the same layouts and constants" \
 	    "$work/layout.theirs" "$work/layout.seen"
@@ -162,18 +157,17 @@ if [ -e "$include/corosync/cmap.h" ] && ! grep -q SPDX "$include/corosync/cmap.h
 	check "the distribution's program runs with our library" "$work/program.want" \
 	    "$work/program.seen"
 	# test_libcmap.c calls every function.  Here it is built as a program of the distribution.
-	if [ -e "$libs/libcmapdaemon.a" ] && $cc -I"$include" -I"$top" -o "$work/all" \
-	    "$top/test/daemon/test_libcmap.c" "$libs/libcmapdaemon.a" $link -lcmap \
-	    -lcorosync_common -lqb $(pkg-config --libs check) -lpthread 2> "$work/why"; then
+	if [ -e "$libs/libcmapdaemon.a" ]; then
+		$cc -I"$include" -I"$top" -o "$work/all" "$top/test/daemon/test_libcmap.c" \
+		    "$libs/libcmapdaemon.a" $link -lcmap -lcorosync_common \
+		    $(pkg-config --libs libqb check) -lpthread || exit 1
 		echo "100%" > "$work/all.want"
 		LD_LIBRARY_PATH=$libs "$work/all" > "$work/all.log"
 		sed -n 's/^\(1*[0-9]*%\): Checks.*/\1/p' "$work/all.log" > "$work/all.seen"
 		check "test_libcmap, built for the distribution's library, passes with ours" \
 		    "$work/all.want" "$work/all.seen"
 	else
-		echo "# test_libcmap was not built for their library: $(head -n 1 "$work/why")"
+		skip_case "test_libcmap with their header" "The build has no check library."
 	fi
-else
-	echo "# the distribution's libcmap-dev is not installed, so there is no comparison with it"
 fi
 [ $failed -eq 0 ]

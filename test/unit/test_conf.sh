@@ -8,22 +8,19 @@
 # tree.
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 corosync=$(pwd)/corosync
-[ -x "$corosync" ] || {
-	echo "SKIP: no ./corosync here; run it in the build tree"
-	exit 77
-}
+. "$(dirname "$0")/../support/skip.sh"
+built corosync
 LC_ALL=C
 export LC_ALL
 dir=$(mktemp -d /tmp/test_conf.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' INT TERM
-count=0
-failed=0
+: >"$dir/results"
 
+# The results are in a file, because some checks run in the subshell of a pipe.
 result() {	# STATUS TEXT
-	count=$((count + 1))
+	echo "$1" >>"$dir/results"
 	[ "$1" = 0 ] && return
-	failed=$((failed + 1))
 	echo "FAIL: $2"
 	sed 's/^/	/' "$dir/out"
 }
@@ -85,7 +82,7 @@ sed 's/^\t*//; s/$/\t /' "$sample" | saved blanks-behind
 sed 's/: \([0-9].*[0-9]\)$/: \o342\o200\o234\1\o342\o200\o235/; s/^# reports 0/# reports 1/' \
 	"$sample" >"$dir/quotes"
 expect "$dir/quotes" "$dir/quotes"
-if command -v iconv >/dev/null; then
+if case_needs iconv "files in UTF-16"; then
 	{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16LE | saved utf-16-little
 	{ printf '\357\273\277'; cat "$sample"; } | iconv -f UTF-8 -t UTF-16BE | saved utf-16-big
 	iconv -f UTF-8 -t UTF-16LE "$sample" | saved utf-16-no-mark
@@ -97,5 +94,6 @@ run "$dir/escape"
 test "$status" = 8 && ! grep -q "$(printf '\033')" "$dir/out"
 result $? "control characters"
 
-echo "$count checks, $failed failed"
+failed=$(grep -c -v '^0$' "$dir/results")
+echo "$(wc -l <"$dir/results") checks, $failed failed"
 [ "$failed" = 0 ]

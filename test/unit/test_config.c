@@ -663,8 +663,12 @@ START_TEST(logfile_should_be_writable)
 		expect(CONFIG_WARNING, part);
 		expect(CONFIG_WARNING, bad[i].part);
 	}
-	if (geteuid() != 0)
-		ck_assert_int_eq(load_with_logfile(dir, "/proc/version"), 1);
+	/* Root may write every file, so another user checks this one. */
+	ck_assert_int_eq(load_with_logfile(dir, "/proc/version"), getuid() != 0);
+	ck_assert_int_eq(seteuid(getuid() == 0 ? 65534 : getuid()), 0);
+	config_check_logfile(&config, "c.conf", &reports);
+	ck_assert_int_eq(seteuid(getuid()), 0);
+	expect(CONFIG_WARNING, "'/proc/version' cannot be written: Permission denied");
 	(void) snprintf(path, sizeof path, "%s/sub/log", dir);
 	ck_assert_int_eq(load_with_logfile(dir, path), 0);
 	ck_assert_int_eq(access(path, F_OK), -1);	/* the check creates no file */

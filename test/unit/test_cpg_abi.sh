@@ -161,10 +161,9 @@ main(void)
 	return 0;
 }
 END
-# Use only the distribution's files, because our own may be installed as well.
-if [ -e /usr/include/corosync/cpg.h ] && ! grep -q SPDX /usr/include/corosync/cpg.h &&
-    $cc -I/usr/include -o "$work/theirs" "$work/layout.c" 2> /dev/null &&
-    $cc -I/usr/include -o "$work/program" "$work/program.c" -lcpg 2> /dev/null; then
+if distribution_has cpg.h; then
+	$cc -I"$include" -o "$work/theirs" "$work/layout.c" || exit 1
+	$cc -I"$include" -o "$work/program" "$work/program.c" $link -lcpg || exit 1
 	"$work/theirs" > "$work/layout.theirs"
 	check "the distribution's header has the same layouts and constants" \
 	    "$work/layout.theirs" "$work/layout.seen"
@@ -177,7 +176,5 @@ if [ -e /usr/include/corosync/cpg.h ] && ! grep -q SPDX /usr/include/corosync/cp
 	    > "$work/ldd.seen"
 	echo 1 > "$work/ldd"
 	check "the loader has chosen our library" "$work/ldd" "$work/ldd.seen"
-else
-	echo "# the distribution's libcpg-dev is not installed, so there is no comparison with it"
 fi
 [ $failed -eq 0 ]

@@ -4,11 +4,10 @@
 #
 # Runs the tests of sealed frames as on a machine in FIPS mode, where NSS refuses keys from outside
 # in clear.  A mount namespace has the file that tells NSS of this mode.
+. "$(dirname "$0")/../support/skip.sh"
 unshare=unshare
 [ "$(id -u)" = 0 ] || unshare="unshare --map-root-user"
-$unshare --mount sh -c 'mount -t tmpfs none /proc/sys && mkdir /proc/sys/crypto' 2>/dev/null || {
-	echo "SKIP: mount namespaces are not permitted"
-	exit 77
-}
+$unshare --mount sh -c 'mount -t tmpfs none /proc/sys && mkdir /proc/sys/crypto' 2>/dev/null ||
+	skip_all "Mount namespaces are not permitted."
 exec $unshare --mount sh -c 'mount -t tmpfs none /proc/sys && mkdir /proc/sys/crypto &&
 	echo 1 > /proc/sys/crypto/fips_enabled && exec test/unit/test_crypto'

@@ -5,7 +5,8 @@
 # Tests that the keys that docs/from-the-distribution.md calls without effect are those that the
 # daemon calls so.  Run it in the build tree.
 page=${srcdir:-.}/docs/from-the-distribution.md
-[ -x corosync ] || { echo "SKIP: no daemon here; run it in the build tree"; exit 77; }
+. "$(dirname "$0")/../support/skip.sh"
+built corosync
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 

@@ -6,6 +6,7 @@
 # requires that the compiler prints no warning.  The public headers are also compiled as strict C99,
 # and as C++ if there is a compiler for it.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$(dirname "$0")/../support/skip.sh"
 cc=${CC:-cc}
 cxx=${CXX:-c++}
 qb=$(${PKG_CONFIG:-pkg-config} --cflags libqb check 2>/dev/null)
@@ -38,7 +39,7 @@ public=$(cd include && find corosync -maxdepth 1 -name '*.h' | sort)
 for header in $public; do
 	compile "$cc -std=c99 -Wall -Wextra" strict.c "include/$header"
 done
-if command -v "$cxx" > /dev/null 2>&1; then
+if case_needs "${cxx%% *}" "the headers in C++"; then
 	for header in $public; do
 		compile "$cxx -Wall -Wextra" header.cc "include/$header"
 	done

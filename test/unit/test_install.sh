@@ -4,10 +4,8 @@
 #
 # Tests "make install".  It needs no root for a directory of the user, with DESTDIR it changes
 # nothing outside, and it keeps an existing file for logrotate.  Run it in the build tree.
-[ -e Makefile ] && [ -x corosync-cpgtool ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
+. "$(dirname "$0")/../support/skip.sh"
+built Makefile corosync-cpgtool
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "exec/daemon/key_file.h"
+#include "test/support/skip.h"
 
 static char path[] = "/tmp/test_key_file.XXXXXX", why[KEY_FILE_WHY_MAX];
 static uint8_t key[CRYPTO_KEY_BYTES_MAX];
@@ -67,6 +68,7 @@ START_TEST(access_control_list)
 	file_write(CRYPTO_KEY_BYTES_MIN);
 	if (setxattr(path, "system.posix_acl_access", list, sizeof list, 0) < 0) {
 		ck_assert_int_eq(errno, EOPNOTSUPP);
+		test_skip("access_control_list", "The file system has no access control lists.");
 		return;
 	}
 	ck_assert_int_eq(key_file_read(path, key, why), -EPERM);

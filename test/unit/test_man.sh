@@ -10,6 +10,7 @@
 #     errors that the header names.  No page names an unknown error or function.  The test also
 #     breaks these rules on purpose, and checks that it notices.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$(dirname "$0")/../support/skip.sh"
 LC_ALL=C
 export LC_ALL
 failed=0
@@ -275,8 +276,8 @@ if grep -n '#include [^<"]' "$top"/man/*.3; then
 	failed=1
 fi
 
-# If groff is installed, it must not print warnings.
-if command -v groff > /dev/null; then
+# groff must not print warnings.
+if case_needs groff "the format of the pages"; then
 	for page in "$top"/man/*.[0-9]; do
 		grep -q '^\.so ' "$page" && continue
 		said=$(groff -man -Tutf8 -K utf8 -ww -z "$page" 2>&1 || echo "groff failed")

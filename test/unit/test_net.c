@@ -91,13 +91,6 @@ test_network_new(void)
 	return reaches_itself("10.99.0.1") && reaches_itself("fd99::1");
 }
 
-void
-test_skip(const char *name, const char *reason)
-{
-	printf("skipped: %s: %s\n", name, reason);
-	(void) fflush(stdout);
-}
-
 struct test_options
 test_options(const char *ip)
 {

@@ -14,6 +14,10 @@
 #include <stdint.h>
 
 #include "exec/net/net.h"
+#include "test/support/skip.h"
+
+#define SKIP_NO_GSO	"The kernel has no segmentation offload for UDP."
+#define SKIP_NO_IPV6	"The loopback interface lacks one address family."
 
 #define NODE_FRAMES_MAX	8192u
 
@@ -47,7 +51,6 @@ bool test_have_ipv6(void);
 /* Moves the process to a new network namespace with 10.99.0.1/24 and fd99::1/64 on a virtual cable.
  * Returns false if that is not permitted, or if the tests do not run in processes of their own. */
 bool test_network_new(void);
-void test_skip(const char *name, const char *reason);
 
 struct test_options test_options(const char *ip);
 /* Returns NULL and sets `*ret_error` if net_new() fails. */

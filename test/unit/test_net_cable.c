@@ -42,7 +42,7 @@ cable_new(const char *ip_a, const char *ip_b, struct test_node **ret_a, struct t
 	int home;
 
 	if (!test_network_new()) {
-		test_skip("cable", "no network namespace of our own");
+		test_skip("cable", SKIP_NO_NAMESPACE);
 		return false;
 	}
 	*ret_a = test_node_new(1, &options);

@@ -76,7 +76,7 @@ END_TEST
 START_TEST(closed_port_is_reported_ipv6)
 {
 	if (!test_have_ipv6()) {
-		test_skip("closed_port_is_reported_ipv6", "no ::1 here");
+		test_skip("closed_port_is_reported_ipv6", SKIP_NO_IPV6);
 		return;
 	}
 	check_closed_port("::1");
@@ -198,7 +198,7 @@ START_TEST(other_unreachables_are_no_evidence)
 	int raw = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMP);
 
 	if (raw < 0) {
-		test_skip("other_unreachables_are_no_evidence", "no raw socket without privileges");
+		test_skip("other_unreachables_are_no_evidence", "Raw sockets are not permitted.");
 		return;
 	}
 	test_introduce(a, b);
@@ -283,7 +283,7 @@ START_TEST(full_buffer_is_waited_for)
 	uint64_t took_ns = UINT64_MAX, total = 0, limit_ns = SEC_NS / 5 * patience();
 
 	if (!test_network_new()) {
-		test_skip("full_buffer_is_waited_for", "no network namespace of our own");
+		test_skip("full_buffer_is_waited_for", SKIP_NO_NAMESPACE);
 		free(frame);
 		return;
 	}

@@ -62,7 +62,7 @@ START_TEST(too_long_for_one_peer_only)
 	int raw;
 
 	if (!test_network_new()) {	/* the kernel remembers the path's MTU for minutes */
-		test_skip("too_long_for_one_peer_only", "no network namespace of our own");
+		test_skip("too_long_for_one_peer_only", SKIP_NO_NAMESPACE);
 		free(frame);
 		return;
 	}
@@ -102,7 +102,7 @@ START_TEST(trains_are_tried_again)
 	test_introduce(a, b);
 	slot = &a->net->peers.slot[peers_find(&a->net->peers, b->id)];
 	if (!tx->gso) {
-		test_skip("trains_are_tried_again", "no UDP GSO in this kernel");
+		test_skip("trains_are_tried_again", SKIP_NO_GSO);
 	} else {
 		ck_assert_int_eq(socket_option(a->net->fd[0], SOL_SOCKET, SO_NO_CHECK, 1), 0);
 		send_many(a, b, frame, 20);
@@ -152,7 +152,7 @@ START_TEST(filter_that_drops_trains)
 	test_send(a, b, token, TOKEN_BYTES);
 	test_flush(a);
 	if (net_stats(a->net)->tx_gso_trains == 0 || !net_stats(b->net)->gro) {
-		test_skip("filter_that_drops_trains", "no trains in this kernel");
+		test_skip("filter_that_drops_trains", SKIP_NO_GSO);
 	} else {
 		test_drain(b, 1, 500);
 		ck_assert_uint_eq(b->count, 1);
@@ -183,7 +183,7 @@ START_TEST(firewall_that_drops_trains)
 	if (!test_network_new() || system("nft add table ip t && nft add chain ip t c"
 	    " '{ type filter hook output priority 0; }' &&"
 	    " nft add rule ip t c meta length gt 1500 drop") != 0) {
-		test_skip("firewall_that_drops_trains", "no firewall of our own");
+		test_skip("firewall_that_drops_trains", "nft is missing or not permitted.");
 		free(frame);
 		return;
 	}

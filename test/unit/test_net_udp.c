@@ -46,7 +46,7 @@ group_nodes_new(const struct group_case *test, struct test_node **node)
 	int r = 0;
 
 	if (test->namespace && !test_network_new()) {
-		test_skip(test->name, "no network namespace of our own");
+		test_skip(test->name, SKIP_NO_NAMESPACE);
 		return false;
 	}
 	options = test_options(test->local);

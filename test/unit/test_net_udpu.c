@@ -112,7 +112,7 @@ END_TEST
 START_TEST(sizes_and_order_ipv6)
 {
 	if (!test_have_ipv6()) {
-		test_skip("sizes_and_order_ipv6", "no ::1 here");
+		test_skip("sizes_and_order_ipv6", SKIP_NO_IPV6);
 		return;
 	}
 	check_sizes("::1", _i);
@@ -157,7 +157,7 @@ START_TEST(trains_change_nothing)
 	else if (tx->gso && rx->gro)
 		ck_assert_uint_eq(rx->rx_gro_trains, tx->tx_gso_trains);
 	if (options.gso && !tx->gso)
-		test_skip("trains_change_nothing", "no UDP GSO in this kernel: plain path only");
+		test_skip("trains_change_nothing", SKIP_NO_GSO);
 	burst = burst_free(burst);
 	a = test_node_free(a);
 	b = test_node_free(b);
@@ -178,7 +178,7 @@ START_TEST(refused_train_goes_plainly)
 	ck_assert_ptr_nonnull(burst);
 	test_introduce(a, b);
 	if (!tx->gso) {
-		test_skip("refused_train_goes_plainly", "no UDP GSO in this kernel");
+		test_skip("refused_train_goes_plainly", SKIP_NO_GSO);
 		return;
 	}
 	(void) net_fds(a->net, fds);

@@ -4,14 +4,10 @@
 #
 # The binary interface of libquorum and libvotequorum: names, version nodes and sonames; sizes,
 # offsets and constants of the headers against those of distributions, and, where the distribution's
-# headers are installed, a program compiled against them, and run on our libraries.
-#
-# Environment:	QUORUM_INCLUDE, QUORUM_LIB	the distribution's headers and libraries, if not in
-#						/usr
+# headers are available, a program compiled against them, and run on our libraries.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 libs=${LIBS_DIR:-.libs}
 cc=${CC:-cc}
-include=${QUORUM_INCLUDE:-/usr/include}
 . "$(dirname "$0")/../support/abi.sh"
 
 # library LIB SONAME-NUMBER REST-OF-THE-FILE-NAME NODE < NAMES
@@ -172,13 +168,10 @@ main(void)
 	return 0;
 }
 END
-is_theirs() { [ -e "$include/corosync/$1" ] && ! grep -q SPDX "$include/corosync/$1"; }
-# The types that all libraries share are ours when only these two headers were unpacked.
-link=${QUORUM_LIB:+-L$QUORUM_LIB -Wl,--unresolved-symbols=ignore-in-shared-libs}
-if is_theirs quorum.h && is_theirs votequorum.h &&
-    $cc -I"$include" -I"$top/include" -o "$work/theirs" "$work/layout.c" 2> "$work/why" &&
-    $cc -I"$include" -I"$top/include" -o "$work/program" "$work/program.c" $link -lquorum \
-    -lvotequorum 2> "$work/why"; then
+if distribution_has votequorum.h; then
+	$cc -I"$include" -o "$work/theirs" "$work/layout.c" || exit 1
+	$cc -I"$include" -o "$work/program" "$work/program.c" $link -lquorum -lvotequorum ||
+		exit 1
 	"$work/theirs" > "$work/layout.theirs"
 	check "the distribution's headers say the same" "$work/layout.theirs" "$work/layout.seen"
 	echo "2 2" > "$work/program.want"	# there is no daemon of that instance
@@ -186,8 +179,5 @@ if is_theirs quorum.h && is_theirs votequorum.h &&
 	    > "$work/program.seen" 2>&1
 	check "the distribution's program runs on our libraries" "$work/program.want" \
 	    "$work/program.seen"
-else
-	echo "# not compared with the distribution's libraries:" \
-	    "$(head -n 1 "$work/why" 2> /dev/null || echo "they are not installed")"
 fi
 [ $failed -eq 0 ]

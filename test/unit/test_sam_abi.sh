@@ -4,11 +4,9 @@
 #
 # libsam's binary interface: names, version node and soname; constants of our header.  Where the
 # distribution's header is available, a program compiled against it runs on our library.
-#	SAM_THEIRS	the top of the unpacked packages libsam-dev and libsam4 (default: installed)
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 lib=${LIBSAM:-.libs/libsam.so.4}
 libs=$(dirname "$lib")
-theirs=${SAM_THEIRS-}
 cc=${CC:-cc}
 . "$(dirname "$0")/../support/abi.sh"
 [ -e "$lib" ] || { echo "not ok - no $lib"; exit 1; }
@@ -120,19 +118,13 @@ if $cc -I"$top/include" -o "$work/ours" "$work/program.c" -L"$libs" -lsam \
 fi
 check "a program with our header" "$work/want" "$work/seen"
 
-# Its own header and libraries only: what is installed of ours is not the distribution's.
-header=$theirs/usr/include/corosync/sam.h
-directory=$theirs/usr/lib/$(uname -m)-linux-gnu
-if [ -e "$header" ] && ! grep -q SPDX "$header" && $cc -I"$theirs/usr/include" \
-    -o "$work/theirs" "$work/program.c" -L"$directory" -Wl,--allow-shlib-undefined -lsam \
-    2> "$work/reason"; then
+if distribution_has sam.h; then
+	$cc -I"$include" -o "$work/theirs" "$work/program.c" $link -lsam || exit 1
 	LD_BIND_NOW=1 LD_LIBRARY_PATH=$libs "$work/theirs" > "$work/theirs.seen" 2>&1
 	check "the distribution's program runs on our library" "$work/want" "$work/theirs.seen"
 	LD_LIBRARY_PATH=$libs ldd "$work/theirs" | grep -c "libsam.so.4 => $libs/" \
 	    > "$work/ldd.seen"
 	echo 1 > "$work/ldd"
 	check "and it is our library" "$work/ldd" "$work/ldd.seen"
-else
-	echo "# the distribution's libsam-dev is not there: not compared with it"
 fi
 [ $failed -eq 0 ]

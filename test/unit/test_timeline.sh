@@ -7,10 +7,8 @@
 #
 #	STRICT=1	the page must open in 5 s
 #	PICTURES=DIR	store pictures of the page there
-[ -x corosync-fplay ] && [ -x test/unit/timeline_records ] || {
-	echo "SKIP: no programs here; run it in the build tree"
-	exit 77
-}
+. "$(dirname "$0")/../support/skip.sh"
+built corosync-fplay test/unit/timeline_records
 source=${srcdir:-$(dirname "$0")/../..}
 dir=$(mktemp -d /tmp/test_timeline.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
@@ -62,14 +60,11 @@ check "the message does not name the path" grep -q "cannot write $dir/no/page.ht
 if [ -c /dev/full ]; then
 	./corosync-fplay --timeline /dev/full "$dir/short.record" > /dev/null 2> "$dir/out"
 	check "a full disk is not an error" grep -q "cannot write /dev/full: No space" "$dir/out"
+else
+	skip_case "a full disk" "The machine has no device that is always full."
 fi
 
-if ! command -v node > /dev/null || ! command -v chromium > /dev/null; then
-	echo "SKIP: the browser part needs Node.js and chromium"
-	[ "$failed" -eq 0 ] && exit 77
-	exit 1
+if case_needs node "the page in a browser" && case_needs chromium "the page in a browser"; then
+	check "the page in a browser" node "$source/test/unit/timeline_browser.js" "$dir"
 fi
-node "$source/test/unit/timeline_browser.js" "$dir"
-status=$?
-[ "$status" -ne 77 ] || [ "$failed" -ne 0 ] || exit 77
-[ "$failed" -eq 0 ] && [ "$status" -eq 0 ]
+[ "$failed" -eq 0 ]

@@ -4,10 +4,8 @@
 #
 # Tests that the unit file starts a failed daemon again, and that systemd accepts the file without
 # messages.  Run it in the build tree.
-[ -e init/corosync.service ] || {
-	echo "SKIP: no unit file here; run it in the build tree"
-	exit 77
-}
+. "$(dirname "$0")/../support/skip.sh"
+built init/corosync.service
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
@@ -66,10 +64,7 @@ for key in Wants After; do
 	}
 done
 
-command -v systemd-analyze > /dev/null || {
-	echo "SKIP: no systemd-analyze"
-	exit 77
-}
+case_needs systemd-analyze "systemd accepts the file" || exit 0
 
 # The daemon and its manual pages need not be installed.
 sed "s,^ExecStart=[^ ]*/corosync,ExecStart=$PWD/corosync," init/corosync.service \
@@ -80,8 +75,9 @@ status=$?
 grep -F corosync.service "$work/said" && exit 1
 [ "$status" -eq 0 ] || {
 	grep -q -i -E "bus|permission|read-only" "$work/said" || exit 1
-	echo "SKIP: systemd-analyze does not work here: $(head -n 1 "$work/said")"
-	exit 77
+	head -n 1 "$work/said"
+	skip_case "systemd accepts the file" "systemd-analyze does not work here."
+	exit 0
 }
 # Check that systemd-analyze detects errors.
 echo "Frobnicate=yes" >> "$work/corosync.service"

@@ -4,10 +4,8 @@
 #
 # corosync-vqsim: what it prints for some clusters and commands.  Run in the build tree.
 vqsim=$(pwd)/corosync-vqsim
-[ -x "$vqsim" ] || {
-	echo "SKIP: no ./corosync-vqsim here; run it in the build tree"
-	exit 77
-}
+. "$(dirname "$0")/../support/skip.sh"
+built corosync-vqsim
 dir=$(mktemp -d /tmp/test_vqsim.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' INT TERM

@@ -22,8 +22,9 @@ function playwright() {
 	try {
 		return require(require.resolve("playwright-core", { paths: places }));
 	} catch {
-		console.log("SKIP: the browser part needs playwright-core; set PLAYWRIGHT to its directory");
-		process.exit(77);
+		console.log("# Set PLAYWRIGHT to the directory of playwright-core.");
+		console.log("ok 1 - the page in a browser # SKIP playwright-core is not installed.");
+		process.exit(0);
 	}
 }
 
