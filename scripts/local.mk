@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The checks of the source tree.
 TESTS += scripts/tidy scripts/lint
-EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h
+EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h \
+	scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc
 
 .PHONY: tidy
 tidy:

@@ -1,0 +1,75 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# Tests scripts/lint in a small tree without git: each linter finds a fault in a new file, exempt
+# files are left out, and a missing linter is a skip.
+top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$top/test/support/skip.sh"
+work=$(mktemp -d) || exit 99
+trap 'rm -rf "$work"' EXIT
+trap 'exit 99' HUP INT TERM
+failed=0
+
+mkdir "$work/tree" && cd "$work/tree" || exit 99
+mkdir -p exec lib tools examples test include scripts python/corosync python/tests
+for file in .eslintrc.json .flake8 .shellcheckrc scripts/lint.accepted scripts/lint.h \
+    python/pyproject.toml; do
+	cp "$top/$file" "$file" || exit 99
+done
+touch python/corosync/__init__.py python/build_wheel.py
+echo 'int good;' > exec/good.c
+echo '# No file is exempt.' > scripts/lint.exempt
+
+lints()			# TEXT LINTER STATUS PATTERN
+{
+	PATH=${only:-$PATH} "$top/scripts/lint" . "$2" > "$work/out" 2>&1
+	if [ $? -eq "$3" ] && grep -q -e "$4" "$work/out"; then
+		echo "ok - $2: $1"
+	else
+		echo "not ok - $2: $1"
+		sed 's/^/#  /' "$work/out"
+		failed=1
+	fi
+}
+
+# The faulty text is on standard input.
+finds()			# LINTER FILE RULE
+{
+	case_needs "$1" "a fault in $2" || return
+	cat > "$2"
+	lints "a fault in $2" "$1" 1 "${2##*/}:[0-9].*$3"
+	case $1 in
+	cppcheck | mypy) rm "$2" ;;
+	*) echo "$2" >> scripts/lint.exempt ;;
+	esac
+	lints "nothing else is found" "$1" 0 "^ok 1 - $1\$"
+}
+
+finds cppcheck test/new.c arrayIndexOutOfBounds << 'END'
+int f(void) { int a[2] = { 0 }; return a[2]; }
+END
+finds shellcheck test/new.test SC2086 << 'END'
+#!/usr/bin/env bash
+rm $1
+END
+finds shellcheck tools/new.sh SC2154 << 'END'
+# shellcheck shell=sh
+echo "$misspelt"
+END
+finds flake8 python/tests/new.py F821 << 'END'
+print(misspelt)
+END
+finds eslint tools/new.js no-undef << 'END'
+console.log(misspelt);
+END
+finds mypy python/corosync/new.py no-untyped-def << 'END'
+def f(x): return x
+END
+
+mkdir "$work/empty"
+only=$work/empty
+lints "a missing linter is a skip" eslint 77 '^1\.\.0 # SKIP '
+echo test/gone.sh >> scripts/lint.exempt
+lints "an exempt file must exist" eslint 1 'test/gone.sh does not exist'
+exit "$failed"
