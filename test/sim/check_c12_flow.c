@@ -7,7 +7,8 @@
  *   - While the ring is slowed for slow processes, a process that reads nothing is cut off within
  *     the grace time.  A process that reads is not cut off unless there is no room.
  *   - If there is no room, a process is cut off.  It is not one that reads if there is another one
- *     that does not read.
+ *     that does not read.  Here one measure applies to both: a process that has read nothing for
+ *     half of the grace time does not read, however much it read before.
  *   - No other process is disconnected.
  *   - When only little waits, the ring is no longer slowed.
  *
@@ -77,7 +78,8 @@ c12_cut(struct sim *sim, const struct cpg_event *event)
 	    && cut->counted_bytes + c12_event_bytes_max(cpg) <= cpg->backlog_bytes)
 		judge_fail(sim, C12_FLOW, "%s is cut off to make room, but only %" PRIu64
 		    " bytes of %zu are taken", who, cut->counted_bytes, cpg->backlog_bytes);
-	else if (reads && cut->still_ns > cpg->grace_ns / 2)
+	else if (reads && cut->own_still_ns <= cpg->grace_ns / 2
+	    && cut->still_ns > cpg->grace_ns / 2)
 		judge_fail(sim, C12_FLOW, "%s is cut off and reads: %" PRIu64 " bytes lately;"
 		    " process %" PRIu32 " has read nothing for %" PRIu64 " us", who,
 		    cut->read_bytes, cut->still_pid, cut->still_ns / US_NS);

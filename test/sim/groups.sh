@@ -9,3 +9,11 @@ vc=${SIM_VC:-test/sim/vc}
 SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
 "$vc" --check-mutants
+
+# A seed gives the same run in another process, at other addresses and with other bytes in new
+# memory.
+for seed in 187 188 189; do
+	first=$("$vc" --seed $seed --trace | cksum)
+	second=$(MALLOC_PERTURB_=$seed TZ=Asia/Tokyo "$vc" --seed $seed --trace | cksum)
+	[ "$first" = "$second" ] || { echo "seed $seed gave two different runs"; exit 1; }
+done

@@ -200,6 +200,7 @@ struct cpg_cut {			/* a process that is cut off because it is slow */
 	uint64_t read_bytes;	/* what it read in the last three quarters of the grace time */
 	uint64_t slowed_ns;		/* how long the ring has been slowed */
 	uint64_t waits_ns;		/* how long events have waited for this process meanwhile */
+	uint64_t own_still_ns;		/* how long it has read nothing meanwhile */
 	/* another process that has read nothing for the longest time; 0: none */
 	uint32_t still_pid;
 	uint64_t still_ns;

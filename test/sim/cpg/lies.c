@@ -389,6 +389,7 @@ lie_spared(struct sim *sim, const struct cpg_event *event)
 		cut = *event->cut;
 		cut.for_room = true;
 		cut.counted_bytes = cpg_of(sim)->backlog_bytes;
+		cut.own_still_ns = 0;
 		cut.read_bytes += cpg_of(sim)->grace_ns;
 		cut.still_ns = cpg_of(sim)->grace_ns;
 		lie.cut = &cut;

@@ -164,6 +164,8 @@ watch_cut(struct wire *wire, bool slow)
 	    (unsigned long long) cut.read_bytes);
 	cut.slowed_ns = service->slowed ? now_ns - service->slowed_ns : 0;
 	cut.waits_ns = wire->watch.waits ? now_ns - wire->watch.waits_ns : 0;
+	if (wire->watch.waits && wire_page(wire)->to_client.tail == wire->watch.tail)
+		cut.own_still_ns = now_ns - wire->watch.still_ns;
 	cut.still_ns = watch_still(service, wire, &cut.still_pid);
 	program_cut(wire->client, &cut);
 }
