@@ -147,7 +147,9 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	if (nodebits_has(&totem_installed(t)->set, slot))
 		return;
 	distance_answer(t, slot, answer->sent_ns);
-	if (t->state == TOTEM_OPERATIONAL && peer_row_fresh(t, slot))
+	/* The version in the answer may have let this node install a ring just now. */
+	if (t->state == TOTEM_OPERATIONAL && t->recovery.phase == INSTALL_NONE
+	    && peer_row_fresh(t, slot))
 		merge_consider(t, slot);
 }
 

@@ -8,6 +8,8 @@ vc=${SIM_VC:-test/sim/vc}
 "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-120}" --nodes-min 3 --nodes-max 9 --jobs 2
 SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
+# In this run the answer to a probe ends a gathering, and its sender could be merged at once.
+SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
 "$vc" --check-mutants
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new
