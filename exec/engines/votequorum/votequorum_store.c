@@ -89,19 +89,6 @@ is_ours(const struct vq *vq, const struct vq_stored *stored)
 	    && (stored->uuid == 0 || vq->disk.uuid == 0 || stored->uuid == vq->disk.uuid);
 }
 
-/* Format 1 also has forced voters.  They come from no file, so the file's are needed as well. */
-static void
-record_migrate(const struct vq *vq, struct vq_record *record)
-{
-	struct vq_voters *const sets[] = { &record->current, &record->next };
-
-	for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
-		vq_voters_complete(sets[i], &vq->settings.file, &vq->ring.record);
-		sets[i]->file = (sets[i]->flags & VQ_FORCED) != 0 ? 0 : sets[i]->file;
-		sets[i]->flags &= ~VQ_FORCED;
-	}
-}
-
 void
 vq_restore(struct vq *vq)
 {
@@ -122,8 +109,16 @@ vq_restore(struct vq *vq)
 		    "belong to another %s.", stored.has_settings ? "cluster" : "configuration");
 		return;
 	}
-	if (!stored.has_settings)
-		record_migrate(vq, &stored.record);
+	if (!stored.has_settings) {
+		vq_voters_complete(&stored.record.current, &vq->settings.file, &vq->ring.record);
+		vq_voters_complete(&stored.record.next, &vq->settings.file, &vq->ring.record);
+	}
+	/* Only format 1 has such voters.  They would bind all nodes that this one meets. */
+	if ((stored.record.current.flags & VQ_FORCED) != 0) {
+		vq->ops->log(vq->host, LOG_NOTICE, "The stored votes are not used, because they "
+		    "were forced.");
+		return;
+	}
 	vq->ring.record = stored.record;
 	vq->stale_file = stored.stale_file;
 	vq->remembers = true;
