@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 dist_man_MANS += man/corosync.8 man/corosync.conf.5 man/corosync-cfgtool.8 man/corosync-cpgtool.8 \
-	man/cpg_overview.3
+	man/corosync_overview.7 man/cpg_overview.3
 # A page for each function of <corosync/cpg.h>; small ones share one, under each of their names.
 dist_man_MANS += man/cpg_context_get.3 man/cpg_context_set.3 \
 	man/cpg_dispatch.3 man/cpg_fd_get.3 \
@@ -14,8 +14,6 @@ dist_man_MANS += man/cpg_context_get.3 man/cpg_context_set.3 \
 	man/cpg_zcb_free.3 man/cpg_zcb_mcast_joined.3
 
 include man/cfg.mk
-
-EXTRA_DIST += ARCHITECTURE.md LICENSE
 
 include man/cmap.mk
 
