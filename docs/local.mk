@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Pages for looking things up; the README lists them.
-EXTRA_DIST += docs/changing-a-cluster.md
-EXTRA_DIST += docs/diagnosis.md docs/record.md docs/timeline.md
-EXTRA_DIST += docs/failure-detection.md docs/performance.md docs/performance.svg \
-	docs/replicated-program.md docs/service-engine.md docs/troubleshooting.md
-EXTRA_DIST += docs/from-the-distribution.md
-EXTRA_DIST += docs/python.md
-EXTRA_DIST += docs/infiniband.md
-EXTRA_DIST += docs/monitoring.md
+# Pages for looking things up; the README lists them.  They are installed with their folders, so
+# that the links between them work.
+nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md \
+	docs/changing-a-cluster.md docs/diagnosis.md docs/failure-detection.md \
+	docs/from-the-distribution.md docs/infiniband.md docs/monitoring.md docs/performance.md \
+	docs/performance.svg docs/python.md docs/record.md docs/replicated-program.md \
+	docs/service-engine.md docs/timeline.md docs/troubleshooting.md \
+	examples/savings/README.md exec/totem/PROTOCOL.md test/README.md

@@ -70,7 +70,8 @@ of the ring over InfiniBand or RoCE.
 %setup -q -n corosync-%{executive}
 
 %build
-%configure --localstatedir=%{_var} --runstatedir=/run --with-systemdsystemunitdir=%{_unitdir}
+%configure --localstatedir=%{_var} --runstatedir=/run --docdir=%{_docdir}/corosync \
+    --with-systemdsystemunitdir=%{_unitdir}
 %make_build
 
 %install
@@ -94,7 +95,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
 %files
 %license LICENSE
-%doc NEWS.md README.md SECURITY.md docs/*.md
+%doc %{_docdir}/corosync
 %dir %{_sysconfdir}/corosync
 %dir %{_sysconfdir}/corosync/uidgid.d
 %ghost %config(noreplace) %{_sysconfdir}/corosync/corosync.conf
