@@ -86,7 +86,8 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 		.link = id == LOCAL ? CS_LINK_LOCAL : id == 9 ? CS_LINK_DOWN : CS_LINK_UP,
 		.mtu = 1400, .round_trip_ns = id == LOCAL ? 0 : 123456,
 	};
-	(void) snprintf(ret_info->name, sizeof ret_info->name, "n\"%u", id);
+	(void) snprintf(ret_info->name, sizeof ret_info->name,
+	    id == 2 ? "K\xf6ln%u" : "n\"%u", id);
 	(void) snprintf(ret_info->address, sizeof ret_info->address,
 	    id % 2 == 0 ? "fd00::%x" : "10.0.0.%u", id);
 	(void) snprintf(ret_info->local_address, sizeof ret_info->local_address, "10.0.0.7");

@@ -3,8 +3,10 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/cfgtool/cfgtool_print.h"
+#include "tools/common/json.h"
 
 /* --- text --- */
 
@@ -75,25 +77,10 @@ nodes_text(const struct cluster *cluster)
 /* --- JSON --- */
 
 static void
-json_string(const char *text)
-{
-	(void) putchar('"');
-	for (const unsigned char *p = (const unsigned char *) text; *p != '\0'; p++) {
-		if (*p == '"' || *p == '\\')
-			(void) printf("\\%c", *p);
-		else if (*p < 0x20 || *p == 0x7f)
-			(void) printf("\\u%04x", *p);
-		else
-			(void) putchar(*p);
-	}
-	(void) putchar('"');
-}
-
-static void
 json_field(const char *name, const char *value)
 {
 	(void) printf(", \"%s\": ", name);
-	json_string(value);
+	json_text(value, strlen(value));
 }
 
 static const char *
