@@ -25,7 +25,7 @@ struct cfg_nodes {		/* all nodes */
 };
 
 static cs_error_t
-cfg_page_get(struct cfg *cfg, uint32_t first, struct cfg_page *page)
+cfg_page_get(struct client *client, uint32_t first, struct cfg_page *page)
 {
 	struct cfg_wire_from from = { .first = first };
 	const struct iovec iov = { .iov_base = &from, .iov_len = sizeof from };
@@ -33,7 +33,7 @@ cfg_page_get(struct cfg *cfg, uint32_t first, struct cfg_page *page)
 	cs_error_t error;
 
 	memset(&page->head, 0, sizeof page->head);
-	error = client_call(cfg->client, CFG_CALL_NODES, &iov, 1, page, sizeof *page, &len);
+	error = client_call(client, CFG_CALL_NODES, &iov, 1, page, sizeof *page, &len);
 	if (error != CS_OK)
 		return error;
 	if (page->head.error != CS_OK)
@@ -58,17 +58,17 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 {
 	struct cfg_nodes *nodes;
 	struct cfg_page *page;
-	struct cfg *cfg;
-	cs_error_t error = cfg_get(handle, &cfg);
+	const struct session *session = session_use(&cfg_handles, handle);
+	cs_error_t error = CS_OK;
 
-	if (error != CS_OK)
-		return error;
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	nodes = calloc(1, sizeof *nodes);
 	page = malloc(sizeof *page);
 	if (nodes == NULL || page == NULL)
 		error = CS_ERR_NO_MEMORY;
 	while (error == CS_OK) {
-		error = cfg_page_get(cfg, (uint32_t) nodes->count, page);
+		error = cfg_page_get(session->client, (uint32_t) nodes->count, page);
 		if (error != CS_OK)
 			break;
 		memcpy(nodes->transport, page->head.transport, sizeof nodes->transport);
@@ -78,7 +78,7 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 			break;
 	}
 	free(page);
-	cfg_put(handle);
+	client_handle_put(&cfg_handles, handle);
 	if (error == CS_OK)
 		*ret_nodes = nodes;
 	else
@@ -293,20 +293,13 @@ corosync_cfg_nodes_get(corosync_cfg_handle_t cfg_handle, char transport[CFG_TRAN
 cs_error_t
 corosync_cfg_local_get(corosync_cfg_handle_t handle, unsigned int *local_nodeid)
 {
-	struct cfg_wire_local reply = { .error = CS_ERR_LIBRARY };
-	struct cfg *cfg;
+	struct cfg_wire_local reply;
 	cs_error_t error;
 
 	if (local_nodeid == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cfg_get(handle, &cfg);
-	if (error != CS_OK)
-		return error;
-	error = client_call(cfg->client, CFG_CALL_LOCAL, NULL, 0, &reply, sizeof reply, NULL);
-	if (error == CS_OK)
-		error = (cs_error_t) reply.error;
+	error = session_call(&cfg_handles, handle, CFG_CALL_LOCAL, NULL, 0, &reply, sizeof reply);
 	if (error == CS_OK)
 		*local_nodeid = reply.node_id;
-	cfg_put(handle);
 	return error;
 }

@@ -11,26 +11,17 @@
 static cs_error_t
 order(corosync_cfg_handle_t handle, uint32_t function, const struct iovec *iov, size_t count)
 {
-	struct cfg_wire_reply reply = { .error = CS_ERR_LIBRARY };
-	struct cfg *cfg;
-	cs_error_t error = cfg_get(handle, &cfg);
+	struct cfg_wire_reply reply;
 
-	if (error != CS_OK)
-		return error;
-	error = client_call(cfg->client, function, iov, count, &reply, sizeof reply, NULL);
-	if (error == CS_OK)
-		error = (cs_error_t) reply.error;
-	cfg_put(handle);
-	return error;
+	return session_call(&cfg_handles, handle, function, iov, count, &reply, sizeof reply);
 }
 
 static cs_error_t
 order_flags(corosync_cfg_handle_t handle, uint32_t function, uint32_t flags)
 {
-	struct cfg_wire_flags head = { .flags = flags };
-	const struct iovec iov = { .iov_base = &head, .iov_len = sizeof head };
+	const struct cfg_wire_flags head = { .flags = flags };
 
-	return order(handle, function, &iov, 1);
+	return session_order(&cfg_handles, handle, function, &head, sizeof head);
 }
 
 cs_error_t
@@ -77,15 +68,14 @@ corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, co
 cs_error_t
 corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
 {
-	struct cfg *cfg;
-	cs_error_t error = cfg_get(cfg_handle, &cfg);
+	const struct cfg *cfg = session_use(&cfg_handles, cfg_handle);
 	bool answers;
 
 	(void) track_flags;	/* none is defined */
-	if (error != CS_OK)
-		return error;
+	if (cfg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	answers = cfg->callbacks.corosync_cfg_shutdown_callback != NULL;
-	cfg_put(cfg_handle);
+	client_handle_put(&cfg_handles, cfg_handle);
 	/* Without a callback the program could not answer, and each shutdown would wait for it. */
 	return answers ? order_flags(cfg_handle, CFG_CALL_TRACK, 1) : CS_OK;
 }
@@ -112,16 +102,11 @@ corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
 static cs_error_t
 order_name(corosync_cfg_handle_t handle, uint32_t function, const char *name)
 {
-	char text[CFG_WIRE_NAME_MAX];
-	struct iovec iov = { .iov_base = text };
-
 	if (name == NULL || name[0] == '\0')
 		return CS_ERR_INVALID_PARAM;
-	iov.iov_len = strlen(name);
-	if (iov.iov_len > sizeof text)
+	if (strlen(name) > CFG_WIRE_NAME_MAX)
 		return CS_ERR_NAME_TOO_LONG;
-	memcpy(text, name, iov.iov_len);
-	return order(handle, function, &iov, 1);
+	return session_order(&cfg_handles, handle, function, name, strlen(name));
 }
 
 cs_error_t

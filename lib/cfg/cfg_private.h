@@ -9,14 +9,12 @@
 #include <corosync/cfg.h>
 #pragma GCC visibility pop
 #include <corosync/ipc/cfg_wire.h>
-#include "lib/client/client.h"
+#include "lib/client/session.h"
 
 struct cfg {
-	struct client *client;
+	struct session session;
 	corosync_cfg_callbacks_t callbacks;
 };
 
-/* The object of a handle, in use until cfg_put(). */
-cs_error_t cfg_get(corosync_cfg_handle_t handle, struct cfg **ret_cfg);
-void cfg_put(corosync_cfg_handle_t handle);
+extern struct client_handles cfg_handles;
 #endif

@@ -18,36 +18,33 @@ session_destroy(void *object)
 
 cs_error_t
 session_begin(struct client_handles *handles, struct session *session, const char *service,
-    uint64_t *ret_handle)
+    bool data_rings, uint64_t *ret_handle)
 {
-	cs_error_t error = client_open(service, /* data_rings= */ false, &session->client);
+	cs_error_t error = client_open(service, data_rings, &session->client);
 
 	if (error == CS_OK)
 		error = client_handle_new(handles, session, ret_handle);
 	if (error != CS_OK)
-		session_destroy(session);
+		handles->destroy(session);
 	return error;
 }
 
-static cs_error_t
-session_use(struct client_handles *handles, uint64_t handle, struct session **ret_session)
+void *
+session_use(struct client_handles *handles, uint64_t handle)
 {
 	void *object;
-	cs_error_t error = client_handle_get(handles, handle, &object);
 
-	if (error == CS_OK)
-		*ret_session = object;
-	return error;
+	return client_handle_get(handles, handle, &object) == CS_OK ? object : NULL;
 }
 
 cs_error_t
 session_end(struct client_handles *handles, uint64_t handle)
 {
-	struct session *session;
-	cs_error_t error = session_use(handles, handle, &session);
+	struct session *session = session_use(handles, handle);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = client_handle_close(handles, handle);
 	if (error == CS_OK)
 		client_interrupt(session->client);	/* threads that wait in dispatch */
@@ -63,38 +60,36 @@ session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd)
 
 	if (ret_fd == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = session_use(handles, handle, &session);
-	if (error != CS_OK)
-		return error;
+	session = session_use(handles, handle);
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = client_fd(session->client, ret_fd);
 	client_handle_put(handles, handle);
 	return error;
 }
 
 cs_error_t
-session_context(struct client_handles *handles, uint64_t handle, void **ret_context)
+session_context(struct client_handles *handles, uint64_t handle, const void **ret_context)
 {
 	struct session *session;
-	cs_error_t error;
 
 	if (ret_context == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = session_use(handles, handle, &session);
-	if (error != CS_OK)
-		return error;
+	session = session_use(handles, handle);
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	*ret_context = atomic_load(&session->context);
 	client_handle_put(handles, handle);
 	return CS_OK;
 }
 
 cs_error_t
-session_context_set(struct client_handles *handles, uint64_t handle, void *context)
+session_context_set(struct client_handles *handles, uint64_t handle, const void *context)
 {
-	struct session *session;
-	cs_error_t error = session_use(handles, handle, &session);
+	struct session *session = session_use(handles, handle);
 
-	if (error != CS_OK)
-		return error;
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	atomic_store(&session->context, context);
 	client_handle_put(handles, handle);
 	return CS_OK;
@@ -104,11 +99,11 @@ cs_error_t
 session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_flags_t flags,
     client_event_fn event)
 {
-	struct session *session;
-	cs_error_t error = session_use(handles, handle, &session);
+	struct session *session = session_use(handles, handle);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = client_dispatch(handles, handle, session->client, flags, event, session);
 	client_handle_put(handles, handle);
 	return error;
@@ -120,13 +115,13 @@ cs_error_t
 session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
     const struct iovec *iov, size_t count, void *reply, size_t reply_size)
 {
-	struct session *session;
+	struct session *session = session_use(handles, handle);
 	uint32_t answer;
 	size_t len = 0;
-	cs_error_t error = session_use(handles, handle, &session);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = client_call(session->client, function, iov, count, reply, reply_size, &len);
 	client_handle_put(handles, handle);
 	if (error != CS_OK)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What libquorum and libvotequorum have in common: a handle with one connection, a context pointer,
- * and events that are dispatched one after the other.
+ * The handle of a library: one connection, a context pointer, and events that are dispatched one
+ * after the other.  libcpg and libsam have their own.
  */
 #ifndef LIB_SESSION_H
 #define LIB_SESSION_H
@@ -12,18 +12,22 @@
 
 struct session {			/* first member of the library's object */
 	struct client *client;
-	_Atomic(void *) context;	/* the application's */
+	_Atomic(const void *) context;	/* the application's */
 };
 
-/* The `destroy` of the library's table of handles: the object is a session and one allocation. */
+/* The `destroy` of the library's table of handles, or its last step: it frees the object. */
 void session_destroy(void *session);
-/* Connect, and give the session a handle.  The session is freed after an error. */
+/* Connect as client_open() does, and give the session a handle.  It is destroyed after an error. */
 cs_error_t session_begin(struct client_handles *handles, struct session *session,
-    const char *service, uint64_t *ret_handle);
+    const char *service, bool data_rings, uint64_t *ret_handle);
+/* The library's object, in use until client_handle_put().  NULL: the handle is bad. */
+void *session_use(struct client_handles *handles, uint64_t handle);
 cs_error_t session_end(struct client_handles *handles, uint64_t handle);
 cs_error_t session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd);
-cs_error_t session_context(struct client_handles *handles, uint64_t handle, void **ret_context);
-cs_error_t session_context_set(struct client_handles *handles, uint64_t handle, void *context);
+cs_error_t session_context(struct client_handles *handles, uint64_t handle,
+    const void **ret_context);
+cs_error_t session_context_set(struct client_handles *handles, uint64_t handle,
+    const void *context);
 cs_error_t session_dispatch(struct client_handles *handles, uint64_t handle,
     cs_dispatch_flags_t flags, client_event_fn event);
 

@@ -21,20 +21,15 @@ cmap_destroy(void *object)
 		LIST_REMOVE(part, link);
 		(void) client_handle_close(part->handles, part->handle);
 	}
-	cmap->calls.client = client_close(cmap->calls.client);
 	(void) pthread_mutex_destroy(&cmap->lock);
-	free(cmap);
+	session_destroy(cmap);
 }
 
 cs_error_t
 cmap_use(cmap_handle_t handle, struct cmap **ret_cmap)
 {
-	void *object;
-	cs_error_t error = client_handle_get(&handles, handle, &object);
-
-	if (error == CS_OK)
-		*ret_cmap = object;
-	return error;
+	*ret_cmap = session_use(&handles, handle);
+	return *ret_cmap != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
 }
 
 void
@@ -110,7 +105,6 @@ cs_error_t
 cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 {
 	struct cmap *cmap;
-	cs_error_t error;
 
 	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
@@ -122,12 +116,8 @@ cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 	LIST_INIT(&cmap->parts);
 	(void) pthread_mutex_init(&cmap->lock, NULL);
 	cmap->calls.map = map;
-	error = client_open("cmap", /* data_rings= */ false, &cmap->calls.client);
-	if (error == CS_OK)
-		error = client_handle_new(&handles, cmap, handle);
-	if (error != CS_OK)
-		cmap_destroy(cmap);
-	return error;
+	return session_begin(&handles, &cmap->calls.session, "cmap", /* data_rings= */ false,
+	    handle);
 }
 
 cs_error_t
@@ -139,66 +129,25 @@ cmap_initialize(cmap_handle_t *handle)
 cs_error_t
 cmap_finalize(cmap_handle_t handle)
 {
-	struct cmap *cmap;
-	cs_error_t error = cmap_use(handle, &cmap);
-
-	if (error != CS_OK)
-		return error;
-	error = client_handle_close(&handles, handle);
-	if (error == CS_OK)
-		/* wakes threads that wait in cmap_dispatch() */
-		client_interrupt(cmap->calls.client);
-	cmap_put(handle);
-	return error;
+	return session_end(&handles, handle);
 }
 
 cs_error_t
 cmap_fd_get(cmap_handle_t handle, int *fd)
 {
-	struct cmap *cmap;
-	cs_error_t error;
-
-	if (fd == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	error = client_fd(cmap->calls.client, fd);
-	cmap_put(handle);
-	return error;
+	return session_fd(&handles, handle, fd);
 }
 
 cs_error_t
 cmap_context_get(cmap_handle_t handle, const void **context)
 {
-	struct cmap *cmap;
-	cs_error_t error;
-
-	if (context == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&cmap->lock);
-	*context = cmap->context;
-	(void) pthread_mutex_unlock(&cmap->lock);
-	cmap_put(handle);
-	return CS_OK;
+	return session_context(&handles, handle, context);
 }
 
 cs_error_t
 cmap_context_set(cmap_handle_t handle, const void *context)
 {
-	struct cmap *cmap;
-	cs_error_t error = cmap_use(handle, &cmap);
-
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&cmap->lock);
-	cmap->context = context;
-	(void) pthread_mutex_unlock(&cmap->lock);
-	cmap_put(handle);
-	return CS_OK;
+	return session_context_set(&handles, handle, context);
 }
 
 /* --- dispatch --- */
@@ -228,13 +177,5 @@ on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 cs_error_t
 cmap_dispatch(cmap_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	struct cmap *cmap;
-	cs_error_t error = cmap_use(handle, &cmap);
-
-	if (error != CS_OK)
-		return error;
-	error = client_dispatch(&handles, handle, cmap->calls.client, dispatch_types, on_event,
-	    cmap);
-	cmap_put(handle);
-	return error;
+	return session_dispatch(&handles, handle, dispatch_types, on_event);
 }

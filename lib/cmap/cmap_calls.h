@@ -7,10 +7,10 @@
 #ifndef LIB_CMAP_CALLS_H
 #define LIB_CMAP_CALLS_H
 #include <corosync/ipc/cmap_wire.h>
-#include "lib/client/client.h"
+#include "lib/client/session.h"
 
-struct cmap_calls {
-	struct client *client;
+struct cmap_calls {			/* first member of the library's object */
+	struct session session;
 	uint32_t map;			/* cmap_map_t */
 };
 

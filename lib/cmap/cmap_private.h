@@ -25,7 +25,6 @@ struct cmap_part {
 struct cmap {
 	struct cmap_calls calls;
 	pthread_mutex_t lock;		/* of what follows */
-	const void *context;
 	LIST_HEAD(, cmap_part) parts;
 };
 

@@ -21,9 +21,8 @@ confdb_destroy(void *object)
 
 	confdb_walks_end(confdb);
 	confdb_tracks_end(confdb);
-	confdb->calls.client = client_close(confdb->calls.client);
 	(void) pthread_mutex_destroy(&confdb->lock);
-	free(confdb);
+	session_destroy(confdb);
 	if (__atomic_sub_fetch(&connection_count, 1, __ATOMIC_ACQ_REL) == 0)
 		confdb_objects_end();
 }
@@ -31,12 +30,8 @@ confdb_destroy(void *object)
 cs_error_t
 confdb_use(confdb_handle_t handle, struct confdb **ret_confdb)
 {
-	void *object;
-	cs_error_t error = client_handle_get(&handles, handle, &object);
-
-	if (error == CS_OK)
-		*ret_confdb = object;
-	return error;
+	*ret_confdb = session_use(&handles, handle);
+	return *ret_confdb != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
 }
 
 void
@@ -63,7 +58,6 @@ cs_error_t
 confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 {
 	struct confdb *confdb;
-	cs_error_t error;
 
 	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
@@ -76,77 +70,32 @@ confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 	LIST_INIT(&confdb->walks);
 	LIST_INIT(&confdb->tracks);
 	(void) pthread_mutex_init(&confdb->lock, NULL);
-	error = client_open("cmap", /* data_rings= */ false, &confdb->calls.client);
-	if (error == CS_OK)
-		error = client_handle_new(&handles, confdb, handle);
-	if (error != CS_OK)
-		confdb_destroy(confdb);
-	return error;
+	return session_begin(&handles, &confdb->calls.session, "cmap", /* data_rings= */ false,
+	    handle);
 }
 
 cs_error_t
 confdb_finalize(confdb_handle_t handle)
 {
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
-
-	if (error != CS_OK)
-		return error;
-	error = client_handle_close(&handles, handle);
-	if (error == CS_OK)
-		/* wakes threads that wait in confdb_dispatch() */
-		client_interrupt(confdb->calls.client);
-	confdb_put(handle);
-	return error;
+	return session_end(&handles, handle);
 }
 
 cs_error_t
 confdb_fd_get(confdb_handle_t handle, int *fd)
 {
-	struct confdb *confdb;
-	cs_error_t error;
-
-	if (fd == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
-	error = client_fd(confdb->calls.client, fd);
-	confdb_put(handle);
-	return error;
+	return session_fd(&handles, handle, fd);
 }
 
 cs_error_t
 confdb_context_get(confdb_handle_t handle, const void **context)
 {
-	struct confdb *confdb;
-	cs_error_t error;
-
-	if (context == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&confdb->lock);
-	*context = confdb->context;
-	(void) pthread_mutex_unlock(&confdb->lock);
-	confdb_put(handle);
-	return CS_OK;
+	return session_context(&handles, handle, context);
 }
 
 cs_error_t
 confdb_context_set(confdb_handle_t handle, const void *context)
 {
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
-
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&confdb->lock);
-	confdb->context = context;
-	(void) pthread_mutex_unlock(&confdb->lock);
-	confdb_put(handle);
-	return CS_OK;
+	return session_context_set(&handles, handle, context);
 }
 
 /* --- dispatch --- */
@@ -164,13 +113,5 @@ on_event(void *object, confdb_handle_t handle, const struct client_record *recor
 cs_error_t
 confdb_dispatch(confdb_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
-
-	if (error != CS_OK)
-		return error;
-	error = client_dispatch(&handles, handle, confdb->calls.client, dispatch_types, on_event,
-	    confdb);
-	confdb_put(handle);
-	return error;
+	return session_dispatch(&handles, handle, dispatch_types, on_event);
 }

@@ -32,7 +32,6 @@ struct confdb {
 	struct cmap_calls calls;
 	confdb_callbacks_t callbacks;
 	pthread_mutex_t lock;		/* of what follows */
-	const void *context;
 	LIST_HEAD(, confdb_walk) walks;
 	LIST_HEAD(, confdb_track) tracks;
 	uint64_t last_cookie;

@@ -12,47 +12,24 @@
 #include <corosync/client.h>
 #pragma GCC visibility pop
 #include <corosync/ipc/link.h>
-#include "lib/client/client.h"
+#include "lib/client/session.h"
 
 _Static_assert(COROSYNC_CLIENT_CALL_MAX == IPC_CALL_BYTES_MAX, "what the header promises");
 _Static_assert(COROSYNC_CLIENT_REPLY_MAX == IPC_REPLY_BYTES_MAX, "what the header promises");
 
 struct connection {
-	struct client *client;
+	struct session session;
 	corosync_client_event_fn_t on_event;
 	void *context;
 };
 
-static void connection_destroy(void *object);
-
-static struct client_handles handles = { .destroy = connection_destroy };
-
-static void
-connection_destroy(void *object)
-{
-	struct connection *connection = object;
-
-	connection->client = client_close(connection->client);
-	free(connection);
-}
-
-static cs_error_t
-connection_get(corosync_client_handle_t handle, struct connection **ret_connection)
-{
-	void *object;
-	cs_error_t error = client_handle_get(&handles, handle, &object);
-
-	if (error == CS_OK)
-		*ret_connection = object;
-	return error;
-}
+static struct client_handles handles = { .destroy = session_destroy };
 
 cs_error_t
 corosync_client_connect(corosync_client_handle_t *handle, const char *service,
     corosync_client_event_fn_t on_event, void *context)
 {
 	struct connection *connection;
-	cs_error_t error;
 
 	if (handle == NULL || service == NULL || service[0] == '\0')
 		return CS_ERR_INVALID_PARAM;
@@ -61,26 +38,14 @@ corosync_client_connect(corosync_client_handle_t *handle, const char *service,
 		return CS_ERR_NO_MEMORY;
 	connection->on_event = on_event;
 	connection->context = context;
-	error = client_open(service, /* data_rings= */ true, &connection->client);
-	if (error == CS_OK)
-		error = client_handle_new(&handles, connection, handle);
-	if (error != CS_OK)
-		connection_destroy(connection);
-	return error;
+	return session_begin(&handles, &connection->session, service, /* data_rings= */ true,
+	    handle);
 }
 
 cs_error_t
 corosync_client_close(corosync_client_handle_t handle)
 {
-	struct connection *connection;
-	cs_error_t error = connection_get(handle, &connection);
-
-	if (error != CS_OK)
-		return error;
-	error = client_handle_close(&handles, handle);
-	client_interrupt(connection->client);
-	client_handle_put(&handles, handle);
-	return error;
+	return session_end(&handles, handle);
 }
 
 /* --- to the engine --- */
@@ -119,16 +84,16 @@ corosync_client_call(corosync_client_handle_t handle, uint32_t function, const v
     size_t len, void *reply, size_t reply_size, size_t *reply_len)
 {
 	const struct iovec iov = iov_of(data, len);
-	struct connection *connection;
+	const struct session *session;
 	size_t got = 0;
 	cs_error_t error;
 
 	if ((data == NULL && len > 0) || (reply == NULL && reply_size > 0))
 		return CS_ERR_INVALID_PARAM;
-	error = connection_get(handle, &connection);
-	if (error != CS_OK)
-		return error;
-	error = call(connection->client, function, &iov, reply, reply_size, &got);
+	session = session_use(&handles, handle);
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
+	error = call(session->client, function, &iov, reply, reply_size, &got);
 	client_handle_put(&handles, handle);
 	if (reply_len != NULL)
 		*reply_len = got;
@@ -140,18 +105,18 @@ corosync_client_send(corosync_client_handle_t handle, uint32_t function, const v
     size_t len)
 {
 	const struct iovec iov = iov_of(data, len);
-	struct connection *connection;
+	const struct session *session;
 	cs_error_t error;
 
 	if (data == NULL && len > 0)
 		return CS_ERR_INVALID_PARAM;
-	error = connection_get(handle, &connection);
-	if (error != CS_OK)
-		return error;
-	if (client_is_behind(connection->client))
+	session = session_use(&handles, handle);
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
+	if (client_is_behind(session->client))
 		error = CS_ERR_TRY_AGAIN;
 	else
-		error = client_send(connection->client, function, &iov, 1);
+		error = client_send(session->client, function, &iov, 1);
 	client_handle_put(&handles, handle);
 	return error;
 }
@@ -161,17 +126,7 @@ corosync_client_send(corosync_client_handle_t handle, uint32_t function, const v
 cs_error_t
 corosync_client_fd_get(corosync_client_handle_t handle, int *fd)
 {
-	struct connection *connection;
-	cs_error_t error;
-
-	if (fd == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = connection_get(handle, &connection);
-	if (error != CS_OK)
-		return error;
-	error = client_fd(connection->client, fd);
-	client_handle_put(&handles, handle);
-	return error;
+	return session_fd(&handles, handle, fd);
 }
 
 static cs_error_t
@@ -188,13 +143,5 @@ connection_event(void *object, corosync_client_handle_t handle, const struct cli
 cs_error_t
 corosync_client_dispatch(corosync_client_handle_t handle, cs_dispatch_flags_t dispatch_flags)
 {
-	struct connection *connection;
-	cs_error_t error = connection_get(handle, &connection);
-
-	if (error != CS_OK)
-		return error;
-	error = client_dispatch(&handles, handle, connection->client, dispatch_flags,
-	    connection_event, connection);
-	client_handle_put(&handles, handle);
-	return error;
+	return session_dispatch(&handles, handle, dispatch_flags, connection_event);
 }

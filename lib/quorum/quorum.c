@@ -74,7 +74,8 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 		return error;
 	}
 	atomic_init(&quorum->session.context, context);
-	error = session_begin(&handles, &quorum->session, "quorum", handle);
+	error = session_begin(&handles, &quorum->session, "quorum", /* data_rings= */ false,
+	    handle);
 	if (error != CS_OK)
 		return error;
 	error = state_get(*handle, &state);
@@ -113,20 +114,13 @@ quorum_fd_get(quorum_handle_t handle, int *fd)
 cs_error_t
 quorum_context_get(quorum_handle_t handle, const void **context)
 {
-	void *found = NULL;
-	cs_error_t error = session_context(&handles, handle, context == NULL ? NULL : &found);
-
-	if (error == CS_OK)
-		*context = found;
-	return error;
+	return session_context(&handles, handle, context);
 }
 
 cs_error_t
 quorum_context_set(quorum_handle_t handle, const void *context)
 {
-	const union { const void *given; void *kept; } pointer = { context };
-
-	return session_context_set(&handles, handle, pointer.kept);
+	return session_context_set(&handles, handle, context);
 }
 
 /* --- events --- */

@@ -41,7 +41,8 @@ votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callb
 		return CS_ERR_NO_MEMORY;
 	if (callbacks != NULL)
 		votequorum->callbacks = *callbacks;
-	return session_begin(&handles, &votequorum->session, "votequorum", handle);
+	return session_begin(&handles, &votequorum->session, "votequorum", /* data_rings= */ false,
+	    handle);
 }
 
 cs_error_t
@@ -59,7 +60,9 @@ votequorum_fd_get(votequorum_handle_t handle, int *fd)
 cs_error_t
 votequorum_context_get(votequorum_handle_t handle, void **context)
 {
-	return session_context(&handles, handle, context);
+	const union { void **given; const void **kept; } pointer = { context };
+
+	return session_context(&handles, handle, pointer.kept);
 }
 
 cs_error_t
