@@ -21,70 +21,21 @@ struct walk {
 	bool node_id_told;				/* of the last node */
 };
 
-/* Keys that are numbers, by their section.  All others are text. */
-static const struct {
-	const char *section;
-	enum config_width width;
-	const char *keys;		/* between blanks */
-} numbers[] = {
-	{ "quorum", CONFIG_U8, " two_node expected_votes_tracking allow_downscale wait_for_all "
-	    "auto_tie_breaker last_man_standing " },
-	{ "quorum", CONFIG_U32, " expected_votes votes last_man_standing_window leaving_timeout " },
-	{ "quorum.device", CONFIG_U8, " master_wins " },
-	{ "quorum.device", CONFIG_U32, " timeout sync_timeout votes " },
-	{ "nodelist.node", CONFIG_U32, " nodeid quorum_votes " },
-	{ "totem.interface", CONFIG_U8, " ttl knet_link_priority " },
-	{ "totem.interface", CONFIG_U16, " mcastport " },
-	{ "totem.interface", CONFIG_U32, " knet_ping_interval knet_ping_timeout "
-	    "knet_ping_precision knet_pong_count " },
-	{ "totem", CONFIG_U64, " config_version " },
-	{ "totem", CONFIG_I32, " knet_compression_level " },
-	{ "totem", CONFIG_U32, " version nodeid threads netmtu token token_coefficient "
-	    "token_retransmit token_warning hold join token_retransmits_before_loss_const "
-	    "send_join consensus merge downcheck fail_recv_const window_size "
-	    "seqno_unchanged_const heartbeat_failures_allowed max_network_delay max_messages "
-	    "miss_count_const knet_pmtud_interval knet_mtu knet_compression_threshold "
-	    "rrp_problem_count_timeout rrp_problem_count_threshold "
-	    "rrp_problem_count_mcast_threshold rrp_token_expired_timeout "
-	    "rrp_autorecovery_check_timeout " },
-	{ "resources", CONFIG_U32, " watchdog_timeout " },
-	{ "resources.system.memory_used", CONFIG_U64, " poll_period " },
-	{ "resources.system.load_15min", CONFIG_U64, " poll_period " },
-	{ "pload", CONFIG_U32, " count size " },
-};
+static const uint64_t width_max[] = { [CONFIG_U8] = UINT8_MAX, [CONFIG_U16] = UINT16_MAX,
+	[CONFIG_U32] = UINT32_MAX, [CONFIG_U64] = UINT64_MAX, [CONFIG_I32] = INT32_MAX };
 
 static enum config_width
 width_of(const char *section, const char *key)
 {
-	char word[CONFIG_NAME_MAX + 3];
+	const struct config_key *known = config_key_find(section, key);
 
-	(void) snprintf(word, sizeof word, " %s ", key);
-	for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-		if (strcmp(numbers[i].section, section) == 0
-		    && strstr(numbers[i].keys, word) != NULL)
-			return numbers[i].width;
-	}
-	return CONFIG_STRING;
-}
+	for (size_t i = 0; i < config_foreign_number_count; i++) {
+		const struct config_foreign_number *number = &config_foreign_numbers[i];
 
-static uint64_t
-width_max(enum config_width width)
-{
-	switch (width) {
-	case CONFIG_STRING:
-		return 0;
-	case CONFIG_U8:
-		return UINT8_MAX;
-	case CONFIG_U16:
-		return UINT16_MAX;
-	case CONFIG_U32:
-		return UINT32_MAX;
-	case CONFIG_U64:
-		return UINT64_MAX;
-	case CONFIG_I32:
-		return INT32_MAX;
+		if (strcmp(number->section, section) == 0 && strcmp(number->key, key) == 0)
+			return number->width;
 	}
-	return 0;
+	return known != NULL ? known->width : CONFIG_STRING;
 }
 
 /* A number as people write it: also with its unit, or as a word.  False: it is none. */
@@ -110,20 +61,21 @@ number_read(char *text, enum config_width width, uint64_t *ret_number)
 		if (config_number(text, ret_number) < 0)
 			return false;
 	}
-	return *ret_number <= width_max(width);
+	return *ret_number <= width_max[width];
 }
 
-bool
-config_item_readable(const char *section, const char *key, const struct config_event *event)
+void
+config_number_check(const char *section, const char *key, const struct config_event *event,
+    const char *file, struct config_reports *reports)
 {
 	enum config_width width = width_of(section, key);
-	char plain[CONFIG_LINE_MAX + 1], *text;
+	char plain[CONFIG_LINE_MAX + 1];
 	uint64_t number;
 
-	if (width == CONFIG_STRING)
-		return true;
-	text = config_value_plain(NULL, CONFIG_COUNT, event, plain);
-	return number_read(text, width, &number);
+	if (width != CONFIG_STRING
+	    && !number_read(config_value_plain(NULL, CONFIG_COUNT, event, plain), width, &number))
+		config_report(reports, CONFIG_WARNING, file, event->line, "%s.%s: '%.100s' is not "
+		    "a number, so the line has no effect", section, key, event->value);
 }
 
 static int
@@ -160,7 +112,7 @@ node_id_tell(struct walk *walk)
 		return 0;
 	walk->node_id_told = true;
 	(void) snprintf(key, sizeof key, "nodelist.node.%zu.nodeid", walk->node_count - 1);
-	return number_tell(walk, key, CONFIG_U32, node->node_id);
+	return number_tell(walk, key, width_of("nodelist.node", "nodeid"), node->node_id);
 }
 
 static int

@@ -12,9 +12,7 @@
 #include <stdint.h>
 
 #include "exec/config/config.h"
-#include "exec/config/parse.h"
-
-enum config_width { CONFIG_STRING, CONFIG_U8, CONFIG_U16, CONFIG_U32, CONFIG_U64, CONFIG_I32 };
+#include "exec/config/schema.h"
 
 struct config_item {
 	const char *key;		/* lent for the call, like `text` */
@@ -30,7 +28,4 @@ typedef int (*config_item_fn)(void *host, const struct config_item *item);
  * come last.  A key that comes twice has its last value. */
 int config_items(const struct config *config, const char *text, size_t len, config_item_fn on_item,
     void *host);
-/* False: programs expect a number, and the value is none. */
-bool config_item_readable(const char *section, const char *key,
-    const struct config_event *event);
 #endif

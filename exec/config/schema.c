@@ -2,6 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The table.  One line a key; the macros only save repeating what follows from the kind of key.
+ * A row ends with its sentence, and then with its width unless the key is text in the store.
  */
 #include <string.h>
 
@@ -15,34 +16,35 @@
 #define NODE(field)	CONFIG_SCOPE_NODE, offsetof(struct config_node, field)
 #define LINK(field)	CONFIG_SCOPE_LINK, offsetof(struct config_link, field)
 #define LOG(field)	CONFIG_SCOPE_LOG, offsetof(struct config_log, field)
+#define UNSTORED	CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL
 
-#define MS(s, k, at, initial, min, what) \
-	{ s, k, CONFIG_MS, CONFIG_USED, at, initial, min, MS_MAX, NULL, true, what }
-#define COUNT(s, k, at, initial, min, max, run, what) \
-	{ s, k, CONFIG_COUNT, CONFIG_USED, at, initial, min, max, NULL, run, what }
-#define BYTES(s, k, at, initial, min, max, what) \
-	{ s, k, CONFIG_BYTES, CONFIG_USED, at, initial, min, max, NULL, false, what }
-#define BOOL(s, k, at, initial, run, what) \
-	{ s, k, CONFIG_BOOL, CONFIG_USED, at, initial, 0, 1, NULL, run, what }
-#define CHOICE(s, k, at, initial, choices, run, what) \
-	{ s, k, CONFIG_CHOICE, CONFIG_USED, at, initial, 0, 0, choices, run, what }
-#define TEXT(s, k, at, run, what) \
-	{ s, k, CONFIG_TEXT, CONFIG_USED, at, 0, 0, 0, NULL, run, what }
-#define WORD(s, k, at, run, what) \
-	{ s, k, CONFIG_WORD, CONFIG_USED, at, 0, 0, 0, NULL, run, what }
-#define ADDRESS(s, k, at, run, what) \
-	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, run, what }
-#define NETWORK(s, k, at, run, what) \
-	{ s, k, CONFIG_NETWORK, CONFIG_USED, at, 0, 0, 0, NULL, run, what }
-#define NO_EFFECT(s, k, what) \
-	{ s, k, CONFIG_TEXT, CONFIG_IGNORED, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, false, what }
-#define SILENT(s, k, what) \
-	{ s, k, CONFIG_TEXT, CONFIG_SILENT, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, false, what }
+#define MS(s, k, at, initial, min, ...) \
+	{ s, k, CONFIG_MS, CONFIG_USED, at, initial, min, MS_MAX, NULL, true, .what = __VA_ARGS__ }
+#define COUNT(s, k, at, initial, min, max, run, ...) \
+	{ s, k, CONFIG_COUNT, CONFIG_USED, at, initial, min, max, NULL, run, .what = __VA_ARGS__ }
+#define BYTES(s, k, at, initial, min, max, ...) \
+	{ s, k, CONFIG_BYTES, CONFIG_USED, at, initial, min, max, NULL, false, .what = __VA_ARGS__ }
+#define BOOL(s, k, at, initial, run, ...) \
+	{ s, k, CONFIG_BOOL, CONFIG_USED, at, initial, 0, 1, NULL, run, .what = __VA_ARGS__ }
+#define CHOICE(s, k, at, initial, choices, run, ...) \
+	{ s, k, CONFIG_CHOICE, CONFIG_USED, at, initial, 0, 0, choices, run, .what = __VA_ARGS__ }
+#define TEXT(s, k, at, run, ...) \
+	{ s, k, CONFIG_TEXT, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
+#define WORD(s, k, at, run, ...) \
+	{ s, k, CONFIG_WORD, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
+#define ADDRESS(s, k, at, run, ...) \
+	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
+#define NETWORK(s, k, at, run, ...) \
+	{ s, k, CONFIG_NETWORK, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
+#define NO_EFFECT(s, k, ...) \
+	{ s, k, CONFIG_TEXT, CONFIG_IGNORED, UNSTORED, false, .what = __VA_ARGS__ }
+#define SILENT(s, k, ...) \
+	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, false, .what = __VA_ARGS__ }
 /* An engine reads it, also while the daemon runs. */
-#define LIVE(s, k, what) \
-	{ s, k, CONFIG_TEXT, CONFIG_SILENT, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, true, what }
-#define SEALING(s, k, what) \
-	{ s, k, CONFIG_TEXT, CONFIG_SEALING, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, false, what }
+#define LIVE(s, k, ...) \
+	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, true, .what = __VA_ARGS__ }
+#define SEALING(s, k, ...) \
+	{ s, k, CONFIG_TEXT, CONFIG_SEALING, UNSTORED, false, .what = __VA_ARGS__ }
 
 #define PRIORITIES "emerg alert crit err|error warning|warn notice info debug"
 #define FACILITIES "kern user mail daemon auth syslog lpr news uucp cron authpriv ftp " \
@@ -55,30 +57,35 @@
 
 const struct config_key config_keys[] = {
 	COUNT("totem", "version", ROOT(version), CONFIG_UNSET, 2, 2, false,
-	    "Version of the file's format; must be 2."),
+	    "Version of the file's format; must be 2.", CONFIG_U32),
 	MS("totem", "token", ROOT(token_ms), 3000, MS_MIN,
-	    "The longest pause of a node that is survived, with token_coefficient."),
+	    "The longest pause of a node that is survived, with token_coefficient.", CONFIG_U32),
 	MS("totem", "token_coefficient", ROOT(token_coefficient_ms), 650, 0,
-	    "Added to token for each node of the list above two."),
+	    "Added to token for each node of the list above two.", CONFIG_U32),
 	{ "totem", "token_warning", CONFIG_PERCENT, CONFIG_USED, ROOT(token_warning_percent), 75,
-	    0, 100, NULL, true, "Warn when no token came for this share of token; 0: never." },
+	    0, 100, NULL, true,
+	    "Warn when no token came for this share of token; 0: never.", CONFIG_U32 },
 	MS("totem", "token_retransmit", ROOT(token_retransmit_ms), CONFIG_UNSET, MS_MIN,
-	    "Longest wait before a passed token is sent again; by default from token."),
+	    "Longest wait before a passed token is sent again; by default from token.", CONFIG_U32),
 	MS("totem", "hold", ROOT(hold_ms), CONFIG_UNSET, 14,
-	    "An idle ring's token rests so long at the node that sent last."),
+	    "An idle ring's token rests so long at the node that sent last.", CONFIG_U32),
 	COUNT("totem", "token_retransmits_before_loss_const", ROOT(retransmits_count), 4, 1, 64,
-	    true, "The default of token_retransmit is token / (this + 0.2)."),
-	MS("totem", "join", ROOT(join_ms), 50, MS_MIN, "Repeat a join message so often."),
+	    true, "The default of token_retransmit is token / (this + 0.2).", CONFIG_U32),
+	MS("totem", "join", ROOT(join_ms), 50, MS_MIN,
+	    "Repeat a join message so often.", CONFIG_U32),
 	MS("totem", "consensus", ROOT(consensus_ms), CONFIG_UNSET, MS_MIN,
-	    "Of no effect, the failure detector ends waiting; less than join is refused."),
+	    "Of no effect, the failure detector ends waiting; less than join is refused.",
+	    CONFIG_U32),
 	MS("totem", "merge", ROOT(merge_ms), 200, MS_MIN,
-	    "Look for nodes outside the ring so often."),
+	    "Look for nodes outside the ring so often.", CONFIG_U32),
 	COUNT("totem", "fail_recv_const", ROOT(fail_recv_count), 2500, 10, 1000000, true,
-	    "Rotations without progress of a member before it is said to receive nothing."),
+	    "Rotations without progress of a member before it is said to receive nothing.",
+	    CONFIG_U32),
 	COUNT("totem", "seqno_unchanged_const", ROOT(idle_count), 2, 1, 1000000, true,
-	    "Rotations without a message before the token rests."),
+	    "Rotations without a message before the token rests.", CONFIG_U32),
 	COUNT("totem", "window_size", ROOT(window_count), CONFIG_UNSET, 1, 8192, false,
-	    "Frames all nodes may send a rotation at most; by default as memory allows."),
+	    "Frames all nodes may send a rotation at most; by default as memory allows.",
+	    CONFIG_U32),
 	MS("totem", "heartbeat_interval", ROOT(heartbeat_ms), CONFIG_UNSET, 5,
 	    "Each member is confirmed so often, by the token or by a probe."),
 	MS("totem", "silence_timeout", ROOT(silence_ms), CONFIG_UNSET, MS_MIN,
@@ -94,16 +101,17 @@ const struct config_key config_keys[] = {
 	CHOICE("totem", "ip_version", ROOT(ip_version), CONFIG_IP_64, "ipv6-4 ipv4-6 ipv4 ipv6",
 	    false, "Which addresses of a name are taken, and which first."),
 	COUNT("totem", "nodeid", ROOT(node_id), CONFIG_UNSET, 0, UINT32_MAX, false,
-	    "This node's id; beside a node list, for several nodes on one machine."),
+	    "This node's id; beside a node list, for several nodes on one machine.", CONFIG_U32),
 	BOOL("totem", "clear_node_high_bit", ROOT(clear_node_high_bit), 0, false,
 	    "Node ids that are made from addresses stay below 2^31."),
 	TEXT("totem", "cluster_name", ROOT(cluster_name), false,
 	    "Frames of another cluster are dropped; the multicast address is made from it."),
 	LIVE("totem", "cluster_uuid", "Written by configuration tools; informative."),
 	COUNT("totem", "config_version", ROOT(config_version), 0, 0, UINT64_MAX - 1, true,
-	    "Number of this version of the configuration; a node with a lower one stays out."),
+	    "Number of this version of the configuration; a node with a lower one stays out.",
+	    CONFIG_U64),
 	{ "totem", "netmtu", CONFIG_SIZE_NEAR, CONFIG_USED, ROOT(netmtu), 1500, 1048, 65028, NULL,
-	    false, "Largest packet of the network, IP and UDP headers included." },
+	    false, "Largest packet of the network, IP and UDP headers included.", CONFIG_U32 },
 	BYTES("totem", "socket_buffer", ROOT(socket_buffer_bytes), 4194304, 65536, 268435456,
 	    "Wanted size of the socket buffers; the kernel may give less."),
 	BOOL("totem", "udp_offload", ROOT(udp_offload), 1, false,
@@ -120,28 +128,30 @@ const struct config_key config_keys[] = {
 	SEALING("totem", "crypto_type", "Names a library; NSS encrypts the frames."),
 	NO_EFFECT("totem", "crypto_model", "it names a library, and NSS encrypts the frames"),
 	NO_EFFECT("totem", "crypto_accept", "encrypted frames have one format"),
-	NO_EFFECT("totem", "send_join", "joins are spread by chance already"),
-	NO_EFFECT("totem", "downcheck", "an interface that goes down is never left for another"),
-	NO_EFFECT("totem", "heartbeat_failures_allowed", DETECTOR),
-	NO_EFFECT("totem", "max_network_delay", DETECTOR),
-	NO_EFFECT("totem", "max_messages", ADAPTIVE),
-	NO_EFFECT("totem", "miss_count_const", "a gap is known by the token, not by counting"),
+	NO_EFFECT("totem", "send_join", "joins are spread by chance already", CONFIG_U32),
+	NO_EFFECT("totem", "downcheck",
+	    "an interface that goes down is never left for another", CONFIG_U32),
+	NO_EFFECT("totem", "heartbeat_failures_allowed", DETECTOR, CONFIG_U32),
+	NO_EFFECT("totem", "max_network_delay", DETECTOR, CONFIG_U32),
+	NO_EFFECT("totem", "max_messages", ADAPTIVE, CONFIG_U32),
+	NO_EFFECT("totem", "miss_count_const",
+	    "a gap is known by the token, not by counting", CONFIG_U32),
 	NO_EFFECT("totem", "cancel_token_hold_on_retransmit",
 	    "the token never rests while a message is missing"),
-	NO_EFFECT("totem", "threads", "one thread handles all data"),
+	NO_EFFECT("totem", "threads", "one thread handles all data", CONFIG_U32),
 	NO_EFFECT("totem", "vsftype", "quorum.provider says who decides about quorum"),
 	NO_EFFECT("totem", "rrp_mode", ONE_LINK),
-	NO_EFFECT("totem", "rrp_problem_count_timeout", ONE_LINK),
-	NO_EFFECT("totem", "rrp_problem_count_threshold", ONE_LINK),
-	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", ONE_LINK),
-	NO_EFFECT("totem", "rrp_token_expired_timeout", ONE_LINK),
-	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", ONE_LINK),
+	NO_EFFECT("totem", "rrp_problem_count_timeout", ONE_LINK, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_threshold", ONE_LINK, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", ONE_LINK, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_token_expired_timeout", ONE_LINK, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", ONE_LINK, CONFIG_U32),
 	NO_EFFECT("totem", "link_mode", ONE_LINK),
-	NO_EFFECT("totem", "knet_pmtud_interval", "the frame size is netmtu's"),
-	NO_EFFECT("totem", "knet_mtu", "the frame size is netmtu's"),
+	NO_EFFECT("totem", "knet_pmtud_interval", "the frame size is netmtu's", CONFIG_U32),
+	NO_EFFECT("totem", "knet_mtu", "the frame size is netmtu's", CONFIG_U32),
 	NO_EFFECT("totem", "knet_compression_model", NO_COMPRESSION),
-	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION),
-	NO_EFFECT("totem", "knet_compression_level", NO_COMPRESSION),
+	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION, CONFIG_U32),
+	NO_EFFECT("totem", "knet_compression_level", NO_COMPRESSION, CONFIG_I32),
 	NO_EFFECT("totem", "ip_dscp", "packets are not marked"),
 
 	COUNT("totem.interface", "linknumber", LINK(number), CONFIG_UNSET, 0, 7, false,
@@ -155,14 +165,14 @@ const struct config_key config_keys[] = {
 	NETWORK("totem.interface", "mcastaddr", LINK(multicast), false,
 	    "Transport udp: multicast address; by default made from cluster_name."),
 	COUNT("totem.interface", "mcastport", LINK(port), CONFIG_UNSET, 1, 65535, false,
-	    "UDP port of every node that has none of its own; 5405."),
+	    "UDP port of every node that has none of its own; 5405.", CONFIG_U16),
 	COUNT("totem.interface", "ttl", LINK(ttl), CONFIG_UNSET, 0, 255, false,
-	    "Transport udp: hops that multicast packets may travel; 1."),
-	NO_EFFECT("totem.interface", "knet_link_priority", ONE_LINK),
-	NO_EFFECT("totem.interface", "knet_ping_interval", DETECTOR),
-	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR),
-	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR),
-	NO_EFFECT("totem.interface", "knet_pong_count", DETECTOR),
+	    "Transport udp: hops that multicast packets may travel; 1.", CONFIG_U8),
+	NO_EFFECT("totem.interface", "knet_link_priority", ONE_LINK, CONFIG_U8),
+	NO_EFFECT("totem.interface", "knet_ping_interval", DETECTOR, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_pong_count", DETECTOR, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_transport", "frames travel by UDP"),
 	ADDRESS("totem.interface.member", "memberaddr", NODE(address[0]), false,
 	    "A node's address; old form of a node list, ids are made from addresses."),
@@ -176,31 +186,34 @@ const struct config_key config_keys[] = {
 	ADDRESS("nodelist.node", "ring6_addr", NODE(address[6]), true, "Of link 6; not used."),
 	ADDRESS("nodelist.node", "ring7_addr", NODE(address[7]), true, "Of link 7; not used."),
 	COUNT("nodelist.node", "nodeid", NODE(node_id), CONFIG_UNSET, 0, UINT32_MAX, true,
-	    "The node's id; without it, made from the node's IPv4 address."),
+	    "The node's id; without it, made from the node's IPv4 address.", CONFIG_U32),
 	TEXT("nodelist.node", "name", NODE(name), true, "Name of the node, for people."),
 	COUNT("nodelist.node", "port", NODE(port), CONFIG_UNSET, 1, 65535, true,
 	    "The node's UDP port, for several nodes on one machine; mcastport."),
-	LIVE("nodelist.node", "quorum_votes", "Votes of this node; quorum.votes, or 1."),
+	LIVE("nodelist.node", "quorum_votes",
+	    "Votes of this node; quorum.votes, or 1.", CONFIG_U32),
 
 	WORD("quorum", "provider", ROOT(quorum_provider), false,
 	    "What decides who may provide service: corosync_votequorum."),
 	LIVE("quorum", "expected_votes",
-	    "Votes of the whole cluster; by default the sum of the node list."),
-	LIVE("quorum", "votes", "Votes of each node without quorum_votes."),
-	LIVE("quorum", "two_node", "Of two nodes, one is enough for quorum."),
-	NO_EFFECT("quorum", "leaving_timeout", NOT_VOTEQUORUM),
+	    "Votes of the whole cluster; by default the sum of the node list.", CONFIG_U32),
+	LIVE("quorum", "votes", "Votes of each node without quorum_votes.", CONFIG_U32),
+	LIVE("quorum", "two_node", "Of two nodes, one is enough for quorum.", CONFIG_U8),
+	NO_EFFECT("quorum", "leaving_timeout", NOT_VOTEQUORUM, CONFIG_U32),
 	NO_EFFECT("quorum", "disallowed", NOT_VOTEQUORUM),
 	NO_EFFECT("quorum", "quorumdev_poll", NOT_VOTEQUORUM),
 	NO_EFFECT("quorum", "quorate", NOT_VOTEQUORUM),
-	SILENT("quorum", "wait_for_all", "No quorum until all nodes were present once."),
-	SILENT("quorum", "last_man_standing", "Nodes that are absent for long stop counting."),
-	LIVE("quorum", "last_man_standing_window", "After so many ms; 10000."),
-	SILENT("quorum", "auto_tie_breaker", "Of two equal halves, one keeps quorum."),
+	SILENT("quorum", "wait_for_all", "No quorum until all nodes were present once.", CONFIG_U8),
+	SILENT("quorum", "last_man_standing",
+	    "Nodes that are absent for long stop counting.", CONFIG_U8),
+	LIVE("quorum", "last_man_standing_window", "After so many ms; 10000.", CONFIG_U32),
+	SILENT("quorum", "auto_tie_breaker", "Of two equal halves, one keeps quorum.", CONFIG_U8),
 	SILENT("quorum", "auto_tie_breaker_node",
 	    "The half with this node: lowest, highest, or the first of a list."),
-	SILENT("quorum", "allow_downscale", "Nodes that leave in good order stop counting."),
+	SILENT("quorum", "allow_downscale",
+	    "Nodes that leave in good order stop counting.", CONFIG_U8),
 	NO_EFFECT("quorum", "expected_votes_tracking",
-	    "changes of the voters are always kept on disk"),
+	    "changes of the voters are always kept on disk", CONFIG_U8),
 	LIVE("quorum", "cancel_wait_for_all", "Set it to 1 at run time to end the waiting."),
 
 	BOOL("logging", "fileline", ROOT(fileline), 0, true, "Say the source line."),
@@ -267,15 +280,16 @@ const struct config_key config_keys[] = {
 	BYTES("system", "client_backlog", ROOT(client_backlog_bytes), 536870912, 65536, 2147483648,
 	    "Bytes queued for slow clients at most; near this limit the ring is slowed."),
 	{ "system", "client_grace", CONFIG_MS, CONFIG_USED, ROOT(client_grace_ms), 2000, 10, MS_MAX,
-	    NULL, false, "So long may the ring be slowed for a client that reads nothing." },
+	    NULL, false,
+	    .what = "So long may the ring be slowed for a client that reads nothing." },
 	NO_EFFECT("system", "qb_ipc_type", "clients are connected by shared memory"),
 	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
 	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),
 
-	{ "uidgid", "uid", CONFIG_USER, CONFIG_USED, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, true,
-	    "A user whose programs may connect." },
-	{ "uidgid", "gid", CONFIG_GROUP, CONFIG_USED, CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL, true,
-	    "A group whose programs may connect." },
+	{ "uidgid", "uid", CONFIG_USER, CONFIG_USED, UNSTORED, true,
+	    .what = "A user whose programs may connect." },
+	{ "uidgid", "gid", CONFIG_GROUP, CONFIG_USED, UNSTORED, true,
+	    .what = "A group whose programs may connect." },
 	CHOICE("uidgid", "rights", ROOT(rights_choice), 0, "connect change", true,
 	    "Whether these programs may also change keys, stop nodes and load engines."),
 };
@@ -301,3 +315,17 @@ const struct config_foreign config_foreign[] = {
 	{ "cfg", "the configuration engine takes no keys" },
 };
 const size_t config_foreign_count = sizeof config_foreign / sizeof config_foreign[0];
+
+const struct config_foreign_number config_foreign_numbers[] = {
+	{ "quorum.device", "master_wins", CONFIG_U8 },
+	{ "quorum.device", "timeout", CONFIG_U32 },
+	{ "quorum.device", "sync_timeout", CONFIG_U32 },
+	{ "quorum.device", "votes", CONFIG_U32 },
+	{ "resources", "watchdog_timeout", CONFIG_U32 },
+	{ "resources.system.memory_used", "poll_period", CONFIG_U64 },
+	{ "resources.system.load_15min", "poll_period", CONFIG_U64 },
+	{ "pload", "count", CONFIG_U32 },
+	{ "pload", "size", CONFIG_U32 },
+};
+const size_t config_foreign_number_count = sizeof config_foreign_numbers
+    / sizeof config_foreign_numbers[0];

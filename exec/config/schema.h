@@ -31,6 +31,10 @@ enum config_type {
 	CONFIG_GROUP,
 };
 
+/* The type of a key in the store, which clients of the 3.x generation expect.  It is also the range
+ * of a number that only an engine reads. */
+enum config_width { CONFIG_STRING, CONFIG_U8, CONFIG_U16, CONFIG_U32, CONFIG_U64, CONFIG_I32 };
+
 enum config_effect {
 	CONFIG_USED,		/* does what the sentence says */
 	CONFIG_IGNORED,		/* without effect here; said in one line */
@@ -59,6 +63,7 @@ struct config_key {
 	const char *choices;	/* CONFIG_CHOICE: "a b c", with alternatives "a|b c" */
 	bool runtime;		/* a reload applies a change; otherwise a restart is needed */
 	const char *what;	/* one sentence */
+	enum config_width width;
 };
 
 /* Keys that may differ between nodes, although their section describes the whole cluster. */
@@ -73,12 +78,20 @@ struct config_foreign {
 	const char *what;
 };
 
+/* The keys of those sections that are no text in the store. */
+struct config_foreign_number {
+	const char *section, *key;
+	enum config_width width;
+};
+
 extern const struct config_key config_keys[];
 extern const size_t config_key_count;
 extern const struct config_own config_own[];
 extern const size_t config_own_count;
 extern const struct config_foreign config_foreign[];
 extern const size_t config_foreign_count;
+extern const struct config_foreign_number config_foreign_numbers[];
+extern const size_t config_foreign_number_count;
 
 /* Is its value kept in a char[CONFIG_TEXT_MAX]? */
 bool config_type_is_text(enum config_type type);
