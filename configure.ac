@@ -14,31 +14,38 @@ LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR
 
-PKG_CHECK_MODULES([QB], [libqb >= 2.0])
-PKG_CHECK_MODULES([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
+dnl CS_LIBRARY(NAME, MODULE, FOUND, MISSING).  NAME_CFLAGS and NAME_LIBS replace the answers of
+dnl pkg-config.  One of them is enough when pkg-config does not know the library.
+AC_DEFUN([CS_LIBRARY], [PKG_CHECK_MODULES([$1], [$2], [$3], [
+  AS_IF([test -n "$$1_CFLAGS$$1_LIBS"], [AC_MSG_NOTICE([using $1_CFLAGS and $1_LIBS as given])
+    $3], [$4])])])
+
+CS_LIBRARY([QB], [libqb >= 2.0], [], [AC_MSG_ERROR([libqb 2.0 was not found: install libqb-dev])])
+CS_LIBRARY([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "x$have_check" = xyes])
 
 # Without NSS the daemon refuses configurations that ask for encryption.
 AC_ARG_WITH([nss], AS_HELP_STRING([--without-nss], [build a daemon that cannot seal frames]),
   [], [with_nss=check])
 have_nss=no
-NSS_CFLAGS= NSS_LIBS=
 AS_IF([test "x$with_nss" != xno], [
-  PKG_CHECK_MODULES([NSS], [nss >= 3.67], [have_nss=yes], [
+  CS_LIBRARY([NSS], [nss >= 3.67], [have_nss=yes], [
     AS_IF([test "x$with_nss" = xyes], [AC_MSG_ERROR([NSS was not found: install libnss3-dev])])
     AC_MSG_WARN([NSS was not found: this daemon cannot seal frames; install libnss3-dev])])
-  AS_IF([test "x$have_nss" = xyes], [NSS_LIBS="-Wl,--push-state,--as-needed $NSS_LIBS -Wl,--pop-state"])
 ])
-AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])])
+AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])
+  NSS_LIBS="-Wl,--push-state,--as-needed $NSS_LIBS -Wl,--pop-state"])
 AM_CONDITIONAL([HAVE_NSS], [test "x$have_nss" = xyes])
 
 # librdmacm is loaded at run time, and only its header is needed.
-PKG_CHECK_MODULES([RDMACM], [librdmacm >= 1.3], [PKG_CHECK_MODULES([VERBS], [libibverbs], [have_verbs=yes], [have_verbs=no])], [have_verbs=no])
+have_verbs=no
+CS_LIBRARY([RDMACM], [librdmacm >= 1.3], [CS_LIBRARY([VERBS], [libibverbs], [have_verbs=yes])])
+VERBS_CFLAGS="$VERBS_CFLAGS $RDMACM_CFLAGS"
 AS_IF([test "x$have_verbs" = xno], [
   AC_MSG_WARN([libibverbs and librdmacm were not found: transport iba will not work; install libibverbs-dev and librdmacm-dev])])
 AM_CONDITIONAL([HAVE_VERBS], [test "x$have_verbs" = xyes])
 
-PKG_CHECK_MODULES([NCURSES], [ncursesw], [
+CS_LIBRARY([NCURSES], [ncursesw], [
   AC_DEFINE([HAVE_NCURSES], [1], [corosync-top has a live display])
 ], [AC_MSG_WARN([ncurses was not found: corosync-top will have no live display; install libncurses-dev])])
 
@@ -48,9 +55,9 @@ AC_ARG_WITH([systemdsystemunitdir],
 AC_SUBST([systemdsystemunitdir], [$with_systemdsystemunitdir])
 
 AC_ARG_ENABLE([werror], AS_HELP_STRING([--enable-werror], [warnings are errors]), [], [enable_werror=no])
-WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef -Wswitch-enum -Wvla -Wformat=2 -Wno-format-nonliteral"
+AC_ARG_VAR([WARN_CFLAGS], [warning options of the C compiler, overriding those of the project])
+: ${WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef -Wswitch-enum -Wvla -Wformat=2 -Wno-format-nonliteral"}
 AS_IF([test "x$enable_werror" = xyes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
-AC_SUBST([WARN_CFLAGS])
 
 # The distribution's libraries have the names of ours.  Below /usr the loader takes those beside the
 # C library first, on Debian in /usr/lib/TRIPLET.  So ours go there unless --libdir says otherwise.

@@ -12,6 +12,9 @@ endif
 TESTS += scripts/tidy scripts/lint test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
 EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h test/unit/test_tidy.sh test/unit/test_headers.sh test/unit/test_man.sh
 
+TESTS += test/unit/test_configure.sh
+EXTRA_DIST += test/unit/test_configure.sh
+
 .PHONY: tidy
 tidy:
 	$(srcdir)/scripts/tidy $(srcdir)

@@ -1,0 +1,45 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# configure obeys NAME_CFLAGS and NAME_LIBS when pkg-config knows no library, also one of the two.
+top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+work=$(mktemp -d) || exit 99
+trap 'rm -rf "$work"' EXIT
+trap 'exit 99' HUP INT TERM
+failed=0
+count=0
+
+# configure refuses a source tree in which it has run, so it gets another one.
+mkdir "$work/source" && cd "$work" || exit 99
+ln -s "$top/configure" "$top/build-aux" "$top/exec" source || exit 99
+env -i PATH="$PATH" PKG_CONFIG_LIBDIR="$work" source/configure --no-create CC="${CC:-cc}" \
+    --disable-dependency-tracking NSS_CFLAGS=-Inss NSS_LIBS=-Lnss QB_LIBS=-Lqb \
+    CHECK_CFLAGS=-Icheck CHECK_LIBS=-Lcheck RDMACM_CFLAGS=-Irdmacm VERBS_CFLAGS=-Iverbs \
+    VERBS_LIBS=-Lverbs NCURSES_LIBS=-Lncurses WARN_CFLAGS=-Wall > said 2>&1 || cat said
+
+while read -r result; do
+	count=$((count + 1))
+	if grep -qx -- "$result" config.log; then
+		echo "ok $count - $result"
+	else
+		echo "not ok $count - $result"
+		failed=1
+	fi
+done << 'END'
+.define HAVE_NSS 1
+NSS_CFLAGS='-Inss'
+NSS_LIBS='.* -Lnss .*'
+QB_LIBS='-Lqb'
+HAVE_CHECK_TRUE=''
+CHECK_CFLAGS='-Icheck'
+CHECK_LIBS='-Lcheck'
+HAVE_VERBS_TRUE=''
+VERBS_CFLAGS='-Iverbs -Irdmacm'
+VERBS_LIBS='-Lverbs'
+.define HAVE_NCURSES 1
+NCURSES_LIBS='-Lncurses'
+WARN_CFLAGS='-Wall'
+END
+echo "1..$count"
+exit $failed
