@@ -202,7 +202,7 @@ const struct config_key config_keys[] = {
 	NO_EFFECT("quorum", "leaving_timeout", NOT_VOTEQUORUM, CONFIG_U32),
 	NO_EFFECT("quorum", "disallowed", NOT_VOTEQUORUM),
 	NO_EFFECT("quorum", "quorumdev_poll", NOT_VOTEQUORUM),
-	NO_EFFECT("quorum", "quorate", NOT_VOTEQUORUM),
+	LIVE("quorum", "quorate", "With the provider testquorum: whether this node has quorum."),
 	SILENT("quorum", "wait_for_all", "No quorum until all nodes were present once.", CONFIG_U8),
 	SILENT("quorum", "last_man_standing",
 	    "Nodes that are absent for long stop counting.", CONFIG_U8),
@@ -298,6 +298,7 @@ const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];
 const struct config_own config_own[] = {
 	{ "totem", " nodeid keyfile netmtu socket_buffer udp_offload " },
 	{ "totem.interface", " bindnetaddr " },
+	{ "quorum", " quorate " },
 };
 const size_t config_own_count = sizeof config_own / sizeof config_own[0];
 

@@ -272,6 +272,7 @@ START_TEST(the_table_says_what_is_common)
 	ck_assert(config_change_is_common("quorum.device.model"));
 	ck_assert(!config_change_is_common("quorum.device.heuristics.mode"));
 	ck_assert(!config_change_is_common("totem.nodeid"));
+	ck_assert(!config_change_is_common("quorum.quorate"));
 	ck_assert(!config_change_is_common("totem.interface.0.bindnetaddr"));
 	ck_assert(config_change_is_common("totem.interface.0.mcastport"));
 	ck_assert(!config_change_is_common("logging.debug"));
