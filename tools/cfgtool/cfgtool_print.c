@@ -3,7 +3,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/json.h"
@@ -77,28 +76,15 @@ nodes_text(const struct cluster *cluster)
 /* --- JSON --- */
 
 static void
-json_field(const char *name, const char *value)
-{
-	(void) printf(", \"%s\": ", name);
-	json_text(value, strlen(value));
-}
-
-static const char *
-json_bool(bool value)
-{
-	return value ? "true" : "false";
-}
-
-static void
 json_node(const corosync_cfg_node_t *node)
 {
 	(void) printf("    {\"nodeid\": %u", node->nodeid);
-	json_field("name", node->name);
+	json_field(", ", "name", node->name);
 	(void) printf(", \"local\": %s, \"reachable\": %s", json_bool(node->local),
 	    json_bool(node->member));
 	(void) printf(", \"ignored\": %s, \"links\": [{\"link\": 0", json_bool(node->ignored));
-	json_field("source", node->local_address);
-	json_field("address", node->address);
+	json_field(", ", "source", node->local_address);
+	json_field(", ", "address", node->address);
 	(void) printf(", \"port\": %u, \"enabled\": %s, \"connected\": %s, \"mtu\": %u", node->port,
 	    json_bool(!node->ignored), json_bool(node->connected), node->mtu);
 	if (node->round_trip_ns > 0)
@@ -113,7 +99,7 @@ cluster_json(const struct cluster *cluster, bool reachable_only)
 	const char *separator = "\n";
 
 	(void) printf("{\n  \"local_nodeid\": %u", cluster->local->nodeid);
-	json_field("transport", cluster->transport);
+	json_field(", ", "transport", cluster->transport);
 	(void) printf(",\n  \"nodes\": [");
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];

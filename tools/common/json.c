@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/common/json.h"
 
@@ -45,6 +46,19 @@ json_text(const void *text, size_t len)
 		len -= size == 0 ? 1 : size;
 	}
 	(void) putchar('"');
+}
+
+void
+json_field(const char *before, const char *name, const char *text)
+{
+	(void) printf("%s\"%s\": ", before, name);
+	json_text(text, strlen(text));
+}
+
+const char *
+json_bool(bool value)
+{
+	return value ? "true" : "false";
 }
 
 void

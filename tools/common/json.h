@@ -5,6 +5,7 @@
  */
 #ifndef TOOLS_JSON_H
 #define TOOLS_JSON_H
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,6 +14,9 @@ size_t json_letter(const uint8_t *text, size_t len);
 /* A string.  Bytes that are no UTF-8 are taken for letters of Latin-1, since a reader of JSON
  * refuses the whole document otherwise. */
 void json_text(const void *text, size_t len);
+/* Prints `before`, such as a comma, and then a member of an object whose value is a string. */
+void json_field(const char *before, const char *name, const char *text);
+const char *json_bool(bool value);
 /* With all its digits; null for what JSON has no number for: infinity, and what is no number. */
 void json_number(double number);
 /* A string of hexadecimal digits, two for each byte. */

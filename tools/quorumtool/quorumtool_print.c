@@ -168,19 +168,6 @@ text_print(const struct status *status, const struct look *look)
 /* --- JSON --- */
 
 static void
-field(const char *name, const char *value)
-{
-	(void) printf("\"%s\": ", name);
-	json_text(value, strlen(value));
-}
-
-static const char *
-json_bool(bool value)
-{
-	return value ? "true" : "false";
-}
-
-static void
 json_device(uint32_t flags)
 {
 	(void) printf("\"alive\": %s, \"votes\": %s, \"master_wins\": %s",
@@ -197,7 +184,7 @@ json_members(const struct status *status)
 		const struct member *member = &status->member[i];
 
 		(void) printf("%s\n    {\"nodeid\": %" PRIu32 ", ", i > 0 ? "," : "", member->id);
-		field("name", member->name);
+		json_field("", "name", member->name);
 		(void) printf(", \"local\": %s", json_bool(member->id == status->own_id));
 		if (status->has_votes)
 			(void) printf(", \"votes\": %" PRIu32, member->votes);
@@ -228,8 +215,7 @@ json_votes(const struct votequorum_info *votes)
 	(void) printf("],\n");
 	if (!has_device(votes->flags))
 		return;
-	(void) printf("  \"device\": {");
-	field("name", votes->qdevice_name);
+	json_field("  \"device\": {", "name", votes->qdevice_name);
 	(void) printf(", \"configured_votes\": %u},\n", votes->qdevice_votes);
 }
 
@@ -238,7 +224,7 @@ json_print(const struct status *status)
 {
 	(void) printf("{\n  ");
 	if (status->provider[0] != '\0')
-		field("provider", status->provider);
+		json_field("", "provider", status->provider);
 	else
 		(void) printf("\"provider\": null");
 	(void) printf(",\n  \"nodeid\": %" PRIu32 ",\n  \"ring\": {\"nodeid\": %" PRIu32

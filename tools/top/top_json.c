@@ -7,19 +7,6 @@
 #include "tools/common/json.h"
 #include "tools/top/top.h"
 
-static void
-text_field(const char *name, const char *text)
-{
-	(void) printf("\"%s\": ", name);
-	json_text(text, strlen(text));
-}
-
-static const char *
-truth(bool is)
-{
-	return is ? "true" : "false";
-}
-
 /* The names are those of the keys. */
 static void
 counts(const struct view *view)
@@ -56,15 +43,14 @@ nodes(const struct view *view)
 		const corosync_cfg_node_t *node = &view->node[i];
 
 		(void) printf("%s\n    {\"id\": %u, ", i == 0 ? "" : ",", node->nodeid);
-		text_field("name", node->name);
-		(void) printf(", ");
-		text_field("address", node->address);
+		json_field("", "name", node->name);
+		json_field(", ", "address", node->address);
 		(void) printf(", \"local\": %s, \"member\": %s, \"heard\": %s, \"ignored\": %s, "
 		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u, "
 		    "\"silence_max_us\": %" PRIu64 ", \"silence_limit_us\": %" PRIu64 "}",
-		    truth(node->local),
-		    truth(node->member || node->local), truth(node->connected || node->local),
-		    truth(node->ignored), node->round_trip_ns / 1000, node->mtu,
+		    json_bool(node->local), json_bool(node->member || node->local),
+		    json_bool(node->connected || node->local), json_bool(node->ignored),
+		    node->round_trip_ns / 1000, node->mtu,
 		    view->silence_us[i], view->silence_limit_ms * 1000);
 	}
 	(void) printf("\n  ],\n");
@@ -101,13 +87,12 @@ clients(const struct view *view)
 		const struct client *client = &view->client[i];
 
 		(void) printf("%s\n    {\"pid\": %" PRIu32 ", ", i == 0 ? "" : ",", client->pid);
-		text_field("name", client->name);
-		(void) printf(", ");
-		text_field("service", view_service(view, client->service, service));
+		json_field("", "name", client->name);
+		json_field(", ", "service", view_service(view, client->service, service));
 		(void) printf(", \"requests\": %" PRIu64 ", \"events\": %" PRIu64
 		    ", \"unread_bytes\": %" PRIu64 ", \"refusals\": %" PRIu64 ", \"refused\": %s}",
 		    client->requests, client->events, client->unread_bytes, client->refusals,
-		    truth(client->refused != 0));
+		    json_bool(client->refused != 0));
 	}
 	(void) printf("\n  ]\n");
 }
@@ -115,14 +100,12 @@ clients(const struct view *view)
 void
 json_write(const struct view *view)
 {
-	(void) printf("{\n  ");
-	text_field("cluster", view->cluster);
+	json_field("{\n  ", "cluster", view->cluster);
 	(void) printf(",\n  \"node\": %" PRIu32 ",\n", view->own_id);
 	if (view->has_quorum)
 		(void) printf("  \"quorate\": %s,\n  \"ring\": {\"node\": %" PRIu32 ", \"seq\": %"
-		    PRIu64 "},\n", truth(view->quorate), view->ring.nodeid, view->ring.seq);
-	(void) printf("  ");
-	text_field("window_limit", view->limit);
+		    PRIu64 "},\n", json_bool(view->quorate), view->ring.nodeid, view->ring.seq);
+	json_field("  ", "window_limit", view->limit);
 	(void) printf(",\n");
 	counts(view);
 	latency(view);
