@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "tools/cfgtool/cfgtool_print.h"
+#include "tools/common/json.h"
 
 /* --- text --- */
 
@@ -75,43 +76,15 @@ nodes_text(const struct cluster *cluster)
 /* --- JSON --- */
 
 static void
-json_string(const char *text)
-{
-	(void) putchar('"');
-	for (const unsigned char *p = (const unsigned char *) text; *p != '\0'; p++) {
-		if (*p == '"' || *p == '\\')
-			(void) printf("\\%c", *p);
-		else if (*p < 0x20 || *p == 0x7f)
-			(void) printf("\\u%04x", *p);
-		else
-			(void) putchar(*p);
-	}
-	(void) putchar('"');
-}
-
-static void
-json_field(const char *name, const char *value)
-{
-	(void) printf(", \"%s\": ", name);
-	json_string(value);
-}
-
-static const char *
-json_bool(bool value)
-{
-	return value ? "true" : "false";
-}
-
-static void
 json_node(const corosync_cfg_node_t *node)
 {
 	(void) printf("    {\"nodeid\": %u", node->nodeid);
-	json_field("name", node->name);
+	json_field(", ", "name", node->name);
 	(void) printf(", \"local\": %s, \"reachable\": %s", json_bool(node->local),
 	    json_bool(node->member));
 	(void) printf(", \"ignored\": %s, \"links\": [{\"link\": 0", json_bool(node->ignored));
-	json_field("source", node->local_address);
-	json_field("address", node->address);
+	json_field(", ", "source", node->local_address);
+	json_field(", ", "address", node->address);
 	(void) printf(", \"port\": %u, \"enabled\": %s, \"connected\": %s, \"mtu\": %u", node->port,
 	    json_bool(!node->ignored), json_bool(node->connected), node->mtu);
 	if (node->round_trip_ns > 0)
@@ -126,7 +99,7 @@ cluster_json(const struct cluster *cluster, bool reachable_only)
 	const char *separator = "\n";
 
 	(void) printf("{\n  \"local_nodeid\": %u", cluster->local->nodeid);
-	json_field("transport", cluster->transport);
+	json_field(", ", "transport", cluster->transport);
 	(void) printf(",\n  \"nodes\": [");
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];
