@@ -112,7 +112,8 @@ is_excluded(const struct totem *t, uint32_t slot)
 }
 
 /* The nodes for which this one waits: they have not joined yet, or it is not known yet that both
- * hear each other. */
+ * hear each other.  A member that has joined late is named until it fits into the proposal, because
+ * the representative may be a new node that would not wait for it. */
 static struct nodebits
 expected(struct totem *t)
 {
@@ -123,7 +124,9 @@ expected(struct totem *t)
 		    || (!is_awaited_mate(t, slot) && !is_awaited_foreigner(t, slot)))
 			continue;
 		if (!is_gathering(t, slot)
-		    || (!gather_joined(t, slot) && t->now_ns < t->gather.foreign_until_ns))
+		    || (!gather_joined(t, slot) && t->now_ns < t->gather.foreign_until_ns)
+		    || (is_awaited_mate(t, slot) && !nodebits_has(&t->gather.proposal, slot)
+		    && t->now_ns < t->gather.left_out_until_ns))
 			nodebits_add(&set, slot);
 	}
 	return set;
