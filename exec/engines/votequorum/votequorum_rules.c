@@ -369,6 +369,10 @@ file_lacking(const struct side *side, bool proposals)
 	for (size_t i = 0; i < side->ring->file_count; i++) {
 		const struct vq_voters *file = &side->ring->file[i];
 
+		/* Without a list only the members tell their votes, which commands may have
+		 * taken. */
+		if (!proposals && file->count == 0 && 2 * side->ring->count > file->expected_votes)
+			continue;
 		if (is_proposal(side->ring, file) == proposals && is_in_use(side->ring, file)
 		    && !has_file_quorum(*side, file))
 			return file;
