@@ -1,6 +1,19 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Checks by hand that look for what tests do not see: sanitizers, valgrind, static analysis.
-EXTRA_DIST += test/analyze.sh test/analyze.known
+# The summary of a test run, and checks that look for what tests do not see: sanitizers, valgrind,
+# static analysis.
+EXTRA_DIST += test/analyze.sh test/analyze.known test/summary test/summary.sh test/no_check.sh \
+	.ci/skips
+TESTS += test/summary.sh
+if !HAVE_CHECK
+TESTS += test/no_check.sh
+endif
+
+# Prints the arguments for test/summary.
+.PHONY: test-logs
+test-logs:
+	@printf '%s\n' $(TEST_LOGS)
+
+unit_programs = $(filter test/unit/test_% test/daemon/test_%,$(check_PROGRAMS))
 
 # A build of its own, so that the daemon, its engines (modules) and its clients all have the
 # sanitizers.  Left out: bench, mutants, the rules of the tree and the man pages, which look at no
@@ -8,22 +21,29 @@ EXTRA_DIST += test/analyze.sh test/analyze.known
 # without the sanitizers, and these cannot load libraries with; fuzz_totem, which has its own.
 asan_flags = -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined
-asan_units = $(filter test/unit/test_%,$(check_PROGRAMS)) test/unit/test_daemon.sh \
-	test/fuzz/replay.sh
+asan_units = $(filter $(unit_programs) %/test_daemon.sh test/fuzz/replay.sh,$(TESTS))
 asan_sim = test/sim/scenario test/sim/scenarios.sh test/sim/groups.sh test/sim/shrink.sh
 ASAN_SEEDS = 40
 ASAN_CLUSTER = $(cluster_tests)
+# The unit tests need none of the large programs.
+asan_unit_parts = check_LTLIBRARIES='$(filter-out libsim.la,$(check_LTLIBRARIES))' \
+	check_PROGRAMS='$(filter-out test/sim/% test/bench/% test/fault/%,$(check_PROGRAMS))'
 
-.PHONY: asan-build check-asan check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
-asan-build:
+.PHONY: asan-build asan-build-unit test-logs-asan-unit
+.PHONY: check-asan check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
+asan-build-unit:
 	test -e asan/config.status || { mkdir -p asan && cd asan && \
 	    $(abs_top_srcdir)/configure --enable-silent-rules CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
-	cd asan && $(MAKE) all && $(MAKE) check TESTS=
+	cd asan && $(MAKE) check TESTS= $(asan_unit_parts)
+asan-build: asan-build-unit
+	cd asan && $(MAKE) check TESTS=
 check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
 # libcheck's own time limits are for the plain build.
-check-asan-unit: asan-build
-	cd asan && CK_TIMEOUT_MULTIPLIER=10 $(MAKE) check TESTS='$(asan_units)'
+check-asan-unit: asan-build-unit
+	cd asan && CK_TIMEOUT_MULTIPLIER=10 $(MAKE) check TESTS='$(asan_units)' $(asan_unit_parts)
+test-logs-asan-unit:
+	@$(MAKE) -s test-logs TESTS='$(asan_units)' | sed 's|^|asan/|'
 check-asan-sim: asan-build
 	cd asan && test/sim/vs --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
 	cd asan && test/sim/vc --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
@@ -39,9 +59,8 @@ check-asan-cluster: asan-build
 # Left out: test_savings and test_ipc_hostile, which would take minutes; test_ipc_slow, which depends
 # on the speed of clients; and test_last_words, because valgrind 3.19 does not know pidfd_open(2).
 # Of test_libcpg the cases about large messages and pace are left out.
-valgrind_not = test/unit/test_ipc_hostile test/unit/test_ipc_slow \
-	test/unit/test_last_words test/unit/test_savings
-valgrind_tests = $(filter-out $(valgrind_not),$(filter test/unit/test_%,$(check_PROGRAMS)))
+valgrind_not = %/test_ipc_hostile %/test_ipc_slow %/test_last_words %/test_savings
+valgrind_tests = $(filter-out $(valgrind_not),$(unit_programs))
 .PHONY: check-valgrind analyze
 check-valgrind: $(valgrind_tests)
 	for test in $(valgrind_tests); do \

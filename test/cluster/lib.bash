@@ -39,13 +39,27 @@ test_failed=0
 failures=()		# the lines of failed checks, which finish() repeats at the end
 pids=()			# the processes to kill at the end, in the order of their start
 
-skip_all()		# REASON
+note() { echo "# $*"; }
+
+# test/summary counts skips by their REASON, so it is a fixed sentence.
+skip_all()		# REASON [DETAIL]
 {
-	echo "1..0 # SKIP $*"
+	[ -z "${2-}" ] || note "$2"
+	echo "1..0 # SKIP $1"
 	exit 77
 }
 
-note() { echo "# $*"; }
+skip()			# TEXT REASON [DETAIL]
+{
+	[ -z "${3-}" ] || note "$3"
+	test_count=$((test_count + 1))
+	echo "ok $test_count - $1 # SKIP $2"
+}
+
+skip_long()		# TEXT
+{
+	skip "$1" "The case is too long for every run; the head of its test says how to run it."
+}
 
 # Ends the test, because its further results would mean nothing.
 bail()			# REASON
@@ -202,12 +216,12 @@ cluster_begin()
 	local i reason
 	node_count=$1
 	for i in unshare nsenter ip nft; do
-		command -v $i > /dev/null || skip_all "no program $i"
+		command -v $i > /dev/null || skip_all "The program $i is missing."
 	done
 	if ! reason=$(unshare --net true 2>&1); then
 		[ -z "${IN_USER_NAMESPACE-}" ] &&
 			unshare --user --map-root-user --net true 2> /dev/null ||
-			skip_all "network namespaces are not permitted: $reason"
+			skip_all "Network namespaces are not permitted." "$reason"
 		export IN_USER_NAMESPACE=1
 		exec unshare --user --map-root-user --net "$BASH" "$0" "${script_args[@]}"
 	fi
@@ -218,10 +232,10 @@ cluster_begin()
 	work=$(mktemp -d) || exit 1
 	trap cluster_end EXIT
 	trap 'exit 99' HUP INT TERM
-	namespace_new || skip_all "network namespaces are not permitted"
+	namespace_new || skip_all "Network namespaces are not permitted."
 	switch=$holder
 	in_switch ip link add br0 type bridge forward_delay 0 stp_state 0 mcast_snooping 0 \
-	    2> "$work/reason" || skip_all "no bridge: $(cat "$work/reason")"
+	    2> "$work/reason" || skip_all "The kernel has no bridges." "$(cat "$work/reason")"
 	in_switch ip link set br0 up
 	ns=() daemon=() client=() gone=()
 	loss_permille=0 icmp_filtered= frames_dropped=
@@ -229,17 +243,17 @@ cluster_begin()
 		node_new "$i"
 	done
 	in_node 1 nft add table inet faults 2> "$work/reason" ||
-		skip_all "no nftables: $(head -n 1 "$work/reason")"
+		skip_all "The kernel has no nftables." "$(head -n 1 "$work/reason")"
 }
 
 node_new()		# I
 {
 	local i=$1
-	namespace_new || skip_all "network namespaces are not permitted"
+	namespace_new || skip_all "Network namespaces are not permitted."
 	ns[i]=$holder
 	gone[i]= rejects[i]= large_dropped[i]=
 	in_switch ip link add "sw$i" type veth peer name eth0 netns "${ns[i]}" ||
-		skip_all "no veth devices"
+		skip_all "The kernel has no veth devices."
 	in_switch ip link set "sw$i" master br0 up
 	in_node "$i" ip link set lo up
 	in_node "$i" ip address add "10.77.0.$i/24" dev eth0
@@ -568,12 +582,11 @@ clients_run()
 	ok "$node_count nodes form one ring" until_true 20 all_members_are "$node_count" || finish
 }
 
-# resident_at_most WHAT PID KIB: checks the resident memory.  With the address sanitizer this only
-# prints it, because the sanitizer keeps freed memory.
+# resident_at_most WHAT PID KIB: checks the resident memory.
 resident_at_most()
 {
 	if grep -q libasan "/proc/$2/maps"; then
-		note "$1: $(rss_kb "$2") KiB, with the address sanitizer"
+		skip "$1: $(rss_kb "$2") KiB" "The address sanitizer keeps freed memory."
 	else
 		at_most "$1" "$(rss_kb "$2")" "$3" KiB
 	fi

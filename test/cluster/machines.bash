@@ -20,13 +20,13 @@ machines_begin()
 {
 	local reason
 	[ "$(id -u)" -eq 0 ] && [ -z "${IN_USER_NAMESPACE-}" ] ||
-		skip_all "the programs of the distribution change their user, which needs root"
+		skip_all "The programs of the distribution change their user, which needs root."
 	distribution=$BUILD/test/cluster/unpacked
 	reason=$("$here/distribution" "$distribution") ||
-		skip_all "the packages cannot be installed: $reason"
+		skip_all "The packages of the distribution cannot be downloaded." "$reason"
 	layers=$distribution/root
 	unshare --mount mount -t overlay -o "lowerdir=$layers/usr:/usr" none /usr 2> /dev/null ||
-		skip_all "overlay file systems are not permitted"
+		skip_all "Overlay file systems are not permitted."
 	cluster_begin "$1"
 	boot=()
 	[ "$flavour" != ours ] || layer_ours
@@ -136,12 +136,14 @@ machine_off() { kill -KILL "${boot[$1]}"; }
 
 machine_on() { [ -n "${boot[$1]-}" ] && ! process_gone "${boot[$1]}"; }
 
-# Whether the packages have a program.  Says why a part of the test is left out.
-machine_has()		# PROGRAM
+is_unpacked()		# PROGRAM
 {
-	[ -e "$distribution/root/usr/sbin/$1" ] || [ -e "$distribution/root/usr/bin/$1" ] ||
-		command -v "$1" > /dev/null || { note "SKIP $1: its package is missing"; false; }
+	[ -e "$distribution/root/usr/sbin/$1" ] || [ -e "$distribution/root/usr/bin/$1" ]
 }
+
+# Without the program, machine_has skips its cases and fails, and machine_needs skips the test.
+machine_has() { is_unpacked "$1" || ! skip "the cases with $1" "The distribution has no $1."; }
+machine_needs() { is_unpacked "$1" || skip_all "The distribution has no $1."; }
 
 # The environment of a service, not that of the test.
 machine_exec()		# I COMMAND...

@@ -88,7 +88,8 @@ upgrade_begin()
 	tree[old]=$(realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$2")
 	tree[new]=$(realpath "$BUILD")
 	released_is_built "$2" "${targets[@]}" || ! reason=$(history_missing "$2") ||
-		skip_all "the released version, commit $2, cannot be built: $reason"
+		skip_all "The history of the source tree lacks a released version." \
+		    "commit $2: $reason"
 	cluster_begin "$1"
 	: > "$work/said"
 	mkdir -p "${tree[old]%/*}"

@@ -8,7 +8,12 @@ guest_cache=${CLUSTER_GUESTS:-/var/cache/cluster-executive/rdma}
 guest_modules="drivers/infiniband drivers/virtio drivers/net/veth.ko net crypto lib arch fs/9p
 	fs/netfs fs/fscache fs/overlayfs fs/configfs"
 
-guest_skip() { echo "1..0 # SKIP $*"; exit 77; }
+guest_skip()			# REASON [DETAIL]
+{
+	[ -z "${2-}" ] || echo "# $2"
+	echo "1..0 # SKIP $1"
+	exit 77
+}
 
 guest_files_make()		# PACKAGE DIRECTORY
 {
@@ -32,18 +37,18 @@ guest_files_make()		# PACKAGE DIRECTORY
 guest_prepare()
 {
 	local package
-	[ "$(uname -m)" = x86_64 ] || guest_skip "the guest needs an x86-64 machine"
+	[ "$(uname -m)" = x86_64 ] || guest_skip "The guest needs another processor." "$(uname -m)"
 	for package in qemu-system-x86_64 busybox apt-get dpkg-deb rdma; do
-		command -v $package > /dev/null || guest_skip "no program $package"
+		command -v $package > /dev/null || guest_skip "The program $package is missing."
 	done
-	ldd "$(command -v busybox)" > /dev/null 2>&1 && guest_skip "busybox is not static"
+	ldd "$(command -v busybox)" > /dev/null 2>&1 && guest_skip "The busybox is not static."
 	package=$(kernel_package linux-image-amd64)
-	[ -n "$package" ] || guest_skip "apt knows no package linux-image-amd64"
+	[ -n "$package" ] || guest_skip "apt knows no kernel for the guest."
 	[ "$(cat "$guest_cache/stamp" 2> /dev/null)" != "$package" ] || return 0
 	rm -rf "$guest_cache"
-	mkdir -p "$guest_cache" || guest_skip "$guest_cache cannot be made"
+	mkdir -p "$guest_cache" || guest_skip "The guest's files cannot be stored." "$guest_cache"
 	(guest_files_make "$package" "$guest_cache") > "$guest_cache/log" 2>&1 ||
-		guest_skip "the kernel could not be had: $(tail -n 1 "$guest_cache/log")"
+		guest_skip "The kernel cannot be downloaded." "$(tail -n 1 "$guest_cache/log")"
 	echo "$package" > "$guest_cache/stamp"
 }
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The transport iba in a guest of QEMU.  It is skipped with a reason where that is not possible.
-if HAVE_VERBS
 TESTS += test/rdma/rdma.test
+if HAVE_VERBS
 check_PROGRAMS += test/rdma/ports
 test_rdma_ports_SOURCES = test/rdma/ports.c
 test_rdma_ports_LDADD = libnet.la libbase.la -ldl

@@ -7,7 +7,7 @@
 # the build tree.
 top=$(cd "${srcdir:-$(dirname "$0")/../..}" && pwd) || exit 99
 [ -x corosync-cpgtool ] || {
-	echo "SKIP: no programs here; run it in the build tree"
+	echo "1..0 # SKIP The test must run in the build tree."
 	exit 77
 }
 work=$(mktemp -d) || exit 99

@@ -1,0 +1,7 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# Runs in place of the unit tests where they cannot be built, so that the summary names them.
+echo "1..0 # SKIP The unit tests in C need the library check."
+exit 77
