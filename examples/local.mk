@@ -8,7 +8,8 @@ examples_savings_savings_SOURCES = examples/savings/main.c examples/savings/serv
 	examples/savings/internal.h examples/savings/wire.c examples/savings/wire.h \
 	examples/savings/bank.c examples/savings/bank.h
 examples_savings_savings_LDADD = libcpg.la libquorum.la libsam.la libcorosync_common.la
-EXTRA_DIST += examples/savings/README.md
+EXTRA_DIST += examples/savings/README.md examples/savings/cluster.bash \
+	examples/savings/demonstration.bash
 
 # Built by hand against what is installed; test/cluster/engine.test does it.
 EXTRA_DIST += examples/engine/counter.c examples/engine/counter.h examples/engine/engine.c
