@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # The program in README.md compiles and links as it stands there, and has no more than the promised
-# lines.  Run by make check, in the build directory.
+# lines.  A copy of examples/savings builds too.  Run by make check, in the build directory.
 set -u
 top=${srcdir:-.}
 work=$(mktemp -d) || exit 1
@@ -41,3 +41,25 @@ grep -q "no daemon runs" "$work/said" || {
 	cat "$work/said"
 	exit 1
 }
+
+# A copy of examples/savings builds against an installation with the line in its README.  No other
+# test may install at the same time, because that links libraries again in the build tree.
+unset MAKEFLAGS MAKELEVEL MFLAGS
+flock Makefile make -s install DESTDIR="$work/root" > "$work/said" 2>&1 || {
+	cat "$work/said"
+	exit 1
+}
+cp -r "$top/examples/savings" "$work/copy" && cd "$work/copy" && rm -f savings || exit 1
+found=$(find "$work/root" -name libcpg.pc)
+export PKG_CONFIG_LIBDIR="${found%/*}" PKG_CONFIG_SYSROOT_DIR="$work/root"
+export LD_LIBRARY_PATH="${found%/*/*}"
+sh -c "$(grep '^    cc ' README.md)" || {
+	echo "examples/savings/README.md: its line does not build a copy"
+	exit 1
+}
+COROSYNC_INSTANCE=readme-$$ timeout 10 ./savings balance
+status=$?
+if [ $status -ne 3 ]; then
+	echo "examples/savings: the copy without a replica: status $status instead of 3"
+	exit 1
+fi
