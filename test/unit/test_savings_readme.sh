@@ -51,7 +51,7 @@ flock Makefile make -s install DESTDIR="$work/root" > "$work/said" 2>&1 || {
 }
 cp -r "$top/examples/savings" "$work/copy" && cd "$work/copy" && rm -f savings || exit 1
 found=$(find "$work/root" -name libcpg.pc)
-export PKG_CONFIG_LIBDIR="${found%/*}" PKG_CONFIG_SYSROOT_DIR="$work/root"
+export PKG_CONFIG_PATH="${found%/*}" PKG_CONFIG_SYSROOT_DIR="$work/root"
 export LD_LIBRARY_PATH="${found%/*/*}"
 sh -c "$(grep '^    cc ' README.md)" || {
 	echo "examples/savings/README.md: its line does not build a copy"
