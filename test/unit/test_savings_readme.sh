@@ -21,8 +21,10 @@ fi
 ${CC:-cc} -Wall -Werror -I "$top/include" "$work/first.c" -L .libs -Wl,-rpath-link,.libs -lcpg \
     -o "$work/first" || exit 1
 
-# The configuration that it shows is one.
-awk '/^    totem \{$/ { inside = 1 } /^    corosync -t/ { inside = 0 } inside' "$top/README.md" \
+# The configuration that it shows is one.  It asks for encryption, so it needs a key.
+export COROSYNC_TOTEM_AUTHKEY_FILE="$work/authkey"
+./corosync-keygen -k "$COROSYNC_TOTEM_AUTHKEY_FILE" > /dev/null || exit 1
+awk '/^    totem \{$/ { inside = 1 } /^[^ ]/ { inside = 0 } inside' "$top/README.md" \
     > "$work/corosync.conf"
 grep -q nodelist "$work/corosync.conf" && ./corosync -t -c "$work/corosync.conf" || {
 	echo "README.md: its corosync.conf is refused"
