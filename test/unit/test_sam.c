@@ -126,7 +126,16 @@ run(void (*program)(void))
 	return program_wait(program_start(program));
 }
 
-static volatile int *volatile nowhere;
+/* UBSan would stop at a null pointer, and ASan would turn the fault into an exit status. */
+static volatile int *volatile nowhere = (int *) 16;
+
+__attribute__((visibility("default"))) const char *__asan_default_options(void);
+
+const char *
+__asan_default_options(void)
+{
+	return "handle_segv=0";
+}
 
 /* A fault, and not a signal that somebody sent. */
 static void

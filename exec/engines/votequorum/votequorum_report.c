@@ -208,8 +208,8 @@ newcomers_find(const struct vq *vq, char text[LINE_BYTES])
 	text[0] = '\0';
 	if (nodes[0] != '\0')
 		(void) snprintf(text, LINE_BYTES, " The votes of these nodes do not count until "
-		    "they have been in a partition with quorum:%s. 'corosync-quorumtool -e' can "
-		    "give quorum to this one.", nodes);
+		    "they have been in a partition with quorum:%.*s. 'corosync-quorumtool -e' can "
+		    "give quorum to this one.", (int) LINE_BYTES - 160, nodes);
 }
 
 /* Members whose daemon is older, or has another provider. */
