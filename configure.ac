@@ -25,13 +25,13 @@ CS_LIBRARY([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "x$have_check" = xyes])
 
 # Without NSS the daemon refuses configurations that ask for encryption.
-AC_ARG_WITH([nss], AS_HELP_STRING([--without-nss], [build a daemon that cannot seal frames]),
+AC_ARG_WITH([nss], AS_HELP_STRING([--without-nss], [build a daemon that cannot encrypt frames]),
   [], [with_nss=check])
 have_nss=no
 AS_IF([test "x$with_nss" != xno], [
   CS_LIBRARY([NSS], [nss >= 3.67], [have_nss=yes], [
     AS_IF([test "x$with_nss" = xyes], [AC_MSG_ERROR([NSS was not found: install libnss3-dev])])
-    AC_MSG_WARN([NSS was not found: this daemon cannot seal frames; install libnss3-dev])])
+    AC_MSG_WARN([NSS was not found: this daemon cannot encrypt frames; install libnss3-dev])])
 ])
 AS_IF([test "x$have_nss" = xyes], [AC_DEFINE([HAVE_NSS], [1], [Frames can be encrypted.])
   NSS_LIBS="-Wl,--push-state,--as-needed $NSS_LIBS -Wl,--pop-state"])

@@ -84,6 +84,7 @@ program_start(void (*program)(void))
 		(void) setpgid(0, 0);
 		(void) prctl(PR_SET_PDEATHSIG, SIGKILL);	/* a failed test leaves nothing */
 		(void) signal(SIGTERM, SIG_DFL);	/* libcheck handles it */
+		(void) signal(SIGHUP, SIG_DFL);		/* nohup ignores it */
 		program();
 		_exit(92);
 	}
