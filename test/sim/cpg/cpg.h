@@ -136,6 +136,7 @@ struct cpg_node {
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
 	uint32_t members;		/* of the newest ring; one bit for each host */
 	uint32_t told_members;	/* of the ring for which it tells its programs about quorum */
+	uint32_t ring_files, told_files;	/* that members used in the ring, and in that one */
 	uint64_t engines_ns;		/* when a timer of an engine wakes the daemon */
 };
 
@@ -180,6 +181,8 @@ bool quorum_may_change(const struct sim *sim);
 void quorum_forced(const struct cpg_node *node, const char *log_line);
 /* Checks C15: two sides never answer that they have quorum at the same moment. */
 void quorum_check(struct cpg_node *node);
+/* Notes which files the members of the node's ring use; `begins`: the ring is new. */
+void quorum_files_note(struct cpg_node *node, bool begins);
 
 /* --- slow processes ------------------------------------------------------------------------ */
 

@@ -178,8 +178,11 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	node->tag.place = node_message_place(node, output);
 	node_barrier(node, output);
 	engines_deliver(node->engines, output);
-	if (node->engines->quorum.ring.seq == node->ring.seq)
+	quorum_files_note(node, /* begins= */ false);
+	if (node->engines->quorum.ring.seq == node->ring.seq) {
 		node->told_members = node->members;
+		node->told_files = node->ring_files;
+	}
 	watch_settle(node);
 	node->tag.place = 0;
 }
@@ -244,6 +247,7 @@ node_configuration(struct sim *sim, struct host *host, const struct totem_config
 		node->barrier_count = node->members = 0;
 		for (size_t i = 0; i < config->member_count && quorum_alone(); i++)
 			node->members |= 1u << network_find(sim, config->members[i].node_id)->index;
+		quorum_files_note(node, /* begins= */ true);
 		node_crowd(sim, node);
 	}
 	engines_configuration(node->engines, config);

@@ -259,14 +259,19 @@ answers_quorate(const struct cpg_node *node)
 	    && node->engines->quorum.until_ns > host_clock(node->sim, node->host);
 }
 
-static uint32_t
-files_known(struct sim *sim, uint32_t members)
+/* A ring does not know a file that a member uses only after it has left the ring. */
+void
+quorum_files_note(struct cpg_node *node, bool begins)
 {
-	uint32_t known = 0;
+	if (begins)
+		node->ring_files = 0;
+	for (uint32_t i = 0; i < node->sim->node_count && quorum_alone(); i++) {
+		const struct cpg_node *member = cpg_node_of(node->sim, i);
 
-	for (uint32_t i = 0; i < sim->node_count; i++)
-		known |= (members >> i & 1) << cpg_node_of(sim, i)->file_used;
-	return known;
+		if ((node->members >> i & 1) != 0 && member->engines != NULL
+		    && (begins || ring_id_equal(&member->ring, &node->ring)))
+			node->ring_files |= 1u << member->file_used;
+	}
 }
 
 /* Do the voters of this node change in ways that no file shows? */
@@ -291,7 +296,7 @@ birth_note(struct sim *sim, const struct cpg_node *node)
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		if ((node->told_members >> i & 1) != 0 && cpg_node_of(sim, i)->disk.len > 0)
 			return;
-	cpg_of(sim)->quorum_births |= files_known(sim, node->told_members);
+	cpg_of(sim)->quorum_births |= node->told_files;
 }
 
 /* Was a node of `b` added again, which the file of `a` has deleted and so declared to be off? */
@@ -311,8 +316,7 @@ has_deleted(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
 static bool
 is_excused(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
 {
-	const uint32_t known = files_known(sim, a->told_members) & files_known(sim,
-	    b->told_members);
+	const uint32_t known = a->told_files & b->told_files;
 
 	return cpg_of(sim)->quorum_births != 0 && ((cpg_of(sim)->quorum_births & ~known) != 0
 	    || has_hidden_changes(a) || has_hidden_changes(b));
