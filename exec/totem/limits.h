@@ -8,10 +8,13 @@
 #define TOTEM_LIMITS_H
 
 #define TOTEM_NODES_MAX		128u	/* members of one ring */
+#define TOTEM_LINKS_MAX		8u	/* networks between the nodes */
 #define TOTEM_MESSAGE_BYTES_MAX	(1048576u + 4096u)	/* 1 MiB and an engine's header */
 
 #define TOTEM_FRAME_BYTES_MIN	1000u	/* a JOIN of 128 nodes fits in one frame */
 #define TOTEM_FRAME_BYTES_MAX	65000u	/* less than the largest UDP payload */
+#define TOTEM_MTU_USUAL		1500u	/* of Ethernet */
+#define TOTEM_MTU_JUMBO		9000u	/* larger packets only if the configuration says so */
 #define TOTEM_HEADER_BYTES	40u	/* the common header of all frames (wire.h) */
 #define TOTEM_LAST_WORDS_BYTES	80u	/* totem_last_words() */
 #define TOTEM_TAG_BYTES		16u	/* space for the authentication tag of an encrypted frame */

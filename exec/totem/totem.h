@@ -69,6 +69,7 @@ enum totem_cause {
 	TOTEM_CAUSE_FAILED_TO_RECEIVE,
 	TOTEM_CAUSE_PARTITIONED,	/* another member did not hear it; we did not give it up */
 	TOTEM_CAUSE_COMMAND,		/* totem_gather() was called */
+	TOTEM_CAUSE_FRAME_SIZE,		/* a frame that has its number no longer fits a path */
 	TOTEM_CAUSE_COUNT
 };
 
@@ -104,6 +105,32 @@ struct totem_timing {
 	bool ignores_closed_port;	/* it excludes no member sooner than silence does */
 };
 
+enum totem_link_mode {
+	TOTEM_PASSIVE,		/* the working link with the highest priority, then the lowest number */
+	TOTEM_ACTIVE,		/* all working links at once */
+	TOTEM_ROUND_ROBIN,	/* the next working link at each visit of the token */
+};
+
+/* The links of this node.  A set of links is a mask, in which bit N stands for link N. */
+struct totem_links {
+	struct totem_link {
+		uint32_t mtu;		/* largest packet that may be sent; 0: the link is not open */
+		uint32_t overhead;	/* bytes that IP, UDP and encryption add to a frame */
+		uint8_t priority;
+	} link[TOTEM_LINKS_MAX];
+	enum totem_link_mode mode;
+	bool multicast;		/* frames for several nodes take another way than those for one */
+	bool fixed_size;	/* frames of the largest size always pass, if need be in fragments */
+};
+
+/* The way from this node to a member over one link. */
+enum totem_path_state {
+	TOTEM_PATH_NONE,	/* the node is no member, or the link is not open */
+	TOTEM_PATH_UNUSED,	/* the member's version has only link 0 */
+	TOTEM_PATH_DOWN,
+	TOTEM_PATH_UP,
+};
+
 /* The promises of this node to the holders of leases (lease.c). */
 struct totem_promises {
 	struct totem_promise {
@@ -130,6 +157,7 @@ enum totem_trace_kind {
 	TOTEM_TRACE_DATA,	/* a new data frame was stored; a: seq, b: bytes, node: origin */
 	TOTEM_TRACE_RELEASE,		/* the memory of the frames up to seq a is free again */
 	TOTEM_TRACE_EXPIRE,		/* a: number of the timer that expired */
+	TOTEM_TRACE_PATHS,	/* node: a member; a: links that work to it, b: links to choose from */
 	TOTEM_TRACE_COUNT
 };
 
@@ -187,6 +215,16 @@ struct totem_round_trips {
 	uint64_t silence_most_ns;	/* longest time in which it was not confirmed as a member */
 };
 
+struct totem_path {
+	enum totem_path_state state;
+	bool incoming;		/* the member's frames arrive over this link */
+	bool in_use;		/* data travels over it */
+	uint32_t loss_permille;	/* 0 unless it was reported as lossy */
+	uint32_t mtu;		/* the largest packet that is known to pass */
+	uint32_t up_count, down_count;		/* changes of `state` */
+	struct totem_round_trips round_trips;	/* without silence_most_ns */
+};
+
 struct totem_stats {
 	uint64_t token_tx, token_rx, token_retransmit_tx;
 	uint64_t data_tx, data_rx, data_retransmit_tx;
@@ -216,8 +254,9 @@ struct totem_config {
 	uint64_t cluster_hash;		/* totem_cluster_hash() of the cluster's name */
 	uint64_t seed;			/* the only source of randomness */
 	uint64_t ring_seq_floor;	/* our rings must have a higher sequence than this one */
-	/* largest datagram that may be sent; at least TOTEM_FRAME_BYTES_MIN */
+	/* largest frame that may be sent and stored; at least TOTEM_FRAME_BYTES_MIN */
 	uint32_t frame_bytes_max;
+	struct totem_links links;	/* none open: link 0, with a fixed size */
 	/* frames that all members may send in one rotation; 0: as the pool allows */
 	uint32_t window_frames_max;
 	/* first frame sequence of rings that this node represents; tests use it */
@@ -292,6 +331,13 @@ enum totem_notice {
 	TOTEM_NOTICE_OUTDATED,		/* node: stays out; value: its older version */
 	TOTEM_NOTICE_REFUSED_OUTDATED,	/* node: keeps us out; value: its newer version */
 	TOTEM_NOTICE_PACE,		/* this node is overloaded, and slows down */
+	/* These are about the path to the member `node` over `link`.  They come only at changes. */
+	TOTEM_NOTICE_PATH_DOWN,		/* value: the links that still work */
+	TOTEM_NOTICE_PATH_UP,		/* after TOTEM_NOTICE_PATH_DOWN */
+	TOTEM_NOTICE_PATH_LOSSY,	/* value: lost packets in a thousand */
+	TOTEM_NOTICE_PATH_SOUND,	/* after TOTEM_NOTICE_PATH_LOSSY */
+	/* value: its MTU, which is below that of the link, or was so in the last such notice */
+	TOTEM_NOTICE_PATH_MTU,
 	TOTEM_NOTICE_COUNT
 };
 
@@ -314,6 +360,12 @@ struct totem_output {
 	size_t len;
 	const uint32_t *to;		/* TOTEM_SEND */
 	size_t to_count;
+	/* TOTEM_SEND: over each of these links.  If `routes` is not NULL, the recipients differ in
+	 * that, and to[i] gets the frame over the links routes[i]. */
+	uint8_t links;
+	const uint8_t *routes;
+	/* TOTEM_SEND: it tests a size, so it goes alone, whole, and whatever the kernel believes */
+	bool tests_size;
 	bool urgent;	/* TOTEM_SEND: a token or control frame, which must not wait for a batch */
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */
 	bool again;	/* TOTEM_SEND: the frame was lost, perhaps together with others */
@@ -327,6 +379,7 @@ struct totem_output {
 	struct totem_configuration config;
 	enum totem_notice notice;	/* TOTEM_NOTICE */
 	uint32_t node;
+	uint32_t link;
 	uint64_t value;
 };
 
@@ -392,9 +445,9 @@ void totem_gather(struct totem *totem, uint64_t now_ns);
 /* Asks all members to send as little as possible, or ends that request. */
 void totem_brake(struct totem *totem, uint64_t now_ns, bool on);
 
-/* The kernel reported that this peer's port is closed.  That makes the peer suspected, but proves
- * nothing. */
-void totem_refused(struct totem *totem, uint64_t now_ns, uint32_t node_id);
+/* The kernel reported that this peer's port is closed on that link.  When all links report it, the
+ * peer is suspected, but that proves nothing. */
+void totem_refused(struct totem *totem, uint64_t now_ns, uint32_t node_id, uint32_t link);
 /* The answer to TOTEM_RESERVE: ring sequences up to this one are reserved on stable storage.
  * Before the first answer this node can't be a member of a ring. */
 void totem_reserved(struct totem *totem, uint64_t now_ns, uint64_t ring_seq);
@@ -411,6 +464,9 @@ bool totem_output(struct totem *totem, struct totem_output *ret_output);
  * -EINVAL. */
 int totem_reconfigure(struct totem *totem, uint64_t now_ns, const struct totem_timing *timing,
     const uint32_t *peers, size_t peer_count);
+
+/* Links were opened, closed or changed.  May be called while the outputs are taken. */
+void totem_links_set(struct totem *totem, uint64_t now_ns, const struct totem_links *links);
 
 /* Sets the version of this node's configuration (0: none), and whether it has quorum.  May be
  * called at any time. */
@@ -439,7 +495,10 @@ bool totem_hears(const struct totem *totem, uint64_t now_ns, uint32_t node_id);
 bool totem_knows(const struct totem *totem, uint32_t node_id);
 /* Returns how long the answers of a peer to our probes took.  All is 0 when there was none. */
 struct totem_round_trips totem_round_trips(const struct totem *totem, uint32_t node_id);
-void totem_round_trips_clear(struct totem *totem);
+void totem_round_trips_clear(struct totem *totem);	/* also those of the paths */
+struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
+/* Whether that node's version knows several links.  False if it was never heard. */
+bool totem_has_links(const struct totem *totem, uint32_t node_id);
 
 const char *totem_state_name(enum totem_state state);
 const char *totem_cause_name(enum totem_cause cause);	/* "token lost", "port closed", … */
