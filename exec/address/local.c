@@ -29,7 +29,7 @@ local_ip_version(const struct config *config)
 {
 	if (config->transport == CONFIG_TRANSPORT_UDP
 	    && config_key_line(config, "totem", "ip_version") == 0
-	    && strchr(config->link.multicast, ':') == NULL)
+	    && strchr(config->link[0].multicast, ':') == NULL)
 		return CONFIG_IP_46;
 	return (enum config_ip_version) config->ip_version;
 }
@@ -456,7 +456,7 @@ interface_find(const struct config *config, const struct machine *machine)
 	int first = version == CONFIG_IP_4 || version == CONFIG_IP_46 ? AF_INET : AF_INET6;
 	const struct machine_address *best = NULL;
 	struct net_address bind;
-	bool numeric = resolve_numeric(config->link.bind, version, &bind);
+	bool numeric = resolve_numeric(config->link[0].bind, version, &bind);
 
 	for (size_t i = 0; i < machine->count; i++) {
 		const struct machine_address *ours = &machine->address[i];
@@ -466,7 +466,7 @@ interface_find(const struct config *config, const struct machine *machine)
 		    family == AF_INET ? 32 : 128))
 			return ours;		/* an exact address wins */
 		if (numeric ? !machine_same_network(&bind, &ours->address, ours->prefix_bits)
-		    : strcmp(config->link.bind, ours->interface) != 0
+		    : strcmp(config->link[0].bind, ours->interface) != 0
 		    || !resolve_allows(version, family))
 			continue;
 		if (best == NULL || local_address_steadier(ours, best)
@@ -485,7 +485,7 @@ find_by_network(const struct config *config, const struct machine *machine,
 
 	if (best == NULL) {
 		why_add(why, "no interface that is up has an address in the network of "
-		    "bindnetaddr %s", config->link.bind);
+		    "bindnetaddr %s", config->link[0].bind);
 		why_ours(why, machine);
 		why_add(why, "; correct bindnetaddr or bring the interface up");
 		return -EAGAIN;
@@ -501,7 +501,7 @@ find_by_network(const struct config *config, const struct machine *machine,
 	}
 	*ret_found = (struct local_found) { .node_id = (uint32_t) node_id,
 	    .address = best->address, .prefix_bits = best->prefix_bits };
-	resolve_port_set(&ret_found->address, (uint16_t) config->link.port);
+	resolve_port_set(&ret_found->address, (uint16_t) config->link[0].port);
 	if (best->loopback)
 		why_add(why, "The address in bindnetaddr is a loopback address, so no other "
 		    "machine can join this node.  Write the address of the cluster's network.");
@@ -573,11 +573,11 @@ local_multicast(const struct config *config, int family, struct net_address *ret
 	char text[INET6_ADDRSTRLEN];
 	bool known;
 
-	if (config->link.broadcast)
+	if (config->link[0].broadcast)
 		(void) snprintf(text, sizeof text, "255.255.255.255");
-	else if (config->link.multicast[0] != '\0')
+	else if (config->link[0].multicast[0] != '\0')
 		(void) snprintf(text, sizeof text, "%.*s", (int) sizeof text - 1,
-		    config->link.multicast);
+		    config->link[0].multicast);
 	else if (family == AF_INET)
 		(void) snprintf(text, sizeof text, "239.192.%u.%u",
 		    (unsigned int) low >> 8, low & 0xffu);
@@ -585,6 +585,6 @@ local_multicast(const struct config *config, int family, struct net_address *ret
 		(void) snprintf(text, sizeof text, "ff15::%x", low);
 	known = resolve_numeric(text, CONFIG_IP_64, &a);
 	cs_assert(known);	/* config_finish() checked what the file says */
-	resolve_port_set(&a, (uint16_t) config->link.port);
+	resolve_port_set(&a, (uint16_t) config->link[0].port);
 	*ret_group = a;
 }

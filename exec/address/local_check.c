@@ -85,13 +85,13 @@ group_check(const struct config *config, const struct local_found *found, const 
 	char why[LOCAL_WHY_MAX];
 
 	if (why_group(why, config, found)) {
-		config_report(reports, CONFIG_ERROR, file, config->link.line, "%s", why);
+		config_report(reports, CONFIG_ERROR, file, config->link[0].line, "%s", why);
 		return -EINVAL;
 	}
 	if (config->transport == CONFIG_TRANSPORT_UDP
 	    && found->address.sa.any.sa_family == AF_INET6
 	    && machine_is_loopback(&found->address)) {
-		config_report(reports, CONFIG_ERROR, file, config->link.line, "IPv6 multicast does "
+		config_report(reports, CONFIG_ERROR, file, config->link[0].line, "IPv6 multicast does "
 		    "not work on a loopback interface; allowed: transport udpu, or an IPv4 "
 		    "address");
 		return -EINVAL;
@@ -104,7 +104,7 @@ local_check(const struct config *config, const char *file, struct config_reports
 {
 	struct resolve_answer *answers = calloc(CONFIG_NODES_MAX, sizeof *answers);
 	struct machine *machine = calloc(1, sizeof *machine);
-	unsigned int line = config->node_count > 0 ? 0 : config->link.line;
+	unsigned int line = config->node_count > 0 ? 0 : config->link[0].line;
 	const char *key = config->node_count > 0 ? "nodelist" : "totem.interface.bindnetaddr";
 	struct local_found found;
 	char why[LOCAL_WHY_MAX];

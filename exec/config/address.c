@@ -129,3 +129,28 @@ config_address_read(char *text, bool network, const char **ret_why)
 		*ret_why = " (its port has a key of its own)";
 	return -EINVAL;
 }
+
+int
+config_address_family(const char *text)
+{
+	struct in_addr v4;
+
+	if (strchr(text, ':') != NULL)
+		return AF_INET6;
+	return inet_pton(AF_INET, text, &v4) == 1 ? AF_INET : AF_UNSPEC;
+}
+
+bool
+config_family_excluded(const struct config *config, const char *text, char *why, size_t size)
+{
+	int family = config_address_family(text);
+	bool v6 = family == AF_INET6;
+
+	if (family == AF_UNSPEC || config->ip_version != (v6 ? CONFIG_IP_4 : CONFIG_IP_6))
+		return false;
+	(void) snprintf(why, size, "'%s' is an IPv%c address, but totem.ip_version at line %u is "
+	    "ipv%c; allowed: an IPv%c address, or ip_version: ipv%s", text, v6 ? '6' : '4',
+	    config_key_line(config, "totem", "ip_version"), v6 ? '4' : '6', v6 ? '4' : '6',
+	    v6 ? "6-4" : "4-6");
+	return true;
+}

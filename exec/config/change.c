@@ -3,6 +3,7 @@
  */
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "exec/config/change.h"
@@ -50,18 +51,30 @@ config_change_row(const char *key)
 }
 
 static bool
-field_equal(const struct config_key *row, const struct config *now, const struct config *next)
+field_equal(const struct config_key *row, const void *now, const void *next)
 {
-	const struct config *base[2] = { now, next };
-	const char *at[2];
+	const char *a = (const char *) now + row->offset, *b = (const char *) next + row->offset;
 
-	for (int i = 0; i < 2; i++)
-		at[i] = row->scope == CONFIG_SCOPE_LINK ? (const char *) &base[i]->link
-		    : (const char *) base[i];
-	at[0] += row->offset;
-	at[1] += row->offset;
-	return config_type_is_text(row->type) ? strcmp(at[0], at[1]) == 0
-	    : memcmp(at[0], at[1], sizeof(uint64_t)) == 0;
+	return config_type_is_text(row->type) ? strcmp(a, b) == 0
+	    : memcmp(a, b, sizeof(uint64_t)) == 0;
+}
+
+uint32_t
+config_change_link(const char *key)
+{
+	return (uint32_t) (strtoul(key + strlen("totem.interface."), NULL, 10) % CONFIG_LINKS_MAX);
+}
+
+/* Without a node list, the nodes find each other only through the settings of their links. */
+static bool
+link_restarts(const struct config_key *row, uint32_t link, const struct config *now,
+    const struct config *next)
+{
+	if (!config_has_link(now, link) && !config_has_link(next, link))
+		link = 0;	/* the lowest section, whatever its number */
+	return now->node_count == 0 && strcmp(row->key, "knet_link_priority") != 0
+	    && (now->links != next->links
+	    || !field_equal(row, &now->link[link], &next->link[link]));
 }
 
 bool
@@ -74,14 +87,15 @@ config_change_restarts(const char *key, const char *before, const char *after,
 	if (strncmp(key, "nodelist.node.", 14) == 0
 	    && (now->node_count == 0) != (next->node_count == 0))
 		return true;
+	if (row != NULL && row->scope == CONFIG_SCOPE_LINK)
+		return link_restarts(row, config_change_link(key), now, next);
 	if (row == NULL || row->runtime || row->effect == CONFIG_IGNORED)
 		return false;
 	if (row->effect == CONFIG_SEALING && strcmp(row->key, "key") == 0)
 		return strcmp(before, after) != 0;
 	if (row->effect == CONFIG_SEALING)
 		return now->cipher != next->cipher;
-	if (row->effect == CONFIG_USED
-	    && (row->scope == CONFIG_SCOPE_ROOT || row->scope == CONFIG_SCOPE_LINK))
+	if (row->effect == CONFIG_USED && row->scope == CONFIG_SCOPE_ROOT)
 		return !field_equal(row, now, next);
 	/* An engine reads it: no value means the same as 0. */
 	return strcmp(before[0] == '\0' ? "0" : before, after[0] == '\0' ? "0" : after) != 0;

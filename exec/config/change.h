@@ -11,6 +11,8 @@
 
 /* The row of the table for such a key, or NULL: no part of the daemon reads the key. */
 const struct config_key *config_change_row(const char *key);
+/* The number in a key that begins with "totem.interface.". */
+uint32_t config_change_link(const char *key);
 /* The key's value has changed from `before` to `after`, "" when it was or is not there.  Does the
  * daemon have to be restarted for it?  Two ways to write the same value are no change. */
 bool config_change_restarts(const char *key, const char *before, const char *after,

@@ -26,6 +26,7 @@ struct reading {
 	struct config_link *link;
 	struct config_log *subsys;
 	unsigned int node_count;	/* sections nodelist.node so far */
+	unsigned int member_count;	/* in the open section totem.interface */
 	size_t uid_first, gid_first;	/* of the open section uidgid{} */
 	unsigned int key_line[CONFIG_KEYS_MAX];	/* where each key was, 0: not in the open section */
 	char unknown[CONFIG_PATH_MAX];	/* unknown section that was reported; "": none */
@@ -55,7 +56,8 @@ config_init(struct config *config)
 	*config = (struct config) { 0 };
 	scope_init(CONFIG_SCOPE_ROOT, config);
 	scope_init(CONFIG_SCOPE_LOG, &config->log);
-	scope_init(CONFIG_SCOPE_LINK, &config->link);
+	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
+		scope_init(CONFIG_SCOPE_LINK, &config->link[i]);
 }
 
 static struct config_node *
@@ -73,8 +75,9 @@ node_begin(struct reading *in, unsigned int line, bool member)
 	scope_init(CONFIG_SCOPE_NODE, node);
 	node->line = line;
 	node->member = member;
-	if (!member)
-		node->position = in->node_count++;
+	node->position = member ? in->member_count++ : in->node_count++;
+	if (member && in->link != NULL)
+		node->section_line = in->link->line;
 	return node;
 }
 
@@ -84,15 +87,16 @@ link_begin(struct reading *in, unsigned int line)
 	struct config *config = in->config;
 	struct config_link *link;
 
-	if (config->link_count == CONFIG_LINKS_MAX) {
+	if (config->section_count == CONFIG_LINKS_MAX) {
 		config_report(in->reports, CONFIG_ERROR, in->file, line,
 		    "totem.interface: more than %u links", CONFIG_LINKS_MAX);
 		return NULL;
 	}
-	link = &config->links[config->link_count];
+	link = &config->sections[config->section_count];
 	scope_init(CONFIG_SCOPE_LINK, link);
-	link->number = config->link_count++;
+	link->number = config->section_count++;
 	link->line = line;
+	in->member_count = 0;
 	return link;
 }
 
@@ -318,8 +322,6 @@ on_event(void *host, const struct config_event *event)
 		config_value_set(in->config, key, base, &plain, in->file, in->reports);
 	if (strcmp(key->section, "uidgid") == 0)
 		rights_apply(in);
-	if (strcmp(key->key, "bindnetaddr") == 0 && base != NULL)
-		in->link->bind_refused = in->reports->error_count > error_count;
 	if (key->scope == CONFIG_SCOPE_NODE && base != NULL
 	    && in->reports->error_count > error_count)
 		in->node->refused = true;

@@ -18,13 +18,15 @@
 #define CONFIG_TEXT_MAX		256u
 #define CONFIG_SECRET_MAX	4096u
 #define CONFIG_NODES_MAX	TOTEM_NODES_MAX
-#define CONFIG_LINKS_MAX	8u
+#define CONFIG_LINKS_MAX	TOTEM_LINKS_MAX
 #define CONFIG_SUBSYS_MAX	32u
 #define CONFIG_IDS_MAX		64u
 #define CONFIG_KEYS_MAX		256u		/* rows of the table, at most */
 #define CONFIG_REPORTS_MAX	256u
 #define CONFIG_REPORT_BYTES_MAX	640u
-#define CONFIG_PORT_DEFAULT	5405u
+#define CONFIG_PORT_DEFAULT	5405u		/* of link 0; each further link has the next */
+#define CONFIG_MTU_MIN		1048u
+#define CONFIG_MTU_ETHERNET	1500u
 #define CONFIG_HABIT_LINES_MAX	8u
 #define CONFIG_NICE_FIRST	(-20)	/* who gets the processor first */
 #define CONFIG_NICE_LAST	19
@@ -67,12 +69,14 @@ struct config_habit_lines {
 };
 
 struct config_node {
-	char address[CONFIG_LINKS_MAX][CONFIG_TEXT_MAX];
+	char address[CONFIG_LINKS_MAX][CONFIG_TEXT_MAX];	/* "": it lacks that link */
 	char name[CONFIG_TEXT_MAX];
 	uint64_t node_id;		/* CONFIG_UNSET: made from the address of its name */
-	uint64_t port;
+	uint64_t port;			/* on link 0; see config_node_port() */
+	bool own_port;			/* the file gives it one */
 	unsigned int line;
-	unsigned int position;		/* in the node list of the file, from 0 */
+	unsigned int position;		/* in the file's node list or interface section, from 0 */
+	unsigned int section_line;	/* of a member: where its interface section begins */
 	bool refused;			/* a value was: it is not missing as well */
 	bool member;			/* of totem.interface: an old form of the node list */
 };
@@ -80,12 +84,16 @@ struct config_node {
 struct config_link {
 	uint64_t number;
 	char bind[CONFIG_TEXT_MAX];		/* bindnetaddr */
-	bool bind_refused;			/* it was given, and an error was told */
 	char multicast[CONFIG_TEXT_MAX];
 	uint64_t port;
 	uint64_t broadcast;
 	uint64_t ttl;
-	unsigned int line;
+	uint64_t priority;
+	unsigned int line;			/* 0: it has no section */
+	/* An address was not allowed.  How serious that is depends on the number of the link, which
+	 * may come later in the section. */
+	unsigned int refused_line;
+	char refused[CONFIG_TEXT_MAX + 64];
 };
 
 /* logging{} and each logger_subsys{}; there CONFIG_UNSET and "" mean: as logging{} says. */
@@ -101,7 +109,10 @@ struct config_log {
 struct config {
 	/* totem */
 	bool verbs;			/* transport iba, beside `transport` */
-	uint64_t version, transport, ip_version, node_id, clear_node_high_bit, netmtu;
+	uint64_t version, transport, ip_version, node_id, clear_node_high_bit;
+	uint64_t netmtu, knet_mtu;		/* see config_mtu() */
+	uint64_t link_mode, rrp_mode;		/* see config_link_mode() */
+	uint64_t ip_dscp, iba_service_level;
 	uint64_t token_ms, token_coefficient_ms, token_warning_percent, token_retransmit_ms;
 	uint64_t hold_ms, retransmits_count, join_ms, consensus_ms, merge_ms;
 	uint64_t fail_recv_count, idle_count, window_count;
@@ -125,8 +136,8 @@ struct config {
 
 	struct config_node nodes[CONFIG_NODES_MAX];	/* ascending node ids */
 	size_t node_count;
-	struct config_link links[CONFIG_LINKS_MAX];
-	size_t link_count;
+	struct config_link sections[CONFIG_LINKS_MAX];	/* totem.interface, in the file's order */
+	size_t section_count;
 	uid_t uids[CONFIG_IDS_MAX];
 	uint8_t uid_rights[CONFIG_IDS_MAX];	/* enum config_rights */
 	size_t uid_count;
@@ -145,7 +156,8 @@ struct config {
 	/* derived */
 	uint64_t cipher;		/* enum config_cipher, never CONFIG_CIPHER_UNSET */
 	unsigned int cipher_line;	/* that asks for it */
-	struct config_link link;	/* the one in use */
+	uint8_t links;			/* bit N: link N is configured */
+	struct config_link link[CONFIG_LINKS_MAX];	/* by number, with defaults */
 	bool token_written;		/* the file has a line for it */
 	struct totem_timing timing;
 };
@@ -196,6 +208,9 @@ void config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 
 /* Parts of config_finish(). */
 void config_finish_nodes(struct config *config, const char *file, struct config_reports *reports);
+void config_finish_links(struct config *config, const char *file, struct config_reports *reports);
+void config_finish_addresses(struct config *config, const char *file,
+    struct config_reports *reports);
 void config_finish_timing(struct config *config, const char *file, struct config_reports *reports);
 void config_finish_sealing(struct config *config, const char *file,
     struct config_reports *reports);
@@ -221,4 +236,17 @@ void config_check_priority(const struct config *config, const char *file,
 bool config_ids_complete(const struct config *config);
 /* Position in `nodes` of that id, or -ENOENT. */
 int config_node_index(const struct config *config, uint32_t node_id);
+/* The node's address on the lowest link that it has. */
+const char *config_node_address(const struct config_node *node);
+/* "node 7", or "node 'alpha'" while its id is not known. */
+const char *config_node_text(const struct config_node *node, char text[CONFIG_TEXT_MAX]);
+
+bool config_has_link(const struct config *config, uint32_t link);
+uint32_t config_first_link(const struct config *config);
+uint16_t config_node_port(const struct config *config, const struct config_node *node,
+    uint32_t link);
+enum totem_link_mode config_link_mode(const struct config *config);
+/* The largest IP packet that may be sent now, and the largest that a reload can allow. */
+uint32_t config_mtu(const struct config *config);
+uint32_t config_mtu_most(const struct config *config);
 #endif

@@ -145,11 +145,11 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 	if (strcmp(section, "nodelist.node") == 0) {
 		len = snprintf(ret_name, size, "%s.%zu.%s", section, walk->node_count - 1, key);
 	} else if (strncmp(section, "totem.interface", 15) == 0) {
-		if (walk->link_count > config->link_count || strcmp(key, "linknumber") == 0
+		if (walk->link_count > config->section_count || strcmp(key, "linknumber") == 0
 		    || strcmp(key, "ringnumber") == 0)
 			return false;
 		len = snprintf(ret_name, size, "totem.interface.%" PRIu64,
-		    config->links[walk->link_count - 1].number);
+		    config->sections[walk->link_count - 1].number);
 		if (strcmp(section, "totem.interface.member") == 0
 		    && strcmp(key, "memberaddr") == 0)
 			len = snprintf(ret_name + len, size - (size_t) len, ".member.%zu",

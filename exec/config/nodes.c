@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What the node list and the interface sections must agree on, and the node ids and ports that
- * follow from them.
+ * What the nodes of the list must agree on, and the node ids and ports that follow from it.
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -13,6 +12,7 @@
 
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
+#include "exec/config/value.h"
 
 /* As stock does: the IPv4 address as a number.  A name has it when it resolves; until then the id
  * stays CONFIG_UNSET. */
@@ -27,10 +27,11 @@ node_id_derive(struct config *config, struct config_node *node, const char *file
 	node->node_id = 0;
 	if (node->refused)
 		return;
-	if (strchr(node->address[0], ':') != NULL) {
+	if (strchr(node->address[0], ':') != NULL || node->address[0][0] == '\0') {
 		config_report(reports, CONFIG_ERROR, file, node->line,
 		    "nodelist.node: nodeid is missing for '%s'; allowed: a number from 1 to "
-		    "4294967295 (only an IPv4 address can do without)", node->address[0]);
+		    "4294967295 (only an IPv4 address%s can do without)", config_node_address(node),
+		    node->address[0][0] == '\0' ? " in ring0_addr" : "");
 		return;
 	}
 	node->node_id = CONFIG_UNSET;
@@ -41,32 +42,7 @@ node_id_derive(struct config *config, struct config_node *node, const char *file
 		node->node_id &= 0x7fffffff;
 }
 
-/* Is it an IPv4 or IPv6 address and no name? */
-static bool
-is_numeric(const char *text)
-{
-	struct in_addr v4;
-
-	return strchr(text, ':') != NULL || inet_pton(AF_INET, text, &v4) == 1;
-}
-
-/* An address of a family that ip_version excludes would be waited for as if it were a name. */
-static void
-family_check(const struct config *config, const char *key, unsigned int line, const char *text,
-    const char *file, struct config_reports *reports)
-{
-	bool v6 = strchr(text, ':') != NULL;
-
-	if (config->ip_version != (v6 ? CONFIG_IP_4 : CONFIG_IP_6) || !is_numeric(text))
-		return;
-	config_report(reports, CONFIG_ERROR, file, line,
-	    "%s: '%s' is an IPv%c address, but totem.ip_version at line %u is ipv%c; allowed: an "
-	    "IPv%c address, or ip_version: ipv%s", key, text, v6 ? '6' : '4',
-	    config_key_line(config, "totem", "ip_version"), v6 ? '4' : '6', v6 ? '4' : '6',
-	    v6 ? "6-4" : "4-6");
-}
-
-/* One ring has one family.  Names may have addresses of both; they are looked at when they
+/* One link has one family.  Names may have addresses of both; they are looked at when they
  * resolve. */
 static void
 families_agree(const struct config *config, const char *file, struct config_reports *reports)
@@ -77,7 +53,7 @@ families_agree(const struct config *config, const char *file, struct config_repo
 		const struct config_node *node = &config->nodes[i];
 		bool v6 = strchr(node->address[0], ':') != NULL;
 
-		if (!is_numeric(node->address[0]))
+		if (config_address_family(node->address[0]) == AF_UNSPEC)
 			continue;
 		if (first == NULL)
 			first = node;
@@ -102,27 +78,20 @@ node_compare(const void *a, const void *b)
 static void
 nodes_check(struct config *config, const char *file, struct config_reports *reports)
 {
-	unsigned int extra_line = 0;
+	char why[CONFIG_REPORT_BYTES_MAX];
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		struct config_node *node = &config->nodes[i];
 
-		if (node->address[0][0] == '\0') {
-			if (node->refused)
-				continue;
-			config_report(reports, CONFIG_ERROR, file, node->line,
-			    "nodelist.node: ring0_addr is missing; allowed: an address or a name");
+		if (config_node_address(node)[0] == '\0')
 			continue;
-		}
-		family_check(config, "nodelist.node.ring0_addr", node->line,
-		    node->address[0], file, reports);
+		if (config_family_excluded(config, node->address[0], why, sizeof why))
+			config_report(reports, CONFIG_ERROR, file, node->line,
+			    "nodelist.node.ring0_addr: %s", why);
 		node_id_derive(config, node, file, reports);
-		if (node->port == CONFIG_UNSET)
-			node->port = config->link.port;
-		for (size_t l = 1; l < CONFIG_LINKS_MAX && extra_line == 0; l++) {
-			if (node->address[l][0] != '\0')
-				extra_line = node->line;
-		}
+		node->own_port = node->port != CONFIG_UNSET;
+		if (!node->own_port)
+			node->port = config->link[0].port;
 	}
 	qsort(config->nodes, config->node_count, sizeof config->nodes[0], node_compare);
 	for (size_t i = 1; i < config->node_count; i++) {
@@ -134,10 +103,14 @@ nodes_check(struct config *config, const char *file, struct config_reports *repo
 			    "nodelist.node.nodeid: %" PRIu64 " is the id of the node at line %u "
 			    "too; each node needs its own", node->node_id, node[-1].line);
 	}
-	if (extra_line != 0)
-		config_report(reports, CONFIG_WARNING, file, extra_line,
-		    "nodelist.node: several links are configured; only link 0 (ring0_addr) "
-		    "is used");
+	config_finish_addresses(config, file, reports);
+	for (size_t i = 0; i < config->node_count; i++) {
+		const struct config_node *node = &config->nodes[i];
+
+		if (config_node_address(node)[0] == '\0' && !node->refused)
+			config_report(reports, CONFIG_ERROR, file, node->line,
+			    "nodelist.node: ring0_addr is missing; allowed: an address or a name");
+	}
 }
 
 static void
@@ -198,82 +171,13 @@ transport_choose(struct config *config, const char *file, struct config_reports 
 		    : CONFIG_TRANSPORT_UDP;
 		return;
 	}
-	if (config->node_count > 0 || config->link_count == 0
+	if (config->node_count > 0 || config->section_count == 0
 	    || config_key_line(config, "totem", "transport") != 0)
 		return;
 	config->transport = CONFIG_TRANSPORT_UDP;
-	config_report(reports, CONFIG_NOTE, file, config->links[0].line, "totem.interface without "
-	    "a node list means multicast (transport: udp), as in the 1.x and 2.x generations");
-}
-
-static void
-multicast_keys_note(const struct config *config, const char *file, struct config_reports *reports)
-{
-	const struct config_link *link = &config->link;
-	const char *key = link->multicast[0] != '\0' ? "mcastaddr" : link->broadcast ? "broadcast"
-	    : link->ttl != CONFIG_UNSET ? "ttl" : NULL;
-
-	if (key != NULL && config->transport != CONFIG_TRANSPORT_UDP && !config->verbs)
-		config_report(reports, CONFIG_NOTE, file, link->line, "totem.interface.%s has no "
-		    "effect: it is for multicast, transport udp", key);
-}
-
-/* Choose the link in use: the lowest number. */
-static void
-link_choose(struct config *config, const char *file, struct config_reports *reports)
-{
-	const struct config_link *chosen = NULL;
-
-	for (size_t i = 0; i < config->link_count; i++) {
-		if (chosen == NULL || config->links[i].number < chosen->number)
-			chosen = &config->links[i];
-	}
-	if (chosen != NULL)
-		config->link = *chosen;
-	else
-		config->link.number = 0;
-	if (config->link_count > 1)
-		config_report(reports, CONFIG_WARNING, file, chosen->line,
-		    "totem.interface: several links are configured; only link %" PRIu64 " is used",
-		    chosen->number);
-	if (config->link.port == CONFIG_UNSET)
-		config->link.port = CONFIG_PORT_DEFAULT;
-	multicast_keys_note(config, file, reports);
-	if (config->link.ttl == 0 && config->transport == CONFIG_TRANSPORT_UDP)
-		config_report(reports, CONFIG_ERROR, file, config->link.line,
-		    "totem.interface.ttl: '0' is not allowed: no packet would leave this machine; "
-		    "allowed: a number from 1 to 255");
-	if (config->link.ttl == CONFIG_UNSET)
-		config->link.ttl = 1;
-}
-
-static void
-multicast_check(struct config *config, const char *file, struct config_reports *reports)
-{
-	const struct config_link *link = &config->link;
-	struct in6_addr v6;
-	struct in_addr v4;
-
-	if (config->transport != CONFIG_TRANSPORT_UDP && !config->verbs)
-		return;
-	if (link->broadcast && link->multicast[0] != '\0')
-		config_report(reports, CONFIG_ERROR, file, link->line,
-		    "totem.interface has mcastaddr and broadcast; allowed: one of them");
-	if (link->multicast[0] == '\0') {
-		if (!link->broadcast && config->cluster_name[0] == '\0'
-		    && config->transport == CONFIG_TRANSPORT_UDP)
-			config_report(reports, CONFIG_ERROR, file, link->line,
-			    "totem.interface.mcastaddr is missing for transport udp; allowed: a "
-			    "multicast address, or totem.cluster_name to make one from");
-		return;
-	}
-	if (inet_pton(AF_INET, link->multicast, &v4) == 1 && IN_MULTICAST(ntohl(v4.s_addr)))
-		return;
-	if (inet_pton(AF_INET6, link->multicast, &v6) == 1 && IN6_IS_ADDR_MULTICAST(&v6))
-		return;
-	config_report(reports, CONFIG_ERROR, file, link->line,
-	    "totem.interface.mcastaddr: '%s' is not allowed; allowed: a multicast address "
-	    "(224.0.0.0/4 or ff00::/8)", link->multicast);
+	config_report(reports, CONFIG_NOTE, file, config->sections[0].line, "totem.interface "
+	    "without a node list means multicast (transport: udp), as in the 1.x and 2.x "
+	    "generations");
 }
 
 /* Then nobody knows which ids the list has. */
@@ -308,18 +212,6 @@ node_id_check(struct config *config, const char *file, struct config_reports *re
 	config->node_id = CONFIG_UNSET;
 }
 
-/* People name the interface, because that is what they know. */
-static void
-interface_note(const struct config *config, const char *file, struct config_reports *reports)
-{
-	const char *bind = config->link.bind;
-
-	if (bind[0] != '\0' && !is_numeric(bind))
-		config_report(reports, CONFIG_NOTE, file, config->link.line,
-		    "totem.interface.bindnetaddr: '%s' is taken as the name of an interface, whose "
-		    "network is used", bind);
-}
-
 void
 config_finish_nodes(struct config *config, const char *file, struct config_reports *reports)
 {
@@ -327,30 +219,16 @@ config_finish_nodes(struct config *config, const char *file, struct config_repor
 		config->node_id = CONFIG_UNSET;		/* stock: from the address */
 	members_drop(config, file, reports);
 	transport_choose(config, file, reports);
-	link_choose(config, file, reports);
-	multicast_check(config, file, reports);
-	if (config->transport == CONFIG_TRANSPORT_UDP)
-		family_check(config, "totem.interface.mcastaddr", config->link.line,
-		    config->link.multicast, file, reports);
-	if (config->node_count == 0) {
-		family_check(config, "totem.interface.bindnetaddr", config->link.line,
-		    config->link.bind, file, reports);
-		interface_note(config, file, reports);
-	}
+	config_finish_links(config, file, reports);
 	nodes_check(config, file, reports);
 	nodes_distinct(config, file, reports);
 	if (config->ip_version != CONFIG_IP_4 && config->ip_version != CONFIG_IP_6)
-		families_agree(config, file, reports);		/* else family_check() did */
+		families_agree(config, file, reports);		/* else nodes_check() did */
 	node_id_check(config, file, reports);
 	if (config->node_count == 0 && config->transport == CONFIG_TRANSPORT_UDPU)
-		config_report(reports, CONFIG_ERROR, file, config->link.line,
+		config_report(reports, CONFIG_ERROR, file, config->link[0].line,
 		    "there is no node list, and transport udpu needs one; allowed: nodelist { "
 		    "node { … } }, or transport: udp");
-	if (config->node_count == 0 && config->transport == CONFIG_TRANSPORT_UDP
-	    && config->link.bind[0] == '\0' && !config->link.bind_refused)
-		config_report(reports, CONFIG_ERROR, file, config->link.line,
-		    "totem.interface.bindnetaddr is missing; without a nodelist it says which "
-		    "interface to use");
 }
 
 bool
@@ -369,4 +247,24 @@ config_node_index(const struct config *config, uint32_t node_id)
 			return (int) i;
 	}
 	return -ENOENT;
+}
+
+const char *
+config_node_address(const struct config_node *node)
+{
+	size_t link = 0;
+
+	while (link + 1 < CONFIG_LINKS_MAX && node->address[link][0] == '\0')
+		link++;
+	return node->address[link];
+}
+
+const char *
+config_node_text(const struct config_node *node, char text[CONFIG_TEXT_MAX])
+{
+	if (node->node_id == CONFIG_UNSET || node->node_id == 0)
+		(void) snprintf(text, CONFIG_TEXT_MAX, "node '%.100s'", config_node_address(node));
+	else
+		(void) snprintf(text, CONFIG_TEXT_MAX, "node %" PRIu64, node->node_id);
+	return text;
 }

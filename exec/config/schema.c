@@ -34,6 +34,9 @@
 	{ s, k, CONFIG_WORD, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
 #define ADDRESS(s, k, at, run, ...) \
 	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
+#define FURTHER(s, k, at) \
+	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, true, \
+	    .what = "Address or name on a further link.", .lenient = true }
 #define NETWORK(s, k, at, run, ...) \
 	{ s, k, CONFIG_NETWORK, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
 #define NO_EFFECT(s, k, ...) \
@@ -51,7 +54,8 @@
 	"12 13 14 15 local0 local1 local2 local3 local4 local5 local6 local7"
 #define DETECTOR "the failure detector has keys of its own: heartbeat_interval, silence_timeout"
 #define ADAPTIVE "flow control adapts to loss and to the slowest member by itself"
-#define ONE_LINK "several links are not supported yet"
+#define MODES "passive|none active rr"
+#define PROBED "probes decide when a link has failed and when it works again"
 #define NO_COMPRESSION "messages are not compressed"
 #define NOT_VOTEQUORUM "the quorum engine has no such setting"
 
@@ -110,8 +114,19 @@ const struct config_key config_keys[] = {
 	COUNT("totem", "config_version", ROOT(config_version), 0, 0, UINT64_MAX - 1, true,
 	    "Number of this version of the configuration; a node with a lower one stays out.",
 	    CONFIG_U64),
-	{ "totem", "netmtu", CONFIG_SIZE_NEAR, CONFIG_USED, ROOT(netmtu), 1500, 1048, 65028, NULL,
-	    false, "Largest packet of the network, IP and UDP headers included.", CONFIG_U32 },
+	{ "totem", "netmtu", CONFIG_SIZE_NEAR, CONFIG_USED, ROOT(netmtu), CONFIG_UNSET,
+	    CONFIG_MTU_MIN, 65028, NULL, false,
+	    "Upper limit for packets, IP and UDP headers included; 9000.", CONFIG_U32 },
+	COUNT("totem", "knet_mtu", ROOT(knet_mtu), 0, 0, UINT32_MAX, true,
+	    "A further upper limit for packets; 0: none.", CONFIG_U32, .lenient = true),
+	CHOICE("totem", "link_mode", ROOT(link_mode), CONFIG_UNSET, MODES, true,
+	    "Frames take the best link, all links, or each link in turn.", .lenient = true),
+	CHOICE("totem", "rrp_mode", ROOT(rrp_mode), TOTEM_PASSIVE, MODES, true,
+	    "Old name of link_mode.", .lenient = true),
+	{ "totem", "ip_dscp", CONFIG_DSCP, CONFIG_USED, ROOT(ip_dscp), 0, 0, 63, NULL, true,
+	    .what = "The class of traffic that packets are marked with.", .lenient = true },
+	COUNT("totem", "iba_service_level", ROOT(iba_service_level), 0, 0, 15, false,
+	    "Transport iba: the service level of frames.", .lenient = true),
 	BYTES("totem", "socket_buffer", ROOT(socket_buffer_bytes), 4194304, 65536, 268435456,
 	    "Wanted size of the socket buffers; the kernel may give less."),
 	BOOL("totem", "udp_offload", ROOT(udp_offload), 1, false,
@@ -140,35 +155,34 @@ const struct config_key config_keys[] = {
 	    "the token never rests while a message is missing"),
 	NO_EFFECT("totem", "threads", "one thread handles all data", CONFIG_U32),
 	NO_EFFECT("totem", "vsftype", "quorum.provider says who decides about quorum"),
-	NO_EFFECT("totem", "rrp_mode", ONE_LINK),
-	NO_EFFECT("totem", "rrp_problem_count_timeout", ONE_LINK, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_problem_count_threshold", ONE_LINK, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", ONE_LINK, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_token_expired_timeout", ONE_LINK, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", ONE_LINK, CONFIG_U32),
-	NO_EFFECT("totem", "link_mode", ONE_LINK),
-	NO_EFFECT("totem", "knet_pmtud_interval", "the frame size is netmtu's", CONFIG_U32),
-	NO_EFFECT("totem", "knet_mtu", "the frame size is netmtu's", CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_timeout", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_threshold", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_token_expired_timeout", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "knet_pmtud_interval",
+	    "a smaller size is noticed at once, and a larger one within 30 s", CONFIG_U32),
 	NO_EFFECT("totem", "knet_compression_model", NO_COMPRESSION),
 	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION, CONFIG_U32),
 	NO_EFFECT("totem", "knet_compression_level", NO_COMPRESSION, CONFIG_I32),
-	NO_EFFECT("totem", "ip_dscp", "packets are not marked"),
 
 	COUNT("totem.interface", "linknumber", LINK(number), CONFIG_UNSET, 0, 7, false,
-	    "Number of the link; link 0 is used."),
+	    "Number of the link."),
 	COUNT("totem.interface", "ringnumber", LINK(number), CONFIG_UNSET, 0, 7, false,
 	    "Old name of linknumber."),
-	NETWORK("totem.interface", "bindnetaddr", LINK(bind), false,
+	NETWORK("totem.interface", "bindnetaddr", LINK(bind), true,
 	    "Address of an interface, or of its network; needed only without a node list."),
-	BOOL("totem.interface", "broadcast", LINK(broadcast), 0, false,
+	BOOL("totem.interface", "broadcast", LINK(broadcast), 0, true,
 	    "Transport udp: broadcast instead of multicast."),
-	NETWORK("totem.interface", "mcastaddr", LINK(multicast), false,
+	NETWORK("totem.interface", "mcastaddr", LINK(multicast), true,
 	    "Transport udp: multicast address; by default made from cluster_name."),
-	COUNT("totem.interface", "mcastport", LINK(port), CONFIG_UNSET, 1, 65535, false,
-	    "UDP port of every node that has none of its own; 5405.", CONFIG_U16),
-	COUNT("totem.interface", "ttl", LINK(ttl), CONFIG_UNSET, 0, 255, false,
+	COUNT("totem.interface", "mcastport", LINK(port), CONFIG_UNSET, 1, 65535, true,
+	    "UDP port of every node that has none of its own; 5405 + linknumber.", CONFIG_U16),
+	COUNT("totem.interface", "ttl", LINK(ttl), CONFIG_UNSET, 0, 255, true,
 	    "Transport udp: hops that multicast packets may travel; 1.", CONFIG_U8),
-	NO_EFFECT("totem.interface", "knet_link_priority", ONE_LINK, CONFIG_U8),
+	COUNT("totem.interface", "knet_link_priority", LINK(priority), 1, 0, 255, true,
+	    "In passive mode the working link with the highest number is used.", CONFIG_U8,
+	    .lenient = true),
 	NO_EFFECT("totem.interface", "knet_ping_interval", DETECTOR, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR, CONFIG_U32),
@@ -178,18 +192,18 @@ const struct config_key config_keys[] = {
 	    "A node's address; old form of a node list, ids are made from addresses."),
 
 	ADDRESS("nodelist.node", "ring0_addr", NODE(address[0]), true, "Address or name."),
-	ADDRESS("nodelist.node", "ring1_addr", NODE(address[1]), true, "Of link 1; not used."),
-	ADDRESS("nodelist.node", "ring2_addr", NODE(address[2]), true, "Of link 2; not used."),
-	ADDRESS("nodelist.node", "ring3_addr", NODE(address[3]), true, "Of link 3; not used."),
-	ADDRESS("nodelist.node", "ring4_addr", NODE(address[4]), true, "Of link 4; not used."),
-	ADDRESS("nodelist.node", "ring5_addr", NODE(address[5]), true, "Of link 5; not used."),
-	ADDRESS("nodelist.node", "ring6_addr", NODE(address[6]), true, "Of link 6; not used."),
-	ADDRESS("nodelist.node", "ring7_addr", NODE(address[7]), true, "Of link 7; not used."),
+	FURTHER("nodelist.node", "ring1_addr", NODE(address[1])),
+	FURTHER("nodelist.node", "ring2_addr", NODE(address[2])),
+	FURTHER("nodelist.node", "ring3_addr", NODE(address[3])),
+	FURTHER("nodelist.node", "ring4_addr", NODE(address[4])),
+	FURTHER("nodelist.node", "ring5_addr", NODE(address[5])),
+	FURTHER("nodelist.node", "ring6_addr", NODE(address[6])),
+	FURTHER("nodelist.node", "ring7_addr", NODE(address[7])),
 	COUNT("nodelist.node", "nodeid", NODE(node_id), CONFIG_UNSET, 0, UINT32_MAX, true,
 	    "The node's id; without it, made from the node's IPv4 address.", CONFIG_U32),
 	TEXT("nodelist.node", "name", NODE(name), true, "Name of the node, for people."),
 	COUNT("nodelist.node", "port", NODE(port), CONFIG_UNSET, 1, 65535, true,
-	    "The node's UDP port, for several nodes on one machine; mcastport."),
+	    "The node's UDP port on all links, for several nodes on one machine; mcastport."),
 	LIVE("nodelist.node", "quorum_votes",
 	    "Votes of this node; quorum.votes, or 1.", CONFIG_U32),
 
@@ -295,9 +309,12 @@ const struct config_key config_keys[] = {
 };
 const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];
 
+/* Nodes compare the other keys, and released versions must make the same list of them.  So a key
+ * that had no effect in one of those versions stands here. */
 const struct config_own config_own[] = {
 	{ "totem", " nodeid keyfile netmtu socket_buffer udp_offload " },
-	{ "totem.interface", " bindnetaddr " },
+	{ "totem", " knet_mtu link_mode rrp_mode ip_dscp iba_service_level " },
+	{ "totem.interface", " bindnetaddr knet_link_priority " },
 	{ "quorum", " quorate " },
 };
 const size_t config_own_count = sizeof config_own / sizeof config_own[0];

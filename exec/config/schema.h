@@ -23,6 +23,7 @@ enum config_type {
 	CONFIG_BOOL,		/* yes no on off 1 0 */
 	CONFIG_CHOICE,		/* one of `choices`; the value is its index */
 	CONFIG_SIZE_NEAR,	/* bytes; beyond a limit, the limit is used */
+	CONFIG_DSCP,		/* a number, or the name of a class of traffic */
 	CONFIG_TEXT,		/* free text: all of it counts */
 	CONFIG_WORD,
 	CONFIG_ADDRESS,		/* of a node, or its name */
@@ -64,6 +65,7 @@ struct config_key {
 	bool runtime;		/* a reload applies a change; otherwise a restart is needed */
 	const char *what;	/* one sentence */
 	enum config_width width;
+	bool lenient;		/* released versions take any value, so a wrong one is no error */
 };
 
 /* Keys that may differ between nodes, although their section describes the whole cluster. */

@@ -95,6 +95,7 @@ unit_name(enum config_type type)
 	case CONFIG_COUNT:
 	case CONFIG_BOOL:
 	case CONFIG_CHOICE:
+	case CONFIG_DSCP:
 	case CONFIG_TEXT:
 	case CONFIG_WORD:
 	case CONFIG_ADDRESS:
@@ -124,9 +125,10 @@ unit_cut(struct config *config, const struct target *t, char *value)
 static void
 refuse(const struct target *t, const char *allowed)
 {
-	config_report(t->reports, CONFIG_ERROR, t->file, t->event->line,
-	    "%s.%s: '%.100s' is not allowed; allowed: %s", t->event->section, t->event->key,
-	    t->event->value, allowed);
+	config_report(t->reports, t->key->lenient ? CONFIG_WARNING : CONFIG_ERROR, t->file,
+	    t->event->line, "%s.%s: '%.100s' is not allowed%s; allowed: %s", t->event->section,
+	    t->event->key, t->event->value, t->key->lenient ? ", so the line has no effect" : "",
+	    allowed);
 }
 
 static void
@@ -162,6 +164,29 @@ number_set(const struct target *t, uint64_t *at)
 		(void) snprintf(allowed, sizeof allowed, "a number from %" PRIu64 " to %" PRIu64
 		    "%s", key->min, key->max, unit);
 	refuse(t, allowed);
+}
+
+/* The names are those of RFC 2474, 2597 and 3246. */
+static void
+dscp_set(const struct target *t, uint64_t *at)
+{
+	const char *text = t->value;
+	size_t len = strlen(text);
+	uint64_t number;
+
+	if (config_number(text, &number) == 0 && number <= t->key->max)
+		*at = number;
+	else if (strcasecmp(text, "none") == 0)
+		*at = 0;
+	else if (strcasecmp(text, "ef") == 0)
+		*at = 46;
+	else if (len == 3 && strncasecmp(text, "cs", 2) == 0 && strchr("01234567", text[2]) != NULL)
+		*at = (uint64_t) (text[2] - '0') * 8;
+	else if (len == 4 && strncasecmp(text, "af", 2) == 0 && strchr("1234", text[2]) != NULL
+	    && strchr("123", text[3]) != NULL)
+		*at = (uint64_t) (text[2] - '0') * 8 + (uint64_t) (text[3] - '0') * 2;
+	else
+		refuse(t, "a number from 0 to 63, cs0 to cs7, af11 to af43, ef or none");
 }
 
 /* Is `word` of `len` letters one of the alternatives "a|b|c" that `choice` begins with?  Moves
@@ -240,9 +265,28 @@ text_set(const struct target *t, char *at)
 	(void) snprintf(at, CONFIG_TEXT_MAX, "%s", t->value);
 }
 
+/* links.c reports a wrong address of an interface section or of a further link, because the link
+ * and the node's id are known only then. */
 static void
-address_set(const struct target *t, char *at)
+address_refuse(const struct target *t, void *base, const char *allowed)
 {
+	struct config_link *link = base;
+
+	if (t->key->lenient) {
+		(void) snprintf((char *) base + t->key->offset, CONFIG_TEXT_MAX, "%s", t->value);
+	} else if (t->key->scope == CONFIG_SCOPE_LINK) {
+		link->refused_line = t->event->line;
+		(void) snprintf(link->refused, sizeof link->refused, "totem.interface.%s: '%.100s' "
+		    "is not allowed; allowed: %.150s", t->key->key, t->event->value, allowed);
+	} else {
+		refuse(t, allowed);
+	}
+}
+
+static void
+address_set(const struct target *t, void *base)
+{
+	char *at = (char *) base + t->key->offset;
 	bool network = t->key->type == CONFIG_NETWORK;
 	char address[CONFIG_TEXT_MAX], allowed[CONFIG_TEXT_MAX];
 	const char *why;
@@ -254,7 +298,7 @@ address_set(const struct target *t, char *at)
 	if (config_address_read(address, network, &why) < 0 || strlen(t->value) >= sizeof address) {
 		(void) snprintf(allowed, sizeof allowed, "an IPv4 or IPv6 address%s%s",
 		    network ? "" : " or a name", why != NULL ? why : "");
-		refuse(t, allowed);
+		address_refuse(t, base, allowed);
 		return;
 	}
 	if (why != NULL)
@@ -347,13 +391,16 @@ used_set(const struct target *t, struct config *config, void *base)
 	case CONFIG_CHOICE:
 		choice_set(t, at, t->key->choices);
 		return;
+	case CONFIG_DSCP:
+		dscp_set(t, at);
+		return;
 	case CONFIG_TEXT:
 	case CONFIG_WORD:
 		text_set(t, at);
 		return;
 	case CONFIG_ADDRESS:
 	case CONFIG_NETWORK:
-		address_set(t, at);
+		address_set(t, base);
 		return;
 	case CONFIG_USER:
 		user_set(t, config);

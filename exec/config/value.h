@@ -28,6 +28,10 @@ int config_number(const char *text, uint64_t *ret_number);
 /* Makes a plain address or name of `text`, in place.  `network`: it may be that of a network.  0,
  * then `ret_why` says what was cut off, or is NULL; or -EINVAL, then it has a hint or is NULL. */
 int config_address_read(char *text, bool network, const char **ret_why);
+/* AF_INET or AF_INET6; AF_UNSPEC for a name. */
+int config_address_family(const char *text);
+/* Does ip_version exclude this address?  It would be waited for as if it were a name. */
+bool config_family_excluded(const struct config *config, const char *text, char *why, size_t size);
 
 /* One of the keys that ask for encryption. */
 void config_sealing_set(struct config *config, const struct config_key *key,

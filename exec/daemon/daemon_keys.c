@@ -135,7 +135,7 @@ daemon_keys_local(struct kv *store, const struct config *config, const struct lo
 	if (at >= 0 && !config->nodes[at].member)
 		r = kv_set_u32(store, "nodelist.local_node_pos", config->nodes[at].position);
 	(void) snprintf(key, sizeof key, "totem.interface.%" PRIu64 ".bindnetaddr",
-	    config->link.number);
+	    config->link[0].number);
 	if (r == 0 && (at >= 0 || kv_get(store, key, &value) == 0))
 		r = kv_set_text(store, key, net_address_text(&local->address, text, sizeof text));
 	return r;
@@ -170,7 +170,7 @@ settings_protect(struct kv *store, const struct config *config)
 			continue;
 		if (row->scope == CONFIG_SCOPE_LINK)
 			(void) snprintf(key, sizeof key, "%s.%" PRIu64 ".%s", row->section,
-			    config->link.number, row->key);
+			    config->link[0].number, row->key);
 		else
 			(void) snprintf(key, sizeof key, "%s.%s", row->section, row->key);
 		r = kv_protect_key(store, key, /* keep_only= */ false);

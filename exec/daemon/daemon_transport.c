@@ -21,7 +21,7 @@
 static uint32_t
 frame_bytes(const struct config *config, const struct net_address *local)
 {
-	uint64_t bytes = config->netmtu - (local->sa.any.sa_family == AF_INET
+	uint64_t bytes = (config->netmtu == CONFIG_UNSET ? 1500 : config->netmtu) - (local->sa.any.sa_family == AF_INET
 	    ? HEADERS_IPV4_BYTES : HEADERS_IPV6_BYTES);
 
 	if (bytes > TOTEM_FRAME_BYTES_MAX)
@@ -83,7 +83,7 @@ verbs_fill(const struct daemon *d, struct net_config *net, char *why, size_t siz
 		return -1;
 	local_multicast(&d->config, local->sa.any.sa_family, &net->verbs_group);
 	/* Without a group, each node gets its own copy. */
-	if (d->config.link.broadcast != 0
+	if (d->config.link[0].broadcast != 0
 	    || net->verbs_group.sa.any.sa_family != local->sa.any.sa_family)
 		net->verbs_group.len = 0;
 	net->thread_start = thread_start;
@@ -112,7 +112,7 @@ daemon_transport_fill(const struct daemon *d, const struct net_address *local,
 	if (net->kind != NET_UDP)
 		return 0;
 	local_multicast(config, local->sa.any.sa_family, &net->multicast);
-	net->broadcast = config->link.broadcast != 0;
-	net->ttl = (uint8_t) config->link.ttl;
+	net->broadcast = config->link[0].broadcast != 0;
+	net->ttl = (uint8_t) config->link[0].ttl;
 	return 0;
 }

@@ -59,8 +59,9 @@ value_make(const struct config *config, const char *key, const struct cs_value *
 	if (row == NULL || row->effect != CONFIG_USED || config_type_is_text(row->type)
 	    || (row->scope != CONFIG_SCOPE_ROOT && row->scope != CONFIG_SCOPE_LINK))
 		return true;
+	/* Released versions write the value of link 0 for each link. */
 	if (row->scope == CONFIG_SCOPE_LINK)
-		base = (const char *) &config->link;
+		base = (const char *) &config->link[0];
 	memcpy(&number, base + row->offset, sizeof number);
 	if (row->type == CONFIG_CHOICE)
 		choice_text(row->choices, number, text, size);

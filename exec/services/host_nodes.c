@@ -115,7 +115,7 @@ engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_in
 	const struct engines *set = engines;
 	const struct config *config = set->config.config;
 	const struct config_node *node = index < config->node_count ? &config->nodes[index] : NULL;
-	struct cs_node_info info = { .mtu = (uint32_t) config->netmtu, .link = CS_LINK_DOWN };
+	struct cs_node_info info = { .mtu = config_mtu(config), .link = CS_LINK_DOWN };
 
 	if (node_at(set, index, &info.node_id) < 0)
 		return -ENOENT;

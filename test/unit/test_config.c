@@ -457,7 +457,7 @@ START_TEST(links_beyond_the_first_are_named)
 	expect(CONFIG_WARNING, "t.conf:7: totem.interface: several links are configured; only link"
 	    " 0 is used");
 	expect(CONFIG_WARNING, "only link 0 (ring0_addr)");
-	ck_assert_uint_eq(config.link.port, 3);
+	ck_assert_uint_eq(config.link[0].port, 3);
 }
 END_TEST
 

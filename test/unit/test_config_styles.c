@@ -246,7 +246,7 @@ read_text(const char *text, size_t len, char *to, size_t size)
 			    reports.report[i].text);
 	}
 	show(CONFIG_SCOPE_ROOT, &config, to, size);
-	show(CONFIG_SCOPE_LINK, &config.link, to, size);
+	show(CONFIG_SCOPE_LINK, &config.link[0], to, size);
 	show(CONFIG_SCOPE_LOG, &config.log, to, size);
 	for (size_t i = 0; i < config.node_count; i++)
 		show(CONFIG_SCOPE_NODE, &config.nodes[i], to, size);

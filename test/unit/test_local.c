@@ -37,7 +37,7 @@ setup(void)
 {
 	memset(&config, 0, sizeof config);
 	config.node_id = CONFIG_UNSET;
-	config.link.port = 5405;
+	config.link[0].port = 5405;
 	memset(answers, 0, sizeof answers);
 	memset(&machine, 0, sizeof machine);
 	ours_add("lo", "127.0.0.1", 8);
@@ -343,7 +343,7 @@ START_TEST(both_families)
 	config.transport = CONFIG_TRANSPORT_UDP;
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "10.1.0.5");
-	(void) snprintf(config.link.multicast, sizeof config.link.multicast, "ff15::1");
+	(void) snprintf(config.link[0].multicast, sizeof config.link[0].multicast, "ff15::1");
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "fd00::5");
 }
@@ -403,14 +403,14 @@ START_TEST(group_of_another_family)
 {
 	node_add(1, "10.1.0.5", 5405, NULL);
 	ck_assert_int_eq(find(), 0);
-	(void) snprintf(config.link.multicast, sizeof config.link.multicast, "ff15::1");
+	(void) snprintf(config.link[0].multicast, sizeof config.link[0].multicast, "ff15::1");
 	ck_assert(!why_group(why, &config, &found));	/* nothing is sent to the group */
 	config.transport = CONFIG_TRANSPORT_UDP;
 	ck_assert(why_group(why, &config, &found));
 	ck_assert_ptr_nonnull(strstr(why, "address 10.1.0.5 is an IPv4 address, but ff15::1"));
-	(void) snprintf(config.link.multicast, sizeof config.link.multicast, "239.1.1.1");
+	(void) snprintf(config.link[0].multicast, sizeof config.link[0].multicast, "239.1.1.1");
 	ck_assert(!why_group(why, &config, &found));
-	config.link.multicast[0] = '\0';
+	config.link[0].multicast[0] = '\0';
 	ck_assert(!why_group(why, &config, &found));
 }
 END_TEST
@@ -429,18 +429,18 @@ END_TEST
 
 START_TEST(by_network)
 {
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "10.1.0.0");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "10.1.0.0");
 	ck_assert_int_eq(find(), 0);
 	ck_assert_uint_eq(found.node_id, 0x0a010005);
 	config.node_id = 9;
 	ck_assert_int_eq(find(), 0);
 	ck_assert_uint_eq(found.node_id, 9);
 	ck_assert_uint_eq(ntohs(found.address.sa.v4.sin_port), 5405);
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "10.2.0.0");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "10.2.0.0");
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, "bindnetaddr 10.2.0.0; this machine has: 10.1.0.5, "
 	    "127.0.0.1, ::1; correct bindnetaddr"));
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "eth1");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "eth1");
 	ck_assert_int_eq(find(), -EAGAIN);
 	ours_add("eth1", "fd00::5", 64);
 	ours_add("eth1", "10.3.0.5", 64);
@@ -454,7 +454,7 @@ END_TEST
 START_TEST(by_network_the_steadiest)
 {
 	config.node_id = 1;
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "fd77::");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "fd77::");
 	ours_add("eth1", "fd77::2", 64);
 	machine.address[machine.count - 1].stay = MACHINE_PASSING;
 	ours_add("eth1", "fd77::3", 64);
@@ -467,15 +467,15 @@ START_TEST(by_network_the_steadiest)
 	ours_add("eth2", "fd77::1", 64);
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "fd77::5");
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "eth1");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "eth1");
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "fd77::5");
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "fd77::100");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "fd77::100");
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "fd77::100");
 	/* The first IPv4 address counts, as the kernel lists the oldest one first. */
 	ours_add("eth0", "10.1.0.4", 16);
-	(void) snprintf(config.link.bind, sizeof config.link.bind, "10.1.0.0");
+	(void) snprintf(config.link[0].bind, sizeof config.link[0].bind, "10.1.0.0");
 	ck_assert_int_eq(find(), 0);
 	ck_assert_str_eq(found_text(), "10.1.0.5");
 }
