@@ -162,7 +162,8 @@ shell_drain(struct shell *shell)
 		flush(shell);
 		if (shell->refused_count == 0)
 			break;
-		totem_refused(shell->totem, shell_now_ns(), shell->refused[--shell->refused_count]);
+		totem_refused(shell->totem, shell_now_ns(), shell->refused[--shell->refused_count],
+		    0);
 	}
 	shell_record_flush(&shell->tally);
 	shell->draining = false;

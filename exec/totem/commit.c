@@ -57,6 +57,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		nodebits_add(&ring->set, slot);
 		if (!nodebits_has(&totem_installed(t)->set, slot)) {
 			detector_begin(t, slot);
+			paths_begin(t, slot);
 			t->peer[slot].lease.renewed_ns = t->now_ns;
 		}
 		if (slot == SELF)
@@ -78,7 +79,7 @@ ack_fill(struct totem *t, struct wire_ack *ack)
 	ack->aru = old->store.aru;
 	ack->high = old->store.high;
 	ack->safe = old->safe;
-	ack->frame_bytes = t->config.frame_bytes_max;
+	ack->frame_bytes = size_offer(t, totem_forming(t));
 	ack->window = old->store.window;
 	for (size_t i = 0; i < t->peer_count; i++)
 		if (nodebits_has(&old->obliged, t->sorted[i]))
@@ -116,7 +117,7 @@ message_send(struct totem *t)
 
 		if (control.frame != NULL)
 			wire_segment_put(&control.body, &segment);
-		send_to(t, &control, to, count);
+		(void) send_to(t, &control, to, count);
 		t->stats.commit_tx += count;
 	}
 }
@@ -344,7 +345,7 @@ ack_send(struct totem *t)
 	ack_fill(t, &ack);
 	if (control.frame != NULL)
 		wire_ack_put(&control.body, &ack);
-	send_to_one(t, &control, totem_forming(t)->id.rep);
+	(void) send_to_one(t, &control, totem_forming(t)->id.rep);
 	t->stats.commit_tx++;
 }
 
@@ -454,7 +455,7 @@ info_ack_send(struct totem *t, uint32_t slot, const struct totem_ring_id *ring)
 
 	if (control.frame != NULL)
 		wire_ring_id_put(&control.body, ring);
-	send_to_one(t, &control, t->peer[slot].node_id);
+	(void) send_to_one(t, &control, t->peer[slot].node_id);
 	t->stats.commit_tx++;
 }
 

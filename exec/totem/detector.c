@@ -22,7 +22,6 @@
 #include "exec/totem/internal.h"
 
 #define ASK_NODE_NS		(8 * MS_NS)	/* for each member, between two rounds of probes */
-#define MEASURE_BEATS		8u	/* heartbeat intervals between two measurements */
 
 /* --- times --- */
 
@@ -60,18 +59,6 @@ detector_token_wait_ns(const struct totem *t)
 	return t->timing.token_ns > least_ns ? t->timing.token_ns : least_ns;
 }
 
-static uint64_t
-later(uint64_t a_ns, uint64_t b_ns)
-{
-	return a_ns > b_ns ? a_ns : b_ns;
-}
-
-static uint64_t
-sooner(uint64_t a_ns, uint64_t b_ns)
-{
-	return a_ns < b_ns ? a_ns : b_ns;
-}
-
 /* --- probes --- */
 
 static void
@@ -83,7 +70,7 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_prob
 	outdated_tell(t, slot, probe);
 	if (control.frame != NULL)
 		wire_probe_put(&control.body, probe);
-	send_to_one(t, &control, t->peer[slot].node_id);
+	(void) send_to_one(t, &control, t->peer[slot].node_id);
 }
 
 void
@@ -113,13 +100,11 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	t->stats.probe_rx++;
 }
 
-static void
-round_trip_count(struct totem *t, uint32_t slot, uint64_t round_trip_ns)
+void
+detector_round_trip(const struct totem *t, struct totem_round_trips *trips, uint64_t round_trip_ns)
 {
-	struct totem_round_trips *trips = &t->peer[slot].round_trips;
-
 	/* One of the two nodes did not run for a while, so this is not the time of the way. */
-	if (round_trip_ns > sooner(t->timing.silence_ns, SEC_NS))
+	if (round_trip_ns > ns_sooner(t->timing.silence_ns, SEC_NS))
 		return;
 	trips->last_ns = round_trip_ns;
 	trips->sum_ns += round_trip_ns;
@@ -139,7 +124,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
 		return;
 	peer->has_leases |= answer->complete;
-	round_trip_count(t, slot, t->now_ns - answer->sent_ns);
+	detector_round_trip(t, &peer->round_trips, t->now_ns - answer->sent_ns);
 	detector_confirm(t, slot, t->now_ns);
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
@@ -164,7 +149,7 @@ detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns)
 	if (at_ns <= peer->confirmed_ns)
 		return;
 	if (nodebits_has(&totem_installed(t)->set, slot) && peer->given_up == TOTEM_CAUSE_NONE)
-		*most_ns = later(*most_ns, at_ns - peer->confirmed_ns);
+		*most_ns = ns_later(*most_ns, at_ns - peer->confirmed_ns);
 	peer->confirmed_ns = at_ns;
 	if (at_ns >= peer->closed_ns)
 		peer->closed_ns = 0;
@@ -205,7 +190,7 @@ closed_due_ns(const struct totem *t, const struct peer *peer)
 {
 	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
 		return NEVER;
-	return later(later(peer->heard_ns, peer->confirmed_ns), t->stats.token_last_ns)
+	return ns_later(ns_later(peer->heard_ns, peer->confirmed_ns), t->stats.token_last_ns)
 	    + overdue_ns(t) + t->timing.probe_ns + peer->distance.round_trip_ns;
 }
 
@@ -225,12 +210,12 @@ member_watch(struct totem *t, uint32_t slot)
 	if (silent_ns <= t->now_ns)
 		return suspect_watch(t, slot);
 	if (!lease_is_new(t, slot))
-		due_ns = later(due_ns, peer->lease.renewed_ns + overdue_ns(t));
+		due_ns = ns_later(due_ns, peer->lease.renewed_ns + overdue_ns(t));
 	if (due_ns <= t->now_ns) {
 		detector_ask(t, slot);
 		due_ns = t->now_ns + ask_ns(t) / 4;
 	}
-	return sooner(sooner(due_ns, silent_ns), closed_due_ns(t, peer));
+	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
 }
 
 /* A node outside the ring that may still have a lease from us is asked to give it back. */
@@ -266,7 +251,7 @@ heartbeats_send(struct totem *t)
 		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
 		if (control.frame != NULL)
 			wire_ring_id_put(&control.body, &totem_installed(t)->id);
-		send_to_one(t, &control, peer->node_id);
+		(void) send_to_one(t, &control, peer->node_id);
 		t->stats.heartbeat_tx++;
 	}
 	return wanted ? t->beat_ns : NEVER;
@@ -275,29 +260,15 @@ heartbeats_send(struct totem *t)
 void
 detector_watch(struct totem *t)
 {
-	uint64_t next_ns = sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
+	uint64_t next_ns = ns_sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!peer_is_member(t, slot))
-			next_ns = sooner(next_ns, holder_watch(t, slot));
+			next_ns = ns_sooner(next_ns, holder_watch(t, slot));
 		else if (t->peer[slot].given_up == TOTEM_CAUSE_NONE)
-			next_ns = sooner(next_ns, member_watch(t, slot));
+			next_ns = ns_sooner(next_ns, member_watch(t, slot));
 	}
 	totem_timer_set(t, TIMER_WATCH, next_ns);
-}
-
-/* Statistics show how long the answers of each member take.  So the members are asked in turn. */
-static void
-member_measure(struct totem *t, const struct ring *ring)
-{
-	uint32_t slot = ring->slot[t->measured_count % ring->member_count];
-
-	if (t->now_ns < t->measure_ns)
-		return;
-	t->measure_ns = t->now_ns + MEASURE_BEATS * t->timing.heartbeat_ns;
-	t->measured_count++;
-	if (slot != SELF)
-		detector_ask(t, slot);
 }
 
 /* The token has come.  All members have had it since we passed it on at `passed_ns`, and they will
@@ -318,7 +289,7 @@ detector_on_token(struct totem *t, uint64_t passed_ns)
 	}
 	if (t->state != TOTEM_OPERATIONAL)
 		return;
-	member_measure(t, ring);
+	paths_on_token(t);
 	detector_watch(t);
 }
 
@@ -352,7 +323,7 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 	struct peer *peer = &t->peer[slot];
 	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
 	bool member = peer_is_member(t, slot);
-	uint64_t alive_ns = later(peer->heard_ns, peer->confirmed_ns);
+	uint64_t alive_ns = ns_later(peer->heard_ns, peer->confirmed_ns);
 
 	cs_assert(slot != SELF);
 	peer->unanswered_ns = 0;

@@ -48,7 +48,7 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 	    t->peer[slot].incarnation) || slot == SELF)
 		return;
 	control = notice_frame(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
-	send_to_one(t, &control, node_id);
+	(void) send_to_one(t, &control, node_id);
 }
 
 static enum totem_drop
@@ -94,7 +94,7 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 		return;
 	if (header.type == WIRE_LEAVE)
 		lease_holder_end(t, slot, header.incarnation);
-	else if (header.type == WIRE_PROBE
+	else if (header.type == WIRE_PROBE && (header.flags & WIRE_FLAG_PATH) == 0
 	    && wire_probe_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &probe))
 		lease_on_release(t, slot, &probe, /* is_answer= */ false);
 }
@@ -168,6 +168,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	size_t len = frame_len - TOTEM_HEADER_BYTES;
 	struct wire_probe probe;
 
+	if (path_is_copy(t, slot, header))
+		return TOTEM_ACCEPTED;
 	switch ((enum wire_type) header->type) {
 	case WIRE_DATA:
 		return order_on_data(t, frame, frame_len);
@@ -184,6 +186,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		break;
 	case WIRE_PROBE:
 	case WIRE_PROBE_ACK:
+		if (path_probe_take(t, slot, header, body, len))
+			break;
 		if (!wire_probe_get(body, len, &probe))
 			return TOTEM_DROP_MALFORMED;
 		if (header->type == WIRE_PROBE)

@@ -112,8 +112,11 @@ totem_round_trips(const struct totem *t, uint32_t node_id)
 void
 totem_round_trips_clear(struct totem *t)
 {
-	for (size_t i = 0; i < t->peer_count; i++)
+	for (size_t i = 0; i < t->peer_count; i++) {
 		t->peer[i].round_trips = (struct totem_round_trips) { .count = 0 };
+		for (size_t link = 0; link < TOTEM_LINKS_MAX; link++)
+			t->peer[i].paths.link[link].shown.round_trips = t->peer[i].round_trips;
+	}
 }
 
 const char *
@@ -141,6 +144,7 @@ totem_cause_name(enum totem_cause cause)
 		[TOTEM_CAUSE_RECOVERED] = "recovered",
 		[TOTEM_CAUSE_FAILED_TO_RECEIVE] = "failed to receive",
 		[TOTEM_CAUSE_PARTITIONED] = "partitioned", [TOTEM_CAUSE_COMMAND] = "command",
+		[TOTEM_CAUSE_FRAME_SIZE] = "frame size",
 	};
 
 	return cause < TOTEM_CAUSE_COUNT ? name[cause] : "?";

@@ -25,6 +25,7 @@
 #include "exec/base/nodebits.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
+#include "exec/totem/path.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
 #include "exec/totem/totem.h"
@@ -38,7 +39,7 @@
 #define SELF			0u	/* our own slot in the peer table */
 #define NO_SLOT			UINT32_MAX
 /* for the control frames that are queued between two inputs */
-#define ARENA_BYTES		(128u * 1024u)
+#define ARENA_BYTES		(256u * 1024u)
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
 #define NEIGHBOURS		2u	/* a released node watches so many members before it */
 #define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
@@ -56,6 +57,7 @@ enum timer {
 	TIMER_COMMIT_LIMIT,	/* COMMIT: gives up */
 	TIMER_WATCH,		/* a member must be probed or given up */
 	TIMER_BEACON,		/* sends to nodes outside our ring */
+	TIMER_PATHS,		/* a round of probes is due (path.c) */
 	TIMER_COUNT
 };
 
@@ -134,6 +136,8 @@ struct peer {
 	bool refused;			/* its port was closed when we last heard about it */
 	struct totem_round_trips round_trips;
 	struct distance distance;
+	bool has_links;		/* its version probes paths */
+	struct paths paths;
 	/* for gathering and merging */
 	struct row row;
 	uint64_t beacon_sent_ns;
@@ -155,10 +159,13 @@ struct ring {
 	uint64_t epoch[TOTEM_NODES_MAX];	/* the epoch of each member when it committed */
 	uint32_t slot[TOTEM_NODES_MAX];
 	uint32_t to[TOTEM_NODES_MAX];			/* all members but ourselves */
+	uint8_t route[TOTEM_NODES_MAX];			/* for each of `to` */
+	bool routes_differ;
 	size_t member_count, to_count;
 	size_t my_index;
 	struct nodebits set;				/* the members as slots */
 	uint32_t frame_bytes;				/* frame size that the members agreed on */
+	uint32_t pack_bytes;				/* the size of our new frames */
 	uint32_t window;	/* number of frames that all members can keep */
 	struct store store;
 	/* Everything before (read_seq, read_offset) was delivered or skipped. */
@@ -289,8 +296,8 @@ struct totem {
 	uint64_t counter;		/* number of frames sent */
 	uint64_t epoch;
 	uint64_t company_ns;		/* when we started, or last were in a ring with others */
-	uint64_t beat_ns, measure_ns;	/* the next heartbeat, and the next measuring probe */
-	uint32_t measured_count;
+	uint64_t beat_ns;		/* the next heartbeat */
+	struct routing routing;
 	struct totem_promises *promises;	/* by slot */
 	struct totem_promises own_promises;	/* if the host has no memory for them */
 	bool quorate, had_company;
@@ -336,6 +343,18 @@ struct totem {
 	struct wire_commit scratch_commit;
 };
 
+static inline uint64_t
+ns_later(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns > b_ns ? a_ns : b_ns;
+}
+
+static inline uint64_t
+ns_sooner(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns < b_ns ? a_ns : b_ns;
+}
+
 /* totem.c */
 void totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node);
 void totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
@@ -344,6 +363,8 @@ void totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns);
 void totem_timer_stop(struct totem *t, enum timer timer);
 void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
 void totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value);
+void totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
+    uint64_t value);
 struct ring *totem_installed(struct totem *t);
 struct ring *totem_forming(struct totem *t);
 /* Returns the ring whose token we handle now: in RECOVERY the one that is being formed, otherwise
@@ -365,19 +386,22 @@ struct control {		/* a control frame that is being written into the arena */
 	uint8_t *frame;		/* NULL: there is no room, and the frame counts as lost */
 	struct buf_writer body;
 	enum wire_type type;
+	uint16_t flags;
 };
 struct control send_begin(struct totem *t, enum wire_type type, size_t body_max);
-void send_to(struct totem *t, struct control *control, const uint32_t *ids, size_t count);
+/* Control frames go over all links.  These functions return NULL when nothing is sent. */
+struct totem_output *send_to(struct totem *t, struct control *control, const uint32_t *ids,
+    size_t count);
 /* Sends to all nodes that we know, or to the whole network when peers are learned. */
 void send_to_all(struct totem *t, struct control *control);
 /* Returns a list of recipients that is valid as long as the outputs.  NULL: there is no room. */
 const uint32_t *send_ids(struct totem *t, const uint32_t *ids, size_t count);
-void send_to_one(struct totem *t, struct control *control, uint32_t node_id);
+struct totem_output *send_to_one(struct totem *t, struct control *control, uint32_t node_id);
 void send_to_source(struct totem *t, struct control *control);
-/* Sends a frame that stays valid until the host has taken the outputs.  Returns NULL when there is
- * no recipient or no room. */
-struct totem_output *send_frame(struct totem *t, const uint8_t *frame, size_t len,
-    const uint32_t *to, size_t to_count, bool urgent);
+/* These frames follow the routes, and must stay valid until the host has taken the outputs. */
+void send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len,
+    bool again);
+void send_token(struct totem *t, const struct ring *ring, bool again);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type);
 struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void send_arena_reset(struct totem *t);
@@ -436,6 +460,7 @@ void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const u
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
+void detector_round_trip(const struct totem *t, struct totem_round_trips *trips, uint64_t took_ns);
 void detector_clear(struct totem *t, uint32_t slot);
 
 /* pace.c */
@@ -484,6 +509,7 @@ void order_on_token(struct totem *t, uint32_t slot, const struct wire_token *tok
 void order_settle(struct totem *t);
 enum totem_drop order_on_data(struct totem *t, const uint8_t *frame, size_t len);
 void order_retransmit_timer(struct totem *t);
+void order_token_hurry(struct totem *t);	/* it was sent over a path that has failed */
 void order_first_token(struct totem *t);
 void order_on_repeat(struct totem *t, uint32_t token_seq);
 void order_visit(struct totem *t, bool fresh);

@@ -22,7 +22,7 @@ beacon_send(struct totem *t, const struct peer *peer)
 	if (control.frame != NULL)
 		wire_status_put(&control.body, &status);
 	if (peer != NULL)
-		send_to_one(t, &control, peer->node_id);
+		(void) send_to_one(t, &control, peer->node_id);
 	else
 		send_to_all(t, &control);
 	t->stats.beacon_tx++;

@@ -62,6 +62,8 @@ order_on_data(struct totem *t, const uint8_t *frame, size_t len)
 	slot = peer_slot(t, data.origin);
 	if (slot == NO_SLOT || !nodebits_has(&ring->set, slot) || len > t->pool.frame_bytes)
 		return TOTEM_DROP_MALFORMED;
+	if (slot == SELF)
+		paths_doubt_data(t);	/* another member repeats a frame of ours */
 	if (seq_le(data.seq, ring->store.base) || store_has(&ring->store, data.seq))
 		return TOTEM_DROP_DUPLICATE;
 	if (slot == SELF)
@@ -101,14 +103,10 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			uint32_t seq = range.first + k;
 			struct store_frame frame;
 			uint8_t *bytes = store_get(&ring->store, seq, &frame);
-			struct totem_output *output;
 
 			if (bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX) {
 				send_seal(t, bytes, frame.len, WIRE_DATA);
-				output = send_frame(t, bytes, frame.len, ring->to, ring->to_count,
-				    false);
-				if (output != NULL)
-					output->again = true;
+				send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
 				sent++;
 				own += frame.origin == t->config.node_id;
@@ -133,6 +131,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 		t->order.window = t->order.window / 2 > WINDOW_MIN ? t->order.window / 2
 		    : WINDOW_MIN;
 		t->order.lossy = true;
+		paths_doubt_data(t);
 	}
 	return sent;
 }
@@ -191,12 +190,22 @@ lower(struct totem *t, uint32_t *allowed, uint32_t most, enum totem_limit limit)
 	t->stats.limit = limit;
 }
 
+/* How many frames all members may send in one rotation.  Of large ones there are fewer. */
+static uint32_t
+rotation_frames(const struct totem *t, const struct ring *ring)
+{
+	const uint32_t by_size = totem_window_default(ring->pack_bytes);
+
+	if (t->config.window_frames_max != 0)
+		return t->config.window_frames_max;
+	return by_size < ring->window / 4 ? by_size : ring->window / 4;
+}
+
 /* How many new frames this node may send in this visit. */
 static uint32_t
 allowance(struct totem *t, struct ring *ring, const struct wire_token *token, uint32_t others)
 {
-	uint32_t all = t->config.window_frames_max != 0 ? t->config.window_frames_max
-	    : ring->window / 4;
+	uint32_t all = rotation_frames(t, ring);
 	uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
 	uint32_t allowed = others < all ? all - others : share;
 	uint32_t unsafe = token->seq - ring->safe;
@@ -233,8 +242,7 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 		after = ring->to_count == 0 ? 0 : AFTER_TOKEN_MAX;
 	*ret_before = count - after;
 	for (uint32_t i = 0; i < *ret_before; i++)
-		(void) send_frame(t, t->packed[i].frame, t->packed[i].len, ring->to, ring->to_count,
-		    false);
+		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
 	token->seq += count;
 	token->fcc = others + count;
 	t->order.sent_last = count;
@@ -313,7 +321,6 @@ token_send(struct totem *t, struct ring *ring)
 	struct order *order = &t->order;
 	struct buf_writer out = buf_writer(order->sent + TOTEM_HEADER_BYTES,
 	    sizeof order->sent - TOTEM_HEADER_BYTES);
-	const uint32_t *to = &ring->member[(ring->my_index + 1) % ring->member_count].node_id;
 
 	order->aru_last = order->token.aru;	/* only a token that was sent proves anything */
 	order->token.token_seq++;
@@ -321,8 +328,7 @@ token_send(struct totem *t, struct ring *ring)
 	wire_token_put(&out, &order->token);
 	cs_assert(buf_writer_ok(&out));
 	order->sent_len = TOTEM_HEADER_BYTES + buf_written(&out);
-	send_seal(t, order->sent, order->sent_len, WIRE_TOKEN);
-	(void) send_frame(t, order->sent, order->sent_len, to, 1, true);
+	send_token(t, ring, /* again= */ false);
 	t->stats.token_tx++;
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0
@@ -364,6 +370,8 @@ order_visit(struct totem *t, bool fresh)
 		deliver_recovered(t);
 		recovery_fill_queue(t);
 	}
+	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
+		routes_choose(t);
 	resent = serve_requests(t, ring, token);
 	count = send_new(t, ring, token, &before);
 	request_missing(t, ring, token);
@@ -378,8 +386,7 @@ order_visit(struct totem *t, bool fresh)
 	else
 		token_send(t, ring);
 	for (uint32_t i = before; i < count; i++)
-		(void) send_frame(t, t->packed[i].frame, t->packed[i].len, ring->to, ring->to_count,
-		    false);
+		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
 	if (install)
 		recovery_install(t);
 	else if (fresh)		/* a token that rests counts as one rotation */
@@ -461,16 +468,18 @@ order_first_token(struct totem *t)
 static void
 token_repeat(struct totem *t)
 {
-	struct order *order = &t->order;
-	struct ring *ring = totem_current(t);
-	const uint32_t *to = &ring->member[(ring->my_index + 1) % ring->member_count].node_id;
-	struct totem_output *output;
+	const struct ring *ring = totem_current(t);
 
-	send_seal(t, order->sent, order->sent_len, WIRE_TOKEN);
-	output = send_frame(t, order->sent, order->sent_len, to, 1, true);
-	if (output != NULL)
-		output->again = true;
+	send_token(t, ring, /* again= */ true);
 	t->stats.token_retransmit_tx++;
+	paths_doubt(t, ring->slot[(ring->my_index + 1) % ring->member_count], /* of_size= */ false);
+}
+
+void
+order_token_hurry(struct totem *t)
+{
+	if (t->timer[TIMER_TOKEN_RETRANSMIT] != NEVER)
+		totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns);
 }
 
 /* This node has passed on a token that may rest, and its predecessor has repeated that token. */

@@ -66,7 +66,7 @@ pack_chunk(struct totem *t, enum send_class class, struct buf_writer *out, uint3
 uint32_t
 pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max)
 {
-	size_t size = ring->frame_bytes - TOTEM_TAG_BYTES;
+	size_t size = ring->pack_bytes;
 	uint32_t count = 0;
 
 	cs_assert(count_max <= TOTEM_SEND_FRAMES_MAX && size > WIRE_DATA_BYTES);

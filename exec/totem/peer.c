@@ -118,6 +118,9 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->version = peer->version_ns = 0;
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
+	memset(peer->paths.arrived, 0, sizeof peer->paths.arrived);
+	memset(peer->paths.copy, 0, sizeof peer->paths.copy);
+	paths_begin(t, slot);
 	if (was_known && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_COMMIT
 	    || t->state == TOTEM_RECOVERY || t->state == TOTEM_GATHER)) {
 		if (nodebits_has(&totem_installed(t)->set, slot)
@@ -214,6 +217,7 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 		if (drop != TOTEM_ACCEPTED)
 			return drop;
 	}
+	t->peer[slot].has_links = (header->flags & WIRE_FLAG_LINKS) != 0;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;
 }

@@ -137,8 +137,7 @@ kept_send(struct totem *t, struct ring *ring)
 		order->kept_until_ns = t->now_ns + KEPT_NS;
 	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX);
 	for (uint32_t i = 0; i < count; i++)
-		(void) send_frame(t, t->packed[i].frame, t->packed[i].len, ring->to, ring->to_count,
-		    false);
+		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
 	token->seq += count;
 	token->fcc += count;
 	order->sent_last += count;
@@ -174,13 +173,17 @@ hold_cancel_send(struct totem *t, bool again)
 	struct ring *ring = totem_installed(t);
 	struct control control = send_begin(t, WIRE_HOLD_CANCEL, WIRE_RING_ID_BYTES);
 	uint64_t wait_ns = t->stats.rotation_ns / HOLD_CANCEL_PART;
+	const uint32_t keeper = peer_slot(t, t->order.token.keeper);
+	struct totem_output *output;
 
 	if (control.frame != NULL)
 		wire_ring_id_put(&control.body, &ring->id);
-	if (again)
-		send_to(t, &control, ring->to, ring->to_count);
-	else
-		send_to_one(t, &control, t->order.token.keeper);
+	if (again || keeper == SELF) {
+		(void) send_to(t, &control, ring->to, ring->to_count);
+		paths_doubt(t, keeper, /* of_size= */ false);
+	} else if ((output = send_to_one(t, &control, t->order.token.keeper)) != NULL) {
+		output->links = t->peer[keeper].paths.route;
+	}
 	t->stats.hold_cancel_tx++;
 	totem_timer_set(t, TIMER_HOLD_CANCEL, t->now_ns
 	    + (wait_ns > HOLD_CANCEL_NS ? wait_ns : HOLD_CANCEL_NS));

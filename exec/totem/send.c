@@ -53,12 +53,13 @@ send_begin(struct totem *t, enum wire_type type, size_t body_max)
 	return control;
 }
 
-void
-send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type)
+static void
+frame_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
 {
 	struct wire_header header = {
 		.version = WIRE_VERSION,
 		.type = (uint8_t) type,
+		.flags = flags | WIRE_FLAG_LINKS,
 		.cluster = (uint32_t) t->config.cluster_hash,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
@@ -67,6 +68,12 @@ send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type)
 	};
 
 	wire_seal(frame, len, &header);
+}
+
+void
+send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type)
+{
+	frame_seal(t, frame, len, type, 0);
 }
 
 /* Finishes the frame.  Returns its length, or 0 when the frame did not fit into its memory. */
@@ -79,11 +86,11 @@ control_finish(struct totem *t, struct control *control)
 		return 0;
 	cs_assert(buf_writer_ok(&control->body));
 	len = TOTEM_HEADER_BYTES + buf_written(&control->body);
-	send_seal(t, control->frame, len, control->type);
+	frame_seal(t, control->frame, len, control->type, control->flags);
 	return len;
 }
 
-struct totem_output *
+static struct totem_output *
 send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to,
     size_t to_count, bool urgent)
 {
@@ -98,32 +105,68 @@ send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to
 	output->len = len;
 	output->to = to;
 	output->to_count = to_count;
+	output->links = t->routing.open;
 	output->urgent = urgent;
 	return output;
 }
 
+/* A frame from before the limit fell may still fit on another link. */
 void
+send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len, bool again)
+{
+	struct totem_output *output = send_frame(t, frame, len, ring->to, ring->to_count, false);
+
+	cs_assert(again || len <= ring->pack_bytes);	/* P3 */
+	if (output == NULL)
+		return;
+	output->again = again;
+	if (len > ring->pack_bytes)
+		return;
+	output->links = ring->route[0];
+	output->routes = ring->routes_differ ? ring->route : NULL;
+}
+
+/* A token that has been away for long takes all links (P1).  Before that it must not overtake the
+ * data that it announces. */
+void
+send_token(struct totem *t, const struct ring *ring, bool again)
+{
+	const size_t next = (ring->my_index + 1) % ring->member_count;
+	struct totem_output *output;
+
+	send_seal(t, t->order.sent, t->order.sent_len, WIRE_TOKEN);
+	output = send_frame(t, t->order.sent, t->order.sent_len, &ring->member[next].node_id, 1,
+	    true);
+	if (output == NULL)
+		return;
+	output->again = again;
+	output->links = again && t->now_ns - t->order.passed_ns >= t->timing.heartbeat_ns
+	    ? route_links(t, ring->slot[next]) : t->peer[ring->slot[next]].paths.route;
+}
+
+struct totem_output *
 send_to(struct totem *t, struct control *control, const uint32_t *ids, size_t count)
 {
 	size_t len = control_finish(t, control);
 	struct totem_output *output;
 
 	if (len == 0 || (count == 0 && ids != NULL))
-		return;
+		return NULL;
 	output = send_frame(t, control->frame, len, ids, count, true);
 	/* Nodes that hear this frame are taken into rings.  Therefore it must use the same path as
 	 * data. */
 	if (output != NULL)
 		output->as_data = control->type == WIRE_JOIN || control->type == WIRE_BEACON;
+	return output;
 }
 
 void
 send_to_all(struct totem *t, struct control *control)
 {
 	if (t->config.learn_peers)
-		send_to(t, control, NULL, 0);
+		(void) send_to(t, control, NULL, 0);
 	else
-		send_to(t, control, t->peer_ids, t->peer_ids_count);
+		(void) send_to(t, control, t->peer_ids, t->peer_ids_count);
 }
 
 const uint32_t *
@@ -136,13 +179,16 @@ send_ids(struct totem *t, const uint32_t *ids, size_t count)
 	return (const uint32_t *) (const void *) to;
 }
 
-void
+struct totem_output *
 send_to_one(struct totem *t, struct control *control, uint32_t node_id)
 {
 	const uint32_t *to = send_ids(t, &node_id, 1);
+	const uint32_t slot = peer_slot(t, node_id);
+	struct totem_output *output = to == NULL ? NULL : send_to(t, control, to, 1);
 
-	if (to != NULL)
-		send_to(t, control, to, 1);
+	if (output != NULL && slot != NO_SLOT)
+		output->links = route_links(t, slot);
+	return output;
 }
 
 void

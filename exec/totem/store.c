@@ -9,15 +9,20 @@
 #include "exec/base/seq.h"
 #include "exec/totem/store.h"
 
+#define USUAL_BYTES	1472u
+
 int
 frame_pool_init(struct frame_pool *pool, uint32_t frame_bytes, uint32_t frame_count)
 {
 	cs_assert(frame_bytes > 0 && frame_count > 0);
 	memset(pool, 0, sizeof *pool);
 	/* The memory is not cleared, so that a page is first used when a frame needs it. */
-	pool->memory = malloc((size_t) frame_bytes * frame_count);
+	pool->memory = malloc((size_t) USUAL_BYTES * frame_count);
+	if (frame_bytes > USUAL_BYTES)
+		pool->large = malloc((size_t) frame_bytes * frame_count);
 	pool->free_list = malloc(frame_count * sizeof *pool->free_list);
-	if (pool->memory == NULL || pool->free_list == NULL) {
+	if (pool->memory == NULL || pool->free_list == NULL
+	    || (frame_bytes > USUAL_BYTES && pool->large == NULL)) {
 		frame_pool_done(pool);
 		return -ENOMEM;
 	}
@@ -33,6 +38,7 @@ void
 frame_pool_done(struct frame_pool *pool)
 {
 	free(pool->memory);
+	free(pool->large);
 	free(pool->free_list);
 	memset(pool, 0, sizeof *pool);
 }
@@ -63,6 +69,13 @@ static struct store_frame *
 slot_of(const struct store *store, uint32_t seq)
 {
 	return &store->slot[seq & (store->window - 1)];
+}
+
+static uint8_t *
+frame_at(const struct frame_pool *pool, const struct store_frame *frame)
+{
+	return frame->large ? pool->large + (size_t) frame->index * pool->frame_bytes
+	    : pool->memory + (size_t) frame->index * USUAL_BYTES;
 }
 
 static void
@@ -111,10 +124,11 @@ store_add(struct store *store, uint32_t seq, uint32_t origin, size_t len)
 	slot->index = pool->free_list[--pool->free_count];
 	slot->origin = origin;
 	slot->len = (uint32_t) len;
+	slot->large = len > USUAL_BYTES;
 	store->high = seq_max(store->high, seq);
 	while (store->aru != store->high && slot_of(store, store->aru + 1)->index != STORE_EMPTY)
 		store->aru++;
-	return pool->memory + (size_t) slot->index * pool->frame_bytes;
+	return frame_at(pool, slot);
 }
 
 void
@@ -130,7 +144,7 @@ store_get(const struct store *store, uint32_t seq, struct store_frame *ret_frame
 	if (!store_has(store, seq))
 		return NULL;
 	*ret_frame = *slot_of(store, seq);
-	return store->pool->memory + (size_t) ret_frame->index * store->pool->frame_bytes;
+	return frame_at(store->pool, ret_frame);
 }
 
 void

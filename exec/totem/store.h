@@ -3,7 +3,8 @@
  *
  * The frames of one ring by their sequence number.  A frame stays here while another member may ask
  * for it or it waits for delivery.  The numbers lie in a window that moves on.  The installed ring
- * and the one that is being formed have a store each, and share one pool of frames of a fixed size.
+ * and the one that is being formed have a store each, and share one pool.  Each place in the pool
+ * has memory for a usual frame and for a large one, whose pages are touched only when it is used.
  *
  * Invariants: base <= aru <= high (serially), high - base <= window; a slot is filled for every
  * sequence in (base, aru].
@@ -15,18 +16,19 @@
 #include <stdint.h>
 
 struct frame_pool {
-	uint8_t *memory;
+	uint8_t *memory, *large;	/* `large` is NULL if all frames fit into `memory` */
 	/* indices of free frames; a stack, so that frames in the cache are used first */
 	uint32_t *free_list;
 	uint32_t free_count;
 	uint32_t frame_count;
-	uint32_t frame_bytes;	/* a slot's size */
+	uint32_t frame_bytes;	/* of the largest frame */
 };
 
 struct store_frame {
 	uint32_t origin;
 	uint32_t len;		/* of the whole frame with its header */
 	uint32_t index;		/* index in the pool; STORE_EMPTY: the frame is not here */
+	bool large;
 };
 
 #define STORE_EMPTY	UINT32_MAX

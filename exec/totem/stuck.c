@@ -14,6 +14,10 @@
  *     leaves the ring, because otherwise it would give up one member after the other.  In a ring of
  *     two it cannot know that, and accuses the other one.
  *
+ * Before that, the sizes of the paths are tested.  A frame that has its number cannot be cut again,
+ * but recovery cuts old frames to any size.  So a frame that is too large leads to a new ring with
+ * the same members.
+ *
  * A node that was given up may return when its quarantine has ended (peer_quarantine()).
  */
 #include "exec/totem/internal.h"
@@ -26,6 +30,8 @@
 #define HALF_SLOW_COUNT		50u
 #define HALVES			2u
 #define HALVES_OWN		3u
+#define SIZE_NS			(100 * MS_NS)
+#define SIZE_ROUNDS		16u	/* random loss does not hit one frame so often */
 
 static void
 give_up(struct totem *t, uint32_t slot)
@@ -108,6 +114,13 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	}
 	order->stuck_rounds++;
 	order->stuck_lacks = !store_has(&ring->store, token->aru + 1);
+	if (order->stuck_rounds >= SIZE_ROUNDS)
+		paths_doubt_data(t);
+	if (order->stuck_rounds >= SIZE_ROUNDS && t->now_ns - order->stuck_since_ns >= SIZE_NS
+	    && size_needs_ring(t, ring, token->aru + 1)) {
+		gather_begin(t, TOTEM_CAUSE_FRAME_SIZE, token->aru_owner);
+		return;
+	}
 	if (!is_held_up_by(t, ring, slot)
 	    || store_get(&ring->store, token->aru + 1, &frame) == NULL)
 		return;

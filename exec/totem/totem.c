@@ -67,6 +67,17 @@ totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t 
 }
 
 void
+totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
+    uint64_t value)
+{
+	const size_t count = t->out_count;
+
+	totem_notify(t, notice, t->peer[slot].node_id, value);
+	if (t->out_count > count)
+		t->out[t->out_head + count].link = link;
+}
+
+void
 totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node)
 {
 	cs_assert(cause != TOTEM_CAUSE_NONE);
@@ -121,7 +132,9 @@ static int
 memory_init(struct totem *t)
 {
 	const uint32_t frame_bytes = frame_room(t->config.frame_bytes_max);
-	const uint32_t window = 4 * totem_window_default(frame_bytes);
+	/* Jumbo frames are only a possibility, so they do not lessen the number of frames. */
+	const uint32_t window = 4 * totem_window_default(t->config.frame_bytes_max > TOTEM_MTU_JUMBO
+	    ? frame_bytes : TOTEM_MTU_USUAL);
 	int r;
 
 	r = frame_pool_init(&t->pool, frame_bytes, 2 * window);
@@ -167,6 +180,10 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	r = memory_init(t);
 	/* the array belongs to the caller, and peer_table_init() copied it */
 	t->config.peers = NULL;
+	routes_links_take(t, &config->links);
+	if (t->routing.open == 0)
+		routes_links_take(t, &(struct totem_links) { .link[0].mtu = config->frame_bytes_max,
+		    .fixed_size = true });
 	if (r < 0) {
 		(void) totem_free(t);
 		return r;
@@ -280,6 +297,7 @@ totem_last_words(const struct totem *t, uint8_t frame[TOTEM_LAST_WORDS_BYTES])
 	const struct wire_header header = {
 		.version = WIRE_VERSION,
 		.type = WIRE_LEAVE,
+		.flags = WIRE_FLAG_LINKS,
 		.cluster = (uint32_t) t->config.cluster_hash,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
@@ -423,14 +441,15 @@ totem_brake(struct totem *t, uint64_t now_ns, bool on)
 }
 
 void
-totem_refused(struct totem *t, uint64_t now_ns, uint32_t node_id)
+totem_refused(struct totem *t, uint64_t now_ns, uint32_t node_id, uint32_t link)
 {
 	uint32_t slot = peer_slot(t, node_id);
 
 	if (t->state == TOTEM_IDLE || slot == NO_SLOT || slot == SELF)
 		return;
 	input_begin(t, now_ns);
-	detector_refused(t, slot);
+	if (route_refused(t, slot, link))
+		detector_refused(t, slot);
 	input_end(t);
 }
 
@@ -483,6 +502,9 @@ fire(struct totem *t, enum timer timer)
 		break;
 	case TIMER_BEACON:
 		merge_beacon_timer(t);
+		break;
+	case TIMER_PATHS:
+		paths_turn(t);
 		break;
 	case TIMER_COUNT:
 		break;

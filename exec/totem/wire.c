@@ -57,7 +57,7 @@ wire_seal(uint8_t *frame, size_t len, const struct wire_header *header)
 	buf_put_u32(&out, WIRE_MAGIC);
 	buf_put_u8(&out, header->version);
 	buf_put_u8(&out, header->type);
-	buf_put_u16(&out, header->key_id);
+	buf_put_u16(&out, header->flags);
 	buf_put_u32(&out, (uint32_t) len);
 	buf_put_u32(&out, 0);
 	buf_put_u32(&out, header->cluster);
@@ -85,7 +85,7 @@ header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *r
 		return TOTEM_DROP_VERSION;
 	}
 	header.type = buf_get_u8(&in);
-	header.key_id = buf_get_u16(&in);
+	header.flags = buf_get_u16(&in);
 	length = buf_get_u32(&in);
 	sum = buf_get_u32(&in);
 	header.cluster = buf_get_u32(&in);
@@ -489,6 +489,44 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
 		probe.released = (buf_get_u8(&in) & 1) != 0;
 	}
 	if (!buf_reader_ok(&in))
+		return false;
+	*ret_probe = probe;
+	return true;
+}
+
+void
+wire_path_put(struct buf_writer *out, const struct wire_path *probe)
+{
+	buf_put_u32(out, probe->nonce);
+	buf_put_u32(out, probe->round);
+	buf_put_u32(out, probe->sent_us);
+	buf_put_u16(out, probe->size);
+	buf_put_u8(out, probe->link);
+	buf_put_u8(out, (uint8_t) (probe->large | probe->paired << 1 | probe->by_group << 2));
+	buf_put_u32(out, probe->to);
+	buf_put_u32(out, probe->count);
+}
+
+bool
+wire_path_get(const uint8_t *body, size_t len, struct wire_path *ret_probe)
+{
+	struct buf_reader in = buf_reader(body, len);
+	struct wire_path probe = { .nonce = buf_get_u32(&in) };
+	uint8_t kind;
+
+	probe.round = buf_get_u32(&in);
+	probe.sent_us = buf_get_u32(&in);
+	probe.size = buf_get_u16(&in);
+	probe.link = buf_get_u8(&in);
+	kind = buf_get_u8(&in);
+	probe.large = (kind & 1) != 0;
+	probe.paired = (kind & 2) != 0;
+	probe.by_group = (kind & 4) != 0;
+	if (len >= WIRE_PATH_BYTES) {
+		probe.to = buf_get_u32(&in);
+		probe.count = buf_get_u32(&in);
+	}
+	if (!buf_reader_ok(&in) || probe.link >= TOTEM_LINKS_MAX)
 		return false;
 	*ret_probe = probe;
 	return true;

@@ -23,6 +23,7 @@
 /* follows the ring id of a LEAVE that another process sent for a dead one */
 #define WIRE_LEAVE_DIED		1u
 #define WIRE_PROBE_BYTES	51u
+#define WIRE_PATH_BYTES		24u
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
 #define WIRE_CONTROL_BYTES_MAX	TOTEM_FRAME_BYTES_MIN
 
@@ -44,10 +45,15 @@ enum wire_type {
 	WIRE_TYPE_END
 };
 
+enum wire_flag {		/* released versions write 0, and ignore them */
+	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (path.h) */
+	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
+};
+
 struct wire_header {
 	uint8_t version;
 	uint8_t type;
-	uint16_t key_id;
+	uint16_t flags;
 	uint32_t cluster;
 	uint32_t sender;
 	uint64_t incarnation;
@@ -169,6 +175,17 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint16_t weight;		/* of the sender's ring */
 };
 
+struct wire_path {		/* the answer repeats the probe, without its padding */
+	uint32_t nonce, round, sent_us;
+	uint16_t size;		/* of the packet of this round's large probe; 0: it has none */
+	uint8_t link;
+	bool large;
+	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
+	/* A released version does not repeat the rest. */
+	uint32_t to;		/* the node that shall answer */
+	uint32_t count;		/* answer: the rounds whose probes have arrived over this link */
+};
+
 struct wire_segment {		/* a piece of a wire_commit */
 	struct totem_ring_id ring;
 	uint8_t index, count;
@@ -203,6 +220,8 @@ void wire_ack_put(struct buf_writer *out, const struct wire_ack *ack);
 bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack);
 void wire_probe_put(struct buf_writer *out, const struct wire_probe *probe);
 bool wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe);
+void wire_path_put(struct buf_writer *out, const struct wire_path *probe);
+bool wire_path_get(const uint8_t *body, size_t len, struct wire_path *ret_probe);
 void wire_segment_put(struct buf_writer *out, const struct wire_segment *segment);
 bool wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *ret_segment);
 

@@ -279,7 +279,7 @@ fuzz_refused(struct fuzz_cluster *cluster, size_t index, size_t other)
 
 	if (node->totem == NULL || index == other)
 		return;
-	totem_refused(node->totem, cluster->now_ns, node_id(other));
+	totem_refused(node->totem, cluster->now_ns, node_id(other), 0);
 	node_settle_down(cluster, node);
 }
 

@@ -92,8 +92,8 @@ contract_misuse(struct sim *sim, struct host *host)
 		peers[i] = 0xffffff00u + i;
 	cs_assert(totem_reconfigure(host->totem, now_ns, &sim->timing, peers,
 	    TOTEM_NODES_MAX) == -EINVAL);
-	totem_refused(host->totem, now_ns, host->node_id);
-	totem_refused(host->totem, now_ns, 0xfffffff0u);
+	totem_refused(host->totem, now_ns, host->node_id, 0);
+	totem_refused(host->totem, now_ns, 0xfffffff0u, 0);
 	totem_expire(host->totem, now_ns);
 }
 
@@ -112,7 +112,7 @@ contract_left(struct sim *sim, struct host *host)
 	    TOTEM_DROP_STATE);
 	totem_settle(host->totem, now_ns);
 	totem_expire(host->totem, now_ns + SEC_NS);
-	totem_refused(host->totem, now_ns, sim->node_ids[0]);
+	totem_refused(host->totem, now_ns, sim->node_ids[0], 0);
 	totem_app_open(host->totem, now_ns);
 	cs_assert(totem_app_room(host->totem) == 0);
 	totem_leave(host->totem, now_ns);

@@ -139,6 +139,7 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_DATA:
 	case TOTEM_TRACE_RELEASE:
 	case TOTEM_TRACE_EXPIRE:
+	case TOTEM_TRACE_PATHS:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}
@@ -758,7 +759,7 @@ host_happening(struct sim *sim, const struct happening *happening)
 		host_stored(sim, host, happening);
 	} else if (happening->kind == HAPPEN_REFUSED) {
 		totem_refused(host->totem, host_clock(sim, host),
-		    sim->host[happening->other].node_id);
+		    sim->host[happening->other].node_id, 0);
 		host_follow_up(sim, host);
 	} else if (happening->kind == HAPPEN_RETRY) {
 		host->retry_due = false;

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Finds the largest packet that a path carries, without help from ICMP (RFC 8899).  A size is used
+ * only after a probe of that size was answered.  It fails when several such probes in a row are
+ * lost while the small ones are answered.  The search tries the link's MTU, then that of Ethernet,
+ * and then bisects.  Afterwards the probes test the size in use, and now and then one byte more.
+ */
+#include "exec/totem/internal.h"
+
+#define MISSES		8u	/* so many that random loss does not lower a size */
+#define RAISE_ROUNDS	4u
+#define FRAME_BYTES_LEAST	(TOTEM_FRAME_BYTES_MIN - TOTEM_TAG_BYTES)
+
+struct range {		/* the path's MTU is within it */
+	uint32_t low, high;
+};
+
+static struct range
+range_of(const struct totem *t, uint32_t slot, uint32_t link)
+{
+	const struct totem_link *local = &t->config.links.link[link];
+	const struct path_size *size = &t->peer[slot].paths.link[link].size;
+	const uint32_t least = FRAME_BYTES_LEAST + local->overhead;
+	const uint32_t most = t->config.frame_bytes_max + local->overhead;
+	struct range range = { size->good > least ? size->good : least, most };
+
+	if (t->config.links.fixed_size)
+		return (struct range) { most, most };
+	if (local->mtu < range.high)
+		range.high = local->mtu > least ? local->mtu : least;
+	if (size->bad > least && size->bad <= range.high)
+		range.high = size->bad - 1;
+	if (range.low > range.high)
+		range.low = range.high;
+	return range;
+}
+
+/* The size whose loss counts.  The smallest frames cannot fail, and so need no probe. */
+static uint32_t
+size_tested(const struct totem *t, uint32_t slot, uint32_t link)
+{
+	const struct range range = range_of(t, slot, link);
+
+	if (t->config.links.fixed_size
+	    || range.high == FRAME_BYTES_LEAST + t->config.links.link[link].overhead)
+		return 0;
+	if (t->peer[slot].paths.link[link].size.bad != range.high + 1)
+		return range.high;
+	if (range.low < TOTEM_MTU_USUAL && TOTEM_MTU_USUAL <= range.high)
+		return TOTEM_MTU_USUAL;
+	return (range.low + range.high + 1) / 2;
+}
+
+enum path_urge
+size_urge(const struct totem *t, uint32_t slot, uint32_t link)
+{
+	const struct range range = range_of(t, slot, link);
+
+	if (range.low < range.high)
+		return URGE_WATCH;
+	return t->peer[slot].paths.link[link].size.misses > 0 && size_tested(t, slot, link) != 0
+	    ? URGE_DOUBT : URGE_CALM;
+}
+
+uint32_t
+size_trial(const struct totem *t, uint32_t slot, uint32_t link)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+	const uint32_t bad = paths->link[link].size.bad;
+
+	if (bad != 0 && bad <= t->config.links.link[link].mtu && paths->round % RAISE_ROUNDS == 0
+	    && size_urge(t, slot, link) == URGE_CALM && !paths->doubts_size)
+		return bad;
+	return size_tested(t, slot, link);
+}
+
+static void
+size_tell(struct totem *t, uint32_t slot, uint32_t link)
+{
+	struct path *path = &t->peer[slot].paths.link[link];
+	const struct range range = range_of(t, slot, link);
+	const uint32_t narrow = path->size.bad == range.high + 1 ? range.high : 0;
+
+	path->shown.mtu = range.low;
+	if (range.low < range.high || narrow == path->size.told)
+		return;
+	path->size.told = narrow;
+	totem_notify_path(t, TOTEM_NOTICE_PATH_MTU, slot, link, range.high);
+}
+
+void
+size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer)
+{
+	struct path_size *size = &t->peer[slot].paths.link[answer->link].size;
+	const uint32_t tested = size_tested(t, slot, answer->link);
+	const uint32_t before = range_of(t, slot, answer->link).low;
+
+	if (answer->large) {
+		size->answered = answer->round;
+		size->misses = answer->size >= tested ? 0 : size->misses;
+		size->good = answer->size > size->good ? answer->size : size->good;
+		size->bad = answer->size >= size->bad ? 0 : size->bad;
+	} else if (answer->size == tested && tested != 0 && seq_lt(size->answered, answer->round)
+	    && ++size->misses == MISSES) {
+		size->misses = 0;
+		size->good = tested <= size->good ? 0 : size->good;
+		size->bad = tested;
+	}
+	cs_assert(size->bad == 0 || size->good < size->bad);
+	size_tell(t, slot, answer->link);
+	if (range_of(t, slot, answer->link).low != before)
+		routes_choose(t);
+}
+
+/* Reserve links count, because a frame that has its number must still fit after a failover. */
+uint32_t
+size_frame_bytes(const struct totem *t, const struct ring *ring, bool confirmed)
+{
+	uint32_t bytes = t->config.frame_bytes_max;
+
+	for (size_t i = 0; i < ring->member_count; i++) {
+		const uint32_t slot = ring->slot[i];
+		const uint8_t links = slot == SELF ? 0 : route_usable(t, slot);
+
+		for (uint32_t link = 0; links >> link != 0; link++) {
+			const struct range range = range_of(t, slot, link);
+			const bool narrow = t->peer[slot].paths.link[link].size.bad != 0;
+			const uint32_t fits = (confirmed || narrow ? range.low : range.high)
+			    - t->config.links.link[link].overhead;
+
+			if (links_has(links, link) && fits < bytes)
+				bytes = fits;
+		}
+	}
+	cs_assert(bytes >= FRAME_BYTES_LEAST);
+	return bytes;
+}
+
+/* A released version fills its frames to the size that the members have agreed on. */
+uint32_t
+size_offer(const struct totem *t, const struct ring *ring)
+{
+	const uint32_t bytes = size_frame_bytes(t, ring, /* confirmed= */ false) + TOTEM_TAG_BYTES;
+
+	for (size_t i = 0; i < ring->member_count && bytes < t->config.frame_bytes_max; i++)
+		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
+			return bytes;
+	return t->config.frame_bytes_max;
+}
+
+bool
+size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t seq)
+{
+	struct store_frame frame;
+
+	return size_offer(t, ring) < ring->frame_bytes
+	    || (store_get(&ring->store, seq, &frame) != NULL && frame.origin == t->config.node_id
+	    && frame.len > size_frame_bytes(t, ring, /* confirmed= */ false));
+}
