@@ -115,7 +115,7 @@ function layers_define(    parts)
 function is_private(name)
 {
 	if (name ~ /^exec\/(totem|net|ipc|crypto)\//)
-		return name !~ /\/(totem|limits|net|ipc|crypto)\.h$/ && room != "exec/net"
+		return name !~ /\/(totem|limits|net|links|ipc|crypto)\.h$/ && room != "exec/net"
 	return name ~ /internal\.h$/
 }
 

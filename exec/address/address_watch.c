@@ -33,7 +33,8 @@
 
 struct address_watch {
 	qb_loop_t *loop;
-	struct net *net;
+	struct links *links;
+	uint32_t link;
 	int fd;
 };
 
@@ -361,14 +362,16 @@ static int32_t
 on_interface(int32_t fd, int32_t revents, void *data)
 {
 	struct address_watch *w = data;
+	struct net *net = links_net(w->links, w->link);
 	struct net_join join;
 	unsigned int interface;
 	int r;
 
 	(void) revents;
-	if (recv(fd, &interface, sizeof interface, MSG_DONTWAIT) != sizeof interface)
+	if (recv(fd, &interface, sizeof interface, MSG_DONTWAIT) != sizeof interface
+	    || net == NULL)
 		return 0;
-	r = net_interface_set(w->net, interface, &join);
+	r = net_interface_set(net, interface, &join);
 	if (r == 0 && send(fd, &join, sizeof join, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
 		r = -errno;
 		(void) close(join.fd);
@@ -379,8 +382,8 @@ on_interface(int32_t fd, int32_t revents, void *data)
 }
 
 int
-address_watch_new(qb_loop_t *loop, struct net *net, const struct net_address *local,
-    struct address_watch **ret_watch)
+address_watch_new(qb_loop_t *loop, struct links *links, uint32_t link,
+    const struct net_address *local, struct address_watch **ret_watch)
 {
 	struct address_watch *w = calloc(1, sizeof *w);
 	int r, fds[2];
@@ -392,7 +395,7 @@ address_watch_new(qb_loop_t *loop, struct net *net, const struct net_address *lo
 		free(w);
 		return r;
 	}
-	*w = (struct address_watch) { .loop = loop, .net = net, .fd = fds[0] };
+	*w = (struct address_watch) { .loop = loop, .links = links, .link = link, .fd = fds[0] };
 	r = qb_loop_poll_add(loop, QB_LOOP_MED, w->fd, POLLIN, w, on_interface);
 	if (r == 0)
 		r = follower_start(local, fds[1]);

@@ -9,13 +9,13 @@
 #define CORE_ADDRESS_WATCH_H
 #include <qb/qbloop.h>
 
-#include "exec/net/net.h"
+#include "exec/net/links.h"
 
 struct address_watch;
 
-/* `local` is the address that `net` is bound to; `net` stays the caller's.  0 or -errno. */
-int address_watch_new(qb_loop_t *loop, struct net *net, const struct net_address *local,
-    struct address_watch **ret_watch);
-/* Before `net` is freed.  Accepts NULL; returns NULL. */
+/* `local` is the address of that link, which need not be open.  0 or -errno. */
+int address_watch_new(qb_loop_t *loop, struct links *links, uint32_t link,
+    const struct net_address *local, struct address_watch **ret_watch);
+/* Before the links are freed.  Accepts NULL; returns NULL. */
 struct address_watch *address_watch_free(struct address_watch *watch);
 #endif

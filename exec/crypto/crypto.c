@@ -350,7 +350,7 @@ crypto_open(struct crypto *c, uint8_t *datagram, size_t len, struct crypto_opene
 	len -= CRYPTO_OVERHEAD_BYTES;
 	sender = senders_find(&c->senders, header.session);
 	if (sender != NULL && !sender_is_new(sender, header.counter))
-		return header.kind == KIND_WORDS ? CRYPTO_AGAIN : CRYPTO_REPLAYED;
+		return header.kind == KIND_FRAME ? CRYPTO_REPLAYED : CRYPTO_AGAIN;
 	if (sender != NULL && header.kind != KIND_HELLO && asked_just_now(sender))
 		return CRYPTO_UNPROVEN;
 	if (sender == NULL)

@@ -58,7 +58,7 @@
 #define CRYPTO_OVERHEAD_BYTES	(CRYPTO_HEADER_BYTES + CRYPTO_TAG_BYTES)
 #define CRYPTO_SESSION_BYTES	16u
 #define CRYPTO_HELLO_BYTES	(CRYPTO_OVERHEAD_BYTES + 3u * CRYPTO_SESSION_BYTES)
-#define CRYPTO_WINDOW		8192u
+#define CRYPTO_WINDOW		131072u	/* a slow link may lag behind a fast one by so many */
 #define CRYPTO_KEY_BYTES_MIN	32u
 #define CRYPTO_KEY_BYTES_MAX	4096u
 #define CRYPTO_SEED_BYTES	16u
@@ -83,7 +83,7 @@ enum crypto_verdict {
 	CRYPTO_OTHER_CIPHER,
 	CRYPTO_FORGED,		/* or damaged on the way */
 	CRYPTO_REPLAYED,
-	CRYPTO_AGAIN,		/* the second copy of last words */
+	CRYPTO_AGAIN,		/* the second copy of last words, or of a HELLO */
 	CRYPTO_OWN,		/* our own frame came back */
 	CRYPTO_UNPROVEN,	/* its session has not answered our question yet */
 	CRYPTO_BUSY,		/* too many new sessions at a time, or no memory */

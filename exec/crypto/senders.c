@@ -83,6 +83,7 @@ senders_remove(struct senders *senders, struct sender *sender)
 	else
 		senders->unproven_count--;
 	kept_free(sender);
+	free(sender->seen);
 	(void) cipher_key_free(sender->key);
 	memset(sender, 0, sizeof *sender);
 	slots_fill(senders);
@@ -108,10 +109,12 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
     struct cipher_key *key, uint64_t now_ns)
 {
 	uint8_t *kept = malloc(CRYPTO_KEPT_BYTES_MAX);
+	uint64_t *seen = calloc(CRYPTO_WINDOW / 64, sizeof *seen);
 	struct sender *sender = senders->sender;
 
-	if (kept == NULL || !senders_have_room(senders, now_ns)) {
+	if (kept == NULL || seen == NULL || !senders_have_room(senders, now_ns)) {
 		free(kept);
+		free(seen);
 		return NULL;
 	}
 	if (senders->unproven_count == SENDERS_UNPROVEN_MAX)
@@ -122,6 +125,7 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 	memcpy(sender->session, session, CRYPTO_SESSION_BYTES);
 	sender->key = key;
 	sender->kept = kept;
+	sender->seen = seen;
 	sender->begun_ns = now_ns;
 	sender->used = ++senders->used;
 	senders->unproven_count++;
@@ -161,6 +165,18 @@ sender_is_new(const struct sender *sender, uint32_t counter)
 	    && (sender->seen[counter % CRYPTO_WINDOW / 64] >> (counter % 64) & 1) == 0;
 }
 
+static void
+window_clear(uint64_t *seen, uint32_t from, uint32_t count)
+{
+	while (count > 0) {
+		uint32_t room = 64 - from % 64, bits = count < room ? count : room;
+
+		seen[from % CRYPTO_WINDOW / 64] &= ~(UINT64_MAX >> (64 - bits) << from % 64);
+		from += bits;
+		count -= bits;
+	}
+}
+
 void
 sender_mark(struct sender *sender, uint32_t counter)
 {
@@ -171,14 +187,9 @@ sender_mark(struct sender *sender, uint32_t counter)
 	if (counter > sender->highest) {
 		uint32_t gap = counter - sender->highest;
 
-		if (gap >= CRYPTO_WINDOW)
-			memset(sender->seen, 0, sizeof sender->seen);
 		/* The counters between the old and the new highest one have not arrived yet. */
-		for (uint32_t i = 1; i <= gap && gap < CRYPTO_WINDOW; i++) {
-			uint32_t at = sender->highest + i;
-
-			sender->seen[at % CRYPTO_WINDOW / 64] &= ~(UINT64_C(1) << at % 64);
-		}
+		window_clear(sender->seen, sender->highest + 1,
+		    gap < CRYPTO_WINDOW ? gap : CRYPTO_WINDOW);
 		sender->highest = counter;
 	}
 	sender->seen[counter % CRYPTO_WINDOW / 64] |= UINT64_C(1) << counter % 64;

@@ -22,7 +22,7 @@ struct sender {
 	bool proven;
 	uint64_t used;				/* grows; the smallest was not used for longest */
 	uint32_t highest, words_highest;	/* counters that were accepted */
-	uint64_t seen[CRYPTO_WINDOW / 64];	/* of the counters up to the highest */
+	uint64_t *seen;			/* CRYPTO_WINDOW bits, for the counters up to the highest */
 	/* while it is not proven: */
 	uint64_t begun_ns, asked_ns;
 	uint8_t question[CRYPTO_SESSION_BYTES];

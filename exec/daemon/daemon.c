@@ -95,26 +95,25 @@ on_begin(void *host, const struct local_found *local, const struct net_peer *pee
 		    * d->config.token_warning_percent,
 		.host = d,
 	};
-	struct net_peer known[CONFIG_NODES_MAX];
+	struct shell_node nodes[CONFIG_NODES_MAX];
 	uint32_t ids[CONFIG_NODES_MAX];
-	size_t known_count = 0;
 	char text[INET6_ADDRSTRLEN], why[LOCAL_WHY_MAX];
 	int r;
 
 	cs_assert(count <= CONFIG_NODES_MAX && d->shell == NULL);
 	for (size_t i = 0; i < count; i++) {
 		ids[i] = peers[i].node_id;
-		if (peers[i].address.len > 0)
-			known[known_count++] = peers[i];
+		nodes[i] = (struct shell_node) { peers[i].node_id, 1, { peers[i].address } };
 	}
-	if (daemon_transport_fill(d, &local->address, &config.net, why, sizeof why) < 0) {
+	if (daemon_transport_fill(d, &local->address, &config.link[0].net, why, sizeof why) < 0) {
 		daemon_refuse(d, PROCESS_EXIT_CONFIG, "%s", why);
 		return 0;
 	}
-	config.net.peers = known;
-	config.net.peer_count = known_count;
+	config.link[0].mtu = (uint32_t) d->config.netmtu;
+	config.nodes = nodes;
+	config.node_count = count;
 	/* The ring leaves room for the tag. */
-	totem_config_fill(d, local->node_id, config.net.frame_bytes_max
+	totem_config_fill(d, local->node_id, config.link[0].net.frame_bytes_max
 	    - (d->crypto == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
 	config.totem.sealed = d->crypto != NULL;
 	d->window_default = totem_window_default(config.totem.frame_bytes_max);
@@ -160,7 +159,7 @@ static void
 on_resolved(void *host, const struct net_peer *peer)
 {
 	const struct daemon *d = host;
-	int r = shell_peer_set(d->shell, peer);
+	int r = shell_peer_set(d->shell, 0, peer);
 
 	if (r < 0)
 		log_line(LOG_SUBSYS_NET, LOG_ERR, "The address of node %" PRIu32

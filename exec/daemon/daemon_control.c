@@ -86,8 +86,8 @@ daemon_address_follow(struct daemon *d, const struct net_address *local)
 	int r;
 
 	d->address_watch = address_watch_free(d->address_watch);
-	r = machine_is_loopback(local) ? 0 : address_watch_new(d->loop, shell_net(d->shell),
-	    local, &d->address_watch);
+	r = machine_is_loopback(local) ? 0 : address_watch_new(d->loop, shell_links(d->shell),
+	    0, local, &d->address_watch);
 
 	if (r < 0)
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Changes of this machine's addresses are not "

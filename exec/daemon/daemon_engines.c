@@ -143,7 +143,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 	if (d->shell == NULL)
 		return r;
 	ret_config->totem = shell_totem(d->shell);
-	ret_config->net = shell_net(d->shell);
+	ret_config->links = shell_links(d->shell);
 	ret_config->latency = shell_latency(d->shell);
 	ret_config->tokens = shell_tokens(d->shell);
 	return r;

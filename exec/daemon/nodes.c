@@ -92,10 +92,23 @@ leave(struct daemon *d)
 		    "cannot leave by itself: %s. Stop corosync here.", strerror(-r));
 }
 
+static void
+address_change(struct daemon *d, const struct net_address *local)
+{
+	struct shell_link link = { .mtu = (uint32_t) d->config.netmtu };
+	char why[LOCAL_WHY_MAX];
+
+	if (daemon_transport_fill(d, local, &link.net, why, sizeof why) == 0)
+		shell_link_set(d->shell, 0, &link);
+	daemon_address_follow(d, local);
+}
+
 void
 nodes_change(struct daemon *d, const struct config *next, struct net_address *local)
 {
 	struct net_peer peers[CONFIG_NODES_MAX];
+	struct shell_node nodes[CONFIG_NODES_MAX];
+	const struct net_address before = *local;
 	size_t count;
 	int r;
 
@@ -106,13 +119,16 @@ nodes_change(struct daemon *d, const struct config *next, struct net_address *lo
 			return;
 		}
 		count = start_nodes_change(d->start, next, peers, local);
-		r = shell_nodes_change(d->shell, &next->timing, peers, count);
+		for (size_t i = 0; i < count; i++)
+			nodes[i] = (struct shell_node) { peers[i].node_id, 1,
+			    { peers[i].address } };
+		r = shell_nodes_change(d->shell, &next->timing, nodes, count);
 		if (r < 0)
 			log_line(LOG_SUBSYS_TOTEM, LOG_ERR, "The new node list cannot be used "
 			    "completely: %s. Restart corosync here.", strerror(-r));
 		engines_nodes_changed(d->engines, local);
-		if (shell_address_change(d->shell, local))
-			daemon_address_follow(d, local);
+		if (!net_address_equal(&before, local))
+			address_change(d, local);
 	}
 	daemon_keys_effective(d);
 }

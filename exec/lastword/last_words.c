@@ -18,7 +18,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "exec/base/assert.h"
 #include "exec/lastword/last_words.h"
 #include "exec/lastword/last_words_shared.h"
 
@@ -118,8 +117,8 @@ program_make(struct last_words *words)
 		return r;
 	}
 	(void) sched_getparam(0, &priority);
-	words->page->policy = sched_getscheduler(0) & ~SCHED_RESET_ON_FORK;
-	words->page->priority = priority.sched_priority;
+	words->page->head.policy = sched_getscheduler(0) & ~SCHED_RESET_ON_FORK;
+	words->page->head.priority = priority.sched_priority;
 	r = program_start(words, daemon_fd, bell[0]);
 	(void) close(daemon_fd);
 	(void) close(bell[0]);
@@ -166,9 +165,9 @@ page_make(struct last_words *words)
 		(void) close(words->page_fd);
 		return r;
 	}
-	words->page->format = LASTWORD_FORMAT;
-	words->page->size = sizeof *words->page;
-	r = alive_hold(&words->page->alive);
+	words->page->head.format = LASTWORD_FORMAT;
+	words->page->head.size = sizeof *words->page;
+	r = alive_hold(&words->page->head.alive);
 	if (r < 0) {
 		(void) munmap(words->page, sizeof *words->page);
 		(void) close(words->page_fd);
@@ -230,20 +229,20 @@ last_words_renew(struct last_words *words)
 	return r < 0 ? r : 1;
 }
 
-void
-last_words_leave(struct last_words *words, const uint8_t *frame, size_t len,
-    const struct net_address *local, const struct net_address *to, size_t count)
+struct last_words_message *
+last_words_draft(struct last_words *words)
 {
-	uint32_t next = 1 - words->page->current;
-	struct last_words_message *message = &words->page->message[next];
+	struct last_words_message *message = &words->page->message[1 - words->page->current];
 
-	cs_assert(len <= sizeof message->frame && count <= NET_PEERS_MAX);
-	message->from = *local;
-	message->len = len;
-	message->to_count = count;
-	memcpy(message->frame, frame, len);
-	memcpy(message->to, to, count * sizeof to[0]);
-	__atomic_store_n(&words->page->current, next, __ATOMIC_RELEASE);
+	for (size_t i = 0; i < NET_LINKS_MAX; i++)
+		message->link[i].to_count = 0;
+	return message;
+}
+
+void
+last_words_leave(struct last_words *words)
+{
+	__atomic_store_n(&words->page->current, 1 - words->page->current, __ATOMIC_RELEASE);
 }
 
 void
@@ -257,9 +256,8 @@ last_words_now(void)
 void
 last_words_silence(struct last_words *words)
 {
-	static const struct net_address nobody;
-
-	last_words_leave(words, (const uint8_t *) "", 0, &nobody, &nobody, 0);
+	(void) last_words_draft(words);
+	last_words_leave(words);
 }
 
 struct last_words *
@@ -271,7 +269,7 @@ last_words_free(struct last_words *words)
 	if (bell_fd >= 0)
 		(void) close(bell_fd);
 	bell_fd = -1;
-	(void) pthread_mutex_unlock(&words->page->alive);
+	(void) pthread_mutex_unlock(&words->page->head.alive);
 	(void) munmap(words->page, sizeof *words->page);
 	(void) close(words->page_fd);
 	free(words);

@@ -13,12 +13,26 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "exec/net/net.h"
+#include "exec/net/links.h"
 
 #define LAST_WORDS_BYTES_MAX	128u
 #define LAST_WORDS_AGAIN_NS	UINT64_C(10000000000)
 
 struct last_words;
+
+/* The receivers on one link, and the address that they get the message from. */
+struct last_words_link {
+	struct net_address from;
+	struct net_address to[NET_PEERS_MAX];
+	size_t to_count;
+};
+
+struct last_words_message {
+	struct last_words_link link[NET_LINKS_MAX];
+	uint8_t dscp[NET_LINKS_MAX];
+	uint8_t frame[LAST_WORDS_BYTES_MAX];
+	size_t len;
+};
 
 /* Starts the program.  Returns 0 or -errno.  A daemon has one at most. */
 int last_words_new(struct last_words **ret_words);
@@ -26,10 +40,10 @@ int last_words_new(struct last_words **ret_words);
  * error.  Returns 0 if it still runs or the message was sent, 1 if it was started again, -ECHILD if
  * it ended so soon after its start that it would do so again, or another -errno. */
 int last_words_renew(struct last_words *words);
-/* Replaces the message, its receivers, and the address that it is sent from.  The arguments are
- * copied.  With an empty list nothing is sent. */
-void last_words_leave(struct last_words *words, const uint8_t *frame, size_t len,
-    const struct net_address *local, const struct net_address *to, size_t count);
+/* Returns a message without receivers for the caller to fill in.  last_words_leave() then replaces
+ * the earlier message with it. */
+struct last_words_message *last_words_draft(struct last_words *words);
+void last_words_leave(struct last_words *words);
 /* Sends the message now, because the daemon's end may take long: a core file is written, or a disk
  * hangs.  The daemon must not send anything afterwards.  A signal handler may call it, also when
  * there is no program.  SIGPIPE must be ignored. */

@@ -15,7 +15,7 @@
 #define LASTWORD_NAME		"lastword"
 #define LASTWORD_ARGUMENT	"--started-by-the-daemon"
 /* Of struct last_words_page.  An upgrade can replace the program while the daemon runs. */
-#define LASTWORD_FORMAT		1u
+#define LASTWORD_FORMAT		2u
 
 /* The descriptors of the program. */
 enum lastword_fd {
@@ -25,26 +25,33 @@ enum lastword_fd {
 	LASTWORD_FD_COUNT,
 };
 
-/* One message, its receivers, and the address that it is sent from. */
-struct last_words_message {
-	struct net_address from;
-	struct net_address to[NET_PEERS_MAX];
-	size_t to_count;
-	uint8_t frame[LAST_WORDS_BYTES_MAX];
-	size_t len;
-};
-
-/* The daemon may die while it writes, so it always writes the message that is not current. */
-struct last_words_page {
+/* The page begins with this in all formats. */
+struct last_words_head {
 	uint32_t format;
-	uint32_t size;			/* of this struct */
+	uint32_t size;			/* of the page */
 	int32_t policy;			/* the daemon's scheduling */
 	int32_t priority;
 	/* A robust mutex that the daemon's main thread holds.  When that thread is killed, the
 	 * kernel releases the mutex before it frees the daemon's memory and descriptors.  The
 	 * death is therefore known some milliseconds earlier than by the pidfd. */
 	pthread_mutex_t alive;
+};
+
+/* The daemon may die while it writes, so it always writes the message that is not current. */
+struct last_words_page {
+	struct last_words_head head;
 	struct last_words_message message[2];
+	uint32_t current;		/* atomic */
+};
+
+/* Format 1, which has one link. */
+struct last_words_page_1 {
+	struct last_words_head head;
+	struct last_words_message_1 {
+		struct last_words_link link;
+		uint8_t frame[LAST_WORDS_BYTES_MAX];
+		size_t len;
+	} message[2];
 	uint32_t current;		/* atomic */
 };
 #endif

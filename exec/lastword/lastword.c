@@ -27,42 +27,80 @@ static int released_fd = -1;	/* an eventfd, readable when the daemon has release
 
 /* The kernel chooses the port: a new daemon may use the old one already. */
 static int
-socket_open(const struct net_address *from)
+socket_open(const struct net_address *from, uint8_t dscp)
 {
 	struct net_address local = *from;
 	int fd = socket(local.sa.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int class = dscp << 2;
 
-	if (local.sa.any.sa_family == AF_INET)
+	if (fd < 0)
+		return fd;
+	if (local.sa.any.sa_family == AF_INET) {
 		local.sa.v4.sin_port = 0;
-	else
+		(void) setsockopt(fd, IPPROTO_IP, IP_TOS, &class, sizeof class);
+	} else {
 		local.sa.v6.sin6_port = 0;
-	if (fd >= 0)
-		(void) bind(fd, &local.sa.any, local.len);
+		(void) setsockopt(fd, IPPROTO_IPV6, IPV6_TCLASS, &class, sizeof class);
+	}
+	(void) bind(fd, &local.sa.any, local.len);
 	return fd;
+}
+
+static void
+link_send(const struct last_words_message *message, size_t number)
+{
+	const struct last_words_link *link = &message->link[number];
+	int fd = link->to_count == 0 ? -1 : socket_open(&link->from, message->dscp[number]);
+
+	if (fd < 0)
+		return;
+	for (size_t i = 0; i < link->to_count; i++)
+		(void) sendto(fd, message->frame, message->len, MSG_DONTWAIT, &link->to[i].sa.any,
+		    link->to[i].len);
+	(void) close(fd);
 }
 
 static void
 message_send(const struct last_words_message *message)
 {
 	const struct timespec pause = { .tv_nsec = PAUSE_NS };
-	int fd;
 
-	if (message->to_count == 0 || (fd = socket_open(&message->from)) < 0)
-		return;
 	for (int copy = 0; copy < COPIES; copy++) {
 		if (copy > 0)
 			(void) nanosleep(&pause, NULL);
-		for (size_t i = 0; i < message->to_count; i++)
-			(void) sendto(fd, message->frame, message->len, MSG_DONTWAIT,
-			    &message->to[i].sa.any, message->to[i].len);
+		for (size_t i = 0; i < NET_LINKS_MAX; i++)
+			link_send(message, i);
 	}
+}
+
+static const struct last_words_message *
+message_of_format_1(const struct last_words_page_1 *page)
+{
+	static struct last_words_message message;
+	const struct last_words_message_1 *old
+	    = &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE)];
+
+	message.link[0] = old->link;
+	memcpy(message.frame, old->frame, sizeof message.frame);
+	message.len = old->len;
+	return &message;
+}
+
+static const struct last_words_message *
+message_find(const struct last_words_head *head)
+{
+	const struct last_words_page *page = (const void *) head;
+
+	if (head->format == 1)
+		return message_of_format_1((const void *) head);
+	return &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE)];
 }
 
 /* Waits until the daemon's main thread releases the mutex, which is when it dies or ends. */
 static void *
 owner_wait(void *argument)
 {
-	struct last_words_page *page = argument;
+	struct last_words_head *page = argument;
 
 	(void) pthread_mutex_lock(&page->alive);
 	(void) eventfd_write(released_fd, 1);
@@ -88,23 +126,28 @@ death_wait(void)
 	return true;
 }
 
-static struct last_words_page *
+static struct last_words_head *
 page_map(void)
 {
-	struct last_words_page *page;
+	struct last_words_head *page;
 	struct stat status;
+	size_t size;
 
-	if (fstat(LASTWORD_FD_PAGE, &status) < 0 || status.st_size != (off_t) sizeof *page)
+	if (fstat(LASTWORD_FD_PAGE, &status) < 0 || status.st_size < (off_t) sizeof *page)
 		return NULL;
-	page = mmap(NULL, sizeof *page, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
-	if (page == MAP_FAILED || page->format != LASTWORD_FORMAT || page->size != sizeof *page)
+	size = (size_t) status.st_size;
+	page = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
+	if (page == MAP_FAILED || page->size != size)
 		return NULL;
-	return page;
+	if (page->format == 1)
+		return size == sizeof(struct last_words_page_1) ? page : NULL;
+	return page->format == LASTWORD_FORMAT && size == sizeof(struct last_words_page) ? page
+	    : NULL;
 }
 
 /* With the daemon's priority the message is also sent in time on a busy machine. */
 static void
-priority_take(const struct last_words_page *page)
+priority_take(const struct last_words_head *page)
 {
 	const struct sched_param priority = { .sched_priority = page->priority };
 
@@ -115,7 +158,7 @@ priority_take(const struct last_words_page *page)
 int
 main(int argc, char **argv)
 {
-	struct last_words_page *page;
+	struct last_words_head *page;
 	pthread_t thread;
 
 	if (argc != 2 || strcmp(argv[1], LASTWORD_ARGUMENT) != 0) {
@@ -132,6 +175,6 @@ main(int argc, char **argv)
 	(void) pthread_create(&thread, NULL, owner_wait, page);
 	if (!death_wait())
 		return 1;
-	message_send(&page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE)]);
+	message_send(message_find(page));
 	return 0;
 }

@@ -14,10 +14,13 @@
  *   B1  Datagrams to one destination leave in the order in which they were added.
  *   B2  When the kernel or the host's firewall refuses a train, its frames are sent again at once
  *       as single datagrams, and that destination gets no trains for NET_PLAIN_NS.  Errors of
- *       datagrams that were sent earlier do not count as a refusal.
+ *       datagrams that were sent earlier do not count as a refusal, nor does it count when
+ *       the single datagrams are too large as well.
  *   B3  A flush waits at most NET_SEND_WAIT_NS in total for a full kernel.  Datagrams that the
  *       kernel does not take then are dropped and counted.  After other errors a datagram is
  *       tried again, up to NET_SEND_TRIES_MAX times.
+ *   B4  A datagram that is too large for the path is dropped and counted.  Only one of at most
+ *       `fragment_bytes_max` is sent again in fragments, because the caller has no smaller ones.
  */
 #include "exec/net/net_internal.h"
 
@@ -63,8 +66,8 @@ batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len)
 	queue->tail = at;
 }
 
-static uint64_t
-clock_ns(void)
+uint64_t
+net_clock_ns(void)
 {
 	struct timespec now;
 
@@ -85,7 +88,7 @@ trains_allowed(struct net *net, uint16_t slot)
 {
 	uint64_t *until_ns = plain_until_ns(net, slot);
 
-	if (*until_ns != 0 && clock_ns() >= *until_ns)
+	if (*until_ns != 0 && net_clock_ns() >= *until_ns)
 		*until_ns = 0;		/* the path may have changed since */
 	return *until_ns == 0;
 }
@@ -191,13 +194,18 @@ static bool
 wait_for_room(struct net *net, bool socket_full)
 {
 	struct pollfd poll_fd = { .fd = net->fd[0], .events = POLLOUT };
-	uint64_t now_ns = clock_ns(), wait_ns;
+	uint64_t now_ns = net_clock_ns(), wait_ns;
 	struct timespec timeout = { 0 };
 
+	if (net->batch.patience == PATIENCE_NONE || net->batch.tests_size)
+		return false;
 	if (net->batch.wait_until_ns == 0)
 		net->batch.wait_until_ns = now_ns + NET_SEND_WAIT_NS;
-	if (now_ns >= net->batch.wait_until_ns)
+	if (now_ns >= net->batch.wait_until_ns) {
+		if (net->batch.patience == PATIENCE_ONCE)
+			net->batch.patience = PATIENCE_NONE;
 		return false;
+	}
 	wait_ns = net->batch.wait_until_ns - now_ns;
 	if (!socket_full && wait_ns > WAIT_STEP_NS)
 		wait_ns = WAIT_STEP_NS;
@@ -205,7 +213,7 @@ wait_for_room(struct net *net, bool socket_full)
 	(void) ppoll(&poll_fd, socket_full ? 1 : 0, &timeout, NULL);
 	/* An unread error would end every poll at once.  Reading it lets the next poll wait. */
 	if ((poll_fd.revents & POLLERR) != 0)
-		evidence_read(net);
+		(void) evidence_read(net);
 	return true;
 }
 
@@ -218,46 +226,100 @@ train_refused(int error)
 	    || error == EOPNOTSUPP || error == EPERM;
 }
 
+/* NULL: the destination is no peer. */
+static struct net_peer_counts *
+counts_of(struct net *net, uint16_t slot)
+{
+	if (slot == NET_SLOT_NONE)
+		return NULL;
+	return slot == NET_SLOT_GROUP ? &net->group_counts : &net->peers.slot[slot].counts;
+}
+
 static void
 messages_count_sent(struct net *net, const struct batch_train *train, size_t count)
 {
+	net->stats.tx_errors_row = 0;
 	for (size_t i = 0; i < count; i++) {
+		struct net_peer_counts *counts = counts_of(net, train[i].slot);
+
 		net->stats.tx_datagrams += train[i].segment_count;
 		net->stats.tx_bytes += train[i].bytes;
 		net->stats.tx_gso_trains += train[i].segment_count > 1;
+		if (counts == NULL)
+			continue;
+		counts->tx_packets += train[i].segment_count;
+		counts->tx_bytes += train[i].bytes;
 	}
+}
+
+static void
+message_count_lost(struct net *net, const struct batch_train *train, bool kernel_full)
+{
+	struct net_peer_counts *counts = counts_of(net, train->slot);
+
+	if (net->batch.tests_size)
+		return;
+	if (counts != NULL)
+		counts->tx_errors += train->segment_count;
+	if (kernel_full) {
+		net->stats.tx_dropped += train->segment_count;
+		return;
+	}
+	net->stats.tx_errors += train->segment_count;
+	net->stats.tx_errors_row += train->segment_count;
+}
+
+/* B4.  Returns whether it was sent. */
+static bool
+fragments_send(struct net *net, struct mmsghdr *message, const struct batch_train *train)
+{
+	bool sent;
+
+	if (train->bytes > net->fragment_bytes_max || net->batch.tests_size)
+		return false;
+	socket_oversize_set(net, OVERSIZE_FRAGMENT);
+	sent = sendmmsg(net->fd[0], message, 1, MSG_NOSIGNAL) == 1;
+	socket_oversize_set(net, OVERSIZE_REFUSE);
+	net->stats.tx_calls++;
+	if (sent)
+		messages_count_sent(net, train, 1);
+	return sent;
 }
 
 /* Says whether the first message of a failed call is sent again or skipped. */
 enum send_verdict { SEND_AGAIN, SEND_SKIP };
 
 static enum send_verdict
-send_failed(struct net *net, const struct batch_train *train, int error, unsigned int *tries)
+send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *train, int error,
+    unsigned int *tries)
 {
 	if (error == EAGAIN || error == ENOBUFS) {
 		if (wait_for_room(net, error == EAGAIN))
 			return SEND_AGAIN;
-		net->stats.tx_dropped += train->segment_count;
+		message_count_lost(net, train, /* kernel_full= */ true);
 		return SEND_SKIP;
 	}
 	if (train->segment_count > 1 && train_refused(error)) {
 		/* An ICMP message about another peer ("fragmentation needed") gives the same
 		 * errors. */
 		if (error != EPERM && ++*tries < NET_TRAIN_TRIES_MAX)
-			evidence_read(net);
+			(void) evidence_read(net);
 		else
-			*plain_until_ns(net, train->slot) = clock_ns() + NET_PLAIN_NS;
+			*plain_until_ns(net, train->slot) = net_clock_ns() + NET_PLAIN_NS;
 		return SEND_AGAIN;
 	}
 	/* The error may belong to an older datagram, since the kernel reports it to the next
 	 * caller.  Reading the error queue clears it.  EPERM and EINVAL come from a firewall or the
 	 * routes of this host, never from ICMP. */
 	if (error != EPERM && error != EINVAL && ++*tries < NET_SEND_TRIES_MAX) {
-		evidence_read(net);
-		return SEND_AGAIN;
+		bool too_large = evidence_read(net);
+
+		if (!too_large || error != EMSGSIZE)
+			return SEND_AGAIN;
 	}
-	net->stats.tx_errors += train->segment_count;
-	net->stats.tx_errors_row += train->segment_count;
+	net->batch.too_large |= error == EMSGSIZE;
+	if (error != EMSGSIZE || !fragments_send(net, message, train))
+		message_count_lost(net, train, /* kernel_full= */ false);
 	return SEND_SKIP;
 }
 
@@ -287,14 +349,13 @@ messages_send(struct net *net, struct mmsghdr *message, const struct batch_train
 
 		net->stats.tx_calls++;
 		if (sent > 0) {
-			net->stats.tx_errors_row = 0;
 			messages_count_sent(net, &train[at], (size_t) sent);
 			/* An error of an earlier datagram may have ended this call early.  Its
 			 * details are still in the error queue. */
 			net->errors_waiting |= (size_t) sent < run;
 			at += (size_t) sent;
 			tries = 0;
-		} else if (send_failed(net, &train[at], errno, &tries) == SEND_SKIP) {
+		} else if (send_failed(net, &message[at], &train[at], errno, &tries) == SEND_SKIP) {
 			at++;
 			tries = 0;
 		}
@@ -318,7 +379,10 @@ train_send_plain(struct net *net, const struct mmsghdr *message, const struct ba
 			.slot = train->slot, .segment_count = 1, .bytes = (uint32_t) iov[i].iov_len,
 		};
 	}
+	batch->too_large = false;
 	(void) messages_send(net, batch->plain, batch->plain_train, count);
+	if (batch->too_large)
+		*plain_until_ns(net, train->slot) = 0;
 }
 
 void
@@ -347,7 +411,8 @@ batch_send_now(struct net *net, const struct net_address *to, const uint8_t *dat
 	struct net_address address = *to;
 	struct iovec iov = { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
 	struct batch_train train = {
-		.slot = NET_SLOT_GROUP, .segment_count = 1, .bytes = (uint32_t) len,
+		.slot = peers_find_address(&net->peers, to), .segment_count = 1,
+		.bytes = (uint32_t) len,
 	};
 	struct mmsghdr message;
 

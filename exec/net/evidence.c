@@ -8,6 +8,7 @@
 
 #include "exec/net/net_internal.h"
 
+#include <errno.h>
 #include <time.h>
 #include <linux/errqueue.h>	/* needs struct timespec */
 #include <netinet/icmp6.h>
@@ -26,39 +27,40 @@ struct evidence {
 	} control;
 };
 
-static bool
-is_port_closed(struct msghdr *header)
+/* All is 0 if the message has none. */
+static struct sock_extended_err
+error_find(struct msghdr *header)
 {
+	struct sock_extended_err error = { 0 };
 	struct cmsghdr *cmsg;
 
 	for (cmsg = CMSG_FIRSTHDR(header); cmsg != NULL; cmsg = CMSG_NXTHDR(header, cmsg)) {
-		struct sock_extended_err error;
 		bool v4 = cmsg->cmsg_level == IPPROTO_IP && cmsg->cmsg_type == IP_RECVERR;
 		bool v6 = cmsg->cmsg_level == IPPROTO_IPV6 && cmsg->cmsg_type == IPV6_RECVERR;
 
-		if ((!v4 && !v6) || cmsg->cmsg_len < CMSG_LEN(sizeof error))
-			continue;
-		memcpy(&error, CMSG_DATA(cmsg), sizeof error);
-		if (v4 && error.ee_origin == SO_EE_ORIGIN_ICMP
-		    && error.ee_type == ICMP_DEST_UNREACH && error.ee_code == ICMP_PORT_UNREACH)
-			return true;
-		if (v6 && error.ee_origin == SO_EE_ORIGIN_ICMP6
-		    && error.ee_type == ICMP6_DST_UNREACH
-		    && error.ee_code == ICMP6_DST_UNREACH_NOPORT)
-			return true;
+		if ((v4 || v6) && cmsg->cmsg_len >= CMSG_LEN(sizeof error))
+			memcpy(&error, CMSG_DATA(cmsg), sizeof error);
 	}
-	return false;
+	return error;
+}
+
+static bool
+is_port_closed(const struct sock_extended_err *error)
+{
+	if (error->ee_origin == SO_EE_ORIGIN_ICMP)
+		return error->ee_type == ICMP_DEST_UNREACH && error->ee_code == ICMP_PORT_UNREACH;
+	return error->ee_origin == SO_EE_ORIGIN_ICMP6 && error->ee_type == ICMP6_DST_UNREACH
+	    && error->ee_code == ICMP6_DST_UNREACH_NOPORT;
 }
 
 static void
-evidence_take(struct net *net, struct mmsghdr *message, struct evidence *evidence)
+evidence_take(struct net *net, const struct sock_extended_err *error, const struct net_address *to)
 {
 	uint16_t slot;
 
-	evidence->to.len = message->msg_hdr.msg_namelen;
-	if (!is_port_closed(&message->msg_hdr) || !address_valid(&evidence->to))
+	if (!is_port_closed(error) || !address_valid(to))
 		return;
-	slot = peers_find_address(&net->peers, &evidence->to);
+	slot = peers_find_address(&net->peers, to);
 	if (slot == NET_SLOT_NONE || net->peers.slot[slot].ignored)
 		return;
 	net->stats.refused++;
@@ -66,12 +68,13 @@ evidence_take(struct net *net, struct mmsghdr *message, struct evidence *evidenc
 }
 
 /* Reads all errors of the queue.  The last read also clears the socket's pending error. */
-void
+bool
 evidence_read(struct net *net)
 {
 	struct evidence evidence[READ_MESSAGES];
 	struct mmsghdr message[READ_MESSAGES];
 	int got = (int) READ_MESSAGES;
+	bool too_large = false;
 
 	net->errors_waiting = false;
 	for (size_t n = 0; n < NET_EVIDENCE_READ_MAX && got == (int) READ_MESSAGES;
@@ -88,9 +91,16 @@ evidence_read(struct net *net)
 		}
 		got = recvmmsg(net->fd[0], message, READ_MESSAGES, MSG_ERRQUEUE | MSG_DONTWAIT,
 		    NULL);
-		for (int i = 0; i < got; i++)
-			evidence_take(net, &message[i], &evidence[i]);
+		for (int i = 0; i < got; i++) {
+			const struct sock_extended_err error = error_find(&message[i].msg_hdr);
+
+			evidence[i].to.len = message[i].msg_hdr.msg_namelen;
+			evidence_take(net, &error, &evidence[i].to);
+			too_large |= error.ee_origin == SO_EE_ORIGIN_LOCAL
+			    && error.ee_errno == EMSGSIZE;
+		}
 	}
+	return too_large;
 }
 
 /* The host may send and flush while it handles a report, so no other report may begin within one.
@@ -101,7 +111,7 @@ evidence_report(struct net *net, net_refused_fn refused, void *host)
 	if (net->reporting || refused == NULL)
 		return;
 	if (net->errors_waiting)
-		evidence_read(net);
+		(void) evidence_read(net);
 	if (!net->refusals_waiting)
 		return;
 	net->refusals_waiting = false;

@@ -39,7 +39,7 @@ static bool
 group_reaches(const struct net *net, const struct recipients *to, size_t len)
 {
 	if (net->iba->group == NULL || to->count < 2 || net->peers.ignored_count > 0
-	    || len > net->iba->group_bytes_max)
+	    || net->batch.each || len > net->iba->group_bytes_max)
 		return false;
 	for (size_t i = 0; i < to->count; i++)
 		if (!net->iba->peer[to->slot[i]].group.works)
@@ -73,14 +73,20 @@ port_send(struct net *net, const struct recipients *to, const uint8_t *data, siz
 	ret_others->count = 0;
 	if (group_reaches(net, to, len)) {
 		routes[count++] = iba->group;
+		net->group_counts.tx_packets++;
+		net->group_counts.tx_bytes += len;
 	} else {
 		for (size_t i = 0; i < to->count; i++) {
 			const struct iba_peer *peer = &iba->peer[to->slot[i]];
+			struct net_peer_counts *counts = &net->peers.slot[to->slot[i]].counts;
 
-			if (peer->direct.works && len <= peer->frame_bytes_max)
-				routes[count++] = peer->route;
-			else
+			if (!peer->direct.works || len > peer->frame_bytes_max) {
 				ret_others->slot[ret_others->count++] = to->slot[i];
+				continue;
+			}
+			routes[count++] = peer->route;
+			counts->tx_packets++;
+			counts->tx_bytes += len;
 		}
 	}
 	iba->module->send(iba->port, routes, count, data, len);
@@ -198,10 +204,7 @@ on_verbs(void *argument, uint64_t session, uint8_t *data, size_t len)
 	net->stats.iba_rx++;
 	/* The host may change the table while it handles the frame. */
 	source = net->peers.slot[slot].peer.address;
-	if (net->seal.crypto != NULL)
-		seal_take(net, data, len, &source, on_frame, taker);
-	else
-		on_frame(taker, data, len, &source);
+	rx_hand_out(net, slot, data, len, &source, on_frame, taker);
 }
 
 /* --- the port comes and goes --- */
@@ -281,6 +284,7 @@ iba_receive(struct net *net, size_t budget, net_receive_fn receive, void *host)
 		report_take(net, &report);
 	orders_send(net);
 	if (iba_port_works(iba)) {
+		net->received_ns = net_clock_ns();
 		taken = iba->module->receive(iba->port, budget, on_verbs, &taker);
 		port_look(iba);
 	}

@@ -57,6 +57,7 @@ net_new(const struct net_config *config, struct net **ret_net)
 	net->local = config->local;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
+	net->fragment_bytes_max = config->fragment_bytes_max;
 	net_peers_init(&net->peers);
 	batch_init(&net->batch);
 	r = rx_init(&net->rx);
@@ -135,6 +136,18 @@ net_rebind(struct net *net, const struct net_config *config)
 	return r;
 }
 
+int
+net_dscp_set(struct net *net, uint8_t dscp)
+{
+	return socket_dscp_set(net->fd[0], net->local.sa.any.sa_family, dscp);
+}
+
+const struct net_address *
+net_local(const struct net *net)
+{
+	return &net->local;
+}
+
 size_t
 net_receive(struct net *net, size_t budget, net_receive_fn receive, net_refused_fn refused,
     void *host)
@@ -209,6 +222,22 @@ net_send_again(struct net *net, const uint32_t *node_ids, size_t count, const ui
 }
 
 void
+net_send_test(struct net *net, const uint32_t *node_ids, size_t count, bool as_data,
+    const uint8_t *data, size_t len)
+{
+	batch_flush(net);
+	net->batch.alone = net->batch.tests_size = true;
+	socket_oversize_set(net, OVERSIZE_SEND);
+	if (as_data)
+		net_send_as_data(net, node_ids, count, data, len);
+	else
+		net_send(net, node_ids, count, data, len);
+	batch_flush(net);
+	socket_oversize_set(net, OVERSIZE_REFUSE);
+	net->batch.alone = net->batch.tests_size = false;
+}
+
+void
 net_flush(struct net *net, net_refused_fn refused, void *host)
 {
 	net->transport->flush(net);
@@ -252,23 +281,28 @@ net_peer_remove(struct net *net, uint32_t node_id)
 size_t
 net_peer_ids(const struct net *net, uint32_t ret_ids[NET_PEERS_MAX])
 {
-	size_t count = 0;
-
-	for (size_t i = 0; i < NET_PEERS_MAX; i++)
-		if (net->peers.slot[i].used)
-			ret_ids[count++] = net->peers.slot[i].peer.node_id;
-	return count;
+	return peers_ids(&net->peers, ret_ids);
 }
 
 bool
 net_peer_address(const struct net *net, uint32_t node_id, struct net_address *ret_address)
 {
-	uint16_t slot = peers_find(&net->peers, node_id);
+	return peers_address(&net->peers, node_id, ret_address);
+}
 
-	if (slot == NET_SLOT_NONE || net->peers.slot[slot].peer.address.len == 0)
-		return false;
-	*ret_address = net->peers.slot[slot].peer.address;
-	return true;
+struct net_peer_counts
+net_peer_counts(const struct net *net, uint32_t node_id)
+{
+	uint16_t slot = peers_find(&net->peers, node_id);
+	struct net_peer_counts counts = { 0 };
+
+	if (slot == NET_SLOT_NONE)
+		return counts;
+	counts = net->peers.slot[slot].counts;
+	counts.tx_packets += net->group_counts.tx_packets;
+	counts.tx_bytes += net->group_counts.tx_bytes;
+	counts.tx_errors += net->group_counts.tx_errors;
+	return counts;
 }
 
 void

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Network: datagrams to and from the other nodes, batched.  One instance per daemon.  Knows
+ * Network: datagrams to and from the other nodes, batched.  One instance per link.  Knows
  * addresses and sockets; knows nothing of what is in a frame.  Each transport is one file and one
  * line in transport_table (net.c).  Never logs and never exits: everything is an error code or an
  * event.
@@ -14,6 +14,7 @@
  *   seal:     with a key, each frame is sealed once, before it is queued for its recipients, and
  *             opened before the callback gets it (exec/crypto/crypto.h).
  *   verbs:    with transport iba, frames travel over InfiniBand or RoCE where they can (iba.h).
+ *   size:     packets have the don't-fragment bit, so the caller must find the size that passes.
  *   evidence: the sockets' error queues say that a peer's port is closed (ICMP).
  */
 #ifndef NET_NET_H
@@ -69,6 +70,9 @@ struct net_config {
 	bool broadcast;			/* NET_UDP: `multicast` is a broadcast address */
 	uint8_t ttl;			/* NET_UDP; 1..255 */
 	uint32_t frame_bytes_max;	/* largest datagram payload, NET_SEAL_BYTES included */
+	/* A datagram up to this size goes in fragments when the kernel refuses it as too large. */
+	uint32_t fragment_bytes_max;
+	uint8_t dscp;			/* marks all packets; 0..63 */
 	uint32_t rcvbuf_bytes, sndbuf_bytes;	/* wanted; the kernel may give less */
 	bool gso, gro;			/* use them if the kernel has them */
 	struct crypto *crypto;		/* NULL: frames go in clear; belongs to the caller */
@@ -101,6 +105,15 @@ struct net_stats {
 	uint64_t iba_tx, iba_rx, iba_nodes, iba_group_nodes;
 	uint32_t rcvbuf_bytes, sndbuf_bytes;	/* got */
 	bool gso, gro;			/* the kernel has it, and it is wanted */
+};
+
+/* The traffic with one peer.  A multicast counts for each peer. */
+struct net_peer_counts {
+	uint64_t tx_packets, tx_bytes;
+	uint64_t tx_errors;		/* the kernel did not take them */
+	uint64_t rx_packets, rx_bytes;
+	uint64_t rx_errors;		/* they could not be decrypted */
+	uint64_t heard_ns;		/* last good packet, on CLOCK_MONOTONIC; 0: never */
 };
 
 typedef void (*net_receive_fn)(void *host, const uint8_t *data, size_t len,
@@ -139,6 +152,9 @@ bool net_rest(struct net *net);
  * descriptor of net_fds() is replaced, so the caller must not poll it meanwhile.  0 or -errno, and
  * then everything is as before. */
 int net_rebind(struct net *net, const struct net_config *config);
+int net_dscp_set(struct net *net, uint8_t dscp);
+/* The address that it is bound to. */
+const struct net_address *net_local(const struct net *net);
 /* The source of the datagram now being handed out gets this one back. */
 void net_reply(struct net *net, const struct net_address *to, const uint8_t *data, size_t len);
 
@@ -156,6 +172,10 @@ void net_send_as_data(struct net *net, const uint32_t *node_ids, size_t count, c
  * trains. */
 void net_send_again(struct net *net, const uint32_t *node_ids, size_t count, const uint8_t *data,
     size_t len);
+/* For a frame that tests whether its size passes.  It leaves at once, alone and whole, whatever the
+ * kernel has learned about the path.  That it cannot be sent is no error. */
+void net_send_test(struct net *net, const uint32_t *node_ids, size_t count, bool as_data,
+    const uint8_t *data, size_t len);
 /* Give everything to the kernel now. */
 void net_flush(struct net *net, net_refused_fn refused, void *host);
 
@@ -166,6 +186,8 @@ void net_peer_remove(struct net *net, uint32_t node_id);
 /* Returns their number. */
 size_t net_peer_ids(const struct net *net, uint32_t ret_ids[NET_PEERS_MAX]);
 bool net_peer_address(const struct net *net, uint32_t node_id, struct net_address *ret_address);
+/* All is 0 for an unknown peer. */
+struct net_peer_counts net_peer_counts(const struct net *net, uint32_t node_id);
 
 /* Frames to and from these nodes' addresses are dropped, both ways; count 0 ends it. */
 void net_ignore(struct net *net, const uint32_t *node_ids, size_t count);
@@ -182,12 +204,6 @@ struct net_join {
 };
 int net_interface_set(struct net *net, unsigned int interface, struct net_join *ret_join);
 int net_join(const struct net_join *join);
-
-/* For last words, which another process sends: the frame as it has to travel.  `to` has room for
- * len + NET_SEAL_BYTES.  Returns the length, 0: it cannot be sealed.  Good as long as
- * net_session() returns the same. */
-size_t net_seal_words(struct net *net, const uint8_t *frame, size_t len, uint8_t *to);
-uint64_t net_session(const struct net *net);
 
 const struct net_stats *net_stats(const struct net *net);
 /* Datagrams that the kernel dropped because our receive buffers were full.  Asks the kernel. */

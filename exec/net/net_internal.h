@@ -7,7 +7,7 @@
  *   recvmmsg() -> sockets_receive() -> the host's callback
  *   error queue -> evidence_read() -> peer->refused -> evidence_report() -> the host's callback
  *
- * With a key, seal_frame() comes before the transport, and seal_take() before the callback.
+ * With a key, seal_frame() comes before the transport, and seal_open() before the callback.
  *
  * Everything is allocated by net_new(); sending and receiving allocate nothing.  Include this
  * before any other header: sendmmsg() and recvmmsg() are GNU extensions.
@@ -55,6 +55,7 @@ struct net_peer_slot {
 	bool ignored;
 	bool refused;		/* evidence not reported yet */
 	uint64_t plain_until_ns;	/* the kernel refused a train to it; 0: trains may go */
+	struct net_peer_counts counts;	/* without what was sent to the group */
 };
 
 /* Who is who: node id and address to slot, by open addressing.  Rebuilt whenever a peer changes. */
@@ -89,6 +90,16 @@ struct batch_control {
 	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(uint16_t))];
 };
 
+/* Whether a flush waits for a full kernel. */
+enum patience {
+	PATIENCE_ALWAYS,
+	PATIENCE_ONCE,		/* until it has waited in vain */
+	PATIENCE_NONE,
+};
+
+/* What happens to a packet that is larger than the path's MTU, as far as the kernel knows it. */
+enum oversize { OVERSIZE_REFUSE, OVERSIZE_FRAGMENT, OVERSIZE_SEND };
+
 struct batch {
 	struct batch_entry entry[NET_BATCH_MAX];
 	size_t entry_count;
@@ -96,6 +107,10 @@ struct batch {
 	uint16_t active[NET_SLOTS];		/* slots with entries, in order of the first one */
 	size_t active_count;
 	bool alone;				/* what is added now */
+	bool each;				/* that is only for some, so it avoids the group */
+	bool tests_size;			/* the batch has only such a frame */
+	bool too_large;				/* the kernel refused a datagram for its size */
+	enum patience patience;
 	/* what a flush builds from it */
 	struct mmsghdr message[NET_BATCH_MAX];
 	struct batch_train train[NET_BATCH_MAX];
@@ -110,6 +125,10 @@ struct seal {
 	struct crypto *crypto;		/* NULL: frames go in clear */
 	net_strange_fn strange;
 	void *strange_host;
+	/* Sends an answer of the handshake over the other links too.  May be NULL. */
+	void (*spread)(void *host, const struct net *from, const struct net_address *source,
+	    const uint8_t *data, size_t len);
+	void *spread_host;
 	uint8_t *arena;			/* encrypted frames; used anew when the batch is empty */
 	size_t arena_used;
 	bool turn_due;			/* with transport iba: since the last flush */
@@ -158,13 +177,15 @@ struct net {
 	unsigned int interface;		/* where the group was joined */
 	uint8_t ttl;
 	bool broadcast;
-	uint32_t frame_bytes_max;
+	uint32_t frame_bytes_max, fragment_bytes_max;
 	int fd[NET_SOCKETS_MAX];	/* [0] sends all and receives unicast; [1] the group's */
 	size_t fd_count;
 	bool receiving, reporting;	/* in a callback of that kind: no re-entry */
 	bool refusals_waiting;		/* evidence_report() has something to report */
 	bool errors_waiting;		/* a call failed in a way that the error queue explains */
 	uint64_t group_plain_until_ns;
+	struct net_peer_counts group_counts;
+	uint64_t received_ns;		/* when the datagrams being handed out were read */
 	struct net_stats stats;
 	struct peers peers;
 	struct batch batch;
@@ -184,6 +205,8 @@ uint32_t address_hash(const struct net_address *address);
 void net_peers_init(struct peers *peers);
 uint16_t peers_find(const struct peers *peers, uint32_t node_id);
 uint16_t peers_find_address(const struct peers *peers, const struct net_address *address);
+bool peers_address(const struct peers *peers, uint32_t node_id, struct net_address *ret_address);
+size_t peers_ids(const struct peers *peers, uint32_t ret_ids[NET_PEERS_MAX]);
 int peers_set(struct peers *peers, const struct net_peer *peer);
 void peers_remove(struct peers *peers, uint32_t node_id);
 void peers_ignore(struct peers *peers, const uint32_t *node_ids, size_t count);
@@ -193,10 +216,14 @@ bool peers_ignores(const struct peers *peers, uint32_t node_id);
 int socket_open(struct net *net, const struct net_config *config, const struct net_address *local,
     bool shared, int *ret_fd);
 int socket_option(int fd, int level, int option, int value);
+int socket_dscp_set(int fd, int family, uint8_t dscp);
+/* For the packets that fd[0] sends from now on. */
+void socket_oversize_set(const struct net *net, enum oversize oversize);
 int socket_interface_find(const struct net_address *local, unsigned int *ret_index,
     unsigned int *ret_flags);
 
 /* batch.c */
+uint64_t net_clock_ns(void);
 void batch_init(struct batch *batch);
 void batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len);
 void batch_flush(struct net *net);
@@ -208,16 +235,21 @@ int seal_init(struct net *net, const struct net_config *config);
 /* The frame as it has to travel, and its length; good until the batch is flushed.  NULL: it cannot
  * be sent. */
 const uint8_t *seal_frame(struct net *net, const uint8_t *data, size_t *len);
-/* Opens a datagram in place, and hands it out if that succeeds. */
-void seal_take(struct net *net, uint8_t *data, size_t len, const struct net_address *source,
-    net_receive_fn receive, void *host);
+/* Opens a datagram in place.  Returns its frame and that one's length.  NULL: it has none, and
+ * `ret_bad` says whether that is an error. */
+const uint8_t *seal_open(struct net *net, uint8_t *data, size_t *len,
+    const struct net_address *source, bool *ret_bad);
 
 /* receive.c */
 int rx_init(struct rx *rx);
+/* Counts a datagram of the peer in that slot, or NET_SLOT_NONE, and hands out its frame. */
+void rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t len,
+    const struct net_address *source, net_receive_fn receive, void *host);
 size_t sockets_fds(const struct net *net, int fds[NET_FDS_MAX]);
 size_t sockets_receive(struct net *net, size_t budget, net_receive_fn receive, void *host);
 
 /* evidence.c */
-void evidence_read(struct net *net);
+/* Returns true if the kernel has refused a datagram of this socket as too large. */
+bool evidence_read(struct net *net);
 void evidence_report(struct net *net, net_refused_fn refused, void *host);
 #endif

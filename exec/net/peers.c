@@ -77,6 +77,28 @@ peers_find_address(const struct peers *peers, const struct net_address *address)
 	return NET_SLOT_NONE;
 }
 
+bool
+peers_address(const struct peers *peers, uint32_t node_id, struct net_address *ret_address)
+{
+	uint16_t slot = peers_find(peers, node_id);
+
+	if (slot == NET_SLOT_NONE || peers->slot[slot].peer.address.len == 0)
+		return false;
+	*ret_address = peers->slot[slot].peer.address;
+	return true;
+}
+
+size_t
+peers_ids(const struct peers *peers, uint32_t ret_ids[NET_PEERS_MAX])
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < NET_PEERS_MAX; i++)
+		if (peers->slot[i].used)
+			ret_ids[count++] = peers->slot[i].peer.node_id;
+	return count;
+}
+
 static uint16_t
 peers_find_free(const struct peers *peers)
 {
@@ -102,6 +124,7 @@ peers_set(struct peers *peers, const struct net_peer *peer)
 		.peer = *peer,
 		.used = true,
 		.ignored = peers_ignores(peers, peer->node_id),
+		.counts = slot->used ? slot->counts : (struct net_peer_counts) { 0 },
 	};
 	peers_rehash(peers);
 	cs_assert(peers_find(peers, peer->node_id) == at);

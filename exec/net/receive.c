@@ -62,15 +62,12 @@ rx_segment_bytes(struct msghdr *header)
 /* Is it for us?  Counts it if not, or if nobody knows where it is from. */
 static bool
 rx_wanted(struct net *net, const struct mmsghdr *message, const struct net_address *source,
-    size_t datagrams)
+    uint16_t slot, size_t datagrams)
 {
-	uint16_t slot;
-
 	if ((message->msg_hdr.msg_flags & MSG_TRUNC) != 0) {
 		net->stats.rx_truncated++;
 		return false;
 	}
-	slot = peers_find_address(&net->peers, source);
 	if (slot != NET_SLOT_NONE) {
 		if (net->peers.slot[slot].ignored)
 			net->stats.rx_ignored += datagrams;
@@ -85,6 +82,29 @@ rx_wanted(struct net *net, const struct mmsghdr *message, const struct net_addre
 	return true;
 }
 
+void
+rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t len,
+    const struct net_address *source, net_receive_fn receive, void *host)
+{
+	const uint8_t *frame = data;
+	size_t frame_len = len;
+	bool bad = false;
+
+	if (net->seal.crypto != NULL)
+		frame = seal_open(net, data, &frame_len, source, &bad);
+	if (slot != NET_SLOT_NONE) {
+		struct net_peer_counts *counts = &net->peers.slot[slot].counts;
+
+		counts->rx_packets++;
+		counts->rx_bytes += len;
+		counts->rx_errors += bad;
+		if (frame != NULL)
+			counts->heard_ns = net->received_ns;
+	}
+	if (frame != NULL)
+		receive(host, frame, frame_len, source);
+}
+
 /* Hand out what one message holds.  Returns the number of datagrams in it. */
 static size_t
 rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
@@ -93,12 +113,14 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	struct net_address *source = &net->rx.source[index];
 	uint8_t *data = net->rx.buffer + index * NET_RX_SLOT_BYTES;
 	size_t left = message->msg_len, segment = rx_segment_bytes(&message->msg_hdr), count;
+	uint16_t slot;
 
 	source->len = message->msg_hdr.msg_namelen;
+	slot = peers_find_address(&net->peers, source);
 	if (segment == 0 || segment > left)
 		segment = left;
 	count = left == 0 ? 1 : (left + segment - 1) / segment;
-	if (!rx_wanted(net, message, source, count))
+	if (!rx_wanted(net, message, source, slot, count))
 		return count;
 	net->stats.rx_datagrams += count;
 	net->stats.rx_bytes += left;
@@ -106,10 +128,7 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	for (size_t i = 0; i < count; i++) {
 		size_t len = left < segment ? left : segment;
 
-		if (net->seal.crypto != NULL)
-			seal_take(net, data, len, source, receive, host);
-		else
-			receive(host, data, len, source);
+		rx_hand_out(net, slot, data, len, source, receive, host);
 		data += len;
 		left -= len;
 	}
@@ -135,9 +154,10 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 			if (errno == EAGAIN || ++errors > NET_RX_ERRORS_MAX)
 				break;
 			/* A pending error, told instead of the data behind it. */
-			evidence_read(net);
+			(void) evidence_read(net);
 			continue;
 		}
+		net->received_ns = net_clock_ns();
 		for (size_t i = 0; i < (size_t) got; i++)
 			taken += rx_take(net, i, receive, host);
 		if ((size_t) got < wanted)

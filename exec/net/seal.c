@@ -54,36 +54,28 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 	return at;
 }
 
-size_t
-net_seal_words(struct net *net, const uint8_t *frame, size_t len, uint8_t *to)
+const uint8_t *
+seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address *source,
+    bool *ret_bad)
 {
-	if (net->seal.crypto != NULL)
-		return crypto_seal_words(net->seal.crypto, frame, len, to);
-	memcpy(to, frame, len);
-	return len;
-}
-
-uint64_t
-net_session(const struct net *net)
-{
-	return net->seal.crypto == NULL ? 0 : crypto_session_number(net->seal.crypto);
-}
-
-void
-seal_take(struct net *net, uint8_t *data, size_t len, const struct net_address *source,
-    net_receive_fn receive, void *host)
-{
+	const struct seal *seal = &net->seal;
 	struct crypto_opened opened;
-	enum crypto_verdict verdict = crypto_open(net->seal.crypto, data, len, &opened);
+	enum crypto_verdict verdict = crypto_open(seal->crypto, data, *len, &opened);
+	bool strange = verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
+	    || verdict == CRYPTO_OTHER_CIPHER;
 
-	if (opened.reply_len > 0)
+	if (opened.reply_len > 0) {
 		batch_send_now(net, source, opened.reply, opened.reply_len);
-	if (verdict == CRYPTO_OPENED) {
-		receive(host, opened.data, opened.len, source);
-		return;
+		if (seal->spread != NULL)
+			seal->spread(seal->spread_host, net, source, opened.reply,
+			    opened.reply_len);
 	}
+	*ret_bad = strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
+	*len = opened.len;
+	if (verdict == CRYPTO_OPENED)
+		return opened.data;
 	net->stats.rx_dropped[verdict]++;
-	if ((verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
-	    || verdict == CRYPTO_OTHER_CIPHER) && net->seal.strange != NULL)
-		net->seal.strange(net->seal.strange_host, verdict, source);
+	if (strange && seal->strange != NULL)
+		seal->strange(seal->strange_host, verdict, source);
+	return NULL;
 }

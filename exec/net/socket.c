@@ -45,6 +45,37 @@ socket_errors_on(int fd, int family)
 	return socket_option(fd, IPPROTO_IPV6, IPV6_RECVERR, 1);
 }
 
+int
+socket_dscp_set(int fd, int family, uint8_t dscp)
+{
+	if (family == AF_INET)
+		return socket_option(fd, IPPROTO_IP, IP_TOS, dscp << 2);
+	return socket_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
+}
+
+/* Where every datagram may go in fragments, the kernel need not refuse any first. */
+static void
+oversize_set(const struct net *net, int fd, enum oversize oversize)
+{
+	static const int v4[] = { [OVERSIZE_REFUSE] = IP_PMTUDISC_DO,
+	    [OVERSIZE_FRAGMENT] = IP_PMTUDISC_WANT, [OVERSIZE_SEND] = IP_PMTUDISC_PROBE };
+	static const int v6[] = { [OVERSIZE_REFUSE] = IPV6_PMTUDISC_DO,
+	    [OVERSIZE_FRAGMENT] = IPV6_PMTUDISC_WANT, [OVERSIZE_SEND] = IPV6_PMTUDISC_PROBE };
+
+	if (oversize == OVERSIZE_REFUSE && net->fragment_bytes_max >= net->frame_bytes_max)
+		oversize = OVERSIZE_FRAGMENT;
+	if (net->local.sa.any.sa_family == AF_INET)
+		(void) socket_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, v4[oversize]);
+	else
+		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, v6[oversize]);
+}
+
+void
+socket_oversize_set(const struct net *net, enum oversize oversize)
+{
+	oversize_set(net, net->fd[0], oversize);
+}
+
 /* Turns on segmentation and receive offload if the kernel has them.  Without them the network is
  * only slower. */
 static void
@@ -74,8 +105,11 @@ socket_open(struct net *net, const struct net_config *config, const struct net_a
 	if (shared && (r = socket_option(fd, SOL_SOCKET, SO_REUSEADDR, 1)) < 0)
 		goto fail;
 	r = socket_errors_on(fd, family);
+	if (r == 0)
+		r = socket_dscp_set(fd, family, config->dscp);
 	if (r < 0)
 		goto fail;
+	oversize_set(net, fd, OVERSIZE_REFUSE);
 	net->stats.rcvbuf_bytes = buffer_set(fd, SO_RCVBUFFORCE, SO_RCVBUF, config->rcvbuf_bytes);
 	net->stats.sndbuf_bytes = buffer_set(fd, SO_SNDBUFFORCE, SO_SNDBUF, config->sndbuf_bytes);
 	socket_offload(net, config, fd);

@@ -147,15 +147,18 @@ udp_open(struct net *net, const struct net_config *config)
 static bool
 group_wanted(const struct net *net, const uint32_t *node_ids, size_t count)
 {
-	uint16_t slot;
-
 	if (net->peers.ignored_count > 0)
 		return false;
-	if (count != 1)
+	if (count != 1 && !net->batch.each)
 		return true;
 	/* The only way to reach a node whose address has not been learned. */
-	slot = peers_find(&net->peers, node_ids[0]);
-	return slot != NET_SLOT_NONE && net->peers.slot[slot].peer.address.len == 0;
+	for (size_t i = 0; i < count; i++) {
+		uint16_t slot = peers_find(&net->peers, node_ids[i]);
+
+		if (slot != NET_SLOT_NONE && net->peers.slot[slot].peer.address.len == 0)
+			return true;
+	}
+	return false;
 }
 
 static void

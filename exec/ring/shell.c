@@ -12,7 +12,6 @@
 
 #include "exec/base/assert.h"
 #include "exec/services/engines.h"
-#include "exec/lastword/last_words.h"
 #include "exec/os/memory.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
@@ -25,18 +24,21 @@
 #define ARM_SLACK_NS		UINT64_C(8000000)
 #define EMPTY_TURNS_MAX		4u
 #define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
+#define BUSY_NS			UINT64_C(50000000)	/* of a link, after it brought data */
 
 static void
 on_refused(void *argument, uint32_t node_id)
 {
-	struct shell *shell = argument;
+	const struct shell_socket *socket = argument;
+	struct shell *shell = socket->shell;
 
 	if (shell_now_ns() < shell->moving_until_ns)
 		return;
 	/* The core accepts no input while its outputs are being carried out, so keep it for
 	 * later. */
 	if (shell->refused_count < SHELL_REFUSED_MAX)
-		shell->refused[shell->refused_count++] = node_id;
+		shell->refused[shell->refused_count++] = (struct shell_refusal) { node_id,
+		    socket->link };
 }
 
 static void
@@ -45,32 +47,24 @@ flush(struct shell *shell)
 	if (!shell->send_pending)
 		return;
 	shell->send_pending = false;
-	net_flush(shell->net, on_refused, shell);
+	links_flush(shell->links, on_refused, shell->socket_of);
 }
 
-/* Prepare the frame that another process sends to the members when this daemon dies. */
 static void
-words_leave(struct shell *shell)
+frame_send(struct shell *shell, const struct totem_output *output)
 {
-	uint8_t frame[TOTEM_LAST_WORDS_BYTES], sealed[TOTEM_LAST_WORDS_BYTES + NET_SEAL_BYTES];
-	struct net_address to[NET_PEERS_MAX];
-	const struct totem_member *members;
-	size_t len, count = 0, member_count;
+	const struct links_frame frame = {
+		.data = output->data, .len = output->len,
+		.to = output->to, .to_count = output->to_count,
+		.links = output->links, .routes = output->routes,
+		.control = output->urgent || output->tests_size, .as_data = output->as_data,
+		.again = output->again, .tests_size = output->tests_size,
+	};
 
-	if (shell->config.words == NULL || shell->words_silent)
-		return;
-	len = totem_last_words(shell->totem, frame);
-	members = totem_members(shell->totem, &member_count);
-	for (size_t i = 0; i < member_count && count < NET_PEERS_MAX; i++)
-		if (!net_ignores(shell->net, members[i].node_id))
-			count += net_peer_address(shell->net, members[i].node_id, &to[count]);
-	if (len > 0)
-		len = net_seal_words(shell->net, frame, len, sealed);
-	cs_assert(len <= LAST_WORDS_BYTES_MAX);
-	last_words_leave(shell->config.words, sealed, len, &shell->config.net.local, to,
-	    len > 0 ? count : 0);
-	shell->words_session = net_session(shell->net);
-	shell->words_old = false;
+	links_send(shell->links, &frame);
+	shell->send_pending = true;
+	if (output->urgent && !links_are_mapped(shell->links))
+		flush(shell);
 }
 
 static void
@@ -104,22 +98,12 @@ carry_out(struct shell *shell, const struct totem_output *output)
 		flush(shell);
 	switch (output->kind) {
 	case TOTEM_SEND:
-		if (output->as_data)
-			net_send_as_data(shell->net, output->to, output->to_count, output->data,
-			    output->len);
-		else if (output->again)
-			net_send_again(shell->net, output->to, output->to_count, output->data,
-			    output->len);
-		else
-			net_send(shell->net, output->to, output->to_count, output->data,
-			    output->len);
-		shell->send_pending = true;
-		if (output->urgent && !net_is_mapped(shell->net))
-			flush(shell);
+		frame_send(shell, output);
 		break;
 	case TOTEM_SEND_SOURCE:
 		if (shell->source != NULL)
-			net_reply(shell->net, shell->source, output->data, output->len);
+			net_reply(links_net(shell->links, shell->source_link), shell->source,
+			    output->data, output->len);
 		break;
 	case TOTEM_RESERVE:
 		state_reserve(shell->config.state, output->ring_seq);
@@ -132,7 +116,7 @@ carry_out(struct shell *shell, const struct totem_output *output)
 		shell_record_configuration(&output->config);
 		if (output->config.kind == TOTEM_REGULAR) {
 			latency_ring_changed(&shell->tally.latency);
-			words_leave(shell);
+			shell_words_leave(shell);
 		}
 		shell_lists_configuration(shell, &output->config);
 		told = shell_log_configuration(shell, &output->config);
@@ -144,7 +128,8 @@ carry_out(struct shell *shell, const struct totem_output *output)
 	case TOTEM_NOTICE:
 		if (output->notice == TOTEM_NOTICE_PAUSED)
 			paused(shell, output->value);
-		shell_log_notice(shell, output);
+		if (!shell_paths_notice(shell, output))
+			shell_log_notice(shell, output);
 		break;
 	}
 }
@@ -153,6 +138,7 @@ void
 shell_drain(struct shell *shell)
 {
 	struct totem_output output;
+	struct shell_refusal refusal;
 
 	cs_assert(!shell->draining);
 	shell->draining = true;
@@ -162,8 +148,8 @@ shell_drain(struct shell *shell)
 		flush(shell);
 		if (shell->refused_count == 0)
 			break;
-		totem_refused(shell->totem, shell_now_ns(), shell->refused[--shell->refused_count],
-		    0);
+		refusal = shell->refused[--shell->refused_count];
+		totem_refused(shell->totem, shell_now_ns(), refusal.node_id, refusal.link);
 	}
 	shell_record_flush(&shell->tally);
 	shell->draining = false;
@@ -179,6 +165,8 @@ arm(struct shell *shell)
 
 	if (shell->engines != NULL && engines_deadline(shell->engines) < deadline_ns)
 		deadline_ns = engines_deadline(shell->engines);
+	if (shell->links_due_ns < deadline_ns)
+		deadline_ns = shell->links_due_ns;
 	if (deadline_ns >= shell->armed_ns && deadline_ns - shell->armed_ns < ARM_SLACK_NS)
 		return;
 	shell->armed_ns = deadline_ns;
@@ -188,6 +176,14 @@ arm(struct shell *shell)
 	if (deadline_ns == 0)
 		when.it_value.tv_nsec = 1;
 	(void) timerfd_settime(shell->timer_fd, TFD_TIMER_ABSTIME, &when, NULL);
+}
+
+void
+shell_links_soon(struct shell *shell)
+{
+	shell->links_due_ns = 0;
+	if (!shell->draining)
+		arm(shell);
 }
 
 /* Do everything that is due now. */
@@ -213,12 +209,15 @@ run(struct shell *shell)
 	}
 	end_ns = shell_now_ns();
 	token_watch_look(&shell->watch, end_ns);
-	if (shell->words_old || shell->words_session != net_session(shell->net))
-		words_leave(shell);
+	if (end_ns >= shell->links_due_ns) {
+		shell_links_apply(shell);
+		shell_drain(shell);
+	}
+	if (shell->words_old || (shell->crypto != NULL
+	    && shell->words_session != crypto_session_number(shell->crypto)))
+		shell_words_leave(shell);
 	if (shell->sweeps)
 		shell_nodes_sweep(shell);
-	if (shell->moves)
-		shell_move(shell);
 	/* Heartbeats wake the daemon more often than this. */
 	if (end_ns >= shell->look_ns) {
 		shell->look_ns = end_ns + SHELL_LOOK_NS;
@@ -230,33 +229,26 @@ run(struct shell *shell)
 	arm(shell);
 }
 
-/* With multicast, the addresses of peers are learned.  With unicast, only the address of a node
- * whose name does not resolve to a usable one, for example because of a wrong line in
- * /etc/hosts. */
-static void
-address_learn(struct shell *shell, uint32_t sender, const struct net_address *source)
-{
-	struct net_peer peer = { sender, *source };
-	struct net_address known;
-
-	if (shell->config.net.kind == NET_UDP || !net_peer_address(shell->net, sender, &known))
-		(void) shell_peer_set(shell, &peer);
-}
-
 static void
 on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_address *source)
 {
-	struct shell *shell = argument;
+	const struct shell_socket *socket = argument;
+	struct shell *shell = socket->shell;
+	struct net_address known;
 	uint32_t sender = 0;
 	enum totem_drop drop;
 
 	shell->source = source;
+	shell->source_link = socket->link;
 	drop = totem_datagram(shell->totem, shell_now_ns(), data, len, &sender);
-	if (drop == TOTEM_ACCEPTED && sender != 0)
-		address_learn(shell, sender, source);
+	if (drop == TOTEM_ACCEPTED && sender != 0
+	    && !(links_peer_address_on(shell->links, socket->link, sender, &known)
+	    && net_address_equal(&known, source)))
+		shell_nodes_learn(shell, sender);
 	shell_drain(shell);
 	shell_log_heard(shell, drop);
-	shell_lists_look(shell, drop, sender);
+	if (drop == TOTEM_DROP_UNKNOWN_NODE)
+		shell_lists_unlisted(shell, sender);
 	shell->source = NULL;
 }
 
@@ -278,31 +270,53 @@ stream_pause(struct shell *shell)
 /* Must the network be asked again before the daemon sleeps?  While clients stream, the next frames
  * come soon anyway, so the first turns without frames do not ask for an event. */
 static bool
-must_look_again(struct shell *shell, size_t got, bool last)
+must_look_again(struct shell *shell, struct net *net, size_t got, bool last)
 {
 	if (last)
 		return false;
 	if (got > 0) {
 		shell->empty_turns = 0;
-		return got >= RECEIVE_BUDGET || net_is_mapped(shell->net);
+		return got >= RECEIVE_BUDGET || net_is_mapped(net);
 	}
 	if (shell->streams && ++shell->empty_turns < EMPTY_TURNS_MAX)
 		return false;
-	return net_rest(shell->net);
+	return net_rest(net);
 }
 
-static int32_t
-on_readable(int32_t fd, int32_t revents, void *argument)
+/* Reads these links, and the others that have brought data lately.  Data may wait there while the
+ * token is here already, and totem would ask for it again. */
+static size_t
+links_receive(struct shell *shell, uint8_t ready)
 {
-	struct shell *shell = argument;
+	const struct totem_stats *stats = totem_stats(shell->totem);
+	unsigned int left = ready | shell->busy_links;
+	size_t got = 0;
 
-	(void) revents;
+	for (uint32_t link = 0; left != 0; link++, left >>= 1) {
+		struct shell_socket *socket = &shell->socket[link];
+		struct net *net = (left & 1) != 0 ? links_net(shell->links, link) : NULL;
+		uint64_t before = stats->data_rx;
+
+		if (net != NULL)
+			got += net_receive(net, RECEIVE_BUDGET, on_datagram, on_refused, socket);
+		if (stats->data_rx != before) {
+			socket->busy_until_ns = shell->tally.now_ns + BUSY_NS;
+			shell->busy_links |= (uint8_t) (1u << link);
+		} else if (shell->tally.now_ns >= socket->busy_until_ns) {
+			shell->busy_links &= (uint8_t) ~(1u << link);
+		}
+	}
+	return got;
+}
+
+/* `net` is one of the links that are `ready`. */
+static void
+turn(struct shell *shell, struct net *net, uint8_t ready)
+{
 	shell->wakes++;
-	net_ready(shell->net, fd);
 	stream_pause(shell);
 	for (int i = 0; i < RECEIVE_ROUNDS_MAX; i++) {
-		size_t got = net_receive(shell->net, RECEIVE_BUDGET, on_datagram, on_refused,
-		    shell);
+		size_t got = links_receive(shell, ready);
 
 		shell_drain(shell);
 		if (shell->engines != NULL)
@@ -310,27 +324,45 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 		shell_drain(shell);
 		totem_settle(shell->totem, shell_now_ns());
 		shell_drain(shell);
-		if (!must_look_again(shell, got, i + 1 == RECEIVE_ROUNDS_MAX))
+		if (net == NULL || !must_look_again(shell, net, got, i + 1 == RECEIVE_ROUNDS_MAX))
 			break;
 	}
 	shell->received_ns = shell_now_ns();
 	run(shell);
+}
+
+static int32_t
+on_readable(int32_t fd, int32_t revents, void *argument)
+{
+	const struct shell_socket *socket = argument;
+	struct net *net = links_net(socket->shell->links, socket->link);
+
+	(void) revents;
+	net_ready(net, fd);
+	turn(socket->shell, net, (uint8_t) (1u << socket->link));
 	return 0;
 }
 
 void
 shell_turn_alone(struct shell *shell, int wait_ms)
 {
-	int fds[NET_FDS_MAX];
-	struct pollfd look[NET_FDS_MAX];
-	size_t count = net_fds(shell->net, fds);
+	struct pollfd look[NET_LINKS_MAX * NET_FDS_MAX];
+	struct net *lowest = NULL;
+	size_t count = 0;
 
-	for (size_t i = 0; i < count; i++)
-		look[i] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		struct net *net = links_net(shell->links, link);
+		int fds[NET_FDS_MAX];
+		size_t fd_count = net == NULL ? 0 : net_fds(net, fds);
+
+		lowest = lowest != NULL ? lowest : net;
+		for (size_t i = 0; i < fd_count; i++) {
+			look[count++] = (struct pollfd) { .fd = fds[i], .events = POLLIN };
+			net_ready(net, fds[i]);
+		}
+	}
 	(void) poll(look, count, wait_ms);
-	for (size_t i = 0; i < count; i++)
-		net_ready(shell->net, fds[i]);
-	(void) on_readable(fds[0], POLLIN, shell);
+	turn(shell, lowest, UINT8_MAX);
 }
 
 static int32_t
@@ -386,16 +418,16 @@ poll_add(struct shell *shell, int fd, qb_loop_poll_dispatch_fn dispatch)
 }
 
 int
-shell_poll(struct shell *shell, int fd)
+shell_poll(struct shell_socket *socket, int fd)
 {
-	return poll_add(shell, fd, on_readable);
+	return qb_loop_poll_add(socket->shell->config.loop, QB_LOOP_HIGH, fd, POLLIN, socket,
+	    on_readable);
 }
 
 static int
 descriptors_add(struct shell *shell)
 {
-	int fds[NET_FDS_MAX], r;
-	size_t count = net_fds(shell->net, fds);
+	int r;
 
 	shell->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
 	if (shell->timer_fd < 0)
@@ -403,8 +435,6 @@ descriptors_add(struct shell *shell)
 	r = poll_add(shell, shell->timer_fd, on_timer);
 	if (r == 0)
 		r = poll_add(shell, state_fd(shell->config.state), on_state);
-	for (size_t i = 0; r == 0 && i < count; i++)
-		r = shell_poll(shell, fds[i]);
 	return r;
 }
 
@@ -417,24 +447,24 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	if (shell == NULL)
 		return -ENOMEM;
 	shell->config = *config;
-	shell_lists_init(shell, &config->totem);
+	shell->crypto = shell_net_config(shell)->crypto;
 	shell->timer_fd = -1;
 	shell->armed_ns = UINT64_MAX;
-	shell->config.net.strange = shell_sealing_strange;
-	shell->config.net.strange_host = shell;
-	shell->config.net.notice = shell_port_notice;
-	shell->config.net.notice_host = shell;
 	shell->config.totem.trace = shell_record_trace;
 	shell->config.totem.trace_host = &shell->tally;
-	r = net_new(&shell->config.net, &shell->net);
+	r = links_new(&shell->links);
+	if (r == 0)
+		r = shell_nodes_set(shell, config->nodes, config->node_count);
+	if (r == 0)
+		r = shell_links_open(shell);
 	if (r == 0)
 		r = totem_new(&shell->config.totem, &shell->totem);
 	shell->watch = (struct token_watch) { .totem = shell->totem,
 	    .late_ns = config->token_late_ns };
 	if (r == 0)
 		r = descriptors_add(shell);
-	/* Both functions have copied the caller's lists, which end with this call. */
-	shell->config.net.peers = NULL;
+	/* The caller's lists, which end with this call, have been copied. */
+	shell->config.nodes = NULL;
 	shell->config.totem.peers = NULL;
 	if (r < 0) {
 		(void) shell_free(shell);
@@ -447,25 +477,19 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 struct shell *
 shell_free(struct shell *shell)
 {
-	int fds[NET_FDS_MAX];
-	size_t count;
-
 	if (shell == NULL)
 		return NULL;
 	if (shell->alone_timer != 0)
 		(void) qb_loop_timer_del(shell->config.loop, shell->alone_timer);
 	if (shell->storage_timer != 0)
 		(void) qb_loop_timer_del(shell->config.loop, shell->storage_timer);
-	count = shell->net == NULL ? 0 : net_fds(shell->net, fds);
-	for (size_t i = 0; i < count; i++)
-		(void) qb_loop_poll_del(shell->config.loop, fds[i]);
 	if (shell->timer_fd >= 0) {
 		(void) qb_loop_poll_del(shell->config.loop, shell->timer_fd);
 		(void) qb_loop_poll_del(shell->config.loop, state_fd(shell->config.state));
 		(void) close(shell->timer_fd);
 	}
 	shell->totem = totem_free(shell->totem);
-	shell->net = net_free(shell->net);
+	shell_links_close(shell);
 	free(shell);
 	return NULL;
 }
@@ -485,7 +509,7 @@ alone_look(void *argument)
 
 	shell->alone_timer = 0;
 	(void) totem_members(shell->totem, &count);
-	if (count <= 1 && net_stats(shell->net)->rx_group == 0)
+	if (count <= 1 && links_stats(shell->links)->rx_group == 0)
 		shell->config.log(shell->config.host, "TOTEM", LOG_NOTICE, "No other node has been "
 		    "heard by multicast since the start. If other nodes run, the network does not "
 		    "forward multicast (IGMP snooping without a querier, a firewall, another "
@@ -496,7 +520,7 @@ void
 shell_start(struct shell *shell)
 {
 	shell->look_ns = shell_now_ns() + SHELL_LOOK_NS;
-	if (shell->config.net.kind == NET_UDP)
+	if (shell_net_config(shell)->kind == NET_UDP)
 		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, ALONE_LOOK_NS, shell,
 		    alone_look, &shell->alone_timer);
 	totem_start(shell->totem, shell_now_ns());
@@ -507,12 +531,6 @@ struct totem *
 shell_totem(struct shell *shell)
 {
 	return shell->totem;
-}
-
-struct net *
-shell_net(struct shell *shell)
-{
-	return shell->net;
 }
 
 void

@@ -11,7 +11,7 @@
 #include <stdint.h>
 #include <qb/qbloop.h>
 
-#include "exec/net/net.h"
+#include "exec/net/links.h"
 #include "exec/os/clock.h"
 #include "exec/totem/totem.h"
 
@@ -23,10 +23,28 @@ struct token_watch;
 struct shell;
 struct state;
 
+struct shell_link {
+	/* local.len 0: the link is not open.  Its peers are not used.  The shell sets the callbacks
+	 * and, without `verbs`, the sizes. */
+	struct net_config net;
+	uint32_t mtu;		/* the largest IP packet that may be sent */
+	uint8_t priority;
+};
+
+/* Another node of the node list. */
+struct shell_node {
+	uint32_t node_id;
+	uint8_t links;		/* bit N: the list has an address or a name for it on link N */
+	struct net_address address[NET_LINKS_MAX];	/* len 0: none, or not resolved yet */
+};
+
 struct shell_config {
 	qb_loop_t *loop;
-	struct totem_config totem;	/* complete; its peers are copied */
-	struct net_config net;		/* peers whose address is known; copied */
+	struct totem_config totem;	/* complete but for `links`; its peers are copied */
+	struct shell_link link[NET_LINKS_MAX];
+	enum totem_link_mode link_mode;
+	const struct shell_node *nodes;	/* those of totem.peers; copied */
+	size_t node_count;
 	struct state *state;		/* stores ring numbers; belongs to the caller */
 	struct last_words *words;	/* or NULL; belongs to the caller */
 	uint64_t late_warning_ns;	/* log a pause of this process that is longer than this */
@@ -38,7 +56,8 @@ struct shell_config {
 	void *host;
 };
 
-/* 0 or -errno (those of net_new(): -EADDRNOTAVAIL, -EADDRINUSE, …).  Does not start the ring. */
+/* Returns 0 if any link opens; the others are tried again.  Otherwise -errno of the lowest link
+ * (those of net_new(): -EADDRNOTAVAIL, -EADDRINUSE, …).  Does not start the ring. */
 int shell_new(const struct shell_config *config, struct shell **ret_shell);
 /* Set the engines, which get messages and configurations.  To be called before shell_start(). */
 void shell_engines_set(struct shell *shell, struct engines *engines);
@@ -57,7 +76,7 @@ struct shell *shell_free(struct shell *shell);
 void shell_timing_change(struct shell *shell, const struct totem_timing *timing,
     unsigned int token_warning_percent);
 struct totem *shell_totem(struct shell *shell);
-struct net *shell_net(struct shell *shell);
+struct links *shell_links(struct shell *shell);
 struct latency *shell_latency(struct shell *shell);
 const struct token_watch *shell_tokens(const struct shell *shell);
 /* A client's message was given to the core.  The core's outputs are carried out in shell_turned(),
@@ -66,12 +85,20 @@ void shell_wake(struct shell *shell);
 void shell_turned(struct shell *shell);
 /* Log all counters. */
 void shell_dump(struct shell *shell);
-/* The node list changes to these nodes, without this one.  Nodes whose address is not known yet
- * have len 0.  May be called while a message is being delivered.  0 or -errno. */
+/* The node list changes to these nodes, without this one.  A node keeps its old address on a link
+ * while its name there is not resolved.  May be called while a message is being delivered.  0 or
+ * -errno. */
 int shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
-    const struct net_peer *peers, size_t count);
-/* This node gets this address soon.  If that fails, the log says why.  False: it has it already. */
-bool shell_address_change(struct shell *shell, const struct net_address *local);
-/* A peer's name was resolved, or its address changed. */
-int shell_peer_set(struct shell *shell, const struct net_peer *peer);
+    const struct shell_node *nodes, size_t count);
+/* A peer's name on this link was resolved, or its address changed.  The link need not be open.  0,
+ * -ENOSPC, or -EAFNOSUPPORT: it is not of the family that shell_link_set() last gave the link. */
+int shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer);
+
+/* These three take effect at the end of the turn, or in a turn of their own, so they may be called
+ * while a message is being delivered.  A link opens, gets another address or other settings, or
+ * closes, and the log says so.  A link that cannot be bound is logged and tried again each
+ * second. */
+void shell_link_set(struct shell *shell, uint32_t link, const struct shell_link *wanted);
+void shell_link_mode_set(struct shell *shell, enum totem_link_mode mode);
+void shell_link_mtu_set(struct shell *shell, uint32_t link, uint32_t mtu);
 #endif

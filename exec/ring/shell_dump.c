@@ -56,7 +56,7 @@ dump_ring(struct shell *shell)
 static void
 dump_net(struct shell *shell)
 {
-	const struct net_stats *s = net_stats(shell->net);
+	const struct net_stats *s = links_stats(shell->links);
 
 	say(shell, "NET", "datagrams sent %" PRIu64 " in %" PRIu64 " calls, received %" PRIu64
 	    " in %" PRIu64 " calls; GSO %s, GRO %s", s->tx_datagrams, s->tx_calls,
@@ -65,7 +65,7 @@ dump_net(struct shell *shell)
 	    ", from unknown addresses %" PRIu64 ", port-closed reports %" PRIu64
 	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors,
 	    s->rx_unknown_source, s->refused, s->rcvbuf_bytes);
-	if (shell->config.net.crypto != NULL)
+	if (shell->crypto != NULL)
 		say(shell, "NET", "not opened: in clear %" PRIu64 ", other key %" PRIu64
 		    ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %" PRIu64
 		    ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
@@ -74,13 +74,29 @@ dump_net(struct shell *shell)
 		    s->rx_dropped[CRYPTO_UNPROVEN]);
 }
 
+static void
+dump_links(struct shell *shell)
+{
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const struct net *net = links_net(shell->links, link);
+		const struct net_stats *s = net == NULL ? NULL : net_stats(net);
+		char address[INET6_ADDRSTRLEN];
+
+		if (s != NULL)
+			say(shell, "NET", "link %" PRIu32 " at %s: sent %" PRIu64 ", received %"
+			    PRIu64 ", not sent %" PRIu64, link,
+			    net_address_text(net_local(net), address, sizeof address),
+			    s->tx_datagrams, s->rx_datagrams, s->tx_dropped + s->tx_errors);
+	}
+}
+
 /* System calls, which are the largest cost of a daemon.  The main loop does not count how often it
  * waits, so each call of a handler counts as one.  At full load the sum differs from the kernel's
  * count by less than a tenth. */
 static void
 dump_calls(struct shell *shell)
 {
-	const struct net_stats *net = net_stats(shell->net);
+	const struct net_stats *net = links_stats(shell->links);
 	uint64_t clients = 0, wakes = 0, network = net->tx_calls + net->rx_calls;
 
 	if (shell->engines != NULL)
@@ -96,6 +112,7 @@ shell_dump(struct shell *shell)
 {
 	dump_ring(shell);
 	dump_net(shell);
+	dump_links(shell);
 	dump_calls(shell);
 	if (shell->engines != NULL)
 		engines_dump(shell->engines);

@@ -7,7 +7,7 @@
 #include "exec/ring/shell.h"
 #include "exec/stats/token_watch.h"
 
-#define SHELL_REFUSED_MAX	16u
+#define SHELL_REFUSED_MAX	64u
 #define SHELL_STRANGERS_MAX	16u
 #define SHELL_STRANGER_COUNT	5u	/* frames after which a source is believed */
 #define SHELL_UNLISTED_MAX	16u
@@ -50,6 +50,8 @@ struct shell_sealing {
 /* A node of the node list. */
 struct shell_listed {
 	uint32_t node_id;
+	uint8_t links;		/* as in struct shell_node */
+	uint8_t links_said;	/* the log says that it sends on these other links */
 	bool member;		/* of the last ring */
 	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
 };
@@ -64,11 +66,29 @@ struct shell_tally {
 	uint32_t from, to;		/* frames */
 };
 
+/* The sockets of one link. */
+struct shell_socket {
+	struct shell *shell;
+	uint32_t link;
+	bool changed;		/* shell_link_set() was called for it */
+	int error;		/* of the last try to open or change it */
+	uint64_t busy_until_ns;	/* data came over it a moment ago */
+};
+
+struct shell_refusal {
+	uint32_t node_id, link;
+};
+
 struct shell {
 	struct shell_config config;
 	struct shell_tally tally;
 	struct totem *totem;
-	struct net *net;
+	struct links *links;
+	struct shell_socket socket[NET_LINKS_MAX];
+	void *socket_of[NET_LINKS_MAX];	/* pointers to them, for links_flush() */
+	uint8_t busy_links;		/* those whose busy_until_ns may not have passed */
+	uint64_t links_due_ns;		/* of shell_links_apply(); UINT64_MAX: never */
+	bool fixed_size;		/* the transport is iba */
 	struct engines *engines;
 	struct token_watch watch;
 	int timer_fd;
@@ -79,9 +99,10 @@ struct shell {
 	unsigned int empty_turns;	/* in which nothing was received */
 	uint64_t received_ns;		/* when datagrams were last received */
 	bool draining, input_waits, send_pending;
-	uint32_t refused[SHELL_REFUSED_MAX];	/* peers with a closed port, for totem_refused() */
+	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* closed ports, for totem_refused() */
 	size_t refused_count;
 	const struct net_address *source;	/* of the datagram being handled */
+	uint32_t source_link;
 	/* For the log: */
 	struct totem_member previous[TOTEM_NODES_MAX];	/* of the last regular configuration */
 	size_t previous_count;
@@ -94,12 +115,11 @@ struct shell {
 	size_t stranger_next;		/* the place for the next one */
 	bool stranger_seen;		/* the datagram being handled named another version */
 	struct shell_sealing sealing[SHELL_SEALING_MAX];
+	struct crypto *crypto;		/* of all links; NULL: frames go in clear */
 	uint64_t words_session;		/* that seals the last words */
 	bool words_silent;		/* this node has left the ring in order */
 	bool words_old;			/* the address of a node may have changed since then */
 	bool sweeps;		/* net has addresses of nodes that were removed */
-	bool moves;		/* this node gets the address `next_local` */
-	struct net_address next_local;
 	uint64_t moving_until_ns;	/* a member moves, so its port may be closed for a moment */
 	struct shell_unlisted unlisted[SHELL_UNLISTED_MAX];
 	struct shell_listed listed[TOTEM_NODES_MAX];	/* without this node */
@@ -109,13 +129,24 @@ struct shell {
 	uint32_t look_count;
 	uint64_t outside_ns;		/* last line of say_outside(); 0: none yet */
 	uint64_t unlisted_ns;		/* last line about an unlisted source; 0: none yet */
-	uint64_t unknown_sources;	/* rx_unknown_source of net at the last datagram */
 	uint64_t storage_wanted;	/* the ring number that is being stored */
 	int storage_error;
 };
 
-/* shell.c: called when a descriptor of the network is readable. */
-int shell_poll(struct shell *shell, int fd);
+/* The lowest link that has an address.  All links have its transport and its key. */
+static inline const struct net_config *
+shell_net_config(const struct shell *shell)
+{
+	for (size_t i = 0; i < NET_LINKS_MAX; i++)
+		if (shell->config.link[i].net.local.len != 0)
+			return &shell->config.link[i].net;
+	return &shell->config.link[0].net;
+}
+
+/* shell.c: lets the main loop watch a descriptor of that link. */
+int shell_poll(struct shell_socket *socket, int fd);
+/* Has shell_links_apply() called at the end of this turn, or in one that begins at once. */
+void shell_links_soon(struct shell *shell);
 /* Carries out all outputs of the core. */
 void shell_drain(struct shell *shell);
 /* A turn without the main loop, which waits so long for a datagram. */
@@ -152,18 +183,34 @@ void shell_sealing_strange(void *shell, enum crypto_verdict why, const struct ne
 /* shell_nodes.c */
 /* Forgets the addresses of nodes that were removed. */
 void shell_nodes_sweep(struct shell *shell);
-/* shell_address.c: this node moves to `next_local`. */
-void shell_move(struct shell *shell);
+/* Takes the addresses of these nodes, and their list.  0 or -errno. */
+int shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t count);
+/* A valid frame of `sender` came from shell->source, which is not its known address. */
+void shell_nodes_learn(struct shell *shell, uint32_t sender);
+/* shell_links.c.  0 if a link has opened, or -errno. */
+int shell_links_open(struct shell *shell);
+void shell_links_apply(struct shell *shell);
+void shell_links_close(struct shell *shell);
+/* shell_paths.c: logs a notice about a path.  False: it is another notice. */
+bool shell_paths_notice(struct shell *shell, const struct totem_output *output);
+/* shell_leave.c: prepares the frame that another process sends when this daemon dies. */
+void shell_words_leave(struct shell *shell);
 /* shell_lists.c: copies the node list. */
-void shell_lists_init(struct shell *shell, const struct totem_config *config);
+void shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t count);
+/* NULL: the node is not in the list. */
+struct shell_listed *shell_lists_find(struct shell *shell, uint32_t node_id);
 void shell_lists_configuration(struct shell *shell, const struct totem_configuration *config);
 /* This process did not run for a while, so nothing is known about that time.  Start counting
  * again. */
 void shell_lists_paused(struct shell *shell);
 /* To be called each SHELL_LOOK_NS: check which listed nodes are heard and which are members. */
 void shell_lists_turn(struct shell *shell);
-/* The datagram from shell->source was handled; `sender` as totem_datagram() gave it, or 0. */
-void shell_lists_look(struct shell *shell, enum totem_drop drop, uint32_t sender);
+/* The datagram from shell->source was of a node that totem does not know. */
+void shell_lists_unlisted(struct shell *shell, uint32_t sender);
+/* A node sends from shell->source, but the list has it at this address on that link. */
+void shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *listed);
+/* A node sends from shell->source, but the list has no address for it on that link. */
+void shell_lists_other_link(struct shell *shell, struct shell_listed *sender);
 
 /* shell_storage.c: a ring number is being stored; tell the core of those that are. */
 void shell_storage_wait(struct shell *shell, uint64_t ring_seq);

@@ -1,14 +1,59 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The last milliseconds of a node in its ring.
+ * The last milliseconds of a node in its ring, and its last words.
  */
+#include <string.h>
+
+#include "exec/base/assert.h"
 #include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/ring/shell_internal.h"
 
 #define FAREWELL_NS	UINT64_C(10000000)	/* for the last messages of engines */
 #define LINGER_NS	UINT64_C(50000000)	/* for leases that are given back */
+
+static void
+receivers_fill(const struct shell *shell, const struct net *net, struct last_words_link *link)
+{
+	size_t count;
+	const struct totem_member *members = totem_members(shell->totem, &count);
+
+	link->from = *net_local(net);
+	for (size_t i = 0; i < count && link->to_count < NET_PEERS_MAX; i++)
+		if (!net_ignores(net, members[i].node_id))
+			link->to_count += net_peer_address(net, members[i].node_id,
+			    &link->to[link->to_count]);
+}
+
+void
+shell_words_leave(struct shell *shell)
+{
+	uint8_t frame[TOTEM_LAST_WORDS_BYTES], sealed[TOTEM_LAST_WORDS_BYTES + NET_SEAL_BYTES];
+	struct last_words_message *message;
+	size_t len;
+
+	if (shell->config.words == NULL || shell->words_silent)
+		return;
+	len = totem_last_words(shell->totem, frame);
+	if (len > 0 && shell->crypto != NULL)
+		len = crypto_seal_words(shell->crypto, frame, len, sealed);
+	cs_assert(len <= LAST_WORDS_BYTES_MAX);
+	message = last_words_draft(shell->config.words);
+	memcpy(message->frame, shell->crypto != NULL ? sealed : frame, len);
+	message->len = len;
+	for (uint32_t i = 0; len > 0 && i < NET_LINKS_MAX; i++) {
+		const struct net *net = links_net(shell->links, i);
+
+		message->dscp[i] = shell->config.link[i].net.dscp;
+		if (net != NULL)
+			receivers_fill(shell, net, &message->link[i]);
+	}
+	last_words_leave(shell->config.words);
+	if (shell->crypto != NULL)
+		shell->words_session = crypto_session_number(shell->crypto);
+	shell->words_old = false;
+}
 
 /* Let the engines send their last messages, and wait until these were delivered here, because then
  * all members get them. */

@@ -4,6 +4,7 @@
  * Node lists that differ between nodes.  Nodes that do not list each other stay apart, and no error
  * occurs.  So the daemon logs a line when
  *  - a node of this cluster sends frames and is not in the node list, or has another address there;
+ *  - a node of the list sends on a link on which the list has no address for it;
  *  - a node of the list is heard for long but is not in a ring with this node;
  *  - no node of the list is heard.
  */
@@ -13,20 +14,44 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
 #define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
 #define ANY_PAUSE_NS	(UINT64_C(1) * 1000000000)	/* for all, as sources can be forged */
 #define OUTSIDE_PAUSE_NS (UINT64_C(300) * 1000000000)	/* between two lines of say_outside() */
 #define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / 1000000000))
-#define LINE_BYTES	1024u
-#define NODES_BYTES	512u
+#define LINE_BYTES	1536u
+#define NODES_BYTES	1024u
+#define NODE_BYTES_MAX	(sizeof ", 4294967295" + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
 
-void
-shell_lists_init(struct shell *shell, const struct totem_config *config)
+struct shell_listed *
+shell_lists_find(struct shell *shell, uint32_t node_id)
 {
-	for (size_t i = 0; i < config->peer_count && i < TOTEM_NODES_MAX; i++)
-		shell->listed[shell->listed_count++].node_id = config->peers[i];
+	for (size_t i = 0; i < shell->listed_count; i++)
+		if (shell->listed[i].node_id == node_id)
+			return &shell->listed[i];
+	return NULL;
+}
+
+/* What is known of the nodes that stay in the list is kept. */
+void
+shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t count)
+{
+	struct shell_listed next[TOTEM_NODES_MAX] = { { 0 } };
+
+	cs_assert(count <= TOTEM_NODES_MAX);
+	for (size_t i = 0; i < count; i++) {
+		const struct shell_listed *old = shell_lists_find(shell, nodes[i].node_id);
+
+		if (old != NULL)
+			next[i] = *old;
+		next[i].node_id = nodes[i].node_id;
+		next[i].links = nodes[i].links;
+		next[i].links_said &= (uint8_t) ~nodes[i].links;
+	}
+	memcpy(shell->listed, next, sizeof next);
+	shell->listed_count = count;
 }
 
 /* May a line about shell->source be logged now?  The table keeps the sources of the latest
@@ -63,14 +88,14 @@ listed_at(const struct shell *shell, const struct net_address *source)
 	struct net_address address;
 
 	for (size_t i = 0; i < shell->listed_count; i++)
-		if (net_peer_address(shell->net, shell->listed[i].node_id, &address)
-		    && net_address_equal(&address, source))
+		if (links_peer_address_on(shell->links, shell->source_link,
+		    shell->listed[i].node_id, &address) && net_address_equal(&address, source))
 			return shell->listed[i].node_id;
 	return 0;
 }
 
-static void
-say_unlisted(struct shell *shell, uint32_t sender)
+void
+shell_lists_unlisted(struct shell *shell, uint32_t sender)
 {
 	char address[INET6_ADDRSTRLEN], there[64] = "", text[LINE_BYTES];
 	uint32_t other;
@@ -89,8 +114,8 @@ say_unlisted(struct shell *shell, uint32_t sender)
 	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
 }
 
-static void
-say_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *listed)
+void
+shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *listed)
 {
 	char address[INET6_ADDRSTRLEN], ours[INET6_ADDRSTRLEN], text[LINE_BYTES];
 
@@ -98,33 +123,30 @@ say_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *li
 		return;
 	(void) snprintf(text, sizeof text, "Node %" PRIu32 " sends from %s port %u, but the node "
 	    "list has it at %s port %u, where this node sends to. If it cannot be reached there, "
-	    "it stays outside: compare nodelist in corosync.conf on both nodes, correct it, and "
-	    "run 'corosync-cfgtool -R' where it was wrong.", sender,
+	    "link %" PRIu32 " to it does not work: compare nodelist in corosync.conf on both "
+	    "nodes, correct it, and run 'corosync-cfgtool -R' where it was wrong.", sender,
 	    net_address_text(shell->source, address, sizeof address),
 	    (unsigned int) ntohs(shell->source->sa.v4.sin_port),
 	    net_address_text(listed, ours, sizeof ours),
-	    (unsigned int) ntohs(listed->sa.v4.sin_port));
+	    (unsigned int) ntohs(listed->sa.v4.sin_port), shell->source_link);
 	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
 }
 
-/* This runs for each datagram, so it begins with a cheap check: exec/net counts datagrams from
- * unknown sources. */
 void
-shell_lists_look(struct shell *shell, enum totem_drop drop, uint32_t sender)
+shell_lists_other_link(struct shell *shell, struct shell_listed *sender)
 {
-	uint64_t unknown = net_stats(shell->net)->rx_unknown_source;
-	struct net_address listed;
+	const uint32_t link = shell->source_link;
+	char address[INET6_ADDRSTRLEN], text[LINE_BYTES];
 
-	if (drop == TOTEM_DROP_UNKNOWN_NODE) {
-		say_unlisted(shell, sender);
-	} else if (unknown != shell->unknown_sources) {
-		shell->unknown_sources = unknown;
-		if (drop == TOTEM_ACCEPTED && sender != 0 && shell->config.net.kind == NET_UDPU
-		    && shell_now_ns() >= shell->moving_until_ns
-		    && net_peer_address(shell->net, sender, &listed)
-		    && !net_address_equal(&listed, shell->source))
-			say_elsewhere(shell, sender, &listed);
-	}
+	if ((sender->links_said >> link & 1) != 0)
+		return;
+	sender->links_said |= (uint8_t) (1u << link);
+	(void) snprintf(text, sizeof text, "Node %" PRIu32 " sends on link %" PRIu32 " from %s, "
+	    "but this node's list has no ring%" PRIu32 "_addr for it. The list must be the same on "
+	    "all nodes: compare nodelist in corosync.conf on both, correct it, and run "
+	    "'corosync-cfgtool -R' where it was wrong.", sender->node_id, link,
+	    net_address_text(shell->source, address, sizeof address), link);
+	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
 }
 
 /* --- looks at the node list --- */
@@ -165,25 +187,27 @@ shell_lists_paused(struct shell *shell)
 		shell->listed[i].outside_count = 0;
 }
 
-/* Append a node and the address to which this node sends, such as " 3 at 192.0.2.3". */
+/* Append a node and the addresses to which this node sends, such as " 3 at 192.0.2.3". */
 static void
 node_add(const struct shell *shell, char nodes[NODES_BYTES], uint32_t node_id)
 {
 	char text[INET6_ADDRSTRLEN];
 	struct net_address address;
-	size_t len = strlen(nodes);
+	size_t len = strlen(nodes), count = 0;
 
-	if (NODES_BYTES - len < sizeof ", 4294967295 at  and others" + INET6_ADDRSTRLEN) {
+	if (NODES_BYTES - len < NODE_BYTES_MAX + sizeof " and others") {
 		if (nodes[len - 1] != 's')
 			(void) snprintf(nodes + len, NODES_BYTES - len, " and others");
 		return;
 	}
 	len += (size_t) snprintf(nodes + len, NODES_BYTES - len, "%s %" PRIu32, len > 0 ? "," : "",
 	    node_id);
-	if (net_peer_address(shell->net, node_id, &address) && address.len > 0)
-		(void) snprintf(nodes + len, NODES_BYTES - len, " at %s",
-		    net_address_text(&address, text, sizeof text));
-	else
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
+		if (links_peer_address_on(shell->links, link, node_id, &address))
+			len += (size_t) snprintf(nodes + len, NODES_BYTES - len, " %s %s",
+			    count++ == 0 ? "at" : "and",
+			    net_address_text(&address, text, sizeof text));
+	if (count == 0)
 		(void) snprintf(nodes + len, NODES_BYTES - len, " without an address yet");
 }
 
@@ -239,6 +263,6 @@ shell_lists_turn(struct shell *shell)
 		say_outside(shell);
 	}
 	if (shell->look_count == SHELL_LOOKS && shell->listed_count > 0 && !shell->listed_heard
-	    && shell->config.net.kind == NET_UDPU)
+	    && shell_net_config(shell)->kind == NET_UDPU)
 		say_unheard(shell);
 }

@@ -338,15 +338,15 @@ say_pause(struct shell *shell, uint64_t late_ns)
 	say(shell, LOG_NOTICE, &line);
 }
 
-/* The address that this node has for `node_id`.  False: there is none, or the datagram came from
- * it. */
+/* The address that this node has for `node_id` on the link of the datagram.  False: there is none,
+ * or the datagram came from it. */
 static bool
 known_address(const struct shell *shell, uint32_t node_id, char text[INET6_ADDRSTRLEN])
 {
-	struct net_address address = shell->config.net.local;
+	struct net_address address = shell->config.link[shell->source_link].net.local;
 
 	if (node_id != shell->config.totem.node_id
-	    && (shell->net == NULL || !net_peer_address(shell->net, node_id, &address)))
+	    && !links_peer_address_on(shell->links, shell->source_link, node_id, &address))
 		return false;
 	if (address.len == 0
 	    || (shell->source != NULL && net_address_equal(&address, shell->source)))
@@ -361,8 +361,8 @@ came_from(const struct shell *shell, uint32_t node_id)
 {
 	struct net_address address;
 
-	return shell->net != NULL && shell->source != NULL
-	    && net_peer_address(shell->net, node_id, &address)
+	return shell->source != NULL
+	    && links_peer_address_on(shell->links, shell->source_link, node_id, &address)
 	    && net_address_equal(&address, shell->source);
 }
 
@@ -443,7 +443,7 @@ static void
 lost_add(struct line *line, const struct shell *shell, const char *path)
 {
 	add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
-	if (shell->config.net.kind == NET_UDP && !shell->config.net.broadcast)
+	if (shell_net_config(shell)->kind == NET_UDP && !shell_net_config(shell)->broadcast)
 		add(line, " Or does a switch not forward multicast there? Switches with IGMP"
 		    " snooping need a querier. With transport: udpu no multicast is needed.");
 }
@@ -537,6 +537,11 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_PACE:
 		slow_text(output, line);
 		break;
+	case TOTEM_NOTICE_PATH_DOWN:	/* shell_paths.c logs these five */
+	case TOTEM_NOTICE_PATH_UP:
+	case TOTEM_NOTICE_PATH_LOSSY:
+	case TOTEM_NOTICE_PATH_SOUND:
+	case TOTEM_NOTICE_PATH_MTU:
 	case TOTEM_NOTICE_PAUSED:
 	case TOTEM_NOTICE_UNLISTED:
 	case TOTEM_NOTICE_COUNT:

@@ -4,21 +4,11 @@
  * The node list of the ring and of the network changes while the daemon runs.
  */
 #include <errno.h>
-#include <string.h>
 
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
 #define MOVE_NS		UINT64_C(1000000000)	/* by then a member listens at its new address */
-
-static bool
-is_listed(const struct shell *shell, uint32_t node_id)
-{
-	for (size_t i = 0; i < shell->listed_count; i++)
-		if (shell->listed[i].node_id == node_id)
-			return true;
-	return false;
-}
 
 /* A removed node keeps its address as long as it is a member, because the token goes through it.
  * Learned addresses are kept as long as totem knows the node. */
@@ -26,79 +16,112 @@ void
 shell_nodes_sweep(struct shell *shell)
 {
 	uint32_t ids[NET_PEERS_MAX];
-	size_t count = net_peer_ids(shell->net, ids);
+	size_t count = links_peer_ids(shell->links, ids);
 
 	shell->sweeps = false;
 	for (size_t i = 0; i < count; i++) {
-		if (is_listed(shell, ids[i]))
-			continue;
 		if (!totem_knows(shell->totem, ids[i]))
-			net_peer_remove(shell->net, ids[i]);
-		else if (!shell->config.totem.learn_peers)
+			links_peer_remove(shell->links, ids[i]);
+		else if (!shell->config.totem.learn_peers
+		    && shell_lists_find(shell, ids[i]) == NULL)
 			shell->sweeps = true;
 	}
 }
 
-int
-shell_peer_set(struct shell *shell, const struct net_peer *peer)
+static int
+peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer)
 {
-	int r = net_peer_set(shell->net, peer);
+	int r = links_peer_set(shell->links, link, peer);
 
+	shell->words_old = true;
 	if (r != -ENOSPC)
 		return r;
 	shell_nodes_sweep(shell);
-	return net_peer_set(shell->net, peer);
+	return links_peer_set(shell->links, link, peer);
 }
 
-/* What is known of the nodes that stay in the list is kept. */
-static void
-listed_change(struct shell *shell, const struct net_peer *peers, size_t count)
+int
+shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer)
 {
-	struct shell_listed next[TOTEM_NODES_MAX] = { { 0 } };
+	const struct net_address *local = &shell->config.link[link].net.local;
 
-	for (size_t i = 0; i < count; i++) {
-		next[i].node_id = peers[i].node_id;
-		for (size_t k = 0; k < shell->listed_count; k++)
-			if (shell->listed[k].node_id == peers[i].node_id)
-				next[i] = shell->listed[k];
-	}
-	memcpy(shell->listed, next, sizeof next);
-	shell->listed_count = count;
+	if (local->len != 0 && peer->address.len != 0 && peer->address.len != local->len)
+		return -EAFNOSUPPORT;
+	return peer_set(shell, link, peer);
 }
 
-/* The member begins to listen there when the same message reaches it.  Until then the kernel may
- * report that its port is closed. */
-static int
-peer_change(struct shell *shell, const struct net_peer *peer)
+/* With multicast, the addresses of peers are learned.  With unicast they are learned only where the
+ * list has none, or has a name that does not resolve to a usable one, for example because of a
+ * wrong line in /etc/hosts. */
+void
+shell_nodes_learn(struct shell *shell, uint32_t sender)
 {
+	const uint32_t link = shell->source_link;
+	const struct net_peer peer = { sender, *shell->source };
+	struct shell_listed *listed = shell_lists_find(shell, sender);
+	bool unicast = shell_net_config(shell)->kind == NET_UDPU;
+	bool settled = shell_now_ns() >= shell->moving_until_ns;
 	struct net_address known;
 
-	if (net_peer_address(shell->net, peer->node_id, &known)
-	    && !net_address_equal(&known, &peer->address))
+	if (unicast && listed != NULL && (listed->links >> link & 1) == 0) {
+		if (!settled)
+			return;
+		shell_lists_other_link(shell, listed);
+	} else if (unicast && links_peer_address_on(shell->links, link, sender, &known)
+	    && known.len == peer.address.len) {
+		if (settled)
+			shell_lists_elsewhere(shell, sender, &known);
+		return;
+	}
+	(void) shell_peer_set(shell, link, &peer);
+}
+
+/* The member changes its link when the same message reaches it.  Until then the kernel may report
+ * that its new port is closed, and it still sends from the old address. */
+static int
+address_change(struct shell *shell, const struct shell_node *node, uint32_t link)
+{
+	const struct net_peer peer = { node->node_id, node->address[link] };
+	const struct shell_listed *listed = shell_lists_find(shell, node->node_id);
+	bool removed = listed != NULL && ((listed->links & ~node->links) >> link & 1) != 0;
+	struct net_address known;
+
+	if (peer.address.len == 0 && !removed)
+		return 0;
+	if (links_peer_address_on(shell->links, link, node->node_id, &known)) {
+		if (net_address_equal(&known, &peer.address))
+			return 0;
 		shell->moving_until_ns = shell_now_ns() + MOVE_NS;
-	return shell_peer_set(shell, peer);
+	}
+	return peer_set(shell, link, &peer);
+}
+
+int
+shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t count)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < count; i++)
+		for (uint32_t link = 0; r == 0 && link < NET_LINKS_MAX; link++)
+			r = address_change(shell, &nodes[i], link);
+	shell_lists_set(shell, nodes, count);
+	return r;
 }
 
 int
 shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
-    const struct net_peer *peers, size_t count)
+    const struct shell_node *nodes, size_t count)
 {
 	uint32_t ids[TOTEM_NODES_MAX];
 	int r;
 
 	cs_assert(count < TOTEM_NODES_MAX);
 	for (size_t i = 0; i < count; i++)
-		ids[i] = peers[i].node_id;
+		ids[i] = nodes[i].node_id;
 	r = totem_reconfigure(shell->totem, shell_now_ns(), timing, ids, count);
 	if (r < 0)
 		return r;
-	listed_change(shell, peers, count);
-	for (size_t i = 0; i < count; i++) {
-		r = peers[i].address.len == 0 ? 0 : peer_change(shell, &peers[i]);
-		if (r < 0)
-			return r;
-	}
+	r = shell_nodes_set(shell, nodes, count);
 	shell->sweeps = true;
-	shell->words_old = true;
-	return 0;
+	return r;
 }

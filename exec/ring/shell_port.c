@@ -14,7 +14,7 @@
 static void
 port_opened(const struct shell *shell, const char *name, uint32_t frame_bytes_max)
 {
-	uint32_t wanted = shell->config.net.frame_bytes_max;
+	uint32_t wanted = shell_net_config(shell)->frame_bytes_max;
 	char text[384];
 
 	(void) snprintf(text, sizeof text, "The InfiniBand port is open: %s. It takes frames of up "

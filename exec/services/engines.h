@@ -14,7 +14,7 @@
 
 #include <corosync/engine/engine.h>
 
-#include "exec/net/net.h"
+#include "exec/net/links.h"
 #include "exec/totem/totem.h"
 
 struct config;
@@ -27,7 +27,7 @@ struct engines_config {
 	const struct config *config;	/* stays valid; names, backlog */
 	/* Both are NULL while the daemon does not know its address. */
 	struct totem *totem;
-	struct net *net;
+	struct links *links;
 	struct latency *latency;	/* of messages that are sent; NULL: not measured */
 	const struct token_watch *tokens;	/* NULL: not measured */
 	/* Stays the caller's, who frees it after the engines.  Its keys say who may connect. */

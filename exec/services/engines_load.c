@@ -395,7 +395,7 @@ sources_of(const struct engines *set)
 	const struct engines_config *config = &set->config;
 
 	return (struct stats_sources) { .config = config->config, .store = config->store,
-	    .totem = config->totem, .net = config->net, .local = &config->local,
+	    .totem = config->totem, .links = config->links, .local = &config->local,
 	    .latency = config->latency, .tokens = config->tokens, .node = engines_node_info,
 	    .server = server_at, .host = set };
 }

@@ -84,8 +84,8 @@ link_fill(const struct engines *set, struct cs_node_info *info)
 	struct net_address address = set->config.local;
 
 	info->member = is_member(set, info->node_id);
-	info->ignored = net_ignores(set->config.net, info->node_id);
-	if (info->local || net_peer_address(set->config.net, info->node_id, &address)) {
+	info->ignored = links_ignores(set->config.links, info->node_id);
+	if (info->local || links_peer_address(set->config.links, info->node_id, &address)) {
 		(void) net_address_text(&address, info->address, sizeof info->address);
 		info->port = port_of(&address);
 	}
@@ -156,7 +156,7 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 		if (node_at(set, k, &known) < 0)
 			return -EINVAL;
 	}
-	net_ignore(set->config.net, node_ids, count);
+	links_ignore(set->config.links, node_ids, count);
 	if (count == 0)
 		engines_log(set, "NET", LOG_NOTICE, "all nodes are heard again");
 	for (size_t i = 0; i < count; i++)

@@ -40,7 +40,7 @@ stats_of_net(const struct stats *stats)
 {
 	static const struct net_stats none;
 
-	return stats->from.totem == NULL ? &none : net_stats(stats->from.net);
+	return stats->from.totem == NULL ? &none : links_stats(stats->from.links);
 }
 
 static uint64_t
@@ -175,7 +175,7 @@ overflow_count(const void *of, size_t at)
 	const struct stats *stats = of;
 
 	(void) at;
-	return stats->from.totem == NULL ? 0 : net_overflows(stats->from.net);
+	return stats->from.totem == NULL ? 0 : links_overflows(stats->from.links);
 }
 
 static uint64_t

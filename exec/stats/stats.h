@@ -19,7 +19,7 @@
 
 #include <corosync/engine/engine.h>
 
-#include "exec/net/net.h"
+#include "exec/net/links.h"
 #include "exec/totem/totem.h"
 
 struct ipc_conn;
@@ -31,7 +31,7 @@ struct stats_sources {
 	const struct config *config;
 	struct kv *store;
 	struct totem *totem;	/* NULL, like `net`, while the daemon waits for its address */
-	struct net *net;
+	struct links *links;
 	const struct net_address *local;
 	const struct latency *latency;	/* NULL: not measured */
 	const struct token_watch *tokens;	/* NULL: not measured */

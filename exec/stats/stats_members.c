@@ -52,7 +52,7 @@ ip_text(const struct stats *stats, uint32_t node_id, char *text, size_t size)
 	char ip[INET6_ADDRSTRLEN];
 
 	if (node_id != (uint32_t) stats->from.config->node_id
-	    && !net_peer_address(stats->from.net, node_id, &address))
+	    && !links_peer_address(stats->from.links, node_id, &address))
 		(void) snprintf(text, size, "r(0) ip() ");
 	else
 		(void) snprintf(text, size, "r(0) ip(%s) ",

@@ -53,42 +53,42 @@ node_unasked(void)
 }
 
 bool
-net_ignores(const struct net *net, uint32_t node_id)
+links_ignores(const struct links *links, uint32_t node_id)
 {
-	(void) net;
+	(void) links;
 	(void) node_id;
 	node_unasked();
 }
 
 void
-net_ignore(struct net *net, const uint32_t *node_ids, size_t count)
+links_ignore(struct links *links, const uint32_t *node_ids, size_t count)
 {
-	(void) net;
+	(void) links;
 	(void) node_ids;
 	(void) count;
 	node_unasked();
 }
 
 bool
-net_peer_address(const struct net *net, uint32_t node_id, struct net_address *ret_address)
+links_peer_address(const struct links *links, uint32_t node_id, struct net_address *ret_address)
 {
-	(void) net;
+	(void) links;
 	(void) node_id;
 	(void) ret_address;
 	return false;
 }
 
 const struct net_stats *
-net_stats(const struct net *net)
+links_stats(struct links *links)
 {
-	(void) net;
+	(void) links;
 	node_unasked();
 }
 
 uint64_t
-net_overflows(const struct net *net)
+links_overflows(const struct links *links)
 {
-	(void) net;
+	(void) links;
 	node_unasked();
 }
 

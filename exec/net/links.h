@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The links of this node.  Each open link is a struct net with its own sockets, address family and
+ * batch.  The caller chooses the links of each frame.  A set of links is a mask, in which bit N
+ * stands for link N.  The addresses of the peers are kept here, also while a link is not open.
+ *
+ * L1  A link costs nothing while no frame is sent or received on it.
+ * L2  Of several links, a flush waits only for the best one that carries the data.  The others drop
+ *     what their sockets do not take.  A link for which a flush has waited in vain is not waited
+ *     for again until it gets more data.
+ * L3  The handshake of the encryption is answered over all links, because each direction may work
+ *     on another one.
+ */
+#ifndef NET_LINKS_H
+#define NET_LINKS_H
+#include "exec/net/net.h"
+
+#define NET_LINKS_MAX	8u
+
+struct links;
+
+struct links_frame {
+	const uint8_t *data;	/* lent until links_flush() */
+	size_t len;
+	const uint32_t *to;	/* as for net_send() */
+	size_t to_count;
+	uint8_t links;		/* it goes over each of these that is open */
+	const uint8_t *routes;	/* NULL, or the links for each of `to` */
+	bool control;		/* it is no data */
+	bool as_data, again, tests_size;	/* see net_send_as_data() and those after it */
+};
+
+/* No link is open yet.  0 or -ENOMEM. */
+int links_new(struct links **ret_links);
+/* Accepts NULL; returns NULL. */
+struct links *links_free(struct links *links);
+
+/* Opens a link, or changes it to this configuration, whose peers are not used.  Without a local
+ * address it closes the link.  The link's descriptors may be replaced.  Not to be called while
+ * datagrams are received.  Returns 0 or an error of net_new(); the link is then closed, or still
+ * has its old address. */
+int links_set(struct links *links, uint32_t link, const struct net_config *config);
+/* The best link has the highest priority, and among equals the lowest number. */
+void links_priority_set(struct links *links, uint32_t link, uint8_t priority);
+/* NULL: the link is not open.  The pointer is good until the main loop continues. */
+struct net *links_net(const struct links *links, uint32_t link);
+
+void links_send(struct links *links, const struct links_frame *frame);
+/* Gives the kernel what links_send() has collected.  `refused` gets hosts[link]. */
+void links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_LINKS_MAX]);
+/* Whether net_is_mapped() holds for a link. */
+bool links_are_mapped(const struct links *links);
+
+/* Sets a peer's address on one link; len 0: it has none.  An address of another family than the
+ * link's is kept for the time when the link has that family.  0 or -ENOSPC. */
+int links_peer_set(struct links *links, uint32_t link, const struct net_peer *peer);
+void links_peer_remove(struct links *links, uint32_t node_id);
+/* Returns their number. */
+size_t links_peer_ids(const struct links *links, uint32_t ret_ids[NET_PEERS_MAX]);
+/* Its address on this link, which need not be open. */
+bool links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id,
+    struct net_address *ret_address);
+/* Its address on the lowest link that has one. */
+bool links_peer_address(const struct links *links, uint32_t node_id,
+    struct net_address *ret_address);
+
+/* As net_ignore(), on all links, also those that open later. */
+void links_ignore(struct links *links, const uint32_t *node_ids, size_t count);
+bool links_ignores(const struct links *links, uint32_t node_id);
+
+/* The sums over all links, including closed ones; good until the next call.  `tx_errors_row` is the
+ * least of the open links.  Buffer sizes and offloads are those of the lowest open link. */
+const struct net_stats *links_stats(struct links *links);
+uint64_t links_overflows(const struct links *links);
+#endif

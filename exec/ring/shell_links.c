@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Links open, get another address and close while the daemon runs.  A change is often asked for
+ * while a datagram of that link is being handled, so it is made at the end of the turn.  Frames to
+ * an old address are lost, and are repeated to the new one.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "exec/base/assert.h"
+#include "exec/ring/shell_internal.h"
+
+#define HEADERS_IPV4_BYTES	28u	/* IP and UDP */
+#define HEADERS_IPV6_BYTES	48u
+#define RETRY_NS		UINT64_C(1000000000)
+
+_Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
+
+static struct totem_links
+links_describe(const struct shell *shell)
+{
+	struct totem_links links = { .mode = shell->config.link_mode,
+	    .multicast = shell_net_config(shell)->kind == NET_UDP,
+	    .fixed_size = shell->fixed_size };
+
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
+		const struct shell_link *link = &shell->config.link[i];
+		const struct net *net = links_net(shell->links, i);
+
+		if (net == NULL)
+			continue;
+		links.link[i] = (struct totem_link) {
+			.mtu = link->mtu != 0 ? link->mtu : TOTEM_MTU_USUAL,
+			.overhead = (net_local(net)->sa.any.sa_family == AF_INET
+			    ? HEADERS_IPV4_BYTES : HEADERS_IPV6_BYTES)
+			    + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0),
+			.priority = link->priority,
+		};
+	}
+	return links;
+}
+
+/* Adds what only the shell knows.  Every link must take the largest frame of the ring. */
+static struct net_config
+config_complete(struct shell *shell, uint32_t link)
+{
+	struct net_config config = shell->config.link[link].net;
+	uint32_t seal_bytes = config.crypto != NULL ? NET_SEAL_BYTES : 0;
+
+	config.strange = shell_sealing_strange;
+	config.notice = shell_port_notice;
+	config.strange_host = config.notice_host = shell;
+	if (config.verbs == NULL)
+		config.frame_bytes_max = shell->config.totem.frame_bytes_max + seal_bytes;
+	config.fragment_bytes_max = shell->fixed_size ? config.frame_bytes_max
+	    : TOTEM_FRAME_BYTES_MIN + seal_bytes;
+	return config;
+}
+
+static void
+link_unpoll(struct shell *shell, uint32_t link)
+{
+	const struct net *net = links_net(shell->links, link);
+	int fds[NET_FDS_MAX];
+	size_t count = net == NULL ? 0 : net_fds(net, fds);
+
+	for (size_t i = 0; i < count; i++)
+		(void) qb_loop_poll_del(shell->config.loop, fds[i]);
+}
+
+static int
+link_poll(struct shell *shell, uint32_t link)
+{
+	const struct net *net = links_net(shell->links, link);
+	int fds[NET_FDS_MAX], r = 0;
+	size_t count = net == NULL ? 0 : net_fds(net, fds);
+
+	for (size_t i = 0; r == 0 && i < count; i++)
+		r = shell_poll(&shell->socket[link], fds[i]);
+	return r;
+}
+
+/* Makes the link what the configuration says.  0 or -errno. */
+static int
+link_apply(struct shell *shell, uint32_t link)
+{
+	static const struct net_config closed;
+	const struct net_config config = config_complete(shell, link);
+	int r, polled;
+
+	link_unpoll(shell, link);
+	links_priority_set(shell->links, link, shell->config.link[link].priority);
+	r = links_set(shell->links, link, &config);
+	polled = link_poll(shell, link);
+	if (polled == 0)
+		return r;
+	link_unpoll(shell, link);
+	(void) links_set(shell->links, link, &closed);
+	return polled;
+}
+
+static struct net_address
+local_of(const struct shell *shell, uint32_t link)
+{
+	const struct net *net = links_net(shell->links, link);
+
+	return net != NULL ? *net_local(net) : (struct net_address) { .len = 0 };
+}
+
+/* `before` is the address that the link had.  An error that repeats is logged once. */
+static void
+link_say(struct shell *shell, uint32_t link, const struct net_address *before, int error)
+{
+	const struct net_address now = local_of(shell, link);
+	const struct net_address *wanted = &shell->config.link[link].net.local;
+	char address[INET6_ADDRSTRLEN], text[256] = "";
+	unsigned int port = ntohs(wanted->sa.v4.sin_port);
+
+	(void) net_address_text(wanted, address, sizeof address);
+	if (error < 0 && error != shell->socket[link].error)
+		(void) snprintf(text, sizeof text, "Link %" PRIu32 " cannot use the address %s, "
+		    "port %u: %s. This node keeps trying.", link, address, port, strerror(-error));
+	else if (error == 0 && before->len == 0 && now.len != 0)
+		(void) snprintf(text, sizeof text, "Link %" PRIu32 " is open at %s, port %u.", link,
+		    address, port);
+	else if (error == 0 && before->len != 0 && now.len == 0)
+		(void) snprintf(text, sizeof text, "Link %" PRIu32 " is closed.", link);
+	else if (error == 0 && now.len != 0 && !net_address_equal(before, &now))
+		(void) snprintf(text, sizeof text, "This node has the address %s now. It is that "
+		    "of link %" PRIu32 ".", address, link);
+	shell->socket[link].error = error;
+	if (text[0] != '\0')
+		shell->config.log(shell->config.host, "TOTEM", error < 0 ? LOG_ERR : LOG_NOTICE,
+		    text);
+}
+
+void
+shell_links_apply(struct shell *shell)
+{
+	struct totem_links links;
+
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
+		struct shell_socket *socket = &shell->socket[i];
+		const struct net_address before = local_of(shell, i);
+
+		if (!socket->changed && socket->error == 0)
+			continue;
+		socket->changed = false;
+		link_say(shell, i, &before, link_apply(shell, i));
+	}
+	shell->links_due_ns = UINT64_MAX;
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
+		if (shell->socket[i].error < 0)
+			shell->links_due_ns = shell_now_ns() + RETRY_NS;
+	shell->words_old = true;
+	links = links_describe(shell);
+	totem_links_set(shell->totem, shell_now_ns(), &links);
+}
+
+int
+shell_links_open(struct shell *shell)
+{
+	bool open = false;
+	int error = 0;
+
+	shell->fixed_size = shell_net_config(shell)->verbs != NULL;
+	shell->links_due_ns = UINT64_MAX;
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
+		int r;
+
+		shell->socket[i] = (struct shell_socket) { .shell = shell, .link = i };
+		shell->socket_of[i] = &shell->socket[i];
+		r = link_apply(shell, i);
+		open |= links_net(shell->links, i) != NULL;
+		if (r == 0)
+			continue;
+		/* The first turn tries again, and logs the error. */
+		shell->socket[i].changed = true;
+		shell->links_due_ns = 0;
+		error = error != 0 ? error : r;
+	}
+	shell->config.totem.links = links_describe(shell);
+	return open ? 0 : error != 0 ? error : -EADDRNOTAVAIL;
+}
+
+void
+shell_links_close(struct shell *shell)
+{
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
+		link_unpoll(shell, i);
+	shell->links = links_free(shell->links);
+}
+
+void
+shell_link_set(struct shell *shell, uint32_t link, const struct shell_link *wanted)
+{
+	cs_assert(link < NET_LINKS_MAX);
+	shell->config.link[link] = *wanted;
+	shell->socket[link].changed = true;
+	shell_links_soon(shell);
+}
+
+void
+shell_link_mode_set(struct shell *shell, enum totem_link_mode mode)
+{
+	shell->config.link_mode = mode;
+	shell_links_soon(shell);
+}
+
+void
+shell_link_mtu_set(struct shell *shell, uint32_t link, uint32_t mtu)
+{
+	cs_assert(link < NET_LINKS_MAX);
+	shell->config.link[link].mtu = mtu;
+	shell_links_soon(shell);
+}
+
+struct links *
+shell_links(struct shell *shell)
+{
+	return shell->links;
+}
