@@ -283,6 +283,8 @@ engines_configuration(struct engines *set, const struct totem_configuration *con
 		set->transitional_config.members = set->transitional;
 	}
 	convert(config, CS_CONFIG_REGULAR, set->regular, &set->regular_config);
+	engines_departures(set, config);
+	stats_departures(set->stats, config);
 	stats_members(set->stats, &set->regular_config);
 	tell(set, &set->regular_config);
 	sync_regular(&set->sync, &config->ring, config->members, config->member_count);

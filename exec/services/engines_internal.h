@@ -43,6 +43,11 @@ struct cs_host {			/* one engine's view of the daemon */
 	unsigned int denied_count;	/* not said since */
 };
 
+struct engines_departure {
+	uint32_t node_id;
+	uint64_t at_ns;
+};
+
 struct engines {
 	struct engines_config config;
 	struct cs_host *host[SYNC_ENGINES_MAX];	/* ascending service ids */
@@ -60,6 +65,7 @@ struct engines {
 	unsigned int trim_looks;	/* until engines_trim_due() is true; 0: it is not */
 	struct cs_member transitional[TOTEM_NODES_MAX], regular[TOTEM_NODES_MAX];
 	struct cs_configuration transitional_config, regular_config;
+	struct engines_departure departure[TOTEM_NODES_MAX];	/* the last one of each node */
 	struct cs_quorum quorum;	/* as the last quorum_set() said */
 	struct cs_quorum quorum_unsure;	/* the same without quorum */
 	bool quorum_ended;		/* during this synchronisation; engines must be told */
@@ -105,7 +111,12 @@ extern const struct cs_host_ops host_ops;
 uint32_t host_node_id(const struct cs_host *host);
 int host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info);
 int host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count);
-int engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_info);
+int host_node_link(const struct cs_host *host, size_t index, uint32_t link,
+    struct cs_link_info *ret_info, size_t size);
+int engines_node_at(const void *engines, size_t index, uint32_t *ret_node_id);
+struct cs_link_info engines_link_info(const void *engines, uint32_t node_id, uint32_t link);
+/* Notes when the nodes left that a regular configuration lacks. */
+void engines_departures(struct engines *set, const struct totem_configuration *config);
 
 /* host_clients.c: the IPC server of an engine; 0 or -errno. */
 int host_serve(struct cs_host *host);

@@ -395,9 +395,9 @@ sources_of(const struct engines *set)
 	const struct engines_config *config = &set->config;
 
 	return (struct stats_sources) { .config = config->config, .store = config->store,
-	    .totem = config->totem, .links = config->links, .local = &config->local,
-	    .latency = config->latency, .tokens = config->tokens, .node = engines_node_info,
-	    .server = server_at, .host = set };
+	    .totem = config->totem, .links = config->links,
+	    .latency = config->latency, .tokens = config->tokens, .node = engines_node_at,
+	    .link = engines_link_info, .server = server_at, .host = set };
 }
 
 int

@@ -227,4 +227,5 @@ const struct cs_host_ops host_ops = {
 	.promised_ns = host_promised_ns,
 	.has_ended = host_has_ended,
 	.peer_is_done = host_peer_is_done,
+	.node_link = host_node_link,
 };

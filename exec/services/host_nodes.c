@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What an engine may ask about the nodes.
+ * What an engine may ask about the nodes and the links to them.
  */
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <syslog.h>
 
 #include "exec/address/resolve.h"
 #include "exec/config/config.h"
 #include "exec/os/clock.h"
 #include "exec/services/engines_internal.h"
+
+#define HEARD_NS	UINT64_C(3000000000)
+
+_Static_assert(CS_ENGINE_LINKS_MAX == TOTEM_LINKS_MAX, "engines see all links");
 
 /* Ids that are made from addresses are 0 until these are known. */
 static uint32_t
@@ -46,9 +51,10 @@ is_member(const struct engines *set, uint32_t node_id)
 }
 
 /* Returns the node id of entry `index` in the node list, or in the ring if there is no list. */
-static int
-node_at(const struct engines *set, size_t index, uint32_t *ret_node_id)
+int
+engines_node_at(const void *engines, size_t index, uint32_t *ret_node_id)
 {
+	const struct engines *set = engines;
 	const struct config *config = set->config.config;
 	const struct totem_member *member;
 	size_t count;
@@ -77,65 +83,204 @@ port_of(const struct net_address *address)
 	    : ntohs(address->sa.v4.sin_port);
 }
 
-/* What the network knows of the node. */
-static void
-link_fill(const struct engines *set, struct cs_node_info *info)
+void
+engines_departures(struct engines *set, const struct totem_configuration *config)
 {
-	struct net_address address = set->config.local;
+	for (size_t i = 0; i < config->left_count; i++) {
+		struct engines_departure *entry = &set->departure[0];
 
-	info->member = is_member(set, info->node_id);
-	info->ignored = links_ignores(set->config.links, info->node_id);
-	if (info->local || links_peer_address(set->config.links, info->node_id, &address)) {
-		(void) net_address_text(&address, info->address, sizeof info->address);
-		info->port = port_of(&address);
+		for (size_t k = 1; k < TOTEM_NODES_MAX && entry->node_id != config->left[i].node_id;
+		    k++) {
+			if (set->departure[k].node_id == config->left[i].node_id
+			    || set->departure[k].at_ns < entry->at_ns)
+				entry = &set->departure[k];
+		}
+		*entry = (struct engines_departure) { config->left[i].node_id, shell_now_ns() };
 	}
-	(void) net_address_text(&set->config.local, info->local_address,
-	    sizeof info->local_address);
-	if (info->member || (!info->ignored
-	    && totem_hears(set->config.totem, shell_now_ns(), info->node_id)))
-		info->link = CS_LINK_UP;
-	info->round_trip_ns = totem_round_trips(set->config.totem, info->node_id).last_ns;
 }
 
-/* Before there is a network, only addresses that stand in the file as numbers are known. */
-static void
-address_fill(const struct config_node *node, struct cs_node_info *info)
+/* Is a node outside our ring heard on this link?  What came before it left does not count.  Frames
+ * from an address that the node list lacks belong to no link, and are shown on the first one. */
+static bool
+is_heard(const struct engines *set, uint32_t node_id, uint32_t link)
 {
-	struct net_address address;
+	const uint64_t now_ns = shell_now_ns();
+	const uint64_t lately_ns = now_ns > HEARD_NS ? now_ns - HEARD_NS : 0;
+	uint64_t since_ns = lately_ns;
+	unsigned int heard = 0;
 
-	if (!resolve_numeric(node->address[0], CONFIG_IP_64, &address))
+	if (links_ignores(set->config.links, node_id)
+	    || !totem_hears(set->config.totem, now_ns, node_id))
+		return false;
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
+		if (set->departure[i].node_id == node_id && set->departure[i].at_ns > since_ns)
+			since_ns = set->departure[i].at_ns;
+	for (uint32_t i = 0; i < TOTEM_LINKS_MAX; i++) {
+		const struct net *net = links_net(set->config.links, i);
+
+		if (net != NULL && net_peer_counts(net, node_id).heard_ns > since_ns)
+			heard |= 1u << i;
+	}
+	if (heard == 0 && since_ns == lately_ns)
+		return link == config_first_link(set->config.config);
+	return (heard >> link & 1) != 0;
+}
+
+/* What the ring and the network know of a link to a node. */
+static void
+state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
+{
+	const struct totem_path path = totem_path(set->config.totem, info->node_id, link);
+
+	info->mtu = path.mtu;
+	info->round_trip_ns = path.round_trips.last_ns;
+	if (links_net(set->config.links, link) == NULL
+	    || totem_has_ended(set->config.totem, info->node_id))
 		return;
-	(void) net_address_text(&address, info->address, sizeof info->address);
-	info->port = (uint16_t) node->port;
+	if (info->node_id == set->config.config->node_id) {
+		info->connected = info->tx_connected = info->rx_connected = true;
+		info->mtu = config_mtu(set->config.config);
+	} else if (path.state == TOTEM_PATH_NONE) {
+		info->connected = info->rx_connected = is_heard(set, info->node_id, link);
+	} else {
+		info->tx_connected = path.state == TOTEM_PATH_UP;
+		info->rx_connected = path.incoming;
+		info->connected = info->tx_connected && info->rx_connected;
+		info->in_use = path.in_use;
+		info->unused = path.state == TOTEM_PATH_UNUSED;
+		info->loss_permille = path.loss_permille;
+	}
+}
+
+/* Where the network knows no address, one that stands in the file as numbers is shown.  Returns the
+ * port.  `node` may be NULL. */
+static uint16_t
+address_fill(const struct engines *set, const struct config_node *node, uint32_t node_id,
+    uint32_t link, char text[64])
+{
+	const struct links *links = engines_have_no_ring(set) ? NULL : set->config.links;
+	const struct net *net = links == NULL ? NULL : links_net(links, link);
+	struct net_address address = { .len = 0 };
+
+	if (net != NULL && node_id == set->config.config->node_id)
+		address = *net_local(net);
+	else if (links != NULL && !links_peer_address_on(links, link, node_id, &address))
+		address.len = 0;
+	if (address.len != 0) {
+		(void) net_address_text(&address, text, 64);
+		return port_of(&address);
+	}
+	if (node == NULL || !resolve_numeric(node->address[link], CONFIG_IP_64, &address))
+		return 0;
+	(void) net_address_text(&address, text, 64);
+	return config_node_port(set->config.config, node, link);
+}
+
+static const struct config_node *
+listed(const struct config *config, uint32_t node_id)
+{
+	int index = config_node_index(config, node_id);
+
+	return index < 0 ? NULL : &config->nodes[index];
+}
+
+/* The entry of the node list is given, because several nodes can have the id 0. */
+static struct cs_link_info
+link_info(const struct engines *set, const struct config_node *node, uint32_t node_id,
+    uint32_t link)
+{
+	const uint32_t own_id = id_of(set->config.config->node_id);
+	struct cs_link_info info = { .node_id = node_id,
+	    .enabled = node == NULL || node->address[link][0] != '\0' };
+
+	info.port = address_fill(set, node, node_id, link, info.address);
+	if (engines_have_no_ring(set))
+		return info;
+	(void) address_fill(set, listed(set->config.config, own_id), own_id, link,
+	    info.local_address);
+	info.enabled = (info.enabled || info.address[0] != '\0')
+	    && !links_ignores(set->config.links, node_id);
+	state_fill(set, link, &info);
+	return info;
+}
+
+struct cs_link_info
+engines_link_info(const void *engines, uint32_t node_id, uint32_t link)
+{
+	const struct engines *set = engines;
+
+	return link_info(set, listed(set->config.config, node_id), node_id, link);
 }
 
 int
-engines_node_info(const void *engines, size_t index, struct cs_node_info *ret_info)
+host_node_link(const struct cs_host *host, size_t index, uint32_t link,
+    struct cs_link_info *ret_info, size_t size)
 {
-	const struct engines *set = engines;
-	const struct config *config = set->config.config;
-	const struct config_node *node = index < config->node_count ? &config->nodes[index] : NULL;
-	struct cs_node_info info = { .mtu = config_mtu(config), .link = CS_LINK_DOWN };
+	const struct config *config = host->set->config.config;
+	struct cs_link_info info;
+	uint32_t node_id;
 
-	if (node_at(set, index, &info.node_id) < 0)
+	if (engines_node_at(host->set, index, &node_id) < 0)
 		return -ENOENT;
-	if (node != NULL)
-		(void) snprintf(info.name, sizeof info.name, "%s", node->name);
-	info.local = info.node_id == config->node_id;
-	if (!engines_have_no_ring(set))
-		link_fill(set, &info);
-	else if (node != NULL)
-		address_fill(node, &info);
-	if (info.local)
-		info.link = CS_LINK_LOCAL;
-	*ret_info = info;
+	if (link >= TOTEM_LINKS_MAX || !config_has_link(config, link))
+		return -ENODEV;
+	info = link_info(host->set, index < config->node_count ? &config->nodes[index] : NULL,
+	    node_id, link);
+	memset(ret_info, 0, size);
+	memcpy(ret_info, &info, size < sizeof info ? size : sizeof info);
 	return 0;
+}
+
+/* A node is up when it is a member or some link works.  Packets must fit all such links. */
+static void
+links_sum(const struct engines *set, struct cs_node_info *info)
+{
+	info->member = is_member(set, info->node_id);
+	info->ignored = links_ignores(set->config.links, info->node_id);
+	info->round_trip_ns = totem_round_trips(set->config.totem, info->node_id).last_ns;
+	if (info->member && !totem_has_ended(set->config.totem, info->node_id))
+		info->link = CS_LINK_UP;
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++) {
+		struct cs_link_info state = { .node_id = info->node_id };
+
+		if (config_has_link(set->config.config, link))
+			state_fill(set, link, &state);
+		if (state.connected)
+			info->link = CS_LINK_UP;
+		if (state.tx_connected && state.mtu != 0
+		    && (info->mtu == 0 || state.mtu < info->mtu))
+			info->mtu = state.mtu;
+	}
 }
 
 int
 host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
 {
-	return engines_node_info(host->set, index, ret_info);
+	const struct engines *set = host->set;
+	const struct config *config = set->config.config;
+	const struct config_node *node = index < config->node_count ? &config->nodes[index] : NULL;
+	struct cs_node_info info = { .link = CS_LINK_DOWN };
+
+	if (engines_node_at(set, index, &info.node_id) < 0)
+		return -ENOENT;
+	if (node != NULL)
+		(void) snprintf(info.name, sizeof info.name, "%s", node->name);
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX && info.address[0] == '\0'; link++) {
+		struct cs_link_info lowest;
+
+		if (host_node_link(host, index, link, &lowest, sizeof lowest) < 0)
+			continue;
+		memcpy(info.address, lowest.address, sizeof info.address);
+		memcpy(info.local_address, lowest.local_address, sizeof info.local_address);
+		info.port = lowest.port;
+	}
+	if (!engines_have_no_ring(set))
+		links_sum(set, &info);
+	info.local = info.node_id == config->node_id;
+	if (info.local)
+		info.link = CS_LINK_LOCAL;
+	*ret_info = info;
+	return 0;
 }
 
 int
@@ -151,9 +296,9 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 
 		if (node_ids[i] == host_node_id(host))
 			return -EINVAL;
-		while (node_at(set, k, &known) == 0 && known != node_ids[i])
+		while (engines_node_at(set, k, &known) == 0 && known != node_ids[i])
 			k++;
-		if (node_at(set, k, &known) < 0)
+		if (engines_node_at(set, k, &known) < 0)
 			return -EINVAL;
 	}
 	links_ignore(set->config.links, node_ids, count);

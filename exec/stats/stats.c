@@ -17,15 +17,6 @@
 
 /* --- where the values are --- */
 
-static uint64_t
-counter_at(const void *counters, size_t at)
-{
-	uint64_t value;
-
-	memcpy(&value, (const uint8_t *) counters + at, sizeof value);
-	return value;
-}
-
 /* All counters are 0 while the daemon waits for its address. */
 static const struct totem_stats *
 stats_of_ring(const struct stats *stats)
@@ -48,8 +39,8 @@ totem_count(const void *of, size_t at)
 {
 	const struct stats *stats = of;
 
-	return counter_at(stats_of_ring(stats), at)
-	    - counter_at(&stats->totem_base, at);
+	return stats_counter_at(stats_of_ring(stats), at)
+	    - stats_counter_at(&stats->totem_base, at);
 }
 
 static uint64_t
@@ -57,7 +48,7 @@ net_count(const void *of, size_t at)
 {
 	const struct stats *stats = of;
 
-	return counter_at(stats_of_net(stats), at);
+	return stats_counter_at(stats_of_net(stats), at);
 }
 
 static uint64_t
@@ -69,6 +60,14 @@ dropped_count(const void *of, size_t at)
 	for (size_t i = 0; i < TOTEM_DROP_COUNT; i++)
 		count += totem_count(of, offsetof(struct totem_stats, dropped[i]));
 	return count;
+}
+
+/* Other generations notice a failed member by the loss of the token, and monitoring counts failures
+ * by this key. */
+static uint64_t
+rings_broken(const void *of, size_t at)
+{
+	return totem_count(of, at) + ((const struct stats *) of)->failures;
 }
 
 /* If the daemon gathers several times without a new ring, frames are probably lost. */
@@ -264,7 +263,8 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("message_tx", message_tx),
 	{ "mtt_rx_token", CS_VALUE_UINT32, rotation_ms, 0 },
 	TOTEM("operational_entered", entered[TOTEM_OPERATIONAL]),
-	TOTEM("operational_token_lost", token_lost[TOTEM_OPERATIONAL]),
+	{ "operational_token_lost", CS_VALUE_UINT64, rings_broken,
+	    offsetof(struct totem_stats, token_lost[TOTEM_OPERATIONAL]) },
 	TOTEM("orf_token_retx_answer", token_answer_tx),
 	{ "orf_token_retx_timeout", CS_VALUE_UINT64, token_timeouts, 0 },
 	TOTEM("orf_token_rx", token_rx),
@@ -383,17 +383,15 @@ clear(void *instance, const char *key, const struct cs_value *value)
 	(void) value;
 	if (stats_row_find(clear_rows, range->count, what) == NULL)
 		return -ENOTSUP;
-	if (all || strcmp(what, "totem") == 0)
+	if (all || strcmp(what, "totem") == 0) {
 		stats->totem_base = *stats_of_ring(stats);
-	if (all || strcmp(what, "totem") == 0)
+		stats->failures = 0;
 		stats_latency_clear(stats);
+	}
 	if (all || strcmp(what, "schedmiss") == 0)
 		stats->pause_count = 0;
-	if (all || strcmp(what, "knet") == 0) {
-		memset(stats->changes, 0, sizeof stats->changes);
-		if (stats->from.totem != NULL)
-			totem_round_trips_clear(stats->from.totem);
-	}
+	if (all || strcmp(what, "knet") == 0)
+		stats_links_clear(stats);
 	if (all || strcmp(what, "ipc") == 0)
 		stats_clients_clear(stats);
 	return 0;
@@ -468,6 +466,17 @@ stats_free(struct stats *stats)
 	kv_disown(stats->from.store, &stats->link_owner);
 	free(stats);
 	return NULL;
+}
+
+void
+stats_departures(struct stats *stats, const struct totem_configuration *config)
+{
+	bool failed = false;
+
+	for (size_t i = 0; i < config->left_count; i++)
+		failed = failed || config->left[i].how != TOTEM_CAUSE_LEFT;
+	if (failed && config->cause != TOTEM_CAUSE_TOKEN_LOST)
+		stats->failures++;
 }
 
 void

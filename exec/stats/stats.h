@@ -9,7 +9,7 @@
  *	stats_rows.c		tables of counters
  *	stats_latency.c		a histogram of the time from sending to delivery
  *	stats_clients.c		one entry for each connection
- *	stats_links.c		one entry for each node
+ *	stats_links.c		one entry for each link to each node
  *	stats_members.c		the nodes of the ring: stored keys, because they change rarely
  */
 #ifndef CORE_STATS_H
@@ -32,12 +32,12 @@ struct stats_sources {
 	struct kv *store;
 	struct totem *totem;	/* NULL, like `net`, while the daemon waits for its address */
 	struct links *links;
-	const struct net_address *local;
 	const struct latency *latency;	/* NULL: not measured */
 	const struct token_watch *tokens;	/* NULL: not measured */
 	/* Both give -ENOENT behind the last one.  An engine without a server gives NULL. */
-	int (*node)(const void *host, size_t index, struct cs_node_info *ret_info);
+	int (*node)(const void *host, size_t index, uint32_t *ret_node_id);
 	int (*server)(const void *host, size_t index, const struct ipc_server **ret_server);
+	struct cs_link_info (*link)(const void *host, uint32_t node_id, uint32_t link);
 	const void *host;
 };
 
@@ -55,6 +55,8 @@ void stats_client_remove(struct stats *stats, struct ipc_conn *conn);
 void stats_members(struct stats *stats, const struct cs_configuration *configuration);
 /* The same after a change of the node list, which has new addresses or lacks nodes that left. */
 void stats_members_listed(struct stats *stats);
+/* Counts a regular configuration that lacks a member which did not say that it leaves. */
+void stats_departures(struct stats *stats, const struct totem_configuration *config);
 /* Records a pause of the daemon. */
 void stats_pause(struct stats *stats, uint64_t late_ns);
 #endif

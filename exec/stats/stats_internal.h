@@ -37,9 +37,13 @@ struct stats_pause {
 	uint64_t late_us;
 };
 
-struct stats_changes {			/* of the ring */
+enum stats_link_count { STATS_TX_PACKETS, STATS_TX_BYTES, STATS_TX_ERRORS, STATS_RX_PACKETS,
+	STATS_RX_BYTES, STATS_UPS, STATS_DOWNS, STATS_LINK_COUNT };
+
+struct stats_node {
 	uint32_t node_id;		/* 0: a free place */
-	uint32_t up_count, down_count;	/* the node joined, or left */
+	uint32_t joins, leaves;		/* of the ring */
+	uint64_t base[TOTEM_LINKS_MAX][STATS_LINK_COUNT];	/* when they were last cleared */
 };
 
 struct stats {
@@ -47,6 +51,7 @@ struct stats {
 	struct stats_range ranges[STATS_RANGES_MAX];
 	size_t range_count;
 	struct totem_stats totem_base;	/* the counters when they were last cleared */
+	uint64_t failures;		/* rings that a failed member has ended */
 	struct latency latency_base;
 	uint64_t closed_base;
 	struct stats_pause pauses[STATS_PAUSES_MAX];	/* the newest one first */
@@ -54,7 +59,7 @@ struct stats {
 	struct cs_member members[TOTEM_NODES_MAX];	/* of the last ring */
 	size_t member_count;
 	/* More nodes are not counted.  That needs a node list whose nodes were replaced. */
-	struct stats_changes changes[TOTEM_NODES_MAX];
+	struct stats_node nodes[TOTEM_NODES_MAX];
 	struct map clients[2];		/* by the names of each generation */
 	uint64_t client_last;
 	struct kv_owner client_owner[2], link_owner;
@@ -77,6 +82,8 @@ const struct stats_row *stats_row_find(const struct stats_row *rows, size_t coun
 /* Returns the first row after `after`, or NULL. */
 const struct stats_row *stats_row_after(const struct stats_row *rows, size_t count,
     const char *after);
+/* The value of a row that is a uint64_t at this offset. */
+uint64_t stats_counter_at(const void *counters, size_t at);
 /* Returns the value of a row.  It is stored in `stats` until the next call. */
 struct cs_value stats_row_value(struct stats *stats, const struct stats_row *row, const void *of);
 
@@ -90,6 +97,7 @@ void stats_latency_clear(struct stats *stats);
 
 /* stats_links.c */
 int stats_links_provide(struct stats *stats);
+void stats_links_clear(struct stats *stats);
 /* The node has joined the ring of this one, or left it. */
 void stats_link_changed(struct stats *stats, uint32_t node_id, bool up);
 

@@ -1,184 +1,255 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * "stats.knet.nodeID.link0.*": can each node be reached, and how quickly?  The names are those of
- * the 3.x generation, whose tools read them, whatever the transport is.
+ * "stats.knet.nodeID.linkN.*": can each node be reached over each link, and how well?  The names
+ * are those of the 3.x generation, whose tools read them, whatever the transport is.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/config/config.h"
 #include "exec/stats/stats_internal.h"
 
 #define PREFIX	"stats.knet.node"
-#define LINK	".link0."
+#define LINK	".link"
 
-static uint64_t
-is_connected(const void *of, size_t at)
-{
-	(void) at;
-	return ((const struct cs_node_info *) of)->link != CS_LINK_DOWN;
-}
-
-static uint64_t
-is_enabled(const void *of, size_t at)
-{
-	(void) at;
-	return !((const struct cs_node_info *) of)->ignored;
-}
-
-static uint64_t
-mtu(const void *of, size_t at)
-{
-	(void) at;
-	return ((const struct cs_node_info *) of)->mtu;
-}
-
-struct link {
-	struct cs_node_info info;	/* the first member, because most rows read only this */
-	struct stats_changes changes;
-	struct totem_round_trips latency;
+/* Whose keys these are. */
+struct place {
+	uint32_t node_id, link;
 };
 
-static uint64_t
-latency_ave_us(const void *of, size_t at)
-{
-	const struct totem_round_trips *latency = &((const struct link *) of)->latency;
+/* The values of one link to one node. */
+struct link {
+	uint64_t connected, tx_connected, rx_connected, enabled, in_use, loss_permille, mtu;
+	uint64_t latency_ave_us, latency_max_us, latency_min_us, latency_samples, silence_max_us;
+	uint64_t count[STATS_LINK_COUNT];
+	uint64_t none;			/* for packets that only the 3.x generation has */
+};
 
-	(void) at;
-	return latency->count == 0 ? 0 : latency->sum_ns / latency->count / 1000;
-}
-
-static uint64_t
-latency_us(const void *of, size_t at)
-{
-	uint64_t latency_ns;
-
-	memcpy(&latency_ns, (const uint8_t *) of + at, sizeof latency_ns);
-	return latency_ns / 1000;
-}
-
-static uint64_t
-count_of(const void *of, size_t at)
-{
-	uint32_t count;
-
-	memcpy(&count, (const uint8_t *) of + at, sizeof count);
-	return count;
-}
+#define ROW(name, bits, member) \
+	{ name, CS_VALUE_UINT##bits, stats_counter_at, offsetof(struct link, member) }
+#define ABSENT_RX(kind)	ROW("rx_" kind "_bytes", 64, none), ROW("rx_" kind "_packets", 64, none)
+#define ABSENT_TX(kind)	ROW("tx_" kind "_bytes", 64, none), ROW("tx_" kind "_errors", 32, none), \
+	ROW("tx_" kind "_packets", 64, none), ROW("tx_" kind "_retries", 32, none)
 
 static const struct stats_row rows[] = {
-	{ "connected", CS_VALUE_UINT8, is_connected, 0 },
-	{ "down_count", CS_VALUE_UINT32, count_of, offsetof(struct link, changes.down_count) },
-	{ "enabled", CS_VALUE_UINT8, is_enabled, 0 },
-	{ "latency_ave", CS_VALUE_UINT32, latency_ave_us, 0 },
-	{ "latency_max", CS_VALUE_UINT32, latency_us, offsetof(struct link, latency.most_ns) },
-	{ "latency_min", CS_VALUE_UINT32, latency_us, offsetof(struct link, latency.least_ns) },
-	{ "latency_samples", CS_VALUE_UINT32, count_of, offsetof(struct link, latency.count) },
-	{ "mtu", CS_VALUE_UINT32, mtu, 0 },
-	{ "silence_max", CS_VALUE_UINT64, latency_us,
-	    offsetof(struct link, latency.silence_most_ns) },
-	{ "up_count", CS_VALUE_UINT32, count_of, offsetof(struct link, changes.up_count) },
+	ROW("connected", 8, connected),
+	ROW("down_count", 32, count[STATS_DOWNS]),
+	ROW("enabled", 8, enabled),
+	ROW("in_use", 8, in_use),
+	ROW("latency_ave", 32, latency_ave_us),
+	ROW("latency_max", 32, latency_max_us),
+	ROW("latency_min", 32, latency_min_us),
+	ROW("latency_samples", 32, latency_samples),
+	ROW("loss_permille", 32, loss_permille),
+	ROW("mtu", 32, mtu),
+	ROW("rx_connected", 8, rx_connected),
+	ROW("rx_data_bytes", 64, count[STATS_RX_BYTES]),
+	ROW("rx_data_packets", 64, count[STATS_RX_PACKETS]),
+	ABSENT_RX("ping"), ABSENT_RX("pmtu"), ABSENT_RX("pong"),
+	ROW("rx_total_bytes", 64, count[STATS_RX_BYTES]),
+	ROW("rx_total_packets", 64, count[STATS_RX_PACKETS]),
+	ROW("rx_total_retries", 64, none),
+	ROW("silence_max", 64, silence_max_us),
+	ROW("tx_connected", 8, tx_connected),
+	ROW("tx_data_bytes", 64, count[STATS_TX_BYTES]),
+	ROW("tx_data_errors", 32, count[STATS_TX_ERRORS]),
+	ROW("tx_data_packets", 64, count[STATS_TX_PACKETS]),
+	ROW("tx_data_retries", 32, none),
+	ABSENT_TX("ping"), ABSENT_TX("pmtu"), ABSENT_TX("pong"),
+	ROW("tx_total_bytes", 64, count[STATS_TX_BYTES]),
+	ROW("tx_total_errors", 64, count[STATS_TX_ERRORS]),
+	ROW("tx_total_packets", 64, count[STATS_TX_PACKETS]),
+	ROW("up_count", 32, count[STATS_UPS]),
 };
 #define ROWS	(sizeof rows / sizeof rows[0])
+
+/* --- values --- */
+
+/* Returns the entry of that node, or a free one, or NULL. */
+static struct stats_node *
+node_entry(struct stats *stats, uint32_t node_id)
+{
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		struct stats_node *node = &stats->nodes[i];
+
+		if (node->node_id == 0 || node->node_id == node_id) {
+			node->node_id = node_id;
+			return node;
+		}
+	}
+	return NULL;
+}
 
 void
 stats_link_changed(struct stats *stats, uint32_t node_id, bool up)
 {
-	struct stats_changes *changes = stats->changes;
+	struct stats_node *node = node_entry(stats, node_id);
 
-	for (size_t i = 0; i < TOTEM_NODES_MAX; i++, changes++) {
-		if (changes->node_id != 0 && changes->node_id != node_id)
-			continue;
-		changes->node_id = node_id;
-		changes->up_count += up ? 1 : 0;
-		changes->down_count += up ? 0 : 1;
+	if (node != NULL)
+		*(up ? &node->joins : &node->leaves) += 1;
+}
+
+/* Gets the counters as they would be if nobody had cleared them. */
+static void
+counts_get(const struct stats *stats, struct place place, const struct totem_path *path,
+    uint64_t count[STATS_LINK_COUNT])
+{
+	const struct net *net = links_net(stats->from.links, place.link);
+	struct net_peer_counts counts = { .tx_packets = 0 };
+
+	if (net != NULL)
+		counts = net_peer_counts(net, place.node_id);
+	count[STATS_TX_PACKETS] = counts.tx_packets;
+	count[STATS_TX_BYTES] = counts.tx_bytes;
+	count[STATS_TX_ERRORS] = counts.tx_errors;
+	count[STATS_RX_PACKETS] = counts.rx_packets;
+	count[STATS_RX_BYTES] = counts.rx_bytes;
+	count[STATS_UPS] = path->up_count;
+	count[STATS_DOWNS] = path->down_count;
+}
+
+void
+stats_links_clear(struct stats *stats)
+{
+	struct place place;
+
+	memset(stats->nodes, 0, sizeof stats->nodes);
+	if (stats->from.totem == NULL)
 		return;
+	totem_round_trips_clear(stats->from.totem);
+	for (size_t i = 0; stats->from.node(stats->from.host, i, &place.node_id) == 0; i++) {
+		struct stats_node *node = node_entry(stats, place.node_id);
+
+		for (place.link = 0; node != NULL && place.link < TOTEM_LINKS_MAX; place.link++) {
+			const struct totem_path path = totem_path(stats->from.totem, place.node_id,
+			    place.link);
+
+			counts_get(stats, place, &path, node->base[place.link]);
+		}
 	}
-}
-
-static struct cs_value
-link_value(struct stats *stats, const struct stats_row *row, const struct cs_node_info *info)
-{
-	struct link link = { .info = *info };
-
-	if (stats->from.totem != NULL)
-		link.latency = totem_round_trips(stats->from.totem, info->node_id);
-	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
-		if (stats->changes[i].node_id == info->node_id)
-			link.changes = stats->changes[i];
-	}
-	return stats_row_value(stats, row, &link);
-}
-
-/* Splits a key: "stats.knet.node12.link0.mtu" has node "12" and row "mtu". Returns false for other
- * keys. */
-static bool
-key_split(const char *key, char node[16], const char **ret_name)
-{
-	const char *digits = key + strlen(PREFIX);
-	size_t len;
-
-	if (strncmp(key, PREFIX, strlen(PREFIX)) != 0)
-		return false;
-	len = strspn(digits, "0123456789");
-	if (len == 0 || len >= 16 || strncmp(digits + len, LINK, strlen(LINK)) != 0)
-		return false;
-	memcpy(node, digits, len);
-	node[len] = '\0';
-	*ret_name = digits + len + strlen(LINK);
-	return true;
 }
 
 static void
-key_make(char key[CS_STORE_KEY_MAX + 1], uint32_t node_id, const char *name)
+measures_fill(struct stats *stats, struct place place, struct link *link)
 {
-	(void) snprintf(key, CS_STORE_KEY_MAX + 1, PREFIX "%u" LINK "%s", node_id, name);
-}
+	const struct totem_path path = totem_path(stats->from.totem, place.node_id, place.link);
+	const struct totem_round_trips *trips = &path.round_trips;
+	struct stats_node *node = node_entry(stats, place.node_id);
 
-/* Finds the first node that has a key after `after`.  Returns false when there is none. */
-static bool
-node_next(const struct stats *stats, const char *after, struct cs_node_info *ret_info)
-{
-	char last[CS_STORE_KEY_MAX + 1], best[CS_STORE_KEY_MAX + 1] = "";
-	struct cs_node_info info;
+	link->latency_ave_us = trips->count == 0 ? 0 : trips->sum_ns / trips->count / 1000;
+	link->latency_max_us = trips->most_ns / 1000;
+	link->latency_min_us = trips->least_ns / 1000;
+	link->latency_samples = trips->count;
+	link->silence_max_us = totem_round_trips(stats->from.totem, place.node_id).silence_most_ns
+	    / 1000;
+	counts_get(stats, place, &path, link->count);
+	if (node == NULL)
+		return;
+	for (size_t i = 0; i < STATS_LINK_COUNT; i++) {
+		uint64_t *base = &node->base[place.link][i];
 
-	for (size_t i = 0; stats->from.node(stats->from.host, i, &info) == 0; i++) {
-		key_make(last, info.node_id, rows[ROWS - 1].name);
-		if (strcmp(last, after) <= 0 || (best[0] != '\0' && strcmp(last, best) > 0))
-			continue;
-		memcpy(best, last, sizeof best);
-		*ret_info = info;
+		if (link->count[i] < *base)
+			*base = 0;	/* the link or node was removed, and has returned */
+		link->count[i] -= *base;
 	}
-	return best[0] != '\0';
+	link->count[STATS_UPS] += node->joins;
+	link->count[STATS_DOWNS] += node->leaves;
 }
 
-static bool
-node_find(const struct stats *stats, const char *node, struct cs_node_info *ret_info)
+static struct cs_value
+link_value(struct stats *stats, const struct stats_row *row, struct place place)
 {
-	uint32_t node_id = (uint32_t) strtoul(node, NULL, 10);
+	const struct cs_link_info info = stats->from.link(stats->from.host, place.node_id,
+	    place.link);
+	struct link link = { .connected = info.connected, .tx_connected = info.tx_connected,
+	    .rx_connected = info.rx_connected, .enabled = info.enabled, .in_use = info.in_use,
+	    .loss_permille = info.loss_permille, .mtu = info.mtu };
 
-	for (size_t i = 0; stats->from.node(stats->from.host, i, ret_info) == 0; i++) {
-		if (ret_info->node_id == node_id)
+	if (stats->from.totem != NULL)
+		measures_fill(stats, place, &link);
+	return stats_row_value(stats, row, &link);
+}
+
+/* --- keys --- */
+
+static void
+key_make(char key[CS_STORE_KEY_MAX + 1], struct place place, const char *name)
+{
+	(void) snprintf(key, CS_STORE_KEY_MAX + 1, PREFIX "%u" LINK "%u.%s", place.node_id,
+	    place.link, name);
+}
+
+/* Returns what follows "stats.knet.node12.link0." in a key, or NULL if there is no such link. */
+static const char *
+key_split(const struct stats *stats, const char *key, struct place *ret_place)
+{
+	char start[CS_STORE_KEY_MAX + 1], *end;
+	uint32_t node_id;
+
+	if (strncmp(key, PREFIX, strlen(PREFIX)) != 0)
+		return NULL;
+	ret_place->node_id = (uint32_t) strtoul(key + strlen(PREFIX), &end, 10);
+	if (strncmp(end, LINK, strlen(LINK)) != 0)
+		return NULL;
+	ret_place->link = (uint32_t) (end[strlen(LINK)] - '0');
+	key_make(start, *ret_place, "");
+	if (ret_place->link >= TOTEM_LINKS_MAX || strncmp(key, start, strlen(start)) != 0
+	    || !config_has_link(stats->from.config, ret_place->link))
+		return NULL;
+	for (size_t i = 0; stats->from.node(stats->from.host, i, &node_id) == 0; i++) {
+		if (node_id == ret_place->node_id)
+			return key + strlen(start);
+	}
+	return NULL;
+}
+
+/* Moves on to the first link of the node that has a key after `after`, which is then in `last`. */
+static bool
+link_after(const struct stats *stats, const char *after, struct place *place,
+    char last[CS_STORE_KEY_MAX + 1])
+{
+	for (; place->link < TOTEM_LINKS_MAX; place->link++) {
+		if (!config_has_link(stats->from.config, place->link))
+			continue;
+		key_make(last, *place, rows[ROWS - 1].name);
+		if (strcmp(last, after) > 0)
 			return true;
 	}
 	return false;
+}
+
+/* The same among all nodes.  Keys have the order of their bytes, so node 10 is before node 2. */
+static bool
+place_after(const struct stats *stats, const char *after, struct place *ret_place)
+{
+	char last[CS_STORE_KEY_MAX + 1], best[CS_STORE_KEY_MAX + 1] = "";
+	struct place place;
+
+	for (size_t i = 0; stats->from.node(stats->from.host, i, &place.node_id) == 0; i++) {
+		place.link = 0;
+		if (!link_after(stats, after, &place, last)
+		    || (best[0] != '\0' && strcmp(last, best) > 0))
+			continue;
+		memcpy(best, last, sizeof best);
+		*ret_place = place;
+	}
+	return best[0] != '\0';
 }
 
 static int
 link_get(void *instance, const char *key, struct cs_value *ret_value)
 {
 	struct stats *stats = instance;
-	const struct stats_row *row;
-	struct cs_node_info info;
-	const char *name;
-	char node[16];
+	struct place place;
+	const char *name = key_split(stats, key, &place);
+	const struct stats_row *row = name == NULL ? NULL : stats_row_find(rows, ROWS, name);
 
-	if (!key_split(key, node, &name) || (row = stats_row_find(rows, ROWS, name)) == NULL
-	    || !node_find(stats, node, &info))
+	if (row == NULL)
 		return -ENOENT;
-	*ret_value = link_value(stats, row, &info);
+	*ret_value = link_value(stats, row, place);
 	return 0;
 }
 
@@ -186,24 +257,19 @@ static int
 link_next(void *instance, const char *after, const char **ret_key, struct cs_value *ret_value)
 {
 	struct stats *stats = instance;
-	const struct stats_row *row = NULL;
-	struct cs_node_info info;
-	char node[16];
-	const char *name;
+	char last[CS_STORE_KEY_MAX + 1];
+	struct place place;
+	const char *name = key_split(stats, after, &place);
+	const struct stats_row *row = name == NULL ? NULL : stats_row_after(rows, ROWS, name);
 
-	if (key_split(after, node, &name) && node_find(stats, node, &info))
-		row = stats_row_after(rows, ROWS, name);
-	if (row == NULL) {
-		if (!node_next(stats, after, &info))
-			return -ENOENT;
+	if (row == NULL && !(name != NULL && link_after(stats, after, &place, last))
+	    && !place_after(stats, after, &place))
+		return -ENOENT;
+	if (row == NULL)
 		row = &rows[0];
-		key_make(stats->key, info.node_id, row->name);
-		while (strcmp(stats->key, after) <= 0)
-			key_make(stats->key, info.node_id, (++row)->name);
-	}
-	key_make(stats->key, info.node_id, row->name);
+	key_make(stats->key, place, row->name);
 	*ret_key = stats->key;
-	*ret_value = link_value(stats, row, &info);
+	*ret_value = link_value(stats, row, place);
 	return 0;
 }
 

@@ -44,28 +44,20 @@ join_count(struct kv *store, uint32_t node_id)
 	return count;
 }
 
-/* Other generations also end this text with a blank. */
-static void
-ip_text(const struct stats *stats, uint32_t node_id, char *text, size_t size)
-{
-	struct net_address address = *stats->from.local;
-	char ip[INET6_ADDRSTRLEN];
-
-	if (node_id != (uint32_t) stats->from.config->node_id
-	    && !links_peer_address(stats->from.links, node_id, &address))
-		(void) snprintf(text, size, "r(0) ip() ");
-	else
-		(void) snprintf(text, size, "r(0) ip(%s) ",
-		    net_address_text(&address, ip, sizeof ip));
-}
-
+/* Other generations also count without the gaps between links, and end the text with a blank. */
 static void
 ip_set(const struct stats *stats, uint32_t node_id)
 {
-	char ip[INET6_ADDRSTRLEN + 16];
+	char ip[TOTEM_LINKS_MAX * 80] = "";
+	unsigned int count = 0;
+	size_t len = 0;
 
-	ip_text(stats, node_id, ip, sizeof ip);
-	member_set(stats->from.store, node_id, "ip", CS_VALUE_STRING, ip, strlen(ip) + 1);
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++) {
+		if (config_has_link(stats->from.config, link))
+			len += (size_t) snprintf(ip + len, sizeof ip - len, "r(%u) ip(%s) ",
+			    count++, stats->from.link(stats->from.host, node_id, link).address);
+	}
+	member_set(stats->from.store, node_id, "ip", CS_VALUE_STRING, ip, len + 1);
 }
 
 static void

@@ -25,6 +25,15 @@ stats_row_find(const struct stats_row *rows, size_t count, const char *name)
 	return NULL;
 }
 
+uint64_t
+stats_counter_at(const void *counters, size_t at)
+{
+	uint64_t value;
+
+	memcpy(&value, (const uint8_t *) counters + at, sizeof value);
+	return value;
+}
+
 struct cs_value
 stats_row_value(struct stats *stats, const struct stats_row *row, const void *of)
 {

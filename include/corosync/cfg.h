@@ -64,7 +64,7 @@ cs_error_t corosync_cfg_finalize(corosync_cfg_handle_t cfg_handle);
 /* The links of this node: their addresses, and a line of status for each.  Both arrays and every
  * string in them are allocated; the caller frees them.  CS_ERR_NO_MEMORY.
  * A status has one character per known node in ascending order of their ids: `n` for this node,
- * otherwise a digit, the sum of 1 (link enabled) and 2 (link connected). */
+ * `d` for a node that lacks the link, otherwise the sum of 1 (enabled) and 2 (connected). */
 cs_error_t corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface_names,
     char ***status, unsigned int *interface_count);
 
@@ -77,9 +77,9 @@ typedef enum {
 
 struct corosync_knet_link_status_v1 {
 	uint8_t enabled;	/* configured, and not ignored by command */
-	uint8_t connected;	/* frames of the node arrive over it */
+	uint8_t connected;	/* as in corosync_cfg_link_t */
 	uint8_t dynconnected;	/* 0 */
-	unsigned int mtu;	/* bytes of a frame; 0: not known */
+	unsigned int mtu;	/* largest packet that is known to pass; 0: not known */
 	char src_ipaddr[CFG_MAX_HOST_LEN];
 	char dst_ipaddr[CFG_MAX_HOST_LEN];
 };
@@ -93,7 +93,7 @@ struct corosync_cfg_node_status_v1 {
 	uint8_t onwire_min;
 	uint8_t onwire_max;
 	uint8_t onwire_ver;
-	struct corosync_knet_link_status_v1 link_status[CFG_MAX_LINKS];
+	struct corosync_knet_link_status_v1 link_status[CFG_MAX_LINKS];	/* by number */
 };
 
 /* Fill in `node_status`, which is a struct corosync_cfg_node_status_v1 for version 1.
@@ -102,13 +102,13 @@ struct corosync_cfg_node_status_v1 {
 cs_error_t corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int nodeid,
     corosync_cfg_node_status_version_t version, void *node_status);
 
-/* The addresses of a node (0: this one).  At most `max_addrs` are stored, `num_addrs` says how
- * many. CS_ERR_NOT_EXIST: unknown node, or its address is not known yet. */
+/* The addresses of a node (0: this one), in the order of its links.  At most `max_addrs` are
+ * stored, `num_addrs` says how many.  CS_ERR_NOT_EXIST: unknown node, or no address is known. */
 cs_error_t corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodeid,
     size_t max_addrs, int *num_addrs, corosync_cfg_node_address_t *addrs);
 cs_error_t corosync_cfg_local_get(corosync_cfg_handle_t handle, unsigned int *local_nodeid);
 
-/* An extension: all that is known of all nodes at once. */
+/* An extension: all nodes at once.  The addresses are those of a node's lowest link. */
 typedef struct {
 	unsigned int nodeid;
 	unsigned int mtu;		/* bytes of a frame; 0: not known */
@@ -130,6 +130,31 @@ typedef struct {
 cs_error_t corosync_cfg_nodes_get(corosync_cfg_handle_t cfg_handle,
     char transport[CFG_TRANSPORT_LEN], size_t max_nodes, size_t *num_nodes,
     corosync_cfg_node_t *nodes);
+
+/* An extension: one link between this node and another one. */
+typedef struct {
+	unsigned int nodeid;
+	unsigned int link;		/* its number */
+	uint64_t round_trip_ns;		/* 0: not known */
+	unsigned int mtu;		/* largest packet that is known to pass; 0: not known */
+	unsigned int port;		/* UDP */
+	unsigned int loss_permille;	/* of our packets; 0 unless the log has reported it */
+	uint8_t enabled;		/* the node has this link too, and is not ignored */
+	uint8_t connected;		/* a member: in both directions; others: heard */
+	uint8_t tx_connected;		/* our packets arrive there; known of members only */
+	uint8_t rx_connected;		/* its packets arrive here */
+	uint8_t in_use;			/* messages for the node travel over it */
+	uint8_t unused;			/* the version of that member has only link 0 */
+	uint8_t reserved[6];		/* 0 */
+	char address[64];		/* numeric; "" when there is none */
+	char local_address[64];
+} corosync_cfg_link_t;
+
+/* Store each link of this node once for each node, in ascending order of node ids and then of link
+ * numbers.  At most `max_links` are stored; `num_links` says how many there are, which may be more.
+ * A daemon that knows only one link reports link 0. */
+cs_error_t corosync_cfg_links_get(corosync_cfg_handle_t cfg_handle, size_t max_links,
+    size_t *num_links, corosync_cfg_link_t *links);
 
 /* An extension, for tests of applications against partitions: from now on this node's daemon
  * neither takes frames from the named nodes nor sends them any, as if the network between them were

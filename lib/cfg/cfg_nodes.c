@@ -18,10 +18,17 @@ struct cfg_page {		/* the reply with some of the nodes */
 	struct cfg_wire_node node[CFG_WIRE_PAGE_NODES];
 };
 
-struct cfg_nodes {		/* all nodes */
+struct cfg_links_page {
+	struct cfg_wire_links head;
+	struct cfg_wire_link link[CFG_WIRE_PAGE_LINKS];
+};
+
+struct cfg_nodes {		/* all nodes, and the links to some of them */
 	char transport[CFG_TRANSPORT_LEN];
 	size_t count;
 	struct cfg_wire_node node[NODES_MAX];
+	size_t link_count;
+	struct cfg_wire_link link[NODES_MAX * CFG_MAX_LINKS];
 };
 
 static cs_error_t
@@ -97,44 +104,144 @@ node_find(const struct cfg_nodes *nodes, unsigned int nodeid)
 	return NULL;
 }
 
-/* Returns the link status as the digit of corosync_cfg_ring_status_get(). */
-static char
-node_status_char(const struct cfg_wire_node *node)
+/* A daemon without CFG_CALL_LINKS has only link 0. */
+static void
+links_derive(struct cfg_nodes *nodes, struct cfg_wire_range range)
 {
-	int digit = 0;
+	for (uint32_t i = range.first; i < range.first + range.count; i++) {
+		const struct cfg_wire_node *node = &nodes->node[i];
+		struct cfg_wire_link *link = &nodes->link[nodes->link_count++];
 
-	if ((node->flags & CFG_WIRE_LOCAL) != 0)
-		return 'n';
-	if ((node->flags & CFG_WIRE_IGNORED) == 0)
-		digit |= 1;
-	if ((node->flags & CFG_WIRE_LINK_UP) != 0)
-		digit |= 2;
-	return (char) ('0' + digit);
+		*link = (struct cfg_wire_link) { .round_trip_ns = node->round_trip_ns,
+		    .node_id = node->node_id, .mtu = node->mtu, .port = node->port };
+		if ((node->flags & CFG_WIRE_IGNORED) == 0)
+			link->flags |= CFG_WIRE_ENABLED;
+		if ((node->flags & CFG_WIRE_LINK_UP) != 0)
+			link->flags |= CFG_WIRE_CONNECTED | CFG_WIRE_RX_CONNECTED;
+		if ((node->flags & CFG_WIRE_MEMBER) != 0)
+			link->flags |= CFG_WIRE_TX_CONNECTED;
+		if ((node->flags & (CFG_WIRE_MEMBER | CFG_WIRE_LOCAL)) == CFG_WIRE_MEMBER)
+			link->flags |= CFG_WIRE_IN_USE;
+		memcpy(link->address, node->address, sizeof link->address);
+		memcpy(link->local_address, node->local_address, sizeof link->local_address);
+	}
 }
 
-/* An array of one string of at most `size` bytes, zeroed. */
-static char **
-strings_new(size_t size)
+/* Adds the links of the first nodes of the range, and takes these nodes out of it. */
+static cs_error_t
+links_page_get(struct client *client, struct cfg_wire_range *range, struct cfg_links_page *page,
+    struct cfg_nodes *nodes)
 {
-	char **strings = calloc(1, sizeof *strings);
+	const struct iovec iov = { .iov_base = range, .iov_len = sizeof *range };
+	const struct cfg_wire_links *head = &page->head;
+	size_t len = 0;
+	cs_error_t error;
 
-	if (strings == NULL)
-		return NULL;
-	strings[0] = calloc(1, size);
-	if (strings[0] == NULL) {
-		free(strings);
-		return NULL;
+	memset(&page->head, 0, sizeof page->head);
+	error = client_call(client, CFG_CALL_LINKS, &iov, 1, page, sizeof *page, &len);
+	if (error != CS_OK)
+		return error;
+	if (head->error != CS_OK)
+		return (cs_error_t) head->error;
+	if (head->count > CFG_WIRE_PAGE_LINKS || head->nodes > range->count
+	    || head->count > head->nodes * CFG_MAX_LINKS
+	    || len != sizeof *head + head->count * sizeof page->link[0])
+		return CS_ERR_LIBRARY;
+	for (uint32_t i = 0; i < head->count; i++) {
+		struct cfg_wire_link *link = &page->link[i];
+
+		if (link->link >= CFG_MAX_LINKS)
+			return CS_ERR_LIBRARY;
+		link->address[sizeof link->address - 1] = '\0';
+		link->local_address[sizeof link->local_address - 1] = '\0';
+		nodes->link[nodes->link_count++] = *link;
 	}
-	return strings;
+	range->first += head->nodes;
+	range->count = head->nodes == 0 ? 0 : range->count - head->nodes;
+	return CS_OK;
+}
+
+/* Adds the links to one of the nodes, or with NULL to all of them. */
+static cs_error_t
+cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
+    const struct cfg_wire_node *only)
+{
+	struct cfg_wire_range range = { 0, (uint32_t) nodes->count };
+	const struct session *session = session_use(&cfg_handles, handle);
+	struct cfg_links_page *page;
+	cs_error_t error;
+
+	if (session == NULL)
+		return CS_ERR_BAD_HANDLE;
+	if (only != NULL)
+		range = (struct cfg_wire_range) { (uint32_t) (only - nodes->node), 1 };
+	page = malloc(sizeof *page);
+	error = page == NULL ? CS_ERR_NO_MEMORY : CS_OK;
+	while (error == CS_OK && range.count > 0)
+		error = links_page_get(session->client, &range, page, nodes);
+	free(page);
+	client_handle_put(&cfg_handles, handle);
+	if (error == CS_ERR_NOT_SUPPORTED) {
+		links_derive(nodes, range);
+		return CS_OK;
+	}
+	/* A reload between the two calls can move the node to another index. */
+	if (error == CS_OK && only != NULL && nodes->link_count > 0
+	    && nodes->link[0].node_id != only->node_id)
+		return CS_ERR_TRY_AGAIN;
+	return error;
+}
+
+/* Returns the character of corosync_cfg_ring_status_get() for a link to a node. */
+static char
+status_char(const struct cfg_nodes *nodes, const struct cfg_wire_link *link)
+{
+	const struct cfg_wire_node *node = node_find(nodes, link->node_id);
+	uint32_t flags = node == NULL ? 0 : node->flags;
+
+	if ((flags & CFG_WIRE_LOCAL) != 0)
+		return 'n';
+	if ((link->flags & CFG_WIRE_ENABLED) == 0 && (flags & CFG_WIRE_IGNORED) == 0)
+		return 'd';
+	return (char) ('0' + (link->flags & (CFG_WIRE_ENABLED | CFG_WIRE_CONNECTED)));
+}
+
+/* Writes the own address and the status of one link.  Returns false if there is no such link. */
+static bool
+ring_describe(const struct cfg_nodes *nodes, uint32_t number, char name[CFG_MAX_HOST_LEN],
+    char status[NODES_MAX + 1])
+{
+	size_t len = 0;
+
+	name[0] = '\0';
+	for (size_t i = 0; i < nodes->link_count && len < NODES_MAX; i++) {
+		const struct cfg_wire_link *link = &nodes->link[i];
+
+		if (link->link != number)
+			continue;
+		status[len] = status_char(nodes, link);
+		if (status[len++] == 'n')
+			(void) snprintf(name, CFG_MAX_HOST_LEN, "%s", link->address);
+	}
+	status[len] = '\0';
+	return len > 0;
+}
+
+static void
+strings_free(char **strings)
+{
+	for (size_t i = 0; strings != NULL && i < CFG_MAX_LINKS; i++)
+		free(strings[i]);
+	free(strings);
 }
 
 cs_error_t
 corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface_names,
     char ***status, unsigned int *interface_count)
 {
-	const struct cfg_wire_node *local;
+	char **names, **states, name[CFG_MAX_HOST_LEN], state[NODES_MAX + 1];
 	struct cfg_nodes *nodes;
-	char **names, **states;
+	unsigned int count = 0;
 	cs_error_t error;
 
 	if (interface_names == NULL || status == NULL || interface_count == NULL)
@@ -142,27 +249,30 @@ corosync_cfg_ring_status_get(corosync_cfg_handle_t cfg_handle, char ***interface
 	error = cfg_nodes_get(cfg_handle, &nodes);
 	if (error != CS_OK)
 		return error;
-	names = strings_new(CFG_MAX_HOST_LEN);
-	states = strings_new(NODES_MAX + 1);
-	if (names == NULL || states == NULL) {
-		if (names != NULL)
-			free(names[0]);
-		free(names);
-		if (states != NULL)
-			free(states[0]);
-		free(states);
-		free(nodes);
-		return CS_ERR_NO_MEMORY;
+	names = calloc(CFG_MAX_LINKS, sizeof *names);
+	states = calloc(CFG_MAX_LINKS, sizeof *states);
+	error = names == NULL || states == NULL ? CS_ERR_NO_MEMORY
+	    : cfg_links_get(cfg_handle, nodes, NULL);
+	for (uint32_t number = 0; error == CS_OK && number < CFG_MAX_LINKS; number++) {
+		/* Programs read the first entry, also while the daemon knows no node. */
+		if (!ring_describe(nodes, number, name, state)
+		    && (nodes->link_count > 0 || number > 0))
+			continue;
+		names[count] = strdup(name);
+		states[count] = strdup(state);
+		if (names[count] == NULL || states[count] == NULL)
+			error = CS_ERR_NO_MEMORY;
+		count++;
 	}
-	local = node_find(nodes, 0);
-	if (local != NULL)
-		(void) snprintf(names[0], CFG_MAX_HOST_LEN, "%s", local->address);
-	for (size_t i = 0; i < nodes->count; i++)
-		states[0][i] = node_status_char(&nodes->node[i]);
 	free(nodes);
+	if (error != CS_OK) {
+		strings_free(names);
+		strings_free(states);
+		return error;
+	}
 	*interface_names = names;
 	*status = states;
-	*interface_count = 1;
+	*interface_count = count;
 	return CS_OK;
 }
 
@@ -172,7 +282,6 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 {
 	struct corosync_cfg_node_status_v1 *result = node_status;
 	const struct cfg_wire_node *node;
-	struct corosync_knet_link_status_v1 *link;
 	struct cfg_nodes *nodes;
 	cs_error_t error;
 
@@ -184,41 +293,46 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	if (error != CS_OK)
 		return error;
 	node = node_find(nodes, nodeid);
-	if (node == NULL) {
+	error = node == NULL ? CS_ERR_FAILED_OPERATION : cfg_links_get(cfg_handle, nodes, node);
+	if (error != CS_OK) {
 		free(nodes);
-		return CS_ERR_FAILED_OPERATION;
+		return error;
 	}
 	memset(result, 0, sizeof *result);
 	result->version = CFG_NODE_STATUS_V1;
 	result->nodeid = node->node_id;
 	result->reachable = (node->flags & CFG_WIRE_MEMBER) != 0;
 	result->onwire_max = result->onwire_ver = 1;
-	link = &result->link_status[0];
-	link->enabled = (node->flags & CFG_WIRE_IGNORED) == 0;
-	link->connected = (node->flags & CFG_WIRE_LINK_UP) != 0;
-	link->mtu = node->mtu;
-	(void) snprintf(link->src_ipaddr, sizeof link->src_ipaddr, "%s", node->local_address);
-	(void) snprintf(link->dst_ipaddr, sizeof link->dst_ipaddr, "%s", node->address);
+	for (size_t i = 0; i < nodes->link_count; i++) {
+		const struct cfg_wire_link *link = &nodes->link[i];
+		struct corosync_knet_link_status_v1 *to = &result->link_status[link->link];
+
+		to->enabled = (link->flags & CFG_WIRE_ENABLED) != 0;
+		to->connected = (link->flags & CFG_WIRE_CONNECTED) != 0;
+		to->mtu = link->mtu;
+		(void) snprintf(to->src_ipaddr, sizeof to->src_ipaddr, "%s", link->local_address);
+		(void) snprintf(to->dst_ipaddr, sizeof to->dst_ipaddr, "%s", link->address);
+	}
 	free(nodes);
 	return CS_OK;
 }
 
 /* Converts an address in numeric form to a sockaddr.  Returns false when it is not one. */
 static bool
-address_encode(const struct cfg_wire_node *node, corosync_cfg_node_address_t *address)
+address_encode(const struct cfg_wire_link *link, corosync_cfg_node_address_t *address)
 {
 	struct sockaddr_in v4 = { .sin_family = AF_INET };
 	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
-	uint16_t port = htons((uint16_t) node->port);
+	uint16_t port = htons((uint16_t) link->port);
 
 	memset(address, 0, sizeof *address);
-	if (inet_pton(AF_INET, node->address, &v4.sin_addr) == 1) {
+	if (inet_pton(AF_INET, link->address, &v4.sin_addr) == 1) {
 		v4.sin_port = port;
 		address->address_length = (int) sizeof v4;
 		memcpy(address->address, &v4, sizeof v4);
 		return true;
 	}
-	if (inet_pton(AF_INET6, node->address, &v6.sin6_addr) == 1) {
+	if (inet_pton(AF_INET6, link->address, &v6.sin6_addr) == 1) {
 		v6.sin6_port = port;
 		address->address_length = (int) sizeof v6;
 		memcpy(address->address, &v6, sizeof v6);
@@ -234,6 +348,7 @@ corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodei
 	corosync_cfg_node_address_t address;
 	const struct cfg_wire_node *node;
 	struct cfg_nodes *nodes;
+	size_t count = 0;
 	cs_error_t error;
 
 	if (num_addrs == NULL || (addrs == NULL && max_addrs > 0))
@@ -242,14 +357,58 @@ corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodei
 	if (error != CS_OK)
 		return error;
 	node = node_find(nodes, nodeid);
-	if (node == NULL || !address_encode(node, &address)) {
-		error = CS_ERR_NOT_EXIST;
-	} else {
-		*num_addrs = max_addrs > 0 ? 1 : 0;
-		if (max_addrs > 0)
-			addrs[0] = address;
+	if (node != NULL)
+		error = cfg_links_get(cfg_handle, nodes, node);
+	for (size_t i = 0; error == CS_OK && i < nodes->link_count; i++) {
+		if (!address_encode(&nodes->link[i], &address))
+			continue;
+		if (count < max_addrs)
+			addrs[count] = address;
+		count++;
 	}
 	free(nodes);
+	if (error != CS_OK || count == 0)
+		return error != CS_OK ? error : CS_ERR_NOT_EXIST;
+	*num_addrs = (int) (count < max_addrs ? count : max_addrs);
+	return CS_OK;
+}
+
+cs_error_t
+corosync_cfg_links_get(corosync_cfg_handle_t cfg_handle, size_t max_links, size_t *num_links,
+    corosync_cfg_link_t *links)
+{
+	struct cfg_nodes *all;
+	cs_error_t error;
+
+	if (num_links == NULL || (links == NULL && max_links > 0))
+		return CS_ERR_INVALID_PARAM;
+	error = cfg_nodes_get(cfg_handle, &all);
+	if (error != CS_OK)
+		return error;
+	error = cfg_links_get(cfg_handle, all, NULL);
+	for (size_t i = 0; error == CS_OK && i < all->link_count && i < max_links; i++) {
+		const struct cfg_wire_link *from = &all->link[i];
+
+		links[i] = (corosync_cfg_link_t) {
+			.nodeid = from->node_id,
+			.link = from->link,
+			.round_trip_ns = from->round_trip_ns,
+			.mtu = from->mtu,
+			.port = from->port,
+			.loss_permille = from->loss_permille,
+			.enabled = (from->flags & CFG_WIRE_ENABLED) != 0,
+			.connected = (from->flags & CFG_WIRE_CONNECTED) != 0,
+			.tx_connected = (from->flags & CFG_WIRE_TX_CONNECTED) != 0,
+			.rx_connected = (from->flags & CFG_WIRE_RX_CONNECTED) != 0,
+			.in_use = (from->flags & CFG_WIRE_IN_USE) != 0,
+			.unused = (from->flags & CFG_WIRE_UNUSED) != 0,
+		};
+		memcpy(links[i].address, from->address, sizeof links[i].address);
+		memcpy(links[i].local_address, from->local_address, sizeof links[i].local_address);
+	}
+	if (error == CS_OK)
+		*num_links = all->link_count;
+	free(all);
 	return error;
 }
 

@@ -118,6 +118,69 @@ START_TEST(all_nodes_and_ignoring)
 }
 END_TEST
 
+static void
+setup_with_links(void)
+{
+	teardown();
+	cfg_daemon_has_links = true;
+	setup();
+}
+
+/* These are more links than one reply holds. */
+START_TEST(all_links)
+{
+	static corosync_cfg_link_t links[128 * CFG_MAX_LINKS];
+	size_t count = 0;
+
+	setup_with_links();
+	ck_assert_int_eq(corosync_cfg_links_get(handle, 1, &count, links), CS_OK);
+	ck_assert_uint_eq(count, 7 * CFG_DAEMON_NODES);
+	ck_assert_uint_eq(links[1].nodeid, 0);
+	ck_assert_int_eq(corosync_cfg_links_get(handle, count, &count, links), CS_OK);
+	for (unsigned int i = 0; i < count; i++) {
+		ck_assert_uint_eq(links[i].nodeid, i / 7 + 1);
+		ck_assert_uint_eq(links[i].link, i % 7 == 0 ? 0 : i % 7 + 1);
+	}
+	ck_assert(links[0].connected && links[0].in_use);
+	ck_assert(!links[1].connected && !links[1].tx_connected && links[1].rx_connected);
+	ck_assert_uint_eq(links[2 * 7 + 1].loss_permille, 105);
+	ck_assert_int_eq(corosync_cfg_links_get(handle, 1, &count, NULL), CS_ERR_INVALID_PARAM);
+}
+END_TEST
+
+START_TEST(links_in_the_calls_of_other_generations)
+{
+	struct corosync_cfg_node_status_v1 status;
+	corosync_cfg_node_address_t address[CFG_MAX_LINKS];
+	char **names, **states;
+	unsigned int rings = 0;
+	int count = 0;
+
+	setup_with_links();
+	ck_assert_int_eq(corosync_cfg_node_status_get(handle, 1, CFG_NODE_STATUS_V1, &status),
+	    CS_OK);
+	ck_assert(!status.link_status[1].enabled && status.link_status[2].enabled);
+	ck_assert(!status.link_status[2].connected && status.link_status[7].connected);
+	ck_assert_uint_eq(status.link_status[7].mtu, 1393);
+	ck_assert_str_eq(status.link_status[7].src_ipaddr, "10.7.0.7");
+	ck_assert_str_eq(status.link_status[7].dst_ipaddr, "10.7.0.1");
+	ck_assert_int_eq(corosync_cfg_get_node_addrs(handle, 4, 8, &count, address), CS_OK);
+	ck_assert_int_eq(count, 6);
+	ck_assert_int_eq(corosync_cfg_get_node_addrs(handle, 4, 2, &count, address), CS_OK);
+	ck_assert_int_eq(count, 2);
+	ck_assert_int_eq(corosync_cfg_ring_status_get(handle, &names, &states, &rings), CS_OK);
+	ck_assert_uint_eq(rings, 7);
+	ck_assert_str_eq(names[1], "10.2.0.7");
+	ck_assert_int_eq(strncmp(states[1], "113d33n31313", 12), 0);
+	for (unsigned int i = 0; i < rings; i++) {
+		free(names[i]);
+		free(states[i]);
+	}
+	free(names);
+	free(states);
+}
+END_TEST
+
 START_TEST(local_node_is_unknown)
 {
 	struct corosync_cfg_node_status_v1 status;
@@ -280,6 +343,42 @@ START_TEST(cfgtool_text)
 }
 END_TEST
 
+START_TEST(cfgtool_links)
+{
+	static char out[262144];
+
+	setup_with_links();
+	ck_assert_int_eq(tool("-s -i 2", out, sizeof out), 0);
+	ck_assert_ptr_null(strstr(out, "LINK ID 0"));
+	ck_assert_ptr_nonnull(strstr(out, "LINK ID 2 udp\n\taddr\t= 10.2.0.7\n\tstatus:\n"
+	    "\t\tnodeid:          1:\tdisconnected\n"
+	    "\t\t\tone direction only: packets to the node do not arrive\n"
+	    "\t\tnodeid:          2:\tdisconnected\n"
+	    "\t\t\tone direction only: packets from the node do not arrive\n"
+	    "\t\tnodeid:          3:\tconnected\n"
+	    "\t\t\tloses 10.5 % of the packets to the node\n"
+	    "\t\tnodeid:          4:\tdisconnected\n"
+	    "\t\t\tthe node has no address on this link\n"
+	    "\t\tnodeid:          5:\tconnected\n\t\tnodeid:"));
+	ck_assert_ptr_nonnull(strstr(out, " 11:\tdisconnected\n\t\t\tunused: "));
+	ck_assert_int_eq(tool("-sb", out, sizeof out), 0);
+	ck_assert_ptr_nonnull(strstr(out,
+	    "LINK ID 2 udp\n\taddr\t= 10.2.0.7\n\tstatus\t= 113d33n"));
+	ck_assert_ptr_null(strstr(out, "LINK ID 1"));
+	ck_assert_int_eq(tool("-s -i 10.7.0.7 --json", out, sizeof out), 0);
+	ck_assert_ptr_nonnull(strstr(out, "[{\"link\": 7, \"source\": \"10.7.0.7\""));
+	ck_assert_int_eq(tool("-s -i 1", out, sizeof out), 1);
+	ck_assert_ptr_nonnull(strstr(out,
+	    "has link 0, address 10.0.0.7; link 2, address 10.2.0.7"));
+	ck_assert_int_eq(tool("-n", out, sizeof out), 0);
+	ck_assert_ptr_nonnull(strstr(out, "nodeid: 1 reachable\n"
+	    "   LINK: 0 udp (10.0.0.7->10.0.0.1) enabled connected mtu: 1400\n      in use\n"
+	    "   LINK: 2 udp (10.2.0.7->10.2.0.1) enabled mtu: 1398\n      one direction only: "));
+	ck_assert_int_eq(tool("-a 4", out, sizeof out), 0);
+	ck_assert_str_eq(out, "fd00::4 10.3.0.4 10.4.0.4 10.5.0.4 10.6.0.4 10.7.0.4\n");
+}
+END_TEST
+
 START_TEST(cfgtool_errors)
 {
 	static const char *const wrong[] = {
@@ -333,6 +432,8 @@ cfg_suite(void)
 	tcase_add_test(tc, local_and_status);
 	tcase_add_test(tc, addresses);
 	tcase_add_test(tc, all_nodes_and_ignoring);
+	tcase_add_test(tc, all_links);
+	tcase_add_test(tc, links_in_the_calls_of_other_generations);
 	tcase_add_test(tc, local_node_is_unknown);
 	tcase_add_test(tc, reload_needs_all_members);
 	tcase_add_test(tc, rights_to_reopen_log_files);
@@ -340,6 +441,7 @@ cfg_suite(void)
 	tcase_add_test(tc, engine_answers_every_request);
 	tcase_add_test(tc, errors_as_text_and_from_errno);
 	tcase_add_test(tc, cfgtool_text);
+	tcase_add_test(tc, cfgtool_links);
 	tcase_add_test(tc, cfgtool_errors);
 	tcase_add_test(tc, cfgtool_frozen_daemon);
 	suite_add_tcase(suite, tc);

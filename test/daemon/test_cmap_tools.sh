@@ -392,7 +392,7 @@ unknown_keys()
 	    -e 's/^runtime\.totem\.pg\.mrp\.srp\.//; s/^runtime\.totem\.pg\./stats.pg./' \
 	    -e 's/^stats\.latency\.us_[0-9]*/us_N/; s/^stats\.latency\.//' \
 	    -e 's/^stats\.srp\.//; s/^stats\.ipcs\.service[0-9]*\..*\.//' \
-	    -e 's/^stats\.knet\.node[0-9]*\./stats.knet.nodeID./' \
+	    -e 's/^stats\.knet\.node[0-9]*\.link[0-7]\.//' \
 	    -e 's/^stats\.schedmiss\.[0-9]\./stats.schedmiss.N./' "$dir/all" | sort -u |
 		comm -23 - "$dir/words"
 }

@@ -381,6 +381,16 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 }
 
 static int
+host_node_link(const struct cs_host *host, size_t index, uint32_t link,
+    struct cs_link_info *ret_info, size_t size)
+{
+	struct cs_node_info node;
+
+	memset(ret_info, 0, size);
+	return host_node_info(host, index, &node) < 0 ? -ENOENT : link == 1 ? -ENODEV : 0;
+}
+
+static int
 host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 {
 	(void) host;
@@ -477,7 +487,7 @@ static const struct cs_host_ops ops = {
 	.log = host_log, .event = host_event, .conn_private = host_private,
 	.conn_private_set = host_private_set, .command = host_command, .store = host_store,
 	.conn_may_change = host_may, .now_ns = host_now, .timer = host_timer,
-	.is_active = host_active,
+	.is_active = host_active, .node_link = host_node_link,
 };
 
 /* --- the client's side ----------------------------------------------------------------------- */

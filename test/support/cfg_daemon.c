@@ -20,7 +20,7 @@ static size_t message_len;
 static bool ignored[NODES + 1];
 
 pid_t cfg_daemon_pid;
-bool cfg_daemon_waits;
+bool cfg_daemon_waits, cfg_daemon_has_links;
 
 static uint32_t
 host_node_id(const struct cs_host *host)
@@ -53,6 +53,37 @@ host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *re
 	(void) snprintf(ret_info->address, sizeof ret_info->address,
 	    id % 2 == 0 ? "fd00::%x" : "10.0.0.%u", id);
 	(void) snprintf(ret_info->local_address, sizeof ret_info->local_address, "10.0.0.7");
+	return 0;
+}
+
+static int
+host_node_link(const struct cs_host *host, size_t index, uint32_t link, struct cs_link_info *info,
+    size_t size)
+{
+	struct cs_node_info node;
+	uint32_t id = (uint32_t) index + 1, troubled = link == 2 ? id : 0;
+
+	ck_assert_uint_eq(size, sizeof *info);
+	if (host_node_info(host, index, &node) < 0)
+		return -ENOENT;
+	if (link == 1 || (link > 0 && !cfg_daemon_has_links))
+		return -ENODEV;
+	*info = (struct cs_link_info) { .node_id = node.node_id, .port = node.port,
+	    .enabled = !node.ignored && troubled != 4, .in_use = link == 0 && node.member,
+	    .unused = troubled == CFG_DAEMON_OLD, .loss_permille = troubled == 3 ? 105 : 0,
+	    .mtu = node.mtu - link, .round_trip_ns = node.round_trip_ns };
+	if (node.link != CS_LINK_DOWN && troubled != 4 && !info->unused) {
+		info->tx_connected = troubled != 1;
+		info->rx_connected = troubled != 2;
+	}
+	info->connected = info->tx_connected && info->rx_connected;
+	memcpy(info->address, node.address, sizeof info->address);
+	memcpy(info->local_address, node.local_address, sizeof info->local_address);
+	if (link == 0)
+		return 0;
+	(void) snprintf(info->address, troubled == 4 ? 1 : sizeof info->address, "10.%u.0.%u", link,
+	    id);
+	(void) snprintf(info->local_address, sizeof info->local_address, "10.%u.0.7", link);
 	return 0;
 }
 
@@ -210,6 +241,7 @@ cfg_daemon_start(void)
 			.transport = host_transport, .command = host_command, .store = host_store,
 			.conn_may_change = host_may_change, .is_active = host_is_active,
 			.peer_version = host_peer_version, .multicast = host_multicast,
+			.node_link = host_node_link,
 		},
 	};
 

@@ -19,6 +19,10 @@
 extern pid_t cfg_daemon_pid;
 /* Set it before the start: the daemon waits for its address and for names, and knows no id. */
 extern bool cfg_daemon_waits;
+/* Set it before the start: there are the links 0 and 2 to 7, with the addresses 10.LINK.0.ID from
+ * link 2 on.  On link 2, node 1 does not hear us, node 2 is not heard, packets to node 3 get lost,
+ * node 4 has no address, and the version of CFG_DAEMON_OLD does not use it. */
+extern bool cfg_daemon_has_links;
 
 void cfg_daemon_start(void);		/* sets COROSYNC_INSTANCE */
 void cfg_daemon_stop(void);

@@ -16,7 +16,7 @@ cc=${CC:-cc}
 for name in dispatch fd_get finalize get_node_addrs initialize kill_node local_get node_status_get \
     reload_config reopen_log_files replyto_shutdown ring_status_get trackstart trackstop \
     try_shutdown \
-    service_load service_unload ignore nodes_get; do
+    service_load service_unload ignore nodes_get links_get; do
 	echo "corosync_cfg_$name@@COROSYNC_CFG_0.82"
 done > "$work/names"
 # Our programs recognise our library by this function.

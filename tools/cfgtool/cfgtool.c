@@ -20,6 +20,7 @@
 
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/library.h"
+#include "tools/common/links.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
@@ -97,13 +98,19 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 
 	error = corosync_cfg_nodes_get(handle, cluster->transport, NODES_MAX, &cluster->count,
 	    cluster->node);
+	if (cluster->count > NODES_MAX)
+		cluster->count = NODES_MAX;
+	if (error == CS_OK)
+		error = links_read(handle, cluster->node, cluster->count, NODES_MAX * CFG_MAX_LINKS,
+		    &cluster->link_count, cluster->link);
 	patience_end();
 	if (error != CS_OK) {
 		trouble_say(error, "Could not get the state of the nodes");
 		return false;
 	}
-	if (cluster->count > NODES_MAX)
-		cluster->count = NODES_MAX;
+	cluster->shown = cluster->link_count == 0 ? 1 : 0;
+	for (size_t i = 0; i < cluster->link_count; i++)
+		cluster->shown |= 1u << cluster->link[i].link;
 	cluster->local = NULL;
 	for (size_t i = 0; i < cluster->count; i++)
 		if (cluster->node[i].local)
@@ -118,22 +125,43 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 	return true;
 }
 
+/* Shows only the link with this number or own address.  If there is none, it says so. */
+static bool
+link_select(struct cluster *cluster, const char *wanted)
+{
+	char all[CFG_MAX_LINKS * 96] = "";
+	size_t len = 0;
+
+	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
+		const corosync_cfg_link_t *own = cluster_link(cluster, cluster->local->nodeid,
+		    number);
+		const char digit[] = { (char) ('0' + number), '\0' };
+		const char *address = own == NULL ? "" : own->address;
+
+		if ((cluster->shown & 1u << number) == 0)
+			continue;
+		if (strcmp(wanted, digit) == 0 || strcmp(wanted, address) == 0) {
+			cluster->shown = 1u << number;
+			return true;
+		}
+		len += (size_t) snprintf(all + len, sizeof all - len, "%slink %u, address %s",
+		    len == 0 ? "" : "; ", number, address);
+	}
+	(void) fprintf(stderr, "No link %s: this node has %s\n", wanted, all);
+	return false;
+}
+
 /* --- actions --- */
 
 static int
 do_status(corosync_cfg_handle_t handle, const struct options *options)
 {
-	struct cluster cluster;
+	static struct cluster cluster;
 
 	if (!cluster_get(handle, &cluster))
 		return 1;
-	/* There is one link; more come with redundant links. */
-	if (options->link != NULL && strcmp(options->link, "0") != 0
-	    && strcmp(options->link, cluster.local->address) != 0) {
-		(void) fprintf(stderr, "No link %s: this node has link 0, address %s\n",
-		    options->link, cluster.local->address);
+	if (options->link != NULL && !link_select(&cluster, options->link))
 		return 1;
-	}
 	if (options->json)
 		cluster_json(&cluster, options->action == ACTION_NODES);
 	else if (options->action == ACTION_NODES)

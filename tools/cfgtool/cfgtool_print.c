@@ -7,36 +7,96 @@
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/json.h"
 
-/* --- text --- */
-
-static const char *
-node_word(const corosync_cfg_node_t *node)
+const corosync_cfg_link_t *
+cluster_link(const struct cluster *cluster, unsigned int nodeid, unsigned int number)
 {
-	if (node->local)
-		return "localhost";
-	return node->connected ? "connected" : "disconnected";
+	for (size_t i = 0; i < cluster->link_count; i++)
+		if (cluster->link[i].nodeid == nodeid && cluster->link[i].link == number)
+			return &cluster->link[i];
+	return NULL;
 }
 
-/* We hear it, and that is all. */
-static bool
-is_outside(const corosync_cfg_node_t *node)
+/* A reload between the two answers of the daemon can leave a node without links. */
+static const corosync_cfg_link_t *
+link_of(const struct cluster *cluster, const corosync_cfg_node_t *node, unsigned int number)
 {
-	return node->connected && !node->member && !node->ignored && !node->local;
+	static const corosync_cfg_link_t none;
+	const corosync_cfg_link_t *link = cluster_link(cluster, node->nodeid, number);
+
+	return link == NULL ? &none : link;
+}
+
+static bool
+is_shown(const struct cluster *cluster, unsigned int number)
+{
+	return (cluster->shown & 1u << number) != 0;
+}
+
+/* --- text --- */
+
+/* Returns why a link does not work, if there is more to say than that. */
+static const char *
+link_trouble(const corosync_cfg_node_t *node, const corosync_cfg_link_t *link)
+{
+	if (link->connected || node->ignored)
+		return NULL;
+	if (node->local)
+		return "the link is not open on this node";
+	if (!link->enabled)
+		return "the node has no address on this link";
+	if (link->unused)
+		return "unused: the version on that node has only link 0";
+	if (link->rx_connected)
+		return "one direction only: packets to the node do not arrive";
+	return link->tx_connected ? "one direction only: packets from the node do not arrive"
+	    : NULL;
+}
+
+/* Scripts compare the lines about nodes and links, so each remark has a line of its own. */
+static void
+remarks(const char *indent, const corosync_cfg_node_t *node, const corosync_cfg_link_t *link)
+{
+	const char *trouble = link_trouble(node, link);
+
+	if (trouble != NULL)
+		(void) printf("%s%s\n", indent, trouble);
+	if (link->loss_permille > 0)
+		(void) printf("%sloses %.1f %% of the packets to the node\n", indent,
+		    link->loss_permille / 10.0);
 }
 
 static void
-status_brief(const struct cluster *cluster)
+status_brief(const struct cluster *cluster, unsigned int number)
 {
 	(void) printf("\tstatus\t= ");
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];
+		const corosync_cfg_link_t *link = link_of(cluster, node, number);
 
 		if (node->local)
 			(void) putchar('n');
+		else if (!link->enabled && !node->ignored)
+			(void) putchar('d');
 		else
-			(void) printf("%d", (node->ignored ? 0 : 1) + (node->connected ? 2 : 0));
+			(void) printf("%d", (link->enabled ? 1 : 0) + (link->connected ? 2 : 0));
 	}
 	(void) putchar('\n');
+}
+
+static void
+status_long(const struct cluster *cluster, unsigned int number)
+{
+	(void) printf("\tstatus:\n");
+	for (size_t i = 0; i < cluster->count; i++) {
+		const corosync_cfg_node_t *node = &cluster->node[i];
+		const corosync_cfg_link_t *link = link_of(cluster, node, number);
+		bool outside = link->connected && !node->member && !node->ignored && !node->local;
+
+		(void) printf("\t\tnodeid: %10u:\t%s%s%s\n", node->nodeid, node->local ? "localhost"
+		    : link->connected ? "connected" : "disconnected",
+		    node->ignored ? " ignored" : "", outside ? ", not in our ring" : "");
+		remarks("\t\t\t", node, link);
+	}
 }
 
 void
@@ -44,21 +104,23 @@ status_text(const struct cluster *cluster, bool brief)
 {
 	(void) printf("Local node ID %u, transport %s\n", cluster->local->nodeid,
 	    cluster->transport);
-	(void) printf("LINK ID 0 udp\n\taddr\t= %s\n", cluster->local->address);
-	if (brief) {
-		status_brief(cluster);
-		return;
+	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
+		if (!is_shown(cluster, number))
+			continue;
+		(void) printf("LINK ID %u udp\n\taddr\t= %s\n", number,
+		    link_of(cluster, cluster->local, number)->address);
+		if (brief)
+			status_brief(cluster, number);
+		else
+			status_long(cluster, number);
 	}
-	(void) printf("\tstatus:\n");
-	for (size_t i = 0; i < cluster->count; i++)
-		(void) printf("\t\tnodeid: %10u:\t%s%s%s\n", cluster->node[i].nodeid,
-		    node_word(&cluster->node[i]), cluster->node[i].ignored ? " ignored" : "",
-		    is_outside(&cluster->node[i]) ? ", not in our ring" : "");
 }
 
 void
 nodes_text(const struct cluster *cluster)
 {
+	const bool several = (cluster->shown & (cluster->shown - 1)) != 0;
+
 	(void) printf("Local node ID %u, transport %s\n", cluster->local->nodeid,
 	    cluster->transport);
 	for (size_t i = 0; i < cluster->count; i++) {
@@ -66,31 +128,61 @@ nodes_text(const struct cluster *cluster)
 
 		if (node->local || !node->member)
 			continue;
-		(void) printf("nodeid: %u reachable\n   LINK: 0 udp (%s->%s)%s%s mtu: %u\n\n",
-		    node->nodeid, node->local_address, node->address,
-		    node->ignored ? "" : " enabled", node->connected ? " connected" : "",
-		    node->mtu);
+		(void) printf("nodeid: %u reachable\n", node->nodeid);
+		for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
+			const corosync_cfg_link_t *link = link_of(cluster, node, number);
+
+			if (!is_shown(cluster, number))
+				continue;
+			(void) printf("   LINK: %u udp (%s->%s)%s%s mtu: %u\n", number,
+			    link->local_address, link->address, link->enabled ? " enabled" : "",
+			    link->connected ? " connected" : "", link->mtu);
+			if (several && link->in_use)
+				(void) printf("      in use\n");
+			remarks("      ", node, link);
+		}
+		(void) putchar('\n');
 	}
 }
 
 /* --- JSON --- */
 
 static void
-json_node(const corosync_cfg_node_t *node)
+json_link(const corosync_cfg_link_t *link, unsigned int number)
 {
+	(void) printf("{\"link\": %u", number);
+	json_field(", ", "source", link->local_address);
+	json_field(", ", "address", link->address);
+	(void) printf(", \"port\": %u, \"enabled\": %s, \"connected\": %s, \"mtu\": %u", link->port,
+	    json_bool(link->enabled), json_bool(link->connected), link->mtu);
+	(void) printf(", \"tx_connected\": %s, \"rx_connected\": %s, \"in_use\": %s, "
+	    "\"unused\": %s, \"loss_permille\": %u", json_bool(link->tx_connected),
+	    json_bool(link->rx_connected), json_bool(link->in_use), json_bool(link->unused),
+	    link->loss_permille);
+	if (link->round_trip_ns > 0)
+		(void) printf(", \"round_trip_us\": %" PRIu64 ".%03" PRIu64,
+		    link->round_trip_ns / 1000, link->round_trip_ns % 1000);
+	(void) putchar('}');
+}
+
+static void
+json_node(const struct cluster *cluster, const corosync_cfg_node_t *node)
+{
+	const char *separator = "";
+
 	(void) printf("    {\"nodeid\": %u", node->nodeid);
 	json_field(", ", "name", node->name);
 	(void) printf(", \"local\": %s, \"reachable\": %s", json_bool(node->local),
 	    json_bool(node->member));
-	(void) printf(", \"ignored\": %s, \"links\": [{\"link\": 0", json_bool(node->ignored));
-	json_field(", ", "source", node->local_address);
-	json_field(", ", "address", node->address);
-	(void) printf(", \"port\": %u, \"enabled\": %s, \"connected\": %s, \"mtu\": %u", node->port,
-	    json_bool(!node->ignored), json_bool(node->connected), node->mtu);
-	if (node->round_trip_ns > 0)
-		(void) printf(", \"round_trip_us\": %" PRIu64 ".%03" PRIu64,
-		    node->round_trip_ns / 1000, node->round_trip_ns % 1000);
-	(void) printf("}]}");
+	(void) printf(", \"ignored\": %s, \"links\": [", json_bool(node->ignored));
+	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
+		if (!is_shown(cluster, number))
+			continue;
+		(void) printf("%s", separator);
+		json_link(link_of(cluster, node, number), number);
+		separator = ", ";
+	}
+	(void) printf("]}");
 }
 
 void
@@ -107,7 +199,7 @@ cluster_json(const struct cluster *cluster, bool reachable_only)
 		if (reachable_only && (node->local || !node->member))
 			continue;
 		(void) printf("%s", separator);
-		json_node(node);
+		json_node(cluster, node);
 		separator = ",\n";
 	}
 	(void) printf("\n  ]\n}\n");

@@ -17,6 +17,9 @@ struct cluster {
 	size_t count;
 	corosync_cfg_node_t node[NODES_MAX];
 	const corosync_cfg_node_t *local;	/* one of them */
+	size_t link_count;
+	corosync_cfg_link_t link[NODES_MAX * CFG_MAX_LINKS];
+	unsigned int shown;			/* bit N: link N is printed */
 };
 
 /* cfgtool_reload.c: returns the exit status. */
@@ -25,6 +28,9 @@ int cfgtool_reload(corosync_cfg_handle_t handle);
 int cfgtool_service(corosync_cfg_handle_t handle, bool to_load, const char *service,
     const char *version);
 
+/* Returns that link to that node, or NULL. */
+const corosync_cfg_link_t *cluster_link(const struct cluster *cluster, unsigned int nodeid,
+    unsigned int number);
 void status_text(const struct cluster *cluster, bool brief);
 void nodes_text(const struct cluster *cluster);
 /* All nodes, or the other ones that are reachable. */

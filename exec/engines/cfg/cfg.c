@@ -165,6 +165,63 @@ call_nodes(struct cfg *cfg, struct cs_conn *conn, const struct cs_request *reque
 	    sizeof cfg->page.head + count * sizeof cfg->page.node[0]);
 }
 
+static struct cfg_wire_link
+link_encode(const struct cs_link_info *info, uint32_t number)
+{
+	struct cfg_wire_link link = {
+		.round_trip_ns = info->round_trip_ns,
+		.node_id = info->node_id,
+		.link = number,
+		.mtu = info->mtu,
+		.port = info->port,
+		.loss_permille = info->loss_permille,
+	};
+
+	link.flags = (info->enabled ? CFG_WIRE_ENABLED : 0)
+	    | (info->connected ? CFG_WIRE_CONNECTED : 0)
+	    | (info->tx_connected ? CFG_WIRE_TX_CONNECTED : 0)
+	    | (info->rx_connected ? CFG_WIRE_RX_CONNECTED : 0)
+	    | (info->in_use ? CFG_WIRE_IN_USE : 0) | (info->unused ? CFG_WIRE_UNUSED : 0);
+	(void) snprintf(link.address, sizeof link.address, "%s", info->address);
+	(void) snprintf(link.local_address, sizeof link.local_address, "%s", info->local_address);
+	return link;
+}
+
+/* Adds the links of a node to the reply.  Returns false behind the last node. */
+static bool
+links_add(struct cfg *cfg, size_t index)
+{
+	for (uint32_t number = 0; number < CS_ENGINE_LINKS_MAX; number++) {
+		struct cs_link_info info;
+		int r = cfg->ops->node_link(cfg->host, index, number, &info, sizeof info);
+
+		if (r == -ENOENT)
+			return false;
+		if (r == 0)
+			cfg->links.link[cfg->links.head.count++] = link_encode(&info, number);
+	}
+	return true;
+}
+
+static void
+call_links(struct cfg *cfg, struct cs_conn *conn, const struct cs_request *request)
+{
+	struct cfg_wire_links *head = &cfg->links.head;
+	struct cfg_wire_range range;
+
+	if (request->len != sizeof range) {
+		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
+		return;
+	}
+	memcpy(&range, request->data, sizeof range);
+	*head = (struct cfg_wire_links) { .error = CS_OK };
+	while (head->nodes < range.count && head->count + CS_ENGINE_LINKS_MAX <= CFG_WIRE_PAGE_LINKS
+	    && links_add(cfg, (size_t) range.first + head->nodes))
+		head->nodes++;
+	cfg->ops->reply(cfg->host, conn, &cfg->links,
+	    sizeof *head + head->count * sizeof cfg->links.link[0]);
+}
+
 static void
 ignore_log(const struct cfg *cfg, const struct cs_conn *conn, const uint32_t *node_ids,
     uint32_t count)
@@ -258,6 +315,9 @@ cfg_request(void *instance, struct cs_conn *conn, const struct cs_request *reque
 	case CFG_CALL_NODES:
 		call_nodes(cfg, conn, request);
 		return;
+	case CFG_CALL_LINKS:
+		call_links(cfg, conn, request);
+		return;
 	case CFG_CALL_IGNORE:
 		call_ignore(cfg, conn, request);
 		return;
@@ -348,7 +408,7 @@ cfg_expire(void *instance)
 }
 
 const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2,
+	.abi = CS_ENGINE_ABI_3,
 	.service_id = 1,
 	.version = CFG_VERSION_RELOAD,
 	.name = "cfg",

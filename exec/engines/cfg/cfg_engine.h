@@ -97,6 +97,10 @@ struct cfg {
 		struct cfg_wire_nodes head;
 		struct cfg_wire_node node[CFG_WIRE_PAGE_NODES];
 	} page;				/* the reply being built */
+	struct {
+		struct cfg_wire_links head;
+		struct cfg_wire_link link[CFG_WIRE_PAGE_LINKS];
+	} links;			/* the same */
 };
 
 void cfg_reply(const struct cfg *cfg, struct cs_conn *conn, cs_error_t error);

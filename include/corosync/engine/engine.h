@@ -83,7 +83,7 @@ enum cs_guarantee { CS_AGREED, CS_SAFE };
 
 enum cs_link_state { CS_LINK_DOWN, CS_LINK_UP, CS_LINK_LOCAL };
 
-/* What cfg and the tools show of one node. */
+/* What cfg and the tools show of one node.  The addresses are those of its lowest link. */
 struct cs_node_info {
 	uint32_t node_id;
 	char name[256];			/* "" when the configuration gives none */
@@ -95,6 +95,25 @@ struct cs_node_info {
 	bool ignored;			/* by administrative command */
 	enum cs_link_state link;
 	uint32_t mtu;			/* bytes of a frame */
+	uint64_t round_trip_ns;		/* 0: not known */
+};
+
+#define CS_ENGINE_LINKS_MAX	8u
+
+/* One link between this node and another one.  Later editions append members. */
+struct cs_link_info {
+	uint32_t node_id;
+	char address[64];		/* of that node, numeric; "" when there is none */
+	char local_address[64];
+	uint16_t port;
+	bool enabled;			/* that node has the link too, and is not ignored */
+	bool connected;			/* a member: in both directions; others: heard */
+	bool tx_connected;		/* our packets arrive there; known of members only */
+	bool rx_connected;		/* its packets arrive here */
+	bool in_use;			/* messages for that node travel over it */
+	bool unused;			/* the version of that member has only link 0 */
+	uint32_t loss_permille;		/* of our packets; 0 unless the log has reported it */
+	uint32_t mtu;			/* largest packet that is known to pass; 0: not known */
 	uint64_t round_trip_ns;		/* 0: not known */
 };
 
@@ -238,7 +257,7 @@ struct cs_host_ops {
 	 * messages or keys contain, because users send the record to strangers. */
 	void (*record)(const struct cs_host *host, const char *text, uint64_t a, uint64_t b);
 
-	/* ---- edition 3: for an engine that decides about quorum ---- */
+	/* ---- edition 3; the first four are for an engine that decides about quorum ---- */
 
 	/* Until when that member has promised to take part in no quorum without this node.
 	 * UINT64_MAX for this node.  After a change of the ring, the leases from former members
@@ -250,6 +269,11 @@ struct cs_host_ops {
 	bool (*has_ended)(const struct cs_host *host, uint32_t node_id);
 	/* Have all synchronisation messages of that member been delivered? */
 	bool (*peer_is_done)(const struct cs_host *host, uint32_t node_id);
+	/* One link to the node that node_info() has at `index`.  `size` is sizeof *ret_info, and
+	 * members that the daemon does not know become 0.  0; -ENOENT: behind the last node;
+	 * -ENODEV: this node has no link of that number. */
+	int (*node_link)(const struct cs_host *host, size_t index, uint32_t link,
+	    struct cs_link_info *ret_info, size_t size);
 };
 
 /* The first member of every struct cs_host. */

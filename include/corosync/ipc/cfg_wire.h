@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #define CFG_WIRE_PAGE_NODES	64u	/* of a nodes reply */
+#define CFG_WIRE_PAGE_LINKS	256u	/* of a links reply */
 #define CFG_WIRE_IGNORE_MAX	128u
 #define CFG_WIRE_REASON_MAX	255u	/* bytes of the reason to kill a node */
 #define CFG_WIRE_NAME_MAX	255u	/* bytes of an engine's name */
@@ -26,6 +27,7 @@ enum cfg_wire_call {
 	CFG_CALL_UNLOAD = 10,	/* the same */
 	CFG_CALL_RELOAD = 11,	/* nothing -> cfg_wire_reply, when decided; the key
 				 * config.reload_error_message has the reason of a refusal */
+	CFG_CALL_LINKS = 12,	/* cfg_wire_range -> cfg_wire_links, then cfg_wire_link each */
 };
 
 enum cfg_wire_event {		/* only to clients that track */
@@ -36,6 +38,13 @@ enum cfg_wire_event {		/* only to clients that track */
 #define CFG_WIRE_MEMBER		2u
 #define CFG_WIRE_IGNORED	4u
 #define CFG_WIRE_LINK_UP	8u
+
+#define CFG_WIRE_ENABLED	1u	/* of cfg_wire_link.flags */
+#define CFG_WIRE_CONNECTED	2u
+#define CFG_WIRE_TX_CONNECTED	4u
+#define CFG_WIRE_RX_CONNECTED	8u
+#define CFG_WIRE_IN_USE		16u
+#define CFG_WIRE_UNUSED		32u
 
 struct cfg_wire_reply {
 	uint32_t error;		/* cs_error_t */
@@ -71,6 +80,30 @@ struct cfg_wire_node {
 	char local_address[64];
 };
 
+struct cfg_wire_range {		/* of nodes, by their indexes in the replies to CFG_CALL_NODES */
+	uint32_t first;
+	uint32_t count;
+};
+
+struct cfg_wire_links {		/* all links of as many nodes as fit */
+	uint32_t error;
+	uint32_t count;		/* entries that follow */
+	uint32_t nodes;		/* how many nodes these are; 0: there are no more */
+	uint32_t zero;
+};
+
+struct cfg_wire_link {
+	uint64_t round_trip_ns;
+	uint32_t node_id;
+	uint32_t link;
+	uint32_t flags;
+	uint32_t mtu;
+	uint32_t port;
+	uint32_t loss_permille;
+	char address[64];
+	char local_address[64];
+};
+
 struct cfg_wire_flags {
 	uint32_t flags;
 	uint32_t zero;
@@ -88,4 +121,5 @@ struct cfg_wire_ignore {
 
 _Static_assert(sizeof(struct cfg_wire_nodes) == 32, "same layout for 32 and 64 bits");
 _Static_assert(sizeof(struct cfg_wire_node) == 408, "same layout for 32 and 64 bits");
+_Static_assert(sizeof(struct cfg_wire_link) == 160, "same layout for 32 and 64 bits");
 #endif

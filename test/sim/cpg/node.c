@@ -70,12 +70,37 @@ links_ignore(struct links *links, const uint32_t *node_ids, size_t count)
 }
 
 bool
-links_peer_address(const struct links *links, uint32_t node_id, struct net_address *ret_address)
+links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id,
+    struct net_address *ret_address)
 {
 	(void) links;
+	(void) link;
 	(void) node_id;
 	(void) ret_address;
 	return false;
+}
+
+struct net *
+links_net(const struct links *links, uint32_t link)
+{
+	(void) links;
+	(void) link;
+	return NULL;
+}
+
+const struct net_address *
+net_local(const struct net *net)
+{
+	(void) net;
+	node_unasked();
+}
+
+struct net_peer_counts
+net_peer_counts(const struct net *net, uint32_t node_id)
+{
+	(void) net;
+	(void) node_id;
+	node_unasked();
 }
 
 const struct net_stats *
