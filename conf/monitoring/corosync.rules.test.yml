@@ -60,6 +60,41 @@ tests:
               summary: "Node 1 (one) of bank is not in the ring of all others"
               description: "Its daemon or its network is down.  corosync-cfgtool -s on both sides shows more."
 
+  - name: a link is down and one loses packets, but an absent or older node raises no such alert
+    interval: 15s
+    input_series:
+      - {series: 'corosync_node_member{instance="a",node="2",name="two"}', values: "1x40"}
+      - {series: 'corosync_link_connected{instance="a",node="2",name="two",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_unused{instance="a",node="2",name="two",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_loss_ratio{instance="a",node="2",name="two",link="1"}', values: "0x40"}
+      - {series: 'corosync_node_member{instance="a",node="3",name="three"}', values: "0x40"}
+      - {series: 'corosync_link_connected{instance="a",node="3",name="three",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_unused{instance="a",node="3",name="three",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_loss_ratio{instance="a",node="3",name="three",link="1"}', values: "0x40"}
+      - {series: 'corosync_node_member{instance="a",node="4",name="four"}', values: "1x40"}
+      - {series: 'corosync_link_connected{instance="a",node="4",name="four",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_unused{instance="a",node="4",name="four",link="1"}', values: "1x40"}
+      - {series: 'corosync_link_loss_ratio{instance="a",node="4",name="four",link="1"}', values: "0x40"}
+      - {series: 'corosync_node_member{instance="a",node="5",name="five"}', values: "1x40"}
+      - {series: 'corosync_link_connected{instance="a",node="5",name="five",link="1"}', values: "1x40"}
+      - {series: 'corosync_link_unused{instance="a",node="5",name="five",link="1"}', values: "0x40"}
+      - {series: 'corosync_link_loss_ratio{instance="a",node="5",name="five",link="1"}', values: "0.1x40"}
+    alert_rule_test:
+      - alertname: CorosyncLinkDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, node: "2", name: two, link: "1"}
+            exp_annotations:
+              summary: "Link 1 between a and node 2 (two) is down"
+              description: "The node is still a member.  corosync-cfgtool -s shows which direction fails."
+      - alertname: CorosyncLinkLossy
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, node: "5", name: five, link: "1"}
+            exp_annotations:
+              summary: "Link 1 from a to node 5 (five) loses 10% of its packets"
+              description: "Look at the cables and the switch ports on this way."
+
   - name: what makes a ring slow
     interval: 15s
     input_series:

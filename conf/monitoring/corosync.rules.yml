@@ -38,6 +38,24 @@ groups:
           summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }} is not in the ring of all others"
           description: "Its daemon or its network is down.  corosync-cfgtool -s on both sides shows more."
 
+      - alert: CorosyncLinkDown
+        expr: >-
+          corosync_link_connected == 0 unless corosync_link_unused == 1
+          unless ignoring (link) corosync_node_member == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} between {{ $labels.instance }} and node {{ $labels.node }} ({{ $labels.name }}) is down"
+          description: "The node is still a member.  corosync-cfgtool -s shows which direction fails."
+
+      - alert: CorosyncLinkLossy
+        expr: avg_over_time(corosync_link_loss_ratio[5m]) > 0.01
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} from {{ $labels.instance }} to node {{ $labels.node }} ({{ $labels.name }}) loses {{ $value | humanizePercentage }} of its packets"
+          description: "Look at the cables and the switch ports on this way."
+
       - alert: CorosyncNoRing
         expr: corosync_ring_attempts > 3
         for: 30s

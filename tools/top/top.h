@@ -26,6 +26,7 @@
 
 #define PROGRAM			"corosync-top"
 #define VIEW_NODES_MAX		512u
+#define VIEW_LINKS_MAX		(128u * CFG_MAX_LINKS)
 #define LATENCY_BUCKETS		25u	/* bucket N: less than 2^N us */
 #define NAME_BYTES		64u
 
@@ -84,6 +85,8 @@ struct view {
 	struct quorum_ring_id ring;
 	corosync_cfg_node_t node[VIEW_NODES_MAX];
 	size_t node_count;
+	corosync_cfg_link_t link[VIEW_LINKS_MAX];	/* to the other nodes, by node and number */
+	size_t link_count;
 	uint64_t silence_us[VIEW_NODES_MAX];	/* the longest of each node; 0: not known */
 	uint64_t silence_limit_ms;
 	bool known[COUNT_COUNT];	/* older daemons do not have all keys */

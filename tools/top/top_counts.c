@@ -33,7 +33,7 @@ const struct count_info count_info[COUNT_COUNT] = {
 	[COUNT_TOKENS_ANSWER] = { "stats.srp.orf_token_retx_answer", "tokens_repeated_total",
 	    "cause=\"answer\"", 0, NULL },
 	[COUNT_TOKENS_LOST] = { "stats.srp.operational_token_lost", "tokens_lost_total", NULL, 0,
-	    "Rings that broke because no token came for the token timeout." },
+	    "Rings that broke because a member failed or no token came." },
 	[COUNT_RINGS] = { "stats.srp.operational_entered", "rings_total", NULL, 0,
 	    "Rings that were formed." },
 	[COUNT_GATHERINGS] = { "stats.srp.gather_entered", "gatherings_total", NULL, 0,

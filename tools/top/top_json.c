@@ -57,6 +57,27 @@ nodes(const struct view *view)
 }
 
 static void
+links(const struct view *view)
+{
+	(void) printf("  \"links\": [");
+	for (size_t i = 0; i < view->link_count; i++) {
+		const corosync_cfg_link_t *link = &view->link[i];
+
+		(void) printf("%s\n    {\"node\": %u, \"link\": %u", i == 0 ? "" : ",",
+		    link->nodeid, link->link);
+		json_field(", ", "address", link->address);
+		(void) printf(", \"enabled\": %s, \"connected\": %s, \"tx_connected\": %s, "
+		    "\"rx_connected\": %s, \"in_use\": %s, \"unused\": %s, \"loss_permille\": %u, "
+		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u}",
+		    json_bool(link->enabled), json_bool(link->connected),
+		    json_bool(link->tx_connected), json_bool(link->rx_connected),
+		    json_bool(link->in_use), json_bool(link->unused), link->loss_permille,
+		    link->round_trip_ns / 1000, link->mtu);
+	}
+	(void) printf("\n  ],\n");
+}
+
+static void
 groups(const struct view *view)
 {
 	size_t count;
@@ -110,6 +131,7 @@ json_write(const struct view *view)
 	counts(view);
 	latency(view);
 	nodes(view);
+	links(view);
 	groups(view);
 	clients(view);
 	(void) printf("}\n");

@@ -85,7 +85,7 @@ latency(FILE *to, const struct view *view)
 	    name, sum);
 }
 
-/* --- nodes and groups --- */
+/* --- nodes, links and groups --- */
 
 static uint64_t
 node_is_member(const corosync_cfg_node_t *node)
@@ -130,6 +130,37 @@ nodes(FILE *to, const struct view *view)
 		(void) fprintf(to, "corosync_%s{node=\"%u\",", name, node->nodeid);
 		label(to, "name", node->name, strlen(node->name));
 		(void) fprintf(to, "} %.6f\n", (double) node->round_trip_ns / 1e9);
+	}
+}
+
+static void
+links(FILE *to, const struct view *view)
+{
+	static const char *const about[][2] = {
+		{ "link_connected", "1: the link to the node works in both directions." },
+		{ "link_tx_connected", "1: packets to the member arrive over the link." },
+		{ "link_rx_connected", "1: packets from the node arrive over the link." },
+		{ "link_in_use", "1: messages for the node travel over the link." },
+		{ "link_unused", "1: the version of the member has only link 0." },
+		{ "link_loss_ratio", "Part of the packets to the node that a lossy link drops." },
+		{ "link_mtu_bytes", "Largest packet that is known to pass; 0: not known." },
+		{ "link_round_trip_seconds", "Round trip over the link; 0: not known." },
+	};
+
+	for (size_t i = 0; i < sizeof about / sizeof about[0]; i++) {
+		head(to, about[i][0], "gauge", about[i][1]);
+		for (size_t k = 0; k < view->link_count; k++) {
+			const corosync_cfg_link_t *link = &view->link[k];
+			const char *name = view_node(view, link->nodeid)->name;
+			const double value[] = { link->connected, link->tx_connected,
+				link->rx_connected, link->in_use, link->unused,
+				link->loss_permille / 1e3, link->mtu,
+				(double) (link->round_trip_ns / 1000) / 1e6 };
+
+			(void) fprintf(to, "corosync_%s{node=\"%u\",", about[i][0], link->nodeid);
+			label(to, "name", name, strlen(name));
+			(void) fprintf(to, ",link=\"%u\"} %g\n", link->link, value[i]);
+		}
 	}
 }
 
@@ -231,6 +262,7 @@ metrics_write(FILE *to, const struct view *view)
 	counts(to, view);
 	latency(to, view);
 	nodes(to, view);
+	links(to, view);
 	groups(to, view);
 	clients(to, view);
 }

@@ -349,14 +349,72 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 			(void) snprintf(text, sizeof text, "-");
 		else
 			duration(node->round_trip_ns / 1000, text);
-		row_add(&row, "%10s  %6u %-*s", text, node->mtu, view->silence_us[i] > 0 ? 15 : 0,
-		    node->address);
+		row_add(&row, "%10s  ", text);
+		(void) snprintf(text, sizeof text, "%u", node->mtu);
+		row_add(&row, "%6s %-*s", node->local || node->mtu == 0 ? "-" : text,
+		    view->silence_us[i] > 0 ? 15 : 0, node->address);
 		duration(view->silence_us[i], text);
 		if (view->silence_us[i] > 0)
 			row_add(&row, " %s/%s", text, limit);
 		row_end(page, &row, member ? STYLE_PLAIN : STYLE_BAD);
 	}
 	others(page, shown, view->node_count);
+}
+
+/* A node that is no member has its red row among the nodes already. */
+static bool
+link_is_bad(const struct view *view, const corosync_cfg_link_t *link)
+{
+	return view_node(view, link->nodeid)->member
+	    && (link->loss_permille > 0 || (!link->connected && !link->unused));
+}
+
+/* With one link that works, the table of nodes says everything. */
+static size_t
+link_count(const struct view *view)
+{
+	for (size_t i = 0; i < view->link_count; i++)
+		if (view->link[i].link != view->link[0].link || link_is_bad(view, &view->link[i]))
+			return view->link_count;
+	return 0;
+}
+
+static void
+link_row(const struct page *page, const corosync_cfg_link_t *link, enum style style)
+{
+	struct row row = { .len = 0 };
+	char trip[16] = "-", loss[16] = "-";
+
+	if (link->connected && link->round_trip_ns > 0)
+		duration(link->round_trip_ns / 1000, trip);
+	if (link->loss_permille > 0)
+		(void) snprintf(loss, sizeof loss, "%.1f %%", link->loss_permille / 10.0);
+	row_add(&row, "%10u %-4u %-11s %7s %10s  %6u %s", link->nodeid, link->link,
+	    link->connected ? link->in_use ? "in use" : "connected" : !link->enabled ? "disabled"
+	    : link->unused ? "unused" : link->rx_connected ? "only from"
+	    : link->tx_connected ? "only to" : "down", loss, trip, link->mtu, link->address);
+	row_end(page, &row, style);
+}
+
+/* Those with trouble come first, because the page may have room for only some. */
+static void
+links(const struct page *page, const struct span *span, size_t shown)
+{
+	const struct view *view = span->now;
+	struct row row = { .len = 0 };
+	size_t done = 0;
+
+	row_add(&row, "   TO NODE LINK STATE          LOSS ROUND TRIP  PACKET ADDRESS");
+	row_end(page, &row, STYLE_HEAD);
+	for (int bad = 1; bad >= 0; bad--) {
+		for (size_t i = 0; i < view->link_count && done < shown; i++) {
+			if (link_is_bad(view, &view->link[i]) != bad)
+				continue;
+			link_row(page, &view->link[i], bad ? STYLE_BAD : STYLE_PLAIN);
+			done++;
+		}
+	}
+	others(page, shown, view->link_count);
 }
 
 static size_t
@@ -497,30 +555,34 @@ fitting(size_t count, int rows)
 void
 page_write(const struct page *page, const struct view *view, const struct view *before)
 {
-	static void (*const table[])(const struct page *, const struct span *, size_t) = {
-		nodes, groups, clients
-	};
+	struct {
+		void (*write)(const struct page *, const struct span *, size_t);
+		size_t count;
+	} table[] = { { nodes, view->node_count }, { links, link_count(view) },
+		{ groups, group_count(view) }, { clients, view->client_count } };
 	const struct span span = { view, before,
 	    before == NULL ? 0 : view->time_ns - before->time_ns };
-	const size_t count[] = { view->node_count, group_count(view), view->client_count };
 	struct row row = { .len = 0 };
-	int left = page->rows - HEAD_ROWS;
+	int left = page->rows - HEAD_ROWS, first = 0;
 
 	head(page, &span);
-	for (int i = 0; i < 3; i++) {
+	if (table[1].count == 0)
+		table[++first] = table[0];
+	for (int i = first; i < 4; i++) {
 		/* A table takes what the later ones do not need, but at least its part. */
-		int later = 0, rows, part = left / (3 - i);
+		int later = 0, rows, part = left / (4 - i);
+		size_t count = table[i].count;
 
-		for (int k = i + 1; k < 3; k++)
-			later += (int) (count[k] < 1000 ? count[k] : 1000) + 2;
+		for (int k = i + 1; k < 4; k++)
+			later += (int) (table[k].count < 1000 ? table[k].count : 1000) + 2;
 		rows = left - later > part ? left - later : part;
-		rows = rows - (i < 2 ? 2 : 1);		/* its head, and an empty row */
+		rows = rows - (i < 3 ? 2 : 1);		/* its head, and an empty row */
 		if (page->rows > 0 && left < TABLE_ROWS_MIN)
 			break;
-		if (page->rows == 0 || count[i] < (size_t) (rows > 0 ? rows : 0))
-			rows = (int) count[i];
-		table[i](page, &span, page->rows == 0 ? count[i] : fitting(count[i], rows));
-		if (i < 2)
+		if (page->rows == 0 || count < (size_t) (rows > 0 ? rows : 0))
+			rows = (int) count;
+		table[i].write(page, &span, page->rows == 0 ? count : fitting(count, rows));
+		if (i < 3)
 			row_end(page, &row, STYLE_PLAIN);
 		left -= rows + 2;
 	}

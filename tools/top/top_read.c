@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tools/common/links.h"
 #include "tools/common/patience.h"
 #include "tools/top/top.h"
 
@@ -303,13 +304,29 @@ silences_get(const struct source *source, struct view *view)
 	(void) number_get(source->keys, "runtime.config.totem.silence_timeout",
 	    &view->silence_limit_ms);
 	for (size_t i = 0; i < view->node_count; i++) {
-		(void) snprintf(key, sizeof key, "stats.knet.node%u.link0.silence_max",
-		    view->node[i].nodeid);
+		(void) snprintf(key, sizeof key, "stats.knet.node%u.link%u.silence_max",
+		    view->node[i].nodeid, view->link[0].link);
 		(void) number_get(source->stats, key, &view->silence_us[i]);
 	}
 }
 
 /* --- all --- */
+
+static cs_error_t
+links_get(const struct source *source, struct view *view)
+{
+	size_t count = 0;
+	cs_error_t error = links_read(source->cfg, view->node, view->node_count, VIEW_LINKS_MAX,
+	    &count, view->link);
+
+	for (size_t i = 0; i < count; i++) {
+		const corosync_cfg_node_t *node = view_node(view, view->link[i].nodeid);
+
+		if (node != NULL && !node->local)
+			view->link[view->link_count++] = view->link[i];
+	}
+	return error;
+}
 
 static cs_error_t
 view_fill(struct source *source, struct view *view)
@@ -331,6 +348,8 @@ view_fill(struct source *source, struct view *view)
 		    view->node);
 	if (view->node_count > VIEW_NODES_MAX)
 		view->node_count = VIEW_NODES_MAX;
+	if (error == CS_OK)
+		error = links_get(source, view);
 	silences_get(source, view);
 	if (error == CS_OK && source->quorum != 0
 	    && quorum_dispatch(source->quorum, CS_DISPATCH_ALL) == CS_OK) {
