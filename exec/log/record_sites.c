@@ -63,6 +63,18 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_CONFIGURATION] = EVENT("configuration", "TOTEM", LOG_INFO, "The "
 	    "{kind:configuration_kind} configuration of ring {node}.{ring:x} has {members:u} "
 	    "members: {ids:s}"),
+	[SITE_PATHS] = EVENT("paths", "TOTEM", LOG_INFO,
+	    "Links to node {node}: {states:s}|{working:x}{links:x}"),
+	[SITE_PATH_DOWN] = EVENT("path_down", "TOTEM", LOG_NOTICE,
+	    "Link {link:u} to node {node} is down"),
+	[SITE_PATH_UP] = EVENT("path_up", "TOTEM", LOG_NOTICE,
+	    "Link {link:u} to node {node} works again"),
+	[SITE_PATH_LOSSY] = EVENT("path_lossy", "TOTEM", LOG_NOTICE,
+	    "Link {link:u} to node {node} loses {permille:u} of 1000 packets"),
+	[SITE_PATH_SOUND] = EVENT("path_sound", "TOTEM", LOG_NOTICE,
+	    "Link {link:u} to node {node} loses no more packets"),
+	[SITE_PATH_MTU] = EVENT("path_mtu", "TOTEM", LOG_NOTICE,
+	    "Link {link:u} to node {node} carries packets of up to {bytes:u} bytes"),
 
 	[SITE_SYNC_BEGUN] = EVENT("sync_begun", "SYNC", LOG_DEBUG,
 	    "Starting synchronization for ({engine:s})"),

@@ -128,6 +128,7 @@ carry_out(struct shell *shell, const struct totem_output *output)
 	case TOTEM_NOTICE:
 		if (output->notice == TOTEM_NOTICE_PAUSED)
 			paused(shell, output->value);
+		shell_record_notice(output);
 		if (!shell_paths_notice(shell, output))
 			shell_log_notice(shell, output);
 		break;

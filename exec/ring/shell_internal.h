@@ -172,6 +172,7 @@ shell_record_deliver(struct shell_tally *tally, const struct totem_output *outpu
 	tally->bytes += output->len;
 }
 
+void shell_record_notice(const struct totem_output *output);
 void shell_record_configuration(const struct totem_configuration *config);
 /* The outputs have been carried out. */
 void shell_record_flush(struct shell_tally *tally);

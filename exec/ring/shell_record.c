@@ -11,6 +11,7 @@
 #include "exec/ring/shell_internal.h"
 
 #define IDS_BYTES	400u
+#define PATHS_BYTES	(TOTEM_LINKS_MAX * 16u)
 
 static void
 sent_flush(struct shell_tally *tally)
@@ -38,6 +39,23 @@ shell_record_flush(struct shell_tally *tally)
 {
 	sent_flush(tally);
 	delivered_flush(tally);
+}
+
+/* The text is like "0 works, 1 is avoided". */
+static void
+paths_record(const struct totem_trace *trace)
+{
+	const uint64_t value[CS_RECORD_VALUES] = { trace->a, trace->b };
+	char text[PATHS_BYTES] = "";
+	size_t len = 0;
+
+	for (unsigned int link = 0; link < TOTEM_LINKS_MAX; link++) {
+		if ((trace->b >> link & 1) != 0)
+			len += (size_t) snprintf(text + len, sizeof text - len, "%s%u %s",
+			    len == 0 ? "" : ", ", link,
+			    (trace->a >> link & 1) != 0 ? "works" : "is avoided");
+	}
+	recorder_text(SITE_PATHS, trace->node, value, text, strlen(text));
 }
 
 void
@@ -86,6 +104,9 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 	case TOTEM_TRACE_SUSPECT:
 		record_event(events, SITE_SUSPECTED, now_ns, node, trace->c);
 		break;
+	case TOTEM_TRACE_PATHS:
+		paths_record(trace);
+		break;
 	case TOTEM_TRACE_COUNT:
 		break;
 	}
@@ -100,6 +121,22 @@ shell_record_frame(struct shell_tally *tally, const struct totem_output *output)
 	tally->to = output->seq;
 	record_event(&recorder_traffic, SITE_FRAME_DELIVERED, tally->now_ns, output->origin,
 	    output->seq);
+}
+
+/* The log limits how often it reports a path, but the timeline needs each change. */
+void
+shell_record_notice(const struct totem_output *output)
+{
+	static const enum record_site sites[TOTEM_NOTICE_COUNT] = {
+		[TOTEM_NOTICE_PATH_DOWN] = SITE_PATH_DOWN, [TOTEM_NOTICE_PATH_UP] = SITE_PATH_UP,
+		[TOTEM_NOTICE_PATH_LOSSY] = SITE_PATH_LOSSY,
+		[TOTEM_NOTICE_PATH_SOUND] = SITE_PATH_SOUND,
+		[TOTEM_NOTICE_PATH_MTU] = SITE_PATH_MTU,
+	};
+	const uint64_t value[CS_RECORD_VALUES] = { output->link, output->value };
+
+	if (sites[output->notice] != SITE_TEXT)
+		recorder_text(sites[output->notice], output->node, value, "", 0);
 }
 
 void

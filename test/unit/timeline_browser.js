@@ -112,6 +112,14 @@ async function marks(page) {
 	check("the pointer explains it", (await page.textContent("#hint")).includes("COMMIT for"));
 }
 
+async function links(page) {
+	const texts = await page.evaluate(() => spots.map((spot) => spot.text || "")
+		.filter((text) => text.startsWith("Link ")).map((text) => text.replace(/ for .*/, "")));
+	check("only one node has trouble with a link", texts.filter((text) => /down|loses/.test(text))
+		.join() === "Link 0 to node 2 loses packets,Link 0 to node 2 is down", texts);
+	check("a former member has no links", texts.includes("Link 1 to node 2 works"), texts);
+}
+
 async function filters(page) {
 	await page.keyboard.press("0");
 	await page.fill("#search", "<IMG src=x");
@@ -141,6 +149,7 @@ async function main() {
 		console.log(`The page opened in ${ms} ms.`);
 		check(`the page opens in ${OPEN_MS} ms`, !process.env.STRICT || ms < OPEN_MS, ms);
 		await picture(page, "whole-light");
+		await links(page);
 		await zooms(page);
 		await marks(page);
 		await filters(page);

@@ -6,7 +6,8 @@
  *	timeline_records NODE ROTATIONS FILE
  *
  * Four nodes run under load.  After a third of the time the network divides them for a while, and
- * at the end node 4 crashes.  Some names and log lines look like parts of a page.
+ * at the end node 4 crashes.  Before that, link 0 from node 1 to node 2 fails, and later it loses
+ * packets.  Some names and log lines look like parts of a page.
  */
 #include "config.h"
 #include <stdio.h>
@@ -104,6 +105,18 @@ change(struct world *world, uint32_t about, enum totem_cause cause, const char *
 	record_event(&recorder_events, SITE_SYNC_COMPLETED, world->now_ns, 0, 0);
 }
 
+/* Something happens to link 0 from node 1 to node 2, which changes the links that work. */
+static void
+path_change(struct world *world, enum record_site site, uint64_t working, const char *words)
+{
+	if (world->node != 1)
+		return;
+	record_event(&recorder_events, site, world->now_ns, 2, 0, 100);
+	record_text(&recorder_events, SITE_PATHS, world->now_ns, 2,
+	    (const uint64_t [CS_RECORD_VALUES]) { working, 3 }, words,
+	    strlen(words));
+}
+
 static void
 story(struct world *world, unsigned long count)
 {
@@ -114,7 +127,19 @@ story(struct world *world, unsigned long count)
 	say(world, 5, "The program \"<img src=x onerror='window.broken = 2'>\" & others joined.");
 	text(world, SITE_KEY, 4, 0, 0, key, strlen(key));
 	change(world, world->node, TOTEM_CAUSE_START, "1 2 3 4");
-	rotations(world, count / 3);
+	for (uint32_t node = 1; node <= NODES; node++) {
+		if (node != world->node)
+			record_text(&recorder_events, SITE_PATHS, world->now_ns, node,
+			    (const uint64_t [CS_RECORD_VALUES]) { 3, 3 }, "0 works, 1 works", 16);
+	}
+	rotations(world, count / 12);
+	path_change(world, SITE_PATH_DOWN, 2, "0 is avoided, 1 works");
+	rotations(world, count / 12);
+	path_change(world, SITE_PATH_UP, 3, "0 works, 1 works");
+	rotations(world, count / 12);
+	path_change(world, SITE_PATH_LOSSY, 3, "0 works, 1 works");
+	rotations(world, count / 3 - count / 12 * 3);
+	path_change(world, SITE_PATH_SOUND, 3, "0 works, 1 works");
 	world->now_ns = START_NS + ROTATION_NS * (count / 3) + 100000 * US;
 	record_event(&recorder_events, SITE_CONDEMNED, world->now_ns, low ? 3 : 1,
 	    TOTEM_CAUSE_SILENT);

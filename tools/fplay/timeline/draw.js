@@ -6,8 +6,9 @@
  */
 "use strict";
 
-const GUTTER = 132, AXIS = 30, LANE_MIN = 90, LANE_MAX = 150;
-const ROWS = { marks: 8, ring: 25, sync: 50, tokens: 61, bottom: 0 };
+const LINK_ROW = 12, LINK_ROWS = LINK_ROW * linkNumbers.length;
+const GUTTER = 132, AXIS = 30, LANE_MIN = 90 + LINK_ROWS, LANE_MAX = 150 + LINK_ROWS;
+const ROWS = { marks: 8, ring: 25, sync: 50, links: 61, tokens: 61 + LINK_ROWS, bottom: 0 };
 let laneHeight = LANE_MIN;
 const MARK_SPACE = 9;		/* pixels; marks that are closer are drawn as one */
 
@@ -18,7 +19,7 @@ let colours = {}, spots = [];
 function coloursRead() {
 	const style = getComputedStyle(document.documentElement);
 	for (const name of ["text", "muted", "faint", "line", "panel", "hatch", "accent", "error",
-		"warning", "sync", "token", "token-soft", "operational", "operational-text", "partial", "partial-text", "GATHER",
+		"warning", "sync", "link", "token", "token-soft", "operational", "operational-text", "partial", "partial-text", "GATHER",
 		"COMMIT", "RECOVERY", "IDLE", "IDLE-text", "state-text"])
 		colours[name] = style.getPropertyValue(`--${name}`).trim();
 	colours.font = style.getPropertyValue("--font").trim();
@@ -136,6 +137,9 @@ function ringDraw(c, lane, top, x) {
 for (const lane of lanes)
 	lane.pieces = ringPieces(lane);
 
+for (const item of document.querySelectorAll("#legend .link"))
+	item.hidden = linkNumbers.length === 0;
+
 function syncDraw(c, lane, top, x) {
 	c.fillStyle = colours.sync;
 	for (const sync of seen(lane.syncs, "from", "to")) {
@@ -145,6 +149,25 @@ function syncDraw(c, lane, top, x) {
 		spots.push({ x: left - 1, y: top + ROWS.sync - 1, width: width + 2, height: 7,
 			index: sync.index, text: `Synchronisation for ${duration(sync.to - sync.from)}` });
 	}
+}
+
+const linkColours = { working: "link", avoided: "IDLE", lossy: "warning", down: "error" };
+
+/* A short failure would vanish in a long time, so the worse states are drawn later. */
+function linksDraw(c, lane, top, x) {
+	linkNumbers.forEach((link, row) => {
+		const y = top + ROWS.links + row * LINK_ROW, height = 7;
+		const pieces = [...seen(lane.links.get(link) || [], "from", "to")];
+		for (const [state, colour] of Object.entries(linkColours))
+			for (const piece of pieces.filter((one) => one.state === state)) {
+				const left = Math.max(GUTTER, x(piece.from));
+				const width = Math.max(2, x(Math.min(piece.to, view.to)) - left);
+				c.fillStyle = colours[colour];
+				c.fillRect(left, y, width, height);
+				spots.push({ x: left, y: y - 1, width, height: height + 2, index: piece.index,
+					text: `${piece.text} for ${duration(piece.to - piece.from)}` });
+			}
+	});
 }
 
 const shapes = {
@@ -288,6 +311,8 @@ function gutterDraw(c, lane, top) {
 	c.fillStyle = colours.faint;
 	c.fillText("ring", 14, top + ROWS.ring + 10);
 	c.fillText("synchronisation", 14, top + ROWS.sync + 2);
+	linkNumbers.forEach((link, row) =>
+		c.fillText(`link ${link}`, 14, top + ROWS.links + row * LINK_ROW + 4));
 	c.fillText("token", 14, top + ROWS.tokens + 8);
 	c.textAlign = "right";
 	c.fillText(duration(10 ** rotation.high), GUTTER - 8, top + ROWS.tokens + 8);
@@ -304,6 +329,7 @@ function laneDraw(c, lane, top, x, width) {
 	tokensDraw(c, lane, top, x, width);
 	ringDraw(c, lane, top, x);
 	syncDraw(c, lane, top, x);
+	linksDraw(c, lane, top, x);
 	marksDraw(c, lane, top, x);
 	c.restore();
 	c.fillStyle = colours.line;

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Finds in the records what the timeline draws: one lane for each node, with its ring states,
- * memberships, synchronisations, failures and tokens.  A change is the time from the first node
- * that leaves its ring to the last one that has a new ring.
+ * memberships, synchronisations, links, failures and tokens.  A change is the time from the first
+ * node that leaves its ring to the last one that has a new ring.
  */
 "use strict";
 
@@ -18,10 +18,13 @@ function lanesMake() {
 		const key = file.node || file.file;
 		if (!lanes.has(key))
 			lanes.set(key, { node: file.node, host: file.host, files: [], states: [],
-				members: [], syncs: [], marks: [], tokenCount: 0 });
+				members: [], syncs: [], marks: [], links: new Map(), tokenCount: 0 });
 		file.lane = lanes.get(key);
 		file.lane.files.push(file);
 		file.token = file.state = file.sync = null;
+		file.ids = null;
+		file.paths = new Map();
+		file.links = new Map();
 		file.first = file.last = file.traffic = -1;
 	}
 	return [...lanes.values()].sort((a, b) => a.node - b.node);
@@ -41,11 +44,52 @@ function stateChange(file, index, time) {
 	lane.states.push(file.state);
 }
 
+/* What a link is to one node, the worst state first.  A path has a mask of links for each. */
+const LINK_STATES = { down: "is down", lossy: "loses packets", avoided: "is avoided",
+	working: "works" };
+const LINKS_MAX = 8;
+
+/* The strip of a link shows the worst state that it has to any member. */
+function linksUpdate(file, index, time) {
+	const members = (file.ids || [...file.paths.keys()]).filter((node) => file.paths.has(node));
+	for (let link = 0; link < LINKS_MAX; link++) {
+		const having = (state) => members.filter((node) => file.paths.get(node)[state] >> link & 1);
+		const state = Object.keys(LINK_STATES).find((one) => having(one).length > 0);
+		const nodes = state ? having(state) : [], open = file.links.get(link);
+		const text = `Link ${link} to node${nodes.length > 1 ? "s" : ""} ${nodes.join(" ")} `
+			+ LINK_STATES[state];
+		if (open !== undefined && open.text === text)
+			continue;
+		if (open !== undefined)
+			open.to = time;
+		file.links.delete(link);
+		if (state === undefined)
+			continue;
+		file.links.set(link, { from: time, to: Infinity, state, text, index });
+		if (!file.lane.links.has(link))
+			file.lane.links.set(link, []);
+		file.lane.links.get(link).push(file.links.get(link));
+	}
+}
+
+/* Returns a handler that lets `change` alter the path to the node that the record is about. */
+function pathHandler(change) {
+	return (file, index, time) => {
+		const values = valuesOf(index);
+		if (!file.paths.has(values.about))
+			file.paths.set(values.about, { down: 0, lossy: 0, avoided: 0, working: 0 });
+		change(file.paths.get(values.about), values);
+		linksUpdate(file, index, time);
+	};
+}
+
 function membership(file, index, time) {
 	const values = valuesOf(index);
 	if (nameOf(index, "kind") !== "regular")
 		return;
 	const ids = values.ids.split(" ").map(Number);
+	file.ids = ids;
+	linksUpdate(file, index, time);
 	file.lane.members.push({ time, ids, index });
 	file.lane.marks.push({ kind: "members", time, index });
 }
@@ -65,6 +109,12 @@ function syncStep(file, index, time, ends) {
 const handlers = {
 	state: stateChange,
 	configuration: membership,
+	paths: pathHandler((path, { working, links }) => Object.assign(path,
+		{ working, avoided: links & ~working, down: path.down & links, lossy: path.lossy & links })),
+	path_down: pathHandler((path, { link }) => { path.down |= 1 << link; }),
+	path_up: pathHandler((path, { link }) => { path.down &= ~(1 << link); }),
+	path_lossy: pathHandler((path, { link }) => { path.lossy |= 1 << link; }),
+	path_sound: pathHandler((path, { link }) => { path.lossy &= ~(1 << link); }),
 	sync_begun: (file, index, time) => syncStep(file, index, time, false),
 	sync_completed: (file, index, time) => syncStep(file, index, time, true),
 	sync_aborted: (file, index, time) => syncStep(file, index, time, true),
@@ -102,7 +152,7 @@ function fileEnd(file) {
 		return;
 	/* The state of a living daemon goes on after its last record. */
 	const last = endText(file) === "" ? records.count - 1 : file.last, time = records.time[last];
-	for (const open of [file.state, file.sync])
+	for (const open of [file.state, file.sync, ...file.links.values()])
 		if (open !== null)
 			open.to = time;
 	if (file.state === null)
@@ -232,3 +282,13 @@ function changesFind() {
 marksFind();
 const nodeCount = new Set(lanes.flatMap((lane) => lane.members.flatMap(({ ids }) => ids))).size;
 const changes = changesFind();
+
+/* The links that get a strip.  One link that always worked needs none. */
+function linksShown() {
+	const numbers = [...new Set(lanes.flatMap((lane) => [...lane.links.keys()]))].sort();
+	const troubled = lanes.some((lane) => [...lane.links.values()].flat()
+		.some(({ state }) => state === "down" || state === "lossy"));
+	return numbers.length > 1 || troubled ? numbers : [];
+}
+
+const linkNumbers = linksShown();
