@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Follows this node's address when it moves to another interface.  Two system calls can block while
- * another process changes interfaces: the one that reads the addresses, and the one that joins a
- * multicast group.  So a thread makes both.  It exchanges messages with the main thread:
+ * Follows this node's addresses when they move to other interfaces.  Two system calls can block
+ * while another process changes interfaces: the one that reads the addresses, and the one that
+ * joins a multicast group.  So a thread makes both.  It exchanges messages with the main thread:
  *
- *   thread -> main    the interface that has our address now
+ *   thread -> main    the interface that has the address of a link now, its MTU, or all addresses
  *   main -> thread    the group to join there (struct net_join)
  *
  * The thread ends when the main thread closes its socket.
@@ -17,43 +17,59 @@
 #include <net/if.h>
 #include <poll.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "exec/address/address_watch.h"
 #include "exec/log/log.h"
-#include "exec/address/machine.h"
 #include "exec/os/thread.h"
 
 #define READ_BYTES	16384u
 #define SETTLE_MS	100	/* one change makes several messages; then the log gets one line */
 
 struct address_watch {
-	qb_loop_t *loop;
-	struct links *links;
-	uint32_t link;
+	struct address_watch_config config;
 	int fd;
+	struct machine *machine;	/* only if the host wants it */
+};
+
+/* A message of the thread.  NEWS_MACHINE is followed by `value` of struct machine_address. */
+struct news {
+	enum { NEWS_INTERFACE, NEWS_MTU, NEWS_MACHINE } kind;
+	uint32_t link, value;
 };
 
 enum reach { REACHED, NO_LINK, NO_ADDRESS };
 
-/* The state of the thread. */
-struct follower {
-	int fd, netlink_fd;
+/* The address of one link. */
+struct followed {
+	uint32_t link;
+	char over[24];			/* for the log: " over link 1", or nothing */
 	struct net_address local;
-	struct machine machine;
+	uint32_t mtu;			/* that the main thread was told */
 	unsigned int interface;		/* the one in use */
 	char name[IF_NAMESIZE];		/* its name */
 	enum reach reach;
 	bool disturbed;			/* the group must be joined again */
-	bool unread;			/* the addresses must be read again */
 	bool said;			/* the log has the present state */
 	enum reach said_reach;
 	unsigned int said_interface;
 	int64_t change_ms;		/* when the present state began */
+};
+
+/* The state of the thread. */
+struct follower {
+	int fd, netlink_fd;
+	struct machine machine;
+	bool tells_machine;
+	bool unread;			/* the addresses must be read again */
+	struct followed address[NET_LINKS_MAX];
+	size_t count;
 };
 
 /* --- the log --------------------------------------------------------------------------------- */
@@ -76,7 +92,7 @@ join_failed(int error)
 }
 
 static void
-reach_say(struct follower *f)
+reach_say(struct followed *f)
 {
 	char text[INET6_ADDRSTRLEN];
 
@@ -93,13 +109,13 @@ reach_say(struct follower *f)
 		break;
 	case NO_LINK:
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Interface %s with the address %s of this "
-		    "node has no link.  The other nodes cannot reach it until the link is back.",
-		    f->name, text);
+		    "node has no link.  The other nodes cannot reach it%s until the link is "
+		    "back.", f->name, text, f->over);
 		break;
 	case NO_ADDRESS:
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "No interface that is up has the address "
-		    "%s of this node any more.  The other nodes cannot reach it until one has.  "
-		    "If this node has a new address, restart the daemon.", text);
+		    "%s of this node any more.  The other nodes cannot reach it%s until one has.  "
+		    "If this node has a new address, restart the daemon.", text, f->over);
 		break;
 	}
 }
@@ -128,13 +144,13 @@ is_usable(const struct net_address *local)
 /* While an address moves, two interfaces have it.  One with a link is better than one without, and
  * the one in use better than another. */
 static const struct machine_address *
-holder_find(const struct follower *f, unsigned int *ret_interface)
+holder_find(const struct machine *machine, const struct followed *f, unsigned int *ret_interface)
 {
 	const struct machine_address *best = NULL;
 	int best_rank = -1;
 
-	for (size_t i = 0; i < f->machine.count; i++) {
-		const struct machine_address *ours = &f->machine.address[i];
+	for (size_t i = 0; i < machine->count; i++) {
+		const struct machine_address *ours = &machine->address[i];
 		unsigned int interface;
 		int rank;
 
@@ -152,16 +168,38 @@ holder_find(const struct follower *f, unsigned int *ret_interface)
 }
 
 static void
-look(struct follower *f)
+news_send(const struct follower *follower, struct news news)
 {
-	const struct machine_address *holder;
+	const struct machine_address *address = follower->machine.address;
+	struct iovec parts[] = {
+		{ &news, sizeof news },
+		{ (void *) (uintptr_t) address,
+		    news.kind == NEWS_MACHINE ? news.value * sizeof *address : 0 },
+	};
+
+	(void) sendmsg(follower->fd, &(struct msghdr) { .msg_iov = parts, .msg_iovlen = 2 },
+	    MSG_NOSIGNAL);
+}
+
+static void
+mtu_look(const struct follower *follower, struct followed *f)
+{
+	struct ifreq request = { 0 };
+
+	memcpy(request.ifr_name, f->name, sizeof f->name);
+	if (ioctl(follower->fd, SIOCGIFMTU, &request) < 0 || (uint32_t) request.ifr_mtu == f->mtu)
+		return;
+	f->mtu = (uint32_t) request.ifr_mtu;
+	news_send(follower, (struct news) { NEWS_MTU, f->link, f->mtu });
+}
+
+static void
+address_look(const struct follower *follower, struct followed *f)
+{
 	enum reach before = f->reach;
 	unsigned int interface = 0;
+	const struct machine_address *holder = holder_find(&follower->machine, f, &interface);
 
-	f->unread = machine_read(&f->machine) < 0;
-	if (f->unread)
-		return;
-	holder = holder_find(f, &interface);
 	if (holder == NULL || !is_usable(&f->local))
 		f->reach = NO_ADDRESS;
 	else
@@ -175,32 +213,46 @@ look(struct follower *f)
 		return;
 	f->interface = interface;
 	memcpy(f->name, holder->interface, sizeof f->name);
+	mtu_look(follower, f);
 	if (f->reach != REACHED || !f->disturbed)
 		return;
 	f->disturbed = false;
-	(void) send(f->fd, &interface, sizeof interface, MSG_NOSIGNAL);
+	news_send(follower, (struct news) { NEWS_INTERFACE, f->link, interface });
 }
 
-/* The network layer has just joined the group on the right interface.  So this first look only
- * stores where the address is. */
 static void
-look_first(struct follower *f)
+look(struct follower *follower)
 {
-	const struct machine_address *holder;
+	follower->unread = machine_read(&follower->machine) < 0;
+	if (follower->unread)
+		return;
+	for (size_t i = 0; i < follower->count; i++)
+		address_look(follower, &follower->address[i]);
+	if (follower->tells_machine)
+		news_send(follower, (struct news) { NEWS_MACHINE, 0,
+		    (uint32_t) follower->machine.count });
+}
 
-	(void) machine_read(&f->machine);
-	holder = holder_find(f, &f->interface);
-	if (holder != NULL)
-		memcpy(f->name, holder->interface, sizeof f->name);
-	f->said_interface = f->interface;
-	f->said = true;
-	look(f);
+/* The network layer has joined the groups on the right interfaces.  So this first look only stores
+ * where the addresses are. */
+static void
+look_first(struct follower *follower)
+{
+	(void) machine_read(&follower->machine);
+	for (size_t i = 0; i < follower->count; i++) {
+		struct followed *f = &follower->address[i];
+
+		(void) holder_find(&follower->machine, f, &f->interface);
+		f->said_interface = f->interface;
+		f->said = true;
+	}
+	look(follower);
 }
 
 /* --- what the kernel tells ------------------------------------------------------------------- */
 
 static bool
-is_local(const struct follower *f, struct nlmsghdr *header)
+is_local(const struct followed *f, struct nlmsghdr *header)
 {
 	struct ifaddrmsg *message = NLMSG_DATA(header);
 	bool v4 = f->local.sa.any.sa_family == AF_INET;
@@ -225,7 +277,7 @@ is_local(const struct follower *f, struct nlmsghdr *header)
 
 /* This function and the next one return whether the address may have moved. */
 static bool
-address_take(struct follower *f, struct nlmsghdr *header)
+address_take(struct followed *f, struct nlmsghdr *header)
 {
 	const struct ifaddrmsg *message = NLMSG_DATA(header);
 
@@ -240,7 +292,7 @@ address_take(struct follower *f, struct nlmsghdr *header)
 }
 
 static bool
-link_take(struct follower *f, struct nlmsghdr *header)
+link_take(struct followed *f, struct nlmsghdr *header)
 {
 	const struct ifinfomsg *message = NLMSG_DATA(header);
 
@@ -254,7 +306,21 @@ link_take(struct follower *f, struct nlmsghdr *header)
 	return true;
 }
 
-/* Reads all waiting messages of the kernel.  Returns whether our address may have moved. */
+static bool
+message_take(struct follower *follower, struct nlmsghdr *h)
+{
+	bool ours = follower->tells_machine;
+
+	for (size_t i = 0; i < follower->count; i++) {
+		if (h->nlmsg_type == RTM_NEWADDR || h->nlmsg_type == RTM_DELADDR)
+			ours |= address_take(&follower->address[i], h);
+		else if (h->nlmsg_type == RTM_NEWLINK || h->nlmsg_type == RTM_DELLINK)
+			ours |= link_take(&follower->address[i], h);
+	}
+	return ours;
+}
+
+/* Reads all waiting messages of the kernel.  Returns whether the addresses must be read again. */
 static bool
 messages_take(struct follower *f)
 {
@@ -267,18 +333,16 @@ messages_take(struct follower *f)
 
 		if (got < 0 && errno == ENOBUFS) {
 			/* Messages were lost, and nobody knows which. */
-			ours = f->disturbed = true;
+			for (size_t i = 0; i < f->count; i++)
+				f->address[i].disturbed = true;
+			ours = true;
 			continue;
 		}
 		if (got <= 0)
 			return ours;
 		for (struct nlmsghdr *h = (void *) buffer; NLMSG_OK(h, left);
-		    h = NLMSG_NEXT(h, left)) {
-			if (h->nlmsg_type == RTM_NEWADDR || h->nlmsg_type == RTM_DELADDR)
-				ours |= address_take(f, h);
-			else if (h->nlmsg_type == RTM_NEWLINK || h->nlmsg_type == RTM_DELLINK)
-				ours |= link_take(f, h);
-		}
+		    h = NLMSG_NEXT(h, left))
+			ours |= message_take(f, h);
 	}
 }
 
@@ -299,6 +363,22 @@ join_take(const struct follower *f)
 	return true;
 }
 
+/* Logs the states that have lasted.  Returns whether the log has all of them. */
+static bool
+settled_say(struct follower *follower)
+{
+	bool said = true;
+
+	for (size_t i = 0; i < follower->count; i++) {
+		struct followed *f = &follower->address[i];
+
+		if (!f->said && now_ms() - f->change_ms >= SETTLE_MS)
+			reach_say(f);
+		said = said && f->said;
+	}
+	return said;
+}
+
 static void *
 follower_thread(void *argument)
 {
@@ -312,13 +392,11 @@ follower_thread(void *argument)
 			{ .fd = f->netlink_fd, .events = POLLIN },
 		};
 
-		(void) poll(fds, 2, f->said && !f->unread ? -1 : SETTLE_MS);
+		(void) poll(fds, 2, settled_say(f) && !f->unread ? -1 : SETTLE_MS);
 		if (fds[0].revents != 0)
 			open = join_take(f);
 		if ((fds[1].revents != 0 && messages_take(f)) || f->unread)
 			look(f);
-		if (!f->said && now_ms() - f->change_ms >= SETTLE_MS)
-			reach_say(f);
 	}
 	(void) close(f->fd);
 	(void) close(f->netlink_fd);
@@ -328,10 +406,10 @@ follower_thread(void *argument)
 
 /* The thread owns what it gets. */
 static int
-follower_start(const struct net_address *local, int fd)
+follower_start(const struct address_watch_config *config, int fd)
 {
-	const struct sockaddr_nl address = { .nl_family = AF_NETLINK, .nl_groups = RTMGRP_LINK
-	    | (local->sa.any.sa_family == AF_INET ? RTMGRP_IPV4_IFADDR : RTMGRP_IPV6_IFADDR) };
+	const struct sockaddr_nl address = { .nl_family = AF_NETLINK,
+	    .nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR };
 	struct follower *f = calloc(1, sizeof *f);
 	pthread_t thread;
 	int r;
@@ -339,7 +417,17 @@ follower_start(const struct net_address *local, int fd)
 	if (f == NULL)
 		return -ENOMEM;
 	f->fd = fd;
-	f->local = *local;
+	f->tells_machine = config->machine != NULL;
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		struct followed *one = &f->address[f->count];
+
+		if (config->local[link].len == 0)
+			continue;
+		*one = (struct followed) { .link = link, .local = config->local[link] };
+		if (config->names_links)
+			(void) snprintf(one->over, sizeof one->over, " over link %u", link);
+		f->count++;
+	}
 	f->netlink_fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
 	if (f->netlink_fd < 0
 	    || bind(f->netlink_fd, (const struct sockaddr *) &address, sizeof address) < 0)
@@ -358,32 +446,50 @@ follower_start(const struct net_address *local, int fd)
 
 /* --- the main thread ------------------------------------------------------------------------- */
 
-static int32_t
-on_interface(int32_t fd, int32_t revents, void *data)
+static void
+interface_take(const struct address_watch *w, const struct news *news)
 {
-	struct address_watch *w = data;
-	struct net *net = links_net(w->links, w->link);
+	struct net *net = links_net(w->config.links, news->link);
 	struct net_join join;
-	unsigned int interface;
 	int r;
 
-	(void) revents;
-	if (recv(fd, &interface, sizeof interface, MSG_DONTWAIT) != sizeof interface
-	    || net == NULL)
-		return 0;
-	r = net_interface_set(net, interface, &join);
-	if (r == 0 && send(fd, &join, sizeof join, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
+	if (net == NULL)
+		return;
+	r = net_interface_set(net, news->value, &join);
+	if (r == 0 && send(w->fd, &join, sizeof join, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
 		r = -errno;
 		(void) close(join.fd);
 	}
 	if (r < 0 && r != -EOPNOTSUPP)
 		join_failed(-r);
+}
+
+static int32_t
+on_news(int32_t fd, int32_t revents, void *data)
+{
+	const struct address_watch *w = data;
+	struct news news;
+	struct iovec parts[] = { { &news, sizeof news }, { NULL, 0 } };
+	struct msghdr message = { .msg_iov = parts, .msg_iovlen = 2 };
+
+	(void) revents;
+	if (w->machine != NULL)
+		parts[1] = (struct iovec) { w->machine->address, sizeof w->machine->address };
+	if (recvmsg(fd, &message, MSG_DONTWAIT) < (ssize_t) sizeof news)
+		return 0;
+	if (news.kind == NEWS_INTERFACE) {
+		interface_take(w, &news);
+	} else if (news.kind == NEWS_MTU) {
+		w->config.mtu(w->config.host, news.link, news.value);
+	} else if (w->machine != NULL) {
+		w->machine->count = news.value;
+		w->config.machine(w->config.host, w->machine);
+	}
 	return 0;
 }
 
 int
-address_watch_new(qb_loop_t *loop, struct links *links, uint32_t link,
-    const struct net_address *local, struct address_watch **ret_watch)
+address_watch_new(const struct address_watch_config *config, struct address_watch **ret_watch)
 {
 	struct address_watch *w = calloc(1, sizeof *w);
 	int r, fds[2];
@@ -395,10 +501,14 @@ address_watch_new(qb_loop_t *loop, struct links *links, uint32_t link,
 		free(w);
 		return r;
 	}
-	*w = (struct address_watch) { .loop = loop, .links = links, .link = link, .fd = fds[0] };
-	r = qb_loop_poll_add(loop, QB_LOOP_MED, w->fd, POLLIN, w, on_interface);
+	*w = (struct address_watch) { .config = *config, .fd = fds[0] };
+	r = qb_loop_poll_add(config->loop, QB_LOOP_MED, w->fd, POLLIN, w, on_news);
+	if (r == 0 && config->machine != NULL) {
+		w->machine = calloc(1, sizeof *w->machine);
+		r = w->machine == NULL ? -ENOMEM : 0;
+	}
 	if (r == 0)
-		r = follower_start(local, fds[1]);
+		r = follower_start(config, fds[1]);
 	if (r < 0) {
 		(void) close(fds[1]);
 		(void) address_watch_free(w);
@@ -413,8 +523,9 @@ address_watch_free(struct address_watch *w)
 {
 	if (w == NULL)
 		return NULL;
-	(void) qb_loop_poll_del(w->loop, w->fd);
+	(void) qb_loop_poll_del(w->config.loop, w->fd);
 	(void) close(w->fd);
+	free(w->machine);
 	free(w);
 	return NULL;
 }

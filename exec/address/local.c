@@ -8,7 +8,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "exec/base/assert.h"
 #include "exec/config/schema.h"
 #include "exec/address/local.h"
 #include "exec/address/local_address.h"
@@ -19,17 +18,20 @@ struct look {
 	const struct config *config;
 	const struct machine *machine;
 	const struct resolve_answer *answers;
+	const struct resolve_answer *first_answers;	/* of link 0, which ids are made from */
+	uint32_t link;
+	bool self_known;
 	enum config_ip_version version;
-	int family;		/* of the ring: the first choice that all nodes have */
+	int family;		/* of the link: the first choice that all nodes have */
 	bool one_machine;
 };
 
 enum config_ip_version
-local_ip_version(const struct config *config)
+local_ip_version(const struct config *config, uint32_t link)
 {
 	if (config->transport == CONFIG_TRANSPORT_UDP
 	    && config_key_line(config, "totem", "ip_version") == 0
-	    && strchr(config->link[0].multicast, ':') == NULL)
+	    && strchr(config->link[link].multicast, ':') == NULL)
 		return CONFIG_IP_46;
 	return (enum config_ip_version) config->ip_version;
 }
@@ -67,7 +69,7 @@ address_of(const struct look *look, size_t index)
 static bool
 means_loopback(const struct look *look, size_t index)
 {
-	const char *text = look->config->nodes[index].address[0];
+	const char *text = look->config->nodes[index].address[look->link];
 	struct net_address a;
 
 	return strcasecmp(text, "localhost") == 0
@@ -102,6 +104,9 @@ on_one_machine(const struct look *look)
 	bool all_loopback = true, all_ours = true;
 
 	for (size_t i = 0; i < look->config->node_count; i++) {
+		/* A node that lacks the link may be on another machine, which could be this one. */
+		if (look->self_known && !local_has_link(look->config, i, look->link))
+			continue;
 		all_loopback = all_loopback && has_address(look, i, REACH_LOOPBACK, look->machine);
 		all_ours = all_ours && (has_address(look, i, REACH_OTHERS, look->machine)
 		    || (means_loopback(look, i)
@@ -132,20 +137,19 @@ family_is_common(const struct look *look, int family)
 	return true;
 }
 
-static struct look
-look_begin(const struct config *config, const struct machine *machine,
-    const struct resolve_answer *answers)
+/* Completes a look that has its sources and its link. */
+static void
+look_begin(struct look *look)
 {
-	struct look look = { .config = config, .machine = machine, .answers = answers,
-	    .version = local_ip_version(config) };
-	bool v4_first = look.version == CONFIG_IP_4 || look.version == CONFIG_IP_46;
+	bool v4_first;
 
-	look.one_machine = on_one_machine(&look);
-	look.family = v4_first ? AF_INET : AF_INET6;
-	if (!family_is_common(&look, look.family)
-	    && family_is_common(&look, v4_first ? AF_INET6 : AF_INET))
-		look.family = v4_first ? AF_INET6 : AF_INET;
-	return look;
+	look->version = local_ip_version(look->config, look->link);
+	v4_first = look->version == CONFIG_IP_4 || look->version == CONFIG_IP_46;
+	look->one_machine = on_one_machine(look);
+	look->family = v4_first ? AF_INET : AF_INET6;
+	if (!family_is_common(look, look->family)
+	    && family_is_common(look, v4_first ? AF_INET6 : AF_INET))
+		look->family = v4_first ? AF_INET6 : AF_INET;
 }
 
 /* --- who we are ------------------------------------------------------------------------------ */
@@ -158,8 +162,8 @@ is_called(const struct look *look, size_t index)
 	struct net_address a;
 
 	return machine_is_called(host_name, node->name)
-	    || (!resolve_numeric(node->address[0], CONFIG_IP_64, &a)
-	    && machine_is_called(host_name, node->address[0]));
+	    || (!resolve_numeric(node->address[look->link], CONFIG_IP_64, &a)
+	    && machine_is_called(host_name, node->address[look->link]));
 }
 
 /* Among the nodes with an address of ours, or among all of them: which has our host name?  Returns
@@ -201,14 +205,14 @@ index_by_id(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 	uint32_t node_id;
 
 	for (size_t i = 0; i < config->node_count; i++) {
-		if (!local_node_id(config, look->answers, i, NULL, &node_id)
+		if (!local_node_id(config, look->first_answers, i, NULL, &node_id)
 		    || node_id != config->node_id)
 			continue;
 		*ret_index = i;
 		return 0;
 	}
 	why_add(why, "no node of the node list has the id %" PRIu64 " yet", config->node_id);
-	why_nodes(why, config, look->answers);
+	why_nodes(why, config, look->link, look->answers);
 	return -EAGAIN;
 }
 
@@ -244,7 +248,7 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 		why_add(why, "%zu nodes of the node list have addresses of this machine; "
 		    "totem.nodeid or the option --nodeid must say which of them this daemon is",
 		    count);
-		why_nodes(why, config, look->answers);
+		why_nodes(why, config, look->link, look->answers);
 		return -EINVAL;
 	}
 	if (count_called(look, /* ours_only= */ false, ret_index) == 1)
@@ -253,15 +257,16 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 		unresolved_count += look->answers[i].count == 0;
 	why_add(why, "no interface that is up has the address of a node of the node list%s",
 	    unresolved_count > 0 ? ", and not all of its names resolve" : "");
-	why_nodes(why, config, look->answers);
+	why_nodes(why, config, look->link, look->answers);
 	why_ours(why, look->machine);
 	while (loopback < config->node_count && !means_loopback(look, loopback))
 		loopback++;
 	if (loopback < config->node_count)
 		why_add(why, "; '%.40s' is a loopback address: write one that the other nodes can "
-		    "reach", config->nodes[loopback].address[0]);
+		    "reach", config->nodes[loopback].address[look->link]);
 	else
-		why_add(why, "; correct this node's ring0_addr or bring its interface up");
+		why_add(why, "; correct this node's ring%" PRIu32 "_addr or bring its interface up",
+		    look->link);
 	return -EAGAIN;
 }
 
@@ -304,12 +309,13 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	if (node->node_id != CONFIG_UNSET)
 		(void) snprintf(id, sizeof id, " (node %" PRIu64 ")", node->node_id);
 	if (answer->count == 0) {
-		why_add(why, "our own name '%s'%s does not resolve", node->address[0], id);
+		why_add(why, "our own name '%s'%s does not resolve", node->address[look->link],
+		    id);
 		return -EAGAIN;
 	}
 	if (!has_address(look, index, REACH_OTHERS, NULL)) {
 		why_add(why, "our own address '%s'%s is a loopback address, which the other nodes "
-		    "cannot reach", node->address[0], id);
+		    "cannot reach", node->address[look->link], id);
 		why_hosts(why, answer);
 		why_add(why, ", and this machine has no address in their network");
 		why_ours(why, look->machine);
@@ -317,28 +323,30 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 		return -EAGAIN;
 	}
 	if (has_address(look, index, REACH_OTHERS, look->machine) && wanted != NULL) {
-		why_add(why, "the node '%s'%s", node->address[0], id);
+		why_add(why, "the node '%s'%s", node->address[look->link], id);
 		why_family_absent(why, wanted, look->machine);
 		return -EAGAIN;
 	}
 	if (has_address(look, index, REACH_OTHERS, look->machine)) {
 		why_add(why, "our address '%s'%s is of another family than those of the other "
-		    "nodes", node->address[0], id);
-		why_nodes(why, look->config, look->answers);
+		    "nodes", node->address[look->link], id);
+		why_nodes(why, look->config, look->link, look->answers);
 		why_add(why, "; give all nodes IPv4 addresses, or all IPv6 addresses");
 		return -EAGAIN;
 	}
-	why_add(why, "no interface that is up has our address '%s'%s", node->address[0], id);
+	why_add(why, "no interface that is up has our address '%s'%s", node->address[look->link],
+	    id);
 	why_hosts(why, answer);
 	why_ours(why, look->machine);
-	why_add(why, "; correct nodeid or the node's ring0_addr, or bring the interface up");
+	why_add(why, "; correct nodeid or the node's ring%" PRIu32 "_addr, or bring the interface "
+	    "up", look->link);
 	return -EAGAIN;
 }
 
 static int
-address_find(const struct look *look, size_t index, struct net_address *ret_address,
-    char why[LOCAL_WHY_MAX])
+address_find(const struct look *look, struct local_found *found, char why[LOCAL_WHY_MAX])
 {
+	const size_t index = found->index;
 	const struct config_node *node = &look->config->nodes[index];
 	const struct net_address *a = address_of(look, index);
 	char text[INET6_ADDRSTRLEN];
@@ -348,7 +356,7 @@ address_find(const struct look *look, size_t index, struct net_address *ret_addr
 		a = address_beside_others(look, index);
 		if (a != NULL) {
 			why_add(why, "The name '%s' of this node has only a loopback address here",
-			    node->address[0]);
+			    node->address[look->link]);
 			why_hosts(why, &look->answers[index]);
 			why_add(why, ", which the other nodes cannot reach; %s is used, which is "
 			    "in their network.  Correct the address of the name.",
@@ -357,8 +365,10 @@ address_find(const struct look *look, size_t index, struct net_address *ret_addr
 	}
 	if (a == NULL)
 		return address_missing(look, index, why);
-	*ret_address = *a;
-	resolve_port_set(ret_address, (uint16_t) node->port);
+	found->address = *a;
+	resolve_port_set(&found->address, config_node_port(look->config, node, look->link));
+	found->prefix_bits = machine_has(look->machine, a)->prefix_bits;
+	found->one_machine = look->one_machine;
 	return 0;
 }
 
@@ -372,9 +382,10 @@ name_compare(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	    || count_called(look, /* ours_only= */ false, &other) != 1)
 		return;
 	why_add(why, "This machine has the address of node '%s'",
-	    look->config->nodes[index].address[0]);
+	    look->config->nodes[index].address[look->link]);
 	why_hosts(why, &look->answers[index]);
-	why_add(why, ", but the host name of node '%s'", look->config->nodes[other].address[0]);
+	why_add(why, ", but the host name of node '%s'",
+	    look->config->nodes[other].address[look->link]);
 	why_hosts(why, &look->answers[other]);
 	why_add(why, ".  The address counts; correct the host name or the hosts file.");
 }
@@ -386,16 +397,16 @@ id_find(const struct look *look, size_t index, const struct local_found *found,
 {
 	const char *name = look->config->nodes[index].address[0];
 
-	if (local_node_id(look->config, look->answers, index, found, ret_node_id))
+	if (local_node_id(look->config, look->first_answers, index, found, ret_node_id))
 		return 0;
 	why[0] = '\0';
-	if (look->answers[index].count == 0)
+	if (look->first_answers[index].count == 0)
 		why_add(why, "the id of node '%s' is made from its IPv4 address, and the name does "
 		    "not resolve; nodeid in the node list makes that unnecessary", name);
 	else
 		why_add(why, "nodelist.node: nodeid is missing for '%s', which has no IPv4 address "
 		    "to make it from", name);
-	why_hosts(why, &look->answers[index]);
+	why_hosts(why, &look->first_answers[index]);
 	return -EAGAIN;
 }
 
@@ -412,10 +423,10 @@ ids_check(const struct look *look, const struct local_found *found, char why[LOC
 			if (ids[i] != ids[j])
 				continue;
 			why[0] = '\0';
-			why_add(why, "the nodes '%s'", config->nodes[j].address[0]);
-			why_hosts(why, &look->answers[j]);
-			why_add(why, " and '%s'", config->nodes[i].address[0]);
-			why_hosts(why, &look->answers[i]);
+			why_add(why, "the nodes '%s'", config_node_address(&config->nodes[j]));
+			why_hosts(why, &look->first_answers[j]);
+			why_add(why, " and '%s'", config_node_address(&config->nodes[i]));
+			why_hosts(why, &look->first_answers[i]);
 			why_add(why, " have one id, %" PRIu32 "; correct an address, or give each "
 			    "node a nodeid", ids[i]);
 			return -EAGAIN;
@@ -425,96 +436,74 @@ ids_check(const struct look *look, const struct local_found *found, char why[LOC
 }
 
 static int
-find_in_list(const struct config *config, const struct machine *machine,
-    const struct resolve_answer *answers, struct local_found *ret_found, char why[LOCAL_WHY_MAX])
+find_in_list(struct look *look, struct local_found *found, char why[LOCAL_WHY_MAX])
 {
-	const struct look look = look_begin(config, machine, answers);
-	struct local_found found = { .one_machine = look.one_machine };
-	int r = index_find(&look, &found.index, why);
+	int r;
 
+	look_begin(look);
+	r = index_find(look, &found->index, why);
+	if (r == 0 && !local_has_link(look->config, found->index, look->link))
+		return -ENOENT;
 	if (r == 0)
-		r = address_find(&look, found.index, &found.address, why);
-	if (r < 0)
-		return r;
-	found.prefix_bits = machine_has(machine, &found.address)->prefix_bits;
-	r = id_find(&look, found.index, &found, &found.node_id, why);
+		r = address_find(look, found, why);
 	if (r == 0)
-		r = ids_check(&look, &found, why);
-	if (r < 0)
-		return r;
-	name_compare(&look, found.index, why);
-	*ret_found = found;
-	return 0;
-}
-
-/* --- no node list: the interface that bindnetaddr names -------------------------------------- */
-
-static const struct machine_address *
-interface_find(const struct config *config, const struct machine *machine)
-{
-	enum config_ip_version version = local_ip_version(config);
-	int first = version == CONFIG_IP_4 || version == CONFIG_IP_46 ? AF_INET : AF_INET6;
-	const struct machine_address *best = NULL;
-	struct net_address bind;
-	bool numeric = resolve_numeric(config->link[0].bind, version, &bind);
-
-	for (size_t i = 0; i < machine->count; i++) {
-		const struct machine_address *ours = &machine->address[i];
-		int family = ours->address.sa.any.sa_family;
-
-		if (numeric && machine_same_network(&bind, &ours->address,
-		    family == AF_INET ? 32 : 128))
-			return ours;		/* an exact address wins */
-		if (numeric ? !machine_same_network(&bind, &ours->address, ours->prefix_bits)
-		    : strcmp(config->link[0].bind, ours->interface) != 0
-		    || !resolve_allows(version, family))
-			continue;
-		if (best == NULL || local_address_steadier(ours, best)
-		    || (family == first && best->address.sa.any.sa_family != first))
-			best = ours;
-	}
-	return best;
-}
-
-static int
-find_by_network(const struct config *config, const struct machine *machine,
-    struct local_found *ret_found, char why[LOCAL_WHY_MAX])
-{
-	const struct machine_address *best = interface_find(config, machine);
-	uint64_t node_id = config->node_id;
-
-	if (best == NULL) {
-		why_add(why, "no interface that is up has an address in the network of "
-		    "bindnetaddr %s", config->link[0].bind);
-		why_ours(why, machine);
-		why_add(why, "; correct bindnetaddr or bring the interface up");
-		return -EAGAIN;
-	}
-	if (node_id == CONFIG_UNSET && best->address.sa.any.sa_family == AF_INET) {
-		node_id = ntohl(best->address.sa.v4.sin_addr.s_addr);
-		if (config->clear_node_high_bit)
-			node_id &= 0x7fffffff;
-	}
-	if (node_id == CONFIG_UNSET) {
-		why_add(why, "totem.nodeid is missing: an IPv6 address does not give a node id");
-		return -EINVAL;
-	}
-	*ret_found = (struct local_found) { .node_id = (uint32_t) node_id,
-	    .address = best->address, .prefix_bits = best->prefix_bits };
-	resolve_port_set(&ret_found->address, (uint16_t) config->link[0].port);
-	if (best->loopback)
-		why_add(why, "The address in bindnetaddr is a loopback address, so no other "
-		    "machine can join this node.  Write the address of the cluster's network.");
-	return 0;
+		r = id_find(look, found->index, found, &found->node_id, why);
+	if (r == 0)
+		r = ids_check(look, found, why);
+	if (r == 0)
+		name_compare(look, found->index, why);
+	return r;
 }
 
 int
 local_find(const struct config *config, const struct machine *machine,
-    const struct resolve_answer *answers, struct local_found *ret_found, char why[LOCAL_WHY_MAX])
+    const struct resolve_answer *const answers[CONFIG_LINKS_MAX], uint8_t links,
+    struct local_found *ret_found, char why[LOCAL_WHY_MAX])
 {
 	why[0] = '\0';
-	return config->node_count == 0 ? find_by_network(config, machine, ret_found, why)
-	    : find_in_list(config, machine, answers, ret_found, why);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		struct look look = { .config = config, .machine = machine, .link = link,
+		    .answers = answers[link], .first_answers = answers[0] };
+		struct local_found found = { .link = link };
+		char reason[LOCAL_WHY_MAX] = "";
+		int r;
+
+		if ((links >> link & 1) == 0)
+			continue;
+		r = config->node_count == 0 ? local_network_find(config, machine, &found, reason)
+		    : find_in_list(&look, &found, reason);
+		/* The lowest link explains why none could be used. */
+		if (r == 0 || why[0] == '\0')
+			memcpy(why, reason, LOCAL_WHY_MAX);
+		if (r == 0)
+			*ret_found = found;
+		if (r == 0 || (r == -EINVAL && link == config_first_link(config)))
+			return r;
+	}
+	if (why[0] == '\0')
+		why_add(why, "this node has no address on a link that can be used now");
+	return -EAGAIN;
+}
+
+bool
+local_has_link(const struct config *config, size_t index, uint32_t link)
+{
+	return config_has_link(config, link)
+	    && (config->node_count == 0 || config->nodes[index].address[link][0] != '\0');
+}
+
+int
+local_link_find(const struct config *config, const struct machine *machine,
+    const struct resolve_answer *answers, struct local_found *found, char why[LOCAL_WHY_MAX])
+{
+	struct look look = { .config = config, .machine = machine, .link = found->link,
+	    .answers = answers, .self_known = true };
+
+	why[0] = '\0';
+	if (config->node_count == 0)
+		return local_network_find(config, machine, found, why);
+	look_begin(&look);
+	return address_find(&look, found, why);
 }
 
 /* --- the others ------------------------------------------------------------------------------ */
@@ -531,6 +520,8 @@ local_node_id(const struct config *config, const struct resolve_answer *answers,
 		*ret_node_id = (uint32_t) node->node_id;
 		return true;
 	}
+	if (found != NULL && found->link != 0)
+		found = NULL;
 	if (a == NULL && found != NULL && found->index == index
 	    && found->address.sa.any.sa_family == AF_INET)
 		a = &found->address;
@@ -558,33 +549,9 @@ local_peer(const struct config *config, const struct resolve_answer *answers,
 	if (a == NULL)
 		return false;
 	address = *a;
-	resolve_port_set(&address, (uint16_t) config->nodes[index].port);
+	resolve_port_set(&address, config_node_port(config, &config->nodes[index], found->link));
 	if (net_address_equal(&address, &found->address))
 		return false;
 	*ret_address = address;
 	return true;
-}
-
-void
-local_multicast(const struct config *config, int family, struct net_address *ret_group)
-{
-	uint16_t low = (uint16_t) totem_cluster_hash(config->cluster_name);
-	struct net_address a = { 0 };
-	char text[INET6_ADDRSTRLEN];
-	bool known;
-
-	if (config->link[0].broadcast)
-		(void) snprintf(text, sizeof text, "255.255.255.255");
-	else if (config->link[0].multicast[0] != '\0')
-		(void) snprintf(text, sizeof text, "%.*s", (int) sizeof text - 1,
-		    config->link[0].multicast);
-	else if (family == AF_INET)
-		(void) snprintf(text, sizeof text, "239.192.%u.%u",
-		    (unsigned int) low >> 8, low & 0xffu);
-	else
-		(void) snprintf(text, sizeof text, "ff15::%x", low);
-	known = resolve_numeric(text, CONFIG_IP_64, &a);
-	cs_assert(known);	/* config_finish() checked what the file says */
-	resolve_port_set(&a, (uint16_t) config->link[0].port);
-	*ret_group = a;
 }

@@ -2,6 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <netdb.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -14,6 +15,14 @@
 #include "exec/address/local_why.h"
 
 #define MS_SECOND	1000
+
+struct checking {
+	const struct config *config;
+	const char *file;
+	struct config_reports *reports;
+	struct machine machine;
+	struct resolve_answer answers[CONFIG_LINKS_MAX][CONFIG_NODES_MAX];
+};
 
 static int64_t
 now_ms(void)
@@ -42,110 +51,141 @@ answers_wait(struct resolver *resolver, struct resolve_answer *answers, size_t c
 }
 
 static void
-names_resolve(const struct config *config, struct resolve_answer *answers)
+names_resolve(struct checking *c, uint32_t link)
 {
+	const struct config *config = c->config;
+	struct resolve_answer *answers = c->answers[link];
 	struct resolver *resolver = NULL;
 	size_t asked_count = 0;
 
 	for (size_t i = 0; i < config->node_count; i++) {
-		const char *text = config->nodes[i].address[0];
+		const char *text = config->nodes[i].address[link];
 
-		answers[i].error = EAI_AGAIN;
-		if (resolve_numeric(text, CONFIG_IP_64, &answers[i].address[0])) {
+		if (resolve_numeric(text, CONFIG_IP_64, &answers[i].address[0]))
 			answers[i].count = 1;
-			answers[i].error = 0;
-		} else if (resolver != NULL || resolver_new(&resolver) == 0) {
+		if (answers[i].count > 0 || text[0] == '\0')
+			continue;
+		answers[i].error = EAI_AGAIN;
+		if (resolver != NULL || resolver_new(&resolver) == 0)
 			asked_count += resolver_ask(resolver, text, CONFIG_IP_64,
 			    (uint32_t) i) == 0;
-		}
 	}
 	if (resolver != NULL)
 		answers_wait(resolver, answers, asked_count);
 	resolver = resolver_free(resolver);
+	for (size_t i = 0; i < config->node_count; i++) {
+		if (answers[i].error != 0)
+			config_report(c->reports, CONFIG_WARNING, c->file, config->nodes[i].line,
+			    "nodelist.node.ring%" PRIu32 "_addr: the name '%s' does not resolve "
+			    "now: %s", link, config->nodes[i].address[link],
+			    gai_strerror(answers[i].error));
+	}
 }
 
 static void
-peers_check(const struct config *config, const struct resolve_answer *answers,
-    const struct local_found *found, const char *file, struct config_reports *reports)
+peers_check(const struct checking *c, const struct local_found *found)
 {
+	const struct config *config = c->config;
 	char why[LOCAL_WHY_MAX];
 
 	for (size_t i = 0; i < config->node_count; i++) {
-		if (i != found->index && why_peer(why, config, answers, found, i))
-			config_report(reports, CONFIG_WARNING, file, config->nodes[i].line,
-			    "nodelist.node.ring0_addr: %s", why);
+		if (i != found->index && why_peer(why, config, c->answers[found->link], found, i))
+			config_report(c->reports, CONFIG_WARNING, c->file, config->nodes[i].line,
+			    "nodelist.node.ring%" PRIu32 "_addr: %s", found->link, why);
 	}
 }
 
-/* The address was found; can frames be sent from it? */
-static int
-group_check(const struct config *config, const struct local_found *found, const char *file,
-    struct config_reports *reports)
+/* The address was found.  Returns true if no frames can be sent from it. */
+static bool
+group_fails(const struct config *config, const struct local_found *found, char why[LOCAL_WHY_MAX])
 {
-	char why[LOCAL_WHY_MAX];
-
-	if (why_group(why, config, found)) {
-		config_report(reports, CONFIG_ERROR, file, config->link[0].line, "%s", why);
-		return -EINVAL;
-	}
+	if (why_group(why, config, found))
+		return true;
 	if (config->transport == CONFIG_TRANSPORT_UDP
-	    && found->address.sa.any.sa_family == AF_INET6
-	    && machine_is_loopback(&found->address)) {
-		config_report(reports, CONFIG_ERROR, file, config->link[0].line, "IPv6 multicast does "
-		    "not work on a loopback interface; allowed: transport udpu, or an IPv4 "
-		    "address");
+	    && found->address.sa.any.sa_family == AF_INET6 && machine_is_loopback(&found->address))
+		why_add(why, "IPv6 multicast does not work on a loopback interface; allowed: "
+		    "transport udpu, or an IPv4 address");
+	return why[0] != '\0';
+}
+
+/* One link of the node that was found.  Only the first link can end the daemon. */
+static int
+link_check(const struct checking *c, const struct local_found *self, uint32_t link)
+{
+	const struct config *config = c->config;
+	struct local_found found = *self;
+	char why[LOCAL_WHY_MAX];
+	int r = 0;
+
+	found.link = link;
+	if (link != self->link)
+		r = local_link_find(config, &c->machine, c->answers[link], &found, why);
+	if (r == 0)
+		peers_check(c, &found);
+	if (r == 0 && !group_fails(config, &found, why))
+		return 0;
+	if (r == 0 && link == config_first_link(config)) {
+		config_report(c->reports, CONFIG_ERROR, c->file, config->link[link].line, "%s",
+		    why);
 		return -EINVAL;
 	}
+	config_report(c->reports, CONFIG_WARNING, c->file, config->node_count > 0
+	    ? config->nodes[self->index].line : config->link[link].line, "link %" PRIu32
+	    " of node %" PRIu32 " would be down now: %s", link, self->node_id, why);
 	return 0;
 }
 
-int
-local_check(const struct config *config, const char *file, struct config_reports *reports)
+static int
+links_check(struct checking *c)
 {
-	struct resolve_answer *answers = calloc(CONFIG_NODES_MAX, sizeof *answers);
-	struct machine *machine = calloc(1, sizeof *machine);
+	const struct config *config = c->config;
+	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
 	unsigned int line = config->node_count > 0 ? 0 : config->link[0].line;
 	const char *key = config->node_count > 0 ? "nodelist" : "totem.interface.bindnetaddr";
 	struct local_found found;
 	char why[LOCAL_WHY_MAX];
 	int r;
 
-	if (answers == NULL || machine == NULL) {
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		names_resolve(c, link);
+		answers[link] = c->answers[link];
+	}
+	r = local_find(config, &c->machine, answers, config->links, &found, why);
+	if (r == -EAGAIN)
+		config_report(c->reports, CONFIG_WARNING, c->file, line, "%s: the daemon would "
+		    "wait on this machine now: %s", key, why);
+	else if (why[0] != '\0')
+		config_report(c->reports, r < 0 ? CONFIG_ERROR : CONFIG_WARNING, c->file, line,
+		    "%s: %s", key, why);
+	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
+		if (local_has_link(config, found.index, link))
+			r = link_check(c, &found, link);
+	}
+	return r;
+}
+
+int
+local_check(const struct config *config, const char *file, struct config_reports *reports)
+{
+	struct checking *c = calloc(1, sizeof *c);
+	char why[LOCAL_WHY_MAX];
+	int r;
+
+	if (c == NULL) {
 		config_report(reports, CONFIG_WARNING, file, 0, "this machine's addresses were not "
 		    "looked at: %s", strerror(ENOMEM));
-		free(answers);
-		free(machine);
 		return 0;
 	}
-	r = machine_read(machine);
+	c->config = config;
+	c->file = file;
+	c->reports = reports;
+	r = machine_read(&c->machine);
 	if (r < 0) {
 		why_unread(why, r);
 		config_report(reports, CONFIG_WARNING, file, 0, "the daemon would wait on this "
 		    "machine now: %s", why);
-		free(answers);
-		free(machine);
-		return -EAGAIN;
 	}
-	names_resolve(config, answers);
-	for (size_t i = 0; i < config->node_count; i++) {
-		if (answers[i].count == 0)
-			config_report(reports, CONFIG_WARNING, file, config->nodes[i].line,
-			    "nodelist.node.ring0_addr: the name '%s' does not resolve now: %s",
-			    config->nodes[i].address[0], gai_strerror(answers[i].error));
-	}
-	r = local_find(config, machine, answers, &found, why);
-	if (r == -EAGAIN)
-		config_report(reports, CONFIG_WARNING, file, line, "%s: the daemon would wait on "
-		    "this machine now: %s", key, why);
-	else if (r < 0)
-		config_report(reports, CONFIG_ERROR, file, line, "%s: %s", key, why);
-	else if (why[0] != '\0')
-		config_report(reports, CONFIG_WARNING, file, line, "%s: %s", key, why);
-	if (r == 0) {
-		peers_check(config, answers, &found, file, reports);
-		r = group_check(config, &found, file, reports);
-	}
-	free(answers);
-	free(machine);
+	r = r < 0 ? -EAGAIN : links_check(c);
+	free(c);
 	return r;
 }

@@ -9,11 +9,11 @@
 
 #define LOCAL_CHECK_SECONDS	5u
 
-/* Asks the resolver for the names of the node list, for LOCAL_CHECK_SECONDS at most, and looks at
- * this machine's addresses.  Adds to `reports`, with the line of the file,
+/* Asks the resolver for the names of the node list, for LOCAL_CHECK_SECONDS at most on each link,
+ * and looks at this machine's addresses.  Adds to `reports`, with the line of the file,
  *   warnings, where the daemon would wait: a name does not resolve now; this machine is no node of
  *     the list; no local address is in the network of bindnetaddr (with the local ones);
- *   warnings about names with addresses that the other nodes cannot use;
+ *   warnings about names with addresses that the other nodes cannot use, and links that stay down;
  *   an error, where the daemon would end.
  * Returns 0, or what local_find() returned: -EAGAIN, the daemon would wait; -EINVAL, it would end.
  * `config` is complete and without errors; its node_id is the one of the option --nodeid, if that

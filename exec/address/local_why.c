@@ -37,15 +37,15 @@ why_item(char why[LOCAL_WHY_MAX], size_t end, bool first, const char *item)
 }
 
 static void
-node_text(char item[WHY_ITEM_BYTES], const struct config_node *node,
+node_text(char item[WHY_ITEM_BYTES], const struct config_node *node, uint32_t link,
     const struct resolve_answer *answer)
 {
 	char text[INET6_ADDRSTRLEN];
 	const char *address = answer->count == 0 ? "?"
 	    : net_address_text(&answer->address[0], text, sizeof text);
-	bool same = strcmp(address, node->address[0]) == 0;
-	int len = snprintf(item, WHY_ITEM_BYTES, "%.40s%s%s", node->address[0], same ? "" : " = ",
-	    same ? "" : address);
+	bool same = strcmp(address, node->address[link]) == 0;
+	int len = snprintf(item, WHY_ITEM_BYTES, "%.40s%s%s", node->address[link],
+	    same ? "" : " = ", same ? "" : address);
 
 	if (node->node_id != CONFIG_UNSET && len > 0 && (size_t) len < WHY_ITEM_BYTES)
 		(void) snprintf(item + len, WHY_ITEM_BYTES - (size_t) len, " (node %" PRIu64 ")",
@@ -53,7 +53,7 @@ node_text(char item[WHY_ITEM_BYTES], const struct config_node *node,
 }
 
 void
-why_nodes(char why[LOCAL_WHY_MAX], const struct config *config,
+why_nodes(char why[LOCAL_WHY_MAX], const struct config *config, uint32_t link,
     const struct resolve_answer *answers)
 {
 	char item[WHY_ITEM_BYTES];
@@ -61,7 +61,7 @@ why_nodes(char why[LOCAL_WHY_MAX], const struct config *config,
 
 	why_add(why, "; looked for:");
 	for (; count < config->node_count; count++) {
-		node_text(item, &config->nodes[count], &answers[count]);
+		node_text(item, &config->nodes[count], link, &answers[count]);
 		if (!why_item(why, WHY_NODES_END, count == 0, item))
 			break;
 	}
@@ -141,7 +141,7 @@ bool
 why_peer(char why[LOCAL_WHY_MAX], const struct config *config,
     const struct resolve_answer *answers, const struct local_found *found, size_t index)
 {
-	const char *name = config->nodes[index].address[0];
+	const char *name = config->nodes[index].address[found->link];
 	const struct resolve_answer *answer = &answers[index];
 	bool only_loopback = true, same_family = false;
 	struct net_address address;
@@ -156,7 +156,7 @@ why_peer(char why[LOCAL_WHY_MAX], const struct config *config,
 			return false;
 		why_add(why, "'%s'", name);
 		why_hosts(why, answer);
-		why_add(why, " and '%s'", config->nodes[other].address[0]);
+		why_add(why, " and '%s'", config->nodes[other].address[found->link]);
 		why_hosts(why, &answers[other]);
 		why_add(why, " are two nodes, but have one address; correct one of them");
 		return true;
@@ -190,7 +190,7 @@ why_group(char why[LOCAL_WHY_MAX], const struct config *config, const struct loc
 	why[0] = '\0';
 	if (config->transport != CONFIG_TRANSPORT_UDP)
 		return false;
-	local_multicast(config, family, &group);
+	local_multicast(config, found->link, family, &group);
 	if (group.sa.any.sa_family == family)
 		return false;
 	why_add(why, "this node's address %s is an IPv%c address, but %s, where frames are sent "

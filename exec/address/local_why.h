@@ -10,7 +10,7 @@
 void why_add(char why[LOCAL_WHY_MAX], const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* "; looked for: 10.1.0.4 (node 1), a-name = 10.1.0.7 (node 2)" */
-void why_nodes(char why[LOCAL_WHY_MAX], const struct config *config,
+void why_nodes(char why[LOCAL_WHY_MAX], const struct config *config, uint32_t link,
     const struct resolve_answer *answers);
 /* machine_read() returned `error`. */
 void why_unread(char why[LOCAL_WHY_MAX], int error);

@@ -90,6 +90,13 @@ resolve_port_set(struct net_address *address, uint16_t port)
 		address->sa.v6.sin6_port = htons(port);
 }
 
+uint16_t
+resolve_port(const struct net_address *address)
+{
+	return ntohs(address->sa.any.sa_family == AF_INET ? address->sa.v4.sin_port
+	    : address->sa.v6.sin6_port);
+}
+
 /* Copies the first word of `*line`, and moves `*line` behind it. */
 static bool
 word_next(const char **line, char *ret_word, size_t size)

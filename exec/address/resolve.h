@@ -32,6 +32,7 @@ bool resolve_allows(enum config_ip_version version, int family);
 bool resolve_numeric(const char *text, enum config_ip_version version,
     struct net_address *ret_address);
 void resolve_port_set(struct net_address *address, uint16_t port);
+uint16_t resolve_port(const struct net_address *address);
 
 /* The line of a hosts file's text that gives `name` an address (`loopback`: a loopback address), or
  * 0.  `ret_line` gets the line without its comment, with single blanks. */

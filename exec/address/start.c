@@ -3,13 +3,11 @@
  */
 #include <arpa/inet.h>
 #include <errno.h>
-#include <netdb.h>
-#include <poll.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/base/assert.h"
 #include "exec/address/local_why.h"
 #include "exec/log/log.h"
 #include "exec/address/resolve.h"
@@ -20,11 +18,7 @@
 #define SAY_TICKS		50u	/* every five seconds */
 #define PATIENCE_TICKS		10u	/* a second for the first answers, then it is told */
 #define ANSWERS_TICKS		100u	/* they are waited for so long */
-#define ASK_AGAIN_TICKS		20u	/* for what is missing: every two seconds */
 #define PORT_TICKS		100u	/* ten seconds for a port that another program holds */
-#define LOOK_AGAIN_TICKS	100u	/* whether an absent node has moved: every ten seconds */
-#define SAY_AGAIN_COUNT		30u	/* a name that does not resolve: once a minute */
-#define SAY_WRONG_COUNT		900u	/* one that resolves to what cannot be: twice an hour */
 
 static void tick(void *data);
 
@@ -39,7 +33,7 @@ fail(struct start *s, int error, const char *why)
 static void
 timer_set(struct start *s)
 {
-	uint64_t ticks = s->begun ? ASK_AGAIN_TICKS : 1;
+	uint64_t ticks = s->begun ? START_ASK_TICKS : 1;
 	int r = qb_loop_timer_add(s->loop, QB_LOOP_MED, ticks * TICK_NS, s, tick, &s->timer);
 
 	s->ticking = r == 0;
@@ -48,6 +42,73 @@ timer_set(struct start *s)
 	else if (r < 0)
 		log_line(LOG_SUBSYS_NET, LOG_ERR, "Names that did not resolve are not asked for "
 		    "again: %s", strerror(-r));
+}
+
+/* --- the further links ----------------------------------------------------------------------- */
+
+static bool
+is_missing(const struct start *s, uint32_t link)
+{
+	return local_has_link(s->config, s->index, link) && s->link[link].local.address.len == 0;
+}
+
+/* Returns whether the address of this node on a missing link was found. */
+static bool
+link_find(struct start *s, uint32_t number)
+{
+	struct start_link *link = &s->link[number];
+	struct local_found found = { .node_id = s->node_id, .index = s->index, .link = number };
+	char why[LOCAL_WHY_MAX], note[LOCAL_WHY_MAX];
+	int r = local_link_find(s->config, &s->machine, link->now->answer, &found, why);
+
+	memcpy(note, why, sizeof note);
+	if (r == 0 && !why_group(why, s->config, &found)) {
+		if (note[0] != '\0')
+			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", note);
+		link->local = found;
+		link->missing_said = false;
+		return true;
+	}
+	if (s->begun && !link->missing_said)
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Link %" PRIu32 " of node %" PRIu32 " is "
+		    "down until its address can be used: %s.", number, s->node_id, why);
+	link->missing_said = s->begun;
+	return false;
+}
+
+static void
+links_find(struct start *s)
+{
+	bool found = false;
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX && !s->machine_old; link++) {
+		if (!is_missing(s, link) || start_name_awaited(s, link) != NULL
+		    || !link_find(s, link) || !s->begun)
+			continue;
+		start_peers_say(s, link);
+		found = true;
+	}
+	if (found)
+		s->handlers->found(s->host);
+}
+
+bool
+start_link_is_missing(const struct start *s)
+{
+	bool missing = false;
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		missing = missing || is_missing(s, link);
+	return missing;
+}
+
+void
+start_machine_set(struct start *s, const struct machine *machine)
+{
+	memcpy(s->machine.address, machine->address, machine->count * sizeof machine->address[0]);
+	s->machine.count = machine->count;
+	s->machine_old = false;
+	links_find(s);
 }
 
 /* --- finding out who we are ------------------------------------------------------------------ */
@@ -62,25 +123,28 @@ wait_say(struct start *s, const char *why)
 		s->handlers->waiting(s->host, why);
 }
 
-/* A name that has not answered may be ours, too, or show which addresses the others can reach. */
-static bool
-answers_complete(struct start *s)
+/* A name that has not answered may be ours, too, or show which addresses the others can reach.
+ * Returns the links to begin with.  Names take a moment also when all is well. */
+static uint8_t
+links_answered(struct start *s)
 {
+	const char *awaited = NULL;
 	char why[LOCAL_WHY_MAX] = "";
+	uint8_t links = s->config->links;
 
-	if (s->tick_count >= ANSWERS_TICKS)
-		return true;
-	for (size_t i = 0; i < s->config->node_count; i++) {
-		if (!s->name[i].asked || s->name[i].answered)
+	for (uint32_t link = CONFIG_LINKS_MAX; link-- > 0 && s->tick_count < ANSWERS_TICKS;) {
+		if (!config_has_link(s->config, link) || start_name_awaited(s, link) == NULL)
 			continue;
-		why_add(why, "the resolver has not answered for the name '%s' yet",
-		    s->config->nodes[i].address[0]);
-		/* Names take a moment also when all is well. */
-		if (s->tick_count >= PATIENCE_TICKS)
-			wait_say(s, why);
-		return false;
+		awaited = start_name_awaited(s, link);
+		links &= (uint8_t) ~(1u << link);
 	}
-	return true;
+	if (awaited != NULL && s->tick_count < PATIENCE_TICKS)
+		return 0;
+	if (links == 0) {
+		why_add(why, "the resolver has not answered for the name '%s' yet", awaited);
+		wait_say(s, why);
+	}
+	return links;
 }
 
 static void
@@ -95,54 +159,43 @@ swap(void *a, void *b, size_t size)
 	}
 }
 
+static void
+nodes_swap(struct start *s, size_t a, size_t b)
+{
+	swap(&s->config->nodes[a], &s->config->nodes[b], sizeof s->config->nodes[0]);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		struct start_names *names = s->link[link].now;
+
+		if (names == NULL)
+			continue;
+		swap(&names->answer[a], &names->answer[b], sizeof names->answer[0]);
+		swap(&names->name[a], &names->name[b], sizeof names->name[0]);
+	}
+}
+
 /* The ids that are made from names' addresses go into the configuration, whose nodes are ordered by
  * their ids. */
 static void
-ids_take(struct start *s)
+ids_take(struct start *s, struct local_found *local)
 {
 	struct config_node *node = s->config->nodes;
 	size_t count = s->config->node_count;
 	uint32_t node_id;
 
 	for (size_t i = 0; i < count; i++) {
-		if (local_node_id(s->config, s->answer, i, &s->local, &node_id))
+		if (local_node_id(s->config, s->link[0].now->answer, i, local, &node_id))
 			node[i].node_id = node_id;
 	}
 	for (size_t i = 1; i < count; i++) {
-		for (size_t j = i; j > 0 && node[j - 1].node_id > node[j].node_id; j--) {
-			swap(&node[j - 1], &node[j], sizeof node[0]);
-			swap(&s->answer[j - 1], &s->answer[j], sizeof s->answer[0]);
-			swap(&s->name[j - 1], &s->name[j], sizeof s->name[0]);
-		}
+		for (size_t j = i; j > 0 && node[j - 1].node_id > node[j].node_id; j--)
+			nodes_swap(s, j - 1, j);
 	}
 	for (size_t i = 0; i < count; i++) {
-		if (node[i].node_id == s->local.node_id)
-			s->local.index = i;
+		if (node[i].node_id == local->node_id)
+			local->index = i;
 	}
-}
-
-void
-start_peer_fill(const struct start *s, size_t index, struct net_peer *ret_peer)
-{
-	*ret_peer = (struct net_peer) { .node_id = (uint32_t) s->config->nodes[index].node_id };
-	(void) local_peer(s->config, s->answer, &s->local, index, &ret_peer->address);
-}
-
-/* About an address that we cannot use, though the name has one. */
-static void
-peer_say(struct start *s, size_t index)
-{
-	char why[LOCAL_WHY_MAX];
-
-	if (!s->name[index].answered && !s->name[index].numeric)
-		return;
-	if (!why_peer(why, s->config, s->answer, &s->local, index)) {
-		if (s->answer[index].count > 0)
-			s->name[index].fail_count = 0;
-		return;
-	}
-	if (s->name[index].fail_count++ % SAY_WRONG_COUNT == 0)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Wrong address in the node list: %s.", why);
+	s->node_id = local->node_id;
+	s->index = local->index;
 }
 
 /* Programs often hold a port for a moment only, for example while they end.  Returns false when it
@@ -158,51 +211,49 @@ port_wait(struct start *s, const char *why)
 	return s->tick_count < s->port_until;
 }
 
-static void
-begin(struct start *s)
+/* 0, or -errno and the reason. */
+static int
+begin(struct start *s, struct local_found *local, char why[LOCAL_WHY_MAX])
 {
-	struct net_peer peers[CONFIG_NODES_MAX];
-	char why[LOCAL_WHY_MAX], text[INET6_ADDRSTRLEN];
-	size_t count = 0;
+	char text[INET6_ADDRSTRLEN];
 	int r;
 
-	ids_take(s);
-	for (size_t i = 0; i < s->config->node_count; i++) {
-		if (i != s->local.index)
-			start_peer_fill(s, i, &peers[count++]);
-	}
-	r = s->handlers->begin(s->host, &s->local, peers, count);
+	if (why_group(why, s->config, local))
+		return -EINVAL;
+	ids_take(s, local);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		s->link[link].local = link == local->link ? *local : (struct local_found) { 0 };
+	links_find(s);
+	r = s->handlers->begin(s->host, local->node_id);
 	if (r == 0) {
 		s->begun = true;
-		for (size_t i = 0; i < s->config->node_count; i++) {
-			if (i != s->local.index)
-				peer_say(s, i);
+		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+			if (s->link[link].local.address.len > 0)
+				start_peers_say(s, link);
 		}
-		return;
+		links_find(s);		/* now it says why the others are missing */
+		return 0;
 	}
-	(void) net_address_text(&s->local.address, text, sizeof text);
-	if (r == -EADDRNOTAVAIL && s->local.address.sa.any.sa_family == AF_INET6)
-		(void) snprintf(why, sizeof why, "the kernel does not allow the address %s yet; it "
-		    "looks for another machine that has it ('ip address' shows 'dadfailed' if "
-		    "there is one)", text);
+	(void) net_address_text(&local->address, text, sizeof text);
+	if (r == -EADDRNOTAVAIL && local->address.sa.any.sa_family == AF_INET6)
+		why_add(why, "the kernel does not allow the address %s yet; it looks for another "
+		    "machine that has it ('ip address' shows 'dadfailed' if there is one)", text);
 	else
-		(void) snprintf(why, sizeof why, "address %s, port %u: %s", text,
-		    (unsigned int) ntohs(s->local.address.sa.any.sa_family == AF_INET
-		    ? s->local.address.sa.v4.sin_port : s->local.address.sa.v6.sin6_port),
+		why_add(why, "address %s, port %u: %s", text, resolve_port(&local->address),
 		    strerror(-r));
-	if (r == -EADDRNOTAVAIL)
-		wait_say(s, why);
-	else if (r != -EADDRINUSE || !port_wait(s, why))
-		fail(s, r, why);
+	return r;
 }
 
 static void
 attempt(struct start *s)
 {
+	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
+	uint8_t links = links_answered(s);
+	struct local_found local;
 	char why[LOCAL_WHY_MAX];
 	int r;
 
-	if (!answers_complete(s))
+	if (links == 0)
 		return;
 	r = machine_read(&s->machine);
 	if (r < 0) {
@@ -210,188 +261,70 @@ attempt(struct start *s)
 		wait_say(s, why);
 		return;
 	}
-	r = local_find(s->config, &s->machine, s->answer, &s->local, why);
-	if (r == -EAGAIN) {
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		answers[link] = s->link[link].now != NULL ? s->link[link].now->answer : NULL;
+	r = local_find(s->config, &s->machine, answers, links, &local, why);
+	if (r == 0) {
+		if (why[0] != '\0')
+			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", why);
+		r = begin(s, &local, why);
+		/* Only a fault of the first link ends the daemon. */
+		if (r == -EADDRNOTAVAIL || (r < 0 && local.link != config_first_link(s->config)))
+			r = -EAGAIN;
+	}
+	if (r == -EAGAIN)
 		wait_say(s, why);
-		return;
-	}
-	if (r < 0) {
+	else if (r < 0 && (r != -EADDRINUSE || !port_wait(s, why)))
 		fail(s, r, why);
-		return;
-	}
-	if (why[0] != '\0')
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", why);
-	if (why_group(why, s->config, &s->local)) {
-		fail(s, -EINVAL, why);
-		return;
-	}
-	begin(s);
 }
 
-/* --- names ----------------------------------------------------------------------------------- */
+/* --- time ------------------------------------------------------------------------------------ */
 
-/* " of node 7", or nothing while its id is not known. */
-static const char *
-of_node(const struct config_node *node, char text[32])
+void
+start_answered(struct start *s)
 {
-	text[0] = '\0';
-	if (node->node_id != CONFIG_UNSET)
-		(void) snprintf(text, 32, " of node %u", (unsigned int) node->node_id);
-	return text;
-}
-
-static void
-unresolved_say(struct start *s, size_t index)
-{
-	struct start_name *name = &s->name[index];
-	const struct config_node *node = &s->config->nodes[index];
-	char id[32];
-
-	if (name->fail_count++ % SAY_AGAIN_COUNT == 0)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The name '%s'%s does not resolve: %s; "
-		    "trying again.", node->address[0], of_node(node, id),
-		    gai_strerror(s->answer[index].error));
-}
-
-static void
-resolved_say(const struct start *s, size_t index)
-{
-	const struct config_node *node = &s->config->nodes[index];
-	char text[INET6_ADDRSTRLEN], id[32];
-
-	if (s->name[index].fail_count > 0)
-		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The name '%s'%s resolves to %s.",
-		    node->address[0], of_node(node, id),
-		    net_address_text(&s->answer[index].address[0], text, sizeof text));
-}
-
-static void
-answer_take(struct start *s, size_t index, const struct resolve_answer *answer)
-{
-	struct start_name *name = &s->name[index];
-	struct net_peer peer;
-
-	name->asked = false;
-	name->answered = true;
-	/* A name server that fails does not make a known address wrong. */
-	if (answer->count == 0 && s->answer[index].count > 0)
+	if (s->ended)
 		return;
-	s->answer[index] = *answer;
-	if (answer->count == 0) {
-		unresolved_say(s, index);
-		return;
-	}
-	if (!s->begun) {
-		resolved_say(s, index);
-		name->fail_count = 0;
-		return;
-	}
-	if (index == s->local.index)
-		return;
-	start_peer_fill(s, index, &peer);
-	if (peer.address.len > 0) {
-		resolved_say(s, index);
-		s->handlers->resolved(s->host, &peer);
-	}
-	peer_say(s, index);
-}
-
-static int32_t
-on_answer(int32_t fd, int32_t revents, void *data)
-{
-	struct start *s = data;
-	struct resolve_answer answer;
-
-	(void) fd;
-	(void) revents;
-	while (!s->ended && resolver_answer(s->resolver, &answer)) {
-		/* By name: the node list may have been ordered anew since the question. */
-		for (size_t i = 0; i < s->config->node_count; i++) {
-			if (!s->name[i].numeric
-			    && strcmp(s->config->nodes[i].address[0], answer.name) == 0)
-				answer_take(s, i, &answer);
-		}
-	}
-	if (!s->begun && !s->ended)
+	if (s->begun)
+		links_find(s);
+	else
 		attempt(s);
-	return 0;
 }
 
-static int
-name_ask(struct start *s, size_t index)
-{
-	const struct config_node *node = &s->config->nodes[index];
-	int r;
-
-	if (s->resolver == NULL) {
-		r = resolver_new(&s->resolver);
-		if (r == 0)
-			r = qb_loop_poll_add(s->loop, QB_LOOP_MED, resolver_fd(s->resolver), POLLIN,
-			    s, on_answer);
-		if (r < 0)
-			return r;
-	}
-	/* An id is made from an IPv4 address whatever the ring uses. */
-	s->name[index].asked = resolver_ask(s->resolver, node->address[0],
-	    node->node_id == CONFIG_UNSET ? CONFIG_IP_64 : local_ip_version(s->config),
-	    (uint32_t) index) == 0;
-	return 0;
-}
-
-/* Until we know who we are, every answer may change, say because somebody corrects the hosts file.
- * Then it is those of nodes that we cannot reach. */
 static bool
-is_due(const struct start *s, size_t index)
+has_names(const struct start *s)
 {
-	const struct start_name *name = &s->name[index];
-	struct net_peer peer;
+	bool names = false;
 
-	if (name->numeric || name->asked || (s->begun && index == s->local.index))
-		return false;
-	if (!s->begun)
-		return true;
-	start_peer_fill(s, index, &peer);
-	return peer.address.len == 0 || (s->tick_count % LOOK_AGAIN_TICKS == 0
-	    && s->handlers->absent(s->host, peer.node_id));
-}
-
-static int
-names_ask(struct start *s)
-{
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && i < s->config->node_count; i++) {
-		if (is_due(s, i))
-			r = name_ask(s, i);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		for (size_t i = 0; i < s->config->node_count; i++)
+			names = names || (config_has_link(s->config, link)
+			    && !s->link[link].now->name[i].fixed);
 	}
-	return r;
+	return names;
 }
 
 static void
 tick(void *data)
 {
 	struct start *s = data;
-	bool names = false;
 
 	s->ticking = false;
-	s->tick_count += s->begun ? ASK_AGAIN_TICKS - s->tick_count % ASK_AGAIN_TICKS : 1;
-	if (s->tick_count % ASK_AGAIN_TICKS == 0)
-		(void) names_ask(s);
+	s->tick_count += s->begun ? START_ASK_TICKS - s->tick_count % START_ASK_TICKS : 1;
+	if (s->tick_count % START_ASK_TICKS == 0)
+		(void) start_names_ask(s);
 	if (!s->begun && !s->ended)
 		attempt(s);
-	for (size_t i = 0; i < s->config->node_count; i++)
-		names = names || !s->name[i].numeric;
-	if (!s->ended && (!s->begun || names))
+	if (!s->ended && !s->ticking && (!s->begun || has_names(s)))
 		timer_set(s);
 }
 
 void
-start_names_ask(struct start *s)
+start_names_follow(struct start *s)
 {
-	(void) names_ask(s);
-	for (size_t i = 0; i < s->config->node_count && !s->ticking; i++)
-		if (!s->name[i].numeric)
-			timer_set(s);
+	(void) start_names_ask(s);
+	if (!s->ticking && has_names(s))
+		timer_set(s);
 }
 
 int
@@ -407,12 +340,13 @@ start_new(qb_loop_t *loop, struct config *config, const struct start_handlers *h
 	s->config = config;
 	s->handlers = handlers;
 	s->host = host;
-	for (size_t i = 0; i < config->node_count; i++) {
-		s->name[i].numeric = resolve_numeric(config->nodes[i].address[0], CONFIG_IP_64,
-		    &s->answer[i].address[0]);
-		s->answer[i].count = s->name[i].numeric;
+	r = start_room(s, config);
+	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
+		for (size_t i = 0; s->link[link].now != NULL && i < config->node_count; i++)
+			start_name_init(s->link[link].now, i, config->nodes[i].address[link]);
 	}
-	r = names_ask(s);
+	if (r == 0)
+		r = start_names_ask(s);
 	if (r < 0) {
 		(void) start_free(s);
 		return r;
@@ -437,6 +371,10 @@ start_free(struct start *s)
 	if (s->resolver != NULL)
 		(void) qb_loop_poll_del(s->loop, resolver_fd(s->resolver));
 	s->resolver = resolver_free(s->resolver);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		free(s->link[link].now);
+		free(s->link[link].next);
+	}
 	free(s);
 	return NULL;
 }

@@ -3,7 +3,8 @@
  *
  * Before the ring: find out which node we are and where the others are.  A name that does not
  * resolve yet, or an interface that is not up yet, is waited for, and said so every few seconds.
- * Peers whose names do not resolve yet do not hold us up; they are tried again for ever.
+ * Peers whose names do not resolve yet do not hold us up; they are tried again for ever.  One
+ * link is enough to begin.  The others follow when their addresses appear.
  */
 #ifndef CORE_START_H
 #define CORE_START_H
@@ -17,13 +18,14 @@
 struct start;
 
 struct start_handlers {
-	/* We know who we are: open the network.  0; -EADDRNOTAVAIL: not yet, try again soon;
-	 * -EADDRINUSE: try again for some seconds; any other -errno ends the attempts.  Peers
-	 * without an address have len 0. */
-	int (*begin)(void *host, const struct local_found *local, const struct net_peer *peers,
-	    size_t count);
+	/* We know who we are: open the links that start_link() has.  0; -EADDRNOTAVAIL: not yet,
+	 * try again soon; -EADDRINUSE: try again for some seconds; any other -errno ends the
+	 * attempts. */
+	int (*begin)(void *host, uint32_t node_id);
+	/* After begin: start_link() has more links. */
+	void (*found)(void *host);
 	/* After begin: a peer's name resolved, perhaps to the address that it had. */
-	void (*resolved)(void *host, const struct net_peer *peer);
+	void (*resolved)(void *host, uint32_t link, const struct net_peer *peer);
 	/* After begin: is this node in no ring with us?  Then its name may have a new address. */
 	bool (*absent)(void *host, uint32_t node_id);
 	/* Something must be waited for; called once. */
@@ -39,14 +41,25 @@ int start_new(qb_loop_t *loop, struct config *config, const struct start_handler
 /* Accepts NULL; returns NULL. */
 struct start *start_free(struct start *start);
 
-/* start_nodes.c: the node list changes after begin. */
-/* Completes the ids of `next` from what is known of its names.  `own` is the answer for a new name
- * of this node.  0 or -EINVAL; then `why` and the line say what is wrong. */
-int start_nodes_check(struct start *start, struct config *next, const struct resolve_answer *own,
-    unsigned int *ret_line, char why[LOCAL_WHY_MAX]);
-/* `config`, which start_new() got, changes to the nodes of `next`, and new names are asked for.
- * `peers` gets the other nodes, and `*ret_local` the address of this one.  Returns the number of
- * `peers`. */
-size_t start_nodes_change(struct start *start, const struct config *next,
-    struct net_peer peers[CONFIG_NODES_MAX], struct net_address *ret_local);
+/* From begin on. */
+/* The address of this node on a link.  Its len is 0 while there is none. */
+const struct net_address *start_link(const struct start *start, uint32_t link);
+/* The other nodes on a link; those without an address have len 0.  Returns their number. */
+size_t start_peers(const struct start *start, uint32_t link,
+    struct net_peer peers[CONFIG_NODES_MAX]);
+/* Does a link wait for its address?  Then the caller tells each change of this machine's addresses,
+ * and their state after start_nodes_change().  The main thread must not ask the kernel for them. */
+bool start_link_is_missing(const struct start *start);
+void start_machine_set(struct start *start, const struct machine *machine);
+
+/* start_nodes.c: the node list and the links change after begin. */
+/* Completes the ids of `next` from what is known of its names.  `own` has the answers for new names
+ * of this node.  `*ret_kept` gets the links that stay open, perhaps with new addresses.  0, -ENOMEM
+ * or -EINVAL; then `why` and the line say what is wrong. */
+int start_nodes_check(struct start *start, struct config *next,
+    const struct resolve_answer own[CONFIG_LINKS_MAX], uint8_t *ret_kept, unsigned int *ret_line,
+    char why[LOCAL_WHY_MAX]);
+/* `config`, which start_new() got, changes to the nodes and links of `next`, and new names are
+ * asked for.  A new link is missing at first. */
+void start_nodes_change(struct start *start, const struct config *next);
 #endif

@@ -1,11 +1,34 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Shared by start.c and start_nodes.c.
+ * Shared by start.c, start_names.c and start_nodes.c.
  */
 #ifndef CORE_START_INTERNAL_H
 #define CORE_START_INTERNAL_H
 #include "exec/address/start.h"
+
+#define START_ASK_TICKS		20u	/* for what is missing: every two seconds */
+
+/* What is known of the addresses on one link, in the order of the nodes. */
+struct start_names {
+	struct resolve_answer answer[CONFIG_NODES_MAX];
+	struct start_name {
+		bool fixed;			/* numeric or missing, so nobody is asked */
+		bool asked;			/* an answer is to come */
+		bool answered;			/* there was one, perhaps an error */
+		unsigned int fail_count;	/* unusable answers since the last usable one */
+	} name[CONFIG_NODES_MAX];
+};
+
+struct start_link {
+	/* Of config->nodes, and of a list that is about to replace it.  NULL: there never was such
+	 * a link.  Link 0 always has them, because ids are made from its addresses. */
+	struct start_names *now, *next;
+	struct resolve_answer next_own;		/* for a new name of this node */
+	struct net_address next_address;	/* of this node, if the link is in `next_kept` */
+	struct local_found local;		/* address.len 0: not found */
+	bool missing_said;
+};
 
 struct start {
 	qb_loop_t *loop;
@@ -15,27 +38,34 @@ struct start {
 	struct resolver *resolver;	/* made when there is a name to ask for */
 	qb_loop_timer_handle timer;
 	struct machine machine;
-	struct resolve_answer answer[CONFIG_NODES_MAX];	/* of config->nodes */
-	struct start_name {
-		bool numeric;
-		bool asked;			/* an answer is to come */
-		bool answered;			/* there was one, perhaps an error */
-		unsigned int fail_count;	/* unusable answers since the last usable one */
-	} name[CONFIG_NODES_MAX];
-	/* the same for a list that is about to replace this one */
-	struct resolve_answer next_answer[CONFIG_NODES_MAX];
-	struct start_name next_name[CONFIG_NODES_MAX];
-	struct resolve_answer next_own;		/* for a new name of this node */
+	bool machine_old;		/* nobody has told its changes since it was read */
+	struct start_link link[CONFIG_LINKS_MAX];
+	uint8_t next_kept;		/* what start_nodes_check() returned last */
 	uint64_t tick_count;
 	unsigned int wait_count;	/* attempts that found something missing */
 	uint64_t port_until;		/* tick when a port that is held is given up; 0: none is */
 	bool begun, ended, ticking;
-	struct local_found local;
+	uint32_t node_id;		/* of this node, once it is found */
+	size_t index;
 };
 
 /* start.c */
-/* The addresses and the answer of one node, as they are used from now on. */
-void start_peer_fill(const struct start *s, size_t index, struct net_peer *ret_peer);
+/* A name has got its answer. */
+void start_answered(struct start *s);
 /* Asks for the names that are due, and goes on doing so. */
-void start_names_ask(struct start *s);
+void start_names_follow(struct start *s);
+
+/* start_names.c */
+int start_names_ask(struct start *s);
+/* A name on that link whose first answer has not come, or NULL. */
+const char *start_name_awaited(const struct start *s, uint32_t link);
+/* Logs the addresses of other nodes that cannot be used on a link that was found. */
+void start_peers_say(struct start *s, uint32_t link);
+
+/* start_nodes.c */
+/* Makes room for the links of `config`.  0 or -ENOMEM. */
+int start_room(struct start *s, const struct config *config);
+/* Nothing is known yet of this text of the file. */
+void start_name_init(struct start_names *names, size_t index, const char *text);
+void start_peer_fill(const struct start *s, uint32_t link, size_t index, struct net_peer *ret_peer);
 #endif

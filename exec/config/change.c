@@ -153,6 +153,8 @@ config_change_take(struct config *config, const struct config *next)
 		memcpy((char *) config + row->offset, (const char *) next + row->offset,
 		    sizeof(uint64_t));
 	}
+	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
+		config->link[i].priority = next->link[i].priority;
 	config->log = next->log;
 	memcpy(config->subsys, next->subsys, sizeof config->subsys);
 	config->subsys_count = next->subsys_count;

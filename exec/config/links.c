@@ -211,9 +211,9 @@ multicast_check(const struct checking *c, uint32_t number)
 		    "totem.interface has mcastaddr and broadcast; allowed: one of them");
 	if (link->multicast[0] == '\0') {
 		if (!link->broadcast && c->config->cluster_name[0] == '\0' && udp)
-			link_fault(c, number, link->line, "totem.interface.mcastaddr is missing for "
-			    "transport udp; allowed: a multicast address, or totem.cluster_name to "
-			    "make one from");
+			link_fault(c, number, link->line, "totem.interface.mcastaddr is missing "
+			    "for transport udp; allowed: a multicast address, or "
+			    "totem.cluster_name to make one from");
 		return;
 	}
 	if (!(inet_pton(AF_INET, link->multicast, &v4) == 1 && IN_MULTICAST(ntohl(v4.s_addr)))
@@ -231,8 +231,8 @@ multicast_keys_note(const struct checking *c, const struct config_link *link)
 	    : link->ttl != CONFIG_UNSET ? "ttl" : NULL;
 
 	if (key != NULL)
-		config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface.%s has "
-		    "no effect: it is for multicast, transport udp", key);
+		config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface.%s "
+		    "has no effect: it is for multicast, transport udp", key);
 }
 
 static void

@@ -83,7 +83,7 @@ promises_begin(struct daemon *d)
 }
 
 static int
-on_begin(void *host, const struct local_found *local, const struct net_peer *peers, size_t count)
+on_begin(void *host, uint32_t node_id)
 {
 	struct daemon *d = host;
 	struct shell_config config = {
@@ -97,23 +97,22 @@ on_begin(void *host, const struct local_found *local, const struct net_peer *pee
 	};
 	struct shell_node nodes[CONFIG_NODES_MAX];
 	uint32_t ids[CONFIG_NODES_MAX];
-	char text[INET6_ADDRSTRLEN], why[LOCAL_WHY_MAX];
+	size_t count = daemon_links_nodes(d, nodes);
+	char why[LOCAL_WHY_MAX];
 	int r;
 
-	cs_assert(count <= CONFIG_NODES_MAX && d->shell == NULL);
-	for (size_t i = 0; i < count; i++) {
-		ids[i] = peers[i].node_id;
-		nodes[i] = (struct shell_node) { peers[i].node_id, 1, { peers[i].address } };
-	}
-	if (daemon_transport_fill(d, &local->address, &config.link[0].net, why, sizeof why) < 0) {
+	cs_assert(d->shell == NULL);
+	for (size_t i = 0; i < count; i++)
+		ids[i] = nodes[i].node_id;
+	if (daemon_transport_begin(d, why, sizeof why) < 0) {
 		daemon_refuse(d, PROCESS_EXIT_CONFIG, "%s", why);
 		return 0;
 	}
-	config.link[0].mtu = (uint32_t) d->config.netmtu;
+	daemon_links_fill(d, &config);
 	config.nodes = nodes;
 	config.node_count = count;
 	/* The ring leaves room for the tag. */
-	totem_config_fill(d, local->node_id, config.link[0].net.frame_bytes_max
+	totem_config_fill(d, node_id, d->datagram_bytes_max
 	    - (d->crypto == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
 	config.totem.sealed = d->crypto != NULL;
 	d->window_default = totem_window_default(config.totem.frame_bytes_max);
@@ -128,19 +127,13 @@ on_begin(void *host, const struct local_found *local, const struct net_peer *pee
 		return r;
 	}
 	notify_status("waiting for the first ring");
-	daemon_address_follow(d, &local->address);
-	d->config.node_id = local->node_id;
-	recorder_identify(local->node_id, config.totem.incarnation);
-	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "This is node %" PRIu32 " at %s, port %u. The "
-	    "transport is %s, and the node list has %zu node%s.", local->node_id,
-	    net_address_text(&local->address, text, sizeof text),
-	    (unsigned int) ntohs(local->address.sa.any.sa_family == AF_INET
-	    ? local->address.sa.v4.sin_port : local->address.sa.v6.sin6_port),
-	    config_transport_name(&d->config), d->config.node_count,
-	    d->config.node_count == 1 ? "" : "s");
-	r = d->engines == NULL ? daemon_keys_fill(d, local) : daemon_keys_complete(d, local);
+	d->config.node_id = node_id;
+	daemon_links_follow(d);
+	recorder_identify(node_id, config.totem.incarnation);
+	daemon_links_say(d);
+	r = d->engines == NULL ? daemon_keys_fill(d) : daemon_keys_complete(d);
 	if (r == 0)
-		r = reload_new(d, local, &d->reload);
+		r = reload_new(d, &d->reload);
 	free(d->config_text);
 	d->config_text = NULL;
 	if (r < 0) {
@@ -148,22 +141,11 @@ on_begin(void *host, const struct local_found *local, const struct net_peer *pee
 		    strerror(-r));
 		return 0;
 	}
-	if (daemon_engines_begin(d, local) < 0)
+	if (daemon_engines_begin(d) < 0)
 		return 0;
 	shell_engines_set(d->shell, d->engines);
 	shell_start(d->shell);
 	return 0;
-}
-
-static void
-on_resolved(void *host, const struct net_peer *peer)
-{
-	const struct daemon *d = host;
-	int r = shell_peer_set(d->shell, 0, peer);
-
-	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_ERR, "The address of node %" PRIu32
-		    " cannot be used: %s", peer->node_id, strerror(-r));
 }
 
 static bool
@@ -242,8 +224,8 @@ enum process_exit
 daemon_run(struct daemon *d)
 {
 	static const struct start_handlers handlers = {
-		.begin = on_begin, .resolved = on_resolved, .absent = on_absent,
-		.waiting = on_waiting, .failed = on_failed,
+		.begin = on_begin, .found = daemon_on_found, .resolved = daemon_on_resolved,
+		.absent = on_absent, .waiting = on_waiting, .failed = on_failed,
 	};
 	char why[KEY_FILE_WHY_MAX];
 	int r;

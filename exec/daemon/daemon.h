@@ -14,9 +14,7 @@
 #include "exec/daemon/options.h"
 #include "exec/daemon/process.h"
 #include "exec/ring/promises.h"
-#include "exec/net/net.h"
-
-struct local_found;
+#include "exec/ring/shell.h"
 
 struct daemon {
 	struct config config;
@@ -55,7 +53,11 @@ struct daemon {
 	bool engines_tried;		/* to start them while the daemon waits for its address */
 	qb_loop_timer_handle engines_timer;	/* until there is a shell */
 	struct reload *reload;
-	struct address_watch *address_watch;	/* NULL: of a loopback address */
+	struct address_watch *address_watch;	/* NULL: all addresses are loopback ones */
+	struct shell_link link[CONFIG_LINKS_MAX];	/* as the shell was last told */
+	uint32_t interface_mtu[CONFIG_LINKS_MAX];	/* 0: not known */
+	const struct verbs_module *verbs;	/* with transport iba */
+	uint32_t datagram_bytes_max;	/* on any link, for the whole life of the daemon */
 };
 
 /* From a locked instance with its log open to the end of its life. */
@@ -68,8 +70,6 @@ int daemon_path_absolute(const struct daemon *daemon, char *path, size_t size);
 void daemon_stop(struct daemon *daemon, enum process_exit status);
 /* Leave the ring and end; `by` names the cause in the log. */
 void daemon_leave(struct daemon *daemon, const char *by);
-/* Watches the interface that has this address, which is ours. */
-void daemon_address_follow(struct daemon *daemon, const struct net_address *local);
 /* The same when the present turn is over, for calls in the middle of one.  0 or -errno. */
 int daemon_leave_soon(struct daemon *daemon, const char *by, size_t len);
 /* A reason not to start: to the log, and to who waits for us in the foreground. */
@@ -80,14 +80,31 @@ void daemon_on_log(void *daemon, const char *subsystem, int priority, const char
 /* daemon_engines.c: the address of this node is not known yet.  Can be repeated. */
 void daemon_engines_wait(struct daemon *daemon);
 /* The ring is about to start.  0, or -errno after daemon_refuse(). */
-int daemon_engines_begin(struct daemon *daemon, const struct local_found *local);
+int daemon_engines_begin(struct daemon *daemon);
 /* daemon_signals.c: the main loop acts on signals from now on.  0 or -errno. */
 int daemon_signals_begin(struct daemon *daemon);
 /* daemon_storage.c: open the state directory.  A faulty one is no error.  0 or -errno. */
 int daemon_state_begin(struct daemon *daemon);
-/* daemon_transport.c: 0, or -1 and then `why` says what is missing. */
-int daemon_transport_fill(const struct daemon *daemon, const struct net_address *local,
-    struct net_config *net, char *why, size_t size);
+/* daemon_links.c: the links and the link mode for a new shell. */
+void daemon_links_fill(struct daemon *daemon, struct shell_config *config);
+/* The other nodes with their addresses.  Returns their number. */
+size_t daemon_links_nodes(const struct daemon *daemon, struct shell_node nodes[CONFIG_NODES_MAX]);
+/* The address of this node on the lowest link that has one. */
+const struct net_address *daemon_links_address(const struct daemon *daemon);
+/* Tells the shell what has changed in the addresses of this node and the settings of its links. */
+void daemon_links_apply(struct daemon *daemon);
+/* Watches the interfaces that have these addresses, and waits for those that are missing. */
+void daemon_links_follow(struct daemon *daemon);
+/* Logs who and where this node is. */
+void daemon_links_say(const struct daemon *daemon);
+/* See struct start_handlers. */
+void daemon_on_found(void *daemon);
+void daemon_on_resolved(void *daemon, uint32_t link, const struct net_peer *peer);
+/* daemon_transport.c: sets `verbs` and `datagram_bytes_max`.  0, or -1 and then `why` says what is
+ * missing. */
+int daemon_transport_begin(struct daemon *daemon, char *why, size_t size);
+void daemon_transport_fill(const struct daemon *daemon, uint32_t link,
+    const struct net_address *local, struct net_config *net);
 /* For `corosync -t`: reports a module that is missing. */
 void daemon_transport_check(struct daemon *daemon);
 /* daemon_sealing.c: if the configuration asks for encrypted frames, read the key.  0 or -errno,

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/address/address_watch.h"
 #include "exec/address/local.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/notify.h"
@@ -78,20 +77,6 @@ daemon_leave_soon(struct daemon *d, const char *by, size_t len)
 	if (r == 0)
 		(void) snprintf(d->shutdown_by, sizeof d->shutdown_by, "%.*s", (int) len, by);
 	return r;
-}
-
-void
-daemon_address_follow(struct daemon *d, const struct net_address *local)
-{
-	int r;
-
-	d->address_watch = address_watch_free(d->address_watch);
-	r = machine_is_loopback(local) ? 0 : address_watch_new(d->loop, shell_links(d->shell),
-	    0, local, &d->address_watch);
-
-	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Changes of this machine's addresses are not "
-		    "followed: %s", strerror(-r));
 }
 
 /* The daemon goes to the root directory: what it opens later must not depend on where it began. */

@@ -168,19 +168,19 @@ daemon_engines_wait(struct daemon *d)
 	if (d->engines_tried || d->stopping)
 		return;
 	d->engines_tried = true;
-	if (daemon_keys_fill(d, NULL) < 0 || config_fill(d, &config) < 0
+	if (daemon_keys_fill(d) < 0 || config_fill(d, &config) < 0
 	    || engines_new(&config, &d->engines) < 0)
 		return;
 	(void) qb_loop_timer_add(d->loop, QB_LOOP_MED, WAIT_NS, d, on_wait, &d->engines_timer);
 }
 
 int
-daemon_engines_begin(struct daemon *d, const struct local_found *local)
+daemon_engines_begin(struct daemon *d)
 {
 	struct engines_config config;
 	int r = config_fill(d, &config);
 
-	config.local = local->address;
+	config.local = *daemon_links_address(d);
 	if (d->engines == NULL) {
 		r = r < 0 ? r : engines_new(&config, &d->engines);
 	} else {

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "exec/address/start.h"
 #include "exec/config/keys.h"
 #include "exec/config/schema.h"
 #include "exec/daemon/daemon_keys.h"
@@ -126,35 +127,53 @@ effective_fill(const struct daemon *d)
 /* Which of the nodes we are, and at which address.  The 3.x generation has the address here with a
  * node list, too. */
 int
-daemon_keys_local(struct kv *store, const struct config *config, const struct local_found *local)
+daemon_keys_local(const struct daemon *d, struct kv *store, const struct config *config)
 {
-	int at = config_node_index(config, local->node_id), r = 0;
+	int at = config_node_index(config, (uint32_t) d->config.node_id), r = 0;
 	char key[CS_STORE_KEY_MAX + 1], text[INET6_ADDRSTRLEN];
 	struct cs_value value;
 
 	if (at >= 0 && !config->nodes[at].member)
 		r = kv_set_u32(store, "nodelist.local_node_pos", config->nodes[at].position);
-	(void) snprintf(key, sizeof key, "totem.interface.%" PRIu64 ".bindnetaddr",
-	    config->link[0].number);
-	if (r == 0 && (at >= 0 || kv_get(store, key, &value) == 0))
-		r = kv_set_text(store, key, net_address_text(&local->address, text, sizeof text));
+	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
+		const struct net_address *local = start_link(d->start, link);
+
+		(void) snprintf(key, sizeof key, "totem.interface.%" PRIu32 ".bindnetaddr", link);
+		if (local->len > 0 && config_has_link(config, link)
+		    && (at >= 0 || kv_get(store, key, &value) == 0))
+			r = kv_set_text(store, key, net_address_text(local, text, sizeof text));
+	}
 	return r;
 }
 
 int
-daemon_keys_of_file(struct kv *store, const struct config *config, const char *text, size_t len,
-    const struct local_found *local)
+daemon_keys_of_file(struct kv *store, const struct config *config, const char *text, size_t len)
 {
-	int r = config_items(config, text, len, item_store, store);
+	return config_items(config, text, len, item_store, store);
+}
 
-	return r == 0 && local != NULL ? daemon_keys_local(store, config, local) : r;
+/* Of the settings of a link, the daemon follows only its priority without a reload. */
+static int
+link_protect(struct kv *store, const struct config *config, const struct config_key *row)
+{
+	char key[CS_STORE_KEY_MAX + 1];
+	int r = 0;
+
+	if (strcmp(row->key, "knet_link_priority") == 0)
+		return 0;
+	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
+		(void) snprintf(key, sizeof key, "%s.%" PRIu32 ".%s", row->section, link, row->key);
+		if (config_has_link(config, link))
+			r = kv_protect_key(store, key, /* keep_only= */ false);
+	}
+	return r;
 }
 
 /* A client that changed one of these keys would believe that the daemon follows. */
 static int
 settings_protect(struct kv *store, const struct config *config)
 {
-	static const char *const sections[] = { "totem", "totem.interface", "quorum", "logging" };
+	static const char *const sections[] = { "totem", "quorum", "logging" };
 	char key[CS_STORE_KEY_MAX + 1];
 	int r = 0;
 
@@ -162,17 +181,15 @@ settings_protect(struct kv *store, const struct config *config)
 		const struct config_key *row = &config_keys[i];
 		size_t s = 0;
 
+		if (row->scope == CONFIG_SCOPE_LINK)
+			r = link_protect(store, config, row);
 		while (s < sizeof sections / sizeof sections[0]
 		    && strcmp(sections[s], row->section) != 0)
 			s++;
 		if (s == sizeof sections / sizeof sections[0] || row->runtime
 		    || row->effect != CONFIG_USED)
 			continue;
-		if (row->scope == CONFIG_SCOPE_LINK)
-			(void) snprintf(key, sizeof key, "%s.%" PRIu64 ".%s", row->section,
-			    config->link[0].number, row->key);
-		else
-			(void) snprintf(key, sizeof key, "%s.%s", row->section, row->key);
+		(void) snprintf(key, sizeof key, "%s.%s", row->section, row->key);
 		r = kv_protect_key(store, key, /* keep_only= */ false);
 	}
 	return r;
@@ -192,10 +209,12 @@ commands_protect(struct kv *store)
 }
 
 int
-daemon_keys_fill(struct daemon *d, const struct local_found *local)
+daemon_keys_fill(struct daemon *d)
 {
-	int r = daemon_keys_of_file(d->store, &d->config, d->config_text, d->config_len, local);
+	int r = daemon_keys_of_file(d->store, &d->config, d->config_text, d->config_len);
 
+	if (r == 0 && d->shell != NULL)
+		r = daemon_keys_local(d, d->store, &d->config);
 	if (r == 0)
 		r = effective_fill(d);
 	for (size_t i = 0; r == 0 && i < sizeof read_only / sizeof read_only[0]; i++)
@@ -210,6 +229,7 @@ void
 daemon_keys_effective(struct daemon *d)
 {
 	(void) effective_fill(d);
+	(void) settings_protect(d->store, &d->config);	/* those of new links */
 }
 
 /* Ids that are made from addresses are new, and clients cannot change these keys. */
@@ -220,12 +240,12 @@ node_item_store(void *host, const struct config_item *item)
 }
 
 int
-daemon_keys_complete(struct daemon *d, const struct local_found *local)
+daemon_keys_complete(struct daemon *d)
 {
 	int r = config_items(&d->config, d->config_text, d->config_len, node_item_store, d->store);
 
 	if (r == 0)
-		r = daemon_keys_local(d->store, &d->config, local);
+		r = daemon_keys_local(d, d->store, &d->config);
 	return r == 0 ? effective_fill(d) : r;
 }
 

@@ -7,21 +7,19 @@
 #ifndef CORE_DAEMON_KEYS_H
 #define CORE_DAEMON_KEYS_H
 #include "exec/daemon/daemon.h"
-#include "exec/address/local.h"
 #include "exec/store/store.h"
 
-/* Can be repeated.  `local` says which node this is; NULL: that is not known yet.  0 or -ENOMEM. */
-int daemon_keys_fill(struct daemon *daemon, const struct local_found *local);
-/* The same after daemon_keys_fill() without `local`: adds what has become known.  Programs may have
+/* Can be repeated.  Which node this is, is known once there is a shell.  0 or -ENOMEM. */
+int daemon_keys_fill(struct daemon *daemon);
+/* The same after daemon_keys_fill() without a shell: adds what has become known.  Programs may have
  * changed keys of other sections meanwhile, and these changes stay. */
-int daemon_keys_complete(struct daemon *daemon, const struct local_found *local);
-/* The keys of a configuration file, whose text is given.  `local` as above.  Uses no
- * other part of the daemon, so any thread may call it.  0 or -ENOMEM. */
+int daemon_keys_complete(struct daemon *daemon);
+/* The keys of a configuration file, whose text is given.  Uses no other part of the daemon, so any
+ * thread may call it.  0 or -ENOMEM. */
 int daemon_keys_of_file(struct kv *store, const struct config *config, const char *text,
-    size_t len, const struct local_found *local);
-/* Those of them that say which node this is.  The ids of all nodes must be known. */
-int daemon_keys_local(struct kv *store, const struct config *config,
-    const struct local_found *local);
+    size_t len);
+/* Adds the keys that say which node of `config` this is, and where.  All ids must be known. */
+int daemon_keys_local(const struct daemon *daemon, struct kv *store, const struct config *config);
 /* The values in use below runtime.config, after a change of d->config. */
 void daemon_keys_effective(struct daemon *daemon);
 /* The keys and types of the configuration file on stdout, as corosync-cmapctl prints them. */

@@ -8,7 +8,7 @@
 
 #include "exec/config/schema.h"
 #include "exec/daemon/daemon.h"
-#include "exec/address/local.h"
+#include "exec/address/start.h"
 #include "exec/log/log.h"
 #include "exec/os/thread.h"
 #include "exec/totem/totem.h"
@@ -18,34 +18,37 @@
 #define VERBS_MODULE		"libcorosync_verbs.so"
 #define PATH_BYTES		(INSTANCE_PATH_MAX + 32u)
 
+/* Totem chooses the sizes on each link, so this is the most for any family.  With InfiniBand the
+ * size is fixed, and must fit the family of the port. */
 static uint32_t
-frame_bytes(const struct config *config, const struct net_address *local)
+datagram_bytes(const struct daemon *d)
 {
-	uint64_t bytes = (config->netmtu == CONFIG_UNSET ? 1500 : config->netmtu) - (local->sa.any.sa_family == AF_INET
-	    ? HEADERS_IPV4_BYTES : HEADERS_IPV6_BYTES);
+	bool v6 = d->config.verbs && daemon_links_address(d)->sa.any.sa_family == AF_INET6;
+	uint32_t bytes = config_mtu_most(&d->config)
+	    - (v6 ? HEADERS_IPV6_BYTES : HEADERS_IPV4_BYTES);
 
-	if (bytes > TOTEM_FRAME_BYTES_MAX)
-		bytes = TOTEM_FRAME_BYTES_MAX;
-	return (uint32_t) bytes;
+	return bytes < TOTEM_FRAME_BYTES_MAX ? bytes : TOTEM_FRAME_BYTES_MAX;
 }
 
 /* The largest frame is that of the port, or less if the file says so.  A port that does not even
  * take the smallest frames of the ring gets only those that happen to fit. */
 static void
-verbs_frame_bytes(const struct daemon *d, struct net_config *net)
+verbs_frame_bytes(struct daemon *d)
 {
+	const struct net_address *local = start_link(d->start, config_first_link(&d->config));
 	bool limited = config_key_line(&d->config, "totem", "netmtu") != 0;
 	char why[256];
-	uint32_t most = net_verbs_frame_bytes(net->verbs, &net->local, why, sizeof why);
+	uint32_t most = local->len == 0 ? 0
+	    : net_verbs_frame_bytes(d->verbs, local, why, sizeof why);
 
 	/* The size cannot change later.  While another program has the port, this is called again
 	 * and again. */
 	if (most == 0 && !limited && !d->port_told)
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The port for InfiniBand is not ready, so "
 		    "frames of the whole ring have %" PRIu32 " bytes at most. For larger ones, "
-		    "restart corosync on this node when the port is open.", net->frame_bytes_max);
-	if (most >= TOTEM_FRAME_BYTES_MIN && !(limited && most > net->frame_bytes_max))
-		net->frame_bytes_max = most;
+		    "restart corosync on this node when the port is open.", d->datagram_bytes_max);
+	if (most >= TOTEM_FRAME_BYTES_MIN && !(limited && most > d->datagram_bytes_max))
+		d->datagram_bytes_max = most;
 }
 
 static int
@@ -74,45 +77,54 @@ daemon_transport_check(struct daemon *d)
 		    config_key_line(&d->config, "totem", "transport"), "%s", why);
 }
 
-static int
-verbs_fill(const struct daemon *d, struct net_config *net, char *why, size_t size)
+int
+daemon_transport_begin(struct daemon *d, char *why, size_t size)
 {
-	const struct net_address *local = &net->local;
+	const uint32_t least = TOTEM_FRAME_BYTES_MIN + CRYPTO_HEADER_BYTES;
 
-	if (verbs_load(d, &net->verbs, why, size) < 0)
-		return -1;
-	local_multicast(&d->config, local->sa.any.sa_family, &net->verbs_group);
-	/* Without a group, each node gets its own copy. */
-	if (d->config.link[0].broadcast != 0
-	    || net->verbs_group.sa.any.sa_family != local->sa.any.sa_family)
-		net->verbs_group.len = 0;
-	net->thread_start = thread_start;
-	verbs_frame_bytes(d, net);
+	d->datagram_bytes_max = datagram_bytes(d);
+	if (d->config.verbs) {
+		if (verbs_load(d, &d->verbs, why, size) < 0)
+			return -1;
+		verbs_frame_bytes(d);
+	}
+	/* The kernel cuts what is larger than the packets of the network. */
+	if (d->crypto != NULL && d->datagram_bytes_max < least)
+		d->datagram_bytes_max = least;
 	return 0;
 }
 
-int
-daemon_transport_fill(const struct daemon *d, const struct net_address *local,
-    struct net_config *net, char *why, size_t size)
+static void
+verbs_fill(const struct daemon *d, uint32_t link, struct net_config *net)
+{
+	const int family = net->local.sa.any.sa_family;
+
+	net->verbs = d->verbs;
+	local_multicast(&d->config, link, family, &net->verbs_group);
+	/* Without a group, each node gets its own copy. */
+	if (d->config.link[link].broadcast != 0 || net->verbs_group.sa.any.sa_family != family)
+		net->verbs_group.len = 0;
+	net->thread_start = thread_start;
+}
+
+void
+daemon_transport_fill(const struct daemon *d, uint32_t link, const struct net_address *local,
+    struct net_config *net)
 {
 	const struct config *config = &d->config;
 
 	net->kind = config->transport == CONFIG_TRANSPORT_UDP ? NET_UDP : NET_UDPU;
 	net->local = *local;
-	net->frame_bytes_max = frame_bytes(config, local);
+	net->frame_bytes_max = d->datagram_bytes_max;
 	net->rcvbuf_bytes = net->sndbuf_bytes = (uint32_t) config->socket_buffer_bytes;
 	net->gso = net->gro = config->udp_offload != 0;
+	net->dscp = (uint8_t) config->ip_dscp;
 	net->crypto = d->crypto;
-	if (config->verbs && verbs_fill(d, net, why, size) < 0)
-		return -1;
-	/* The kernel cuts what is larger than the packets of the network. */
-	if (d->crypto != NULL
-	    && net->frame_bytes_max < TOTEM_FRAME_BYTES_MIN + CRYPTO_HEADER_BYTES)
-		net->frame_bytes_max = TOTEM_FRAME_BYTES_MIN + CRYPTO_HEADER_BYTES;
+	if (config->verbs && link == config_first_link(config))
+		verbs_fill(d, link, net);
 	if (net->kind != NET_UDP)
-		return 0;
-	local_multicast(config, local->sa.any.sa_family, &net->multicast);
-	net->broadcast = config->link[0].broadcast != 0;
-	net->ttl = (uint8_t) config->link[0].ttl;
-	return 0;
+		return;
+	local_multicast(config, link, local->sa.any.sa_family, &net->multicast);
+	net->broadcast = config->link[link].broadcast != 0;
+	net->ttl = (uint8_t) config->link[link].ttl;
 }

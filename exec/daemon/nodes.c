@@ -17,12 +17,67 @@
 
 #define LIST_BYTES	400u
 
-int
-nodes_check(const struct daemon *d, struct config *next, const struct resolve_answer *own,
-    unsigned int *ret_line, char why[LOCAL_WHY_MAX])
+/* --- before the vote ------------------------------------------------------------------------- */
+
+/* The links over which this node reaches a member. */
+static uint8_t
+paths_working(const struct totem *totem, uint32_t node_id)
 {
-	return start_nodes_check(d->start, next, own, ret_line, why);
+	uint8_t links = 0;
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		if (totem_path(totem, node_id, link).state == TOTEM_PATH_UP)
+			links |= (uint8_t) (1u << link);
+	return links;
 }
+
+/* `kept` has the links of this node that stay open.  A new link counts only when it has been seen
+ * to work, which needs a reload of its own.  0 or -EINVAL. */
+static int
+member_check(const struct daemon *d, const struct config *next, size_t at, uint8_t kept, char *why)
+{
+	const struct totem *totem = shell_totem(d->shell);
+	const uint32_t node_id = (uint32_t) next->nodes[at].node_id;
+	const uint8_t working = paths_working(totem, node_id);
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		kept &= (uint8_t) ~(!local_has_link(next, at, link) << link);
+	if (!totem_has_links(totem, node_id) && (kept & 1) == 0)
+		(void) snprintf(why, LOCAL_WHY_MAX, "link 0 cannot be removed, because node %"
+		    PRIu32 " runs an older version, which has no other link; update it first",
+		    node_id);
+	else if (working != 0 && (working & kept) == 0)
+		(void) snprintf(why, LOCAL_WHY_MAX, "link %d cannot be removed, because no other "
+		    "working path from node %" PRIu64 " to node %" PRIu32 " would remain; add or "
+		    "repair another link first", __builtin_ctz(working), d->config.node_id,
+		    node_id);
+	else
+		return 0;
+	return -EINVAL;
+}
+
+int
+nodes_check(const struct daemon *d, struct config *next,
+    const struct resolve_answer own[CONFIG_LINKS_MAX], unsigned int *ret_line,
+    char why[LOCAL_WHY_MAX])
+{
+	size_t count;
+	const struct totem_member *member = totem_members(shell_totem(d->shell), &count);
+	uint8_t kept;
+	int r = start_nodes_check(d->start, next, own, &kept, ret_line, why);
+
+	if (config_node_index(next, (uint32_t) d->config.node_id) < 0)
+		return r;
+	for (size_t i = 0; r == 0 && i < count; i++) {
+		int at = config_node_index(next, member[i].node_id);
+
+		if (at >= 0 && member[i].node_id != d->config.node_id)
+			r = member_check(d, next, (size_t) at, kept, why);
+	}
+	return r;
+}
+
+/* --- the change ------------------------------------------------------------------------------ */
 
 static void __attribute__((format(printf, 2, 3)))
 add(char list[LIST_BYTES], const char *format, ...)
@@ -45,10 +100,48 @@ list_say(char line[3 * LIST_BYTES + 64], const char *what, const char *list)
 		(void) snprintf(line + len, 3 * LIST_BYTES + 64 - len, " %s:%s.", what, list);
 }
 
-static bool
-is_moved(const struct config_node *a, const struct config_node *b)
+/* The node's address on the first link that stays and on which it has changed, or NULL. */
+static const char *
+address_new(const struct config *now, const struct config_node *a, const struct config *next,
+    const struct config_node *b)
 {
-	return a->port != b->port || strcmp(a->address[0], b->address[0]) != 0;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		if (config_has_link(now, link) && config_has_link(next, link)
+		    && (strcmp(a->address[link], b->address[link]) != 0
+		    || config_node_port(now, a, link) != config_node_port(next, b, link)))
+			return b->address[link][0] != '\0' ? b->address[link] : "none";
+	}
+	return NULL;
+}
+
+static bool
+is_regrouped(const struct config_link *a, const struct config_link *b)
+{
+	return a->port != b->port || a->broadcast != b->broadcast || a->ttl != b->ttl
+	    || strcmp(a->multicast, b->multicast) != 0;
+}
+
+/* Names the links that are new, gone, or have other settings.  Returns false if there are none. */
+static bool
+links_say(const struct config *now, const struct config *next)
+{
+	char added[LIST_BYTES] = "", removed[LIST_BYTES] = "", changed[LIST_BYTES] = "";
+	char line[3 * LIST_BYTES + 64] = "";
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		bool was = config_has_link(now, link), is = config_has_link(next, link);
+
+		if (was != is)
+			add(is ? added : removed, " %" PRIu32, link);
+		else if (is && is_regrouped(&now->link[link], &next->link[link]))
+			add(changed, " %" PRIu32, link);
+	}
+	list_say(line, "Added", added);
+	list_say(line, "Removed", removed);
+	list_say(line, "New settings", changed);
+	if (line[0] != '\0')
+		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "The links have changed.%s", line);
+	return line[0] != '\0';
 }
 
 /* Names the nodes that are new, gone, or elsewhere.  Returns false if there are none. */
@@ -61,11 +154,12 @@ change_say(const struct config *now, const struct config *next)
 	for (size_t i = 0; i < next->node_count; i++) {
 		const struct config_node *node = &next->nodes[i];
 		int at = config_node_index(now, (uint32_t) node->node_id);
+		const char *address = at < 0 ? NULL : address_new(now, &now->nodes[at], next, node);
 
 		if (at < 0)
 			add(added, " %" PRIu64, node->node_id);
-		else if (is_moved(&now->nodes[at], node))
-			add(moved, " %" PRIu64 " (%s)", node->node_id, node->address[0]);
+		else if (address != NULL)
+			add(moved, " %" PRIu64 " (%s)", node->node_id, address);
 	}
 	for (size_t i = 0; i < now->node_count; i++)
 		if (config_node_index(next, (uint32_t) now->nodes[i].node_id) < 0)
@@ -92,43 +186,28 @@ leave(struct daemon *d)
 		    "cannot leave by itself: %s. Stop corosync here.", strerror(-r));
 }
 
-static void
-address_change(struct daemon *d, const struct net_address *local)
-{
-	struct shell_link link = { .mtu = (uint32_t) d->config.netmtu };
-	char why[LOCAL_WHY_MAX];
-
-	if (daemon_transport_fill(d, local, &link.net, why, sizeof why) == 0)
-		shell_link_set(d->shell, 0, &link);
-	daemon_address_follow(d, local);
-}
-
 void
-nodes_change(struct daemon *d, const struct config *next, struct net_address *local)
+nodes_change(struct daemon *d, const struct config *next)
 {
-	struct net_peer peers[CONFIG_NODES_MAX];
 	struct shell_node nodes[CONFIG_NODES_MAX];
-	const struct net_address before = *local;
-	size_t count;
+	bool links_changed = next->node_count > 0 && links_say(&d->config, next);
 	int r;
 
 	d->config.timing = next->timing;
-	if (change_say(&d->config, next)) {
+	if (change_say(&d->config, next) || links_changed) {
 		if (config_node_index(next, (uint32_t) d->config.node_id) < 0) {
 			leave(d);
 			return;
 		}
-		count = start_nodes_change(d->start, next, peers, local);
-		for (size_t i = 0; i < count; i++)
-			nodes[i] = (struct shell_node) { peers[i].node_id, 1,
-			    { peers[i].address } };
-		r = shell_nodes_change(d->shell, &next->timing, nodes, count);
+		start_nodes_change(d->start, next);
+		daemon_links_follow(d);
+		daemon_links_apply(d);
+		r = shell_nodes_change(d->shell, &next->timing, nodes,
+		    daemon_links_nodes(d, nodes));
 		if (r < 0)
 			log_line(LOG_SUBSYS_TOTEM, LOG_ERR, "The new node list cannot be used "
 			    "completely: %s. Restart corosync here.", strerror(-r));
-		engines_nodes_changed(d->engines, local);
-		if (!net_address_equal(&before, local))
-			address_change(d, local);
+		engines_nodes_changed(d->engines, daemon_links_address(d));
 	}
 	daemon_keys_effective(d);
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Changes of the node list while the daemon runs.  A reload does this, in the main thread:
+ * Changes of the node list and the links while the daemon runs.  A reload does this, in the main
+ * thread:
  *
  *   nodes_check()    each node, when it has read its new file and before it agrees
  *   nodes_change()   all nodes at one place in the order of messages
@@ -9,6 +10,7 @@
  * Nodes that are new are looked for from then on.  A node that is missing in the new list leaves
  * the ring, and its daemon ends.  Addresses and ports of nodes may change, too.  A node whose own
  * address changes listens there from then on, so its machine must have the address before.
+ * Links come and go, as long as a path that works remains to each member.
  */
 #ifndef CORE_NODES_H
 #define CORE_NODES_H
@@ -19,14 +21,15 @@ struct daemon;
 
 /* May this daemon change from its node list to that of `next`?  `next` went through config_finish()
  * without an error.  Its nodes get the ids that are made from the addresses of names, so compare or
- * hash the lists after this call.  `own` is the answer for a new name of this node.  Returns 0 or
- * -EINVAL.  Then `why` says what is wrong, and `*ret_line` is the line in the file, or 0. */
-int nodes_check(const struct daemon *daemon, struct config *next, const struct resolve_answer *own,
-    unsigned int *ret_line, char why[LOCAL_WHY_MAX]);
+ * hash the lists after this call.  `own` has the answers for new names of this node.  Returns 0 or
+ * -errno.  Then `why` says what is wrong, and `*ret_line` is the line in the file, or 0. */
+int nodes_check(const struct daemon *daemon, struct config *next,
+    const struct resolve_answer own[CONFIG_LINKS_MAX], unsigned int *ret_line,
+    char why[LOCAL_WHY_MAX]);
 
-/* Changes to the node list of `next`, which nodes_check() has accepted.  Takes over the nodes and
- * the timing of `next` into the daemon's configuration, and the keys below runtime.config.  The
- * caller does the other settings and the keys of the file.  `*local` becomes the new address of
- * this node, if it has one.  May be called while a message is being delivered. */
-void nodes_change(struct daemon *daemon, const struct config *next, struct net_address *local);
+/* Changes to the node list of `next`, which nodes_check() has accepted.  Takes over the nodes, the
+ * links and the timing of `next` into the daemon's configuration, and the keys below
+ * runtime.config.  The caller does the other settings, before this call, and the keys of the file.
+ * May be called while a message is being delivered. */
+void nodes_change(struct daemon *daemon, const struct config *next);
 #endif

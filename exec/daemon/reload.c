@@ -165,14 +165,12 @@ file_check(const struct reload *reload, struct reload_file *file, char why[RELOA
 		why_set(why, d->config_file, 0, "the path of a file is too long");
 		return r;
 	}
-	r = nodes_check(d, &file->config, &file->own, &line, reason);
+	r = nodes_check(d, &file->config, file->own, &line, reason);
 	if (r < 0) {
 		why_set(why, d->config_file, line, "%s", reason);
 		return r;
 	}
 	r = ids_fill(file);
-	if (r == 0)
-		r = daemon_keys_local(file->keys, &file->config, &reload->local);
 	if (r < 0) {
 		why_set(why, d->config_file, 0, "%s", strerror(-r));
 		return r;
@@ -289,14 +287,16 @@ reload_use(struct reload *reload)
 	reload_follow_end(reload);
 	r = progress_set(store, 1);
 	if (r == 0)
+		r = daemon_keys_local(reload->daemon, next->keys, &next->config);
+	if (r == 0)
 		r = keys_take(reload, next->keys);
 	config_change_users(&reload->daemon->config, &next->config);
 	reload_settings_take(reload, &next->config);
 	/* This node may have another address now. */
 	if (r == 0)
-		r = daemon_keys_local(next->keys, &next->config, &reload->local);
+		r = daemon_keys_local(reload->daemon, next->keys, &next->config);
 	if (r == 0)
-		r = daemon_keys_local(store, &next->config, &reload->local);
+		r = daemon_keys_local(reload->daemon, store, &next->config);
 	if (r == 0)
 		r = progress_set(store, 0);
 	if (r == 0)
@@ -321,7 +321,7 @@ reload_common(const struct reload *reload)
 /* --- beginning and end ----------------------------------------------------------------------- */
 
 int
-reload_new(struct daemon *d, const struct local_found *local, struct reload **ret_reload)
+reload_new(struct daemon *d, struct reload **ret_reload)
 {
 	struct reload *reload = calloc(1, sizeof *reload);
 	int r;
@@ -329,10 +329,9 @@ reload_new(struct daemon *d, const struct local_found *local, struct reload **re
 	if (reload == NULL)
 		return -ENOMEM;
 	reload->daemon = d;
-	reload->local = *local;
 	reload->keys = kv_new(KV_CLIENT_BYTES_MAX);
 	r = reload->keys == NULL ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
-	    d->config_text, d->config_len, local);
+	    d->config_text, d->config_len);
 	if (r == 0) {
 		reload->common = reload_common_list(&d->config, reload->keys);
 		r = reload->common == NULL ? -ENOMEM : reload_follow_begin(reload);

@@ -7,12 +7,11 @@
 #ifndef CORE_RELOAD_H
 #define CORE_RELOAD_H
 #include "exec/daemon/daemon.h"
-#include "exec/address/local.h"
 
 struct reload;
 
 /* When the store has the keys of the file, whose text the daemon still has.  0 or -errno. */
-int reload_new(struct daemon *daemon, const struct local_found *local, struct reload **ret_reload);
+int reload_new(struct daemon *daemon, struct reload **ret_reload);
 /* Accepts NULL; returns NULL. */
 struct reload *reload_free(struct reload *reload);
 /* See config_read(), config_use() and config_common() in <corosync/engine/engine.h>. */

@@ -124,9 +124,6 @@ change_print(void *host, const char *key, const char *before, const char *after)
 	struct comparison *c = host;
 	bool restarts = config_change_restarts(key, before, after, c->now, c->next);
 
-	/* It follows from the others. */
-	if (strcmp(key, "nodelist.local_node_pos") == 0)
-		return;
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
 	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", key, before[0] != '\0' ? before : "(none)",
@@ -187,15 +184,14 @@ reload_compare_print(struct daemon *d)
 	struct reload_file *now = calloc(1, sizeof *now);
 	struct comparison comparison = { .next = &d->config };
 	struct kv *next = kv_new(KV_CLIENT_BYTES_MAX);
-	struct local_found local = { .node_id = 0 };
 
 	(void) snprintf(path, sizeof path, "%s/" COPY_NAME, d->instance.run_dir);
 	if (now != NULL && next != NULL && instance_is_running(&d->instance)
 	    && access(path, R_OK) == 0) {
 		comparison.now = &now->config;
-		reload_file_load(now, path, d->start_dir, &local);
+		reload_file_load(now, path, d->start_dir);
 		if (now->result == 0 && daemon_keys_of_file(next, &d->config, d->config_text,
-		    d->config_len, &local) == 0) {
+		    d->config_len) == 0) {
 			reload_changes(now->keys, next, change_print, &comparison);
 			key_compare(d, now, path, &comparison);
 			comparison_end(&comparison);

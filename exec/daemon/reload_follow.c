@@ -29,11 +29,11 @@ reload_settings_take(struct reload *reload, const struct config *next)
 	config_timing_text(next, text);
 	if (totem_verdict_ns(&next->timing) != totem_verdict_ns(&d->config.timing))
 		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", text);
-	nodes_change(d, next, &reload->local.address);
 	config_change_take(&d->config, next);
-	if (d->shell != NULL)
-		shell_timing_change(d->shell, &d->config.timing,
-		    (unsigned int) d->config.token_warning_percent);
+	nodes_change(d, next);
+	daemon_links_apply(d);
+	shell_timing_change(d->shell, &d->config.timing,
+	    (unsigned int) d->config.token_warning_percent);
 	notify_watchdog_allow(d->config.timing.silence_ns);
 	log_change();
 }
@@ -111,6 +111,18 @@ subsystems_take(struct reload *reload, struct config *config, struct config_repo
 	}
 }
 
+static void
+priorities_take(struct reload *reload, struct config *config, struct config_reports *reports)
+{
+	const struct config_key *row = config_key_find("totem.interface", "knet_link_priority");
+	char key[CS_STORE_KEY_MAX + 1];
+
+	for (unsigned int link = 0; link < CONFIG_LINKS_MAX; link++) {
+		(void) snprintf(key, sizeof key, "%s.%u.%s", row->section, link, row->key);
+		value_take(reload, config, row, &config->link[link], key, reports);
+	}
+}
+
 /* All settings of these sections that need no restart.  What has no key has its default. */
 static void
 settings_read(struct reload *reload, struct config *config, struct config_reports *reports)
@@ -135,6 +147,7 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 		    ? (void *) &config->log : (void *) config, key, reports);
 	}
 	config->token_written = kv_get(reload->daemon->store, "totem.token", &token) == 0;
+	priorities_take(reload, config, reports);
 	subsystems_take(reload, config, reports);
 }
 

@@ -11,6 +11,7 @@
  */
 #ifndef CORE_RELOAD_INTERNAL_H
 #define CORE_RELOAD_INTERNAL_H
+#include "exec/address/local.h"
 #include "exec/daemon/reload.h"
 #include "exec/store/store.h"
 
@@ -25,7 +26,7 @@ struct reload_file {
 	size_t len;
 	struct kv *keys;		/* as programs see them */
 	int result;			/* of reading it */
-	struct resolve_answer own;	/* for this node's name, if the daemon does not know it */
+	struct resolve_answer own[CONFIG_LINKS_MAX];	/* for new names of this node */
 	uint8_t key_seed[CRYPTO_SEED_BYTES];
 	uint64_t key_print;		/* see daemon_key_print() */
 	int key_result;			/* 0 or -errno of making it, and the reason */
@@ -36,7 +37,6 @@ struct reading;
 
 struct reload {
 	struct daemon *daemon;
-	struct local_found local;
 	struct kv *keys;		/* of the file in use */
 	char *common;			/* the same, as a list for other nodes */
 	struct reading *reading;	/* NULL: no file is being read */
@@ -51,8 +51,7 @@ struct reload {
 /* reload_read.c */
 /* Reads a file and makes its keys.  Relative paths in it begin at `start_dir`.  Waits for the disk
  * and for name services. */
-void reload_file_load(struct reload_file *file, const char *path, const char *start_dir,
-    const struct local_found *local);
+void reload_file_load(struct reload_file *file, const char *path, const char *start_dir);
 struct reload_file *reload_file_free(struct reload_file *file);	/* accepts NULL; returns NULL */
 /* Begins to read the file; reload_was_read() gets it. */
 int reading_begin(struct reload *reload);

@@ -28,8 +28,8 @@ struct reading {
 	bool left;			/* The main thread does not want the result. */
 	unsigned int *hanging;		/* atomic: how many threads were left */
 	char path[INSTANCE_PATH_MAX], start_dir[INSTANCE_PATH_MAX];
-	struct local_found local;
-	char own_name[CONFIG_TEXT_MAX];	/* address of this node in the file in use */
+	uint32_t node_id;
+	struct config_node own;		/* this node in the file in use */
 	struct reload_file *file;
 };
 
@@ -64,8 +64,7 @@ key_take(struct reload_file *file, const char *start_dir)
 }
 
 void
-reload_file_load(struct reload_file *file, const char *path, const char *start_dir,
-    const struct local_found *local)
+reload_file_load(struct reload_file *file, const char *path, const char *start_dir)
 {
 	int r = config_reports_init(&file->reports);
 
@@ -75,7 +74,7 @@ reload_file_load(struct reload_file *file, const char *path, const char *start_d
 	file->keys = r == 0 ? kv_new(KV_CLIENT_BYTES_MAX) : NULL;
 	if (r == 0)
 		r = file->keys == NULL ? -ENOMEM : daemon_keys_of_file(file->keys, &file->config,
-		    file->text, file->len, local);
+		    file->text, file->len);
 	file->result = r;
 }
 
@@ -96,13 +95,16 @@ static void
 own_resolve(const struct reading *reading)
 {
 	struct reload_file *file = reading->file;
-	int at = config_node_index(&file->config, reading->local.node_id);
-	const char *name = at < 0 ? "" : file->config.nodes[at].address[0];
+	int at = file->result < 0 ? -1 : config_node_index(&file->config, reading->node_id);
 	struct net_address numeric;
 
-	if (file->result == 0 && name[0] != '\0' && strcmp(name, reading->own_name) != 0
-	    && !resolve_numeric(name, CONFIG_IP_64, &numeric))
-		resolve_wait(name, local_ip_version(&file->config), &file->own);
+	for (uint32_t link = 0; at >= 0 && link < CONFIG_LINKS_MAX; link++) {
+		const char *name = file->config.nodes[at].address[link];
+
+		if (name[0] != '\0' && strcmp(name, reading->own.address[link]) != 0
+		    && !resolve_numeric(name, CONFIG_IP_64, &numeric))
+			resolve_wait(name, local_ip_version(&file->config, link), &file->own[link]);
+	}
 }
 
 static void *
@@ -110,7 +112,7 @@ reading_thread(void *argument)
 {
 	struct reading *reading = argument;
 
-	reload_file_load(reading->file, reading->path, reading->start_dir, &reading->local);
+	reload_file_load(reading->file, reading->path, reading->start_dir);
 	own_resolve(reading);
 	(void) eventfd_write(reading->event_fd, 1);
 	reading_drop(reading);
@@ -152,7 +154,7 @@ reading_begin(struct reload *reload)
 {
 	/* The thread may outlive the daemon's parts. */
 	const struct config *config = &reload->daemon->config;
-	int at = config_node_index(config, reload->local.node_id);
+	int at = config_node_index(config, (uint32_t) config->node_id);
 	static unsigned int hanging;
 	struct reading *reading;
 	pthread_t thread;
@@ -166,9 +168,9 @@ reading_begin(struct reload *reload)
 		return -ENOMEM;
 	reading->users = 1;
 	reading->hanging = &hanging;
-	reading->local = reload->local;
+	reading->node_id = (uint32_t) config->node_id;
 	if (at >= 0)
-		memcpy(reading->own_name, config->nodes[at].address[0], sizeof reading->own_name);
+		reading->own = config->nodes[at];
 	memcpy(reading->path, reload->daemon->config_file, sizeof reading->path);
 	memcpy(reading->start_dir, reload->daemon->start_dir, sizeof reading->start_dir);
 	reading->file = calloc(1, sizeof *reading->file);

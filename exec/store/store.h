@@ -19,7 +19,7 @@
 #define KV_CLIENT_BYTES_MAX	((size_t) 512 * 1024 * 1024)	/* a million keys need 200 MiB */
 #define KV_TRACKERS_MAX	65536u
 #define KV_PROVIDERS_MAX	32u
-#define KV_PROTECTED_MAX	128u
+#define KV_PROTECTED_MAX	192u
 
 struct kv;
 

@@ -447,20 +447,6 @@ START_TEST(addresses_of_two_families)
 }
 END_TEST
 
-START_TEST(links_beyond_the_first_are_named)
-{
-	read_config("totem {\n version: 2\n interface {\n linknumber: 1\n mcastport: 2\n }\n"
-	    " interface {\n linknumber: 0\n mcastport: 3\n }\n}\nnodelist {\n node {\n"
-	    " ring0_addr: a\n ring1_addr: b\n nodeid: 1\n }\n}\n");
-	ck_assert_uint_eq(reports.error_count, 0);
-	ck_assert_uint_eq(reports.count, 2);
-	expect(CONFIG_WARNING, "t.conf:7: totem.interface: several links are configured; only link"
-	    " 0 is used");
-	expect(CONFIG_WARNING, "only link 0 (ring0_addr)");
-	ck_assert_uint_eq(config.link[0].port, 3);
-}
-END_TEST
-
 START_TEST(too_much_is_an_error)
 {
 	char *text = malloc(200000);
@@ -758,7 +744,6 @@ main(void)
 	tcase_add_test(tc, addresses_mistyped);
 	tcase_add_test(tc, addresses_of_a_family_that_is_excluded);
 	tcase_add_test(tc, addresses_of_two_families);
-	tcase_add_test(tc, links_beyond_the_first_are_named);
 	tcase_add_test(tc, too_much_is_an_error);
 	tcase_add_test(tc, timing_by_default);
 	tcase_add_test(tc, timing_of_long_tokens);

@@ -15,7 +15,7 @@
 #include "exec/address/local_why.h"
 
 static struct config config;
-static struct resolve_answer answers[CONFIG_NODES_MAX];
+static struct resolve_answer answers[CONFIG_NODES_MAX], further[CONFIG_NODES_MAX];
 static struct machine machine;
 static struct local_found found;
 static char why[LOCAL_WHY_MAX], text[INET6_ADDRSTRLEN];
@@ -37,7 +37,10 @@ setup(void)
 {
 	memset(&config, 0, sizeof config);
 	config.node_id = CONFIG_UNSET;
+	config.links = 1;
 	config.link[0].port = 5405;
+	config.link[1].port = 5406;
+	memset(further, 0, sizeof further);
 	memset(answers, 0, sizeof answers);
 	memset(&machine, 0, sizeof machine);
 	ours_add("lo", "127.0.0.1", 8);
@@ -74,7 +77,9 @@ node_add(uint64_t node_id, const char *name, uint16_t port, const char *resolved
 static int
 find(void)
 {
-	return local_find(&config, &machine, answers, &found, why);
+	const struct resolve_answer *const all[CONFIG_LINKS_MAX] = { answers, further };
+
+	return local_find(&config, &machine, all, config.links, &found, why);
 }
 
 static const char *
@@ -518,6 +523,79 @@ START_TEST(hosts_lines)
 }
 END_TEST
 
+/* --- several links --------------------------------------------------------------------------- */
+
+/* Gives the last node an address on link 1. */
+static void
+further_add(const char *address)
+{
+	size_t at = config.node_count - 1;
+
+	config.links |= 2;
+	(void) snprintf(config.nodes[at].address[1], CONFIG_TEXT_MAX, "%s", address);
+	further[at].count = resolve_numeric(address, CONFIG_IP_64, &further[at].address[0]);
+}
+
+/* The id comes from the name on link 0, although only link 1 is up and has another family. */
+START_TEST(any_link_finds_this_node)
+{
+	struct net_address peer;
+
+	node_add(CONFIG_UNSET, "alpha", 5405, "10.9.0.1");
+	further_add("fd01::1");
+	node_add(CONFIG_UNSET, "beta", 5405, "10.9.0.2");
+	further_add("fd01::2");
+	ck_assert_int_eq(find(), -EAGAIN);
+	ck_assert_ptr_nonnull(strstr(why, "ring0_addr"));
+	ours_add("eth1", "fd01::2", 64);
+	ck_assert_int_eq(find(), 0);
+	ck_assert_uint_eq(found.link, 1);
+	ck_assert_uint_eq(found.node_id, 0x0a090002);
+	ck_assert_uint_eq(resolve_port(&found.address), 5406);
+	ck_assert(local_peer(&config, further, &found, 0, &peer));
+	ck_assert_str_eq(net_address_text(&peer, text, sizeof text), "fd01::1");
+	ck_assert_uint_eq(resolve_port(&peer), 5406);
+
+	found.link = 0;
+	ck_assert_int_eq(local_link_find(&config, &machine, answers, &found, why), -EAGAIN);
+	ours_add("eth2", "10.9.0.2", 24);
+	ck_assert_int_eq(local_link_find(&config, &machine, answers, &found, why), 0);
+	ck_assert_str_eq(found_text(), "10.9.0.2");
+	answers[0].count = 0;
+	ck_assert_int_eq(find(), -EAGAIN);
+	ck_assert_ptr_nonnull(strstr(why, "the id of node 'alpha' is made from its IPv4 address"));
+}
+END_TEST
+
+/* Every machine has a loopback address, so one that only some nodes have says nothing. */
+START_TEST(loopback_link_names_nobody)
+{
+	node_add(1, "10.9.0.1", 5405, NULL);
+	further_add("127.0.0.1");
+	node_add(2, "10.9.0.2", 5405, NULL);
+	ck_assert_int_eq(find(), -EAGAIN);
+}
+END_TEST
+
+/* Without a node list, a further link is enough only if the file has the id. */
+START_TEST(networks_of_two_links)
+{
+	struct net_address first, second;
+
+	config.links = 3;
+	(void) snprintf(config.link[0].bind, CONFIG_TEXT_MAX, "10.9.0.0");
+	(void) snprintf(config.link[1].bind, CONFIG_TEXT_MAX, "10.1.0.0");
+	ck_assert_int_eq(find(), -EAGAIN);
+	config.node_id = 4;
+	ck_assert_int_eq(find(), 0);
+	ck_assert_uint_eq(found.link, 1);
+	ck_assert_str_eq(found_text(), "10.1.0.5");
+	local_multicast(&config, 0, AF_INET, &first);
+	local_multicast(&config, 1, AF_INET, &second);
+	ck_assert(!machine_same_network(&first, &second, 32));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -526,6 +604,9 @@ main(void)
 	SRunner *runner = srunner_create(suite);
 	int failed;
 
+	tcase_add_test(tc, any_link_finds_this_node);
+	tcase_add_test(tc, loopback_link_names_nobody);
+	tcase_add_test(tc, networks_of_two_links);
 	suite_add_tcase(suite, tc);
 	tcase_add_checked_fixture(tc, setup, NULL);
 	tcase_add_test(tc, by_address);

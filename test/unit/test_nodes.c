@@ -13,26 +13,18 @@
 
 static struct config now, next;
 static struct start start;
-static struct resolve_answer own;
+static struct resolve_answer own[CONFIG_LINKS_MAX];
 static struct net_peer peers[CONFIG_NODES_MAX];
 static char why[LOCAL_WHY_MAX];
-static struct net_address local;
+static uint8_t kept;
 static unsigned int line, asked_count;
 
-/* These two functions of start.c need the main loop. */
+/* This function of start.c needs the main loop. */
 void
-start_peer_fill(const struct start *s, size_t index, struct net_peer *ret_peer)
-{
-	*ret_peer = (struct net_peer) { .node_id = (uint32_t) s->config->nodes[index].node_id };
-	if (s->answer[index].count > 0)
-		ret_peer->address = s->answer[index].address[0];
-}
-
-void
-start_names_ask(struct start *s)
+start_names_follow(struct start *s)
 {
 	for (size_t i = 0; i < s->config->node_count; i++)
-		asked_count += !s->name[i].numeric && !s->name[i].answered;
+		asked_count += !s->link[0].now->name[i].fixed && !s->link[0].now->name[i].answered;
 }
 
 static void
@@ -50,9 +42,10 @@ node_add(struct config *config, uint64_t node_id, const char *address, uint64_t 
 static void
 answer_set(size_t index, const char *address)
 {
-	start.answer[index].count = 1;
-	start.name[index].answered = true;
-	ck_assert(resolve_numeric(address, CONFIG_IP_64, &start.answer[index].address[0]));
+	start.link[0].now->answer[index].count = 1;
+	start.link[0].now->name[index].answered = true;
+	ck_assert(resolve_numeric(address, CONFIG_IP_64,
+	    &start.link[0].now->answer[index].address[0]));
 }
 
 /* This is node 2 of three.  The name of node 3 is known, and no id is given for it. */
@@ -67,21 +60,33 @@ setup(void)
 	node_add(&now, 0xcb007103u, "gamma", 5405);
 	start.config = &now;
 	start.begun = true;
+	start.node_id = 2;
+	start.index = 1;
+	now.links = next.links = 1;
+	ck_assert_int_eq(start_room(&start, &now), 0);
 	for (size_t i = 0; i < 2; i++) {
 		answer_set(i, now.nodes[i].address[0]);
-		start.name[i].numeric = true;
+		start.link[0].now->name[i].fixed = true;
 	}
 	answer_set(2, "203.0.113.3");
-	start.local = (struct local_found) { .node_id = 2, .index = 1,
-	    .address = start.answer[1].address[0], .prefix_bits = 24 };
-	resolve_port_set(&start.local.address, 5405);
+	start.link[0].local = (struct local_found) { .node_id = 2, .index = 1,
+	    .address = start.link[0].now->answer[1].address[0], .prefix_bits = 24 };
+	resolve_port_set(&start.link[0].local.address, 5405);
 	asked_count = 0;
 }
 
 static int
 check(void)
 {
-	return start_nodes_check(&start, &next, &own, &line, why);
+	return start_nodes_check(&start, &next, own, &kept, &line, why);
+}
+
+/* Returns the number of the other nodes. */
+static size_t
+change(void)
+{
+	start_nodes_change(&start, &next);
+	return start_peers(&start, 0, peers);
 }
 
 /* A new node comes before the others, and a name without an id gets the id that it had. */
@@ -96,7 +101,7 @@ START_TEST(nodes_come_and_go)
 	ck_assert_int_eq(check(), 0);
 	ck_assert_uint_eq(next.nodes[0].node_id, 1);
 	ck_assert_uint_eq(next.nodes[3].node_id, 0xcb007103u);
-	count = start_nodes_change(&start, &next, peers, &local);
+	count = change();
 	ck_assert_uint_eq(count, 3);
 	ck_assert_uint_eq(peers[0].node_id, 1);
 	ck_assert_uint_eq(ntohl(peers[0].address.sa.v4.sin_addr.s_addr), 0xcb007109u);
@@ -105,7 +110,7 @@ START_TEST(nodes_come_and_go)
 	ck_assert_uint_eq(peers[2].node_id, 0xcb007103u);
 	ck_assert_uint_gt(peers[2].address.len, 0);
 	ck_assert_uint_eq(asked_count, 1);	/* only for the new name */
-	ck_assert_uint_eq(start.local.index, 1);
+	ck_assert_uint_eq(start.index, 1);
 	ck_assert_uint_eq(now.node_count, 4);
 }
 END_TEST
@@ -159,8 +164,8 @@ START_TEST(own_address_changes)
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "127.0.0.1", 0);
 	ck_assert_int_eq(check(), 0);
-	ck_assert_uint_eq(start_nodes_change(&start, &next, peers, &local), 1);
-	ck_assert_uint_eq(ntohl(local.sa.v4.sin_addr.s_addr), INADDR_LOOPBACK);
+	ck_assert_uint_eq(change(), 1);
+	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), INADDR_LOOPBACK);
 }
 END_TEST
 
@@ -169,18 +174,67 @@ START_TEST(own_address_becomes_name)
 {
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "beta", 5405);
-	own.count = 0;
+	own[0].count = 0;
 	refused(2, "'beta' of node 2 cannot be used there yet: the name does not resolve");
-	(void) snprintf(own.name, sizeof own.name, "beta");
-	own.count = 1;
-	ck_assert(resolve_numeric("203.0.113.2", CONFIG_IP_64, &own.address[0]));
+	(void) snprintf(own[0].name, sizeof own[0].name, "beta");
+	own[0].count = 1;
+	ck_assert(resolve_numeric("203.0.113.2", CONFIG_IP_64, &own[0].address[0]));
 	ck_assert_int_eq(check(), 0);
 	/* Many hosts files say this of the own name. */
-	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own.address[0]));
+	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
 	ck_assert_int_eq(check(), 0);
-	ck_assert_uint_eq(start_nodes_change(&start, &next, peers, &local), 1);
-	ck_assert_uint_eq(ntohl(local.sa.v4.sin_addr.s_addr), 0xcb007102u);
-	own.count = 0;
+	ck_assert_uint_eq(change(), 1);
+	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), 0xcb007102u);
+	own[0].count = 0;
+}
+END_TEST
+
+/* Gives the last node of the new list an address on link 1, whose port is any free one. */
+static void
+further_add(const char *address)
+{
+	next.links |= 2;
+	(void) snprintf(next.nodes[next.node_count - 1].address[1], CONFIG_TEXT_MAX, "%s", address);
+}
+
+/* A new link must have its address, and opens after the change.  Until then it does not count. */
+START_TEST(link_is_added)
+{
+	node_add(&next, 2, "203.0.113.2", 5405);
+	further_add("198.51.100.2");
+	refused(1, "'198.51.100.2' of node 2 cannot be used there yet: this machine does not have "
+	    "it (link 1)");
+	further_add("127.0.0.1");
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(kept, 1);
+	(void) change();
+	ck_assert_uint_eq(now.links, 3);
+	ck_assert_uint_gt(start_link(&start, 0)->len, 0);
+	ck_assert_uint_eq(start_link(&start, 1)->len, 0);
+}
+END_TEST
+
+/* A link that waits for its address is no reason to refuse a file that leaves it as it is. */
+START_TEST(missing_link_stays)
+{
+	now.links = 3;
+	(void) snprintf(now.nodes[1].address[1], CONFIG_TEXT_MAX, "198.51.100.2");
+	node_add(&next, 2, "203.0.113.2", 5405);
+	further_add("198.51.100.2");
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(kept, 1);
+}
+END_TEST
+
+START_TEST(first_link_is_removed)
+{
+	node_add(&next, 2, "", 5405);
+	further_add("127.0.0.1");
+	next.links = 2;
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(kept, 0);
+	(void) change();
+	ck_assert_uint_eq(start_link(&start, 0)->len, 0);
 }
 END_TEST
 
@@ -195,7 +249,7 @@ START_TEST(thousand_nodes_in_turn)
 		(void) snprintf(address, sizeof address, "198.51.%u.%u", id / 200, id % 200 + 1);
 		node_add(&next, id, address, 5405);
 		ck_assert_int_eq(check(), 0);
-		ck_assert_uint_eq(start_nodes_change(&start, &next, peers, &local), 1);
+		ck_assert_uint_eq(change(), 1);
 		ck_assert_uint_eq(peers[0].node_id, id);
 	}
 }
@@ -215,6 +269,9 @@ main(void)
 	tcase_add_test(tc, impossible_changes);
 	tcase_add_test(tc, own_address_changes);
 	tcase_add_test(tc, own_address_becomes_name);
+	tcase_add_test(tc, link_is_added);
+	tcase_add_test(tc, missing_link_stays);
+	tcase_add_test(tc, first_link_is_removed);
 	tcase_add_test(tc, thousand_nodes_in_turn);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_NORMAL);

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Asks for the names of the node list on all links, and takes the answers.
+ */
+#include <inttypes.h>
+#include <netdb.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "exec/address/local_why.h"
+#include "exec/log/log.h"
+#include "exec/address/start_internal.h"
+
+#define LOOK_AGAIN_TICKS	100u	/* whether an absent node has moved: every ten seconds */
+#define SAY_AGAIN_COUNT		30u	/* a name that does not resolve: once a minute */
+#define SAY_WRONG_COUNT		900u	/* one that resolves to what cannot be: twice an hour */
+#define PLACE_BYTES		48u
+
+/* --- the log --------------------------------------------------------------------------------- */
+
+/* " on link 1", or nothing in a cluster that has only link 0. */
+static const char *
+on_link(const struct start *s, uint32_t link, char text[PLACE_BYTES])
+{
+	text[0] = '\0';
+	if (s->config->links != 1)
+		(void) snprintf(text, PLACE_BYTES, " on link %" PRIu32, link);
+	return text;
+}
+
+/* " of node 7 on link 1", without the node while its id is not known. */
+static const char *
+of_node(const struct start *s, uint32_t link, size_t index, char text[PLACE_BYTES])
+{
+	uint64_t node_id = s->config->nodes[index].node_id;
+	char where[PLACE_BYTES];
+
+	if (node_id == CONFIG_UNSET)
+		return on_link(s, link, text);
+	(void) snprintf(text, PLACE_BYTES, " of node %" PRIu32 "%.20s", (uint32_t) node_id,
+	    on_link(s, link, where));
+	return text;
+}
+
+/* About an address that we cannot use, though the name has one. */
+static void
+peer_say(struct start *s, uint32_t link, size_t index)
+{
+	struct start_names *names = s->link[link].now;
+	struct start_name *name = &names->name[index];
+	char why[LOCAL_WHY_MAX], where[PLACE_BYTES];
+
+	if (!name->answered && !name->fixed)
+		return;
+	if (!why_peer(why, s->config, names->answer, &s->link[link].local, index)) {
+		if (names->answer[index].count > 0)
+			name->fail_count = 0;
+		return;
+	}
+	if (name->fail_count++ % SAY_WRONG_COUNT == 0)
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Wrong address in the node list%s: %s.",
+		    on_link(s, link, where), why);
+}
+
+void
+start_peers_say(struct start *s, uint32_t link)
+{
+	for (size_t i = 0; i < s->config->node_count; i++) {
+		if (i != s->index)
+			peer_say(s, link, i);
+	}
+}
+
+static void
+unresolved_say(struct start *s, uint32_t link, size_t index)
+{
+	struct start_names *names = s->link[link].now;
+	char whose[PLACE_BYTES];
+
+	if (names->name[index].fail_count++ % SAY_AGAIN_COUNT == 0)
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The name '%s'%s does not resolve: %s; "
+		    "trying again.", s->config->nodes[index].address[link],
+		    of_node(s, link, index, whose), gai_strerror(names->answer[index].error));
+}
+
+static void
+resolved_say(const struct start *s, uint32_t link, size_t index)
+{
+	const struct start_names *names = s->link[link].now;
+	char text[INET6_ADDRSTRLEN], whose[PLACE_BYTES];
+
+	if (names->name[index].fail_count > 0)
+		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The name '%s'%s resolves to %s.",
+		    s->config->nodes[index].address[link], of_node(s, link, index, whose),
+		    net_address_text(&names->answer[index].address[0], text, sizeof text));
+}
+
+/* --- answers --------------------------------------------------------------------------------- */
+
+static bool
+is_open(const struct start *s, uint32_t link)
+{
+	return s->begun && s->link[link].local.address.len > 0;
+}
+
+static void
+answer_take(struct start *s, uint32_t link, size_t index, const struct resolve_answer *answer)
+{
+	struct start_names *names = s->link[link].now;
+	struct start_name *name = &names->name[index];
+	struct net_peer peer;
+
+	name->asked = false;
+	name->answered = true;
+	/* A name server that fails does not make a known address wrong. */
+	if (answer->count == 0 && names->answer[index].count > 0)
+		return;
+	names->answer[index] = *answer;
+	if (answer->count == 0) {
+		unresolved_say(s, link, index);
+		return;
+	}
+	if (!is_open(s, link)) {
+		resolved_say(s, link, index);
+		name->fail_count = 0;
+		return;
+	}
+	if (index == s->index)
+		return;
+	start_peer_fill(s, link, index, &peer);
+	if (peer.address.len > 0) {
+		resolved_say(s, link, index);
+		s->handlers->resolved(s->host, link, &peer);
+	}
+	peer_say(s, link, index);
+}
+
+/* By name: the node list may have been ordered anew since the question. */
+static void
+answer_spread(struct start *s, const struct resolve_answer *answer)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		for (size_t i = 0; i < s->config->node_count; i++) {
+			if (strcmp(s->config->nodes[i].address[link], answer->name) == 0)
+				answer_take(s, link, i, answer);
+		}
+	}
+}
+
+static int32_t
+on_answer(int32_t fd, int32_t revents, void *data)
+{
+	struct start *s = data;
+	struct resolve_answer answer;
+
+	(void) fd;
+	(void) revents;
+	while (!s->ended && resolver_answer(s->resolver, &answer))
+		answer_spread(s, &answer);
+	start_answered(s);
+	return 0;
+}
+
+const char *
+start_name_awaited(const struct start *s, uint32_t link)
+{
+	for (size_t i = 0; i < s->config->node_count; i++) {
+		const struct start_name *name = &s->link[link].now->name[i];
+
+		if (!name->fixed && !name->answered)
+			return s->config->nodes[i].address[link];
+	}
+	return NULL;
+}
+
+/* --- questions ------------------------------------------------------------------------------- */
+
+/* A question for which the resolver has no room is due again. */
+static int
+name_ask(struct start *s, uint32_t link, size_t index)
+{
+	const struct config_node *node = &s->config->nodes[index];
+	int r;
+
+	if (s->resolver == NULL) {
+		r = resolver_new(&s->resolver);
+		if (r == 0)
+			r = qb_loop_poll_add(s->loop, QB_LOOP_MED, resolver_fd(s->resolver), POLLIN,
+			    s, on_answer);
+		if (r < 0)
+			return r;
+	}
+	/* An id is made from an IPv4 address whatever the ring uses. */
+	s->link[link].now->name[index].asked = resolver_ask(s->resolver, node->address[link],
+	    node->node_id == CONFIG_UNSET ? CONFIG_IP_64 : local_ip_version(s->config, link),
+	    (uint32_t) index) == 0;
+	return 0;
+}
+
+/* Until we know who we are, every answer may change, say because somebody corrects the hosts file.
+ * Then it is those of nodes that we cannot reach, and our own on a link that is missing. */
+static bool
+is_due(const struct start *s, uint32_t link, size_t index)
+{
+	const struct start_names *names = s->link[link].now;
+	struct net_peer peer;
+
+	if (names->name[index].fixed || names->name[index].asked)
+		return false;
+	if (!s->begun)
+		return true;
+	if (!is_open(s, link))
+		return index == s->index || names->answer[index].count == 0;
+	if (index == s->index)
+		return false;
+	start_peer_fill(s, link, index, &peer);
+	return peer.address.len == 0 || (s->tick_count % LOOK_AGAIN_TICKS == 0
+	    && s->handlers->absent(s->host, peer.node_id));
+}
+
+/* The nodes take turns, so that names that never resolve cannot fill the resolver for ever. */
+int
+start_names_ask(struct start *s)
+{
+	const size_t count = s->config->node_count * CONFIG_LINKS_MAX;
+	int r = 0;
+
+	for (size_t n = 0; r == 0 && n < count; n++) {
+		size_t at = (n + s->tick_count / START_ASK_TICKS * CONFIG_NODES_MAX) % count;
+		uint32_t link = (uint32_t) (at / s->config->node_count);
+		size_t index = at % s->config->node_count;
+
+		if (config_has_link(s->config, link) && is_due(s, link, index))
+			r = name_ask(s, link, index);
+	}
+	return r;
+}
