@@ -45,6 +45,8 @@ flow_window(const struct sim *sim)
 	for (uint32_t i = 0; i < sim->host_count; i++)
 		if (sim->host[i].frame_bytes < bytes)
 			bytes = sim->host[i].frame_bytes;
+	if (bytes <= TOTEM_MTU_JUMBO)
+		bytes = TOTEM_FRAME_BYTES_MIN;	/* until a larger size is confirmed */
 	frames = TOTEM_POOL_BYTES / bytes < TOTEM_POOL_FRAMES_MAX ? TOTEM_POOL_BYTES / bytes :
 	    TOTEM_POOL_FRAMES_MAX;
 	while (window * 4 <= frames)

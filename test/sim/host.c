@@ -111,6 +111,7 @@ host_trace(void *context, const struct totem_trace *trace)
 		if (event.cause == TOTEM_CAUSE_COMMIT_FAILED)
 			host_commit_failed(sim, host);
 		fault_state_entered(sim, host, event.to);
+		links_state_entered(sim, event.to);
 		play_state_entered(sim, host->index, event.to);
 		break;
 	case TOTEM_TRACE_ORIGINATE:
@@ -127,6 +128,11 @@ host_trace(void *context, const struct totem_trace *trace)
 		if (sim->tale != NULL)
 			tale_condemned(sim, trace->node, (enum totem_cause) trace->c);
 		break;
+	case TOTEM_TRACE_PATHS:
+		record_note(sim, "%u reaches %u over the links %x", host->node_id, trace->node,
+		    (unsigned int) trace->a);
+		host->flow.repeat_ns = 0;	/* the token may have taken a path that has failed */
+		break;
 	case TOTEM_TRACE_SUSPECT:
 		sim->result.count[COUNT_SUSPECTED]++;
 		break;
@@ -139,7 +145,6 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_DATA:
 	case TOTEM_TRACE_RELEASE:
 	case TOTEM_TRACE_EXPIRE:
-	case TOTEM_TRACE_PATHS:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}
@@ -149,20 +154,22 @@ static void
 host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 {
 	struct frame *frame = frame_new(output->data, output->len);
+	const bool by_group = output->as_data || output->to_count != 1;
 
 	flow_sent(sim, host, output->data, output->len);
 	if (output->kind == TOTEM_SEND_SOURCE && host->source != NONE)
-		network_send(sim, host, &sim->host[host->source], frame);
+		links_send(sim, host, &sim->host[host->source], frame, UINT8_MAX, false);
 	/* Without a list the frame is a multicast, which the sender receives as well. */
 	for (uint32_t i = 0; output->kind == TOTEM_SEND && output->to_count == 0
 	    && i < sim->host_count; i++)
-		network_send(sim, host, &sim->host[i], frame);
+		links_send(sim, host, &sim->host[i], frame, output->links, by_group);
 	for (size_t i = 0; output->kind == TOTEM_SEND && output->to != NULL
 	    && i < output->to_count; i++) {
 		struct host *to = network_find(sim, output->to[i]);
 
 		if (to != NULL && to != host)
-			network_send(sim, host, to, frame);
+			links_send(sim, host, to, frame, output->routes != NULL ? output->routes[i]
+			    : output->links, by_group);
 	}
 	frame_put(frame);
 }
@@ -235,8 +242,10 @@ host_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	sim->result.count[COUNT_DELIVERED]++;
 	record_event(sim, &event);
 	barrier_delivered(host, output);
-	if (event.message != NONE)
-		lists_deliver(sim, host, event.message);
+	if (event.message == NONE)
+		return;
+	lists_deliver(sim, host, event.message);
+	links_delivered(sim, host, event.message);
 }
 
 /* Prepares the last words for the members of a configuration, as the daemon does. */
@@ -263,7 +272,7 @@ host_last_words(struct sim *sim, struct host *host)
 		struct host *to = network_find(sim, host->words.to[i]);
 
 		if (to != NULL && to != host)
-			network_send(sim, host, to, frame);
+			links_send(sim, host, to, frame, UINT8_MAX, false);
 	}
 	frame_put(frame);
 }
@@ -514,7 +523,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 		.frame_bytes_max = host->frame_bytes, .seq_first = sim->seq_first,
 		.window_frames_max = sim->window_frames_max, .learn_peers = sim->learn_peers,
 		.peers = peers, .timing = sim->timing, .trace_host = host,
-		.trace = host->watched ? host_trace : NULL,
+		.trace = host->watched ? host_trace : NULL, .links = links_of(sim, host),
 	};
 	struct event event;
 
@@ -759,7 +768,7 @@ host_happening(struct sim *sim, const struct happening *happening)
 		host_stored(sim, host, happening);
 	} else if (happening->kind == HAPPEN_REFUSED) {
 		totem_refused(host->totem, host_clock(sim, host),
-		    sim->host[happening->other].node_id, 0);
+		    sim->host[happening->other].node_id, (uint32_t) happening->value);
 		host_follow_up(sim, host);
 	} else if (happening->kind == HAPPEN_RETRY) {
 		host->retry_due = false;

@@ -106,11 +106,12 @@ network_lose(struct sim *sim, uint32_t from, uint32_t to, struct frame *frame)
 
 static void
 network_schedule(struct sim *sim, uint32_t from, uint32_t to, struct frame *frame,
-    uint64_t at_ns)
+    uint64_t at_ns, uint32_t lane)
 {
 	frame->users++;
 	heap_push(&sim->heap, (struct happening) {
 		.at_ns = at_ns, .kind = HAPPEN_ARRIVE, .host = to, .other = from, .frame = frame,
+		.value = lane,
 	});
 }
 
@@ -152,7 +153,8 @@ network_filtered(struct sim *sim, const struct host *from, const struct host *to
 }
 
 static void
-network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *frame)
+network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
+    uint32_t lane)
 {
 	const struct network *n = &sim->network;
 	struct link *link = network_link(sim, from->index, to->index);
@@ -166,28 +168,29 @@ network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *
 		network_lose(sim, from->index, to->index, frame);
 		return;
 	}
-	arrive_ns = depart_ns + n->delay_ns + link->extra_ns +
+	arrive_ns = depart_ns + n->delay_ns + link->extra_ns + sim->links.extra_ns[lane] +
 	    dice(&sim->prng, 0, n->jitter_ns);
 	if (dice_ppm(&sim->prng, n->reorder)) {
 		arrive_ns += dice(&sim->prng, 0, 20 * (n->delay_ns + n->jitter_ns));
 		sim->result.count[COUNT_REORDERED]++;
 	} else if (n->fifo) {
-		if (arrive_ns < link->last_arrival_ns)
-			arrive_ns = link->last_arrival_ns;
-		link->last_arrival_ns = arrive_ns;
+		if (arrive_ns < link->lane[lane].last_arrival_ns)
+			arrive_ns = link->lane[lane].last_arrival_ns;
+		link->lane[lane].last_arrival_ns = arrive_ns;
 	}
 	if (frame->len > 0 && dice_ppm(&sim->prng, n->corrupt)) {
 		struct frame *copy = network_damage(sim, frame);
 
-		network_schedule(sim, from->index, to->index, copy, arrive_ns);
+		network_schedule(sim, from->index, to->index, copy, arrive_ns, lane);
 		frame_put(copy);
 		return;
 	}
-	network_schedule(sim, from->index, to->index, frame, arrive_ns);
+	network_schedule(sim, from->index, to->index, frame, arrive_ns, lane);
 }
 
 void
-network_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame)
+network_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
+    uint32_t lane)
 {
 	enum sim_verdict verdict = FRAME_PASS;
 
@@ -206,17 +209,17 @@ network_send(struct sim *sim, struct host *from, struct host *to, struct frame *
 	if (sim->network.forge != 0 && (network_rare(frame)
 	    || dice_ppm(&sim->prng, sim->network.forge)))
 		network_forge_beside(sim, from->index, to->index, frame);
-	network_pass(sim, from, to, frame);
+	network_pass(sim, from, to, frame, lane);
 	if (verdict == FRAME_TWICE || dice_ppm(&sim->prng, sim->network.duplicate)) {
 		sim->result.count[COUNT_DUPLICATED]++;
-		network_pass(sim, from, to, frame);
+		network_pass(sim, from, to, frame, lane);
 	}
 }
 
 /* The kernel answers for a dead daemon.  It sends an asking host one ICMP message per second, after
  * a first burst (Linux, net.ipv4.icmp_ratelimit). */
-static void
-network_refuse(struct sim *sim, struct host *at, struct host *source)
+void
+network_refuse(struct sim *sim, struct host *at, struct host *source, uint32_t lane)
 {
 	struct link *link = network_link(sim, at->index, source->index);
 
@@ -230,6 +233,7 @@ network_refuse(struct sim *sim, struct host *at, struct host *source)
 	heap_push(&sim->heap, (struct happening) {
 		.at_ns = sim->now_ns + sim->network.delay_ns, .kind = HAPPEN_REFUSED,
 		.host = source->index, .other = at->index, .generation = source->generation,
+		.value = lane,
 	});
 }
 
@@ -276,7 +280,7 @@ network_arrive(struct sim *sim, const struct happening *happening)
 	if (host->up && host->totem != NULL)
 		network_queue(sim, host, happening->other, happening->frame);
 	else if (host->up)
-		network_refuse(sim, host, &sim->host[happening->other]);
+		network_refuse(sim, host, &sim->host[happening->other], (uint32_t) happening->value);
 	frame_put(happening->frame);
 }
 
@@ -305,7 +309,7 @@ network_garbage(struct sim *sim, uint64_t dice_seed)
 		}
 		frame = frame_new(noise, len);
 		network_schedule(sim, from, to, frame,
-		    sim->now_ns + dice(&prng, 0, 100 * MS_NS));
+		    sim->now_ns + dice(&prng, 0, 100 * MS_NS), 0);
 		frame_put(frame);
 		sim->result.count[COUNT_GARBAGE]++;
 	}
@@ -325,7 +329,7 @@ network_replay(struct sim *sim, uint64_t dice_seed)
 		    (uint32_t) prng_below(&prng, sim->node_count);
 
 		network_schedule(sim, old->from, to, old->frame,
-		    sim->now_ns + dice(&prng, 0, SEC_NS));
+		    sim->now_ns + dice(&prng, 0, SEC_NS), 0);
 		sim->result.count[COUNT_REPLAYED]++;
 	}
 }
@@ -340,7 +344,7 @@ network_stragglers(struct sim *sim, struct host *to)
 		if (slot->frame == NULL || slot->to != to->index
 		    || slot->at_ns + 3 * SEC_NS < sim->now_ns)
 			continue;
-		network_schedule(sim, slot->from, slot->to, slot->frame, sim->now_ns + US_NS);
+		network_schedule(sim, slot->from, slot->to, slot->frame, sim->now_ns + US_NS, 0);
 		frame_put(slot->frame);
 		slot->frame = NULL;
 		sim->result.count[COUNT_STRAGGLERS]++;

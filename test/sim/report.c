@@ -40,6 +40,7 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_WRAPPED] = "rings that wrapped",
 	[COUNT_REMOVED] = "nodes removed from the list",
 	[COUNT_ADDED] = "nodes added to the list",
+	[COUNT_LINK_FAULTS] = "faults of links",
 };
 
 static void

@@ -71,6 +71,7 @@ sim_new(const struct sim_options *options)
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		sim->host[i].node_id = sim->node_ids[i];
 	lists_init(sim);
+	links_init(sim);
 	if (options->record != NULL)
 		plan_of_seed(options->record, sim);
 	sim->record = options->record;
@@ -152,6 +153,9 @@ sim_step(struct sim *sim)
 		break;
 	case HAPPEN_ACT:
 		play_happening(sim, &next);
+		break;
+	case HAPPEN_LINKS:
+		links_happening(sim);
 		break;
 	case HAPPEN_LIST:
 		lists_happening(sim, &next);
@@ -448,11 +452,14 @@ sim_run(struct sim *sim)
 		return sim->options.app->run(sim);
 	if (sim->options.plan != NULL)
 		sim_play(sim);
+	else if (sim->links.only)
+		links_run(sim);
 	else
 		faults = sim_run_seed(sim);
 	if (sim->check.failed == 0)
 		sim_converge(sim);
-	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == NULL)
+	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == NULL
+	    && !sim->links.only)
 		sim_not_easy(sim, faults);
 	sim_finish(sim);
 	return sim->result.failed;

@@ -26,6 +26,7 @@
 #include "test/sim/check.h"
 #include "test/sim/heap.h"
 #include "test/sim/history.h"
+#include "test/sim/links.h"
 #include "test/sim/plan.h"
 #include "test/sim/util.h"
 
@@ -51,6 +52,7 @@ enum sim_happening {
 	HAPPEN_CLIENT,		/* an event of client process `other` */
 	HAPPEN_LIST,	/* the node list changes, or a removed `host` leaves (lists.c) */
 	HAPPEN_LIST_TAKE,	/* the host uses the latest node list */
+	HAPPEN_LINKS,		/* the next fault of links */
 };
 
 enum sim_trial {		/* a small mishap on a cluster at rest (trial.c) */
@@ -162,6 +164,7 @@ enum sim_count {
 	COUNT_WRAPPED,		/* rings whose sequence numbers crossed 2^31 or 2^32 */
 	COUNT_REMOVED,		/* nodes that were removed from the node list */
 	COUNT_ADDED,
+	COUNT_LINK_FAULTS,
 	COUNT_COUNT
 };
 
@@ -257,6 +260,7 @@ struct host {
 	/* network */
 	uint32_t island;
 	bool deaf, mute;
+	uint8_t links_closed;
 	uint8_t type_lost;		/* type of the frames to this host that get lost; 0: none */
 	uint32_t type_lost_ppm;
 	uint32_t bytes_max;	/* size of the largest frame that reaches this host; 0: any */
@@ -290,7 +294,7 @@ struct host {
 
 struct link {
 	bool cut, cut_forever;
-	uint64_t last_arrival_ns;
+	struct lane lane[SIM_LINKS_MAX];
 	uint64_t extra_ns;	/* additional delay */
 	uint64_t icmp_full_ns;	/* when its allowance for ICMP messages is full again */
 };
@@ -407,6 +411,7 @@ struct sim {
 	struct check check;
 	struct mutation *mutation;
 	struct lists lists;
+	struct links links;
 	struct sim_result result;
 	sim_filter_fn filter;
 	uint64_t last_change_ns;	/* time of the last configuration event */
@@ -461,7 +466,9 @@ void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uin
 /* network.c */
 struct frame *frame_new(const uint8_t *data, size_t len);
 void frame_put(struct frame *frame);
-void network_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame);
+void network_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
+    uint32_t lane);
+void network_refuse(struct sim *sim, struct host *at, struct host *source, uint32_t lane);
 void network_arrive(struct sim *sim, const struct happening *happening);
 void network_garbage(struct sim *sim, uint64_t dice_seed);
 void network_replay(struct sim *sim, uint64_t dice_seed);
