@@ -142,7 +142,8 @@ distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t rou
 	uint64_t wait_ns = paced_ns(t, least_ns);
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		uint64_t need_ns = round_trips * t->peer[slot].distance.round_trip_ns;
+		uint64_t need_ns = round_trips * ns_later(t->peer[slot].distance.round_trip_ns,
+		    route_round_trip_ns(t, slot));
 
 		if (nodebits_has(set, slot) && need_ns > wait_ns)
 			wait_ns = need_ns;

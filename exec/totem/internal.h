@@ -207,6 +207,7 @@ struct order {			/* the token's rotation on the current ring */
 	struct wire_token token;	/* the token that we hold */
 	uint8_t sent[TOTEM_FRAME_BYTES_MIN];	/* the token frame that we sent last */
 	size_t sent_len;
+	bool repeated;
 };
 
 struct gather {

@@ -147,6 +147,17 @@ paths_doubt(struct totem *t, uint32_t slot, bool of_size)
 	totem_timer_set(t, TIMER_PATHS, t->now_ns);
 }
 
+/* A switch or a cable that fails takes the paths to the other members with it. */
+void
+paths_doubt_link(struct totem *t, uint32_t link)
+{
+	const struct ring *ring = totem_current(t);
+
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (links_has(t->peer[ring->slot[i]].paths.route, link))
+			paths_doubt(t, ring->slot[i], /* of_size= */ false);
+}
+
 /* A request does not say who asks.  The owner of the aru is the most likely one. */
 void
 paths_doubt_data(struct totem *t)
@@ -256,17 +267,6 @@ path_time(struct totem *t, uint32_t slot, const struct wire_path *answer)
 		detector_round_trip(t, &t->peer[slot].round_trips, took_ns);
 }
 
-/* A switch or a cable that fails takes the paths to the other members with it. */
-static void
-link_doubt(struct totem *t, uint32_t link)
-{
-	const struct ring *ring = totem_current(t);
-
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (links_has(t->peer[ring->slot[i]].paths.route, link))
-			paths_doubt(t, ring->slot[i], /* of_size= */ false);
-}
-
 /* Another path has answered a round that this one has not. */
 static void
 path_miss(struct totem *t, uint32_t slot, uint32_t link)
@@ -278,7 +278,7 @@ path_miss(struct totem *t, uint32_t slot, uint32_t link)
 	if (path->misses++ == 0)
 		path->missed_ns = t->now_ns;
 	if (path->misses == MISSES - 1 && links_has(paths->route & paths->usable, link))
-		link_doubt(t, link);
+		paths_doubt_link(t, link);
 	if (path->misses < MISSES || t->now_ns - path->missed_ns < patience_ns)
 		return;
 	if (links_has(paths->usable, link)) {

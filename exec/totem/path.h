@@ -87,6 +87,7 @@ void paths_begin(struct totem *t, uint32_t slot);	/* the node is a new member */
 void paths_turn(struct totem *t);		/* begins the rounds that are due */
 void paths_on_token(struct totem *t);
 void paths_doubt(struct totem *t, uint32_t slot, bool of_size);
+void paths_doubt_link(struct totem *t, uint32_t link);
 void paths_doubt_data(struct totem *t);		/* frames do not reach some member */
 void paths_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer);
 
@@ -111,6 +112,10 @@ bool size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t se
 /* route.c */
 uint8_t route_links(const struct totem *t, uint32_t slot);	/* that may lead to this peer */
 uint8_t route_usable(const struct totem *t, uint32_t slot);	/* all, while none has answered */
+/* Whether a path of the route has lately missed a probe, so that repetitions take all links. */
+bool route_is_shaky(const struct totem *t, uint32_t slot);
+/* Over the slowest of several links, which may soon be the only one; 0 with a single link. */
+uint64_t route_round_trip_ns(const struct totem *t, uint32_t slot);
 void routes_choose(struct totem *t);
 void routes_links_take(struct totem *t, const struct totem_links *links);
 /* Returns whether the peer's port is closed on all links now. */

@@ -78,6 +78,11 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_path *probe)
 		if (seq_lt(arrived->round[!probe->by_group], probe->round))
 			return;
 	}
+	/* A link that has lost two probes in a row may have failed for this node too. */
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX && !probe->large; link++)
+		if (links_has(t->routing.open, link)
+		    && t->peer[slot].paths.arrived[link].round[0] + 3 == probe->round)
+			paths_doubt_link(t, link);
 	probe->count = seq_min(arrived->count[0], arrived->count[1]);
 	probe_send(t, slot, WIRE_PROBE_ACK, probe);
 }

@@ -23,6 +23,30 @@ route_usable(const struct totem *t, uint32_t slot)
 	return usable != 0 ? usable : links;
 }
 
+bool
+route_is_shaky(const struct totem *t, uint32_t slot)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+
+	for (uint32_t link = 0; paths->route >> link != 0; link++)
+		if (links_has(paths->route, link)
+		    && (paths->link[link].misses > 0 || paths->link[link].batch_from != 0))
+			return true;
+	return false;
+}
+
+/* The answer to a probe takes the quickest way back, so the way there counts twice. */
+uint64_t
+route_round_trip_ns(const struct totem *t, uint32_t slot)
+{
+	const uint8_t links = route_links(t, slot);
+	uint64_t longest_ns = 0;
+
+	for (uint32_t link = 0; links_are_several(links) && links >> link != 0; link++)
+		longest_ns = ns_later(longest_ns, 2 * t->peer[slot].paths.link[link].round_trip_ns);
+	return longest_ns;
+}
+
 static uint8_t
 link_best(const struct totem *t, uint8_t links)
 {

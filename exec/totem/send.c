@@ -110,7 +110,8 @@ send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to
 	return output;
 }
 
-/* A frame from before the limit fell may still fit on another link. */
+/* A repeated frame stays on sound routes, because a burst would fill a slow reserve link.  One from
+ * before the limit fell may still fit on another link. */
 void
 send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len, bool again)
 {
@@ -122,12 +123,15 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	output->again = again;
 	if (len > ring->pack_bytes)
 		return;
+	for (size_t i = 0; again && i < ring->member_count; i++)
+		if (route_is_shaky(t, ring->slot[i]))
+			return;
 	output->links = ring->route[0];
 	output->routes = ring->routes_differ ? ring->route : NULL;
 }
 
-/* A token that has been away for long takes all links (P1).  Before that it must not overtake the
- * data that it announces. */
+/* A token follows the route, so that it does not overtake the data that it announces.  It takes all
+ * links when it is lost again or may rest, and while a ring is made (P1). */
 void
 send_token(struct totem *t, const struct ring *ring, bool again)
 {
@@ -140,8 +144,10 @@ send_token(struct totem *t, const struct ring *ring, bool again)
 	if (output == NULL)
 		return;
 	output->again = again;
-	output->links = again && t->now_ns - t->order.passed_ns >= t->timing.heartbeat_ns
-	    ? route_links(t, ring->slot[next]) : t->peer[ring->slot[next]].paths.route;
+	output->links = t->state == TOTEM_RECOVERY || (again && (t->order.repeated
+	    || t->order.hold_flag)) ? route_links(t, ring->slot[next])
+	    : t->peer[ring->slot[next]].paths.route;
+	t->order.repeated = again;
 }
 
 struct totem_output *
