@@ -206,7 +206,7 @@ loss_count(struct totem *t, uint32_t slot, uint32_t link, int32_t lost)
 		return;
 	}
 	path->batch_lost += lost;
-	if (path->batch_lost >= LOSSY_COUNT)
+	if (path->batch_lost >= (rounds < BATCH_ROUNDS / 10 ? LOSSY_COUNT / 2 : LOSSY_COUNT))
 		paths->lossy |= (uint8_t) (1u << link);
 	if (rounds < BATCH_ROUNDS)
 		return;
@@ -257,6 +257,10 @@ path_time(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	struct path *path = &paths->link[answer->link];
 	const uint64_t took_ns = US_NS * (uint32_t) (t->now_ns / US_NS - answer->sent_us) + 1;
 
+	/* While the peer was stopped, no path missed anything. */
+	for (uint32_t link = 0; link < TOTEM_LINKS_MAX
+	    && took_ns > t->timing.heartbeat_ns + 2 * path->round_trip_ns; link++)
+		paths->link[link].missed_ns = t->now_ns;
 	if (path->round_trip_ns == 0 || took_ns < path->round_trip_ns)
 		path->round_trip_ns = ns_sooner(took_ns, t->timing.heartbeat_ns);
 	else if (answer->round == paths->round || !links_has(paths->usable, answer->link))

@@ -30,7 +30,7 @@ route_is_shaky(const struct totem *t, uint32_t slot)
 
 	for (uint32_t link = 0; paths->route >> link != 0; link++)
 		if (links_has(paths->route, link)
-		    && (paths->link[link].misses > 0 || paths->link[link].batch_from != 0))
+		    && (paths->link[link].misses > 1 || paths->link[link].batch_from != 0))
 			return true;
 	return false;
 }

@@ -130,8 +130,8 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	output->routes = ring->routes_differ ? ring->route : NULL;
 }
 
-/* A token follows the route, so that it does not overtake the data that it announces.  It takes all
- * links when it is lost again or may rest, and while a ring is made (P1). */
+/* A token follows a sound route, so that it does not overtake the data that it announces.  It takes
+ * all links when it is lost again or may rest, and while a ring is made (P1). */
 void
 send_token(struct totem *t, const struct ring *ring, bool again)
 {
@@ -144,9 +144,9 @@ send_token(struct totem *t, const struct ring *ring, bool again)
 	if (output == NULL)
 		return;
 	output->again = again;
-	output->links = t->state == TOTEM_RECOVERY || (again && (t->order.repeated
-	    || t->order.hold_flag)) ? route_links(t, ring->slot[next])
-	    : t->peer[ring->slot[next]].paths.route;
+	output->links = t->state == TOTEM_RECOVERY || route_is_shaky(t, ring->slot[next])
+	    || (again && (t->order.repeated || t->order.hold_flag))
+	    ? route_links(t, ring->slot[next]) : t->peer[ring->slot[next]].paths.route;
 	t->order.repeated = again;
 }
 

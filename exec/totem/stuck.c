@@ -30,7 +30,7 @@
 #define HALF_SLOW_COUNT		50u
 #define HALVES			2u
 #define HALVES_OWN		3u
-#define SIZE_NS			(100 * MS_NS)
+#define SIZE_NS			(30 * MS_NS)
 #define SIZE_ROUNDS		16u	/* random loss does not hit one frame so often */
 
 static void

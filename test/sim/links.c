@@ -5,8 +5,8 @@
  * seeds have several, and these fail beside the other faults.
  *
  * With SIM_LINKS=only nothing else fails, and each ordered pair of nodes keeps one sound path. Then
- * no member may leave, and on a local network each message is delivered within 100 ms.  The sizes
- * of packets fall too, which may take a second.  The pause of a node must fail no path.
+ * no member may leave, and on a local network each message is delivered within 100 ms.  If the
+ * size of packets falls on all links, that may take a second.  The pause of a node must fail no path.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -140,6 +140,8 @@ host_links_close(struct sim *sim, struct host *host, uint8_t closed)
 static void
 lanes_mend(struct sim *sim)
 {
+	if (sim->links.narrow_ns == NEVER)
+		sim->links.narrow_ns = sim->now_ns;
 	for (uint32_t from = 0; from < sim->node_count; from++) {
 		host_links_close(sim, &sim->host[from], 0);
 		for (uint32_t to = 0; to < sim->node_count; to++)
@@ -178,8 +180,8 @@ lanes_break(struct sim *sim)
 	record_note(sim, "links: fault %u, reach %u, hosts %u and %u, spared %u, %u ppm, %u bytes",
 	    fault, reach, a, b, spared, links->loss_ppm, links->narrow_bytes);
 	sim->result.count[COUNT_LINK_FAULTS]++;
-	if (fault == LANE_NARROW && links->excused_ns < sim->now_ns + NARROW_NS)
-		links->excused_ns = sim->now_ns + NARROW_NS;
+	if (spared == links->count)
+		links->narrow_ns = NEVER;
 	if (fault == LANE_SOUND && reach == REACH_NODE)
 		host_links_close(sim, &sim->host[a], (uint8_t) ~(1u << spared));
 	for (uint32_t i = 0; i < sim->node_count * sim->node_count; i++) {
@@ -225,9 +227,10 @@ void
 links_delivered(struct sim *sim, const struct host *host, uint32_t message)
 {
 	const uint64_t submitted_ns = sim->history.message[message].submitted_ns;
+	const uint64_t most_ns = submitted_ns < sim->links.narrow_ns ? NARROW_NS : DELIVERY_NS;
 
 	if (!sim->links.only || submitted_ns < sim->links.excused_ns
-	    || sim->now_ns - submitted_ns <= DELIVERY_NS || !sim->load_on)
+	    || sim->now_ns - submitted_ns <= most_ns || !sim->load_on)
 		return;
 	check_fail(&sim->check, V14_LIVENESS, "%s: a message took %" PRIu64 " ms although each pair "
 	    "had a sound path", check_proc(&sim->history, host->proc),
@@ -298,7 +301,7 @@ links_run(struct sim *sim)
 
 		if (kind == 0) {
 			pause_run(sim, host);
-		} else if (kind < 5) {
+		} else if (kind < 5 && check_v14_unsettled(&sim->history, false) == NULL) {
 			sim->links.ambush = kind < 3 ? TOTEM_COMMIT : TOTEM_RECOVERY;
 			totem_gather(host->totem, host_clock(sim, host));
 			host_follow_up(sim, host);

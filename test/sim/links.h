@@ -40,6 +40,7 @@ struct links {
 	uint32_t loss_ppm, narrow_bytes;
 	enum totem_state ambush;	/* the next fault waits for it; TOTEM_IDLE: for none */
 	uint64_t excused_ns;	/* messages from before this time may be late */
+	uint64_t narrow_ns;	/* until this time no path of some pair took large frames */
 };
 
 void links_init(struct sim *sim);
