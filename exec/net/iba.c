@@ -262,7 +262,9 @@ orders_send(struct net *net)
 {
 	struct iba *iba = net->iba;
 	const struct iba_keeper_order close_it = { .request = KEEPER_CLOSE };
-	const struct iba_keeper_order move = { .request = KEEPER_MOVE, .local = net->local };
+	const struct iba_keeper_order move = {
+		.request = KEEPER_MOVE, .local = net->local, .dscp = net->dscp,
+	};
 
 	if (iba->close_due)
 		iba->close_due = !iba_keeper_tell(iba->keeper, &close_it);
@@ -342,6 +344,7 @@ iba_begin(struct net *net, const struct net_config *config)
 {
 	const struct iba_keeper_config keeper = {
 		.module = config->verbs, .local = config->local, .group = config->verbs_group,
+		.dscp = config->dscp, .service_level = config->service_level,
 		.thread_start = config->thread_start,
 	};
 	struct epoll_event event = { .events = EPOLLIN };

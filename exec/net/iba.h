@@ -37,9 +37,11 @@ struct iba_peer {
 	struct verbs_place place;
 	uint32_t frame_bytes_max;
 	struct verbs_route *route;
+	bool told_no_route;		/* The host knows that the last order failed. */
 	struct iba_use direct, group;
 	uint32_t question;		/* our last one; 0: there was none */
 	bool waits;			/* for its answer; a late one counts, too */
+	bool heard;			/* The peer has greeted us since that question. */
 	unsigned int tries;
 	uint64_t asked_ns;		/* last time */
 	uint64_t ask_from_ns;		/* no question before, unless there is a doubt */

@@ -110,6 +110,8 @@ port_open(struct iba_keeper *keeper)
 	struct verbs_config config = {
 		.local = &keeper->config.local,
 		.group = keeper->config.group.len == 0 ? NULL : &keeper->config.group,
+		.traffic_class = (uint8_t) (keeper->config.dscp << 2),
+		.service_level = keeper->config.service_level,
 	};
 	int r;
 
@@ -174,6 +176,8 @@ route_make(struct iba_keeper *keeper, const struct iba_keeper_order *order)
 	if (keeper->port == NULL || keeper->lost)
 		return;
 	of.route = keeper->config.module->route(keeper->port, &order->place);
+	if (of.route == NULL)
+		(void) snprintf(of.why, sizeof of.why, "%s", strerror(errno));
 	report(keeper, &of);
 }
 
@@ -192,8 +196,9 @@ obey(struct iba_keeper *keeper, const struct iba_keeper_order *order)
 		break;
 	case KEEPER_MOVE:
 		keeper->config.local = order->local;
+		keeper->config.dscp = order->dscp;
 		keeper->open_at_ns = keeper->opened_ns = 0;	/* The port itself did not fail. */
-		lose(keeper, "the address of this node changed");
+		lose(keeper, "the address of this node or its ip_dscp changed");
 		break;
 	case KEEPER_STOP:
 		keeper->stopped = true;

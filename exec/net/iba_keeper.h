@@ -8,10 +8,10 @@
  *   main -> keeper   ROUTE    make a route to this place
  *                    FAILED   the port does not work any more
  *                    CLOSE    the port is not used any more: the answer to LOST
- *                    MOVE     the address changed
+ *                    MOVE     the address or the class of traffic changed
  *   keeper -> main   PORT     a port is open, and now belongs to the main thread
  *                    GROUP    the route to the group
- *                    ROUTE    the route that was asked for; NULL: there is none
+ *                    ROUTE    the route that was asked for; NULL: there is none, and a reason
  *                    LOST     the port must be given back; no route to it comes after this
  *                    ABSENT   a port cannot be opened, for a new reason
  *                    ALONE    the group cannot be joined
@@ -34,6 +34,7 @@ struct iba_keeper_order {
 	uint64_t session;		/* of the peer's port */
 	struct verbs_place place;
 	struct net_address local;	/* MOVE */
+	uint8_t dscp;			/* MOVE */
 };
 
 enum iba_keeper_event { KEEPER_PORT = 1, KEEPER_GROUP, KEEPER_ROUTE, KEEPER_LOST, KEEPER_ABSENT,
@@ -51,6 +52,7 @@ struct iba_keeper_report {
 struct iba_keeper_config {
 	const struct verbs_module *module;
 	struct net_address local, group;
+	uint8_t dscp, service_level;
 	net_thread_start_fn thread_start;
 };
 

@@ -6,6 +6,8 @@
  */
 #include "exec/net/iba.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/timerfd.h>
 #include <time.h>
@@ -192,7 +194,8 @@ question_end(struct net *net, uint16_t slot, uint64_t now_ns)
 		peer->ask_from_ns = peer->group.again_ns;
 	else
 		peer->ask_from_ns = peer->direct.again_ns;
-	if (peer->route == NULL && peer->direct.asked)
+	/* A route keeps the hardware address of the next hop, which may have changed. */
+	if (peer->direct.asked && !peer->direct.works && (peer->route == NULL || peer->heard))
 		route_order(net, slot);
 }
 
@@ -225,6 +228,7 @@ question_begin(struct iba *iba, struct iba_peer *peer, uint64_t now_ns)
 	use_begin(&peer->group, iba->group != NULL, now_ns);
 	peer->question = iba->questions;
 	peer->waits = true;
+	peer->heard = false;
 	peer->tries = 0;
 	peer->asked_ns = 0;
 }
@@ -364,6 +368,7 @@ answer_take(struct net *net, uint16_t slot, const struct iba_greeting *greeting)
 
 	if (!iba_port_works(iba) || greeting->to != iba->session)
 		return;
+	peer->heard = true;
 	peer->told_direct = greeting->heard_direct;
 	peer->told_group = greeting->heard_group;
 	peer->direct.works |= hears_direct(peer);
@@ -401,19 +406,41 @@ iba_path_forget(struct net *net, uint16_t slot)
 	uses_reset(peer);
 }
 
+static void
+no_route_tell(struct net *net, uint16_t slot, const char *why)
+{
+	char text[VERBS_WHY_MAX + 32];
+
+	(void) snprintf(text, sizeof text, "node %" PRIu32 ": %s",
+	    net->peers.slot[slot].peer.node_id, why);
+	net->notice(net->notice_host, NET_PORT_NO_ROUTE, text, 0);
+}
+
 void
 iba_route_take(struct net *net, const struct iba_keeper_report *report)
 {
 	struct iba *iba = net->iba;
 	struct iba_peer *peer = &iba->peer[report->slot];
+	struct verbs_route *old = peer->route;
 
-	if (report->route == NULL || iba->port == NULL)
+	if (iba->port == NULL)
 		return;
-	if (peer->session != report->session || peer->route != NULL) {
-		iba->module->route_free(iba->port, report->route);
+	if (peer->session != report->session) {
+		if (report->route != NULL)
+			iba->module->route_free(iba->port, report->route);
 		return;
 	}
+	if (report->route == NULL && !peer->told_no_route)
+		no_route_tell(net, report->slot, report->why);
+	peer->told_no_route = report->route == NULL;
+	if (report->route == NULL)
+		return;
 	peer->route = report->route;
+	/* The next question keeps its time, because the fabric may drop all frames. */
+	if (old != NULL) {
+		iba->module->route_free(iba->port, old);
+		return;
+	}
 	/* The question so far went by UDP only, or also to the group. */
 	peer->direct.again_ns = peer->group.again_ns = 0;
 	peer->waits = false;

@@ -55,6 +55,7 @@ net_new(const struct net_config *config, struct net **ret_net)
 	net->notice = config->notice;
 	net->notice_host = config->notice_host;
 	net->local = config->local;
+	net->dscp = config->dscp;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
 	net->fragment_bytes_max = config->fragment_bytes_max;
@@ -130,6 +131,8 @@ net_rebind(struct net *net, const struct net_config *config)
 		net->fd[0] = old;
 		old = fd;
 	}
+	if (r == 0)
+		net->dscp = config->dscp;
 	if (r == 0 && net->transport->moved != NULL)
 		net->transport->moved(net);
 	(void) close(old);
@@ -139,7 +142,14 @@ net_rebind(struct net *net, const struct net_config *config)
 int
 net_dscp_set(struct net *net, uint8_t dscp)
 {
-	return socket_dscp_set(net->fd[0], net->local.sa.any.sa_family, dscp);
+	int r = socket_dscp_set(net->fd[0], net->local.sa.any.sa_family, dscp);
+
+	if (r < 0 || dscp == net->dscp)
+		return r;
+	net->dscp = dscp;
+	if (net->transport->moved != NULL)
+		net->transport->moved(net);
+	return 0;
 }
 
 const struct net_address *

@@ -57,7 +57,8 @@ typedef void (*net_strange_fn)(void *host, enum crypto_verdict why,
 
 /* What happened to the InfiniBand or RoCE port, with its name or the reason, and its largest
  * frame. */
-enum net_notice { NET_PORT_OPEN, NET_PORT_LOST, NET_PORT_ABSENT, NET_PORT_ALONE };
+enum net_notice { NET_PORT_OPEN, NET_PORT_LOST, NET_PORT_ABSENT, NET_PORT_ALONE,
+	NET_PORT_NO_ROUTE };
 
 typedef void (*net_notice_fn)(void *host, enum net_notice notice, const char *text,
     uint32_t frame_bytes_max);
@@ -80,6 +81,7 @@ struct net_config {
 	void *strange_host;
 	const struct verbs_module *verbs;	/* transport iba, beside `kind`; NULL: none */
 	struct net_address verbs_group;	/* that its ports join */
+	uint8_t service_level;		/* of their packets; 0..15 */
 	net_notice_fn notice;		/* only with `verbs`, as the next two */
 	void *notice_host;
 	net_thread_start_fn thread_start;

@@ -161,7 +161,7 @@ struct net_transport {
 	void (*flush)(struct net *net);
 	/* The peer in this slot has another address, or is removed.  May be NULL. */
 	void (*peer_forget)(struct net *net, uint16_t slot);
-	void (*moved)(struct net *net);		/* our address is another; may be NULL */
+	void (*moved)(struct net *net);		/* our address or mark is another; may be NULL */
 	/* Sets what fd[0] needs to send to a group.  NULL: the transport has no groups. */
 	int (*sender_set)(const struct net *net, unsigned int interface);
 	int (*interface_set)(struct net *net, unsigned int interface, struct net_join *ret_join);
@@ -175,7 +175,7 @@ struct net {
 	const struct net_transport *transport;
 	struct net_address local, group;
 	unsigned int interface;		/* where the group was joined */
-	uint8_t ttl;
+	uint8_t ttl, dscp;
 	bool broadcast;
 	uint32_t frame_bytes_max, fragment_bytes_max;
 	int fd[NET_SOCKETS_MAX];	/* [0] sends all and receives unicast; [1] the group's */

@@ -19,7 +19,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define VERBS_VERSION		1u
+#define VERBS_VERSION		2u
 #define VERBS_SYMBOL		"corosync_verbs"	/* of type struct verbs_module */
 #define VERBS_HEADER_BYTES	8u	/* before each frame: the session of the sender's port */
 #define VERBS_WHY_MAX		256u
@@ -39,6 +39,7 @@ struct verbs_config {
 	const struct net_address *local;
 	const struct net_address *group;	/* to join; NULL: none */
 	uint64_t session;		/* of this port */
+	uint8_t traffic_class, service_level;	/* of its packets */
 };
 
 struct verbs_info {
@@ -80,7 +81,7 @@ struct verbs_module {
 	    char why[VERBS_WHY_MAX]);
 	/* After VERBS_ALONE: tries to join the group again. */
 	void (*join)(struct verbs_port *port);
-	/* NULL: there is no way to that place, or no memory. */
+	/* NULL: there is no way to that place, or no memory; errno says which. */
 	struct verbs_route *(*route)(struct verbs_port *port, const struct verbs_place *to);
 
 	/* --- the main thread --- */

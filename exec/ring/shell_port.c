@@ -45,6 +45,8 @@ shell_port_notice(void *argument, enum net_notice notice, const char *name_or_wh
 		    "meanwhile: %s";
 	if (notice == NET_PORT_ALONE)
 		format = "Each node gets its own copy of a frame over InfiniBand: %s";
+	if (notice == NET_PORT_NO_ROUTE)
+		format = "Frames travel by UDP, because InfiniBand has no route to %s";
 	(void) snprintf(text, sizeof text, format, name_or_why);
 	shell->config.log(shell->config.host, NET_SUBSYSTEM, LOG_WARNING, text);
 }

@@ -103,10 +103,14 @@ test_options(const char *ip)
 static void
 on_notice(void *host, enum net_notice notice, const char *text, uint32_t frame_bytes_max)
 {
-	(void) host;
-	(void) notice;
+	struct test_node *node = host;
+
 	(void) frame_bytes_max;
 	ck_assert_ptr_nonnull(text);
+	if (notice != NET_PORT_NO_ROUTE)
+		return;
+	node->no_route_count++;
+	(void) snprintf(node->no_route, sizeof node->no_route, "%s", text);
 }
 
 static int
@@ -131,6 +135,8 @@ test_node_try(uint32_t id, const struct test_options *options, int *ret_error)
 		.gro = options->gro,
 		.verbs = options->verbs,
 		.verbs_group = options->verbs_group,
+		.dscp = options->dscp,
+		.service_level = options->service_level,
 		.notice = on_notice,
 		.thread_start = thread_start,
 	};
@@ -140,6 +146,7 @@ test_node_try(uint32_t id, const struct test_options *options, int *ret_error)
 
 	ck_assert_ptr_nonnull(node);
 	node->id = id;
+	config.notice_host = node;
 	*ret_error = net_new(&config, &node->net);
 	if (*ret_error < 0) {
 		free(node);

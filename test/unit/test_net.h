@@ -32,6 +32,8 @@ struct test_node {
 	struct net_address source[NODE_FRAMES_MAX];
 	size_t refused_count;
 	uint32_t refused_id;			/* the node of the last report */
+	size_t no_route_count;			/* notices of the transport iba */
+	char no_route[64];			/* the last one */
 	const uint8_t *reply;			/* if set, the answer to each datagram */
 	size_t reply_len;
 };
@@ -43,6 +45,7 @@ struct test_options {
 	struct net_address local, group;
 	const struct verbs_module *verbs;	/* transport iba */
 	struct net_address verbs_group;
+	uint8_t dscp, service_level;
 };
 
 struct net_address test_address(const char *ip, uint16_t port);

@@ -19,7 +19,7 @@
 #define GROUP		UINT32_MAX	/* as a queue pair */
 
 struct verbs_route {
-	uint32_t queue_pair;
+	uint32_t queue_pair, next_hop;
 };
 
 struct frame {
@@ -88,6 +88,15 @@ fabric_get(void)
 }
 
 void
+fabric_routes_set(bool no_routes, uint32_t next_hop)
+{
+	(void) pthread_mutex_lock(&lock);
+	fabric.no_routes = no_routes;
+	fabric.next_hop = next_hop;
+	(void) pthread_mutex_unlock(&lock);
+}
+
+void
 fabric_break(void)
 {
 	(void) pthread_mutex_lock(&lock);
@@ -127,6 +136,8 @@ fake_open(const struct verbs_config *config, struct verbs_port **ret_port, char 
 		return -ENODEV;
 	}
 	fabric.ports++;
+	fabric.traffic_class = config->traffic_class;
+	fabric.service_level = config->service_level;
 	port->queue_pair = (uint32_t) ++fabric.opened;
 	port->frame_bytes_max = fabric.frame_bytes_max;
 	port->session = config->session;
@@ -172,6 +183,7 @@ route_new(uint32_t queue_pair)
 	route->queue_pair = queue_pair;
 	(void) pthread_mutex_lock(&lock);
 	fabric.routes++;
+	route->next_hop = fabric.next_hop;
 	(void) pthread_mutex_unlock(&lock);
 	return route;
 }
@@ -202,7 +214,13 @@ static struct verbs_route *
 fake_route(struct verbs_port *port, const struct verbs_place *to)
 {
 	(void) port;
-	return route_new(to->queue_pair);
+	(void) pthread_mutex_lock(&lock);
+	fabric.routes_ordered++;
+	(void) pthread_mutex_unlock(&lock);
+	if (!fabric_get().no_routes)
+		return route_new(to->queue_pair);
+	errno = EHOSTUNREACH;
+	return NULL;
 }
 
 static void
@@ -253,7 +271,8 @@ fake_send(struct verbs_port *port, struct verbs_route *const *routes, size_t cou
 		for (size_t k = 0; k < PORTS_MAX; k++)
 			if (ports[k] != NULL && (routes[i]->queue_pair == GROUP
 			    ? !fabric.group_deaf
-			    : routes[i]->queue_pair == ports[k]->queue_pair))
+			    : routes[i]->queue_pair == ports[k]->queue_pair
+			    && routes[i]->next_hop == fabric.next_hop))
 				deliver(ports[k], port->session, data, len);
 	}
 	port->counts.tx_frames += count;

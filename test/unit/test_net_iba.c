@@ -372,6 +372,73 @@ has_received(const struct test_node *node, uint64_t hash)
 	return false;
 }
 
+/* Sends to node 2 alone until a frame arrives over the port, or the time is over. */
+static bool
+direct_works_within(uint64_t time_ns)
+{
+	uint64_t end_ns = test_now_ns() + time_ns;
+	size_t arrived = fabric_get().arrived;
+
+	while (fabric_get().arrived == arrived && test_now_ns() < end_ns) {
+		test_send(nodes[0], nodes[1], (const uint8_t *) "frame", 5);
+		test_flush(nodes[0]);
+		all_receive();
+		nodes[1]->count = 0;
+	}
+	return fabric_get().arrived != arrived;
+}
+
+/* A card keeps the hardware address of the router in a route. */
+START_TEST(a_route_without_answers_is_replaced)
+{
+	nodes_begin();
+	ck_assert(direct_works_within(PATIENCE_NS));
+	fabric_routes_set(/* no_routes= */ false, /* next_hop= */ 1);
+	ck_assert(direct_works_within(PATIENCE_NS));
+	ck_assert_uint_eq(fabric_get().opened, NODES);
+	nodes_end();
+}
+END_TEST
+
+START_TEST(a_failed_route_is_reported_once_and_ordered_again)
+{
+	fabric_reset();
+	fabric_routes_set(/* no_routes= */ true, /* next_hop= */ 0);
+	for (uint32_t i = 0; i < NODES; i++)
+		nodes[i] = node_new(i + 1);
+	test_introduce(nodes[0], nodes[1]);
+	for (int i = 0; i < 100 && fabric_get().routes_ordered < 6; i++)
+		ck_assert(!direct_works_within(PATIENCE_NS / 100));
+	ck_assert_uint_ge(fabric_get().routes_ordered, 6);
+	ck_assert_uint_eq(nodes[0]->no_route_count, 1);
+	ck_assert_str_eq(nodes[0]->no_route, "node 2: No route to host");
+	fabric_routes_set(/* no_routes= */ false, /* next_hop= */ 0);
+	ck_assert(direct_works_within(PATIENCE_NS));
+	nodes_end();
+}
+END_TEST
+
+START_TEST(a_port_gets_traffic_class_and_service_level)
+{
+	struct test_options options = test_options("127.0.0.1");
+
+	fabric_reset();
+	options.verbs = &fabric_module;
+	options.dscp = 26;
+	options.service_level = 3;
+	nodes[0] = test_node_new(1, &options);
+	for (int i = 0; i < 10000 && fabric_get().opened == 0; i++)
+		test_drain(nodes[0], NODE_FRAMES_MAX, 1);
+	ck_assert_uint_eq(fabric_get().traffic_class, 104);
+	ck_assert_uint_eq(fabric_get().service_level, 3);
+	ck_assert_int_eq(net_dscp_set(nodes[0]->net, 46), 0);
+	for (int i = 0; i < 10000 && fabric_get().opened == 1; i++)
+		test_drain(nodes[0], NODE_FRAMES_MAX, 1);
+	ck_assert_uint_eq(fabric_get().traffic_class, 184);
+	nodes[0] = test_node_free(nodes[0]);
+}
+END_TEST
+
 /* During an upgrade some nodes have another transport. */
 START_TEST(a_node_without_iba_gets_udp)
 {
@@ -447,6 +514,9 @@ test_net_iba_add(Suite *suite)
 	tcase_add_test(tcase, a_port_that_fails_soon_is_opened_less_often);
 	tcase_add_test(tcase, a_node_that_starts_anew_is_greeted);
 	tcase_add_test(tcase, ignored_nodes_hear_nothing);
+	tcase_add_test(tcase, a_route_without_answers_is_replaced);
+	tcase_add_test(tcase, a_failed_route_is_reported_once_and_ordered_again);
+	tcase_add_test(tcase, a_port_gets_traffic_class_and_service_level);
 	tcase_add_test(tcase, a_node_without_iba_gets_udp);
 	tcase_add_test(tcase, greetings_survive_the_way);
 	suite_add_tcase(suite, tcase);

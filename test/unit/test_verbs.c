@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests how the module for InfiniBand sends when the queue of the device is full.  The device is a
- * pair of functions.
+ * Tests how the module for InfiniBand sends when the queue of the device is full, and which
+ * routes it asks for.  The device is a few functions.
  */
 #include <check.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -24,7 +25,28 @@ static struct {
 	struct verbs_route route, *routes[1];
 	uint64_t posted, completed;
 	bool paused;
+	struct ibv_ah handle;
+	struct ibv_ah_attr way;		/* of the last route */
 } device;
+
+/* The port has IBV_QPF_GRH_REQUIRED, as a virtual function has.  See ibv_create_ah(3). */
+struct ibv_ah *
+ibv_create_ah(struct ibv_pd *domain, struct ibv_ah_attr *way)
+{
+	(void) domain;
+	device.way = *way;
+	if (way->is_global && way->grh.hop_limit > 0 && way->port_num == 1 && way->sl < 16)
+		return &device.handle;
+	errno = EINVAL;
+	return NULL;
+}
+
+int
+ibv_destroy_ah(struct ibv_ah *handle)
+{
+	ck_assert_ptr_eq(handle, &device.handle);
+	return 0;
+}
 
 static uint64_t
 now_ns(void)
@@ -69,6 +91,7 @@ device_begin(void)
 	device.context.ops.post_send = device_post;
 	device.context.ops.poll_cq = device_poll;
 	device.queue_pair.context = device.completions.context = &device.context;
+	device.id.port_num = 1;
 	device.id.qp = &device.queue_pair;
 	device.routes[0] = &device.route;
 	port->id = &device.id;
@@ -140,6 +163,43 @@ START_TEST(a_device_that_stays_paused_is_given_up)
 }
 END_TEST
 
+static void
+route_check(struct verbs_route *route, uint8_t traffic_class, uint8_t service_level)
+{
+	ck_assert_ptr_nonnull(route);
+	ck_assert_uint_eq(device.way.grh.traffic_class, traffic_class);
+	ck_assert_uint_eq(device.way.sl, service_level);
+	port_route_free(device.port, route);
+	port_routes_destroy(device.port);
+}
+
+/* The first run is on InfiniBand within one subnet, and the second one on RoCE. */
+START_TEST(routes_have_a_routing_header_and_the_class)
+{
+	const struct verbs_place to = { .gid = { [15] = 9 }, .lid = 4 };
+	const struct rdma_ud_param group = { .ah_attr = {
+		.is_global = 1, .port_num = 1, .sl = 1,
+		.grh = { .hop_limit = 1, .traffic_class = 8 },
+	} };
+	bool roce = _i == 1;
+
+	device_begin();
+	device.port->ethernet = roce;
+	device.port->gid_index = 5;
+	device.port->traffic_class = 104;
+	device.port->service_level = 3;
+	route_check(port_route(device.port, &to), 104, 3);
+	ck_assert_mem_eq(device.way.grh.dgid.raw, to.gid, sizeof to.gid);
+	ck_assert_uint_eq(device.way.grh.sgid_index, 5);
+	ck_assert_uint_eq(device.way.dlid, 4);
+	route_check(port_group_route(device.port, &group), roce ? 104 : 8, roce ? 3 : 1);
+	device.id.port_num = 2;
+	ck_assert_ptr_null(port_route(device.port, &to));
+	ck_assert_int_eq(errno, EINVAL);
+	device_end();
+}
+END_TEST
+
 int
 main(void)
 {
@@ -151,6 +211,7 @@ main(void)
 	tcase_set_timeout(tcase, 60);
 	tcase_add_test(tcase, a_paused_device_does_not_stop_the_daemon);
 	tcase_add_test(tcase, a_device_that_stays_paused_is_given_up);
+	tcase_add_loop_test(tcase, routes_have_a_routing_header_and_the_class, 0, 2);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

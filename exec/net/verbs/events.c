@@ -107,14 +107,15 @@ device_news(struct verbs_port *port, char why[VERBS_WHY_MAX])
 }
 
 static enum verbs_news
-group_joined(struct verbs_port *port, struct rdma_ud_param *group, struct verbs_route **ret_group,
-    char why[VERBS_WHY_MAX])
+group_joined(struct verbs_port *port, const struct rdma_ud_param *group,
+    struct verbs_route **ret_group, char why[VERBS_WHY_MAX])
 {
 	port->joined = true;
-	*ret_group = port_route_make(port, &group->ah_attr, group->qp_num, group->qkey);
+	*ret_group = port_group_route(port, group);
 	if (*ret_group != NULL)
 		return VERBS_JOINED;
-	(void) snprintf(why, VERBS_WHY_MAX, "there is no route to the multicast group");
+	(void) snprintf(why, VERBS_WHY_MAX, "there is no route to the multicast group: %s",
+	    strerror(errno));
 	return VERBS_ALONE;
 }
 

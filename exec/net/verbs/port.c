@@ -304,6 +304,8 @@ port_open(const struct verbs_config *config, struct verbs_port **ret_port,
 	if (port == NULL)
 		return refuse(why, ENOMEM, "there is no memory for a port");
 	port->session = config->session;
+	port->traffic_class = config->traffic_class;
+	port->service_level = config->service_level;
 	if (config->group != NULL)
 		port->group = *config->group;
 	r = port_begin(port, config, why);

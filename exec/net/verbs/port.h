@@ -69,9 +69,9 @@ struct verbs_port {
 	bool join_tried, joined;
 	int join_error;			/* not yet reported; 0: none */
 	uint64_t session;
-	uint8_t gid_index;
+	uint8_t gid_index, traffic_class, service_level;
 	bool has_device;		/* It can be opened again, although the port may be lost. */
-	bool ethernet;			/* RoCE: every packet needs a GRH */
+	bool ethernet;			/* RoCE */
 	struct verbs_info info;
 	struct send_queue send;
 	struct receive_queue receive;
@@ -89,8 +89,7 @@ enum verbs_news port_news(struct verbs_port *port, struct verbs_route **ret_grou
 
 /* route.c */
 struct verbs_route *port_route(struct verbs_port *port, const struct verbs_place *to);
-struct verbs_route *port_route_make(struct verbs_port *port, struct ibv_ah_attr *way,
-    uint32_t queue_pair, uint32_t key);
+struct verbs_route *port_group_route(struct verbs_port *port, const struct rdma_ud_param *group);
 void port_route_free(struct verbs_port *port, struct verbs_route *route);
 /* Gives the helper thread the routes that no request needs any more, or all of them. */
 void port_routes_clear(struct verbs_port *port, bool all);

@@ -7,47 +7,61 @@
  */
 #include "exec/net/verbs/port.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define HOPS	64u
 
-struct verbs_route *
-port_route_make(struct verbs_port *port, struct ibv_ah_attr *way, uint32_t queue_pair, uint32_t key)
+static struct verbs_route *
+route_make(struct verbs_port *port, struct ibv_ah_attr *way, uint32_t queue_pair, uint32_t key)
 {
-	struct verbs_route *route = calloc(1, sizeof *route);
+	struct verbs_route *route;
 
 	port_routes_destroy(port);
+	route = calloc(1, sizeof *route);
 	if (route == NULL)
 		return NULL;
 	route->queue_pair = queue_pair;
 	route->key = key;
 	route->handle = ibv_create_ah(port->domain, way);
 	if (route->handle == NULL) {
+		int error = errno;
+
 		free(route);
+		errno = error;
 		return NULL;
 	}
 	return route;
 }
 
-static bool
-is_other_subnet(const struct verbs_port *port, const struct verbs_place *to)
-{
-	return memcmp(port->info.place.gid, to->gid, 8) != 0;
-}
-
+/* Each packet has a routing header (GRH).  RoCE and other subnets need it, and so does a port with
+ * IBV_QPF_GRH_REQUIRED at either end.  We do not know the flags of the other port. */
 struct verbs_route *
 port_route(struct verbs_port *port, const struct verbs_place *to)
 {
-	struct ibv_ah_attr way = { .dlid = to->lid, .port_num = port->id->port_num };
+	struct ibv_ah_attr way = {
+		.dlid = to->lid, .sl = port->service_level, .port_num = port->id->port_num,
+		.is_global = 1,
+		.grh = { .sgid_index = port->gid_index, .hop_limit = HOPS,
+		    .traffic_class = port->traffic_class },
+	};
 
-	if (port->ethernet || is_other_subnet(port, to)) {
-		way.is_global = 1;
-		way.grh.sgid_index = port->gid_index;
-		way.grh.hop_limit = HOPS;
-		memcpy(way.grh.dgid.raw, to->gid, sizeof to->gid);
+	memcpy(way.grh.dgid.raw, to->gid, sizeof to->gid);
+	return route_make(port, &way, to->queue_pair, to->key);
+}
+
+/* On InfiniBand the subnet manager gives a group its service level and traffic class. */
+struct verbs_route *
+port_group_route(struct verbs_port *port, const struct rdma_ud_param *group)
+{
+	struct ibv_ah_attr way = group->ah_attr;
+
+	if (port->ethernet) {
+		way.sl = port->service_level;
+		way.grh.traffic_class = port->traffic_class;
 	}
-	return port_route_make(port, &way, to->queue_pair, to->key);
+	return route_make(port, &way, group->qp_num, group->qkey);
 }
 
 void
