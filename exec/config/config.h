@@ -73,6 +73,7 @@ struct config_node {
 	char name[CONFIG_TEXT_MAX];
 	uint64_t node_id;		/* CONFIG_UNSET: made from the address of its name */
 	uint64_t port;			/* on link 0; see config_node_port() */
+	uint16_t fault[CONFIG_LINKS_MAX];	/* as in struct config_link, of this node */
 	bool own_port;			/* the file gives it one */
 	unsigned int line;
 	unsigned int position;		/* in the file's node list or interface section, from 0 */
@@ -90,6 +91,7 @@ struct config_link {
 	uint64_t ttl;
 	uint64_t priority;
 	unsigned int line;			/* 0: it has no section */
+	uint16_t fault;		/* number of the warning that leaves it down, from 1; 0: none */
 	/* An address was not allowed.  How serious that is depends on the number of the link, which
 	 * may come later in the section. */
 	unsigned int refused_line;
@@ -246,6 +248,10 @@ uint32_t config_first_link(const struct config *config);
 uint16_t config_node_port(const struct config *config, const struct config_node *node,
     uint32_t link);
 enum totem_link_mode config_link_mode(const struct config *config);
+/* The warning about a link or an address that `next` leaves down, unless `now` does so too; or
+ * NULL.  `reports` are those of `next`, whose ids are complete. */
+const char *config_link_fault_new(const struct config *now, const struct config *next,
+    const struct config_reports *reports);
 /* The largest IP packet that may be sent now, and the largest that a reload can allow. */
 uint32_t config_mtu(const struct config *config);
 uint32_t config_mtu_most(const struct config *config);

@@ -3,7 +3,8 @@
  *
  * The links that follow from the interface sections and the addresses of the nodes.  A fault of
  * link 0 is an error.  A fault of a further link is a warning, and that link or address is left
- * out: versions with one link start with such a file, so this one must start too.
+ * out: versions with one link start with such a file, so this one must start too.  A reload does
+ * not let such a fault in.
  */
 #include <arpa/inet.h>
 #include <inttypes.h>
@@ -66,6 +67,31 @@ config_mtu(const struct config *config)
 	return config->knet_mtu < CONFIG_MTU_MIN ? CONFIG_MTU_MIN : (uint32_t) config->knet_mtu;
 }
 
+static const char *
+fault_text(const struct config_reports *reports, uint16_t fault)
+{
+	return reports->lost_count == 0 ? reports->report[fault - 1].text
+	    : "a link cannot be used; 'corosync -t' shows why";
+}
+
+const char *
+config_link_fault_new(const struct config *now, const struct config *next,
+    const struct config_reports *reports)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		if (next->link[link].fault != 0 && now->link[link].fault == 0)
+			return fault_text(reports, next->link[link].fault);
+		for (size_t i = 0; i < next->node_count; i++) {
+			const struct config_node *node = &next->nodes[i];
+			int at = config_node_index(now, (uint32_t) node->node_id);
+
+			if (node->fault[link] != 0 && (at < 0 || now->nodes[at].fault[link] == 0))
+				return fault_text(reports, node->fault[link]);
+		}
+	}
+	return NULL;
+}
+
 /* --- the sections ---------------------------------------------------------------------------- */
 
 static void __attribute__((format(printf, 4, 5)))
@@ -81,8 +107,9 @@ link_fault(const struct checking *c, uint32_t link, unsigned int line, const cha
 		config_report(c->reports, CONFIG_ERROR, c->file, line, "%s", text);
 		return;
 	}
-	config_report(c->reports, CONFIG_WARNING, c->file, line, "%s; link %" PRIu32 " stays down",
+	config_report(c->reports, CONFIG_WARNING, c->file, line, "%s; link %" PRIu32 " is unusable",
 	    text, link);
+	c->config->link[link].fault = (uint16_t) c->reports->count;
 	c->config->links &= (uint8_t) ~(1u << link);
 }
 
@@ -303,7 +330,7 @@ config_finish_links(struct config *config, const char *file, struct config_repor
 /* --- the addresses on further links ---------------------------------------------------------- */
 
 static void __attribute__((format(printf, 4, 5)))
-address_warn(const struct checking *c, const struct config_node *node, uint32_t link,
+address_warn(const struct checking *c, struct config_node *node, uint32_t link,
     const char *format, ...)
 {
 	char text[CONFIG_REPORT_BYTES_MAX], name[CONFIG_TEXT_MAX];
@@ -313,7 +340,8 @@ address_warn(const struct checking *c, const struct config_node *node, uint32_t 
 	(void) vsnprintf(text, sizeof text, format, args);
 	va_end(args);
 	config_report(c->reports, CONFIG_WARNING, c->file, node->line, "link %" PRIu32 " of %s "
-	    "stays down: %s", link, config_node_text(node, name), text);
+	    "is unusable: %s", link, config_node_text(node, name), text);
+	node->fault[link] = (uint16_t) c->reports->count;
 }
 
 /* Returns false after a warning.  `*first` is the first numeric address of the link so far. */
@@ -355,7 +383,7 @@ address_equal(const char *a, const char *b)
 /* Has another node this address on the same link, or any node on a lower one?  Nodes on one machine
  * have ports of their own, and may share their addresses. */
 static bool
-address_taken(const struct checking *c, const struct config_node *node, uint32_t link)
+address_taken(const struct checking *c, struct config_node *node, uint32_t link)
 {
 	char name[CONFIG_TEXT_MAX];
 

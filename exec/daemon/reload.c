@@ -144,6 +144,21 @@ key_check(const struct daemon *d, const struct reload_file *file, char why[RELOA
 	return file->key_result < 0 ? file->key_result : -EPERM;
 }
 
+/* A cluster that runs need not take a file that leaves a link down.  A node that is alone does, as
+ * at its start, because the others may have that file. */
+static int
+links_check(const struct daemon *d, const struct reload_file *file, char why[RELOAD_WHY_MAX])
+{
+	const char *fault = config_link_fault_new(&d->config, &file->config, &file->reports);
+	size_t count;
+
+	(void) totem_members(shell_totem(d->shell), &count);
+	if (fault == NULL || count < 2)
+		return 0;
+	(void) snprintf(why, RELOAD_WHY_MAX, "%s", fault);
+	return -EINVAL;
+}
+
 /* Can this daemon go on with that file?  0 or -errno and the reason. */
 static int
 file_check(const struct reload *reload, struct reload_file *file, char why[RELOAD_WHY_MAX])
@@ -166,6 +181,8 @@ file_check(const struct reload *reload, struct reload_file *file, char why[RELOA
 		return r;
 	}
 	r = nodes_check(d, &file->config, file->own, &line, reason);
+	if (links_check(d, file, why) < 0)
+		return -EINVAL;
 	if (r < 0) {
 		why_set(why, d->config_file, line, "%s", reason);
 		return r;

@@ -17,7 +17,8 @@
 #define MEMBER(address)		"member {\nmemberaddr: " address "\n}\n"
 #define COUNT(array)		(int) (sizeof(array) / sizeof(array)[0])
 
-static struct config config;
+static struct config config, before;
+static char fault[CONFIG_REPORT_BYTES_MAX];	/* that is new since `before` */
 static char said[8192];		/* all warnings and errors */
 
 /* Returns the number of errors. */
@@ -26,6 +27,7 @@ read_file(const char *totem, const char *nodes)
 {
 	struct config_reports reports;
 	char text[4096];
+	const char *found;
 	size_t count;
 
 	(void) snprintf(text, sizeof text, "totem {\nversion: 2\ncluster_name: c\n%s\n}\n"
@@ -39,6 +41,8 @@ read_file(const char *totem, const char *nodes)
 		if (reports.report[i].kind != CONFIG_NOTE)
 			(void) snprintf(said + strlen(said), sizeof said - strlen(said), "%s\n",
 			    reports.report[i].text);
+	found = config_link_fault_new(&before, &config, &reports);
+	(void) snprintf(fault, sizeof fault, "%s", found != NULL ? found : "");
 	count = reports.error_count;
 	config_reports_done(&reports);
 	return count;
@@ -127,23 +131,23 @@ static const struct {
 	bool first_has, second_has;	/* an address on link 1 */
 } faults[] = {
 	{ "", BOTH(1, "10.1.0.1") BOTH(2, "300.1.1.1"),
-	    "link 1 of node 2 stays down: '300.1.1.1' is not allowed", 3, true, false },
+	    "link 1 of node 2 is unusable: '300.1.1.1' is not allowed", 3, true, false },
 	{ "", BOTH(1, "10.1.0.1") NODE(2, "ring0_addr: b"),
-	    "link 1 of node 2 stays down: other nodes have an address on it", 3, true, false },
-	{ "", BOTH(1, "fd00::1") BOTH(2, "fd00:0::1"), "link 1 of node 2 stays down: "
+	    "link 1 of node 2 is unusable: other nodes have an address on it", 3, true, false },
+	{ "", BOTH(1, "fd00::1") BOTH(2, "fd00:0::1"), "link 1 of node 2 is unusable: "
 	    "'fd00:0::1' is also the address of node 1 on link 1", 1, false, false },
-	{ "", BOTH(1, "10.0.0.1") BOTH(2, "10.1.0.2"), "link 1 of node 1 stays down: "
+	{ "", BOTH(1, "10.0.0.1") BOTH(2, "10.1.0.2"), "link 1 of node 1 is unusable: "
 	    "'10.0.0.1' is also the address of node 1 on link 0", 3, false, true },
 	{ "", BOTH(1, "10.1.0.1") BOTH(2, "fd00::2"),
-	    "link 1 of node 2 stays down: 'fd00::2' is of another family", 3, true, false },
+	    "link 1 of node 2 is unusable: 'fd00::2' is of another family", 3, true, false },
 	{ "ip_version: ipv4", BOTH(1, "fd00::1") BOTH(2, "fd00::2"),
-	    "link 1 of node 1 stays down: 'fd00::1' is an IPv6 address, but", 1, false, false },
+	    "link 1 of node 1 is unusable: 'fd00::1' is an IPv6 address, but", 1, false, false },
 	{ "transport: udp\n" SECTION("") SECTION("mcastaddr: 10.1.1.1"), TWO_LINKS,
-	    "ff00::/8); link 1 stays down", 1, false, false },
+	    "ff00::/8); link 1 is unusable", 1, false, false },
 	{ "transport: udp\n" SECTION("") SECTION("mcastaddr: 300.1.1.1"), TWO_LINKS,
 	    "mcastaddr: '300.1.1.1' is not allowed", 1, false, false },
 	{ SECTION("bindnetaddr: 10.0.0.0") SECTION("mcastport: 7"), "",
-	    "which interface to use; link 1 stays down", 1, false, false },
+	    "which interface to use; link 1 is unusable", 1, false, false },
 	{ SECTION("") SECTION("linknumber: 2"), TWO_LINKS,
 	    "no node has an address on link 2", 3, true, true },
 	{ SECTION("") SECTION("linknumber: 0"), TWO_LINKS,
@@ -166,6 +170,23 @@ START_TEST(fault_is_a_warning)
 	ck_assert_int_eq(config.nodes[1].address[1][0] != '\0', faults[_i].second_has);
 	ck_assert_int_eq(config_link_mode(&config), TOTEM_PASSIVE);
 	ck_assert_uint_eq(config.ip_dscp, 0);
+}
+END_TEST
+
+/* A reload refuses these, but not the faults that the cluster was started with. */
+START_TEST(new_faults_are_told)
+{
+	read_sound("", TWO_LINKS);
+	ck_assert_str_eq(fault, "");
+	(void) read_file("", BOTH(1, "300.1.1.1") BOTH(2, "10.1.0.2"));
+	ck_assert_ptr_nonnull(strstr(fault, "link 1 of node 1"));
+	before = config;
+	(void) read_file("token: 5000", BOTH(2, "10.1.0.2") BOTH(1, "300.1.1.1"));
+	ck_assert_str_eq(fault, "");
+	(void) read_file("", BOTH(1, "300.1.1.1") BOTH(2, "10.0.0.2"));
+	ck_assert_ptr_nonnull(strstr(fault, "link 1 of node 2"));
+	(void) read_file("transport: udp\n" SECTION("") SECTION("ttl: 0"), TWO_LINKS);
+	ck_assert_ptr_nonnull(strstr(fault, "ttl"));
 }
 END_TEST
 
@@ -224,6 +245,7 @@ main(void)
 	tcase_add_test(tc, link_0_may_be_missing);
 	tcase_add_test(tc, rings_of_old_files);
 	tcase_add_loop_test(tc, fault_is_a_warning, 0, COUNT(faults));
+	tcase_add_test(tc, new_faults_are_told);
 	tcase_add_test(tc, sizes_modes_and_classes);
 	tcase_add_test(tc, common_settings_stay);
 	suite_add_tcase(suite, tc);
