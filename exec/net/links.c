@@ -172,6 +172,10 @@ bool
 links_peer_address(const struct links *links, uint32_t node_id, struct net_address *ret_address)
 {
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
+		if (links->link[i].net != NULL
+		    && links_peer_address_on(links, i, node_id, ret_address))
+			return true;
+	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
 		if (links_peer_address_on(links, i, node_id, ret_address))
 			return true;
 	return false;
@@ -220,6 +224,12 @@ hello_spread(void *argument, const struct net *from, const struct net_address *s
 static void
 link_send(struct net *net, const struct links_frame *frame, const uint32_t *to, size_t count)
 {
+	struct net_address address;
+
+	/* L4 */
+	if (frame->control && !frame->as_data && count == 1
+	    && !net_peer_address(net, to[0], &address))
+		return;
 	net->batch.each = count < frame->to_count;
 	if (frame->tests_size)
 		net_send_test(net, to, count, frame->as_data, frame->data, frame->len);

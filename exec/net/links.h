@@ -11,6 +11,8 @@
  *     for again until it gets more data.
  * L3  The handshake of the encryption is answered over all links, because each direction may work
  *     on another one.
+ * L4  Where a link with multicast has no address for a recipient, data and frames `as_data` go to
+ *     the group.  Other frames for one node do not, because another one would act on them.
  */
 #ifndef NET_LINKS_H
 #define NET_LINKS_H
@@ -61,7 +63,7 @@ size_t links_peer_ids(const struct links *links, uint32_t ret_ids[NET_PEERS_MAX]
 /* Its address on this link, which need not be open. */
 bool links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id,
     struct net_address *ret_address);
-/* Its address on the lowest link that has one. */
+/* Its address on the lowest link that has one.  Open links come first. */
 bool links_peer_address(const struct links *links, uint32_t node_id,
     struct net_address *ret_address);
 

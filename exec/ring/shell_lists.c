@@ -21,9 +21,10 @@
 #define ANY_PAUSE_NS	(UINT64_C(1) * 1000000000)	/* for all, as sources can be forged */
 #define OUTSIDE_PAUSE_NS (UINT64_C(300) * 1000000000)	/* between two lines of say_outside() */
 #define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / 1000000000))
-#define LINE_BYTES	1536u
-#define NODES_BYTES	1024u
-#define NODE_BYTES_MAX	(sizeof ", 4294967295" + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
+#define LINE_BYTES	1024u
+#define NODES_BYTES	512u
+#define NODE_BYTES	(sizeof ", 4294967295" + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
+#define OTHERS		" and others"
 
 struct shell_listed *
 shell_lists_find(struct shell *shell, uint32_t node_id)
@@ -191,24 +192,23 @@ shell_lists_paused(struct shell *shell)
 static void
 node_add(const struct shell *shell, char nodes[NODES_BYTES], uint32_t node_id)
 {
-	char text[INET6_ADDRSTRLEN];
+	char text[INET6_ADDRSTRLEN], one[NODE_BYTES];
 	struct net_address address;
-	size_t len = strlen(nodes), count = 0;
-
-	if (NODES_BYTES - len < NODE_BYTES_MAX + sizeof " and others") {
-		if (nodes[len - 1] != 's')
-			(void) snprintf(nodes + len, NODES_BYTES - len, " and others");
-		return;
-	}
-	len += (size_t) snprintf(nodes + len, NODES_BYTES - len, "%s %" PRIu32, len > 0 ? "," : "",
+	size_t used = strlen(nodes), count = 0;
+	size_t len = (size_t) snprintf(one, sizeof one, "%s %" PRIu32, used > 0 ? "," : "",
 	    node_id);
+
+	if (strstr(nodes, OTHERS) != NULL)
+		return;
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
 		if (links_peer_address_on(shell->links, link, node_id, &address))
-			len += (size_t) snprintf(nodes + len, NODES_BYTES - len, " %s %s",
+			len += (size_t) snprintf(one + len, sizeof one - len, " %s %s",
 			    count++ == 0 ? "at" : "and",
 			    net_address_text(&address, text, sizeof text));
 	if (count == 0)
-		(void) snprintf(nodes + len, NODES_BYTES - len, " without an address yet");
+		len += (size_t) snprintf(one + len, sizeof one - len, " without an address yet");
+	(void) snprintf(nodes + used, NODES_BYTES - used, "%s",
+	    used + len + sizeof OTHERS <= NODES_BYTES ? one : OTHERS);
 }
 
 static void

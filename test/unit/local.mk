@@ -43,7 +43,7 @@ test_unit_test_crypto_LDADD = libseal.la libbase.la $(CHECK_LIBS)
 test_unit_test_net_SOURCES = test/unit/test_net.c test/unit/test_net.h test/unit/test_net_cable.c \
 	test/unit/test_net_evidence.c test/unit/test_net_fabric.c test/unit/test_net_fabric.h \
 	test/unit/test_net_iba.c test/unit/test_net_trains.c test/unit/test_net_udp.c \
-	test/unit/test_net_udpu.c
+	test/unit/test_net_udpu.c test/unit/test_net_links.c test/unit/test_dscp.h
 test_unit_test_net_LDADD = libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_totem_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_verbs_SOURCES = test/unit/test_verbs.c exec/net/verbs/route.c exec/net/verbs/send.c
@@ -79,12 +79,15 @@ test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHEC
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c
 test_unit_test_shell_lists_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
-test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c
+test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c \
+	exec/ring/shell_paths.c
 test_unit_test_shell_log_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_log_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
-test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c
+test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c \
+	exec/ring/shell_links.c exec/ring/shell_lists.c exec/ring/shell_port.c \
+	exec/ring/shell_sealing.c
 test_unit_test_shell_nodes_CFLAGS = $(AM_CFLAGS)
-test_unit_test_shell_nodes_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_shell_nodes_LDADD = libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_store_LDADD = $(core_test_libs)
 test_unit_test_sync_LDADD = $(core_test_libs)
 

@@ -136,23 +136,41 @@ START_TEST(damage_is_found)
 }
 END_TEST
 
+static enum crypto_verdict
+text_opened(struct crypto *to, const uint8_t sealed_text[CRYPTO_OVERHEAD_BYTES + 4])
+{
+	uint8_t copy[CRYPTO_OVERHEAD_BYTES + 4];
+	struct crypto_opened result;
+
+	memcpy(copy, sealed_text, sizeof copy);
+	return crypto_open(to, copy, sizeof copy, &result);
+}
+
 START_TEST(replays_are_dropped)
 {
-	static struct wire wire[CRYPTO_WINDOW + 2];
+	static uint8_t kept[CRYPTO_WINDOW + 2][CRYPTO_OVERHEAD_BYTES + 4];
 	struct crypto *a = node_new(1, 7, AES128), *b = node_new(2, 7, AES128);
-	struct crypto_opened result;
+	size_t wrong = 0;
 
 	meet(a, b);
 	for (size_t i = 0; i < CRYPTO_WINDOW + 2; i++)
-		wire[i] = sealed(a, "text");
+		(void) crypto_seal(a, (const uint8_t *) "text", 4, kept[i]);
 	/* Frames may overtake each other by the window, but each counts once. */
-	ck_assert_int_eq(opened(b, wire[CRYPTO_WINDOW], &result), CRYPTO_OPENED);
-	ck_assert_int_eq(opened(b, wire[0], &result), CRYPTO_REPLAYED);
+	ck_assert_int_eq(text_opened(b, kept[CRYPTO_WINDOW]), CRYPTO_OPENED);
+	ck_assert_int_eq(text_opened(b, kept[0]), CRYPTO_REPLAYED);
 	for (size_t i = 1; i <= CRYPTO_WINDOW - 1; i++)
-		ck_assert_int_eq(opened(b, wire[i], &result), CRYPTO_OPENED);
+		wrong += text_opened(b, kept[i]) != CRYPTO_OPENED;
 	for (size_t i = 0; i <= CRYPTO_WINDOW; i++)
-		ck_assert_int_eq(opened(b, wire[i], &result), CRYPTO_REPLAYED);
-	ck_assert_int_eq(opened(b, wire[CRYPTO_WINDOW + 1], &result), CRYPTO_OPENED);
+		wrong += text_opened(b, kept[i]) != CRYPTO_REPLAYED;
+	ck_assert_int_eq(text_opened(b, kept[CRYPTO_WINDOW + 1]), CRYPTO_OPENED);
+	/* A jump frees the places of the counters that it passes, and no others. */
+	for (size_t i = 0; i < 200; i++)
+		(void) crypto_seal(a, (const uint8_t *) "text", 4, kept[i]);
+	for (size_t i = 200; i > 0; i--)
+		wrong += text_opened(b, kept[i - 1]) != CRYPTO_OPENED;
+	for (size_t i = 0; i < 400; i++)
+		wrong += text_opened(b, kept[i]) != CRYPTO_REPLAYED;
+	ck_assert_uint_eq(wrong, 0);
 	(void) crypto_free(a);
 	(void) crypto_free(b);
 }
@@ -249,8 +267,10 @@ START_TEST(last_words)
 	for (size_t i = 0; i < 2; i++)
 		words[i].len = crypto_seal_words(a, (const uint8_t *) "dead", 4, words[i].data);
 	/* They are sent long after they were sealed. */
-	for (size_t i = 0; i < 2 * CRYPTO_WINDOW; i++)
+	for (uint32_t i = 1; i <= 4; i++) {
+		crypto_counter_set(a, i * CRYPTO_WINDOW / 2);
 		ck_assert_int_eq(opened(b, sealed(a, "text"), &result), CRYPTO_OPENED);
+	}
 	ck_assert_int_eq(opened(b, words[1], &result), CRYPTO_OPENED);
 	text_is(&result, "dead");
 	ck_assert_int_eq(opened(b, words[1], &result), CRYPTO_AGAIN);

@@ -12,10 +12,12 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "exec/lastword/last_words.h"
+#include "exec/lastword/last_words_shared.h"
+#include "test/unit/test_dscp.h"
 
 #define WAIT_MS		5000
 #define SILENCE_MS	200
@@ -40,10 +42,7 @@ setup(void)
 	local = loopback();
 	for (int i = 0; i < NODES; i++) {
 		address[i] = loopback();
-		node[i] = socket(AF_INET, SOCK_DGRAM, 0);
-		ck_assert_int_ge(node[i], 0);
-		ck_assert_int_eq(bind(node[i], &address[i].sa.any, address[i].len), 0);
-		ck_assert_int_eq(getsockname(node[i], &address[i].sa.any, &address[i].len), 0);
+		node[i] = test_dscp_socket(&address[i]);
 	}
 }
 
@@ -57,7 +56,12 @@ teardown(void)
 static void
 leave(struct last_words *words, const char *text, size_t count)
 {
-	last_words_leave(words, (const uint8_t *) text, strlen(text), &local, address, count);
+	struct last_words_message *message = last_words_draft(words);
+
+	message->len = strlen(text);
+	memcpy(message->frame, text, message->len);
+	message->link[0] = (struct last_words_link) { local, { address[0], address[1] }, count };
+	last_words_leave(words);
 }
 
 /* Starts a process that calls `prepare`, and then waits until it is killed. */
@@ -137,6 +141,68 @@ START_TEST(last_message_goes_to_all_nodes)
 		expect_message(node[i], "the second");
 		expect_silence(node[i]);
 	}
+}
+END_TEST
+
+static void
+uses_two_links(struct last_words *words)
+{
+	struct last_words_message *message = last_words_draft(words);
+
+	message->len = 1;
+	message->link[2] = (struct last_words_link) { local, { address[0] }, 1 };
+	message->link[7] = (struct last_words_link) { local, { address[1] }, 1 };
+	message->dscp[2] = 46;
+	message->dscp[7] = 8;
+	last_words_leave(words);
+}
+
+START_TEST(message_takes_all_links_with_their_marks)
+{
+	daemon_kill(daemon_start(uses_two_links, -1));
+	for (int copy = 0; copy < 2; copy++) {
+		ck_assert_int_eq(test_dscp_next(node[0]), 46);
+		ck_assert_int_eq(test_dscp_next(node[1]), 8);
+	}
+}
+END_TEST
+
+/* The page of a released daemon, written out here so that it cannot follow the header. */
+struct released_page {
+	uint32_t format, size;
+	int32_t policy, priority;
+	pthread_mutex_t alive;
+	struct {
+		struct net_address from, to[128];
+		size_t to_count;
+		uint8_t frame[128];
+		size_t len;
+	} message[2];
+	uint32_t current;
+};
+
+/* The mutex is free, so the program takes the daemon for dead. */
+START_TEST(page_of_a_released_daemon_is_read)
+{
+	const struct released_page page = { .format = 1, .size = sizeof page, .current = 1,
+	    .message[1] = { local, { address[0], address[1] }, NODES, "old", 3 } };
+	int fd = memfd_create("page", 0), never[2];
+	pid_t pid;
+
+	ck_assert_int_eq(write(fd, &page, sizeof page), sizeof page);
+	ck_assert_int_eq(pipe(never), 0);
+	pid = fork();
+	ck_assert_int_ge(pid, 0);
+	if (pid == 0) {
+		(void) dup2(never[0], LASTWORD_FD_DAEMON);
+		(void) dup2(never[0], LASTWORD_FD_BELL);
+		(void) dup2(fd, LASTWORD_FD_PAGE);
+		(void) execl("./" LASTWORD_NAME, LASTWORD_NAME, LASTWORD_ARGUMENT, NULL);
+		_exit(1);
+	}
+	expect_message(node[0], "old");
+	expect_message(node[1], "old");
+	ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
 }
 END_TEST
 
@@ -399,6 +465,8 @@ main(void)
 	tcase_add_checked_fixture(tcase, setup, teardown);
 	tcase_set_timeout(tcase, 30);
 	tcase_add_test(tcase, last_message_goes_to_all_nodes);
+	tcase_add_test(tcase, message_takes_all_links_with_their_marks);
+	tcase_add_test(tcase, page_of_a_released_daemon_is_read);
 	tcase_add_test(tcase, removed_node_gets_no_message);
 	tcase_add_loop_test(tcase, orderly_end_sends_no_message, 0, 2);
 	tcase_add_test(tcase, watcher_keeps_no_descriptor);

@@ -96,7 +96,7 @@ test_options(const char *ip)
 {
 	return (struct test_options) {
 		.kind = NET_UDPU, .gso = true, .gro = true, .rcvbuf_bytes = 4u << 20,
-		.local = test_address(ip, 0),
+		.fragment_bytes_max = 65507, .local = test_address(ip, 0),
 	};
 }
 
@@ -129,6 +129,7 @@ test_node_try(uint32_t id, const struct test_options *options, int *ret_error)
 		.broadcast = options->broadcast,
 		.ttl = 1,
 		.frame_bytes_max = 65507,
+		.fragment_bytes_max = options->fragment_bytes_max,
 		.rcvbuf_bytes = options->rcvbuf_bytes,
 		.sndbuf_bytes = options->rcvbuf_bytes,
 		.gso = options->gso,
@@ -290,6 +291,7 @@ main(void)
 	test_net_evidence_add(suite);
 	test_net_cable_add(suite);
 	test_net_trains_add(suite);
+	test_net_links_add(suite);
 	test_net_iba_add(suite);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

@@ -41,7 +41,7 @@ struct test_node {
 struct test_options {
 	enum net_kind kind;
 	bool gso, gro, broadcast;
-	uint32_t rcvbuf_bytes;
+	uint32_t rcvbuf_bytes, fragment_bytes_max;
 	struct net_address local, group;
 	const struct verbs_module *verbs;	/* transport iba */
 	struct net_address verbs_group;
@@ -81,5 +81,6 @@ void test_net_udp_add(Suite *suite);
 void test_net_evidence_add(Suite *suite);
 void test_net_cable_add(Suite *suite);
 void test_net_trains_add(Suite *suite);
+void test_net_links_add(Suite *suite);
 void test_net_iba_add(Suite *suite);
 #endif

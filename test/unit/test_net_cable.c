@@ -35,7 +35,8 @@ warm_up(struct test_node *a, struct test_node *b)
 /* Makes one node at each end of the cable.  A socket stays in the namespace in which it was made.
  * */
 static bool
-cable_new(const char *ip_a, const char *ip_b, struct test_node **ret_a, struct test_node **ret_b)
+cable_new(const char *ip_a, const char *ip_b, uint32_t fragment_bytes_max,
+    struct test_node **ret_a, struct test_node **ret_b)
 {
 	struct test_options options = test_options(ip_a);
 	char command[400];
@@ -45,6 +46,7 @@ cable_new(const char *ip_a, const char *ip_b, struct test_node **ret_a, struct t
 		test_skip("cable", SKIP_NO_NAMESPACE);
 		return false;
 	}
+	options.fragment_bytes_max = fragment_bytes_max;
 	*ret_a = test_node_new(1, &options);
 	home = open("/proc/self/ns/net", O_RDONLY);
 	ck_assert_int_ge(home, 0);
@@ -85,7 +87,7 @@ check_frames(struct test_node *a, struct test_node *b, size_t len)
 }
 
 /* Frames that fit into the MTU are sent in segment trains.  The kernel refuses trains of larger
- * frames, so these are sent one by one, in fragments, and arrive as well. */
+ * frames, so these are sent one by one, in fragments where that is allowed. */
 static void
 check_cable(const char *ip_a, const char *ip_b, size_t fitting_bytes)
 {
@@ -93,7 +95,7 @@ check_cable(const char *ip_a, const char *ip_b, size_t fitting_bytes)
 	const struct net_stats *tx;
 	uint64_t trains, before;
 
-	if (!cable_new(ip_a, ip_b, &a, &b))
+	if (!cable_new(ip_a, ip_b, UINT32_MAX, &a, &b))
 		return;
 	tx = net_stats(a->net);
 	before = tx->tx_datagrams;
@@ -121,6 +123,71 @@ START_TEST(frames_larger_than_the_cable_ipv6)
 }
 END_TEST
 
+/* Sends ten frames, which would make a train.  Returns how many arrive. */
+static size_t
+arriving(struct test_node *a, struct test_node *b, size_t len, bool tests_size)
+{
+	uint8_t *frame = test_frame(1, len);
+
+	b->count = 0;
+	for (int n = 0; n < 10; n++) {
+		if (tests_size)
+			net_send_test(a->net, &b->id, 1, false, frame, len);
+		else
+			test_send(a, b, frame, len);
+	}
+	test_flush(a);
+	test_drain(b, 10, 100);
+	free(frame);
+	return b->count;
+}
+
+/* Only frames of up to 1,600 bytes may go in fragments here. */
+START_TEST(large_frames_are_not_fragmented)
+{
+	const size_t fitting_bytes = _i == 0 ? 1500 - 28 : 1500 - 48;
+	const struct net_stats *tx;
+	struct test_node *a, *b;
+
+	if (!cable_new(_i == 0 ? "10.99.0.1" : "fd99::1", _i == 0 ? "10.99.0.2" : "fd99::2", 1600,
+	    &a, &b))
+		return;
+	tx = net_stats(a->net);
+	ck_assert_uint_eq(arriving(a, b, fitting_bytes, true), 10);
+	ck_assert_uint_eq(arriving(a, b, fitting_bytes + 1, true), 0);
+	ck_assert_uint_eq(arriving(a, b, 1600, false), 10);
+	ck_assert_uint_eq(tx->tx_errors + tx->tx_gso_trains, 0);
+	ck_assert_uint_eq(arriving(a, b, 1601, false), 0);
+	ck_assert_uint_eq(tx->tx_errors, 10);
+	ck_assert_uint_eq(net_peer_counts(a->net, 2).tx_errors, 10);
+	/* The refused trains have not switched offload off. */
+	ck_assert_uint_eq(arriving(a, b, fitting_bytes, false), 10);
+	ck_assert_uint_eq(tx->tx_gso_trains, tx->gso);
+	a = test_node_free(a);
+	b = test_node_free(b);
+}
+END_TEST
+
+/* Node 2 believes that the path takes only 1,300 bytes. */
+START_TEST(size_test_ignores_what_the_kernel_believes)
+{
+	struct test_node *a, *b;
+	struct test_options options = test_options("10.99.0.2");
+
+	if (!cable_new("10.99.0.1", "10.99.0.2", 0, &a, &b))
+		return;
+	b = test_node_free(b);
+	options.fragment_bytes_max = 0;
+	b = test_node_new(2, &options);
+	test_introduce(a, b);
+	ck_assert_int_eq(system("ip route add 10.99.0.1 dev cs1 mtu 1300"), 0);
+	ck_assert_uint_eq(arriving(b, a, 1400, true), 10);
+	ck_assert_uint_eq(arriving(b, a, 1400, false), 0);
+	a = test_node_free(a);
+	b = test_node_free(b);
+}
+END_TEST
+
 /* The kernel of a remote host also reports that a port is closed. */
 START_TEST(remote_closed_port_is_reported)
 {
@@ -128,8 +195,8 @@ START_TEST(remote_closed_port_is_reported)
 	uint8_t *frame = test_frame(1, 200);
 	uint64_t start_ns;
 
-	if (!cable_new(_i == 0 ? "10.99.0.1" : "fd99::1", _i == 0 ? "10.99.0.2" : "fd99::2", &a,
-	    &b)) {
+	if (!cable_new(_i == 0 ? "10.99.0.1" : "fd99::1", _i == 0 ? "10.99.0.2" : "fd99::2", 0,
+	    &a, &b)) {
 		free(frame);
 		return;
 	}
@@ -155,6 +222,8 @@ test_net_cable_add(Suite *suite)
 	tcase_set_timeout(tcase, 30);
 	tcase_add_test(tcase, frames_larger_than_the_cable_ipv4);
 	tcase_add_test(tcase, frames_larger_than_the_cable_ipv6);
+	tcase_add_loop_test(tcase, large_frames_are_not_fragmented, 0, 2);
+	tcase_add_test(tcase, size_test_ignores_what_the_kernel_believes);
 	tcase_add_loop_test(tcase, remote_closed_port_is_reported, 0, 2);
 	suite_add_tcase(suite, tcase);
 }

@@ -53,20 +53,17 @@ address_of(uint8_t last)
 static void
 setup(void)
 {
-	static const uint32_t ids[] = { 1, 2, 3 };
-	const struct totem_config config = { .peers = ids, .peer_count = 3 };
-	struct net_peer peers[3];
+	static const struct shell_node nodes[] = { { .node_id = 1 }, { .node_id = 2 },
+	    { .node_id = 3 } };
 
-	shell = (struct shell) { .config = { .log = on_log, .net = { .kind = NET_UDPU,
-	    .local = address_of(1), .frame_bytes_max = 1500, .rcvbuf_bytes = 65536,
-	    .sndbuf_bytes = 65536 } } };
-	shell.config.net.local.sa.v4.sin_port = 0;
-	shell_lists_init(&shell, &config);
-	for (uint8_t i = 0; i < 3; i++)
-		peers[i] = (struct net_peer) { ids[i], address_of((uint8_t) (i + 1)) };
-	ck_assert_int_eq(net_new(&shell.config.net, &shell.net), 0);
-	for (size_t i = 0; i < 3; i++)
-		ck_assert_int_eq(net_peer_set(shell.net, &peers[i]), 0);
+	shell = (struct shell) { .config.log = on_log };
+	shell_lists_set(&shell, nodes, 3);
+	ck_assert_int_eq(links_new(&shell.links), 0);
+	for (uint8_t id = 1; id <= 3; id++) {
+		const struct net_peer peer = { id, address_of(id) };
+
+		ck_assert_int_eq(links_peer_set(shell.links, 0, &peer), 0);
+	}
 	clock_ns = 1000 * SEC_NS;
 	log_text[0] = '\0';
 }
@@ -74,7 +71,7 @@ setup(void)
 static void
 teardown(void)
 {
-	shell.net = net_free(shell.net);
+	shell.links = links_free(shell.links);
 }
 
 /* A frame comes from 127.0.0.`last`, of a node that is not in the node list. */
@@ -85,7 +82,7 @@ unlisted(uint8_t last, uint32_t node_id)
 
 	log_text[0] = '\0';
 	shell.source = &source;
-	shell_lists_look(&shell, TOTEM_DROP_UNKNOWN_NODE, node_id);
+	shell_lists_unlisted(&shell, node_id);
 	shell.source = NULL;
 	return log_text;
 }
@@ -203,9 +200,13 @@ END_TEST
 
 START_TEST(missing_nodes_are_reported_once)
 {
+	const struct net_peer second = { 2, address_of(12) };
+
+	ck_assert_int_eq(links_peer_set(shell.links, 3, &second), 0);
 	ring("");
 	ck_assert_ptr_eq(strstr(looks(SHELL_LOOKS, ""), "No other node of the node list has been "
-	    "heard since the start: 1 at 127.0.0.1, 2 at 127.0.0.2, 3 at 127.0.0.3. "), log_text);
+	    "heard since the start: 1 at 127.0.0.1, 2 at 127.0.0.2 and 127.0.0.12, 3 at "
+	    "127.0.0.3. "), log_text);
 	ck_assert_str_eq(looks(1000, ""), "");
 }
 END_TEST
@@ -224,7 +225,7 @@ END_TEST
 /* For multicast there is another log line. */
 START_TEST(multicast_has_its_own_report)
 {
-	shell.config.net.kind = NET_UDP;
+	shell.config.link[0].net.kind = NET_UDP;
 	ck_assert_str_eq(looks(1000, ""), "");
 }
 END_TEST

@@ -39,8 +39,15 @@ static void
 setup(void)
 {
 	shell = (struct shell) { .config.log = on_log };
+	ck_assert_int_eq(links_new(&shell.links), 0);
 	clock_ns = 1000 * SEC_NS;
 	log_text[0] = '\0';
+}
+
+static void
+teardown(void)
+{
+	shell.links = links_free(shell.links);
 }
 
 /* Changes the ring.  The nodes in `moved` come from the previous ring, and `now` contains all
@@ -215,7 +222,7 @@ claimed(uint8_t last, enum totem_notice notice, uint32_t node)
 
 	log_text[0] = '\0';
 	shell.config.totem.node_id = 2;
-	shell.config.net.local = source_of(2);
+	shell.config.link[0].net.local = source_of(2);
 	shell.source = &source;
 	shell_log_notice(&shell, &output);
 	shell.source = NULL;
@@ -282,6 +289,44 @@ START_TEST(own_address_is_logged_once)
 }
 END_TEST
 
+/* This node is node 1 at 10.0.0.11 on link 1, where node 3 is at 10.0.0.13. */
+static const char *
+path_line(enum totem_notice notice, uint64_t value)
+{
+	const struct net_peer peer = { 3, source_of(13) };
+	const struct totem_output output = { .kind = TOTEM_NOTICE, .notice = notice, .node = 3,
+	    .link = 1, .value = value };
+
+	log_text[0] = '\0';
+	shell.config.totem.node_id = 1;
+	shell.config.link[1].net.local = source_of(11);
+	ck_assert_int_eq(links_peer_set(shell.links, 1, &peer), 0);
+	ck_assert_int_eq(shell_paths_notice(&shell, &output), log_text[0] != '\0');
+	return log_text;
+}
+
+#define WAY		"from node 1 to node 3"
+#define ADDRESSES	" (10.0.0.11 to 10.0.0.13)."
+
+/* No time passes between these lines. */
+START_TEST(every_change_of_a_path_is_logged)
+{
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_LOSSY, 96),
+	    "Link 1 loses 10 % of the packets " WAY ADDRESSES "\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_SOUND, 0),
+	    "Link 1 " WAY " no longer loses packets" ADDRESSES "\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 1),
+	    "Link 1 " WAY " is down" ADDRESSES " Link 0 still works.\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_UP, 0),
+	    "Link 1 " WAY " is up again" ADDRESSES "\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 0x85),
+	    "Link 1 " WAY " is down" ADDRESSES " Links 0, 2, 7 still work.\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_MTU, 1400),
+	    "Link 1 " WAY " carries packets of up to 1400 bytes" ADDRESSES "\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PACE, 0), "");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -291,11 +336,12 @@ main(void)
 	int failed;
 
 	suite_add_tcase(suite, tc);
-	tcase_add_checked_fixture(tc, setup, NULL);
+	tcase_add_checked_fixture(tc, setup, teardown);
 	tcase_add_test(tc, memberships_are_logged);
 	tcase_add_test(tc, rings_of_one_node_are_logged_seldom);
 	tcase_add_test(tc, duplicate_ids_are_logged_once_a_minute);
 	tcase_add_test(tc, duplicate_ids_of_others_are_logged);
+	tcase_add_test(tc, every_change_of_a_path_is_logged);
 	tcase_add_test(tc, own_address_is_logged_once);
 	tcase_add_loop_test(tc, versions_are_reported_after_several_frames, 0, 2);
 	srunner_run_all(runner, CK_NORMAL);

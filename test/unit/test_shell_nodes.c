@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests that the ring and the network use the same nodes after each change of the node list.  The
- * network is the loopback interface, and no other node runs.
+ * Tests that the ring and the network use the same nodes after each change of the node list, and
+ * that links follow their configuration.  The network is the loopback interface, and no other node
+ * runs.
  */
 #include <arpa/inet.h>
 #include <check.h>
 #include <errno.h>
+#include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "exec/ring/shell_internal.h"
 
@@ -15,11 +20,33 @@
 
 static struct shell shell;
 static uint64_t clock_ns;
+static char log_text[1024];	/* the last line */
 
 uint64_t
 shell_now_ns(void)
 {
 	return clock_ns;
+}
+
+int
+shell_poll(struct shell_socket *socket, int fd)
+{
+	return qb_loop_poll_add(shell.config.loop, QB_LOOP_HIGH, fd, POLLIN, socket, NULL);
+}
+
+void
+shell_links_soon(struct shell *of)
+{
+	of->links_due_ns = 0;
+}
+
+static void
+on_log(void *host, const char *subsystem, int priority, const char *text)
+{
+	(void) host;
+	(void) subsystem;
+	(void) priority;
+	(void) snprintf(log_text, sizeof log_text, "%s", text);
 }
 
 static struct net_peer
@@ -61,14 +88,14 @@ static void
 begin(bool learns)
 {
 	shell = (struct shell) { .config = {
-	    .net = { .kind = NET_UDPU, .local = peer_of(1).address, .frame_bytes_max = 1500,
-	        .rcvbuf_bytes = 65536, .sndbuf_bytes = 65536 },
+	    .loop = qb_loop_create(), .log = on_log, .link[0].net.local = peer_of(1).address,
 	    .totem = { .node_id = 1, .incarnation = 1, .frame_bytes_max = 1400,
 	        .learn_peers = learns },
 	} };
-	shell.config.net.local.sa.v4.sin_port = 0;
+	shell.config.link[0].net.local.sa.v4.sin_port = 0;
 	clock_ns = SEC_NS;
-	ck_assert_int_eq(net_new(&shell.config.net, &shell.net), 0);
+	ck_assert_int_eq(links_new(&shell.links), 0);
+	ck_assert_int_eq(shell_links_open(&shell), 0);
 	ck_assert_int_eq(totem_new(&shell.config.totem, &shell.totem), 0);
 	totem_start(shell.totem, clock_ns);
 	run_for(SEC_NS);
@@ -79,7 +106,8 @@ static void
 end(void)
 {
 	shell.totem = totem_free(shell.totem);
-	shell.net = net_free(shell.net);
+	shell_links_close(&shell);
+	qb_loop_destroy(shell.config.loop);
 }
 
 /* Each list has two nodes, and one of them is always a new one. */
@@ -90,14 +118,15 @@ START_TEST(thousand_nodes_in_turn)
 
 	begin(false);
 	for (uint32_t id = 1000; id < 2000; id++) {
-		const struct net_peer peers[] = { peer_of(2), peer_of(id) };
+		const struct shell_node peers[] = { { 2, 1, { peer_of(2).address } },
+		    { id, 1, { peer_of(id).address } } };
 
 		ck_assert_int_eq(shell_nodes_change(&shell, &timing, peers, 2), 0);
 		run_for(SEC_NS / 1000);
 		ck_assert(shell.sweeps);
 		shell_nodes_sweep(&shell);
 		ck_assert(!shell.sweeps);
-		ck_assert_uint_eq(net_peer_ids(shell.net, ids), 2);
+		ck_assert_uint_eq(links_peer_ids(shell.links, ids), 2);
 		ck_assert(totem_knows(shell.totem, id));
 		ck_assert(!totem_knows(shell.totem, id - 1));
 		ck_assert_uint_eq(shell.listed_count, 2);
@@ -116,9 +145,88 @@ START_TEST(learned_addresses_make_room)
 	for (uint32_t id = 1000; id < 2000; id++) {
 		const struct net_peer peer = peer_of(id);
 
-		ck_assert_int_eq(shell_peer_set(&shell, &peer), 0);
-		ck_assert(net_peer_address(shell.net, id, &address));
+		ck_assert_int_eq(shell_peer_set(&shell, 0, &peer), 0);
+		ck_assert(links_peer_address(shell.links, id, &address));
 	}
+	end();
+}
+END_TEST
+
+/* Node 2 sends from the address of node `as`.  Returns the line that this causes. */
+static const char *
+heard_from(uint32_t link, uint32_t as)
+{
+	const struct net_peer peer = peer_of(as);
+
+	log_text[0] = '\0';
+	shell.source = &peer.address;
+	shell.source_link = link;
+	shell_nodes_learn(&shell, 2);
+	shell.source = NULL;
+	return log_text;
+}
+
+/* The list has an address for node 2 on link 0, a name on link 1, and nothing on link 2. */
+START_TEST(lists_are_compared_for_each_link)
+{
+	const struct totem_timing timing = totem_timing_default(2);
+	struct shell_node node = { 2, 3, { peer_of(2).address } };
+	const struct net_peer learned = peer_of(12);
+	struct net_address address;
+
+	begin(false);
+	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	ck_assert_str_eq(heard_from(1, 12), "");
+	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	ck_assert(links_peer_address_on(shell.links, 1, 2, &address));
+	ck_assert(net_address_equal(&address, &learned.address));
+	ck_assert_ptr_eq(strstr(heard_from(2, 22), "Node 2 sends on link 2 from 127.0.0.22, but "
+	    "this node's list has no ring2_addr for it."), log_text);
+	ck_assert_str_eq(heard_from(2, 23), "");
+	ck_assert_ptr_nonnull(strstr(heard_from(0, 9), "from 127.0.0.9 port 5405, but the node "
+	    "list has it at 127.0.0.2 port 5405"));
+
+	/* Frames on a link that was just removed are no mistake. */
+	node.links = 1;
+	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	ck_assert_str_eq(heard_from(1, 12), "");
+	ck_assert(!links_peer_address_on(shell.links, 1, 2, &address));
+	end();
+}
+END_TEST
+
+/* Lets the end of a turn come, and returns the line that this causes. */
+static const char *
+applied(void)
+{
+	log_text[0] = '\0';
+	ck_assert_uint_le(shell.links_due_ns, clock_ns);
+	shell_links_apply(&shell);
+	run_for(SEC_NS);
+	return log_text;
+}
+
+START_TEST(link_opens_when_its_port_is_free)
+{
+	struct shell_link link = { .net.local = peer_of(1).address }, closed = { .mtu = 0 };
+	struct net_address *local = &link.net.local;
+	int fd = socket(AF_INET, SOCK_DGRAM, 0);
+
+	local->sa.v4.sin_port = 0;
+	ck_assert_int_eq(bind(fd, &local->sa.any, local->len), 0);
+	ck_assert_int_eq(getsockname(fd, &local->sa.any, &local->len), 0);
+	begin(false);
+	shell_link_set(&shell, 0, &closed);
+	ck_assert_ptr_nonnull(links_net(shell.links, 0));
+	ck_assert_str_eq(applied(), "Link 0 is closed.");
+	shell_link_set(&shell, 5, &link);
+	ck_assert_ptr_eq(strstr(applied(), "Link 5 cannot use the address 127.0.0.1"), log_text);
+	ck_assert_str_eq(applied(), "");
+	(void) close(fd);
+	ck_assert_ptr_eq(strstr(applied(), "Link 5 is open at 127.0.0.1, port "), log_text);
+	ck_assert_ptr_nonnull(links_net(shell.links, 5));
+	ck_assert_uint_eq(shell.links_due_ns, UINT64_MAX);
+	ck_assert_int_eq(totem_state(shell.totem), TOTEM_OPERATIONAL);
 	end();
 }
 END_TEST
@@ -134,6 +242,8 @@ main(void)
 	tcase_set_timeout(tc, 60);
 	tcase_add_test(tc, thousand_nodes_in_turn);
 	tcase_add_test(tc, learned_addresses_make_room);
+	tcase_add_test(tc, lists_are_compared_for_each_link);
+	tcase_add_test(tc, link_opens_when_its_port_is_free);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_NORMAL);
 	failed = srunner_ntests_failed(runner);
