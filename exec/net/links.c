@@ -277,7 +277,8 @@ links_send(struct links *links, const struct links_frame *frame)
 			count = recipients_find(frame, link, better, some, &best);
 			used = count > 0;
 		}
-		if (!frame->control && links->open_count > 1)
+		/* A repetition may take all links, also dead ones. */
+		if (!frame->control && !frame->again && links->open_count > 1)
 			net->batch.patience = best ? PATIENCE_ONCE : PATIENCE_NONE;
 		if (!used)
 			continue;

@@ -6,9 +6,9 @@
  * stands for link N.  The addresses of the peers are kept here, also while a link is not open.
  *
  * L1  A link costs nothing while no frame is sent or received on it.
- * L2  Of several links, a flush waits only for the best one that carries the data.  The others drop
+ * L2  Of several links, a flush waits only for the best one that carries new data.  The others drop
  *     what their sockets do not take.  A link for which a flush has waited in vain is not waited
- *     for again until it gets more data.
+ *     for again until it gets new data.
  * L3  The handshake of the encryption is answered over all links, because each direction may work
  *     on another one.
  * L4  Where a link with multicast has no address for a recipient, data and frames `as_data` go to

@@ -99,7 +99,7 @@ struct shell {
 	unsigned int empty_turns;	/* in which nothing was received */
 	uint64_t received_ns;		/* when datagrams were last received */
 	bool draining, input_waits, send_pending;
-	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* closed ports, for totem_refused() */
+	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* for totem_refused() */
 	size_t refused_count;
 	const struct net_address *source;	/* of the datagram being handled */
 	uint32_t source_link;

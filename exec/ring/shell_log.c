@@ -187,8 +187,9 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 	add(&line, "Members[%zu]:", config->member_count);
 	members_add(&line, config->members, config->member_count);
 	if (config->left_count == 0)
-		add(&line, ". The change (%s) took %.1f ms.", config->cause == TOTEM_CAUSE_FRAME_SIZE
-		    ? "frames too large for a path" : totem_cause_name(config->cause),
+		add(&line, ". The change (%s) took %.1f ms.",
+		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
+		    : totem_cause_name(config->cause),
 		    (double) config->change_ns / (double) MS_NS);
 	if (shell->anew_count > 0)
 		add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",

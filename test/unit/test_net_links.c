@@ -91,7 +91,8 @@ nodes_new(enum net_kind kind, bool encrypted)
 	memset(node, 0, sizeof node);
 	for (uint32_t id = 1; id <= NODES; id++) {
 		const struct crypto_config secret = { CRYPTO_AES128_GCM, key, sizeof key, id };
-		struct net_config config = { .kind = kind, .ttl = 1, .frame_bytes_max = 1400 };
+		struct net_config config = { .kind = kind, .ttl = 1, .frame_bytes_max = 1400,
+		    .rcvbuf_bytes = 1u << 20 };
 
 		ck_assert_int_eq(links_new(&node[id].links), 0);
 		if (encrypted)
@@ -345,6 +346,7 @@ START_TEST(dead_link_makes_no_flush_wait)
 	const struct net_peer absent = { 2, test_address("10.99.0.2", 5405) };
 	const struct links_frame data = { .to_count = 1, .links = 3 };
 	const struct links_frame control = { .to_count = 1, .links = 3, .control = true };
+	const struct links_frame again = { .to_count = 1, .links = 3, .again = true };
 
 	if (!test_network_new()) {
 		test_skip("links", SKIP_NO_NAMESPACE);
@@ -364,7 +366,8 @@ START_TEST(dead_link_makes_no_flush_wait)
 	/* It is waited for while it carries the data, and no longer. */
 	ck_assert_uint_ge(calls_for(0, data), 40);
 	ck_assert_uint_eq(calls_for(0, control), 20);
-	ck_assert_str_eq(arrived(), "080 00 00");
+	ck_assert_uint_eq(calls_for(0, again), 20);
+	ck_assert_str_eq(arrived(), "0100 00 00");
 	ck_assert_uint_eq(net_peer_counts(links_net(node[1].links, 0), 2).tx_errors,
 	    stats_of(1, 0)->tx_dropped);
 	nodes_free();
