@@ -6,7 +6,7 @@
  * from these.  So the program detects each wrong byte, and each message that is lost, repeated or
  * out of order, and then ends with exit status 4.  A hash over senders, numbers, content and
  * configuration changes in the order of delivery is equal at all members that have received the
- * same.
+ * same.  SIGUSR1 ends the sending, as the end of --seconds does.
  *
  * Standard output has these lines, where MS is CLOCK_MONOTONIC in ms:
  *	MS ready				the first configuration change has arrived
@@ -74,7 +74,7 @@ static struct {
 	struct sender departed;
 } load;
 
-static volatile sig_atomic_t stopped;
+static volatile sig_atomic_t stopped, sending_over;
 
 static double
 now_ms(void)
@@ -372,8 +372,10 @@ next_send(enum kind kind, struct prng *prng)
 static void
 on_signal(int number)
 {
-	(void) number;
-	stopped = 1;
+	if (number == SIGUSR1)
+		sending_over = 1;
+	else
+		stopped = 1;
 }
 
 /* Connects and joins the group.  A daemon that starts or synchronises refuses, so this tries again
@@ -449,7 +451,7 @@ run(void)
 		library_error("cpg_fd_get", CS_ERR_LIBRARY);
 	while (!stopped && !load.frozen) {
 		bool may_send = load.ready && load.counting && !options.listen && !end_sent;
-		bool over = end_ms > 0 && now_ms() >= end_ms;
+		bool over = sending_over || (end_ms > 0 && now_ms() >= end_ms);
 
 		progress_say();
 		if (load.counting && end_ms <= 0 && options.seconds > 0)
@@ -556,6 +558,7 @@ main(int argc, char **argv)
 	options_read(argc, argv);
 	(void) sigaction(SIGTERM, &action, NULL);
 	(void) sigaction(SIGINT, &action, NULL);
+	(void) sigaction(SIGUSR1, &action, NULL);
 	connect_and_join();
 	run();
 	printf("total sent %" PRIu64 " received %" PRIu64 " bytes %" PRIu64 " configs %" PRIu64

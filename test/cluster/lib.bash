@@ -359,6 +359,9 @@ cable_plug() { in_switch ip link set "sw$1" up; }
 
 address() { if [ "${family-4}" = 6 ]; then echo "fd77::$1"; else echo "10.77.0.$1"; fi; }
 
+# The addresses of each link without the number of the node, if the file has not just link 0.
+link_prefix=()
+
 transport_name()
 {
 	case $flavour in
@@ -368,11 +371,11 @@ transport_name()
 }
 
 # conf_write I: writes the configuration of a node.  It uses the variables transport, cluster_name,
-# family, listed (the nodes; default: all), totem_extra,
-# system_extra and conf_extra (whole sections).
+# family, listed (the nodes; default: all), link_prefix, totem_extra, system_extra and conf_extra
+# (whole sections).
 conf_write()
 {
-	local i=$1 k
+	local i=$1 k link
 	{
 		echo "totem {"
 		echo "	version: 2"
@@ -383,7 +386,10 @@ conf_write()
 		echo "nodelist {"
 		for k in ${listed-$(seq "$node_count")}; do
 			echo "	node {"
-			echo "		ring0_addr: $(address "$k")"
+			[ ${#link_prefix[@]} -gt 0 ] || echo "		ring0_addr: $(address "$k")"
+			for link in "${!link_prefix[@]}"; do
+				echo "		ring${link}_addr: ${link_prefix[link]}$k"
+			done
 			echo "		nodeid: $k"
 			echo "		name: n$k"
 			echo "	}"
@@ -507,7 +513,9 @@ delivery_gap()
 	awk -v since="$2" -v now="$(now)" '
 		function gap_end(at) { if (at - last > gap) gap = at - last; last = at }
 		BEGIN { last = since }
-		$2 == "progress" && $1 + 0 >= since + 0 { gap_end($1) }
+		$2 != "progress" || $3 == received { next }
+		{ received = $3 }
+		$1 + 0 >= since + 0 { gap_end($1) }
 		END { gap_end(now); printf "%.1f\n", gap }' "$work/n$1/client"
 }
 

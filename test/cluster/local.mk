@@ -29,6 +29,7 @@ cluster_tests += test/cluster/priority.test
 cluster_tests += test/cluster/slow_line.test
 cluster_tests += test/cluster/trains.test
 cluster_tests += test/cluster/interfaces.test
+cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test
 cluster_tests += test/cluster/lease.test
@@ -55,7 +56,7 @@ cluster_tests += test/cluster/record.test test/cluster/diagnosis.test
 cluster_tests += test/cluster/stats.test
 TESTS += $(cluster_tests)
 EXTRA_DIST += $(cluster_tests) test/cluster/lib.bash test/cluster/measures.bash \
-	test/cluster/measure test/cluster/upgrade.bash
+	test/cluster/measure test/cluster/upgrade.bash test/cluster/links.bash
 
 check_PROGRAMS += test/cluster/fault
 test_cluster_fault_SOURCES = test/cluster/fault.c

@@ -14,6 +14,7 @@
 # Environment:	RELEASED	the directory for these builds (default: test/cluster/released)
 # shellcheck shell=bash source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.bash"
+. "$here/links.bash"
 
 top=$here/../..
 declare -A tree		# the build tree of each version
@@ -260,6 +261,54 @@ ring_upgrade()
 	node_start 2 old new
 	ok "a node joins after its return to the released version" until_true 10 all_members_are 3
 	clients_well "during kills and restarts"
+}
+
+# --- links ----------------------------------------------------------------------------------------
+
+# Node 1 is released, and the others are new.  All have the same file.
+links_start()
+{
+	local load=(--members 3 "${link_load[@]}")
+	cluster_new 3
+	node_start 1 old new
+	node_start 2 new new
+	node_start 3 new new
+	ok "old and new daemons form one ring" until_true 20 all_members_are 3 || finish
+	load_since=$(now)
+}
+
+# links_check COMMAND: the command runs in a ring with two links.
+links_check()
+{
+	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$totem_extra$'\tlink_mode: passive\n'
+	note "two links"
+	networks_make 2
+	trains_split
+	links_start
+	ok_soon "the new nodes are connected over link 1" status_is 2 1 3 connected
+	ok_said "the old node is connected over link 0" status_is 2 0 1 connected
+	ok_said "link 1 to it is not in use" path_has 2 1 1 in_use 0
+	"$@"
+	link_rule 2 0 "ip saddr 10.77.0.3 drop"
+	ok_soon "link 1 takes over between the new nodes" path_has 3 2 1 in_use 1
+	ok "the clients saw no change, and all messages in one order" load_was_whole
+	node_stop KILL 1 2 3
+	links_heal
+}
+
+# The released node fills its frames up to the size on which the ring has agreed.
+narrow_check()
+{
+	local i
+	note "a path that becomes narrow"
+	links_start
+	for i in 1 2 3; do
+		link_rule "$i" 0 "meta length > 1400 drop"
+	done
+	ok_soon "a new node finds the limit" path_has 2 1 0 mtu '1(3[6-9].|400)'
+	rings_allowed=yes ok "no member has left, and no message is lost" load_was_whole
+	node_stop KILL 1 2 3
+	links_heal
 }
 
 # --- quorum ---------------------------------------------------------------------------------------
