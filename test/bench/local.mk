@@ -3,7 +3,7 @@
 check_PROGRAMS += test/bench/cpgbench
 test_bench_cpgbench_SOURCES = test/bench/cpgbench.c
 test_bench_cpgbench_LDADD = libcpg.la libcorosync_common.la -lpthread
-EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/bench/expected \
+EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/bench/links.bash test/bench/expected \
 	test/bench/median.awk test/bench/report.awk test/bench/bars.awk
 
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus

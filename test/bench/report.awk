@@ -5,7 +5,7 @@
 # with the better one of the distribution's flavours.  The ratio is above 1 where ours is better.
 
 # Returns the text for one row and flavour.  "+1!" means that one more run failed.
-function cell(key,    part, kind, lost)
+function cell(key,    part, kind, lost, i, sum)
 {
 	split(key, part, SUBSEP)
 	split(part[1], kind, " ")
@@ -13,6 +13,11 @@ function cell(key,    part, kind, lost)
 	lost = lost > 0 ? " +" lost "!" : ""
 	if (!(key in count))
 		return lost == "" ? "-" : lost
+	if (kind[2] ~ /_total$/) {
+		for (i = 1; i <= count[key]; i++)
+			sum += v[key, i]
+		return sum " in " count[key] " runs" lost
+	}
 	return figure(median(key)) " (" figure(v[key, 1]) ".." figure(v[key, count[key]]) ")" lost
 }
 
@@ -27,7 +32,7 @@ function ratio(row, metric,    i, best, m, ours)
 		if (best < 0 || (more_is_better(metric) ? m > best : m < best))
 			best = m
 	}
-	if (best < 0 || !((row, "ours") in seen))
+	if (best < 0 || !((row, "ours") in seen) || metric ~ /_total$|^cost_/)
 		return ""
 	ours = median(row SUBSEP "ours")
 	if (more_is_better(metric))
@@ -50,6 +55,11 @@ BEGIN {
 	kind_word["syscalls"] = "system calls"
 	kind_word["keys"] = "cmap, one client"
 	kind_word["threads"] = "throughput, clients of two threads"
+	kind_word["cut"] = "the link in use is cut"
+	kind_word["reserve"] = "a link in reserve"
+	metric_word["changes_total"] = "changes of the membership or the ring"
+	metric_word["lost_total"] = "lost messages"
+	metric_word["cost_percent"] = "% of the throughput that it costs"
 	metric_word["msgs_s"] = "messages/s at the slowest receiver"
 	metric_word["mb_s"] = "MB/s at the slowest receiver"
 	metric_word["daemons_us"] = "CPU time of all daemons, us a message"
