@@ -170,8 +170,9 @@ window_clear(uint64_t *seen, uint32_t from, uint32_t count)
 {
 	while (count > 0) {
 		uint32_t room = 64 - from % 64, bits = count < room ? count : room;
+		uint64_t mask = bits < 64 ? (UINT64_C(1) << bits) - 1 : UINT64_MAX;
 
-		seen[from % CRYPTO_WINDOW / 64] &= ~(UINT64_MAX >> (64 - bits) << from % 64);
+		seen[from % CRYPTO_WINDOW / 64] &= ~(mask << from % 64);
 		from += bits;
 		count -= bits;
 	}

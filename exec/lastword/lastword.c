@@ -126,6 +126,15 @@ death_wait(void)
 	return true;
 }
 
+/* 0: the format is unknown. */
+static size_t
+format_bytes(uint32_t format)
+{
+	if (format == 1)
+		return sizeof(struct last_words_page_1);
+	return format == LASTWORD_FORMAT ? sizeof(struct last_words_page) : 0;
+}
+
 static struct last_words_head *
 page_map(void)
 {
@@ -137,12 +146,12 @@ page_map(void)
 		return NULL;
 	size = (size_t) status.st_size;
 	page = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, LASTWORD_FD_PAGE, 0);
-	if (page == MAP_FAILED || page->size != size)
+	if (page == MAP_FAILED)
 		return NULL;
-	if (page->format == 1)
-		return size == sizeof(struct last_words_page_1) ? page : NULL;
-	return page->format == LASTWORD_FORMAT && size == sizeof(struct last_words_page) ? page
-	    : NULL;
+	if (page->size == size && size == format_bytes(page->format))
+		return page;
+	(void) munmap(page, size);
+	return NULL;
 }
 
 /* With the daemon's priority the message is also sent in time on a busy machine. */

@@ -153,12 +153,13 @@ end_read(uint32_t id, uint32_t link)
 
 	for (size_t i = 0; i < count; i++) {
 		struct pollfd look = { .fd = fds[i], .events = POLLIN };
+		char lost;
 
 		if (poll(&look, 1, 0) == 0)
 			continue;
 		any = true;
 		if (end->deaf)
-			(void) recv(fds[i], NULL, 0, 0);
+			(void) recv(fds[i], &lost, 1, 0);
 		else
 			(void) net_receive(net, 64, on_receive, on_refused, end);
 	}
