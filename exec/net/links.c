@@ -262,7 +262,7 @@ recipients_find(const struct links_frame *frame, uint32_t link, uint8_t better,
 }
 
 void
-links_send(struct links *links, const struct links_frame *frame)
+links_frame_send(struct links *links, const struct links_frame *frame)
 {
 	uint32_t some[NET_PEERS_MAX];
 	uint8_t better = 0;

@@ -48,8 +48,8 @@ void links_priority_set(struct links *links, uint32_t link, uint8_t priority);
 /* NULL: the link is not open.  The pointer is good until the main loop continues. */
 struct net *links_net(const struct links *links, uint32_t link);
 
-void links_send(struct links *links, const struct links_frame *frame);
-/* Gives the kernel what links_send() has collected.  `refused` gets hosts[link]. */
+void links_frame_send(struct links *links, const struct links_frame *frame);
+/* Gives the kernel what links_frame_send() has collected.  `refused` gets hosts[link]. */
 void links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_LINKS_MAX]);
 /* Whether net_is_mapped() holds for a link. */
 bool links_are_mapped(const struct links *links);

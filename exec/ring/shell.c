@@ -61,7 +61,7 @@ frame_send(struct shell *shell, const struct totem_output *output)
 		.again = output->again, .tests_size = output->tests_size,
 	};
 
-	links_send(shell->links, &frame);
+	links_frame_send(shell->links, &frame);
 	shell->send_pending = true;
 	if (output->urgent && !links_are_mapped(shell->links))
 		flush(shell);

@@ -137,7 +137,7 @@ send_from_1(struct links_frame frame)
 	frame.data = bytes;
 	frame.len = sizeof bytes;
 	frame.to = others;
-	links_send(node[1].links, &frame);
+	links_frame_send(node[1].links, &frame);
 	flush_from_1();
 }
 
