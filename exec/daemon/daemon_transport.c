@@ -104,6 +104,7 @@ verbs_fill(const struct daemon *d, uint32_t link, struct net_config *net)
 	/* Without a group, each node gets its own copy. */
 	if (d->config.link[link].broadcast != 0 || net->verbs_group.sa.any.sa_family != family)
 		net->verbs_group.len = 0;
+	net->service_level = (uint8_t) d->config.iba_service_level;
 	net->thread_start = thread_start;
 }
 

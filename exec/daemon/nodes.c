@@ -19,16 +19,22 @@
 
 /* --- before the vote ------------------------------------------------------------------------- */
 
-/* The links over which this node reaches a member. */
-static uint8_t
-paths_working(const struct totem *totem, uint32_t node_id)
+/* The lowest link that works between this node and a member, if none of `kept` does; otherwise -1.
+ * Each direction counts by itself, because it may work on another link. */
+static int
+link_needed(const struct totem *totem, uint32_t node_id, uint8_t kept)
 {
-	uint8_t links = 0;
+	unsigned int out = 0, in = 0;
 
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		if (totem_path(totem, node_id, link).state == TOTEM_PATH_UP)
-			links |= (uint8_t) (1u << link);
-	return links;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		const struct totem_path path = totem_path(totem, node_id, link);
+
+		out |= (unsigned int) (path.state == TOTEM_PATH_UP) << link;
+		in |= (unsigned int) (path.state >= TOTEM_PATH_DOWN && path.incoming) << link;
+	}
+	if (out != 0 && (out & kept) == 0)
+		return __builtin_ctz(out);
+	return in != 0 && (in & kept) == 0 ? __builtin_ctz(in) : -1;
 }
 
 /* `kept` has the links of this node that stay open.  A new link counts only when it has been seen
@@ -38,19 +44,19 @@ member_check(const struct daemon *d, const struct config *next, size_t at, uint8
 {
 	const struct totem *totem = shell_totem(d->shell);
 	const uint32_t node_id = (uint32_t) next->nodes[at].node_id;
-	const uint8_t working = paths_working(totem, node_id);
+	int needed;
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 		kept &= (uint8_t) ~(!local_has_link(next, at, link) << link);
+	needed = link_needed(totem, node_id, kept);
 	if (!totem_has_links(totem, node_id) && (kept & 1) == 0)
 		(void) snprintf(why, LOCAL_WHY_MAX, "link 0 cannot be removed, because node %"
 		    PRIu32 " runs an older version, which has no other link; update it first",
 		    node_id);
-	else if (working != 0 && (working & kept) == 0)
+	else if (needed >= 0)
 		(void) snprintf(why, LOCAL_WHY_MAX, "link %d cannot be removed, because no other "
-		    "working path from node %" PRIu64 " to node %" PRIu32 " would remain; add or "
-		    "repair another link first", __builtin_ctz(working), d->config.node_id,
-		    node_id);
+		    "working path between node %" PRIu64 " and node %" PRIu32 " would remain; add "
+		    "or repair another link first", needed, d->config.node_id, node_id);
 	else
 		return 0;
 	return -EINVAL;
