@@ -287,10 +287,8 @@ detector_on_token(struct totem *t, uint64_t passed_ns)
 		detector_confirm(t, ring->slot[i], passed_ns);
 		lease_on_token(t, ring->slot[i], passed_ns);
 	}
-	if (t->state != TOTEM_OPERATIONAL)
-		return;
-	paths_on_token(t);
-	detector_watch(t);
+	if (t->state == TOTEM_OPERATIONAL)
+		detector_watch(t);
 }
 
 /* --- other evidence --- */

@@ -448,6 +448,8 @@ order_settle(struct totem *t)
 	detector_on_token(t, order->passed_ns);
 	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY)
 		order_visit(t, true);
+	if (order->renewed_ns == t->now_ns)
+		paths_on_token(t);	/* now its probes do not delay the token */
 }
 
 void

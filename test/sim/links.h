@@ -28,6 +28,7 @@ enum lane_fault {
 struct lane {			/* from one host to another over one link */
 	enum lane_fault fault;
 	uint64_t last_arrival_ns;
+	uint64_t icmp_full_ns;	/* when its allowance for ICMP messages is full again */
 };
 
 struct links {

@@ -221,7 +221,7 @@ network_send(struct sim *sim, struct host *from, struct host *to, struct frame *
 void
 network_refuse(struct sim *sim, struct host *at, struct host *source, uint32_t lane)
 {
-	struct link *link = network_link(sim, at->index, source->index);
+	struct lane *link = &network_link(sim, at->index, source->index)->lane[lane];
 
 	if (sim->icmp_filtered || !source->up || network_cut(sim, at, source)
 	    || link->icmp_full_ns > sim->now_ns + (ICMP_BURST - 1) * SEC_NS)

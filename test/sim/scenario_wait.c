@@ -298,7 +298,7 @@ START_TEST(last_frames_come_late)
 	/* The kernel has answered others before, so it sends only one report, and the next one
 	 * after a second. */
 	for (uint32_t i = 0; i < 2; i++)
-		network_link(sim, 2, i)->icmp_full_ns = sim->now_ns + 5 * SEC_NS;
+		network_link(sim, 2, i)->lane[0].icmp_full_ns = sim->now_ns + 5 * SEC_NS;
 	host_kill(sim, &sim->host[2]);
 	killed_ns = sim->now_ns;
 	while (sim->now_ns < killed_ns + 3 * SEC_NS && !in_one_ring(sim, 0, 2))

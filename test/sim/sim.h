@@ -296,7 +296,6 @@ struct link {
 	bool cut, cut_forever;
 	struct lane lane[SIM_LINKS_MAX];
 	uint64_t extra_ns;	/* additional delay */
-	uint64_t icmp_full_ns;	/* when its allowance for ICMP messages is full again */
 };
 
 struct network {		/* rates in parts per million */
