@@ -189,6 +189,8 @@ mutate_header(struct fuzz_cluster *cluster, struct wire_header *header)
 	case 6:
 		if (prng_below(prng, 4) == 0)
 			header->version = (uint8_t) fuzz_interesting(prng);
+		else
+			header->flags = (uint16_t) prng_below(prng, 8);
 		break;
 	case 7:
 		if (prng_below(prng, 4) == 0)

@@ -34,6 +34,7 @@ frame_made(struct fuzz_cluster *cluster, struct input *in, size_t target)
 	header.sender = 1 + input_number(in, 1) % (FUZZ_NODES_MAX + 1);
 	header.incarnation = 1 + input_number(in, 1) % 3;
 	header.counter = input_number(in, 2);
+	header.flags = (uint16_t) (header.counter >> 14);
 	header.cluster = (uint32_t) totem_cluster_hash("fuzz");
 	body = input_block(in, input_number(in, 1), &body_len);
 	memcpy(forged.data + TOTEM_HEADER_BYTES, body, body_len);

@@ -111,7 +111,7 @@ host_trace(void *context, const struct totem_trace *trace)
 		if (event.cause == TOTEM_CAUSE_COMMIT_FAILED)
 			host_commit_failed(sim, host);
 		fault_state_entered(sim, host, event.to);
-		links_state_entered(sim, event.to);
+		lanes_state_entered(sim, event.to);
 		play_state_entered(sim, host->index, event.to);
 		break;
 	case TOTEM_TRACE_ORIGINATE:
@@ -158,17 +158,17 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 
 	flow_sent(sim, host, output->data, output->len);
 	if (output->kind == TOTEM_SEND_SOURCE && host->source != NONE)
-		links_send(sim, host, &sim->host[host->source], frame, UINT8_MAX, false);
+		lanes_send(sim, host, &sim->host[host->source], frame, UINT8_MAX, false);
 	/* Without a list the frame is a multicast, which the sender receives as well. */
 	for (uint32_t i = 0; output->kind == TOTEM_SEND && output->to_count == 0
 	    && i < sim->host_count; i++)
-		links_send(sim, host, &sim->host[i], frame, output->links, by_group);
+		lanes_send(sim, host, &sim->host[i], frame, output->links, by_group);
 	for (size_t i = 0; output->kind == TOTEM_SEND && output->to != NULL
 	    && i < output->to_count; i++) {
 		struct host *to = network_find(sim, output->to[i]);
 
 		if (to != NULL && to != host)
-			links_send(sim, host, to, frame, output->routes != NULL ? output->routes[i]
+			lanes_send(sim, host, to, frame, output->routes != NULL ? output->routes[i]
 			    : output->links, by_group);
 	}
 	frame_put(frame);
@@ -245,7 +245,7 @@ host_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	if (event.message == NONE)
 		return;
 	lists_deliver(sim, host, event.message);
-	links_delivered(sim, host, event.message);
+	lanes_delivered(sim, host, event.message);
 }
 
 /* Prepares the last words for the members of a configuration, as the daemon does. */
@@ -272,7 +272,7 @@ host_last_words(struct sim *sim, struct host *host)
 		struct host *to = network_find(sim, host->words.to[i]);
 
 		if (to != NULL && to != host)
-			links_send(sim, host, to, frame, UINT8_MAX, false);
+			lanes_send(sim, host, to, frame, UINT8_MAX, false);
 	}
 	frame_put(frame);
 }
@@ -523,7 +523,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 		.frame_bytes_max = host->frame_bytes, .seq_first = sim->seq_first,
 		.window_frames_max = sim->window_frames_max, .learn_peers = sim->learn_peers,
 		.peers = peers, .timing = sim->timing, .trace_host = host,
-		.trace = host->watched ? host_trace : NULL, .links = links_of(sim, host),
+		.trace = host->watched ? host_trace : NULL, .links = lanes_of(sim, host),
 	};
 	struct event event;
 

@@ -71,7 +71,7 @@ sim_new(const struct sim_options *options)
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		sim->host[i].node_id = sim->node_ids[i];
 	lists_init(sim);
-	links_init(sim);
+	lanes_init(sim);
 	if (options->record != NULL)
 		plan_of_seed(options->record, sim);
 	sim->record = options->record;
@@ -155,7 +155,7 @@ sim_step(struct sim *sim)
 		play_happening(sim, &next);
 		break;
 	case HAPPEN_LINKS:
-		links_happening(sim);
+		lanes_happening(sim);
 		break;
 	case HAPPEN_LIST:
 		lists_happening(sim, &next);
@@ -453,7 +453,7 @@ sim_run(struct sim *sim)
 	if (sim->options.plan != NULL)
 		sim_play(sim);
 	else if (sim->links.only)
-		links_run(sim);
+		lanes_run(sim);
 	else
 		faults = sim_run_seed(sim);
 	if (sim->check.failed == 0)

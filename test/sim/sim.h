@@ -26,7 +26,7 @@
 #include "test/sim/check.h"
 #include "test/sim/heap.h"
 #include "test/sim/history.h"
-#include "test/sim/links.h"
+#include "test/sim/lanes.h"
 #include "test/sim/plan.h"
 #include "test/sim/util.h"
 
@@ -410,7 +410,7 @@ struct sim {
 	struct check check;
 	struct mutation *mutation;
 	struct lists lists;
-	struct links links;
+	struct lanes links;
 	struct sim_result result;
 	sim_filter_fn filter;
 	uint64_t last_change_ns;	/* time of the last configuration event */

@@ -21,7 +21,7 @@
 #define NARROW_NS	SEC_NS
 
 static void
-links_later(struct sim *sim, uint64_t span_ns)
+lanes_later(struct sim *sim, uint64_t span_ns)
 {
 	heap_push(&sim->heap, (struct happening) { .at_ns = sim->now_ns + span_ns,
 	    .kind = HAPPEN_LINKS });
@@ -49,9 +49,9 @@ profile_local(struct sim *sim)
 }
 
 void
-links_init(struct sim *sim)
+lanes_init(struct sim *sim)
 {
-	struct links *links = &sim->links;
+	struct lanes *links = &sim->links;
 	const char *wish = getenv("SIM_LINKS");
 
 	links->chance.state = sim->options.seed * UINT64_C(0xd6e8feb86659fd93) + 3;
@@ -69,12 +69,12 @@ links_init(struct sim *sim)
 	if (links->only)
 		profile_local(sim);
 	if (links->faults)
-		links_later(sim, 0);
+		lanes_later(sim, 0);
 	record_note(sim, "%u links in mode %u", links->count, links->local.mode);
 }
 
 struct totem_links
-links_of(const struct sim *sim, const struct host *host)
+lanes_of(const struct sim *sim, const struct host *host)
 {
 	struct totem_links local = sim->links.local;
 
@@ -103,7 +103,7 @@ lane_drops(struct sim *sim, enum lane_fault fault, const struct frame *frame, bo
 }
 
 void
-links_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame, uint8_t links,
+lanes_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame, uint8_t links,
     bool by_group)
 {
 	for (uint32_t link = 0; link < sim->links.count; link++) {
@@ -129,7 +129,7 @@ host_links_close(struct sim *sim, struct host *host, uint8_t closed)
 	if (host->links_closed == closed || host->paused)
 		return;
 	host->links_closed = closed;
-	local = links_of(sim, host);
+	local = lanes_of(sim, host);
 	if (host->totem == NULL)
 		return;
 	host->flow.repeat_ns = 0;
@@ -165,7 +165,7 @@ is_reached(enum reach reach, uint32_t from, uint32_t to, uint32_t a, uint32_t b)
 static void
 lanes_break(struct sim *sim)
 {
-	struct links *links = &sim->links;
+	struct lanes *links = &sim->links;
 	struct prng *prng = &links->chance;
 	const enum lane_fault fault = dice_ppm(prng, 400000) ? LANE_CUT
 	    : (enum lane_fault) prng_below(prng, LANE_FAULT_COUNT);
@@ -196,26 +196,26 @@ lanes_break(struct sim *sim)
 }
 
 void
-links_happening(struct sim *sim)
+lanes_happening(struct sim *sim)
 {
 	if (sim->healed_ns != 0)
 		return;
 	lanes_break(sim);
 	if (sim->links.faults)
-		links_later(sim, dice_scaled(&sim->links.chance, 20 * MS_NS, 4 * SEC_NS));
+		lanes_later(sim, dice_scaled(&sim->links.chance, 20 * MS_NS, 4 * SEC_NS));
 }
 
 void
-links_state_entered(struct sim *sim, enum totem_state state)
+lanes_state_entered(struct sim *sim, enum totem_state state)
 {
 	if (state != sim->links.ambush || state == TOTEM_IDLE)
 		return;
 	sim->links.ambush = TOTEM_IDLE;
-	links_later(sim, dice(&sim->links.chance, 0, 200) * US_NS);
+	lanes_later(sim, dice(&sim->links.chance, 0, 200) * US_NS);
 }
 
 void
-links_heal(struct sim *sim)
+lanes_heal(struct sim *sim)
 {
 	if (sim->links.faults || sim->links.only)
 		lanes_mend(sim);
@@ -224,7 +224,7 @@ links_heal(struct sim *sim)
 /* --- SIM_LINKS=only --- */
 
 void
-links_delivered(struct sim *sim, const struct host *host, uint32_t message)
+lanes_delivered(struct sim *sim, const struct host *host, uint32_t message)
 {
 	const uint64_t submitted_ns = sim->history.message[message].submitted_ns;
 	const uint64_t most_ns = submitted_ns < sim->links.narrow_ns ? NARROW_NS : DELIVERY_NS;
@@ -282,7 +282,7 @@ pause_run(struct sim *sim, struct host *host)
 }
 
 void
-links_run(struct sim *sim)
+lanes_run(struct sim *sim)
 {
 	struct prng *prng = &sim->links.chance;
 	uint64_t shrunk, end_ns;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The links of the simulated hosts (links.c).
+ * The links of the simulated hosts (lanes.c).
  */
-#ifndef SIM_LINKS_H
-#define SIM_LINKS_H
+#ifndef SIM_LANES_H
+#define SIM_LANES_H
 #include "exec/base/prng.h"
 #include "exec/totem/totem.h"
 
@@ -31,7 +31,7 @@ struct lane {			/* from one host to another over one link */
 	uint64_t icmp_full_ns;	/* when its allowance for ICMP messages is full again */
 };
 
-struct links {
+struct lanes {
 	struct prng chance;
 	uint32_t count;
 	struct totem_links local;	/* of each host, but for the MTU */
@@ -44,14 +44,14 @@ struct links {
 	uint64_t narrow_ns;	/* until this time no path of some pair took large frames */
 };
 
-void links_init(struct sim *sim);
-struct totem_links links_of(const struct sim *sim, const struct host *host);
+void lanes_init(struct sim *sim);
+struct totem_links lanes_of(const struct sim *sim, const struct host *host);
 /* Sends the frame over each of these links that works. */
-void links_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
+void lanes_send(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
     uint8_t links, bool by_group);
-void links_happening(struct sim *sim);
-void links_state_entered(struct sim *sim, enum totem_state state);
-void links_delivered(struct sim *sim, const struct host *host, uint32_t message);
-void links_heal(struct sim *sim);
-void links_run(struct sim *sim);	/* the faults and the load of SIM_LINKS=only */
+void lanes_happening(struct sim *sim);
+void lanes_state_entered(struct sim *sim, enum totem_state state);
+void lanes_delivered(struct sim *sim, const struct host *host, uint32_t message);
+void lanes_heal(struct sim *sim);
+void lanes_run(struct sim *sim);	/* the faults and the load of SIM_LINKS=only */
 #endif
