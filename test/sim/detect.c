@@ -536,7 +536,7 @@ main(int argc, char **argv)
 	bool checking = argc > 1 && strcmp(argv[1], "--check") == 0;
 
 	if (checking)
-		effort = (struct effort) { .seed = 1, .minutes = 2, .crashes = 2 };
+		effort = (struct effort) { .seed = 1, .minutes = 2, .crashes = 6 };
 	for (int i = checking ? 2 : 1; i < argc; i += 2) {
 		uint64_t *value = strcmp(argv[i], "--minutes") == 0 ? &effort.minutes :
 		    strcmp(argv[i], "--crashes") == 0 ? &effort.crashes :
