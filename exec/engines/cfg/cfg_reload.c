@@ -240,6 +240,27 @@ node_value_equal(const char *ours, uint32_t our_id, const char *theirs, uint32_t
 	return len == strcspn(b, "\n") && memcmp(a, b, len) == 0;
 }
 
+/* Do both nodes have this key, with the same value? */
+static bool
+node_value_shared(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id,
+    const char *key)
+{
+	return node_value(ours, our_id, key)[0] != '\0'
+	    && node_value_equal(ours, our_id, theirs, their_id, key);
+}
+
+/* Have they the same name, or the same address and port on a link? */
+static bool
+node_is_same(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id)
+{
+	bool address = false;
+
+	for (char key[] = "ring0_addr"; key[4] <= '7'; key[4]++)
+		address = address || node_value_shared(ours, our_id, theirs, their_id, key);
+	return (address && node_value_equal(ours, our_id, theirs, their_id, "port"))
+	    || node_value_shared(ours, our_id, theirs, their_id, "name");
+}
+
 /* Does the new list lack this node, but have its address or name under another id?  The others
  * would go on without it, and its daemon would end. */
 static bool
@@ -252,10 +273,7 @@ id_changes(const struct cfg *cfg, const char *next, char why[CFG_TEXT_MAX])
 		return false;
 	for (; (at = strstr(at, "nodelist.node:")) != NULL; at++) {
 		if (sscanf(at, "nodelist.node:%" SCNu32, &id) != 1
-		    || !((node_value_equal(now, own_id, next, id, "ring0_addr")
-		    && node_value_equal(now, own_id, next, id, "port"))
-		    || (node_value(now, own_id, "name")[0] != '\0'
-		    && node_value_equal(now, own_id, next, id, "name"))))
+		    || !node_is_same(now, own_id, next, id))
 			continue;
 		(void) snprintf(why, CFG_TEXT_MAX, "the id of this node cannot change to %" PRIu32
 		    " while its corosync runs; stop it there first", id);
