@@ -205,8 +205,7 @@ static void
 next_drop(struct reload *reload)
 {
 	reload->next = reload_file_free(reload->next);
-	free(reload->next_common);
-	reload->next_common = NULL;
+	reload_lists_free(&reload->next_common);
 }
 
 void
@@ -218,13 +217,11 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 
 	next_drop(reload);
 	told.error = file_check(reload, file, why);
-	if (told.error == 0) {
-		reload->next_common = reload_common_list(&file->config, file->keys);
-		told.error = reload->next_common == NULL ? -ENOMEM : 0;
-	}
+	if (told.error == 0)
+		told.error = reload_lists_make(&file->config, file->keys, &reload->next_common);
 	if (told.error == 0) {
 		reload->next = file;
-		told.common = reload->next_common;
+		told.common = reload_lists_choose(&reload->next_common, d);
 	} else {
 		if (why[0] == '\0')
 			why_set(why, d->config_file, 0, "%s", strerror(-told.error));
@@ -322,9 +319,9 @@ reload_use(struct reload *reload)
 	reload_copy_write(reload->daemon, next->text, next->len);
 	reload->keys = next->keys;
 	next->keys = before;
-	free(reload->common);
+	reload_lists_free(&reload->common);
 	reload->common = reload->next_common;
-	reload->next_common = NULL;
+	reload->next_common = (struct reload_lists) { NULL, NULL };
 	(void) reload_file_free(next);
 	return r;
 }
@@ -332,7 +329,7 @@ reload_use(struct reload *reload)
 const char *
 reload_common(const struct reload *reload)
 {
-	return reload->common;
+	return reload_lists_choose(&reload->common, reload->daemon);
 }
 
 /* --- beginning and end ----------------------------------------------------------------------- */
@@ -349,10 +346,10 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 	reload->keys = kv_new(KV_CLIENT_BYTES_MAX);
 	r = reload->keys == NULL ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
 	    d->config_text, d->config_len);
-	if (r == 0) {
-		reload->common = reload_common_list(&d->config, reload->keys);
-		r = reload->common == NULL ? -ENOMEM : reload_follow_begin(reload);
-	}
+	if (r == 0)
+		r = reload_lists_make(&d->config, reload->keys, &reload->common);
+	if (r == 0)
+		r = reload_follow_begin(reload);
 	if (r < 0) {
 		(void) reload_free(reload);
 		return r;
@@ -372,7 +369,7 @@ reload_free(struct reload *reload)
 	reload_follow_end(reload);
 	reload_copy_remove(reload->daemon);
 	reload->keys = kv_free(reload->keys);
-	free(reload->common);
+	reload_lists_free(&reload->common);
 	free(reload);
 	return NULL;
 }

@@ -3,6 +3,9 @@
  *
  * What must be equal on all nodes, as a list that nodes can compare.  Nodes are named by their ids,
  * since the order of the node list does not matter.  A value that equals the default is left out.
+ *
+ * Versions with one link write the port, ttl and broadcast of link 0 for each link.  While such a
+ * node is a member, all nodes do the same.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -46,8 +49,8 @@ choice_text(const char *choices, uint64_t number, char *text, size_t size)
 
 /* The value as all nodes write it.  False: it equals the default. */
 static bool
-value_make(const struct config *config, const char *key, const struct cs_value *value, char *text,
-    size_t size)
+value_make(const struct config *config, bool all_links, const char *key,
+    const struct cs_value *value, char *text, size_t size)
 {
 	const struct config_key *row = config_change_row(key);
 	const char *base = (const char *) config;
@@ -59,9 +62,8 @@ value_make(const struct config *config, const char *key, const struct cs_value *
 	if (row == NULL || row->effect != CONFIG_USED || config_type_is_text(row->type)
 	    || (row->scope != CONFIG_SCOPE_ROOT && row->scope != CONFIG_SCOPE_LINK))
 		return true;
-	/* Released versions write the value of link 0 for each link. */
 	if (row->scope == CONFIG_SCOPE_LINK)
-		base = (const char *) &config->link[0];
+		base = (const char *) &config->link[all_links ? config_change_link(key) : 0];
 	memcpy(&number, base + row->offset, sizeof number);
 	if (row->type == CONFIG_CHOICE)
 		choice_text(row->choices, number, text, size);
@@ -106,8 +108,8 @@ list_print(struct kv *list)
 	return NULL;
 }
 
-char *
-reload_common_list(const struct config *config, struct kv *keys)
+static char *
+list_make(const struct config *config, struct kv *keys, bool all_links)
 {
 	char name[CS_STORE_KEY_MAX * 2], text[CONFIG_LINE_MAX + 1], *list;
 	struct kv *sorted = kv_new(KV_CLIENT_BYTES_MAX);
@@ -118,7 +120,7 @@ reload_common_list(const struct config *config, struct kv *keys)
 		return NULL;
 	while (kv_next(keys, "", key, &key, &value) == 0) {
 		if (!config_change_is_common(key)
-		    || !value_make(config, key, &value, text, sizeof text))
+		    || !value_make(config, all_links, key, &value, text, sizeof text))
 			continue;
 		name_make(config, key, name, sizeof name);
 		if (kv_set_text(sorted, name, text) == -ENOMEM) {
@@ -129,4 +131,35 @@ reload_common_list(const struct config *config, struct kv *keys)
 	list = list_print(sorted);
 	(void) kv_free(sorted);
 	return list;
+}
+
+int
+reload_lists_make(const struct config *config, struct kv *keys, struct reload_lists *ret_lists)
+{
+	ret_lists->one_link = list_make(config, keys, /* all_links= */ false);
+	ret_lists->all_links = list_make(config, keys, /* all_links= */ true);
+	return ret_lists->one_link == NULL || ret_lists->all_links == NULL ? -ENOMEM : 0;
+}
+
+void
+reload_lists_free(struct reload_lists *lists)
+{
+	free(lists->one_link);
+	free(lists->all_links);
+	*lists = (struct reload_lists) { NULL, NULL };
+}
+
+const char *
+reload_lists_choose(const struct reload_lists *lists, const struct daemon *d)
+{
+	const struct totem *totem = shell_totem(d->shell);
+	size_t count;
+	const struct totem_member *member = totem_members(totem, &count);
+
+	for (size_t i = 0; i < count; i++) {
+		if (member[i].node_id != d->config.node_id
+		    && !totem_has_links(totem, member[i].node_id))
+			return lists->one_link;
+	}
+	return lists->all_links;
 }

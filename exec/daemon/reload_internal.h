@@ -33,16 +33,22 @@ struct reload_file {
 	char key_why[KEY_FILE_WHY_MAX];
 };
 
+/* The settings that must be equal on all nodes, as lines "name value". */
+struct reload_lists {
+	char *one_link;		/* for a ring with a member that knows only one link */
+	char *all_links;
+};
+
 struct reading;
 
 struct reload {
 	struct daemon *daemon;
 	struct kv *keys;		/* of the file in use */
-	char *common;			/* the same, as a list for other nodes */
+	struct reload_lists common;	/* the same, as lists for other nodes */
 	struct reading *reading;	/* NULL: no file is being read */
 	unsigned int hanging;		/* atomic: threads that were given up */
 	struct reload_file *next;	/* was read and can be applied; or NULL */
-	char *next_common;
+	struct reload_lists next_common;
 	struct kv_owner owner;		/* of the trackers below */
 	uint64_t track[2];		/* totem and logging */
 	bool follow_due;		/* a client has changed a key */
@@ -65,8 +71,11 @@ typedef void (*reload_change_fn)(void *host, const char *key, const char *before
     const char *after);
 void reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host);
 
-/* reload_common.c: lines "name value"; NULL: no memory. */
-char *reload_common_list(const struct config *config, struct kv *keys);
+/* reload_common.c: 0 or -ENOMEM.  The caller frees the lists in both cases. */
+int reload_lists_make(const struct config *config, struct kv *keys, struct reload_lists *ret_lists);
+void reload_lists_free(struct reload_lists *lists);
+/* The list that the present members compare. */
+const char *reload_lists_choose(const struct reload_lists *lists, const struct daemon *daemon);
 /* The text of a value of the store. */
 void reload_value_text(const struct cs_value *value, char *text, size_t size);
 
