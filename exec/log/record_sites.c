@@ -24,12 +24,13 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	[SITE_RING_STATE] = NAMES("ring_state", "IDLE|GATHER|COMMIT|RECOVERY|OPERATIONAL"),
 	[SITE_CAUSE] = NAMES("cause", "no cause|start|token lost|port closed|silent|left|restarted|"
 	    "excluded|a member gathers|merge|paused|commit failed|consensus|committed|recovered|"
-	    "failed to receive|partitioned|by command"),
+	    "failed to receive|partitioned|by command|frame size"),
 	[SITE_DROP] = NAMES("drop", "too short|another protocol|another version|another cluster|"
 	    "unknown type|malformed|own frame|duplicate node id|unknown node|another ring|"
 	    "outdated|duplicate|beyond the window|no use in this state|wrong checksum"),
 	[SITE_TIMER] = NAMES("timer", "node list|token loss|token retransmission|token hold|"
-	    "token request|join|commit|commit limit|failure detection|search for nodes"),
+	    "token request|join|commit|commit limit|failure detection|search for nodes|"
+	    "probes of paths"),
 	[SITE_CALL] = NAMES("call", "confchg|quorum|expire|sync_init|sync_process|sync_activate|"
 	    "sync_abort|leave"),
 	[SITE_CONFIGURATION_KIND] = NAMES("configuration_kind", "transitional|regular"),
