@@ -180,7 +180,6 @@ daemon_engines_begin(struct daemon *d)
 	struct engines_config config;
 	int r = config_fill(d, &config);
 
-	config.local = *daemon_links_address(d);
 	if (d->engines == NULL) {
 		r = r < 0 ? r : engines_new(&config, &d->engines);
 	} else {

@@ -122,7 +122,7 @@ daemon_on_found(void *host)
 			if (peers[i].address.len > 0)
 				daemon_on_resolved(d, link, &peers[i]);
 	}
-	engines_nodes_changed(d->engines, daemon_links_address(d));
+	engines_nodes_changed(d->engines);
 	(void) daemon_keys_local(d, d->store, &d->config);
 	daemon_links_follow(d);
 }

@@ -213,7 +213,7 @@ nodes_change(struct daemon *d, const struct config *next)
 		if (r < 0)
 			log_line(LOG_SUBSYS_TOTEM, LOG_ERR, "The new node list cannot be used "
 			    "completely: %s. Restart corosync here.", strerror(-r));
-		engines_nodes_changed(d->engines, daemon_links_address(d));
+		engines_nodes_changed(d->engines);
 	}
 	daemon_keys_effective(d);
 }

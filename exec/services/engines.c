@@ -258,9 +258,8 @@ engines_quiet(struct engines *set, bool quiet)
 }
 
 void
-engines_nodes_changed(struct engines *set, const struct net_address *local)
+engines_nodes_changed(struct engines *set)
 {
-	set->config.local = *local;
 	stats_members_listed(set->stats);
 }
 

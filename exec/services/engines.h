@@ -36,7 +36,6 @@ struct engines_config {
 	const char *directory;		/* every *.so in it is tried */
 	const char *instance;		/* "" for the default one */
 	const char *state_dir;		/* for what engines keep */
-	struct net_address local;	/* ours, for cfg */
 	/* One line for the log, of that subsystem ("CPG"). */
 	void (*log)(void *host, const char *subsystem, int priority, const char *text);
 	/* The core was given an input from here: carry out its outputs when the turn is over. */
@@ -82,7 +81,7 @@ void engines_quiet(struct engines *engines, bool quiet);
 void engines_paused(struct engines *engines, uint64_t late_ns);
 void engines_configuration(struct engines *engines, const struct totem_configuration *config);
 /* The node list in the configuration has changed, and perhaps the address of this node. */
-void engines_nodes_changed(struct engines *engines, const struct net_address *local);
+void engines_nodes_changed(struct engines *engines);
 /* After the outputs were drained: go on with what waited for room.  True: the core was given an
  * input, drain again. */
 bool engines_turn(struct engines *engines, uint64_t now_ns);
