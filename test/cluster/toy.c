@@ -100,6 +100,17 @@ toy_expire(void *instance)
 		toy->ops->timer(toy->host, toy->ops->now_ns(toy->host) + TIMER_NS);
 }
 
+/* An engine that knows fewer members of the struct gets only those. */
+static void
+link_note(const struct toy *toy)
+{
+	struct cs_link_info info = { .mtu = 7 };
+
+	if (toy->ops->node_link(toy->host, 1, 0, &info, offsetof(struct cs_link_info, mtu)) == 0
+	    && info.connected && info.mtu == 7)
+		note(toy, "toy.linked", info.node_id);
+}
+
 static void
 toy_changed(void *instance, const struct cs_store_change *change)
 {
@@ -113,6 +124,7 @@ toy_changed(void *instance, const struct cs_store_change *change)
 		    change->new_value.data, change->new_value.len - 1));
 		return;
 	}
+	link_note(toy);
 	(void) snprintf(key, sizeof key, "toy.%s", change->key);
 	note(toy, key, change->event);
 }
@@ -213,7 +225,7 @@ toy_leave(void *instance)
 
 __attribute__((visibility("default"))) extern const struct cs_engine cs_engine_descriptor;
 const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2, .size = sizeof(struct cs_engine),
+	.abi = CS_ENGINE_ABI_3, .size = sizeof(struct cs_engine),
 	.service_id = 0x180, .version = 7,
 	.name = "toy", .description = "toy of a test", .subsystem = "TOY",
 	.init = toy_init, .exit = toy_exit,
