@@ -204,7 +204,7 @@ on_verbs(void *argument, uint64_t session, uint8_t *data, size_t len)
 	net->stats.iba_rx++;
 	/* The host may change the table while it handles the frame. */
 	source = net->peers.slot[slot].peer.address;
-	rx_hand_out(net, slot, data, len, &source, on_frame, taker);
+	rx_hand_out(net, slot, data, len, len, &source, on_frame, taker);
 }
 
 /* --- the port comes and goes --- */

@@ -19,6 +19,7 @@ struct links {
 	uint8_t order[NET_LINKS_MAX];	/* the open links, the best one first */
 	size_t open_count;
 	uint8_t pending;		/* links that need a flush */
+	uint8_t carrier;		/* the only link of the last new data, as a mask, or 0 */
 	const struct net *iba;		/* the link with that transport, or NULL */
 	struct net_stats closed, sum;
 	uint64_t closed_overflows;
@@ -261,8 +262,8 @@ recipients_find(const struct links_frame *frame, uint32_t link, uint8_t better,
 	return count;
 }
 
-void
-links_frame_send(struct links *links, const struct links_frame *frame)
+static __attribute__((noinline)) void
+frame_spread(struct links *links, const struct links_frame *frame)
 {
 	uint32_t some[NET_PEERS_MAX];
 	uint8_t better = 0;
@@ -286,6 +287,24 @@ links_frame_send(struct links *links, const struct links_frame *frame)
 		better |= (uint8_t) (1u << link);
 	}
 	links->pending |= better;
+	if (!frame->control && !frame->again)
+		links->carrier = (better & (better - 1)) == 0 ? better : 0;
+}
+
+/* Nearly all frames are new data over the link that took the last such frame. */
+void
+links_frame_send(struct links *links, const struct links_frame *frame)
+{
+	bool plain = frame->routes == NULL && !frame->control && !frame->again && !frame->as_data
+	    && !frame->tests_size;
+
+	if (plain && frame->links == links->carrier && links->carrier != 0) {
+		links->pending |= links->carrier;
+		net_send(links->link[__builtin_ctz(links->carrier)].net, frame->to, frame->to_count,
+		    frame->data, frame->len);
+		return;
+	}
+	frame_spread(links, frame);
 }
 
 void
@@ -298,6 +317,8 @@ links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_L
 			continue;
 		links->pending &= (uint8_t) ~(1u << link);
 		net_flush(links->link[link].net, refused, hosts[link]);
+		if (links->link[link].net->batch.patience == PATIENCE_NONE)
+			links->carrier &= (uint8_t) ~(1u << link);
 	}
 }
 
@@ -315,6 +336,7 @@ links_arrange(struct links *links)
 	size_t count = 0;
 
 	links->iba = NULL;
+	links->carrier = 0;
 	for (uint8_t link = 0; link < NET_LINKS_MAX; link++) {
 		const struct link *one = &links->link[link];
 		size_t at = count;

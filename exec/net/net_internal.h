@@ -235,15 +235,15 @@ int seal_init(struct net *net, const struct net_config *config);
 /* The frame as it has to travel, and its length; good until the batch is flushed.  NULL: it cannot
  * be sent. */
 const uint8_t *seal_frame(struct net *net, const uint8_t *data, size_t *len);
-/* Opens a datagram in place.  Returns its frame and that one's length.  NULL: it has none, and
- * `ret_bad` says whether that is an error. */
+/* Opens a datagram in place.  Returns its frame and that one's length.  NULL: it has none. */
 const uint8_t *seal_open(struct net *net, uint8_t *data, size_t *len,
-    const struct net_address *source, bool *ret_bad);
+    const struct net_address *source, struct net_peer_counts *counts);
 
 /* receive.c */
 int rx_init(struct rx *rx);
-/* Counts a datagram of the peer in that slot, or NET_SLOT_NONE, and hands out its frame. */
-void rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t len,
+/* Counts `left` bytes of datagrams from the peer in that slot, or NET_SLOT_NONE, and hands out
+ * their frames.  All but the last one have `segment` bytes. */
+void rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t segment,
     const struct net_address *source, net_receive_fn receive, void *host);
 size_t sockets_fds(const struct net *net, int fds[NET_FDS_MAX]);
 size_t sockets_receive(struct net *net, size_t budget, net_receive_fn receive, void *host);

@@ -83,26 +83,29 @@ rx_wanted(struct net *net, const struct mmsghdr *message, const struct net_addre
 }
 
 void
-rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t len,
+rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t segment,
     const struct net_address *source, net_receive_fn receive, void *host)
 {
-	const uint8_t *frame = data;
-	size_t frame_len = len;
-	bool bad = false;
+	struct net_peer_counts unknown = { 0 };
+	struct net_peer_counts *counts = slot != NET_SLOT_NONE ? &net->peers.slot[slot].counts
+	    : &unknown;
 
-	if (net->seal.crypto != NULL)
-		frame = seal_open(net, data, &frame_len, source, &bad);
-	if (slot != NET_SLOT_NONE) {
-		struct net_peer_counts *counts = &net->peers.slot[slot].counts;
+	counts->rx_bytes += left;
+	do {
+		size_t len = left < segment ? left : segment;
+		uint8_t *datagram = data;
+		const uint8_t *frame = data;
 
+		data += len;
+		left -= len;
 		counts->rx_packets++;
-		counts->rx_bytes += len;
-		counts->rx_errors += bad;
-		if (frame != NULL)
-			counts->heard_ns = net->received_ns;
-	}
-	if (frame != NULL)
-		receive(host, frame, frame_len, source);
+		if (net->seal.crypto != NULL)
+			frame = seal_open(net, datagram, &len, source, counts);
+		if (frame == NULL)
+			continue;
+		counts->heard_ns = net->received_ns;
+		receive(host, frame, len, source);
+	} while (left > 0);
 }
 
 /* Hand out what one message holds.  Returns the number of datagrams in it. */
@@ -125,14 +128,7 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	net->stats.rx_datagrams += count;
 	net->stats.rx_bytes += left;
 	net->stats.rx_gro_trains += count > 1;
-	for (size_t i = 0; i < count; i++) {
-		size_t len = left < segment ? left : segment;
-
-		rx_hand_out(net, slot, data, len, source, receive, host);
-		data += len;
-		left -= len;
-	}
-	cs_assert(left == 0);
+	rx_hand_out(net, slot, data, left, segment, source, receive, host);
 	return count;
 }
 

@@ -56,7 +56,7 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 
 const uint8_t *
 seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address *source,
-    bool *ret_bad)
+    struct net_peer_counts *counts)
 {
 	const struct seal *seal = &net->seal;
 	struct crypto_opened opened;
@@ -70,7 +70,7 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 			seal->spread(seal->spread_host, net, source, opened.reply,
 			    opened.reply_len);
 	}
-	*ret_bad = strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
+	counts->rx_errors += strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
 	*len = opened.len;
 	if (verdict == CRYPTO_OPENED)
 		return opened.data;
