@@ -3,7 +3,7 @@
  *
  * Finds out that a peer's port is closed.  The kernel puts the ICMP message "port unreachable" into
  * the socket's error queue.  Other ICMP messages (host or network unreachable, fragmentation
- * needed) concern the path and not the peer's daemon, so they are read and ignored.
+ * needed) concern the path and not the peer's daemon, so they are only read.
  */
 
 #include "exec/net/net_internal.h"
@@ -15,6 +15,7 @@
 #include <netinet/ip_icmp.h>
 #include <string.h>
 
+#define IPV4_HEADERS_BYTES	28u	/* every path of IPv6 takes the smallest frames */
 #define READ_MESSAGES	16u	/* errors that one call reads */
 /* The error, followed by the address of the host that reported it. */
 #define CONTROL_BYTES	CMSG_SPACE(sizeof(struct sock_extended_err) + sizeof(struct sockaddr_in6))
@@ -58,6 +59,11 @@ evidence_take(struct net *net, const struct sock_extended_err *error, const stru
 {
 	uint16_t slot;
 
+	if (error->ee_origin == SO_EE_ORIGIN_ICMP && error->ee_errno == EMSGSIZE && !net->narrow
+	    && error->ee_info < net->fragment_bytes_max + IPV4_HEADERS_BYTES) {
+		net->narrow = true;
+		socket_oversize_set(net, OVERSIZE_REFUSE);
+	}
 	if (!is_port_closed(error) || !address_valid(to))
 		return;
 	slot = peers_find_address(&net->peers, to);

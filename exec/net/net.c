@@ -237,13 +237,11 @@ net_send_test(struct net *net, const uint32_t *node_ids, size_t count, bool as_d
 {
 	batch_flush(net);
 	net->batch.alone = net->batch.tests_size = true;
-	socket_oversize_set(net, OVERSIZE_SEND);
 	if (as_data)
 		net_send_as_data(net, node_ids, count, data, len);
 	else
 		net_send(net, node_ids, count, data, len);
 	batch_flush(net);
-	socket_oversize_set(net, OVERSIZE_REFUSE);
 	net->batch.alone = net->batch.tests_size = false;
 }
 

@@ -98,7 +98,7 @@ enum patience {
 };
 
 /* What happens to a packet that is larger than the path's MTU, as far as the kernel knows it. */
-enum oversize { OVERSIZE_REFUSE, OVERSIZE_FRAGMENT, OVERSIZE_SEND };
+enum oversize { OVERSIZE_REFUSE, OVERSIZE_FRAGMENT };
 
 struct batch {
 	struct batch_entry entry[NET_BATCH_MAX];
@@ -182,6 +182,7 @@ struct net {
 	size_t fd_count;
 	bool receiving, reporting;	/* in a callback of that kind: no re-entry */
 	bool refusals_waiting;		/* evidence_report() has something to report */
+	bool narrow;			/* ICMP named a path that even the smallest frames exceed */
 	bool errors_waiting;		/* a call failed in a way that the error queue explains */
 	uint64_t group_plain_until_ns;
 	struct net_peer_counts group_counts;

@@ -53,21 +53,22 @@ socket_dscp_set(int fd, int family, uint8_t dscp)
 	return socket_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
 }
 
-/* Where every datagram may go in fragments, the kernel need not refuse any first. */
+/* Data and the probes of sizes must be treated alike.  The kernel keeps what ICMP said about a path
+ * for minutes, also when the path has grown again.  So that counts only where it is needed to make
+ * fragments. */
 static void
 oversize_set(const struct net *net, int fd, enum oversize oversize)
 {
-	static const int v4[] = { [OVERSIZE_REFUSE] = IP_PMTUDISC_DO,
-	    [OVERSIZE_FRAGMENT] = IP_PMTUDISC_WANT, [OVERSIZE_SEND] = IP_PMTUDISC_PROBE };
-	static const int v6[] = { [OVERSIZE_REFUSE] = IPV6_PMTUDISC_DO,
-	    [OVERSIZE_FRAGMENT] = IPV6_PMTUDISC_WANT, [OVERSIZE_SEND] = IPV6_PMTUDISC_PROBE };
+	int mode = net->narrow ? IP_PMTUDISC_DO : IP_PMTUDISC_PROBE;
 
-	if (oversize == OVERSIZE_REFUSE && net->fragment_bytes_max >= net->frame_bytes_max)
-		oversize = OVERSIZE_FRAGMENT;
+	_Static_assert(IP_PMTUDISC_DO == IPV6_PMTUDISC_DO && IP_PMTUDISC_WANT == IPV6_PMTUDISC_WANT
+	    && IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "both families have the same modes");
+	if (oversize == OVERSIZE_FRAGMENT || net->fragment_bytes_max >= net->frame_bytes_max)
+		mode = IP_PMTUDISC_WANT;
 	if (net->local.sa.any.sa_family == AF_INET)
-		(void) socket_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, v4[oversize]);
+		(void) socket_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, mode);
 	else
-		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, v6[oversize]);
+		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, mode);
 }
 
 void

@@ -30,14 +30,15 @@ links_describe(const struct shell *shell)
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
 		const struct shell_link *link = &shell->config.link[i];
 		const struct net *net = links_net(shell->links, i);
+		uint32_t headers, mtu = link->mtu != 0 ? link->mtu : TOTEM_MTU_USUAL;
 
 		if (net == NULL)
 			continue;
+		headers = net_local(net)->sa.any.sa_family == AF_INET ? HEADERS_IPV4_BYTES
+		    : HEADERS_IPV6_BYTES;
 		links.link[i] = (struct totem_link) {
-			.mtu = link->mtu != 0 ? link->mtu : TOTEM_MTU_USUAL,
-			.overhead = (net_local(net)->sa.any.sa_family == AF_INET
-			    ? HEADERS_IPV4_BYTES : HEADERS_IPV6_BYTES)
-			    + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0),
+			.mtu = shell->fixed_size ? link->net.frame_bytes_max + headers : mtu,
+			.overhead = headers + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0),
 			.priority = link->priority,
 		};
 	}

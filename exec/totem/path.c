@@ -332,8 +332,9 @@ paths_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	path_time(t, slot, answer);
 	path_hear(t, slot, answer);
 	path_return(t, slot, answer->link);
-	for (uint32_t link = 0; links >> link != 0 && seq_lt(paths->answered, answer->round); link++)
-		if (links_has(links, link) && link != answer->link)
+	for (uint32_t link = 0; links >> link != 0; link++)
+		if (links_has(links, link) && link != answer->link
+		    && seq_lt(paths->answered, answer->round))
 			path_miss(t, slot, link);
 	paths->answered = seq_max(paths->answered, answer->round);
 	path_return(t, slot, answer->link);

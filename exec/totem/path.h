@@ -54,7 +54,7 @@ struct paths {
 	struct path link[TOTEM_LINKS_MAX];
 	struct path_arrivals arrived[TOTEM_LINKS_MAX];
 	uint32_t nonce;
-	uint32_t round, answered;	/* the last one that was begun, and that any path answered */
+	uint32_t round, answered;	/* the last one that was begun, and that was answered */
 	uint64_t round_ns;
 	bool doubted, doubts_size;
 	uint8_t usable, lossy, closed, route;	/* sets of links */

@@ -19,7 +19,8 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, const struct wir
 	control.flags = WIRE_FLAG_PATH;
 	if (control.frame != NULL) {
 		wire_path_put(&control.body, probe);
-		memset(buf_put_room(&control.body, len - WIRE_PATH_BYTES), 0, len - WIRE_PATH_BYTES);
+		memset(buf_put_room(&control.body, len - WIRE_PATH_BYTES), 0,
+		    len - WIRE_PATH_BYTES);
 	}
 	output = send_to_one(t, &control, t->peer[slot].node_id);
 	if (output == NULL || type != WIRE_PROBE)

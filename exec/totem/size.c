@@ -25,13 +25,11 @@ range_of(const struct totem *t, uint32_t slot, uint32_t link)
 	const uint32_t most = t->config.frame_bytes_max + local->overhead;
 	struct range range = { size->good > least ? size->good : least, most };
 
-	if (t->config.links.fixed_size)
-		return (struct range) { most, most };
 	if (local->mtu < range.high)
 		range.high = local->mtu > least ? local->mtu : least;
 	if (size->bad > least && size->bad <= range.high)
 		range.high = size->bad - 1;
-	if (range.low > range.high)
+	if (range.low > range.high || t->config.links.fixed_size)
 		range.low = range.high;
 	return range;
 }

@@ -106,7 +106,7 @@ struct totem_timing {
 };
 
 enum totem_link_mode {
-	TOTEM_PASSIVE,		/* the working link with the highest priority, then the lowest number */
+	TOTEM_PASSIVE,	/* the working link with the highest priority, then the lowest number */
 	TOTEM_ACTIVE,		/* all working links at once */
 	TOTEM_ROUND_ROBIN,	/* the next working link at each visit of the token */
 };
@@ -114,13 +114,13 @@ enum totem_link_mode {
 /* The links of this node.  A set of links is a mask, in which bit N stands for link N. */
 struct totem_links {
 	struct totem_link {
-		uint32_t mtu;		/* largest packet that may be sent; 0: the link is not open */
+		uint32_t mtu;	/* largest packet that may be sent; 0: the link is not open */
 		uint32_t overhead;	/* bytes that IP, UDP and encryption add to a frame */
 		uint8_t priority;
 	} link[TOTEM_LINKS_MAX];
 	enum totem_link_mode mode;
 	bool multicast;		/* frames for several nodes take another way than those for one */
-	bool fixed_size;	/* frames of the largest size always pass, if need be in fragments */
+	bool fixed_size;	/* packets of the link's MTU pass, if need be in fragments */
 };
 
 /* The way from this node to a member over one link. */
@@ -157,7 +157,7 @@ enum totem_trace_kind {
 	TOTEM_TRACE_DATA,	/* a new data frame was stored; a: seq, b: bytes, node: origin */
 	TOTEM_TRACE_RELEASE,		/* the memory of the frames up to seq a is free again */
 	TOTEM_TRACE_EXPIRE,		/* a: number of the timer that expired */
-	TOTEM_TRACE_PATHS,	/* node: a member; a: links that work to it, b: links to choose from */
+	TOTEM_TRACE_PATHS,	/* node: a member; a: links that work to it, b: all its links */
 	TOTEM_TRACE_COUNT
 };
 

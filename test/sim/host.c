@@ -131,7 +131,7 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_PATHS:
 		record_note(sim, "%u reaches %u over the links %x", host->node_id, trace->node,
 		    (unsigned int) trace->a);
-		host->flow.repeat_ns = 0;	/* the token may have taken a path that has failed */
+		host->flow.repeat_ns = 0;	/* the token's path may have failed */
 		break;
 	case TOTEM_TRACE_SUSPECT:
 		sim->result.count[COUNT_SUSPECTED]++;

@@ -6,7 +6,7 @@
  *
  * With SIM_LINKS=only nothing else fails, and each ordered pair of nodes keeps one sound path. Then
  * no member may leave, and on a local network each message is delivered within 100 ms.  If the
- * size of packets falls on all links, that may take a second.  The pause of a node must fail no path.
+ * size of packets falls on all links, that may take a second.  A pause must fail no path.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -232,8 +232,8 @@ lanes_delivered(struct sim *sim, const struct host *host, uint32_t message)
 	if (!sim->links.only || submitted_ns < sim->links.excused_ns
 	    || sim->now_ns - submitted_ns <= most_ns || !sim->load_on)
 		return;
-	check_fail(&sim->check, V14_LIVENESS, "%s: a message took %" PRIu64 " ms although each pair "
-	    "had a sound path", check_proc(&sim->history, host->proc),
+	check_fail(&sim->check, V14_LIVENESS, "%s: a message took %" PRIu64 " ms although each "
+	    "pair had a sound path", check_proc(&sim->history, host->proc),
 	    (sim->now_ns - submitted_ns) / MS_NS);
 	sim->check.failed_at_ns = sim->now_ns;
 }
@@ -310,8 +310,8 @@ lanes_run(struct sim *sim)
 		}
 		load_run(sim, dice_scaled(prng, 200 * MS_NS, 3 * SEC_NS));
 		if (sim->result.count[COUNT_SHRUNK] != shrunk)
-			check_fail(&sim->check, V14_LIVENESS, "a member has left although each pair "
-			    "had a sound path");
+			check_fail(&sim->check, V14_LIVENESS, "a member has left although each "
+			    "pair had a sound path");
 	}
 	sim->load_on = false;
 	fault_heal(sim);

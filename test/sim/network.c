@@ -280,7 +280,8 @@ network_arrive(struct sim *sim, const struct happening *happening)
 	if (host->up && host->totem != NULL)
 		network_queue(sim, host, happening->other, happening->frame);
 	else if (host->up)
-		network_refuse(sim, host, &sim->host[happening->other], (uint32_t) happening->value);
+		network_refuse(sim, host, &sim->host[happening->other],
+		    (uint32_t) happening->value);
 	frame_put(happening->frame);
 }
 

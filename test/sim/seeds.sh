@@ -12,7 +12,7 @@ vs=${SIM_VS:-test/sim/vs}
 # The same while the node list changes.
 SIM_LISTS=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LISTS_SEEDS:-60}" --jobs 2 --quiet
 # The same with faults of links, and then only with such faults.
-for SIM_LINKS in yes only; do
-	SIM_LINKS=$SIM_LINKS "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LINKS_SEEDS:-40}" --jobs 2 --quiet
+for kind in yes only; do
+	SIM_LINKS=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LINKS_SEEDS:-40}" --jobs 2 --quiet
 done
 "$vs" --check-mutants

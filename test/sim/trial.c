@@ -649,9 +649,8 @@ trial_rest(struct sim *sim, struct host *keeper)
 {
 	struct host *other = trial_next(sim, keeper);
 	uint64_t rotation_ns = sim_rotation_ns(sim);
-	/* A frame may wait on its line for the probes of sizes. */
 	const uint64_t late_ns = TIMER_LATE_NS + sim->links.count * keeper->frame_bytes * US_NS
-	    / sim->network.bytes_per_us;
+	    / sim->network.bytes_per_us;	/* a frame may wait for the probes of sizes */
 	uint64_t end_ns;
 
 	if (rotation_ns > MS_NS / 2)
