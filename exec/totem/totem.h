@@ -364,7 +364,7 @@ struct totem_output {
 	 * that, and to[i] gets the frame over the links routes[i]. */
 	uint8_t links;
 	const uint8_t *routes;
-	/* TOTEM_SEND: it tests a size, so it goes alone, whole, and whatever the kernel believes */
+	/* TOTEM_SEND: it tests a size, so it goes alone and whole, and its loss is no error */
 	bool tests_size;
 	bool urgent;	/* TOTEM_SEND: a token or control frame, which must not wait for a batch */
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */

@@ -168,8 +168,9 @@ START_TEST(large_frames_are_not_fragmented)
 }
 END_TEST
 
-/* Node 2 believes that the path takes only 1,300 bytes. */
-START_TEST(size_test_ignores_what_the_kernel_believes)
+/* Node 2 believes that the path takes only 1,300 bytes.  A size that a probe has confirmed must
+ * pass as data too. */
+START_TEST(sizes_ignore_what_the_kernel_believes)
 {
 	struct test_node *a, *b;
 	struct test_options options = test_options("10.99.0.2");
@@ -182,7 +183,7 @@ START_TEST(size_test_ignores_what_the_kernel_believes)
 	test_introduce(a, b);
 	ck_assert_int_eq(system("ip route add 10.99.0.1 dev cs1 mtu 1300"), 0);
 	ck_assert_uint_eq(arriving(b, a, 1400, true), 10);
-	ck_assert_uint_eq(arriving(b, a, 1400, false), 0);
+	ck_assert_uint_eq(arriving(b, a, 1400, false), 10);
 	a = test_node_free(a);
 	b = test_node_free(b);
 }
@@ -223,7 +224,7 @@ test_net_cable_add(Suite *suite)
 	tcase_add_test(tcase, frames_larger_than_the_cable_ipv4);
 	tcase_add_test(tcase, frames_larger_than_the_cable_ipv6);
 	tcase_add_loop_test(tcase, large_frames_are_not_fragmented, 0, 2);
-	tcase_add_test(tcase, size_test_ignores_what_the_kernel_believes);
+	tcase_add_test(tcase, sizes_ignore_what_the_kernel_believes);
 	tcase_add_loop_test(tcase, remote_closed_port_is_reported, 0, 2);
 	suite_add_tcase(suite, tcase);
 }
