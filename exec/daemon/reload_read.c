@@ -20,6 +20,9 @@
 #include "exec/daemon/daemon_keys.h"
 #include "exec/daemon/reload_internal.h"
 #include "exec/os/thread.h"
+#include "exec/ring/shell.h"
+
+#define PATHS_MS	200
 
 /* The main thread and the reading thread use it, and the last of them frees it. */
 struct reading {
@@ -107,6 +110,21 @@ own_resolve(const struct reading *reading)
 	}
 }
 
+/* A link is removed only if the others work now.  The ring is probing them meanwhile. */
+static void
+paths_wait(const struct reading *reading)
+{
+	const struct reload_file *file = reading->file;
+	int at = file->result < 0 ? -1 : config_node_index(&file->config, reading->node_id);
+	bool removes = false;
+
+	for (uint32_t link = 0; at >= 0 && link < CONFIG_LINKS_MAX; link++)
+		removes |= reading->own.address[link][0] != '\0'
+		    && file->config.nodes[at].address[link][0] == '\0';
+	if (removes)
+		(void) poll(NULL, 0, PATHS_MS);
+}
+
 static void *
 reading_thread(void *argument)
 {
@@ -114,6 +132,7 @@ reading_thread(void *argument)
 
 	reload_file_load(reading->file, reading->path, reading->start_dir);
 	own_resolve(reading);
+	paths_wait(reading);
 	(void) eventfd_write(reading->event_fd, 1);
 	reading_drop(reading);
 	return NULL;
@@ -196,5 +215,6 @@ reading_begin(struct reload *reload)
 	}
 	(void) pthread_detach(thread);
 	reload->reading = reading;
+	totem_paths_test(shell_totem(reload->daemon->shell));
 	return 0;
 }

@@ -158,6 +158,16 @@ paths_doubt_link(struct totem *t, uint32_t link)
 			paths_doubt(t, ring->slot[i], /* of_size= */ false);
 }
 
+void
+totem_paths_test(struct totem *t)
+{
+	const struct ring *ring = totem_current(t);
+
+	for (size_t i = 0; i < ring->member_count && links_are_several(t->routing.open); i++)
+		t->peer[ring->slot[i]].paths.doubted = true;
+	totem_timer_set(t, TIMER_PATHS, t->now_ns);
+}
+
 /* A request does not say who asks.  The owner of the aru is the most likely one. */
 void
 paths_doubt_data(struct totem *t)
@@ -237,6 +247,9 @@ path_hear(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	const int32_t more = (int32_t) (lost - path->lost);
 	const bool counts = path->counts && more > -(int32_t) BATCH_ROUNDS
 	    && more < (int32_t) (answer->round - path->answered);
+	/* A single outage is no measure of loss.  The time to return deals with it. */
+	const bool outage = path->hold_ns == HOLD_NS && path->sound_ns < path->failed_ns
+	    && path->misses >= MISSES;
 
 	if (!counts || more > 0)
 		path->sound_ns = t->now_ns;
@@ -245,7 +258,7 @@ path_hear(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	path->counts = true;
 	path->misses = 0;
 	paths->closed &= (uint8_t) ~(1u << answer->link);
-	if (counts && !path->told_down && t->peer[slot].has_links)
+	if (counts && !outage && !path->told_down && t->peer[slot].has_links)
 		loss_count(t, slot, answer->link, more);
 }
 
@@ -370,6 +383,7 @@ totem_path(const struct totem *t, uint32_t node_id, uint32_t link)
 	shown.state = paths->link[link].told_down || !(paths->link[link].answered != 0
 	    || links_has(route_usable(t, slot), link)) ? TOTEM_PATH_DOWN : TOTEM_PATH_UP;
 	shown.incoming = !several || newest - paths->arrived[link].round[0] < MISSES;
+	shown.usable = links_has(route_usable(t, slot), link);
 	shown.in_use = links_has(t->config.links.mode == TOTEM_ROUND_ROBIN ? paths->usable
 	    : paths->route, link);
 	return shown;

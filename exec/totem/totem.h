@@ -218,6 +218,7 @@ struct totem_round_trips {
 struct totem_path {
 	enum totem_path_state state;
 	bool incoming;		/* the member's frames arrive over this link */
+	bool usable;		/* routes may take it; this follows a failure sooner than `state` */
 	bool in_use;		/* data travels over it */
 	uint32_t loss_permille;	/* 0 unless it was reported as lossy */
 	uint32_t mtu;		/* the largest packet that is known to pass */
@@ -497,6 +498,9 @@ bool totem_knows(const struct totem *totem, uint32_t node_id);
 struct totem_round_trips totem_round_trips(const struct totem *totem, uint32_t node_id);
 void totem_round_trips_clear(struct totem *totem);	/* also those of the paths */
 struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
+/* Probes all paths now, so that a failed reserve is known within some tens of milliseconds.  May be
+ * called while the outputs are taken. */
+void totem_paths_test(struct totem *totem);
 /* Whether that node's version knows several links.  False if it was never heard. */
 bool totem_has_links(const struct totem *totem, uint32_t node_id);
 
