@@ -29,7 +29,7 @@ link_needed(const struct totem *totem, uint32_t node_id, uint8_t kept)
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		const struct totem_path path = totem_path(totem, node_id, link);
 
-		out |= (unsigned int) (path.state == TOTEM_PATH_UP && path.usable) << link;
+		out |= (unsigned int) (path.state == TOTEM_PATH_UP && path.answers) << link;
 		in |= (unsigned int) (path.state >= TOTEM_PATH_DOWN && path.incoming) << link;
 	}
 	if (out != 0 && (out & kept) == 0)

@@ -383,7 +383,7 @@ totem_path(const struct totem *t, uint32_t node_id, uint32_t link)
 	shown.state = paths->link[link].told_down || !(paths->link[link].answered != 0
 	    || links_has(route_usable(t, slot), link)) ? TOTEM_PATH_DOWN : TOTEM_PATH_UP;
 	shown.incoming = !several || newest - paths->arrived[link].round[0] < MISSES;
-	shown.usable = links_has(route_usable(t, slot), link);
+	shown.answers = paths->link[link].misses < MISSES;
 	shown.in_use = links_has(t->config.links.mode == TOTEM_ROUND_ROBIN ? paths->usable
 	    : paths->route, link);
 	return shown;

@@ -218,7 +218,7 @@ struct totem_round_trips {
 struct totem_path {
 	enum totem_path_state state;
 	bool incoming;		/* the member's frames arrive over this link */
-	bool usable;		/* routes may take it; this follows a failure sooner than `state` */
+	bool answers;		/* the last probes; this follows a failure sooner than `state` */
 	bool in_use;		/* data travels over it */
 	uint32_t loss_permille;	/* 0 unless it was reported as lossy */
 	uint32_t mtu;		/* the largest packet that is known to pass */
