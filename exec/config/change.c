@@ -91,10 +91,6 @@ config_change_restarts(const char *key, const char *before, const char *after,
 		return link_restarts(row, config_change_link(key), now, next);
 	if (row == NULL || row->runtime || row->effect == CONFIG_IGNORED)
 		return false;
-	if (row->effect == CONFIG_SEALING && strcmp(row->key, "key") == 0)
-		return strcmp(before, after) != 0;
-	if (row->effect == CONFIG_SEALING)
-		return now->cipher != next->cipher;
 	if (row->effect == CONFIG_USED && row->scope == CONFIG_SCOPE_ROOT)
 		return !field_equal(row, now, next);
 	/* An engine reads it: no value means the same as 0. */
@@ -113,7 +109,7 @@ config_change_splits(const char *key)
 	static const char *const keys[] = { "transport", "cluster_name", "mcastport", "mcastaddr",
 		"broadcast" };
 	const struct config_key *row = config_change_row(key);
-	bool splits = begins(key, "nodelist.") || (row != NULL && row->effect == CONFIG_SEALING);
+	bool splits = begins(key, "nodelist.");
 
 	for (size_t i = 0; row != NULL && i < sizeof keys / sizeof keys[0]; i++)
 		splits = splits || strcmp(row->key, keys[i]) == 0;

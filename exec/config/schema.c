@@ -47,7 +47,7 @@
 #define LIVE(s, k, ...) \
 	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, true, .what = __VA_ARGS__ }
 #define SEALING(s, k, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_SEALING, UNSTORED, false, .what = __VA_ARGS__ }
+	{ s, k, CONFIG_TEXT, CONFIG_SEALING, UNSTORED, true, .what = __VA_ARGS__ }
 
 #define PRIORITIES "emerg alert crit err|error warning|warn notice info debug"
 #define FACILITIES "kern user mail daemon auth syslog lpr news uucp cron authpriv ftp " \
@@ -139,7 +139,7 @@ const struct config_key config_keys[] = {
 	SEALING("totem", "crypto_hash",
 	    "Asks for encrypted frames; the cipher authenticates them."),
 	SEALING("totem", "key", "The secret key, for want of a key file."),
-	TEXT("totem", "keyfile", ROOT(keyfile), false, "File with the secret key."),
+	TEXT("totem", "keyfile", ROOT(keyfile), true, "File with the secret key."),
 	SEALING("totem", "crypto_type", "Names a library; NSS encrypts the frames."),
 	NO_EFFECT("totem", "crypto_model", "it names a library, and NSS encrypts the frames"),
 	NO_EFFECT("totem", "crypto_accept", "encrypted frames have one format"),

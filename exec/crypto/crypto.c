@@ -19,6 +19,7 @@
 #define SECOND_NS		INT64_C(1000000000)
 #define PAUSE_NS		(3 * SECOND_NS)	/* a ring that works is never silent for so long */
 #define JUMP_NS			SECOND_NS	/* of the wall clock */
+#define SESSION_BYTES_MAX	(UINT64_C(1) << 38)	/* for one key of AES-GCM: RFC 8446, 5.5 */
 #define ASK_AGAIN_NS		2000000
 #define KEY_BUDGET_MAX		128	/* keys that are made at once, for new sessions */
 #define KEY_PAUSE_NS		200000	/* then one in such a time */
@@ -26,7 +27,8 @@
 enum kind { KIND_FRAME, KIND_WORDS, KIND_HELLO, KIND_COUNT };
 
 /* The purpose of a derived key or number.  It is the first byte of the data for the derivation. */
-enum purpose { PURPOSE_CHECK = 1, PURPOSE_KEY_ID, PURPOSE_SESSION, PURPOSE_SESSION_KEY };
+enum purpose { PURPOSE_CHECK = 1, PURPOSE_KEY_ID, PURPOSE_SESSION, PURPOSE_SESSION_KEY,
+	PURPOSE_PRINT };
 
 struct crypto {
 	enum crypto_cipher cipher_kind;
@@ -35,17 +37,17 @@ struct crypto {
 	bool in_processor;		/* random numbers are */
 	uint16_t key_id;
 	uint8_t check_key[SIPHASH_KEY_BYTES];
+	uint8_t print[CRYPTO_PRINT_BYTES];
 	/* our session */
 	uint8_t session[CRYPTO_SESSION_BYTES];
 	struct cipher_key *key;		/* NULL: none could be made */
 	uint64_t session_number;
-	uint64_t salt;
+	uint64_t salt, bytes;
 	uint32_t counter, words_counter;	/* the last ones */
 	int64_t turn_ns, wall_ns;	/* clocks at the last turn */
 	/* those of others */
 	int64_t budget_ns;		/* see newcomer_allowed() */
 	struct senders senders;
-	uint8_t delivered[CRYPTO_KEPT_BYTES_MAX];
 };
 
 struct header {
@@ -111,6 +113,7 @@ session_begin(struct crypto *c)
 	if (!session_draw(c) || session_key(c, c->session, CIPHER_SEAL, &c->key) < 0)
 		return false;
 	c->counter = 0;
+	c->bytes = 0;
 	c->words_counter = SENDERS_WORDS;
 	c->session_number++;
 	return true;
@@ -135,12 +138,16 @@ crypto_session_number(const struct crypto *c)
 	return c->session_number;
 }
 
-_Static_assert(CRYPTO_SEED_BYTES == SIPHASH_KEY_BYTES, "the seed is the key of the hash");
-
-uint64_t
-crypto_key_print(const uint8_t seed[CRYPTO_SEED_BYTES], const uint8_t *key, size_t len)
+const uint8_t *
+crypto_print(const struct crypto *c)
 {
-	return siphash(seed, key, len);
+	return c->print;
+}
+
+void
+crypto_bytes_set(struct crypto *c, uint64_t bytes)
+{
+	c->bytes = bytes;
 }
 
 void
@@ -166,11 +173,13 @@ seal(struct crypto *c, enum kind kind, const uint8_t *frame, size_t len, uint8_t
 	uint8_t nonce[CIPHER_NONCE_BYTES];
 	uint32_t *counter = kind == KIND_WORDS ? &c->words_counter : &c->counter;
 
-	if (c->key == NULL || *counter == (kind == KIND_WORDS ? UINT32_MAX : SENDERS_WORDS - 1)) {
+	if (c->key == NULL || *counter == (kind == KIND_WORDS ? UINT32_MAX : SENDERS_WORDS - 1)
+	    || c->bytes + len > SESSION_BYTES_MAX) {
 		if (!session_begin(c))
 			return 0;
 	}
 	++*counter;
+	c->bytes += len;
 	buf_put_u32(&out, MAGIC);
 	buf_put_u8(&out, VERSION_SEALED);
 	buf_put_u8(&out, (uint8_t) ((unsigned int) c->cipher_kind | (unsigned int) kind << 4));
@@ -232,6 +241,23 @@ header_read(const struct crypto *c, const uint8_t *datagram, size_t len, struct 
 	return CRYPTO_OPENED;
 }
 
+bool
+crypto_is_sealed(const uint8_t *datagram, size_t len)
+{
+	struct buf_reader in = buf_reader(datagram, len);
+
+	return buf_get_u32(&in) == MAGIC && buf_get_u8(&in) == VERSION_SEALED
+	    && len >= CRYPTO_OVERHEAD_BYTES;
+}
+
+bool
+crypto_recognises(const struct crypto *c, const uint8_t *datagram, size_t len)
+{
+	struct header header;
+
+	return header_read(c, datagram, len, &header) == CRYPTO_OPENED;
+}
+
 /* Somebody may send recordings of many old sessions, and a key for each takes time. */
 static bool
 newcomer_allowed(struct crypto *c, int64_t now_ns)
@@ -287,8 +313,8 @@ equal(const uint8_t *a, const uint8_t *b)
 	return memcmp(a, b, CRYPTO_SESSION_BYTES) == 0;
 }
 
-static enum crypto_verdict
-on_hello(struct crypto *c, struct sender *sender, const uint8_t *body, size_t len,
+static void
+on_hello(struct crypto *c, struct sender *sender, uint32_t counter, const uint8_t *body, size_t len,
     struct crypto_opened *opened)
 {
 	struct buf_reader in = buf_reader(body, len);
@@ -299,29 +325,11 @@ on_hello(struct crypto *c, struct sender *sender, const uint8_t *body, size_t le
 	hello.answer = buf_get_bytes(&in, CRYPTO_SESSION_BYTES);
 	/* An earlier session of ours is asked in vain; the next frame is of the new one. */
 	if (!buf_done(&in) || !equal(hello.asked, c->session))
-		return CRYPTO_HANDLED;
-	if (!sender->proven && equal(hello.answer, sender->question)) {
-		opened->data = c->delivered;
-		opened->len = sender->kept_len;
-		memcpy(c->delivered, sender->kept, sender->kept_len);
-		senders_prove(&c->senders, sender);
-	}
+		return;
+	if (!sender->proven && equal(hello.answer, sender->question))
+		senders_prove(&c->senders, sender, counter);
 	if (!equal(hello.question, nothing))
 		hello_reply(c, sender, hello.question, opened);
-	return opened->len > 0 ? CRYPTO_OPENED : CRYPTO_HANDLED;
-}
-
-/* Keep the latest frame until the session is proven. */
-static enum crypto_verdict
-on_unproven(struct crypto *c, struct sender *sender, const uint8_t *frame, size_t len,
-    struct crypto_opened *opened)
-{
-	if (len <= CRYPTO_KEPT_BYTES_MAX) {
-		memcpy(sender->kept, frame, len);
-		sender->kept_len = len;
-	}
-	hello_reply(c, sender, nothing, opened);
-	return CRYPTO_UNPROVEN;
 }
 
 static bool
@@ -349,6 +357,9 @@ crypto_open(struct crypto *c, uint8_t *datagram, size_t len, struct crypto_opene
 		return CRYPTO_OWN;
 	len -= CRYPTO_OVERHEAD_BYTES;
 	sender = senders_find(&c->senders, header.session);
+	/* It is a recording, or was only late on a slow link. */
+	if (sender != NULL && header.kind == KIND_FRAME && header.counter < sender->floor)
+		return CRYPTO_UNPROVEN;
 	if (sender != NULL && !sender_is_new(sender, header.counter))
 		return header.kind == KIND_FRAME ? CRYPTO_REPLAYED : CRYPTO_AGAIN;
 	if (sender != NULL && header.kind != KIND_HELLO && asked_just_now(sender))
@@ -364,10 +375,14 @@ crypto_open(struct crypto *c, uint8_t *datagram, size_t len, struct crypto_opene
 		return CRYPTO_FORGED;
 	}
 	sender_mark(sender, header.counter);
-	if (header.kind == KIND_HELLO)
-		return on_hello(c, sender, frame, len, opened);
-	if (!sender->proven)
-		return on_unproven(c, sender, frame, len, opened);
+	if (header.kind == KIND_HELLO) {
+		on_hello(c, sender, header.counter, frame, len, opened);
+		return CRYPTO_HANDLED;
+	}
+	if (!sender->proven) {
+		hello_reply(c, sender, nothing, opened);
+		return CRYPTO_UNPROVEN;
+	}
 	opened->data = frame;
 	opened->len = len;
 	return CRYPTO_OPENED;
@@ -379,6 +394,7 @@ static int
 begin(struct crypto *c, const struct crypto_config *config)
 {
 	const uint8_t check = PURPOSE_CHECK, id = PURPOSE_KEY_ID;
+	const uint8_t print[] = { PURPOSE_PRINT, (uint8_t) config->cipher };
 	uint8_t key_id[2] = { 0, 0 };
 	int r = cipher_new(config->key, config->key_len, &c->cipher);
 
@@ -386,6 +402,8 @@ begin(struct crypto *c, const struct crypto_config *config)
 		r = cipher_derive(c->cipher, &check, 1, c->check_key, sizeof c->check_key);
 	if (r == 0)
 		r = cipher_derive(c->cipher, &id, 1, key_id, sizeof key_id);
+	if (r == 0)
+		r = cipher_derive(c->cipher, print, sizeof print, c->print, sizeof c->print);
 	if (r < 0)
 		return r;
 	c->key_id = (uint16_t) (key_id[0] | key_id[1] << 8);

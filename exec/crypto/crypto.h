@@ -20,10 +20,10 @@
  * Keys.  HKDF-SHA256 makes all keys from the key file.  Each session has a key of its own, so the
  * counters of two senders, or of two starts of one sender, never meet.
  *
- * Sessions.  A sender draws a new session number at its start, after 2^31 frames, and when it did
- * not send for some seconds or a clock jumped, because it may then be a virtual machine that was
- * resumed.  The number is made from the kernel's and the processor's random numbers, the clocks and
- * the node id.  So two copies of one machine get different ones, too.
+ * Sessions.  A sender draws a new session number at its start, after 2^31 frames or 2^38 bytes,
+ * and when it did not send for some seconds or a clock jumped, because it may then be a virtual
+ * machine that was resumed.  The number is made from the kernel's and the processor's random
+ * numbers, the clocks and the node id.  So two copies of one machine get different ones, too.
  *
  * C1  No nonce is used twice for a key.  The nonce is salt and counter.  Within a session the
  *     counter only grows, and frames that are sent again get a new one.  Last words, which another
@@ -35,12 +35,12 @@
  *     whether to drop the frame, and for what reason.
  * C4  Each frame is accepted once.  A window of CRYPTO_WINDOW counters for each session tells.
  * C5  A recording of an earlier session is not accepted either.  An unknown session is asked a
- *     random question first, which only its living sender can answer (HELLO).  The first frame is
- *     kept meanwhile, so the start of a node costs no repetition.
+ *     random question first, which only its living sender can answer (HELLO).  Only frames that
+ *     were sealed after the answer count (RFC 8613, B.1.2).  The ring repeats the others.
  *
- *         A -- frame ------------------> B   B does not know this session of A; it keeps the frame
+ *         A -- frame ------------------> B   B does not know this session of A
  *         A <- HELLO: question b ------- B
- *         A -- HELLO: answer b, ask a -> B   B accepts A, and takes the frame that it kept
+ *         A -- HELLO: answer b, ask a -> B   B accepts A
  *         A <- HELLO: answer a --------- B   A accepts B
  *
  * The check is for speed only: a frame from somebody without the key costs neither a derived key
@@ -61,8 +61,7 @@
 #define CRYPTO_WINDOW		131072u	/* a slow link may lag behind a fast one by so many */
 #define CRYPTO_KEY_BYTES_MIN	32u
 #define CRYPTO_KEY_BYTES_MAX	4096u
-#define CRYPTO_SEED_BYTES	16u
-#define CRYPTO_KEPT_BYTES_MAX	1500u	/* a first frame that is larger is dropped */
+#define CRYPTO_PRINT_BYTES	16u
 
 /* The values are those of the frames. */
 enum crypto_cipher {
@@ -101,7 +100,7 @@ struct crypto_config {
 
 /* An opened frame, and what to send back to its source; lengths of 0: nothing. */
 struct crypto_opened {
-	const uint8_t *data;		/* valid until the next call; often within the datagram */
+	const uint8_t *data;		/* within the datagram */
 	size_t len;
 	size_t reply_len;
 	uint8_t reply[CRYPTO_HELLO_BYTES];
@@ -129,9 +128,15 @@ uint64_t crypto_session_number(const struct crypto *crypto);
 enum crypto_verdict crypto_open(struct crypto *crypto, uint8_t *datagram, size_t len,
     struct crypto_opened *ret_opened);
 
-/* A number that tells keys apart, and nothing about them to those who do not know the seed. */
-uint64_t crypto_key_print(const uint8_t seed[CRYPTO_SEED_BYTES], const uint8_t *key, size_t len);
+/* Whether the datagram begins like a sealed frame, and whether its header was made with this key and
+ * cipher.  Its first CRYPTO_OVERHEAD_BYTES are enough. */
+bool crypto_is_sealed(const uint8_t *datagram, size_t len);
+bool crypto_recognises(const struct crypto *crypto, const uint8_t *datagram, size_t len);
+/* Tells keys and ciphers apart, and nothing about the key. */
+const uint8_t *crypto_print(const struct crypto *crypto);
 
 /* For tests: the next frame gets this counter. */
 void crypto_counter_set(struct crypto *crypto, uint32_t counter);
+/* For tests: the session has sealed so many bytes. */
+void crypto_bytes_set(struct crypto *crypto, uint64_t bytes);
 #endif

@@ -66,14 +66,6 @@ oldest(struct senders *senders, bool proven)
 	return found;
 }
 
-static void
-kept_free(struct sender *sender)
-{
-	free(sender->kept);
-	sender->kept = NULL;
-	sender->kept_len = 0;
-}
-
 void
 senders_remove(struct senders *senders, struct sender *sender)
 {
@@ -82,7 +74,6 @@ senders_remove(struct senders *senders, struct sender *sender)
 		senders->proven_count--;
 	else
 		senders->unproven_count--;
-	kept_free(sender);
 	free(sender->seen);
 	(void) cipher_key_free(sender->key);
 	memset(sender, 0, sizeof *sender);
@@ -108,12 +99,10 @@ struct sender *
 senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES],
     struct cipher_key *key, uint64_t now_ns)
 {
-	uint8_t *kept = malloc(CRYPTO_KEPT_BYTES_MAX);
 	uint64_t *seen = calloc(CRYPTO_WINDOW / 64, sizeof *seen);
 	struct sender *sender = senders->sender;
 
-	if (kept == NULL || seen == NULL || !senders_have_room(senders, now_ns)) {
-		free(kept);
+	if (seen == NULL || !senders_have_room(senders, now_ns)) {
 		free(seen);
 		return NULL;
 	}
@@ -124,7 +113,6 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 	cs_assert(sender < senders->sender + SENDERS_MAX);
 	memcpy(sender->session, session, CRYPTO_SESSION_BYTES);
 	sender->key = key;
-	sender->kept = kept;
 	sender->seen = seen;
 	sender->begun_ns = now_ns;
 	sender->used = ++senders->used;
@@ -134,13 +122,13 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 }
 
 void
-senders_prove(struct senders *senders, struct sender *sender)
+senders_prove(struct senders *senders, struct sender *sender, uint32_t counter)
 {
 	cs_assert(!sender->proven);
 	if (senders->proven_count == SENDERS_PROVEN_MAX)
 		senders_remove(senders, oldest(senders, /* proven= */ true));
 	sender->proven = true;
-	kept_free(sender);
+	sender->floor = counter;
 	senders->unproven_count--;
 	senders->proven_count++;
 }
@@ -161,7 +149,7 @@ sender_is_new(const struct sender *sender, uint32_t counter)
 		return counter > sender->words_highest;
 	if (counter > sender->highest)
 		return true;
-	return counter != 0 && sender->highest - counter < CRYPTO_WINDOW
+	return counter > sender->floor && sender->highest - counter < CRYPTO_WINDOW
 	    && (sender->seen[counter % CRYPTO_WINDOW / 64] >> (counter % 64) & 1) == 0;
 }
 

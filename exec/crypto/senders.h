@@ -21,13 +21,12 @@ struct sender {
 	struct cipher_key *key;			/* NULL: the place is free */
 	bool proven;
 	uint64_t used;				/* grows; the smallest was not used for longest */
+	uint32_t floor;				/* only higher counters are accepted */
 	uint32_t highest, words_highest;	/* counters that were accepted */
 	uint64_t *seen;			/* CRYPTO_WINDOW bits, for the counters up to the highest */
 	/* while it is not proven: */
 	uint64_t begun_ns, asked_ns;
 	uint8_t question[CRYPTO_SESSION_BYTES];
-	uint8_t *kept;				/* its frame, CRYPTO_KEPT_BYTES_MAX of room */
-	size_t kept_len;
 };
 
 struct senders {
@@ -44,7 +43,8 @@ struct sender *senders_add(struct senders *senders, const uint8_t session[CRYPTO
     struct cipher_key *key, uint64_t now_ns);
 bool senders_have_room(const struct senders *senders, uint64_t now_ns);
 void senders_remove(struct senders *senders, struct sender *sender);
-void senders_prove(struct senders *senders, struct sender *sender);
+/* Its answer had this counter.  All frames before that may be recordings. */
+void senders_prove(struct senders *senders, struct sender *sender, uint32_t counter);
 void senders_done(struct senders *senders);
 
 /* Did a frame with this counter not come yet, as far as we know? */

@@ -88,7 +88,7 @@ on_begin(void *host, uint32_t node_id)
 	struct daemon *d = host;
 	struct shell_config config = {
 		.loop = d->loop, .state = d->state,
-		.log = daemon_on_log, .storage = daemon_on_storage,
+		.log = daemon_on_log, .storage = daemon_on_storage, .stranger = reload_on_stranger,
 		.words = d->words,
 		.late_warning_ns = d->config.timing.token_ns * 8 / 10,
 		.token_late_ns = d->config.timing.token_ns / 100
@@ -113,8 +113,8 @@ on_begin(void *host, uint32_t node_id)
 	config.node_count = count;
 	/* The ring leaves room for the tag. */
 	totem_config_fill(d, node_id, d->datagram_bytes_max
-	    - (d->crypto == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
-	config.totem.sealed = d->crypto != NULL;
+	    - (d->keys.own == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
+	config.totem.sealed = d->keys.own != NULL;
 	d->window_default = totem_window_default(config.totem.frame_bytes_max);
 	config.totem.peers = ids;
 	config.totem.peer_count = count;
@@ -213,7 +213,8 @@ take_down(struct daemon *d)
 	d->store = kv_free(d->store);
 	d->shell = shell_free(d->shell);
 	promises_close(&d->promises);
-	d->crypto = crypto_free(d->crypto);
+	d->keys.own = crypto_free(d->keys.own);
+	d->keys.other = crypto_free(d->keys.other);
 	d->state = state_close(d->state);
 	d->words = last_words_free(d->words);
 	(void) qb_loop_poll_del(d->loop, d->signal_fd);

@@ -37,9 +37,9 @@ struct daemon {
 	int run_dir_error;		/* why there is no lock file; 0: there is one */
 	int pid_file_error;		/* the same for the pid file */
 	struct state *state;
-	struct crypto *crypto;		/* NULL: frames go in clear */
-	uint8_t key_seed[CRYPTO_SEED_BYTES];	/* random */
-	uint64_t key_print;		/* made from the seed and the key of the ring */
+	struct net_keys keys;
+	uint8_t strange[CRYPTO_OVERHEAD_BYTES];	/* the beginning of a frame with another key */
+	uint64_t strange_ns;		/* when engines were told of one */
 	uint64_t ring_seq_floor;
 	struct promises promises;
 	uint64_t promises_since_ns;	/* as in struct totem_config */
@@ -115,10 +115,11 @@ const char *daemon_key_path(const struct config *config);
 /* Makes the path in COROSYNC_TOTEM_AUTHKEY_FILE independent of the working directory.  0 or
  * -errno. */
 int daemon_key_variable_absolute(const struct daemon *daemon);
-/* Makes a number from the key that the configuration names, so that two keys can be compared.  May
- * wait for the disk.  0 or -errno and the reason. */
-int daemon_key_print(const struct config *config, const uint8_t seed[CRYPTO_SEED_BYTES],
-    uint64_t *ret_print, char ret_why[KEY_FILE_WHY_MAX]);
+/* The key that the configuration names; NULL: frames go in clear.  May wait for the disk.  0 or
+ * -errno and the reason. */
+int daemon_key_load(const struct config *config, struct crypto **ret_key,
+    char ret_why[KEY_FILE_WHY_MAX]);
+bool daemon_key_equal(const struct crypto *a, const struct crypto *b);
 /* For `corosync -t`: reports a key that is missing or cannot be used. */
 void daemon_sealing_check(struct daemon *daemon);
 /* Its disk failed, is slow (-EINPROGRESS), or works again (0). */

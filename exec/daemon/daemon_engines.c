@@ -112,6 +112,14 @@ on_config_use(void *host)
 	return d->reload == NULL ? -EAGAIN : reload_use(d->reload);
 }
 
+static int
+on_config_key(void *host, enum cs_key_step step)
+{
+	const struct daemon *d = host;
+
+	return d->reload == NULL ? -EAGAIN : reload_key_step(d->reload, step);
+}
+
 static const char *
 on_config_common(const void *host)
 {
@@ -137,7 +145,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 		.wake = on_wake, .turned = on_turned, .fail = on_fail, .ready = on_ready,
 		.command = on_command,
 		.config_read = on_config_read, .config_use = on_config_use,
-		.config_common = on_config_common,
+		.config_common = on_config_common, .config_key = on_config_key,
 		.host = d,
 	};
 	if (d->shell == NULL)

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -77,16 +76,33 @@ key_read(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
 }
 
 int
-daemon_key_print(const struct config *config, const uint8_t seed[CRYPTO_SEED_BYTES],
-    uint64_t *ret_print, char why[KEY_FILE_WHY_MAX])
+daemon_key_load(const struct config *config, struct crypto **ret_key, char why[KEY_FILE_WHY_MAX])
 {
 	uint8_t key[CRYPTO_KEY_BYTES_MAX];
-	int r = key_read(config, key, why);
+	struct crypto_config wanted = { .cipher = (enum crypto_cipher) (config->cipher - 1),
+		.key = key, .node_id = (uint32_t) config->node_id };
+	int r;
 
-	if (r >= 0)
-		*ret_print = crypto_key_print(seed, key, (size_t) r);
+	*ret_key = NULL;
+	if (config->cipher <= CONFIG_CIPHER_NONE)
+		return 0;
+	r = key_read(config, key, why);
+	if (r >= 0) {
+		wanted.key_len = (size_t) r;
+		r = crypto_new(&wanted, ret_key);
+		if (r < 0)
+			(void) snprintf(why, KEY_FILE_WHY_MAX, "NSS cannot encrypt frames: %s",
+			    strerror(-r));
+	}
 	explicit_bzero(key, sizeof key);
-	return r < 0 ? r : 0;
+	return r;
+}
+
+bool
+daemon_key_equal(const struct crypto *a, const struct crypto *b)
+{
+	return a == NULL || b == NULL ? a == b
+	    : memcmp(crypto_print(a), crypto_print(b), CRYPTO_PRINT_BYTES) == 0;
 }
 
 /* The file with the key in it is often readable for all, and must be for some tools. */
@@ -106,11 +122,6 @@ is_exposed(const struct daemon *d)
 int
 daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 {
-	uint8_t key[CRYPTO_KEY_BYTES_MAX];
-	struct crypto_config config = {
-		.cipher = (enum crypto_cipher) (d->config.cipher - 1), .key = key,
-		.node_id = (uint32_t) d->config.node_id,
-	};
 	int r;
 
 	if (d->config.cipher == CONFIG_CIPHER_NONE)
@@ -118,17 +129,7 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 	if (is_exposed(d))
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, EXPOSED_TEXT, d->options->config_file,
 		    d->options->config_file);
-	r = key_read(&d->config, key, why);
-	if (r >= 0) {
-		config.key_len = (size_t) r;
-		(void) getrandom(d->key_seed, sizeof d->key_seed, GRND_NONBLOCK);
-		d->key_print = crypto_key_print(d->key_seed, key, (size_t) r);
-		r = crypto_new(&config, &d->crypto);
-		if (r < 0)
-			(void) snprintf(why, KEY_FILE_WHY_MAX, "NSS cannot encrypt frames: %s",
-			    strerror(-r));
-	}
-	explicit_bzero(key, sizeof key);
+	r = daemon_key_load(&d->config, &d->keys.own, why);
 	explicit_bzero(d->config.sealing.key, sizeof d->config.sealing.key);
 	return r;
 }

@@ -88,8 +88,8 @@ daemon_transport_begin(struct daemon *d, char *why, size_t size)
 			return -1;
 		verbs_frame_bytes(d);
 	}
-	/* The kernel cuts what is larger than the packets of the network. */
-	if (d->crypto != NULL && d->datagram_bytes_max < least)
+	/* The kernel cuts what is larger than the packets of the network.  A key may come later. */
+	if (d->datagram_bytes_max < least)
 		d->datagram_bytes_max = least;
 	return 0;
 }
@@ -120,7 +120,7 @@ daemon_transport_fill(const struct daemon *d, uint32_t link, const struct net_ad
 	net->rcvbuf_bytes = net->sndbuf_bytes = (uint32_t) config->socket_buffer_bytes;
 	net->gso = net->gro = config->udp_offload != 0;
 	net->dscp = (uint8_t) config->ip_dscp;
-	net->crypto = d->crypto;
+	net->keys = d->keys;
 	if (config->verbs && link == config_first_link(config))
 		verbs_fill(d, link, net);
 	if (net->kind != NET_UDP)

@@ -14,6 +14,7 @@ corosync_SOURCES = exec/daemon/blackbox.c exec/daemon/blackbox.h exec/daemon/dae
 	exec/daemon/options.c exec/daemon/options.h exec/daemon/process.c exec/daemon/process.h \
 	exec/daemon/reload.c exec/daemon/reload.h exec/daemon/reload_common.c \
 	exec/daemon/reload_copy.c exec/daemon/reload_follow.c exec/daemon/reload_internal.h \
+	exec/daemon/reload_key.c \
 	exec/daemon/reload_read.c
 corosync_SOURCES += exec/daemon/daemon_control.c exec/daemon/daemon_links.c
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \

@@ -126,24 +126,6 @@ ids_fill(struct reload_file *file)
 	return r;
 }
 
-/* Is the secret key still the one that this daemon uses?  It may be in a file of its own. */
-static int
-key_check(const struct daemon *d, const struct reload_file *file, char why[RELOAD_WHY_MAX])
-{
-	const bool own_file = config_key_line(&file->config, "totem", "key") == 0;
-
-	if (d->crypto == NULL || (file->key_result == 0 && file->key_print == d->key_print))
-		return 0;
-	if (file->key_result < 0)
-		why_set(why, d->config_file, 0, "%s", file->key_why);
-	else
-		why_set(why, d->config_file, config_key_line(&file->config, "totem", "key"),
-		    "the secret key%s%.255s has changed. It cannot change while the daemon runs; "
-		    "stop all daemons and start them with the new key, or take the change back",
-		    own_file ? " in " : "", own_file ? daemon_key_path(&file->config) : "");
-	return file->key_result < 0 ? file->key_result : -EPERM;
-}
-
 /* A cluster that runs need not take a file that leaves a link down.  A node that is alone does, as
  * at its start, because the others may have that file. */
 static int
@@ -180,6 +162,10 @@ file_check(const struct reload *reload, struct reload_file *file, char why[RELOA
 		why_set(why, d->config_file, 0, "the path of a file is too long");
 		return r;
 	}
+	if (file->key_result < 0) {
+		why_set(why, d->config_file, 0, "%s", file->key_why);
+		return file->key_result;
+	}
 	r = nodes_check(d, &file->config, file->own, &line, reason);
 	if (links_check(d, file, why) < 0)
 		return -EINVAL;
@@ -194,7 +180,7 @@ file_check(const struct reload *reload, struct reload_file *file, char why[RELOA
 	}
 	reload_changes(reload->keys, file->keys, fixed_look, &fixed);
 	if (fixed.count == 0)
-		return key_check(d, file, why);
+		return 0;
 	why_set(why, d->config_file, fixed.line, "%s cannot change while the daemon runs; %s with "
 	    "the new file, or take the change back", fixed.names, fixed.splits
 	    ? "stop all daemons, and then start them" : "restart the daemons");
@@ -212,7 +198,7 @@ void
 reload_was_read(struct reload *reload, struct reload_file *file)
 {
 	struct daemon *d = reload->daemon;
-	char why[RELOAD_WHY_MAX] = "";
+	char why[RELOAD_WHY_MAX] = "", *list = NULL;
 	struct cs_config_file told = { .size = sizeof told, .why = why, .common = "" };
 
 	next_drop(reload);
@@ -220,14 +206,18 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 	if (told.error == 0)
 		told.error = reload_lists_make(&file->config, file->keys, &reload->next_common);
 	if (told.error == 0) {
-		reload->next = file;
 		told.common = reload_lists_choose(&reload->next_common, d);
+		told.error = reload_key_tell(d, file, &told, &list);
+	}
+	if (told.error == 0) {
+		reload->next = file;
 	} else {
 		if (why[0] == '\0')
 			why_set(why, d->config_file, 0, "%s", strerror(-told.error));
 		(void) reload_file_free(file);
 	}
 	engines_config_was_read(d->engines, &told);
+	free(list);
 }
 
 int
@@ -294,7 +284,7 @@ reload_use(struct reload *reload)
 	struct kv *store = reload->daemon->store, *before = reload->keys;
 	int r;
 
-	if (next == NULL)
+	if (next == NULL || reload_key_use(reload->daemon, next) < 0)
 		return -EINVAL;
 	reload->next = NULL;
 	/* The settings are taken from the file below, so do not follow the keys meanwhile. */

@@ -6,6 +6,8 @@
  */
 #ifndef CORE_RELOAD_H
 #define CORE_RELOAD_H
+#include <corosync/engine/engine.h>
+
 #include "exec/daemon/daemon.h"
 
 struct reload;
@@ -16,10 +18,13 @@ int reload_new(struct daemon *daemon, struct reload **ret_reload);
 struct reload *reload_free(struct reload *reload);
 /* See config_read(), config_use() and config_common() in <corosync/engine/engine.h>. */
 int reload_read(struct reload *reload);
+int reload_key_step(struct reload *reload, enum cs_key_step step);
 int reload_use(struct reload *reload);
 const char *reload_common(const struct reload *reload);
 
 /* For `corosync -t`: prints for each key that the running daemon has in another form whether a
  * reload applies the new value.  Prints nothing when no daemon runs. */
 void reload_compare_print(struct daemon *daemon);
+/* For struct shell_config. */
+void reload_on_stranger(void *daemon, const uint8_t *data, size_t len);
 #endif

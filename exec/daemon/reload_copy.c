@@ -164,13 +164,15 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
 	const bool own_file = d->config.sealing.key[0] == '\0';
 	char why[KEY_FILE_WHY_MAX];
 	struct stat copy, key;
-	uint64_t print;
+	struct crypto *next;
+	bool equal;
 
-	if (now->config.cipher <= CONFIG_CIPHER_NONE || d->config.cipher <= CONFIG_CIPHER_NONE
-	    || now->key_result < 0
-	    || daemon_key_print(&d->config, now->key_seed, &print, why) < 0)
+	if (now->key == NULL || d->config.cipher != now->config.cipher
+	    || daemon_key_load(&d->config, &next, why) < 0)
 		return;
-	if (print == now->key_print && !(own_file && stat(path, &copy) == 0
+	equal = daemon_key_equal(now->key, next);
+	(void) crypto_free(next);
+	if (equal && !(own_file && stat(path, &copy) == 0
 	    && stat(daemon_key_path(&d->config), &key) == 0 && arrived_after(&key, &copy)))
 		return;
 	change_print(comparison, "totem.key", "a secret", own_file ? "a newer file"

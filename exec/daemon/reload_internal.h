@@ -7,6 +7,7 @@
  *	reload_common.c		what must be equal on all nodes
  *	reload_copy.c		a copy of the file in use, for `corosync -t`
  *	reload_follow.c		changes that clients make to keys of the store
+ *	reload_key.c		changes of the secret key
  *	reload_read.c		reads a file in a thread
  */
 #ifndef CORE_RELOAD_INTERNAL_H
@@ -27,9 +28,9 @@ struct reload_file {
 	struct kv *keys;		/* as programs see them */
 	int result;			/* of reading it */
 	struct resolve_answer own[CONFIG_LINKS_MAX];	/* for new names of this node */
-	uint8_t key_seed[CRYPTO_SEED_BYTES];
-	uint64_t key_print;		/* see daemon_key_print() */
-	int key_result;			/* 0 or -errno of making it, and the reason */
+	struct crypto *key;		/* NULL: none, or reload_key_accept() has taken it */
+	bool key_is_new;
+	int key_result;			/* 0 or -errno of loading it, and the reason */
 	char key_why[KEY_FILE_WHY_MAX];
 };
 
@@ -78,6 +79,12 @@ void reload_lists_free(struct reload_lists *lists);
 const char *reload_lists_choose(const struct reload_lists *lists, const struct daemon *daemon);
 /* The text of a value of the store. */
 void reload_value_text(const struct cs_value *value, char *text, size_t size);
+
+/* reload_key.c */
+/* Adds what concerns a new key.  `*ret_list` gets memory that the caller frees.  0 or -ENOMEM. */
+int reload_key_tell(const struct daemon *daemon, struct reload_file *file,
+    struct cs_config_file *told, char **ret_list);
+int reload_key_use(struct daemon *daemon, const struct reload_file *file);
 
 /* reload_copy.c */
 void reload_copy_write(const struct daemon *daemon, const char *text, size_t len);

@@ -43,12 +43,13 @@ reload_file_free(struct reload_file *file)
 		return NULL;
 	config_reports_done(&file->reports);
 	file->keys = kv_free(file->keys);
+	file->key = crypto_free(file->key);
 	free(file->text);
 	free(file);
 	return NULL;
 }
 
-/* Keeps a number that is made from the secret, and clears the secret. */
+/* Prepares the key, and clears the secret. */
 static void
 key_take(struct reload_file *file, const char *start_dir)
 {
@@ -60,9 +61,7 @@ key_take(struct reload_file *file, const char *start_dir)
 		len = snprintf(path, sizeof path, "%s/%s", start_dir, config->keyfile);
 	if (len > 0 && (size_t) len < sizeof path)
 		memcpy(config->keyfile, path, (size_t) len + 1);
-	if (config->cipher > CONFIG_CIPHER_NONE)
-		file->key_result = daemon_key_print(config, file->key_seed, &file->key_print,
-		    file->key_why);
+	file->key_result = daemon_key_load(config, &file->key, file->key_why);
 	explicit_bzero(config->sealing.key, sizeof config->sealing.key);
 }
 
@@ -193,9 +192,6 @@ reading_begin(struct reload *reload)
 	memcpy(reading->path, reload->daemon->config_file, sizeof reading->path);
 	memcpy(reading->start_dir, reload->daemon->start_dir, sizeof reading->start_dir);
 	reading->file = calloc(1, sizeof *reading->file);
-	if (reading->file != NULL)
-		memcpy(reading->file->key_seed, reload->daemon->key_seed,
-		    sizeof reading->file->key_seed);
 	reading->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	r = reading->file == NULL ? -ENOMEM : reading->event_fd < 0 ? -errno : 0;
 	if (r == 0)

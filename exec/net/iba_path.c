@@ -109,7 +109,7 @@ greet_by_port(struct net *net, uint16_t slot, uint32_t question, enum iba_way wa
 	const uint8_t *frame;
 	size_t len = largest_frame(net, slot, way);
 
-	if (net->seal.crypto != NULL)
+	if (net->seal.keys.own != NULL)
 		len -= NET_SEAL_BYTES;
 	greeting.way = way;
 	iba_greeting_encode(&greeting, data);

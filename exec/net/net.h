@@ -53,7 +53,14 @@ struct net_peer {
 
 /* A datagram from there was dropped, because its sender seals in another way, or not at all. */
 typedef void (*net_strange_fn)(void *host, enum crypto_verdict why,
-    const struct net_address *source);
+    const struct net_address *source, const uint8_t *data, size_t len);
+
+/* The keys belong to the caller.  NULL stands for frames in clear. */
+struct net_keys {
+	struct crypto *own;
+	bool has_other;		/* during a change, frames with `other` are accepted too */
+	struct crypto *other;
+};
 
 /* What happened to the InfiniBand or RoCE port, with its name or the reason, and its largest
  * frame. */
@@ -76,8 +83,8 @@ struct net_config {
 	uint8_t dscp;			/* marks all packets; 0..63 */
 	uint32_t rcvbuf_bytes, sndbuf_bytes;	/* wanted; the kernel may give less */
 	bool gso, gro;			/* use them if the kernel has them */
-	struct crypto *crypto;		/* NULL: frames go in clear; belongs to the caller */
-	net_strange_fn strange;		/* only with `crypto`; called for each such datagram */
+	struct net_keys keys;
+	net_strange_fn strange;		/* only with a key; called for each such datagram */
 	void *strange_host;
 	const struct verbs_module *verbs;	/* transport iba, beside `kind`; NULL: none */
 	struct net_address verbs_group;	/* that its ports join */
@@ -126,6 +133,9 @@ typedef void (*net_refused_fn)(void *host, uint32_t node_id);
  * -EOPNOTSUPP: the interface does not do IPv6 multicast). */
 int net_new(const struct net_config *config, struct net **ret_net);
 struct net *net_free(struct net *net);
+
+/* May be called while a frame is handed out. */
+void net_keys_set(struct net *net, const struct net_keys *keys);
 
 /* Descriptors to poll for POLLIN and POLLERR; returns their number. */
 size_t net_fds(const struct net *net, int fds[NET_FDS_MAX]);

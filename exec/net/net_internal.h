@@ -122,7 +122,7 @@ struct batch {
 };
 
 struct seal {
-	struct crypto *crypto;		/* NULL: frames go in clear */
+	struct net_keys keys;
 	net_strange_fn strange;
 	void *strange_host;
 	/* Sends an answer of the handshake over the other links too.  May be NULL. */

@@ -99,7 +99,7 @@ rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, size_t s
 		data += len;
 		left -= len;
 		counts->rx_packets++;
-		if (net->seal.crypto != NULL)
+		if (net->seal.keys.own != NULL || net->seal.keys.has_other)
 			frame = seal_open(net, datagram, &len, source, counts);
 		if (frame == NULL)
 			continue;

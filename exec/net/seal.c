@@ -12,14 +12,19 @@
 int
 seal_init(struct net *net, const struct net_config *config)
 {
-	net->seal.crypto = config->crypto;
+	net->seal.keys = config->keys;
 	net->seal.strange = config->strange;
 	net->seal.strange_host = config->strange_host;
-	if (config->crypto == NULL)
-		return 0;
+	/* A key may come later.  Until then no page of this is used. */
 	net->seal.arena = malloc(NET_SEAL_ARENA_BYTES);
 	net->seal.turn_due = true;
 	return net->seal.arena == NULL ? -ENOMEM : 0;
+}
+
+void
+net_keys_set(struct net *net, const struct net_keys *keys)
+{
+	net->seal.keys = *keys;
 }
 
 const uint8_t *
@@ -29,7 +34,7 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 	size_t room = *len + NET_SEAL_BYTES;
 	uint8_t *at;
 
-	if (seal->crypto == NULL)
+	if (seal->keys.own == NULL)
 		return data;
 	if (room > net->frame_bytes_max) {
 		net->stats.tx_errors++;
@@ -41,11 +46,11 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 		seal->arena_used = 0;
 		/* Frames for a port never wait in the batch. */
 		if (net->iba == NULL || seal->turn_due)
-			crypto_turn(seal->crypto);
+			crypto_turn(seal->keys.own);
 		seal->turn_due = false;
 	}
 	at = seal->arena + seal->arena_used;
-	*len = crypto_seal(seal->crypto, data, *len, at);
+	*len = crypto_seal(seal->keys.own, data, *len, at);
 	if (*len == 0) {
 		net->stats.tx_errors++;
 		return NULL;
@@ -54,16 +59,34 @@ seal_frame(struct net *net, const uint8_t *data, size_t *len)
 	return at;
 }
 
+/* Two keys may have the same id, so the check of the header decides. */
+static struct crypto *
+key_for(const struct net_keys *keys, const uint8_t *data, size_t len)
+{
+	if (!keys->has_other)
+		return keys->own;
+	if (keys->own != NULL && keys->other != NULL)
+		return crypto_recognises(keys->other, data, len) ? keys->other : keys->own;
+	if (!crypto_is_sealed(data, len))
+		return NULL;
+	return keys->own != NULL ? keys->own : keys->other;
+}
+
 const uint8_t *
 seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address *source,
     struct net_peer_counts *counts)
 {
 	const struct seal *seal = &net->seal;
 	struct crypto_opened opened;
-	enum crypto_verdict verdict = crypto_open(seal->crypto, data, *len, &opened);
-	bool strange = verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
-	    || verdict == CRYPTO_OTHER_CIPHER;
+	struct crypto *key = key_for(&seal->keys, data, *len);
+	enum crypto_verdict verdict;
+	bool strange;
 
+	if (key == NULL)
+		return data;
+	verdict = crypto_open(key, data, *len, &opened);
+	strange = verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
+	    || verdict == CRYPTO_OTHER_CIPHER;
 	if (opened.reply_len > 0) {
 		batch_send_now(net, source, opened.reply, opened.reply_len);
 		if (seal->spread != NULL)
@@ -71,11 +94,12 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 			    opened.reply_len);
 	}
 	counts->rx_errors += strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
-	*len = opened.len;
-	if (verdict == CRYPTO_OPENED)
+	if (verdict == CRYPTO_OPENED) {
+		*len = opened.len;
 		return opened.data;
+	}
 	net->stats.rx_dropped[verdict]++;
 	if (strange && seal->strange != NULL)
-		seal->strange(seal->strange_host, verdict, source);
+		seal->strange(seal->strange_host, verdict, source, data, *len);
 	return NULL;
 }

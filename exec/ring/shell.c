@@ -214,8 +214,8 @@ run(struct shell *shell)
 		shell_links_apply(shell);
 		shell_drain(shell);
 	}
-	if (shell->words_old || (shell->crypto != NULL
-	    && shell->words_session != crypto_session_number(shell->crypto)))
+	if (shell->words_old || (shell->keys.own != NULL
+	    && shell->words_session != crypto_session_number(shell->keys.own)))
 		shell_words_leave(shell);
 	if (shell->sweeps)
 		shell_nodes_sweep(shell);
@@ -248,6 +248,8 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 		shell_nodes_learn(shell, sender);
 	shell_drain(shell);
 	shell_log_heard(shell, drop);
+	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != NULL)
+		shell->config.stranger(shell->config.host, data, len);
 	if (drop == TOTEM_DROP_UNKNOWN_NODE)
 		shell_lists_unlisted(shell, sender);
 	shell->source = NULL;
@@ -448,7 +450,7 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	if (shell == NULL)
 		return -ENOMEM;
 	shell->config = *config;
-	shell->crypto = shell_net_config(shell)->crypto;
+	shell->keys = shell_net_config(shell)->keys;
 	shell->timer_fd = -1;
 	shell->armed_ns = UINT64_MAX;
 	shell->config.totem.trace = shell_record_trace;

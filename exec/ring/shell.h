@@ -53,6 +53,8 @@ struct shell_config {
 	/* Ring numbers could not be stored, or can be stored again (0).  -EINPROGRESS: the disk has
 	 * not answered for SHELL_STORAGE_SLOW_NS. */
 	void (*storage)(void *host, int error);
+	/* A node uses another key or cipher, or none.  This is its datagram, which may be forged. */
+	void (*stranger)(void *host, const uint8_t *data, size_t len);
 	void *host;
 };
 
@@ -75,6 +77,8 @@ struct shell *shell_free(struct shell *shell);
  * logged; 0: never. */
 void shell_timing_change(struct shell *shell, const struct totem_timing *timing,
     unsigned int token_warning_percent);
+/* From now on, on all links.  May be called while a message is being delivered. */
+void shell_keys_set(struct shell *shell, const struct net_keys *keys);
 struct totem *shell_totem(struct shell *shell);
 struct links *shell_links(struct shell *shell);
 struct latency *shell_latency(struct shell *shell);

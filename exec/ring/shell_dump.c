@@ -65,7 +65,7 @@ dump_net(struct shell *shell)
 	    ", from unknown addresses %" PRIu64 ", port-closed reports %" PRIu64
 	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors,
 	    s->rx_unknown_source, s->refused, s->rcvbuf_bytes);
-	if (shell->crypto != NULL)
+	if (shell->keys.own != NULL)
 		say(shell, "NET", "not opened: in clear %" PRIu64 ", other key %" PRIu64
 		    ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %" PRIu64
 		    ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],

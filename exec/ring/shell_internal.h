@@ -115,7 +115,8 @@ struct shell {
 	size_t stranger_next;		/* the place for the next one */
 	bool stranger_seen;		/* the datagram being handled named another version */
 	struct shell_sealing sealing[SHELL_SEALING_MAX];
-	struct crypto *crypto;		/* of all links; NULL: frames go in clear */
+	struct net_keys keys;		/* of all links */
+	uint64_t keys_ns;		/* when they changed */
 	uint64_t words_session;		/* that seals the last words */
 	bool words_silent;		/* this node has left the ring in order */
 	bool words_old;			/* the address of a node may have changed since then */
@@ -180,7 +181,8 @@ void shell_record_flush(struct shell_tally *tally);
 void shell_port_notice(void *shell, enum net_notice notice, const char *name_or_why,
     uint32_t frame_bytes_max);
 /* shell_sealing.c: a net_strange_fn. */
-void shell_sealing_strange(void *shell, enum crypto_verdict why, const struct net_address *source);
+void shell_sealing_strange(void *shell, enum crypto_verdict why, const struct net_address *source,
+    const uint8_t *data, size_t len);
 /* shell_nodes.c */
 /* Forgets the addresses of nodes that were removed. */
 void shell_nodes_sweep(struct shell *shell);
@@ -190,6 +192,7 @@ int shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t 
 void shell_nodes_learn(struct shell *shell, uint32_t sender);
 /* shell_links.c.  0 if a link has opened, or -errno. */
 int shell_links_open(struct shell *shell);
+void shell_links_tell(struct shell *shell);	/* totem gets their present state */
 void shell_links_apply(struct shell *shell);
 void shell_links_close(struct shell *shell);
 /* shell_paths.c: logs a notice about a path.  False: it is another notice. */

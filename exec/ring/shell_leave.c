@@ -36,11 +36,11 @@ shell_words_leave(struct shell *shell)
 	if (shell->config.words == NULL || shell->words_silent)
 		return;
 	len = totem_last_words(shell->totem, frame);
-	if (len > 0 && shell->crypto != NULL)
-		len = crypto_seal_words(shell->crypto, frame, len, sealed);
+	if (len > 0 && shell->keys.own != NULL)
+		len = crypto_seal_words(shell->keys.own, frame, len, sealed);
 	cs_assert(len <= LAST_WORDS_BYTES_MAX);
 	message = last_words_draft(shell->config.words);
-	memcpy(message->frame, shell->crypto != NULL ? sealed : frame, len);
+	memcpy(message->frame, shell->keys.own != NULL ? sealed : frame, len);
 	message->len = len;
 	for (uint32_t i = 0; len > 0 && i < NET_LINKS_MAX; i++) {
 		const struct net *net = links_net(shell->links, i);
@@ -50,8 +50,8 @@ shell_words_leave(struct shell *shell)
 			receivers_fill(shell, net, &message->link[i]);
 	}
 	last_words_leave(shell->config.words);
-	if (shell->crypto != NULL)
-		shell->words_session = crypto_session_number(shell->crypto);
+	if (shell->keys.own != NULL)
+		shell->words_session = crypto_session_number(shell->keys.own);
 	shell->words_old = false;
 }
 

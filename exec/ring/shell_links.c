@@ -50,15 +50,15 @@ static struct net_config
 config_complete(struct shell *shell, uint32_t link)
 {
 	struct net_config config = shell->config.link[link].net;
-	uint32_t seal_bytes = config.crypto != NULL ? NET_SEAL_BYTES : 0;
 
+	config.keys = shell->keys;
 	config.strange = shell_sealing_strange;
 	config.notice = shell_port_notice;
 	config.strange_host = config.notice_host = shell;
 	if (config.verbs == NULL)
-		config.frame_bytes_max = shell->config.totem.frame_bytes_max + seal_bytes;
+		config.frame_bytes_max = shell->config.totem.frame_bytes_max + NET_SEAL_BYTES;
 	config.fragment_bytes_max = shell->fixed_size ? config.frame_bytes_max
-	    : TOTEM_FRAME_BYTES_MIN + seal_bytes;
+	    : TOTEM_FRAME_BYTES_MIN + NET_SEAL_BYTES;
 	return config;
 }
 
@@ -140,10 +140,17 @@ link_say(struct shell *shell, uint32_t link, const struct net_address *before, i
 }
 
 void
+shell_links_tell(struct shell *shell)
+{
+	const struct totem_links links = links_describe(shell);
+
+	shell->words_old = true;
+	totem_links_set(shell->totem, shell_now_ns(), &links);
+}
+
+void
 shell_links_apply(struct shell *shell)
 {
-	struct totem_links links;
-
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
 		struct shell_socket *socket = &shell->socket[i];
 		const struct net_address before = local_of(shell, i);
@@ -157,9 +164,7 @@ shell_links_apply(struct shell *shell)
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
 		if (shell->socket[i].error < 0)
 			shell->links_due_ns = shell_now_ns() + RETRY_NS;
-	shell->words_old = true;
-	links = links_describe(shell);
-	totem_links_set(shell->totem, shell_now_ns(), &links);
+	shell_links_tell(shell);
 }
 
 int

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Log lines about nodes that encrypt their frames in another way than this one.  Such nodes cannot
- * read each other's frames, so each logs what it sees.  Anybody can send such frames, because they
- * are not authenticated.  So there are few lines, and the frames have no other effect.
+ * The keys of the links, and nodes that encrypt their frames in another way than this one.  Such
+ * nodes cannot read each other's frames, so each logs what it sees.  Anybody can send such frames,
+ * because they are not authenticated.  So there are few lines.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,6 +12,7 @@
 #include "exec/ring/shell_internal.h"
 
 #define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
+#define LATE_NS		UINT64_C(1000000000)	/* frames with a former key may still be on the way */
 
 /* Returns the place that limits this line.  NULL: the log has this line already, or too many about
  * other sources. */
@@ -45,21 +46,58 @@ why_text(enum crypto_verdict why)
 	return "encrypts its frames with another key. Copy the key file of one node to all";
 }
 
+/* Frames leave room for encryption as long as either key needs it. */
 void
-shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_address *source)
+shell_keys_set(struct shell *shell, const struct net_keys *keys)
+{
+	const struct crypto *other = keys->has_other ? keys->other : keys->own;
+
+	shell->keys = *keys;
+	shell->keys_ns = shell_now_ns();
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
+		if (links_net(shell->links, link) != NULL)
+			net_keys_set(links_net(shell->links, link), keys);
+	shell->config.totem.sealed = keys->own != NULL || other != NULL;
+	totem_sealing_set(shell->totem, shell->config.totem.sealed,
+	    /* checksums= */ keys->own == NULL || other == NULL);
+	shell_links_tell(shell);
+}
+
+static bool
+is_a_peer(const struct shell *shell, const struct net_address *source)
+{
+	uint32_t ids[NET_PEERS_MAX];
+	const size_t count = links_peer_ids(shell->links, ids);
+	struct net_address address;
+
+	for (size_t i = 0; i < count * NET_LINKS_MAX; i++)
+		if (links_peer_address_on(shell->links, i % NET_LINKS_MAX, ids[i / NET_LINKS_MAX],
+		    &address) && net_address_equal(&address, source))
+			return true;
+	return false;
+}
+
+/* A frame in clear proves nothing, so it counts only from the address of a node. */
+void
+shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_address *source,
+    const uint8_t *data, size_t len)
 {
 	struct shell *shell = argument;
 	uint64_t now_ns = shell_now_ns();
 	struct shell_sealing *place = place_find(shell, why, source, now_ns);
 	char address[INET6_ADDRSTRLEN], text[512];
 
+	if (now_ns - shell->keys_ns < LATE_NS)
+		return;
+	if (shell->config.stranger != NULL && (why != CRYPTO_CLEAR || is_a_peer(shell, source)))
+		shell->config.stranger(shell->config.host, data, len);
 	if (place == NULL)
 		return;
 	*place = (struct shell_sealing) {
 		.source = *source, .why = why, .said_ns = now_ns,
 	};
-	(void) snprintf(text, sizeof text, "%s %s, and restart corosync there. Until then these "
-	    "nodes ignore each other.", net_address_text(source, address, sizeof address),
+	(void) snprintf(text, sizeof text, "%s %s. Until then these nodes ignore each other.",
+	    net_address_text(source, address, sizeof address),
 	    why_text(why));
 	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
 }

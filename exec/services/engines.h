@@ -48,6 +48,7 @@ struct engines_config {
 	/* See config_read(), config_use() and config_common() in engine.h. */
 	int (*config_read)(void *host);
 	int (*config_use)(void *host);
+	int (*config_key)(void *host, enum cs_key_step step);
 	const char *(*config_common)(const void *host);
 	/* Engines synchronised for the first time: the daemon provides service. */
 	void (*ready)(void *host);

@@ -124,6 +124,7 @@ int host_serve(struct cs_host *host);
 /* host_config.c */
 int host_config_read(struct cs_host *host);
 int host_config_use(struct cs_host *host);
+int host_config_key(struct cs_host *host, enum cs_key_step step);
 const char *host_config_common(const struct cs_host *host);
 
 /* host_keep.c */

@@ -221,6 +221,7 @@ const struct cs_host_ops host_ops = {
 	.kept_before = host_kept_before,
 	.config_read = host_config_read,
 	.config_use = host_config_use,
+	.config_key = host_config_key,
 	.config_common = host_config_common,
 	.record = host_record,
 	.lease_ns = host_lease_ns,

@@ -24,6 +24,14 @@ host_config_use(struct cs_host *host)
 	return config->config_use == NULL ? -EOPNOTSUPP : config->config_use(config->host);
 }
 
+int
+host_config_key(struct cs_host *host, enum cs_key_step step)
+{
+	const struct engines_config *config = &host->set->config;
+
+	return config->config_key == NULL ? -EOPNOTSUPP : config->config_key(config->host, step);
+}
+
 const char *
 host_config_common(const struct cs_host *host)
 {

@@ -308,6 +308,7 @@ struct totem {
 	uint64_t ring_seq_asked;
 	uint64_t submit_number;
 	bool app_open;
+	bool checksums;
 	uint64_t notice_sent_ns[4];
 
 	/* TOTEM_NODES_MAX slots.  SELF is the first.  Others move only in peer_forget(). */

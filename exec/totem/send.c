@@ -53,6 +53,14 @@ send_begin(struct totem *t, enum wire_type type, size_t body_max)
 	return control;
 }
 
+void
+totem_sealing_set(struct totem *t, bool sealed, bool checksums)
+{
+	cs_assert(sealed || checksums);
+	t->config.sealed = sealed;
+	t->checksums = checksums;
+}
+
 static void
 frame_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
 {
@@ -64,7 +72,7 @@ frame_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uin
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
 		.counter = ++t->counter,
-		.sealed = t->config.sealed,
+		.sealed = !t->checksums,
 	};
 
 	wire_seal(frame, len, &header);

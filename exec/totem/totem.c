@@ -169,6 +169,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	if (t == NULL)
 		return -ENOMEM;
 	t->config = *config;
+	t->checksums = !config->sealed;
 	totem_timing_fill(&t->config.timing, config->peer_count + 1);
 	pace_apply(t);
 	t->prng.state = config->seed;
@@ -302,7 +303,7 @@ totem_last_words(const struct totem *t, uint8_t frame[TOTEM_LAST_WORDS_BYTES])
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
 		.counter = t->counter + LAST_WORDS_AHEAD,
-		.sealed = t->config.sealed,
+		.sealed = !t->checksums,
 	};
 	size_t len;
 

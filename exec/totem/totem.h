@@ -469,6 +469,10 @@ int totem_reconfigure(struct totem *totem, uint64_t now_ns, const struct totem_t
 /* Links were opened, closed or changed.  May be called while the outputs are taken. */
 void totem_links_set(struct totem *totem, uint64_t now_ns, const struct totem_links *links);
 
+/* The host's encryption changes.  `sealed` is as in struct totem_config.  With `checksums`, frames
+ * get one all the same, because some may travel in clear.  May be called at any time. */
+void totem_sealing_set(struct totem *totem, bool sealed, bool checksums);
+
 /* Sets the version of this node's configuration (0: none), and whether it has quorum.  May be
  * called at any time. */
 void totem_standing(struct totem *totem, uint64_t version, bool quorate);

@@ -72,7 +72,7 @@ reply_of(const struct crypto_opened *result)
 	return wire;
 }
 
-/* The first frame of `a` reaches `b` with the answer to the question. */
+/* The first frame of `a` only makes `b` ask, because it may be a recording. */
 static void
 meet(struct crypto *a, struct crypto *b)
 {
@@ -81,8 +81,8 @@ meet(struct crypto *a, struct crypto *b)
 	ck_assert_int_eq(opened(b, sealed(a, "first"), &result), CRYPTO_UNPROVEN);
 	ck_assert_uint_eq(result.len, 0);
 	ck_assert_int_eq(opened(a, reply_of(&result), &result), CRYPTO_HANDLED);
-	ck_assert_int_eq(opened(b, reply_of(&result), &result), CRYPTO_OPENED);
-	text_is(&result, "first");
+	ck_assert_int_eq(opened(b, reply_of(&result), &result), CRYPTO_HANDLED);
+	ck_assert_uint_eq(result.len, 0);
 	ck_assert_int_eq(opened(a, reply_of(&result), &result), CRYPTO_HANDLED);
 	ck_assert_uint_eq(result.reply_len, 0);
 }
@@ -189,7 +189,8 @@ START_TEST(recordings_are_dropped)
 	recorded[0] = reply_of(&answer);
 	recorded[1] = sealed(a, "two");
 	recorded[2] = sealed(a, "three");
-	ck_assert_int_eq(opened(b, recorded[0], &result), CRYPTO_OPENED);
+	ck_assert_int_eq(opened(b, recorded[0], &result), CRYPTO_HANDLED);
+	ck_assert_int_eq(opened(b, recorded[1], &result), CRYPTO_OPENED);
 	(void) crypto_free(a);
 	(void) crypto_free(b);
 
@@ -207,6 +208,24 @@ START_TEST(recordings_are_dropped)
 		}
 	}
 	meet(a, b);
+	(void) crypto_free(a);
+	(void) crypto_free(b);
+}
+END_TEST
+
+/* The session lives, but the receiver was started again and has forgotten what it has got. */
+START_TEST(recordings_of_a_living_session_are_dropped)
+{
+	struct crypto *a = node_new(1, 7, AES256), *b = node_new(2, 7, AES256);
+	struct crypto_opened result;
+	static struct wire recorded[100];
+
+	for (size_t i = 0; i < 100; i++)
+		recorded[i] = sealed(a, "old");
+	meet(a, b);
+	for (size_t i = 0; i < 100; i++)
+		ck_assert_int_ne(opened(b, recorded[i], &result), CRYPTO_OPENED);
+	ck_assert_int_eq(opened(b, sealed(a, "new"), &result), CRYPTO_OPENED);
 	(void) crypto_free(a);
 	(void) crypto_free(b);
 }
@@ -280,7 +299,7 @@ START_TEST(last_words)
 }
 END_TEST
 
-/* After the last counter there is a new session, which is proven without losing the frame. */
+/* After the last counter or the last byte there is a new session. */
 START_TEST(counters_never_wrap)
 {
 	struct crypto *a = node_new(1, 7, AES256), *b = node_new(2, 7, AES256);
@@ -288,13 +307,17 @@ START_TEST(counters_never_wrap)
 	struct crypto_opened result;
 
 	meet(a, b);
-	crypto_counter_set(a, UINT32_MAX / 2);
+	if (_i == 0)
+		crypto_counter_set(a, UINT32_MAX / 2);
+	else
+		crypto_bytes_set(a, (UINT64_C(1) << 38) - strlen("last"));
 	ck_assert_int_eq(opened(b, sealed(a, "last"), &result), CRYPTO_OPENED);
 	ck_assert_uint_eq(crypto_session_number(a), number);
 	ck_assert_int_eq(opened(b, sealed(a, "new"), &result), CRYPTO_UNPROVEN);
 	ck_assert_uint_eq(crypto_session_number(a), number + 1);
 	ck_assert_int_eq(opened(a, reply_of(&result), &result), CRYPTO_HANDLED);
-	ck_assert_int_eq(opened(b, reply_of(&result), &result), CRYPTO_OPENED);
+	ck_assert_int_eq(opened(b, reply_of(&result), &result), CRYPTO_HANDLED);
+	ck_assert_int_eq(opened(b, sealed(a, "new"), &result), CRYPTO_OPENED);
 	text_is(&result, "new");
 	(void) crypto_free(a);
 	(void) crypto_free(b);
@@ -365,7 +388,8 @@ main(void)
 	tcase_add_test(tcase, recordings_displace_nobody);
 	tcase_add_test(tcase, strangers_are_named);
 	tcase_add_test(tcase, last_words);
-	tcase_add_test(tcase, counters_never_wrap);
+	tcase_add_loop_test(tcase, counters_never_wrap, 0, 2);
+	tcase_add_test(tcase, recordings_of_a_living_session_are_dropped);
 	tcase_add_test(tcase, sessions_differ);
 	tcase_add_test(tcase, keys_are_checked);
 	tcase_add_test(tcase, siphash_is_right);

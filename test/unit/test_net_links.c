@@ -96,7 +96,7 @@ nodes_new(enum net_kind kind, bool encrypted)
 
 		ck_assert_int_eq(links_new(&node[id].links), 0);
 		if (encrypted)
-			ck_assert_int_eq(crypto_new(&secret, &config.crypto), 0);
+			ck_assert_int_eq(crypto_new(&secret, &config.keys.own), 0);
 		for (uint32_t link = 0; link < LINKS; link++) {
 			(void) snprintf(ip, sizeof ip, "127.0.%u.%u", link, id);
 			config.local = test_address(ip, 0);
@@ -119,7 +119,7 @@ nodes_free(void)
 {
 	for (uint32_t id = 1; id <= NODES; id++) {
 		(void) links_free(node[id].links);
-		(void) crypto_free(node[id].config[0].crypto);
+		(void) crypto_free(node[id].config[0].keys.own);
 	}
 }
 

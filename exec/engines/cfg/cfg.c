@@ -30,6 +30,9 @@ cfg_init(struct cs_host *host, void **ret_instance)
 	cfg->host = host;
 	cfg->ops = cs_host_ops(host);
 	r = cfg->ops->store(host)->track(host, CS_KEY_OUTDATED, CS_STORE_ALL_EVENTS, &track_id);
+	if (r == 0)
+		r = cfg->ops->store(host)->track(host, CS_KEY_STRANGER, CS_STORE_ALL_EVENTS,
+		    &track_id);
 	if (r < 0) {
 		free(cfg);
 		return r;
@@ -410,7 +413,7 @@ cfg_expire(void *instance)
 const struct cs_engine cs_engine_descriptor = {
 	.abi = CS_ENGINE_ABI_3,
 	.service_id = 1,
-	.version = CFG_VERSION_RELOAD,
+	.version = CFG_VERSION_KEY,
 	.name = "cfg",
 	.description = "corosync configuration service",
 	.subsystem = "CFG",

@@ -28,11 +28,13 @@ enum cfg_message {
 	CFG_MESSAGE_HASH = 4,		/* u64 hash of the list in use, u64 config_version */
 	CFG_MESSAGE_LIST = 5,		/* the list in use: some node has another one */
 	CFG_MESSAGE_DIFFERENCE = 6,	/* u32 node that sent the list, how this one differs */
+	CFG_MESSAGE_SWITCHED = 7,	/* this node sends with the new key */
 	CFG_MESSAGE_COUNT
 };
 
 #define CFG_VERSION_KILL	2u	/* versions of this engine: kill messages */
-#define CFG_VERSION_RELOAD	3u	/* and all others */
+#define CFG_VERSION_RELOAD	3u	/* and those up to CFG_MESSAGE_DIFFERENCE */
+#define CFG_VERSION_KEY		4u	/* the secret key can change */
 
 struct cfg_client {
 	LIST_ENTRY(cfg_client) link;
@@ -45,6 +47,7 @@ enum cfg_reload_state {
 	CFG_RELOAD_IDLE,
 	CFG_RELOAD_ASKING,		/* this node reads its file before it asks the others */
 	CFG_RELOAD_VOTING,		/* a member has asked */
+	CFG_RELOAD_SWITCHED,		/* other members may still send with the old key */
 };
 
 struct cfg_reload {
@@ -59,6 +62,10 @@ struct cfg_reload {
 	uint64_t look_ns;	/* an outdated node reads its file again; 0: it is current */
 	bool looks;			/* that is why it reads the file now */
 	uint64_t look_said;		/* hash of the last error that it has logged */
+	bool key_is_new;		/* in the file that was read last */
+	bool has_two_keys;
+	size_t switched_count;
+	uint64_t heard_from_ns;		/* frames with another key have no effect until then */
 };
 
 /* Do all members of the ring have the same settings? */
@@ -124,6 +131,8 @@ void cfg_request_reload(struct cfg *cfg, struct cfg_client *client);
 void cfg_config_was_read(void *instance, const struct cs_config_file *file);
 void cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
 void cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
+/* Nothing is being read or voted on any more.  The client gets the result. */
+void cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why);
 /* The ring has ended. */
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
@@ -131,6 +140,14 @@ void cfg_reload_leave(struct cfg *cfg);
 void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
 void cfg_outdated_look(struct cfg *cfg);
 void cfg_reload_close(struct cfg *cfg, const struct cfg_client *client);
+
+/* cfg_key.c */
+/* Whether the list changes the secret key, and that is not possible with these members. */
+bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
+void cfg_key_switched(struct cfg *cfg);
+void cfg_switched_take(struct cfg *cfg);
+void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
+void cfg_key_refused(struct cfg *cfg);
 
 /* cfg_compare.c */
 void cfg_compare_begin(struct cfg *cfg);	/* a new ring */

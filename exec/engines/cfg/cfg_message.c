@@ -13,6 +13,12 @@
 
 #define HEAD_BYTES	9u		/* type and ring */
 
+static enum cs_guarantee
+guarantee_of(const struct cfg *cfg, size_t type)
+{
+	return type == CFG_MESSAGE_VOTE && cfg->reload.has_two_keys ? CS_SAFE : CS_AGREED;
+}
+
 /* Keeps a message that the ring cannot take now.  A later one of the same type replaces it. */
 static void
 message_keep(struct cfg *cfg, enum cfg_message type, const struct iovec iov[3])
@@ -42,7 +48,7 @@ cfg_send(struct cfg *cfg, enum cfg_message type, const void *body, size_t len, c
 
 	buf_put_u8(&out, (uint8_t) type);
 	buf_put_u64(&out, cfg->ring_seq);
-	if (cfg->ops->multicast(cfg->host, CS_AGREED, iov, 3) == -EAGAIN)
+	if (cfg->ops->multicast(cfg->host, guarantee_of(cfg, type), iov, 3) == -EAGAIN)
 		message_keep(cfg, type, iov);
 }
 
@@ -60,13 +66,14 @@ cfg_room(void *instance)
 {
 	struct cfg *cfg = instance;
 
+	cfg_key_settle(cfg);
 	for (size_t i = 0; i < CFG_MESSAGE_COUNT; i++) {
 		struct cfg_unsent *unsent = &cfg->unsent[i];
 		const struct iovec iov = { unsent->data, unsent->len };
 
 		if (unsent->data == NULL)
 			continue;
-		if (cfg->ops->multicast(cfg->host, CS_AGREED, &iov, 1) == -EAGAIN)
+		if (cfg->ops->multicast(cfg->host, guarantee_of(cfg, i), &iov, 1) == -EAGAIN)
 			return;
 		free(unsent->data);
 		unsent->data = NULL;
@@ -99,6 +106,8 @@ cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 		cfg_vote_take(cfg, node_id, &in);
 	else if (type == CFG_MESSAGE_HASH)
 		cfg_hash_take(cfg, node_id, &in);
+	else if (type == CFG_MESSAGE_SWITCHED)
+		cfg_switched_take(cfg);
 	else if (type == CFG_MESSAGE_LIST)
 		cfg_list_take(cfg, node_id, &in);
 	else

@@ -48,9 +48,8 @@ result_store(const struct cfg *cfg, cs_error_t error, const char *why)
 		(void) store->set(cfg->host, NULL, WHY_KEY, &text);
 }
 
-/* Nothing is being read or voted on any more.  The client gets the result. */
-static void
-reload_end(struct cfg *cfg, cs_error_t error, const char *why)
+void
+cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why)
 {
 	struct cfg_reload *reload = &cfg->reload;
 	const struct cfg_client *caller = reload->caller;
@@ -62,6 +61,7 @@ reload_end(struct cfg *cfg, cs_error_t error, const char *why)
 	reload->theirs = NULL;
 	reload->expire_ns = 0;
 	cfg_timer_set(cfg);
+	cfg_key_settle(cfg);
 	result_store(cfg, error, why);
 	if (caller != NULL)
 		cfg_reply(cfg, caller->conn, error);
@@ -120,14 +120,14 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client)
 	if (old != 0) {
 		(void) snprintf(why, sizeof why, "node %" PRIu32 " runs an older version, which "
 		    "cannot reload its configuration: update it first", old);
-		reload_end(cfg, CS_ERR_NOT_SUPPORTED, why);
+		cfg_reload_end(cfg, CS_ERR_NOT_SUPPORTED, why);
 		return;
 	}
 	r = file_read(cfg);
 	if (r < 0) {
 		(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s",
 		    cfg->ops->node_id(cfg->host), read_error(r));
-		reload_end(cfg, cfg_error(r), why);
+		cfg_reload_end(cfg, cfg_error(r), why);
 		return;
 	}
 	reload->state = CFG_RELOAD_ASKING;
@@ -146,11 +146,28 @@ ask_send(struct cfg *cfg, const char *common)
 
 /* --- an outdated file ------------------------------------------------------------------------ */
 
+static void
+look_begin(struct cfg *cfg)
+{
+	struct cfg_reload *reload = &cfg->reload;
+
+	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0
+	    || !cfg->ops->is_active(cfg->host) || file_read(cfg) < 0)
+		return;
+	reload->state = CFG_RELOAD_ASKING;
+	reload->looks = true;
+}
+
 void
 cfg_outdated_changed(void *instance, const struct cs_store_change *change)
 {
 	struct cfg *cfg = instance;
 
+	if (strcmp(change->key, CS_KEY_STRANGER) == 0) {
+		if (cfg->ops->now_ns(cfg->host) >= cfg->reload.heard_from_ns)
+			look_begin(cfg);
+		return;
+	}
 	cfg->reload.look_ns = change->event == CS_STORE_DELETE ? 0 : cfg->ops->now_ns(cfg->host);
 	cfg_timer_set(cfg);
 }
@@ -158,14 +175,9 @@ cfg_outdated_changed(void *instance, const struct cs_store_change *change)
 void
 cfg_outdated_look(struct cfg *cfg)
 {
-	struct cfg_reload *reload = &cfg->reload;
-
-	reload->look_ns = cfg->ops->now_ns(cfg->host) + LOOK_NS;
-	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0 || cfg->member_count > 1
-	    || !cfg->ops->is_active(cfg->host) || file_read(cfg) < 0)
-		return;
-	reload->state = CFG_RELOAD_ASKING;
-	reload->looks = true;
+	cfg->reload.look_ns = cfg->ops->now_ns(cfg->host) + LOOK_NS;
+	if (cfg->member_count == 1)
+		look_begin(cfg);
 }
 
 static uint64_t
@@ -182,14 +194,20 @@ static bool
 look_end(struct cfg *cfg, const struct cs_config_file *file)
 {
 	struct cfg_reload *reload = &cfg->reload;
-	const uint64_t said = file->error < 0 ? cfg_list_hash(file->why) : 0;
+	const bool outdated = reload->look_ns != 0 && cfg->member_count == 1;
+	const uint64_t said = outdated && file->error < 0 ? cfg_list_hash(file->why) : 0;
 
 	if (said != 0 && said != reload->look_said)
 		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
 		    "cannot use its file: %s", file->why);
 	reload->look_said = said;
 	reload->looks = false;
-	if (file->error == 0
+	if (file->error == 0 && file->key_is_heard) {
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
+		    "file says, so the file is reloaded.");
+		return true;
+	}
+	if (file->error == 0 && outdated
 	    && version_of(file->common) > version_of(cfg->ops->config_common(cfg->host)))
 		return true;
 	reload->state = CFG_RELOAD_IDLE;
@@ -209,6 +227,11 @@ vote_send(struct cfg *cfg, const char *why)
 	cfg_timer_set(cfg);
 	free(cfg->reload.theirs);
 	cfg->reload.theirs = NULL;
+	if (why[0] == '\0' && cfg->reload.key_is_new) {
+		cfg->reload.has_two_keys = true;
+		if (cfg->ops->config_key(cfg->host, CS_KEY_ACCEPT) < 0)
+			why = "the new key cannot be used";
+	}
 	buf_put_u32(&out, cfg->reload.round.asker);
 	buf_put_u64(&out, cfg->reload.round.number);
 	buf_put_u8(&out, why[0] == '\0');
@@ -291,6 +314,7 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 
 	if (reload->expire_ns == 0)
 		return;			/* nobody waits for it any more */
+	reload->key_is_new = file->key_is_new;
 	if (file->error < 0)
 		(void) snprintf(why, sizeof why, "%s", file->why);
 	if (reload->state == CFG_RELOAD_VOTING) {
@@ -304,14 +328,16 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	cfg_timer_set(cfg);
 	if (reload->looks && !look_end(cfg, file))
 		return;
-	if (file->error == 0 && !id_changes(cfg, file->common, why)) {
+	if (file->error == 0 && !id_changes(cfg, file->common, why)
+	    && !cfg_key_is_refused(cfg, file->common, why)) {
 		ask_send(cfg, file->common);
 		return;
 	}
 	(void) snprintf(text, sizeof text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host),
 	    why);
 	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: %s", text);
-	reload_end(cfg, CS_ERR_INVALID_PARAM, text);
+	cfg_key_refused(cfg);
+	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, text);
 }
 
 void
@@ -327,7 +353,7 @@ cfg_reload_expire(struct cfg *cfg)
 	}
 	(void) snprintf(text, sizeof text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host),
 	    why);
-	reload_end(cfg, CS_ERR_TIMEOUT, text);
+	cfg_reload_end(cfg, CS_ERR_TIMEOUT, text);
 }
 
 /* --- ordered messages ------------------------------------------------------------------------ */
@@ -358,6 +384,7 @@ file_examine(struct cfg *cfg, const struct buf_reader *in)
 		vote_send(cfg, strerror(ENOMEM));
 		return;
 	}
+	reload->key_is_new = false;
 	reload->leaves = cfg_list_lacks_node(reload->theirs, cfg->ops->node_id(cfg->host));
 	if (reload->leaves) {
 		(void) id_changes(cfg, reload->theirs, why);
@@ -379,12 +406,12 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	bool stale = own && (reload->state != CFG_RELOAD_ASKING || reload->expire_ns != 0
 	    || number != reload->number);
 
-	if (!buf_reader_ok(in))
+	if (!buf_reader_ok(in) || reload->state == CFG_RELOAD_SWITCHED)
 		return;
 	if (!cfg_round_begin(&reload->round, from, number, cfg->member, cfg->member_count))
 		return;			/* its client was told when the other request came */
 	if (!own && reload->state == CFG_RELOAD_ASKING)
-		reload_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the same "
+		cfg_reload_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the same "
 		    "time");
 	reload->state = CFG_RELOAD_VOTING;
 	cfg->ops->log(cfg->host, LOG_NOTICE, "Config reload requested by node %" PRIu32, from);
@@ -409,13 +436,16 @@ apply(struct cfg *cfg)
 		cfg_versions_equal(cfg);
 		cfg->ops->log(cfg->host, LOG_NOTICE, "The new configuration is in use on all "
 		    "nodes.");
-		reload_end(cfg, CS_OK, "");
+		if (cfg->reload.key_is_new)
+			cfg_key_switched(cfg);
+		else
+			cfg_reload_end(cfg, CS_OK, "");
 		return;
 	}
 	cfg->ops->log(cfg->host, LOG_ERR, "Node %" PRIu32 " has removed this node from the "
 	    "cluster.  The daemon ends.", cfg->reload.round.asker);
 	cfg->reload.leave_ns = cfg->ops->now_ns(cfg->host) + LEAVE_NS;
-	reload_end(cfg, CS_OK, "");
+	cfg_reload_end(cfg, CS_OK, "");
 }
 
 void
@@ -438,7 +468,8 @@ refuse(struct cfg *cfg, uint32_t from, const struct buf_reader *in)
 	(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s", from, reason);
 	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is on all nodes: %s",
 	    why);
-	reload_end(cfg, CS_ERR_INVALID_PARAM, why);
+	cfg_key_refused(cfg);
+	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, why);
 }
 
 void
@@ -470,10 +501,14 @@ cfg_reload_abort(struct cfg *cfg)
 {
 	if (cfg->reload.state == CFG_RELOAD_IDLE)
 		return;
+	if (cfg->reload.state == CFG_RELOAD_SWITCHED) {
+		cfg_reload_end(cfg, CS_OK, "");
+		return;
+	}
 	if (cfg_round_end(&cfg->reload.round))
 		cfg->ops->log(cfg->host, LOG_NOTICE, "The configuration stays as it is on all "
 		    "nodes, because the membership changed during the reload.");
-	reload_end(cfg, CS_ERR_TRY_AGAIN, "the membership changed during the reload");
+	cfg_reload_end(cfg, CS_ERR_TRY_AGAIN, "the membership changed during the reload");
 }
 
 /* The request goes on without its client. */

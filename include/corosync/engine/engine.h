@@ -149,6 +149,11 @@ struct cs_quorum {
  * have. */
 #define CS_KEY_OUTDATED		"runtime.config.newer_version"
 
+/* A key that changes, each second at most, while frames with another secret key arrive. */
+#define CS_KEY_STRANGER		"runtime.config.other_key_heard"
+/* The name of the line that a list of common settings has if the secret key is to change. */
+#define CS_LIST_KEY_PRINT	"totem.key_fingerprint"
+
 #define CS_ENGINE_KEEP_MAX	4096u	/* bytes of keep() */
 
 /* What the daemon found when it read its configuration file again. */
@@ -157,6 +162,14 @@ struct cs_config_file {
 	int error;			/* 0: config_use() can apply it; or -errno */
 	const char *why;		/* of an error: file, line and reason in one line */
 	const char *common;		/* as config_common() returns it */
+	/* edition 3 */
+	bool key_is_new;		/* it has another secret key or cipher, or none */
+	bool key_is_heard;		/* and some node already sends in that way */
+};
+
+enum cs_key_step {
+	CS_KEY_ACCEPT,	/* also accept the new key of the file; config_use() then sends with it */
+	CS_KEY_FORGET,	/* accept only the key in use */
 };
 
 /* Calls an engine may make.  None of them blocks or calls back into the engine. */
@@ -274,6 +287,8 @@ struct cs_host_ops {
 	 * -ENODEV: this node has no link of that number. */
 	int (*node_link)(const struct cs_host *host, size_t index, uint32_t link,
 	    struct cs_link_info *ret_info, size_t size);
+	/* A step of a change of the secret key.  0 or -errno. */
+	int (*config_key)(struct cs_host *host, enum cs_key_step step);
 };
 
 /* The first member of every struct cs_host. */
