@@ -116,6 +116,33 @@ config_change_splits(const char *key)
 	return splits;
 }
 
+/* Do all nodes have numeric addresses that this ip_version allows? */
+static bool
+addresses_fit(const struct config *config, uint64_t ip_version)
+{
+	for (size_t i = 0; i < config->node_count * CONFIG_LINKS_MAX; i++) {
+		const char *text = config->nodes[i / CONFIG_LINKS_MAX].address[i % CONFIG_LINKS_MAX];
+		const bool v6 = strchr(text, ':') != NULL;
+
+		if (text[0] != '\0' && (ip_version == (v6 ? CONFIG_IP_4 : CONFIG_IP_6)
+		    || (!v6 && text[strspn(text, "0123456789.")] != '\0')))
+			return false;
+	}
+	return config->node_count > 0;
+}
+
+/* A node that starts with the file must find the running ones, give them the ids that they have,
+ * and never see quorum on another side of a partition than they do. */
+bool
+config_change_blocks(const char *key, const struct config *now, const struct config *next)
+{
+	if (strcmp(key, "totem.ip_version") == 0)
+		return !addresses_fit(next, now->ip_version);
+	return config_change_splits(key) || strstr(key, ".member.") != NULL
+	    || strcmp(key, "totem.clear_node_high_bit") == 0 || strcmp(key, "quorum.provider") == 0
+	    || strcmp(key, "quorum.auto_tie_breaker_node") == 0;
+}
+
 bool
 config_change_is_common(const char *key)
 {

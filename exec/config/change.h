@@ -20,6 +20,8 @@ bool config_change_restarts(const char *key, const char *before, const char *aft
 /* For a key that needs a restart: do nodes with the old and the new value ignore each other?  Then
  * the nodes cannot be restarted one after the other. */
 bool config_change_splits(const char *key);
+/* For a key that needs a restart: is it unsafe to apply the rest of the file without it? */
+bool config_change_blocks(const char *key, const struct config *now, const struct config *next);
 /* Must the key have the same value on all nodes? */
 bool config_change_is_common(const char *key);
 /* Takes over the settings of totem and logging that a running daemon can change, without the nodes

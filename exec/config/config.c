@@ -219,10 +219,13 @@ section_begin(struct reading *in, const char *section, unsigned int line)
 static const char *
 clear_text(const char *section, const char *key)
 {
-	const struct config_key *meant = config_key_find(section, key);
+	static const char *const words[] = { "crypt", "cipher", "cypher", "auth", "secur" };
+	const struct config_key *meant = section == NULL ? NULL : config_key_find(section, key);
+	bool seals = meant != NULL && meant->effect == CONFIG_SEALING;
 
-	return meant != NULL && meant->effect == CONFIG_SEALING
-	    ? ", so it encrypts nothing" : "";
+	for (size_t i = 0; meant == NULL && i < sizeof words / sizeof words[0]; i++)
+		seals = seals || strcasestr(key, words[i]) != NULL;
+	return seals ? ", so it encrypts nothing" : "";
 }
 
 static void
@@ -240,7 +243,7 @@ key_unknown(struct reading *in, const struct config_event *event)
 	home = config_key_home(event->key);
 	config_report(in->reports, CONFIG_WARNING, in->file, event->line,
 	    "unknown key %s%s%s is ignored%s%s%s", event->section, dot, event->key,
-	    home != NULL ? clear_text(home, event->key) : "",
+	    clear_text(home, event->key),
 	    home != NULL ? "; a key of that name belongs into section " : "",
 	    home != NULL ? home : "");
 }

@@ -124,4 +124,8 @@ bool daemon_key_equal(const struct crypto *a, const struct crypto *b);
 void daemon_sealing_check(struct daemon *daemon);
 /* Its disk failed, is slow (-EINPROGRESS), or works again (0). */
 void daemon_on_storage(void *daemon, int error);
+
+/* daemon_clear.c */
+void daemon_clear_check(struct daemon *daemon);		/* reports a key file that is not used */
+void daemon_clear_say(const struct daemon *daemon);	/* when the addresses are known */
 #endif

@@ -319,6 +319,8 @@ begin(struct daemon *d)
 	process_crash_handlers();
 	notify_init();
 	r = config_begin(d);
+	if (r == 0)
+		daemon_clear_check(d);
 	if (d->options->test)
 		r = machine_check(d, r);
 	if (d->options->test || r < 0) {

@@ -15,8 +15,6 @@
 #include "exec/daemon/nodes.h"
 #include "exec/daemon/reload_internal.h"
 
-#define NAMES_MAX	400u		/* bytes of a list of keys */
-
 /* Keys with these prefixes come from the file alone.  A reload removes those that the new file does
  * not have, also when a client has set them. */
 static const char *const of_file[] = {
@@ -50,32 +48,6 @@ reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void
 		if (order >= 0)
 			has_b = kv_next(next, "", b, &b, &new_value) == 0;
 	}
-}
-
-struct fixed {				/* keys that need a restart */
-	const struct config *now, *next;
-	char names[NAMES_MAX];
-	unsigned int line;		/* of the first one */
-	unsigned int count;
-	bool splits;			/* see config_change_splits() */
-};
-
-static void
-fixed_look(void *host, const char *key, const char *before, const char *after)
-{
-	struct fixed *fixed = host;
-	const struct config_key *row;
-	size_t len = strlen(fixed->names);
-
-	if (!config_change_restarts(key, before, after, fixed->now, fixed->next))
-		return;
-	row = config_change_row(key);
-	if (fixed->line == 0)
-		fixed->line = config_key_line(fixed->next, row->section, row->key);
-	fixed->count++;
-	fixed->splits = fixed->splits || config_change_splits(key);
-	(void) snprintf(fixed->names + len, sizeof fixed->names - len, "%s%s", len > 0 ? ", " : "",
-	    key);
 }
 
 /* --- checking a file ------------------------------------------------------------------------- */
@@ -146,7 +118,7 @@ static int
 file_check(const struct reload *reload, struct reload_file *file, char why[RELOAD_WHY_MAX])
 {
 	struct daemon *d = reload->daemon;
-	struct fixed fixed = { .now = &d->config, .next = &file->config };
+	const struct reload_fixed *fixed = &file->fixed;
 	char reason[LOCAL_WHY_MAX] = "";
 	unsigned int line = 0;
 	int r = file->result;
@@ -178,11 +150,11 @@ file_check(const struct reload *reload, struct reload_file *file, char why[RELOA
 		why_set(why, d->config_file, 0, "%s", strerror(-r));
 		return r;
 	}
-	reload_changes(reload->keys, file->keys, fixed_look, &fixed);
-	if (fixed.count == 0)
+	reload_fixed_find(&d->config, reload->keys, file);
+	if (fixed->blocking[0] == '\0')
 		return 0;
-	why_set(why, d->config_file, fixed.line, "%s cannot change while the daemon runs; %s with "
-	    "the new file, or take the change back", fixed.names, fixed.splits
+	why_set(why, d->config_file, fixed->line, "%s cannot change while the daemon runs; %s with "
+	    "the new file, or take the change back", fixed->blocking, fixed->splits
 	    ? "stop all daemons, and then start them" : "restart the daemons");
 	return -EPERM;
 }
@@ -205,7 +177,10 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 	told.error = file_check(reload, file, why);
 	if (told.error == 0)
 		told.error = reload_lists_make(&file->config, file->keys, &reload->next_common);
+	if (told.error == 0)
+		told.error = reload_fixed_keep(&d->config, reload->keys, file);
 	if (told.error == 0) {
+		told.kept = file->fixed.kept;
 		told.common = reload_lists_choose(&reload->next_common, d);
 		told.error = reload_key_tell(d, file, &told, &list);
 	}
@@ -306,7 +281,10 @@ reload_use(struct reload *reload)
 	if (r == 0)
 		r = reload_follow_begin(reload);
 	warnings_log(&next->reports);
-	reload_copy_write(reload->daemon, next->text, next->len);
+	if (next->fixed.kept[0] != '\0')
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "These keys keep their running values until "
+		    "corosync is restarted on this node: %s", next->fixed.kept);
+	reload_copy_write(reload->daemon, RELOAD_COPY_USED, next->text, next->len);
 	reload->keys = next->keys;
 	next->keys = before;
 	reload_lists_free(&reload->common);
@@ -344,7 +322,8 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 		(void) reload_free(reload);
 		return r;
 	}
-	reload_copy_write(d, d->config_text, d->config_len);
+	reload_copy_write(d, RELOAD_COPY_STARTED, d->config_text, d->config_len);
+	reload_copy_write(d, RELOAD_COPY_USED, d->config_text, d->config_len);
 	*ret_reload = reload;
 	return 0;
 }

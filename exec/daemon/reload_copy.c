@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The run directory has a copy of the configuration in use.  `corosync -t` compares the file with
- * it, and says what a reload or a restart would change.
+ * it, and says what a reload or a restart would change.  A second copy is the file of the start,
+ * from which the keys that need a restart have their values.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -21,10 +22,12 @@
 #include "exec/os/state_file.h"
 #include "exec/os/thread.h"
 
-#define COPY_NAME	"corosync.conf.used"
 #define COPY_PATH_MAX	(INSTANCE_PATH_MAX + 32u)
 
+static const char *const copy_name[] = { "corosync.conf.used", "corosync.conf.started" };
+
 struct copy {
+	enum reload_copy kind;
 	char dir[INSTANCE_PATH_MAX];
 	char *text;
 	size_t len;
@@ -32,7 +35,7 @@ struct copy {
 };
 
 static pthread_mutex_t copy_lock = PTHREAD_MUTEX_INITIALIZER;	/* for threads that write */
-static uint64_t copy_number;		/* atomic: of the last copy that was wanted */
+static uint64_t copy_number[RELOAD_COPIES];	/* atomic: of the last copy that was wanted */
 
 static void
 copy_free(struct copy *copy)
@@ -46,15 +49,17 @@ static void *
 copy_thread(void *argument)
 {
 	struct copy *copy = argument;
+	const char *name = copy_name[copy->kind];
 	int r = 0;
 
 	(void) pthread_mutex_lock(&copy_lock);
-	if (copy->number == __atomic_load_n(&copy_number, __ATOMIC_ACQUIRE))
-		r = state_file_write(copy->dir, COPY_NAME, copy->text, copy->len, true);
+	if (copy->number == __atomic_load_n(&copy_number[copy->kind], __ATOMIC_ACQUIRE))
+		r = state_file_write(copy->dir, name, copy->text, copy->len, true);
 	(void) pthread_mutex_unlock(&copy_lock);
 	if (r < 0)
-		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "%s/" COPY_NAME " cannot be written, so "
-		    "'corosync -t' does not show what has changed: %s", copy->dir, strerror(-r));
+		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "%s/%s cannot be written, so "
+		    "'corosync -t' does not show what has changed: %s", copy->dir, name,
+		    strerror(-r));
 	copy_free(copy);
 	return NULL;
 }
@@ -74,7 +79,7 @@ users_print(FILE *to, const struct config *config)
 }
 
 void
-reload_copy_write(const struct daemon *d, const char *text, size_t len)
+reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *text, size_t len)
 {
 	struct copy *copy = calloc(1, sizeof *copy);
 	pthread_t thread;
@@ -87,7 +92,8 @@ reload_copy_write(const struct daemon *d, const char *text, size_t len)
 		users_print(to, &d->config);
 		r = fclose(to) == 0 ? 0 : -ENOMEM;
 		memcpy(copy->dir, d->instance.run_dir, sizeof copy->dir);
-		copy->number = __atomic_add_fetch(&copy_number, 1, __ATOMIC_ACQ_REL);
+		copy->kind = kind;
+		copy->number = __atomic_add_fetch(&copy_number[kind], 1, __ATOMIC_ACQ_REL);
 	}
 	if (r == 0)
 		r = thread_start(&thread, copy_thread, copy);
@@ -106,9 +112,11 @@ reload_copy_remove(const struct daemon *d)
 {
 	char path[COPY_PATH_MAX];
 
-	(void) __atomic_add_fetch(&copy_number, 1, __ATOMIC_ACQ_REL);
-	(void) snprintf(path, sizeof path, "%s/" COPY_NAME, d->instance.run_dir);
-	(void) unlink(path);
+	for (size_t kind = 0; kind < RELOAD_COPIES; kind++) {
+		(void) __atomic_add_fetch(&copy_number[kind], 1, __ATOMIC_ACQ_REL);
+		(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir, copy_name[kind]);
+		(void) unlink(path);
+	}
 }
 
 /* --- corosync -t ----------------------------------------------------------------------------- */
@@ -116,6 +124,7 @@ reload_copy_remove(const struct daemon *d)
 struct comparison {
 	const struct config *now, *next;
 	unsigned int reload_count, restart_count;
+	bool blocked;
 };
 
 static void
@@ -123,12 +132,15 @@ change_print(void *host, const char *key, const char *before, const char *after)
 {
 	struct comparison *c = host;
 	bool restarts = config_change_restarts(key, before, after, c->now, c->next);
+	bool blocks = restarts && config_change_blocks(key, c->now, c->next);
 
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
 	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", key, before[0] != '\0' ? before : "(none)",
 	    after[0] != '\0' ? after : "(none)", !restarts ? "reload"
-	    : config_change_splits(key) ? "restart, all nodes together" : "restart");
+	    : config_change_splits(key) ? "restart, all nodes together"
+	    : blocks ? "restart, blocks a reload" : "restart");
+	c->blocked |= blocks;
 	c->restart_count += restarts;
 	c->reload_count += !restarts;
 }
@@ -138,8 +150,8 @@ comparison_end(const struct comparison *c)
 {
 	if (c->restart_count > 0)
 		(void) fprintf(stderr, "corosync: %u of %u changes need a restart of the daemons, "
-		    "and a reload is refused until then\n", c->restart_count,
-		    c->restart_count + c->reload_count);
+		    "and %s\n", c->restart_count, c->restart_count + c->reload_count, c->blocked
+		    ? "a reload is refused until then" : "a reload applies only the others");
 	else if (c->reload_count > 0)
 		(void) fprintf(stderr, "corosync: 'corosync-cfgtool -R' applies the changes when "
 		    "all nodes have the file\n");
@@ -179,19 +191,35 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
 	    : "another secret");
 }
 
+/* Returns the settings that decide what needs a restart.  Earlier versions leave no second copy. */
+static const struct config *
+started_load(const struct daemon *d, struct reload_file *started, struct reload_file *now)
+{
+	char path[COPY_PATH_MAX];
+
+	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
+	    copy_name[RELOAD_COPY_STARTED]);
+	reload_file_load(started, path, d->start_dir);
+	if (started->result < 0 || now->result < 0)
+		return &now->config;
+	now->result = reload_fixed_keep(&started->config, started->keys, now);
+	return &started->config;
+}
+
 void
 reload_compare_print(struct daemon *d)
 {
 	char path[COPY_PATH_MAX];
-	struct reload_file *now = calloc(1, sizeof *now);
+	struct reload_file *now = calloc(1, sizeof *now), *started = calloc(1, sizeof *started);
 	struct comparison comparison = { .next = &d->config };
 	struct kv *next = kv_new(KV_CLIENT_BYTES_MAX);
 
-	(void) snprintf(path, sizeof path, "%s/" COPY_NAME, d->instance.run_dir);
-	if (now != NULL && next != NULL && instance_is_running(&d->instance)
+	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
+	    copy_name[RELOAD_COPY_USED]);
+	if (now != NULL && started != NULL && next != NULL && instance_is_running(&d->instance)
 	    && access(path, R_OK) == 0) {
-		comparison.now = &now->config;
 		reload_file_load(now, path, d->start_dir);
+		comparison.now = started_load(d, started, now);
 		if (now->result == 0 && daemon_keys_of_file(next, &d->config, d->config_text,
 		    d->config_len) == 0) {
 			reload_changes(now->keys, next, change_print, &comparison);
@@ -200,5 +228,6 @@ reload_compare_print(struct daemon *d)
 		}
 	}
 	(void) reload_file_free(now);
+	(void) reload_file_free(started);
 	(void) kv_free(next);
 }

@@ -6,6 +6,7 @@
  *	reload.c		applies a file, and decides whether it can be applied
  *	reload_common.c		what must be equal on all nodes
  *	reload_copy.c		a copy of the file in use, for `corosync -t`
+ *	reload_fixed.c		keys that need a restart
  *	reload_follow.c		changes that clients make to keys of the store
  *	reload_key.c		changes of the secret key
  *	reload_read.c		reads a file in a thread
@@ -19,6 +20,16 @@
 #define RELOAD_WHY_MAX		1200u
 #define RELOAD_HANGING_MAX	4u	/* threads that still wait for a file or a name */
 
+#define RELOAD_NAMES_MAX	400u	/* bytes of a list of keys */
+
+/* The changed keys of a file that need a restart. */
+struct reload_fixed {
+	char kept[RELOAD_NAMES_MAX];		/* they keep their running values */
+	char blocking[RELOAD_NAMES_MAX];	/* see config_change_blocks() */
+	unsigned int line;			/* of the first blocking one */
+	bool splits;				/* see config_change_splits() */
+};
+
 /* One configuration file. */
 struct reload_file {
 	struct config config;
@@ -27,6 +38,7 @@ struct reload_file {
 	size_t len;
 	struct kv *keys;		/* as programs see them */
 	int result;			/* of reading it */
+	struct reload_fixed fixed;
 	struct resolve_answer own[CONFIG_LINKS_MAX];	/* for new names of this node */
 	struct crypto *key;		/* NULL: none, or reload_key_accept() has taken it */
 	bool key_is_new;
@@ -72,6 +84,11 @@ typedef void (*reload_change_fn)(void *host, const char *key, const char *before
     const char *after);
 void reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host);
 
+/* reload_fixed.c: `now` and `keys` are those of the running daemon. */
+void reload_fixed_find(const struct config *now, struct kv *keys, struct reload_file *file);
+/* Gives those keys of the file their running values.  0 or -errno. */
+int reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_file *file);
+
 /* reload_common.c: 0 or -ENOMEM.  The caller frees the lists in both cases. */
 int reload_lists_make(const struct config *config, struct kv *keys, struct reload_lists *ret_lists);
 void reload_lists_free(struct reload_lists *lists);
@@ -87,7 +104,9 @@ int reload_key_tell(const struct daemon *daemon, struct reload_file *file,
 int reload_key_use(struct daemon *daemon, const struct reload_file *file);
 
 /* reload_copy.c */
-void reload_copy_write(const struct daemon *daemon, const char *text, size_t len);
+enum reload_copy { RELOAD_COPY_USED, RELOAD_COPY_STARTED, RELOAD_COPIES };
+void reload_copy_write(const struct daemon *daemon, enum reload_copy kind, const char *text,
+    size_t len);
 void reload_copy_remove(const struct daemon *daemon);
 
 /* reload_follow.c */

@@ -13,22 +13,34 @@
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
-#define TRIES	100	/* while the membership changes, or another node reloads */
+#define TRIES	300	/* while the membership changes, or another node reloads */
 #define WHY_KEY	"config.reload_error_message"
+#define KEPT_KEY	"config.reload_restart_needed"
 
 /* The daemon leaves the reason in its database.  NULL: there is none. */
 static char *
-reason_get(void)
+reason_get(const char *key)
 {
 	cmap_handle_t handle;
 	char *reason = NULL;
 
 	if (cmap_initialize(&handle) != CS_OK)
 		return NULL;
-	if (cmap_get_string(handle, WHY_KEY, &reason) != CS_OK)
+	if (cmap_get_string(handle, key, &reason) != CS_OK)
 		reason = NULL;
 	(void) cmap_finalize(handle);
 	return reason;
+}
+
+static void
+kept_print(void)
+{
+	char *kept = reason_get(KEPT_KEY);
+
+	if (kept != NULL)
+		(void) printf("These keys keep their running values until corosync is restarted: "
+		    "%s\n", kept);
+	free(kept);
 }
 
 int
@@ -47,10 +59,11 @@ cfgtool_reload(corosync_cfg_handle_t handle)
 		error = corosync_cfg_reload_config(handle);
 	}
 	if (error == CS_OK) {
+		kept_print();
 		(void) printf("Done\n");
 		return 0;
 	}
-	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? NULL : reason_get();
+	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? NULL : reason_get(WHY_KEY);
 	if (reason != NULL)
 		(void) fprintf(stderr, "Could not reload configuration, nothing was changed (%s): "
 		    "%s\n", cs_strerror(error), reason);

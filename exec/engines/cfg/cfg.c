@@ -49,6 +49,7 @@ cfg_exit(void *instance)
 
 	cfg_unsent_drop(cfg);
 	free(cfg->reload.theirs);
+	cfg_remarks_clear(cfg);
 	free(cfg);
 }
 
@@ -377,6 +378,7 @@ cfg_timer_set(struct cfg *cfg)
 {
 	const uint64_t times[] = {
 		cfg->shutdown_ns, cfg->reload.expire_ns, cfg->reload.leave_ns, cfg->reload.look_ns,
+		cfg->reload.late.again_ns,
 	};
 	uint64_t at_ns = 0;
 
@@ -400,6 +402,10 @@ cfg_expire(void *instance)
 	if (cfg->reload.expire_ns != 0 && cfg->reload.expire_ns <= now_ns) {
 		cfg->reload.expire_ns = 0;
 		cfg_reload_expire(cfg);
+	}
+	if (cfg->reload.late.again_ns != 0 && cfg->reload.late.again_ns <= now_ns) {
+		cfg->reload.late.again_ns = 0;
+		cfg_reload_read_again(cfg);
 	}
 	if (cfg->reload.leave_ns != 0 && cfg->reload.leave_ns <= now_ns) {
 		cfg->reload.leave_ns = 0;

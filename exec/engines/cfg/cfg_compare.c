@@ -4,7 +4,8 @@
  * Nodes may have started with different configuration files.  After each change of the ring, the
  * members compare hashes of what must be equal (HASH).  If these differ, the lowest node of the
  * largest group sends its settings (LIST), and each node that has others answers with the
- * difference (DIFFERENCE), which all nodes log.
+ * difference (DIFFERENCE), which all nodes log.  If that node may be behind NAT (cfg_nat.c), a second
+ * one sends its settings too, which show the public addresses of the first.
  *
  * HASH also brings the number that the administrator gave to the configuration, which programs see.
  */
@@ -69,7 +70,7 @@ cfg_versions_equal(const struct cfg *cfg)
 void
 cfg_compare_begin(struct cfg *cfg)
 {
-	cfg->compare.told = cfg->compare.done = false;
+	cfg->compare.told = cfg->compare.done = cfg->compare.has_list = false;
 	memset(cfg->compare.heard, 0, sizeof cfg->compare.heard);
 }
 
@@ -145,21 +146,41 @@ cfg_hash_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		hashes_compare(cfg);
 }
 
+/* A node whose list another member has too is not behind NAT. */
+static bool
+may_be_hidden(const struct cfg *cfg, uint32_t node_id)
+{
+	for (size_t i = 0; i < cfg->member_count; i++)
+		if (cfg->member[i].node_id == node_id)
+			return group_size(cfg, i) == 1;
+	return false;
+}
+
 void
 cfg_list_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 {
+	const char *ours = cfg->ops->config_common(cfg->host);
+	const uint32_t own_id = cfg->ops->node_id(cfg->host);
+	const bool is_first = !cfg->compare.has_list, hidden = may_be_hidden(cfg, from);
 	uint8_t body[4];
 	struct buf_writer out = buf_writer(body, sizeof body);
-	char text[CFG_TEXT_MAX], *theirs;
+	char text[CFG_TEXT_MAX], *sent, *theirs;
 
-	if (cfg->compare.done || from == cfg->ops->node_id(cfg->host))
+	cfg->compare.has_list = true;
+	if (cfg->compare.done || from == own_id)
 		return;
-	theirs = strndup((const char *) in->at, in->left);
+	sent = strndup((const char *) in->at, in->left);
+	theirs = sent == NULL ? NULL : cfg_nat_align(cfg, ours, sent, hidden ? from : 0,
+	    /* in_reload= */ false);
+	free(sent);
 	if (theirs == NULL)
 		return;
 	buf_put_u32(&out, from);
-	if (cfg_list_differs(cfg->ops->config_common(cfg->host), theirs, from, text))
+	if (cfg_list_differs(ours, theirs, from, text))
 		cfg_send(cfg, CFG_MESSAGE_DIFFERENCE, body, sizeof body, text);
+	else if (is_first && hidden && cfg->member_count > 2
+	    && cfg->member[cfg->member[0].node_id == from].node_id == own_id)
+		cfg_send(cfg, CFG_MESSAGE_LIST, "", 0, ours);
 	free(theirs);
 }
 

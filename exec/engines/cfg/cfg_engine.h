@@ -24,7 +24,7 @@
 enum cfg_message {
 	CFG_MESSAGE_KILL = 1,		/* cfg_kill.c */
 	CFG_MESSAGE_ASK = 2,		/* to reload: u64 number, the list of the asking node */
-	CFG_MESSAGE_VOTE = 3,		/* u32 asking node, u64 number, u8 agrees, why not */
+	CFG_MESSAGE_VOTE = 3,		/* u32 asking node, u64 number, u8 enum cfg_vote, text */
 	CFG_MESSAGE_HASH = 4,		/* u64 hash of the list in use, u64 config_version */
 	CFG_MESSAGE_LIST = 5,		/* the list in use: some node has another one */
 	CFG_MESSAGE_DIFFERENCE = 6,	/* u32 node that sent the list, how this one differs */
@@ -50,12 +50,37 @@ enum cfg_reload_state {
 	CFG_RELOAD_SWITCHED,		/* other members may still send with the old key */
 };
 
+/* Released versions take all but CFG_VOTE_YES as a refusal. */
+enum cfg_vote {
+	CFG_VOTE_NO = 0,		/* the text says why */
+	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
+	CFG_VOTE_NEWER = 2,		/* no, because the file of the asking node is late */
+	CFG_VOTE_LATER,			/* is never sent */
+};
+
+struct cfg_late {			/* this node waits for its file */
+	uint64_t until_ns;		/* 0: it has not waited in this request */
+	uint64_t again_ns;		/* when it reads the file next; 0: not planned */
+	uint64_t asked, seen;		/* hashes of the lists that it sent and read last */
+	char why[CFG_TEXT_MAX + 32];	/* the answer if no other file comes */
+};
+
+struct cfg_remarks {
+	char *own;			/* for this node's vote; NULL: none */
+	char kept[2 * CFG_TEXT_MAX];	/* the keys that wait for a restart, by node */
+	char *view;			/* the asking node's addresses in the first vote; or NULL */
+	uint32_t view_from;
+	char mistake[CFG_TEXT_MAX];	/* how another vote differs from that */
+};
+
 struct cfg_reload {
+	struct cfg_late late;
 	enum cfg_reload_state state;
 	struct cfg_round round;
 	struct cfg_client *caller;	/* it waits for the result; NULL: none does */
 	uint64_t number;		/* of this node's last request */
 	char *theirs;			/* the asking node's list, while this node reads its file */
+	bool owes_vote;			/* this node has asked, and votes after all others */
 	bool leaves;			/* this node is not in the new node list */
 	uint64_t leave_ns;		/* this node was removed and leaves then; 0: it stays */
 	uint64_t expire_ns;		/* the file must have been read; 0: it is not being read */
@@ -72,6 +97,7 @@ struct cfg_reload {
 struct cfg_compare {
 	bool told;			/* the own hash was sent in this ring */
 	bool done;			/* the answer is known */
+	bool has_list;			/* a member has sent its list in this ring */
 	bool heard[CS_ENGINE_MEMBERS_MAX];
 	uint64_t hash[CS_ENGINE_MEMBERS_MAX];	/* in the order of cfg.member */
 	uint64_t said[CS_ENGINE_MEMBERS_MAX];	/* hashes of the last lines in the log */
@@ -95,6 +121,7 @@ struct cfg {
 	uint32_t shutdown_ms;		/* time that the clients have for their answers */
 	uint64_t shutdown_ns;		/* when it is over; 0: no client is asked */
 	struct cfg_reload reload;
+	struct cfg_remarks remarks;
 	struct cfg_compare compare;
 	struct cfg_unsent unsent[CFG_MESSAGE_COUNT];
 	uint64_t ring_seq;		/* 0: between two rings */
@@ -136,6 +163,7 @@ void cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why);
 /* The ring has ended. */
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
+void cfg_reload_read_again(struct cfg *cfg);
 void cfg_reload_leave(struct cfg *cfg);
 void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
 void cfg_outdated_look(struct cfg *cfg);
@@ -148,6 +176,29 @@ void cfg_key_switched(struct cfg *cfg);
 void cfg_switched_take(struct cfg *cfg);
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
 void cfg_key_refused(struct cfg *cfg);
+
+/* cfg_late.c */
+/* How a member votes with this file.  `why` has its error, or gets the difference. */
+enum cfg_vote cfg_late_judge(struct cfg *cfg, const struct cs_config_file *file,
+    char why[CFG_TEXT_MAX]);
+/* After CFG_VOTE_NEWER.  True: this node has asked, and waits for its file now. */
+bool cfg_late_begin(struct cfg *cfg, const char *why);
+/* The asking node has read its file.  True: it waits on, or has given up. */
+bool cfg_late_holds(struct cfg *cfg, const struct cs_config_file *file);
+
+/* cfg_nat.c: the caller frees these texts.  NULL: there is no memory. */
+char *cfg_nat_ask(const struct cfg *cfg, const char *list);
+/* The line `head`, and the addresses that the list has for that node. */
+char *cfg_nat_view(const char *head, const char *list, uint32_t node_id);
+/* Their list, with our addresses where NAT explains the difference. */
+char *cfg_nat_align(const struct cfg *cfg, const char *ours, const char *theirs, uint32_t their_id,
+    bool in_reload);
+
+/* cfg_remarks.c */
+void cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file);
+void cfg_remarks_take(struct cfg *cfg, uint32_t from, const struct buf_reader *in);
+void cfg_remarks_show(const struct cfg *cfg);	/* the reload is applied */
+void cfg_remarks_clear(struct cfg *cfg);
 
 /* cfg_compare.c */
 void cfg_compare_begin(struct cfg *cfg);	/* a new ring */

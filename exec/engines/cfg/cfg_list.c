@@ -3,6 +3,7 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "exec/base/hash.h"
@@ -137,4 +138,30 @@ uint64_t
 cfg_list_hash(const char *list)
 {
 	return hash_text(list);
+}
+
+const char *
+cfg_list_value(const char *list, const char *name)
+{
+	const struct line wanted = { .name = name, .name_len = (int) strlen(name) };
+	struct line line;
+
+	for (; line_read(list, &line); list = line.next)
+		if (name_compare(&line, &wanted) == 0)
+			return line.value;
+	return "";
+}
+
+bool
+cfg_list_values_equal(const char *a, const char *b)
+{
+	size_t len = strcspn(a, "\n");
+
+	return len == strcspn(b, "\n") && memcmp(a, b, len) == 0;
+}
+
+uint64_t
+cfg_list_version(const char *list)
+{
+	return strtoull(cfg_list_value(list, "totem.config_version"), NULL, 10);
 }

@@ -17,5 +17,9 @@ bool cfg_list_differs(const char *ours, const char *theirs, uint32_t their_id,
     char text[CFG_TEXT_MAX]);
 /* Is there a node list without this node? */
 bool cfg_list_lacks_node(const char *list, uint32_t node_id);
+/* The value of the line with that name, which ends with the line.  "": there is none. */
+const char *cfg_list_value(const char *list, const char *name);
+bool cfg_list_values_equal(const char *a, const char *b);
+uint64_t cfg_list_version(const char *list);	/* its config_version */
 uint64_t cfg_list_hash(const char *list);
 #endif

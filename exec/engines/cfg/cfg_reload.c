@@ -7,7 +7,8 @@
  *	   list of the settings that must be equal everywhere.
  *	2. Each member reads its own file, compares it with that list, and votes (VOTE).  A node
  *	   that is not in the new node list need not have the file: it agrees and will leave.
- *	3. The last vote decides (cfg_round.h).  When the ring changes before it, the request ends.
+ *	3. The asking node votes last, and that decides (cfg_round.h).  When the ring changes
+ *	   before it, the request ends.
  *
  * A node that the others keep out because of its old file reloads by itself when it has a newer
  * one.
@@ -59,7 +60,8 @@ cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why)
 	reload->looks = false;
 	free(reload->theirs);
 	reload->theirs = NULL;
-	reload->expire_ns = 0;
+	reload->expire_ns = reload->late.until_ns = reload->late.again_ns = 0;
+	cfg_remarks_clear(cfg);
 	cfg_timer_set(cfg);
 	cfg_key_settle(cfg);
 	result_store(cfg, error, why);
@@ -138,10 +140,12 @@ ask_send(struct cfg *cfg, const char *common)
 {
 	uint8_t body[8];
 	struct buf_writer out = buf_writer(body, sizeof body);
+	char *text = cfg_nat_ask(cfg, common);
 
 	buf_put_u64(&out, ++cfg->reload.number);
 	cfg->reload.leaves = cfg_list_lacks_node(common, cfg->ops->node_id(cfg->host));
-	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, common);
+	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != NULL ? text : common);
+	free(text);
 }
 
 /* --- an outdated file ------------------------------------------------------------------------ */
@@ -180,15 +184,6 @@ cfg_outdated_look(struct cfg *cfg)
 		look_begin(cfg);
 }
 
-static uint64_t
-version_of(const char *list)
-{
-	static const char key[] = "totem.config_version ";
-	const char *at = strstr(list, key);
-
-	return at == NULL ? 0 : strtoull(at + strlen(key), NULL, 10);
-}
-
 /* False: there is no newer file that this daemon can use, and nothing else happens. */
 static bool
 look_end(struct cfg *cfg, const struct cs_config_file *file)
@@ -208,7 +203,8 @@ look_end(struct cfg *cfg, const struct cs_config_file *file)
 		return true;
 	}
 	if (file->error == 0 && outdated
-	    && version_of(file->common) > version_of(cfg->ops->config_common(cfg->host)))
+	    && cfg_list_version(file->common)
+	    > cfg_list_version(cfg->ops->config_common(cfg->host)))
 		return true;
 	reload->state = CFG_RELOAD_IDLE;
 	return false;
@@ -216,14 +212,14 @@ look_end(struct cfg *cfg, const struct cs_config_file *file)
 
 /* --- voting ---------------------------------------------------------------------------------- */
 
-/* An empty text agrees. */
+/* An empty text agrees.  Otherwise the vote is `refusal`. */
 static void
-vote_send(struct cfg *cfg, const char *why)
+vote_cast(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 {
 	uint8_t body[13];
 	struct buf_writer out = buf_writer(body, sizeof body);
 
-	cfg->reload.expire_ns = 0;
+	cfg->reload.expire_ns = cfg->reload.late.again_ns = 0;
 	cfg_timer_set(cfg);
 	free(cfg->reload.theirs);
 	cfg->reload.theirs = NULL;
@@ -234,8 +230,27 @@ vote_send(struct cfg *cfg, const char *why)
 	}
 	buf_put_u32(&out, cfg->reload.round.asker);
 	buf_put_u64(&out, cfg->reload.round.number);
-	buf_put_u8(&out, why[0] == '\0');
-	cfg_send(cfg, CFG_MESSAGE_VOTE, body, sizeof body, why);
+	buf_put_u8(&out, (uint8_t) (why[0] == '\0' ? CFG_VOTE_YES : refusal));
+	cfg_send(cfg, CFG_MESSAGE_VOTE, body, sizeof body,
+	    why[0] == '\0' && cfg->remarks.own != NULL ? cfg->remarks.own : why);
+}
+
+static void
+vote_send(struct cfg *cfg, const char *why)
+{
+	vote_cast(cfg, CFG_VOTE_NO, why);
+}
+
+static void
+vote_last(struct cfg *cfg)
+{
+	const struct cfg_round *round = &cfg->reload.round;
+
+	if (round->asker == cfg->ops->node_id(cfg->host)
+	    && round->agreed_count + 1 == round->member_count && cfg->reload.owes_vote) {
+		cfg->reload.owes_vote = false;
+		vote_send(cfg, cfg->remarks.mistake);
+	}
 }
 
 /* The value of the line "nodelist.node:ID.KEY VALUE", which ends with the line.  "": none. */
@@ -243,24 +258,17 @@ static const char *
 node_value(const char *list, uint32_t node_id, const char *key)
 {
 	char name[64];
-	size_t len = (size_t) snprintf(name, sizeof name, "nodelist.node:%" PRIu32 ".%s ", node_id,
-	    key);
 
-	while (*list != '\0' && strncmp(list, name, len) != 0) {
-		list += strcspn(list, "\n");
-		list += *list == '\n';
-	}
-	return *list == '\0' ? "" : list + len;
+	(void) snprintf(name, sizeof name, "nodelist.node:%" PRIu32 ".%s", node_id, key);
+	return cfg_list_value(list, name);
 }
 
 static bool
 node_value_equal(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id,
     const char *key)
 {
-	const char *a = node_value(ours, our_id, key), *b = node_value(theirs, their_id, key);
-	size_t len = strcspn(a, "\n");
-
-	return len == strcspn(b, "\n") && memcmp(a, b, len) == 0;
+	return cfg_list_values_equal(node_value(ours, our_id, key),
+	    node_value(theirs, their_id, key));
 }
 
 /* Do both nodes have this key, with the same value? */
@@ -317,16 +325,18 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	reload->key_is_new = file->key_is_new;
 	if (file->error < 0)
 		(void) snprintf(why, sizeof why, "%s", file->why);
+	else
+		cfg_remarks_make(cfg, file);
 	if (reload->state == CFG_RELOAD_VOTING) {
-		if (file->error == 0)
-			(void) cfg_list_differs(file->common, reload->theirs,
-			    reload->round.asker, why);
-		vote_send(cfg, why);
+		const enum cfg_vote vote = cfg_late_judge(cfg, file, why);
+
+		if (vote != CFG_VOTE_LATER)
+			vote_cast(cfg, vote == CFG_VOTE_NEWER ? vote : CFG_VOTE_NO, why);
 		return;
 	}
 	reload->expire_ns = 0;
 	cfg_timer_set(cfg);
-	if (reload->looks && !look_end(cfg, file))
+	if ((reload->looks && !look_end(cfg, file)) || cfg_late_holds(cfg, file))
 		return;
 	if (file->error == 0 && !id_changes(cfg, file->common, why)
 	    && !cfg_key_is_refused(cfg, file->common, why)) {
@@ -338,6 +348,17 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: %s", text);
 	cfg_key_refused(cfg);
 	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, text);
+}
+
+void
+cfg_reload_read_again(struct cfg *cfg)
+{
+	int r = file_read(cfg);
+
+	if (r < 0 && cfg->reload.state == CFG_RELOAD_VOTING)
+		vote_send(cfg, read_error(r));
+	else if (r < 0)
+		cfg_reload_end(cfg, cfg_error(r), read_error(r));
 }
 
 void
@@ -385,6 +406,7 @@ file_examine(struct cfg *cfg, const struct buf_reader *in)
 		return;
 	}
 	reload->key_is_new = false;
+	cfg_remarks_clear(cfg);
 	reload->leaves = cfg_list_lacks_node(reload->theirs, cfg->ops->node_id(cfg->host));
 	if (reload->leaves) {
 		(void) id_changes(cfg, reload->theirs, why);
@@ -415,8 +437,11 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		    "time");
 	reload->state = CFG_RELOAD_VOTING;
 	cfg->ops->log(cfg->host, LOG_NOTICE, "Config reload requested by node %" PRIu32, from);
-	if (own)
-		vote_send(cfg, stale ? "another request came first" : "");
+	reload->owes_vote = own && !stale;
+	if (stale)
+		vote_send(cfg, "another request came first");
+	else if (own)
+		vote_last(cfg);
 	else
 		file_examine(cfg, in);
 }
@@ -428,6 +453,7 @@ apply(struct cfg *cfg)
 	int r;
 
 	cfg->compare.done = true;	/* all members have just compared their files */
+	cfg_remarks_show(cfg);
 	if (!cfg->reload.leaves) {
 		r = cfg->ops->config_use(cfg->host);
 		if (r < 0)
@@ -460,14 +486,16 @@ cfg_reload_leave(struct cfg *cfg)
 }
 
 static void
-refuse(struct cfg *cfg, uint32_t from, const struct buf_reader *in)
+refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *in)
 {
 	char reason[CFG_TEXT_MAX], why[CFG_TEXT_MAX + 32];
 
 	(void) text_escape(TEXT_LINE, (const char *) in->at, in->left, reason, sizeof reason);
 	(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s", from, reason);
-	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is on all nodes: %s",
-	    why);
+	if (is_newer && cfg_late_begin(cfg, why))
+		return;
+	cfg->ops->log(cfg->host, is_newer ? LOG_NOTICE : LOG_ERR, "The configuration stays as it is "
+	    "on all nodes: %s", why);
 	cfg_key_refused(cfg);
 	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, why);
 }
@@ -477,19 +505,23 @@ cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 {
 	uint32_t asker = buf_get_u32(in);
 	uint64_t number = buf_get_u64(in);
-	bool agrees = buf_get_u8(in) == 1;
+	uint8_t vote = buf_get_u8(in);
 
 	if (!buf_reader_ok(in))
 		return;
-	switch (cfg_round_vote(&cfg->reload.round, from, asker, number, agrees)) {
+	switch (cfg_round_vote(&cfg->reload.round, from, asker, number, vote == CFG_VOTE_YES)) {
 	case CFG_WAIT:
+		cfg_remarks_take(cfg, from, in);
+		vote_last(cfg);
+		return;
 	case CFG_IGNORE:
 		return;
 	case CFG_APPLY:
+		cfg_remarks_take(cfg, from, in);
 		apply(cfg);
 		return;
 	case CFG_REFUSE:
-		refuse(cfg, from, in);
+		refuse(cfg, from, vote == CFG_VOTE_NEWER, in);
 		return;
 	}
 }

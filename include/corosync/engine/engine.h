@@ -165,6 +165,7 @@ struct cs_config_file {
 	/* edition 3 */
 	bool key_is_new;		/* it has another secret key or cipher, or none */
 	bool key_is_heard;		/* and some node already sends in that way */
+	const char *kept;		/* the changed keys that wait for a restart; or NULL */
 };
 
 enum cs_key_step {

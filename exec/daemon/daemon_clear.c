@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Tells an administrator who may believe otherwise that frames are not encrypted.
+ */
+#include <string.h>
+#include <unistd.h>
+
+#include "exec/address/start.h"
+#include "exec/daemon/daemon.h"
+#include "exec/log/log.h"
+
+void
+daemon_clear_check(struct daemon *d)
+{
+	const char *path = daemon_key_path(&d->config);
+
+	if (d->config.cipher == CONFIG_CIPHER_NONE && !d->config.sealing.refused
+	    && access(path, F_OK) == 0)
+		config_report(&d->reports, CONFIG_WARNING, d->options->config_file, 0, "the key "
+		    "file %s exists, but is not used: frames are sent in clear; crypto_cipher: "
+		    "aes256 in the section totem would encrypt them", path);
+}
+
+/* Without a node list any machine may listen.  So may a node whose address is not known yet. */
+static bool
+link_leaves_machine(const struct daemon *d, uint32_t link)
+{
+	const struct net_address *own = start_link(d->start, link);
+	char ours[INET6_ADDRSTRLEN], theirs[INET6_ADDRSTRLEN];
+	struct net_peer peers[CONFIG_NODES_MAX];
+	size_t count;
+
+	if (own->len == 0 || machine_is_loopback(own))
+		return false;
+	(void) net_address_text(own, ours, sizeof ours);
+	count = start_peers(d->start, link, peers);
+	for (size_t i = 0; i < count; i++)
+		if (peers[i].address.len == 0
+		    || strcmp(ours, net_address_text(&peers[i].address, theirs, sizeof theirs)) != 0)
+			return true;
+	return d->config.node_count == 0;
+}
+
+void
+daemon_clear_say(const struct daemon *d)
+{
+	bool leaves = false;
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		leaves = leaves || link_leaves_machine(d, link);
+	if (leaves && d->config.cipher == CONFIG_CIPHER_NONE)
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Frames travel between the machines without "
+		    "encryption, so anybody on the network can read and forge them.  To encrypt "
+		    "them, see corosync-keygen(8).");
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The text of a vote that agrees, which released versions ignore.  Its first line names the keys
+ * that wait for a restart on that node.  The other lines are the addresses that its file has for
+ * the asking node.  Behind NAT only these can show a mistake, so the asking node votes last.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "exec/base/text.h"
+#include "exec/engines/cfg/cfg_engine.h"
+
+#define KEPT_KEY	"config.reload_restart_needed"
+
+void
+cfg_remarks_clear(struct cfg *cfg)
+{
+	free(cfg->remarks.own);
+	free(cfg->remarks.view);
+	cfg->remarks = (struct cfg_remarks) { .own = NULL };
+}
+
+void
+cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file)
+{
+	const bool asks = cfg->reload.state != CFG_RELOAD_VOTING;
+
+	free(cfg->remarks.own);
+	cfg->remarks.own = cfg_nat_view(file->kept == NULL ? "" : file->kept,
+	    asks ? "" : file->common, cfg->reload.round.asker);
+}
+
+static void
+view_take(struct cfg_remarks *remarks, uint32_t from, const char *view)
+{
+	char text[CFG_TEXT_MAX];
+
+	if (remarks->view == NULL) {
+		remarks->view = strdup(view);
+		remarks->view_from = from;
+	} else if (cfg_list_differs(view, remarks->view, remarks->view_from, text)) {
+		(void) snprintf(remarks->mistake, sizeof remarks->mistake, "on node %" PRIu32
+		    ", %.500s", from, text);
+	}
+}
+
+void
+cfg_remarks_take(struct cfg *cfg, uint32_t from, const struct buf_reader *in)
+{
+	struct cfg_remarks *remarks = &cfg->remarks;
+	char *text = strndup((const char *) in->at, in->left), names[CFG_TEXT_MAX];
+	size_t len = strlen(remarks->kept), names_len;
+
+	if (text == NULL)
+		return;
+	names_len = strcspn(text, "\n");
+	(void) text_escape(TEXT_LINE, text, names_len, names, sizeof names);
+	if (names_len > 0)
+		(void) snprintf(remarks->kept + len, sizeof remarks->kept - len, "%snode %" PRIu32
+		    ": %s", len > 0 ? "; " : "", from, names);
+	if (text[names_len] != '\0' && text[names_len + 1] != '\0')
+		view_take(remarks, from, text + names_len + 1);
+	free(text);
+}
+
+void
+cfg_remarks_show(const struct cfg *cfg)
+{
+	const struct cs_store_ops *store = cfg->ops->store(cfg->host);
+	const char *kept = cfg->remarks.kept;
+	const struct cs_value text = { CS_VALUE_STRING, kept, strlen(kept) + 1 };
+
+	if (kept[0] == '\0')
+		(void) store->remove(cfg->host, NULL, KEPT_KEY);
+	else
+		(void) store->set(cfg->host, NULL, KEPT_KEY, &text);
+}
