@@ -121,7 +121,8 @@ static bool
 addresses_fit(const struct config *config, uint64_t ip_version)
 {
 	for (size_t i = 0; i < config->node_count * CONFIG_LINKS_MAX; i++) {
-		const char *text = config->nodes[i / CONFIG_LINKS_MAX].address[i % CONFIG_LINKS_MAX];
+		const struct config_node *node = &config->nodes[i / CONFIG_LINKS_MAX];
+		const char *text = node->address[i % CONFIG_LINKS_MAX];
 		const bool v6 = strchr(text, ':') != NULL;
 
 		if (text[0] != '\0' && (ip_version == (v6 ? CONFIG_IP_4 : CONFIG_IP_6)

@@ -36,8 +36,8 @@ link_leaves_machine(const struct daemon *d, uint32_t link)
 	(void) net_address_text(own, ours, sizeof ours);
 	count = start_peers(d->start, link, peers);
 	for (size_t i = 0; i < count; i++)
-		if (peers[i].address.len == 0
-		    || strcmp(ours, net_address_text(&peers[i].address, theirs, sizeof theirs)) != 0)
+		if (peers[i].address.len == 0 || strcmp(ours,
+		    net_address_text(&peers[i].address, theirs, sizeof theirs)) != 0)
 			return true;
 	return d->config.node_count == 0;
 }

@@ -4,8 +4,8 @@
  * Nodes may have started with different configuration files.  After each change of the ring, the
  * members compare hashes of what must be equal (HASH).  If these differ, the lowest node of the
  * largest group sends its settings (LIST), and each node that has others answers with the
- * difference (DIFFERENCE), which all nodes log.  If that node may be behind NAT (cfg_nat.c), a second
- * one sends its settings too, which show the public addresses of the first.
+ * difference (DIFFERENCE), which all nodes log.  If that node may be behind NAT (cfg_nat.c), a
+ * second one sends its settings too, which show the public addresses of the first.
  *
  * HASH also brings the number that the administrator gave to the configuration, which programs see.
  */

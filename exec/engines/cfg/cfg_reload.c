@@ -494,8 +494,8 @@ refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *i
 	(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s", from, reason);
 	if (is_newer && cfg_late_begin(cfg, why))
 		return;
-	cfg->ops->log(cfg->host, is_newer ? LOG_NOTICE : LOG_ERR, "The configuration stays as it is "
-	    "on all nodes: %s", why);
+	cfg->ops->log(cfg->host, is_newer ? LOG_NOTICE : LOG_ERR, "The configuration stays as it "
+	    "is on all nodes: %s", why);
 	cfg_key_refused(cfg);
 	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, why);
 }
