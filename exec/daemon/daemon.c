@@ -115,7 +115,9 @@ on_begin(void *host, uint32_t node_id)
 	totem_config_fill(d, node_id, d->datagram_bytes_max
 	    - (d->crypto == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
 	config.totem.sealed = d->crypto != NULL;
-	d->window_default = totem_window_default(config.totem.frame_bytes_max);
+	/* Without netmtu, jumbo frames are only a possibility. */
+	d->window_default = totem_window_default(d->config.netmtu == CONFIG_UNSET
+	    && !d->config.verbs ? TOTEM_MTU_USUAL : config.totem.frame_bytes_max);
 	config.totem.peers = ids;
 	config.totem.peer_count = count;
 	r = shell_new(&config, &d->shell);
