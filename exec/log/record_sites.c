@@ -76,6 +76,8 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "Link {link:u} to node {node} loses no more packets"),
 	[SITE_PATH_MTU] = EVENT("path_mtu", "TOTEM", LOG_NOTICE,
 	    "Link {link:u} to node {node} carries packets of up to {bytes:u} bytes"),
+	[SITE_PATH_BLOCKED] = EVENT("path_blocked", "TOTEM", LOG_WARNING,
+	    "Link {link:u} to node {node} does not carry packets of {bytes:u} bytes"),
 
 	[SITE_SYNC_BEGUN] = EVENT("sync_begun", "SYNC", LOG_DEBUG,
 	    "Starting synchronization for ({engine:s})"),

@@ -539,10 +539,11 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_PACE:
 		slow_text(output, line);
 		break;
-	case TOTEM_NOTICE_PATH_DOWN:	/* shell_paths.c logs these five */
+	case TOTEM_NOTICE_PATH_DOWN:	/* shell_paths.c logs these six */
 	case TOTEM_NOTICE_PATH_UP:
 	case TOTEM_NOTICE_PATH_LOSSY:
 	case TOTEM_NOTICE_PATH_SOUND:
+	case TOTEM_NOTICE_PATH_BLOCKED:
 	case TOTEM_NOTICE_PATH_MTU:
 	case TOTEM_NOTICE_PAUSED:
 	case TOTEM_NOTICE_UNLISTED:

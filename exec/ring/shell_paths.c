@@ -74,6 +74,11 @@ shell_paths_notice(struct shell *shell, const struct totem_output *output)
 	} else if (output->notice == TOTEM_NOTICE_PATH_SOUND) {
 		(void) snprintf(text, sizeof text, "Link %" PRIu32 " %s no longer loses packets "
 		    "%s.", link, way, addresses);
+	} else if (output->notice == TOTEM_NOTICE_PATH_BLOCKED) {
+		priority = LOG_WARNING;
+		(void) snprintf(text, sizeof text, "Link %" PRIu32 " %s does not carry packets of %"
+		    PRIu64 " bytes %s. Raise the MTU of that path.", link, way, output->value,
+		    addresses);
 	} else {
 		(void) snprintf(text, sizeof text, "Link %" PRIu32 " %s carries packets of up to %"
 		    PRIu64 " bytes %s.", link, way, output->value, addresses);

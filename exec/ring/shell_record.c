@@ -131,6 +131,7 @@ shell_record_notice(const struct totem_output *output)
 		[TOTEM_NOTICE_PATH_DOWN] = SITE_PATH_DOWN, [TOTEM_NOTICE_PATH_UP] = SITE_PATH_UP,
 		[TOTEM_NOTICE_PATH_LOSSY] = SITE_PATH_LOSSY,
 		[TOTEM_NOTICE_PATH_SOUND] = SITE_PATH_SOUND,
+		[TOTEM_NOTICE_PATH_BLOCKED] = SITE_PATH_BLOCKED,
 		[TOTEM_NOTICE_PATH_MTU] = SITE_PATH_MTU,
 	};
 	const uint64_t value[CS_RECORD_VALUES] = { output->link, output->value };

@@ -25,7 +25,7 @@ struct path_size {
 	uint32_t bad;		/* the smallest one that has failed; 0: none */
 	uint32_t answered;	/* the last round whose large probe was answered */
 	uint32_t misses;	/* rounds in a row in which only the small probe was */
-	uint32_t told;		/* in the last notice; 0: that of the link */
+	uint32_t told;		/* `bad` at the last notice; 0: the link was the limit */
 };
 
 struct path {
@@ -101,6 +101,8 @@ bool path_is_copy(struct totem *t, uint32_t slot, const struct wire_header *head
 
 /* size.c */
 uint32_t size_trial(const struct totem *t, uint32_t slot, uint32_t link);	/* 0: none */
+/* Whether even the smallest frames have failed on this path. */
+bool size_is_blocked(const struct totem *t, uint32_t slot, uint32_t link);
 enum path_urge size_urge(const struct totem *t, uint32_t slot, uint32_t link);
 void size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer);
 /* The largest frame for all members that is known to pass, or that is not known to fail. */

@@ -68,15 +68,24 @@ link_in_turn(const struct totem *t, uint8_t links)
 }
 
 static uint8_t
+links_avoid(uint8_t links, uint8_t bad)
+{
+	return (links & ~bad) != 0 ? links & (uint8_t) ~bad : links;
+}
+
+static uint8_t
 route_of(const struct totem *t, uint32_t slot)
 {
 	const struct paths *paths = &t->peer[slot].paths;
-	const uint8_t usable = route_usable(t, slot), sound = usable & (uint8_t) ~paths->lossy;
+	const uint8_t usable = route_usable(t, slot);
+	uint8_t blocked = 0;
 
 	if ((usable & paths->usable) == 0 || t->config.links.mode == TOTEM_ACTIVE)
 		return usable;
+	for (uint32_t link = 0; usable >> link != 0; link++)
+		blocked |= (uint8_t) (size_is_blocked(t, slot, link) << link);
 	return (t->config.links.mode == TOTEM_PASSIVE ? link_best : link_in_turn)(t,
-	    sound != 0 ? sound : usable);
+	    links_avoid(links_avoid(usable, blocked), paths->lossy));
 }
 
 void

@@ -4,7 +4,8 @@
  * Finds the largest packet that a path carries, without help from ICMP (RFC 8899).  A size is used
  * only after a probe of that size was answered.  It fails when several such probes in a row are
  * lost while the small ones are answered.  The search tries the link's MTU, then that of Ethernet,
- * and then bisects.  Afterwards the probes test the size in use, and now and then one byte more.
+ * then that of the smallest frames, and then bisects.  Afterwards the probes test the size in use,
+ * and now and then one byte more.
  */
 #include "exec/totem/internal.h"
 
@@ -16,38 +17,52 @@ struct range {		/* the path's MTU is within it */
 	uint32_t low, high;
 };
 
+static uint32_t
+size_least(const struct totem *t, uint32_t link)
+{
+	return FRAME_BYTES_LEAST + t->config.links.link[link].overhead;
+}
+
+bool
+size_is_blocked(const struct totem *t, uint32_t slot, uint32_t link)
+{
+	const uint32_t bad = t->peer[slot].paths.link[link].size.bad;
+
+	return bad != 0 && bad <= size_least(t, link);
+}
+
 static struct range
 range_of(const struct totem *t, uint32_t slot, uint32_t link)
 {
 	const struct totem_link *local = &t->config.links.link[link];
 	const struct path_size *size = &t->peer[slot].paths.link[link].size;
-	const uint32_t least = FRAME_BYTES_LEAST + local->overhead;
+	const uint32_t least = size_least(t, link);
 	const uint32_t most = t->config.frame_bytes_max + local->overhead;
 	struct range range = { size->good > least ? size->good : least, most };
 
 	if (local->mtu < range.high)
 		range.high = local->mtu > least ? local->mtu : least;
-	if (size->bad > least && size->bad <= range.high)
-		range.high = size->bad - 1;
+	if (size->bad != 0 && size->bad <= range.high)
+		range.high = size->bad > least ? size->bad - 1 : least;
 	if (range.low > range.high || t->config.links.fixed_size)
 		range.low = range.high;
 	return range;
 }
 
-/* The size whose loss counts.  The smallest frames cannot fail, and so need no probe. */
+/* The size whose loss counts; 0: none. */
 static uint32_t
 size_tested(const struct totem *t, uint32_t slot, uint32_t link)
 {
+	const struct path_size *size = &t->peer[slot].paths.link[link].size;
 	const struct range range = range_of(t, slot, link);
 
-	if (t->config.links.fixed_size
-	    || range.high == FRAME_BYTES_LEAST + t->config.links.link[link].overhead)
+	if (t->config.links.fixed_size || size_is_blocked(t, slot, link))
 		return 0;
-	if (t->peer[slot].paths.link[link].size.bad != range.high + 1)
+	if (size->bad != range.high + 1)
 		return range.high;
 	if (range.low < TOTEM_MTU_USUAL && TOTEM_MTU_USUAL <= range.high)
 		return TOTEM_MTU_USUAL;
-	return (range.low + range.high + 1) / 2;
+	return size->good == 0 ? range.low : (range.low + range.high + 1) / 2;
 }
 
 enum path_urge
@@ -78,13 +93,15 @@ size_tell(struct totem *t, uint32_t slot, uint32_t link)
 {
 	struct path *path = &t->peer[slot].paths.link[link];
 	const struct range range = range_of(t, slot, link);
-	const uint32_t narrow = path->size.bad == range.high + 1 ? range.high : 0;
+	const bool blocked = size_is_blocked(t, slot, link);
+	const uint32_t limit = blocked || path->size.bad == range.high + 1 ? path->size.bad : 0;
 
-	path->shown.mtu = range.low;
-	if (range.low < range.high || narrow == path->size.told)
+	path->shown.mtu = blocked ? 0 : range.low;
+	if (range.low < range.high || limit == path->size.told)
 		return;
-	path->size.told = narrow;
-	totem_notify_path(t, TOTEM_NOTICE_PATH_MTU, slot, link, range.high);
+	path->size.told = limit;
+	totem_notify_path(t, blocked ? TOTEM_NOTICE_PATH_BLOCKED : TOTEM_NOTICE_PATH_MTU, slot,
+	    link, range.high);
 }
 
 void
@@ -93,6 +110,7 @@ size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	struct path_size *size = &t->peer[slot].paths.link[answer->link].size;
 	const uint32_t tested = size_tested(t, slot, answer->link);
 	const uint32_t before = range_of(t, slot, answer->link).low;
+	const bool blocked = size_is_blocked(t, slot, answer->link);
 
 	if (answer->large) {
 		size->answered = answer->round;
@@ -107,7 +125,8 @@ size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	}
 	cs_assert(size->bad == 0 || size->good < size->bad);
 	size_tell(t, slot, answer->link);
-	if (range_of(t, slot, answer->link).low != before)
+	if (range_of(t, slot, answer->link).low != before
+	    || size_is_blocked(t, slot, answer->link) != blocked)
 		routes_choose(t);
 }
 

@@ -337,6 +337,7 @@ enum totem_notice {
 	TOTEM_NOTICE_PATH_UP,		/* after TOTEM_NOTICE_PATH_DOWN */
 	TOTEM_NOTICE_PATH_LOSSY,	/* value: lost packets in a thousand */
 	TOTEM_NOTICE_PATH_SOUND,	/* after TOTEM_NOTICE_PATH_LOSSY */
+	TOTEM_NOTICE_PATH_BLOCKED,	/* value: the least MTU, which it does not have */
 	/* value: its MTU, which is below that of the link, or was so in the last such notice */
 	TOTEM_NOTICE_PATH_MTU,
 	TOTEM_NOTICE_COUNT

@@ -323,6 +323,8 @@ START_TEST(every_change_of_a_path_is_logged)
 	    "Link 1 " WAY " is down" ADDRESSES " Links 0, 2, 7 still work.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_MTU, 1400),
 	    "Link 1 " WAY " carries packets of up to 1400 bytes" ADDRESSES "\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_BLOCKED, 1012), "Link 1 " WAY
+	    " does not carry packets of 1012 bytes" ADDRESSES " Raise the MTU of that path.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PACE, 0), "");
 }
 END_TEST
