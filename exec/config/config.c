@@ -53,7 +53,8 @@ scope_init(enum config_scope scope, void *base)
 void
 config_init(struct config *config)
 {
-	*config = (struct config) { 0 };
+	/* Without optimization, a literal would be too large for the stack of a thread. */
+	memset(config, 0, sizeof *config);
 	scope_init(CONFIG_SCOPE_ROOT, config);
 	scope_init(CONFIG_SCOPE_LOG, &config->log);
 	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
