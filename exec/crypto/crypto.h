@@ -128,8 +128,8 @@ uint64_t crypto_session_number(const struct crypto *crypto);
 enum crypto_verdict crypto_open(struct crypto *crypto, uint8_t *datagram, size_t len,
     struct crypto_opened *ret_opened);
 
-/* Whether the datagram begins like a sealed frame, and whether its header was made with this key and
- * cipher.  Its first CRYPTO_OVERHEAD_BYTES are enough. */
+/* Whether the datagram begins like a sealed frame, and whether its header was made with this key
+ * and cipher.  Its first CRYPTO_OVERHEAD_BYTES are enough. */
 bool crypto_is_sealed(const uint8_t *datagram, size_t len);
 bool crypto_recognises(const struct crypto *crypto, const uint8_t *datagram, size_t len);
 /* Tells keys and ciphers apart, and nothing about the key. */

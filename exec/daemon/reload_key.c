@@ -24,7 +24,8 @@ line_make(const struct crypto *key, char line[LINE_BYTES])
 	    key == NULL ? "none" : "");
 
 	for (size_t i = 0; key != NULL && i < CRYPTO_PRINT_BYTES; i++)
-		len += (size_t) snprintf(line + len, LINE_BYTES - len, "%02x", crypto_print(key)[i]);
+		len += (size_t) snprintf(line + len, LINE_BYTES - len, "%02x",
+		    crypto_print(key)[i]);
 }
 
 int

@@ -53,7 +53,7 @@ struct shell_config {
 	/* Ring numbers could not be stored, or can be stored again (0).  -EINPROGRESS: the disk has
 	 * not answered for SHELL_STORAGE_SLOW_NS. */
 	void (*storage)(void *host, int error);
-	/* A node uses another key or cipher, or none.  This is its datagram, which may be forged. */
+	/* A node uses another key or cipher, or none.  The datagram may be forged. */
 	void (*stranger)(void *host, const uint8_t *data, size_t len);
 	void *host;
 };

@@ -5,7 +5,7 @@
  * one member.  An answer confirms the path of its probe, on whichever link it returns, and says how
  * many probes have arrived there.  So losses are known for each direction.
  *
- *   calm    Each member gets a round each second, but this node begins only one in each heartbeat.
+ *   calm    Each member gets a round each second, but this node begins only two in that time.
  *   watch   A path has lost probes, is about to return, or its size is searched.
  *   doubt   A frame was repeated, or a usable path owes an answer.
  *
@@ -117,8 +117,8 @@ paths_turn(struct totem *t)
 		struct paths *paths = &t->peer[slot].paths;
 
 		if (urge != URGE_DOUBT)
-			t->routing.gate_ns[urge] = t->now_ns + (urge == URGE_CALM
-			    ? t->timing.heartbeat_ns : paced_ns(t, WATCH_NS / 2));
+			t->routing.gate_ns[urge] = t->now_ns
+			    + paced_ns(t, urge == URGE_CALM ? CALM_NS : WATCH_NS) / 2;
 		path_round_send(t, slot, /* sized= */ urge == URGE_CALM || paths->doubts_size);
 		paths->doubted = paths->doubts_size = false;
 	}
@@ -154,7 +154,7 @@ paths_doubt_link(struct totem *t, uint32_t link)
 	const struct ring *ring = totem_current(t);
 
 	for (size_t i = 0; i < ring->member_count; i++)
-		if (links_has(t->peer[ring->slot[i]].paths.route, link))
+		if (links_has(t->peer[ring->slot[i]].paths.usable, link))
 			paths_doubt(t, ring->slot[i], /* of_size= */ false);
 }
 
@@ -294,7 +294,7 @@ path_miss(struct totem *t, uint32_t slot, uint32_t link)
 
 	if (path->misses++ == 0)
 		path->missed_ns = t->now_ns;
-	if (path->misses == MISSES - 1 && links_has(paths->route & paths->usable, link))
+	if (path->misses == MISSES - 1 && links_has(paths->usable, link))
 		paths_doubt_link(t, link);
 	if (path->misses < MISSES || t->now_ns - path->missed_ns < patience_ns)
 		return;

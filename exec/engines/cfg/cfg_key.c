@@ -34,8 +34,9 @@ cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 			    "change while node %" PRIu32 " runs an older version; update it first",
 			    node_id);
 		else if (cfg_list_lacks_node(list, node_id))
-			(void) snprintf(why, CFG_TEXT_MAX, "node %" PRIu32 " cannot be removed while "
-			    "the secret key changes; stop it first, or use two reloads", node_id);
+			(void) snprintf(why, CFG_TEXT_MAX, "node %" PRIu32 " cannot be removed "
+			    "while the secret key changes; stop it first, or use two reloads",
+			    node_id);
 		else
 			continue;
 		return true;
