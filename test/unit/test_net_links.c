@@ -318,6 +318,8 @@ START_TEST(session_is_proven_over_crossed_links)
 	for (uint32_t i = 2 * LINKS; i < NODES * LINKS; i++)
 		node[1 + i / LINKS].end[i % LINKS].deaf = true;
 	send_from_1((struct links_frame) { .links = 1 });
+	ck_assert_str_eq(arrived(), "00 00 00");	/* it only begins the handshake */
+	send_from_1((struct links_frame) { .links = 1 });
 	ck_assert_str_eq(arrived(), "10 00 00");
 	/* Copies of the handshake are no replays. */
 	node[3].end[0].deaf = node[3].end[1].deaf = false;

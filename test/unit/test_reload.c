@@ -253,7 +253,7 @@ START_TEST(the_table_says_what_needs_a_restart)
 	next->transport = CONFIG_TRANSPORT_UDP;
 	ck_assert(config_change_restarts("totem.transport", "", "udp", now, next));
 	ck_assert(config_change_splits("totem.transport"));
-	ck_assert(config_change_splits("totem.crypto_hash"));
+	ck_assert(!config_change_restarts("totem.crypto_hash", "", "sha256", now, next));
 	ck_assert(config_change_splits("totem.interface.0.mcastport"));
 	ck_assert(!config_change_splits("totem.window_size"));
 	next->client_grace_ms++;
