@@ -22,6 +22,8 @@ BuildRequires:  pkgconfig(libibverbs)
 BuildRequires:  pkgconfig(librdmacm)
 BuildRequires:  systemd-rpm-macros
 Requires:       corosynclib%{?_isa} = %{version}-%{release}
+Requires:       python3 >= 3.9
+Recommends:     openssh-clients
 %{?systemd_requires}
 
 %description
@@ -110,6 +112,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %dir %{_libdir}/corosync/engines
 %{_libdir}/corosync/engines/[!l]*.so
 %{_libexecdir}/corosync
+%{_datadir}/bash-completion
 %{_datadir}/corosync
 %{_mandir}/man5/*
 %{_mandir}/man7/*

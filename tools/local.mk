@@ -9,3 +9,4 @@ include tools/quorumtool/local.mk
 include tools/keygen/local.mk
 include tools/fplay/local.mk
 include tools/top/local.mk
+include tools/setup/local.mk

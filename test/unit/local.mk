@@ -7,7 +7,7 @@ unit_scripts = test/unit/test_cfg_abi.sh test/unit/test_cmap_abi.sh test/unit/te
 	test/unit/test_quickstart.sh test/unit/test_quorum_abi.sh test/unit/test_sam_abi.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
-	test/unit/test_configure.sh test/unit/test_lint.sh
+	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
 	test/unit/timeline_browser.js

@@ -13,11 +13,12 @@ failed=0
 
 mkdir "$work/tree" && cd "$work/tree" || exit 99
 mkdir -p exec lib tools examples test include scripts python/corosync python/tests
+mkdir -p tools/setup/corosync_setup
 for file in .eslintrc.json .flake8 .shellcheckrc scripts/lint.accepted scripts/lint.h \
     python/pyproject.toml; do
 	cp "$top/$file" "$file" || exit 99
 done
-touch python/corosync/__init__.py python/build_wheel.py
+touch python/corosync/__init__.py python/build_wheel.py tools/setup/corosync_setup/__init__.py
 echo 'int good;' > exec/good.c
 echo '# No file is exempt.' > scripts/lint.exempt
 

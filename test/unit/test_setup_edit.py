@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""corosync-setup adds and removes nodes in files as people save them.  Run it in the build tree.
+
+Settings.changed() fails unless the daemon reads exactly the wanted keys from the result.
+"""
+import os
+import re
+import sys
+import unittest
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
+from corosync_setup import Failure, Places  # noqa: E402
+from corosync_setup.agent import Agent  # noqa: E402
+from corosync_setup.settings import Node, Settings  # noqa: E402
+
+PLAIN = """\
+# The cluster of the shop: nodelist { is below.
+totem {
+\tversion: 2
+\tcluster_name: shop
+\tconfig_version: 7
+\tcrypto_cipher: aes256
+}
+nodelist {
+\t# The first }
+\tnode {
+\t\tring0_addr: 192.0.2.11
+\t\tname: one
+\t\tnodeid: 1
+\t}
+\t# node {
+\tnode {
+\t\tring0_addr: 192.0.2.12
+\t\tname: two
+\t\tnodeid: 2
+\t}
+}
+quorum {
+\tprovider: corosync_votequorum
+\texpected_votes: 2
+\ttwo_node: 1
+}
+"""
+ONE_LINE = """\
+totem { version: 2; cluster_name: shop } # the name
+nodelist { node { ring0_addr: 192.0.2.11 nodeid: 1 }; node { ring0_addr: 192.0.2.12; nodeid: 2 } }
+quorum { two_node: 1; provider: corosync_votequorum }
+"""
+FILES = {
+    "plain": PLAIN,
+    "CRLF": PLAIN.replace("\n", "\r\n"),
+    "CR": PLAIN.replace("\n", "\r"),
+    "byte order mark": "\ufeff" + PLAIN.partition("\n")[2],
+    "Latin-1": PLAIN.replace("first", "f\udcfcnfte"),
+    "no final newline": PLAIN.rstrip(),
+    "blanks at the ends": PLAIN.replace("\n", " \t\n"),
+    "no-break spaces": PLAIN.replace("\t", "\xa0\xa0"),
+    "no indentation": PLAIN.replace("\t", ""),
+    "pcs": PLAIN.replace("\t", "    ").replace("}\n", "}\n\n").replace("config_version: 7", ""),
+    "braces on their own lines": re.sub(r"(?m)^(\t*)(\w+) \{", r"\1\2\n\1{", PLAIN),
+    "braces after values": re.sub(r"(?m)(?<=\d)\n\t*\}", " }", PLAIN),
+    "colons before braces": PLAIN.replace(" {\n", ": {\n"),
+    "ids from addresses": re.sub(r"\t\tnodeid.*\n", "", PLAIN),
+    "sections on one line": ONE_LINE,
+}
+THIRD = Node.make("three", 3, {0: "192.0.2.13"})
+
+
+class Here:
+    name = "here"
+    agent = Agent(Places(os.getcwd(), "/nonexistent"), [])
+
+    def call(self, request: str, text: str) -> str:
+        return self.agent.parse(text)
+
+
+def comments(text: str) -> list[str]:
+    return re.findall("#[^\r\n]*", text)
+
+
+class Edits(unittest.TestCase):
+    def test_nodes_come_and_go(self) -> None:
+        for form, text in FILES.items():
+            with self.subTest(form):
+                old = Settings(Here(), text)
+                three = old.changed(THIRD, True, False)
+                self.assertEqual(three.nodes, [*old.nodes, THIRD])
+                self.assertNotIn("quorum.two_node", three.keys)
+                two = three.changed(old.nodes[0], False, True)
+                self.assertEqual(two.nodes, [old.nodes[1], THIRD])
+                self.assertEqual(two.keys["quorum.two_node"], "1")
+                self.assertEqual(comments(two.text), comments(text))
+
+    def test_the_layout_stays(self) -> None:
+        for form in "plain", "CRLF", "CR", "no final newline":
+            with self.subTest(form):
+                three = Settings(Here(), FILES[form]).changed(THIRD, True, False)
+                self.assertEqual(three.keys["quorum.expected_votes"], "3")
+                self.assertEqual(three.changed(THIRD, False, True).text,
+                                 FILES[form].replace("version: 7", "version: 9"))
+
+    def test_utf_16_is_refused(self) -> None:
+        file = Settings(Here(), PLAIN.encode("utf-16").decode(errors="surrogateescape"))
+        with self.assertRaisesRegex(Failure, "UTF-16"):
+            file.changed(THIRD, True, False)
+
+    def test_a_name_that_the_file_cannot_hold_is_refused(self) -> None:
+        with self.assertRaises(Failure):
+            Settings.first(Here(), "shop }", [THIRD], False)
+
+
+unittest.main()

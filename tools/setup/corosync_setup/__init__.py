@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""corosync-setup(8): makes and changes a cluster over ssh.
+
+The command starts itself as an agent on each host, and sends it requests as lines of JSON.  So no
+name and no key is ever part of a command line of a shell.
+
+    main       the command line
+    commands   the steps of init, add, remove and key
+    run        progress, and the way back after a failure
+    network    the choice of addresses, and the check of the ports
+    settings   what the daemon reads from a file
+    edit       changes in the text of a file
+    host       the connection to an agent
+    agent      what is done on a host
+    probe      the sockets of an agent
+"""
+from typing import NamedTuple
+
+
+class Failure(Exception):
+    """The text is a message for the administrator."""
+
+
+class Places(NamedTuple):
+    """The directories of this installation."""
+
+    programs: str
+    configuration: str

@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What is done on one host, as root.  The agent ends with its standard input."""
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import re
+import signal
+import socket
+import stat
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Callable
+
+from . import Failure, Places, probe
+from .host import MARK
+
+LOCK_PATIENCE_S = 5
+
+
+def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, timeout=100,
+                          encoding="utf-8", errors="surrogateescape",
+                          env={**os.environ, **environment})
+
+
+def must(*words: str) -> str:
+    done = command(*words)
+    if done.returncode != 0:
+        raise Failure(f"'{' '.join(words)}' failed: {(done.stderr or done.stdout).strip()}")
+    return done.stdout
+
+
+def file_read(path: Path) -> bytes | None:
+    if not os.path.lexists(path):
+        return None
+    if not stat.S_ISREG(path.lstat().st_mode):
+        raise Failure(f"{path} is not an ordinary file, so something else may manage it.")
+    return path.read_bytes()
+
+
+def file_write(path: Path, data: bytes | None, mode: int) -> None:
+    """Replaces or deletes a file in one step, which survives a power failure."""
+    new = path.with_name(path.name + ".setup")
+    new.unlink(missing_ok=True)
+    if data is None:
+        path.unlink(missing_ok=True)
+        return
+    try:
+        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o400), "wb") as file:
+            if path.exists():
+                os.fchown(file.fileno(), path.stat().st_uid, path.stat().st_gid)
+            os.fchmod(file.fileno(), mode)
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+        new.replace(path)
+    finally:
+        new.unlink(missing_ok=True)
+    directory = os.open(path.parent, os.O_RDONLY)
+    os.fsync(directory)
+    os.close(directory)
+
+
+def text_read(path: Path) -> str | None:
+    data = file_read(path)
+    return None if data is None else data.decode(errors="surrogateescape")
+
+
+class Agent:
+    def __init__(self, places: Places, connection: list[str]) -> None:
+        self.directory = Path(places.configuration)
+        self.file = self.directory / "corosync.conf"
+        self.file_before = self.directory / "corosync.conf.old"
+        self.connection = connection
+        os.environ["PATH"] = f"{places.programs}:{os.environ.get('PATH', os.defpath)}"
+
+    def lock(self) -> None:
+        """The agent of an interrupted run may still be finishing its last request."""
+        directory = os.open(self.directory, os.O_RDONLY)
+        for _ in range(LOCK_PATIENCE_S * 20):
+            with suppress(BlockingIOError):
+                return fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            time.sleep(0.05)
+        raise Failure("Another corosync-setup is at work here, or two names mean this machine.")
+
+    def begin(self) -> dict[str, object]:
+        if os.path.isdir("/etc/pve"):
+            raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
+                          "Use pvecm.")
+        self.lock()
+
+        def service(question: str, name: str) -> bool:
+            return command("systemctl", question, name).returncode == 0
+
+        text = text_read(self.file)
+        return {"hostname": socket.gethostname(),
+                "ssh_address": self.connection[2] if len(self.connection) > 2 else None,
+                "text": text, "text_before": text_read(self.file_before),
+                "mode": 0o644 if text is None else stat.S_IMODE(self.file.stat().st_mode),
+                "active": service("is-active", "corosync"),
+                "enabled": service("is-enabled", "corosync"),
+                "pacemaker": service("is-active", "pacemaker")}
+
+    def parse(self, text: str) -> str:
+        """The host may not have the key yet, so the daemon gets another one for this check."""
+        with tempfile.TemporaryDirectory() as directory:
+            file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
+            file.write_bytes(text.encode(errors="surrogateescape"))
+            key.write_bytes(os.urandom(256))
+            key.chmod(0o400)
+            done = command("corosync", "--print", "-c", str(file),
+                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key))
+        if done.returncode != 0:
+            raise Failure("The daemon does not accept the configuration:\n"
+                          + done.stderr.replace(directory + "/", "").strip())
+        return done.stdout
+
+    def text_write(self, text: str | None, mode: int, before: str | None) -> None:
+        for path, content in (self.file_before, before), (self.file, text):
+            file_write(path, None if content is None else content.encode(errors="surrogateescape"),
+                       mode)
+
+    def key_read(self, path: str | None) -> str | None:
+        data = file_read(self.directory / (path or "authkey"))
+        return None if data is None else data.hex()
+
+    def key_write(self, path: str | None, key: str | None) -> None:
+        file_write(self.directory / (path or "authkey"),
+                   None if key is None else bytes.fromhex(key), 0o400)
+
+    def status(self) -> tuple[list[int], bool]:
+        """Returns the members, and whether they have quorum."""
+        keys = command("corosync-cmapctl", "runtime.members.").stdout
+        members = [int(n) for n in re.findall(r"(\d+)\.status \(str\) = joined", keys)]
+        return members, bool(members) and command("corosync-quorumtool", "-s").returncode != 2
+
+
+def serve(places: Places, connection: list[str]) -> None:
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    agent, probes = Agent(places, connection), probe.Probes()
+    requests: dict[str, Callable[..., Any]] = {
+        "begin": agent.begin, "parse": agent.parse, "status": agent.status,
+        "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
+        "service": lambda action: must("systemctl", action, "corosync"),
+        "reload": lambda: must("corosync-cfgtool", "-R"),
+        "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
+        "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
+    for line in sys.stdin.buffer:
+        try:
+            number, request, arguments = json.loads(line)
+        except ValueError:
+            continue
+        try:
+            answer = [number, None, requests[request](*arguments)]
+        except (Failure, OSError, subprocess.TimeoutExpired) as error:
+            answer = [number, str(error), None]
+        sys.stdout.buffer.write(MARK + json.dumps(answer).encode() + b"\n")
+        sys.stdout.buffer.flush()

@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Changes in the text of corosync.conf that leave everything else as it is.
+
+This module only finds places.  The daemon reads each result, and the caller compares that with
+what it wanted.
+"""
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+
+from . import Failure
+
+BLANKS = (" \t\r\v\f\xa0\u202f\u2060\u3000\ufeff\udca0"
+          + "".join(map(chr, range(0x2000, 0x200c))))
+BLANK = f"[{BLANKS}]"
+NAME = f"([^{BLANKS}:{{}}#;]+){BLANK}*"
+GAP = re.compile(f"[{BLANKS};]*")
+SECTION = re.compile(f"(?:{NAME}(?::{BLANK}*)?)?{{")
+KEY = re.compile(f"{NAME}(:{BLANK}*)?")
+# In a section on one line, a value ends before ";", "}" and the next key.
+INNER_END = re.compile(rf"#.*|(?=[;}}]|{BLANK}\w+:({BLANK}|$))|$")
+ENDS_SECTION = re.compile(f"[^{{]*[ \t;]}}+{BLANK}*$")
+
+
+@dataclass
+class Item:
+    """A key or a section.  `inside` is where the value begins, or where the closing brace is."""
+
+    name: str
+    start: int
+    inside: int = 0
+    end: int = 0
+    items: list[Item] = field(default_factory=list)
+
+
+class Text:
+    def __init__(self, text: str) -> None:
+        if "\0" in text:
+            raise Failure("The configuration is in UTF-16, which cannot be edited here. "
+                          "Convert it to UTF-8 with iconv.")
+        self.text = text
+        self.separator = "\n" if "\n" in text or "\r" not in text else "\r"
+        self.newline = "\r\n" if "\r\n" in text else self.separator
+
+    def _line_scan(self, at: int, end: int, stack: list[Item]) -> None:
+        text, inner = self.text, False
+        while True:
+            gap = GAP.match(text, at, end)
+            at = gap.end() if gap else at
+            items = stack[-1].items
+            if at == end or text[at] == "#":
+                return
+            if text[at] == "}" and len(stack) > 1:
+                section = stack.pop()
+                section.inside, section.end = at, at + 1
+                at += 1
+            elif (found := SECTION.match(text, at, end)) and (found[1] or items):
+                # A brace without a name belongs to the name on the line before.
+                if found[1]:
+                    items.append(Item(found[1], at))
+                stack.append(items[-1])
+                at = found.end()
+            elif found := KEY.match(text, at, end):
+                short = inner or ENDS_SECTION.match(text, at, end)
+                stop = INNER_END.search(text, found.end(), end) if short else None
+                value = text[found.end():stop.end() if stop else end].rstrip(BLANKS)
+                items.append(Item(found[1], at, found.end(), found.end() + len(value)))
+                at = items[-1].end
+            else:
+                line = text.count(self.separator, 0, at) + 1
+                raise Failure(f"Line {line} of the configuration cannot be edited safely. "
+                              "Give each key and each brace a line of its own.")
+            inner = True
+
+    def find(self, path: str) -> list[Item]:
+        """Returns the items with a dotted name, in the order of the file."""
+        items, at = [Item("", 0)], 0
+        stack = items[:]
+        for line in self.text.split(self.separator):
+            self._line_scan(at, at + len(line), stack)
+            at += len(line) + 1
+        for name in path.split("."):
+            items = [item for parent in items for item in parent.items if item.name == name]
+        return items
+
+    def _replace(self, start: int, end: int, text: str) -> None:
+        self.text = self.text[:start] + text + self.text[end:]
+
+    def _indentation(self, at: int) -> str | None:
+        """Returns None if something else is before that place on its line."""
+        before = self.text[self.text.rfind(self.separator, 0, at) + 1:at]
+        return None if before.strip(BLANKS) else before
+
+    def append(self, path: str, lines: list[str]) -> None:
+        """Adds lines at the end of a section.  A tab at their start is one level of indentation."""
+        if not self.find(path):
+            raise Failure(f"The configuration has no section {path} that can be edited.")
+        section = self.find(path)[-1]
+        outer = self._indentation(section.inside)
+        if outer is None:
+            words = "; ".join(line.strip() for line in lines)
+            words = words.replace("{;", "{").replace("; }", " }")
+            self._replace(section.inside, section.inside, f"; {words} ")
+            return
+        step = next((self._indentation(item.start) for item in section.items), None) or "\t"
+        at = section.inside - len(outer)
+        self._replace(at, at, "".join(step + line.replace("\t", step) + self.newline
+                                      for line in lines))
+
+    def delete(self, item: Item) -> None:
+        start, end = item.start, item.end
+        before = self._indentation(start)
+        rest = self.text[end:].partition(self.separator)[0]
+        if before is not None and not rest.strip(BLANKS + ";"):
+            start, end = start - len(before), end + len(rest) + 1
+        elif rest.lstrip(BLANKS).startswith(";"):
+            end += rest.index(";") + 1
+        self._replace(start, end, "")
+
+    def assign(self, path: str, value: str | None) -> None:
+        """Sets a key, or deletes it if the value is None."""
+        items = self.find(path)
+        for item in reversed(items):
+            if value is None:
+                self.delete(item)
+            else:
+                self._replace(item.inside, item.end, value)
+        if not items and value is not None:
+            section, _, key = path.rpartition(".")
+            self.append(section, [f"{key}: {value}"])

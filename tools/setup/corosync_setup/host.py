@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The connection to the agent on one host."""
+from __future__ import annotations
+
+import json
+import os
+import re
+import select
+import shlex
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from contextlib import suppress
+from typing import Any
+
+from . import Failure, Places, probe
+
+# ssh may pass the name to a shell, for example in a ProxyCommand.
+DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
+PATIENCE_S = 120
+MARK = b"corosync-setup 1 "
+
+
+class Unreachable(Failure):
+    pass
+
+
+def is_local(name: str) -> bool:
+    own = socket.gethostname()
+    return name in (own, own.partition(".")[0]) or any(map(probe.is_own, probe.resolve(name)))
+
+
+class Host:
+    """One machine, and what its agent found there at the start."""
+
+    def __init__(self, destination: str, user: str | None, places: Places) -> None:
+        self.name = destination.rpartition("@")[2]
+        if user and "@" not in destination:
+            destination = f"{user}@{destination}"
+        if not DESTINATION.fullmatch(destination):
+            raise Unreachable(f"{destination!r} is not the name of a host.")
+        if is_local(self.name):
+            self.command = ["sudo"] * (os.geteuid() != 0) + [os.path.abspath(sys.argv[0]), "agent"]
+        else:
+            script = (f"PATH={shlex.quote(places.programs)}:$PATH:/usr/sbin:/usr/local/sbin; "
+                      'p=$(command -v corosync-setup) || '
+                      '{ echo "It is not installed." >&2; exit; }; '
+                      'set -- "$p" agent $SSH_CONNECTION; '
+                      '[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"')
+            self.command = ["ssh", "-T", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5",
+                            "--", destination, "sh -c " + shlex.quote(script)]
+        facts = self.connect()
+        self.hostname: str = facts["hostname"]
+        self.ssh_address: str | None = facts["ssh_address"]
+        self.text: str | None = facts["text"]
+        self.text_before: str | None = facts["text_before"]
+        self.mode: int = facts["mode"]
+        self.active: bool = facts["active"]
+        self.enabled: bool = facts["enabled"]
+        self.pacemaker: bool = facts["pacemaker"]
+
+    def connect(self) -> Any:
+        self.errors = tempfile.TemporaryFile()
+        self.received, self.number = b"", 0
+        try:
+            # The connection must survive Ctrl-C, because the old files go back through it.
+            self.process = subprocess.Popen(
+                self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.errors,
+                bufsize=0, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_IGN))
+        except OSError as error:
+            raise Unreachable(f"{self.command[0]} cannot be started: {error.strerror}.") from None
+        try:
+            return self.call("begin")
+        except BaseException:
+            self.process.terminate()
+            raise
+
+    def _lost(self) -> Unreachable:
+        with suppress(subprocess.TimeoutExpired):
+            self.process.wait(2)
+        self.errors.seek(0)
+        reason = self.errors.read().decode(errors="replace").strip() or "The connection has ended."
+        return Unreachable(f"corosync-setup cannot run on {self.name}: {reason}")
+
+    def send(self, request: str, *arguments: object) -> None:
+        assert self.process.stdin
+        self.number += 1
+        # The first newline ends a request that a signal has cut short.
+        data = b"\n" + json.dumps([self.number, request, arguments]).encode() + b"\n"
+        try:
+            while data:
+                data = data[os.write(self.process.stdin.fileno(), data):]
+        except OSError:
+            raise self._lost() from None
+
+    def answer(self) -> Any:
+        """Skips what the login prints, and the answers to requests that were interrupted."""
+        assert self.process.stdout
+        while True:
+            while b"\n" not in self.received:
+                if not select.select([self.process.stdout], [], [], PATIENCE_S)[0]:
+                    self.process.terminate()
+                    self.process.wait()
+                    raise Unreachable(f"{self.name} has not answered for {PATIENCE_S} s.")
+                data = os.read(self.process.stdout.fileno(), 65536)
+                if not data:
+                    raise self._lost()
+                self.received += data
+            line, _, self.received = self.received.partition(b"\n")
+            if MARK not in line:
+                continue
+            number, error, result = json.loads(line.partition(MARK)[2])
+            if number == self.number and error:
+                raise Failure(f"{self.name}: {error}")
+            if number == self.number:
+                return result
+
+    def call(self, request: str, *arguments: object) -> Any:
+        self.send(request, *arguments)
+        return self.answer()
+
+
+def call_all(hosts: list[Host], request: str, *arguments: object) -> list[Any]:
+    """The hosts work at the same time."""
+    for host in hosts:
+        host.send(request, *arguments)
+    return [host.answer() for host in hosts]

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The choice of addresses, and the check that hosts reach each other."""
+from __future__ import annotations
+
+import ipaddress
+import secrets
+from typing import NamedTuple, Union
+
+from . import Failure, probe
+from .host import Host, call_all
+from .settings import Settings
+
+Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
+ROUNDS = 7
+
+
+class Path(NamedTuple):
+    link: int
+    sender: Host
+    source: str
+    receiver: Host
+    target: str
+    port: int
+
+
+def is_usable(address: str) -> bool:
+    parsed = ipaddress.ip_address(address)
+    return not parsed.is_loopback and not parsed.is_link_local
+
+
+def address_by_name(host: Host) -> str | None:
+    """Debian gives a machine's own name a loopback address, so this can fail."""
+    addresses = [*probe.resolve(host.name), *filter(None, [host.ssh_address])]
+    return next((a for a in addresses if is_usable(a) and host.call("is_own", a)), None)
+
+
+def address_towards(host: Host, link: int, target: str | None) -> str:
+    address: str | None = target and host.call("source", target)
+    if not address or not is_usable(address):
+        raise Failure(f"The address of {host.name} on link {link} is not known. "
+                      f"Give it as {host.name}=ADDRESS,... or use --link.")
+    return address
+
+
+def addresses_given(host: Host, words: list[str], networks: list[Network]) -> list[str]:
+    """Returns the addresses that the command line names for the host, if it does."""
+    for word in words:
+        if not host.call("is_own", word):
+            raise Failure(f"{host.name} does not have the address {word}.")
+    found = []
+    for network in [] if words else networks:
+        address = host.call("source", str(network[min(1, network.num_addresses - 1)]))
+        if not address or ipaddress.ip_address(address) not in network:
+            raise Failure(f"{host.name} has no address in {network}.")
+        found.append(address)
+    return words or found
+
+
+def resolved(host: Host, name: str) -> str:
+    """Returns the address of the host that a ringN_addr stands for."""
+    for address in [*host.call("resolve", name), *probe.resolve(name)]:
+        if is_usable(address) and host.call("is_own", address):
+            return str(address)
+    raise Failure(f"{host.name} does not have the address {name}, or other hosts cannot use it.")
+
+
+def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host]) -> None:
+    """Tests each link in both directions between the new hosts and all others."""
+    own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
+                            for link, name in node.addresses.items()} for node in settings.nodes}
+    paths = {f"corosync-setup {secrets.token_hex(8)}":
+             Path(link, sender, source, receiver, own[receiver][link], settings.port(link))
+             for sender in own for receiver in own for link, source in own[sender].items()
+             if sender is not receiver and link in own[receiver]
+             and (sender in new or receiver in new)}
+    for host, addresses in own.items():
+        for link, address in addresses.items():
+            senders = [path.source for path in paths.values() if path.target == address]
+            host.call("listen", address, settings.port(link), senders, host.active)
+    for _ in range(ROUNDS):
+        for host in own:
+            host.send("exchange", [(path.source, path.target, path.port, word)
+                                   for word, path in paths.items() if path.sender is host],
+                      [word for word, path in paths.items() if path.receiver is host])
+        heard = {word for host in own for word in host.answer()}
+        paths = {word: path for word, path in paths.items() if word not in heard}
+        if not paths:
+            break
+    call_all(list(own), "close")
+    if paths:
+        raise Failure("\n".join(
+            f"{path.sender.name} ({path.source}) does not reach {path.receiver.name} "
+            f"({path.target}) on UDP port {path.port} of link {path.link}."
+            for path in paths.values()) + "\nCheck the firewalls and the routes.")

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The steps that change hosts.  Each prints a line, and notes how it is taken back."""
+from __future__ import annotations
+
+import signal
+import sys
+import time
+from contextlib import suppress
+
+from . import Failure
+from .host import Host, Unreachable, call_all
+from .settings import Settings
+
+MEMBERS_PATIENCE_S = 30
+SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
+
+
+def say(text: str, error: bool = False) -> None:
+    """A terminal that has gone must not stop the work."""
+    with suppress(OSError):
+        print(text, file=sys.stderr if error else sys.stdout, flush=True)
+
+
+def names(hosts: list[Host]) -> str:
+    return ", ".join(host.name for host in hosts)
+
+
+class Run:
+    def __init__(self, dry: bool) -> None:
+        self.dry = dry
+        self.way_back: list[tuple[Host, str, tuple[object, ...]]] = []
+
+    def step(self, text: str, hosts: list[Host]) -> list[Host]:
+        """Returns the hosts on which the step is really to be done."""
+        if hosts:
+            say(f"{'Would' if self.dry else 'Step:'} {text} on {names(hosts)}.")
+        return [] if self.dry else hosts
+
+    def service(self, action: str, opposite: str, hosts: list[Host]) -> None:
+        hosts = self.step(f"{action} corosync", hosts)
+        self.way_back += [(host, "service", (opposite,)) for host in hosts]
+        call_all(hosts, "service", action)
+
+    def key_write(self, hosts: list[Host], path: str | None, key: str | None) -> None:
+        old = dict(zip(hosts, call_all(hosts, "key_read", path)))
+        hosts = [host for host in hosts if old[host] != key]
+        hosts = self.step("write the key" if key else "delete the key", hosts)
+        self.way_back += [(host, "key_write", (path, old[host])) for host in hosts]
+        call_all(hosts, "key_write", path, key)
+
+    def texts_write(self, texts: dict[Host, str], mode: int | None = None) -> None:
+        """No file is replaced until the daemons of all hosts have accepted theirs."""
+        hosts = self.step("write corosync.conf", [h for h in texts if h.text != texts[h]])
+        for host in hosts:
+            host.call("parse", texts[host])
+        for host in hosts:
+            self.way_back.append((host, "text_write", (host.text, host.mode, host.text_before)))
+            host.call("text_write", texts[host], mode or host.mode, host.text)
+
+    def reload(self, host: Host) -> None:
+        if self.step("reload the cluster", [host]):
+            # On the way back, the reload comes after all files.
+            self.way_back.insert(0, (host, "reload", ()))
+            host.call("reload")
+
+    def members_await(self, settings: Settings, hosts: dict[int, Host]) -> None:
+        """Waits until exactly these nodes are members, and have quorum."""
+        waiting = self.step("wait for the members and quorum", list(hosts.values()))
+        end = time.monotonic() + MEMBERS_PATIENCE_S
+        listed = {node.id for node in settings.nodes}
+        while True:
+            faults = [f"{host.name} has the members {members} and {'' if quorate else 'no '}quorum."
+                      for host, (members, quorate) in zip(waiting, call_all(waiting, "status"))
+                      if not quorate or not set(hosts) <= set(members) <= listed]
+            if not faults:
+                return
+            if time.monotonic() > end:
+                raise Failure("\n".join([f"The cluster has not formed in {MEMBERS_PATIENCE_S} s.",
+                                         *faults, "'journalctl -u corosync' shows the reason."]))
+            time.sleep(0.1)
+
+    def keep(self) -> None:
+        """What has been done so far stays, also after a later failure."""
+        self.way_back.clear()
+
+    def take_back(self) -> None:
+        for number in SIGNALS:
+            signal.signal(number, signal.SIG_IGN)
+        lost: list[Host] = []
+        complete = True
+        for host, request, arguments in reversed(self.way_back):
+            try:
+                if host not in lost:
+                    _call_anew(host, request, arguments)
+            except Failure as error:
+                say(f"corosync-setup: {error}", error=True)
+                lost += [host] * isinstance(error, Unreachable)
+                complete = False
+        if self.way_back:
+            say("The old files are back." if complete else "Not everything could be taken back. "
+                "Run the same command again to complete the change.", error=True)
+
+
+def _call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> None:
+    """The failure may have been the loss of this connection."""
+    try:
+        host.call(request, *arguments)
+    except Unreachable:
+        host.connect()
+        host.call(request, *arguments)

@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The settings of a file, as `corosync --print` reports them, and changes of its node list."""
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from . import Failure
+from .edit import Text
+from .host import Host
+
+LINKS_MAX = 8
+FIRST_FILE = """\
+# This file is the same on all nodes.  corosync.conf(5) describes its keys.
+totem {{
+\tversion: 2
+\tcluster_name: {name}
+\tconfig_version: 1
+\tcrypto_cipher: aes256
+}}
+
+quorum {{
+\tprovider: corosync_votequorum
+}}
+
+nodelist {{
+}}
+
+logging {{
+\tto_syslog: yes
+}}
+"""
+
+
+@dataclass
+class Node:
+    keys: dict[str, str]
+
+    @classmethod
+    def make(cls, name: str, number: int, addresses: dict[int, str]) -> Node:
+        return cls({"name": name, "nodeid": str(number),
+                    **{f"ring{link}_addr": address for link, address in addresses.items()}})
+
+    @property
+    def id(self) -> int:
+        return int(self.keys["nodeid"])
+
+    @property
+    def addresses(self) -> dict[int, str]:
+        found = {link: self.keys[f"ring{link}_addr"] for link in range(LINKS_MAX)
+                 if f"ring{link}_addr" in self.keys}
+        return found or {0: self.keys["name"]}
+
+    @property
+    def names(self) -> list[str]:
+        """All that the node may be called, the best first."""
+        return [*filter(None, [self.keys.get("name")]), *self.addresses.values()]
+
+    def lines(self) -> list[str]:
+        return ["node {", *(f"\t{key}: {value}" for key, value in self.keys.items()), "}"]
+
+
+class Settings:
+    """Holds a text that the daemon of a host accepts, and the keys that all nodes share."""
+
+    def __init__(self, host: Host, text: str) -> None:
+        self.host, self.text = host, text
+        self.keys: dict[str, str] = {}
+        nodes: dict[int, Node] = {}
+        for key, value in re.findall(r"^(\S+) \(\w+\) = (.*)$", host.call("parse", text), re.M):
+            if found := re.fullmatch(r"nodelist\.node\.(\d+)\.(.*)", key):
+                nodes.setdefault(int(found[1]), Node({})).keys[found[2]] = value
+            elif key.startswith(("totem.", "quorum.")):
+                self.keys[key] = value
+        self.nodes = [nodes[number] for number in sorted(nodes)]
+
+    @classmethod
+    def first(cls, host: Host, name: str, nodes: list[Node], two_node: bool) -> Settings:
+        text = Text(FIRST_FILE.format(name=name))
+        text.append("nodelist", [line for node in nodes for line in node.lines()])
+        text.assign("quorum.two_node", "1" if two_node else None)
+        result = cls(host, text.text)
+        if result.keys.get("totem.cluster_name") != name or result.nodes != nodes:
+            raise Failure(f"The name {name!r} cannot be written into corosync.conf as it is.")
+        return result
+
+    def flat(self) -> dict[str, str]:
+        return {**self.keys, **{f"{key} of node {node.id}": value for node in self.nodes
+                                for key, value in node.keys.items()}}
+
+    def difference(self, other: Settings) -> str | None:
+        """Returns the name of a key that differs."""
+        ours, theirs = self.flat(), other.flat()
+        return next((key for key in {**ours, **theirs} if ours.get(key) != theirs.get(key)), None)
+
+    def node(self, name: str) -> Node | None:
+        return next((node for node in self.nodes if name in node.names), None)
+
+    def port(self, link: int) -> int:
+        """Link 0 uses the section with the lowest number if it has none, as in the daemon."""
+        sections = [int(found[1]) for key in self.keys
+                    if (found := re.match(r"totem\.interface\.(\d+)\.", key))]
+        section = link or min(sections, default=0)
+        return int(self.keys.get(f"totem.interface.{section}.mcastport", 5405 + link))
+
+    @property
+    def is_example(self) -> bool:
+        """Whether this is the file that a package writes when there is none."""
+        return (self.keys.get("totem.cluster_name") == "debian"
+                and [node.addresses for node in self.nodes] == [{0: "127.0.0.1"}])
+
+    @property
+    def is_encrypted(self) -> bool:
+        return any(self.keys.get(f"totem.{key}", "none").lower() not in ("none", "off", "no", "0")
+                   for key in ("crypto_cipher", "crypto_hash", "secauth"))
+
+    @property
+    def has_key_file(self) -> bool:
+        return self.is_encrypted and ("totem.keyfile" in self.keys
+                                      or not Text(self.text).find("totem.key"))
+
+    def changed(self, node: Node, present: bool, two_node: bool) -> Settings:
+        """Returns the file with or without the node, which is this one if it is so already."""
+        ids = [other.id for other in self.nodes]
+        if (node.id in ids) == present:
+            return self
+        text, nodes = Text(self.text), [other for other in self.nodes if other.id != node.id]
+        sections = text.find("nodelist.node")
+        if len(sections) != len(ids):
+            raise Failure(f"{self.host.name}: The nodes are not all in the section nodelist.")
+        if present:
+            text.append("nodelist", node.lines())
+            nodes.append(node)
+        else:
+            text.delete(sections[ids.index(node.id)])
+        changes: dict[str, str | None] = {
+            "totem.config_version": str(int(self.keys.get("totem.config_version", 0)) + 1)}
+        if two_node or len(nodes) != 2:
+            changes["quorum.two_node"] = "1" if two_node else None
+        if expected := int(self.keys.get("quorum.expected_votes", 0)):
+            votes = int(node.keys.get("quorum_votes", 1))
+            changes["quorum.expected_votes"] = str(expected + (votes if present else -votes))
+        for key, value in changes.items():
+            text.assign(key, value)
+        result = Settings(self.host, text.text)
+        keys = {key: value for key, value in self.keys.items() if key not in changes}
+        keys.update((key, value) for key, value in changes.items() if value is not None)
+        if result.keys != keys or result.nodes != nodes:
+            raise Failure(f"{self.host.name}: The configuration cannot be edited safely. "
+                          "Give each key and each brace a line of its own.")
+        return result

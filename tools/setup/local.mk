@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# corosync-setup is written in Python.  Its directories are known only when make runs.
+sbin_SCRIPTS = corosync-setup
+CLEANFILES += corosync-setup
+EXTRA_DIST += tools/setup/corosync-setup.in
+dist_man_MANS += man/corosync-setup.8
+
+setupmodulesdir = $(datadir)/corosync/corosync_setup
+dist_setupmodules_DATA = tools/setup/corosync_setup/__init__.py \
+	tools/setup/corosync_setup/agent.py tools/setup/corosync_setup/commands.py \
+	tools/setup/corosync_setup/edit.py tools/setup/corosync_setup/host.py \
+	tools/setup/corosync_setup/main.py tools/setup/corosync_setup/network.py \
+	tools/setup/corosync_setup/probe.py tools/setup/corosync_setup/run.py \
+	tools/setup/corosync_setup/settings.py
+
+completionsdir = $(datadir)/bash-completion/completions
+dist_completions_DATA = tools/setup/completion/corosync-setup
+
+corosync-setup: $(srcdir)/tools/setup/corosync-setup.in Makefile
+	$(AM_V_GEN)sed -e 's,@sbindir\@,$(sbindir),' -e 's,@sysconfdir\@,$(sysconfdir),' \
+		-e 's,@setupdir\@,$(datadir)/corosync,' -e 's,@VERSION\@,$(VERSION),' \
+		$(srcdir)/tools/setup/corosync-setup.in > $@ && chmod +x $@
