@@ -32,15 +32,15 @@ reason_get(const char *key)
 	return reason;
 }
 
+/* What is left to do after a reload that has succeeded. */
 static void
-kept_print(void)
+remark_print(const char *key, const char *heading)
 {
-	char *kept = reason_get(KEPT_KEY);
+	char *text = reason_get(key);
 
-	if (kept != NULL)
-		(void) printf("These keys keep their running values until corosync is restarted: "
-		    "%s\n", kept);
-	free(kept);
+	if (text != NULL)
+		(void) printf("%s%s\n", heading, text);
+	free(text);
 }
 
 int
@@ -59,7 +59,9 @@ cfgtool_reload(corosync_cfg_handle_t handle)
 		error = corosync_cfg_reload_config(handle);
 	}
 	if (error == CS_OK) {
-		kept_print();
+		remark_print(WHY_KEY, "");
+		remark_print(KEPT_KEY, "These keys keep their running values until corosync is "
+		    "restarted: ");
 		(void) printf("Done\n");
 		return 0;
 	}
