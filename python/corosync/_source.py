@@ -164,7 +164,8 @@ class Source(Connection, Generic[Event]):
                 left = time_left(deadline)
                 if left == 0:
                     raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
-                self._poll.poll(None if left is None else left * 1000)
+                # Python handles a signal that comes just before the call only after it.
+                self._poll.poll(1000 if left is None else min(left, 1) * 1000)
         finally:
             self._lock.release()
 
