@@ -65,6 +65,7 @@ FILES = {
     "braces after values": re.sub(r"(?m)(?<=\d)\n\t*\}", " }", PLAIN),
     "colons before braces": PLAIN.replace(" {\n", ": {\n"),
     "ids from addresses": re.sub(r"\t\tnodeid.*\n", "", PLAIN),
+    "capitals": PLAIN.replace("nodelist", "NodeList").replace("config_v", "CONFIG_V"),
     "sections on one line": ONE_LINE,
 }
 THIRD = Node.make("three", 3, {0: "192.0.2.13"})
@@ -107,6 +108,11 @@ class Edits(unittest.TestCase):
         file = Settings(Here(), PLAIN.encode("utf-16").decode(errors="surrogateescape"))
         with self.assertRaisesRegex(Failure, "UTF-16"):
             file.changed(THIRD, True, False)
+
+    def test_a_value_that_is_no_number_is_named(self) -> None:
+        text = PLAIN.replace("votes: 2", "votes: two").replace("provider", "# provider")
+        with self.assertRaisesRegex(Failure, "expected_votes"):
+            Settings(Here(), text).changed(THIRD, True, False)
 
     def test_a_name_that_the_file_cannot_hold_is_refused(self) -> None:
         with self.assertRaises(Failure):

@@ -262,6 +262,10 @@ def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
     try:
         host = cluster.reach(node)
     except Unreachable as error:
+        states = call_all(list(cluster.hosts.values()), "status")
+        if not cluster.options.force and any(node.id in members for members, _ in states):
+            raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
+                          "a look at what runs there.") from None
         say(f"Note: {error}\nNote: Disable corosync on {node.names[0]}, and delete its files.")
         return []
     if host.text is None or not any(other.addresses == ours.addresses for ours in cluster.own.nodes

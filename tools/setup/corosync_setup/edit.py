@@ -82,7 +82,8 @@ class Text:
             self._line_scan(at, at + len(line), stack)
             at += len(line) + 1
         for name in path.split("."):
-            items = [item for parent in items for item in parent.items if item.name == name]
+            items = [item for parent in items for item in parent.items
+                     if item.name.lower() == name]
         return items
 
     def _replace(self, start: int, end: int, text: str) -> None:

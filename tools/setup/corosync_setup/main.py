@@ -46,7 +46,7 @@ def parser_make(version: str) -> argparse.ArgumentParser:
     add.add_argument("hosts", nargs=1, type=host, metavar="HOST", help=HOST_HELP)
     remove.add_argument("hosts", nargs=1, type=host, metavar="HOST", help="its name or address")
     remove.add_argument("--force", action="store_true",
-                        help="also without quorum: the node is known to be off")
+                        help="also without quorum, or a member that ssh does not reach")
     for each in init, add:
         each.add_argument("--link", type=network, action="append", default=[], metavar="NETWORK",
                           help="the network of the next link, such as 10.1.0.0/24")

@@ -11,6 +11,7 @@ from .edit import Text
 from .host import Host
 
 LINKS_MAX = 8
+OFF = {"", "none", "off", "no", "0", "false"}
 FIRST_FILE = """\
 # This file is the same on all nodes.  corosync.conf(5) describes its keys.
 totem {{
@@ -33,6 +34,13 @@ logging {{
 """
 
 
+def _number(keys: dict[str, str], key: str, default: str = "") -> int:
+    value = keys.get(key, default)
+    if not value.isdecimal():
+        raise Failure(f"The configuration needs a number in {key}, not {value!r}.")
+    return int(value)
+
+
 @dataclass
 class Node:
     keys: dict[str, str]
@@ -44,7 +52,7 @@ class Node:
 
     @property
     def id(self) -> int:
-        return int(self.keys["nodeid"])
+        return _number(self.keys, "nodeid")
 
     @property
     def addresses(self) -> dict[int, str]:
@@ -112,8 +120,9 @@ class Settings:
 
     @property
     def is_encrypted(self) -> bool:
-        return any(self.keys.get(f"totem.{key}", "none").lower() not in ("none", "off", "no", "0")
-                   for key in ("crypto_cipher", "crypto_hash", "secauth"))
+        named = [self.keys.get(f"totem.crypto_{key}", "").lower() for key in ("cipher", "hash")]
+        secauth = self.keys.get("totem.secauth", "no").lower() not in OFF
+        return bool(set(named) - OFF) or (secauth and "" in named)
 
     @property
     def has_key_file(self) -> bool:
@@ -135,11 +144,11 @@ class Settings:
         else:
             text.delete(sections[ids.index(node.id)])
         changes: dict[str, str | None] = {
-            "totem.config_version": str(int(self.keys.get("totem.config_version", 0)) + 1)}
+            "totem.config_version": str(_number(self.keys, "totem.config_version", "0") + 1)}
         if two_node or len(nodes) != 2:
             changes["quorum.two_node"] = "1" if two_node else None
-        if expected := int(self.keys.get("quorum.expected_votes", 0)):
-            votes = int(node.keys.get("quorum_votes", 1))
+        if expected := _number(self.keys, "quorum.expected_votes", "0"):
+            votes = _number(node.keys, "quorum_votes", "1")
             changes["quorum.expected_votes"] = str(expected + (votes if present else -votes))
         for key, value in changes.items():
             text.assign(key, value)
