@@ -94,8 +94,7 @@ test_unit_test_sync_LDADD = $(core_test_libs)
 # The engines.
 test_unit_test_cpg_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
-test_unit_test_reload_SOURCES = test/unit/test_reload.c exec/engines/cfg/cfg_list.c \
-	exec/engines/cfg/cfg_round.c
+test_unit_test_reload_SOURCES = test/unit/test_reload.c $(cfg_la_SOURCES)
 test_unit_test_reload_CFLAGS = $(AM_CFLAGS)
 test_unit_test_reload_LDADD = $(core_test_libs)
 test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \

@@ -10,6 +10,7 @@
 
 #include "exec/base/prng.h"
 #include "exec/config/change.h"
+#include "exec/engines/cfg/cfg_engine.h"
 #include "exec/engines/cfg/cfg_list.h"
 #include "exec/engines/cfg/cfg_round.h"
 
@@ -281,6 +282,40 @@ START_TEST(the_table_says_what_is_common)
 }
 END_TEST
 
+/* --- the second key -------------------------------------------------------------------------- */
+
+static unsigned int forgotten;
+
+static uint64_t host_now_ns(const struct cs_host *host) { (void) host; return 1; }
+static bool host_is_active(const struct cs_host *host) { (void) host; return true; }
+static void host_timer(struct cs_host *host, uint64_t at_ns) { (void) host; (void) at_ns; }
+static int host_config_read(struct cs_host *host) { (void) host; return 0; }
+
+static int
+host_config_key(struct cs_host *host, enum cs_key_step step)
+{
+	(void) host;
+	forgotten += step == CS_KEY_FORGET;
+	return 0;
+}
+
+/* A new ring has interrupted a change, and its queue has room only after a stranger's frame. */
+START_TEST(a_look_at_the_file_keeps_no_second_key)
+{
+	static const struct cs_host_ops ops = { .now_ns = host_now_ns, .is_active = host_is_active,
+	    .timer = host_timer, .config_read = host_config_read, .config_key = host_config_key };
+	static struct cfg cfg = { .ops = &ops, .ring_seq = 4, .reload.has_two_keys = true };
+
+	cfg_outdated_changed(&cfg, &(struct cs_store_change) { .key = CS_KEY_STRANGER });
+	ck_assert(cfg.reload.looks);
+	cfg_room(&cfg);
+	cfg_config_was_read(&cfg, &(struct cs_config_file) { .why = "", .common = "" });
+	ck_assert_int_eq(cfg.reload.state, CFG_RELOAD_IDLE);
+	ck_assert_uint_eq(forgotten, 1);
+	cfg_remarks_clear(&cfg);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -299,6 +334,7 @@ main(void)
 	tcase_add_test(tc, a_removed_node_knows_it);
 	tcase_add_test(tc, the_table_says_what_needs_a_restart);
 	tcase_add_test(tc, the_table_says_what_is_common);
+	tcase_add_test(tc, a_look_at_the_file_keeps_no_second_key);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
 	srunner_free(runner);

@@ -158,6 +158,7 @@ look_begin(struct cfg *cfg)
 	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0
 	    || !cfg->ops->is_active(cfg->host) || file_read(cfg) < 0)
 		return;
+	cfg_key_settle(cfg);		/* it may be overdue, and does nothing during the look */
 	reload->state = CFG_RELOAD_ASKING;
 	reload->looks = true;
 }
