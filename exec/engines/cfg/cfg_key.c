@@ -66,7 +66,7 @@ cfg_switched_take(struct cfg *cfg)
 	for (size_t i = 0; cfg->ops->node_info(cfg->host, i, &info) == 0 && len < 200; i++)
 		if (!info.member)
 			len += (size_t) snprintf(absent + len, sizeof absent - len, "%s %" PRIu32,
-			    len == 0 ? "These nodes are absent, and need the new key file:" : ",",
+			    len == 0 ? "Absent nodes can join only with the new key:" : ",",
 			    info.node_id);
 	cfg->ops->log(cfg->host, LOG_NOTICE, "All members use the new key, and the old one is no "
 	    "longer accepted.%s%s", len > 0 ? " " : "", absent);
