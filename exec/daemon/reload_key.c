@@ -63,7 +63,10 @@ reload_key_step(struct reload *reload, enum cs_key_step step)
 
 	if (step == CS_KEY_ACCEPT && (file == NULL || !file->key_is_new))
 		return -EINVAL;
-	if (step == CS_KEY_FORGET && !d->keys.has_other)
+	for (uint32_t link = 0; step == CS_KEY_GREET && link < NET_LINKS_MAX; link++)
+		if (links_net(shell_links(d->shell), link) != NULL)
+			net_keys_greet(links_net(shell_links(d->shell), link));
+	if (step == CS_KEY_GREET || (step == CS_KEY_FORGET && !d->keys.has_other))
 		return 0;
 	d->keys.has_other = step == CS_KEY_ACCEPT;
 	d->keys.other = d->keys.has_other ? file->key : NULL;

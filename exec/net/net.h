@@ -136,6 +136,8 @@ struct net *net_free(struct net *net);
 
 /* May be called while a frame is handed out. */
 void net_keys_set(struct net *net, const struct net_keys *keys);
+/* Sends all peers an empty frame with the other key.  Its session is then proven before its use. */
+void net_keys_greet(struct net *net);
 
 /* Descriptors to poll for POLLIN and POLLERR; returns their number. */
 size_t net_fds(const struct net *net, int fds[NET_FDS_MAX]);

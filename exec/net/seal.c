@@ -27,6 +27,24 @@ net_keys_set(struct net *net, const struct net_keys *keys)
 	net->seal.keys = *keys;
 }
 
+void
+net_keys_greet(struct net *net)
+{
+	struct crypto *key = net->seal.keys.other;
+	uint8_t frame[NET_SEAL_BYTES];
+
+	if (key == NULL)
+		return;
+	crypto_turn(key);
+	for (size_t i = 0; i < NET_PEERS_MAX; i++) {
+		const struct net_peer_slot *slot = &net->peers.slot[i];
+
+		if (slot->used && !slot->ignored && slot->peer.address.len != 0
+		    && crypto_seal(key, (const uint8_t *) "", 0, frame) != 0)
+			batch_send_now(net, &slot->peer.address, frame, sizeof frame);
+	}
+}
+
 const uint8_t *
 seal_frame(struct net *net, const uint8_t *data, size_t *len)
 {
@@ -96,7 +114,7 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 	counts->rx_errors += strange || verdict == CRYPTO_FORGED || verdict == CRYPTO_REPLAYED;
 	if (verdict == CRYPTO_OPENED) {
 		*len = opened.len;
-		return opened.data;
+		return opened.len > 0 ? opened.data : NULL;
 	}
 	net->stats.rx_dropped[verdict]++;
 	if (strange && seal->strange != NULL)

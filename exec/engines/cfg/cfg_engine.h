@@ -172,6 +172,7 @@ void cfg_reload_close(struct cfg *cfg, const struct cfg_client *client);
 /* cfg_key.c */
 /* Whether the list changes the secret key, and that is not possible with these members. */
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
+bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
 void cfg_key_switched(struct cfg *cfg);
 void cfg_switched_take(struct cfg *cfg);
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */

@@ -4,8 +4,9 @@
  * A reload that changes the secret key has these steps on each member:
  *
  *	accept	before it agrees, because another member may switch before it has the last vote.
- *		From then on its frames leave room for encryption.  The votes are SAFE, so all
+ *		From then on its frames leave room for encryption.  The last vote is SAFE, so all
  *		members have all larger frames when the first one switches.
+ *	greet	when only the asking node's vote is missing, so that the switch loses no frames.
  *	switch	at the last vote.  It sends with the new key, and says so (SWITCHED).
  *	forget	when all members have switched, or in the next ring.  Then the caller is answered.
  *
@@ -42,6 +43,15 @@ cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 		return true;
 	}
 	return false;
+}
+
+bool
+cfg_key_accept(struct cfg *cfg)
+{
+	if (!cfg->reload.key_is_new)
+		return true;
+	cfg->reload.has_two_keys = true;
+	return cfg->ops->config_key(cfg->host, CS_KEY_ACCEPT) == 0;
 }
 
 void

@@ -16,7 +16,8 @@
 static enum cs_guarantee
 guarantee_of(const struct cfg *cfg, size_t type)
 {
-	return type == CFG_MESSAGE_VOTE && cfg->reload.has_two_keys ? CS_SAFE : CS_AGREED;
+	return type == CFG_MESSAGE_VOTE && cfg->reload.has_two_keys
+	    && cfg->reload.round.asker == cfg->ops->node_id(cfg->host) ? CS_SAFE : CS_AGREED;
 }
 
 /* Keeps a message that the ring cannot take now.  A later one of the same type replaces it. */

@@ -224,11 +224,10 @@ vote_cast(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 	cfg_timer_set(cfg);
 	free(cfg->reload.theirs);
 	cfg->reload.theirs = NULL;
-	if (why[0] == '\0' && cfg->reload.key_is_new) {
-		cfg->reload.has_two_keys = true;
-		if (cfg->ops->config_key(cfg->host, CS_KEY_ACCEPT) < 0)
-			why = "the new key cannot be used";
-	}
+	/* The asking node has accepted its key before. */
+	if (why[0] == '\0' && cfg->reload.round.asker != cfg->ops->node_id(cfg->host)
+	    && !cfg_key_accept(cfg))
+		why = "the new key cannot be used";
 	buf_put_u32(&out, cfg->reload.round.asker);
 	buf_put_u64(&out, cfg->reload.round.number);
 	buf_put_u8(&out, (uint8_t) (why[0] == '\0' ? CFG_VOTE_YES : refusal));
@@ -247,6 +246,8 @@ vote_last(struct cfg *cfg)
 {
 	const struct cfg_round *round = &cfg->reload.round;
 
+	if (round->agreed_count + 1 == round->member_count && cfg->reload.key_is_new)
+		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
 	if (round->asker == cfg->ops->node_id(cfg->host)
 	    && round->agreed_count + 1 == round->member_count && cfg->reload.owes_vote) {
 		cfg->reload.owes_vote = false;
@@ -438,6 +439,7 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		    "time");
 	reload->state = CFG_RELOAD_VOTING;
 	cfg->ops->log(cfg->host, LOG_NOTICE, "Config reload requested by node %" PRIu32, from);
+	stale = stale || (own && !cfg_key_accept(cfg));
 	reload->owes_vote = own && !stale;
 	if (stale)
 		vote_send(cfg, "another request came first");

@@ -170,6 +170,7 @@ struct cs_config_file {
 
 enum cs_key_step {
 	CS_KEY_ACCEPT,	/* also accept the new key of the file; config_use() then sends with it */
+	CS_KEY_GREET,	/* all members accept it, so the sessions of that key can be proven */
 	CS_KEY_FORGET,	/* accept only the key in use */
 };
 
