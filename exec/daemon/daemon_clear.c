@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "exec/address/start.h"
+#include "exec/config/schema.h"
 #include "exec/daemon/daemon.h"
 #include "exec/log/log.h"
 
@@ -17,9 +18,10 @@ daemon_clear_check(struct daemon *d)
 
 	if (d->config.cipher == CONFIG_CIPHER_NONE && !d->config.sealing.refused
 	    && access(path, F_OK) == 0)
-		config_report(&d->reports, CONFIG_WARNING, d->options->config_file, 0, "the key "
-		    "file %s exists, but is not used: frames are sent in clear; crypto_cipher: "
-		    "aes256 in the section totem would encrypt them", path);
+		config_report(&d->reports, CONFIG_WARNING, d->options->config_file,
+		    config_key_line(&d->config, "totem", "version"), "the key file %s exists, but "
+		    "is not used: frames are sent in clear; crypto_cipher: aes256 in the section "
+		    "totem would encrypt them", path);
 }
 
 /* Without a node list any machine may listen.  So may a node whose address is not known yet. */
