@@ -9,7 +9,7 @@
 
 #define START_ASK_TICKS		20u	/* for what is missing: every two seconds */
 
-/* What is known of the addresses on one link, in the order of the nodes. */
+/* The resolver's answers for one link, in the order of the nodes. */
 struct start_names {
 	struct resolve_answer answer[CONFIG_NODES_MAX];
 	struct start_name {

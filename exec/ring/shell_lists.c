@@ -35,7 +35,7 @@ shell_lists_find(struct shell *shell, uint32_t node_id)
 	return NULL;
 }
 
-/* What is known of the nodes that stay in the list is kept. */
+/* Nodes that stay in the list keep their state. */
 void
 shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t count)
 {

@@ -15,7 +15,7 @@
 #define PREFIX	"stats.knet.node"
 #define LINK	".link"
 
-/* Whose keys these are. */
+/* The node and the link that a key belongs to. */
 struct place {
 	uint32_t node_id, link;
 };

@@ -127,7 +127,7 @@ route_refused(struct totem *t, uint32_t slot, uint32_t link)
 	return false;
 }
 
-/* What is known of the paths of a link ends with it, but for the statistics. */
+/* Resets the paths of a closed link, but keeps their statistics. */
 static void
 link_forget(struct totem *t, uint32_t link)
 {

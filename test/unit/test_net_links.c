@@ -342,7 +342,7 @@ calls_for(uint32_t link, struct links_frame frame)
 	return stats_of(1, link)->tx_calls - before;
 }
 
-/* Nobody answers ARP on link 0, so the frames fill its socket.  A flush that waits tries again, and
+/* ARP gets no answer on link 0, so frames fill its socket.  A flush that waits tries again, and
  * so makes more than one call. */
 START_TEST(dead_link_makes_no_flush_wait)
 {

@@ -32,7 +32,7 @@ reason_get(const char *key)
 	return reason;
 }
 
-/* What is left to do after a reload that has succeeded. */
+/* Prints the steps that remain after a successful reload. */
 static void
 remark_print(const char *key, const char *heading)
 {
