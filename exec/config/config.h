@@ -25,7 +25,7 @@
 #define CONFIG_REPORTS_MAX	256u
 #define CONFIG_REPORT_BYTES_MAX	640u
 #define CONFIG_PORT_DEFAULT	5405u		/* of link 0; each further link has the next */
-#define CONFIG_MTU_MIN		1048u
+#define CONFIG_MTU_MIN		576u
 #define CONFIG_MTU_ETHERNET	1500u
 #define CONFIG_HABIT_LINES_MAX	8u
 #define CONFIG_NICE_FIRST	(-20)	/* who gets the processor first */

@@ -202,6 +202,7 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 	}
 	server->stats.events++;
 	conn->stats.events++;
+	ipc_aside_count(conn, len);
 	conn_bell(conn);
 	return conn->cut ? -ENOBUFS : 0;
 }

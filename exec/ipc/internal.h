@@ -12,7 +12,7 @@
  *	slow.c		clients that do not read their events
  *	lag.c		which of them pause, and which fall behind
  *	backlog.c	events that wait for such clients
- *	aside.c		the daemon's processor, and that of a client with many calls
+ *	aside.c		leaves a processor to the clients
  *	rights.c	sockets and descriptors of clients
  *	closer.c	the thread that closes them
  *	signpost.c	programs with libraries of another kind
@@ -80,6 +80,13 @@ struct ipc_lag {		/* since the client's backlog was empty */
 	bool given_up;			/* A slow ring did not help it, so all is excused. */
 };
 
+struct ipc_aside {
+	size_t bytes;			/* of events since the last look at the client */
+	uint32_t tail;			/* its position then */
+	uint32_t sleeps;		/* since it has moved */
+	uint64_t since_ns;		/* of the move or the last sleep */
+};
+
 struct ipc_conn {
 	TAILQ_ENTRY(ipc_conn) link;		/* in server->conns */
 	TAILQ_ENTRY(ipc_conn) queue_link;	/* in the queue that `queue` names */
@@ -112,6 +119,7 @@ struct ipc_conn {
 	size_t backlog_bytes;		/* events shared with other clients count in full */
 	struct ipc_slow slow;
 	struct ipc_lag lag;
+	struct ipc_aside aside;
 	bool slow_told;			/* the log says that the ring waits for this client */
 	struct ipc_conn_stats stats;
 };
@@ -167,6 +175,7 @@ struct ipc_server {
 	uint64_t queued_since;		/* bytes queued since the shares were counted */
 	qb_loop_timer_handle check_timer;
 	uint32_t calls_near;		/* in a row that came from our processor */
+	bool sleep_due;			/* a client may be waiting for our processor */
 	struct ipc_stats stats;
 };
 
@@ -199,6 +208,8 @@ ssize_t ipc_socket_receive(int fd, void *data, size_t len, int *ret_fds, size_t 
 /* aside.c */
 /* A call came from that processor, counted from 1; 0: it is not known. */
 void ipc_aside_check(struct ipc_server *server, uint32_t client_processor);
+void ipc_aside_count(struct ipc_conn *conn, size_t bytes);	/* of an event */
+void ipc_aside_sleep(struct ipc_server *server);
 
 /* queue.c */
 void ipc_queues_init(struct ipc_server *server);

@@ -78,6 +78,7 @@ look(struct ipc_server *server, size_t count_max)
 bool
 ipc_server_look(struct ipc_server *server)
 {
+	ipc_aside_sleep(server);
 	if (TAILQ_EMPTY(&server->polled))
 		return false;
 	look(server, IPC_TURN_CONNECTIONS);

@@ -10,7 +10,7 @@
  *	INFO ACK	member to representative; after the last one the token starts
  *
  * So a ring forms in four one-way trips with any number of members.  ASK and INFO are repeated
- * until they are answered, and sent in segments, because they may be larger than a frame.
+ * until they are answered (segment.c).
  */
 #include "exec/totem/internal.h"
 
@@ -24,10 +24,6 @@
 #define UNANSWERED_FORGOTTEN_NS	(2000 * MS_NS)	/* since the last attempt */
 #define RESEND_FIRST_NS		(4 * MS_NS)
 #define RESEND_MAX_NS		(50 * MS_NS)
-#define SEGMENT_BYTES		(WIRE_CONTROL_BYTES_MAX - TOTEM_HEADER_BYTES \
-				    - WIRE_RING_ID_BYTES - 2u - TOTEM_TAG_BYTES)
-
-_Static_assert(WIRE_INFO_BYTES_MAX / SEGMENT_BYTES < 64, "segments are counted in 64 bits");
 
 static void
 limit_set(struct totem *t)
@@ -94,32 +90,17 @@ message_send(struct totem *t)
 	struct ring *ring = totem_forming(t);
 	enum wire_type type = commit->info ? WIRE_COMMIT_INFO : WIRE_COMMIT_ASK;
 	struct buf_writer out = buf_writer(commit->blob, sizeof commit->blob);
-	size_t len, count = 0;
+	size_t count = 0;
 	uint32_t ids[TOTEM_NODES_MAX];
 	const uint32_t *to;
-	uint8_t segments;
 
 	for (size_t i = 0; i < ring->member_count; i++)
 		if (nodebits_has(&commit->waiting, ring->slot[i]))
 			ids[count++] = ring->member[i].node_id;
 	wire_commit_put(&out, &commit->message);
 	to = send_ids(t, ids, count);
-	if (!buf_writer_ok(&out) || count == 0 || to == NULL)
-		return;
-	len = buf_written(&out);
-	segments = (uint8_t) ((len + SEGMENT_BYTES - 1) / SEGMENT_BYTES);
-	for (uint8_t i = 0; i < segments; i++) {
-		size_t at = (size_t) i * SEGMENT_BYTES;
-		struct wire_segment segment = { ring->id, i, segments, commit->blob + at,
-			len - at < SEGMENT_BYTES ? len - at : SEGMENT_BYTES };
-
-		struct control control = send_begin(t, type, WIRE_CONTROL_BYTES_MAX);
-
-		if (control.frame != NULL)
-			wire_segment_put(&control.body, &segment);
-		(void) send_to(t, &control, to, count);
-		t->stats.commit_tx += count;
-	}
+	if (buf_writer_ok(&out) && count > 0 && to != NULL)
+		segments_send(t, type, buf_written(&out), to, count);
 }
 
 static uint8_t
@@ -499,62 +480,24 @@ on_info(struct totem *t, uint32_t slot, const struct wire_commit *info)
 	recovery_begin(t, info);
 }
 
-/* All segments but the last are full, so the index of a segment gives its place `at`. */
-static bool
-segment_fits(const struct commit *commit, const struct wire_segment *segment, size_t at)
-{
-	if (segment->index + 1 < segment->count && segment->len != SEGMENT_BYTES)
-		return false;
-	return at + segment->len <= sizeof commit->blob && segment->len <= SEGMENT_BYTES;
-}
-
-/* Add a segment to the message that is being put together; a segment of another message begins that
- * one.  True: the message is complete. */
-static bool
-segment_add(struct commit *commit, enum wire_type type, const struct wire_segment *segment)
-{
-	size_t at = (size_t) segment->index * SEGMENT_BYTES;
-
-	if (!wire_ring_id_equal(&segment->ring, &commit->blob_ring) || type != commit->blob_type
-	    || segment->count != commit->blob_count) {
-		commit->blob_ring = segment->ring;
-		commit->blob_type = type;
-		commit->blob_count = segment->count;
-		commit->blob_have = 0;
-		commit->blob_len = 0;
-	}
-	if (!segment_fits(commit, segment, at))
-		return false;
-	memcpy(commit->blob + at, segment->data, segment->len);
-	commit->blob_have |= UINT64_C(1) << segment->index;
-	if (segment->index + 1 == segment->count)
-		commit->blob_len = at + segment->len;
-	if (commit->blob_have != (UINT64_C(1) << segment->count) - 1)
-		return false;
-	commit->blob_have = 0;
-	return true;
-}
-
 void
-commit_on_segment(struct totem *t, uint32_t slot, enum wire_type type, const uint8_t *body,
-    size_t len)
+commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len)
 {
 	struct commit *commit = &t->commit;
 	struct wire_segment segment;
 
 	t->stats.commit_rx++;
-	if (!wire_segment_get(body, len, &segment)
-	    || segment.count > WIRE_INFO_BYTES_MAX / SEGMENT_BYTES + 1
-	    || segment.ring.rep != t->peer[slot].node_id)
+	if (!wire_segment_get(body, len, &segment) || segment.ring.rep != t->peer[slot].node_id)
 		return;
 	if (t->state == TOTEM_COMMIT && !commit->asked)
 		return;		/* this node is a representative and uses the buffer itself */
-	if (!segment_add(commit, type, &segment))
+	if (!segment_add(commit, header, &segment))
 		return;
 	if (!wire_commit_get(commit->blob, commit->blob_len, &t->scratch_commit)
 	    || !wire_ring_id_equal(&t->scratch_commit.ring, &segment.ring))
 		return;
-	if (type == WIRE_COMMIT_ASK)
+	if (header->type == WIRE_COMMIT_ASK)
 		on_ask(t, slot, &t->scratch_commit);
 	else
 		on_info(t, slot, &t->scratch_commit);

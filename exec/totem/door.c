@@ -203,7 +203,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		break;
 	case WIRE_COMMIT_ASK:
 	case WIRE_COMMIT_INFO:
-		commit_on_segment(t, slot, (enum wire_type) header->type, body, len);
+		commit_on_segment(t, slot, header, body, len);
 		break;
 	case WIRE_COMMIT_ACK:
 		commit_on_ack(t, slot, body, len);

@@ -246,6 +246,7 @@ struct commit {
 	struct totem_ring_id blob_ring;
 	enum wire_type blob_type;
 	uint8_t blob_count;
+	size_t blob_segment_bytes;
 	uint64_t blob_have;		/* one bit for each segment that we have */
 	size_t blob_len;
 };
@@ -569,11 +570,17 @@ void commit_timer(struct totem *t);
 void commit_abandoned(struct totem *t);
 void commit_number_heard(struct totem *t, uint64_t ring_seq);
 bool commit_ready(const struct totem *t);	/* a ring sequence above all others is reserved */
-void commit_on_segment(struct totem *t, uint32_t slot, enum wire_type type, const uint8_t *body,
-    size_t len);
+void commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len);
 void commit_on_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
 void commit_on_info_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
 void commit_reserve_ahead(struct totem *t);
+
+/* segment.c: a commit message of `len` bytes is in commit.blob */
+void segments_send(struct totem *t, enum wire_type type, size_t len, const uint32_t *to,
+    size_t count);
+bool segment_add(struct commit *commit, const struct wire_header *header,
+    const struct wire_segment *segment);	/* true: the message is complete */
 
 /* recovery.c */
 void recovery_begin(struct totem *t, const struct wire_commit *info);

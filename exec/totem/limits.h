@@ -11,7 +11,8 @@
 #define TOTEM_LINKS_MAX		8u	/* networks between the nodes */
 #define TOTEM_MESSAGE_BYTES_MAX	(1048576u + 4096u)	/* 1 MiB and an engine's header */
 
-#define TOTEM_FRAME_BYTES_MIN	1000u	/* a JOIN of 128 nodes fits in one frame */
+#define TOTEM_FRAME_BYTES_MIN	1000u	/* every node can store it; a JOIN of 128 nodes fits */
+#define TOTEM_FRAME_BYTES_NARROW 492u	/* with IPv4 and encryption a packet of 576 bytes */
 #define TOTEM_FRAME_BYTES_MAX	65000u	/* less than the largest UDP payload */
 #define TOTEM_MTU_USUAL		1500u	/* of Ethernet */
 #define TOTEM_MTU_JUMBO		9000u	/* larger packets only if the configuration says so */

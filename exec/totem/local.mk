@@ -28,6 +28,7 @@ libtotem_la_SOURCES += exec/totem/recovery.c
 libtotem_la_SOURCES += exec/totem/rest.c
 libtotem_la_SOURCES += exec/totem/route.c
 libtotem_la_SOURCES += exec/totem/row.c
+libtotem_la_SOURCES += exec/totem/segment.c
 libtotem_la_SOURCES += exec/totem/send.c
 libtotem_la_SOURCES += exec/totem/size.c
 libtotem_la_SOURCES += exec/totem/store.c exec/totem/store.h

@@ -174,7 +174,7 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 				continue;
 			}
 		}
-		if (token->range_count == TOTEM_RTR_RANGES_MAX)
+		if (token->range_count >= WIRE_RANGES_MADE)
 			break;
 		token->range[token->range_count++] = (struct wire_range) { seq, 1, hops };
 		totem_trace(t, TOTEM_TRACE_REQUEST, 0, seq, 1, 0);

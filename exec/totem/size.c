@@ -11,7 +11,6 @@
 
 #define MISSES		8u	/* so many that random loss does not lower a size */
 #define RAISE_ROUNDS	4u
-#define FRAME_BYTES_LEAST	(TOTEM_FRAME_BYTES_MIN - TOTEM_TAG_BYTES)
 
 struct range {		/* the path's MTU is within it */
 	uint32_t low, high;
@@ -20,7 +19,7 @@ struct range {		/* the path's MTU is within it */
 static uint32_t
 size_least(const struct totem *t, uint32_t link)
 {
-	return FRAME_BYTES_LEAST + t->config.links.link[link].overhead;
+	return TOTEM_FRAME_BYTES_NARROW + t->config.links.link[link].overhead;
 }
 
 bool
@@ -150,7 +149,7 @@ size_frame_bytes(const struct totem *t, const struct ring *ring, bool confirmed)
 				bytes = fits;
 		}
 	}
-	cs_assert(bytes >= FRAME_BYTES_LEAST);
+	cs_assert(bytes >= TOTEM_FRAME_BYTES_NARROW);
 	return bytes;
 }
 
@@ -162,7 +161,7 @@ size_offer(const struct totem *t, const struct ring *ring)
 
 	for (size_t i = 0; i < ring->member_count && bytes < t->config.frame_bytes_max; i++)
 		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
-			return bytes;
+			return bytes > TOTEM_FRAME_BYTES_MIN ? bytes : TOTEM_FRAME_BYTES_MIN;
 	return t->config.frame_bytes_max;
 }
 

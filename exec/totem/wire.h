@@ -24,6 +24,7 @@
 #define WIRE_LEAVE_DIED		1u
 #define WIRE_PROBE_BYTES	51u
 #define WIRE_PATH_BYTES		24u
+#define WIRE_RANGES_MADE	40u	/* a member adds no more to a token */
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
 #define WIRE_CONTROL_BYTES_MAX	TOTEM_FRAME_BYTES_MIN
 
@@ -48,6 +49,7 @@ enum wire_type {
 enum wire_flag {		/* released versions write 0, and ignore them */
 	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (path.h) */
 	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
+	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
 };
 
 struct wire_header {

@@ -176,7 +176,7 @@ lanes_break(struct sim *sim)
 
 	lanes_mend(sim);
 	links->loss_ppm = (uint32_t) dice(prng, 20000, 600000);
-	links->narrow_bytes = (uint32_t) dice(prng, TOTEM_FRAME_BYTES_MIN, 1471);
+	links->narrow_bytes = (uint32_t) dice(prng, TOTEM_FRAME_BYTES_NARROW, 1471);
 	record_note(sim, "links: fault %u, reach %u, hosts %u and %u, spared %u, %u ppm, %u bytes",
 	    fault, reach, a, b, spared, links->loss_ppm, links->narrow_bytes);
 	sim->result.count[COUNT_LINK_FAULTS]++;

@@ -194,7 +194,7 @@ START_TEST(sizes_modes_and_classes)
 {
 	static const struct { const char *keys; uint32_t mtu, most; } sizes[] = {
 		{ "", 9000, 9000 }, { "knet_mtu: 0", 9000, 9000 }, { "netmtu: 1400", 1400, 1400 },
-		{ "knet_mtu: 1300", 1300, 9000 }, { "knet_mtu: 500", 1048, 9000 },
+		{ "knet_mtu: 1300", 1300, 9000 }, { "knet_mtu: 500", 576, 9000 },
 		{ "netmtu: 1400\nknet_mtu: 2000", 1400, 1400 }, { "netmtu: 20000", 20000, 20000 },
 		{ "transport: iba\nknet_mtu: 1300", 1500, 1500 },
 	};

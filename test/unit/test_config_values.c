@@ -114,7 +114,7 @@ START_TEST(numbers)
 		ck_assert_uint_eq(config.token_ms, good[i].number);
 	}
 	read_file("netmtu: 100", "10.0.0.1");
-	ck_assert_uint_eq(config.netmtu, 1048);
+	ck_assert_uint_eq(config.netmtu, 576);
 	read_file("netmtu: 65520", "10.0.0.1");		/* the largest MTU of InfiniBand */
 	ck_assert_uint_eq(config.netmtu, 65028);
 	ck_assert_uint_eq(reports.error_count, 0);
