@@ -68,27 +68,6 @@ pause_since()		# I SINCE
 		END { printf "%.1f\n", gap }' "$work/n$1/client"
 }
 
-reserve_here()
-{
-	links_wait && clients flood 1024 3 "$seconds" &&
-		flood_summary | awk '$1 == "msgs_s" { print $2 }'
-}
-
-# Which of the two runs first changes with each round.
-reserve_measure()	# ROUND
-{
-	local count rate=() link_mode=passive node_count=3
-	for count in $(($1 % 2 + 1)) $((2 - $1 % 2)); do
-		link_prefix=(10.77.0. 10.77.1.)
-		[ "$count" = 2 ] || link_prefix=(10.77.0.)
-		rate[count]=$(with_cluster "$flavour" 3 reserve_here)
-		[ -n "${rate[count]}" ] || { record_failed reserve 1024 all; return; }
-		record_all reserve 1024 "links=$count" <<< "msgs_s ${rate[count]}"
-	done
-	awk -v one="${rate[1]}" -v two="${rate[2]}" \
-	    'BEGIN { print "cost_percent", 100 * (one - two) / one }' | record_all reserve 1024 all
-}
-
 # The distribution's udpu has only one link.
 links_measure()
 {
@@ -100,11 +79,6 @@ links_measure()
 			[ "$flavour" != ours ] && [ "$n" -ge "$stock_cuts" ] && continue
 			with_cluster "$flavour" 3 \
 			    cut_here $((3 - n / 9 % 3)) "${directions[n / 3 % 3]}"
-		done
-	done
-	for ((n = 1; n <= rounds; n++)); do
-		for flavour in ${flavours/udpu/}; do
-			reserve_measure "$n"
 		done
 	done
 }

@@ -32,7 +32,7 @@ function ratio(row, metric,    i, best, m, ours)
 		if (best < 0 || (more_is_better(metric) ? m > best : m < best))
 			best = m
 	}
-	if (best < 0 || !((row, "ours") in seen) || metric ~ /_total$|^cost_/)
+	if (best < 0 || !((row, "ours") in seen) || metric ~ /_total$/)
 		return ""
 	ours = median(row SUBSEP "ours")
 	if (more_is_better(metric))
@@ -56,10 +56,8 @@ BEGIN {
 	kind_word["keys"] = "cmap, one client"
 	kind_word["threads"] = "throughput, clients of two threads"
 	kind_word["cut"] = "the link in use is cut"
-	kind_word["reserve"] = "a link in reserve"
 	metric_word["changes_total"] = "changes of the membership or the ring"
 	metric_word["lost_total"] = "lost messages"
-	metric_word["cost_percent"] = "% of the throughput that it costs"
 	metric_word["msgs_s"] = "messages/s at the slowest receiver"
 	metric_word["mb_s"] = "MB/s at the slowest receiver"
 	metric_word["daemons_us"] = "CPU time of all daemons, us a message"
