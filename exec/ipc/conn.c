@@ -468,6 +468,12 @@ ipc_conn_entry_set(struct ipc_conn *conn, void *entry)
 	conn->entry = entry;
 }
 
+uint64_t *
+ipc_conn_account(struct ipc_conn *conn)
+{
+	return &conn->account;
+}
+
 void *
 ipc_conn_private(const struct ipc_conn *conn)
 {

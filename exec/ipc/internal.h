@@ -98,6 +98,7 @@ struct ipc_conn {
 	uid_t uid;
 	gid_t gid;
 	void *private, *entry;
+	uint64_t account;
 	qb_loop_timer_handle hello_timer;
 	struct ipc_page *page;		/* the client's memory; NULL before the hello */
 	size_t map_bytes;

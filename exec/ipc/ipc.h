@@ -139,4 +139,5 @@ void ipc_conn_private_set(struct ipc_conn *conn, void *value);
 /* A second pointer, for the statistics. */
 void *ipc_conn_entry(const struct ipc_conn *conn);
 void ipc_conn_entry_set(struct ipc_conn *conn, void *entry);
+uint64_t *ipc_conn_account(struct ipc_conn *conn);	/* a number of the host; 0 at first */
 #endif

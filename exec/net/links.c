@@ -4,9 +4,13 @@
 #include "exec/net/net_internal.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 
 #include "exec/net/links.h"
+
+#define BACKLOG_BYTES	8192	/* as the kernel counts them: about four frames */
 
 struct link {
 	struct net *net;		/* NULL: not open */
@@ -320,6 +324,19 @@ links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_L
 		if (links->link[link].net->batch.patience == PATIENCE_NONE)
 			links->carrier &= (uint8_t) ~(1u << link);
 	}
+}
+
+bool
+links_have_backlog(const struct links *links)
+{
+	for (size_t i = 0; i < links->open_count && links->iba == NULL; i++) {
+		int bytes = 0;
+
+		if (ioctl(links->link[links->order[i]].net->fd[0], SIOCOUTQ, &bytes) == 0
+		    && bytes >= BACKLOG_BYTES)
+			return true;
+	}
+	return false;
 }
 
 bool

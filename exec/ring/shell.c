@@ -331,6 +331,7 @@ turn(struct shell *shell, struct net *net, uint8_t ready)
 			break;
 	}
 	shell->received_ns = shell_now_ns();
+	shell_lines_look(shell, shell->received_ns);
 	run(shell);
 }
 

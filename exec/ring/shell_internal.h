@@ -95,6 +95,7 @@ struct shell {
 	qb_loop_timer_handle alone_timer, storage_timer;	/* 0: none */
 	uint64_t armed_ns;		/* when the timer will fire; UINT64_MAX: not set */
 	uint64_t timer_calls, wakes;	/* system calls for time; times that the main loop called */
+	uint64_t line_look_ns, line_frames;	/* shell_lines_look() */
 	bool streams;			/* clients are streaming (corosync/ipc/wake.h) */
 	unsigned int empty_turns;	/* in which nothing was received */
 	uint64_t received_ns;		/* when datagrams were last received */
@@ -194,6 +195,8 @@ void shell_nodes_learn(struct shell *shell, uint32_t sender);
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */
 void shell_links_apply(struct shell *shell);
+/* Tells totem whether the frames that it has just sent wait for a line. */
+void shell_lines_look(struct shell *shell, uint64_t now_ns);
 void shell_links_close(struct shell *shell);
 /* shell_paths.c: logs a notice about a path.  False: it is another notice. */
 bool shell_paths_notice(struct shell *shell, const struct totem_output *output);

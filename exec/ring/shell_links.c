@@ -16,6 +16,8 @@
 
 #define HEADERS_IPV4_BYTES	28u	/* IP and UDP */
 #define HEADERS_IPV6_BYTES	48u
+#define LINE_LOOK_NS		UINT64_C(5000000)
+#define LINE_LOOK_FRAMES	8u
 #define RETRY_NS		UINT64_C(1000000000)
 
 _Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
@@ -146,6 +148,23 @@ shell_links_tell(struct shell *shell)
 
 	shell->words_old = true;
 	totem_links_set(shell->totem, shell_now_ns(), &links);
+}
+
+void
+shell_lines_look(struct shell *shell, uint64_t now_ns)
+{
+	const uint64_t frames = totem_stats(shell->totem)->data_tx;
+	const uint64_t sent = frames - shell->line_frames;
+
+	if (sent < LINE_LOOK_FRAMES || now_ns < shell->line_look_ns) {
+		shell->line_frames = now_ns < shell->line_look_ns ? frames : shell->line_frames;
+		return;
+	}
+	shell->line_frames = frames;
+	shell->line_look_ns = now_ns + LINE_LOOK_NS;
+	shell->timer_calls++;
+	if (links_have_backlog(shell->links))
+		totem_line_busy(shell->totem);
 }
 
 void

@@ -344,6 +344,9 @@ engines_deliver(struct engines *set, const struct totem_output *output)
 static void
 feed(struct engines *set)
 {
+	if (turns_next(&set->turns, totem_app_wanted(set->config.totem)))
+		for (size_t i = 0; i < set->count; i++)
+			ipc_server_kick(set->host[i]->server);
 	if (totem_app_room(set->config.totem) < TOTEM_APP_QUEUE_BYTES / 4)
 		return;
 	for (size_t i = 0; i < set->count; i++)

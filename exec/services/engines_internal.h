@@ -12,6 +12,7 @@
 #include "exec/log/record_sites.h"
 #include "exec/store/store.h"
 #include "exec/services/sync.h"
+#include "exec/services/turns.h"
 #include "exec/ipc/ipc.h"
 
 #define ENGINES_HEAD_BYTES	4u	/* of a ring message: service id, engine version */
@@ -55,6 +56,8 @@ struct engines {
 	int fatal;			/* 0, or -errno: why we cannot run at all */
 	struct sync sync;
 	uint64_t sent_count;		/* messages of all engines, and barriers */
+	uint64_t sent_bytes;
+	struct turns turns;
 	bool gather_wanted;		/* a new ring, by command */
 	bool open_wanted;		/* all active: open the application queue */
 	bool held;			/* clients wait for the synchronisation */

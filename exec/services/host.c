@@ -74,6 +74,8 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 		latency_sent(set->config.latency, number, now_ns);
 	host->sent_count++;
 	set->sent_count++;
+	for (size_t i = 0; i <= iov_count; i++)
+		set->sent_bytes += part[i].len;
 	set->config.wake(set->config.host);
 	return 0;
 }

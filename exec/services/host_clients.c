@@ -108,6 +108,8 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 {
 	struct cs_host *host = argument;
 	struct cs_request record = { .function = function, .data = data, .len = len };
+	const uint64_t sent_bytes = host->set->sent_bytes;
+	uint64_t *account = ipc_conn_account(conn);
 	int r;
 
 	/* This is no garbage, but the program must not go on as if the engine had its message. */
@@ -115,7 +117,10 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 		ipc_disconnect(conn, "it sent a message, and this engine takes calls only");
 		return 0;
 	}
+	if (!turns_admit(&host->set->turns, account))
+		return -EAGAIN;
 	r = host->engine.conn_data(host->instance, (struct cs_conn *) conn, &record);
+	*account += host->set->sent_bytes - sent_bytes;
 	if (r == -EAGAIN)
 		host->starved = true;
 	return r;

@@ -247,6 +247,7 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("heartbeat_rx", heartbeat_rx),
 	TOTEM("heartbeat_tx", heartbeat_tx),
 	TOTEM("mcast_requests", data_requests),
+	TOTEM("mcast_forwarded", data_forward_tx),
 	TOTEM("mcast_retx", data_retransmit_tx),
 	{ "mcast_retx_others", CS_VALUE_UINT64, others_repeated, 0 },
 	TOTEM("mcast_retx_own", own_retransmit_tx),

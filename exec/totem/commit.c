@@ -460,7 +460,7 @@ info_fits(struct totem *t, const struct wire_commit *info)
 		return false;
 	for (size_t i = 0; i < ring->member_count; i++)
 		if (info->member[i].node_id != ring->member[i].node_id
-		    || info->member[i].high - info->member[i].aru > TOTEM_POOL_FRAMES_MAX)
+		    || info->member[i].high - info->member[i].aru > TOTEM_STORE_FRAMES_MAX)
 			return false;
 	return true;
 }

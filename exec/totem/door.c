@@ -172,7 +172,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		return TOTEM_ACCEPTED;
 	switch ((enum wire_type) header->type) {
 	case WIRE_DATA:
-		return order_on_data(t, frame, frame_len);
+		return order_on_data(t, frame, frame_len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_TOKEN:
 		return on_token(t, slot, body, len);
 	case WIRE_JOIN:

@@ -25,6 +25,7 @@
 #include "exec/base/nodebits.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
+#include "exec/totem/flow.h"
 #include "exec/totem/path.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
@@ -194,8 +195,7 @@ struct order {			/* the token's rotation on the current ring */
 	/* the host asks all to slow down; the token counts that request */
 	bool brake, brake_counted;
 	bool braked;	/* the token rests here because a member asked all to slow down */
-	bool lossy;	/* frames of ours were requested again since we last sent new ones */
-	uint32_t window;	/* frames that we may send in one visit */
+	struct window window;
 	uint64_t passed_ns;	/* when we passed the token on; 0: not yet */
 	uint64_t renewed_ns;	/* when the token last confirmed the members */
 	uint64_t retransmit_wait_ns;
@@ -271,7 +271,7 @@ struct recovery {
 	enum install_phase phase;
 	bool gap;			/* delivery went past a missing frame */
 	/* frames that a member sent again, from low + 1 */
-	uint64_t seen[TOTEM_POOL_FRAMES_MAX / 64];
+	uint64_t seen[TOTEM_STORE_FRAMES_MAX / 64];
 };
 
 struct packed {			/* a frame that was made in this visit */
@@ -328,6 +328,7 @@ struct totem {
 	unsigned int installed;	/* index of the installed ring; the other one is being formed */
 	struct queue queue[CLASS_COUNT];
 	struct order order;
+	struct forward forward;
 	struct gather gather;
 	struct commit commit;
 	struct recovery recovery;
@@ -342,6 +343,7 @@ struct totem {
 	struct totem_departure told_left[TOTEM_NODES_MAX];
 	struct packed packed[TOTEM_SEND_FRAMES_MAX];
 	bool packed_safe;		/* a SAFE message has a part in these frames */
+	bool packed_forward;		/* they travel along the ring */
 	struct wire_status scratch_status;
 	struct wire_commit scratch_commit;
 };
@@ -356,6 +358,12 @@ static inline uint64_t
 ns_sooner(uint64_t a_ns, uint64_t b_ns)
 {
 	return a_ns < b_ns ? a_ns : b_ns;
+}
+
+static inline size_t
+ring_next(const struct ring *ring)
+{
+	return ring->my_index + 1 < ring->member_count ? ring->my_index + 1 : 0;
 }
 
 /* totem.c */
@@ -404,8 +412,9 @@ void send_to_source(struct totem *t, struct control *control);
 /* These frames follow the routes, and must stay valid until the host has taken the outputs. */
 void send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len,
     bool again);
+void send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len);
 void send_token(struct totem *t, const struct ring *ring, bool again);
-void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type);
+void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
 struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void send_arena_reset(struct totem *t);
 
@@ -510,7 +519,7 @@ uint64_t distance_wait_ns(const struct totem *t, const struct nodebits *set, uin
 void order_reset(struct totem *t, struct ring *ring, uint32_t first);
 void order_on_token(struct totem *t, uint32_t slot, const struct wire_token *token);
 void order_settle(struct totem *t);
-enum totem_drop order_on_data(struct totem *t, const uint8_t *frame, size_t len);
+enum totem_drop order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward);
 void order_retransmit_timer(struct totem *t);
 void order_token_hurry(struct totem *t);	/* it was sent over a path that has failed */
 void order_first_token(struct totem *t);
@@ -533,7 +542,9 @@ void rest_wake(struct totem *t);	/* there is something to send */
 
 /* pack.c: makes frames of messages.  Fills `t->packed`, and returns the number of frames.  The
  * first one gets the number seq + 1. */
-uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max);
+uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max,
+    bool forward);
+void pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to);
 bool pack_ready(const struct totem *t);
 
 /* deliver.c: makes messages of frames */

@@ -20,13 +20,15 @@
 #define TOTEM_LAST_WORDS_BYTES	80u	/* totem_last_words() */
 #define TOTEM_TAG_BYTES		16u	/* space for the authentication tag of an encrypted frame */
 
-#define TOTEM_POOL_BYTES	(12u * 1024u * 1024u)	/* memory for the frames of one ring */
+#define TOTEM_POOL_BYTES	(12u * 1024u * 1024u)	/* for the frames of a small cluster */
 #define TOTEM_POOL_FRAMES_MAX	8192u
+#define TOTEM_STORE_FRAMES_MAX	16384u	/* of a large one */
 #define TOTEM_POOL_FRAMES_MIN	256u
 #define TOTEM_WINDOW_MIN	(TOTEM_POOL_FRAMES_MIN / 2u)	/* frames in one store */
-#define TOTEM_SEND_FRAMES_MAX	512u	/* frames that one member sends in one visit of the token */
+#define TOTEM_SEND_FRAMES_MAX	3072u	/* frames that one member sends in one visit of the token */
+#define TOTEM_FORWARD_FRAMES_MAX 2048u	/* that it passes on at a time */
 #define TOTEM_RTR_RANGES_MAX	64u	/* ranges of missing frames in one token */
-#define TOTEM_OUTPUT_MAX	2048u	/* outputs that wait between two inputs */
+#define TOTEM_OUTPUT_MAX	8704u	/* outputs that wait between two inputs */
 
 /* messages that were accepted and have no place in the order yet */
 #define TOTEM_APP_QUEUE_BYTES	(4u * 1024u * 1024u)

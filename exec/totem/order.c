@@ -14,15 +14,11 @@
  * the last two tokens that this node has sent are safe: all members have received them.
  * PROTOCOL.md section 5 has the proof.
  *
- * When the token rests is decided in rest.c.
+ * When the token rests is decided in rest.c, and how much a member sends in window.c.
  */
 #include "exec/totem/internal.h"
 
-#define WINDOW_FIRST		64u	/* new frames in a visit of the token, at first */
-#define WINDOW_MIN		16u
-#define WINDOW_STEP		8u
-#define BRAKED_FRAMES		2u	/* in a visit, while a member asks to slow down */
-#define AFTER_TOKEN_MAX		48u	/* frames sent after the token */
+#define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
 #define RETRANSMIT_MIN_NS	(2 * MS_NS)
 #define RETRANSMIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
 
@@ -39,13 +35,14 @@ order_reset(struct totem *t, struct ring *ring, uint32_t first)
 	t->order.brake = brake;
 	t->order.promised = first;
 	t->order.seq_last = t->order.aru_last = first;
-	t->order.window = WINDOW_FIRST;
+	window_reset(t);
+	t->forward.count = 0;
 	t->token_pending = false;
 	t->stats.rotation_ns = 0;
 }
 
 enum totem_drop
-order_on_data(struct totem *t, const uint8_t *frame, size_t len)
+order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward)
 {
 	struct wire_data data;
 	struct ring *ring = totem_current(t);
@@ -74,6 +71,8 @@ order_on_data(struct totem *t, const uint8_t *frame, size_t len)
 	if (to == NULL)
 		return TOTEM_DROP_WINDOW;
 	memcpy(to, frame, len);
+	if (forward)
+		forward_note(t, ring, &data, len);
 	t->stats.data_rx++;
 	totem_trace(t, TOTEM_TRACE_DATA, data.origin, data.seq, len, 0);
 	return TOTEM_ACCEPTED;
@@ -105,7 +104,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			uint8_t *bytes = store_get(&ring->store, seq, &frame);
 
 			if (bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX) {
-				send_seal(t, bytes, frame.len, WIRE_DATA);
+				send_seal(t, bytes, frame.len, WIRE_DATA, 0);
 				send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
 				sent++;
@@ -128,9 +127,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 	t->stats.data_retransmit_tx += sent;
 	t->stats.own_retransmit_tx += own;
 	if (own > 0) {
-		t->order.window = t->order.window / 2 > WINDOW_MIN ? t->order.window / 2
-		    : WINDOW_MIN;
-		t->order.lossy = true;
+		window_on_loss(t);
 		paths_doubt_data(t);
 	}
 	return sent;
@@ -181,80 +178,29 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 	}
 }
 
-static void
-lower(struct totem *t, uint32_t *allowed, uint32_t most, enum totem_limit limit)
-{
-	if (*allowed <= most)
-		return;
-	*allowed = most;
-	t->stats.limit = limit;
-}
-
-/* How many frames all members may send in one rotation.  Of large ones there are fewer. */
-static uint32_t
-rotation_frames(const struct totem *t, const struct ring *ring)
-{
-	const uint32_t by_size = totem_window_default(ring->pack_bytes);
-
-	if (t->config.window_frames_max != 0)
-		return t->config.window_frames_max;
-	return by_size < ring->window / 4 ? by_size : ring->window / 4;
-}
-
-/* How many new frames this node may send in this visit. */
-static uint32_t
-allowance(struct totem *t, struct ring *ring, const struct wire_token *token, uint32_t others)
-{
-	uint32_t all = rotation_frames(t, ring);
-	uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
-	uint32_t allowed = others < all ? all - others : share;
-	uint32_t unsafe = token->seq - ring->safe;
-	uint32_t room = unsafe < ring->window / 2 ? ring->window / 2 - unsafe : 0;
-
-	if (allowed < share)
-		allowed = share;
-	t->stats.limit = TOTEM_LIMIT_SHARE;
-	lower(t, &allowed, t->order.window, TOTEM_LIMIT_LOSS);
-	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
-	lower(t, &allowed, room, TOTEM_LIMIT_RECEIVER);
-	if (token->brake > 0)
-		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
-	return allowed;
-}
-
-/* This node has used its whole window, and no member asked for its frames again. */
-static bool
-window_may_grow(const struct order *order, uint32_t count)
-{
-	return count > 0 && count == order->window && !order->lossy
-	    && order->window < TOTEM_SEND_FRAMES_MAX;
-}
-
-/* Send new frames, apart from the last ones, which are sent after the token. */
+/* Send new frames, apart from the last ones, which are sent after the token.  With a full window
+ * the token goes first, so that it is back before the line has sent them all. */
 static uint32_t
 send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t *ret_before)
 {
 	uint32_t others = token->fcc > t->order.sent_last ? token->fcc - t->order.sent_last : 0;
-	uint32_t allowed = allowance(t, ring, token, others);
-	uint32_t count = pack_frames(t, ring, token->seq, allowed), after = count / 2;
+	uint32_t allowed = window_allowance(t, ring, token, others);
+	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_pays(t, ring, token));
+	uint32_t after = count / 2 < AFTER_TOKEN_MAX ? count / 2 : AFTER_TOKEN_MAX;
 
-	if (ring->to_count == 0 || after > AFTER_TOKEN_MAX)
-		after = ring->to_count == 0 ? 0 : AFTER_TOKEN_MAX;
+	if (window_is_filled(t, count) && !t->config.links.multicast)
+		after = count;
 	*ret_before = count - after;
-	for (uint32_t i = 0; i < *ret_before; i++)
-		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
+	pack_send(t, ring, 0, *ret_before);
 	token->seq += count;
 	token->fcc = others + count;
 	t->order.sent_last = count;
 	if (count > 0)
 		token->keeper = t->config.node_id;
-	if (window_may_grow(&t->order, count))
-		t->order.window += WINDOW_STEP;
-	t->order.lossy = false;
-	if (!pack_ready(t))
+	window_on_sent(t, count);
+	if (!pack_ready(t) && !window_is_filled(t, count))
 		t->stats.limit = TOTEM_LIMIT_NONE;
 	t->stats.limited[t->stats.limit]++;
-	t->stats.window_frames = t->order.window;
 	return count;
 }
 
@@ -372,6 +318,7 @@ order_visit(struct totem *t, bool fresh)
 	}
 	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
 		routes_choose(t);
+	forward_mark(t, token);
 	resent = serve_requests(t, ring, token);
 	count = send_new(t, ring, token, &before);
 	request_missing(t, ring, token);
@@ -385,8 +332,7 @@ order_visit(struct totem *t, bool fresh)
 		rest_begin(t, ring);
 	else
 		token_send(t, ring);
-	for (uint32_t i = before; i < count; i++)
-		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
+	pack_send(t, ring, before, count);
 	if (install)
 		recovery_install(t);
 	else if (fresh)		/* a token that rests counts as one rotation */
@@ -422,6 +368,7 @@ rotation_measure(struct totem *t, uint64_t rotation_ns)
 	else
 		smoothed_ns += (smoothed_ns + MS_NS) / 16;
 	t->stats.rotation_ns = smoothed_ns + 1;
+	window_on_rotation(t, rotation_ns);
 }
 
 void
@@ -429,6 +376,7 @@ order_settle(struct totem *t)
 {
 	struct order *order = &t->order;
 
+	forward_flush(t);
 	if (!t->token_pending)
 		return;
 	t->token_pending = false;
@@ -474,7 +422,7 @@ token_repeat(struct totem *t)
 
 	send_token(t, ring, /* again= */ true);
 	t->stats.token_retransmit_tx++;
-	paths_doubt(t, ring->slot[(ring->my_index + 1) % ring->member_count], /* of_size= */ false);
+	paths_doubt(t, ring->slot[ring_next(ring)], /* of_size= */ false);
 }
 
 void

@@ -64,13 +64,14 @@ pack_chunk(struct totem *t, enum send_class class, struct buf_writer *out, uint3
 }
 
 uint32_t
-pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max)
+pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max, bool forward)
 {
 	size_t size = ring->pack_bytes;
 	uint32_t count = 0;
 
 	cs_assert(count_max <= TOTEM_SEND_FRAMES_MAX && size > WIRE_DATA_BYTES);
 	t->packed_safe = false;
+	t->packed_forward = forward;
 	while (count < count_max) {
 		enum send_class class = next_class(t);
 		struct buf_writer out;
@@ -94,9 +95,21 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 		t->packed[count].frame = frame;
 		t->packed[count].len = TOTEM_HEADER_BYTES + buf_written(&out);
 		store_set_len(&ring->store, seq, t->packed[count].len);
-		send_seal(t, frame, t->packed[count].len, WIRE_DATA);
+		send_seal(t, frame, t->packed[count].len, WIRE_DATA,
+		    forward ? WIRE_FLAG_FORWARD : 0);
 		count++;
 	}
 	t->stats.data_tx += count;
 	return count;
+}
+
+void
+pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to)
+{
+	for (const struct packed *at = t->packed + from; at < t->packed + to; at++) {
+		if (t->packed_forward)
+			send_onward(t, ring, at->frame, at->len);
+		else
+			send_data(t, ring, at->frame, at->len, /* again= */ false);
+	}
 }

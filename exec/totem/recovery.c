@@ -57,8 +57,8 @@ group_fill(struct totem *t, const struct wire_commit *info)
 	}
 	/* The members' positions lie within one window.  This limit protects the loops below from a
 	 * member that claims something else. */
-	if (recovery->high - recovery->low > TOTEM_POOL_FRAMES_MAX)
-		recovery->high = recovery->low + TOTEM_POOL_FRAMES_MAX;
+	if (recovery->high - recovery->low > TOTEM_STORE_FRAMES_MAX)
+		recovery->high = recovery->low + TOTEM_STORE_FRAMES_MAX;
 	recovery->safe_max = info->group[mine].safe;
 	for (size_t i = 0; i < info->group[mine].obliged_count; i++) {
 		uint32_t slot = peer_slot(t, info->group[mine].obliged[i]);
@@ -101,7 +101,7 @@ seen_by_all(const struct recovery *recovery, uint32_t seq)
 {
 	uint32_t at = seq - recovery->low - 1;
 
-	return at < TOTEM_POOL_FRAMES_MAX && (recovery->seen[at / 64] >> (at % 64) & 1) != 0;
+	return at < TOTEM_STORE_FRAMES_MAX && (recovery->seen[at / 64] >> (at % 64) & 1) != 0;
 }
 
 static void
@@ -109,7 +109,7 @@ seen_mark(struct recovery *recovery, uint32_t seq)
 {
 	uint32_t at = seq - recovery->low - 1;
 
-	if (at < TOTEM_POOL_FRAMES_MAX)
+	if (at < TOTEM_STORE_FRAMES_MAX)
 		recovery->seen[at / 64] |= UINT64_C(1) << (at % 64);
 }
 

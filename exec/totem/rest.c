@@ -135,9 +135,8 @@ kept_send(struct totem *t, struct ring *ring)
 		return false;
 	if (order->kept_frames == 0)
 		order->kept_until_ns = t->now_ns + KEPT_NS;
-	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX);
-	for (uint32_t i = 0; i < count; i++)
-		send_data(t, ring, t->packed[i].frame, t->packed[i].len, /* again= */ false);
+	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX, /* forward= */ false);
+	pack_send(t, ring, 0, count);
 	token->seq += count;
 	token->fcc += count;
 	order->sent_last += count;

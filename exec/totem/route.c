@@ -101,7 +101,7 @@ routes_choose(struct totem *t)
 		if (ring->slot[i] == SELF)
 			continue;
 		if ((paths->route & ~route_usable(t, ring->slot[i])) != 0
-		    && i == (ring->my_index + 1) % ring->member_count)
+		    && i == ring_next(ring))
 			order_token_hurry(t);
 		ring->route[count] = paths->route = route_of(t, ring->slot[i]);
 		ring->routes_differ |= ring->route[count++] != ring->route[0];

@@ -61,8 +61,8 @@ totem_sealing_set(struct totem *t, bool sealed, bool checksums)
 	t->checksums = checksums;
 }
 
-static void
-frame_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
+void
+send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
 {
 	struct wire_header header = {
 		.version = WIRE_VERSION,
@@ -78,12 +78,6 @@ frame_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uin
 	wire_seal(frame, len, &header);
 }
 
-void
-send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type)
-{
-	frame_seal(t, frame, len, type, 0);
-}
-
 /* Finishes the frame.  Returns its length, or 0 when the frame did not fit into its memory. */
 static size_t
 control_finish(struct totem *t, struct control *control)
@@ -94,7 +88,7 @@ control_finish(struct totem *t, struct control *control)
 		return 0;
 	cs_assert(buf_writer_ok(&control->body));
 	len = TOTEM_HEADER_BYTES + buf_written(&control->body);
-	frame_seal(t, control->frame, len, control->type, control->flags);
+	send_seal(t, control->frame, len, control->type, control->flags);
 	return len;
 }
 
@@ -138,15 +132,27 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	output->routes = ring->routes_differ ? ring->route : NULL;
 }
 
+void
+send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len)
+{
+	const size_t next = ring_next(ring);
+	struct totem_output *output = send_frame(t, frame, len, &ring->member[next].node_id, 1,
+	    false);
+
+	cs_assert(len <= ring->pack_bytes);	/* P3 */
+	if (output != NULL)
+		output->links = t->peer[ring->slot[next]].paths.route;
+}
+
 /* A token follows a sound route, so that it does not overtake the data that it announces.  It takes
  * all links when it is lost again or may rest, and while a ring is made (P1). */
 void
 send_token(struct totem *t, const struct ring *ring, bool again)
 {
-	const size_t next = (ring->my_index + 1) % ring->member_count;
+	const size_t next = ring_next(ring);
 	struct totem_output *output;
 
-	send_seal(t, t->order.sent, t->order.sent_len, WIRE_TOKEN);
+	send_seal(t, t->order.sent, t->order.sent_len, WIRE_TOKEN, 0);
 	output = send_frame(t, t->order.sent, t->order.sent_len, &ring->member[next].node_id, 1,
 	    true);
 	if (output == NULL)

@@ -128,13 +128,21 @@ totem_window_default(uint32_t frame_bytes_max)
 	return window / 4;
 }
 
+/* The token takes longer in a larger ring, so more frames are under way.  Jumbo frames are only a
+ * possibility, and do not lessen their number. */
+static uint32_t
+store_frames(const struct totem_config *config)
+{
+	if (config->frame_bytes_max > TOTEM_MTU_JUMBO)
+		return 4 * totem_window_default(config->frame_bytes_max);
+	return TOTEM_STORE_FRAMES_MAX / (config->peer_count < 12 ? 4 : config->peer_count < 24 ? 2 : 1);
+}
+
 static int
 memory_init(struct totem *t)
 {
 	const uint32_t frame_bytes = frame_room(t->config.frame_bytes_max);
-	/* Jumbo frames are only a possibility, so they do not lessen the number of frames. */
-	const uint32_t window = 4 * totem_window_default(t->config.frame_bytes_max > TOTEM_MTU_JUMBO
-	    ? frame_bytes : TOTEM_MTU_USUAL);
+	const uint32_t window = store_frames(&t->config);
 	int r;
 
 	r = frame_pool_init(&t->pool, frame_bytes, 2 * window);

@@ -246,6 +246,7 @@ struct totem_stats {
 	enum totem_limit limit;			/* in the last one */
 	uint64_t rotation_ns;		/* smoothed; 0 before the first rotation */
 	uint64_t token_last_ns;		/* when a token was last accepted */
+	uint64_t data_forward_tx;	/* frames of others that were passed on */
 	uint32_t window_frames;	/* frames that this node may send in one visit of the token now */
 };
 
@@ -438,6 +439,10 @@ int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue qu
     uint64_t *ret_number);
 /* Returns the number of bytes that totem_submit(APP) would accept now, 0 while it is closed. */
 size_t totem_app_room(const struct totem *totem);
+/* How many more bytes the next visit of the token can take.  More would only wait in the queue. */
+size_t totem_app_wanted(const struct totem *t);
+/* The host has seen frames wait for its line.  This makes no outputs. */
+void totem_line_busy(struct totem *t);
 /* Opens the APP queue after the engines have synchronised, and gives the leases of former members
  * back.  Has an effect only in OPERATIONAL. */
 void totem_app_open(struct totem *totem, uint64_t now_ns);

@@ -253,7 +253,7 @@ wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token)
 		token.range[i].first = buf_get_u32(&in);
 		token.range[i].count = buf_get_u32(&in);
 		token.range[i].hops = buf_get_u8(&in);
-		if (token.range[i].count == 0 || token.range[i].count > TOTEM_POOL_FRAMES_MAX)
+		if (token.range[i].count == 0 || token.range[i].count > TOTEM_STORE_FRAMES_MAX)
 			return false;
 	}
 	if (!buf_done(&in))
@@ -420,7 +420,7 @@ wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit)
 	}
 	if (commit->info && (commit->frame_bytes < TOTEM_FRAME_BYTES_MIN
 	    || commit->frame_bytes > TOTEM_FRAME_BYTES_MAX
-	    || commit->window < TOTEM_WINDOW_MIN || commit->window > TOTEM_POOL_FRAMES_MAX))
+	    || commit->window < TOTEM_WINDOW_MIN || commit->window > TOTEM_STORE_FRAMES_MAX))
 		return false;
 	return buf_done(&in);
 }
@@ -454,7 +454,7 @@ wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
 	ack.window = buf_get_u32(&in);
 	if (!ids_get(&in, ack.obliged, &ack.obliged_count) || !buf_done(&in)
 	    || ack.frame_bytes < TOTEM_FRAME_BYTES_MIN || ack.window < TOTEM_WINDOW_MIN
-	    || ack.high - ack.aru > TOTEM_POOL_FRAMES_MAX)
+	    || ack.high - ack.aru > TOTEM_STORE_FRAMES_MAX)
 		return false;
 	*ret_ack = ack;
 	return true;

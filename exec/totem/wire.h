@@ -50,6 +50,7 @@ enum wire_flag {		/* released versions write 0, and ignore them */
 	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (path.h) */
 	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
 	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
+	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
 };
 
 struct wire_header {
@@ -87,7 +88,8 @@ struct wire_range {
 enum wire_token_flag {
 	WIRE_TOKEN_HOLD = 1,		/* the keeper may let the token rest */
 	WIRE_TOKEN_RECOVERED = 2,	/* all members have all frames of their old rings */
-	WIRE_TOKEN_INSTALL = 4		/* all members know that all have them */
+	WIRE_TOKEN_INSTALL = 4,		/* all members know that all have them */
+	WIRE_TOKEN_DIRECT = 8		/* a member cannot forward frames */
 };
 
 struct wire_token {

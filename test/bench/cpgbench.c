@@ -15,7 +15,7 @@
  *	--mode threads	the same in a thread that only sends, and sleeps 100 us after
  *			CS_ERR_TRY_AGAIN; another thread dispatches
  *	--mode hot	measure latency: send the next message when the last one has returned
- *	--mode cold	measure latency of an idle daemon: send one message every 20 ms
+ *	--mode cold	measure latency of an idle daemon: send one message --every 20 ms
  *
  * Each counted message was verified.  The numbers of each sender must be complete and in order.
  * The content follows from sender, number and length.  Up to 1 KiB all of it is compared, and of
@@ -70,7 +70,6 @@
 #define BURST_MESSAGES		64u	/* number of messages between two dispatches */
 #define BURST_BYTES		262144u
 #define START_DELAY_NS		UINT64_C(50000000)
-#define COLD_NS			UINT64_C(20000000)
 #define AGAIN_NS		100000
 #define PATIENCE_NS		UINT64_C(60000000000)
 #define SAMPLES_MAX		4000000u
@@ -92,9 +91,11 @@ struct head {
 static struct {
 	enum mode mode;
 	unsigned long members, senders, size;
-	double seconds, warm;
+	double seconds, warm, every_ms;
+	const char *group;
 	unsigned long watch;		/* pid of a daemon; 0: none */
-} options = { .members = 1, .senders = 1, .size = 64, .seconds = 1, .warm = 0.2 };
+} options = { .members = 1, .senders = 1, .size = 64, .seconds = 1, .warm = 0.2,
+	.every_ms = 20, .group = "cpgbench" };
 
 /* CPU time until now. */
 struct usage {
@@ -124,7 +125,7 @@ static struct {
 	bool waiting;
 	uint64_t sent_ns, due_ns;
 	size_t count;
-	uint32_t ns[SAMPLES_MAX];
+	uint64_t ns[SAMPLES_MAX];
 } latency;
 
 static volatile uint64_t not_counted, *delivered = &not_counted;	/* --count */
@@ -320,7 +321,7 @@ data_take(const struct head *head, const uint8_t *msg)
 	if (head->node_id == bench.node_id && latency.waiting) {
 		latency.waiting = false;
 		if (latency.count < SAMPLES_MAX)
-			latency.ns[latency.count++] = (uint32_t) (now - latency.sent_ns);
+			latency.ns[latency.count++] = now - latency.sent_ns;
 	}
 }
 
@@ -482,7 +483,7 @@ measure_latency(void)
 	latency.sent_ns = now;
 	latency.waiting = data_send();
 	if (latency.waiting) {
-		latency.due_ns = now + COLD_NS;
+		latency.due_ns = now + (uint64_t) (options.every_ms * 1e6);
 		bench.last_send_ns = now;
 	} else {
 		wait_and_dispatch(1);
@@ -526,7 +527,7 @@ step(void)
 static void
 connect_and_join(void)
 {
-	static const struct cpg_name group = { .length = 8, .value = "cpgbench" };
+	struct cpg_name group;
 	cpg_model_v1_data_t model = {
 		.model = CPG_MODEL_V1,
 		.cpg_deliver_fn = on_deliver,
@@ -535,6 +536,8 @@ connect_and_join(void)
 	cs_error_t error;
 	unsigned int node_id;
 
+	(void) snprintf(group.value, sizeof group.value, "%s", options.group);
+	group.length = (uint32_t) strlen(group.value);
 	for (int i = 0; i < 3000; i++) {
 		error = cpg_model_initialize(&bench.handle, CPG_MODEL_V1,
 		    (cpg_model_data_t *) &model, NULL);
@@ -557,7 +560,7 @@ connect_and_join(void)
 static int
 compare(const void *a, const void *b)
 {
-	uint32_t x = *(const uint32_t *) a, y = *(const uint32_t *) b;
+	uint64_t x = *(const uint64_t *) a, y = *(const uint64_t *) b;
 
 	return x < y ? -1 : x > y;
 }
@@ -580,8 +583,8 @@ result_print(void)
 
 		qsort(latency.ns, n, sizeof latency.ns[0], compare);
 		printf(" latencies=%zu min_us=%.1f p50_us=%.1f p99_us=%.1f max_us=%.1f", n,
-		    latency.ns[0] / 1e3, latency.ns[n / 2] / 1e3, latency.ns[n - 1 - n / 100] / 1e3,
-		    latency.ns[n - 1] / 1e3);
+		    ms(1000 * latency.ns[0]), ms(1000 * latency.ns[n / 2]),
+		    ms(1000 * latency.ns[n - 1 - n / 100]), ms(1000 * latency.ns[n - 1]));
 	}
 	printf("\n");
 }
@@ -640,6 +643,8 @@ options_read(int argc, char **argv)
 		{ "warm", required_argument, NULL, 'w' },
 		{ "watch", required_argument, NULL, 'p' },
 		{ "count", required_argument, NULL, 'c' },
+		{ "group", required_argument, NULL, 'g' },
+		{ "every", required_argument, NULL, 'e' },
 		{ NULL, 0, NULL, 0 },
 	};
 	int c;
@@ -655,6 +660,8 @@ options_read(int argc, char **argv)
 		case 'w': options.warm = number(optarg, 0, 86400); break;
 		case 'p': options.watch = (unsigned long) number(optarg, 1, 1e9); break;
 		case 'c': delivered = count_map(optarg); break;
+		case 'g': options.group = optarg; break;
+		case 'e': options.every_ms = number(optarg, 0, 1e6); break;
 		default: exit(2);
 		}
 	}
@@ -662,7 +669,7 @@ options_read(int argc, char **argv)
 	    || options.senders > options.members) {
 		fprintf(stderr, "usage: cpgbench [--mode flood|threads|hot|cold] [--members N] "
 		    "[--senders N] [--size BYTES]\n                [--seconds S] [--warm S] "
-		    "[--watch PID] [--count FILE]\n");
+		    "[--watch PID] [--count FILE] [--group NAME] [--every MS]\n");
 		exit(2);
 	}
 }

@@ -6,6 +6,10 @@ test_bench_cpgbench_LDADD = libcpg.la libcorosync_common.la -lpthread
 EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/bench/links.bash test/bench/expected \
 	test/bench/median.awk test/bench/report.awk test/bench/bars.awk
 
+EXTRA_DIST += test/bench/networks.bash
+check_PROGRAMS += test/bench/delay
+test_bench_delay_SOURCES = test/bench/delay.c
+
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns
 test_bench_taketurns_SOURCES = test/bench/taketurns.c test/bench/cputime.h

@@ -51,7 +51,8 @@ flow_window(const struct sim *sim)
 	    TOTEM_POOL_FRAMES_MAX;
 	while (window * 4 <= frames)
 		window *= 2;
-	return window / 4;
+	/* The stores of larger clusters have more frames. */
+	return window / 4 * (sim->node_count > 24 ? 4 : sim->node_count > 12 ? 2 : 1);
 }
 
 /* Returns the token that the holder before passed on.  Returns NULL if this is the first token, or

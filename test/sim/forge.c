@@ -64,7 +64,7 @@ static const struct breakage {
 	{ WIRE_COMMIT_ASK, 88, 4, 0x7ffffffe },		/* unknown member in a ring of two */
 	{ WIRE_COMMIT_ASK, 63, 8, 12345 },		/* not the sender's incarnation */
 	{ WIRE_COMMIT_INFO, 42, 1, 0 },			/* not marked as INFO */
-	{ WIRE_COMMIT_INFO, 51, 4, TOTEM_POOL_FRAMES_MAX },	/* two such windows never fit */
+	{ WIRE_COMMIT_INFO, 51, 4, TOTEM_STORE_FRAMES_MAX },	/* two such windows never fit */
 	{ WIRE_COMMIT_INFO, 84, 4, 0x60000000 },	/* high far from aru */
 	{ WIRE_COMMIT_INFO, 88, 4, 0x7ffffffe },	/* not the member that was asked */
 	{ WIRE_COMMIT_INFO, 79, 1, 5 },			/* unknown group */

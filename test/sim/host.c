@@ -16,6 +16,7 @@
 
 #define FRAME_SENDER_AT		20u
 #define BATCH_MAX		64u	/* datagrams taken in one turn of the loop */
+#define BACKLOG_BYTES		6000u	/* that wait for a busy line */
 #define FOLLOW_UP_MAX		100000u
 #define COMMIT_CALM_NS		(1100 * MS_NS)	/* longer than COMMIT waits for answers */
 
@@ -699,6 +700,8 @@ host_work(struct sim *sim, struct host *host)
 	host->source = NONE;
 	totem_settle(host->totem, now_ns);
 	host_follow_up(sim, host);
+	if (host->tx_free_ns > sim->now_ns + BACKLOG_BYTES * US_NS / sim->network.bytes_per_us)
+		totem_line_busy(host->totem);
 	host->busy_until_ns = sim->now_ns + taken * host->cost_ns;
 	if (host->queue_count > 0) {
 		host->work_due = true;

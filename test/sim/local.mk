@@ -110,3 +110,9 @@ EXTRA_DIST += test/sim/detect.sh
 .PHONY: detect-table
 detect-table: test/sim/detect$(EXEEXT)
 	test/sim/detect
+
+# Throughput on lines with a rate and a buffer.
+check_PROGRAMS += test/sim/lines
+test_sim_lines_SOURCES = test/sim/lines.c
+test_sim_lines_LDADD = libsim.la
+TESTS += test/sim/lines

@@ -12,6 +12,7 @@
 
 #define DATAGRAM_OVERHEAD_BYTES	768u	/* what the kernel counts in addition to the payload */
 #define ICMP_BURST		6u
+#define PORT_PASSED		0x100u	/* beside the lane of a frame that arrives */
 #define FRAME_TYPE_AT		5u	/* place of the frame's type */
 
 struct frame *
@@ -270,6 +271,22 @@ network_queue(struct sim *sim, struct host *host, uint32_t from, struct frame *f
 	});
 }
 
+/* The frame waits for the line to its host, or finds the buffer full. */
+static void
+network_port(struct sim *sim, struct host *host, const struct happening *happening)
+{
+	const struct network *n = &sim->network;
+	const uint64_t free_ns = host->rx_free_ns > sim->now_ns ? host->rx_free_ns : sim->now_ns;
+
+	if ((free_ns - sim->now_ns) * n->bytes_per_us / US_NS > n->port_bytes) {
+		sim->result.count[COUNT_OVERFLOWED]++;
+		return;
+	}
+	host->rx_free_ns = free_ns + happening->frame->len * US_NS / n->bytes_per_us;
+	network_schedule(sim, happening->other, host->index, happening->frame, host->rx_free_ns,
+	    (uint32_t) happening->value | PORT_PASSED);
+}
+
 void
 network_arrive(struct sim *sim, const struct happening *happening)
 {
@@ -277,11 +294,13 @@ network_arrive(struct sim *sim, const struct happening *happening)
 
 	if (sim->host[happening->other].totem == NULL)
 		sim->ghost_ns = sim->now_ns;
-	if (host->up && host->totem != NULL)
+	if (sim->network.port_bytes != 0 && (happening->value & PORT_PASSED) == 0)
+		network_port(sim, host, happening);
+	else if (host->up && host->totem != NULL)
 		network_queue(sim, host, happening->other, happening->frame);
 	else if (host->up)
 		network_refuse(sim, host, &sim->host[happening->other],
-		    (uint32_t) happening->value);
+		    (uint32_t) happening->value & ~PORT_PASSED);
 	frame_put(happening->frame);
 }
 

@@ -27,6 +27,7 @@ static const struct {
 	KEY(delay_ns, 0, SEC_NS),
 	KEY(jitter_ns, 0, SEC_NS),
 	KEY(bytes_per_us, 1, 1000000),
+	KEY(port_bytes, 0, UINT32_MAX),
 	KEY(fifo, 0, 1),
 	KEY(seq_first, 1, UINT32_MAX),
 	KEY(window_frames, 0, 100000),
@@ -297,6 +298,7 @@ plan_of_seed(struct plan *plan, const struct sim *sim)
 	w->delay_ns = sim->usual.delay_ns;
 	w->jitter_ns = sim->usual.jitter_ns;
 	w->bytes_per_us = sim->usual.bytes_per_us;
+	w->port_bytes = sim->usual.port_bytes;
 	w->fifo = sim->usual.fifo;
 	w->seq_first = sim->seq_first;
 	w->window_frames = sim->window_frames_max;
@@ -325,7 +327,7 @@ plan_to_world(const struct plan *plan, struct sim *sim)
 	sim->usual = sim->network = (struct network) {
 		.loss = w->loss, .duplicate = w->duplicate, .reorder = w->reorder,
 		.corrupt = w->corrupt, .delay_ns = w->delay_ns, .jitter_ns = w->jitter_ns,
-		.bytes_per_us = w->bytes_per_us, .fifo = w->fifo != 0,
+		.bytes_per_us = w->bytes_per_us, .port_bytes = w->port_bytes, .fifo = w->fifo != 0,
 	};
 	sim->seq_first = (uint32_t) w->seq_first;
 	sim->window_frames_max = (uint32_t) w->window_frames;

@@ -42,6 +42,7 @@ profile_network(struct sim *sim)
 	n->reorder = dice_ppm(prng, 400000) ? dice_scaled(prng, 100, 50000) : 0;
 	n->corrupt = dice_ppm(prng, 300000) ? dice_scaled(prng, 100, 10000) : 0;
 	n->bytes_per_us = dice_scaled(prng, 50, 4000);
+	n->port_bytes = sim->options.seed % 4 == 0 ? 524288 : 0;
 	sim->usual = *n;
 	record_note(sim, "delay %llu us, jitter %llu us%s; ppm of loss %llu, doubled %llu",
 	    (unsigned long long) (n->delay_ns / US_NS), (unsigned long long) (n->jitter_ns / US_NS),

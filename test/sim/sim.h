@@ -267,6 +267,7 @@ struct host {
 	uint32_t holes_ppm;		/* share of its data frames that gets lost */
 	bool doomed;			/* it dies soon after it has sent data */
 	uint64_t tx_free_ns;
+	uint64_t rx_free_ns;	/* the same for its port of the switch */
 	struct received *queue;		/* a ring buffer */
 	size_t queue_first, queue_count, queue_room;
 	uint64_t queue_bytes, queue_bytes_max;
@@ -303,6 +304,7 @@ struct network {		/* rates in parts per million */
 	uint64_t forge;			/* share of the frames that a forged copy accompanies */
 	uint64_t delay_ns, jitter_ns;
 	uint64_t bytes_per_us;
+	uint64_t port_bytes;	/* the buffer of a switch before each host; 0: there is no switch */
 	bool fifo;
 };
 

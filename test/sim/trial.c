@@ -649,6 +649,8 @@ trial_rest(struct sim *sim, struct host *keeper)
 {
 	struct host *other = trial_next(sim, keeper);
 	uint64_t rotation_ns = sim_rotation_ns(sim);
+	const uint64_t late_ns = TIMER_LATE_NS + sim->links.count * keeper->frame_bytes * US_NS
+	    / sim->network.bytes_per_us;	/* a frame may wait for the probes of sizes */
 	uint64_t end_ns;
 
 	if (rotation_ns > MS_NS / 2)
@@ -660,7 +662,7 @@ trial_rest(struct sim *sim, struct host *keeper)
 		sim_run_for(sim, 20 * rotation_ns + dice(&sim->chance, 2, 9) * MS_NS);
 		workload_want(sim, keeper, 100, true);
 		host_flush(sim, keeper);
-		trial_soon(sim, TIMER_LATE_NS + 3 * rotation_ns, "a SAFE message of the keeper");
+		trial_soon(sim, late_ns + 3 * rotation_ns, "a SAFE message of the keeper");
 
 		sim->trial_host = other->index;
 		sim->trial_passed = false;
@@ -671,7 +673,7 @@ trial_rest(struct sim *sim, struct host *keeper)
 		sim->filter = NULL;
 		workload_want(sim, other, 100, false);
 		host_flush(sim, other);
-		trial_soon(sim, TIMER_LATE_NS + 2 * rotation_ns, "a message of another node");
+		trial_soon(sim, late_ns + 2 * rotation_ns, "a message of another node");
 		other = trial_next(sim, other) == keeper ? trial_next(sim, keeper) :
 		    trial_next(sim, other);
 	}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * How much data a member sends (window.c), and which way it takes (forward.c).
+ */
+#ifndef TOTEM_FLOW_H
+#define TOTEM_FLOW_H
+#include "exec/totem/wire.h"
+
+struct ring;
+
+struct window {			/* in frames */
+	uint32_t ring;		/* of all members in a rotation; it follows the time */
+	uint32_t own;		/* of this node in a visit; it follows the losses */
+	uint32_t planned;	/* for the next visit */
+	bool lossy;		/* frames of ours were asked for since we last sent new ones */
+	uint64_t base_ns;	/* a rotation without load */
+	uint64_t last_ns;	/* the rotation before this one, */
+	uint32_t last_frames;	/* and its frames */
+};
+
+struct forward {
+	uint64_t busy_until_ns;		/* our line limits us */
+	uint64_t refused_until_ns;	/* a frame was too large for our paths; 0: none */
+	uint32_t count;
+	uint32_t seq[TOTEM_FORWARD_FRAMES_MAX];	/* frames that wait to be passed on */
+};
+
+/* window.c */
+void window_reset(struct totem *t);
+void window_on_rotation(struct totem *t, uint64_t rotation_ns);
+void window_on_loss(struct totem *t);
+/* The other members have sent `others` frames in the last rotation. */
+uint32_t window_allowance(struct totem *t, const struct ring *ring, const struct wire_token *token,
+    uint32_t others);
+/* Whether so many frames are about what was planned for this visit. */
+bool window_is_filled(const struct totem *t, uint32_t count);
+void window_on_sent(struct totem *t, uint32_t count);
+
+/* forward.c */
+/* Whether the new frames of this visit travel along the ring. */
+bool forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token);
+/* Such a frame has arrived.  It is passed on with the others of its batch. */
+void forward_note(struct totem *t, const struct ring *ring, const struct wire_data *data,
+    size_t len);
+void forward_flush(struct totem *t);
+void forward_mark(struct totem *t, struct wire_token *token);
+#endif

@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * How many new frames this node may send in a visit of the token.  The least of these limits holds:
+ *
+ *   time      The token waits behind the frames of a rotation, in lines and in processors.  So the
+ *             time of a rotation shows the rate.  The members share a window that keeps a rotation
+ *             a little longer than one without load: lines stay busy, and queues short.
+ *   losses    The node's own window halves when its frames are asked for again.
+ *   memory    All members must be able to store what some of them still lack.
+ *   brake     A member has slow clients.
+ */
+#include "exec/totem/internal.h"
+
+#define RING_FIRST		128u	/* frames in a rotation */
+#define RING_MIN		16u
+#define OWN_MIN			16u	/* frames in a visit */
+#define OWN_STEP		8u
+#define SHARE_MIN		4u
+#define STORE_SMALL		4096u	/* frames; totem_window_default() is for such a store */
+#define BRAKED_FRAMES		2u
+#define QUEUE_NS		(750 * US_NS)	/* that each member may add to a rotation */
+#define QUEUES_MAX_NS		(10 * MS_NS)
+
+static uint32_t
+least(uint64_t a, uint64_t b)
+{
+	return (uint32_t) (a < b ? a : b);
+}
+
+static uint32_t
+most(uint32_t a, uint32_t b)
+{
+	return a > b ? a : b;
+}
+
+/* How many frames all members may send in one rotation at most.  Of large ones there are fewer. */
+static uint32_t
+rotation_frames(const struct totem *t, const struct ring *ring)
+{
+	if (t->config.window_frames_max != 0)
+		return t->config.window_frames_max;
+	return least(totem_window_default(ring->pack_bytes) * most(ring->window / STORE_SMALL, 1),
+	    ring->window / 4);
+}
+
+void
+window_reset(struct totem *t)
+{
+	t->order.window = (struct window) { .ring = RING_FIRST, .own = TOTEM_SEND_FRAMES_MAX,
+	    .planned = RING_MIN, .base_ns = NEVER };
+}
+
+/* Two rotations must agree, because a token may be lost, and may travel before its frames. */
+void
+window_on_rotation(struct totem *t, uint64_t rotation_ns)
+{
+	const struct ring *ring = totem_current(t);
+	struct window *w = &t->order.window;
+	const uint32_t frames = least(t->order.token.fcc, TOTEM_STORE_FRAMES_MAX);
+	const uint32_t fewer = least(frames, w->last_frames), more = most(frames, w->last_frames);
+	const uint64_t quick_ns = ns_sooner(rotation_ns, w->last_ns) + 1;
+	const uint64_t slow_ns = ns_later(rotation_ns, w->last_ns) + 1;
+	uint64_t goal_ns;
+
+	if (rotation_ns < w->base_ns)
+		w->base_ns = rotation_ns;
+	else if (more <= RING_MIN && quick_ns > w->base_ns)	/* the way may have changed */
+		w->base_ns += (quick_ns - w->base_ns) / 8;
+	goal_ns = w->base_ns + w->base_ns / 4 + ns_sooner(ring->member_count * QUEUE_NS,
+	    QUEUES_MAX_NS);
+	if (quick_ns > goal_ns)
+		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
+	else if (2 * slow_ns < goal_ns + w->base_ns)
+		w->ring = most(w->ring, 2 * frames);
+	else
+		w->ring = most(w->ring, least(fewer * goal_ns / slow_ns, 2 * fewer));
+	w->ring = least(w->ring, most(rotation_frames(t, ring), RING_MIN));
+	w->last_frames = frames;
+	w->last_ns = rotation_ns;
+}
+
+void
+window_on_loss(struct totem *t)
+{
+	struct window *w = &t->order.window;
+
+	w->own = most(least(w->own, w->ring) / 2, OWN_MIN);
+	w->lossy = true;
+}
+
+static void
+lower(struct totem *t, uint32_t *allowed, uint32_t limit, enum totem_limit why)
+{
+	if (*allowed <= limit)
+		return;
+	*allowed = limit;
+	t->stats.limit = why;
+}
+
+/* A sender yields a little less than the others use, so equal senders get equal shares. */
+static uint32_t
+share_by_time(const struct totem *t, const struct ring *ring, uint32_t others)
+{
+	const uint32_t all = t->order.window.ring, used = least(others - others / 8, all);
+
+	if (ring->member_count == 1)
+		return TOTEM_SEND_FRAMES_MAX;
+	return most(all - used, all / (2 * (uint32_t) ring->member_count) + SHARE_MIN);
+}
+
+/* The host fills the queue for the planned number.  A message that comes behind those frames shall
+ * not wait for another visit, so the limit of time is soft. */
+uint32_t
+window_allowance(struct totem *t, const struct ring *ring, const struct wire_token *token,
+    uint32_t others)
+{
+	struct window *w = &t->order.window;
+	const uint32_t all = rotation_frames(t, ring), by_time = share_by_time(t, ring, others);
+	const uint32_t safe = seq_max(ring->safe, seq_min(ring->store.aru,
+	    seq_min(token->aru, t->order.aru_last)));
+	uint32_t allowed = most(all - least(others, all), all / (4 * (uint32_t) ring->member_count) + 1);
+
+	allowed = least(allowed, by_time + by_time / 4 + 2 * SHARE_MIN);
+	t->stats.limit = TOTEM_LIMIT_SHARE;
+	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
+	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
+	lower(t, &allowed, ring->window / 2 - least(token->seq - safe, ring->window / 2),
+	    TOTEM_LIMIT_RECEIVER);
+	if (token->brake > 0)
+		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
+	w->planned = most(least(allowed, by_time), SHARE_MIN);
+	t->stats.window_frames = least(w->own, by_time);
+	return allowed;
+}
+
+bool
+window_is_filled(const struct totem *t, uint32_t count)
+{
+	return count >= t->order.window.planned - t->order.window.planned / 4;
+}
+
+void
+window_on_sent(struct totem *t, uint32_t count)
+{
+	struct window *w = &t->order.window;
+
+	if (!w->lossy && count >= w->own - w->own / 4)
+		w->own = least(w->own + most(OWN_STEP, w->own / 16), TOTEM_SEND_FRAMES_MAX);
+	w->lossy = false;
+	cs_assert(w->own >= OWN_MIN && w->ring >= RING_MIN);
+}
+
+size_t
+totem_app_wanted(const struct totem *t)
+{
+	const size_t bytes = (size_t) t->order.window.planned * t->ring[t->installed].pack_bytes;
+	const size_t used = t->queue[CLASS_APP].used;
+
+	return t->app_open && used < bytes ? least(bytes - used, totem_app_room(t)) : 0;
+}

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# The command `networks` of bench: throughput on networks as users have them, and the time that a
+# small message of another program takes meanwhile.
+#
+# shellcheck shell=bash disable=SC2034,SC2154
+
+# Both ends of each cable have this rate.  The switch has 128 KiB for each port, and a node has the
+# usual queue of 1,000 packets.
+lines_limit()		# RATE
+{
+	local i shape="root tbf rate $1 burst ${LINE_BURST:-32k} limit"
+	for ((i = 1; i <= node_count; i++)); do
+		# shellcheck disable=SC2086  # These are several words.
+		in_switch tc qdisc add dev "sw$i" $shape 128k &&
+			in_node "$i" tc qdisc add dev eth0 $shape "${LINE_QUEUE:-1500k}" || return 1
+	done
+}
+
+offload_end()
+{
+	local i
+	for ((i = 1; i <= node_count; i++)); do
+		in_node "$i" ethtool -K eth0 tx off gso off > /dev/null || return 1
+	done
+}
+
+taps_exist() { in_switch ip link show far > /dev/null 2>&1; }
+
+# The cable of the last node takes so long in each direction.
+node_move()		# MILLISECONDS
+{
+	nsenter --net="/proc/$switch/ns/net" chrt -f 99 "$(program test/bench/delay)" near far \
+	    $(($1 * 1000)) &
+	pids+=($!)
+	disown $!
+	until_true 5 taps_exist && in_switch ip -batch - <<- END
+		link add br9 up type bridge forward_delay 0 stp_state 0 mcast_snooping 0
+		link set near master br0 txqueuelen 10000 up
+		link set far master br9 txqueuelen 10000 up
+		link set sw$node_count master br9
+	END
+}
+
+# Called before the daemons start.
+network_prepare()
+{
+	case $network in
+	free) ;;
+	plain) offload_end ;;
+	*bit) lines_limit "$network" ;;
+	*ms) node_move "${network%ms}" ;;
+	*) false ;;
+	esac || bail "the network $network cannot be made"
+}
+
+# Node 1 has a second program, which sends 64 bytes to a group of its own during the load.
+small_start()
+{
+	(
+		sleep 0.4
+		client_exec 1 "$(program test/bench/cpgbench)" --mode cold --group small --every 3 \
+		    --warm 0 --seconds "$(minus "$seconds" 0.5)"
+	) > "$work/small" &
+}
+
+network_here()
+{
+	local size who small
+	for size in $sizes; do
+		for who in $senders; do
+			small_start
+			small=$!
+			if clients flood "$size" "$(sender_count "$who")" "$seconds" &&
+			    wait "$small"; then
+				{
+					flood_summary | grep mb_s
+					tr ' =' '\n ' < "$work/small" | grep -e p99_us -e max_us
+				} | record_all "network=$network" "$size" "$who"
+			else
+				record_failed "network=$network" "$size" "$who"
+			fi
+		done
+	done
+}
+
+networks_measure()
+{
+	local network
+	for network in $networks; do
+		in_turn network_here
+	done
+}
