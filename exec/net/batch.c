@@ -31,6 +31,7 @@
 #include <time.h>
 
 #define BATCH_END	((uint16_t) NET_BATCH_MAX)	/* marks the end of a queue */
+#define TIMED_ENTRIES	16u
 #define WAIT_STEP_NS	100000	/* the kernel does not tell when a device queue has room again */
 
 void
@@ -137,6 +138,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 	struct batch_queue *queue = &batch->queue[slot];
 	struct iovec *iov = &batch->iov[*iov_used];
 	uint32_t segment_bytes = batch->entry[queue->head].len, last_bytes, bytes = 0;
+	const uint32_t bytes_max = net->busy_looks > 0 ? NET_TRAIN_BUSY_BYTES : NET_TRAIN_BYTES_MAX;
 	uint16_t count = 0;
 	uint16_t count_max = net->stats.gso && !batch->entry[queue->head].alone
 	    && trains_allowed(net, slot) ? NET_TRAIN_SEGMENTS_MAX : 1;
@@ -146,7 +148,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 
 		last_bytes = entry->len;
 		if (count > 0 && (last_bytes > segment_bytes || last_bytes < segment_bytes / 2
-		    || bytes + last_bytes > NET_TRAIN_BYTES_MAX || entry->alone))
+		    || bytes + last_bytes > bytes_max || entry->alone))
 			break;
 		/* the members of iovec are not const, but the kernel only reads here */
 		iov[count++] = (struct iovec) {
@@ -389,6 +391,7 @@ void
 batch_flush(struct net *net)
 {
 	struct batch *batch = &net->batch;
+	const uint64_t began_ns = batch->entry_count >= TIMED_ENTRIES ? net_clock_ns() : 0;
 	size_t count, at = 0;
 
 	if (batch->entry_count == 0)
@@ -403,6 +406,8 @@ batch_flush(struct net *net)
 		}
 	}
 	batch_init(batch);
+	if (began_ns != 0)
+		net->sending_ns += net_clock_ns() - began_ns;
 }
 
 void

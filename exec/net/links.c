@@ -11,6 +11,7 @@
 #include "exec/net/links.h"
 
 #define BACKLOG_BYTES	8192	/* as the kernel counts them: about four frames */
+#define BUSY_LOOKS	40u
 
 struct link {
 	struct net *net;		/* NULL: not open */
@@ -327,16 +328,21 @@ links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_L
 }
 
 bool
-links_have_backlog(const struct links *links)
+links_are_busy(struct links *links, uint64_t span_ns)
 {
-	for (size_t i = 0; i < links->open_count && links->iba == NULL; i++) {
-		int bytes = 0;
+	bool found = false;
 
-		if (ioctl(links->link[links->order[i]].net->fd[0], SIOCOUTQ, &bytes) == 0
-		    && bytes >= BACKLOG_BYTES)
-			return true;
+	for (size_t i = 0; i < links->open_count && links->iba == NULL; i++) {
+		struct net *net = links->link[links->order[i]].net;
+		int bytes = 0;
+		const bool busy = net->sending_ns > span_ns / 3 * 2
+		    || (ioctl(net->fd[0], SIOCOUTQ, &bytes) == 0 && bytes >= BACKLOG_BYTES);
+
+		net->sending_ns = 0;
+		net->busy_looks = busy ? BUSY_LOOKS : net->busy_looks - (net->busy_looks > 0);
+		found |= busy;
 	}
-	return false;
+	return found;
 }
 
 bool

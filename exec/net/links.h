@@ -53,8 +53,9 @@ void links_frame_send(struct links *links, const struct links_frame *frame);
 void links_flush(struct links *links, net_refused_fn refused, void *const hosts[NET_LINKS_MAX]);
 /* Whether net_is_mapped() holds for a link. */
 bool links_are_mapped(const struct links *links);
-/* Whether datagrams wait in the kernel for a line. */
-bool links_have_backlog(const struct links *links);
+/* Whether datagrams wait in the kernel for a line, or sending has taken most of the time since the
+ * last call, which was so long ago. */
+bool links_are_busy(struct links *links, uint64_t span_ns);
 
 /* Sets a peer's address on one link; len 0: it has none.  An address of another family than the
  * link's is kept for the time when the link has that family.  0 or -ENOSPC. */

@@ -31,6 +31,7 @@
 #define NET_BATCH_MAX		1024u	/* datagrams waiting for a flush; also sendmmsg()'s limit */
 #define NET_TRAIN_SEGMENTS_MAX	63u	/* some kernels and cards refuse 64 */
 #define NET_TRAIN_BYTES_MAX	64999u	/* with all headers below 64 KiB */
+#define NET_TRAIN_BUSY_BYTES	30000u	/* a shaper splits longer trains, at great cost */
 #define NET_SEND_WAIT_NS	2000000	/* for a full kernel, in one flush altogether */
 #define NET_SEND_TRIES_MAX	4u	/* pending socket errors met by one send */
 #define NET_TRAIN_TRIES_MAX	3u	/* the same, of a train: then it is the train */
@@ -178,6 +179,8 @@ struct net {
 	uint8_t ttl, dscp;
 	bool broadcast;
 	uint32_t frame_bytes_max, fragment_bytes_max;
+	uint32_t busy_looks;	/* above 0: links_are_busy() has lately found it so */
+	uint64_t sending_ns;	/* in large flushes, since the last look */
 	int fd[NET_SOCKETS_MAX];	/* [0] sends all and receives unicast; [1] the group's */
 	size_t fd_count;
 	bool receiving, reporting;	/* in a callback of that kind: no re-entry */

@@ -154,16 +154,16 @@ void
 shell_lines_look(struct shell *shell, uint64_t now_ns)
 {
 	const uint64_t frames = totem_stats(shell->totem)->data_tx;
-	const uint64_t sent = frames - shell->line_frames;
+	const uint64_t span_ns = now_ns - shell->line_look_ns;
 
-	if (sent < LINE_LOOK_FRAMES || now_ns < shell->line_look_ns) {
-		shell->line_frames = now_ns < shell->line_look_ns ? frames : shell->line_frames;
+	if (span_ns < LINE_LOOK_NS)
+		shell->line_frames = frames;
+	if (frames - shell->line_frames < LINE_LOOK_FRAMES)
 		return;
-	}
 	shell->line_frames = frames;
-	shell->line_look_ns = now_ns + LINE_LOOK_NS;
+	shell->line_look_ns = now_ns;
 	shell->timer_calls++;
-	if (links_have_backlog(shell->links))
+	if (links_are_busy(shell->links, span_ns))
 		totem_line_busy(shell->totem);
 }
 

@@ -4,7 +4,7 @@
  * Bulk data travels along the ring, as in LCR (Guerraoui, Levy, Pochon, Quema: "Throughput optimal
  * total order broadcast for cluster environments", TOCS 28(2), 2010).  Its origin sends it only to
  * the next member, and each member passes it on.  So a frame uses each line once, and no port of a
- * switch gets two streams.  That costs hops and processor time, and pays only while the line limits
+ * switch gets two streams.  That costs hops and processor time, and pays only while sending limits
  * the origin.
  *
  *   F1  A member forwards frames before it passes on a token that came behind them.  So they
@@ -14,7 +14,7 @@
  */
 #include "exec/totem/internal.h"
 
-#define BUSY_NS		(200 * MS_NS)	/* after the host has seen frames wait for the line */
+#define BUSY_NS		(200 * MS_NS)	/* after the host has said so */
 #define REFUSED_NS	SEC_NS
 #define BULK_FRAMES	3u
 

@@ -135,7 +135,7 @@ store_frames(const struct totem_config *config)
 {
 	if (config->frame_bytes_max > TOTEM_MTU_JUMBO)
 		return 4 * totem_window_default(config->frame_bytes_max);
-	return TOTEM_STORE_FRAMES_MAX / (config->peer_count < 12 ? 4 : config->peer_count < 24 ? 2 : 1);
+	return config->peer_count < 24 ? TOTEM_STORE_FRAMES_MAX / 2 : TOTEM_STORE_FRAMES_MAX;
 }
 
 static int

@@ -17,9 +17,10 @@
 #define OWN_MIN			16u	/* frames in a visit */
 #define OWN_STEP		8u
 #define SHARE_MIN		4u
-#define STORE_SMALL		4096u	/* frames; totem_window_default() is for such a store */
 #define BRAKED_FRAMES		2u
-#define QUEUE_NS		(750 * US_NS)	/* that each member may add to a rotation */
+/* Each member may add so much to a rotation.  A processor gains from large batches, a line not. */
+#define QUEUE_NS		(750 * US_NS)
+#define QUEUE_LINE_NS		(400 * US_NS)
 #define QUEUES_MAX_NS		(10 * MS_NS)
 
 static uint32_t
@@ -40,8 +41,8 @@ rotation_frames(const struct totem *t, const struct ring *ring)
 {
 	if (t->config.window_frames_max != 0)
 		return t->config.window_frames_max;
-	return least(totem_window_default(ring->pack_bytes) * most(ring->window / STORE_SMALL, 1),
-	    ring->window / 4);
+	return least(totem_window_default(ring->pack_bytes) * (ring->member_count > 24 ? 4
+	    : ring->member_count > 12 ? 2 : 1), ring->window / 4);
 }
 
 void
@@ -67,8 +68,8 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 		w->base_ns = rotation_ns;
 	else if (more <= RING_MIN && quick_ns > w->base_ns)	/* the way may have changed */
 		w->base_ns += (quick_ns - w->base_ns) / 8;
-	goal_ns = w->base_ns + w->base_ns / 4 + ns_sooner(ring->member_count * QUEUE_NS,
-	    QUEUES_MAX_NS);
+	goal_ns = w->base_ns + w->base_ns / 4 + ns_sooner(QUEUES_MAX_NS, ring->member_count
+	    * (t->now_ns < t->forward.busy_until_ns ? QUEUE_LINE_NS : QUEUE_NS));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
 	else if (2 * slow_ns < goal_ns + w->base_ns)
@@ -129,7 +130,7 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	    TOTEM_LIMIT_RECEIVER);
 	if (token->brake > 0)
 		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
-	w->planned = most(least(allowed, by_time), SHARE_MIN);
+	w->planned = most(least(allowed - allowed / 8, by_time), SHARE_MIN);
 	t->stats.window_frames = least(w->own, by_time);
 	return allowed;
 }
