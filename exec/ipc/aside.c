@@ -15,7 +15,6 @@
 #include "config.h"
 #include <sched.h>
 #include <time.h>
-#include <qb/qbutil.h>
 
 #include "exec/ipc/internal.h"
 
@@ -57,6 +56,7 @@ void
 ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 {
 	struct ipc_aside *aside = &conn->aside;
+	struct timespec now;
 	uint64_t now_ns;
 	uint32_t tail;
 
@@ -64,7 +64,8 @@ ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 	if (aside->bytes < LOOK_BYTES)
 		return;
 	aside->bytes = 0;
-	now_ns = qb_util_nano_current_get();
+	(void) clock_gettime(CLOCK_MONOTONIC, &now);
+	now_ns = (uint64_t) now.tv_sec * 1000000000u + (uint64_t) now.tv_nsec;
 	tail = __atomic_load_n(&conn->page->to_client.tail, __ATOMIC_RELAXED);
 	if (tail != aside->tail) {
 		*aside = (struct ipc_aside) { .tail = tail, .since_ns = now_ns };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * How much data a member sends (window.c), and which way it takes (forward.c).
+ * New data: its frames (pack.c), how many a member sends (window.c), and which way they take
+ * (forward.c).
  */
 #ifndef TOTEM_FLOW_H
 #define TOTEM_FLOW_H
@@ -25,6 +26,18 @@ struct forward {
 	uint32_t count;
 	uint32_t seq[TOTEM_FORWARD_FRAMES_MAX];	/* frames that wait to be passed on */
 };
+
+struct packed {			/* a frame that was made in this visit */
+	const uint8_t *frame;
+	size_t len;
+};
+
+/* pack.c: makes frames of messages.  Fills `t->packed`, and returns the number of frames.  The
+ * first one gets the number seq + 1. */
+uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max,
+    bool forward);
+void pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to);
+bool pack_ready(const struct totem *t);
 
 /* window.c */
 void window_reset(struct totem *t);

@@ -274,11 +274,6 @@ struct recovery {
 	uint64_t seen[TOTEM_STORE_FRAMES_MAX / 64];
 };
 
-struct packed {			/* a frame that was made in this visit */
-	const uint8_t *frame;
-	size_t len;
-};
-
 struct pace {
 	uint32_t doublings;		/* of all intervals and waits */
 	uint32_t late_count;		/* inputs in a row that came late */
@@ -539,13 +534,6 @@ void rest_hold_timer(struct totem *t);
 void rest_hold_cancel_timer(struct totem *t);
 void rest_on_hold_cancel(struct totem *t, const uint8_t *body, size_t len);
 void rest_wake(struct totem *t);	/* there is something to send */
-
-/* pack.c: makes frames of messages.  Fills `t->packed`, and returns the number of frames.  The
- * first one gets the number seq + 1. */
-uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max,
-    bool forward);
-void pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to);
-bool pack_ready(const struct totem *t);
 
 /* deliver.c: makes messages of frames */
 bool deliver_next(struct totem *t, struct totem_output *ret);

@@ -441,7 +441,8 @@ int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue qu
 size_t totem_app_room(const struct totem *totem);
 /* How many more bytes the next visit of the token can take.  More would only wait in the queue. */
 size_t totem_app_wanted(const struct totem *t);
-/* Sending limits the host: frames wait for its line, or take most of its time.  This makes no outputs. */
+/* Sending limits the host: frames wait for its line, or take most of its time.  This makes no
+ * outputs. */
 void totem_line_busy(struct totem *t);
 /* Opens the APP queue after the engines have synchronised, and gives the leases of former members
  * back.  Has an effect only in OPERATIONAL. */

@@ -120,7 +120,8 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	const uint32_t all = rotation_frames(t, ring), by_time = share_by_time(t, ring, others);
 	const uint32_t safe = seq_max(ring->safe, seq_min(ring->store.aru,
 	    seq_min(token->aru, t->order.aru_last)));
-	uint32_t allowed = most(all - least(others, all), all / (4 * (uint32_t) ring->member_count) + 1);
+	const uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
+	uint32_t allowed = most(all - least(others, all), share);
 
 	allowed = least(allowed, by_time + by_time / 4 + 2 * SHARE_MIN);
 	t->stats.limit = TOTEM_LIMIT_SHARE;

@@ -7,8 +7,6 @@ EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/ben
 	test/bench/median.awk test/bench/report.awk test/bench/bars.awk
 
 EXTRA_DIST += test/bench/networks.bash
-check_PROGRAMS += test/bench/delay
-test_bench_delay_SOURCES = test/bench/delay.c
 
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns

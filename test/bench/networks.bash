@@ -6,18 +6,6 @@
 #
 # shellcheck shell=bash disable=SC2034,SC2154
 
-# Both ends of each cable have this rate.  The switch has 128 KiB for each port, and a node has the
-# usual queue of 1,000 packets.
-lines_limit()		# RATE
-{
-	local i shape="root tbf rate $1 burst ${LINE_BURST:-32k} limit"
-	for ((i = 1; i <= node_count; i++)); do
-		# shellcheck disable=SC2086  # These are several words.
-		in_switch tc qdisc add dev "sw$i" $shape 128k &&
-			in_node "$i" tc qdisc add dev eth0 $shape "${LINE_QUEUE:-1500k}" || return 1
-	done
-}
-
 offload_end()
 {
 	local i
@@ -31,8 +19,8 @@ taps_exist() { in_switch ip link show far > /dev/null 2>&1; }
 # The cable of the last node takes so long in each direction.
 node_move()		# MILLISECONDS
 {
-	nsenter --net="/proc/$switch/ns/net" chrt -f 99 "$(program test/bench/delay)" near far \
-	    $(($1 * 1000)) &
+	chrt -f 99 "$(program test/cluster/slow_line)" "$1" "$switch" near "$switch" far \
+	    > /dev/null &
 	pids+=($!)
 	disown $!
 	until_true 5 taps_exist && in_switch ip -batch - <<- END

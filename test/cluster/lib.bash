@@ -267,6 +267,18 @@ node_new()		# I
 	mkdir -p "$work/n$i/run" "$work/n$i/state"
 }
 
+# Both ends of each cable have this rate.  The switch has 128 KiB for each port, and a node has the
+# usual queue of 1,000 packets.
+lines_limit()		# RATE
+{
+	local i shape="root tbf rate $1 burst ${LINE_BURST:-32k} limit"
+	for ((i = 1; i <= node_count; i++)); do
+		# shellcheck disable=SC2086  # These are several words.
+		in_switch tc qdisc add dev "sw$i" $shape 128k &&
+			in_node "$i" tc qdisc add dev eth0 $shape "${LINE_QUEUE:-1500k}" || return 1
+	done
+}
+
 # --- faults in the network -----------------------------------------------------------------------
 
 # Sets the receive rules of a node from gone[], rejects[], large_dropped[], loss_permille,

@@ -123,7 +123,8 @@ main(int argc, char **argv)
 		return missed ? EXIT_FAILURE : EXIT_SUCCESS;
 	if (argc == 4)
 		asked = (struct goal) { (uint32_t) strtoul(argv[1], NULL, 10),
-		    (uint32_t) strtoul(argv[2], NULL, 10), (uint32_t) strtoul(argv[3], NULL, 10), 0 };
+		    (uint32_t) strtoul(argv[2], NULL, 10),
+		    (uint32_t) strtoul(argv[3], NULL, 10), 0 };
 	if (asked.mbit_s < 10 || asked.mbit_s > 100000 || asked.nodes < 2
 	    || asked.nodes > TOTEM_NODES_MAX || asked.senders > asked.nodes) {
 		fprintf(stderr, "usage: lines [MBIT_S NODES SENDERS]\n");
