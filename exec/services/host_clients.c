@@ -117,8 +117,10 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 		ipc_disconnect(conn, "it sent a message, and this engine takes calls only");
 		return 0;
 	}
-	if (!turns_admit(&host->set->turns, account))
+	if (!turns_admit(&host->set->turns, account)) {
+		host->set->config.wake(host->set->config.host);	/* the queue may have room */
 		return -EAGAIN;
+	}
 	r = host->engine.conn_data(host->instance, (struct cs_conn *) conn, &record);
 	*account += host->set->sent_bytes - sent_bytes;
 	if (r == -EAGAIN)

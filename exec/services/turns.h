@@ -5,7 +5,7 @@
  * can take.  The rest of a busy client's messages stays in its own memory, where it delays no other
  * client.  This is start-time fair queueing (Goyal, Vin, Cheng, SIGCOMM 1996): each client has an
  * account of the bytes that it has sent, and may send while that is below the end of the turn.  A
- * client that sends little is therefore never refused.
+ * client that sends little therefore comes before all busy ones.
  */
 #ifndef SERVICES_TURNS_H
 #define SERVICES_TURNS_H

@@ -12,7 +12,7 @@
  */
 #include "exec/totem/internal.h"
 
-#define RING_FIRST		128u	/* frames in a rotation */
+#define RING_FIRST		48u	/* frames in a rotation */
 #define RING_MIN		16u
 #define OWN_MIN			16u	/* frames in a visit */
 #define OWN_STEP		8u
