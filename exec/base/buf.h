@@ -45,15 +45,26 @@ buf_get_bytes(struct buf_reader *in, size_t len)
 	return at;
 }
 
+/* Converts between little-endian and the machine's order. */
+static inline uint64_t
+buf_le64(uint64_t value)
+{
+#if __BYTE_ORDER__ == __ORDER_BIG_ENDIAN__
+	return __builtin_bswap64(value);
+#else
+	return value;
+#endif
+}
+
 static inline uint64_t
 buf_get_le(struct buf_reader *in, size_t len)
 {
 	const uint8_t *at = buf_get_bytes(in, len);
 	uint64_t value = 0;
 
-	for (size_t i = 0; at != NULL && i < len; i++)
-		value |= (uint64_t) at[i] << (8 * i);
-	return value;
+	if (!in->failed)
+		memcpy(&value, at, len);
+	return buf_le64(value);
 }
 
 static inline uint8_t buf_get_u8(struct buf_reader *in) { return (uint8_t) buf_get_le(in, 1); }
@@ -91,8 +102,9 @@ buf_put_le(struct buf_writer *out, uint64_t value, size_t len)
 {
 	uint8_t *at = buf_put_room(out, len);
 
-	for (size_t i = 0; at != NULL && i < len; i++)
-		at[i] = (uint8_t) (value >> (8 * i));
+	value = buf_le64(value);
+	if (!out->failed)
+		memcpy(at, &value, len);
 }
 
 static inline void buf_put_u8(struct buf_writer *out, uint8_t v) { buf_put_le(out, v, 1); }

@@ -119,13 +119,58 @@ ipc_conn_ring(struct ipc_conn *conn)
 		ipc_disconnect(conn, "the system has no memory to wake it");
 }
 
+/* Publishes the events.  A client reads on while its word is IPC_RUNG, and may have read them by
+ * the time it sets IPC_ARMED.  So the ring is looked at after that word. */
 static void
 conn_bell(struct ipc_conn *conn)
 {
+	uint32_t *wish = &conn->page->to_client.consumer_wish;
+
+	ipc_ring_publish(&conn->to_client);
 	/* The socket is not full, because there is at most one doorbell at a time. */
 	if (conn->fd >= 0 && conn->bell_tries == 0
-	    && ipc_wish_change(&conn->page->to_client.consumer_wish, IPC_ARMED, IPC_RUNG))
+	    && __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_ARMED
+	    && ipc_ring_used(&conn->to_client) > 0 && ipc_wish_change(wish, IPC_ARMED, IPC_RUNG))
 		ipc_conn_ring(conn);
+}
+
+static void
+batch_publish(struct ipc_shared *shared)
+{
+	struct ipc_conn *conn;
+
+	while ((conn = shared->batch) != NULL) {
+		shared->batch = conn->batch_next;
+		conn->batch_bytes = 0;
+		conn_bell(conn);
+	}
+}
+
+static void
+batch_add(struct ipc_conn *conn, size_t len)
+{
+	struct ipc_shared *shared = conn->server->shared;
+
+	if (conn->batch_bytes == 0) {
+		conn->batch_next = shared->batch;
+		shared->batch = conn;
+	}
+	conn->batch_bytes += IPC_RING_HEAD_BYTES + (uint32_t) len;
+	if (!shared->batching || conn->batch_bytes >= IPC_BATCH_BYTES)
+		batch_publish(shared);
+}
+
+void
+ipc_batch_begin(struct ipc_shared *shared)
+{
+	shared->batching = true;
+}
+
+void
+ipc_batch_end(struct ipc_shared *shared)
+{
+	shared->batching = false;
+	batch_publish(shared);
 }
 
 void
@@ -147,8 +192,7 @@ static void
 conn_flush(struct ipc_conn *conn, size_t bytes)
 {
 	ipc_backlog_move(conn, bytes);
-	if (ipc_ring_used(&conn->to_client) > 0)
-		conn_bell(conn);
+	conn_bell(conn);
 }
 
 static bool
@@ -183,8 +227,10 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 		return -ENOBUFS;
 	if (len > ipc_ring_record_max(&conn->to_client))
 		return -EMSGSIZE;
+	if (server->shared->batch != NULL && server->shared->batch->server != server)
+		batch_publish(server->shared);
 	if (STAILQ_EMPTY(&conn->backlog))
-		r = ipc_ring_put(&conn->to_client, function, iov, count, 0);
+		r = ipc_ring_append(&conn->to_client, function, iov, count, 0);
 	if (r == -EBADMSG) {
 		ipc_conn_garbage(conn, "tail of the event ring");
 		return -ENOBUFS;
@@ -203,7 +249,7 @@ ipc_event(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, siz
 	server->stats.events++;
 	conn->stats.events++;
 	ipc_aside_count(conn, len);
-	conn_bell(conn);
+	batch_add(conn, len);
 	return conn->cut ? -ENOBUFS : 0;
 }
 
@@ -219,6 +265,7 @@ reply_publish(struct ipc_conn *conn)
 {
 	uint32_t *word = &conn->page->reply_sequence;
 
+	batch_publish(conn->server->shared);
 	__atomic_store_n(word, conn->call_sequence, __ATOMIC_SEQ_CST);
 	if (!client_looks(conn))
 		(void) syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
@@ -279,26 +326,29 @@ static int
 conn_record(struct ipc_conn *conn, const struct ipc_ring_record *record)
 {
 	struct ipc_server *server = conn->server;
+	const bool is_call = (record->function & IPC_FUNCTION_CALL) != 0;
+	const uint8_t *data = server->shared->record;
 	int r;
 
 	if (record->len > IPC_RECORD_BYTES_MAX) {
 		ipc_conn_garbage(conn, "length of a record");
 		return 0;
 	}
-	ipc_ring_read(&conn->to_daemon, record, 0, server->shared->record, record->len);
-	if ((record->function & IPC_FUNCTION_CALL) != 0) {
+	if (server->in_place && !is_call && record->len <= conn->to_daemon.size - record->place)
+		data = conn->to_daemon.data + record->place;
+	else
+		ipc_ring_read(&conn->to_daemon, record, 0, server->shared->record, record->len);
+	if (is_call) {
 		/* Release the record first: the reply wakes the client, which may send at once. */
 		ipc_ring_advance(&conn->to_daemon, record);
 		ipc_ring_release(&conn->to_daemon);
-		conn_call(conn, record, server->shared->record);
+		conn_call(conn, record, data);
 		return 0;
 	}
-	r = server->handlers.record(server->host, conn, record->function, server->shared->record,
-	    record->len);
+	r = server->handlers.record(server->host, conn, record->function, data, record->len);
 	if (r == -EAGAIN)
 		return r;
 	ipc_ring_advance(&conn->to_daemon, record);
-	ipc_ring_release(&conn->to_daemon);
 	if (r < 0)
 		ipc_conn_garbage(conn, "content of a record");
 	server->stats.records++;
@@ -348,7 +398,7 @@ conn_drain(struct ipc_conn *conn)
 		r = record_next(conn, is_call, &record);
 		if (r < 0)
 			break;
-		if (count == IPC_TURN_RECORDS || bytes >= IPC_TURN_BYTES) {
+		if (count >= IPC_TURN_RECORDS || bytes >= IPC_TURN_BYTES) {
 			ipc_queue_move(conn, IPC_QUEUE_READY);
 			return;
 		}
@@ -361,7 +411,7 @@ conn_drain(struct ipc_conn *conn)
 		is_call = (record.function & IPC_FUNCTION_CALL) != 0;
 		if (!is_call)
 			conn->streamed += 1 + record.len / IPC_STREAM_BYTES;
-		count++;
+		count += is_call ? IPC_CALL_RECORDS : 1;
 		bytes += record.len;
 	}
 	if (r == -EBADMSG)
@@ -380,6 +430,7 @@ conn_take(struct ipc_conn *conn)
 		__atomic_store_n(&conn->page->to_daemon.consumer_wish, IPC_AWAKE, __ATOMIC_SEQ_CST);
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
 	conn_drain(conn);
+	ipc_ring_release(&conn->to_daemon);
 	if (conn->stats.requests != requests && conn->server->handlers.taken != NULL)
 		conn->server->handlers.taken(conn->server->host, conn,
 		    conn->stats.requests - requests, conn->to_daemon.at - at);

@@ -35,7 +35,9 @@
 
 #define IPC_CONNECTIONS_MAX	1024u
 #define IPC_HELLO_WAIT_NS	UINT64_C(5000000000)
-#define IPC_TURN_RECORDS	64u		/* from one connection in one turn */
+#define IPC_TURN_RECORDS	2048u		/* from one connection in one turn */
+#define IPC_CALL_RECORDS	32u		/* a call counts as so many */
+#define IPC_BATCH_BYTES		262144u		/* of events, which a client then sees at once */
 #define IPC_NEXT_CALL_LOOKS	100u		/* 2 to 5 us */
 #define IPC_TURN_BYTES		262144u
 #define IPC_TURN_CONNECTIONS	16u		/* then the main loop does its other work */
@@ -43,6 +45,8 @@
 #define IPC_RECORD_BYTES_MAX	(IPC_RING_LARGE_BYTES / 2u)
 #define IPC_TICK_NS		UINT64_C(1000000)
 #define IPC_STREAM_RECORDS	8u	/* a client that sends so many in a tick is streaming */
+#define IPC_FLOOD_RECORDS	64u	/* with so many it floods, and a pause may bring more */
+#define IPC_FILLING_BYTES	2048u	/* such a pause was worth it */
 #define IPC_STREAM_BYTES	8192u	/* each so many bytes of a record count as another one */
 #define IPC_BELL_TRIES_MAX	1000u	/* ticks */
 
@@ -111,6 +115,10 @@ struct ipc_conn {
 	bool answered;			/* the handler has replied; the client sees it later */
 	uint32_t call_sequence;
 	uint32_t streamed;		/* sent since it slept, or since the last tick */
+	uint32_t streamed_before;	/* in the tick before */
+	uint32_t head_seen;		/* by ipc_server_is_filling() */
+	struct ipc_conn *batch_next;	/* in shared->batch */
+	uint32_t batch_bytes;		/* of events that it cannot see yet; 0: not in that list */
 	bool cut;			/* hang up at the next turn */
 	bool drain;			/* ... after its last records were handled */
 	unsigned int bell_tries;	/* failed attempts to ring; above 0 a doorbell is due */
@@ -135,13 +143,15 @@ struct ipc_shared {
 	struct closer *closer;		/* closes descriptors that clients passed */
 	int spare_fd;			/* closed to make room for a refused client; or -1 */
 	uint8_t *record;		/* a copy of the record that is being handled */
+	bool batching;
+	struct ipc_conn *batch;		/* those with unpublished events, all of one server */
 };
 
 struct ipc_server {
 	TAILQ_ENTRY(ipc_server) link;	/* in shared->servers */
 	struct ipc_shared *shared;
 	bool shared_is_own;
-	bool gives_way;
+	bool gives_way, in_place;
 	qb_loop_t *loop;
 	struct ipc_handlers handlers;
 	void *host;

@@ -64,12 +64,17 @@ struct ipc_shared;
 int ipc_shared_new(ipc_thread_start_fn thread_start, struct ipc_shared **ret_shared);
 /* After all servers that use it.  Accepts NULL; returns NULL. */
 struct ipc_shared *ipc_shared_free(struct ipc_shared *shared);
+/* Clients see the events of a batch together at its end, and are woken once.  A reply, or an event
+ * of another server, shows the earlier events first.  No server has a turn during a batch. */
+void ipc_batch_begin(struct ipc_shared *shared);
+void ipc_batch_end(struct ipc_shared *shared);
 
 struct ipc_config {
 	struct ipc_shared *shared;	/* NULL: the server is alone and has its own */
 	/* The ring is not slowed for its clients, so they are the first that are cut off when the
 	 * events that wait for clients of all servers exceed the limit. */
 	bool gives_way;
+	bool in_place;		/* record() may get memory that the client can still change */
 	const char *name;		/* service, with the instance's suffix: ipc_name() */
 	/* Limit of the events that wait for all clients outside their rings.  Only a single event
 	 * that is larger may exceed it.  An event for several clients counts once.  slow.c says
@@ -114,6 +119,8 @@ void ipc_server_hold(struct ipc_server *server, bool hold);
 /* Handle what polled clients have sent.  The host calls this when it is awake anyway.  True: a
  * client is streaming, so the host should give clients more time. */
 bool ipc_server_look(struct ipc_server *server);
+/* Has a streaming client been busy since the last call, so that a pause brings more records? */
+bool ipc_server_is_filling(struct ipc_server *server);
 const struct ipc_stats *ipc_server_stats(const struct ipc_server *server);
 
 /* At most 64 KiB. */

@@ -24,15 +24,22 @@ ipc_tick_wanted(struct ipc_server *server)
 	return server->ticks;
 }
 
+static bool
+conn_floods(const struct ipc_conn *conn)
+{
+	return conn->streamed >= IPC_FLOOD_RECORDS || conn->streamed_before >= IPC_FLOOD_RECORDS;
+}
+
 /* From now on the client rings the doorbell for each record.  Records that it wrote before it saw
  * this are found here. */
 static void
-conn_sleep(struct ipc_conn *conn)
+conn_sleep(struct ipc_conn *conn, enum ipc_queue queue)
 {
 	uint32_t *wish = &conn->page->to_daemon.consumer_wish;
 
-	ipc_queue_move(conn, IPC_QUEUE_NONE);
-	conn->streamed = 0;
+	ipc_queue_move(conn, queue);
+	if (queue == IPC_QUEUE_NONE)
+		conn->streamed = conn->streamed_before = 0;
 	__atomic_store_n(wish, IPC_ASLEEP, __ATOMIC_SEQ_CST);
 	if (ipc_ring_empty(&conn->to_daemon))
 		return;
@@ -40,23 +47,47 @@ conn_sleep(struct ipc_conn *conn)
 	ipc_queue_move(conn, IPC_QUEUE_READY);
 }
 
-static void
-conn_poll(struct ipc_conn *conn)
-{
-	ipc_queue_move(conn, IPC_QUEUE_POLLED);
-	__atomic_store_n(&conn->page->to_daemon.consumer_wish, IPC_POLLING, __ATOMIC_SEQ_CST);
-	/* The client may have read its last event before it saw IPC_POLLING. */
-	if (!ipc_tick_wanted(conn->server) || ipc_ring_used(&conn->to_client) == 0)
-		conn_sleep(conn);
-}
-
+/* A client that floods stays in the list even when it must ring, so the host can wait for it. */
 void
 ipc_conn_rest(struct ipc_conn *conn)
 {
-	if (conn->streamed > 0 && ipc_ring_used(&conn->to_client) > 0)
-		conn_poll(conn);
-	else
-		conn_sleep(conn);
+	uint32_t *wish = &conn->page->to_daemon.consumer_wish;
+	const bool streams = conn->streamed > 0 && ipc_ring_used(&conn->to_client) > 0;
+
+	if ((!streams && !conn_floods(conn)) || !ipc_tick_wanted(conn->server)) {
+		conn_sleep(conn, IPC_QUEUE_NONE);
+		return;
+	}
+	conn->head_seen = conn->to_daemon.at;
+	if (streams) {
+		ipc_queue_move(conn, IPC_QUEUE_POLLED);
+		__atomic_store_n(wish, IPC_POLLING, __ATOMIC_SEQ_CST);
+	}
+	/* The client may have read its last event before it saw IPC_POLLING. */
+	if (!streams || ipc_ring_used(&conn->to_client) == 0)
+		conn_sleep(conn, IPC_QUEUE_POLLED);
+}
+
+/* A client that neither writes nor has events to read waits for its messages. */
+bool
+ipc_server_is_filling(struct ipc_server *server)
+{
+	struct ipc_conn *conn;
+	bool filling = false;
+	uint64_t bytes = 0;
+
+	if (!TAILQ_EMPTY(&server->ready) || !TAILQ_EMPTY(&server->blocked)
+	    || !TAILQ_EMPTY(&server->starved))
+		return false;
+	TAILQ_FOREACH(conn, &server->polled, queue_link) {
+		uint32_t head = __atomic_load_n(&conn->page->to_daemon.head, __ATOMIC_RELAXED);
+
+		filling |= conn_floods(conn) && (head - conn->head_seen >= IPC_FILLING_BYTES
+		    || ipc_ring_used(&conn->to_client) > 0);
+		conn->head_seen = head;
+		bytes += head - conn->to_daemon.at;
+	}
+	return filling && bytes < IPC_TURN_BYTES;
 }
 
 /* A turn moves the connection to the end of this list, or into another one. */
@@ -94,6 +125,7 @@ streams_count(struct ipc_server *server)
 	server->streams = false;
 	TAILQ_FOREACH(conn, &server->polled, queue_link) {
 		server->streams |= conn->streamed >= IPC_STREAM_RECORDS;
+		conn->streamed_before = conn->streamed;
 		conn->streamed = 0;
 	}
 }
@@ -121,7 +153,7 @@ tick(int32_t fd, int32_t revents, void *data)
 		}
 	if ((owed || !TAILQ_EMPTY(&server->polled)) && !ipc_tick_wanted(server))
 		while ((conn = TAILQ_FIRST(&server->polled)) != NULL)
-			conn_sleep(conn);
+			conn_sleep(conn, IPC_QUEUE_NONE);
 	if (server->handlers.turned != NULL)
 		server->handlers.turned(server->host);
 	return 0;

@@ -501,6 +501,7 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 	server->backlog_bytes_max = config->backlog_bytes_max;
 	server->grace_ns = config->grace_ns;
 	server->gives_way = config->gives_way;
+	server->in_place = config->in_place;
 	server->listen_fd = server->work_fd = server->tick_fd = -1;
 	server->signpost_fd = -1;
 	ipc_queues_init(server);

@@ -220,6 +220,8 @@ int net_interface_set(struct net *net, unsigned int interface, struct net_join *
 int net_join(const struct net_join *join);
 
 const struct net_stats *net_stats(const struct net *net);
+/* In a net_receive_fn: CLOCK_MONOTONIC after the datagram came.  A train has one time. */
+uint64_t net_received_ns(const struct net *net);
 /* Datagrams that the kernel dropped because our receive buffers were full.  Asks the kernel. */
 uint64_t net_overflows(const struct net *net);
 

@@ -125,6 +125,7 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	count = left == 0 ? 1 : (left + segment - 1) / segment;
 	if (!rx_wanted(net, message, source, slot, count))
 		return count;
+	net->received_ns = net_clock_ns();
 	net->stats.rx_datagrams += count;
 	net->stats.rx_bytes += left;
 	net->stats.rx_gro_trains += count > 1;
@@ -153,7 +154,6 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 			(void) evidence_read(net);
 			continue;
 		}
-		net->received_ns = net_clock_ns();
 		for (size_t i = 0; i < (size_t) got; i++)
 			taken += rx_take(net, i, receive, host);
 		if ((size_t) got < wanted)
@@ -162,6 +162,12 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 	if (fd != net->fd[0])
 		net->stats.rx_group += net->stats.rx_datagrams - before;
 	return taken;
+}
+
+uint64_t
+net_received_ns(const struct net *net)
+{
+	return net->received_ns;
 }
 
 size_t

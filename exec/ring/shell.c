@@ -19,11 +19,13 @@
 
 #define RECEIVE_BUDGET		256u	/* datagrams between two settlements */
 #define RECEIVE_ROUNDS_MAX	8	/* then clients get their turn */
+#define DRAIN_FRAMES		128u	/* of data, whose messages are delivered together */
 #define EXPIRE_ROUNDS_MAX	64
 #define ALONE_LOOK_NS		UINT64_C(10000000000)
 #define ARM_SLACK_NS		UINT64_C(8000000)
 #define EMPTY_TURNS_MAX		4u
 #define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
+#define FILL_PAUSES_MAX		5u	/* of that length after a turn, while they flood */
 #define BUSY_NS			UINT64_C(50000000)	/* of a link, after it brought data */
 
 static void
@@ -76,7 +78,7 @@ paused(struct shell *shell, uint64_t late_ns)
 }
 
 static void
-deliver(struct shell *shell, const struct totem_output *output)
+deliver(struct shell *shell, struct totem_output *output)
 {
 	struct latency *latency = &shell->tally.latency;
 
@@ -88,7 +90,7 @@ deliver(struct shell *shell, const struct totem_output *output)
 }
 
 static void
-carry_out(struct shell *shell, const struct totem_output *output)
+carry_out(struct shell *shell, struct totem_output *output)
 {
 	bool told;
 
@@ -143,6 +145,9 @@ shell_drain(struct shell *shell)
 
 	cs_assert(!shell->draining);
 	shell->draining = true;
+	shell->undrained = 0;
+	if (shell->engines != NULL)
+		engines_batch(shell->engines, true);
 	for (;;) {
 		while (totem_output(shell->totem, &output))
 			carry_out(shell, &output);
@@ -152,6 +157,8 @@ shell_drain(struct shell *shell)
 		refusal = shell->refused[--shell->refused_count];
 		totem_refused(shell->totem, shell_now_ns(), refusal.node_id, refusal.link);
 	}
+	if (shell->engines != NULL)
+		engines_batch(shell->engines, false);
 	shell_record_flush(&shell->tally);
 	shell->draining = false;
 }
@@ -235,18 +242,22 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 {
 	const struct shell_socket *socket = argument;
 	struct shell *shell = socket->shell;
+	const struct totem_stats *stats = totem_stats(shell->totem);
+	const uint64_t data_before = stats->data_rx;
+	const uint64_t now_ns = net_received_ns(links_net(shell->links, socket->link));
 	struct net_address known;
 	uint32_t sender = 0;
 	enum totem_drop drop;
 
 	shell->source = source;
 	shell->source_link = socket->link;
-	drop = totem_datagram(shell->totem, shell_now_ns(), data, len, &sender);
+	drop = totem_datagram(shell->totem, now_ns, data, len, &sender);
 	if (drop == TOTEM_ACCEPTED && sender != 0
 	    && !(links_peer_address_on(shell->links, socket->link, sender, &known)
 	    && net_address_equal(&known, source)))
 		shell_nodes_learn(shell, sender);
-	shell_drain(shell);
+	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
+		shell_drain(shell);
 	shell_log_heard(shell, drop);
 	if (drop == TOTEM_DROP_VERSION && shell->config.stranger != NULL)
 		shell->config.stranger(shell->config.host, data, len);
@@ -268,6 +279,19 @@ stream_pause(struct shell *shell)
 		return;
 	shell->timer_calls++;
 	(void) clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
+}
+
+/* A token that hurries round for a few messages takes the processors from the clients. */
+static void
+fill_pause(struct shell *shell)
+{
+	const struct timespec span = { .tv_nsec = (long) STREAM_PAUSE_NS };
+
+	for (unsigned int i = 0; i < FILL_PAUSES_MAX && shell->engines != NULL
+	    && engines_are_filling(shell->engines); i++) {
+		shell->timer_calls++;
+		(void) nanosleep(&span, NULL);
+	}
 }
 
 /* Must the network be asked again before the daemon sleeps?  While clients stream, the next frames
@@ -344,6 +368,7 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 	(void) revents;
 	net_ready(net, fd);
 	turn(socket->shell, net, (uint8_t) (1u << socket->link));
+	fill_pause(socket->shell);
 	return 0;
 }
 

@@ -99,6 +99,7 @@ struct shell {
 	bool streams;			/* clients are streaming (corosync/ipc/wake.h) */
 	unsigned int empty_turns;	/* in which nothing was received */
 	uint64_t received_ns;		/* when datagrams were last received */
+	unsigned int undrained;		/* frames of data whose messages wait for a drain */
 	bool draining, input_waits, send_pending;
 	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* for totem_refused() */
 	size_t refused_count;

@@ -308,16 +308,35 @@ barrier_delivered(struct engines *set, const struct totem_output *output)
 	drive(set);
 }
 
-void
-engines_deliver(struct engines *set, const struct totem_output *output)
+static bool
+parts_deliver(const struct cs_host *host, const struct totem_output *output)
 {
-	struct buf_reader in = buf_reader(output->data, output->len);
-	uint16_t service = buf_get_u16(&in);
+	struct iovec iov[TOTEM_PARTS_MAX];
 
-	(void) buf_get_u16(&in);	/* the engine's version; barriers report differences */
-	if (!buf_reader_ok(&in))
+	if (output->data != NULL || host->engine.deliver_parts == NULL)
+		return false;
+	for (size_t i = 0, skip = ENGINES_HEAD_BYTES; i < output->part_count; i++, skip = 0)
+		iov[i] = (struct iovec) { (uint8_t *) (uintptr_t) output->parts[i].data + skip,
+		    output->parts[i].len - skip };
+	return host->engine.deliver_parts(host->instance, output->origin,
+	    output->origin_incarnation, iov, output->part_count);
+}
+
+void
+engines_deliver(struct engines *set, struct totem_output *output)
+{
+	struct buf_reader in;
+	uint16_t service;
+
+	if (output->len < ENGINES_HEAD_BYTES)
 		return;
+	if (output->data == NULL && output->parts[0].len < ENGINES_HEAD_BYTES)
+		totem_join(set->config.totem, output);
+	/* The engine's version follows, but barriers report differences. */
+	in = buf_reader(output->data != NULL ? output->data : output->parts[0].data, 2);
+	service = buf_get_u16(&in);
 	if (service == ENGINES_SYNC_SERVICE) {
+		totem_join(set->config.totem, output);
 		barrier_delivered(set, output);
 		return;
 	}
@@ -327,8 +346,12 @@ engines_deliver(struct engines *set, const struct totem_output *output)
 		set->host[i]->delivered_count++;
 		set->host[i]->own_count += output->origin == set->config.config->node_id;
 		recorder_doing(SITE_DOING_DELIVER, service, output->seq);
+		if (parts_deliver(set->host[i], output))
+			break;
+		totem_join(set->config.totem, output);
 		set->host[i]->engine.deliver(set->host[i]->instance, output->origin,
-		    output->origin_incarnation, in.at, in.left);
+		    output->origin_incarnation, output->data + ENGINES_HEAD_BYTES,
+		    output->len - ENGINES_HEAD_BYTES);
 		break;
 	}
 	/* Engines that decide by keys must do so at the same place in the order on all nodes. */
@@ -384,6 +407,23 @@ engines_look(struct engines *set, uint64_t now_ns)
 		streams = ipc_server_look(set->host[i]->server) || streams;
 	(void) brake(set, now_ns);
 	return streams;
+}
+
+bool
+engines_are_filling(struct engines *set)
+{
+	bool filling = false;
+
+	for (size_t i = 0; i < set->count; i++)
+		filling = ipc_server_is_filling(set->host[i]->server) || filling;
+	return filling;
+}
+
+void
+engines_batch(struct engines *set, bool on)
+{
+	if (set->config.clients != NULL)
+		(on ? ipc_batch_begin : ipc_batch_end)(set->config.clients);
 }
 
 /* Changes that the callbacks make are reported in the next turn: two engines that answer each

@@ -75,7 +75,7 @@ size_t engines_count(const struct engines *engines);
 void engines_config_was_read(struct engines *engines, const struct cs_config_file *file);
 
 /* From the shell, while it drains the core's outputs. */
-void engines_deliver(struct engines *engines, const struct totem_output *output);
+void engines_deliver(struct engines *engines, struct totem_output *output);
 /* The next configuration is not told in the log: nor is then what follows from it. */
 void engines_quiet(struct engines *engines, bool quiet);
 /* The daemon did not run for so long. */
@@ -91,6 +91,10 @@ uint64_t engines_deadline(const struct engines *engines);
 /* Take what clients sent without ringing, and ask for the brake if some are too slow, before the
  * token is passed on: drain again.  True: some send without ringing. */
 bool engines_look(struct engines *engines, uint64_t now_ns);
+/* Would clients send more messages during a short pause?  See ipc_server_is_filling(). */
+bool engines_are_filling(struct engines *engines);
+/* Clients get the events of all deliveries between `on` and its end together. */
+void engines_batch(struct engines *engines, bool on);
 /* To be called every few seconds.  True: many events have waited for slow clients, and none does
  * any more, so process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);

@@ -181,6 +181,7 @@ host_serve(struct cs_host *host)
 		.name = name,
 		.shared = set->config.clients,
 		.gives_way = (host->engine.flags & CS_ENGINE_LOCAL) != 0,
+		.in_place = (host->engine.flags & CS_ENGINE_IN_PLACE) != 0,
 		.backlog_bytes_max = (size_t) set->config.config->client_backlog_bytes,
 		.grace_ns = set->config.config->client_grace_ms * UINT64_C(1000000),
 		.thread_start = thread_start,

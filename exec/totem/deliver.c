@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Makes messages of frames, in the ring's order.  The host asks for each message or configuration.
- * A message that fits into one frame is delivered from that frame without a copy.
+ * A message that fits into one frame is delivered from that frame without a copy, and so are the
+ * parts of one whose frames follow each other.
  *
  * A ring change delivers the rest of the old ring in these steps (PROTOCOL.md section 8):
  *   old regular        The messages up to the first gap, or up to the first SAFE message that may
@@ -113,6 +114,68 @@ message_output(struct totem *t, struct ring *ring, const struct store_frame *fra
 	t->stats.message_bytes_rx += ret->len;
 }
 
+enum run { RUN_WHOLE, RUN_OPEN, RUN_BROKEN };
+
+/* `first` begins a message at the end of the frame that is being read.  Finds the rest in the next
+ * frames, and moves the reader behind it.  RUN_OPEN: more frames must come first.  RUN_BROKEN: the
+ * message must be assembled, because it is long or other frames lie between. */
+static enum run
+run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_chunk *first,
+    struct totem_output *ret)
+{
+	/* The frames are not released meanwhile, so they may only be a small part of the store. */
+	const size_t count_max = ring->window / 16 < TOTEM_PARTS_MAX ? ring->window / 16
+	    : TOTEM_PARTS_MAX;
+	struct wire_chunk chunk = *first;
+	uint32_t seq = ring->read_seq;
+	size_t count = 1, len = first->len, offset = 0;
+
+	t->told_parts[0] = (struct totem_part) { first->data, first->len };
+	while ((chunk.flags & WIRE_CHUNK_LAST) == 0) {
+		struct store_frame frame;
+		const uint8_t *bytes;
+
+		if (count == count_max)
+			return RUN_BROKEN;
+		if (seq++ == ring->store.aru)
+			return RUN_OPEN;
+		bytes = store_get(&ring->store, seq, &frame);
+		offset = 0;
+		if (frame.origin != origin || !wire_chunk_next(bytes + WIRE_DATA_BYTES,
+		    frame.len - WIRE_DATA_BYTES, &offset, &chunk)
+		    || (chunk.flags & ~WIRE_CHUNK_LAST) != (first->flags & ~WIRE_CHUNK_FIRST)
+		    || ((chunk.flags & WIRE_CHUNK_LAST) == 0
+		    && WIRE_DATA_BYTES + offset != frame.len))
+			return RUN_BROKEN;
+		t->told_parts[count++] = (struct totem_part) { chunk.data, chunk.len };
+		len += chunk.len;
+	}
+	if (len > TOTEM_MESSAGE_BYTES_MAX)
+		return RUN_BROKEN;
+	if (safe_blocks(t, ring, MODE_NORMAL, chunk.flags, seq))
+		return RUN_OPEN;
+	ring->read_seq = seq;
+	ring->read_offset = offset;
+	ret->data = NULL;
+	ret->len = len;
+	ret->parts = t->told_parts;
+	ret->part_count = count;
+	return RUN_WHOLE;
+}
+
+void
+totem_join(struct totem *t, struct totem_output *output)
+{
+	uint8_t *to;
+
+	if (output->data != NULL)
+		return;
+	to = t->peer[peer_slot(t, output->origin)].assembly.memory;
+	output->data = to;
+	for (size_t i = 0; i < output->part_count; to += output->parts[i++].len)
+		memcpy(to, output->parts[i].data, output->parts[i].len);
+}
+
 /* Reads the ring's frames up to the end of the next message that may be delivered. */
 static bool
 message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_output *ret)
@@ -120,12 +183,12 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 	struct store_frame frame;
 	bool skip;
 
-	memset(ret, 0, sizeof *ret);
 	while (frame_readable(t, ring, mode, &skip)) {
 		const uint8_t *bytes = skip ? NULL
 		    : store_get(&ring->store, ring->read_seq, &frame);
 		struct wire_chunk chunk;
 		size_t offset = ring->read_offset;
+		enum run run = RUN_BROKEN;
 		uint32_t slot;
 
 		if (skip || !wire_chunk_next(bytes + WIRE_DATA_BYTES, frame.len - WIRE_DATA_BYTES,
@@ -137,14 +200,26 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 		if ((chunk.flags & WIRE_CHUNK_LAST) != 0
 		    && safe_blocks(t, ring, mode, chunk.flags, ring->read_seq))
 			return false;
-		ring->read_offset = offset;
 		slot = peer_slot(t, frame.origin);
 		cs_assert(slot != NO_SLOT);
+		if (mode == MODE_NORMAL && WIRE_DATA_BYTES + offset == frame.len
+		    && (chunk.flags & (WIRE_CHUNK_FIRST | WIRE_CHUNK_LAST)) == WIRE_CHUNK_FIRST
+		    && chunk.flags >> WIRE_CHUNK_CLASS_SHIFT != CLASS_RECOVERED)
+			run = run_take(t, ring, frame.origin, &chunk, ret);
+		if (run == RUN_OPEN)
+			return false;
+		if (run == RUN_WHOLE) {
+			t->peer[slot].assembly.active = false;
+			message_output(t, ring, &frame, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
+			return true;
+		}
+		ring->read_offset = offset;
 		if (chunk.flags >> WIRE_CHUNK_CLASS_SHIFT == CLASS_RECOVERED)
 			continue;	/* deliver_recovered() took these in RECOVERY */
 		if (behind_gap(t, ring, mode, slot))
 			continue;
 		if (assemble(&t->peer[slot].assembly, &chunk, &ret->data, &ret->len)) {
+			ret->part_count = 0;
 			message_output(t, ring, &frame, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
 			return true;
 		}

@@ -334,6 +334,7 @@ struct totem {
 	uint8_t *arena;
 	size_t arena_used;
 	/* the host reads it with the CONFIGURATION output */
+	struct totem_part told_parts[TOTEM_PARTS_MAX];
 	struct totem_member told_members[TOTEM_NODES_MAX];
 	struct totem_departure told_left[TOTEM_NODES_MAX];
 	struct packed packed[TOTEM_SEND_FRAMES_MAX];

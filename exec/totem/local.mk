@@ -2,6 +2,7 @@
 noinst_LTLIBRARIES += libtotem.la
 libtotem_la_SOURCES =
 libtotem_la_SOURCES += exec/totem/check.c
+libtotem_la_SOURCES += exec/totem/checksum.c exec/totem/checksum.h
 libtotem_la_SOURCES += exec/totem/commit.c
 libtotem_la_SOURCES += exec/totem/deliver.c
 libtotem_la_SOURCES += exec/totem/detector.c

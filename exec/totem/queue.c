@@ -8,6 +8,8 @@
 #include "exec/base/assert.h"
 #include "exec/totem/queue.h"
 
+#define COPY_BYTES	2048u
+
 int
 queue_init(struct queue *queue, size_t size)
 {
@@ -41,28 +43,34 @@ queue_room(const struct queue *queue)
 	return left > sizeof (struct queue_head) ? left - sizeof (struct queue_head) : 0;
 }
 
-static void
-ring_write(struct queue *queue, size_t at, const void *data, size_t len)
+/* Copies in pieces, for the reason that ipc_ring_copy() gives. */
+static inline void
+ring_write(struct queue *queue, size_t at, const uint8_t *data, size_t len)
 {
-	size_t start = at & (queue->size - 1);
-	size_t first = queue->size - start < len ? queue->size - start : len;
+	while (len > 0) {
+		const size_t start = at & (queue->size - 1);
+		size_t piece = len < COPY_BYTES ? len : COPY_BYTES;
 
-	if (len == 0)
-		return;
-	memcpy(queue->memory + start, data, first);
-	memcpy(queue->memory, (const uint8_t *) data + first, len - first);
+		if (piece > queue->size - start)
+			piece = queue->size - start;
+		memmove(queue->memory + start, data, piece);
+		at += piece;
+		data += piece;
+		len -= piece;
+	}
 }
 
-static void
+static inline void
 ring_read(const struct queue *queue, size_t at, void *to, size_t len)
 {
-	size_t start = at & (queue->size - 1);
-	size_t first = queue->size - start < len ? queue->size - start : len;
+	const size_t start = at & (queue->size - 1), first = queue->size - start;
 
-	if (len == 0)
-		return;
-	memcpy(to, queue->memory + start, first);
-	memcpy((uint8_t *) to + first, queue->memory, len - first);
+	if (len > first) {
+		memcpy(to, queue->memory + start, first);
+		memcpy((uint8_t *) to + first, queue->memory, len - first);
+	} else if (len > 0) {
+		memcpy(to, queue->memory + start, len);
+	}
 }
 
 bool
@@ -77,7 +85,11 @@ queue_put(struct queue *queue, bool safe, uint64_t number, const struct totem_pa
 	if (len > queue_room(queue) || queue_room(queue) == 0)
 		return false;
 	head.len = (uint32_t) len;
-	ring_write(queue, at, &head, sizeof head);
+	at &= queue->size - 1;
+	if (sizeof head <= queue->size - at)
+		memcpy(queue->memory + at, &head, sizeof head);
+	else
+		ring_write(queue, at, (const uint8_t *) &head, sizeof head);
 	at += sizeof head;
 	for (size_t i = 0; i < count; i++) {
 		ring_write(queue, at, parts[i].data, parts[i].len);

@@ -61,13 +61,27 @@ totem_sealing_set(struct totem *t, bool sealed, bool checksums)
 	t->checksums = checksums;
 }
 
+/* Only data is long enough for the wide checksum to pay, and only members need to read it. */
+static uint16_t
+checksum_flag(struct totem *t, enum wire_type type)
+{
+	const struct ring *ring = totem_current(t);
+
+	if (type != WIRE_DATA || !t->checksums)
+		return 0;
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
+			return 0;
+	return WIRE_FLAG_WIDE_SUM;
+}
+
 void
 send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
 {
 	struct wire_header header = {
 		.version = WIRE_VERSION,
 		.type = (uint8_t) type,
-		.flags = flags | WIRE_FLAG_LINKS,
+		.flags = flags | WIRE_FLAG_LINKS | checksum_flag(t, type),
 		.cluster = (uint32_t) t->config.cluster_hash,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,

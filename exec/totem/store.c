@@ -141,19 +141,21 @@ store_set_len(struct store *store, uint32_t seq, size_t len)
 uint8_t *
 store_get(const struct store *store, uint32_t seq, struct store_frame *ret_frame)
 {
+	const struct store_frame *slot = slot_of(store, seq);
+
 	if (!store_has(store, seq))
 		return NULL;
-	*ret_frame = *slot_of(store, seq);
-	return frame_at(store->pool, ret_frame);
+	*ret_frame = *slot;
+	return frame_at(store->pool, slot);
 }
 
 void
 store_release(struct store *store, uint32_t seq)
 {
 	seq = seq_min(seq, store->aru);
-	while (seq_lt(store->base, seq)) {
-		store->base++;
-		frame_free(store, slot_of(store, store->base));
-	}
+	/* Backwards, so that the next frames get this memory in ascending order. */
+	for (uint32_t last = seq; seq_lt(store->base, last); last--)
+		frame_free(store, slot_of(store, last));
+	store->base = seq_max(store->base, seq);
 	cs_assert(seq_le(store->base, store->aru) && seq_le(store->aru, store->high));
 }

@@ -372,7 +372,9 @@ struct totem_output {
 	bool urgent;	/* TOTEM_SEND: a token or control frame, which must not wait for a batch */
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */
 	bool again;	/* TOTEM_SEND: the frame was lost, perhaps together with others */
-	/* for TOTEM_DELIVER */
+	/* for TOTEM_DELIVER, which leaves the members of other kinds as they were */
+	const struct totem_part *parts;	/* if `data` is NULL; see totem_join() */
+	size_t part_count;		/* 0: the message has come in one piece */
 	uint32_t origin;
 	uint64_t origin_incarnation;
 	enum totem_guarantee guarantee;
@@ -437,6 +439,9 @@ int totem_submit(struct totem *totem, uint64_t now_ns, enum totem_queue queue,
 int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue queue,
     enum totem_guarantee guarantee, const struct totem_part *parts, size_t count,
     uint64_t *ret_number);
+/* A message that lies in several frames may be delivered as parts, with `data` NULL.  This copies
+ * them into one piece, which is valid as long as the output.  It leaves other messages alone. */
+void totem_join(struct totem *totem, struct totem_output *output);
 /* Returns the number of bytes that totem_submit(APP) would accept now, 0 while it is closed. */
 size_t totem_app_room(const struct totem *totem);
 /* How many more bytes the next visit of the token can take.  More would only wait in the queue. */

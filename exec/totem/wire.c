@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include "exec/totem/checksum.h"
 #include "exec/totem/wire.h"
 
 _Static_assert(TOTEM_HEADER_BYTES == 40, "wire_seal() writes 40 bytes");
@@ -11,43 +12,20 @@ _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * TOTEM_RTR_RANGES_MAX + TOTEM_TAG_BY
 _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * WIRE_RANGES_MADE <= TOTEM_FRAME_BYTES_NARROW,
     "a token without requests of released versions passes a narrow path");
 
+#define TYPE_AT		5u
 #define CHECKSUM_AT	12u
-
-/* This checksum finds damage, not forgery.  Its four lanes are independent of each other, which
- * keeps it near the speed of memory. */
-static uint32_t
-checksum(const uint8_t *data, size_t len)
-{
-	static const uint64_t key = UINT64_C(0x9fb21c651e98df25);
-	uint64_t lane[4] = { len, key, ~key, UINT64_C(0x27d4eb2f165667c5) };
-	uint64_t word, sum;
-	size_t i;
-
-	for (i = 0; i + 32 <= len; i += 32) {
-		for (size_t l = 0; l < 4; l++) {
-			memcpy(&word, data + i + 8 * l, 8);
-#if __BYTE_ORDER__ == __ORDER_BIG_ENDIAN__
-			word = __builtin_bswap64(word);
-#endif
-			word = (lane[l] ^ word) * key;
-			lane[l] = word ^ word >> 29;
-		}
-	}
-	for (; i < len; i++)
-		lane[i % 4] = (lane[i % 4] ^ data[i]) * key;
-	sum = lane[0];
-	for (size_t l = 1; l < 4; l++)
-		sum = (sum ^ (lane[l] >> 31) ^ lane[l]) * key;
-	return (uint32_t) (sum ^ sum >> 32);
-}
 
 /* Computes the checksum of a frame as if its checksum field were zero. */
 static uint32_t
-frame_checksum(const uint8_t *frame, size_t len)
+frame_checksum(const uint8_t *frame, size_t len, uint16_t flags)
 {
-	uint32_t head = checksum(frame, CHECKSUM_AT);
+	const uint8_t *rest = frame + CHECKSUM_AT + 4;
 
-	return head ^ checksum(frame + CHECKSUM_AT + 4, len - CHECKSUM_AT - 4);
+	len -= CHECKSUM_AT + 4;
+	/* Magic, version and length are compared exactly, which leaves type and flags. */
+	if ((flags & WIRE_FLAG_WIDE_SUM) != 0)
+		return checksum_wide(rest, len) ^ ((uint32_t) frame[TYPE_AT] << 16 | flags);
+	return checksum_plain(frame, CHECKSUM_AT) ^ checksum_plain(rest, len);
 }
 
 void
@@ -67,7 +45,7 @@ wire_seal(uint8_t *frame, size_t len, const struct wire_header *header)
 	buf_put_u64(&out, header->incarnation);
 	buf_put_u64(&out, header->counter);
 	if (!header->sealed)
-		buf_put_u32(&sum, frame_checksum(frame, len));
+		buf_put_u32(&sum, frame_checksum(frame, len, header->flags));
 }
 
 static enum totem_drop
@@ -96,7 +74,7 @@ header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *r
 	header.counter = buf_get_u64(&in);
 	if (length != len)
 		return TOTEM_DROP_SHORT;
-	if (!sealed && sum != frame_checksum(frame, len))
+	if (!sealed && sum != frame_checksum(frame, len, header.flags))
 		return TOTEM_DROP_CHECKSUM;
 	if (header.type == 0 || header.type >= WIRE_TYPE_END)
 		return TOTEM_DROP_TYPE;
@@ -158,26 +136,6 @@ wire_data_head_put(struct buf_writer *out, const struct totem_ring_id *ring, uin
 	wire_ring_id_put(out, ring);
 	buf_put_u32(out, origin);
 	buf_put_u32(out, seq);
-}
-
-bool
-wire_chunk_next(const uint8_t *chunks, size_t len, size_t *offset, struct wire_chunk *ret)
-{
-	size_t left = len - *offset, chunk_len;
-	const uint8_t *at = chunks + *offset;
-
-	if (left == 0 || at[0] == WIRE_CHUNK_PAD)
-		return false;
-	if (left < WIRE_CHUNK_BYTES)
-		return false;
-	chunk_len = (size_t) (at[1] | at[2] << 8);
-	if (chunk_len > left - WIRE_CHUNK_BYTES)
-		return false;
-	ret->flags = at[0];
-	ret->data = at + WIRE_CHUNK_BYTES;
-	ret->len = chunk_len;
-	*offset += WIRE_CHUNK_BYTES + chunk_len;
-	return true;
 }
 
 /* Whether the chunks end exactly at the frame's end or at its padding. */

@@ -51,6 +51,7 @@ enum wire_flag {		/* released versions write 0, and ignore them */
 	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
 	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
 	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
+	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to a released version */
 };
 
 struct wire_header {
@@ -236,5 +237,24 @@ struct wire_chunk {
 	const uint8_t *data;
 	size_t len;
 };
-bool wire_chunk_next(const uint8_t *chunks, size_t len, size_t *offset, struct wire_chunk *ret);
+
+static inline bool
+wire_chunk_next(const uint8_t *chunks, size_t len, size_t *offset, struct wire_chunk *ret)
+{
+	size_t left = len - *offset, chunk_len;
+	const uint8_t *at = chunks + *offset;
+
+	if (left == 0 || at[0] == WIRE_CHUNK_PAD)
+		return false;
+	if (left < WIRE_CHUNK_BYTES)
+		return false;
+	chunk_len = (size_t) (at[1] | at[2] << 8);
+	if (chunk_len > left - WIRE_CHUNK_BYTES)
+		return false;
+	ret->flags = at[0];
+	ret->data = at + WIRE_CHUNK_BYTES;
+	ret->len = chunk_len;
+	*offset += WIRE_CHUNK_BYTES + chunk_len;
+	return true;
+}
 #endif

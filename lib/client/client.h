@@ -102,6 +102,7 @@ struct client_handles {
 	void (*destroy)(void *object);
 	struct client_slot *slots;
 	uint32_t slot_count;
+	unsigned int closings;		/* atomic; counts the handles that were closed */
 };
 
 cs_error_t client_handle_new(struct client_handles *handles, void *object, uint64_t *ret_handle);

@@ -154,6 +154,7 @@ client_handle_close(struct client_handles *handles, uint64_t handle)
 	slot = slot_find(handles, handle);
 	if (slot != NULL && !slot->closed) {
 		slot->closed = true;
+		__atomic_add_fetch(&handles->closings, 1, __ATOMIC_RELEASE);
 		object = slot_let_go(slot);
 		error = CS_OK;
 	}

@@ -91,14 +91,9 @@ cpg_name_check(const struct cpg_name *name, struct cpg_wire_name *ret_wire)
 }
 
 static bool
-joined_get(struct cpg *cpg)
+joined_get(const struct cpg *cpg)
 {
-	bool joined;
-
-	(void) pthread_mutex_lock(&cpg->lock);
-	joined = cpg->joined;
-	(void) pthread_mutex_unlock(&cpg->lock);
-	return joined;
+	return __atomic_load_n(&cpg->joined, __ATOMIC_ACQUIRE);
 }
 
 bool
@@ -117,13 +112,11 @@ cpg_is_joined(struct cpg *cpg)
 static void
 joined_set(struct cpg *cpg, bool joined, uint32_t pid)
 {
-	(void) pthread_mutex_lock(&cpg->lock);
-	cpg->joined = joined;
 	if (pid != 0) {
 		cpg->pid = pid;
 		__atomic_store_n(&cpg->renamed, true, __ATOMIC_RELEASE);
 	}
-	(void) pthread_mutex_unlock(&cpg->lock);
+	__atomic_store_n(&cpg->joined, joined, __ATOMIC_RELEASE);
 }
 
 /* --- handles ------------------------------------------------------------------------------- */

@@ -54,10 +54,10 @@ struct cpg {
 	uint32_t node_id, pid;		/* of this process, as messages name it */
 	uint32_t own_pid;		/* what our program knows itself by */
 	bool renamed;			/* atomic: `pid` is not `own_pid` */
+	bool joined;			/* atomic: between cpg_join() and cpg_leave() */
 
 	pthread_mutex_t lock;
 	void *context;
-	bool joined;			/* cpg_join() returned CS_OK, cpg_leave() has not yet */
 	STAILQ_HEAD(, cpg_own) own;
 	LIST_HEAD(, cpg_zcb) zcb;
 	pthread_mutex_t large_lock, join_lock;

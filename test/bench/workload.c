@@ -351,11 +351,31 @@ on_barrier(struct cs_host *host, struct buf_reader *in)
 		cpg->room(host->engine);
 }
 
-static void
-on_deliver(struct cs_host *host, const struct totem_output *output)
+static bool
+parts_deliver(struct cs_host *host, const struct totem_output *output)
 {
-	struct buf_reader in = buf_reader(output->data, output->len);
+	struct buf_reader in = buf_reader(output->parts[0].data, output->parts[0].len);
+	struct iovec iov[TOTEM_PARTS_MAX];
 
+	if (buf_get_u32(&in) != SERVICE_CPG)
+		return false;
+	iov[0] = (struct iovec) { (void *) (uintptr_t) in.at, in.left };
+	for (size_t i = 1; i < output->part_count; i++)
+		iov[i] = (struct iovec) { (void *) (uintptr_t) output->parts[i].data,
+		    output->parts[i].len };
+	return cpg->deliver_parts(host->engine, output->origin, output->origin_incarnation, iov,
+	    output->part_count);
+}
+
+static void
+on_deliver(struct cs_host *host, struct totem_output *output)
+{
+	struct buf_reader in;
+
+	if (output->data == NULL && parts_deliver(host, output))
+		return;
+	totem_join(host->totem, output);
+	in = buf_reader(output->data, output->len);
 	if (buf_get_u32(&in) == SERVICE_CPG)
 		cpg->deliver(host->engine, output->origin, output->origin_incarnation, in.at,
 		    in.left);

@@ -32,7 +32,7 @@ int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n) { return d =
 sources() {
 	base=$top/exec/base/assert.c
 	case $1 in
-	wire) echo "$top/exec/totem/wire.c $base" ;;
+	wire) echo "$top/exec/totem/wire.c $top/exec/totem/checksum.c $base" ;;
 	totem) echo "$top/test/fuzz/fuzz_cluster.c $top/test/fuzz/fuzz_forge.c" \
 		"$top"/exec/totem/*.c "$base $top/test/fuzz/blocks.c" ;;
 	config) echo "$top"/exec/config/*.c "$top"/exec/totem/*.c "$base" ;;

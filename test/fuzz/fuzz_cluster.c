@@ -142,6 +142,7 @@ outputs_carry_out(struct fuzz_cluster *cluster, struct fuzz_node *node)
 			node->reserve = output.ring_seq;
 			break;
 		case TOTEM_DELIVER:
+			totem_join(node->totem, &output);
 			delivered(cluster, node, &output);
 			break;
 		case TOTEM_CONFIGURATION:

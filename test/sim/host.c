@@ -343,6 +343,7 @@ host_carry_out(struct sim *sim, struct host *host)
 			host_reserve(sim, host, output.ring_seq);
 			break;
 		case TOTEM_DELIVER:
+			totem_join(host->totem, &output);
 			host_deliver(sim, host, &output);
 			break;
 		case TOTEM_CONFIGURATION:

@@ -293,6 +293,7 @@ pump(int from)
 		} else if (output.kind == TOTEM_RESERVE) {
 			totem_reserved(pair[from], clock_ns, output.ring_seq);
 		} else if (output.kind == TOTEM_DELIVER && from == 1) {
+			totem_join(pair[from], &output);
 			got_count++;
 			got_len = output.len;
 			got_sum = 0;

@@ -493,6 +493,14 @@ part_count(struct cpg_client *client, const struct cpg_message *message)
 	cs_assert(client->large_taken <= client->large_total);
 }
 
+/* The client can still write to the record, so the compiler must not read it a second time. */
+static void
+head_copy(void *to, const struct cs_request *record, size_t len)
+{
+	memcpy(to, record->data, len);
+	__atomic_signal_fence(__ATOMIC_SEQ_CST);
+}
+
 static int
 record_part(const struct cpg_client *client, const struct cs_request *record,
     struct cpg_message *message, uint32_t *ret_guarantee)
@@ -501,7 +509,7 @@ record_part(const struct cpg_client *client, const struct cs_request *record,
 
 	if (record->len < sizeof part)
 		return -EBADMSG;
-	memcpy(&part, record->data, sizeof part);
+	head_copy(&part, record, sizeof part);
 	message->payload = (const uint8_t *) record->data + sizeof part;
 	message->payload_len = record->len - sizeof part;
 	if ((part.flags & ~CPG_WIRE_PART_FIRST) != 0
@@ -525,7 +533,7 @@ record_mcast(const struct cs_request *record, struct cpg_message *message,
 
 	if (record->len < sizeof mcast || record->len - sizeof mcast > CPG_WIRE_MESSAGE_BYTES_MAX)
 		return -EBADMSG;
-	memcpy(&mcast, record->data, sizeof mcast);
+	head_copy(&mcast, record, sizeof mcast);
 	message->type = CPG_MESSAGE_MCAST;
 	message->payload = (const uint8_t *) record->data + sizeof mcast;
 	message->payload_len = record->len - sizeof mcast;
@@ -538,7 +546,7 @@ cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 {
 	struct cpg_engine *engine = instance;
 	struct cpg_client *client = client_of(engine, conn);
-	struct cpg_message message = { 0 };
+	struct cpg_message message;
 	uint32_t guarantee;
 	int r;
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <syslog.h>
 
+#include <corosync/ipc/ring.h>
 #include "exec/base/text.h"
 #include "exec/engines/cpg/cpg_engine.h"
 
@@ -141,7 +142,8 @@ deliver_joinlist(struct cpg_engine *engine, uint32_t node_id, const struct cpg_m
 }
 
 static void
-deliver_to_group(struct cpg_engine *engine, uint32_t node_id, const struct cpg_message *message)
+deliver_to_group(struct cpg_engine *engine, uint32_t node_id, const struct cpg_message *message,
+    const struct iovec *rest, size_t rest_count)
 {
 	const struct cpg_group *group;
 	uint32_t pid;
@@ -155,7 +157,7 @@ deliver_to_group(struct cpg_engine *engine, uint32_t node_id, const struct cpg_m
 		engine->counters.orphan++;
 		return;
 	}
-	cpg_event_deliver(engine, group, node_id, pid, message);
+	cpg_event_deliver(engine, group, node_id, pid, message, rest, rest_count);
 }
 
 static void
@@ -181,13 +183,29 @@ cpg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 		break;
 	case CPG_MESSAGE_MCAST:
 	case CPG_MESSAGE_PART:
-		deliver_to_group(engine, node_id, &message);
+		deliver_to_group(engine, node_id, &message, NULL, 0);
 		break;
 	case CPG_MESSAGE_JOINLIST:
 		deliver_joinlist(engine, node_id, &message);
 		break;
 	}
 	cpg_departures_flush(engine);
+}
+
+static bool
+cpg_deliver_parts(void *instance, uint32_t node_id, uint64_t incarnation, const struct iovec *iov,
+    size_t iov_count)
+{
+	struct cpg_message message;
+
+	(void) incarnation;
+	if (iov_count - 1 > CPG_REST_MAX || ipc_iov_len(iov, iov_count) > CPG_WIRE_MESSAGE_BYTES_MAX
+	    || cpg_message_decode(iov[0].iov_base, iov[0].iov_len, &message) < 0
+	    || message.type != CPG_MESSAGE_MCAST)
+		return false;
+	deliver_to_group(instance, node_id, &message, iov + 1, iov_count - 1);
+	cpg_departures_flush(instance);
+	return true;
 }
 
 /* --- configurations and synchronisation ---------------------------------------------------- */
@@ -293,7 +311,9 @@ cpg_dump(void *instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI,
+	.abi = CS_ENGINE_ABI_2,
+	.size = sizeof (struct cs_engine),
+	.flags = CS_ENGINE_IN_PLACE,
 	.service_id = 2,
 	.version = 1,
 	.name = "cpg",
@@ -306,6 +326,7 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.request = cpg_request,
 	.conn_data = cpg_conn_data,
 	.deliver = cpg_deliver,
+	.deliver_parts = cpg_deliver_parts,
 	.confchg = cpg_confchg,
 	.sync_init = cpg_sync_init,
 	.sync_process = cpg_sync_process,

@@ -171,15 +171,15 @@ own_part(struct cpg_engine *engine, struct cpg_local *local, const struct cpg_me
 
 void
 cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
-    uint32_t node_id, uint32_t pid, const struct cpg_message *message)
+    uint32_t node_id, uint32_t pid, const struct cpg_message *message, const struct iovec *rest,
+    size_t rest_count)
 {
-	const bool own = node_id == engine->ops->node_id(engine->host);
 	struct cpg_wire_deliver head = { .node_id = node_id, .pid = pid };
 	struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
 	    .flags = message->flags | (message->safe ? CPG_WIRE_PART_SAFE : 0),
 	    .total_bytes = message->total_bytes };
 	enum cpg_wire_event function;
-	struct iovec iov[2];
+	struct iovec iov[2 + CPG_REST_MAX];
 
 	if (message->type == CPG_MESSAGE_PART) {
 		function = CPG_EVENT_PART;
@@ -189,10 +189,13 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 		iov[0] = lend(&head, sizeof head);
 	}
 	iov[1] = lend(message->payload, message->payload_len);
+	for (size_t i = 0; i < rest_count; i++)
+		iov[2 + i] = rest[i];
 	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next) {
-		if (function == CPG_EVENT_PART && own && local->id == message->id)
+		if (function == CPG_EVENT_PART && local->id == message->id
+		    && node_id == engine->ops->node_id(engine->host))
 			own_part(engine, local, message);
 		else
-			event(engine, local->client, function, iov, 2);
+			event(engine, local->client, function, iov, 2 + rest_count);
 	}
 }

@@ -102,8 +102,8 @@ decode_joinlist(struct buf_reader *in, struct cpg_message *message)
 	return buf_done(&entries);
 }
 
-int
-cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message)
+static int
+message_decode(const void *data, size_t len, struct cpg_message *ret_message)
 {
 	struct buf_reader in = buf_reader(data, len);
 	struct cpg_message message = { 0 };
@@ -126,9 +126,6 @@ cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message
 		good = buf_done(&in) && (message.reason == CPG_REASON_LEAVE
 		    || message.reason == CPG_REASON_PROCDOWN);
 		break;
-	case CPG_MESSAGE_MCAST:
-		good = buf_reader_ok(&in) && in.left <= CPG_WIRE_MESSAGE_BYTES_MAX;
-		break;
 	case CPG_MESSAGE_PART:
 		good = decode_part(&in, &message);
 		break;
@@ -144,6 +141,28 @@ cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message
 	message.payload = in.at;
 	message.payload_len = in.left;
 	*ret_message = message;
+	return 0;
+}
+
+/* Nearly all messages are MCAST.  To clear and copy the whole struct would take longer than all
+ * else that the engine does with them. */
+int
+cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message)
+{
+	struct buf_reader in = buf_reader(data, len);
+	const uint8_t type = buf_get_u8(&in);
+	const uint32_t id = buf_get_u32(&in);
+
+	if ((type & ~CPG_MESSAGE_SAFE) != CPG_MESSAGE_MCAST)
+		return message_decode(data, len, ret_message);
+	if (!buf_reader_ok(&in) || in.left > CPG_WIRE_MESSAGE_BYTES_MAX)
+		return -EBADMSG;
+	ret_message->type = CPG_MESSAGE_MCAST;
+	ret_message->safe = (type & CPG_MESSAGE_SAFE) != 0;
+	ret_message->id = id;
+	ret_message->flags = ret_message->total_bytes = 0;
+	ret_message->payload = in.at;
+	ret_message->payload_len = in.left;
 	return 0;
 }
 

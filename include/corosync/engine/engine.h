@@ -315,6 +315,9 @@ cs_host_ops(const struct cs_host *host)
  * address.  Until the first confchg(), node_id() may be 0, and multicast() returns -EAGAIN.  The
  * engine that decides about quorum does not run yet, so quorum() says that there is no quorum. */
 #define CS_ENGINE_EARLY		4u
+/* conn_data() may get a record where it is, in memory that the client can change meanwhile.  The
+ * engine copies each part before it checks it.  Older daemons ignore this flag. */
+#define CS_ENGINE_IN_PLACE	8u
 
 struct cs_engine {
 	uint32_t abi;			/* CS_ENGINE_ABI, or a later one */
@@ -389,6 +392,11 @@ struct cs_engine {
 	int (*leave)(void *instance);
 	/* What config_read() asked for; everything is lent for the call. */
 	void (*config_was_read)(void *instance, const struct cs_config_file *file);
+
+	/* A message that lies in several pieces is offered here first, which saves a copy.  False:
+	 * nothing was done, and deliver() shall get it.  Older daemons refuse such an engine. */
+	bool (*deliver_parts)(void *instance, uint32_t node_id, uint64_t incarnation,
+	    const struct iovec *iov, size_t iov_count);
 };
 
 /* The module defines it.  This declaration makes it visible outside the module, also in C++ and

@@ -30,6 +30,7 @@
 #include <sys/uio.h>
 
 #define IPC_RING_HEAD_BYTES	8u	/* of a record */
+#define IPC_RING_COPY_BYTES	2048u	/* at a time */
 #define IPC_RING_REBASE_BYTES	65536u	/* an empty ring goes back to its start beyond this */
 
 struct ipc_ring_shared {	/* each side's words on a cache line of their own */
@@ -83,18 +84,29 @@ ipc_ring_place(const struct ipc_ring *ring, uint32_t index, uint32_t base)
 	return (index - base) & (ring->size - 1u);
 }
 
+/* For more bytes glibc uses `rep movsb`, with which some processors of AMD take ten times as long
+ * when the two addresses have nearly the same offset in their pages. */
+static inline void
+ipc_ring_copy(uint8_t *to, const uint8_t *from, size_t len)
+{
+	while (len > 0) {
+		const size_t piece = len <= IPC_RING_COPY_BYTES ? len : IPC_RING_COPY_BYTES;
+
+		memmove(to, from, piece);	/* gcc would use it for memcpy(), too */
+		to += piece;
+		from += piece;
+		len -= piece;
+	}
+}
+
 static inline void
 ipc_ring_write(const struct ipc_ring *ring, uint32_t place, const void *from, size_t len)
 {
 	size_t first = ring->size - place;
 
-	if (len == 0)
-		return;
-	if (first > len)
-		first = len;
-	memcpy(ring->data + place, from, first);
+	ipc_ring_copy(ring->data + place, from, len < first ? len : first);
 	if (len > first)
-		memcpy(ring->data, (const uint8_t *) from + first, len - first);
+		ipc_ring_copy(ring->data, (const uint8_t *) from + first, len - first);
 }
 
 /* Copy `len` bytes from `offset` within the record's payload. */
@@ -126,10 +138,11 @@ ipc_iov_len(const struct iovec *iov, size_t count)
 	return len;
 }
 
-/* Append one record and leave at least `reserve` bytes free behind it.  0; -EAGAIN: there is no
- * room now; -EMSGSIZE: the record is too large for this ring; -EBADMSG: the tail is impossible. */
+/* Append one record and leave at least `reserve` bytes free behind it.  The consumer sees it after
+ * ipc_ring_publish().  0; -EAGAIN: there is no room now; -EMSGSIZE: the record is too large for
+ * this ring; -EBADMSG: the tail is impossible. */
 static inline int
-ipc_ring_put(struct ipc_ring *ring, uint32_t function, const struct iovec *iov, size_t count,
+ipc_ring_append(struct ipc_ring *ring, uint32_t function, const struct iovec *iov, size_t count,
     uint32_t reserve)
 {
 	size_t len = ipc_iov_len(iov, count);
@@ -150,15 +163,32 @@ ipc_ring_put(struct ipc_ring *ring, uint32_t function, const struct iovec *iov, 
 	place = ipc_ring_place(ring, ring->at, ring->base);
 	head[0] = function;
 	head[1] = (uint32_t) len;
-	ipc_ring_write(ring, place, head, sizeof head);
+	memcpy(ring->data + place, head, sizeof head);	/* it never wraps, by R1 */
 	place = (place + IPC_RING_HEAD_BYTES) & (ring->size - 1u);
 	for (size_t i = 0; i < count; i++) {
 		ipc_ring_write(ring, place, iov[i].iov_base, iov[i].iov_len);
 		place = (place + (uint32_t) iov[i].iov_len) & (ring->size - 1u);
 	}
 	ring->at += need;
-	__atomic_store_n(&ring->shared->head, ring->at, __ATOMIC_SEQ_CST);
 	return 0;
+}
+
+static inline void
+ipc_ring_publish(const struct ipc_ring *ring)
+{
+	__atomic_store_n(&ring->shared->head, ring->at, __ATOMIC_SEQ_CST);
+}
+
+/* Both steps at once. */
+static inline int
+ipc_ring_put(struct ipc_ring *ring, uint32_t function, const struct iovec *iov, size_t count,
+    uint32_t reserve)
+{
+	const int r = ipc_ring_append(ring, function, iov, count, reserve);
+
+	if (r == 0)
+		ipc_ring_publish(ring);
+	return r;
 }
 
 static inline bool

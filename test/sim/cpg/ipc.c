@@ -377,6 +377,12 @@ ipc_server_look(struct ipc_server *server)
 	return false;		/* nothing is polled */
 }
 
+bool
+ipc_server_is_filling(struct ipc_server *server)
+{
+	return ipc_server_look(server);
+}
+
 /* Stands in front of the engine's own handler and observes what the engine is told. */
 static void
 service_congested(void *host, bool on)

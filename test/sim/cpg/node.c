@@ -198,11 +198,14 @@ static void
 node_deliver(struct sim *sim, struct host *host, const struct totem_output *output)
 {
 	struct cpg_node *node = cpg_node_of(sim, host->index);
+	struct totem_output in_parts = *output;
 
 	cpg_now_acting = node;
 	node->tag.place = node_message_place(node, output);
 	node_barrier(node, output);
-	engines_deliver(node->engines, output);
+	if (output->part_count > 0)
+		in_parts.data = NULL;	/* as the daemon gets it */
+	engines_deliver(node->engines, &in_parts);
 	quorum_files_note(node, /* begins= */ false);
 	if (node->engines->quorum.ring.seq == node->ring.seq) {
 		node->told_members = node->members;
