@@ -51,14 +51,14 @@ checksum_plain(const uint8_t *data, size_t len)
 
 struct sums { pair first, second; };
 
-/* These are Fletcher's two sums.  The shift carries the upper bits down, whose changes would
+/* These are Fletcher's two sums.  The rotation brings the upper bits down, whose changes would
  * otherwise cancel each other. */
 static inline void
 sums_add(struct sums *sums, const uint8_t *at)
 {
 	sums->first += (pair) { word_at(at), word_at(at + 8) };
 	sums->second += sums->first;
-	sums->first ^= sums->first >> 29;
+	sums->first = sums->first << 29 | sums->first >> 35;
 }
 
 static inline uint64_t

@@ -14,7 +14,7 @@ EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_cryp
 
 unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
 	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \
-	test/unit/test_config_links \
+	test/unit/test_config_links test/unit/test_checksum \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
@@ -45,6 +45,7 @@ test_unit_test_net_SOURCES = test/unit/test_net.c test/unit/test_net.h test/unit
 	test/unit/test_net_iba.c test/unit/test_net_trains.c test/unit/test_net_udp.c \
 	test/unit/test_net_udpu.c test/unit/test_net_links.c test/unit/test_dscp.h
 test_unit_test_net_LDADD = libnet.la libbase.la $(CHECK_LIBS)
+test_unit_test_checksum_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_totem_LDADD = libtotem.la libbase.la $(CHECK_LIBS)
 test_unit_test_verbs_SOURCES = test/unit/test_verbs.c exec/net/verbs/route.c exec/net/verbs/send.c
 test_unit_test_verbs_CFLAGS = $(AM_CFLAGS) $(VERBS_CFLAGS)
