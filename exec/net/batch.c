@@ -139,6 +139,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 	struct iovec *iov = &batch->iov[*iov_used];
 	uint32_t segment_bytes = batch->entry[queue->head].len, last_bytes, bytes = 0;
 	const uint32_t bytes_max = net->busy_looks > 0 ? NET_TRAIN_BUSY_BYTES : NET_TRAIN_BYTES_MAX;
+	size_t parts = 0;
 	uint16_t count = 0;
 	uint16_t count_max = net->stats.gso && !batch->entry[queue->head].alone
 	    && trains_allowed(net, slot) ? NET_TRAIN_SEGMENTS_MAX : 1;
@@ -150,19 +151,24 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 		if (count > 0 && (last_bytes > segment_bytes || last_bytes < segment_bytes / 2
 		    || bytes + last_bytes > bytes_max || entry->alone))
 			break;
-		/* the members of iovec are not const, but the kernel only reads here */
-		iov[count++] = (struct iovec) {
-			.iov_base = (void *) (uintptr_t) entry->data, .iov_len = entry->len,
-		};
+		/* The kernel copies one long part faster than many, and only reads here. */
+		if (count > 0
+		    && entry->data == (uint8_t *) iov[parts - 1].iov_base + iov[parts - 1].iov_len)
+			iov[parts - 1].iov_len += entry->len;
+		else
+			iov[parts++] = (struct iovec) { (void *) (uintptr_t) entry->data,
+			    entry->len };
+		count++;
 		bytes += last_bytes;
 		queue->head = entry->next;
 	} while (count < count_max && last_bytes == segment_bytes && queue->head != BATCH_END);
 
-	message_init(&batch->message[index], destination(net, slot), iov, count);
+	message_init(&batch->message[index], destination(net, slot), iov, parts);
 	if (count > 1)
 		message_set_segment(&batch->message[index], &batch->control[index], segment_bytes);
 	batch->train[index] = (struct batch_train) {
 		.slot = slot, .segment_count = count, .bytes = bytes,
+		.segment_bytes = segment_bytes,
 	};
 	*iov_used += count;
 	cs_assert(*iov_used <= batch->entry_count);
@@ -370,12 +376,21 @@ static void
 train_send_plain(struct net *net, const struct mmsghdr *message, const struct batch_train *train)
 {
 	struct batch *batch = &net->batch;
-	struct iovec *iov = message->msg_hdr.msg_iov;
-	size_t count = train->segment_count;
+	const struct iovec *part = message->msg_hdr.msg_iov;
+	struct iovec iov[NET_TRAIN_SEGMENTS_MAX];
+	size_t count = train->segment_count, at = 0;
 
 	cs_assert(count > 1 && count <= NET_TRAIN_SEGMENTS_MAX);
 
 	for (size_t i = 0; i < count; i++) {
+		if (at == part->iov_len) {
+			part++;
+			at = 0;
+		}
+		iov[i] = (struct iovec) { (uint8_t *) part->iov_base + at, part->iov_len - at };
+		if (iov[i].iov_len > train->segment_bytes)
+			iov[i].iov_len = train->segment_bytes;
+		at += iov[i].iov_len;
 		message_init(&batch->plain[i], destination(net, train->slot), &iov[i], 1);
 		batch->plain_train[i] = (struct batch_train) {
 			.slot = train->slot, .segment_count = 1, .bytes = (uint32_t) iov[i].iov_len,

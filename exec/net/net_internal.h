@@ -37,7 +37,9 @@
 #define NET_TRAIN_TRIES_MAX	3u	/* the same, of a train: then it is the train */
 #define NET_PLAIN_NS		UINT64_C(10000000000)	/* no trains after a refusal */
 
-#define NET_SEAL_ARENA_BYTES	(4u << 20)	/* encrypted frames that wait for a flush */
+/* Encrypted frames that wait for a flush.  Two trains stay in the processor's cache, and the
+ * receivers decrypt them while the next ones are encrypted. */
+#define NET_SEAL_ARENA_BYTES	130000u
 
 #define NET_RX_SLOTS		32u
 #define NET_RX_SLOT_BYTES	65536u	/* no UDP payload, and no GRO train, is larger */
@@ -85,6 +87,7 @@ struct batch_train {
 	uint16_t slot;
 	uint16_t segment_count;
 	uint32_t bytes;
+	uint32_t segment_bytes;		/* of all frames but the last */
 };
 
 struct batch_control {
