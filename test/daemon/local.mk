@@ -10,7 +10,7 @@ daemon_tests = test/daemon/test_cfg test/daemon/test_cfg_shutdown test/daemon/te
 	test/daemon/test_engine_client test/daemon/test_foreign test/daemon/test_ipc \
 	test/daemon/test_ipc_hostile test/daemon/test_ipc_memory test/daemon/test_ipc_poll \
 	test/daemon/test_ipc_slow test/daemon/test_libcmap test/daemon/test_libcpg \
-	test/daemon/test_libquorum
+	test/daemon/test_libquorum test/daemon/test_ipc_batch
 if HAVE_CHECK
 check_PROGRAMS += $(daemon_tests)
 TESTS += $(daemon_tests)
@@ -35,6 +35,7 @@ test_daemon_test_libquorum_LDADD = libquorum.la libquorumdaemon.la $(client_test
 # The server with the common part of the libraries.
 ipc_test_libs = libipctoy.la libclient.la libipc.la libcore.la $(QB_LIBS) $(CHECK_LIBS) -lpthread
 test_daemon_test_ipc_LDADD = $(ipc_test_libs)
+test_daemon_test_ipc_batch_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_hostile_LDADD = $(ipc_test_libs)
 test_daemon_test_ipc_memory_LDADD = $(ipc_test_libs) -ldl
 test_daemon_test_ipc_poll_LDADD = $(ipc_test_libs)
