@@ -20,12 +20,11 @@
 #define RECEIVE_BUDGET		256u	/* datagrams between two settlements */
 #define RECEIVE_ROUNDS_MAX	8	/* then clients get their turn */
 #define DRAIN_FRAMES		128u	/* of data, whose messages are delivered together */
+#define SINGLE_FRAMES		2u	/* with more, the network comes before our clients */
 #define EXPIRE_ROUNDS_MAX	64
 #define ALONE_LOOK_NS		UINT64_C(10000000000)
 #define ARM_SLACK_NS		UINT64_C(8000000)
 #define EMPTY_TURNS_MAX		4u
-#define STREAM_PAUSE_NS		UINT64_C(100000)	/* of receiving, while clients stream */
-#define FILL_PAUSES_MAX		5u	/* of that length after a turn, while they flood */
 #define BUSY_NS			UINT64_C(50000000)	/* of a link, after it brought data */
 
 static void
@@ -46,9 +45,9 @@ on_refused(void *argument, uint32_t node_id)
 static void
 flush(struct shell *shell)
 {
-	if (!shell->send_pending)
+	if (shell->unflushed == 0)
 		return;
-	shell->send_pending = false;
+	shell->unflushed = 0;
 	links_flush(shell->links, on_refused, shell->socket_of);
 }
 
@@ -64,7 +63,7 @@ frame_send(struct shell *shell, const struct totem_output *output)
 	};
 
 	links_frame_send(shell->links, &frame);
-	shell->send_pending = true;
+	shell->unflushed++;
 	if (output->urgent && !links_are_mapped(shell->links))
 		flush(shell);
 }
@@ -94,9 +93,11 @@ carry_out(struct shell *shell, struct totem_output *output)
 {
 	bool told;
 
-	/* exec/net holds pointers into the core's frames, so send them before the core can
-	 * change. */
-	if (output->kind != TOTEM_SEND)
+	/* exec/net holds pointers into the core's frames, so send them before the core can change.
+	 * A delivery leaves data in the store alone, and the sender of a single message can go on
+	 * while the kernel sends it. */
+	if (output->kind != TOTEM_SEND && (output->kind != TOTEM_DELIVER
+	    || shell->unflushed > SINGLE_FRAMES || links_are_mapped(shell->links)))
 		flush(shell);
 	switch (output->kind) {
 	case TOTEM_SEND:
@@ -151,14 +152,14 @@ shell_drain(struct shell *shell)
 	for (;;) {
 		while (totem_output(shell->totem, &output))
 			carry_out(shell, &output);
+		if (shell->engines != NULL)
+			engines_batch(shell->engines, false);
 		flush(shell);
 		if (shell->refused_count == 0)
 			break;
 		refusal = shell->refused[--shell->refused_count];
 		totem_refused(shell->totem, shell_now_ns(), refusal.node_id, refusal.link);
 	}
-	if (shell->engines != NULL)
-		engines_batch(shell->engines, false);
 	shell_record_flush(&shell->tally);
 	shell->draining = false;
 }
@@ -266,34 +267,6 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	shell->source = NULL;
 }
 
-/* Streaming clients wait for no message.  If the daemon pauses for a moment, they can write more
- * messages, so each frame is full, and datagrams that come meanwhile cost a single wake-up. */
-static void
-stream_pause(struct shell *shell)
-{
-	uint64_t due_ns = shell->received_ns + STREAM_PAUSE_NS;
-	struct timespec until = { .tv_sec = (time_t) (due_ns / UINT64_C(1000000000)),
-	    .tv_nsec = (long) (due_ns % UINT64_C(1000000000)) };
-
-	if (!shell->streams || shell_now_ns() >= due_ns)
-		return;
-	shell->timer_calls++;
-	(void) clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
-}
-
-/* A token that hurries round for a few messages takes the processors from the clients. */
-static void
-fill_pause(struct shell *shell)
-{
-	const struct timespec span = { .tv_nsec = (long) STREAM_PAUSE_NS };
-
-	for (unsigned int i = 0; i < FILL_PAUSES_MAX && shell->engines != NULL
-	    && engines_are_filling(shell->engines); i++) {
-		shell->timer_calls++;
-		(void) nanosleep(&span, NULL);
-	}
-}
-
 /* Must the network be asked again before the daemon sleeps?  While clients stream, the next frames
  * come soon anyway, so the first turns without frames do not ask for an event. */
 static bool
@@ -341,7 +314,7 @@ static void
 turn(struct shell *shell, struct net *net, uint8_t ready)
 {
 	shell->wakes++;
-	stream_pause(shell);
+	shell_pause_before(shell);
 	for (int i = 0; i < RECEIVE_ROUNDS_MAX; i++) {
 		size_t got = links_receive(shell, ready);
 
@@ -368,7 +341,7 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 	(void) revents;
 	net_ready(net, fd);
 	turn(socket->shell, net, (uint8_t) (1u << socket->link));
-	fill_pause(socket->shell);
+	shell_pause_after(socket->shell);
 	return 0;
 }
 

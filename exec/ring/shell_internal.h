@@ -3,6 +3,7 @@
  */
 #ifndef CORE_SHELL_INTERNAL_H
 #define CORE_SHELL_INTERNAL_H
+#include <corosync/ipc/spin.h>
 #include "exec/stats/latency.h"
 #include "exec/ring/shell.h"
 #include "exec/stats/token_watch.h"
@@ -75,6 +76,12 @@ struct shell_socket {
 	uint64_t busy_until_ns;	/* data came over it a moment ago */
 };
 
+struct shell_trickle {		/* single frames of the token's keeper (shell_pause.c) */
+	uint64_t frames, tokens, at_ns;	/* received until the last turn, and its time */
+	bool paused;			/* a full pause followed that turn */
+	struct ipc_spin tries;
+};
+
 struct shell_refusal {
 	uint32_t node_id, link;
 };
@@ -100,7 +107,9 @@ struct shell {
 	unsigned int empty_turns;	/* in which nothing was received */
 	uint64_t received_ns;		/* when datagrams were last received */
 	unsigned int undrained;		/* frames of data whose messages wait for a drain */
-	bool draining, input_waits, send_pending;
+	unsigned int unflushed;		/* frames that wait for links_flush() */
+	struct shell_trickle trickle;
+	bool draining, input_waits;
 	struct shell_refusal refused[SHELL_REFUSED_MAX];	/* for totem_refused() */
 	size_t refused_count;
 	const struct net_address *source;	/* of the datagram being handled */
@@ -154,6 +163,10 @@ void shell_links_soon(struct shell *shell);
 void shell_drain(struct shell *shell);
 /* A turn without the main loop, which waits so long for a datagram. */
 void shell_turn_alone(struct shell *shell, int wait_ms);
+
+/* shell_pause.c: may sleep for a moment before and after a turn of the network. */
+void shell_pause_before(struct shell *shell);
+void shell_pause_after(struct shell *shell);
 
 /* shell_log.c */
 /* True: it is a regular configuration, and it was logged. */

@@ -148,6 +148,12 @@ kept_send(struct totem *t, struct ring *ring)
 	return !pack_ready(t) && !t->packed_safe && t->now_ns < order->kept_until_ns;
 }
 
+uint64_t
+totem_kept_until_ns(const struct totem *t)
+{
+	return t->order.hold_flag && !pack_ready(t) ? t->order.passed_ns + KEPT_NS : 0;
+}
+
 void
 rest_hold_timer(struct totem *t)
 {

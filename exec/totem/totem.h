@@ -442,6 +442,8 @@ int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue qu
 /* A message that lies in several frames may be delivered as parts, with `data` NULL.  This copies
  * them into one piece, which is valid as long as the output.  It leaves other messages alone. */
 void totem_join(struct totem *totem, struct totem_output *output);
+/* Until when another member that sends may keep the token, which this node does not need; or 0. */
+uint64_t totem_kept_until_ns(const struct totem *totem);
 /* Returns the number of bytes that totem_submit(APP) would accept now, 0 while it is closed. */
 size_t totem_app_room(const struct totem *totem);
 /* How many more bytes the next visit of the token can take.  More would only wait in the queue. */
