@@ -6,7 +6,7 @@ test_bench_cpgbench_LDADD = libcpg.la libcorosync_common.la -lpthread
 EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/bench/links.bash test/bench/expected \
 	test/bench/median.awk test/bench/report.awk test/bench/bars.awk
 
-EXTRA_DIST += test/bench/networks.bash
+EXTRA_DIST += test/bench/networks.bash test/bench/curves.awk
 
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns

@@ -9,6 +9,7 @@
 offload_end()
 {
 	local i
+	command -v ethtool > /dev/null || bail "the program ethtool is missing"
 	for ((i = 1; i <= node_count; i++)); do
 		in_node "$i" ethtool -K eth0 tx off gso off > /dev/null || return 1
 	done

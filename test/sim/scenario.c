@@ -416,7 +416,7 @@ keep_data(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size
 	(void) sim;
 	if (from != 0 || len <= FRAME_TYPE_AT || data[FRAME_TYPE_AT] != WIRE_DATA)
 		return FRAME_PASS;
-	if (to == 3 && kept_count < sizeof kept / sizeof *kept)
+	if (to == 1 && kept_count < sizeof kept / sizeof *kept)
 		kept[kept_count++] = frame_new(data, len);
 	return FRAME_DROP;
 }

@@ -39,7 +39,7 @@ START_TEST(large_frames_lost_to_one)
 	struct sim *sim = world(5, 1, 300 + (uint64_t) _i);
 
 	outcast = 2;
-	sim->host[outcast].bytes_max = 500;
+	sim->host[outcast].bytes_max = 400;
 	load_all(sim, 5, 1200);
 	ck_assert(sim_run_until(sim, without_outcast, 4 * SEC_NS));
 	sim->host[outcast].bytes_max = 0;
@@ -55,7 +55,7 @@ START_TEST(large_frames_lost_in_recovery)
 	struct sim *sim = world(5, 1, 320 + (uint64_t) _i);
 
 	outcast = 2;
-	sim->host[outcast].bytes_max = 500;
+	sim->host[outcast].bytes_max = 400;
 	load(sim, (uint32_t) _i % 2, 3, 1200);
 	sim_run_for(sim, 100 * MS_NS);
 	islands(sim, 4);
@@ -138,7 +138,7 @@ large_between_sites(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *
 {
 	(void) sim;
 	(void) data;
-	return (from < site_first) != (to < site_first) && len > 500 ? FRAME_DROP : FRAME_PASS;
+	return (from < site_first) != (to < site_first) && len > 400 ? FRAME_DROP : FRAME_PASS;
 }
 
 static bool
@@ -182,7 +182,7 @@ START_TEST(large_frames_lost_for_long)
 	uint32_t waiting = 0;
 
 	outcast = 2;
-	sim->host[outcast].bytes_max = 500;
+	sim->host[outcast].bytes_max = 400;
 	for (uint32_t tenth = 0; tenth < 3000; tenth++) {
 		if (tenth % 10 == 0)
 			load(sim, tenth / 10 % 3 == 2 ? 3 : tenth / 10 % 3, 1, 1200);
