@@ -52,6 +52,16 @@ ipc_aside_check(struct ipc_server *server, uint32_t client_processor)
 	step_aside(client_processor - 1u);
 }
 
+/* One sleep serves all clients. */
+static void
+sleep_ask(struct ipc_server *server, uint64_t now_ns)
+{
+	if (now_ns - server->sleep_ns < STILL_NS)
+		return;
+	server->sleep_ns = now_ns;
+	server->sleep_due = true;
+}
+
 void
 ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 {
@@ -72,7 +82,7 @@ ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 	} else if (now_ns - aside->since_ns >= STILL_NS && aside->sleeps < SLEEPS_MAX) {
 		aside->since_ns = now_ns;
 		aside->sleeps++;
-		conn->server->sleep_due = true;
+		sleep_ask(conn->server, now_ns);
 	}
 }
 

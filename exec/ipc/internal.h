@@ -187,6 +187,7 @@ struct ipc_server {
 	qb_loop_timer_handle check_timer;
 	uint32_t calls_near;		/* in a row that came from our processor */
 	bool sleep_due;			/* a client may be waiting for our processor */
+	uint64_t sleep_ns;		/* when that was last so */
 	struct ipc_stats stats;
 };
 

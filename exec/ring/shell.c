@@ -315,6 +315,7 @@ turn(struct shell *shell, struct net *net, uint8_t ready)
 {
 	shell->wakes++;
 	shell_pause_before(shell);
+	shell_lines_look(shell);
 	for (int i = 0; i < RECEIVE_ROUNDS_MAX; i++) {
 		size_t got = links_receive(shell, ready);
 
@@ -328,7 +329,6 @@ turn(struct shell *shell, struct net *net, uint8_t ready)
 			break;
 	}
 	shell->received_ns = shell_now_ns();
-	shell_lines_look(shell, shell->received_ns);
 	run(shell);
 }
 

@@ -209,8 +209,8 @@ void shell_nodes_learn(struct shell *shell, uint32_t sender);
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */
 void shell_links_apply(struct shell *shell);
-/* Tells totem whether the frames that it has just sent wait for a line. */
-void shell_lines_look(struct shell *shell, uint64_t now_ns);
+/* Tells totem whether the frames of earlier turns still wait for a line. */
+void shell_lines_look(struct shell *shell);
 void shell_links_close(struct shell *shell);
 /* shell_paths.c: logs a notice about a path.  False: it is another notice. */
 bool shell_paths_notice(struct shell *shell, const struct totem_output *output);

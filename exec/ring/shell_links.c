@@ -151,17 +151,15 @@ shell_links_tell(struct shell *shell)
 }
 
 void
-shell_lines_look(struct shell *shell, uint64_t now_ns)
+shell_lines_look(struct shell *shell)
 {
 	const uint64_t frames = totem_stats(shell->totem)->data_tx;
-	const uint64_t span_ns = now_ns - shell->line_look_ns;
+	const uint64_t span_ns = shell->received_ns - shell->line_look_ns;
 
-	if (span_ns < LINE_LOOK_NS)
-		shell->line_frames = frames;
-	if (frames - shell->line_frames < LINE_LOOK_FRAMES)
+	if (span_ns < LINE_LOOK_NS || frames - shell->line_frames < LINE_LOOK_FRAMES)
 		return;
 	shell->line_frames = frames;
-	shell->line_look_ns = now_ns;
+	shell->line_look_ns = shell->received_ns;
 	shell->timer_calls++;
 	if (links_are_busy(shell->links, span_ns))
 		totem_line_busy(shell->totem);

@@ -22,6 +22,10 @@ struct window {			/* in frames */
 
 struct forward {
 	uint64_t busy_until_ns;		/* our line limits us */
+	bool on;			/* our bulk data travels along the ring */
+	uint64_t since_ns, until_ns;	/* that choice holds so long */
+	uint64_t since_frames;		/* that we had sent before */
+	uint64_t rival;		/* frames a second by forwarding, while the direct way is tried */
 	uint64_t refused_until_ns;	/* a frame was too large for our paths; 0: none */
 	uint32_t count;
 	uint32_t seq[TOTEM_FORWARD_FRAMES_MAX];	/* frames that wait to be passed on */
@@ -43,6 +47,7 @@ bool pack_ready(const struct totem *t);
 void window_reset(struct totem *t);
 void window_on_rotation(struct totem *t, uint64_t rotation_ns);
 void window_on_loss(struct totem *t);
+void window_divide(struct totem *t, uint32_t by);	/* each frame will take longer */
 /* The other members have sent `others` frames in the last rotation. */
 uint32_t window_allowance(struct totem *t, const struct ring *ring, const struct wire_token *token,
     uint32_t others);
@@ -51,6 +56,7 @@ bool window_is_filled(const struct totem *t, uint32_t count);
 void window_on_sent(struct totem *t, uint32_t count);
 
 /* forward.c */
+void forward_choose(struct totem *t);
 /* Whether the new frames of this visit travel along the ring. */
 bool forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token);
 /* Such a frame has arrived.  It is passed on with the others of its batch. */

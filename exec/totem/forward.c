@@ -5,7 +5,8 @@
  * total order broadcast for cluster environments", TOCS 28(2), 2010).  Its origin sends it only to
  * the next member, and each member passes it on.  So a frame uses each line once, and no port of a
  * switch gets two streams.  That costs hops and processor time, and pays only while sending limits
- * the origin.
+ * the origin.  If that has ended, another member is the limit, and may have a much slower line.
+ * Then the origin tries the direct way, and keeps the better one for a while.
  *
  *   F1  A member forwards frames before it passes on a token that came behind them.  So they
  *       arrive before the next rotation, which may ask for them.
@@ -15,6 +16,8 @@
 #include "exec/totem/internal.h"
 
 #define BUSY_NS		(200 * MS_NS)	/* after the host has said so */
+#define TRIAL_NS	(50 * MS_NS)
+#define KEPT_NS		(3 * SEC_NS)
 #define REFUSED_NS	SEC_NS
 #define BULK_FRAMES	3u
 
@@ -24,12 +27,37 @@ totem_line_busy(struct totem *t)
 	t->forward.busy_until_ns = t->now_ns + BUSY_NS;
 }
 
+void
+forward_choose(struct totem *t)
+{
+	struct forward *f = &t->forward;
+	const bool busy = t->now_ns < f->busy_until_ns;
+	uint64_t rate, span_ns;
+
+	if (t->now_ns < f->until_ns || !(busy || f->on || f->rival != 0))
+		return;
+	rate = (t->stats.data_tx - f->since_frames) * SEC_NS / (t->now_ns - f->since_ns + 1);
+	if (f->rival != 0) {
+		f->on = busy && rate < f->rival + f->rival / 4;
+		span_ns = busy ? KEPT_NS : 0;
+		f->rival = 0;
+	} else {
+		f->on = busy;
+		span_ns = busy ? BUSY_NS : TRIAL_NS + 4 * t->stats.rotation_ns;
+		f->rival = busy ? 0 : rate + 1;
+	}
+	if (f->rival != 0)
+		window_divide(t, (uint32_t) totem_current(t)->member_count / 2);
+	f->since_ns = t->now_ns;
+	f->until_ns = t->now_ns + span_ns;
+	f->since_frames = t->stats.data_tx;
+}
+
 bool
 forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
-	if (t->now_ns >= t->forward.busy_until_ns || t->state != TOTEM_OPERATIONAL
-	    || ring->to_count < 2 || t->config.links.multicast
-	    || (token->flags & WIRE_TOKEN_DIRECT) != 0
+	if (!t->forward.on || t->state != TOTEM_OPERATIONAL || ring->to_count < 2
+	    || t->config.links.multicast || (token->flags & WIRE_TOKEN_DIRECT) != 0
 	    || t->queue[CLASS_APP].used < (size_t) BULK_FRAMES * ring->pack_bytes)
 		return false;
 	for (size_t i = 0; i < ring->member_count; i++)

@@ -316,8 +316,7 @@ order_visit(struct totem *t, bool fresh)
 		deliver_recovered(t);
 		recovery_fill_queue(t);
 	}
-	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
-		routes_choose(t);
+	forward_choose(t);
 	forward_mark(t, token);
 	resent = serve_requests(t, ring, token);
 	count = send_new(t, ring, token, &before);
@@ -332,6 +331,9 @@ order_visit(struct totem *t, bool fresh)
 		rest_begin(t, ring);
 	else
 		token_send(t, ring);
+	/* The next token follows these frames on their link. */
+	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
+		routes_choose(t);
 	pack_send(t, ring, before, count);
 	if (install)
 		recovery_install(t);

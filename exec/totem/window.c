@@ -5,15 +5,14 @@
  *
  *   time      The token waits behind the frames of a rotation, in lines and in processors.  So the
  *             time of a rotation shows the rate.  The members share a window that keeps a rotation
- *             a little longer than one without load: lines stay busy, and queues short.
+ *             about twice as long as one without load: lines stay busy, and queues short.
  *   losses    The node's own window halves when its frames are asked for again.
  *   memory    All members must be able to store what some of them still lack.
  *   brake     A member has slow clients.
  */
 #include "exec/totem/internal.h"
 
-#define RING_FIRST		48u	/* frames in a rotation */
-#define RING_MIN		16u
+#define RING_MIN		16u	/* frames in a rotation */
 #define OWN_MIN			16u	/* frames in a visit */
 #define OWN_STEP		8u
 #define SHARE_MIN		4u
@@ -48,7 +47,7 @@ rotation_frames(const struct totem *t, const struct ring *ring)
 void
 window_reset(struct totem *t)
 {
-	t->order.window = (struct window) { .ring = RING_FIRST, .own = TOTEM_SEND_FRAMES_MAX,
+	t->order.window = (struct window) { .ring = RING_MIN, .own = TOTEM_SEND_FRAMES_MAX,
 	    .planned = RING_MIN, .base_ns = NEVER };
 }
 
@@ -60,15 +59,15 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	struct window *w = &t->order.window;
 	const uint32_t frames = least(t->order.token.fcc, TOTEM_STORE_FRAMES_MAX);
 	const uint32_t fewer = least(frames, w->last_frames), more = most(frames, w->last_frames);
-	const uint64_t quick_ns = ns_sooner(rotation_ns, w->last_ns) + 1;
-	const uint64_t slow_ns = ns_later(rotation_ns, w->last_ns) + 1;
+	const uint64_t last_ns = w->last_ns != 0 ? w->last_ns : rotation_ns;
+	const uint64_t quick_ns = ns_sooner(rotation_ns, last_ns) + 1;
+	const uint64_t slow_ns = ns_later(rotation_ns, last_ns) + 1;
 	uint64_t goal_ns;
 
-	if (rotation_ns < w->base_ns)
-		w->base_ns = rotation_ns;
-	else if (more <= RING_MIN && quick_ns > w->base_ns)	/* the way may have changed */
-		w->base_ns += (quick_ns - w->base_ns) / 8;
-	goal_ns = w->base_ns + w->base_ns / 4 + ns_sooner(QUEUES_MAX_NS, ring->member_count
+	/* With so few frames, a long rotation means a long way. */
+	if (quick_ns < w->base_ns || least(more, w->ring) <= RING_MIN)
+		w->base_ns = quick_ns;
+	goal_ns = 2 * w->base_ns + ns_sooner(QUEUES_MAX_NS, ring->member_count
 	    * (t->now_ns < t->forward.busy_until_ns ? QUEUE_LINE_NS : QUEUE_NS));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
@@ -88,6 +87,14 @@ window_on_loss(struct totem *t)
 
 	w->own = most(least(w->own, w->ring) / 2, OWN_MIN);
 	w->lossy = true;
+}
+
+void
+window_divide(struct totem *t, uint32_t by)
+{
+	struct window *w = &t->order.window;
+
+	w->ring = most(w->ring / most(by, 1), RING_MIN);
 }
 
 static void
@@ -111,19 +118,21 @@ share_by_time(const struct totem *t, const struct ring *ring, uint32_t others)
 }
 
 /* The host fills the queue for the planned number.  A message that comes behind those frames shall
- * not wait for another visit, so the limit of time is soft. */
+ * not wait for another visit, so the limit of time is soft.  Other members may have a larger window,
+ * as released versions do, and must not starve this one. */
 uint32_t
 window_allowance(struct totem *t, const struct ring *ring, const struct wire_token *token,
     uint32_t others)
 {
 	struct window *w = &t->order.window;
 	const uint32_t all = rotation_frames(t, ring), by_time = share_by_time(t, ring, others);
+	const uint32_t as_others = others / 4 * 3 / most((uint32_t) ring->to_count, 1);
 	const uint32_t safe = seq_max(ring->safe, seq_min(ring->store.aru,
 	    seq_min(token->aru, t->order.aru_last)));
 	const uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
 	uint32_t allowed = most(all - least(others, all), share);
 
-	allowed = least(allowed, by_time + by_time / 4 + 2 * SHARE_MIN);
+	allowed = least(allowed, most(by_time + by_time / 4 + 2 * SHARE_MIN, as_others));
 	t->stats.limit = TOTEM_LIMIT_SHARE;
 	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
 	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
@@ -131,7 +140,7 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	    TOTEM_LIMIT_RECEIVER);
 	if (token->brake > 0)
 		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
-	w->planned = most(least(allowed - allowed / 8, by_time), SHARE_MIN);
+	w->planned = most(least(allowed - allowed / 8, most(by_time, as_others)), SHARE_MIN);
 	t->stats.window_frames = least(w->own, by_time);
 	return allowed;
 }

@@ -31,6 +31,7 @@
 /* Packets on their way in one direction; further packets are lost. */
 #define PACKETS_MAX	16384u
 #define PACKET_BYTES	2048u
+#define BATCH		32u	/* then the other direction gets its turn */
 
 struct packet {
 	uint64_t due_ns;
@@ -96,7 +97,7 @@ take(struct direction *way, uint64_t due_ns)
 {
 	unsigned char lost[PACKET_BYTES];
 
-	for (;;) {
+	for (size_t i = 0; i < BATCH; i++) {
 		bool full = way->count == PACKETS_MAX;
 		struct packet *packet = &way->packet[(way->first + way->count) % PACKETS_MAX];
 		ssize_t len = read(way->from, full ? lost : packet->data, PACKET_BYTES);
@@ -115,11 +116,13 @@ take(struct direction *way, uint64_t due_ns)
 static uint64_t
 give(struct direction *way)
 {
-	while (way->count > 0) {
+	for (size_t i = 0; way->count > 0; i++) {
 		struct packet *packet = &way->packet[way->first];
 
 		if (!quick && packet->due_ns > now_ns())
 			return packet->due_ns;
+		if (i == BATCH)
+			return 0;
 		/* A device that is down or full loses the packet. */
 		if (write(way->to, packet->data, packet->len) < 0 && errno == EBADF)
 			die("write");

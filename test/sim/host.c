@@ -699,10 +699,10 @@ host_work(struct sim *sim, struct host *host)
 		taken++;
 	}
 	host->source = NONE;
-	totem_settle(host->totem, now_ns);
-	host_follow_up(sim, host);
 	if (host->tx_free_ns > sim->now_ns + BACKLOG_BYTES * US_NS / sim->network.bytes_per_us)
 		totem_line_busy(host->totem);
+	totem_settle(host->totem, now_ns);
+	host_follow_up(sim, host);
 	host->busy_until_ns = sim->now_ns + taken * host->cost_ns;
 	if (host->queue_count > 0) {
 		host->work_due = true;

@@ -81,7 +81,7 @@ measure(const struct goal *goal)
 		.configuration = on_configuration, .turn = on_turn };
 	struct sim *sim = sim_new(&(struct sim_options) { .seed = 1, .nodes = goal->nodes,
 	    .calm = true, .app = &app });
-	const uint64_t span_ns = 200 * SEC_NS / goal->mbit_s + 20 * MS_NS;
+	const uint64_t span_ns = 200 * SEC_NS / goal->mbit_s + goal->nodes * 3 * MS_NS;
 	uint64_t least = UINT64_MAX;
 
 	sim->usual = sim->network = (struct network) { .delay_ns = 5 * US_NS, .fifo = true,
