@@ -57,6 +57,8 @@ small_start()
 network_here()
 {
 	local size who small
+	together --listen || return
+	kill -KILL "${client[@]}"
 	for size in $sizes; do
 		for who in $senders; do
 			small_start
