@@ -40,8 +40,8 @@ rotation_frames(const struct totem *t, const struct ring *ring)
 {
 	if (t->config.window_frames_max != 0)
 		return t->config.window_frames_max;
-	return least(totem_window_default(ring->pack_bytes) * (ring->member_count > 24 ? 4
-	    : ring->member_count > 12 ? 2 : 1), ring->window / 4);
+	return least(totem_window_default(ring->pack_bytes) * (ring->member_count > 24 ? 2 : 1),
+	    ring->window / 4);
 }
 
 void

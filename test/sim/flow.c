@@ -47,12 +47,12 @@ flow_window(const struct sim *sim)
 			bytes = sim->host[i].frame_bytes;
 	if (bytes <= TOTEM_MTU_JUMBO)
 		bytes = TOTEM_FRAME_BYTES_MIN;	/* until a larger size is confirmed */
-	frames = TOTEM_POOL_BYTES / bytes < TOTEM_POOL_FRAMES_MAX ? TOTEM_POOL_BYTES / bytes :
-	    TOTEM_POOL_FRAMES_MAX;
+	frames = TOTEM_POOL_BYTES / bytes < TOTEM_STORE_FRAMES_MAX ? TOTEM_POOL_BYTES / bytes :
+	    TOTEM_STORE_FRAMES_MAX;
 	while (window * 4 <= frames)
 		window *= 2;
 	/* The stores of larger clusters have more frames. */
-	return window / 4 * (sim->node_count > 24 ? 4 : sim->node_count > 12 ? 2 : 1);
+	return window / 4 * (sim->node_count > 24 ? 2 : 1);
 }
 
 /* Returns the token that the holder before passed on.  Returns NULL if this is the first token, or
