@@ -71,6 +71,8 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	    * (t->now_ns < t->forward.busy_until_ns ? QUEUE_LINE_NS : QUEUE_NS));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
+	else if (quick_ns + slow_ns > 3 * goal_ns)	/* the load may come in every second one */
+		w->ring = most(w->ring - w->ring / 8, RING_MIN);
 	else if (2 * slow_ns < goal_ns + w->base_ns)
 		w->ring = most(w->ring, 2 * frames);
 	else
