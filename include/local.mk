@@ -7,6 +7,7 @@ corosyncinclude_HEADERS = include/corosync/cfg.h include/corosync/cmap.h include
 	include/corosync/quorum.h include/corosync/votequorum.h
 corosyncinclude_HEADERS += include/corosync/client.h
 corosyncinclude_HEADERS += include/corosync/sam.h
+corosyncinclude_HEADERS += include/corosync/replica.h
 engineincludedir = $(includedir)/corosync/engine
 engineinclude_HEADERS = include/corosync/engine/engine.h include/corosync/engine/store.h
 noinst_HEADERS = include/corosync/ipc/cfg_wire.h include/corosync/ipc/cmap_wire.h \

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Replicated state.  Programs with the same name apply the same commands in the same order.  An
+ * acknowledged command survives every partition and the loss of any minority of the replicas.
+ * Link with -lcorosync_replica; replica_overview(3) explains the model and has a complete program.
+ *
+ * In general
+ *   - Every function returns CS_OK or an error.  CS_ERR_BAD_HANDLE: never made, or finalized, or
+ *     used in a child after fork().  CS_ERR_INVALID_PARAM: a pointer is NULL, or a value is out of
+ *     its range.  CS_ERR_NO_MEMORY.  CS_ERR_FAILED_OPERATION: the replica has stopped for good, and
+ *     the reason is in its status.
+ *   - No function waits for the daemon.  A thread of the library connects, reconnects and answers
+ *     the other replicas.
+ *   - Every thread may call every function.  Callbacks run only in replica_dispatch(), one at a
+ *     time, and may call every function except that one.
+ */
+#ifndef COROSYNC_REPLICA_H
+#define COROSYNC_REPLICA_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include <corosync/corotypes.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+typedef uint64_t replica_handle_t;
+
+#define REPLICA_NAME_MAX	120u		/* bytes of a name */
+#define REPLICA_COUNT_MAX	128u		/* replicas of one name */
+#define REPLICA_COMMAND_MAX	1000000u	/* bytes of a command */
+#define REPLICA_GROUP_PREFIX	"replica:"	/* with the name, this is the process group */
+
+typedef enum {
+	REPLICA_APPLIED = 0,		/* a majority has it, and it was applied here */
+	REPLICA_NOT_APPLIED = 1,	/* no replica has applied it, and none ever will */
+	REPLICA_UNKNOWN = 2		/* it is applied once by all replicas, or by none */
+} replica_outcome_t;
+
+typedef enum {
+	REPLICA_CONNECTING = 0,		/* there is no connection to the daemon */
+	REPLICA_WAITING = 1,		/* for the first start, or for a majority */
+	REPLICA_CATCHING_UP = 2,	/* it gets the state from another replica */
+	REPLICA_READY = 3,
+	REPLICA_STOPPED = 4		/* for good, for example because a callback has failed */
+} replica_state_t;
+
+struct replica_status {
+	uint64_t term;			/* of the last known leader; it only grows; 0: none yet */
+	/* This replica is the leader until CLOCK_MONOTONIC shows this time; 0: it is not. */
+	uint64_t leader_until_ns;
+	uint64_t applied;		/* commands and barriers that the state includes */
+	uint64_t stranger_messages;	/* messages in the group that no replica has sent */
+	uint32_t state;			/* replica_state_t */
+	uint32_t nodeid;		/* of this node; 0 before the first connection */
+	uint32_t leader_nodeid;		/* 0: no leader is known */
+	uint32_t count;			/* the replicas among which a majority is counted */
+	uint32_t present;		/* the members of the group, this one included */
+	uint32_t stranger_nodeid;	/* the sender of the last such message */
+	uint32_t stranger_pid;
+	uint32_t reserved;
+	char reason[192];		/* a sentence that explains the state */
+};
+
+typedef struct {
+	/* Apply a command to the state.  `request` is that of replica_submit() if the caller still
+	 * waits for this command here, and otherwise NULL: store the result there.  `data` is lent
+	 * for the call and aligned to 8 bytes.  Return 0; anything else stops this replica. */
+	int (*apply)(void *context, const void *data, size_t len, void *request);
+	/* Write the state to the file `fd`, and leave it open.  Return 0, or -1 after a failure,
+	 * which stops the replica that asked for the state.  So that a large state delays no
+	 * command, the callback may fork(): the parent returns the child's pid, and the child
+	 * writes and returns 0 or -1.  The library then ends the child and collects it. */
+	int (*snapshot)(void *context, int fd);
+	/* Replace the state by a snapshot.  Return 0; anything else stops this replica. */
+	int (*restore)(void *context, const void *data, size_t len);
+	/* Called once for each accepted replica_submit() and replica_barrier(); for an applied
+	 * command directly after apply().  May be NULL. */
+	void (*done)(void *context, void *request, replica_outcome_t outcome);
+	/* The state, the leader or the term has changed, or a stranger has sent.  May be NULL. */
+	void (*changed)(void *context, const struct replica_status *status);
+} replica_callbacks_t;
+
+/* Zero selects the default of each member. */
+struct replica_options {
+	/* How many replicas there are.  The default is one on each node of the cluster.  The first
+	 * start waits for all of them, and afterwards a majority is enough. */
+	uint32_t count;
+	/* How long a leader leads without news from a majority: 50 to 60000, by default 1000. */
+	uint32_t lease_ms;
+	uint32_t reserved[6];		/* must be zero */
+};
+
+/* Start a replica.  The program's state must be the initial one, which is the same for all.
+ * `callbacks` and `options` are copied, and `options` may be NULL.  The call also succeeds while no
+ * daemon runs.  CS_ERR_NAME_TOO_LONG.  CS_ERR_NO_RESOURCES: no descriptor or thread is free. */
+cs_error_t replica_initialize(replica_handle_t *handle, const char *name,
+    const replica_callbacks_t *callbacks, const struct replica_options *options, void *context);
+
+/* Leave.  No callback begins afterwards, so open requests get no done(): their outcome is unknown.
+ * The call waits for a callback that runs in another thread. */
+cs_error_t replica_finalize(replica_handle_t handle);
+
+/* A descriptor that is readable when replica_dispatch() has something to do.  It stays the same
+ * when the daemon restarts.  Do not read from it or close it. */
+cs_error_t replica_fd_get(replica_handle_t handle, int *fd);
+
+/* Run callbacks, with the flags of cpg_dispatch().  CS_DISPATCH_ALL returns after some thousand
+ * callbacks even if more wait; the descriptor then stays readable.  A stopped replica ends all its
+ * requests, calls changed(), and then returns CS_ERR_FAILED_OPERATION.  CS_ERR_BUSY: called in a
+ * callback, or another thread dispatches. */
+cs_error_t replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags);
+
+/* Submit a command, which is copied.  Commands of one handle are applied in the order of the calls.
+ * In every state the command waits for a majority, at most for `timeout_ms` (-1: without limit),
+ * and then done() gets `request` and the outcome.  After an error it is not applied, and done() is
+ * not called.  CS_ERR_TOO_BIG: more than REPLICA_COMMAND_MAX bytes.  CS_ERR_TRY_AGAIN: 32 MiB of
+ * requests are open; repeat the call after a done(). */
+cs_error_t replica_submit(replica_handle_t handle, const void *data, size_t len, int timeout_ms,
+    void *request);
+
+/* Like a command that changes nothing.  When done() reports REPLICA_APPLIED, the state here includes
+ * every command that was acknowledged anywhere before this call, so a read is linearizable. */
+cs_error_t replica_barrier(replica_handle_t handle, int timeout_ms, void *request);
+
+/* The status at this moment.  It also works in a stopped replica. */
+cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *status);
+
+/* Start again after the loss of a majority.  The caller declares that all replicas that are not in
+ * the group have ended.  As soon as a majority of `count` is there, empty replicas included, they go
+ * on with the newest state among them.  If none has a state, they take that of this program, which
+ * may have loaded a saved snapshot.  Acknowledged commands can be lost.  The request ends without
+ * effect if the replicas turn out to have a majority.  CS_ERR_EXIST: they have one now. */
+cs_error_t replica_restart(replica_handle_t handle);
+
+#ifdef __cplusplus
+}
+#endif
+#endif
