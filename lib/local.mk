@@ -25,6 +25,7 @@ include lib/engine_client/local.mk
 include lib/quorum/local.mk
 include lib/votequorum/local.mk
 include lib/sam/local.mk
+include lib/replica/local.mk
 
 # Packages are installed by others, who run ldconfig then.
 EXTRA_DIST += scripts/installed.sh

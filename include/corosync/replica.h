@@ -91,10 +91,12 @@ struct replica_options {
 	uint32_t count;
 	/* How long a leader leads without news from a majority: 50 to 60000, by default 1000. */
 	uint32_t lease_ms;
-	uint32_t reserved[6];		/* must be zero */
+	/* 1: as if replica_restart() were called before the replica meets another one. */
+	uint32_t restart;
+	uint32_t reserved[5];		/* must be zero */
 };
 
-/* Start a replica.  The program's state must be the initial one, which is the same for all.
+/* Start a replica.  At the first start all take the state of one of them, through restore().
  * `callbacks` and `options` are copied, and `options` may be NULL.  The call also succeeds while no
  * daemon runs.  CS_ERR_NAME_TOO_LONG.  CS_ERR_NO_RESOURCES: no descriptor or thread is free. */
 cs_error_t replica_initialize(replica_handle_t *handle, const char *name,
@@ -131,9 +133,9 @@ cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *st
 
 /* Start again after the loss of a majority.  The caller declares that all replicas that are not in
  * the group have ended.  As soon as a majority of `count` is there, empty replicas included, they go
- * on with the newest state among them.  If none has a state, they take that of this program, which
- * may have loaded a saved snapshot.  Acknowledged commands can be lost.  The request ends without
- * effect if the replicas turn out to have a majority.  CS_ERR_EXIST: they have one now. */
+ * on with the newest state among them.  If none has a state, they take that of this program: load a
+ * saved snapshot first, and use the option `restart`.  Acknowledged commands can be lost.  The
+ * request ends without effect if the replicas have a majority.  CS_ERR_EXIST: they have one now. */
 cs_error_t replica_restart(replica_handle_t handle);
 
 #ifdef __cplusplus

@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The thread of the library.  It connects to the daemon, again and again, and passes the events of
+ * the group to the protocol.
+ */
+#include <poll.h>
+#include <stdio.h>
+#include <sys/eventfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <corosync/cmap.h>
+
+#include "lib/replica/shell.h"
+
+#define RECONNECT_NS	(50 * MS_NS)
+#define RESEND_NS	MS_NS
+#define EVENTS_MAX	64		/* between two chances for the other threads */
+#define WAIT_NS_MAX	(1000 * MS_NS)
+
+static struct timespec
+timespec_of(uint64_t ns)
+{
+	return (struct timespec) { (time_t) (ns / 1000000000), (long) (ns % 1000000000) };
+}
+
+void
+shell_wake(const struct replica *replica)
+{
+	(void) eventfd_write(replica->wake_fd, 1);
+}
+
+/* A message of this size never makes libcpg wait.  When the daemon has ended, the thread finds
+ * that out by dispatching. */
+static void
+messages_send(struct replica *replica, uint64_t now_ns)
+{
+	while (replica->connected && !replica->closed) {
+		struct iovec iov = { replica->out, replica->out_len };
+
+		if (iov.iov_len == 0)
+			iov.iov_len = core_output(&replica->core, replica->out, now_ns);
+		replica->out_len = iov.iov_len;
+		if (iov.iov_len == 0
+		    || cpg_mcast_joined(replica->cpg, CPG_TYPE_AGREED, &iov, 1) != CS_OK)
+			return;
+		replica->out_len = 0;
+	}
+}
+
+/* Returns when it must be called again. */
+static uint64_t
+protocol_run(struct replica *replica)
+{
+	const uint64_t now_ns = shell_now_ns();
+	const uint64_t next_ns = core_tick(&replica->core, now_ns);
+
+	messages_send(replica, now_ns);
+	return replica->out_len > 0 ? least(next_ns, now_ns + RESEND_NS) : next_ns;
+}
+
+/* True: the caller must write to `jobs_fd`. */
+static bool
+jobs_announce(struct replica *replica)
+{
+	const struct core *core = &replica->core;
+
+	if (core->requests.earliest_ns < replica->timer_ns) {
+		const struct itimerspec time = { .it_value = timespec_of(core->requests.earliest_ns) };
+
+		replica->timer_ns = core->requests.earliest_ns;
+		(void) timerfd_settime(replica->timer_fd, TFD_TIMER_ABSTIME, &time, NULL);
+	}
+	if (replica->jobs_signalled || replica->in_jobs
+	    || !(core_has_job(core) || core->stopped || replica->closed))
+		return false;
+	replica->jobs_signalled = true;
+	return true;
+}
+
+void
+shell_announce(struct replica *replica)
+{
+	if (jobs_announce(replica))
+		(void) eventfd_write(replica->jobs_fd, 1);
+}
+
+void
+shell_settle(struct replica *replica)
+{
+	if (protocol_run(replica) < replica->wake_ns || replica->core.stopped || replica->closed) {
+		replica->wake_ns = 0;
+		shell_wake(replica);
+	}
+	shell_announce(replica);
+}
+
+/* --- events -------------------------------------------------------------------------------- */
+
+/* Only the thread of a replica dispatches its handles. */
+static __thread struct replica *current;
+
+/* A promise to the leader counts from a time after its beat was sent, so each event reads the
+ * clock. */
+static void
+on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t nodeid, uint32_t pid,
+    void *message, size_t len)
+{
+	(void) handle, (void) group;
+	core_deliver(&current->core, nodeid, pid, message, len, shell_now_ns());
+}
+
+static void
+on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members,
+    size_t member_count, const struct cpg_address *left, size_t left_count,
+    const struct cpg_address *joined, size_t joined_count)
+{
+	(void) handle, (void) group, (void) members;
+	(void) left, (void) left_count, (void) joined, (void) joined_count;
+	core_members(&current->core, (uint32_t) member_count, shell_now_ns());
+}
+
+static void
+on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
+    uint32_t *members)
+{
+	(void) handle, (void) ring_seq, (void) count, (void) members;
+	core_quorum(&current->core, quorate != 0);
+}
+
+/* False: the connection has ended. */
+static bool
+events_take(struct replica *replica, bool quorum)
+{
+	cs_error_t error = CS_OK;
+
+	if (quorum && quorum_dispatch(replica->quorum, CS_DISPATCH_ALL) != CS_OK)
+		return false;
+	for (int i = 0; i < EVENTS_MAX && error == CS_OK; i++)
+		error = cpg_dispatch(replica->cpg, CS_DISPATCH_ONE_NONBLOCKING);
+	return error == CS_OK || error == CS_ERR_TRY_AGAIN;
+}
+
+/* Let the protocol run, and wait without the lock.  Of `fds`, the caller sets the first two. */
+static void
+events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
+{
+	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns();
+	const uint64_t wait_ns = least(most(next_ns, now_ns) - now_ns, limit_ns);
+	const struct timespec wait = timespec_of(wait_ns);
+	const bool announce = jobs_announce(replica);
+	eventfd_t count;
+
+	fds[2].fd = replica->wake_fd;
+	fds[3].fd = replica->making.child != 0 ? replica->making.pipe : -1;
+	for (int i = 0; i < 4; i++)
+		fds[i] = (struct pollfd) { .fd = fds[i].fd, .events = POLLIN };
+	replica->wake_ns = now_ns + wait_ns;
+	(void) pthread_mutex_unlock(&replica->lock);
+	if (announce)
+		(void) eventfd_write(replica->jobs_fd, 1);
+	(void) ppoll(fds, 4, &wait, NULL);
+	if (fds[2].revents != 0)
+		(void) eventfd_read(replica->wake_fd, &count);
+	(void) pthread_mutex_lock(&replica->lock);
+	if (fds[3].revents != 0)
+		snapshot_collect(replica);
+}
+
+/* --- connecting ---------------------------------------------------------------------------- */
+
+struct joining {
+	uint32_t nodeid, count;
+	cpg_handle_t cpg;
+	quorum_handle_t quorum;
+	struct pollfd fds[4];
+};
+
+/* The nodes of the list, or without one the expected votes; 0: the cluster has neither. */
+static cs_error_t
+nodes_count(uint32_t *count)
+{
+	char key[CMAP_KEYNAME_MAXLEN + 1];
+	cmap_handle_t cmap;
+	cs_error_t error = cmap_initialize(&cmap);
+
+	if (error != CS_OK)
+		return error;
+	for (*count = 0; *count < REPLICA_COUNT_MAX; ++*count) {
+		(void) snprintf(key, sizeof key, "nodelist.node.%u.ring0_addr", *count);
+		error = cmap_get(cmap, key, NULL, NULL, NULL);
+		if (error != CS_OK)
+			break;
+	}
+	if (error == CS_ERR_NOT_EXIST && *count == 0)
+		error = cmap_get_uint32(cmap, "quorum.expected_votes", count);
+	(void) cmap_finalize(cmap);
+	return error == CS_ERR_NOT_EXIST ? CS_OK : error;
+}
+
+static cs_error_t
+group_join(const struct replica *replica, struct joining *joining)
+{
+	cpg_callbacks_t cpg_callbacks = { on_message, on_members };
+	quorum_callbacks_t quorum_callbacks = { on_quorum };
+	uint32_t type;
+	cs_error_t error = cpg_initialize(&joining->cpg, &cpg_callbacks);
+
+	if (error == CS_OK && joining->count == 0)
+		error = nodes_count(&joining->count);
+	if (error == CS_OK && (joining->count == 0 || joining->count > REPLICA_COUNT_MAX))
+		error = CS_ERR_NOT_SUPPORTED;
+	if (error == CS_OK)
+		error = quorum_initialize(&joining->quorum, &quorum_callbacks, &type);
+	if (error == CS_OK)
+		error = quorum_trackstart(joining->quorum, CS_TRACK_CHANGES);
+	if (error == CS_OK)
+		error = quorum_fd_get(joining->quorum, &joining->fds[1].fd);
+	if (error == CS_OK)
+		error = cpg_fd_get(joining->cpg, &joining->fds[0].fd);
+	if (error == CS_OK)
+		error = cpg_local_get(joining->cpg, &joining->nodeid);
+	return error == CS_OK ? cpg_join(joining->cpg, &replica->group) : error;
+}
+
+static const char *
+error_explain(cs_error_t error)
+{
+	if (error == CS_ERR_ACCESS)
+		return "This user may not connect to the daemon.";
+	if (error == CS_ERR_EXIST)
+		return "This process has another replica of the same name.";
+	if (error == CS_ERR_NOT_SUPPORTED)
+		return "The cluster has no node list, so the program must state the replicas' count.";
+	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_NO_RESOURCES)
+		return "There is no memory or descriptor for a connection to the daemon.";
+	if (error == CS_ERR_VERSION)
+		return "The daemon is that of the distribution, which this library cannot use.";
+	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "No daemon runs.";
+}
+
+static bool
+replica_goes_on(const struct replica *replica)
+{
+	return !replica->closed && !replica->core.stopped;
+}
+
+static void
+connection_serve(struct replica *replica)
+{
+	struct joining joining = { .count = replica->count };
+	cs_error_t error;
+
+	(void) pthread_mutex_unlock(&replica->lock);
+	error = group_join(replica, &joining);
+	(void) pthread_mutex_lock(&replica->lock);
+	if (error == CS_OK) {
+		replica->cpg = joining.cpg;
+		replica->quorum = joining.quorum;
+		replica->connected = true;
+		core_connected(&replica->core, joining.nodeid, joining.count, replica->count == 0);
+		while (replica_goes_on(replica) && events_take(replica, joining.fds[1].revents != 0))
+			events_wait(replica, joining.fds, replica_goes_on(replica) ? WAIT_NS_MAX : 0);
+	}
+	replica->connected = false;
+	replica->out_len = 0;
+	core_disconnected(&replica->core, error_explain(error), shell_now_ns());
+	shell_settle(replica);
+	(void) pthread_mutex_unlock(&replica->lock);
+	(void) cpg_finalize(joining.cpg);
+	(void) quorum_finalize(joining.quorum);
+	(void) pthread_mutex_lock(&replica->lock);
+}
+
+void *
+connection_run(void *argument)
+{
+	struct replica *replica = current = argument;
+
+	(void) pthread_mutex_lock(&replica->lock);
+	while (replica_goes_on(replica)) {
+		const uint64_t again_ns = shell_now_ns() + RECONNECT_NS;
+		struct pollfd fds[4] = { { .fd = -1 }, { .fd = -1 } };
+
+		connection_serve(replica);
+		while (replica_goes_on(replica) && shell_now_ns() < again_ns)
+			events_wait(replica, fds, RECONNECT_NS);
+	}
+	snapshot_collect(replica);
+	replica->thread_runs = false;
+	(void) pthread_cond_broadcast(&replica->ended);
+	(void) pthread_mutex_unlock(&replica->lock);
+	shell_put(replica);
+	return NULL;
+}

@@ -1,0 +1,318 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The inputs and outputs of the protocol, and the status that the program sees.
+ */
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "lib/replica/core.h"
+
+/* The other replicas seldom need the sender's acknowledgement of its own commands, so that waits
+ * for the next message. */
+#define OWN_ACK_DELAY_NS	MS_NS
+#define TRIM_COUNT_MAX		16384	/* in one turn, so that no command waits for long */
+
+void
+core_init(struct core *core, const struct core_settings *settings)
+{
+	memset(core, 0, sizeof *core);
+	core->settings = *settings;
+	core->promised = settings->first_term;
+	core->lease.length_ns = settings->lease_ns;
+	core->round.close_ns = core->requests.earliest_ns = NEVER;
+	core->why_absent = "The replica connects to the daemon.";
+	core->why_waiting = "The replicas have not answered yet.";
+	STAILQ_INIT(&core->requests.open);
+	STAILQ_INIT(&core->requests.ended);
+}
+
+void
+core_free(struct core *core)
+{
+	struct request *request;
+
+	round_forget(core, 0);
+	requests_end(core, NEVER, true);
+	while ((request = STAILQ_FIRST(&core->requests.ended)) != NULL) {
+		STAILQ_REMOVE_HEAD(&core->requests.ended, link);
+		free(request);
+	}
+	log_reset(&core->log, 0);
+	snapshot_drop(core, &core->restore);
+	snapshot_drop(core, &core->fetch.snapshot);
+	snapshot_drop(core, &core->offer.snapshot);
+}
+
+void
+core_connected(struct core *core, uint32_t nodeid, uint32_t count, bool each_node)
+{
+	core->status.nodeid = nodeid;
+	core->count = count;
+	core->each_node = each_node;
+}
+
+void
+core_disconnected(struct core *core, const char *why, uint64_t now_ns)
+{
+	round_forget(core, now_ns);
+	core->member_count = core->lease.leader_nodeid = 0;
+	core->lease.until_ns = core->ready_ns = 0;
+	core->quorate = false;
+	core->why_absent = why;
+}
+
+void
+core_stop(struct core *core, const char *format, ...)
+{
+	va_list arguments;
+
+	if (core->stopped)
+		return;
+	va_start(arguments, format);
+	(void) vsnprintf(core->status.reason, sizeof core->status.reason, format, arguments);
+	va_end(arguments);
+	core->stopped = core->status_changed = true;
+	core->status.state = REPLICA_STOPPED;
+	core->status.leader_until_ns = core->status.leader_nodeid = 0;
+	requests_end(core, NEVER, true);
+}
+
+void
+core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
+{
+	if (core->member_count == 0 && member_count > REPLICA_COUNT_MAX)
+		core_stop(core, "The group has more than %u members.", REPLICA_COUNT_MAX);
+	round_forget(core, now_ns);
+	core->member_count = member_count;
+	core->round_due = true;
+}
+
+void
+core_quorum(struct core *core, bool quorate)
+{
+	if (quorate && !core->quorate && core->origin == 0 && !core->view.active)
+		core->round_due = true;
+	core->quorate = quorate;
+}
+
+void
+core_restart(struct core *core)
+{
+	core->restart = core->round_due = true;
+}
+
+/* --- messages ------------------------------------------------------------------------------ */
+
+static bool
+entries_are_valid(struct reader reader)
+{
+	struct wire_entry entry;
+
+	while (reader.left > 0)
+		if (wire_entry_get(&reader, &entry) == NULL)
+			return false;
+	return true;
+}
+
+static void
+commands_deliver(struct core *core, uint64_t sender, struct reader entries, uint64_t now_ns)
+{
+	struct view *view = &core->view;
+	struct log *log = view->synced ? &core->log : &core->fetch.live;
+	const bool own = sender == core->settings.id;
+
+	if (!log_read(log, entries))
+		core_stop(core, "There is no memory for the commands of the other replicas.");
+	if (log->bytes > core->settings.log_bytes_max)
+		core_stop(core, "The program is too slow: %zu MiB of commands wait for it.",
+		    log->bytes >> 20);
+	view->flight_count -= own && view->flight_count > 0;
+	view->ack_ns = least(view->ack_ns, own ? now_ns + OWN_ACK_DELAY_NS : 0);
+}
+
+/* False: the message is not valid. */
+static bool
+view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, struct reader body,
+    uint64_t now_ns)
+{
+	struct electorate *electorate = &core->view.electorate;
+	struct wire_transfer transfer;
+	struct wire_beat beat;
+
+	if (head->type == WIRE_COMMANDS) {
+		if (!entries_are_valid(body))
+			return false;
+		commands_deliver(core, head->sender, body, now_ns);
+	} else if (head->type == WIRE_BEAT) {
+		if (!wire_get(&body, &beat, sizeof beat) || beat.lease_ns > LEASE_MS_MAX * MS_NS)
+			return false;
+		lease_deliver(core, head->sender, nodeid, &beat, now_ns);
+	} else if (head->type != WIRE_ACK) {
+		if (!wire_get(&body, &transfer, sizeof transfer)
+		    || (head->type == WIRE_ENTRIES && !entries_are_valid(body)))
+			return false;
+		if (transfer.to == core->settings.id && head->type == WIRE_WANT)
+			offer_deliver(core, head->sender, &transfer, now_ns);
+		else if (transfer.to == core->settings.id)
+			fetch_deliver(core, head, nodeid, &transfer, body, now_ns);
+	}
+	if (head->sender == core->fetch.donor)
+		core->fetch.heard_ns = now_ns;
+	if (head->ack != 0) {
+		electorate_note(electorate, head->sender, SEEN_ACK, head->ack);
+		electorate_note(electorate, head->sender, SEEN_ECHO, head->echo);
+		electorate_note(electorate, head->sender, SEEN_TIME, now_ns);
+	}
+	view_commit(core);
+	return true;
+}
+
+void
+core_deliver(struct core *core, uint32_t nodeid, uint32_t pid, const void *message, size_t len,
+    uint64_t now_ns)
+{
+	struct reader body = { message, len };
+	struct wire_head head;
+	bool valid = wire_get(&body, &head, sizeof head) && head.format == WIRE_FORMAT
+	    && head.type >= WIRE_ROUND && head.type <= WIRE_REFUSE;
+
+	if (core->stopped || core->member_count == 0)
+		return;
+	if (valid && head.type <= WIRE_CLOSE)
+		valid = round_deliver(core, &head, nodeid, body, now_ns);
+	else if (valid && core->view.active && head.term == core->round.term
+	    && head.opener == core->round.opener)
+		valid = view_deliver(core, &head, nodeid, body, now_ns);
+	if (valid)
+		return;
+	core->status.stranger_messages++;
+	core->status_changed |= core->status.stranger_nodeid != nodeid
+	    || core->status.stranger_pid != pid;
+	core->status.stranger_nodeid = nodeid;
+	core->status.stranger_pid = pid;
+}
+
+static uint8_t *
+view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
+{
+	uint8_t *end = requests_output(core, head, at);
+
+	if (end == NULL)
+		end = lease_output(core, head, at, now_ns);
+	if (end == NULL)
+		end = fetch_output(core, head, at, now_ns);
+	if (end == NULL && core->view.synced && now_ns >= core->view.ack_ns) {
+		head->type = WIRE_ACK;
+		end = at;
+	}
+	if (end == NULL)
+		end = offer_output(core, head, at);
+	if (end != NULL && core->view.synced) {
+		head->ack = core->log.end + 1;
+		head->echo = core->lease.echo;
+		core->view.ack_ns = NEVER;
+	}
+	return end;
+}
+
+size_t
+core_output(struct core *core, uint8_t *buffer, uint64_t now_ns)
+{
+	struct wire_head head = { .format = WIRE_FORMAT, .sender = core->settings.id,
+	    .term = core->round.term, .opener = core->round.opener };
+	const uint8_t *end;
+
+	if (core->stopped || core->member_count == 0)
+		return 0;
+	end = round_output(core, &head, buffer + sizeof head, now_ns);
+	if (end == NULL && core->view.active)
+		end = view_output(core, &head, buffer + sizeof head, now_ns);
+	if (end == NULL)
+		return 0;
+	(void) wire_put(buffer, &head, sizeof head);
+	return (size_t) (end - buffer);
+}
+
+/* --- time ---------------------------------------------------------------------------------- */
+
+static void
+log_trim(struct core *core)
+{
+	const struct offer *offer = &core->offer;
+	uint64_t end = least(core->applied, core->log.base + TRIM_COUNT_MAX);
+
+	if ((offer->state == OFFER_MAKING || offer->state == OFFER_MADE)
+	    && core->log.bytes < core->settings.log_bytes_max / 2)
+		end = least(end, offer->snapshot.index);
+	while (core->log.base < end && core->log.bytes > core->settings.keep_bytes)
+		log_drop_first(&core->log);
+}
+
+static replica_state_t
+state_find(struct core *core, const char **why, uint64_t now_ns)
+{
+	const struct view *view = &core->view;
+	const uint64_t heard_ns = view->synced
+	    ? electorate_reached(&view->electorate, SEEN_TIME) : 0;
+
+	*why = core->why_absent;
+	if (core->member_count == 0)
+		return REPLICA_CONNECTING;
+	*why = "The replica gets the state from another one.";
+	if (core->restoring || (view->active && !view->synced)
+	    || (view->active && core->applied < least(core->ready_index, core->commit))) {
+		core->ready_ns = 0;
+		return REPLICA_CATCHING_UP;
+	}
+	if (heard_ns != 0)
+		core->ready_ns = heard_ns + core->lease.length_ns;
+	*why = now_ns < core->ready_ns ? "The replica is ready." : core->why_waiting;
+	return now_ns < core->ready_ns ? REPLICA_READY : REPLICA_WAITING;
+}
+
+static uint64_t
+status_tick(struct core *core, uint64_t now_ns)
+{
+	struct replica_status *status = &core->status;
+	const struct lease *lease = &core->lease;
+	const struct voters *voters = &core->electorate.set[NEW];
+	const char *why;
+	const replica_state_t state = state_find(core, &why, now_ns);
+	const bool leads = lease->until_ns > now_ns;
+	const bool follows = lease->holder != core->settings.id && state == REPLICA_READY;
+	const uint32_t leader_nodeid = leads ? status->nodeid : follows ? lease->leader_nodeid : 0;
+
+	if (why != core->why || status->term != lease->term
+	    || status->leader_nodeid != leader_nodeid || (status->leader_until_ns != 0) != leads) {
+		core->status_changed = true;
+		core->why = why;
+		(void) snprintf(status->reason, sizeof status->reason, "%s", why);
+	}
+	status->state = state;
+	status->term = lease->term;
+	status->leader_nodeid = leader_nodeid;
+	status->leader_until_ns = leads ? lease->until_ns : 0;
+	status->applied = core->applied;
+	status->present = core->member_count;
+	status->count = core->origin != 0 ? (uint32_t) most(voters->size, voters->count)
+	    : core->count;
+	return least(leads ? lease->until_ns : NEVER,
+	    state == REPLICA_READY ? core->ready_ns : NEVER);
+}
+
+uint64_t
+core_tick(struct core *core, uint64_t now_ns)
+{
+	uint64_t next_ns;
+
+	if (core->stopped)
+		return NEVER;
+	log_trim(core);
+	next_ns = least(round_tick(core, now_ns), lease_tick(core, now_ns));
+	next_ns = least(next_ns, least(fetch_tick(core, now_ns), offer_tick(core, now_ns)));
+	if (core->view.synced && core->view.ack_ns > now_ns)
+		next_ns = least(next_ns, core->view.ack_ns);
+	return least(next_ns, status_tick(core, now_ns));
+}

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Majorities, and what a round comes to.  The result depends only on the messages of the round, so
+ * all members that see its end get the same one.
+ */
+#include "lib/replica/core.h"
+
+struct voter *
+voters_find(struct voters *voters, uint64_t id)
+{
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (voters->voter[i].id == id)
+			return &voters->voter[i];
+	return NULL;
+}
+
+bool
+voters_are_majority(const struct voters *voters, uint32_t count)
+{
+	return 2 * count > most(voters->size, voters->count);
+}
+
+static uint64_t
+voters_reached(const struct voters *voters, enum seen what)
+{
+	uint64_t reached = 0;
+
+	for (uint32_t i = 0; i < voters->count; i++) {
+		const uint64_t value = voters->voter[i].seen[what];
+		uint32_t count = 0;
+
+		if (value <= reached)
+			continue;
+		for (uint32_t k = 0; k < voters->count; k++)
+			count += voters->voter[k].seen[what] >= value;
+		if (voters_are_majority(voters, count))
+			reached = value;
+	}
+	return reached;
+}
+
+uint64_t
+electorate_reached(const struct electorate *electorate, enum seen what)
+{
+	const uint64_t reached = voters_reached(&electorate->set[NEW], what);
+
+	if (electorate->set[OLD].count == 0)
+		return reached;
+	return least(reached, voters_reached(&electorate->set[OLD], what));
+}
+
+void
+electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint64_t value)
+{
+	for (int set = NEW; set <= OLD; set++) {
+		struct voter *voter = voters_find(&electorate->set[set], id);
+
+		if (voter != NULL)
+			voter->seen[what] = most(voter->seen[what], value);
+	}
+}
+
+static void
+voters_add(struct voters *voters, uint64_t id, uint64_t nodeid)
+{
+	if (voters_find(voters, id) == NULL)
+		voters->voter[voters->count++] = (struct voter) { .id = id, .nodeid = nodeid };
+}
+
+static void
+voters_copy(struct voters *to, const struct voters *from)
+{
+	to->size = from->size;
+	to->count = 0;
+	for (uint32_t i = 0; i < from->count; i++)
+		voters_add(to, from->voter[i].id, from->voter[i].nodeid);
+}
+
+void
+electorate_copy(struct electorate *to, const struct electorate *from)
+{
+	voters_copy(&to->set[NEW], &from->set[NEW]);
+	voters_copy(&to->set[OLD], &from->set[OLD]);
+}
+
+/* --- the log of the next view -------------------------------------------------------------- */
+
+/* Of two equal logs, the one is better whose replica knows that the voters have changed. */
+static bool
+hello_is_better(const struct hello *a, const struct hello *b)
+{
+	if (a->says.log_term != b->says.log_term)
+		return a->says.log_term > b->says.log_term;
+	if (a->says.length != b->says.length)
+		return a->says.length > b->says.length;
+	return a->electorate.set[OLD].count < b->electorate.set[OLD].count;
+}
+
+/* An empty replica that is a voter has forgotten nothing, because a new process has a new id. */
+static bool
+hello_votes_in(const struct hello *hello, const struct voters *voters, uint64_t origin)
+{
+	if (hello->says.origin != origin && hello->says.origin != 0)
+		return false;
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (voters->voter[i].id == hello->id)
+			return true;
+	return false;
+}
+
+static bool
+round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		count += hello_votes_in(round->hello[i], voters, origin);
+	return voters_are_majority(voters, count);
+}
+
+/* It has the best log of its history, and a majority of that log's voters has answered. */
+static bool
+hello_is_elected(const struct round *round, const struct hello *hello)
+{
+	const struct voters *set = hello->electorate.set;
+	const uint64_t origin = hello->says.origin;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (round->hello[i]->says.origin == origin
+		    && hello_is_better(round->hello[i], hello))
+			return false;
+	return origin != 0 && round_has_majority(round, &set[NEW], origin)
+	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin));
+}
+
+static uint32_t
+round_size(const struct round *round)
+{
+	uint64_t size = 1;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		size = most(size, round->hello[i]->says.count);
+	return (uint32_t) size;
+}
+
+static uint32_t
+round_node_count(const struct round *round)
+{
+	struct voters nodes;
+
+	nodes.count = 0;
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		voters_add(&nodes, round->hello[i]->nodeid, 0);
+	return nodes.count;
+}
+
+/* A majority of empty replicas may be what is left after a loss.  Only when all replicas are there
+ * and empty can no state exist elsewhere. */
+static void
+founding_decide(const struct core *core, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	const struct hello *best = round->hello[0], *restarter = NULL;
+	uint64_t all = HELLO_QUORATE | HELLO_EACH_NODE;
+	uint32_t count = round->hello_count;
+
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct hello *hello = round->hello[i];
+
+		all &= hello->says.flags;
+		if (hello_is_better(hello, best))
+			best = hello;
+		if (restarter == NULL && (hello->says.flags & HELLO_RESTART) != 0)
+			restarter = hello;
+	}
+	if (restarter == NULL && (all & HELLO_EACH_NODE) != 0)
+		count = round_node_count(round);
+	if (restarter == NULL && best->says.origin != 0)
+		verdict->why_not = "No majority of the replicas that have the state is here.";
+	else if (restarter != NULL && 2 * count <= round_size(round))
+		verdict->why_not = "The restart waits for a majority of the replicas.";
+	else if (restarter == NULL && count < round_size(round))
+		verdict->why_not = (all & HELLO_EACH_NODE) != 0
+		    ? "No replica here has a state. The first start waits for a replica on each "
+		    "node, unless the program states their count."
+		    : "No replica here has a state. The first start waits for all replicas.";
+	else if (round->hello_count < core->member_count)
+		verdict->why_not = "A member of the group does not answer. It may have a state.";
+	else if (restarter == NULL && (all & HELLO_QUORATE) == 0)
+		verdict->why_not = "The first start waits for quorum.";
+	else
+		*verdict = (struct verdict) { .founds = true,
+		    .source = best->says.origin == 0 && restarter != NULL ? restarter : best };
+}
+
+bool
+election_decide(const struct core *core, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+
+	*verdict = (struct verdict) { .why_not = "The replicas have not answered yet." };
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if ((verdict->source == NULL || hello_is_better(round->hello[i], verdict->source))
+		    && hello_is_elected(round, round->hello[i]))
+			verdict->source = round->hello[i];
+	if (verdict->source == NULL && round->hello_count > 0)
+		founding_decide(core, verdict);
+	return verdict->source != NULL;
+}
+
+/* Empty replicas all take the state of one, so that they cannot start with different ones. */
+bool
+election_is_synced(const struct verdict *verdict, const struct hello *hello)
+{
+	const struct wire_hello *source = &verdict->source->says;
+
+	return hello->id == verdict->source->id
+	    || (source->origin != 0 && hello->says.origin == source->origin
+	    && hello->says.log_term == source->log_term && hello->says.length == source->length);
+}
+
+/* --- the voters of the next view ----------------------------------------------------------- */
+
+/* Absent voters keep their places while there are any, because they may return.  One whose node has
+ * a present replica was probably replaced by that, so it comes last. */
+static void
+voters_fill(struct voters *next, const struct voters *last)
+{
+	const uint32_t present = next->count;
+
+	for (int pass = 0; pass < 2; pass++)
+		for (uint32_t i = 0; i < last->count && next->count < next->size; i++) {
+			bool replaced = false;
+
+			for (uint32_t k = 0; k < present; k++)
+				replaced |= next->voter[k].nodeid == last->voter[i].nodeid;
+			if (pass == 1 || !replaced)
+				voters_add(next, last->voter[i].id, last->voter[i].nodeid);
+		}
+}
+
+bool
+election_voters(const struct round *round, const struct verdict *verdict,
+    struct electorate *electorate)
+{
+	const struct hello *source = verdict->source;
+	const struct voters *last = &source->electorate.set[NEW];
+	struct voters *next = &electorate->set[NEW];
+
+	electorate_copy(electorate, &source->electorate);
+	if (!verdict->founds && electorate->set[OLD].count > 0)
+		return false;
+	next->count = electorate->set[OLD].count = 0;
+	next->size = round_size(round);
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct hello *hello = round->hello[i];
+
+		if (verdict->founds || election_is_synced(verdict, hello)
+		    || hello_votes_in(hello, last, source->says.origin))
+			voters_add(next, hello->id, hello->nodeid);
+	}
+	if (verdict->founds)
+		return true;
+	if (!voters_are_majority(next, next->count))
+		next->size = last->size;
+	voters_fill(next, last);
+	voters_copy(&electorate->set[OLD], last);
+	return true;
+}

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Catching up.  The replica asks a donor for one piece after the other, so commands never wait
+ * behind more than one.  It gets the entries that it lacks, after a snapshot if the donor has
+ * dropped some of them.  Its own log and state stay until everything is there, because a later
+ * round may need them.  A snapshot holds only committed entries, so it outlasts views.
+ */
+#include "lib/replica/core.h"
+
+#define FETCH_REPEAT_NS		(250 * MS_NS)
+#define FETCH_PATIENCE_NS	(10000 * MS_NS)	/* for a snapshot; it doubles with each donor */
+
+void
+snapshot_drop(const struct core *core, struct snapshot *snapshot)
+{
+	if (snapshot->data != NULL)
+		core->settings.snapshot_free(snapshot->data, (size_t) snapshot->total);
+	snapshot->data = NULL;
+}
+
+static bool
+snapshot_is_whole(const struct snapshot *snapshot)
+{
+	return snapshot->data != NULL && snapshot->filled == snapshot->total;
+}
+
+static bool
+fetch_has_state(const struct core *core)
+{
+	return core->fetch.snapshot.data != NULL ? snapshot_is_whole(&core->fetch.snapshot)
+	    : core->origin != 0;
+}
+
+static void
+fetch_finish(struct core *core)
+{
+	struct fetch *fetch = &core->fetch;
+
+	if (!fetch_has_state(core) || fetch->fill.end < core->view.start)
+		return;
+	if (fetch->snapshot.data != NULL) {
+		snapshot_drop(core, &core->restore);
+		core->restore = fetch->snapshot;
+		core->restoring = true;
+		fetch->snapshot.data = NULL;
+		core->commit = core->applied = core->restore.index;
+		log_reset(&core->log, core->commit);
+		/* The snapshot does not tell which of the own commands it includes. */
+		requests_end(core, 0, true);
+	}
+	log_truncate(&core->log, core->commit);
+	if (!log_extend(&core->log, &fetch->fill) || !log_extend(&core->log, &fetch->live)) {
+		core_stop(core, "There is no memory for the commands of the other replicas.");
+		return;
+	}
+	log_reset(&fetch->fill, 0);
+	log_reset(&fetch->live, 0);
+	fetch->donor = 0;
+	core->origin = core->view.origin;
+	core->ready_index = core->log.end;
+	view_adopt(core);
+}
+
+/* The donor stays if it can.  Otherwise the choice differs between replicas and attempts. */
+static uint64_t
+donor_choose(const struct core *core, const struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	uint64_t able[REPLICA_COUNT_MAX], count = 0;
+
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		if (!election_is_synced(verdict, round->hello[i]))
+			continue;
+		if (round->hello[i]->id == core->fetch.donor)
+			return core->fetch.donor;
+		able[count++] = round->hello[i]->id;
+	}
+	return count > 0 ? able[(core->settings.id + core->fetch.attempt) % count] : 0;
+}
+
+void
+fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
+{
+	struct fetch *fetch = &core->fetch;
+	const uint64_t donor = donor_choose(core, verdict);
+
+	if (fetch->origin != core->view.origin
+	    || (donor != fetch->donor && !snapshot_is_whole(&fetch->snapshot)))
+		snapshot_drop(core, &fetch->snapshot);
+	if (donor != fetch->donor)
+		fetch->progress_ns = now_ns;
+	fetch->origin = core->view.origin;
+	fetch->donor = donor;
+	fetch->heard_ns = now_ns;
+	fetch->ask_ns = 0;
+	log_reset(&fetch->fill, fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit);
+	log_reset(&fetch->live, core->view.start);
+	fetch_finish(core);
+}
+
+static bool
+piece_take(struct core *core, const struct wire_transfer *piece, struct reader data)
+{
+	struct snapshot *snapshot = &core->fetch.snapshot;
+
+	if (piece->offset == 0 && (snapshot->data == NULL || snapshot->serial != piece->serial)) {
+		/* An answer to a repeated question may be older than what has come since. */
+		if (piece->index < core->commit || piece->index > core->fetch.live.end)
+			return false;
+		snapshot_drop(core, snapshot);
+		*snapshot = (struct snapshot) { .serial = piece->serial, .index = piece->index,
+		    .total = piece->total };
+		if (piece->total < SIZE_MAX / 2)
+			snapshot->data = core->settings.snapshot_alloc((size_t) piece->total);
+		if (snapshot->data == NULL)
+			core_stop(core, "There is no memory for the state of the other replicas.");
+		log_reset(&core->fetch.fill, piece->index);
+	}
+	if (snapshot->data == NULL || snapshot->serial != piece->serial
+	    || snapshot->filled != piece->offset || data.left > snapshot->total - snapshot->filled)
+		return false;
+	memcpy(snapshot->data + snapshot->filled, data.at, data.left);
+	snapshot->filled += data.left;
+	return true;
+}
+
+static bool
+entries_take(struct core *core, const struct wire_transfer *entries, struct reader data)
+{
+	if (!fetch_has_state(core) || entries->index != core->fetch.fill.end)
+		return false;
+	if (!log_read(&core->fetch.fill, data))
+		core_stop(core, "There is no memory for the commands of the other replicas.");
+	return !core->stopped;
+}
+
+void
+fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
+    const struct wire_transfer *transfer, struct reader data, uint64_t now_ns)
+{
+	if (core->view.synced || head->sender != core->fetch.donor)
+		return;
+	if (head->type == WIRE_REFUSE) {
+		core_stop(core, "The snapshot of the replica on node %u has failed.", nodeid);
+	} else if (head->type == WIRE_PIECE ? piece_take(core, transfer, data)
+	    : entries_take(core, transfer, data)) {
+		core->fetch.progress_ns = now_ns;
+		core->fetch.ask_ns = 0;
+		fetch_finish(core);
+	}
+}
+
+/* A donor that is silent, or whose program makes no snapshot, is replaced in a new round. */
+uint64_t
+fetch_tick(struct core *core, uint64_t now_ns)
+{
+	struct fetch *fetch = &core->fetch;
+
+	if (!core->view.active || core->view.synced)
+		return NEVER;
+	if (now_ns >= fetch->progress_ns + (FETCH_PATIENCE_NS << least(fetch->attempt, 8))) {
+		fetch->attempt++;
+		fetch->donor = 0;
+		fetch->progress_ns = now_ns;
+		core->round_due = true;
+	}
+	if (now_ns >= fetch->heard_ns + core->lease.length_ns) {
+		fetch->heard_ns = now_ns;
+		core->round_due = true;
+	}
+	return fetch->ask_ns > now_ns ? fetch->ask_ns : now_ns + FETCH_REPEAT_NS;
+}
+
+uint8_t *
+fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
+{
+	struct fetch *fetch = &core->fetch;
+	struct wire_transfer want = { .to = fetch->donor, .index = fetch->fill.end,
+	    .empty = !fetch_has_state(core) };
+
+	if (core->view.synced || now_ns < fetch->ask_ns)
+		return NULL;
+	if (fetch->snapshot.data != NULL && want.empty) {
+		want.serial = fetch->snapshot.serial;
+		want.offset = fetch->snapshot.filled;
+	}
+	fetch->ask_ns = now_ns + FETCH_REPEAT_NS;
+	head->type = WIRE_WANT;
+	return wire_put(at, &want, sizeof want);
+}

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# .so.1.  The simulator links the protocol alone.
+replica_core_sources = lib/replica/core.c lib/replica/core.h lib/replica/election.c \
+	lib/replica/fetch.c lib/replica/lease.c lib/replica/log.c lib/replica/log.h \
+	lib/replica/offer.c lib/replica/requests.c lib/replica/round.c lib/replica/view.c \
+	lib/replica/wire.h
+lib_LTLIBRARIES += libcorosync_replica.la
+libcorosync_replica_la_SOURCES = $(replica_core_sources) lib/replica/connection.c \
+	lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
+libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -pthread
+# Threads of the library may outlive a handle, so it is never unloaded.
+libcorosync_replica_la_LDFLAGS = -version-info 1:0:0 -no-undefined -Wl,-z,nodelete \
+	-Wl,--version-script=$(top_srcdir)/lib/replica/libcorosync_replica.versions
+libcorosync_replica_la_LIBADD = libclient.la libcpg.la libquorum.la libcmap.la \
+	libcorosync_common.la -lpthread
+EXTRA_libcorosync_replica_la_DEPENDENCIES = lib/replica/libcorosync_replica.versions
+EXTRA_DIST += lib/replica/libcorosync_replica.versions
+PC_FILES += lib/replica/libcorosync_replica.pc

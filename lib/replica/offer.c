@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The donor's side of catching up.  It keeps one snapshot for all askers, and the entries behind
+ * it, until nobody has asked for a while.
+ */
+#include "lib/replica/core.h"
+
+#define OFFER_IDLE_NS	(2000 * MS_NS)
+
+static void
+offer_drop(struct core *core)
+{
+	snapshot_drop(core, &core->offer.snapshot);
+	core->offer.state = OFFER_NONE;
+}
+
+void
+offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *want, uint64_t now_ns)
+{
+	struct offer *offer = &core->offer;
+	uint32_t i = 0;
+
+	while (i < offer->want_count && offer->want[i].to != asker)
+		i++;
+	if (!core->view.synced || i == REPLICA_COUNT_MAX)
+		return;
+	offer->want_count += i == offer->want_count;
+	offer->want[i] = *want;
+	offer->want[i].to = asker;
+	offer->used_ns = now_ns;
+}
+
+void
+core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
+{
+	struct offer *offer = &core->offer;
+
+	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
+	offer->snapshot.data = data;
+	offer->snapshot.total = len;
+	/* The serial numbers of two donors differ, because their ids are random. */
+	offer->snapshot.serial = core->settings.id + ++offer->made_count;
+	offer->used_ns = now_ns;
+}
+
+/* A snapshot is of no use without the entries behind it. */
+uint64_t
+offer_tick(struct core *core, uint64_t now_ns)
+{
+	const struct offer *offer = &core->offer;
+
+	if (offer->state != OFFER_MADE && offer->state != OFFER_FAILED)
+		return NEVER;
+	if (now_ns < offer->used_ns + OFFER_IDLE_NS && offer->snapshot.index >= core->log.base
+	    && core->log.bytes < core->settings.log_bytes_max / 2)
+		return offer->used_ns + OFFER_IDLE_NS;
+	offer_drop(core);
+	return NEVER;
+}
+
+static uint8_t *
+entries_write(const struct core *core, const struct wire_transfer *want, uint8_t *at)
+{
+	const uint8_t *start = at = wire_put(at, want, sizeof *want);
+
+	for (uint64_t i = want->index; i < core->view.start; i++) {
+		const struct entry *entry = log_at(&core->log, i);
+		const size_t bytes = (size_t) (at - start) + wire_padded(entry->head.len);
+
+		if (at > start && bytes > core->settings.piece_bytes)
+			break;
+		at = wire_entry_put(at, &entry->head, entry->data);
+	}
+	return at;
+}
+
+static uint8_t *
+piece_write(const struct core *core, const struct wire_transfer *want, uint8_t *at)
+{
+	const struct snapshot *snapshot = &core->offer.snapshot;
+	const struct wire_transfer piece = { .to = want->to, .index = snapshot->index,
+	    .serial = snapshot->serial, .total = snapshot->total,
+	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
+	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
+
+	at = wire_put(at, &piece, sizeof piece);
+	memcpy(at, snapshot->data + piece.offset, bytes);
+	return at + bytes;
+}
+
+/* NULL: the asker must wait for the snapshot. */
+static uint8_t *
+want_answer(struct core *core, const struct wire_transfer *want, struct wire_head *head,
+    uint8_t *at)
+{
+	struct offer *offer = &core->offer;
+
+	if (!want->empty && want->index >= core->log.base) {
+		head->type = WIRE_ENTRIES;
+		return entries_write(core, want, at);
+	}
+	if (offer->state == OFFER_MADE) {
+		head->type = WIRE_PIECE;
+		return piece_write(core, want, at);
+	}
+	if (offer->state == OFFER_FAILED) {
+		offer_drop(core);
+		head->type = WIRE_REFUSE;
+		return wire_put(at, want, sizeof *want);
+	}
+	if (offer->state == OFFER_NONE)
+		offer->state = OFFER_WANTED;
+	return NULL;
+}
+
+uint8_t *
+offer_output(struct core *core, struct wire_head *head, uint8_t *at)
+{
+	struct offer *offer = &core->offer;
+
+	for (uint32_t i = 0; i < offer->want_count; i++) {
+		uint8_t *end = want_answer(core, &offer->want[i], head, at);
+
+		if (end != NULL) {
+			offer->want[i] = offer->want[--offer->want_count];
+			return end;
+		}
+	}
+	return NULL;
+}

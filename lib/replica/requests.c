@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The commands of this replica, from their submission to their outcome.  Each view gets those that
+ * its log lacks, in their order.  So no log has a command twice.
+ */
+#include <stdlib.h>
+
+#include "lib/replica/core.h"
+
+#define REQUESTS_BYTES_MAX	(32u << 20)
+#define FLIGHT_COUNT		2u	/* more commands wait, and then travel together */
+#define FLIGHT_COUNT_FULL	8u
+
+cs_error_t
+core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns, void *cookie)
+{
+	struct requests *requests = &core->requests;
+	const size_t bytes = wire_data_bytes(len);
+	struct request *request;
+
+	if (core->stopped)
+		return CS_ERR_FAILED_OPERATION;
+	if (requests->bytes >= REQUESTS_BYTES_MAX)
+		return CS_ERR_TRY_AGAIN;
+	request = malloc(sizeof *request + bytes);
+	if (request == NULL)
+		return CS_ERR_NO_MEMORY;
+	*request = (struct request) { .head = { core->settings.id, ++requests->seq, len },
+	    .deadline_ns = deadline_ns, .cookie = cookie };
+	if (bytes > 0)
+		memcpy(request->data, data, bytes);
+	STAILQ_INSERT_TAIL(&requests->open, request, link);
+	if (requests->unsent == NULL)
+		requests->unsent = request;
+	requests->bytes += sizeof *request + bytes;
+	requests->earliest_ns = least(requests->earliest_ns, deadline_ns);
+	return CS_OK;
+}
+
+void
+requests_end(struct core *core, uint64_t now_ns, bool sent)
+{
+	struct requests *requests = &core->requests;
+	struct request *request = STAILQ_FIRST(&requests->open), *next;
+
+	STAILQ_INIT(&requests->open);
+	requests->earliest_ns = NEVER;
+	for (; request != NULL; request = next) {
+		next = STAILQ_NEXT(request, link);
+		if (request->deadline_ns > now_ns && !(sent && request->sent)) {
+			STAILQ_INSERT_TAIL(&requests->open, request, link);
+			requests->earliest_ns = least(requests->earliest_ns, request->deadline_ns);
+			continue;
+		}
+		if (requests->unsent == request)
+			requests->unsent = next;
+		STAILQ_INSERT_TAIL(&requests->ended, request, link);
+	}
+}
+
+void
+requests_rewind(struct core *core)
+{
+	struct request *request = STAILQ_FIRST(&core->requests.open);
+	uint64_t seq = 0;
+
+	for (uint64_t i = core->log.end; request != NULL && seq == 0 && i > core->applied; i--)
+		if (log_at(&core->log, i - 1)->head.sender == core->settings.id)
+			seq = log_at(&core->log, i - 1)->head.seq;
+	while (request != NULL && request->head.seq <= seq)
+		request = STAILQ_NEXT(request, link);
+	core->requests.unsent = request;
+}
+
+uint8_t *
+requests_output(struct core *core, struct wire_head *head, uint8_t *at)
+{
+	struct view *view = &core->view;
+	struct request *request = core->requests.unsent;
+	const uint8_t *start = at;
+
+	if (!view->synced || request == NULL
+	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT))
+		return NULL;
+	do {
+		at = wire_entry_put(at, &request->head, request->data);
+		request->sent = true;
+		request = STAILQ_NEXT(request, link);
+	} while (request != NULL
+	    && (size_t) (at - start) + wire_padded(request->head.len) < WIRE_BATCH_BYTES);
+	core->requests.unsent = request;
+	view->batch_was_full = request != NULL;
+	view->flight_count++;
+	head->type = WIRE_COMMANDS;
+	return at;
+}
+
+/* --- what the program must do -------------------------------------------------------------- */
+
+static void
+request_finish(struct core *core, struct request_list *list, struct job *job)
+{
+	struct request *request = STAILQ_FIRST(list);
+
+	STAILQ_REMOVE_HEAD(list, link);
+	job->requested = true;
+	job->cookie = request->cookie;
+	job->outcome = job->kind == JOB_APPLY ? REPLICA_APPLIED
+	    : request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED;
+	core->requests.bytes -= sizeof *request + wire_data_bytes(request->head.len);
+	free(request);
+}
+
+static void
+job_apply(struct core *core, struct job *job)
+{
+	const struct request *request = STAILQ_FIRST(&core->requests.open);
+	struct entry *entry = log_at(&core->log, core->applied++);
+
+	entry->users++;
+	job->kind = JOB_APPLY;
+	job->entry = entry;
+	job->data = entry->head.len == WIRE_BARRIER ? NULL : entry->data;
+	job->len = wire_data_bytes(entry->head.len);
+	if (request != NULL && entry->head.sender == core->settings.id
+	    && entry->head.seq == request->head.seq)
+		request_finish(core, &core->requests.open, job);
+}
+
+bool
+core_has_job(const struct core *core)
+{
+	return core->status_changed || !STAILQ_EMPTY(&core->requests.ended)
+	    || (!core->stopped && (core->restore.data != NULL || core->applied < core->commit
+	    || core->offer.state == OFFER_WANTED));
+}
+
+bool
+core_job(struct core *core, struct job *job, uint64_t now_ns)
+{
+	if (now_ns >= core->requests.earliest_ns)
+		requests_end(core, now_ns, false);
+	if (!core_has_job(core))
+		return false;
+	*job = (struct job) { .kind = JOB_DONE };
+	if (!STAILQ_EMPTY(&core->requests.ended)) {
+		request_finish(core, &core->requests.ended, job);
+	} else if (core->status_changed) {
+		job->kind = JOB_CHANGED;
+		core->status_changed = false;
+	} else if (core->restore.data != NULL) {
+		job->kind = JOB_RESTORE;
+		job->snapshot = core->restore;
+		job->data = core->restore.data;
+		job->len = (size_t) core->restore.total;
+		core->restore.data = NULL;
+	} else if (core->offer.state == OFFER_WANTED) {
+		job->kind = JOB_SNAPSHOT;
+		core->offer.state = OFFER_MAKING;
+		core->offer.snapshot.index = core->applied;
+	} else {
+		job_apply(core, job);
+	}
+	return true;
+}
+
+/* After a failure the state may hold half of a change, so nobody may see it again. */
+void
+core_job_end(struct core *core, struct job *job, bool failed)
+{
+	if (job->kind == JOB_APPLY)
+		entry_put(job->entry);
+	if (job->kind == JOB_RESTORE) {
+		snapshot_drop(core, &job->snapshot);
+		core->restoring = core->restore.data != NULL;
+	}
+	if (failed)
+		core_stop(core, "The callback %s has failed.",
+		    job->kind == JOB_APPLY ? "apply" : "restore");
+}

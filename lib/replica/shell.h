@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The host of the protocol in a program.  A thread of the library talks to the daemon, so a slow
+ * callback holds up no other replica, and a frozen daemon no caller.  One lock guards everything.
+ * It is not held during a callback, nor during a call that waits for the daemon.
+ */
+#ifndef REPLICA_SHELL_H
+#define REPLICA_SHELL_H
+#include <pthread.h>
+#include <sys/types.h>
+
+#include <corosync/cpg.h>
+#include <corosync/quorum.h>
+
+#include "lib/replica/core.h"
+
+struct making {			/* a child process writes a snapshot */
+	pid_t child;		/* 0: none does */
+	int file, pipe;
+};
+
+struct replica {
+	pthread_mutex_t lock;
+	pthread_cond_t ended;		/* the thread or a dispatch has ended */
+	unsigned int users;		/* the handle and the thread */
+	bool closed, thread_runs;
+	struct core core;
+
+	replica_callbacks_t callbacks;
+	void *context;
+	struct cpg_name group;
+	uint32_t count;
+
+	int fd, jobs_fd, timer_fd;	/* the first one combines the others */
+	bool jobs_signalled;
+	uint64_t timer_ns;
+	bool dispatching, in_jobs;
+	pthread_t dispatcher;
+	struct making making;
+
+	int wake_fd;			/* of the thread */
+	uint64_t wake_ns;		/* when the thread wakes by itself */
+	bool connected;
+	cpg_handle_t cpg;
+	quorum_handle_t quorum;
+	size_t out_len;			/* of a message that the daemon has not taken yet */
+	uint8_t out[WIRE_BYTES_MAX];
+};
+
+uint64_t shell_now_ns(void);
+/* Start a detached thread that takes no signals. */
+bool shell_thread_start(void *(*run)(void *), void *argument);
+void shell_put(struct replica *replica);
+
+/* The next five are called with the lock. */
+void shell_wake(const struct replica *replica);
+/* Make the descriptor readable if there are jobs. */
+void shell_announce(struct replica *replica);
+/* Send what is due, and wake whoever has something to do. */
+void shell_settle(struct replica *replica);
+/* Carry out JOB_SNAPSHOT. */
+void snapshot_make(struct replica *replica);
+/* The pipe of the child is readable, or the replica ends. */
+void snapshot_collect(struct replica *replica);
+
+void *connection_run(void *argument);
+void *snapshot_alloc(size_t bytes);
+void snapshot_free(void *data, size_t bytes);
+#endif

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The memory of snapshots, and the child process that may write one.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lib/replica/shell.h"
+
+#define FREE_STEP_BYTES	((size_t) 4 << 20)
+
+/* Mappings have one more byte, because none can be empty. */
+void *
+snapshot_alloc(size_t bytes)
+{
+	void *data = mmap(NULL, bytes + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1,
+	    0);
+
+	return data == MAP_FAILED ? NULL : data;
+}
+
+/* The first bytes of the mapping hold its size.  Each step keeps the other threads from mapping
+ * memory, so the steps are small.  MADV_REMOVE frees the pages of a file. */
+static void *
+mapping_free(void *data)
+{
+	const size_t size = *(size_t *) data;
+
+	for (size_t at = 0; at < size; at += FREE_STEP_BYTES) {
+		const size_t step = (size_t) least(size - at, FREE_STEP_BYTES);
+
+		(void) madvise((uint8_t *) data + at, step, MADV_REMOVE);
+		(void) munmap((uint8_t *) data + at, step);
+	}
+	return NULL;
+}
+
+/* To free a gibibyte takes longer than a command may wait. */
+void
+snapshot_free(void *data, size_t bytes)
+{
+	if (bytes > FREE_STEP_BYTES) {
+		*(size_t *) data = bytes + 1;
+		if (shell_thread_start(mapping_free, data))
+			return;
+	}
+	(void) munmap(data, bytes + 1);
+}
+
+static void
+snapshot_end(struct replica *replica, int file, bool written)
+{
+	struct stat status = { 0 };
+	void *data = MAP_FAILED;
+
+	if (written && fstat(file, &status) == 0)
+		data = mmap(NULL, (size_t) status.st_size + 1, PROT_READ | PROT_WRITE, MAP_SHARED,
+		    file, 0);
+	if (file >= 0)
+		(void) close(file);
+	core_snapshot_made(&replica->core, data == MAP_FAILED ? NULL : data,
+	    (size_t) status.st_size, shell_now_ns());
+}
+
+static void *
+child_collect(void *child)
+{
+	while (waitpid((pid_t) (intptr_t) child, NULL, 0) < 0 && errno == EINTR)
+		continue;
+	return NULL;
+}
+
+/* The child reports through the pipe, because the program may take its exit status.  While the pipe
+ * is open and empty the child runs, so the pid is still its own. */
+void
+snapshot_collect(struct replica *replica)
+{
+	struct making *making = &replica->making;
+	bool written = false;
+
+	if (making->child == 0)
+		return;
+	if (read(making->pipe, &written, sizeof written) < 0)
+		(void) kill(making->child, SIGKILL);
+	(void) close(making->pipe);
+	(void) shell_thread_start(child_collect, (void *) (intptr_t) making->child);
+	making->child = 0;
+	snapshot_end(replica, making->file, written);
+}
+
+void
+snapshot_make(struct replica *replica)
+{
+	const pid_t parent = getpid();
+	const int file = memfd_create("replica snapshot", MFD_CLOEXEC);
+	int ends[2], result;
+
+	if (file < 0 || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) {
+		snapshot_end(replica, file, false);
+		return;
+	}
+	(void) pthread_mutex_unlock(&replica->lock);
+	result = replica->callbacks.snapshot(replica->context, file);
+	if (getpid() != parent) {
+		const bool written = result == 0;
+
+		_exit(write(ends[1], &written, sizeof written) < 0 || !written);
+	}
+	(void) pthread_mutex_lock(&replica->lock);
+	(void) close(ends[1]);
+	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
+	if (result > 0 && (waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
+	    WEXITED | WNOHANG | WNOWAIT) == 0 || (kill(result, 0) != 0 && errno == ESRCH))) {
+		replica->making = (struct making) { result, file, ends[0] };
+		shell_wake(replica);
+		return;
+	}
+	(void) close(ends[0]);
+	snapshot_end(replica, file, result == 0);
+}

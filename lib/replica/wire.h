@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The messages of replicas.  Each is a head, a body and data.  Heads and bodies consist of words
+ * of 64 bits, which travel in little-endian order.
+ */
+#ifndef REPLICA_WIRE_H
+#define REPLICA_WIRE_H
+#include <endian.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <string.h>
+
+#pragma GCC visibility push(default)
+#include <corosync/replica.h>
+#pragma GCC visibility pop
+
+#define WIRE_FORMAT		UINT64_C(0x016163696c706572)	/* "replica" and the number 1 */
+#define WIRE_BYTES_MAX		(REPLICA_COMMAND_MAX + 1024u)
+#define WIRE_BATCH_BYTES	65536u
+#define WIRE_BARRIER		UINT64_MAX			/* as the length of an entry */
+
+enum wire_type {
+	WIRE_ROUND = 1,		/* opens a round */
+	WIRE_HELLO,		/* wire_hello, and a wire_voter for each voter of both sets */
+	WIRE_CLOSE,		/* ends a round although some members have not answered */
+	WIRE_ACK,		/* only the head */
+	WIRE_COMMANDS,		/* entries */
+	WIRE_BEAT,		/* wire_beat */
+	WIRE_WANT,		/* wire_transfer */
+	WIRE_ENTRIES,		/* wire_transfer, and the entries behind `index` */
+	WIRE_PIECE,		/* wire_transfer, and bytes of a snapshot */
+	WIRE_REFUSE,		/* wire_transfer; the snapshot could not be made */
+};
+
+struct wire_head {
+	uint64_t format, type, sender;
+	uint64_t term, opener;		/* the round or view that the message belongs to */
+	uint64_t ack;			/* 1 + the length of the sender's log; 0: it catches up */
+	uint64_t echo;			/* `time_ns` of the last beat that the sender has seen */
+};
+
+enum { HELLO_RESTART = 1, HELLO_QUORATE = 2, HELLO_EACH_NODE = 4 };
+
+struct wire_hello {
+	uint64_t origin, log_term, length;	/* all 0: the replica is empty */
+	uint64_t count, flags;
+	uint64_t holder, holder_ns, others_ns;	/* what remains of its promises to leaders */
+	uint64_t size[2], voter_count[2];
+};
+
+struct wire_voter {
+	uint64_t id, nodeid;
+};
+
+struct wire_entry {			/* followed by the data, padded to 8 bytes */
+	uint64_t sender, seq, len;
+};
+
+struct wire_beat {
+	uint64_t time_ns, lease_ns;
+	uint64_t term;			/* 0: the sender does not lead yet */
+};
+
+struct wire_transfer {
+	uint64_t to;
+	uint64_t index;			/* entries that the asker has, or that the snapshot holds */
+	uint64_t empty;			/* the asker has no state */
+	uint64_t serial, offset, total;	/* of the snapshot */
+};
+
+struct reader {
+	const uint8_t *at;
+	size_t left;
+};
+
+static inline void
+wire_copy(void *to, const void *from, size_t bytes)
+{
+	for (size_t i = 0; i < bytes; i += sizeof(uint64_t)) {
+		uint64_t word;
+
+		memcpy(&word, (const uint8_t *) from + i, sizeof word);
+		word = htole64(word);
+		memcpy((uint8_t *) to + i, &word, sizeof word);
+	}
+}
+
+static inline uint8_t *
+wire_put(uint8_t *at, const void *words, size_t bytes)
+{
+	wire_copy(at, words, bytes);
+	return at + bytes;
+}
+
+static inline bool
+wire_get(struct reader *reader, void *words, size_t bytes)
+{
+	if (reader->left < bytes)
+		return false;
+	wire_copy(words, reader->at, bytes);
+	reader->at += bytes;
+	reader->left -= bytes;
+	return true;
+}
+
+static inline size_t
+wire_data_bytes(uint64_t len)
+{
+	return len == WIRE_BARRIER ? 0 : (size_t) len;
+}
+
+static inline size_t
+wire_padded(uint64_t len)
+{
+	return (wire_data_bytes(len) + 7) & ~(size_t) 7;
+}
+
+static inline uint8_t *
+wire_entry_put(uint8_t *at, const struct wire_entry *entry, const void *data)
+{
+	const size_t bytes = wire_data_bytes(entry->len), padded = wire_padded(entry->len);
+
+	at = wire_put(at, entry, sizeof *entry);
+	memcpy(at, data, bytes);
+	memset(at + bytes, 0, padded - bytes);
+	return at + padded;
+}
+
+/* Returns the data, or NULL when no whole entry is left. */
+static inline const uint8_t *
+wire_entry_get(struct reader *reader, struct wire_entry *entry)
+{
+	const uint8_t *data;
+
+	if (!wire_get(reader, entry, sizeof *entry)
+	    || (entry->len > REPLICA_COMMAND_MAX && entry->len != WIRE_BARRIER)
+	    || wire_padded(entry->len) > reader->left)
+		return NULL;
+	data = reader->at;
+	reader->at += wire_padded(entry->len);
+	reader->left -= wire_padded(entry->len);
+	return data;
+}
+#endif
