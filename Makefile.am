@@ -52,6 +52,7 @@ include test/unit/local.mk
 include test/daemon/local.mk
 include test/fuzz/local.mk
 include test/sim/local.mk
+include test/replica/local.mk
 include test/model/local.mk
 include test/mutants/local.mk
 include test/fault/local.mk

@@ -23,7 +23,7 @@ core_init(struct core *core, const struct core_settings *settings)
 	core->lease.length_ns = settings->lease_ns;
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
 	core->why_absent = "The replica connects to the daemon.";
-	core->why_waiting = "The replicas have not answered yet.";
+	core->why_waiting = WHY_WAITING;
 	STAILQ_INIT(&core->requests.open);
 	STAILQ_INIT(&core->requests.ended);
 }

@@ -14,6 +14,7 @@
 #define MS_NS		UINT64_C(1000000)
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
+#define WHY_WAITING	"The replica waits for answers from a majority."
 
 struct voter {
 	uint64_t id, nodeid;

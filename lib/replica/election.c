@@ -199,7 +199,7 @@ election_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	*verdict = (struct verdict) { .why_not = "The replicas have not answered yet." };
+	*verdict = (struct verdict) { .why_not = WHY_WAITING };
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if ((verdict->source == NULL || hello_is_better(round->hello[i], verdict->source))
 		    && hello_is_elected(round, round->hello[i]))

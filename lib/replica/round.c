@@ -106,16 +106,11 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		return true;
 	if (head->type == WIRE_HELLO && !hello_take(core, head->sender, nodeid, body))
 		return false;
-	if (core->stopped)
-		return true;
-	if (!election_decide(core, &verdict)) {
-		core->why_waiting = verdict.why_not;
-		round->close_ns = NEVER;
-	} else if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count) {
+	round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
+	if ((head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
+	    && election_decide(core, &verdict)) {
 		view_begin(core, &verdict, now_ns);
 		round_end(round);
-	} else {
-		round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
 	}
 	return true;
 }
@@ -123,11 +118,15 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 uint64_t
 round_tick(struct core *core, uint64_t now_ns)
 {
-	if (now_ns >= core->round.close_ns) {
-		core->round.close_due = true;
-		core->round.close_ns = NEVER;
-	}
-	return core->round.close_ns;
+	struct verdict verdict;
+
+	if (now_ns < core->round.close_ns)
+		return core->round.close_ns;
+	core->round.close_due = election_decide(core, &verdict);
+	if (!core->round.close_due)
+		core->why_waiting = verdict.why_not;
+	core->round.close_ns = NEVER;
+	return NEVER;
 }
 
 static uint8_t *

@@ -89,7 +89,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	view->ack_ns = NEVER;
 	view->flight_count = 0;
 	core->restart = false;
-	core->why_waiting = "No majority of the replicas answers.";
+	core->why_waiting = WHY_WAITING;
 	lease_begin(core, verdict, now_ns);
 	if (synced)
 		view_adopt(core);

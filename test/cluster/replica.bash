@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# Runs test/replica/worker on the nodes of lib.bash.  A worker has a number W of its own, so that a
+# node can have several.
+worker_pid=()
+
+replica_cluster()	# NODES
+{
+	local i
+	cluster_begin "$1"
+	worker=$(program test/replica/worker) || exit 1
+	judge=$(program test/replica/judge) || exit 1
+	conf_extra="quorum {
+	provider: corosync_votequorum
+}"
+	for ((i = 1; i <= $1; i++)); do
+		daemon_start "$i"
+	done
+}
+
+worker_start()		# W NODE [OPTION...]
+{
+	local w=$1 node=$2
+	shift 2
+	: > "$work/w$w"
+	client_exec "$node" "$worker" "$@" >> "$work/w$w" 2>&1 &
+	worker_pid[w]=$!
+	pids+=("$!")
+	disown "$!"
+}
+
+# Prints the time of the signal.
+worker_signal() { "$fault" signal "$(kill -l "$1")" "${worker_pid[$2]}"; }
+
+workers_end()		# W...
+{
+	local w
+	for w in "$@"; do
+		process_gone "${worker_pid[w]}" || kill -KILL "${worker_pid[w]}"
+		until_true 10 process_gone "${worker_pid[w]}"
+	done
+}
+
+# Whether the last status of each worker matches.
+workers_are()		# PATTERN W...
+{
+	local pattern=$1 w
+	shift
+	for w in "$@"; do
+		grep ' status ' "$work/w$w" | tail -n 1 | grep -Eq "$pattern" || return 1
+	done
+}
+
+worker_said() { grep -Eq "$2" "$work/w$1"; }
+
+# The fields of the last line of progress: 3 place, 4 hash, 5 acknowledged requests.
+progress()		# W FIELD
+{
+	awk -v field="$2" '$2 == "progress" { last = $field } END { print last == "" ? 0 : last }' \
+	    "$work/w$1"
+}
+
+progress_above() { [ "$(progress "$1" "$2")" -gt "$3" ]; }
+
+# Waits until each worker has got further acknowledgements.
+workers_work()		# W...
+{
+	local w before=()
+	for w in "$@"; do
+		before[w]=$(progress "$w" 5)
+	done
+	for w in "$@"; do
+		until_true "${patience:-15}" progress_above "$w" 5 $((before[w] + 100)) || return 1
+	done
+}
+
+# Prints the number of the worker that leads.
+leader_find()		# W...
+{
+	local w
+	for w in "$@"; do
+		! workers_are ' leads ' "$w" || { echo "$w"; return; }
+	done
+	return 1
+}
+
+# Prints the longest wait in ms for an acknowledgement that the workers have reported since then.
+longest_wait()		# TIME W...
+{
+	local since=$1 w
+	shift
+	for w in "$@"; do
+		cat "$work/w$w"
+	done | awk -v since="$since" '$2 == "progress" && $1 > since + 0 && $6 > longest + 0 {
+		longest = $6 } END { print longest }'
+}
+
+history_holds() { "$judge" < "$work/history"; }

@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: BSD-3-Clause
+check_PROGRAMS += test/replica/sim test/replica/judge test/replica/worker
+test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h \
+	$(replica_core_sources)
+test_replica_sim_CFLAGS = $(AM_CFLAGS)
+test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
+test_replica_worker_SOURCES = test/replica/worker.c
+test_replica_worker_LDADD = libcorosync_replica.la libcpg.la libcorosync_common.la
+TESTS += test/replica/sim

@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A replica for tests and benchmarks with real daemons.  It prints lines that begin with the
+ * monotonic time in ms: each change of its status, and every 100 ms its place, its hash, the
+ * acknowledged requests, and the longest wait for one of them in ms.
+ *
+ *	-n NAME		of the replicas
+ *	-c COUNT, -l MS, -r	the options count, lease_ms and restart
+ *	-w COUNT	keeps so many requests open; -p US waits between them, -t MS is their timeout
+ *	-b BYTES	of a command
+ *	-s SECONDS	measures for so long, prints the rate and the median wait in us, and ends
+ *	-h FILE		appends facts for the judge; a quarter of the requests are then reads
+ *	-m MIB		the state is larger by so much, and a child process writes snapshots
+ *	-P PLACE	begins with a state at this place, as if it had loaded a snapshot
+ *	-f CALLBACK	this callback fails
+ *	-x		is no replica, but sends something else to their group
+ *
+ * SIGUSR1 calls replica_restart().
+ */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <corosync/cpg.h>
+#include <corosync/replica.h>
+
+#include "test/replica/history.h"
+
+#define WINDOW_MAX	65536
+#define WAIT_US_MAX	100000
+#define MS		UINT64_C(1000000)
+
+struct slot {
+	struct command command;
+	bool reads;
+};
+
+static const char *name = "test", *failing = "";
+static size_t window, command_bytes = 64, ballast_bytes, free_count;
+static int history = -1, timeout_ms = -1;
+static uint64_t pause_ns, measure_ns, next_ns, id, acknowledged, longest_ns, measured;
+static uint64_t *ballast;
+static struct object object;
+static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX];
+static uint32_t waits[WAIT_US_MAX + 1];
+static replica_handle_t handle;
+static volatile sig_atomic_t restart_wanted;
+
+static void
+fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
+{
+	const struct fact fact = { kind, command, end_ns, result };
+
+	if (history >= 0 && write(history, &fact, sizeof fact) != sizeof fact)
+		abort();
+}
+
+static int
+apply(void *context, const void *data, size_t len, void *request)
+{
+	const struct command *command = data;
+
+	(void) context, (void) request;
+	if (len < sizeof *command || failing[0] == 'a')
+		return -1;
+	object_apply(&object, command->id);
+	fact_write(FACT_APPLY, *command, 0, object);
+	/* Commands change the whole state, so a snapshot that is not consistent has a wrong sum. */
+	if (ballast != NULL) {
+		const size_t words = ballast_bytes / sizeof *ballast;
+
+		ballast[object.hash % words] += command->id;
+		ballast[(object.hash >> 32) % words] -= command->id;
+	}
+	return 0;
+}
+
+static int
+snapshot(void *context, int fd)
+{
+	const pid_t child = ballast_bytes > 0 ? fork() : 0;
+
+	(void) context;
+	if (child != 0)
+		return child;
+	if (failing[0] == 's' || write(fd, &object, sizeof object) != sizeof object)
+		return -1;
+	for (size_t at = 0; at < ballast_bytes; at += 1 << 20)
+		if (write(fd, (const char *) ballast + at, 1 << 20) != 1 << 20)
+			return -1;
+	return 0;
+}
+
+static int
+restore(void *context, const void *data, size_t len)
+{
+	uint64_t sum = 0;
+
+	(void) context;
+	if (len != sizeof object + ballast_bytes || failing[0] == 'r')
+		return -1;
+	memcpy(&object, data, sizeof object);
+	if (ballast != NULL)
+		memcpy(ballast, (const char *) data + sizeof object, ballast_bytes);
+	for (size_t i = 0; ballast != NULL && i < ballast_bytes / sizeof *ballast; i++)
+		sum += ballast[i] - i;
+	return sum == 0 ? 0 : -1;
+}
+
+static void
+requests_make(uint64_t now_ns)
+{
+	static union { struct command command; char bytes[REPLICA_COMMAND_MAX + 1]; } buffer;
+
+	while (free_count > 0 && now_ns >= next_ns) {
+		struct slot *slot = free_slots[free_count - 1];
+		cs_error_t error;
+
+		buffer.command = slot->command = (struct command) { ++id, now_ns };
+		slot->reads = history >= 0 && id % 4 == 0;
+		error = slot->reads ? replica_barrier(handle, timeout_ms, slot)
+		    : replica_submit(handle, &buffer, command_bytes, timeout_ms, slot);
+		if (error == CS_ERR_TOO_BIG) {
+			puts(cs_strerror(error));
+			exit(1);
+		}
+		if (error != CS_OK)
+			return;
+		free_count--;
+		next_ns = now_ns + pause_ns;
+	}
+}
+
+static void
+done(void *context, void *request, replica_outcome_t outcome)
+{
+	struct slot *slot = request;
+	const uint64_t now_ns = cs_timestamp_get(), wait_ns = now_ns - slot->command.begin_ns;
+
+	(void) context;
+	if (outcome == REPLICA_APPLIED) {
+		fact_write(slot->reads ? FACT_READ : FACT_WRITE, slot->command, now_ns, object);
+		acknowledged++;
+		longest_ns = wait_ns > longest_ns ? wait_ns : longest_ns;
+		waits[wait_ns / 1000 < WAIT_US_MAX ? wait_ns / 1000 : WAIT_US_MAX]++;
+	} else {
+		fact_write(outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN : FACT_NOT_APPLIED,
+		    slot->command, now_ns, object);
+		printf("%.3f outcome %s\n", (double) now_ns / MS,
+		    outcome == REPLICA_UNKNOWN ? "unknown" : "not-applied");
+	}
+	free_slots[free_count++] = slot;
+	requests_make(now_ns);
+}
+
+static void
+changed(void *context, const struct replica_status *status)
+{
+	static const char *const states[] = { "connecting", "waiting", "catching-up", "ready",
+	    "stopped" };
+
+	(void) context;
+	printf("%.3f status %s %s term %" PRIu64 " stranger %u: %s\n",
+	    (double) cs_timestamp_get() / MS, states[status->state],
+	    status->leader_until_ns != 0 ? "leads" : status->leader_nodeid != 0 ? "follows" : "alone",
+	    status->term, status->stranger_pid, status->reason);
+}
+
+static void
+lead_note(void)
+{
+	static uint64_t noted_ns;
+	const uint64_t before_ns = cs_timestamp_get();
+	struct replica_status status;
+	uint64_t now_ns;
+
+	if (history < 0 || replica_status_get(handle, &status) != CS_OK)
+		return;
+	now_ns = cs_timestamp_get();
+	if (status.leader_until_ns != 0 && status.leader_until_ns <= before_ns)
+		abort();
+	if (status.leader_until_ns > now_ns && status.leader_until_ns != noted_ns)
+		fact_write(FACT_LEAD, (struct command) { id >> 32, now_ns }, status.leader_until_ns,
+		    (struct object) { status.term, 0 });
+	noted_ns = status.leader_until_ns;
+}
+
+/* True: the measurement is over.  It begins at the first report with an acknowledgement. */
+static bool
+progress_print(uint64_t now_ns)
+{
+	static uint64_t begin_ns;
+	uint64_t count = 0, median = 0;
+
+	printf("%.3f progress %" PRIu64 " %016" PRIx64 " %" PRIu64 " %.1f\n", (double) now_ns / MS,
+	    object.place, object.hash, acknowledged, (double) longest_ns / MS);
+	longest_ns = 0;
+	if (begin_ns == 0 && acknowledged > 0) {
+		begin_ns = now_ns;
+		measured = acknowledged;
+		memset(waits, 0, sizeof waits);
+	}
+	if (measure_ns == 0 || begin_ns == 0 || now_ns < begin_ns + measure_ns)
+		return false;
+	measured = acknowledged - measured;
+	while ((count += waits[median]) < measured / 2)
+		median++;
+	printf("%.3f result %.0f %" PRIu64 "\n", (double) now_ns / MS,
+	    (double) measured * 1e9 / (double) (now_ns - begin_ns), median);
+	return true;
+}
+
+static int
+stranger_run(void)
+{
+	static char text[100] = "This is no message of a replica.";
+	struct cpg_name group;
+	cpg_handle_t cpg;
+
+	group.length = (uint32_t) snprintf(group.value, sizeof group.value, "%s%s",
+	    REPLICA_GROUP_PREFIX, name);
+	if (cpg_initialize(&cpg, NULL) != CS_OK || cpg_join(cpg, &group) != CS_OK)
+		return 1;
+	for (size_t len = 0; len < sizeof text; len++)
+		(void) cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &(struct iovec) { text, len }, 1);
+	return cpg_dispatch(cpg, CS_DISPATCH_BLOCKING) != CS_OK;
+}
+
+static void
+restart_ask(int number)
+{
+	restart_wanted = number;
+}
+
+static int
+replica_run(void)
+{
+	struct pollfd fd = { .events = POLLIN };
+	uint64_t report_ns = 0;
+
+	if (replica_fd_get(handle, &fd.fd) != CS_OK)
+		return 1;
+	while (replica_dispatch(handle, CS_DISPATCH_ALL) == CS_OK) {
+		const uint64_t now_ns = cs_timestamp_get();
+		uint64_t wake_ns;
+
+		if (restart_wanted != 0)
+			printf("0 restart %s\n", cs_strerror(replica_restart(handle)));
+		restart_wanted = 0;
+		requests_make(now_ns);
+		lead_note();
+		if (now_ns >= report_ns) {
+			if (progress_print(now_ns))
+				return replica_finalize(handle) != CS_OK;
+			report_ns = now_ns + 100 * MS;
+		}
+		wake_ns = free_count > 0 && next_ns > now_ns && next_ns < report_ns ? next_ns
+		    : report_ns;
+		(void) ppoll(&fd, 1, &(struct timespec) { 0, (long) (wake_ns - now_ns) }, NULL);
+	}
+	(void) replica_finalize(handle);
+	return 1;
+}
+
+int
+main(int argc, char **argv)
+{
+	const replica_callbacks_t callbacks = { apply, snapshot, restore, done, changed };
+	struct replica_options options = { 0 };
+	int option;
+
+	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:x")) != -1) {
+		const uint32_t number = optarg != NULL ? (uint32_t) atol(optarg) : 0;
+
+		switch (option) {
+		case 'n': name = optarg; break;
+		case 'c': options.count = number; break;
+		case 'l': options.lease_ms = number; break;
+		case 'r': options.restart = 1; break;
+		case 'w': window = number < WINDOW_MAX ? number : WINDOW_MAX; break;
+		case 'p': pause_ns = number * UINT64_C(1000); break;
+		case 't': timeout_ms = (int) number; break;
+		case 'b': command_bytes = number; break;
+		case 's': measure_ns = number * 1000 * MS; break;
+		case 'h': history = open(optarg, O_WRONLY | O_APPEND | O_CREAT, 0644); break;
+		case 'm': ballast_bytes = (size_t) number << 20; break;
+		case 'P': object.place = number; break;
+		case 'f': failing = optarg; break;
+		case 'x': return stranger_run();
+		default: return 2;	/* tidy: open set: the result of getopt */
+		}
+	}
+	if (ballast_bytes > 0 && (ballast = malloc(ballast_bytes)) == NULL)
+		return 1;
+	for (size_t i = 0; i < ballast_bytes / sizeof *ballast; i++)
+		ballast[i] = i;
+	for (; free_count < window; free_count++)
+		free_slots[free_count] = &slots[free_count];
+	/* Process ids may be used again during a long run. */
+	id = (cs_timestamp_get() / MS * 4096 + (uint64_t) getpid() % 4096) << 32;
+	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	(void) signal(SIGUSR1, restart_ask);
+	if (replica_initialize(&handle, name, &callbacks, &options, NULL) != CS_OK)
+		return 1;
+	return replica_run();
+}
