@@ -87,11 +87,12 @@ typedef struct {
 /* Zero selects the default of each member. */
 struct replica_options {
 	/* How many replicas there are.  The default is one on each node of the cluster.  The first
-	 * start waits for all of them, and afterwards a majority is enough. */
+	 * start waits for all of them and for all nodes.  Afterwards a majority is enough. */
 	uint32_t count;
 	/* How long a leader leads without news from a majority: 50 to 60000, by default 1000. */
 	uint32_t lease_ms;
-	/* 1: as if replica_restart() were called before the replica meets another one. */
+	/* 1: as if replica_restart() were called before the replica meets another one.  This is for
+	 * one start by an operator, never for a program that is started again automatically. */
 	uint32_t restart;
 	uint32_t reserved[5];		/* must be zero */
 };

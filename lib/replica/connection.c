@@ -125,20 +125,22 @@ static void
 on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
     uint32_t *members)
 {
-	(void) handle, (void) ring_seq, (void) count, (void) members;
-	core_quorum(&current->core, quorate != 0);
+	(void) handle, (void) ring_seq, (void) members;
+	core_cluster(&current->core, quorate != 0 && count >= current->node_count);
 }
 
-/* False: the connection has ended. */
+/* False: the connection has ended.  A round needs the news of its ring, which can be read when its
+ * first message arrives. */
 static bool
 events_take(struct replica *replica, bool quorum)
 {
 	cs_error_t error = CS_OK;
 
-	if (quorum && quorum_dispatch(replica->quorum, CS_DISPATCH_ALL) != CS_OK)
-		return false;
 	for (int i = 0; i < EVENTS_MAX && error == CS_OK; i++)
 		error = cpg_dispatch(replica->cpg, CS_DISPATCH_ONE_NONBLOCKING);
+	if ((quorum || !replica->core.view.active)
+	    && quorum_dispatch(replica->quorum, CS_DISPATCH_ALL) != CS_OK)
+		return false;
 	return error == CS_OK || error == CS_ERR_TRY_AGAIN;
 }
 
@@ -171,7 +173,7 @@ events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
 /* --- connecting ---------------------------------------------------------------------------- */
 
 struct joining {
-	uint32_t nodeid, count;
+	uint32_t nodeid, node_count, count;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
 	struct pollfd fds[4];
@@ -182,21 +184,22 @@ static cs_error_t
 nodes_count(uint32_t *count)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
+	cmap_iter_handle_t keys = 0;
 	cmap_handle_t cmap;
+	unsigned int position;
 	cs_error_t error = cmap_initialize(&cmap);
 
 	if (error != CS_OK)
 		return error;
-	for (*count = 0; *count < REPLICA_COUNT_MAX; ++*count) {
-		(void) snprintf(key, sizeof key, "nodelist.node.%u.ring0_addr", *count);
-		error = cmap_get(cmap, key, NULL, NULL, NULL);
-		if (error != CS_OK)
-			break;
-	}
-	if (error == CS_ERR_NOT_EXIST && *count == 0)
+	error = cmap_iter_init(cmap, "nodelist.node.", &keys);
+	while (error == CS_OK && (error = cmap_iter_next(cmap, keys, key, NULL, NULL)) == CS_OK)
+		if (sscanf(key, "nodelist.node.%u.", &position) == 1 && position >= *count)
+			*count = position + 1;
+	(void) cmap_iter_finalize(cmap, keys);
+	if (error == CS_ERR_NO_SECTIONS && *count == 0)
 		error = cmap_get_uint32(cmap, "quorum.expected_votes", count);
 	(void) cmap_finalize(cmap);
-	return error == CS_ERR_NOT_EXIST ? CS_OK : error;
+	return error == CS_ERR_NOT_EXIST || error == CS_ERR_NO_SECTIONS ? CS_OK : error;
 }
 
 static cs_error_t
@@ -207,8 +210,9 @@ group_join(const struct replica *replica, struct joining *joining)
 	uint32_t type;
 	cs_error_t error = cpg_initialize(&joining->cpg, &cpg_callbacks);
 
-	if (error == CS_OK && joining->count == 0)
-		error = nodes_count(&joining->count);
+	if (error == CS_OK)
+		error = nodes_count(&joining->node_count);
+	joining->count = replica->count != 0 ? replica->count : joining->node_count;
 	if (error == CS_OK && (joining->count == 0 || joining->count > REPLICA_COUNT_MAX))
 		error = CS_ERR_NOT_SUPPORTED;
 	if (error == CS_OK)
@@ -249,7 +253,7 @@ replica_goes_on(const struct replica *replica)
 static void
 connection_serve(struct replica *replica)
 {
-	struct joining joining = { .count = replica->count };
+	struct joining joining = { 0 };
 	cs_error_t error;
 
 	(void) pthread_mutex_unlock(&replica->lock);
@@ -258,6 +262,7 @@ connection_serve(struct replica *replica)
 	if (error == CS_OK) {
 		replica->cpg = joining.cpg;
 		replica->quorum = joining.quorum;
+		replica->node_count = joining.node_count;
 		replica->connected = true;
 		core_connected(&replica->core, joining.nodeid, joining.count, replica->count == 0);
 		while (replica_goes_on(replica) && events_take(replica, joining.fds[1].revents != 0))

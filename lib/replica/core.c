@@ -59,7 +59,7 @@ core_disconnected(struct core *core, const char *why, uint64_t now_ns)
 	round_forget(core, now_ns);
 	core->member_count = core->lease.leader_nodeid = 0;
 	core->lease.until_ns = core->ready_ns = 0;
-	core->quorate = false;
+	core->whole = false;
 	core->why_absent = why;
 }
 
@@ -90,11 +90,11 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 }
 
 void
-core_quorum(struct core *core, bool quorate)
+core_cluster(struct core *core, bool whole)
 {
-	if (quorate && !core->quorate && core->origin == 0 && !core->view.active)
+	if (whole && !core->whole && core->origin == 0 && !core->view.active)
 		core->round_due = true;
-	core->quorate = quorate;
+	core->whole = whole;
 }
 
 void
@@ -261,8 +261,8 @@ state_find(struct core *core, const char **why, uint64_t now_ns)
 	if (core->member_count == 0)
 		return REPLICA_CONNECTING;
 	*why = "The replica gets the state from another one.";
-	if (core->restoring || (view->active && !view->synced)
-	    || (view->active && core->applied < least(core->ready_index, core->commit))) {
+	if (core->restoring || (view->active
+	    && (!view->votes || core->applied < least(core->ready_index, core->commit)))) {
 		core->ready_ns = 0;
 		return REPLICA_CATCHING_UP;
 	}

@@ -53,6 +53,7 @@ struct round {
 struct view {
 	bool active;
 	bool synced;			/* the log of this replica is that of the view */
+	bool votes;			/* and it is one of the new voters */
 	bool may_ask_vote;
 	uint64_t origin;
 	uint64_t start;			/* the length of the log when the view began */
@@ -122,7 +123,7 @@ struct core_settings {
 struct core {
 	struct core_settings settings;
 	uint32_t count, member_count;	/* member_count 0: not in the group */
-	bool each_node, quorate, restart, stopped;
+	bool each_node, whole, restart, stopped;
 	bool round_due;
 	uint64_t promised, proposed;
 
@@ -132,7 +133,7 @@ struct core {
 	struct log log;
 	uint64_t commit, applied;
 	struct snapshot restore;	/* the program takes it before it applies more */
-	bool restoring;
+	bool restoring, applying;
 
 	struct round round;
 	struct view view;
@@ -179,7 +180,8 @@ void core_connected(struct core *core, uint32_t nodeid, uint32_t count, bool eac
 /* `why` is a static text. */
 void core_disconnected(struct core *core, const char *why, uint64_t now_ns);
 void core_members(struct core *core, uint32_t member_count, uint64_t now_ns);
-void core_quorum(struct core *core, bool quorate);
+/* `whole`: the ring has quorum and all nodes of the cluster. */
+void core_cluster(struct core *core, bool whole);
 void core_deliver(struct core *core, uint32_t nodeid, uint32_t pid, const void *message,
     size_t len, uint64_t now_ns);
 /* Also brings `status` up to date.  Returns when it must be called again. */

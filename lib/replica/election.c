@@ -97,7 +97,6 @@ hello_is_better(const struct hello *a, const struct hello *b)
 	return a->electorate.set[OLD].count < b->electorate.set[OLD].count;
 }
 
-/* An empty replica that is a voter has forgotten nothing, because a new process has a new id. */
 static bool
 hello_votes_in(const struct hello *hello, const struct voters *voters, uint64_t origin)
 {
@@ -109,14 +108,19 @@ hello_votes_in(const struct hello *hello, const struct voters *voters, uint64_t 
 	return false;
 }
 
+/* Only a first start or a restart makes an empty replica a voter.  It may have helped to begin
+ * another history since, so it counts only when all voters are here. */
 static bool
 round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin)
 {
-	uint32_t count = 0;
+	uint32_t count = 0, empty_count = 0;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		count += hello_votes_in(round->hello[i], voters, origin);
-	return voters_are_majority(voters, count);
+		if (hello_votes_in(round->hello[i], voters, origin)) {
+			count++;
+			empty_count += round->hello[i]->says.origin == 0;
+		}
+	return voters_are_majority(voters, count == voters->count ? count : count - empty_count);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
@@ -155,14 +159,14 @@ round_node_count(const struct round *round)
 	return nodes.count;
 }
 
-/* A majority of empty replicas may be what is left after a loss.  Only when all replicas are there
- * and empty can no state exist elsewhere. */
+/* A majority of empty replicas may be what is left after a loss.  Only when all nodes and all
+ * replicas are there, and these are empty, can no state exist elsewhere. */
 static void
 founding_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 	const struct hello *best = round->hello[0], *restarter = NULL;
-	uint64_t all = HELLO_QUORATE | HELLO_EACH_NODE;
+	uint64_t all = HELLO_WHOLE | HELLO_EACH_NODE;
 	uint32_t count = round->hello_count;
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
@@ -187,8 +191,9 @@ founding_decide(const struct core *core, struct verdict *verdict)
 		    : "No replica here has a state. The first start waits for all replicas.";
 	else if (round->hello_count < core->member_count)
 		verdict->why_not = "A member of the group does not answer. It may have a state.";
-	else if (restarter == NULL && (all & HELLO_QUORATE) == 0)
-		verdict->why_not = "The first start waits for quorum.";
+	else if (restarter == NULL && (all & HELLO_WHOLE) == 0)
+		verdict->why_not = "No replica here has a state. The first start waits for all "
+		    "nodes of the cluster.";
 	else
 		*verdict = (struct verdict) { .founds = true,
 		    .source = best->says.origin == 0 && restarter != NULL ? restarter : best };

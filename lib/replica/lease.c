@@ -82,7 +82,8 @@ lease_renew(struct core *core, uint64_t now_ns)
 	if (echo == 0 || until_ns <= now_ns)
 		return;
 	if (lease->until_ns <= now_ns) {
-		if (now_ns < lease->others_ns || core->applied < core->view.start || core->restoring)
+		if (now_ns < lease->others_ns || core->restoring
+		    || core->applied < core->view.start + core->applying)
 			return;
 		lease->term = core->round.term;
 		lease->beat_ns = 0;

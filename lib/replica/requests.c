@@ -73,6 +73,7 @@ requests_rewind(struct core *core)
 	core->requests.unsent = request;
 }
 
+/* Only voters send, so after its first acknowledgement a replacement counts in full. */
 uint8_t *
 requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 {
@@ -80,7 +81,7 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	struct request *request = core->requests.unsent;
 	const uint8_t *start = at;
 
-	if (!view->synced || request == NULL
+	if (!view->votes || request == NULL
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT))
 		return NULL;
 	do {
@@ -119,6 +120,7 @@ job_apply(struct core *core, struct job *job)
 	struct entry *entry = log_at(&core->log, core->applied++);
 
 	entry->users++;
+	core->applying = true;
 	job->kind = JOB_APPLY;
 	job->entry = entry;
 	job->data = entry->head.len == WIRE_BARRIER ? NULL : entry->data;
@@ -169,6 +171,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 void
 core_job_end(struct core *core, struct job *job, bool failed)
 {
+	core->applying = false;
 	if (job->kind == JOB_APPLY)
 		entry_put(job->entry);
 	if (job->kind == JOB_RESTORE) {

@@ -136,7 +136,7 @@ hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 	const struct wire_hello says = {
 		.origin = core->origin, .log_term = core->log_term, .length = core->log.end,
 		.count = core->count,
-		.flags = (core->restart ? HELLO_RESTART : 0u) | (core->quorate ? HELLO_QUORATE : 0u)
+		.flags = (core->restart ? HELLO_RESTART : 0u) | (core->whole ? HELLO_WHOLE : 0u)
 		    | (core->each_node ? HELLO_EACH_NODE : 0u),
 		.holder = core->lease.holder,
 		.holder_ns = most(core->lease.holder_ns, now_ns) - now_ns,

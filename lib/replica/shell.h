@@ -44,6 +44,7 @@ struct replica {
 	bool connected;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
+	uint32_t node_count;
 	size_t out_len;			/* of a message that the daemon has not taken yet */
 	uint8_t out[WIRE_BYTES_MAX];
 };

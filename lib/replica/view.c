@@ -12,7 +12,7 @@
 void
 view_end(struct core *core, uint64_t now_ns)
 {
-	core->view.active = core->view.synced = false;
+	core->view.active = core->view.synced = core->view.votes = false;
 	core->offer.want_count = 0;
 	core->ready_ns = least(core->ready_ns, now_ns + READY_GRACE_NS);
 	log_reset(&core->fetch.fill, 0);
@@ -34,7 +34,7 @@ view_commit(struct core *core)
 	core->commit = most(core->commit, least(reached - 1, core->log.end));
 	/* A majority of the old voters knows the new ones, so every later round finds these. */
 	view->electorate.set[OLD].count = core->electorate.set[OLD].count = 0;
-	if (view->may_ask_vote && voters_find(&view->electorate.set[NEW], core->settings.id) == NULL)
+	if (view->may_ask_vote && !view->votes)
 		core->round_due = true;
 	view->may_ask_vote = false;
 }
@@ -44,6 +44,7 @@ void
 view_adopt(struct core *core)
 {
 	core->view.synced = true;
+	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
 	core->view.ack_ns = 0;
 	core->log_term = core->round.term;
 	electorate_copy(&core->electorate, &core->view.electorate);

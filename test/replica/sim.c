@@ -8,7 +8,7 @@
  *
  * The model promises only what cpg_overview(3) does.  At a partition each side keeps a beginning of
  * the messages, learns of the change at a time of its own, and gets the rest of its own messages
- * afterwards.  Quorum is always claimed.  Clocks differ in their time and by up to 1 % in rate.
+ * afterwards.  Clocks differ in their time and by up to 1 % in rate.
  * Processes, programs and daemons pause, and processes and daemons end.  In a quarter of the seeds a
  * majority may end, and the rest is restarted on purpose.  At the end all replicas must work again.
  */
@@ -32,6 +32,7 @@
 struct event {
 	uint64_t number, at_ns;		/* the number is its place in the order of the group */
 	uint32_t member_count;		/* not 0: a change of the members */
+	bool whole;			/* its ring has all nodes */
 	uint32_t sender, len;
 	const uint8_t *data;
 };
@@ -153,6 +154,9 @@ static void
 ring_send(uint32_t ring, struct event event, uint64_t at_ns)
 {
 	event.number = ++run.number;
+	event.whole = true;
+	EACH(p)
+		event.whole &= p->ring == ring;
 	EACH(p)
 		if (p->joined && p->ring == ring) {
 			event.at_ns = at_ns + below(run.delay_ns);
@@ -411,7 +415,6 @@ process_step(struct process *p)
 		p->joined = true;
 		p->taken = run.number;
 		core_connected(&p->core, p->node + 1, run.count, false);
-		core_quorum(&p->core, true);
 		ring_change(p->ring, run.now_ns);
 	}
 	if (!p->alive || run.now_ns < p->paused_ns)
@@ -427,6 +430,7 @@ process_step(struct process *p)
 		else
 			core_deliver(&p->core, processes[event->sender].node + 1, event->sender,
 			    event->data, event->len, clock_of(p));
+		core_cluster(&p->core, event->whole);
 	}
 	if (!program_step(p) && !busy)
 		return;
@@ -466,6 +470,17 @@ process_may_end(const struct process *victim)
 	return run.loses_majority ? lost < run.count : survive && 2 * lost < run.count;
 }
 
+/* While all states are out of reach of the daemons, `count` empty replicas would begin anew. */
+static uint32_t
+empty_count(void)
+{
+	uint32_t count = 0;
+
+	EACH(p)
+		count += !p->alive || !p->has_voted;
+	return count;
+}
+
 static void
 stranger_send(const struct process *p)
 {
@@ -483,6 +498,7 @@ fault_make(void)
 {
 	struct process *p = &processes[below(run.process_count)];
 	const uint64_t kind = below(16), side_count = 1 + below(3);
+	const bool spares = run.process_count > run.count;
 	uint32_t sides[PROCESSES_MAX];
 
 	if (kind < 7) {
@@ -492,7 +508,7 @@ fault_make(void)
 	} else if (kind < 11 && p->alive && process_may_end(p)) {
 		trace(p, "The process ends.");
 		process_end(p);
-	} else if (kind == 11 && p->joined) {
+	} else if (kind == 11 && p->joined && empty_count() < run.count + !spares) {
 		trace(p, "The daemon ends.");
 		core_disconnected(&p->core, "No daemon runs.", clock_of(p));
 		p->wake_ns = 0;
