@@ -49,6 +49,10 @@ CS_LIBRARY([NCURSES], [ncursesw], [
   AC_DEFINE([HAVE_NCURSES], [1], [corosync-top has a live display])
 ], [AC_MSG_WARN([ncurses was not found: corosync-top will have no live display; install libncurses-dev])])
 
+CS_LIBRARY([PROTON], [libqpid-proton >= 0.37], [have_proton=yes], [have_proton=no
+  AC_MSG_NOTICE([Qpid Proton was not found: examples/broker will not be built])])
+AM_CONDITIONAL([HAVE_PROTON], [test "x$have_proton" = xyes])
+
 AC_ARG_WITH([systemdsystemunitdir],
   AS_HELP_STRING([--with-systemdsystemunitdir=DIR], [where the unit file goes]),
   [], [with_systemdsystemunitdir='${prefix}/lib/systemd/system'])

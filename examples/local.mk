@@ -15,3 +15,4 @@ EXTRA_DIST += examples/savings/README.md examples/savings/cluster.bash \
 EXTRA_DIST += examples/engine/counter.c examples/engine/counter.h examples/engine/engine.c
 
 include examples/chat/chat.mk
+include examples/broker/broker.mk

@@ -1,0 +1,327 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Producers and consumers, which AMQP calls links.  This file never changes a queue.  It turns what
+ * a client does into an operation, and answers the client when queues.c has applied it.
+ */
+#include "broker.h"
+
+#include <proton/message.h>
+
+#define LINKS_MAX 1024
+#define WINDOW 1000		/* unsettled messages of one link */
+#define REFUSED_MAX 256
+#define HEADER_BYTES_MAX 128
+
+struct link {
+	uint64_t id;		/* never used again; id % LINKS_MAX is the place in the table */
+	pn_link_t *amqp;
+	char queue[NAME_BYTES_MAX + 1];
+	bool is_open;
+	bool is_taking;		/* An OP_TAKE is under way. */
+	size_t refused_count;
+	uint64_t refused[REFUSED_MAX];	/* messages that are "undeliverable here", little-endian */
+};
+
+static struct link *links[LINKS_MAX];
+static size_t link_count;	/* The places from here on were never used. */
+
+/* Returns NULL if the link has ended while its operation was under way. */
+static struct link *
+link_find(uint64_t id)
+{
+	struct link *link = links[id % LINKS_MAX];
+
+	return link != NULL && link->id == id && link->is_open ? link : NULL;
+}
+
+static void
+link_submit(const struct link *link, struct op op)
+{
+	op.link = link->id;
+	op.queue = link->queue;
+	cluster_submit(&op);
+}
+
+/* What a consumer has not settled goes back into the queue. */
+static void
+link_stop(struct link *link)
+{
+	if (link->is_open && pn_link_is_sender(link->amqp))
+		link_submit(link, (struct op) { .kind = OP_DETACH });
+	link->is_open = false;
+}
+
+static void
+link_fail(struct link *link, const char *error, const char *format, int limit)
+{
+	link_stop(link);
+	pn_condition_format(pn_link_condition(link->amqp), error, format, limit);
+	pn_link_close(link->amqp);
+}
+
+/* Returns false if the table is full. */
+bool
+link_begin(pn_link_t *amqp)
+{
+	static uint64_t serial;
+	pn_terminus_t *source = pn_link_remote_source(amqp), *target = pn_link_remote_target(amqp);
+	const char *name = pn_terminus_get_address(pn_link_is_sender(amqp) ? source : target);
+	struct link *link;
+	size_t place = 0;
+
+	while (place < LINKS_MAX && links[place] != NULL)
+		place++;
+	if (place == LINKS_MAX)
+		return false;
+	link_count = MAX(link_count, place + 1);
+	link = links[place] = resize(NULL, sizeof *link);
+	*link = (struct link) { .id = ++serial * LINKS_MAX + place, .amqp = amqp };
+	pn_link_set_context(amqp, link);
+	pn_link_set_max_message_size(amqp, MESSAGE_BYTES_MAX);
+	pn_link_set_snd_settle_mode(amqp, pn_link_remote_snd_settle_mode(amqp));
+	pn_link_open(amqp);
+	if (name == NULL || name[0] == '\0' || strlen(name) > NAME_BYTES_MAX) {
+		link_fail(link, "amqp:invalid-field",
+		    "The address must be the name of a queue, of 1 to %d bytes.", NAME_BYTES_MAX);
+	} else if (pn_terminus_get_distribution_mode(source) == PN_DIST_MODE_COPY
+	    || pn_data_size(pn_terminus_filter(source)) > 1) {
+		link_fail(link, "amqp:not-implemented", "Queues cannot be browsed or filtered.", 0);
+	} else {
+		pn_terminus_copy(pn_link_source(amqp), source);
+		pn_terminus_copy(pn_link_target(amqp), target);
+		snprintf(link->queue, sizeof link->queue, "%s", name);
+		link->is_open = true;
+	}
+	return true;
+}
+
+static void
+link_end(struct link *link)
+{
+	if (link == NULL)
+		return;
+	link_stop(link);
+	pn_link_set_context(link->amqp, NULL);
+	links[link->id % LINKS_MAX] = NULL;
+	free(link);
+}
+
+void
+link_detach(pn_link_t *amqp, bool is_closed)
+{
+	link_end(pn_link_get_context(amqp));
+	if (is_closed)
+		pn_link_close(amqp);
+	else
+		pn_link_detach(amqp);
+	pn_link_free(amqp);
+}
+
+/* Ends the links of one session, or with NULL those of the whole connection. */
+void
+links_end(pn_connection_t *connection, const pn_session_t *session)
+{
+	for (pn_link_t *amqp = pn_link_head(connection, 0); amqp; amqp = pn_link_next(amqp, 0))
+		if (session == NULL || pn_link_session(amqp) == session)
+			link_end(pn_link_get_context(amqp));
+}
+
+/* --- producers -------------------------------------------------------------------------------- */
+
+/* Credit is the number of messages that the producer may send.  A full queue gives none. */
+static void
+producer_turn(struct link *link)
+{
+	int room = (int) MIN(queue_room(link->queue), WINDOW);
+	int credit = room - pn_link_credit(link->amqp) - pn_link_unsettled(link->amqp);
+
+	if (credit > 0)
+		pn_link_flow(link->amqp, credit);
+}
+
+/* A message or a part of it has arrived.  It stays unsettled until producer_answer(). */
+static void
+producer_receive(struct link *link, pn_delivery_t *delivery)
+{
+	static char body[MESSAGE_BYTES_MAX];
+	size_t size = pn_delivery_pending(delivery);
+
+	if (link->is_open && size > MESSAGE_BYTES_MAX)
+		link_fail(link, "amqp:link:message-size-exceeded",
+		    "A message may have at most %d bytes.", MESSAGE_BYTES_MAX);
+	if (link->is_open && pn_link_credit(link->amqp) <= 0)
+		link_fail(link, "amqp:link:transfer-limit-exceeded",
+		    "A message was sent without credit.", 0);
+	if (!link->is_open || pn_delivery_aborted(delivery)) {
+		/* Proton would collect all that the client still sends. */
+		while (pn_link_recv(link->amqp, body, sizeof body) > 0)
+			continue;
+		if (!pn_delivery_partial(delivery) || pn_delivery_aborted(delivery))
+			pn_delivery_settle(delivery);
+	} else if (!pn_delivery_partial(delivery)) {
+		pn_link_recv(link->amqp, body, size);
+		pn_link_advance(link->amqp);
+		link_submit(link, (struct op) { .kind = OP_PUT, .body = body, .size = size });
+	}
+}
+
+/* Operations are applied in the order of their submission, so this is the oldest message. */
+void
+producer_answer(uint64_t id, const char *refusal)
+{
+	const struct link *link = link_find(id);
+	pn_delivery_t *delivery = link != NULL ? pn_unsettled_head(link->amqp) : NULL;
+
+	if (delivery == NULL)
+		return;
+	if (refusal != NULL)
+		pn_condition_format(pn_disposition_condition(pn_delivery_local(delivery)),
+		    LIMIT_EXCEEDED, "%s", refusal);
+	pn_delivery_update(delivery, refusal != NULL ? PN_REJECTED : PN_ACCEPTED);
+	pn_delivery_settle(delivery);
+}
+
+/* --- consumers -------------------------------------------------------------------------------- */
+
+/* Our copy of the queue only tells whether it is worth asking.  The order of the operations decides
+ * which consumer gets a message. */
+static void
+consumer_turn(struct link *link)
+{
+	int busy = MAX(pn_link_unsettled(link->amqp), pn_link_queued(link->amqp));
+	int wanted = MIN(pn_link_credit(link->amqp), WINDOW - busy);
+	struct op take = {
+		.kind = OP_TAKE, .queue = link->queue, .number = (uint64_t) wanted,
+		.body = (const char *) link->refused, .size = link->refused_count * sizeof(uint64_t)
+	};
+
+	if (link->is_taking || wanted <= 0)
+		return;
+	link->is_taking = pn_link_get_drain(link->amqp) || queue_can_give(&take);
+	if (link->is_taking)
+		link_submit(link, take);
+}
+
+/* A consumer that drains wants to hear that there is nothing more. */
+void
+consumer_taken(uint64_t id, bool is_exhausted)
+{
+	struct link *link = link_find(id);
+
+	if (link == NULL)
+		return;
+	link->is_taking = false;
+	if (is_exhausted)
+		pn_link_drained(link->amqp);
+}
+
+/* Returns the size of the header section with which a message begins, or 0 if it has none. */
+static size_t
+header_size(const char *bytes, size_t size)
+{
+	pn_data_t *data = pn_data(0);
+	ssize_t used = pn_data_decode(data, bytes, MIN(size, HEADER_BYTES_MAX));
+	bool is_header;
+
+	pn_data_rewind(data);
+	is_header = used > 0 && pn_data_next(data) && pn_data_is_described(data)
+	    && pn_data_enter(data) && pn_data_next(data) && pn_data_get_ulong(data) == 0x70;
+	pn_data_free(data);
+	return is_header ? (size_t) used : 0;
+}
+
+/* Sends a header that counts the failed deliveries, and returns the size of the one it replaces. */
+static size_t
+header_send(pn_link_t *amqp, const struct message *message)
+{
+	size_t old_size = header_size(message->body, message->size), size = HEADER_BYTES_MAX;
+	pn_message_t *header = pn_message();
+	char bytes[HEADER_BYTES_MAX];
+
+	if (old_size > 0)
+		pn_message_decode(header, message->body, old_size);
+	pn_message_set_first_acquirer(header, false);
+	pn_message_set_delivery_count(header,
+	    pn_message_get_delivery_count(header) + message->failure_count);
+	if (pn_message_encode(header, bytes, &size) == 0)
+		pn_link_send(amqp, bytes, header_size(bytes, size));
+	pn_message_free(header);
+	return old_size;
+}
+
+/* The message is now held by this link.  The tag of the delivery is the id of the message. */
+void
+consumer_send(uint64_t id, const struct message *message)
+{
+	struct link *link = link_find(id);
+	pn_delivery_t *delivery;
+	size_t skip;
+
+	if (link == NULL)
+		return;
+	delivery = pn_delivery(link->amqp,
+	    pn_dtag((const char *) &message->id, sizeof message->id));
+	skip = message->failure_count > 0 ? header_send(link->amqp, message) : 0;
+	pn_link_send(link->amqp, message->body + skip, message->size - skip);
+	pn_link_advance(link->amqp);
+	if (pn_link_snd_settle_mode(link->amqp) == PN_SND_SETTLED) {
+		link_submit(link, (struct op) { .kind = OP_REMOVE, .number = message->id });
+		pn_delivery_settle(delivery);
+	} else {
+		pn_delivery_set_context(delivery, link);
+	}
+}
+
+/* The consumer has told what became of a message.  To settle without an outcome is to accept. */
+static void
+consumer_settle(struct link *link, pn_delivery_t *delivery)
+{
+	uint64_t outcome = pn_delivery_remote_state(delivery);
+	pn_disposition_t *details = pn_delivery_remote(delivery);
+	struct op op = { .kind = OP_REMOVE };
+
+	if (outcome == PN_RELEASED)
+		op.kind = OP_RELEASE;
+	else if (outcome == PN_MODIFIED)
+		op.kind = pn_disposition_is_failed(details) ? OP_FAIL : OP_RELEASE;
+	else if (outcome != PN_ACCEPTED && outcome != PN_REJECTED && !pn_delivery_settled(delivery))
+		return;
+	memcpy(&op.number, pn_delivery_tag(delivery).start, sizeof op.number);
+	link_submit(link, op);
+	if (outcome == PN_MODIFIED && pn_disposition_is_undeliverable(details)) {
+		if (link->refused_count < REFUSED_MAX)
+			link->refused[link->refused_count++] = htole64(op.number);
+		else
+			link_fail(link, LIMIT_EXCEEDED,
+			    "A link may declare at most %d messages undeliverable.", REFUSED_MAX);
+	}
+	pn_delivery_set_context(delivery, NULL);
+	pn_delivery_settle(delivery);
+}
+
+/* --- both ------------------------------------------------------------------------------------- */
+
+void
+link_delivery(pn_delivery_t *delivery)
+{
+	struct link *link = pn_link_get_context(pn_delivery_link(delivery));
+
+	if (link != NULL && pn_delivery_readable(delivery))
+		producer_receive(link, delivery);
+	else if (link != NULL && link->is_open && pn_delivery_get_context(delivery) != NULL)
+		consumer_settle(link, delivery);
+}
+
+void
+links_turn(void)
+{
+	for (size_t i = 0; i < link_count; i++) {
+		if (links[i] == NULL || !links[i]->is_open)
+			continue;
+		if (pn_link_is_sender(links[i]->amqp))
+			consumer_turn(links[i]);
+		else
+			producer_turn(links[i]);
+	}
+}

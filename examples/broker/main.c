@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The options, the supervision and the main loop.
+ */
+#include "broker.h"
+
+#include <getopt.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <corosync/sam.h>
+
+#define HEALTH_MS 5000		/* A broker whose main loop stands still for so long is replaced. */
+
+static const char usage[] =
+    "usage: broker [--listen ADDRESS] [--port PORT] [--limit MESSAGES] [--alone]\n"
+    "  --listen  the address for clients, by default 127.0.0.1; they need no password\n"
+    "  --port    by default 5672\n"
+    "  --limit   a queue with so many messages gives no more credit; by default 10000\n"
+    "  --alone   run without replication and without a daemon\n";
+
+static volatile sig_atomic_t wants_restart;
+
+void
+say(const char *format, ...)
+{
+	char text[512];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	fprintf(stderr, "broker[%d]: %s\n", getpid(), text);
+}
+
+/* A replica must not skip an operation that the others apply.  So it ends, and SAM replaces it. */
+void *
+resize(void *memory, size_t size)
+{
+	memory = realloc(memory, size);
+	if (memory == NULL)
+		die("out of memory");
+	return memory;
+}
+
+int64_t
+now_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return (int64_t) now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void
+on_signal(int number)
+{
+	(void) number;
+	wants_restart = true;
+}
+
+/* The caller becomes the supervisor.  The function returns in each instance that it starts. */
+static void
+supervision_begin(void)
+{
+	unsigned int instance;
+	cs_error_t error;
+
+	signal(SIGUSR1, on_signal);
+	if ((error = sam_initialize(HEALTH_MS, SAM_RECOVERY_POLICY_RESTART)) != CS_OK
+	    || (error = sam_register(&instance)) != CS_OK || (error = sam_start()) != CS_OK)
+		die("no supervision: %s", cs_strerror(error));
+	say("instance %u has started", instance);
+}
+
+static _Noreturn void
+serve(int replica_fd)
+{
+	static struct pollfd fds[1 + CLIENTS_MAX + 1];
+	int64_t beat_ms = 0;
+
+	fds[0] = (struct pollfd) { .fd = replica_fd, .events = POLLIN };
+	for (;;) {
+		if (now_ms() >= beat_ms) {
+			beat_ms = now_ms() + BEAT_MS;
+			sam_hc_send();
+			cluster_beat();
+		}
+		if (wants_restart) {
+			wants_restart = false;
+			cluster_restart();
+		}
+		do
+			links_turn();
+		while (cluster_flush());
+		if (poll(fds, 1 + clients_write(fds + 1), BEAT_MS / 5) <= 0)
+			continue;
+		clients_read(fds + 1);
+		if (fds[0].revents != 0)
+			cluster_dispatch();
+	}
+}
+
+static size_t
+number_parse(const char *option, const char *text, unsigned long most)
+{
+	char *end;
+	unsigned long number = strtoul(text, &end, 10);
+
+	if (*end != '\0' || number < 1 || number > most)
+		die("%s needs a number from 1 to %lu, not \"%s\"", option, most, text);
+	return number;
+}
+
+int
+main(int argc, char **argv)
+{
+	static const struct option options[] = {
+		{ "listen", required_argument, NULL, 'l' },
+		{ "port", required_argument, NULL, 'p' },
+		{ "limit", required_argument, NULL, 'm' },
+		{ "alone", no_argument, NULL, 'a' },
+		{ "help", no_argument, NULL, 'h' },
+		{ NULL, 0, NULL, 0 }
+	};
+	const char *host = "127.0.0.1", *port = "5672";
+	bool is_alone = false;
+	int option;
+
+	while ((option = getopt_long(argc, argv, "", options, NULL)) != -1) {
+		if (option == 'l')
+			host = optarg;
+		else if (option == 'p')
+			number_parse("--port", port = optarg, UINT16_MAX);
+		else if (option == 'm')
+			queue_limit = number_parse("--limit", optarg, 1000000);
+		else if (option == 'a')
+			is_alone = true;
+		else
+			break;
+	}
+	if (option != -1 || optind < argc) {
+		fputs(usage, option == 'h' ? stdout : stderr);
+		return option == 'h' ? 0 : 2;
+	}
+	/* All instances share the socket, so a port that is in use ends the program at once. */
+	clients_listen(host, port);
+	supervision_begin();
+	serve(cluster_begin(is_alone));
+}
