@@ -19,6 +19,7 @@ include man/cmap.mk
 
 include man/quorum.mk
 include man/sam.mk
+include man/replica.mk
 dist_man_MANS += man/corosync-keygen.8
 include man/fplay.mk
 include man/top.mk

@@ -5,13 +5,13 @@ EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules debi
 	debian/corosync.links debian/corosync.postinst debian/corosync.postrm \
 	debian/corosync-doc.examples debian/corosync-doc.install debian/corosync-vqsim.install
 deb_libraries = libcfg7 libcmap4 libconfdb4 libcorosync-client1 libcorosync-common4 libcpg4 \
-	libquorum5 libsam4 libvotequorum8
+	libcorosync-replica1 libquorum5 libsam4 libvotequorum8
 EXTRA_DIST += $(deb_libraries:%=debian/%.install)
 EXTRA_DIST += debian/corosync-iba.install debian/python3-corosync.install
 EXTRA_DIST += debian/libcfg-dev.install debian/libcmap-dev.install debian/libconfdb-dev.install \
 	debian/libcorosync-client-dev.install debian/libcorosync-common-dev.install \
 	debian/libcpg-dev.install debian/libquorum-dev.install debian/libsam-dev.install \
-	debian/libvotequorum-dev.install
+	debian/libcorosync-replica-dev.install debian/libvotequorum-dev.install
 
 # For a build of your own that others upgrade to, say, DEB_VERSION=3.99+0.2.0-1+mine1.
 DEB_VERSION =

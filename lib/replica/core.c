@@ -9,9 +9,7 @@
 
 #include "lib/replica/core.h"
 
-/* The other replicas seldom need the sender's acknowledgement of its own commands, so that waits
- * for the next message. */
-#define OWN_ACK_DELAY_NS	MS_NS
+#define LATE_ACK_NS		(5 * MS_NS)	/* when the sender of a command does not need it */
 #define TRIM_COUNT_MAX		16384	/* in one turn, so that no command waits for long */
 
 void
@@ -116,8 +114,26 @@ entries_are_valid(struct reader reader)
 	return true;
 }
 
+/* The sender needs only a majority.  Those that follow it in the order of the nodes answer at once,
+ * and a voter that has fallen behind is passed over. */
+static bool
+ack_is_needed(const struct core *core, uint64_t sender, uint32_t nodeid)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+	uint32_t count = 1;
+
+	for (uint32_t i = 0; i < voters->count; i++) {
+		const struct voter *voter = &voters->voter[i];
+
+		count += voter->id != sender && voter->seen[SEEN_ACK] >= core->view.last_ack
+		    && (uint32_t) voter->nodeid - nodeid < core->status.nodeid - nodeid;
+	}
+	return !voters_are_majority(voters, count);
+}
+
 static void
-commands_deliver(struct core *core, uint64_t sender, struct reader entries, uint64_t now_ns)
+commands_deliver(struct core *core, uint64_t sender, uint32_t nodeid, struct reader entries,
+    uint64_t now_ns)
 {
 	struct view *view = &core->view;
 	struct log *log = view->synced ? &core->log : &core->fetch.live;
@@ -129,7 +145,8 @@ commands_deliver(struct core *core, uint64_t sender, struct reader entries, uint
 		core_stop(core, "The program is too slow: %zu MiB of commands wait for it.",
 		    log->bytes >> 20);
 	view->flight_count -= own && view->flight_count > 0;
-	view->ack_ns = least(view->ack_ns, own ? now_ns + OWN_ACK_DELAY_NS : 0);
+	view->ack_ns = least(view->ack_ns,
+	    !own && ack_is_needed(core, sender, nodeid) ? 0 : now_ns + LATE_ACK_NS);
 }
 
 /* False: the message is not valid. */
@@ -144,7 +161,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 	if (head->type == WIRE_COMMANDS) {
 		if (!entries_are_valid(body))
 			return false;
-		commands_deliver(core, head->sender, body, now_ns);
+		commands_deliver(core, head->sender, nodeid, body, now_ns);
 	} else if (head->type == WIRE_BEAT) {
 		if (!wire_get(&body, &beat, sizeof beat) || beat.lease_ns > LEASE_MS_MAX * MS_NS)
 			return false;
@@ -210,7 +227,7 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 	if (end == NULL)
 		end = offer_output(core, head, at);
 	if (end != NULL && core->view.synced) {
-		head->ack = core->log.end + 1;
+		head->ack = core->view.last_ack = core->log.end + 1;
 		head->echo = core->lease.echo;
 		core->view.ack_ns = NEVER;
 	}

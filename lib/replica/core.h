@@ -59,6 +59,7 @@ struct view {
 	uint64_t start;			/* the length of the log when the view began */
 	struct electorate electorate;
 	uint64_t ack_ns;		/* when an acknowledgement is due */
+	uint64_t last_ack;
 	uint32_t flight_count;		/* own messages with commands that have not come back */
 	bool batch_was_full;
 };
@@ -133,7 +134,8 @@ struct core {
 	struct log log;
 	uint64_t commit, applied;
 	struct snapshot restore;	/* the program takes it before it applies more */
-	bool restoring, applying;
+	bool restoring;
+	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 
 	struct round round;
 	struct view view;
@@ -197,7 +199,8 @@ void core_stop(struct core *core, const char *format, ...) __attribute__((format
 
 /* Jobs also arise when the time `requests.earliest_ns` has come. */
 bool core_has_job(const struct core *core);
-/* One job at a time.  Other calls may be made before core_job_end(). */
+/* Other calls may be made before core_job_end().  Only behind JOB_APPLY may the host take the next
+ * job before that. */
 bool core_job(struct core *core, struct job *job, uint64_t now_ns);
 void core_job_end(struct core *core, struct job *job, bool failed);
 /* The result of JOB_SNAPSHOT, at any later time.  snapshot_free() gets `data`; NULL: failure. */

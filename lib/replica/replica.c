@@ -20,6 +20,7 @@
 #define LEASE_MS_MIN		50u
 #define LEAVE_WAIT_NS		(100 * MS_NS)	/* for the daemon, which may be frozen */
 #define JOBS_MAX		4096		/* in one turn of a dispatch */
+#define BATCH_MAX		128
 #define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
 
 static uint64_t
@@ -134,6 +135,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	if (options->restart != 0)
 		core_restart(&replica->core);
 	replica->users = 1;
+	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
 	replica->timer_ns = NEVER;
 	replica->fd = epoll_create1(EPOLL_CLOEXEC);
@@ -197,7 +199,7 @@ replica_finalize(replica_handle_t handle)
 		return CS_ERR_BAD_HANDLE;
 	if (client_handle_close(&handles, handle) != CS_OK)
 		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
-	replica->closed = true;
+	__atomic_store_n(&replica->closed, true, __ATOMIC_RELAXED);
 	shell_settle(replica);
 	while (replica->dispatching && !replica_in_callback(replica))
 		(void) pthread_cond_wait(&replica->ended, &replica->lock);
@@ -209,42 +211,55 @@ replica_finalize(replica_handle_t handle)
 
 /* --- callbacks ----------------------------------------------------------------------------- */
 
-/* Called without the lock.  False: the callback has failed. */
 static bool
-job_call(struct replica *replica, const struct job *job, const struct replica_status *status)
+replica_is_closed(const struct replica *replica)
+{
+	return __atomic_load_n(&replica->closed, __ATOMIC_RELAXED);
+}
+
+/* Called without the lock.  False: this callback or an earlier one has failed. */
+static bool
+job_call(struct replica *replica, const struct job *job, const struct replica_status *status,
+    bool ok)
 {
 	const replica_callbacks_t *calls = &replica->callbacks;
 
-	if (job->kind == JOB_RESTORE)
-		return calls->restore(replica->context, job->data, job->len) == 0;
-	if (job->kind == JOB_APPLY && job->data != NULL)
-		return calls->apply(replica->context, job->data, job->len, job->cookie) == 0;
+	if (ok && job->kind == JOB_RESTORE)
+		ok = calls->restore(replica->context, job->data, job->len) == 0;
+	if (ok && job->kind == JOB_APPLY && job->data != NULL)
+		ok = calls->apply(replica->context, job->data, job->len, job->cookie) == 0;
 	if (job->kind == JOB_CHANGED && calls->changed != NULL)
 		calls->changed(replica->context, status);
-	return true;
+	if (job->requested && calls->done != NULL && !replica_is_closed(replica))
+		calls->done(replica->context, job->cookie,
+		    ok || job->kind == JOB_DONE ? job->outcome : REPLICA_UNKNOWN);
+	return ok;
 }
 
-static void
-job_run(struct replica *replica, struct job *job)
+/* Commands are taken in batches, so that this thread and the library's seldom meet at the lock.  A
+ * batch may end with one job of another kind. */
+static int
+batch_run(struct replica *replica, int count_max, uint64_t now_ns)
 {
+	struct job jobs[BATCH_MAX];
 	struct replica_status status;
-	bool ok;
+	int count = 0, good = 0;
 
-	if (job->kind == JOB_SNAPSHOT) {
+	while (count < count_max && (count == 0 || jobs[count - 1].kind == JOB_APPLY)
+	    && core_job(&replica->core, &jobs[count], now_ns))
+		count++;
+	if (count == 0)
+		return 0;
+	status = replica->core.status;
+	(void) pthread_mutex_unlock(&replica->lock);
+	for (int i = 0; i < count && !replica_is_closed(replica); i++)
+		good += job_call(replica, &jobs[i], &status, good == i);
+	(void) pthread_mutex_lock(&replica->lock);
+	for (int i = 0; i < count; i++)
+		core_job_end(&replica->core, &jobs[i], i >= good);
+	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->closed)
 		snapshot_make(replica);
-		return;
-	}
-	if (job->kind == JOB_CHANGED)
-		status = replica->core.status;
-	(void) pthread_mutex_unlock(&replica->lock);
-	ok = job_call(replica, job, &status);
-	(void) pthread_mutex_lock(&replica->lock);
-	core_job_end(&replica->core, job, !ok);
-	if (!job->requested || replica->callbacks.done == NULL || replica->closed)
-		return;
-	(void) pthread_mutex_unlock(&replica->lock);
-	replica->callbacks.done(replica->context, job->cookie, ok ? job->outcome : REPLICA_UNKNOWN);
-	(void) pthread_mutex_lock(&replica->lock);
+	return count;
 }
 
 /* Commands that the callbacks submit are sent together, at least once a millisecond. */
@@ -252,7 +267,6 @@ static int
 jobs_run(struct replica *replica, int count_max)
 {
 	uint64_t now_ns = shell_now_ns(), settled_ns = now_ns;
-	struct job job;
 	eventfd_t value;
 	int count = 0;
 
@@ -261,10 +275,17 @@ jobs_run(struct replica *replica, int count_max)
 		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) { 0 }, NULL);
 		replica->timer_ns = NEVER;
 	}
-	for (; count < count_max && !replica->closed && core_job(&replica->core, &job, now_ns);
-	    count++) {
-		job_run(replica, &job);
+	while (count < count_max && !replica->closed) {
+		const uint64_t begin_ns = now_ns;
+		const int done = batch_run(replica, count_max == 1 ? 1 : replica->batch_count, now_ns);
+
+		if (done == 0)
+			break;
+		count += done;
 		now_ns = shell_now_ns();
+		/* Slow callbacks get batches of one, because timeouts wait for the end of a batch. */
+		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
+		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
 		if (now_ns - settled_ns >= JOBS_NS_MAX) {
 			shell_settle(replica);
 			settled_ns = now_ns;

@@ -120,7 +120,7 @@ job_apply(struct core *core, struct job *job)
 	struct entry *entry = log_at(&core->log, core->applied++);
 
 	entry->users++;
-	core->applying = true;
+	core->applying++;
 	job->kind = JOB_APPLY;
 	job->entry = entry;
 	job->data = entry->head.len == WIRE_BARRIER ? NULL : entry->data;
@@ -171,9 +171,10 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 void
 core_job_end(struct core *core, struct job *job, bool failed)
 {
-	core->applying = false;
-	if (job->kind == JOB_APPLY)
+	if (job->kind == JOB_APPLY) {
+		core->applying--;
 		entry_put(job->entry);
+	}
 	if (job->kind == JOB_RESTORE) {
 		snapshot_drop(core, &job->snapshot);
 		core->restoring = core->restore.data != NULL;

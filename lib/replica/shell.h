@@ -37,6 +37,7 @@ struct replica {
 	uint64_t timer_ns;
 	bool dispatching, in_jobs;
 	pthread_t dispatcher;
+	int batch_count;
 	struct making making;
 
 	int wake_fd;			/* of the thread */

@@ -6,4 +6,5 @@ test_replica_sim_CFLAGS = $(AM_CFLAGS)
 test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
 test_replica_worker_SOURCES = test/replica/worker.c
 test_replica_worker_LDADD = libcorosync_replica.la libcpg.la libcorosync_common.la
-TESTS += test/replica/sim
+TESTS += test/replica/sim test/replica/mutants.sh
+EXTRA_DIST += test/replica/mutants.sh test/replica/bench test/replica/etcd_load.py

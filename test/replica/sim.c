@@ -631,7 +631,7 @@ seed_run(uint64_t seed)
 		p->node = (uint32_t) (shares_nodes ? below(run.count) : (uint64_t) (p - processes));
 		p->ring = 0;
 		p->alive = p->joined = false;
-		p->frozen_ns = 0;
+		p->frozen_ns = p->wake_ns = 0;
 		p->back_ns = below(20 * MS_NS);
 	}
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {

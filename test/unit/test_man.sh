@@ -220,6 +220,7 @@ cpg_pages "$top" || failed=1
 pages "$top" cmap.h cmap_ cmap_overview 20 || failed=1
 pages "$top" confdb.h confdb_ confdb_overview 20 || failed=1
 pages "$top" cfg.h corosync_cfg_ corosync_cfg_overview 19 || failed=1
+pages "$top" replica.h replica_ replica_overview 8 || failed=1
 pages "$top" sam.h sam_ sam_overview 12 || failed=1
 pages "$top" client.h corosync_client_ corosync_client 6 || failed=1
 pages "$top" /quorum.h quorum_ quorum_overview 10 || failed=1

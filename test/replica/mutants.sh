@@ -1,0 +1,92 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# Puts deliberate faults into the protocol of replicas.  The simulator must report each of them as
+# the violation of the given rule.  Faults that few seeds find run only with REPLICA_MUTANTS=all.
+set -u
+top=$(cd "$(dirname "$0")/../.." && pwd)
+work=$(mktemp -d) || exit 99
+trap 'rm -rf "$work"' EXIT
+count=0 failed=0
+
+compile()		# SOURCE OBJECT
+{
+	${CC:-cc} -w -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
+}
+
+mutant()		# TITLE RULE FILE TEXT REPLACEMENT
+{
+	count=$((count + 1))
+	printf -- '--- replace\n%s\n--- with\n%s\n--- end\n' "$4" "$5" > "$work/mutant"
+	awk -f "$top/test/mutants/mutate.awk" "$work/mutant" "$top/lib/replica/$3.c" \
+	    > "$work/mutant.c" && compile "$work/mutant.c" "$work/mutant.obj" || exit 1
+	if [ -n "${rare-}" ] && [ "${REPLICA_MUTANTS-}" != all ]; then
+		echo "ok $count - $1: still fits the source"
+		return
+	fi
+	mv "$work/$3.o" "$work/healthy"
+	${CC:-cc} -o "$work/sim" "$work"/*.o "$work/mutant.obj" || exit 1
+	mv "$work/healthy" "$work/$3.o"
+	said=$("$work/sim" 1 5000 2>&1)
+	if echo "$said" | grep -Eq "^seed [0-9]+: ($2):"; then
+		echo "ok $count - $1: $said"
+	else
+		echo "not ok $count - $1: $said"
+		failed=1
+	fi
+}
+
+for name in core election fetch lease log offer requests round view; do
+	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
+done
+compile "$top/test/replica/sim.c" "$work/sim.o" || exit 1
+compile "$top/test/replica/history.c" "$work/history.o" || exit 1
+
+lost="one order|once|sender's order"
+mutant "a delivered command counts as committed" "$lost" view \
+    'least(reached - 1, core->log.end)' 'core->log.end'
+mutant "half of the voters are a majority" "$lost|one leader|terms" election \
+    '2 * count > most(' '2 * count >= most('
+mutant "the longest log wins, whatever its term" "$lost" election \
+    'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'
+mutant "a majority of empty replicas starts" "$lost" election \
+    'count < round_size(round))
+		verdict->why_not = (all' '2 * count <= round_size(round))
+		verdict->why_not = (all'
+mutant "a replica that returns keeps the commands that only it has" "$lost" fetch \
+    'log_truncate(&core->log, core->commit);' \
+    'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
+mutant "a command that was sent is reported as not applied" "outcome" requests \
+    'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
+mutant "a barrier ends before the commands in front of it" "real time" requests \
+    '	} else if (core->status_changed) {' '	} else if (core->requests.unsent != NULL
+	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
+	    && core->requests.unsent->head.len == WIRE_BARRIER) {
+		core->requests.unsent = STAILQ_NEXT(core->requests.unsent, link);
+		request_finish(core, &core->requests.open, job);
+		job->outcome = REPLICA_APPLIED;
+	} else if (core->status_changed) {'
+mutant "a snapshot claims the commands that were not applied yet" "$lost" requests \
+    'snapshot.index = core->applied' 'snapshot.index = core->commit'
+mutant "a new leader does not wait for the last one" "one leader" lease \
+    'now_ns < lease->others_ns || ' ''
+mutant "the lease counts from the arrival of the echoes" "one leader" lease \
+    'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
+mutant "a new leader keeps the term" "terms" lease \
+    'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
+rare=yes
+mutant "a term is promised twice" "$lost|terms" round \
+    'head->term > core->promised;' 'head->term >= core->promised;'
+mutant "the voters change without the old ones" "$lost|one leader|terms" election \
+    '	voters_copy(&electorate->set[OLD], last);' ''
+mutant "rounds do not hand promises on" "one leader" lease \
+    'lease_inherit(lease, says->holder, now_ns + says->holder_ns);' ''
+mutant "the leader has no margin for its clock" "one leader" lease \
+    ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
+mutant "an empty voter always counts" "$lost|one leader|terms|progress" election \
+    'count : count - empty_count' 'count : count'
+mutant "the first start does not wait for all nodes" "$lost|one leader|terms|progress" election \
+    '(all & HELLO_WHOLE) == 0' 'false'
+echo "1..$count"
+exit $failed
