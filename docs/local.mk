@@ -6,4 +6,4 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/from-the-distribution.md docs/infiniband.md docs/links.md docs/monitoring.md \
 	docs/performance.md docs/performance.svg docs/python.md docs/record.md \
 	docs/replicated-program.md docs/service-engine.md docs/timeline.md docs/troubleshooting.md \
-	examples/savings/README.md exec/totem/PROTOCOL.md test/README.md
+	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md

@@ -229,7 +229,8 @@ function check_calls()
 	if (FILENAME ~ /^exec\// && FILENAME !~ /^exec\/daemon\/main\.c$/)
 		ban("exit", "", "return a negative errno; only exec/daemon/main.c ends the process")
 	ban("exit", "^lib/", "return a cs_error_t; a library never ends its process")
-	if (FILENAME !~ /^lib\/sam\/sam_(supervisor|instance)\.c$/)	# its own processes
+	# These end only the processes that they have made.
+	if (FILENAME !~ /^lib\/(sam\/sam_(supervisor|instance)|replica\/snapshot)\.c$/)
 		ban("_exit", "^lib/", "return a cs_error_t; a library never ends its process")
 	ban("abort", "^lib/", "return a cs_error_t; a library never ends its process")
 }

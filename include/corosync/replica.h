@@ -125,15 +125,15 @@ cs_error_t replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags);
 cs_error_t replica_submit(replica_handle_t handle, const void *data, size_t len, int timeout_ms,
     void *request);
 
-/* Like a command that changes nothing.  When done() reports REPLICA_APPLIED, the state here includes
- * every command that was acknowledged anywhere before this call, so a read is linearizable. */
+/* Like a command that changes nothing.  When done() reports REPLICA_APPLIED, the state here
+ * has every command that was acknowledged anywhere before this call, so a read is linearizable. */
 cs_error_t replica_barrier(replica_handle_t handle, int timeout_ms, void *request);
 
 /* The status at this moment.  It also works in a stopped replica. */
 cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *status);
 
 /* Start again after the loss of a majority.  The caller declares that all replicas that are not in
- * the group have ended.  As soon as a majority of `count` is there, empty replicas included, they go
+ * the group have ended.  When a majority of `count` is there, empty replicas included, they go
  * on with the newest state among them.  If none has a state, they take that of this program: load a
  * saved snapshot first, and use the option `restart`.  Acknowledged commands can be lost.  The
  * request ends without effect if the replicas have a majority.  CS_ERR_EXIST: they have one now. */

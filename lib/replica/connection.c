@@ -65,11 +65,11 @@ static bool
 jobs_announce(struct replica *replica)
 {
 	const struct core *core = &replica->core;
+	struct itimerspec time = { 0 };
 
 	if (core->requests.earliest_ns < replica->timer_ns) {
-		const struct itimerspec time = { .it_value = timespec_of(core->requests.earliest_ns) };
-
 		replica->timer_ns = core->requests.earliest_ns;
+		time.it_value = timespec_of(replica->timer_ns);
 		(void) timerfd_settime(replica->timer_fd, TFD_TIMER_ABSTIME, &time, NULL);
 	}
 	if (replica->jobs_signalled || replica->in_jobs
@@ -236,7 +236,7 @@ error_explain(cs_error_t error)
 	if (error == CS_ERR_EXIST)
 		return "This process has another replica of the same name.";
 	if (error == CS_ERR_NOT_SUPPORTED)
-		return "The cluster has no node list, so the program must state the replicas' count.";
+		return "The cluster has no node list, so the program must state the count.";
 	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_NO_RESOURCES)
 		return "There is no memory or descriptor for a connection to the daemon.";
 	if (error == CS_ERR_VERSION)
@@ -265,8 +265,8 @@ connection_serve(struct replica *replica)
 		replica->node_count = joining.node_count;
 		replica->connected = true;
 		core_connected(&replica->core, joining.nodeid, joining.count, replica->count == 0);
-		while (replica_goes_on(replica) && events_take(replica, joining.fds[1].revents != 0))
-			events_wait(replica, joining.fds, replica_goes_on(replica) ? WAIT_NS_MAX : 0);
+		while (events_take(replica, joining.fds[1].revents) && replica_goes_on(replica))
+			events_wait(replica, joining.fds, WAIT_NS_MAX);
 	}
 	replica->connected = false;
 	replica->out_len = 0;

@@ -94,7 +94,8 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	fetch->donor = donor;
 	fetch->heard_ns = now_ns;
 	fetch->ask_ns = 0;
-	log_reset(&fetch->fill, fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit);
+	log_reset(&fetch->fill,
+	    fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit);
 	log_reset(&fetch->live, core->view.start);
 	fetch_finish(core);
 }

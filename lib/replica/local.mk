@@ -14,5 +14,5 @@ libcorosync_replica_la_LDFLAGS = -version-info 1:0:0 -no-undefined -Wl,-z,nodele
 libcorosync_replica_la_LIBADD = libclient.la libcpg.la libquorum.la libcmap.la \
 	libcorosync_common.la -lpthread
 EXTRA_libcorosync_replica_la_DEPENDENCIES = lib/replica/libcorosync_replica.versions
-EXTRA_DIST += lib/replica/libcorosync_replica.versions lib/replica/PROTOCOL.md
+EXTRA_DIST += lib/replica/libcorosync_replica.versions
 PC_FILES += lib/replica/libcorosync_replica.pc

@@ -203,8 +203,8 @@ replica_finalize(replica_handle_t handle)
 	shell_settle(replica);
 	while (replica->dispatching && !replica_in_callback(replica))
 		(void) pthread_cond_wait(&replica->ended, &replica->lock);
-	while (replica->thread_runs
-	    && pthread_cond_clockwait(&replica->ended, &replica->lock, CLOCK_MONOTONIC, &limit) == 0)
+	while (replica->thread_runs && pthread_cond_clockwait(&replica->ended, &replica->lock,
+	    CLOCK_MONOTONIC, &limit) == 0)
 		continue;
 	return replica_leave(handle, replica, CS_OK);
 }
@@ -277,13 +277,14 @@ jobs_run(struct replica *replica, int count_max)
 	}
 	while (count < count_max && !replica->closed) {
 		const uint64_t begin_ns = now_ns;
-		const int done = batch_run(replica, count_max == 1 ? 1 : replica->batch_count, now_ns);
+		const int size = count_max == 1 ? 1 : replica->batch_count;
+		const int done = batch_run(replica, size, now_ns);
 
 		if (done == 0)
 			break;
 		count += done;
 		now_ns = shell_now_ns();
-		/* Slow callbacks get batches of one, because timeouts wait for the end of a batch. */
+		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
 		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
 		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
 		if (now_ns - settled_ns >= JOBS_NS_MAX) {

@@ -75,7 +75,7 @@ commands_check(const struct fact *facts, size_t count)
 		const bool same = last != NULL && last->command.id == fact->command.id;
 
 		if (fact->kind == FACT_NOT_APPLIED && same)
-			return "outcome: a command was applied although its caller learned otherwise";
+			return "outcome: a command was applied, and reported as not applied";
 		if (fact->kind > FACT_WRITE)
 			continue;
 		if (same && last->object.place != fact->object.place)

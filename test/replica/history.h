@@ -15,7 +15,7 @@ struct object {
 };
 
 struct command {
-	uint64_t id;		/* the replica in the upper half, and a rising number in the lower */
+	uint64_t id;		/* the replica in the upper half, a rising number in the lower */
 	uint64_t begin_ns;
 };
 

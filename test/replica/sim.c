@@ -9,8 +9,8 @@
  * The model promises only what cpg_overview(3) does.  At a partition each side keeps a beginning of
  * the messages, learns of the change at a time of its own, and gets the rest of its own messages
  * afterwards.  Clocks differ in their time and by up to 1 % in rate.
- * Processes, programs and daemons pause, and processes and daemons end.  In a quarter of the seeds a
- * majority may end, and the rest is restarted on purpose.  At the end all replicas must work again.
+ * Processes, programs and daemons pause, and processes and daemons end.  In a quarter of the seeds
+ * a majority may end, and the rest is restarted on purpose.  At the end all must work again.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -225,7 +225,8 @@ network_set(const uint32_t side_of_node[])
 		bool lost = false;
 
 		EACH(q)
-			lost |= before[q - processes] == before[p - processes] && q->ring != p->ring;
+			lost |= before[q - processes] == before[p - processes]
+			    && q->ring != p->ring;
 		if (lost && p->ring == first + (uint32_t) (p - processes))
 			ring_cut(p->ring);
 	}
@@ -664,9 +665,9 @@ main(int argc, char **argv)
 			return 1;
 		}
 	}
-	printf("%" PRIu64 " seeds: %" PRIu64 " writes, %" PRIu64 " reads, %" PRIu64 " not applied, %"
-	    PRIu64 " unknown, %" PRIu64 " snapshots, %" PRIu64 " restarts\n", count,
-	    totals[FACT_WRITE], totals[FACT_READ], totals[FACT_NOT_APPLIED], totals[FACT_UNKNOWN],
-	    restore_count, restart_count);
+	printf("%" PRIu64 " seeds: %" PRIu64 " writes, %" PRIu64 " reads, %" PRIu64
+	    " not applied, %" PRIu64 " unknown, %" PRIu64 " snapshots, %" PRIu64 " restarts\n",
+	    count, totals[FACT_WRITE], totals[FACT_READ], totals[FACT_NOT_APPLIED],
+	    totals[FACT_UNKNOWN], restore_count, restart_count);
 	return 0;
 }

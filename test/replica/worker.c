@@ -7,7 +7,7 @@
  *
  *	-n NAME		of the replicas
  *	-c COUNT, -l MS, -r	the options count, lease_ms and restart
- *	-w COUNT	keeps so many requests open; -p US waits between them, -t MS is their timeout
+ *	-w COUNT	keeps so many requests open; -p US waits between them, -t MS is the timeout
  *	-b BYTES	of a command
  *	-s SECONDS	measures for so long, prints the rate and the median wait in us, and ends
  *	-h FILE		appends facts for the judge; a quarter of the requests are then reads
@@ -169,7 +169,8 @@ changed(void *context, const struct replica_status *status)
 	(void) context;
 	printf("%.3f status %s %s term %" PRIu64 " stranger %u: %s\n",
 	    (double) cs_timestamp_get() / MS, states[status->state],
-	    status->leader_until_ns != 0 ? "leads" : status->leader_nodeid != 0 ? "follows" : "alone",
+	    status->leader_until_ns != 0 ? "leads"
+	    : status->leader_nodeid != 0 ? "follows" : "alone",
 	    status->term, status->stranger_pid, status->reason);
 }
 
@@ -277,7 +278,7 @@ main(int argc, char **argv)
 	int option;
 
 	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:x")) != -1) {
-		const uint32_t number = optarg != NULL ? (uint32_t) atol(optarg) : 0;
+		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
 		case 'n': name = optarg; break;
