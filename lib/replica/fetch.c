@@ -9,7 +9,7 @@
 #include "lib/replica/core.h"
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
-#define FETCH_PATIENCE_NS	(10000 * MS_NS)	/* for a snapshot; it doubles with each donor */
+#define FETCH_PATIENCE_NS	(30000 * MS_NS)	/* for a snapshot; it doubles with each donor */
 
 void
 snapshot_drop(const struct core *core, struct snapshot *snapshot)

@@ -92,7 +92,7 @@ snapshot(void *context, int fd)
 		return child;
 	if (failing[0] == 's' || write(fd, &object, sizeof object) != sizeof object)
 		return -1;
-	for (size_t at = 0; at < ballast_bytes; at += 1 << 20)
+	for (size_t at = 0; object.place > 0 && at < ballast_bytes; at += 1 << 20)
 		if (write(fd, (const char *) ballast + at, 1 << 20) != 1 << 20)
 			return -1;
 	return 0;
@@ -104,9 +104,14 @@ restore(void *context, const void *data, size_t len)
 	uint64_t sum = 0;
 
 	(void) context;
-	if (len != sizeof object + ballast_bytes || failing[0] == 'r')
+	if (len < sizeof object || failing[0] == 'r')
 		return -1;
 	memcpy(&object, data, sizeof object);
+	/* All workers begin with the same ballast, so the first snapshot leaves it out. */
+	if (object.place == 0)
+		return 0;
+	if (len != sizeof object + ballast_bytes)
+		return -1;
 	if (ballast != NULL)
 		memcpy(ballast, (const char *) data + sizeof object, ballast_bytes);
 	for (size_t i = 0; ballast != NULL && i < ballast_bytes / sizeof *ballast; i++)
