@@ -21,7 +21,7 @@ from .errors import NameNotFoundError, NameTooLongError, NoDaemonError, NoMemory
 from .errors import NoResourcesError, NoSectionsError, NoSpaceError, NotExistError
 from .errors import NotSupportedError, QueueFullError, QueueNotAvailableError, SecurityError
 from .errors import TimedOutError, TooBigError, TooManyGroupsError, TryAgainError, VersionError
-from .group import Group, GroupEvent, Member, Membership, Message, Reason, groups
+from .group import Group, GroupEvent, Member, Membership, Message, QuorumGroup, Reason, groups
 from .quorum import Quorum, QuorumState, VoteFlags, VoteInfo, Votes
 
 __all__ = [
@@ -30,8 +30,9 @@ __all__ = [
     "FailedOperationError", "Group", "GroupEvent", "InitError", "InterruptError",
     "InvalidParameterError", "KeyMissingError", "Member", "Membership", "Message", "MessageError",
     "NameNotFoundError", "NameTooLongError", "NoDaemonError", "NoMemoryError", "NoResourcesError",
-    "NoSectionsError", "NoSpaceError", "NotExistError", "NotSupportedError", "QueueFullError",
-    "QueueNotAvailableError", "Quorum", "QuorumState", "Reason", "SecurityError",
-    "TimedOutError", "TooBigError", "TooManyGroupsError", "TryAgainError", "Type", "Value",
-    "VersionError", "VoteFlags", "VoteInfo", "Votes", "groups",
+    "NoSectionsError", "NoSpaceError", "NotExistError", "NotSupportedError",
+    "QueueFullError", "QueueNotAvailableError", "Quorum", "QuorumGroup",
+    "QuorumState", "Reason",
+    "SecurityError", "TimedOutError", "TooBigError", "TooManyGroupsError", "TryAgainError", "Type",
+    "Value", "VersionError", "VoteFlags", "VoteInfo", "Votes", "groups",
 ]

@@ -3,8 +3,8 @@
 """The C libraries, through ctypes.
 
 Only functions, structures and sonames that all libraries of the 3.x generation share are used, so
-the package works with this project's libraries and with those of the distribution.  A library is
-loaded when it is first used.
+the package works with this project's libraries and with those of the distribution.  Only replicas
+need this project's.  A library is loaded when it is first used.
 """
 
 from __future__ import annotations
@@ -16,7 +16,9 @@ from ctypes import c_uint, c_uint8, c_uint32, c_uint64, c_void_p
 from typing import Any
 
 MAX_NAME_BYTES = 128
+MAX_MEMBERS = 128
 
+DISPATCH_ALL = 2
 DISPATCH_ONE_NONBLOCKING = 4
 
 TRACK_CHANGES = 2
@@ -60,10 +62,20 @@ CpgChange = ctypes.CFUNCTYPE(
     POINTER(CpgAddress), c_size_t)
 
 
-class CpgCallbacks(Structure):
-    """cpg_callbacks_t"""
+class CpgRing(Structure):
+    """struct cpg_ring_id"""
 
-    _fields_ = [("deliver", CpgDeliver), ("change", CpgChange)]
+    _fields_ = [("node", c_uint32), ("number", c_uint64)]
+
+
+CpgRingChange = ctypes.CFUNCTYPE(None, c_uint64, CpgRing, c_uint32, POINTER(c_uint32))
+
+
+class CpgModel(Structure):
+    """cpg_model_v1_data_t"""
+
+    _fields_ = [("model", c_int), ("deliver", CpgDeliver), ("change", CpgChange),
+                ("ring", CpgRingChange), ("flags", c_uint)]
 
 
 class CmapValue(Structure):
@@ -96,7 +108,9 @@ class VoteInfo(Structure):
 class Library:
     """A C library.  `library.name(...)` calls its function PREFIX_name and returns cs_error_t."""
 
-    def __init__(self, soname: str, prefix: str, functions: dict[str, tuple[Any, ...]]) -> None:
+    def __init__(self, soname: str, prefix: str, functions: dict[str, tuple[Any, ...]],
+                 loader: type[ctypes.CDLL] = ctypes.CDLL) -> None:
+        self._loader = loader
         self._soname = soname
         self._prefix = prefix
         self._functions: dict[str, tuple[Any, ...]] = {
@@ -109,7 +123,7 @@ class Library:
     def __getattr__(self, name: str) -> Callable[..., int]:
         if name not in self._functions:
             raise AttributeError(name)
-        function = getattr(ctypes.CDLL(self._soname), self._prefix + name)
+        function = getattr(self._loader(self._soname), self._prefix + name)
         function.argtypes = self._functions[name]
         function.restype = c_int
         setattr(self, name, function)
@@ -117,7 +131,10 @@ class Library:
 
 
 cpg = Library("libcpg.so.4", "cpg_", {
-    "initialize": (HandlePointer, POINTER(CpgCallbacks)),
+    "initialize": (HandlePointer, c_void_p),
+    "model_initialize": (HandlePointer, c_int, POINTER(CpgModel), c_void_p),
+    "max_atomic_msgsize_get": (Handle, POINTER(c_uint32)),
+    "membership_get": (Handle, POINTER(CpgName), POINTER(CpgAddress), POINTER(c_int)),
     "join": (Handle, POINTER(CpgName)),
     "leave": (Handle, POINTER(CpgName)),
     "local_get": (Handle, POINTER(c_uint)),
@@ -149,3 +166,8 @@ votequorum = Library("libvotequorum.so.8", "votequorum_", {
     "setexpected": (Handle, c_uint),
     "setvotes": (Handle, c_uint, c_uint),
 })
+
+# These calls do not wait, and keep the interpreter's lock.  Otherwise each of them, and each
+# callback, would wait 5 ms for that lock while another thread computes.
+cpg_quick = Library("libcpg.so.4", "cpg_", {}, ctypes.PyDLL)
+quorum_quick = Library("libquorum.so.5", "quorum_", {}, ctypes.PyDLL)

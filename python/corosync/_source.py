@@ -17,13 +17,20 @@ import time
 from collections import deque
 from collections.abc import Callable
 from types import TracebackType
-from typing import Generic, Self, TypeVar
+from typing import Any, Generic, Self, TypeVar
 
 from . import _native
-from .errors import CS_ERR_LIBRARY, CS_ERR_TRY_AGAIN
-from .errors import BadHandleError, NoDaemonError, TryAgainError, check, error_from
+from ._worker import Job, Result, Worker, lock_timeout
+from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
+from .errors import BadHandleError, NoDaemonError, TimedOutError, TryAgainError, check, error_from
 
 Event = TypeVar("Event")
+
+CONNECT_TIMEOUT = 30.0
+CLOSE_TIMEOUT = 1.0
+
+# The daemon gets this time for an answer even if the timeout is shorter, so 0 means one attempt.
+ANSWER_TIME = 0.25
 
 FIRST_PAUSE = 0.0005
 LONGEST_PAUSE = 0.05
@@ -42,21 +49,16 @@ def time_left(deadline: float | None, at_most: float | None = None) -> float | N
     return left if at_most is None else min(left, at_most)
 
 
-def patiently(call: Callable[[], int], what: str, timeout: float | None) -> None:
-    """Repeat a call that returns CS_ERR_TRY_AGAIN, with growing pauses, until the timeout."""
-    deadline = deadline_from(timeout)
-    pause = FIRST_PAUSE
-    while True:
-        code = call()
-        if code != CS_ERR_TRY_AGAIN or time_left(deadline) == 0:
-            check(code, what)
-            return
-        time.sleep(time_left(deadline, pause) or 0)
-        pause = min(2 * pause, LONGEST_PAUSE)
+def answer_time(timeout: float | None) -> float | None:
+    """Return how long a call with this timeout waits for the daemon."""
+    return None if timeout is None else max(timeout, ANSWER_TIME)
 
 
 class Connection:
-    """A connection to the local daemon.  Use it in a `with` statement, or call `close()`."""
+    """A connection to the local daemon.  Use it in a `with` statement, or call `close()`.
+
+    The `timeout` of the constructor limits connecting, and each later question to the daemon.
+    """
 
     _closed = True
 
@@ -64,26 +66,92 @@ class Connection:
                  timeout: float | None) -> None:
         self._library = library
         self._what = what
+        self._timeout = timeout
+        self._open_deadline = deadline_from(timeout)
         self._handle = _native.Handle()
         self._process = os.getpid()
         self._lock = threading.RLock()     # A signal handler may close what its thread uses.
-        self._closed = False    # Ctrl-C may end this function after the connection was made.
-        patiently(lambda: connect(ctypes.byref(self._handle)), what, timeout)
+        self._worker = Worker()
+        self._closed = False
+        self._open_step(lambda: connect(ctypes.byref(self._handle)))
 
-    def close(self) -> None:
-        """Disconnect.  A closed object can be closed again."""
+    def _open_step(self, call: Callable[[], int]) -> None:
+        """Make a call of the constructor, and repeat it while it returns CS_ERR_TRY_AGAIN."""
+        deadline = self._open_deadline
+        pause = FIRST_PAUSE
+        try:
+            while ((code := self._call(call, time_left(deadline))) == CS_ERR_TRY_AGAIN
+                   and time_left(deadline) != 0):
+                time.sleep(time_left(deadline, pause) or 0)
+                pause = min(2 * pause, LONGEST_PAUSE)
+            self._check(code)
+        except TimedOutError:
+            self._close_begin()
+            raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, TimedOutError.reason) from None
+        except BaseException:
+            self.close()        # Ctrl-C may end the program before the worker has left the group.
+            raise
+
+    def _post(self, function: Callable[[], Result]) -> Job[Result]:
+        """Have the worker call the function."""
+        if self._closed or os.getpid() != self._process:
+            raise BadHandleError(self._what, 9)
+        job = self._worker.post(function)
+        if self._closed and job.cancel():       # The worker may have ended meanwhile.
+            raise BadHandleError(self._what, 9)
+        return job
+
+    def _call(self, function: Callable[[], Result], timeout: float | None) -> Result:
+        """Call a function that waits for the daemon.  Without a timeout no thread is needed."""
+        if timeout is None and not self._closed:
+            return function()
+        job = self._post(function)
+        try:
+            done = job.wait(answer_time(timeout))
+        finally:
+            cancelled = not job.done and job.cancel()
+        if cancelled:
+            raise TryAgainError(self._what, CS_ERR_TRY_AGAIN,
+                                "the daemon has not answered an earlier call yet")
+        if not done:
+            raise TimedOutError(self._what, CS_ERR_TIMEOUT)
+        return job.result()
+
+    def _ask(self, function: Callable[..., int], *arguments: Any) -> int:
+        """Call a function of the library with the handle, within the timeout."""
+        handle = self._handle
+        return self._call(lambda: function(handle, *arguments), self._timeout)
+
+    def close(self, timeout: float | None = None) -> None:
+        """Disconnect.  A closed object can be closed again.
+
+        The call waits for the daemon for `timeout` seconds, by default for one at most.  Then it
+        returns, and the rest happens when the daemon answers.
+        """
+        job = self._close_begin()
+        if job is not None:
+            job.wait(answer_time(self._close_timeout() if timeout is None else timeout))
+
+    def _close_timeout(self) -> float | None:
+        return CLOSE_TIMEOUT if self._timeout is None else min(self._timeout, CLOSE_TIMEOUT)
+
+    def _close_begin(self) -> Job[None] | None:
+        """Close without waiting for the daemon.  Return the job that disconnects."""
         if self._closed:
-            return
+            return None
         self._closed = True
         self._interrupt()
         with self._lock:
-            # A child process must not end the connection of its parent.
-            if self._handle.value != 0 and os.getpid() == self._process:
-                self._disconnect()
             self._release()
+        if os.getpid() != self._process:
+            return None     # A child process must not end the connection of its parent.
+        job = self._worker.post(self._disconnect)
+        self._worker.stop()
+        return job
 
     def _disconnect(self) -> None:
-        self._library.finalize(self._handle)
+        if self._handle.value != 0:
+            self._library.finalize(self._handle)
 
     def _interrupt(self) -> None:
         """Make another thread that waits with the lock release it."""
@@ -116,6 +184,22 @@ class Inbox(Generic[Event]):
         self.events: deque[Event] = deque()
         self.failure: BaseException | None = None
 
+    def fetch(self, library: _native.Library, handle: ctypes.c_uint64, what: str) -> None:
+        """Let the library call one callback, if an event is there."""
+        wanted = len(self.events) + 1
+        while len(self.events) < wanted:
+            code = library.dispatch(handle, _native.DISPATCH_ONE_NONBLOCKING)
+            if self.failure is not None:
+                failure, self.failure = self.failure, None
+                raise failure
+            if code == CS_ERR_TRY_AGAIN:
+                return
+            if code == CS_ERR_LIBRARY:
+                raise NoDaemonError(what, code, "the daemon has ended, or it has "
+                                    "disconnected this program, which did not read its events")
+            if code != CS_OK:
+                raise error_from(code, what)
+
 
 class Source(Connection, Generic[Event]):
     """A connection that events come from.  Iterate over it, or call `receive()`."""
@@ -129,13 +213,17 @@ class Source(Connection, Generic[Event]):
         self._ready = select.epoll()
         super().__init__(library, what, connect, timeout)
         self._pipe = os.pipe()
-        descriptor = ctypes.c_int()
-        self._check(library.fd_get(self._handle, ctypes.byref(descriptor)))
-        self._descriptor = descriptor.value
+        self._descriptor = self._descriptor_get()
         self._poll = select.poll()
         self._poll.register(self._descriptor, select.POLLIN)
         self._poll.register(self._pipe[0], select.POLLIN)
         self._ready.register(self._descriptor, select.EPOLLIN)
+
+    def _descriptor_get(self) -> int:
+        """Return the descriptor that is readable when `_fetch()` has something to do."""
+        descriptor = ctypes.c_int()
+        self._check(self._library.fd_get(self._handle, ctypes.byref(descriptor)))
+        return descriptor.value
 
     def fileno(self) -> int:
         """Return a descriptor that is readable when `receive(0)` has an event.
@@ -154,7 +242,7 @@ class Source(Connection, Generic[Event]):
         seconds, `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
         deadline = deadline_from(timeout)
-        if not self._lock.acquire(timeout=-1 if timeout is None else max(0, timeout)):
+        if not self._lock.acquire(timeout=lock_timeout(timeout)):
             raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
         try:
             while True:
@@ -209,25 +297,12 @@ class Source(Connection, Generic[Event]):
         self._has_kept = kept
 
     def _fetch(self) -> None:
-        """Let the library call one callback, if an event is there."""
-        inbox = self._inbox
-        wanted = len(inbox.events) + 1
-        while len(inbox.events) < wanted:
-            code = self._library.dispatch(self._handle, _native.DISPATCH_ONE_NONBLOCKING)
-            if inbox.failure is not None:
-                failure, inbox.failure = inbox.failure, None
-                raise failure
-            if code == CS_ERR_TRY_AGAIN:
-                return
-            if code == CS_ERR_LIBRARY:
-                raise NoDaemonError(self._what, code, "the daemon has ended, or it has "
-                                    "disconnected this program, which did not read its events")
-            if code != 1:
-                raise error_from(code, self._what)
+        """Put the next event into the inbox, if there is one."""
+        self._inbox.fetch(self._library, self._handle, self._what)
 
     def _begin(self) -> None:
         """Ask the daemon for events, if that was not done.  It is done late, because a program
-        that gets events must read them."""
+        that gets events must read them.  It does not wait for the answer."""
 
     def _seen(self, event: Event) -> None:
         """The program gets this event now."""

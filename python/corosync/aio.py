@@ -2,28 +2,42 @@
 # Copyright (c) 2026 The cluster executive authors
 """Groups, changes of the database, and quorum for asyncio.
 
-Calls that may wait for other nodes run in a thread.  The other calls of this package, such as
-those of `Database`, ask only the local daemon, and can be used in coroutines as they are.
+No call blocks the event loop, and `asyncio.timeout()` limits each, also when the daemon is frozen.
 """
 
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Callable
+from concurrent.futures import Future
 from types import TracebackType
 from typing import Generic, Self, TypeVar
 
 from . import database, group, quorum
 from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source
+from ._worker import Result, thread_start
 from .errors import BadHandleError
 
 Event = TypeVar("Event")
 
-# A larger message is sent in parts, and the call returns when all members have them.
-_LARGE_BYTES = 64 * 1024
-
 # After so many calls that did not wait, other tasks get a turn.
 _CALLS_IN_TURN = 64
+
+
+async def _in_thread(function: Callable[[], Result]) -> Result:
+    """Like `asyncio.to_thread()`, but `asyncio.run()` does not wait for a cancelled call."""
+    future: Future[Result] = Future()
+
+    def run() -> None:
+        if future.set_running_or_notify_cancel():
+            try:
+                future.set_result(function())
+            except BaseException as failure:
+                future.set_exception(failure)
+
+    thread_start(run)
+    return await asyncio.wrap_future(future)
 
 
 class AsyncSource(Generic[Event]):
@@ -39,7 +53,7 @@ class AsyncSource(Generic[Event]):
     async def open(self) -> Self:
         """Connect.  `async with` does it, too."""
         if self._source is None:
-            self._source = await asyncio.to_thread(self._connect)
+            self._source = await _in_thread(self._connect)
         return self
 
     async def close(self) -> None:
@@ -48,7 +62,7 @@ class AsyncSource(Generic[Event]):
         if source is None:
             return
         self._stop_waiting(source)
-        await asyncio.to_thread(source.close)
+        await _in_thread(source.close)
 
     async def receive(self) -> Event:
         """Wait for the next event and return it.
@@ -117,16 +131,12 @@ class AsyncSource(Generic[Event]):
             raise
 
 
-class Group(AsyncSource[group.GroupEvent]):
-    """Membership in a process group.  See `corosync.Group`."""
+class BaseGroup(AsyncSource[Event]):
+    """What `Group` and `QuorumGroup` have in common."""
 
-    def __init__(self, name: str | bytes, *,
-                 timeout: float | None = group.CONNECT_TIMEOUT) -> None:
-        super().__init__(lambda: group.Group(name, timeout=timeout))
-
-    def _joined(self) -> group.Group:
+    def _joined(self) -> group.BaseGroup[Event]:
         source = self._opened()
-        assert isinstance(source, group.Group)
+        assert isinstance(source, group.BaseGroup)
         return source
 
     @property
@@ -142,8 +152,9 @@ class Group(AsyncSource[group.GroupEvent]):
         joined = self._joined()
         await self._turn()
         pause = FIRST_PAUSE
-        while not (await asyncio.to_thread(joined._offer, data, safe)
-                   if len(data) > _LARGE_BYTES else joined._offer(data, safe)):
+        raw = data if isinstance(data, bytes) else bytes(memoryview(data))
+        while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
+                   if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
             if joined._wait_for_room(0):
                 self._stop_waiting(joined)
                 await asyncio.sleep(0)      # Let another task read the event.
@@ -155,7 +166,23 @@ class Group(AsyncSource[group.GroupEvent]):
 
     async def leave(self) -> None:
         """Leave the group.  Iteration ends after the event that says so."""
-        await asyncio.to_thread(self._joined().leave)
+        await _in_thread(self._joined().leave)
+
+
+class Group(BaseGroup[group.GroupEvent]):
+    """Membership in a process group.  See `corosync.Group`."""
+
+    def __init__(self, name: str | bytes, *,
+                 timeout: float | None = group.CONNECT_TIMEOUT) -> None:
+        super().__init__(lambda: group.Group(name, timeout=timeout))
+
+
+class QuorumGroup(BaseGroup[group.GroupEvent | quorum.QuorumState]):
+    """A group with changes of the ring and of quorum.  See `corosync.QuorumGroup`."""
+
+    def __init__(self, name: str | bytes, *,
+                 timeout: float | None = group.CONNECT_TIMEOUT) -> None:
+        super().__init__(lambda: group.QuorumGroup(name, timeout=timeout))
 
 
 class Changes(AsyncSource[database.Change]):

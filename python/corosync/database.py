@@ -7,6 +7,7 @@ Nothing of it is replicated to other nodes, or kept over a restart of the daemon
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import struct
 from collections.abc import Iterator, MutableMapping
@@ -14,10 +15,10 @@ from enum import Enum, IntEnum
 from typing import Any, NamedTuple, TypeAlias
 
 from . import _native
-from ._source import Connection, Inbox, Source
+from ._source import CONNECT_TIMEOUT, Connection, Inbox, Source
 from .errors import CS_ERR_INVALID_PARAM, CS_ERR_NO_SECTIONS, CS_ERR_NOT_EXIST, CS_OK
-from .errors import InvalidParameterError, NameTooLongError, NotExistError, error_from
-from .group import CONNECT_TIMEOUT
+from .errors import BadHandleError, InvalidParameterError, NameTooLongError, NotExistError
+from .errors import error_from
 
 Value: TypeAlias = int | float | str | bytes
 
@@ -26,6 +27,7 @@ _VALUE_BYTES = 16384
 _TRACK_PREFIX = 8
 _TRACK_ALL = 1 | 2 | 4
 _STATS = 1
+_KEYS_IN_CALL = 64
 
 
 class Type(IntEnum):
@@ -118,6 +120,8 @@ class Database(Connection, MutableMapping[str, Value]):
     `database[key] = value` keeps the type of a key that exists.  A new key gets the type INT64,
     DOUBLE, STRING or BINARY; `set()` chooses another one.  With `stats`, this is the database of
     statistics, which are computed when they are read.
+
+    Each access raises `TimeoutError` if the daemon does not answer within `timeout` seconds.
     """
 
     def __init__(self, *, stats: bool = False, timeout: float | None = CONNECT_TIMEOUT) -> None:
@@ -135,7 +139,7 @@ class Database(Connection, MutableMapping[str, Value]):
             self.set(key, value)
 
     def __delitem__(self, key: str) -> None:
-        self._check_key(key, _native.cmap.delete(self._handle, _key(key)))
+        self._check_key(key, self._ask(_native.cmap.delete, _key(key)))
 
     def __iter__(self) -> Iterator[str]:
         return self.keys_of("")
@@ -151,49 +155,60 @@ class Database(Connection, MutableMapping[str, Value]):
 
     def keys_of(self, prefix: str) -> Iterator[str]:
         """Iterate over all keys that begin with the prefix, in the order of their bytes."""
-        cmap = _native.cmap
+        cmap, handle = _native.cmap, self._handle
         iteration = _native.Handle()
         name = ctypes.create_string_buffer(_KEY_BYTES)
-        self._check(cmap.iter_init(self._handle, _key(prefix) or None, ctypes.byref(iteration)))
+
+        def some_keys() -> tuple[list[str], int]:
+            keys: list[str] = []
+            while (code := cmap.iter_next(handle, iteration, name, None, None)) == CS_OK:
+                keys.append(name.value.decode())
+                if len(keys) == _KEYS_IN_CALL:
+                    break
+            return keys, code
+
+        self._check(self._ask(cmap.iter_init, _key(prefix) or None, ctypes.byref(iteration)))
         try:
-            while (code := cmap.iter_next(self._handle, iteration, name, None, None)) == CS_OK:
-                yield name.value.decode()
+            code = CS_OK
+            while code == CS_OK:
+                keys, code = self._call(some_keys, self._timeout)
+                yield from keys
             if code != CS_ERR_NO_SECTIONS:
                 self._check(code)
         finally:
-            cmap.iter_finalize(self._handle, iteration)
+            with contextlib.suppress(BadHandleError):
+                self._post(lambda: cmap.iter_finalize(handle, iteration))
 
     def type(self, key: str) -> Type:
         """Return the type of a key's value."""
         kind = ctypes.c_int()
-        self._check_key(key, _native.cmap.get(self._handle, _key(key), None, None,
-                                              ctypes.byref(kind)))
+        self._check_key(key, self._ask(_native.cmap.get, _key(key), None, None, ctypes.byref(kind)))
         return Type(kind.value)
 
     def set(self, key: str, value: Value, kind: Type | None = None) -> None:
         """Create a key, or replace its value and type."""
         kind = _type_of(value) if kind is None else kind
         data = _encode(key, kind, value)
-        self._check_key(key, _native.cmap.set(self._handle, _key(key), data, len(data), kind))
+        self._check_key(key, self._ask(_native.cmap.set, _key(key), data, len(data), kind))
 
     def increment(self, key: str) -> None:
         """Add one to an integer.  Other programs never see a state in between."""
-        self._check_key(key, _native.cmap.inc(self._handle, _key(key)))
+        self._check_key(key, self._ask(_native.cmap.inc, _key(key)))
 
     def decrement(self, key: str) -> None:
         """Subtract one from an integer.  Other programs never see a state in between."""
-        self._check_key(key, _native.cmap.dec(self._handle, _key(key)))
+        self._check_key(key, self._ask(_native.cmap.dec, _key(key)))
 
     def changes(self, prefix: str = "") -> Changes:
         """Follow all keys that begin with the prefix, on a connection of its own."""
-        return Changes(prefix, stats=self._map == _STATS)
+        return Changes(prefix, stats=self._map == _STATS, timeout=self._timeout)
 
     def _read(self, key: str) -> tuple[Type, Value]:
         data = ctypes.create_string_buffer(_VALUE_BYTES + 1)
         length = ctypes.c_size_t(len(data))
         kind = ctypes.c_int()
-        self._check_key(key, _native.cmap.get(self._handle, _key(key), data, ctypes.byref(length),
-                                              ctypes.byref(kind)))
+        self._check_key(key, self._ask(_native.cmap.get, _key(key), data, ctypes.byref(length),
+                                       ctypes.byref(kind)))
         return Type(kind.value), _decode(kind.value, data.raw[:length.value])
 
     def _check_key(self, key: str, code: int) -> None:
@@ -238,5 +253,5 @@ class Changes(Source[Change]):
             timeout)
         track = _native.Handle()
         events = _TRACK_PREFIX | (1 | 4 if stats else _TRACK_ALL)
-        self._check(_native.cmap.track_add(self._handle, _key(prefix) or None, events,
-                                           self._callback, None, ctypes.byref(track)))
+        self._open_step(lambda: _native.cmap.track_add(
+            self._handle, _key(prefix) or None, events, self._callback, None, ctypes.byref(track)))

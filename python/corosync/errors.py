@@ -12,9 +12,11 @@ from typing import ClassVar
 
 CS_OK = 1
 CS_ERR_LIBRARY = 2
+CS_ERR_TIMEOUT = 5
 CS_ERR_TRY_AGAIN = 6
 CS_ERR_INVALID_PARAM = 7
 CS_ERR_NOT_EXIST = 12
+CS_ERR_FAILED_OPERATION = 21
 CS_ERR_NO_SECTIONS = 27
 
 
@@ -59,7 +61,7 @@ class InitError(CorosyncError):
 
 
 class TimedOutError(CorosyncError, TimeoutError):
-    """The daemon did not answer in time."""
+    """The daemon did not answer in time.  It may still carry out the call."""
 
     name = "CS_ERR_TIMEOUT"
     reason = "the daemon did not answer in time"
@@ -244,7 +246,7 @@ _CLASSES: dict[int, type[CorosyncError]] = {
     2: NoDaemonError,
     3: VersionError,
     4: InitError,
-    5: TimedOutError,
+    CS_ERR_TIMEOUT: TimedOutError,
     CS_ERR_TRY_AGAIN: TryAgainError,
     CS_ERR_INVALID_PARAM: InvalidParameterError,
     8: NoMemoryError,
@@ -260,7 +262,7 @@ _CLASSES: dict[int, type[CorosyncError]] = {
     18: NoResourcesError,
     19: NotSupportedError,
     20: BadOperationError,
-    21: FailedOperationError,
+    CS_ERR_FAILED_OPERATION: FailedOperationError,
     22: MessageError,
     23: QueueFullError,
     24: QueueNotAvailableError,

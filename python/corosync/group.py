@@ -7,20 +7,24 @@ All members of a group see its messages and the changes of its membership in the
 
 from __future__ import annotations
 
+import atexit
 import ctypes
 import os
 import time
-from collections.abc import Mapping
+import weakref
+from collections.abc import Callable, Mapping
 from enum import IntEnum
 from typing import Any, NamedTuple, TypeAlias
 
 from . import _native
-from ._source import FIRST_PAUSE, LONGEST_PAUSE, Connection, Inbox, Source
-from ._source import deadline_from, time_left
-from .errors import CS_ERR_NO_SECTIONS, CS_ERR_TRY_AGAIN
+from ._rings import Reader, RingMark
+from ._source import CONNECT_TIMEOUT as CONNECT_TIMEOUT
+from ._source import FIRST_PAUSE, LONGEST_PAUSE, Connection, Event, Inbox, Source
+from ._source import answer_time, deadline_from, time_left
+from ._worker import Job
+from .errors import CS_ERR_NO_SECTIONS, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NameTooLongError, TryAgainError, check
-
-CONNECT_TIMEOUT = 30.0
+from .quorum import Quorum, QuorumState
 
 # While a program waits to send, events for it are kept in memory up to this size.
 KEPT_BYTES_MAX = 128 << 20
@@ -32,6 +36,14 @@ SENT_BYTES_MAX = 64 << 10
 _AGREED = 2
 _SAFE = 3
 _ITERATE_ALL = 3
+_MODEL = 1
+_INITIAL_RING = 1
+
+_open: weakref.WeakSet[BaseGroup[Any]] = weakref.WeakSet()
+
+# A process can join a group again only when the daemon has seen it leave.
+_leaving: dict[bytes, Job[None]] = {}
+os.register_at_fork(after_in_child=_leaving.clear)
 
 
 class Member(NamedTuple):
@@ -90,7 +102,7 @@ def _changes(count: int, addresses: Any) -> dict[Member, Reason]:
             for i in range(count)}
 
 
-def _callbacks(inbox: Inbox[GroupEvent]) -> _native.CpgCallbacks:
+def _callbacks(inbox: Inbox[Any], rings: bool) -> _native.CpgModel:
     """Return callbacks that put each event into the inbox.
 
     Ctrl-C can interrupt a callback.  Its exception waits in the inbox, because the C library
@@ -111,20 +123,24 @@ def _callbacks(inbox: Inbox[GroupEvent]) -> _native.CpgCallbacks:
         except BaseException as failure:
             inbox.failure = failure
 
-    return _native.CpgCallbacks(_native.CpgDeliver(deliver), _native.CpgChange(change))
+    def ring(_handle: int, ring_id: Any, count: int, nodes: Any) -> None:
+        try:
+            inbox.events.append(RingMark(ring_id.number, tuple(nodes[:count])))
+        except BaseException as failure:
+            inbox.failure = failure
+
+    model = _native.CpgModel(_MODEL, _native.CpgDeliver(deliver), _native.CpgChange(change))
+    if rings:
+        model.ring = _native.CpgRingChange(ring)
+        model.flags = _INITIAL_RING
+    return model
 
 
-class Group(Source[GroupEvent]):
-    """Membership in a process group.
+class BaseGroup(Source[Event]):
+    """What `Group` and `QuorumGroup` have in common."""
 
-    The constructor connects to the local daemon and joins.  Iteration gives a `Message` for each
-    message, and a `Membership` for each change of the members; the first one is the own join.
-
-    A name has at most 128 bytes.  Names that are not UTF-8 are given as `bytes`.
-    """
-
-    def __init__(self, name: str | bytes, *,
-                 timeout: float | None = CONNECT_TIMEOUT) -> None:
+    def __init__(self, name: str | bytes, timeout: float | None, inbox: Inbox[Event],
+                 model: _native.CpgModel) -> None:
         raw = name_to_bytes(name)
         what = f"group {name_from_bytes(raw)!r}"
         if len(raw) > _native.MAX_NAME_BYTES:
@@ -133,24 +149,26 @@ class Group(Source[GroupEvent]):
         self.name = name_from_bytes(raw)
         self._kept_bytes = 0
         self._sent_bytes = 0
+        self._unsent: Job[int] | None = None
+        self._joining = False
         self._group = _native.CpgName(len(raw), (ctypes.c_uint8 * _native.MAX_NAME_BYTES)(*raw))
-        inbox: Inbox[GroupEvent] = Inbox()
-        self._callbacks = _callbacks(inbox)
-        super().__init__(_native.cpg, what, self._join, inbox, timeout)
-        node = ctypes.c_uint()
-        self._check(_native.cpg.local_get(self._handle, ctypes.byref(node)))
+        self._model = model
+        cpg = _native.cpg
+        super().__init__(cpg, what, lambda handle: cpg.model_initialize(
+            handle, _MODEL, ctypes.byref(model), None), inbox, timeout)
+        node, atomic = ctypes.c_uint(), ctypes.c_uint32()
+        self._open_step(lambda: cpg.local_get(self._handle, ctypes.byref(node)))
+        self._check(cpg.max_atomic_msgsize_get(self._handle, ctypes.byref(atomic)))
+        self._atomic_bytes = atomic.value
         self.me = Member(node.value, os.getpid())
+        _open.add(self)
 
-    def _join(self, handle: Any) -> int:
-        """Connect and join.  After an error there is no connection."""
-        code = _native.cpg.initialize(handle, ctypes.byref(self._callbacks))
-        if code != 1:
-            return code
-        code = _native.cpg.join(self._handle, ctypes.byref(self._group))
-        if code != 1:
-            _native.cpg.finalize(self._handle)
-            self._handle.value = 0
-        return code
+    def _join(self) -> int:
+        leaving = _leaving.get(self._group.to_bytes())
+        if leaving is not None and not leaving.done:
+            return CS_ERR_TRY_AGAIN
+        self._joining = True
+        return _native.cpg.join(self._handle, ctypes.byref(self._group))
 
     def send(self, data: bytes | bytearray | memoryview, *, safe: bool = False,
              timeout: float | None = None) -> None:
@@ -160,11 +178,13 @@ class Group(Source[GroupEvent]):
         the next `receive()`.  After `timeout` seconds it raises `TryAgainError`, which is a
         `TimeoutError`; the message was not sent then.
 
-        A `safe` message is delivered only after every node of the cluster has received it.
+        A `safe` message is delivered when every node of the present ring has received it.  If the
+        ring breaks before, it is delivered among the nodes that remain, which may be this one
+        alone.  So its delivery does not prove that a majority has it; `Replica` does.
         """
         deadline = deadline_from(timeout)
         pause = FIRST_PAUSE
-        while not self._offer(data, safe):
+        while not self._offer(data, safe, deadline):
             left = time_left(deadline, pause) or 0
             if left == 0:
                 raise TryAgainError(self._what, CS_ERR_TRY_AGAIN)
@@ -174,23 +194,78 @@ class Group(Source[GroupEvent]):
 
     def leave(self) -> None:
         """Leave the group.  Iteration ends after the event that says so."""
-        self._check(_native.cpg.leave(self._handle, ctypes.byref(self._group)))
+        self._check(self._ask(_native.cpg.leave, ctypes.byref(self._group)))
+
+    def _close_timeout(self) -> float | None:
+        # A message that is not with the daemon yet would be lost if the program ended.
+        return super()._close_timeout() if self._unsent is None else self._timeout
+
+    def _close_begin(self) -> Job[None] | None:
+        job = super()._close_begin()
+        if job is not None and self._joining:
+            for name, earlier in _leaving.copy().items():
+                if earlier.done:
+                    _leaving.pop(name, None)
+            _leaving[self._group.to_bytes()] = job
+        return job
 
     def _disconnect(self) -> None:
         # Without this, the distribution's daemon reports a process that ended without leaving.
-        _native.cpg.leave(self._handle, ctypes.byref(self._group))
+        if self._joining:
+            _native.cpg.leave(self._handle, ctypes.byref(self._group))
         super()._disconnect()
 
-    def _offer(self, data: bytes | bytearray | memoryview, safe: bool) -> bool:
-        """Send the message if that is possible now."""
+    def _answers(self, timeout: float | None) -> bool:
+        """Return whether the daemon answers a question in time."""
+        members = (_native.CpgAddress * _native.MAX_MEMBERS)()
+        count = ctypes.c_int(len(members))
+        job = self._post(lambda: _native.cpg.membership_get(
+            self._handle, ctypes.byref(self._group), members, ctypes.byref(count)))
+        done = job.wait(answer_time(timeout))
+        job.cancel()
+        return done and job.result() != CS_ERR_TRY_AGAIN
+
+    def _offer(self, data: bytes | bytearray | memoryview, safe: bool,
+               deadline: float | None) -> bool:
+        """Send the message if that is possible now.  Only a large one waits, until the deadline."""
         raw = data if isinstance(data, bytes) else bytes(memoryview(data))
-        part = _native.IoVec(raw, len(raw))
-        code = _native.cpg.mcast_joined(self._handle, _SAFE if safe else _AGREED, part, 1)
-        if code == 1:
-            return True
-        if code != CS_ERR_TRY_AGAIN:
+        if self._closed:
+            raise BadHandleError(self._what, 9)
+        if (unsent := self._unsent) is not None:
+            if not unsent.done:
+                return False
+            self._unsent = None
+            self._check(unsent.result())
+        arguments = (self._handle, _SAFE if safe else _AGREED, _native.IoVec(raw, len(raw)), 1)
+        if len(raw) <= self._atomic_bytes or deadline is None:
+            code = _native.cpg.mcast_joined(*arguments)
+        else:
+            code = self._offer_large(lambda: _native.cpg.mcast_joined(*arguments), deadline)
+        if code not in (CS_OK, CS_ERR_TRY_AGAIN):
             self._check(code)
-        return False
+        return code == CS_OK
+
+    def _offer_large(self, mcast: Callable[[], int], deadline: float) -> int:
+        """Send a message in parts, for which the library waits.
+
+        That cannot be taken back, and a timeout promises that nothing was sent.  So it begins only
+        when the daemon answers, and a message that has begun counts as sent: the worker ends it.
+        """
+        if not self._answers(time_left(deadline)):
+            return CS_ERR_TRY_AGAIN
+        first: Job[int] = self._post(mcast)
+        if first.wait(time_left(deadline)):
+            return first.result()
+
+        def finish() -> int:
+            code = first.result()
+            while code == CS_ERR_TRY_AGAIN:
+                time.sleep(LONGEST_PAUSE)
+                code = mcast()
+            return code
+
+        self._unsent = self._post(finish)
+        return CS_OK
 
     def _wait_for_room(self, pause: float) -> bool:
         """Wait until an event comes, at most for the pause, and keep it.
@@ -232,21 +307,92 @@ class Group(Source[GroupEvent]):
         if len(events) == count:
             return False
         self._kept_show(True)
-        self._kept_bytes += len(events[-1].data) if isinstance(events[-1], Message) else 0
+        event = events[-1]
+        self._kept_bytes += len(event.data) if isinstance(event, Message) else 0
         return True
 
-    def _seen(self, event: GroupEvent) -> None:
+    def _seen(self, event: Event) -> None:
         if isinstance(event, Membership):
             self._ended = self.me in event.left
         elif self._kept_bytes > 0 and isinstance(event, Message):
             self._kept_bytes = max(0, self._kept_bytes - len(event.data))
 
 
+class Group(BaseGroup[GroupEvent]):
+    """Membership in a process group.
+
+    The constructor connects to the local daemon and joins.  Iteration gives a `Message` for each
+    message, and a `Membership` for each change of the members; the first one is the own join.
+
+    A name has at most 128 bytes.  Names that are not UTF-8 are given as `bytes`.
+    """
+
+    def __init__(self, name: str | bytes, *, timeout: float | None = CONNECT_TIMEOUT) -> None:
+        inbox: Inbox[GroupEvent] = Inbox()
+        super().__init__(name, timeout, inbox, _callbacks(inbox, rings=False))
+        self._open_step(self._join)
+
+
+class QuorumGroup(BaseGroup[GroupEvent | QuorumState]):
+    """A `Group` whose events also say when the ring or the quorum changes.
+
+    A `QuorumState` follows the own join, and comes for each new ring and each change of quorum.
+    It describes the messages behind it.
+    """
+
+    _quorum: Quorum | None = None
+    _reader: Reader[GroupEvent] | None = None
+
+    def __init__(self, name: str | bytes, *, timeout: float | None = CONNECT_TIMEOUT) -> None:
+        unordered: Inbox[GroupEvent | RingMark] = Inbox()
+        super().__init__(name, timeout, Inbox(), _callbacks(unordered, rings=True))
+        handle, what = self._handle, self._what
+
+        def next_event() -> GroupEvent | RingMark | None:
+            unordered.fetch(_native.cpg_quick, handle, what)
+            return unordered.events.popleft() if unordered.events else None
+
+        quorum = self._quorum = Quorum(timeout=time_left(self._open_deadline))
+        self._open_step(quorum._track)
+        self._open_step(self._join)
+        assert self._reader is not None
+        self._reader.start(super()._descriptor_get(), next_event, quorum._descriptor, quorum._next)
+
+    def _descriptor_get(self) -> int:
+        self._reader = Reader(
+            lambda event: 256 + (len(event.data) if isinstance(event, Message) else 0),
+            KEPT_BYTES_MAX)
+        return self._reader.descriptor
+
+    def _fetch(self) -> None:
+        if os.getpid() != self._process:
+            raise BadHandleError(self._what, 9)
+        if self._reader is not None and (event := self._reader.take()) is not None:
+            self._inbox.events.append(event)
+
+    def _disconnect(self) -> None:
+        if self._reader is not None:
+            self._reader.close()
+        super()._disconnect()
+        if self._quorum is not None:
+            self._quorum.close()
+
+
+@atexit.register
+def _before_exit() -> None:
+    """Close groups whose daemon is frozen.  Later no thread runs, so nothing has a time limit."""
+    for group in list(_open):
+        if (not group._closed and group._process == os.getpid()
+                and not group._answers(group._close_timeout())):
+            group._close_begin()
+
+
 def groups(*, timeout: float | None = CONNECT_TIMEOUT) -> dict[str, tuple[Member, ...]]:
     """Return all groups of the cluster with their members."""
     with Connection(_native.cpg, "list of groups",
                     lambda handle: _native.cpg.initialize(handle, None), timeout) as connection:
-        return _groups_read(connection._handle)
+        return connection._call(lambda: _groups_read(connection._handle),
+                                time_left(connection._open_deadline))
 
 
 def _groups_read(handle: ctypes.c_uint64) -> dict[str, tuple[Member, ...]]:

@@ -9,9 +9,9 @@ from enum import IntFlag
 from typing import Any, NamedTuple
 
 from . import _native
-from ._source import Connection, Inbox, Source
-from .errors import NoDaemonError, NotSupportedError
-from .group import CONNECT_TIMEOUT
+from ._source import ANSWER_TIME, CONNECT_TIMEOUT, Connection, Inbox, Source
+from ._worker import Job
+from .errors import CS_ERR_LIBRARY, CS_ERR_TRY_AGAIN, CS_OK, NoDaemonError, NotSupportedError
 
 
 class QuorumState(NamedTuple):
@@ -41,7 +41,7 @@ class Quorum(Source[QuorumState]):
                 inbox.failure = failure
 
         self._callbacks = _native.QuorumCallbacks(_native.QuorumNotify(notify))
-        self._tracking = False
+        self._tracking: Job[int] | None = None
         kind = ctypes.c_uint32()
         super().__init__(
             _native.quorum, "quorum",
@@ -54,13 +54,30 @@ class Quorum(Source[QuorumState]):
     def quorate(self) -> bool:
         """This part of the cluster has quorum now."""
         quorate = ctypes.c_int()
-        self._check(_native.quorum.getquorate(self._handle, ctypes.byref(quorate)))
+        self._check(self._ask(_native.quorum.getquorate, ctypes.byref(quorate)))
         return quorate.value != 0
 
+    def receive(self, timeout: float | None = None) -> QuorumState:
+        """Wait for the next state and return it.  The first one is the present state."""
+        if self._tracking is None and timeout is not None:
+            timeout = max(timeout, ANSWER_TIME)
+        return super().receive(timeout)
+
+    def _track(self) -> int:
+        return _native.quorum.trackstart(self._handle, 1 | _native.TRACK_CHANGES)
+
+    def _next(self) -> QuorumState | None:
+        """Return the next state, if there is one, for a caller that has used `_track()`."""
+        self._inbox.fetch(_native.quorum_quick, self._handle, self._what)
+        return self._inbox.events.popleft() if self._inbox.events else None
+
     def _begin(self) -> None:
-        if not self._tracking:
-            self._check(_native.quorum.trackstart(self._handle, 1 | _native.TRACK_CHANGES))
-            self._tracking = True
+        if self._tracking is None:
+            self._tracking = self._post(self._track)
+        elif self._tracking.done and (code := self._tracking.result()) != CS_OK:
+            self._tracking = None
+            if code not in (CS_ERR_LIBRARY, CS_ERR_TRY_AGAIN):      # _fetch() reports the end.
+                self._check(code)
 
 
 class VoteFlags(IntFlag):
@@ -108,18 +125,18 @@ class Votes(Connection):
     def info(self, node: int = 0) -> VoteInfo:
         """Return the votes of a node; 0 is the local node."""
         info = _native.VoteInfo()
-        self._check(_native.votequorum.getinfo(self._handle, node, ctypes.byref(info)),
+        self._check(self._ask(_native.votequorum.getinfo, node, ctypes.byref(info)),
                     f"votes of node {node}")
         return VoteInfo(info.node, info.votes, info.expected, info.total, info.quorum,
                         VoteFlags(info.flags))
 
     def set_expected(self, votes: int) -> None:
         """Change the votes that all nodes expect in the whole cluster."""
-        self._check(_native.votequorum.setexpected(self._handle, votes),
+        self._check(self._ask(_native.votequorum.setexpected, votes),
                     f"expected votes {votes}")
 
     def set_votes(self, votes: int, node: int = 0) -> None:
         """Change the votes of a node; 0 is the local node."""
         node = node or self.info().node
-        self._check(_native.votequorum.setvotes(self._handle, node, votes),
+        self._check(self._ask(_native.votequorum.setvotes, node, votes),
                     f"{votes} votes for node {node}")

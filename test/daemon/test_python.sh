@@ -19,7 +19,7 @@ daemon_start 'quorum {
 	expected_votes: 3
 }'
 
-"$python" -X dev -m unittest discover -t "$top/python" -s "$top/python/tests" \
+DAEMON_PID=$daemon "$python" -X dev -m unittest discover -t "$top/python" -s "$top/python/tests" \
     > "$dir/out" 2>&1 || {
 	fail "unittest" "$dir/out"
 	tail -n 20 "$dir/log"

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Time limits for calls of the C libraries.
+
+Such a call waits as long as the daemon is frozen, and nothing can interrupt it.  So a thread makes
+the call, and the program waits for that thread.
+"""
+
+from __future__ import annotations
+
+import queue
+import signal
+import sys
+import threading
+from collections.abc import Callable
+from typing import Any, Generic, TypeVar
+
+Result = TypeVar("Result")
+
+_SIGNALS = signal.valid_signals() - {signal.SIGSEGV, signal.SIGBUS, signal.SIGABRT}
+
+
+def lock_timeout(timeout: float | None) -> float:
+    """Return the timeout in the form that locks accept."""
+    return -1 if timeout is None else min(max(0, timeout), threading.TIMEOUT_MAX)
+
+
+def thread_start(function: Callable[[], object]) -> threading.Thread:
+    """Start a thread that neither takes the program's signals nor delays its exit."""
+    thread = threading.Thread(target=function, name="corosync", daemon=True)
+    before = signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
+    try:
+        thread.start()
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, before)
+    return thread
+
+
+class Job(Generic[Result]):
+    """A function that another thread calls.  Unlike a `Future`, a signal handler may use it."""
+
+    _result: Result
+
+    def __init__(self, function: Callable[[], Result]) -> None:
+        self._function = [function]     # run() and cancel() compete for it with one pop().
+        self._failure: BaseException | None = None
+        self._unfinished = threading.Lock()
+        self._unfinished.acquire()
+        self.done = False
+
+    def run(self) -> None:
+        """Call the function, unless the job was cancelled."""
+        try:
+            self._result = self._function.pop()()
+        except BaseException as failure:
+            self._failure = failure
+        self.done = True
+        self._unfinished.release()
+
+    def cancel(self) -> bool:
+        """Prevent the call.  Return False if it has begun."""
+        try:
+            self._function.pop()
+        except IndexError:
+            return False
+        return True
+
+    def wait(self, timeout: float | None) -> bool:
+        """Wait until the function has returned.  Return False if it has not."""
+        if not self.done and self._unfinished.acquire(timeout=lock_timeout(timeout)):
+            self._unfinished.release()
+        return self.done
+
+    def result(self) -> Result:
+        """Return the value of a function that has ended, or raise its exception."""
+        if self._failure is not None:
+            raise self._failure
+        return self._result
+
+
+class Worker:
+    """A thread that runs the jobs of one connection in their order."""
+
+    def __init__(self) -> None:
+        self._jobs: queue.SimpleQueue[Job[Any] | None] = queue.SimpleQueue()
+        self._thread: threading.Thread | None = None
+        try:
+            if not sys.is_finalizing():
+                self._thread = thread_start(self._run)
+        except RuntimeError:
+            pass        # Python starts no threads while it exits.
+
+    def post(self, function: Callable[[], Result]) -> Job[Result]:
+        """Have the function called after those that were posted before."""
+        job = Job(function)
+        if self._thread in (None, threading.current_thread()) or sys.is_finalizing():
+            job.run()
+        else:
+            self._jobs.put(job)
+        return job
+
+    def stop(self) -> None:
+        """End the thread after the jobs that were posted."""
+        self._jobs.put(None)
+
+    def _run(self) -> None:
+        while (job := self._jobs.get()) is not None:
+            job.run()
+            del job
