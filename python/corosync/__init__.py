@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Process groups, database and quorum of a cluster.
+"""Replicated state, process groups, database and quorum of a cluster.
 
     from corosync import Group, Message
 
@@ -13,6 +13,7 @@
 `corosync.aio` has the same for asyncio.
 """
 
+from ._machine import ReplicaState, ReplicaStatus
 from .database import Change, ChangeKind, Changes, Database, KeyMissingError, Type, Value
 from .errors import AccessError, BadFlagsError, BadHandleError, BadOperationError, BusyError
 from .errors import ContextNotFoundError, CorosyncError, ExistError, FailedOperationError
@@ -21,8 +22,10 @@ from .errors import NameNotFoundError, NameTooLongError, NoDaemonError, NoMemory
 from .errors import NoResourcesError, NoSectionsError, NoSpaceError, NotExistError
 from .errors import NotSupportedError, QueueFullError, QueueNotAvailableError, SecurityError
 from .errors import TimedOutError, TooBigError, TooManyGroupsError, TryAgainError, VersionError
+from .errors import NotAppliedError, OutcomeUnknownError, ReplicaStoppedError
 from .group import Group, GroupEvent, Member, Membership, Message, QuorumGroup, Reason, groups
 from .quorum import Quorum, QuorumState, VoteFlags, VoteInfo, Votes
+from .replica import Replica
 
 __all__ = [
     "AccessError", "BadFlagsError", "BadHandleError", "BadOperationError", "BusyError", "Change",
@@ -30,9 +33,9 @@ __all__ = [
     "FailedOperationError", "Group", "GroupEvent", "InitError", "InterruptError",
     "InvalidParameterError", "KeyMissingError", "Member", "Membership", "Message", "MessageError",
     "NameNotFoundError", "NameTooLongError", "NoDaemonError", "NoMemoryError", "NoResourcesError",
-    "NoSectionsError", "NoSpaceError", "NotExistError", "NotSupportedError",
-    "QueueFullError", "QueueNotAvailableError", "Quorum", "QuorumGroup",
-    "QuorumState", "Reason",
+    "NoSectionsError", "NoSpaceError", "NotAppliedError", "NotExistError", "NotSupportedError",
+    "OutcomeUnknownError", "QueueFullError", "QueueNotAvailableError", "Quorum", "QuorumGroup",
+    "QuorumState", "Reason", "Replica", "ReplicaState", "ReplicaStatus", "ReplicaStoppedError",
     "SecurityError", "TimedOutError", "TooBigError", "TooManyGroupsError", "TryAgainError", "Type",
     "Value", "VersionError", "VoteFlags", "VoteInfo", "Votes", "groups",
 ]

@@ -105,6 +105,37 @@ class VoteInfo(Structure):
         "device_votes")] + [("device_name", c_char * 255)]
 
 
+class ReplicaStatus(Structure):
+    """struct replica_status"""
+
+    _fields_ = [
+        *((name, c_uint64) for name in ("term", "leader_until_ns", "applied", "stranger_messages")),
+        *((name, c_uint32) for name in ("state", "node", "leader", "count", "present",
+                                        "stranger_node", "stranger_pid", "reserved")),
+        ("reason", c_char * 192)]
+
+
+class ReplicaOptions(Structure):
+    """struct replica_options"""
+
+    _fields_ = [("count", c_uint32), ("lease_ms", c_uint32), ("restart", c_uint32),
+                ("reserved", c_uint32 * 5)]
+
+
+ReplicaApply = ctypes.CFUNCTYPE(c_int, c_void_p, c_void_p, c_size_t, c_void_p)
+ReplicaSnapshot = ctypes.CFUNCTYPE(c_int, c_void_p, c_int)
+ReplicaRestore = ctypes.CFUNCTYPE(c_int, c_void_p, c_void_p, c_size_t)
+ReplicaDone = ctypes.CFUNCTYPE(None, c_void_p, c_void_p, c_int)
+ReplicaChanged = ctypes.CFUNCTYPE(None, c_void_p, POINTER(ReplicaStatus))
+
+
+class ReplicaCallbacks(Structure):
+    """replica_callbacks_t"""
+
+    _fields_ = [("apply", ReplicaApply), ("snapshot", ReplicaSnapshot),
+                ("restore", ReplicaRestore), ("done", ReplicaDone), ("changed", ReplicaChanged)]
+
+
 class Library:
     """A C library.  `library.name(...)` calls its function PREFIX_name and returns cs_error_t."""
 
@@ -166,8 +197,18 @@ votequorum = Library("libvotequorum.so.8", "votequorum_", {
     "setexpected": (Handle, c_uint),
     "setvotes": (Handle, c_uint, c_uint),
 })
+replica = Library("libcorosync_replica.so.1", "replica_", {
+    "initialize": (HandlePointer, c_char_p, POINTER(ReplicaCallbacks), POINTER(ReplicaOptions),
+                   c_void_p),
+    "restart": (Handle,),
+})
 
 # These calls do not wait, and keep the interpreter's lock.  Otherwise each of them, and each
 # callback, would wait 5 ms for that lock while another thread computes.
 cpg_quick = Library("libcpg.so.4", "cpg_", {}, ctypes.PyDLL)
 quorum_quick = Library("libquorum.so.5", "quorum_", {}, ctypes.PyDLL)
+replica_quick = Library("libcorosync_replica.so.1", "replica_", {
+    "submit": (Handle, c_char_p, c_size_t, c_int, c_void_p),
+    "barrier": (Handle, c_int, c_void_p),
+    "status_get": (Handle, POINTER(ReplicaStatus)),
+}, ctypes.PyDLL)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Groups, changes of the database, and quorum for asyncio.
+"""Replicas, groups, changes of the database, and quorum for asyncio.
 
 No call blocks the event loop, and `asyncio.timeout()` limits each, also when the daemon is frozen.
 """
@@ -8,14 +8,16 @@ No call blocks the event loop, and `asyncio.timeout()` limits each, also when th
 from __future__ import annotations
 
 import asyncio
+import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
 from types import TracebackType
-from typing import Generic, Self, TypeVar
+from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
-from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source
+from ._machine import Data, Machine, Program, ReplicaStatus, to_bytes
+from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._worker import Result, thread_start
 from .errors import BadHandleError
 
@@ -152,7 +154,7 @@ class BaseGroup(AsyncSource[Event]):
         joined = self._joined()
         await self._turn()
         pause = FIRST_PAUSE
-        raw = data if isinstance(data, bytes) else bytes(memoryview(data))
+        raw = to_bytes(data)
         while not (await _in_thread(lambda: joined._offer(raw, safe, time.monotonic()))
                    if len(raw) > joined._atomic_bytes else joined._offer(raw, safe, None)):
             if joined._wait_for_room(0):
@@ -198,3 +200,133 @@ class Quorum(AsyncSource[quorum.QuorumState]):
 
     def __init__(self, *, timeout: float | None = group.CONNECT_TIMEOUT) -> None:
         super().__init__(lambda: quorum.Quorum(timeout=timeout))
+
+
+class Replica(Generic[Result]):
+    """One copy of a replicated state.  See `corosync.Replica`.  Open it with `async with`.
+
+    The callbacks are ordinary functions that run in the event loop.  So the state changes only at
+    an `await`, and a read after `await replica.barrier()` needs no lock.
+    """
+
+    _machine: Machine | None = None
+
+    def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
+                 snapshot: Callable[[], Data], restore: Callable[[bytes], object],
+                 changed: Callable[[ReplicaStatus], object] | None = None,
+                 replicas: int | None = None, lease: float = 1.0, fork: bool = False,
+                 restart: bool = False) -> None:
+        self._name = name
+        self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart)
+        self._turns = asyncio.Lock()      # Commands that wait for room keep their order.
+        self._waiting = 0
+
+    async def open(self) -> Self:
+        """Start the replica.  `async with` does it, too."""
+        if self._machine is None:
+            machine = self._machine = Machine(self._name, self._program)
+            asyncio.get_running_loop().add_reader(machine.descriptor, self._dispatch, machine)
+        return self
+
+    async def close(self) -> None:
+        """Leave.  Open commands end with `OutcomeUnknownError`."""
+        self._close()
+
+    async def submit(self, data: Data, timeout: float | None = None) -> Result:
+        """Have all replicas apply the command, and return the value of `apply(data)` here.
+
+        After `timeout` seconds it raises `NotAppliedError` or `OutcomeUnknownError`.  The outcome
+        of a cancelled call is unknown.
+        """
+        return await (await self.begin(data, timeout))
+
+    async def begin(self, data: Data, timeout: float | None = None) -> asyncio.Future[Result]:
+        """Submit a command without waiting for its outcome, which the future gets."""
+        return await self._begin(to_bytes(data), timeout)
+
+    async def barrier(self, timeout: float | None = None) -> None:
+        """Wait until the state here has all commands that were acknowledged anywhere before."""
+        await (await self._begin(None, timeout))
+        if (machine := self._opened()).failure is not None:
+            raise machine.stopped()
+
+    @property
+    def status(self) -> ReplicaStatus:
+        """The status at this moment."""
+        return self._opened().status()
+
+    @property
+    def leading(self) -> bool:
+        """This replica is the leader now.  That is never true for two at the same moment."""
+        return self._machine is not None and not self._machine.closed and self.status.leading
+
+    def restart(self) -> None:
+        """Start again after a majority was lost for good.  See `corosync.Replica.restart()`."""
+        self._opened().restart()
+
+    async def __aenter__(self) -> Self:
+        return await self.open()
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
+                        trace: TracebackType | None) -> None:
+        self._close()
+
+    def _opened(self) -> Machine:
+        if self._machine is None:
+            raise BadHandleError("replica", 9, "it is not open")
+        return self._machine
+
+    def _close(self) -> None:
+        if self._machine is not None and not self._machine.closed:
+            asyncio.get_running_loop().remove_reader(self._machine.descriptor)
+            self._machine.close()
+
+    async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
+        machine = self._opened()
+        future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
+        deadline = deadline_from(timeout)
+        if self._waiting == 0 and machine.offer(command, time_left(deadline), future):
+            return future
+        self._waiting += 1
+        try:
+            async with asyncio.timeout(timeout), self._turns:
+                pause = FIRST_PAUSE
+                while not machine.offer(command, time_left(deadline), future):
+                    await asyncio.sleep(pause)
+                    pause = min(2 * pause, LONGEST_PAUSE)
+        except TimeoutError:
+            raise machine.error(applied_nowhere=True, reason="too many are open") from None
+        finally:
+            self._waiting -= 1
+        return future
+
+    def _dispatch(self, machine: Machine) -> None:
+        """Run the callbacks.
+
+        A signal handler can raise an exception before a callback has reached its `try`.  ctypes
+        would only print it, and the replica would go on without that command.
+        """
+        escaped: list[BaseException] = []
+        before = sys.unraisablehook
+
+        def unraisable(event: Any) -> None:
+            if "ctypes callback" not in (event.err_msg or ""):
+                before(event)
+                return
+            escaped.append(event.exc_value)
+            self._close()
+
+        sys.unraisablehook = unraisable
+        try:
+            goes_on = machine.dispatch()
+        finally:
+            sys.unraisablehook = before
+        if not goes_on and not machine.closed:
+            asyncio.get_running_loop().remove_reader(machine.descriptor)
+        if escaped:
+            raise escaped[0]
+        failures, machine.snapshot_failure = (machine.failure, machine.snapshot_failure), None
+        for failure in failures:
+            if isinstance(failure, KeyboardInterrupt | SystemExit):
+                self._close()
+                raise failure

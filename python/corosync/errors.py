@@ -242,6 +242,24 @@ class SecurityError(CorosyncError, PermissionError):
     reason = "the caller could not be identified"
 
 
+class NotAppliedError(TryAgainError):
+    """No replica has applied the command, and none ever will.  It can be submitted again."""
+
+    reason = "the request was not applied"
+
+
+class OutcomeUnknownError(TimedOutError):
+    """The command is applied once by all replicas, or by none.  A read after a barrier tells."""
+
+    reason = "it is unknown whether the request is applied"
+
+
+class ReplicaStoppedError(FailedOperationError):
+    """The replica has stopped for good.  `__cause__` is the exception of its callback, if any."""
+
+    reason = "it has stopped"
+
+
 _CLASSES: dict[int, type[CorosyncError]] = {
     2: NoDaemonError,
     3: VersionError,

@@ -32,6 +32,7 @@ cluster_tests += test/cluster/interfaces.test
 cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
 cluster_tests += test/cluster/rekey.test
 cluster_tests += test/cluster/setup.test
+cluster_tests += test/cluster/python.test
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test
 cluster_tests += test/cluster/lease.test

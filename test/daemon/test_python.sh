@@ -38,7 +38,7 @@ text_wait first 'NoDaemonError: '
 
 # The examples of the documents are valid programs, too.
 awk -v out="$dir/example" '/^```python$/ { file = out (++count) ".py"; next } /^```$/ { file = "" }
-    file != "" { print > file }' "$top/docs/python.md"
+    file != "" { print > file }' "$top/docs/python.md" "$top/docs/replicated-program.md"
 if case_needs mypy "the types in the examples"; then
 	(cd "$top/python" && mypy --cache-dir "$dir/mypy" "$dir"/*.py) > "$dir/out" 2>&1 ||
 		fail "mypy" "$dir/out"

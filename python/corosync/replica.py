@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Replicated state: programs with one name apply the same commands in the same order."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import select
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future
+from types import TracebackType
+from typing import Any, Generic, Self
+
+from ._machine import Data, Machine, Program, ReplicaStatus, to_bytes
+from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
+from ._worker import Result, lock_timeout, thread_start
+from .errors import BadOperationError
+
+
+class Replica(Generic[Result]):
+    """One copy of a state that is kept on several nodes.
+
+    `apply(data)` changes the state, and must do the same on every replica.  `snapshot()` returns
+    the state as bytes, and `restore(data)` replaces the state by such bytes.  They run in a thread
+    of the replica, one at a time.  An exception in `apply` or `restore` stops the replica.
+    `changed(status)` runs there when the state of the replica or the leader changes.
+
+    `replicas` is their number, by default one on each node.  The first start waits for all of
+    them.  A leader leads for `lease` seconds without news from a majority.  With `fork`, a child
+    process makes the snapshot, so that commands go on meanwhile.  With `restart`, the replica
+    begins as if `restart()` had been called.
+
+    The constructor does not wait, and the replica connects whenever a daemon runs.
+    """
+
+    _stop: tuple[int, ...] = ()
+
+    def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
+                 snapshot: Callable[[], Data], restore: Callable[[bytes], object],
+                 changed: Callable[[ReplicaStatus], object] | None = None,
+                 replicas: int | None = None, lease: float = 1.0, fork: bool = False,
+                 restart: bool = False) -> None:
+        self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
+                                              fork, restart))
+        self._reader: int | None = None     # the thread that is inside reading()
+        self._dispatcher: int | None = 0    # the thread of the callbacks, until it ends
+        try:
+            self._stop = os.pipe()
+            thread_start(self._run)
+        except BaseException:
+            self._machine.close()
+            raise
+
+    def submit(self, data: Data, timeout: float | None = None) -> Result:
+        """Have all replicas apply the command, and return the value of `apply(data)` here.
+
+        When the call returns, a majority has the command.  Otherwise it raises, after `timeout`
+        seconds, `NotAppliedError` or `OutcomeUnknownError`.  Both are a `TimeoutError`.
+        """
+        result: Result = self._request(to_bytes(data), timeout)
+        return result
+
+    def begin(self, data: Data, timeout: float | None = None) -> Future[Result]:
+        """Submit a command without waiting for its outcome, which the future gets.
+
+        Commands are applied in the order of the calls.  While 32 MiB are open, the call waits.
+        """
+        return self._begin(to_bytes(data), deadline_from(timeout))
+
+    def barrier(self, timeout: float | None = None) -> None:
+        """Wait until the state here has all commands that were acknowledged anywhere before."""
+        self._request(None, timeout)
+
+    @contextlib.contextmanager
+    def reading(self, timeout: float | None = None, *, barrier: bool = True) -> Iterator[None]:
+        """Pass a barrier, and keep the callbacks from changing the state during a `with` block.
+
+        Without the barrier no majority is needed, but the state may be out of date.
+        """
+        machine = self._machine
+        deadline = deadline_from(timeout)
+        if barrier:
+            self.barrier(timeout)
+        if not machine.lock.acquire(timeout=lock_timeout(time_left(deadline))):
+            raise machine.error(applied_nowhere=True, reason="the state is in use")
+        outer, self._reader = self._reader, threading.get_ident()
+        try:
+            if machine.failure is not None:     # The callback may have left half of a change.
+                raise machine.stopped()
+            yield
+        finally:
+            self._reader = outer
+            machine.lock.release()
+            if machine.closed:
+                self.close()
+
+    @property
+    def status(self) -> ReplicaStatus:
+        """The status at this moment."""
+        return self._machine.status()
+
+    @property
+    def leading(self) -> bool:
+        """This replica is the leader now.  That is never true for two at the same moment."""
+        return not self._machine.closed and self.status.leading
+
+    def restart(self) -> None:
+        """Start again after a majority was lost for good.  Acknowledged commands can be lost.
+
+        The caller declares that all replicas that are absent have ended.  See replica_restart(3).
+        """
+        self._machine.restart()
+
+    def close(self) -> None:
+        """Leave.  Open commands end with `OutcomeUnknownError`.  It never waits for the daemon."""
+        self._machine.closed = True
+        if self._reader == threading.get_ident() or os.getpid() != self._machine.process:
+            return      # A callback may be waiting for the end of reading(), which then closes.
+        if self._dispatcher is not None:
+            os.write(self._stop[1], b"x")
+        self._machine.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
+                 trace: TracebackType | None) -> None:
+        self.close()
+
+    def __del__(self) -> None:
+        for descriptor in self._stop:
+            os.close(descriptor)
+
+    def _would_deadlock(self) -> bool:
+        return threading.get_ident() in (self._reader, self._dispatcher)
+
+    def _begin(self, command: bytes | None, deadline: float | None) -> Future[Any]:
+        future: Future[Any] = Future()
+        future.set_running_or_notify_cancel()       # A command cannot be taken back.
+        pause = FIRST_PAUSE
+        while not self._machine.offer(command, time_left(deadline), future):
+            if time_left(deadline) == 0 or self._would_deadlock():
+                raise self._machine.error(applied_nowhere=True, reason="too many are open")
+            time.sleep(time_left(deadline, pause) or 0)
+            pause = min(2 * pause, LONGEST_PAUSE)
+        return future
+
+    def _request(self, command: bytes | None, timeout: float | None) -> Any:
+        if self._would_deadlock():
+            raise BadOperationError(self._machine.what, 20, "a callback or a block of reading() "
+                                    "cannot wait for a command; use begin()")
+        deadline = deadline_from(timeout)
+        future = self._begin(command, deadline)
+        # The library reports the timeout, unless a callback keeps its thread busy.
+        left = time_left(deadline)
+        try:
+            future.exception(None if left is None else lock_timeout(left + ANSWER_TIME))
+        except TimeoutError:
+            raise self._machine.error(applied_nowhere=False) from None
+        return future.result()
+
+    def _run(self) -> None:
+        self._dispatcher = threading.get_ident()
+        poll = select.poll()
+        poll.register(self._machine.descriptor, select.POLLIN)
+        poll.register(self._stop[0], select.POLLIN)
+        while self._machine.dispatch():
+            poll.poll()
+        self._dispatcher = None

@@ -1,0 +1,281 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Replicas on one node.  test/cluster/python.test has the faults of a cluster."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import subprocess
+import sys
+import threading
+import time
+import unittest
+from collections.abc import Callable
+from typing import Any
+
+import corosync
+from corosync import NotAppliedError, OutcomeUnknownError, Replica, ReplicaState
+from corosync import ReplicaStoppedError, aio
+
+from .test_group import PATIENCE
+
+# The second of two replicas.  It prints its state after a barrier, and ends with its input.
+SECOND = """
+import sys, corosync
+state = bytearray()
+def restore(data):
+    if sys.argv[2] == "fail":
+        raise ValueError("damaged")
+    state[:] = data
+with corosync.Replica(sys.argv[1], apply=state.extend, snapshot=lambda: state, restore=restore,
+                      replicas=2) as replica:
+    with replica.reading(60):
+        print(state.decode(), flush=True)
+    sys.stdin.read()
+"""
+
+
+class Text:
+    """A state to which each command appends."""
+
+    def __init__(self) -> None:
+        self.text = b""
+        self.before_apply: Callable[[bytes], object] = lambda _: None
+
+    def apply(self, data: bytes) -> int:
+        self.before_apply(data)
+        if data == b"fail":
+            raise KeyError("broken")
+        self.text += data[:8]
+        return len(self.text)
+
+    def restore(self, data: bytes) -> None:
+        self.text = data
+
+    def arguments(self, replicas: int = 1) -> dict[str, Any]:
+        return {"apply": self.apply, "snapshot": lambda: self.text, "restore": self.restore,
+                "replicas": replicas}
+
+
+def setUpModule() -> None:
+    """Give the node quorum."""
+    with corosync.Votes() as votes:
+        info = votes.info()
+        if corosync.VoteFlags.QUORATE not in info.flags:
+            votes.set_expected(info.total)
+
+
+class ReplicaTest(unittest.TestCase):
+    """The callbacks run in a thread."""
+
+    def start(self, replicas: int = 1, **options: Any) -> Replica[int]:
+        self.state = Text()
+        replica: Replica[int] = Replica(self.id(), **self.state.arguments(replicas), **options)
+        self.addCleanup(replica.close)
+        return replica
+
+    def second(self, mode: str = "well") -> subprocess.Popen[str]:
+        other = subprocess.Popen([sys.executable, "-c", SECOND, self.id(), mode], text=True,
+                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                 stderr=subprocess.PIPE)
+        self.enterContext(other)
+        self.addCleanup(other.kill)
+        return other
+
+    def until(self, condition: Callable[[], object]) -> None:
+        end = time.monotonic() + PATIENCE
+        while not condition():
+            self.assertLess(time.monotonic(), end)
+            time.sleep(0.005)
+
+    def test_commands_and_leader(self) -> None:
+        seen: list[corosync.ReplicaStatus] = []
+        replica = self.start(changed=seen.append)
+        self.assertEqual(replica.submit(b"a\0", timeout=PATIENCE), 2)
+        self.assertEqual(replica.submit(memoryview(b"")), 2)
+        futures = [replica.begin(bytearray(b"x"), PATIENCE) for _ in range(5000)]
+        self.assertFalse(futures[-1].cancel())
+        self.assertEqual([future.result(PATIENCE) for future in futures], list(range(3, 5003)))
+        self.until(lambda: replica.leading and seen[-1].leader == 1)
+        status = replica.status
+        self.assertEqual((status.state, status.node, status.replicas, status.present),
+                         (ReplicaState.READY, 1, 1, 1))
+        self.assertGreater(status.term, 0)
+        with self.assertRaises(corosync.ExistError):
+            replica.restart()
+        replica.close()
+        self.assertFalse(replica.leading)
+        with self.assertRaises(corosync.BadHandleError):
+            replica.submit(b"")
+
+    def test_more_than_fits(self) -> None:
+        replica = self.start()
+        futures = [replica.begin(bytes(1_000_000), PATIENCE) for _ in range(50)]
+        self.assertEqual(futures[-1].result(PATIENCE), 400)
+
+    def test_bad_input(self) -> None:
+        replica = self.start()
+        with self.assertRaisesRegex(corosync.TooBigError, "1,000,001 bytes, and the limit is"):
+            replica.submit(bytes(1_000_001))
+        for wrong in (5, "text"):
+            with self.assertRaises(TypeError):
+                replica.submit(wrong)       # type: ignore[arg-type]
+        for name in ("", "a\0b", "x" * 121):
+            with self.assertRaises(corosync.NameTooLongError):
+                Replica(name, **Text().arguments())
+        with self.assertRaisesRegex(ValueError, "the lease must be"):
+            self.start(lease=0)
+        self.assertEqual(replica.submit(b"a", PATIENCE), 1)
+
+    def test_without_a_majority(self) -> None:
+        replica = self.start(replicas=2)
+        with self.assertRaisesRegex(NotAppliedError, "not applied: "):
+            replica.submit(b"a", 0.1)
+        with self.assertRaises(TimeoutError), replica.reading(0.1):
+            pass
+        with replica.reading(barrier=False):
+            self.assertEqual(self.state.text, b"")
+        self.assertFalse(replica.leading)
+        future = replica.begin(b"b")
+        replica.close()
+        self.assertIsInstance(future.exception(PATIENCE), OutcomeUnknownError)
+
+    def test_the_timeout_holds_while_apply_is_busy(self) -> None:
+        replica = self.start()
+        replica.barrier(PATIENCE)
+        go = threading.Event()
+        self.state.before_apply = lambda _: go.wait(PATIENCE)
+        with self.assertRaises(OutcomeUnknownError):
+            replica.submit(b"a", 0.2)
+        go.set()
+        with replica.reading(PATIENCE):
+            self.assertEqual(self.state.text, b"a")
+
+    def test_reading_holds_the_state_still(self) -> None:
+        replica = self.start()
+        with replica.reading(PATIENCE):
+            future = replica.begin(b"a")
+            time.sleep(0.1)
+            self.assertEqual(self.state.text, b"")
+            with self.assertRaises(corosync.BadOperationError):
+                replica.submit(b"b")
+            replica.close()
+        self.assertTrue(future.done())
+
+    def test_apply_fails(self) -> None:
+        replica = self.start()
+        with self.assertLogs("corosync") as logs:
+            with self.assertRaisesRegex(OutcomeUnknownError, "raised KeyError") as unknown:
+                replica.submit(b"fail", PATIENCE)
+            self.until(lambda: logs.output)
+        self.assertIsInstance(unknown.exception.__cause__, KeyError)
+        self.assertEqual(replica.status.state, ReplicaState.STOPPED)
+        self.assertFalse(replica.leading)
+        with self.assertRaisesRegex(ReplicaStoppedError, "broken"):
+            replica.submit(b"a")
+        with self.assertRaises(ReplicaStoppedError), replica.reading(barrier=False):
+            pass
+
+    def test_a_stranger(self) -> None:
+        replica = self.start()
+        replica.barrier(PATIENCE)
+        code = f"import corosync; corosync.Group('replica:{self.id()}').send(b'hello')"
+        with self.assertLogs("corosync") as logs:
+            subprocess.run([sys.executable, "-c", code], check=True, timeout=PATIENCE)
+            self.until(lambda: logs.output)
+        self.assertIn("which is no replica", logs.output[0])
+        self.assertEqual(replica.submit(b"a", PATIENCE), 1)
+
+    def transfer(self, mode: str, **options: Any) -> tuple[str, str]:
+        """Add a second replica, and return what it prints."""
+        self.start(**options).submit(b"kept", PATIENCE)
+        if mode == "no snapshot":
+            del self.state.text
+        return self.second(mode).communicate(timeout=PATIENCE)
+
+    def test_restart_from_a_survivor(self) -> None:
+        replica = self.start(replicas=2)
+        first = self.second()
+        replica.submit(b"kept", PATIENCE)
+        first.communicate(timeout=PATIENCE)
+        successor = self.second()
+        self.until(lambda: replica.status.state == ReplicaState.WAITING
+                   and replica.status.present == 2)
+        with self.assertRaises(NotAppliedError):
+            replica.submit(b"lost", 0.1)
+        replica.restart()
+        self.assertEqual(successor.communicate(timeout=PATIENCE), ("kept\n", ""))
+
+    def test_transfer(self) -> None:
+        self.assertEqual(self.transfer("well"), ("kept\n", ""))
+
+    def test_transfer_by_a_child(self) -> None:
+        forks: list[None] = []
+        os.register_at_fork(after_in_parent=lambda: forks.append(None))
+        self.assertEqual(self.transfer("well", fork=True), ("kept\n", ""))
+        self.assertTrue(forks)
+
+    def test_start_from_a_saved_snapshot(self) -> None:
+        saved = Text()
+        saved.restore(b"saved")
+        with Replica(self.id(), **saved.arguments(3), restart=True):
+            self.assertEqual(self.second().communicate(timeout=PATIENCE), ("saved\n", ""))
+
+    def test_restore_fails(self) -> None:
+        self.assertIn("has stopped: a callback raised ValueError('damaged')",
+                      self.transfer("fail")[1])
+
+    def test_snapshot_fails(self) -> None:
+        with self.assertLogs("corosync") as logs:
+            output, errors = self.transfer("no snapshot")
+        self.assertIn("could not make a snapshot", logs.output[0])
+        self.assertEqual(output, "")
+        self.assertIn("snapshot", errors)
+
+
+class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
+    """The callbacks run in the event loop."""
+
+    async def test_many_commands(self) -> None:
+        state, threads = Text(), set()
+        state.before_apply = lambda _: threads.add(threading.current_thread())
+        replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
+        async with asyncio.timeout(PATIENCE), replica:
+            sizes = [1_000_000] * 40 + [8] * 200
+            results = await asyncio.gather(*(replica.submit(bytes(size)) for size in sizes))
+            self.assertEqual(results, list(range(8, 8 * 241, 8)))
+            (await replica.begin(b"a")).cancel()
+            await replica.barrier()
+            self.assertEqual((state.text[-1:], threads), (b"a", {threading.current_thread()}))
+            with self.assertLogs("corosync"):
+                with self.assertRaises(OutcomeUnknownError):
+                    await replica.submit(b"fail")
+                await asyncio.sleep(0.1)
+            with self.assertRaises(ReplicaStoppedError):
+                await replica.barrier()
+
+    async def test_without_a_majority(self) -> None:
+        replica: aio.Replica[int] = aio.Replica(self.id(), **Text().arguments(2))
+        async with asyncio.timeout(PATIENCE), replica:
+            with self.assertRaises(NotAppliedError):
+                await replica.submit(b"a", 0.1)
+            future = await replica.begin(b"b")
+        self.assertIsInstance(future.exception(), OutcomeUnknownError)
+
+    def test_a_signal_never_skips_a_command(self) -> None:
+        """The profiler raises where a signal handler can: on entering the callback."""
+        def interrupt(frame: Any, event: str, _argument: object) -> None:
+            if event == "call" and frame.f_code.co_name == "_apply":
+                raise SystemExit(3)
+
+        async def run() -> None:
+            async with aio.Replica(self.id(), **state.arguments()) as replica:
+                sys.setprofile(interrupt)
+                await asyncio.gather(replica.submit(b"a", PATIENCE), replica.submit(b"b", PATIENCE),
+                                     return_exceptions=True)
+
+        state = Text()
+        with self.assertRaises(SystemExit):
+            asyncio.run(run())
+        self.assertEqual(state.text, b"")
