@@ -19,6 +19,7 @@ struct link {
 	char queue[NAME_BYTES_MAX + 1];
 	bool is_open;
 	bool is_taking;		/* An OP_TAKE is under way. */
+	pn_delivery_t *oldest, *newest;	/* with an OP_PUT under way, chained by their contexts */
 	size_t refused_count;
 	uint64_t refused[REFUSED_MAX];	/* messages that are "undeliverable here", little-endian */
 };
@@ -162,6 +163,11 @@ producer_receive(struct link *link, pn_delivery_t *delivery)
 	} else if (!pn_delivery_partial(delivery)) {
 		pn_link_recv(link->amqp, body, size);
 		pn_link_advance(link->amqp);
+		if (link->oldest == NULL)
+			link->oldest = delivery;
+		else
+			pn_delivery_set_context(link->newest, delivery);
+		link->newest = delivery;
 		link_submit(link, (struct op) { .kind = OP_PUT, .body = body, .size = size });
 	}
 }
@@ -170,11 +176,12 @@ producer_receive(struct link *link, pn_delivery_t *delivery)
 void
 producer_answer(uint64_t id, const char *refusal)
 {
-	const struct link *link = link_find(id);
-	pn_delivery_t *delivery = link != NULL ? pn_unsettled_head(link->amqp) : NULL;
+	struct link *link = link_find(id);
+	pn_delivery_t *delivery = link != NULL ? link->oldest : NULL;
 
 	if (delivery == NULL)
 		return;
+	link->oldest = pn_delivery_get_context(delivery);
 	if (refusal != NULL)
 		pn_condition_format(pn_disposition_condition(pn_delivery_local(delivery)),
 		    LIMIT_EXCEEDED, "%s", refusal);
@@ -307,9 +314,11 @@ link_delivery(pn_delivery_t *delivery)
 {
 	struct link *link = pn_link_get_context(pn_delivery_link(delivery));
 
-	if (link != NULL && pn_delivery_readable(delivery))
+	if (link == NULL)
+		return;
+	if (pn_delivery_readable(delivery))
 		producer_receive(link, delivery);
-	else if (link != NULL && link->is_open && pn_delivery_get_context(delivery) != NULL)
+	else if (link->is_open && pn_delivery_get_context(delivery) == link)
 		consumer_settle(link, delivery);
 }
 
