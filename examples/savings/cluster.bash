@@ -256,6 +256,7 @@ umask 077
 export CPATH=$top/include LIBRARY_PATH=$build/.libs PYTHONPATH=$top/python
 export PATH=$build/.libs:$build:$top/tools/fplay:$PATH
 export PATH=$build/examples/chat/.libs:$build/examples/savings/.libs:$PATH
+export PATH=$build/examples/broker/.libs:$PATH
 kill_node() { node_signal "${2:-KILL}" "$1" daemon; }
 start_node() {
 	running "$1" daemon && { echo "node $1 runs"; return 1; }
