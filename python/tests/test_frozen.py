@@ -89,7 +89,7 @@ class FrozenTest(unittest.TestCase):
             self.assertEqual(quorum.receive(PATIENCE).nodes, (1,))
 
     def test_a_call_behind_one_that_hangs_does_nothing(self) -> None:
-        with Database(timeout=SHORT) as database:
+        with Database(timeout=1) as database:
             with frozen():
                 with self.assertRaises(corosync.TimedOutError):
                     database.set("python.late.first", 1)

@@ -69,7 +69,8 @@ class QuorumGroupTest(unittest.TestCase):
                 if quorate:
                     votes.set_expected(votes.info().total)
                 else:
-                    database.set("quorum.expected_votes", 9, Type.UINT32)
+                    for count in (8, 9):        # The key has an effect when it changes.
+                        database.set("quorum.expected_votes", count, Type.UINT32)
                 time.sleep(0.3)
                 expected += [Message(group.me, text), first._replace(quorate=quorate)]
             self.assertEqual([group.receive(PATIENCE) for _ in expected], expected)
