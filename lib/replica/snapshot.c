@@ -25,7 +25,10 @@ snapshot_alloc(size_t bytes)
 	void *data = mmap(NULL, bytes + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1,
 	    0);
 
-	return data == MAP_FAILED ? NULL : data;
+	if (data != MAP_FAILED)
+		return data;
+	/* cppcheck-suppress memleak */
+	return NULL;
 }
 
 /* The first bytes of the mapping hold its size.  Each step keeps the other threads from mapping
@@ -113,7 +116,7 @@ snapshot_make(struct replica *replica)
 	if (getpid() != parent) {
 		const bool written = result == 0;
 
-		_exit(write(ends[1], &written, sizeof written) < 0 || !written);
+		_exit(write(ends[1], &written, sizeof written) < 0 ? 1 : 0);
 	}
 	(void) pthread_mutex_lock(&replica->lock);
 	(void) close(ends[1]);

@@ -3,6 +3,8 @@
 #
 # Runs test/replica/worker on the nodes of lib.bash.  A worker has a number W of its own, so that a
 # node can have several.
+# The variables belong to lib.bash.
+# shellcheck shell=bash disable=SC2034,SC2154
 worker_pid=()
 
 replica_cluster()	# NODES

@@ -48,8 +48,6 @@ mutant "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
 mutant "half of the voters are a majority" "$lost|one leader|terms" election \
     '2 * count > most(' '2 * count >= most('
-mutant "the longest log wins, whatever its term" "$lost" election \
-    'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'
 mutant "a majority of empty replicas starts" "$lost" election \
     'count < round_size(round))
 		verdict->why_not = (all' '2 * count <= round_size(round))
@@ -76,6 +74,8 @@ mutant "the lease counts from the arrival of the echoes" "one leader" lease \
 mutant "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
 rare=yes
+mutant "the longest log wins, whatever its term" "$lost" election \
+    'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'
 mutant "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
 mutant "the voters change without the old ones" "$lost|one leader|terms" election \

@@ -627,7 +627,7 @@ seed_run(uint64_t seed)
 	run.load = 4u << below(4);
 	shares_nodes = below(4) == 0;
 	if (!run.loses_majority && run.count == 3 && below(2) == 0)
-		run.process_count += (uint32_t) below(3);
+		run.process_count += (uint32_t) below(PROCESSES_MAX - 2);
 	EACH(p) {
 		p->node = (uint32_t) (shares_nodes ? below(run.count) : (uint64_t) (p - processes));
 		p->ring = 0;
