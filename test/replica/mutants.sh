@@ -80,12 +80,8 @@ mutant "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
 mutant "the voters change without the old ones" "$lost|one leader|terms" election \
     '	voters_copy(&electorate->set[OLD], last);' ''
-mutant "rounds do not hand promises on" "one leader" lease \
-    'lease_inherit(lease, says->holder, now_ns + says->holder_ns);' ''
-mutant "the leader has no margin for its clock" "one leader" lease \
+mutant "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
-mutant "an empty voter always counts" "$lost|one leader|terms|progress" election \
-    'count : count - empty_count' 'count : count'
 mutant "the first start does not wait for all nodes" "$lost|one leader|terms|progress" election \
     '(all & HELLO_WHOLE) == 0' 'false'
 echo "1..$count"

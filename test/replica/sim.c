@@ -65,7 +65,7 @@ static struct process processes[PROCESSES_MAX];
 static struct fact facts[FACTS_MAX];
 static uint8_t arena[ARENA_BYTES];
 static struct {
-	uint64_t random, now_ns, number, serial, delay_ns;
+	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
 	uint32_t process_count, count, ring_serial, load;
 	bool loses_majority, restarted;
 	size_t fact_count, arena_used, keep_bytes;
@@ -495,17 +495,43 @@ stranger_send(const struct process *p)
 }
 
 static void
+network_split(uint64_t side_count)
+{
+	uint32_t sides[PROCESSES_MAX];
+
+	for (int i = 0; i < PROCESSES_MAX; i++)
+		sides[i] = (uint32_t) below(side_count);
+	network_set(sides);
+}
+
+/* True at the moment when the first replica begins a view with other voters. */
+static bool
+voters_have_changed(void)
+{
+	const uint64_t before = run.voters;
+
+	EACH(p) {
+		const struct voters *voters = &p->core.view.electorate.set[NEW];
+
+		if (!p->alive || !p->core.view.active || p->core.round.term <= run.term)
+			continue;
+		run.term = p->core.round.term;
+		run.voters = 0;
+		for (uint32_t i = 0; i < voters->count; i++)
+			run.voters += voters->voter[i].id;
+	}
+	return run.voters != before;
+}
+
+static void
 fault_make(void)
 {
 	struct process *p = &processes[below(run.process_count)];
-	const uint64_t kind = below(16), side_count = 1 + below(3);
+	const uint64_t kind = below(16);
 	const bool spares = run.process_count > run.count;
-	uint32_t sides[PROCESSES_MAX];
 
 	if (kind < 7) {
-		for (int i = 0; i < PROCESSES_MAX; i++)
-			sides[i] = (uint32_t) below(side_count);
-		network_set(sides);
+		network_split(1 + below(3));
 	} else if (kind < 11 && p->alive && process_may_end(p)) {
 		trace(p, "The process ends.");
 		process_end(p);
@@ -637,6 +663,8 @@ seed_run(uint64_t seed)
 	}
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
 		step();
+		if (voters_have_changed() && below(2) == 0)
+			network_split(2);
 		if (run.now_ns < fault_ns)
 			continue;
 		fault_make();
