@@ -399,7 +399,7 @@ process_observe(struct process *p)
 	/* Only a first start that was interrupted, or a restart, leaves another history. */
 	trace(p, core->status.reason);
 	if (p->object.place > 0 && !run.restarted)
-		run.failure = "progress: a replica has stopped";
+		run.failure = "one order: another history has displaced applied commands";
 	process_end(p);
 }
 
