@@ -7,6 +7,7 @@
 #include <check.h>
 #include <string.h>
 
+#include "lib/client/private.h"
 #include "lib/cpg/cpg_private.h"
 
 #define SENDER_NODE	9u
@@ -48,6 +49,12 @@ client_handle_closed(struct client_handles *handles, uint64_t handle)
 	(void) handles;
 	(void) handle;
 	return false;
+}
+
+unsigned int
+client_fork_count(void)
+{
+	return 0;
 }
 
 bool
