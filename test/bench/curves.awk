@@ -15,7 +15,10 @@ function line(points, stroke, more)
 	printf "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" %s/>\n", points, stroke, more
 }
 
-function style(who) { return "stroke-width=\"2\"" (who == "all" ? " stroke-dasharray=\"6 4\"" : "") }
+function style(who)
+{
+	return "stroke-width=\"2\"" (who == "all" ? " stroke-dasharray=\"6 4\"" : "")
+}
 
 function place_x(net, nodes) { return left + 320 * (nodes - least[net]) / (most[net] - least[net]) }
 
