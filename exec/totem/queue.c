@@ -48,11 +48,10 @@ static inline void
 ring_write(struct queue *queue, size_t at, const uint8_t *data, size_t len)
 {
 	while (len > 0) {
-		const size_t start = at & (queue->size - 1);
-		size_t piece = len < COPY_BYTES ? len : COPY_BYTES;
+		const size_t start = at & (queue->size - 1), first = queue->size - start;
+		const size_t rest = len < first ? len : first;
+		const size_t piece = rest < COPY_BYTES ? rest : COPY_BYTES;
 
-		if (piece > queue->size - start)
-			piece = queue->size - start;
 		memmove(queue->memory + start, data, piece);
 		at += piece;
 		data += piece;
