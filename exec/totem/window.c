@@ -17,9 +17,7 @@
 #define OWN_STEP		8u
 #define SHARE_MIN		4u
 #define BRAKED_FRAMES		2u
-/* Each member may add so much to a rotation.  A processor gains from large batches, a line not. */
-#define QUEUE_NS		(750 * US_NS)
-#define QUEUE_LINE_NS		(400 * US_NS)
+#define QUEUE_NS		(400 * US_NS)	/* that each member may add to a rotation */
 #define QUEUES_MAX_NS		(10 * MS_NS)
 
 static uint32_t
@@ -67,8 +65,7 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	/* With so few frames, a long rotation means a long way. */
 	if (quick_ns < w->base_ns || least(more, w->ring) <= RING_MIN)
 		w->base_ns = quick_ns;
-	goal_ns = 2 * w->base_ns + ns_sooner(QUEUES_MAX_NS, ring->member_count
-	    * (t->now_ns < t->forward.busy_until_ns ? QUEUE_LINE_NS : QUEUE_NS));
+	goal_ns = 2 * w->base_ns + ns_sooner(QUEUES_MAX_NS, ring->member_count * QUEUE_NS);
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
 	else if (quick_ns + slow_ns > 3 * goal_ns)	/* the load may come in every second one */
