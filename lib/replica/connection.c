@@ -174,6 +174,7 @@ events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
 
 struct joining {
 	uint32_t nodeid, node_count, count;
+	uint64_t counted_ns;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
 	struct pollfd fds[4];
@@ -250,10 +251,28 @@ replica_goes_on(const struct replica *replica)
 	return !replica->closed && !replica->core.stopped;
 }
 
+/* A replica that waits for others follows a reload of the node list by connecting again. */
+static bool
+nodes_have_changed(struct replica *replica, struct joining *joining)
+{
+	const struct core *core = &replica->core;
+	uint32_t count = 0;
+	cs_error_t error;
+
+	if (core->view.active || core->status.state != REPLICA_WAITING
+	    || shell_now_ns() < joining->counted_ns + WAIT_NS_MAX)
+		return false;
+	joining->counted_ns = shell_now_ns();
+	(void) pthread_mutex_unlock(&replica->lock);
+	error = nodes_count(&count);
+	(void) pthread_mutex_lock(&replica->lock);
+	return error == CS_OK && count != joining->node_count;
+}
+
 static void
 connection_serve(struct replica *replica)
 {
-	struct joining joining = { 0 };
+	struct joining joining = { .counted_ns = shell_now_ns() };
 	cs_error_t error;
 
 	(void) pthread_mutex_unlock(&replica->lock);
@@ -265,7 +284,8 @@ connection_serve(struct replica *replica)
 		replica->node_count = joining.node_count;
 		replica->connected = true;
 		core_connected(&replica->core, joining.nodeid, joining.count, replica->count == 0);
-		while (events_take(replica, joining.fds[1].revents) && replica_goes_on(replica))
+		while (events_take(replica, joining.fds[1].revents)
+		    && !nodes_have_changed(replica, &joining) && replica_goes_on(replica))
 			events_wait(replica, joining.fds, WAIT_NS_MAX);
 	}
 	replica->connected = false;

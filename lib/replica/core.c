@@ -283,6 +283,11 @@ state_find(struct core *core, const char **why, uint64_t now_ns)
 		core->ready_ns = 0;
 		return REPLICA_CATCHING_UP;
 	}
+	*why = "The start waits until all replicas have the state.";
+	if (view->active && view->electorate.founding) {
+		core->ready_ns = 0;
+		return REPLICA_WAITING;
+	}
 	if (heard_ns != 0)
 		core->ready_ns = heard_ns + core->lease.length_ns;
 	*why = now_ns < core->ready_ns ? "The replica is ready." : core->why_waiting;

@@ -32,6 +32,7 @@ struct voters {
 enum { NEW, OLD };
 struct electorate {
 	struct voters set[2];
+	bool founding;			/* a voter may be empty, so nothing is committed */
 };
 
 struct hello {
@@ -107,6 +108,7 @@ struct requests {
 	struct request_list open, ended;
 	struct request *unsent;		/* the first open one that the view has not got */
 	uint64_t seq, earliest_ns;
+	uint64_t spared;		/* no own entry before this index has a deadline */
 	size_t bytes;
 };
 

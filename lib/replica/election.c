@@ -82,11 +82,12 @@ electorate_copy(struct electorate *to, const struct electorate *from)
 {
 	voters_copy(&to->set[NEW], &from->set[NEW]);
 	voters_copy(&to->set[OLD], &from->set[OLD]);
+	to->founding = from->founding;
 }
 
 /* --- the log of the next view -------------------------------------------------------------- */
 
-/* Of two equal logs, the one is better whose replica knows that the voters have changed. */
+/* Of two equal logs, the one is better whose replica knows more about the voters. */
 static bool
 hello_is_better(const struct hello *a, const struct hello *b)
 {
@@ -94,7 +95,9 @@ hello_is_better(const struct hello *a, const struct hello *b)
 		return a->says.log_term > b->says.log_term;
 	if (a->says.length != b->says.length)
 		return a->says.length > b->says.length;
-	return a->electorate.set[OLD].count < b->electorate.set[OLD].count;
+	if (a->electorate.set[OLD].count != b->electorate.set[OLD].count)
+		return a->electorate.set[OLD].count < b->electorate.set[OLD].count;
+	return !a->electorate.founding && b->electorate.founding;
 }
 
 static bool
@@ -108,8 +111,32 @@ hello_votes_in(const struct hello *hello, const struct voters *voters, uint64_t 
 	return false;
 }
 
+static uint32_t
+round_size(const struct round *round)
+{
+	uint64_t size = 1;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		size = most(size, round->hello[i]->says.count);
+	return (uint32_t) size;
+}
+
+/* All nodes and all replicas are here, and none has another history. */
+static bool
+round_is_complete(const struct round *round, uint64_t origin)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct wire_hello *says = &round->hello[i]->says;
+
+		if ((says->flags & HELLO_WHOLE) == 0
+		    || (says->origin != 0 && says->origin != origin))
+			return false;
+	}
+	return round->hello_count >= round_size(round);
+}
+
 /* Only a first start or a restart makes an empty replica a voter.  It may have helped to begin
- * another history since, so it counts only when all voters are here. */
+ * another history since, so it counts only when all voters or all replicas are here. */
 static bool
 round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin)
 {
@@ -120,7 +147,9 @@ round_has_majority(const struct round *round, const struct voters *voters, uint6
 			count++;
 			empty_count += round->hello[i]->says.origin == 0;
 		}
-	return voters_are_majority(voters, count == voters->count ? count : count - empty_count);
+	if (count < voters->count && !round_is_complete(round, origin))
+		count -= empty_count;
+	return voters_are_majority(voters, count);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
@@ -136,16 +165,6 @@ hello_is_elected(const struct round *round, const struct hello *hello)
 			return false;
 	return origin != 0 && round_has_majority(round, &set[NEW], origin)
 	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin));
-}
-
-static uint32_t
-round_size(const struct round *round)
-{
-	uint64_t size = 1;
-
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		size = most(size, round->hello[i]->says.count);
-	return (uint32_t) size;
 }
 
 static uint32_t
@@ -252,6 +271,7 @@ election_voters(const struct round *round, const struct verdict *verdict,
 	const struct hello *source = verdict->source;
 	const struct voters *last = &source->electorate.set[NEW];
 	struct voters *next = &electorate->set[NEW];
+	bool restart = false;
 
 	electorate_copy(electorate, &source->electorate);
 	if (!verdict->founds && electorate->set[OLD].count > 0)
@@ -261,15 +281,19 @@ election_voters(const struct round *round, const struct verdict *verdict,
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
+		restart |= (hello->says.flags & HELLO_RESTART) != 0;
 		if (verdict->founds || election_is_synced(verdict, hello)
 		    || hello_votes_in(hello, last, source->says.origin))
 			voters_add(next, hello->id, hello->nodeid);
 	}
+	electorate->founding |= verdict->founds;
 	if (verdict->founds)
 		return true;
 	if (!voters_are_majority(next, next->count))
 		next->size = last->size;
-	voters_fill(next, last);
+	/* A restart ends the wait for absent founders. */
+	if (!restart || !electorate->founding)
+		voters_fill(next, last);
 	voters_copy(&electorate->set[OLD], last);
 	return true;
 }

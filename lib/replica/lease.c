@@ -79,7 +79,7 @@ lease_renew(struct core *core, uint64_t now_ns)
 	const uint64_t echo = electorate_reached(&core->view.electorate, SEEN_ECHO);
 	const uint64_t until_ns = echo + length_ns - length_ns / DRIFT_SHARE;
 
-	if (echo == 0 || until_ns <= now_ns)
+	if (echo == 0 || until_ns <= now_ns || core->view.electorate.founding)
 		return;
 	if (lease->until_ns <= now_ns) {
 		if (now_ns < lease->others_ns || core->restoring

@@ -22,6 +22,7 @@
 #define JOBS_MAX		4096		/* in one turn of a dispatch */
 #define BATCH_MAX		128
 #define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
+#define BURST_BYTES		1024u		/* of open requests */
 
 static uint64_t
 clock_ns(clockid_t clock)
@@ -359,6 +360,7 @@ replica_fd_get(replica_handle_t handle, int *fd)
 
 /* --- requests ------------------------------------------------------------------------------ */
 
+/* In a burst, the answer to the earlier requests or their dispatch sends the new ones together. */
 static cs_error_t
 request_make(replica_handle_t handle, const void *data, uint64_t len, int timeout_ms, void *request)
 {
@@ -366,12 +368,16 @@ request_make(replica_handle_t handle, const void *data, uint64_t len, int timeou
 	    : shell_now_ns() + (uint64_t) timeout_ms * MS_NS;
 	struct replica *replica = replica_enter(handle);
 	cs_error_t error;
+	bool burst;
 
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
+	burst = replica->core.requests.bytes > BURST_BYTES;
 	error = timeout_ms < -1 ? CS_ERR_INVALID_PARAM
 	    : core_submit(&replica->core, data, len, deadline_ns, request);
-	if (!replica_in_callback(replica))
+	if (burst)
+		shell_announce(replica);
+	else if (!replica_in_callback(replica))
 		shell_settle(replica);
 	return replica_leave(handle, replica, error);
 }

@@ -81,7 +81,7 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	struct request *request = core->requests.unsent;
 	const uint8_t *start = at;
 
-	if (!view->votes || request == NULL
+	if (!view->votes || view->electorate.founding || request == NULL
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT))
 		return NULL;
 	do {
@@ -130,6 +130,22 @@ job_apply(struct core *core, struct job *job)
 		request_finish(core, &core->requests.open, job);
 }
 
+/* A committed command only waits for the program, so its outcome is known. */
+static void
+requests_spare(struct core *core)
+{
+	struct requests *requests = &core->requests;
+	struct request *request = STAILQ_FIRST(&requests->open);
+	uint64_t seq = 0;
+
+	for (uint64_t i = most(requests->spared, core->applied); i < core->commit; i++)
+		if (log_at(&core->log, i)->head.sender == core->settings.id)
+			seq = log_at(&core->log, i)->head.seq;
+	requests->spared = core->commit;
+	for (; request != NULL && request->head.seq <= seq; request = STAILQ_NEXT(request, link))
+		request->deadline_ns = NEVER;
+}
+
 bool
 core_has_job(const struct core *core)
 {
@@ -141,8 +157,11 @@ core_has_job(const struct core *core)
 bool
 core_job(struct core *core, struct job *job, uint64_t now_ns)
 {
-	if (now_ns >= core->requests.earliest_ns)
+	if (now_ns >= core->requests.earliest_ns) {
+		if (!core->stopped)
+			requests_spare(core);
 		requests_end(core, now_ns, false);
+	}
 	if (!core_has_job(core))
 		return false;
 	*job = (struct job) { .kind = JOB_DONE };

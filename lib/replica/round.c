@@ -50,6 +50,7 @@ hello_read(struct hello *hello, struct reader body)
 	if (!wire_get(&body, says, sizeof *says) || says->count > REPLICA_COUNT_MAX
 	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
 		return false;
+	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;
 	for (int set = NEW; set <= OLD; set++) {
 		struct voters *voters = &hello->electorate.set[set];
 		struct wire_voter voter;
@@ -137,7 +138,8 @@ hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 		.origin = core->origin, .log_term = core->log_term, .length = core->log.end,
 		.count = core->count,
 		.flags = (core->restart ? HELLO_RESTART : 0u) | (core->whole ? HELLO_WHOLE : 0u)
-		    | (core->each_node ? HELLO_EACH_NODE : 0u),
+		    | (core->each_node ? HELLO_EACH_NODE : 0u)
+		    | (core->electorate.founding ? HELLO_FOUNDING : 0u),
 		.holder = core->lease.holder,
 		.holder_ns = most(core->lease.holder_ns, now_ns) - now_ns,
 		.others_ns = most(core->lease.others_ns, now_ns) - now_ns,

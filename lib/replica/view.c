@@ -19,6 +19,15 @@ view_end(struct core *core, uint64_t now_ns)
 	log_reset(&core->fetch.live, 0);
 }
 
+static bool
+voters_have_adopted(const struct voters *voters)
+{
+	for (uint32_t i = 0; i < voters->count; i++)
+		if (voters->voter[i].seen[SEEN_ACK] == 0)
+			return false;
+	return true;
+}
+
 void
 view_commit(struct core *core)
 {
@@ -31,7 +40,10 @@ view_commit(struct core *core)
 	reached = electorate_reached(&view->electorate, SEEN_ACK);
 	if (reached == 0)
 		return;
-	core->commit = most(core->commit, least(reached - 1, core->log.end));
+	if (view->electorate.founding && voters_have_adopted(&view->electorate.set[NEW]))
+		view->electorate.founding = core->electorate.founding = false;
+	if (!view->electorate.founding)
+		core->commit = most(core->commit, least(reached - 1, core->log.end));
 	/* A majority of the old voters knows the new ones, so every later round finds these. */
 	view->electorate.set[OLD].count = core->electorate.set[OLD].count = 0;
 	if (view->may_ask_vote && !view->votes)

@@ -40,7 +40,7 @@ struct wire_head {
 	uint64_t echo;			/* `time_ns` of the last beat that the sender has seen */
 };
 
-enum { HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4 };
+enum { HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4, HELLO_FOUNDING = 8 };
 
 struct wire_hello {
 	uint64_t origin, log_term, length;	/* all 0: the replica is empty */

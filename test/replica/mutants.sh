@@ -3,7 +3,8 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Puts deliberate faults into the protocol of replicas.  The simulator must report each of them as
-# the violation of the given rule.  Faults that few seeds find run only with REPLICA_MUTANTS=all.
+# the violation of the given rule, or the scenario of that name must fail.  Faults that few seeds
+# find run only with REPLICA_MUTANTS=all.
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d) || exit 99
@@ -26,11 +27,11 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 		return
 	fi
 	mv "$work/$3.o" "$work/healthy"
-	${CC:-cc} -o "$work/sim" "$work"/*.o "$work/mutant.obj" || exit 1
+	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver.obj" "$work/mutant.obj" || exit 1
 	mv "$work/healthy" "$work/$3.o"
-	said=$("$work/sim" 1 5000 2>&1)
-	if echo "$said" | grep -Eq "^seed [0-9]+: ($2):"; then
-		echo "ok $count - $1: $said"
+	said=$("$work/run" 1 5000 2>&1 | grep -v '^ok ' | head -n 1)
+	if echo "$said" | grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):"; then
+		echo "ok $count - $1: ${said#not ok * - }"
 	else
 		echo "not ok $count - $1: $said"
 		failed=1
@@ -40,9 +41,20 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 for name in core election fetch lease log offer requests round view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
-compile "$top/test/replica/sim.c" "$work/sim.o" || exit 1
+compile "$top/test/replica/sim.c" "$work/sim.obj" || exit 1
+compile "$top/test/replica/scenes.c" "$work/scenes.obj" || exit 1
 compile "$top/test/replica/history.c" "$work/history.o" || exit 1
 
+driver=scenes
+mutant "an empty voter always counts" "two histories" election \
+    'count -= empty_count;' ';'
+mutant "rounds do not hand promises on" "promises" lease \
+    'lease_inherit(lease, says->holder, now_ns + says->holder_ns);
+		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
+mutant "the start does not wait for an empty founder" "an empty founder" election \
+    'electorate->founding |= verdict->founds;' ''
+
+driver=sim
 lost="one order|once|sender's order"
 mutant "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'

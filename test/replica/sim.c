@@ -333,6 +333,11 @@ job_begin(struct process *p)
 	if (!job->requested)
 		return;
 	p->open_count--;
+	EACH(q)
+		if (job->outcome == REPLICA_APPLIED && q->alive && q->core.origin == 0
+		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL
+		    && !run.restarted)
+			run.failure = "founders: a command is acknowledged while a voter is empty";
 	p->acknowledged += job->outcome == REPLICA_APPLIED;
 	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
 	    : job->outcome == REPLICA_NOT_APPLIED ? FACT_NOT_APPLIED
