@@ -38,6 +38,7 @@ core_free(struct core *core)
 		free(request);
 	}
 	log_reset(&core->log, 0);
+	log_reset(&core->fetch.fill, 0);
 	snapshot_drop(core, &core->restore);
 	snapshot_drop(core, &core->fetch.snapshot);
 	snapshot_drop(core, &core->offer.snapshot);

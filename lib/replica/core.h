@@ -81,6 +81,7 @@ struct snapshot {
 
 struct fetch {				/* this replica catches up */
 	uint64_t origin, donor, attempt;
+	uint64_t term;			/* of the view whose entries `fill` has */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	struct snapshot snapshot;
 	struct log fill, live;		/* the entries before and since the start of the view */

@@ -54,7 +54,6 @@ fetch_finish(struct core *core)
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 		return;
 	}
-	log_reset(&fetch->fill, 0);
 	log_reset(&fetch->live, 0);
 	fetch->donor = 0;
 	core->origin = core->view.origin;
@@ -84,18 +83,23 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
 	const uint64_t donor = donor_choose(core, verdict);
+	uint64_t base;
 
 	if (fetch->origin != core->view.origin
 	    || (donor != fetch->donor && !snapshot_is_whole(&fetch->snapshot)))
 		snapshot_drop(core, &fetch->snapshot);
 	if (donor != fetch->donor)
 		fetch->progress_ns = now_ns;
+	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit;
+	/* Each log of a view has the entries before its start, so these outlast a round. */
+	if (fetch->origin != core->view.origin || fetch->term != verdict->source->says.log_term
+	    || fetch->fill.base != base)
+		log_reset(&fetch->fill, base);
+	fetch->term = core->round.term;
 	fetch->origin = core->view.origin;
 	fetch->donor = donor;
 	fetch->heard_ns = now_ns;
 	fetch->ask_ns = 0;
-	log_reset(&fetch->fill,
-	    fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit);
 	log_reset(&fetch->live, core->view.start);
 	fetch_finish(core);
 }

@@ -15,7 +15,6 @@ view_end(struct core *core, uint64_t now_ns)
 	core->view.active = core->view.synced = core->view.votes = false;
 	core->offer.want_count = 0;
 	core->ready_ns = least(core->ready_ns, now_ns + READY_GRACE_NS);
-	log_reset(&core->fetch.fill, 0);
 	log_reset(&core->fetch.live, 0);
 }
 
@@ -61,6 +60,7 @@ view_adopt(struct core *core)
 	core->log_term = core->round.term;
 	electorate_copy(&core->electorate, &core->view.electorate);
 	snapshot_drop(core, &core->fetch.snapshot);
+	log_reset(&core->fetch.fill, 0);
 	requests_rewind(core);
 	view_commit(core);
 }

@@ -200,6 +200,21 @@ handed_promises(void)
 	    "the next one leads only after the lease");
 }
 
+/* To fetch the entries takes longer than the time between two rounds. */
+static void
+interrupted_fetch(void)
+{
+	scene_begin("an interrupted fetch", "");
+	meet("01", false);
+	nodes[0].core.settings.keep_bytes = nodes[1].core.settings.keep_bytes = 1 << 20;
+	for (int i = 0; i < 600; i++)
+		(void) core_submit(&nodes[0].core, "x", 1, NEVER, NULL);
+	time_pass(50, true);
+	for (int i = 0; i < 3; i++)
+		meet("012", true);
+	check(nodes[2].core.applied == 600, "rounds do not undo it");
+}
+
 static void
 late_dispatch(void)
 {
@@ -218,6 +233,7 @@ main(void)
 	empty_founder();
 	two_histories();
 	handed_promises();
+	interrupted_fetch();
 	late_dispatch();
 	EACH(node)
 		core_free(&node->core);
