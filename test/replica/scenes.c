@@ -63,7 +63,8 @@ messages_send(struct node *node)
 
 		wire_copy(&head, message, sizeof head);
 		EACH(to)
-			if (to->group != NULL && to->group == node->group && to->misses != head.type)
+			if (to->group != NULL && to->group == node->group
+			    && to->misses != head.type)
 				core_deliver(&to->core, node->core.status.nodeid, 1, message, len,
 				    now_ns);
 	}
