@@ -161,6 +161,7 @@ cpg_message_decode(const void *data, size_t len, struct cpg_message *ret_message
 	ret_message->safe = (type & CPG_MESSAGE_SAFE) != 0;
 	ret_message->id = id;
 	ret_message->flags = ret_message->total_bytes = 0;
+	ret_message->name.len = 0;
 	ret_message->payload = in.at;
 	ret_message->payload_len = in.left;
 	return 0;
