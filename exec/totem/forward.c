@@ -71,6 +71,9 @@ forward_note(struct totem *t, const struct ring *ring, const struct wire_data *d
 {
 	struct forward *forward = &t->forward;
 
+	/* The senders share all lines now, wherever the queue forms.  One that went the direct way
+	 * would slow down all. */
+	totem_line_busy(t);
 	if (data->origin == ring->member[ring_next(ring)].node_id)
 		return;
 	if (len > ring->pack_bytes)

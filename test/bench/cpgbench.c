@@ -320,7 +320,7 @@ data_take(const struct head *head, const uint8_t *msg)
 	}
 	if (head->node_id == bench.node_id && latency.waiting) {
 		latency.waiting = false;
-		if (latency.count < SAMPLES_MAX)
+		if (latency.count < SAMPLES_MAX && now >= bench.window_ns)
 			latency.ns[latency.count++] = now - latency.sent_ns;
 	}
 }

@@ -44,14 +44,12 @@ network_prepare()
 	esac || bail "the network $network cannot be made"
 }
 
-# Node 1 has a second program, which sends 64 bytes to a group of its own during the load.
+# Node 1 has a second program, which sends 64 bytes to a group of its own.  It starts before the
+# load, which could delay its start, and counts only what comes back during the load.
 small_start()
 {
-	(
-		sleep 0.4
-		client_exec 1 "$(program test/bench/cpgbench)" --mode cold --group small --every 3 \
-		    --warm 0 --seconds "$(minus "$seconds" 0.5)"
-	) > "$work/small" &
+	client_exec 1 "$(program test/bench/cpgbench)" --mode cold --group small --every 3 \
+	    --warm 0.5 --seconds "$seconds" > "$work/small" &
 }
 
 network_here()
