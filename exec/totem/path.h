@@ -25,6 +25,7 @@ struct path_size {
 	uint32_t bad;		/* the smallest one that has failed; 0: none */
 	uint32_t answered;	/* the last round whose large probe was answered */
 	uint32_t misses;	/* rounds in a row in which only the small probe was */
+	bool doubted;		/* the search waits until `good` is confirmed again */
 	uint32_t told;		/* `bad` at the last notice; 0: the link was the limit */
 };
 
@@ -104,6 +105,7 @@ uint32_t size_trial(const struct totem *t, uint32_t slot, uint32_t link);	/* 0: 
 /* Whether even the smallest frames have failed on this path. */
 bool size_is_blocked(const struct totem *t, uint32_t slot, uint32_t link);
 enum path_urge size_urge(const struct totem *t, uint32_t slot, uint32_t link);
+void size_doubt(struct totem *t, uint32_t slot);	/* one frame is lost again and again */
 void size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer);
 /* The largest frame for all members that is known to pass, or that is not known to fail. */
 uint32_t size_frame_bytes(const struct totem *t, const struct ring *ring, bool confirmed);

@@ -57,6 +57,8 @@ size_tested(const struct totem *t, uint32_t slot, uint32_t link)
 
 	if (t->config.links.fixed_size || size_is_blocked(t, slot, link))
 		return 0;
+	if (size->doubted)
+		return range.low;
 	if (size->bad != range.high + 1)
 		return range.high;
 	if (range.low < TOTEM_MTU_USUAL && TOTEM_MTU_USUAL <= range.high)
@@ -69,7 +71,7 @@ size_urge(const struct totem *t, uint32_t slot, uint32_t link)
 {
 	const struct range range = range_of(t, slot, link);
 
-	if (range.low < range.high)
+	if (range.low < range.high && !t->peer[slot].paths.link[link].size.doubted)
 		return URGE_WATCH;
 	return t->peer[slot].paths.link[link].size.misses > 0 && size_tested(t, slot, link) != 0
 	    ? URGE_DOUBT : URGE_CALM;
@@ -85,6 +87,24 @@ size_trial(const struct totem *t, uint32_t slot, uint32_t link)
 	    && size_urge(t, slot, link) == URGE_CALM && !paths->doubts_size)
 		return bad;
 	return size_tested(t, slot, link);
+}
+
+/* The limit may fall again during a search, which tests only larger sizes. */
+void
+size_doubt(struct totem *t, uint32_t slot)
+{
+	const uint8_t links = route_links(t, slot);
+
+	for (uint32_t link = 0; links >> link != 0; link++) {
+		struct path_size *size = &t->peer[slot].paths.link[link].size;
+		const struct range range = range_of(t, slot, link);
+
+		if (!links_has(links, link) || size->doubted || range.low >= range.high
+		    || size->good <= size_least(t, link))
+			continue;
+		size->doubted = true;
+		size->misses = 0;
+	}
 }
 
 static void
@@ -113,12 +133,14 @@ size_on_answer(struct totem *t, uint32_t slot, const struct wire_path *answer)
 
 	if (answer->large) {
 		size->answered = answer->round;
+		size->doubted &= answer->size < tested;
 		size->misses = answer->size >= tested ? 0 : size->misses;
 		size->good = answer->size > size->good ? answer->size : size->good;
 		size->bad = answer->size >= size->bad ? 0 : size->bad;
 	} else if (answer->size == tested && tested != 0 && seq_lt(size->answered, answer->round)
 	    && ++size->misses == MISSES) {
 		size->misses = 0;
+		size->doubted = false;
 		size->good = tested <= size->good ? 0 : size->good;
 		size->bad = tested;
 	}

@@ -114,6 +114,8 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	}
 	order->stuck_rounds++;
 	order->stuck_lacks = !store_has(&ring->store, token->aru + 1);
+	if (order->stuck_rounds >= SIZE_ROUNDS && slot != SELF && slot != NO_SLOT)
+		size_doubt(t, slot);
 	if (order->stuck_rounds >= SIZE_ROUNDS)
 		paths_doubt_data(t);
 	if (order->stuck_rounds >= SIZE_ROUNDS && t->now_ns - order->stuck_since_ns >= SIZE_NS
