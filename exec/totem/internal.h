@@ -147,6 +147,7 @@ struct peer {
 	uint64_t unanswered_ns;		/* how long we waited in vain for its answers in COMMIT */
 	uint64_t unanswered_at_ns;	/* when that wait ended */
 	/* Does another node have this id? */
+	uint64_t former_incarnation;
 	uint64_t other_incarnation, other_since_ns, other_probe_ns;
 	/* time of the first probe since the known incarnation was heard; 0: none */
 	uint64_t other_unanswered_ns;

@@ -107,6 +107,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	struct peer *peer = &t->peer[slot];
 	bool was_known = peer->incarnation != 0;
 
+	peer->former_incarnation = peer->incarnation;
 	peer->incarnation = incarnation;
 	memset(&peer->row, 0, sizeof peer->row);
 	peer->committed_epoch = 0;
@@ -154,12 +155,14 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 	    && peer->given_up == TOTEM_CAUSE_NONE && !peer->refused;
 	bool asked = peer->other_incarnation == header->incarnation
 	    && t->now_ns - peer->other_since_ns < OTHER_ASK_AGAIN_NS;
+	/* An answer from the last life of the node may only be late. */
+	bool answers = header->type == WIRE_PROBE_ACK
+	    && header->incarnation != peer->former_incarnation;
 
 	if (peer->heard_ns >= peer->other_unanswered_ns)
 		/* the known one answered, or sent something anyway */
 		peer->other_unanswered_ns = 0;
-	if (!alive || (asked && (header->type == WIRE_PROBE_ACK
-	    || known_is_silent(t, peer)))) {
+	if (!alive || (asked && (answers || known_is_silent(t, peer)))) {
 		adopt_incarnation(t, slot, header->incarnation);
 		return TOTEM_ACCEPTED;
 	}

@@ -453,6 +453,41 @@ START_TEST(late_frames)
 }
 END_TEST
 
+static enum sim_verdict
+keep_answers(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	(void) sim;
+	if (from == 2 && to == 0 && data[FRAME_TYPE_AT] == WIRE_PROBE_ACK && kept_count < 2)
+		kept[kept_count++] = frame_new(data, len);
+	return FRAME_PASS;
+}
+
+/* Answers to probes from the last life of a node arrive when its next life is a member. */
+START_TEST(late_answers)
+{
+	struct sim *sim = world(3, 1, 250);
+	uint64_t changed_ns;
+
+	kept_count = 0;
+	sim->filter = keep_answers;
+	sim_run_for(sim, 3 * SEC_NS);
+	sim->filter = NULL;
+	ck_assert_uint_eq(kept_count, 2);
+	host_kill(sim, &sim->host[2]);
+	host_start(sim, &sim->host[2], HOST_INTACT);
+	sim_run_for(sim, 3 * SEC_NS);
+	changed_ns = sim->last_change_ns;
+	for (size_t i = 0; i < kept_count; i++)
+		heap_push(&sim->heap, (struct happening) {
+			.at_ns = sim->now_ns, .kind = HAPPEN_ARRIVE, .host = 0, .other = 2,
+			.frame = kept[i],
+		});
+	sim_run_for(sim, 3 * SEC_NS);
+	ck_assert_uint_eq(sim->last_change_ns, changed_ns);
+	all_is_well(sim);
+}
+END_TEST
+
 /* A SAFE message follows such a hole.  The first node that installs the next ring delivers it,
  * because all members have reported that they have it.  At this moment another member is separated
  * from the message's sender.  It must still deliver the message. */
@@ -706,6 +741,7 @@ scenario_suite(void)
 	tcase_add_loop_test(bugs, much_to_recover, 0, 6);
 	tcase_add_loop_test(bugs, holes_in_recovery, 0, 20);
 	tcase_add_loop_test(bugs, late_frames, 0, 40);
+	tcase_add_test(bugs, late_answers);
 	tcase_add_loop_test(bugs, obligations_are_kept, 0, 80);
 	tcase_add_loop_test(bugs, sequence_wraps, 0, 2);
 	tcase_add_loop_test(bugs, no_ring_of_a_few, 0, 4);
