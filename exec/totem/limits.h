@@ -21,7 +21,7 @@
 #define TOTEM_TAG_BYTES		16u	/* space for the authentication tag of an encrypted frame */
 
 #define TOTEM_POOL_BYTES	(24u * 1024u * 1024u)	/* for the frames of a small cluster */
-#define TOTEM_STORE_FRAMES_MAX	16384u	/* in one store of a large cluster */
+#define TOTEM_STORE_FRAMES_MAX	32768u	/* in one store of a large cluster */
 #define TOTEM_POOL_FRAMES_MIN	256u
 #define TOTEM_WINDOW_MIN	(TOTEM_POOL_FRAMES_MIN / 2u)	/* frames in one store */
 #define TOTEM_SEND_FRAMES_MAX	3072u	/* frames that one member sends in one visit of the token */

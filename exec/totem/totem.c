@@ -121,8 +121,8 @@ totem_window_default(uint32_t frame_bytes_max)
 {
 	uint32_t frames = TOTEM_POOL_BYTES / frame_room(frame_bytes_max), window = TOTEM_WINDOW_MIN;
 
-	if (frames > TOTEM_STORE_FRAMES_MAX)
-		frames = TOTEM_STORE_FRAMES_MAX;
+	if (frames > TOTEM_STORE_FRAMES_MAX / 2)
+		frames = TOTEM_STORE_FRAMES_MAX / 2;
 	while (window * 4 <= frames)
 		window *= 2;
 	return window / 4;
@@ -135,6 +135,8 @@ store_frames(const struct totem_config *config)
 {
 	if (config->frame_bytes_max > TOTEM_MTU_JUMBO)
 		return 4 * totem_window_default(config->frame_bytes_max);
+	if (config->peer_count < 12)
+		return TOTEM_STORE_FRAMES_MAX / 4;
 	return config->peer_count < 24 ? TOTEM_STORE_FRAMES_MAX / 2 : TOTEM_STORE_FRAMES_MAX;
 }
 

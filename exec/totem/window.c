@@ -126,8 +126,6 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	struct window *w = &t->order.window;
 	const uint32_t all = rotation_frames(t, ring), by_time = share_by_time(t, ring, others);
 	const uint32_t as_others = others / 4 * 3 / most((uint32_t) ring->to_count, 1);
-	const uint32_t safe = seq_max(ring->safe, seq_min(ring->store.aru,
-	    seq_min(token->aru, t->order.aru_last)));
 	const uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
 	uint32_t allowed = most(all - least(others, all), share);
 
@@ -135,7 +133,9 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	t->stats.limit = TOTEM_LIMIT_SHARE;
 	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
 	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
-	lower(t, &allowed, ring->window / 2 - least(token->seq - safe, ring->window / 2),
+	/* The safe line is that of the last visit.  A later one could be more than half a store
+	 * ahead of what another member has released, and recovery would not fit there. */
+	lower(t, &allowed, ring->window / 2 - least(token->seq - ring->safe, ring->window / 2),
 	    TOTEM_LIMIT_RECEIVER);
 	if (token->brake > 0)
 		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
