@@ -115,7 +115,7 @@ frame_room(uint32_t frame_bytes_max)
 	return (frame_bytes_max + 63u) & ~63u;
 }
 
-/* A quarter of the frames in one store. */
+/* At most a quarter of the frames in one store. */
 uint32_t
 totem_window_default(uint32_t frame_bytes_max)
 {
@@ -135,8 +135,6 @@ store_frames(const struct totem_config *config)
 {
 	if (config->frame_bytes_max > TOTEM_MTU_JUMBO)
 		return 4 * totem_window_default(config->frame_bytes_max);
-	if (config->peer_count < 12)
-		return TOTEM_STORE_FRAMES_MAX / 4;
 	return config->peer_count < 24 ? TOTEM_STORE_FRAMES_MAX / 2 : TOTEM_STORE_FRAMES_MAX;
 }
 

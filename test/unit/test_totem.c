@@ -497,7 +497,7 @@ START_TEST(window_follows_from_the_size_of_frames)
 
 		ck_assert_int_eq(totem_new(&config, &t), 0);
 		ck_assert_uint_eq(totem_window_default(bytes[i] > 9000 ? bytes[i] : 1472),
-		    t->ring[0].store.window / 4);
+		    t->ring[0].store.window / (bytes[i] > 9000 ? 4 : 8));
 		t = totem_free(t);
 	}
 }
