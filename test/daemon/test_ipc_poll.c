@@ -71,6 +71,9 @@ START_TEST(streaming_client_sends_no_doorbells)
 	/* When this process pauses, the server stops polling, and the client has to wake it
 	 * again. */
 	for (uint64_t number = 1; number <= 2000; number++) {
+		/* The server releases the records before it says how it waits for more. */
+		for (int i = 0; i < 99 && __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_AWAKE; i++)
+			(void) usleep(20);
 		polled += __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_POLLING;
 		count_put(&raw, number);
 		if (!word_becomes(&raw.page->to_daemon.tail, raw.to_daemon.at))
