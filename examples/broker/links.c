@@ -44,7 +44,7 @@ link_submit(const struct link *link, struct op op)
 	cluster_submit(&op);
 }
 
-/* What a consumer has not settled goes back into the queue. */
+/* The consumer's unsettled messages go back into the queue. */
 static void
 link_stop(struct link *link)
 {

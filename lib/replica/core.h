@@ -218,7 +218,7 @@ uint64_t electorate_reached(const struct electorate *electorate, enum seen what)
 void electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint64_t value);
 void electorate_copy(struct electorate *to, const struct electorate *from);
 
-/* What a round comes to. */
+/* The result of a round. */
 struct verdict {
 	const struct hello *source;	/* has the log of the view */
 	bool founds;			/* a new history begins */

@@ -88,7 +88,7 @@ time_pass(unsigned int ms, bool with_jobs)
 	}
 }
 
-/* Those that these replicas leave behind are cut off.  `whole`: the ring has all nodes. */
+/* The replicas outside this set are cut off.  `whole`: the ring has all nodes. */
 static void
 meet(const char *group, bool whole)
 {
