@@ -5,7 +5,8 @@
  * in which it called sam_register(), and starts the next copy when the process fails or hangs.
  * sam_overview(3) explains it.
  *
- * Before sam_initialize() and after sam_finalize() every other function returns CS_ERR_BAD_HANDLE.
+ * Before sam_initialize() and after sam_finalize() every other function returns CS_ERR_BAD_HANDLE,
+ * unless a pointer is NULL.  Nothing is supervised before sam_start().
  */
 #ifndef COROSYNC_SAM_H
 #define COROSYNC_SAM_H
@@ -43,7 +44,8 @@ cs_error_t sam_initialize(int time_interval, sam_recovery_policy_t recovery_poli
 cs_error_t sam_finalize(void);
 
 /* Fork.  The caller becomes the supervisor, and the function returns in a new process: in the first
- * instance, and later in each that replaces it.  The instances are numbered from 1.
+ * instance, and later in each that replaces it.  The instances are numbered from 1.  Older handles
+ * of the other libraries work in each of them.
  * CS_ERR_BAD_HANDLE: not initialized, or registered already.  CS_ERR_LIBRARY: no process could be
  * created, see errno.  With the flags QUORUM and CMAP also the errors of connecting. */
 cs_error_t sam_register(unsigned int *instance_id);

@@ -9,7 +9,9 @@
 
 #include "lib/cfg/cfg_private.h"
 
-struct client_handles cfg_handles = { .destroy = session_destroy };
+struct client_handles cfg_handles = {
+	.destroy = session_destroy, .restore = session_track_restore,
+};
 
 cs_error_t
 corosync_cfg_initialize(corosync_cfg_handle_t *cfg_handle,

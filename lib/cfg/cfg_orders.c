@@ -65,6 +65,14 @@ corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, co
 	return order(cfg_handle, CFG_CALL_KILL, iov, 2);
 }
 
+static cs_error_t
+track_set(corosync_cfg_handle_t handle, uint32_t on)
+{
+	const struct cfg_wire_flags head = { .flags = on };
+
+	return session_track(&cfg_handles, handle, CFG_CALL_TRACK, &head, sizeof head);
+}
+
 cs_error_t
 corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
 {
@@ -77,13 +85,13 @@ corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
 	answers = cfg->callbacks.corosync_cfg_shutdown_callback != NULL;
 	client_handle_put(&cfg_handles, cfg_handle);
 	/* Without a callback the program could not answer, and each shutdown would wait for it. */
-	return answers ? order_flags(cfg_handle, CFG_CALL_TRACK, 1) : CS_OK;
+	return answers ? track_set(cfg_handle, 1) : CS_OK;
 }
 
 cs_error_t
 corosync_cfg_trackstop(corosync_cfg_handle_t cfg_handle)
 {
-	return order_flags(cfg_handle, CFG_CALL_TRACK, 0);
+	return track_set(cfg_handle, 0);
 }
 
 cs_error_t

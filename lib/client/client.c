@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -101,7 +102,12 @@ forked_child(void)
 {
 	struct client *client;
 
+	if (client_inherit()) {
+		client_unlock();
+		return;
+	}
 	__atomic_add_fetch(&fork_count, 1, __ATOMIC_RELAXED);
+	client_handle_users = 0;
 	while ((client = LIST_FIRST(&client_all)) != NULL) {
 		LIST_REMOVE(client, link);
 		descriptors_close(client);
@@ -178,7 +184,7 @@ client_ring_bell(struct client *client)
 
 /* Sends the hello.  Memory of this process is only the reserve, so the hello is also sent without
  * it. */
-static int
+int
 client_hello(struct client *client, const char *service, bool data_rings)
 {
 	const struct ipc_hello hello = {
@@ -311,7 +317,7 @@ client_open_begin(const char *service, bool data_rings, struct client **ret_clie
 	return CS_OK;
 }
 
-static cs_error_t
+cs_error_t
 client_open_wait(struct client *client, uint64_t wait_ns)
 {
 	int r = connect_wait(client->fd, wait_ns);
@@ -340,8 +346,11 @@ client_open(const char *service, bool data_rings, struct client **ret_client)
 	struct client *client = NULL;
 	cs_error_t error = client_open_begin(service, data_rings, &client);
 
-	if (error == CS_OK)
+	if (error == CS_OK) {
+		(void) snprintf(client->service, sizeof client->service, "%s", service);
+		client->data_rings = data_rings;
 		error = client_open_wait(client, WELCOME_WAIT_NS);
+	}
 	if (error == CS_OK)
 		*ret_client = client;
 	else

@@ -6,7 +6,7 @@
  *
  * Threads: one thread may call client_call() and client_send() while another one dispatches.  Calls
  * of several threads are serialised, and so are their dispatches.  After fork() every call in the
- * child returns CS_ERR_BAD_HANDLE.
+ * child returns CS_ERR_BAD_HANDLE, except in the instances of libsam (inherit.h).
  */
 #ifndef LIB_CLIENT_H
 #define LIB_CLIENT_H
@@ -39,6 +39,10 @@ cs_error_t client_open(const char *service, bool data_rings, struct client **ret
  * nothing else. */
 cs_error_t client_open_begin(const char *service, bool data_rings, struct client **ret_client);
 cs_error_t client_open_end(struct client *client);
+/* Call this before each use of a handle's client, except to end it.  The first call in an instance
+ * of libsam completes the new connection.  `restore`, unless it is NULL, then repeats the calls
+ * whose effect lasts; it must not use the handle.  After an error the client is dead. */
+void client_resume(struct client *client, cs_error_t (*restore)(void *object), void *object);
 /* Accepts NULL; returns NULL.  No other thread may use the client: see client_interrupt(). */
 struct client *client_close(struct client *client);
 /* Hang up.  Threads that wait in client_next() or client_call() return with CS_ERR_LIBRARY.  The
@@ -100,6 +104,7 @@ void client_done(struct client *client);
 struct client_slot;
 struct client_handles {
 	void (*destroy)(void *object);
+	cs_error_t (*restore)(void *object);	/* of a session, for client_resume() */
 	struct client_slot *slots;
 	uint32_t slot_count;
 	unsigned int closings;		/* atomic; counts the handles that were closed */

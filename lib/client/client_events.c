@@ -61,12 +61,20 @@ past_drop(struct client *client)
 }
 
 void
+client_events_drop(struct client *client)
+{
+	while (client->ahead != NULL)
+		client->ahead = copy_drop(client->ahead);
+	client->ahead_end = &client->ahead;
+	client->ahead_bytes = client->ahead_most = 0;
+}
+
+void
 client_events_end(struct client *client)
 {
 	while (client->lent_copy != NULL)
 		client->lent_copy = copy_drop(client->lent_copy);
-	while (client->ahead != NULL)
-		client->ahead = copy_drop(client->ahead);
+	client_events_drop(client);
 	client->lent = 0;
 	past_drop(client);
 	(void) munmap(client->to_client.data, client->to_client.size);

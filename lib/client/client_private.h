@@ -42,6 +42,9 @@ struct client {
 	LIST_ENTRY(client) link;	/* in client_all */
 	unsigned int fork_count;
 	bool open;			/* under client_lock() */
+	char service[IPC_NAME_BYTES_MAX];	/* of client_open(), to connect again */
+	bool data_rings;
+	bool inherited;			/* atomic; client_resume() has work to do */
 	int fd, memory_fd;
 	int reserve_error;		/* of creating memory in this process: 0 or -errno */
 	dev_t memory_dev;		/* of memory_fd, which the application may close */
@@ -73,6 +76,12 @@ struct client {
 LIST_HEAD(client_list, client);
 extern struct client_list client_all;
 
+/* Send the hello.  0 or -errno. */
+int client_hello(struct client *client, const char *service, bool data_rings);
+/* Read the answer and map the memory.  CS_ERR_TIMEOUT: there is no answer yet. */
+cs_error_t client_open_wait(struct client *client, uint64_t wait_ns);
+/* Called in the child of a fork().  True: it is an instance of libsam, and keeps the handles. */
+bool client_inherit(void);
 bool client_is_ours(const struct client *client);
 bool client_is_dead(const struct client *client);
 void client_died(struct client *client);
@@ -83,6 +92,8 @@ int64_t client_ns_since(const struct timespec *then, const struct timespec *now)
 void client_look(struct client *client);
 void client_ring_bell(struct client *client);
 void client_events_begin(struct client *client);
+/* Forget the events that were read ahead. */
+void client_events_drop(struct client *client);
 /* Free the ring of events and all copies of records. */
 void client_events_end(struct client *client);
 /* Is this thread in a callback of any connection? */

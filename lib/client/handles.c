@@ -23,6 +23,8 @@ struct client_slot {
 	bool closed;
 };
 
+unsigned int client_handle_users;
+
 static uint64_t
 handle_make(const struct client_handles *handles, uint32_t index)
 {
@@ -107,6 +109,7 @@ client_handle_get(struct client_handles *handles, uint64_t handle, void **ret_ob
 	slot = slot_find(handles, handle);
 	if (slot != NULL && !slot->closed) {
 		slot->users++;
+		client_handle_users++;
 		*ret_object = slot->object;
 		error = CS_OK;
 	}
@@ -136,6 +139,7 @@ client_handle_put(struct client_handles *handles, uint64_t handle)
 	slot = slot_find(handles, handle);
 	if (slot != NULL && slot->users > 0) {
 		slot->users--;
+		client_handle_users--;
 		object = slot_let_go(slot);
 	}
 	client_unlock();

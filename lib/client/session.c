@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/client/private.h"
 #include "lib/client/session.h"
 
 void
@@ -29,18 +30,28 @@ session_begin(struct client_handles *handles, struct session *session, const cha
 	return error;
 }
 
-void *
-session_use(struct client_handles *handles, uint64_t handle)
+static struct session *
+session_get(struct client_handles *handles, uint64_t handle)
 {
 	void *object;
 
 	return client_handle_get(handles, handle, &object) == CS_OK ? object : NULL;
 }
 
+void *
+session_use(struct client_handles *handles, uint64_t handle)
+{
+	struct session *session = session_get(handles, handle);
+
+	if (session != NULL)
+		client_resume(session->client, handles->restore, session);
+	return session;
+}
+
 cs_error_t
 session_end(struct client_handles *handles, uint64_t handle)
 {
-	struct session *session = session_use(handles, handle);
+	struct session *session = session_get(handles, handle);
 	cs_error_t error;
 
 	if (session == NULL)
@@ -144,4 +155,40 @@ session_order(struct client_handles *handles, uint64_t handle, uint32_t function
 
 	return session_call(handles, handle, function, &iov, ask_len > 0 ? 1 : 0, reply,
 	    sizeof reply);
+}
+
+/* --- tracking --- */
+
+cs_error_t
+session_track(struct client_handles *handles, uint64_t handle, uint32_t function, const void *ask,
+    size_t ask_len)
+{
+	const cs_error_t error = session_order(handles, handle, function, ask, ask_len);
+	struct session *session = error == CS_OK ? session_use(handles, handle) : NULL;
+
+	if (session == NULL)
+		return error;
+	client_lock();
+	session->track.function = function;
+	session->track.len = ask_len <= sizeof session->track.ask ? ask_len : 0;
+	if (session->track.len > 0)
+		memcpy(session->track.ask, ask, ask_len);
+	client_unlock();
+	client_handle_put(handles, handle);
+	return CS_OK;
+}
+
+cs_error_t
+session_track_restore(void *object)
+{
+	struct session *session = object;
+	const struct iovec iov = { .iov_base = session->track.ask, .iov_len = session->track.len };
+	uint32_t reply[2] = { CS_ERR_LIBRARY };
+	cs_error_t error;
+
+	if (session->track.len == 0)
+		return CS_OK;
+	error = client_call(session->client, session->track.function, &iov, 1, reply, sizeof reply,
+	    NULL);
+	return error == CS_OK ? (cs_error_t) reply[0] : error;
 }

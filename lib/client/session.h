@@ -13,6 +13,11 @@
 struct session {			/* first member of the library's object */
 	struct client *client;
 	_Atomic(const void *) context;	/* the application's */
+	struct {			/* the last session_track() that succeeded */
+		uint32_t function;
+		size_t len;		/* 0: there is nothing to repeat */
+		uint64_t ask[2];
+	} track;
 };
 
 /* The `destroy` of the library's table of handles, or its last step: it frees the object. */
@@ -38,4 +43,9 @@ cs_error_t session_call(struct client_handles *handles, uint64_t handle, uint32_
 /* The same when the request is one struct, and the reply an error only. */
 cs_error_t session_order(struct client_handles *handles, uint64_t handle, uint32_t function,
     const void *ask, size_t ask_len);
+/* The same for an order of at most 16 bytes that begins or ends the tracking.  With the `restore`
+ * below, the last one is repeated in each instance of libsam, unless it has no bytes. */
+cs_error_t session_track(struct client_handles *handles, uint64_t handle, uint32_t function,
+    const void *ask, size_t ask_len);
+cs_error_t session_track_restore(void *session);
 #endif

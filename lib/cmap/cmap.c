@@ -9,7 +9,7 @@
 
 static void cmap_destroy(void *object);
 
-static struct client_handles handles = { .destroy = cmap_destroy };
+static struct client_handles handles = { .destroy = cmap_destroy, .restore = cmap_tracks_restore };
 
 static void
 cmap_destroy(void *object)

@@ -171,6 +171,8 @@ track_begin(struct cmap *cmap, struct cmap_track *track, const char *key_name, u
 	uint64_t track_handle, id;
 	cs_error_t error;
 
+	track->events = events;
+	memcpy(track->key, key_name, strlen(key_name) + 1);
 	/* The tracker must exist when its first event comes, which may be before the reply. */
 	error = cmap_part_new(cmap, &trackers, &track->part);
 	if (error != CS_OK)
@@ -199,15 +201,16 @@ cmap_track_add(cmap_handle_t handle, const char *key_name, int32_t track_type,
 	error = cmap_use(handle, &cmap);
 	if (error != CS_OK)
 		return error;
-	track = calloc(1, sizeof *track);
+	if (key_name == NULL)
+		key_name = "";
+	track = calloc(1, sizeof *track + strlen(key_name) + 1);
 	if (track == NULL) {
 		cmap_put(handle);
 		return CS_ERR_NO_MEMORY;
 	}
 	track->notify_fn = notify_fn;
 	track->user_data = user_data;
-	error = track_begin(cmap, track, key_name == NULL ? "" : key_name, (uint32_t) track_type,
-	    cmap_track_handle);
+	error = track_begin(cmap, track, key_name, (uint32_t) track_type, cmap_track_handle);
 	cmap_put(handle);
 	return error;
 }
@@ -233,5 +236,22 @@ cmap_track_delete(cmap_handle_t handle, cmap_track_handle_t track_handle)
 	if (error == CS_OK && id != 0)	/* else track_began() does it */
 		error = cmap_call_untrack(&cmap->calls, id);
 	cmap_put(handle);
+	return error;
+}
+
+cs_error_t
+cmap_tracks_restore(void *object)
+{
+	struct cmap *cmap = object;
+	struct cmap_part *part;
+	cs_error_t error = CS_OK;
+
+	LIST_FOREACH(part, &cmap->parts, link) {
+		struct cmap_track *track = (struct cmap_track *) (void *) part;
+
+		if (error == CS_OK && part->handles == &trackers)
+			error = cmap_call_track(&cmap->calls, track->key, track->events,
+			    part->handle, &track->id);
+	}
 	return error;
 }

@@ -33,6 +33,8 @@ struct cmap_track {
 	cmap_notify_fn_t notify_fn;
 	void *user_data;
 	uint64_t id;			/* the id in the daemon */
+	uint32_t events;
+	char key[];
 };
 
 /* Returns the handle's object, which stays in use until cmap_put(). */
@@ -52,6 +54,8 @@ cs_error_t cmap_part_close(struct cmap *cmap, struct client_handles *handles, ui
  * cmap_track_put(). */
 struct cmap_track *cmap_track_use(const struct cmap *cmap, uint64_t handle);
 void cmap_track_put(uint64_t handle);
+/* Begins all trackers again on a new connection. */
+cs_error_t cmap_tracks_restore(void *cmap);
 
 uint32_t cmap_changes(void);
 #endif

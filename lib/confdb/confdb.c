@@ -11,7 +11,9 @@
 
 static void confdb_destroy(void *object);
 
-static struct client_handles handles = { .destroy = confdb_destroy };
+static struct client_handles handles = {
+	.destroy = confdb_destroy, .restore = confdb_tracks_restore,
+};
 static unsigned int connection_count;	/* of this process */
 
 static void

@@ -114,6 +114,8 @@ cs_error_t confdb_value_convert(const char *key, uint32_t type, const void *data
     struct confdb_value *ret_value);
 
 void confdb_tracks_end(struct confdb *confdb);
+/* Begins all trackers again on a new connection. */
+cs_error_t confdb_tracks_restore(void *confdb);
 /* Calls the callbacks for one event.  Returns false when there was none to call. */
 bool confdb_event(struct confdb *confdb, confdb_handle_t handle, const struct cmap_event *event);
 /* Whether this thread is in a callback for a key of the object, which may have been deleted. */

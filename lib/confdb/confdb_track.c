@@ -17,6 +17,7 @@ struct confdb_track {
 	LIST_ENTRY(confdb_track) link;
 	uint64_t cookie;
 	uint64_t id;			/* the daemon's */
+	uint32_t events;
 	bool is_reload;			/* follows RELOAD_KEY, not an object */
 	bool recursive;
 	char prefix[CONFDB_PATH_SIZE];
@@ -97,15 +98,38 @@ keys_learn(const struct confdb *confdb, struct confdb_track *track)
 }
 
 static cs_error_t
+track_ask(const struct confdb *confdb, struct confdb_track *track)
+{
+	const cs_error_t error = cmap_call_track(&confdb->calls, track->prefix, track->events,
+	    track->cookie, &track->id);
+
+	tdestroy(track->keys, free);
+	track->keys = NULL;
+	return error == CS_OK && !track->is_reload ? keys_learn(confdb, track) : error;
+}
+
+cs_error_t
+confdb_tracks_restore(void *object)
+{
+	struct confdb *confdb = object;
+	struct confdb_track *track;
+	cs_error_t error = CS_OK;
+
+	LIST_FOREACH(track, &confdb->tracks, link)
+		if (error == CS_OK)
+			error = track_ask(confdb, track);
+	return error;
+}
+
+static cs_error_t
 track_begin(struct confdb *confdb, struct confdb_track *track, uint32_t events)
 {
 	cs_error_t error;
 
 	track->cookie = ++confdb->last_cookie;
 	LIST_INSERT_HEAD(&confdb->tracks, track, link);
-	error = cmap_call_track(&confdb->calls, track->prefix, events, track->cookie, &track->id);
-	if (error == CS_OK && !track->is_reload)
-		error = keys_learn(confdb, track);
+	track->events = events;
+	error = track_ask(confdb, track);
 	if (error != CS_OK)
 		track_drop(track);
 	return error;

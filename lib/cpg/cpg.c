@@ -6,22 +6,24 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "lib/cpg/cpg_private.h"
 
 /* When so many percent of the ring to the daemon are in use, senders should wait. */
 #define FLOW_CONTROL_FILL	50u
 
+#define JOIN_TRIES		500u	/* for a membership that an instance of libsam inherits */
+#define JOIN_PAUSE_NS		10000000
+
 static void cpg_destroy(void *object);
+static cs_error_t cpg_restore(void *object);
 
 struct client_handles cpg_handles = { .destroy = cpg_destroy };
 
 static void
-cpg_destroy(void *object)
+messages_drop(struct cpg *cpg)
 {
-	struct cpg *cpg = object;
-
-	cpg->client = client_close(cpg->client);
 	cpg_partials_drop(cpg);
 	while (!STAILQ_EMPTY(&cpg->own)) {
 		struct cpg_own *own = STAILQ_FIRST(&cpg->own);
@@ -29,6 +31,15 @@ cpg_destroy(void *object)
 		STAILQ_REMOVE_HEAD(&cpg->own, link);
 		free(own);
 	}
+}
+
+static void
+cpg_destroy(void *object)
+{
+	struct cpg *cpg = object;
+
+	cpg->client = client_close(cpg->client);
+	messages_drop(cpg);
 	while (!LIST_EMPTY(&cpg->zcb)) {
 		struct cpg_zcb *zcb = LIST_FIRST(&cpg->zcb);
 
@@ -47,9 +58,11 @@ cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
 	void *object;
 	cs_error_t error = client_handle_get(&cpg_handles, handle, &object);
 
-	if (error == CS_OK)
-		*ret_cpg = object;
-	return error;
+	if (error != CS_OK)
+		return error;
+	*ret_cpg = object;
+	client_resume((*ret_cpg)->client, cpg_restore, object);
+	return CS_OK;
 }
 
 void
@@ -142,6 +155,28 @@ say_open(struct cpg *cpg)
 	return CS_OK;
 }
 
+/* An instance of libsam joins the group under its own process id. */
+static cs_error_t
+cpg_restore(void *object)
+{
+	const struct timespec pause = { .tv_nsec = JOIN_PAUSE_NS };
+	struct cpg *cpg = object;
+	struct cpg_wire_reply reply;
+	unsigned int tries = 0;
+	cs_error_t error = say_open(cpg);
+
+	messages_drop(cpg);
+	cpg->renamed = false;
+	if (error != CS_OK || !joined_get(cpg))
+		return error;
+	while ((error = cpg_call(cpg, CPG_CALL_JOIN, &cpg->member_of, sizeof cpg->member_of, &reply,
+	    sizeof reply)) == CS_ERR_TRY_AGAIN && ++tries < JOIN_TRIES)
+		(void) nanosleep(&pause, NULL);
+	if (error == CS_OK)
+		joined_set(cpg, true, reply.pid);
+	return error;
+}
+
 static cs_error_t
 cpg_new(const cpg_model_v1_data_t *model, void *context, cpg_handle_t *ret_handle)
 {
@@ -201,10 +236,13 @@ cpg_finalize(cpg_handle_t handle)
 {
 	struct cpg_wire_reply reply;
 	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
+	void *object;
+	/* cpg_get() would join an inherited group only to leave it. */
+	cs_error_t error = client_handle_get(&cpg_handles, handle, &object);
 
 	if (error != CS_OK)
 		return error;
+	cpg = object;
 	error = client_handle_close(&cpg_handles, handle);
 	if (error == CS_OK) {
 		/* This call makes the other members see a leave, not a death.  Afterwards this
@@ -284,8 +322,10 @@ membership_set(cpg_handle_t handle, const struct cpg_name *group, bool joined)
 	if (error == CS_OK) {
 		client_lock_reading(&cpg->join_lock);
 		error = cpg_call(cpg, function, &wire, sizeof wire, &reply, sizeof reply);
-		if (error == CS_OK)
+		if (error == CS_OK) {
+			cpg->member_of = wire;
 			joined_set(cpg, joined, joined ? reply.pid : 0);
+		}
 		(void) pthread_mutex_unlock(&cpg->join_lock);
 	}
 	cpg_put(handle);

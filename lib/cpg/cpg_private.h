@@ -12,7 +12,7 @@
  * the daemon handles the request only after the messages that were sent before it.
  *
  * Fields for dispatching need no lock, because only one thread dispatches at a time.  In the child
- * of a fork() all handles are invalid, so it never takes these locks.
+ * of a fork() a handle is valid only if none was in use, so these locks are free there.
  */
 #ifndef LIB_CPG_PRIVATE_H
 #define LIB_CPG_PRIVATE_H
@@ -55,6 +55,7 @@ struct cpg {
 	uint32_t own_pid;		/* what our program knows itself by */
 	bool renamed;			/* atomic: `pid` is not `own_pid` */
 	bool joined;			/* atomic: between cpg_join() and cpg_leave() */
+	struct cpg_wire_name member_of;	/* while `joined`; under join_lock */
 
 	pthread_mutex_t lock;
 	void *context;

@@ -21,7 +21,9 @@ struct quorum {
 	quorum_v1_nodelist_notification_fn_t nodes_v1;
 };
 
-static struct client_handles handles = { .destroy = session_destroy };
+static struct client_handles handles = {
+	.destroy = session_destroy, .restore = session_track_restore,
+};
 
 /* --- the connection --- */
 
@@ -207,11 +209,11 @@ quorum_trackstart(quorum_handle_t handle, unsigned int flags)
 {
 	const struct quorum_wire_track ask = { .flags = flags };
 
-	return session_order(&handles, handle, QUORUM_CALL_TRACK, &ask, sizeof ask);
+	return session_track(&handles, handle, QUORUM_CALL_TRACK, &ask, sizeof ask);
 }
 
 cs_error_t
 quorum_trackstop(quorum_handle_t handle)
 {
-	return session_order(&handles, handle, QUORUM_CALL_UNTRACK, NULL, 0);
+	return session_track(&handles, handle, QUORUM_CALL_UNTRACK, NULL, 0);
 }

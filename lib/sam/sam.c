@@ -15,6 +15,7 @@
 #include "lib/sam/sam_private.h"
 
 #define QUORUM_LOOK_NS	200000000	/* between two questions for quorum */
+#define KEYS_LOOK_NS	UINT64_C(50000000)
 
 static struct sam sam = { .lock = PTHREAD_MUTEX_INITIALIZER, .warn_signal = SIGTERM };
 
@@ -75,6 +76,24 @@ stage_change(enum sam_stage from, enum sam_stage to)
 	return changed;
 }
 
+/* Wait until the daemon's keys show what the supervisor knows, unless `error` says that it has
+ * ended.  This time must not count as a hang.  Returns `error`. */
+static cs_error_t
+keys_wait(cs_error_t error)
+{
+	const uint64_t end_ns = sam_now_ns() + SAM_SHOW_NS;
+	const uint64_t quarter_ns = sam.interval_ms * SAM_MS_NS / 4;
+	const uint64_t slice_ns = quarter_ns > 0 && quarter_ns < KEYS_LOOK_NS ? quarter_ns
+	    : KEYS_LOOK_NS;
+
+	while (error == CS_OK && __atomic_load_n(&sam.page->unshown, __ATOMIC_SEQ_CST) != 0
+	    && sam_now_ns() < end_ns) {
+		sam_word_wait(&sam.page->unshown, 1, (long) slice_ns);
+		sam_check_send(&sam);
+	}
+	return error;
+}
+
 /* --- begin and end --- */
 
 /* Is there a daemon with this service? */
@@ -117,15 +136,18 @@ sam_initialize(int time_interval, sam_recovery_policy_t recovery_policy)
 cs_error_t
 sam_finalize(void)
 {
+	cs_error_t error = CS_ERR_LIBRARY;
+
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
 	/* An error means that the supervisor has ended, and supervision with it. */
 	if (sam.stage != SAM_INITIALIZED)
-		(void) sam_ask(&sam, SAM_ASK_FINALIZE, 0, -1);
+		error = sam_ask(&sam, SAM_ASK_FINALIZE, 0, -1);
 	(void) sam_data_take(&sam.data, -1, 0);
 	sam.stage = SAM_FINALIZED;
 	(void) sam_put(CS_OK);
 	sam_check_end();
+	(void) keys_wait(error);
 	return CS_OK;
 }
 
@@ -162,7 +184,7 @@ sam_register(unsigned int *instance_id)
 	sam.stage = SAM_REGISTERED;
 	if (instance_id != NULL)
 		*instance_id = instance;
-	return sam_put(CS_OK);
+	return keys_wait(sam_put(CS_OK));
 }
 
 /* --- health checks --- */
@@ -195,7 +217,7 @@ sam_start(void)
 	/* If the process has changed its user since sam_register(), the kernel has forgotten to end
 	 * it with its supervisor. */
 	(void) prctl(PR_SET_PDEATHSIG, SIGKILL);
-	error = start_ask();
+	error = keys_wait(start_ask());
 	if (error == CS_OK && sam.callback != NULL && sam_check_begin(&sam) < 0) {
 		sam_lock();
 		(void) sam_put(sam_ask(&sam, SAM_ASK_STOP, 0, -1));
@@ -216,7 +238,7 @@ sam_stop(void)
 		return CS_ERR_BAD_HANDLE;
 	sam_check_end();
 	sam_lock();
-	error = sam_put(sam_ask(&sam, SAM_ASK_STOP, 0, -1));
+	error = keys_wait(sam_put(sam_ask(&sam, SAM_ASK_STOP, 0, -1)));
 	(void) stage_change(SAM_STARTING, SAM_REGISTERED);
 	return error;
 }
@@ -265,9 +287,11 @@ sam_warn_signal_set(int warn_signal)
 cs_error_t
 sam_data_getsize(size_t *size)
 {
+	if (size == NULL)
+		return CS_ERR_INVALID_PARAM;
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
-	if (size == NULL || !sam_data_copy(size, &sam.data.size, sizeof *size))
+	if (!sam_data_copy(size, &sam.data.size, sizeof *size))
 		return sam_put(CS_ERR_INVALID_PARAM);
 	return sam_put(CS_OK);
 }
@@ -275,10 +299,11 @@ sam_data_getsize(size_t *size)
 cs_error_t
 sam_data_restore(void *data, size_t size)
 {
+	if (data == NULL)
+		return CS_ERR_INVALID_PARAM;
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
-	if (data == NULL || size < sam.data.size
-	    || !sam_data_copy(data, sam.data.map, sam.data.size))
+	if (size < sam.data.size || !sam_data_copy(data, sam.data.map, sam.data.size))
 		return sam_put(CS_ERR_INVALID_PARAM);
 	return sam_put(CS_OK);
 }
@@ -311,9 +336,9 @@ sam_mark_failed(void)
 {
 	if (sam_use() != CS_OK)
 		return CS_ERR_BAD_HANDLE;
-	if ((sam.policy & SAM_RECOVERY_POLICY_CMAP) == 0)
-		return sam_put(CS_ERR_INVALID_PARAM);
 	if (sam.stage == SAM_INITIALIZED)
 		return sam_put(CS_ERR_BAD_HANDLE);
+	if ((sam.policy & SAM_RECOVERY_POLICY_CMAP) == 0)
+		return sam_put(CS_ERR_INVALID_PARAM);
 	return sam_put(sam_ask(&sam, SAM_ASK_FAIL, 0, -1));
 }

@@ -27,7 +27,11 @@ static struct {
 void
 sam_check_send(const struct sam *sam)
 {
-	__atomic_store_n(&sam->page->checked_ns, sam_now_ns(), __ATOMIC_RELAXED);
+	static const struct sam_message message = { .what = SAM_TELL_CHECK };
+
+	__atomic_store_n(&sam->page->checked_ns, sam_now_ns(), __ATOMIC_SEQ_CST);
+	if (__atomic_exchange_n(&sam->page->check_wanted, 0, __ATOMIC_SEQ_CST) != 0)
+		(void) sam_message_send(&sam->channel, &message, -1, /* wait= */ false);
 	/* The kernel ends the process with its supervisor, unless it has changed its user since. */
 	if (getppid() != sam->supervisor)
 		(void) kill(sam->pid, SIGKILL);

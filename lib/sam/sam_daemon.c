@@ -31,7 +31,8 @@ lose(struct sam_daemon *daemon, cs_error_t error, uint64_t now_ns)
 		daemon->since_ns = now_ns;
 	if (was_there && daemon->lost_ns == 0)
 		daemon->lost_ns = now_ns;
-	daemon->welcome = daemon->heard = false;
+	daemon->welcome = daemon->heard = daemon->answers = false;
+	daemon->asked_ns = daemon->unsent_ns = 0;
 	daemon->next_ns = now_ns
 	    + (now_ns - daemon->since_ns < PATIENCE_NS ? RETRY_SOON_NS : RETRY_NS);
 	if (error != CS_ERR_ACCESS || daemon->needed) {
@@ -72,6 +73,23 @@ assume(struct sam_daemon *daemon, uint64_t now_ns)
 		daemon->assumed = false;
 }
 
+/* An older daemon answers no question.  It reports quorum when it has shown the first record. */
+static bool
+is_mute(const struct sam_daemon *daemon)
+{
+	return daemon->heard && !daemon->answers;
+}
+
+static void
+shown_take(struct sam_daemon *daemon, const struct client_record *record, uint64_t now_ns)
+{
+	struct sam_wire_shown shown;
+
+	memcpy(&shown, record->data, sizeof shown);
+	daemon->answers = true;
+	daemon->asked_ns = shown.question == daemon->question ? 0 : now_ns;
+}
+
 static void
 events_read(struct sam_daemon *daemon, uint64_t now_ns)
 {
@@ -81,6 +99,9 @@ events_read(struct sam_daemon *daemon, uint64_t now_ns)
 	while ((error = client_next(daemon->client, 0, &record)) == CS_OK) {
 		struct sam_wire_quorum quorum;
 
+		if (record.function == SAM_EVENT_SHOWN
+		    && record.len >= sizeof(struct sam_wire_shown))
+			shown_take(daemon, &record, now_ns);
 		if (record.function == SAM_EVENT_QUORUM && record.len >= sizeof quorum) {
 			memcpy(&quorum, record.data, sizeof quorum);
 			daemon->heard = true;
@@ -108,6 +129,7 @@ connect_step(struct sam_daemon *daemon, uint64_t now_ns)
 			lose(daemon, error, now_ns);
 			return false;
 		}
+		daemon->asked_ns = now_ns;
 	}
 	error = client_open_end(daemon->client);
 	if (error != CS_OK && error != CS_ERR_TIMEOUT)
@@ -121,12 +143,34 @@ connect_step(struct sam_daemon *daemon, uint64_t now_ns)
 bool
 sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns)
 {
-	const bool is_new = !daemon->welcome && connect_step(daemon, now_ns);
+	const bool is_new = !daemon->welcome && !daemon->ended && connect_step(daemon, now_ns);
 
 	if (daemon->welcome)
 		events_read(daemon, now_ns);
 	assume(daemon, now_ns);
-	return is_new && daemon->welcome;
+	if (daemon->ended && !sam_daemon_is_awaited(daemon, now_ns)) {
+		(void) client_close(daemon->client);
+		*daemon = (struct sam_daemon) { .next_ns = SAM_NEVER, .ended = true };
+	}
+	return daemon->welcome
+	    && (is_new || (daemon->unsent_ns != 0 && now_ns >= daemon->unsent_ns + RETRY_NS));
+}
+
+bool
+sam_daemon_is_awaited(const struct sam_daemon *daemon, uint64_t now_ns)
+{
+	if (daemon->ended && !daemon->welcome)
+		return false;
+	if (daemon->client == NULL)
+		return daemon->next_ns == 0;
+	return daemon->asked_ns != 0 && now_ns < daemon->asked_ns + SAM_SHOW_NS && !is_mute(daemon);
+}
+
+void
+sam_daemon_hurry(struct sam_daemon *daemon)
+{
+	if (daemon->client == NULL && daemon->refused_ns == 0 && !daemon->ended)
+		daemon->next_ns = 0;
 }
 
 bool
@@ -142,6 +186,10 @@ sam_daemon_deadline(const struct sam_daemon *daemon)
 
 	if (daemon->assumed && daemon->lost_ns != 0 && patience_end(daemon) < deadline_ns)
 		deadline_ns = patience_end(daemon);
+	if (daemon->ended && daemon->client != NULL)
+		deadline_ns = daemon->asked_ns + SAM_SHOW_NS;
+	if (daemon->unsent_ns != 0 && daemon->unsent_ns + RETRY_NS < deadline_ns)
+		deadline_ns = daemon->unsent_ns + RETRY_NS;
 	return deadline_ns;
 }
 
@@ -155,32 +203,47 @@ sam_daemon_fd(const struct sam_daemon *daemon)
 	return fd;
 }
 
-static void
-send_record(struct sam_daemon *daemon, uint32_t function, const void *data, size_t len)
+/* False: the ring is full, because the daemon does not run. */
+static bool
+send_record(struct sam_daemon *daemon, uint32_t function, void *data, size_t len)
 {
-	union {
-		const void *data;
-		void *base;	/* struct iovec serves reading and writing; this is only read */
-	} from = { data };
-	const struct iovec iov = { .iov_base = from.base, .iov_len = len };
+	const struct iovec iov = { .iov_base = data, .iov_len = len };
 
-	/* A record that is lost needs no repetition, because the next one has the whole state. */
-	if (daemon->welcome)
-		(void) client_send(daemon->client, function, &iov, 1);
+	return client_send(daemon->client, function, &iov, 1) != CS_ERR_TRY_AGAIN;
+}
+
+static uint32_t
+question_next(struct sam_daemon *daemon, uint64_t now_ns)
+{
+	if (daemon->asked_ns == 0)
+		daemon->asked_ns = now_ns;
+	if (++daemon->question == 0)
+		daemon->question++;
+	return daemon->question;
 }
 
 void
-sam_daemon_tell(struct sam_daemon *daemon, const struct sam_wire_process *process)
+sam_daemon_tell(struct sam_daemon *daemon, struct sam_wire_process *process, bool confirm,
+    uint64_t now_ns)
 {
-	send_record(daemon, SAM_RECORD_PROCESS, process, sizeof *process);
+	if (!daemon->welcome || daemon->ended)
+		return;
+	if (confirm || daemon->unsent_ns != 0)
+		process->question = question_next(daemon, now_ns);
+	/* Each record has the whole state, so only the last one needs a repetition. */
+	daemon->unsent_ns = send_record(daemon, SAM_RECORD_PROCESS, process, sizeof *process) ? 0
+	    : now_ns;
 }
 
 void
-sam_daemon_end(struct sam_daemon *daemon, bool failed)
+sam_daemon_end(struct sam_daemon *daemon, bool failed, uint64_t now_ns)
 {
-	const struct sam_wire_end end = { .failed = failed };
+	struct sam_wire_end end = { .failed = failed };
 
-	send_record(daemon, SAM_RECORD_END, &end, sizeof end);
-	daemon->client = client_close(daemon->client);
-	*daemon = (struct sam_daemon) { .next_ns = SAM_NEVER };
+	if (daemon->welcome && !daemon->ended) {
+		end.question = question_next(daemon, now_ns);
+		(void) send_record(daemon, SAM_RECORD_END, &end, sizeof end);
+	}
+	daemon->unsent_ns = 0;
+	daemon->ended = true;
 }

@@ -26,7 +26,7 @@ is_connection(int fd)
 	    && memcmp(peer.sun_path, prefix, sizeof prefix - 1) == 0;
 }
 
-/* The descriptors stay open: the library that made them closes them in each instance. */
+/* The descriptors stay open: the library that made them replaces them in each instance. */
 void
 sam_inherited_hang_up(void)
 {

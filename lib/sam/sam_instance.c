@@ -15,10 +15,19 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include "lib/client/inherit.h"
 #include "lib/sam/sam_private.h"
 #include "lib/sam/sam_supervisor.h"
 
 #define SIGNALS_ON	UINT32_C(1)	/* no signal has the number 0 */
+
+static _Thread_local struct client_heir **heirs_wanted;
+
+struct client_heir **
+corosync_client_heirs(void)
+{
+	return heirs_wanted;
+}
 
 /* Block all signals, except those that stop the supervisor together with the process.  It reads the
  * blocked signals of the list from a descriptor. */
@@ -136,6 +145,7 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
     int present_fd, struct sam_instance *ret_instance, uint32_t *ret_number)
 {
 	const pid_t supervisor = getpid();
+	struct client_heir *heirs = NULL;
 	struct sam_channel channel;
 	struct sam_instance instance;
 	int r = sam_channel_pair(&instance.channel, &channel);
@@ -144,7 +154,9 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
 		return r;
 	if (number != 0)
 		(void) sam_instance_go(&instance, number);
+	heirs_wanted = &heirs;
 	instance.pid = fork();
+	heirs_wanted = NULL;
 	if (instance.pid == 0) {
 		(void) close(instance.channel.fd);
 		if (present_fd >= 0)
@@ -152,6 +164,8 @@ sam_instance_new(struct sam *sam, const struct sam_signals *signals, uint32_t nu
 		sam->channel = channel;
 		if (!number_wait(sam, supervisor, ret_number))
 			_exit(1);
+		for (; heirs != NULL; heirs = heirs->next)
+			heirs->begin();
 		signals_take(sam);
 		sam_signals_end(signals);
 		return 0;

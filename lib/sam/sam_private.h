@@ -9,6 +9,7 @@
  *		sam_crash.c		reports a crash early
  *	In the supervisor:
  *		sam_supervisor.c	the loop, and starting the next instance
+ *		sam_report.c		what the daemon's keys show, and when
  *		sam_instance.c		a new process
  *		sam_watch.c		when a process hangs
  *		sam_daemon.c		the connection to the daemon
@@ -19,7 +20,8 @@
  * two share a page with the time of the last health check, so a health check is one write to
  * memory.  Everything else is a message through a pair of sockets, which each instance has anew.
  * If the program has closed its socket, a question goes through the page instead.
- * The supervisor answers at once, and never waits for the process or for the daemon.
+ * The supervisor answers at once, and never waits for the process or for the daemon while it
+ * supervises.  It is the process that waits until the daemon's keys show a change.
  */
 #ifndef LIB_SAM_PRIVATE_H
 #define LIB_SAM_PRIVATE_H
@@ -37,6 +39,8 @@
 
 #define SAM_DATA_BYTES_MAX	((size_t) 1 << 30)
 #define SAM_MS_NS		UINT64_C(1000000)
+/* A daemon that has not updated the keys after this time is not waited for until it answers. */
+#define SAM_SHOW_NS		UINT64_C(500000000)
 
 enum sam_stage {
 	SAM_NEW, SAM_INITIALIZED, SAM_REGISTERED,
@@ -51,6 +55,8 @@ struct sam_page {			/* shared by the supervisor and the instances; atomic */
 	uint32_t answer;		/* cs_error_t */
 	uint64_t value;			/* of the question */
 	uint32_t signals;		/* bit N: signal N was passed on; 0: the instance runs */
+	uint32_t unshown;		/* a futex: the daemon is about to update the keys */
+	uint32_t check_wanted;		/* the next health check must wake the supervisor */
 };
 
 struct sam_data {			/* of the last sam_data_store() */
@@ -102,6 +108,7 @@ enum sam_ask {				/* from the process */
 	/* not answered */
 	SAM_TELL_UNWELL,		/* the callback said so */
 	SAM_TELL_CRASH,			/* value: the signal; the process is about to end by it */
+	SAM_TELL_CHECK,			/* a health check, after `check_wanted` */
 };
 
 struct sam_message {

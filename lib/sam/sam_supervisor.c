@@ -19,68 +19,11 @@
 #include "lib/sam/sam_private.h"
 #include "lib/sam/sam_supervisor.h"
 
-#define GONE_MAX	16u		/* processes that are ending, perhaps with a core file */
 /* A spare is made when the instance is this old, and has not stored data since. */
 #define SPARE_NS	UINT64_C(300000000)
 #define FORK_AGAIN_NS	UINT64_C(100000000)
-#define TELL_NS		UINT64_C(1000000000)	/* between two reports of health checks */
 
-struct supervisor {
-	struct sam *sam;		/* each instance begins with a copy */
-	struct sam_signals signals;
-	struct sam_instance now;	/* pid 0: it has ended */
-	struct sam_instance spare;	/* made in advance; pid 0: there is none */
-	pid_t dropped_pid;		/* an outdated spare that is ending; 0: there is none */
-	uint64_t spare_ns;		/* when to make one */
-	uint32_t number, restarts;	/* of the present instance */
-	uint64_t begun_ns;
-	bool checked;			/* its end is a failure: it was started, or warned */
-	bool marked;			/* sam_mark_failed() was called */
-	struct sam_watch watch;
-	enum sam_wire_state state;
-	char failure[SAM_WIRE_TEXT_BYTES];
-
-	bool ending;			/* a signal asked for the end of the program */
-	sigset_t received;		/* the signals that the supervisor got in this instance */
-	int status;			/* of the last instance, as waitpid() gives it */
-	uint64_t next_ns;		/* when the next instance starts */
-	unsigned int quick_count;
-	pid_t gone[GONE_MAX];		/* 0: free */
-	struct sam_daemon daemon;
-	uint64_t told_ns;
-};
-
-/* --- reports --- */
-
-static void
-tell(struct supervisor *s)
-{
-	const struct sam *sam = s->sam;
-	struct sam_wire_process process = {
-		.interval_ms = sam->interval_ms,
-		.checked_ns = s->watch.since_ns,
-		.supervisor = (uint32_t) getpid(),
-		.pid = (uint32_t) s->now.pid,
-		.instance = s->number,
-		.restarts = s->restarts,
-		.policy = sam->policy,
-		.state = s->state,
-	};
-
-	(void) snprintf(process.name, sizeof process.name, "%s", program_invocation_short_name);
-	(void) snprintf(process.failure, sizeof process.failure, "%s", s->failure);
-	sam_daemon_tell(&s->daemon, &process);
-	s->told_ns = sam_now_ns();
-}
-
-static void
-state_set(struct supervisor *s, enum sam_wire_state state)
-{
-	if (s->state == state)
-		return;
-	s->state = state;
-	tell(s);
-}
+/* --- failures --- */
 
 static void
 failure_set(struct supervisor *s, const char *why)
@@ -115,11 +58,12 @@ spare_end(pid_t pid)
 __attribute__((noreturn)) static void
 leave(struct supervisor *s, bool failed)
 {
-	sam_daemon_end(&s->daemon, failed);
+	sam_report_end(s, failed);
 	/* The spares hold the files and ports that the program had when it registered, and the user
 	 * may start the program again at once. */
 	spare_end(s->spare.pid);
 	spare_end(s->dropped_pid);
+	sam_report_wait(s);
 	_exit(WIFEXITED(s->status) ? WEXITSTATUS(s->status) : 128 + WTERMSIG(s->status));
 }
 
@@ -146,7 +90,7 @@ instance_ended(struct supervisor *s)
 	if (!s->marked && (!s->checked || s->ending))
 		leave(s, /* failed= */ false);
 	s->state = SAM_STATE_FAILED;
-	tell(s);
+	sam_report(s);
 	if (!is_replaced(s))
 		leave(s, /* failed= */ true);
 	s->next_ns = now_ns + sam_restart_delay(&s->quick_count, now_ns - s->begun_ns);
@@ -183,7 +127,7 @@ static void
 warn(struct supervisor *s, const char *why)
 {
 	failure_set(s, why);
-	state_set(s, SAM_STATE_FAILED);
+	sam_report_state(s, SAM_STATE_FAILED);
 	if (kill(s->now.pid, s->sam->warn_signal) < 0)
 		(void) kill(s->now.pid, SIGKILL);
 }
@@ -202,10 +146,9 @@ health_look(struct supervisor *s, uint64_t checked_ns, uint64_t now_ns)
 		break;
 	case SAM_STEP_NONE:
 		if (s->state == SAM_STATE_FAILED && s->watch.warned_ns == 0)
-			state_set(s, SAM_STATE_RUNNING);	/* it was only late */
-		else if (s->watch.since_ns > s->told_ns
-		    && now_ns >= s->told_ns + TELL_NS)
-			tell(s);
+			sam_report_state(s, SAM_STATE_RUNNING);	/* it was only late */
+		else
+			sam_report_check(s, now_ns);
 		break;
 	}
 }
@@ -242,12 +185,12 @@ start(struct supervisor *s)
 	if (s->watch.doomed)			/* it is killed while it waits */
 		return CS_ERR_TRY_AGAIN;
 	if (quorum_lacks(s)) {
-		state_set(s, SAM_STATE_WAITING);
+		sam_report_state(s, SAM_STATE_WAITING);
 		/* A handler of the program has got the signal, and the program wants to end. */
 		return s->ending ? CS_ERR_INTERRUPT : CS_ERR_TRY_AGAIN;
 	}
 	sam_watch_begin(&s->watch, s->sam->interval_ms, sam_now_ns());
-	state_set(s, SAM_STATE_RUNNING);
+	sam_report_state(s, SAM_STATE_RUNNING);
 	return CS_OK;
 }
 
@@ -258,7 +201,7 @@ stop(struct supervisor *s)
 	s->checked = sam_watch_is_obeyed(&s->watch, sam_now_ns());
 	if (!s->watch.doomed)			/* that one must still end in time */
 		sam_watch_end(&s->watch);
-	state_set(s, s->checked ? SAM_STATE_FAILED : SAM_STATE_STOPPED);
+	sam_report_state(s, s->checked ? SAM_STATE_FAILED : SAM_STATE_STOPPED);
 }
 
 static void
@@ -266,8 +209,8 @@ finalize(struct supervisor *s)
 {
 	s->checked = false;
 	sam_watch_end(&s->watch);
-	state_set(s, SAM_STATE_STOPPED);
-	sam_daemon_end(&s->daemon, /* failed= */ false);
+	sam_report_state(s, SAM_STATE_STOPPED);
+	sam_report_end(s, /* failed= */ false);
 }
 
 static cs_error_t
@@ -293,11 +236,12 @@ answer(struct supervisor *s, const struct sam_message *message, int fd)
 	case SAM_ASK_FAIL:
 		s->marked = true;
 		failure_set(s, "marked as failed");
-		state_set(s, SAM_STATE_FAILED);
+		sam_report_state(s, SAM_STATE_FAILED);
 		(void) kill(s->now.pid, SIGKILL);
 		return CS_OK;
 	case SAM_TELL_UNWELL:
 	case SAM_TELL_CRASH:
+	case SAM_TELL_CHECK:
 		break;
 	}
 	return CS_ERR_NOT_SUPPORTED;
@@ -328,7 +272,7 @@ messages_read(struct supervisor *s)
 				sam_watch_doom(&s->watch, sam_now_ns());
 				warn(s, "its callback reported a failure");
 			}
-		} else {
+		} else if (message.what != SAM_TELL_CHECK) {
 			message.what = answer(s, &message, fd);
 			(void) sam_message_send(&s->now.channel, &message, -1, /* wait= */ false);
 		}
@@ -467,6 +411,7 @@ instance_next(struct supervisor *s)
 
 	__atomic_store_n(&s->sam->page->signals, 0, __ATOMIC_SEQ_CST);
 	__atomic_store_n(&s->sam->page->ask, 0, __ATOMIC_SEQ_CST);
+	sam_report_announce(s);
 	if (s->spare.pid != 0 && sam_instance_go(&s->spare, number) == 0) {
 		s->now = s->spare;
 		s->spare.pid = 0;
@@ -484,7 +429,7 @@ instance_next(struct supervisor *s)
 	(void) sigemptyset(&s->received);
 	sam_watch_end(&s->watch);
 	s->state = SAM_STATE_STOPPED;
-	tell(s);
+	sam_report(s);
 	return 1;
 }
 
@@ -498,7 +443,7 @@ sleep_until_event(struct supervisor *s)
 		{ .fd = s->now.pid != 0 ? s->now.channel.fd : -1, .events = POLLIN },
 		{ .fd = sam_daemon_fd(&s->daemon), .events = POLLIN },
 	};
-	uint64_t deadline_ns = sam_daemon_deadline(&s->daemon), now_ns;
+	uint64_t deadline_ns = sam_daemon_deadline(&s->daemon), now_ns, report_ns;
 	struct timespec timeout;
 
 	if (s->now.pid == 0 && s->next_ns < deadline_ns)
@@ -508,9 +453,9 @@ sleep_until_event(struct supervisor *s)
 	if (s->now.pid != 0 && sam_watch_deadline(&s->watch) < deadline_ns)
 		deadline_ns = sam_watch_deadline(&s->watch);
 	now_ns = sam_now_ns();
-	/* A health check wakes nobody, so the supervisor looks for what the keys should show. */
-	if (s->state == SAM_STATE_RUNNING && s->daemon.welcome && now_ns + TELL_NS < deadline_ns)
-		deadline_ns = now_ns + TELL_NS;
+	report_ns = sam_report_plan(s, now_ns);
+	if (report_ns < deadline_ns)
+		deadline_ns = report_ns;
 	deadline_ns = deadline_ns > now_ns ? deadline_ns - now_ns : 0;
 	if (deadline_ns > UINT64_C(3600000000000))
 		deadline_ns = UINT64_C(3600000000000);	/* an hour fits into each time_t */
@@ -537,7 +482,7 @@ supervise_instance(struct supervisor *s)
 		messages_read(s);
 		signals_read(s);
 		if (sam_daemon_step(&s->daemon, sam_now_ns()))
-			tell(s);
+			sam_report(s);
 		quorum_look(s);
 		health_look(s, checked_ns, now_ns);
 		r = spare_look(s);

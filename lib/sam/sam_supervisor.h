@@ -84,6 +84,11 @@ struct sam_daemon {
 	bool heard;			/* it has reported whether there is quorum */
 	bool quorate;			/* what it reported */
 	bool assumed;			/* the result, which survives a restart of the daemon */
+	uint32_t question;		/* the last one whether the keys show a record */
+	uint64_t asked_ns;		/* since when an answer is due; 0: none is */
+	bool answers;			/* it has answered a question; older daemons never do */
+	uint64_t unsent_ns;		/* when the last record did not fit; 0: it did */
+	bool ended;			/* nothing is supervised any more */
 };
 
 /* Connect, read events, connect again.  Never waits.  True: the daemon needs to be told of the
@@ -93,9 +98,60 @@ bool sam_daemon_step(struct sam_daemon *daemon, uint64_t now_ns);
 bool sam_daemon_quorate(const struct sam_daemon *daemon);
 uint64_t sam_daemon_deadline(const struct sam_daemon *daemon);
 int sam_daemon_fd(const struct sam_daemon *daemon);	/* -1: none */
-void sam_daemon_tell(struct sam_daemon *daemon, const struct sam_wire_process *process);
-/* Nothing is supervised any more.  The connection is closed for good. */
-void sam_daemon_end(struct sam_daemon *daemon, bool failed);
+/* With `confirm`, the daemon is asked to say when its keys show this. */
+void sam_daemon_tell(struct sam_daemon *daemon, struct sam_wire_process *process, bool confirm,
+    uint64_t now_ns);
+/* Is the daemon about to update the keys?  False if it has been silent for SAM_SHOW_NS. */
+bool sam_daemon_is_awaited(const struct sam_daemon *daemon, uint64_t now_ns);
+/* If there is no connection, the next step tries to make one. */
+void sam_daemon_hurry(struct sam_daemon *daemon);
+/* Nothing is supervised any more.  A later step closes the connection for good. */
+void sam_daemon_end(struct sam_daemon *daemon, bool failed, uint64_t now_ns);
+
+/* --- the supervisor --- */
+
+#define GONE_MAX	16u		/* processes that are ending, perhaps with a core file */
+
+struct supervisor {
+	struct sam *sam;		/* each instance begins with a copy */
+	struct sam_signals signals;
+	struct sam_instance now;	/* pid 0: it has ended */
+	struct sam_instance spare;	/* made in advance; pid 0: there is none */
+	pid_t dropped_pid;		/* an outdated spare that is ending; 0: there is none */
+	uint64_t spare_ns;		/* when to make one */
+	uint32_t number, restarts;	/* of the present instance */
+	uint64_t begun_ns;
+	bool checked;			/* its end is a failure: it was started, or warned */
+	bool marked;			/* sam_mark_failed() was called */
+	struct sam_watch watch;
+	enum sam_wire_state state;
+	char failure[SAM_WIRE_TEXT_BYTES];
+
+	bool ending;			/* a signal asked for the end of the program */
+	sigset_t received;		/* the signals that the supervisor got in this instance */
+	int status;			/* of the last instance, as waitpid() gives it */
+	uint64_t next_ns;		/* when the next instance starts */
+	unsigned int quick_count;
+	pid_t gone[GONE_MAX];		/* 0: free */
+	struct sam_daemon daemon;
+	uint64_t told_ns;		/* when the daemon was last told of the process */
+	uint64_t told_check_ns;		/* the health check that it was told */
+};
+
+/* --- reports to the daemon --- */
+
+void sam_report(struct supervisor *s);
+/* Set the state, and report it if it is new. */
+void sam_report_state(struct supervisor *s, enum sam_wire_state state);
+/* Report a new health check, unless the last report is recent. */
+void sam_report_check(struct supervisor *s, uint64_t now_ns);
+/* Call this before an instance begins, so that it waits for the report that follows. */
+void sam_report_announce(struct supervisor *s);
+/* Call this before sleeping.  Returns when to look for a health check again. */
+uint64_t sam_report_plan(struct supervisor *s, uint64_t now_ns);
+void sam_report_end(struct supervisor *s, bool failed);
+/* Wait until the keys show the end, for about SAM_SHOW_NS at most. */
+void sam_report_wait(struct supervisor *s);
 
 /* --- the program --- */
 

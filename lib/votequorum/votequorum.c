@@ -25,7 +25,9 @@ struct votequorum {
 	votequorum_callbacks_t callbacks;
 };
 
-static struct client_handles handles = { .destroy = session_destroy };
+static struct client_handles handles = {
+	.destroy = session_destroy, .restore = session_track_restore,
+};
 
 /* --- the connection --- */
 
@@ -193,13 +195,13 @@ votequorum_trackstart(votequorum_handle_t handle, uint64_t context, unsigned int
 {
 	const struct vq_wire_track ask = { .context = context, .flags = flags };
 
-	return session_order(&handles, handle, VQ_CALL_TRACK, &ask, sizeof ask);
+	return session_track(&handles, handle, VQ_CALL_TRACK, &ask, sizeof ask);
 }
 
 cs_error_t
 votequorum_trackstop(votequorum_handle_t handle)
 {
-	return session_order(&handles, handle, VQ_CALL_UNTRACK, NULL, 0);
+	return session_track(&handles, handle, VQ_CALL_UNTRACK, NULL, 0);
 }
 
 /* --- changing votes --- */

@@ -52,6 +52,7 @@ cluster_tests += test/cluster/log_file.test
 cluster_tests += test/cluster/engine.test
 cluster_tests += test/cluster/sam.test
 cluster_tests += test/cluster/samfault.test
+cluster_tests += test/cluster/samkeys.test
 cluster_tests += test/cluster/savings.test test/cluster/broker.test
 cluster_tests += test/cluster/sealing.test
 cluster_tests += test/cluster/flood.test

@@ -2,3 +2,7 @@
 check_PROGRAMS += test/cluster/samproc
 test_cluster_samproc_SOURCES = test/cluster/samproc.c
 test_cluster_samproc_LDADD = libsam.la libcpg.la libcorosync_common.la
+check_PROGRAMS += test/cluster/samkeys
+test_cluster_samkeys_SOURCES = test/cluster/samkeys.c
+test_cluster_samkeys_LDADD = libsam.la libcfg.la libcmap.la libconfdb.la libcpg.la libquorum.la \
+	libvotequorum.la libcorosync_common.la

@@ -175,6 +175,8 @@ expect_unusable(void)
 	EXPECT(sam_warn_signal_set(SIGTERM) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_data_getsize(&size) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_data_restore(&byte, 1) == CS_ERR_BAD_HANDLE);
+	EXPECT(sam_data_getsize(NULL) == CS_ERR_INVALID_PARAM);
+	EXPECT(sam_data_restore(NULL, 1) == CS_ERR_INVALID_PARAM);
 	EXPECT(sam_data_store(&byte, 1) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_finalize() == CS_ERR_BAD_HANDLE);
@@ -197,6 +199,7 @@ program_order(void)
 	EXPECT(sam_stop() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_hc_send() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_hc_callback_register(callback_unused) == CS_ERR_BAD_HANDLE);
+	EXPECT(sam_mark_failed() == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_register(NULL) == CS_OK);
 	EXPECT(sam_register(NULL) == CS_ERR_BAD_HANDLE);
 	EXPECT(sam_initialize(0, SAM_RECOVERY_POLICY_QUIT) == CS_ERR_BAD_HANDLE);

@@ -17,6 +17,8 @@ for name in data_getsize data_restore data_store finalize hc_callback_register h
 done > "$work/names"
 # By this our programs know our library.
 echo "corosync_client_ipc@@COROSYNC_SAM_1.0" >> "$work/names"
+# Through this our other libraries keep their handles in the instances.
+echo "corosync_client_heirs@@COROSYNC_SAM_1.0" >> "$work/names"
 sort -o "$work/names" "$work/names"
 nm -D --defined-only --with-symbol-versions "$lib" | awk '$2 != "A" { print $3 }' | sort \
     > "$work/names.seen"

@@ -6,6 +6,7 @@
  * quorum.  It decides nothing, and has no state on the ring.
  */
 #include <errno.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,14 +22,13 @@
 #define PREFIX		"resources.process."
 #define KEPT_MAX	64u		/* failed processes whose keys stay */
 /* What the first version of libsam sends. */
-#define PROCESS_BYTES	(sizeof(struct sam_wire_process))
+#define PROCESS_BYTES	offsetof(struct sam_wire_process, question)
 
 struct supervisor {
 	LIST_ENTRY(supervisor) link;
 	struct cs_conn *conn;
-	uint32_t pid;			/* 0: no record of it has arrived yet */
+	uint32_t pid;			/* 0: before its first record, and after its end */
 	struct sam_wire_process process;
-	bool ended;			/* SAM_RECORD_END has arrived */
 };
 
 struct sam {
@@ -147,6 +147,20 @@ keys_begin(struct sam *sam, uint32_t pid)
 	keys_remove(sam, pid);
 }
 
+/* The keys of the process stay only after a failure. */
+static void
+keys_end(struct sam *sam, struct supervisor *supervisor)
+{
+	const struct sam_wire_process *process = &supervisor->process;
+
+	if (supervisor->pid != 0 && process->state == SAM_STATE_FAILED
+	    && (process->policy & SAM_RECOVERY_POLICY_CMAP) != 0)
+		keys_keep(sam, supervisor->pid);
+	else if (supervisor->pid != 0)
+		keys_remove(sam, supervisor->pid);
+	supervisor->pid = 0;
+}
+
 /* --- supervisors --- */
 
 static int
@@ -184,18 +198,14 @@ sam_conn_close(void *instance, struct cs_conn *conn)
 	struct supervisor *supervisor = sam->ops->conn_private(conn);
 	struct sam_wire_process *process = &supervisor->process;
 
-	if (supervisor->pid != 0 && !supervisor->ended && !sam->leaving) {
+	if (supervisor->pid != 0 && !sam->leaving) {
 		process->state = SAM_STATE_FAILED;
 		(void) snprintf(process->failure, sizeof process->failure,
 		    "the supervisor was killed");
 		failure_log(sam, supervisor);
 		keys_set(sam, supervisor);
 	}
-	if (supervisor->pid != 0 && process->state == SAM_STATE_FAILED
-	    && (process->policy & SAM_RECOVERY_POLICY_CMAP) != 0)
-		keys_keep(sam, supervisor->pid);
-	else if (supervisor->pid != 0)
-		keys_remove(sam, supervisor->pid);
+	keys_end(sam, supervisor);
 	LIST_REMOVE(supervisor, link);
 	sam->ops->conn_private_set(conn, NULL);
 	free(supervisor);
@@ -212,13 +222,24 @@ quorum_tell(const struct sam *sam, const struct supervisor *supervisor)
 }
 
 static void
+shown_tell(const struct sam *sam, const struct supervisor *supervisor, uint32_t question)
+{
+	struct sam_wire_shown shown = { .question = question };
+	const struct iovec iov = { .iov_base = &shown, .iov_len = sizeof shown };
+
+	if (question != 0)
+		(void) sam->ops->event(sam->host, supervisor->conn, SAM_EVENT_SHOWN, &iov, 1);
+}
+
+static void
 process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_request *record)
 {
 	const bool had_failed = supervisor->process.state == SAM_STATE_FAILED;
 	const bool is_new = supervisor->pid == 0;
 	const pid_t pid = sam->ops->conn_pid(supervisor->conn);
 
-	memcpy(&supervisor->process, record->data, PROCESS_BYTES);
+	memcpy(&supervisor->process, record->data,
+	    record->len < sizeof supervisor->process ? PROCESS_BYTES : sizeof supervisor->process);
 	supervisor->process.name[SAM_WIRE_TEXT_BYTES - 1] = '\0';
 	supervisor->process.failure[SAM_WIRE_TEXT_BYTES - 1] = '\0';
 	if (is_new) {
@@ -229,20 +250,21 @@ process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_req
 	keys_set(sam, supervisor);
 	if (supervisor->process.state == SAM_STATE_FAILED && !had_failed)
 		failure_log(sam, supervisor);
+	shown_tell(sam, supervisor, supervisor->process.question);
 	if (is_new)
 		quorum_tell(sam, supervisor);
 }
 
-/* The keys of the process stay only after a failure. */
 static void
-end_take(struct supervisor *supervisor, const struct cs_request *record)
+end_take(struct sam *sam, struct supervisor *supervisor, const struct cs_request *record)
 {
 	struct sam_wire_end end;
 
 	memcpy(&end, record->data, sizeof end);
-	supervisor->ended = true;
 	if (end.failed == 0)
 		supervisor->process.state = SAM_STATE_STOPPED;
+	keys_end(sam, supervisor);
+	shown_tell(sam, supervisor, end.question);
 }
 
 static int
@@ -255,7 +277,7 @@ sam_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 		process_take(sam, supervisor, record);
 	else if (record->function == SAM_RECORD_END
 	    && record->len >= sizeof(struct sam_wire_end))
-		end_take(supervisor, record);
+		end_take(sam, supervisor, record);
 	else
 		return -EBADMSG;
 	return 0;

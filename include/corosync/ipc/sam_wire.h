@@ -17,6 +17,7 @@ enum sam_wire_record {
 
 enum sam_wire_event {
 	SAM_EVENT_QUORUM = 1,	/* sam_wire_quorum: after the first record, and at each change */
+	SAM_EVENT_SHOWN = 2,	/* sam_wire_shown: the keys show a record; before the event above */
 };
 
 enum sam_wire_state {
@@ -39,10 +40,17 @@ struct sam_wire_process {
 	uint32_t state;		/* enum sam_wire_state */
 	char name[SAM_WIRE_TEXT_BYTES];
 	char failure[SAM_WIRE_TEXT_BYTES];	/* why the last instance failed; "" */
+	uint32_t question;	/* unless 0, the daemon repeats it in SAM_EVENT_SHOWN */
+	uint32_t zero;
 };
 
 struct sam_wire_end {
 	uint32_t failed;	/* 1: the process has failed and is not replaced */
+	uint32_t question;	/* as above */
+};
+
+struct sam_wire_shown {
+	uint32_t question;
 	uint32_t zero;
 };
 
@@ -51,5 +59,5 @@ struct sam_wire_quorum {
 	uint32_t zero;
 };
 
-_Static_assert(sizeof(struct sam_wire_process) == 168, "same layout for 32 and 64 bits");
+_Static_assert(sizeof(struct sam_wire_process) == 176, "same layout for 32 and 64 bits");
 #endif

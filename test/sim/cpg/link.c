@@ -282,6 +282,14 @@ client_close(struct client *client)
 }
 
 void
+client_resume(struct client *client, cs_error_t (*restore)(void *object), void *object)
+{
+	(void) client;		/* no simulated program uses libsam */
+	(void) restore;
+	(void) object;
+}
+
+void
 client_interrupt(struct client *client)
 {
 	wire_hang_up(link_of(client)->wire);
