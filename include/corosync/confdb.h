@@ -25,6 +25,7 @@
 #ifndef COROSYNC_CONFDB_H
 #define COROSYNC_CONFDB_H
 
+#include <inttypes.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -36,6 +37,9 @@ extern "C" {
 
 typedef uint64_t confdb_handle_t;
 typedef uint64_t hdb_handle_t;		/* an object; all programs have the same handle for it */
+
+#define HDB_D_FORMAT		"%" PRIu64	/* for printf(); the same as in <corosync/hdb.h> */
+#define HDB_X_FORMAT		"%" PRIx64
 
 #define OBJECT_PARENT_HANDLE	0xffffffff00000000ULL	/* the root of the tree */
 
@@ -86,6 +90,11 @@ typedef void (*confdb_object_delete_change_notify_fn_t)(confdb_handle_t handle,
     hdb_handle_t parent_object_handle, const void *name_pt, size_t name_len);
 typedef void (*confdb_reload_notify_fn_t)(confdb_handle_t handle,
     confdb_reload_notify_type_t type);
+
+/* Other names of these types. */
+typedef confdb_object_create_change_notify_fn_t confdb_object_create_notify_fn_t;
+typedef confdb_object_delete_change_notify_fn_t confdb_object_delete_notify_fn_t;
+typedef confdb_reload_notify_type_t confdb_reload_type_t;
 
 /* A callback may be NULL. */
 typedef struct {
@@ -160,7 +169,7 @@ cs_error_t confdb_key_delete(confdb_handle_t handle, hdb_handle_t parent_object_
 cs_error_t confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     const void *key_name, size_t key_name_len, const void *old_value, size_t old_value_len,
     const void *new_value, size_t new_value_len);
-/* Only for integers.  `*value` gets the new value. */
+/* Only for integers, and for untyped values of four bytes.  `*value` gets the new value. */
 cs_error_t confdb_key_increment(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     const void *key_name, size_t key_name_len, unsigned int *value);
 cs_error_t confdb_key_decrement(confdb_handle_t handle, hdb_handle_t parent_object_handle,
@@ -175,6 +184,7 @@ cs_error_t confdb_key_get_typed(confdb_handle_t handle, hdb_handle_t parent_obje
 cs_error_t confdb_key_get_typed2(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     const char *key_name, void **value, size_t *value_len, confdb_value_types_t *type);
 
+/* Keys come in the order of the bytes of their names, not in that of their creation. */
 cs_error_t confdb_key_iter_start(confdb_handle_t handle, hdb_handle_t object_handle);
 cs_error_t confdb_key_iter(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     void *key_name, size_t *key_name_len, void *value, size_t *value_len);

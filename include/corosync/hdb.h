@@ -20,8 +20,8 @@
 
 typedef qb_handle_t hdb_handle_t;
 
-#define HDB_D_FORMAT			QB_HDB_D_FORMAT		/* for printf() */
-#define HDB_X_FORMAT			QB_HDB_X_FORMAT
+#define HDB_D_FORMAT			"%" PRIu64	/* for printf() */
+#define HDB_X_FORMAT			"%" PRIx64
 
 #define hdb_handle_database		qb_hdb			/* a struct's tag */
 #define DECLARE_HDB_DATABASE		QB_HDB_DECLARE

@@ -145,9 +145,13 @@ cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_
 }
 
 cs_error_t
-cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term)
+cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term, bool untyped_too)
 {
-	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, key, NULL, 0);
+	const struct cmap_wire_ask ask = { .argument = (uint32_t) term, .offset = untyped_too };
+	struct cmap_wire_reply reply;
+	size_t len;
+
+	return call(calls, CMAP_CALL_ADD, ask, key, NULL, 0, &reply, sizeof reply, &len);
 }
 
 cs_error_t

@@ -30,7 +30,9 @@ cs_error_t cmap_call_delete_all(const struct cmap_calls *calls, const char *pref
 /* Creates an empty key, unless there are keys that begin with its first `prefix_len` characters:
  * CS_ERR_EXIST.  CS_ERR_NOT_SUPPORTED: the daemon is older than this call. */
 cs_error_t cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_len);
-cs_error_t cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term);
+/* With `untyped_too`, a binary value of four bytes counts as an integer. */
+cs_error_t cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term,
+    bool untyped_too);
 /* Each event contains `cookie`. */
 cs_error_t cmap_call_track(const struct cmap_calls *calls, const char *key, uint32_t events,
     uint64_t cookie, uint64_t *ret_id);

@@ -73,7 +73,8 @@ add(cmap_handle_t handle, const char *key_name, int32_t term)
 	error = cmap_use(handle, &cmap);
 	if (error != CS_OK)
 		return error;
-	return changed(handle, cmap_call_add(&cmap->calls, key_name, term));
+	return changed(handle, cmap_call_add(&cmap->calls, key_name, term,
+	    /* untyped_too= */ false));
 }
 
 cs_error_t

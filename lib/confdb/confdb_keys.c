@@ -136,7 +136,7 @@ add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 	error = place_find(handle, object, name, name_len, &place);
 	if (error != CS_OK)
 		return error;
-	error = cmap_call_add(&place.confdb->calls, place.key, term);
+	error = cmap_call_add(&place.confdb->calls, place.key, term, /* untyped_too= */ true);
 	if (error == CS_ERR_INVALID_PARAM)
 		error = CS_ERR_ACCESS;	/* it is no integer */
 	if (error == CS_OK)

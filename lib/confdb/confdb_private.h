@@ -107,7 +107,7 @@ cs_error_t confdb_value_get(const struct confdb *confdb, const char *key,
     struct confdb_value *ret_value);
 cs_error_t confdb_value_set(const struct confdb *confdb, const char *key, const void *data,
     size_t len, confdb_value_types_t type);
-/* Converts an integer of the store. */
+/* Converts an integer of the store, or four untyped bytes. */
 unsigned int confdb_value_unsigned(uint32_t type, const void *data);
 /* What an event carries; CS_ERR_NO_MEMORY. */
 cs_error_t confdb_value_convert(const char *key, uint32_t type, const void *data, size_t len,

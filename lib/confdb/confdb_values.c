@@ -82,6 +82,8 @@ integer_widen(uint32_t type, const void *data)
 unsigned int
 confdb_value_unsigned(uint32_t type, const void *data)
 {
+	if (type == CMAP_VALUETYPE_BINARY)
+		type = CMAP_VALUETYPE_UINT32;
 	return is_integer(type) ? (unsigned int) integer_widen(type, data) : 0;
 }
 

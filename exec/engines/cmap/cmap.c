@@ -318,6 +318,15 @@ integer_add(void *data, size_t len, int32_t term)
 	memcpy(data, &number, len);
 }
 
+static bool
+is_number(const struct cs_value *value, bool untyped_too)
+{
+	if (value->type == CS_VALUE_BINARY)
+		return untyped_too && value->len == sizeof(uint32_t);
+	return value->type >= CS_VALUE_INT8 && value->type <= CS_VALUE_UINT64
+	    && value->len <= sizeof(uint64_t);
+}
+
 static int
 value_add(struct cmap *cmap, const struct cmap_client *client, const struct cmap_ask *ask)
 {
@@ -332,7 +341,7 @@ value_add(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 	r = cmap->store->get(cmap->host, ask->key, &value);
 	if (r < 0)
 		return r;
-	if (value.type < CS_VALUE_INT8 || value.type > CS_VALUE_UINT64 || value.len > sizeof number)
+	if (!is_number(&value, /* untyped_too= */ ask->head.offset == 1))
 		return -EINVAL;
 	memcpy(number, value.data, value.len);
 	integer_add(number, value.len, (int32_t) ask->head.argument);

@@ -25,7 +25,8 @@ enum cmap_wire_call {
 	 * prefix of the key.  CS_ERR_NOT_EXIST: no key begins with it.  Older daemons ignore it. */
 	CMAP_CALL_SET = 2,
 	CMAP_CALL_DELETE = 3,	/* -> cmap_wire_reply */
-	/* `argument`: what is added, as a signed number -> cmap_wire_reply */
+	/* `argument`: what is added, as a signed number -> cmap_wire_reply.  `offset` 1: a binary
+	 * value of four bytes counts as a number, too.  Older daemons ignore it. */
 	CMAP_CALL_ADD = 4,
 	/* The key is the prefix.  `argument`: entries wanted; then the last key that the client
 	 * has, or nothing -> cmap_wire_page, then cmap_wire_entry and its key each */
@@ -54,7 +55,7 @@ struct cmap_wire_ask {
 	uint32_t map;			/* cmap_map_t */
 	uint32_t key_len;
 	uint32_t argument;
-	uint32_t offset;		/* 0 but for GET and SET */
+	uint32_t offset;		/* 0 but for GET, SET and ADD */
 };
 
 struct cmap_wire_reply {
