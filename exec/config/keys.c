@@ -193,6 +193,9 @@ key_tell(const struct walk *walk, const char *name, enum config_width width,
 	if (known == NULL && width == CONFIG_STRING)
 		return walk->on_item(walk->host, &item);
 	item.text = config_value_plain(NULL, type, event, plain);
+	/* Nodes compare these items, and released versions list the other empty values. */
+	if (item.text[0] == '\0' && known != NULL && known->type == CONFIG_COUNT && !known->lenient)
+		return 0;
 	(void) snprintf(changed, sizeof changed, "%s", item.text);
 	if (width != CONFIG_STRING) {
 		if (!number_read(changed, width, &item.number))

@@ -358,12 +358,13 @@ group_set(const struct target *t, struct config *config)
 	config->gids[config->gid_count++] = (gid_t) number;
 }
 
-/* An empty value of these asks for nothing.  A number, such as a node's id, may be missing. */
+/* An empty value of these asks for nothing: templates write such lines for unset variables. */
 static bool
 has_default(enum config_type type)
 {
 	return type == CONFIG_BOOL || type == CONFIG_CHOICE || type == CONFIG_MS
-	    || type == CONFIG_BYTES || type == CONFIG_SIZE_NEAR || type == CONFIG_PERCENT;
+	    || type == CONFIG_BYTES || type == CONFIG_SIZE_NEAR || type == CONFIG_PERCENT
+	    || type == CONFIG_COUNT || type == CONFIG_DSCP;
 }
 
 static void
@@ -374,7 +375,10 @@ used_set(const struct target *t, struct config *config, void *base)
 	if (t->value[0] == '\0' && has_default(t->key->type)) {
 		config_report(t->reports, CONFIG_NOTE, t->file, t->event->line,
 		    "%s.%s has no value: the default is used", t->event->section, t->event->key);
-		memcpy(at, &t->key->initial, sizeof t->key->initial);
+		/* The default number of a link is the position of its section, and is set. */
+		if (t->key->scope != CONFIG_SCOPE_LINK
+		    || t->key->offset != offsetof(struct config_link, number))
+			memcpy(at, &t->key->initial, sizeof t->key->initial);
 		return;
 	}
 	switch (t->key->type) {

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "exec/address/start.h"
 #include "exec/config/keys.h"
@@ -64,28 +65,42 @@ item_store(void *host, const struct config_item *item)
 	return r;
 }
 
-/* Settings that have no effect are shown as they are in the file, because programs that check the
- * configuration of a cluster compare them. */
+/* The number that the file gives for a key of the section totem, or `absent`. */
+static uint32_t
+file_number(struct kv *store, const char *name, uint32_t absent)
+{
+	char key[CS_STORE_KEY_MAX + 1];
+	struct cs_value value;
+	uint32_t number = absent;
+
+	(void) snprintf(key, sizeof key, "totem.%s", name);
+	if (kv_get(store, key, &value) < 0)
+		return absent;
+	if (value.type == CS_VALUE_UINT32)
+		memcpy(&number, value.data, sizeof number);
+	else if (value.type == CS_VALUE_STRING && strncasecmp(value.data, "yes", value.len) == 0)
+		number = 1;
+	return number;
+}
+
+/* Settings that have no effect are shown as they are in the file, or with the defaults of the 3.x
+ * generation, because programs that check the configuration of a cluster compare them. */
 static int
 ignored_fill(struct kv *store)
 {
-	static const char *const names[] = { "downcheck", "heartbeat_failures_allowed",
-	    "max_messages", "max_network_delay", "miss_count_const", "send_join" };
+	static const struct { const char *name; uint32_t initial; } rows[] = {
+		{ "cancel_token_hold_on_retransmit", 0 }, { "downcheck", 1000 },
+		{ "heartbeat_failures_allowed", 0 }, { "knet_pmtud_interval", 30 },
+		{ "max_messages", 17 }, { "max_network_delay", 50 }, { "miss_count_const", 5 },
+		{ "send_join", 0 },
+	};
 	int r = 0;
 
-	for (size_t i = 0; r == 0 && i < sizeof names / sizeof names[0]; i++) {
-		char from[CS_STORE_KEY_MAX + 1], to[CS_STORE_KEY_MAX + 1];
-		struct cs_value value;
-		uint32_t number;
+	for (size_t i = 0; r == 0 && i < sizeof rows / sizeof rows[0]; i++) {
+		char key[CS_STORE_KEY_MAX + 1];
 
-		(void) snprintf(from, sizeof from, "totem.%s", names[i]);
-		(void) snprintf(to, sizeof to, "runtime.config.totem.%s", names[i]);
-		if (kv_get(store, from, &value) < 0 || value.type != CS_VALUE_UINT32) {
-			(void) kv_remove(store, KV_DAEMON, to);
-			continue;
-		}
-		memcpy(&number, value.data, sizeof number);
-		r = kv_set_u32(store, to, number);
+		(void) snprintf(key, sizeof key, "runtime.config.totem.%s", rows[i].name);
+		r = kv_set_u32(store, key, file_number(store, rows[i].name, rows[i].initial));
 	}
 	return r;
 }
@@ -108,7 +123,7 @@ effective_fill(const struct daemon *d)
 		{ "heartbeat_interval", t->heartbeat_ns / MS_NS },
 		{ "silence_timeout", t->silence_ns / MS_NS },
 		{ "probe_interval", t->probe_ns / MS_NS }, { "probe_count", t->probe_count },
-		{ "block_unlisted_ips", config->block_unlisted },
+		{ "block_unlisted_ips", config->block_unlisted }, { "knet_mtu", config->knet_mtu },
 		{ "window_size", config->window_count != CONFIG_UNSET ? config->window_count
 		    : d->window_default > 0 ? d->window_default : CONFIG_UNSET },
 	};

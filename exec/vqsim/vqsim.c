@@ -412,6 +412,19 @@ consequences(struct session *session)
 	}
 }
 
+/* A line ends with LF or CR.  False: the input has ended. */
+static bool
+line_get(char line[LINE_BYTES])
+{
+	size_t len = 0;
+	int c = 0;
+
+	while (len < LINE_BYTES - 1 && (c = getchar()) != EOF && c != '\n' && c != '\r')
+		line[len++] = (char) c;
+	line[len] = '\0';
+	return c != EOF || len > 0;
+}
+
 static int
 session_run(struct session *session)
 {
@@ -424,7 +437,7 @@ session_run(struct session *session)
 		if (prompts)
 			printf("vqsim> ");
 		(void) fflush(stdout);
-		if (fgets(line, sizeof line, stdin) == NULL)
+		if (!line_get(line))
 			return 0;
 		line[strcspn(line, "#")] = '\0';
 		for (rest = line; count < WORDS_MAX && (word = strsep(&rest, " \t\r\n")) != NULL;) {

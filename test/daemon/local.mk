@@ -2,7 +2,8 @@
 # Tests that start one daemon, the real one or a mock.  Without _SOURCES, NAME is made of NAME.c.
 daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 	test/daemon/test_metrics.sh test/daemon/test_python.sh test/daemon/test_quorumtool.sh \
-	test/daemon/test_tools.sh test/daemon/test_top.sh test/daemon/test_version_1.sh
+	test/daemon/test_tools.sh test/daemon/test_top.sh test/daemon/test_version_1.sh \
+	test/daemon/test_scripts.sh
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts)
 

@@ -21,7 +21,7 @@ says() { "$keygen" "$@" >"$dir/out" 2>&1; }
 refuses() { ! says "$@"; }
 
 umask 000
-check "a key is made" says -l -k "$key"
+check "a key is made" says -lk "$key"
 check "its size" test "$(wc -c <"$key")" = 256
 check "only its owner reads it" test "$(stat -c %a "$key")" = 400
 check "known words" grep -q "^Writing corosync key to $key.$" "$dir/out"

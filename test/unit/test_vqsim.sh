@@ -33,6 +33,12 @@ expect() {			# TEXT STATUS NODES SETTINGS COMMANDS
 	cat "$dir/errors"
 }
 
+expect 'lines that end with CR' 0 3 '' '# a comment\rsplit 1:3\r' <<'END'
+0: nodes 1 2 3; 3 of 3 votes, 2 needed: quorate
+0: nodes 1 2; 2 of 3 votes, 2 needed: quorate
+1: nodes 3; 1 of 3 votes, 2 needed: NOT quorate
+END
+
 expect 'last man standing' 0 5 'last_man_standing: 1' 'split 1:4,5\nsplit 1:3\njoin 0 1' <<'END'
 0: nodes 1 2 3 4 5; 5 of 5 votes, 3 needed: quorate
 0: nodes 1 2 3; 3 of 5 votes, 3 needed: quorate

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "tools/cmapctl/cmapctl.h"
+#include "tools/common/lines.h"
 #include "tools/common/patience.h"
 
 #define VALUE_MAX	16384u	/* bytes; larger ones are refused by the daemon */
@@ -240,7 +241,7 @@ line_load(cmap_handle_t cmap, char *line)
 	char *rest = line;
 	const char *key = word_take(&rest), *type;
 
-	if (key == NULL || key[0] == '#')
+	if (key == NULL)
 		return EXIT_SUCCESS;
 	if (strcmp(key, "^^") == 0) {	/* it would delete all keys */
 		fprintf(stderr, "A prefix is required after ^^\n");
@@ -258,32 +259,24 @@ line_load(cmap_handle_t cmap, char *line)
 	return set_text(cmap, key, type, rest);
 }
 
+static bool
+line_take(char *line, void *cmap)
+{
+	return line_load(*(cmap_handle_t *) cmap, line) == EXIT_SUCCESS;
+}
+
 int
 load_file(cmap_handle_t cmap, const char *path)
 {
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-	char *line = NULL, *text;
-	size_t size = 0;
-	ssize_t len;
-	int status = EXIT_SUCCESS;
+	bool good;
 
 	if (file == NULL) {
 		fprintf(stderr, "Couldn't open file %s: %s\n", path, strerror(errno));
 		return EXIT_FAILURE;
 	}
-	while ((len = getline(&line, &size, file)) >= 0) {
-		while (len > 0 && strchr(" \t\r\n", line[len - 1]) != NULL)
-			line[--len] = '\0';
-		text = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
-		if (line_load(cmap, text) != EXIT_SUCCESS)
-			status = EXIT_FAILURE;
-	}
-	if (ferror(file)) {
-		fprintf(stderr, "Couldn't read file %s: %s\n", path, strerror(errno));
-		status = EXIT_FAILURE;
-	}
-	free(line);
+	good = lines_read(file, path, line_take, &cmap);
 	if (file != stdin)
 		(void) fclose(file);
-	return status;
+	return good ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -8,6 +8,7 @@
 
 #include "tools/objctl/objctl.h"
 #include "tools/objctl/objctl_write.h"
+#include "tools/common/lines.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
@@ -206,7 +207,7 @@ write_key(confdb_handle_t confdb, const char *text, bool is_new)
 	return EXIT_FAILURE;
 }
 
-/* "OBJECT.KEY = VALUE " becomes "OBJECT.KEY=VALUE". */
+/* "OBJECT.KEY = VALUE" becomes "OBJECT.KEY=VALUE". */
 static void
 spaces_drop(char *text)
 {
@@ -219,40 +220,38 @@ spaces_drop(char *text)
 		end--;
 	value = equals + 1 + strspn(equals + 1, " \t");
 	len = strlen(value);
-	while (len > 0 && strchr(" \t", value[len - 1]) != NULL)
-		len--;
 	*end = '=';
 	memmove(end + 1, value, len);
 	end[1 + len] = '\0';
+}
+
+struct load {
+	confdb_handle_t confdb;
+	bool is_new;
+};
+
+static bool
+line_take(char *line, void *data)
+{
+	const struct load *load = data;
+
+	spaces_drop(line);
+	return write_key(load->confdb, line, load->is_new) == EXIT_SUCCESS;
 }
 
 int
 load_file(confdb_handle_t confdb, const char *path, bool is_new)
 {
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
-	char *line = NULL, *text;
-	size_t size = 0;
-	int status = EXIT_SUCCESS;
+	struct load load = { .confdb = confdb, .is_new = is_new };
+	bool good;
 
 	if (file == NULL) {
 		fprintf(stderr, "%s: cannot open %s: %s\n", PROGRAM, path, strerror(errno));
 		return EXIT_FAILURE;
 	}
-	while (getline(&line, &size, file) >= 0) {
-		text = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
-		text[strcspn(text, "\r\n")] = '\0';
-		text += strspn(text, " \t");
-		spaces_drop(text);
-		if (text[0] != '\0' && text[0] != '#'
-		    && write_key(confdb, text, is_new) != EXIT_SUCCESS)
-			status = EXIT_FAILURE;
-	}
-	if (ferror(file)) {
-		fprintf(stderr, "%s: cannot read %s: %s\n", PROGRAM, path, strerror(errno));
-		status = EXIT_FAILURE;
-	}
-	free(line);
+	good = lines_read(file, path, line_take, &load);
 	if (file != stdin)
 		(void) fclose(file);
-	return status;
+	return good ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -305,8 +305,7 @@ vq_keys_set(struct vq *vq)
 	key_u8(vq, VQ_KEY_PREFIX "two_node", (vq->settings.file.flags & VQ_TWO_NODE) != 0);
 	if (vq->settings.wait_for_all)
 		key_u8(vq, VQ_KEY_PREFIX "wait_for_all_status", !vq->waited);
-	if (vq->settings.tie != VQ_TIE_NONE)
-		key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);
+	key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);
 	if (vq->settings.file.device_votes > 0 || vq->device.client != NULL) {
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_can_operate", 1);
 		key_u8(vq, VQ_KEY_PREFIX "qdevice_master_wins", vq->device.master_wins);

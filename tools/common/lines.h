@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Text files that people have written, with the line ends of any system.
+ */
+#ifndef TOOLS_LINES_H
+#define TOOLS_LINES_H
+#include <stdbool.h>
+#include <stdio.h>
+
+/* Calls `take` for each line that is neither empty nor a comment, without the blanks around it.  A
+ * line ends with LF, CR or both.  Returns false if `take` did so for a line, or after a message
+ * about the file at `path`. */
+bool lines_read(FILE *file, const char *path, bool (*take)(char *line, void *data), void *data);
+#endif
