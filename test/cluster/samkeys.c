@@ -2,13 +2,16 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * A supervised program that opens its handles before sam_register() and reads its own keys.
- *	usage: samkeys handles | keys | beats | failed | frozen
+ *	usage: samkeys handles | keys | beats | failed | frozen | gone | busy
  *
  *	handles		each library's handle works in three instances, with trackers and group
  *	keys		the keys are current whenever a function of SAM returns, in ten instances
  *	beats		last_updated advances within each interval
  *	failed		prints the supervisor's id, and marks itself as failed
- *	frozen		prints "ready", and goes on after SIGUSR1, when the daemon does not run
+ *	frozen		prints "ready 1", and goes on after SIGUSR1, when the daemon does not run
+ *	gone		the first two instances print "ready N" and fail after SIGUSR1; the second
+ *			one begins without a daemon, and the third one with the next daemon
+ *	busy		calls sam_register() in a callback of cmap
  *
  * The exit status is 0 if all was as expected.
  */
@@ -242,23 +245,80 @@ beats(void)
 	OK(sam_stop());
 }
 
-/* Waiting for the daemon is no hang, and only the first call waits. */
-static void
-frozen(void)
+static sigset_t
+go_block(void)
 {
-	uint64_t begin_ns;
 	sigset_t go;
-	int number;
 
 	(void) sigemptyset(&go);
 	(void) sigaddset(&go, SIGUSR1);
 	(void) sigprocmask(SIG_BLOCK, &go, NULL);
-	supervise(200);
-	if (instance == 1) {
-		printf("ready\n");
-		(void) fflush(stdout);
-		(void) sigwait(&go, &number);
+	return go;
+}
+
+static void
+go_wait(const sigset_t *go)
+{
+	int number;
+
+	printf("ready %u\n", instance);
+	(void) fflush(stdout);
+	(void) sigwait(go, &number);
+}
+
+static void
+gone(void)
+{
+	const sigset_t go = go_block();
+
+	supervise(0);
+	OK(sam_start());
+	if (instance == 2) {
+		EXPECT(cmap_set_uint8(cmap, "samkeys.n", 1) == CS_ERR_LIBRARY);
+		EXPECT(cmap_dispatch(cmap, CS_DISPATCH_BLOCKING) == CS_ERR_LIBRARY);
+		OK(cmap_finalize(cmap));
+	} else {
+		EXPECT(state_is("running"));
 	}
+	if (instance < 3) {
+		go_wait(&go);
+		abort();
+	}
+	printf("done\n");
+	OK(sam_stop());
+}
+
+static void
+on_busy(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *name,
+    struct cmap_notify_value new_value, struct cmap_notify_value old_value, void *data)
+{
+	(void) track, (void) event, (void) name, (void) new_value, (void) old_value, (void) data;
+	supervise(0);
+	EXPECT(cmap_delete(handle, "samkeys.busy") == CS_ERR_BAD_HANDLE);
+}
+
+static void
+busy(void)
+{
+	cmap_track_handle_t track;
+
+	OK(cmap_track_add(cmap, "samkeys.busy", CMAP_TRACK_ADD, on_busy, NULL, &track));
+	OK(cmap_set_uint8(cmap, "samkeys.busy", 1));
+	OK(cmap_dispatch(cmap, CS_DISPATCH_ONE));
+	OK(cmap_initialize(&cmap));
+	EXPECT(state_is("stopped"));
+}
+
+/* Waiting for the daemon is no hang, and only the first call waits. */
+static void
+frozen(void)
+{
+	const sigset_t go = go_block();
+	uint64_t begin_ns;
+
+	supervise(300);
+	if (instance == 1)
+		go_wait(&go);
 	begin_ns = cs_timestamp_get();
 	OK(sam_start());
 	for (int i = 0; i < 40; i++) {
@@ -287,7 +347,7 @@ main(int argc, char **argv)
 {
 	static const struct { const char *name; void (*run)(void); } cases[] = {
 		{ "handles", handles }, { "keys", keys }, { "beats", beats }, { "failed", failed },
-		{ "frozen", frozen },
+		{ "frozen", frozen }, { "gone", gone }, { "busy", busy },
 	};
 
 	OK(cmap_initialize(&cmap));
