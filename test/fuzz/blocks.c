@@ -47,7 +47,7 @@ blocks_malloc(size_t size)
 		/* a pointer here would hide a leak of this block */
 		idle[index].block[idle[index].count] = NULL;
 	} else {
-		block = malloc(whole);
+		block = calloc(1, whole);
 		FUZZ_REQUIRE(block != NULL);
 		__asan_poison_memory_region(block, whole);
 	}

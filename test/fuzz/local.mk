@@ -17,9 +17,13 @@ TESTS += test/fuzz/replay.sh
 replay_common = test/fuzz/replay.c test/fuzz/input.h
 test_fuzz_replay_wire_SOURCES = test/fuzz/target_wire.c $(replay_common)
 test_fuzz_replay_wire_LDADD = libtotem.la libbase.la
+# Each input makes new cores with large pools, which takes minutes with the sanitizer's own heap.
 test_fuzz_replay_totem_SOURCES = test/fuzz/target_totem.c test/fuzz/fuzz_cluster.c \
-	test/fuzz/fuzz_cluster.h test/fuzz/fuzz_forge.c test/fuzz/fuzz_forge.h $(replay_common)
-test_fuzz_replay_totem_LDADD = libtotem.la libbase.la
+	test/fuzz/fuzz_cluster.h test/fuzz/fuzz_forge.c test/fuzz/fuzz_forge.h $(replay_common) \
+	test/fuzz/blocks.c $(libtotem_la_SOURCES) $(libbase_la_SOURCES)
+test_fuzz_replay_totem_CFLAGS = $(test_fuzz_fuzz_totem_CFLAGS) \
+	-include $(top_srcdir)/test/fuzz/blocks.h
+test_fuzz_replay_totem_LDFLAGS = $(test_fuzz_fuzz_totem_LDFLAGS)
 test_fuzz_replay_config_SOURCES = test/fuzz/target_config.c $(replay_common)
 test_fuzz_replay_config_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
 # This target defines the functions of the main loop that the server uses.
