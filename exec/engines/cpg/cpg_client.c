@@ -44,43 +44,6 @@ cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const voi
 
 /* --- local processes ----------------------------------------------------------------------- */
 
-struct cpg_local *
-cpg_local_find(const struct cpg_engine *engine, uint32_t id)
-{
-	struct cpg_local *local = engine->locals;
-
-	while (local != NULL && local->id != id)
-		local = local->next;
-	return local;
-}
-
-static struct cpg_local *
-local_find_named(const struct cpg_engine *engine, uint32_t pid,
-    const struct cpg_group_name *name)
-{
-	struct cpg_local *local = engine->locals;
-
-	while (local != NULL && (local->pid != pid || cpg_name_compare(&local->name, name) != 0))
-		local = local->next;
-	return local;
-}
-
-static void
-local_free(struct cpg_engine *engine, struct cpg_local *local)
-{
-	struct cpg_local **link = &engine->locals;
-
-	cs_assert(local->group == NULL);
-	while (*link != local)
-		link = &(*link)->next;
-	*link = local->next;
-	cs_assert(engine->local_count > 0);
-	engine->local_count--;
-	if (local->depart_unsent)
-		engine->unsent_count--;
-	free(local);
-}
-
 /* Is the process leaving?  That is also so when its connection is closed and its last messages are
  * still being handled. */
 static bool
@@ -95,16 +58,16 @@ static cs_error_t
 local_new(struct cpg_engine *engine, struct cpg_client *client,
     const struct cpg_group_name *name)
 {
-	const struct cpg_local *other = local_find_named(engine, client->pid, name);
+	const struct cpg_local *other = cpg_local_find_named(engine, client->pid, name);
 	struct cpg_message message = { .type = CPG_MESSAGE_JOIN, .name = *name };
 	struct cpg_local *local;
 
 	if (other != NULL && !is_going(engine, other)
 	    && cpg_pid_yield(engine, client, other->client))
-		other = local_find_named(engine, client->pid, name);
+		other = cpg_local_find_named(engine, client->pid, name);
 	if (other != NULL)
 		return is_going(engine, other) ? CS_ERR_TRY_AGAIN : CS_ERR_EXIST;
-	if (engine->local_count >= CPG_PROCESSES_MAX)
+	if (!cpg_local_fits(engine, name))
 		return CS_ERR_NO_RESOURCES;
 	local = calloc(1, sizeof *local);
 	if (local == NULL)
@@ -122,9 +85,7 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	local->name = *name;
 	local->state = CPG_JOINING;
 	local->client = client;
-	local->next = engine->locals;
-	engine->locals = local;
-	engine->local_count++;
+	cpg_local_add(engine, local);
 	client->local = local;
 	return CS_OK;
 }
@@ -161,21 +122,18 @@ local_depart(struct cpg_engine *engine, struct cpg_local *local, uint32_t reason
 		return;
 	local->depart_unsent = true;
 	local->depart_reason = reason;
-	engine->unsent_count++;
+	TAILQ_INSERT_TAIL(&engine->unsent, local, unsent_link);
 }
 
 void
 cpg_departures_flush(struct cpg_engine *engine)
 {
-	if (engine->unsent_count == 0)
-		return;
-	for (struct cpg_local *local = engine->locals; local != NULL; local = local->next) {
-		if (!local->depart_unsent)
-			continue;
-		if (depart_send(engine, local, local->depart_reason) < 0)
-			return;
+	struct cpg_local *local;
+
+	while ((local = TAILQ_FIRST(&engine->unsent)) != NULL
+	    && depart_send(engine, local, local->depart_reason) >= 0) {
 		local->depart_unsent = false;
-		engine->unsent_count--;
+		TAILQ_REMOVE(&engine->unsent, local, unsent_link);
 	}
 }
 
@@ -184,7 +142,8 @@ cpg_local_end(struct cpg_engine *engine, struct cpg_local *local)
 {
 	struct cpg_client *client = local->client;
 
-	local_free(engine, local);
+	cs_assert(local->group == NULL);
+	cpg_local_free(engine, local);
 	if (client == NULL)
 		return;
 	client->local = NULL;
@@ -210,8 +169,7 @@ cpg_conn_open(void *instance, struct cs_conn *conn)
 		return -ENOMEM;
 	client->conn = conn;
 	cpg_pid_set(engine, client, 0);
-	client->next = engine->clients;
-	engine->clients = client;
+	LIST_INSERT_HEAD(&engine->clients, client, link);
 	engine->ops->conn_private_set(conn, client);
 	cpg_departures_flush(engine);
 	return 0;
@@ -221,11 +179,9 @@ void
 cpg_conn_close(void *instance, struct cs_conn *conn)
 {
 	struct cpg_engine *engine = instance;
-	struct cpg_client *client = client_of(engine, conn), **link = &engine->clients;
+	struct cpg_client *client = client_of(engine, conn);
 
-	while (*link != client)
-		link = &(*link)->next;
-	*link = client->next;
+	LIST_REMOVE(client, link);
 	if (client->local != NULL) {
 		client->local->client = NULL;
 		local_depart(engine, client->local, CPG_REASON_PROCDOWN);

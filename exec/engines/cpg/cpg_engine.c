@@ -37,6 +37,7 @@ cpg_init(struct cs_host *host, void **ret_instance)
 
 	if (engine == NULL)
 		return -ENOMEM;
+	TAILQ_INIT(&engine->unsent);
 	engine->host = host;
 	engine->ops = cs_host_ops(host);
 	engine->sink.change = sink_change;
@@ -54,13 +55,13 @@ static void
 cpg_exit(void *instance)
 {
 	struct cpg_engine *engine = instance;
+	struct cpg_client *client;
 
-	for (struct cpg_local *local = engine->locals, *next; local != NULL; local = next) {
-		next = local->next;
-		free(local);
-	}
-	for (struct cpg_client *client = engine->clients, *next; client != NULL; client = next) {
-		next = client->next;
+	for (size_t i = 0; i < CPG_LOCAL_BUCKETS; i++)
+		while (!LIST_EMPTY(&engine->by_id[i]))
+			cpg_local_free(engine, LIST_FIRST(&engine->by_id[i]));
+	while ((client = LIST_FIRST(&engine->clients)) != NULL) {
+		LIST_REMOVE(client, link);
 		free(client);
 	}
 	engine->state = cpg_state_free(engine->state);
@@ -260,9 +261,11 @@ static void
 cpg_sync_activate(void *instance)
 {
 	struct cpg_engine *engine = instance;
+	struct cpg_client *client;
 
 	cpg_state_activate(engine->state);
-	for (struct cpg_client *client = engine->clients; client != NULL; client = client->next)
+	cpg_locals_check(engine);
+	LIST_FOREACH(client, &engine->clients, link)
 		if ((client->flags & CPG_WIRE_WANT_TOTEM) != 0)
 			cpg_event_totem(engine, client);
 	engine->ops->log(engine->host, LOG_DEBUG, "%zu processes in %zu groups",
@@ -315,7 +318,7 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.size = sizeof (struct cs_engine),
 	.flags = CS_ENGINE_IN_PLACE,
 	.service_id = 2,
-	.version = 1,
+	.version = CPG_VERSION,
 	.name = "cpg",
 	.description = "corosync cluster closed process group service v1.01",
 	.subsystem = "CPG",

@@ -32,6 +32,8 @@
  */
 #ifndef ENGINES_CPG_ENGINE_H
 #define ENGINES_CPG_ENGINE_H
+#include <sys/queue.h>
+
 #include <corosync/corotypes.h>
 #include <corosync/cpg.h>
 #include <corosync/ipc/cpg_wire.h>
@@ -39,6 +41,12 @@
 #include "exec/base/assert.h"
 #include "exec/engines/cpg/cpg_group.h"
 #include "exec/engines/cpg/cpg_message.h"
+
+#define CPG_VERSION		2u	/* of the engine */
+#define CPG_V1_PROCESSES_MAX	2048u	/* version 1 ignores further processes of a node */
+/* Each change of a group gives the list of all members to each member, so its cost is quadratic. */
+#define CPG_GROUP_LOCALS_MAX	2048u
+#define CPG_LOCAL_BUCKETS	4096u
 
 enum cpg_local_state { CPG_JOINING, CPG_MEMBER, CPG_LEAVING };
 
@@ -55,7 +63,8 @@ struct cpg_local {
 	bool large_void;		/* a process has joined since that first part */
 	struct cpg_client *client;	/* NULL: the connection has ended */
 	struct cpg_group *group;	/* NULL until the JOIN was ordered */
-	struct cpg_local *next;		/* of the engine */
+	LIST_ENTRY(cpg_local) same_id, same_name;	/* in the engine's tables */
+	TAILQ_ENTRY(cpg_local) unsent_link;
 	struct cpg_local *group_next;	/* of the group's locals */
 };
 
@@ -70,7 +79,7 @@ struct cpg_client {
 	bool large_waits;		/* LARGE_END is answered when the last part is ordered */
 	uint32_t large_total;		/* bytes of the large message that the client is sending */
 	uint32_t large_taken;		/* bytes of it that have come; at most large_total */
-	struct cpg_client *next;
+	LIST_ENTRY(cpg_client) link;
 };
 
 struct cpg_counters {
@@ -86,13 +95,13 @@ struct cpg_engine {
 	struct cs_host *host;
 	const struct cs_host_ops *ops;
 	struct cpg_state *state;
-	struct cpg_client *clients;
-	struct cpg_local *locals;
+	LIST_HEAD(, cpg_client) clients;
+	LIST_HEAD(, cpg_local) by_id[CPG_LOCAL_BUCKETS], by_name[CPG_LOCAL_BUCKETS];
 	size_t local_count;
 	uint32_t last_id;
 	uint32_t last_outside;		/* of the numbers that no process has */
 	size_t joinlist_index;		/* own processes that this round has already sent */
-	size_t unsent_count;		/* locals with depart_unsent */
+	TAILQ_HEAD(, cpg_local) unsent;	/* locals with depart_unsent */
 	struct cpg_counters counters;
 };
 
@@ -104,11 +113,21 @@ int cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request 
 void cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error);
 /* The local process's DEPART was ordered, or its JOIN was refused.  Frees it. */
 void cpg_local_end(struct cpg_engine *engine, struct cpg_local *local);
-struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
 /* Send the DEPART messages that the ring did not accept before. */
 void cpg_departures_flush(struct cpg_engine *engine);
 int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
     size_t payload_len);
+
+/* cpg_local.c */
+struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
+struct cpg_local *cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
+    const struct cpg_group_name *name);
+/* Whether one more process may join that group. */
+bool cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name);
+/* Logs it if a member of the ring ignores some of the processes here. */
+void cpg_locals_check(const struct cpg_engine *engine);
+void cpg_local_add(struct cpg_engine *engine, struct cpg_local *local);
+void cpg_local_free(struct cpg_engine *engine, struct cpg_local *local);
 
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */

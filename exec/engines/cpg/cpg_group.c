@@ -89,6 +89,7 @@ cpg_state_free(struct cpg_state *state)
 			free(p);
 		}
 	}
+	free(state->sorted);
 	free(state->own);
 	free(state->departed);
 	free(state->round);
@@ -125,14 +126,33 @@ cpg_state_group(const struct cpg_state *state, const struct cpg_group_name *name
 	return group;
 }
 
+/* The number of groups with this name or a lower one. */
+static size_t
+groups_up_to(const struct cpg_state *state, const struct cpg_group_name *name)
+{
+	size_t low = 0, high = state->group_count;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (cpg_name_compare(&state->sorted[middle]->name, name) <= 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 struct cpg_group *
 cpg_group_obtain(struct cpg_state *state, const struct cpg_group_name *name)
 {
 	struct cpg_group *group = cpg_state_group(state, name);
-	size_t bucket = name_bucket(name);
+	size_t bucket = name_bucket(name), at;
 
 	if (group != NULL)
 		return group;
+	state->sorted = cpg_grow(state, state->sorted, &state->sorted_size, state->group_count + 1,
+	    sizeof(state->sorted[0]));
 	group = calloc(1, sizeof *group);
 	if (group == NULL)
 		cpg_no_memory(state);
@@ -140,6 +160,10 @@ cpg_group_obtain(struct cpg_state *state, const struct cpg_group_name *name)
 	memcpy(group->name.value, name->value, name->len);
 	group->next = state->groups[bucket];
 	state->groups[bucket] = group;
+	at = groups_up_to(state, name);
+	memmove(&state->sorted[at + 1], &state->sorted[at],
+	    (state->group_count - at) * sizeof(state->sorted[0]));
+	state->sorted[at] = group;
 	state->group_count++;
 	return group;
 }
@@ -148,6 +172,7 @@ void
 cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group)
 {
 	struct cpg_group **link = &state->groups[name_bucket(&group->name)];
+	size_t behind;
 
 	if (group->member_count > 0)
 		return;
@@ -155,7 +180,10 @@ cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group)
 	while (*link != group)
 		link = &(*link)->next;
 	*link = group->next;
-	cs_assert(state->group_count > 0);
+	behind = groups_up_to(state, &group->name);
+	cs_assert(behind > 0);
+	memmove(&state->sorted[behind - 1], &state->sorted[behind],
+	    (state->group_count - behind) * sizeof(state->sorted[0]));
 	state->group_count--;
 	free(group->members);
 	free(group);
@@ -369,7 +397,7 @@ bool
 cpg_state_after(const struct cpg_state *state, const struct cpg_group_name *name,
     const struct cpg_member *after, struct cpg_group **ret_group, size_t *ret_index)
 {
-	struct cpg_group *group = name != NULL ? cpg_state_group(state, name) : NULL, *next = NULL;
+	struct cpg_group *group = name != NULL ? cpg_state_group(state, name) : NULL;
 	bool there = false;
 	size_t at;
 
@@ -381,17 +409,10 @@ cpg_state_after(const struct cpg_state *state, const struct cpg_group_name *name
 			return true;
 		}
 	}
-	for (size_t i = 0; i < CPG_GROUP_BUCKETS; i++) {
-		for (group = state->groups[i]; group != NULL; group = group->next) {
-			if (name != NULL && cpg_name_compare(&group->name, name) <= 0)
-				continue;
-			if (next == NULL || cpg_name_compare(&group->name, &next->name) < 0)
-				next = group;
-		}
-	}
-	*ret_group = next;
+	at = name != NULL ? groups_up_to(state, name) : 0;
+	*ret_group = at < state->group_count ? state->sorted[at] : NULL;
 	*ret_index = 0;
-	return next != NULL;
+	return *ret_group != NULL;
 }
 
 size_t

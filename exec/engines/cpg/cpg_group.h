@@ -50,7 +50,7 @@
 #include <corosync/engine/engine.h>
 
 #define CPG_NAME_BYTES_MAX	128u
-#define CPG_PROCESSES_MAX	2048u		/* of one node, in all its groups */
+#define CPG_PROCESSES_MAX	65536u		/* of one node, in all its groups */
 
 struct cpg_local;			/* the engine's: a local process and its client */
 

@@ -71,11 +71,11 @@ process_is_here(uint32_t pid)
 static bool
 pid_in_use(const struct cpg_engine *engine, uint32_t pid)
 {
-	for (const struct cpg_client *client = engine->clients; client != NULL;
-	    client = client->next) {
+	const struct cpg_client *client;
+
+	LIST_FOREACH(client, &engine->clients, link)
 		if (client->pid == pid)
 			return true;
-	}
 	return false;
 }
 

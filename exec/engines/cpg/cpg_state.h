@@ -12,7 +12,7 @@
 #include "exec/engines/cpg/cpg_group.h"
 
 #define CPG_GROUP_BUCKETS	256u
-#define CPG_PROCESS_BUCKETS	1024u
+#define CPG_PROCESS_BUCKETS	8192u
 
 enum cpg_phase { CPG_STABLE, CPG_MOVING, CPG_SYNC };
 
@@ -46,6 +46,8 @@ struct cpg_state {
 	struct cpg_group *groups[CPG_GROUP_BUCKETS];
 	struct cpg_process *processes[CPG_PROCESS_BUCKETS];
 	size_t group_count, process_count;
+	struct cpg_group **sorted;	/* all groups, by name */
+	size_t sorted_size;
 	struct cpg_process **own;	/* processes of this node */
 	size_t own_count, own_size;
 

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The tables of local processes, and their limits.  There may be tens of thousands, and all of them
+ * may come or go at once, so nothing here goes through all.
+ */
+#include <stdlib.h>
+#include <syslog.h>
+
+#include "exec/base/hash.h"
+#include "exec/engines/cpg/cpg_engine.h"
+
+static size_t
+name_bucket(uint32_t pid, const struct cpg_group_name *name)
+{
+	uint32_t hash = HASH32_START;
+
+	for (size_t i = 0; i < name->len; i++)
+		hash = hash32_add(hash, name->value[i]);
+	return (hash + pid) % CPG_LOCAL_BUCKETS;
+}
+
+struct cpg_local *
+cpg_local_find(const struct cpg_engine *engine, uint32_t id)
+{
+	struct cpg_local *local;
+
+	LIST_FOREACH(local, &engine->by_id[id % CPG_LOCAL_BUCKETS], same_id)
+		if (local->id == id)
+			break;
+	return local;
+}
+
+struct cpg_local *
+cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
+    const struct cpg_group_name *name)
+{
+	struct cpg_local *local;
+
+	LIST_FOREACH(local, &engine->by_name[name_bucket(pid, name)], same_name)
+		if (local->pid == pid && cpg_name_compare(&local->name, name) == 0)
+			break;
+	return local;
+}
+
+/* A member of the ring with version 1 of this engine, or 0. */
+static uint32_t
+older_node(const struct cpg_engine *engine)
+{
+	size_t count;
+	const struct cs_member *nodes = cpg_state_nodes(engine->state, &count);
+
+	for (size_t i = 0; i < count; i++)
+		if (engine->ops->peer_version(engine->host, nodes[i].node_id) == 1)
+			return nodes[i].node_id;
+	return 0;
+}
+
+static bool
+group_is_full(const struct cpg_engine *engine, const struct cpg_group_name *name)
+{
+	const struct cpg_group *group = cpg_state_group(engine->state, name);
+	const uint32_t here = engine->ops->node_id(engine->host);
+	size_t count = 0;
+
+	for (size_t i = 0; group != NULL && i < group->member_count; i++)
+		count += group->members[i].node_id == here;
+	return count >= CPG_GROUP_LOCALS_MAX;
+}
+
+bool
+cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name)
+{
+	return engine->local_count < CPG_V1_PROCESSES_MAX
+	    || (engine->local_count < CPG_PROCESSES_MAX && older_node(engine) == 0
+	    && !group_is_full(engine, name));
+}
+
+void
+cpg_locals_check(const struct cpg_engine *engine)
+{
+	if (engine->local_count > CPG_V1_PROCESSES_MAX && older_node(engine) != 0)
+		engine->ops->log(engine->host, LOG_ERR, "Node %u has an older version, which sees "
+		    "only %u of the %zu group members on this node.  Upgrade it.",
+		    older_node(engine), CPG_V1_PROCESSES_MAX, engine->local_count);
+}
+
+void
+cpg_local_add(struct cpg_engine *engine, struct cpg_local *local)
+{
+	LIST_INSERT_HEAD(&engine->by_id[local->id % CPG_LOCAL_BUCKETS], local, same_id);
+	LIST_INSERT_HEAD(&engine->by_name[name_bucket(local->pid, &local->name)], local, same_name);
+	engine->local_count++;
+}
+
+void
+cpg_local_free(struct cpg_engine *engine, struct cpg_local *local)
+{
+	LIST_REMOVE(local, same_id);
+	LIST_REMOVE(local, same_name);
+	cs_assert(engine->local_count > 0);
+	engine->local_count--;
+	if (local->depart_unsent)
+		TAILQ_REMOVE(&engine->unsent, local, unsent_link);
+	free(local);
+}
