@@ -296,6 +296,8 @@ const struct config_key config_keys[] = {
 	{ "system", "client_grace", CONFIG_MS, CONFIG_USED, ROOT(client_grace_ms), 2000, 10, MS_MAX,
 	    NULL, false,
 	    .what = "So long may the ring be slowed for a client that reads nothing." },
+	COUNT("system", "client_limit", ROOT(client_limit), 32768, 1, 60000, true,
+	    "Connections of programs at most; the tools of root get in beyond it."),
 	NO_EFFECT("system", "qb_ipc_type", "clients are connected by shared memory"),
 	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
 	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),

@@ -183,6 +183,7 @@ run_begin(struct ipc_conn *conn, struct ipc_run *run)
 	struct ipc_server *server = conn->server;
 
 	if (STAILQ_EMPTY(&conn->backlog)) {
+		TAILQ_INSERT_TAIL(&server->behind, conn, behind_link);
 		ipc_slow_begin(conn);
 		conn->lag = (struct ipc_lag) { .given_up = false };
 	}
@@ -201,8 +202,10 @@ run_remove(struct ipc_conn *conn)
 	struct ipc_run *run = STAILQ_FIRST(&conn->backlog);
 
 	STAILQ_REMOVE_HEAD(&conn->backlog, link);
-	if (conn->run_last == run)
+	if (conn->run_last == run) {
 		conn->run_last = NULL;
+		TAILQ_REMOVE(&conn->server->behind, conn, behind_link);
+	}
 	conn->server->stats.backlog_bytes -= RUN_COST;
 	block_put(conn->server, run->block);
 	free(run);

@@ -17,6 +17,7 @@
 #include "exec/ipc/rights.h"
 
 #define MESSAGES_MAX		1024u	/* more than fit into a socket, by default */
+#define PIPE_BYTES		262144	/* 65,536 descriptors: all clients may leave at once */
 
 struct closer {
 	ipc_thread_start_fn thread_start;
@@ -127,6 +128,7 @@ closer_new(ipc_thread_start_fn thread_start, struct closer **ret_closer)
 	closer->read_fd = ends[0];
 	closer->write_fd = ends[1];
 	closer->users = 1;
+	(void) fcntl(closer->write_fd, F_SETPIPE_SZ, PIPE_BYTES);
 	/* Only this end: the threads wait at the other one. */
 	if (fcntl(closer->write_fd, F_SETFL, O_NONBLOCK) < 0)
 		r = -errno;

@@ -117,6 +117,16 @@ ipc_conn_ring(struct ipc_conn *conn)
 		conn->bell_tries = 0;
 	else if (++conn->bell_tries > IPC_BELL_TRIES_MAX || !ipc_tick_wanted(conn->server))
 		ipc_disconnect(conn, "the system has no memory to wake it");
+	conn->server->bells_owed |= conn->bell_tries > 0;
+}
+
+/* Lets trim.c look at rings that have had traffic. */
+static void
+conn_wear(struct ipc_conn *conn)
+{
+	if (!conn->worn && (conn->to_client.at - conn->to_client_wear.at > IPC_TRIM_BYTES
+	    || conn->to_daemon.at - conn->to_daemon_wear.at > IPC_TRIM_BYTES))
+		ipc_worn_set(conn, true);
 }
 
 /* Publishes the events.  A client reads on while its word is IPC_RUNG, and may have read them by
@@ -127,6 +137,7 @@ conn_bell(struct ipc_conn *conn)
 	uint32_t *wish = &conn->page->to_client.consumer_wish;
 
 	ipc_ring_publish(&conn->to_client);
+	conn_wear(conn);
 	/* The socket is not full, because there is at most one doorbell at a time. */
 	if (conn->fd >= 0 && conn->bell_tries == 0
 	    && __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_ARMED
@@ -431,6 +442,7 @@ conn_take(struct ipc_conn *conn)
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
 	conn_drain(conn);
 	ipc_ring_release(&conn->to_daemon);
+	conn_wear(conn);
 	if (conn->stats.requests != requests && conn->server->handlers.taken != NULL)
 		conn->server->handlers.taken(conn->server->host, conn,
 		    conn->stats.requests - requests, conn->to_daemon.at - at);

@@ -5,6 +5,9 @@
  *
  *	shared.c	what the servers of a daemon share
  *	server.c	sockets, and the life of a connection
+ *	admit.c		how many clients may connect
+ *	watch.c		how the main loop learns of their sockets
+ *	trim.c		gives back the memory of rings that are used little
  *	work.c		the work of each turn of the main loop
  *	queue.c		the order of the connections' turns
  *	conn.c		one connection: its memory, calls, records and events
@@ -33,7 +36,6 @@
 #include "exec/base/assert.h"
 #include "exec/ipc/ipc.h"
 
-#define IPC_CONNECTIONS_MAX	1024u
 #define IPC_HELLO_WAIT_NS	UINT64_C(5000000000)
 #define IPC_TURN_RECORDS	2048u		/* from one connection in one turn */
 #define IPC_CALL_RECORDS	32u		/* a call counts as so many */
@@ -48,11 +50,13 @@
 #define IPC_FLOOD_RECORDS	64u	/* with so many it floods, and a pause may bring more */
 #define IPC_FILLING_BYTES	2048u	/* such a pause was worth it */
 #define IPC_STREAM_BYTES	8192u	/* each so many bytes of a record count as another one */
+#define IPC_TRIM_BYTES		16384u	/* so much traffic is not worth trimming a ring */
 #define IPC_BELL_TRIES_MAX	1000u	/* ticks */
 
 _Static_assert(IPC_RECORD_BYTES_MAX > 1048576u + 1024u, "a message of 1 MiB is one record");
 
 enum ipc_conn_state { IPC_CONN_HELLO, IPC_CONN_OPEN, IPC_CONN_CLOSING };
+enum ipc_watch { IPC_WATCH_NONE, IPC_WATCH_LOOP, IPC_WATCH_CROWD };
 enum ipc_queue { IPC_QUEUE_NONE, IPC_QUEUE_READY, IPC_QUEUE_BLOCKED, IPC_QUEUE_STARVED,
 	IPC_QUEUE_POLLED };
 
@@ -91,13 +95,21 @@ struct ipc_aside {
 	uint64_t since_ns;		/* of the move or the last sleep */
 };
 
+struct ipc_wear {		/* of a ring */
+	uint32_t at;			/* the daemon's position at the last look */
+	uint32_t bytes;			/* at most so many had memory then */
+};
+
 struct ipc_conn {
 	TAILQ_ENTRY(ipc_conn) link;		/* in server->conns */
 	TAILQ_ENTRY(ipc_conn) queue_link;	/* in the queue that `queue` names */
+	TAILQ_ENTRY(ipc_conn) behind_link;	/* in server->behind, while it has a backlog */
+	TAILQ_ENTRY(ipc_conn) worn_link;	/* in server->worn, while `worn` is set */
 	struct ipc_server *server;
 	enum ipc_conn_state state;
 	enum ipc_queue queue;
 	int fd;
+	enum ipc_watch watch;
 	pid_t pid;
 	uid_t uid;
 	gid_t gid;
@@ -108,6 +120,8 @@ struct ipc_conn {
 	size_t map_bytes;
 	uint8_t *reply;
 	struct ipc_ring to_daemon, to_client;
+	struct ipc_wear to_daemon_wear, to_client_wear;
+	bool worn;
 	uint32_t drain_until;		/* CLOSING: the head when the client hung up */
 	bool call_pending;		/* a call is not answered yet */
 	bool call_runs;			/* the handler of the call has not returned yet */
@@ -143,6 +157,7 @@ struct ipc_shared {
 	struct closer *closer;		/* closes descriptors that clients passed */
 	int spare_fd;			/* closed to make room for a refused client; or -1 */
 	uint8_t *record;		/* a copy of the record that is being handled */
+	size_t fds_max;			/* of this process */
 	bool batching;
 	struct ipc_conn *batch;		/* those with unpublished events, all of one server */
 };
@@ -158,6 +173,10 @@ struct ipc_server {
 	char name[IPC_NAME_BYTES_MAX];
 	size_t backlog_bytes_max;
 	uint64_t grace_ns;
+	const uint64_t *clients_max;
+	time_t full_told;		/* seconds; 0: never */
+	int crowd_fd;			/* epoll, for the sockets of further clients; or -1 */
+	size_t loop_count;		/* sockets of clients that the main loop has */
 	int listen_fd;
 	int signpost_fd;		/* -1: none */
 	time_t signpost_told;		/* seconds; 0: never */
@@ -165,11 +184,16 @@ struct ipc_server {
 	bool deaf;			/* not listening until spare_fd is open; deaf_timer runs */
 	qb_loop_timer_handle deaf_timer;
 	int work_fd;			/* readable whenever `ready` is not empty */
+	bool work_due;			/* it is readable */
 	bool unclosed_told;		/* the log says that many descriptors wait there */
 	struct ipc_conns conns;
+	struct ipc_conns behind;	/* those with a backlog */
+	struct ipc_conns worn;		/* those whose rings may have memory to give back */
+	size_t worn_count, worn_due;	/* The first so many are to be looked at now. */
 	struct ipc_conns ready, blocked, starved;	/* starved: blocked without any progress */
 	struct ipc_conns polled;	/* read at each tick, and whenever the daemon is awake */
 	bool streams;			/* a polled client was streaming at the last tick */
+	bool bells_owed;		/* a client's doorbell could not be rung */
 	bool ticks;			/* tick_fd is armed */
 	int tick_fd;			/* a timer */
 	bool work_watched, tick_watched;	/* The main loop has work_fd and tick_fd. */
@@ -201,6 +225,21 @@ void ipc_turn(struct ipc_conn *conn);
 /* Make the work handler hang up; `drain`: after handling what the client has sent. */
 void ipc_cut(struct ipc_conn *conn, bool drain);
 
+/* The client's socket is readable or hung up.  The connection may be freed afterwards. */
+void ipc_conn_socket(struct ipc_conn *conn, int32_t revents);
+
+/* admit.c */
+/* Whether there is room for one more connection of that process.  Logs a refusal. */
+bool ipc_admit(struct ipc_server *server, const struct ucred *peer);
+
+/* watch.c */
+int ipc_watch_add(struct ipc_conn *conn);	/* 0 or -errno */
+void ipc_watch_remove(struct ipc_conn *conn);
+
+/* trim.c */
+/* Look at some of the connections that are due.  The work handler is called for the rest. */
+void ipc_trim_work(struct ipc_server *server);
+
 /* signpost.c */
 /* Tells programs with the distribution's libraries which library they need.  The server also works
  * when this fails. */
@@ -226,6 +265,8 @@ void ipc_aside_sleep(struct ipc_server *server);
 /* queue.c */
 void ipc_queues_init(struct ipc_server *server);
 void ipc_queue_move(struct ipc_conn *conn, enum ipc_queue queue);
+/* Enter the connection at the end of server->worn, or remove it. */
+void ipc_worn_set(struct ipc_conn *conn, bool worn);
 
 /* backlog.c */
 /* Queue an event for the client.  0 or -ENOMEM. */

@@ -83,6 +83,9 @@ struct ipc_config {
 	/* While the ring is slowed, a client that reads less than 128 KiB/s for so long can be
 	 * disconnected. */
 	uint64_t grace_ns;
+	/* Limit of the connections to all servers, which the host may change at any time.  NULL:
+	 * only the descriptors limit them. */
+	const uint64_t *clients_max;
 	ipc_thread_start_fn thread_start;	/* of helper threads */
 };
 
@@ -121,6 +124,9 @@ void ipc_server_hold(struct ipc_server *server, bool hold);
 bool ipc_server_look(struct ipc_server *server);
 /* Has a streaming client been busy since the last call, so that a pause brings more records? */
 bool ipc_server_is_filling(struct ipc_server *server);
+/* Give back the memory of rings that their clients have not needed since the last call.  The host
+ * calls this about once a second. */
+void ipc_server_trim(struct ipc_server *server);
 const struct ipc_stats *ipc_server_stats(const struct ipc_server *server);
 
 /* At most 64 KiB. */

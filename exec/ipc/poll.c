@@ -12,6 +12,8 @@
 
 #include "exec/ipc/internal.h"
 
+#define TICK_CONNECTIONS	1024u	/* the others are the first at the next tick */
+
 bool
 ipc_tick_wanted(struct ipc_server *server)
 {
@@ -130,12 +132,22 @@ streams_count(struct ipc_server *server)
 	}
 }
 
+static void
+bells_repeat(struct ipc_server *server)
+{
+	struct ipc_conn *conn;
+
+	server->bells_owed = false;
+	TAILQ_FOREACH(conn, &server->conns, link)
+		if (conn->bell_tries > 0 && conn->fd >= 0)
+			ipc_conn_ring(conn);
+}
+
 static int32_t
 tick(int32_t fd, int32_t revents, void *data)
 {
 	struct ipc_server *server = data;
 	struct ipc_conn *conn;
-	bool owed = false;
 	uint64_t count;
 
 	(void) revents;
@@ -145,13 +157,10 @@ tick(int32_t fd, int32_t revents, void *data)
 		return 0;
 	server->ticks = false;
 	streams_count(server);
-	look(server, IPC_CONNECTIONS_MAX);
-	TAILQ_FOREACH(conn, &server->conns, link)
-		if (conn->bell_tries > 0 && conn->fd >= 0) {
-			ipc_conn_ring(conn);
-			owed |= conn->bell_tries > 0;
-		}
-	if ((owed || !TAILQ_EMPTY(&server->polled)) && !ipc_tick_wanted(server))
+	look(server, TICK_CONNECTIONS);
+	if (server->bells_owed)
+		bells_repeat(server);
+	if ((server->bells_owed || !TAILQ_EMPTY(&server->polled)) && !ipc_tick_wanted(server))
 		while ((conn = TAILQ_FIRST(&server->polled)) != NULL)
 			conn_sleep(conn, IPC_QUEUE_NONE);
 	if (server->handlers.turned != NULL)

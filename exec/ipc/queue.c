@@ -12,6 +12,8 @@ void
 ipc_queues_init(struct ipc_server *server)
 {
 	TAILQ_INIT(&server->conns);
+	TAILQ_INIT(&server->behind);
+	TAILQ_INIT(&server->worn);
 	TAILQ_INIT(&server->ready);
 	TAILQ_INIT(&server->blocked);
 	TAILQ_INIT(&server->starved);
@@ -49,4 +51,20 @@ ipc_queue_move(struct ipc_conn *conn, enum ipc_queue queue)
 	conn->queue = queue;
 	if (queue == IPC_QUEUE_READY)
 		ipc_work(conn->server);
+}
+
+void
+ipc_worn_set(struct ipc_conn *conn, bool worn)
+{
+	struct ipc_server *server = conn->server;
+
+	if (conn->worn) {
+		TAILQ_REMOVE(&server->worn, conn, worn_link);
+		server->worn_count--;
+	}
+	if (worn) {
+		TAILQ_INSERT_TAIL(&server->worn, conn, worn_link);
+		server->worn_count++;
+	}
+	conn->worn = worn;
 }

@@ -26,7 +26,7 @@
 #include "exec/ipc/internal.h"
 #include "exec/ipc/rights.h"
 
-#define LISTEN_BACKLOG		128
+#define LISTEN_BACKLOG		1000	/* a user may have 1,024 descriptors on their way */
 #define ACCEPTS_MAX		16	/* in one turn */
 #define LISTEN_AGAIN_NS		UINT64_C(10000000)
 
@@ -68,7 +68,7 @@ conn_socket_close(struct ipc_conn *conn)
 {
 	if (conn->fd < 0)
 		return;
-	(void) qb_loop_poll_del(conn->server->loop, conn->fd);
+	ipc_watch_remove(conn);
 	ipc_socket_close(conn->server, conn->fd);
 	conn->fd = -1;
 }
@@ -83,6 +83,7 @@ conn_free(struct ipc_conn *conn)
 	conn_socket_close(conn);
 	ipc_backlog_drop(conn);
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
+	ipc_worn_set(conn, false);
 	ipc_conn_unmap(conn);
 	TAILQ_REMOVE(&server->conns, conn, link);
 	server->stats.active--;
@@ -273,8 +274,8 @@ bells_receive(struct ipc_conn *conn)
 	return n;
 }
 
-static void
-conn_socket(struct ipc_conn *conn, int32_t revents)
+void
+ipc_conn_socket(struct ipc_conn *conn, int32_t revents)
 {
 	struct ipc_server *server = conn->server;
 	ssize_t n;
@@ -309,18 +310,6 @@ ipc_server_turned(struct ipc_server *server)
 		server->handlers.turned(server->host);
 }
 
-static int32_t
-conn_ready(int32_t fd, int32_t revents, void *data)
-{
-	struct ipc_conn *conn = data;
-	struct ipc_server *server = conn->server;
-
-	(void) fd;
-	conn_socket(conn, revents);		/* may free the connection */
-	ipc_server_turned(server);
-	return 0;
-}
-
 static void
 hello_late(void *data)
 {
@@ -336,17 +325,17 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 	int r;
 
 	r = server->handlers.authorise(server->host, peer->uid, peer->gid, peer->pid);
-	if (r == 0 && server->stats.active >= IPC_CONNECTIONS_MAX)
+	if (r == 0 && !ipc_admit(server, peer))
 		r = -EMFILE;
 	conn = r == 0 ? calloc(1, sizeof *conn) : NULL;
 	if (conn == NULL) {
 		r = r == 0 ? -ENOMEM : r;
 		server->stats.refused++;
-		/* authorise() has already logged users without permission, with a limit. */
-		ipc_log(server, r == -EAGAIN || r == -EACCES ? LOG_DEBUG : LOG_NOTICE,
+		/* Missing permission and missing room have been logged already, with a limit. */
+		ipc_log(server, r == -ENOMEM ? LOG_NOTICE : LOG_DEBUG,
 		    "%s: refused client pid %d (uid %u, gid %u): %s", server->name,
 		    (int) peer->pid, (unsigned int) peer->uid, (unsigned int) peer->gid,
-		    r == -EAGAIN ? "not ready yet" : strerror(-r));
+		    r == -EAGAIN ? "not ready yet" : r == -EMFILE ? "no room" : strerror(-r));
 		(void) welcome_send(fd, r, -1);
 		ipc_socket_close(server, fd);
 		return;
@@ -364,7 +353,7 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 	if (r == 0)
 		r = ipc_server_watch(server);
 	if (r == 0)
-		r = qb_loop_poll_add(server->loop, QB_LOOP_MED, fd, POLLIN, conn, conn_ready);
+		r = ipc_watch_add(conn);
 	/* libqb returns -1, which is -EPERM, when it has no memory for a timer. */
 	if (r < 0)
 		conn_refuse(conn, r == -EPERM ? -ENOMEM : r, "the main loop has no memory for it");
@@ -500,10 +489,11 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 	(void) snprintf(server->name, sizeof server->name, "%s", config->name);
 	server->backlog_bytes_max = config->backlog_bytes_max;
 	server->grace_ns = config->grace_ns;
+	server->clients_max = config->clients_max;
 	server->gives_way = config->gives_way;
 	server->in_place = config->in_place;
 	server->listen_fd = server->work_fd = server->tick_fd = -1;
-	server->signpost_fd = -1;
+	server->signpost_fd = server->crowd_fd = -1;
 	ipc_queues_init(server);
 	r = server_start(server, config);
 	if (r < 0) {
@@ -565,6 +555,7 @@ ipc_server_free(struct ipc_server *server)
 		(void) qb_loop_timer_del(server->loop, server->check_timer);
 	server_fd_close(server, server->signpost_fd);
 	listen_close(server);
+	server_fd_close(server, server->crowd_fd);
 	server_fd_close(server, server->tick_fd);
 	server_fd_close(server, server->work_fd);
 	if (server->shared != NULL)

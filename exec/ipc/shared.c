@@ -3,7 +3,9 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "exec/ipc/closer.h"
@@ -13,10 +15,13 @@ int
 ipc_shared_new(ipc_thread_start_fn thread_start, struct ipc_shared **ret_shared)
 {
 	struct ipc_shared *shared = calloc(1, sizeof *shared);
+	struct rlimit files = { .rlim_cur = INT_MAX };
 	int r = -ENOMEM;
 
 	if (shared == NULL)
 		return r;
+	(void) getrlimit(RLIMIT_NOFILE, &files);
+	shared->fds_max = files.rlim_cur < INT_MAX ? (size_t) files.rlim_cur : INT_MAX;
 	shared->spare_fd = -1;
 	TAILQ_INIT(&shared->servers);
 	shared->record = malloc(IPC_RECORD_BYTES_MAX);

@@ -96,7 +96,7 @@ shares_count(struct ipc_server *server)
 		server->shares_walked = 0;
 	else if (server->shares_walked >= SHARES_WALK_MAX)
 		return;
-	TAILQ_FOREACH(conn, &server->conns, link)
+	TAILQ_FOREACH(conn, &server->behind, behind_link)
 		server->shares_walked += ipc_backlog_share(conn);
 	server->shares_known = true;
 	server->queued_since = 0;
@@ -119,8 +119,8 @@ pauses_fit(struct ipc_server *server)
 	uint64_t bytes = 0;
 
 	shares_count(server);
-	TAILQ_FOREACH(conn, &server->conns, link) {
-		if (STAILQ_EMPTY(&conn->backlog) || !conn_pauses(conn))
+	TAILQ_FOREACH(conn, &server->behind, behind_link) {
+		if (!conn_pauses(conn))
 			continue;
 		bytes += conn->slow.share;
 		if (bytes > room || conn->backlog_bytes > room)
@@ -138,10 +138,10 @@ slowest(struct ipc_server *server, int32_t still)
 	struct ipc_conn *conn, *ret = NULL;
 	uint64_t most = 0;
 
-	TAILQ_FOREACH(conn, &server->conns, link) {
+	TAILQ_FOREACH(conn, &server->behind, behind_link) {
 		uint64_t rank;
 
-		if (STAILQ_EMPTY(&conn->backlog) || conn->slow.still < still)
+		if (conn->slow.still < still)
 			continue;
 		rank = spare && conn_pauses(conn) ? 1 : 2 + slowness(conn);
 		if (rank > most) {
@@ -239,9 +239,8 @@ congestion_begin(struct ipc_server *server)
 {
 	struct ipc_conn *conn;
 
-	TAILQ_FOREACH(conn, &server->conns, link)
-		if (!STAILQ_EMPTY(&conn->backlog))
-			ipc_slow_begin(conn);
+	TAILQ_FOREACH(conn, &server->behind, behind_link)
+		ipc_slow_begin(conn);
 	server->congested = true;
 	server->checks = 0;
 	server->shares_known = false;
@@ -315,12 +314,13 @@ conn_check(struct ipc_conn *conn)
 static void
 readers_check(struct ipc_server *server, uint64_t target)
 {
-	struct ipc_conn *conn;
+	struct ipc_conn *conn, *next;
 
 	server->checks++;
-	TAILQ_FOREACH(conn, &server->conns, link)
-		if (!STAILQ_EMPTY(&conn->backlog))
-			conn_check(conn);
+	for (conn = TAILQ_FIRST(&server->behind); conn != NULL; conn = next) {
+		next = TAILQ_NEXT(conn, behind_link);
+		conn_check(conn);
+	}
 	server->shares_known = false;
 	while (server->stats.backlog_bytes > target && !pauses_fit(server)
 	    && (conn = slowest(server, STUCK_CHECKS)) != NULL)
@@ -347,7 +347,7 @@ any_lags(const struct ipc_server *server)
 {
 	const struct ipc_conn *conn;
 
-	TAILQ_FOREACH(conn, &server->conns, link)
+	TAILQ_FOREACH(conn, &server->behind, behind_link)
 		if (conn_lags(conn, LAG_BYTES / 2))
 			return true;
 	return false;

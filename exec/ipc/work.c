@@ -12,7 +12,9 @@
 void
 ipc_work(struct ipc_server *server)
 {
-	(void) eventfd_write(server->work_fd, 1);
+	if (server->work_due)
+		return;
+	server->work_due = eventfd_write(server->work_fd, 1) == 0;
 	server->stats.system_calls++;
 }
 
@@ -25,6 +27,7 @@ work_ready(int32_t fd, int32_t revents, void *data)
 
 	(void) revents;
 	(void) eventfd_read(fd, &value);
+	server->work_due = false;
 	server->stats.wakes++;
 	server->stats.system_calls++;
 	for (size_t i = 0; i < IPC_TURN_CONNECTIONS; i++) {
@@ -36,6 +39,7 @@ work_ready(int32_t fd, int32_t revents, void *data)
 	}
 	ipc_congestion_check(server);
 	ipc_backlog_sweep(server, IPC_SWEEP_BYTES);
+	ipc_trim_work(server);
 	if (!TAILQ_EMPTY(&server->ready))
 		ipc_work(server);
 	ipc_server_turned(server);

@@ -392,6 +392,16 @@ brake(struct engines *set, uint64_t now_ns)
 	return true;
 }
 
+static void
+rings_trim(struct engines *set, uint64_t now_ns)
+{
+	if (now_ns < set->rings_trim_ns)
+		return;
+	set->rings_trim_ns = now_ns + UINT64_C(1000000000);
+	for (size_t i = 0; i < set->count; i++)
+		ipc_server_trim(set->host[i]->server);
+}
+
 bool
 engines_trim_due(struct engines *set)
 {
@@ -465,6 +475,7 @@ engines_turn(struct engines *set, uint64_t now_ns)
 	input = brake(set, now_ns) || input;
 	engines_standing(set);
 	input = engines_expire(set, now_ns) || input;
+	rings_trim(set, now_ns);
 	sync_retry(&set->sync);
 	drive(set);
 	feed(set);

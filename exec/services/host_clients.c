@@ -184,6 +184,7 @@ host_serve(struct cs_host *host)
 		.in_place = (host->engine.flags & CS_ENGINE_IN_PLACE) != 0,
 		.backlog_bytes_max = (size_t) set->config.config->client_backlog_bytes,
 		.grace_ns = set->config.config->client_grace_ms * UINT64_C(1000000),
+		.clients_max = &set->config.config->client_limit,
 		.thread_start = thread_start,
 	};
 	int r = ipc_name(name, sizeof name, host->engine.name, set->config.instance);

@@ -242,6 +242,7 @@ client_map(struct client *client)
 	client->to_daemon.data = map + IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX;
 	client->to_client.shared = &client->page->to_client;
 	client->to_client.data = map + client->head_bytes;
+	__atomic_store_n(&client->page->send_lock, IPC_LOCK_FREE, __ATOMIC_SEQ_CST);
 	__atomic_store_n(&client->page->to_client.consumer_wish, IPC_ARMED, __ATOMIC_SEQ_CST);
 	if (!ipc_ring_empty(&client->to_client))
 		client_ring_bell(client);	/* an event came before IPC_ARMED was set */
@@ -423,10 +424,15 @@ static cs_error_t
 client_put(struct client *client, uint32_t function, const struct iovec *iov, size_t count,
     uint32_t reserve)
 {
-	int r;
+	uint32_t *shared_lock = &client->page->send_lock;
+	int r = -EAGAIN;
 
 	(void) pthread_mutex_lock(&client->send_lock);
-	r = ipc_ring_put(&client->to_daemon, function, iov, count, reserve);
+	if (ipc_wish_change(shared_lock, IPC_LOCK_FREE, IPC_LOCK_TAKEN)
+	    || connect_lock_wait(shared_lock)) {
+		r = ipc_ring_put(&client->to_daemon, function, iov, count, reserve);
+		__atomic_store_n(shared_lock, IPC_LOCK_FREE, __ATOMIC_RELEASE);
+	}
 	if ((r == 0 || r == -EAGAIN)
 	    && ipc_daemon_must_wake(&client->to_daemon, /* call= */ reserve == 0, r != 0))
 		client_ring_bell(client);

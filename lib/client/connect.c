@@ -17,6 +17,8 @@
 #include "lib/client/private.h"
 
 #define UID_UNKNOWN	65534u	/* the usual value of kernel.overflowuid */
+#define LOCK_PAUSE_NS	100000
+#define LOCK_TRIES	2000u	/* the daemon needs a millisecond, unless it is stopped or dead */
 
 int
 connect_memory(size_t size, int *ret_fd)
@@ -61,6 +63,19 @@ connect_wait(int fd, uint64_t wait_ns)
 	if (r < 0)
 		return -errno;
 	return r == 0 ? -ETIME : 0;
+}
+
+bool
+connect_lock_wait(uint32_t *lock)
+{
+	const struct timespec pause = { .tv_nsec = LOCK_PAUSE_NS };
+
+	for (unsigned int i = 0; i < LOCK_TRIES; i++) {
+		(void) nanosleep(&pause, NULL);
+		if (ipc_wish_change(lock, IPC_LOCK_FREE, IPC_LOCK_TAKEN))
+			return true;
+	}
+	return false;
 }
 
 /* The kernel has dropped a descriptor that came with a message, and does not say why.  Either this
@@ -192,6 +207,7 @@ connect_error(int r)
 {
 	switch (-r) {
 	case EAGAIN:
+	case ETOOMANYREFS:	/* many clients of this user wait for the daemon */
 		return CS_ERR_TRY_AGAIN;
 	case ETIME:
 		return CS_ERR_TIMEOUT;

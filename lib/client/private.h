@@ -34,4 +34,6 @@ int connect_memory(size_t size, int *ret_fd);
 cs_error_t connect_error(int r);
 /* Does the distribution's corosync listen for clients of this service? */
 bool foreign_daemon_listens(const char *service);
+/* Waits for send_lock of the shared memory, and takes it.  False: the daemon keeps it. */
+bool connect_lock_wait(uint32_t *lock);
 #endif

@@ -3,3 +3,7 @@
 check_PROGRAMS += test/cluster/cpgload
 test_cluster_cpgload_SOURCES = test/cluster/cpgload.c
 test_cluster_cpgload_LDADD = libcpg.la libcorosync_common.la
+
+check_PROGRAMS += test/cluster/crowd
+test_cluster_crowd_SOURCES = test/cluster/crowd.c
+test_cluster_crowd_LDADD = libcpg.la libcorosync_common.la

@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Batches of events, and the pauses for a client that floods.  The connections have no main loop,
- * so the test sees their memory after each step.
+ * Batches of events, the pauses for a client that floods, and the trimming of rings.  The
+ * connections have no main loop, so the test sees their memory after each step.
  */
 #include <check.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
 #include "exec/ipc/internal.h"
 
 #define EVENT_BYTES	16u	/* with its head */
+#define MIB		1048576u
 
 static struct ipc_shared shared;
 static struct ipc_server server[2];
@@ -184,6 +186,64 @@ START_TEST(no_pause_for_a_few_records)
 }
 END_TEST
 
+/* Whether the last bytes of the first MiB of the ring have memory. */
+static bool
+has_memory(const struct ipc_ring *ring)
+{
+	unsigned char resident = 0;
+
+	ck_assert_int_eq(mincore(ring->data + MIB - IPC_PAGE_BYTES, 1, &resident), 0);
+	return (resident & 1) != 0;
+}
+
+static void
+seconds_pass(int count)
+{
+	while (count-- > 0) {
+		ipc_server_trim(&server[0]);
+		ipc_trim_work(&server[0]);
+	}
+}
+
+START_TEST(events_keep_their_memory_until_they_are_read)
+{
+	if (_i == 1)
+		(void) mlock2(conn[0].page, conn[0].map_bytes, MLOCK_ONFAULT);
+	events_send(0, MIB / EVENT_BYTES);
+	seconds_pass(3);
+	ck_assert(has_memory(&conn[0].to_client));
+	conn[0].page->to_client.tail = conn[0].to_client.at;
+	seconds_pass(1);
+	ck_assert(!has_memory(&conn[0].to_client));
+	ck_assert_uint_eq(server[0].worn_count, 0);
+}
+END_TEST
+
+START_TEST(a_stream_keeps_its_memory_and_a_trickle_does_not)
+{
+	for (int i = 0; i < 20; i++) {
+		events_send(0, i < 10 ? MIB / EVENT_BYTES : 100);
+		conn[0].page->to_client.tail = conn[0].to_client.at;
+		seconds_pass(1);
+		ck_assert(has_memory(&conn[0].to_client) == (i < 10));
+	}
+}
+END_TEST
+
+/* A client that has the lock, or whose library has none, may be writing its next record. */
+START_TEST(records_lose_their_memory_only_under_the_lock)
+{
+	conn[0].page->send_lock = (uint32_t) _i;
+	records_send(MIB / 64);
+	for (int i = 0; i < 100; i++)
+		ipc_conn_turn(&conn[0]);
+	ck_assert(has_memory(&conn[0].to_daemon));
+	seconds_pass(3);
+	ck_assert(has_memory(&conn[0].to_daemon) == (_i != IPC_LOCK_FREE));
+	ck_assert_uint_eq(conn[0].page->send_lock, (uint32_t) _i);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -202,6 +262,9 @@ main(void)
 	tcase_add_loop_test(tc, records_are_copied_unless_the_engine_asks, 0, 2);
 	tcase_add_test(tc, pauses_last_while_a_flood_goes_on);
 	tcase_add_test(tc, no_pause_for_a_few_records);
+	tcase_add_loop_test(tc, events_keep_their_memory_until_they_are_read, 0, 2);
+	tcase_add_test(tc, a_stream_keeps_its_memory_and_a_trickle_does_not);
+	tcase_add_loop_test(tc, records_lose_their_memory_only_under_the_lock, 0, 3);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_NORMAL);
 	failed = srunner_ntests_failed(runner);

@@ -32,7 +32,7 @@ test_fuzz_replay_ipc_SOURCES = test/fuzz/target_ipc.c $(cfg_la_SOURCES) exec/ipc
 	exec/ipc/lag.c exec/ipc/slow.c $(replay_common)
 test_fuzz_replay_ipc_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_ipc_SOURCES += exec/ipc/shared.c
-test_fuzz_replay_ipc_SOURCES += exec/ipc/aside.c
+test_fuzz_replay_ipc_SOURCES += exec/ipc/aside.c exec/ipc/admit.c exec/ipc/trim.c exec/ipc/watch.c
 test_fuzz_replay_ipc_LDADD = libbase.la
 test_fuzz_replay_data_ring_SOURCES = test/fuzz/target_data_ring.c $(replay_common)
 test_fuzz_replay_sync_SOURCES = test/fuzz/target_sync.c $(replay_common)

@@ -64,6 +64,10 @@ enum ipc_client_wish { IPC_ARMED = 1, IPC_RUNG = 2 };
  * reply_sequence. */
 enum ipc_reply_wish { IPC_REPLY_ASLEEP = 0, IPC_REPLY_LOOKING = 1 };
 
+/* The client holds this lock while it writes a record, and the daemon while it gives back memory of
+ * that ring.  The daemon never waits for it.  Older libraries leave the word at 0. */
+enum ipc_lock { IPC_LOCK_ABSENT = 0, IPC_LOCK_FREE = 1, IPC_LOCK_TAKEN = 2 };
+
 struct ipc_hello {
 	uint32_t magic, version;
 	uint32_t to_daemon_bytes, to_client_bytes;
@@ -80,7 +84,7 @@ struct ipc_page {		/* the beginning of the memory */
 	uint32_t reply_sequence;	/* of the call that the reply area answers; a futex */
 	uint32_t reply_len;
 	uint32_t reply_wish;		/* enum ipc_reply_wish */
-	uint32_t zero;
+	uint32_t send_lock;		/* enum ipc_lock */
 };
 _Static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
 _Static_assert(sizeof(struct ipc_page) == 272, "same layout for 32 and 64 bits");

@@ -138,6 +138,14 @@ ipc_iov_len(const struct iovec *iov, size_t count)
 	return len;
 }
 
+/* The ring is empty, and the producer goes on at its start. */
+static inline void
+ipc_ring_rebase(struct ipc_ring *ring)
+{
+	ring->base = ring->at;
+	__atomic_store_n(&ring->shared->base, ring->base, __ATOMIC_RELAXED);
+}
+
 /* Append one record and leave at least `reserve` bytes free behind it.  The consumer sees it after
  * ipc_ring_publish().  0; -EAGAIN: there is no room now; -EMSGSIZE: the record is too large for
  * this ring; -EBADMSG: the tail is impossible. */
@@ -155,11 +163,8 @@ ipc_ring_append(struct ipc_ring *ring, uint32_t function, const struct iovec *io
 	need = IPC_RING_HEAD_BYTES + ipc_ring_round((uint32_t) len);
 	if (ring->size - used < need || ring->size - used - need < reserve)
 		return -EAGAIN;
-	if (used == 0
-	    && ipc_ring_place(ring, ring->at, ring->base) >= IPC_RING_REBASE_BYTES) {
-		ring->base = ring->at;
-		__atomic_store_n(&ring->shared->base, ring->base, __ATOMIC_RELAXED);
-	}
+	if (used == 0 && ipc_ring_place(ring, ring->at, ring->base) >= IPC_RING_REBASE_BYTES)
+		ipc_ring_rebase(ring);
 	place = ipc_ring_place(ring, ring->at, ring->base);
 	head[0] = function;
 	head[1] = (uint32_t) len;

@@ -183,6 +183,7 @@ conn_free(struct ipc_conn *conn)
 	conn_socket_close(conn);
 	ipc_backlog_drop(conn);
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
+	ipc_worn_set(conn, false);
 	TAILQ_REMOVE(&server->conns, conn, link);
 	server->stats.active--;
 	conn->server = NULL;
@@ -361,6 +362,13 @@ ipc_server_kick(struct ipc_server *server)
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
 		while ((conn = TAILQ_FIRST(lists[i])) != NULL)
 			ipc_queue_move(conn, IPC_QUEUE_READY);
+}
+
+/* The simulated rings are not shared memory, so there is nothing to give back. */
+void
+ipc_server_trim(struct ipc_server *server)
+{
+	(void) server;
 }
 
 void
