@@ -18,6 +18,7 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <locale.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -26,6 +27,8 @@
 #include <sys/select.h>
 #include <time.h>
 #include <unistd.h>
+#include <wchar.h>
+#include <wctype.h>
 
 #include <corosync/cpg.h>
 
@@ -65,14 +68,23 @@ static void
 on_line(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
     void *msg, size_t len)
 {
+	const char *text = msg;
+
 	(void) handle;
 	(void) group;
 	printf("<%" PRIu32 ":%" PRIu32 "> ", node_id, pid);
-	for (size_t i = 0; i < len; i++) {
-		unsigned char c = ((const unsigned char *) msg)[i];
+	/* The text comes from other programs, and must not control our terminal. */
+	for (size_t size; len > 0; text += size, len -= size) {
+		mbstate_t state = { 0 };
+		wchar_t letter;
 
-		/* The text comes from other programs, and must not control our terminal. */
-		putchar(c >= ' ' && c != 0x7f ? c : '.');
+		size = mbrtowc(&letter, text, len, &state);
+		if (size > 0 && size <= len && !iswcntrl((wint_t) letter)) {
+			fwrite(text, 1, size, stdout);
+		} else {
+			putchar('.');
+			size = 1;
+		}
 	}
 	putchar('\n');
 }
@@ -244,6 +256,7 @@ main(int argc, char **argv)
 	const char *room = argc > 1 ? argv[1] : "chat";
 	cs_error_t error;
 
+	(void) setlocale(LC_CTYPE, "C.UTF-8");
 	if (argc > 2 || strlen(room) > CPG_MAX_NAME_LENGTH) {
 		fprintf(stderr, "usage: chat [ROOM]   (a name of at most %d bytes)\n",
 		    CPG_MAX_NAME_LENGTH);
@@ -259,7 +272,8 @@ main(int argc, char **argv)
 	(void) cpg_finalize(chat.handle);
 	if (error != CS_OK) {
 		fprintf(stderr, "chat: %s%s\n", cs_strerror(error),
-		    error == CS_ERR_LIBRARY ? " (is the daemon running?)" : "");
+		    error == CS_ERR_LIBRARY ? " (is the daemon running?)" :
+		    error == CS_ERR_ACCESS ? " (use sudo, or uidgid in corosync.conf)" : "");
 		return EXIT_FAILURE;
 	}
 	return EXIT_SUCCESS;

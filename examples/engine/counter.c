@@ -30,7 +30,7 @@ main(int argc, char **argv)
 		error = corosync_client_call(handle, COUNTER_ADD, &amount, sizeof amount, &value,
 		    sizeof value, &len);
 	if (error != CS_OK)
-		errx(1, "%s", cs_strerror(error));
+		errx(1, "%s%s", cs_strerror(error), error == CS_ERR_ACCESS ? ": use sudo" : "");
 	print(handle, COUNTER_VALUE, &value, sizeof value, NULL);
 	return 0;
 }

@@ -179,7 +179,9 @@ group_connect(struct server *server)
 	}
 	if (error != CS_OK) {
 		if (error != server->said)
-			say("executive: not there yet (%s); trying on", cs_strerror(error));
+			say("executive: %s (%s); trying on", error == CS_ERR_ACCESS
+			    ? "this user is not in uidgid of corosync.conf" : "not there yet",
+			    cs_strerror(error));
 		server->said = error;
 		return;
 	}

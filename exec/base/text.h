@@ -13,17 +13,36 @@
 
 enum text_kind {
 	TEXT_NAME,	/* one word: keeps printable ASCII characters but blanks and backslashes */
-	TEXT_LINE,	/* a whole line: replaces only control characters, and keeps UTF-8 */
+	TEXT_LINE,	/* a whole line: keeps valid UTF-8 but control characters */
 };
 
 #define TEXT_ESCAPED_MAX(len)	((len) * 4u + 1u)	/* this room is always enough */
 
-static inline bool
-text_kept(enum text_kind kind, unsigned char c)
+/* The bytes of a valid letter of UTF-8 from U+00A0 on, or 0. */
+static inline size_t
+text_wide(const unsigned char *at, size_t len)
 {
-	if (kind == TEXT_LINE)
-		return c >= ' ' && c != 0x7f;
-	return c > ' ' && c < 0x7f && c != '\\';
+	const size_t size = at[0] < 0xc2 || at[0] > 0xf4 ? 0 : at[0] < 0xe0 ? 2 :
+	    at[0] < 0xf0 ? 3 : 4;
+	const unsigned int least = at[0] == 0xc2 || at[0] == 0xe0 ? 0xa0 :
+	    at[0] == 0xf0 ? 0x90 : 0x80;
+	const unsigned int most = at[0] == 0xed ? 0x9f : at[0] == 0xf4 ? 0x8f : 0xbf;
+
+	if (size == 0 || size > len || at[1] < least || at[1] > most)
+		return 0;
+	for (size_t i = 2; i < size; i++)
+		if ((at[i] & 0xc0) != 0x80)
+			return 0;
+	return size;
+}
+
+/* The bytes of the first character if it is kept, or 0. */
+static inline size_t
+text_kept(enum text_kind kind, const unsigned char *at, size_t len)
+{
+	if (kind == TEXT_NAME)
+		return at[0] > ' ' && at[0] < 0x7f && at[0] != '\\';
+	return at[0] < 0x7f ? at[0] >= ' ' : text_wide(at, len);
 }
 
 /* Writes a string to `ret_text`, which has `size` > 0 bytes.  Text that does not fit is cut between
@@ -35,16 +54,18 @@ text_escape(enum text_kind kind, const char *data, size_t len, char *ret_text, s
 	size_t at = 0;
 
 	cs_assert(size > 0);
-	for (size_t i = 0; i < len; i++) {
+	for (size_t i = 0; i < len;) {
 		unsigned char c = (unsigned char) data[i];
-		bool kept = text_kept(kind, c);
+		size_t kept = text_kept(kind, (const unsigned char *) data + i, len - i);
 
-		if (size - at <= (kept ? 1u : 4u))
+		if (size - at <= (kept > 0 ? kept : 4u))
 			break;
-		if (kept) {
-			ret_text[at++] = (char) c;
+		if (kept > 0) {
+			while (kept-- > 0)
+				ret_text[at++] = data[i++];
 			continue;
 		}
+		i++;
 		ret_text[at++] = '\\';
 		ret_text[at++] = 'x';
 		ret_text[at++] = digit[c >> 4];

@@ -233,13 +233,14 @@ static const char *
 error_explain(cs_error_t error)
 {
 	if (error == CS_ERR_ACCESS)
-		return "This user may not connect to the daemon.";
+		return "This user may not connect to the daemon.  See uidgid in corosync.conf(5).";
 	if (error == CS_ERR_EXIST)
 		return "This process has another replica of the same name.";
 	if (error == CS_ERR_NOT_SUPPORTED)
 		return "The cluster has no node list, so the program must state the count.";
 	if (error == CS_ERR_NO_MEMORY || error == CS_ERR_NO_RESOURCES)
-		return "There is no memory or descriptor for a connection to the daemon.";
+		return "There is no memory or descriptor for a connection to the daemon, or it has "
+		    "reached its client_limit.";
 	if (error == CS_ERR_VERSION)
 		return "The daemon is that of the distribution, which this library cannot use.";
 	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "No daemon runs.";

@@ -106,7 +106,8 @@ class AccessError(CorosyncError, PermissionError):
     """The daemon does not permit this to the user.  See `uidgid` in corosync.conf(5)."""
 
     name = "CS_ERR_ACCESS"
-    reason = "the daemon does not permit it to this user"
+    reason = ("the daemon does not permit it to this user: run it as root, or see uidgid in "
+              "corosync.conf(5)")
 
 
 class NotExistError(CorosyncError, LookupError):
@@ -155,7 +156,8 @@ class NoResourcesError(CorosyncError):
     """There are too many connections, groups or open files."""
 
     name = "CS_ERR_NO_RESOURCES"
-    reason = "there are too many connections, groups or open files"
+    reason = ("there are too many connections (system.client_limit in corosync.conf), group "
+              "members or open files")
 
 
 class NotSupportedError(CorosyncError, NotImplementedError):

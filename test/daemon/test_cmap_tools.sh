@@ -89,7 +89,7 @@ json_is "--json: Python can read it" '{
     "t.u8": {"type": "u8", "value": 200}}'
 check "--json: another character set" run 0 corosync-cmapctl --json -g l.text
 json_is "--json: Python can read another character set" \
-    '{"l.text": {"type": "str", "value": "a\xe9b\xc3"}}'
+    '{"l.text": {"type": "str", "value": r"a\xE9b\xC3"}}'
 
 # --- delete keys, and read files
 check "-d" run 0 corosync-cmapctl -d t.u8 t.i8

@@ -88,7 +88,7 @@ d = json.load(open(sys.argv[1], encoding="utf-8"))
 assert d["cluster"] == "bank" and d["node"] == 1 and d["quorate"] is True, d
 assert d["nodes"][0]["name"] == "one" and d["nodes"][0]["local"], d["nodes"]
 assert d["statistics"]["stats.srp.operational_entered"] >= 1
-assert [g["name"] for g in d["groups"]] == ['Zürich "x"\\ \x1b[31mÃ'], d["groups"]
+assert [g["name"] for g in d["groups"]] == ['Zürich "x"\\ \x1b[31m\\xC3'], d["groups"]
 assert d["latency"]["samples"] > 0
 client, = [c for c in d["clients"] if c["name"] == "cpgload"]
 assert client["service"] == "cpg" and client["events"] > 0, client

@@ -286,6 +286,10 @@ START_TEST(text_is_escaped)
 	ck_assert_str_eq(text_escape(TEXT_NAME, name, 0, text, sizeof text), "");
 	ck_assert_str_eq(text_escape(TEXT_LINE, "\x1b[m \303\266\\\x7f", 8, text, sizeof text),
 	    "\\x1B[m \303\266\\\\x7F");
+	ck_assert_str_eq(text_escape(TEXT_LINE, "\302\233\302\240\377\342\202\254", 8, text,
+	    sizeof text), "\\xC2\\x9B\302\240\\xFF\342\202\254");
+	ck_assert_str_eq(text_escape(TEXT_LINE, "\355\240\200\342", 4, text, sizeof text),
+	    "\\xED\\xA0\\x80\\xE2");
 	memset(text, '!', sizeof text);
 	ck_assert_str_eq(text_escape(TEXT_NAME, "\n\n\n\n\n\n", 6, text, sizeof text - 1),
 	    "\\x0A\\x0A\\x0A\\x0A\\x0A");

@@ -8,6 +8,7 @@
 
 #include "tools/cmapctl/cmapctl_print.h"
 #include "tools/common/json.h"
+#include "tools/common/text.h"
 
 static const char *const type_names[] = {
 	[CMAP_VALUETYPE_INT8] = "i8", [CMAP_VALUETYPE_UINT8] = "u8",
@@ -37,17 +38,6 @@ type_parse(const char *name, cmap_value_types_t *ret_type)
 }
 
 /* --- values --- */
-
-/* Escapes characters that could control a terminal or look like the end of a line. */
-static void
-text_print(const uint8_t *text, size_t len, bool only_ascii)
-{
-	for (size_t i = 0; i < len; i++)
-		if (text[i] < 0x20 || text[i] == 0x7f || (only_ascii && text[i] > 0x7f))
-			(void) printf("\\x%02X", text[i]);
-		else
-			(void) putchar(text[i]);
-}
 
 /* An integer of any size; false: the type is none. */
 static bool
@@ -117,9 +107,9 @@ value_print(cmap_value_types_t type, const uint8_t *data, size_t len)
 	if (type == CMAP_VALUETYPE_FLOAT || type == CMAP_VALUETYPE_DOUBLE)
 		(void) printf("%f", real(type, data, len));
 	else if (type == CMAP_VALUETYPE_STRING)
-		text_print(data, strnlen((const char *) data, len), /* only_ascii= */ false);
+		text_write(data, strnlen((const char *) data, len), /* ascii= */ false);
 	else
-		text_print(data, len, /* only_ascii= */ true);
+		text_write(data, len, /* ascii= */ true);
 }
 
 /* Numbers as numbers, binary values as hexadecimal text. */

@@ -11,6 +11,7 @@
 #include "tools/cmapctl/cmapctl.h"
 #include "tools/common/lines.h"
 #include "tools/common/patience.h"
+#include "tools/common/trouble.h"
 
 #define VALUE_MAX	16384u	/* bytes; larger ones are refused by the daemon */
 
@@ -180,6 +181,7 @@ set_text(cmap_handle_t cmap, const char *key, const char *type, const char *text
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
 	fprintf(stderr, "Failed to set key %s. Error %s\n", key, cs_strerror(error));
+	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;
 }
 
@@ -194,6 +196,7 @@ delete_key(cmap_handle_t cmap, const char *key)
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
 	fprintf(stderr, "Can't delete key %s. Error %s\n", key, cs_strerror(error));
+	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;
 }
 

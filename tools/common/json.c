@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "tools/common/json.h"
+#include "tools/common/text.h"
 
 size_t
 json_letter(const uint8_t *text, size_t len)
@@ -36,8 +37,10 @@ json_text(const void *text, size_t len)
 	while (len > 0) {
 		const size_t size = json_letter(at, len);
 
-		if (size == 0 || at[0] < 0x20 || at[0] == 0x7f)
-			(void) printf("\\u%04x", at[0]);
+		if (size == 0 || text_is_escape(at, len))
+			(void) printf("\\\\x%02X", at[0]);
+		else if (text_is_control(text_code(at, size)))
+			(void) printf("\\u%04x", (unsigned int) text_code(at, size));
 		else if (at[0] == '"' || at[0] == '\\')
 			(void) printf("\\%c", at[0]);
 		else

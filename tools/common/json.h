@@ -11,8 +11,8 @@
 
 /* How many bytes the first letter of the text has; 0: it is no valid UTF-8. */
 size_t json_letter(const uint8_t *text, size_t len);
-/* A string.  Bytes that are no UTF-8 are taken for letters of Latin-1, since a reader of JSON
- * refuses the whole document otherwise. */
+/* A string.  JSON cannot hold a byte that is no UTF-8, so the string has the four characters \xNN
+ * for it, and also for a backslash that would begin such a sequence. */
 void json_text(const void *text, size_t len);
 /* Prints `before`, such as a comma, and then a member of an object whose value is a string. */
 void json_field(const char *before, const char *name, const char *text);

@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: BSD-3-Clause
 tools_common = tools/common/library.c tools/common/library.h tools/common/patience.c tools/common/patience.h \
-	tools/common/trouble.c tools/common/trouble.h
+	tools/common/text.h tools/common/trouble.c tools/common/trouble.h

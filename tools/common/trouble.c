@@ -3,6 +3,7 @@
  */
 #include <stdarg.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "tools/common/trouble.h"
 
@@ -23,8 +24,10 @@ trouble_advice(cs_error_t error)
 		return "this user may not: run it as root, or let the administrator add the user "
 		    "to uidgid in corosync.conf, with \"rights: change\" for changes";
 	case CS_ERR_NO_MEMORY:
+		return "memory is short, here or in the daemon: see its log";
 	case CS_ERR_NO_RESOURCES:
-		return "memory or descriptors are short, here or in the daemon: see its log";
+		return "the daemon has as many clients as system.client_limit in corosync.conf "
+		    "allows, or descriptors are short here or there: see its log";
 	default:	/* tidy: open set: a newer library may have more */
 		return "";
 	}
@@ -41,4 +44,12 @@ trouble_say(cs_error_t error, const char *format, ...)
 	va_end(args);
 	(void) fprintf(stderr, " (%s)%s%s\n", cs_strerror(error), advice[0] != '\0' ? ": " : "",
 	    advice);
+}
+
+void
+trouble_denied(const char *program, cs_error_t error)
+{
+	/* Root has all rights, so something else is wrong. */
+	if (error == CS_ERR_ACCESS && geteuid() != 0)
+		(void) fprintf(stderr, "%s: %s\n", program, trouble_advice(error));
 }

@@ -11,4 +11,6 @@
 const char *trouble_advice(cs_error_t error);
 /* Prints "WHAT (CS_ERR_…): advice" to standard error.  Scripts may know the text of WHAT. */
 void trouble_say(cs_error_t error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* For a line that scripts know as a whole: adds one with the advice if the user has no rights. */
+void trouble_denied(const char *program, cs_error_t error);
 #endif

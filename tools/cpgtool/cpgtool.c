@@ -36,10 +36,23 @@ usage(FILE *to)
 	    "Lists the process groups of the cluster with their members.\n"
 	    "  -d DELIMITER  one line for each member, with this between its fields;\n"
 	    "                with -n: one line for all names, with this behind each\n"
-	    "  -e            don't escape unprintable characters of names\n"
+	    "  -e            don't escape unprintable characters and delimiters in names\n"
 	    "  -n            names of groups only, one a line\n"
 	    "  -h, --help    print this and exit\n"
 	    "COROSYNC_INSTANCE in the environment names the daemon's instance.\n", to);
+}
+
+/* Whether a reader would find the delimiter at this byte of a name, which has `left` bytes from
+ * there on.  The delimiter follows the name, so a match may reach into it. */
+static bool
+delimiter_begins(const char *at, size_t left)
+{
+	const char *delimiter = options.delimiter;
+
+	for (size_t i = 0; delimiter != NULL && delimiter[i] != '\0'; i++)
+		if (delimiter[i] != (i < left ? at[i] : delimiter[i - left]))
+			return false;
+	return delimiter != NULL;
 }
 
 static void
@@ -51,12 +64,14 @@ print_name(const struct cpg_name *name)
 	for (uint32_t i = 0; i < length; i++) {
 		unsigned char c = (unsigned char) name->value[i];
 
-		if (!options.raw && c == '\\')
-			fputs("\\\\", stdout);
-		else if (options.raw || (c >= ' ' && c < 0x7f))
+		if (options.raw)
 			putchar(c);
-		else
+		else if (c < ' ' || c >= 0x7f || delimiter_begins(&name->value[i], length - i))
 			printf("\\x%02X", c);
+		else if (c == '\\')
+			fputs("\\\\", stdout);
+		else
+			putchar(c);
 	}
 }
 

@@ -244,7 +244,8 @@ file_add(struct fplay_merge *merge, const char *path, const struct options *o)
 	if (r == 0)
 		return true;
 	(void) fprintf(stderr, "corosync-fplay: %s: %s%s\n", path, why != NULL ? why : strerror(-r),
-	    r == -ENOENT ? missing_why(o) : "");
+	    r == -ENOENT ? missing_why(o) : r == -EACCES ? ".  Only root and the user of the "
+	    "daemon may read its records: run this as root" : "");
 	return false;
 }
 

@@ -57,25 +57,34 @@ configured_directories(const char *path, const char *instance, char ret_run[PATH
 	(void) fclose(file);
 }
 
+/* Whether the file exists, or lies where this user may not look. */
+static bool
+may_exist(const char *path)
+{
+	return access(path, F_OK) == 0 || errno == EACCES;
+}
+
+/* Users who have not run a daemon of their own mean that of root, if there is one. */
 static bool
 default_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[PATH_MAX])
 {
 	const char *xdg = getenv("XDG_RUNTIME_DIR"), *dash = instance[0] != '\0' ? "-" : "";
-	char base[PATH_MAX];
+	char own[PATH_MAX];
 
-	if (geteuid() == 0) {
-		(void) snprintf(ret_run, PATH_MAX, "%s/corosync%s%s", CS_RUNSTATEDIR, dash,
-		    instance);
-		(void) snprintf(ret_state, PATH_MAX, "%s/lib/corosync%s%s", CS_LOCALSTATEDIR, dash,
-		    instance);
+	(void) snprintf(ret_run, PATH_MAX, "%s/corosync%s%s", CS_RUNSTATEDIR, dash, instance);
+	(void) snprintf(ret_state, PATH_MAX, "%s/lib/corosync%s%s", CS_LOCALSTATEDIR, dash,
+	    instance);
+	if (geteuid() == 0)
 		return true;
-	}
 	if (xdg != NULL && xdg[0] == '/')
-		(void) snprintf(base, sizeof base, "%s/corosync", xdg);
+		(void) snprintf(own, sizeof own, "%s/corosync%s%s", xdg, dash, instance);
 	else
-		(void) snprintf(base, sizeof base, "/tmp/corosync-%u", (unsigned int) geteuid());
-	return snprintf(ret_run, PATH_MAX, "%s%s%s", base, dash, instance) < PATH_MAX
-	    && snprintf(ret_state, PATH_MAX, "%s%s%s/state", base, dash, instance) < PATH_MAX;
+		(void) snprintf(own, sizeof own, "/tmp/corosync-%u%s%s", (unsigned int) geteuid(),
+		    dash, instance);
+	if (access(own, F_OK) != 0 && (may_exist(ret_run) || may_exist(ret_state)))
+		return true;
+	memcpy(ret_run, own, sizeof own);
+	return snprintf(ret_state, PATH_MAX, "%s/state", own) < PATH_MAX;
 }
 
 const char *
@@ -135,14 +144,15 @@ fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 	if (!fplay_directories(instance, run, state))
 		return false;
 	(void) snprintf(present, sizeof present, "%.4000s/" CS_RECORD_NAME, run);
-	if (life == 0 && access(present, F_OK) == 0) {
+	/* A user who may not look into the run directory learns that from opening this file. */
+	if (access(present, F_OK) == 0 ? life == 0 : errno == EACCES) {
 		memcpy(ret_path, present, PATH_MAX);
 		return true;
 	}
 	if (waiting_find(run, wanted, ret_path, &waiting))
 		return true;
 	(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_OLD_NAME, state, wanted - waiting);
-	if (life == 0 && access(ret_path, F_OK) != 0)
+	if (life == 0 && !may_exist(ret_path))
 		memcpy(ret_path, present, PATH_MAX);
 	return true;
 }

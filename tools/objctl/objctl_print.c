@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "tools/common/json.h"
+#include "tools/common/text.h"
 #include "tools/objctl/objctl.h"
 
 /* The keys of a connection in the order of the 1.x generation, since scripts may rely on it.  Other
@@ -112,12 +113,7 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 		(void) printf("**binary**(%d)", (int) type);
 		return;
 	}
-	for (size_t i = 0; i < len; i++)
-		if (bytes[i] < 0x20 || bytes[i] == 0x7f
-		    || (bytes[i] > 0x7f && type == CONFDB_VALUETYPE_ANY))
-			(void) printf("\\x%02X", bytes[i]);
-		else
-			(void) putchar(bytes[i]);
+	text_write(bytes, len, /* ascii= */ type == CONFDB_VALUETYPE_ANY);
 }
 
 static void

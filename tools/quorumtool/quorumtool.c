@@ -14,6 +14,7 @@
 
 #include "tools/common/library.h"
 #include "tools/common/patience.h"
+#include "tools/common/trouble.h"
 #include "tools/quorumtool/quorumtool.h"
 
 #define STATUS_INQUORATE	2	/* of -s */
@@ -109,6 +110,7 @@ do_change(const struct daemon *daemon, const struct options *options)
 		(void) fprintf(stderr, "Unable to set votes %u for nodeid: %u: %s\n",
 		    options->votes, options->nodeid != 0 ? options->nodeid : daemon->own_id,
 		    cs_strerror(error));
+	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;
 }
 
@@ -131,6 +133,7 @@ do_unregister(const struct daemon *daemon)
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
 	(void) fprintf(stderr, "Unable to unregister quorum device: %s\n", cs_strerror(error));
+	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;
 }
 

@@ -20,13 +20,14 @@
 
 #define TRIES	100	/* a daemon that starts says: try again */
 
-/* Scripts know the words, so only people get the advice. */
+/* pcs takes the words alone to mean that no daemon runs.  So in that case only people get the
+ * advice, and in all others the cause follows. */
 static bool
 complain(const char *words, cs_error_t error)
 {
 	(void) fprintf(stderr, "%s\n", words);
-	if (isatty(STDERR_FILENO) != 0 && trouble_advice(error)[0] != '\0')
-		(void) fprintf(stderr, "%s: %s\n", PROGRAM, trouble_advice(error));
+	if (error != CS_ERR_LIBRARY || isatty(STDERR_FILENO) != 0)
+		trouble_say(error, "%s: cannot connect", PROGRAM);
 	return false;
 }
 

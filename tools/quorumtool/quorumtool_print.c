@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "tools/common/json.h"
+#include "tools/common/text.h"
 #include "tools/quorumtool/quorumtool.h"
 
 static const struct { uint32_t flag; const char *word; } flag_words[] = {
@@ -88,8 +89,8 @@ static void
 device_print(const struct votequorum_info *info, bool votes, bool hex)
 {
 	id_print(VOTEQUORUM_QDEVICE_NODEID, hex);
-	(void) printf("%10u %10s %s", votes ? info->qdevice_votes : 0, "",
-	    info->qdevice_name[0] != '\0' ? info->qdevice_name : "Qdevice");
+	(void) printf("%10u %10s ", votes ? info->qdevice_votes : 0, "");
+	text_show(info->qdevice_name[0] != '\0' ? info->qdevice_name : "Qdevice");
 	if (!votes)
 		(void) printf(" (votes %u)", info->qdevice_votes);
 	(void) putchar('\n');
@@ -115,8 +116,8 @@ members_print(const struct status *status, const struct look *look)
 		device_words(member->flags, words);
 		if (devices)
 			(void) printf("%10s ", words);
-		(void) printf("%s%s\n", member->name, member->id == status->own_id ? " (local)"
-		    : "");
+		text_show(member->name);
+		(void) puts(member->id == status->own_id ? " (local)" : "");
 	}
 	if (has_device(flags))
 		device_print(&status->votes, (flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0,

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <wchar.h>
 
-#include "tools/common/json.h"
+#include "tools/common/text.h"
 #include "tools/top/top.h"
 
 #define ESCAPE_BYTES	4u	/* \xNN */
@@ -20,13 +20,12 @@ letter(const uint8_t *text, size_t len, bool utf8)
 
 	if (text[0] < 0x80)
 		return text[0] >= ' ' && text[0] < 0x7f && text[0] != '\\';
-	if (utf8) {	/* 0xc2 0x80 to 0xc2 0x9f are control characters */
-		size = json_letter(text, len);
-		return size == 2 && text[0] == 0xc2 && text[1] < 0xa0 ? 0 : size;
-	}
+	if (utf8)
+		return text_letter(text, len);
 	memset(&state, 0, sizeof state);
 	size = mbrtowc(&wide, (const char *) text, len, &state);
-	return size == 0 || size > len || wcwidth(wide) <= 0 ? 0 : size;
+	return size == 0 || size > len || wcwidth(wide) <= 0 || text_is_control((uint32_t) wide)
+	    ? 0 : size;
 }
 
 void
