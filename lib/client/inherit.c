@@ -23,8 +23,10 @@
 static bool
 memory_blank(void *at, size_t size)
 {
-	return mmap(at, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1,
-	    0) != MAP_FAILED;
+	const void *blank = mmap(at, size, PROT_READ | PROT_WRITE,
+	    MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+
+	return blank == at;
 }
 
 static bool
