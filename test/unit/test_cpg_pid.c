@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Tests by which number the members of a group know a client process.  The connection has the pid
- * that the kernel reports, which is 0 for a process outside the daemon's pid namespace.
+ * that the kernel reports, which is 0 for a process outside the daemon's pid namespace.  Also
+ * tests that many processes come and go in portions.
  */
 #include <check.h>
 #include <stdlib.h>
@@ -160,6 +161,50 @@ START_TEST(one_process_joins_once)
 }
 END_TEST
 
+static uint32_t
+members_count(struct world *world, struct cs_conn *conn, const struct cpg_wire_name *name)
+{
+	struct cpg_wire_members members;
+
+	ck_assert_int_eq(world_call(world, conn, CPG_CALL_MEMBERSHIP, name, sizeof *name), CS_OK);
+	memcpy(&members, conn->reply, sizeof members);
+	return members.count;
+}
+
+START_TEST(many_changes_are_sent_in_portions)
+{
+	const struct cpg_wire_name large = world_name("large"), small = world_name("small");
+	struct world *world = world_ready();
+	const struct world_queue *queue = &world->nodes[0].app;
+	struct cs_conn *conn[200], *other = world_open(world, 0, 999);
+	size_t sent;
+
+	world->nodes[0].app_limit = 1000;
+	for (size_t i = 0; i < 200; i++) {
+		conn[i] = world_open(world, 0, (pid_t) (1000 + i));
+		ck_assert_int_eq(world_call(world, conn[i], CPG_CALL_JOIN, &large, sizeof large),
+		    i < 128 ? CS_OK : 0);
+	}
+	world_close(world, conn[199]);		/* while it waits */
+	world_settle(world);
+	for (size_t i = 0; i < 199; i++) {
+		ck_assert(conn[i]->answered == (i >= 128));
+		if (i % 2 == 0)
+			world_close(world, conn[i]);
+		else
+			ck_assert_int_eq(world_call(world, conn[i], CPG_CALL_LEAVE, &large,
+			    sizeof large), CS_OK);
+	}
+	sent = queue->count - queue->head;
+	ck_assert(sent > 0 && sent < 20);
+	ck_assert_int_eq(world_call(world, other, CPG_CALL_JOIN, &small, sizeof small), CS_OK);
+	world_settle(world);
+	ck_assert_uint_eq(members_count(world, other, &large), 0);
+	ck_assert_uint_eq(members_count(world, other, &small), 1);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -172,6 +217,7 @@ main(void)
 	tcase_add_test(tc, client_outside_gets_no_used_pid);
 	tcase_add_test(tc, second_client_with_a_pid_gets_another);
 	tcase_add_test(tc, one_process_joins_once);
+	tcase_add_test(tc, many_changes_are_sent_in_portions);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);

@@ -86,6 +86,7 @@ local_new(struct cpg_engine *engine, struct cpg_client *client,
 	local->state = CPG_JOINING;
 	local->client = client;
 	cpg_local_add(engine, local);
+	cpg_lane_charge(engine, local);
 	client->local = local;
 	return CS_OK;
 }
@@ -94,20 +95,32 @@ static void
 local_join(struct cpg_engine *engine, struct cpg_client *client,
     const struct cpg_group_name *name)
 {
-	struct cpg_wire_reply reply = { .error = (uint32_t) local_new(engine, client, name) };
+	struct cpg_lane *lane = cpg_lane_of(engine, name);
+	struct cpg_wire_reply reply = { 0 };
 
+	if (cpg_lane_is_full(lane)) {
+		client->join_name = *name;
+		client->lane = lane;
+		TAILQ_INSERT_TAIL(&lane->joins, client, lane_link);
+		return;
+	}
+	reply.error = (uint32_t) local_new(engine, client, name);
 	if (client->own_pid != 0 && client->pid != client->own_pid)
 		reply.pid = client->pid;
 	engine->ops->reply(engine->host, client->conn, &reply, sizeof reply);
 }
 
 static int
-depart_send(struct cpg_engine *engine, const struct cpg_local *local, uint32_t reason)
+depart_send(struct cpg_engine *engine, struct cpg_local *local, uint32_t reason)
 {
 	struct cpg_message message = { .type = CPG_MESSAGE_DEPART, .id = local->id,
 	    .reason = reason };
+	const int r = cpg_lane_is_full(cpg_lane_of(engine, &local->name)) ? -EBUSY
+	    : cpg_send(engine, &message, NULL, 0);
 
-	return cpg_send(engine, &message, NULL, 0);
+	if (r == 0)
+		cpg_lane_charge(engine, local);
+	return r;
 }
 
 /* Make the process leave.  If the ring does not accept the DEPART now, cpg_departures_flush() sends
@@ -122,19 +135,36 @@ local_depart(struct cpg_engine *engine, struct cpg_local *local, uint32_t reason
 		return;
 	local->depart_unsent = true;
 	local->depart_reason = reason;
-	TAILQ_INSERT_TAIL(&engine->unsent, local, unsent_link);
+	local->lane = cpg_lane_of(engine, &local->name);
+	TAILQ_INSERT_TAIL(&local->lane->departures, local, lane_link);
+}
+
+static void
+lane_flush(struct cpg_engine *engine, struct cpg_lane *lane)
+{
+	struct cpg_client *client;
+	struct cpg_local *local;
+
+	while ((local = TAILQ_FIRST(&lane->departures)) != NULL
+	    && depart_send(engine, local, local->depart_reason) >= 0) {
+		local->depart_unsent = false;
+		TAILQ_REMOVE(&lane->departures, local, lane_link);
+	}
+	while ((client = TAILQ_FIRST(&lane->joins)) != NULL && !cpg_lane_is_full(lane)) {
+		const struct cpg_group_name name = client->join_name;
+
+		TAILQ_REMOVE(&lane->joins, client, lane_link);
+		client->lane = NULL;
+		local_join(engine, client, &name);
+	}
 }
 
 void
 cpg_departures_flush(struct cpg_engine *engine)
 {
-	struct cpg_local *local;
-
-	while ((local = TAILQ_FIRST(&engine->unsent)) != NULL
-	    && depart_send(engine, local, local->depart_reason) >= 0) {
-		local->depart_unsent = false;
-		TAILQ_REMOVE(&engine->unsent, local, unsent_link);
-	}
+	for (struct cpg_lane *lane = engine->lanes; lane < engine->lanes + CPG_LANES; lane++)
+		if (!TAILQ_EMPTY(&lane->departures) || !TAILQ_EMPTY(&lane->joins))
+			lane_flush(engine, lane);
 }
 
 void
@@ -182,6 +212,8 @@ cpg_conn_close(void *instance, struct cs_conn *conn)
 	struct cpg_client *client = client_of(engine, conn);
 
 	LIST_REMOVE(client, link);
+	if (client->lane != NULL)
+		TAILQ_REMOVE(&client->lane->joins, client, lane_link);
 	if (client->local != NULL) {
 		client->local->client = NULL;
 		local_depart(engine, client->local, CPG_REASON_PROCDOWN);
@@ -258,6 +290,9 @@ call_leave(struct cpg_engine *engine, struct cpg_client *client, const struct cp
 	} else if (local == NULL || local->state == CPG_LEAVING
 	    || cpg_name_compare(&local->name, &name) != 0) {
 		error = CS_ERR_NOT_EXIST;
+	} else if (cpg_lane_is_full(cpg_lane_of(engine, &name))) {
+		local_depart(engine, local, CPG_REASON_LEAVE);
+		error = CS_OK;
 	} else if (depart_send(engine, local, CPG_REASON_LEAVE) < 0) {
 		error = CS_ERR_TRY_AGAIN;
 	} else {

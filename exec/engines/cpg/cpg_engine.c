@@ -37,7 +37,10 @@ cpg_init(struct cs_host *host, void **ret_instance)
 
 	if (engine == NULL)
 		return -ENOMEM;
-	TAILQ_INIT(&engine->unsent);
+	for (size_t i = 0; i < CPG_LANES; i++) {
+		TAILQ_INIT(&engine->lanes[i].departures);
+		TAILQ_INIT(&engine->lanes[i].joins);
+	}
 	engine->host = host;
 	engine->ops = cs_host_ops(host);
 	engine->sink.change = sink_change;

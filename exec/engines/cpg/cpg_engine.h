@@ -44,13 +44,24 @@
 
 #define CPG_VERSION		2u	/* of the engine */
 #define CPG_V1_PROCESSES_MAX	2048u	/* version 1 ignores further processes of a node */
-/* Each change of a group gives the list of all members to each member, so its cost is quadratic. */
-#define CPG_GROUP_LOCALS_MAX	2048u
+#define CPG_GROUP_LOCALS_MAX	2048u	/* then a change of the group writes 50 MB */
 #define CPG_LOCAL_BUCKETS	4096u
 
 enum cpg_local_state { CPG_JOINING, CPG_MEMBER, CPG_LEAVING };
 
 struct cpg_client;
+
+/* Each change of a group gives the list of all members to each member.  Many changes in one
+ * rotation of the token would keep a daemon busy until the others exclude it.  So only a limited
+ * weight of a node's joins and departures is under way, and further ones wait.  Large groups have a
+ * lane of their own, so that they do not delay the others. */
+enum cpg_lane_kind { CPG_LANE_SMALL, CPG_LANE_LARGE, CPG_LANES };
+
+struct cpg_lane {
+	size_t weight;			/* of changes that were sent and are not ordered yet */
+	TAILQ_HEAD(, cpg_local) departures;	/* with depart_unsent */
+	TAILQ_HEAD(, cpg_client) joins;
+};
 
 struct cpg_local {
 	uint32_t id;
@@ -64,7 +75,9 @@ struct cpg_local {
 	struct cpg_client *client;	/* NULL: the connection has ended */
 	struct cpg_group *group;	/* NULL until the JOIN was ordered */
 	LIST_ENTRY(cpg_local) same_id, same_name;	/* in the engine's tables */
-	TAILQ_ENTRY(cpg_local) unsent_link;
+	struct cpg_lane *lane;		/* in which it waits, with depart_unsent */
+	TAILQ_ENTRY(cpg_local) lane_link;
+	size_t weight[CPG_LANES];	/* its part of their weights */
 	struct cpg_local *group_next;	/* of the group's locals */
 };
 
@@ -79,6 +92,8 @@ struct cpg_client {
 	bool large_waits;		/* LARGE_END is answered when the last part is ordered */
 	uint32_t large_total;		/* bytes of the large message that the client is sending */
 	uint32_t large_taken;		/* bytes of it that have come; at most large_total */
+	struct cpg_lane *lane;		/* in which its join to join_name waits, or NULL */
+	TAILQ_ENTRY(cpg_client) lane_link;
 	LIST_ENTRY(cpg_client) link;
 };
 
@@ -101,7 +116,7 @@ struct cpg_engine {
 	uint32_t last_id;
 	uint32_t last_outside;		/* of the numbers that no process has */
 	size_t joinlist_index;		/* own processes that this round has already sent */
-	TAILQ_HEAD(, cpg_local) unsent;	/* locals with depart_unsent */
+	struct cpg_lane lanes[CPG_LANES];
 	struct cpg_counters counters;
 };
 
@@ -113,7 +128,7 @@ int cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request 
 void cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error);
 /* The local process's DEPART was ordered, or its JOIN was refused.  Frees it. */
 void cpg_local_end(struct cpg_engine *engine, struct cpg_local *local);
-/* Send the DEPART messages that the ring did not accept before. */
+/* Send the DEPART messages and joins that had to wait. */
 void cpg_departures_flush(struct cpg_engine *engine);
 int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
     size_t payload_len);
@@ -128,6 +143,11 @@ bool cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name
 void cpg_locals_check(const struct cpg_engine *engine);
 void cpg_local_add(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_local_free(struct cpg_engine *engine, struct cpg_local *local);
+struct cpg_lane *cpg_lane_of(struct cpg_engine *engine, const struct cpg_group_name *name);
+bool cpg_lane_is_full(const struct cpg_lane *lane);
+/* A JOIN or DEPART of the process was sent, or has been ordered. */
+void cpg_lane_charge(struct cpg_engine *engine, struct cpg_local *local);
+void cpg_lane_release(struct cpg_engine *engine, struct cpg_local *local);
 
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */

@@ -78,6 +78,7 @@ attach(struct cpg_engine *engine, struct cpg_group *group, const struct cpg_memb
 	struct cpg_local *local = cpg_local_find(engine, joined->id);
 
 	cs_assert(local != NULL && local->group == NULL);
+	cpg_lane_release(engine, local);
 	local->group = group;
 	local->group_next = group->locals;
 	group->locals = local;

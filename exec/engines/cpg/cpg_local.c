@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The tables of local processes, and their limits.  There may be tens of thousands, and all of them
- * may come or go at once, so nothing here goes through all.
+ * The tables of local processes, their limits and their lanes.  There may be tens of thousands,
+ * and all may come or go at once, so nothing here goes through all.
  */
 #include <stdlib.h>
 #include <syslog.h>
 
 #include "exec/base/hash.h"
 #include "exec/engines/cpg/cpg_engine.h"
+
+#define LARGE_MEMBERS	64u	/* a change weighs 1 + (members / this) squared */
+#define LANE_WEIGHT	128u	/* about 6 MB of events */
 
 static size_t
 name_bucket(uint32_t pid, const struct cpg_group_name *name)
@@ -101,6 +104,50 @@ cpg_local_free(struct cpg_engine *engine, struct cpg_local *local)
 	cs_assert(engine->local_count > 0);
 	engine->local_count--;
 	if (local->depart_unsent)
-		TAILQ_REMOVE(&engine->unsent, local, unsent_link);
+		TAILQ_REMOVE(&local->lane->departures, local, lane_link);
+	cpg_lane_release(engine, local);
 	free(local);
+}
+
+/* --- lanes ---------------------------------------------------------------------------------- */
+
+static size_t
+change_weight(const struct cpg_engine *engine, const struct cpg_group_name *name)
+{
+	const struct cpg_group *group = cpg_state_group(engine->state, name);
+	const uint64_t count = group == NULL ? 0 : group->member_count;
+	const uint64_t weight = 1 + count * count / LARGE_MEMBERS / LARGE_MEMBERS;
+
+	return weight < LANE_WEIGHT ? (size_t) weight : LANE_WEIGHT;
+}
+
+struct cpg_lane *
+cpg_lane_of(struct cpg_engine *engine, const struct cpg_group_name *name)
+{
+	return &engine->lanes[change_weight(engine, name) > 1 ? CPG_LANE_LARGE : CPG_LANE_SMALL];
+}
+
+bool
+cpg_lane_is_full(const struct cpg_lane *lane)
+{
+	return lane->weight >= LANE_WEIGHT;
+}
+
+void
+cpg_lane_charge(struct cpg_engine *engine, struct cpg_local *local)
+{
+	struct cpg_lane *lane = cpg_lane_of(engine, &local->name);
+	const size_t weight = change_weight(engine, &local->name);
+
+	lane->weight += weight;
+	local->weight[lane - engine->lanes] += weight;
+}
+
+void
+cpg_lane_release(struct cpg_engine *engine, struct cpg_local *local)
+{
+	for (size_t i = 0; i < CPG_LANES; i++) {
+		engine->lanes[i].weight -= local->weight[i];
+		local->weight[i] = 0;
+	}
 }
