@@ -126,7 +126,8 @@ member_run(size_t process)
 int
 main(int argc, char **argv)
 {
-	size_t processes, *const numbers[] = { &processes, &handles, &members, &senders, &bytes };
+	size_t processes = 0;
+	size_t *const numbers[] = { &processes, &handles, &members, &senders, &bytes };
 	sigset_t blocked;
 
 	for (int i = 0; i < 5; i++)

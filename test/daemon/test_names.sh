@@ -37,11 +37,11 @@ done
 all_there() { [ "$(./corosync-cpgtool -n | wc -l)" = 7 ]; }
 check "seven groups" wait_for all_there
 fields_are() { awk -F "$1" -v n="$2" 'NF != n { exit 1 }' "$dir/out"; }
-for delimiter in , :: ' - '; do
+pids_are_numbers() { awk -F "$1" 'NR > 1 && $2 !~ /^[0-9]+$/ { exit 1 }' "$dir/out"; }
+for delimiter in ',' :: ' - '; do
 	run cpgtool -d "$delimiter"
 	check "-d '$delimiter': three fields" fields_are "$delimiter" 3
-	check "-d '$delimiter': numbers" awk -F "$delimiter" \
-	    'NR > 1 && $2 !~ /^[0-9]+$/ { exit 1 }' "$dir/out"
+	check "-d '$delimiter': numbers" pids_are_numbers "$delimiter"
 	check "-d '$delimiter': other names are as they were" has "e f$delimiter"
 done
 run cpgtool -d ,

@@ -33,6 +33,7 @@ says()			# PATTERN PROGRAM ARGUMENT...
 {
 	pattern=$1
 	shift
+	# shellcheck disable=SC2086
 	! PATH=$dir/bin:/usr/bin:/bin LD_LIBRARY_PATH=$dir/bin timeout 30 $as "$@" \
 	    > "$dir/out" 2> "$dir/err" < /dev/null && grep -q -e "$pattern" "$dir/err"
 }
