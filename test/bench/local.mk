@@ -8,6 +8,11 @@ EXTRA_DIST += test/bench/bench test/bench/check test/bench/clients.bash test/ben
 
 EXTRA_DIST += test/bench/networks.bash test/bench/curves.awk
 
+EXTRA_DIST += test/bench/availability.bash test/bench/availability.awk
+check_PROGRAMS += test/bench/served
+test_bench_served_SOURCES = test/bench/served.c
+test_bench_served_LDADD = libcpg.la libquorum.la libcorosync_common.la
+
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns
 test_bench_taketurns_SOURCES = test/bench/taketurns.c test/bench/cputime.h
