@@ -59,7 +59,7 @@ for pair in cancel_token_hold_on_retransmit=1 knet_mtu=1400 send_join=80; do
 done
 echo '}' >> "$dir/conf"
 check "cfgtool -R with a wrong file" \
-    fails 'Could not reload configuration. Error CS_ERR_INVALID_PARAM' corosync-cfgtool -R
+    fails 'Could not reload configuration, nothing was changed' corosync-cfgtool -R
 
 # --- templates
 sed -e 's/nodeid: 1/nodeid:/' -e 's/version: 2/&\n\tnodeid: /' "$dir/first" > "$dir/template"

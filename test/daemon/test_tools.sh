@@ -106,7 +106,7 @@ check "-r: message" grep -q 'nothing to re-enable$' "$dir/out"
 check "--kill: unknown node" run 1 corosync-cfgtool --kill 2
 check "--kill: first line" printed 'Killing node 2\n'
 check "--kill: message" complained \
-    '^Could not kill node (error = CS_ERR_NOT_EXIST): no member of the ring has this id$'
+    '^Could not kill node (error = CS_ERR_NOT_EXIST): no member of the ring has this id'
 check "-v alone" run 1 corosync-cfgtool -v 0
 check "-v alone: message" complained '^-v goes with -l or -u$'
 check "-k without a number" run 1 corosync-cfgtool -k x

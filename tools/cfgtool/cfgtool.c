@@ -220,17 +220,17 @@ do_ignore(corosync_cfg_handle_t handle, const struct options *options)
 	return 1;
 }
 
-/* Ends the line of an error, whose beginning is that of the 3.x generation because scripts match
- * it.  `reason` may be NULL.  `missing` is said when the daemon cannot do this. */
+/* An order without an answer but success or failure.  `missing` is said when the daemon cannot do
+ * this. */
 static int
-order_fail(cs_error_t error, const char *reason, const char *missing)
+order_end(cs_error_t error, const char *failure, const char *missing)
 {
+	patience_end();
 	if (error == CS_ERR_NOT_SUPPORTED)
-		reason = missing;
-	else if (reason == NULL)
-		reason = trouble_advice(error);
-	(void) fprintf(stderr, "%s%s\n", reason[0] != '\0' ? ": " : "", reason);
-	return 1;
+		(void) fprintf(stderr, "%s\n", missing);
+	else if (error != CS_OK)
+		trouble_say(error, "%s", failure);
+	return error == CS_OK ? 0 : 1;
 }
 
 /* Prints what will happen before it begins, because a shutdown may take seconds. */
@@ -248,14 +248,8 @@ announce(const char *format, ...)
 static int
 do_reopen(corosync_cfg_handle_t handle)
 {
-	const cs_error_t error = corosync_cfg_reopen_log_files(handle);
-
-	patience_end();
-	if (error == CS_OK)
-		return 0;
-	(void) fprintf(stderr, "Could not reopen corosync logging files. Error %s",
-	    cs_strerror(error));
-	return order_fail(error, NULL,
+	return order_end(corosync_cfg_reopen_log_files(handle),
+	    "Could not reopen corosync logging files",
 	    "This daemon opens its log files again when it gets SIGHUP, not by -L");
 }
 
@@ -263,6 +257,7 @@ static int
 do_kill(corosync_cfg_handle_t handle, unsigned int nodeid)
 {
 	static const char reason[] = "Killed by corosync-cfgtool";
+	char failure[128];
 	cs_error_t error;
 
 	announce("Killing node %u\n", nodeid);
@@ -271,12 +266,11 @@ do_kill(corosync_cfg_handle_t handle, unsigned int nodeid)
 		patience_pause();	/* the ring changes */
 		error = corosync_cfg_kill_node(handle, nodeid, reason);
 	}
-	patience_end();
-	if (error == CS_OK)
-		return 0;
-	(void) fprintf(stderr, "Could not kill node (error = %s)", cs_strerror(error));
-	return order_fail(error,
-	    error == CS_ERR_NOT_EXIST ? "no member of the ring has this id" : NULL,
+	/* Scripts know the beginning of this line from the 3.x generation. */
+	(void) snprintf(failure, sizeof failure, "Could not kill node (error = %s)%s",
+	    cs_strerror(error),
+	    error == CS_ERR_NOT_EXIST ? ": no member of the ring has this id" : "");
+	return order_end(error, failure,
 	    "This daemon or the other node's is too old to be stopped so: stop corosync on that "
 	    "node");
 }
@@ -291,15 +285,14 @@ do_shutdown(corosync_cfg_handle_t handle, bool force)
 	announce("Shutting down corosync\n");
 	error = corosync_cfg_try_shutdown(handle, force ? COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS
 	    : COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST);
-	if (error == CS_OK || error == CS_ERR_LIBRARY)	/* the daemon may end before it answers */
-		return 0;
-	(void) fprintf(stderr, "Could not shutdown (error = %d) (%s)", (int) error,
-	    cs_strerror(error));
-	return order_fail(error, error == CS_ERR_BUSY
-	    ? "a program objects, and the log names it; --force stops the daemon all the same"
-	    : error == CS_ERR_EXIST ? "another request still waits for the programs' answers"
-	    : NULL,
-	    "This daemon does not stop by -H: use systemctl stop corosync, or send it SIGTERM");
+	if (error == CS_ERR_LIBRARY)
+		error = CS_OK;		/* it ended meanwhile */
+	return order_end(error, error == CS_ERR_BUSY
+	    ? "Could not shutdown: a program objects, and the log names it; --force stops the "
+	    "daemon all the same" : error == CS_ERR_EXIST
+	    ? "Could not shutdown: another request still waits for the programs' answers"
+	    : "Could not shutdown", "This daemon does not stop by -H: use systemctl stop corosync, "
+	    "or send it SIGTERM");
 }
 
 /* Options of the 1.x generation that have no meaning here. */

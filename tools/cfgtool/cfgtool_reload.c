@@ -66,15 +66,14 @@ cfgtool_reload(corosync_cfg_handle_t handle)
 		return 0;
 	}
 	reason = error == CS_ERR_ACCESS || error == CS_ERR_LIBRARY ? NULL : reason_get(WHY_KEY);
-	(void) fprintf(stderr, "Could not reload configuration. Error %s", cs_strerror(error));
 	if (reason != NULL)
-		(void) fprintf(stderr, ", nothing was changed: %s", reason);
+		(void) fprintf(stderr, "Could not reload configuration, nothing was changed (%s): "
+		    "%s\n", cs_strerror(error), reason);
 	else if (error == CS_ERR_NOT_SUPPORTED)
-		(void) fprintf(stderr, ": This daemon reads corosync.conf only when it starts: "
-		    "restart it, one node after the other");
-	else if (trouble_advice(error)[0] != '\0')
-		(void) fprintf(stderr, ": %s", trouble_advice(error));
-	(void) fputc('\n', stderr);
+		(void) fprintf(stderr, "This daemon reads corosync.conf only when it starts: "
+		    "restart it, one node after the other\n");
+	else
+		trouble_say(error, "Could not reload configuration");
 	free(reason);
 	return 1;
 }
