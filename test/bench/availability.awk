@@ -21,7 +21,13 @@ function total(key,    i, sum)
 }
 
 function measured(name, c) { return key_of("down_ms", name, c) in count }
-function mean(metric, name, c,    key) { key = key_of(metric, name, c); return total(key) / count[key] }
+function down_ms(name, c) { return median(key_of("down_ms", name, c)) }
+
+function mistakes(name, c,    key)
+{
+	key = key_of("mistakes", name, c)
+	return total(key) / count[key]
+}
 
 function cell(name, c,    key, lost)
 {
@@ -30,7 +36,7 @@ function cell(name, c,    key, lost)
 	lost = lost > 0 ? " +" lost "!" : ""
 	if (!measured(name, c))
 		return lost == "" ? "-" : lost
-	return figure(mean("down_ms", name, c)) " (" total(key) " in " count[key] ")" lost
+	return figure(down_ms(name, c)) " (" total(key) " in " count[key] ")" lost
 }
 
 # Returns the seconds of a year without service, or -1 if a fault that counts was not measured.
@@ -42,8 +48,8 @@ function year_lost(c,    i, name, sum)
 			continue
 		if (!measured(name, c))
 			return -1
-		sum += rate[name] * mean("down_ms", name, c) / 1000
-		sum += rate[name] * mean("mistakes", name, c) * mistake_s
+		sum += rate[name] * down_ms(name, c) / 1000
+		sum += rate[name] * mistakes(name, c) * mistake_s
 	}
 	return sum < YEAR_S ? sum : YEAR_S
 }
@@ -55,7 +61,7 @@ function row_print(name, times, text)
 
 function table_print(    i, c, text, lost, share)
 {
-	print "\nMean time without service in ms (nodes excluded by mistake, in so many runs)"
+	print "\nMedian time without service in ms (nodes excluded by mistake, in so many runs)"
 	row_print("fault", "a year", title)
 	for (i = 1; i <= names; i++) {
 		for (c = 1; c <= 3; c++)
@@ -109,9 +115,9 @@ function plot_print(    i, c, y, ms, height, colour, mark)
 		for (c = 1; c <= 3; c++) {
 			if (!measured(fault[i], c))
 				continue
-			ms = mean("down_ms", fault[i], c)
+			ms = down_ms(fault[i], c)
 			y = 44 * i + 13 * c - 12
-			mark = mean("mistakes", fault[i], c) > 0 ? ", excludes by mistake" : ""
+			mark = mistakes(fault[i], c) > 0 ? ", excludes by mistake" : ""
 			box(130, y, width_of(ms), 11, colour[c])
 			label(135 + width_of(ms), y + 10, "start", "#555", figure(ms) mark)
 		}

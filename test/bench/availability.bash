@@ -47,9 +47,9 @@ fault_begin()		# NAME
 	host) ports_set 0 && kill -KILL "${daemon[victim]}" ;;
 	hang | *pause) kill -STOP "${daemon[victim]}" ;;
 	partition | outage) ports_set 0 ;;
-	one_way)
+	one_way)	# The victim no longer hears the node that passes the token to it.
 		for n in 0 1; do
-			link_rule "$victim" $n "ip saddr 10.77.$n.$((victim % 3 + 1)) drop"
+			link_rule "$victim" $n "ip saddr 10.77.$n.$(((victim + 1) % 3 + 1)) drop"
 		done ;;
 	link) link_cut "$victim" 0 both ;;
 	link_one_way) link_cut "$victim" 0 in ;;
@@ -112,10 +112,13 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 	until_true 60 all_members_are 3 || bail "no ring before the fault $2"
 	# The distribution's daemon needs several answers before it uses a link.
 	sleep "3.$((RANDOM % 10))"
+	# A pause must not grow because this shell waits for a processor.
+	chrt --fifo --pid 2 "$BASHPID"
 	since=$(now)
 	fault_begin "$2"
 	sleep "$3"
 	fault_end "$2"
+	chrt --other --pid 0 "$BASHPID"
 	sleep 2
 	until_true 60 all_members_are 3 || bail "no ring after the fault $2"
 	sleep 2
