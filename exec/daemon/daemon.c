@@ -89,7 +89,7 @@ on_begin(void *host, uint32_t node_id)
 	struct shell_config config = {
 		.loop = d->loop, .state = d->state,
 		.log = daemon_on_log, .storage = daemon_on_storage, .stranger = reload_on_stranger,
-		.words = d->words,
+		.words = d->words, .name = daemon_node_name,
 		.late_warning_ns = d->config.timing.token_ns * 8 / 10,
 		.token_late_ns = d->config.timing.token_ns / 100
 		    * d->config.token_warning_percent,

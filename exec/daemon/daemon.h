@@ -89,6 +89,8 @@ int daemon_state_begin(struct daemon *daemon);
 void daemon_links_fill(struct daemon *daemon, struct shell_config *config);
 /* The other nodes with their addresses.  Returns their number. */
 size_t daemon_links_nodes(const struct daemon *daemon, struct shell_node nodes[CONFIG_NODES_MAX]);
+/* NULL: the node list does not have this node. */
+const char *daemon_node_name(void *daemon, uint32_t node_id);
 /* The address of this node on the lowest link that has one. */
 const struct net_address *daemon_links_address(const struct daemon *daemon);
 /* Tells the shell what has changed in the addresses of this node and the settings of its links. */

@@ -72,6 +72,15 @@ daemon_links_nodes(const struct daemon *d, struct shell_node nodes[CONFIG_NODES_
 	return count;
 }
 
+const char *
+daemon_node_name(void *host, uint32_t node_id)
+{
+	const struct daemon *d = host;
+	const int at = config_node_index(&d->config, node_id);
+
+	return at < 0 ? NULL : d->config.nodes[at].name;
+}
+
 const struct net_address *
 daemon_links_address(const struct daemon *d)
 {

@@ -116,6 +116,8 @@ int ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 struct ipc_server *ipc_server_free(struct ipc_server *server);
 /* Offer the records again that the engine left with -EAGAIN, round robin over connections. */
 void ipc_server_kick(struct ipc_server *server);
+/* The process that is furthest behind with its events; 0: no events wait. */
+pid_t ipc_server_laggard(const struct ipc_server *server);
 /* While the server is held, calls and records stay in their rings; connections still come and go.
  * Ending the hold includes a kick. */
 void ipc_server_hold(struct ipc_server *server, bool hold);

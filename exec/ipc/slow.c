@@ -342,6 +342,25 @@ ipc_congestion_notice(struct ipc_conn *conn, size_t bytes)
 		congestion_begin(server);
 }
 
+pid_t
+ipc_server_laggard(const struct ipc_server *server)
+{
+	const struct ipc_conn *conn;
+	uint64_t most = 0;
+	pid_t pid = 0;
+
+	TAILQ_FOREACH(conn, &server->conns, link) {
+		const uint64_t rank = conn->backlog_bytes
+		    + (conn_lags(conn, LAG_BYTES) ? server->backlog_bytes_max : 0);
+
+		if (rank > most) {
+			most = rank;
+			pid = conn->pid;
+		}
+	}
+	return pid;
+}
+
 static bool
 any_lags(const struct ipc_server *server)
 {

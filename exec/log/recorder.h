@@ -22,9 +22,9 @@ struct recorder_config {
 	unsigned int lives;		/* earlier files that are kept in the state directory */
 };
 
-/* The rings of the main thread: the events of messages, of which there are many, and the others.
- * Without a file they record nothing. */
-extern struct record_ring recorder_traffic, recorder_events;
+/* The rings of the main thread: the events of messages, of which there are many; the evidence for
+ * incidents, which no client may overwrite; and the others.  Without a file they record nothing. */
+extern struct record_ring recorder_traffic, recorder_history, recorder_events;
 
 /* Called by the main thread.  0 or -errno; -EOPNOTSUPP: there is no directory on tmpfs. */
 int recorder_begin(const struct recorder_config *config);

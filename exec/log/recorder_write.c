@@ -14,7 +14,8 @@
 #include "exec/log/recorder.h"
 
 #define HELPERS			16u		/* rings for other threads than the main one */
-#define RINGS			(2 + HELPERS)
+#define HISTORY			(2 + HELPERS)	/* its ring is the last one */
+#define RINGS			(HISTORY + 1)
 #define RECORDS_MIN		1024u
 #define PAGE_BYTES		4096u
 #define CLOCK_CHANGE_NS		INT64_C(100000)
@@ -31,6 +32,7 @@ struct layout {
 };
 
 struct record_ring recorder_traffic = { .next = 1 }, recorder_events = { .next = 1 };
+struct record_ring recorder_history = { .next = 1 };
 
 static uint64_t nowhere;
 uint64_t *recorder_doing_now = &nowhere;
@@ -76,6 +78,7 @@ layout_make(size_t bytes)
 	l.bytes = l.records_at;
 	for (unsigned int i = 0; i < RINGS; i++) {
 		l.count[i] = i == 0 ? power_of_two(records / 2) : i == 1 ? power_of_two(records / 4)
+		    : i == HISTORY ? power_of_two(records / 16)
 		    : power_of_two(records / 8 / HELPERS) / 4;
 		l.bytes += l.count[i] * sizeof(struct cs_record);
 	}
@@ -130,15 +133,16 @@ rings_fill(uint8_t *map, const struct layout *l)
 	for (unsigned int i = 0; i < RINGS; i++) {
 		rings[i] = (struct cs_record_ring) { .records_at = at,
 		    .record_count = l->count[i] };
-		(void) snprintf(rings[i].name, sizeof rings[i].name, "%s", i < 2 ? "main"
-		    : "helper");
+		(void) snprintf(rings[i].name, sizeof rings[i].name, "%s",
+		    i < 2 || i == HISTORY ? "main" : "helper");
 		at += l->count[i] * sizeof(struct cs_record);
-		if (i >= 2)
+		if (i >= 2 && i != HISTORY)
 			helpers[i - 2].ring = ring_make(map, &rings[i], &helpers[i - 2].last_ns);
 	}
 	recorder_traffic = ring_make(map, &rings[0], &main_last_ns);
 	recorder_events = ring_make(map, &rings[1], &main_last_ns);
-	rings[0].thread = rings[1].thread = (uint32_t) getpid();
+	recorder_history = ring_make(map, &rings[HISTORY], &main_last_ns);
+	rings[0].thread = rings[1].thread = rings[HISTORY].thread = (uint32_t) getpid();
 	recorder_doing_now = &rings[0].doing;
 }
 

@@ -7,4 +7,5 @@ corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c 
 	exec/ring/shell_nodes.c exec/ring/shell_port.c exec/ring/shell_record.c \
 	exec/ring/shell_sealing.c
 corosync_SOURCES += exec/ring/shell_paths.c exec/ring/shell_storage.c
-corosync_SOURCES += exec/ring/shell_pause.c
+corosync_SOURCES += exec/ring/shell_pause.c exec/ring/shell_names.c
+corosync_SOURCES += exec/ring/shell_history.c exec/ring/shell_history.h

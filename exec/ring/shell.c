@@ -120,6 +120,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		if (output->config.kind == TOTEM_REGULAR) {
 			latency_ring_changed(&shell->tally.latency);
 			shell_words_leave(shell);
+			shell_history_configuration(shell, &output->config);
 		}
 		shell_lists_configuration(shell, &output->config);
 		told = shell_log_configuration(shell, &output->config);
@@ -131,7 +132,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 	case TOTEM_NOTICE:
 		if (output->notice == TOTEM_NOTICE_PAUSED)
 			paused(shell, output->value);
-		shell_record_notice(output);
+		shell_record_notice(shell, output);
 		if (!shell_paths_notice(shell, output))
 			shell_log_notice(shell, output);
 		break;
@@ -236,6 +237,7 @@ run(struct shell *shell)
 			process_memory_trim();
 	}
 	arm(shell);
+	shell_history_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
 }
 
 static void
@@ -257,6 +259,8 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	    && !(links_peer_address_on(shell->links, socket->link, sender, &known)
 	    && net_address_equal(&known, source)))
 		shell_nodes_learn(shell, sender);
+	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED)
+		shell_history_heard(&shell->tally.history, sender, now_ns);
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
 	shell_log_heard(shell, drop);
@@ -539,6 +543,7 @@ void
 shell_timing_change(struct shell *shell, const struct totem_timing *timing,
     unsigned int token_warning_percent)
 {
+	shell->config.totem.timing = *timing;
 	shell->config.late_warning_ns = timing->token_ns * 8 / 10;
 	shell->watch.late_ns = timing->token_ns / 100 * token_warning_percent;
 	(void) totem_reconfigure(shell->totem, shell_now_ns(), timing, NULL, 0);

@@ -50,6 +50,8 @@ struct shell_config {
 	uint64_t late_warning_ns;	/* log a pause of this process that is longer than this */
 	uint64_t token_late_ns;		/* log a token that is later than this; 0: never */
 	void (*log)(void *host, const char *subsystem, int priority, const char *text);
+	/* The name of a node in the node list; NULL or "": it has none. */
+	const char *(*name)(void *host, uint32_t node_id);
 	/* Ring numbers could not be stored, or can be stored again (0).  -EINPROGRESS: the disk has
 	 * not answered for SHELL_STORAGE_SLOW_NS. */
 	void (*storage)(void *host, int error);

@@ -6,6 +6,7 @@
 #include <corosync/ipc/spin.h>
 #include "exec/stats/latency.h"
 #include "exec/ring/shell.h"
+#include "exec/ring/shell_history.h"
 #include "exec/stats/token_watch.h"
 
 #define SHELL_REFUSED_MAX	64u
@@ -65,6 +66,7 @@ struct shell_tally {
 	uint32_t sent_from, sent_to;	/* frames */
 	uint64_t messages, bytes;	/* that were delivered */
 	uint32_t from, to;		/* frames */
+	struct shell_history history;
 };
 
 /* The sockets of one link. */
@@ -168,6 +170,11 @@ void shell_turn_alone(struct shell *shell, int wait_ms);
 void shell_pause_before(struct shell *shell);
 void shell_pause_after(struct shell *shell);
 
+/* shell_names.c.  NULL: the node has no name. */
+const char *shell_node_name(const struct shell *shell, uint32_t node_id);
+/* Logs a line, with its name behind each "node ID". */
+void shell_log_named(struct shell *shell, int priority, const char *text);
+
 /* shell_log.c */
 /* True: it is a regular configuration, and it was logged. */
 bool shell_log_configuration(struct shell *shell, const struct totem_configuration *config);
@@ -188,7 +195,7 @@ shell_record_deliver(struct shell_tally *tally, const struct totem_output *outpu
 	tally->bytes += output->len;
 }
 
-void shell_record_notice(const struct totem_output *output);
+void shell_record_notice(struct shell *shell, const struct totem_output *output);
 void shell_record_configuration(const struct totem_configuration *config);
 /* The outputs have been carried out. */
 void shell_record_flush(struct shell_tally *tally);

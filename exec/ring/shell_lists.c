@@ -23,7 +23,7 @@
 #define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / 1000000000))
 #define LINE_BYTES	1024u
 #define NODES_BYTES	512u
-#define NODE_BYTES	(sizeof ", 4294967295" + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
+#define NODE_BYTES	(80u + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
 #define OTHERS		" and others"
 
 struct shell_listed *
@@ -130,7 +130,7 @@ shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_add
 	    (unsigned int) ntohs(shell->source->sa.v4.sin_port),
 	    net_address_text(listed, ours, sizeof ours),
 	    (unsigned int) ntohs(listed->sa.v4.sin_port), shell->source_link);
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+	shell_log_named(shell, LOG_WARNING, text);
 }
 
 void
@@ -147,7 +147,7 @@ shell_lists_other_link(struct shell *shell, struct shell_listed *sender)
 	    "all nodes: compare nodelist in corosync.conf on both, correct it, and run "
 	    "'corosync-cfgtool -R' where it was wrong.", sender->node_id, link,
 	    net_address_text(shell->source, address, sizeof address), link);
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+	shell_log_named(shell, LOG_WARNING, text);
 }
 
 /* --- looks at the node list --- */
@@ -195,8 +195,9 @@ node_add(const struct shell *shell, char nodes[NODES_BYTES], uint32_t node_id)
 	char text[INET6_ADDRSTRLEN], one[NODE_BYTES];
 	struct net_address address;
 	size_t used = strlen(nodes), count = 0;
-	size_t len = (size_t) snprintf(one, sizeof one, "%s %" PRIu32, used > 0 ? "," : "",
-	    node_id);
+	const char *name = shell_node_name(shell, node_id);
+	size_t len = (size_t) snprintf(one, sizeof one, name == NULL ? "%s %" PRIu32
+	    : "%s %" PRIu32 " (%.64s)", used > 0 ? "," : "", node_id, name);
 
 	if (strstr(nodes, OTHERS) != NULL)
 		return;

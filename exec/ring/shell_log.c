@@ -43,7 +43,7 @@ add(struct line *line, const char *format, ...)
 static void
 say(struct shell *shell, int priority, const struct line *line)
 {
-	shell->config.log(shell->config.host, "TOTEM", priority, line->text);
+	shell_log_named(shell, priority, line->text);
 }
 
 static bool
@@ -116,19 +116,26 @@ anew_due(struct shell *shell)
 	return true;
 }
 
-/* Members of the last ring that did not move with this node, but are in the new ring: they
- * continued without this node, for example while it was stopped. */
+/* Names the members that did not move with this node.  `returned`: those of the last ring, which
+ * continued without this node, for example while it was stopped.  The others are in the line about
+ * the membership already, so only their names are news. */
 static void
-say_returned(struct shell *shell, const struct totem_configuration *config)
+say_arrivals(struct shell *shell, const struct totem_configuration *config, bool returned)
 {
+	const char *head = returned ? "These nodes had continued without this node and are members"
+	    " again:" : "These nodes have joined:";
 	struct line line = { .len = 0 };
 
-	for (size_t i = 0; i < shell->previous_count; i++)
-		if (!contains(shell->moved, shell->moved_count, &shell->previous[i])
-		    && contains(config->members, config->member_count, &shell->previous[i]))
-			add(&line, "%s %" PRIu32, line.len == 0 ? "These nodes had continued"
-			    " without this node and are members again:" : "",
-			    shell->previous[i].node_id);
+	for (size_t i = 0; i < config->member_count; i++) {
+		const struct totem_member *one = &config->members[i];
+		const char *name = shell_node_name(shell, one->node_id);
+
+		if (contains(shell->moved, shell->moved_count, one) || (name == NULL && !returned)
+		    || contains(shell->previous, shell->previous_count, one) != returned)
+			continue;
+		add(&line, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
+		    line.len == 0 ? head : "", one->node_id, name);
+	}
 	if (line.len == 0)
 		return;
 	add(&line, ".");
@@ -183,7 +190,8 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 		return false;
 	say_membership(shell, config);
 	say_departures(shell, config);
-	say_returned(shell, config);
+	say_arrivals(shell, config, /* returned= */ true);
+	say_arrivals(shell, config, /* returned= */ false);
 	add(&line, "Members[%zu]:", config->member_count);
 	members_add(&line, config->members, config->member_count);
 	if (config->left_count == 0)

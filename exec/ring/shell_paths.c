@@ -83,6 +83,6 @@ shell_paths_notice(struct shell *shell, const struct totem_output *output)
 		(void) snprintf(text, sizeof text, "Link %" PRIu32 " %s carries packets of up to %"
 		    PRIu64 " bytes %s.", link, way, output->value, addresses);
 	}
-	shell->config.log(shell->config.host, "TOTEM", priority, text);
+	shell_log_named(shell, priority, text);
 	return true;
 }

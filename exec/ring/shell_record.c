@@ -10,7 +10,7 @@
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 
-#define IDS_BYTES	400u
+#define IDS_BYTES	(TOTEM_NODES_MAX * 11u + 13u)
 #define PATHS_BYTES	(TOTEM_LINKS_MAX * 16u)
 
 static void
@@ -55,14 +55,15 @@ paths_record(const struct totem_trace *trace)
 			    len == 0 ? "" : ", ", link,
 			    (trace->a >> link & 1) != 0 ? "works" : "is avoided");
 	}
-	recorder_text(SITE_PATHS, trace->node, value, text, strlen(text));
+	record_text(&recorder_history, SITE_PATHS, trace->now_ns, trace->node, value, text,
+	    strlen(text));
 }
 
 void
 shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 {
 	struct shell_tally *tally = tally_argument;
-	struct record_ring *traffic = &recorder_traffic, *events = &recorder_events;
+	struct record_ring *traffic = &recorder_traffic, *events = &recorder_history;
 	const uint64_t now_ns = trace->now_ns;
 	const uint32_t node = trace->node;
 
@@ -79,6 +80,7 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 		break;
 	case TOTEM_TRACE_TOKEN:
 		record_event(traffic, SITE_TOKEN, now_ns, 0, trace->a, trace->b, trace->c);
+		shell_history_token(&tally->history, now_ns, trace->b == trace->c);
 		break;
 	case TOTEM_TRACE_RELEASE:
 		record_event(traffic, SITE_RELEASED, now_ns, 0, trace->a);
@@ -97,6 +99,7 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 		break;
 	case TOTEM_TRACE_STATE:
 		record_event(events, SITE_STATE, now_ns, node, trace->b, trace->a, trace->c);
+		shell_history_state(&tally->history, now_ns);
 		break;
 	case TOTEM_TRACE_CONDEMN:
 		record_event(events, SITE_CONDEMNED, now_ns, node, trace->c);
@@ -121,11 +124,12 @@ shell_record_frame(struct shell_tally *tally, const struct totem_output *output)
 	tally->to = output->seq;
 	record_event(&recorder_traffic, SITE_FRAME_DELIVERED, tally->now_ns, output->origin,
 	    output->seq);
+	shell_history_flow(&tally->history, tally->now_ns);
 }
 
 /* The log limits how often it reports a path, but the timeline needs each change. */
 void
-shell_record_notice(const struct totem_output *output)
+shell_record_notice(struct shell *shell, const struct totem_output *output)
 {
 	static const enum record_site sites[TOTEM_NOTICE_COUNT] = {
 		[TOTEM_NOTICE_PATH_DOWN] = SITE_PATH_DOWN, [TOTEM_NOTICE_PATH_UP] = SITE_PATH_UP,
@@ -134,10 +138,12 @@ shell_record_notice(const struct totem_output *output)
 		[TOTEM_NOTICE_PATH_BLOCKED] = SITE_PATH_BLOCKED,
 		[TOTEM_NOTICE_PATH_MTU] = SITE_PATH_MTU,
 	};
-	const uint64_t value[CS_RECORD_VALUES] = { output->link, output->value };
 
-	if (sites[output->notice] != SITE_TEXT)
-		recorder_text(sites[output->notice], output->node, value, "", 0);
+	if (sites[output->notice] == SITE_TEXT)
+		return;
+	record_event(&recorder_history, sites[output->notice], shell_now_ns(), output->node,
+	    output->link, output->value, shell->config.link[output->link].mtu);
+	shell_history_path(shell, output);
 }
 
 void
@@ -151,7 +157,8 @@ shell_record_configuration(const struct totem_configuration *config)
 	for (size_t i = 0; i < config->member_count && len + 12 < sizeof ids; i++)
 		len += (size_t) snprintf(ids + len, sizeof ids - len, i == 0 ? "%u" : " %u",
 		    config->members[i].node_id);
-	recorder_text(SITE_CONFIGURATION, config->ring.rep, value, ids, len);
+	record_text(&recorder_history, SITE_CONFIGURATION, shell_now_ns(), config->ring.rep, value,
+	    ids, len);
 }
 
 const struct token_watch *

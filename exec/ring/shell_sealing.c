@@ -63,8 +63,9 @@ shell_keys_set(struct shell *shell, const struct net_keys *keys)
 	shell_links_tell(shell);
 }
 
-static bool
-is_a_peer(const struct shell *shell, const struct net_address *source)
+/* 0: no node has this address. */
+static uint32_t
+peer_at(const struct shell *shell, const struct net_address *source)
 {
 	uint32_t ids[NET_PEERS_MAX];
 	const size_t count = links_peer_ids(shell->links, ids);
@@ -73,8 +74,8 @@ is_a_peer(const struct shell *shell, const struct net_address *source)
 	for (size_t i = 0; i < count * NET_LINKS_MAX; i++)
 		if (links_peer_address_on(shell->links, i % NET_LINKS_MAX, ids[i / NET_LINKS_MAX],
 		    &address) && net_address_equal(&address, source))
-			return true;
-	return false;
+			return ids[i / NET_LINKS_MAX];
+	return 0;
 }
 
 /* A frame in clear proves nothing, so it counts only from the address of a node. */
@@ -86,11 +87,15 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	uint64_t now_ns = shell_now_ns();
 	struct shell_sealing *place = place_find(shell, why, source, now_ns);
 	char address[INET6_ADDRSTRLEN], text[512];
+	uint32_t node_id;
 
 	if (now_ns - shell->keys_ns < LATE_NS)
 		return;
-	if (shell->config.stranger != NULL && (why != CRYPTO_CLEAR || is_a_peer(shell, source)))
+	if (shell->config.stranger != NULL && (why != CRYPTO_CLEAR || peer_at(shell, source) != 0))
 		shell->config.stranger(shell->config.host, data, len);
+	node_id = shell_history_stranger_due(shell, now_ns) ? peer_at(shell, source) : 0;
+	if (node_id != 0)
+		shell_history_stranger(shell, node_id, why);
 	if (place == NULL)
 		return;
 	*place = (struct shell_sealing) {

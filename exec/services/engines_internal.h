@@ -35,6 +35,8 @@ struct cs_host {			/* one engine's view of the daemon */
 	bool sync_fault_told;		/* the log says why it does not synchronise */
 	bool starved;			/* a record was left for want of room */
 	bool congested;
+	uint64_t congested_ns;		/* since when */
+	uint32_t laggard;		/* the process that was furthest behind then */
 	bool is_late;			/* loaded during a ring: it waits for the next one */
 	uint64_t own_count;		/* of the delivered ones: sent by this node */
 	uint64_t farewell_count;	/* own messages that must come before we leave; 0: none */

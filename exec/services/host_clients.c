@@ -128,6 +128,21 @@ on_record(void *argument, struct ipc_conn *conn, uint32_t function, const void *
 	return r;
 }
 
+/* Under full load the ring is slowed for moments many times a second, which is no incident. */
+static void
+congestion_record(struct cs_host *host)
+{
+	const uint64_t now_ns = shell_now_ns(), least_ns = UINT64_C(500000000);
+
+	if (host->congested) {
+		host->congested_ns = now_ns;
+		host->laggard = (uint32_t) ipc_server_laggard(host->server);
+	} else if (now_ns - host->congested_ns >= least_ns) {
+		record_event(&recorder_history, SITE_SLOWED, now_ns, 0, now_ns - host->congested_ns,
+		    host->laggard);
+	}
+}
+
 static void
 on_congested(void *argument, bool on)
 {
@@ -137,6 +152,7 @@ on_congested(void *argument, bool on)
 	if (host->congested == on || (host->engine.flags & CS_ENGINE_LOCAL) != 0)
 		return;
 	host->congested = on;
+	congestion_record(host);
 	set->congested_count += on ? 1u : -1u;
 	set->brake_wanted = set->congested_count > 0;
 	set->trim_looks = 2;

@@ -11,6 +11,7 @@
 
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
+#include "exec/log/recorder.h"
 #include "exec/os/clock.h"
 
 void
@@ -131,6 +132,10 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		    quorum->provider);
 		set->quorum.provider = set->quorum_provider;
 	}
+	if (quorum->provider != NULL && (before.provider == NULL
+	    || before.quorate != set->quorum.quorate || before.ring.seq != set->quorum.ring.seq))
+		record_event(&recorder_history, SITE_QUORUM, shell_now_ns(), 0, set->quorum.quorate,
+		    set->quorum.total_votes, set->quorum.quorum_votes);
 	set->quorum_unsure = set->quorum;
 	set->quorum_unsure.quorate = false;
 	set->quorum_is_new |= !is_renewal(&before, &set->quorum);

@@ -76,7 +76,7 @@ struct cs_record_site {
 	char text[464];
 };
 
-/* A thread writes only into its own ring, so there are no locks.  The main thread has two rings:
+/* A thread writes only into its own ring, so there are no locks.  The main thread has several:
  * the many events of the traffic must not overwrite the few others. */
 struct cs_record_ring {
 	uint64_t records_at;

@@ -77,18 +77,19 @@ test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_wor
 	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
 test_unit_test_process_CFLAGS = $(AM_CFLAGS)
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
-test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c
+test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
+	exec/ring/shell_names.c
 test_unit_test_shell_lists_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c \
-	exec/ring/shell_paths.c
+	exec/ring/shell_paths.c exec/ring/shell_names.c
 test_unit_test_shell_log_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_log_LDADD = libtotem.la libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c \
 	exec/ring/shell_links.c exec/ring/shell_lists.c exec/ring/shell_port.c \
-	exec/ring/shell_sealing.c
+	exec/ring/shell_sealing.c exec/ring/shell_names.c exec/ring/shell_history.c
 test_unit_test_shell_nodes_CFLAGS = $(AM_CFLAGS)
-test_unit_test_shell_nodes_LDADD = libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_shell_nodes_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_store_LDADD = $(core_test_libs)
 test_unit_test_sync_LDADD = $(core_test_libs)
 

@@ -72,6 +72,27 @@ change(const char *moved, const char *now)
 	}
 }
 
+static const char *
+on_name(void *host, uint32_t node_id)
+{
+	(void) host;
+	return node_id == 1 ? "one" : node_id == 2 ? "100%s node 1" : "";
+}
+
+START_TEST(names_stand_beside_ids)
+{
+	shell.config.name = on_name;
+	change("1", "1");
+	change("1", "123");
+	ck_assert_ptr_nonnull(strstr(log_text, " was formed. Members joined: 2 3\n"
+	    "These nodes have joined: 2 (100%s node 1).\nMembers[3]: 1 2 3."));
+	log_text[0] = '\0';
+	shell_log_named(&shell, 0, "Node 2 and node 3 have node id 1 (its node 1): node 1 (left)");
+	ck_assert_str_eq(log_text, "Node 2 (100%s node 1) and node 3 have node id 1 (its node 1): "
+	    "node 1 (one, left)\n");
+}
+END_TEST
+
 START_TEST(memberships_are_logged)
 {
 #define FORMED	"A new membership (1.2a) was formed. "
@@ -340,6 +361,7 @@ main(void)
 	suite_add_tcase(suite, tc);
 	tcase_add_checked_fixture(tc, setup, teardown);
 	tcase_add_test(tc, memberships_are_logged);
+	tcase_add_test(tc, names_stand_beside_ids);
 	tcase_add_test(tc, rings_of_one_node_are_logged_seldom);
 	tcase_add_test(tc, duplicate_ids_are_logged_once_a_minute);
 	tcase_add_test(tc, duplicate_ids_of_others_are_logged);

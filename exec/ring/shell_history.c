@@ -1,0 +1,271 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Records the evidence from which corosync-fplay --explain finds the cause of an incident.  Under
+ * load the records of tokens and frames last only for seconds, so the daemon sums them up here: for
+ * how long it did not run, for how long delivery stopped, and which members it did not hear.
+ */
+#include <string.h>
+
+#include "exec/log/recorder.h"
+#include "exec/ring/shell_internal.h"
+
+#define MS_NS		UINT64_C(1000000)
+#define PAUSE_NS	(100 * MS_NS)	/* a shorter delay is usual on a busy machine */
+#define LOOK_NS		(250 * MS_NS)
+#define ROUND_NS	(500 * MS_NS)	/* for each member, between two probes of a calm path */
+#define ASK_NS		(16 * MS_NS)	/* for each member, between two probes without a token */
+#define LOSS_FRAMES	5u		/* requests between two looks; also 1 % of the frames */
+#define LOSS_END_NS	(2000 * MS_NS)
+#define STRANGER_NS	(10 * MS_NS)	/* between two searches for the source of such a frame */
+
+/* NULL: another node has the place. */
+static struct shell_heard *
+heard_of(struct shell_history *h, uint32_t node_id)
+{
+	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+
+	return heard->node_id == node_id ? heard : NULL;
+}
+
+static void
+note(enum record_site site, uint32_t node_id, uint64_t a, uint64_t b)
+{
+	record_event(&recorder_history, site, shell_now_ns(), node_id, a, b);
+}
+
+/* The names are repeated before the recorder overwrites them. */
+static void
+names_record(struct shell *shell)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	if (h->named != 0 && recorder_history.next - h->named < recorder_history.mask / 2)
+		return;
+	for (size_t i = 0; i <= shell->listed_count; i++) {
+		const uint32_t node_id = i == 0 ? shell->config.totem.node_id
+		    : shell->listed[i - 1].node_id;
+		const char *name = shell_node_name(shell, node_id);
+
+		if (name != NULL)
+			record_text(&recorder_history, SITE_NODE_NAME, shell_now_ns(), node_id,
+			    (const uint64_t [CS_RECORD_VALUES]) { 0 }, name, strlen(name));
+	}
+	h->named = recorder_history.next;
+}
+
+/* --- stops of delivery --- */
+
+void
+shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
+{
+	const uint64_t since_ns = heard->at_ns > h->token_ns ? heard->at_ns : h->token_ns;
+
+	if (heard->silent_after_ns != h->flow_ns)
+		heard->silent_ns = 0;
+	heard->silent_after_ns = h->flow_ns;
+	if (now_ns > since_ns + heard->silent_ns)
+		heard->silent_ns = now_ns - since_ns;
+}
+
+void
+shell_history_silences(struct shell_history *h, uint64_t now_ns)
+{
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++)
+		if (h->heard[i].was_member)
+			shell_history_silence(h, &h->heard[i], now_ns);
+}
+
+/* All members probe each other while the token is overdue.  So the frames of a member that was not
+ * heard for most of that time did not reach this node. */
+void
+shell_history_stall(struct shell_history *h, uint64_t now_ns)
+{
+	const uint64_t stall_ns = h->flow_ns == 0 ? 0 : now_ns - h->flow_ns;
+	uint64_t least_ns = stall_ns / 5 * 3;
+
+	least_ns = least_ns < h->probed_ns ? h->probed_ns : least_ns;
+	least_ns = least_ns > h->silence_ns / 5 * 3 ? h->silence_ns / 5 * 3 : least_ns;
+	shell_history_silences(h, now_ns);
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+		struct shell_heard *heard = &h->heard[i];
+
+		if (heard->was_member && heard->silent_ns >= least_ns)
+			note(SITE_SILENT, heard->node_id, heard->silent_ns, 0);
+		heard->was_member = heard->member;
+	}
+	note(SITE_STALLED, 0, stall_ns, 0);
+}
+
+void
+shell_history_state(struct shell_history *h, uint64_t now_ns)
+{
+	if (h->flows && h->member_count == 1)	/* it waits for no token */
+		h->flow_ns = now_ns;
+	h->flows = false;
+}
+
+void
+shell_history_configuration(struct shell *shell, const struct totem_configuration *config)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++)
+		h->heard[i].member = false;
+	for (size_t i = 0; i < config->member_count; i++) {
+		const uint32_t node_id = config->members[i].node_id;
+		struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+
+		if (node_id == shell->config.totem.node_id || heard->member)
+			continue;
+		if (heard->node_id != node_id)
+			*heard = (struct shell_heard) { .node_id = node_id };
+		h->named = heard->at_ns == 0 && h->member_count > 0 ? 0 : h->named;
+		heard->at_ns = heard->at_ns == 0 ? shell_now_ns() : heard->at_ns;
+		heard->member = true;
+		heard->strange = false;
+	}
+	h->member_count = config->member_count;
+	names_record(shell);
+}
+
+/* --- faults that the ring survives --- */
+
+void
+shell_history_path(struct shell *shell, const struct totem_output *output)
+{
+	struct shell_heard *heard = heard_of(&shell->tally.history, output->node);
+
+	if (heard != NULL && output->notice == TOTEM_NOTICE_PATH_DOWN)
+		heard->down |= (uint8_t) (1u << output->link);
+}
+
+/* A link is used again only a while after its repair. */
+static void
+answers_look(struct shell *shell, struct shell_heard *heard)
+{
+	for (uint32_t link = 0; heard->down >> link != 0; link++) {
+		const struct totem_path path = totem_path(shell->totem, heard->node_id, link);
+		const uint8_t bit = (uint8_t) (1u << link);
+
+		if (path.state != TOTEM_PATH_DOWN) {
+			heard->down &= (uint8_t) ~bit;
+			heard->answers &= (uint8_t) ~bit;
+		} else if (path.answers != ((heard->answers & bit) != 0)) {
+			heard->answers ^= bit;
+			note(path.answers ? SITE_PATH_ANSWERS : SITE_PATH_DOWN, heard->node_id,
+			    link, 0);
+		}
+	}
+}
+
+/* The token needs only the paths between neighbours, so a ring can outlast a cut of the others. */
+static void
+unheard_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	const struct shell_history *h = &shell->tally.history;
+	const uint64_t since_ns = heard->at_ns > h->calm_ns ? heard->at_ns : h->calm_ns;
+	const bool unheard = heard->member && now_ns > since_ns + (h->member_count + 2) * ROUND_NS
+	    && totem_has_links(shell->totem, heard->node_id);
+
+	if (unheard && heard->unheard_ns == 0) {
+		heard->unheard_ns = now_ns;
+		note(SITE_UNHEARD, heard->node_id, now_ns - since_ns, 0);
+	} else if (heard->unheard_ns != 0 && (heard->at_ns > heard->unheard_ns || !heard->member)) {
+		heard->unheard_ns = 0;
+		note(SITE_HEARD, heard->node_id, 0, 0);
+	}
+}
+
+static void
+loss_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now_ns)
+{
+	const uint64_t requests = stats->data_requests - h->requests;
+
+	if (requests >= LOSS_FRAMES && requests * 100 >= stats->data_rx - h->frames) {
+		if (h->loss_ns == 0)
+			note(SITE_LOSING, 0, requests, stats->data_rx - h->frames);
+		h->loss_ns = now_ns;
+	} else if (h->loss_ns != 0 && requests > 0
+	    && requests * 200 >= stats->data_rx - h->frames) {
+		h->loss_ns = now_ns;
+	} else if (h->loss_ns != 0 && now_ns > h->loss_ns + LOSS_END_NS) {
+		note(SITE_LOSING_ENDED, 0, now_ns - h->loss_ns, 0);
+		h->loss_ns = 0;
+	}
+	h->requests = stats->data_requests;
+	h->frames = stats->data_rx;
+}
+
+static void
+look(struct shell *shell, uint64_t now_ns)
+{
+	struct shell_history *h = &shell->tally.history;
+	const struct totem_stats *stats = totem_stats(shell->totem);
+	const uint64_t heartbeat_ns = shell->config.totem.timing.heartbeat_ns;
+
+	h->look_ns = now_ns + LOOK_NS;
+	h->silence_ns = shell->config.totem.timing.silence_ns;
+	h->probed_ns = 2 * heartbeat_ns + ASK_NS * h->member_count;
+	h->stall_ns = PAUSE_NS + heartbeat_ns / 2
+	    + 2 * (stats->rotation_ns < h->silence_ns / 4 ? stats->rotation_ns : h->silence_ns / 4);
+	if (!h->flows || now_ns > h->token_ns + h->stall_ns)
+		h->calm_ns = now_ns;
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+		if (h->heard[i].node_id == 0)
+			continue;
+		answers_look(shell, &h->heard[i]);
+		unheard_look(shell, &h->heard[i], now_ns);
+	}
+	loss_look(h, stats, now_ns);
+	names_record(shell);
+}
+
+void
+shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	if (h->due_ns != 0 && now_ns > h->due_ns && now_ns - h->due_ns > PAUSE_NS) {
+		note(SITE_PAUSED, 0, now_ns - h->due_ns, now_ns - h->ran_ns);
+		h->calm_ns = now_ns;
+	}
+	if (now_ns >= h->look_ns)
+		look(shell, now_ns);
+	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {
+		shell_history_stall(h, now_ns);
+		h->flows = true;
+		h->flow_ns = now_ns;
+	}
+	h->ran_ns = now_ns;
+	h->due_ns = shell->armed_ns > now_ns ? shell->armed_ns : now_ns;
+}
+
+/* --- other keys --- */
+
+bool
+shell_history_stranger_due(struct shell *shell, uint64_t now_ns)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	if (now_ns < h->stranger_ns + STRANGER_NS)
+		return false;
+	h->stranger_ns = now_ns;
+	return true;
+}
+
+/* Anybody can send such a frame, so it says nothing about a node that is being heard. */
+void
+shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why)
+{
+	struct shell_history *h = &shell->tally.history;
+	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+
+	if (heard->node_id != node_id && !heard->member && !heard->strange)
+		*heard = (struct shell_heard) { .node_id = node_id };
+	if (heard->node_id != node_id || heard->strange
+	    || (heard->member && h->stranger_ns < heard->at_ns + h->probed_ns))
+		return;
+	heard->strange = true;
+	note(SITE_STRANGER, node_id, why == CRYPTO_CLEAR ? 2 : why == CRYPTO_OTHER_CIPHER, 0);
+}

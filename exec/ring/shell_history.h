@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The state of shell_history.c, and its parts that run for each token and frame.
+ */
+#ifndef CORE_SHELL_HISTORY_H
+#define CORE_SHELL_HISTORY_H
+#include "exec/ring/shell.h"
+
+#define SHELL_HEARD_MAX		251u	/* a prime, so that ids like 100 and 356 differ */
+#define SHELL_TOKEN_LATE_NS	UINT64_C(60000000)	/* longer than an idle token rests */
+
+/* A node that is or was a member.  It has the place node_id % SHELL_HEARD_MAX. */
+struct shell_heard {
+	uint32_t node_id;
+	bool member, was_member;	/* now, and when messages were last delivered */
+	bool strange;			/* it is recorded that it has another key */
+	uint8_t down, answers;		/* links to it that are down, and answer all the same */
+	uint64_t at_ns;			/* its last frame without data */
+	uint64_t silent_ns;		/* longest time without such a frame and without a token */
+	uint64_t silent_after_ns;	/* the flow_ns to which silent_ns belongs */
+	uint64_t unheard_ns;		/* when SITE_UNHEARD was recorded; 0: it is heard */
+};
+
+struct shell_history {
+	bool flows;			/* there is a ring, and its engines are active */
+	size_t member_count;
+	uint64_t flow_ns;		/* a frame was delivered, or none was waiting */
+	uint64_t token_ns;
+	uint64_t calm_ns;		/* the token has gone round since then */
+	uint64_t stall_ns;		/* a longer time after flow_ns is recorded */
+	uint64_t probed_ns, silence_ns;	/* a member is heard so often while the token is late */
+	uint64_t ran_ns, due_ns;	/* the last turn, and the time of the next one */
+	uint64_t look_ns, stranger_ns;
+	uint64_t requests, frames;	/* at the last look */
+	uint64_t loss_ns;		/* last look that found losses; 0: they have ended */
+	uint64_t named;			/* number of the record behind the names of the nodes */
+	struct shell_heard heard[SHELL_HEARD_MAX];
+};
+
+/* Counts the present silence of one member, or of all. */
+void shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns);
+void shell_history_silences(struct shell_history *h, uint64_t now_ns);
+/* Records the stop of delivery that ends now. */
+void shell_history_stall(struct shell_history *h, uint64_t now_ns);
+/* The ring state has changed. */
+void shell_history_state(struct shell_history *h, uint64_t now_ns);
+/* Takes a regular configuration. */
+void shell_history_configuration(struct shell *shell, const struct totem_configuration *config);
+void shell_history_path(struct shell *shell, const struct totem_output *output);
+/* To be called at the end of each turn, when the timer is set.  `active`: the engines are. */
+void shell_history_turn(struct shell *shell, uint64_t now_ns, bool active);
+/* A frame cannot be decrypted.  If it is due, the caller finds its node and reports that. */
+bool shell_history_stranger_due(struct shell *shell, uint64_t now_ns);
+void shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why);
+
+static inline void
+shell_history_flow(struct shell_history *h, uint64_t now_ns)
+{
+	if (!h->flows)
+		return;
+	if (now_ns > h->flow_ns + h->stall_ns && h->member_count > 1)
+		shell_history_stall(h, now_ns);
+	h->flow_ns = now_ns;
+}
+
+/* `complete`: all members have all frames. */
+static inline void
+shell_history_token(struct shell_history *h, uint64_t now_ns, bool complete)
+{
+	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS)
+		shell_history_silences(h, now_ns);
+	h->token_ns = now_ns;
+	if (complete)
+		shell_history_flow(h, now_ns);
+}
+
+static inline void
+shell_history_heard(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
+{
+	struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
+
+	if (heard->node_id != node_id)
+		return;
+	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS)
+		shell_history_silence(h, heard, now_ns);
+	heard->at_ns = now_ns;
+}
+#endif

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Puts the names of nodes beside their ids in log lines that no tool parses.
+ */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "exec/ring/shell_internal.h"
+
+#define LINE_BYTES	4096u
+
+const char *
+shell_node_name(const struct shell *shell, uint32_t node_id)
+{
+	const char *name = shell->config.name == NULL ? NULL
+	    : shell->config.name(shell->config.host, node_id);
+
+	return name != NULL && name[0] != '\0' ? name : NULL;
+}
+
+/* "node 2" becomes "node 2 (two)", and "node 2 (silent)" becomes "node 2 (two, silent)".  An id at
+ * the end of parentheses only remarks on an address, and may be one of another cluster. */
+void
+shell_log_named(struct shell *shell, int priority, const char *text)
+{
+	char line[LINE_BYTES], *end;
+	size_t len = 0;
+
+	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && len < sizeof line;) {
+		const char *name;
+		bool remark;
+
+		at += strlen("ode ");
+		if (!isdigit((unsigned char) *at))
+			continue;
+		name = shell_node_name(shell, (uint32_t) strtoul(at, &end, 10));
+		if (name == NULL || *end == ')')
+			continue;
+		remark = strncmp(end, " (", 2) == 0;
+		len += (size_t) snprintf(line + len, sizeof line - len, "%.*s (%s%s",
+		    (int) (end - text), text, name, remark ? ", " : ")");
+		at = text = end + (remark ? 2 : 0);
+	}
+	if (len < sizeof line)
+		(void) snprintf(line + len, sizeof line - len, "%s", text);
+	shell->config.log(shell->config.host, "TOTEM", priority, line);
+}
