@@ -32,6 +32,12 @@ check "the page is not written" ./corosync-fplay --timeline "$dir/page.html" "$d
 cat "$dir/out"
 check "there are not a million records" \
     grep -q -E ' shows [1-9][0-9]{6} records' "$dir/out"
+check "there is no explanation" ./corosync-fplay --explain --json "$dir"/*.record \
+    > "$dir/explained"
+check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" = \
+    "start link partition pause crash"
+./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
+check "a name does not stay text" grep -q '^</script><i>two\\x1b did not run for 0.5 s' "$dir/out"
 rm -f "$dir"/node[234].record
 
 # Text of users is only in base64 and in escaped strings, and nothing comes from elsewhere.

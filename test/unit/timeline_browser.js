@@ -8,6 +8,7 @@
 "use strict";
 
 const { execFileSync } = require("node:child_process");
+const { readFileSync } = require("node:fs");
 const path = require("node:path");
 
 const PATIENCE = 120000, OPEN_MS = 5000;
@@ -91,14 +92,19 @@ async function marks(page) {
 		"Node 4 crashed with signal 11 in deliver() of service 2 "),
 		await last.textContent());
 	check("three nodes are left", (await last.locator(".ring").allTextContents()).join() === "1 2 3");
-	const divided = page.locator("#changes button", { hasText: "silent" });
+	const divided = page.locator("#changes button", { hasText: "Partition" });
 	check("a divided cluster has two rings",
 		(await divided.locator(".ring").allTextContents()).join() === "1 2,3 4");
+	check("the side without quorum has its own colour",
+		await divided.locator(".ring.minority").textContent() === "3 4");
 	await divided.click();
 	await counted(page);
 	check("the change leads to its record",
 		(await page.textContent(".row[aria-selected=true]")).includes("was given up: silent"));
 	await picture(page, `change-${await page.evaluate(() => document.documentElement.dataset.theme)}`);
+	await page.evaluate(() => viewSet(records.time[view.selected] - 1e6,
+		records.time[view.selected] + 2e6));
+	await counted(page);
 	const spot = await page.evaluate(() => {
 		const found = spots.find((one) => (one.text || "").startsWith("COMMIT"));
 		const area = document.getElementById("lanes").getBoundingClientRect();
@@ -118,6 +124,23 @@ async function links(page) {
 	check("only one node has trouble with a link", texts.filter((text) => /down|loses/.test(text))
 		.join() === "Link 0 to node 2 loses packets,Link 0 to node 2 is down", texts);
 	check("a former member has no links", texts.includes("Link 1 to node 2 works"), texts);
+}
+
+/* The cards have the sentences of --explain, and the lanes show each fault over its time. */
+async function incidents(page) {
+	const told = readFileSync(path.join(directory, "explained"), "utf8").trim().split("\n")
+		.map((line) => JSON.parse(line).text);
+	const cards = await page.locator("#changes .story").allTextContents();
+	check("the cards have the sentences of --explain", cards.join() === told.join(), cards);
+	const paused = page.locator("#changes button", { hasText: "Pause" });
+	check("a name stays text",
+		await paused.locator(".title").textContent() === "Pause: </script><i>two\\x1b");
+	check("a card has the time for which delivery stopped",
+		await paused.locator(".took").textContent() === "delivery stopped 0.5 s");
+	const drawn = await page.evaluate(() => lanes.map((lane) => ["paused", "minority"].map((colour) =>
+		Math.round(lane.pieces.filter((piece) => piece.colour === colour)
+			.reduce((sum, piece) => sum + piece.to - piece.from, 0) / 5e8))).join(" "));
+	check("pauses and lost quorum are drawn over their time", drawn === "0,0 1,0 0,8 0,8", drawn);
 }
 
 async function filters(page) {
@@ -150,6 +173,7 @@ async function main() {
 		check(`the page opens in ${OPEN_MS} ms`, !process.env.STRICT || ms < OPEN_MS, ms);
 		await picture(page, "whole-light");
 		await links(page);
+		await incidents(page);
 		await zooms(page);
 		await marks(page);
 		await filters(page);

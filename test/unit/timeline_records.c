@@ -6,8 +6,8 @@
  *	timeline_records NODE ROTATIONS FILE
  *
  * Four nodes run under load.  After a third of the time the network divides them for a while, and
- * at the end node 4 crashes.  Before that, link 0 from node 1 to node 2 fails, and later it loses
- * packets.  Some names and log lines look like parts of a page.
+ * at the end node 2 pauses and node 4 crashes.  Before that, link 0 from node 1 to node 2 fails,
+ * and later it loses packets.  Some names and log lines look like parts of a page.
  */
 #include "config.h"
 #include <stdio.h>
@@ -26,7 +26,7 @@
 
 struct world {
 	uint32_t node;
-	uint64_t now_ns, seq, ring;
+	uint64_t now_ns, flow_ns, seq, ring;
 	uint32_t random;
 };
 
@@ -71,6 +71,7 @@ rotation(struct world *world)
 	    world->seq + 3, 60, 60 * 64);
 	record_event(traffic, SITE_RELEASED, world->now_ns + 50 * US, 0, world->seq);
 	world->seq += 3;
+	world->flow_ns = world->now_ns;
 }
 
 static void
@@ -103,6 +104,10 @@ change(struct world *world, uint32_t about, enum totem_cause cause, const char *
 	text(world, SITE_SYNC_BEGUN, 0, 0, 0, engine, strlen(engine));
 	world->now_ns += 250 * US;
 	record_event(&recorder_events, SITE_SYNC_COMPLETED, world->now_ns, 0, 0);
+	record_event(&recorder_events, SITE_QUORUM, world->now_ns, 0, strchr(ids, '1') != NULL);
+	record_event(&recorder_events, SITE_STALLED, world->now_ns, 0,
+	    world->flow_ns == 0 ? 0 : world->now_ns - world->flow_ns);
+	world->flow_ns = world->now_ns;
 }
 
 /* Something happens to link 0 from node 1 to node 2, which changes the links that work. */
@@ -122,10 +127,14 @@ story(struct world *world, unsigned long count)
 {
 	const bool low = world->node <= 2;
 	const char *const key = "user.</script><script>window.broken = 1</script>";
+	const char *const name = "</script><i>two\033";
 
 	world->now_ns = START_NS;
 	say(world, 5, "The program \"<img src=x onerror='window.broken = 2'>\" & others joined.");
 	text(world, SITE_KEY, 4, 0, 0, key, strlen(key));
+	if (world->node == 2)
+		record_text(&recorder_events, SITE_NODE_NAME, world->now_ns, 2,
+		    (const uint64_t [CS_RECORD_VALUES]) { 0 }, name, strlen(name));
 	change(world, world->node, TOTEM_CAUSE_START, "1 2 3 4");
 	for (uint32_t node = 1; node <= NODES; node++) {
 		if (node != world->node)
@@ -143,13 +152,21 @@ story(struct world *world, unsigned long count)
 	world->now_ns = START_NS + ROTATION_NS * (count / 3) + 100000 * US;
 	record_event(&recorder_events, SITE_CONDEMNED, world->now_ns, low ? 3 : 1,
 	    TOTEM_CAUSE_SILENT);
+	for (uint32_t node = low ? 3 : 1; node <= (low ? 4 : 2); node++)
+		record_event(&recorder_events, SITE_SILENT, world->now_ns, node, 100000 * US);
 	say(world, 4, "A processor failed, forming new configuration.");
 	change(world, low ? 3 : 1, TOTEM_CAUSE_SILENT, low ? "1 2" : "3 4");
 	rotations(world, count / 3);
 	world->now_ns = START_NS + ROTATION_NS * (count / 3 * 2) + 400000 * US;
+	world->flow_ns = world->now_ns;
 	change(world, low ? 3 : 1, TOTEM_CAUSE_MERGE, "1 2 3 4");
 	rotations(world, count / 3 - 2000);
-	world->now_ns = START_NS + ROTATION_NS * (count - 2000) + 800000 * US;
+	world->now_ns = START_NS + ROTATION_NS * (count - 2000) + 900000 * US;
+	if (world->node == 2)
+		record_event(&recorder_events, SITE_PAUSED, world->now_ns, 0, 500000 * US,
+		    500000 * US);
+	record_event(&recorder_events, SITE_STALLED, world->now_ns, 0, 500000 * US);
+	world->flow_ns = world->now_ns += 300000 * US;
 	if (world->node == NODES) {
 		recorder_doing(SITE_DOING_DELIVER, 2, (uint32_t) world->seq);
 		text(world, SITE_CRASH, 11, 0x401234, 0xdeadbeefdeadbeef, "SIGSEGV", 7);

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tools/fplay/fplay_cluster.h"
+#include "tools/fplay/fplay_explain.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_merge.h"
 #include "tools/fplay/fplay_print.h"
@@ -26,16 +28,18 @@
 #define OUT_BYTES	(16 * LINE_BYTES_MAX)
 #define FOLLOW_NS	100000000L	/* between two looks at a living daemon */
 #define DAY_NS		(UINT64_C(86400) * 1000000000)
+#define WAIT_S		30u		/* for the records of other nodes */
 #define SILENCE_S	2u		/* a living daemon records several events in a second */
 
-enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION };
+enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION,
+	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT };
 
 struct options {
 	const char *instance;
 	const char *since, *until;
 	const char *timeline;
-	unsigned int life;
-	bool follow, json, with_time, report;
+	unsigned int life, wait_s;
+	bool follow, json, with_time, report, explain, cluster, export;
 	const char *archive;		/* of the report */
 	char subsystems[LIST_BYTES], events[LIST_BYTES];	/* the lists of `select` */
 	struct fplay_select select;
@@ -46,6 +50,7 @@ struct options {
 struct replay {
 	const struct options *options;
 	struct fplay_merge merge;
+	struct story story;		/* for --explain and --timeline */
 	bool ended[FILES_MAX];		/* --follow has said so */
 	uint64_t number, found;
 	char buffer[OUT_BYTES];
@@ -58,6 +63,10 @@ usage(FILE *to)
 	(void) fprintf(to, "usage: corosync-fplay [options] [file ...]\n\n"
 	    "Prints the last events of the daemon, which may be dead or alive.  Several files are\n"
 	    "shown on one time axis.\n\n"
+	    "      --explain          print the cause of each incident instead of the events\n"
+	    "      --cluster          fetch the records of all nodes over ssh\n"
+	    "      --wait SECONDS     how long --cluster waits for them; 30 by default\n"
+	    "      --export           write the records of all lives, as --cluster needs them\n"
 	    "  -t, --time             print time, subsystem and level of each event\n"
 	    "  -j, --json             print one JSON object for each event\n"
 	    "      --timeline PAGE    write an HTML page that shows the events on a time axis\n"
@@ -125,6 +134,13 @@ option_take(struct options *o, int option)
 	case OPTION_SINCE: o->since = optarg; break;
 	case OPTION_UNTIL: o->until = optarg; break;
 	case OPTION_REPORT: o->report = true; o->archive = optarg; break;
+	case OPTION_EXPLAIN: o->explain = true; break;
+	case OPTION_CLUSTER: o->cluster = true; break;
+	case OPTION_EXPORT: o->export = true; break;
+	case OPTION_WAIT:
+		ok = number_read(optarg, "--wait", 86400, &number);
+		o->wait_s = (unsigned int) number;
+		break;
 	case 'p':
 		ok = number_read(optarg, "--previous", 1000, &number);
 		o->life = (unsigned int) number;
@@ -172,6 +188,10 @@ options_take(struct options *o, int argc, char **argv)
 		{ "level", required_argument, NULL, 'l' },
 		{ "node", required_argument, NULL, 'n' },
 		{ "connection", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' },
+		{ "explain", no_argument, NULL, OPTION_EXPLAIN },
+		{ "cluster", no_argument, NULL, OPTION_CLUSTER },
+		{ "wait", required_argument, NULL, OPTION_WAIT },
+		{ "export", no_argument, NULL, OPTION_EXPORT },
 		{ "report", optional_argument, NULL, OPTION_REPORT },
 		{ "version", no_argument, NULL, OPTION_VERSION }, { NULL, 0, NULL, 0 },
 	};
@@ -187,17 +207,21 @@ options_take(struct options *o, int argc, char **argv)
 		}
 		o->path[o->path_count++] = argv[optind];
 	}
+	if (r == 0 && (o->explain || o->cluster) && (o->follow || o->report)) {
+		(void) fprintf(stderr, "corosync-fplay: --explain and --cluster do not work with "
+		    "--follow or --report\n");
+		return EXIT_FAILURE + 1;
+	}
 	return r;
 }
 
 /* Times are relative to the last event, because the daemon may have died long ago. */
 static bool
-times_take(struct options *o, const struct fplay_merge *merge)
+times_take(struct options *o, uint64_t last_ns)
 {
 	const struct { const char *text; uint64_t *ns; } times[] = {
 		{ o->since, &o->select.since_ns }, { o->until, &o->select.until_ns },
 	};
-	uint64_t last_ns = fplay_merge_last_ns(merge);
 
 	for (size_t i = 0; i < 2; i++)
 		if (times[i].text != NULL
@@ -258,8 +282,14 @@ files_add(struct fplay_merge *merge, const struct options *o)
 
 	for (size_t i = 0; i < o->path_count; i++)
 		good += file_add(merge, o->path[i], o);
+	if (o->cluster)
+		return fplay_cluster_add(merge, o->instance, o->wait_s);
 	if (o->path_count > 0)
 		return good > 0;
+	if ((o->explain || o->export) && o->life == 0)
+		fplay_lives_add(merge, o->instance);
+	if (merge->count > 0)
+		return true;
 	if (!fplay_find(o->instance, o->life, path)) {
 		(void) fprintf(stderr, "corosync-fplay: the name of the instance is not allowed; "
 		    "allowed: letters, digits, '-' and '_'\n");
@@ -321,7 +351,7 @@ static void
 end_print(const struct fplay_file *file, bool named)
 {
 	const struct cs_record_head *h = fplay_file_head(file);
-	bool alive = fplay_is_alive(file);
+	bool alive = fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE || fplay_is_alive(file);
 	struct fplay_event event;
 	char text[LINE_BYTES_MAX];
 
@@ -439,7 +469,8 @@ timeline_run(struct replay *replay)
 {
 	const char *path = replay->options->timeline;
 	uint64_t count = 0;
-	int r = fplay_timeline_write(path, &replay->merge, &replay->options->select, &count);
+	int r = fplay_timeline_write(path, &replay->merge, &replay->story,
+	    &replay->options->select, &count);
 
 	for (size_t i = 0; i < replay->merge.count; i++)
 		fplay_file_say(replay->merge.source[i].file, stderr);
@@ -447,29 +478,57 @@ timeline_run(struct replay *replay)
 		(void) fprintf(stderr, "corosync-fplay: cannot write %s: %s\n", path, strerror(-r));
 		return EXIT_FAILURE;
 	}
-	(void) printf("%s shows %llu records.  Open it in a browser.\n", path,
-	    (unsigned long long) count);
+	(void) fprintf(replay->options->explain ? stderr : stdout, "%s shows %llu records.  Open "
+	    "it "
+	    "in a browser.\n", path, (unsigned long long) count);
 	return EXIT_SUCCESS;
+}
+
+static int
+story_run(struct replay *replay, struct options *o)
+{
+	if (story_make(&replay->story, &replay->merge) < 0) {
+		(void) fprintf(stderr, "corosync-fplay: %s\n", strerror(ENOMEM));
+		return EXIT_FAILURE;
+	}
+	if (!times_take(o, (uint64_t) replay->story.end))
+		return EXIT_FAILURE;
+	if (o->explain && !fplay_explain(&replay->story, &o->select, o->json)) {
+		(void) fprintf(stderr, "corosync-fplay: cannot write: %s\n", strerror(errno));
+		return EXIT_FAILURE;
+	}
+	for (size_t i = 0; o->timeline == NULL && i < replay->merge.count; i++)
+		if (fplay_file_origin(replay->merge.source[i].file) == FPLAY_ORIGIN_FILE)
+			fplay_file_say(replay->merge.source[i].file, stderr);
+	return o->timeline != NULL ? timeline_run(replay) : EXIT_SUCCESS;
 }
 
 int
 main(int argc, char **argv)
 {
 	static struct options options = { .select = { .until_ns = UINT64_MAX,
-	    .level = FPLAY_LEVEL_ALL } };
-	static struct replay replay = { .options = &options };
+	    .level = FPLAY_LEVEL_ALL }, .wait_s = WAIT_S };
+	static struct replay replay;
 	int r = options_take(&options, argc, argv);
 
+	replay.options = &options;
 	if (r != 0)
 		return r - 1;
 	if (options.report)
 		return fplay_report_write(&(struct fplay_report) { .instance = options.instance,
 		    .archive = options.archive, .path = options.path,
 		    .path_count = options.path_count });
-	r = EXIT_FAILURE;
-	if (files_add(&replay.merge, &options) && times_take(&options, &replay.merge)
-	    && fplay_words_check(&replay.merge, options.select.events, false))
-		r = options.timeline != NULL ? timeline_run(&replay) : replay_run(&replay);
+	if (!files_add(&replay.merge, &options)
+	    || !fplay_words_check(&replay.merge, options.select.events, false))
+		r = EXIT_FAILURE;
+	else if (options.export)
+		r = fplay_export(&replay.merge) ? EXIT_SUCCESS : EXIT_FAILURE;
+	else if (options.explain || options.timeline != NULL)
+		r = story_run(&replay, &options);
+	else
+		r = times_take(&options, fplay_merge_last_ns(&replay.merge)) ? replay_run(&replay)
+		    : EXIT_FAILURE;
+	story_done(&replay.story);
 	fplay_merge_done(&replay.merge);
 	return r;
 }

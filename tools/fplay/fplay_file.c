@@ -29,6 +29,7 @@ struct fplay_file {
 	int fd;
 	uint8_t *data;
 	size_t len;
+	enum fplay_origin origin;
 	bool swapped;			/* another byte order */
 	struct cs_record_head head;
 	struct cs_record_site *site;
@@ -325,15 +326,26 @@ file_load(struct fplay_file *file, const char **ret_why)
 int
 fplay_file_open(const char *path, struct fplay_file **ret_file, const char **ret_why)
 {
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+
+	*ret_why = NULL;
+	return fd < 0 ? -errno : fplay_file_adopt(fd, path, ret_file, ret_why);
+}
+
+int
+fplay_file_adopt(int fd, const char *path, struct fplay_file **ret_file, const char **ret_why)
+{
 	struct fplay_file *file = calloc(1, sizeof *file);
 	int r;
 
 	*ret_why = NULL;
-	if (file == NULL)
+	if (file == NULL) {
+		(void) close(fd);
 		return -ENOMEM;
+	}
 	file->path = strdup(path);
-	file->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	r = file->fd < 0 ? -errno : file->path == NULL ? -ENOMEM : file_load(file, ret_why);
+	file->fd = fd;
+	r = file->path == NULL ? -ENOMEM : file_load(file, ret_why);
 	if (r < 0) {
 		(void) fplay_file_close(file);
 		return r;
@@ -407,6 +419,26 @@ fplay_file_next(struct fplay_file *file, struct fplay_event *ret_event)
 	return true;
 }
 
+int
+fplay_file_scan(struct fplay_file *file, void (*take)(void *, const struct fplay_event *),
+    void *argument)
+{
+	const struct fplay_file before = *file;
+	struct fplay_event event;
+
+	file->ring = calloc(file->ring_count + 1, sizeof *file->ring);
+	if (file->ring == NULL) {
+		*file = before;
+		return -ENOMEM;
+	}
+	memcpy(file->ring, before.ring, file->ring_count * sizeof *file->ring);
+	while (fplay_file_next(file, &event))
+		take(argument, &event);
+	free(file->ring);
+	*file = before;
+	return 0;
+}
+
 uint64_t
 fplay_file_last_ns(const struct fplay_file *file)
 {
@@ -446,6 +478,31 @@ const char *
 fplay_file_path(const struct fplay_file *file)
 {
 	return file->path;
+}
+
+const void *
+fplay_file_data(const struct fplay_file *file, size_t *ret_len)
+{
+	*ret_len = file->len;
+	return file->data;
+}
+
+enum fplay_origin
+fplay_file_origin(const struct fplay_file *file)
+{
+	return file->origin;
+}
+
+void
+fplay_file_origin_set(struct fplay_file *file, enum fplay_origin origin)
+{
+	file->origin = origin;
+}
+
+uint64_t
+fplay_file_offset_ns(const struct fplay_file *file)
+{
+	return file->last_offset_ns;
 }
 
 const char *

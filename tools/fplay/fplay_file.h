@@ -18,6 +18,9 @@
 
 struct fplay_file;
 
+/* What is known about the daemon of a file.  FILE: nothing, because it may be a copy. */
+enum fplay_origin { FPLAY_ORIGIN_FILE, FPLAY_ORIGIN_ALIVE, FPLAY_ORIGIN_DEAD };
+
 struct fplay_event {
 	const struct fplay_file *file;
 	const struct cs_record_site *site;
@@ -35,12 +38,19 @@ struct fplay_event {
 /* Reads the whole file.  0 or -errno; -EBADMSG: it is not such a file, and `ret_why` says what is
  * wrong. */
 int fplay_file_open(const char *path, struct fplay_file **ret_file, const char **ret_why);
+/* The same for a descriptor, which belongs to the file now, also after an error. */
+int fplay_file_adopt(int fd, const char *path, struct fplay_file **ret_file, const char **ret_why);
 /* Accepts NULL; returns NULL. */
 struct fplay_file *fplay_file_close(struct fplay_file *file);
 
 /* The head in the byte order of this machine.  Its strings end with a zero. */
 const struct cs_record_head *fplay_file_head(const struct fplay_file *file);
 const char *fplay_file_path(const struct fplay_file *file);
+const void *fplay_file_data(const struct fplay_file *file, size_t *ret_len);
+enum fplay_origin fplay_file_origin(const struct fplay_file *file);
+void fplay_file_origin_set(struct fplay_file *file, enum fplay_origin origin);
+/* The wall clock, as it was set last, minus the monotonic clock. */
+uint64_t fplay_file_offset_ns(const struct fplay_file *file);
 /* The name of number `value` in the list `names`, or NULL. */
 const char *fplay_file_name(const struct fplay_file *file, const char *names, size_t names_len,
     uint64_t value, size_t *ret_len);
@@ -54,6 +64,9 @@ bool fplay_file_doing(const struct fplay_file *file, size_t ring, struct fplay_e
 uint64_t fplay_file_last_ns(const struct fplay_file *file);
 /* The next event, or false at the end. */
 bool fplay_file_next(struct fplay_file *file, struct fplay_event *ret_event);
+/* Calls `take` for each remaining event, and leaves them for fplay_file_next().  0 or -ENOMEM. */
+int fplay_file_scan(struct fplay_file *file, void (*take)(void *, const struct fplay_event *),
+    void *argument);
 /* Reads again what a living daemon has written since then; fplay_file_next() continues there.  0 or
  * -errno. */
 int fplay_file_renew(struct fplay_file *file);

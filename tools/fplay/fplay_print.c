@@ -113,6 +113,12 @@ put_escaped(struct fplay_out *out, const char *text, size_t len, bool json)
 }
 
 void
+fplay_put_plain(struct fplay_out *out, const char *text)
+{
+	put_escaped(out, text, strlen(text), false);
+}
+
+void
 fplay_put_string(struct fplay_out *out, const char *text, size_t len)
 {
 	fplay_put(out, "\"", 1);
@@ -341,8 +347,8 @@ fplay_json_text(struct fplay_out *out, const struct fplay_event *event)
 }
 
 /* The local time of a second is computed once for all of its events. */
-static void
-put_time(struct fplay_out *out, uint64_t wall_ns)
+void
+fplay_put_time(struct fplay_out *out, uint64_t wall_ns)
 {
 	static char text[32];
 	static uint64_t known = UINT64_MAX;
@@ -372,7 +378,7 @@ fplay_line(struct fplay_out *out, const struct fplay_event *event, uint64_t numb
 	fplay_put_text(out, "] ");
 	if (with_time) {
 		fplay_put_text(out, "time=[");
-		put_time(out, event->wall_ns);
+		fplay_put_time(out, event->wall_ns);
 		fplay_put_text(out, "] ");
 	}
 	if (with_node) {

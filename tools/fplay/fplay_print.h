@@ -40,6 +40,10 @@ bool fplay_value(const struct fplay_event *event, const char *name, uint64_t *re
 void fplay_put(struct fplay_out *out, const char *text, size_t len);
 void fplay_put_text(struct fplay_out *out, const char *text);
 void fplay_put_number(struct fplay_out *out, uint64_t value, unsigned int base);
+/* Text of a user for a terminal. */
+void fplay_put_plain(struct fplay_out *out, const char *text);
+/* The local date and time, with microseconds. */
+void fplay_put_time(struct fplay_out *out, uint64_t wall_ns);
 /* A string of JSON. */
 void fplay_put_string(struct fplay_out *out, const char *text, size_t len);
 #endif

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/fplay/fplay_explain.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
 #include "tools/fplay/fplay_timeline.h"
@@ -37,6 +38,8 @@ struct site {
 struct timeline {
 	FILE *to;
 	struct fplay_merge *merge;
+	const struct story *story;
+	const struct fplay_select *select;
 	void *tree;				/* of the sites, for tsearch() */
 	struct site *first, **last;
 	uint32_t site_count;
@@ -274,6 +277,57 @@ doing_put(struct fplay_out *out, const struct fplay_file *file)
 	fplay_json_text(out, &event);
 }
 
+/* The incidents, and what the lanes show of them.  Times are in ns since the first record. */
+static void
+story_write(struct timeline *t)
+{
+	static const char *const kinds[FACT_SLOW + 1] = { [FACT_STALL] = "stall",
+	    [FACT_PAUSE] = "pause", [FACT_NO_QUORUM] = "inquorate" };
+	static char buffer[8 * STORY_TEXT_BYTES];
+	const struct story *s = t->story;
+	const int64_t start = (int64_t) t->start_ns;
+	struct fplay_out out = { buffer, buffer + sizeof buffer };
+	const char *mark = "";
+
+	(void) fputs("],\"spans\":[", t->to);
+	for (size_t i = 0; i < s->fact_count + s->life_count; i++) {
+		const struct fact *f = i < s->fact_count ? &s->fact[i]
+		    : &s->life[i - s->fact_count].hang;
+
+		if (kinds[f->kind] == NULL)
+			continue;
+		(void) fprintf(t->to, "%s{\"kind\":\"%s\",\"file\":%td,\"from\":%lld,\"to\":%lld}",
+		    mark, kinds[f->kind], f->life - s->life, (long long) (f->from - start),
+		    (long long) ((f->open ? s->end : f->to) - start));
+		mark = ",";
+	}
+	mark = "";
+	(void) fputs("],\"incidents\":[", t->to);
+	for (const struct incident *one = s->incidents; one != NULL; one = one->next) {
+		if (!fplay_incident_selected(s, t->select, one))
+			continue;
+		out.at = buffer;
+		story_json(s, one, &out);
+		(void) fputs(mark, t->to);
+		json_write(t, buffer, out.at - 1);
+		(void) fprintf(t->to, ",\"from\":%lld,\"to\":%lld,\"settled\":%lld}",
+		    (long long) (one->from - start),
+		    (long long) (later(later(one->to, one->settled_at), one->back_at) - start),
+		    (long long) ((one->settled_at != 0 ? one->settled_at : one->to) - start));
+		mark = ",";
+	}
+}
+
+static void
+life_put(struct fplay_out *out, const struct story *story, const struct life *life)
+{
+	const char *name = life->node == STORY_NOBODY ? "" : story->node[life->node].name;
+
+	fplay_put_text(out, ",\"name\":");
+	fplay_put_string(out, name, strlen(name));
+	fplay_put_text(out, life->ending == ENDING_KILL ? ",\"killed\":true}" : "}");
+}
+
 static void
 description_write(struct timeline *t)
 {
@@ -289,9 +343,10 @@ description_write(struct timeline *t)
 		fplay_json_file(&out, file);
 		out.at -= 2;			/* without "}\n" */
 		doing_put(&out, file);
+		life_put(&out, t->story, &t->story->life[i]);
 		json_write(t, buffer, out.at);
-		(void) fprintf(t->to, ",\"alive\":%s}", fplay_is_alive(file) ? "true" : "false");
 	}
+	story_write(t);
 	(void) fputs("],\"sites\":[", t->to);
 	for (const struct site *site = t->first; site != NULL; site = site->next)
 		site_write(t, site);
@@ -299,15 +354,18 @@ description_write(struct timeline *t)
 }
 
 static int
-page_write(struct timeline *t, const struct fplay_select *select)
+page_write(struct timeline *t)
 {
 	struct fplay_event event;
 	int r = 0;
 
 	(void) fputs(timeline_page_begin, t->to);
-	while (r == 0 && fplay_merge_next(t->merge, &event))
-		if (fplay_selected(select, &event))
+	while (r == 0 && fplay_merge_next(t->merge, &event)) {
+		event.wall_ns = event.last_wall_ns = story_time(t->story,
+		    file_index(t->merge, event.file), event.monotonic_ns);
+		if (fplay_selected(t->select, &event))
 			r = record_put(t, &event);
+	}
 	part_write(t, t->len);
 	description_write(t);
 	(void) fputs(timeline_page_end, t->to);
@@ -315,8 +373,8 @@ page_write(struct timeline *t, const struct fplay_select *select)
 }
 
 int
-fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct fplay_select *select,
-    uint64_t *ret_count)
+fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct story *story,
+    const struct fplay_select *select, uint64_t *ret_count)
 {
 	struct timeline *t = calloc(1, sizeof *t);
 	int r;
@@ -324,6 +382,8 @@ fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct f
 	if (t == NULL)
 		return -ENOMEM;
 	t->merge = merge;
+	t->story = story;
+	t->select = select;
 	t->last = &t->first;
 	t->to = fopen(path, "we");
 	if (t->to == NULL) {
@@ -332,7 +392,7 @@ fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct f
 		return r;
 	}
 	errno = 0;
-	r = page_write(t, select);
+	r = page_write(t);
 	if (ferror(t->to) != 0 && r == 0)
 		r = errno != 0 ? -errno : -EIO;
 	if (fclose(t->to) != 0 && r == 0)

@@ -126,6 +126,13 @@ function duration(ns) {
 	return `${Math.round(ns)} ns`;
 }
 
+/* Rounded as in the sentences about incidents. */
+function seconds(ns) {
+	if (ns < 95e6)
+		return `${Math.max(1, Math.floor(ns / 1e6))} ms`;
+	return ns < 99.5e9 ? `${(ns / 1e9).toFixed(1)} s` : duration(ns);
+}
+
 function valueText(site, field, value) {
 	if (field.kind === "x")
 		return value.toString(16);

@@ -20,7 +20,7 @@ function coloursRead() {
 	const style = getComputedStyle(document.documentElement);
 	for (const name of ["text", "muted", "faint", "line", "panel", "hatch", "accent", "error",
 		"warning", "sync", "link", "token", "token-soft", "operational", "operational-text", "partial", "partial-text", "GATHER",
-		"COMMIT", "RECOVERY", "IDLE", "IDLE-text", "state-text"])
+		"minority", "minority-text", "paused", "paused-text", "COMMIT", "RECOVERY", "IDLE", "IDLE-text", "state-text"])
 		colours[name] = style.getPropertyValue(`--${name}`).trim();
 	colours.font = style.getPropertyValue("--font").trim();
 }
@@ -110,8 +110,35 @@ function ringPieces(lane) {
 				colour: "IDLE" };
 		const members = ids.length === 1 ? "1 member" : `${ids.length} members`;
 		return { ...state, texts: [`${members}: ${ids.join(" ")}`, ids.join(" ")],
-			colour: ids.length < nodeCount ? "partial" : "operational" };
+			colour: ringColour({ inquorate: [] }, ids, 0) };
 	});
+}
+
+/* Cuts the pieces where the spans begin and end.  `change` alters the parts within a span. */
+function piecesCut(pieces, spans, change) {
+	return pieces.flatMap((piece) => {
+		const parts = [];
+		let { from } = piece;
+		for (const span of spans.filter((one) => one.to > piece.from && one.from < piece.to)) {
+			const start = Math.max(from, span.from), to = Math.min(piece.to, span.to);
+			if (start > from)
+				parts.push({ ...piece, from, to: start });
+			if (to > start)
+				parts.push(change({ ...piece, from: start, to }));
+			from = Math.max(from, to);
+		}
+		return from < piece.to || parts.length === 0 ? [...parts, { ...piece, from }] : parts;
+	}).filter((part) => part !== null);
+}
+
+/* A pause hides the state that the daemon had when it last ran. */
+function bandPieces(lane) {
+	const pieces = piecesCut(ringPieces(lane), lane.inquorate, (part) =>
+		part.name !== "OPERATIONAL" ? part : { ...part, colour: "minority", label: "No quorum",
+			texts: [`no quorum, ${part.texts[0]}`, "no quorum", ...part.texts] });
+	return [...piecesCut(pieces, lane.pause, () => null), ...lane.pause.map(({ from, to }) => ({
+		from, to, name: "paused", label: "The daemon did not run", colour: "paused", index: -1,
+		texts: [`did not run for ${seconds(to - from)}`, "paused"] }))];
 }
 
 function ringDraw(c, lane, top, x) {
@@ -130,15 +157,30 @@ function ringDraw(c, lane, top, x) {
 			const colour = colours[`${piece.colour}-text`] || colours["state-text"];
 			piece.texts.some((text) => textFits(c, text, left, y + height / 2 + 0.5, width, colour));
 			spots.push({ x: left, y, width, height, index: piece.index,
-				text: `${piece.name || "Ring state is not known"} for ${duration(piece.to - piece.from)}` });
+				text: `${piece.label || piece.name || "Ring state is not known"} for `
+					+ duration(piece.to - piece.from) });
 		}
 }
 
-for (const lane of lanes)
-	lane.pieces = ringPieces(lane);
+for (const lane of lanes) {
+	lane.pieces = bandPieces(lane);
+	for (const [link, pieces] of lane.links)
+		lane.links.set(link, piecesCut(pieces, lane.pause, () => null));
+}
 
 for (const item of document.querySelectorAll("#legend .link"))
 	item.hidden = linkNumbers.length === 0;
+
+function stallsDraw(c, lane, top, x) {
+	c.fillStyle = colours.error;
+	for (const stall of seen(lane.stall, "from", "to")) {
+		const left = Math.max(GUTTER, x(stall.from));
+		const width = Math.max(2, x(Math.min(stall.to, view.to)) - left);
+		c.fillRect(left, top + ROWS.sync, width, 5);
+		spots.push({ x: left, y: top + ROWS.sync - 1, width, height: 7, index: -1,
+			text: `Delivery stopped for ${seconds(stall.to - stall.from)}` });
+	}
+}
 
 function syncDraw(c, lane, top, x) {
 	c.fillStyle = colours.sync;
@@ -304,13 +346,13 @@ function gutterDraw(c, lane, top) {
 	c.fillText(title, 14, top + ROWS.marks + 5);
 	c.font = `11px ${colours.font}`;
 	c.fillStyle = colours.muted;
-	let name = lane.host;
+	let name = lane.name || lane.host;
 	while (name !== "" && end + c.measureText(name).width > GUTTER - 4)
 		name = name.slice(0, name.endsWith("…") ? -2 : -1) + (name.length > 2 ? "…" : "");
 	c.fillText(name, end, top + ROWS.marks + 5);
 	c.fillStyle = colours.faint;
 	c.fillText("ring", 14, top + ROWS.ring + 10);
-	c.fillText("synchronisation", 14, top + ROWS.sync + 2);
+	c.fillText("delivery", 14, top + ROWS.sync + 2);
 	linkNumbers.forEach((link, row) =>
 		c.fillText(`link ${link}`, 14, top + ROWS.links + row * LINK_ROW + 4));
 	c.fillText("token", 14, top + ROWS.tokens + 8);
@@ -328,6 +370,7 @@ function laneDraw(c, lane, top, x, width) {
 	c.clip();
 	tokensDraw(c, lane, top, x, width);
 	ringDraw(c, lane, top, x);
+	stallsDraw(c, lane, top, x);
 	syncDraw(c, lane, top, x);
 	linksDraw(c, lane, top, x);
 	marksDraw(c, lane, top, x);

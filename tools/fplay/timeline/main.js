@@ -5,7 +5,7 @@
  */
 "use strict";
 
-const SPAN_MIN = 1000;		/* ns */
+const SPAN_MIN = 1000, SETTLE = 300e6;		/* ns */
 const canvas = document.getElementById("lanes"), overview = document.getElementById("overview");
 const frame = document.getElementById("frame"), hint = document.getElementById("hint");
 let drawing = false, renewing = 0;
@@ -52,17 +52,17 @@ function recordSelect(index, move) {
 	draw();
 }
 
-/* --- changes --------------------------------------------------------------------------------- */
+/* --- incidents ------------------------------------------------------------------------------- */
 
 let shownChange = -1;
 
 function changeShow(i) {
 	if (i < 0 || i >= changes.length)
 		return;
-	const change = changes[i], room = Math.max((change.to - change.from) * 0.6, 200e3);
+	const change = changes[i], room = Math.max((change.to - change.from) * 0.3, 2e6);
 	shownChange = i;
 	viewSet(change.from - room, change.to + room);
-	recordSelect(change.index, false);
+	recordSelect(incidentRecord(change), false);
 	document.querySelectorAll("#changes button").forEach((button, k) => {
 		button.setAttribute("aria-current", String(k === i));
 		if (k === i)
@@ -72,12 +72,15 @@ function changeShow(i) {
 
 function changeButton(change, i) {
 	const button = document.createElement("button"), rings = cell("rings", "");
-	for (const ids of change.rings)
-		rings.append(cell(ids.length < nodeCount ? "ring partial" : "ring", ids.join(" ")));
-	button.append(cell("time", clock(change.from, 3)), cell("took", change.to > change.from
-		? duration(change.to - change.from) : ""), cell("title", change.title), rings);
-	button.className = change.marks.some((mark) => mark.kind === "ended" || mark.kind === "failed")
-		? "failure" : "";
+	/* Quorum is decided a little after the new ring. */
+	const time = Math.min(change.settled + SETTLE, whole.to, change.to > change.settled
+		? (change.settled + change.to) / 2 : Infinity);
+	for (const { ids, colour } of ringsAt(time))
+		rings.append(cell(`ring ${colour}`, ids.join(" ")));
+	button.append(cell("time", clock(change.from, 3)), cell("took", change.delivery_stopped > 0
+		? `delivery stopped ${seconds(change.delivery_stopped * 1e9)}` : "no stop recorded"),
+	cell("title", change.title), cell("story", change.text), rings);
+	button.className = ["start", "stop", "command"].includes(change.cause) ? "" : "failure";
 	button.addEventListener("click", () => changeShow(i));
 	const item = document.createElement("li");
 	item.append(button);
@@ -109,7 +112,7 @@ function spotIndex(spot, time) {
 
 function hintText(spot, event) {
 	if (spot.lane === undefined) {
-		const { sentence } = recordText(spot.index);
+		const sentence = spot.index < 0 ? "" : recordText(spot.index).sentence;
 		return [spot.text, spot.text.startsWith(sentence) ? "" : sentence];
 	}
 	const column = Math.floor(event.clientX - canvas.getBoundingClientRect().left - GUTTER);
@@ -263,8 +266,7 @@ function begin() {
 	optionsFill(subsystem, [...new Set(sites.map((site) => site.subsystem))].sort()
 		.map((name) => [name, name]));
 	optionsFill(nodes, lanes.map((lane) => [lane.node, `Node ${lane.node}`]));
-	document.getElementById("changes").append(...changes.slice(-1000).map((change, i) =>
-		changeButton(change, i + Math.max(0, changes.length - 1000))));
+	document.getElementById("changes").append(...changes.map(changeButton));
 	rotationScale();
 	controls();
 	lanesPointer();

@@ -2,13 +2,11 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Finds in the records what the timeline draws: one lane for each node, with its ring states,
- * memberships, synchronisations, links, failures and tokens.  A change is the time from the first
- * node that leaves its ring to the last one that has a new ring.
+ * memberships, synchronisations, links, failures and tokens.  The incidents, and the times of
+ * pauses, of stops of delivery and without quorum, come from the analysis of corosync-fplay.
  */
 "use strict";
 
-const CHANGE_PAUSE = 250e6;	/* ns; changes with less time between them are shown as one */
-const SKEW = 500e6;		/* ns; by which clocks of nodes may differ */
 const WARNING = 4;		/* level of log lines */
 
 /* Earlier lives of a node are in the same lane. */
@@ -17,16 +15,21 @@ function lanesMake() {
 	for (const file of meta.files) {
 		const key = file.node || file.file;
 		if (!lanes.has(key))
-			lanes.set(key, { node: file.node, host: file.host, files: [], states: [],
+			lanes.set(key, { node: file.node, host: file.host, name: "", files: [], states: [],
 				members: [], syncs: [], marks: [], links: new Map(), tokenCount: 0 });
 		file.lane = lanes.get(key);
 		file.lane.files.push(file);
+		file.lane.name = file.name || file.lane.name;
 		file.token = file.state = file.sync = null;
 		file.ids = null;
 		file.paths = new Map();
 		file.links = new Map();
 		file.first = file.last = file.traffic = -1;
 	}
+	for (const lane of lanes.values())
+		for (const kind of ["pause", "inquorate", "stall"])
+			lane[kind] = meta.spans.filter((span) => span.kind === kind
+				&& meta.files[span.file].lane === lane);
 	return [...lanes.values()].sort((a, b) => a.node - b.node);
 }
 
@@ -47,7 +50,7 @@ function stateChange(file, index, time) {
 /* What a link is to one node, the worst state first.  A path has a mask of links for each. */
 const LINK_STATES = { down: "is down", lossy: "loses packets", avoided: "is avoided",
 	working: "works" };
-const LINKS_MAX = 8;
+const LINKS_MAX = 8, DOWN_DELAY = 2e9;
 
 /* The strip of a link shows the worst state that it has to any member. */
 function linksUpdate(file, index, time) {
@@ -60,6 +63,12 @@ function linksUpdate(file, index, time) {
 			+ LINK_STATES[state];
 		if (open !== undefined && open.text === text)
 			continue;
+		/* A link is avoided as soon as it fails, and reported as down a moment later. */
+		if (state === "down" && open !== undefined && open.state === "avoided"
+			&& time - open.from < DOWN_DELAY) {
+			Object.assign(open, { state, text, index });
+			continue;
+		}
 		if (open !== undefined)
 			open.to = time;
 		file.links.delete(link);
@@ -113,6 +122,7 @@ const handlers = {
 		{ working, avoided: links & ~working, down: path.down & links, lossy: path.lossy & links })),
 	path_down: pathHandler((path, { link }) => { path.down |= 1 << link; }),
 	path_up: pathHandler((path, { link }) => { path.down &= ~(1 << link); }),
+	path_answers: pathHandler((path, { link }) => { path.down &= ~(1 << link); }),
 	path_lossy: pathHandler((path, { link }) => { path.lossy |= 1 << link; }),
 	path_sound: pathHandler((path, { link }) => { path.lossy &= ~(1 << link); }),
 	sync_begun: (file, index, time) => syncStep(file, index, time, false),
@@ -128,23 +138,13 @@ function handlerOf(site) {
 	return site.event === "log" && site.level > WARNING ? undefined : handlers[site.event];
 }
 
-/* SIGKILL leaves no trace, and neither does somebody who copies the file of a living daemon.  After
- * SIGKILL another node gives this one up, or a later life of this node follows. */
-function wasKilled(file) {
-	const end = records.time[file.last] - SKEW;
-	const givesUp = (mark) => mark.time > end && sites[records.site[mark.index]].event === "condemned"
-		&& valuesOf(mark.index).about === file.node;
-	return file.lane.files.some((other) => other.first > file.last)
-		|| lanes.some((lane) => lane !== file.lane && lane.marks.some(givesUp));
-}
-
 /* How the daemon of a file ended, in words; "": it runs. */
 function endText(file) {
 	if (file.end === "crashed")
 		return `crashed with signal ${file.end_value}`;
 	if (file.end === "stopped")
 		return file.end_value ? `ended with status ${file.end_value}` : "stopped";
-	return !file.alive && wasKilled(file) ? "was killed, or its machine failed" : "";
+	return file.killed ? "ended without notice" : "";
 }
 
 function fileEnd(file) {
@@ -209,7 +209,7 @@ function marksFind() {
 	tokensFind();
 }
 
-/* --- changes ------------------------------------------------------------------------------- */
+/* --- incidents ----------------------------------------------------------------------------- */
 
 /* The members that a node sees at a time; null: it does not run or has no ring. */
 function membersAt(lane, time) {
@@ -222,66 +222,46 @@ function membersAt(lane, time) {
 	return seen;
 }
 
-/* The rings after a change: each is a list of nodes. */
+function isDuring(spans, time) {
+	return spans.some((span) => span.from <= time && time <= span.to);
+}
+
+const hasQuorum = sites.some((site) => site.event === "quorum")
+	|| meta.spans.some((span) => span.kind === "inquorate");
+
+/* Without a quorum provider, the number of members tells a minority from a majority. */
+function ringColour(lane, ids, time) {
+	if (hasQuorum ? isDuring(lane.inquorate, time) : 2 * ids.length <= nodeCount)
+		return "minority";
+	return ids.length < nodeCount ? "partial" : "operational";
+}
+
+/* The rings at a time, with their members and colours. */
 function ringsAt(time) {
 	const rings = new Map();
 	for (const lane of lanes) {
 		const ids = membersAt(lane, time);
-		if (ids !== null)
-			rings.set(ids.join(" "), ids);
+		if (ids !== null && !isDuring(lane.pause, time))
+			rings.set(ids.join(" "), { ids, colour: ringColour(lane, ids, time) });
 	}
 	return [...rings.values()];
 }
 
-/* The first failure explains a change better than what follows from it. */
-function changeExplain(change) {
+/* A click on an incident selects its first failure, or else its first record. */
+function incidentRecord({ from, settled }) {
 	const rank = ["ended", "stopped", "failed", "suspected"];
-	const marks = change.marks.filter((mark) => rank.includes(mark.kind))
+	const marks = lanes.flatMap((lane) => lane.marks.filter((mark) => rank.includes(mark.kind)
+		&& mark.time >= from && mark.time <= settled))
 		.sort((a, b) => rank.indexOf(a.kind) - rank.indexOf(b.kind) || a.time - b.time);
-	if (marks.length > 0) {
-		change.index = marks[0].index;
-		change.title = marks[0].text || recordText(change.index).sentence;
-		return;
-	}
-	const about = valuesOf(change.index).about, cause = nameOf(change.index, "cause");
-	change.title = (cause.charAt(0).toUpperCase() + cause.slice(1)) + (about ? `: node ${about}` : "");
-}
-
-function changesFind() {
-	const spans = [];
-	for (const lane of lanes) {
-		for (const state of lane.states)
-			if (state.name !== "OPERATIONAL" && state.name !== "")
-				spans.push({ from: state.from, to: state.to, index: state.index, marks: [] });
-		for (const mark of lane.marks)
-			if (mark.kind !== "members" && mark.kind !== "warning")
-				spans.push({ from: mark.time, to: mark.time, index: mark.index, marks: [mark] });
-	}
-	spans.sort((a, b) => a.from - b.from);
-	const changes = [];
-	for (const span of spans) {
-		const last = changes[changes.length - 1];
-		if (last === undefined || span.from > last.to + CHANGE_PAUSE) {
-			changes.push(span);
-			continue;
-		}
-		last.to = Math.max(last.to, span.to);
-		last.marks.push(...span.marks);
-		if (last.marks.length === 0 && sites[records.site[last.index]].event !== "state")
-			last.index = span.index;
-	}
-	changes.forEach((change, i) => {
-		const next = changes[i + 1];
-		changeExplain(change);
-		/* The new membership is written a little after the new state. */
-		change.rings = ringsAt(next ? next.from - 1 : records.time[records.count - 1]);
-	});
-	return changes;
+	let index = Math.min(recordAt(from), records.count - 1);
+	while (index < records.count - 1 && sites[records.site[index]].level > 6)
+		index++;
+	return marks.length > 0 ? marks[0].index : index;
 }
 
 marksFind();
 const nodeCount = new Set(lanes.flatMap((lane) => lane.members.flatMap(({ ids }) => ids))).size;
-const changes = changesFind();
+const changes = records.count > 0 ? meta.incidents.slice(-1000) : [];
 
 /* The links that get a strip.  One link that always worked needs none. */
 function linksShown() {

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Collects the records of all lives: of this machine's daemon, and over ssh of all nodes.
+ */
+#ifndef TOOLS_FPLAY_CLUSTER_H
+#define TOOLS_FPLAY_CLUSTER_H
+#include "tools/fplay/fplay_merge.h"
+
+/* Adds the present life of this machine's daemon and all earlier ones that can be read. */
+void fplay_lives_add(struct fplay_merge *merge, const char *instance);
+/* Writes the files to standard output, each behind a line "record BYTES alive|dead".  False: that
+ * failed. */
+bool fplay_export(const struct fplay_merge *merge);
+/* Adds the lives of all nodes of the configuration, and says on stderr which are missing.  It waits
+ * for at most `seconds`.  False: it has said why there is no record at all. */
+bool fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int seconds);
+#endif

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Finds the incidents in the records of a cluster, for --explain and for the timeline:
+ *
+ *	story_read.c	turns the events of each file into facts
+ *	story_clock.c	puts the facts of all nodes on one time axis
+ *	story_evidence.c	begins incidents with what a daemon knows itself
+ *	story_judge.c	decides which stops of delivery belong to them
+ *	story_cause.c	decides between the faults of the network
+ *	story_words.c	makes the sentences
+ */
+#ifndef TOOLS_FPLAY_STORY_H
+#define TOOLS_FPLAY_STORY_H
+#include "tools/fplay/fplay_merge.h"
+#include "tools/fplay/fplay_print.h"
+
+#define STORY_NODES_MAX		256u
+#define STORY_NOBODY		STORY_NODES_MAX
+#define STORY_TEXT_BYTES	16384u
+#define MS			INT64_C(1000000)
+
+/* Nodes are places in story->node. */
+struct nodes {
+	uint64_t bits[STORY_NODES_MAX / 64];
+};
+
+#define NODES_EACH(node, set) \
+	for (unsigned int node = 0; node < STORY_NODES_MAX; node++) if (nodes_has(set, node))
+
+enum fact_kind {
+	FACT_RING,		/* value: its number; peer: its representative */
+	FACT_STALL,		/* delivery stopped, with or without a new ring */
+	FACT_PAUSE,
+	FACT_QUORUM, FACT_NO_QUORUM,
+	/* These may last, and are about the path between the node and `peer`. */
+	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
+	FACT_LINK, FACT_UNHEARD,
+	FACT_SIZE,		/* value: bytes that pass; detail: not even these do */
+	FACT_LOSSY,		/* value: permille */
+	FACT_LOSING,
+	FACT_SLOW,		/* value: the process; detail: it was disconnected */
+};
+
+/* What a node saw between two deliveries. */
+struct change {
+	struct nodes before, after;	/* the members */
+	struct nodes gone, joined;
+	struct nodes silent;		/* they were not heard */
+	struct nodes accused;		/* this node gave them up, because no answer came */
+	struct nodes left, closed, restarted, unreceived;	/* other reasons for that */
+	int64_t ring_at;		/* when the first member was gone */
+	bool new_ring, oversized, by_command, at_least;
+};
+
+struct fact {
+	enum fact_kind kind;
+	struct life *life;
+	int64_t from, to;
+	bool open;			/* it lasts until the end of the record */
+	bool detail;
+	unsigned int peer, link;
+	uint64_t value;
+	struct change *change;		/* FACT_RING (only `after`) and FACT_STALL */
+	struct incident *incident;	/* the first one that explains it */
+};
+
+enum ending { ENDING_UNKNOWN, ENDING_NONE, ENDING_STOP, ENDING_CRASH, ENDING_KILL };
+
+/* One daemon from its start to its end, which is one file. */
+struct life {
+	const struct fplay_file *file;
+	unsigned int node;
+	enum ending ending;
+	bool whole;			/* its start is not overwritten */
+	bool sums;			/* its version records pauses, stops and silences */
+	bool placed, aligned;		/* on the time axis; by a ring that it shares */
+	int64_t from, to;		/* the time for which it has evidence */
+	int64_t offset;			/* from its monotonic clock to the axis, without anchors */
+	size_t first, count;		/* of its facts, until they are sorted */
+	struct anchor { int64_t at, offset; } *anchor;
+	size_t anchor_count;
+	char stopped_by[96];
+	struct fact hang;		/* a pause that has not ended */
+};
+
+enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
+	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND };
+
+struct incident {
+	enum cause cause;
+	int64_t from, to;
+	bool open;			/* it has not ended in the records */
+	struct nodes nodes;		/* that it is about */
+	struct nodes senders, receivers;	/* of the packets that did not arrive */
+	const struct life *life;	/* that ended */
+	const struct fact *fact;	/* the main evidence */
+	struct nodes observers, gone;	/* the first went on without the second */
+	struct nodes suspects;		/* silent or gone, and no record explains that */
+	struct nodes rejoiners;		/* they came back */
+	bool mutual, inferred;		/* nodes gave each other up; a cause has no own record */
+	bool silence;			/* a suspect was not heard */
+	bool told;			/* the others learned that the process was gone */
+	bool dropped;			/* another incident has taken its facts */
+	int64_t excluded_at, settled_at, back_at;	/* 0: never */
+	int64_t stopped;		/* longest stop of delivery */
+	bool at_least;
+	struct incident *next;
+};
+
+struct story {		/* begins with zeros */
+	struct story_node { uint32_t id; char name[72]; } node[STORY_NODES_MAX];
+	unsigned int node_count;
+	struct life *life;
+	size_t life_count;
+	struct fact *fact;
+	size_t fact_count, fact_room;
+	struct incident *incidents;	/* in the order of their beginnings */
+	int64_t end;
+	bool failed;			/* for want of memory */
+};
+
+/* Leaves the events of the files for another reader.  0 or -ENOMEM. */
+int story_make(struct story *story, const struct fplay_merge *merge);
+void story_done(struct story *story);
+/* The time of an event of this file on the common axis, in ns since 1970. */
+uint64_t story_time(const struct story *story, size_t file, uint64_t monotonic_ns);
+/* The heading and the paragraph, without control characters. */
+void story_title(const struct story *story, const struct incident *one, struct fplay_out *out);
+void story_text(const struct story *story, const struct incident *one, struct fplay_out *out);
+/* One object of JSON. */
+void story_json(const struct story *story, const struct incident *one, struct fplay_out *out);
+/* Lines about records that are missing, and about clocks that differ. */
+void story_remarks(const struct story *story, struct fplay_out *out);
+
+static inline bool
+nodes_has(const struct nodes *set, unsigned int node)
+{
+	return node < STORY_NODES_MAX && (set->bits[node / 64] >> node % 64 & 1) != 0;
+}
+
+static inline void
+nodes_add(struct nodes *set, unsigned int node)
+{
+	if (node < STORY_NODES_MAX)
+		set->bits[node / 64] |= UINT64_C(1) << node % 64;
+}
+
+static inline struct nodes
+nodes_or(struct nodes a, struct nodes b)
+{
+	for (size_t i = 0; i < STORY_NODES_MAX / 64; i++)
+		a.bits[i] |= b.bits[i];
+	return a;
+}
+
+static inline struct nodes
+nodes_without(struct nodes a, struct nodes b)
+{
+	for (size_t i = 0; i < STORY_NODES_MAX / 64; i++)
+		a.bits[i] &= ~b.bits[i];
+	return a;
+}
+
+static inline struct nodes
+nodes_and(struct nodes a, struct nodes b)
+{
+	return nodes_without(a, nodes_without(a, b));
+}
+
+static inline unsigned int
+nodes_count(struct nodes set)
+{
+	int count = 0;
+
+	for (size_t i = 0; i < STORY_NODES_MAX / 64; i++)
+		count += __builtin_popcountll(set.bits[i]);
+	return (unsigned int) count;
+}
+
+static inline struct nodes
+nodes_of(unsigned int node)
+{
+	struct nodes set = { { 0 } };
+
+	nodes_add(&set, node);
+	return set;
+}
+
+static inline int64_t
+earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static inline int64_t
+later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* For how long a fact lasts between these times; negative: by how much it misses them. */
+static inline int64_t
+overlap(const struct fact *fact, int64_t from, int64_t to)
+{
+	return earlier(fact->to, to) - later(fact->from, from);
+}
+#endif

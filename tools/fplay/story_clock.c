@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The clocks of machines differ, drift and are set.  But all members install a ring at one moment,
+ * and no ring id is used twice.  So each ring that two files have in common is an anchor between
+ * their monotonic clocks.  The axis is the system clock of the first file, as it was set last.
+ */
+#include <errno.h>
+#include <search.h>
+#include <stdlib.h>
+
+#include "tools/fplay/story_internal.h"
+
+#define AGREE_NS	(50 * MS)	/* a clock that is so close is better than an anchor */
+
+static int64_t
+life_time(const struct life *life, int64_t at)
+{
+	size_t low = 0, high = life->anchor_count;
+
+	if (high == 0)
+		return at + life->offset;
+	while (low + 1 < high) {	/* the nearest anchor */
+		const size_t middle = (low + high) / 2;
+
+		if (at < (life->anchor[middle - 1].at + life->anchor[middle].at) / 2)
+			high = middle;
+		else
+			low = middle;
+	}
+	return at + life->anchor[low].offset;
+}
+
+uint64_t
+story_time(const struct story *story, size_t file, uint64_t monotonic_ns)
+{
+	return (uint64_t) life_time(&story->life[file], (int64_t) (monotonic_ns << 4 >> 4));
+}
+
+static int
+ring_compare(const void *a, const void *b)
+{
+	const struct fact *x = a, *y = b;
+
+	if (x->value != y->value)
+		return x->value < y->value ? -1 : 1;
+	return (int) x->peer - (int) y->peer;
+}
+
+static bool
+is_shared(const struct fact *fact)
+{
+	return fact->kind == FACT_RING && nodes_count(fact->change->after) > 1;
+}
+
+/* `rings` has the rings of the lives that are placed. */
+static bool
+anchors_find(struct story *story, struct life *life, void **rings)
+{
+	for (size_t i = life->first; i < life->first + life->count; i++) {
+		const struct fact *fact = &story->fact[i];
+		struct fact **known = is_shared(fact) ? tfind(fact, rings, ring_compare) : NULL;
+		int64_t offset;
+
+		if (known == NULL)
+			continue;
+		if (life->anchor == NULL)
+			life->anchor = calloc(life->count, sizeof *life->anchor);
+		story->failed |= life->anchor == NULL;
+		if (life->anchor == NULL)
+			return false;
+		offset = (*known)->to - fact->to;
+		life->anchor[life->anchor_count++] = (struct anchor) { fact->to,
+		    llabs(offset - life->offset) < AGREE_NS ? life->offset : offset };
+	}
+	return life->anchor_count > 0;
+}
+
+/* Each fact moves as a whole, unless it lasts. */
+static void
+life_place(struct story *story, struct life *life, void **rings)
+{
+	for (size_t i = life->first; i < life->first + life->count; i++) {
+		struct fact *fact = &story->fact[i];
+		const int64_t by = life_time(life, fact->to) - fact->to;
+
+		fact->to += by;
+		fact->from = fact->kind <= FACT_PAUSE ? fact->from + by
+		    : earlier(life_time(life, fact->from), fact->to);
+		if (fact->kind == FACT_STALL && fact->change->ring_at != 0)
+			fact->change->ring_at += by;
+		if (is_shared(fact))
+			story->failed |= tsearch(fact, rings, ring_compare) == NULL;
+	}
+	life->from = life_time(life, life->from);
+	life->to = life_time(life, life->to);
+	life->placed = true;
+	story->end = later(story->end, life->to);
+}
+
+/* A life that shares no ring has the error of the clock of another life of its node. */
+static struct life *
+life_next(struct story *story, void **rings)
+{
+	struct life *const end = story->life + story->life_count, *first = NULL;
+
+	for (struct life *life = story->life; life < end; life++)
+		if (!life->placed && (life->aligned = anchors_find(story, life, rings)))
+			return life;
+	for (struct life *life = story->life; life < end; life++) {
+		first = first == NULL && !life->placed ? life : first;
+		for (const struct life *other = story->life; !life->placed && other < end;
+		    other++) {
+			if (!other->aligned || other->node != life->node)
+				continue;
+			life->offset += life_time(other, INT64_C(1) << 60) - (INT64_C(1) << 60)
+			    - (int64_t) fplay_file_offset_ns(other->file) % (INT64_C(1) << 62);
+			life->aligned = true;
+			return life;
+		}
+	}
+	if (first != NULL)
+		first->aligned = first == story->life;
+	return first;
+}
+
+static int
+fact_compare(const void *a, const void *b)
+{
+	const struct fact *x = a, *y = b;
+
+	return x->from != y->from ? (x->from < y->from ? -1 : 1) : (int) x->kind - (int) y->kind;
+}
+
+void
+story_align(struct story *story)
+{
+	void *rings = NULL;
+	struct life *life;
+
+	while ((life = life_next(story, &rings)) != NULL)
+		life_place(story, life, &rings);
+	for (size_t i = 0; i < story->fact_count; i++)
+		if (is_shared(&story->fact[i]))
+			(void) tdelete(&story->fact[i], &rings, ring_compare);
+	if (story->fact_count > 0)
+		qsort(story->fact, story->fact_count, sizeof *story->fact, fact_compare);
+}
+
+/* Of two copies of one record, the later one counts. */
+static bool
+is_copy(const struct fplay_merge *merge, size_t at)
+{
+	const struct fplay_file *file = merge->source[at].file;
+	const struct cs_record_head *h = fplay_file_head(file);
+
+	for (size_t i = 0; i < merge->count; i++) {
+		const struct fplay_file *other = merge->source[i].file;
+		const struct cs_record_head *o = fplay_file_head(other);
+
+		if (i != at && o->node_id == h->node_id && o->start_wall_ns == h->start_wall_ns
+		    && fplay_file_last_ns(other) + (i < at) > fplay_file_last_ns(file))
+			return true;
+	}
+	return false;
+}
+
+int
+story_make(struct story *story, const struct fplay_merge *merge)
+{
+	story->life = calloc(merge->count + 1, sizeof *story->life);
+	if (story->life == NULL)
+		return -ENOMEM;
+	story->life_count = merge->count;
+	for (size_t i = 0; i < merge->count; i++)
+		story_read(story, &story->life[i], merge->source[i].file);
+	if (!story->failed)
+		story_align(story);
+	for (size_t i = 0; i < merge->count; i++)
+		if (is_copy(merge, i))
+			story->life[i].node = STORY_NOBODY;
+	if (!story->failed)
+		story_judge(story);
+	return story->failed ? -ENOMEM : 0;
+}
+
+void
+story_done(struct story *story)
+{
+	for (struct incident *one = story->incidents, *next; one != NULL; one = next) {
+		next = one->next;
+		free(one);
+	}
+	for (size_t i = 0; i < story->fact_count; i++)
+		free(story->fact[i].change);
+	for (size_t i = 0; i < story->life_count; i++)
+		free(story->life[i].anchor);
+	free(story->fact);
+	free(story->life);
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What the parts of the analysis share.
+ */
+#ifndef TOOLS_FPLAY_STORY_INTERNAL_H
+#define TOOLS_FPLAY_STORY_INTERNAL_H
+#include "tools/fplay/fplay_story.h"
+
+#define SLACK_NS	(200 * MS)	/* between the times of two nodes for one event */
+#define NEAR_NS		(2000 * MS)	/* nodes find the same fault of a path within this time */
+#define STARTS_NS	(5000 * MS)
+#define MEASURE_NS	(10000 * MS)	/* the probes of a path show a loss for so long after it */
+#define LOSSY_LATE_NS	(3000 * MS)	/* they notice its start so late, and its end twice so */
+
+#define FACTS_EACH(fact, story) \
+	for (struct fact *fact = (story)->fact; fact != NULL \
+	    && fact < (story)->fact + (story)->fact_count; fact++)
+#define LIVES_EACH(one, story) \
+	for (struct life *one = (story)->life; one < (story)->life + (story)->life_count; one++)
+#define INCIDENTS_EACH(one, story) \
+	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
+
+void story_read(struct story *story, struct life *life, struct fplay_file *file);
+void story_align(struct story *story);
+void story_evidence(struct story *story);
+/* The losses that remain when the other incidents are known. */
+void story_losses(struct story *story);
+void story_judge(struct story *story);
+/* Finds the cause of an undecided incident.  `last`: the measured losses are known. */
+void story_network(struct story *story, struct incident *one, bool last);
+/* The life of that node whose record covers this time, or NULL. */
+const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
+    int64_t to);
+struct incident *incident_add(struct story *story, enum cause cause, int64_t from, int64_t to,
+    unsigned int node);
+
+static inline void
+incident_widen(struct incident *one, int64_t from, int64_t to)
+{
+	one->from = earlier(one->from, from);
+	one->to = later(one->to, to);
+}
+
+static inline bool
+is_near(const struct incident *one, int64_t from, int64_t to, int64_t slack)
+{
+	return !one->dropped && one->from <= to + slack && from <= one->to + slack;
+}
+#endif

@@ -1,0 +1,504 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Turns the events of one file into facts, with the times of its monotonic clock.  Versions that
+ * do not record pauses, stops of delivery and quorum have log lines and tokens instead.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/fplay/fplay_find.h"
+#include "tools/fplay/story_internal.h"
+
+#define TIME_MAX	(UINT64_C(1) << 60)	/* sums of damaged times must not overflow */
+#define LASTING_MAX	1024u
+#define LINKS_MAX	8u
+
+struct reader {
+	struct story *story;
+	struct life *life;
+	const struct fplay_event *event;
+	int64_t now, token_at, change_at;
+	unsigned int peer;
+	struct change change;		/* since the last delivery */
+	struct nodes members, moved;
+	size_t lasting[LASTING_MAX], lasting_count;	/* facts that have not ended */
+	int64_t avoided_at[STORY_NODES_MAX][LINKS_MAX];
+	struct fact spare;		/* takes the place of a fact without memory */
+};
+
+static unsigned int
+node_of(struct story *story, uint64_t id)
+{
+	unsigned int node = 0;
+
+	while (node < story->node_count && story->node[node].id != id)
+		node++;
+	if (id == 0 || id > UINT32_MAX || node == STORY_NODES_MAX)
+		return STORY_NOBODY;
+	story->node_count += node == story->node_count;
+	story->node[node].id = (uint32_t) id;
+	return node;
+}
+
+static int64_t
+value(const struct reader *r, unsigned int index)
+{
+	return (int64_t) (r->event->value[index] % TIME_MAX);
+}
+
+static bool
+is_named(const struct reader *r, const char *list, unsigned int index, const char *name)
+{
+	size_t len;
+	const char *text = fplay_file_name(r->event->file, list, strlen(list),
+	    r->event->value[index], &len);
+
+	return text != NULL && len == strlen(name) && memcmp(text, name, len) == 0;
+}
+
+/* The fact ends now.  The pointer is valid until the next call. */
+static struct fact *
+fact_add(struct reader *r, enum fact_kind kind, int64_t length)
+{
+	struct story *s = r->story;
+
+	if (s->fact_count == s->fact_room) {
+		struct fact *more = realloc(s->fact, (2 * s->fact_room + 256) * sizeof *more);
+
+		s->failed |= more == NULL;
+		if (more == NULL)
+			return &r->spare;
+		s->fact = more;
+		s->fact_room = 2 * s->fact_room + 256;
+	}
+	s->fact[s->fact_count] = (struct fact) { .kind = kind, .life = r->life, .peer = r->peer,
+	    .from = r->now - earlier(length, r->now), .to = r->now };
+	return &s->fact[s->fact_count++];
+}
+
+static struct fact *
+change_add(struct reader *r, enum fact_kind kind, int64_t length, const struct change *change)
+{
+	struct fact *fact = fact_add(r, kind, length);
+
+	fact->change = fact == &r->spare ? NULL : malloc(sizeof *change);
+	r->story->failed |= fact->change == NULL;
+	if (fact->change != NULL)
+		*fact->change = *change;
+	return fact;
+}
+
+/* --- facts that last ------------------------------------------------------------------------- */
+
+static struct fact *
+lasting_find(struct reader *r, enum fact_kind kind, unsigned int link)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+
+		if (fact->open && fact->kind == kind && fact->peer == r->peer && fact->link == link)
+			return fact;
+	}
+	return NULL;
+}
+
+static struct fact *
+lasting_begin(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
+{
+	struct fact *fact = lasting_find(r, kind, link);
+	size_t kept = 0;
+
+	if (fact != NULL)
+		return fact;
+	for (size_t i = 0; i < r->lasting_count; i++)
+		if (r->story->fact[r->lasting[i]].open)
+			r->lasting[kept++] = r->lasting[i];
+	r->lasting_count = kept;
+	fact = fact_add(r, kind, ago);
+	fact->link = link;
+	fact->open = fact != &r->spare && kept < LASTING_MAX;
+	if (fact->open)
+		r->lasting[r->lasting_count++] = r->story->fact_count - 1;
+	return fact;
+}
+
+static void
+lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
+{
+	struct fact *fact = lasting_find(r, kind, link);
+
+	if (fact == NULL)
+		return;
+	fact->to = later(fact->from, r->now - ago);
+	fact->open = false;
+}
+
+/* A member has the right key.  Losses are measured only while it is one, but the daemon remembers
+ * failed links and sizes for its return. */
+static void
+lasting_members(struct reader *r)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+
+		if (!fact->open || fact->peer == STORY_NOBODY || fact->kind == FACT_LINK
+		    || fact->kind == FACT_SIZE
+		    || nodes_has(&r->members, fact->peer) != (fact->kind == FACT_KEY))
+			continue;
+		fact->to = r->now;
+		fact->open = false;
+	}
+}
+
+/* --- the ring -------------------------------------------------------------------------------- */
+
+static void
+stall_end(struct reader *r, int64_t length)
+{
+	r->change.after = r->members;
+	if (length > 0)
+		(void) change_add(r, FACT_STALL, length, &r->change);
+	r->change = (struct change) { .before = r->members };
+	r->change_at = 0;
+}
+
+static void
+on_stalled(struct reader *r)
+{
+	stall_end(r, value(r, 0));
+}
+
+static void
+on_sync_completed(struct reader *r)
+{
+	if (!r->life->sums)
+		stall_end(r, r->change_at == 0 ? 0 : r->now - r->change_at);
+}
+
+/* Delivery stopped with the last token, if that is not overwritten. */
+static void
+on_trouble(struct reader *r)
+{
+	if (r->change_at != 0 || r->life->sums)
+		return;
+	r->change.at_least = r->token_at == 0;
+	r->change_at = r->token_at == 0 || nodes_count(r->members) == 1 ? r->now : r->token_at;
+}
+
+static void
+on_token(struct reader *r)
+{
+	r->token_at = r->now;
+	if (!r->change.new_ring)
+		r->change_at = 0;
+}
+
+static void
+on_state(struct reader *r)
+{
+	r->life->whole |= is_named(r, "cause", 2, "start");
+	r->change.oversized |= is_named(r, "cause", 2, "frame size");
+	r->change.by_command |= is_named(r, "cause", 2, "by command");
+	if (is_named(r, "cause", 2, "failed to receive"))
+		nodes_add(&r->change.unreceived, r->peer);
+	if (is_named(r, "ring_state", 1, "OPERATIONAL"))
+		on_trouble(r);
+	r->change.new_ring = true;
+}
+
+static void
+on_condemned(struct reader *r)
+{
+	struct change *c = &r->change;
+
+	nodes_add(is_named(r, "cause", 0, "left") ? &c->left
+	    : is_named(r, "cause", 0, "port closed") ? &c->closed
+	    : is_named(r, "cause", 0, "restarted") ? &c->restarted
+	    : is_named(r, "cause", 0, "failed to receive") ? &c->unreceived : &c->accused, r->peer);
+}
+
+static void
+on_silent(struct reader *r)
+{
+	nodes_add(&r->change.silent, r->peer);
+}
+
+static void
+on_configuration(struct reader *r)
+{
+	struct change *c = &r->change;
+	struct nodes ids = { { 0 } };
+	char *end;
+
+	for (const char *at = r->event->text; *at >= '0' && *at <= '9'; at = end + (*end == ' '))
+		nodes_add(&ids, node_of(r->story, strtoull(at, &end, 10)));
+	if (!is_named(r, "configuration_kind", 0, "regular")) {
+		r->moved = ids;
+		return;
+	}
+	if (nodes_count(r->moved) == 0)
+		r->moved = nodes_or(nodes_and(r->members, ids), nodes_of(r->life->node));
+	/* When the last ring is overwritten, it had at least the nodes that were given up. */
+	if (nodes_count(r->members) == 0 && !r->life->whole)
+		c->before = r->members = nodes_or(nodes_or(r->moved, c->accused),
+		    nodes_or(c->left, c->closed));
+	c->gone = nodes_or(c->gone, nodes_and(c->before, nodes_without(r->members, r->moved)));
+	c->joined = nodes_or(c->joined, nodes_without(ids, r->moved));
+	if (c->ring_at == 0 && nodes_count(c->gone) > 0)
+		c->ring_at = r->now;
+	r->members = ids;
+	r->moved = (struct nodes) { { 0 } };
+	change_add(r, FACT_RING, 0, &(struct change) { .after = ids })->value = r->event->value[1];
+	lasting_members(r);
+}
+
+/* The pause began between the last turn and the time of the next one. */
+static void
+on_paused(struct reader *r)
+{
+	(void) fact_add(r, FACT_PAUSE, value(r, 0)
+	    + earlier(later(value(r, 1) - value(r, 0), 0) / 2, 50 * MS));
+}
+
+static void
+quorum_set(struct reader *r, bool quorate)
+{
+	lasting_end(r, quorate ? FACT_NO_QUORUM : FACT_QUORUM, 0, 0);
+	(void) lasting_begin(r, quorate ? FACT_QUORUM : FACT_NO_QUORUM, 0, 0);
+}
+
+static void
+on_quorum(struct reader *r)
+{
+	quorum_set(r, value(r, 0) != 0);
+}
+
+static void
+on_node_name(struct reader *r)
+{
+	if (r->peer != STORY_NOBODY)
+		(void) snprintf(r->story->node[r->peer].name, sizeof r->story->node[0].name, "%s",
+		    r->event->text);
+}
+
+/* --- paths and clients ----------------------------------------------------------------------- */
+
+static unsigned int
+link_of(const struct reader *r)
+{
+	return (unsigned int) (r->event->value[0] % LINKS_MAX);
+}
+
+/* A link is avoided at once, and reported as down only when it stays so. */
+static void
+on_paths(struct reader *r)
+{
+	for (unsigned int link = 0; link < LINKS_MAX && r->peer != STORY_NOBODY; link++) {
+		int64_t *at = &r->avoided_at[r->peer][link];
+
+		*at = ((value(r, 1) & ~value(r, 0)) >> link & 1) == 0 ? 0 : *at != 0 ? *at : r->now;
+	}
+}
+
+static void
+on_path_down(struct reader *r)
+{
+	const int64_t at = r->peer == STORY_NOBODY ? 0 : r->avoided_at[r->peer][link_of(r)];
+
+	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
+}
+
+static void
+on_path_up(struct reader *r)
+{
+	lasting_end(r, FACT_LINK, link_of(r), 0);
+}
+
+/* A link that is down gets one probe in a second. */
+static void
+on_path_answers(struct reader *r)
+{
+	lasting_end(r, FACT_LINK, link_of(r), 600 * MS);
+}
+
+static void
+on_path_lossy(struct reader *r)
+{
+	lasting_begin(r, FACT_LOSSY, link_of(r), 0)->value = r->event->value[1];
+}
+
+static void
+on_path_sound(struct reader *r)
+{
+	lasting_end(r, FACT_LOSSY, link_of(r), 0);
+}
+
+/* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
+static void
+on_path_size(struct reader *r)
+{
+	const bool blocked = strcmp(r->event->site->name, "path_blocked") == 0;
+	struct fact *fact = lasting_find(r, FACT_SIZE, link_of(r));
+	const int64_t bytes = value(r, 1);
+
+	if (!blocked && (value(r, 2) != 0 ? bytes >= value(r, 2)
+	    : fact != NULL && (uint64_t) bytes > fact->value)) {
+		lasting_end(r, FACT_SIZE, link_of(r), 0);
+		return;
+	}
+	fact = lasting_begin(r, FACT_SIZE, link_of(r), 0);
+	if (fact->value == 0 || (uint64_t) bytes <= fact->value) {
+		fact->value = (uint64_t) bytes;
+		fact->detail |= blocked;
+	}
+}
+
+static void
+on_unheard(struct reader *r)
+{
+	/* Its last frame came up to a second before the cut. */
+	(void) lasting_begin(r, FACT_UNHEARD, 0, later(value(r, 0) - 300 * MS, 0));
+}
+
+static void
+on_heard(struct reader *r)
+{
+	lasting_end(r, FACT_UNHEARD, 0, 0);
+}
+
+static void
+on_losing(struct reader *r)
+{
+	(void) lasting_begin(r, FACT_LOSING, 0, 250 * MS);
+}
+
+static void
+on_losing_ended(struct reader *r)
+{
+	lasting_end(r, FACT_LOSING, 0, value(r, 0));
+}
+
+static void
+on_stranger(struct reader *r)
+{
+	lasting_begin(r, FACT_KEY, 0, 0)->value = r->event->value[0];
+}
+
+static void
+on_slowed(struct reader *r)
+{
+	fact_add(r, FACT_SLOW, value(r, 0))->value = r->event->value[1];
+}
+
+static const char *
+behind(const char *text, const char *head)
+{
+	return strncmp(text, head, strlen(head)) == 0 ? text + strlen(head) : NULL;
+}
+
+static void
+on_log(struct reader *r)
+{
+	const char *line = fplay_log_line(r->event), *at = strstr(line, ": client pid ");
+
+	if (at != NULL && strcmp(fplay_subsystem(r->event), "IPC") == 0
+	    && strstr(at, " KiB are queued for it") != NULL) {
+		struct fact *fact = fact_add(r, FACT_SLOW, 0);
+
+		fact->value = strtoul(at + strlen(": client pid "), NULL, 10);
+		fact->detail = strstr(at, "disconnecting it") != NULL;
+	} else if ((at = behind(line, "Node was shut down by ")) != NULL) {
+		const char *end = strstr(at, ". It is leaving");
+
+		(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%.*s",
+		    end == NULL ? 0 : (int) (end - at), at);
+	} else if (r->life->sums) {
+		return;
+	} else if ((at = behind(line, "Process pause detected for ")) != NULL) {
+		(void) fact_add(r, FACT_PAUSE, (int64_t) (strtoull(at, NULL, 10) % INT32_MAX) * MS);
+	} else if ((at = behind(line, "This node is within the ")) != NULL) {
+		quorum_set(r, behind(at, "primary") != NULL);
+	} else if (strstr(line, " encrypts its frames with another key") != NULL) {
+		(void) fact_add(r, FACT_KEY, 0);
+	}
+}
+
+/* --- the file -------------------------------------------------------------------------------- */
+
+static const struct handler {
+	const char *event;
+	void (*take)(struct reader *r);
+} handlers[] = {
+	{ "token", on_token }, { "log", on_log }, { "sync_completed", on_sync_completed },
+	/* The following ones are overwritten last. */
+	{ "state", on_state }, { "suspected", on_trouble }, { "condemned", on_condemned },
+	{ "configuration", on_configuration }, { "stalled", on_stalled }, { "silent", on_silent },
+	{ "paused", on_paused }, { "quorum", on_quorum }, { "node_name", on_node_name },
+	{ "paths", on_paths }, { "path_down", on_path_down }, { "path_up", on_path_up },
+	{ "path_answers", on_path_answers }, { "path_lossy", on_path_lossy },
+	{ "path_sound", on_path_sound }, { "path_mtu", on_path_size },
+	{ "path_blocked", on_path_size }, { "unheard", on_unheard }, { "heard", on_heard },
+	{ "losing", on_losing }, { "losing_ended", on_losing_ended }, { "stranger", on_stranger },
+	{ "slowed", on_slowed },
+};
+
+static void
+event_take(void *argument, const struct fplay_event *event)
+{
+	struct reader *r = argument;
+
+	r->event = event;
+	r->now = later(r->now, (int64_t) (event->monotonic_ns % TIME_MAX));
+	for (size_t i = 0; i < sizeof handlers / sizeof handlers[0]; i++) {
+		if (strcmp(handlers[i].event, event->site->name) != 0)
+			continue;
+		if (r->life->from == 0 && i >= (r->life->sums ? 3 : 1))
+			r->life->from = r->now;
+		r->peer = node_of(r->story, event->node);
+		handlers[i].take(r);
+		return;
+	}
+}
+
+static enum ending
+ending_of(const struct fplay_file *file)
+{
+	const uint32_t end = fplay_file_head(file)->end;
+
+	if (end != CS_RECORD_RUNNING)
+		return end == CS_RECORD_STOPPED ? ENDING_STOP : ENDING_CRASH;
+	if (fplay_file_origin(file) != FPLAY_ORIGIN_FILE)
+		return fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE ? ENDING_NONE : ENDING_KILL;
+	return fplay_is_alive(file) && fplay_is_written(file) ? ENDING_NONE : ENDING_UNKNOWN;
+}
+
+void
+story_read(struct story *story, struct life *life, struct fplay_file *file)
+{
+	const struct cs_record_head *h = fplay_file_head(file);
+	const int64_t start = (int64_t) (h->start_monotonic_ns % TIME_MAX);
+	struct reader *r = calloc(1, sizeof *r);
+	const struct cs_record_site *site;
+
+	*life = (struct life) { .file = file, .node = node_of(story, h->node_id),
+	    .ending = ending_of(file), .first = story->fact_count,
+	    .offset = (int64_t) fplay_file_offset_ns(file) % (int64_t) (4 * TIME_MAX) };
+	story->failed |= r == NULL;
+	if (r == NULL)
+		return;
+	for (size_t i = 1; (site = fplay_file_site(file, i)) != NULL; i++)
+		life->sums |= strcmp(site->name, "stalled") == 0;
+	r->story = story;
+	r->life = life;
+	r->now = start;
+	if (life->node != STORY_NOBODY)
+		story->failed |= fplay_file_scan(file, event_take, r) < 0;
+	life->from = life->whole ? start : life->from != 0 ? life->from : r->now;
+	life->to = r->now;
+	life->count = story->fact_count - life->first;
+	for (size_t i = life->first; i < story->fact_count; i++)
+		if (story->fact[i].open)
+			story->fact[i].to = r->now;
+	free(r);
+}

@@ -1,0 +1,553 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The sentences about an incident: what happened, what the ring did about it, who kept quorum, for
+ * how long delivery stopped, and how it ended.
+ */
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/fplay/story_internal.h"
+
+#define SETTLE_NS	(500 * MS)	/* after a new ring, until its quorum is decided */
+#define SKEW_NS		(500 * MS)	/* a clock that differs by more is mentioned */
+
+struct words {
+	const struct story *story;
+	const struct incident *one;
+	struct fplay_out *out;
+	const char *start;
+};
+
+static const struct { const char *name, *title; } causes[] = {
+	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided" },
+	[CAUSE_START] = { "start", "Start" }, [CAUSE_STOP] = { "stop", "Stop" },
+	[CAUSE_CRASH] = { "crash", "Crash" }, [CAUSE_PAUSE] = { "pause", "Pause" },
+	[CAUSE_PARTITION] = { "partition", "Partition" },
+	[CAUSE_ONE_WAY] = { "one-way", "One-way cut" }, [CAUSE_LOSS] = { "loss", "Packet loss" },
+	[CAUSE_SIZE] = { "size", "Packet size limit" }, [CAUSE_KEY] = { "key", "Wrong key" },
+	[CAUSE_SLOW] = { "slow-client", "Slow client" }, [CAUSE_LINK] = { "link", "Failed link" },
+	[CAUSE_COMMAND] = { "command", "New ring by command" },
+};
+
+/* --- pieces ---------------------------------------------------------------------------------- */
+
+static void
+time_put(struct fplay_out *out, int64_t ns)
+{
+	const long long s = (ns + 500 * MS) / (1000 * MS);
+	char text[64];
+
+	if (ns < 95 * MS)
+		(void) snprintf(text, sizeof text, "%lld ms", (long long) later(ns / MS, 1));
+	else if (s < 100)
+		(void) snprintf(text, sizeof text, "%.1f s", (double) ns / 1e9);
+	else if (s < 3600)
+		(void) snprintf(text, sizeof text, "%lld min %lld s", s / 60, s % 60);
+	else
+		(void) snprintf(text, sizeof text, "%lld h %lld min", s / 3600, s / 60 % 60);
+	fplay_put_text(out, text);
+}
+
+static void
+nodes_put(struct words *w, struct nodes set)
+{
+	const struct story_node *node = w->story->node;
+
+	for (unsigned int left = nodes_count(set); left-- > 0;) {
+		const char *at = w->out->at;
+		unsigned int least = STORY_NOBODY;
+
+		NODES_EACH(each, &set)
+			least = least == STORY_NOBODY || node[each].id < node[least].id ? each
+			    : least;
+		set = nodes_without(set, nodes_of(least));
+		fplay_put_plain(w->out, node[least].name);
+		if (node[least].name[0] == '\0') {
+			fplay_put_text(w->out, at == w->start || at[-1] == '\n'
+			    || (at > w->start + 1 && at[-2] == '.') ? "Node " : "node ");
+			fplay_put_number(w->out, node[least].id, 10);
+		}
+		fplay_put_text(w->out, left > 1 ? ", " : left == 1 ? " and " : "");
+	}
+}
+
+/* $n: struct nodes; $t: int64_t, a duration; $u: uint64_t; $s: text.  "$(a|b)" is "a" after one
+ * node, and "b" after several. */
+static void
+say(struct words *w, const char *format, ...)
+{
+	bool several = nodes_count(w->one != NULL ? w->one->nodes : nodes_of(0)) > 1;
+	struct nodes set;
+	va_list args;
+
+	va_start(args, format);
+	for (const char *at = format, *bar; *at != '\0'; at++) {
+		if (*at != '$') {
+			fplay_put(w->out, at, 1);
+		} else if (*++at == 'n') {
+			nodes_put(w, set = va_arg(args, struct nodes));
+			several = nodes_count(set) > 1;
+		} else if (*at == 't') {
+			time_put(w->out, va_arg(args, int64_t));
+		} else if (*at == 'u') {
+			fplay_put_number(w->out, va_arg(args, uint64_t), 10);
+		} else if (*at == 's') {
+			fplay_put_plain(w->out, va_arg(args, const char *));
+		} else {
+			bar = at + strcspn(at, "|");
+			fplay_put(w->out, several ? bar + 1 : at + 1,
+			    several ? strcspn(bar + 1, ")") : (size_t) (bar - at - 1));
+			at = bar + strcspn(bar, ")");
+		}
+	}
+	va_end(args);
+}
+
+static bool
+is_within(struct nodes a, struct nodes b)
+{
+	return nodes_count(nodes_without(a, b)) == 0;
+}
+
+static void
+say_length(struct words *w, const char *about)
+{
+	say(w, w->one->open ? " for $s$t until the end of the records" : " for $s$t", about,
+	    w->one->to - w->one->from);
+}
+
+/* " between A and B", or " from A to B" */
+static void
+say_paths(struct words *w)
+{
+	const struct incident *one = w->one;
+	const struct nodes rest = nodes_without(nodes_or(one->senders, one->receivers), one->nodes);
+
+	if (nodes_count(one->senders) == 0)
+		say(w, " on the way to $n", one->receivers);
+	else if (nodes_count(nodes_and(one->senders, one->receivers)) == 0)
+		say(w, " from $n to $n", one->senders, one->receivers);
+	else if (nodes_count(rest) > 0)
+		say(w, " between $n and the others ($n)", one->nodes, rest);
+	else
+		say(w, " between $n", one->nodes);
+}
+
+/* --- what happened --------------------------------------------------------------------------- */
+
+static void
+say_end(struct words *w)
+{
+	const struct incident *one = w->one;
+	const struct life *life = one->life;
+	const struct cs_record_head *h = life == NULL ? NULL : fplay_file_head(life->file);
+	struct fplay_event doing;
+
+	if (life == NULL) {
+		say(w, one->cause == CAUSE_STOP ? "$n announced its leave" : nodes_count(nodes_and(
+		    one->fact->change->closed, one->nodes)) > 0 ? "The daemon of $n ended without "
+		    "announcing its leave" : "$n was restarted without announcing its leave",
+		    one->nodes);
+		say(w, ". Its record of that time is missing, so the reason is not known.");
+	} else if (life->ending == ENDING_STOP) {
+		say(w, life->stopped_by[0] != '\0' ? "$n was stopped by $s" : "$n ended",
+		    one->nodes,
+		    life->stopped_by);
+		say(w, h->end_value != 0 ? ", with exit status $u." : ".", (uint64_t) h->end_value);
+	} else if (life->ending == ENDING_CRASH) {
+		say(w, "$n crashed with signal $u", one->nodes, (uint64_t) h->end_value);
+		if (fplay_file_doing(life->file, 0, &doing) && doing.site != NULL) {
+			say(w, " in ");
+			fplay_text(w->out, &doing);
+		}
+		say(w, ".");
+	} else if ((one->told && one->excluded_at < one->from + SETTLE_NS)
+	    || nodes_count(one->observers) == 0) {
+		say(w, "$n was killed without notice, for example by SIGKILL or for want of "
+		    "memory.",
+		    one->nodes);
+	} else {
+		say(w, "$n stopped running, and ended without notice. The records do not decide "
+		    "whether it was killed at once or hung first.", one->nodes);
+	}
+}
+
+/* Names each ring that came of the incident. */
+static void
+say_rings(struct words *w)
+{
+	struct nodes said = { { 0 } };
+
+	say(w, " After $t,", w->one->excluded_at - w->one->from);
+	for (size_t i = w->story->fact_count; i-- > 0;) {
+		const struct fact *stall = &w->story->fact[i];
+
+		if (stall->kind != FACT_STALL || stall->incident != w->one
+		    || nodes_count(stall->change->gone) == 0 || nodes_has(&said, stall->life->node))
+			continue;
+		say(w, nodes_count(stall->change->after) == 1 ? "$s$n went on alone"
+		    : "$s$n formed a ring", nodes_count(said) == 0 ? " " : "; ",
+		    stall->change->after);
+		said = nodes_or(said, stall->change->after);
+	}
+	say(w, ".");
+}
+
+static void
+say_cut(struct words *w)
+{
+	const struct incident *one = w->one;
+
+	if (one->cause == CAUSE_ONE_WAY)
+		say(w, "Packets from $n did not reach $n", one->senders, one->receivers);
+	else if (nodes_count(nodes_and(one->senders, one->receivers)) == 0)
+		say(w, "The network separated $n from $n", one->senders, one->receivers);
+	else
+		say(w, "The network between $n was cut", one->senders);
+	say_length(w, one->fact != NULL ? "about " : "");
+	if (one->cause == CAUSE_PARTITION)
+		say(w, ".");
+	else if (one->fact != NULL && story_life(w->story, one->fact->peer, one->from,
+	    one->fact->to - SKEW_NS) == NULL)
+		say(w, ". The records do not decide whether the other direction worked.");
+	else
+		say(w, ". The other direction worked.");
+}
+
+static void
+say_unrecorded(struct words *w, unsigned int node)
+{
+	const struct incident *one = w->one;
+	const struct life *before = story_life(w->story, node, one->from - SKEW_NS,
+	    one->from - SKEW_NS), *after = NULL;
+
+	for (size_t i = 0; i < w->story->life_count; i++) {
+		const struct life *life = &w->story->life[i];
+
+		if (life->node == node && life->from > one->from
+		    && (after == NULL || life->from < after->from))
+			after = life;
+	}
+	if (before != NULL)
+		say(w, " The record of $n ends at that time.", nodes_of(node));
+	else if (after != NULL && after->whole)
+		say(w, " $n started again after $t, but has no record from before, as after a "
+		    "reboot.", nodes_of(node), after->from - one->from);
+	else
+		say(w, after != NULL ? " The record of $n is overwritten for that time."
+		    : " There is no record of $n for that time.", nodes_of(node));
+}
+
+static void
+say_undecided(struct words *w)
+{
+	const struct incident *one = w->one;
+	struct nodes unrecorded = { { 0 } }, silent = { { 0 } };
+	bool sums = true;
+
+	for (size_t i = 0; i < w->story->fact_count; i++) {
+		const struct fact *stall = &w->story->fact[i];
+
+		if (stall->kind == FACT_STALL && stall->incident == one) {
+			silent = nodes_or(silent, stall->change->silent);
+			sums &= stall->life->sums;
+		}
+	}
+	NODES_EACH(node, &one->suspects)
+		if (story_life(w->story, node, one->from, one->from + one->stopped / 2) == NULL)
+			nodes_add(&unrecorded, node);
+	if (nodes_count(one->suspects) == 0) {
+		say(w, "No member was silent or left. The records do not decide why the ring was "
+		    "held up: packets may have been lost, or a machine was busy.");
+	} else if (nodes_count(unrecorded) == 0 && nodes_count(one->gone) == 0) {
+		say(w, "$n $(was|were) not heard for a moment. The records do not decide between "
+		    "lost "
+		    "packets and a busy machine.", one->suspects);
+	} else if (nodes_count(unrecorded) == 0) {
+		say(w, "$n lost contact with the others, although all daemons ran. The records do "
+		    "not decide which fault of the network it was$s.", one->nodes, sums ? ""
+		    : ", because their version does not record which nodes were heard");
+	} else {
+		say(w, sums && nodes_count(nodes_and(silent, unrecorded)) == 0
+		    ? "$n $(was|were) still heard, but dropped out of the ring. The records do not "
+		    "decide between a one-way cut, packet loss and a packet size limit."
+		    : "$n fell silent. The records do not decide between $sa pause and a cut of "
+		    "the network.", unrecorded, nodes_count(one->gone) > 0 ? "a dead machine, "
+		    : "");
+		NODES_EACH(node, &unrecorded)
+			say_unrecorded(w, node);
+	}
+}
+
+static void
+say_loss(struct words *w)
+{
+	uint64_t permille = 0;
+
+	for (size_t i = 0; i < w->story->fact_count; i++)
+		if (w->story->fact[i].incident == w->one && w->story->fact[i].kind == FACT_LOSSY
+		    && w->story->fact[i].value > permille)
+			permille = w->story->fact[i].value;
+	say(w, "Packets were lost");
+	say_paths(w);
+	say_length(w, "about ");
+	say(w, permille > 0 ? ". Up to $u % of the probes of a path were lost." : ".",
+	    (permille + 5) / 10);
+}
+
+static void
+say_size(struct words *w)
+{
+	const struct fact *fact = w->one->fact;
+
+	if (fact == NULL) {
+		say(w, "Frames were too large for a path. The records do not decide for which.");
+		return;
+	}
+	say(w, fact->detail ? "Link $u did not even carry packets of $u bytes"
+	    : "Link $u carried only packets of up to $u bytes", (uint64_t) fact->link, fact->value);
+	say_paths(w);
+	say_length(w, "about ");
+	say(w, ".");
+}
+
+static void
+say_key(struct words *w)
+{
+	static const char *const what[] = { "key", "cipher", "setting of crypto_cipher" };
+	const struct incident *one = w->one;
+	const struct nodes rest = nodes_without(nodes_or(one->senders, one->receivers), one->nodes);
+
+	if (one->fact->peer == STORY_NOBODY)
+		say(w, "$n got frames with another key. The log has their source.", one->receivers);
+	else if (nodes_count(rest) > 0)
+		say(w, "$n had another $s than $n", one->nodes, what[one->fact->value % 3], rest);
+	else
+		say(w, "$n did not have the same $s", one->nodes, what[one->fact->value % 3]);
+	if (one->fact->peer == STORY_NOBODY)
+		return;
+	say_length(w, "");
+	say(w, ", so they ignored each other.");
+}
+
+static void
+say_slow(struct words *w)
+{
+	const struct incident *one = w->one;
+
+	say(w, "The client with pid $u on $n did not keep up with its events.", one->fact->value,
+	    one->nodes);
+	if (one->to - one->from >= SETTLE_NS)
+		say(w, " All nodes sent more slowly because of it for $t.", one->to - one->from);
+	if (one->fact->detail)
+		say(w, " The daemon disconnected it.");
+}
+
+static void
+say_cause(struct words *w)
+{
+	const struct incident *one = w->one;
+
+	switch (one->cause) {
+	case CAUSE_UNDECIDED: say_undecided(w); break;
+	case CAUSE_STOP: case CAUSE_CRASH: say_end(w); break;
+	case CAUSE_PARTITION: case CAUSE_ONE_WAY: say_cut(w); break;
+	case CAUSE_LOSS: say_loss(w); break;
+	case CAUSE_SIZE: say_size(w); break;
+	case CAUSE_KEY: say_key(w); break;
+	case CAUSE_SLOW: say_slow(w); break;
+	case CAUSE_COMMAND: say(w, "A command had the ring formed anew."); break;
+	case CAUSE_START:
+		say(w, one->inferred ? "$n joined the others." : "$n started.", one->nodes);
+		break;
+	case CAUSE_PAUSE:
+		say(w, "$n did not run", one->nodes);
+		say_length(w, "");
+		say(w, ".");
+		break;
+	case CAUSE_LINK:
+		say(w, "Link $u was down", (uint64_t) one->fact->link);
+		say_paths(w);
+		say_length(w, "about ");
+		say(w, ". The ring used another link.");
+		break;
+	}
+}
+
+/* --- what came of it ------------------------------------------------------------------------- */
+
+struct quorums {
+	struct nodes kept, lost, lacked;
+};
+
+/* Compares the quorum of each node before the incident with that of the ring which came of it. */
+static struct quorums
+quorums_find(const struct story *story, const struct incident *one)
+{
+	struct quorums q = { .kept = { { 0 } } };
+	struct nodes had = { { 0 } }, without = { { 0 } };
+	int64_t at = one->settled_at + SETTLE_NS;
+
+	for (size_t i = 0; i < story->fact_count; i++) {
+		const struct fact *fact = &story->fact[i];
+
+		if (fact->kind == FACT_STALL && fact->from > one->settled_at)
+			at = earlier(at, fact->from);
+	}
+	for (size_t i = 0; i < story->fact_count; i++) {
+		const struct fact *fact = &story->fact[i];
+		const int64_t then = earlier(at, fact->life->to);
+
+		if (fact->kind == FACT_QUORUM && overlap(fact, one->from - SETTLE_NS,
+		    one->from) >= 0)
+			nodes_add(&had, fact->life->node);
+		if (nodes_has(&one->observers, fact->life->node) && overlap(fact, then, then) >= 0
+		    && then >= one->excluded_at
+		    && (fact->kind == FACT_QUORUM || fact->kind == FACT_NO_QUORUM))
+			nodes_add(fact->kind == FACT_QUORUM ? &q.kept : &without, fact->life->node);
+	}
+	q.kept = nodes_without(q.kept, without);
+	q.lost = nodes_and(without, had);
+	q.lacked = nodes_without(without, had);
+	return q;
+}
+
+static void
+say_exclusion(struct words *w)
+{
+	const struct incident *one = w->one;
+	const struct quorums q = quorums_find(w->story, one);
+	const bool plain = !one->mutual && is_within(one->gone, one->nodes)
+	    && one->cause != CAUSE_UNDECIDED;
+
+	if (!plain && one->fact == NULL) {
+		say_rings(w);
+	} else if (!plain) {
+		say(w, " The ring was divided.");
+	} else {
+		say(w, one->cause == CAUSE_STOP ? " The others went on without $(it|them)"
+		    : " The others excluded $(it|them) after $t", one->excluded_at - one->from);
+		if (is_within(one->observers, q.kept) || is_within(one->observers, q.lost)) {
+			say(w, nodes_count(q.kept) > 0 ? " and kept quorum." : " and lost quorum.");
+			return;
+		}
+		say(w, ".");
+	}
+	if (nodes_count(q.kept) > 0)
+		say(w, " $n kept quorum.", q.kept);
+	if (nodes_count(q.lost) > 0)
+		say(w, " $n lost quorum.", q.lost);
+	if (nodes_count(q.lacked) > 0)
+		say(w, " $n had no quorum.", q.lacked);
+}
+
+void
+story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
+{
+	struct words w = { story, one, out, out->at };
+	const bool ended = one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
+	const bool away = nodes_count(one->gone) > 0;
+
+	say_cause(&w);
+	if (away)
+		say_exclusion(&w);
+	else if (one->cause == CAUSE_PAUSE && one->inferred)
+		say(&w, " The others went on without $(it|them).");
+	else if (one->cause == CAUSE_PAUSE && !one->open)
+		say(&w, " $(It|They) stayed in the ring.");
+	else if (!ended && one->cause != CAUSE_START && one->cause != CAUSE_KEY
+	    && one->cause != CAUSE_PAUSE)
+		say(&w, one->fact != NULL ? " No member was excluded because of it."
+		    : " No member was excluded.");
+	if (one->stopped > 0)
+		say(&w, " Delivery stopped for $s$t.", one->at_least ? "at least " : "",
+		    one->stopped);
+	else if (one->fact != NULL && one->fact->kind > FACT_KEY && one->fact->life->sums)
+		say(&w, " No stop of delivery was recorded.");
+	if (one->back_at != 0)
+		say(&w, ended ? " It ran again and was back after $t." : one->mutual
+		    ? " The rings merged after $t." : " $(It was|They were) back after $t.",
+		    one->back_at - one->from);
+	else if (away)
+		say(&w, one->mutual ? " The records end before the rings merge."
+		    : " The records end before $(it is|they are) back.");
+}
+
+void
+story_title(const struct story *story, const struct incident *one, struct fplay_out *out)
+{
+	struct words w = { story, one, out, out->at };
+
+	say(&w, nodes_count(one->nodes) > 0 ? "$s: $n" : "$s", causes[one->cause].title,
+	    one->nodes);
+}
+
+/* --- for programs, and about the records ----------------------------------------------------- */
+
+void
+story_json(const struct story *story, const struct incident *one, struct fplay_out *out)
+{
+	char buffer[STORY_TEXT_BYTES];
+	struct fplay_out text = { buffer, buffer + sizeof buffer };
+	const bool ended = one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
+	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at : story->end;
+	const char *mark = "";
+
+	(void) snprintf(buffer, sizeof buffer, "{\"cause\":\"%s\",\"time\":%lld.%09lld,"
+	    "\"duration\":%.6f,\"ended\":%s,\"delivery_stopped\":%.6f,\"nodes\":[",
+	    causes[one->cause].name, (long long) (one->from / (1000 * MS)),
+	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
+	    one->open || (ended && one->back_at == 0) ? "false" : "true",
+	    (double) one->stopped / 1e9);
+	fplay_put_text(out, buffer);
+	NODES_EACH(node, &one->nodes) {
+		fplay_put_text(out, mark);
+		fplay_put_number(out, story->node[node].id, 10);
+		mark = ",";
+	}
+	fplay_put_text(out, "],\"title\":");
+	story_title(story, one, &text);
+	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
+	fplay_put_text(out, ",\"text\":");
+	text.at = buffer;
+	story_text(story, one, &text);
+	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
+	fplay_put_text(out, "}");
+}
+
+void
+story_remarks(const struct story *story, struct fplay_out *out)
+{
+	struct words w = { story, NULL, out, out->at };
+	struct nodes missing = { { 0 } }, seen = { { 0 } }, aligned = { { 0 } }, said = { { 0 } };
+
+	for (size_t i = 0; i < story->life_count; i++) {
+		const struct life *life = &story->life[i];
+		const struct nodes node = nodes_of(life->node);
+		const int64_t skew = (life->anchor_count == 0 ? life->offset
+		    : life->anchor[life->anchor_count - 1].offset) - life->offset;
+
+		if (life->node == STORY_NOBODY)
+			continue;
+		nodes_add(&seen, life->node);
+		nodes_add(&aligned, life->aligned ? life->node : STORY_NOBODY);
+		if (llabs(skew) >= SKEW_NS && !nodes_has(&said, life->node)) {
+			say(&w, "The clock of $n is $t $s that of $n. Its times were corrected.\n",
+			    node, (int64_t) llabs(skew), skew > 0 ? "behind" : "ahead of",
+			    nodes_of(story->life[0].node));
+			nodes_add(&said, life->node);
+		}
+		if (!life->whole && life->count > 0)
+			say(&w, "A record of $n covers only its last $t. Earlier events are "
+			    "overwritten.\n", node, life->to - life->from);
+	}
+	for (unsigned int node = 0; node < story->node_count; node++)
+		nodes_add(&missing, nodes_has(&seen, node) ? STORY_NOBODY : node);
+	if (nodes_count(missing) > 0)
+		say(&w, "There is no record of $n.\n", missing);
+	if (nodes_count(seen) > 1 && !is_within(seen, aligned))
+		say(&w, "$n shared no ring with the others, so $(its|their) clock cannot be "
+		    "compared.\n", nodes_without(seen, aligned));
+}
