@@ -175,7 +175,8 @@ struct ipc_server {
 	uint64_t grace_ns;
 	const uint64_t *clients_max;
 	time_t full_told;		/* seconds; 0: never */
-	int crowd_fd;			/* epoll, for the sockets of further clients; or -1 */
+	int crowd_fd;			/* epoll, for the sockets of further clients */
+	bool crowd_watched;		/* The main loop has it. */
 	size_t loop_count;		/* sockets of clients that the main loop has */
 	int listen_fd;
 	int signpost_fd;		/* -1: none */
@@ -233,7 +234,8 @@ void ipc_conn_socket(struct ipc_conn *conn, int32_t revents);
 bool ipc_admit(struct ipc_server *server, const struct ucred *peer);
 
 /* watch.c */
-int ipc_watch_add(struct ipc_conn *conn);	/* 0 or -errno */
+int ipc_watch_init(struct ipc_server *server);	/* 0 or -errno */
+int ipc_watch_add(struct ipc_conn *conn);	/* the same */
 void ipc_watch_remove(struct ipc_conn *conn);
 
 /* trim.c */

@@ -468,6 +468,8 @@ server_start(struct ipc_server *server, const struct ipc_config *config)
 	if (server->work_fd < 0)
 		return -errno;
 	r = ipc_tick_init(server);
+	if (r == 0)
+		r = ipc_watch_init(server);
 	return r < 0 ? r : server_listen(server);
 }
 

@@ -10,7 +10,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/epoll.h>
-#include <unistd.h>
 
 #include "exec/ipc/internal.h"
 
@@ -47,21 +46,20 @@ crowd_ready(int32_t fd, int32_t revents, void *data)
 	return 0;
 }
 
-static int
-crowd_open(struct ipc_server *server)
+int
+ipc_watch_init(struct ipc_server *server)
 {
-	int fd, r;
+	server->crowd_fd = epoll_create1(EPOLL_CLOEXEC);
+	return server->crowd_fd < 0 ? -errno : 0;
+}
 
-	if (server->crowd_fd >= 0)
-		return 0;
-	fd = epoll_create1(EPOLL_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	r = qb_loop_poll_add(server->loop, QB_LOOP_MED, fd, POLLIN, server, crowd_ready);
-	if (r < 0)
-		(void) close(fd);
-	else
-		server->crowd_fd = fd;
+static int
+crowd_watch(struct ipc_server *server)
+{
+	const int r = server->crowd_watched ? 0 : qb_loop_poll_add(server->loop, QB_LOOP_MED,
+	    server->crowd_fd, POLLIN, server, crowd_ready);
+
+	server->crowd_watched = r == 0;
 	return r;
 }
 
@@ -72,7 +70,7 @@ ipc_watch_add(struct ipc_conn *conn)
 	struct ipc_server *server = conn->server;
 	const bool few = server->loop_count < LOOP_SOCKETS_MAX;
 	const int r = few ? qb_loop_poll_add(server->loop, QB_LOOP_MED, conn->fd, POLLIN, conn,
-	    conn_ready) : crowd_open(server);
+	    conn_ready) : crowd_watch(server);
 
 	if (r < 0)
 		return r;

@@ -101,6 +101,7 @@ local_join(struct cpg_engine *engine, struct cpg_client *client,
 	if (cpg_lane_is_full(lane)) {
 		client->join_name = *name;
 		client->lane = lane;
+		engine->lanes_wait = true;
 		TAILQ_INSERT_TAIL(&lane->joins, client, lane_link);
 		return;
 	}
@@ -133,6 +134,7 @@ local_depart(struct cpg_engine *engine, struct cpg_local *local, uint32_t reason
 	local->state = CPG_LEAVING;
 	if (depart_send(engine, local, reason) == 0)
 		return;
+	engine->lanes_wait = true;
 	local->depart_unsent = true;
 	local->depart_reason = reason;
 	local->lane = cpg_lane_of(engine, &local->name);
@@ -157,14 +159,17 @@ lane_flush(struct cpg_engine *engine, struct cpg_lane *lane)
 		client->lane = NULL;
 		local_join(engine, client, &name);
 	}
+	engine->lanes_wait |= !TAILQ_EMPTY(&lane->departures) || !TAILQ_EMPTY(&lane->joins);
 }
 
 void
 cpg_departures_flush(struct cpg_engine *engine)
 {
-	for (struct cpg_lane *lane = engine->lanes; lane < engine->lanes + CPG_LANES; lane++)
-		if (!TAILQ_EMPTY(&lane->departures) || !TAILQ_EMPTY(&lane->joins))
-			lane_flush(engine, lane);
+	if (!engine->lanes_wait)
+		return;
+	engine->lanes_wait = false;
+	for (size_t i = 0; i < CPG_LANES; i++)
+		lane_flush(engine, &engine->lanes[i]);
 }
 
 void

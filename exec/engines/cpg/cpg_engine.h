@@ -117,6 +117,7 @@ struct cpg_engine {
 	uint32_t last_outside;		/* of the numbers that no process has */
 	size_t joinlist_index;		/* own processes that this round has already sent */
 	struct cpg_lane lanes[CPG_LANES];
+	bool lanes_wait;		/* something may wait in them */
 	struct cpg_counters counters;
 };
 
