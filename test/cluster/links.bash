@@ -19,12 +19,12 @@ networks_make()		# COUNT
 	local i n
 	for ((n = network_count; n < $1; n++)); do
 		echo "link add br$n up type bridge forward_delay 0 stp_state 0 mcast_snooping 0"
-		for i in 1 2 3; do
+		for i in "${!ns[@]}"; do
 			echo "link add sw$i-$n type veth peer name eth$n netns ${ns[i]}"
 			echo "link set sw$i-$n master br$n up"
 		done
 	done | in_switch ip -batch - || bail "no further networks"
-	for i in 1 2 3; do
+	for i in "${!ns[@]}"; do
 		for ((n = network_count; n < $1; n++)); do
 			echo "address add 10.77.$n.$i/24 dev eth$n"
 			echo "address add fd77:$n::$i/64 dev eth$n nodad"
@@ -40,7 +40,7 @@ networks_make()		# COUNT
 trains_split()
 {
 	local i n
-	for i in 1 2 3; do
+	for i in "${!ns[@]}"; do
 		for ((n = 0; n < network_count; n++)); do
 			echo "link set eth$n gso_max_segs 1"
 		done | in_node "$i" ip -batch - || bail "trains cannot be split"

@@ -90,6 +90,7 @@ test_cluster_slow_disk_la_SOURCES = test/cluster/slow_disk.c
 test_cluster_slow_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_slow_disk_la_LIBADD = -ldl
 
+include test/cluster/chaos.mk
 include test/cluster/cpgload.mk
 include test/cluster/libquorum.mk
 include test/cluster/machines.mk

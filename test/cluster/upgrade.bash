@@ -105,6 +105,25 @@ upgrade_begin()
 	engines_add mixed "${tree[new]}"/.libs/*.so "${tree[old]}"/.libs/*.so
 }
 
+# Several tests share one build of this release, so they must name the same targets.
+upgrade_544c6014_begin()	# N
+{
+	# The release has no rules for its example of an engine, so make gets them from here.
+	# shellcheck disable=SC2016
+	local released_rules='
+test/cluster/counter: libcorosync_client.la libcorosync_common.la
+	$(CC) -O1 -Iinclude -o $@ examples/engine/counter.c -L.libs -lcorosync_client \
+	    -lcorosync_common
+test/cluster/counter.so:
+	$(CC) -O1 -Iinclude -shared -fPIC -o $@ examples/engine/engine.c'
+
+	upgrade_begin "$1" 544c6014 "corosync-cfgtool corosync-cmapctl corosync-cpgtool
+	    corosync-objctl corosync-quorumtool test/cluster/counter test/cluster/cpgload
+	    test/cluster/quorumclient test/cluster/samproc" "corosync lastword corosync-fplay
+	    corosync-keygen cfg.la cmap.la cpg.la quorum.la sam.la votequorum.la
+	    test/cluster/counter.so test/cluster/toy.la"
+}
+
 # --- programs -------------------------------------------------------------------------------------
 
 # run I VERSION PATH ARGUMENT...: runs a program with the libraries of its version on node I.  Its

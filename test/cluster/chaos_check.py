@@ -1,0 +1,213 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""chaos_check.py DIRECTORY: checks the files that witnesses (witness.c) write there.
+
+For each line of its input it reads what the files have gained, and prints "ok" with some counts,
+or the first violation.  The line has the time in ms from which all daemons have leases.  What was
+compared twice is forgotten, so the memory does not grow with the length of a run.
+"""
+import itertools
+import sys
+from dataclasses import dataclass, field
+from pathlib import Path
+
+
+class Violation(Exception):
+    pass
+
+
+@dataclass
+class Stay:
+    """The messages and changes of the group that one witness saw from one ring to the next."""
+    witness: "Witness"
+    ring: str
+    whole: bool                 # False: the witness has joined in this ring.
+    companions: set[str]        # These were members all the time.
+    events: list[str] = field(default_factory=list)
+    next_ring: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.witness.path.name} in ring {self.ring}"
+
+    def messages(self) -> list[str]:
+        return [event for event in self.events if event.startswith("message")]
+
+    def undivided(self) -> list[str]:
+        """The events before a member left, which may be the beginning of a partition."""
+        return list(itertools.takewhile(lambda event: " -" not in event, self.events))
+
+
+@dataclass
+class Quorate:
+    node: str
+    sequence: int
+    from_us: int
+    until_us: int
+    nodes: list[str]
+
+
+class Witness:
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.offset = self.message_count = self.sequence = 0
+        self.name = ""
+        self.members: set[str] = set()
+        self.last: dict[str, int] = {}      # the last number of each sender
+        self.unbroken: set[str] = set()     # senders that have been members since that number
+        self.stay: Stay | None = None
+
+    def fail(self, text: str) -> None:
+        raise Violation(f"{text} ({self.stay or self.path.name})")
+
+    def read(self, stays: list[Stay], answers: list[Quorate]) -> bool:
+        with self.path.open("rb") as file:
+            file.seek(self.offset)
+            text = file.read()
+        text = text[:text.rfind(b"\n") + 1]
+        self.offset += len(text)
+        for line in text.decode().splitlines():
+            kind, *words = line.split()
+            if kind == "self":
+                self.name = words[0]
+            elif kind == "quorate":
+                answers.append(Quorate(self.name.split(":")[0], int(words[0]), int(words[1]),
+                                       int(words[2]), words[3:]))
+            elif kind == "ring":
+                self.ring(words, stays)
+            elif kind == "group":
+                self.group(line, words)
+            elif kind == "message":
+                self.message(line, words[0], int(words[1]))
+            else:
+                self.fail(f"content: {line}")
+        return bool(text)
+
+    def ring(self, words: list[str], stays: list[Stay]) -> None:
+        if not self.members:
+            return
+        ring, sequence = " ".join(words), int(words[0].split(".")[1])
+        if sequence <= self.sequence:
+            self.fail(f"rings: the number of {ring} has not grown")
+        if any(member.split(":")[0] not in words[1:] for member in self.members):
+            self.fail(f"members: ring {ring} lacks the node of a member")
+        if self.stay:
+            self.stay.next_ring = ring
+        self.sequence = sequence
+        self.stay = Stay(self, ring, self.stay is not None, set(self.members))
+        stays.append(self.stay)
+
+    def group(self, line: str, words: list[str]) -> None:
+        members = {word for word in words if word[0] not in "+-"}
+        left = {word[1:] for word in words if word[0] == "-"}
+        joined = {word[1:] for word in words if word[0] == "+"}
+        if self.name not in members or self.members and members != self.members - left | joined:
+            self.fail(f"members: {line} does not follow from {sorted(self.members)}")
+        self.members = members
+        self.unbroken -= left | joined
+        if self.stay:
+            self.stay.companions -= left
+            self.stay.events.append(line)
+
+    def message(self, line: str, sender: str, number: int) -> None:
+        last = self.last.get(sender, -1)
+        if number <= last:
+            self.fail(f"repeat: {line} comes after {last}")
+        if sender in self.unbroken and number != last + 1:
+            self.fail(f"gap: {line} comes after {last}")
+        if sender in self.members:
+            self.unbroken.add(sender)
+        elif number % 3 != 0:
+            self.fail(f"members: {line} is not SAFE, and its sender is no member")
+        self.last[sender] = number
+        self.message_count += 1
+        if self.stay:
+            self.stay.events.append(line)
+        else:
+            self.fail(f"rings: {line} comes before the first ring")
+
+
+def equal_check(rule: str, a: Stay, b: Stay, ours: list[str], theirs: list[str]) -> None:
+    for one, other in itertools.zip_longest(ours, theirs, fillvalue="nothing"):
+        if one != other:
+            raise Violation(f"{rule}: {a} has {one} where {b} has {other}")
+
+
+def order_check(a: Stay, b: Stay) -> None:
+    """Two stays in one ring agree until it breaks, and afterwards on the order of what both got."""
+    ours, theirs = a.messages(), b.messages()
+    common = set(ours) & set(theirs)
+    equal_check("order", a, b, [m for m in ours if m in common], [m for m in theirs if m in common])
+    if a.whole and b.whole:
+        ours, theirs = a.undivided(), b.undivided()
+        equal_check("agreement", a, b, ours[:len(theirs)], theirs[:len(ours)])
+
+
+def synchrony_check(a: Stay, b: Stay) -> None:
+    """If b comes into the next ring as a companion of a, both have seen the same."""
+    if b.witness.name not in a.companions:
+        return
+    if a.whole and b.whole and a.ring != b.ring:
+        raise Violation(f"synchrony: {a} never saw the departure of {b}")
+    count = min((len(stay.events) for stay in (a, b) if not stay.whole), default=None)
+    equal_check("synchrony", a, b, a.events[::-1][:count], b.events[::-1][:count])
+
+
+def stays_check(stays: list[Stay]) -> None:
+    ring_of: dict[str, str] = {}
+    for stay in stays:
+        for message in stay.messages():
+            if ring_of.setdefault(message, stay.ring) != stay.ring:
+                raise Violation(f"one ring: {stay} has {message} of ring {ring_of[message]}")
+    for a, b in itertools.combinations(stays, 2):
+        if a.ring == b.ring:
+            order_check(a, b)
+        if a.next_ring and a.next_ring == b.next_ring:
+            synchrony_check(a, b)
+            synchrony_check(b, a)
+
+
+def is_left_behind(a: Quorate, b: Quorate) -> bool:
+    """The ring of b goes on without the node of a, and is not an earlier ring of a's side."""
+    return a.node not in b.nodes and (b.node not in a.nodes or b.sequence >= a.sequence)
+
+
+def quorum_check(answers: list[Quorate]) -> None:
+    running: list[Quorate] = []
+    for b in sorted(answers, key=lambda answer: answer.from_us):
+        running = [a for a in running if a.until_us > b.from_us]
+        for a in running:
+            if b.until_us > b.from_us and (is_left_behind(a, b) or is_left_behind(b, a)):
+                raise Violation(f"two sides: {a} and {b}")
+        running.append(b)
+
+
+def main() -> int:
+    witnesses: dict[Path, Witness] = {}
+    stays: list[Stay] = []
+    earlier: list[Quorate] = []
+    rings: set[str] = set()
+    for line in sys.stdin:
+        over = {id(stay) for stay in stays if stay.next_ring}
+        answers: list[Quorate] = []
+        try:
+            for path in sorted(Path(sys.argv[1]).iterdir()):
+                witness = witnesses.setdefault(path, Witness(path))
+                if not witness.read(stays, answers):
+                    over.add(id(witness.stay))
+            stays_check(stays)
+            answers = [answer for answer in answers if answer.from_us >= float(line) * 1000]
+            quorum_check(earlier + answers)
+        except Violation as violation:
+            print(violation, flush=True)
+            return 1
+        rings.update(stay.ring for stay in stays)
+        stays = [stay for stay in stays if id(stay) not in over]
+        earlier = answers
+        print(f"ok {sum(w.message_count for w in witnesses.values())} deliveries in "
+              f"{len(rings)} rings", flush=True)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
