@@ -82,9 +82,13 @@ blocks_copy(int from, int to)
 
 	memset(zeros, 0, sizeof zeros);
 	while ((n = pread(from, block, sizeof block, at)) > 0) {
+		ssize_t written = n;
+
 		changes_drop(from, block, (size_t) n, at);
-		if (memcmp(block, zeros, (size_t) n) != 0 && pwrite(to, block, (size_t) n, at) != n)
-			return errno != 0 ? -errno : -ENOSPC;
+		if (memcmp(block, zeros, (size_t) n) != 0)
+			written = pwrite(to, block, (size_t) n, at);
+		if (written != n)
+			return written < 0 ? -errno : -ENOSPC;
 		at += n;
 	}
 	if (n < 0 || ftruncate(to, at) < 0 || fdatasync(to) < 0)
