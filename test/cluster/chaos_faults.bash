@@ -150,7 +150,7 @@ disk_begin()
 	node_down KILL "$mortal"
 	node_up "$mortal"
 }
-disk_shows() { logged 'No space left'; }
+disk_shows() { logged 'STATE.*No space left'; }
 disk_end() { rm "$work/n$a/disk/filler"; }
 
 state_begin()
