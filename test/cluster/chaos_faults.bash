@@ -118,7 +118,7 @@ limit_begin()
 	local links=(eth0 eth1 "{ eth0, eth1 }")
 	drop "$a" "iifname ${links[dice % 3]} meta length > $((576 + dice / 3 % 850))"
 }
-limit_shows() { has_dropped && logged "to node $a carries packets of up to"; }
+limit_shows() { has_dropped && logged "to node $a .*carries packets of up to"; }
 limit_end() { drops_end; }
 
 # --- processes and disks --------------------------------------------------------------------------
