@@ -77,6 +77,7 @@ void daemon_refuse(struct daemon *daemon, enum process_exit status, const char *
     __attribute__((format(printf, 3, 4)));
 /* The ring, the connections and the engines do not tell which source line logs. */
 void daemon_on_log(void *daemon, const char *subsystem, int priority, const char *text);
+void daemon_on_engine_log(void *daemon, const char *subsystem, int priority, const char *text);
 /* daemon_engines.c: the address of this node is not known yet.  Can be repeated. */
 void daemon_engines_wait(struct daemon *daemon);
 /* The ring is about to start.  0, or -errno after daemon_refuse(). */

@@ -47,6 +47,20 @@ daemon_on_log(void *host, const char *subsystem, int priority, const char *text)
 	log_write(log_subsys_number(subsystem), priority, "", "", 0, "%s", text);
 }
 
+/* No tool parses the lines that begin with a node.  Behind a colon they may have a user's text. */
+void
+daemon_on_engine_log(void *host, const char *subsystem, int priority, const char *text)
+{
+	const struct daemon *d = host;
+	char line[SHELL_LINE_BYTES];
+
+	if (d->shell != NULL && strncmp(text, "Node ", 5) == 0) {
+		shell_text_named(d->shell, text, strcspn(text, ":"), line);
+		text = line;
+	}
+	daemon_on_log(host, subsystem, priority, text);
+}
+
 /* The others first: they must not wait for our cleaning up. */
 void
 daemon_leave(struct daemon *d, const char *by)

@@ -141,7 +141,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 		.store = d->store, .clients = d->clients,
 		.directory = d->engine_dir, .instance = d->instance.name,
 		.state_dir = d->instance.state_dir,
-		.log = daemon_on_log,
+		.log = daemon_on_engine_log,
 		.wake = on_wake, .turned = on_turned, .fail = on_fail, .ready = on_ready,
 		.command = on_command,
 		.config_read = on_config_read, .config_use = on_config_use,

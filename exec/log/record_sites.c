@@ -130,6 +130,8 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "Node {node} has not been heard for {time:t}, although the token goes round"),
 	[SITE_HEARD] = EVENT("heard", "TOTEM", LOG_NOTICE,
 	    "Node {node} is heard again, or is no longer a member"),
+	[SITE_APART] = EVENT("apart", "TOTEM", LOG_INFO,
+	    "The former member {node} has not been heard for {time:t}"),
 	[SITE_LOSING] = EVENT("losing", "TOTEM", LOG_NOTICE,
 	    "Frames are being lost: {requests:u} requests for missing ones, {frames:u} received"),
 	[SITE_LOSING_ENDED] = EVENT("losing_ended", "TOTEM", LOG_NOTICE,

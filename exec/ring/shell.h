@@ -16,6 +16,7 @@
 #include "exec/totem/totem.h"
 
 #define SHELL_STORAGE_SLOW_NS	(UINT64_C(2) * 1000000000)
+#define SHELL_LINE_BYTES	4096u
 
 struct engines;
 struct latency;
@@ -89,6 +90,9 @@ const struct token_watch *shell_tokens(const struct shell *shell);
  * when all clients have had their turn, so that their messages are sent together. */
 void shell_wake(struct shell *shell);
 void shell_turned(struct shell *shell);
+/* Copies a log line, with its name behind each "node ID" of the first `head` bytes. */
+void shell_text_named(const struct shell *shell, const char *text, size_t head,
+    char line[SHELL_LINE_BYTES]);
 /* Log all counters. */
 void shell_dump(struct shell *shell);
 /* The node list changes to these nodes, without this one.  A node keeps its old address on a link

@@ -17,6 +17,7 @@
 #define ASK_NS		(16 * MS_NS)	/* for each member, between two probes without a token */
 #define LOSS_FRAMES	5u		/* requests between two looks; also 1 % of the frames */
 #define LOSS_END_NS	(2000 * MS_NS)
+#define APART_BEACONS	4u
 #define STRANGER_NS	(10 * MS_NS)	/* between two searches for the source of such a frame */
 
 /* NULL: another node has the place. */
@@ -123,7 +124,7 @@ shell_history_configuration(struct shell *shell, const struct totem_configuratio
 		h->named = heard->at_ns == 0 && h->member_count > 0 ? 0 : h->named;
 		heard->at_ns = heard->at_ns == 0 ? shell_now_ns() : heard->at_ns;
 		heard->member = true;
-		heard->strange = false;
+		heard->strange = heard->apart = false;
 	}
 	h->member_count = config->member_count;
 	names_record(shell);
@@ -177,6 +178,17 @@ unheard_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 	}
 }
 
+/* A former member that runs sends beacons, so this shows in which directions a cut lasts. */
+static void
+apart_look(const struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	if (heard->member || heard->apart || heard->at_ns == 0
+	    || now_ns < heard->at_ns + APART_BEACONS * shell->config.totem.timing.merge_ns)
+		return;
+	heard->apart = true;
+	note(SITE_APART, heard->node_id, now_ns - heard->at_ns, 0);
+}
+
 static void
 loss_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now_ns)
 {
@@ -216,6 +228,7 @@ look(struct shell *shell, uint64_t now_ns)
 			continue;
 		answers_look(shell, &h->heard[i]);
 		unheard_look(shell, &h->heard[i], now_ns);
+		apart_look(shell, &h->heard[i], now_ns);
 	}
 	loss_look(h, stats, now_ns);
 	names_record(shell);

@@ -15,6 +15,7 @@ struct shell_heard {
 	uint32_t node_id;
 	bool member, was_member;	/* now, and when messages were last delivered */
 	bool strange;			/* it is recorded that it has another key */
+	bool apart;			/* it is recorded that it is gone and not heard */
 	uint8_t down, answers;		/* links to it that are down, and answer all the same */
 	uint64_t at_ns;			/* its last frame without data */
 	uint64_t silent_ns;		/* longest time without such a frame and without a token */

@@ -10,8 +10,6 @@
 
 #include "exec/ring/shell_internal.h"
 
-#define LINE_BYTES	4096u
-
 const char *
 shell_node_name(const struct shell *shell, uint32_t node_id)
 {
@@ -24,12 +22,15 @@ shell_node_name(const struct shell *shell, uint32_t node_id)
 /* "node 2" becomes "node 2 (two)", and "node 2 (silent)" becomes "node 2 (two, silent)".  An id at
  * the end of parentheses only remarks on an address, and may be one of another cluster. */
 void
-shell_log_named(struct shell *shell, int priority, const char *text)
+shell_text_named(const struct shell *shell, const char *text, size_t head,
+    char line[SHELL_LINE_BYTES])
 {
-	char line[LINE_BYTES], *end;
+	const char *const limit = text + head;
 	size_t len = 0;
+	char *end;
 
-	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && len < sizeof line;) {
+	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && at < limit
+	    && len < SHELL_LINE_BYTES;) {
 		const char *name;
 		bool remark;
 
@@ -40,11 +41,19 @@ shell_log_named(struct shell *shell, int priority, const char *text)
 		if (name == NULL || *end == ')')
 			continue;
 		remark = strncmp(end, " (", 2) == 0;
-		len += (size_t) snprintf(line + len, sizeof line - len, "%.*s (%s%s",
+		len += (size_t) snprintf(line + len, SHELL_LINE_BYTES - len, "%.*s (%s%s",
 		    (int) (end - text), text, name, remark ? ", " : ")");
 		at = text = end + (remark ? 2 : 0);
 	}
-	if (len < sizeof line)
-		(void) snprintf(line + len, sizeof line - len, "%s", text);
+	if (len < SHELL_LINE_BYTES)
+		(void) snprintf(line + len, SHELL_LINE_BYTES - len, "%s", text);
+}
+
+void
+shell_log_named(struct shell *shell, int priority, const char *text)
+{
+	char line[SHELL_LINE_BYTES];
+
+	shell_text_named(shell, text, strlen(text), line);
 	shell->config.log(shell->config.host, "TOTEM", priority, line);
 }

@@ -31,6 +31,7 @@ struct nodes {
 enum fact_kind {
 	FACT_RING,		/* value: its number; peer: its representative */
 	FACT_STALL,		/* delivery stopped, with or without a new ring */
+	FACT_APART,		/* the former member `peer` was not heard */
 	FACT_PAUSE,
 	FACT_QUORUM, FACT_NO_QUORUM,
 	/* These may last, and are about the path between the node and `peer`. */

@@ -14,6 +14,7 @@ struct hearing {
 	struct nodes deaf[STORY_NODES_MAX];	/* whom each node did not hear */
 	struct nodes accused[STORY_NODES_MAX];	/* and from whom it got no answer */
 	struct nodes witnesses;			/* their records say that */
+	struct nodes recorded;			/* also those of older versions */
 	struct nodes unreceived;
 	struct nodes both, senders, receivers;	/* of the paths that were cut */
 	bool oversized, by_command;
@@ -38,9 +39,34 @@ hearing_find(const struct story *story, const struct incident *one, struct heari
 	for (unsigned int node = 0; node < story->node_count; node++) {
 		const struct life *life = story_life(story, node, one->from, one->to - 50 * MS);
 
-		if (life != NULL && life->sums)
-			nodes_add(&h->witnesses, node);
+		nodes_add(&h->recorded, life != NULL ? node : STORY_NOBODY);
+		nodes_add(&h->witnesses, life != NULL && life->sums ? node : STORY_NOBODY);
 	}
+}
+
+/* A cut may reach its directions one after the other, and the ring breaks at the first. */
+static void
+later_cuts_find(const struct story *story, const struct incident *one, struct hearing *h)
+{
+	for (size_t i = 0; i < story->fact_count; i++) {
+		const struct fact *fact = &story->fact[i];
+		bool paused = false;
+
+		if (fact->kind != FACT_APART || fact->from < one->from - SLACK_NS
+		    || fact->from > one->to + NEAR_NS / 2 || !nodes_has(&one->gone, fact->peer)
+		    || story_life(story, fact->peer, one->from, fact->to) == NULL)
+			continue;
+		for (const struct incident *p = story->incidents; p != NULL; p = p->next)
+			paused |= p->cause == CAUSE_PAUSE && nodes_has(&p->nodes, fact->peer)
+			    && overlap(fact, p->from, p->to) > SLACK_NS;
+		if (!paused)
+			nodes_add(&h->deaf[fact->life->node], fact->peer);
+	}
+}
+
+static void
+directions_find(struct hearing *h)
+{
 	NODES_EACH(a, &h->witnesses)
 		NODES_EACH(b, &h->witnesses) {
 			if (!nodes_has(&h->deaf[a], b))
@@ -152,8 +178,10 @@ story_network(struct story *story, struct incident *one, bool last)
 	lossy = is_heavy_loss(&h);
 	/* A few lost probes or a busy machine are enough for a short silence. */
 	if (lossy || (nodes_count(one->gone) == 0 && one->stopped < CUT_NS)) {
-		h.both = h.senders = (struct nodes) { { 0 } };
 		one->silence = false;
+	} else if (one->silence) {
+		later_cuts_find(story, one, &h);
+		directions_find(&h);
 	}
 	clean = nodes_count(h.both) > 0 && nodes_count(h.senders) == 0;
 	into = nodes_count(one->suspects) > 0 ? measured(story, one, CAUSE_KEY, FOUND_NS / 6)
@@ -185,7 +213,7 @@ story_network(struct story *story, struct incident *one, bool last)
 		one->cause = CAUSE_SIZE;
 	} else if (h.by_command && nodes_count(one->suspects) == 0) {
 		one->cause = CAUSE_COMMAND;
-	} else if (nodes_count(nodes_without(one->suspects, h.witnesses)) > 0) {
-		one->nodes = nodes_without(one->suspects, h.witnesses);
+	} else if (nodes_count(nodes_without(one->suspects, h.recorded)) > 0) {
+		one->nodes = nodes_without(one->suspects, h.recorded);
 	}
 }

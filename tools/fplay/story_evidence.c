@@ -19,7 +19,8 @@ incident_add(struct story *story, enum cause cause, int64_t from, int64_t to, un
 		return &spare;
 	*one = (struct incident) { .cause = cause, .from = from, .to = to, .nodes = nodes_of(node),
 	    .next = story->incidents };
-	return story->incidents = one;
+	story->incidents = one;
+	return one;
 }
 
 const struct life *

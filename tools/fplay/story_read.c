@@ -368,6 +368,12 @@ on_heard(struct reader *r)
 }
 
 static void
+on_apart(struct reader *r)
+{
+	(void) fact_add(r, FACT_APART, value(r, 0));
+}
+
+static void
 on_losing(struct reader *r)
 {
 	(void) lasting_begin(r, FACT_LOSING, 0, 250 * MS);
@@ -440,7 +446,7 @@ static const struct handler {
 	{ "path_sound", on_path_sound }, { "path_mtu", on_path_size },
 	{ "path_blocked", on_path_size }, { "unheard", on_unheard }, { "heard", on_heard },
 	{ "losing", on_losing }, { "losing_ended", on_losing_ended }, { "stranger", on_stranger },
-	{ "slowed", on_slowed },
+	{ "slowed", on_slowed }, { "apart", on_apart },
 };
 
 static void

@@ -266,7 +266,7 @@ say_undecided(struct words *w)
 		    "lost "
 		    "packets and a busy machine.", one->suspects);
 	} else if (nodes_count(unrecorded) == 0) {
-		say(w, "$n lost contact with the others, although all daemons ran. The records do "
+		say(w, "$n lost contact with other members, although all ran. The records do "
 		    "not decide which fault of the network it was$s.", one->nodes, sums ? ""
 		    : ", because their version does not record which nodes were heard");
 	} else {
