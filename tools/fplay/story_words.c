@@ -232,11 +232,12 @@ say_unrecorded(struct words *w, unsigned int node)
 	}
 	if (before != NULL)
 		say(w, " The record of $n ends at that time.", nodes_of(node));
-	else if (after != NULL && after->whole)
+	else if (after != NULL && after->whole && (one->back_at == 0 || after->from < one->back_at))
 		say(w, " $n started again after $t, but has no record from before, as after a "
 		    "reboot.", nodes_of(node), after->from - one->from);
 	else
-		say(w, after != NULL ? " The record of $n is overwritten for that time."
+		say(w, after != NULL && !after->whole
+		    ? " The record of $n is overwritten for that time."
 		    : " There is no record of $n for that time.", nodes_of(node));
 }
 
