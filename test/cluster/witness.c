@@ -199,7 +199,7 @@ daemon_connect(void)
 int
 main(int argc, char **argv)
 {
-	uint64_t number, send_us = 0, words[WORDS_MAX];
+	uint64_t number, send_us = 0, words[WORDS_MAX] = { 0 };
 	struct pollfd fd = { .events = POLLIN };
 
 	if (argc != 2)
