@@ -46,11 +46,22 @@ socket_open(const struct net_address *from, uint8_t dscp)
 	return fd;
 }
 
+/* A daemon that crashes may have overwritten the page. */
+static bool
+link_is_usable(const struct last_words_link *link)
+{
+	bool fits = link->to_count <= NET_PEERS_MAX && link->from.len <= sizeof link->from.sa;
+
+	for (size_t i = 0; fits && i < link->to_count; i++)
+		fits = link->to[i].len <= sizeof link->to[i].sa;
+	return fits && link->to_count > 0;
+}
+
 static void
 link_send(const struct last_words_message *message, size_t number)
 {
 	const struct last_words_link *link = &message->link[number];
-	int fd = link->to_count == 0 ? -1 : socket_open(&link->from, message->dscp[number]);
+	int fd = link_is_usable(link) ? socket_open(&link->from, message->dscp[number]) : -1;
 
 	if (fd < 0)
 		return;
@@ -65,7 +76,7 @@ message_send(const struct last_words_message *message)
 {
 	const struct timespec pause = { .tv_nsec = PAUSE_NS };
 
-	for (int copy = 0; copy < COPIES; copy++) {
+	for (int copy = 0; copy < COPIES && message->len <= sizeof message->frame; copy++) {
 		if (copy > 0)
 			(void) nanosleep(&pause, NULL);
 		for (size_t i = 0; i < NET_LINKS_MAX; i++)
@@ -78,7 +89,7 @@ message_of_format_1(const struct last_words_page_1 *page)
 {
 	static struct last_words_message message;
 	const struct last_words_message_1 *old
-	    = &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE)];
+	    = &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE) % 2];
 
 	message.link[0] = old->link;
 	memcpy(message.frame, old->frame, sizeof message.frame);
@@ -93,7 +104,7 @@ message_find(const struct last_words_head *head)
 
 	if (head->format == 1)
 		return message_of_format_1((const void *) head);
-	return &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE)];
+	return &page->message[__atomic_load_n(&page->current, __ATOMIC_ACQUIRE) % 2];
 }
 
 /* Waits until the daemon's main thread releases the mutex, which is when it dies or ends. */
