@@ -158,6 +158,7 @@ apply_take(struct queue *queue, const struct op *op, bool is_ours)
 		message->link = op->link;
 		if (is_ours)
 			consumer_send(op->link, message);
+		message = TAILQ_NEXT(message, entry);
 	}
 	if (is_ours)
 		consumer_taken(op->link, count < op->number);
