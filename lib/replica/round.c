@@ -48,6 +48,7 @@ hello_read(struct hello *hello, struct reader body)
 	struct wire_hello *says = &hello->says;
 
 	if (!wire_get(&body, says, sizeof *says) || says->count > REPLICA_COUNT_MAX
+	    || says->length > INT64_MAX
 	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
 		return false;
 	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;

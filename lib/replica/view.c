@@ -92,6 +92,11 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		    "state belongs to another history.");
 		return;
 	}
+	if (synced && source->length != core->log.end) {
+		core_stop(core, "Another member of the group has answered in the name of this "
+		    "replica.");
+		return;
+	}
 	view->origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin;
 	if (synced || core->origin != 0)
 		core->origin = view->origin;
