@@ -5,8 +5,10 @@
 # Runs the fuzz targets with libFuzzer and the sanitizers in the build tree: make check-fuzz.
 #
 #	fuzz.sh [TARGET...]
+#	fuzz.sh --limits	only checks that the smaller limits below still fit the source
 #	FUZZ_SECONDS=20		time for each target; 0: no limit
 #	FUZZ_RUNS=-1		executions of each target; -1: no limit
+#	FUZZ_BYTES=4096		size of the largest input
 #	FUZZ_CC=clang		a compiler with libFuzzer (Debian: clang, libclang-rt-14-dev)
 #
 # New inputs are written to fuzz/corpus.TARGET and findings to fuzz/, both in the build tree.
@@ -14,40 +16,11 @@ top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 cc=${FUZZ_CC:-clang}
 seconds=${FUZZ_SECONDS:-20}
 runs=${FUZZ_RUNS:--1}
-targets=${*:-wire totem config cpg ipc data_ring sync crypto}
+targets=${*:-wire totem config cpg ipc data_ring sync crypto door cfg votequorum replica lastword
+	hello broker explain text}
 flags="-g -O1 -std=gnu11 -D_GNU_SOURCE
 	-fsanitize=fuzzer,address,undefined,implicit-conversion,local-bounds
-	-fno-sanitize-recover=all -fno-omit-frame-pointer"
-
-mkdir -p fuzz || exit 99
-echo 'int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n);
-int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n) { return d == 0 && n; }' \
-	>fuzz/probe.c
-# shellcheck disable=SC2086
-"$cc" $flags -o fuzz/probe fuzz/probe.c 2>fuzz/probe.log || {
-	echo "$cc cannot build a libFuzzer program here: apt-get install clang libclang-rt-14-dev"
-	exit 1
-}
-
-sources() {
-	base=$top/exec/base/assert.c
-	case $1 in
-	wire) echo "$top/exec/totem/wire.c $top/exec/totem/checksum.c $base" ;;
-	totem) echo "$top/test/fuzz/fuzz_cluster.c $top/test/fuzz/fuzz_forge.c" \
-		"$top"/exec/totem/*.c "$base $top/test/fuzz/blocks.c" ;;
-	config) echo "$top"/exec/config/*.c "$top"/exec/totem/*.c "$base" ;;
-	cpg) echo "$top/test/support/cpg_world.c" "$top"/exec/engines/cpg/*.c "$base" ;;
-	ipc) echo "$top"/exec/ipc/[!c]*.c "$top"/exec/engines/cfg/*.c "$top/exec/ipc/conn.c $base" \
-		"$top/test/fuzz/blocks.c" ;;
-	data_ring) echo "$base" ;;
-	crypto) echo "$top"/exec/crypto/[!c]*.c "$top/exec/crypto/cipher_nss.c $base" ;;
-	sync) echo "$top/exec/services/sync.c $top/exec/ring/state.c $top/exec/os/thread.c $base" ;;
-	esac
-}
-
-# This code is not instrumented, because it takes much time and finds nothing.  The search for the
-# most similar known name compares millions of letters, and libFuzzer would examine each comparison.
-printf '%s\n' fun:distance 'src:*/test/fuzz/blocks.c' >fuzz/ignore
+	-fno-sanitize-recover=all -fno-omit-frame-pointer -fno-sanitize-coverage=stack-depth"
 
 # Writes a copy of a header with smaller limits, which is found before the original.  It is an error
 # if the sed script does not change the expected number of lines.
@@ -63,7 +36,11 @@ smaller() {			# HEADER CHANGES SED_SCRIPT
 # The sanitizer needs longer to prepare the shadow memory for a core's 20 MiB than the core needs
 # for its work.  So the core gets the smallest pools with which it works, and its largest message is
 # little larger than what the target submits.
-smaller exec/totem/limits.h 4 '/define TOTEM_POOL_BYTES/s/(12u \* /(1u * /
+smaller exec/totem/limits.h 8 '/define TOTEM_POOL_BYTES/s/(24u \* /(1u * /
+	/define TOTEM_STORE_FRAMES_MAX/s/32768u/512u/
+	/define TOTEM_SEND_FRAMES_MAX/s/3072u/64u/
+	/define TOTEM_FORWARD_FRAMES_MAX/s/2048u/64u/
+	/define TOTEM_OUTPUT_MAX/s/8704u/1280u/
 	/define TOTEM_MESSAGE_BYTES_MAX/s/(1048576u /(65536u /
 	/define TOTEM_APP_QUEUE_BYTES/s/(4u \* 1024u /(512u /
 	/define TOTEM_SYNC_QUEUE_BYTES/s/(2u \* 1024u /(256u /'
@@ -71,6 +48,24 @@ smaller exec/totem/limits.h 4 '/define TOTEM_POOL_BYTES/s/(12u \* /(1u * /
 # fast.
 smaller exec/engines/cpg/cpg_state.h 2 's/\(define CPG_GROUP_BUCKETS\).*/\1 4u/
 	s/\(define CPG_PROCESS_BUCKETS\).*/\1 8u/'
+[ "$*" != --limits ] || exit 0
+
+rm -rf fuzz/objects
+mkdir -p fuzz/objects || exit 99
+echo 'int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n);
+int LLVMFuzzerTestOneInput(const unsigned char *d, unsigned long n) { return d == 0 && n; }' \
+	>fuzz/probe.c
+# shellcheck disable=SC2086
+$cc $flags -o fuzz/probe fuzz/probe.c 2>fuzz/probe.log || {
+	echo "$cc cannot build a libFuzzer program here: apt-get install clang libclang-rt-14-dev"
+	exit 1
+}
+
+includes=$(pkg-config --cflags libqb; pkg-config --silence-errors --cflags nss)
+
+# This code is not instrumented, because it takes much time and finds nothing.  The search for the
+# most similar known name compares millions of letters, and libFuzzer would examine each comparison.
+printf '%s\n' fun:distance 'src:*/test/fuzz/blocks.c' >fuzz/ignore
 
 # The heap of the sanitizer reuses freed memory at once, as blocks.c does, and clears shadow memory
 # by writing instead of mapping it anew.  It stores two callers for each block, because with fewer
@@ -80,20 +75,51 @@ ASAN_OPTIONS=$ASAN_OPTIONS:max_malloc_fill_size=0:detect_leaks=1
 ASAN_OPTIONS=$ASAN_OPTIONS:clear_shadow_mmap_threshold=1073741824
 export ASAN_OPTIONS
 
-# Prints the special options of a target.  For totem, libFuzzer does not trace comparisons: the code
-# compares no bytes of a frame directly, so the traces give no hints, and they take a third of the
-# time.
+# Prints the special options of a source.  Of totem, libFuzzer traces only the comparisons in
+# wire.c.  The rest compares no bytes of a frame directly, so the traces give no hints, and they
+# take a third of the time.  The same holds for the other sources without traces.
 special() {
 	blocks="-include $top/test/fuzz/blocks.h"
 	case $1 in
-	totem) echo "-Ifuzz/small $blocks -fno-sanitize-coverage=trace-cmp" ;;
-	ipc) echo "$blocks" ;;
-	crypto) pkg-config --cflags --libs nss ;;
-	cpg) echo "-Ifuzz/small" ;;
+	exec/totem/wire.c|exec/engines/cpg/*) echo -Ifuzz/small ;;
+	exec/totem/*|test/fuzz/fuzz_*|*/target_totem.c|*/target_door.c)
+		echo "-Ifuzz/small $blocks -fno-sanitize-coverage=trace-cmp" ;;
+	tools/fplay/*|lib/replica/*|exec/config/*|*/votequorum_[!m]*)
+		echo -fno-sanitize-coverage=trace-cmp ;;
+	exec/ipc/*|*/target_ipc.c) echo "$blocks" ;;
+	test/*) echo -Ifuzz/small ;;
 	esac
 }
 
-"$cc" -g -O1 -fsanitize=address -include "$top/test/fuzz/blocks.h" -I"$top" -o fuzz/blocks_probe \
+# Compiles each source once in a run, and prints the names of the objects.
+objects() {
+	for source; do
+		object=fuzz/objects/$(echo "$source" | tr / _).o
+		# shellcheck disable=SC2046,SC2086
+		[ -f "$object" ] || $cc $flags -fsanitize-coverage-ignorelist=fuzz/ignore \
+			$(special "$source") -I"$top" -I"$top/include" -I. $includes \
+			-DCS_SYSCONFDIR='"/etc"' -DCS_LOCALSTATEDIR='"/var"' \
+			-DCS_RUNSTATEDIR='"/run"' -DCS_ENGINEDIR='"/usr/lib"' \
+			-c -o "$object" "$top/$source" || return 1
+		echo "$object"
+	done
+}
+
+# The sources are those of the program that replays the target, so make knows them.
+# shellcheck disable=SC2086
+build() {
+	make -s --no-print-directory fuzz-parts FUZZ_TARGET="$1" | tail -n 3 >fuzz/parts
+	{ read -r own; read -r ours; read -r others; } <fuzz/parts
+	[ -n "$own" ] || {
+		echo "FAIL: there is no target $1"
+		return 1
+	}
+	rm -f fuzz/parts.a
+	own=$(objects $own) && ours=$(objects $ours test/fuzz/blocks.c) &&
+		ar rc fuzz/parts.a $ours && $cc $flags -o "fuzz/$1" $own fuzz/parts.a $others
+}
+
+$cc -g -O1 -fsanitize=address -include "$top/test/fuzz/blocks.h" -I"$top" -o fuzz/blocks_probe \
 	"$top/test/fuzz/blocks_probe.c" "$top/test/fuzz/blocks.c" || exit 1
 fuzz/blocks_probe none || {
 	echo "FAIL: with blocks.c a correct program ends with an error"
@@ -108,12 +134,7 @@ done
 
 failed=0
 for target in $targets; do
-	# shellcheck disable=SC2046,SC2086
-	"$cc" $flags -fsanitize-coverage-ignorelist=fuzz/ignore $(special "$target") \
-		-I"$top" -I"$top/include" -I. $(pkg-config --cflags libqb) \
-		-DCS_SYSCONFDIR='"/etc"' -DCS_LOCALSTATEDIR='"/var"' -DCS_RUNSTATEDIR='"/run"' \
-		-DCS_ENGINEDIR='"/usr/lib"' -o "fuzz/$target" "$top/test/fuzz/target_$target.c" \
-		$(sources "$target") -lpthread || exit 1
+	build "$target" || exit 1
 	mkdir -p "fuzz/corpus.$target"
 	# Inputs of crypto mean nothing in another run, because its sessions are random.
 	corpus=$top/test/fuzz/corpus/$target
@@ -123,12 +144,12 @@ for target in $targets; do
 	# The entropic schedule counts thousands of features, which takes a fifth of the time of
 	# these targets.
 	case $target in
-	totem|cpg) entropic=0 ;;
+	totem|cpg|door|votequorum|replica|explain) entropic=0 ;;
 	*) entropic=1 ;;
 	esac
 	if "fuzz/$target" -max_total_time="$seconds" -runs="$runs" -timeout=10 -rss_limit_mb=2048 \
-		-max_len=4096 -artifact_prefix="fuzz/$target-" -print_final_stats=1 "$dict" \
-		-entropic="$entropic" \
+		-max_len="${FUZZ_BYTES:-4096}" -artifact_prefix="fuzz/$target-" "$dict" \
+		-print_final_stats=1 -len_control=0 -entropic="$entropic" \
 		"fuzz/corpus.$target" "$corpus" >"fuzz/$target.log" 2>&1
 	then
 		echo "ok: $target: $(grep number_of_executed "fuzz/$target.log")"

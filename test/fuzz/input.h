@@ -48,4 +48,29 @@ input_block(struct input *in, size_t want, size_t *ret_len)
 	*ret_len = len;
 	return block;
 }
+
+/* Returns a copy of a real message, in a block like that of input_block().  The input replaces up
+ * to seven pieces of it, and may cut it off or append to it.  Zeros leave it as it is. */
+static inline uint8_t *
+input_changed(struct input *in, const void *message, size_t *len)
+{
+	const uint32_t what = input_number(in, 1);
+	const size_t old_len = *len, amount = (what & 8) != 0 ? input_number(in, 1) : 0;
+	uint8_t *block;
+
+	*len = (what & 16) != 0 ? old_len + amount : old_len - amount % (old_len + 1);
+	block = calloc(*len > 0 ? *len : 1, 1);
+	FUZZ_REQUIRE(block != NULL);
+	memcpy(block, message, *len < old_len ? *len : old_len);
+	for (size_t at = old_len; at < *len; at++)
+		block[at] = (uint8_t) input_number(in, 1);
+	for (uint32_t i = 0; i < what % 8 && *len > 0; i++) {
+		const uint32_t place = input_number(in, 2);
+		size_t at = place % 8192 % *len;
+
+		for (uint32_t left = place / 8192 + 1; left > 0 && at < *len; left--)
+			block[at++] = (uint8_t) input_number(in, 1);
+	}
+	return block;
+}
 #endif

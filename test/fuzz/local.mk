@@ -12,8 +12,11 @@ test_fuzz_fuzz_totem_LDFLAGS = -fsanitize=address,undefined
 # These are targets for libFuzzer.  Here a simple main program replays their committed inputs.
 replay_targets = test/fuzz/replay_wire test/fuzz/replay_totem test/fuzz/replay_config \
 	test/fuzz/replay_ipc test/fuzz/replay_data_ring test/fuzz/replay_sync
+replay_targets += test/fuzz/replay_door test/fuzz/replay_cfg test/fuzz/replay_votequorum \
+	test/fuzz/replay_replica test/fuzz/replay_lastword test/fuzz/replay_hello \
+	test/fuzz/replay_explain test/fuzz/replay_text
 check_PROGRAMS += $(replay_targets)
-TESTS += test/fuzz/replay.sh
+TESTS += test/fuzz/replay.sh test/fuzz/fuzz_edit.py
 replay_common = test/fuzz/replay.c test/fuzz/input.h
 test_fuzz_replay_wire_SOURCES = test/fuzz/target_wire.c $(replay_common)
 test_fuzz_replay_wire_LDADD = libtotem.la libbase.la
@@ -37,18 +40,51 @@ test_fuzz_replay_ipc_LDADD = libbase.la
 test_fuzz_replay_data_ring_SOURCES = test/fuzz/target_data_ring.c $(replay_common)
 test_fuzz_replay_sync_SOURCES = test/fuzz/target_sync.c $(replay_common)
 test_fuzz_replay_sync_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
+test_fuzz_replay_door_SOURCES = test/fuzz/target_door.c $(replay_common)
+test_fuzz_replay_door_LDADD = libtotem.la libbase.la
+test_fuzz_replay_cfg_SOURCES = test/fuzz/target_engine.c $(cfg_la_SOURCES) $(replay_common)
+test_fuzz_replay_cfg_LDADD = libbase.la
+test_fuzz_replay_cfg_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_votequorum_SOURCES = test/fuzz/target_engine.c $(votequorum_la_SOURCES) \
+	$(replay_common)
+test_fuzz_replay_votequorum_LDADD = libbase.la
+test_fuzz_replay_votequorum_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_replica_SOURCES = test/fuzz/target_replica.c $(replica_core_sources) \
+	$(replay_common)
+test_fuzz_replay_replica_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_lastword_SOURCES = test/fuzz/target_lastword.c $(replay_common)
+test_fuzz_replay_hello_SOURCES = test/fuzz/target_hello.c $(replay_common)
+test_fuzz_replay_hello_LDADD = libipc.la libbase.la $(QB_LIBS)
+test_fuzz_replay_explain_SOURCES = test/fuzz/target_explain.c $(story_sources) \
+	tools/fplay/fplay_print.c tools/common/json.c $(replay_common)
+test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
+	$(replay_common)
+if HAVE_PROTON
+check_PROGRAMS += test/fuzz/replay_broker
+endif
+test_fuzz_replay_broker_SOURCES = test/fuzz/target_broker.c examples/broker/op.c \
+	examples/broker/queues.c $(replay_common)
+test_fuzz_replay_broker_CFLAGS = $(AM_CFLAGS) $(PROTON_CFLAGS)
 if HAVE_CHECK
 check_PROGRAMS += test/fuzz/replay_cpg
 test_fuzz_replay_cpg_SOURCES = test/fuzz/target_cpg.c $(replay_common)
 test_fuzz_replay_cpg_LDADD = libcpgengine.la libbase.la
 endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
-	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c
+	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py
 
 # This target is not part of make check.  It needs clang with libFuzzer: clang, libclang-rt-14-dev.
-.PHONY: check-fuzz
+.PHONY: check-fuzz fuzz-parts
 check-fuzz:
-	srcdir=$(abs_top_srcdir) $(top_srcdir)/test/fuzz/fuzz.sh
+	srcdir=$(abs_top_srcdir) $(top_srcdir)/test/fuzz/fuzz.sh $(FUZZ_TARGETS)
+
+# fuzz.sh builds a target from the parts of its program above.  This prints three lines: the sources
+# of the program, those of our libraries, and the other libraries.
+fuzz_program = test_fuzz_$(if $(filter crypto,$(FUZZ_TARGET)),fuzz,replay)_$(FUZZ_TARGET)
+fuzz-parts:
+	@echo $(filter-out %.h %/replay.c %/fuzz_crypto.c,$($(fuzz_program)_SOURCES))
+	@echo $(filter %.c,$(foreach l,$($(fuzz_program)_LDADD),$($(l:.la=_la)_SOURCES)))
+	@echo $(filter-out %.la,$($(fuzz_program)_LDADD))
 
 # Opening encrypted frames: 20,000 inputs from a seed; "test/fuzz/fuzz_crypto 1000000" runs a million.
 if HAVE_NSS
@@ -57,7 +93,7 @@ TESTS += test/fuzz/fuzz_crypto
 endif
 test_fuzz_fuzz_crypto_SOURCES = test/fuzz/fuzz_crypto.c test/fuzz/target_crypto.c \
 	test/fuzz/input.h exec/base/assert.c exec/crypto/cipher_nss.c exec/crypto/random.c \
-	exec/crypto/senders.c exec/crypto/siphash.c
+	exec/crypto/senders.c exec/crypto/siphash.c exec/net/seal.c
 test_fuzz_fuzz_crypto_CFLAGS = $(AM_CFLAGS) $(NSS_CFLAGS) -O1 -fno-omit-frame-pointer \
 	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
 test_fuzz_fuzz_crypto_LDFLAGS = -fsanitize=address,undefined

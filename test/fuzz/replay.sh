@@ -3,15 +3,17 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Runs each fuzz target with its committed inputs, as the compiler of the build has built it.  A
-# missing program is a failure, except the one for cpg if configure has not found libcheck.
+# missing program is a failure, except those whose libraries configure has not found.
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 failed=0
 seen=0
 without=
 grep -q 'S\["HAVE_CHECK_TRUE"\]="#"' config.status 2>/dev/null && without=cpg
+grep -q 'S\["HAVE_PROTON_TRUE"\]="#"' config.status 2>/dev/null && without="$without broker"
+srcdir=$top sh "$top/test/fuzz/fuzz.sh" --limits || failed=1
 for corpus in "$top"/test/fuzz/corpus/*; do
 	replay=test/fuzz/replay_${corpus##*/}
-	[ "${corpus##*/}" != "$without" ] || continue
+	case " $without " in *" ${corpus##*/} "*) continue ;; esac
 	[ -x "$replay" ] || {
 		echo "FAIL: no program $replay for $corpus"
 		failed=1

@@ -3,15 +3,18 @@
  *
  * Opens encrypted frames.  Node b gets datagrams from the input, frames of node a that the input
  * changes or repeats, and HELLOs with any content from a node that has the key.  Node b must accept
- * only frames that a has sent, and each only once.
+ * only frames that a has sent, and each only once.  Each input also goes to a node whose key
+ * changes.
  *
  * The source of crypto.c is included, because only it can seal a HELLO.
  */
 #include "exec/crypto/crypto.c"
 
+#include "exec/net/net_internal.h"
 #include "test/fuzz/input.h"
 
 #define KEPT		8u
+#define KEYS		4u
 #define FRAME_BYTES_MAX	256u
 #define ROOM		(FRAME_BYTES_MAX + CRYPTO_OVERHEAD_BYTES)
 
@@ -23,14 +26,15 @@ struct datagram {
 
 static struct {
 	struct crypto *a, *b;
+	struct crypto *sender[KEYS], *receiver[KEYS];	/* [0] is NULL, and stands for no key */
 	struct datagram kept[KEPT];
 	size_t next;
 } net;
 
 static struct crypto *
-node_new(uint32_t node_id)
+node_new(uint32_t node_id, uint8_t key_number)
 {
-	static const uint8_t key[128] = "the key of the fuzzer";
+	const uint8_t key[128] = { key_number };
 	const struct crypto_config config = {
 		.cipher = CRYPTO_AES128_GCM, .key = key, .key_len = sizeof key, .node_id = node_id,
 	};
@@ -62,18 +66,18 @@ datagram_give(struct crypto *to, const uint8_t *data, size_t len, struct crypto_
 
 /* Answers go to and fro until there are none. */
 static void
-meet(void)
+meet(struct crypto *a, struct crypto *b)
 {
 	struct crypto_opened opened = { .len = 0 }, answer;
 	uint8_t frame[ROOM], plain[ROOM];
-	size_t len = crypto_seal(net.a, (const uint8_t *) "x", 1, frame);
-	struct crypto *to = net.a;
+	size_t len = crypto_seal(a, (const uint8_t *) "x", 1, frame);
+	struct crypto *to = a;
 
-	(void) datagram_give(net.b, frame, len, &opened, plain);
+	(void) datagram_give(b, frame, len, &opened, plain);
 	for (int i = 0; i < 4 && opened.reply_len > 0; i++) {
 		answer = opened;
 		(void) datagram_give(to, answer.reply, answer.reply_len, &opened, plain);
-		to = to == net.a ? net.b : net.a;
+		to = to == a ? b : a;
 	}
 	FUZZ_REQUIRE(opened.reply_len == 0);
 }
@@ -135,6 +139,52 @@ hello_give(const uint8_t *bytes, size_t len)
 	FUZZ_REQUIRE(datagram_give(net.b, datagram, len, &opened, plain) == CRYPTO_HANDLED);
 }
 
+/* These two replace batch.c, so that nothing is sent. */
+void
+batch_flush(struct net *link)
+{
+	(void) link;
+}
+
+void
+batch_send_now(struct net *link, const struct net_address *to, const uint8_t *data, size_t len)
+{
+	(void) link;
+	(void) to;
+	FUZZ_REQUIRE(crypto_is_sealed(data, len));
+}
+
+/* A node with two keys opens exactly the unchanged frames of these keys.  If one of them is no key,
+ * it also passes on what is not sealed. */
+static void
+change_give(struct input in)
+{
+	static struct net link;
+	static const uint8_t plain[CRYPTO_OVERHEAD_BYTES + 8] = "a frame";
+	const uint32_t what = input_number(&in, 1), own = what % KEYS, from = what / 16 % KEYS;
+	const uint32_t other = (own + 1 + what / 4 % (KEYS - 1)) % KEYS;
+	struct net_peer_counts counts = { .rx_errors = 0 };
+	uint8_t frame[ROOM], *copy;
+	size_t len = sizeof plain, frame_len;
+	const uint8_t *opened;
+	bool accepts, is_clear;
+
+	link.seal.keys = (struct net_keys) { net.receiver[own], true, net.receiver[other] };
+	memcpy(frame, plain, len);
+	frame_len = len = from == 0 ? len : crypto_seal(net.sender[from], plain, len, frame);
+	copy = input_changed(&in, frame, &len);
+	accepts = from != 0 && (from == own || from == other) && len == frame_len
+	    && memcmp(copy, frame, len) == 0;
+	is_clear = (own == 0 || other == 0) && !crypto_is_sealed(copy, len);
+	opened = seal_open(&link, copy, &len, &link.local, &counts);
+	if (accepts)
+		FUZZ_REQUIRE(opened != NULL && len == sizeof plain
+		    && memcmp(opened, plain, len) == 0);
+	else
+		FUZZ_REQUIRE(opened == (is_clear ? copy : NULL));
+	free(copy);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -145,10 +195,16 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct datagram *datagram = &net.kept[what / 8 % KEPT];
 
 	if (net.a == NULL) {
-		net.a = node_new(1);
-		net.b = node_new(2);
-		meet();
+		net.a = node_new(1, 0);
+		net.b = node_new(2, 0);
+		meet(net.a, net.b);
+		for (uint8_t i = 1; i < KEYS; i++) {
+			net.sender[i] = node_new(1, i);
+			net.receiver[i] = node_new(2, i);
+			meet(net.sender[i], net.receiver[i]);
+		}
 	}
+	change_give(in);
 	switch (what % 8) {
 	case 0:
 		FUZZ_REQUIRE(datagram_give(net.b, in.at, in.left, &opened, plain) != CRYPTO_OPENED);

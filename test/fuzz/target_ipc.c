@@ -516,14 +516,15 @@ hello(struct client *client, struct input *in, uint32_t what)
 		struct cmsghdr align;
 		char bytes[CMSG_SPACE(2 * sizeof(int))];
 	} control = { .bytes = { 0 } };
-	struct iovec iov = { .iov_base = &words, .iov_len = sizeof words };
-	struct msghdr message = { .msg_iov = &iov, .msg_iovlen = 1 };
+	uint8_t ask = IPC_ASK_MEMORY;
+	struct iovec iov[2] = { { &words, sizeof words }, { &ask, sizeof ask } };
+	struct msghdr message = { .msg_iov = iov, .msg_iovlen = (what & 64) != 0 ? 2 : 1 };
 	int fds[2] = { -1, -1 };
 
 	if ((what & 4) != 0)
 		((uint32_t *) &words)[input_number(in, 1) % 4] = input_number(in, 4);
 	if ((what & 8) != 0)
-		iov.iov_len = 1 + input_number(in, 1) % sizeof words;
+		iov[0].iov_len = 1 + input_number(in, 1) % sizeof words;
 	fds[0] = fds[1] = memory_new(client, what);
 	if ((what & 16) == 0) {
 		struct cmsghdr *c;

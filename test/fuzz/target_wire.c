@@ -3,8 +3,10 @@
  *
  * Fuzzes the decoders of wire.c.  The first byte selects a decoder.  When the decoder accepts the
  * input, the encoder must produce a message that is accepted again and encoded to the same bytes.
+ * Each input is also taken as a lease, as a probe of a path, as segments of a commit message, and
+ * as a frame with the wide checksum.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/internal.h"
 #include "test/fuzz/input.h"
 
 #define BYTES_MAX	(128u * 1024u)
@@ -116,6 +118,79 @@ header_sealed(struct input *in, uint8_t *bytes, size_t len)
 	FUZZ_REQUIRE(wire_open(bytes, len, &opened) != TOTEM_ACCEPTED);
 }
 
+static void
+probes_check(const uint8_t *bytes, size_t len)
+{
+	uint8_t copy[WIRE_PROBE_BYTES];
+	struct buf_writer out = buf_writer(copy, sizeof copy);
+	struct wire_probe probe;
+	struct wire_path path;
+
+	if (wire_probe_get(bytes, len, &probe)) {
+		wire_probe_put(&out, &probe);
+		FUZZ_REQUIRE(memcmp(copy, bytes, probe.complete ? WIRE_PROBE_BYTES - 1 : 16) == 0);
+	}
+	out = buf_writer(copy, sizeof copy);
+	if (wire_path_get(bytes, len, &path)) {
+		wire_path_put(&out, &path);
+		FUZZ_REQUIRE(path.link < TOTEM_LINKS_MAX && memcmp(copy, bytes, 15) == 0);
+	}
+}
+
+/* The sanitizer does not see a write from one member of a struct into the next, so the place of
+ * each segment is checked. */
+static void
+segments_check(struct input in)
+{
+	static const uint8_t content[WIRE_CONTROL_BYTES_MAX];
+	static struct commit commit;
+
+	commit.blob_count = 0;
+	for (size_t i = 0; i < 8 && in.left > 0; i++) {
+		const struct wire_header header = { .flags = (uint16_t) input_number(&in, 1) };
+		struct wire_segment segment = { .data = content };
+
+		segment.count = (uint8_t) (1 + input_number(&in, 1) % 255);
+		segment.index = (uint8_t) (input_number(&in, 1) % segment.count);
+		segment.len = 1 + input_number(&in, 2) % sizeof content;
+		if (segment_add(&commit, &header, &segment))
+			FUZZ_REQUIRE(commit.blob_len > 0);
+		FUZZ_REQUIRE(commit.blob_len <= sizeof commit.blob);
+	}
+}
+
+/* Changes the frame.  One wrong bit in its body must be found. */
+static void
+wide_check(uint8_t *frame, size_t len)
+{
+	struct wire_header header = { .version = WIRE_VERSION, .type = WIRE_DATA, .sender = 1,
+		.incarnation = 1 };
+	uint32_t bit;
+
+	if (len <= TOTEM_HEADER_BYTES)
+		return;
+	bit = (uint32_t) (frame[0] | frame[1] << 8);
+	header.flags = (uint16_t) (frame[2] | WIRE_FLAG_WIDE_SUM);
+	wire_seal(frame, len, &header);
+	FUZZ_REQUIRE(wire_open(frame, len, &header) == TOTEM_ACCEPTED);
+	frame[len - 1 - bit / 8 % (len - TOTEM_HEADER_BYTES)] ^= (uint8_t) (1 << bit % 8);
+	FUZZ_REQUIRE(wire_open(frame, len, &header) == TOTEM_DROP_CHECKSUM);
+	FUZZ_REQUIRE(wire_open_sealed(frame, len, &header) == TOTEM_ACCEPTED);
+}
+
+static void
+additions_check(struct input in)
+{
+	size_t len;
+	uint8_t *block;
+
+	segments_check(in);
+	block = input_block(&in, in.left, &len);
+	probes_check(block, len);
+	wide_check(block, len);
+	free(block);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -128,6 +203,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	size_t block_len;
 	uint8_t *block;
 
+	additions_check(in);
 	if (kind == 7 && in.left > 16) {
 		block = input_block(&in, in.left - 9, &block_len);
 		header_sealed(&in, block, block_len);

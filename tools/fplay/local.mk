@@ -11,11 +11,11 @@ corosync_fplay_SOURCES += tools/fplay/fplay_print.c tools/fplay/fplay_print.h
 corosync_fplay_SOURCES += tools/fplay/fplay_report.c tools/fplay/fplay_report.h
 corosync_fplay_SOURCES += tools/fplay/fplay_ring.c tools/fplay/fplay_ring.h
 corosync_fplay_SOURCES += tools/fplay/fplay_select.c tools/fplay/fplay_select.h
-corosync_fplay_SOURCES += tools/fplay/fplay_story.h tools/fplay/story_cause.c
-corosync_fplay_SOURCES += tools/fplay/story_clock.c tools/fplay/story_judge.c
-corosync_fplay_SOURCES += tools/fplay/story_evidence.c tools/fplay/story_internal.h
-corosync_fplay_SOURCES += tools/fplay/story_read.c tools/fplay/story_words.c
-corosync_fplay_SOURCES += tools/common/json.c tools/common/json.h
+story_sources = tools/fplay/fplay_story.h tools/fplay/story_cause.c
+story_sources += tools/fplay/story_clock.c tools/fplay/story_judge.c
+story_sources += tools/fplay/story_evidence.c tools/fplay/story_internal.h
+story_sources += tools/fplay/story_read.c tools/fplay/story_words.c
+corosync_fplay_SOURCES += $(story_sources) tools/common/json.c tools/common/json.h
 noinst_HEADERS += include/corosync/record.h
 dist_sbin_SCRIPTS = tools/fplay/corosync-blackbox
 
