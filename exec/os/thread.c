@@ -2,10 +2,18 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <errno.h>
+#include <linux/futex.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdint.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "exec/os/thread.h"
+
+#ifndef SYS_futex
+#define SYS_futex	SYS_futex_time64
+#endif
 
 #define THREAD_STACK_BYTES	(256u * 1024u)	/* getaddrinfo() with its plug-ins is the largest */
 
@@ -50,6 +58,21 @@ thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 	return -ENOMEM;
 }
 
+/* The C library asks the kernel for such a lock only when another thread holds it, and hangs or
+ * aborts after a refusal.  So this asks for a free one.  The kernel must write our id into it,
+ * which fails under an emulator with another byte order. */
+static bool
+inheritance_works(void)
+{
+	uint32_t word = 0;
+	bool ours;
+
+	if (syscall(SYS_futex, &word, FUTEX_LOCK_PI_PRIVATE, 0, NULL, NULL, 0) != 0)
+		return false;
+	ours = word == (uint32_t) gettid();
+	return syscall(SYS_futex, &word, FUTEX_UNLOCK_PI_PRIVATE, 0, NULL, NULL, 0) == 0 && ours;
+}
+
 void
 thread_lock_init(pthread_mutex_t *lock)
 {
@@ -57,7 +80,7 @@ thread_lock_init(pthread_mutex_t *lock)
 
 	(void) pthread_mutexattr_init(&attr);
 	(void) pthread_mutexattr_setprotocol(&attr, PTHREAD_PRIO_INHERIT);
-	if (pthread_mutex_init(lock, &attr) != 0)
+	if (!inheritance_works() || pthread_mutex_init(lock, &attr) != 0)
 		(void) pthread_mutex_init(lock, NULL);
 	(void) pthread_mutexattr_destroy(&attr);
 }

@@ -13,7 +13,7 @@
 int thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument);
 /* Prepares a lock that the main thread shares with a helper thread.  While the main thread waits
  * for it, the helper runs with the priority of the main thread.  Otherwise real-time threads of
- * other programs could delay both. */
+ * other programs could delay both.  Where the system refuses that, it is a plain lock. */
 void thread_lock_init(pthread_mutex_t *lock);
 /* A thread was refused: the limit of processes and threads is reached. */
 bool thread_limit_reached(void);

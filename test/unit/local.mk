@@ -14,7 +14,7 @@ EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_cryp
 
 unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_config \
 	test/unit/test_config_keys test/unit/test_config_parse test/unit/test_config_styles \
-	test/unit/test_config_links test/unit/test_checksum \
+	test/unit/test_config_links test/unit/test_checksum test/unit/test_thread \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
@@ -60,6 +60,7 @@ test_unit_test_config_styles_LDADD = $(core_test_libs)
 test_unit_test_config_links_LDADD = $(core_test_libs)
 test_unit_test_config_values_LDADD = $(core_test_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
+test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
 test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/daemon/key_file.c
 test_unit_test_key_file_CFLAGS = $(AM_CFLAGS)
 test_unit_test_key_file_LDADD = $(CHECK_LIBS)
