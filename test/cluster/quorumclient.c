@@ -16,6 +16,7 @@
  *	quorumclient device NAME MS	be a quorum device that votes MS after each new ring
  *	quorumclient calls		try all calls of libvotequorum on a ring of three nodes
  */
+#include <endian.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -31,7 +32,7 @@
 
 #define POLL_MS	1000
 
-static uint64_t group_ring, quorum_ring;	/* sequence numbers */
+static uint64_t group_ring, quorum_ring;	/* sequence numbers; the first is little-endian */
 static quorum_handle_t quorum;
 static bool sends;
 static cpg_handle_t cpg;
@@ -96,6 +97,7 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 	(void) group;
 	(void) pid;
 	memcpy(&ring, data, len < sizeof ring ? len : sizeof ring);
+	ring = le64toh(ring);
 	if (ring > quorum_ring)
 		must("quorum_dispatch", quorum_dispatch(quorum, CS_DISPATCH_ALL));
 	if (ring <= quorum_ring)
@@ -127,7 +129,7 @@ on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint
 
 	(void) count;
 	(void) members;
-	group_ring = ring.seq;
+	group_ring = htole64(ring.seq);
 	while (sends && cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1) == CS_ERR_TRY_AGAIN)
 		(void) usleep(1000);
 }

@@ -7,8 +7,10 @@
  */
 #ifndef TEST_REPLICA_HISTORY_H
 #define TEST_REPLICA_HISTORY_H
+#include <endian.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 struct object {
 	uint64_t place, hash;
@@ -34,6 +36,19 @@ struct fact {
 	uint64_t end_ns;
 	struct object object;
 };
+
+/* Copies one of these structs to or from a message or file, where its words are little-endian. */
+static inline void
+words_copy(void *to, const void *from, size_t len)
+{
+	for (size_t at = 0; at < len; at += sizeof(uint64_t)) {
+		uint64_t word;
+
+		memcpy(&word, (const char *) from + at, sizeof word);
+		word = htole64(word);
+		memcpy((char *) to + at, &word, sizeof word);
+	}
+}
 
 static inline void
 object_apply(struct object *object, uint64_t id)

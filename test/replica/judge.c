@@ -21,6 +21,7 @@ main(void)
 	if (fstat(0, &file) != 0 || (facts = malloc((size_t) file.st_size + 1)) == NULL)
 		return 2;
 	count = fread(facts, sizeof *facts, (size_t) file.st_size / sizeof *facts, stdin);
+	words_copy(facts, facts, count * sizeof *facts);
 	violated = history_check(facts, count);
 	for (size_t i = 0; i < count && facts[i].kind <= FACT_LEAD; i++) {
 		kinds[facts[i].kind]++;

@@ -46,7 +46,7 @@ static const char *name = "test", *failing = "";
 static size_t window, command_bytes = 64, ballast_bytes, free_count;
 static int history = -1, timeout_ms = -1;
 static uint64_t pause_ns, measure_ns, next_ns, id, acknowledged, longest_ns, measured;
-static uint64_t *ballast;
+static uint64_t *ballast;	/* little-endian */
 static struct object object;
 static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX];
 static uint32_t waits[WAIT_US_MAX + 1];
@@ -56,28 +56,36 @@ static volatile sig_atomic_t restart_wanted;
 static void
 fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
 {
-	const struct fact fact = { kind, command, end_ns, result };
+	struct fact fact = { kind, command, end_ns, result };
 
+	words_copy(&fact, &fact, sizeof fact);
 	if (history >= 0 && write(history, &fact, sizeof fact) != sizeof fact)
 		abort();
+}
+
+static void
+ballast_add(uint64_t place, uint64_t amount)
+{
+	uint64_t *word = &ballast[place % (ballast_bytes / sizeof *ballast)];
+
+	*word = htole64(le64toh(*word) + amount);
 }
 
 static int
 apply(void *context, const void *data, size_t len, void *request)
 {
-	const struct command *command = data;
+	struct command command;
 
 	(void) context, (void) request;
-	if (len < sizeof *command || failing[0] == 'a')
+	if (len < sizeof command || failing[0] == 'a')
 		return -1;
-	object_apply(&object, command->id);
-	fact_write(FACT_APPLY, *command, 0, object);
+	words_copy(&command, data, sizeof command);
+	object_apply(&object, command.id);
+	fact_write(FACT_APPLY, command, 0, object);
 	/* Commands change the whole state, so a snapshot that is not consistent has a wrong sum. */
 	if (ballast != NULL) {
-		const size_t words = ballast_bytes / sizeof *ballast;
-
-		ballast[object.hash % words] += command->id;
-		ballast[(object.hash >> 32) % words] -= command->id;
+		ballast_add(object.hash, command.id);
+		ballast_add(object.hash >> 32, -command.id);
 	}
 	return 0;
 }
@@ -86,11 +94,13 @@ static int
 snapshot(void *context, int fd)
 {
 	const pid_t child = ballast_bytes > 0 ? fork() : 0;
+	struct object saved;
 
 	(void) context;
 	if (child != 0)
 		return child;
-	if (failing[0] == 's' || write(fd, &object, sizeof object) != sizeof object)
+	words_copy(&saved, &object, sizeof saved);
+	if (failing[0] == 's' || write(fd, &saved, sizeof saved) != sizeof saved)
 		return -1;
 	for (size_t at = 0; object.place > 0 && at < ballast_bytes; at += 1 << 20)
 		if (write(fd, (const char *) ballast + at, 1 << 20) != 1 << 20)
@@ -106,7 +116,7 @@ restore(void *context, const void *data, size_t len)
 	(void) context;
 	if (len < sizeof object || failing[0] == 'r')
 		return -1;
-	memcpy(&object, data, sizeof object);
+	words_copy(&object, data, sizeof object);
 	/* All workers begin with the same ballast, so the first snapshot leaves it out. */
 	if (object.place == 0)
 		return 0;
@@ -115,7 +125,7 @@ restore(void *context, const void *data, size_t len)
 	if (ballast != NULL)
 		memcpy(ballast, (const char *) data + sizeof object, ballast_bytes);
 	for (size_t i = 0; ballast != NULL && i < ballast_bytes / sizeof *ballast; i++)
-		sum += ballast[i] - i;
+		sum += le64toh(ballast[i]) - i;
 	return sum == 0 ? 0 : -1;
 }
 
@@ -128,7 +138,8 @@ requests_make(uint64_t now_ns)
 		struct slot *slot = free_slots[free_count - 1];
 		cs_error_t error;
 
-		buffer.command = slot->command = (struct command) { ++id, now_ns };
+		slot->command = (struct command) { ++id, now_ns };
+		words_copy(&buffer.command, &slot->command, sizeof buffer.command);
 		slot->reads = history >= 0 && id % 4 == 0;
 		error = slot->reads ? replica_barrier(handle, timeout_ms, slot)
 		    : replica_submit(handle, &buffer, command_bytes, timeout_ms, slot);
@@ -306,7 +317,7 @@ main(int argc, char **argv)
 	if (ballast_bytes > 0 && (ballast = malloc(ballast_bytes)) == NULL)
 		return 1;
 	for (size_t i = 0; i < ballast_bytes / sizeof *ballast; i++)
-		ballast[i] = i;
+		ballast[i] = htole64(i);
 	for (; free_count < window; free_count++)
 		free_slots[free_count] = &slots[free_count];
 	/* Process ids may be used again during a long run. */
