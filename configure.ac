@@ -14,6 +14,11 @@ LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR
 
+# With 32 bits, stat() and readdir() fail on large inode numbers, and the log file ends at 2 GiB.
+# The option is not in config.h, which few files include.  time_t must stay that of libqb.
+AC_CHECK_SIZEOF([off_t])
+AS_IF([test "$ac_cv_sizeof_off_t" -lt 8], [AC_SUBST([LARGE_FILES], [-D_FILE_OFFSET_BITS=64])])
+
 dnl CS_LIBRARY(NAME, MODULE, FOUND, MISSING).  NAME_CFLAGS and NAME_LIBS replace the answers of
 dnl pkg-config.  One of them is enough when pkg-config does not know the library.
 AC_DEFUN([CS_LIBRARY], [PKG_CHECK_MODULES([$1], [$2], [$3], [

@@ -228,7 +228,8 @@ start_names_ask(struct start *s)
 	int r = 0;
 
 	for (size_t n = 0; r == 0 && n < count; n++) {
-		size_t at = (n + s->tick_count / START_ASK_TICKS * CONFIG_NODES_MAX) % count;
+		size_t at = (size_t) ((n + s->tick_count / START_ASK_TICKS * CONFIG_NODES_MAX)
+		    % count);
 		uint32_t link = (uint32_t) (at / s->config->node_count);
 		size_t index = at % s->config->node_count;
 

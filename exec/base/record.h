@@ -75,7 +75,7 @@ record_text(struct record_ring *ring, uint16_t site, uint64_t now_ns, uint32_t n
 	if (ring->record == NULL)
 		return;
 	if (more > ring->mask / 2) {
-		more = ring->mask / 2;
+		more = (size_t) (ring->mask / 2);
 		len = more * CS_RECORD_TEXT_BYTES;
 	}
 	record = record_begin(ring, now_ns);

@@ -32,7 +32,8 @@ is_memory(int fd)
 {
 	struct statfs fs;
 
-	return fstatfs(fd, &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC);
+	return fstatfs(fd, &fs) == 0
+	    && (fs.f_type == TMPFS_MAGIC || (uint32_t) fs.f_type == RAMFS_MAGIC);
 }
 
 /* Was the run directory removed, or did the daemon end before the file was complete? */
@@ -114,7 +115,7 @@ file_create(const struct recorder_config *config, char *path, size_t size)
 }
 
 static int
-file_map(int fd, uint64_t bytes, void **ret_map)
+file_map(int fd, size_t bytes, void **ret_map)
 {
 	int r = posix_fallocate(fd, 0, (off_t) bytes);
 

@@ -27,6 +27,8 @@ code_address(const void *context)
 	return (uint32_t) interrupted->uc_mcontext.gregs[REG_EIP];
 #elif defined(__aarch64__)
 	return interrupted->uc_mcontext.pc;
+#elif defined(__s390x__)
+	return interrupted->uc_mcontext.psw.addr;
 #else
 	return 0;
 #endif

@@ -63,7 +63,8 @@ path_make(const char *run_dir)
 	char *path;
 	int r;
 
-	if (statfs(run_dir, &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC)) {
+	if (statfs(run_dir, &fs) == 0
+	    && (fs.f_type == TMPFS_MAGIC || (uint32_t) fs.f_type == RAMFS_MAGIC)) {
 		r = asprintf(&path, "%s/" FILE_NAME, run_dir);
 	} else {
 		others_remove();

@@ -143,7 +143,7 @@ work_wait(struct state *s)
 	struct timespec until;
 
 	(void) clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += s->retry_ms / 1000;
+	until.tv_sec += (time_t) (s->retry_ms / 1000);
 	until.tv_nsec += (long) (s->retry_ms % 1000) * 1000000;
 	if (until.tv_nsec >= 1000000000) {
 		until.tv_sec++;

@@ -48,7 +48,7 @@ struct client {
 	int fd, memory_fd;
 	int reserve_error;		/* of creating memory in this process: 0 or -errno */
 	dev_t memory_dev;		/* of memory_fd, which the application may close */
-	ino_t memory_ino;		/* atomic; 0: not known yet */
+	_Alignas(8) ino_t memory_ino;	/* atomic; 0: not known yet */
 	bool fd_given;			/* atomic; client_fd() was called */
 	bool dead;			/* atomic; one side has hung up */
 	struct ipc_page *page;

@@ -322,7 +322,7 @@ size_draw(struct prng *prng)
 	chosen = (unsigned int) prng_below(prng, steps);
 	low <<= chosen;
 	high = low * 2 < options.size_max ? low * 2 : options.size_max;
-	return low + prng_below(prng, high - low + 1);
+	return low + (size_t) prng_below(prng, high - low + 1);
 }
 
 /* The next message.  It stays here until the library accepts it. */

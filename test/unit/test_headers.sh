@@ -35,6 +35,10 @@ cd "$top" || exit 99
 for header in $(find exec lib include test examples -name '*.h' | sort); do
 	compile "$cc -D_GNU_SOURCE -std=gnu11 -Wall -Wextra -Wno-unused-function" header.c "$header"
 done
+# A gap in what a client shares with the daemon would have another size in a 32-bit client.
+for header in include/corosync/ipc/*_wire.h; do
+	compile "$cc -D_GNU_SOURCE -Wpadded" padded.c "$header"
+done
 public=$(cd include && find corosync -maxdepth 1 -name '*.h' | sort)
 for header in $public; do
 	compile "$cc -std=c99 -Wall -Wextra" strict.c "include/$header"

@@ -173,7 +173,7 @@ event_time_fits(const struct fplay_ring *ring)
 static bool
 was_being_written(const struct fplay_ring *ring, uint64_t sequence)
 {
-	return sequence_at(ring, ring->data, sequence % ring->head.record_count) == 0
+	return sequence_at(ring, ring->data, (size_t) (sequence % ring->head.record_count)) == 0
 	    && (ring->lives || sequence + ring->head.record_count == ring->last + 1);
 }
 
