@@ -4,7 +4,7 @@ ACLOCAL_AMFLAGS = -I m4
 AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_srcdir)/include -I$(top_builddir) \
 	-DCS_SYSCONFDIR='"$(sysconfdir)"' -DCS_LOCALSTATEDIR='"$(localstatedir)"' \
 	-DCS_ENGINEDIR='"$(enginedir)"' -DCS_PROGRAMDIR='"$(programdir)"' \
-	-DCS_RUNSTATEDIR='"$(runstatedir)"'
+	-DCS_RUNSTATEDIR='"$(runstatedir)"' $(LARGE_FILES)
 # Directories that "make install" makes can be entered by all, also when root's umask is 077.
 MKDIR_P = $(install_sh) -d
 AM_CFLAGS = -std=gnu11 -fvisibility=hidden $(WARN_CFLAGS) $(QB_CFLAGS)
@@ -57,6 +57,7 @@ include test/model/local.mk
 include test/mutants/local.mk
 include test/fault/local.mk
 include test/cluster/local.mk
+include test/foreign/local.mk
 include test/rdma/local.mk
 include test/bench/local.mk
 include examples/local.mk
