@@ -103,6 +103,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_REQUIRE(config_items(&config, text, len, item_compare, NULL) == 0);
 	if (is_ascii(text, len))
 		wide_check(text, len, &reports);
+	if (reports.error_count == 0) {
+		config_check_votes(&config, "fuzz.conf", text, len, &reports);
+		(void) config_link_fault_new(&other, &config, &reports);
+		reports_check(&reports);
+	}
 	free(text);
 	return 0;
 }
