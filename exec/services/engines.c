@@ -212,6 +212,7 @@ drive(struct engines *set)
 			activated(set);
 			break;
 		}
+		recorder_idle();
 	}
 }
 
@@ -248,6 +249,7 @@ tell(struct engines *set, const struct cs_configuration *configuration)
 			continue;
 		engine_calling(host, CALL_CONFCHG);
 		host->engine.confchg(host->instance, configuration);
+		recorder_idle();
 	}
 }
 

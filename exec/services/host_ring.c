@@ -37,6 +37,7 @@ engines_expire(struct engines *set, uint64_t now_ns)
 			continue;
 		engine_calling(host, CALL_EXPIRE);
 		host->engine.expire(host->instance);
+		recorder_idle();
 	}
 	return expired;
 }
@@ -161,6 +162,7 @@ quorum_tell(struct engines *set, bool all)
 			continue;
 		engine_calling(set->host[i], CALL_QUORUM);
 		engine->quorum(set->host[i]->instance, &set->quorum);
+		recorder_idle();
 	}
 }
 
