@@ -39,6 +39,13 @@ check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" 
 ./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
 check "a name does not stay text" grep -q '^</script><i>two\\x1b did not run for 0.5 s' "$dir/out"
 rm -f "$dir"/node[234].record
+for i in 1 2 3; do
+	test/unit/timeline_records $i ends "$dir/end$i" || exit 99
+done
+./corosync-fplay --explain "$dir"/end? > "$dir/out"
+check "a daemon that has ended counts as back" \
+    grep -q '^Node 3 crashed .* The records end before it is back' "$dir/out"
+rm -f "$dir"/end?
 
 # Text of users is only in base64 and in escaped strings, and nothing comes from elsewhere.
 check "a name of a user became a part of the page" \

@@ -3,7 +3,7 @@
  *
  * Writes the flight record of a node of an invented cluster, for the test of the timeline:
  *
- *	timeline_records NODE ROTATIONS FILE
+ *	timeline_records NODE ROTATIONS|ends FILE
  *
  * Four nodes run under load.  After a third of the time the network divides them for a while, and
  * at the end node 2 pauses and node 4 crashes.  Before that, link 0 from node 1 to node 2 fails,
@@ -180,6 +180,21 @@ story(struct world *world, unsigned long count)
 	rotations(world, 2000);
 }
 
+/* Node 2 installs the last ring of node 3 when node 1 has gone on without them both. */
+static void
+story_of_ends(struct world *world)
+{
+	world->now_ns = START_NS;
+	change(world, world->node, TOTEM_CAUSE_START, "1 2 3 4");
+	rotations(world, 10);
+	world->now_ns = START_NS + (world->node == 2 ? 15000 : 10000) * US;
+	change(world, 4, TOTEM_CAUSE_PORT_CLOSED, "1 2 3");
+	if (world->node == 1)
+		change(world, 3, TOTEM_CAUSE_PORT_CLOSED, "1");
+	else
+		recorder_ended(11);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -198,7 +213,10 @@ main(int argc, char **argv)
 	head->start_wall_ns = WALL_NS;
 	head->wall_offset_ns = WALL_NS - START_NS;
 	(void) snprintf(head->host, sizeof head->host, "db-%u", world.node);
-	story(&world, strtoul(argv[2], NULL, 10));
+	if (strcmp(argv[2], "ends") == 0)
+		story_of_ends(&world);
+	else
+		story(&world, strtoul(argv[2], NULL, 10));
 	to = fopen(argv[3], "we");
 	if (to == NULL || fwrite(head, 1, bytes, to) != bytes || fclose(to) != 0) {
 		perror(argv[3]);

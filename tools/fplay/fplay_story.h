@@ -62,7 +62,7 @@ struct fact {
 	bool detail;
 	unsigned int peer, link;
 	uint64_t value;
-	struct change *change;		/* FACT_RING (only `after`) and FACT_STALL */
+	struct change *change;		/* FACT_STALL; FACT_RING: `after` and `joined` */
 	struct incident *incident;	/* the first one that explains it */
 };
 

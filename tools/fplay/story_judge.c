@@ -127,6 +127,11 @@ return_judge(const struct story *story, struct incident *one)
 		if (fact->kind != FACT_RING || fact->to < after
 		    || (one->life != NULL && fact->life == one->life))
 			continue;
+		/* Another node may install the last ring of a daemon after its end. */
+		if ((one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH)
+		    && !nodes_has(&one->nodes, fact->life->node)
+		    && nodes_count(nodes_and(one->nodes, fact->change->joined)) == 0)
+			continue;
 		/* The rings cannot wait for a node that has ended meanwhile. */
 		if (one->mutual)
 			LIVES_EACH(life, story)

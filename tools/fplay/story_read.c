@@ -247,9 +247,10 @@ on_configuration(struct reader *r)
 	c->joined = nodes_or(c->joined, nodes_without(ids, r->moved));
 	if (c->ring_at == 0 && nodes_count(c->gone) > 0)
 		c->ring_at = r->now;
+	change_add(r, FACT_RING, 0, &(struct change) { .after = ids,
+	    .joined = nodes_without(ids, r->moved) })->value = r->event->value[1];
 	r->members = ids;
 	r->moved = (struct nodes) { { 0 } };
-	change_add(r, FACT_RING, 0, &(struct change) { .after = ids })->value = r->event->value[1];
 	lasting_members(r);
 }
 
