@@ -429,7 +429,7 @@ client_put(struct client *client, uint32_t function, const struct iovec *iov, si
 
 	(void) pthread_mutex_lock(&client->send_lock);
 	if (ipc_wish_change(shared_lock, IPC_LOCK_FREE, IPC_LOCK_TAKEN)
-	    || connect_lock_wait(shared_lock)) {
+	    || (!client_is_dead(client) && connect_lock_wait(shared_lock))) {
 		r = ipc_ring_put(&client->to_daemon, function, iov, count, reserve);
 		__atomic_store_n(shared_lock, IPC_LOCK_FREE, __ATOMIC_RELEASE);
 	}

@@ -22,6 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <corosync/cfg.h>
@@ -274,7 +275,12 @@ gone(void)
 	supervise(0);
 	OK(sam_start());
 	if (instance == 2) {
-		EXPECT(cmap_set_uint8(cmap, "samkeys.n", 1) == CS_ERR_LIBRARY);
+		const time_t begin = time(NULL);
+
+		/* The calls fail at once.  A wait for the lock of the ring would take 0.2 s. */
+		for (int i = 0; i < 100; i++)
+			EXPECT(cmap_set_uint8(cmap, "samkeys.n", 1) == CS_ERR_LIBRARY
+			    && time(NULL) < begin + WAIT_MS / 1000);
 		EXPECT(cmap_dispatch(cmap, CS_DISPATCH_BLOCKING) == CS_ERR_LIBRARY);
 		OK(cmap_finalize(cmap));
 	} else {
