@@ -60,7 +60,7 @@ check "is named" grep -q "cut: The file is cut off" "$dir/err"
 test/unit/timeline_records 1 6600 "$dir/states" || exit 1
 sed 's/OPERATIONAL/OPERATI\x88NAL/' "$dir/states" > "$dir/damaged"
 check "JSON with a damaged name" play --json --event state "$dir/damaged"
-check "has no escapes of another kind" eval 'has "OPERATI.u0088NAL" && ! has "[\\]x88"'
+check "has the byte as text, which no letter looks like" has 'OPERATI[\][\]x88NAL'
 check "a file of something else is refused" eval '! play "$0"'
 check "with a reason" grep -q "not a file of the flight recorder" "$dir/err"
 check "a report of a record that does not exist is refused" eval \

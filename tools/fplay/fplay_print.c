@@ -8,7 +8,7 @@
 #include <time.h>
 
 #include "tools/fplay/fplay_print.h"
-#include "tools/common/json.h"
+#include "tools/common/text.h"
 
 #define SECOND_NS	UINT64_C(1000000000)
 
@@ -78,12 +78,24 @@ put_byte(struct fplay_out *out, const char *prefix, unsigned char byte)
 	fplay_put(out, hex, sizeof hex);
 }
 
-/* Control characters, those of the upper half too, could change the terminal. */
-static bool
-is_control(const unsigned char *at, size_t size)
+/* Puts a control character, or a byte that is no UTF-8.  In JSON such a byte must not look like the
+ * letter with its number.  Returns the number of bytes. */
+static size_t
+put_unprintable(struct fplay_out *out, const unsigned char *at, size_t len, bool json)
 {
-	return size == 0 || at[0] < 0x20 || at[0] == 0x7f
-	    || (size == 2 && at[0] == 0xc2 && at[1] < 0xa0);
+	const size_t size = json_letter(at, len);
+
+	if (size == 0) {
+		put_byte(out, json ? "\\\\x" : "\\x", at[0]);
+		return 1;
+	}
+	if (json) {
+		put_byte(out, "\\u", (unsigned char) (text_code(at, size) >> 8));
+		put_byte(out, "", (unsigned char) text_code(at, size));
+	}
+	for (size_t i = 0; !json && i < size; i++)
+		put_byte(out, "\\x", at[i]);
+	return size;
 }
 
 static void
@@ -98,14 +110,10 @@ put_escaped(struct fplay_out *out, const char *text, size_t len, bool json)
 		} else if (json && (at[0] == '"' || at[0] == '\\')) {
 			fplay_put(out, "\\", 1);
 			fplay_put(out, text, size = 1);
+		} else if ((size = text_letter(at, len)) > 0) {
+			fplay_put(out, text, size);
 		} else {
-			size = json_letter(at, len);
-			if (!is_control(at, size))
-				fplay_put(out, text, size);
-			else
-				for (size_t i = 0; i < (size == 0 ? 1 : size); i++)
-					put_byte(out, json ? "\\u00" : "\\x", at[i]);
-			size = size == 0 ? 1 : size;
+			size = put_unprintable(out, at, len, json);
 		}
 		text += size;
 		len -= size;
