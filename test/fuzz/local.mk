@@ -14,7 +14,7 @@ replay_targets = test/fuzz/replay_wire test/fuzz/replay_totem test/fuzz/replay_c
 	test/fuzz/replay_ipc test/fuzz/replay_data_ring test/fuzz/replay_sync
 replay_targets += test/fuzz/replay_door test/fuzz/replay_cfg test/fuzz/replay_votequorum \
 	test/fuzz/replay_replica test/fuzz/replay_lastword test/fuzz/replay_hello \
-	test/fuzz/replay_explain test/fuzz/replay_text
+	test/fuzz/replay_explain test/fuzz/replay_text test/fuzz/replay_import
 check_PROGRAMS += $(replay_targets)
 TESTS += test/fuzz/replay.sh test/fuzz/fuzz_edit.py
 replay_common = test/fuzz/replay.c test/fuzz/input.h
@@ -57,6 +57,11 @@ test_fuzz_replay_hello_SOURCES = test/fuzz/target_hello.c $(replay_common)
 test_fuzz_replay_hello_LDADD = libipc.la libbase.la $(QB_LIBS)
 test_fuzz_replay_explain_SOURCES = test/fuzz/target_explain.c $(story_sources) \
 	tools/fplay/fplay_print.c tools/common/json.c $(replay_common)
+test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c tools/fplay/fplay_cluster.c \
+	tools/fplay/fplay_file.c tools/fplay/fplay_find.c tools/fplay/fplay_merge.c \
+	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c $(syntax_sources) \
+	$(replay_common)
+test_fuzz_replay_import_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
 	$(replay_common)
 if HAVE_PROTON

@@ -5,7 +5,6 @@
  * to files without names, so nothing is left behind.  No shell of this machine is involved.
  */
 #include "config.h"
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -18,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "exec/config/parse.h"
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
@@ -81,17 +81,41 @@ fplay_export(const struct fplay_merge *merge)
 	return fflush(stdout) == 0 && ferror(stdout) == 0;
 }
 
-/* --- the node list --------------------------------------------------------------------------- */
-
-static char *
-trimmed(char *text)
+/* Copies the next bytes of the answer into a file of their own, and opens it. */
+static bool
+record_take(struct fplay_merge *merge, FILE *answer, const char *host, size_t bytes, bool alive)
 {
-	size_t len = strlen(text += strspn(text, " \t"));
+	off_t at = ftello(answer);
+	int fd = memfd_create("record", MFD_CLOEXEC);
+	struct fplay_file *file;
+	const char *why;
+	ssize_t n = 1;
 
-	while (len > 0 && isspace((unsigned char) text[len - 1]))
-		text[--len] = '\0';
-	return text;
+	for (; fd >= 0 && bytes > 0 && n > 0; bytes -= n > 0 ? (size_t) n : 0)
+		n = sendfile(fd, fileno(answer), &at, bytes);
+	(void) fseeko(answer, at, SEEK_SET);
+	if (fd < 0 || fplay_file_adopt(fd, host, &file, &why) < 0)
+		return false;
+	fplay_file_origin_set(file, alive ? FPLAY_ORIGIN_ALIVE : FPLAY_ORIGIN_DEAD);
+	return fplay_merge_add(merge, file) == 0;
 }
+
+/* A login script may print lines before the first record. */
+size_t
+fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
+{
+	char line[1024], state[8];
+	size_t good = 0, bytes;
+
+	rewind(answer);
+	for (int i = 0; i < 1000 && fgets(line, sizeof line, answer) != NULL; i++)
+		if (sscanf(line, "record %zu %7s", &bytes, state) == 2)
+			good += record_take(merge, answer, host, bytes,
+			    strcmp(state, "alive") == 0);
+	return good;
+}
+
+/* --- the node list --------------------------------------------------------------------------- */
 
 static void
 key_take(struct node *node, const char *key, const char *value)
@@ -107,33 +131,43 @@ key_take(struct node *node, const char *key, const char *value)
 		(void) snprintf(node->host[1 + key[4] - '0'], HOST_BYTES, "%s", value);
 }
 
-/* Reads the sections "node", and "member" of the 1.x generation.  0 or -errno. */
+/* Takes the sections "node", and "member" of the 1.x generation. */
 static int
+event_take(void *host, const struct config_event *event)
+{
+	struct cluster *c = host;
+	char value[HOST_BYTES], *inner;
+
+	if (strcmp(event->section, "nodelist.node") != 0
+	    && strcmp(event->section, "totem.interface.member") != 0)
+		return 0;
+	if (event->key == NULL)
+		return ++c->count > NODES_MAX ? -E2BIG : 0;
+	(void) snprintf(value, sizeof value, "%.*s", (int) strcspn(event->value, "#"),
+	    event->value);
+	inner = config_unquote(config_trim(value));
+	key_take(&c->node[c->count - 1], event->key, inner != NULL ? inner : config_trim(value));
+	return 0;
+}
+
+/* Returns NULL, or why there is no list. */
+static const char *
 nodes_read(struct cluster *c, const char *path)
 {
+	static char text[CONFIG_FILE_BYTES_MAX];
+	static struct config_syntax_error error;
 	FILE *file = fopen(path, "re");
-	struct node *node = NULL;
-	char buffer[4096];
+	size_t len;
+	int r;
 
 	if (file == NULL)
-		return -errno;
-	for (long lines = 0; lines < 1000000 && fgets(buffer, sizeof buffer, file) != NULL;
-	    lines++) {
-		char *line = trimmed(buffer), *mark = line + strcspn(line, ":{}");
-		const char kind = *mark;
-
-		if (line[0] == '#' || kind == '\0')
-			continue;
-		*mark = '\0';
-		line = trimmed(line);
-		if (kind == ':' && node != NULL)
-			key_take(node, line, trimmed(mark + 1));
-		else if (kind != ':')
-			node = kind == '{' && c->count < NODES_MAX && (strcmp(line, "node") == 0
-			    || strcmp(line, "member") == 0) ? &c->node[c->count++] : NULL;
-	}
+		return strerror(errno);
+	len = fread(text, 1, sizeof text, file);
 	(void) fclose(file);
-	return 0;
+	r = config_parse(text, len, event_take, c, &error);
+	if (r < 0)
+		return r == -E2BIG ? "it has too many nodes" : error.text;
+	return c->count == 0 ? "it has none" : NULL;
 }
 
 /* --- fetching -------------------------------------------------------------------------------- */
@@ -185,49 +219,25 @@ ssh_start(const struct cluster *c, struct node *node)
 	return -r;
 }
 
-/* Copies the next bytes of the answer into a file of their own, and opens it. */
-static bool
-record_take(struct fplay_merge *merge, struct node *node, size_t bytes, bool alive)
-{
-	off_t at = ftello(node->records);
-	int fd = memfd_create("record", MFD_CLOEXEC);
-	struct fplay_file *file;
-	const char *why;
-	ssize_t n = 1;
-
-	for (; fd >= 0 && bytes > 0 && n > 0; bytes -= n > 0 ? (size_t) n : 0)
-		n = sendfile(fd, fileno(node->records), &at, bytes);
-	(void) fseeko(node->records, at, SEEK_SET);
-	if (fd < 0 || fplay_file_adopt(fd, node->host[node->next - 1], &file, &why) < 0)
-		return false;
-	fplay_file_origin_set(file, alive ? FPLAY_ORIGIN_ALIVE : FPLAY_ORIGIN_DEAD);
-	return fplay_merge_add(merge, file) == 0;
-}
-
-/* A login script may print lines before the first record. */
 static void
 answer_take(struct fplay_merge *merge, struct node *node)
 {
-	char line[1024], why[1024] = "it has sent no record", state[8];
-	size_t good = 0, bytes;
+	char line[1024], why[1024] = "it has sent no record";
 
-	rewind(node->records);
-	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->records) != NULL; i++)
-		if (sscanf(line, "record %zu %7s", &bytes, state) == 2)
-			good += record_take(merge, node, bytes, strcmp(state, "alive") == 0);
+	if (fplay_import(merge, node->records, node->host[node->next - 1]) > 0)
+		return;
 	rewind(node->errors);
 	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->errors) != NULL; i++) {
 		if (strstr(line, "--export") != NULL) {
 			(void) snprintf(why, sizeof why, "its corosync-fplay is older; copy its "
-			    "files "
-			    "flight*.record, and name them");
+			    "files flight*.record, and name them");
 			break;
 		}
-		if (trimmed(line)[0] != '\0')
+		line[strcspn(line, "\r\n")] = '\0';
+		if (line[0] != '\0')
 			(void) snprintf(why, sizeof why, "%s", line);
 	}
-	if (good == 0)
-		node_say(node, ": ", why);
+	node_say(node, ": ", why);
 }
 
 /* Returns whether its ssh still runs. */
@@ -290,7 +300,7 @@ fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int 
 	static struct cluster c;
 	char run[PATH_MAX], state[PATH_MAX], used[PATH_MAX];
 	const char *path = fplay_configuration();
-	int r;
+	const char *why;
 
 	/* This also checks the name, which a shell of the other machine will see. */
 	if (!fplay_directories(instance, run, state)) {
@@ -300,10 +310,10 @@ fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int 
 	(void) snprintf(used, sizeof used, "%.4000s/" FPLAY_USED_NAME, run);
 	if (getenv("COROSYNC_MAIN_CONFIG_FILE") == NULL && access(used, R_OK) == 0)
 		path = used;
-	r = nodes_read(&c, path);
-	if (r < 0 || c.count == 0) {
+	why = nodes_read(&c, path);
+	if (why != NULL) {
 		(void) fprintf(stderr, "corosync-fplay: --cluster needs the node list of %s: %s\n",
-		    path, r < 0 ? strerror(-r) : "it has none");
+		    path, why);
 		return false;
 	}
 	instance = instance != NULL ? instance : getenv("COROSYNC_INSTANCE");

@@ -5,6 +5,8 @@
  */
 #ifndef TOOLS_FPLAY_CLUSTER_H
 #define TOOLS_FPLAY_CLUSTER_H
+#include <stdio.h>
+
 #include "tools/fplay/fplay_merge.h"
 
 /* Adds the present life of this machine's daemon and all earlier ones that can be read. */
@@ -12,6 +14,8 @@ void fplay_lives_add(struct fplay_merge *merge, const char *instance);
 /* Writes the files to standard output, each behind a line "record BYTES alive|dead".  False: that
  * failed. */
 bool fplay_export(const struct fplay_merge *merge);
+/* Adds the records of such an output, which is in a file.  Returns how many were usable. */
+size_t fplay_import(struct fplay_merge *merge, FILE *answer, const char *host);
 /* Adds the lives of all nodes of the configuration, and says on stderr which are missing.  It waits
  * for at most `seconds`.  False: it has said why there is no record at all. */
 bool fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int seconds);

@@ -16,6 +16,9 @@ story_sources += tools/fplay/story_clock.c tools/fplay/story_judge.c
 story_sources += tools/fplay/story_evidence.c tools/fplay/story_internal.h
 story_sources += tools/fplay/story_read.c tools/fplay/story_words.c
 corosync_fplay_SOURCES += $(story_sources) tools/common/json.c tools/common/json.h
+syntax_sources = exec/config/parse.c exec/config/text.c exec/base/assert.c
+corosync_fplay_SOURCES += $(syntax_sources)
+corosync_fplay_CFLAGS = $(AM_CFLAGS)
 noinst_HEADERS += include/corosync/record.h
 dist_sbin_SCRIPTS = tools/fplay/corosync-blackbox
 
@@ -31,4 +34,4 @@ CLEANFILES += tools/fplay/timeline_page.h
 tools/fplay/timeline_page.h: $(timeline_parts)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && sh $(srcdir)/tools/fplay/timeline/embed \
 	    $(srcdir)/tools/fplay/timeline > $@.new && mv $@.new $@
-tools/fplay/fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h
+tools/fplay/corosync_fplay-fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h
