@@ -25,11 +25,10 @@ put_voters(struct buf_writer *out, const struct vq_voters *voters)
 	}
 }
 
-/* The sum of the votes must not overflow, also when it is doubled. */
+/* With these limits the sum of the votes does not overflow, also when it is doubled. */
 static bool
 get_voters(struct buf_reader *in, struct vq_voters *voters)
 {
-	uint64_t sum = 0;
 	uint32_t last = 0;
 
 	voters->epoch = buf_get_u64(in);
@@ -43,12 +42,11 @@ get_voters(struct buf_reader *in, struct vq_voters *voters)
 	for (size_t i = 0; i < voters->count; i++) {
 		voters->voter[i].node_id = buf_get_u32(in);
 		voters->voter[i].votes = buf_get_u32(in);
-		if (voters->voter[i].node_id <= last)
+		if (voters->voter[i].node_id <= last || voters->voter[i].votes > VQ_NODE_VOTES_MAX)
 			return false;
 		last = voters->voter[i].node_id;
-		sum += voters->voter[i].votes;
 	}
-	return buf_reader_ok(in) && sum <= VQ_EXPECTED_MAX;
+	return buf_reader_ok(in);
 }
 
 static void
