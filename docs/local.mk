@@ -5,7 +5,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/changing-a-cluster.md docs/diagnosis.md docs/failure-detection.md \
 	docs/from-the-distribution.md docs/from-version-1.md \
 	docs/infiniband.md docs/links.md docs/monitoring.md \
-	docs/performance.md docs/performance.svg docs/throughput.svg \
+	docs/performance.md docs/performance.svg docs/throughput.svg docs/availability.svg \
 	docs/python.md docs/record.md docs/timeline.png \
 	docs/replicated-program.md docs/service-engine.md docs/timeline.md docs/troubleshooting.md \
 	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md

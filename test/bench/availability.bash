@@ -79,16 +79,20 @@ served_start()		# I
 	disown "$!"
 }
 
-# Prints the sum of all gaps in the service above 50 ms, or else the longest gap.
+# Prints the sum of the gaps in the service that have a change of members or last more than 50 ms.
+# Other gaps are mostly noise of the machine.  If there are only these, it prints the longest.
 service_missed()	# FROM TO
 {
 	sort -n "$work"/n[123]/client | awk -v last="$1" -v end="$2" '
 		function gap_end(at) {
-			if (at - last > 50) sum += at - last
+			if (changed || at - last > 50) sum += at - last
 			if (at - last > longest) longest = at - last
 			last = at
+			changed = 0
 		}
-		$2 == "served" && $1 > last + 0 && $1 < end + 0 { gap_end($1) }
+		$1 <= last + 0 || $1 >= end + 0 { next }
+		$2 == "served" { gap_end($1); next }
+		{ changed = 1 }
 		END { gap_end(end); printf "%.1f\n", (sum > 0 ? sum : longest) }'
 }
 
@@ -142,6 +146,9 @@ availability_measure()
 {
 	local round name length expected column victim link_mode=passive transport=knet
 	local conf_extra=$'quorum {\n\tprovider: corosync_votequorum\n}' columns=${flavours/udpu/}
+	# After some faults the distribution's daemons spin.  With real-time priority they would take
+	# all processors of the machine, from their own peers and clients too.
+	conf_extra+=$'\nsystem {\n\tsched_rr: no\n}'
 	link_prefix=(10.77.0. 10.77.1.)
 	for ((round = 0; round < rounds; round++)); do
 		victim=$((3 - round % 3))
