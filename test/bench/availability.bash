@@ -146,8 +146,8 @@ availability_measure()
 {
 	local round name length expected column victim link_mode=passive transport=knet
 	local conf_extra=$'quorum {\n\tprovider: corosync_votequorum\n}' columns=${flavours/udpu/}
-	# After some faults the distribution's daemons spin.  With real-time priority they would take
-	# all processors of the machine, from their own peers and clients too.
+	# After some faults the distribution's daemons spin.  With real-time priority they would
+	# take all processors of the machine, from their own peers and clients too.
 	conf_extra+=$'\nsystem {\n\tsched_rr: no\n}'
 	link_prefix=(10.77.0. 10.77.1.)
 	for ((round = 0; round < rounds; round++)); do
