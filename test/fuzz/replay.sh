@@ -20,7 +20,8 @@ for corpus in "$top"/test/fuzz/corpus/*; do
 		continue
 	}
 	seen=$((seen + 1))
-	timeout 120 "$replay" "$corpus" || {
+	# The limit is for CPU time, because other work can take most of the machine.
+	timeout 900 prlimit --cpu=120 "$replay" "$corpus" || {
 		echo "FAIL: run REPLAY_VERBOSE=1 $replay $corpus to see the name of the input"
 		failed=1
 	}
