@@ -11,6 +11,7 @@
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/mman.h>
 #include <sys/sendfile.h>
 #include <sys/wait.h>
@@ -120,14 +121,14 @@ fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
 static void
 key_take(struct node *node, const char *key, const char *value)
 {
-	if (strcmp(key, "nodeid") == 0)
+	if (strcasecmp(key, "nodeid") == 0)
 		node->id = strtoul(value, NULL, 0);
-	else if (strcmp(key, "name") == 0)
+	else if (strcasecmp(key, "name") == 0)
 		(void) snprintf(node->host[0], HOST_BYTES, "%s", value);
-	else if (strcmp(key, "memberaddr") == 0)
+	else if (strcasecmp(key, "memberaddr") == 0)
 		(void) snprintf(node->host[1], HOST_BYTES, "%s", value);
-	else if (strncmp(key, "ring", 4) == 0 && key[4] >= '0' && key[4] <= '7'
-	    && strcmp(key + 5, "_addr") == 0)
+	else if (strncasecmp(key, "ring", 4) == 0 && key[4] >= '0' && key[4] <= '7'
+	    && strcasecmp(key + 5, "_addr") == 0)
 		(void) snprintf(node->host[1 + key[4] - '0'], HOST_BYTES, "%s", value);
 }
 
@@ -138,8 +139,9 @@ event_take(void *host, const struct config_event *event)
 	struct cluster *c = host;
 	char value[HOST_BYTES], *inner;
 
-	if (strcmp(event->section, "nodelist.node") != 0
-	    && strcmp(event->section, "totem.interface.member") != 0)
+	if (strcasecmp(event->section, "nodelist.node") != 0
+	    && strcasecmp(event->section, "totem.interface.member") != 0
+	    && strcasecmp(event->section, "network.interface.member") != 0)
 		return 0;
 	if (event->key == NULL)
 		return ++c->count > NODES_MAX ? -E2BIG : 0;
