@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # The command `availability` of bench.  Three nodes have two links and votequorum.  Each fault meets
-# new daemons, and all flavours suffer it at the same time.  The flavour `quick` is our daemon with
+# new daemons, and the flavours run side by side.  The flavour `quick` is our daemon with
 # one more line in the file.  served.c defines what service is.
 #
 # shellcheck shell=bash disable=SC2034,SC2154
@@ -32,6 +32,7 @@ ports_set()		# STATE
 
 node_return()
 {
+	chrt --other --pid 0 "$BASHPID"		# The daemon must not inherit the shell's priority.
 	until_true 10 process_gone "${daemon[victim]}"
 	kill -KILL "${client[victim]}" 2> /dev/null
 	daemon_start "$victim"
