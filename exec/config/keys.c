@@ -144,7 +144,8 @@ name_make(const struct walk *walk, const char *section, const char *key, char *r
 
 	if (strcmp(section, "nodelist.node") == 0) {
 		len = snprintf(ret_name, size, "%s.%zu.%s", section, walk->node_count - 1, key);
-	} else if (strncmp(section, "totem.interface", 15) == 0) {
+	} else if (strncmp(section, "totem.interface", 15) == 0
+	    && (section[15] == '\0' || section[15] == '.')) {
 		if (walk->link_count > config->section_count || strcmp(key, "linknumber") == 0
 		    || strcmp(key, "ringnumber") == 0)
 			return false;
