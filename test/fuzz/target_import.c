@@ -10,18 +10,27 @@
 #include "test/fuzz/input.h"
 #include "tools/fplay/fplay_cluster.h"
 
+static int
+lowest_free(int open_fd)
+{
+	const int fd = dup(open_fd);
+
+	FUZZ_REQUIRE(close(fd) == 0);
+	return fd;
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	const int fd = memfd_create("answer", MFD_CLOEXEC), next = dup(fd);
+	const int fd = memfd_create("answer", MFD_CLOEXEC), next = lowest_free(fd);
 	FILE *answer = fdopen(fd, "r");
 	struct fplay_merge merge = { 0 };
 	size_t count;
 
-	FUZZ_REQUIRE(answer != NULL && close(next) == 0 && write(fd, data, len) == (ssize_t) len);
+	FUZZ_REQUIRE(answer != NULL && write(fd, data, len) == (ssize_t) len);
 	count = fplay_import(&merge, answer, "host");
 	FUZZ_REQUIRE(count == merge.count);
 	fplay_merge_done(&merge);
-	FUZZ_REQUIRE(dup(fd) == next && close(next) == 0 && fclose(answer) == 0);
+	FUZZ_REQUIRE(lowest_free(fd) == next && fclose(answer) == 0);
 	return 0;
 }
