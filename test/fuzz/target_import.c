@@ -4,25 +4,17 @@
  * Fuzzes how "corosync-fplay --cluster" cuts the answer of another machine into records.  It must
  * leave no descriptor open.  test_fplay damages the records themselves.
  */
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include "test/fuzz/input.h"
 #include "tools/fplay/fplay_cluster.h"
 
-static int
-lowest_free(int open_fd)
-{
-	const int fd = dup(open_fd);
-
-	FUZZ_REQUIRE(close(fd) == 0);
-	return fd;
-}
-
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	const int fd = memfd_create("answer", MFD_CLOEXEC), next = lowest_free(fd);
+	const int fd = memfd_create("answer", MFD_CLOEXEC), next_flags = fcntl(fd + 1, F_GETFD);
 	FILE *answer = fdopen(fd, "r");
 	struct fplay_merge merge = { 0 };
 	size_t count;
@@ -31,6 +23,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	count = fplay_import(&merge, answer, "host");
 	FUZZ_REQUIRE(count == merge.count);
 	fplay_merge_done(&merge);
-	FUZZ_REQUIRE(lowest_free(fd) == next && fclose(answer) == 0);
+	FUZZ_REQUIRE(fcntl(fd + 1, F_GETFD) == next_flags && fclose(answer) == 0);
 	return 0;
 }
