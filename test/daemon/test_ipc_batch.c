@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
@@ -203,6 +204,13 @@ seconds_pass(int count)
 		ipc_server_trim(&server[0]);
 		ipc_trim_work(&server[0]);
 	}
+}
+
+/* The address sanitizer replaces this function by one that does nothing, but not mlock2(). */
+int
+munlock(const void *at, size_t len)
+{
+	return (int) syscall(SYS_munlock, at, len);
 }
 
 START_TEST(events_keep_their_memory_until_they_are_read)
