@@ -18,7 +18,7 @@
 
 struct fplay_file;
 
-/* What is known about the daemon of a file.  FILE: nothing, because it may be a copy. */
+/* The origin says whether the daemon lives.  For FILE that is unknown, as it may be a copy. */
 enum fplay_origin { FPLAY_ORIGIN_FILE, FPLAY_ORIGIN_ALIVE, FPLAY_ORIGIN_DEAD };
 
 struct fplay_event {

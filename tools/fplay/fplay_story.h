@@ -43,7 +43,7 @@ enum fact_kind {
 	FACT_SLOW,		/* value: the process; detail: it was disconnected */
 };
 
-/* What a node saw between two deliveries. */
+/* A change holds the events that a node saw between two deliveries. */
 struct change {
 	struct nodes before, after;	/* the members */
 	struct nodes gone, joined;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What a daemon recorded about itself is certain: its end and its pauses.  So are its measurements
- * of paths and clients.  These facts begin incidents.
+ * A daemon's records of its own end and pauses are certain.  So are its measurements of paths and
+ * clients.  These facts begin incidents.
  */
 #include <stdlib.h>
 
