@@ -45,7 +45,7 @@
  *
  * The check is for speed only: a frame from somebody without the key costs neither a derived key
  * nor a decryption.  Everything is for one thread.  Sealing and opening allocate no memory, except
- * for the first frame of a session.
+ * for the first frame of a session, and the first after a long silence.
  */
 #ifndef CRYPTO_CRYPTO_H
 #define CRYPTO_CRYPTO_H

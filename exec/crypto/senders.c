@@ -95,17 +95,33 @@ senders_have_room(const struct senders *senders, uint64_t now_ns)
 	return false;
 }
 
+/* Only a new session makes the memory grow, so this needs no timer and no clock for each frame. */
+static void
+silent_windows_free(struct senders *senders, uint64_t now_ns)
+{
+	if (now_ns - senders->swept_ns < SENDERS_SILENCE_NS)
+		return;
+	for (struct sender *sender = senders->sender; sender < senders->sender + SENDERS_MAX;
+	    sender++) {
+		if (sender->seen == NULL || sender->used > senders->swept_used)
+			continue;
+		free(sender->seen);
+		sender->seen = NULL;
+		sender->floor = sender->highest;
+	}
+	senders->swept_ns = now_ns;
+	senders->swept_used = senders->used;
+}
+
 struct sender *
 senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES],
     struct cipher_key *key, uint64_t now_ns)
 {
-	uint64_t *seen = calloc(CRYPTO_WINDOW / 64, sizeof *seen);
 	struct sender *sender = senders->sender;
 
-	if (seen == NULL || !senders_have_room(senders, now_ns)) {
-		free(seen);
+	if (!senders_have_room(senders, now_ns))
 		return NULL;
-	}
+	silent_windows_free(senders, now_ns);
 	if (senders->unproven_count == SENDERS_UNPROVEN_MAX)
 		senders_remove(senders, oldest(senders, /* proven= */ false));
 	while (sender->key != NULL)
@@ -113,7 +129,6 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 	cs_assert(sender < senders->sender + SENDERS_MAX);
 	memcpy(sender->session, session, CRYPTO_SESSION_BYTES);
 	sender->key = key;
-	sender->seen = seen;
 	sender->begun_ns = now_ns;
 	sender->used = ++senders->used;
 	senders->unproven_count++;
@@ -124,7 +139,7 @@ senders_add(struct senders *senders, const uint8_t session[CRYPTO_SESSION_BYTES]
 void
 senders_prove(struct senders *senders, struct sender *sender, uint32_t counter)
 {
-	cs_assert(!sender->proven);
+	cs_assert(!sender->proven && counter >= sender->floor);
 	if (senders->proven_count == SENDERS_PROVEN_MAX)
 		senders_remove(senders, oldest(senders, /* proven= */ true));
 	sender->proven = true;
@@ -171,6 +186,15 @@ sender_mark(struct sender *sender, uint32_t counter)
 {
 	if (counter >= SENDERS_WORDS) {
 		sender->words_highest = counter;
+		return;
+	}
+	if (sender->seen == NULL) {
+		cs_assert(sender->floor == sender->highest);
+		sender->seen = calloc(CRYPTO_WINDOW / 64, sizeof *sender->seen);
+	}
+	/* Without memory for a window, frames are accepted only in their order. */
+	if (sender->seen == NULL) {
+		sender->floor = sender->highest = counter;
 		return;
 	}
 	if (counter > sender->highest) {

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "exec/base/prng.h"
-#include "exec/crypto/crypto.h"
+#include "exec/crypto/senders.h"
 #include "exec/crypto/siphash.h"
 
 #define FRAME_BYTES_MAX	2000u
@@ -254,6 +254,60 @@ START_TEST(recordings_displace_nobody)
 }
 END_TEST
 
+/* A proven session with this number.  The frames with the counters 1 and 3 have come. */
+static struct sender *
+session_add(struct senders *senders, struct cipher *cipher, uint32_t number, uint64_t now_ns)
+{
+	uint8_t session[CRYPTO_SESSION_BYTES] = { 0 };
+	struct cipher_key *key;
+	struct sender *sender;
+
+	memcpy(session, &number, sizeof number);
+	ck_assert_int_eq(cipher_key_new(cipher, AES256, CIPHER_OPEN, session, sizeof session, &key),
+	    0);
+	sender = senders_add(senders, session, key, now_ns);
+	ck_assert_ptr_nonnull(sender);
+	sender_mark(sender, 1);
+	senders_prove(senders, sender, 1);
+	sender_mark(sender, 3);
+	return sender;
+}
+
+/* A node restarts once in each second, beside a busy session and a silent one. */
+START_TEST(silent_sessions_keep_no_window)
+{
+	static const uint8_t key[CRYPTO_KEY_BYTES_MIN];
+	static struct senders senders;
+	struct sender *busy, *silent;
+	struct cipher *cipher;
+	size_t windows = 0;
+
+	ck_assert_int_eq(cipher_new(key, sizeof key, &cipher), 0);
+	busy = session_add(&senders, cipher, 0, 0);
+	silent = session_add(&senders, cipher, 1, 0);
+	for (uint32_t i = 2; i < 200; i++) {
+		uint64_t now_ns = i * SENDERS_SILENCE_NS / 10;
+
+		(void) session_add(&senders, cipher, i, now_ns);
+		ck_assert_ptr_eq(senders_find(&senders, busy->session), busy);
+		ck_assert(sender_is_new(busy, 2));
+		ck_assert(sender_is_new(silent, 2) || now_ns >= SENDERS_SILENCE_NS);
+	}
+	for (size_t i = 0; i < SENDERS_MAX; i++)
+		windows += senders.sender[i].seen != NULL;
+	ck_assert_uint_le(windows, 1 + 20);
+	/* The silent session goes on without a question, and none of its frames counts twice. */
+	ck_assert(senders_find(&senders, silent->session) == silent && silent->proven);
+	for (uint32_t counter = 0; counter <= 6; counter++)
+		ck_assert_int_eq(sender_is_new(silent, counter), counter > 3);
+	sender_mark(silent, 5);
+	for (uint32_t counter = 0; counter <= 6; counter++)
+		ck_assert_int_eq(sender_is_new(silent, counter), counter == 4 || counter == 6);
+	senders_done(&senders);
+	(void) cipher_free(cipher);
+}
+END_TEST
+
 START_TEST(strangers_are_named)
 {
 	static const uint8_t clear[60] = { 'C', 'S', 'T', 'r', 1 };
@@ -386,6 +440,7 @@ main(void)
 	tcase_add_test(tcase, replays_are_dropped);
 	tcase_add_test(tcase, recordings_are_dropped);
 	tcase_add_test(tcase, recordings_displace_nobody);
+	tcase_add_test(tcase, silent_sessions_keep_no_window);
 	tcase_add_test(tcase, strangers_are_named);
 	tcase_add_test(tcase, last_words);
 	tcase_add_loop_test(tcase, counters_never_wrap, 0, 2);
