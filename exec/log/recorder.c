@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -24,6 +25,8 @@
 
 #define OTHER_DIR	"/dev/shm"	/* when the run directory is on a disk */
 #define OTHER_NAME	"corosync-flight-"
+#define OTHER_PATH	OTHER_DIR "/" OTHER_NAME "XXXXXX"
+#define OTHER_TRIES	16u
 #define CLOCK_SAID_MS	INT64_C(1000)	/* smaller changes of the wall clock are not logged */
 #define PAGE_BYTES	4096		/* before the records; has the path of the run directory */
 
@@ -83,12 +86,32 @@ others_remove(void)
 		(void) closedir(dir);
 }
 
+/* Returns a locked file in OTHER_DIR, or -1.  Until it is locked, the others_remove() of a daemon
+ * that starts at the same time takes it for lost. */
+static int
+other_create(char *path)
+{
+	struct stat status;
+
+	for (unsigned int i = 0; i < OTHER_TRIES; i++) {
+		int fd = mkostemp(memcpy(path, OTHER_PATH, sizeof OTHER_PATH), O_CLOEXEC);
+
+		if (fd < 0)
+			break;
+		if ((flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK)
+		    && fstat(fd, &status) == 0 && status.st_nlink > 0)
+			return fd;
+		(void) close(fd);
+	}
+	return -1;
+}
+
 /* In the run directory, or in OTHER_DIR with a link in the run directory.  Returns a descriptor or
  * -errno. */
 static int
 file_create(const struct recorder_config *config, char *path, size_t size)
 {
-	char other[] = OTHER_DIR "/" OTHER_NAME "XXXXXX";
+	char other[] = OTHER_PATH;
 	int fd, r;
 
 	if (snprintf(path, size, "%s/" CS_RECORD_NAME ".new", config->run_dir) >= (int) size)
@@ -102,10 +125,9 @@ file_create(const struct recorder_config *config, char *path, size_t size)
 	(void) close(fd);
 	(void) unlink(path);
 	others_remove();
-	fd = mkostemp(other, O_CLOEXEC);
+	fd = other_create(other);
 	if (fd < 0)
 		return -EOPNOTSUPP;
-	(void) flock(fd, LOCK_EX | LOCK_NB);	/* for others_remove(), as long as we live */
 	r = !is_memory(fd) ? -EOPNOTSUPP : symlink(other, path) < 0 ? -errno : 0;
 	if (r == 0)
 		return fd;

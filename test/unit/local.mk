@@ -22,7 +22,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
 	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
-	test/unit/test_votequorum_engine test/unit/test_votequorum_rules
+	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules
 if HAVE_VERBS
 unit_tests += test/unit/test_verbs
 endif
@@ -78,6 +78,10 @@ test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_wor
 	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
 test_unit_test_process_CFLAGS = $(AM_CFLAGS)
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
+test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/log/log_target.c \
+	exec/log/recorder.c exec/log/recorder_keep.c
+test_unit_test_recorder_CFLAGS = $(AM_CFLAGS)
+test_unit_test_recorder_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
 	exec/ring/shell_names.c
 test_unit_test_shell_lists_CFLAGS = $(AM_CFLAGS)
