@@ -231,7 +231,8 @@ shown_tell(const struct sam *sam, const struct supervisor *supervisor, uint32_t 
 		(void) sam->ops->event(sam->host, supervisor->conn, SAM_EVENT_SHOWN, &iov, 1);
 }
 
-static void
+/* Returns -EBADMSG for a supervisor without a process id, because its keys would stay for ever. */
+static int
 process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_request *record)
 {
 	const bool had_failed = supervisor->process.state == SAM_STATE_FAILED;
@@ -245,6 +246,8 @@ process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_req
 	if (is_new) {
 		/* The kernel reports no process id for a process of another container. */
 		supervisor->pid = pid > 0 ? (uint32_t) pid : supervisor->process.supervisor;
+		if (supervisor->pid == 0)
+			return -EBADMSG;
 		keys_begin(sam, supervisor->pid);
 	}
 	keys_set(sam, supervisor);
@@ -253,6 +256,7 @@ process_take(struct sam *sam, struct supervisor *supervisor, const struct cs_req
 	shown_tell(sam, supervisor, supervisor->process.question);
 	if (is_new)
 		quorum_tell(sam, supervisor);
+	return 0;
 }
 
 static void
@@ -274,12 +278,10 @@ sam_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *rec
 	struct supervisor *supervisor = sam->ops->conn_private(conn);
 
 	if (record->function == SAM_RECORD_PROCESS && record->len >= PROCESS_BYTES)
-		process_take(sam, supervisor, record);
-	else if (record->function == SAM_RECORD_END
-	    && record->len >= sizeof(struct sam_wire_end))
-		end_take(sam, supervisor, record);
-	else
+		return process_take(sam, supervisor, record);
+	if (record->function != SAM_RECORD_END || record->len < sizeof(struct sam_wire_end))
 		return -EBADMSG;
+	end_take(sam, supervisor, record);
 	return 0;
 }
 
