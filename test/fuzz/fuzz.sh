@@ -17,6 +17,7 @@ cc=${FUZZ_CC:-clang}
 seconds=${FUZZ_SECONDS:-20}
 runs=${FUZZ_RUNS:--1}
 targets=${*:-wire totem config cpg ipc data_ring sync crypto door cfg votequorum replica lastword
+	dispatch cmap sam
 	hello broker explain text import}
 flags="-g -O1 -std=gnu11 -D_GNU_SOURCE
 	-fsanitize=fuzzer,address,undefined,implicit-conversion,local-bounds
@@ -86,6 +87,7 @@ special() {
 		echo "-Ifuzz/small $blocks -fno-sanitize-coverage=trace-cmp" ;;
 	tools/fplay/*|lib/replica/*|exec/config/*|*/votequorum_[!m]*)
 		echo -fno-sanitize-coverage=trace-cmp ;;
+	exec/store/*|*/target_keys.c|*/target_dispatch.c) echo -fno-sanitize-coverage=trace-cmp ;;
 	exec/ipc/*|*/target_ipc.c) echo "$blocks" ;;
 	test/*) echo -Ifuzz/small ;;
 	esac

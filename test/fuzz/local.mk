@@ -64,6 +64,13 @@ test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c tools/fplay/fplay_cl
 test_fuzz_replay_import_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
 	$(replay_common)
+check_PROGRAMS += test/fuzz/replay_cmap test/fuzz/replay_sam
+test_fuzz_replay_cmap_SOURCES = test/fuzz/target_keys.c $(cmap_la_SOURCES) $(replay_common)
+test_fuzz_replay_cmap_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_cmap_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
+test_fuzz_replay_sam_SOURCES = test/fuzz/target_keys.c $(sam_la_SOURCES) $(replay_common)
+test_fuzz_replay_sam_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_sam_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
 if HAVE_PROTON
 check_PROGRAMS += test/fuzz/replay_broker
 endif
@@ -74,6 +81,11 @@ if HAVE_CHECK
 check_PROGRAMS += test/fuzz/replay_cpg
 test_fuzz_replay_cpg_SOURCES = test/fuzz/target_cpg.c $(replay_common)
 test_fuzz_replay_cpg_LDADD = libcpgengine.la libbase.la
+check_PROGRAMS += test/fuzz/replay_dispatch
+test_fuzz_replay_dispatch_SOURCES = test/fuzz/target_dispatch.c exec/services/engines.c \
+	exec/services/sync.c $(replay_common)
+test_fuzz_replay_dispatch_CFLAGS = $(AM_CFLAGS)
+test_fuzz_replay_dispatch_LDADD = libcpgengine.la libbase.la
 endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
 	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py

@@ -8,7 +8,7 @@ top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 failed=0
 seen=0
 without=
-grep -q 'S\["HAVE_CHECK_TRUE"\]="#"' config.status 2>/dev/null && without=cpg
+grep -q 'S\["HAVE_CHECK_TRUE"\]="#"' config.status 2>/dev/null && without="cpg dispatch"
 grep -q 'S\["HAVE_PROTON_TRUE"\]="#"' config.status 2>/dev/null && without="$without broker"
 srcdir=$top sh "$top/test/fuzz/fuzz.sh" --limits || failed=1
 for corpus in "$top"/test/fuzz/corpus/*; do
