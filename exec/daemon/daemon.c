@@ -63,8 +63,8 @@ totem_config_fill(const struct daemon *d, uint32_t node_id, uint32_t frame_bytes
 		totem->window_frames_max = (uint32_t) config->window_count;
 	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
 	totem->timing = config->timing;
-	totem->promises = d->promises.table;
-	totem->promises_since_ns = d->promises_since_ns;
+	totem->promises = d->promises.file == NULL ? NULL : &d->promises.file->table;
+	totem->promises_since_ns = d->promises.since_ns;
 }
 
 /* Only quorum depends on promises.  Those from before the machine's start are always lost. */
@@ -75,8 +75,7 @@ promises_begin(struct daemon *d)
 
 	if (d->config.quorum_provider[0] == '\0')
 		return;
-	r = promises_open(&d->promises, d->instance.run_dir);
-	d->promises_since_ns = r < 0 ? shell_now_ns() : 1;
+	r = promises_open(&d->promises, d->instance.run_dir, d->instance.state_dir);
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
 		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
@@ -204,18 +203,20 @@ on_failed(void *host, int error, const char *why)
 static void
 take_down(struct daemon *d)
 {
+	const bool ring_has_run = d->shell != NULL;
+
 	d->start = start_free(d->start);
 	d->address_watch = address_watch_free(d->address_watch);
 	if (d->shell != NULL)
 		shell_engines_set(d->shell, NULL);
 	d->engines = engines_free(d->engines);
-	if (d->shell != NULL && d->promises.table != NULL)
+	if (d->shell != NULL && d->promises.file != NULL)
 		shell_linger(d->shell);
 	d->reload = reload_free(d->reload);
 	d->clients = ipc_shared_free(d->clients);
 	d->store = kv_free(d->store);
 	d->shell = shell_free(d->shell);
-	promises_close(&d->promises);
+	promises_close(&d->promises, ring_has_run);
 	d->keys.own = crypto_free(d->keys.own);
 	d->keys.other = crypto_free(d->keys.other);
 	d->state = state_close(d->state);

@@ -42,7 +42,6 @@ struct daemon {
 	uint64_t strange_ns;		/* when engines were told of one */
 	uint64_t ring_seq_floor;
 	struct promises promises;
-	uint64_t promises_since_ns;	/* as in struct totem_config */
 	uint32_t window_default;	/* see totem_window_default() */
 	struct start *start;
 	struct last_words *words;	/* NULL: could not be made */

@@ -3,6 +3,10 @@
  *
  * The file is in the run directory if that is in memory, and otherwise in /dev/shm.  On a disk, a
  * store into a mapped page can wait for the device, and the ring would wait with it.
+ *
+ * A missing file does not prove that there are no promises: a daemon may have had none, or a new
+ * container may have taken it away.  So a mark in the state directory has the machine's boot id for
+ * as long as promises may last.  With the mark and without a file, all promises count as given.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -11,6 +15,7 @@
 #include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -22,23 +27,27 @@
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
+#define MARK_NAME	"promises.boot"
+#define BOOT_ID_PATH	"/proc/sys/kernel/random/boot_id"
+#define BOOT_ID_BYTES	36
+#define SINCE_BOOT	1u
 
 static bool
-have_ended(const struct totem_promises *table)
+have_ended(const struct promises_file *file)
 {
 	const uint64_t now_ns = shell_now_ns();
 
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
-		if (table->entry[i].until_ns > now_ns)
+		if (file->table.entry[i].until_ns > now_ns)
 			return false;
 	return true;
 }
 
 /* Removes what killed daemons have left in /dev/shm.  A daemon that lives holds the lock. */
 static void
-others_remove(void)
+others_remove(const char *own)
 {
-	struct totem_promises table;
+	struct promises_file file;
 	glob_t found;
 
 	if (glob(OTHER_PREFIX "*", GLOB_NOSORT, NULL, &found) != 0)
@@ -48,8 +57,8 @@ others_remove(void)
 
 		if (fd < 0)
 			continue;
-		if (flock(fd, LOCK_EX | LOCK_NB) == 0
-		    && read(fd, &table, sizeof table) == sizeof table && have_ended(&table))
+		if (strcmp(found.gl_pathv[i], own) != 0 && flock(fd, LOCK_EX | LOCK_NB) == 0
+		    && read(fd, &file, sizeof file) == sizeof file && have_ended(&file))
 			(void) unlink(found.gl_pathv[i]);
 		(void) close(fd);
 	}
@@ -67,8 +76,9 @@ path_make(const char *run_dir)
 	    && (fs.f_type == TMPFS_MAGIC || (uint32_t) fs.f_type == RAMFS_MAGIC)) {
 		r = asprintf(&path, "%s/" FILE_NAME, run_dir);
 	} else {
-		others_remove();
 		r = asprintf(&path, OTHER_PREFIX "%016" PRIx64, totem_cluster_hash(run_dir));
+		if (r >= 0)
+			others_remove(path);
 	}
 	return r < 0 ? NULL : path;
 }
@@ -77,7 +87,7 @@ path_make(const char *run_dir)
 static int
 file_map(struct promises *promises)
 {
-	const size_t bytes = sizeof *promises->table;
+	const size_t bytes = sizeof *promises->file;
 	struct stat st;
 	void *map;
 	int r;
@@ -92,35 +102,76 @@ file_map(struct promises *promises)
 	map = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, promises->fd, 0);
 	if (map == MAP_FAILED)
 		return -errno;
-	promises->table = map;
+	promises->file = map;
 	return 0;
 }
 
-int
-promises_open(struct promises *promises, const char *run_dir)
+/* Sets the mark.  False: it shows that no daemon has left promises since the machine's start. */
+static bool
+mark_renew(const char *path)
 {
+	const int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
+	char boot[BOOT_ID_BYTES] = "", marked[BOOT_ID_BYTES];
+	int fd = open(BOOT_ID_PATH, O_RDONLY | O_CLOEXEC);
+	bool may_last = false;
+
+	if (fd >= 0) {
+		(void) !read(fd, boot, sizeof boot);
+		(void) close(fd);
+	}
+	fd = open(path, flags | O_CREAT | O_EXCL, 0600);
+	if (fd < 0) {
+		fd = open(path, flags);
+		if (fd < 0)
+			return true;
+		may_last = pread(fd, marked, sizeof marked, 0) != sizeof marked
+		    || memcmp(marked, boot, sizeof boot) == 0;
+	}
+	(void) !pwrite(fd, boot, sizeof boot, 0);
+	(void) close(fd);
+	return may_last;
+}
+
+int
+promises_open(struct promises *promises, const char *run_dir, const char *state_dir)
+{
+	bool may_last;
 	int r;
 
-	*promises = (struct promises) { .path = path_make(run_dir) };
+	*promises = (struct promises) {
+		.path = path_make(run_dir), .fd = -1, .since_ns = shell_now_ns(),
+	};
+	(void) snprintf(promises->mark, sizeof promises->mark, "%s/" MARK_NAME, state_dir);
+	may_last = mark_renew(promises->mark);
 	if (promises->path == NULL)
 		return -ENOMEM;
 	promises->fd = open(promises->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	r = promises->fd < 0 ? -errno : file_map(promises);
-	if (r < 0)
-		promises_close(promises);
-	return r;
+	if (r < 0) {
+		/* The next daemon must not take the file for complete. */
+		(void) unlink(promises->path);
+		return r;
+	}
+	if (promises->file->since_ns == 0)
+		promises->file->since_ns = may_last ? promises->since_ns : SINCE_BOOT;
+	promises->since_ns = promises->file->since_ns;
+	return 0;
 }
 
 void
-promises_close(struct promises *promises)
+promises_close(struct promises *promises, bool ring_has_run)
 {
-	if (promises->table != NULL) {
-		if (have_ended(promises->table))
+	if (promises->file != NULL) {
+		/* Only the ring enters the promises that count as given. */
+		if (have_ended(promises->file)
+		    && (ring_has_run || promises->since_ns == SINCE_BOOT)) {
+			(void) unlink(promises->mark);
 			(void) unlink(promises->path);
-		(void) munmap(promises->table, sizeof *promises->table);
+		}
+		(void) munmap(promises->file, sizeof *promises->file);
 	}
 	if (promises->path != NULL && promises->fd >= 0)
 		(void) close(promises->fd);
 	free(promises->path);
-	*promises = (struct promises) { .table = NULL };
+	*promises = (struct promises) { .file = NULL };
 }

@@ -6,16 +6,25 @@
  */
 #ifndef CORE_PROMISES_H
 #define CORE_PROMISES_H
+#include <limits.h>
+
 #include "exec/totem/totem.h"
 
-struct promises {
-	struct totem_promises *table;	/* NULL: there is no file */
-	int fd;
-	char *path;
+struct promises_file {
+	struct totem_promises table;
+	uint64_t since_ns;		/* It has all promises from then on.  0: it is new. */
 };
 
-/* Maps the file of the daemon with this run directory.  0 or -errno. */
-int promises_open(struct promises *promises, const char *run_dir);
-/* Removes the file, unless a promise still lasts.  Accepts a struct of zeros. */
-void promises_close(struct promises *promises);
+struct promises {
+	struct promises_file *file;	/* NULL: there is none */
+	uint64_t since_ns;		/* as in struct totem_config */
+	int fd;
+	char *path;
+	char mark[PATH_MAX];
+};
+
+/* Maps the file of the daemon with these directories.  0 or -errno; `since_ns` is always set. */
+int promises_open(struct promises *promises, const char *run_dir, const char *state_dir);
+/* Removes the file and the mark, unless a promise may still last.  Accepts a struct of zeros. */
+void promises_close(struct promises *promises, bool ring_has_run);
 #endif
