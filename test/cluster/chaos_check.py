@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""chaos_check.py DIRECTORY: checks the files that witnesses (witness.c) write there.
+"""chaos_check.py DIRECTORY MAJORITY: checks the files that witnesses (witness.c) write there.
 
 For each line of its input it reads what the files have gained, and prints "ok" with some counts,
 or the first violation.  The line has the time in ms from which all daemons have leases.  What was
-compared twice is forgotten, so the memory does not grow with the length of a run.
+compared twice is forgotten, so the memory does not grow with the length of a run.  A ring of fewer
+than MAJORITY nodes must not have quorum.
 """
 import itertools
 import sys
@@ -138,9 +139,12 @@ def order_check(a: Stay, b: Stay) -> None:
     ours, theirs = a.messages(), b.messages()
     common = set(ours) & set(theirs)
     equal_check("order", a, b, [m for m in ours if m in common], [m for m in theirs if m in common])
-    if a.whole and b.whole:
-        ours, theirs = a.undivided(), b.undivided()
-        equal_check("agreement", a, b, ours[:len(theirs)], theirs[:len(ours)])
+    ours, theirs = a.undivided(), b.undivided()
+    if not (a.whole and b.whole):
+        common = set(ours) & set(theirs)
+        ours = list(itertools.dropwhile(lambda event: event not in common, ours))
+        theirs = list(itertools.dropwhile(lambda event: event not in common, theirs))
+    equal_check("agreement", a, b, ours[:len(theirs)], theirs[:len(ours)])
 
 
 def synchrony_check(a: Stay, b: Stay) -> None:
@@ -172,13 +176,15 @@ def is_left_behind(a: Quorate, b: Quorate) -> bool:
     return a.node not in b.nodes and (b.node not in a.nodes or b.sequence >= a.sequence)
 
 
-def quorum_check(answers: list[Quorate]) -> None:
+def quorum_check(answers: list[Quorate], majority: int) -> None:
     running: list[Quorate] = []
     for b in sorted(answers, key=lambda answer: answer.from_us):
         running = [a for a in running if a.until_us > b.from_us]
         for a in running:
             if b.until_us > b.from_us and (is_left_behind(a, b) or is_left_behind(b, a)):
                 raise Violation(f"two sides: {a} and {b}")
+        if len(b.nodes) < majority:
+            raise Violation(f"minority: {b}")
         running.append(b)
 
 
@@ -197,7 +203,7 @@ def main() -> int:
                     over.add(id(witness.stay))
             stays_check(stays)
             answers = [answer for answer in answers if answer.from_us >= float(line) * 1000]
-            quorum_check(earlier + answers)
+            quorum_check(earlier + answers, int(sys.argv[2]))
         except Violation as violation:
             print(violation, flush=True)
             return 1

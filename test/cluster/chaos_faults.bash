@@ -113,6 +113,7 @@ link_begin()
 link_shows() { logged "Link $((dice % 2)) from .* is down"; }
 link_end() { in_switch ip link set "$pulled" up; }
 
+# A path drops larger packets without a word.
 limit_begin()
 {
 	local links=(eth0 eth1 "{ eth0, eth1 }")
@@ -120,6 +121,11 @@ limit_begin()
 }
 limit_shows() { has_dropped && logged "to node $a .*carries packets of up to"; }
 limit_end() { drops_end; }
+
+# The interface of node a refuses larger packets, and its kernel says so.
+mtu_begin() { in_node "$a" ip link set "eth$((dice % 2))" mtu $((576 + dice / 2 % 850)); }
+mtu_shows() { logged "Link $((dice % 2)) from .* to node $a .*carries packets of up to"; }
+mtu_end() { in_node "$a" ip link set "eth$((dice % 2))" mtu 1500; }
 
 # --- processes and disks --------------------------------------------------------------------------
 
