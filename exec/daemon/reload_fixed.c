@@ -12,6 +12,33 @@
 #include "exec/config/change.h"
 #include "exec/daemon/reload_internal.h"
 
+void
+reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host)
+{
+	char before[CONFIG_LINE_MAX + 1], after[CONFIG_LINE_MAX + 1];
+	const char *a = "", *b = "";
+	struct cs_value old_value, new_value;
+	bool has_a = kv_next(now, "", "", &a, &old_value) == 0;
+	bool has_b = kv_next(next, "", "", &b, &new_value) == 0;
+
+	while (has_a || has_b) {
+		int order = !has_b ? -1 : !has_a ? 1 : strcmp(a, b);
+		const char *key = order <= 0 ? a : b;
+
+		before[0] = after[0] = '\0';
+		if (order <= 0)
+			reload_value_text(&old_value, before, sizeof before);
+		if (order >= 0)
+			reload_value_text(&new_value, after, sizeof after);
+		if (order != 0 || strcmp(before, after) != 0)
+			on_change(host, key, before, after);
+		if (order <= 0)
+			has_a = kv_next(now, "", a, &a, &old_value) == 0;
+		if (order >= 0)
+			has_b = kv_next(next, "", b, &b, &new_value) == 0;
+	}
+}
+
 static void
 name_add(char names[RELOAD_NAMES_MAX], const char *key)
 {

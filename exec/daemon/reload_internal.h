@@ -79,12 +79,11 @@ void reading_end(struct reload *reload);
 /* reload.c: takes over the file. */
 void reload_was_read(struct reload *reload, struct reload_file *file);
 
-/* What reload_changes() found for one key; "" stands for a value that is missing. */
+/* reload_fixed.c: a key that reload_changes() found; "" stands for a value that is missing. */
 typedef void (*reload_change_fn)(void *host, const char *key, const char *before,
     const char *after);
 void reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host);
-
-/* reload_fixed.c: `now` and `keys` are those of the running daemon. */
+/* `now` and `keys` are those of the running daemon. */
 void reload_fixed_find(const struct config *now, struct kv *keys, struct reload_file *file);
 /* Gives those keys of the file their running values.  0 or -errno. */
 int reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_file *file);
