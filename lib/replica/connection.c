@@ -5,12 +5,9 @@
  * the group to the protocol.
  */
 #include <poll.h>
-#include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
-
-#include <corosync/cmap.h>
 
 #include "lib/replica/shell.h"
 
@@ -180,29 +177,6 @@ struct joining {
 	struct pollfd fds[4];
 };
 
-/* The nodes of the list, or without one the expected votes; 0: the cluster has neither. */
-static cs_error_t
-nodes_count(uint32_t *count)
-{
-	char key[CMAP_KEYNAME_MAXLEN + 1];
-	cmap_iter_handle_t keys = 0;
-	cmap_handle_t cmap;
-	unsigned int position;
-	cs_error_t error = cmap_initialize(&cmap);
-
-	if (error != CS_OK)
-		return error;
-	error = cmap_iter_init(cmap, "nodelist.node.", &keys);
-	while (error == CS_OK && (error = cmap_iter_next(cmap, keys, key, NULL, NULL)) == CS_OK)
-		if (sscanf(key, "nodelist.node.%u.", &position) == 1 && position >= *count)
-			*count = position + 1;
-	(void) cmap_iter_finalize(cmap, keys);
-	if (error == CS_ERR_NO_SECTIONS && *count == 0)
-		error = cmap_get_uint32(cmap, "quorum.expected_votes", count);
-	(void) cmap_finalize(cmap);
-	return error == CS_ERR_NOT_EXIST || error == CS_ERR_NO_SECTIONS ? CS_OK : error;
-}
-
 static cs_error_t
 group_join(const struct replica *replica, struct joining *joining)
 {
@@ -212,7 +186,7 @@ group_join(const struct replica *replica, struct joining *joining)
 	cs_error_t error = cpg_initialize(&joining->cpg, &cpg_callbacks);
 
 	if (error == CS_OK)
-		error = nodes_count(&joining->node_count);
+		error = shell_nodes_count(&joining->node_count);
 	joining->count = replica->count != 0 ? replica->count : joining->node_count;
 	if (error == CS_OK && (joining->count == 0 || joining->count > REPLICA_COUNT_MAX))
 		error = CS_ERR_NOT_SUPPORTED;
@@ -265,7 +239,7 @@ nodes_have_changed(struct replica *replica, struct joining *joining)
 		return false;
 	joining->counted_ns = shell_now_ns();
 	(void) pthread_mutex_unlock(&replica->lock);
-	error = nodes_count(&count);
+	error = shell_nodes_count(&count);
 	(void) pthread_mutex_lock(&replica->lock);
 	return error == CS_OK && count != joining->node_count;
 }

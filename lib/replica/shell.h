@@ -69,4 +69,7 @@ void snapshot_collect(struct replica *replica);
 void *connection_run(void *argument);
 void *snapshot_alloc(size_t bytes);
 void snapshot_free(void *data, size_t bytes);
+/* Counts the nodes of the list, or without one the expected votes.  `*count` begins at 0, and stays
+ * so if the cluster has neither. */
+cs_error_t shell_nodes_count(uint32_t *count);
 #endif
