@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import fcntl
+import inspect
 import json
 import os
 import re
@@ -16,12 +17,13 @@ import tempfile
 import time
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Mapping
 
 from . import Failure, Places, probe
-from .host import MARK
+from .host import MARK, message_read
 
 LOCK_PATIENCE_S = 5
+Requests = Mapping[str, Callable[..., Any]]
 
 
 def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -142,10 +144,32 @@ class Agent:
         return members, bool(members) and command("corosync-quorumtool", "-s").returncode != 2
 
 
+def request_find(requests: Requests, name: str, arguments: Any) -> Callable[..., Any]:
+    try:
+        inspect.signature(requests[name]).bind(*arguments)
+    except (KeyError, TypeError):
+        raise Failure(f"corosync-setup does not know the request {name!r} in this form. Install "
+                      "the same version on all hosts.") from None
+    return requests[name]
+
+
+def reply_make(requests: Requests, line: bytes) -> bytes:
+    """A damaged line gets no reply, because a signal may have cut the request short."""
+    message = message_read(line)
+    if message is None:
+        return b""
+    number, request, arguments = message
+    try:
+        answer = [number, None, request_find(requests, request or "", arguments)(*arguments)]
+    except (Failure, OSError, subprocess.TimeoutExpired) as error:
+        answer = [number, str(error), None]
+    return MARK + json.dumps(answer).encode() + b"\n"
+
+
 def serve(places: Places, connection: list[str]) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     agent, probes = Agent(places, connection), probe.Probes()
-    requests: dict[str, Callable[..., Any]] = {
+    requests: Requests = {
         "begin": agent.begin, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
         "service": lambda action: must("systemctl", action, "corosync"),
@@ -153,13 +177,5 @@ def serve(places: Places, connection: list[str]) -> None:
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
         "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
     for line in sys.stdin.buffer:
-        try:
-            number, request, arguments = json.loads(line)
-        except ValueError:
-            continue
-        try:
-            answer = [number, None, requests[request](*arguments)]
-        except (Failure, OSError, subprocess.TimeoutExpired) as error:
-            answer = [number, str(error), None]
-        sys.stdout.buffer.write(MARK + json.dumps(answer).encode() + b"\n")
+        sys.stdout.buffer.write(reply_make(requests, line))
         sys.stdout.buffer.flush()

@@ -28,6 +28,15 @@ class Unreachable(Failure):
     pass
 
 
+def message_read(line: bytes) -> tuple[int, str | None, Any] | None:
+    """Returns the number, the request or error, and the data.  None: the line is damaged."""
+    try:
+        number, text, data = json.loads(line)
+    except (ValueError, TypeError, RecursionError):
+        return None
+    return (number, text, data) if type(number) is int and isinstance(text or "", str) else None
+
+
 def is_local(name: str) -> bool:
     own = socket.gethostname()
     return name in (own, own.partition(".")[0]) or any(map(probe.is_own, probe.resolve(name)))
@@ -53,14 +62,17 @@ class Host:
             self.command = ["ssh", "-T", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5",
                             "--", destination, "sh -c " + shlex.quote(script)]
         facts = self.connect()
-        self.hostname: str = facts["hostname"]
-        self.ssh_address: str | None = facts["ssh_address"]
-        self.text: str | None = facts["text"]
-        self.text_before: str | None = facts["text_before"]
-        self.mode: int = facts["mode"]
-        self.active: bool = facts["active"]
-        self.enabled: bool = facts["enabled"]
-        self.pacemaker: bool = facts["pacemaker"]
+        try:
+            self.hostname: str = facts["hostname"]
+            self.ssh_address: str | None = facts["ssh_address"]
+            self.text: str | None = facts["text"]
+            self.text_before: str | None = facts["text_before"]
+            self.mode: int = facts["mode"]
+            self.active: bool = facts["active"]
+            self.enabled: bool = facts["enabled"]
+            self.pacemaker: bool = facts["pacemaker"]
+        except (KeyError, TypeError):
+            raise self._damaged() from None
 
     def connect(self) -> Any:
         self.errors = tempfile.TemporaryFile()
@@ -84,6 +96,10 @@ class Host:
         self.errors.seek(0)
         reason = self.errors.read().decode(errors="replace").strip() or "The connection has ended."
         return Unreachable(f"corosync-setup cannot run on {self.name}: {reason}")
+
+    def _damaged(self) -> Failure:
+        return Failure(f"{self.name} has sent an answer that cannot be read. A program of the "
+                       "login may print text, or corosync-setup may have another version there.")
 
     def send(self, request: str, *arguments: object) -> None:
         assert self.process.stdin
@@ -112,7 +128,10 @@ class Host:
             line, _, self.received = self.received.partition(b"\n")
             if MARK not in line:
                 continue
-            number, error, result = json.loads(line.partition(MARK)[2])
+            message = message_read(line.partition(MARK)[2])
+            if message is None:
+                raise self._damaged()
+            number, error, result = message
             if number == self.number and error:
                 raise Failure(f"{self.name}: {error}")
             if number == self.number:
