@@ -22,7 +22,8 @@ shell_nodes_count(uint32_t *count)
 		return error;
 	error = cmap_iter_init(cmap, "nodelist.node.", &keys);
 	while (error == CS_OK && (error = cmap_iter_next(cmap, keys, key, NULL, NULL)) == CS_OK)
-		if (sscanf(key, "nodelist.node.%u.", &position) == 1 && position >= *count)
+		if (sscanf(key, "nodelist.node.%u.", &position) == 1 && position >= *count
+		    && position < UINT32_MAX)
 			*count = position + 1;
 	(void) cmap_iter_finalize(cmap, keys);
 	if (error == CS_ERR_NO_SECTIONS && *count == 0)
