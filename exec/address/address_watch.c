@@ -258,7 +258,7 @@ is_local(const struct followed *f, struct nlmsghdr *header)
 	bool v4 = f->local.sa.any.sa_family == AF_INET;
 	const void *ours = v4 ? (const void *) &f->local.sa.v4.sin_addr : &f->local.sa.v6.sin6_addr;
 	size_t size = v4 ? sizeof f->local.sa.v4.sin_addr : sizeof f->local.sa.v6.sin6_addr;
-	unsigned int len = (unsigned int) IFA_PAYLOAD(header);
+	int64_t len = (int64_t) IFA_PAYLOAD(header);	/* negative after an unpadded end */
 	bool found = false;
 
 	if (message->ifa_family != f->local.sa.any.sa_family)
@@ -329,7 +329,7 @@ messages_take(struct follower *f)
 
 	for (;;) {
 		ssize_t got = recv(f->netlink_fd, buffer, sizeof buffer, MSG_DONTWAIT);
-		size_t left = got > 0 ? (size_t) got : 0;
+		int64_t left = got;	/* negative after an unpadded end */
 
 		if (got < 0 && errno == ENOBUFS) {
 			/* Messages were lost, and nobody knows which. */
