@@ -15,8 +15,9 @@ replay_targets = test/fuzz/replay_wire test/fuzz/replay_totem test/fuzz/replay_c
 replay_targets += test/fuzz/replay_door test/fuzz/replay_cfg test/fuzz/replay_votequorum \
 	test/fuzz/replay_replica test/fuzz/replay_lastword test/fuzz/replay_hello \
 	test/fuzz/replay_explain test/fuzz/replay_text test/fuzz/replay_import
+replay_targets += test/fuzz/replay_kernel test/fuzz/replay_replies
 check_PROGRAMS += $(replay_targets)
-TESTS += test/fuzz/replay.sh test/fuzz/fuzz_edit.py
+TESTS += test/fuzz/replay.sh test/fuzz/fuzz_edit.py test/fuzz/fuzz_agent.py
 replay_common = test/fuzz/replay.c test/fuzz/input.h
 test_fuzz_replay_wire_SOURCES = test/fuzz/target_wire.c $(replay_common)
 test_fuzz_replay_wire_LDADD = libtotem.la libbase.la
@@ -27,8 +28,11 @@ test_fuzz_replay_totem_SOURCES = test/fuzz/target_totem.c test/fuzz/fuzz_cluster
 test_fuzz_replay_totem_CFLAGS = $(test_fuzz_fuzz_totem_CFLAGS) \
 	-include $(top_srcdir)/test/fuzz/blocks.h
 test_fuzz_replay_totem_LDFLAGS = $(test_fuzz_fuzz_totem_LDFLAGS)
-test_fuzz_replay_config_SOURCES = test/fuzz/target_config.c $(replay_common)
-test_fuzz_replay_config_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
+test_fuzz_replay_config_SOURCES = test/fuzz/target_config.c exec/daemon/daemon_keys.c \
+	exec/daemon/reload_common.c exec/daemon/reload_fixed.c exec/daemon/reload_key.c \
+	$(replay_common)
+replay_libs = libcore.la libtotem.la libnet.la libseal.la libbase.la $(NSS_LIBS) -lpthread
+test_fuzz_replay_config_LDADD = $(replay_libs)
 # This target defines the functions of the main loop that the server uses.
 test_fuzz_replay_ipc_SOURCES = test/fuzz/target_ipc.c $(cfg_la_SOURCES) exec/ipc/backlog.c \
 	exec/ipc/conn.c exec/ipc/poll.c exec/ipc/queue.c exec/ipc/rights.c exec/ipc/server.c exec/ipc/work.c exec/ipc/signpost.c \
@@ -57,13 +61,18 @@ test_fuzz_replay_hello_SOURCES = test/fuzz/target_hello.c $(replay_common)
 test_fuzz_replay_hello_LDADD = libipc.la libbase.la $(QB_LIBS)
 test_fuzz_replay_explain_SOURCES = test/fuzz/target_explain.c $(story_sources) \
 	tools/fplay/fplay_print.c tools/common/json.c $(replay_common)
-test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c tools/fplay/fplay_cluster.c \
+test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c \
 	tools/fplay/fplay_file.c tools/fplay/fplay_find.c tools/fplay/fplay_merge.c \
 	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c $(syntax_sources) \
 	$(replay_common)
 test_fuzz_replay_import_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
-	$(replay_common)
+	exec/ring/shell_names.c exec/stats/stats_links.c exec/stats/stats_rows.c $(replay_common)
+test_fuzz_replay_text_LDADD = $(replay_libs)
+test_fuzz_replay_kernel_SOURCES = test/fuzz/target_kernel.c $(replay_common)
+test_fuzz_replay_kernel_LDADD = $(replay_libs) $(QB_LIBS)
+test_fuzz_replay_replies_SOURCES = test/fuzz/target_replies.c lib/cfg/cfg_nodes.c $(replay_common)
+test_fuzz_replay_replies_CFLAGS = $(AM_CFLAGS)
 check_PROGRAMS += test/fuzz/replay_cmap test/fuzz/replay_sam
 test_fuzz_replay_cmap_SOURCES = test/fuzz/target_keys.c $(cmap_la_SOURCES) $(replay_common)
 test_fuzz_replay_cmap_CFLAGS = $(AM_CFLAGS)
@@ -89,6 +98,7 @@ test_fuzz_replay_dispatch_LDADD = libcpgengine.la libbase.la
 endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
 	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py
+EXTRA_DIST += test/fuzz/fuzz_agent.py
 
 # This target is not part of make check.  It needs clang with libFuzzer: clang, libclang-rt-14-dev.
 .PHONY: check-fuzz fuzz-parts

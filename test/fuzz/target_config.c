@@ -4,25 +4,80 @@
  * Fuzzes the configuration: reads a text, checks it and derives the final values.  Each report must
  * be a single line that ends.  An ASCII text must give the same reports when it is saved as UTF-16.
  * The keys of a valid text are compared with another configuration, as `corosync -t` does with the
- * copy of a running daemon.
+ * copy of a running daemon.  The text is also reloaded by a daemon that runs with the other one,
+ * and the reverse.
  */
+#include "exec/address/start.h"
 #include "exec/config/change.h"
 #include "exec/config/keys.h"
+#include "exec/daemon/daemon_keys.h"
+#include "exec/daemon/reload_internal.h"
+#include "exec/log/log.h"
+#include "exec/ring/shell.h"
 #include "test/fuzz/input.h"
 
 #define WIDE_TEXT_MAX	4096u	/* longer texts take time and find nothing new */
 #define OTHER_TEXT	"totem {\nversion: 2\ncluster_name: a\n}\nnodelist {\nnode {\nnodeid: 1\n" \
 			"ring0_addr: 192.0.2.1\nring1_addr: 198.51.100.1\n}\n}\n"
 
-static struct config config, other;
+static struct reload_file fuzzed, other;
+
+/* The files of the reload name these parts of the daemon.  Only the first two are called. */
+bool
+daemon_key_equal(const struct crypto *a, const struct crypto *b)
+{
+	(void) a, (void) b;
+	return false;
+}
+
+void
+log_write(unsigned int subsys, int priority, const char *function, const char *file, int line,
+    const char *format, ...)
+{
+	(void) subsys, (void) priority, (void) function, (void) file, (void) line, (void) format;
+}
+
+uint64_t
+shell_now_ns(void)
+{
+	abort();
+}
+
+void
+shell_keys_set(struct shell *shell, const struct net_keys *keys)
+{
+	(void) shell, (void) keys;
+	abort();
+}
+
+struct totem *
+shell_totem(struct shell *shell)
+{
+	(void) shell;
+	abort();
+}
+
+struct links *
+shell_links(struct shell *shell)
+{
+	(void) shell;
+	abort();
+}
+
+const struct net_address *
+start_link(const struct start *start, uint32_t link)
+{
+	(void) start, (void) link;
+	abort();
+}
 
 static void
 read_text(const char *text, size_t len, struct config_reports *reports)
 {
 	reports->count = reports->lost_count = reports->error_count = 0;
-	config_init(&config);
-	if (config_read_text(&config, "fuzz.conf", text, len, reports) == 0)
-		config_finish(&config, "fuzz.conf", reports);
+	config_init(&fuzzed.config);
+	if (config_read_text(&fuzzed.config, "fuzz.conf", text, len, reports) == 0)
+		config_finish(&fuzzed.config, "fuzz.conf", reports);
 	else
 		FUZZ_REQUIRE(reports->error_count > 0);
 }
@@ -37,9 +92,9 @@ reports_check(const struct config_reports *reports)
 		FUZZ_REQUIRE(memchr(line, '\0', CONFIG_REPORT_BYTES_MAX) != NULL);
 		FUZZ_REQUIRE(strchr(line, '\n') == NULL);
 	}
-	FUZZ_REQUIRE(config.node_count <= CONFIG_NODES_MAX);
-	for (size_t i = 1; i < config.node_count && reports->error_count == 0; i++)
-		FUZZ_REQUIRE(config.nodes[i - 1].node_id <= config.nodes[i].node_id);
+	FUZZ_REQUIRE(fuzzed.config.node_count <= CONFIG_NODES_MAX);
+	for (size_t i = 1; i < fuzzed.config.node_count && reports->error_count == 0; i++)
+		FUZZ_REQUIRE(fuzzed.config.nodes[i - 1].node_id <= fuzzed.config.nodes[i].node_id);
 }
 
 static int
@@ -49,11 +104,78 @@ item_compare(void *host, const struct config_item *item)
 
 	(void) host;
 	(void) config_change_is_common(item->key);
-	if (config_change_restarts(item->key, value, "", &config, &other)) {
-		(void) config_change_blocks(item->key, &config, &other);
+	if (config_change_restarts(item->key, value, "", &fuzzed.config, &other.config)) {
+		(void) config_change_blocks(item->key, &fuzzed.config, &other.config);
 		(void) config_change_splits(item->key);
 	}
 	return 0;
+}
+
+static struct kv *
+keys_make(const struct config *of, const char *text, size_t len)
+{
+	struct kv *keys = kv_new(KV_CLIENT_BYTES_MAX);
+
+	FUZZ_REQUIRE(keys != NULL);
+	return daemon_keys_of_file(keys, of, text, len) == 0 ? keys : kv_free(keys);
+}
+
+/* The list with a new key has one more line, and the others are unchanged. */
+static void
+list_check(struct reload_file *file, const char *common)
+{
+	static const char line[] = CS_LIST_KEY_PRINT " none\n";
+	static struct daemon daemon;
+	struct cs_config_file told = { .common = common };
+	size_t at = 0;
+	char *list;
+
+	FUZZ_REQUIRE(reload_key_tell(&daemon, file, &told, &list) == 0 && told.common == list);
+	while (common[at] != '\0' && strncmp(list + at, line, strlen(line)) != 0)
+		at += strcspn(common + at, "\n") + 1;
+	FUZZ_REQUIRE(strlen(list) == strlen(common) + strlen(line) && memcmp(list, common, at) == 0
+	    && strcmp(list + at + strlen(line), common + at) == 0);
+	free(list);
+}
+
+static void
+change_check(void *host, const char *key, const char *before, const char *after)
+{
+	const struct config *const *both = host;
+
+	FUZZ_REQUIRE(!config_change_restarts(key, before, after, both[0], both[1]));
+}
+
+/* Afterwards no key differs that needs a restart.  Returns the keys of the file. */
+static struct kv *
+reload_check(const struct config *now, struct kv *running, struct reload_file *file)
+{
+	const struct config *both[] = { now, &file->config };
+
+	file->fixed = (struct reload_fixed) { .line = 0 };
+	reload_fixed_find(now, running, file);
+	FUZZ_REQUIRE(reload_fixed_keep(now, running, file) == 0);
+	reload_changes(running, file->keys, change_check, both);
+	return file->keys;
+}
+
+static void
+reloads_check(const char *text, size_t len)
+{
+	struct kv *keys = keys_make(&fuzzed.config, text, len);
+	struct reload_lists lists;
+
+	if (keys == NULL)
+		return;
+	FUZZ_REQUIRE(reload_lists_make(&fuzzed.config, keys, &lists) == 0);
+	list_check(&fuzzed, lists.all_links);
+	reload_lists_free(&lists);
+	other.keys = keys_make(&other.config, OTHER_TEXT, strlen(OTHER_TEXT));
+	fuzzed.keys = keys;
+	(void) kv_free(reload_check(&fuzzed.config, keys, &other));
+	keys = keys_make(&other.config, OTHER_TEXT, strlen(OTHER_TEXT));
+	(void) kv_free(reload_check(&other.config, keys, &fuzzed));
+	(void) kv_free(keys);
 }
 
 static bool
@@ -94,18 +216,20 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_REQUIRE(config_reports_init(&reports) == 0);
 		read_text(OTHER_TEXT, strlen(OTHER_TEXT), &reports);
 		FUZZ_REQUIRE(reports.error_count == 0);
-		memcpy(&other, &config, sizeof other);
+		memcpy(&other.config, &fuzzed.config, sizeof other.config);
 	}
 	text = (char *) input_block(&in, len, &len);
 	read_text(text, len, &reports);
 	reports_check(&reports);
-	if (reports.error_count == 0)
-		FUZZ_REQUIRE(config_items(&config, text, len, item_compare, NULL) == 0);
+	if (reports.error_count == 0) {
+		FUZZ_REQUIRE(config_items(&fuzzed.config, text, len, item_compare, NULL) == 0);
+		reloads_check(text, len);
+	}
 	if (is_ascii(text, len))
 		wide_check(text, len, &reports);
 	if (reports.error_count == 0) {
-		config_check_votes(&config, "fuzz.conf", text, len, &reports);
-		(void) config_link_fault_new(&other, &config, &reports);
+		config_check_votes(&fuzzed.config, "fuzz.conf", text, len, &reports);
+		(void) config_link_fault_new(&other.config, &fuzzed.config, &reports);
 		reports_check(&reports);
 	}
 	free(text);

@@ -2,8 +2,14 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Fuzzes how the tools read lines of a file and show names.  A shown name has no control
- * character, and its escapes lead back to the original bytes.
+ * character, and its escapes lead back to the original bytes.  The same text is also a line of the
+ * log, which gets the names of nodes, and a client's name of a key for the statistics of links.
  */
+#include <errno.h>
+
+#include "exec/config/config.h"
+#include "exec/ring/shell_internal.h"
+#include "exec/stats/stats_internal.h"
 #include "test/fuzz/input.h"
 #include "tools/common/lines.h"
 #include "tools/common/text.h"
@@ -34,6 +40,83 @@ shown_check(const uint8_t *shown, size_t left, const uint8_t *data, size_t len)
 	FUZZ_REQUIRE(at == len);
 }
 
+static const uint32_t node_ids[] = { 1, 2, 10, UINT32_MAX };
+
+/* A few names of node 2 fill a line. */
+static const char *
+name_give(void *host, uint32_t node_id)
+{
+	static char long_name[SHELL_LINE_BYTES / 4];
+
+	(void) host;
+	memset(long_name, 'x', sizeof long_name - 1);
+	return node_id == 1 ? "node 1 %s" : node_id == 2 ? long_name : node_id == 3 ? "" : NULL;
+}
+
+/* Names only make a line longer, and the text behind its head stays as it is. */
+static void
+named_check(const char *text)
+{
+	static struct shell shell = { .config.name = name_give };
+	const size_t head = strcspn(text, ":");
+	char line[SHELL_LINE_BYTES];
+	size_t len;
+
+	shell_text_named(&shell, text, head, line);
+	len = strlen(line);
+	FUZZ_REQUIRE(len >= strlen(text) && len < sizeof line);
+	if (len < sizeof line - 1)
+		FUZZ_REQUIRE(strcmp(line + strcspn(line, ":"), text + head) == 0);
+}
+
+static int
+node_give(const void *host, size_t index, uint32_t *ret_node_id)
+{
+	(void) host;
+	if (index >= sizeof node_ids / sizeof node_ids[0])
+		return -ENOENT;
+	*ret_node_id = node_ids[index];
+	return 0;
+}
+
+static struct cs_link_info
+link_give(const void *host, uint32_t node_id, uint32_t link)
+{
+	FUZZ_REQUIRE(node_id != 0 && config_has_link(host, link));
+	return (struct cs_link_info) { .mtu = node_id };
+}
+
+/* A key exists if it is in the list of all keys, and the next key is the next one of that list. */
+static void
+key_check(const char *key)
+{
+	static struct config config = { .links = 0x83 };
+	static struct stats stats = { .from = { .config = &config, .node = node_give,
+	    .link = link_give, .host = &config } };
+	static char all[1024][64];
+	static size_t count;
+	const char *next = "";
+	struct cs_value value;
+	size_t low = 0;
+
+	if (stats.from.store == NULL) {
+		stats.from.store = kv_new(KV_CLIENT_BYTES_MAX);
+		FUZZ_REQUIRE(stats.from.store != NULL && stats_links_provide(&stats) == 0);
+		for (; kv_next(stats.from.store, "", next, &next, &value) == 0; next = all[count++])
+			(void) snprintf(all[count], sizeof all[0], "%s", next);
+		FUZZ_REQUIRE(count > 0 && count % 12 == 0);	/* four nodes with three links */
+	}
+	for (size_t step = 512; step > 0; step /= 2)
+		if (low + step <= count && strcmp(all[low + step - 1], key) <= 0)
+			low += step;
+	FUZZ_REQUIRE((kv_get(stats.from.store, key, &value) == 0)
+	    == (low > 0 && strcmp(all[low - 1], key) == 0));
+	if (kv_next(stats.from.store, "", key, &next, &value) == 0)
+		FUZZ_REQUIRE(low < count && strcmp(next, all[low]) == 0);
+	else
+		FUZZ_REQUIRE(low == count);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
@@ -41,6 +124,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	static FILE *memory;
 	FILE *const real_out = stdout, *const real_err = stderr, *file;
 	size_t shown_len, json_len;
+	char *text;
 
 	if (len == 0 || len > BYTES_MAX)
 		return 0;
@@ -60,5 +144,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	shown_check(shown, shown_len, data, len);
 	for (size_t i = 0; i < json_len; i++)
 		FUZZ_REQUIRE(shown[shown_len + i] >= 0x20);
+	text = strndup((const char *) data, len);
+	FUZZ_REQUIRE(text != NULL);
+	named_check(text);
+	if (strlen(text) <= CS_STORE_KEY_MAX)
+		key_check(text);
+	free(text);
 	return 0;
 }
