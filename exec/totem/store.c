@@ -11,35 +11,38 @@
 
 #define USUAL_BYTES	1472u
 
+/* The memory is not cleared, so that a page is first used when a frame needs it. */
+static bool
+places_init(struct frame_places *places, uint32_t bytes, uint32_t count)
+{
+	places->bytes = bytes;
+	places->memory = malloc((size_t) bytes * count);
+	places->freed = malloc(count * sizeof *places->freed);
+	return places->memory != NULL && places->freed != NULL;
+}
+
 int
 frame_pool_init(struct frame_pool *pool, uint32_t frame_bytes, uint32_t frame_count)
 {
 	cs_assert(frame_bytes > 0 && frame_count > 0);
 	memset(pool, 0, sizeof *pool);
-	/* The memory is not cleared, so that a page is first used when a frame needs it. */
-	pool->memory = malloc((size_t) USUAL_BYTES * frame_count);
-	if (frame_bytes > USUAL_BYTES)
-		pool->large = malloc((size_t) frame_bytes * frame_count);
-	pool->free_list = malloc(frame_count * sizeof *pool->free_list);
-	if (pool->memory == NULL || pool->free_list == NULL
-	    || (frame_bytes > USUAL_BYTES && pool->large == NULL)) {
+	if (!places_init(&pool->places[0], USUAL_BYTES, frame_count) || (frame_bytes > USUAL_BYTES
+	    && !places_init(&pool->places[1], frame_bytes, frame_count))) {
 		frame_pool_done(pool);
 		return -ENOMEM;
 	}
 	pool->frame_bytes = frame_bytes;
-	pool->frame_count = frame_count;
-	for (uint32_t i = 0; i < frame_count; i++)
-		pool->free_list[i] = frame_count - 1 - i;
-	pool->free_count = frame_count;
+	pool->frame_count = pool->free_count = frame_count;
 	return 0;
 }
 
 void
 frame_pool_done(struct frame_pool *pool)
 {
-	free(pool->memory);
-	free(pool->large);
-	free(pool->free_list);
+	for (size_t i = 0; i < 2; i++) {
+		free(pool->places[i].memory);
+		free(pool->places[i].freed);
+	}
 	memset(pool, 0, sizeof *pool);
 }
 
@@ -74,18 +77,21 @@ slot_of(const struct store *store, uint32_t seq)
 static uint8_t *
 frame_at(const struct frame_pool *pool, const struct store_frame *frame)
 {
-	return frame->large ? pool->large + (size_t) frame->index * pool->frame_bytes
-	    : pool->memory + (size_t) frame->index * USUAL_BYTES;
+	const struct frame_places *places = &pool->places[frame->large];
+
+	return places->memory + (size_t) frame->index * places->bytes;
 }
 
 static void
 frame_free(struct store *store, struct store_frame *frame)
 {
 	struct frame_pool *pool = store->pool;
+	struct frame_places *places = &pool->places[frame->large];
 
-	cs_assert(frame->index < pool->frame_count);
+	cs_assert(frame->index < places->used_count && places->freed_count < places->used_count);
 	cs_assert(pool->free_count < pool->frame_count);
-	pool->free_list[pool->free_count++] = frame->index;
+	places->freed[places->freed_count++] = frame->index;
+	pool->free_count++;
 	frame->index = STORE_EMPTY;
 }
 
@@ -116,12 +122,16 @@ store_add(struct store *store, uint32_t seq, uint32_t origin, size_t len)
 {
 	struct frame_pool *pool = store->pool;
 	struct store_frame *slot = slot_of(store, seq);
+	struct frame_places *places = &pool->places[len > USUAL_BYTES];
 
 	cs_assert(store_fits(store, seq) && slot->index == STORE_EMPTY);
 	cs_assert(len <= pool->frame_bytes);
 	if (pool->free_count == 0)
 		return NULL;
-	slot->index = pool->free_list[--pool->free_count];
+	pool->free_count--;
+	slot->index = places->freed_count > 0 ? places->freed[--places->freed_count]
+	    : places->used_count++;
+	cs_assert(places->used_count <= pool->frame_count);
 	slot->origin = origin;
 	slot->len = (uint32_t) len;
 	slot->large = len > USUAL_BYTES;

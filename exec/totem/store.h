@@ -3,8 +3,8 @@
  *
  * The frames of one ring by their sequence number.  A frame stays here while another member may ask
  * for it or it waits for delivery.  The numbers lie in a window that moves on.  The installed ring
- * and the one that is being formed have a store each, and share one pool.  Each place in the pool
- * has memory for a usual frame and for a large one, whose pages are touched only when it is used.
+ * and the one that is being formed have a store each, and share one pool.  The pool has places
+ * for usual frames and for large ones, whose pages are touched only when they are used.
  *
  * Invariants: base <= aru <= high (serially), high - base <= window; a slot is filled for every
  * sequence in (base, aru].
@@ -15,11 +15,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The places for the frames of one size. */
+struct frame_places {
+	uint8_t *memory;
+	uint32_t bytes;		/* of each */
+	uint32_t used_count;	/* The others have never held a frame. */
+	/* indices of used places that are free; a stack, so that those in the cache come first */
+	uint32_t *freed;
+	uint32_t freed_count;
+};
+
 struct frame_pool {
-	uint8_t *memory, *large;	/* `large` is NULL if all frames fit into `memory` */
-	/* indices of free frames; a stack, so that frames in the cache are used first */
-	uint32_t *free_list;
-	uint32_t free_count;
+	struct frame_places places[2];	/* usual and large; the second only if it is needed */
+	uint32_t free_count;	/* so many more frames are accepted */
 	uint32_t frame_count;
 	uint32_t frame_bytes;	/* of the largest frame */
 };
@@ -27,7 +35,7 @@ struct frame_pool {
 struct store_frame {
 	uint32_t origin;
 	uint32_t len;		/* of the whole frame with its header */
-	uint32_t index;		/* index in the pool; STORE_EMPTY: the frame is not here */
+	uint32_t index;		/* of its place; STORE_EMPTY: the frame is not here */
 	bool large;
 };
 

@@ -206,6 +206,31 @@ START_TEST(pool_holds_both_windows)
 }
 END_TEST
 
+/* Otherwise the daemon would grow for hours, until each place had held a large frame. */
+START_TEST(rare_large_frames_use_the_same_memory)
+{
+	struct frame_pool pool;
+	struct store store;
+	uint8_t *first = NULL;
+	uint32_t seq = 0;
+
+	ck_assert_int_eq(frame_pool_init(&pool, 9000, 32), 0);
+	ck_assert_int_eq(store_init(&store, &pool, 16), 0);
+	for (uint32_t usual = 0; usual < 16; usual++) {
+		uint8_t *large;
+
+		for (uint32_t i = 0; i < usual; i++)
+			ck_assert_ptr_nonnull(store_add(&store, ++seq, 1, 100));
+		large = store_add(&store, ++seq, 1, 9000);
+		first = usual == 0 ? large : first;
+		ck_assert(large != NULL && large == first);
+		store_release(&store, seq);
+	}
+	store_done(&store);
+	frame_pool_done(&pool);
+}
+END_TEST
+
 /* Messages wrap at the end of the memory, are taken in pieces, and can be read again from the
  * beginning. */
 START_TEST(queue_gives_pieces_and_restarts)
@@ -741,6 +766,7 @@ main(void)
 	tcase_add_test(tcase, chunks_walk_to_the_end);
 	tcase_add_test(tcase, store_slides_over_the_wrap);
 	tcase_add_test(tcase, pool_holds_both_windows);
+	tcase_add_test(tcase, rare_large_frames_use_the_same_memory);
 	tcase_add_test(tcase, queue_gives_pieces_and_restarts);
 	tcase_add_test(tcase, all_sizes_at_frame_edges);
 	tcase_add_test(tcase, submit_returns_errors);
