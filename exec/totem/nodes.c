@@ -10,7 +10,6 @@
  * ring.  When that ring is installed, the node's slot becomes free.
  */
 #include <errno.h>
-#include <stdlib.h>
 
 #include "exec/totem/internal.h"
 
@@ -83,11 +82,11 @@ static void
 peer_forget(struct totem *t, uint32_t slot)
 {
 	uint32_t last = (uint32_t) t->peer_count - 1, node_id = t->peer[slot].node_id;
+	uint8_t *assembly = t->peer[slot].assembly.memory;
+	uint8_t *recovered = t->peer[slot].recovered.memory;
 	size_t at = 0, count = 0;
 
 	cs_assert(!is_in_use(t, slot));
-	free(t->peer[slot].assembly.memory);
-	free(t->peer[slot].recovered.memory);
 	bits_move(t, last, slot);
 	for (size_t i = 0; i < t->peer_count; i++)
 		if (t->sorted[i] != slot)
@@ -99,6 +98,9 @@ peer_forget(struct totem *t, uint32_t slot)
 	    (t->peer_ids_count - at) * sizeof t->peer_ids[0]);
 	t->peer[slot] = t->peer[last];
 	memset(&t->peer[last], 0, sizeof t->peer[last]);
+	/* The next node gets the buffers, because new ones would make the heap grow. */
+	t->peer[last].assembly.memory = assembly;
+	t->peer[last].recovered.memory = recovered;
 	t->promises->entry[slot] = t->promises->entry[last];
 	t->promises->entry[last] = (struct totem_promise) { .until_ns = 0 };
 	t->peer_count--;
