@@ -86,7 +86,8 @@ special() {
 		echo "-Ifuzz/small $blocks -fno-sanitize-coverage=trace-cmp" ;;
 	tools/fplay/*|lib/replica/*|exec/config/*|*/votequorum_[!m]*)
 		echo -fno-sanitize-coverage=trace-cmp ;;
-	exec/store/*|*/target_keys.c|*/target_dispatch.c) echo -fno-sanitize-coverage=trace-cmp ;;
+	exec/store/*|exec/base/votes.c|*/target_keys.c|*/target_dispatch.c|*/target_engine.c)
+		echo -fno-sanitize-coverage=trace-cmp ;;
 	exec/ipc/*|*/target_ipc.c) echo "$blocks" ;;
 	test/*) echo -Ifuzz/small ;;
 	esac
