@@ -23,9 +23,9 @@ function total(key,    i, sum)
 function measured(name, c) { return key_of("down_ms", name, c) in count }
 function down_ms(name, c) { return median(key_of("down_ms", name, c)) }
 
-function mistakes(name, c,    key)
+function mean(metric, name, c,    key)
 {
-	key = key_of("mistakes", name, c)
+	key = key_of(metric, name, c)
 	return total(key) / count[key]
 }
 
@@ -39,17 +39,18 @@ function cell(name, c,    key, lost)
 	return figure(down_ms(name, c)) " (" total(key) " in " count[key] ")" lost
 }
 
-# Returns the seconds of a year without service, or -1 if a fault that counts was not measured.
+# Returns the seconds of a year without service, or -1 if a fault that counts was not measured or
+# a run of it has failed.  Rare long times count, so this takes the means.
 function year_lost(c,    i, name, sum)
 {
 	for (i = 1; i <= names; i++) {
 		name = fault[i]
 		if (rate[name] == 0)
 			continue
-		if (!measured(name, c))
+		if (!measured(name, c) || failed[key_of("", name, c)] > 0)
 			return -1
-		sum += rate[name] * down_ms(name, c) / 1000
-		sum += rate[name] * mistakes(name, c) * mistake_s
+		sum += rate[name] * mean("down_ms", name, c) / 1000
+		sum += rate[name] * mean("mistakes", name, c) * mistake_s
 	}
 	return sum < YEAR_S ? sum : YEAR_S
 }
@@ -75,6 +76,7 @@ function table_print(    i, c, text, lost, share)
 	}
 	row_print("seconds lost a year", "", text)
 	row_print("availability", "", share)
+	print "The year is computed from the mean times."
 	print "A node that is excluded by mistake counts as " mistake_s " s without service."
 }
 
@@ -117,7 +119,7 @@ function plot_print(    i, c, y, ms, height, colour, mark)
 				continue
 			ms = down_ms(fault[i], c)
 			y = 44 * i + 13 * c - 12
-			mark = mistakes(fault[i], c) > 0 ? ", excludes by mistake" : ""
+			mark = mean("mistakes", fault[i], c) > 0 ? ", excludes by mistake" : ""
 			box(130, y, width_of(ms), 11, colour[c])
 			label(135 + width_of(ms), y + 10, "start", "#555", figure(ms) mark)
 		}

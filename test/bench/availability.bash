@@ -120,7 +120,7 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 	# A pause must not grow because this shell waits for a processor.
 	chrt --fifo --pid 2 "$BASHPID"
 	since=$(now)
-	fault_begin "$2"
+	fault_begin "$2" || bail "the fault $2 could not be made"
 	sleep "$3"
 	fault_end "$2"
 	chrt --other --pid 0 "$BASHPID"
@@ -129,6 +129,7 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 	sleep 2
 	end=$(now)
 	excluded=$(excluded_count "$since")
+	((excluded >= $4)) || bail "the fault $2 has excluded no node"
 	flavour=$1 record_all service 0 "$2" <<- END
 		down_ms $(service_missed "$since" "$end")
 		mistakes $((excluded > $4 ? excluded - $4 : 0))
