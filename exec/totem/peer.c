@@ -155,8 +155,11 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 	    && peer->given_up == TOTEM_CAUSE_NONE && !peer->refused;
 	bool asked = peer->other_incarnation == header->incarnation
 	    && t->now_ns - peer->other_since_ns < OTHER_ASK_AGAIN_NS;
-	/* An answer from the last life of the node may only be late. */
-	bool answers = header->type == WIRE_PROBE_ACK
+	/* The known one has answered our last probe, and too late for a frame of a dead node. */
+	bool settled = peer->heard_ns >= peer->other_unanswered_ns
+	    && peer->heard_ns >= peer->other_since_ns + OTHER_LATE_NS;
+	/* An answer may only be late, from an earlier life of the node. */
+	bool answers = header->type == WIRE_PROBE_ACK && !settled
 	    && header->incarnation != peer->former_incarnation;
 
 	if (peer->heard_ns >= peer->other_unanswered_ns)
