@@ -164,6 +164,19 @@ is_ours()		# PID
 	return 1
 }
 
+# Starts the test again in a mount namespace of its own, unless it has one.
+mounts_own()
+{
+	local options
+	[ -z "${CLUSTER_MOUNTS-}" ] || return 0
+	for options in --mount "--user --map-root-user --net --mount"; do
+		# shellcheck disable=SC2086  # These are several words.
+		! unshare $options true 2> /dev/null ||
+			CLUSTER_MOUNTS=1 exec unshare $options "$BASH" "$0"
+	done
+	skip_all "Mount namespaces are not permitted."
+}
+
 cluster_end()
 {
 	local i status=$?
