@@ -230,6 +230,16 @@ settings_change(const struct guard *guard)
 		votes_change(guard);
 }
 
+/* Whether a file would remove a node that runs.  That happens if the node was added again later. */
+static bool
+file_lacks_running(const struct sim *sim, uint32_t number)
+{
+	for (uint32_t i = 0; i < sim->node_count; i++)
+		if (!sim->host[i].off && (cpg_of(sim)->files.file[number].nodes >> i & 1) == 0)
+			return true;
+	return false;
+}
+
 /* Some files wait on the disk for a restart. */
 static void
 file_reload(const struct guard *guard)
@@ -240,6 +250,7 @@ file_reload(const struct guard *guard)
 
 	if (node->file_on_disk == node->file_used
 	    || (!cpg_of(sim)->files.have_ended && prng_below(&sim->prng, VOTES_PERIOD) != 0)
+	    || file_lacks_running(sim, node->file_on_disk)
 	    || corosync_cfg_initialize(&handle, NULL) != CS_OK)
 		return;
 	(void) corosync_cfg_reload_config(handle);
