@@ -7,6 +7,7 @@
  *	   list of the settings that must be equal everywhere.
  *	2. Each member reads its own file, compares it with that list, and votes (VOTE).  A node
  *	   that is not in the new node list need not have the file: it agrees and will leave.
+ *	   But if the list is older than the one in use there, it votes as the others do.
  *	3. The asking node votes last, and that decides (cfg_round.h).  When the ring changes
  *	   before it, the request ends.
  *
@@ -410,8 +411,9 @@ file_examine(struct cfg *cfg, const struct buf_reader *in)
 	reload->key_is_new = false;
 	cfg_remarks_clear(cfg);
 	reload->leaves = cfg_list_lacks_node(reload->theirs, cfg->ops->node_id(cfg->host));
-	if (reload->leaves) {
-		(void) id_changes(cfg, reload->theirs, why);
+	if (reload->leaves && (id_changes(cfg, reload->theirs, why)
+	    || cfg_list_version(reload->theirs)
+	    >= cfg_list_version(cfg->ops->config_common(cfg->host)))) {
 		vote_send(cfg, why);
 		return;
 	}

@@ -230,7 +230,8 @@ settings_change(const struct guard *guard)
 		votes_change(guard);
 }
 
-/* Whether a file would remove a node that runs.  That happens if the node was added again later. */
+/* Whether a file would remove a node that runs.  That happens if the node was added again later.
+ * Without config_version, no daemon can tell such a file from an order to remove the node. */
 static bool
 file_lacks_running(const struct sim *sim, uint32_t number)
 {
@@ -250,7 +251,7 @@ file_reload(const struct guard *guard)
 
 	if (node->file_on_disk == node->file_used
 	    || (!cpg_of(sim)->files.have_ended && prng_below(&sim->prng, VOTES_PERIOD) != 0)
-	    || file_lacks_running(sim, node->file_on_disk)
+	    || (!cpg_of(sim)->files.has_versions && file_lacks_running(sim, node->file_on_disk))
 	    || corosync_cfg_initialize(&handle, NULL) != CS_OK)
 		return;
 	(void) corosync_cfg_reload_config(handle);
