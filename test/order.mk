@@ -4,7 +4,7 @@
 # The cluster tests measure times, so one runs at a time.  They leave most of the processor idle, and
 # the simulations use it.  These also run one after the other, with the lowest priority, so that the
 # other jobs are free for the unit tests and the virtual machine of test/rdma.
-cluster_logs = $(filter test/cluster/%,$(TEST_LOGS))
+cluster_logs = $(filter-out $(engine_test_log),$(filter test/cluster/%,$(TEST_LOGS)))
 simulation_logs = $(filter test/sim/%,$(TEST_LOGS))
 $(foreach chain,cluster_logs simulation_logs,$(eval last :=)$(foreach log,$($(chain)),$(if \
 	$(last),$(eval $(log): | $(last)))$(eval last := $(log))))
