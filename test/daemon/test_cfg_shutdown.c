@@ -7,7 +7,9 @@
 #include <check.h>
 #include <poll.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include <corosync/cfg.h>
@@ -19,6 +21,7 @@
 #define IMMEDIATE	COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE
 #define YES		COROSYNC_CFG_SHUTDOWN_FLAG_YES
 #define NO		COROSYNC_CFG_SHUTDOWN_FLAG_NO
+#define SHORT_MS	400u		/* for an answer, in the tests that give none */
 
 static corosync_cfg_handle_t asker;
 static int request_flags;			/* flags of the last request; -1: none yet */
@@ -91,6 +94,30 @@ setup(void)
 	questions = 0;
 }
 
+static void
+setup_short(void)
+{
+	cfg_daemon_answer_ms = SHORT_MS;
+	setup();
+}
+
+/* The daemon unmaps the memory of a connection after the engine has learned of its end. */
+static size_t
+daemon_mappings(void)
+{
+	char line[256];
+	size_t count = 0;
+	FILE *maps;
+
+	(void) snprintf(line, sizeof line, "/proc/%d/maps", (int) cfg_daemon_pid);
+	maps = fopen(line, "re");
+	ck_assert_ptr_nonnull(maps);
+	while (fgets(line, sizeof line, maps) != NULL)
+		count += strstr(line, "/memfd:") != NULL;
+	(void) fclose(maps);
+	return count;
+}
+
 START_TEST(nobody_objects)
 {
 	ck_assert_int_eq(corosync_cfg_try_shutdown(asker, REQUEST), CS_OK);
@@ -126,7 +153,7 @@ START_TEST(missing_answer_refuses_a_request)
 	uint64_t begin = cs_timestamp_get();
 
 	ck_assert_int_eq(corosync_cfg_try_shutdown(asker, REQUEST), CS_ERR_BUSY);
-	ck_assert_uint_ge((cs_timestamp_get() - begin) / CS_TIME_NS_IN_MSEC, CFG_DAEMON_ANSWER_MS);
+	ck_assert_uint_ge((cs_timestamp_get() - begin) / CS_TIME_NS_IN_MSEC, SHORT_MS);
 	wait_for_request(tracker, REQUEST);
 	/* This answer is too late: no shutdown waits for it. */
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
@@ -207,11 +234,16 @@ END_TEST
 START_TEST(requester_ends)
 {
 	corosync_cfg_handle_t tracker = tracker_new(), other;
+	size_t mappings;
 
 	ask(REQUEST);
 	wait_for_request(tracker, REQUEST);
+	mappings = daemon_mappings();
 	ck_assert_int_eq(corosync_cfg_finalize(asker), CS_OK);
 	ck_assert_int_eq(result(), CS_ERR_LIBRARY);
+	/* The end of one connection and a call on another one reach the daemon in any order. */
+	for (int i = 0; i < 10000 && daemon_mappings() >= mappings; i++)
+		(void) usleep(1000);
 	ck_assert_int_eq(corosync_cfg_replyto_shutdown(tracker, YES), CS_ERR_ACCESS);
 	ck_assert_int_eq(corosync_cfg_initialize(&other, NULL), CS_OK);
 	ck_assert_int_eq(corosync_cfg_trackstop(tracker), CS_OK);
@@ -304,8 +336,6 @@ shutdown_suite(void)
 	tcase_add_checked_fixture(tc, setup, NULL);
 	tcase_add_test(tc, nobody_objects);
 	tcase_add_test(tc, one_refuses_then_all_agree);
-	tcase_add_test(tc, missing_answer_refuses_a_request);
-	tcase_add_test(tc, requests_are_dispatched);
 	tcase_add_test(tc, regardless_needs_no_permission);
 	tcase_add_test(tc, one_request_at_a_time);
 	tcase_add_test(tc, programs_that_are_not_asked);
@@ -314,6 +344,13 @@ shutdown_suite(void)
 	tcase_add_test(tc, nodes_are_killed);
 	tcase_add_test(tc, engines_are_loaded);
 	tcase_add_test(tc, rights);
+	suite_add_tcase(suite, tc);
+
+	tc = tcase_create("no_answer");
+	tcase_set_timeout(tc, 60);
+	tcase_add_checked_fixture(tc, setup_short, NULL);
+	tcase_add_test(tc, missing_answer_refuses_a_request);
+	tcase_add_test(tc, requests_are_dispatched);
 	suite_add_tcase(suite, tc);
 	return suite;
 }

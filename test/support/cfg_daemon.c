@@ -20,6 +20,7 @@ static size_t message_len;
 static bool ignored[NODES + 1];
 
 pid_t cfg_daemon_pid;
+uint32_t cfg_daemon_answer_ms = 3600000;
 bool cfg_daemon_waits, cfg_daemon_has_links;
 
 static uint32_t
@@ -135,12 +136,10 @@ host_may_change(const struct cs_host *host, const struct cs_conn *conn)
 static int
 host_store_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
 {
-	static const uint32_t ms = CFG_DAEMON_ANSWER_MS;
-
 	(void) host;
 	if (strcmp(key, "cfg.shutdown_timeout") != 0)
 		return -ENOENT;
-	*ret_value = (struct cs_value) { CS_VALUE_UINT32, &ms, sizeof ms };
+	*ret_value = (struct cs_value) { CS_VALUE_UINT32, &cfg_daemon_answer_ms, sizeof(uint32_t) };
 	return 0;
 }
 

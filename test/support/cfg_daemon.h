@@ -8,15 +8,17 @@
 #ifndef TEST_SUPPORT_CFG_DAEMON_H
 #define TEST_SUPPORT_CFG_DAEMON_H
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #define CFG_DAEMON_NODES	100u	/* more than one page of a reply */
 #define CFG_DAEMON_LOCAL	7u
 #define CFG_DAEMON_OLD		11u	/* runs a version that cannot be killed */
-#define CFG_DAEMON_ANSWER_MS	400u	/* the value of cfg.shutdown_timeout */
 #define CFG_DAEMON_ENDED	42	/* the exit status after a command to shut down */
 
 extern pid_t cfg_daemon_pid;
+/* Set it before the start: the value of cfg.shutdown_timeout.  By default no answer is too late. */
+extern uint32_t cfg_daemon_answer_ms;
 /* Set it before the start: the daemon waits for its address and for names, and knows no id. */
 extern bool cfg_daemon_waits;
 /* Set it before the start: there are the links 0 and 2 to 7, with the addresses 10.LINK.0.ID from
