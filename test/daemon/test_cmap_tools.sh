@@ -231,7 +231,9 @@ json_is "objctl --json: Python can read floating-point numbers" '[
     {"key": "real.large", "value": 1e300}, {"key": "real.none", "value": None},
     {"key": "real.small", "value": 1e-9}]'
 corosync-cmapctl -D real.
-check "runtime.connections" run 0 corosync-objctl runtime.connections
+# The daemon may notice the end of the last tool only after the next one has asked.
+alone() { run 0 corosync-objctl runtime.connections && grep -q -x 'runtime.active=1' "$dir/out"; }
+check "runtime.connections" wait_for alone
 sed -e 's/=.*/=N/; s/^runtime\..*:[0-9]*:[0-9]*\./runtime.NAME:PID:FD./' "$dir/out" > "$dir/short"
 mv "$dir/short" "$dir/out"
 check "runtime.connections: the lines are those of 1.x" printed << 'END'
