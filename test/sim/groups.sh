@@ -10,6 +10,8 @@ SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nod
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
 # In this run the answer to a probe ends a gathering, and its sender could be merged at once.
 SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
+# Here the witness changes sides while a ring with its vote has not finished its synchronisation.
+SIM_QUORUM=only "$vc" --seed 66 --nodes 11 --seconds 30 --quiet
 "$vc" --check-mutants
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new

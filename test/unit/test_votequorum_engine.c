@@ -298,6 +298,40 @@ START_TEST(master_comes_late)
 }
 END_TEST
 
+/* Nodes 1 and 2 have quorum by the device, and the synchronisation of their next ring does not end.
+ * Node 2 cannot tell meanwhile that its device has stopped voting. */
+static const struct {
+	bool before, after;		/* the device of node 1 votes for the old and the new ring */
+	bool sure, told;		/* its answers and its last event say "quorate" */
+} long_syncs[] = {
+	{ true, true, true, true }, { true, false, false, false }, { false, false, false, true },
+};
+
+START_TEST(device_in_long_sync)
+{
+	static const struct cs_member members[] = { { 1, 1 }, { 2, 1 } };
+	struct world *world = world_new("1111", "quorum.device.votes", 1);
+	struct cs_host *node = node_of(world, 1);
+	struct cs_configuration ring = { .kind = CS_CONFIG_REGULAR, .members = members,
+	    .member_count = 2 };
+
+	ck_assert(cluster_device(node, true) && cluster_device(node_of(world, 2), true));
+	separate(world, "12", 1);
+	ck_assert_int_eq(device_call(node, &node->conn, VQ_CALL_DEVICE_POLL, long_syncs[_i].before),
+	    CS_OK);
+	messages_deliver(world);
+	ck_assert(node->quorum.quorate && node->quorum.until_ns > world->cluster.now_ns);
+	node->ring.seq++;
+	ring.ring = node->ring;
+	cs_engine_descriptor.confchg(node->instance, &ring);
+	ck_assert_int_eq(device_call(node, &node->conn, VQ_CALL_DEVICE_POLL, long_syncs[_i].after),
+	    CS_OK);
+	ck_assert_int_eq(node->quorum.until_ns > world->cluster.now_ns, long_syncs[_i].sure);
+	ck_assert_int_eq(node->quorum.quorate, long_syncs[_i].told);
+	world_free(world);
+}
+END_TEST
+
 /* A device program is restarted before the old one has ended.  Whatever the old one still says, the
  * new one is the device. */
 START_TEST(device_taken_over)
@@ -476,6 +510,8 @@ main(void)
 	tcase_add_test(tcase, last_node_with_device);
 	tcase_add_loop_test(tcase, master_wins, 0, 4);
 	tcase_add_test(tcase, master_comes_late);
+	tcase_add_loop_test(tcase, device_in_long_sync, 0,
+	    (int) (sizeof long_syncs / sizeof long_syncs[0]));
 	tcase_add_test(tcase, device_taken_over);
 	tcase_add_test(tcase, votes_kept);
 	tcase_add_loop_test(tcase, half_leaves, 0, (int) (sizeof leaves / sizeof leaves[0]));

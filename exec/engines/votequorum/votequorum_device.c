@@ -210,7 +210,8 @@ vq_pause_watch(struct vq *vq)
 	    : vq_now_ns(vq) + at_least(vq->settings.device_timeout_ns / PAUSE_CHECKS));
 }
 
-/* This node knows sooner than the ring that its own device has stopped voting. */
+/* This node knows sooner than the ring that its own device has stopped voting.  The other members
+ * cannot say that of theirs any more when the ring has ended. */
 uint64_t
 vq_device_until_ns(const struct vq *vq)
 {
@@ -218,7 +219,7 @@ vq_device_until_ns(const struct vq *vq)
 		const struct vq_member *member = &vq->ring.member[i];
 
 		if ((member->flags & VQ_INFO_DEVICE_VOTES) != 0
-		    && (member->node_id != vq->own_id || vq->device.votes))
+		    && (member->node_id == vq->own_id ? vq->device.votes : vq->active))
 			return vq->timer[VQ_TIMER_PAUSE] == 0 ? UINT64_MAX
 			    : vq->timer[VQ_TIMER_PAUSE] + pause_least_ns(vq);
 	}

@@ -69,16 +69,30 @@ until_find(const struct vq *vq, uint64_t now_ns)
 	return all_ns > good_ns && holds_at(vq, all_ns, /* device= */ true) ? all_ns : good_ns;
 }
 
+/* The refusal of this node's device decides, unless the ring has had its quorum without that vote
+ * and still has all its members. */
+static bool
+device_has_decided(const struct vq *vq, uint64_t now_ns)
+{
+	if (!vq->device.answered || vq->device.votes)
+		return false;
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		const struct vq_member *member = &vq->ring.member[i];
+
+		if (lease_ns(vq, i) < now_ns || (member->node_id == vq->own_id
+		    && (member->flags & VQ_INFO_DEVICE_VOTES) != 0))
+			return true;
+	}
+	return false;
+}
+
 static bool
 event_waits(const struct vq *vq, uint64_t now_ns)
 {
-	const struct vq_device *device = &vq->device;
-
 	if (now_ns < vq->grace_ns)
 		return true;
 	return now_ns < vq->doubt_ns + vq->settings.device_sync_timeout_ns
-	    && (device->client == NULL || !device->answered || device->votes)
-	    && holds_at(vq, now_ns, /* device= */ true);
+	    && !device_has_decided(vq, now_ns) && holds_at(vq, now_ns, /* device= */ true);
 }
 
 static void
