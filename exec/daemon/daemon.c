@@ -79,6 +79,10 @@ promises_begin(struct daemon *d)
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
 		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
+	else if (d->promises.is_blank)
+		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
+		    "node has granted.  While other nodes are absent, its vote therefore counts "
+		    "only after about the token time.");
 }
 
 static int

@@ -5,8 +5,8 @@
  * store into a mapped page can wait for the device, and the ring would wait with it.
  *
  * A missing file does not prove that there are no promises: a daemon may have had none, or a new
- * container may have taken it away.  So a mark in the state directory has the machine's boot id for
- * as long as promises may last.  With the mark and without a file, all promises count as given.
+ * container may have taken it away.  So a daemon that ends without promises leaves a mark in the
+ * state directory, and the next one removes it.  Without file and mark, all promises count as given.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -27,9 +27,7 @@
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
-#define MARK_NAME	"promises.boot"
-#define BOOT_ID_PATH	"/proc/sys/kernel/random/boot_id"
-#define BOOT_ID_BYTES	36
+#define MARK_NAME	"promises.none"
 #define SINCE_BOOT	1u
 
 static bool
@@ -106,43 +104,17 @@ file_map(struct promises *promises)
 	return 0;
 }
 
-/* Sets the mark.  False: it shows that no daemon has left promises since the machine's start. */
-static bool
-mark_renew(const char *path)
-{
-	const int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
-	char boot[BOOT_ID_BYTES] = "", marked[BOOT_ID_BYTES];
-	int fd = open(BOOT_ID_PATH, O_RDONLY | O_CLOEXEC);
-	bool may_last = false;
-
-	if (fd >= 0) {
-		(void) !read(fd, boot, sizeof boot);
-		(void) close(fd);
-	}
-	fd = open(path, flags | O_CREAT | O_EXCL, 0600);
-	if (fd < 0) {
-		fd = open(path, flags);
-		if (fd < 0)
-			return true;
-		may_last = pread(fd, marked, sizeof marked, 0) != sizeof marked
-		    || memcmp(marked, boot, sizeof boot) == 0;
-	}
-	(void) !pwrite(fd, boot, sizeof boot, 0);
-	(void) close(fd);
-	return may_last;
-}
-
 int
 promises_open(struct promises *promises, const char *run_dir, const char *state_dir)
 {
-	bool may_last;
 	int r;
 
 	*promises = (struct promises) {
 		.path = path_make(run_dir), .fd = -1, .since_ns = shell_now_ns(),
 	};
 	(void) snprintf(promises->mark, sizeof promises->mark, "%s/" MARK_NAME, state_dir);
-	may_last = mark_renew(promises->mark);
+	if (unlink(promises->mark) == 0)
+		promises->since_ns = SINCE_BOOT;
 	if (promises->path == NULL)
 		return -ENOMEM;
 	promises->fd = open(promises->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
@@ -152,8 +124,9 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 		(void) unlink(promises->path);
 		return r;
 	}
+	promises->is_blank = promises->file->since_ns == 0 && promises->since_ns != SINCE_BOOT;
 	if (promises->file->since_ns == 0)
-		promises->file->since_ns = may_last ? promises->since_ns : SINCE_BOOT;
+		promises->file->since_ns = promises->since_ns;
 	promises->since_ns = promises->file->since_ns;
 	return 0;
 }
@@ -162,10 +135,10 @@ void
 promises_close(struct promises *promises, bool ring_has_run)
 {
 	if (promises->file != NULL) {
-		/* Only the ring enters the promises that count as given. */
-		if (have_ended(promises->file)
-		    && (ring_has_run || promises->since_ns == SINCE_BOOT)) {
-			(void) unlink(promises->mark);
+		if (have_ended(promises->file)) {
+			/* Only the ring enters the promises that count as given. */
+			if (ring_has_run || promises->since_ns == SINCE_BOOT)
+				(void) mknod(promises->mark, S_IFREG | 0600, 0);
 			(void) unlink(promises->path);
 		}
 		(void) munmap(promises->file, sizeof *promises->file);
