@@ -35,7 +35,7 @@ on_event(corosync_client_handle_t from, uint32_t function, const void *data, siz
 	struct heard *into = context;
 
 	ck_assert_uint_eq(from, handle);
-	into->count++;
+	__atomic_add_fetch(&into->count, 1, __ATOMIC_RELAXED);
 	into->function = function;
 	into->len = len;
 	memcpy(into->text, data, len < sizeof into->text ? len : sizeof into->text);
@@ -144,6 +144,9 @@ END_TEST
 static void *
 close_soon(void *unused)
 {
+	/* After the first event, the other thread is surely in its call. */
+	for (int i = 0; i < 10000 && __atomic_load_n(&heard.count, __ATOMIC_RELAXED) == 0; i++)
+		(void) usleep(1000);
 	(void) usleep(50000);
 	(void) corosync_client_close(handle);
 	return unused;
@@ -153,6 +156,7 @@ START_TEST(closed_by_another_thread)
 {
 	pthread_t thread;
 
+	ck_assert_int_eq(corosync_client_send(handle, TOY_RECORD_ECHO, "in", 3), CS_OK);
 	ck_assert_int_eq(pthread_create(&thread, NULL, close_soon, NULL), 0);
 	ck_assert_int_eq(corosync_client_dispatch(handle, CS_DISPATCH_BLOCKING), CS_OK);
 	ck_assert_int_eq(pthread_join(thread, NULL), 0);

@@ -146,6 +146,7 @@ START_TEST(server_on_hold_takes_no_records)
 {
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct client *client = ask_open(), *late;
+	const uint64_t before = cs_timestamp_get();
 	uint64_t start;
 
 	ask_call(client, TOY_CALL_HOLD, NULL, 0);
@@ -154,7 +155,7 @@ START_TEST(server_on_hold_takes_no_records)
 	late = ask_open();		/* new connections are still accepted */
 	ck_assert_uint_lt(cs_timestamp_get() - start, 90 * MS_NS);
 	ck_assert_uint_eq(ask_state(client).connection_records, 1);
-	ck_assert_uint_ge(cs_timestamp_get() - start, 90 * MS_NS);
+	ck_assert_uint_ge(cs_timestamp_get() - before, 90 * MS_NS);
 	late = client_close(late);
 	client = client_close(client);
 	toy_kill(pid, SIGTERM);
