@@ -81,8 +81,8 @@ promises_begin(struct daemon *d)
 		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
 	else if (d->promises.is_blank)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
-		    "node has granted.  While other nodes are absent, its vote therefore counts "
-		    "only after about the token time.");
+		    "node has granted.  Unless all nodes of the node list are present, its vote "
+		    "therefore counts only after about the token time.");
 }
 
 static int
@@ -151,6 +151,7 @@ on_begin(void *host, uint32_t node_id)
 		return 0;
 	shell_engines_set(d->shell, d->engines);
 	shell_start(d->shell);
+	d->ring_has_run = true;
 	return 0;
 }
 
@@ -207,8 +208,6 @@ on_failed(void *host, int error, const char *why)
 static void
 take_down(struct daemon *d)
 {
-	const bool ring_has_run = d->shell != NULL;
-
 	d->start = start_free(d->start);
 	d->address_watch = address_watch_free(d->address_watch);
 	if (d->shell != NULL)
@@ -220,7 +219,7 @@ take_down(struct daemon *d)
 	d->clients = ipc_shared_free(d->clients);
 	d->store = kv_free(d->store);
 	d->shell = shell_free(d->shell);
-	promises_close(&d->promises, ring_has_run);
+	promises_close(&d->promises, d->ring_has_run);
 	d->keys.own = crypto_free(d->keys.own);
 	d->keys.other = crypto_free(d->keys.other);
 	d->state = state_close(d->state);

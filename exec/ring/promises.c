@@ -5,8 +5,9 @@
  * store into a mapped page can wait for the device, and the ring would wait with it.
  *
  * A missing file does not prove that there are no promises: a daemon may have had none, or a new
- * container may have taken it away.  So a daemon that ends without promises leaves a mark in the
- * state directory, and the next one removes it.  Without file and mark, all promises count as given.
+ * container may have taken it away.  So all promises count as given then, unless a mark in the state
+ * directory proves that none lasts.  It says that the last daemon has ended without promises, or
+ * that it ran on this machine before the machine started again.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -27,7 +28,11 @@
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
-#define MARK_NAME	"promises.none"
+#define MARK_NAME	"ring-promises"	/* Engines cannot use such a name. */
+#define MARK_NONE	"none\n"
+#define BOOT_ID_PATH	"/proc/sys/kernel/random/boot_id"
+#define MACHINE_BYTES	33		/* Otherwise the mark has a line with the machine's id, */
+#define BOOT_BYTES	37		/* and a line with its boot id. */
 #define SINCE_BOOT	1u
 
 static bool
@@ -104,6 +109,47 @@ file_map(struct promises *promises)
 	return 0;
 }
 
+static bool
+id_read(const char *path, char *id, size_t bytes)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	const bool is_whole = fd >= 0 && read(fd, id, bytes) == (ssize_t) bytes;
+
+	if (fd >= 0)
+		(void) close(fd);
+	return is_whole;
+}
+
+/* Replaces the text of the mark.  `old` gets as many bytes of the text before. */
+static bool
+mark_swap(const char *path, const char *text, char *old, size_t bytes)
+{
+	const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
+	const bool done = fd >= 0 && pread(fd, old, bytes, 0) >= 0
+	    && pwrite(fd, text, bytes, 0) == (ssize_t) bytes && ftruncate(fd, (off_t) bytes) == 0;
+
+	if (fd >= 0)
+		(void) close(fd);
+	return done;
+}
+
+/* Returns whether the mark has proved that no promise lasts.  It does not any more afterwards. */
+static bool
+mark_take(const char *path)
+{
+	char now[MACHINE_BYTES + BOOT_BYTES] = "", old[sizeof now] = "";
+	struct statfs fs;
+	/* Some containers get a boot id of their own from another file system, but no new clock. */
+	const bool has_ids = id_read("/etc/machine-id", now, MACHINE_BYTES)
+	    && statfs(BOOT_ID_PATH, &fs) == 0 && fs.f_type == PROC_SUPER_MAGIC
+	    && id_read(BOOT_ID_PATH, now + MACHINE_BYTES, BOOT_BYTES);
+
+	return mark_swap(path, now, old, sizeof now)
+	    && (memcmp(old, MARK_NONE, sizeof MARK_NONE) == 0
+	    || (has_ids && old[sizeof old - 1] == '\n' && memcmp(old, now, MACHINE_BYTES) == 0
+	    && memcmp(old, now, sizeof now) != 0));
+}
+
 int
 promises_open(struct promises *promises, const char *run_dir, const char *state_dir)
 {
@@ -113,7 +159,7 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 		.path = path_make(run_dir), .fd = -1, .since_ns = shell_now_ns(),
 	};
 	(void) snprintf(promises->mark, sizeof promises->mark, "%s/" MARK_NAME, state_dir);
-	if (unlink(promises->mark) == 0)
+	if (mark_take(promises->mark))
 		promises->since_ns = SINCE_BOOT;
 	if (promises->path == NULL)
 		return -ENOMEM;
@@ -134,11 +180,13 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 void
 promises_close(struct promises *promises, bool ring_has_run)
 {
+	char old[sizeof MARK_NONE];
+
 	if (promises->file != NULL) {
 		if (have_ended(promises->file)) {
 			/* Only the ring enters the promises that count as given. */
 			if (ring_has_run || promises->since_ns == SINCE_BOOT)
-				(void) mknod(promises->mark, S_IFREG | 0600, 0);
+				(void) mark_swap(promises->mark, MARK_NONE, old, strlen(MARK_NONE));
 			(void) unlink(promises->path);
 		}
 		(void) munmap(promises->file, sizeof *promises->file);

@@ -18,7 +18,7 @@ struct promises_file {
 struct promises {
 	struct promises_file *file;	/* NULL: there is none */
 	uint64_t since_ns;		/* as in struct totem_config */
-	bool is_blank;			/* The file is new, and there was no mark. */
+	bool is_blank;			/* The file is new, and the mark proved nothing. */
 	int fd;
 	char *path;
 	char mark[PATH_MAX];
@@ -26,6 +26,6 @@ struct promises {
 
 /* Maps the file of the daemon with these directories.  0 or -errno; `since_ns` is always set. */
 int promises_open(struct promises *promises, const char *run_dir, const char *state_dir);
-/* Replaces the file by the mark, unless a promise may still last.  Accepts a struct of zeros. */
+/* Removes the file and sets the mark, unless a promise may last.  Accepts a struct of zeros. */
 void promises_close(struct promises *promises, bool ring_has_run);
 #endif
