@@ -5,9 +5,9 @@
  * store into a mapped page can wait for the device, and the ring would wait with it.
  *
  * A missing file does not prove that there are no promises: a daemon may have had none, or a new
- * container may have taken it away.  So all promises count as given then, unless a mark in the state
- * directory proves that none lasts.  It says that the last daemon has ended without promises, or
- * that it ran on this machine before the machine started again.
+ * container may have taken it away.  So all promises count as given then, unless a mark in the
+ * state directory proves that none lasts.  It says that the last daemon has ended without promises,
+ * or that it ran on this machine before the machine started again.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -33,6 +33,7 @@
 #define BOOT_ID_PATH	"/proc/sys/kernel/random/boot_id"
 #define MACHINE_BYTES	33		/* Otherwise the mark has a line with the machine's id, */
 #define BOOT_BYTES	37		/* and a line with its boot id. */
+#define MARK_BYTES	(MACHINE_BYTES + BOOT_BYTES)
 #define SINCE_BOOT	1u
 
 static bool
@@ -137,7 +138,7 @@ mark_swap(const char *path, const char *text, char *old, size_t bytes)
 static bool
 mark_take(const char *path)
 {
-	char now[MACHINE_BYTES + BOOT_BYTES] = "", old[sizeof now] = "";
+	char now[MARK_BYTES] = "", old[MARK_BYTES] = "";
 	struct statfs fs;
 	/* Some containers get a boot id of their own from another file system, but no new clock. */
 	const bool has_ids = id_read("/etc/machine-id", now, MACHINE_BYTES)
@@ -180,7 +181,7 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 void
 promises_close(struct promises *promises, bool ring_has_run)
 {
-	char old[sizeof MARK_NONE];
+	char old[MARK_BYTES];
 
 	if (promises->file != NULL) {
 		if (have_ended(promises->file)) {

@@ -298,10 +298,10 @@ START_TEST(master_comes_late)
 }
 END_TEST
 
-/* Nodes 1 and 2 have quorum by the device, and the synchronisation of their next ring does not end.
- * Node 2 cannot tell meanwhile that its device has stopped voting. */
+/* Nodes 1 and 2 have quorum by the device, and the synchronisation of their next ring does not
+ * end.  Node 2 cannot tell meanwhile that its device has stopped voting. */
 static const struct {
-	bool before, after;		/* the device of node 1 votes for the old and the new ring */
+	bool before, after;		/* node 1's device votes for the old and the new ring */
 	bool sure, told;		/* its answers and its last event say "quorate" */
 } long_syncs[] = {
 	{ true, true, true, true }, { true, false, false, false }, { false, false, false, true },
