@@ -68,10 +68,10 @@ world_free(struct world *world)
 {
 	struct cluster *cluster = &world->cluster;
 
-	for (size_t i = 0; i < cluster->node_count; i++) {
+	for (size_t i = 0; i < cluster->node_count; i++)
 		cluster_down(cluster->node[i], /* clean= */ false);
+	for (size_t i = 0; i < cluster->node_count; i++)
 		free(cluster->node[i]);
-	}
 	for (size_t i = 0; i < KEYS_MAX; i++)
 		free(world->key[i].text);
 	free(world);
