@@ -178,6 +178,12 @@ use_end(struct iba_use *use, bool heard, uint64_t now_ns)
 }
 
 /* A way that works is checked all the time, even if the other one does not work. */
+static uint64_t
+check_due_ns(const struct net *net, uint64_t now_ns)
+{
+	return now_ns + CHECK_NS + net->peers.used_count * CHECK_PEER_NS;
+}
+
 static void
 question_end(struct net *net, uint16_t slot, uint64_t now_ns)
 {
@@ -189,7 +195,7 @@ question_end(struct net *net, uint16_t slot, uint64_t now_ns)
 	peer->waits = false;
 	peer->doubt_from_ns = now_ns + DOUBT_PAUSE_NS;
 	if (peer->direct.works || peer->group.works)
-		peer->ask_from_ns = now_ns + CHECK_NS + net->peers.used_count * CHECK_PEER_NS;
+		peer->ask_from_ns = check_due_ns(net, now_ns);
 	else if (iba->group != NULL && peer->group.again_ns < peer->direct.again_ns)
 		peer->ask_from_ns = peer->group.again_ns;
 	else
@@ -373,9 +379,13 @@ answer_take(struct net *net, uint16_t slot, const struct iba_greeting *greeting)
 	peer->told_group = greeting->heard_group;
 	peer->direct.works |= hears_direct(peer);
 	peer->group.works |= hears_group(iba, peer);
+	now_ns = clock_ns();
+	/* The answer may be late, when the next question has been put off. */
+	if ((peer->direct.works || peer->group.works)
+	    && peer->ask_from_ns > check_due_ns(net, now_ns))
+		peer->ask_from_ns = check_due_ns(net, now_ns);
 	if (!peer->waits || !is_answered(iba, peer))
 		return;
-	now_ns = clock_ns();
 	question_end(net, slot, now_ns);
 	if (!someone_waits(iba))
 		timer_set(iba, /* wanted= */ false, now_ns);

@@ -205,6 +205,42 @@ START_TEST(a_path_is_checked)
 }
 END_TEST
 
+static void
+heartbeats_send(const uint8_t *data, int count, uint32_t awake)
+{
+	for (int i = 0; i < count; i++) {
+		const uint64_t end_ns = test_now_ns() + UINT64_C(100000000);
+
+		net_send(nodes[0]->net, (const uint32_t []) { 2, 3 }, 2, data, LEN);
+		test_flush(nodes[0]);
+		while (test_now_ns() < end_ns)
+			for (uint32_t k = 0; k < awake; k++)
+				test_drain(nodes[k], NODE_FRAMES_MAX, 1);
+		nodes[1]->count = nodes[2]->count = 0;
+	}
+}
+
+/* Questions to nodes that pause become rare.  A late answer brings a path back, and its checks. */
+START_TEST(a_path_is_checked_after_a_late_answer)
+{
+	struct fabric_state state;
+	uint8_t *data = test_frame(12, LEN);
+
+	nodes_begin();
+	until_group();
+	heartbeats_send(data, 27, /* awake= */ 1);
+	heartbeats_send(data, 1, NODES);
+	until_group();
+	state = fabric_get();
+	state.deaf = true;
+	fabric_set(&state);
+	heartbeats_send(data, 5, NODES);
+	ck_assert_uint_eq(round_trip(data, LEN), 0);
+	free(data);
+	nodes_end();
+}
+END_TEST
+
 /* The group does not work, and questions about it become rare.  The direct paths are checked as
  * often as before, also in an idle ring, which sends only heartbeats. */
 START_TEST(a_direct_path_is_checked_without_a_group)
@@ -224,14 +260,7 @@ START_TEST(a_direct_path_is_checked_without_a_group)
 	state = fabric_get();
 	state.deaf = true;
 	fabric_set(&state);
-	for (int heartbeats = 0; heartbeats < 5; heartbeats++) {
-		net_send(nodes[0]->net, (const uint32_t []) { 2, 3 }, 2, data, LEN);
-		test_flush(nodes[0]);
-		end_ns = test_now_ns() + UINT64_C(100000000);
-		while (test_now_ns() < end_ns)
-			all_receive();
-		nodes[1]->count = nodes[2]->count = 0;
-	}
+	heartbeats_send(data, 5, NODES);
 	ck_assert_uint_eq(round_trip(data, LEN), 0);
 	free(data);
 	nodes_end();
@@ -508,6 +537,7 @@ test_net_iba_add(Suite *suite)
 	tcase_add_test(tcase, ports_may_differ_in_size);
 	tcase_add_test(tcase, without_a_group_each_gets_a_copy);
 	tcase_add_test(tcase, a_path_is_checked);
+	tcase_add_test(tcase, a_path_is_checked_after_a_late_answer);
 	tcase_add_test(tcase, a_direct_path_is_checked_without_a_group);
 	tcase_add_test(tcase, a_broken_path_is_left);
 	tcase_add_test(tcase, ports_are_opened_anew);
