@@ -27,6 +27,7 @@ struct path_size {
 	uint32_t misses;	/* rounds in a row in which only the small probe was */
 	bool doubted;		/* the search waits until `good` is confirmed again */
 	uint32_t told;		/* `bad` at the last notice; 0: the link was the limit */
+	uint64_t raise_ns;	/* `bad` is not tried again sooner */
 };
 
 struct path {
@@ -101,7 +102,10 @@ bool path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *h
 bool path_is_copy(struct totem *t, uint32_t slot, const struct wire_header *header);
 
 /* size.c */
-uint32_t size_trial(const struct totem *t, uint32_t slot, uint32_t link);	/* 0: none */
+/* The size whose loss counts; 0: none. */
+uint32_t size_tested(const struct totem *t, uint32_t slot, uint32_t link);
+/* The size that has failed, if it is time to try it again; otherwise 0. */
+uint32_t size_raise(struct totem *t, uint32_t slot, uint32_t link);
 /* Whether even the smallest frames have failed on this path. */
 bool size_is_blocked(const struct totem *t, uint32_t slot, uint32_t link);
 enum path_urge size_urge(const struct totem *t, uint32_t slot, uint32_t link);

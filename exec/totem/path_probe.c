@@ -30,6 +30,18 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, const struct wir
 	output->as_data = probe->by_group;
 }
 
+/* Returns the size that was sent, or 0. */
+static uint16_t
+large_send(struct totem *t, uint32_t slot, struct wire_path probe, uint32_t size)
+{
+	if (size == 0 || t->arena_used + size > ARENA_BYTES / 2)
+		return 0;
+	probe.large = true;
+	probe.size = (uint16_t) size;
+	probe_send(t, slot, WIRE_PROBE, &probe);
+	return probe.size;
+}
+
 /* `sized`: the size in use is tested too, and not only one that is searched. */
 void
 path_round_send(struct totem *t, uint32_t slot, bool sized)
@@ -44,17 +56,13 @@ path_round_send(struct totem *t, uint32_t slot, bool sized)
 	for (uint32_t link = 0; links >> link != 0; link++) {
 		struct wire_path probe = { .nonce = paths->nonce, .round = paths->round,
 			.sent_us = (uint32_t) (t->now_ns / US_NS), .link = (uint8_t) link,
-			.to = t->peer[slot].node_id, .large = true };
+			.to = t->peer[slot].node_id };
 
 		if (!links_has(links, link))
 			continue;
 		if (sized || size_urge(t, slot, link) != URGE_CALM)
-			probe.size = (uint16_t) size_trial(t, slot, link);
-		if (t->arena_used + probe.size > ARENA_BYTES / 2)
-			probe.size = 0;
-		if (probe.size != 0)
-			probe_send(t, slot, WIRE_PROBE, &probe);
-		probe.large = false;
+			probe.size = large_send(t, slot, probe, size_tested(t, slot, link));
+		(void) large_send(t, slot, probe, size_raise(t, slot, link));
 		probe.paired = t->config.links.multicast && links_are_several(links);
 		probe_send(t, slot, WIRE_PROBE, &probe);
 		probe.by_group = true;

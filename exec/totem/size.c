@@ -5,12 +5,12 @@
  * only after a probe of that size was answered.  It fails when several such probes in a row are
  * lost while the small ones are answered.  The search tries the link's MTU, then that of Ethernet,
  * then that of the smallest frames, and then bisects.  Afterwards the probes test the size in use,
- * and now and then one byte more.
+ * and further ones test one byte more.
  */
 #include "exec/totem/internal.h"
 
 #define MISSES		8u	/* so many that random loss does not lower a size */
-#define RAISE_ROUNDS	4u
+#define RAISE_NS	(500 * MS_NS)
 
 struct range {		/* the path's MTU is within it */
 	uint32_t low, high;
@@ -48,8 +48,7 @@ range_of(const struct totem *t, uint32_t slot, uint32_t link)
 	return range;
 }
 
-/* The size whose loss counts; 0: none. */
-static uint32_t
+uint32_t
 size_tested(const struct totem *t, uint32_t slot, uint32_t link)
 {
 	const struct path_size *size = &t->peer[slot].paths.link[link].size;
@@ -78,15 +77,15 @@ size_urge(const struct totem *t, uint32_t slot, uint32_t link)
 }
 
 uint32_t
-size_trial(const struct totem *t, uint32_t slot, uint32_t link)
+size_raise(struct totem *t, uint32_t slot, uint32_t link)
 {
-	const struct paths *paths = &t->peer[slot].paths;
-	const uint32_t bad = paths->link[link].size.bad;
+	struct path_size *size = &t->peer[slot].paths.link[link].size;
 
-	if (bad != 0 && bad <= t->config.links.link[link].mtu && paths->round % RAISE_ROUNDS == 0
-	    && size_urge(t, slot, link) == URGE_CALM && !paths->doubts_size)
-		return bad;
-	return size_tested(t, slot, link);
+	if (size->bad == 0 || size->bad > t->config.links.link[link].mtu
+	    || t->now_ns < size->raise_ns || size_urge(t, slot, link) != URGE_CALM)
+		return 0;
+	size->raise_ns = t->now_ns + paced_ns(t, RAISE_NS);
+	return size->bad;
 }
 
 /* The limit may fall again during a search, which tests only larger sizes. */

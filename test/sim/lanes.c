@@ -281,6 +281,25 @@ pause_run(struct sim *sim, struct host *host)
 		check_fail(&sim->check, V14_LIVENESS, "the pause of a node has failed a path");
 }
 
+/* A node begins two calm rounds a second, and the next one for each member finds the full size. */
+static void
+widening_run(struct sim *sim)
+{
+	const uint32_t count = sim->node_count;
+
+	lanes_mend(sim);
+	load_run(sim, 2 * SEC_NS + count * SEC_NS / 2);
+	for (uint32_t i = 0; i < count * count * sim->links.count && sim->check.failed == 0; i++) {
+		const struct host *from = &sim->host[i % count];
+		const struct totem_path path = totem_path(from->totem,
+		    sim->node_ids[i / count % count], i / count / count);
+
+		if (path.state != TOTEM_PATH_NONE && path.mtu != from->frame_bytes + OVERHEAD_BYTES)
+			check_fail(&sim->check, V14_LIVENESS, "a sound path has only %u bytes",
+			    path.mtu);
+	}
+}
+
 void
 lanes_run(struct sim *sim)
 {
@@ -313,6 +332,7 @@ lanes_run(struct sim *sim)
 			check_fail(&sim->check, V14_LIVENESS, "a member has left although each "
 			    "pair had a sound path");
 	}
+	widening_run(sim);
 	sim->load_on = false;
 	fault_heal(sim);
 }
