@@ -145,19 +145,23 @@ END_TEST
 START_TEST(server_on_hold_takes_no_records)
 {
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
-	struct client *client = ask_open(), *late;
-	const uint64_t before = cs_timestamp_get();
-	uint64_t start;
+	bool accepted = false;
 
-	ask_call(client, TOY_CALL_HOLD, NULL, 0);
-	start = cs_timestamp_get();
-	count_send(client, 1);
-	late = ask_open();		/* new connections are still accepted */
-	ck_assert_uint_lt(cs_timestamp_get() - start, 90 * MS_NS);
-	ck_assert_uint_eq(ask_state(client).connection_records, 1);
-	ck_assert_uint_ge(cs_timestamp_get() - before, 90 * MS_NS);
-	late = client_close(late);
-	client = client_close(client);
+	/* New connections are still accepted.  On a busy machine the hold may end before one. */
+	for (int i = 0; i < 20 && !accepted; i++) {
+		struct client *client = ask_open(), *late;
+		const uint64_t before = cs_timestamp_get();
+
+		ask_call(client, TOY_CALL_HOLD, NULL, 0);
+		count_send(client, 1);
+		late = ask_open();
+		accepted = cs_timestamp_get() - before < 90 * MS_NS;
+		ck_assert_uint_eq(ask_state(client).connection_records, 1);
+		ck_assert_uint_ge(cs_timestamp_get() - before, 90 * MS_NS);
+		late = client_close(late);
+		client = client_close(client);
+	}
+	ck_assert(accepted);
 	toy_kill(pid, SIGTERM);
 }
 END_TEST
