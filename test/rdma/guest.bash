@@ -66,7 +66,7 @@ guest_run()			# MEGABYTES SECONDS COMMAND...
 		(cd "$work" && printf 'init\ncommand\n' | busybox cpio -o -H newc)
 	} > "$work/files" 2> "$work/log"
 	touch "$work/result"
-	nice timeout -k 5 "$seconds" qemu-system-x86_64 -M pc,usb=off -cpu max \
+	timeout -k 5 "$seconds" qemu-system-x86_64 -M pc,usb=off -cpu max \
 	    -accel tcg,thread=multi -m "$memory" -smp "${GUEST_PROCESSORS:-2}" \
 	    -nodefaults -no-user-config -display none -no-reboot \
 	    -kernel "$guest_cache/kernel" -initrd "$work/files" \

@@ -42,7 +42,7 @@ sent() { cat "/sys/class/infiniband/rxe$1/ports/1/hw_counters/sent_pkts"; }
 port_open() { log_has "$1" 'The InfiniBand port is open'; }
 
 # Starting a program takes long in the guest, so conditions are checked less often than elsewhere.
-# Cluster tests run beside the guest, and their real-time daemons can stop it for 20 s.
+# A busy host can stop the guest for many seconds.
 until_true()			# SECONDS COMMAND...
 {
 	local end=$((SECONDS + $1 + 60))
