@@ -147,6 +147,7 @@ void host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum);
 const struct cs_quorum *host_quorum(const struct cs_host *host);
 uint64_t host_lease_ns(const struct cs_host *host, uint32_t node_id);
 uint64_t host_promised_ns(const struct cs_host *host);
+uint64_t host_flowed_ns(const struct cs_host *host);
 bool host_has_ended(const struct cs_host *host, uint32_t node_id);
 bool host_peer_is_done(const struct cs_host *host, uint32_t node_id);
 /* Tell the ring how this node stands, and the engines whether it is outdated. */

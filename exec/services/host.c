@@ -228,6 +228,7 @@ const struct cs_host_ops host_ops = {
 	.record = host_record,
 	.lease_ns = host_lease_ns,
 	.promised_ns = host_promised_ns,
+	.flowed_ns = host_flowed_ns,
 	.has_ended = host_has_ended,
 	.peer_is_done = host_peer_is_done,
 	.node_link = host_node_link,

@@ -78,6 +78,13 @@ host_promised_ns(const struct cs_host *host)
 	return engines_have_no_ring(host->set) ? 0 : totem_promised_ns(host->set->config.totem);
 }
 
+uint64_t
+host_flowed_ns(const struct cs_host *host)
+{
+	return engines_have_no_ring(host->set) ? 0
+	    : totem_stats(host->set->config.totem)->flowed_ns;
+}
+
 bool
 host_has_ended(const struct cs_host *host, uint32_t node_id)
 {

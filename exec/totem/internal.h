@@ -199,6 +199,8 @@ struct order {			/* the token's rotation on the current ring */
 	struct window window;
 	uint64_t passed_ns;	/* when we passed the token on; 0: not yet */
 	uint64_t renewed_ns;	/* when the token last confirmed the members */
+	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
+	uint32_t flow_seq;
 	uint64_t retransmit_wait_ns;
 	/* rotations in which our requests stayed unanswered */
 	uint32_t asked_aru, asked_rounds;

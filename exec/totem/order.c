@@ -373,6 +373,23 @@ rotation_measure(struct totem *t, uint64_t rotation_ns)
 	window_on_rotation(t, rotation_ns);
 }
 
+/* The token has the frames of one turn of each member since we passed it on. */
+static void
+flow_note(struct totem *t)
+{
+	struct order *order = &t->order;
+
+	if (order->flow_ns == 0) {
+		order->flow_ns = order->passed_ns;
+		order->flow_seq = order->token.seq;
+	}
+	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, totem_current(t)->read_seq))
+		return;
+	cs_assert(order->flow_ns >= t->stats.flowed_ns);
+	t->stats.flowed_ns = order->flow_ns;
+	order->flow_ns = 0;
+}
+
 void
 order_settle(struct totem *t)
 {
@@ -395,6 +412,8 @@ order_settle(struct totem *t)
 	totem_timer_stop(t, TIMER_HOLD_CANCEL);
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + (t->state == TOTEM_RECOVERY
 	    ? recovery_token_wait_ns(t) : detector_token_wait_ns(t)));
+	if (t->state == TOTEM_OPERATIONAL)
+		flow_note(t);
 	detector_on_token(t, order->passed_ns);
 	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY)
 		order_visit(t, true);

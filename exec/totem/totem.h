@@ -246,6 +246,8 @@ struct totem_stats {
 	enum totem_limit limit;			/* in the last one */
 	uint64_t rotation_ns;		/* smoothed; 0 before the first rotation */
 	uint64_t token_last_ns;		/* when a token was last accepted */
+	/* Each member has had its turn since then, and what it sent is delivered. */
+	uint64_t flowed_ns;
 	uint64_t data_forward_tx;	/* frames of others that were passed on */
 	uint32_t window_frames;	/* frames that this node may send in one visit of the token now */
 };

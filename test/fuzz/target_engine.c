@@ -70,6 +70,7 @@ static int ignore(struct cs_host *host, const uint32_t *ids, size_t count) { ret
 static const char *transport(const struct cs_host *host) { return "udpu"; }
 static uint64_t lease(const struct cs_host *host, uint32_t id) { return host->now_ns + 1000000000; }
 static uint64_t promised(const struct cs_host *host) { return 0; }
+static uint64_t flowed(const struct cs_host *host) { return host->now_ns; }
 static bool has_ended(const struct cs_host *host, uint32_t id) { return false; }
 static bool is_done(const struct cs_host *host, uint32_t id) { return host->peers_are_done; }
 static void quorum_set(struct cs_host *host, const struct cs_quorum *to) { host->quorum = *to; }
@@ -231,6 +232,7 @@ static const struct cs_host_ops ops = {
 	.node_id = node_id, .now_ns = now, .timer = timer, .is_active = is_active, .reply = reply,
 	.conn_private = client_get, .conn_private_set = client_set, .conn_may_change = may_change,
 	.peer_version = peer_version, .lease_ns = lease, .promised_ns = promised,
+	.flowed_ns = flowed,
 	.has_ended = has_ended, .peer_is_done = is_done, .quorum_set = quorum_set,
 	.config_read = config_read, .config_use = config_use, .config_key = config_key,
 	.config_common = config_common, .command = command, .node_info = node_info,

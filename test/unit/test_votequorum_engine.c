@@ -332,6 +332,30 @@ START_TEST(device_in_long_sync)
 }
 END_TEST
 
+/* The ring waits longer for a device that hangs than its last vote lasts. */
+START_TEST(device_hangs_in_sync)
+{
+	static const struct cs_member members[] = { { 1, 1 }, { 2, 1 } };
+	struct world *world = world_new("1111", "quorum.device.votes", 1);
+	struct cs_host *node = node_of(world, 1);
+	struct cs_configuration ring = { .kind = CS_CONFIG_REGULAR, .members = members,
+	    .member_count = 2 };
+
+	ck_assert(cluster_device(node, true));
+	separate(world, "12", 1);
+	node->device = false;		/* It polls no more. */
+	node->ring.seq++;
+	ring.ring = node->ring;
+	cs_engine_descriptor.confchg(node->instance, &ring);
+	cluster_wait(&world->cluster, UINT64_C(5000000000));
+	ck_assert_uint_gt(node->quorum.until_ns, world->cluster.now_ns);
+	cluster_wait(&world->cluster, UINT64_C(5100000000));
+	ck_assert_uint_le(node->quorum.until_ns, world->cluster.now_ns);
+	node->device = true;
+	world_free(world);
+}
+END_TEST
+
 /* A device program is restarted before the old one has ended.  Whatever the old one still says, the
  * new one is the device. */
 START_TEST(device_taken_over)
@@ -512,6 +536,7 @@ main(void)
 	tcase_add_test(tcase, master_comes_late);
 	tcase_add_loop_test(tcase, device_in_long_sync, 0,
 	    (int) (sizeof long_syncs / sizeof long_syncs[0]));
+	tcase_add_test(tcase, device_hangs_in_sync);
 	tcase_add_test(tcase, device_taken_over);
 	tcase_add_test(tcase, votes_kept);
 	tcase_add_loop_test(tcase, half_leaves, 0, (int) (sizeof leaves / sizeof leaves[0]));

@@ -37,7 +37,7 @@ state_changed(struct vq *vq)
 static void
 device_end(struct vq *vq)
 {
-	vq->device = (struct vq_device) { .client = NULL };
+	vq->device = (struct vq_device) { .client = NULL, .answered = true };
 	state_changed(vq);
 }
 
@@ -73,6 +73,7 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 	device->alive = true;
 	device->votes = ask->value != 0;
 	device->answered = true;
+	device->polled_ns = now_ns;
 	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
 	if (!device->votes)
 		device->mature_ns = 0;
@@ -210,20 +211,31 @@ vq_pause_watch(struct vq *vq)
 	    : vq_now_ns(vq) + at_least(vq->settings.device_timeout_ns / PAUSE_CHECKS));
 }
 
-/* This node knows sooner than the ring that its own device has stopped voting.  The other members
- * cannot say that of theirs any more when the ring has ended. */
+/* A vote lasts only for a while after this node could have learned of its end.  It hears its own
+ * device directly, and the others only while their ring delivers. */
+static uint64_t
+vote_until_ns(const struct vq *vq, const struct vq_member *member)
+{
+	if ((member->flags & VQ_INFO_DEVICE_VOTES) == 0 || vq->device_votes_expired)
+		return 0;
+	if (member->node_id == vq->own_id)
+		return vq->device.votes ? vq->device.polled_ns + vq->settings.device_timeout_ns : 0;
+	return vq->active ? vq->ops->flowed_ns(vq->host) + pause_least_ns(vq) : 0;
+}
+
 uint64_t
 vq_device_until_ns(const struct vq *vq)
 {
-	for (size_t i = 0; i < vq->ring.count && !vq->device_votes_expired; i++) {
-		const struct vq_member *member = &vq->ring.member[i];
+	const uint64_t awake_ns = vq->timer[VQ_TIMER_PAUSE] == 0 ? UINT64_MAX
+	    : vq->timer[VQ_TIMER_PAUSE] + pause_least_ns(vq);
+	uint64_t until_ns = 0;
 
-		if ((member->flags & VQ_INFO_DEVICE_VOTES) != 0
-		    && (member->node_id == vq->own_id ? vq->device.votes : vq->active))
-			return vq->timer[VQ_TIMER_PAUSE] == 0 ? UINT64_MAX
-			    : vq->timer[VQ_TIMER_PAUSE] + pause_least_ns(vq);
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		const uint64_t at_ns = vote_until_ns(vq, &vq->ring.member[i]);
+
+		until_ns = at_ns > until_ns ? at_ns : until_ns;
 	}
-	return 0;
+	return until_ns < awake_ns ? until_ns : awake_ns;
 }
 
 static void

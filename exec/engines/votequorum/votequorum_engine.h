@@ -65,7 +65,8 @@ struct vq_device {
 	bool alive;			/* it has polled in time */
 	bool votes;
 	bool master_wins;
-	bool answered;			/* it has polled since the ring began */
+	bool answered;			/* it has polled, expired or ended since the ring began */
+	uint64_t polled_ns;
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
 	uint64_t mature_ns;	/* beside a rival its vote counts from then on; 0: not set */
 };

@@ -291,6 +291,9 @@ struct cs_host_ops {
 	    struct cs_link_info *ret_info, size_t size);
 	/* A step of a change of the secret key.  0 or -errno. */
 	int (*config_key)(struct cs_host *host, enum cs_key_step step);
+	/* Since this time each other member has had a turn to send, and that is delivered.  It
+	 * stands still while the ring delivers nothing. */
+	uint64_t (*flowed_ns)(const struct cs_host *host);
 };
 
 /* The first member of every struct cs_host. */

@@ -10,6 +10,8 @@
 #include "test/sim/cpg/cpg.h"
 
 #define DEVICE_NAME	"witness"
+/* The nodes of a ring may need this time until none of them counts a vote that has ended. */
+#define SETTLE_NS	(DEVICE_TIMEOUT_MS * MS_NS / 2)
 
 static void
 on_nodes(votequorum_handle_t handle, uint64_t context, votequorum_ring_id_t ring,
@@ -28,14 +30,6 @@ static bool
 is_preferred(const struct witness *witness, const votequorum_ring_id_t *ring)
 {
 	return witness->ring.seq == ring->seq && witness->ring.nodeid == ring->nodeid;
-}
-
-/* The nodes of a ring may need this time until all of them know that a device does not vote any
- * more. */
-static uint64_t
-settle_ns(const struct sim *sim)
-{
-	return 2 * (sim->timing.token_ns + sim->timing.consensus_ns) + 500 * MS_NS;
 }
 
 /* Returns whether the device of this host may vote for the ring. */
@@ -57,7 +51,7 @@ witness_ask(struct sim *sim, uint32_t host, const votequorum_ring_id_t *ring)
 	}
 	if (!is_preferred(witness, ring))
 		return false;
-	witness->until_ns[host] = sim->now_ns + DEVICE_TIMEOUT_MS * MS_NS + settle_ns(sim);
+	witness->until_ns[host] = sim->now_ns + DEVICE_TIMEOUT_MS * MS_NS + SETTLE_NS;
 	return true;
 }
 
