@@ -22,6 +22,7 @@
 #define ANSWER_OLD_NS		(2 * SEC_NS)	/* after so long the line may have changed */
 #define ANSWER_LIMIT_NS		(3 * SEC_NS)	/* a node that answers no probe counts as near */
 #define COMPANY_WAIT_NS		(10 * SEC_NS)	/* a near node may be about to start */
+#define SHORTER_NS		(10 * MS_NS)	/* a smaller error does no harm */
 #define TOKEN_ROUND_TRIPS	3u		/* must fit into the token timeout */
 
 static bool
@@ -134,7 +135,16 @@ distance_answer(struct totem *t, uint32_t slot, uint64_t sent_ns)
 		totem_notify(t, TOTEM_NOTICE_FAR, t->peer[slot].node_id, distance->round_trip_ns);
 }
 
-/* The round trip that was measured before a merge stays valid as long as the rings are one. */
+/* The line may have been congested at the merge, which must not delay all later repairs. */
+void
+distance_shorten(struct totem *t, uint32_t slot, uint64_t round_trip_ns)
+{
+	if (2 * round_trip_ns + SHORTER_NS < t->peer[slot].distance.round_trip_ns)
+		t->peer[slot].distance.round_trip_ns = round_trip_ns;
+}
+
+/* The round trip that was measured before a merge stays valid while the rings are one, unless the
+ * probes of paths find a much shorter one. */
 uint64_t
 distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t round_trips,
     uint64_t least_ns)

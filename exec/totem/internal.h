@@ -202,8 +202,7 @@ struct order {			/* the token's rotation on the current ring */
 	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
 	uint32_t flow_seq;
 	uint64_t retransmit_wait_ns;
-	/* rotations in which our requests stayed unanswered */
-	uint32_t asked_aru, asked_rounds;
+	uint32_t asked_aru, asked_rounds;	/* rotations without an answer to our requests */
 	uint32_t stuck_rounds, stuck_aru, stuck_owner;
 	uint64_t stuck_since_ns;
 	bool stuck_lacks;		/* we lack that frame too */
@@ -505,6 +504,7 @@ void outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *
 /* distance.c: the distance of nodes outside our ring */
 void distance_ask(struct totem *t, uint32_t slot);
 void distance_answer(struct totem *t, uint32_t slot, uint64_t sent_ns);
+void distance_shorten(struct totem *t, uint32_t slot, uint64_t round_trip_ns);	/* of a member */
 /* false: the answer is still to come */
 bool distance_known(const struct totem *t, uint32_t slot);
 /* too far for our ring at present */

@@ -279,6 +279,7 @@ path_time(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	else if (answer->round == paths->round || !links_has(paths->usable, answer->link))
 		path->round_trip_ns += ns_sooner(took_ns - path->round_trip_ns,
 		    path->round_trip_ns + MS_NS) / 4;
+	distance_shorten(t, slot, took_ns);
 	detector_round_trip(t, &path->shown.round_trips, took_ns);
 	if (seq_lt(paths->answered, answer->round))
 		detector_round_trip(t, &t->peer[slot].round_trips, took_ns);

@@ -74,6 +74,23 @@ START_TEST(two_far_nodes)
 }
 END_TEST
 
+/* The line was slow only while the ring formed, so a silent host is noticed as soon as ever. */
+START_TEST(distance_is_forgotten)
+{
+	struct sim *sim = slow_world(2, 1, FAR_NS, 790 + (uint64_t) _i);
+
+	for (uint32_t i = 0; i < 2; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	ck_assert(sim_run_until(sim, sim_settled, 10 * SEC_NS));
+	network_link(sim, 0, 1)->extra_ns = network_link(sim, 1, 0)->extra_ns = 0;
+	sim_run_for(sim, 10 * SEC_NS);
+	host_kill(sim, &sim->host[_i]);
+	sim->host[_i].up = false;
+	ck_assert(sim_run_until(sim, sim_settled, SEC_NS));
+	all_is_well(sim);
+}
+END_TEST
+
 /* A line that also loses frames, and a node that dies and comes back. */
 START_TEST(far_node_comes_back)
 {
@@ -183,6 +200,7 @@ scenario_slow(void)
 
 	tcase_set_timeout(tc, 60);
 	tcase_add_loop_test(tc, two_far_nodes, 0, 24);
+	tcase_add_loop_test(tc, distance_is_forgotten, 0, 2);
 	tcase_add_loop_test(tc, far_node_comes_back, 0, 12);
 	tcase_add_loop_test(tc, far_node_stops_nobody, 0, 12);
 	tcase_add_loop_test(tc, distant_node_comes_in, 0, 6);
