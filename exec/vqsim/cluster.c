@@ -300,8 +300,7 @@ static const struct cs_host_ops host_ops = {
 	.store = host_store, .timer = host_timer, .conn_may_change = conn_may_change,
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
 	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
-	.flowed_ns = host_flowed_ns,
-	.peer_is_done = host_peer_is_done,
+	.flowed_ns = host_flowed_ns, .peer_is_done = host_peer_is_done,
 };
 
 /* --- the ring --- */

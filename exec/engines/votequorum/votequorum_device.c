@@ -18,6 +18,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define PAUSE_CHECKS	16u	/* within the time after which a vote expires */
+#define WITHDRAWAL_CHECKS 2u	/* of these; then the others must know that a vote has ended */
 #define PAUSE_LEAST_NS	UINT64_C(100000000)	/* A busy machine may stop a node for less. */
 
 static bool
@@ -37,7 +38,7 @@ state_changed(struct vq *vq)
 static void
 device_end(struct vq *vq)
 {
-	vq->device = (struct vq_device) { .client = NULL, .answered = true };
+	vq->device = (struct vq_device) { .client = NULL };
 	state_changed(vq);
 }
 
@@ -73,8 +74,7 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 	device->alive = true;
 	device->votes = ask->value != 0;
 	device->answered = true;
-	device->polled_ns = now_ns;
-	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
+	device->expire_ns = device->vote_ns = now_ns + vq->settings.device_timeout_ns;
 	if (!device->votes)
 		device->mature_ns = 0;
 	else if (device->mature_ns == 0)
@@ -212,15 +212,20 @@ vq_pause_watch(struct vq *vq)
 }
 
 /* A vote lasts only for a while after this node could have learned of its end.  It hears its own
- * device directly, and the others only while their ring delivers. */
+ * device directly, and the others only while their ring delivers.  Of the half timeout, they
+ * get WITHDRAWAL_CHECKS to send the news. */
 static uint64_t
 vote_until_ns(const struct vq *vq, const struct vq_member *member)
 {
+	const uint64_t timeout_ns = vq->settings.device_timeout_ns;
+	const uint64_t span_ns = at_least(timeout_ns / 2 - timeout_ns / PAUSE_CHECKS
+	    * WITHDRAWAL_CHECKS);
+
 	if ((member->flags & VQ_INFO_DEVICE_VOTES) == 0 || vq->device_votes_expired)
 		return 0;
 	if (member->node_id == vq->own_id)
-		return vq->device.votes ? vq->device.polled_ns + vq->settings.device_timeout_ns : 0;
-	return vq->active ? vq->ops->flowed_ns(vq->host) + pause_least_ns(vq) : 0;
+		return vq->device.votes ? vq->device.vote_ns : 0;
+	return vq->active ? vq->ops->flowed_ns(vq->host) + span_ns : 0;
 }
 
 uint64_t
@@ -246,6 +251,22 @@ ring_renew(const struct vq *vq)
 	(void) vq->store->set(vq->host, NULL, "runtime.force_gather", &yes);
 }
 
+/* A congested ring may take long to deliver the end of this node's vote.  A new ring does not. */
+static void
+withdrawal_check(struct vq *vq)
+{
+	const struct vq_member *own = vq_member_find(&vq->ring, vq->own_id);
+
+	if (!vq->active || vq->device.votes || own == NULL
+	    || (own->flags & VQ_INFO_DEVICE_VOTES) == 0) {
+		vq->withdrawal_checks = 0;
+	} else if (++vq->withdrawal_checks == WITHDRAWAL_CHECKS) {
+		vq->ops->log(vq->host, LOG_WARNING, "The ring has not delivered in time that the "
+		    "quorum device stopped voting, so a new one is formed.");
+		ring_renew(vq);
+	}
+}
+
 /* When all nodes of a ring were stopped, the votes of their devices may have expired, and the
  * devices may vote for another partition now.  So the votes do not count any more, and a new ring
  * is formed, in which the devices vote again. */
@@ -261,6 +282,7 @@ vq_pause_check(struct vq *vq, uint64_t late_ns)
 		vq->device_votes_expired = true;
 	}
 	vq->device_votes_old |= late_ns >= pause_least_ns(vq);
+	withdrawal_check(vq);
 	if (vq->device_votes_expired && vq->active)
 		ring_renew(vq);
 }

@@ -65,8 +65,8 @@ struct vq_device {
 	bool alive;			/* it has polled in time */
 	bool votes;
 	bool master_wins;
-	bool answered;			/* it has polled, expired or ended since the ring began */
-	uint64_t polled_ns;
+	bool answered;			/* it has polled since the ring began */
+	uint64_t vote_ns;		/* its last vote ends then, also in a synchronisation */
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
 	uint64_t mature_ns;	/* beside a rival its vote counts from then on; 0: not set */
 };
@@ -152,6 +152,7 @@ struct vq {
 	struct vq_device device;
 	bool device_votes_expired;	/* this node was stopped, so no vote for `ring` counts */
 	bool device_votes_old;		/* nor one for the ring that was being synchronised then */
+	uint32_t withdrawal_checks;	/* at which `ring` still had our vote that has ended */
 	LIST_HEAD(, vq_client) clients;
 };
 
