@@ -204,6 +204,22 @@ START_TEST(stopped_in_commit)
 }
 END_TEST
 
+/* Each pause ends before the last probe.  The probes of earlier pauses do not count. */
+START_TEST(stopped_again_and_again)
+{
+	struct sim *sim = world(3, 1, 77);
+
+	for (uint32_t i = 0; i < 10; i++) {
+		host_pause(sim, &sim->host[1]);
+		sim_run_for(sim, sim->timing.silence_ns + sim->timing.probe_ns);
+		host_resume(sim, &sim->host[1]);
+		sim_run_for(sim, SEC_NS);
+	}
+	ck_assert_uint_eq(sim->result.count[COUNT_SHRUNK], 0);
+	all_is_well(sim);
+}
+END_TEST
+
 /* All gathering nodes are stopped at the same time, as when they run on one machine.  They must not
  * count this time as waiting time, and must form one ring together. */
 START_TEST(stopped_in_gather)
@@ -321,6 +337,7 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, never_answers, 0, 4);
 	tcase_add_loop_test(tc, one_of_two_never_answers, 0, 20);
 	tcase_add_loop_test(tc, stopped_in_commit, 0, 120);
+	tcase_add_test(tc, stopped_again_and_again);
 	tcase_add_loop_test(tc, stopped_in_gather, 0, 20);
 	tcase_add_test(tc, alone_and_braked);
 	tcase_add_loop_test(tc, decides_for_another, 0, 100);

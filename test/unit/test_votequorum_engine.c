@@ -343,6 +343,8 @@ START_TEST(device_hangs_in_sync)
 
 	ck_assert(cluster_device(node, true));
 	separate(world, "12", 1);
+	/* If the node paused now, its quorum would end within half of the timeout. */
+	ck_assert_uint_le(node->quorum.until_ns, world->cluster.now_ns + UINT64_C(5000000000));
 	node->device = false;		/* It polls no more. */
 	node->ring.seq++;
 	ring.ring = node->ring;
