@@ -179,6 +179,8 @@ config_change_take(struct config *config, const struct config *next)
 	}
 	for (size_t i = 0; i < CONFIG_LINKS_MAX; i++)
 		config->link[i].priority = next->link[i].priority;
+	config->device_late_ns = next->device_late_ns;
+	config->survived_ms = next->survived_ms;
 	config->log = next->log;
 	memcpy(config->subsys, next->subsys, sizeof config->subsys);
 	config->subsys_count = next->subsys_count;

@@ -160,7 +160,9 @@ struct config {
 	unsigned int cipher_line;	/* that asks for it */
 	uint8_t links;			/* bit N: link N is configured */
 	struct config_link link[CONFIG_LINKS_MAX];	/* by number, with defaults */
-	bool token_written;		/* the file has a line for it */
+	bool token_written, coefficient_written;	/* the file has lines for them */
+	uint64_t device_late_ns;	/* by which a quorum device may miss its sync_timeout */
+	uint64_t survived_ms;		/* the longest pause or outage that excludes no node */
 	struct totem_timing timing;
 };
 
@@ -202,11 +204,16 @@ int config_load(struct config *config, const char *file, struct config_reports *
 int config_load_text(struct config *config, const char *file, struct config_reports *reports,
     char **ret_text, size_t *ret_len);
 /* Settings of the section quorum that contradict each other; `text` is the file's. */
-void config_check_votes(const struct config *config, const char *file, const char *text, size_t len,
+void config_check_votes(struct config *config, const char *file, const char *text, size_t len,
     struct config_reports *reports);
 
 /* One line that says how long a node may be silent, and how to change that. */
 void config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX]);
+/* Lengthens that time if the quorum device needs it.  config_check_votes() calls this. */
+void config_timing_device(struct config *config, uint64_t timeout_ns, uint64_t sync_timeout_ns);
+/* Warns on a node of Proxmox if that time is too long.  It may block while pmxcfs hangs. */
+void config_check_proxmox(const struct config *config, const char *file,
+    struct config_reports *reports);
 
 /* Parts of config_finish(). */
 void config_finish_nodes(struct config *config, const char *file, struct config_reports *reports);

@@ -5,12 +5,16 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
 
 #define MS_NS		UINT64_C(1000000)
 #define PROBE_PART	20u	/* of a short silence, between two probes */
+#define SIZE_NS_MAX	(20000 * MS_NS)	/* that the default token_coefficient adds to a silence */
+#define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
+#define PROXMOX_MS_MAX	40000u	/* its locks last 120 s, its watchdog 60 s, and a round 10 s */
 
 static uint64_t
 ms_or(uint64_t ms, uint64_t other_ns)
@@ -28,7 +32,7 @@ line_of(const struct config *config, const char *key, const char *other)
 }
 
 /* With a token line or with quorum, a node that is excluded by mistake may be switched off.  So
- * such a file survives each pause up to `token`, unless it names another time. */
+ * `token` decides which pauses such a file survives, unless it names another time. */
 static bool
 survives_token(const struct config *config)
 {
@@ -36,12 +40,51 @@ survives_token(const struct config *config)
 	    && (config->token_written || config->quorum_provider[0] != '\0');
 }
 
+/* The 3.x generation survives about 1.5 times the token time, because it also waits for
+ * `consensus`.  A dead host stops all messages for so long, and in a large cluster that must end
+ * before watchdogs reset the healthy nodes. */
+static uint64_t
+token_silence_ns(const struct config *config)
+{
+	const uint64_t scaled_ns = config->timing.token_ns * 3 / 2;
+	const uint64_t most_ns = config->token_ms * MS_NS * 3 / 2 + SIZE_NS_MAX;
+
+	return config->coefficient_written || scaled_ns < most_ns ? scaled_ns : most_ns;
+}
+
 static void
-detector_set(const struct config *config, struct totem_timing *t, const char *file,
+silence_fit_device(struct config *config)
+{
+	struct totem_timing *t = &config->timing;
+	const uint64_t most_ns = t->token_ns + t->consensus_ns;
+	const uint64_t wait_ns = config->device_late_ns < most_ns ? config->device_late_ns
+	    : most_ns;
+
+	if (!survives_token(config) || wait_ns <= token_silence_ns(config))
+		return;
+	config->survived_ms = wait_ns / MS_NS;
+	t->silence_ns = wait_ns + t->heartbeat_ns;
+}
+
+/* corosync-qnetd answers the survivor up to 1.2 times the device's timeout after a host has died.
+ * The wait of sync_timeout begins with the new ring, and must not end before that answer where it
+ * would not in the 3.x generation, whose ring comes after token plus consensus. */
+void
+config_timing_device(struct config *config, uint64_t timeout_ns, uint64_t sync_timeout_ns)
+{
+	const uint64_t answer_ns = timeout_ns * 12 / 10 + ANSWER_NS;
+
+	config->device_late_ns = answer_ns > sync_timeout_ns ? answer_ns - sync_timeout_ns : 0;
+	silence_fit_device(config);
+}
+
+static void
+detector_set(struct config *config, struct totem_timing *t, const char *file,
     struct config_reports *reports)
 {
-	t->silence_ns = survives_token(config) ? t->token_ns
+	t->silence_ns = survives_token(config) ? token_silence_ns(config)
 	    : ms_or(config->silence_ms, t->silence_ns);
+	config->survived_ms = t->silence_ns / MS_NS;
 	t->heartbeat_ns = ms_or(config->heartbeat_ms, totem_heartbeat_default(t->silence_ns));
 	if (t->probe_ns > t->silence_ns / PROBE_PART)
 		t->probe_ns = t->silence_ns / PROBE_PART;
@@ -58,19 +101,48 @@ detector_set(const struct config *config, struct totem_timing *t, const char *fi
 	/* The silence counts from the last confirmation, which comes before the pause begins. */
 	if (survives_token(config))
 		t->silence_ns += t->heartbeat_ns;
+	silence_fit_device(config);
 }
 
 void
 config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 {
 	const struct totem_timing *t = &config->timing;
-	const bool token = survives_token(config);
+	const char *source = config->silence_ms != CONFIG_UNSET ? "totem.silence_timeout"
+	    : !survives_token(config) ? "the default"
+	    : config->survived_ms > token_silence_ns(config) / MS_NS ? "for quorum.device.timeout"
+	    : token_silence_ns(config) < t->token_ns * 3 / 2
+	    ? "1.5 times totem.token, and 20 s for the size of the cluster"
+	    : "1.5 times totem.token with token_coefficient";
 
 	(void) snprintf(text, CONFIG_TEXT_MAX, "A node may be silent for %" PRIu64 " ms (%s), and "
 	    "is excluded after %" PRIu64 " ms. A shorter totem.silence_timeout, such as 200, suits "
-	    "dedicated machines.", (token ? t->token_ns : t->silence_ns) / MS_NS,
-	    token ? "totem.token, with token_coefficient" : config->silence_ms != CONFIG_UNSET
-	    ? "totem.silence_timeout" : "the default", totem_verdict_ns(t) / MS_NS);
+	    "dedicated machines.", config->survived_ms, source, totem_verdict_ns(t) / MS_NS);
+}
+
+static void
+fencing_check(const struct config *config, const char *file, struct config_reports *reports)
+{
+	const uint64_t sum_ms = (config->timing.token_ns + config->timing.consensus_ns) / MS_NS;
+
+	if (config->survived_ms > sum_ms && reports->error_count == 0)
+		config_report(reports, CONFIG_WARNING, file,
+		    line_of(config, "silence_timeout", "consensus"),
+		    "a node may be silent for %" PRIu64 " ms, but crmsh computes the times of sbd "
+		    "and of fencing from token plus consensus (%" PRIu64 " ms); raise "
+		    "totem.consensus, or set a shorter totem.silence_timeout",
+		    config->survived_ms, sum_ms);
+}
+
+void
+config_check_proxmox(const struct config *config, const char *file, struct config_reports *reports)
+{
+	if (config->survived_ms > PROXMOX_MS_MAX && access("/etc/pve", F_OK) == 0)
+		config_report(reports, CONFIG_WARNING, file,
+		    line_of(config, "silence_timeout", "token"),
+		    "a node may be silent for %" PRIu64 " ms, so with the HA of Proxmox a node "
+		    "that is cut off can outlive its lock; set totem.silence_timeout to at most %u",
+		    config->survived_ms, PROXMOX_MS_MAX);
 }
 
 /* Nothing waits for it here.  Files are shared with daemons that do wait: what those would refuse
@@ -95,7 +167,6 @@ consensus_set(struct config *config, struct totem_timing *t, const char *file,
 		    "totem.consensus has no effect: the failure detector ends waiting; a daemon "
 		    "that waits for it wants at least 1.2 * token (%" PRIu64 " ms), and it is %"
 		    PRIu64 " ms", least_ns / MS_NS, t->consensus_ns / MS_NS);
-		t->consensus_ns = least_ns;
 	}
 }
 
@@ -139,7 +210,9 @@ config_finish(struct config *config, const char *file, struct config_reports *re
 		    "totem.version is missing; allowed: version: 2 in section totem");
 	config_finish_nodes(config, file, reports);
 	config->token_written = config_key_line(config, "totem", "token") != 0;
+	config->coefficient_written = config_key_line(config, "totem", "token_coefficient") != 0;
 	config_finish_timing(config, file, reports);
+	fencing_check(config, file, reports);
 	config_finish_sealing(config, file, reports);
 	config_finish_logging(config, file, reports);
 	config_finish_quorum(config, file, reports);

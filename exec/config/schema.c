@@ -63,7 +63,7 @@ const struct config_key config_keys[] = {
 	COUNT("totem", "version", ROOT(version), CONFIG_UNSET, 2, 2, false,
 	    "Version of the file's format; must be 2.", CONFIG_U32),
 	MS("totem", "token", ROOT(token_ms), 3000, MS_MIN,
-	    "The longest pause of a node that is survived, with token_coefficient.", CONFIG_U32),
+	    "A pause of 1.5 times this time, with token_coefficient, is survived.", CONFIG_U32),
 	MS("totem", "token_coefficient", ROOT(token_coefficient_ms), 650, 0,
 	    "Added to token for each node of the list above two.", CONFIG_U32),
 	{ "totem", "token_warning", CONFIG_PERCENT, CONFIG_USED, ROOT(token_warning_percent), 75,

@@ -210,7 +210,7 @@ numbers_check(const struct votes *votes)
 }
 
 void
-config_check_votes(const struct config *config, const char *file, const char *text, size_t len,
+config_check_votes(struct config *config, const char *file, const char *text, size_t len,
     struct config_reports *reports)
 {
 	struct votes votes = { .config = config, .file = file, .reports = reports };
@@ -225,6 +225,9 @@ config_check_votes(const struct config *config, const char *file, const char *te
 		    "list it says how many votes there are");
 		return;
 	}
+	if (votes.settings.file.device_votes > 0)
+		config_timing_device(config, votes.settings.device_timeout_ns,
+		    votes.settings.device_sync_timeout_ns);
 	tie_nodes_check(&votes);
 	device_check(&votes);
 	numbers_check(&votes);

@@ -82,7 +82,7 @@ promises_begin(struct daemon *d)
 	else if (d->promises.is_blank)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
 		    "node has granted.  Unless all nodes of the node list are present, its vote "
-		    "therefore counts only after about the token time.");
+		    "therefore counts only after the time that a node may be silent.");
 }
 
 static int

@@ -121,7 +121,7 @@ effective_fill(const struct daemon *d)
 		{ "fail_recv_const", t->fail_recv_rotations },
 		{ "seqno_unchanged_const", t->idle_rotations },
 		{ "heartbeat_interval", t->heartbeat_ns / MS_NS },
-		{ "silence_timeout", t->silence_ns / MS_NS },
+		{ "silence_timeout", config->survived_ms },
 		{ "probe_interval", t->probe_ns / MS_NS }, { "probe_count", t->probe_count },
 		{ "block_unlisted_ips", config->block_unlisted }, { "knet_mtu", config->knet_mtu },
 		{ "window_size", config->window_count != CONFIG_UNSET ? config->window_count

@@ -117,6 +117,7 @@ machine_check(struct daemon *d, int result)
 	config_check_logfile(&d->config, o->config_file, &d->reports);
 	config_check_directories(&d->config, o->config_file, &d->reports);
 	config_check_priority(&d->config, o->config_file, &d->reports);
+	config_check_proxmox(&d->config, o->config_file, &d->reports);
 	if (result == 0)
 		result = local_check(&d->config, o->config_file, &d->reports);
 	daemon_sealing_check(d);

@@ -133,6 +133,7 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 	if (defaults == NULL)
 		return;
 	config_init(defaults);
+	defaults->device_late_ns = config->device_late_ns;
 	config_change_take(config, defaults);
 	free(defaults);
 	for (size_t i = 0; i < config_key_count; i++) {
@@ -147,6 +148,8 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 		    ? (void *) &config->log : (void *) config, key, reports);
 	}
 	config->token_written = kv_get(reload->daemon->store, "totem.token", &token) == 0;
+	config->coefficient_written
+	    = kv_get(reload->daemon->store, "totem.token_coefficient", &token) == 0;
 	priorities_take(reload, config, reports);
 	subsystems_take(reload, config, reports);
 }

@@ -8,7 +8,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 # NAME, its seconds, the nodes that it must exclude, and how often a cluster meets it in a year.  A
-# long fault outlasts the slowest detection.  The token time of three nodes is 3.65 s.
+# long fault outlasts the slowest detection.  Three of our nodes survive 5.5 s.
 fault_table="crash 13 1 4
 stop 13 1 36
 host 13 1 3

@@ -468,27 +468,41 @@ END_TEST
 
 /* --- timing ---------------------------------------------------------------------------------- */
 
+static uint64_t
+survived_ms(unsigned int nodes, const char *keys)
+{
+	char text[8192];
+	size_t len = (size_t) snprintf(text, sizeof text,
+	    "totem {\nversion: 2\n%s\n}\nnodelist {\n", keys);
+
+	for (unsigned int i = 1; i <= nodes; i++)
+		len += (size_t) snprintf(text + len, sizeof text - len,
+		    "node {\nring0_addr: n%u\nnodeid: %u\n}\n", i, i);
+	(void) snprintf(text + len, sizeof text - len, "}\n");
+	read_config(text);
+	return config.survived_ms;
+}
+
 START_TEST(timing_by_default)
 {
-	char text[8192] = "totem {\nversion: 2\n}\nnodelist {\n";
-	size_t len = strlen(text);
-
 	read_totem("");
 	ck_assert_uint_eq(config.timing.token_ns, 3000 * MS_NS);
 	ck_assert_uint_eq(config.timing.consensus_ns, 3600 * MS_NS);
 	ck_assert_uint_eq(config.timing.token_retransmit_ns / MS_NS, 714);
 	ck_assert_uint_eq(config.timing.hold_ns / MS_NS, 561);
-	for (unsigned int i = 1; i <= 16; i++)
-		len += (size_t) snprintf(text + len, sizeof text - len,
-		    "node {\nring0_addr: n%u\nnodeid: %u\n}\n", i, i);
-	(void) snprintf(text + len, sizeof text - len, "}\n");
-	read_config(text);
+	ck_assert_uint_eq(survived_ms(16, ""), 700);
 	ck_assert_uint_eq(config.timing.token_ns, 12100 * MS_NS);
 	ck_assert_uint_eq(config.timing.consensus_ns, 14520 * MS_NS);
+	ck_assert_uint_eq(survived_ms(22, "token: 3000"), 24000);
+	ck_assert_uint_eq(survived_ms(90, "token: 3000"), 24500);
+	ck_assert_uint_eq(totem_verdict_ns(&config.timing), 24750 * MS_NS);
+	ck_assert_uint_eq(config.timing.token_ns, 60200 * MS_NS);
+	ck_assert_uint_eq(survived_ms(90, "token: 3000\ntoken_coefficient: 650"), 90300);
+	ck_assert_uint_eq(survived_ms(90, "silence_timeout: 50000"), 50000);
 }
 END_TEST
 
-/* Each pause up to the token time is survived, and the verdict comes soon after it. */
+/* Each pause up to 1.5 times the token time is survived, and the verdict comes soon after it. */
 START_TEST(timing_of_long_tokens)
 {
 	for (uint64_t token_ms = 3000; token_ms <= 3600000; token_ms += token_ms / 3) {
@@ -498,8 +512,8 @@ START_TEST(timing_of_long_tokens)
 		(void) snprintf(keys, sizeof keys, "token: %llu", (unsigned long long) token_ms);
 		read_totem(keys);
 		ck_assert_uint_eq(reports.count, 0);
-		ck_assert_uint_eq(t->silence_ns, token_ms * MS_NS + t->heartbeat_ns);
-		ck_assert_uint_le(totem_verdict_ns(t), (token_ms + 250) * MS_NS);
+		ck_assert_uint_eq(t->silence_ns, token_ms * MS_NS * 3 / 2 + t->heartbeat_ns);
+		ck_assert_uint_le(totem_verdict_ns(t), token_ms * MS_NS * 3 / 2 + 250 * MS_NS);
 		ck_assert(t->ignores_closed_port);
 	}
 }
@@ -513,7 +527,7 @@ START_TEST(timing_checked)
 	expect(CONFIG_NOTE, "t.conf:4: totem.consensus has no effect: the failure detector ends"
 	    " waiting; a daemon that waits for it wants at least 1.2 * token (6000 ms), and it is"
 	    " 5500 ms");
-	ck_assert_uint_eq(config.timing.consensus_ns, 6000 * MS_NS);
+	ck_assert_uint_eq(config.timing.consensus_ns, 5500 * MS_NS);
 	read_totem("token: 1000\nconsensus: 40");
 	expect(CONFIG_ERROR, "t.conf:4: totem.consensus: 40 ms is not allowed; allowed: at least"
 	    " join (50 ms)");
@@ -527,6 +541,8 @@ START_TEST(timing_checked)
 	expect(CONFIG_ERROR, "at least twice heartbeat_interval");
 	read_config("totem {\nversion: 2\n}\n" LIST "logging {\nto_logfile: yes\n}\n");
 	expect(CONFIG_ERROR, "t.conf:15: logging.logfile is missing");
+	read_totem("silence_timeout: 6601");
+	expect(CONFIG_WARNING, "from token plus consensus (6600 ms)");
 	read_totem("silence_timeout: 5000");
 	ck_assert_uint_eq(reports.count, 0);
 	ck_assert_uint_eq(config.timing.silence_ns, 5000 * MS_NS);
@@ -547,7 +563,7 @@ START_TEST(timing_checked)
 	/* A short token timeout makes the detector faster. */
 	read_totem("token: 200");
 	ck_assert_uint_eq(reports.count, 0);
-	ck_assert_uint_eq(totem_verdict_ns(&config.timing), 300 * MS_NS);
+	ck_assert_uint_eq(totem_verdict_ns(&config.timing), 450 * MS_NS);
 }
 END_TEST
 

@@ -173,14 +173,14 @@ detection_ms(const char *totem)
 START_TEST(longer_token_stretches_the_detector)
 {
 	ck_assert_uint_eq(detection_ms(""), 850);
-	ck_assert_uint_eq(detection_ms("token: 3000"), 3250);
-	ck_assert_uint_eq(detection_ms("token: 5000"), 5250);
-	ck_assert_uint_eq(detection_ms("token: 10000"), 10250);
+	ck_assert_uint_eq(detection_ms("token: 3000"), 4750);
+	ck_assert_uint_eq(detection_ms("token: 5000"), 7750);
+	ck_assert_uint_eq(detection_ms("token: 10000"), 15250);
 	ck_assert_uint_eq(config.timing.heartbeat_ns, 100 * MS_NS);
 	ck_assert_uint_eq(detection_ms("token_coefficient: 5000"), 850);
 	ck_assert_uint_eq(detection_ms("token: 10000\nsilence_timeout: 700"), 850);
-	ck_assert_uint_eq(detection_ms("token: 10000\nprobe_count: 2\nprobe_interval: 50"), 10200);
-	ck_assert_uint_eq(detection_ms("token: 500"), 750);
+	ck_assert_uint_eq(detection_ms("token: 10000\nprobe_count: 2\nprobe_interval: 50"), 15200);
+	ck_assert_uint_eq(detection_ms("token: 500"), 1000);
 }
 END_TEST
 
