@@ -20,12 +20,6 @@
 #define FOLLOW_UP_MAX		100000u
 #define COMMIT_CALM_NS		(1100 * MS_NS)	/* longer than COMMIT waits for answers */
 
-uint64_t
-host_clock(const struct sim *sim, const struct host *host)
-{
-	return sim->now_ns + host->clock_offset_ns;
-}
-
 static uint64_t
 host_wall(const struct sim *sim, const struct host *host)
 {
@@ -37,8 +31,8 @@ host_later(struct sim *sim, struct host *host, enum sim_happening kind, uint64_t
     uint64_t value)
 {
 	heap_push(&sim->heap, (struct happening) {
-		.at_ns = sim->now_ns + span_ns, .kind = (uint8_t) kind, .host = host->index,
-		.generation = host->generation, .value = value,
+		.at_ns = sim->now_ns + host_span_ns(host, span_ns), .kind = (uint8_t) kind,
+		.host = host->index, .generation = host->generation, .value = value,
 	});
 }
 
@@ -46,13 +40,11 @@ host_later(struct sim *sim, struct host *host, enum sim_happening kind, uint64_t
 static void
 host_timer_set(struct sim *sim, struct host *host)
 {
-	uint64_t deadline_ns = totem_deadline(host->totem), at_ns;
+	uint64_t deadline_ns = totem_deadline(host->totem), now_ns = host_clock(sim, host), at_ns;
 
 	if (deadline_ns == NEVER || host->paused)
 		return;
-	at_ns = deadline_ns > host->clock_offset_ns ? deadline_ns - host->clock_offset_ns : 0;
-	if (at_ns < sim->now_ns)
-		at_ns = sim->now_ns;
+	at_ns = sim->now_ns + (deadline_ns > now_ns ? host_span_ns(host, deadline_ns - now_ns) : 0);
 	if (host->timer_at_ns <= at_ns + MS_NS)
 		return;
 	at_ns += dice(&sim->prng, 1, 1000) * US_NS;
@@ -562,7 +554,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	if (sim->timing_default)
 		/* the defaults, which are the same */
 		config.timing = (struct totem_timing) { 0 };
-	if (host->generation == 1)
+	if (host->generation == 1 && sim->options.app == NULL)
 		contract_new(&config);
 	cs_assert(totem_new(&config, &host->totem) == 0);
 	if (sim->options.app != NULL && host->watched)
@@ -717,7 +709,8 @@ host_timer(struct sim *sim, struct host *host, uint64_t at_ns)
 		return;
 	host->timer_at_ns = NEVER;
 	if (host->busy_until_ns > sim->now_ns) {
-		host->timer_at_ns = host->busy_until_ns;
+		host->timer_at_ns = sim->now_ns
+		    + host_span_ns(host, host->busy_until_ns - sim->now_ns);
 		host_later(sim, host, HAPPEN_TIMER, host->busy_until_ns - sim->now_ns, 0);
 		return;
 	}

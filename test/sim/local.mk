@@ -11,7 +11,7 @@ libsim_la_SOURCES = \
 	test/sim/check_v13_fifo.c test/sim/check_v14_liveness.c test/sim/contract.c test/sim/fault.c test/sim/flow.c test/sim/forge.c test/sim/heap.c \
 	test/sim/heap.h test/sim/history.c test/sim/history.h test/sim/host.c test/sim/lie.h test/sim/message.c \
 	test/sim/mutant.c test/sim/mutant.h test/sim/network.c test/sim/plan.c test/sim/plan.h \
-	test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
+	test/sim/clock.c test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
 	test/sim/record.c test/sim/report.c test/sim/report.h test/sim/shrink.c test/sim/sim.c test/sim/sim.h \
 	test/sim/story.c test/sim/tale.c test/sim/trial.c test/sim/util.c test/sim/util.h \
 	test/sim/workload.c
@@ -54,6 +54,9 @@ test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event
 test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c
+test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h \
+	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
+	test/sim/cpg/qdevice.c
 test_sim_vc_SOURCES += lib/cfg/cfg.c lib/cfg/cfg_orders.c lib/cfg/cfg_private.h
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum/quorum.c lib/client/session.c lib/client/session.h lib/votequorum/votequorum.c
 

@@ -253,6 +253,8 @@ struct host {
 	/* time */
 	bool paused;
 	uint64_t clock_offset_ns;	/* of the monotonic clock */
+	int64_t clock_ppm;		/* by which that clock runs too fast */
+	bool timers_slow;
 	int64_t wall_offset_ns;
 	uint64_t busy_until_ns, timer_at_ns;
 	uint64_t apart_until_ns;	/* until then it is kept apart from a node */
@@ -444,8 +446,13 @@ void sim_play(struct sim *sim);			/* plays the plan up to the end of all faults 
 /* profile.c: chooses the cluster, the network and the load of a seed */
 void profile_choose(struct sim *sim);
 
-/* host.c */
+/* clock.c */
 uint64_t host_clock(const struct sim *sim, const struct host *host);
+/* Returns the true time that a timer of the host takes for `clock_ns`. */
+uint64_t host_span_ns(const struct host *host, uint64_t clock_ns);
+void host_slew(const struct sim *sim, struct host *host, int64_t ppm, bool timers_slow);
+
+/* host.c */
 enum host_storage { HOST_INTACT, HOST_STALE, HOST_CORRUPT, HOST_MISSING };
 void host_start(struct sim *sim, struct host *host, enum host_storage storage);
 void host_kill(struct sim *sim, struct host *host);

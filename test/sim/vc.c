@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * vc: process groups on the cores, their properties C1 to C16, and the savings bank on them.
+ * vc: process groups on the cores, their properties C1 to C17, and the savings bank on them.
  */
 #include <dlfcn.h>
 #include <limits.h>
@@ -12,7 +12,7 @@
 #include "test/sim/cpg/cpg.h"
 
 #define ENGINE_COUNT	4u
-#define MAPPED_BYTES	1000000	/* larger blocks are mapped */
+#define MAPPED_BYTES	250000	/* larger blocks are mapped */
 
 static const struct lie *
 vc_lie(size_t index)

@@ -65,6 +65,7 @@ enum cpg_property {
 	C14_SAFE,
 	C15_QUORUM,
 	C16_QUORUM_ORDER,
+	C17_PROGRESS,
 	CPG_PROPERTY_END
 };
 
@@ -137,6 +138,7 @@ struct cpg_node {
 	uint32_t members;		/* of the newest ring; one bit for each host */
 	uint32_t told_members;	/* of the ring for which it tells its programs about quorum */
 	uint32_t ring_files, told_files;	/* that members used in the ring, and in that one */
+	uint64_t answer[3];		/* about quorum, when it was checked last */
 	uint64_t engines_ns;		/* when a timer of an engine wakes the daemon */
 };
 
@@ -167,6 +169,7 @@ bool quorum_has_files(const struct sim *sim);	/* whether the files change */
 /* Returns whether this run is about quorum alone, because SIM_QUORUM=only is set.  Then there are
  * no other processes, and many more partitions and restarts, so a seed takes much less time. */
 bool quorum_alone(void);
+bool quorum_everyday(void);	/* SIM_QUORUM=progress: also alone, but see everyday.h */
 bool quorum_choose(const struct sim *sim);	/* whether this run has votequorum */
 void quorum_faults(struct sim *sim);	/* chooses the faults of such a run */
 /* Configures votequorum with various settings if this run has it. */
@@ -401,7 +404,7 @@ enum cpg_count {
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
 	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
-	CPG_COUNT_EXCUSED,
+	CPG_COUNT_EXCUSED, CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
@@ -442,6 +445,7 @@ struct cpg_sim {
 	uint32_t quorum_births;		/* files by which nodes without memory had quorum */
 	struct files files;
 	struct witness witness;
+	struct day *day;		/* NULL: the run is no everyday history */
 	bool bank, parts;		/* the run has a bank; it has messages in parts */
 	bool played;			/* the processes do the acts of the plan */
 	bool closing;			/* processes only read from now on */
@@ -525,7 +529,7 @@ const char *judge_message(const struct sim *sim, uint32_t message);
 extern const struct cpg_checker check_c01_order, check_c02_views, check_c03_join_point,
     check_c04_leave_point, check_c05_members_only, check_c06_no_ghosts, check_c07_self_delivery,
     check_c08_whole, check_c09_barrier, check_c10_paused, check_c11_rejoin, check_c12_flow,
-    check_savings, check_safe, check_quorum, check_quorum_order;
+    check_savings, check_safe, check_quorum, check_quorum_order, check_progress;
 
 /* --- false reports ------------------------------------------------------------------------- */
 

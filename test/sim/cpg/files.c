@@ -14,7 +14,7 @@
 #include "exec/config/config.h"
 #include "exec/services/engines.h"
 #include "exec/store/store.h"
-#include "test/sim/cpg/cpg.h"
+#include "test/sim/cpg/everyday.h"
 
 static uint32_t
 all_nodes(const struct sim *sim)
@@ -34,14 +34,17 @@ static void
 common_write(const struct sim *sim, uint32_t number, char text[FILES_TEXT_BYTES])
 {
 	const struct files *files = &cpg_of(sim)->files;
+	const struct day *day = day_of(sim);
+	const uint32_t version = day != NULL ? day->file[number].version
+	    : files->has_versions ? number + 1 : 0;
 	size_t len = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (files->file[number].nodes >> i & 1)
+		if (day != NULL || (files->file[number].nodes >> i & 1) != 0)
 			len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
 			    "nodelist.node:%" PRIu32 ".port 1\n", sim->host[i].node_id);
 	(void) snprintf(text + len, FILES_TEXT_BYTES - len, "totem.cluster_name %" PRIu32
-	    "\ntotem.config_version %" PRIu32 "\n", number, files->has_versions ? number + 1 : 0);
+	    "\ntotem.config_version %" PRIu32 "\n", number, version);
 }
 
 static void
@@ -59,12 +62,23 @@ files_take(struct cpg_node *node, uint32_t number)
 {
 	struct sim *sim = node->sim;
 	const struct files *files = &cpg_of(sim)->files;
+	const struct totem_timing *timing = day_of(sim) != NULL ? &day_of(sim)->file[number].timing
+	    : &sim->timing;
 	struct host *host = node->host;
 	uint32_t peers[SIM_HOSTS_MAX], count;
 
 	node->file_used = number;
+	(void) kv_set_u32(node->store, "runtime.config.totem.silence_timeout",
+	    (uint32_t) (timing->silence_ns / MS_NS));
+	(void) kv_set_u32(node->store, "runtime.config.totem.heartbeat_interval",
+	    (uint32_t) (timing->heartbeat_ns / MS_NS));
 	keys_remove(node->store, "nodelist.");
 	keys_remove(node->store, "quorum.");
+	if (day_of(sim) != NULL) {
+		common_write(sim, number, node->common);
+		day_file_take(node);
+		return;
+	}
 	quorum_configure(node, node->store);
 	if (!files->change)
 		return;

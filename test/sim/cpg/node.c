@@ -16,7 +16,7 @@
 #include "exec/services/engines_internal.h"
 #include "exec/ring/shell.h"
 #include "exec/store/store.h"
-#include "test/sim/cpg/cpg.h"
+#include "test/sim/cpg/everyday.h"
 
 #define BARRIER_SERVICE	0xffffu		/* the number that the daemon uses on the ring */
 #define CROWD_SERVICE	0xfffeu		/* belongs to an engine that no other node has */
@@ -243,7 +243,7 @@ node_crowd(struct sim *sim, const struct cpg_node *node)
 
 	if (trace_mix(node->tag.ring, node->host->node_id) % CROWD_PERIOD != 0
 	    || sim->window_frames_max != 0 || sim->network.delay_ns >= MS_NS
-	    || sim->network.bytes_per_us < 500)
+	    || sim->network.bytes_per_us < 500 || day_of(sim) != NULL)
 		return;
 	buf_put_u16(&out, CROWD_SERVICE);
 	buf_put_u16(&out, 0);
@@ -476,7 +476,10 @@ node_init(struct sim *sim)
 			    .host = i, .index = k, .ended = true };
 	}
 	node_profile(sim, cpg);
-	files_init(sim);
+	if (quorum_everyday())
+		day_init(sim);
+	else
+		files_init(sim);
 	if (sim->options.lie != NULL)
 		cpg_mutation_init(sim, (const struct cpg_mutant *) sim->options.lie);
 }
@@ -517,6 +520,7 @@ node_done(struct sim *sim)
 	(void) hash_map_free(cpg->trace.joined);
 	(void) hash_map_free(cpg->trace.known);
 	cpg_mutation_done(sim);
+	day_done(sim);
 	free(cpg->node);
 	free(cpg->client);
 	free(cpg->scratch);

@@ -14,7 +14,7 @@
 
 #include "exec/services/engines_internal.h"
 #include "exec/store/store.h"
-#include "test/sim/cpg/cpg.h"
+#include "test/sim/cpg/everyday.h"
 
 static uint64_t
 choice(const struct sim *sim, uint64_t what, uint64_t limit)
@@ -29,25 +29,47 @@ quorum_choose(const struct sim *sim)
 	return choice(sim, 0, 3) == 0 || getenv("SIM_QUORUM") != NULL;
 }
 
+/* The environment is searched only once, because each turn of a daemon asks. */
+static bool
+is_wished(const char *mode, int *known)
+{
+	if (*known < 0) {
+		const char *wish = getenv("SIM_QUORUM");
+
+		*known = wish != NULL && strcmp(wish, mode) == 0;
+	}
+	return *known != 0;
+}
+
+bool
+quorum_everyday(void)
+{
+	static int known = -1;
+
+	return is_wished("progress", &known);
+}
+
 bool
 quorum_alone(void)
 {
-	const char *wish = getenv("SIM_QUORUM");
+	static int known = -1;
 
-	return wish != NULL && strcmp(wish, "only") == 0;
+	return is_wished("only", &known) || quorum_everyday();
 }
 
 /* Two nodes that both have quorum alone promise nothing after they have met. */
 static bool
 has_two_node(const struct sim *sim)
 {
+	if (day_of(sim) != NULL)
+		return day_of(sim)->two_node;
 	return quorum_alone() && sim->node_count == 2 && choice(sim, 8, 2) == 0;
 }
 
 bool
 quorum_has_device(const struct sim *sim)
 {
-	return quorum_alone() && !has_two_node(sim) && choice(sim, 9, 4) == 0;
+	return quorum_alone() && !quorum_everyday() && !has_two_node(sim) && choice(sim, 9, 4) == 0;
 }
 
 bool
@@ -355,15 +377,33 @@ moment_check(struct sim *sim, struct cpg_node *node)
 	}
 }
 
+/* Time alone only ends quorum, so a second side begins with a new answer of some node. */
+static bool
+answer_is_new(struct cpg_node *node)
+{
+	const struct cs_quorum *quorum = &node->engines->quorum;
+	const uint64_t answer[] = { quorum->quorate ? quorum->until_ns : 0, quorum->ring.seq,
+	    node->told_members };
+
+	if (memcmp(answer, node->answer, sizeof answer) == 0)
+		return false;
+	memcpy(node->answer, answer, sizeof answer);
+	return true;
+}
+
 void
 quorum_check(struct cpg_node *node)
 {
 	struct sim *sim = node->sim;
 
+	if (quorum_everyday() && !answer_is_new(node))
+		return;
 	if (has_result(node) && node->member_count == 2)
 		node->has_met = true;
 	if (quorum_alone())
 		moment_check(sim, node);
+	if (quorum_everyday() && !has_two_node(sim))
+		return;
 	if (!cpg_of(sim)->quorum || cpg_of(sim)->quorum_is_void || !has_result(node)
 	    || !node->engines->quorum.quorate || !ring_is_whole(sim, node))
 		return;

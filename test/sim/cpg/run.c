@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
-#include "test/sim/cpg/cpg.h"
+#include "test/sim/cpg/everyday.h"
 #include "test/sim/mutant.h"
 
 #define EPILOGUE_NS	(3 * SEC_NS)
@@ -375,6 +375,11 @@ cpg_run(struct sim *sim)
 {
 	uint64_t faults = 0;
 
+	if (day_of(sim) != NULL) {
+		day_run(sim);
+		sim_finish(sim);
+		return sim->result.failed;
+	}
 	run_start_all(sim);
 	if (sim->options.plan != NULL)
 		sim_play(sim);
@@ -425,6 +430,8 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_FORCED] = "quorum forced", [CPG_COUNT_FILES] = "files written",
 	[CPG_COUNT_RELOADS] = "files reloaded", [CPG_COUNT_DISKS_LOST] = "disks lost",
 	[CPG_COUNT_EXCUSED] = "two sides by a stated exception",
+	[CPG_COUNT_SIDES] = "sides that had to go on",
+	[CPG_COUNT_DEVICE_TAKEN] = "votes taken from a living ring",
 };
 
 void

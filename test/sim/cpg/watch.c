@@ -226,8 +226,20 @@ service_settle(struct service *service)
 void
 watch_settle(struct cpg_node *node)
 {
-	for (struct service *service = node->services; service != NULL; service = service->next)
-		service_settle(service);
+	/* Everyday histories have no slow processes, and most of their turns have no events. */
+	const bool everyday = quorum_everyday();
+	struct ipc_conn *conn;
+
+	for (struct service *service = node->services; service != NULL; service = service->next) {
+		if (!everyday) {
+			service_settle(service);
+			continue;
+		}
+		TAILQ_FOREACH(conn, &service->ipc.conns, link)
+			if (wire_of(conn)->call != 0 || (conn->page != NULL
+			    && conn->page->to_client.head != wire_of(conn)->woken))
+				wire_settle(wire_of(conn));
+	}
 }
 
 bool

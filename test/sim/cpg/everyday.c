@@ -1,0 +1,419 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Chooses and plays an everyday history.  Each seed has some of the kinds of events.  Half of the
+ * events begin while the one before still goes on.  In a third of the seeds, faults of single
+ * nodes spare a set that holds quorum.  The network loses frames only where it is cut.
+ */
+#include <stdlib.h>
+
+#include "exec/base/assert.h"
+#include "test/sim/cpg/everyday.h"
+
+#define LOOK_NS		(100 * MS_NS)
+#define EVENT_SECONDS	5u	/* --seconds gives one event for each of these */
+#define SLEW_PPM	490u
+
+/* --- steps of one host --- */
+
+static void
+programs_wake(struct sim *sim, uint32_t host)
+{
+	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++)
+		link_wake(day_client(sim, host, k));
+}
+
+static void
+step_start(struct sim *sim, uint32_t host, uint32_t storage)
+{
+	static void (*const lives[])(struct client *client) = { [DAY_LISTENER] = listener_life,
+	    [DAY_ASKER] = asker_life, [DAY_DEVICE] = qdevice_life, [DAY_ADMIN] = admin_life };
+
+	if (sim->host[host].totem != NULL)
+		return;
+	sim->timing = day_of(sim)->file[cpg_node_of(sim, host)->file_on_disk].timing;
+	act_do(sim, (struct act) { .kind = ACT_START, .host = host, .value = storage });
+	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++) {
+		day_client(sim, host, k)->life = lives[k];
+		program_reborn(day_client(sim, host, k));
+		link_start(day_client(sim, host, k));
+	}
+}
+
+static void
+step_end(struct sim *sim, uint32_t host, uint32_t how)
+{
+	static const enum act_kind acts[] = { [DAY_STOP] = ACT_LEAVE, [DAY_KILL] = ACT_CRASH,
+	    [DAY_SHUTDOWN] = ACT_LEAVE, [DAY_POWER_OFF] = ACT_CRASH_HOST };
+	static const enum sim_fault faults[] = { [DAY_STOP] = FAULT_LEAVE, [DAY_KILL] = FAULT_CRASH,
+	    [DAY_SHUTDOWN] = FAULT_LEAVE, [DAY_POWER_OFF] = FAULT_CRASH_HOST };
+	struct day_node *node = &day_of(sim)->node[host];
+
+	if (sim->host[host].totem == NULL)
+		return;
+	if (sim->host[host].paused)
+		how = DAY_POWER_OFF;
+	progress_end(sim, host, how);
+	act_do(sim, (struct act) { .kind = acts[how], .host = host });
+	sim->result.fault[faults[how]]++;
+	if (how == DAY_SHUTDOWN) {
+		record_note(sim, "%u is shut down", host + 1);
+		sim->host[host].up = false;
+	}
+	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++) {
+		link_kill(day_client(sim, host, k));
+		while (!day_client(sim, host, k)->ended)
+			link_resume(day_client(sim, host, k));
+	}
+	if (how != DAY_POWER_OFF && !node->witness_cut)
+		node->seat = (struct day_seat) { .connected = false };
+	node->seat.word = WORD_NONE;
+	node->seen = (struct day_seen) { .quorate = false };
+	node->frozen = node->device_waits = false;
+}
+
+static void
+step_pause(struct sim *sim, uint32_t host, uint32_t whole_machine)
+{
+	act_do(sim, (struct act) { .kind = ACT_PAUSE, .host = host });
+	sim->result.fault[FAULT_PAUSE]++;
+	day_of(sim)->node[host].frozen = sim->host[host].paused && whole_machine != 0;
+}
+
+static void
+step_resume(struct sim *sim, uint32_t host, uint32_t unused)
+{
+	(void) unused;
+	act_do(sim, (struct act) { .kind = ACT_RESUME, .host = host });
+	day_of(sim)->node[host].frozen = false;
+	programs_wake(sim, host);
+}
+
+/* NONE: the host is alone. */
+static void
+step_island(struct sim *sim, uint32_t host, uint32_t island)
+{
+	act_do(sim, (struct act) { .kind = ACT_ISLAND, .host = host,
+	    .value = island == NONE ? ++day_of(sim)->island_last : island });
+	sim->result.fault[FAULT_PARTITION] += island != 0;
+}
+
+static void
+step_witness(struct sim *sim, uint32_t host, uint32_t cut)
+{
+	if (day_of(sim)->device_votes == 0)
+		return;
+	record_note(sim, "%u %s the witness", host + 1, cut != 0 ? "loses" : "reaches");
+	day_of(sim)->node[host].witness_cut = cut != 0;
+	programs_wake(sim, host);
+}
+
+/* --- time --- */
+
+static void
+later(struct sim *sim, uint64_t span_ns, void (*take)(struct sim *, uint32_t, uint32_t),
+    uint32_t hosts, uint32_t value)
+{
+	struct day *day = day_of(sim);
+	uint32_t at = day->step_count++;
+
+	cs_assert(at < DAY_STEPS_MAX);
+	for (; at > 0 && day->step[at - 1].at_ns <= sim->now_ns + span_ns; at--)
+		day->step[at] = day->step[at - 1];
+	day->step[at] = (struct day_step) { sim->now_ns + span_ns, take, hosts, value };
+}
+
+static void
+play_for(struct sim *sim, uint64_t span_ns)
+{
+	struct day *day = day_of(sim);
+	const uint64_t end_ns = sim->now_ns + span_ns;
+
+	while (sim->now_ns < end_ns && sim->check.failed == 0) {
+		struct day_step step = { .at_ns = end_ns - sim->now_ns < LOOK_NS ? end_ns
+		    : sim->now_ns + LOOK_NS };
+
+		if (day->step_count > 0 && day->step[day->step_count - 1].at_ns <= step.at_ns)
+			step = day->step[--day->step_count];
+		sim_run_for(sim, step.at_ns - sim->now_ns);
+		progress_look(sim);
+		EACH_HOST(i, sim->check.failed == 0 ? step.hosts : 0) {
+			step.take(sim, i, step.value);
+			progress_look(sim);
+		}
+		witness_turn(sim);
+	}
+}
+
+static uint64_t
+tolerance_ns(const struct sim *sim)
+{
+	return day_of(sim)->file[day_of(sim)->file_count - 1].tolerance_ns;
+}
+
+/* Plays the remaining steps, and goes on until no reason to wait is left. */
+static void
+play_out(struct sim *sim)
+{
+	uint32_t looks = 0;
+
+	do {
+		play_for(sim, LOOK_NS);
+		if (++looks == 3600 * SEC_NS / LOOK_NS)
+			judge_fail(sim, C17_PROGRESS, "the cluster does not come to rest");
+	} while (sim->check.failed == 0
+	    && (day_of(sim)->step_count > 0 || !progress_is_checked(sim)));
+}
+
+/* --- events --- */
+
+/* A fault is short, just tolerated, ends while the nodes react, or outlasts all their waits. */
+static uint64_t
+span_choose(struct sim *sim)
+{
+	const uint64_t limit_ns = tolerance_ns(sim);
+
+	switch (prng_below(&sim->chance, 5)) {
+	case 0:
+		return dice_scaled(&sim->chance, 20 * MS_NS, limit_ns);
+	case 1:
+		return dice(&sim->chance, limit_ns * 9 / 10, limit_ns - MS_NS);
+	case 2:
+		return limit_ns + dice(&sim->chance, 0, SEC_NS);
+	default:
+		return limit_ns + 2 * DAY_REPAIR_NS
+		    + dice(&sim->chance, 0, SEC_NS + 3 * day_of(sim)->device_ns);
+	}
+}
+
+static uint32_t
+one_host(struct sim *sim)
+{
+	uint32_t host = (uint32_t) prng_below(&sim->chance, sim->node_count);
+
+	while ((day_of(sim)->spared >> host & 1) != 0)
+		host = (host + 1) % sim->node_count;
+	return 1u << host;
+}
+
+static uint32_t
+some_hosts(struct sim *sim)
+{
+	uint32_t hosts = 0;
+
+	for (uint64_t left = dice(&sim->chance, 1, sim->node_count - 1); left > 0; left--)
+		hosts |= one_host(sim);
+	return hosts;
+}
+
+static void
+end_later(struct sim *sim, uint64_t span_ns, uint32_t hosts)
+{
+	later(sim, span_ns, step_end, hosts, (uint32_t) prng_below(&sim->chance, DAY_END_COUNT));
+}
+
+static void
+event_reboot(struct sim *sim)
+{
+	const uint32_t host = one_host(sim);
+
+	end_later(sim, 0, host);
+	later(sim, span_choose(sim), step_start, host, HOST_INTACT);
+}
+
+/* A node stays away, and one that was away may return. */
+static void
+event_absence(struct sim *sim)
+{
+	const uint32_t host = one_host(sim);
+
+	end_later(sim, 0, host);
+	later(sim, span_choose(sim), step_start, day_of(sim)->all & ~host, HOST_INTACT);
+}
+
+static void
+event_rolling(struct sim *sim)
+{
+	uint64_t at_ns = 0;
+
+	for (uint32_t round = 0; round < 3; round++) {
+		const uint32_t host = one_host(sim);
+
+		end_later(sim, at_ns, host);
+		at_ns += dice_scaled(&sim->chance, 100 * MS_NS, SEC_NS);
+		later(sim, at_ns, step_start, host, HOST_INTACT);
+		at_ns += dice(&sim->chance, 0, 2 * DAY_REPAIR_NS);
+	}
+}
+
+static void
+event_pause(struct sim *sim)
+{
+	const uint32_t host = one_host(sim);
+
+	later(sim, 0, step_pause, host, dice_ppm(&sim->chance, 500000));
+	later(sim, span_choose(sim), step_resume, host, 0);
+}
+
+static void
+event_snapshot(struct sim *sim)
+{
+	const uint64_t span_ns = dice(&sim->chance, SEC_NS, 3 * tolerance_ns(sim));
+	const uint64_t apart_ns = dice_scaled(&sim->chance, 50 * MS_NS, tolerance_ns(sim));
+
+	EACH_HOST(i, day_of(sim)->all) {
+		later(sim, dice(&sim->chance, 0, 100 * MS_NS), step_pause, 1u << i, true);
+		later(sim, span_ns + dice(&sim->chance, 0, apart_ns), step_resume, 1u << i, 0);
+	}
+}
+
+static void
+cut(struct sim *sim, uint32_t hosts, uint32_t island)
+{
+	const uint64_t span_ns = span_choose(sim);
+
+	later(sim, 0, step_island, hosts, island);
+	later(sim, span_ns, step_island, hosts, 0);
+	if (dice_ppm(&sim->chance, 600000))
+		return;
+	later(sim, 0, step_witness, hosts, true);
+	later(sim, span_ns, step_witness, hosts, false);
+}
+
+static void
+event_outage(struct sim *sim)
+{
+	cut(sim, day_of(sim)->all, NONE);
+}
+
+static void
+event_split(struct sim *sim)
+{
+	cut(sim, some_hosts(sim), ++day_of(sim)->island_last);
+}
+
+/* After a split, one side may restart, and the other loses the witness. */
+static void
+event_witness(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	const uint32_t side = some_hosts(sim);
+	const uint64_t lost_ns = span_choose(sim), end_ns = lost_ns + 3 * day->device_ns;
+
+	later(sim, 0, step_island, side, ++day_of(sim)->island_last);
+	if (dice_ppm(&sim->chance, 500000)) {
+		end_later(sim, lost_ns * 8 / 10, side);
+		later(sim, lost_ns * 9 / 10, step_start, side, HOST_INTACT);
+	}
+	later(sim, lost_ns, step_witness, day->all & ~side, true);
+	later(sim, end_ns, step_island, side, 0);
+	later(sim, end_ns + dice(&sim->chance, 0, day->device_ns), step_witness, day->all, false);
+}
+
+static void
+file_give(struct sim *sim, uint32_t hosts, uint32_t number)
+{
+	record_note(sim, "the hosts %x get file %u", hosts, number);
+	EACH_HOST(i, hosts)
+		cpg_node_of(sim, i)->file_on_disk = number;
+}
+
+static void
+event_unlike_file(struct sim *sim)
+{
+	const uint32_t host = one_host(sim);
+
+	file_give(sim, host, day_file_edit(sim));
+	later(sim, 0, step_end, host, DAY_STOP);
+	later(sim, dice(&sim->chance, 100 * MS_NS, SEC_NS), step_start, host, HOST_INTACT);
+}
+
+static void
+event_reload(struct sim *sim)
+{
+	struct day *day = day_of(sim);
+	const uint32_t host = (uint32_t) prng_below(&sim->chance, sim->node_count);
+
+	file_give(sim, day->all, dice_ppm(&sim->chance, 500000) ? day_file_edit(sim)
+	    : day->file_count - 1);
+	day->node[host].wants_reload = true;
+	programs_wake(sim, host);
+	later(sim, DAY_REPAIR_NS, NULL, 0, 0);
+}
+
+static void (*const events[])(struct sim *sim) = { event_reboot, event_absence, event_rolling,
+    event_pause, event_snapshot, event_outage, event_split, event_witness, event_unlike_file,
+    event_reload };
+
+#define EVENT_KINDS	(sizeof events / sizeof *events)
+
+/* --- a run --- */
+
+void
+day_init(struct sim *sim)
+{
+	struct day *day = util_alloc(sizeof *day);
+
+	if (sim->node_count < 2 || sim->node_count > DAY_NODES_MAX || sim->options.plan != NULL) {
+		(void) fprintf(stderr, "SIM_QUORUM=progress needs a seed, and 2 to %u nodes.\n",
+		    DAY_NODES_MAX);
+		exit(2);
+	}
+	cpg_of(sim)->day = day;
+	day->all = (1u << sim->node_count) - 1;
+	sim->network.loss = sim->network.corrupt = 0;
+	if (sim->network.delay_ns > MS_NS)
+		sim->network.delay_ns = sim->network.jitter_ns = MS_NS;
+	sim->usual = sim->network;
+	sim->learn_peers = sim->timing_default = false;
+	sim->last_words = true;
+	/* All links fail together here, so more of them would mostly add probes. */
+	sim->links.count = sim->links.count > 2 ? 2 : 1;
+	EACH_HOST(i, day->all)
+		sim->host[i].node_id = sim->node_ids[i] = i + 1;
+	day_files_init(sim);
+	day->progress = progress_new(day);
+	if (dice_ppm(&sim->chance, 333333))
+		while (!day_holds(day, day->spared, /* device= */ true))
+			day->spared |= one_host(sim);
+	if (day->spared == day->all)
+		day->spared = 0;
+}
+
+void
+day_run(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	struct prng *prng = &sim->chance;
+	const uint64_t kinds = dice(prng, 1, (1u << EVENT_KINDS) - 1);
+
+	EACH_HOST(i, day->all)
+		later(sim, dice(prng, 1, 500 * MS_NS), step_start, 1u << i, HOST_MISSING);
+	play_out(sim);
+	for (uint64_t s = 0; s < sim->options.seconds && sim->check.failed == 0;) {
+		const uint64_t kind = prng_below(prng, EVENT_KINDS);
+
+		if ((kinds >> kind & 1) == 0)
+			continue;
+		s += EVENT_SECONDS;
+		EACH_HOST(i, day->all)
+			host_slew(sim, &sim->host[i], ((int64_t) dice(prng, 0, 2) - 1) * SLEW_PPM,
+			    /* timers_slow= */ dice_ppm(prng, 200000));
+		events[kind](sim);
+		if (dice_ppm(prng, 500000) && day->step_count < DAY_STEPS_MAX / 2)
+			play_for(sim, dice(prng, 1, day->step[0].at_ns - sim->now_ns + SEC_NS));
+		else
+			play_out(sim);
+	}
+	play_out(sim);
+	later(sim, 0, step_start, day->all, HOST_INTACT);
+	play_out(sim);
+}
+
+void
+day_done(struct sim *sim)
+{
+	if (day_of(sim) != NULL)
+		free(day_of(sim)->progress);
+	free(day_of(sim));
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Everyday histories (SIM_QUORUM=progress), in which healthy nodes must go on.
+ *
+ *     everyday.c         chooses and plays the events
+ *     everyday_files.c   writes the configuration files
+ *     qdevice.c          plays corosync-qdevice and its witness
+ *     observer.c         plays programs that ask for quorum and send messages
+ *     progress.c         compares what these programs see with the events
+ *
+ * A set of hosts is a mask with one bit for each.
+ */
+#ifndef SIM_CPG_EVERYDAY_H
+#define SIM_CPG_EVERYDAY_H
+#include "test/sim/cpg/cpg.h"
+
+#define DAY_NODES_MAX	9u
+#define DAY_STEPS_MAX	128u
+#define DAY_REPAIR_NS	(1500 * MS_NS)	/* Healthy nodes need at most this time to go on. */
+
+#define EACH_HOST(i, set) \
+	for (uint32_t i = 0; (set) >> i != 0; i++) \
+		if (((set) >> i & 1) != 0)
+
+enum day_client { DAY_LISTENER, DAY_ASKER, DAY_DEVICE, DAY_ADMIN, DAY_CLIENT_COUNT };
+enum day_end { DAY_STOP, DAY_KILL, DAY_SHUTDOWN, DAY_POWER_OFF, DAY_END_COUNT };
+enum day_word { WORD_NONE, WORD_YES, WORD_NO };
+
+struct day_file {
+	uint32_t version, token_ms;	/* 0: the file has no such line */
+	uint64_t tolerance_ns;		/* the silence that is survived, by the manual */
+	struct totem_timing timing;	/* what the daemon makes of the file */
+};
+
+struct day_seen {			/* by the programs of the daemon that runs */
+	bool quorate, was_quorate;	/* in the last event, and in any */
+	uint32_t members;		/* of the last event */
+	uint64_t asked_ns, info_ns;	/* since when these two calls wait; 0: they do not */
+	uint64_t sent_ns[DAY_NODES_MAX];	/* when the last message from each host was sent */
+};
+
+struct day_seat {			/* what the witness knows of a device */
+	bool connected;
+	bool may_vote;			/* It has not confirmed a refusal since its last vote. */
+	bool asks;
+	enum day_word word;		/* the last answer */
+	uint32_t members;
+	uint64_t ring_seq, heard_ns;
+};
+
+struct day_node {
+	uint32_t votes;
+	bool frozen;			/* Its programs are paused with the daemon. */
+	bool witness_cut, wants_reload;
+	bool device_waits;		/* for its heuristics or for the witness */
+	struct day_seat seat;
+	struct day_seen seen;
+};
+
+struct day_step {
+	uint64_t at_ns;
+	void (*take)(struct sim *sim, uint32_t host, uint32_t value);
+	uint32_t hosts, value;
+};
+
+struct day {
+	uint32_t all;
+	bool two_node, wait_for_all;
+	uint32_t device_votes;		/* 0: there is no device */
+	uint64_t device_ns, heuristics_ns;	/* its timeout, and the time of its heuristics */
+	struct day_node node[DAY_NODES_MAX];
+	struct day_file file[FILES_MAX];
+	uint32_t file_count;
+	struct day_step step[DAY_STEPS_MAX];	/* those to come, the next one last */
+	uint32_t step_count;
+	uint32_t spared;		/* Faults of single nodes do not hit these. */
+	uint32_t island_last;
+	struct progress *progress;
+};
+
+static inline struct day *
+day_of(const struct sim *sim)
+{
+	return cpg_of(sim)->day;
+}
+
+static inline struct client *
+day_client(const struct sim *sim, uint32_t host, enum day_client index)
+{
+	return &cpg_of(sim)->client[host * CPG_CLIENTS_MAX + index];
+}
+
+/* everyday.c */
+void day_init(struct sim *sim);
+void day_run(struct sim *sim);
+void day_done(struct sim *sim);
+
+/* everyday_files.c */
+void day_files_init(struct sim *sim);
+/* Returns the number of a new file, which may differ from the newest in version and token. */
+uint32_t day_file_edit(struct sim *sim);
+void day_file_take(struct cpg_node *node);
+/* Whether the files give these hosts quorum, with or without the votes of the device. */
+bool day_holds(const struct day *day, uint32_t hosts, bool device);
+
+/* qdevice.c */
+void qdevice_life(struct client *client);
+void witness_turn(struct sim *sim);
+
+/* observer.c */
+void listener_life(struct client *client);
+void asker_life(struct client *client);
+void admin_life(struct client *client);
+/* Waits like link_wait(), and while the machine is paused.  Returns false if the daemon is gone. */
+bool day_wait(struct client *client, uint64_t span_ns);
+uint32_t day_hosts(struct sim *sim, const uint32_t *node_ids, uint32_t count);
+
+/* progress.c */
+struct progress *progress_new(const struct day *day);
+/* Call it before and after each event, and often between them. */
+void progress_look(struct sim *sim);
+void progress_end(struct sim *sim, uint32_t host, enum day_end how);	/* before a daemon ends */
+/* A program was told "no quorum" by `what`.  `at_once`: that call cannot wait for a result. */
+void progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once);
+/* Whether the last look has checked all nodes that may have quorum. */
+bool progress_is_checked(const struct sim *sim);
+#endif

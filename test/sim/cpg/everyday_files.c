@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The files of everyday histories.  All have the same nodes and votes.  The daemon's own parser
+ * makes the ring's timing from them, and the checker gets the time that the manual promises.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "exec/base/assert.h"
+#include "exec/config/config.h"
+#include "exec/store/store.h"
+#include "test/sim/cpg/everyday.h"
+
+#define TOKEN_MS	3000u
+#define COEFFICIENT_MS	650u
+
+bool
+day_holds(const struct day *day, uint32_t hosts, bool device)
+{
+	uint32_t votes = device ? day->device_votes : 0, expected = day->device_votes;
+
+	EACH_HOST(i, day->all) {
+		expected += day->node[i].votes;
+		votes += (hosts >> i & 1) * day->node[i].votes;
+	}
+	return hosts != 0 && (day->two_node || 2 * votes > expected);
+}
+
+static struct totem_timing
+timing_read(const struct sim *sim, uint32_t token_ms)
+{
+	static struct config config;
+	struct config_reports reports;
+	char *text;
+	size_t len;
+	FILE *out = open_memstream(&text, &len);
+
+	cs_assert(out != NULL && config_reports_init(&reports) == 0);
+	(void) fputs("totem {\nversion: 2\ncluster_name: simulated\n", out);
+	if (token_ms != 0)
+		(void) fprintf(out, "token: %" PRIu32 "\n", token_ms);
+	(void) fputs("}\nquorum {\nprovider: corosync_votequorum\n}\nnodelist {\n", out);
+	for (uint32_t i = 1; i <= sim->node_count; i++)
+		(void) fprintf(out, "node {\nnodeid: %u\nring0_addr: 127.0.0.%u\n}\n", i, i);
+	(void) fputs("}\n", out);
+	(void) fclose(out);
+	config_init(&config);
+	cs_assert(config_read_text(&config, "file", text, len, &reports) == 0);
+	config_finish(&config, "file", &reports);
+	cs_assert(reports.error_count == 0);
+	config_reports_done(&reports);
+	free(text);
+	return config.timing;
+}
+
+static uint32_t
+file_add(struct sim *sim, uint32_t version, uint32_t token_ms)
+{
+	struct day *day = day_of(sim);
+	const uint64_t time_ms = (token_ms != 0 ? token_ms : TOKEN_MS)
+	    + (sim->node_count - 2) * COEFFICIENT_MS;
+
+	day->file[day->file_count] = (struct day_file) { .version = version, .token_ms = token_ms,
+	    .tolerance_ns = time_ms * MS_NS * 3 / 2, .timing = timing_read(sim, token_ms) };
+	record_note(sim, "file %u has config_version %u and the token time %" PRIu64 " ms",
+	    day->file_count, version, time_ms);
+	cpg_counted(sim, CPG_COUNT_FILES);
+	return day->file_count++;
+}
+
+/* Long times are rare, because an idle ring takes most of the processor time. */
+static uint32_t
+token_choose(struct sim *sim)
+{
+	const uint64_t lot = prng_below(&sim->chance, 40);
+
+	return lot == 0 ? 30000 : lot < 4 ? 10000 : lot < 20 ? 0 : 1000;
+}
+
+uint32_t
+day_file_edit(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	const struct day_file *last = &day->file[day->file_count - 1];
+
+	if (day->file_count == FILES_MAX)
+		return FILES_MAX - 1;
+	return file_add(sim, last->version + (last->version != 0),
+	    dice_ppm(&sim->chance, 400000) ? token_choose(sim) : last->token_ms);
+}
+
+void
+day_files_init(struct sim *sim)
+{
+	static const uint64_t timeouts_s[] = { 2, 2, 2, 4, 4, 10, 10, 30 };
+	struct day *day = day_of(sim);
+	struct prng *prng = &sim->chance;
+	const bool device = dice_ppm(prng, sim->node_count == 2 ? 700000 : 250000);
+	const bool unequal = !device && dice_ppm(prng, 200000);
+	const uint32_t version = dice_ppm(prng, 500000);
+
+	if (device) {
+		day->device_votes = sim->node_count % 2 == 0 ? 1 : sim->node_count - 1;
+		day->device_ns = timeouts_s[prng_below(prng, 8)] * SEC_NS;
+		day->heuristics_ns = dice_ppm(prng, 250000) ? day->device_ns * 7 / 10 : MS_NS;
+		record_note(sim, "the device has %u votes, timeout %" PRIu64 " ms, heuristics %"
+		    PRIu64 " ms", day->device_votes, day->device_ns / MS_NS,
+		    day->heuristics_ns / MS_NS);
+	}
+	day->two_node = sim->node_count == 2 && !device && !unequal;
+	day->wait_for_all = day->two_node || dice_ppm(prng, 150000);
+	record_note(sim, "two_node %d, wait_for_all %d", day->two_node, day->wait_for_all);
+	EACH_HOST(i, day->all) {
+		day->node[i].votes = unequal ? (uint32_t) dice(prng, 1, 3) : 1;
+		if (unequal)
+			record_note(sim, "%u has %u votes", i + 1, day->node[i].votes);
+	}
+	(void) file_add(sim, version, token_choose(sim));
+}
+
+void
+day_file_take(struct cpg_node *node)
+{
+	const struct sim *sim = node->sim;
+	const struct day *day = day_of(sim);
+	const struct day_file *file = &day->file[node->file_used];
+	const uint32_t timeout_ms = (uint32_t) (day->device_ns / MS_NS);
+	struct kv *store = node->store;
+	uint32_t peers[SIM_HOSTS_MAX];
+	const uint32_t count = lists_peers(sim, node->host, peers);
+	char key[64];
+
+	(void) kv_set_text(store, "quorum.provider", "corosync_votequorum");
+	(void) kv_set_u8(store, "quorum.two_node", day->two_node);
+	(void) kv_set_u8(store, "quorum.wait_for_all", day->wait_for_all);
+	EACH_HOST(i, day->all) {
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", i);
+		(void) kv_set_u32(store, key, sim->host[i].node_id);
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", i);
+		(void) kv_set_u32(store, key, day->node[i].votes);
+	}
+	if (day->device_votes != 0) {
+		(void) kv_set_text(store, "quorum.device.model", "net");
+		(void) kv_set_u32(store, "quorum.device.votes", day->device_votes);
+		(void) kv_set_u32(store, "quorum.device.timeout", timeout_ms);
+		(void) kv_set_u32(store, "quorum.device.sync_timeout", 3 * timeout_ms);
+	}
+	node->config->config_version = file->version;
+	node->config->timing = file->timing;
+	cs_assert(totem_reconfigure(node->host->totem, host_clock(sim, node->host), &file->timing,
+	    peers, count) == 0);
+}

@@ -1,0 +1,351 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Checks C17: healthy nodes that hold quorum go on.  The checker knows the files, the events, the
+ * words of the witness, and what programs were told.  It calls and reads nothing of the daemons.
+ *
+ * A *side* is any set of nodes whose votes are a quorum, if need be with those of the device.  It
+ * is *whole* while its daemons run and reach each other, and the witness is on its side if it
+ * needs that.  All sides are checked, whatever happens to the nodes outside.
+ *
+ *  1. A side that has been whole for DAY_REPAIR_NS says that it has quorum, and delivers each
+ *     message within that time.  The time does not run while safety demands a wait.  The comments
+ *     that begin with "Safety" give all reasons.
+ *  2. From then on the side *keeps* quorum: no event and no answer says otherwise.  That lasts
+ *     through pauses and outages that its files tolerate, and through any pause of all nodes.
+ */
+#include <inttypes.h>
+
+#include "test/sim/cpg/everyday.h"
+
+#define VERDICT_NS	(400 * MS_NS)	/* from the tolerated silence to the end of the leases */
+#define RENEW_NS	(500 * MS_NS)	/* Two outages with less time between them are one. */
+#define ANSWER_NS	(100 * MS_NS)	/* for a call that is answered at once */
+#define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
+
+struct side {
+	uint32_t hosts;
+	bool needs_device, whole, keeps;
+	uint64_t whole_ns;	/* since when it is whole */
+	uint64_t free_ns;	/* since when it has no reason to wait either */
+	uint64_t outage_ns;	/* the length of its present outage */
+	uint64_t device_ns;	/* since when its device decides; 0: it does not */
+};
+
+struct member {
+	uint32_t reach;		/* the hosts that it reaches, itself included; 0: it does not run */
+	uint32_t ended;		/* those that have told this daemon of their end */
+	uint32_t unsure;	/* those whose time begins again when it runs again */
+	uint64_t met_ns[DAY_NODES_MAX];		/* since when it reaches each host */
+	uint64_t lease_ns[DAY_NODES_MAX];	/* until when each may have a lease from it */
+	uint64_t leases_ns;	/* the latest of these among the hosts that it does not reach */
+	uint64_t tolerance_ns;	/* of its file */
+	uint64_t least_ns, most_ns, changed_ns;	/* the same with earlier files that still count */
+	uint64_t doubt_ns;	/* until when its pause may leave it in doubt */
+	uint64_t device_ns;	/* until when its device decides */
+	uint64_t outdated_ns;	/* until when it may be kept out */
+	uint64_t sure_ns;	/* since when it must answer at once; 0: it need not */
+	bool paused, device_waits;
+};
+
+struct progress {
+	struct member member[DAY_NODES_MAX];
+	struct side side[1u << DAY_NODES_MAX];
+	uint32_t side_count;
+	uint32_t running;
+	uint64_t look_ns;
+	bool is_checked;
+};
+
+static uint64_t
+larger(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+struct progress *
+progress_new(const struct day *day)
+{
+	struct progress *p = util_alloc(sizeof *p);
+
+	for (uint32_t hosts = 1; hosts <= day->all; hosts++)
+		if (day_holds(day, hosts, /* device= */ true))
+			p->side[p->side_count++] = (struct side) { .hosts = hosts,
+			    .needs_device = !day_holds(day, hosts, /* device= */ false) };
+	return p;
+}
+
+/* --- reasons to wait --- */
+
+static const struct day_file *
+file_of(struct sim *sim, uint32_t host)
+{
+	return &day_of(sim)->file[cpg_node_of(sim, host)->file_used];
+}
+
+/* Safety: leases from before a change of the file keep their length. */
+static void
+tolerance_look(struct sim *sim, struct member *m, uint64_t tolerance_ns)
+{
+	if (tolerance_ns != m->tolerance_ns || m->reach == 0)
+		m->changed_ns = sim->now_ns;
+	if (m->tolerance_ns == 0 || sim->now_ns > m->changed_ns + m->most_ns + VERDICT_NS)
+		m->least_ns = m->most_ns = tolerance_ns;
+	m->tolerance_ns = tolerance_ns;
+	m->most_ns = larger(m->most_ns, tolerance_ns);
+	m->least_ns = tolerance_ns < m->least_ns ? tolerance_ns : m->least_ns;
+}
+
+/* Safety: a node that has gone silent may run, and have quorum by its leases.  No member of the
+ * ring may exclude it sooner than its own file allows. */
+static void
+reach_look(struct sim *sim, uint32_t host)
+{
+	struct progress *p = day_of(sim)->progress;
+	struct member *m = &p->member[host];
+	uint32_t reach = 0, silent;
+	uint64_t wait_ns = m->most_ns;
+
+	EACH_HOST(k, (p->running >> host & 1) != 0 ? p->running : 0) {
+		if (sim->host[k].island != sim->host[host].island)
+			continue;
+		reach |= 1u << k;
+		wait_ns = larger(wait_ns, p->member[k].most_ns);
+	}
+	if (reach == m->reach)
+		return;
+	silent = (m->reach | m->unsure) & ~reach & ~m->ended;
+	EACH_HOST(k, silent)
+		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns + wait_ns + VERDICT_NS);
+	EACH_HOST(k, reach & ~m->reach)
+		m->met_ns[k] = sim->now_ns;
+	m->ended &= reach == 0 && !sim->host[host].paused ? 0 : ~reach;
+	m->reach = reach;
+	m->leases_ns = m->unsure = 0;
+	EACH_HOST(k, day_of(sim)->all & ~reach) {
+		m->leases_ns = larger(m->leases_ns, m->lease_ns[k]);
+		/* Safety: after a boot, a node does not know how long ago it gave a lease.  After
+		 * a pause, it does not know whether the other node was paused with it. */
+		if (m->lease_ns[k] != 0 && m->lease_ns[k] + DAY_REPAIR_NS > sim->now_ns
+		    && (sim->host[host].paused || !sim->host[host].up))
+			m->unsure |= 1u << k;
+	}
+}
+
+/* A daemon that ends tells the members of its ring, and needs their leases no more.  If it ends in
+ * order, they give its own leases back. */
+void
+progress_end(struct sim *sim, uint32_t host, enum day_end how)
+{
+	const struct day *day = day_of(sim);
+	struct progress *p = day->progress;
+	struct member *m = &p->member[host];
+
+	for (uint32_t i = 0; i < p->side_count; i++)
+		if ((p->side[i].hosts >> host & 1) != 0)
+			p->side[i].keeps = false;
+	if (how == DAY_POWER_OFF)
+		m->ended = 0;
+	EACH_HOST(k, how == DAY_POWER_OFF ? 0 : m->reach & day->node[host].seen.members) {
+		if (sim->now_ns < m->met_ns[k] + DAY_REPAIR_NS)
+			continue;
+		p->member[k].ended |= 1u << host;
+		p->member[k].lease_ns[host] = 0;
+		if (how != DAY_KILL && p->is_checked) {
+			m->ended |= 1u << k;
+			m->lease_ns[k] = 0;
+		}
+	}
+}
+
+static void
+member_look(struct sim *sim, uint32_t host)
+{
+	const struct day *day = day_of(sim);
+	const struct day_node *node = &day->node[host];
+	struct member *m = &day->progress->member[host];
+	const bool waits = node->device_waits || node->seat.word != WORD_YES;
+	uint32_t newer = 0;
+
+	reach_look(sim, host);
+	/* Safety: after a pause, a node does not know whether the others went on without it. */
+	if (m->paused || sim->host[host].paused)
+		m->doubt_ns = sim->now_ns + m->most_ns + VERDICT_NS;
+	/* Safety: only the witness knows the winner.  The device of a node that has not ended may
+	 * vote for 0.4 timeouts after the witness has given it up. */
+	if (m->device_waits || waits || m->paused)
+		m->device_ns = larger(m->device_ns, sim->now_ns
+		    + ((m->reach | m->ended) != day->all ? day->device_ns / 2 : 0));
+	m->paused = sim->host[host].paused;
+	m->device_waits = waits;
+	/* Safety: nodes that have quorum with a newer file keep an older file out. */
+	EACH_HOST(k, file_of(sim, host)->version != 0 ? m->reach : 0)
+		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
+	if (newer != 0 && day_holds(day, newer, /* device= */ true))
+		m->outdated_ns = sim->now_ns + REFUSAL_NS;
+}
+
+/* --- the rules --- */
+
+static void
+side_check(struct sim *sim, struct side *side)
+{
+	EACH_HOST(i, side->hosts) {
+		const struct day_seen *seen = &day_of(sim)->node[i].seen;
+		const char *lack = NULL;
+
+		/* A listener that has just joined needs a second period for its first message. */
+		EACH_HOST(k, sim->now_ns >= side->whole_ns + 2 * DAY_REPAIR_NS ? side->hosts : 0) {
+			if (seen->sent_ns[k] + 2 * DAY_REPAIR_NS < sim->now_ns)
+				lack = "gets no messages";
+		}
+		if (seen->asked_ns != 0 && seen->asked_ns + DAY_REPAIR_NS < sim->now_ns)
+			lack = "is in doubt";
+		if ((side->hosts & ~seen->members) != 0)
+			lack = "lacks a member";
+		if (!seen->quorate)
+			lack = "has no quorum";
+		if (lack != NULL)
+			judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " %s, although the hosts %"
+			    PRIx32 " could go on%s since %" PRIu64 " ms", i + 1, lack, side->hosts,
+			    side->needs_device ? " with the device" : "", side->free_ns / MS_NS);
+	}
+	if (!side->keeps)
+		cpg_counted(sim, CPG_COUNT_SIDES);
+	side->keeps = true;
+}
+
+/* Returns whether the witness is on this side. */
+static bool
+side_device_look(struct sim *sim, struct side *side)
+{
+	const struct day *day = day_of(sim);
+	uint64_t until_ns = 0;
+
+	EACH_HOST(i, side->hosts) {
+		if (day->node[i].seat.word != WORD_YES || day->node[i].witness_cut)
+			return false;
+		until_ns = larger(until_ns, day->progress->member[i].device_ns);
+	}
+	side->free_ns = larger(side->free_ns, until_ns);
+	if (side->free_ns + RENEW_NS < sim->now_ns)
+		side->device_ns = 0;
+	else if (side->device_ns == 0 && until_ns >= sim->now_ns)
+		side->device_ns = sim->now_ns;
+	/* Safety: a loser must know within sync_timeout, and this side may yet be the loser. */
+	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
+		side->keeps = false;
+	return true;
+}
+
+/* `passed_ns` is the time since the last look in which any node ran. */
+static void
+side_look(struct sim *sim, struct side *side, uint64_t passed_ns)
+{
+	const struct day *day = day_of(sim);
+	struct progress *p = day->progress;
+	/* Safety: wait_for_all is the administrator's order to wait. */
+	bool whole = !day->wait_for_all || side->hosts == day->all, waits = false, out = false;
+
+	if (!side->whole)
+		side->whole_ns = side->free_ns = sim->now_ns;
+	side->outage_ns = sim->now_ns < side->whole_ns + RENEW_NS ? side->outage_ns + passed_ns : 0;
+	EACH_HOST(i, side->hosts) {
+		const struct member *m = &p->member[i];
+
+		if (!side->whole && side->outage_ns >= m->least_ns)
+			side->keeps = false;
+		whole = whole || day->node[i].seen.was_quorate;
+		waits = waits || m->leases_ns > p->look_ns;
+		out = out || m->outdated_ns > sim->now_ns;
+	}
+	if (waits)
+		side->free_ns = larger(side->free_ns, sim->now_ns);
+	if (side->needs_device && !side_device_look(sim, side))
+		whole = side->keeps = false;
+	side->whole = whole && (!out || side->keeps)
+	    && (side->hosts & ~p->member[__builtin_ctz(side->hosts)].reach) == 0;
+	if (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)
+		side_check(sim, side);
+	if (side->whole && sim->now_ns < larger(side->free_ns, side->whole_ns + DAY_REPAIR_NS)
+	    + DAY_REPAIR_NS)
+		p->is_checked = false;
+}
+
+/* A node may be in doubt only after its pause, or while it depends on the device. */
+static void
+answers_check(struct sim *sim, uint32_t host, bool is_sure)
+{
+	const struct day_seen *seen = &day_of(sim)->node[host].seen;
+	struct member *m = &day_of(sim)->progress->member[host];
+
+	if (!is_sure || sim->now_ns <= m->doubt_ns)
+		m->sure_ns = 0;
+	else if (m->sure_ns == 0)
+		m->sure_ns = sim->now_ns;
+	if (m->sure_ns != 0 && seen->asked_ns != 0
+	    && larger(m->sure_ns, seen->asked_ns) + ANSWER_NS < sim->now_ns)
+		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " is in doubt without a reason",
+		    host + 1);
+	if (m->reach != 0 && seen->info_ns != 0
+	    && larger(m->met_ns[host], seen->info_ns) + ANSWER_NS < sim->now_ns)
+		judge_fail(sim, C17_PROGRESS, "votequorum_getinfo() waits on node %" PRIu32,
+		    host + 1);
+}
+
+void
+progress_look(struct sim *sim)
+{
+	const struct day *day = day_of(sim);
+	struct progress *p = day->progress;
+	const uint64_t passed_ns = p->running != 0 ? sim->now_ns - p->look_ns : 0;
+	uint32_t sure = 0;
+
+	p->running = 0;
+	p->is_checked = true;
+	EACH_HOST(i, day->all) {
+		p->running |= (uint32_t) (sim->host[i].totem != NULL && !sim->host[i].paused) << i;
+		tolerance_look(sim, &p->member[i], file_of(sim, i)->tolerance_ns);
+	}
+	EACH_HOST(i, day->all)
+		member_look(sim, i);
+	for (struct side *side = p->side; side < p->side + p->side_count; side++) {
+		side_look(sim, side, passed_ns);
+		if (side->keeps && (!side->needs_device
+		    || (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)))
+			sure |= side->hosts;
+	}
+	EACH_HOST(i, day->all) {
+		answers_check(sim, i, (sure >> i & 1) != 0);
+		if (day->device_votes != 0 && (p->running >> i & 1) != 0
+		    && day->node[i].seat.word == WORD_NONE)
+			p->is_checked = false;
+	}
+	p->look_ns = sim->now_ns;
+}
+
+void
+progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once)
+{
+	const struct progress *p = day_of(sim)->progress;
+
+	if (link_running()->killed)
+		return;
+	progress_look(sim);
+	/* Safety: a node in doubt must not say "quorate", and this call cannot wait. */
+	if (at_once && p->member[host].sure_ns == 0)
+		return;
+	for (const struct side *side = p->side; side < p->side + p->side_count; side++)
+		if (side->keeps && (side->hosts >> host & 1) != 0)
+			judge_fail(sim, C17_PROGRESS, "%s denies quorum on node %" PRIu32
+			    ", although the hosts %" PRIx32 " keep it%s", what, host + 1,
+			    side->hosts, side->needs_device ? " with the device" : "");
+}
+
+bool
+progress_is_checked(const struct sim *sim)
+{
+	return day_of(sim)->progress->is_checked;
+}
+
+const struct cpg_checker check_progress = { .property = C17_PROGRESS, .name = "progress" };
