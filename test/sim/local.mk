@@ -93,8 +93,12 @@ QUORUM_SEEDS = 20000
 check-long-quorum: test/sim/vc$(EXEEXT)
 	SIM_QUORUM=only test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 12 \
 		--seconds 15 --jobs $(LONG_JOBS) --quiet --resume test/sim/long-quorum.state
-.PHONY: check-long-quorum
-DISTCLEANFILES += test/sim/long-quorum.state
+# Everyday histories, in which healthy nodes go on and two sides never have quorum.
+check-long-progress: test/sim/vc$(EXEEXT)
+	SIM_QUORUM=progress test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 5 \
+		--jobs $(LONG_JOBS) --quiet --resume test/sim/long-progress.state
+.PHONY: check-long-quorum check-long-progress
+DISTCLEANFILES += test/sim/long-quorum.state test/sim/long-progress.state
 
 coverage-sim:
 	$(srcdir)/test/sim/coverage.sh '$(srcdir)' $(libsim_la_SOURCES) $(test_sim_vs_SOURCES)

@@ -369,8 +369,10 @@ day_init(struct sim *sim)
 	sim->last_words = true;
 	/* All links fail together here, so more of them would mostly add probes. */
 	sim->links.count = sim->links.count > 2 ? 2 : 1;
-	EACH_HOST(i, day->all)
+	EACH_HOST(i, day->all) {
 		sim->host[i].node_id = sim->node_ids[i] = i + 1;
+		sim->host[i].frame_bytes = 1472;
+	}
 	day_files_init(sim);
 	day->progress = progress_new(day);
 	if (dice_ppm(&sim->chance, 333333))

@@ -64,12 +64,14 @@ files_take(struct cpg_node *node, uint32_t number)
 	const struct files *files = &cpg_of(sim)->files;
 	const struct totem_timing *timing = day_of(sim) != NULL ? &day_of(sim)->file[number].timing
 	    : &sim->timing;
+	const uint64_t silence_ns = day_of(sim) != NULL ? day_of(sim)->file[number].tolerance_ns
+	    : timing->silence_ns;
 	struct host *host = node->host;
 	uint32_t peers[SIM_HOSTS_MAX], count;
 
 	node->file_used = number;
 	(void) kv_set_u32(node->store, "runtime.config.totem.silence_timeout",
-	    (uint32_t) (timing->silence_ns / MS_NS));
+	    (uint32_t) (silence_ns / MS_NS));
 	(void) kv_set_u32(node->store, "runtime.config.totem.heartbeat_interval",
 	    (uint32_t) (timing->heartbeat_ns / MS_NS));
 	keys_remove(node->store, "nodelist.");

@@ -194,7 +194,7 @@ side_check(struct sim *sim, struct side *side)
 		const struct day_seen *seen = &day_of(sim)->node[i].seen;
 		const char *lack = NULL;
 
-		/* A listener that has just joined needs a second period for its first message. */
+		/* Each listener sends at least one message in each DAY_REPAIR_NS. */
 		EACH_HOST(k, sim->now_ns >= side->whole_ns + 2 * DAY_REPAIR_NS ? side->hosts : 0) {
 			if (seen->sent_ns[k] + 2 * DAY_REPAIR_NS < sim->now_ns)
 				lack = "gets no messages";

@@ -6,7 +6,7 @@
  * The device polls twice in each timeout.  At each node list it stops, runs its heuristics, and
  * waits for the witness.  It sends a heartbeat after 0.8 timeouts.  The witness gives up a device
  * that is silent for 1.2 timeouts, but the device notices that only after 1.6, and votes until
- * then.
+ * then.  After a pause it may repeat its old vote once, before it sees that it was given up.
  *
  * The witness decides when the node lists of its devices fit together.  It tells the losers first,
  * and the winners when the losers have confirmed.
@@ -148,7 +148,8 @@ device_talk(struct qdevice *device, struct day_node *node)
 	if (device->connected && (node->witness_cut
 	    ? sim->now_ns >= device->echo_ns + day->device_ns * 16 / 10 : !seat->connected)) {
 		device->connected = false;
-		device->ask_ns = sim->now_ns + day->heuristics_ns;
+		device->ask_ns = sim->now_ns + day->heuristics_ns
+		    + dice(&sim->prng, 0, day->device_ns / 4);
 		vote_set(device, WORD_NO);
 	}
 	if (node->witness_cut)
@@ -181,7 +182,8 @@ device_turn(struct qdevice *device)
 	uint64_t next_ns = NEVER;
 
 	(void) votequorum_dispatch(device->votes, CS_DISPATCH_ALL);
-	device_talk(device, node);
+	if (sim->now_ns < device->poll_ns || dice_ppm(&sim->prng, 666666))
+		device_talk(device, node);
 	if (node->device_waits != (device->vote == WORD_NONE)) {
 		node->device_waits = device->vote == WORD_NONE;
 		progress_look(sim);
