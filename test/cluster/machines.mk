@@ -8,8 +8,13 @@ cluster_tests += test/cluster/fencing.test
 cluster_tests += test/cluster/booth.test
 cluster_tests += test/cluster/shells.test
 cluster_tests += test/cluster/stock.test
+cluster_tests += test/cluster/majority.test
 EXTRA_DIST += test/cluster/machines.bash test/cluster/pacemaker.bash test/cluster/distribution \
-	test/cluster/systemctl
+	test/cluster/systemctl test/cluster/scenes.bash
+
+check_PROGRAMS += test/cluster/told
+test_cluster_told_SOURCES = test/cluster/told.c
+test_cluster_told_LDADD = libquorum.la libvotequorum.la -lpthread
 
 check_LTLIBRARIES += test/cluster/netlink_done.la
 test_cluster_netlink_done_la_SOURCES = test/cluster/netlink_done.c
