@@ -95,10 +95,14 @@ host_has_ended(const struct cs_host *host, uint32_t node_id)
 void
 engines_standing(struct engines *set)
 {
+	enum totem_quorum quorum = TOTEM_INQUORATE;
 	uint64_t version;
 
-	totem_standing(set->config.totem, set->config.config->config_version,
-	    set->quorum.provider != NULL && set->quorum.quorate);
+	if (set->quorum.provider != NULL && set->quorum.quorate)
+		quorum = TOTEM_QUORATE;
+	else if (set->quorum.provider == NULL && set->config.config->quorum_provider[0] == '\0')
+		quorum = TOTEM_NO_PROVIDER;
+	totem_standing(set->config.totem, set->config.config->config_version, quorum);
 	version = totem_newer_version(set->config.totem);
 	if (version == set->newer_version)
 		return;

@@ -26,6 +26,7 @@
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
 #include "exec/totem/flow.h"
+#include "exec/totem/outdated.h"
 #include "exec/totem/path.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
@@ -126,8 +127,10 @@ struct peer {
 	bool ended;		/* this incarnation has left or died */
 	struct lease lease;
 	/* of its configuration and its ring, as its last probe or answer told them */
-	uint64_t version, version_ns;
+	uint64_t version, version_ns, list_hash;
 	uint16_t weight;
+	bool had_company;
+	uint64_t mate_version;	/* its version in the last ring with us, since our last reload */
 	enum totem_cause given_up;	/* TOTEM_CAUSE_NONE: it was not given up */
 	enum totem_cause left_how;	/* why it was last given up; kept when it returns */
 	uint64_t left_silent_ns;	/* how long it had been silent then */
@@ -299,7 +302,8 @@ struct totem {
 	struct routing routing;
 	struct totem_promises *promises;	/* by slot */
 	struct totem_promises own_promises;	/* if the host has no memory for them */
-	bool quorate, had_company;
+	enum totem_quorum quorum;
+	bool had_company;
 	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
 	uint64_t ring_seq_max;		/* highest ring sequence that we heard of */
 	uint64_t ring_seq_reserved;	/* ring sequences up to this one may be used */
@@ -494,12 +498,6 @@ void lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns);
 void lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation);
 void leases_release(struct totem *t);	/* those from nodes outside the ring */
 void promises_inherit(struct totem *t);
-
-/* outdated.c */
-bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
-void outdated_ask(struct totem *t, uint32_t slot);
-void outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
-void outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
 
 /* distance.c: the distance of nodes outside our ring */
 void distance_ask(struct totem *t, uint32_t slot);

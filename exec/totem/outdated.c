@@ -2,13 +2,17 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Keeps nodes with an older configuration out.  Probes and their answers tell the version of the
- * sender's configuration, and the weight of its ring.  We refuse a node outside our ring whose
- * version is lower than that of all members, unless its ring weighs more than ours.  Then that ring
- * is the one that runs, and we are the newcomers who got the new file first.
+ * sender's configuration, its node list, and the weight of its ring.  A node outside our ring is
+ * outdated when its version is lower than that of all members, unless its ring weighs more than
+ * ours.  Then that ring is the one that runs, and we are the newcomers who got the new file first.
+ *
+ * An outdated node is refused unless it belongs to us all the same (belongs()).  Quorum is safe
+ * without any refusal, because the voters decide that.
  *
  * A node that is refused hears no other node, so it stays alone.  That ends when its version
  * changes, or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
  */
+#include "exec/base/hash.h"
 #include "exec/totem/internal.h"
 
 #define KNOWN_NS	SEC_NS		/* how long the content of a probe counts */
@@ -32,7 +36,7 @@ static uint16_t
 weight(const struct totem *t)
 {
 	const struct ring *ring = &t->ring[t->installed];
-	uint32_t sum = (t->quorate ? WEIGHT_QUORATE : 0) + t->had_company;
+	uint32_t sum = (t->quorum == TOTEM_QUORATE ? WEIGHT_QUORATE : 0) + t->had_company;
 
 	for (size_t i = 0; i < ring->member_count; i++)
 		sum += t->peer[ring->slot[i]].lease.until_ns > t->now_ns ? 2 : 0;
@@ -45,13 +49,53 @@ is_known(const struct totem *t, const struct peer *peer, uint64_t span_ns)
 	return peer->version_ns != 0 && t->now_ns - peer->version_ns < paced_ns(t, span_ns);
 }
 
+/* Only the ids count, because addresses differ behind NAT.  The result is never 0. */
+static uint64_t
+list_hash(const struct totem *t)
+{
+	uint64_t hash = HASH_START;
+	size_t count = 0;
+
+	for (size_t i = 0; i < t->peer_count; i++) {
+		if (!t->peer[t->sorted[i]].configured)
+			continue;
+		hash = hash_add(hash, t->peer[t->sorted[i]].node_id);
+		count++;
+	}
+	return count == 1 ? 1 : hash << 1 | 1;	/* Without a list, each node knows only itself. */
+}
+
+/* Whether this daemon and that one have been in one ring with their present files. */
+static bool
+was_mate(const struct peer *peer)
+{
+	return peer->version != 0 && peer->mate_version == peer->version;
+}
+
+/* A fault of the network must not end a membership for good, and a ring without quorum needs each
+ * node of its list. */
+static bool
+belongs(const struct totem *t, const struct peer *peer)
+{
+	return was_mate(peer) || (peer->list_hash == list_hash(t)
+	    && (peer->had_company || t->quorum == TOTEM_INQUORATE));
+}
+
 static bool
 refuses(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 
 	return peer->version != 0 && !peer_is_member(t, slot) && is_known(t, peer, KNOWN_NS)
-	    && peer->version < ring_version(t) && peer->weight <= weight(t);
+	    && peer->version < ring_version(t) && peer->weight <= weight(t) && !belongs(t, peer);
+}
+
+/* Our ring may have grown since the sender weighed it.  The release f4ec21d5 also refuses former
+ * members, which must still be able to form a majority without it. */
+static bool
+obeys(const struct totem *t, const struct peer *peer)
+{
+	return peer->weight >= weight(t) && (peer->weight >= WEIGHT_QUORATE || !was_mate(peer));
 }
 
 bool
@@ -79,6 +123,8 @@ outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 {
 	probe->version = t->peer[SELF].version;
 	probe->weight = weight(t);
+	probe->list_hash = probe->version != 0 ? list_hash(t) : 0;
+	probe->had_company = t->had_company;
 	probe->newer_version = refuses(t, slot) ? ring_version(t) : 0;
 }
 
@@ -90,10 +136,12 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 
 	peer->version = probe->version;
 	peer->weight = probe->weight;
+	peer->list_hash = probe->list_hash;
+	peer->had_company = probe->had_company;
 	peer->version_ns = t->now_ns;
 	if (refuses(t, slot))
 		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
-	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot)) {
+	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot) && obeys(t, peer)) {
 		t->newer_version = probe->newer_version;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
@@ -106,14 +154,24 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 }
 
 void
-totem_standing(struct totem *t, uint64_t version, bool quorate)
+outdated_installed(struct totem *t)
 {
-	t->quorate = quorate;
+	const struct ring *ring = totem_installed(t);
+
+	t->had_company |= ring->member_count > 1;
+	for (size_t i = 0; i < ring->member_count; i++)
+		t->peer[ring->slot[i]].mate_version = t->peer[ring->slot[i]].version;
+}
+
+void
+totem_standing(struct totem *t, uint64_t version, enum totem_quorum quorum)
+{
+	t->quorum = quorum;
 	if (version == t->peer[SELF].version)
 		return;
 	/* The members change their versions at the same place in the order. */
 	for (size_t i = 0; i < t->peer_count; i++)
-		t->peer[i].version = t->peer[i].version_ns = 0;
+		t->peer[i].version = t->peer[i].version_ns = t->peer[i].mate_version = 0;
 	t->peer[SELF].version = version;
 	t->newer_until_ns = 0;
 }

@@ -234,7 +234,7 @@ recovery_install(struct totem *t)
 			detector_ask(t, slot);
 		}
 	}
-	t->had_company |= totem_installed(t)->member_count > 1;
+	outdated_installed(t);
 	if (totem_installed(t)->member_count > 1)
 		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + detector_token_wait_ns(t));
 	else

@@ -489,9 +489,11 @@ void totem_links_set(struct totem *totem, uint64_t now_ns, const struct totem_li
  * get one all the same, because some may travel in clear.  May be called at any time. */
 void totem_sealing_set(struct totem *totem, bool sealed, bool checksums);
 
+enum totem_quorum { TOTEM_INQUORATE, TOTEM_QUORATE, TOTEM_NO_PROVIDER };
+
 /* Sets the version of this node's configuration (0: none), and whether it has quorum.  May be
  * called at any time. */
-void totem_standing(struct totem *totem, uint64_t version, bool quorate);
+void totem_standing(struct totem *totem, uint64_t version, enum totem_quorum quorum);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 

@@ -428,7 +428,8 @@ wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
 	buf_put_u64(out, probe->version);
 	buf_put_u64(out, probe->newer_version);
 	buf_put_u16(out, probe->weight);
-	buf_put_u8(out, probe->released);
+	buf_put_u8(out, (uint8_t) (probe->released | probe->had_company << 7));
+	buf_put_u64(out, probe->list_hash);
 }
 
 /* Later versions may append more. */
@@ -436,7 +437,8 @@ bool
 wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_probe probe = { .complete = len >= WIRE_PROBE_BYTES };
+	struct wire_probe probe = { .complete = len >= WIRE_PROBE_LEASE_BYTES };
+	uint8_t flags;
 
 	probe.stamp = buf_get_u64(&in);
 	probe.sent_ns = buf_get_u64(&in);
@@ -446,8 +448,12 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
 		probe.version = buf_get_u64(&in);
 		probe.newer_version = buf_get_u64(&in);
 		probe.weight = buf_get_u16(&in);
-		probe.released = (buf_get_u8(&in) & 1) != 0;
+		flags = buf_get_u8(&in);
+		probe.released = (flags & 1) != 0;
+		probe.had_company = (flags & 0x80) != 0;
 	}
+	if (len >= WIRE_PROBE_BYTES)
+		probe.list_hash = buf_get_u64(&in);
 	if (!buf_reader_ok(&in))
 		return false;
 	*ret_probe = probe;

@@ -128,7 +128,10 @@ probes_check(const uint8_t *bytes, size_t len)
 
 	if (wire_probe_get(bytes, len, &probe)) {
 		wire_probe_put(&out, &probe);
-		FUZZ_REQUIRE(memcmp(copy, bytes, probe.complete ? WIRE_PROBE_BYTES - 1 : 16) == 0);
+		FUZZ_REQUIRE(memcmp(copy, bytes,
+		    probe.complete ? WIRE_PROBE_LEASE_BYTES - 1 : 16) == 0);
+		for (size_t i = WIRE_PROBE_LEASE_BYTES; len >= sizeof copy && i < sizeof copy; i++)
+			FUZZ_REQUIRE(copy[i] == bytes[i]);
 	}
 	out = buf_writer(copy, sizeof copy);
 	if (wire_path_get(bytes, len, &path)) {
