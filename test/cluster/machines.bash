@@ -121,7 +121,7 @@ machine_boot()
 		mount --rbind /run/dev /dev || exit 1
 		echo "$pid" > "$5/boot.new" && mv "$5/boot.new" "$5/boot"
 		# The shell also waits for orphans, as every first process has to.
-		while sleep 1; do :; done' \
+		while sleep 600; do :; done' \
 	    sh "n$i" "$(layers_of usr)" "$(layers_of etc)" "$disk" "$work/n$i" \
 	    > "$work/n$i/boot.log" 2>&1 9>&- &
 	pids+=($!)

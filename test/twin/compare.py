@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Finds what the distribution's side of a history had and ours lacked, and two sides with quorum.
+
+A side maps each node to its Record.
+"""
+import collections
+import itertools
+
+from record import Record, latest
+
+TICKS = 10      # in a second
+TOLERATED_S = 1
+
+Finding = collections.namedtuple("Finding", "begin end node what")
+Moment = collections.namedtuple("Moment", "at healthy started reach gone dead_paths")
+
+
+def moments(history):
+    """Yields the truth at each tick.
+
+    A node is healthy while it runs and is not paused.  For each node, `gone` has those that it may
+    exclude: they have ended, or have been silent for too long.  A dead path leads from one
+    healthy node to another that it could reach through a third.
+    """
+    steps = collections.deque(history.steps)
+    started, paused, cut, heard = {}, set(), set(), {}
+    for tick in range(round(steps[-1][0] * TICKS)):
+        at = tick / TICKS
+        while steps[0][0] <= at:
+            _, step, *words = steps.popleft()
+            if step == "start":
+                started = {**started, words[0]: at}
+            elif step in ("stop", "kill", "off"):
+                started = {n: since for n, since in started.items() if n != words[0]}
+            elif step in ("pause", "resume"):
+                paused ^= {words[0]}
+            elif step == "cut":
+                cut = {frozenset(map(int, pair.split("-"))) for pair in words}
+        healthy = started.keys() - paused
+        near = {a: {b for b in healthy if {a, b} not in cut} for a in healthy}
+        reach = [(a, b) for a in healthy for b in healthy if near[a] & near[b]]
+        heard.update(dict.fromkeys(reach, at))
+        limit = at - latest(history.survived_s, at)[1]
+        gone = {a: {b for b in history.nodes if b not in started or heard.get((a, b), 0) < limit}
+                for a in healthy}
+        yield Moment(at, healthy, started, reach, gone,
+                     [(a, b) for a, b in reach if b not in near[a]])
+
+
+def has_quorum(history, record, at, gone):
+    """Quorum that rests on nodes which are gone only shows that a daemon is slow to notice."""
+    members = record.view(at).members
+    if not record.quorate(at) or not members & gone:
+        return record.quorate(at)
+    following = record.next_ring(at)
+    has_majority = 2 * sum(history.votes[n] for n in members - gone) > sum(history.votes.values())
+    return following.quorate and (following.members <= members - gone or has_majority)
+
+
+def is_other_choice(moment, theirs, side):
+    """Either end of a dead path may be left out, so a ring that is as good is no difference."""
+    def worth(record):
+        members = record.view(moment.at).members & moment.healthy
+        return record.quorate(moment.at), len(members)
+
+    return moment.dead_paths and (not theirs.delivers(moment.at) or any(
+        worth(side[node]) >= worth(theirs) for node in moment.healthy))
+
+
+def lacks(history, moment, node, theirs, side):
+    at, gone, ours = moment.at, moment.gone[node], side[node]
+    if theirs.view(at).at < moment.started[node]:
+        return
+    if ours.view(at).at < moment.started[node]:
+        ours = Record([])
+    # Both daemons wait for a silent member.  That only ours has it is no loss.
+    has_more = any((node, member) not in moment.reach or moment.dead_paths
+                   for member in ours.view(at).members - theirs.view(at).members)
+    is_due = theirs.delivers(at) and not has_more
+    if is_due and not ours.delivers(at):
+        yield "delivery"
+    if is_other_choice(moment, theirs, side):
+        return
+    restarted = {n for n, since in moment.started.items() if since > theirs.view(at).at}
+    if has_quorum(history, theirs, at, gone | restarted):
+        if not ours.quorate(at):
+            yield "quorum"
+        elif is_due and ours.hesitates(at) and not theirs.hesitates(at):
+            yield "an answer"
+    for member in theirs.view(at).members - ours.view(at).members - gone - {node}:
+        yield f"member {member}"
+
+
+def differences(history, theirs, ours):
+    times = collections.defaultdict(list)
+    for tick, moment in enumerate(moments(history)):
+        for node in moment.healthy:
+            for what in lacks(history, moment, node, theirs[node], ours):
+                spans = times[node, what]
+                if not spans or spans[-1][1] != tick:
+                    spans.append([tick, tick])
+                spans[-1][1] += 1
+    return sorted(Finding(begin / TICKS, end / TICKS, *key) for key, spans in times.items()
+                  for begin, end in spans if end - begin > TOLERATED_S * TICKS)
+
+
+def overlaps(history, side):
+    """Finds nodes that say "quorate" while another one does so in a ring that has left them out.
+
+    Of the exceptions in quorum_overview(3), histories only have two_node.
+    """
+    if history.kind == "two_node":
+        return []
+    found = []
+    for node, other in itertools.permutations(side, 2):
+        for old, new in itertools.product(side[node].claims, side[other].claims):
+            begin, end = max(old.begin, new.begin), min(old.end, new.end)
+            if begin < end and node not in new.members and old.ring <= new.ring:
+                found.append(Finding(begin, end, node, f"node {other}"))
+    return found

@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: BSD-3-Clause
+check_PROGRAMS += test/twin/observer
+test_twin_observer_SOURCES = test/twin/observer.c
+test_twin_observer_LDADD = libquorum.la libcpg.la -lpthread
+EXTRA_DIST += test/twin/twin test/twin/side test/twin/history.py test/twin/record.py \
+	test/twin/compare.py test/twin/compare.test
+TESTS += test/twin/compare.test
+
+TWIN_SEEDS = 1-200
+.PHONY: check-twin
+check-twin: all test/twin/observer test/cluster/cpgload test/cluster/fault
+	$(srcdir)/test/twin/twin $(TWIN_SEEDS)

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Reads the lines of one observer, and says what its node had at each moment."""
+import bisect
+import collections
+import math
+
+PROMPT_S = 0.4      # A longer wait for an answer or a message counts as a wait.
+
+View = collections.namedtuple("View", "at ring quorate members")
+Claim = collections.namedtuple("Claim", "begin end ring members")
+NO_VIEW = View(-math.inf, 0, False, frozenset())
+
+
+def latest(changes, at):
+    """Returns the last of some tuples, which begin with their times, that is not after `at`."""
+    return changes[bisect.bisect_right(changes, (at, math.inf)) - 1]
+
+
+class Record:
+    """`claims` has the times in which all answers were "quorate".  Delays only shorten them."""
+
+    def __init__(self, lines, zero=0):
+        self.views, self.claims = [NO_VIEW], []
+        self.answers = [(-math.inf, False)]
+        self.stops = {"ask": [(-math.inf, True)], "send": [(-math.inf, True)]}
+        asked, claim, claims = 0, None, []
+        for line in lines:
+            at, word, *numbers = line.split()
+            at, numbers = float(at) - zero, [int(number) for number in numbers]
+            if word == "view":
+                self.views.append(View(at, numbers[0], bool(numbers[1]), frozenset(numbers[2:])))
+            elif word == "end":
+                self.views.append(NO_VIEW._replace(at=at))
+                self.stops["send"].append((at, True))
+            elif word in self.stops:
+                self.stops[word].append((at, True))
+                asked = at if word == "ask" else asked
+            elif word == "delivered":
+                self.wait_end("send", at)
+            else:
+                self.wait_end("ask", at)
+                self.answers.append((at, bool(numbers[0])))
+                if not all(numbers):
+                    claim = None
+                elif claim and claim[2] == numbers[1] and at - claim[1] < 2 * PROMPT_S:
+                    claim[1] = asked
+                else:
+                    claim = [at, asked, numbers[1]]
+                    claims.append(claim)
+        members = {view.ring: view.members for view in self.views}
+        self.claims = [Claim(*claim, members[claim[2]]) for claim in claims if claim[2] in members]
+
+    def wait_end(self, word, at):
+        stops = self.stops[word]
+        if at - stops[-1][0] < PROMPT_S:
+            stops.pop()
+        if stops[-1][1]:
+            stops.append((at, False))
+
+    def view(self, at):
+        return latest(self.views, at)
+
+    def next_ring(self, at):
+        ring = self.view(at).ring
+        return next((view for view in self.views if view.at > at and view.ring != ring), NO_VIEW)
+
+    def delivers(self, at):
+        return not latest(self.stops["send"], at)[1]
+
+    def hesitates(self, at):
+        return latest(self.stops["ask"], at)[1]
+
+    def quorate(self, at):
+        return self.view(at).quorate and latest(self.answers, at)[1]
