@@ -171,13 +171,15 @@ rest_hold_timer(struct totem *t)
 }
 
 /* Ask for the token: first its keeper, and then all members, because there may be another
- * keeper. */
+ * keeper.  A token that has stayed away for longer than any rest is held up by a silent member.
+ * Then the intervals double, because each round of requests costs the square of the members. */
 static void
 hold_cancel_send(struct totem *t, bool again)
 {
 	struct ring *ring = totem_installed(t);
 	struct control control = send_begin(t, WIRE_HOLD_CANCEL, WIRE_RING_ID_BYTES);
 	uint64_t wait_ns = t->stats.rotation_ns / HOLD_CANCEL_PART;
+	const uint64_t overdue_ns = t->order.passed_ns + t->timing.heartbeat_ns;
 	const uint32_t keeper = peer_slot(t, t->order.token.keeper);
 	struct totem_output *output;
 
@@ -190,6 +192,8 @@ hold_cancel_send(struct totem *t, bool again)
 		output->links = t->peer[keeper].paths.route;
 	}
 	t->stats.hold_cancel_tx++;
+	if (t->now_ns > overdue_ns + wait_ns)
+		wait_ns = t->now_ns - overdue_ns;
 	totem_timer_set(t, TIMER_HOLD_CANCEL, t->now_ns
 	    + (wait_ns > HOLD_CANCEL_NS ? wait_ns : HOLD_CANCEL_NS));
 }

@@ -324,6 +324,28 @@ START_TEST(last_frames_come_late)
 }
 END_TEST
 
+/* While the token is lost with a silent member, the others do not flood the network with requests
+ * for it. */
+START_TEST(few_requests_in_a_stall)
+{
+	struct sim *sim = world(4, 1, 700 + (uint64_t) _i);
+	const struct totem_stats *stats = totem_stats(sim->host[1].totem);
+	uint64_t before;
+
+	load(sim, 0, 1, 100);
+	sim_run_for(sim, SEC_NS);
+	host_pause(sim, &sim->host[0]);
+	load(sim, 1, 1, 100);
+	sim_run_for(sim, 200 * MS_NS);
+	before = stats->hold_cancel_tx;
+	sim_run_for(sim, 400 * MS_NS);
+	ck_assert_uint_le(stats->hold_cancel_tx - before, 4);
+	host_resume(sim, &sim->host[0]);
+	ck_assert(sim_run_until(sim, sim_settled, 20 * MS_NS));
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_wait(void)
 {
@@ -342,5 +364,6 @@ scenario_wait(void)
 	tcase_add_test(tc, alone_and_braked);
 	tcase_add_loop_test(tc, decides_for_another, 0, 100);
 	tcase_add_loop_test(tc, last_frames_come_late, 0, 60);
+	tcase_add_loop_test(tc, few_requests_in_a_stall, 0, 4);
 	return tc;
 }
