@@ -12,7 +12,7 @@
 #include "test/sim/cpg/cpg.h"
 
 #define ENGINE_COUNT	4u
-#define MAPPED_BYTES	250000	/* larger blocks are mapped */
+#define MAPPED_BYTES	1000000	/* larger blocks are mapped */
 
 static const struct lie *
 vc_lie(size_t index)

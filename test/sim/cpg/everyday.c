@@ -67,9 +67,8 @@ step_end(struct sim *sim, uint32_t host, uint32_t how)
 	}
 	if (how != DAY_POWER_OFF && !node->witness_cut)
 		node->seat = (struct day_seat) { .connected = false };
-	node->seat.word = WORD_NONE;
 	node->seen = (struct day_seen) { .quorate = false };
-	node->frozen = node->device_waits = false;
+	node->frozen = node->device_waits = node->device_known = false;
 }
 
 static void
@@ -360,6 +359,7 @@ day_init(struct sim *sim)
 		exit(2);
 	}
 	cpg_of(sim)->day = day;
+	cpg_of(sim)->ring_bytes = 1u << 20;	/* Such blocks are mapped, and not cleared. */
 	day->all = (1u << sim->node_count) - 1;
 	sim->network.loss = sim->network.corrupt = 0;
 	if (sim->network.delay_ns > MS_NS)

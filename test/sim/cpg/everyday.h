@@ -53,6 +53,7 @@ struct day_node {
 	uint32_t votes;
 	bool frozen;			/* Its programs are paused with the daemon. */
 	bool witness_cut, wants_reload;
+	bool device_known;		/* The device of this daemon has reached the witness. */
 	bool device_waits;		/* for its heuristics or for the witness */
 	struct day_seat seat;
 	struct day_seen seen;

@@ -76,7 +76,8 @@ void
 link_start(struct client *client)
 {
 	if (client->stack == NULL)
-		client->stack = util_alloc(STACK_BYTES);
+		client->stack = malloc(STACK_BYTES);	/* Most of it is never touched. */
+	cs_assert(client->stack != NULL);
 	(void) getcontext(&client->context);
 	client->context.uc_stack.ss_sp = client->stack;
 	client->context.uc_stack.ss_size = STACK_BYTES;

@@ -223,7 +223,8 @@ side_device_look(struct sim *sim, struct side *side)
 	uint64_t until_ns = 0;
 
 	EACH_HOST(i, side->hosts) {
-		if (day->node[i].seat.word != WORD_YES || day->node[i].witness_cut)
+		if (day->node[i].seat.word != WORD_YES || day->node[i].witness_cut
+		    || !day->node[i].device_known)
 			return false;
 		until_ns = larger(until_ns, day->progress->member[i].device_ns);
 	}
@@ -318,7 +319,7 @@ progress_look(struct sim *sim)
 	EACH_HOST(i, day->all) {
 		answers_check(sim, i, (sure >> i & 1) != 0);
 		if (day->device_votes != 0 && (p->running >> i & 1) != 0
-		    && day->node[i].seat.word == WORD_NONE)
+		    && (day->node[i].seat.word == WORD_NONE || !day->node[i].device_known))
 			p->is_checked = false;
 	}
 	p->look_ns = sim->now_ns;

@@ -159,7 +159,7 @@ device_talk(struct qdevice *device, struct day_node *node)
 			*seat = (struct day_seat) { .connected = true };
 			device->echo_ns = sim->now_ns;
 		}
-		device->connected = seat->asks = true;
+		device->connected = node->device_known = seat->asks = true;
 		device->ask_ns = NEVER;
 		seat->members = device->members;
 		seat->ring_seq = device->ring.seq;
