@@ -35,6 +35,7 @@ struct day_file {
 
 struct day_seen {			/* by the programs of the daemon that runs */
 	bool quorate, was_quorate;	/* in the last event, and in any */
+	bool had_company;		/* An event has named another member. */
 	uint32_t members;		/* of the last event */
 	uint64_t asked_ns, info_ns;	/* since when these two calls wait; 0: they do not */
 	uint64_t sent_ns[DAY_NODES_MAX];	/* when the last message from each host was sent */

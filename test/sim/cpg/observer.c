@@ -51,6 +51,7 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	(void) ring_seq;
 	seen->quorate = quorate != 0;
 	seen->was_quorate |= seen->quorate;
+	seen->had_company |= count > 1;
 	seen->members = day_hosts(client->sim, members, count);
 	record_note(client->sim, "%u is told: %s with the hosts %x", client->host + 1,
 	    seen->quorate ? "quorum" : "no quorum", seen->members);

@@ -178,8 +178,8 @@ member_look(struct sim *sim, uint32_t host)
 		    + ((m->reach | m->ended) != day->all ? day->device_ns / 2 : 0));
 	m->paused = sim->host[host].paused;
 	m->device_waits = waits;
-	/* Safety: nodes that have quorum with a newer file keep an older file out. */
-	EACH_HOST(k, file_of(sim, host)->version != 0 ? m->reach : 0)
+	/* Safety: a quorum with a newer file keeps out a node that starts with an older one. */
+	EACH_HOST(k, node->seen.had_company ? 0 : m->reach)
 		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
 	if (newer != 0 && day_holds(day, newer, /* device= */ true))
 		m->outdated_ns = sim->now_ns + REFUSAL_NS;
