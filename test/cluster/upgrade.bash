@@ -21,7 +21,7 @@ declare -A tree		# the build tree of each version
 client_version=()	# of the programs on each node
 load=(--rate 50)	# options of each node's cpgload
 
-# The releases have this default, and all nodes should notice a failure after the same time.
+# The first releases have this default, and all nodes should notice a failure after the same time.
 totem_extra=$'\tsilence_timeout: 700\n'
 
 # --- the two versions -----------------------------------------------------------------------------
@@ -105,23 +105,33 @@ upgrade_begin()
 	engines_add mixed "${tree[new]}"/.libs/*.so "${tree[old]}"/.libs/*.so
 }
 
-# Several tests share one build of this release, so they must name the same targets.
-upgrade_544c6014_begin()	# N
+# Like upgrade_begin(), with the targets that upgrade_checks.bash needs.
+upgrade_checks_begin()	# N COMMIT ["FURTHER PROGRAMS"]
 {
-	# The release has no rules for its example of an engine, so make gets them from here.
-	# shellcheck disable=SC2016
-	local released_rules='
-test/cluster/counter: libcorosync_client.la libcorosync_common.la
-	$(CC) -O1 -Iinclude -o $@ examples/engine/counter.c -L.libs -lcorosync_client \
-	    -lcorosync_common
+	upgrade_begin "$1" "$2" "corosync-cfgtool corosync-cmapctl corosync-cpgtool
+	    corosync-objctl corosync-quorumtool test/cluster/counter test/cluster/cpgload
+	    test/cluster/quorumclient test/cluster/samproc ${3-}" "corosync lastword corosync-fplay
+	    corosync-keygen cfg.la cmap.la cpg.la quorum.la sam.la votequorum.la
+	    test/cluster/counter.so test/cluster/toy.la"
+}
+
+# The releases have no rule for their example of an engine, so make gets it from here.
+# shellcheck disable=SC2016
+released_rules='
 test/cluster/counter.so:
 	$(CC) -O1 -Iinclude -shared -fPIC -o $@ examples/engine/engine.c'
 
-	upgrade_begin "$1" 544c6014 "corosync-cfgtool corosync-cmapctl corosync-cpgtool
-	    corosync-objctl corosync-quorumtool test/cluster/counter test/cluster/cpgload
-	    test/cluster/quorumclient test/cluster/samproc" "corosync lastword corosync-fplay
-	    corosync-keygen cfg.la cmap.la cpg.la quorum.la sam.la votequorum.la
-	    test/cluster/counter.so test/cluster/toy.la"
+# Several tests share one build of this release, so they must name the same targets.
+upgrade_544c6014_begin()	# N
+{
+	# This release also lacks a rule for the client of that example.
+	# shellcheck disable=SC2016
+	local released_rules=$released_rules'
+test/cluster/counter: libcorosync_client.la libcorosync_common.la
+	$(CC) -O1 -Iinclude -o $@ examples/engine/counter.c -L.libs -lcorosync_client \
+	    -lcorosync_common'
+
+	upgrade_checks_begin "$1" 544c6014
 }
 
 # --- programs -------------------------------------------------------------------------------------
