@@ -15,5 +15,5 @@ noinst_HEADERS = include/corosync/ipc/cfg_wire.h include/corosync/ipc/cmap_wire.
 	include/corosync/ipc/memory.h \
 	include/corosync/ipc/wake.h
 noinst_HEADERS += include/corosync/ipc/quorum_wire.h include/corosync/ipc/votequorum_wire.h
-noinst_HEADERS += include/corosync/ipc/spin.h
+noinst_HEADERS += include/corosync/ipc/spin.h include/corosync/ipc/steady.h
 noinst_HEADERS += include/corosync/ipc/sam_wire.h

@@ -253,7 +253,7 @@ recorder_start(const struct daemon *d)
 		.run_dir = d->instance.run_dir, .state_dir = d->instance.state_dir,
 		.release = PACKAGE_VERSION, .instance = d->instance.name,
 		.bytes = (size_t) d->config.blackbox_bytes,
-		.lives = (unsigned int) d->config.blackbox_lives,
+		.lives = (unsigned int) d->config.blackbox_lives, .now_ns = clock_peek_ns,
 	};
 	int r = 0;
 

@@ -20,6 +20,7 @@ struct recorder_config {
 	const char *release, *instance;
 	size_t bytes;			/* size of the file, about */
 	unsigned int lives;		/* earlier files that are kept in the state directory */
+	uint64_t (*now_ns)(void);	/* the clock of the records; NULL: CLOCK_MONOTONIC */
 };
 
 /* The rings of the main thread: the events of messages, of which there are many; the evidence for

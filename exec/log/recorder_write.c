@@ -41,6 +41,7 @@ static struct cs_record_head *head;		/* NULL: nothing is recorded */
 static struct cs_record_ring *rings;
 static struct helper helpers[HELPERS];
 static uint64_t main_last_ns;
+static uint64_t (*host_now_ns)(void);
 static int64_t wall_offset_ns;
 static pthread_key_t helper_key;		/* gives the ring back when its thread ends */
 static _Thread_local struct record_ring *own;
@@ -97,6 +98,12 @@ recorder_records_at(void)
 	return rings[0].records_at;
 }
 
+static uint64_t
+record_now_ns(void)
+{
+	return host_now_ns != NULL ? host_now_ns() : clock_ns(CLOCK_MONOTONIC);
+}
+
 static void
 head_fill(struct cs_record_head *h, const struct recorder_config *config, const struct layout *l)
 {
@@ -107,7 +114,7 @@ head_fill(struct cs_record_head *h, const struct recorder_config *config, const 
 		.record_bytes = sizeof(struct cs_record),
 		.site_count = SITE_COUNT, .ring_count = RINGS,
 		.sites_at = l->sites_at, .rings_at = l->rings_at, .file_bytes = l->bytes,
-		.start_monotonic_ns = clock_ns(CLOCK_MONOTONIC),
+		.start_monotonic_ns = record_now_ns(),
 		.start_wall_ns = clock_ns(CLOCK_REALTIME),
 		.pid = (uint32_t) getpid(), .end = CS_RECORD_RUNNING,
 	};
@@ -162,6 +169,7 @@ recorder_attach(void *map, const struct recorder_config *config)
 	r = -pthread_key_create(&helper_key, helper_done);
 	if (r < 0)
 		return r;
+	host_now_ns = config->now_ns;
 	head_fill(map, config, &l);
 	memcpy((uint8_t *) map + l.sites_at, record_sites, sizeof record_sites);
 	rings = (struct cs_record_ring *) (void *) ((uint8_t *) map + l.rings_at);
@@ -192,7 +200,7 @@ recorder_clock_look(uint64_t now_ns)
 	if (change_ns < CLOCK_CHANGE_NS && change_ns > -CLOCK_CHANGE_NS)
 		return 0;
 	/* When the process was interrupted since `now_ns`, the difference means nothing. */
-	if (clock_ns(CLOCK_MONOTONIC) >= now_ns + (uint64_t) CLOCK_CHANGE_NS)
+	if (record_now_ns() >= now_ns + (uint64_t) CLOCK_CHANGE_NS)
 		return 0;
 	expected_ns = now_ns + (uint64_t) wall_offset_ns;
 	wall_offset_ns += change_ns;
@@ -249,7 +257,7 @@ recorder_text(enum record_site site, uint32_t node, const uint64_t value[CS_RECO
 	if (own == NULL)
 		own = helper_take();
 	if (own != NULL)
-		record_text(own, site, clock_ns(CLOCK_MONOTONIC), node, value, text, len);
+		record_text(own, site, record_now_ns(), node, value, text, len);
 }
 
 void

@@ -286,7 +286,7 @@ iba_receive(struct net *net, size_t budget, net_receive_fn receive, void *host)
 		report_take(net, &report);
 	orders_send(net);
 	if (iba_port_works(iba)) {
-		net->received_ns = net_clock_ns();
+		net->received_ns = net->now_ns();
 		taken = iba->module->receive(iba->port, budget, on_verbs, &taker);
 		port_look(iba);
 	}

@@ -56,6 +56,7 @@ net_new(const struct net_config *config, struct net **ret_net)
 	net->notice_host = config->notice_host;
 	net->local = config->local;
 	net->dscp = config->dscp;
+	net->now_ns = config->now_ns != NULL ? config->now_ns : net_clock_ns;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
 	net->fragment_bytes_max = config->fragment_bytes_max;

@@ -92,6 +92,7 @@ struct net_config {
 	net_notice_fn notice;		/* only with `verbs`, as the next two */
 	void *notice_host;
 	net_thread_start_fn thread_start;
+	uint64_t (*now_ns)(void);	/* the host's clock; NULL: CLOCK_MONOTONIC */
 	const struct net_peer *peers;	/* without ourselves; copied */
 	size_t peer_count;
 };
@@ -122,7 +123,7 @@ struct net_peer_counts {
 	uint64_t tx_errors;		/* the kernel did not take them */
 	uint64_t rx_packets, rx_bytes;
 	uint64_t rx_errors;		/* they could not be decrypted */
-	uint64_t heard_ns;		/* last good packet, on CLOCK_MONOTONIC; 0: never */
+	uint64_t heard_ns;		/* last good packet, on the host's clock; 0: never */
 };
 
 typedef void (*net_receive_fn)(void *host, const uint8_t *data, size_t len,
@@ -220,7 +221,7 @@ int net_interface_set(struct net *net, unsigned int interface, struct net_join *
 int net_join(const struct net_join *join);
 
 const struct net_stats *net_stats(const struct net *net);
-/* In a net_receive_fn: CLOCK_MONOTONIC after the datagram came.  A train has one time. */
+/* In a net_receive_fn: the host's time after the datagram came.  A train has one time. */
 uint64_t net_received_ns(const struct net *net);
 /* Datagrams that the kernel dropped because our receive buffers were full.  Asks the kernel. */
 uint64_t net_overflows(const struct net *net);

@@ -192,6 +192,7 @@ struct net {
 	bool errors_waiting;		/* a call failed in a way that the error queue explains */
 	uint64_t group_plain_until_ns;
 	struct net_peer_counts group_counts;
+	uint64_t (*now_ns)(void);	/* the host's clock */
 	uint64_t received_ns;		/* when the datagrams being handed out were read */
 	struct net_stats stats;
 	struct peers peers;

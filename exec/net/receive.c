@@ -125,7 +125,7 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	count = left == 0 ? 1 : (left + segment - 1) / segment;
 	if (!rx_wanted(net, message, source, slot, count))
 		return count;
-	net->received_ns = net_clock_ns();
+	net->received_ns = net->now_ns();
 	net->stats.rx_datagrams += count;
 	net->stats.rx_bytes += left;
 	net->stats.rx_gro_trains += count > 1;

@@ -1,15 +1,27 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <time.h>
+#include <corosync/ipc/steady.h>
 
 #include "exec/os/clock.h"
+
+static struct steady steady;
 
 uint64_t
 shell_now_ns(void)
 {
-	struct timespec now;
+	return steady_now_ns(&steady);
+}
 
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
+/* The offset must be set before any thread peeks. */
+__attribute__((constructor)) static void
+clock_begin(void)
+{
+	(void) shell_now_ns();
+}
+
+uint64_t
+clock_peek_ns(void)
+{
+	return steady_peek_ns(&steady);
 }

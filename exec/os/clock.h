@@ -5,6 +5,9 @@
 #define OS_CLOCK_H
 #include <stdint.h>
 
-/* CLOCK_MONOTONIC.  The simulator and some tests link their own function of this name. */
+/* The steady clock (<corosync/ipc/steady.h>), for the main thread.  The simulator and some tests
+ * link their own function of this name. */
 uint64_t shell_now_ns(void);
+/* The same for the records of any thread. */
+uint64_t clock_peek_ns(void);
 #endif

@@ -10,6 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <corosync/ipc/steady.h>
+
 #include "exec/base/assert.h"
 #include "exec/services/engines.h"
 #include "exec/os/memory.h"
@@ -181,11 +183,8 @@ arm(struct shell *shell)
 		return;
 	shell->armed_ns = deadline_ns;
 	shell->timer_calls++;
-	when.it_value.tv_sec = (time_t) (deadline_ns / UINT64_C(1000000000));
-	when.it_value.tv_nsec = (long) (deadline_ns % UINT64_C(1000000000));
-	if (deadline_ns == 0)
-		when.it_value.tv_nsec = 1;
-	(void) timerfd_settime(shell->timer_fd, TFD_TIMER_ABSTIME, &when, NULL);
+	when.it_value = steady_wait(shell_now_ns(), deadline_ns);
+	(void) timerfd_settime(shell->timer_fd, 0, &when, NULL);
 }
 
 void
@@ -435,7 +434,7 @@ descriptors_add(struct shell *shell)
 {
 	int r;
 
-	shell->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
+	shell->timer_fd = timerfd_create(CLOCK_BOOTTIME, TFD_NONBLOCK | TFD_CLOEXEC);
 	if (shell->timer_fd < 0)
 		return -errno;
 	r = poll_add(shell, shell->timer_fd, on_timer);

@@ -53,6 +53,7 @@ config_complete(struct shell *shell, uint32_t link)
 {
 	struct net_config config = shell->config.link[link].net;
 
+	config.now_ns = shell_now_ns;
 	config.keys = shell->keys;
 	config.strange = shell_sealing_strange;
 	config.notice = shell_port_notice;

@@ -4,7 +4,7 @@
  * To wake a process costs more than a message.  So while messages come quickly, the daemon pauses
  * for a moment, and then finds several.  A message that comes alone never meets a pause.
  */
-#include <time.h>
+#include <corosync/ipc/steady.h>
 
 #include "exec/ring/shell_internal.h"
 #include "exec/services/engines.h"
@@ -17,11 +17,13 @@
 static void
 sleep_until(struct shell *shell, uint64_t due_ns)
 {
-	const struct timespec until = { .tv_sec = (time_t) (due_ns / UINT64_C(1000000000)),
-	    .tv_nsec = (long) (due_ns % UINT64_C(1000000000)) };
+	const uint64_t now_ns = shell_now_ns();
+	const struct timespec wait = steady_wait(now_ns, due_ns);
 
+	if (due_ns <= now_ns)
+		return;
 	shell->timer_calls++;
-	(void) clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
+	(void) clock_nanosleep(CLOCK_MONOTONIC, 0, &wait, NULL);
 }
 
 /* Streaming clients wait for no message.  They can write more messages meanwhile, so each frame is
@@ -29,7 +31,7 @@ sleep_until(struct shell *shell, uint64_t due_ns)
 void
 shell_pause_before(struct shell *shell)
 {
-	if (shell->streams && shell_now_ns() < shell->received_ns + PAUSE_NS)
+	if (shell->streams)
 		sleep_until(shell, shell->received_ns + PAUSE_NS);
 }
 

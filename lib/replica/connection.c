@@ -50,7 +50,7 @@ messages_send(struct replica *replica, uint64_t now_ns)
 static uint64_t
 protocol_run(struct replica *replica)
 {
-	const uint64_t now_ns = shell_now_ns();
+	const uint64_t now_ns = shell_now_ns(replica);
 	const uint64_t next_ns = core_tick(&replica->core, now_ns);
 
 	messages_send(replica, now_ns);
@@ -66,8 +66,8 @@ jobs_announce(struct replica *replica)
 
 	if (core->requests.earliest_ns < replica->timer_ns) {
 		replica->timer_ns = core->requests.earliest_ns;
-		time.it_value = timespec_of(replica->timer_ns);
-		(void) timerfd_settime(replica->timer_fd, TFD_TIMER_ABSTIME, &time, NULL);
+		time.it_value = steady_wait(shell_now_ns(replica), replica->timer_ns);
+		(void) timerfd_settime(replica->timer_fd, 0, &time, NULL);
 	}
 	if (replica->jobs_signalled || replica->in_jobs
 	    || !(core_has_job(core) || core->stopped || replica->closed))
@@ -105,7 +105,7 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t nodeid, u
     void *message, size_t len)
 {
 	(void) handle, (void) group;
-	core_deliver(&current->core, nodeid, pid, message, len, shell_now_ns());
+	core_deliver(&current->core, nodeid, pid, message, len, shell_now_ns(current));
 }
 
 static void
@@ -115,7 +115,7 @@ on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_a
 {
 	(void) handle, (void) group, (void) members;
 	(void) left, (void) left_count, (void) joined, (void) joined_count;
-	core_members(&current->core, (uint32_t) member_count, shell_now_ns());
+	core_members(&current->core, (uint32_t) member_count, shell_now_ns(current));
 }
 
 static void
@@ -145,7 +145,7 @@ events_take(struct replica *replica, bool quorum)
 static void
 events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
 {
-	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns();
+	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns(replica);
 	const uint64_t wait_ns = least(most(next_ns, now_ns) - now_ns, limit_ns);
 	const struct timespec wait = timespec_of(wait_ns);
 	const bool announce = jobs_announce(replica);
@@ -235,9 +235,9 @@ nodes_have_changed(struct replica *replica, struct joining *joining)
 	cs_error_t error;
 
 	if (core->view.active || core->status.state != REPLICA_WAITING
-	    || shell_now_ns() < joining->counted_ns + WAIT_NS_MAX)
+	    || shell_now_ns(replica) < joining->counted_ns + WAIT_NS_MAX)
 		return false;
-	joining->counted_ns = shell_now_ns();
+	joining->counted_ns = shell_now_ns(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	error = shell_nodes_count(&count);
 	(void) pthread_mutex_lock(&replica->lock);
@@ -247,7 +247,7 @@ nodes_have_changed(struct replica *replica, struct joining *joining)
 static void
 connection_serve(struct replica *replica)
 {
-	struct joining joining = { .counted_ns = shell_now_ns() };
+	struct joining joining = { .counted_ns = shell_now_ns(replica) };
 	cs_error_t error;
 
 	(void) pthread_mutex_unlock(&replica->lock);
@@ -265,7 +265,7 @@ connection_serve(struct replica *replica)
 	}
 	replica->connected = false;
 	replica->out_len = 0;
-	core_disconnected(&replica->core, error_explain(error), shell_now_ns());
+	core_disconnected(&replica->core, error_explain(error), shell_now_ns(replica));
 	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	(void) cpg_finalize(joining.cpg);
@@ -280,11 +280,11 @@ connection_run(void *argument)
 
 	(void) pthread_mutex_lock(&replica->lock);
 	while (replica_goes_on(replica)) {
-		const uint64_t again_ns = shell_now_ns() + RECONNECT_NS;
+		const uint64_t again_ns = shell_now_ns(replica) + RECONNECT_NS;
 		struct pollfd fds[4] = { { .fd = -1 }, { .fd = -1 } };
 
 		connection_serve(replica);
-		while (replica_goes_on(replica) && shell_now_ns() < again_ns)
+		while (replica_goes_on(replica) && shell_now_ns(replica) < again_ns)
 			events_wait(replica, fds, RECONNECT_NS);
 	}
 	snapshot_collect(replica);

@@ -22,21 +22,29 @@
 #define JOBS_MAX		4096		/* in one turn of a dispatch */
 #define BATCH_MAX		128
 #define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
+#define SLEW_PART		10		/* by which a time service may slow the clock */
 #define BURST_BYTES		1024u		/* of open requests */
 
-static uint64_t
-clock_ns(clockid_t clock)
+uint64_t
+shell_now_ns(struct replica *replica)
 {
-	struct timespec time;
-
-	(void) clock_gettime(clock, &time);
-	return (uint64_t) time.tv_sec * 1000000000 + (uint64_t) time.tv_nsec;
+	return steady_now_ns(&replica->clock);
 }
 
-uint64_t
-shell_now_ns(void)
+/* Programs compare the end of the lease with CLOCK_MONOTONIC, which may run slowly until then. */
+static struct replica_status
+status_export(struct replica *replica)
 {
-	return clock_ns(CLOCK_MONOTONIC);
+	struct replica_status status = replica->core.status;
+
+	if (status.leader_until_ns != 0) {
+		const uint64_t monotonic_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC);
+		const uint64_t now_ns = shell_now_ns(replica);
+		const uint64_t left_ns = most(status.leader_until_ns, now_ns) - now_ns;
+
+		status.leader_until_ns = monotonic_ns + left_ns - left_ns / SLEW_PART;
+	}
+	return status;
 }
 
 bool
@@ -123,7 +131,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 {
 	struct epoll_event event = { .events = EPOLLIN };
 	struct core_settings settings = {
-		.first_term = clock_ns(CLOCK_REALTIME) / MS_NS,
+		.first_term = (uint64_t) steady_read_ns(CLOCK_REALTIME) / MS_NS,
 		.lease_ns = (options->lease_ms != 0 ? options->lease_ms : LEASE_MS_DEFAULT) * MS_NS,
 		.piece_bytes = 256u << 10, .keep_bytes = 16u << 20, .log_bytes_max = 2u << 30,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
@@ -191,7 +199,7 @@ replica_initialize(replica_handle_t *handle, const char *name,
 cs_error_t
 replica_finalize(replica_handle_t handle)
 {
-	const uint64_t limit_ns = shell_now_ns() + LEAVE_WAIT_NS;
+	const uint64_t limit_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC) + LEAVE_WAIT_NS;
 	const struct timespec limit = { (time_t) (limit_ns / 1000000000),
 	    (long) (limit_ns % 1000000000) };
 	struct replica *replica = replica_enter(handle);
@@ -251,7 +259,8 @@ batch_run(struct replica *replica, int count_max, uint64_t now_ns)
 		count++;
 	if (count == 0)
 		return 0;
-	status = replica->core.status;
+	status = jobs[count - 1].kind == JOB_CHANGED ? status_export(replica)
+	    : replica->core.status;
 	(void) pthread_mutex_unlock(&replica->lock);
 	for (int i = 0; i < count && !replica_is_closed(replica); i++)
 		good += job_call(replica, &jobs[i], &status, good == i);
@@ -267,7 +276,7 @@ batch_run(struct replica *replica, int count_max, uint64_t now_ns)
 static int
 jobs_run(struct replica *replica, int count_max)
 {
-	uint64_t now_ns = shell_now_ns(), settled_ns = now_ns;
+	uint64_t now_ns = shell_now_ns(replica), settled_ns = now_ns;
 	eventfd_t value;
 	int count = 0;
 
@@ -284,7 +293,7 @@ jobs_run(struct replica *replica, int count_max)
 		if (done == 0)
 			break;
 		count += done;
-		now_ns = shell_now_ns();
+		now_ns = shell_now_ns(replica);
 		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
 		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
 		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
@@ -293,6 +302,10 @@ jobs_run(struct replica *replica, int count_max)
 			settled_ns = now_ns;
 		}
 	}
+	/* A timer that has come early is set again. */
+	if (count == 0 && replica->timer_ns != NEVER
+	    && read(replica->timer_fd, &value, sizeof value) > 0)
+		replica->timer_ns = NEVER;
 	shell_settle(replica);
 	/* The thread writes without the lock, so its write may come after this read. */
 	if (replica->jobs_signalled || count == 0)
@@ -364,14 +377,15 @@ replica_fd_get(replica_handle_t handle, int *fd)
 static cs_error_t
 request_make(replica_handle_t handle, const void *data, uint64_t len, int timeout_ms, void *request)
 {
-	const uint64_t deadline_ns = timeout_ms < 0 ? NEVER
-	    : shell_now_ns() + (uint64_t) timeout_ms * MS_NS;
 	struct replica *replica = replica_enter(handle);
 	cs_error_t error;
+	uint64_t deadline_ns;
 	bool burst;
 
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
+	deadline_ns = timeout_ms < 0 ? NEVER
+	    : shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
 	burst = replica->core.requests.bytes > BURST_BYTES;
 	error = timeout_ms < -1 ? CS_ERR_INVALID_PARAM
 	    : core_submit(&replica->core, data, len, deadline_ns, request);
@@ -408,7 +422,7 @@ replica_status_get(replica_handle_t handle, struct replica_status *status)
 	if (status == NULL)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
 	shell_settle(replica);
-	*status = replica->core.status;
+	*status = status_export(replica);
 	return replica_leave(handle, replica, CS_OK);
 }
 

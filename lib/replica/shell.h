@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include <corosync/cpg.h>
+#include <corosync/ipc/steady.h>
 #include <corosync/quorum.h>
 
 #include "lib/replica/core.h"
@@ -26,6 +27,7 @@ struct replica {
 	unsigned int users;		/* the handle and the thread */
 	bool closed, thread_runs;
 	struct core core;
+	struct steady clock;
 
 	replica_callbacks_t callbacks;
 	void *context;
@@ -50,7 +52,7 @@ struct replica {
 	uint8_t out[WIRE_BYTES_MAX];
 };
 
-uint64_t shell_now_ns(void);
+uint64_t shell_now_ns(struct replica *replica);	/* with the lock */
 /* Start a detached thread that takes no signals. */
 bool shell_thread_start(void *(*run)(void *), void *argument);
 void shell_put(struct replica *replica);

@@ -71,7 +71,7 @@ snapshot_end(struct replica *replica, int file, bool written)
 	if (file >= 0)
 		(void) close(file);
 	core_snapshot_made(&replica->core, data == MAP_FAILED ? NULL : data,
-	    (size_t) status.st_size, shell_now_ns());
+	    (size_t) status.st_size, shell_now_ns(replica));
 }
 
 static void *

@@ -177,7 +177,8 @@ enum cs_key_step {
 /* Calls an engine may make.  None of them blocks or calls back into the engine. */
 struct cs_host_ops {
 	uint32_t (*node_id)(const struct cs_host *host);
-	uint64_t (*now_ns)(const struct cs_host *host);		/* monotonic */
+	/* Monotonic.  Unlike CLOCK_MONOTONIC it counts a suspension and ignores quick slewing. */
+	uint64_t (*now_ns)(const struct cs_host *host);
 	/* One message to this engine's deliver() on all nodes, in the one order.  0; -EAGAIN: the
 	 * queue is full, call again from sync_process(), room(), or when conn_data() is called
 	 * again; -EMSGSIZE: more than 1 MiB, or more than 16 parts; -ESHUTDOWN: this node has left.
