@@ -47,7 +47,7 @@ realtime_ns(void)
 }
 
 static void
-totem_config_fill(const struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
+totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
     struct totem_config *totem)
 {
 	const struct config *config = &d->config;
@@ -63,11 +63,13 @@ totem_config_fill(const struct daemon *d, uint32_t node_id, uint32_t frame_bytes
 		totem->window_frames_max = (uint32_t) config->window_count;
 	totem->learn_peers = config->node_count == 0 || !config->block_unlisted;
 	totem->timing = config->timing;
-	totem->promises = d->promises.file == NULL ? NULL : &d->promises.file->table;
+	totem->stores_holders = d->config.quorum_provider[0] != '\0';
+	totem->holders = d->promises.has_found ? &d->promises.found.list : NULL;
+	totem->promises = &d->promises.table;
 	totem->promises_since_ns = d->promises.since_ns;
 }
 
-/* Only quorum depends on promises.  Those from before the machine's start are always lost. */
+/* Only quorum depends on promises. */
 static void
 promises_begin(struct daemon *d)
 {
@@ -79,7 +81,7 @@ promises_begin(struct daemon *d)
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The leases that this node grants cannot be "
 		    "kept in a file: %s.  After a restart, quorum may come later.", strerror(-r));
-	else if (d->promises.is_blank)
+	else if (d->promises.is_blank && !d->promises.has_found)
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "There is no record of the leases that this "
 		    "node has granted.  Unless all nodes of the node list are present, its vote "
 		    "therefore counts only after the time that a node may be silent.");
@@ -112,6 +114,7 @@ on_begin(void *host, uint32_t node_id)
 		return 0;
 	}
 	daemon_links_fill(d, &config);
+	config.promises = &d->promises;
 	config.nodes = nodes;
 	config.node_count = count;
 	/* The ring leaves room for the tag. */
@@ -213,13 +216,13 @@ take_down(struct daemon *d)
 	if (d->shell != NULL)
 		shell_engines_set(d->shell, NULL);
 	d->engines = engines_free(d->engines);
-	if (d->shell != NULL && d->promises.file != NULL)
+	if (d->ring_has_run)
 		shell_linger(d->shell);
 	d->reload = reload_free(d->reload);
 	d->clients = ipc_shared_free(d->clients);
 	d->store = kv_free(d->store);
 	d->shell = shell_free(d->shell);
-	promises_close(&d->promises, d->ring_has_run);
+	promises_close(&d->promises);
 	d->keys.own = crypto_free(d->keys.own);
 	d->keys.other = crypto_free(d->keys.other);
 	d->state = state_close(d->state);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The input and output of totem.
 libcore_la_SOURCES += exec/ring/state.c exec/ring/state.h
+libcore_la_SOURCES += exec/ring/holders_file.c exec/ring/holders_file.h
 corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c exec/ring/shell.h \
 	exec/ring/shell_links.c exec/ring/shell_dump.c exec/ring/shell_internal.h \
 	exec/ring/shell_leave.c exec/ring/shell_lists.c exec/ring/shell_log.c \

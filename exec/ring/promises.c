@@ -4,10 +4,9 @@
  * The file is in the run directory if that is in memory, and otherwise in /dev/shm.  On a disk, a
  * store into a mapped page can wait for the device, and the ring would wait with it.
  *
- * A missing file does not prove that there are no promises: a daemon may have had none, or a new
- * container may have taken it away.  So all promises count as given then, unless a mark in the
- * state directory proves that none lasts.  It says that the last daemon has ended without promises,
- * or that it ran on this machine before the machine started again.
+ * A missing file does not prove that there are no promises, and neither does a new boot id: a
+ * container may have moved here a moment ago.  We only know that the daemon before us has ended by
+ * now.  So the nodes in the list of holders count as having got a lease at our start.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -23,26 +22,43 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include <corosync/ipc/steady.h>
+
 #include "exec/ring/promises.h"
 #include "exec/os/clock.h"
 
 #define FILE_NAME	"promises.1"	/* The number is that of the format. */
 #define OTHER_PREFIX	"/dev/shm/corosync-" FILE_NAME "-"
-#define MARK_NAME	"ring-promises"	/* Engines cannot use such a name. */
-#define MARK_NONE	"none\n"
-#define BOOT_ID_PATH	"/proc/sys/kernel/random/boot_id"
-#define MACHINE_BYTES	33		/* Otherwise the mark has a line with the machine's id, */
-#define BOOT_BYTES	37		/* and a line with its boot id. */
-#define MARK_BYTES	(MACHINE_BYTES + BOOT_BYTES)
-#define SINCE_BOOT	1u
+#define SINCE_EVER	2u		/* Version f4ec21d5 writes 1 for "since the boot". */
+#define FIRST_BYTES	offsetof(struct promises_file, id)	/* that f4ec21d5 knows */
+
+/* The steady clock belongs to one process, so the file has the times of the kernel's clocks. */
+struct promises_file {
+	struct totem_promise entry[TOTEM_NODES_MAX];	/* on CLOCK_MONOTONIC */
+	uint64_t since_ns;		/* It has all promises from then on.  0: it is new. */
+	uint64_t id;
+	struct {
+		uint64_t until_ns;	/* If the entry still has this end, */
+		uint64_t raw_ns;	/* it is this one on CLOCK_MONOTONIC_RAW. */
+	} exact[TOTEM_NODES_MAX];
+};
+
+static uint64_t
+left_ns(const struct promises_file *file, size_t i)
+{
+	const uint64_t until_ns = file->entry[i].until_ns;
+	const int64_t left = until_ns == 0 ? 0 : file->exact[i].until_ns == until_ns
+	    ? (int64_t) (file->exact[i].raw_ns - (uint64_t) steady_read_ns(CLOCK_MONOTONIC_RAW))
+	    : (int64_t) (until_ns - (uint64_t) steady_read_ns(CLOCK_MONOTONIC));
+
+	return left > 0 ? (uint64_t) left : 0;
+}
 
 static bool
 have_ended(const struct promises_file *file)
 {
-	const uint64_t now_ns = shell_now_ns();
-
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++)
-		if (file->table.entry[i].until_ns > now_ns)
+		if (left_ns(file, i) > 0)
 			return false;
 	return true;
 }
@@ -51,18 +67,18 @@ have_ended(const struct promises_file *file)
 static void
 others_remove(const char *own)
 {
-	struct promises_file file;
 	glob_t found;
 
 	if (glob(OTHER_PREFIX "*", GLOB_NOSORT, NULL, &found) != 0)
 		return;
 	for (size_t i = 0; i < found.gl_pathc; i++) {
+		struct promises_file file = { .id = 0 };
 		int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
 
 		if (fd < 0)
 			continue;
 		if (strcmp(found.gl_pathv[i], own) != 0 && flock(fd, LOCK_EX | LOCK_NB) == 0
-		    && read(fd, &file, sizeof file) == sizeof file && have_ended(&file))
+		    && read(fd, &file, sizeof file) >= (ssize_t) FIRST_BYTES && have_ended(&file))
 			(void) unlink(found.gl_pathv[i]);
 		(void) close(fd);
 	}
@@ -110,45 +126,25 @@ file_map(struct promises *promises)
 	return 0;
 }
 
-static bool
-id_read(const char *path, char *id, size_t bytes)
+static void
+file_load(struct promises *promises)
 {
-	const int fd = open(path, O_RDONLY | O_CLOEXEC);
-	const bool is_whole = fd >= 0 && read(fd, id, bytes) == (ssize_t) bytes;
+	const struct promises_file *file = promises->file;
 
-	if (fd >= 0)
-		(void) close(fd);
-	return is_whole;
-}
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		const uint64_t left = left_ns(file, i);
 
-/* Replaces the text of the mark.  `old` gets as many bytes of the text before. */
-static bool
-mark_swap(const char *path, const char *text, char *old, size_t bytes)
-{
-	const int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
-	const bool done = fd >= 0 && pread(fd, old, bytes, 0) >= 0
-	    && pwrite(fd, text, bytes, 0) == (ssize_t) bytes && ftruncate(fd, (off_t) bytes) == 0;
-
-	if (fd >= 0)
-		(void) close(fd);
-	return done;
-}
-
-/* Returns whether the mark has proved that no promise lasts.  It does not any more afterwards. */
-static bool
-mark_take(const char *path)
-{
-	char now[MARK_BYTES] = "", old[MARK_BYTES] = "";
-	struct statfs fs;
-	/* Some containers get a boot id of their own from another file system, but no new clock. */
-	const bool has_ids = id_read("/etc/machine-id", now, MACHINE_BYTES)
-	    && statfs(BOOT_ID_PATH, &fs) == 0 && fs.f_type == PROC_SUPER_MAGIC
-	    && id_read(BOOT_ID_PATH, now + MACHINE_BYTES, BOOT_BYTES);
-
-	return mark_swap(path, now, old, sizeof now)
-	    && (memcmp(old, MARK_NONE, sizeof MARK_NONE) == 0
-	    || (has_ids && old[sizeof old - 1] == '\n' && memcmp(old, now, MACHINE_BYTES) == 0
-	    && memcmp(old, now, sizeof now) != 0));
+		promises->table.entry[i] = file->entry[i];
+		promises->table.entry[i].until_ns = left == 0 ? 0 : shell_now_ns() + left;
+	}
+	promises->is_blank = file->since_ns == 0;
+	/* If the list names another file, a daemon has run elsewhere since this one was written. */
+	if (file->since_ns == 0 || (promises->has_found && promises->found.promises_id != file->id))
+		return;
+	if (file->id != 0)
+		promises->id = file->id;
+	if (file->since_ns < promises->since_ns)
+		promises->since_ns = file->since_ns == SINCE_EVER ? 0 : file->since_ns;
 }
 
 int
@@ -158,38 +154,64 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 
 	*promises = (struct promises) {
 		.path = path_make(run_dir), .fd = -1, .since_ns = shell_now_ns(),
+		.id = (uint64_t) steady_read_ns(CLOCK_REALTIME),
 	};
-	(void) snprintf(promises->mark, sizeof promises->mark, "%s/" MARK_NAME, state_dir);
-	if (mark_take(promises->mark))
-		promises->since_ns = SINCE_BOOT;
+	promises->has_found = holders_file_read(state_dir, &promises->found);
 	if (promises->path == NULL)
 		return -ENOMEM;
 	promises->fd = open(promises->path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	r = promises->fd < 0 ? -errno : file_map(promises);
-	if (r < 0) {
-		/* The next daemon must not take the file for complete. */
+	if (r == 0)
+		file_load(promises);
+	else	/* The next daemon must not take the file for complete. */
 		(void) unlink(promises->path);
-		return r;
+	return r;
+}
+
+/* The steady clock is read first, so an interruption can only make the promises longer. */
+static void
+file_fill(struct promises_file *file, const struct totem_promises *table)
+{
+	const uint64_t now_ns = shell_now_ns();
+	const uint64_t monotonic_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC);
+	const uint64_t raw_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC_RAW);
+
+	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
+		const uint64_t until_ns = table->entry[i].until_ns;
+
+		if (until_ns <= now_ns) {
+			file->entry[i].until_ns = 0;
+			continue;
+		}
+		file->entry[i] = table->entry[i];
+		file->entry[i].until_ns = monotonic_ns + (until_ns - now_ns);
+		file->exact[i].until_ns = file->entry[i].until_ns;
+		file->exact[i].raw_ns = raw_ns + (until_ns - now_ns);
 	}
-	promises->is_blank = promises->file->since_ns == 0 && promises->since_ns != SINCE_BOOT;
-	if (promises->file->since_ns == 0)
-		promises->file->since_ns = promises->since_ns;
-	promises->since_ns = promises->file->since_ns;
-	return 0;
+}
+
+/* The first change enters the promises that count as given.  A crash in the middle of the copy
+ * leaves a file that counts as new. */
+void
+promises_save(struct promises *promises)
+{
+	if (promises->saved_changes == promises->table.changes || promises->file == NULL)
+		return;
+	promises->saved_changes = promises->table.changes;
+	promises->file->since_ns = 0;
+	__atomic_signal_fence(__ATOMIC_SEQ_CST);
+	file_fill(promises->file, &promises->table);
+	promises->file->id = promises->id;
+	__atomic_signal_fence(__ATOMIC_SEQ_CST);
+	promises->file->since_ns = SINCE_EVER;
 }
 
 void
-promises_close(struct promises *promises, bool ring_has_run)
+promises_close(struct promises *promises)
 {
-	char old[MARK_BYTES];
-
 	if (promises->file != NULL) {
-		if (have_ended(promises->file)) {
-			/* Only the ring enters the promises that count as given. */
-			if (ring_has_run || promises->since_ns == SINCE_BOOT)
-				(void) mark_swap(promises->mark, MARK_NONE, old, strlen(MARK_NONE));
+		if (have_ended(promises->file))
 			(void) unlink(promises->path);
-		}
 		(void) munmap(promises->file, sizeof *promises->file);
 	}
 	if (promises->path != NULL && promises->fd >= 0)

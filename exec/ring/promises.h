@@ -6,26 +6,28 @@
  */
 #ifndef CORE_PROMISES_H
 #define CORE_PROMISES_H
-#include <limits.h>
+#include "exec/ring/holders_file.h"
 
-#include "exec/totem/totem.h"
-
-struct promises_file {
-	struct totem_promises table;
-	uint64_t since_ns;		/* It has all promises from then on.  0: it is new. */
-};
+struct promises_file;
 
 struct promises {
-	struct promises_file *file;	/* NULL: there is none */
+	struct totem_promises table;	/* the ring's */
+	uint64_t saved_changes;
 	uint64_t since_ns;		/* as in struct totem_config */
-	bool is_blank;			/* The file is new, and the mark proved nothing. */
+	struct holders_file found;
+	bool has_found;
+	bool is_blank;			/* The file is new. */
+	uint64_t id;			/* of the file */
+	struct promises_file *file;	/* NULL: there is none */
 	int fd;
 	char *path;
-	char mark[PATH_MAX];
 };
 
-/* Maps the file of the daemon with these directories.  0 or -errno; `since_ns` is always set. */
+/* Finds what the daemon before us has promised, and maps the file.  0, or -errno: there is no file,
+ * but all else is valid. */
 int promises_open(struct promises *promises, const char *run_dir, const char *state_dir);
-/* Removes the file and sets the mark, unless a promise may last.  Accepts a struct of zeros. */
-void promises_close(struct promises *promises, bool ring_has_run);
+/* Copies the table into the file if it has changed. */
+void promises_save(struct promises *promises);
+/* Removes the file, unless a promise may last.  Accepts a struct of zeros. */
+void promises_close(struct promises *promises);
 #endif

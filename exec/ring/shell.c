@@ -16,6 +16,7 @@
 #include "exec/services/engines.h"
 #include "exec/os/memory.h"
 #include "exec/log/recorder.h"
+#include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/ring/state.h"
 
@@ -114,6 +115,9 @@ carry_out(struct shell *shell, struct totem_output *output)
 		state_reserve(shell->config.state, output->ring_seq);
 		shell_storage_wait(shell, output->ring_seq);
 		break;
+	case TOTEM_HOLDERS:
+		shell_storage_holders(shell, output->holders);
+		break;
 	case TOTEM_DELIVER:
 		deliver(shell, output);
 		break;
@@ -150,6 +154,7 @@ shell_drain(struct shell *shell)
 	cs_assert(!shell->draining);
 	shell->draining = true;
 	shell->undrained = 0;
+	promises_save(shell->config.promises);
 	if (shell->engines != NULL)
 		engines_batch(shell->engines, true);
 	for (;;) {

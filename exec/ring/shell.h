@@ -20,6 +20,7 @@
 
 struct engines;
 struct latency;
+struct promises;
 struct token_watch;
 struct shell;
 struct state;
@@ -47,6 +48,7 @@ struct shell_config {
 	const struct shell_node *nodes;	/* those of totem.peers; copied */
 	size_t node_count;
 	struct state *state;		/* stores ring numbers; belongs to the caller */
+	struct promises *promises;	/* has totem.promises; belongs to the caller */
 	struct last_words *words;	/* or NULL; belongs to the caller */
 	uint64_t late_warning_ns;	/* log a pause of this process that is longer than this */
 	uint64_t token_late_ns;		/* log a token that is later than this; 0: never */
@@ -70,8 +72,8 @@ void shell_engines_set(struct shell *shell, struct engines *engines);
 void shell_start(struct shell *shell);
 /* Announce to the other nodes that this one leaves.  The main loop may be stopped afterwards. */
 void shell_leave(struct shell *shell);
-/* After shell_leave(), wait a moment until the members have given their leases back.  The next
- * daemon of this node then inherits no promises. */
+/* After shell_leave(), wait a moment until the members have given their leases back, and store
+ * who has not.  The shell takes no input afterwards. */
 void shell_linger(struct shell *shell);
 /* Accepts NULL; returns NULL. */
 struct shell *shell_free(struct shell *shell);

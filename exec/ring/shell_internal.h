@@ -144,6 +144,7 @@ struct shell {
 	uint64_t outside_ns;		/* last line of say_outside(); 0: none yet */
 	uint64_t unlisted_ns;		/* last line about an unlisted source; 0: none yet */
 	uint64_t storage_wanted;	/* the ring number that is being stored */
+	int holders_error;		/* of the last write of that list */
 	int storage_error;
 };
 
@@ -243,4 +244,5 @@ void shell_lists_other_link(struct shell *shell, struct shell_listed *sender);
 /* shell_storage.c: a ring number is being stored; tell the core of those that are. */
 void shell_storage_wait(struct shell *shell, uint64_t ring_seq);
 void shell_storage_done(struct shell *shell);
+void shell_storage_holders(struct shell *shell, const struct totem_holders *list);
 #endif

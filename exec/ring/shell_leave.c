@@ -11,7 +11,7 @@
 #include "exec/ring/shell_internal.h"
 
 #define FAREWELL_NS	UINT64_C(10000000)	/* for the last messages of engines */
-#define LINGER_NS	UINT64_C(50000000)	/* for leases that are given back */
+#define LINGER_NS	UINT64_C(300000000)	/* for leases that are given back */
 
 static void
 receivers_fill(const struct shell *shell, const struct net *net, struct last_words_link *link)
@@ -73,10 +73,15 @@ void
 shell_linger(struct shell *shell)
 {
 	uint64_t until_ns = shell_now_ns() + LINGER_NS;
+	struct totem_holders left;
 
+	if (!shell->config.totem.stores_holders)
+		return;
 	while (shell->words_silent && shell_now_ns() < until_ns
 	    && totem_promised_ns(shell->totem) > until_ns)
 		shell_turn_alone(shell, 1);
+	totem_holders_left(shell->totem, shell_now_ns(), &left);
+	shell_storage_holders(shell, &left);
 }
 
 void

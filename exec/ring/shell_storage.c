@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Waits for the disk that stores the ring numbers.
+ * Waits for the disk that stores the ring numbers and the list of holders.
  */
 #include <errno.h>
+#include <syslog.h>
 
+#include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/ring/state.h"
 
@@ -45,6 +47,26 @@ storage_waited(struct shell *shell, uint64_t ring_seq)
 }
 
 void
+shell_storage_holders(struct shell *shell, const struct totem_holders *list)
+{
+	const struct holders_file file = { shell->config.promises->id, *list };
+
+	state_holders_store(shell->config.state, &file);
+}
+
+static void
+holders_done(struct shell *shell, int error)
+{
+	if (error != 0 && shell->holders_error == 0)
+		shell->config.log(shell->config.host, "MAIN", LOG_WARNING, "The file ring-promises "
+		    "in the state directory can be neither written nor removed.  If this node "
+		    "restarts for the repair, remove the file before the daemon starts.");
+	shell->holders_error = error;
+	totem_holders_stored(shell->totem, shell_now_ns(), error == 0);
+	shell_drain(shell);
+}
+
+void
 shell_storage_done(struct shell *shell)
 {
 	uint64_t ring_seq;
@@ -58,4 +80,6 @@ shell_storage_done(struct shell *shell)
 		totem_reserved(shell->totem, shell_now_ns(), ring_seq);
 		shell_drain(shell);
 	}
+	if (state_holders_done(shell->config.state, &error))
+		holders_done(shell, error);
 }

@@ -25,6 +25,7 @@
 #define RINGID_BYTES	8	/* of a ringid_* file of the distribution's corosync */
 #define RETRY_FIRST_MS	500u
 #define RETRY_LAST_MS	32000u
+#define CLOSE_WAIT_S	2
 
 struct state {
 	char dir[STATE_PATH_MAX];
@@ -36,6 +37,9 @@ struct state {
 	uint64_t wanted_seq, answered_seq;
 	int error;
 	unsigned int retry_ms;		/* until the next attempt; 0: none is needed */
+	struct holders_file holders;
+	bool holders_wanted, holders_answered;
+	int holders_error;
 };
 
 /* FNV-1a finds damaged files.  It need not resist forgery, as only root writes here. */
@@ -149,7 +153,7 @@ work_wait(struct state *s)
 		until.tv_sec++;
 		until.tv_nsec -= 1000000000;
 	}
-	while (!s->wanted && !s->closing) {
+	while (!s->wanted && !s->holders_wanted && !s->closing) {
 		if (s->retry_ms == 0)
 			(void) pthread_cond_wait(&s->wake, &s->lock);
 		else if (pthread_cond_timedwait(&s->wake, &s->lock, &until) == ETIMEDOUT)
@@ -178,6 +182,22 @@ answer(struct state *s, bool asked, uint64_t ring_seq, int error)
 	(void) !write(s->event_fd, &one, sizeof one);
 }
 
+/* The lock is held, except during the write. */
+static void
+holders_write(struct state *s)
+{
+	const struct holders_file file = s->holders;
+	int r;
+
+	s->holders_wanted = false;
+	(void) pthread_mutex_unlock(&s->lock);
+	r = holders_file_write(s->dir, &file);
+	(void) pthread_mutex_lock(&s->lock);
+	s->holders_answered = true;
+	s->holders_error = r;
+	(void) eventfd_write(s->event_fd, 1);
+}
+
 /* The thread.  Before it ends, it repeats a failed write a last time. */
 static void *
 state_thread(void *argument)
@@ -193,6 +213,9 @@ state_thread(void *argument)
 
 		work_wait(s);
 		last = s->closing;
+		/* A ring may be waiting for its number, so that goes first. */
+		if (s->holders_wanted && (!s->wanted || last))
+			holders_write(s);
 		asked = s->wanted;
 		if (!asked && s->retry_ms == 0)
 			continue;
@@ -278,13 +301,19 @@ state_open(const char *dir, time_t now, struct state_found *ret_found, struct st
 struct state *
 state_close(struct state *s)
 {
+	struct timespec until;
+
 	if (s == NULL)
 		return NULL;
 	(void) pthread_mutex_lock(&s->lock);
 	s->closing = true;
 	(void) pthread_cond_signal(&s->wake);
 	(void) pthread_mutex_unlock(&s->lock);
-	(void) pthread_join(s->thread, NULL);
+	(void) clock_gettime(CLOCK_REALTIME, &until);
+	until.tv_sec += CLOSE_WAIT_S;
+	/* What the disk has is safe without the last write.  The thread keeps its memory. */
+	if (pthread_timedjoin_np(s->thread, NULL, &until) != 0)
+		return NULL;
 	(void) pthread_mutex_destroy(&s->lock);
 	(void) pthread_cond_destroy(&s->wake);
 	(void) close(s->event_fd);
@@ -322,6 +351,29 @@ state_done(struct state *s, uint64_t *ret_ring_seq, int *ret_error)
 		*ret_ring_seq = s->answered_seq;
 		*ret_error = s->error;
 	}
+	(void) pthread_mutex_unlock(&s->lock);
+	return answered;
+}
+
+void
+state_holders_store(struct state *s, const struct holders_file *file)
+{
+	(void) pthread_mutex_lock(&s->lock);
+	s->holders_wanted = true;
+	s->holders = *file;
+	(void) pthread_cond_signal(&s->wake);
+	(void) pthread_mutex_unlock(&s->lock);
+}
+
+bool
+state_holders_done(struct state *s, int *ret_error)
+{
+	bool answered;
+
+	(void) pthread_mutex_lock(&s->lock);
+	answered = s->holders_answered;
+	s->holders_answered = false;
+	*ret_error = s->holders_error;
 	(void) pthread_mutex_unlock(&s->lock);
 	return answered;
 }

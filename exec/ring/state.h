@@ -4,6 +4,7 @@
  * The highest ring number that may have been used, in a small file.  A helper thread replaces the
  * file atomically, so the main loop never waits for a disk.  When the file is lost, damaged or
  * cannot be written, ring numbers continue from the system clock, so none is used twice.
+ * The same thread writes the list of holders.
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H
@@ -12,6 +13,7 @@
 #include <stdint.h>
 
 #include "exec/os/state_file.h"
+#include "exec/ring/holders_file.h"
 #include <time.h>
 
 #define STATE_FILE_NAME		"ringstate"
@@ -41,9 +43,9 @@ uint64_t state_floor_of_clock(time_t now);
  * thread or its descriptor cannot be created. */
 int state_open(const char *dir, time_t now, struct state_found *ret_found,
     struct state **ret_state);
-/* Waits for the last write.  Accepts NULL; returns NULL. */
+/* Waits for the last write, unless the disk hangs.  Accepts NULL; returns NULL. */
 struct state *state_close(struct state *state);
-/* Readable when state_done() has an answer. */
+/* Readable when state_done() or state_holders_done() has an answer. */
 int state_fd(const struct state *state);
 /* Store the number.  The latest request replaces earlier ones.  A failed write is repeated now and
  * then. */
@@ -51,4 +53,8 @@ void state_reserve(struct state *state, uint64_t ring_seq);
 /* True: numbers up to `*ret_ring_seq` were stored (0), or storing failed (-errno).  After a failure
  * there is another answer when a later attempt has another result. */
 bool state_done(struct state *state, uint64_t *ret_ring_seq, int *ret_error);
+/* Store the list.  The latest request replaces earlier ones. */
+void state_holders_store(struct state *state, const struct holders_file *file);
+/* True: a list was stored (0), or not (-errno).  To be called after state_done(). */
+bool state_holders_done(struct state *state, int *ret_error);
 #endif

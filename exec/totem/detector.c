@@ -93,6 +93,7 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	struct wire_probe answer = { .stamp = probe->stamp, .sent_ns = probe->sent_ns };
 
 	t->peer[slot].has_leases |= probe->complete;
+	lease_on_wish(t, slot, probe->wish_ns);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	answer.lease_ns = lease_grant(t, slot, probe);
 	outdated_on_probe(t, slot, probe);
@@ -124,10 +125,13 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
 		return;
 	peer->has_leases |= answer->complete;
+	lease_on_wish(t, slot, answer->wish_ns);
 	detector_round_trip(t, &peer->round_trips, t->now_ns - answer->sent_ns);
 	detector_confirm(t, slot, t->now_ns);
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
+	totem_timer_set(t, TIMER_WATCH, ns_sooner(t->timer[TIMER_WATCH],
+	    ns_later(t->now_ns, lease_short_due_ns(t, slot, ask_ns(t)))));
 	outdated_on_probe(t, slot, answer);
 	if (nodebits_has(&totem_installed(t)->set, slot))
 		return;
@@ -199,7 +203,7 @@ static uint64_t
 member_watch(struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const uint64_t silent_ns = peer->confirmed_ns + t->timing.silence_ns
+	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->distance.round_trip_ns;
 	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (lease_is_new(t, slot) ? 4 : 1);
 
@@ -211,9 +215,11 @@ member_watch(struct totem *t, uint32_t slot)
 		return suspect_watch(t, slot);
 	if (!lease_is_new(t, slot))
 		due_ns = ns_later(due_ns, peer->lease.renewed_ns + overdue_ns(t));
+	due_ns = ns_sooner(due_ns, lease_short_due_ns(t, slot, ask_ns(t)));
 	if (due_ns <= t->now_ns) {
 		detector_ask(t, slot);
-		due_ns = t->now_ns + ask_ns(t) / 4;
+		due_ns = ns_sooner(t->now_ns + ask_ns(t) / 4,
+		    lease_short_due_ns(t, slot, ask_ns(t)));
 	}
 	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
 }
@@ -262,6 +268,8 @@ detector_watch(struct totem *t)
 {
 	uint64_t next_ns = ns_sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
 
+	leases_shortest_find(t);
+	holders_look(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!peer_is_member(t, slot))
 			next_ns = ns_sooner(next_ns, holder_watch(t, slot));
@@ -338,6 +346,8 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 	else if (forming ? nodebits_has(&totem_forming(t)->set, slot)
 	    : member && t->state == TOTEM_OPERATIONAL)
 		gather_begin(t, cause, peer->node_id);
+	if (member && t->state == TOTEM_GATHER)
+		gather_invite(t);
 }
 
 /* Handles a LEAVE.  When the process died, another process sent its last words for it. */

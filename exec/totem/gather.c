@@ -284,6 +284,19 @@ gather_ready(struct totem *t)
 	gather_soon(t);
 }
 
+/* A dead member may have kept other nodes from merging.  The next ring takes them in at once,
+ * because a ring without them might lack quorum. */
+void
+gather_invite(struct totem *t)
+{
+	const struct nodebits set = merge_candidates(t);
+
+	if (nodebits_within(&set, &t->gather.foreign))
+		return;
+	t->gather.foreign = nodebits_or(t->gather.foreign, set);
+	t->gather.foreign_until_ns = t->now_ns + foreign_wait_ns(t);
+}
+
 /* These timers also serve a node that gathers.  The others belong to the ring that has ended. */
 static bool
 timer_stays(enum timer timer)

@@ -26,6 +26,7 @@
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
 #include "exec/totem/flow.h"
+#include "exec/totem/lease.h"
 #include "exec/totem/outdated.h"
 #include "exec/totem/path.h"
 #include "exec/totem/queue.h"
@@ -97,19 +98,6 @@ struct distance {
 	uint64_t late_at_ns;	/* when the first late answer in a row came; 0: none */
 	/* times of the last probe, and of the first one in this series */
 	uint64_t asked_ns, asked_since_ns;
-};
-
-struct lease {
-	/* from that node */
-	uint64_t until_ns;
-	uint64_t renewed_ns;	/* when we asked for its last renewal */
-	uint64_t asked_ns;	/* the length for which our probes ask, */
-	uint64_t since_ns;	/* since this time */
-	uint64_t granted_ns;	/* the length by which the token renews it; 0: not known yet */
-	bool denied;		/* we are no member of its ring */
-	/* to that node */
-	uint64_t promised_ns;	/* the length */
-	uint64_t request_ns;	/* the time in the probe that named it */
 };
 
 struct peer {
@@ -302,6 +290,8 @@ struct totem {
 	struct routing routing;
 	struct totem_promises *promises;	/* by slot */
 	struct totem_promises own_promises;	/* if the host has no memory for them */
+	uint64_t shortest_lease_ns;	/* that another member wishes for; 0: none has said it */
+	struct holders holders;
 	enum totem_quorum quorum;
 	bool had_company;
 	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
@@ -483,22 +473,6 @@ void pace_apply(struct totem *t);	/* sets t->timing */
 /* An input comes so long after the deadline that we named. */
 void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
 
-/* lease.c */
-void lease_begin(struct totem *t, uint32_t slot);	/* the node is a new member */
-/* Whether the member has yet to grant the length that we need. */
-bool lease_is_new(const struct totem *t, uint32_t slot);
-uint64_t lease_ask(struct totem *t, uint32_t slot);	/* returns the length for a probe */
-/* Returns the length for the answer. */
-uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe);
-void lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
-void lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer);
-void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe,
-    bool is_answer);
-void lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns);
-void lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation);
-void leases_release(struct totem *t);	/* those from nodes outside the ring */
-void promises_inherit(struct totem *t);
-
 /* distance.c: the distance of nodes outside our ring */
 void distance_ask(struct totem *t, uint32_t slot);
 void distance_answer(struct totem *t, uint32_t slot, uint64_t sent_ns);
@@ -543,6 +517,7 @@ void deliver_recovered(struct totem *t);	/* RECOVERY: takes old frames from the 
 void deliver_release(struct totem *t);
 
 /* gather.c */
+void gather_invite(struct totem *t);	/* a member was given up */
 void gather_begin(struct totem *t, enum totem_cause cause, uint32_t node);
 void gather_join_timer(struct totem *t);
 void gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
@@ -560,6 +535,8 @@ bool gather_joined(const struct totem *t, uint32_t slot);
 struct nodebits propose_set(struct totem *t);
 
 /* merge.c */
+/* The nodes of the rings that could merge with those members that are not given up. */
+struct nodebits merge_candidates(struct totem *t);
 void merge_beacon_timer(struct totem *t);
 void merge_beacon_to(struct totem *t, uint32_t slot);
 void merge_consider(struct totem *t, uint32_t slot);

@@ -8,7 +8,8 @@
  *
  * The holder names the length in a probe, so nodes may have different settings.  The token renews
  * the lease by the length that was granted last.  A lease is a little longer than the detector's
- * verdict takes, so it does not end while the membership lasts.
+ * verdict takes, so it does not end while the membership lasts.  The first verdict of any member
+ * excludes a node, so all use the shortest length that a member wishes for.
  *
  * A promise ends early when the holder has ended, or has given the lease back.  It does that when
  * its host has told the programs of a ring without the member.  Promises are kept in memory of the
@@ -19,27 +20,109 @@
 #define LEASE_NS_MAX	(3600 * SEC_NS)
 #define DRIFT_PART	1000u		/* by which the rates of two clocks may differ */
 #define TELL_NS		(10 * MS_NS)	/* for the holder to tell its programs */
+#define SPARE_PART	32u
+#define SPARE_NS_MAX	(250 * MS_NS)
+#define SHORT_ASKS	10u		/* intervals of probes until we ask for more again */
 
-/* --- leases that we hold --- */
+/* --- lengths --- */
+
+/* After the verdict, a ring with a new member must form before the lease ends. */
+static uint64_t
+spare_ns(const struct totem *t, uint64_t verdict_ns)
+{
+	return ns_later(t->timing.probe_ns, ns_sooner(verdict_ns / SPARE_PART, SPARE_NS_MAX));
+}
 
 static uint64_t
-length_ns(const struct totem *t, const struct peer *peer)
+wish_ns(const struct totem *t)
 {
-	/* The round trip is rounded down, because each new length needs a probe. */
-	uint64_t length = totem_verdict_ns(&t->timing) + t->timing.probe_ns
-	    + 2 * peer->distance.round_trip_ns / TELL_NS * TELL_NS;
+	const uint64_t verdict_ns = totem_verdict_ns(&t->timing);
 
-	return length < LEASE_NS_MAX ? length : LEASE_NS_MAX;
+	return ns_sooner(verdict_ns + spare_ns(t, verdict_ns), LEASE_NS_MAX);
 }
+
+void
+leases_shortest_find(struct totem *t)
+{
+	t->shortest_lease_ns = 0;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const uint64_t wish = t->peer[slot].lease.wish_ns;
+
+		if (wish != 0 && (t->shortest_lease_ns == 0 || wish < t->shortest_lease_ns)
+		    && peer_is_member(t, slot))
+			t->shortest_lease_ns = wish;
+	}
+}
+
+void
+lease_on_wish(struct totem *t, uint32_t slot, uint64_t wish)
+{
+	t->peer[slot].lease.wish_ns = wish;
+	leases_shortest_find(t);
+}
+
+/* Leases from and to an earlier version are not shortened. */
+static uint64_t
+common_ns(const struct totem *t, uint32_t slot)
+{
+	return t->peer[slot].lease.wish_ns == 0 || t->shortest_lease_ns == 0 ? wish_ns(t)
+	    : ns_sooner(wish_ns(t), t->shortest_lease_ns);
+}
+
+/* The round trip is rounded down, because each new length needs a probe. */
+uint64_t
+lease_length_ns(const struct totem *t, uint32_t slot)
+{
+	return ns_sooner(common_ns(t, slot)
+	    + 2 * t->peer[slot].distance.round_trip_ns / TELL_NS * TELL_NS, LEASE_NS_MAX);
+}
+
+/* A node keeps its own patience while most members confirm it.  Otherwise its leases would end long
+ * before its membership, and it would wait without quorum for a ring that may have one. */
+uint64_t
+lease_silence_ns(const struct totem *t, uint32_t slot)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	const uint64_t length = common_ns(t, slot);
+	uint64_t silence_ns;
+	size_t silent = 0;
+
+	if (length == wish_ns(t) || !t->config.stores_holders || t->pace.doublings > 0)
+		return t->timing.silence_ns;
+	silence_ns = length - ns_sooner(length / 2,
+	    t->timing.probe_count * t->timing.probe_ns + spare_ns(t, length));
+	for (size_t i = 0; i < ring->member_count; i++)
+		silent += ring->slot[i] != SELF
+		    && t->peer[ring->slot[i]].confirmed_ns + silence_ns / 2 <= t->now_ns;
+	return ns_sooner(2 * silent >= ring->member_count ? silence_ns : NEVER,
+	    t->timing.silence_ns);
+}
+
+/* --- leases that we hold --- */
 
 bool
 lease_is_new(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
+	const struct lease *lease = &t->peer[slot].lease;
+	const uint64_t patience_ns = lease->granted_ns == 0 ? t->timing.silence_ns : SEC_NS;
 
 	return nodebits_has(&t->ring[t->installed].set, slot)
-	    && peer->lease.granted_ns != length_ns(t, peer) && !peer->lease.denied
-	    && t->now_ns < peer->lease.since_ns + t->timing.silence_ns;
+	    && (lease->asked_ns != lease_length_ns(t, slot) || (lease->granted_ns != lease->asked_ns
+	    && !lease->denied && t->now_ns < lease->since_ns + patience_ns));
+}
+
+/* Our heartbeat may be too slow for such a lease, and the reason for its length may have gone. */
+uint64_t
+lease_short_due_ns(const struct totem *t, uint32_t slot, uint64_t ask_ns)
+{
+	const struct lease *lease = &t->peer[slot].lease;
+	const uint64_t asked_ns = t->peer[slot].asked_ns;
+
+	if (lease->granted_ns == 0 || lease->granted_ns >= wish_ns(t))
+		return NEVER;
+	return ns_sooner(asked_ns + SHORT_ASKS * ask_ns,
+	    ns_later(lease->renewed_ns + lease->granted_ns / 4,
+	    asked_ns + ns_later(lease->granted_ns / 8, RENEW_NS)));
 }
 
 /* Answers to earlier probes do not count any more. */
@@ -60,9 +143,9 @@ lease_ask(struct totem *t, uint32_t slot)
 
 	if (!nodebits_has(&totem_installed(t)->set, slot))
 		return 0;
-	if (lease->asked_ns != length_ns(t, &t->peer[slot]))
+	if (lease->asked_ns != lease_length_ns(t, slot))
 		lease_begin(t, slot);
-	lease->asked_ns = length_ns(t, &t->peer[slot]);
+	lease->asked_ns = lease_length_ns(t, slot);
 	return lease->asked_ns;
 }
 
@@ -87,10 +170,11 @@ lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 
 	if (!nodebits_has(&totem_installed(t)->set, slot) || answer->sent_ns < lease->since_ns)
 		return;
-	lease->denied = answer->complete && answer->lease_ns != lease->asked_ns;
+	lease->denied = answer->complete && (answer->wish_ns != 0 ? answer->lease_ns == 0
+	    : answer->lease_ns != lease->asked_ns);
 	if (lease->denied)
 		return;
-	lease->granted_ns = lease->asked_ns;
+	lease->granted_ns = ns_sooner(lease->asked_ns, answer->complete ? answer->lease_ns : NEVER);
 	renew(t, lease, answer->sent_ns);
 }
 
@@ -99,6 +183,7 @@ lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 {
 	const struct ring *ring = &t->ring[t->installed];
 
+	probe->wish_ns = wish_ns(t);
 	probe->ring_seq = ring->id.seq;
 	probe->released = !nodebits_has(&ring->set, slot)
 	    && t->peer[slot].lease.until_ns <= t->now_ns;
@@ -120,10 +205,10 @@ leases_release(struct totem *t)
 /* --- promises that we give --- */
 
 /* The promise also covers the tokens that come too soon to renew it. */
-static uint64_t
-promise_ns(uint64_t length)
+uint64_t
+lease_promise_ns(uint64_t length)
 {
-	return length + length / DRIFT_PART + TELL_NS + RENEW_NS;
+	return length == 0 ? 0 : length + length / DRIFT_PART + TELL_NS + RENEW_NS;
 }
 
 static void
@@ -131,7 +216,7 @@ promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
 {
 	struct totem_promise *entry = &t->promises->entry[slot];
 	const uint64_t length = t->peer[slot].lease.promised_ns;
-	const uint64_t until_ns = t->now_ns + promise_ns(length);
+	const uint64_t until_ns = t->now_ns + lease_promise_ns(length);
 
 	cs_assert(length > 0 && length <= LEASE_NS_MAX && !t->peer[slot].ended);
 	entry->node_id = t->peer[slot].node_id;
@@ -140,23 +225,43 @@ promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
 	entry->incarnation = t->peer[slot].incarnation;
 	if (until_ns > entry->until_ns)
 		entry->until_ns = until_ns;
+	t->promises->changes++;
 }
 
+static void
+promise_end(struct totem *t, uint32_t slot)
+{
+	t->promises->entry[slot].until_ns = 0;
+	t->promises->changes++;
+}
+
+/* The token renews the lease by any length that the holder was granted for its present request.  So
+ * only a newer request for less shortens the promise. */
 uint64_t
 lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	struct peer *peer = &t->peer[slot];
+	struct lease *lease = &t->peer[slot].lease;
+	uint64_t length = probe->lease_ns;
 
-	if (probe->lease_ns == 0 || probe->lease_ns > LEASE_NS_MAX || peer->ended
-	    || !peer_is_member(t, slot)
-	    || (probe->sent_ns < peer->lease.request_ns
-	    && probe->lease_ns != peer->lease.promised_ns))
+	if (length == 0 || length > LEASE_NS_MAX || t->peer[slot].ended || !peer_is_member(t, slot)
+	    || (probe->sent_ns < lease->request_ns && length != lease->promised_ns))
 		return 0;
-	if (probe->sent_ns > peer->lease.request_ns)
-		peer->lease.request_ns = probe->sent_ns;
-	peer->lease.promised_ns = probe->lease_ns;
+	if (probe->wish_ns > common_ns(t, slot))
+		length = ns_sooner(length, lease_length_ns(t, slot));
+	lease->due_ns = length;
+	if (length > lease->listed_ns)
+		holders_look(t);
+	length = ns_sooner(length, holders_cover_ns(t, slot));
+	if (length == 0 || (probe->wish_ns == 0 && length != probe->lease_ns))
+		return 0;
+	if (probe->sent_ns > lease->request_ns) {
+		lease->request_ns = probe->sent_ns;
+		lease->promised_ns = ns_sooner(lease->promised_ns, probe->lease_ns);
+	}
+	lease->promised_ns = ns_later(lease->promised_ns, length);
 	promise(t, slot, probe->ring_seq);
-	return probe->lease_ns;
+	cs_assert(t->promises->entry[slot].until_ns > t->now_ns + length);
+	return length;
 }
 
 void
@@ -175,10 +280,10 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 void
 lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 {
-	struct totem_promise *entry = &t->promises->entry[slot];
+	const struct totem_promise *entry = &t->promises->entry[slot];
 
 	if (entry->incarnation != 0 && entry->incarnation <= incarnation)
-		entry->until_ns = 0;
+		promise_end(t, slot);
 	t->peer[slot].lease.request_ns = 0;
 }
 
@@ -186,11 +291,11 @@ lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 void
 lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe, bool is_answer)
 {
-	struct totem_promise *entry = &t->promises->entry[slot];
+	const struct totem_promise *entry = &t->promises->entry[slot];
 
 	if (probe->released && (entry->incarnation == t->peer[slot].incarnation
 	    ? probe->ring_seq > entry->ring_seq : is_answer && entry->incarnation == 0))
-		entry->until_ns = 0;
+		promise_end(t, slot);
 }
 
 /* The daemon before us had other slots.  A node that is not in the list any more is off. */
@@ -208,21 +313,13 @@ promises_inherit(struct totem *t)
 			continue;
 		if (slot == NO_SLOT && t->config.learn_peers)
 			slot = peer_add(t, entry->node_id, false);
-		if (slot != NO_SLOT && slot != SELF)
+		if (slot != NO_SLOT && (slot != SELF || t->config.learn_peers))
 			now.entry[slot] = *entry;
 	}
-	/* Our own slot stands for the nodes that we do not know yet. */
-	for (uint32_t slot = t->config.learn_peers ? SELF : 1; slot < t->peer_count; slot++) {
-		const uint64_t until_ns = t->config.promises_since_ns
-		    + promise_ns(length_ns(t, &t->peer[slot]));
-
-		if (t->config.promises_since_ns != 0 && until_ns > t->now_ns)
-			now.entry[slot] = (struct totem_promise) { .node_id = t->peer[slot].node_id,
-			    .until_ns = until_ns > now.entry[slot].until_ns ? until_ns
-			    : now.entry[slot].until_ns };
-	}
+	now.changes = kept->changes + 1;
 	*kept = now;
 	t->promises = kept;
+	holders_assume(t);
 }
 
 /* --- the host's questions --- */

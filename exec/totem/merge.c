@@ -75,16 +75,32 @@ merge_beacon_timer(struct totem *t)
 		totem_timer_set(t, TIMER_BEACON, t->now_ns + t->timing.merge_ns - jitter);
 }
 
-/* Whether this node and all members of our ring hear each other, and its line is fast enough. */
+/* Whether this node and these members of our ring hear each other, and its line is fast enough. */
 static bool
-fits_our_ring(struct totem *t, uint32_t slot)
+fits(struct totem *t, uint32_t slot, struct nodebits others)
 {
-	struct nodebits others = totem_installed(t)->set;
-
 	nodebits_remove(&others, SELF);
 	return peer_mutual(t, slot) && distance_known(t, slot)
 	    && t->peer[slot].given_up == TOTEM_CAUSE_NONE
 	    && nodebits_within(&others, &t->peer[slot].row.mutual);
+}
+
+struct nodebits
+merge_candidates(struct totem *t)
+{
+	struct nodebits living = totem_installed(t)->set, fitting = { { 0, 0 } }, set = fitting;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (t->peer[slot].given_up != TOTEM_CAUSE_NONE)
+			nodebits_remove(&living, slot);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (!nodebits_has(&totem_installed(t)->set, slot) && fits(t, slot, living))
+			nodebits_add(&fitting, slot);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&fitting, slot)
+		    && nodebits_within(&t->peer[slot].row.ring_members, &fitting))
+			nodebits_add(&set, slot);
+	return set;
 }
 
 void
@@ -108,7 +124,7 @@ merge_consider(struct totem *t, uint32_t slot)
 	}
 	nodebits_add(&foreign, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)
-		if (nodebits_has(&foreign, other) && !fits_our_ring(t, other))
+		if (nodebits_has(&foreign, other) && !fits(t, other, totem_installed(t)->set))
 			return;
 	t->gather.foreign = foreign;
 	gather_begin(t, TOTEM_CAUSE_MERGE, t->peer[slot].node_id);

@@ -32,10 +32,12 @@ commit_reserve_ahead(struct totem *t)
 	t->ring_seq_asked = output->ring_seq;
 }
 
+/* A node could grant no lease before its first list of holders is stored. */
 bool
 commit_ready(const struct totem *t)
 {
-	return t->ring_seq_max < t->ring_seq_reserved;
+	return t->ring_seq_max < t->ring_seq_reserved
+	    && (t->holders.answered || !t->config.stores_holders);
 }
 
 /* The higher of two numbers, with the higher of their lower halves. */

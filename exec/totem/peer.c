@@ -117,6 +117,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	memset(&peer->distance, 0, sizeof peer->distance);
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
+	peer->lease.wish_ns = peer->lease.due_ns = 0;
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
 	memset(peer->paths.arrived, 0, sizeof peer->paths.arrived);

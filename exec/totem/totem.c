@@ -273,6 +273,7 @@ totem_start(struct totem *t, uint64_t now_ns)
 	totem_timer_set(t, TIMER_WATCH, now_ns + t->timing.heartbeat_ns);
 	totem_timer_set(t, TIMER_BEACON, now_ns + t->timing.merge_ns);
 	gather_begin(t, TOTEM_CAUSE_START, t->config.node_id);
+	holders_look(t);
 	input_end(t);
 }
 
@@ -471,6 +472,18 @@ totem_reserved(struct totem *t, uint64_t now_ns, uint64_t ring_seq)
 	was_ready = commit_ready(t);
 	if (ring_seq > t->ring_seq_reserved)
 		t->ring_seq_reserved = ring_seq;
+	if (!was_ready && commit_ready(t))
+		gather_ready(t);
+	input_end(t);
+}
+
+void
+totem_holders_stored(struct totem *t, uint64_t now_ns, bool stored)
+{
+	const bool was_ready = commit_ready(t);
+
+	input_begin(t, now_ns);
+	holders_on_stored(t, stored);
 	if (!was_ready && commit_ready(t))
 		gather_ready(t);
 	input_end(t);

@@ -140,6 +140,16 @@ struct totem_promises {
 		uint32_t node_id;
 		uint32_t unused;
 	} entry[TOTEM_NODES_MAX];
+	uint64_t changes;	/* grows with each change, before a frame tells of it */
+};
+
+/* The nodes that may have a lease from this one (holders.c). */
+struct totem_holders {
+	uint32_t count;
+	struct totem_holder {
+		uint32_t node_id;	/* 0: any node */
+		uint64_t length_ns;
+	} entry[TOTEM_NODES_MAX];
 };
 
 /* Trace events are not outputs, because the host need not act on them.  The library calls the trace
@@ -273,6 +283,9 @@ struct totem_config {
 	/* Memory that outlives this daemon, with the promises of the one before it; or NULL. */
 	struct totem_promises *promises;
 	uint64_t promises_since_ns;	/* earlier promises were lost; 0: none were */
+	/* Who may have those, for totem_start().  NULL: all nodes, with our own length. */
+	const struct totem_holders *holders;
+	bool stores_holders;		/* quorum depends on leases; there is TOTEM_HOLDERS */
 	totem_trace_fn trace;		/* may be NULL */
 	void *trace_host;
 };
@@ -355,6 +368,7 @@ enum totem_output_kind {
 	TOTEM_DELIVER,		/* deliver the message; all nodes get it in the same order */
 	TOTEM_CONFIGURATION,
 	TOTEM_NOTICE,
+	TOTEM_HOLDERS,		/* store `holders` durably, then call totem_holders_stored() */
 };
 
 /* The pointers are valid until the next call with this totem. */
@@ -383,6 +397,7 @@ struct totem_output {
 	uint32_t seq;	/* place of the message's last fragment in the ring's order */
 	/* for the other kinds */
 	uint64_t ring_seq;		/* TOTEM_RESERVE */
+	const struct totem_holders *holders;	/* TOTEM_HOLDERS */
 	struct totem_configuration config;
 	enum totem_notice notice;	/* TOTEM_NOTICE */
 	uint32_t node;
@@ -468,6 +483,10 @@ void totem_refused(struct totem *totem, uint64_t now_ns, uint32_t node_id, uint3
 /* The answer to TOTEM_RESERVE: ring sequences up to this one are reserved on stable storage.
  * Before the first answer this node can't be a member of a ring. */
 void totem_reserved(struct totem *totem, uint64_t now_ns, uint64_t ring_seq);
+/* The answer to TOTEM_HOLDERS, also after a failure.  The first ring waits for the first one. */
+void totem_holders_stored(struct totem *totem, uint64_t now_ns, bool stored);
+/* The list to store when the host gives no more input. */
+void totem_holders_left(const struct totem *totem, uint64_t now_ns, struct totem_holders *ret_list);
 
 /* Handles all timers that are due.  A call that comes too early does no harm. */
 void totem_expire(struct totem *totem, uint64_t now_ns);

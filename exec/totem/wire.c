@@ -430,6 +430,7 @@ wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
 	buf_put_u16(out, probe->weight);
 	buf_put_u8(out, (uint8_t) (probe->released | probe->had_company << 7));
 	buf_put_u64(out, probe->list_hash);
+	buf_put_u64(out, probe->wish_ns);
 }
 
 /* Later versions may append more. */
@@ -452,8 +453,10 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
 		probe.released = (flags & 1) != 0;
 		probe.had_company = (flags & 0x80) != 0;
 	}
-	if (len >= WIRE_PROBE_BYTES)
+	if (len >= WIRE_PROBE_BYTES) {
 		probe.list_hash = buf_get_u64(&in);
+		probe.wish_ns = buf_get_u64(&in);
+	}
 	if (!buf_reader_ok(&in))
 		return false;
 	*ret_probe = probe;

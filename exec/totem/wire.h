@@ -23,7 +23,7 @@
 /* follows the ring id of a LEAVE that another process sent for a dead one */
 #define WIRE_LEAVE_DIED		1u
 #define WIRE_PROBE_LEASE_BYTES	51u	/* where the release f4ec21d5 ends */
-#define WIRE_PROBE_BYTES	59u
+#define WIRE_PROBE_BYTES	67u
 #define WIRE_PATH_BYTES		24u
 #define WIRE_RANGES_MADE	40u	/* a member adds no more to a token */
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
@@ -178,6 +178,7 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	bool released;			/* the sender has no lease from the receiver */
 	uint64_t version;		/* of the sender's configuration */
 	uint64_t newer_version;		/* the receiver stays out until it has this one; or 0 */
+	uint64_t wish_ns;		/* the sender's own length; 0: it takes no shorter lease */
 	uint16_t weight;		/* of the sender's ring */
 	bool had_company;		/* the sender has been in a ring with another node */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */

@@ -407,6 +407,9 @@ carry_out(struct cs_host *host)
 			for (size_t i = 0; i < output.to_count; i++)
 				send_to(output.to[i], output.data, output.len);
 			break;
+		case TOTEM_HOLDERS:
+			totem_holders_stored(host->totem, now_ns, true);
+			break;
 		case TOTEM_RESERVE:
 			totem_reserved(host->totem, now_ns, output.ring_seq);
 			break;

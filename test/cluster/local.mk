@@ -35,7 +35,7 @@ cluster_tests += test/cluster/setup.test
 cluster_tests += test/cluster/python.test
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test test/cluster/outdated.test
-cluster_tests += test/cluster/lease.test
+cluster_tests += test/cluster/lease.test test/cluster/lease_boot.test test/cluster/lease_time.test
 cluster_tests += test/cluster/replica.test test/cluster/replica_faults.test
 EXTRA_DIST += test/cluster/replica.bash
 EXTRA_DIST += test/cluster/quorum.bash
@@ -91,6 +91,10 @@ check_LTLIBRARIES += test/cluster/slow_disk.la
 test_cluster_slow_disk_la_SOURCES = test/cluster/slow_disk.c
 test_cluster_slow_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_slow_disk_la_LIBADD = -ldl
+check_LTLIBRARIES += test/cluster/false_clock.la
+test_cluster_false_clock_la_SOURCES = test/cluster/false_clock.c
+test_cluster_false_clock_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
+test_cluster_false_clock_la_LIBADD = -ldl
 
 include test/cluster/chaos.mk
 include test/cluster/cpgload.mk

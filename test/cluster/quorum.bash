@@ -73,6 +73,23 @@ quorum_time()		# I T0 COUNT
 		END { exit !found }' "$work/n$1/listen.log"
 }
 
+# Have the programs of these nodes been told of no loss of quorum since T0?
+quorum_kept()		# T0 NODE...
+{
+	local i
+	for i in "${@:2}"; do
+		! awk -v t0="$1" '$1 + 0 >= t0 && $2 == "quorum" && $4 == 0' \
+		    "$work/n$i/listen.log" | grep . || return
+	done
+}
+
+# Runs the command with test/cluster/LIBRARY.so in the processes that it starts.
+preloaded()		# LIBRARY COMMAND...
+{
+	ASAN_OPTIONS=${ASAN_OPTIONS-}:verify_asan_link_order=0 \
+	    LD_PRELOAD=$(program "test/cluster/$1.so") "${@:2}"
+}
+
 # Prints when node I last answered "quorate", if it has given another answer since.
 last_yes() { tail -n 1 "$work/n$1/ask.log" | awk '$3 == 0 { print $4 } END { exit $3 != 0 }'; }
 

@@ -138,6 +138,9 @@ outputs_carry_out(struct fuzz_cluster *cluster, struct fuzz_node *node)
 		case TOTEM_SEND_SOURCE:		/* to_count is 0 for a sender that does not exist */
 			frame_out(cluster, &output);
 			break;
+		case TOTEM_HOLDERS:		/* these nodes store none */
+			FUZZ_CHECK(false);
+			break;
 		case TOTEM_RESERVE:
 			node->reserve = output.ring_seq;
 			break;

@@ -334,6 +334,9 @@ host_carry_out(struct sim *sim, struct host *host)
 		case TOTEM_RESERVE:
 			host_reserve(sim, host, output.ring_seq);
 			break;
+		case TOTEM_HOLDERS:
+			kept_store(sim, host, output.holders);
+			break;
 		case TOTEM_DELIVER:
 			totem_join(host->totem, &output);
 			host_deliver(sim, host, &output);
@@ -528,12 +531,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	while (history_proc_find(&sim->history, host->node_id, host->incarnation) != NONE)
 		host->incarnation++;
 	config.incarnation = host->incarnation;
-	if (!host->up && host->generation > 0) {
-		host->promises = (struct totem_promises) { 0 };
-		host->boot_ns = host_clock(sim, host);
-	}
-	config.promises = &host->promises;
-	config.promises_since_ns = host->boot_ns;
+	kept_start(sim, host, storage, &config);
 	host->up = true;
 	host->generation++;
 	host->timer_at_ns = NEVER;
@@ -588,7 +586,7 @@ host_end(struct sim *sim, struct host *host)
 		sim->result.entered_for[i] += stats->entered_for[i];
 	for (size_t i = 0; host->watched && i < TOTEM_DROP_COUNT; i++)
 		sim->result.dropped[i] += stats->dropped[i];
-	host->totem = totem_free(host->totem);
+	host->totem = host->kept.lingering != NULL ? NULL : totem_free(host->totem);
 	host->generation++;
 	host->paused = host->leaving = false;
 	host->words.len = 0;
@@ -623,6 +621,7 @@ host_leave(struct sim *sim, struct host *host)
 	totem_leave(host->totem, host_clock(sim, host));
 	host_carry_out(sim, host);
 	contract_left(sim, host);
+	kept_linger(sim, host);
 	if (host->watched)
 		record_event(sim, &event);
 	host_end(sim, host);
@@ -763,6 +762,8 @@ host_happening(struct sim *sim, const struct happening *happening)
 		host_timer(sim, host, happening->at_ns);
 	} else if (happening->kind == HAPPEN_STORED) {
 		host_stored(sim, host, happening);
+	} else if (happening->kind == HAPPEN_HOLDERS) {
+		kept_stored(sim, host);
 	} else if (happening->kind == HAPPEN_REFUSED) {
 		totem_refused(host->totem, host_clock(sim, host),
 		    sim->host[happening->other].node_id, (uint32_t) happening->value);

@@ -301,6 +301,7 @@ network_arrive(struct sim *sim, const struct happening *happening)
 	else if (host->up)
 		network_refuse(sim, host, &sim->host[happening->other],
 		    (uint32_t) happening->value & ~PORT_PASSED);
+	kept_datagram(sim, host, happening->frame);
 	frame_put(happening->frame);
 }
 

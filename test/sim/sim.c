@@ -97,6 +97,7 @@ sim_free(struct sim *sim)
 	for (uint32_t i = 0; i < sim->host_count; i++) {
 		host_forget_queue(&sim->host[i]);
 		sim->host[i].totem = totem_free(sim->host[i].totem);
+		kept_linger_end(sim, &sim->host[i]);
 		free(sim->host[i].queue);
 		free(sim->host[i].pending);
 	}
@@ -134,6 +135,7 @@ sim_step(struct sim *sim)
 	case HAPPEN_WORK:
 	case HAPPEN_TIMER:
 	case HAPPEN_STORED:
+	case HAPPEN_HOLDERS:
 	case HAPPEN_REFUSED:
 	case HAPPEN_RETRY:
 	case HAPPEN_APP:

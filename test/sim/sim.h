@@ -41,6 +41,7 @@ enum sim_happening {
 	HAPPEN_WORK,		/* the daemon finds its socket readable */
 	HAPPEN_TIMER,
 	HAPPEN_STORED,
+	HAPPEN_HOLDERS,
 	HAPPEN_REFUSED,		/* an ICMP message says that the port of `other` is closed */
 	HAPPEN_RETRY,		/* pending messages are offered to totem again */
 	HAPPEN_LOAD,		/* the workload submits its next burst */
@@ -204,6 +205,14 @@ struct pending {		/* a message that the application wants to send */
 	uint32_t list_version;
 };
 
+struct kept {
+	struct totem_promises promises;	/* outlive the daemon, but not the machine */
+	struct totem_holders stored, next;
+	bool missing, writing;
+	struct totem *lingering;	/* has left, and takes leases back */
+	uint64_t linger_ns;		/* until the host's clock shows this */
+};
+
 struct storage {
 	uint64_t value;		/* the highest reserved ring number; 0: there is no file */
 	uint64_t older;		/* the content of an older copy */
@@ -242,8 +251,7 @@ struct host {
 	bool watched;		/* its events are recorded; false for the stranger */
 	bool up;		/* the machine runs; the daemon runs when `totem` is not NULL */
 	bool off;		/* its daemon is not started */
-	struct totem_promises promises;	/* outlive the daemon, but not the machine */
-	uint64_t boot_ns;	/* its clock when it lost them last; 0: never */
+	struct kept kept;
 	struct totem *totem;
 	uint32_t generation;	/* changes at each start and end of the daemon */
 	uint32_t proc;
@@ -470,6 +478,15 @@ void host_forget_queue(struct host *host);
 void host_follow_up(struct sim *sim, struct host *host);
 void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uint64_t span_ns,
     uint64_t value);
+
+/* holders.c */
+void kept_start(struct sim *sim, struct host *host, enum host_storage storage,
+    struct totem_config *config);
+void kept_store(struct sim *sim, struct host *host, const struct totem_holders *list);
+void kept_stored(struct sim *sim, struct host *host);
+void kept_linger(const struct sim *sim, struct host *host);	/* takes the core over */
+void kept_datagram(const struct sim *sim, const struct host *host, const struct frame *frame);
+void kept_linger_end(const struct sim *sim, struct host *host);
 
 /* network.c */
 struct frame *frame_new(const uint8_t *data, size_t len);
