@@ -28,7 +28,7 @@ struct side {
 	bool needs_device, whole, keeps;
 	uint64_t whole_ns;	/* since when it is whole */
 	uint64_t free_ns;	/* since when it has no reason to wait either */
-	uint64_t outage_ns;	/* the length of its present outage */
+	uint64_t outage_ns, frozen_ns;	/* of its present outage, while any node ran or none */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
 };
 
@@ -53,7 +53,7 @@ struct progress {
 	struct side side[1u << DAY_NODES_MAX];
 	uint32_t side_count;
 	uint32_t running;
-	uint64_t look_ns;
+	uint64_t look_ns, least_ns;
 	bool is_checked;
 };
 
@@ -239,9 +239,25 @@ side_device_look(struct sim *sim, struct side *side)
 	return true;
 }
 
-/* `passed_ns` is the time since the last look in which any node ran. */
+/* The shortest tolerance of all files counts, because any member may exclude another.  Safety: a
+ * node whose leases have ended must tell its programs, and a pause delays that only by its own
+ * length. */
 static void
-side_look(struct sim *sim, struct side *side, uint64_t passed_ns)
+outage_look(const struct sim *sim, struct side *side, bool frozen)
+{
+	const struct progress *p = day_of(sim)->progress;
+
+	*(frozen ? &side->frozen_ns : &side->outage_ns) += sim->now_ns - p->look_ns;
+	if (sim->now_ns >= side->whole_ns + RENEW_NS)
+		side->outage_ns = side->frozen_ns = 0;
+	if (!side->whole && side->outage_ns + side->frozen_ns >= p->least_ns
+	    && (side->outage_ns >= side->frozen_ns || side->outage_ns >= p->least_ns))
+		side->keeps = false;
+}
+
+/* `frozen`: no node has run since the last look. */
+static void
+side_look(struct sim *sim, struct side *side, bool frozen)
 {
 	const struct day *day = day_of(sim);
 	struct progress *p = day->progress;
@@ -250,12 +266,10 @@ side_look(struct sim *sim, struct side *side, uint64_t passed_ns)
 
 	if (!side->whole)
 		side->whole_ns = side->free_ns = sim->now_ns;
-	side->outage_ns = sim->now_ns < side->whole_ns + RENEW_NS ? side->outage_ns + passed_ns : 0;
+	outage_look(sim, side, frozen);
 	EACH_HOST(i, side->hosts) {
 		const struct member *m = &p->member[i];
 
-		if (!side->whole && side->outage_ns >= m->least_ns)
-			side->keeps = false;
 		whole = whole || day->node[i].seen.was_quorate;
 		waits = waits || m->leases_ns > p->look_ns;
 		out = out || m->outdated_ns > sim->now_ns;
@@ -299,19 +313,22 @@ progress_look(struct sim *sim)
 {
 	const struct day *day = day_of(sim);
 	struct progress *p = day->progress;
-	const uint64_t passed_ns = p->running != 0 ? sim->now_ns - p->look_ns : 0;
+	const bool frozen = p->running == 0;
 	uint32_t sure = 0;
 
 	p->running = 0;
+	p->least_ns = NEVER;
 	p->is_checked = true;
 	EACH_HOST(i, day->all) {
 		p->running |= (uint32_t) (sim->host[i].totem != NULL && !sim->host[i].paused) << i;
 		tolerance_look(sim, &p->member[i], file_of(sim, i)->tolerance_ns);
+		if (p->member[i].least_ns < p->least_ns)
+			p->least_ns = p->member[i].least_ns;
 	}
 	EACH_HOST(i, day->all)
 		member_look(sim, i);
 	for (struct side *side = p->side; side < p->side + p->side_count; side++) {
-		side_look(sim, side, passed_ns);
+		side_look(sim, side, frozen);
 		if (side->keeps && (!side->needs_device
 		    || (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)))
 			sure |= side->hosts;
