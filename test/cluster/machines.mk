@@ -10,7 +10,7 @@ cluster_tests += test/cluster/shells.test
 cluster_tests += test/cluster/stock.test
 cluster_tests += test/cluster/majority.test
 EXTRA_DIST += test/cluster/machines.bash test/cluster/pacemaker.bash test/cluster/distribution \
-	test/cluster/systemctl test/cluster/scenes.bash
+	test/cluster/systemctl test/cluster/scenes.bash test/cluster/resources.test
 
 check_PROGRAMS += test/cluster/told
 test_cluster_told_SOURCES = test/cluster/told.c

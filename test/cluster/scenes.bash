@@ -174,6 +174,7 @@ cluster_start()
 # told_start I [SUFFIX [LIBRARIES]]: starts the program `told`, which writes to toldSUFFIX.log.
 told_start()
 {
+	: >> "$work/n$1/told${2-}.log"
 	machine_environment=LD_LIBRARY_PATH=${3:-/usr/lib/$multiarch} \
 	    service_start "$1" "told${2-}" "$(program test/cluster/told)"
 }
@@ -182,12 +183,12 @@ told_start()
 observe()
 {
 	told_start "$@"
-	eventually all_told "$1" event && eventually all_told "$1" answer ||
-		must "n$1: a program is told about quorum" false
+	eventually all_told "$1" event && eventually all_told "$1" answer && return
+	must "n$1: a program is told about quorum" false
 }
 
 # all_told I PATTERN: each program on the node has printed such a line.
-all_told() { [ -z "$(grep -L -E "^[0-9.]+ $2" "$work/n$1"/told*.log 2>&1)" ]; }
+all_told() { ! grep -L -E "^[0-9.]+ $2" "$work/n$1"/told*.log 2>&1 | grep -q .; }
 
 # never_told PATTERN NODE...: no program on these nodes has printed such a line.
 never_told()
