@@ -65,7 +65,7 @@ struct config_key {
 	bool runtime;		/* a reload applies a change; otherwise a restart is needed */
 	const char *what;	/* one sentence */
 	enum config_width width;
-	bool lenient;		/* released versions take any value, so a wrong one is no error */
+	bool lenient;		/* nodes of 0.1.0 take any value, so a wrong one is no error */
 };
 
 /* Keys that may differ between nodes, although their section describes the whole cluster. */

@@ -75,7 +75,7 @@ state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq)
 	return 0;
 }
 
-/* The upper half counts periods of 2,048 s, and is above that of the released versions, which start
+/* The upper half counts periods of 2,048 s, and is above that of nodes of 0.1.0, which start
  * at `now << 16`.  The lower half has 512 numbers for each second of the period, so it is small. */
 uint64_t
 state_floor_of_clock(time_t now)

@@ -10,6 +10,6 @@
 
 /* All versions know this one. */
 uint32_t checksum_plain(const uint8_t *data, size_t len);
-/* This one is several times as fast for a full frame.  Released versions do not know it. */
+/* This one is several times as fast for a full frame.  Nodes of 0.1.0 do not know it. */
 uint32_t checksum_wide(const uint8_t *data, size_t len);
 #endif

@@ -235,7 +235,7 @@ holder_watch(struct totem *t, uint32_t slot)
 	return t->peer[slot].asked_ns + ask_ns(t);
 }
 
-/* Nodes of released versions watch the two members before them, and need their heartbeats. */
+/* Nodes of version 0.1.0 watch the two members before them, and need their heartbeats. */
 static uint64_t
 heartbeats_send(struct totem *t)
 {

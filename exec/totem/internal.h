@@ -44,7 +44,7 @@
 /* for the control frames that are queued between two inputs */
 #define ARENA_BYTES		(256u * 1024u)
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
-#define NEIGHBOURS		2u	/* a released node watches so many members before it */
+#define NEIGHBOURS		2u	/* a node of 0.1.0 watches so many members before it */
 #define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
 #define RATE_LIMIT_NS		(10 * MS_NS)	/* between two answers to the BEACONs of one peer */
 

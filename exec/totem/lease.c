@@ -162,7 +162,7 @@ renew(const struct totem *t, struct lease *lease, uint64_t from_ns)
 		lease->until_ns = from_ns + lease->granted_ns;
 }
 
-/* A node of a released version promises nothing.  Its answer is the best that we can get. */
+/* A node of version 0.1.0 promises nothing.  Its answer is the best that we can get. */
 void
 lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {

@@ -236,7 +236,7 @@ loss_count(struct totem *t, uint32_t slot, uint32_t link, int32_t lost)
 	path->batch_lost = 0;
 }
 
-/* A released version does not count, so its lost answers look like lost probes. */
+/* Version 0.1.0 does not count, so its lost answers look like lost probes. */
 static void
 path_hear(struct totem *t, uint32_t slot, const struct wire_path *answer)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Sends and answers the probes of paths.  They are PROBE frames with a flag, so released versions
+ * Sends and answers the probes of paths.  They are PROBE frames with a flag, so nodes of 0.1.0
  * answer them, too.  A large probe tests a size, and goes before the small one of its round.  Where
  * data travels by multicast, a second small probe takes that way, and the path needs both.
  */

@@ -5,7 +5,7 @@
  */
 #include "exec/totem/internal.h"
 
-/* A released version has only its first link. */
+/* Version 0.1.0 has only its first link. */
 uint8_t
 route_links(const struct totem *t, uint32_t slot)
 {

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Cuts ASK and INFO (commit.c) into segments, and puts them together again.  The paths of a new
- * ring may not have been probed yet, so the segments are narrow unless a released version needs
+ * ring may not have been probed yet, so the segments are narrow unless version 0.1.0 needs
  * its own size.
  */
 #include "exec/totem/internal.h"

@@ -174,7 +174,7 @@ size_frame_bytes(const struct totem *t, const struct ring *ring, bool confirmed)
 	return bytes;
 }
 
-/* A released version fills its frames to the size that the members have agreed on. */
+/* Version 0.1.0 fills its frames to the size that the members have agreed on. */
 uint32_t
 size_offer(const struct totem *t, const struct ring *ring)
 {

@@ -10,7 +10,7 @@ _Static_assert(TOTEM_HEADER_BYTES + 48 + 6 * TOTEM_NODES_MAX + TOTEM_TAG_BYTES
 _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * TOTEM_RTR_RANGES_MAX + TOTEM_TAG_BYTES
     <= TOTEM_FRAME_BYTES_MIN, "a full token fits in the smallest frame");
 _Static_assert(TOTEM_HEADER_BYTES + 64 + 9 * WIRE_RANGES_MADE <= TOTEM_FRAME_BYTES_NARROW,
-    "a token without requests of released versions passes a narrow path");
+    "a token without requests of nodes of 0.1.0 passes a narrow path");
 
 #define TYPE_AT		5u
 #define CHECKSUM_AT	12u

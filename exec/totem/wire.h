@@ -47,12 +47,12 @@ enum wire_type {
 	WIRE_TYPE_END
 };
 
-enum wire_flag {		/* released versions write 0, and ignore them */
+enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (path.h) */
 	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
 	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
 	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
-	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to a released version */
+	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to version 0.1.0 */
 };
 
 struct wire_header {
@@ -172,7 +172,7 @@ struct wire_ack {		/* COMMIT_ACK */
 
 struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint64_t stamp, sent_ns;	/* of the prober; the answer repeats them */
-	bool complete;			/* false: a released version, which sends nothing more */
+	bool complete;			/* false: version 0.1.0, which sends nothing more */
 	uint64_t lease_ns;		/* the length that is asked for, or granted; 0: none */
 	uint64_t ring_seq;		/* of the sender's installed ring */
 	bool released;			/* the sender has no lease from the receiver */
@@ -190,7 +190,7 @@ struct wire_path {		/* the answer repeats the probe, without its padding */
 	uint8_t link;
 	bool large;
 	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
-	/* A released version does not repeat the rest. */
+	/* Version 0.1.0 does not repeat the rest. */
 	uint32_t to;		/* the node that shall answer */
 	uint32_t count;		/* answer: the rounds whose probes have arrived over this link */
 };

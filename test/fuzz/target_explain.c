@@ -45,7 +45,7 @@ uint64_t fplay_file_last_ns(const struct fplay_file *file) { return file->last_n
 bool fplay_is_alive(const struct fplay_file *file) { return false; }
 bool fplay_is_written(const struct fplay_file *file) { return false; }
 
-/* Released versions lack the last kind of event. */
+/* Nodes of 0.1.0 lack the last kind of event. */
 const struct cs_record_site *
 fplay_file_site(const struct fplay_file *file, size_t number)
 {

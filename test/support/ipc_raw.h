@@ -16,7 +16,7 @@ struct raw {
 	struct ipc_ring to_daemon;
 };
 
-/* Connects as the released libraries do, which use memory of their own.  Returns the daemon's
+/* Connects as the libraries of 0.1.0 do, which use memory of their own.  Returns the daemon's
  * answer.  After an error the socket is closed. */
 int raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd);
 void raw_open(struct raw *raw);

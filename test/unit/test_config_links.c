@@ -78,7 +78,7 @@ START_TEST(links_have_their_own_settings)
 }
 END_TEST
 
-/* Released versions do so, and they are members over link 0. */
+/* Nodes of 0.1.0 do so, and they are members over link 0. */
 START_TEST(link_0_takes_the_lowest_section)
 {
 	read_sound(SECTION("linknumber: 1\nmcastport: 6000\nknet_link_priority: 5"), TWO_LINKS);
@@ -219,7 +219,7 @@ START_TEST(sizes_modes_and_classes)
 }
 END_TEST
 
-/* Released versions leave these keys out of the list that nodes compare. */
+/* Nodes of 0.1.0 leave these keys out of the list that nodes compare. */
 START_TEST(common_settings_stay)
 {
 	static const char *const keys[] = { "totem.link_mode", "totem.rrp_mode", "totem.knet_mtu",

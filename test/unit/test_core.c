@@ -227,7 +227,7 @@ START_TEST(state_file_is_trusted_while_it_can_be_written)
 }
 END_TEST
 
-/* The numbers grow, lie above those of the released versions, and have a small lower half.  They
+/* The numbers grow, lie above those of nodes of 0.1.0, and have a small lower half.  They
  * are exact in a double, as in JSON. */
 START_TEST(state_numbers_of_the_clock)
 {

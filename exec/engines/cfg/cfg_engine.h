@@ -50,7 +50,7 @@ enum cfg_reload_state {
 	CFG_RELOAD_SWITCHED,		/* other members may still send with the old key */
 };
 
-/* Released versions take all but CFG_VOTE_YES as a refusal. */
+/* Nodes of 0.1.0 take all but CFG_VOTE_YES as a refusal. */
 enum cfg_vote {
 	CFG_VOTE_NO = 0,		/* the text says why */
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
