@@ -86,6 +86,34 @@ vq_votes_sum(const struct vq_voters *voters)
 	return sum;
 }
 
+bool
+vq_is_pair(const struct vq_voters *voters)
+{
+	return (voters->flags & VQ_TWO_NODE) != 0
+	    && (voters->expected_votes == 2 || voters->count == 2);
+}
+
+uint32_t
+vq_file_votes(const struct vq_settings *settings, uint32_t node_id)
+{
+	const struct vq_voter *voter = vq_voter_find(&settings->nodes, node_id);
+
+	return voter != NULL ? voter->votes : settings->votes;
+}
+
+/* With allow_downscale or expected_votes_tracking, the number in the file is only a lower limit. */
+bool
+vq_allows_two_sides(const struct vq_settings *settings, const struct vq_voters *nodes)
+{
+	const struct vq_voters *file = &settings->file;
+	uint32_t sum = 0;
+
+	for (size_t i = 0; i < nodes->count; i++)
+		sum += vq_file_votes(settings, nodes->voter[i].node_id);
+	return file->count == 0 && (file->flags & VQ_DOWNSCALES) == 0 && !settings->tracks_expected
+	    && 2 * (file->expected_votes / 2 + 1) <= sum;
+}
+
 uint32_t
 vq_tie_node(const struct vq_settings *settings, const struct vq_voters *among)
 {
@@ -187,6 +215,15 @@ expected_set(struct vq_settings *s)
 		file->count = 0;
 }
 
+static bool
+has_two_nodes(const struct vq_settings *s)
+{
+	const uint32_t expected = s->file.expected_votes;
+
+	return expected == 2 || (s->nodes.count == 0 && expected == 1)
+	    || (s->nodes.count == 2 && expected <= vq_votes_sum(&s->nodes));
+}
+
 static void
 flags_set(const struct vq_keys *keys, struct vq_settings *s)
 {
@@ -195,7 +232,7 @@ flags_set(const struct vq_keys *keys, struct vq_settings *s)
 	s->last_man_standing = is_on(keys, VQ_KEY_LAST_MAN);
 	for (size_t i = 0; i < file->count; i++)
 		s->last_man_standing &= file->voter[i].votes == 1;
-	if (is_on(keys, VQ_KEY_TWO_NODE) && file->expected_votes == 2 && file->device_votes == 0
+	if (is_on(keys, VQ_KEY_TWO_NODE) && has_two_nodes(s) && file->device_votes == 0
 	    && s->tie == VQ_TIE_NONE)
 		file->flags |= VQ_TWO_NODE;
 	file->flags |= (s->tie != VQ_TIE_NONE ? VQ_TIE_MOVES : 0)

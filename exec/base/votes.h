@@ -20,7 +20,7 @@ struct vq_voter {
 	uint32_t votes;
 };
 
-#define VQ_TWO_NODE	1u	/* one of two votes is enough */
+#define VQ_TWO_NODE	1u	/* one of two nodes is enough */
 #define VQ_TIE_MOVES	2u	/* rings with quorum choose another node to break ties */
 #define VQ_SHRINKS	4u	/* they remove voters that are gone, */
 #define VQ_DOWNSCALES	8u	/* also those that have just left in good order */
@@ -89,6 +89,12 @@ const struct vq_voter *vq_voter_find(const struct vq_voters *voters, uint32_t no
 void vq_voter_set(struct vq_voters *voters, uint32_t node_id, uint32_t votes);
 void vq_voter_remove(struct vq_voters *voters, uint32_t node_id);
 uint32_t vq_votes_sum(const struct vq_voters *voters);
+/* Is any vote enough in this set, because of two_node? */
+bool vq_is_pair(const struct vq_voters *voters);
+/* Does the file expect so few votes that it gives quorum to two parts of these nodes? */
+bool vq_allows_two_sides(const struct vq_settings *settings, const struct vq_voters *nodes);
+/* The votes of a node by the file. */
+uint32_t vq_file_votes(const struct vq_settings *settings, uint32_t node_id);
 /* Which of these nodes breaks ties?  0: none. */
 uint32_t vq_tie_node(const struct vq_settings *settings, const struct vq_voters *among);
 #endif

@@ -127,8 +127,8 @@ two_node_check(const struct votes *votes)
 
 	if (!is_on(votes, VQ_KEY_TWO_NODE) || (s->file.flags & VQ_TWO_NODE) != 0)
 		return;
-	(void) snprintf(what, sizeof what, "has no effect: it is for two nodes with one vote each, "
-	    "and here %" PRIu32 " votes are expected", s->file.expected_votes);
+	(void) snprintf(what, sizeof what, "has no effect: it is for two nodes, and here %" PRIu32
+	    " votes are expected", s->file.expected_votes);
 	warn(votes, vq_key_names[VQ_KEY_TWO_NODE], s->file.device_votes > 0
 	    ? "has no effect, because a quorum device decides when one of the two nodes is absent"
 	    : s->tie != VQ_TIE_NONE

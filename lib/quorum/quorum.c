@@ -28,9 +28,12 @@ static struct client_handles handles = {
 /* --- the connection --- */
 
 static cs_error_t
-state_get(quorum_handle_t handle, struct quorum_wire_state *ret_state)
+state_get(quorum_handle_t handle, bool waits, struct quorum_wire_state *ret_state)
 {
-	return session_call(&handles, handle, QUORUM_CALL_STATE, NULL, 0, ret_state,
+	uint8_t byte = 1;
+	const struct iovec iov = { .iov_base = &byte, .iov_len = sizeof byte };
+
+	return session_call(&handles, handle, QUORUM_CALL_STATE, &iov, waits ? 1 : 0, ret_state,
 	    sizeof *ret_state);
 }
 
@@ -80,7 +83,7 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 	    handle);
 	if (error != CS_OK)
 		return error;
-	error = state_get(*handle, &state);
+	error = state_get(*handle, /* waits= */ false, &state);
 	if (error != CS_OK) {
 		(void) session_end(&handles, *handle);
 		return error;
@@ -198,7 +201,7 @@ quorum_getquorate(quorum_handle_t handle, int *quorate)
 
 	if (quorate == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = state_get(handle, &state);
+	error = state_get(handle, /* waits= */ true, &state);
 	if (error == CS_OK)
 		*quorate = state.quorate != 0;
 	return error;

@@ -16,6 +16,7 @@
 
 #define NODES_MAX	4u
 #define KEYS_MAX	(2u * NODES_MAX + 4u)
+#define SEC_NS		UINT64_C(1000000000)
 
 extern const struct cs_engine cs_engine_descriptor;
 
@@ -349,10 +350,13 @@ START_TEST(device_hangs_in_sync)
 	node->ring.seq++;
 	ring.ring = node->ring;
 	cs_engine_descriptor.confchg(node->instance, &ring);
-	cluster_wait(&world->cluster, UINT64_C(5000000000));
 	ck_assert_uint_gt(node->quorum.until_ns, world->cluster.now_ns);
-	cluster_wait(&world->cluster, UINT64_C(5100000000));
+	cluster_wait(&world->cluster, SEC_NS);
 	ck_assert_uint_le(node->quorum.until_ns, world->cluster.now_ns);
+	cluster_wait(&world->cluster, 28 * SEC_NS);
+	ck_assert(node->quorum.quorate);
+	cluster_wait(&world->cluster, SEC_NS);
+	ck_assert(!node->quorum.quorate);
 	node->device = true;
 	world_free(world);
 }
@@ -520,6 +524,104 @@ START_TEST(all_leave)
 }
 END_TEST
 
+static void
+restart(struct world *world, uint32_t id)
+{
+	cluster_down(node_of(world, id), /* clean= */ false);
+	ck_assert(cluster_up(node_of(world, id)));
+	cluster_settle(&world->cluster, node_of(world, id)->partition);
+}
+
+/* Raised votes end with a reload, or with the last daemon that has seen the command. */
+START_TEST(raised_votes_in_memory)
+{
+	struct world *world = world_new("111", "quorum.auto_tie_breaker", 1);
+	struct cs_host *node = node_of(world, 3);
+
+	ck_assert_int_eq(cluster_expect(node, 7), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cluster_expect(node, 5), CS_OK);
+	ck_assert_uint_eq(node->quorum.expected_votes, 5);
+	reload_without(world, 0);
+	ck_assert_uint_eq(node->quorum.expected_votes, 3);
+	ck_assert_int_eq(cluster_expect(node, 5), CS_OK);
+	for (uint32_t id = 1; id <= 3; id++) {
+		ck_assert_uint_eq(node->quorum.expected_votes, 5);
+		restart(world, id);
+	}
+	ck_assert_uint_eq(node->quorum.expected_votes, 3);
+	ck_assert_int_eq(cluster_expect(node, 5), CS_OK);
+	separate(world, "1", 1);
+	ck_assert(!node->quorum.quorate);
+	ck_assert_int_eq(cluster_expect(node, 3), CS_OK);
+	ck_assert(node->quorum.quorate);
+	world_free(world);
+}
+END_TEST
+
+START_TEST(file_for_both_sides)
+{
+	struct world *world = world_new("11", "quorum.expected_votes", 1);
+
+	separate(world, "1", 1);
+	ck_assert(!node_of(world, 1)->quorum.quorate);
+	restart(world, 1);
+	ck_assert(node_of(world, 1)->quorum.quorate);
+	ck_assert(!node_of(world, 2)->quorum.quorate);
+	reload_without(world, 0);
+	ck_assert(node_of(world, 2)->quorum.quorate);
+	world_free(world);
+}
+END_TEST
+
+START_TEST(two_node_with_other_votes)
+{
+	struct world *world = world_new(_i % 2 == 0 ? "11" : "21", "quorum.two_node", 1);
+
+	key_add(world, "quorum.expected_votes", (uint32_t) _i / 2, NULL);
+	reload_without(world, 0);
+	separate(world, "1", 1);
+	ck_assert(node_of(world, 1)->quorum.quorate && node_of(world, 2)->quorum.quorate);
+	world_free(world);
+}
+END_TEST
+
+/* The absent node may have started again and have the vote, although this one saw it end. */
+START_TEST(new_vote_waits)
+{
+	struct world *world = world_new("11", "quorum.device.votes", 1);
+	struct cs_host *node = node_of(world, 1);
+
+	ck_assert(cluster_device(node, true));
+	cluster_down(node_of(world, 2), /* clean= */ true);
+	cluster_settle(&world->cluster, 0);
+	ck_assert_int_eq(device_call(node, &node->conn, VQ_CALL_DEVICE_POLL, 0), CS_OK);
+	ck_assert(!node->quorum.quorate);
+	cluster_wait(&world->cluster, 6 * SEC_NS);
+	ck_assert(!node->quorum.quorate);
+	cluster_wait(&world->cluster, SEC_NS);
+	ck_assert(node->quorum.quorate);
+	world_free(world);
+}
+END_TEST
+
+/* A device that was stopped with its node repeats an old vote.  Only a new ring ends the doubt. */
+START_TEST(vote_lapses)
+{
+	struct world *world = world_new("11", "quorum.device.votes", 1);
+	struct cs_host *node = node_of(world, 1);
+
+	ck_assert(cluster_device(node, true));
+	separate(world, "1", 1);
+	world->cluster.now_ns += 20 * SEC_NS;
+	cs_engine_descriptor.expire(node->instance);
+	cluster_wait(&world->cluster, SEC_NS);
+	ck_assert(node->quorum.quorate && node->quorum.until_ns <= world->cluster.now_ns);
+	cluster_settle(&world->cluster, 1);
+	ck_assert(node->quorum.quorate && node->quorum.until_ns > world->cluster.now_ns);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -546,6 +648,11 @@ main(void)
 	    (int) (sizeof removals / sizeof removals[0]));
 	tcase_add_test(tcase, half_leaves_and_fails);
 	tcase_add_test(tcase, all_leave);
+	tcase_add_test(tcase, raised_votes_in_memory);
+	tcase_add_test(tcase, file_for_both_sides);
+	tcase_add_loop_test(tcase, two_node_with_other_votes, 0, 6);
+	tcase_add_test(tcase, new_vote_waits);
+	tcase_add_test(tcase, vote_lapses);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

@@ -152,6 +152,8 @@ static const struct row {
 	{ "a lost disk, and voters shrink", "last_man_standing=1", "123", "?12", false, 3, 2, 2 },
 	{ "a member is bound", "", "123", "!12", false, 3, 2, 2 },
 	{ "it is not needed", "", "12345", "!1234", true, 5, 4, 3 },
+	{ "the device of a bound member", "device.votes=1", "1234", "d!123", false, 5, 4, 3 },
+	{ "the device of another one", "device.votes=1", "1234", "!1d23", true, 5, 4, 3 },
 	{ "device that does not vote", "device.votes=1", "12", "1", false, 3, 1, 2 },
 	{ "device that votes", "device.votes=1", "12", "d2", true, 3, 2, 2 },
 	{ "device beside the nodes' votes", "device.votes=1 expected_votes=3", "123", "12", false,
@@ -371,8 +373,7 @@ START_TEST(forced)
 }
 END_TEST
 
-/* One of two nodes is left, and the device does not run.  The device votes again when the nodes
- * have a majority beside it. */
+/* One of two nodes is left, and the device does not run.  It counts again when it returns. */
 START_TEST(forced_without_device)
 {
 	struct view v = view_new("12", "device.votes=1");
@@ -380,11 +381,13 @@ START_TEST(forced_without_device)
 	ck_assert_int_eq(expect(&v, "1", 2), -EINVAL);
 	force(&v, "1", 1);
 	ck_assert(!proposes(&v, "1", false));
-	ck_assert_uint_eq(vq_decide(ring_of(&v, "d1")).expected_votes, 1);
+	change(&v, "d1", false, 2);
 	change(&v, "12", false, 3);
 	ck_assert(!quorate(&v, "1"));
 	/* All nodes are there.  The device's votes cannot be declared absent. */
-	ck_assert_int_eq(expect(&v, "12", 2), -EINVAL);
+	ck_assert_int_eq(expect(&v, "d12", 2), -EINVAL);
+	ck_assert_int_eq(expect(&v, "12", 2), 0);
+	ck_assert_uint_eq(v.next.expected_votes, 3);
 }
 END_TEST
 

@@ -33,7 +33,8 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, 
 	to.source->ring = ring;
 }
 
-/* Without the quorum engine the rest is still worth seeing. */
+/* Without the quorum engine the rest is still worth seeing.  A node in doubt holds its first event
+ * back, and is shown without quorum until then. */
 static void
 quorum_open(struct source *source)
 {
@@ -46,8 +47,7 @@ quorum_open(struct source *source)
 		return;
 	}
 	if (quorum_context_set(source->quorum, source) == CS_OK
-	    && quorum_trackstart(source->quorum, CS_TRACK_CHANGES) == CS_OK
-	    && quorum_dispatch(source->quorum, CS_DISPATCH_ONE) == CS_OK)
+	    && quorum_trackstart(source->quorum, CS_TRACK_CHANGES) == CS_OK)
 		return;
 	(void) quorum_finalize(source->quorum);
 	source->quorum = 0;

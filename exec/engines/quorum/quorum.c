@@ -9,6 +9,8 @@
  * when the process groups have their new view and before messages of the new ring are sent.  That
  * gives the order of events that quorum_overview(3) promises.  When quorum ends in between, the
  * event belongs to the last ring that clients know.
+ *
+ * While the provider is in doubt, neither answer would be right, so questions wait for the result.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -23,17 +25,19 @@
 #include <corosync/quorum.h>
 
 #define NODES_MAX	128u	/* members of a ring */
+#define LOOK_NS		UINT64_C(10000000)	/* between two looks while clients wait */
 
 struct nodes {
 	uint32_t id[NODES_MAX];		/* ascending */
 	size_t count;
 };
 
-struct client {				/* has called trackstart */
+struct client {
 	LIST_ENTRY(client) link;
 	struct cs_conn *conn;
 	bool changes;			/* it wants to know them, not only the present state */
-	bool was_unsure;		/* its last event said less than the others know */
+	bool has_asked;			/* for the state */
+	bool awaits_reply, awaits_event;	/* with the present state */
 };
 
 struct quorum {
@@ -46,7 +50,7 @@ struct quorum {
 	struct nodes members;
 	bool quorate;
 	uint32_t expected_votes, total_votes, quorum_votes;
-	LIST_HEAD(, client) trackers;
+	LIST_HEAD(, client) clients;
 };
 
 /* --- events --- */
@@ -87,25 +91,66 @@ event_nodes(struct quorum *quorum, const struct client *client, const struct nod
 }
 
 static void
-event_quorum(struct quorum *quorum, struct client *client, bool quorate)
+event_quorum(struct quorum *quorum, struct client *client)
 {
 	const struct quorum_wire_quorum head = {
 		.ring_seq = quorum->ring.seq,
 		.ring_rep = quorum->ring.rep,
-		.quorate = quorate,
+		.quorate = quorum->quorate,
 		.member_count = (uint32_t) quorum->members.count,
 	};
 	const struct iovec iov[2] = { part(&head, sizeof head), part_nodes(&quorum->members) };
 
-	client->was_unsure = quorate != quorum->quorate;
+	client->awaits_event = false;
 	(void) quorum->ops->event(quorum->host, client->conn, QUORUM_EVENT_QUORUM, iov, 2);
 }
 
-/* Events may wait for a moment when the leases have ended, but answers never do. */
+/* --- the present state --- */
+
 static bool
 is_sure(const struct quorum *quorum)
 {
 	return quorum->quorate && quorum->ops->quorum(quorum->host)->quorate;
+}
+
+static void
+reply_state(const struct quorum *quorum, struct client *client, bool quorate)
+{
+	const struct quorum_wire_state state = {
+		.error = CS_OK,
+		.type = quorum->ops->quorum(quorum->host)->provider != NULL ? QUORUM_SET
+		    : QUORUM_FREE,
+		.quorate = quorate,
+	};
+
+	client->awaits_reply = false;
+	quorum->ops->reply(quorum->host, client->conn, &state, sizeof state);
+}
+
+/* A doubt that ends well during a synchronisation calls no hook, so a timer looks for that. */
+static void
+client_serve(struct quorum *quorum, struct client *client)
+{
+	if (!client->awaits_reply && !client->awaits_event)
+		return;
+	if (quorum->quorate && !is_sure(quorum)) {
+		quorum->ops->timer(quorum->host, quorum->ops->now_ns(quorum->host) + LOOK_NS);
+		return;
+	}
+	if (client->awaits_event)
+		event_quorum(quorum, client);
+	if (client->awaits_reply)
+		reply_state(quorum, client, quorum->quorate);
+}
+
+static void
+quorum_expire(void *instance)
+{
+	struct quorum *quorum = instance;
+	struct client *client;
+
+	LIST_FOREACH(client, &quorum->clients, link)
+		client_serve(quorum, client);
 }
 
 /* --- the ring --- */
@@ -137,7 +182,7 @@ ring_activate(struct quorum *quorum)
 
 	quorum->members = quorum->stayed = quorum->next;
 	quorum->ring = quorum->next_ring;
-	LIST_FOREACH(client, &quorum->trackers, link)
+	LIST_FOREACH(client, &quorum->clients, link)
 		if (client->changes)
 			event_nodes(quorum, client, &joined, &left);
 }
@@ -173,9 +218,10 @@ quorum_quorum(void *instance, const struct cs_quorum *result)
 	if (new_ring)
 		ring_activate(quorum);
 	changed = result_take(quorum, result) || new_ring;
-	LIST_FOREACH(client, &quorum->trackers, link) {
-		if (client->changes && (changed || (client->was_unsure && is_sure(quorum))))
-			event_quorum(quorum, client, quorum->quorate);
+	LIST_FOREACH(client, &quorum->clients, link) {
+		if (client->changes && changed)
+			event_quorum(quorum, client);
+		client_serve(quorum, client);
 	}
 }
 
@@ -221,33 +267,14 @@ reply(const struct quorum *quorum, struct cs_conn *conn, cs_error_t error)
 }
 
 static void
-call_state(const struct quorum *quorum, struct cs_conn *conn)
+call_state(struct quorum *quorum, struct client *client, const struct cs_request *request)
 {
-	const struct quorum_wire_state state = {
-		.error = CS_OK,
-		.type = quorum->ops->quorum(quorum->host)->provider != NULL ? QUORUM_SET
-		    : QUORUM_FREE,
-		.quorate = is_sure(quorum),
-	};
-
-	quorum->ops->reply(quorum->host, conn, &state, sizeof state);
-}
-
-/* The entry of a client, a new one if it has none.  NULL: there is no memory. */
-static struct client *
-client_obtain(struct quorum *quorum, struct cs_conn *conn)
-{
-	struct client *client = quorum->ops->conn_private(conn);
-
-	if (client != NULL)
-		return client;
-	client = calloc(1, sizeof *client);
-	if (client == NULL)
-		return NULL;
-	client->conn = conn;
-	LIST_INSERT_HEAD(&quorum->trackers, client, link);
-	quorum->ops->conn_private_set(conn, client);
-	return client;
+	client->awaits_reply = client->has_asked || request->len > 0;
+	client->has_asked = true;
+	if (client->awaits_reply)
+		client_serve(quorum, client);
+	else
+		reply_state(quorum, client, is_sure(quorum));
 }
 
 /* The present state, in which nobody joins or leaves.  It also comes with CS_TRACK_CHANGES alone:
@@ -258,7 +285,8 @@ event_present(struct quorum *quorum, struct client *client)
 	const struct nodes nobody = { .count = 0 };
 
 	event_nodes(quorum, client, &nobody, &nobody);
-	event_quorum(quorum, client, is_sure(quorum));
+	client->awaits_event = true;
+	client_serve(quorum, client);
 }
 
 static void
@@ -266,7 +294,7 @@ call_track(struct quorum *quorum, struct cs_conn *conn, const struct cs_request 
 {
 	const uint32_t changes = CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY;
 	struct quorum_wire_track ask = { .flags = 0 };
-	struct client *client;
+	struct client *client = quorum->ops->conn_private(conn);
 
 	if (request->len == sizeof ask)
 		memcpy(&ask, request->data, sizeof ask);
@@ -274,9 +302,8 @@ call_track(struct quorum *quorum, struct cs_conn *conn, const struct cs_request 
 		reply(quorum, conn, CS_ERR_INVALID_PARAM);
 		return;
 	}
-	client = client_obtain(quorum, conn);
-	if (client == NULL || client->changes) {
-		reply(quorum, conn, client == NULL ? CS_ERR_NO_MEMORY : CS_ERR_EXIST);
+	if (client->changes) {
+		reply(quorum, conn, CS_ERR_EXIST);
 		return;
 	}
 	client->changes = (ask.flags & changes) != 0;
@@ -285,30 +312,19 @@ call_track(struct quorum *quorum, struct cs_conn *conn, const struct cs_request 
 		event_present(quorum, client);
 }
 
-/* Programs of the 3.x generation also stop what they have not started, and expect no error. */
-static void
-untrack(struct quorum *quorum, struct cs_conn *conn)
-{
-	struct client *client = quorum->ops->conn_private(conn);
-
-	if (client == NULL)
-		return;
-	quorum->ops->conn_private_set(conn, NULL);
-	LIST_REMOVE(client, link);
-	free(client);
-}
-
 static void
 quorum_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
 {
 	struct quorum *quorum = instance;
+	struct client *client = quorum->ops->conn_private(conn);
 
 	if (request->function == QUORUM_CALL_STATE)
-		call_state(quorum, conn);
+		call_state(quorum, client, request);
 	else if (request->function == QUORUM_CALL_TRACK)
 		call_track(quorum, conn, request);
 	else if (request->function == QUORUM_CALL_UNTRACK) {
-		untrack(quorum, conn);
+		/* Programs of the 3.x generation also stop what they have not started. */
+		client->changes = client->awaits_event = false;
 		reply(quorum, conn, CS_OK);
 	} else
 		reply(quorum, conn, CS_ERR_NOT_SUPPORTED);
@@ -317,16 +333,25 @@ quorum_request(void *instance, struct cs_conn *conn, const struct cs_request *re
 static int
 quorum_conn_open(void *instance, struct cs_conn *conn)
 {
-	const struct quorum *quorum = instance;
+	struct quorum *quorum = instance;
+	struct client *client = calloc(1, sizeof *client);
 
-	quorum->ops->conn_private_set(conn, NULL);
+	if (client == NULL)
+		return -ENOMEM;
+	client->conn = conn;
+	LIST_INSERT_HEAD(&quorum->clients, client, link);
+	quorum->ops->conn_private_set(conn, client);
 	return 0;
 }
 
 static void
 quorum_conn_close(void *instance, struct cs_conn *conn)
 {
-	untrack(instance, conn);
+	const struct quorum *quorum = instance;
+	struct client *client = quorum->ops->conn_private(conn);
+
+	LIST_REMOVE(client, link);
+	free(client);
 }
 
 /* --- beginning and end --- */
@@ -340,7 +365,7 @@ quorum_init(struct cs_host *host, void **ret_instance)
 		return -ENOMEM;
 	quorum->host = host;
 	quorum->ops = cs_host_ops(host);
-	LIST_INIT(&quorum->trackers);
+	LIST_INIT(&quorum->clients);
 	*ret_instance = quorum;
 	return 0;
 }
@@ -379,5 +404,6 @@ const struct cs_engine cs_engine_descriptor = {
 	.deliver = quorum_deliver,
 	.confchg = quorum_confchg,
 	.dump = quorum_dump,
+	.expire = quorum_expire,
 	.quorum = quorum_quorum,
 };

@@ -13,20 +13,31 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define BOUND_LOOK_NS	(10 * VQ_MS_NS)	/* a lease may be given back at any time */
-#define LATE_NS		(50 * VQ_MS_NS)	/* a timer that is later shows a pause of this node */
-#define GRACE_NS	(100 * VQ_MS_NS)	/* for the leases to return after it */
 #define STICKY		(VQ_INFO_WAITED | VQ_INFO_REMEMBERS)	/* set on all members at once */
 
 /* --- the flags of the members --- */
+
+/* Where the file gives quorum to both sides, neither needs to wait for the other. */
+uint64_t
+vq_bound_ns(const struct vq *vq)
+{
+	const struct vq_voters *current = &vq->ring.record.current;
+
+	if (current->file == vq->settings.file.file && vq->ring.record.next.epoch == 0
+	    && (vq_is_pair(current) || (current->count == 0
+	    && vq_allows_two_sides(&vq->settings, &vq->settings.nodes))))
+		return 0;
+	return vq->ops->promised_ns(vq->host);
+}
 
 uint32_t
 vq_own_flags(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
 
-	return VQ_INFO_SETS | (vq->waited ? VQ_INFO_WAITED : 0)
+	return VQ_INFO_SETS | VQ_INFO_RULES_3 | (vq->waited ? VQ_INFO_WAITED : 0)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
-	    | (vq->outdated || vq->ops->promised_ns(vq->host) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
+	    | (vq->outdated || vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
 	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
 	    | (device->alive ? VQ_INFO_DEVICE_ALIVE : 0)
 	    | (vq_device_votes(vq) ? VQ_INFO_DEVICE_VOTES : 0)
@@ -108,13 +119,11 @@ vq_quorum(void *instance, const struct cs_quorum *quorum)
 	struct vq *vq = instance;
 
 	(void) quorum;
-	if (!vq->news) {
-		vq_event_sure(vq);
+	vq_event_quorum(vq, vq->news);
+	if (!vq->news)
 		return;
-	}
 	vq->news = false;
 	vq_report(vq);
-	vq_event_quorum(vq, NULL);
 	if (vq->expected_told != vq->told.expected_votes)
 		vq_event_expected(vq);
 	vq->expected_told = vq->told.expected_votes;
@@ -207,9 +216,7 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 		node->leaving = true;
 		break;
 	case VQ_MESSAGE_RAISE:
-		vq->ring.raised_votes = message.expected_votes;
-		vq_compute(vq);
-		vq_propose_due(vq);
+		vq_deliver_raise(vq, node_id, message.expected_votes);
 		break;
 	}
 }
@@ -230,30 +237,23 @@ vq_leave(void *instance)
 
 /* --- time --- */
 
-static uint64_t
-sooner(uint64_t a_ns, uint64_t b_ns)
-{
-	return a_ns == 0 || (b_ns != 0 && b_ns < a_ns) ? b_ns : a_ns;
-}
-
 void
 vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns)
 {
 	uint64_t first_ns = vq->device.expire_ns;
 
-	vq->timer[timer] = timer == VQ_TIMER_LOOK ? sooner(vq->timer[timer], at_ns) : at_ns;
+	vq->timer[timer] = timer == VQ_TIMER_LOOK ? vq_sooner(vq->timer[timer], at_ns) : at_ns;
 	for (size_t i = 0; i < VQ_TIMER_COUNT; i++)
-		first_ns = sooner(first_ns, vq->timer[i]);
+		first_ns = vq_sooner(first_ns, vq->timer[i]);
 	vq->ops->timer(vq->host, first_ns);
 }
 
-/* Stops the timer if it is due.  `*ret_late_ns` gets since when. */
+/* Stops the timer if it is due. */
 static bool
-is_due(struct vq *vq, enum vq_timer timer, uint64_t now_ns, uint64_t *ret_late_ns)
+is_due(struct vq *vq, enum vq_timer timer, uint64_t now_ns)
 {
 	if (vq->timer[timer] == 0 || vq->timer[timer] > now_ns)
 		return false;
-	*ret_late_ns = now_ns - vq->timer[timer];
 	vq->timer[timer] = 0;
 	return true;
 }
@@ -263,23 +263,18 @@ vq_expire(void *instance)
 {
 	struct vq *vq = instance;
 	const uint64_t now_ns = vq_now_ns(vq);
-	uint64_t late_ns;
 
-	if (is_due(vq, VQ_TIMER_LEASE, now_ns, &late_ns) && late_ns > LATE_NS && vq->doubt_ns == 0)
-		vq->grace_ns = now_ns + GRACE_NS;
-	if (is_due(vq, VQ_TIMER_PAUSE, now_ns, &late_ns))
-		vq_pause_check(vq, late_ns);
-	if (is_due(vq, VQ_TIMER_STORE, now_ns, &late_ns))
+	if (is_due(vq, VQ_TIMER_STORE, now_ns))
 		vq_store(vq);
-	if (is_due(vq, VQ_TIMER_REPORT, now_ns, &late_ns))
+	if (is_due(vq, VQ_TIMER_REPORT, now_ns))
 		vq_report_now(vq);
-	if (is_due(vq, VQ_TIMER_REQUEST, now_ns, &late_ns))
+	if (is_due(vq, VQ_TIMER_REQUEST, now_ns))
 		vq_requester_end(vq, CS_ERR_TIMEOUT);
-	if (is_due(vq, VQ_TIMER_SHRINK, now_ns, &late_ns)) {
+	if (is_due(vq, VQ_TIMER_SHRINK, now_ns)) {
 		vq->shrink_due = true;
 		vq_propose_due(vq);
 	}
-	(void) is_due(vq, VQ_TIMER_LOOK, now_ns, &late_ns);
+	(void) is_due(vq, VQ_TIMER_LOOK, now_ns);
 	vq_device_expire(vq, now_ns);
 	vq_state_look(vq);
 	vq_flush(vq);
@@ -308,7 +303,6 @@ vq_init(struct cs_host *host, void **ret_instance)
 	}
 	vq_restore(vq);
 	votes_learn(vq);
-	vq_pause_watch(vq);
 	vq->expected_told = vq->ring.record.current.expected_votes;
 	vq->result = (struct vq_result) { .lack = VQ_LACK_VOTES,
 	    .voters = &vq->ring.record.current, .expected_votes = vq->expected_told };

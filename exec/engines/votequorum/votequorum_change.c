@@ -40,7 +40,7 @@ unsent_send(struct vq *vq, uint32_t what)
 		message.record.next = vq->proposal;
 	} else if (what == VQ_UNSENT_RAISE) {
 		message.type = VQ_MESSAGE_RAISE;
-		message.expected_votes = vq->key_raised;
+		message.expected_votes = vq->raise_wanted;
 	}
 	return vq_send(vq, CS_AGREED, &message);
 }
@@ -73,20 +73,41 @@ propose(struct vq *vq, const struct vq_voters *next)
 	vq_unsent_add(vq, VQ_UNSENT_PROPOSAL);
 }
 
-/* The key quorum.expected_votes may also take quorum away.  No ring could agree on such voters, so
- * that number is a demand beside them, which lasts until the next change.  Returns as the rules do;
+/* More expected votes let no other partition win, so they are no change of the voters, but a demand
+ * beside them.  A ring that lacks quorum without that demand is being forced. */
+static bool
+is_raise(const struct vq *vq, uint32_t expected_votes)
+{
+	return !vq->mixed && expected_votes >= vq->ring.record.current.expected_votes
+	    && vq_has_quorum_raised(&vq->ring, 0);
+}
+
+static uint32_t
+raised_of(const struct vq *vq, uint32_t expected_votes)
+{
+	return expected_votes > vq->ring.record.current.expected_votes ? expected_votes : 0;
+}
+
+static void
+raise_send(struct vq *vq, uint32_t raised_votes)
+{
+	vq->raise_wanted = raised_votes;
+	vq_unsent_add(vq, VQ_UNSENT_RAISE);
+}
+
+/* Unlike the command, the key quorum.expected_votes may take quorum away.  Returns as the rules do;
  * 1: there is nothing to propose. */
 static int
 key_expected_follow(struct vq *vq, struct vq_voters *ret_next)
 {
 	const uint32_t total = vq->result.total_votes, wanted = vq->key_expected;
-	const uint32_t raised = wanted != VQ_BACK_TO_FILE && wanted / 2 >= total ? wanted : 0;
+	const uint32_t raised = wanted == VQ_BACK_TO_FILE ? 0 : wanted / 2 >= total ? wanted
+	    : is_raise(vq, wanted) ? raised_of(vq, wanted) : 0;
 
 	if (raised != 0 && (vq->mixed || raised > VQ_EXPECTED_MAX))
 		return -EINVAL;
 	if (raised != vq->ring.raised_votes) {
-		vq->key_raised = raised;
-		vq_unsent_add(vq, VQ_UNSENT_RAISE);
+		raise_send(vq, raised);
 		return raised != 0 ? 1 : -EAGAIN;
 	}
 	if (wanted == VQ_BACK_TO_FILE)
@@ -161,33 +182,84 @@ vq_requester_end(struct vq *vq, cs_error_t error)
 		vq_reply(vq, client, error);
 }
 
-void
-vq_propose_for(struct vq *vq, struct vq_client *client, int r, const struct vq_voters *next)
+/* Lets the client wait for its change, or refuses it.  `r` is the result of the rule. */
+static bool
+requester_begin(struct vq *vq, struct vq_client *client, int r)
 {
 	if (!vq->active || vq->requester != NULL || vq->proposing)
 		r = -EAGAIN;
-	if (r == 0) {
-		vq->requester = client;
-		vq_timer_set(vq, VQ_TIMER_REQUEST, vq_now_ns(vq) + REQUEST_NS);
-		propose(vq, next);
-		return;
+	if (r < 0) {
+		vq_reply(vq, client, r == -EAGAIN ? CS_ERR_TRY_AGAIN : r == -ENOENT
+		    ? CS_ERR_NAME_NOT_FOUND : CS_ERR_INVALID_PARAM);
+		return false;
 	}
-	vq_reply(vq, client, r == -EAGAIN ? CS_ERR_TRY_AGAIN : r == -ENOENT
-	    ? CS_ERR_NAME_NOT_FOUND : CS_ERR_INVALID_PARAM);
+	vq->requester = client;
+	vq_timer_set(vq, VQ_TIMER_REQUEST, vq_now_ns(vq) + REQUEST_NS);
+	return true;
+}
+
+void
+vq_command_votes(struct vq *vq, struct vq_client *client, uint32_t node_id, uint32_t votes)
+{
+	struct vq_voters next;
+
+	if (requester_begin(vq, client, vq_propose_votes(&vq->settings, &vq->ring, node_id, votes,
+	    &next)))
+		propose(vq, &next);
+}
+
+void
+vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes)
+{
+	const uint32_t raised = raised_of(vq, expected_votes);
+	const bool raises = is_raise(vq, expected_votes);
+	struct vq_voters next;
+	const int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
+	    : !raises ? vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next)
+	    : vq_has_quorum_raised(&vq->ring, raised) ? 0 : -EINVAL;
+
+	if (!requester_begin(vq, client, r))
+		return;
+	if (raises)
+		raise_send(vq, raised);
+	else
+		propose(vq, &next);
 }
 
 /* --- ordered messages --- */
+
+void
+vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes)
+{
+	vq->ring.raised_votes = vq->own_raised = raised_votes;
+	vq_compute(vq);
+	if (node_id == vq->own_id && !vq->proposing)
+		vq_requester_end(vq, CS_OK);
+	vq_propose_due(vq);
+}
+
+/* Raised votes outlast the changes that only add votes or move the tie breaker. */
+static bool
+keeps_raised(const struct vq_ring *ring, const struct vq_voters *next)
+{
+	const struct vq_voters *current = &ring->record.current;
+
+	return !ring->has_elder && (next->flags & VQ_FORCED) == 0
+	    && next->expected_votes < ring->raised_votes
+	    && next->expected_votes >= current->expected_votes && !vq_voters_equal(next, current);
+}
 
 static void
 voters_replace(struct vq *vq, struct vq_voters voters)
 {
 	struct vq_record *record = &vq->ring.record;
 
-	cs_assert(voters.epoch > record->current.epoch);
+	cs_assert(voters.epoch > record->current.epoch);	/* Q7 */
 	vq_file_judge(vq, &voters);
+	if (!keeps_raised(&vq->ring, &voters))
+		vq->ring.raised_votes = vq->own_raised = 0;
 	record->current = voters;
 	record->next = (struct vq_voters) { .epoch = 0 };
-	vq->ring.raised_votes = 0;
 	vq->confirm_due = false;
 	vq->unsent &= ~VQ_UNSENT_CONFIRM;
 	for (size_t i = 0; i < vq->ring.count; i++)
@@ -237,6 +309,6 @@ vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch, uin
 		if (vq->node[i].heard && !vq->node[i].confirmed)
 			return;
 	}
-	cs_assert(!vq->confirm_due);	/* this node has stored them, too */
+	cs_assert(!vq->confirm_due);	/* Q8 */
 	voters_replace(vq, *next);
 }

@@ -65,7 +65,7 @@ event_send(struct vq *vq, struct vq_client *only, uint32_t function, uint64_t *c
 	struct vq_client *client;
 
 	LIST_FOREACH(client, &vq->clients, link) {
-		if (!client->tracks || (only != NULL && only != client))
+		if (only != NULL ? only != client : !client->tracks)
 			continue;
 		*context = client->context;
 		(void) vq->ops->event(vq->host, client->conn, function, iov, 2);
@@ -86,17 +86,14 @@ vq_event_nodes(struct vq *vq, struct vq_client *client)
 	    head.count * sizeof ids[0]);
 }
 
-void
-vq_event_quorum(struct vq *vq, struct vq_client *client)
+static void
+event_quorum(struct vq *vq, struct vq_client *client)
 {
-	struct vq_wire_quorum head = {
-		.quorate = client == NULL ? vq->told.quorate : vq_is_sure(vq),
-		.count = (uint32_t) vq->node_count,
-	};
+	struct vq_wire_quorum head = { .quorate = vq->told.quorate,
+	    .count = (uint32_t) vq->node_count };
 	struct vq_wire_state states[VQ_NODES_MAX];
 
-	if (client != NULL)
-		client->was_unsure = head.quorate != vq->told.quorate;
+	client->awaits_state = false;
 	for (size_t i = 0; i < vq->node_count; i++)
 		states[i] = (struct vq_wire_state) { vq->node[i].node_id, vq->node[i].state };
 	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
@@ -104,13 +101,14 @@ vq_event_quorum(struct vq *vq, struct vq_client *client)
 }
 
 void
-vq_event_sure(struct vq *vq)
+vq_event_quorum(struct vq *vq, bool is_news)
 {
 	struct vq_client *client;
 
 	LIST_FOREACH(client, &vq->clients, link) {
-		if (client->was_unsure && vq_is_sure(vq))
-			vq_event_quorum(vq, client);
+		if ((is_news && client->tracks)
+		    || (client->awaits_state && vq->told.quorate == vq_is_sure(vq)))
+			event_quorum(vq, client);
 	}
 }
 
@@ -176,25 +174,6 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 }
 
 static void
-call_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes)
-{
-	struct vq_voters next;
-	int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
-	    : vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next);
-
-	vq_propose_for(vq, client, r, &next);
-}
-
-static void
-call_votes(struct vq *vq, struct vq_client *client, const struct vq_wire_node *ask)
-{
-	struct vq_voters next;
-
-	vq_propose_for(vq, client, vq_propose_votes(&vq->settings, &vq->ring,
-	    ask->node_id == 0 ? vq->own_id : ask->node_id, ask->votes, &next), &next);
-}
-
-static void
 call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *track)
 {
 	const uint32_t all = CS_TRACK_CURRENT | CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY;
@@ -207,12 +186,12 @@ call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *
 		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
 		return;
 	}
-	client->tracks = true;
 	client->context = track->context;
 	vq_reply(vq, client, CS_OK);
 	if (track->flags != CS_TRACK_CHANGES_ONLY) {
 		vq_event_nodes(vq, client);
-		vq_event_quorum(vq, client);
+		client->awaits_state = true;
+		vq_event_quorum(vq, /* is_news= */ false);
 	}
 	client->tracks = (track->flags & (CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY)) != 0;
 }
@@ -255,7 +234,7 @@ vq_request(void *instance, struct cs_conn *conn, const struct cs_request *reques
 	}
 	if (request->function == VQ_CALL_UNTRACK) {
 		vq_reply(vq, client, client->tracks ? CS_OK : CS_ERR_NOT_EXIST);
-		client->tracks = false;
+		client->tracks = client->awaits_state = false;
 		return;
 	}
 	if (request->len != len) {
@@ -270,9 +249,10 @@ vq_request(void *instance, struct cs_conn *conn, const struct cs_request *reques
 	else if (!vq->ops->conn_may_change(vq->host, conn))
 		vq_reply(vq, client, CS_ERR_ACCESS);
 	else if (request->function == VQ_CALL_EXPECTED)
-		call_expected(vq, client, ask.number.number);
+		vq_command_expected(vq, client, ask.number.number);
 	else if (request->function == VQ_CALL_VOTES)
-		call_votes(vq, client, &ask.node);
+		vq_command_votes(vq, client, ask.node.node_id == 0 ? vq->own_id : ask.node.node_id,
+		    ask.node.votes);
 	else
 		vq_reply(vq, client, CS_ERR_NOT_SUPPORTED);
 }

@@ -5,9 +5,8 @@
  * something that the nodes cannot, such as a witness host.  It must poll regularly.  After a change
  * of the ring the synchronisation waits for its vote, because the result may depend on it.
  *
- * A witness that no longer hears a node gives its vote to another partition, and that node's device
- * may learn of it only later.  So after a member went silent while its device voted, a vote counts
- * only when it has stood for half of the device's timeout.
+ * The vote is a short lease, which is renewed while this node would learn of its end.  A vote that
+ * begins anew waits until the lease of the other side has ended.  PROTOCOL.md has the proof.
  */
 #include <stdio.h>
 #include <string.h>
@@ -17,9 +16,7 @@
 
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define PAUSE_CHECKS	16u	/* within the time after which a vote expires */
-#define WITHDRAWAL_CHECKS 2u	/* of these; then the others must know that a vote has ended */
-#define PAUSE_LEAST_NS	UINT64_C(100000000)	/* A busy machine may stop a node for less. */
+#define LEASE_LEAST_NS	(20 * VQ_MS_NS)
 
 static bool
 is_registered_as(const struct vq_device *device, const char *name)
@@ -68,19 +65,24 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 {
 	struct vq_device *device = &vq->device;
 	const uint64_t now_ns = vq_now_ns(vq);
+	const bool is_current = ask->ring_seq == vq->ring_id.seq
+	    && ask->ring_rep == vq->ring_id.rep;
+	const bool begins = ask->value != 0 && !device->votes;
 
-	if (ask->ring_seq != vq->ring_id.seq || ask->ring_rep != vq->ring_id.rep)
+	/* A refusal for the ring before also shows that the witness may have preferred others. */
+	if (!is_current) {
+		device->votes &= ask->value != 0 || device->answered;
 		return CS_ERR_MESSAGE_ERROR;
-	device->alive = true;
+	}
+	if (begins)
+		device->since_ns = now_ns;
+	device->alive = device->answered = true;
 	device->votes = ask->value != 0;
-	device->answered = true;
-	device->expire_ns = device->vote_ns = now_ns + vq->settings.device_timeout_ns;
-	if (!device->votes)
-		device->mature_ns = 0;
-	else if (device->mature_ns == 0)
-		device->mature_ns = now_ns + vq->settings.device_timeout_ns / 2;
-	if (device->mature_ns > now_ns)
-		vq_timer_set(vq, VQ_TIMER_LOOK, device->mature_ns);
+	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
+	if (begins && !vq_device_votes(vq))
+		vq->ops->log(vq->host, LOG_NOTICE, "The vote of the quorum device counts in %llu "
+		    "ms, when absent nodes can no longer have it.",
+		    (unsigned long long) (vq_device_wait_ns(vq) / VQ_MS_NS));
 	state_changed(vq);
 	return CS_OK;
 }
@@ -143,32 +145,143 @@ vq_device_ring(struct vq *vq)
 {
 	struct vq_device *device = &vq->device;
 
-	device->answered = vq->device_votes_old = false;
+	device->answered = false;
 	if (device->alive)
 		device->expire_ns = vq_now_ns(vq) + vq->settings.device_sync_timeout_ns;
 	vq_lease_look(vq);
 }
 
-static bool
-is_mature(const struct vq *vq)
+/* --- the lease --- */
+
+/* An idle ring shows only in each heartbeat that it delivers. */
+static uint64_t
+length_ns(const struct vq *vq)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].rival && !vq->node[i].removed)
-			return vq->device.mature_ns != 0 && vq->device.mature_ns <= vq_now_ns(vq);
-	}
-	return true;
+	const uint64_t part_ns = vq->settings.device_timeout_ns / 10;
+	const uint64_t least_ns = 3 * vq->heartbeat_ns + LEASE_LEAST_NS;
+
+	return part_ns > least_ns ? part_ns : least_ns;
 }
 
+/* Two devices may both vote for 0.4 of the timeout, and a sixteenth of that is a margin. */
+uint64_t
+vq_device_wait_ns(const struct vq *vq)
+{
+	return vq->settings.device_timeout_ns * 17 / 40 + 2 * length_ns(vq);
+}
+
+static bool
+has_lapsed(const struct vq *vq)
+{
+	return vq->lapsed_seq == vq->ring_id.seq;
+}
+
+static uint64_t
+mature_ns(const struct vq *vq)
+{
+	const struct vq_device *device = &vq->device;
+	/* A break within the ring of the pause would turn the doubt into "no quorum". */
+	const bool is_broken = device->resumed_ns > device->since_ns && !has_lapsed(vq);
+
+	return (is_broken ? device->resumed_ns : device->since_ns) + vq_device_wait_ns(vq);
+}
+
+/* A ring with all nodes has no other side. */
 bool
 vq_device_votes(const struct vq *vq)
 {
-	return vq->device.answered && vq->device.votes && is_mature(vq);
+	return vq->device.answered && vq->device.votes
+	    && (mature_ns(vq) <= vq_now_ns(vq) || (vq->active && vq_is_whole(&vq->ring)));
 }
 
 bool
 vq_device_is_awaited(const struct vq *vq)
 {
-	return vq->device.alive && (!vq->device.answered || (vq->device.votes && !is_mature(vq)));
+	return vq->device.alive && (!vq->device.answered || vq->device.votes)
+	    && !vq_device_votes(vq);
+}
+
+/* Do the members of the newest ring believe that this node's device votes? */
+static bool
+is_announced(const struct vq *vq)
+{
+	const uint32_t flags = vq->active ? vq_member_find(&vq->ring, vq->own_id)->flags
+	    : vq->info_sent ? vq->announced : 0;
+
+	return (flags & VQ_INFO_DEVICE_VOTES) != 0;
+}
+
+/* The latest moment at which a device is known to have voted for the ring, or 0.  This node hears
+ * its own device directly, and the others while the ring delivers. */
+static uint64_t
+evidence_ns(const struct vq *vq, uint64_t now_ns)
+{
+	if (is_announced(vq) && vq_device_votes(vq))
+		return now_ns;
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		if (vq->ring.member[i].node_id != vq->own_id
+		    && (vq->ring.member[i].flags & VQ_INFO_DEVICE_VOTES) != 0)
+			return vq->ops->flowed_ns(vq->host);
+	}
+	return 0;
+}
+
+/* A lease that has run out is not renewed, because a device that was stopped with its node repeats
+ * an old vote.  The time that this node did not run does not count against the device. */
+static void
+lapse_note(struct vq *vq, uint64_t now_ns)
+{
+	struct vq_device *device = &vq->device;
+
+	if (vq->active && vq->vote_ns != 0 && vq->vote_ns <= now_ns)
+		vq->lapsed_seq = vq->ring_id.seq;
+	if (vq->vouched_ns == 0 || vq->vouched_ns > now_ns)
+		return;
+	vq->lapsed_seq = vq->ring_id.seq;
+	if (device->alive && device->expire_ns < now_ns + vq->settings.device_timeout_ns)
+		device->expire_ns = now_ns + vq->settings.device_timeout_ns;
+	if (now_ns - vq->vouched_ns > vq->settings.device_timeout_ns)
+		device->resumed_ns = now_ns;
+	vq->vouched_ns = 0;
+}
+
+/* In a new ring the devices ask their witness again. */
+static void
+ring_renew(struct vq *vq)
+{
+	const struct cs_value yes = { CS_VALUE_STRING, "yes", sizeof "yes" };
+
+	if (vq->renewed_seq == vq->ring_id.seq
+	    || (vq->active && vq_holds(&vq->ring, NULL, /* device= */ false)))
+		return;
+	vq->ops->log(vq->host, LOG_WARNING, "The vote of the quorum device has expired, because "
+	    "this node or its ring stood still. It is asked for again in a new ring.");
+	if (vq->store->set(vq->host, NULL, "runtime.force_gather", &yes) == 0)
+		vq->renewed_seq = vq->ring_id.seq;
+}
+
+uint64_t
+vq_device_lease(struct vq *vq, uint64_t now_ns)
+{
+	uint64_t from_ns;
+
+	if (vq->settings.file.device_votes == 0 && vq->ring.record.current.device_votes == 0) {
+		vq->vote_ns = vq->vouched_ns = 0;
+		return 0;
+	}
+	lapse_note(vq, now_ns);
+	if (!is_announced(vq) || vq_device_votes(vq))
+		vq->vouched_ns = vq->device.alive ? now_ns + length_ns(vq) : 0;
+	if (has_lapsed(vq)) {
+		vq->vote_ns = 0;
+		ring_renew(vq);
+	} else if (vq->active) {
+		from_ns = evidence_ns(vq, now_ns);
+		vq->vote_ns = from_ns == 0 ? 0 : from_ns + length_ns(vq);
+	} else if (vq->device.answered && !vq->device.votes) {
+		vq->vote_ns = 0;
+	}
+	return vq_sooner(now_ns + length_ns(vq) / 4, mature_ns(vq) > now_ns ? mature_ns(vq) : 0);
 }
 
 void
@@ -176,113 +289,12 @@ vq_device_expire(struct vq *vq, uint64_t now_ns)
 {
 	struct vq_device *device = &vq->device;
 
-	if (device->mature_ns > now_ns)
-		vq_timer_set(vq, VQ_TIMER_LOOK, device->mature_ns);
+	lapse_note(vq, now_ns);
 	if (device->expire_ns == 0 || device->expire_ns > now_ns)
 		return;
-	device->expire_ns = device->mature_ns = 0;
+	device->expire_ns = 0;
 	device->alive = device->votes = false;
 	device->answered = true;
 	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has not polled in time, so its "
 	    "votes do not count until it does.", device->name);
-}
-
-/* --- pauses of this node --- */
-
-static uint64_t
-at_least(uint64_t ns)
-{
-	return ns > PAUSE_LEAST_NS ? ns : PAUSE_LEAST_NS;
-}
-
-/* A pause that is longer may outlast the votes of the devices. */
-static uint64_t
-pause_least_ns(const struct vq *vq)
-{
-	const uint64_t timeout_ns = vq->settings.device_timeout_ns;
-
-	return at_least(timeout_ns / 2 - timeout_ns / PAUSE_CHECKS);
-}
-
-void
-vq_pause_watch(struct vq *vq)
-{
-	vq_timer_set(vq, VQ_TIMER_PAUSE, vq->settings.file.device_votes == 0 ? 0
-	    : vq_now_ns(vq) + at_least(vq->settings.device_timeout_ns / PAUSE_CHECKS));
-}
-
-/* A vote lasts only for a while after this node could have learned of its end.  It hears its own
- * device directly, and the others only while their ring delivers.  Of the half timeout, they
- * get WITHDRAWAL_CHECKS to send the news. */
-static uint64_t
-vote_until_ns(const struct vq *vq, const struct vq_member *member)
-{
-	const uint64_t timeout_ns = vq->settings.device_timeout_ns;
-	const uint64_t span_ns = at_least(timeout_ns / 2 - timeout_ns / PAUSE_CHECKS
-	    * WITHDRAWAL_CHECKS);
-
-	if ((member->flags & VQ_INFO_DEVICE_VOTES) == 0 || vq->device_votes_expired)
-		return 0;
-	if (member->node_id == vq->own_id)
-		return vq->device.votes ? vq->device.vote_ns : 0;
-	return vq->active ? vq->ops->flowed_ns(vq->host) + span_ns : 0;
-}
-
-uint64_t
-vq_device_until_ns(const struct vq *vq)
-{
-	const uint64_t awake_ns = vq->timer[VQ_TIMER_PAUSE] == 0 ? UINT64_MAX
-	    : vq->timer[VQ_TIMER_PAUSE] + pause_least_ns(vq);
-	uint64_t until_ns = 0;
-
-	for (size_t i = 0; i < vq->ring.count; i++) {
-		const uint64_t at_ns = vote_until_ns(vq, &vq->ring.member[i]);
-
-		until_ns = at_ns > until_ns ? at_ns : until_ns;
-	}
-	return until_ns < awake_ns ? until_ns : awake_ns;
-}
-
-static void
-ring_renew(const struct vq *vq)
-{
-	const struct cs_value yes = { CS_VALUE_STRING, "yes", sizeof "yes" };
-
-	(void) vq->store->set(vq->host, NULL, "runtime.force_gather", &yes);
-}
-
-/* A congested ring may take long to deliver the end of this node's vote.  A new ring does not. */
-static void
-withdrawal_check(struct vq *vq)
-{
-	const struct vq_member *own = vq_member_find(&vq->ring, vq->own_id);
-
-	if (!vq->active || vq->device.votes || own == NULL
-	    || (own->flags & VQ_INFO_DEVICE_VOTES) == 0) {
-		vq->withdrawal_checks = 0;
-	} else if (++vq->withdrawal_checks == WITHDRAWAL_CHECKS) {
-		vq->ops->log(vq->host, LOG_WARNING, "The ring has not delivered in time that the "
-		    "quorum device stopped voting, so a new one is formed.");
-		ring_renew(vq);
-	}
-}
-
-/* When all nodes of a ring were stopped, the votes of their devices may have expired, and the
- * devices may vote for another partition now.  So the votes do not count any more, and a new ring
- * is formed, in which the devices vote again. */
-void
-vq_pause_check(struct vq *vq, uint64_t late_ns)
-{
-	vq_pause_watch(vq);
-	if (!vq->device_votes_expired && late_ns >= pause_least_ns(vq)
-	    && vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES)) {
-		vq->ops->log(vq->host, LOG_WARNING, "This node was stopped for %llu ms. The votes "
-		    "of quorum devices do not count until they are repeated in a new ring.",
-		    (unsigned long long) (late_ns / VQ_MS_NS));
-		vq->device_votes_expired = true;
-	}
-	vq->device_votes_old |= late_ns >= pause_least_ns(vq);
-	withdrawal_check(vq);
-	if (vq->device_votes_expired && vq->active)
-		ring_renew(vq);
 }

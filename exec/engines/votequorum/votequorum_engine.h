@@ -5,6 +5,7 @@
  *
  *	votequorum.c		ordered messages, the result, timers
  *	votequorum_change.c	changes of the voters: proposing and confirming
+ *	votequorum_check.c	the invariants
  *	votequorum_client.c	calls and events of libvotequorum
  *	votequorum_device.c	the quorum device of this node
  *	votequorum_lease.c	what this node may say now
@@ -45,7 +46,6 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	bool present;			/* it is in the ring, */
 	uint64_t incarnation;		/* with this start of its daemon, */
 	bool leaving;			/* which has said that it is about to leave */
-	bool rival;			/* it went silent while its device voted */
 	uint64_t file_epoch;	/* of its stored voters if they come from its file, plus 1 */
 };
 
@@ -54,7 +54,7 @@ struct vq_client {
 	struct cs_conn *conn;
 	bool tracks;
 	uint64_t context;
-	bool was_unsure;		/* its first event said less than the others know */
+	bool awaits_state;		/* its first event waits while this node is in doubt */
 	bool was_device;		/* it has registered as the quorum device, */
 	bool was_removed;		/* which a reload has removed since */
 };
@@ -66,9 +66,9 @@ struct vq_device {
 	bool votes;
 	bool master_wins;
 	bool answered;			/* it has polled since the ring began */
-	uint64_t vote_ns;		/* its last vote ends then, also in a synchronisation */
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
-	uint64_t mature_ns;	/* beside a rival its vote counts from then on; 0: not set */
+	uint64_t since_ns;		/* it has voted without a break since then */
+	uint64_t resumed_ns;		/* the last pause that outlasted its timeout ended then */
 };
 
 /* Messages that multicast() has not accepted yet. */
@@ -87,7 +87,6 @@ enum vq_timer {
 	VQ_TIMER_STORE,			/* the next attempt */
 	VQ_TIMER_REQUEST,		/* the client stops waiting for its change */
 	VQ_TIMER_REPORT,		/* the latest time for a line in the log */
-	VQ_TIMER_PAUSE,			/* was this node stopped? */
 	VQ_TIMER_COUNT
 };
 
@@ -105,8 +104,10 @@ struct vq {
 	const struct cs_store_ops *store;
 	uint64_t timer[VQ_TIMER_COUNT];	/* 0: off */
 	struct vq_settings settings;
+	uint64_t silence_ns, heartbeat_ns;	/* of the ring */
 	uint32_t own_id;
 	uint32_t own_votes;		/* by the file, or as an administrator has changed them */
+	uint32_t own_raised;		/* the raised votes whose command this daemon has seen */
 	bool reloading;			/* the keys of the configuration change */
 	bool waited;			/* this node has been in a ring with quorum */
 	bool remembers;			/* it stores the voters */
@@ -143,16 +144,18 @@ struct vq {
 	bool confirm_due;		/* when the record is stored */
 	bool shrink_due;		/* the window of last_man_standing has ended */
 	uint32_t unsent;		/* VQ_UNSENT_* */
+	uint32_t raise_wanted;		/* for VQ_UNSENT_RAISE */
 	struct vq_client *requester;	/* waits for the change that it proposed; or NULL */
 	/* What an administrator has set in keys, until it is in effect. */
-	uint32_t key_expected, key_raised;
+	uint32_t key_expected;
 	struct vq_voters key_votes;
 	bool keys_used;			/* since the file was read */
 
 	struct vq_device device;
-	bool device_votes_expired;	/* this node was stopped, so no vote for `ring` counts */
-	bool device_votes_old;		/* nor one for the ring that was being synchronised then */
-	uint32_t withdrawal_checks;	/* at which `ring` still had our vote that has ended */
+	uint64_t vote_ns;		/* the lease of the vote for `ring` ends then; 0: none */
+	uint64_t vouched_ns;		/* the same for what this node says of its own device */
+	uint64_t lapsed_seq;		/* one of them ran out in this ring, */
+	uint64_t renewed_seq;		/* and this one was ended for that reason */
 	LIST_HEAD(, vq_client) clients;
 };
 
@@ -162,7 +165,16 @@ vq_now_ns(const struct vq *vq)
 	return vq->ops->now_ns(vq->host);
 }
 
+/* The earlier of two times, of which 0 means none. */
+static inline uint64_t
+vq_sooner(uint64_t a_ns, uint64_t b_ns)
+{
+	return a_ns == 0 || (b_ns != 0 && b_ns < a_ns) ? b_ns : a_ns;
+}
+
 /* votequorum.c */
+/* Until when this node does not count because of its promises. */
+uint64_t vq_bound_ns(const struct vq *vq);
 /* What this node announces about itself. */
 uint32_t vq_own_flags(const struct vq *vq);
 /* Announce that again if it has changed. */
@@ -172,6 +184,9 @@ void vq_flag_all(struct vq *vq, uint32_t flag);
 /* The ring has changed in some way.  Compute the result, and act on it. */
 void vq_compute(struct vq *vq);
 void vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns);
+
+/* votequorum_check.c */
+void vq_check(const struct vq *vq);
 
 /* votequorum_nodes.c */
 struct vq_node *vq_node_find(struct vq *vq, uint32_t node_id);
@@ -184,6 +199,8 @@ struct vq_voters vq_nodes_ended(const struct vq *vq);
 uint32_t vq_votes_of(const struct vq *vq, const struct vq_node *node);
 
 /* votequorum_sync.c */
+/* The newest ring at its best: no member is bound, and `device` says that this node's one votes. */
+void vq_ring_hoped(const struct vq *vq, bool device, struct vq_ring *ret_ring);
 void vq_confchg(void *instance, const struct cs_configuration *configuration);
 int vq_sync_process(void *instance);
 void vq_sync_activate(void *instance);
@@ -206,8 +223,10 @@ void vq_flush(struct vq *vq);
 void vq_unsent_add(struct vq *vq, uint32_t what);
 /* Propose what the rules or the keys demand. */
 void vq_propose_due(struct vq *vq);
-/* Propose for a client.  `r` is the result of the rule. */
-void vq_propose_for(struct vq *vq, struct vq_client *client, int r, const struct vq_voters *next);
+/* The commands of a client, which gets the reply. */
+void vq_command_votes(struct vq *vq, struct vq_client *client, uint32_t node_id, uint32_t votes);
+void vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes);
+void vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes);
 void vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *next);
 void vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch,
     uint64_t ring_seq);
@@ -229,10 +248,9 @@ void vq_conn_close(void *instance, struct cs_conn *conn);
 void vq_request(void *instance, struct cs_conn *conn, const struct cs_request *request);
 void vq_reply(const struct vq *vq, const struct vq_client *client, cs_error_t error);
 void vq_event_nodes(struct vq *vq, struct vq_client *client);	/* NULL: to all that track */
-void vq_event_quorum(struct vq *vq, struct vq_client *client);
+/* To the clients that wait for their first event, and news also to all that track. */
+void vq_event_quorum(struct vq *vq, bool is_news);
 void vq_event_expected(struct vq *vq);
-/* This node is sure of its quorum again. */
-void vq_event_sure(struct vq *vq);
 
 /* votequorum_device.c */
 void vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
@@ -246,12 +264,11 @@ void vq_device_ring(struct vq *vq);
 bool vq_device_votes(const struct vq *vq);
 /* May it still do so in time for the synchronisation? */
 bool vq_device_is_awaited(const struct vq *vq);
-/* Until when the votes of the members' devices count for the ring that was synchronised last. */
-uint64_t vq_device_until_ns(const struct vq *vq);
+/* For how long a new vote does not count, because the other side may still have the old one. */
+uint64_t vq_device_wait_ns(const struct vq *vq);
+/* Renew or end the lease of the vote.  Returns when that is due again, or 0. */
+uint64_t vq_device_lease(struct vq *vq, uint64_t now_ns);
 void vq_device_expire(struct vq *vq, uint64_t now_ns);
-/* Set the timer that notices when this node was stopped. */
-void vq_pause_watch(struct vq *vq);
-void vq_pause_check(struct vq *vq, uint64_t late_ns);
 
 /* votequorum_report.c */
 /* Log the result, as soon as the voters have followed the change of the ring. */

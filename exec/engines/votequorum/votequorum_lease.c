@@ -4,14 +4,15 @@
  * What this node may say now.  The rules give a ring quorum, but its members may be in another ring
  * by now.  So this node has quorum only while the members from which it has a lease would have it.
  *
- * When the leases end, all answers say "no quorum" at once.  The event about that makes programs
- * stop their work, so it waits in two cases in which the ring may well go on: for a moment after a
- * pause of this node, and while a quorum device has yet to decide between the sides.
+ * When the leases end while this side may well keep quorum, the node is in doubt.  "No quorum"
+ * would make programs stop their work, so events and answers wait for the result (PROTOCOL.md).
  */
-#include "exec/base/assert.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define LOOK_NS		(5 * VQ_MS_NS)	/* while the leases do not suffice */
+#define LATE_NS		(50 * VQ_MS_NS)	/* a timer that is later shows a pause of this node */
+#define GRACE_NS	(100 * VQ_MS_NS)	/* for the leases to return after it */
+#define FORMING_NS	(1000 * VQ_MS_NS)	/* by which a promise outlasts the silence */
 
 static uint64_t
 lease_ns(const struct vq *vq, size_t place)
@@ -53,7 +54,7 @@ holds_at(const struct vq *vq, uint64_t at_ns, bool device)
 static uint64_t
 until_find(const struct vq *vq, uint64_t now_ns)
 {
-	uint64_t good_ns = now_ns, bad_ns = 0, all_ns = vq_device_until_ns(vq);
+	uint64_t good_ns = now_ns, bad_ns = 0, all_ns = vq->vote_ns;
 
 	for (size_t i = 0; i < vq->ring.count; i++) {
 		const uint64_t at_ns = lease_ns(vq, i);
@@ -86,13 +87,47 @@ device_has_decided(const struct vq *vq, uint64_t now_ns)
 	return false;
 }
 
+/* Could the members of the newest ring from which this node has leases still get quorum? */
 static bool
-event_waits(const struct vq *vq, uint64_t now_ns)
+may_hold(const struct vq *vq, uint64_t now_ns, bool device)
 {
-	if (now_ns < vq->grace_ns)
+	struct vq_ring ring;
+	bool out[VQ_NODES_MAX];
+
+	vq_ring_hoped(vq, vq_device_is_awaited(vq) || vq_device_votes(vq), &ring);
+	for (size_t i = 0; i < ring.count; i++)
+		out[i] = vq->ops->lease_ns(vq->host, ring.member[i].node_id) <= now_ns;
+	return vq_holds(&ring, out, device);
+}
+
+/* Once the device has voted for the new ring, only our own waits remain. */
+static bool
+doubt_lasts(const struct vq *vq, uint64_t now_ns)
+{
+	const uint64_t span_ns = now_ns - vq->doubt_ns, promise_ns = vq->silence_ns + FORMING_NS;
+	const bool has_won = !vq->active && vq->device.answered && vq->device.votes;
+
+	if (now_ns < vq->grace_ns
+	    || (span_ns < promise_ns && may_hold(vq, now_ns, /* device= */ false)))
 		return true;
-	return now_ns < vq->doubt_ns + vq->settings.device_sync_timeout_ns
-	    && !device_has_decided(vq, now_ns) && holds_at(vq, now_ns, /* device= */ true);
+	return span_ns < vq->settings.device_sync_timeout_ns
+	    + (has_won ? vq_device_wait_ns(vq) + promise_ns : 0) && !device_has_decided(vq, now_ns)
+	    && vq->settings.file.device_votes > 0 && may_hold(vq, now_ns, /* device= */ true);
+}
+
+/* The other nodes may have been stopped, too.  They get as long again to resume. */
+static void
+pause_note(struct vq *vq, uint64_t now_ns)
+{
+	const uint64_t due_ns = vq->timer[VQ_TIMER_LEASE];
+	uint64_t until_ns;
+
+	if (due_ns == 0 || now_ns <= due_ns + LATE_NS)
+		return;
+	until_ns = now_ns + (now_ns - due_ns < vq->silence_ns ? now_ns - due_ns : vq->silence_ns)
+	    + (vq->doubt_ns == 0 ? GRACE_NS : 0);
+	if (until_ns > vq->grace_ns)
+		vq->grace_ns = until_ns;
 }
 
 static void
@@ -106,7 +141,6 @@ tell(struct vq *vq, bool quorate, uint64_t until_ns)
 	    || told->quorum_votes != result->quorum_votes
 	    || (vq->active && told->ring.seq != vq->ring_id.seq);
 
-	cs_assert(!quorate || (result->lack == VQ_LACK_NOTHING && until_ns != 0));
 	if (!differs && told->until_ns == until_ns)
 		return;
 	vq->news |= differs;
@@ -119,14 +153,31 @@ tell(struct vq *vq, bool quorate, uint64_t until_ns)
 	vq->ops->quorum_set(vq->host, told);
 }
 
+/* A new ring needs an event, and no event may say "quorate" in doubt. */
+static void
+doubt_tell(struct vq *vq, uint64_t now_ns)
+{
+	struct cs_quorum *told = &vq->told;
+
+	vq->doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
+	if (!told->quorate || (vq->active && told->ring.seq != vq->ring_id.seq)
+	    || !doubt_lasts(vq, now_ns)) {
+		tell(vq, false, vq->doubt_ns);
+	} else if (told->until_ns > now_ns) {
+		told->until_ns = now_ns;
+		vq->ops->quorum_set(vq->host, told);
+	}
+}
+
 void
 vq_lease_look(struct vq *vq)
 {
-	const uint64_t now_ns = vq_now_ns(vq);
+	const uint64_t now_ns = vq_now_ns(vq), device_look_ns = vq_device_lease(vq, now_ns);
 	const bool granted = vq->result.lack == VQ_LACK_NOTHING && !vq->outdated;
 	const uint64_t until_ns = granted ? until_find(vq, now_ns) : 0;
 	uint64_t look_ns = 0;
 
+	pause_note(vq, now_ns);
 	if (!granted) {
 		vq->doubt_ns = 0;
 		tell(vq, false, 0);
@@ -135,13 +186,13 @@ vq_lease_look(struct vq *vq)
 		tell(vq, true, until_ns);
 		/* The leases are renewed meanwhile, so the time in the answer never comes. */
 		look_ns = until_ns == UINT64_MAX ? 0 : until_ns - now_ns > LOOK_NS
-		    ? now_ns + (until_ns - now_ns) / 2 : until_ns;
+		    ? now_ns + (until_ns - now_ns) / 4 : until_ns;
 	} else {
-		vq->doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
-		tell(vq, vq->told.quorate && event_waits(vq, now_ns), vq->doubt_ns);
+		doubt_tell(vq, now_ns);
 		look_ns = now_ns + LOOK_NS;
 	}
-	vq_timer_set(vq, VQ_TIMER_LEASE, look_ns);
+	vq_timer_set(vq, VQ_TIMER_LEASE, vq_sooner(look_ns, device_look_ns));
+	vq_check(vq);
 }
 
 bool

@@ -79,15 +79,11 @@ node_stays(const struct vq_node *node, const struct cs_configuration *configurat
 }
 
 static void
-node_depart(struct vq *vq, struct vq_node *node)
+node_depart(struct vq_node *node)
 {
-	const bool ended = vq->ops->has_ended(vq->host, node->node_id);
-
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
 	node->leaving = false;
-	node->rival = (node->flags & VQ_INFO_DEVICE_VOTES) != 0 && !ended;
-	if (node->rival)
-		vq->device.mature_ns = 0;
+	node->flags &= ~VQ_INFO_RULES_3;	/* It may return with another version. */
 }
 
 void
@@ -97,7 +93,7 @@ vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration)
 		struct vq_node *node = &vq->node[i];
 
 		if (node->present && !node_stays(node, configuration))
-			node_depart(vq, node);
+			node_depart(node);
 		node->heard = node->confirmed = node->present = false;
 	}
 	for (size_t i = 0; i < configuration->member_count; i++) {
@@ -105,7 +101,6 @@ vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration)
 
 		node->state = VOTEQUORUM_NODESTATE_MEMBER;
 		node->present = true;
-		node->rival = false;
 		node->incarnation = configuration->members[i].incarnation;
 	}
 	removed_forget(vq);
@@ -134,6 +129,8 @@ vq_votes_of(const struct vq *vq, const struct vq_node *node)
 
 	if (voter != NULL)
 		return voter->votes;
-	/* After a change, only the voters count. */
-	return voters->epoch > 0 && voters->count > 0 ? 0 : node->votes;
+	/* After a change, only the voters count.  But corosync-qdevice ends when it sees a node
+	 * without a vote. */
+	return voters->epoch > 0 && voters->count > 0 && node->present
+	    && vq->settings.file.device_votes == 0 ? 0 : node->votes;
 }

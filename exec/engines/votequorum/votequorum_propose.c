@@ -109,7 +109,7 @@ next_of_file(const struct vq_settings *settings, const struct vq_ring *ring,
 	return next;
 }
 
-/* The voters follow the members. */
+/* The voters follow the members, and a device that forced voters have left out. */
 static struct vq_voters
 next_of_members(const struct vq_settings *settings, const struct vq_ring *ring, bool shrinks)
 {
@@ -123,6 +123,8 @@ next_of_members(const struct vq_settings *settings, const struct vq_ring *ring, 
 		members_add(ring, &next);
 	if (shrinks)
 		absent_remove(ring, &next);
+	if ((next.flags & VQ_FORCED) != 0 && vq_any_has(ring, VQ_INFO_DEVICE_VOTES))
+		next.device_votes = settings->file.device_votes;
 	leavers_remove(ring, &next);
 	next_finish(settings, ring, shrinks ? 0 : next.expected_votes, &next);
 	master_provide(ring, &next);
@@ -150,18 +152,24 @@ vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool 
 
 /* --- commands --- */
 
+bool
+vq_has_quorum_raised(const struct vq_ring *ring, uint32_t raised_votes)
+{
+	struct vq_ring raised = *ring;
+
+	raised.raised_votes = raised_votes;
+	return vq_decide(&raised).lack == VQ_LACK_NOTHING;
+}
+
 /* Begins a command.  0; -EAGAIN; -EINVAL: the device could later give quorum to another partition,
  * so it must not force a change. */
 static int
 command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
     struct vq_voters *next)
 {
-	struct vq_ring plain = *ring;
 	const bool device = vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
-	bool quorate;
+	const bool quorate = vq_has_quorum_raised(ring, 0);
 
-	plain.raised_votes = 0;
-	quorate = vq_decide(&plain).lack == VQ_LACK_NOTHING;
 	if (quorate && vq_may_change(ring)) {
 		*next = next_begin(ring, &ring->record.current);
 		if (next->count == 0)
@@ -195,7 +203,10 @@ vq_propose_expected(const struct vq_settings *settings, const struct vq_ring *ri
 	if (vq_votes_sum(ret_next) + ret_next->device_votes > expected_votes)
 		absent_remove(ring, ret_next);
 	next_finish(settings, ring, expected_votes, ret_next);
-	return ret_next->expected_votes != expected_votes ? -EINVAL : command_check(ring, ret_next);
+	/* The votes of a device that does not vote now are expected in addition. */
+	if (!vq_any_has(ring, VQ_INFO_DEVICE_VOTES))
+		expected_votes += ret_next->device_votes;
+	return ret_next->expected_votes > expected_votes ? -EINVAL : command_check(ring, ret_next);
 }
 
 int

@@ -147,8 +147,8 @@ has_quorum(const struct side *side, const struct vq_voters *voters)
 
 	return is_majority(voters, all.ours + device, false)
 	    || is_majority(voters, sure.ours + device, sure.breaks_tie)
-	    || ((voters->flags & VQ_TWO_NODE) != 0 && voters->expected_votes == 2 && all.ours > 0
-	    && !side->changes) || master_wins(side, voters, all);
+	    || (vq_is_pair(voters) && all.ours > 0 && !side->changes)
+	    || master_wins(side, voters, all);
 }
 
 /* A file is the same for all who have it, so no member can have forgotten anything of it. */
@@ -380,19 +380,27 @@ file_lacking(const struct side *side, bool proposals)
 	return NULL;
 }
 
+static bool
+meets_raised(const struct side *side)
+{
+	const struct vq_voters *current = &side->ring->record.current;
+	const struct tally tally = tally_make(side, current, false);
+	const uint32_t votes = tally.ours + (side->device ? current->device_votes : 0);
+
+	return side->ring->raised_votes == 0 || vq_is_pair(current)
+	    || 2 * votes + tally.breaks_tie > side->ring->raised_votes;
+}
+
 /* The first set in which the side lacks quorum, or NULL. */
 static const struct vq_voters *
 set_lacking(const struct side *side)
 {
 	const struct vq_ring *ring = side->ring;
-	const uint32_t votes = tally_make(side, &ring->record.current, false).ours
-	    + (side->device ? ring->record.current.device_votes : 0);
 	const struct vq_voters *file = file_lacking(side, /* proposals= */ true);
 
 	if (file != NULL)
 		return file;
-	if (!satisfies(side, &ring->record.current) || ring->too_many_files
-	    || (ring->raised_votes != 0 && 2 * votes <= ring->raised_votes))
+	if (!satisfies(side, &ring->record.current) || ring->too_many_files || !meets_raised(side))
 		return &ring->record.current;
 	if (ring->record.next.epoch != 0 && !satisfies(side, &ring->record.next))
 		return &ring->record.next;
@@ -413,6 +421,17 @@ out_make(const struct vq_ring *ring, const bool *more, bool out[VQ_NODES_MAX])
 	return any;
 }
 
+/* The vote of a device comes through a member, so it counts if that member does. */
+static bool
+device_counts(const struct vq_ring *ring, const bool out[VQ_NODES_MAX])
+{
+	for (size_t i = 0; i < ring->count; i++) {
+		if (!out[i] && (ring->member[i].flags & VQ_INFO_DEVICE_VOTES) != 0)
+			return !ring->has_elder || !vq_any_has(ring, VQ_INFO_BOUND);
+	}
+	return false;
+}
+
 bool
 vq_holds(const struct vq_ring *ring, const bool more[VQ_NODES_MAX], bool device)
 {
@@ -420,8 +439,19 @@ vq_holds(const struct vq_ring *ring, const bool more[VQ_NODES_MAX], bool device)
 	struct side side;
 
 	(void) out_make(ring, more, out);
-	side = side_make(ring, out, device && !vq_any_has(ring, VQ_INFO_BOUND));
+	side = side_make(ring, out, device && device_counts(ring, out));
 	return set_lacking(&side) == NULL;
+}
+
+bool
+vq_is_whole(const struct vq_ring *ring)
+{
+	for (size_t i = 0; i < ring->file_count; i++) {
+		if (!all_are_present(ring, &ring->file[i]))
+			return false;
+	}
+	return all_are_present(ring, &ring->record.current)
+	    && all_are_present(ring, &ring->record.next);
 }
 
 bool
@@ -518,7 +548,6 @@ vq_decide(const struct vq_ring *ring)
 	/* More nodes than expected are there: none of them may be ignored. */
 	if (result.total_votes > result.expected_votes)
 		result.expected_votes = result.total_votes;
-	result.quorum_votes = (voters->flags & VQ_TWO_NODE) != 0 && result.expected_votes == 2 ? 1
-	    : result.expected_votes / 2 + 1;
+	result.quorum_votes = vq_is_pair(voters) ? 1 : result.expected_votes / 2 + 1;
 	return result;
 }

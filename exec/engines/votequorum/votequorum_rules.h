@@ -2,36 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Which ring has quorum.  These are pure functions: no I/O, no clock, no memory.
- * test/model/voters.pml checks the rule.
- *
- * THE RULE.  A ring needs quorum in every set of voters that one of its members knows and that is
- * not retired.  These sets are
- *
- *	current		the newest set on which a ring has agreed; each node stores it
- *	next		the set to which some ring has begun to change
- *	files		what the members' files propose, unless a file is older than `current`
- *
- * A ring of nodes that have just started also needs quorum in the file behind `current`, because
- * the other nodes may have lost the changes that no file shows.
- *
- * RETIRING A SET.  A change is agreed upon as in Paxos, with the number of the ring as the ballot.
- * All members store `next` and confirm that, and then it becomes `current`.  A ring that finds a
- * `next` completes that change first.  To change a set, the ring must *outweigh* it: its nodes have
- * more votes than the absent nodes and the device, which has no memory.  Two disjoint rings cannot
- * both do that.  So each later ring that could use the old set has a member that knows the new one.
- *
- * THE ADMINISTRATOR'S WORD.  When all files propose the same set, that is the ring's *target*.  A
- * ring with quorum in its target needs only to outweigh the older sets, and what the target has
- * deleted is off and weighs nothing.  If the old voters that are present have quorum in the target
- * by themselves, the same holds for nodes that all members have seen stop, and an even split is
- * theirs.  Forcing quorum is the word that all absent nodes are off.
- *
- * WHO COUNTS.  A member does not count while a node outside the ring may have a lease from it.  A
- * member that may have lost its disk may have forgotten a change that no file shows.  Where such
- * changes happen, it cannot decide against absent voters until a ring could do without it.
- *
- * A member counts in a set with the votes that are listed there.  In a set that comes from a file,
- * members that are not listed fill what is expected beyond these votes.
+ * PROTOCOL.md has the rule and its terms.
  */
 #ifndef ENGINES_VOTEQUORUM_RULES_H
 #define ENGINES_VOTEQUORUM_RULES_H
@@ -46,6 +17,8 @@
 #define VQ_INFO_BOUND		64u	/* it does not count at present */
 #define VQ_INFO_SETS		128u	/* its version has the message SETS */
 #define VQ_INFO_REMEMBERS	256u	/* it has stored the voters */
+#define VQ_INFO_RULES_3		512u	/* it has the rules that `has_elder` switches off */
+#define VQ_INFO_SERVES		1024u	/* only in INFO: it has quorum to lose */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */
 
@@ -71,9 +44,10 @@ struct vq_ring {
 	struct vq_voters file[VQ_FILES_MAX];	/* of the members, each once */
 	size_t file_count;
 	bool too_many_files;
+	bool has_elder;			/* a member lacks VQ_INFO_RULES_3 */
 	/* All members have seen these nodes end.  Those with a vote here left in good order. */
 	struct vq_voters ended;
-	uint32_t raised_votes;		/* a key demands that so many are expected; 0: none does */
+	uint32_t raised_votes;		/* an administrator expects so many; 0: none does */
 	uint32_t least_votes;		/* see struct vq_settings */
 	bool wait_for_all;
 };
@@ -102,8 +76,10 @@ const struct vq_member *vq_member_find(const struct vq_ring *ring, uint32_t node
 bool vq_any_has(const struct vq_ring *ring, uint32_t flag);
 struct vq_result vq_decide(const struct vq_ring *ring);
 /* Would the ring have quorum without the members that are `out`, by their places?  The device's
- * votes are for the whole ring, so they count only with `device`. */
+ * votes count only with `device`. */
 bool vq_holds(const struct vq_ring *ring, const bool out[VQ_NODES_MAX], bool device);
+/* Is no node of any set absent? */
+bool vq_is_whole(const struct vq_ring *ring);
 /* May the ring change the voters? */
 bool vq_may_change(const struct vq_ring *ring);
 /* Those for which wait_for_all waits. */
@@ -121,6 +97,8 @@ uint32_t vq_members_votes(const struct vq_ring *ring, const struct vq_voters *vo
  * last_man_standing has ended.  False: there is none. */
 bool vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool shrinks,
     struct vq_voters *ret_next);
+/* Would the ring have quorum with this number of raised votes? */
+bool vq_has_quorum_raised(const struct vq_ring *ring, uint32_t raised_votes);
 /* An administrator's commands.  In a ring that has no quorum or may not change the voters, they are
  * forced.  0; -EINVAL: the ring would have no quorum, or the number is not possible; -ENOENT: there
  * is no such node; -EAGAIN: a change is under way. */

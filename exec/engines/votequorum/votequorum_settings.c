@@ -17,6 +17,7 @@
 #define RELOAD_KEY	"config.reload_in_progress"	/* 1 before the keys change, 0 afterwards */
 #define CANCEL_KEY	"quorum.cancel_wait_for_all"
 #define NODE_PREFIX	"nodelist.node."
+#define TIMES_PREFIX	"runtime.config.totem."
 
 /* --- reading --- */
 
@@ -103,13 +104,11 @@ text_hash(const struct vq *vq, const char *key)
 	return text_get(vq, key, text, sizeof text) ? hash_text(text) : 0;
 }
 
-/* The votes of a node by the file. */
-static uint32_t
-file_votes(const struct vq_settings *settings, uint32_t node_id)
+static void
+times_read(struct vq *vq)
 {
-	const struct vq_voter *voter = vq_voter_find(&settings->nodes, node_id);
-
-	return voter != NULL ? voter->votes : settings->votes;
+	vq->silence_ns = VQ_MS_NS * number_get(vq, TIMES_PREFIX "silence_timeout").value;
+	vq->heartbeat_ns = VQ_MS_NS * number_get(vq, TIMES_PREFIX "heartbeat_interval").value;
 }
 
 static int
@@ -117,7 +116,7 @@ settings_read(struct vq *vq)
 {
 	const struct vq_settings *settings = &vq->settings;
 	const uint64_t file = settings->file.file;
-	const uint32_t votes = file_votes(settings, vq->own_id);
+	const uint32_t votes = vq_file_votes(settings, vq->own_id);
 	struct vq_keys keys = { .node_count = 0 };
 	char provider[64] = "";
 
@@ -132,13 +131,13 @@ settings_read(struct vq *vq)
 	}
 	vq->disk.cluster = text_hash(vq, "totem.cluster_name");
 	vq->disk.uuid = text_hash(vq, "totem.cluster_uuid");
-	if (settings->file.file == file && file_votes(settings, vq->own_id) == votes)
+	if (settings->file.file == file && vq_file_votes(settings, vq->own_id) == votes)
 		return 0;
-	vq->own_votes = file_votes(settings, vq->own_id);
+	vq->own_votes = vq_file_votes(settings, vq->own_id);
 	for (size_t i = 0; i < settings->nodes.count; i++)
 		(void) vq_node_obtain(vq, settings->nodes.voter[i].node_id);
 	for (size_t i = 0; i < vq->node_count; i++)
-		vq->node[i].votes = file_votes(settings, vq->node[i].node_id);
+		vq->node[i].votes = vq_file_votes(settings, vq->node[i].node_id);
 	return 0;
 }
 
@@ -146,20 +145,40 @@ int
 vq_settings_begin(struct vq *vq)
 {
 	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY,
-	    CS_KEY_OUTDATED };
+	    CS_KEY_OUTDATED, TIMES_PREFIX };
 	uint64_t track_id;
 	int r = settings_read(vq);
 
 	for (size_t i = 0; r == 0 && i < sizeof prefixes / sizeof prefixes[0]; i++)
 		r = vq->store->track(vq->host, prefixes[i], CS_STORE_ALL_EVENTS | CS_STORE_PREFIX,
 		    &track_id);
+	times_read(vq);
 	vq->ring.record.current = vq->settings.file;
 	return r;
 }
 
 /* --- a reload --- */
 
-/* All members have this file now.  It is no older than the voters, and it ends what was forced. */
+/* Version f4ec21d5 stored raised votes as a change of the voters. */
+static bool
+is_raised_file(const struct vq_voters *voters, const struct vq_voters *file)
+{
+	struct vq_voters lowered = *voters;
+
+	lowered.expected_votes = file->expected_votes;
+	return voters->expected_votes > file->expected_votes && vq_voters_equal(&lowered, file);
+}
+
+static bool
+ends_with_reload(const struct vq *vq, const struct vq_voters *voters)
+{
+	return (voters->flags & VQ_FORCED) != 0 || (!vq->ring.has_elder
+	    && (vq_allows_two_sides(&vq->settings, voters)
+	    || (is_raised_file(voters, &vq->settings.file)
+	    && !vq_any_has(&vq->ring, VQ_INFO_MASTER_WINS))));
+}
+
+/* All members have this file now, so it is no older than the voters. */
 static void
 ring_reload(struct vq *vq)
 {
@@ -180,12 +199,12 @@ ring_reload(struct vq *vq)
 			    .votes = node->votes, .flags = member->flags,
 			    .file = settings->file.file, .removed = node->removed };
 	}
-	ring->file_count = ring->raised_votes = 0;
+	ring->file_count = ring->raised_votes = vq->own_raised = 0;
 	ring->too_many_files = false;
 	vq_file_add(ring, &settings->file);
 	ring->wait_for_all = settings->wait_for_all;
 	ring->least_votes = settings->least_votes;
-	if ((ring->record.current.flags & VQ_FORCED) != 0)
+	if (ends_with_reload(vq, &ring->record.current))
 		ring->record.current.file = 0;
 	vq->stale_file = 0;
 }
@@ -206,12 +225,10 @@ reload_end(struct vq *vq)
 	vq->keys_used = false;
 	if (had_device && vq->settings.file.device_votes == 0)
 		vq_device_remove(vq);
-	vq_pause_watch(vq);
 	vq_compute(vq);
 	if (vq->active && !vq->news && !vq->told.quorate && vq->settings.file.file != file)
 		vq_report(vq);
 	vq_propose_due(vq);
-	vq_event_nodes(vq, NULL);
 }
 
 /* --- keys that an administrator sets --- */
@@ -255,6 +272,8 @@ vq_changed(void *instance, const struct cs_store_change *change)
 		vq->outdated = change->event != CS_STORE_DELETE;
 		vq_state_look(vq);
 		vq_lease_look(vq);
+	} else if (strncmp(change->key, TIMES_PREFIX, strlen(TIMES_PREFIX)) == 0) {
+		times_read(vq);
 	} else if (strcmp(change->key, RELOAD_KEY) == 0) {
 		if (vq->reloading && number.value == 0)
 			reload_end(vq);

@@ -119,6 +119,14 @@ vq_restore(struct vq *vq)
 		    "were forced.");
 		return;
 	}
+	if (stored.record.current.config == vq->settings.file.config
+	    && (vq_allows_two_sides(&vq->settings, &stored.record.current)
+	    || vq_allows_two_sides(&vq->settings, &stored.record.next))) {
+		vq->ops->log(vq->host, LOG_WARNING, "quorum.expected_votes is so low that two "
+		    "parts of a divided cluster can have quorum. It counts instead of the stored "
+		    "votes.");
+		return;
+	}
 	vq->ring.record = stored.record;
 	vq->stale_file = stored.stale_file;
 	vq->remembers = true;

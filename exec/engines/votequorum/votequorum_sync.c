@@ -10,7 +10,7 @@
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define LEASES_WAIT_NS	(500 * VQ_MS_NS)	/* for the first leases from new members */
+#define EARLY_NS	(500 * VQ_MS_NS)	/* for the first leases and announcements */
 
 void
 vq_confchg(void *instance, const struct cs_configuration *configuration)
@@ -39,25 +39,78 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 
 /* --- waiting --- */
 
-/* Would the new ring have quorum if its members knew what this node knows? */
-static bool
-quorum_is_likely(const struct vq *vq, bool device)
+/* Until the members have told their sets, they are taken to know what this node knows. */
+static void
+ring_guess(const struct vq *vq, struct vq_ring *ring)
 {
-	const uint32_t flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS
-	    | (device ? VQ_INFO_DEVICE_VOTES : 0)
-	    | (vq->device.master_wins ? VQ_INFO_MASTER_WINS : 0);
-	struct vq_ring ring = { .record = vq->ring.record, .ended = vq_nodes_ended(vq),
-	    .least_votes = vq->settings.least_votes };
-
-	vq_file_add(&ring, &vq->settings.file);
+	*ring = (struct vq_ring) { .record = vq->ring.record, .ended = vq_nodes_ended(vq),
+	    .least_votes = vq->settings.least_votes, .raised_votes = vq->own_raised };
+	vq_file_add(ring, &vq->settings.file);
 	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present)
-			ring.member[ring.count++] = (struct vq_member) { .flags = flags,
-			    .node_id = vq->node[i].node_id, .votes = vq->node[i].votes,
-			    .file = vq->settings.file.file,
-			    .stale = vq->stale_file == vq->settings.file.file };
+		const struct vq_node *node = &vq->node[i];
+		const uint32_t flags = node->node_id == vq->own_id ? vq_own_flags(vq) : node->flags;
+
+		if (!node->present)
+			continue;
+		ring->has_elder |= (flags & VQ_INFO_RULES_3) == 0;
+		ring->member[ring->count++] = (struct vq_member) { .node_id = node->node_id,
+		    .flags = flags | VQ_INFO_WAITED | VQ_INFO_REMEMBERS, .votes = node->votes,
+		    .file = vq->settings.file.file,
+		    .stale = vq->stale_file == vq->settings.file.file };
 	}
-	return vq_decide(&ring).lack == VQ_LACK_NOTHING;
+}
+
+void
+vq_ring_hoped(const struct vq *vq, bool device, struct vq_ring *ret_ring)
+{
+	if (vq->active)
+		*ret_ring = vq->ring;
+	else
+		ring_guess(vq, ret_ring);
+	for (size_t i = 0; i < ret_ring->count; i++) {
+		struct vq_member *member = &ret_ring->member[i];
+
+		member->flags &= ~VQ_INFO_BOUND;
+		if (member->node_id == vq->own_id && device)
+			member->flags |= VQ_INFO_DEVICE_VOTES;
+	}
+}
+
+/* Would the ring lack quorum if this node announced itself now, and have it later?  Members that
+ * have not announced themselves are taken to have the flags `unheard`, and no vote of a device. */
+static bool
+waiting_helps(struct vq *vq, uint32_t unheard)
+{
+	struct vq_ring ring;
+
+	vq_ring_hoped(vq, /* device= */ true, &ring);
+	if (!vq_holds(&ring, NULL, true))
+		return false;
+	ring_guess(vq, &ring);
+	for (size_t i = 0; i < ring.count; i++) {
+		struct vq_member *member = &ring.member[i];
+
+		if (member->node_id != vq->own_id && !vq_node_find(vq, member->node_id)->heard)
+			member->flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | unheard;
+	}
+	return !vq_holds(&ring, NULL, true);
+}
+
+/* Might a member have quorum to lose?  Older versions do not say so. */
+static bool
+may_be_in_service(const struct vq *vq, bool is_early)
+{
+	for (size_t i = 0; i < vq->node_count; i++) {
+		const struct vq_node *node = &vq->node[i];
+		const uint32_t sign = (node->flags & VQ_INFO_RULES_3) != 0 ? VQ_INFO_SERVES
+		    : VQ_INFO_WAITED;
+
+		if (node->present && node->node_id != vq->own_id
+		    && (node->heard ? (node->flags & sign) != 0
+		    : is_early || vq->settings.file.device_votes > 0))
+			return true;
+	}
+	return vq->told.quorate;
 }
 
 static bool
@@ -72,25 +125,24 @@ has_all_leases(const struct vq *vq, uint64_t now_ns)
 }
 
 /* The ring would be safe without waiting, but it would lack quorum at first, and programs would
- * stop their work.  A ring that has no quorum anyway tells them at once.  One member's promises
- * also take the vote of a device away from the others, which may have quorum by it. */
+ * stop their work.  So a member whose vote does not count yet holds the ring up, but only until the
+ * others have announced enough votes.  A ring that has no quorum anyway does not wait. */
 static bool
 must_wait(struct vq *vq)
 {
-	const uint64_t now_ns = vq_now_ns(vq), promised_ns = vq->ops->promised_ns(vq->host);
-	const bool refused = vq->device.answered && !vq->device.votes;
+	const uint64_t now_ns = vq_now_ns(vq), bound_ns = vq_bound_ns(vq);
+	const bool is_early = now_ns < vq->begin_ns + EARLY_NS;
 
-	if (vq_device_is_awaited(vq) && quorum_is_likely(vq, true) && !quorum_is_likely(vq, false))
+	if (vq_device_is_awaited(vq) && waiting_helps(vq, 0))
 		return true;
-	if (promised_ns > now_ns && (vq->told.quorate || vq->settings.file.device_votes > 0)
-	    && quorum_is_likely(vq, !refused)) {
-		vq_timer_set(vq, VQ_TIMER_LOOK, promised_ns);
+	if (is_early)
+		vq_timer_set(vq, VQ_TIMER_LOOK, vq->begin_ns + EARLY_NS);
+	if (bound_ns > now_ns && may_be_in_service(vq, is_early)
+	    && waiting_helps(vq, VQ_INFO_BOUND)) {
+		vq_timer_set(vq, VQ_TIMER_LOOK, bound_ns);
 		return true;
 	}
-	if (now_ns >= vq->begin_ns + LEASES_WAIT_NS || has_all_leases(vq, now_ns))
-		return false;
-	vq_timer_set(vq, VQ_TIMER_LOOK, vq->begin_ns + LEASES_WAIT_NS);
-	return true;
+	return is_early && !has_all_leases(vq, now_ns);
 }
 
 /* --- announcing --- */
@@ -100,11 +152,12 @@ info_send(struct vq *vq)
 {
 	const struct vq_message message = {
 		.type = VQ_MESSAGE_INFO, .ring = vq->ring_id, .votes = vq->own_votes,
-		.expected_votes = vq->settings.file.expected_votes, .flags = vq_own_flags(vq),
+		.expected_votes = vq->settings.file.expected_votes,
+		.flags = vq_own_flags(vq) | (vq->told.quorate ? VQ_INFO_SERVES : 0),
 		.config = vq->settings.file.config, .record = vq->ring.record,
 	};
 
-	vq->announced = message.flags;
+	vq->announced = message.flags & ~VQ_INFO_SERVES;
 	return vq_send(vq, CS_AGREED, &message);
 }
 
@@ -137,7 +190,7 @@ sets_send(const struct vq *vq)
 {
 	const struct vq_message message = {
 		.type = VQ_MESSAGE_SETS, .ring = vq->ring_id, .record = vq->ring.record,
-		.expected_votes = vq->ring.raised_votes, .file = vq->settings.file,
+		.expected_votes = vq->own_raised, .file = vq->settings.file,
 		.stale = vq->stale_file == vq->settings.file.file, .ended = vq_nodes_ended(vq),
 	};
 
@@ -196,6 +249,7 @@ vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message)
 	vq_voters_complete(&message->record.next, file, &vq->ring.record);
 	record_offer(vq, &message->record, /* stored= */ false, ring->count == 0);
 	cs_assert(ring->count < VQ_NODES_MAX);
+	ring->has_elder |= (node->flags & VQ_INFO_RULES_3) == 0;
 	ring->member[ring->count++] = (struct vq_member) {
 		.node_id = node->node_id, .votes = node->votes, .removed = node->removed,
 		.flags = node->flags | ((node->flags & VQ_INFO_SETS) == 0 ? VQ_INFO_REMEMBERS : 0),
@@ -277,8 +331,7 @@ vq_sync_activate(void *instance)
 	vq->ring.least_votes = vq->settings.least_votes;
 	stale_find(vq);
 	vq->active = vq->news = true;
-	vq->device_votes_expired = vq->device_votes_old;
-	vq->doubt_ns = vq->grace_ns = 0;
+	vq->doubt_ns = vq->grace_ns = vq->vote_ns = 0;
 	memset(vq->parted_ns, 0, sizeof vq->parted_ns);
 	if (vq->settings.last_man_standing)
 		vq->timer[VQ_TIMER_SHRINK] = vq_now_ns(vq) + vq->settings.shrink_window_ns;

@@ -10,7 +10,9 @@
 #include <stdint.h>
 
 enum quorum_wire_call {
-	QUORUM_CALL_STATE = 1,		/* nothing -> quorum_wire_state */
+	/* Nothing or one byte -> quorum_wire_state.  The reply waits while the node is in doubt,
+	 * except to a first call without the byte, which only wants the type. */
+	QUORUM_CALL_STATE = 1,
 	QUORUM_CALL_TRACK = 2,		/* quorum_wire_track -> quorum_wire_reply */
 	QUORUM_CALL_UNTRACK = 3,	/* nothing -> quorum_wire_reply */
 };
