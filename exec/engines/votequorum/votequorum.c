@@ -309,6 +309,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	vq->told = (struct cs_quorum) { .size = sizeof vq->told, .provider = "corosync_votequorum",
 	    .expected_votes = vq->expected_told };
 	vq->ops->quorum_set(host, &vq->told);
+	vq_keys_set(vq);		/* corosync-qdevice ends if it does not find them. */
 	*ret_instance = vq;
 	return 0;
 }

@@ -226,15 +226,14 @@ evidence_ns(const struct vq *vq, uint64_t now_ns)
 	return 0;
 }
 
-/* A lease that has run out is not renewed, because a device that was stopped with its node repeats
- * an old vote.  The time that this node did not run does not count against the device. */
+/* This node has not run, or could not tell the others that its vote has ended.  Only a new ring
+ * mends that, because a device that was stopped with its node may repeat an old vote.  The time
+ * does not count against the device. */
 static void
 lapse_note(struct vq *vq, uint64_t now_ns)
 {
 	struct vq_device *device = &vq->device;
 
-	if (vq->active && vq->vote_ns != 0 && vq->vote_ns <= now_ns)
-		vq->lapsed_seq = vq->ring_id.seq;
 	if (vq->vouched_ns == 0 || vq->vouched_ns > now_ns)
 		return;
 	vq->lapsed_seq = vq->ring_id.seq;

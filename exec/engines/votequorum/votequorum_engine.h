@@ -154,7 +154,7 @@ struct vq {
 	struct vq_device device;
 	uint64_t vote_ns;		/* the lease of the vote for `ring` ends then; 0: none */
 	uint64_t vouched_ns;		/* the same for what this node says of its own device */
-	uint64_t lapsed_seq;		/* one of them ran out in this ring, */
+	uint64_t lapsed_seq;		/* that one ran out in this ring, */
 	uint64_t renewed_seq;		/* and this one was ended for that reason */
 	LIST_HEAD(, vq_client) clients;
 };
