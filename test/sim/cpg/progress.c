@@ -45,7 +45,7 @@ struct member {
 	uint64_t device_ns;	/* until when its device decides */
 	uint64_t outdated_ns;	/* until when it may be kept out */
 	uint64_t sure_ns;	/* since when it must answer at once; 0: it need not */
-	bool paused, device_waits;
+	bool paused, device_waits, refused;
 };
 
 struct progress {
@@ -164,20 +164,23 @@ member_look(struct sim *sim, uint32_t host)
 	const struct day *day = day_of(sim);
 	const struct day_node *node = &day->node[host];
 	struct member *m = &day->progress->member[host];
-	const bool waits = node->device_waits || node->seat.word != WORD_YES;
+	const bool refused = node->seat.word != WORD_YES || !node->device_known
+	    || node->witness_cut || sim->host[host].paused;
 	uint32_t newer = 0;
 
 	reach_look(sim, host);
 	/* Safety: after a pause, a node does not know whether the others went on without it. */
 	if (m->paused || sim->host[host].paused)
 		m->doubt_ns = sim->now_ns + m->most_ns + VERDICT_NS;
-	/* Safety: only the witness knows the winner.  The device of a node that has not ended may
-	 * vote for 0.4 timeouts after the witness has given it up. */
-	if (m->device_waits || waits || m->paused)
-		m->device_ns = larger(m->device_ns, sim->now_ns
-		    + ((m->reach | m->ended) != day->all ? day->device_ns / 2 : 0));
+	/* Safety: only the witness knows the winner.  If the vote may have been elsewhere, another
+	 * device may go on for 0.4 timeouts, and its ring needs 0.225 more to learn of the end. */
+	if (m->refused || refused)
+		m->device_ns = sim->now_ns + day->device_ns * 5 / 8;
+	else if (m->device_waits || node->device_waits)
+		m->device_ns = larger(m->device_ns, sim->now_ns);
+	m->refused = refused || (m->refused && node->device_waits);
 	m->paused = sim->host[host].paused;
-	m->device_waits = waits;
+	m->device_waits = node->device_waits;
 	/* Safety: a quorum with a newer file keeps out a node that starts with an older one. */
 	EACH_HOST(k, node->seen.had_company ? 0 : m->reach)
 		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
@@ -227,6 +230,12 @@ side_device_look(struct sim *sim, struct side *side)
 		    || !day->node[i].device_known)
 			return false;
 		until_ns = larger(until_ns, day->progress->member[i].device_ns);
+	}
+	/* Safety: a node counts the vote while it has leases from its whole ring.  So a lease from
+	 * any of our members may stand for the vote on another side. */
+	EACH_HOST(i, day->progress->member[__builtin_ctz(side->hosts)].reach) {
+		if (day->progress->member[i].leases_ns > day->progress->look_ns)
+			side->free_ns = larger(side->free_ns, sim->now_ns);
 	}
 	side->free_ns = larger(side->free_ns, until_ns);
 	if (side->free_ns + RENEW_NS < sim->now_ns)
