@@ -22,7 +22,8 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
 	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
-	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules
+	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
+	test/unit/test_votequorum_cases
 if HAVE_VERBS
 unit_tests += test/unit/test_verbs
 endif
@@ -108,9 +109,13 @@ test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c ex
 	exec/vqsim/cluster.h $(votequorum_la_SOURCES)
 test_unit_test_votequorum_engine_CFLAGS = $(AM_CFLAGS)
 test_unit_test_votequorum_engine_LDADD = libbase.la $(CHECK_LIBS)
-test_unit_test_votequorum_rules_SOURCES = test/unit/test_votequorum_rules.c \
+votequorum_rules_sources = \
 	exec/engines/votequorum/votequorum_record.c exec/engines/votequorum/votequorum_rules.c \
 	exec/engines/votequorum/votequorum_rules.h exec/engines/votequorum/votequorum_propose.c
+test_unit_test_votequorum_cases_SOURCES = test/unit/test_votequorum_cases.c $(votequorum_rules_sources)
+test_unit_test_votequorum_cases_CFLAGS = $(AM_CFLAGS)
+test_unit_test_votequorum_cases_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_rules_SOURCES = test/unit/test_votequorum_rules.c $(votequorum_rules_sources)
 test_unit_test_votequorum_rules_CFLAGS = $(AM_CFLAGS)
 test_unit_test_votequorum_rules_LDADD = libbase.la $(CHECK_LIBS)
 
