@@ -8,4 +8,5 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/performance.md docs/performance.svg docs/throughput.svg docs/availability.svg \
 	docs/python.md docs/record.md docs/timeline.png \
 	docs/replicated-program.md docs/service-engine.md docs/timeline.md docs/troubleshooting.md \
-	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md
+	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md \
+	exec/engines/votequorum/PROTOCOL.md

@@ -140,6 +140,14 @@ vq_device_remove(struct vq *vq)
 	device_end(vq);
 }
 
+/* corosync-qdevice asks its witness before it votes for a new ring.  Other programs may go on
+ * voting on both sides for a while. */
+void
+vq_device_split(struct vq *vq)
+{
+	vq->device.votes &= is_registered_as(&vq->device, "Qdevice");
+}
+
 void
 vq_device_ring(struct vq *vq)
 {

@@ -258,6 +258,8 @@ void vq_device_request(struct vq *vq, struct vq_client *client, uint32_t functio
 void vq_device_close(struct vq *vq, const struct vq_client *client);
 /* The device was removed from the configuration, so the registered one ends. */
 void vq_device_remove(struct vq *vq);
+/* A member went silent while its device voted. */
+void vq_device_split(struct vq *vq);
 /* A new ring has begun: the device must vote again. */
 void vq_device_ring(struct vq *vq);
 /* Does the device's vote for the newest ring count? */

@@ -79,8 +79,11 @@ node_stays(const struct vq_node *node, const struct cs_configuration *configurat
 }
 
 static void
-node_depart(struct vq_node *node)
+node_depart(struct vq *vq, struct vq_node *node)
 {
+	if ((node->flags & VQ_INFO_DEVICE_VOTES) != 0
+	    && !vq->ops->has_ended(vq->host, node->node_id))
+		vq_device_split(vq);
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
 	node->leaving = false;
 	node->flags &= ~VQ_INFO_RULES_3;	/* It may return with another version. */
@@ -93,7 +96,7 @@ vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration)
 		struct vq_node *node = &vq->node[i];
 
 		if (node->present && !node_stays(node, configuration))
-			node_depart(node);
+			node_depart(vq, node);
 		node->heard = node->confirmed = node->present = false;
 	}
 	for (size_t i = 0; i < configuration->member_count; i++) {
