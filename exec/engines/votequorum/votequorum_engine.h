@@ -137,6 +137,7 @@ struct vq {
 	 * not. */
 	uint64_t parted_ns[VQ_NODES_MAX];
 	uint64_t doubt_ns;		/* since when the leases do not suffice; 0: they do */
+	uint64_t looked_ns;		/* when the leases were looked at last */
 	uint64_t grace_ns;		/* after a pause of this node, they may return until then */
 
 	struct vq_voters proposal;	/* of this node, for this ring */

@@ -115,16 +115,19 @@ doubt_lasts(const struct vq *vq, uint64_t now_ns)
 	    && vq->settings.file.device_votes > 0 && may_hold(vq, now_ns, /* device= */ true);
 }
 
-/* The other nodes may have been stopped, too.  They get as long again to resume. */
+/* The other nodes may have been stopped, too.  They get as long again to resume.  After a pause
+ * that has ended the leases, the ring must also have time to exclude a node that does not. */
 static void
 pause_note(struct vq *vq, uint64_t now_ns)
 {
 	const uint64_t due_ns = vq->timer[VQ_TIMER_LEASE];
+	const uint64_t pause_ns = now_ns - vq->looked_ns;
 	uint64_t until_ns;
 
+	vq->looked_ns = now_ns;
 	if (due_ns == 0 || now_ns <= due_ns + LATE_NS)
 		return;
-	until_ns = now_ns + (now_ns - due_ns < vq->silence_ns ? now_ns - due_ns : vq->silence_ns)
+	until_ns = now_ns + (pause_ns < vq->silence_ns ? pause_ns : vq->silence_ns + FORMING_NS)
 	    + (vq->doubt_ns == 0 ? GRACE_NS : 0);
 	if (until_ns > vq->grace_ns)
 		vq->grace_ns = until_ns;
