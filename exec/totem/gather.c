@@ -102,6 +102,15 @@ is_gathering(struct totem *t, uint32_t slot)
 	    && peer->row.epoch > peer->committed_epoch;
 }
 
+/* Its last JOIN does not show that it cannot hear us, because that may have waited in our socket
+ * during a pause.  So it gets the time of any silent member. */
+static bool
+has_fallen_silent(const struct totem *t, uint32_t slot)
+{
+	return !gather_joined(t, slot)
+	    && t->now_ns > t->peer[slot].heard_ns + 2 * t->timing.join_ns;
+}
+
 /* A node that was given up, or that is excluded for a while, is not waited for. */
 static bool
 is_excluded(const struct totem *t, uint32_t slot)
@@ -123,7 +132,7 @@ expected(struct totem *t)
 		if (is_excluded(t, slot)
 		    || (!is_awaited_mate(t, slot) && !is_awaited_foreigner(t, slot)))
 			continue;
-		if (!is_gathering(t, slot)
+		if (!is_gathering(t, slot) || has_fallen_silent(t, slot)
 		    || (!gather_joined(t, slot) && t->now_ns < t->gather.foreign_until_ns)
 		    || (is_awaited_mate(t, slot) && !nodebits_has(&t->gather.proposal, slot)
 		    && t->now_ns < t->gather.left_out_until_ns))

@@ -346,6 +346,32 @@ START_TEST(few_requests_in_a_stall)
 }
 END_TEST
 
+/* All nodes are paused.  The last one resumes during a second, short pause of the others, and finds
+ * their JOINs from before it ran.  It must wait for them. */
+START_TEST(old_joins_after_a_pause)
+{
+	struct sim *sim = world(3, 1, 710 + (uint64_t) _i);
+	const uint64_t change_ns = sim->last_change_ns;
+
+	for (uint32_t i = 0; i < 3; i++)
+		host_pause(sim, &sim->host[i]);
+	sim_run_for(sim, 3 * SEC_NS);
+	host_resume(sim, &sim->host[0]);
+	host_resume(sim, &sim->host[1]);
+	sim_run_for(sim, 500 * MS_NS);
+	host_pause(sim, &sim->host[0]);
+	host_pause(sim, &sim->host[1]);
+	host_resume(sim, &sim->host[2]);
+	sim_run_for(sim, 400 * MS_NS);
+	ck_assert_msg(sim->last_change_ns == change_ns, "a node has gone on alone");
+	host_resume(sim, &sim->host[0]);
+	host_resume(sim, &sim->host[1]);
+	sim_run_for(sim, SEC_NS);
+	ck_assert(in_one_ring(sim, 0, 3));
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_wait(void)
 {
@@ -365,5 +391,6 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, decides_for_another, 0, 100);
 	tcase_add_loop_test(tc, last_frames_come_late, 0, 60);
 	tcase_add_loop_test(tc, few_requests_in_a_stall, 0, 4);
+	tcase_add_loop_test(tc, old_joins_after_a_pause, 0, 4);
 	return tc;
 }
