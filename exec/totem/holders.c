@@ -31,7 +31,8 @@ wanted_ns(const struct totem *t, uint32_t slot)
 
 	if (slot == SELF)
 		length = ns_sooner(BRIEF_NS, lease_length_ns(t, SELF));
-	else if (peer_is_member(t, slot) || (!t->peer[slot].ended && peer_hears(t, slot)))
+	else if (peer_is_member(t, slot) || (!t->peer[slot].ended && peer_hears(t, slot)
+	    && t->peer[slot].row.received_ns > 1))	/* After a pause all count as heard. */
 		length = ns_later(lease_length_ns(t, slot),
 		    ns_later(lease->due_ns, lease->promised_ns));
 	if (left <= lease_promise_ns(length))
