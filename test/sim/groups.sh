@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
-# Runs process groups and the bank on the simulated cluster, and then quorum alone.  It also checks
-# that all deliberate false reports are noticed.  SIM_GROUPS_SEEDS and SIM_QUORUM_SEEDS are the
-# numbers of seeds, and SIM_FIRST is the first one.
+# Runs process groups and the bank on the simulated cluster, then quorum alone, and then everyday
+# histories.  It also checks that all deliberate false reports are noticed.  SIM_GROUPS_SEEDS,
+# SIM_QUORUM_SEEDS and SIM_PROGRESS_SEEDS are the numbers of seeds, and SIM_FIRST is the first one.
 set -eu
 vc=${SIM_VC:-test/sim/vc}
 "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-120}" --nodes-min 3 --nodes-max 9 --jobs 2
@@ -12,6 +12,10 @@ SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nod
 SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
 # Here the witness changes sides while a ring with its vote has not finished its synchronisation.
 SIM_QUORUM=only "$vc" --seed 66 --nodes 11 --seconds 30 --quiet
+SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-200}" --nodes-min 2 \
+	--nodes-max 5 --jobs 2 --quiet
+# A node boots just after a pause, and must not assume a lease of a node that died long ago.
+SIM_QUORUM=progress "$vc" --seed 2262 --nodes 4 --quiet
 "$vc" --check-mutants
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new

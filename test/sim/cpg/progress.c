@@ -28,6 +28,7 @@ struct side {
 	bool needs_device, whole, keeps;
 	uint64_t whole_ns;	/* since when it is whole */
 	uint64_t free_ns;	/* since when it has no reason to wait either */
+	uint64_t stall_ns;	/* when it last was not whole or had a silent node */
 	uint64_t outage_ns, frozen_ns;	/* of its present outage, while any node ran or none */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
 };
@@ -96,6 +97,34 @@ tolerance_look(struct sim *sim, struct member *m, uint64_t tolerance_ns)
 	m->least_ns = tolerance_ns < m->least_ns ? tolerance_ns : m->least_ns;
 }
 
+/* Returns the hosts that have gone silent, and may still have a lease from this one. */
+static uint32_t
+holders_of(const struct sim *sim, uint32_t host)
+{
+	const struct member *m = &day_of(sim)->progress->member[host];
+	uint32_t holders = 0;
+
+	EACH_HOST(k, day_of(sim)->all)
+		holders |= (uint32_t) (m->lease_ns[k] > sim->now_ns) << k;
+	return holders;
+}
+
+/* Safety: a member that returns may bring the token, which does not show when the absent members
+ * had it.  Returns those whose leases it may renew. */
+static uint32_t
+token_renews(const struct sim *sim, uint32_t host, uint32_t reach)
+{
+	const struct day *day = day_of(sim);
+	const struct member *m = &day->progress->member[host];
+	const uint32_t holders = holders_of(sim, host);
+
+	EACH_HOST(k, reach & ~m->reach & holders) {
+		if ((day->node[k].seen.members >> host & 1) != 0)
+			return holders;
+	}
+	return 0;
+}
+
 /* Safety: a node that has gone silent may run, and have quorum by its leases.  No member of the
  * ring may exclude it sooner than its own file allows. */
 static void
@@ -114,7 +143,7 @@ reach_look(struct sim *sim, uint32_t host)
 	}
 	if (reach == m->reach)
 		return;
-	silent = (m->reach | m->unsure) & ~reach & ~m->ended;
+	silent = (m->reach | m->unsure | token_renews(sim, host, reach)) & ~reach & ~m->ended;
 	EACH_HOST(k, silent)
 		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns + wait_ns + VERDICT_NS);
 	EACH_HOST(k, reach & ~m->reach)
@@ -166,12 +195,12 @@ member_look(struct sim *sim, uint32_t host)
 	struct member *m = &day->progress->member[host];
 	const bool refused = node->seat.word != WORD_YES || !node->device_known
 	    || node->witness_cut || sim->host[host].paused;
-	uint32_t newer = 0;
+	uint32_t near = 0, newer = 0;
 
 	reach_look(sim, host);
 	/* Safety: after a pause, a node does not know whether the others went on without it. */
 	if (m->paused || sim->host[host].paused)
-		m->doubt_ns = sim->now_ns + m->most_ns + VERDICT_NS;
+		m->doubt_ns = sim->now_ns + m->most_ns + DAY_REPAIR_NS;
 	/* Safety: only the witness knows the winner.  If the vote may have been elsewhere, another
 	 * device may go on for 0.4 timeouts, and its ring needs 0.225 more to learn of the end. */
 	if (m->refused || refused)
@@ -183,6 +212,8 @@ member_look(struct sim *sim, uint32_t host)
 	m->device_waits = node->device_waits;
 	/* Safety: a quorum with a newer file keeps out a node that starts with an older one. */
 	EACH_HOST(k, node->seen.had_company ? 0 : m->reach)
+		near |= 1u << k | holders_of(sim, k);
+	EACH_HOST(k, near)
 		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
 	if (newer != 0 && day_holds(day, newer, /* device= */ true))
 		m->outdated_ns = sim->now_ns + REFUSAL_NS;
@@ -240,7 +271,8 @@ side_device_look(struct sim *sim, struct side *side)
 	side->free_ns = larger(side->free_ns, until_ns);
 	if (side->free_ns + RENEW_NS < sim->now_ns)
 		side->device_ns = 0;
-	else if (side->device_ns == 0 && until_ns >= sim->now_ns)
+	else if (side->device_ns == 0 && (until_ns >= sim->now_ns
+	    || side->outage_ns + side->frozen_ns >= day->progress->least_ns))
 		side->device_ns = sim->now_ns;
 	/* Safety: a loser must know within sync_timeout, and this side may yet be the loser. */
 	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
@@ -248,8 +280,9 @@ side_device_look(struct sim *sim, struct side *side)
 	return true;
 }
 
-/* The shortest tolerance of all files counts, because any member may exclude another.  Safety: a
- * node whose leases have ended must tell its programs, and a pause delays that only by its own
+/* Any member may exclude another.  So the shortest tolerance of all files counts, and an outage of
+ * a ring that already waits for a silent node counts from the start of that wait.  Safety: a node
+ * whose leases have ended must tell its programs, and a pause delays that only by its own
  * length. */
 static void
 outage_look(const struct sim *sim, struct side *side, bool frozen)
@@ -257,7 +290,7 @@ outage_look(const struct sim *sim, struct side *side, bool frozen)
 	const struct progress *p = day_of(sim)->progress;
 
 	*(frozen ? &side->frozen_ns : &side->outage_ns) += sim->now_ns - p->look_ns;
-	if (sim->now_ns >= side->whole_ns + RENEW_NS)
+	if (sim->now_ns >= side->stall_ns + RENEW_NS)
 		side->outage_ns = side->frozen_ns = 0;
 	if (!side->whole && side->outage_ns + side->frozen_ns >= p->least_ns
 	    && (side->outage_ns >= side->frozen_ns || side->outage_ns >= p->least_ns))
@@ -274,7 +307,7 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	bool whole = !day->wait_for_all || side->hosts == day->all, waits = false, out = false;
 
 	if (!side->whole)
-		side->whole_ns = side->free_ns = sim->now_ns;
+		side->whole_ns = side->free_ns = side->stall_ns = sim->now_ns;
 	outage_look(sim, side, frozen);
 	EACH_HOST(i, side->hosts) {
 		const struct member *m = &p->member[i];
@@ -284,7 +317,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 		out = out || m->outdated_ns > sim->now_ns;
 	}
 	if (waits)
-		side->free_ns = larger(side->free_ns, sim->now_ns);
+		side->stall_ns = sim->now_ns;
+	side->free_ns = larger(side->free_ns, side->stall_ns);
 	if (side->needs_device && !side_device_look(sim, side))
 		whole = side->keeps = false;
 	side->whole = whole && (!out || side->keeps)

@@ -198,6 +198,8 @@ device_turn(struct qdevice *device)
 	    && node->seat.word == WORD_NO) {
 		node->seat.may_vote = false;
 		witness_turn(sim);
+		if (node->seat.word == WORD_YES)
+			return US_NS;
 	}
 	if (device->connected)
 		next_ns = device->echo_ns + day->device_ns * (node->witness_cut ? 16 : 8) / 10;
