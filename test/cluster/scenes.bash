@@ -145,6 +145,16 @@ stop()			# NODE...
 	done
 }
 
+# qnetd counts from the last message of a device, so it needs longest to give up a new one.
+device_renew()		# I
+{
+	service_stop "$1" qdevice
+	device_start "$1"
+	must "n$1: a new device votes" eventually device_votes "$1"
+	sleep 1
+}
+device_votes() { quorumtool "$1" -s | grep -q ' A,V,.*(local)'; }
+
 # services_signal STOP|CONT I [NAME...]: pauses or resumes services of a machine, by default all.
 services_signal()
 {
