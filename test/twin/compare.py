@@ -7,13 +7,14 @@ A side maps each node to its Record.
 import collections
 import itertools
 
+import safety
 from record import Record, latest
 
 TICKS = 10      # in a second
 TOLERATED_S = 1
 
-Finding = collections.namedtuple("Finding", "begin end node what")
-Moment = collections.namedtuple("Moment", "at healthy started reach gone dead_paths")
+Finding = collections.namedtuple("Finding", "begin end node what reason", defaults=[""])
+Moment = collections.namedtuple("Moment", "at healthy started reach gone holders dead_paths")
 
 
 def moments(history):
@@ -21,14 +22,19 @@ def moments(history):
 
     A node is healthy while it runs and is not paused.  For each node, `gone` has those that it may
     exclude: they have ended, or have been silent for too long.  A dead path leads from one
-    healthy node to another that it could reach through a third.
+    healthy node to another that it could reach through a third.  `holders` has for each node those
+    that may have counted on it when it last lost power.
     """
     steps = collections.deque(history.steps)
-    started, paused, cut, heard = {}, set(), set(), {}
+    started, paused, cut, heard, holders = {}, set(), set(), {}, {}
     for tick in range(round(steps[-1][0] * TICKS)):
         at = tick / TICKS
         while steps[0][0] <= at:
             _, step, *words = steps.popleft()
+            if step == "off":
+                since = at - latest(history.survived_s, at)[2] - 1
+                holders = {**holders, words[0]: {
+                    b for (a, b), last in heard.items() if a == words[0] and last > since}}
             if step == "start":
                 started = {**started, words[0]: at}
             elif step in ("stop", "kill", "off"):
@@ -44,8 +50,12 @@ def moments(history):
         limit = at - latest(history.survived_s, at)[1]
         gone = {a: {b for b in history.nodes if b not in started or heard.get((a, b), 0) < limit}
                 for a in healthy}
-        yield Moment(at, healthy, started, reach, gone,
+        yield Moment(at, healthy, started, reach, gone, holders,
                      [(a, b) for a, b in reach if b not in near[a]])
+
+
+def is_majority(history, nodes):
+    return 2 * sum(history.votes[n] for n in nodes) > sum(history.votes.values())
 
 
 def has_quorum(history, record, at, gone):
@@ -54,8 +64,8 @@ def has_quorum(history, record, at, gone):
     if not record.quorate(at) or not members & gone:
         return record.quorate(at)
     following = record.next_ring(at)
-    has_majority = 2 * sum(history.votes[n] for n in members - gone) > sum(history.votes.values())
-    return following.quorate and (following.members <= members - gone or has_majority)
+    return following.quorate and (following.members <= members - gone
+                                  or is_majority(history, members - gone))
 
 
 def is_other_choice(moment, theirs, side):
@@ -83,7 +93,11 @@ def lacks(history, moment, node, theirs, side):
     if is_other_choice(moment, theirs, side):
         return
     restarted = {n for n, since in moment.started.items() if since > theirs.view(at).at}
-    if has_quorum(history, theirs, at, gone | restarted):
+    # A join ends forced quorum with both daemons, but a short visit may have reached only ours.
+    visitors = (restarted & gone) - theirs.view(at).members
+    is_forced = not is_majority(history, theirs.view(at).members) and any(
+        "-e" in step and step[0] < at for step in history.steps)
+    if has_quorum(history, theirs, at, gone | restarted) and not (visitors and is_forced):
         if not ours.quorate(at):
             yield "quorum"
         elif is_due and ours.hesitates(at) and not theirs.hesitates(at):
@@ -97,7 +111,8 @@ def differences(history, theirs, ours):
     for tick, moment in enumerate(moments(history)):
         for node in moment.healthy:
             for what in lacks(history, moment, node, theirs[node], ours):
-                spans = times[node, what]
+                reason = safety.reason(history, moment, node, what, theirs[node], ours)
+                spans = times[node, what, reason]
                 if not spans or spans[-1][1] != tick:
                     spans.append([tick, tick])
                 spans[-1][1] += 1

@@ -35,7 +35,7 @@ class History:
         self.quorum = self.quorum_lines()
         self.listed, self.version = list(self.nodes), 1
         self.steps, self.files, self.now = [], {}, 0
-        self.survived_s = []        # since which time which silence has to be survived
+        self.survived_s = []        # since when, and the silence by the least and longest token
         self.down, self.off, self.paths = set(self.nodes), set(), set()
         self.episodes = []
         self.live()
@@ -98,7 +98,7 @@ class History:
                 section("system", "sched_rr: no"),
                 section("logging", "to_stderr: yes", "to_syslog: no", "timestamp: hires"), ""))
             self.step("file", node, name)
-        self.survived_s.append((self.now, 1.5 * self.token_s(min)))
+        self.survived_s.append((self.now, 1.5 * self.token_s(min), 1.5 * self.token_s(max)))
 
     def files_reload(self):
         self.version += 1

@@ -20,7 +20,8 @@ def latest(changes, at):
 class Record:
     """`claims` has the times in which all answers were "quorate".  Delays only shorten them."""
 
-    def __init__(self, lines, zero=0):
+    def __init__(self, lines, zero=0, log=()):
+        self.log = log      # times and lines of the daemon
         self.views, self.claims = [NO_VIEW], []
         self.answers = [(-math.inf, False)]
         self.stops = {"ask": [(-math.inf, True)], "send": [(-math.inf, True)]}
@@ -70,6 +71,12 @@ class Record:
 
     def hesitates(self, at):
         return latest(self.stops["ask"], at)[1]
+
+    def has_logged(self, text, begin, end):
+        return any(begin <= at <= end and text in line for at, line in self.log)
+
+    def has_kept_quorum(self, begin, end):
+        return all(view.quorate for view in self.views if self.view(begin).at <= view.at <= end)
 
     def quorate(self, at):
         return self.view(at).quorate and latest(self.answers, at)[1]
