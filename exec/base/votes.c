@@ -256,7 +256,7 @@ prints_set(struct vq_voters *file)
 }
 
 /* With allow_downscale, fewer expected votes than the list has are only the limit of the
- * downscaling.  Released versions began with that number, and `config` stays theirs. */
+ * downscaling.  Version 0.1.0 began with that number, and `config` stays as it was. */
 static void
 downscale_list(struct vq_settings *s)
 {

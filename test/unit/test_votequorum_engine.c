@@ -538,7 +538,7 @@ START_TEST(raised_votes_in_memory)
 	struct world *world = world_new("111", "quorum.auto_tie_breaker", 1);
 	struct cs_host *node = node_of(world, 3);
 
-	ck_assert_int_eq(cluster_expect(node, 7), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cluster_expect(node, 6), CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(cluster_expect(node, 5), CS_OK);
 	ck_assert_uint_eq(node->quorum.expected_votes, 5);
 	reload_without(world, 0);
@@ -554,6 +554,8 @@ START_TEST(raised_votes_in_memory)
 	ck_assert(!node->quorum.quorate);
 	ck_assert_int_eq(cluster_expect(node, 3), CS_OK);
 	ck_assert(node->quorum.quorate);
+	separate(world, "1", 0);
+	ck_assert_uint_eq(node->quorum.expected_votes, 3);
 	world_free(world);
 }
 END_TEST

@@ -79,7 +79,7 @@ static bool
 is_raise(const struct vq *vq, uint32_t expected_votes)
 {
 	return !vq->mixed && expected_votes >= vq->ring.record.current.expected_votes
-	    && vq_has_quorum_raised(&vq->ring, 0);
+	    && vq_has_plain_quorum(&vq->ring);
 }
 
 static uint32_t
@@ -216,7 +216,7 @@ vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_v
 	struct vq_voters next;
 	const int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
 	    : !raises ? vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next)
-	    : vq_has_quorum_raised(&vq->ring, raised) ? 0 : -EINVAL;
+	    : raised < 2 * vq->result.total_votes ? 0 : -EINVAL;
 
 	if (!requester_begin(vq, client, r))
 		return;

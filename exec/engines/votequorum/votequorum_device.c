@@ -75,7 +75,7 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 		return CS_ERR_MESSAGE_ERROR;
 	}
 	if (begins)
-		device->since_ns = now_ns;
+		device->mature_ns = now_ns + vq_device_wait_ns(vq);
 	device->alive = device->answered = true;
 	device->votes = ask->value != 0;
 	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
@@ -188,10 +188,24 @@ static uint64_t
 mature_ns(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
-	/* A break within the ring of the pause would turn the doubt into "no quorum". */
-	const bool is_broken = device->resumed_ns > device->since_ns && !has_lapsed(vq);
 
-	return (is_broken ? device->resumed_ns : device->since_ns) + vq_device_wait_ns(vq);
+	/* A break within the ring of the pause would turn the doubt into "no quorum". */
+	return device->resumed_ns > device->mature_ns && !has_lapsed(vq) ? device->resumed_ns
+	    : device->mature_ns;
+}
+
+/* While a ring with all nodes delivers, no device votes for another one.  Only leases remain. */
+static void
+wait_shorten(struct vq *vq, uint64_t now_ns)
+{
+	struct vq_device *device = &vq->device;
+	const uint64_t at_ns = now_ns + 2 * length_ns(vq);
+
+	if (mature_ns(vq) <= at_ns || !vq_is_whole(&vq->ring)
+	    || vq->ops->flowed_ns(vq->host) + length_ns(vq) < now_ns)
+		return;
+	device->mature_ns = at_ns;
+	device->resumed_ns = 0;
 }
 
 /* A ring with all nodes has no other side. */
@@ -248,7 +262,7 @@ lapse_note(struct vq *vq, uint64_t now_ns)
 	if (device->alive && device->expire_ns < now_ns + vq->settings.device_timeout_ns)
 		device->expire_ns = now_ns + vq->settings.device_timeout_ns;
 	if (now_ns - vq->vouched_ns > vq->settings.device_timeout_ns)
-		device->resumed_ns = now_ns;
+		device->resumed_ns = now_ns + vq_device_wait_ns(vq);
 	vq->vouched_ns = 0;
 }
 
@@ -283,6 +297,7 @@ vq_device_lease(struct vq *vq, uint64_t now_ns)
 		vq->vote_ns = 0;
 		ring_renew(vq);
 	} else if (vq->active) {
+		wait_shorten(vq, now_ns);
 		from_ns = evidence_ns(vq, now_ns);
 		vq->vote_ns = from_ns == 0 ? 0 : from_ns + length_ns(vq);
 	} else if (vq->device.answered && !vq->device.votes) {

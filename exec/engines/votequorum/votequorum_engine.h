@@ -67,8 +67,8 @@ struct vq_device {
 	bool master_wins;
 	bool answered;			/* it has polled since the ring began */
 	uint64_t expire_ns;		/* until the next poll; 0: not waiting */
-	uint64_t since_ns;		/* it has voted without a break since then */
-	uint64_t resumed_ns;		/* the last pause that outlasted its timeout ended then */
+	uint64_t mature_ns;		/* its run of votes counts from then on */
+	uint64_t resumed_ns;		/* the same after a pause that outlasted its timeout */
 };
 
 /* Messages that multicast() has not accepted yet. */

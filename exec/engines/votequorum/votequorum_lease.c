@@ -70,21 +70,12 @@ until_find(const struct vq *vq, uint64_t now_ns)
 	return all_ns > good_ns && holds_at(vq, all_ns, /* device= */ true) ? all_ns : good_ns;
 }
 
-/* The refusal of this node's device decides, unless the ring has had its quorum without that vote
- * and still has all its members. */
+/* A device that has not voted before may only be cut off from its witness. */
 static bool
-device_has_decided(const struct vq *vq, uint64_t now_ns)
+device_has_decided(const struct vq *vq)
 {
-	if (!vq->device.answered || vq->device.votes)
-		return false;
-	for (size_t i = 0; i < vq->ring.count; i++) {
-		const struct vq_member *member = &vq->ring.member[i];
-
-		if (lease_ns(vq, i) < now_ns || (member->node_id == vq->own_id
-		    && (member->flags & VQ_INFO_DEVICE_VOTES) != 0))
-			return true;
-	}
-	return false;
+	return vq->device.answered && !vq->device.votes
+	    && (vq_member_find(&vq->ring, vq->own_id)->flags & VQ_INFO_DEVICE_VOTES) != 0;
 }
 
 /* Could the members of the newest ring from which this node has leases still get quorum? */
@@ -111,7 +102,7 @@ doubt_lasts(const struct vq *vq, uint64_t now_ns)
 	    || (span_ns < promise_ns && may_hold(vq, now_ns, /* device= */ false)))
 		return true;
 	return span_ns < vq->settings.device_sync_timeout_ns
-	    + (has_won ? vq_device_wait_ns(vq) + promise_ns : 0) && !device_has_decided(vq, now_ns)
+	    + (has_won ? vq_device_wait_ns(vq) + promise_ns : 0) && !device_has_decided(vq)
 	    && vq->settings.file.device_votes > 0 && may_hold(vq, now_ns, /* device= */ true);
 }
 

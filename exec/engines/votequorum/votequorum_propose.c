@@ -153,12 +153,12 @@ vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool 
 /* --- commands --- */
 
 bool
-vq_has_quorum_raised(const struct vq_ring *ring, uint32_t raised_votes)
+vq_has_plain_quorum(const struct vq_ring *ring)
 {
-	struct vq_ring raised = *ring;
+	struct vq_ring plain = *ring;
 
-	raised.raised_votes = raised_votes;
-	return vq_decide(&raised).lack == VQ_LACK_NOTHING;
+	plain.raised_votes = 0;
+	return vq_decide(&plain).lack == VQ_LACK_NOTHING;
 }
 
 /* Begins a command.  0; -EAGAIN; -EINVAL: the device could later give quorum to another partition,
@@ -168,7 +168,7 @@ command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
     struct vq_voters *next)
 {
 	const bool device = vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
-	const bool quorate = vq_has_quorum_raised(ring, 0);
+	const bool quorate = vq_has_plain_quorum(ring);
 
 	if (quorate && vq_may_change(ring)) {
 		*next = next_begin(ring, &ring->record.current);

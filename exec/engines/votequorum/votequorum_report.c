@@ -160,11 +160,14 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 
 	if (vq->outdated)
 		return " The configuration of this node is outdated.";
+	if (lack == VQ_LACK_NOTHING && !vq->device.votes && !vq_holds(&vq->ring, NULL, false))
+		return " The quorum device does not vote for this node.";
 	if (lack == VQ_LACK_NOTHING)
 		return " Too few members have answered lately, so they may have gone on without "
 		    "this node.";
 	if (lack == VQ_LACK_FREEDOM)
-		return " Quorum waits until absent nodes can no longer count on these members.";
+		return " Quorum waits until absent nodes can no longer count on these members. "
+		    "That ends when they join, or after the silence that the ring tolerates.";
 	if (lack == VQ_LACK_ALL_NODES && absent_votes == 0)
 		return " Quorum waits for nodes that have not joined yet (wait_for_all). "
 		    "'corosync-quorumtool -e' changes the expected votes.";

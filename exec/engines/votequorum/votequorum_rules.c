@@ -387,8 +387,10 @@ meets_raised(const struct side *side)
 	const struct tally tally = tally_make(side, current, false);
 	const uint32_t votes = tally.ours + (side->device ? current->device_votes : 0);
 
-	return side->ring->raised_votes == 0 || vq_is_pair(current)
-	    || 2 * votes + tally.breaks_tie > side->ring->raised_votes;
+	if (side->ring->raised_votes == 0 || 2 * votes > side->ring->raised_votes)
+		return true;
+	return !side->ring->has_elder && (vq_is_pair(current)
+	    || (tally.breaks_tie && 2 * votes == side->ring->raised_votes));
 }
 
 /* The first set in which the side lacks quorum, or NULL. */

@@ -97,8 +97,8 @@ uint32_t vq_members_votes(const struct vq_ring *ring, const struct vq_voters *vo
  * last_man_standing has ended.  False: there is none. */
 bool vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool shrinks,
     struct vq_voters *ret_next);
-/* Would the ring have quorum with this number of raised votes? */
-bool vq_has_quorum_raised(const struct vq_ring *ring, uint32_t raised_votes);
+/* Would the ring have quorum without its raised votes? */
+bool vq_has_plain_quorum(const struct vq_ring *ring);
 /* An administrator's commands.  In a ring that has no quorum or may not change the voters, they are
  * forced.  0; -EINVAL: the ring would have no quorum, or the number is not possible; -ENOENT: there
  * is no such node; -EAGAIN: a change is under way. */
@@ -124,7 +124,7 @@ uint64_t vq_epoch_forced(uint64_t epoch);
 bool vq_next_set(struct vq_record *record, const struct vq_voters *next);
 /* Adds a member's file to those of the ring. */
 void vq_file_add(struct vq_ring *ring, const struct vq_voters *file);
-/* Released versions store and send no settings.  They are taken from our own sets. */
+/* Version 0.1.0 stores and sends no settings.  They are taken from our own sets. */
 void vq_voters_complete(struct vq_voters *voters, const struct vq_voters *file,
     const struct vq_record *known);
 #endif

@@ -76,6 +76,14 @@ vq_ring_hoped(const struct vq *vq, bool device, struct vq_ring *ret_ring)
 	}
 }
 
+/* A member that has just joined may be bound.  Only a node with quorum to lose waits to see. */
+static bool
+may_be_bound(const struct vq *vq, const struct vq_member *member)
+{
+	return vq->told.quorate
+	    && (member->flags & (VQ_INFO_RULES_3 | VQ_INFO_BOUND)) != VQ_INFO_RULES_3;
+}
+
 /* Would the ring lack quorum if this node announced itself now, and have it later?  Members that
  * have not announced themselves are taken to have the flags `unheard`, and no vote of a device. */
 static bool
@@ -91,7 +99,8 @@ waiting_helps(struct vq *vq, uint32_t unheard)
 		struct vq_member *member = &ring.member[i];
 
 		if (member->node_id != vq->own_id && !vq_node_find(vq, member->node_id)->heard)
-			member->flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | unheard;
+			member->flags = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | unheard
+			    | (may_be_bound(vq, member) ? VQ_INFO_BOUND : 0);
 	}
 	return !vq_holds(&ring, NULL, true);
 }
@@ -284,7 +293,9 @@ vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *me
 	if (vq->sets_count++ == 0)
 		ring->ended = message->ended;
 	ended_intersect(&ring->ended, &message->ended);
-	if (message->expected_votes > ring->raised_votes)
+	/* A node that returns to a ring with quorum may have missed the end of its raised votes. */
+	if (message->expected_votes > ring->raised_votes && (ring->has_elder
+	    || (node->flags & VQ_INFO_SERVES) != 0 || !vq_any_has(ring, VQ_INFO_SERVES)))
 		ring->raised_votes = message->expected_votes;
 	vq_file_add(ring, &message->file);
 	node->file_epoch = remembers && current->file == message->file.file ? current->epoch + 1
@@ -329,6 +340,8 @@ vq_sync_activate(void *instance)
 	vq->ring = vq->forming;
 	vq->ring.wait_for_all = vq->settings.wait_for_all;
 	vq->ring.least_votes = vq->settings.least_votes;
+	if (vq->own_raised > vq->ring.raised_votes)
+		vq->own_raised = 0;
 	stale_find(vq);
 	vq->active = vq->news = true;
 	vq->doubt_ns = vq->grace_ns = vq->vote_ns = 0;
