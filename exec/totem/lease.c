@@ -111,14 +111,15 @@ lease_is_new(const struct totem *t, uint32_t slot)
 	    && !lease->denied && t->now_ns < lease->since_ns + patience_ns));
 }
 
-/* Our heartbeat may be too slow for such a lease, and the reason for its length may have gone. */
+/* Our heartbeat may be too slow for such a lease, and the reason for its length may have gone.  In
+ * an overload all leases seem short, and more probes would keep it from ending. */
 uint64_t
 lease_short_due_ns(const struct totem *t, uint32_t slot, uint64_t ask_ns)
 {
 	const struct lease *lease = &t->peer[slot].lease;
 	const uint64_t asked_ns = t->peer[slot].asked_ns;
 
-	if (lease->granted_ns == 0 || lease->granted_ns >= wish_ns(t))
+	if (lease->granted_ns == 0 || lease->granted_ns >= wish_ns(t) || t->pace.doublings > 0)
 		return NEVER;
 	return ns_sooner(asked_ns + SHORT_ASKS * ask_ns,
 	    ns_later(lease->renewed_ns + lease->granted_ns / 4,
