@@ -44,15 +44,12 @@ must(const char *call, cs_error_t error)
 }
 
 __attribute__((noreturn)) static void *
-answers_follow(void *unused)
+answers_follow(void *connection)
 {
-	quorum_handle_t handle;
-	uint32_t type;
+	const quorum_handle_t handle = *(quorum_handle_t *) connection;
 	double yes_ms = 0;
 	int before = -1, quorate;
 
-	(void) unused;
-	must("quorum_initialize", quorum_initialize(&handle, NULL, &type));
 	for (;; (void) usleep(ASK_US)) {
 		const double asked_ms = now_ms();
 
@@ -68,14 +65,12 @@ answers_follow(void *unused)
 }
 
 __attribute__((noreturn)) static void *
-info_follow(void *unused)
+info_follow(void *connection)
 {
-	votequorum_handle_t handle;
+	const votequorum_handle_t handle = *(votequorum_handle_t *) connection;
 	struct votequorum_info info;
 	double longest_ms = -1;
 
-	(void) unused;
-	must("votequorum_initialize", votequorum_initialize(&handle, NULL));
 	for (;; (void) usleep(INFO_US)) {
 		const double asked_ms = now_ms();
 
@@ -99,16 +94,20 @@ int
 main(void)
 {
 	quorum_model_v1_data_t calls = { .quorum_notify_fn = on_quorum };
-	quorum_handle_t handle;
+	quorum_handle_t handle, asking;
+	votequorum_handle_t votes;
 	pthread_t answers, info;
 	uint32_t type;
 
 	setlinebuf(stdout);
-	if (pthread_create(&answers, NULL, answers_follow, NULL) != 0
-	    || pthread_create(&info, NULL, info_follow, NULL) != 0)
-		return 1;
+	/* The libraries of the distribution can fail when threads connect at the same time. */
+	must("quorum_initialize", quorum_initialize(&asking, NULL, &type));
+	must("votequorum_initialize", votequorum_initialize(&votes, NULL));
 	must("quorum_model_initialize", quorum_model_initialize(&handle, QUORUM_MODEL_V1,
 	    (quorum_model_data_t *) &calls, &type, NULL));
+	if (pthread_create(&answers, NULL, answers_follow, &asking) != 0
+	    || pthread_create(&info, NULL, info_follow, &votes) != 0)
+		return 1;
 	must("quorum_trackstart", quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
 	must("quorum_dispatch", quorum_dispatch(handle, CS_DISPATCH_BLOCKING));
 	return 0;
