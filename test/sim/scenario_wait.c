@@ -353,12 +353,15 @@ START_TEST(old_joins_after_a_pause)
 	struct sim *sim = world(3, 1, 710 + (uint64_t) _i);
 	const uint64_t change_ns = sim->last_change_ns;
 
-	for (uint32_t i = 0; i < 3; i++)
+	sim->timing.silence_ns = 3 * SEC_NS;
+	for (uint32_t i = 0; i < 3; i++) {
+		host_reconfigure(sim, &sim->host[i]);
 		host_pause(sim, &sim->host[i]);
-	sim_run_for(sim, 3 * SEC_NS);
+	}
+	sim_run_for(sim, 5 * SEC_NS);
 	host_resume(sim, &sim->host[0]);
 	host_resume(sim, &sim->host[1]);
-	sim_run_for(sim, 500 * MS_NS);
+	sim_run_for(sim, 2 * SEC_NS);
 	host_pause(sim, &sim->host[0]);
 	host_pause(sim, &sim->host[1]);
 	host_resume(sim, &sim->host[2]);
