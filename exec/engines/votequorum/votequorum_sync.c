@@ -76,11 +76,12 @@ vq_ring_hoped(const struct vq *vq, bool device, struct vq_ring *ret_ring)
 	}
 }
 
-/* A member that has just joined may be bound.  Only a node with quorum to lose waits to see. */
+/* A member that has just joined may be bound.  Only a node with quorum to lose waits to see, and
+ * only for a moment, because that member may wait for this one in the same way. */
 static bool
 may_be_bound(const struct vq *vq, const struct vq_member *member)
 {
-	return vq->told.quorate
+	return vq->told.quorate && vq_now_ns(vq) < vq->begin_ns + EARLY_NS
 	    && (member->flags & (VQ_INFO_RULES_3 | VQ_INFO_BOUND)) != VQ_INFO_RULES_3;
 }
 
