@@ -249,8 +249,8 @@ evidence_ns(const struct vq *vq, uint64_t now_ns)
 }
 
 /* This node has not run, or could not tell the others that its vote has ended.  Only a new ring
- * mends that, because a device that was stopped with its node may repeat an old vote.  The time
- * does not count against the device. */
+ * mends that, because a device that was stopped with its node may repeat an old vote.  Once in a
+ * ring, the time does not count against the device. */
 static void
 lapse_note(struct vq *vq, uint64_t now_ns)
 {
@@ -258,11 +258,12 @@ lapse_note(struct vq *vq, uint64_t now_ns)
 
 	if (vq->vouched_ns == 0 || vq->vouched_ns > now_ns)
 		return;
-	vq->lapsed_seq = vq->ring_id.seq;
-	if (device->alive && device->expire_ns < now_ns + vq->settings.device_timeout_ns)
+	if (device->alive && !has_lapsed(vq)
+	    && device->expire_ns < now_ns + vq->settings.device_timeout_ns)
 		device->expire_ns = now_ns + vq->settings.device_timeout_ns;
 	if (now_ns - vq->vouched_ns > vq->settings.device_timeout_ns)
 		device->resumed_ns = now_ns + vq_device_wait_ns(vq);
+	vq->lapsed_seq = vq->ring_id.seq;
 	vq->vouched_ns = 0;
 }
 
