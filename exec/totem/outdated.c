@@ -143,11 +143,15 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
 	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot) && obeys(t, peer)) {
 		t->newer_version = probe->newer_version;
+		t->newer_node = peer->node_id;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
 		if (t->state != TOTEM_GATHER && (t->state != TOTEM_OPERATIONAL
 		    || totem_installed(t)->member_count > 1))
 			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
+	} else if (peer->node_id == t->newer_node && t->quorum == TOTEM_INQUORATE
+	    && peer->weight < WEIGHT_QUORATE && peer->list_hash == list_hash(t)) {
+		t->newer_until_ns = 0;	/* That ring has lost its quorum, and needs us. */
 	}
 	if (own != 0)
 		gather_evaluate(t);

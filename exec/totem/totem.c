@@ -230,7 +230,8 @@ pause_check(struct totem *t, uint64_t now_ns)
 		return;
 	late = now_ns - wanted;
 	pace_look(t, now_ns, late);
-	if (late <= t->timing.silence_ns / 3)
+	if (late <= t->timing.silence_ns / 3
+	    && (t->shortest_lease_ns == 0 || late <= paced_ns(t, t->shortest_lease_ns) / 3))
 		return;
 	t->now_ns = now_ns;
 	t->stats.pauses++;

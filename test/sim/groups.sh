@@ -16,6 +16,11 @@ SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-200}"
 	--nodes-max 5 --jobs 2 --quiet
 # A node boots just after a pause, and must not assume a lease of a node that died long ago.
 SIM_QUORUM=progress "$vc" --seed 2262 --nodes 4 --quiet
+# A ring loses its quorum just after it has refused a node.
+SIM_QUORUM=progress "$vc" --seed 2380 --nodes 3 --quiet
+# All nodes pause: beside a member with a short token time; within a synchronisation.
+SIM_QUORUM=progress "$vc" --seed 5217 --nodes 3 --quiet
+SIM_QUORUM=progress "$vc" --seed 5810 --nodes 5 --quiet
 "$vc" --check-mutants
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new

@@ -219,7 +219,7 @@ quorum_quorum(void *instance, const struct cs_quorum *result)
 		ring_activate(quorum);
 	changed = result_take(quorum, result) || new_ring;
 	LIST_FOREACH(client, &quorum->clients, link) {
-		if (client->changes && changed)
+		if (client->changes && changed && !client->awaits_event)
 			event_quorum(quorum, client);
 		client_serve(quorum, client);
 	}

@@ -106,8 +106,8 @@ vq_event_quorum(struct vq *vq, bool is_news)
 	struct vq_client *client;
 
 	LIST_FOREACH(client, &vq->clients, link) {
-		if ((is_news && client->tracks)
-		    || (client->awaits_state && vq->told.quorate == vq_is_sure(vq)))
+		if (client->awaits_state ? vq->told.quorate == vq_is_sure(vq)
+		    : is_news && client->tracks)
 			event_quorum(vq, client);
 	}
 }

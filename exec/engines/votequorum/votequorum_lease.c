@@ -147,15 +147,17 @@ tell(struct vq *vq, bool quorate, uint64_t until_ns)
 	vq->ops->quorum_set(vq->host, told);
 }
 
-/* A new ring needs an event, and no event may say "quorate" in doubt. */
+/* A new ring needs an event.  If a pause has delayed it, it says what the other members were told,
+ * which these programs believe already. */
 static void
 doubt_tell(struct vq *vq, uint64_t now_ns)
 {
 	struct cs_quorum *told = &vq->told;
 
 	vq->doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
-	if (!told->quorate || (vq->active && told->ring.seq != vq->ring_id.seq)
-	    || !doubt_lasts(vq, now_ns)) {
+	if (vq->active && told->ring.seq != vq->ring_id.seq) {
+		tell(vq, told->quorate && now_ns < vq->grace_ns, vq->doubt_ns);
+	} else if (!told->quorate || !doubt_lasts(vq, now_ns)) {
 		tell(vq, false, vq->doubt_ns);
 	} else if (told->until_ns > now_ns) {
 		told->until_ns = now_ns;

@@ -345,9 +345,11 @@ vq_sync_activate(void *instance)
 		vq->own_raised = 0;
 	stale_find(vq);
 	vq->active = vq->news = true;
-	vq->doubt_ns = vq->grace_ns = vq->vote_ns = 0;
+	vq->doubt_ns = vq->vote_ns = 0;
 	memset(vq->parted_ns, 0, sizeof vq->parted_ns);
 	if (vq->settings.last_man_standing)
 		vq->timer[VQ_TIMER_SHRINK] = vq_now_ns(vq) + vq->settings.shrink_window_ns;
 	vq_compute(vq);
+	if (vq->doubt_ns == 0)
+		vq->grace_ns = 0;
 }

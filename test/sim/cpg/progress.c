@@ -21,6 +21,7 @@
 #define VERDICT_NS	(400 * MS_NS)	/* from the tolerated silence to the end of the leases */
 #define RENEW_NS	(500 * MS_NS)	/* Two outages with less time between them are one. */
 #define ANSWER_NS	(100 * MS_NS)	/* for a call that is answered at once */
+#define LINGER_NS	(250 * MS_NS)	/* A daemon that stops waits a little longer. */
 #define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
 
 struct side {
@@ -169,6 +170,10 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 	const struct day *day = day_of(sim);
 	struct progress *p = day->progress;
 	struct member *m = &p->member[host];
+	/* Safety: they need these until their device has decided, and a daemon that ends cannot
+	 * wait for slow heuristics. */
+	const bool is_slow = day->device_votes != 0 && day->heuristics_ns > LINGER_NS
+	    && !day_holds(day, m->reach & ~(1u << host), /* device= */ false);
 
 	for (uint32_t i = 0; i < p->side_count; i++)
 		if ((p->side[i].hosts >> host & 1) != 0)
@@ -180,7 +185,7 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 			continue;
 		p->member[k].ended |= 1u << host;
 		p->member[k].lease_ns[host] = 0;
-		if (how != DAY_KILL && p->is_checked) {
+		if (how != DAY_KILL && p->is_checked && !is_slow) {
 			m->ended |= 1u << k;
 			m->lease_ns[k] = 0;
 		}
