@@ -104,6 +104,22 @@ group_size(const struct cfg *cfg, size_t at)
 	return count;
 }
 
+bool
+cfg_compare_was_unlike(const struct cfg *cfg)
+{
+	const struct cfg_compare *compare = &cfg->compare;
+	const uint64_t *last = NULL;
+
+	for (size_t i = 0; i < cfg->member_count; i++) {
+		if (!compare->heard[i])
+			continue;
+		if (last != NULL && *last != compare->hash[i])
+			return true;
+		last = &compare->hash[i];
+	}
+	return false;
+}
+
 /* All hashes are there. */
 static void
 hashes_compare(struct cfg *cfg)

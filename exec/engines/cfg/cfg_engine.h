@@ -203,6 +203,7 @@ void cfg_remarks_clear(struct cfg *cfg);
 
 /* cfg_compare.c */
 void cfg_compare_begin(struct cfg *cfg);	/* a new ring */
+bool cfg_compare_was_unlike(const struct cfg *cfg);	/* the files, when the ring began */
 void cfg_compare_send(struct cfg *cfg);		/* when the ring takes messages */
 void cfg_hash_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
 void cfg_list_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);

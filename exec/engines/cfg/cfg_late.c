@@ -14,6 +14,7 @@
 
 #include "exec/engines/cfg/cfg_engine.h"
 
+#define TOKEN_KEY	"totem.token"
 #define WAIT_NS		UINT64_C(5000000000)
 #define AGAIN_NS	UINT64_C(200000000)	/* between two readings */
 
@@ -54,6 +55,19 @@ age_compare(const struct cfg *cfg, const char *ours, const char *theirs)
 	return their_version > cfg_list_version(cfg->ops->config_common(cfg->host)) ? -1 : 0;
 }
 
+/* A ring works with unlike token times.  Where it began with unlike files, a node that keeps its
+ * time must not block a reload, which may be what brings quorum back. */
+static bool
+may_keep_token(const struct cfg *cfg, const char *ours, const char *theirs)
+{
+	const char *used = cfg_list_value(cfg->ops->config_common(cfg->host), TOKEN_KEY);
+	char why[CFG_TEXT_MAX];
+
+	return cfg_compare_was_unlike(cfg)
+	    && cfg_list_values_equal(cfg_list_value(ours, TOKEN_KEY), used)
+	    && !cfg_list_differs_beside(TOKEN_KEY, ours, theirs, cfg->reload.round.asker, why);
+}
+
 enum cfg_vote
 cfg_late_judge(struct cfg *cfg, const struct cs_config_file *file, char why[CFG_TEXT_MAX])
 {
@@ -63,9 +77,15 @@ cfg_late_judge(struct cfg *cfg, const struct cs_config_file *file, char why[CFG_
 	if (file->error == 0) {
 		char *theirs = cfg_nat_align(cfg, file->common, reload->theirs, reload->round.asker,
 		    /* in_reload= */ true);
-		bool differs = cfg_list_differs(file->common,
-		    theirs != NULL ? theirs : reload->theirs, reload->round.asker, why);
+		const char *list = theirs != NULL ? theirs : reload->theirs;
+		bool differs = cfg_list_differs(file->common, list, reload->round.asker, why);
 
+		if (differs && may_keep_token(cfg, file->common, list)) {
+			cfg->ops->log(cfg->host, LOG_WARNING, "This node keeps its token time: %s.",
+			    why);
+			why[0] = '\0';
+			differs = false;
+		}
 		free(theirs);
 		if (!differs)
 			return CFG_VOTE_YES;

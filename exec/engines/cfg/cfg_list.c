@@ -89,6 +89,15 @@ bool
 cfg_list_differs(const char *ours, const char *theirs, uint32_t their_id,
     char text[CFG_TEXT_MAX])
 {
+	return cfg_list_differs_beside(NULL, ours, theirs, their_id, text);
+}
+
+bool
+cfg_list_differs_beside(const char *name, const char *ours, const char *theirs, uint32_t their_id,
+    char text[CFG_TEXT_MAX])
+{
+	const struct line exempt = { .name = name,
+	    .name_len = name == NULL ? 0 : (int) strlen(name) };
 	unsigned int more = 0;
 	struct line a, b;
 
@@ -105,6 +114,8 @@ cfg_list_differs(const char *ours, const char *theirs, uint32_t their_id,
 			theirs = b.next;
 		if (order == 0 && a.value_len == b.value_len
 		    && memcmp(a.value, b.value, (size_t) a.value_len) == 0)
+			continue;
+		if (name != NULL && name_compare(order <= 0 ? &a : &b, &exempt) == 0)
 			continue;
 		if (strlen(text) > ROOM_MIN)
 			more++;

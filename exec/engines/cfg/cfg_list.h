@@ -15,6 +15,9 @@
 /* Writes how `ours` differs from the list of node `their_id`.  False: it does not. */
 bool cfg_list_differs(const char *ours, const char *theirs, uint32_t their_id,
     char text[CFG_TEXT_MAX]);
+/* The same without the line with that name, which may be NULL. */
+bool cfg_list_differs_beside(const char *name, const char *ours, const char *theirs,
+    uint32_t their_id, char text[CFG_TEXT_MAX]);
 /* Is there a node list without this node? */
 bool cfg_list_lacks_node(const char *list, uint32_t node_id);
 /* The value of the line with that name, which ends with the line.  "": there is none. */
