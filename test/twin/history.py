@@ -38,6 +38,7 @@ class History:
         self.survived_s = []        # since when, and the silence by the least and longest token
         self.down, self.off, self.paths = set(self.nodes), set(), set()
         self.episodes = []
+        self.additions = []         # the time, the new node, and the nodes that ran
         self.live()
 
     def live(self):
@@ -263,6 +264,7 @@ class History:
     def resize(self):
         last = self.nodes[-1]
         if last not in self.listed:
+            self.additions.append((self.now, last, self.up()))
             self.listed.append(last)
             self.files_reload()
             self.now += 2

@@ -7,6 +7,7 @@ from record import latest
 
 DEVICE_LINE = "The vote of the quorum device counts in"
 BOOT_LINE = "Quorum waits until absent nodes can no longer count on these members."
+VOTERS_LINE = "The new votes of the configuration do not count yet"
 
 
 def waits_for_device(history, at, node, what, theirs, side):
@@ -26,6 +27,17 @@ def waits_after_boot(history, moment, ours):
         for n in members & moment.started.keys())
 
 
+def waits_for_old_voters(history, at, ours):
+    def is_minority(nodes, added):
+        votes = {**history.votes, added: 0}
+        return 2 * sum(votes[n] for n in nodes) <= sum(votes.values())
+
+    view = ours.view(at)
+    return ours.has_logged(VOTERS_LINE, view.at - 1, at) and any(
+        since < at and is_minority(present, added) and is_minority(view.members, added)
+        for since, added, present in history.additions)
+
+
 def reason(history, moment, node, what, theirs, side):
     """Returns why a node may lack something, or an empty text."""
     if what.startswith("member"):
@@ -34,4 +46,6 @@ def reason(history, moment, node, what, theirs, side):
         return "the device has just begun to vote"
     if waits_after_boot(history, moment, side[node]):
         return "a member has just booted"
+    if what == "quorum" and waits_for_old_voters(history, moment.at, side[node]):
+        return "a node was added without quorum"
     return ""
