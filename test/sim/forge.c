@@ -67,7 +67,7 @@ static const struct breakage {
 	{ WIRE_COMMIT_INFO, 51, 4, TOTEM_STORE_FRAMES_MAX },	/* two such windows never fit */
 	{ WIRE_COMMIT_INFO, 84, 4, 0x60000000 },	/* high far from aru */
 	{ WIRE_COMMIT_INFO, 88, 4, 0x7ffffffe },	/* not the member that was asked */
-	{ WIRE_COMMIT_INFO, 79, 1, 5 },			/* unknown group */
+	{ WIRE_COMMIT_INFO, 79, 1, 200 },		/* unknown group */
 	{ WIRE_COMMIT_INFO, 57, 2, 129 },
 	{ WIRE_COMMIT_ASK, 57, 2, 129 },		/* too many groups */
 	{ WIRE_COMMIT_INFO, 43, 4, 1 },			/* too few frame bytes */
