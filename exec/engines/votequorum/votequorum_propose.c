@@ -143,8 +143,10 @@ vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool 
 		*ret_next = ring->record.next;
 		return true;
 	}
-	if (vq_decide(ring).lack != VQ_LACK_NOTHING)
+	/* Raised votes must not hold up the change that would bring enough votes. */
+	if (!vq_has_plain_quorum(ring))
 		return false;
+	shrinks = shrinks && vq_decide(ring).lack == VQ_LACK_NOTHING;
 	*ret_next = file != NULL ? next_of_file(settings, ring, file)
 	    : next_of_members(settings, ring, shrinks);
 	return !vq_voters_equal(ret_next, &ring->record.current) && vq_has_quorum(ring, ret_next);

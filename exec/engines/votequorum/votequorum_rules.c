@@ -381,15 +381,14 @@ file_lacking(const struct side *side, bool proposals)
 }
 
 static bool
-meets_raised(const struct side *side)
+meets_raised(const struct side *side, const struct vq_voters *voters)
 {
-	const struct vq_voters *current = &side->ring->record.current;
-	const struct tally tally = tally_make(side, current, false);
-	const uint32_t votes = tally.ours + (side->device ? current->device_votes : 0);
+	const struct tally tally = tally_make(side, voters, false);
+	const uint32_t votes = tally.ours + (side->device ? voters->device_votes : 0);
 
 	if (side->ring->raised_votes == 0 || 2 * votes > side->ring->raised_votes)
 		return true;
-	return !side->ring->has_elder && (vq_is_pair(current)
+	return !side->ring->has_elder && (vq_is_pair(voters)
 	    || (tally.breaks_tie && 2 * votes == side->ring->raised_votes));
 }
 
@@ -402,7 +401,9 @@ set_lacking(const struct side *side)
 
 	if (file != NULL)
 		return file;
-	if (!satisfies(side, &ring->record.current) || ring->too_many_files || !meets_raised(side))
+	if (!satisfies(side, &ring->record.current) || ring->too_many_files
+	    || !(meets_raised(side, &ring->record.current)
+	    || (side->target != NULL && !ring->has_elder && meets_raised(side, side->target))))
 		return &ring->record.current;
 	if (ring->record.next.epoch != 0 && !satisfies(side, &ring->record.next))
 		return &ring->record.next;
