@@ -283,7 +283,7 @@ struct totem_config {
 	/* Memory that outlives this daemon, with the promises of the one before it; or NULL. */
 	struct totem_promises *promises;
 	uint64_t promises_since_ns;	/* earlier promises were lost; 0: none were */
-	/* Who may have those, for totem_start().  NULL: all nodes, with our own length. */
+	/* Their holders, for totem_start().  NULL: all nodes, with our own length. */
 	const struct totem_holders *holders;
 	bool stores_holders;		/* quorum depends on leases; there is TOTEM_HOLDERS */
 	totem_trace_fn trace;		/* may be NULL */

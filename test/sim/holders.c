@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What a host keeps of its promises: all of them in memory that a boot empties, and the list of
+ * A host keeps all its promises in memory that a boot empties, and the list of
  * holders on its disk.
  */
 #include "test/sim/sim.h"
