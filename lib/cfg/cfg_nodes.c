@@ -317,23 +317,23 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	return CS_OK;
 }
 
-/* Converts an address in numeric form to a sockaddr.  Returns false when it is not one. */
+/*
+ * Converts an address in numeric form to a sockaddr.  Returns false when it is not one.  The port
+ * stays 0: dlm_controld passes these bytes to the kernel, which otherwise refuses all other nodes.
+ */
 static bool
 address_encode(const struct cfg_wire_link *link, corosync_cfg_node_address_t *address)
 {
 	struct sockaddr_in v4 = { .sin_family = AF_INET };
 	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
-	uint16_t port = htons((uint16_t) link->port);
 
 	memset(address, 0, sizeof *address);
 	if (inet_pton(AF_INET, link->address, &v4.sin_addr) == 1) {
-		v4.sin_port = port;
 		address->address_length = (int) sizeof v4;
 		memcpy(address->address, &v4, sizeof v4);
 		return true;
 	}
 	if (inet_pton(AF_INET6, link->address, &v6.sin6_addr) == 1) {
-		v6.sin6_port = port;
 		address->address_length = (int) sizeof v6;
 		memcpy(address->address, &v6, sizeof v6);
 		return true;

@@ -75,15 +75,21 @@ START_TEST(addresses)
 {
 	corosync_cfg_node_address_t address[2];
 	const struct sockaddr *sa = (const struct sockaddr *) (const void *) address[0].address;
+	struct sockaddr_in6 v6;
+	struct sockaddr_in v4;
 	int count = 0;
 
 	ck_assert_int_eq(corosync_cfg_get_node_addrs(handle, 0, 2, &count, address), CS_OK);
 	ck_assert_int_eq(count, 1);
 	ck_assert_int_eq(address[0].address_length, (int) sizeof(struct sockaddr_in));
 	ck_assert_int_eq(sa->sa_family, AF_INET);
+	memcpy(&v4, address[0].address, sizeof v4);
+	ck_assert_uint_eq(v4.sin_port, 0);
 	ck_assert_int_eq(corosync_cfg_get_node_addrs(handle, 100, 2, &count, address), CS_OK);
 	ck_assert_int_eq(address[0].address_length, (int) sizeof(struct sockaddr_in6));
 	ck_assert_int_eq(sa->sa_family, AF_INET6);
+	memcpy(&v6, address[0].address, sizeof v6);
+	ck_assert_uint_eq(v6.sin6_port, 0);
 	ck_assert_int_eq(corosync_cfg_get_node_addrs(handle, 4711, 2, &count, address),
 	    CS_ERR_NOT_EXIST);
 }
