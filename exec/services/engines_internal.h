@@ -142,6 +142,8 @@ struct keeper *keeper_free(struct keeper *keeper);
 
 /* host_ring.c */
 void host_timer(struct cs_host *host, uint64_t at_ns);
+void host_safe_ahead(const struct cs_host *host, uint32_t node_id,
+    void (*show)(void *argument, const void *head, size_t len), void *argument);
 uint16_t host_peer_version(const struct cs_host *host, uint32_t node_id);
 void host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum);
 const struct cs_quorum *host_quorum(const struct cs_host *host);

@@ -232,4 +232,5 @@ const struct cs_host_ops host_ops = {
 	.has_ended = host_has_ended,
 	.peer_is_done = host_peer_is_done,
 	.node_link = host_node_link,
+	.safe_ahead = host_safe_ahead,
 };

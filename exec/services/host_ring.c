@@ -9,6 +9,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/services/engines_internal.h"
 #include "exec/log/recorder.h"
@@ -51,6 +52,32 @@ engines_deadline(const struct engines *set)
 		if (set->host[i]->expire_ns != 0 && set->host[i]->expire_ns < deadline_ns)
 			deadline_ns = set->host[i]->expire_ns;
 	return deadline_ns;
+}
+
+struct ahead {
+	uint16_t service_id;
+	void (*show)(void *argument, const void *head, size_t len);
+	void *argument;
+};
+
+static void
+ahead_show(void *argument, const void *head, size_t len)
+{
+	const struct ahead *ahead = argument;
+	struct buf_reader in = buf_reader(head, len);
+
+	if (len >= ENGINES_HEAD_BYTES && buf_get_u16(&in) == ahead->service_id)
+		ahead->show(ahead->argument, (const uint8_t *) head + ENGINES_HEAD_BYTES,
+		    len - ENGINES_HEAD_BYTES);
+}
+
+void
+host_safe_ahead(const struct cs_host *host, uint32_t node_id,
+    void (*show)(void *argument, const void *head, size_t len), void *argument)
+{
+	struct ahead ahead = { host->engine.service_id, show, argument };
+
+	totem_safe_ahead(host->set->config.totem, node_id, ahead_show, &ahead);
 }
 
 uint16_t

@@ -227,6 +227,42 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 	return false;
 }
 
+void
+totem_safe_ahead(struct totem *t, uint32_t origin,
+    void (*show)(void *argument, const void *head, size_t len), void *argument)
+{
+	const struct ring *old = totem_forming(t);
+	const uint32_t slot = peer_slot(t, origin);
+	const struct nodebits whole = nodebits_or(old->obliged, t->recovery.transitional);
+	size_t offset = old->read_offset, len = 0;
+	uint8_t head[TOTEM_AHEAD_BYTES];
+	uint32_t last;
+
+	if (t->recovery.phase != INSTALL_OLD_TRANSITIONAL || slot == NO_SLOT)
+		return;
+	last = nodebits_has(&whole, slot) ? old->store.high : old->store.aru;
+	for (uint32_t seq = old->read_seq; seq_le(seq, last); seq++, offset = 0) {
+		struct store_frame frame;
+		struct wire_chunk chunk;
+		const uint8_t *bytes;
+
+		if (!store_has(&old->store, seq))
+			continue;
+		bytes = store_get(&old->store, seq, &frame) + WIRE_DATA_BYTES;
+		while (frame.origin == origin
+		    && wire_chunk_next(bytes, frame.len - WIRE_DATA_BYTES, &offset, &chunk)) {
+			if ((chunk.flags & WIRE_CHUNK_SAFE) == 0)
+				continue;
+			if ((chunk.flags & WIRE_CHUNK_FIRST) != 0)
+				len = 0;
+			for (size_t i = 0; i < chunk.len && len < sizeof head; i++)
+				head[len++] = chunk.data[i];
+			if ((chunk.flags & WIRE_CHUNK_LAST) != 0)
+				show(argument, head, len);
+		}
+	}
+}
+
 static void
 transitional_output(struct totem *t, struct ring *old, struct totem_output *ret)
 {

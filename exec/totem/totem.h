@@ -459,6 +459,11 @@ int totem_submit_parts(struct totem *totem, uint64_t now_ns, enum totem_queue qu
 /* A message that lies in several frames may be delivered as parts, with `data` NULL.  This copies
  * them into one piece, which is valid as long as the output.  It leaves other messages alone. */
 void totem_join(struct totem *totem, struct totem_output *output);
+/* While a message of `origin` is delivered behind the transitional configuration: shows the first
+ * TOTEM_AHEAD_BYTES of each SAFE message of that origin that follows before the regular one. */
+#define TOTEM_AHEAD_BYTES	36u
+void totem_safe_ahead(struct totem *totem, uint32_t origin,
+    void (*show)(void *argument, const void *head, size_t len), void *argument);
 /* Until when another member that sends may keep the token, which this node does not need; or 0. */
 uint64_t totem_kept_until_ns(const struct totem *totem);
 /* Returns the number of bytes that totem_submit(APP) would accept now, 0 while it is closed. */

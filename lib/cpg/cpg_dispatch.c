@@ -96,7 +96,7 @@ partial_begin(struct cpg *cpg, const struct cpg_wire_deliver_part *head)
 	if (partial == NULL)
 		return NO_MEMORY;
 	*partial = (struct cpg_partial) { .node_id = head->node_id, .pid = head->pid,
-	    .safe = (head->flags & CPG_WIRE_PART_SAFE) != 0, .total = head->total_bytes };
+	    .late = (head->flags & CPG_WIRE_PART_LATE) != 0, .total = head->total_bytes };
 	LIST_INSERT_HEAD(&cpg->partial, partial, link);
 	return NOTHING_DUE;
 }
@@ -173,9 +173,9 @@ partials_update(struct cpg *cpg, const struct cpg_address *left, size_t left_cou
 		cpg_partials_drop(cpg);
 	for (size_t i = 0; i < left_count; i++) {
 		partial = partial_find(cpg, left[i].nodeid, left[i].pid);
-		/* The rest of a SAFE message may still come.  If not, the next join drops it. */
+		/* The rest of the message may still come.  If not, the next join drops it. */
 		if (partial != NULL
-		    && !(partial->safe && left[i].reason == CPG_REASON_NODEDOWN))
+		    && !(partial->late && left[i].reason == CPG_REASON_NODEDOWN))
 			partial_drop(partial);
 		if (left[i].nodeid == cpg->node_id && left[i].pid == cpg->pid)
 			cpg_partials_drop(cpg);

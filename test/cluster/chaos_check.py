@@ -56,6 +56,7 @@ class Witness:
         self.members: set[str] = set()
         self.last: dict[str, int] = {}      # the last number of each sender
         self.unbroken: set[str] = set()     # senders that have been members since that number
+        self.unfinished: set[str] = set()   # former members whose last message was not SAFE
         self.stay: Stay | None = None
 
     def fail(self, text: str) -> None:
@@ -88,6 +89,8 @@ class Witness:
         if not self.members:
             return
         ring, sequence = " ".join(words), int(words[0].split(".")[1])
+        if self.unfinished:
+            self.fail(f"members: {min(self.unfinished)} has left, and its last message is not SAFE")
         if sequence <= self.sequence:
             self.fail(f"rings: the number of {ring} has not grown")
         if any(member.split(":")[0] not in words[1:] for member in self.members):
@@ -119,7 +122,9 @@ class Witness:
         if sender in self.members:
             self.unbroken.add(sender)
         elif number % 3 != 0:
-            self.fail(f"members: {line} is not SAFE, and its sender is no member")
+            self.unfinished.add(sender)
+        else:
+            self.unfinished.discard(sender)
         self.last[sender] = number
         self.message_count += 1
         if self.stay:

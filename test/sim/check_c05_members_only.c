@@ -3,11 +3,22 @@
  *
  * C5, members only: the sender of a message is a member when the message is delivered.  There is
  * one exception: in the transitional configuration, SAFE messages are delivered although the
- * sender's node has just gone.
+ * sender's node has just gone, and so are the AGREED messages that it sent before them.
  */
 #include <inttypes.h>
 
 #include "test/sim/cpg/cpg.h"
+
+static bool
+c05_leads_to_safe(const struct trace *trace, const struct cpg_message *m)
+{
+	const struct session *from = &trace->session[m->session];
+
+	for (size_t i = m->number; i < from->sent_count; i++)
+		if (trace->message[from->sent[i]].safe)
+			return true;
+	return false;
+}
 
 /* Whether the sender was a member when the transitional configuration came. */
 static bool
@@ -22,7 +33,7 @@ c05_just_gone(const struct sim *sim, const struct cpg_event *event, const struct
 	m = &trace->message[event->message];
 	/* A node that moves with us is still there. */
 	move = trace_move_last(trace, s->host, event->tag.ring);
-	return m->safe && move != NULL && !trace_moves(move, event->node);
+	return c05_leads_to_safe(trace, m) && move != NULL && !trace_moves(move, event->node);
 }
 
 static void

@@ -38,6 +38,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	test/sim/check_c06_no_ghosts.c test/sim/check_c07_self_delivery.c \
 	test/sim/check_c08_whole.c test/sim/check_c09_barrier.c test/sim/check_c10_paused.c \
 	test/sim/check_c11_rejoin.c test/sim/check_c12_flow.c test/sim/check_safe.c test/sim/check_savings.c \
+	test/sim/check_prefix.c \
 	exec/services/engines.c exec/services/engines.h exec/services/engines_internal.h \
 	exec/services/engines_change.c exec/services/host_clients.c exec/services/host_nodes.c \
 	exec/services/engines_keys.c exec/services/engines_load.c exec/services/host.c exec/services/host_ring.c \

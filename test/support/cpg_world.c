@@ -189,6 +189,24 @@ host_log(const struct cs_host *host, int priority, const char *format, ...)
 		fprintf(stderr, "node %u: %s\n", world_id(host->index), line);
 }
 
+static uint16_t
+host_peer_version(const struct cs_host *host, uint32_t node_id)
+{
+	return node_id == host->world->released_id ? 2 : cs_engine_descriptor.version;
+}
+
+static void
+host_safe_ahead(const struct cs_host *host, uint32_t node_id,
+    void (*show)(void *argument, const void *head, size_t len), void *argument)
+{
+	for (size_t i = host->delivered + 1; host->moving && i < host->gap; i++) {
+		const struct world_message *m = &host->world->rings[host->ring].order.items[i];
+
+		if (m->safe && world_id(m->node) == node_id)
+			show(argument, m->data, m->len < 32 ? m->len : 32);
+	}
+}
+
 static const struct cs_host_ops world_ops = {
 	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
 	.multicast_room = host_room, .is_active = host_is_active, .reply = host_reply,
@@ -197,6 +215,7 @@ static const struct cs_host_ops world_ops = {
 	.conn_private = host_conn_private,
 	.conn_private_set = host_conn_private_set, .node_info = host_node_info,
 	.ignore = host_ignore, .transport = host_transport, .log = host_log,
+	.peer_version = host_peer_version, .safe_ahead = host_safe_ahead,
 };
 
 /* --- connections --------------------------------------------------------------------------- */
@@ -469,6 +488,7 @@ ring_end(struct world *world, uint32_t movers)
 			continue;
 		while (host->delivered < point)
 			(void) world_deliver(world, i);
+		host->gap = gap;
 		transitional(world, host, movers);
 		for (; host->delivered < end; host->delivered++) {
 			const struct world_message *m = &ring->order.items[host->delivered];

@@ -76,6 +76,7 @@ struct cs_host {		/* a node */
 	bool syncing, sync_sent, active;
 	bool moving;		/* it is between the TRANSITIONAL and the REGULAR configuration */
 	uint32_t movers;	/* bits of the nodes that move together with it */
+	size_t gap;		/* from here on it gets only the messages of those */
 	uint32_t barriers;	/* bits of the nodes whose barriers were delivered */
 	struct world_queue sync, app;
 	size_t app_limit;	/* multicast() returns -EAGAIN when more messages wait */
@@ -99,6 +100,7 @@ struct world {
 	/* All rings until now; the index is the sequence number of the ring. */
 	struct world_ring *rings;
 	uint32_t ring_count, ring_size;
+	uint32_t released_id;		/* this node announces version 2 of the engine; 0: none */
 	bool try_again;			/* multicast() returns -EAGAIN at random */
 	/* Called when a connection has received events or a reply.  May be NULL. */
 	void (*on_events)(struct world *world, struct cs_conn *conn, enum world_moment moment);

@@ -145,16 +145,65 @@ deliver_joinlist(struct cpg_engine *engine, uint32_t node_id, const struct cpg_m
 	}
 }
 
+static bool
+completes_safe(const struct cpg_message *message)
+{
+	return message->safe
+	    && (message->type == CPG_MESSAGE_MCAST || (message->flags & CPG_WIRE_PART_LAST) != 0);
+}
+
+struct safe_search {
+	struct cpg_state *state;
+	uint32_t node_id;
+};
+
+static void
+safe_count(void *argument, const void *head, size_t len)
+{
+	const struct safe_search *search = argument;
+	struct cpg_departed *sender;
+	struct cpg_message message;
+
+	if (cpg_message_decode(head, len, &message) < 0 || !completes_safe(&message))
+		return;
+	sender = cpg_state_departed(search->state, search->node_id, message.id);
+	if (sender != NULL && !sender->is_counted)
+		sender->safe_count++;
+}
+
+/* Whether a message of a departed process is delivered.  One search counts for all processes of its
+ * node, because there may be thousands. */
+static bool
+last_word_take(struct cpg_engine *engine, struct cpg_departed *sender,
+    const struct cpg_message *message)
+{
+	struct safe_search search = { engine->state, sender->node_id };
+
+	cs_assert(sender->is_counted || sender->safe_count == 0);
+	if (completes_safe(message) && sender->safe_count > 0)
+		sender->safe_count--;
+	if (message->safe || !engine->all_keep_prefix)
+		return message->safe;
+	if (!sender->is_counted) {
+		engine->ops->safe_ahead(engine->host, sender->node_id, safe_count, &search);
+		cpg_state_departed_counted(engine->state, sender->node_id);
+	}
+	return sender->safe_count > 0;
+}
+
 static void
 deliver_to_group(struct cpg_engine *engine, uint32_t node_id, const struct cpg_message *message,
     const struct iovec *rest, size_t rest_count)
 {
 	const struct cpg_group *group;
+	struct cpg_departed *sender;
 	uint32_t pid;
 
 	group = cpg_state_find(engine->state, node_id, message->id, &pid);
-	if (group == NULL && message->safe) {
-		group = cpg_state_departed(engine->state, node_id, message->id, &pid);
+	sender = group == NULL ? cpg_state_departed(engine->state, node_id, message->id) : NULL;
+	if (sender != NULL && last_word_take(engine, sender, message)) {
+		group = cpg_state_group(engine->state, &sender->name);
+		pid = sender->pid;
 		engine->counters.last_words += group != NULL;
 	}
 	if (group == NULL) {
@@ -267,6 +316,7 @@ cpg_sync_activate(void *instance)
 	struct cpg_client *client;
 
 	cpg_state_activate(engine->state);
+	engine->all_keep_prefix = cpg_older_node(engine, CPG_VERSION_PREFIX) == 0;
 	cpg_locals_check(engine);
 	LIST_FOREACH(client, &engine->clients, link)
 		if ((client->flags & CPG_WIRE_WANT_TOTEM) != 0)
@@ -317,7 +367,7 @@ cpg_dump(void *instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_2,
+	.abi = CS_ENGINE_ABI_4,
 	.size = sizeof (struct cs_engine),
 	.flags = CS_ENGINE_IN_PLACE,
 	.service_id = 2,

@@ -27,8 +27,12 @@
  * node may fail before the token tells the other nodes that this is so.  Then they deliver the
  * message after the transitional configuration, in which its sender has already left the group.  So
  * between the transitional and the regular configuration SAFE messages of departed processes are
- * still delivered to their group, after the leave.  AGREED messages of departed processes are
- * dropped, because AGREED does not promise this.
+ * still delivered to their group, after the leave.  So is all that such a process has sent before
+ * its last SAFE message, because members must get a prefix of its messages.  The rest is dropped,
+ * so programs that send only AGREED messages never hear from a process that is no member.
+ *
+ * Versions before CPG_VERSION_PREFIX drop all of these AGREED messages.  Members must deliver the
+ * same, so all do that after an activation with such a node.
  */
 #ifndef ENGINES_CPG_ENGINE_H
 #define ENGINES_CPG_ENGINE_H
@@ -42,7 +46,9 @@
 #include "exec/engines/cpg/cpg_group.h"
 #include "exec/engines/cpg/cpg_message.h"
 
-#define CPG_VERSION		2u	/* of the engine */
+#define CPG_VERSION		3u	/* of the engine */
+#define CPG_VERSION_CROWD	2u
+#define CPG_VERSION_PREFIX	3u
 #define CPG_V1_PROCESSES_MAX	2048u	/* version 1 ignores further processes of a node */
 #define CPG_GROUP_LOCALS_MAX	2048u	/* then a change of the group writes 50 MB */
 #define CPG_LOCAL_BUCKETS	4096u
@@ -100,7 +106,7 @@ struct cpg_client {
 struct cpg_counters {
 	uint64_t malformed;		/* messages of peers that could not be decoded */
 	uint64_t orphan;		/* messages of processes that are in no group */
-	uint64_t last_words;		/* delivered SAFE messages of departed processes */
+	uint64_t last_words;		/* delivered messages of departed processes */
 	uint64_t refused;		/* joins and list entries that contradicted our state */
 	uint64_t large_void;
 };
@@ -118,6 +124,7 @@ struct cpg_engine {
 	size_t joinlist_index;		/* own processes that this round has already sent */
 	struct cpg_lane lanes[CPG_LANES];
 	bool lanes_wait;		/* something may wait in them */
+	bool all_keep_prefix;		/* at the last activation, all had CPG_VERSION_PREFIX */
 	struct cpg_counters counters;
 };
 
@@ -138,6 +145,8 @@ int cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const
 struct cpg_local *cpg_local_find(const struct cpg_engine *engine, uint32_t id);
 struct cpg_local *cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
     const struct cpg_group_name *name);
+/* A member of the ring whose engine is older than that version, or 0. */
+uint32_t cpg_older_node(const struct cpg_engine *engine, uint16_t version);
 /* Whether one more process may join that group. */
 bool cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name);
 /* Logs it if a member of the ring ignores some of the processes here. */

@@ -177,7 +177,7 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 {
 	struct cpg_wire_deliver head = { .node_id = node_id, .pid = pid };
 	struct cpg_wire_deliver_part part = { .node_id = node_id, .pid = pid,
-	    .flags = message->flags | (message->safe ? CPG_WIRE_PART_SAFE : 0),
+	    .flags = message->flags | CPG_WIRE_PART_LATE,
 	    .total_bytes = message->total_bytes };
 	enum cpg_wire_event function;
 	struct iovec iov[2 + CPG_REST_MAX];

@@ -109,9 +109,19 @@ int cpg_state_depart(struct cpg_state *state, uint32_t node_id, uint32_t id, uin
 /* The group of that process, or NULL.  Sets `*ret_pid` if there is one. */
 struct cpg_group *cpg_state_find(const struct cpg_state *state, uint32_t node_id,
     uint32_t id, uint32_t *ret_pid);
-/* The same for a departed process: the group that it left, if that still has members. */
-struct cpg_group *cpg_state_departed(const struct cpg_state *state, uint32_t node_id,
-    uint32_t id, uint32_t *ret_pid);
+
+struct cpg_departed {			/* left at the transitional configuration */
+	uint32_t node_id, id, pid;
+	struct cpg_group_name name;	/* of its group, which may be empty and get new members */
+	bool is_counted;		/* safe_count is known */
+	size_t safe_count;		/* its SAFE messages that are still to come */
+};
+
+/* That departed process, or NULL.  It is valid until the state changes. */
+struct cpg_departed *cpg_state_departed(const struct cpg_state *state, uint32_t node_id,
+    uint32_t id);
+/* Sets is_counted for all departed processes of that node. */
+void cpg_state_departed_counted(struct cpg_state *state, uint32_t node_id);
 struct cpg_group *cpg_state_group(const struct cpg_state *state,
     const struct cpg_group_name *name);
 

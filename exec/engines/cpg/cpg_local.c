@@ -46,16 +46,18 @@ cpg_local_find_named(const struct cpg_engine *engine, uint32_t pid,
 	return local;
 }
 
-/* A member of the ring with version 1 of this engine, or 0. */
-static uint32_t
-older_node(const struct cpg_engine *engine)
+uint32_t
+cpg_older_node(const struct cpg_engine *engine, uint16_t version)
 {
 	size_t count;
 	const struct cs_member *nodes = cpg_state_nodes(engine->state, &count);
 
-	for (size_t i = 0; i < count; i++)
-		if (engine->ops->peer_version(engine->host, nodes[i].node_id) == 1)
+	for (size_t i = 0; i < count; i++) {
+		const uint16_t theirs = engine->ops->peer_version(engine->host, nodes[i].node_id);
+
+		if (theirs != 0 && theirs < version)
 			return nodes[i].node_id;
+	}
 	return 0;
 }
 
@@ -75,17 +77,19 @@ bool
 cpg_local_fits(const struct cpg_engine *engine, const struct cpg_group_name *name)
 {
 	return engine->local_count < CPG_V1_PROCESSES_MAX
-	    || (engine->local_count < CPG_PROCESSES_MAX && older_node(engine) == 0
-	    && !group_is_full(engine, name));
+	    || (engine->local_count < CPG_PROCESSES_MAX
+	    && cpg_older_node(engine, CPG_VERSION_CROWD) == 0 && !group_is_full(engine, name));
 }
 
 void
 cpg_locals_check(const struct cpg_engine *engine)
 {
-	if (engine->local_count > CPG_V1_PROCESSES_MAX && older_node(engine) != 0)
+	const uint32_t older = cpg_older_node(engine, CPG_VERSION_CROWD);
+
+	if (engine->local_count > CPG_V1_PROCESSES_MAX && older != 0)
 		engine->ops->log(engine->host, LOG_ERR, "Node %u has an older version, which sees "
 		    "only %u of the %zu group members on this node.  Upgrade it.",
-		    older_node(engine), CPG_V1_PROCESSES_MAX, engine->local_count);
+		    older, CPG_V1_PROCESSES_MAX, engine->local_count);
 }
 
 void

@@ -28,11 +28,6 @@ struct cpg_shared {
 	size_t process_count;		/* of that node, in all groups */
 };
 
-struct cpg_departed {			/* left at the transitional configuration */
-	uint32_t node_id, id, pid;
-	struct cpg_group_name name;	/* of its group, which may be empty and get new members */
-};
-
 struct cpg_newcomer {			/* an entry of a newcomer's joinlist */
 	struct cpg_group_name name;
 	struct cpg_member member;

@@ -100,8 +100,8 @@ departed_forget(struct cpg_state *state)
 	state->departed_count = state->departed_size = 0;
 }
 
-static const struct cpg_departed *
-departed_find(const struct cpg_state *state, uint32_t node_id, uint32_t id)
+struct cpg_departed *
+cpg_state_departed(const struct cpg_state *state, uint32_t node_id, uint32_t id)
 {
 	const struct cpg_departed key = { .node_id = node_id, .id = id };
 
@@ -125,7 +125,7 @@ cpg_departed_join(struct cpg_state *state, const struct cpg_member *member,
 	if (state->phase != CPG_MOVING
 	    || member_of(state->nodes, state->node_count, member->node_id) == NULL)
 		return -ENODEV;
-	if (departed_find(state, member->node_id, member->id) != NULL)
+	if (cpg_state_departed(state, member->node_id, member->id) != NULL)
 		return -EEXIST;
 	if (state->departed_count >= (size_t) CPG_PROCESSES_MAX * state->node_count)
 		return -ENOSPC;
@@ -145,16 +145,11 @@ cpg_departed_join(struct cpg_state *state, const struct cpg_member *member,
 	return 0;
 }
 
-struct cpg_group *
-cpg_state_departed(const struct cpg_state *state, uint32_t node_id, uint32_t id,
-    uint32_t *ret_pid)
+void
+cpg_state_departed_counted(struct cpg_state *state, uint32_t node_id)
 {
-	const struct cpg_departed *found = departed_find(state, node_id, id);
-
-	if (found == NULL)
-		return NULL;
-	*ret_pid = found->pid;
-	return cpg_state_group(state, &found->name);
+	for (size_t i = 0; i < state->departed_count; i++)
+		state->departed[i].is_counted |= state->departed[i].node_id == node_id;
 }
 
 /* --- configurations and rounds ------------------------------------------------------------- */

@@ -33,8 +33,8 @@
  * Editions.  Engines of edition 1 set `.abi = CS_ENGINE_ABI`, and end with the member `room`.  An
  * engine that uses a later member sets `.abi = CS_ENGINE_ABI_2, .size = sizeof (struct cs_engine)`.
  * The members of struct cs_host_ops behind conn_is_closing exist in daemons of edition 2 only; an
- * older daemon does not load an engine of edition 2.  Edition 3 has the same descriptor, and more
- * members in struct cs_host_ops.
+ * older daemon does not load an engine of edition 2.  Editions 3 and 4 have the same descriptor,
+ * and more members in struct cs_host_ops.
  */
 #ifndef COROSYNC_ENGINE_ENGINE_H
 #define COROSYNC_ENGINE_ENGINE_H
@@ -53,6 +53,7 @@ extern "C" {
 #define CS_ENGINE_ABI		1u
 #define CS_ENGINE_ABI_2		2u
 #define CS_ENGINE_ABI_3		3u
+#define CS_ENGINE_ABI_4		4u
 #define CS_ENGINE_SYMBOL	"cs_engine_descriptor"
 #define CS_ENGINE_MEMBERS_MAX	128u
 
@@ -174,7 +175,7 @@ enum cs_key_step {
 	CS_KEY_FORGET,	/* accept only the key in use */
 };
 
-/* Calls an engine may make.  None of them blocks or calls back into the engine. */
+/* Calls an engine may make.  None of them blocks or calls a hook of the engine. */
 struct cs_host_ops {
 	uint32_t (*node_id)(const struct cs_host *host);
 	/* Monotonic.  Unlike CLOCK_MONOTONIC it counts a suspension and ignores quick slewing. */
@@ -295,6 +296,14 @@ struct cs_host_ops {
 	/* Since this time each other member has had a turn to send, and that is delivered.  It
 	 * stands still while the ring delivers nothing. */
 	uint64_t (*flowed_ns)(const struct cs_host *host);
+
+	/* ---- edition 4 ---- */
+
+	/* Only in deliver(), for the sender of its message.  Between TRANSITIONAL and REGULAR this
+	 * shows the first 32 bytes of each SAFE message that the engine will get from that node
+	 * before REGULAR.  At other times it shows nothing. */
+	void (*safe_ahead)(const struct cs_host *host, uint32_t node_id,
+	    void (*show)(void *argument, const void *head, size_t len), void *argument);
 };
 
 /* The first member of every struct cs_host. */

@@ -47,7 +47,7 @@ enum cpg_wire_event {
 
 #define CPG_WIRE_PART_FIRST	1u
 #define CPG_WIRE_PART_LAST	2u
-#define CPG_WIRE_PART_SAFE	4u	/* in events: parts may come after their sender has left */
+#define CPG_WIRE_PART_LATE	4u	/* in events: parts may come after their sender has left */
 
 struct cpg_wire_reply {
 	uint32_t error;			/* cs_error_t */

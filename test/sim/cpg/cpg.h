@@ -66,6 +66,7 @@ enum cpg_property {
 	C15_QUORUM,
 	C16_QUORUM_ORDER,
 	C17_PROGRESS,
+	C18_PREFIX,
 	CPG_PROPERTY_END
 };
 
@@ -423,6 +424,7 @@ struct trace {
 	struct hash_map *joined;
 	/* by session and process: the place at which the session saw it join */
 	struct hash_map *known;
+	struct hash_map *prefixes;	/* by session and process; see check_prefix.c */
 	struct closed *closed;
 	size_t closed_count, closed_room;
 };
@@ -529,7 +531,7 @@ const char *judge_message(const struct sim *sim, uint32_t message);
 extern const struct cpg_checker check_c01_order, check_c02_views, check_c03_join_point,
     check_c04_leave_point, check_c05_members_only, check_c06_no_ghosts, check_c07_self_delivery,
     check_c08_whole, check_c09_barrier, check_c10_paused, check_c11_rejoin, check_c12_flow,
-    check_savings, check_safe, check_quorum, check_quorum_order, check_progress;
+    check_savings, check_safe, check_quorum, check_quorum_order, check_progress, check_prefix;
 
 /* --- false reports ------------------------------------------------------------------------- */
 

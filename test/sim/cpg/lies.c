@@ -560,6 +560,7 @@ const struct cpg_mutant cpg_mutants[] = {
 	{ { "not-let-go", C12_FLOW, "the ring stays slow" }, lie_not_let_go, NULL },
 	{ { "neighbour", C12_FLOW, "a process that is not slow is cut off" }, lie_neighbour, NULL },
 	{ { "unsafe", C14_SAFE, "a member misses a SAFE message" }, lie_unsafe, NULL },
+	{ { "hole", C18_PREFIX, "a message of a sender is passed over" }, lie_lose, NULL },
 	{ { "money-lost", C13_SAVINGS, "a transaction is missing" }, NULL, lie_money_lost },
 	{ { "money-made", C13_SAVINGS, "a balance is too high" }, NULL, lie_money_made },
 };

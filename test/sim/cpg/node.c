@@ -468,6 +468,7 @@ node_init(struct sim *sim)
 	cpg->trace.views = hash_map_new();
 	cpg->trace.joined = hash_map_new();
 	cpg->trace.known = hash_map_new();
+	cpg->trace.prefixes = hash_map_new();
 	for (uint32_t i = 0; i < sim->host_count; i++) {
 		cpg->node[i] = (struct cpg_node) { .sim = sim, .host = &sim->host[i],
 		    .config = util_alloc(sizeof *cpg->node[i].config) };
@@ -519,6 +520,7 @@ node_done(struct sim *sim)
 	(void) hash_map_free(cpg->trace.views);
 	(void) hash_map_free(cpg->trace.joined);
 	(void) hash_map_free(cpg->trace.known);
+	(void) hash_map_free(cpg->trace.prefixes);
 	cpg_mutation_done(sim);
 	day_done(sim);
 	free(cpg->node);
