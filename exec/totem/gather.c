@@ -22,9 +22,7 @@
 #define LEFT_OUT_NS		(50 * MS_NS)	/* by then lost JOINs were repeated */
 #define LEFT_OUT_ROUND_TRIPS	2u
 #define MATES_ROUND_TRIPS	4u
-#define CHANGED_MIND_ROUND_TRIPS 2u
 #define MATES_EXTRA_NS		(150 * MS_NS)	/* beyond silence and probes */
-#define CHANGED_MIND_NS		(100 * MS_NS)	/* until a member's proposal must fit */
 #define COALESCE_BASE_NS	(200 * US_NS)	/* so several changes go into one JOIN */
 #define COALESCE_NODE_NS	(15 * US_NS)
 #define JOIN_FIRST_NS		(8 * MS_NS)	/* to the first repeat; then slower and slower */
@@ -102,13 +100,41 @@ is_gathering(struct totem *t, uint32_t slot)
 	    && peer->row.epoch > peer->committed_epoch;
 }
 
-/* Its last JOIN does not show that it cannot hear us, because that may have waited in our socket
- * during a pause.  So it gets the time of any silent member. */
+/* Only JOINs that keep coming show that a member does not fit.  Time alone does not, because the
+ * member or this node may have been paused. */
 static bool
-has_fallen_silent(const struct totem *t, uint32_t slot)
+may_still_fit(const struct totem *t, const struct row *row)
 {
-	return !gather_joined(t, slot)
-	    && t->now_ns > t->peer[slot].heard_ns + 2 * t->timing.join_ns;
+	return row_is_overdue(t, row) || row->received_ns < t->gather.left_out_until_ns
+	    || row->received_ns < row->steady_ns + left_out_ns(t);
+}
+
+/* Most members of our ring have gone on in the ring of this row, without us. */
+static bool
+has_replaced_ours(const struct ring *ring, const struct row *row)
+{
+	const struct nodebits moved = nodebits_and(ring->set, row->ring_members);
+
+	return row->ring.seq > ring->id.seq && !nodebits_has(&moved, SELF)
+	    && 2 * nodebits_count(&moved) > ring->member_count;
+}
+
+/* A ring that has no quorum or was replaced has nothing to lose.  So its members neither hold up
+ * the nodes of other rings, nor end their waits. */
+static bool
+yields(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const struct row *row = &t->peer[slot].row;
+
+		if (nodebits_has(&t->gather.proposal, slot)
+		    && !wire_ring_id_equal(&row->ring, &ring->id)
+		    && (t->quorum == TOTEM_INQUORATE || has_replaced_ours(ring, row)))
+			return true;
+	}
+	return false;
 }
 
 /* A node that was given up, or that is excluded for a while, is not waited for. */
@@ -128,14 +154,16 @@ expected(struct totem *t)
 {
 	struct nodebits set = { { 0, 0 } };
 
+	if (t->now_ns >= t->gather.foreign_until_ns && yields(t))
+		return set;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (is_excluded(t, slot)
 		    || (!is_awaited_mate(t, slot) && !is_awaited_foreigner(t, slot)))
 			continue;
-		if (!is_gathering(t, slot) || has_fallen_silent(t, slot)
+		if (!is_gathering(t, slot)
 		    || (!gather_joined(t, slot) && t->now_ns < t->gather.foreign_until_ns)
 		    || (is_awaited_mate(t, slot) && !nodebits_has(&t->gather.proposal, slot)
-		    && t->now_ns < t->gather.left_out_until_ns))
+		    && may_still_fit(t, &t->peer[slot].row)))
 			nodebits_add(&set, slot);
 	}
 	return set;
@@ -404,6 +432,8 @@ consensus(struct totem *t, const struct nodebits *proposal)
 		if (nodebits_has(&totem_installed(t)->set, slot))
 			given_up = nodebits_or(given_up, row->given_up);
 	}
+	if (yields(t))
+		given_up = nodebits_and(given_up, totem_installed(t)->set);
 	nodebits_remove(&waiting, SELF);
 	waiting = nodebits_minus(nodebits_minus(waiting, given_up), *proposal);
 	return nodebits_empty(&waiting) && !left_out(t, proposal);
@@ -455,138 +485,11 @@ gather_join_timer(struct totem *t)
 
 /* A member of the old ring has begun to gather.  If its process was paused before, it comes late
  * and does not know yet who hears it, so this node waits a little longer. */
-static void
-mate_joined(struct totem *t)
+void
+gather_mate_joined(struct totem *t)
 {
 	uint64_t until_ns = t->now_ns + left_out_ns(t);
 
 	t->gather.left_out_until_ns = until_ns < t->gather.mates_until_ns ? until_ns
 	    : t->gather.mates_until_ns;
-}
-
-/* Has a member of the forming ring joined another ring since it agreed to this one? */
-static bool
-went_elsewhere(struct totem *t, uint32_t slot)
-{
-	const struct ring *forming = totem_forming(t);
-	const struct row *row = &t->peer[slot].row;
-
-	for (size_t i = 0; i < forming->member_count; i++)
-		if (forming->slot[i] == slot)
-			return row->state == TOTEM_OPERATIONAL && row->epoch >= forming->epoch[i]
-			    && !wire_ring_id_equal(&row->ring, &forming->id);
-	return false;
-}
-
-/* This node, the representative, has waited long enough for an answer of this member, and the
- * member still proposes another set.  So it will not answer. */
-static bool
-has_changed_its_mind(struct totem *t, uint32_t slot)
-{
-	const struct ring *forming = totem_forming(t);
-
-	return t->state == TOTEM_COMMIT
-	    && t->now_ns - t->commit.since_ns > distance_wait_ns(t, &forming->set,
-	    CHANGED_MIND_ROUND_TRIPS, CHANGED_MIND_NS)
-	    && nodebits_has(&t->commit.waiting, slot) && !t->commit.info
-	    && !nodebits_equal(&t->peer[slot].row.proposed, &forming->set);
-}
-
-/* When a member of the ring, or of the forming ring, gathers again, this node must gather, too. */
-static bool
-gathers_again(struct totem *t, uint32_t slot)
-{
-	const struct ring *forming = totem_forming(t);
-	const struct row *row = &t->peer[slot].row;
-
-	if (row->state != TOTEM_GATHER)
-		return false;
-	if (t->state == TOTEM_OPERATIONAL)
-		return nodebits_has(&totem_installed(t)->set, slot)
-		    && row->epoch > t->peer[slot].committed_epoch;
-	for (size_t i = 0; i < forming->member_count; i++)
-		if (forming->slot[i] == slot)
-			return row->epoch > forming->epoch[i]
-			    || (row->epoch == forming->epoch[i] && has_changed_its_mind(t, slot));
-	return false;
-}
-
-/* Is a member of this ring in a later ring without this node? */
-static bool
-excluded(struct totem *t, uint32_t slot)
-{
-	const struct row *row = &t->peer[slot].row;
-
-	return row->state == TOTEM_OPERATIONAL && nodebits_has(&totem_installed(t)->set, slot)
-	    && row->ring.seq > totem_installed(t)->id.seq
-	    && !nodebits_has(&row->ring_members, SELF);
-}
-
-/* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts
- * only with a newer epoch, because it may have died since it sent an older frame, and only if it
- * hears us. */
-static bool
-shows_life(const struct totem *t, uint32_t slot)
-{
-	const struct peer *peer = &t->peer[slot];
-
-	return t->now_ns >= peer->quarantine_until_ns && !nodebits_has(&t->removed, slot)
-	    && ((peer->row.epoch > peer->committed_epoch && nodebits_has(&peer->row.hears, SELF))
-	    || !nodebits_has(&t->ring[t->installed].set, slot));
-}
-
-void
-gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const struct wire_status *status)
-{
-	struct peer *peer = &t->peer[slot];
-	bool join = status->state == TOTEM_GATHER, gathered = t->state == TOTEM_GATHER;
-	struct row before;
-
-	if (join)
-		t->stats.join_rx++;
-	else
-		t->stats.beacon_rx++;
-	if (peer->row.received_ns != 0 && header->counter <= peer->row.counter)
-		return;		/* a newer frame has overtaken this one */
-	before = peer->row;
-	row_fill(t, &peer->row, header, status);
-	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)
-		commit_number_heard(t, status->ring_seq_max);
-	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
-		detector_clear(t, slot);
-	if (!peer_is_member(t, slot))
-		outdated_ask(t, slot);
-
-	switch (t->state) {
-	case TOTEM_IDLE:
-		break;
-	case TOTEM_GATHER:
-		stuck_adopt(t, slot);
-		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
-			mate_joined(t);
-		/* A repeated JOIN changes nothing.  The JOIN timer handles the passing of time. */
-		if (row_news(&before, &peer->row))
-			gather_evaluate(t);
-		break;
-	case TOTEM_COMMIT:
-	case TOTEM_RECOVERY:
-		if (gathers_again(t, slot) || went_elsewhere(t, slot))
-			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
-		break;
-	case TOTEM_OPERATIONAL:
-		if (gathers_again(t, slot))
-			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
-		else if (excluded(t, slot))
-			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
-		else if (!nodebits_has(&totem_installed(t)->set, slot))
-			merge_consider(t, slot);
-		break;
-	case TOTEM_STATE_COUNT:
-		break;
-	}
-	if (!gathered && t->state == TOTEM_GATHER)
-		stuck_adopt(t, slot);
-	if (t->state == TOTEM_GATHER)
-		nodes_adopt(t, slot);
 }

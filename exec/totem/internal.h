@@ -80,6 +80,7 @@ struct assembly {		/* a message that comes in several frames, for each origin */
 
 struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slots */
 	uint64_t received_ns;	/* 0: none */
+	uint64_t steady_ns;	/* since when such frames have come without a gap */
 	uint64_t counter;	/* of the frame; frames with a lower one are out of date */
 	uint64_t epoch;
 	enum totem_state state;
@@ -412,6 +413,7 @@ struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void send_arena_reset(struct totem *t);
 
 /* row.c */
+bool row_is_overdue(const struct totem *t, const struct row *row);
 void row_fill(struct totem *t, struct row *row, const struct wire_header *header,
     const struct wire_status *status);
 /* Whether the two rows differ in something that can change a decision. */
@@ -523,6 +525,7 @@ void gather_begin(struct totem *t, enum totem_cause cause, uint32_t node);
 void gather_join_timer(struct totem *t);
 void gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
     const struct wire_status *status);
+void gather_mate_joined(struct totem *t);
 void gather_evaluate(struct totem *t);
 /* evaluates the state and sends a JOIN as soon as possible */
 void gather_soon(struct totem *t);

@@ -151,13 +151,14 @@ lease_ask(struct totem *t, uint32_t slot)
 }
 
 /* After a lease has ended, the member may have had quorum without us.  Then it promises something
- * for the next ring, but our host still decides for the old one. */
+ * for the next ring, but our host still decides for the old one.  That cannot be so if the member
+ * has installed no ring after ours (`stayed`). */
 static void
-renew(const struct totem *t, struct lease *lease, uint64_t from_ns)
+renew(const struct totem *t, struct lease *lease, uint64_t from_ns, bool stayed)
 {
 	if (from_ns > lease->renewed_ns)
 		lease->renewed_ns = from_ns;
-	if (t->state != TOTEM_OPERATIONAL && lease->until_ns <= t->now_ns)
+	if (t->state != TOTEM_OPERATIONAL && !stayed && lease->until_ns <= t->now_ns)
 		return;
 	if (from_ns + lease->granted_ns > lease->until_ns)
 		lease->until_ns = from_ns + lease->granted_ns;
@@ -176,7 +177,8 @@ lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 	if (lease->denied)
 		return;
 	lease->granted_ns = ns_sooner(lease->asked_ns, answer->complete ? answer->lease_ns : NEVER);
-	renew(t, lease, answer->sent_ns);
+	renew(t, lease, answer->sent_ns,
+	    answer->complete && answer->ring_seq == totem_installed(t)->id.seq);
 }
 
 void
@@ -274,7 +276,7 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 		promise(t, slot, totem_current(t)->id.seq);
 	if (lease->granted_ns != 0 && passed_ns != 0
 	    && nodebits_has(&totem_installed(t)->set, slot))
-		renew(t, lease, passed_ns);
+		renew(t, lease, passed_ns, /* stayed= */ false);
 }
 
 /* The length stays, because an old frame may have made us mistake a holder that lives. */

@@ -11,6 +11,7 @@ libtotem_la_SOURCES += exec/totem/door.c
 libtotem_la_SOURCES += exec/totem/flow.h
 libtotem_la_SOURCES += exec/totem/forward.c
 libtotem_la_SOURCES += exec/totem/gather.c
+libtotem_la_SOURCES += exec/totem/gather_status.c
 libtotem_la_SOURCES += exec/totem/pace.c
 libtotem_la_SOURCES += exec/totem/info.c
 libtotem_la_SOURCES += exec/totem/internal.h

@@ -171,6 +171,7 @@ void
 totem_standing(struct totem *t, uint64_t version, enum totem_quorum quorum)
 {
 	t->quorum = quorum;
+	t->had_company |= quorum == TOTEM_QUORATE;	/* A device is company, too. */
 	if (version == t->peer[SELF].version)
 		return;
 	/* The members change their versions at the same place in the order. */

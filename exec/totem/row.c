@@ -22,8 +22,11 @@ void
 row_fill(struct totem *t, struct row *row, const struct wire_header *header,
     const struct wire_status *status)
 {
+	const uint64_t steady_ns = row_is_overdue(t, row) ? t->now_ns : row->steady_ns;
+
 	memset(row, 0, sizeof *row);
 	row->received_ns = t->now_ns;
+	row->steady_ns = steady_ns;
 	row->counter = header->counter;
 	row->epoch = status->epoch;
 	row->state = (enum totem_state) status->state;
@@ -71,4 +74,11 @@ row_news(const struct row *before, const struct row *row)
 	    || !nodebits_equal(&before->given_up, &row->given_up)
 	    || !nodebits_equal(&before->accused, &row->accused)
 	    || !nodebits_equal(&before->expected, &row->expected);
+}
+
+/* A node that gathers would have sent its next JOIN by now. */
+bool
+row_is_overdue(const struct totem *t, const struct row *row)
+{
+	return t->now_ns > row->received_ns + t->timing.join_ns * 3 / 2;
 }

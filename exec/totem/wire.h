@@ -180,7 +180,7 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint64_t newer_version;		/* the receiver stays out until it has this one; or 0 */
 	uint64_t wish_ns;		/* the sender's own length; 0: it takes no shorter lease */
 	uint16_t weight;		/* of the sender's ring */
-	bool had_company;		/* the sender has been in a ring with another node */
+	bool had_company;		/* the sender has had a fellow member or quorum */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */
 };
 

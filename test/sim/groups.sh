@@ -21,6 +21,10 @@ SIM_QUORUM=progress "$vc" --seed 2380 --nodes 3 --quiet
 # All nodes pause: beside a member with a short token time; within a synchronisation.
 SIM_QUORUM=progress "$vc" --seed 5217 --nodes 3 --quiet
 SIM_QUORUM=progress "$vc" --seed 5810 --nodes 5 --quiet
+# Members pause while they gather, and rings merge while one of them waits for a silent member.
+for seed in 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
+	SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 --quiet
+done
 "$vc" --check-mutants
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new

@@ -24,13 +24,18 @@
 #define LINGER_NS	(250 * MS_NS)	/* A daemon that stops waits a little longer. */
 #define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
 
+struct outage {
+	uint64_t running_ns, frozen_ns;	/* while any node ran, and while none did */
+};
+
 struct side {
 	uint32_t hosts;
 	bool needs_device, whole, keeps;
+	bool listens;		/* none of its daemons has ended since it was checked */
 	uint64_t whole_ns;	/* since when it is whole */
 	uint64_t free_ns;	/* since when it has no reason to wait either */
 	uint64_t stall_ns;	/* when it last was not whole or had a silent node */
-	uint64_t outage_ns, frozen_ns;	/* of its present outage, while any node ran or none */
+	struct outage last, series;	/* its present outage, alone and with those just before */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
 };
 
@@ -177,7 +182,7 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 
 	for (uint32_t i = 0; i < p->side_count; i++)
 		if ((p->side[i].hosts >> host & 1) != 0)
-			p->side[i].keeps = false;
+			p->side[i].keeps = p->side[i].listens = false;
 	if (how == DAY_POWER_OFF)
 		m->ended = 0;
 	EACH_HOST(k, how == DAY_POWER_OFF ? 0 : m->reach & day->node[host].seen.members) {
@@ -251,7 +256,7 @@ side_check(struct sim *sim, struct side *side)
 	}
 	if (!side->keeps)
 		cpg_counted(sim, CPG_COUNT_SIDES);
-	side->keeps = true;
+	side->keeps = side->listens = true;
 }
 
 /* Returns whether the witness is on this side. */
@@ -277,7 +282,7 @@ side_device_look(struct sim *sim, struct side *side)
 	if (side->free_ns + RENEW_NS < sim->now_ns)
 		side->device_ns = 0;
 	else if (side->device_ns == 0 && (until_ns >= sim->now_ns
-	    || side->outage_ns + side->frozen_ns >= day->progress->least_ns))
+	    || side->series.running_ns + side->series.frozen_ns >= day->progress->least_ns))
 		side->device_ns = sim->now_ns;
 	/* Safety: a loser must know within sync_timeout, and this side may yet be the loser. */
 	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
@@ -290,15 +295,15 @@ side_device_look(struct sim *sim, struct side *side)
  * whose leases have ended must tell its programs, and a pause delays that only by its own
  * length. */
 static void
-outage_look(const struct sim *sim, struct side *side, bool frozen)
+outage_look(const struct sim *sim, struct side *side, struct outage *o, bool frozen, bool is_over)
 {
 	const struct progress *p = day_of(sim)->progress;
 
-	*(frozen ? &side->frozen_ns : &side->outage_ns) += sim->now_ns - p->look_ns;
-	if (sim->now_ns >= side->stall_ns + RENEW_NS)
-		side->outage_ns = side->frozen_ns = 0;
-	if (!side->whole && side->outage_ns + side->frozen_ns >= p->least_ns
-	    && (side->outage_ns >= side->frozen_ns || side->outage_ns >= p->least_ns))
+	*(frozen ? &o->frozen_ns : &o->running_ns) += sim->now_ns - p->look_ns;
+	if (is_over)
+		o->running_ns = o->frozen_ns = 0;
+	if (!side->whole && o->running_ns + o->frozen_ns >= p->least_ns
+	    && (o->running_ns >= o->frozen_ns || o->running_ns >= p->least_ns))
 		side->keeps = false;
 }
 
@@ -313,7 +318,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 
 	if (!side->whole)
 		side->whole_ns = side->free_ns = side->stall_ns = sim->now_ns;
-	outage_look(sim, side, frozen);
+	outage_look(sim, side, &side->series, frozen, sim->now_ns >= side->stall_ns + RENEW_NS);
+	outage_look(sim, side, &side->last, frozen, side->whole);
 	EACH_HOST(i, side->hosts) {
 		const struct member *m = &p->member[i];
 
@@ -326,6 +332,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	side->free_ns = larger(side->free_ns, side->stall_ns);
 	if (side->needs_device && !side_device_look(sim, side))
 		whole = side->keeps = false;
+	if (!side->listens)	/* A new listener cannot join its group during a wait. */
+		side->whole_ns = side->free_ns;
 	side->whole = whole && (!out || side->keeps)
 	    && (side->hosts & ~p->member[__builtin_ctz(side->hosts)].reach) == 0;
 	if (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)

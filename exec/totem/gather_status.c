@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Reacts to the status in a JOIN or BEACON.  It may end the ring, abandon a ring that is forming,
+ * begin a merge, or advance the gathering.
+ */
+#include "exec/totem/internal.h"
+
+#define CHANGED_MIND_NS		(100 * MS_NS)	/* until a member's proposal must fit */
+#define CHANGED_MIND_ROUND_TRIPS 2u
+
+/* Has a member of the forming ring joined another ring since it agreed to this one? */
+static bool
+went_elsewhere(struct totem *t, uint32_t slot)
+{
+	const struct ring *forming = totem_forming(t);
+	const struct row *row = &t->peer[slot].row;
+
+	for (size_t i = 0; i < forming->member_count; i++)
+		if (forming->slot[i] == slot)
+			return row->state == TOTEM_OPERATIONAL && row->epoch >= forming->epoch[i]
+			    && !wire_ring_id_equal(&row->ring, &forming->id);
+	return false;
+}
+
+/* This node, the representative, has waited long enough for an answer of this member, and the
+ * member still proposes another set.  So it will not answer. */
+static bool
+has_changed_its_mind(struct totem *t, uint32_t slot)
+{
+	const struct ring *forming = totem_forming(t);
+
+	return t->state == TOTEM_COMMIT
+	    && t->now_ns - t->commit.since_ns > distance_wait_ns(t, &forming->set,
+	    CHANGED_MIND_ROUND_TRIPS, CHANGED_MIND_NS)
+	    && nodebits_has(&t->commit.waiting, slot) && !t->commit.info
+	    && !nodebits_equal(&t->peer[slot].row.proposed, &forming->set);
+}
+
+/* When a member of the ring, or of the forming ring, gathers again, this node must gather, too. */
+static bool
+gathers_again(struct totem *t, uint32_t slot)
+{
+	const struct ring *forming = totem_forming(t);
+	const struct row *row = &t->peer[slot].row;
+
+	if (row->state != TOTEM_GATHER)
+		return false;
+	if (t->state == TOTEM_OPERATIONAL)
+		return nodebits_has(&totem_installed(t)->set, slot)
+		    && row->epoch > t->peer[slot].committed_epoch;
+	for (size_t i = 0; i < forming->member_count; i++)
+		if (forming->slot[i] == slot)
+			return row->epoch > forming->epoch[i]
+			    || (row->epoch == forming->epoch[i] && has_changed_its_mind(t, slot));
+	return false;
+}
+
+/* Is a member of this ring in a later ring without this node? */
+static bool
+excluded(struct totem *t, uint32_t slot)
+{
+	const struct row *row = &t->peer[slot].row;
+
+	return row->state == TOTEM_OPERATIONAL && nodebits_has(&totem_installed(t)->set, slot)
+	    && row->ring.seq > totem_installed(t)->id.seq
+	    && !nodebits_has(&row->ring_members, SELF);
+}
+
+/* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts
+ * only with a newer epoch, because it may have died since it sent an older frame, and only if it
+ * hears us. */
+static bool
+shows_life(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	return t->now_ns >= peer->quarantine_until_ns && !nodebits_has(&t->removed, slot)
+	    && ((peer->row.epoch > peer->committed_epoch && nodebits_has(&peer->row.hears, SELF))
+	    || !nodebits_has(&t->ring[t->installed].set, slot));
+}
+
+void
+gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const struct wire_status *status)
+{
+	struct peer *peer = &t->peer[slot];
+	bool join = status->state == TOTEM_GATHER, gathered = t->state == TOTEM_GATHER;
+	struct row before;
+
+	if (join)
+		t->stats.join_rx++;
+	else
+		t->stats.beacon_rx++;
+	if (peer->row.received_ns != 0 && header->counter <= peer->row.counter)
+		return;		/* a newer frame has overtaken this one */
+	before = peer->row;
+	row_fill(t, &peer->row, header, status);
+	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)
+		commit_number_heard(t, status->ring_seq_max);
+	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
+		detector_clear(t, slot);
+	if (!peer_is_member(t, slot))
+		outdated_ask(t, slot);
+
+	switch (t->state) {
+	case TOTEM_IDLE:
+		break;
+	case TOTEM_GATHER:
+		stuck_adopt(t, slot);
+		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
+			gather_mate_joined(t);
+		/* A repeated JOIN changes nothing.  The JOIN timer handles the passing of time. */
+		if (row_news(&before, &peer->row))
+			gather_evaluate(t);
+		break;
+	case TOTEM_COMMIT:
+	case TOTEM_RECOVERY:
+		if (gathers_again(t, slot) || went_elsewhere(t, slot))
+			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
+		break;
+	case TOTEM_OPERATIONAL:
+		if (gathers_again(t, slot))
+			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
+		else if (excluded(t, slot))
+			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
+		else if (!nodebits_has(&totem_installed(t)->set, slot))
+			merge_consider(t, slot);
+		break;
+	case TOTEM_STATE_COUNT:
+		break;
+	}
+	if (!gathered && t->state == TOTEM_GATHER)
+		stuck_adopt(t, slot);
+	if (t->state == TOTEM_GATHER)
+		nodes_adopt(t, slot);
+}
