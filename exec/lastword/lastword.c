@@ -31,7 +31,7 @@ socket_open(const struct net_address *from, uint8_t dscp)
 {
 	struct net_address local = *from;
 	int fd = socket(local.sa.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	int class = dscp << 2;
+	int class = dscp << 2, priority = NET_PRIORITY;
 
 	if (fd < 0)
 		return fd;
@@ -42,6 +42,7 @@ socket_open(const struct net_address *from, uint8_t dscp)
 		local.sa.v6.sin6_port = 0;
 		(void) setsockopt(fd, IPPROTO_IPV6, IPV6_TCLASS, &class, sizeof class);
 	}
+	(void) setsockopt(fd, SOL_SOCKET, SO_PRIORITY, &priority, sizeof priority);
 	(void) bind(fd, &local.sa.any, local.len);
 	return fd;
 }

@@ -407,11 +407,14 @@ batch_flush(struct net *net)
 {
 	struct batch *batch = &net->batch;
 	const uint64_t began_ns = batch->entry_count >= TIMED_ENTRIES ? net_clock_ns() : 0;
-	size_t count, at = 0;
+	size_t count, at = 0, bytes = 0;
 
 	if (batch->entry_count == 0)
 		return;
 	count = batch_build(net);
+	for (size_t i = 0; i < count && !batch->tests_size; i++)
+		bytes += batch->train[i].bytes;
+	priority_choose(net, bytes);
 	batch->wait_until_ns = 0;
 	while (at < count) {
 		at += messages_send(net, &batch->message[at], &batch->train[at], count - at);
@@ -437,6 +440,7 @@ batch_send_now(struct net *net, const struct net_address *to, const uint8_t *dat
 	struct mmsghdr message;
 
 	message_init(&message, &address, &iov, 1);
+	priority_choose(net, 0);
 	net->batch.wait_until_ns = 0;
 	(void) messages_send(net, &message, &train, 1);
 }

@@ -132,8 +132,10 @@ net_rebind(struct net *net, const struct net_config *config)
 		net->fd[0] = old;
 		old = fd;
 	}
-	if (r == 0)
+	if (r == 0) {
 		net->dscp = config->dscp;
+		net->priority.yields = false;
+	}
 	if (r == 0 && net->transport->moved != NULL)
 		net->transport->moved(net);
 	(void) close(old);
@@ -145,6 +147,7 @@ net_dscp_set(struct net *net, uint8_t dscp)
 {
 	int r = socket_dscp_set(net->fd[0], net->local.sa.any.sa_family, dscp);
 
+	net->priority.yields = false;
 	if (r < 0 || dscp == net->dscp)
 		return r;
 	net->dscp = dscp;

@@ -15,6 +15,7 @@
  *             opened before the callback gets it (exec/crypto/crypto.h).
  *   verbs:    with transport iba, frames travel over InfiniBand or RoCE where they can (iba.h).
  *   size:     packets have the don't-fragment bit, so the caller must find the size that passes.
+ *   priority: datagrams leave before those of other programs, unless they fill the line.
  *   evidence: the sockets' error queues say that a peer's port is closed (ICMP).
  */
 #ifndef NET_NET_H
@@ -30,6 +31,7 @@
 
 #define NET_PEERS_MAX	128u
 #define NET_FDS_MAX	4u
+#define NET_PRIORITY	6	/* of sockets: the highest that needs no capability */
 #define NET_SEAL_BYTES	CRYPTO_OVERHEAD_BYTES	/* that a frame grows when it is sealed */
 
 struct net;

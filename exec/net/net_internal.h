@@ -125,6 +125,13 @@ struct batch {
 	uint64_t wait_until_ns;			/* 0: this flush did not have to wait yet */
 };
 
+struct priority {
+	bool yields;			/* fd[0] has the ordinary priority */
+	uint64_t since_ns, since_bytes;	/* the clock and tx_bytes when this period began */
+	uint64_t waited_bytes;		/* in this period, behind our own datagrams */
+	uint64_t period_ns, line_bytes;	/* of the period that made it yield */
+};
+
 struct seal {
 	struct net_keys keys;
 	net_strange_fn strange;
@@ -197,6 +204,7 @@ struct net {
 	struct net_stats stats;
 	struct peers peers;
 	struct batch batch;
+	struct priority priority;
 	struct seal seal;
 	struct rx rx;
 	struct iba *iba;		/* NULL with the UDP transports */
@@ -224,6 +232,7 @@ bool peers_ignores(const struct peers *peers, uint32_t node_id);
 int socket_open(struct net *net, const struct net_config *config, const struct net_address *local,
     bool shared, int *ret_fd);
 int socket_option(int fd, int level, int option, int value);
+/* Also sets NET_PRIORITY. */
 int socket_dscp_set(int fd, int family, uint8_t dscp);
 /* For the packets that fd[0] sends from now on. */
 void socket_oversize_set(const struct net *net, enum oversize oversize);
@@ -237,6 +246,9 @@ void batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len);
 void batch_flush(struct net *net);
 void batch_send_now(struct net *net, const struct net_address *to, const uint8_t *data,
     size_t len);
+
+/* priority.c: so many bytes are about to be sent. */
+void priority_choose(struct net *net, size_t bytes);
 
 /* seal.c */
 int seal_init(struct net *net, const struct net_config *config);

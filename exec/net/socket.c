@@ -45,12 +45,15 @@ socket_errors_on(int fd, int family)
 	return socket_option(fd, IPPROTO_IPV6, IPV6_RECVERR, 1);
 }
 
+/* IP_TOS overwrites the priority by a table in which af11 to af41 come behind other traffic. */
 int
 socket_dscp_set(int fd, int family, uint8_t dscp)
 {
-	if (family == AF_INET)
-		return socket_option(fd, IPPROTO_IP, IP_TOS, dscp << 2);
-	return socket_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
+	int r = family == AF_INET ? socket_option(fd, IPPROTO_IP, IP_TOS, dscp << 2)
+	    : socket_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
+
+	(void) socket_option(fd, SOL_SOCKET, SO_PRIORITY, NET_PRIORITY);
+	return r;
 }
 
 /* Data and the probes of sizes must be treated alike.  The kernel keeps what ICMP said about a path

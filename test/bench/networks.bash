@@ -38,6 +38,7 @@ network_prepare()
 	case $network in
 	free) ;;
 	plain) offload_end ;;
+	tcp | udp) line_share 1 ;;
 	*bit) lines_limit "$network" ;;
 	*ms) node_move "${network%ms}" ;;
 	*) false ;;
@@ -52,19 +53,41 @@ small_start()
 	    --warm 0.5 --seconds "$seconds" > "$work/small" &
 }
 
+# The backup begins.  All nodes send small messages, so that the token has to travel.
+backup_here()
+{
+	backup_start "$network" 1 2
+	if clients cold 64 "$node_count" "$seconds"; then
+		tr ' =' '\n ' < "$work/n2/result" | grep -e p50_us -e p99_us |
+			record_all "network=$network" 64 all
+	else
+		record_failed "network=$network" 64 all
+	fi
+}
+
+# It is measured in the middle of the load.
+backup_watch()
+{
+	sleep 0.7
+	echo "backup_mb_s $(backup_rate "$(awk -v s="$seconds" 'BEGIN { print s / 2 }')")"
+}
+
 network_here()
 {
-	local size who small
+	local size who small backup=
 	together --listen || return
 	kill -KILL "${client[@]}"
+	[[ $network != @(tcp|udp) ]] || backup_here
 	for size in $sizes; do
 		for who in $senders; do
 			small_start
 			small=$!
+			{ [ -z "$backup" ] || backup_watch; } > "$work/watched" &
 			if clients flood "$size" "$(sender_count "$who")" "$seconds" &&
-			    wait "$small"; then
+			    wait $! "$small"; then
 				{
 					flood_summary | grep mb_s
+					cat "$work/watched"
 					tr ' =' '\n ' < "$work/small" | grep -e p99_us -e max_us
 				} | record_all "network=$network" "$size" "$who"
 			else

@@ -60,6 +60,7 @@ BEGIN {
 	metric_word["lost_total"] = "lost messages"
 	metric_word["msgs_s"] = "messages/s at the slowest receiver"
 	metric_word["mb_s"] = "MB/s at the slowest receiver"
+	metric_word["backup_mb_s"] = "MB/s of the backup meanwhile"
 	metric_word["daemons_us"] = "CPU time of all daemons, us a message"
 	metric_word["sender_daemon_us"] = "CPU time of the first node's daemon, us a message"
 	metric_word["clients_us"] = "CPU time of all clients, us a message"
