@@ -11,6 +11,7 @@
 #include "exec/config/schema.h"
 #include "exec/address/local.h"
 #include "exec/address/local_address.h"
+#include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
 
 /* What all steps look at. */
@@ -242,7 +243,8 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 		return 0;
 	if (count == 0 && look->one_machine)
 		count = count_ours(look, REACH_LOOPBACK, ret_index);
-	if (count == 1)
+	if (count == 1 || (count > 1
+	    && local_self_exact(config, look->machine, look->answers, ret_index)))
 		return 0;
 	if (count > 1) {
 		why_add(why, "%zu nodes of the node list have addresses of this machine; "
@@ -282,7 +284,7 @@ address_beside_others(const struct look *look, size_t index)
 		const struct machine_address *ours = &look->machine->address[m];
 
 		if (ours->loopback || ours->address.sa.any.sa_family != look->family
-		    || machine_is_link_local(&ours->address))
+		    || ours->idle || machine_is_link_local(&ours->address))
 			continue;
 		for (size_t i = 0; i < look->config->node_count; i++) {
 			const struct net_address *other = local_address_lowest(&look->answers[i],
@@ -365,7 +367,9 @@ address_find(const struct look *look, struct local_found *found, char why[LOCAL_
 	}
 	if (a == NULL)
 		return address_missing(look, index, why);
-	found->address = *a;
+	why_ambiguous(why, a, look->machine);
+	/* The entry has the interface, which the file need not name. */
+	found->address = machine_needs_scope(a) ? machine_has(look->machine, a)->address : *a;
 	resolve_port_set(&found->address, config_node_port(look->config, node, look->link));
 	found->prefix_bits = machine_has(look->machine, a)->prefix_bits;
 	found->one_machine = look->one_machine;
@@ -472,6 +476,8 @@ local_find(const struct config *config, const struct machine *machine,
 			continue;
 		r = config->node_count == 0 ? local_network_find(config, machine, &found, reason)
 		    : find_in_list(&look, &found, reason);
+		if (r == 0 && local_self_is_doubtful(config, machine, answers, &found, reason))
+			r = -EAGAIN;
 		/* The lowest link explains why none could be used. */
 		if (r == 0 || why[0] == '\0')
 			memcpy(why, reason, LOCAL_WHY_MAX);
@@ -552,6 +558,9 @@ local_peer(const struct config *config, const struct resolve_answer *answers,
 	resolve_port_set(&address, config_node_port(config, &config->nodes[index], found->link));
 	if (net_address_equal(&address, &found->address))
 		return false;
+	/* Our socket is bound to the interface, whose number changes when it is made anew. */
+	if (machine_needs_scope(&address) && machine_needs_scope(&found->address))
+		address.sa.v6.sin6_scope_id = 0;
 	*ret_address = address;
 	return true;
 }

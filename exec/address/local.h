@@ -13,6 +13,8 @@
  *      name resolves to nothing but loopback addresses, the machine's address in the network of the
  *      other nodes is taken.
  *
+ * local_self.h has the rules for a machine that cannot use any address of the list.
+ *
  * Each link is looked at by itself, and the lowest one that has an address here says who we are.
  * All nodes must come to the same result.  So nothing depends on the order of a name's addresses
  * (local_address.h).
@@ -33,7 +35,7 @@ struct local_found {
 	uint32_t node_id;
 	size_t index;			/* in config->nodes; 0 without a node list */
 	uint32_t link;			/* that the rest is about */
-	struct net_address address;	/* to bind to, with port */
+	struct net_address address;	/* to bind to, with port; len 0: none yet */
 	unsigned int prefix_bits;	/* of its network */
 	bool one_machine;		/* all nodes of the list are on this machine */
 };

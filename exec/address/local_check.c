@@ -12,6 +12,7 @@
 #include "exec/base/assert.h"
 #include "exec/address/local.h"
 #include "exec/address/local_check.h"
+#include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
 
 #define MS_SECOND	1000
@@ -151,6 +152,12 @@ links_check(struct checking *c)
 		answers[link] = c->answers[link];
 	}
 	r = local_find(config, &c->machine, answers, config->links, &found, why);
+	if (r == -EAGAIN && local_self_find(config, &c->machine, answers, &found, why)) {
+		config_report(c->reports, CONFIG_WARNING, c->file, line, "%s: the daemon would "
+		    "run alone on this machine now, as node %" PRIu32 ": %s", key, found.node_id,
+		    why);
+		return 0;
+	}
 	if (r == -EAGAIN)
 		config_report(c->reports, CONFIG_WARNING, c->file, line, "%s: the daemon would "
 		    "wait on this machine now: %s", key, why);
@@ -165,7 +172,8 @@ links_check(struct checking *c)
 }
 
 int
-local_check(const struct config *config, const char *file, struct config_reports *reports)
+local_check(const struct config *config, const char *file, const char *state_dir,
+    struct config_reports *reports)
 {
 	struct checking *c = calloc(1, sizeof *c);
 	char why[LOCAL_WHY_MAX];
@@ -185,6 +193,7 @@ local_check(const struct config *config, const char *file, struct config_reports
 		config_report(reports, CONFIG_WARNING, file, 0, "the daemon would wait on this "
 		    "machine now: %s", why);
 	}
+	local_self_recall(state_dir, &c->machine);
 	r = r < 0 ? -EAGAIN : links_check(c);
 	free(c);
 	return r;

@@ -18,5 +18,6 @@
  * Returns 0, or what local_find() returned: -EAGAIN, the daemon would wait; -EINVAL, it would end.
  * `config` is complete and without errors; its node_id is the one of the option --nodeid, if that
  * is given. */
-int local_check(const struct config *config, const char *file, struct config_reports *reports);
+int local_check(const struct config *config, const char *file, const char *state_dir,
+    struct config_reports *reports);
 #endif

@@ -25,6 +25,8 @@ interface_find(const struct config *config, uint32_t link, const struct machine 
 		const struct machine_address *ours = &machine->address[i];
 		int family = ours->address.sa.any.sa_family;
 
+		if (ours->idle)
+			continue;
 		if (numeric && machine_same_network(&bind, &ours->address,
 		    family == AF_INET ? 32 : 128))
 			return ours;		/* an exact address wins */

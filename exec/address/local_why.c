@@ -86,10 +86,11 @@ why_ours(char why[LOCAL_WHY_MAX], const struct machine *machine)
 	size_t count = 0;
 	bool full = false;
 
-	why_add(why, "; this machine has:%s", machine->count == 0 ? " none" : "");
+	why_add(why, "; this machine has:");
 	for (int loopback = 0; loopback < 2; loopback++) {
 		for (size_t i = 0; i < machine->count && !full; i++) {
-			if (machine->address[i].loopback != (loopback == 1))
+			if (machine->address[i].idle
+			    || machine->address[i].loopback != (loopback == 1))
 				continue;
 			(void) net_address_text(&machine->address[i].address, text, sizeof text);
 			full = !why_item(why, WHY_OURS_END, count == 0, text);
@@ -98,6 +99,8 @@ why_ours(char why[LOCAL_WHY_MAX], const struct machine *machine)
 	}
 	if (full)
 		why_add(why, " and %zu more", machine->count - count);
+	else if (count == 0)
+		why_add(why, " none");
 }
 
 void
@@ -105,6 +108,22 @@ why_hosts(char why[LOCAL_WHY_MAX], const struct resolve_answer *answer)
 {
 	if (answer->hosts_line[0] != '\0')
 		why_add(why, " (%.120s)", answer->hosts_line);
+}
+
+void
+why_ambiguous(char why[LOCAL_WHY_MAX], const struct net_address *ours,
+    const struct machine *machine)
+{
+	char text[INET6_ADDRSTRLEN];
+	size_t count = 0;
+
+	for (size_t i = 0; i < machine->count; i++)
+		count += machine_address_covers(&machine->address[i], ours);
+	if (count > 1 && machine_needs_scope(ours))
+		why_add(why, "Several interfaces have the address %s, and %s is used.  Add "
+		    "%%interface to the address to choose one.",
+		    net_address_text(ours, text, sizeof text),
+		    machine_has(machine, ours)->interface);
 }
 
 void

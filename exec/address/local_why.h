@@ -18,6 +18,9 @@ void why_unread(char why[LOCAL_WHY_MAX], int error);
 void why_ours(char why[LOCAL_WHY_MAX], const struct machine *machine);
 /* " (/etc/hosts:2: 127.0.1.1 alpha)", or nothing when the hosts file does not know the name. */
 void why_hosts(char why[LOCAL_WHY_MAX], const struct resolve_answer *answer);
+/* A warning if the link-local address `ours` is on several interfaces; otherwise nothing. */
+void why_ambiguous(char why[LOCAL_WHY_MAX], const struct net_address *ours,
+    const struct machine *machine);
 /* What follows "the node 'a-name'" when this machine has only its addresses of the other family. */
 void why_family_absent(char why[LOCAL_WHY_MAX], const struct net_address *wanted,
     const struct machine *machine);

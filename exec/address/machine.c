@@ -51,23 +51,43 @@ same_interface(const struct net_address *wanted, const struct net_address *ours)
 }
 
 bool
-machine_address_covers(const struct machine_address *ours, const struct net_address *address)
+machine_address_is(const struct machine_address *ours, const struct net_address *address)
 {
 	unsigned int all_bits = address->sa.any.sa_family == AF_INET ? 32 : 128;
 
-	return machine_same_network(address, &ours->address,
-	    ours->loopback ? ours->prefix_bits : all_bits)
+	return machine_same_network(address, &ours->address, all_bits)
 	    && same_interface(address, &ours->address);
+}
+
+bool
+machine_address_covers(const struct machine_address *ours, const struct net_address *address)
+{
+	if (ours->idle)
+		return false;
+	if (ours->loopback && address->sa.any.sa_family == AF_INET)
+		return machine_same_network(address, &ours->address, ours->prefix_bits);
+	return machine_address_is(ours, address);
 }
 
 const struct machine_address *
 machine_has(const struct machine *machine, const struct net_address *address)
 {
+	const struct machine_address *best = NULL;
+
 	for (size_t i = 0; i < machine->count; i++) {
-		if (machine_address_covers(&machine->address[i], address))
-			return &machine->address[i];
+		const struct machine_address *ours = &machine->address[i];
+
+		if (machine_address_covers(ours, address)
+		    && (best == NULL || (ours->running && !best->running)))
+			best = ours;
 	}
-	return NULL;
+	return best;
+}
+
+bool
+machine_needs_scope(const struct net_address *address)
+{
+	return address->sa.any.sa_family == AF_INET6 && machine_is_link_local(address);
 }
 
 bool
@@ -127,13 +147,17 @@ mask_bits(const struct sockaddr *mask, int family)
 }
 
 static void
-stay_set(struct machine *machine, const struct net_address *address, unsigned int flags)
+flags_set(struct machine *machine, const struct net_address *address, const char *interface,
+    unsigned int flags)
 {
 	for (size_t i = 0; i < machine->count; i++) {
 		struct machine_address *ours = &machine->address[i];
 
-		if (!machine_same_network(address, &ours->address, 128))
+		if (!machine_address_is(ours, address) || strcmp(ours->interface, interface) != 0)
 			continue;
+		ours->tentative = (flags & (IFA_F_TENTATIVE | IFA_F_OPTIMISTIC)) == IFA_F_TENTATIVE;
+		ours->duplicate = (flags & IFA_F_DADFAILED) != 0;
+		ours->idle |= ours->duplicate || (ours->tentative && !ours->running);
 		if ((flags & (IFA_F_TEMPORARY | IFA_F_DEPRECATED)) != 0)
 			ours->stay = MACHINE_PASSING;
 		else if ((flags & IFA_F_PERMANENT) == 0)
@@ -143,11 +167,11 @@ stay_set(struct machine *machine, const struct net_address *address, unsigned in
 
 /* getifaddrs() does not tell the flags of an address.  Without this file all count as permanent. */
 static void
-stays_read(struct machine *machine)
+flags_read(struct machine *machine)
 {
 	struct net_address address = { .len = sizeof address.sa.v6 };
 	FILE *file = fopen("/proc/net/if_inet6", "re");
-	char line[128], digits[3] = "";
+	char line[128], digits[3] = "", name[IF_NAMESIZE];
 	unsigned int flags;
 
 	if (file == NULL)
@@ -155,14 +179,13 @@ stays_read(struct machine *machine)
 	address.sa.v6.sin6_family = AF_INET6;
 	while (fgets(line, sizeof line, file) != NULL) {
 		/* The address without colons, interface, prefix length, scope, flags, name. */
-		if (sscanf(line, "%*32[0-9a-f] %*x %*x %*x %x", &flags) != 1)
+		if (sscanf(line, "%*32[0-9a-f] %*x %*x %*x %x %15s", &flags, name) != 2)
 			continue;
 		for (size_t i = 0; i < 16; i++) {
 			memcpy(digits, &line[2 * i], 2);
 			address.sa.v6.sin6_addr.s6_addr[i] = (uint8_t) strtoul(digits, NULL, 16);
 		}
-		if (!machine_is_link_local(&address))
-			stay_set(machine, &address, flags);
+		flags_set(machine, &address, name, flags);
 	}
 	(void) fclose(file);
 }
@@ -183,9 +206,10 @@ machine_read(struct machine *machine)
 		int family = i->ifa_addr != NULL ? i->ifa_addr->sa_family : AF_UNSPEC;
 
 		if ((family != AF_INET && family != AF_INET6) || i->ifa_netmask == NULL
-		    || (i->ifa_flags & IFF_UP) == 0 || machine->count == MACHINE_ADDRESSES_MAX)
+		    || machine->count == MACHINE_ADDRESSES_MAX)
 			continue;
 		*to = (struct machine_address) { .loopback = (i->ifa_flags & IFF_LOOPBACK) != 0,
+		    .idle = (i->ifa_flags & IFF_UP) == 0,
 		    .running = (i->ifa_flags & IFF_RUNNING) != 0 };
 		to->address.len = family == AF_INET ? sizeof to->address.sa.v4
 		    : sizeof to->address.sa.v6;
@@ -198,6 +222,6 @@ machine_read(struct machine *machine)
 		machine->count++;
 	}
 	freeifaddrs(list);
-	stays_read(machine);
+	flags_read(machine);
 	return 0;
 }

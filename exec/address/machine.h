@@ -27,13 +27,17 @@ struct machine_address {
 	unsigned int prefix_bits;
 	bool loopback;
 	bool running;			/* the interface has a link */
+	bool tentative;			/* IPv6: the kernel has yet to look for a duplicate */
+	bool duplicate;			/* it has found one */
+	bool idle;			/* down, duplicate, or tentative without a link */
 	enum machine_stay stay;
 	char interface[IF_NAMESIZE];
 };
 
 struct machine {
 	char host_name[MACHINE_NAME_MAX];
-	struct machine_address address[MACHINE_ADDRESSES_MAX];	/* of interfaces that are up */
+	bool misnamed;		/* see local_self.h; machine_read() leaves it alone */
+	struct machine_address address[MACHINE_ADDRESSES_MAX];
 	size_t count;
 };
 
@@ -41,9 +45,11 @@ struct machine {
  * host name. */
 int machine_read(struct machine *machine);
 /* Does this entry make `address` one of this machine's?  The port does not matter.  Linux takes the
- * whole network of a loopback interface for its own: 127.0.0.0/8 with one address of it. */
+ * whole IPv4 network of a loopback interface for its own.  An idle entry covers nothing. */
 bool machine_address_covers(const struct machine_address *ours, const struct net_address *address);
-/* The first entry that covers `address`, or NULL. */
+/* Is it this very address, idle or not? */
+bool machine_address_is(const struct machine_address *ours, const struct net_address *address);
+/* The first entry that covers `address`, if possible one with a link; or NULL. */
 const struct machine_address *machine_has(const struct machine *machine,
     const struct net_address *address);
 /* The first `bits` bits and the family are the same. */
@@ -53,6 +59,8 @@ bool machine_same_network(const struct net_address *a, const struct net_address 
 bool machine_is_loopback(const struct net_address *address);
 /* 169.254.0.0/16 or fe80::/10: has a meaning on one network only. */
 bool machine_is_link_local(const struct net_address *address);
+/* fe80::/10: a socket needs the interface, too. */
+bool machine_needs_scope(const struct net_address *address);
 /* Is `name` (short or with its domain) what a machine called `host_name` is called?  Case does not
  * matter.  Names of different domains differ. */
 bool machine_is_called(const char *host_name, const char *name);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
 #include "exec/log/log.h"
 #include "exec/address/resolve.h"
@@ -61,12 +62,16 @@ link_find(struct start *s, uint32_t number)
 	char why[LOCAL_WHY_MAX], note[LOCAL_WHY_MAX];
 	int r = local_link_find(s->config, &s->machine, link->now->answer, &found, why);
 
+	if (r == 0 && machine_has(&s->machine, &found.address)->tentative) {
+		(void) snprintf(why, sizeof why, "the kernel looks for another machine with it");
+		r = -EAGAIN;
+	}
 	memcpy(note, why, sizeof note);
 	if (r == 0 && !why_group(why, s->config, &found)) {
 		if (note[0] != '\0')
 			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", note);
 		link->local = found;
-		link->missing_said = false;
+		link->missing_said = s->presumed = false;
 		return true;
 	}
 	if (s->begun && !link->missing_said)
@@ -76,12 +81,57 @@ link_find(struct start *s, uint32_t number)
 	return false;
 }
 
+/* A socket with a link-local address is bound to one interface.  Returns whether that is another
+ * one now. */
+static bool
+link_follow(struct start *s, uint32_t link)
+{
+	struct net_address *local = &s->link[link].local.address, anywhere = *local;
+	const char *name = strchr(s->config->nodes[s->index].address[link], '%');
+	const struct machine_address *holder;
+
+	if (!machine_needs_scope(local))
+		return false;
+	anywhere.sa.v6.sin6_scope_id = 0;
+	holder = name != NULL ? NULL : machine_has(&s->machine, &anywhere);
+	for (size_t i = 0; name != NULL && i < s->machine.count; i++)
+		if (machine_address_covers(&s->machine.address[i], &anywhere)
+		    && strcmp(s->machine.address[i].interface, name + 1) == 0)
+			holder = &s->machine.address[i];
+	if (holder == NULL || holder->tentative || machine_address_is(holder, local))
+		return false;
+	local->sa.v6.sin6_scope_id = holder->address.sa.v6.sin6_scope_id;
+	return true;
+}
+
+static void
+answers_list(const struct start *s, const struct resolve_answer *answers[CONFIG_LINKS_MAX])
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		answers[link] = s->link[link].now != NULL ? s->link[link].now->answer : NULL;
+}
+
+/* A daemon keeps its id, so it must end if that was wrong.  It has sent nothing yet. */
+static void
+presumption_check(struct start *s)
+{
+	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
+	char why[LOCAL_WHY_MAX];
+
+	answers_list(s, answers);
+	if (local_self_is_refuted(s->config, &s->machine, answers, s->index, why))
+		fail(s, -ENOTUNIQ, why);
+}
+
 static void
 links_find(struct start *s)
 {
 	bool found = false;
 
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX && !s->machine_old; link++) {
+	if (s->presumed && !s->machine_old && !s->ended)
+		presumption_check(s);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX && !s->machine_old && !s->ended; link++) {
+		found |= s->begun && s->config->node_count > 0 && link_follow(s, link);
 		if (!is_missing(s, link) || start_name_awaited(s, link) != NULL
 		    || !link_find(s, link) || !s->begun)
 			continue;
@@ -93,13 +143,13 @@ links_find(struct start *s)
 }
 
 bool
-start_link_is_missing(const struct start *s)
+start_needs_machine(const struct start *s)
 {
-	bool missing = false;
+	bool needs = false;
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		missing = missing || is_missing(s, link);
-	return missing;
+		needs = needs || is_missing(s, link) || machine_needs_scope(start_link(s, link));
+	return needs;
 }
 
 void
@@ -218,7 +268,9 @@ begin(struct start *s, struct local_found *local, char why[LOCAL_WHY_MAX])
 	char text[INET6_ADDRSTRLEN];
 	int r;
 
-	if (why_group(why, s->config, local))
+	why[0] = '\0';
+	s->presumed = local->address.len == 0;
+	if (!s->presumed && why_group(why, s->config, local))
 		return -EINVAL;
 	ids_take(s, local);
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
@@ -227,6 +279,9 @@ begin(struct start *s, struct local_found *local, char why[LOCAL_WHY_MAX])
 	r = s->handlers->begin(s->host, local->node_id);
 	if (r == 0) {
 		s->begun = true;
+		if (s->presumed)
+			log_line(LOG_SUBSYS_NET, LOG_WARNING, "This node runs alone until one of "
+			    "its addresses can be used.");
 		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 			if (s->link[link].local.address.len > 0)
 				start_peers_say(s, link);
@@ -261,11 +316,14 @@ attempt(struct start *s)
 		wait_say(s, why);
 		return;
 	}
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		answers[link] = s->link[link].now != NULL ? s->link[link].now->answer : NULL;
+	answers_list(s, answers);
+	local_self_recall(s->state_dir, &s->machine);
 	r = local_find(s->config, &s->machine, answers, links, &local, why);
-	if (r == 0) {
-		if (why[0] != '\0')
+	if (r == 0 && !local.one_machine)
+		local_self_remember(s->state_dir, s->config, &s->machine, local.index);
+	if (r == 0 || (r == -EAGAIN && links == s->config->links
+	    && local_self_find(s->config, &s->machine, answers, &local, why))) {
+		if (r == 0 && why[0] != '\0')
 			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", why);
 		r = begin(s, &local, why);
 		/* Only a fault of the first link ends the daemon. */
@@ -328,8 +386,8 @@ start_names_follow(struct start *s)
 }
 
 int
-start_new(qb_loop_t *loop, struct config *config, const struct start_handlers *handlers,
-    void *host, struct start **ret_start)
+start_new(qb_loop_t *loop, struct config *config, const char *state_dir,
+    const struct start_handlers *handlers, void *host, struct start **ret_start)
 {
 	struct start *s = calloc(1, sizeof *s);
 	int r;
@@ -340,6 +398,7 @@ start_new(qb_loop_t *loop, struct config *config, const struct start_handlers *h
 	s->config = config;
 	s->handlers = handlers;
 	s->host = host;
+	s->state_dir = state_dir;
 	r = start_room(s, config);
 	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
 		for (size_t i = 0; s->link[link].now != NULL && i < config->node_count; i++)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Before the ring: find out which node we are and where the others are.  A name that does not
- * resolve yet, or an interface that is not up yet, is waited for, and said so every few seconds.
- * Peers whose names do not resolve yet do not hold us up; they are tried again for ever.  One
- * link is enough to begin.  The others follow when their addresses appear.
+ * Before the ring: find out which node we are and where the others are.  While the first is
+ * unknown, the daemon waits, and says so every few seconds.
+ * Peers whose names do not resolve yet do not hold us up; they are tried again for ever.  No
+ * link is needed to begin.  The links follow when their addresses appear.
  */
 #ifndef CORE_START_H
 #define CORE_START_H
@@ -22,7 +22,7 @@ struct start_handlers {
 	 * try again soon; -EADDRINUSE: try again for some seconds; any other -errno ends the
 	 * attempts. */
 	int (*begin)(void *host, uint32_t node_id);
-	/* After begin: start_link() has more links. */
+	/* After begin: start_link() has more links, or one is on another interface. */
 	void (*found)(void *host);
 	/* After begin: a peer's name resolved, perhaps to the address that it had. */
 	void (*resolved)(void *host, uint32_t link, const struct net_peer *peer);
@@ -30,26 +30,30 @@ struct start_handlers {
 	bool (*absent)(void *host, uint32_t node_id);
 	/* Something must be waited for; called once. */
 	void (*waiting)(void *host, const char *why);
-	/* It can never be: -EINVAL is the configuration's fault, else begin's answer. */
+	/* It can never be: -EINVAL is the configuration's fault, else begin's answer.
+	 * After begin, -ENOTUNIQ: this machine has turned out not to be that node. */
 	void (*failed)(void *host, int error, const char *why);
 };
 
 /* `config` and `handlers` stay valid; before begin is called, the nodes of `config` get the ids
  * that are made from their addresses.  The handlers are called from the loop.  0 or -errno. */
-int start_new(qb_loop_t *loop, struct config *config, const struct start_handlers *handlers,
-    void *host, struct start **ret_start);
+int start_new(qb_loop_t *loop, struct config *config, const char *state_dir,
+    const struct start_handlers *handlers, void *host, struct start **ret_start);
 /* Accepts NULL; returns NULL. */
 struct start *start_free(struct start *start);
 
 /* From begin on. */
 /* The address of this node on a link.  Its len is 0 while there is none. */
 const struct net_address *start_link(const struct start *start, uint32_t link);
+/* The same, or else the address that the node list promises. */
+struct net_address start_link_expected(const struct start *start, uint32_t link);
 /* The other nodes on a link; those without an address have len 0.  Returns their number. */
 size_t start_peers(const struct start *start, uint32_t link,
     struct net_peer peers[CONFIG_NODES_MAX]);
-/* Does a link wait for its address?  Then the caller tells each change of this machine's addresses,
- * and their state after start_nodes_change().  The main thread must not ask the kernel for them. */
-bool start_link_is_missing(const struct start *start);
+/* Does a link wait for its address, or depend on an interface?  Then the caller tells each change
+ * of this machine's addresses, and their state after start_nodes_change().
+ * The main thread must not ask the kernel for them. */
+bool start_needs_machine(const struct start *start);
 void start_machine_set(struct start *start, const struct machine *machine);
 
 /* start_nodes.c: the node list and the links change after begin. */

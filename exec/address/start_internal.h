@@ -35,6 +35,7 @@ struct start {
 	struct config *config;
 	const struct start_handlers *handlers;
 	void *host;
+	const char *state_dir;
 	struct resolver *resolver;	/* made when there is a name to ask for */
 	qb_loop_timer_handle timer;
 	struct machine machine;
@@ -45,6 +46,7 @@ struct start {
 	unsigned int wait_count;	/* attempts that found something missing */
 	uint64_t port_until;		/* tick when a port that is held is given up; 0: none is */
 	bool begun, ended, ticking;
+	bool presumed;			/* no address has confirmed yet which node this is */
 	uint32_t node_id;		/* of this node, once it is found */
 	size_t index;
 };

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "exec/base/assert.h"
+#include "exec/address/local_address.h"
 #include "exec/address/start_internal.h"
 
 /* --- what is known --------------------------------------------------------------------------- */
@@ -48,6 +49,29 @@ const struct net_address *
 start_link(const struct start *s, uint32_t link)
 {
 	return &s->link[link].local.address;
+}
+
+struct net_address
+start_link_expected(const struct start *s, uint32_t link)
+{
+	const enum config_ip_version version = local_ip_version(s->config, link);
+	struct net_address address = *start_link(s, link);
+	bool v4 = version == CONFIG_IP_4 || version == CONFIG_IP_46;
+
+	if (s->config->node_count == 0 || !config_has_link(s->config, link))
+		return address;
+	for (int i = 0; i < 2 && address.len == 0; i++, v4 = !v4) {
+		const struct net_address *a = local_address_lowest(
+		    &s->link[link].now->answer[s->index], v4 ? AF_INET : AF_INET6, REACH_OTHERS,
+		    NULL);
+
+		if (a == NULL)
+			continue;
+		address = *a;
+		resolve_port_set(&address, config_node_port(s->config, &s->config->nodes[s->index],
+		    link));
+	}
+	return address;
 }
 
 void
@@ -232,6 +256,8 @@ address_try(const struct start *s, const struct net_address *address)
 		if (net_address_equal(address, start_link(s, link)))
 			return 0;
 	}
+	if (machine_needs_scope(address) && address->sa.v6.sin6_scope_id == 0)
+		return -EADDRNOTAVAIL;
 	fd = socket(address->sa.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return -errno;
@@ -254,6 +280,9 @@ address_find(const struct place *place, int family, struct net_address *ret_addr
 		    || (machine_is_loopback(ret_address) && !place->fixed && now->address.len > 0
 		    && !now->one_machine))
 			continue;
+		if (machine_needs_scope(ret_address) && ret_address->sa.v6.sin6_scope_id == 0
+		    && machine_same_network(ret_address, &now->address, 128))
+			*ret_address = now->address;
 		resolve_port_set(ret_address, place->port);
 		r = address_try(place->s, ret_address);
 	}

@@ -266,7 +266,7 @@ daemon_run(struct daemon *d)
 	} else if (daemon_sealing_begin(d, why) < 0) {
 		daemon_refuse(d, PROCESS_EXIT_CONFIG, "%s", why);
 	} else {
-		r = start_new(d->loop, &d->config, &handlers, d, &d->start);
+		r = start_new(d->loop, &d->config, d->instance.state_dir, &handlers, d, &d->start);
 		if (r < 0)
 			daemon_refuse(d, PROCESS_EXIT_FATAL, "%s", strerror(-r));
 		else

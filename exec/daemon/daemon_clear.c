@@ -47,7 +47,7 @@ link_leaves_machine(const struct daemon *d, uint32_t link)
 void
 daemon_clear_say(const struct daemon *d)
 {
-	bool leaves = false;
+	bool leaves = daemon_links_address(d)->len == 0;
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 		leaves = leaves || link_leaves_machine(d, link);

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "exec/address/start.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
@@ -128,6 +129,15 @@ on_config_common(const void *host)
 	return d->reload == NULL ? "" : reload_common(d->reload);
 }
 
+static struct net_address
+on_own_address(const void *host, uint32_t link)
+{
+	const struct daemon *d = host;
+
+	return d->start == NULL ? (struct net_address) { .len = 0 }
+	    : start_link_expected(d->start, link);
+}
+
 /* --- beginning ------------------------------------------------------------------------------- */
 
 /* Without a ring, unless there is a shell.  0 or -errno. */
@@ -152,6 +162,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 		return r;
 	ret_config->totem = shell_totem(d->shell);
 	ret_config->links = shell_links(d->shell);
+	ret_config->own_address = on_own_address;
 	ret_config->latency = shell_latency(d->shell);
 	ret_config->tokens = shell_tokens(d->shell);
 	return r;

@@ -36,6 +36,9 @@ link_fill(const struct daemon *d, uint32_t link, struct shell_link *ret_link)
 	const struct net_address *local = start_link(d->start, link);
 
 	memset(ret_link, 0, sizeof *ret_link);
+	/* While no link has an address, the shell takes the transport and the keys from link 0. */
+	if (link == 0 && daemon_links_address(d)->len == 0)
+		daemon_transport_fill(d, config_first_link(&d->config), local, &ret_link->net);
 	if (local->len == 0)
 		return;
 	daemon_transport_fill(d, link, local, &ret_link->net);
@@ -62,10 +65,13 @@ daemon_links_nodes(const struct daemon *d, struct shell_node nodes[CONFIG_NODES_
 		count = start_peers(d->start, link, peers);
 		for (size_t i = 0; i < count; i++) {
 			size_t at = (size_t) config_node_index(&d->config, peers[i].node_id);
+			struct net_address numeric;
 
 			if (link == 0)
 				nodes[i] = (struct shell_node) { .node_id = peers[i].node_id };
 			nodes[i].links |= (uint8_t) (local_has_link(&d->config, at, link) << link);
+			nodes[i].named |= (uint8_t) (!resolve_numeric(
+			    d->config.nodes[at].address[link], CONFIG_IP_64, &numeric) << link);
 			nodes[i].address[link] = peers[i].address;
 		}
 	}
@@ -110,7 +116,7 @@ void
 daemon_on_resolved(void *host, uint32_t link, const struct net_peer *peer)
 {
 	const struct daemon *d = host;
-	int r = shell_peer_set(d->shell, link, peer);
+	int r = shell_peer_resolved(d->shell, link, peer);
 
 	if (r < 0)
 		log_line(LOG_SUBSYS_NET, LOG_ERR, "The address of node %" PRIu32 " on link %" PRIu32
@@ -161,7 +167,7 @@ daemon_links_follow(struct daemon *d)
 {
 	struct address_watch_config config = { .loop = d->loop, .links = shell_links(d->shell),
 	    .names_links = d->config.links != 1, .mtu = on_mtu, .host = d,
-	    .machine = start_link_is_missing(d->start) ? on_machine : NULL };
+	    .machine = start_needs_machine(d->start) ? on_machine : NULL };
 	bool needed = config.machine != NULL;
 	int r;
 

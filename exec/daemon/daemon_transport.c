@@ -23,7 +23,7 @@
 static uint32_t
 datagram_bytes(const struct daemon *d)
 {
-	bool v6 = d->config.verbs && daemon_links_address(d)->sa.any.sa_family == AF_INET6;
+	bool v6 = d->config.verbs && daemon_links_address(d)->sa.any.sa_family != AF_INET;
 	uint32_t bytes = config_mtu_most(&d->config)
 	    - (v6 ? HEADERS_IPV6_BYTES : HEADERS_IPV4_BYTES);
 

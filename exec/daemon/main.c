@@ -103,13 +103,26 @@ config_begin(struct daemon *d)
 	return 0;
 }
 
+static struct instance_paths
+paths_given(const struct daemon *d)
+{
+	return (struct instance_paths) {
+		.option_run_dir = d->options->run_dir, .option_state_dir = d->options->state_dir,
+		.file_run_dir = d->config.run_dir, .file_state_dir = d->config.state_dir,
+		.option_pid_file = d->options->pid_file,
+	};
+}
+
 /* `corosync -t`: what this machine has to say about the file.  A daemon finds it out when it opens
  * things.  `result` is that of config_begin(). */
 static int
 machine_check(struct daemon *d, int result)
 {
 	const struct options *o = d->options;
+	const struct instance_paths paths = paths_given(d);
+	struct instance instance = { .state_dir = "" };
 
+	(void) instance_init(&instance, o->instance, &paths);
 	if (o->run_dir[0] != '\0')
 		d->config.run_dir[0] = '\0';
 	if (o->state_dir[0] != '\0')
@@ -119,7 +132,7 @@ machine_check(struct daemon *d, int result)
 	config_check_priority(&d->config, o->config_file, &d->reports);
 	config_check_proxmox(&d->config, o->config_file, &d->reports);
 	if (result == 0)
-		result = local_check(&d->config, o->config_file, &d->reports);
+		result = local_check(&d->config, o->config_file, instance.state_dir, &d->reports);
 	daemon_sealing_check(d);
 	daemon_transport_check(d);
 	return d->reports.error_count > 0 ? -EBADMSG : result;
@@ -171,11 +184,7 @@ lock_is_dispensable(int error)
 static int
 instance_find(struct daemon *d)
 {
-	const struct instance_paths paths = {
-		.option_run_dir = d->options->run_dir, .option_state_dir = d->options->state_dir,
-		.file_run_dir = d->config.run_dir, .file_state_dir = d->config.state_dir,
-		.option_pid_file = d->options->pid_file,
-	};
+	const struct instance_paths paths = paths_given(d);
 	int r = instance_init(&d->instance, d->options->instance, &paths);
 
 	return r == 0 ? paths_absolute(d) : r;

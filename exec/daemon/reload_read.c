@@ -104,7 +104,8 @@ own_resolve(const struct reading *reading)
 		const char *name = file->config.nodes[at].address[link];
 
 		if (name[0] != '\0' && strcmp(name, reading->own.address[link]) != 0
-		    && !resolve_numeric(name, CONFIG_IP_64, &numeric))
+		    && (!resolve_numeric(name, CONFIG_IP_64, &numeric)
+		    || machine_needs_scope(&numeric)))
 			resolve_wait(name, local_ip_version(&file->config, link), &file->own[link]);
 	}
 }

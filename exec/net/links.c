@@ -425,6 +425,8 @@ static bool
 is_alike(const struct net_config *a, const struct net_config *b)
 {
 	return a->kind == b->kind && a->verbs == b->verbs && b->local.len == a->local.len
+	    && (a->local.sa.any.sa_family != AF_INET6
+	    || a->local.sa.v6.sin6_scope_id == b->local.sa.v6.sin6_scope_id)
 	    && (a->kind != NET_UDP || (net_address_equal(&a->multicast, &b->multicast)
 	    && a->ttl == b->ttl && a->broadcast == b->broadcast));
 }

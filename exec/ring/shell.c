@@ -66,6 +66,8 @@ frame_send(struct shell *shell, const struct totem_output *output)
 	};
 
 	links_frame_send(shell->links, &frame);
+	if (shell->has_spares && frame.control)
+		shell_nodes_seek(shell, &frame);
 	shell->unflushed++;
 	if (output->urgent && !links_are_mapped(shell->links))
 		flush(shell);
@@ -519,7 +521,8 @@ alone_look(void *argument)
 
 	shell->alone_timer = 0;
 	(void) totem_members(shell->totem, &count);
-	if (count <= 1 && links_stats(shell->links)->rx_group == 0)
+	if (count <= 1 && links_stats(shell->links)->rx_group == 0
+	    && shell_net_config(shell)->local.len != 0)
 		shell->config.log(shell->config.host, "TOTEM", LOG_NOTICE, "No other node has been "
 		    "heard by multicast since the start. If other nodes run, the network does not "
 		    "forward multicast (IGMP snooping without a querier, a firewall, another "

@@ -37,6 +37,7 @@ struct shell_link {
 struct shell_node {
 	uint32_t node_id;
 	uint8_t links;		/* bit N: the list has an address or a name for it on link N */
+	uint8_t named;		/* bit N: that is a name */
 	struct net_address address[NET_LINKS_MAX];	/* len 0: none, or not resolved yet */
 };
 
@@ -102,9 +103,12 @@ void shell_dump(struct shell *shell);
  * -errno. */
 int shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
     const struct shell_node *nodes, size_t count);
-/* A peer's name on this link was resolved, or its address changed.  The link need not be open.  0,
+/* Sets a peer's address on this link.  The link need not be open.  0,
  * -ENOSPC, or -EAFNOSUPPORT: it is not of the family that shell_link_set() last gave the link. */
 int shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer);
+/* The same for the answer to its name.  An address that has worked stays in use beside the new one,
+ * until the peer is heard only at the new one. */
+int shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *peer);
 
 /* These three take effect at the end of the turn, or in a turn of their own, so they may be called
  * while a message is being delivered.  A link opens, gets another address or other settings, or

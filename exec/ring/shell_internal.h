@@ -55,6 +55,8 @@ struct shell_listed {
 	uint8_t links;		/* as in struct shell_node */
 	uint8_t links_said;	/* the log says that it sends on these other links */
 	bool member;		/* of the last ring */
+	uint8_t proven;		/* links with whose address it has been a member */
+	struct net_address spare[NET_LINKS_MAX];	/* where its name points instead */
 	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
 };
 
@@ -133,6 +135,7 @@ struct shell {
 	uint64_t words_session;		/* that seals the last words */
 	bool words_silent;		/* this node has left the ring in order */
 	bool words_old;			/* the address of a node may have changed since then */
+	bool has_spares;	/* a listed node has had a spare address */
 	bool sweeps;		/* net has addresses of nodes that were removed */
 	uint64_t moving_until_ns;	/* a member moves, so its port may be closed for a moment */
 	struct shell_unlisted unlisted[SHELL_UNLISTED_MAX];
@@ -213,6 +216,8 @@ void shell_nodes_sweep(struct shell *shell);
 int shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t count);
 /* A valid frame of `sender` came from shell->source, which is not its known address. */
 void shell_nodes_learn(struct shell *shell, uint32_t sender);
+/* Also sends the frame to the spare addresses of recipients that are no members. */
+void shell_nodes_seek(struct shell *shell, const struct links_frame *frame);
 /* shell_links.c.  0 if a link has opened, or -errno. */
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */

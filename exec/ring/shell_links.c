@@ -208,7 +208,7 @@ shell_links_open(struct shell *shell)
 		error = error != 0 ? error : r;
 	}
 	shell->config.totem.links = links_describe(shell);
-	return open ? 0 : error != 0 ? error : -EADDRNOTAVAIL;
+	return open ? 0 : error;
 }
 
 void

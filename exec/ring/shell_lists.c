@@ -169,6 +169,8 @@ shell_lists_configuration(struct shell *shell, const struct totem_configuration 
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		struct shell_listed *one = &shell->listed[i];
 
+		if (one->member || is_in(config, one->node_id))
+			one->proven = one->links;
 		one->member = is_in(config, one->node_id);
 		if (!one->member)
 			continue;

@@ -4,6 +4,9 @@
  * The node list of the ring and of the network changes while the daemon runs.
  */
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <syslog.h>
 
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
@@ -50,6 +53,65 @@ shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer)
 	return peer_set(shell, link, peer);
 }
 
+int
+shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *peer)
+{
+	struct shell_listed *listed = shell_lists_find(shell, peer->node_id);
+	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN], text[256];
+	struct net_address known;
+
+	if (listed == NULL)
+		return shell_peer_set(shell, link, peer);
+	if ((listed->proven >> link & 1) == 0
+	    || !links_peer_address_on(shell->links, link, peer->node_id, &known)
+	    || known.len != peer->address.len || net_address_equal(&known, &peer->address)) {
+		listed->spare[link].len = 0;
+		return shell_peer_set(shell, link, peer);
+	}
+	if (net_address_equal(&listed->spare[link], &peer->address))
+		return 0;
+	listed->spare[link] = peer->address;
+	shell->has_spares = true;
+	(void) snprintf(text, sizeof text, "The name of node %" PRIu32 " now resolves to %s, but "
+	    "it was a member at %s. This node tries both addresses.", peer->node_id,
+	    net_address_text(&peer->address, now, sizeof now),
+	    net_address_text(&known, before, sizeof before));
+	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+	return 0;
+}
+
+void
+shell_nodes_seek(struct shell *shell, const struct links_frame *frame)
+{
+	const size_t count = frame->to_count > 0 ? frame->to_count : shell->listed_count;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct shell_listed *one = frame->to_count > 0
+		    ? shell_lists_find(shell, frame->to[i]) : &shell->listed[i];
+
+		if (one == NULL || one->member || links_ignores(shell->links, one->node_id))
+			continue;
+		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+			struct net *net = links_net(shell->links, link);
+
+			if (net != NULL && one->spare[link].len == net_local(net)->len)
+				net_reply(net, &one->spare[link], frame->data, frame->len);
+		}
+	}
+}
+
+/* The sender is at its spare address.  A machine there must not take the place of a member that
+ * is still heard at the old one. */
+static bool
+has_moved(const struct shell *shell, const struct shell_listed *sender)
+{
+	const struct net *net = links_net(shell->links, shell->source_link);
+
+	return net_address_equal(&sender->spare[shell->source_link], shell->source)
+	    && (!sender->member
+	    || shell_now_ns() > net_peer_counts(net, sender->node_id).heard_ns + MOVE_NS);
+}
+
 /* With multicast, the addresses of peers are learned.  With unicast they are learned only where the
  * list has none, or has a name that does not resolve to a usable one, for example because of a
  * wrong line in /etc/hosts. */
@@ -63,7 +125,9 @@ shell_nodes_learn(struct shell *shell, uint32_t sender)
 	bool settled = shell_now_ns() >= shell->moving_until_ns;
 	struct net_address known;
 
-	if (unicast && listed != NULL && (listed->links >> link & 1) == 0) {
+	if (listed != NULL && has_moved(shell, listed)) {
+		(void) links_peer_address_on(shell->links, link, sender, &listed->spare[link]);
+	} else if (unicast && listed != NULL && (listed->links >> link & 1) == 0) {
 		if (!settled)
 			return;
 		shell_lists_other_link(shell, listed);
@@ -81,11 +145,20 @@ shell_nodes_learn(struct shell *shell, uint32_t sender)
 static int
 address_change(struct shell *shell, const struct shell_node *node, uint32_t link)
 {
-	const struct net_peer peer = { node->node_id, node->address[link] };
-	const struct shell_listed *listed = shell_lists_find(shell, node->node_id);
+	struct net_peer peer = { node->node_id, node->address[link] };
+	struct shell_listed *listed = shell_lists_find(shell, node->node_id);
 	bool removed = listed != NULL && ((listed->links & ~node->links) >> link & 1) != 0;
 	struct net_address known;
 
+	/* Only a name that the old list had is resolved already.  Its node stays where it is. */
+	if (listed != NULL && (node->named >> link & 1) != 0 && peer.address.len != 0) {
+		if (listed->spare[link].len == peer.address.len
+		    && links_peer_address_on(shell->links, link, node->node_id, &peer.address))
+			peer.address.sa.v4.sin_port = node->address[link].sa.v4.sin_port;
+	} else if (listed != NULL) {
+		listed->spare[link].len = 0;
+		listed->proven &= (uint8_t) ~(1u << link);
+	}
 	if (peer.address.len == 0 && !removed)
 		return 0;
 	if (links_peer_address_on(shell->links, link, node->node_id, &known)) {

@@ -50,6 +50,8 @@ struct engines_config {
 	int (*config_use)(void *host);
 	int (*config_key)(void *host, enum cs_key_step step);
 	const char *(*config_common)(const void *host);
+	/* The address of this node on a link that is not open.  May be NULL. */
+	struct net_address (*own_address)(const void *host, uint32_t link);
 	/* Engines synchronised for the first time: the daemon provides service. */
 	void (*ready)(void *host);
 	void *host;

@@ -164,6 +164,8 @@ address_fill(const struct engines *set, const struct config_node *node, uint32_t
 
 	if (net != NULL && node_id == set->config.config->node_id)
 		address = *net_local(net);
+	else if (set->config.own_address != NULL && node_id == set->config.config->node_id)
+		address = set->config.own_address(set->config.host, link);
 	else if (links != NULL && !links_peer_address_on(links, link, node_id, &address))
 		address.len = 0;
 	if (address.len != 0) {

@@ -105,6 +105,7 @@ for sample in "$top"/conf/corosync.conf.example*; do
 	check "sample $sample" status 0 -t --nodeid 1 -c "$dir/sample"
 	# The addresses in the samples belong to other machines.
 	grep -v -e '^corosync: the daemon starts' -e 'would wait on this machine' \
+		-e 'would run alone on this machine' \
 		-e ': frames are encrypted with ' -e 'A node may be silent for' "$dir/out" \
 		>"$dir/reports"
 	check "no other messages about $sample" test ! -s "$dir/reports"

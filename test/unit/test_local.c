@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "exec/address/local.h"
+#include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
 
 static struct config config;
@@ -148,6 +149,9 @@ START_TEST(several_on_loopback)
 {
 	node_add(1, "127.0.0.1", 5405, NULL);
 	node_add(2, "127.0.0.9", 5406, NULL);
+	ck_assert_int_eq(find(), 0);
+	ck_assert_uint_eq(found.node_id, 1);	/* the interface lists only that address */
+	ours_add("lo", "127.0.0.9", 8);
 	ck_assert_int_eq(find(), -EINVAL);
 	ck_assert_ptr_nonnull(strstr(why, "--nodeid"));
 	config.node_id = 2;
@@ -596,6 +600,69 @@ START_TEST(networks_of_two_links)
 }
 END_TEST
 
+/* --- without a usable address ---------------------------------------------------------------- */
+
+/* The id with which the daemon begins; 0: it waits. */
+static uint32_t
+self(void)
+{
+	const struct resolve_answer *const all[CONFIG_LINKS_MAX] = { answers, further };
+
+	return find() == 0 || local_self_find(&config, &machine, all, &found, why)
+	    ? found.node_id : 0;
+}
+
+START_TEST(all_signs_must_agree)
+{
+	node_add(1, "alpha", 5405, "10.9.0.1");
+	node_add(2, "beta", 5405, "10.9.0.2");
+	ck_assert_uint_eq(self(), 0);
+	called("alpha");
+	ck_assert_uint_eq(self(), 1);
+	ck_assert_uint_eq(found.address.len, 0);
+	config.node_id = 2;
+	ck_assert_uint_eq(self(), 2);
+	config.node_id_hint = true;	/* the file may be a copy */
+	ck_assert_uint_eq(self(), 1);
+	ours_add("eth1", "10.9.0.2", 24);
+	machine.address[3].idle = true;
+	ck_assert_uint_eq(self(), 0);
+	machine.misnamed = true;
+	ck_assert_uint_eq(self(), 2);
+}
+END_TEST
+
+START_TEST(address_of_any_link_beats_the_host_name)
+{
+	called("alpha");
+	node_add(1, "alpha", 5405, "127.0.1.1");
+	further_add("10.9.0.1");
+	node_add(2, "beta", 5405, "10.1.0.6");
+	further_add("10.9.0.2");
+	ours_add("eth1", "10.9.0.2", 24);
+	ck_assert_uint_eq(self(), 2);
+}
+END_TEST
+
+START_TEST(link_local_address_of_another_network)
+{
+	node_add(1, "alpha", 5405, "fe80::1");
+	node_add(2, "beta", 5405, "fe80::2");
+	ours_add("docker0", "fe80::1", 64);
+	called("beta");
+	ck_assert_uint_eq(self(), 0);
+	ours_add("eth1", "fe80::2", 64);
+	machine.address[4].idle = true;
+	ck_assert_uint_eq(self(), 2);
+	called("other");
+	ck_assert_uint_eq(self(), 0);
+	called("alpha");
+	ours_add("eth2", "fe80::1", 64);
+	ck_assert_uint_eq(self(), 1);
+	ck_assert_ptr_nonnull(strstr(why, "Several interfaces have the address fe80::1"));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -610,6 +677,9 @@ main(void)
 	suite_add_tcase(suite, tc);
 	tcase_add_checked_fixture(tc, setup, NULL);
 	tcase_add_test(tc, by_address);
+	tcase_add_test(tc, all_signs_must_agree);
+	tcase_add_test(tc, address_of_any_link_beats_the_host_name);
+	tcase_add_test(tc, link_local_address_of_another_network);
 	tcase_add_test(tc, not_in_the_list);
 	tcase_add_test(tc, several_on_loopback);
 	tcase_add_test(tc, named_but_elsewhere);

@@ -118,8 +118,8 @@ START_TEST(thousand_nodes_in_turn)
 
 	begin(false);
 	for (uint32_t id = 1000; id < 2000; id++) {
-		const struct shell_node peers[] = { { 2, 1, { peer_of(2).address } },
-		    { id, 1, { peer_of(id).address } } };
+		const struct shell_node peers[] = { { 2, 1, 0, { peer_of(2).address } },
+		    { id, 1, 0, { peer_of(id).address } } };
 
 		ck_assert_int_eq(shell_nodes_change(&shell, &timing, peers, 2), 0);
 		run_for(SEC_NS / 1000);
@@ -170,7 +170,7 @@ heard_from(uint32_t link, uint32_t as)
 START_TEST(lists_are_compared_for_each_link)
 {
 	const struct totem_timing timing = totem_timing_default(2);
-	struct shell_node node = { 2, 3, { peer_of(2).address } };
+	struct shell_node node = { 2, 3, 0, { peer_of(2).address } };
 	const struct net_peer learned = peer_of(12);
 	struct net_address address;
 
