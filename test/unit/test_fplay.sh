@@ -83,6 +83,17 @@ check "all of them are in the report" eval \
     'play --report="$dir/all.tgz" && has "has 3 flight records"'
 check "with the configuration in use" eval \
     'tar -xOzf "$dir/all.tgz" --wildcards "*/corosync.conf.used" | grep -q state_dir'
+for form in 'system { run_dir: @ }' 'system {\nrun_dir: "@"\n}' 'System\r{\rRun_Dir : @\r}\r' \
+    'system: { run_dir: /none; run_dir: @; };' 'system { run_dir: .@ }' \
+    'system {\nrun_dir: @\n}\nother {\nrun_dir: /none\n}'; do
+	printf '%b' "$form" | sed "s,@,$dir/run," > "$dir/corosync.conf"
+	check "the run directory is found in $(printf '%s' "$form" | sed 's/[\]./ /g')" eval \
+	    'play -p 1 && has "found \[700\]"'
+done
+echo "a line of the log" > "$dir/log"
+printf '\nlogging { logfile: %s }\n' "$dir/log" >> "$dir/corosync.conf"
+check "the report has the log file of a section on one line" eval 'play --report="$dir/all.tgz" &&
+    tar -xOzf "$dir/all.tgz" --wildcards "*/log.txt" | grep -q "a line of the log"'
 check "a wrong time is refused" eval '! play --since yesterday "$dir/small"'
 check "with examples" grep -q "is no time; allowed" "$dir/err"
 play "$dir/small"

@@ -32,10 +32,10 @@
 #define SILENCE_S	2u		/* a living daemon records several events in a second */
 
 enum { OPTION_SINCE = 256, OPTION_UNTIL, OPTION_REPORT, OPTION_TIMELINE, OPTION_VERSION,
-	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT };
+	OPTION_EXPLAIN, OPTION_CLUSTER, OPTION_WAIT, OPTION_EXPORT, OPTION_USER };
 
 struct options {
-	const char *instance;
+	const char *instance, *user;
 	const char *since, *until;
 	const char *timeline;
 	unsigned int life, wait_s;
@@ -65,6 +65,7 @@ usage(FILE *to)
 	    "shown on one time axis.\n\n"
 	    "      --explain          print the cause of each incident instead of the events\n"
 	    "      --cluster          fetch the records of all nodes over ssh\n"
+	    "      --user NAME        the login for --cluster: root, or a user with sudo\n"
 	    "      --wait SECONDS     how long --cluster waits for them; 30 by default\n"
 	    "      --export           write the records of all lives, as --cluster needs them\n"
 	    "  -t, --time             print time, subsystem and level of each event\n"
@@ -137,6 +138,7 @@ option_take(struct options *o, int option)
 	case OPTION_EXPLAIN: o->explain = true; break;
 	case OPTION_CLUSTER: o->cluster = true; break;
 	case OPTION_EXPORT: o->export = true; break;
+	case OPTION_USER: o->user = optarg; break;
 	case OPTION_WAIT:
 		ok = number_read(optarg, "--wait", 86400, &number);
 		o->wait_s = (unsigned int) number;
@@ -190,6 +192,7 @@ options_take(struct options *o, int argc, char **argv)
 		{ "connection", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' },
 		{ "explain", no_argument, NULL, OPTION_EXPLAIN },
 		{ "cluster", no_argument, NULL, OPTION_CLUSTER },
+		{ "user", required_argument, NULL, OPTION_USER },
 		{ "wait", required_argument, NULL, OPTION_WAIT },
 		{ "export", no_argument, NULL, OPTION_EXPORT },
 		{ "report", optional_argument, NULL, OPTION_REPORT },
@@ -283,7 +286,7 @@ files_add(struct fplay_merge *merge, const struct options *o)
 	for (size_t i = 0; i < o->path_count; i++)
 		good += file_add(merge, o->path[i], o);
 	if (o->cluster)
-		return fplay_cluster_add(merge, o->instance, o->wait_s);
+		return fplay_cluster_add(merge, o->instance, o->user, o->wait_s);
 	if (o->path_count > 0)
 		return good > 0;
 	if ((o->explain || o->export) && o->life == 0)

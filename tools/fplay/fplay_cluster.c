@@ -3,6 +3,7 @@
  *
  * One ssh for each node runs "corosync-fplay --export" there, all at the same time.  The answers go
  * to files without names, so nothing is left behind.  No shell of this machine is involved.
+ * A user who may not read the records gets them through sudo, both here and there.
  */
 #include "config.h"
 #include <errno.h>
@@ -18,8 +19,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "exec/config/parse.h"
 #include "tools/fplay/fplay_cluster.h"
+#include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
 
@@ -31,6 +32,10 @@
 #define SSH_FAILED	255
 /* ssh may pass a host to a shell, for example in a ProxyCommand. */
 #define HOST_LETTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:%"
+/* The login shell may be of any kind, so it only starts sh. */
+#define REMOTE_COMMAND	"/bin/sh -c 'PATH=$PATH:/usr/local/sbin:/usr/sbin:/usr/bin; " \
+	"set -- \"$(command -v corosync-fplay || echo corosync-fplay)\" --export %s; " \
+	"\"$@\" || { test $(id -u) -ne 0 && sudo -n \"$@\"; }'"
 
 extern char **environ;
 
@@ -46,7 +51,9 @@ struct node {
 struct cluster {
 	struct node node[NODES_MAX + 1];
 	size_t count;
-	char command[256];
+	const char *user;			/* NULL: ssh chooses */
+	char instance_option[80];		/* "": the default instance */
+	char command[512];
 };
 
 void
@@ -70,6 +77,8 @@ fplay_lives_add(struct fplay_merge *merge, const char *instance)
 bool
 fplay_export(const struct fplay_merge *merge)
 {
+	/* A login script may have printed text without a line end. */
+	(void) putchar('\n');
 	for (size_t i = 0; i < merge->count; i++) {
 		const struct fplay_file *file = merge->source[i].file;
 		size_t len;
@@ -156,20 +165,12 @@ event_take(void *host, const struct config_event *event)
 static const char *
 nodes_read(struct cluster *c, const char *path)
 {
-	static char text[CONFIG_FILE_BYTES_MAX];
-	static struct config_syntax_error error;
-	FILE *file = fopen(path, "re");
-	size_t len;
-	int r;
+	const char *why = fplay_config_read(path, event_take, c);
 
-	if (file == NULL)
-		return strerror(errno);
-	len = fread(text, 1, sizeof text, file);
-	(void) fclose(file);
-	r = config_parse(text, len, event_take, c, &error);
-	if (r < 0)
-		return r == -E2BIG ? "it has too many nodes" : error.text;
-	return c->count == 0 ? "it has none" : NULL;
+	if (why != NULL)
+		return why;
+	return c->count > NODES_MAX ? "it has too many nodes"
+	    : c->count == 0 ? "it has none" : NULL;
 }
 
 /* --- fetching -------------------------------------------------------------------------------- */
@@ -187,21 +188,13 @@ node_say(const struct node *node, const char *what, const char *why)
 	    buffer);
 }
 
-/* Tries the next name or address.  0, -ENXIO if none is left, or -errno. */
+/* Starts a program that sends the records of the node.  0, or -errno. */
 static int
-ssh_start(const struct cluster *c, struct node *node)
+sender_start(struct node *node, const char *const argv[])
 {
-	const char *argv[] = { "ssh", "-T", "-C", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5",
-	    "--", "", c->command, NULL };
 	posix_spawn_file_actions_t actions;
 	int r;
 
-	while (argv[8][0] == '\0' || argv[8][0] == '-'
-	    || argv[8][strspn(argv[8], HOST_LETTERS)] != '\0') {
-		if (node->next == HOSTS_MAX)
-			return -ENXIO;
-		argv[8] = node->host[node->next++];
-	}
 	node->records = node->records != NULL ? node->records : tmpfile();
 	node->errors = node->errors != NULL ? node->errors : tmpfile();
 	if (node->records == NULL || node->errors == NULL
@@ -214,11 +207,39 @@ ssh_start(const struct cluster *c, struct node *node)
 	(void) posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(node->records), STDOUT_FILENO);
 	(void) posix_spawn_file_actions_adddup2(&actions, fileno(node->errors), STDERR_FILENO);
-	r = posix_spawnp(&node->pid, "ssh", &actions, NULL, (char *const *) (uintptr_t) argv,
+	r = posix_spawnp(&node->pid, argv[0], &actions, NULL, (char *const *) (uintptr_t) argv,
 	    environ);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	node->pid = r == 0 ? node->pid : 0;
 	return -r;
+}
+
+/* Tries the next name or address.  0, -ENXIO if none is left, or -errno. */
+static int
+ssh_start(const struct cluster *c, struct node *node)
+{
+	const char *argv[13] = { "ssh", "-T", "-C", "-o", "BatchMode=yes", "-o",
+	    "ConnectTimeout=5", "-l", c->user };
+	const char **rest = argv + (c->user != NULL ? 9 : 7), *host = "";
+
+	while (host[0] == '\0' || host[0] == '-' || host[strspn(host, HOST_LETTERS)] != '\0') {
+		if (node->next == HOSTS_MAX)
+			return -ENXIO;
+		host = node->host[node->next++];
+	}
+	rest[0] = "--";
+	rest[1] = host;
+	rest[2] = c->command;
+	return sender_start(node, argv);
+}
+
+static void
+node_close(const struct node *node)
+{
+	if (node->records != NULL)
+		(void) fclose(node->records);
+	if (node->errors != NULL)
+		(void) fclose(node->errors);
 }
 
 static void
@@ -230,7 +251,7 @@ answer_take(struct fplay_merge *merge, struct node *node)
 		return;
 	rewind(node->errors);
 	for (int i = 0; i < 1000 && fgets(line, sizeof line, node->errors) != NULL; i++) {
-		if (strstr(line, "--export") != NULL) {
+		if (strstr(line, "--export") != NULL && strstr(line, "option") != NULL) {
 			(void) snprintf(why, sizeof why, "its corosync-fplay is older; copy its "
 			    "files flight*.record, and name them");
 			break;
@@ -266,6 +287,22 @@ node_look(struct fplay_merge *merge, const struct cluster *c, struct node *node,
 	return false;
 }
 
+/* There is no time limit, because sudo may ask for a password.  If this fails, the node is asked
+ * over ssh like the others. */
+static void
+own_fetch(struct fplay_merge *merge, const struct cluster *c)
+{
+	char self[PATH_MAX] = "";
+	const char *const argv[] = { "sudo", self, "--export",
+	    c->instance_option[0] != '\0' ? c->instance_option : NULL, NULL };
+	struct node node = { .pid = 0 };
+
+	if (readlink("/proc/self/exe", self, sizeof self - 1) > 0 && sender_start(&node, argv) == 0
+	    && waitpid(node.pid, NULL, 0) > 0)
+		(void) fplay_import(merge, node.records, "localhost");
+	node_close(&node);
+}
+
 static void
 nodes_fetch(struct fplay_merge *merge, struct cluster *c, unsigned int seconds)
 {
@@ -288,19 +325,16 @@ nodes_fetch(struct fplay_merge *merge, struct cluster *c, unsigned int seconds)
 		for (size_t i = 0; i < c->count; i++)
 			runs |= node_look(merge, c, &c->node[i], ms >= seconds * 1000);
 	}
-	for (struct node *node = c->node; node < c->node + c->count; node++) {
-		if (node->records != NULL)
-			(void) fclose(node->records);
-		if (node->errors != NULL)
-			(void) fclose(node->errors);
-	}
+	for (size_t i = 0; i < c->count; i++)
+		node_close(&c->node[i]);
 }
 
 bool
-fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int seconds)
+fplay_cluster_add(struct fplay_merge *merge, const char *instance, const char *user,
+    unsigned int seconds)
 {
 	static struct cluster c;
-	char run[PATH_MAX], state[PATH_MAX], used[PATH_MAX];
+	char run[PATH_MAX], state[PATH_MAX], used[PATH_MAX], own[PATH_MAX];
 	const char *path = fplay_configuration();
 	const char *why;
 
@@ -319,10 +353,15 @@ fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int 
 		return false;
 	}
 	instance = instance != NULL ? instance : getenv("COROSYNC_INSTANCE");
-	(void) snprintf(c.command, sizeof c.command, "PATH=\"$PATH:/usr/local/sbin:/usr/sbin\" "
-	    "corosync-fplay --export%s%.64s", instance != NULL ? " --instance=" : "",
-	    instance != NULL ? instance : "");
-	fplay_lives_add(merge, instance);
+	if (instance != NULL)
+		(void) snprintf(c.instance_option, sizeof c.instance_option, "--instance=%.64s",
+		    instance);
+	(void) snprintf(c.command, sizeof c.command, REMOTE_COMMAND, c.instance_option);
+	c.user = user;
+	if (fplay_find(instance, 0, own) && access(own, R_OK) != 0 && errno == EACCES)
+		own_fetch(merge, &c);
+	else
+		fplay_lives_add(merge, instance);
 	nodes_fetch(merge, &c, seconds);
 	if (merge->count == 0)
 		(void) fprintf(stderr, "corosync-fplay: no node has sent a record\n");

@@ -17,6 +17,8 @@ bool fplay_export(const struct fplay_merge *merge);
 /* Adds the records of such an output, which is in a file.  Returns how many were usable. */
 size_t fplay_import(struct fplay_merge *merge, FILE *answer, const char *host);
 /* Adds the lives of all nodes of the configuration, and says on stderr which are missing.  It waits
- * for at most `seconds`.  False: it has said why there is no record at all. */
-bool fplay_cluster_add(struct fplay_merge *merge, const char *instance, unsigned int seconds);
+ * for at most `seconds`.  ssh logs in as `user`, unless that is NULL.  False: it has said why there
+ * is no record at all. */
+bool fplay_cluster_add(struct fplay_merge *merge, const char *instance, const char *user,
+    unsigned int seconds);
 #endif

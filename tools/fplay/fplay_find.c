@@ -9,53 +9,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 
 #define NAME_CHARACTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
-
-/* Reads the line "KEY: VALUE".  Returns false for other lines. */
-static bool
-line_value(char *line, const char *key, char ret_value[PATH_MAX])
-{
-	char *at = line + strspn(line, " \t");
-	size_t len = strlen(key);
-
-	if (strncmp(at, key, len) != 0)
-		return false;
-	at += len + strspn(at + len, " \t");
-	if (*at != ':')
-		return false;
-	at++;
-	at += strspn(at, " \t");
-	len = strlen(at);
-	while (len > 0 && strchr(" \t\r\n", at[len - 1]) != NULL)
-		len--;
-	if (len == 0 || len >= PATH_MAX)
-		return false;
-	memcpy(ret_value, at, len);
-	ret_value[len] = '\0';
-	return true;
-}
-
-/* The configuration file can name other directories.  The daemon adds the name of the instance. */
-static void
-configured_directories(const char *path, const char *instance, char ret_run[PATH_MAX],
-    char ret_state[PATH_MAX])
-{
-	const char *dash = instance[0] != '\0' ? "-" : "";
-	FILE *file = fopen(path, "re");
-	char line[PATH_MAX + 64], value[PATH_MAX];
-
-	if (file == NULL)
-		return;
-	while (fgets(line, sizeof line, file) != NULL) {
-		if (line_value(line, "run_dir", value))
-			(void) snprintf(ret_run, PATH_MAX, "%.4000s%s%s", value, dash, instance);
-		else if (line_value(line, "state_dir", value))
-			(void) snprintf(ret_state, PATH_MAX, "%.4000s%s%s", value, dash, instance);
-	}
-	(void) fclose(file);
-}
 
 /* Whether the file exists, or lies where this user may not look. */
 static bool
@@ -99,7 +56,7 @@ bool
 fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[PATH_MAX])
 {
 	const char *managed = getenv("STATE_DIRECTORY");
-	char used[PATH_MAX], run[PATH_MAX];
+	char used[PATH_MAX], suffix[64];
 
 	if (instance == NULL)
 		instance = getenv("COROSYNC_INSTANCE");
@@ -110,10 +67,13 @@ fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[P
 		return false;
 	if (managed != NULL && managed[0] == '/' && instance[0] == '\0')
 		(void) snprintf(ret_state, PATH_MAX, "%.*s", (int) strcspn(managed, ":"), managed);
-	configured_directories(fplay_configuration(), instance, ret_run, ret_state);
+	/* The file can name other directories.  The daemon adds the name of the instance. */
+	(void) snprintf(suffix, sizeof suffix, "%s%.60s", instance[0] != '\0' ? "-" : "", instance);
+	fplay_config_path(fplay_configuration(), "system", "run_dir", suffix, ret_run);
+	fplay_config_path(fplay_configuration(), "system", "state_dir", suffix, ret_state);
 	/* The daemon may use another file, which was given with its option -c. */
 	(void) snprintf(used, sizeof used, "%.4000s/" FPLAY_USED_NAME, ret_run);
-	configured_directories(used, instance, run, ret_state);
+	fplay_config_path(used, "system", "state_dir", suffix, ret_state);
 	return true;
 }
 

@@ -20,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_report.h"
 
@@ -140,20 +141,6 @@ secret_find(char *line)
 	return first;
 }
 
-static void
-logfile_note(struct work *work, const char *line)
-{
-	const char *at = line + strspn(line, " \t");
-
-	if (strncasecmp(at, "logfile", 7) != 0)
-		return;
-	at += 7;
-	at += strspn(at, " \t:=\"'");
-	if (*at == '/')
-		(void) snprintf(work->logfile, sizeof work->logfile, "%.*s",
-		    (int) strcspn(at, "\"'\r\n"), at);
-}
-
 /* Secrets stand on the line of their name, so the rest of such a line is left out. */
 static bool
 configuration_add(struct work *work, const char *path, const char *name)
@@ -165,6 +152,7 @@ configuration_add(struct work *work, const char *path, const char *name)
 
 	if (from == NULL)
 		return false;
+	fplay_config_path(path, "logging", "logfile", "", work->logfile);
 	to = file_begin(work, name);
 	while (to != NULL && (len = getline(&line, &size, from)) > 0) {
 		char *secret = secret_find(line);
@@ -173,7 +161,6 @@ configuration_add(struct work *work, const char *path, const char *name)
 			(void) fprintf(to, "# The rest is no plain text, and was left out.\n");
 			break;
 		}
-		logfile_note(work, line);
 		if (secret != NULL)
 			(void) fprintf(to, "%.*s: (removed)\n", (int) (secret - line), line);
 		else

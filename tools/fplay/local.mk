@@ -17,6 +17,7 @@ story_sources += tools/fplay/story_evidence.c tools/fplay/story_internal.h
 story_sources += tools/fplay/story_read.c tools/fplay/story_words.c
 corosync_fplay_SOURCES += $(story_sources) tools/common/json.c tools/common/json.h
 syntax_sources = exec/config/parse.c exec/config/text.c exec/base/assert.c
+syntax_sources += tools/fplay/fplay_config.c tools/fplay/fplay_config.h
 corosync_fplay_SOURCES += $(syntax_sources)
 corosync_fplay_CFLAGS = $(AM_CFLAGS)
 noinst_HEADERS += include/corosync/record.h
