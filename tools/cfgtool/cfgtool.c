@@ -304,7 +304,8 @@ do_nothing(enum action action)
 		    "nothing to re-enable\n");
 		return 0;
 	}
-	(void) fprintf(stderr, "This daemon cannot change its encryption while it runs\n");
+	(void) fprintf(stderr, "To change the encryption, edit corosync.conf on all nodes and run "
+	    "corosync-cfgtool -R\n");
 	return 1;
 }
 
