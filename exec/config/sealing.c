@@ -141,8 +141,8 @@ idle_key_report(const struct config *config, const char *file, struct config_rep
 
 		if (line > 0)
 			config_report(reports, CONFIG_NOTE, file, line, "totem.%s has no effect: "
-			    "frames are sent in clear; crypto_cipher: aes256 would encrypt them",
-			    names[i]);
+			    "frames are sent in clear; crypto_cipher: aes256 and "
+			    "crypto_hash: sha256 would encrypt them", names[i]);
 	}
 }
 
@@ -166,6 +166,13 @@ line_find(const struct config *config)
 	return config_key_line(config, "totem", config->sealing.cipher > CONFIG_CIPHER_NONE
 	    ? "crypto_cipher" : config->sealing.hash > CONFIG_CIPHER_NONE ? "crypto_hash"
 	    : "secauth");
+}
+
+/* secauth stands for the cipher and for the hash, where the file does not name them. */
+static bool
+is_asked(const struct config_sealing *sealing, uint8_t part)
+{
+	return (part != CONFIG_CIPHER_UNSET ? part : sealing->secauth) > CONFIG_CIPHER_NONE;
 }
 
 void
@@ -196,4 +203,8 @@ config_finish_sealing(struct config *config, const char *file, struct config_rep
 	config_report(reports, CONFIG_NOTE, file, config->cipher_line, "frames are encrypted with "
 	    "%s, which also authenticates them; no other cipher or hash is used",
 	    cipher_name(config->cipher));
+	if (is_asked(sealing, sealing->cipher) && !is_asked(sealing, sealing->hash))
+		config_report(reports, CONFIG_NOTE, file, config->cipher_line, "pcs and the "
+		    "distribution's corosync refuse a cipher without a hash; write "
+		    "crypto_hash: sha256 in the section totem");
 }

@@ -20,8 +20,8 @@ daemon_clear_check(struct daemon *d)
 	    && access(path, F_OK) == 0)
 		config_report(&d->reports, CONFIG_WARNING, d->options->config_file,
 		    config_key_line(&d->config, "totem", "version"), "the key file %s exists, but "
-		    "is not used: frames are sent in clear; crypto_cipher: aes256 in the section "
-		    "totem would encrypt them", path);
+		    "is not used: frames are sent in clear; crypto_cipher: aes256 and "
+		    "crypto_hash: sha256 in the section totem would encrypt them", path);
 }
 
 /* Without a node list any machine may listen.  So may a node whose address is not known yet. */

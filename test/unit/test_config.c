@@ -289,6 +289,14 @@ START_TEST(encryption_is_never_run_in_clear)
 		read_totem(bad[i]);
 		expect(CONFIG_ERROR, "is not allowed; allowed: ");
 	}
+	read_totem("crypto_cipher: aes256");
+	expect(CONFIG_NOTE, "refuse a cipher without a hash");
+	read_totem("secauth: on\ncrypto_hash: none");
+	expect(CONFIG_NOTE, "refuse a cipher without a hash");
+	read_totem("secauth: on\ncrypto_cipher: aes128");
+	ck_assert_ptr_null(report_with("without a hash"));
+	read_totem("crypto_cipher: aes256\ncrypto_hash: sha256");
+	ck_assert_ptr_null(report_with("without a hash"));
 	read_totem("keyfile: /etc/corosync/other");
 	expect(CONFIG_NOTE, "totem.keyfile has no effect: frames are sent in clear");
 	read_totem("secauth: on\nkey: short\nkeyfile: /etc/corosync/other");

@@ -317,8 +317,9 @@ def _key_change(cluster: Cluster, running: dict[int, Host], run: Run) -> None:
 def key(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     if not cluster.own.has_key_file:
-        raise Failure("The cluster uses no key file. corosync.conf needs 'crypto_cipher: aes256' "
-                      "and no totem.key on all nodes; then this command makes the file.")
+        raise Failure("The cluster uses no key file. corosync.conf needs 'crypto_cipher: aes256', "
+                      "'crypto_hash: sha256' and no totem.key on all nodes; then this command "
+                      "makes the file.")
     cluster.connect()
     _equal_check(list(cluster.files.values()))
     _key_change(cluster, cluster.running(needs_quorum=False), run)

@@ -19,6 +19,7 @@ totem {{
 \tcluster_name: {name}
 \tconfig_version: 1
 \tcrypto_cipher: aes256
+\tcrypto_hash: sha256
 }}
 
 quorum {{
