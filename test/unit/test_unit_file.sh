@@ -5,7 +5,7 @@
 # Tests that the unit file starts a failed daemon again, and that systemd accepts the file without
 # messages.  Run it in the build tree.
 . "$(dirname "$0")/../support/skip.sh"
-built init/corosync.service
+built init/corosync.service corosync-cfgtool
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
@@ -67,7 +67,7 @@ done
 case_needs systemd-analyze "systemd accepts the file" || exit 0
 
 # The daemon and its manual pages need not be installed.
-sed "s,^ExecStart=[^ ]*/corosync,ExecStart=$PWD/corosync," init/corosync.service \
+sed "/^Exec/s,/[^ ]*/corosync,$PWD/corosync," init/corosync.service \
     > "$work/corosync.service"
 systemd-analyze verify --man=no "$work/corosync.service" > "$work/said" 2>&1
 status=$?
