@@ -82,8 +82,6 @@ find %{buildroot} -name '*.la' -delete
 cd %{buildroot}
 mkdir -p .%{_sysconfdir}/corosync/uidgid.d .%{_sysconfdir}/sysconfig .%{_var}/lib/corosync \
     .%{_var}/log/cluster .%{_var}/log/corosync
-# The path in Fedora's package, unless both directories are the same.
-[ -e .%{_bindir}/corosync-blackbox ] || ln -s ../sbin/corosync-blackbox .%{_bindir}
 touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 
 %post
@@ -108,6 +106,8 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_sbindir}/corosync
 %{_sbindir}/corosync-*
 %{_bindir}/corosync-blackbox
+%{_bindir}/corosync-fplay
+%{_bindir}/corosync-setup
 %dir %{_libdir}/corosync
 %dir %{_libdir}/corosync/engines
 %{_libdir}/corosync/engines/[!l]*.so

@@ -10,3 +10,17 @@ include tools/keygen/local.mk
 include tools/fplay/local.mk
 include tools/top/local.mk
 include tools/setup/local.mk
+
+# Users other than root run these, and their PATH may lack sbin.  On some systems the two
+# directories are the same.
+user_tools = corosync-blackbox corosync-fplay corosync-setup
+install-exec-hook: user-tools-link
+uninstall-local: user-tools-unlink
+.PHONY: user-tools-link user-tools-unlink
+user-tools-link:
+	$(MKDIR_P) "$(DESTDIR)$(bindir)"
+	test "$(DESTDIR)$(bindir)" -ef "$(DESTDIR)$(sbindir)" || for tool in $(user_tools); do \
+		ln -sfr "$(DESTDIR)$(sbindir)/$$tool" "$(DESTDIR)$(bindir)/" || exit 1; \
+	done
+user-tools-unlink:
+	for tool in $(user_tools); do rm -f "$(DESTDIR)$(bindir)/$$tool"; done

@@ -30,12 +30,12 @@ install_to()		# DIRECTORY [TARGET]
 }
 places=$(make -s -f Makefile -f - print << 'END'
 print:
-	@echo "$(logrotatedir)/corosync $(sbindir) $(libdir)"
+	@echo "$(logrotatedir)/corosync $(sbindir) $(libdir) $(bindir)"
 END
 )
 # shellcheck disable=SC2086
 set -- $places
-file=$work/a$1 sbindir=$2 libdir=$3
+file=$work/a$1 sbindir=$2 libdir=$3 bindir=$4
 # Some machines have this umask for root.  Other users must still be able to use the installed
 # files.
 mask=$(umask)
@@ -50,6 +50,9 @@ for i in cfg cmap confdb cpg quorum sam votequorum; do
 	    grep -q -e "-l$i$" "$work/a$libdir/pkgconfig/lib$i.pc"
 done
 check "the tools are missing" test -x "$work/a$sbindir/corosync-cfgtool"
+for i in blackbox fplay setup; do
+	check "users do not find corosync-$i" test -x "$work/a$bindir/corosync-$i"
+done
 check "the file for logrotate is missing or wrong" grep -q "$sbindir/corosync-cfgtool -L" "$file"
 check "make install warns about the loader with DESTDIR" \
     sh -c "! grep -e WARNING -e NOTE '$work/out'"
