@@ -112,7 +112,7 @@ CLEANFILES += test/cluster/lock
 
 # The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
-	rm -rf test/cluster/released test/cluster/unpacked test/twin/results
+	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results
 
 .PHONY: check-cluster
 check-cluster:

@@ -14,6 +14,8 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib.bash"
 
 multiarch=$(uname -m)-linux-gnu
+# The shell also waits for orphans, as every first process has to.  systemd.bash has another one.
+machine_init=(sh -c 'while sleep 600; do :; done')
 
 # machines_begin N: makes the network and the layers.  No machine runs yet.
 machines_begin()
@@ -33,12 +35,11 @@ machines_begin()
 	layer_common
 }
 
-# All machines know each other's names, and can start services.
+# All machines know each other's names.
 layer_common()
 {
 	local i top=$work/common
 	mkdir -p "$top/usr/bin" "$top/etc/pacemaker"
-	cp "$here/systemctl" "$top/usr/bin/"
 	{
 		echo "127.0.0.1 localhost"
 		for ((i = 1; i <= node_count; i++)); do
@@ -120,10 +121,10 @@ machine_boot()
 		ln -s /proc/self/fd /run/dev/fd
 		mount --rbind /run/dev /dev || exit 1
 		echo "$pid" > "$5/boot.new" && mv "$5/boot.new" "$5/boot"
-		# The shell also waits for orphans, as every first process has to.
-		while sleep 600; do :; done' \
+		shift 5
+		exec "$@"' \
 	    sh "n$i" "$(layers_of usr)" "$(layers_of etc)" "$disk" "$work/n$i" \
-	    > "$work/n$i/boot.log" 2>&1 9>&- &
+	    "${machine_init[@]}" > "$work/n$i/boot.log" 2>&1 9>&- &
 	pids+=($!)
 	disown $!
 	until_true 40 test -s "$work/n$i/boot" ||
@@ -152,7 +153,7 @@ machine_exec()		# I COMMAND...
 	shift
 	exec nsenter --target "${boot[i]}" --net --mount --pid --uts --ipc \
 	    env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root TERM=dumb \
-	    COROSYNC_ENGINE_DIR="${COROSYNC_ENGINE_DIR-}" CS_OPTIONS="$(corosync_options)" \
+	    COROSYNC_ENGINE_DIR="${COROSYNC_ENGINE_DIR-}" \
 	    ${machine_environment-} "$@"
 }
 in_machine() { (machine_exec "$@"); }

@@ -7,10 +7,12 @@ cluster_tests += test/cluster/sbd.test
 cluster_tests += test/cluster/fencing.test
 cluster_tests += test/cluster/booth.test
 cluster_tests += test/cluster/shells.test
+cluster_tests += test/cluster/readme.test
 cluster_tests += test/cluster/stock.test
 cluster_tests += test/cluster/majority.test
 EXTRA_DIST += test/cluster/machines.bash test/cluster/pacemaker.bash test/cluster/distribution \
-	test/cluster/systemctl test/cluster/scenes.bash test/cluster/resources.test
+	test/cluster/systemd.bash test/cluster/systemd_init \
+	test/cluster/scenes.bash test/cluster/resources.test
 
 check_PROGRAMS += test/cluster/told
 test_cluster_told_SOURCES = test/cluster/told.c
