@@ -191,14 +191,29 @@ node_start()
 	service_start "$i" pacemaker pacemakerd
 }
 
+# Prints the elements of Pacemaker's status that have all these attributes, and fails if there are
+# none.  The text for people changes with the version, and the XML does not.
+status_find()		# NODE ELEMENT NAME=VALUE...
+{
+	local pair found
+	found=$(in_machine "$1" crm_mon --inactive --output-as=xml 2> /dev/null |
+		grep -o "<$2 [^>]*>")
+	for pair in "${@:3}"; do
+		found=$(grep -F " ${pair%%=*}=\"${pair#*=}\"" <<< "$found") || return 1
+	done
+	echo "$found"
+}
+status_has() { status_find "$@" > /dev/null; }
+
 online_are()		# NODE "n1 n2 n3": all these, and no others, are online as NODE sees it
 {
-	in_machine "$1" crm_mon -1 2> /dev/null | grep -q "Online: \[ $2 \]"
+	[ "$(status_find "$1" node online=true pending=false unclean=false standby=false |
+		sed 's/.* name="\([^"]*\)".*/\1/' | sort | paste -s -d ' ')" = "$2" ]
 }
 
 quorum_is()		# NODE with|WITHOUT
 {
-	in_machine "$1" crm_mon -1 2> /dev/null | grep -q "partition $2 quorum"
+	status_has "$1" current_dc "with_quorum=$([ "$2" = with ] && echo true || echo false)"
 }
 
 # Prints the node on which the resource runs, by what its agent did.
