@@ -281,7 +281,7 @@ fi
 if case_needs groff "the format of the pages"; then
 	for page in "$top"/man/*.[0-9]; do
 		grep -q '^\.so ' "$page" && continue
-		said=$(groff -man -Tutf8 -K utf8 -ww -z "$page" 2>&1 || echo "groff failed")
+		said=$(groff -t -man -Tutf8 -K utf8 -ww -z "$page" 2>&1 || echo "groff failed")
 		[ -z "$said" ] && continue
 		echo "not ok - $said"
 		failed=1
