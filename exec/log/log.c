@@ -358,7 +358,7 @@ piece_length(const char *text)
 
 /* A long line in pieces; all but the first begin with dots. */
 static void
-pieces_put(const struct subsys *s, struct log_record *record, const char *text)
+pieces_put(const struct subsys *s, struct log_record record, const char *text)
 {
 	char piece[LOG_QUEUE_TEXT_BYTES];
 	const char *dots = "";
@@ -367,8 +367,8 @@ pieces_put(const struct subsys *s, struct log_record *record, const char *text)
 		size_t len = piece_length(text);
 
 		(void) snprintf(piece, sizeof piece, "%s%.*s", dots, (int) len, text);
-		record->text = piece;
-		record_put(s, record);
+		record.text = piece;
+		record_put(s, &record);
 		text += len;
 		dots = "... ";
 	} while (*text != '\0');
@@ -400,7 +400,7 @@ log_write(unsigned int subsys, int priority, const char *function, const char *f
 	}
 	(void) clock_gettime(CLOCK_REALTIME, &record.time);
 	record.tag = log_tag(subsys);
-	pieces_put(&log_state.subsys[subsys], &record, line_text);
+	pieces_put(&log_state.subsys[subsys], record, line_text);
 }
 
 /* --- when the log itself is in trouble ------------------------------------------------------- */

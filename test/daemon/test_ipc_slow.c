@@ -510,6 +510,9 @@ START_TEST(many_clients_are_cut_quickly)
 	struct iovec iov = { .iov_base = event, .iov_len = sizeof event };
 	struct ipc_shared shared = { .closer = NULL };
 
+	ck_assert_ptr_nonnull(server);
+	ck_assert_ptr_nonnull(conns);
+	ck_assert_ptr_nonnull(page);
 	TAILQ_INIT(&shared.servers);
 	TAILQ_INSERT_TAIL(&shared.servers, server, link);
 	server->shared = &shared;

@@ -103,6 +103,7 @@ START_TEST(large_values)
 	uint8_t *bytes = malloc(size);
 	size_t len = size;
 
+	ck_assert_ptr_nonnull(bytes);
 	ck_assert_int_eq(cmap_get(cmap, "engine.large", bytes, &len, NULL), CS_OK);
 	ck_assert_uint_eq(len, LARGE_BYTES);
 	for (size_t i = 0; i < len; i++)

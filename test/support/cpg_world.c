@@ -103,6 +103,8 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 	for (size_t i = 0; i < iov_count; i++)
 		message.len += iov[i].iov_len;
 	at = message.data = malloc(message.len);
+	if (at == NULL)
+		broken("out of memory");
 	for (size_t i = 0; i < iov_count; at += iov[i++].iov_len)
 		memcpy(at, iov[i].iov_base, iov[i].iov_len);
 	queue_push(queue, message);
@@ -140,6 +142,8 @@ host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
 		broken("too many events at once");
 	event->function = function;
 	at = event->data = malloc(event->len + 1);
+	if (at == NULL)
+		broken("out of memory");
 	for (size_t i = 0; i < iov_count; at += iov[i++].iov_len)
 		if (iov[i].iov_len > 0)
 			memcpy(at, iov[i].iov_base, iov[i].iov_len);
@@ -303,6 +307,8 @@ world_record(struct world *world, struct cs_conn *conn, uint32_t function,
 	uint8_t *bytes = malloc(record.len + 1);
 	int r;
 
+	if (bytes == NULL)
+		broken("out of memory");
 	memcpy(bytes, head, head_len);
 	if (len > 0)
 		memcpy(bytes + head_len, data, len);

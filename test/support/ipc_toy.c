@@ -159,6 +159,8 @@ toy_burst(struct toy *toy, struct ipc_conn *conn, bool all, const void *data, si
 		return;
 	memcpy(&burst, data, sizeof burst);
 	bytes = calloc(1, burst.bytes);
+	if (bytes == NULL)
+		abort();
 	for (uint32_t i = 0; i < burst.count; i++) {
 		struct iovec iov = { .iov_base = bytes, .iov_len = burst.bytes };
 

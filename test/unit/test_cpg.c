@@ -98,6 +98,7 @@ refuses_truncation(const uint8_t *wire, size_t len, size_t shortest)
 		/* Valgrind and the sanitizer report reads beyond the end. */
 		uint8_t *exact = malloc(cut + 1);
 
+		ck_assert_ptr_nonnull(exact);
 		memcpy(exact, wire, cut);
 		ck_assert_int_eq(cpg_message_decode(exact, cut, &m), -EBADMSG);
 		ck_assert_mem_eq(&m, &before, sizeof m);

@@ -238,6 +238,8 @@ START_TEST(the_table_says_what_needs_a_restart)
 {
 	struct config *now = malloc(sizeof *now), *next = malloc(sizeof *next);
 
+	ck_assert_ptr_nonnull(now);
+	ck_assert_ptr_nonnull(next);
 	config_init(now);
 	config_init(next);
 	ck_assert(!config_change_restarts("totem.token", "", "5000", now, next));

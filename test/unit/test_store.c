@@ -270,6 +270,7 @@ START_TEST(random_calls)
 		step_get, step_next, step_track, step_report };
 	struct world *w = calloc(1, sizeof *w);
 
+	ck_assert_ptr_nonnull(w);
 	w->prng.state = (uint64_t) _i + 1;
 	w->kv = kv_new(1 << 20);
 	w->owner = (struct kv_owner) { .instance = w, .changed = on_changed };
@@ -459,6 +460,7 @@ START_TEST(computed_keys_stand_among_the_others)
 	struct cs_value value;
 	uint64_t id;
 
+	ck_assert_ptr_nonnull(w);
 	ck_assert_int_eq(set_text(kv, KV_DAEMON, "runtime.x", "1"), 0);
 	ck_assert_int_eq(kv_provide(kv, &owner, "runtime.", &provider), -EEXIST);
 	ck_assert_int_eq(kv_provide(kv, &owner, "stats.", &provider), 0);
