@@ -10,3 +10,5 @@
 #define ck_assert_ptr_nonnull(pointer)	do { if ((pointer) == NULL) abort(); } while (0)
 #define START_TEST(name)	static void name(int _i)
 #define END_TEST
+/* The build defines this string. */
+#define CS_SYSCONFDIR	"/etc"

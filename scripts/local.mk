@@ -2,7 +2,7 @@
 # The checks of the source tree.
 TESTS += scripts/tidy scripts/lint
 EXTRA_DIST += scripts/tidy scripts/tidy.awk scripts/lint scripts/lint.accepted scripts/lint.h \
-	scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc
+	scripts/lint.accepted-newer scripts/lint.exempt .eslintrc.json .flake8 .shellcheckrc
 
 .PHONY: tidy
 tidy:

@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Tests scripts/lint in a small tree without git: each linter finds a fault in a new file, exempt
-# files are left out, and a missing linter is a skip.
+# files are left out, and a missing linter or the finding of another version is a skip.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 . "$top/test/support/skip.sh"
 work=$(mktemp -d) || exit 99
@@ -15,7 +15,7 @@ mkdir "$work/tree" && cd "$work/tree" || exit 99
 mkdir -p exec lib tools examples test include scripts python/corosync python/tests
 mkdir -p tools/setup/corosync_setup
 for file in .eslintrc.json .flake8 .shellcheckrc scripts/lint.accepted scripts/lint.h \
-    python/pyproject.toml; do
+    scripts/lint.accepted-newer python/pyproject.toml; do
 	cp "$top/$file" "$file" || exit 99
 done
 touch python/corosync/__init__.py python/build_wheel.py tools/setup/corosync_setup/__init__.py
@@ -27,6 +27,8 @@ lints()			# TEXT LINTER STATUS PATTERN
 	PATH=${only:-$PATH} "$top/scripts/lint" . "$2" > "$work/out" 2>&1
 	if [ $? -eq "$3" ] && grep -q -e "$4" "$work/out"; then
 		echo "ok - $2: $1"
+	elif [ -z "${only-}" ] && reason=$(grep -o '# SKIP .*another version.*' "$work/out"); then
+		echo "ok - $2: $1 $reason"
 	else
 		echo "not ok - $2: $1"
 		sed 's/^/#  /' "$work/out"
@@ -67,6 +69,19 @@ END
 finds mypy python/corosync/new.py no-untyped-def << 'END'
 def f(x): return x
 END
+
+mkdir "$work/other"
+cat > "$work/other/cppcheck" << 'END'
+#!/bin/sh
+if [ "$1" = --version ]; then echo "Cppcheck $VERSION"; else echo "exec/good.c:1: newRule"; fi
+END
+chmod +x "$work/other/cppcheck"
+only=$work/other:$PATH
+export VERSION=2.10
+lints "a finding of the version that decides is a failure" cppcheck 1 '^not ok 1 '
+VERSION=2.100.1
+lints "a finding of another version is a skip" cppcheck 0 '^ok 1 - cppcheck # SKIP '
+lints "it is printed all the same" cppcheck 0 '^# .*newRule'
 
 mkdir "$work/empty"
 only=$work/empty
