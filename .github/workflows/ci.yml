@@ -6,9 +6,16 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # Debian 12 has the versions of the linters that decide.
+          - {debian: 12, command: .ci/run}
+          - {debian: 13, command: ./quickstart && ./quickstart check}
     container:
-      image: debian:bookworm
+      image: debian:${{ matrix.debian }}
       # The cluster tests make network and mount namespaces.  Some tests need an init that reaps.
       options: --privileged --init
     steps:
@@ -19,9 +26,9 @@ jobs:
           fetch-depth: 0  # The upgrade tests build the released commits.
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-debian-${{ matrix.debian }}
           path: build*/**/*.log
