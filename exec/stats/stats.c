@@ -446,6 +446,8 @@ stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 		r = stats_links_provide(stats);
 	if (r < 0)
 		stats = stats_free(stats);
+	else
+		stats_links_announce(stats);
 	*ret_stats = stats;
 	return r;
 }
@@ -454,6 +456,7 @@ void
 stats_sources_set(struct stats *stats, const struct stats_sources *sources)
 {
 	stats->from = *sources;
+	stats_links_announce(stats);
 }
 
 struct stats *

@@ -46,6 +46,13 @@ struct stats_node {
 	uint64_t base[TOTEM_LINKS_MAX][STATS_LINK_COUNT];	/* when they were last cleared */
 };
 
+/* The nodes and links that have keys. */
+struct stats_places {
+	uint32_t node_id[TOTEM_NODES_MAX];
+	size_t node_count;
+	uint32_t links;			/* one bit for each */
+};
+
 struct stats {
 	struct stats_sources from;
 	struct stats_range ranges[STATS_RANGES_MAX];
@@ -60,6 +67,7 @@ struct stats {
 	size_t member_count;
 	/* More nodes are not counted.  That needs a node list whose nodes were replaced. */
 	struct stats_node nodes[TOTEM_NODES_MAX];
+	struct stats_places announced;	/* as trackers know them */
 	struct map clients[2];		/* by the names of each generation */
 	uint64_t client_last;
 	struct kv_owner client_owner[2], link_owner;
@@ -98,6 +106,8 @@ void stats_latency_clear(struct stats *stats);
 /* stats_links.c */
 int stats_links_provide(struct stats *stats);
 void stats_links_clear(struct stats *stats);
+/* Tells trackers of the keys that have come or gone since the last call. */
+void stats_links_announce(struct stats *stats);
 /* The node has joined the ring of this one, or left it. */
 void stats_link_changed(struct stats *stats, uint32_t node_id, bool up);
 

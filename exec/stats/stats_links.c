@@ -273,6 +273,73 @@ link_next(void *instance, const char *after, const char **ret_key, struct cs_val
 	return 0;
 }
 
+/* --- nodes and links come and go --- */
+
+static struct stats_places
+places_get(const struct stats *stats)
+{
+	struct stats_places all = { .links = stats->from.config->links };
+
+	while (all.node_count < TOTEM_NODES_MAX
+	    && stats->from.node(stats->from.host, all.node_count,
+	    &all.node_id[all.node_count]) == 0)
+		all.node_count++;
+	return all;
+}
+
+static uint32_t
+links_of(const struct stats_places *places, uint32_t node_id)
+{
+	for (size_t i = 0; i < places->node_count; i++)
+		if (places->node_id[i] == node_id)
+			return places->links;
+	return 0;
+}
+
+/* The values of a link that is gone are no longer known, so its events have zeros. */
+static void
+place_announce(struct stats *stats, struct place place, bool gone)
+{
+	static const struct link nothing;
+	char key[CS_STORE_KEY_MAX + 1];
+
+	for (const struct stats_row *row = rows; row < rows + ROWS; row++) {
+		struct cs_value value;
+
+		key_make(key, place, row->name);
+		if (!kv_is_tracked(stats->from.store, key, gone ? CS_STORE_DELETE : CS_STORE_ADD))
+			continue;
+		value = gone ? stats_row_value(stats, row, &nothing)
+		    : link_value(stats, row, place);
+		kv_appeared(stats->from.store, key, &value, gone);
+	}
+}
+
+static void
+places_announce(struct stats *stats, const struct stats_places *all,
+    const struct stats_places *except, bool gone)
+{
+	for (size_t i = 0; i < all->node_count; i++) {
+		struct place place = { .node_id = all->node_id[i] };
+		uint32_t links = all->links & ~links_of(except, place.node_id);
+
+		for (; place.link < TOTEM_LINKS_MAX; place.link++)
+			if ((links >> place.link & 1) != 0)
+				place_announce(stats, place, gone);
+	}
+}
+
+/* corosync-notifyd learns only from these events which links it has to follow. */
+void
+stats_links_announce(struct stats *stats)
+{
+	const struct stats_places now = places_get(stats);
+
+	places_announce(stats, &stats->announced, &now, /* gone= */ true);
+	places_announce(stats, &now, &stats->announced, /* gone= */ false);
+	stats->announced = now;
+}
+
 int
 stats_links_provide(struct stats *stats)
 {

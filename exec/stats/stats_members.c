@@ -134,6 +134,7 @@ stats_members(struct stats *stats, const struct cs_configuration *configuration)
 	    configuration->member_count * sizeof stats->members[0]);
 	stats->member_count = configuration->member_count;
 	members_forget(stats);
+	stats_links_announce(stats);	/* Without a node list, only members have links. */
 }
 
 void
@@ -142,4 +143,5 @@ stats_members_listed(struct stats *stats)
 	for (size_t i = 0; i < stats->member_count; i++)
 		ip_set(stats, stats->members[i].node_id);
 	members_forget(stats);
+	stats_links_announce(stats);
 }

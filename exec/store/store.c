@@ -493,6 +493,12 @@ kv_provide(struct kv *store, struct kv_owner *owner, const char *prefix,
 	return 0;
 }
 
+bool
+kv_is_tracked(struct kv *store, const char *key, uint32_t event)
+{
+	return tracks_has(&store->tracks, key, event);
+}
+
 void
 kv_appeared(struct kv *store, const char *key, const struct cs_value *from, bool gone)
 {

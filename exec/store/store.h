@@ -61,6 +61,7 @@ int kv_provide(struct kv *store, struct kv_owner *owner, const char *prefix,
 int kv_track(struct kv *store, struct kv_owner *owner, const char *key, uint32_t events,
     uint64_t *ret_track_id);
 int kv_untrack(struct kv *store, const struct kv_owner *owner, uint64_t track_id);
+bool kv_is_tracked(struct kv *store, const char *key, uint32_t event);
 void kv_appeared(struct kv *store, const char *key, const struct cs_value *value, bool gone);
 /* Ends all trackers and providers of this owner. */
 void kv_disown(struct kv *store, const struct kv_owner *owner);

@@ -2,7 +2,7 @@
 # Programs of the distribution run unmodified on our daemon and libraries.  These tests are skipped
 # where the packages cannot be downloaded.  They stay unpacked until `make distclean`.
 cluster_tests += test/cluster/pacemaker.test
-cluster_tests += test/cluster/qnetd.test
+cluster_tests += test/cluster/qnetd.test test/cluster/notifyd.test
 cluster_tests += test/cluster/sbd.test
 cluster_tests += test/cluster/fencing.test
 cluster_tests += test/cluster/booth.test
