@@ -22,6 +22,7 @@ typedef uint64_t votequorum_handle_t;
 #define VOTEQUORUM_QDEVICE_NODEID		0
 #define VOTEQUORUM_QDEVICE_DEFAULT_TIMEOUT	10000	/* ms, quorum.device.timeout */
 #define VOTEQUORUM_QDEVICE_DEFAULT_SYNC_TIMEOUT	30000	/* ms, quorum.device.sync_timeout */
+#define VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE	4096
 
 #define VOTEQUORUM_INFO_TWONODE			1
 #define VOTEQUORUM_INFO_QUORATE			2
@@ -33,6 +34,7 @@ typedef uint64_t votequorum_handle_t;
 #define VOTEQUORUM_INFO_QDEVICE_ALIVE		128
 #define VOTEQUORUM_INFO_QDEVICE_CAST_VOTE	256
 #define VOTEQUORUM_INFO_QDEVICE_MASTER_WINS	512
+#define VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO	1024	/* never set */
 
 #define VOTEQUORUM_NODESTATE_MEMBER		1
 #define VOTEQUORUM_NODESTATE_DEAD		2
@@ -78,12 +80,30 @@ typedef struct {
 	votequorum_nodelist_notification_fn_t votequorum_nodelist_notify_fn;
 } votequorum_callbacks_t;
 
+typedef enum {
+	VOTEQUORUM_MODEL_V1 = 1
+} votequorum_model_t;
+
+typedef void (*votequorum_qdevice_extra_info_fn_t)(votequorum_handle_t handle, uint64_t context,
+    uint32_t nodeid, uint32_t size, void *extra_info);
+
+typedef struct {
+	votequorum_model_t model;
+	votequorum_quorum_notification_fn_t votequorum_quorum_notify_fn;
+	votequorum_expectedvotes_notification_fn_t votequorum_expectedvotes_notify_fn;
+	votequorum_nodelist_notification_fn_t votequorum_nodelist_notify_fn;
+	votequorum_qdevice_extra_info_fn_t votequorum_qdevice_extra_info_fn;	/* never called */
+} votequorum_model_v1_data_t;
+
 /* --- the connection --- */
 
 /* `callbacks` may be NULL, and so may each of its members.  CS_ERR_TRY_AGAIN: the daemon is
  * starting.  CS_ERR_ACCESS: this user may not connect.  CS_ERR_LIBRARY: there is no daemon, or
  * votequorum is not configured there. */
 cs_error_t votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks);
+/* The same with the callbacks of `model_data`.  CS_ERR_INVALID_PARAM: its model is unknown. */
+cs_error_t votequorum_model_initialize(votequorum_handle_t *handle,
+    votequorum_model_v1_data_t *model_data);
 cs_error_t votequorum_finalize(votequorum_handle_t handle);
 /* Get a descriptor for poll() that is readable when there are events. */
 cs_error_t votequorum_fd_get(votequorum_handle_t handle, int *fd);
@@ -133,6 +153,11 @@ cs_error_t votequorum_qdevice_poll(votequorum_handle_t handle, const char *name,
 /* Allow or forbid that this node has quorum whenever its device votes.  The same errors. */
 cs_error_t votequorum_qdevice_master_wins(votequorum_handle_t handle, const char *name,
     unsigned int allow);
+/* This daemon keeps no extra information of devices, so both give CS_ERR_NOT_SUPPORTED. */
+cs_error_t votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int nodeid,
+    uint32_t *size, void *extra_info);
+cs_error_t votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t size,
+    const void *extra_info);
 
 #ifdef __cplusplus
 }

@@ -48,6 +48,18 @@ votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callb
 }
 
 cs_error_t
+votequorum_model_initialize(votequorum_handle_t *handle, votequorum_model_v1_data_t *model_data)
+{
+	if (model_data == NULL)
+		return votequorum_initialize(handle, NULL);
+	if (model_data->model != VOTEQUORUM_MODEL_V1)
+		return CS_ERR_INVALID_PARAM;
+	return votequorum_initialize(handle, &(votequorum_callbacks_t) {
+	    model_data->votequorum_quorum_notify_fn, model_data->votequorum_expectedvotes_notify_fn,
+	    model_data->votequorum_nodelist_notify_fn });
+}
+
+cs_error_t
 votequorum_finalize(votequorum_handle_t handle)
 {
 	return session_end(&handles, handle);
@@ -281,4 +293,32 @@ votequorum_qdevice_master_wins(votequorum_handle_t handle, const char *name, uns
 {
 	return device_order(handle, VQ_CALL_DEVICE_MASTER_WINS, name,
 	    &(struct vq_wire_device) { .value = allow });
+}
+
+/* The next functions exist so that programs for later versions of Corosync can be loaded. */
+static cs_error_t
+unsupported(votequorum_handle_t handle)
+{
+	const void *context;
+	cs_error_t error = session_context(&handles, handle, &context);
+
+	return error != CS_OK ? error : CS_ERR_NOT_SUPPORTED;
+}
+
+cs_error_t
+votequorum_get_qdevice_extra_info(votequorum_handle_t handle, unsigned int nodeid, uint32_t *size,
+    void *extra_info)
+{
+	(void) nodeid;
+	(void) size;
+	(void) extra_info;
+	return unsupported(handle);
+}
+
+cs_error_t
+votequorum_set_qdevice_extra_info(votequorum_handle_t handle, uint32_t size, const void *extra_info)
+{
+	(void) size;
+	(void) extra_info;
+	return unsupported(handle);
 }

@@ -10,12 +10,12 @@ libs=${LIBS_DIR:-.libs}
 cc=${CC:-cc}
 . "$(dirname "$0")/../support/abi.sh"
 
-# library LIB SONAME-NUMBER REST-OF-THE-FILE-NAME NODE < NAMES
+# library LIB SONAME-NUMBER REST-OF-THE-FILE-NAME NODE < NAMES; a name may have another node.
 library()
 {
 	file=$libs/$1.so.$2
 	[ -e "$file" ] || { echo "not ok - no $file"; exit 1; }
-	tr -s ' \t' '\n' | sed -n "s/..*/&@@$4/p" | sort > "$work/names"
+	tr -s ' \t' '\n' | sed "/^\$/d; /@/!s/\$/@@$4/" | sort > "$work/names"
 	nm -D --defined-only --with-symbol-versions "$file" | awk '$2 != "A" { print $3 }' |
 		sort > "$work/names.seen"
 	check "$1: every function at the version node, and nothing else" "$work/names" \
@@ -39,6 +39,9 @@ votequorum_finalize votequorum_getinfo votequorum_initialize votequorum_qdevice_
 votequorum_qdevice_poll votequorum_qdevice_register votequorum_qdevice_unregister
 votequorum_qdevice_update votequorum_setexpected votequorum_setvotes votequorum_trackstart
 votequorum_trackstop
+votequorum_get_qdevice_extra_info@@COROSYNC_VOTEQUORUM_1.1
+votequorum_model_initialize@@COROSYNC_VOTEQUORUM_1.1
+votequorum_set_qdevice_extra_info@@COROSYNC_VOTEQUORUM_1.1
 END
 
 cat > "$work/layout.c" << 'END'
