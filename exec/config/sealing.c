@@ -26,11 +26,14 @@ static const struct word switches[] = {
 	{ "yes", CONFIG_CIPHER_AES256 }, { "1", CONFIG_CIPHER_AES256 },
 	{ "true", CONFIG_CIPHER_AES256 }, { NULL, 0 },
 };
+#define OPENSSL_NAMES(mode)	{ "aes-128-" mode, CONFIG_CIPHER_AES128 }, \
+	{ "aes-192-" mode, CONFIG_CIPHER_AES192 }, { "aes-256-" mode, CONFIG_CIPHER_AES256 }
 static const struct word ciphers[] = {
 	{ "", CONFIG_CIPHER_UNSET }, { "none", CONFIG_CIPHER_NONE }, { "off", CONFIG_CIPHER_NONE },
 	{ "no", CONFIG_CIPHER_NONE }, { "0", CONFIG_CIPHER_NONE }, { "false", CONFIG_CIPHER_NONE },
 	{ "aes128", CONFIG_CIPHER_AES128 }, { "aes192", CONFIG_CIPHER_AES192 },
-	{ "aes256", CONFIG_CIPHER_AES256 }, { "3des", CONFIG_CIPHER_AES128 }, { NULL, 0 },
+	{ "aes256", CONFIG_CIPHER_AES256 }, { "3des", CONFIG_CIPHER_AES128 },
+	OPENSSL_NAMES("cbc"), OPENSSL_NAMES("ctr"), OPENSSL_NAMES("gcm"), { NULL, 0 },
 };
 static const struct word hashes[] = {
 	{ "", CONFIG_CIPHER_UNSET }, { "none", CONFIG_CIPHER_NONE }, { "off", CONFIG_CIPHER_NONE },
