@@ -132,11 +132,24 @@ addresses_fit(const struct config *config, uint64_t ip_version)
 	return config->node_count > 0;
 }
 
+/* Nodes with different names belong together by their node lists, if their frames meet. */
+static bool
+name_is_address(const struct config *config)
+{
+	for (uint32_t i = 0; i < CONFIG_LINKS_MAX; i++)
+		if (config->transport == CONFIG_TRANSPORT_UDP && config_has_link(config, i)
+		    && !config->link[i].broadcast && config->link[i].multicast[0] == '\0')
+			return true;
+	return config->node_count == 0;
+}
+
 /* A node that starts with the file must find the running ones, give them the ids that they have,
  * and never see quorum on another side of a partition than they do. */
 bool
 config_change_blocks(const char *key, const struct config *now, const struct config *next)
 {
+	if (strcmp(key, "totem.cluster_name") == 0)
+		return name_is_address(now);
 	if (strcmp(key, "totem.ip_version") == 0)
 		return !addresses_fit(next, now->ip_version);
 	return config_change_splits(key) || strstr(key, ".member.") != NULL

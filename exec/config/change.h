@@ -17,7 +17,7 @@ uint32_t config_change_link(const char *key);
  * daemon have to be restarted for it?  Two ways to write the same value are no change. */
 bool config_change_restarts(const char *key, const char *before, const char *after,
     const struct config *now, const struct config *next);
-/* For a key that needs a restart: do nodes with the old and the new value ignore each other?  Then
+/* For a key that blocks a reload: do nodes with the old and the new value ignore each other?  Then
  * the nodes cannot be restarted one after the other. */
 bool config_change_splits(const char *key);
 /* For a key that needs a restart: is it unsafe to apply the rest of the file without it? */

@@ -109,7 +109,7 @@ const struct config_key config_keys[] = {
 	BOOL("totem", "clear_node_high_bit", ROOT(clear_node_high_bit), 0, false,
 	    "Node ids that are made from addresses stay below 2^31."),
 	TEXT("totem", "cluster_name", ROOT(cluster_name), false,
-	    "Frames of another cluster are dropped; the multicast address is made from it."),
+	    "Keeps clusters apart; the multicast address is made from it."),
 	LIVE("totem", "cluster_uuid", "Written by configuration tools; informative."),
 	COUNT("totem", "config_version", ROOT(config_version), 0, 0, UINT64_MAX - 1, true,
 	    "Number of this version of the configuration; a node with a lower one stays out.",

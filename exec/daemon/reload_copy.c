@@ -138,7 +138,7 @@ change_print(void *host, const char *key, const char *before, const char *after)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
 	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", key, before[0] != '\0' ? before : "(none)",
 	    after[0] != '\0' ? after : "(none)", !restarts ? "reload"
-	    : config_change_splits(key) ? "restart, all nodes together"
+	    : blocks && config_change_splits(key) ? "restart, all nodes together"
 	    : blocks ? "restart, blocks a reload" : "restart");
 	c->blocked |= blocks;
 	c->restart_count += restarts;

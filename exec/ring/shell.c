@@ -464,6 +464,8 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	shell->armed_ns = UINT64_MAX;
 	shell->config.totem.trace = shell_record_trace;
 	shell->config.totem.trace_host = &shell->tally;
+	shell->config.totem.comes_from = shell_nodes_is_source;
+	shell->config.totem.comes_from_host = shell;
 	r = links_new(&shell->links);
 	if (r == 0)
 		r = shell_nodes_set(shell, config->nodes, config->node_count);

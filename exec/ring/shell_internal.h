@@ -218,6 +218,7 @@ int shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t 
 void shell_nodes_learn(struct shell *shell, uint32_t sender);
 /* Also sends the frame to the spare addresses of recipients that are no members. */
 void shell_nodes_seek(struct shell *shell, const struct links_frame *frame);
+bool shell_nodes_is_source(void *argument, uint32_t node_id);
 /* shell_links.c.  0 if a link has opened, or -errno. */
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */

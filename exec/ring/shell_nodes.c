@@ -140,6 +140,25 @@ shell_nodes_learn(struct shell *shell, uint32_t sender)
 	(void) shell_peer_set(shell, link, &peer);
 }
 
+/* The port does not count, because NAT may change it. */
+bool
+shell_nodes_is_source(void *argument, uint32_t node_id)
+{
+	struct shell *shell = argument;
+	const struct shell_listed *listed = shell_lists_find(shell, node_id);
+	struct net_address known;
+
+	if (listed != NULL && has_moved(shell, listed))
+		return true;
+	if (!links_peer_address_on(shell->links, shell->source_link, node_id, &known))
+		return false;
+	if (known.sa.any.sa_family == AF_INET)
+		known.sa.v4.sin_port = shell->source->sa.v4.sin_port;
+	else
+		known.sa.v6.sin6_port = shell->source->sa.v6.sin6_port;
+	return net_address_equal(&known, shell->source);
+}
+
 /* The member changes its link when the same message reaches it.  Until then the kernel may report
  * that its new port is closed, and it still sends from the old address. */
 static int

@@ -8,13 +8,13 @@
 
 #define NOTICE_RATE_NS	SEC_NS
 
-static struct control
-notice_frame(struct totem *t, enum totem_notice reason, uint64_t value)
+struct control
+door_notice(struct totem *t, uint8_t reason, uint64_t value)
 {
 	struct control control = send_begin(t, WIRE_NOTICE, 16);
 
 	if (control.frame != NULL) {
-		buf_put_u8(&control.body, (uint8_t) reason);
+		buf_put_u8(&control.body, reason);
 		buf_put_u64(&control.body, value);
 	}
 	return control;
@@ -32,7 +32,7 @@ notice_reply(struct totem *t, enum totem_notice reason, uint64_t value)
 	if (*sent_ns != 0 && t->now_ns - *sent_ns < NOTICE_RATE_NS)
 		return false;
 	*sent_ns = t->now_ns;
-	control = notice_frame(t, reason, value);
+	control = door_notice(t, (uint8_t) reason, value);
 	send_to_source(t, &control);
 	return true;
 }
@@ -47,7 +47,7 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 	if (slot == NO_SLOT || !notice_reply(t, TOTEM_NOTICE_DUPLICATE_ID,
 	    t->peer[slot].incarnation) || slot == SELF)
 		return;
-	control = notice_frame(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
+	control = door_notice(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
 	(void) send_to_one(t, &control, node_id);
 }
 
@@ -67,8 +67,9 @@ on_notice(struct totem *t, const struct wire_header *header, const uint8_t *body
 		totem_notify(t, TOTEM_NOTICE_REFUSED_CLUSTER, header->sender, header->cluster);
 	else if (reason == TOTEM_NOTICE_VERSION)
 		totem_notify(t, TOTEM_NOTICE_REFUSED_VERSION, header->sender, value);
-	else if (reason == TOTEM_NOTICE_UNLISTED
-	    && header->cluster == (uint32_t) t->config.cluster_hash)
+	else if (reason == WIRE_NOTICE_LISTED || reason == WIRE_NOTICE_LISTED_TOO)
+		identity_on_listed(t, header, reason, value);
+	else if (reason == TOTEM_NOTICE_UNLISTED && identity_judge(t, header) == IDENTITY_OURS)
 		nodes_on_unlisted(t, header->sender);
 	return TOTEM_ACCEPTED;
 }
@@ -105,6 +106,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
     uint32_t *ret_slot)
 {
 	enum totem_drop drop = frame_open(t, data, len, header);
+	enum identity identity = IDENTITY_OURS;
 
 	if (drop == TOTEM_DROP_VERSION) {
 		totem_notify(t, TOTEM_NOTICE_VERSION, 0, header->version);
@@ -114,7 +116,11 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		return drop;
 	if (header->type == WIRE_NOTICE)
 		return on_notice(t, header, data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
-	if (header->cluster != (uint32_t) t->config.cluster_hash) {
+	if (header->cluster != t->cluster || t->cluster != (uint32_t) t->config.cluster_hash)
+		identity = identity_judge(t, header);
+	if (identity == IDENTITY_ASKED)
+		return TOTEM_DROP_STATE;
+	if (identity == IDENTITY_FOREIGN) {
 		totem_notify(t, TOTEM_NOTICE_CLUSTER, header->sender, header->cluster);
 		(void) notice_reply(t, TOTEM_NOTICE_CLUSTER, 0);
 		return TOTEM_DROP_CLUSTER;

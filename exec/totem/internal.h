@@ -130,6 +130,8 @@ struct peer {
 	struct totem_round_trips round_trips;
 	struct distance distance;
 	bool has_links;		/* its version probes paths */
+	bool needs_name;	/* its version accepts only frames with its own cluster name */
+	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
 	struct paths paths;
 	/* for gathering and merging */
 	struct row row;
@@ -303,6 +305,7 @@ struct totem {
 	uint64_t submit_number;
 	bool app_open;
 	bool checksums;
+	uint32_t cluster;		/* hash of the name with which we send */
 	uint64_t notice_sent_ns[4];
 
 	/* TOTEM_NODES_MAX slots.  SELF is the first.  Others move only in peer_forget(). */
@@ -376,6 +379,12 @@ struct ring *totem_forming(struct totem *t);
  * the installed one. */
 struct ring *totem_current(struct totem *t);
 
+/* identity.c */
+enum identity { IDENTITY_OURS, IDENTITY_ASKED, IDENTITY_FOREIGN };
+enum identity identity_judge(struct totem *t, const struct wire_header *header);
+void identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t reason,
+    uint64_t incarnation);
+
 /* door.c: frames that arrive */
 /* Decides what the header alone can decide.  `*ret_slot` stays NO_SLOT when there is nothing more
  * to do. */
@@ -383,6 +392,7 @@ enum totem_drop door_admit(struct totem *t, const uint8_t *data, size_t len,
     struct wire_header *header, uint32_t *ret_slot);
 /* After this node has left: a holder may give its lease back. */
 void door_after_leave(struct totem *t, const uint8_t *data, size_t len);
+struct control door_notice(struct totem *t, uint8_t reason, uint64_t value);
 enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
     const uint8_t *frame, size_t frame_len);
 

@@ -13,6 +13,7 @@ libtotem_la_SOURCES += exec/totem/forward.c
 libtotem_la_SOURCES += exec/totem/gather.c
 libtotem_la_SOURCES += exec/totem/gather_status.c
 libtotem_la_SOURCES += exec/totem/pace.c
+libtotem_la_SOURCES += exec/totem/identity.c
 libtotem_la_SOURCES += exec/totem/info.c
 libtotem_la_SOURCES += exec/totem/internal.h
 libtotem_la_SOURCES += exec/totem/lease.c exec/totem/lease.h exec/totem/holders.c

@@ -225,6 +225,7 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 			return drop;
 	}
 	t->peer[slot].has_links = (header->flags & WIRE_FLAG_LINKS) != 0;
+	t->peer[slot].needs_name = (header->flags & WIRE_FLAG_ANY_NAME) == 0;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;
 }

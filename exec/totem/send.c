@@ -81,8 +81,8 @@ send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint
 	struct wire_header header = {
 		.version = WIRE_VERSION,
 		.type = (uint8_t) type,
-		.flags = flags | WIRE_FLAG_LINKS | checksum_flag(t, type),
-		.cluster = (uint32_t) t->config.cluster_hash,
+		.flags = flags | WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME | checksum_flag(t, type),
+		.cluster = t->cluster,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
 		.counter = ++t->counter,

@@ -177,6 +177,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	if (t == NULL)
 		return -ENOMEM;
 	t->config = *config;
+	t->cluster = (uint32_t) config->cluster_hash;
 	t->checksums = !config->sealed;
 	totem_timing_fill(&t->config.timing, config->peer_count + 1);
 	pace_apply(t);
@@ -308,8 +309,8 @@ totem_last_words(const struct totem *t, uint8_t frame[TOTEM_LAST_WORDS_BYTES])
 	const struct wire_header header = {
 		.version = WIRE_VERSION,
 		.type = WIRE_LEAVE,
-		.flags = WIRE_FLAG_LINKS,
-		.cluster = (uint32_t) t->config.cluster_hash,
+		.flags = WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME,
+		.cluster = t->cluster,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
 		.counter = t->counter + LAST_WORDS_AHEAD,

@@ -286,6 +286,10 @@ struct totem_config {
 	/* Their holders, for totem_start().  NULL: all nodes, with our own length. */
 	const struct totem_holders *holders;
 	bool stores_holders;		/* quorum depends on leases; there is TOTEM_HOLDERS */
+	/* Whether the current datagram comes from the address that the node list has for this node.
+	 * NULL: only the name tells clusters apart. */
+	bool (*comes_from)(void *host, uint32_t node_id);
+	void *comes_from_host;
 	totem_trace_fn trace;		/* may be NULL */
 	void *trace_host;
 };

@@ -53,7 +53,13 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
 	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
 	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to version 0.1.0 */
+	WIRE_FLAG_ANY_NAME = 32,	/* the sender accepts listed nodes with another name */
 };
+
+/* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose
+ * incarnation is the value. */
+#define WIRE_NOTICE_LISTED	128u
+#define WIRE_NOTICE_LISTED_TOO	129u	/* the answer */
 
 struct wire_header {
 	uint8_t version;

@@ -3,7 +3,9 @@
 #
 # A sender dies while its SAFE and AGREED messages wait for a third node.  Tests source this file
 # after lib.bash.  Each third message of a witness is SAFE.
-# shellcheck shell=bash
+#
+# The variables are those of lib.bash.
+# shellcheck shell=bash disable=SC2154
 
 # Prints the numbers that the witness of node I got from node 1, and "left" where that one left.
 words_of()		# I
@@ -33,8 +35,8 @@ sender_dies()
 	done
 	until_true 20 words_match 3 '[0-9]' || bail "node 3 gets nothing from node 1"
 	frames_dropped=1 rules_apply 3
-	sleep 0.9
-	fault_signal KILL 1 > /dev/null
+	sleep 0.7
+	kill -KILL "${daemon[1]}"
 	rules_apply 3
 	for i in 2 3; do
 		ok "node $i gets messages after their sender has left" \

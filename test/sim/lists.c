@@ -175,3 +175,24 @@ lists_heal(struct sim *sim)
 		host_follow_up(sim, &sim->host[i]);
 	}
 }
+
+static bool
+lists_comes_from(void *argument, uint32_t node_id)
+{
+	const struct host *host = argument;
+
+	return host->source < host->sim->node_count
+	    && host->sim->host[host->source].node_id == node_id;
+}
+
+void
+lists_name(struct host *host, struct totem_config *config)
+{
+	const char *wanted = getenv("SIM_NAMES");
+
+	if (wanted == NULL || strcmp(wanted, "yes") != 0 || host->sim->learn_peers)
+		return;
+	config->cluster_hash += (host->index + host->generation) % 3;
+	config->comes_from = lists_comes_from;
+	config->comes_from_host = host;
+}

@@ -11,6 +11,8 @@ vs=${SIM_VS:-test/sim/vs}
 	--quiet
 # The same while the node list changes.
 SIM_LISTS=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LISTS_SEEDS:-60}" --jobs 2 --quiet
+# The same while the nodes have different names for the cluster.
+SIM_NAMES=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_NAMES_SEEDS:-40}" --jobs 2 --quiet
 # The same with faults of links, and then only with such faults.
 for kind in yes only; do
 	SIM_LINKS=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LINKS_SEEDS:-40}" --jobs 2 --quiet

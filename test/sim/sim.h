@@ -536,6 +536,8 @@ void fault_leave(struct sim *sim, struct host *host);	/* it starts again later *
 void lists_init(struct sim *sim);
 /* Gets the node list of a host without its own id. */
 uint32_t lists_peers(const struct sim *sim, const struct host *host, uint32_t *ret_peers);
+/* With SIM_NAMES=yes in the environment, the name of the cluster changes at each start. */
+void lists_name(struct host *host, struct totem_config *config);
 void lists_start(struct sim *sim, struct host *host);	/* the daemon reads its file */
 void lists_deliver(struct sim *sim, struct host *host, uint32_t message);
 void lists_act(struct sim *sim, const struct act *act);

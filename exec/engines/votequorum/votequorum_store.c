@@ -79,14 +79,19 @@ vq_file_judge(struct vq *vq, const struct vq_voters *voters)
 		vq->stale_file = file;
 }
 
-/* Format 1 has no identity of the cluster, so it counts only with the same votes in the file. */
+/* Format 1 has no identity of the cluster, so it counts only with the same votes in the file.  The
+ * same tells a renamed cluster from another one, where there is no cluster_uuid. */
 static bool
 is_ours(const struct vq *vq, const struct vq_stored *stored)
 {
+	const uint64_t file = vq->settings.file.file;
+
 	if (!stored->has_settings)
 		return stored->config == vq->settings.file.config;
-	return stored->cluster == vq->disk.cluster
-	    && (stored->uuid == 0 || vq->disk.uuid == 0 || stored->uuid == vq->disk.uuid);
+	if (stored->uuid != 0 && vq->disk.uuid != 0)
+		return stored->uuid == vq->disk.uuid;
+	return stored->cluster == vq->disk.cluster || stored->record.current.file == file
+	    || stored->record.next.file == file || stored->stale_file == file;
 }
 
 void
