@@ -134,8 +134,9 @@ on_own_address(const void *host, uint32_t link)
 {
 	const struct daemon *d = host;
 
-	return d->start == NULL ? (struct net_address) { .len = 0 }
-	    : start_link_expected(d->start, link);
+	if (d->start == NULL)
+		return (struct net_address) { .len = 0 };
+	return start_link_expected(d->start, link);
 }
 
 /* --- beginning ------------------------------------------------------------------------------- */
