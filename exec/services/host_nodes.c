@@ -139,7 +139,6 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 		return;
 	if (info->node_id == set->config.config->node_id) {
 		info->connected = info->tx_connected = info->rx_connected = true;
-		info->mtu = config_mtu(set->config.config);
 	} else if (path.state == TOTEM_PATH_NONE) {
 		info->connected = info->rx_connected = is_heard(set, info->node_id, link);
 	} else {

@@ -369,6 +369,8 @@ totem_path(const struct totem *t, uint32_t node_id, uint32_t link)
 	uint32_t newest = 0;
 	bool several;
 
+	if (slot == SELF && link < TOTEM_LINKS_MAX)
+		shown.mtu = t->config.links.link[link].mtu;
 	if (slot == NO_SLOT || slot == SELF || link >= TOTEM_LINKS_MAX)
 		return shown;
 	paths = &t->peer[slot].paths;

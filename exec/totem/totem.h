@@ -547,6 +547,7 @@ bool totem_knows(const struct totem *totem, uint32_t node_id);
 /* Returns how long the answers of a peer to our probes took.  All is 0 when there was none. */
 struct totem_round_trips totem_round_trips(const struct totem *totem, uint32_t node_id);
 void totem_round_trips_clear(struct totem *totem);	/* also those of the paths */
+/* For this node itself only `mtu` is set, to that of the link. */
 struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
 /* Probes all paths now, so that a failed reserve is known within some tens of milliseconds.  May be
  * called while the outputs are taken. */
