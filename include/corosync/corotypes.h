@@ -173,7 +173,7 @@ cs_error_t qb_to_cs_error(int result);
 /* "success", or the code's name such as "CS_ERR_TRY_AGAIN", or "unknown error".  Static. */
 const char *cs_strerror(cs_error_t err);
 
-/* What the functions of <corosync/hdb.h> leave in errno when they fail, as cs_error_t. */
+/* What the functions of <corosync/hdb.h> return, or leave in errno, as cs_error_t. */
 cs_error_t hdb_error_to_cs(int res);
 
 #ifdef __cplusplus

@@ -144,7 +144,7 @@ typedef struct {
  * CS_ERR_NO_RESOURCES: too many handles or descriptors. */
 cs_error_t cpg_initialize(cpg_handle_t *handle, cpg_callbacks_t *callbacks);
 
-/* The same with more callbacks and with a context.  `model_data` is copied.
+/* The same with more callbacks and with a context.  `model_data` is copied, and may be NULL.
  * CS_ERR_INVALID_PARAM: unknown model or flag. */
 cs_error_t cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model,
     cpg_model_data_t *model_data, void *context);

@@ -302,7 +302,6 @@ corosync_cfg_node_status_get(corosync_cfg_handle_t cfg_handle, unsigned int node
 	result->version = CFG_NODE_STATUS_V1;
 	result->nodeid = node->node_id;
 	result->reachable = (node->flags & CFG_WIRE_MEMBER) != 0;
-	result->onwire_max = result->onwire_ver = 1;
 	for (size_t i = 0; i < nodes->link_count; i++) {
 		const struct cfg_wire_link *link = &nodes->link[i];
 		struct corosync_knet_link_status_v1 *to = &result->link_status[link->link];
@@ -367,10 +366,8 @@ corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg_handle, unsigned int nodei
 		count++;
 	}
 	free(nodes);
-	if (error != CS_OK || count == 0)
-		return error != CS_OK ? error : CS_ERR_NOT_EXIST;
 	*num_addrs = (int) (count < max_addrs ? count : max_addrs);
-	return CS_OK;
+	return error == CS_OK && count == 0 ? CS_ERR_NOT_EXIST : error;
 }
 
 cs_error_t

@@ -207,11 +207,12 @@ cs_error_t
 cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model, cpg_model_data_t *model_data,
     void *context)
 {
-	cpg_model_v1_data_t v1;
+	cpg_model_v1_data_t v1 = { .model = CPG_MODEL_V1 };
 
-	if (handle == NULL || model_data == NULL || model != CPG_MODEL_V1)
+	if (handle == NULL || model != CPG_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
-	memcpy(&v1, model_data, sizeof v1);
+	if (model_data != NULL)
+		memcpy(&v1, model_data, sizeof v1);
 	if ((v1.flags & ~(unsigned int) CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) != 0)
 		return CS_ERR_INVALID_PARAM;
 	return cpg_new(&v1, context, handle);

@@ -307,7 +307,8 @@ START_TEST(bad_arguments)
 	cpg_iteration_handle_t iteration;
 
 	ck_assert_int_eq(cpg_initialize(NULL, NULL), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, NULL, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, NULL, NULL), CS_OK);
+	ck_assert_int_eq(cpg_finalize(h), CS_OK);
 	ck_assert_int_eq(cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *) &model, NULL),
 	    CS_ERR_INVALID_PARAM);
 	model.flags = 0;

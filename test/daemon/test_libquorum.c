@@ -156,8 +156,8 @@ START_TEST(flags_of_tracking)
 {
 	quorum_handle_t handle = open_v1();
 
-	ck_assert_int_eq(quorum_trackstart(handle, 0), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_trackstart(handle, 8), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_trackstart(handle, 0), CS_OK);
+	ck_assert_int_eq(quorum_trackstart(handle, 8), CS_OK);
 	ck_assert_int_eq(quorum_trackstop(handle), CS_OK);
 	/* Before the first ring there are no members. */
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CURRENT), CS_OK);
@@ -170,7 +170,8 @@ START_TEST(flags_of_tracking)
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_ERR_EXIST);
 	ck_assert_int_eq(quorum_trackstop(handle), CS_OK);
 	ck_assert_int_eq(quorum_trackstop(handle), CS_OK);
-	expect(handle, "nodes ring 1.4 members 1 joined left\nquorum 1 ring 1.4 members 1\n");
+	expect(handle, "nodes ring 1.4 members 1 joined left\nquorum 1 ring 1.4 members 1\n"
+	    "nodes ring 1.4 members 1 joined left\nquorum 1 ring 1.4 members 1\n");
 	STEP(8, true, 1, 2);
 	expect(handle, "");
 	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES_ONLY), CS_OK);

@@ -293,22 +293,17 @@ static void
 call_track(struct quorum *quorum, struct cs_conn *conn, const struct cs_request *request)
 {
 	const uint32_t changes = CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY;
-	struct quorum_wire_track ask = { .flags = 0 };
+	struct quorum_wire_track ask;
 	struct client *client = quorum->ops->conn_private(conn);
 
-	if (request->len == sizeof ask)
-		memcpy(&ask, request->data, sizeof ask);
-	if (ask.flags == 0 || (ask.flags & ~(CS_TRACK_CURRENT | changes)) != 0) {
+	if (request->len != sizeof ask) {
 		reply(quorum, conn, CS_ERR_INVALID_PARAM);
 		return;
 	}
-	if (client->changes) {
-		reply(quorum, conn, CS_ERR_EXIST);
-		return;
-	}
-	client->changes = (ask.flags & changes) != 0;
-	reply(quorum, conn, CS_OK);
-	if (ask.flags != CS_TRACK_CHANGES_ONLY)
+	memcpy(&ask, request->data, sizeof ask);
+	reply(quorum, conn, client->changes ? CS_ERR_EXIST : CS_OK);
+	client->changes |= (ask.flags & changes) != 0;
+	if ((ask.flags & (CS_TRACK_CURRENT | CS_TRACK_CHANGES)) != 0)
 		event_present(quorum, client);
 }
 

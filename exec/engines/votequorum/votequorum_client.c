@@ -67,7 +67,8 @@ event_send(struct vq *vq, struct vq_client *only, uint32_t function, uint64_t *c
 	LIST_FOREACH(client, &vq->clients, link) {
 		if (only != NULL ? only != client : !client->tracks)
 			continue;
-		*context = client->context;
+		*context = only != NULL && client->awaits_state ? client->state_context
+		    : client->context;
 		(void) vq->ops->event(vq->host, client->conn, function, iov, 2);
 	}
 }
@@ -93,11 +94,11 @@ event_quorum(struct vq *vq, struct vq_client *client)
 	    .count = (uint32_t) vq->node_count };
 	struct vq_wire_state states[VQ_NODES_MAX];
 
-	client->awaits_state = false;
 	for (size_t i = 0; i < vq->node_count; i++)
 		states[i] = (struct vq_wire_state) { vq->node[i].node_id, vq->node[i].state };
 	event_send(vq, client, VQ_EVENT_QUORUM, &head.context, &head, sizeof head, states,
 	    vq->node_count * sizeof states[0]);
+	client->awaits_state = false;
 }
 
 void
@@ -168,32 +169,23 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 	info.quorum = vq->result.quorum_votes;
 	info.flags = info_flags(vq, node);
 	info.device_votes = vq->settings.file.device_votes;
-	if (node->node_id == vq->own_id)
-		(void) snprintf(info.device_name, sizeof info.device_name, "%s", vq->device.name);
+	(void) snprintf(info.device_name, sizeof info.device_name, "%s", vq->device.name);
 	vq->ops->reply(vq->host, client->conn, &info, sizeof info);
 }
 
 static void
 call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *track)
 {
-	const uint32_t all = CS_TRACK_CURRENT | CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY;
-
-	if (client->tracks) {
-		vq_reply(vq, client, CS_ERR_EXIST);
-		return;
-	}
-	if (track->flags == 0 || (track->flags & ~all) != 0) {
-		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
-		return;
-	}
-	client->context = track->context;
-	vq_reply(vq, client, CS_OK);
-	if (track->flags != CS_TRACK_CHANGES_ONLY) {
-		vq_event_nodes(vq, client);
+	vq_reply(vq, client, client->tracks ? CS_ERR_EXIST : CS_OK);
+	if (!client->tracks)
+		client->context = track->context;
+	if ((track->flags & (CS_TRACK_CURRENT | CS_TRACK_CHANGES)) != 0) {
 		client->awaits_state = true;
+		client->state_context = track->context;
+		vq_event_nodes(vq, client);
 		vq_event_quorum(vq, /* is_news= */ false);
 	}
-	client->tracks = (track->flags & (CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY)) != 0;
+	client->tracks |= (track->flags & (CS_TRACK_CHANGES | CS_TRACK_CHANGES_ONLY)) != 0;
 }
 
 static void

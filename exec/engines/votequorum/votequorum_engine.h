@@ -55,6 +55,7 @@ struct vq_client {
 	bool tracks;
 	uint64_t context;
 	bool awaits_state;		/* its first event waits while this node is in doubt */
+	uint64_t state_context;		/* of the call that has asked for that state */
 	bool was_device;		/* it has registered as the quorum device, */
 	bool was_removed;		/* which a reload has removed since */
 };

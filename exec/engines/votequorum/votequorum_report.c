@@ -303,7 +303,7 @@ vq_keys_set(struct vq *vq)
 	key_u32(vq, VQ_KEY_PREFIX "lowest_node_id", lowest);
 	key_u32(vq, VQ_KEY_PREFIX "highest_node_id", highest);
 	key_u32(vq, VQ_KEY_PREFIX "ev_barrier", vq->result.expected_votes);
-	if (vq->settings.tracks_expected)
+	if (vq->settings.tracks_expected || (vq->settings.file.flags & VQ_DOWNSCALES) != 0)
 		key_u32(vq, VQ_KEY_PREFIX "ev_tracking_barrier", vq->result.expected_votes);
 	key_u8(vq, VQ_KEY_PREFIX "two_node", (vq->settings.file.flags & VQ_TWO_NODE) != 0);
 	if (vq->settings.wait_for_all)
