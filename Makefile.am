@@ -57,6 +57,7 @@ include test/model/local.mk
 include test/mutants/local.mk
 include test/fault/local.mk
 include test/cluster/local.mk
+include test/answers/local.mk
 include test/twin/local.mk
 include test/foreign/local.mk
 include test/rdma/local.mk
