@@ -47,6 +47,8 @@ units_make()
 	cp "$distribution"/root/lib/systemd/system/{corosync,pacemaker}*.service \
 	    "$tools"/root/lib/systemd/system/systemd-journald{,-dev-log}.socket "$units/"
 	cp "$distribution"/root/lib/systemd/system/{pcsd*,sbd}.service "$units/" 2> /dev/null
+	# Unpacked files belong to root, and the build may lie in /tmp.
+	sed -i "/^User=/d; /^PrivateTmp=/d" "$units"/*.service
 	for unit in basic multi-user network-online sysinit; do
 		printf '%s\n' "[Unit]" AllowIsolate=yes {Wants,After}=systemd-journald.service \
 		    > "$units/$unit.target"
