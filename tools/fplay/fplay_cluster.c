@@ -60,6 +60,7 @@ void
 fplay_lives_add(struct fplay_merge *merge, const char *instance)
 {
 	char path[PATH_MAX], last[PATH_MAX] = "";
+	uint32_t own = 0;
 
 	for (unsigned int life = 0; life <= LIVES_MAX && fplay_find(instance, life, path); life++) {
 		struct fplay_file *file;
@@ -68,6 +69,12 @@ fplay_lives_add(struct fplay_merge *merge, const char *instance)
 		if (strcmp(path, last) == 0 || fplay_file_open(path, &file, &why) < 0)
 			continue;
 		memcpy(last, path, sizeof last);
+		/* An earlier id, such as 1 of the package's file, may now be another machine's. */
+		own = own != 0 ? own : fplay_file_head(file)->node_id;
+		if (fplay_file_head(file)->node_id != own && fplay_file_head(file)->node_id != 0) {
+			(void) fplay_file_close(file);
+			continue;
+		}
 		fplay_file_origin_set(file, life == 0 && fplay_is_alive(file) ? FPLAY_ORIGIN_ALIVE
 		    : FPLAY_ORIGIN_DEAD);
 		(void) fplay_merge_add(merge, file);

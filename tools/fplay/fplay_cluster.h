@@ -9,7 +9,7 @@
 
 #include "tools/fplay/fplay_merge.h"
 
-/* Adds the present life of this machine's daemon and all earlier ones that can be read. */
+/* Adds the present life of this machine's daemon and all earlier ones with the same node id. */
 void fplay_lives_add(struct fplay_merge *merge, const char *instance);
 /* Writes the files to standard output, each behind a line "record BYTES alive|dead".  False: that
  * failed. */

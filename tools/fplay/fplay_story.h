@@ -110,7 +110,7 @@ struct incident {
 };
 
 struct story {		/* begins with zeros */
-	struct story_node { uint32_t id; char name[72]; } node[STORY_NODES_MAX];
+	struct story_node { uint32_t id; char name[72]; uint64_t named_ns; } node[STORY_NODES_MAX];
 	unsigned int node_count;
 	struct life *life;
 	size_t life_count;

@@ -275,12 +275,18 @@ on_quorum(struct reader *r)
 	quorum_set(r, value(r, 0) != 0);
 }
 
+/* A node may have been renamed, so the newest life decides. */
 static void
 on_node_name(struct reader *r)
 {
-	if (r->peer != STORY_NOBODY)
-		(void) snprintf(r->story->node[r->peer].name, sizeof r->story->node[0].name, "%s",
-		    r->event->text);
+	const uint64_t start_ns = fplay_file_head(r->life->file)->start_wall_ns;
+
+	if (r->peer != STORY_NOBODY && start_ns >= r->story->node[r->peer].named_ns) {
+		struct story_node *node = &r->story->node[r->peer];
+
+		node->named_ns = start_ns;
+		(void) snprintf(node->name, sizeof node->name, "%s", r->event->text);
+	}
 }
 
 /* --- paths and clients ----------------------------------------------------------------------- */
