@@ -222,6 +222,7 @@ def groups():
         settle()
     scene_begin("leaves")
     third.leave(group(b"g"))
+    third.mcast_joined(AGREED, vector(b"late"), 1)
     settle()
     third.close()
     scene_begin("finalize")
