@@ -20,7 +20,7 @@ for program in corosync-cfgtool corosync-cmapctl corosync-cpgtool corosync-fplay
     examples/broker/broker; do
 	real=$(dirname $program)/.libs/$(basename $program)
 	[ -e "$real" ] || real=$program
-	cp "$real" "$dir/bin"
+	[ ! -e "$real" ] || cp "$real" "$dir/bin"
 done
 readme() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`/!p}" "$top/README.md"; }
 readme c > "$dir/first.c"
@@ -58,6 +58,10 @@ else
 fi
 # The servers keep trying.
 for command in "savings serve" "broker --port $port"; do
+	if [ "${command%% *}" = broker ] && [ ! -e "$dir/bin/broker" ]; then
+		skip_case broker "The broker was not built."
+		continue
+	fi
 	# shellcheck disable=SC2086
 	LD_LIBRARY_PATH=$dir/bin $as "$dir/bin/"$command > "$dir/err" 2>&1 < /dev/null &
 	server=$!
