@@ -1,4 +1,4 @@
-AC_PREREQ([2.71])
+AC_PREREQ([2.69])
 AC_INIT([corosync], [0.2.0])
 AC_CONFIG_SRCDIR([exec/totem/totem.h])
 AC_CONFIG_AUX_DIR([build-aux])
@@ -13,6 +13,12 @@ AM_PROG_CC_C_O
 LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR
+dnl Autoconf has this directory only since 2.70, unless the distribution has added it.
+AS_IF([test -z "$runstatedir"], [AC_SUBST([runstatedir], ['${localstatedir}/run'])])
+
+AC_DEFUN([CS_OLD_LIBC], [AC_MSG_ERROR([the C library is too old or not glibc: glibc 2.34 is needed, as in Debian 12, Ubuntu 22.04, RHEL 9 and later])])
+AC_CHECK_HEADERS([execinfo.h sys/queue.h], [], [CS_OLD_LIBC])
+AC_CHECK_FUNCS([close_range posix_spawn_file_actions_addclosefrom_np], [], [CS_OLD_LIBC])
 
 # With 32 bits, stat() and readdir() fail on large inode numbers, and the log file ends at 2 GiB.
 # The option is not in config.h, which few files include.  time_t must stay that of libqb.
