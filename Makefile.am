@@ -60,6 +60,7 @@ include test/cluster/local.mk
 include test/answers/local.mk
 include test/twin/local.mk
 include test/foreign/local.mk
+include test/guest/local.mk
 include test/rdma/local.mk
 include test/bench/local.mk
 include examples/local.mk

@@ -6,5 +6,5 @@ check_PROGRAMS += test/rdma/ports
 test_rdma_ports_SOURCES = test/rdma/ports.c
 test_rdma_ports_LDADD = libnet.la libbase.la -ldl
 endif
-EXTRA_DIST += test/guest.bash test/rdma/compare test/rdma/devices.bash test/rdma/guest.bash \
-	test/rdma/init test/rdma/lib.bash test/rdma/rdma.test test/rdma/scenario
+EXTRA_DIST += test/rdma/compare test/rdma/devices.bash test/rdma/lib.bash test/rdma/rdma.test \
+	test/rdma/scenario
