@@ -109,32 +109,29 @@ may_still_fit(const struct totem *t, const struct row *row)
 	    || row->received_ns < row->steady_ns + left_out_ns(t);
 }
 
-/* Most members of our ring have gone on in the ring of this row, without us. */
-static bool
-has_replaced_ours(const struct ring *ring, const struct row *row)
-{
-	const struct nodebits moved = nodebits_and(ring->set, row->ring_members);
-
-	return row->ring.seq > ring->id.seq && !nodebits_has(&moved, SELF)
-	    && 2 * nodebits_count(&moved) > ring->member_count;
-}
-
-/* A ring that has no quorum or was replaced has nothing to lose.  So its members neither hold up
- * the nodes of other rings, nor end their waits. */
+/* A ring has nothing to lose if it has no quorum, or if most members have restarted or gone on
+ * without us.  So its members neither hold up the nodes of other rings, nor end their waits. */
 static bool
 yields(const struct totem *t)
 {
 	const struct ring *ring = &t->ring[t->installed];
+	struct nodebits moved = { { 0, 0 } };
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const struct row *row = &t->peer[slot].row;
 
-		if (nodebits_has(&t->gather.proposal, slot)
-		    && !wire_ring_id_equal(&row->ring, &ring->id)
-		    && (t->quorum == TOTEM_INQUORATE || has_replaced_ours(ring, row)))
+		if (!nodebits_has(&t->gather.proposal, slot)
+		    || wire_ring_id_equal(&row->ring, &ring->id))
+			continue;
+		if (t->quorum == TOTEM_INQUORATE)
 			return true;
+		if (wire_ring_id_none(&row->ring))
+			nodebits_add(&moved, slot);
+		else if (row->ring.seq > ring->id.seq && !nodebits_has(&row->ring_members, SELF))
+			moved = nodebits_or(moved, row->ring_members);
 	}
-	return false;
+	moved = nodebits_and(moved, ring->set);
+	return 2 * nodebits_count(&moved) > ring->member_count;
 }
 
 /* A node that was given up, or that is excluded for a while, is not waited for. */
