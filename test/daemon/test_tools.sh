@@ -96,7 +96,7 @@ sentence()
 {
 	timeout 30 ./corosync-cfgtool "$@" > "$dir/out" 2> "$dir/err"
 	[ "$?,$(wc -l < "$dir/err"),$(wc -c < "$dir/out")" = 1,1,0 ] &&
-	    grep -q '^This daemon ' "$dir/err"
+	    grep -q 'corosync-cfgtool -R$' "$dir/err"
 }
 check "-c: one sentence" sentence -c aes
 check "--reload" run 0 corosync-cfgtool --reload
