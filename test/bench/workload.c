@@ -186,6 +186,14 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 	return -EINVAL;
 }
 
+static uint16_t
+host_peer_version(const struct cs_host *host, uint32_t node_id)
+{
+	(void) host;
+	(void) node_id;
+	return cpg->version;
+}
+
 static const char *host_transport(const struct cs_host *host) { (void) host; return "none"; }
 
 static void
@@ -210,6 +218,7 @@ static const struct cs_host_ops ops = {
 	.conn_private = host_conn_private,
 	.conn_private_set = host_conn_private_set, .node_info = host_node_info,
 	.ignore = host_ignore, .transport = host_transport, .log = host_log,
+	.peer_version = host_peer_version,
 };
 
 /* --- the client --- */
