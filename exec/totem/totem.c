@@ -177,6 +177,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	if (t == NULL)
 		return -ENOMEM;
 	t->config = *config;
+	t->quorum = TOTEM_NO_PROVIDER;
 	t->cluster = (uint32_t) config->cluster_hash;
 	t->checksums = !config->sealed;
 	totem_timing_fill(&t->config.timing, config->peer_count + 1);
