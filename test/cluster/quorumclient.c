@@ -386,7 +386,7 @@ calls(void)
 	CHECK(votequorum_context_set(handle, &fd), CS_OK);
 	CHECK(votequorum_context_get(handle, &context), CS_OK);
 	CHECK_NUMBER(context == &fd, 1);
-	CHECK(votequorum_trackstart(handle, 1, 0), CS_OK);
+	CHECK(votequorum_trackstart(handle, 1, 0), CS_ERR_INVALID_PARAM);
 	CHECK(votequorum_trackstop(handle), CS_ERR_NOT_EXIST);
 	CHECK(votequorum_trackstart(handle, 1, CS_TRACK_CHANGES), CS_OK);
 	CHECK(votequorum_trackstart(handle, 1, CS_TRACK_CHANGES), CS_ERR_EXIST);

@@ -176,6 +176,10 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 static void
 call_track(struct vq *vq, struct vq_client *client, const struct vq_wire_track *track)
 {
+	if (track->flags == 0 && !client->tracks) {
+		vq_reply(vq, client, CS_ERR_INVALID_PARAM);
+		return;
+	}
 	vq_reply(vq, client, client->tracks ? CS_ERR_EXIST : CS_OK);
 	if (!client->tracks)
 		client->context = track->context;
