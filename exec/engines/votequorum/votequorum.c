@@ -35,7 +35,8 @@ vq_own_flags(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
 
-	return VQ_INFO_SETS | VQ_INFO_RULES_3 | (vq->waited ? VQ_INFO_WAITED : 0)
+	return VQ_INFO_SETS | VQ_INFO_RULES_3 | vq_name_flags(vq)
+	    | (vq->waited ? VQ_INFO_WAITED : 0)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
 	    | (vq->outdated || vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
 	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
@@ -100,6 +101,7 @@ vq_compute(struct vq *vq)
 		return;
 	}
 	votes_learn(vq);
+	vq_names_look(vq);
 	vq->result = vq_decide(&vq->ring);
 	if (vq->result.lack == VQ_LACK_NOTHING) {
 		vq_flag_all(vq, VQ_INFO_WAITED);

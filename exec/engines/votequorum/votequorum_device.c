@@ -79,7 +79,11 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 	device->alive = device->answered = true;
 	device->votes = ask->value != 0;
 	device->expire_ns = now_ns + vq->settings.device_timeout_ns;
-	if (begins && !vq_device_votes(vq))
+	if (begins && vq->renamed)
+		vq->ops->log(vq->host, LOG_NOTICE, "The vote of this node's quorum device counts "
+		    "when all nodes have the new cluster_name. Restart the others. If they are "
+		    "off, use corosync-quorumtool -e.");
+	else if (begins && !vq_device_votes(vq))
 		vq->ops->log(vq->host, LOG_NOTICE, "The vote of the quorum device counts in %llu "
 		    "ms, when absent nodes can no longer have it.",
 		    (unsigned long long) (vq_device_wait_ns(vq) / VQ_MS_NS));
@@ -148,11 +152,37 @@ vq_device_split(struct vq *vq)
 	vq->device.votes &= is_registered_as(&vq->device, "Qdevice");
 }
 
+uint32_t
+vq_name_flags(const struct vq *vq)
+{
+	return (uint32_t) (vq->disk.cluster % UINT16_MAX + 1) << 16;
+}
+
+/* The witness takes two names for two clusters, and may vote for both. */
+void
+vq_names_look(struct vq *vq)
+{
+	bool differ = false;
+
+	for (size_t i = 0; i < vq->node_count && vq->settings.file.device_votes > 0; i++) {
+		const struct vq_node *node = &vq->node[i];
+		const uint32_t name = node->flags & VQ_INFO_NAME;
+		const bool has_ended = node->flags != 0 && !node->present
+		    && vq->ops->has_ended(vq->host, node->node_id);
+
+		if (node->node_id != vq->own_id && !node->removed && !has_ended)
+			differ |= name == 0 ? vq->renamed : name != vq_name_flags(vq);
+	}
+	vq->names_differ = differ;
+	vq->renamed &= differ;
+}
+
 void
 vq_device_ring(struct vq *vq)
 {
 	struct vq_device *device = &vq->device;
 
+	vq_names_look(vq);
 	device->answered = false;
 	if (device->alive)
 		device->expire_ns = vq_now_ns(vq) + vq->settings.device_sync_timeout_ns;
@@ -212,7 +242,7 @@ wait_shorten(struct vq *vq, uint64_t now_ns)
 bool
 vq_device_votes(const struct vq *vq)
 {
-	return vq->device.answered && vq->device.votes
+	return vq->device.answered && vq->device.votes && !vq->renamed
 	    && (mature_ns(vq) <= vq_now_ns(vq) || (vq->active && vq_is_whole(&vq->ring)));
 }
 
@@ -220,7 +250,7 @@ bool
 vq_device_is_awaited(const struct vq *vq)
 {
 	return vq->device.alive && (!vq->device.answered || vq->device.votes)
-	    && !vq_device_votes(vq);
+	    && !vq->renamed && !vq_device_votes(vq);
 }
 
 /* Do the members of the newest ring believe that this node's device votes? */

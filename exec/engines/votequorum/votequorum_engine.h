@@ -154,6 +154,8 @@ struct vq {
 	bool keys_used;			/* since the file was read */
 
 	struct vq_device device;
+	bool renamed;			/* another node may count a device under another name */
+	bool names_differ;		/* the same holds for the next daemon of this node */
 	uint64_t vote_ns;		/* the lease of the vote for `ring` ends then; 0: none */
 	uint64_t vouched_ns;		/* the same for what this node says of its own device */
 	uint64_t lapsed_seq;		/* that one ran out in this ring, */
@@ -262,6 +264,10 @@ void vq_device_close(struct vq *vq, const struct vq_client *client);
 void vq_device_remove(struct vq *vq);
 /* A member went silent while its device voted. */
 void vq_device_split(struct vq *vq);
+/* This node's part VQ_INFO_NAME of the flags. */
+uint32_t vq_name_flags(const struct vq *vq);
+/* Compare that with the names of the other nodes. */
+void vq_names_look(struct vq *vq);
 /* A new ring has begun: the device must vote again. */
 void vq_device_ring(struct vq *vq);
 /* Does the device's vote for the newest ring count? */

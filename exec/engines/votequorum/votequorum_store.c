@@ -11,6 +11,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define FILE_NAME	"votequorum"
+#define NO_NAME		UINT64_MAX
 #define AGAIN_NS	(1000 * VQ_MS_NS)
 
 /* Begins to write the record, unless the disk has it.  Returns whether it has. */
@@ -18,8 +19,8 @@ static bool
 is_stored(struct vq *vq)
 {
 	struct vq_disk *disk = &vq->disk;
-	const struct vq_stored stored = { .cluster = disk->cluster, .uuid = disk->uuid,
-	    .stale_file = vq->stale_file, .record = vq->ring.record };
+	const struct vq_stored stored = { .cluster = vq->names_differ ? NO_NAME : disk->cluster,
+	    .uuid = disk->uuid, .stale_file = vq->stale_file, .record = vq->ring.record };
 	uint8_t data[VQ_STORED_BYTES_MAX];
 	const size_t len = vq_stored_encode(&stored, data);
 
@@ -114,6 +115,7 @@ vq_restore(struct vq *vq)
 		    "belong to another %s.", stored.has_settings ? "cluster" : "configuration");
 		return;
 	}
+	vq->renamed = vq->names_differ = stored.has_settings && stored.cluster != disk->cluster;
 	if (!stored.has_settings) {
 		vq_voters_complete(&stored.record.current, &vq->settings.file, &vq->ring.record);
 		vq_voters_complete(&stored.record.next, &vq->settings.file, &vq->ring.record);
