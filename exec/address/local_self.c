@@ -25,7 +25,7 @@ sign_of(const struct machine_address *ours, const struct net_address *a)
 	if (machine_is_loopback(a))
 		return 0;
 	if (!machine_address_is(ours, a) && !machine_address_covers(ours, a))
-		return !machine_is_link_local(a)
+		return !machine_is_link_local(a) && !ours->duplicate
 		    && machine_same_network(a, &ours->address, ours->prefix_bits) ? SIGN_BESIDE : 0;
 	if (ours->duplicate)
 		return SIGN_TAKEN;
@@ -168,6 +168,19 @@ ids_find(const struct config *config, const struct resolve_answer *answers,
 	return true;
 }
 
+/* A node whose names do not resolve may have a working network, and must not act as if it had none.
+ * An address with an interface fails only while that is missing. */
+static bool
+knows_address(const struct config *config,
+    const struct resolve_answer *const answers[CONFIG_LINKS_MAX], size_t index)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		if (config_has_link(config, link) && (answers[link][index].count > 0
+		    || strchr(config->nodes[index].address[link], '%') != NULL))
+			return true;
+	return false;
+}
+
 bool
 local_self_find(const struct config *config, const struct machine *machine,
     const struct resolve_answer *const answers[CONFIG_LINKS_MAX], struct local_found *ret_found,
@@ -176,6 +189,7 @@ local_self_find(const struct config *config, const struct machine *machine,
 	const size_t named = machine->misnamed ? NOBODY : index_called(config, machine);
 	size_t count = 0;
 	uint32_t ids[CONFIG_NODES_MAX];
+	bool is_beside = false;
 
 	*ret_found = (struct local_found) { .node_id = (uint32_t) config->node_id,
 	    .link = config_first_link(config) };
@@ -183,18 +197,20 @@ local_self_find(const struct config *config, const struct machine *machine,
 		return config->node_id != CONFIG_UNSET;
 	if (!ids_find(config, answers[0], ids))
 		return false;
+	for (size_t i = 0; i < config->node_count; i++)
+		is_beside |= (signs_of(config, machine, answers, i) & SIGN_BESIDE) != 0;
 	for (size_t i = 0; i < config->node_count; i++) {
 		const unsigned int signs = signs_of(config, machine, answers, i);
 		const bool has = (signs & (SIGN_OWN | SIGN_SHARED)) != 0;
 
 		if (is_id_given(config) ? ids[i] != config->node_id
-		    : named == NOBODY ? !has : i != named || (!has && (signs & SIGN_BESIDE) != 0))
+		    : named == NOBODY ? !has : i != named || (!has && is_beside))
 			continue;
 		ret_found->index = i;
 		ret_found->node_id = ids[i];
 		count++;
 	}
-	return count == 1
+	return count == 1 && knows_address(config, answers, ret_found->index)
 	    && !local_self_is_refuted(config, machine, answers, ret_found->index, why);
 }
 

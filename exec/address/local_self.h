@@ -8,9 +8,10 @@
  *   - the option --nodeid, or else the host name;
  *   - the addresses that it has but cannot use yet.
  *
- * The host name does not count if the machine has another address in that node's network, or if it
+ * The host name does not count if the machine has another address in any node's network, or if it
  * is misnamed: it was another node when it last had an address.  A file in the state directory
- * keeps that.  Nothing counts if the kernel has seen the node's address on another machine.
+ * keeps that.  Nothing counts if the kernel has seen the node's address on another machine, or
+ * while the node's names do not resolve.
  *
  * `answers` are as for local_find().
  */

@@ -82,21 +82,25 @@ link_find(struct start *s, uint32_t number)
 }
 
 /* A socket with a link-local address is bound to one interface.  Returns whether that is another
- * one now. */
+ * one now.  VLANs and bridges often have the same address, so the first one is preferred. */
 static bool
 link_follow(struct start *s, uint32_t link)
 {
 	struct net_address *local = &s->link[link].local.address, anywhere = *local;
 	const char *name = strchr(s->config->nodes[s->index].address[link], '%');
+	char *home = s->link[link].home;
 	const struct machine_address *holder;
 
 	if (!machine_needs_scope(local))
 		return false;
+	holder = machine_has(&s->machine, local);
+	if (home[0] == '\0' && holder != NULL && holder->running)
+		memcpy(home, holder->interface, IF_NAMESIZE);
 	anywhere.sa.v6.sin6_scope_id = 0;
 	holder = name != NULL ? NULL : machine_has(&s->machine, &anywhere);
-	for (size_t i = 0; name != NULL && i < s->machine.count; i++)
+	for (size_t i = 0; i < s->machine.count; i++)
 		if (machine_address_covers(&s->machine.address[i], &anywhere)
-		    && strcmp(s->machine.address[i].interface, name + 1) == 0)
+		    && strcmp(s->machine.address[i].interface, name != NULL ? name + 1 : home) == 0)
 			holder = &s->machine.address[i];
 	if (holder == NULL || holder->tentative || machine_address_is(holder, local))
 		return false;

@@ -27,6 +27,7 @@ struct start_link {
 	struct resolve_answer next_own;		/* for a new name of this node */
 	struct net_address next_address;	/* of this node, if the link is in `next_kept` */
 	struct local_found local;		/* address.len 0: not found */
+	char home[IF_NAMESIZE];		/* the interface on which its address worked first */
 	bool missing_said;
 };
 

@@ -140,7 +140,8 @@ shell_nodes_learn(struct shell *shell, uint32_t sender)
 	(void) shell_peer_set(shell, link, &peer);
 }
 
-/* The port does not count, because NAT may change it. */
+/* The port does not count, because NAT may change it.  Where the name of a listed node gives no
+ * address, its own list must suffice. */
 bool
 shell_nodes_is_source(void *argument, uint32_t node_id)
 {
@@ -151,7 +152,8 @@ shell_nodes_is_source(void *argument, uint32_t node_id)
 	if (listed != NULL && has_moved(shell, listed))
 		return true;
 	if (!links_peer_address_on(shell->links, shell->source_link, node_id, &known))
-		return false;
+		return listed != NULL && (listed->links >> shell->source_link & 1) != 0
+		    && shell_net_config(shell)->kind == NET_UDPU;
 	if (known.sa.any.sa_family == AF_INET)
 		known.sa.v4.sin_port = shell->source->sa.v4.sin_port;
 	else
