@@ -20,8 +20,8 @@ left_ns(const struct totem *t, uint32_t slot, uint64_t now_ns)
 	return ns_later(t->promises->entry[slot].until_ns, now_ns) - now_ns;
 }
 
-/* A node that we hear is listed ahead of its first lease.  A promise that only runs out keeps its
- * entry unchanged until it has ended. */
+/* A node that we hear is listed ahead of its first lease.  The entry of a promise that only runs
+ * out follows it by halves, so that a second reboot does not repeat the whole wait. */
 static uint64_t
 wanted_ns(const struct totem *t, uint32_t slot)
 {
@@ -37,7 +37,8 @@ wanted_ns(const struct totem *t, uint32_t slot)
 		    ns_later(lease->due_ns, lease->promised_ns));
 	if (left <= lease_promise_ns(length))
 		return length;
-	return left <= lease_promise_ns(lease->listed_ns) ? lease->listed_ns : left;
+	return left <= lease_promise_ns(lease->listed_ns) && 2 * left > lease->listed_ns
+	    ? lease->listed_ns : left;
 }
 
 static void
