@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Tests exec/base: byte readers and writers, sequence numbers, node sets, the random number
- * generator, escaped text and assertions.
+ * generator, escaped text, the limiter and assertions.  Also tests corosync/util.
  */
 #include <signal.h>
 #include <stdlib.h>
@@ -11,8 +11,12 @@
 
 #include <check.h>
 
+#include <corosync/util/clock.h>
+#include <corosync/util/text.h>
+#include <corosync/util/utf8.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
+#include "exec/base/limiter.h"
 #include "exec/base/nodebits.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
@@ -300,6 +304,89 @@ START_TEST(text_is_escaped)
 }
 END_TEST
 
+START_TEST(text_is_cut_at_its_size)
+{
+	char buffer[] = "ab\0.....";
+	struct text text = text_resume(buffer, 6), own = TEXT_NEW(1);
+
+	text_add(&text, "%d", 123);
+	ck_assert_str_eq(buffer, "ab123");
+	ck_assert(!text.cut);
+	text = text_begin(buffer, 6);
+	ck_assert_str_eq(buffer, "");
+	for (int i = 10; i < 20; i++)
+		text_add(&text, "%d", i);
+	text_add(&text, "%s", "");
+	ck_assert_mem_eq(buffer, "10111\0..", sizeof buffer);
+	ck_assert(text.cut && text.len == 5);
+	text_add(&own, "x");
+	ck_assert(own.cut && own.len == 0 && own.str[0] == '\0');
+}
+END_TEST
+
+/* Each code is written in each size that can hold it. */
+START_TEST(utf8_accepts_only_the_shortest_form)
+{
+	size_t wrong_count = 0;
+
+	for (size_t size = 2; size <= 4; size++)
+		for (uint32_t code = 0; code < 2u << 5 * size; code++) {
+			const bool valid = code >= (size == 2 ? 0x80u : 2u << 5 * (size - 1))
+			    && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff);
+			uint8_t text[4] = { (uint8_t) (0xff00u >> size | code >> 6 * (size - 1)) };
+
+			for (size_t i = 1; i < size; i++)
+				text[i] = (uint8_t) (0x80 | (code >> 6 * (size - 1 - i) & 0x3f));
+			wrong_count += utf8_size(text, size) != (valid ? size : 0)
+			    || utf8_code(text, size) != code || utf8_size(text, size - 1) != 0;
+			text[size - 1] = 'a';
+			wrong_count += utf8_size(text, size) != 0;
+		}
+	ck_assert_uint_eq(wrong_count, 0);
+	ck_assert_uint_eq(utf8_size((const uint8_t *) "\177", 1), 1);
+	ck_assert_uint_eq(utf8_size((const uint8_t *) "\200\200", 2), 0);
+}
+END_TEST
+
+START_TEST(limiter_counts_what_it_leaves_out)
+{
+	struct limiter limiter = { 0 };
+
+	ck_assert(limiter_due(&limiter, 0, 10));
+	ck_assert(!limiter_due(&limiter, 0, 10));
+	ck_assert(!limiter_due(&limiter, 9, 10));
+	ck_assert(limiter_due(&limiter, 10, 10));
+	ck_assert_uint_eq(limiter.left_out_count, 2);
+	ck_assert(limiter_due(&limiter, 20, 10));
+	ck_assert_uint_eq(limiter.left_out_count, 0);
+}
+END_TEST
+
+START_TEST(limiter_forgets_the_key_that_ends_first)
+{
+	struct limiter table[2] = { { 0 } };
+
+	ck_assert(limiter_due(limiter_of(table, 2, 0), 1, 100));
+	ck_assert(limiter_due(limiter_of(table, 2, 7), 2, 10));
+	ck_assert(!limiter_due(limiter_of(table, 2, 7), 3, 10));
+	ck_assert_uint_eq(limiter_find(table, 2, 8)->key, 7);
+	ck_assert(limiter_due(limiter_of(table, 2, 8), 4, 10));
+	ck_assert_uint_eq(limiter_of(table, 2, 8)->left_out_count, 0);
+	ck_assert(!limiter_due(limiter_of(table, 2, 0), 5, 100));
+}
+END_TEST
+
+START_TEST(clock_counts_nanoseconds)
+{
+	const struct timespec span = clock_timespec(5 * SEC_NS + 6 * MS_NS + 7 * US_NS);
+	const uint64_t from_ns = clock_now_ns();
+
+	ck_assert(span.tv_sec == 5 && span.tv_nsec == 6007000);
+	clock_sleep(MS_NS);
+	ck_assert_uint_ge(clock_now_ns(), from_ns + MS_NS);
+}
+END_TEST
+
 static Suite *
 base_suite(void)
 {
@@ -318,6 +405,11 @@ base_suite(void)
 	tcase_add_test(tc, prng_is_splitmix64);
 	tcase_add_test(tc, prng_below_stays_below_and_reaches_all);
 	tcase_add_test(tc, text_is_escaped);
+	tcase_add_test(tc, text_is_cut_at_its_size);
+	tcase_add_test(tc, utf8_accepts_only_the_shortest_form);
+	tcase_add_test(tc, limiter_counts_what_it_leaves_out);
+	tcase_add_test(tc, limiter_forgets_the_key_that_ends_first);
+	tcase_add_test(tc, clock_counts_nanoseconds);
 	tcase_add_exit_test(tc, assert_calls_the_handler, 7);
 	tcase_add_test_raise_signal(tc, assert_aborts_by_default, SIGABRT);
 	suite_add_tcase(suite, tc);

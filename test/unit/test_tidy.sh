@@ -286,6 +286,8 @@ done <<'END'
 exec/base/bad.h <sys/socket.h>
 exec/base/bad.h "exec/totem/totem.h"
 exec/base/bad.h <stdio.h>
+exec/totem/bad.c <corosync/util/clock.h>
+examples/bad.c <corosync/util/units.h>
 exec/totem/bad.c <time.h>
 exec/totem/bad.c <poll.h>
 exec/totem/bad.c <sys/types.h>
