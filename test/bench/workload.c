@@ -15,21 +15,20 @@
  *
  *	workload BYTES COUNT	each node sends COUNT messages of BYTES bytes
  */
-#include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <time.h>
 
 #include <corosync/cpg.h>
-#include <corosync/engine/engine.h>
 #include <corosync/ipc/cpg_wire.h>
 #include <corosync/ipc/ring.h>
 
 #include "exec/base/buf.h"
 #include "exec/totem/totem.h"
+#include "test/support/mock_host.h"
 
 #define NODES		3u
 #define FRAME_BYTES	1472u
@@ -42,7 +41,6 @@
 #define SERVICE_BARRIER	0xffffu
 #define HEAD_BYTES	4u
 
-extern const struct cs_engine cs_engine_descriptor;
 static const struct cs_engine *const cpg = &cs_engine_descriptor;
 
 struct frame {
@@ -56,8 +54,8 @@ struct pipe {
 	struct ipc_ring producer, consumer;
 };
 
-struct cs_conn {
-	void *private;
+struct client {
+	struct cs_conn mock;
 	uint32_t node_id;
 	struct pipe to_daemon, to_client;
 	uint64_t sent;
@@ -65,22 +63,20 @@ struct cs_conn {
 	bool joined;			/* all members are in the group */
 };
 
-struct cs_host {
-	struct cs_host_head head;
-	uint32_t node_id;
+struct node {
+	struct cs_host mock;
 	struct totem *totem;
-	void *engine;
-	struct cs_conn conn;
+	struct client conn;
 	struct frame *inbox;		/* a ring buffer */
 	uint32_t inbox_head, inbox_tail;
-	bool syncing, sync_sent, active;
+	bool syncing, sync_sent;
 	uint64_t ring_seq;
 	uint32_t barriers, members;	/* numbers for the current ring */
 	struct cs_member members_last[NODES];
 	uint8_t record[MESSAGE_BYTES_MAX];
 };
 
-static struct cs_host node[NODES];
+static struct node node[NODES];
 static uint64_t now_ns = 1000000000;
 static uint8_t content[MESSAGE_BYTES_MAX + 256];
 static size_t message_bytes;
@@ -95,17 +91,8 @@ broken(const char *what)
 
 /* --- functions for the engine --- */
 
-static uint32_t host_node_id(const struct cs_host *host) { return host->node_id; }
-static uint64_t host_now_ns(const struct cs_host *host) { (void) host; return now_ns; }
-static bool host_is_active(const struct cs_host *host) { return host->active; }
-static pid_t host_conn_pid(const struct cs_conn *conn) { return (pid_t) (100 + conn->node_id); }
-static uid_t host_conn_uid(const struct cs_conn *conn) { (void) conn; return 0; }
-static bool host_conn_is_closing(const struct cs_conn *conn) { (void) conn; return false; }
-static void *host_conn_private(const struct cs_conn *conn) { return conn->private; }
-static void host_conn_private_set(struct cs_conn *conn, void *value) { conn->private = value; }
-
 static int
-submit(struct cs_host *host, uint32_t service, const struct iovec *iov, size_t count,
+submit(struct node *host, uint32_t service, const struct iovec *iov, size_t count,
     enum totem_guarantee guarantee)
 {
 	uint8_t head[HEAD_BYTES];
@@ -119,21 +106,22 @@ submit(struct cs_host *host, uint32_t service, const struct iovec *iov, size_t c
 		part[i + 1] = (struct totem_part) { .data = iov[i].iov_base,
 		    .len = iov[i].iov_len };
 	return totem_submit_parts(host->totem, now_ns,
-	    host->active ? TOTEM_QUEUE_APP : TOTEM_QUEUE_SYNC, guarantee, part, count + 1, NULL);
+	    host->mock.active ? TOTEM_QUEUE_APP : TOTEM_QUEUE_SYNC, guarantee, part, count + 1,
+	    NULL);
 }
 
 static int
 host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
     size_t count)
 {
-	return submit(host, SERVICE_CPG, iov, count,
+	return submit((struct node *) host, SERVICE_CPG, iov, count,
 	    guarantee == CS_SAFE ? TOTEM_SAFE : TOTEM_AGREED);
 }
 
 static size_t
 host_room(const struct cs_host *host)
 {
-	return totem_app_room(host->totem);
+	return totem_app_room(((const struct node *) host)->totem);
 }
 
 static void
@@ -154,8 +142,10 @@ static int
 host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
     const struct iovec *iov, size_t count)
 {
+	struct client *client = (struct client *) conn;
+
 	(void) host;
-	if (ipc_ring_put(&conn->to_client.producer, function, iov, count, 0) < 0)
+	if (ipc_ring_put(&client->to_client.producer, function, iov, count, 0) < 0)
 		broken("the ring of the client is full");
 	return 0;
 }
@@ -168,59 +158,6 @@ host_disconnect(struct cs_host *host, struct cs_conn *conn, const char *why)
 	broken(why);
 }
 
-static int
-host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
-{
-	(void) host;
-	(void) index;
-	(void) ret_info;
-	return -ENOENT;
-}
-
-static int
-host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
-{
-	(void) host;
-	(void) node_ids;
-	(void) count;
-	return -EINVAL;
-}
-
-static uint16_t
-host_peer_version(const struct cs_host *host, uint32_t node_id)
-{
-	(void) host;
-	(void) node_id;
-	return cpg->version;
-}
-
-static const char *host_transport(const struct cs_host *host) { (void) host; return "none"; }
-
-static void
-host_log(const struct cs_host *host, int priority, const char *format, ...)
-{
-	va_list arguments;
-
-	if (priority > 3)
-		return;
-	va_start(arguments, format);
-	fprintf(stderr, "node %" PRIu32 ": ", host->node_id);
-	(void) vfprintf(stderr, format, arguments);
-	fprintf(stderr, "\n");
-	va_end(arguments);
-}
-
-static const struct cs_host_ops ops = {
-	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
-	.multicast_room = host_room, .is_active = host_is_active, .reply = host_reply,
-	.event = host_event, .disconnect = host_disconnect, .conn_pid = host_conn_pid,
-	.conn_uid = host_conn_uid, .conn_is_closing = host_conn_is_closing,
-	.conn_private = host_conn_private,
-	.conn_private_set = host_conn_private_set, .node_info = host_node_info,
-	.ignore = host_ignore, .transport = host_transport, .log = host_log,
-	.peer_version = host_peer_version,
-};
-
 /* --- the client --- */
 
 static const uint8_t *
@@ -230,7 +167,7 @@ message_content(uint32_t node_id, uint64_t number)
 }
 
 static void
-client_send(struct cs_conn *conn, uint64_t limit)
+client_send(struct client *conn, uint64_t limit)
 {
 	struct cpg_wire_mcast head = { .guarantee = CPG_TYPE_AGREED };
 
@@ -248,7 +185,7 @@ client_send(struct cs_conn *conn, uint64_t limit)
 }
 
 static void
-client_take(struct cs_conn *conn, const uint8_t *data, size_t len)
+client_take(struct client *conn, const uint8_t *data, size_t len)
 {
 	struct cpg_wire_deliver head;
 	uint64_t number;
@@ -262,7 +199,7 @@ client_take(struct cs_conn *conn, const uint8_t *data, size_t len)
 }
 
 static void
-client_receive(struct cs_conn *conn)
+client_receive(struct client *conn)
 {
 	static uint8_t event[RING_BYTES];
 	struct ipc_ring *ring = &conn->to_client.consumer;
@@ -285,19 +222,19 @@ client_receive(struct cs_conn *conn)
 /* --- the node --- */
 
 static void
-engine_feed(struct cs_host *host)
+engine_feed(struct node *host)
 {
 	struct ipc_ring *ring = &host->conn.to_daemon.consumer;
 	struct cs_request request = { .data = host->record };
 	struct ipc_ring_record record;
 
-	while (host->active && ipc_ring_peek(ring, &record) == 0) {
+	while (host->mock.active && ipc_ring_peek(ring, &record) == 0) {
 		if (record.len > sizeof host->record)
 			broken("a record is too long");
 		ipc_ring_read(ring, &record, 0, host->record, record.len);
 		request.function = record.function;
 		request.len = record.len;
-		if (cpg->conn_data(host->engine, &host->conn, &request) != 0)
+		if (cpg->conn_data(host->mock.engine, &host->conn.mock, &request) != 0)
 			return;
 		ipc_ring_advance(ring, &record);
 		ipc_ring_release(ring);
@@ -318,16 +255,16 @@ configuration(const struct totem_configuration *from, struct cs_member *members)
 }
 
 static void
-on_configuration(struct cs_host *host, const struct totem_configuration *change)
+on_configuration(struct node *host, const struct totem_configuration *change)
 {
 	struct cs_member members[NODES];
 	struct cs_configuration config = configuration(change, members), before;
 
-	host->active = false;
+	host->mock.active = false;
 	if (host->syncing)
-		cpg->sync_abort(host->engine);
+		cpg->sync_abort(host->mock.engine);
 	host->syncing = false;
-	cpg->confchg(host->engine, &config);
+	cpg->confchg(host->mock.engine, &config);
 	if (change->kind == TOTEM_TRANSITIONAL) {
 		memcpy(host->members_last, members, sizeof members);
 		host->members = (uint32_t) config.member_count;
@@ -335,7 +272,7 @@ on_configuration(struct cs_host *host, const struct totem_configuration *change)
 	}
 	before = (struct cs_configuration) { .kind = CS_CONFIG_TRANSITIONAL,
 	    .members = host->members_last, .member_count = host->members };
-	cpg->sync_init(host->engine, &before, &config);
+	cpg->sync_init(host->mock.engine, &before, &config);
 	host->members = (uint32_t) config.member_count;
 	host->ring_seq = config.ring.seq;
 	host->syncing = true;
@@ -346,22 +283,22 @@ on_configuration(struct cs_host *host, const struct totem_configuration *change)
 /* Handles a barrier.  After the barriers of all members for this ring, the engines are
  * synchronised. */
 static void
-on_barrier(struct cs_host *host, struct buf_reader *in)
+on_barrier(struct node *host, struct buf_reader *in)
 {
 	if (!host->syncing || buf_get_u64(in) != host->ring_seq)
 		return;
 	if (++host->barriers < host->members)
 		return;
 	host->syncing = false;
-	cpg->sync_activate(host->engine);
-	host->active = true;
+	cpg->sync_activate(host->mock.engine);
+	host->mock.active = true;
 	totem_app_open(host->totem, now_ns);
 	if (cpg->room != NULL)
-		cpg->room(host->engine);
+		cpg->room(host->mock.engine);
 }
 
 static bool
-parts_deliver(struct cs_host *host, const struct totem_output *output)
+parts_deliver(struct node *host, const struct totem_output *output)
 {
 	struct buf_reader in = buf_reader(output->parts[0].data, output->parts[0].len);
 	struct iovec iov[TOTEM_PARTS_MAX];
@@ -372,12 +309,12 @@ parts_deliver(struct cs_host *host, const struct totem_output *output)
 	for (size_t i = 1; i < output->part_count; i++)
 		iov[i] = (struct iovec) { (void *) (uintptr_t) output->parts[i].data,
 		    output->parts[i].len };
-	return cpg->deliver_parts(host->engine, output->origin, output->origin_incarnation, iov,
-	    output->part_count);
+	return cpg->deliver_parts(host->mock.engine, output->origin, output->origin_incarnation,
+	    iov, output->part_count);
 }
 
 static void
-on_deliver(struct cs_host *host, struct totem_output *output)
+on_deliver(struct node *host, struct totem_output *output)
 {
 	struct buf_reader in;
 
@@ -386,7 +323,7 @@ on_deliver(struct cs_host *host, struct totem_output *output)
 	totem_join(host->totem, output);
 	in = buf_reader(output->data, output->len);
 	if (buf_get_u32(&in) == SERVICE_CPG)
-		cpg->deliver(host->engine, output->origin, output->origin_incarnation, in.at,
+		cpg->deliver(host->mock.engine, output->origin, output->origin_incarnation, in.at,
 		    in.left);
 	else
 		on_barrier(host, &in);
@@ -395,7 +332,7 @@ on_deliver(struct cs_host *host, struct totem_output *output)
 static void
 send_to(uint32_t node_id, const uint8_t *data, size_t len)
 {
-	struct cs_host *to = &node[node_id - 1];
+	struct node *to = &node[node_id - 1];
 	struct frame *frame = &to->inbox[to->inbox_head % INBOX_FRAMES];
 
 	if (to->inbox_head - to->inbox_tail == INBOX_FRAMES || len > FRAME_BYTES)
@@ -406,7 +343,7 @@ send_to(uint32_t node_id, const uint8_t *data, size_t len)
 }
 
 static void
-carry_out(struct cs_host *host)
+carry_out(struct node *host)
 {
 	struct totem_output output;
 
@@ -436,13 +373,13 @@ carry_out(struct cs_host *host)
 }
 
 static void
-synchronise(struct cs_host *host)
+synchronise(struct node *host)
 {
 	uint8_t barrier[8];
 	struct buf_writer out = buf_writer(barrier, sizeof barrier);
 	struct iovec iov = { .iov_base = barrier, .iov_len = sizeof barrier };
 
-	if (!host->syncing || host->sync_sent || cpg->sync_process(host->engine) != 0)
+	if (!host->syncing || host->sync_sent || cpg->sync_process(host->mock.engine) != 0)
 		return;
 	buf_put_u64(&out, host->ring_seq);
 	host->sync_sent = submit(host, SERVICE_BARRIER, &iov, 1, TOTEM_AGREED) == 0;
@@ -450,11 +387,12 @@ synchronise(struct cs_host *host)
 
 /* Lets a daemon run its main loop once, and then its client. */
 static void
-turn(struct cs_host *host, uint64_t send_limit)
+turn(struct node *host, uint64_t send_limit)
 {
 	uint32_t end = host->inbox_head;
 
 	now_ns += TURN_NS;
+	host->mock.now_ns = now_ns;
 	if (host->inbox_tail != end) {
 		for (; host->inbox_tail != end; host->inbox_tail++) {
 			const struct frame *frame = &host->inbox[host->inbox_tail % INBOX_FRAMES];
@@ -492,7 +430,7 @@ pipe_init(struct pipe *pipe)
 static void
 node_init(uint32_t node_id)
 {
-	struct cs_host *host = &node[node_id - 1];
+	struct node *host = &node[node_id - 1];
 	uint32_t peers[NODES - 1];
 	struct totem_config config = {
 		.node_id = node_id, .incarnation = node_id, .cluster_hash = 1, .seed = node_id,
@@ -503,12 +441,19 @@ node_init(uint32_t node_id)
 	for (uint32_t i = 1, k = 0; i <= NODES; i++)
 		if (i != node_id)
 			peers[k++] = i;
-	host->head.ops = &ops;
-	host->node_id = host->conn.node_id = node_id;
+	mock_host_init(&host->mock);
+	host->mock.ops.multicast = host_multicast;
+	host->mock.ops.multicast_room = host_room;
+	host->mock.ops.reply = host_reply;
+	host->mock.ops.event = host_event;
+	host->mock.ops.disconnect = host_disconnect;
+	host->mock.printed_priority = LOG_ERR;
+	host->conn.mock.pid = (pid_t) (100 + node_id);
+	host->mock.node_id = host->conn.node_id = node_id;
 	host->inbox = calloc(INBOX_FRAMES, sizeof host->inbox[0]);
-	if (host->inbox == NULL || totem_new(&config, &host->totem) < 0
-	    || cpg->init(host, &host->engine) < 0)
+	if (host->inbox == NULL || totem_new(&config, &host->totem) < 0)
 		broken("no memory");
+	mock_engine_start(&host->mock);
 	pipe_init(&host->conn.to_daemon);
 	pipe_init(&host->conn.to_client);
 	totem_start(host->totem, now_ns);
@@ -516,7 +461,7 @@ node_init(uint32_t node_id)
 }
 
 static void
-client_open(struct cs_host *host)
+client_open(struct node *host)
 {
 	struct cpg_wire_open hello = { 0 };
 	struct cpg_wire_name name = { .length = 4, .value = "work" };
@@ -524,10 +469,10 @@ client_open(struct cs_host *host)
 	    .len = sizeof hello };
 	struct cs_request join = { .function = CPG_CALL_JOIN, .data = &name, .len = sizeof name };
 
-	if (cpg->conn_open(host->engine, &host->conn) != 0)
+	if (cpg->conn_open(host->mock.engine, &host->conn.mock) != 0)
 		broken("conn_open() failed");
-	cpg->request(host->engine, &host->conn, &open);
-	cpg->request(host->engine, &host->conn, &join);
+	cpg->request(host->mock.engine, &host->conn.mock, &open);
+	cpg->request(host->mock.engine, &host->conn.mock, &join);
 	carry_out(host);
 }
 
@@ -535,7 +480,7 @@ static bool
 all_active(void)
 {
 	for (size_t i = 0; i < NODES; i++)
-		if (!node[i].active || node[i].members != NODES)
+		if (!node[i].mock.active || node[i].members != NODES)
 			return false;
 	return true;
 }

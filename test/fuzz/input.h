@@ -49,18 +49,6 @@ input_block(struct input *in, size_t want, size_t *ret_len)
 	return block;
 }
 
-/* Reads the bytes that the code under test gives out, so that a sanitizer checks their range. */
-static inline void
-input_touch(const void *data, size_t len)
-{
-	void *volatile copy = malloc(len > 0 ? len : 1);
-
-	FUZZ_REQUIRE(copy != NULL);
-	if (len > 0)
-		memcpy(copy, data, len);
-	free(copy);
-}
-
 /* Returns a copy of a real message, in a block like that of input_block().  The input replaces up
  * to seven pieces of it, and may cut it off or append to it.  Zeros leave it as it is. */
 static inline uint8_t *

@@ -40,18 +40,18 @@ test_fuzz_replay_ipc_SOURCES = test/fuzz/target_ipc.c $(cfg_la_SOURCES) exec/ipc
 test_fuzz_replay_ipc_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_ipc_SOURCES += exec/ipc/shared.c
 test_fuzz_replay_ipc_SOURCES += exec/ipc/aside.c exec/ipc/admit.c exec/ipc/trim.c exec/ipc/watch.c
-test_fuzz_replay_ipc_LDADD = libbase.la
+test_fuzz_replay_ipc_LDADD = libmockhost.la libbase.la
 test_fuzz_replay_data_ring_SOURCES = test/fuzz/target_data_ring.c $(replay_common)
 test_fuzz_replay_sync_SOURCES = test/fuzz/target_sync.c $(replay_common)
 test_fuzz_replay_sync_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
 test_fuzz_replay_door_SOURCES = test/fuzz/target_door.c $(replay_common)
 test_fuzz_replay_door_LDADD = libtotem.la libbase.la
 test_fuzz_replay_cfg_SOURCES = test/fuzz/target_engine.c $(cfg_la_SOURCES) $(replay_common)
-test_fuzz_replay_cfg_LDADD = libbase.la
+test_fuzz_replay_cfg_LDADD = libmockhost.la libbase.la
 test_fuzz_replay_cfg_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_votequorum_SOURCES = test/fuzz/target_engine.c $(votequorum_la_SOURCES) \
 	$(replay_common)
-test_fuzz_replay_votequorum_LDADD = libbase.la
+test_fuzz_replay_votequorum_LDADD = libmockhost.la libbase.la
 test_fuzz_replay_votequorum_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_replica_SOURCES = test/fuzz/target_replica.c $(replica_core_sources) \
 	$(replay_common)
@@ -76,10 +76,10 @@ test_fuzz_replay_replies_CFLAGS = $(AM_CFLAGS)
 check_PROGRAMS += test/fuzz/replay_cmap test/fuzz/replay_sam
 test_fuzz_replay_cmap_SOURCES = test/fuzz/target_keys.c $(cmap_la_SOURCES) $(replay_common)
 test_fuzz_replay_cmap_CFLAGS = $(AM_CFLAGS)
-test_fuzz_replay_cmap_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
+test_fuzz_replay_cmap_LDADD = libmockhost.la libcore.la libtotem.la libnet.la libbase.la -lpthread
 test_fuzz_replay_sam_SOURCES = test/fuzz/target_keys.c $(sam_la_SOURCES) $(replay_common)
 test_fuzz_replay_sam_CFLAGS = $(AM_CFLAGS)
-test_fuzz_replay_sam_LDADD = libcore.la libtotem.la libnet.la libbase.la -lpthread
+test_fuzz_replay_sam_LDADD = libmockhost.la libcore.la libtotem.la libnet.la libbase.la -lpthread
 if HAVE_PROTON
 check_PROGRAMS += test/fuzz/replay_broker
 endif
@@ -89,12 +89,12 @@ test_fuzz_replay_broker_CFLAGS = $(AM_CFLAGS) $(PROTON_CFLAGS)
 if HAVE_CHECK
 check_PROGRAMS += test/fuzz/replay_cpg
 test_fuzz_replay_cpg_SOURCES = test/fuzz/target_cpg.c $(replay_common)
-test_fuzz_replay_cpg_LDADD = libcpgengine.la libbase.la
+test_fuzz_replay_cpg_LDADD = libcpgengine.la libmockhost.la libbase.la
 check_PROGRAMS += test/fuzz/replay_dispatch
 test_fuzz_replay_dispatch_SOURCES = test/fuzz/target_dispatch.c exec/services/engines.c \
 	exec/services/sync.c $(replay_common)
 test_fuzz_replay_dispatch_CFLAGS = $(AM_CFLAGS)
-test_fuzz_replay_dispatch_LDADD = libcpgengine.la libbase.la
+test_fuzz_replay_dispatch_LDADD = libcpgengine.la libmockhost.la libbase.la
 endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
 	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py

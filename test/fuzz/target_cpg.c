@@ -14,7 +14,7 @@
 #define CONNS_MAX	12u
 
 static void
-on_events(struct world *world, struct cs_conn *conn, enum world_moment moment)
+on_events(struct world *world, struct world_conn *conn, enum world_moment moment)
 {
 	(void) world;
 	(void) moment;
@@ -25,7 +25,7 @@ on_events(struct world *world, struct cs_conn *conn, enum world_moment moment)
 static void
 forge(struct world *world, struct input *in, uint32_t node)
 {
-	struct cs_host *host = &world->nodes[node];
+	struct world_node *host = &world->nodes[node];
 	uint32_t sender = input_number(in, 1) % (NODES + 1);
 	struct cpg_message message;
 	size_t len;
@@ -35,7 +35,7 @@ forge(struct world *world, struct input *in, uint32_t node)
 		world->moment = WORLD_MESSAGE;
 		if (cpg_message_decode(data, len, &message) == 0)
 			FUZZ_REQUIRE(message.payload_len <= len);
-		cs_engine_descriptor.deliver(host->engine, sender + 1,
+		cs_engine_descriptor.deliver(host->mock.engine, sender + 1,
 		    sender < NODES ? world->nodes[sender].incarnation : 1, data, len);
 		for (size_t i = 0; i < world->conn_count; i++)
 			on_events(world, world->conns[i], WORLD_MESSAGE);
@@ -46,7 +46,7 @@ forge(struct world *world, struct input *in, uint32_t node)
 static void
 client(struct world *world, struct input *in, uint32_t what)
 {
-	struct cs_conn *conn;
+	struct world_conn *conn;
 	size_t len;
 	uint8_t *data;
 
@@ -54,11 +54,11 @@ client(struct world *world, struct input *in, uint32_t what)
 		return;
 	conn = world->conns[input_number(in, 1) % world->conn_count];
 	data = input_block(in, input_number(in, 2) % 600, &len);
-	if (conn->closed) {
+	if (conn->mock.closed) {
 		world_close(world, conn);
 	} else if ((what & 8) != 0) {
 		(void) world_record(world, conn, what >> 4, data, len, NULL, 0);
-	} else if (world->nodes[conn->node].active) {
+	} else if (world->nodes[conn->node].mock.active) {
 		world->moment = WORLD_MESSAGE;
 		(void) world_call(world, conn, what >> 4, data, len);
 	}
@@ -72,12 +72,12 @@ member(struct world *world, struct input *in, uint32_t node)
 {
 	struct cpg_wire_open flags = { .flags = input_number(in, 1) };
 	struct cpg_wire_name name = world_name((input_number(in, 1) & 1) != 0 ? "a" : "b");
-	struct cs_conn *conn;
+	struct world_conn *conn;
 
 	if (world->conn_count == CONNS_MAX)
 		return;
 	conn = world_open(world, node, (pid_t) (1 + world->conn_count));
-	if (!world->nodes[node].active)
+	if (!world->nodes[node].mock.active)
 		return;
 	world->moment = WORLD_MESSAGE;
 	(void) world_call(world, conn, CPG_CALL_OPEN, &flags, sizeof flags);
@@ -89,7 +89,7 @@ change(struct world *world, struct input *in, uint32_t node)
 {
 	uint32_t groups = input_number(in, 1), group[WORLD_NODES] = { 0 };
 
-	if ((groups & 0x80) != 0 && world->nodes[node].engine != NULL) {
+	if ((groups & 0x80) != 0 && world->nodes[node].mock.engine != NULL) {
 		world_crash(world, node);
 		world_restart(world, node);
 	}

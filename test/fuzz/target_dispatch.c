@@ -14,7 +14,7 @@
 #include "exec/stats/stats.h"
 #include "test/fuzz/input.h"
 
-/* The daemon and the simulated cluster both define this struct. */
+/* The daemon and the mock host both define this struct. */
 #define cs_host world_host
 #include "test/support/cpg_world.h"
 #undef cs_host
@@ -90,7 +90,7 @@ cluster_new(void)
 	world_rings(world, together, false);
 	world_settle(world);
 	for (uint32_t node = 0; node < NODES; node++) {
-		struct cs_conn *conn = world_open(world, node, 1);
+		struct world_conn *conn = world_open(world, node, 1);
 
 		(void) world_call(world, conn, CPG_CALL_OPEN, &flags, sizeof flags);
 		(void) world_call(world, conn, CPG_CALL_JOIN, &name, sizeof name);
@@ -135,9 +135,9 @@ parts_deliver(struct engines *set, struct input *in, uint32_t origin, size_t len
 }
 
 static void
-events_compare(struct cs_conn *a, struct cs_conn *b)
+events_compare(struct world_conn *a, struct world_conn *b)
 {
-	FUZZ_REQUIRE(a->event_count == b->event_count && a->closed == b->closed);
+	FUZZ_REQUIRE(a->event_count == b->event_count && a->mock.closed == b->mock.closed);
 	for (size_t i = 0; i < a->event_count; i++)
 		FUZZ_REQUIRE(a->events[i].function == b->events[i].function
 		    && a->events[i].len == b->events[i].len
@@ -157,7 +157,7 @@ whole_deliver(uint32_t origin, size_t len)
 	(void) buf_get_u16(&in);
 	if (!buf_reader_ok(&in) || service != cs_engine_descriptor.service_id)
 		return false;
-	cs_engine_descriptor.deliver(whole->nodes[0].engine, origin, 0, in.at, in.left);
+	cs_engine_descriptor.deliver(whole->nodes[0].mock.engine, origin, 0, in.at, in.left);
 	return cpg_message_decode(in.at, in.left, &decoded) == 0
 	    && decoded.type != CPG_MESSAGE_MCAST;
 }
@@ -178,7 +178,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		cut = cluster_new();
 		whole = cluster_new();
 	}
-	host.instance = cut->nodes[0].engine;
+	host.instance = cut->nodes[0].mock.engine;
 	/* The barrier has no engines, because the cluster has synchronised the cpg engine. */
 	sync_init(&set.sync, NULL, 0);
 	engines_configuration(&set, &ring);

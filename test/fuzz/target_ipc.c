@@ -10,7 +10,6 @@
  */
 #include <fcntl.h>
 #include <poll.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
@@ -19,8 +18,8 @@
 
 #include "exec/ipc/closer.h"
 #include "exec/ipc/internal.h"
-#include <corosync/engine/engine.h>
 #include "test/fuzz/input.h"
+#include "test/support/mock_host.h"
 
 #define CLIENTS		2u
 #define FDS_MAX		64u	/* each of 32 operations may open a client */
@@ -29,8 +28,6 @@
 #define TURNS_MAX	16u	/* of the loop, because a hostile client may keep it busy */
 #define BACKLOG_BYTES	65536u	/* half of a ring */
 #define MAP_BYTES	(IPC_PAGE_BYTES + IPC_REPLY_BYTES_MAX + 2 * IPC_RING_SMALL_BYTES)
-
-extern const struct cs_engine cs_engine_descriptor;
 
 struct job {
 	int fd;
@@ -50,13 +47,6 @@ struct client {
 	uint32_t at;		/* the head of its ring to the daemon */
 };
 
-struct cs_host {
-	struct cs_host_head head;
-	void *engine;
-	size_t requests, replies;
-	uint64_t expire_ns;		/* when the engine's timer expires; 0: not set */
-};
-
 static struct job jobs[FDS_MAX];
 static size_t job_count;
 static struct timer timers[TIMERS_MAX];
@@ -65,7 +55,7 @@ static qb_loop_timer_handle timer_last;
 static int tick_fd;			/* -1: the timer is not set */
 static struct client clients[CLIENTS];
 static struct input *under_way;		/* the input from which the callbacks read on */
-static size_t opened, closed;
+static size_t opened, closed, requests, replies;
 
 /* --- the main loop ------------------------------------------------------------------------- */
 
@@ -266,20 +256,9 @@ append(struct client *client, struct input *in, uint32_t what)
 /* --- the daemon's side ---------------------------------------------------------------------- */
 
 static int
-authorise(void *host, uid_t uid, gid_t gid, pid_t pid)
-{
-	(void) host;
-	(void) uid;
-	(void) gid;
-	(void) pid;
-	return 0;
-}
-
-static int
 on_opened(void *host, struct ipc_conn *conn)
 {
-	struct cs_host *self = host;
-	int r = cs_engine_descriptor.conn_open(self->engine, (struct cs_conn *) (void *) conn);
+	int r = mock_server_handlers.opened(host, conn);
 
 	opened += r == 0;
 	return r;
@@ -288,10 +267,8 @@ on_opened(void *host, struct ipc_conn *conn)
 static void
 on_closed(void *host, struct ipc_conn *conn)
 {
-	struct cs_host *self = host;
-
 	closed++;
-	cs_engine_descriptor.conn_close(self->engine, (struct cs_conn *) (void *) conn);
+	mock_server_handlers.closed(host, conn);
 }
 
 /* Sometimes changes the shared memory of a client while the daemon works on its request. */
@@ -306,16 +283,12 @@ meanwhile(void)
 static void
 on_request(void *host, struct ipc_conn *conn, uint32_t function, const void *data, size_t len)
 {
-	struct cs_host *self = host;
-	struct cs_request request = { .function = function, .data = data, .len = len };
-
 	meanwhile();
-	self->requests++;
-	cs_engine_descriptor.request(self->engine, (struct cs_conn *) (void *) conn, &request);
+	requests++;
+	mock_server_handlers.request(host, conn, function, data, len);
 	/* At most one request waits for the answers of other nodes.  A client that disconnected
 	 * gets no reply. */
-	FUZZ_REQUIRE(self->replies <= self->requests
-	    && self->requests - self->replies <= 1 + closed);
+	FUZZ_REQUIRE(replies <= requests && requests - replies <= 1 + closed);
 }
 
 static int
@@ -341,33 +314,14 @@ on_record(void *host, struct ipc_conn *conn, uint32_t function, const void *data
 	return 0;
 }
 
-static void
-congested(void *host, bool on)
-{
-	(void) host;
-	(void) on;
-}
-
-static void
-on_log(void *host, int priority, const char *text)
-{
-	(void) host;
-	(void) priority;
-	FUZZ_REQUIRE(text != NULL);
-}
-
 /* --- what the cfg engine asks of its host --------------------------------------------------- */
-
-static uint32_t host_node_id(const struct cs_host *host) { (void) host; return 1; }
-static uid_t host_uid(const struct cs_conn *conn) { (void) conn; return 0; }
-static pid_t host_pid(const struct cs_conn *conn) { (void) conn; return 1; }
-static const char *host_transport(const struct cs_host *host) { (void) host; return "udpu"; }
 
 static void
 host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
 {
-	host->replies++;
-	ipc_reply((struct ipc_conn *) (void *) conn, data, len);
+	(void) host;
+	replies++;
+	ipc_reply(conn->ipc, data, len);
 }
 
 static int
@@ -400,39 +354,6 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 	return 0;
 }
 
-static void
-host_log(const struct cs_host *host, int priority, const char *format, ...)
-{
-	char line[64];
-	va_list args;
-
-	(void) host;
-	(void) priority;
-	va_start(args, format);
-	(void) vsnprintf(line, sizeof line, format, args);
-	va_end(args);
-}
-
-static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
-    size_t count)
-{
-	(void) host;
-	return ipc_event((struct ipc_conn *) (void *) conn, function, iov, count);
-}
-
-static void *
-host_private(const struct cs_conn *conn)
-{
-	return ipc_conn_private((const struct ipc_conn *) (const void *) conn);
-}
-
-static void
-host_private_set(struct cs_conn *conn, void *value)
-{
-	ipc_conn_private_set((struct ipc_conn *) (void *) conn, value);
-}
-
 static int
 host_command(struct cs_host *host, enum cs_command command, const void *data, size_t len)
 {
@@ -441,54 +362,19 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 	return len % 2 == 0 ? 0 : -(int) command;
 }
 
-static int
-host_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
+static void
+host_start(struct cs_host *host)
 {
-	(void) host;
-	(void) key;
-	(void) ret_value;
-	return -ENOENT;
+	mock_host_init(host);
+	mock_server_attach(host);
+	host->active = true;
+	host->ops.reply = host_reply;
+	host->ops.node_info = host_node_info;
+	host->ops.node_link = host_node_link;
+	host->ops.ignore = host_ignore;
+	host->ops.command = host_command;
+	mock_engine_start(host);
 }
-
-static int
-host_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_track_id)
-{
-	(void) host;
-	(void) key;
-	*ret_track_id = events;
-	return 0;
-}
-
-static const struct cs_store_ops *
-host_store(struct cs_host *host)
-{
-	static const struct cs_store_ops store = { .size = sizeof store, .get = host_get,
-		.track = host_track };
-
-	(void) host;
-	return &store;
-}
-
-static bool
-host_may(const struct cs_host *host, const struct cs_conn *conn)
-{
-	(void) host;
-	(void) conn;
-	return true;
-}
-
-static uint64_t host_now(const struct cs_host *host) { (void) host; return 1; }
-static void host_timer(struct cs_host *host, uint64_t at_ns) { host->expire_ns = at_ns; }
-static bool host_active(const struct cs_host *host) { (void) host; return true; }
-
-static const struct cs_host_ops ops = {
-	.node_id = host_node_id, .reply = host_reply, .conn_uid = host_uid, .conn_pid = host_pid,
-	.node_info = host_node_info, .ignore = host_ignore, .transport = host_transport,
-	.log = host_log, .event = host_event, .conn_private = host_private,
-	.conn_private_set = host_private_set, .command = host_command, .store = host_store,
-	.conn_may_change = host_may, .now_ns = host_now, .timer = host_timer,
-	.is_active = host_active, .node_link = host_node_link,
-};
 
 /* --- the client's side ----------------------------------------------------------------------- */
 
@@ -569,8 +455,8 @@ client_open(struct client *client, const char *name, struct input *in, uint32_t 
 static void
 time_passes(struct ipc_server *server, struct cs_host *host, uint32_t what)
 {
-	if ((what & 0x40) != 0 && host->expire_ns != 0) {
-		host->expire_ns = 0;
+	if ((what & 0x40) != 0 && host->timer_ns != 0) {
+		host->timer_ns = 0;
 		cs_engine_descriptor.expire(host->engine);
 	}
 	if ((what & 0x08) != 0)
@@ -619,25 +505,25 @@ operate(struct ipc_server *server, struct cs_host *host, const char *name, struc
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static const struct ipc_handlers handlers = {
-		.authorise = authorise, .opened = on_opened, .closed = on_closed,
-		.request = on_request, .record = on_record, .congested = congested,
-		.log = on_log,
-	};
+	struct ipc_handlers handlers = mock_server_handlers;
 	struct input in = { .at = data, .left = len };
-	struct cs_host host = { .head.ops = &ops };
+	struct cs_host host;
 	char name[IPC_NAME_BYTES_MAX];
 	struct ipc_config config = { .name = name, .backlog_bytes_max = BACKLOG_BYTES };
 	struct ipc_server *server;
 
 	(void) snprintf(name, sizeof name, "fuzz%d", (int) getpid());
 	under_way = &in;
-	opened = closed = 0;
+	opened = closed = requests = replies = 0;
 	timer_last = 0;
 	tick_fd = -1;
 	for (size_t i = 0; i < CLIENTS; i++)
 		clients[i] = (struct client) { .fd = -1 };
-	FUZZ_REQUIRE(cs_engine_descriptor.init(&host, &host.engine) == 0);
+	handlers.opened = on_opened;
+	handlers.closed = on_closed;
+	handlers.request = on_request;
+	handlers.record = on_record;
+	host_start(&host);
 	FUZZ_REQUIRE(ipc_server_new(NULL, &config, &handlers, &host, &server) == 0);
 	client_open(&clients[0], name, &in, 0);
 	loop_run();

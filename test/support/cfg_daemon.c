@@ -23,13 +23,6 @@ pid_t cfg_daemon_pid;
 uint32_t cfg_daemon_answer_ms = 3600000;
 bool cfg_daemon_waits, cfg_daemon_has_links;
 
-static uint32_t
-host_node_id(const struct cs_host *host)
-{
-	(void) host;
-	return cfg_daemon_waits ? 0 : LOCAL;
-}
-
 /* Describes nodes 1 to 100.  Node 7 is the local one, node 9 is missing, node 10 is heard but in no
  * ring with it, and nodes with even numbers have an IPv6 address. */
 static int
@@ -101,13 +94,6 @@ host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
 	return 0;
 }
 
-static const char *
-host_transport(const struct cs_host *host)
-{
-	(void) host;
-	return "udpu";
-}
-
 static int
 host_command(struct cs_host *host, enum cs_command command, const void *data, size_t len)
 {
@@ -130,7 +116,8 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 static bool
 host_may_change(const struct cs_host *host, const struct cs_conn *conn)
 {
-	return host->head.ops->conn_uid(conn) == getuid();
+	(void) host;
+	return conn->uid == getuid();
 }
 
 static int
@@ -153,33 +140,6 @@ host_store_set(struct cs_host *host, const struct cs_conn *client, const char *k
 	    || strstr(key, "members.") != NULL);
 	ck_assert_uint_gt(value->len, 0);
 	return 0;
-}
-
-static int
-host_store_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_track_id)
-{
-	(void) host;
-	(void) key;
-	(void) events;
-	*ret_track_id = 1;
-	return 0;
-}
-
-static const struct cs_store_ops *
-host_store(struct cs_host *host)
-{
-	static const struct cs_store_ops store = { .size = sizeof store, .get = host_store_get,
-		.set = host_store_set, .track = host_store_track };
-
-	(void) host;
-	return &store;
-}
-
-static bool
-host_is_active(const struct cs_host *host)
-{
-	(void) host;
-	return true;
 }
 
 static uint16_t
@@ -212,7 +172,7 @@ ring_form(struct cs_host *host)
 	for (uint32_t id = 1; id <= NODES; id++)
 		if (id != 9 && id != 10)
 			member[ring.member_count++] = (struct cs_member) { id, 1000 + id };
-	cs_engine_descriptor.confchg(host->instance, &ring);
+	cs_engine_descriptor.confchg(host->engine, &ring);
 }
 
 /* As in the daemon, the host does what an engine has requested after the engine has returned. */
@@ -224,9 +184,25 @@ host_turned(void *data)
 
 	message_len = 0;
 	if (len > 0)
-		cs_engine_descriptor.deliver(host->instance, LOCAL, 1000 + LOCAL, message, len);
+		cs_engine_descriptor.deliver(host->engine, LOCAL, 1000 + LOCAL, message, len);
 	if (ends)
 		_exit(CFG_DAEMON_ENDED);
+}
+
+static void
+host_prepare(struct cs_host *host)
+{
+	host->node_id = cfg_daemon_waits ? 0 : LOCAL;
+	host->active = true;
+	host->ops.node_info = host_node_info;
+	host->ops.node_link = host_node_link;
+	host->ops.ignore = host_ignore;
+	host->ops.command = host_command;
+	host->ops.conn_may_change = host_may_change;
+	host->ops.peer_version = host_peer_version;
+	host->ops.multicast = host_multicast;
+	host->store_ops.get = host_store_get;
+	host->store_ops.set = host_store_set;
 }
 
 void
@@ -234,14 +210,7 @@ cfg_daemon_start(void)
 {
 	static const struct mock_daemon daemon = {
 		.service = "cfg", .backlog_bytes_max = 1024, .grace_ns = 1,
-		.started = ring_form, .turned = host_turned,
-		.ops = {
-			.node_id = host_node_id, .node_info = host_node_info, .ignore = host_ignore,
-			.transport = host_transport, .command = host_command, .store = host_store,
-			.conn_may_change = host_may_change, .is_active = host_is_active,
-			.peer_version = host_peer_version, .multicast = host_multicast,
-			.node_link = host_node_link,
-		},
+		.prepare = host_prepare, .started = ring_form, .turned = host_turned,
 	};
 
 	cfg_daemon_pid = mock_daemon_start(&daemon);

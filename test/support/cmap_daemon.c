@@ -10,73 +10,9 @@
 #include "test/support/mock_daemon.h"
 
 static struct kv *store;
-static struct kv_owner engine, statistics_owner;
+static struct kv_owner statistics_owner;
 static uint64_t calls;
 static pid_t daemon_pid;
-
-static int
-host_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
-{
-	(void) host;
-	return kv_get(store, key, ret_value);
-}
-
-static int
-host_set(struct cs_host *host, const struct cs_conn *client, const char *key,
-    const struct cs_value *value)
-{
-	(void) host;
-	return kv_set(store, client != NULL ? KV_CLIENT : KV_DAEMON, key, value);
-}
-
-static int
-host_remove(struct cs_host *host, const struct cs_conn *client, const char *key)
-{
-	(void) host;
-	return kv_remove(store, client != NULL ? KV_CLIENT : KV_DAEMON, key);
-}
-
-static int
-host_next(struct cs_host *host, const char *prefix, const char *after, const char **ret_key,
-    struct cs_value *ret_value)
-{
-	(void) host;
-	return kv_next(store, prefix, after, ret_key, ret_value);
-}
-
-static int
-host_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_track_id)
-{
-	(void) host;
-	return kv_track(store, &engine, key, events, ret_track_id);
-}
-
-static int
-host_untrack(struct cs_host *host, uint64_t track_id)
-{
-	(void) host;
-	return kv_untrack(store, &engine, track_id);
-}
-
-static int
-host_protect(struct cs_host *host, const char *prefix)
-{
-	(void) host;
-	return kv_protect(store, prefix);
-}
-
-static const struct cs_store_ops store_ops = {
-	.size = sizeof store_ops, .get = host_get, .set = host_set, .remove = host_remove,
-	.next = host_next, .track = host_track, .untrack = host_untrack,
-	.protect = host_protect,
-};
-
-static const struct cs_store_ops *
-host_store(struct cs_host *host)
-{
-	(void) host;
-	return &store_ops;
-}
 
 static int
 statistic_get(void *instance, const char *key, struct cs_value *ret_value)
@@ -139,10 +75,9 @@ store_report(void *host)
 }
 
 static void
-engine_started(struct cs_host *host)
+host_prepare(struct cs_host *host)
 {
-	engine.instance = host->instance;
-	engine.changed = cs_engine_descriptor.changed;
+	mock_store_attach(host, store);
 }
 
 void
@@ -150,8 +85,7 @@ cmap_daemon_start(size_t client_bytes_max)
 {
 	static const struct mock_daemon daemon = {
 		.service = "cmap", .backlog_bytes_max = 1024 * 1024, .grace_ns = 1000000000,
-		.started = engine_started, .turned = store_report, .answering = store_report,
-		.ops = { .store = host_store },
+		.prepare = host_prepare, .turned = store_report, .answering = store_report,
 	};
 
 	store = kv_new(client_bytes_max);

@@ -5,7 +5,6 @@
  * engine.
  */
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -69,26 +68,17 @@ world_pick(struct world *world, uint32_t below)
 
 /* --- functions of the host for the engine --------------------------------------------------- */
 
-static uint32_t host_node_id(const struct cs_host *host) { return world_id(host->index); }
-static uint64_t host_now_ns(const struct cs_host *host) { (void) host; return 1; }
-static bool host_is_active(const struct cs_host *host) { return host->active; }
-static pid_t host_conn_pid(const struct cs_conn *conn) { return conn->pid; }
-static uid_t host_conn_uid(const struct cs_conn *conn) { (void) conn; return 0; }
-static bool host_conn_is_closing(const struct cs_conn *conn) { return conn->closing; }
-static void *host_conn_private(const struct cs_conn *conn) { return conn->private; }
-static void host_conn_private_set(struct cs_conn *conn, void *value) { conn->private = value; }
-static size_t host_room(const struct cs_host *host) { (void) host; return 1 << 20; }
-
 static int
-host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
+host_multicast(struct cs_host *mock, enum cs_guarantee guarantee, const struct iovec *iov,
     size_t iov_count)
 {
+	struct world_node *host = (struct world_node *) mock;
 	struct world_message message = { .node = host->index, .safe = guarantee == CS_SAFE };
 	struct world_queue *queue = &host->app;
 	uint8_t *at;
 
 	message.kind = WORLD_APP;
-	if (!host->active) {
+	if (!host->mock.active) {
 		if (!host->syncing || host->sync_sent
 		    || host->world->moment == WORLD_ACTIVATION)
 			broken("multicast() while neither active nor asked to synchronise");
@@ -112,8 +102,10 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 }
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+host_reply(struct cs_host *host, struct cs_conn *mock, const void *data, size_t len)
 {
+	struct world_conn *conn = (struct world_conn *) mock;
+
 	(void) host;
 	if (conn->answered || len > sizeof conn->reply)
 		broken("answered twice, or too much");
@@ -123,9 +115,10 @@ host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t 
 }
 
 static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
+host_event(struct cs_host *host, struct cs_conn *mock, uint32_t function,
     const struct iovec *iov, size_t iov_count)
 {
+	struct world_conn *conn = (struct world_conn *) mock;
 	struct world_event *event = &conn->events[conn->event_count];
 	uint8_t *at;
 
@@ -133,7 +126,7 @@ host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
 	event->len = 0;
 	for (size_t i = 0; i < iov_count; i++)
 		event->len += iov[i].iov_len;
-	if (conn->closed)
+	if (conn->mock.closed)
 		return -ENOBUFS;
 	if (conn->event_bytes_max > 0 && event->len > conn->event_bytes_max)
 		return -EMSGSIZE;
@@ -150,59 +143,20 @@ host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function,
 	return 0;
 }
 
-static void
-host_disconnect(struct cs_host *host, struct cs_conn *conn, const char *why)
-{
-	(void) host;
-	(void) why;
-	conn->closed = true;
-}
-
-static int
-host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
-{
-	(void) host;
-	(void) index;
-	(void) ret_info;
-	return -ENOENT;
-}
-
-static int
-host_ignore(struct cs_host *host, const uint32_t *node_ids, size_t count)
-{
-	(void) host;
-	(void) node_ids;
-	(void) count;
-	return -EINVAL;
-}
-
-static const char *host_transport(const struct cs_host *host) { (void) host; return "none"; }
-
-static void
-host_log(const struct cs_host *host, int priority, const char *format, ...)
-{
-	struct cs_host *self = &host->world->nodes[host->index];
-	char line[256];
-	va_list args;
-
-	va_start(args, format);
-	(void) vsnprintf(line, sizeof line, format, args);
-	va_end(args);
-	self->log_count[priority & 7]++;
-	if (getenv("WORLD_LOG") != NULL)
-		fprintf(stderr, "node %u: %s\n", world_id(host->index), line);
-}
-
 static uint16_t
-host_peer_version(const struct cs_host *host, uint32_t node_id)
+host_peer_version(const struct cs_host *mock, uint32_t node_id)
 {
+	const struct world_node *host = (const struct world_node *) mock;
+
 	return node_id == host->world->released_id ? 2 : cs_engine_descriptor.version;
 }
 
 static void
-host_safe_ahead(const struct cs_host *host, uint32_t node_id,
+host_safe_ahead(const struct cs_host *mock, uint32_t node_id,
     void (*show)(void *argument, const void *head, size_t len), void *argument)
 {
+	const struct world_node *host = (const struct world_node *) mock;
+
 	for (size_t i = host->delivered + 1; host->moving && i < host->gap; i++) {
 		const struct world_message *m = &host->world->rings[host->ring].order.items[i];
 
@@ -211,21 +165,10 @@ host_safe_ahead(const struct cs_host *host, uint32_t node_id,
 	}
 }
 
-static const struct cs_host_ops world_ops = {
-	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
-	.multicast_room = host_room, .is_active = host_is_active, .reply = host_reply,
-	.event = host_event, .disconnect = host_disconnect, .conn_pid = host_conn_pid,
-	.conn_uid = host_conn_uid, .conn_is_closing = host_conn_is_closing,
-	.conn_private = host_conn_private,
-	.conn_private_set = host_conn_private_set, .node_info = host_node_info,
-	.ignore = host_ignore, .transport = host_transport, .log = host_log,
-	.peer_version = host_peer_version, .safe_ahead = host_safe_ahead,
-};
-
 /* --- connections --------------------------------------------------------------------------- */
 
 void
-world_events_drop(struct cs_conn *conn)
+world_events_drop(struct world_conn *conn)
 {
 	for (size_t i = 0; i < conn->event_count; i++)
 		free(conn->events[i].data);
@@ -236,7 +179,7 @@ static void
 drain(struct world *world, uint32_t node)
 {
 	for (size_t i = 0; i < world->conn_count; i++) {
-		struct cs_conn *conn = world->conns[i];
+		struct world_conn *conn = world->conns[i];
 
 		if (conn->node == node && world->on_events != NULL
 		    && (conn->event_count > 0 || conn->answered))
@@ -244,24 +187,24 @@ drain(struct world *world, uint32_t node)
 	}
 }
 
-struct cs_conn *
+struct world_conn *
 world_open(struct world *world, uint32_t node, pid_t pid)
 {
-	struct cs_conn *conn = calloc(1, sizeof *conn);
+	struct world_conn *conn = calloc(1, sizeof *conn);
 
 	if (conn == NULL || world->conn_count == 256)
 		broken("too many connections");
 	conn->world = world;
 	conn->node = node;
-	conn->pid = pid;
-	if (cpg->conn_open(world->nodes[node].engine, conn) < 0)
+	conn->mock.pid = pid;
+	if (cpg->conn_open(world->nodes[node].mock.engine, &conn->mock) < 0)
 		broken("conn_open");
 	world->conns[world->conn_count++] = conn;
 	return conn;
 }
 
 static void
-conn_forget(struct world *world, struct cs_conn *conn)
+conn_forget(struct world *world, struct world_conn *conn)
 {
 	size_t i = 0;
 
@@ -273,24 +216,24 @@ conn_forget(struct world *world, struct cs_conn *conn)
 }
 
 void
-world_close(struct world *world, struct cs_conn *conn)
+world_close(struct world *world, struct world_conn *conn)
 {
 	uint32_t node = conn->node;
 
-	cpg->conn_close(world->nodes[node].engine, conn);
+	cpg->conn_close(world->nodes[node].mock.engine, &conn->mock);
 	conn_forget(world, conn);
 	drain(world, node);
 }
 
 cs_error_t
-world_call(struct world *world, struct cs_conn *conn, uint32_t function, const void *data,
+world_call(struct world *world, struct world_conn *conn, uint32_t function, const void *data,
     size_t len)
 {
 	struct cs_request request = { .function = function, .data = data, .len = len };
 	struct cpg_wire_reply reply;
 
 	conn->answered = false;
-	cpg->request(world->nodes[conn->node].engine, conn, &request);
+	cpg->request(world->nodes[conn->node].mock.engine, &conn->mock, &request);
 	if (!conn->answered)
 		return 0;
 	conn->answered = false;
@@ -300,7 +243,7 @@ world_call(struct world *world, struct cs_conn *conn, uint32_t function, const v
 }
 
 int
-world_record(struct world *world, struct cs_conn *conn, uint32_t function,
+world_record(struct world *world, struct world_conn *conn, uint32_t function,
     const void *head, size_t head_len, const void *data, size_t len)
 {
 	struct cs_request record = { .function = function, .len = head_len + len };
@@ -313,7 +256,7 @@ world_record(struct world *world, struct cs_conn *conn, uint32_t function,
 	if (len > 0)
 		memcpy(bytes + head_len, data, len);
 	record.data = bytes;
-	r = cpg->conn_data(world->nodes[conn->node].engine, conn, &record);
+	r = cpg->conn_data(world->nodes[conn->node].mock.engine, &conn->mock, &record);
 	free(bytes);
 	return r;
 }
@@ -332,25 +275,25 @@ world_name(const char *text)
 bool
 world_send(struct world *world, uint32_t node)
 {
-	struct cs_host *host = &world->nodes[node];
+	struct world_node *host = &world->nodes[node];
 	struct world_queue *from = NULL;
 
-	if (host->engine == NULL || host->ring == UINT32_MAX)
+	if (host->mock.engine == NULL || host->ring == UINT32_MAX)
 		return false;
 	world->moment = WORLD_MESSAGE;
-	if (host->syncing && !host->sync_sent && cpg->sync_process(host->engine) == 0) {
+	if (host->syncing && !host->sync_sent && cpg->sync_process(host->mock.engine) == 0) {
 		queue_push(&host->sync, (struct world_message) { .kind = WORLD_BARRIER,
 		    .node = node, .data = copy_of("", 0) });
 		host->sync_sent = true;
 	}
-	if (host->active && host->starved) {
+	if (host->mock.active && host->starved) {
 		host->starved = false;
-		cpg->room(host->engine);
+		cpg->room(host->mock.engine);
 		drain(world, node);
 	}
 	if (!queue_empty(&host->sync))
 		from = &host->sync;
-	else if (host->active && !queue_empty(&host->app))
+	else if (host->mock.active && !queue_empty(&host->app))
 		from = &host->app;
 	if (from == NULL)
 		return (host->syncing && !host->sync_sent) || host->starved;
@@ -359,16 +302,17 @@ world_send(struct world *world, uint32_t node)
 }
 
 static void
-check_state(const struct cs_host *host)
+check_state(const struct world_node *host)
 {
-	const struct cpg_engine *engine = host->engine;
+	const struct cpg_engine *engine = host->mock.engine;
 
 	cpg_state_check(engine->state);
 }
 
 /* Delivers one message of the order at one node.  Barriers count only if `regular` is set. */
 static void
-take(struct world *world, struct cs_host *host, const struct world_message *message, bool regular)
+take(struct world *world, struct world_node *host, const struct world_message *message,
+    bool regular)
 {
 	world->moment = WORLD_MESSAGE;
 	if (message->kind != WORLD_BARRIER) {
@@ -376,7 +320,7 @@ take(struct world *world, struct cs_host *host, const struct world_message *mess
 		 * written. */
 		uint8_t *copy = copy_of(message->data, message->len);
 
-		cpg->deliver(host->engine, world_id(message->node),
+		cpg->deliver(host->mock.engine, world_id(message->node),
 		    world->nodes[message->node].incarnation, copy, message->len);
 		free(copy);
 	} else if (regular && host->syncing) {
@@ -385,9 +329,9 @@ take(struct world *world, struct cs_host *host, const struct world_message *mess
 			host->syncing = false;
 			host->activated_ring = host->ring;
 			world->moment = WORLD_ACTIVATION;
-			cpg->sync_activate(host->engine);
-			host->active = true;
-			cpg->room(host->engine);
+			cpg->sync_activate(host->mock.engine);
+			host->mock.active = true;
+			cpg->room(host->mock.engine);
 		}
 	}
 	check_state(host);
@@ -397,11 +341,11 @@ take(struct world *world, struct cs_host *host, const struct world_message *mess
 bool
 world_deliver(struct world *world, uint32_t node)
 {
-	struct cs_host *host = &world->nodes[node];
+	struct world_node *host = &world->nodes[node];
 	const struct world_message *message;
 	struct world_ring *ring;
 
-	if (host->engine == NULL || host->ring == UINT32_MAX
+	if (host->mock.engine == NULL || host->ring == UINT32_MAX
 	    || host->delivered == world->rings[host->ring].order.count)
 		return false;
 	ring = &world->rings[host->ring];
@@ -442,7 +386,7 @@ members_of(struct world *world, uint32_t bits, struct cs_member *ret_members)
 }
 
 static void
-transitional(struct world *world, struct cs_host *host, uint32_t movers)
+transitional(struct world *world, struct world_node *host, uint32_t movers)
 {
 	struct cs_member members[WORLD_NODES];
 	struct cs_configuration config = { .kind = CS_CONFIG_TRANSITIONAL, .members = members };
@@ -450,13 +394,13 @@ transitional(struct world *world, struct cs_host *host, uint32_t movers)
 
 	config.member_count = members_of(world, movers, members);
 	config.ring = (struct cs_ring_id) { .rep = 1, .seq = host->ring };
-	host->active = false;
+	host->mock.active = false;
 	world->moment = WORLD_TRANSITIONAL;
 	if (host->syncing && abort_first)
-		cpg->sync_abort(host->engine);
-	cpg->confchg(host->engine, &config);
+		cpg->sync_abort(host->mock.engine);
+	cpg->confchg(host->mock.engine, &config);
 	if (host->syncing && !abort_first)
-		cpg->sync_abort(host->engine);
+		cpg->sync_abort(host->mock.engine);
 	host->syncing = false;
 	host->moving = true;
 	host->movers = movers;
@@ -488,7 +432,7 @@ ring_end(struct world *world, uint32_t movers)
 	if (gap < ring->safe_end)
 		gap = (uint32_t) ring->safe_end;
 	for (uint32_t i = 0; i < world->node_count; i++) {
-		struct cs_host *host = &world->nodes[i];
+		struct world_node *host = &world->nodes[i];
 
 		if ((movers >> i & 1) == 0)
 			continue;
@@ -525,7 +469,7 @@ ring_begin(struct world *world, uint32_t bits)
 	config.ring = (struct cs_ring_id) { .rep = members[0].node_id, .seq = world->ring_count,
 	    .nonce = prng_u64(&world->prng) };
 	for (uint32_t i = 0; i < world->node_count; i++) {
-		struct cs_host *host = &world->nodes[i];
+		struct world_node *host = &world->nodes[i];
 
 		if ((bits >> i & 1) == 0)
 			continue;
@@ -537,8 +481,8 @@ ring_begin(struct world *world, uint32_t bits)
 		host->sync_sent = false;
 		host->barriers = 0;
 		host->moving = false;
-		cpg->confchg(host->engine, &config);
-		cpg->sync_init(host->engine, &before, &config);
+		cpg->confchg(host->mock.engine, &config);
+		cpg->sync_init(host->mock.engine, &before, &config);
 		check_state(host);
 	}
 	world->ring_count++;
@@ -563,14 +507,14 @@ world_rings(struct world *world, const uint32_t *group, bool force)
 
 	for (uint32_t i = 0; i < world->node_count; i++)
 		for (uint32_t j = 0; j < world->node_count; j++)
-			if (world->nodes[i].engine != NULL && world->nodes[j].engine != NULL
-			    && group[i] == group[j])
+			if (world->nodes[i].mock.engine != NULL
+			    && world->nodes[j].mock.engine != NULL && group[i] == group[j])
 				bits[i] |= 1u << j;
 	for (uint32_t i = 0; i < world->node_count; i++) {
-		const struct cs_host *host = &world->nodes[i];
+		const struct world_node *host = &world->nodes[i];
 		uint32_t movers = 0;
 
-		if (host->engine == NULL || (done >> i & 1) != 0)
+		if (host->mock.engine == NULL || (done >> i & 1) != 0)
 			continue;
 		if (!force && is_ring(world, host->ring, bits[i]))
 			continue;
@@ -592,13 +536,13 @@ world_rings(struct world *world, const uint32_t *group, bool force)
 void
 world_crash(struct world *world, uint32_t node)
 {
-	struct cs_host *host = &world->nodes[node];
+	struct world_node *host = &world->nodes[node];
 
 	for (size_t i = world->conn_count; i-- > 0;)
 		if (world->conns[i]->node == node)
 			conn_forget(world, world->conns[i]);
-	cpg->exit(host->engine);
-	host->engine = NULL;
+	cpg->exit(host->mock.engine);
+	host->mock.engine = NULL;
 	queue_drop(&host->sync);
 	queue_drop(&host->app);
 }
@@ -606,15 +550,21 @@ world_crash(struct world *world, uint32_t node)
 void
 world_restart(struct world *world, uint32_t node)
 {
-	struct cs_host *host = &world->nodes[node];
+	struct world_node *host = &world->nodes[node];
 
-	*host = (struct cs_host) {
-		.head.ops = &world_ops, .world = world, .index = node,
+	*host = (struct world_node) {
+		.world = world, .index = node,
 		.incarnation = host->incarnation + 1, .ring = UINT32_MAX, .app_limit = 64,
 		.activated_ring = UINT32_MAX,
 	};
-	if (cpg->init(host, &host->engine) < 0)
-		broken("init");
+	mock_host_init(&host->mock);
+	host->mock.node_id = world_id(node);
+	host->mock.ops.multicast = host_multicast;
+	host->mock.ops.reply = host_reply;
+	host->mock.ops.event = host_event;
+	host->mock.ops.peer_version = host_peer_version;
+	host->mock.ops.safe_ahead = host_safe_ahead;
+	mock_engine_start(&host->mock);
 }
 
 struct world *
@@ -635,7 +585,7 @@ struct world *
 world_free(struct world *world)
 {
 	for (uint32_t i = 0; i < world->node_count; i++)
-		if (world->nodes[i].engine != NULL)
+		if (world->nodes[i].mock.engine != NULL)
 			world_crash(world, i);
 	for (uint32_t i = 0; i < world->ring_count; i++) {
 		world->rings[i].order.head = 0;

@@ -20,10 +20,10 @@
 
 #include <corosync/corotypes.h>
 #include <corosync/cpg.h>
-#include <corosync/engine/engine.h>
 #include <corosync/ipc/cpg_wire.h>
 
 #include "exec/base/prng.h"
+#include "test/support/mock_host.h"
 
 #define WORLD_NODES	8u
 #define WORLD_EVENTS	512u
@@ -36,13 +36,10 @@ struct world_event {
 	size_t len;
 };
 
-struct cs_conn {		/* the connection of a client */
+struct world_conn {		/* the connection of a client */
+	struct cs_conn mock;
 	struct world *world;
 	uint32_t node;		/* index */
-	pid_t pid;
-	void *private;
-	bool closed;		/* the engine has closed it */
-	bool closing;	/* the client has closed it, but its last records were not taken yet */
 	bool answered;
 	uint8_t reply[4096];
 	size_t reply_len;
@@ -64,16 +61,15 @@ struct world_queue {
 	size_t head, count, size;
 };
 
-struct cs_host {		/* a node */
-	struct cs_host_head head;
+struct world_node {
+	struct cs_host mock;	/* without an engine, the node has crashed */
 	struct world *world;
 	uint32_t index;
 	uint64_t incarnation;
-	void *engine;		/* NULL: the node has crashed */
 	uint32_t ring;		/* index of its ring; UINT32_MAX: none yet */
 	uint32_t activated_ring;	/* the last ring in which it was active */
 	size_t delivered;	/* number of messages delivered in this ring */
-	bool syncing, sync_sent, active;
+	bool syncing, sync_sent;
 	bool moving;		/* it is between the TRANSITIONAL and the REGULAR configuration */
 	uint32_t movers;	/* bits of the nodes that move together with it */
 	size_t gap;		/* from here on it gets only the messages of those */
@@ -81,7 +77,6 @@ struct cs_host {		/* a node */
 	struct world_queue sync, app;
 	size_t app_limit;	/* multicast() returns -EAGAIN when more messages wait */
 	bool starved;		/* multicast() has returned -EAGAIN, so room() must be called */
-	unsigned int log_count[8];	/* number of log lines of each priority */
 };
 
 enum world_moment { WORLD_MESSAGE, WORLD_TRANSITIONAL, WORLD_ACTIVATION };
@@ -96,21 +91,19 @@ struct world_ring {
 struct world {
 	struct prng prng;
 	uint32_t node_count;
-	struct cs_host nodes[WORLD_NODES];
+	struct world_node nodes[WORLD_NODES];
 	/* All rings until now; the index is the sequence number of the ring. */
 	struct world_ring *rings;
 	uint32_t ring_count, ring_size;
 	uint32_t released_id;		/* this node announces version 2 of the engine; 0: none */
 	bool try_again;			/* multicast() returns -EAGAIN at random */
 	/* Called when a connection has received events or a reply.  May be NULL. */
-	void (*on_events)(struct world *world, struct cs_conn *conn, enum world_moment moment);
+	void (*on_events)(struct world *world, struct world_conn *conn, enum world_moment moment);
 	enum world_moment moment;
-	struct cs_conn *conns[256];
+	struct world_conn *conns[256];
 	size_t conn_count;
 	void *user;
 };
-
-extern const struct cs_engine cs_engine_descriptor;
 
 struct world *world_new(uint32_t node_count, uint64_t seed);
 struct world *world_free(struct world *world);
@@ -126,13 +119,13 @@ bool world_send(struct world *world, uint32_t node);
 bool world_deliver(struct world *world, uint32_t node);
 void world_settle(struct world *world);
 
-struct cs_conn *world_open(struct world *world, uint32_t node, pid_t pid);
-void world_close(struct world *world, struct cs_conn *conn);
+struct world_conn *world_open(struct world *world, uint32_t node, pid_t pid);
+void world_close(struct world *world, struct world_conn *conn);
 /* Returns the error of the reply, or 0 if there is no reply yet. */
-cs_error_t world_call(struct world *world, struct cs_conn *conn, uint32_t function,
+cs_error_t world_call(struct world *world, struct world_conn *conn, uint32_t function,
     const void *data, size_t len);
-int world_record(struct world *world, struct cs_conn *conn, uint32_t function,
+int world_record(struct world *world, struct world_conn *conn, uint32_t function,
     const void *head, size_t head_len, const void *data, size_t len);
-void world_events_drop(struct cs_conn *conn);
+void world_events_drop(struct world_conn *conn);
 struct cpg_wire_name world_name(const char *text);
 #endif

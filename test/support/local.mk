@@ -5,6 +5,10 @@ EXTRA_DIST += test/support/abi.sh test/support/daemon.sh test/support/skip.h \
 
 test/support/%.lo test/unit/%.o test/daemon/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
 
+check_LTLIBRARIES += libmockhost.la
+libmockhost_la_SOURCES = test/support/mock_host.c test/support/mock_host.h \
+	test/support/mock_server.c test/support/mock_store.c
+
 if HAVE_CHECK
 check_LTLIBRARIES += libcfgdaemon.la libcmapdaemon.la libquorumdaemon.la libcpgengine.la \
 	libipctoy.la
@@ -12,7 +16,7 @@ endif
 
 # Each of these has one engine behind a real server, with a mock of its host.
 mock_sources = test/support/mock_daemon.c test/support/mock_daemon.h
-mock_libs = libcore.la libipc.la $(QB_LIBS)
+mock_libs = libmockhost.la libcore.la libipc.la $(QB_LIBS)
 libcfgdaemon_la_SOURCES = $(cfg_la_SOURCES) $(mock_sources) test/support/cfg_daemon.c \
 	test/support/cfg_daemon.h
 libcfgdaemon_la_LIBADD = $(mock_libs)
@@ -25,7 +29,7 @@ libquorumdaemon_la_LIBADD = $(mock_libs)
 
 # The cpg engine in simulated clusters.
 libcpgengine_la_SOURCES = $(cpg_la_SOURCES) test/support/cpg_world.c test/support/cpg_world.h
-libcpgengine_la_LIBADD = libbase.la
+libcpgengine_la_LIBADD = libmockhost.la libbase.la
 
 # A server with a small service of its own, and clients for it.
 libipctoy_la_SOURCES = test/support/ipc_ask.c test/support/ipc_ask.h test/support/ipc_raw.c \

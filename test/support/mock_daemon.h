@@ -2,29 +2,23 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Runs the engine that the test is linked with behind a real server, in a process of its own.  The
- * host has connections, a clock, a timer and a log that discards its lines.  A mock adds the rest.
+ * mock host gets a real clock and a timer there.
  */
 #ifndef TEST_SUPPORT_MOCK_DAEMON_H
 #define TEST_SUPPORT_MOCK_DAEMON_H
 #include <qb/qbloop.h>
 #include <sys/types.h>
 
-#include <corosync/engine/engine.h>
+#include "test/support/mock_host.h"
 
-extern const struct cs_engine cs_engine_descriptor;
-
-struct cs_host {
-	struct cs_host_head head;
-	qb_loop_t *loop;
-	void *instance;			/* of the engine */
-};
+extern qb_loop_t *mock_daemon_loop;
 
 struct mock_daemon {
 	const char *service;
-	struct cs_host_ops ops;		/* what the engine needs beyond the common part */
 	size_t backlog_bytes_max;
 	uint64_t grace_ns;
-	void (*started)(struct cs_host *host);	/* runs once, before clients are served */
+	void (*prepare)(struct cs_host *host);	/* runs before the engine starts */
+	void (*started)(struct cs_host *host);	/* runs before clients are served; may be NULL */
 	/* These are handlers of the server, and may be NULL.  `turned` also follows the timer. */
 	void (*turned)(void *host);
 	void (*answering)(void *host);

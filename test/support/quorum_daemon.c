@@ -9,24 +9,8 @@
 #include "test/support/mock_daemon.h"
 #include "test/support/quorum_daemon.h"
 
-static struct cs_quorum quorum = { .size = sizeof quorum, .provider = "test" };
-static bool is_active;
 static pid_t daemon_pid;
 static int test_fd, daemon_fd;		/* the ends of the socket for steps and their answers */
-
-static bool
-host_is_active(const struct cs_host *host)
-{
-	(void) host;
-	return is_active;
-}
-
-static const struct cs_quorum *
-host_quorum(const struct cs_host *host)
-{
-	(void) host;
-	return &quorum;
-}
 
 static void
 ring_change(const struct cs_host *host, const struct quorum_step *step)
@@ -42,7 +26,7 @@ ring_change(const struct cs_host *host, const struct quorum_step *step)
 		    (struct cs_member) { step->members[ring.member_count], 1 };
 		ring.member_count++;
 	}
-	cs_engine_descriptor.confchg(host->instance, &ring);
+	cs_engine_descriptor.confchg(host->engine, &ring);
 }
 
 static int32_t
@@ -54,25 +38,26 @@ on_step(int32_t fd, int32_t events, void *data)
 	(void) events;
 	if (read(fd, &step, sizeof step) != (ssize_t) sizeof step)
 		_exit(0);
-	quorum = (struct cs_quorum) {
-		.size = sizeof quorum, .provider = step.has_provider ? "test" : NULL,
+	host->quorum = (struct cs_quorum) {
+		.size = sizeof host->quorum, .provider = step.has_provider ? "test" : NULL,
 		.quorate = step.quorate, .total_votes = step.total_votes,
 	};
-	is_active = false;
+	host->active = false;
 	if (step.ring_seq != 0)
 		ring_change(host, &step);
-	is_active = !step.aborted;
+	host->active = !step.aborted;
 	if (!step.aborted)
-		cs_engine_descriptor.quorum(host->instance, &quorum);
+		cs_engine_descriptor.quorum(host->engine, &host->quorum);
 	(void) !write(fd, "+", 1);
 	return 0;
 }
 
 static void
-steps_await(struct cs_host *host)
+host_prepare(struct cs_host *host)
 {
+	host->quorum.provider = "test";
 	(void) close(test_fd);
-	if (qb_loop_poll_add(host->loop, QB_LOOP_MED, daemon_fd, POLLIN, host, on_step) < 0)
+	if (qb_loop_poll_add(mock_daemon_loop, QB_LOOP_MED, daemon_fd, POLLIN, host, on_step) < 0)
 		_exit(1);
 }
 
@@ -81,8 +66,7 @@ quorum_daemon_start(void)
 {
 	static const struct mock_daemon daemon = {
 		.service = "quorum", .backlog_bytes_max = 65536, .grace_ns = 1000000000,
-		.started = steps_await,
-		.ops = { .is_active = host_is_active, .quorum = host_quorum },
+		.prepare = host_prepare,
 	};
 	int ends[2];
 

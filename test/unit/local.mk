@@ -104,7 +104,7 @@ test_unit_test_cpg_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_reload_SOURCES = test/unit/test_reload.c $(cfg_la_SOURCES)
 test_unit_test_reload_CFLAGS = $(AM_CFLAGS)
-test_unit_test_reload_LDADD = $(core_test_libs)
+test_unit_test_reload_LDADD = libmockhost.la $(core_test_libs)
 test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \
 	exec/vqsim/cluster.h $(votequorum_la_SOURCES)
 test_unit_test_votequorum_engine_CFLAGS = $(AM_CFLAGS)

@@ -186,7 +186,7 @@ END_TEST
 /* --- the engine in simulated clusters ------------------------------------------------------ */
 
 static cs_error_t
-join(struct world *world, struct cs_conn *conn, const char *group)
+join(struct world *world, struct world_conn *conn, const char *group)
 {
 	struct cpg_wire_name name = world_name(group);
 
@@ -194,7 +194,7 @@ join(struct world *world, struct cs_conn *conn, const char *group)
 }
 
 static cs_error_t
-leave(struct world *world, struct cs_conn *conn, const char *group)
+leave(struct world *world, struct world_conn *conn, const char *group)
 {
 	struct cpg_wire_name name = world_name(group);
 
@@ -202,7 +202,7 @@ leave(struct world *world, struct cs_conn *conn, const char *group)
 }
 
 static int
-mcast_as(struct world *world, struct cs_conn *conn, uint32_t guarantee, const char *text)
+mcast_as(struct world *world, struct world_conn *conn, uint32_t guarantee, const char *text)
 {
 	struct cpg_wire_mcast head = { .guarantee = guarantee };
 
@@ -210,7 +210,7 @@ mcast_as(struct world *world, struct cs_conn *conn, uint32_t guarantee, const ch
 }
 
 static int
-mcast(struct world *world, struct cs_conn *conn, const char *text)
+mcast(struct world *world, struct world_conn *conn, const char *text)
 {
 	return mcast_as(world, conn, CPG_TYPE_AGREED, text);
 }
@@ -218,7 +218,7 @@ mcast(struct world *world, struct cs_conn *conn, const char *text)
 /* Returns the new events of a connection as text: left members as -NODE:PID(REASON), joined members
  * as +NODE:PID(REASON), the number of members as =COUNT, and messages in quotes. */
 static const char *
-events_text(struct cs_conn *conn)
+events_text(struct world_conn *conn)
 {
 	static char text[1024];
 	size_t at = 0;
@@ -255,7 +255,7 @@ events_text(struct cs_conn *conn)
 START_TEST(join_send_leave)
 {
 	struct world *world = world_new(2, 1);
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -287,7 +287,7 @@ START_TEST(errors_of_join_and_leave)
 {
 	struct world *world = world_new(1, 1);
 	struct cpg_wire_name too_long = { .length = 129 };
-	struct cs_conn *a, *twin;
+	struct world_conn *a, *twin;
 
 	a = world_open(world, 0, 10);
 	ck_assert_int_eq(join(world, a, "g"), CS_ERR_TRY_AGAIN);	/* there is no ring yet */
@@ -304,10 +304,10 @@ START_TEST(errors_of_join_and_leave)
 	ck_assert_int_eq(join(world, a, "h"), CS_ERR_EXIST);
 	/* The same process is already in this group. */
 	ck_assert_int_eq(join(world, twin, "g"), CS_ERR_EXIST);
-	a->closing = true;
+	a->mock.closing = true;
 	/* The old connection will be closed soon. */
 	ck_assert_int_eq(join(world, twin, "g"), CS_ERR_TRY_AGAIN);
-	a->closing = false;
+	a->mock.closing = false;
 	world_settle(world);
 	ck_assert_int_eq(leave(world, a, "h"), CS_ERR_NOT_EXIST);
 	ck_assert_int_eq(leave(world, a, "g"), CS_OK);
@@ -331,7 +331,7 @@ START_TEST(partition_and_merge)
 {
 	struct world *world = world_new(3, 1);
 	const uint32_t split[WORLD_NODES] = { 0, 0, 1 };
-	struct cs_conn *conn[3];
+	struct world_conn *conn[3];
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -364,7 +364,7 @@ old_process_dies(struct world *world, char *ret_told, size_t size)
 {
 	const uint32_t split[WORLD_NODES] = { 0, 0, 1 };
 	const uint8_t late[] = { 0x83, 1, 0, 0, 0, 'l', 'a', 't', 'e' };
-	struct cs_conn *conn[3];
+	struct world_conn *conn[3];
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -388,7 +388,7 @@ old_process_dies(struct world *world, char *ret_told, size_t size)
 	world_rings(world, split, false);
 	/* The engines no longer know any process that could have sent this message. */
 	for (uint32_t i = 0; i < 2; i++)
-		cs_engine_descriptor.deliver(world->nodes[i].engine, 3, 1, late, sizeof late);
+		cs_engine_descriptor.deliver(world->nodes[i].mock.engine, 3, 1, late, sizeof late);
 	world_settle(world);
 	(void) snprintf(ret_told, size, "%s", events_text(conn[0]));
 	ck_assert_str_eq(events_text(conn[1]), ret_told);
@@ -432,7 +432,7 @@ static void
 new_process_dies(struct world *world, char *ret_told, size_t size)
 {
 	const uint32_t split[WORLD_NODES] = { 0, 0, 1 };
-	struct cs_conn *conn[3];
+	struct world_conn *conn[3];
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -491,7 +491,7 @@ START_TEST(aborted_synchronisation_adds_no_member)
 {
 	struct world *world = world_new(2, 7);
 	const uint32_t split[WORLD_NODES] = { 0, 1 };
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, split, true);
 	world_settle(world);
@@ -523,7 +523,7 @@ START_TEST(death_during_synchronisation)
 {
 	struct world *world = world_new(2, 7);
 	const uint32_t split[WORLD_NODES] = { 0, 1 };
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, split, true);
 	world_settle(world);
@@ -547,7 +547,7 @@ END_TEST
 START_TEST(restarted_node_is_another)
 {
 	struct world *world = world_new(2, 7);
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -569,7 +569,7 @@ END_TEST
 START_TEST(garbage_of_clients_is_refused)
 {
 	struct world *world = world_new(1, 1);
-	struct cs_conn *a;
+	struct world_conn *a;
 	uint8_t data[600] = { 0 };
 	struct cpg_wire_part part = { .guarantee = 2, .flags = CPG_WIRE_PART_LAST };
 	struct cpg_wire_mcast mcast_head = { .guarantee = 4 };
@@ -589,12 +589,12 @@ START_TEST(garbage_of_clients_is_refused)
 		for (size_t len = 0; len < sizeof data; len += 3) {
 			if (function == CPG_CALL_FINALIZE && len == 0)
 				continue;
-			a->closed = false;
+			a->mock.closed = false;
 			if (world_call(world, a, function, data, len) == CS_ERR_INVALID_PARAM)
-				ck_assert(a->closed);
+				ck_assert(a->mock.closed);
 		}
 	}
-	ck_assert(!a->closed || a->event_count == 0);
+	ck_assert(!a->mock.closed || a->event_count == 0);
 	world_free(world);
 }
 END_TEST
@@ -604,7 +604,7 @@ END_TEST
 START_TEST(client_without_room_is_disconnected)
 {
 	struct world *world = world_new(2, 1);
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -617,7 +617,7 @@ START_TEST(client_without_room_is_disconnected)
 	ck_assert_int_eq(join(world, b, "g"), CS_OK);
 	ck_assert_int_eq(mcast(world, b, "after"), 0);
 	world_settle(world);
-	ck_assert(a->closed);
+	ck_assert(a->mock.closed);
 	ck_assert_str_eq(events_text(a), "");
 	ck_assert_str_eq(events_text(b), "+2:20(1) =2 'after' ");
 	world_free(world);
@@ -625,7 +625,7 @@ START_TEST(client_without_room_is_disconnected)
 END_TEST
 
 static int
-part(struct world *world, struct cs_conn *conn, uint32_t flags, uint32_t total, const char *text)
+part(struct world *world, struct world_conn *conn, uint32_t flags, uint32_t total, const char *text)
 {
 	struct cpg_wire_part head = { .guarantee = CPG_TYPE_AGREED, .flags = flags,
 	    .total_bytes = total };
@@ -634,7 +634,7 @@ part(struct world *world, struct cs_conn *conn, uint32_t flags, uint32_t total, 
 }
 
 static cs_error_t
-large_end(struct world *world, struct cs_conn *conn)
+large_end(struct world *world, struct world_conn *conn)
 {
 	struct cpg_wire_mcast head = { .guarantee = CPG_TYPE_AGREED };
 
@@ -645,7 +645,7 @@ large_end(struct world *world, struct cs_conn *conn)
 START_TEST(parts_must_be_the_whole)
 {
 	struct world *world = world_new(2, 1);
-	struct cs_conn *a, *b;
+	struct world_conn *a, *b;
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -680,7 +680,7 @@ END_TEST
 START_TEST(refused_parts_count_once)
 {
 	struct world *world = world_new(1, 1);
-	struct cs_conn *a;
+	struct world_conn *a;
 
 	world_rings(world, one_ring, true);
 	world_settle(world);
@@ -707,7 +707,7 @@ START_TEST(iteration_pages)
 	struct cpg_wire_iterate ask = { .type = CPG_ITERATION_ALL };
 	struct cpg_wire_page page;
 	struct cpg_wire_entry last = { 0 };
-	struct cs_conn *conn[40];
+	struct world_conn *conn[40];
 	uint32_t count = 0, names = 0;
 
 	world_rings(world, one_ring, true);

@@ -29,10 +29,10 @@ world_ready(void)
 
 /* Connects a client whose library reports `own_pid`, or 0 for an older library, which reports
  * none. */
-static struct cs_conn *
+static struct world_conn *
 client(struct world *world, pid_t kernel_pid, uint32_t own_pid, uint32_t *ret_pid)
 {
-	struct cs_conn *conn = world_open(world, 0, kernel_pid);
+	struct world_conn *conn = world_open(world, 0, kernel_pid);
 	const struct cpg_wire_open open = { .own_pid = own_pid };
 	struct cpg_wire_opened opened;
 
@@ -45,7 +45,7 @@ client(struct world *world, pid_t kernel_pid, uint32_t own_pid, uint32_t *ret_pi
 /* Joins a group.  Returns the number that the group uses, even if the client's library ignores
  * it. */
 static cs_error_t
-join(struct world *world, struct cs_conn *conn, uint32_t *ret_said, uint32_t *ret_pid)
+join(struct world *world, struct world_conn *conn, uint32_t *ret_said, uint32_t *ret_pid)
 {
 	struct cpg_wire_name name = world_name("g");
 	cs_error_t error = world_call(world, conn, CPG_CALL_JOIN, &name, sizeof name);
@@ -106,7 +106,7 @@ START_TEST(client_outside_gets_no_used_pid)
 {
 	struct world *world = world_ready();
 	uint32_t pid, said, known, free_pid = pid_free(), taken = (uint32_t) getppid();
-	struct cs_conn *honest, *liar, *old[2];
+	struct world_conn *honest, *liar, *old[2];
 
 	honest = client(world, 0, free_pid, &pid);
 	ck_assert_uint_eq(pid, free_pid);
@@ -134,7 +134,7 @@ START_TEST(second_client_with_a_pid_gets_another)
 {
 	struct world *world = world_ready();
 	uint32_t pid, said, known, id = pid_free(), first_other;
-	struct cs_conn *first = client(world, 0, id, &pid), *second = client(world, 0, id, &pid);
+	struct world_conn *first = client(world, 0, id, &pid), *second = client(world, 0, id, &pid);
 
 	ck_assert_uint_eq(pid, id);
 	ck_assert_int_eq(join(world, first, &said, &known), CS_OK);
@@ -162,7 +162,7 @@ START_TEST(one_process_joins_once)
 END_TEST
 
 static uint32_t
-members_count(struct world *world, struct cs_conn *conn, const struct cpg_wire_name *name)
+members_count(struct world *world, struct world_conn *conn, const struct cpg_wire_name *name)
 {
 	struct cpg_wire_members members;
 
@@ -176,7 +176,7 @@ START_TEST(many_changes_are_sent_in_portions)
 	const struct cpg_wire_name large = world_name("large"), small = world_name("small");
 	struct world *world = world_ready();
 	const struct world_queue *queue = &world->nodes[0].app;
-	struct cs_conn *conn[200], *other = world_open(world, 0, 999);
+	struct world_conn *conn[200], *other = world_open(world, 0, 999);
 	size_t sent;
 
 	world->nodes[0].app_limit = 1000;

@@ -13,6 +13,7 @@
 #include "exec/engines/cfg/cfg_engine.h"
 #include "exec/engines/cfg/cfg_list.h"
 #include "exec/engines/cfg/cfg_round.h"
+#include "test/support/mock_host.h"
 
 #define NODES_MAX	6u
 #define SEEDS		20000
@@ -288,11 +289,6 @@ END_TEST
 
 static unsigned int forgotten;
 
-static uint64_t host_now_ns(const struct cs_host *host) { (void) host; return 1; }
-static bool host_is_active(const struct cs_host *host) { (void) host; return true; }
-static void host_timer(struct cs_host *host, uint64_t at_ns) { (void) host; (void) at_ns; }
-static int host_config_read(struct cs_host *host) { (void) host; return 0; }
-
 static int
 host_config_key(struct cs_host *host, enum cs_key_step step)
 {
@@ -304,10 +300,13 @@ host_config_key(struct cs_host *host, enum cs_key_step step)
 /* A new ring has interrupted a change, and its queue has room only after a stranger's frame. */
 START_TEST(a_look_at_the_file_keeps_no_second_key)
 {
-	static const struct cs_host_ops ops = { .now_ns = host_now_ns, .is_active = host_is_active,
-	    .timer = host_timer, .config_read = host_config_read, .config_key = host_config_key };
-	static struct cfg cfg = { .ops = &ops, .ring_seq = 4, .reload.has_two_keys = true };
+	static struct cs_host host;
+	static struct cfg cfg = { .host = &host, .ops = &host.ops, .ring_seq = 4,
+	    .reload.has_two_keys = true };
 
+	mock_host_init(&host);
+	host.active = true;
+	host.ops.config_key = host_config_key;
 	cfg_outdated_changed(&cfg, &(struct cs_store_change) { .key = CS_KEY_STRANGER });
 	ck_assert(cfg.reload.looks);
 	cfg_room(&cfg);
