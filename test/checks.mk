@@ -13,13 +13,22 @@ endif
 test-logs:
 	@printf '%s\n' $(TEST_LOGS)
 
+# A first signal: the rules of the tree, tests without input or output, and some seeds.
+quick_units = $(filter $(addprefix test/unit/test_,base config% core cpg reload store sync totem \
+	votequorum_engine votequorum_rules) test/replica/scenes,$(check_PROGRAMS))
+.PHONY: check-quick
+check-quick: $(quick_units) test/sim/vs$(EXEEXT)
+	$(MAKE) check-TESTS check_PROGRAMS= check_LTLIBRARIES= \
+	    TESTS='scripts/tidy test/sim/scenarios.sh $(quick_units)'
+	test/sim/vs --seeds 1 20 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
+
 unit_programs = $(filter test/unit/test_% test/daemon/test_%,$(check_PROGRAMS))
 
 # A build of its own, so that the daemon, its engines (modules) and its clients all have the
 # sanitizers.  Left out: bench, mutants, the rules of the tree and the man pages, which look at no
 # running code of ours; test_cpg_abi.sh and test_savings_readme.sh, which build programs of a user
 # without the sanitizers, and these cannot load libraries with; fuzz_totem, which has its own.
-asan_flags = -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined \
+asan_flags = -Og -g1 -fno-omit-frame-pointer -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined
 asan_units = $(filter $(unit_programs) %/test_daemon.sh test/fuzz/replay.sh,$(TESTS))
 asan_sim = test/sim/scenario test/sim/scenarios.sh test/sim/groups.sh test/sim/shrink.sh

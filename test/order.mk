@@ -1,15 +1,37 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The order of the tests with several jobs, read by GNU make and not by automake.
 #
-# The cluster tests measure times, so one runs at a time.  They leave most of the processor idle, and
-# the simulations use it.  These also run one after the other, with the lowest priority, so that the
-# other jobs are free for the unit tests.
-cluster_logs = $(filter-out $(engine_test_log),$(filter test/cluster/%,$(TEST_LOGS)))
-simulation_logs = $(filter test/sim/%,$(TEST_LOGS))
-$(foreach chain,cluster_logs simulation_logs,$(eval last :=)$(foreach log,$($(chain)),$(if \
-	$(last),$(eval $(log): | $(last)))$(eval last := $(log))))
+# The tests stand in lanes.  Those of one lane run one after the other, and the lanes run side by
+# side.  So the load is bounded with any number of jobs.
 
-# The virtual machine runs alone.  Beside other tests its daemons answer so late that they leave
-# their ports for UDP.
-rdma_log = test/rdma/rdma.log
-$(rdma_log): | $(filter-out $(rdma_log) $(install_test_log) $(engine_test_log),$(TEST_LOGS))
+# $(call lanes,FIRST,LOGS) deals the logs out to one lane behind each word of FIRST.
+lanes = $(eval ends := $1)$(foreach log,$2,$(eval $(log): | $(firstword $(ends)))$(eval \
+	ends := $(wordlist 2,99,$(ends)) $(log)))
+logs_of = $(foreach pattern,$1,$(filter $(pattern).log,$(TEST_LOGS)))
+cluster_logs_of = $(call logs_of,$(addprefix test/cluster/,$1))
+
+# Daemons with real-time priority take all processors in these, so most cluster tests come later.
+heavy_logs := $(call cluster_logs_of,load loss trains alone slow paused stats record flood alarms \
+	churn crowd lines backup)
+after_heavy := $(lastword Makefile $(heavy_logs))
+# Each of these runs many clusters.
+wide_logs := $(call cluster_logs_of,twin rename addresses majority)
+# These share the builds of the releases, and majority.test uses their libraries.
+release_logs := $(call cluster_logs_of,upgrade_% chaos)
+# `make install` links libraries again in the build tree, where other tests use them.
+install_logs := $(call logs_of,%/test_install.sh %/test_savings_readme.sh test/cluster/engine)
+# Beside other tests the daemons of the virtual machine answer so late that they change to UDP.
+last_logs := $(call logs_of,test/rdma/rdma) $(install_logs)
+computing_logs := $(call logs_of,test/sim/% scripts/lint)
+
+placed_logs := $(heavy_logs) $(wide_logs) $(release_logs) $(last_logs) $(computing_logs)
+waiting_logs := $(filter-out $(placed_logs),$(call logs_of,test/cluster/% test/answers/%))
+
+$(call lanes,Makefile,$(heavy_logs) $(wide_logs))
+$(call lanes,Makefile,$(release_logs))
+$(call lanes,Makefile,$(computing_logs))
+$(call lanes,$(foreach lane,1 2 3 4,$(after_heavy)),$(waiting_logs))
+$(call lanes,Makefile Makefile,$(filter-out $(placed_logs) $(waiting_logs),$(TEST_LOGS)))
+$(call lanes,Makefile,$(last_logs))
+test/cluster/majority.log: | $(call cluster_logs_of,upgrade_%)
+$(firstword $(last_logs) none.log): | $(filter-out $(last_logs),$(TEST_LOGS))

@@ -239,9 +239,6 @@ cluster_begin()
 		exec unshare --user --map-root-user --net "$BASH" "$0" "${script_args[@]}"
 	fi
 	programs_find
-	# The tests measure times, so they run one after the other, also with make -j.
-	exec 9> "${CLUSTER_LOCK:-$BUILD/test/cluster/lock}"
-	flock -w 300 9
 	work=$(mktemp -d) || exit 1
 	trap cluster_end EXIT
 	trap 'exit 99' HUP INT TERM

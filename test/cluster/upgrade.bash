@@ -43,7 +43,7 @@ released_build()	# COMMIT TARGET...
 	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
-		    CFLAGS=-O1 &&
+		    CFLAGS=-O0 &&
 		make -j2 -f Makefile -f - "${@:2}" <<< "${released_rules-}" && echo "$*" > built
 )
 

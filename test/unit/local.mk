@@ -153,10 +153,3 @@ test_unit_test_savings_SOURCES = test/unit/test_savings.c test/unit/savings_bus.
 test_unit_test_savings_CPPFLAGS = -I$(srcdir)/examples/savings $(AM_CPPFLAGS)
 test_unit_test_savings_LDFLAGS = -Wl,--wrap=malloc -Wl,--wrap=calloc -Wl,--wrap=realloc
 test_unit_test_savings_LDADD = $(CHECK_LIBS)
-
-# `make install` links libraries again in the build tree, where other tests use them.  So the tests
-# that install run after all others, one after the other.
-install_test_log = test/unit/test_install.sh.log
-engine_test_log = test/cluster/engine.log
-$(install_test_log): $(filter-out $(install_test_log) $(engine_test_log),$(TEST_LOGS))
-$(engine_test_log): $(filter-out $(engine_test_log),$(TEST_LOGS))
