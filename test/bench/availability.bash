@@ -138,7 +138,6 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 
 service_measure()	# COLUMN NAME SECONDS EXPECTED
 {
-	local -x CLUSTER_LOCK=$BUILD/test/cluster/lock-$1
 	[ "$1" != quick ] || local totem_extra=$'\tsilence_timeout: 200\n'
 	with_cluster "${1/quick/ours}" 3 service_here "$@" ||
 		record service "$1" 3 0 "$2" failed 1

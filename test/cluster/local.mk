@@ -108,8 +108,6 @@ include test/cluster/machines.mk
 include test/cluster/sam.mk
 include test/cluster/savings.mk
 
-CLEANFILES += test/cluster/lock
-
 # The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results

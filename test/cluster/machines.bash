@@ -124,7 +124,7 @@ machine_boot()
 		shift 5
 		exec "$@"' \
 	    sh "n$i" "$(layers_of usr)" "$(layers_of etc)" "$disk" "$work/n$i" \
-	    "${machine_init[@]}" > "$work/n$i/boot.log" 2>&1 9>&- &
+	    "${machine_init[@]}" > "$work/n$i/boot.log" 2>&1 &
 	pids+=($!)
 	disown $!
 	until_true 40 test -s "$work/n$i/boot" ||
@@ -198,7 +198,7 @@ service_start()
 	local i=$1 name=$2
 	shift 2
 	# The `fault` program passes its own process to the service, and prints the time.
-	machine_exec "$i" "$@" >> "$work/n$i/$name.log" 2>&1 9>&- &
+	machine_exec "$i" "$@" >> "$work/n$i/$name.log" 2>&1 &
 	service[$i.$name]=$!
 	pids+=($!)
 	disown $!

@@ -26,7 +26,7 @@ pacemaker_begin()
 	: > "$work/events"
 	echo 0 > "$work/switch_delay"
 	mkfifo "$work/switch"
-	switch_run 9>&- &
+	switch_run &
 	pids+=($!)
 	disown $!
 }

@@ -32,8 +32,8 @@ scenes_run()
 		[[ $scene =~ ${SCENES:-.} ]] || continue
 		[ "$(jobs -pr | wc -l)" -lt "${SCENES_AT_ONCE:-16}" ] || wait -n
 		read -ra words <<< "$scene"
-		CLUSTER_LOCK=$work/$scene.lock "$BASH" "$0" "${words[@]}" \
-		    > "$work/$scene.out" 2>&1 9>&- &
+		"$BASH" "$0" "${words[@]}" \
+		    > "$work/$scene.out" 2>&1 &
 		selected+=("$scene")
 		sleep 0.5
 	done
