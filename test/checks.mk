@@ -26,7 +26,7 @@ unit_programs = $(filter test/unit/test_% test/daemon/test_%,$(check_PROGRAMS))
 
 # A build of its own, so that the daemon, its engines (modules) and its clients all have the
 # sanitizers.  Left out: bench, mutants, the rules of the tree and the man pages, which look at no
-# running code of ours; test_cpg_abi.sh and test_savings_readme.sh, which build programs of a user
+# running code of ours; test_abi.sh and test_savings_readme.sh, which build programs of a user
 # without the sanitizers, and these cannot load libraries with; fuzz_totem, which has its own.
 asan_flags = -Og -g1 -fno-omit-frame-pointer -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined

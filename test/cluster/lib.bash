@@ -27,6 +27,7 @@ umask 022
 export LC_ALL=C
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+. "$here/../support/check.sh"
 BUILD=$(cd "${BUILD:-.}" && pwd)
 
 flavour=ours
@@ -34,27 +35,7 @@ STOCK=${STOCK:-/usr/sbin/corosync}
 STOCK_LIB=${STOCK_LIB:-/usr/lib/$(uname -m)-linux-gnu}
 holder_seconds=900	# lifetime of the namespaces
 
-test_count=0
-test_failed=0
-failures=()		# the lines of failed checks, which finish() repeats at the end
 pids=()			# the processes to kill at the end, in the order of their start
-
-note() { echo "# $*"; }
-
-# test/summary counts skips by their REASON, so it is a fixed sentence.
-skip_all()		# REASON [DETAIL]
-{
-	[ -z "${2-}" ] || note "$2"
-	echo "1..0 # SKIP $1"
-	exit 77
-}
-
-skip()			# TEXT REASON [DETAIL]
-{
-	[ -z "${3-}" ] || note "$3"
-	test_count=$((test_count + 1))
-	echo "ok $test_count - $1 # SKIP $2"
-}
 
 skip_long()		# TEXT
 {
@@ -67,23 +48,6 @@ bail()			# REASON
 	echo "Bail out! $*"
 	kill -TERM $$
 	exit 1
-}
-
-# ok TEXT COMMAND...: prints the result of the command as the result of one check.
-ok()
-{
-	local text=$1
-	shift
-	test_count=$((test_count + 1))
-	if "$@"; then
-		echo "ok $test_count - $text"
-		return 0
-	fi
-	test_failed=$((test_failed + 1))
-	failures+=("not ok $test_count - $text")
-	echo "${failures[-1]}"
-	note "failed: $*"
-	return 1
 }
 
 # at_most TEXT VALUE LIMIT [UNIT]: checks that VALUE is a number and at most LIMIT.  An empty VALUE
@@ -114,10 +78,8 @@ figure()		# MS
 finish()
 {
 	echo "1..$test_count"
-	[ "$test_failed" -ne 0 ] || exit 0
-	log_show
-	printf '# %s\n' "${failures[@]}"
-	exit 1
+	[ "$test_failed" -eq 0 ] || log_show
+	checks_end
 }
 
 # --- programs ------------------------------------------------------------------------------------

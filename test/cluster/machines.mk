@@ -22,7 +22,3 @@ test_cluster_told_LDADD = libquorum.la libvotequorum.la -lpthread
 check_LTLIBRARIES += test/cluster/netlink_done.la
 test_cluster_netlink_done_la_SOURCES = test/cluster/netlink_done.c
 test_cluster_netlink_done_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
-
-# The libraries of the same packages have the same binary interface.
-TESTS += test/unit/test_abidiff.sh
-EXTRA_DIST += test/unit/test_abidiff.sh

@@ -430,5 +430,4 @@ echo "totem {" > "$dir/conf"
 check "objctl with an invalid file" run 1 corosync-objctl totem
 check "objctl with an invalid file: message" complained \
     "corosync-objctl: no daemon runs, and the configuration file is not valid"
-echo "$count checks, $failed failed"
-[ $failed -eq 0 ]
+checks_end

@@ -269,7 +269,7 @@ if [ ! -e /dev/log ]; then
 	kill "$pid"
 	check "the daemon without a log ends" gone "$pid"
 else
-	skip_case "start without any log" "The machine has a syslog."
+	skip "start without any log" "The machine has a syslog."
 fi
 
 # There is something else in place of the state file or its directory.
@@ -426,5 +426,4 @@ kill -TERM "$pid"
 wait "$pid"
 check "the stopped daemon continues and ends" test "$?" = 0
 
-echo "$count checks, $failed failed"
-[ "$failed" = 0 ]
+checks_end

@@ -72,4 +72,4 @@ for panel in panels:
             wait(expression)
 assert len(panels) > 10
 END
-[ "$failed" -eq 0 ]
+checks_end

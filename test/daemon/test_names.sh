@@ -100,7 +100,7 @@ assert library.votequorum_initialize(ctypes.byref(handle), None) == 1
 assert library.votequorum_qdevice_register(handle, b"q\xc2\x9b\n") == 1
 sys.stdin.read()'
 if grep -q libasan "/proc/$daemon/maps"; then
-	skip_case "the name of a quorum device" "Python cannot load libraries with a sanitizer."
+	skip "the name of a quorum device" "Python cannot load libraries with a sanitizer."
 else
 	LD_LIBRARY_PATH=.libs python3 -c "$device" < "$dir/silence" &
 	processes="$processes $!"
@@ -111,5 +111,4 @@ printf 'K\303\266ln\302\233\233\n' | examples/chat/chat > "$dir/out" 2>&1
 check "chat prints text" is_text
 check "chat keeps letters" has 'Köln.'
 
-echo "$count checks, $failed failed"
-[ "$failed" = 0 ]
+checks_end

@@ -56,9 +56,9 @@ if "$python" -m pip --version > /dev/null 2>&1; then
 assert corosync.__file__.startswith("'"$dir"'"), corosync.__file__
 assert m.version("corosync")') || fail "the installed package"
 else
-	skip_case "the installation" "pip is not installed."
+	skip "the installation" "pip is not installed."
 fi
 version=$(sed -n 's/^AC_INIT(\[corosync\], \[\(.*\)\])$/\1/p' "$top/configure.ac")
 grep -q "^version = \"$version\"$" "$top/python/pyproject.toml" \
     || fail "pyproject.toml does not have the version $version"
-[ "$failed" -eq 0 ]
+checks_end

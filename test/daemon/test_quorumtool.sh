@@ -18,9 +18,7 @@ run()
 	timeout 30 ./corosync-quorumtool "$@" > "$dir/out" 2> "$dir/err"
 	status=$?
 	[ "$status" = "$wanted" ] && return
-	failed=$((failed + 1))
-	echo "FAIL: status $status instead of $wanted: $*"
-	cat "$dir/out" "$dir/err"
+	fail "status $status instead of $wanted: $*"
 }
 
 # printed FILE WHAT: FILE has the bytes of standard input; date and ring differ each time, and a bar
@@ -31,9 +29,7 @@ printed()
 	    -e 's/^\(Date:  *\)[A-Z][a-z]* [A-Z][a-z]* [ 0-9][0-9] [0-9:]* [0-9]*$/\1DATE/' \
 	    -e 's/^\(Ring ID:  *1\)\.[0-9a-f]*$/\1.SEQ/' "$dir/$1" > "$dir/seen"
 	diff - "$dir/seen" > "$dir/diff" && return
-	failed=$((failed + 1))
-	echo "FAIL: $2"
-	cat "$dir/diff"
+	fail "$2" "$dir/diff"
 }
 
 # daemon_run QUORUM-SECTION: a new daemon instead of the last one.
@@ -145,7 +141,7 @@ if case_needs python3 JSON; then
 	python3 -c 'import json, sys
 d = json.load(sys.stdin)
 assert d["provider"] == "corosync_votequorum" and d["members"][0]["name"] == "one", d' \
-	    < "$dir/out" || failed=$((failed + 1))
+	    < "$dir/out" || fail "JSON"
 fi
 
 # --- testquorum: a key decides
@@ -190,11 +186,10 @@ END
 # --- no provider: every partition has quorum
 daemon_run ''
 run 0 -s
-grep -q '^Quorum provider:  Not configured$' "$dir/out" || failed=$((failed + 1))
+grep -q '^Quorum provider:  Not configured$' "$dir/out" || fail "a provider is shown"
 text_wait log 'No quorum provider is configured'
 if [ "$(grep -c 'No quorum provider is configured' "$dir/log")" != 1 ]; then
-	failed=$((failed + 1))
-	echo "FAIL: the log does not say once that there is no provider"
+	fail "the log does not say once that there is no provider"
 	cat "$dir/log"
 fi
-[ "$failed" -eq 0 ]
+checks_end

@@ -52,14 +52,14 @@ for command in corosync-quorumtool corosync-cpgtool "corosync-cfgtool -s" corosy
 	check "$command" says uidgid $command
 done
 if grep -q libasan "/proc/$daemon/maps"; then
-	skip_case "first.py" "Python cannot load libraries with a sanitizer."
+	skip "first.py" "Python cannot load libraries with a sanitizer."
 else
 	check "first.py" says "AccessError.*uidgid" python3 "$dir/bin/first.py"
 fi
 # The servers keep trying.
 for command in "savings serve" "broker --port $port"; do
 	if [ "${command%% *}" = broker ] && [ ! -e "$dir/bin/broker" ]; then
-		skip_case broker "The broker was not built."
+		skip broker "The broker was not built."
 		continue
 	fi
 	# shellcheck disable=SC2086
@@ -95,7 +95,7 @@ if unshare --mount true 2> /dev/null; then
 	done
 	as=$plain
 else
-	skip_case "corosync-fplay" "Mount namespaces are not permitted."
+	skip "corosync-fplay" "Mount namespaces are not permitted."
 fi
 
 ./corosync-cmapctl -s uidgid.uid.$user u8 1
@@ -105,5 +105,4 @@ for command in "corosync-quorumtool -e 1" "corosync-quorumtool -v 2" "corosync-c
 	check "a user who may only read: $command" says "rights: change" $command
 done
 
-echo "$count checks, $failed failed"
-[ "$failed" = 0 ]
+checks_end

@@ -87,5 +87,4 @@ for tool in corosync-cmapctl corosync-objctl; do
 	check "$tool -p with an endless line" fails "Couldn't read .*too long" $tool -p "$dir/long"
 	check "$tool -p with a directory" fails "Couldn't read " $tool -p "$dir"
 done
-echo "$count checks, $failed failed"
-[ $failed -eq 0 ]
+checks_end

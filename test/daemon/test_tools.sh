@@ -199,5 +199,4 @@ check "corosync-fplay finds the record where the configuration file says" run 0 
 check "the timers have their names" grep -q "The timer for failure detection expired" "$dir/out"
 check "no ring was being formed" eval '! grep -q "The timer for commit limit expired" "$dir/out"'
 
-echo "$count checks, $failed failed"
-[ "$failed" = 0 ]
+checks_end

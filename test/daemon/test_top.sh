@@ -76,8 +76,7 @@ if case_needs promtool "the format of the metrics"; then
 fi
 
 case_needs python3 "JSON and the terminal" || {
-	[ "$failed" -eq 0 ]
-	exit
+	checks_end
 }
 
 # --- JSON
@@ -96,9 +95,8 @@ END
 
 # --- the terminal: 80x24, then wide, then tiny; q quits
 grep -q 'define HAVE_NCURSES' config.h || {
-	skip_case "the terminal" "The build has no ncurses."
-	[ "$failed" -eq 0 ]
-	exit
+	skip "the terminal" "The build has no ncurses."
+	checks_end
 }
 TERM=xterm timeout 30 python3 - << 'END' > "$dir/screen" 2>&1 || fail "the terminal" "$dir/screen"
 import fcntl, os, pty, select, signal, struct, termios, time
@@ -140,4 +138,4 @@ while True:
         break
 assert status == 0, status
 END
-[ "$failed" -eq 0 ]
+checks_end

@@ -136,5 +136,4 @@ END
 check "cpg and sam: output" printed << 'END'
 hello
 END
-echo "$count checks, $failed failed"
-[ $failed -eq 0 ]
+checks_end

@@ -7,7 +7,7 @@
 # events.
 set -u
 model=$(cd "$(dirname "$0")" && pwd)/voters.pml
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 test_needs spin
 dir=$(mktemp -d) || exit 99
 trap 'rm -rf "$dir"' EXIT

@@ -5,21 +5,12 @@
 # Checks that a recorded run is the same when it is played again.  Also checks that a run that fails
 # can be shrunk, and then still fails in the same way.  It does so for the ring alone (vs) and for
 # process groups (vc).
+. "$(dirname "$0")/../support/check.sh"
 set -u
 vs=${SIM_VS:-test/sim/vs} vc=${SIM_VC:-test/sim/vc}
-failed=0 count=0 patience=${CK_TIMEOUT_MULTIPLIER:-1}
+patience=${CK_TIMEOUT_MULTIPLIER:-1}
 dir=$(mktemp -d) || exit 2
 trap 'rm -rf "$dir"' EXIT
-
-check()				# TEXT COMMAND...
-{
-	count=$((count + 1))
-	text=$1
-	shift
-	"$@" && return
-	failed=$((failed + 1))
-	echo "FAILED: $text"
-}
 
 same_again()			# PROGRAM SEED
 {
@@ -59,5 +50,4 @@ for seed in 1 2 3; do
 done
 check "a run of the ring is shrunk" made_small "$vs" swap 25
 check "a run of process groups is shrunk" made_small "$vc" lose 25
-echo "$count checks, $failed failed"
-[ "$failed" -eq 0 ]
+checks_end

@@ -5,14 +5,13 @@
 # test ends, its directory $dir is removed, and the processes in $processes are killed.
 # shellcheck shell=sh
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
-. "$top/test/support/skip.sh"
+. "$top/test/support/check.sh"
 built corosync
 dir=$(mktemp -d "/tmp/$(basename "$0" .sh).XXXXXX") || exit 99
 export COROSYNC_INSTANCE="test$$"
 unset COROSYNC_ENGINE_DIR COROSYNC_MAIN_CONFIG_FILE
 port=$((20000 + $$ % 20000))
-count=0
-failed=0
+failure_shows="$dir/out $dir/err"
 processes=
 
 processes_kill()
@@ -24,23 +23,6 @@ processes_kill()
 }
 trap 'processes_kill; rm -rf "$dir"' EXIT
 trap 'exit 1' HUP INT TERM
-
-fail()			# TEXT [FILE...]
-{
-	failed=$((failed + 1))
-	echo "FAIL: $1"
-	shift
-	[ $# -eq 0 ] || cat "$@" 2> /dev/null
-}
-
-# Shows the last output of the tested program if the command fails.
-check()			# TEXT COMMAND...
-{
-	what=$1
-	shift
-	count=$((count + 1))
-	"$@" || fail "$what" "$dir/out" "$dir/err"
-}
 
 # Repeats the command until it succeeds, for about a minute at most.
 wait_for()		# COMMAND...

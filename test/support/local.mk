@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The fixtures that several tests share.
-EXTRA_DIST += test/support/abi.sh test/support/daemon.sh test/support/skip.h \
-	test/support/skip.sh test/support/unit_command.sh
+EXTRA_DIST += test/support/check.sh test/support/daemon.sh test/support/skip.h \
+	test/support/unit_command.sh
 
 test/support/%.lo test/unit/%.o test/daemon/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-/* Reports a case that is left out, as skip.sh does.  Each case runs in a process of its own, so
+/* Reports a case that is left out, as check.sh does.  Each case runs in a process of its own, so
  * each of them has the first number. */
 static inline void
 test_skip(const char *name, const char *reason)

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests that start no daemon.  Without _SOURCES, NAME is made of NAME.c.  A test that contains a
 # source of a library has _CFLAGS, because automake then compiles that source separately.
-unit_scripts = test/unit/test_cfg_abi.sh test/unit/test_cmap_abi.sh test/unit/test_conf.sh \
-	test/unit/test_cpg_abi.sh test/unit/test_fplay.sh test/unit/test_headers.sh \
+EXTRA_DIST += test/unit/abi
+unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
+	test/unit/test_fplay.sh test/unit/test_headers.sh \
 	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
-	test/unit/test_quickstart.sh test/unit/test_quorum_abi.sh test/unit/test_sam_abi.sh \
+	test/unit/test_quickstart.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
 	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py

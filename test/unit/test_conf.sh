@@ -8,22 +8,15 @@
 # tree.
 top=${srcdir:-$(cd "$(dirname "$0")/../.." && pwd)}
 corosync=$(pwd)/corosync
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built corosync
 LC_ALL=C
 export LC_ALL
 dir=$(mktemp -d /tmp/test_conf.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' INT TERM
-: >"$dir/results"
-
-# The results are in a file, because some checks run in the subshell of a pipe.
-result() {	# STATUS TEXT
-	echo "$1" >>"$dir/results"
-	[ "$1" = 0 ] && return
-	echo "FAIL: $2"
-	sed 's/^/	/' "$dir/out"
-}
+failure_shows=$dir/out
+failure_mark=$dir/failed
 
 run() {		# FILE
 	timeout 20 "$corosync" -t --nodeid 1 -c "$1" >"$dir/out" 2>&1
@@ -42,25 +35,21 @@ in_order() {
 expect() {
 	run "$1"
 	wanted=$(sed -n 's/^# status //p' "$2")
-	test "$status" = "$wanted"
-	result $? "$1: status $status, expected $wanted"
+	check "$1: status $status, expected $wanted" test "$status" = "$wanted"
 	reports=$(grep -c -E '^(note|warning|error): ' "$dir/out")
 	wanted=$(sed -n 's/^# reports //p' "$2")
-	test "$reports" = "${wanted:-$reports}"
-	result $? "$1: $reports reports, expected $wanted"
+	check "$1: $reports reports, expected $wanted" test "$reports" = "${wanted:-$reports}"
 	sed -n 's/^# says //p' "$2" >"$dir/says"
 	while IFS= read -r words; do
-		grep -q -e "$words" "$dir/out"
-		result $? "$1: missing message: $words"
+		check "$1: missing message: $words" grep -q -e "$words" "$dir/out"
 	done <"$dir/says"
-	in_order
-	result $? "$1: wrong order of the lines"
+	check "$1: wrong order of the lines" in_order
 	if [ "$status" = 0 ]; then
 		grep -q "^corosync: the daemon starts" "$dir/out"
 	else
 		grep -q "^corosync: the daemon does not start with .*: [1-9]" "$dir/out"
 	fi
-	result $? "$1: wrong last line"
+	check "$1: wrong last line" test $? = 0
 }
 
 for sample in "$top"/test/unit/conf/*.conf; do
@@ -92,8 +81,6 @@ fi
 printf 'totem {\n\033[2J\n}\n' >"$dir/escape"
 run "$dir/escape"
 test "$status" = 8 && ! grep -q "$(printf '\033')" "$dir/out"
-result $? "control characters"
+check "control characters" test $? = 0
 
-failed=$(grep -c -v '^0$' "$dir/results")
-echo "$(wc -l <"$dir/results") checks, $failed failed"
-[ "$failed" = 0 ]
+checks_end

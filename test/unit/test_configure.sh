@@ -4,11 +4,10 @@
 #
 # configure obeys NAME_CFLAGS and NAME_LIBS when pkg-config knows no library, also one of the two.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
+. "$top/test/support/check.sh"
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
-failed=0
-count=0
 
 # configure refuses a source tree in which it has run, so it gets another one.
 mkdir "$work/source" && cd "$work" || exit 99
@@ -19,13 +18,7 @@ env -i PATH="$PATH" PKG_CONFIG_LIBDIR="$work" source/configure --no-create CC="$
     VERBS_LIBS=-Lverbs NCURSES_LIBS=-Lncurses WARN_CFLAGS=-Wall > said 2>&1 || cat said
 
 while read -r result; do
-	count=$((count + 1))
-	if grep -qx -- "$result" config.log; then
-		echo "ok $count - $result"
-	else
-		echo "not ok $count - $result"
-		failed=1
-	fi
+	ok "$result" grep -qx -- "$result" config.log
 done << 'END'
 .define HAVE_NSS 1
 NSS_CFLAGS='-Inss'
@@ -41,5 +34,4 @@ VERBS_LIBS='-Lverbs'
 NCURSES_LIBS='-Lncurses'
 WARN_CFLAGS='-Wall'
 END
-echo "1..$count"
-exit $failed
+checks_end

@@ -3,25 +3,13 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # corosync-fplay as its users call it, with a file of one million events.
+. "$(dirname "$0")/../support/check.sh"
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 99' HUP INT TERM
 fplay=./corosync-fplay
 export TZ=UTC LC_ALL=C
-count=0 failed=0
 
-check()		# TEXT COMMAND...
-{
-	text=$1
-	shift
-	count=$((count + 1))
-	if "$@"; then
-		echo "ok $count - $text"
-	else
-		echo "not ok $count - $text"
-		failed=1
-	fi
-}
 has() { grep -q -e "$1" "$dir/out"; }
 lines() { [ "$(grep -c -e "$1" "$dir/out")" -eq "$2" ] || { grep -c -e "$1" "$dir/out"; false; }; }
 play() { "$fplay" "$@" > "$dir/out" 2> "$dir/err"; }
@@ -113,5 +101,4 @@ used=$(sh "$dir/times.sh" "$fplay" "$dir/large" "$dir/out" | tail -n 1 |
 check "1,000,000 events are printed in $used ms, at most ${FPLAY_MS_MAX:-4000}" \
 	test "$used" -le "${FPLAY_MS_MAX:-4000}"
 check "all of them" has 'records found \[1000000\]'
-echo "1..$count"
-exit $failed
+checks_end

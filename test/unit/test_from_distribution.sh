@@ -5,7 +5,7 @@
 # Tests that the keys that docs/from-the-distribution.md calls without effect are those that the
 # daemon calls so.  Run it in the build tree.
 page=${srcdir:-.}/docs/from-the-distribution.md
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built corosync
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT

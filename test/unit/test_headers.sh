@@ -6,14 +6,13 @@
 # requires that the compiler prints no warning.  The public headers are also compiled as strict C99,
 # and as C++ if there is a compiler for it.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 cc=${CC:-cc}
 cxx=${CXX:-c++}
 qb=$(${PKG_CONFIG:-pkg-config} --cflags libqb check 2>/dev/null)
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
-failed=0
 count=0
 
 # compile COMPILER FILE HEADER: compiles a FILE that includes only HEADER.
@@ -25,9 +24,7 @@ compile()
 	# shellcheck disable=SC2086
 	if ! $1 -I"$top" -I"$top/include" -I"$top/examples/savings" $qb \
 	    -fsyntax-only "$work/$2" 2> "$work/said" || [ -s "$work/said" ]; then
-		echo "not ok - $3 ($2)"
-		sed 's/^/#  /' "$work/said" | head -n 5
-		failed=$((failed + 1))
+		fail "$3 ($2)" "$work/said"
 	fi
 }
 
@@ -48,5 +45,5 @@ if case_needs "${cxx%% *}" "the headers in C++"; then
 		compile "$cxx -Wall -Wextra" header.cc "include/$header"
 	done
 fi
-echo "# $count headers compiled, $failed failed"
-[ $count -gt 0 ] && [ $failed -eq 0 ]
+ok "$count headers were compiled" test $count -gt 0
+checks_end

@@ -4,22 +4,12 @@
 #
 # Tests "make install".  It needs no root for a directory of the user, with DESTDIR it changes
 # nothing outside, and it keeps an existing file for logrotate.  Run it in the build tree.
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built Makefile corosync-cpgtool
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
 unset MAKEFLAGS MAKELEVEL MFLAGS DESTDIR
-failed=0
-
-check()
-{
-	what=$1
-	shift
-	"$@" && return
-	echo "FAIL: $what"
-	failed=$((failed + 1))
-}
 
 # engine.test must not run at the same time, because both link libraries again in the build tree.
 install_to()		# DIRECTORY [TARGET]
@@ -90,4 +80,4 @@ installed ""
 check "no note says that the loader finds no library" \
     grep -q "^NOTE: your own programs load no libcpg.so.4, not $work/lib/" "$work/out"
 
-[ "$failed" = 0 ] && echo "ok - make install"
+checks_end

@@ -3,20 +3,13 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # corosync-keygen: permissions, sizes, and that no key is overwritten by accident.
+. "$(dirname "$0")/../support/check.sh"
 set -u
 keygen=$PWD/corosync-keygen
 dir=$(mktemp -d) || exit 1
 trap 'rm -rf "$dir"' EXIT
 key=$dir/authkey
-failed=0
 
-check() {	# TEXT COMMAND...
-	text=$1
-	shift
-	"$@" && return
-	echo "FAIL: $text"
-	failed=1
-}
 says() { "$keygen" "$@" >"$dir/out" 2>&1; }
 refuses() { ! says "$@"; }
 
@@ -52,4 +45,4 @@ check "no directory" refuses -k "$dir/none/authkey"
 check "nothing is left behind" test "$(ls "$dir")" = "authkey
 first
 out"
-exit $failed
+checks_end

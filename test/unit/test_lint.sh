@@ -5,7 +5,7 @@
 # Tests scripts/lint in a small tree without git: each linter finds a fault in a new file, exempt
 # files are left out, and a missing linter or the finding of another version is a skip.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
-. "$top/test/support/skip.sh"
+. "$top/test/support/check.sh"
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM

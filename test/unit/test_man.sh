@@ -10,7 +10,7 @@
 #     errors that the header names.  No page names an unknown error or function.  The test also
 #     breaks these rules on purpose, and checks that it notices.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 LC_ALL=C
 export LC_ALL
 failed=0

@@ -5,6 +5,7 @@
 # Tests scripts/tidy with a small source tree.  The clean one passes.  Then it breaks each rule
 # on purpose, and tidy must print the file, the line and the name of the rule, and return exit
 # status 1.
+. "$(dirname "$0")/../support/check.sh"
 here=$(cd "$(dirname "$0")" && pwd) || exit 99
 tidy=$here/../../scripts/tidy
 work=$(mktemp -d) || exit 99
@@ -12,22 +13,12 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
 tree=$work/tree
 mkdir "$tree"
-# The results are in files, because the parts of a pipeline run in subshells.
-: > "$work/results"
+failure_mark=$work/failed
 : > "$work/covered"
 
 head_of_c='/* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */'
-
-result()	# STATUS TEXT
-{
-	if [ "$1" -eq 0 ]; then
-		echo "ok - $2"
-	else
-		echo "not ok - $2"
-	fi | tee -a "$work/results"
-}
 
 # Writes standard input to FILE behind a correct head of three lines.
 put()		# FILE
@@ -42,7 +33,7 @@ clean()		# WHAT
 	out=$("$tidy" "$tree" 2>&1)
 	status=$?
 	[ $status -eq 0 ] && [ -z "$out" ]
-	result $? "allowed: $1"
+	ok "allowed: $1" test $? = 0
 	[ -z "$out" ] || printf '#  %s\n' "$out"
 }
 
@@ -59,7 +50,7 @@ found()		# RULE FILE LINE WHAT
 	out=$("$tidy" "$tree" 2>&1)
 	status=$?
 	[ $status -eq 1 ] && printf '%s\n' "$out" | grep -q "^$2:$3: $1: .*; "
-	result $? "$1: $4"
+	ok "$1: $4" test $? = 0
 	printf '%s\n' "$out" | grep -q "^$2:$3: $1: .*; " || printf '#  %s\n' "$status: $out"
 	rm -f "$tree/$2"
 }
@@ -343,14 +334,11 @@ clean "the tree after all these tests"
 
 for rule in $("$tidy" --rules); do
 	grep -qx -e "$rule" "$work/covered" ||
-		result 1 "this test does not break the rule $rule"
+		fail "this test does not break the rule $rule"
 done
 "$tidy" --nonsense > /dev/null 2>&1
-[ $? -eq 2 ]
-result $? "an unknown option is refused"
+ok "an unknown option is refused" test $? = 2
 "$tidy" "$tree/nowhere" > /dev/null 2>&1
-[ $? -eq 2 ]
-result $? "a missing tree is refused"
+ok "a missing tree is refused" test $? = 2
 
-echo "# $(grep -c '^ok' "$work/results") passed, $(grep -c '^not ok' "$work/results") failed"
-! grep -q '^not ok' "$work/results"
+checks_end

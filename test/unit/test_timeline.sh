@@ -7,22 +7,12 @@
 #
 #	STRICT=1	the page must open in 5 s
 #	PICTURES=DIR	store pictures of the page there
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built corosync-fplay test/unit/timeline_records
 source=${srcdir:-$(dirname "$0")/../..}
 dir=$(mktemp -d /tmp/test_timeline.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' HUP INT TERM
-failed=0
-
-check()		# WHAT COMMAND...
-{
-	what=$1
-	shift
-	"$@" && return
-	echo "FAIL: $what"
-	failed=$((failed + 1))
-}
 
 for i in 1 2 3 4; do
 	test/unit/timeline_records $i 37400 "$dir/node$i.record" || exit 99
@@ -74,10 +64,10 @@ if [ -c /dev/full ]; then
 	./corosync-fplay --timeline /dev/full "$dir/short.record" > /dev/null 2> "$dir/out"
 	check "a full disk is not an error" grep -q "cannot write /dev/full: No space" "$dir/out"
 else
-	skip_case "a full disk" "The machine has no device that is always full."
+	skip "a full disk" "The machine has no device that is always full."
 fi
 
 if case_needs node "the page in a browser" && case_needs chromium "the page in a browser"; then
 	check "the page in a browser" node "$source/test/unit/timeline_browser.js" "$dir"
 fi
-[ "$failed" -eq 0 ]
+checks_end

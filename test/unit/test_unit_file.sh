@@ -4,7 +4,7 @@
 #
 # Tests that the unit file starts a failed daemon again, and that systemd accepts the file without
 # messages.  Run it in the build tree.
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built init/corosync.service corosync-cfgtool
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
@@ -76,7 +76,7 @@ grep -F corosync.service "$work/said" && exit 1
 [ "$status" -eq 0 ] || {
 	grep -q -i -E "bus|permission|read-only" "$work/said" || exit 1
 	head -n 1 "$work/said"
-	skip_case "systemd accepts the file" "systemd-analyze does not work here."
+	skip "systemd accepts the file" "systemd-analyze does not work here."
 	exit 0
 }
 # Check that systemd-analyze detects errors.

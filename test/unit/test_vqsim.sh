@@ -4,12 +4,11 @@
 #
 # corosync-vqsim: what it prints for some clusters and commands.  Run in the build tree.
 vqsim=$(pwd)/corosync-vqsim
-. "$(dirname "$0")/../support/skip.sh"
+. "$(dirname "$0")/../support/check.sh"
 built corosync-vqsim
 dir=$(mktemp -d /tmp/test_vqsim.XXXXXX) || exit 99
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 1' INT TERM
-failed=0
 
 conf() {			# NODES SETTINGS
 	echo "totem { version: 2; cluster_name: test }"
@@ -27,8 +26,7 @@ expect() {			# TEXT STATUS NODES SETTINGS COMMANDS
 	printf '%b\n' "$5" | timeout 20 "$vqsim" -c "$dir/conf" >"$dir/out" 2>"$dir/errors"
 	status=$?
 	[ $status = "$2" ] && cmp -s "$dir/wanted" "$dir/out" && return
-	failed=$((failed + 1))
-	echo "FAIL: $1: status $status"
+	fail "$1: status $status"
 	diff "$dir/wanted" "$dir/out"
 	cat "$dir/errors"
 }
@@ -141,8 +139,8 @@ logged() {			# TEXT NODES SETTINGS COMMANDS WANTED
 	seen=$(printf '%b\n' "$4" | timeout 20 "$vqsim" -v -c "$dir/conf" 2>&1 |
 		grep '^    node ' | tail -n 1 | sed 's/.*the quorum is [0-9]*\. //')
 	[ "$seen" = "$5" ] && return
-	failed=$((failed + 1))
-	printf 'FAIL: the log about %s\n\t%s\nwanted:\t%s\n' "$1" "$seen" "$5"
+	fail "the log about $1"
+	printf '\t%s\nwanted:\t%s\n' "$seen" "$5"
 }
 returns='Quorum returns when nodes with'
 logged 'three of five nodes that fail' 5 '' 'down 1,2,3' \
@@ -196,16 +194,14 @@ cat >"$dir/wanted" <<'END'
 0: nodes 1 2; 2 of 3 votes, 2 needed: quorate
 END
 diff "$dir/wanted" "$dir/out" || {
-	failed=$((failed + 1))
-	echo "FAIL: growth without a node list"
+	fail "growth without a node list"
 }
 
 # Without a quorum provider, or without any number of votes, each part of a real cluster continues.
 voteless() {			# COMMANDS; the configuration is $dir/conf
 	printf '%b' "$1" | "$vqsim" -c "$dir/conf" >"$dir/out" 2>"$dir/errors"
 	[ $? = 2 ] && diff "$dir/wanted" "$dir/out" && return
-	failed=$((failed + 1))
-	echo "FAIL: a cluster without votes"
+	fail "a cluster without votes"
 }
 conf 3 '' | sed '/provider/d' >"$dir/conf"
 cat >"$dir/wanted" <<'END'
@@ -232,7 +228,6 @@ voteless 'up 1\nassert on\nup 1:2\n'
 
 "$vqsim" -c "$dir/none" </dev/null >/dev/null 2>"$dir/errors"
 [ $? = 1 ] && grep -q 'cannot be read' "$dir/errors" || {
-	failed=$((failed + 1))
-	echo "FAIL: a missing configuration is not reported"
+	fail "a missing configuration is not reported"
 }
-[ $failed = 0 ]
+checks_end
