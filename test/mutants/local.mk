@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Deliberate bugs in the production sources.  All of them: make check-mutants.  Some: make check.
 # MUTANTS="NAME NAME:PROPERTY ...": those.
+mutants_programs = test/sim/vs test/sim/vc test/sim/scenario test/unit/test_cpg \
+	test/unit/test_votequorum_engine test/unit/test_votequorum_rules
+mutants_linked = $(subst /,_,$(mutants_programs)) cpg_la votequorum_la libcpg_la
 mutants_environment = MUTANT_SOURCES='$(top_srcdir)' \
 	MUTANT_COMPILE='$(COMPILE)' MUTANT_LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
-	MUTANT_VC_OBJECTS='$(test_sim_vc_OBJECTS)' MUTANT_ENGINE_OBJECTS='$(cpg_la_OBJECTS)' \
-	MUTANT_QUORUM_OBJECTS='$(votequorum_la_OBJECTS)' \
-	MUTANT_SCENARIO_OBJECTS='$(test_sim_scenario_OBJECTS)' \
-	MUTANT_SCENARIO_LIBS='$(CHECK_LIBS)' \
-	MUTANT_LIBRARY_OBJECTS='$(libcpg_la_OBJECTS) $(libclient_la_OBJECTS)' \
-	MUTANT_VC_LIBS='-Wl,--wrap=ipc_event $(QB_LIBS) -ldl -lpthread'
+	$(foreach name,$(mutants_linked),MUTANT_PARTS_$(name)='$($(name)_OBJECTS) \
+	$($(name)_LDADD) $($(name)_LIBADD) $(filter -Wl%,$($(name)_LDFLAGS))')
 
-check-mutants: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT) test/sim/scenario$(EXEEXT) \
-		test/unit/test_votequorum_rules$(EXEEXT) test/daemon/test_libcpg$(EXEEXT) libcpg.la $(sbin_PROGRAMS)
+check-mutants: all $(mutants_programs) test/daemon/test_libcpg
 	$(mutants_environment) $(top_srcdir)/test/mutants/run $(MUTANTS)
 
 check-mutants-sample: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)

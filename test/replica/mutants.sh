@@ -29,7 +29,7 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 	mv "$work/$3.o" "$work/healthy"
 	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver.obj" "$work/mutant.obj" || exit 1
 	mv "$work/healthy" "$work/$3.o"
-	said=$("$work/run" 1 5000 2>&1 | grep -v '^ok ' | head -n 1)
+	said=$("$work/run" 1 50000 2>&1 | grep -v '^ok ' | head -n 1)
 	if echo "$said" | grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):"; then
 		echo "ok $count - $1: ${said#not ok * - }"
 	else

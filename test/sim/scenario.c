@@ -759,6 +759,7 @@ scenario_suite(void)
 	suite_add_tcase(suite, quick);
 	suite_add_tcase(suite, bugs);
 	suite_add_tcase(suite, parts);
+	suite_add_tcase(suite, scenario_rare());
 	suite_add_tcase(suite, scenario_receive());
 	suite_add_tcase(suite, scenario_wait());
 	suite_add_tcase(suite, scenario_slow());

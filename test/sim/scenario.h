@@ -6,10 +6,27 @@
 #ifndef SIM_SCENARIO_H
 #define SIM_SCENARIO_H
 #include <check.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "test/sim/sim.h"
 
 #define FRAME_TYPE_AT	5u
+
+/* libcheck selects only whole cases.  With SIM_SCENARIO=NAME only the test of that name runs. */
+static inline bool
+scenario_is_wanted(const char *name)
+{
+	const char *wanted = getenv("SIM_SCENARIO");
+
+	return wanted == NULL || strcmp(wanted, name) == 0;
+}
+
+#undef tcase_add_test
+#undef tcase_add_loop_test
+#define tcase_add_test(tc, test) tcase_add_loop_test(tc, test, 0, 1)
+#define tcase_add_loop_test(tc, test, from, to) \
+	tcase_add_loop_exit_test(tc, test, 0, from, scenario_is_wanted(#test) ? (to) : (from))
 
 /* Starts a calm cluster and waits until all nodes are in one ring. */
 struct sim *world(uint32_t nodes, uint32_t seq_first, uint64_t seed);
@@ -23,6 +40,8 @@ bool in_one_ring(const struct sim *sim, uint32_t first, uint32_t count);
  * configuration does not change any more.  Frees `sim`. */
 void all_is_well(struct sim *sim);
 
+/* scenario_rare.c: situations that few seeds reach */
+TCase *scenario_rare(void);
 /* scenario_receive.c: members that do not receive all frames */
 TCase *scenario_receive(void);
 /* scenario_wait.c: nodes that the others wait for, or do not wait for */

@@ -373,6 +373,10 @@ old_process_dies(struct world *world, char *ret_told, size_t size)
 		ck_assert_int_eq(join(world, conn[i], "g"), CS_OK);
 		world_settle(world);
 	}
+	/* Processes of other groups die too, so the sender must be found among several. */
+	for (char group[] = "h"; group[0] <= 'z'; group[0]++)
+		ck_assert_int_eq(join(world, world_open(world, 2, 13), group), CS_OK);
+	world_settle(world);
 	world_events_drop(conn[0]);
 	world_events_drop(conn[1]);
 	world_events_drop(conn[2]);

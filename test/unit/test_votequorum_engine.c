@@ -624,6 +624,69 @@ START_TEST(vote_lapses)
 }
 END_TEST
 
+/* Starts a node again with a copy of the host's calls, which the test may then change. */
+static struct cs_host_ops *
+ops_own(struct world *world, uint32_t id)
+{
+	static struct cs_host_ops ops;
+	struct cs_host *node = node_of(world, id);
+
+	cluster_down(node, /* clean= */ false);
+	ops = *node->head.ops;
+	node->head.ops = &ops;
+	ck_assert(cluster_up(node));
+	cluster_settle(&world->cluster, 0);
+	return &ops;
+}
+
+static uint64_t
+lease_by_id(const struct cs_host *host, uint32_t id)
+{
+	return id == host->id ? UINT64_MAX : 10 * SEC_NS + id;
+}
+
+/* Node 1 needs two of the three others, so its quorum ends with the second longest lease. */
+START_TEST(quorum_ends_with_the_leases)
+{
+	struct world *world = world_new("1111", "quorum.wait_for_all", 0);
+
+	ops_own(world, 1)->lease_ns = lease_by_id;
+	cluster_settle(&world->cluster, 0);
+	ck_assert(node_of(world, 1)->quorum.quorate);
+	ck_assert_uint_eq(node_of(world, 1)->quorum.until_ns, 10 * SEC_NS + 3);
+	world_free(world);
+}
+END_TEST
+
+static int
+keep_hangs(struct cs_host *host, const char *name, const void *data, size_t len)
+{
+	(void) host;
+	(void) name;
+	(void) data;
+	(void) len;
+	return 0;
+}
+
+/* An absent voter is removed when all members have stored that.  Neither time nor a new ring
+ * replaces the confirmation of a member whose disk hangs. */
+START_TEST(shrinking_needs_all_disks)
+{
+	struct world *world = world_new("1111", "quorum.last_man_standing", 1);
+	const bool hangs = _i == 1;
+
+	if (hangs)
+		ops_own(world, 3)->keep = keep_hangs;
+	separate(world, "4", 1);
+	cluster_wait(&world->cluster, 30 * SEC_NS);
+	cluster_settle(&world->cluster, 0);
+	ck_assert(node_of(world, 1)->quorum.quorate);
+	separate(world, "3", 1);
+	ck_assert(node_of(world, 1)->quorum.quorate == !hangs);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -655,6 +718,8 @@ main(void)
 	tcase_add_loop_test(tcase, two_node_with_other_votes, 0, 6);
 	tcase_add_test(tcase, new_vote_waits);
 	tcase_add_test(tcase, vote_lapses);
+	tcase_add_test(tcase, quorum_ends_with_the_leases);
+	tcase_add_loop_test(tcase, shrinking_needs_all_disks, 0, 2);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

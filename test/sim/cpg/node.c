@@ -199,6 +199,7 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 {
 	struct cpg_node *node = cpg_node_of(sim, host->index);
 	struct totem_output in_parts = *output;
+	const bool was_active = engines_active(node->engines);
 
 	cpg_now_acting = node;
 	node->tag.place = node_message_place(node, output);
@@ -206,6 +207,10 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	if (output->part_count > 0)
 		in_parts.data = NULL;	/* as the daemon gets it */
 	engines_deliver(node->engines, &in_parts);
+	/* Programs rarely see a late report, because the first message is mostly one of cfg. */
+	if (!was_active && engines_active(node->engines) && node->engines->quorum_is_new)
+		judge_fail(sim, C16_QUORUM_ORDER, "node %u is active, and has not reported quorum",
+		    host->node_id);
 	quorum_files_note(node, /* begins= */ false);
 	if (node->engines->quorum.ring.seq == node->ring.seq) {
 		node->told_members = node->members;
