@@ -80,6 +80,11 @@ check-valgrind: $(valgrind_tests)
 		    --trace-children=yes --trace-children-skip='*/ip,*/sed' $$test || exit 1; \
 	done
 
+.PHONY: check-all-long
+EXTRA_DIST += test/long
+check-all-long: all test/sim/vs test/sim/vc test/replica/sim
+	MAKE='$(MAKE)' CC='$(CC)' $(top_srcdir)/test/long
+
 analyze:
 	srcdir=$(abs_top_srcdir) $(abs_top_srcdir)/test/analyze.sh
 

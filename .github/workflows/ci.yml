@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 name: CI
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * 0'
+  workflow_dispatch:
 permissions:
   contents: read
 jobs:
@@ -32,3 +37,28 @@ jobs:
         with:
           name: logs-debian-${{ matrix.debian }}
           path: build*/**/*.log
+  long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 350
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: >-
+          apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
+          check clang libclang-rt-14-dev libqpid-proton11-dev python3
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The shell has no input, so this only builds, and starts and stops three nodes.
+      - run: ./quickstart shell < /dev/null
+      - run: make -C build -j"$(nproc)" check-all-long
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-long
+          path: |
+            build/long/*.log
+            build/fuzz/*.log
+            build/fuzz/*-*

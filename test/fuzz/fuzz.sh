@@ -136,7 +136,7 @@ done
 
 failed=0
 for target in $targets; do
-	build "$target" || exit 1
+	build "$target" || { failed=1; continue; }
 	mkdir -p "fuzz/corpus.$target"
 	# Inputs of crypto mean nothing in another run, because its sessions are random.
 	corpus=$top/test/fuzz/corpus/$target
