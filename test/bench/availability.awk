@@ -130,7 +130,7 @@ function plot_print(    i, c, y, ms, height, colour, mark)
 END {
 	YEAR_S = 365 * 86400
 	split("ours quick knet", column, " ")
-	split("ours;ours, quick;distribution", title, ";")
+	split("ours;ours, quick;Corosync 3", title, ";")
 	words = split(rates, word, " ")
 	for (w = 1; w <= words; w++) {
 		split(word[w], pair, "=")
