@@ -26,8 +26,8 @@ DAEMON_PID=$daemon "$python" -X dev -m unittest discover -t "$top/python" -s "$t
 }
 tail -n 3 "$dir/out"
 
-# The program of the README runs as it stands there, and ends when the daemon does.
-sed -n '/^```python$/,/^```$/p' "$top/README.md" | grep -v '^```' > "$dir/first.py"
+# The program of docs/first-program.md runs as it stands there, and ends when the daemon does.
+sed -n '/^```python$/,/^```$/p' "$top/docs/first-program.md" | grep -v '^```' > "$dir/first.py"
 "$python" "$dir/first.py" > "$dir/first" 2>&1 &
 first=$!
 processes="$processes $first"

@@ -22,9 +22,9 @@ for program in corosync-cfgtool corosync-cmapctl corosync-cpgtool corosync-fplay
 	[ -e "$real" ] || real=$program
 	[ ! -e "$real" ] || cp "$real" "$dir/bin"
 done
-readme() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`/!p}" "$top/README.md"; }
-readme c > "$dir/first.c"
-readme python > "$dir/bin/first.py"
+listing() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`/!p}" "$top/docs/first-program.md"; }
+listing c > "$dir/first.c"
+listing python > "$dir/bin/first.py"
 ${CC:-cc} -I "$top/include" "$dir/first.c" -L .libs -Wl,-rpath-link,.libs -lcpg -o "$dir/bin/first"
 chmod -R a+rX "$dir/bin"
 

@@ -122,18 +122,18 @@ check "an unknown node: message" complained 'nodeid 9: no node has this id'
 check "an unknown link" run 1 corosync-cfgtool -s -i 3
 check "an unknown link: message" complained '^No link 3: this node has link 0'
 
-# --- the first program of README.md prints what it receives to a pipe
+# --- the program of docs/first-program.md prints what it receives to a pipe
 compiler=${CC:-cc}
-if case_needs "${compiler%% *}" "the first program in README.md"; then
+if case_needs "${compiler%% *}" "the first program of the manual"; then
 	awk '/^```c$/ && !done { inside = 1; next } /^```$/ { if (inside) done = 1; inside = 0 }
-	    inside' "$top/README.md" > "$dir/first.c"
+	    inside' "$top/docs/first-program.md" > "$dir/first.c"
 	${CC:-cc} -I "$top/include" "$dir/first.c" -L .libs -Wl,-rpath-link,.libs -lcpg \
 	    -o "$dir/first"
 	{
 		LD_LIBRARY_PATH=.libs "$dir/first" 2> /dev/null &
 		echo "$!" > "$dir/first.pid"
 	} | cat > "$dir/heard" &
-	check "the output of the first program in README.md arrives through a pipe" \
+	check "the output of the first program of the manual arrives through a pipe" \
 	    wait_for grep -q \
 	    '^node 1 process [0-9]*: hello$' "$dir/heard"
 	kill "$(cat "$dir/first.pid")"
