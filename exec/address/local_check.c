@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <netdb.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -34,21 +33,20 @@ now_ms(void)
 	return (int64_t) now.tv_sec * MS_SECOND + now.tv_nsec / 1000000;
 }
 
+static void
+on_answer(void *answer, void *question)
+{
+	*(struct resolve_answer *) answer = ((struct resolve_question *) question)->answer;
+}
+
 /* What has not answered in time keeps the error EAI_AGAIN. */
 static void
-answers_wait(struct resolver *resolver, struct resolve_answer *answers, size_t count)
+answers_wait(const struct work_queue *queue)
 {
 	int64_t end_ms = now_ms() + (int64_t) LOCAL_CHECK_SECONDS * MS_SECOND, left_ms;
-	struct pollfd poller = { .fd = resolver_fd(resolver), .events = POLLIN };
-	struct resolve_answer answer;
 
-	while (count > 0 && (left_ms = end_ms - now_ms()) > 0) {
-		(void) poll(&poller, 1, (int) left_ms);
-		while (count > 0 && resolver_answer(resolver, &answer)) {
-			answers[answer.tag] = answer;
-			count--;
-		}
-	}
+	while (work_next(queue, NULL) != NULL && (left_ms = end_ms - now_ms()) > 0)
+		(void) work_report((int) left_ms);
 }
 
 static void
@@ -56,8 +54,8 @@ names_resolve(struct checking *c, uint32_t link)
 {
 	const struct config *config = c->config;
 	struct resolve_answer *answers = c->answers[link];
-	struct resolver *resolver = NULL;
-	size_t asked_count = 0;
+	/* Names of one link that hang must not take the time of the next link. */
+	static struct work_queue queues[CONFIG_LINKS_MAX];
 
 	for (size_t i = 0; i < config->node_count; i++) {
 		const char *text = config->nodes[i].address[link];
@@ -67,14 +65,11 @@ names_resolve(struct checking *c, uint32_t link)
 		if (answers[i].count > 0 || text[0] == '\0')
 			continue;
 		answers[i].error = EAI_AGAIN;
-		if (resolver != NULL || resolver_new(&resolver) == 0)
-			asked_count += resolver_ask(resolver, text, CONFIG_IP_64,
-			    (uint32_t) i) == 0;
+		(void) resolve_ask(&queues[link], text, CONFIG_IP_64, on_answer, &answers[i]);
 	}
-	if (resolver != NULL)
-		answers_wait(resolver, answers, asked_count);
-	resolver = resolver_free(resolver);
+	answers_wait(&queues[link]);
 	for (size_t i = 0; i < config->node_count; i++) {
+		work_abandon(&answers[i]);
 		if (answers[i].error != 0)
 			config_report(c->reports, CONFIG_WARNING, c->file, config->nodes[i].line,
 			    "nodelist.node.ring%" PRIu32 "_addr: the name '%s' does not resolve "

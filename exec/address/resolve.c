@@ -1,49 +1,28 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Resolves names in threads.  getaddrinfo() may take many seconds and cannot be interrupted, and
- * the daemon must be able to end meanwhile.  Therefore the threads are detached, and share a block
- * with a reference count.  Several threads run, so that one name without an answer does not delay
- * others.
+ * Resolves names in threads.  getaddrinfo() may take many seconds and cannot be interrupted.
+ * Several threads run, so that one name without an answer does not delay others.
  */
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "exec/base/assert.h"
 #include "exec/address/machine.h"
 #include "exec/address/resolve.h"
-#include "exec/os/thread.h"
 
 #define QUESTIONS_MAX	(CONFIG_NODES_MAX + 1u)
 #define THREADS_MAX	8u
 #define HOSTS_FILE	"/etc/hosts"
 #define HOSTS_BYTES_MAX	65536u		/* a line that begins later in the file is not found */
-
-struct question {
-	enum { SLOT_FREE, SLOT_ASKED, SLOT_RUNNING, SLOT_ANSWERED } state;
-	enum config_ip_version version;
-	struct resolve_answer answer;
-};
-
-struct resolver {
-	pthread_mutex_t lock;	/* protects the members below */
-	pthread_cond_t wake;
-	unsigned int users;	/* the owner and the threads */
-	unsigned int thread_count, idle_count;
-	bool closing;
-	int event_fd;
-	struct question slot[QUESTIONS_MAX];
-};
 
 bool
 resolve_allows(enum config_ip_version version, int family)
@@ -231,166 +210,27 @@ resolve_wait(const char *name, enum config_ip_version version, struct resolve_an
 			scope_find(&ret_answer->address[i]);
 }
 
-/* The caller holds the lock, and this function releases it. */
 static void
-resolver_leave(struct resolver *r)
+question_run(void *job)
 {
-	bool last = --r->users == 0;
+	struct resolve_question *q = job;
 
-	(void) pthread_mutex_unlock(&r->lock);
-	if (!last)
-		return;
-	(void) pthread_mutex_destroy(&r->lock);
-	(void) pthread_cond_destroy(&r->wake);
-	(void) close(r->event_fd);
-	free(r);
-}
-
-static struct question *
-slot_find(struct resolver *r, int state)
-{
-	for (size_t i = 0; i < QUESTIONS_MAX; i++) {
-		if ((int) r->slot[i].state == state)
-			return &r->slot[i];
-	}
-	return NULL;
-}
-
-static unsigned int
-asked_count(const struct resolver *r)
-{
-	unsigned int count = 0;
-
-	for (size_t i = 0; i < QUESTIONS_MAX; i++)
-		count += r->slot[i].state == SLOT_ASKED;
-	return count;
-}
-
-static void *
-resolver_thread(void *argument)
-{
-	struct resolver *r = argument;
-	static const uint64_t one = 1;
-
-	(void) pthread_mutex_lock(&r->lock);
-	while (!r->closing) {
-		struct question *q = slot_find(r, SLOT_ASKED);
-		struct resolve_answer answer;
-
-		if (q == NULL) {
-			r->idle_count++;
-			(void) pthread_cond_wait(&r->wake, &r->lock);
-			r->idle_count--;
-			continue;
-		}
-		q->state = SLOT_RUNNING;
-		answer = q->answer;
-		(void) pthread_mutex_unlock(&r->lock);
-		name_lookup(q->version, &answer);
-		(void) pthread_mutex_lock(&r->lock);
-		q->answer = answer;
-		q->state = SLOT_ANSWERED;
-		(void) !write(r->event_fd, &one, sizeof one);
-	}
-	resolver_leave(r);
-	return NULL;
-}
-
-/* The caller holds the lock, or is the only user. */
-static int
-resolver_thread_add(struct resolver *r)
-{
-	pthread_t thread;
-	int result = thread_start(&thread, resolver_thread, r);
-
-	if (result < 0)
-		return result;
-	(void) pthread_detach(thread);
-	r->thread_count++;
-	r->users++;
-	return 0;
+	name_lookup(q->version, &q->answer);
 }
 
 int
-resolver_new(struct resolver **ret_resolver)
+resolve_ask(struct work_queue *queue, const char *name, enum config_ip_version version,
+    void (*done)(void *owner, void *question), void *owner)
 {
-	struct resolver *r = calloc(1, sizeof *r);
-	int result;
+	struct resolve_question *q = calloc(1, sizeof *q);
 
-	if (r == NULL)
+	if (q == NULL)
 		return -ENOMEM;
-	r->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (r->event_fd < 0) {
-		result = -errno;
-		free(r);
-		return result;
-	}
-	thread_lock_init(&r->lock);
-	(void) pthread_cond_init(&r->wake, NULL);
-	r->users = 1;
-	(void) pthread_mutex_lock(&r->lock);
-	result = resolver_thread_add(r);
-	if (result < 0) {
-		resolver_leave(r);
-		return result;
-	}
-	(void) pthread_mutex_unlock(&r->lock);
-	*ret_resolver = r;
-	return 0;
-}
-
-struct resolver *
-resolver_free(struct resolver *r)
-{
-	if (r == NULL)
-		return NULL;
-	(void) pthread_mutex_lock(&r->lock);
-	r->closing = true;
-	(void) pthread_cond_broadcast(&r->wake);
-	resolver_leave(r);
-	return NULL;
-}
-
-int
-resolver_fd(const struct resolver *r)
-{
-	return r->event_fd;
-}
-
-int
-resolver_ask(struct resolver *r, const char *name, enum config_ip_version version, uint32_t tag)
-{
-	struct question *q;
-
-	(void) pthread_mutex_lock(&r->lock);
-	q = slot_find(r, SLOT_FREE);
-	if (q != NULL) {
-		*q = (struct question) { .state = SLOT_ASKED, .version = version };
-		q->answer.tag = tag;
-		(void) snprintf(q->answer.name, sizeof q->answer.name, "%s", name);
-		/* If no thread can be added, the question waits until another thread is free. */
-		if (asked_count(r) > r->idle_count && r->thread_count < THREADS_MAX)
-			(void) resolver_thread_add(r);
-		(void) pthread_cond_signal(&r->wake);
-	}
-	(void) pthread_mutex_unlock(&r->lock);
-	return q != NULL ? 0 : -EBUSY;
-}
-
-bool
-resolver_answer(struct resolver *r, struct resolve_answer *ret_answer)
-{
-	struct question *q;
-	uint64_t count;
-
-	(void) pthread_mutex_lock(&r->lock);
-	q = slot_find(r, SLOT_ANSWERED);
-	if (q != NULL) {
-		*ret_answer = q->answer;
-		q->state = SLOT_FREE;
-	} else {
-		(void) !read(r->event_fd, &count, sizeof count);
-	}
-	(void) pthread_mutex_unlock(&r->lock);
-	return q != NULL;
+	q->job = (struct work_job) { .run = question_run, .done = done, .release = free,
+	    .owner = owner };
+	q->version = version;
+	(void) snprintf(q->answer.name, sizeof q->answer.name, "%s", name);
+	queue->threads_max = THREADS_MAX;
+	queue->jobs_max = QUESTIONS_MAX;
+	return work_add(queue, &q->job);
 }

@@ -11,20 +11,24 @@
 
 #include "exec/config/config.h"
 #include "exec/net/net.h"
+#include "exec/os/work.h"
 
 #define RESOLVE_ADDRESSES_MAX	16u
 #define RESOLVE_LINE_MAX	200u
 
-struct resolver;
-
 struct resolve_answer {
 	char name[CONFIG_TEXT_MAX];
-	uint32_t tag;			/* the asker's */
 	struct net_address address[RESOLVE_ADDRESSES_MAX];	/* port 0; in the system's order */
 	size_t count;			/* 0: no address is known */
 	int error;			/* 0, or getaddrinfo()'s */
 	/* Where the hosts file has the name: "/etc/hosts:2: 127.0.1.1 alpha"; else "". */
 	char hosts_line[RESOLVE_LINE_MAX];
+};
+
+struct resolve_question {
+	struct work_job job;
+	enum config_ip_version version;
+	struct resolve_answer answer;
 };
 
 bool resolve_allows(enum config_ip_version version, int family);
@@ -44,13 +48,8 @@ unsigned int resolve_hosts_line(const char *text, const char *name, bool loopbac
 void resolve_wait(const char *name, enum config_ip_version version,
     struct resolve_answer *ret_answer);
 
-int resolver_new(struct resolver **ret_resolver);
-/* A question under way is left to end by itself.  Accepts NULL; returns NULL. */
-struct resolver *resolver_free(struct resolver *resolver);
-int resolver_fd(const struct resolver *resolver);	/* readable: resolver_answer() has one */
-/* 0, or -EBUSY when too many are waiting. */
-int resolver_ask(struct resolver *resolver, const char *name, enum config_ip_version version,
-    uint32_t tag);
-/* Answers come in any order: a name that takes long does not delay the others.  False: none yet. */
-bool resolver_answer(struct resolver *resolver, struct resolve_answer *ret_answer);
+/* Adds a struct resolve_question to the queue, and sets the queue's limits.  Answers come in any
+ * order.  0 or -errno; -EBUSY: too many are waiting. */
+int resolve_ask(struct work_queue *queue, const char *name, enum config_ip_version version,
+    void (*done)(void *owner, void *question), void *owner);
 #endif

@@ -431,9 +431,7 @@ start_free(struct start *s)
 	if (s == NULL)
 		return NULL;
 	(void) qb_loop_timer_del(s->loop, s->timer);
-	if (s->resolver != NULL)
-		(void) qb_loop_poll_del(s->loop, resolver_fd(s->resolver));
-	s->resolver = resolver_free(s->resolver);
+	work_abandon(s);
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		free(s->link[link].now);
 		free(s->link[link].next);

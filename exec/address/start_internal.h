@@ -37,7 +37,6 @@ struct start {
 	const struct start_handlers *handlers;
 	void *host;
 	const char *state_dir;
-	struct resolver *resolver;	/* made when there is a name to ask for */
 	qb_loop_timer_handle timer;
 	struct machine machine;
 	bool machine_old;		/* nobody has told its changes since it was read */

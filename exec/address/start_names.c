@@ -3,9 +3,9 @@
  *
  * Asks for the names of the node list on all links, and takes the answers.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <netdb.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -149,18 +149,15 @@ answer_spread(struct start *s, const struct resolve_answer *answer)
 	}
 }
 
-static int32_t
-on_answer(int32_t fd, int32_t revents, void *data)
+static void
+on_answer(void *owner, void *job)
 {
-	struct start *s = data;
-	struct resolve_answer answer;
+	const struct resolve_question *question = job;
+	struct start *s = owner;
 
-	(void) fd;
-	(void) revents;
-	while (!s->ended && resolver_answer(s->resolver, &answer))
-		answer_spread(s, &answer);
+	if (!s->ended)
+		answer_spread(s, &question->answer);
 	start_answered(s);
-	return 0;
 }
 
 const char *
@@ -182,21 +179,13 @@ static int
 name_ask(struct start *s, uint32_t link, size_t index)
 {
 	const struct config_node *node = &s->config->nodes[index];
-	int r;
-
-	if (s->resolver == NULL) {
-		r = resolver_new(&s->resolver);
-		if (r == 0)
-			r = qb_loop_poll_add(s->loop, QB_LOOP_MED, resolver_fd(s->resolver), POLLIN,
-			    s, on_answer);
-		if (r < 0)
-			return r;
-	}
+	static struct work_queue queue = { .stays = true };
 	/* An id is made from an IPv4 address whatever the ring uses. */
-	s->link[link].now->name[index].asked = resolver_ask(s->resolver, node->address[link],
-	    node->node_id == CONFIG_UNSET ? CONFIG_IP_64 : local_ip_version(s->config, link),
-	    (uint32_t) index) == 0;
-	return 0;
+	int r = resolve_ask(&queue, node->address[link], node->node_id == CONFIG_UNSET
+	    ? CONFIG_IP_64 : local_ip_version(s->config, link), on_answer, s);
+
+	s->link[link].now->name[index].asked = r == 0;
+	return r == -EBUSY ? 0 : r;
 }
 
 /* Until we know who we are, every answer may change, say because somebody corrects the hosts file.

@@ -16,19 +16,18 @@
 #include "exec/log/recorder.h"
 #include "exec/ring/shell.h"
 #include "exec/store/store.h"
-#include "exec/os/thread.h"
+#include "exec/os/work.h"
 
 #define STATE_KEY	"runtime.blackbox.dump_state"
 #define DATA_KEY	"runtime.blackbox.dump_flight_data"
 
 struct copy {
+	struct work_job job;
 	char from[PATH_MAX], to[PATH_MAX];
 };
 
-static bool copying;			/* atomic */
-
-static void *
-copy_thread(void *argument)
+static void
+copy_write(void *argument)
 {
 	struct copy *copy = argument;
 	int r = recorder_copy(copy->from, copy->to);
@@ -36,31 +35,21 @@ copy_thread(void *argument)
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The flight record could not be copied to "
 		    "%s: %s", copy->to, strerror(-r));
-	free(copy);
-	__atomic_store_n(&copying, false, __ATOMIC_RELEASE);
-	return NULL;
 }
 
 static void
 data_dump(const struct daemon *d)
 {
-	struct copy *copy;
-	pthread_t thread;
+	static struct work_queue queue = { .threads_max = 1, .jobs_max = 1 };
+	struct copy *copy = calloc(1, sizeof *copy);
 
-	if (__atomic_exchange_n(&copying, true, __ATOMIC_ACQUIRE))
+	if (copy == NULL)
 		return;
-	copy = calloc(1, sizeof *copy);
-	if (copy != NULL) {
-		(void) snprintf(copy->from, sizeof copy->from, "%.4000s/" CS_RECORD_NAME,
-		    d->instance.run_dir);
-		(void) snprintf(copy->to, sizeof copy->to, "%.4000s/fdata", d->instance.state_dir);
-	}
-	if (copy != NULL && thread_start(&thread, copy_thread, copy) == 0) {
-		(void) pthread_detach(thread);
-		return;
-	}
-	free(copy);
-	__atomic_store_n(&copying, false, __ATOMIC_RELEASE);
+	copy->job = (struct work_job) { .run = copy_write, .release = free };
+	(void) snprintf(copy->from, sizeof copy->from, "%.4000s/" CS_RECORD_NAME,
+	    d->instance.run_dir);
+	(void) snprintf(copy->to, sizeof copy->to, "%.4000s/fdata", d->instance.state_dir);
+	(void) work_add(&queue, &copy->job);
 }
 
 static void

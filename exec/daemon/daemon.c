@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +31,7 @@
 #include "exec/daemon/reload.h"
 #include "exec/ring/shell.h"
 #include "exec/address/start.h"
-#include "exec/ring/state.h"
+#include "exec/os/work.h"
 #include "exec/store/store.h"
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
@@ -92,7 +93,7 @@ on_begin(void *host, uint32_t node_id)
 {
 	struct daemon *d = host;
 	struct shell_config config = {
-		.loop = d->loop, .state = d->state,
+		.loop = d->loop,
 		.log = daemon_on_log, .storage = daemon_on_storage, .stranger = reload_on_stranger,
 		.words = d->words, .name = daemon_node_name,
 		.late_warning_ns = d->config.timing.token_ns * 8 / 10,
@@ -208,6 +209,14 @@ on_failed(void *host, int error, const char *why)
 
 /* --- the whole life -------------------------------------------------------------------------- */
 
+static int32_t
+on_work(int32_t fd, int32_t revents, void *data)
+{
+	(void) fd, (void) revents, (void) data;
+	(void) work_report(0);
+	return 0;
+}
+
 static void
 take_down(struct daemon *d)
 {
@@ -225,7 +234,7 @@ take_down(struct daemon *d)
 	promises_close(&d->promises);
 	d->keys.own = crypto_free(d->keys.own);
 	d->keys.other = crypto_free(d->keys.other);
-	d->state = state_close(d->state);
+	work_finish();
 	d->words = last_words_free(d->words);
 	(void) qb_loop_poll_del(d->loop, d->signal_fd);
 	(void) close(d->signal_fd);
@@ -261,6 +270,8 @@ daemon_run(struct daemon *d)
 		    "later.", strerror(-r));
 	promises_begin(d);
 	r = daemon_state_begin(d);
+	if (r == 0)
+		r = qb_loop_poll_add(d->loop, QB_LOOP_HIGH, work_fd(), POLLIN, NULL, on_work);
 	if (r < 0) {
 		daemon_refuse(d, PROCESS_EXIT_FATAL, "%s", strerror(-r));
 	} else if (daemon_sealing_begin(d, why) < 0) {

@@ -36,7 +36,6 @@ struct daemon {
 	int state_dir_error;		/* 0, or -errno of making the state directory */
 	int run_dir_error;		/* why there is no lock file; 0: there is one */
 	int pid_file_error;		/* the same for the pid file */
-	struct state *state;
 	struct net_keys keys;
 	uint8_t strange[CRYPTO_OVERHEAD_BYTES];	/* the beginning of a frame with another key */
 	uint64_t strange_ns;		/* when engines were told of one */

@@ -39,12 +39,14 @@ daemon_on_storage(void *host, int error)
 int
 daemon_state_begin(struct daemon *d)
 {
-	struct state_found found = { 0 };
+	struct state_found found;
 	const char *dir = d->instance.state_dir;
-	int r = state_open(dir, time(NULL), &found, &d->state), error = found.write_error;
+	int r = shell_storage_open(dir), error;
 
 	if (r < 0)
 		return r;
+	state_find(dir, time(NULL), &found);
+	error = found.write_error;
 	d->ring_seq_floor = found.ring_seq_floor;
 	if (found.damaged)
 		log_line(LOG_SUBSYS_STATE, LOG_WARNING, "%s/%s is damaged.  " FROM_CLOCK, dir,

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,48 +19,48 @@
 #include "exec/log/log.h"
 #include "exec/daemon/reload_internal.h"
 #include "exec/os/state_file.h"
-#include "exec/os/thread.h"
+#include "exec/os/work.h"
 
 #define COPY_PATH_MAX	(INSTANCE_PATH_MAX + 32u)
 
 static const char *const copy_name[] = { "corosync.conf.used", "corosync.conf.started" };
 
 struct copy {
-	enum reload_copy kind;
-	char dir[INSTANCE_PATH_MAX];
+	struct work_job job;
+	const char *dir, *name;
 	char *text;
 	size_t len;
-	uint64_t number;
+	int error;
 };
 
-static pthread_mutex_t copy_lock = PTHREAD_MUTEX_INITIALIZER;	/* for threads that write */
-static uint64_t copy_number[RELOAD_COPIES];	/* atomic: of the last copy that was wanted */
+/* Each kind has a queue, which owns its jobs.  A newer copy cancels those that wait. */
+static struct work_queue queues[RELOAD_COPIES] = { { .threads_max = 1 }, { .threads_max = 1 } };
 
 static void
-copy_free(struct copy *copy)
+copy_free(void *job)
 {
-	free(copy->text);
-	free(copy);
+	free(((struct copy *) job)->text);
+	free(job);
 }
 
-/* A copy that is older than the last wanted one is not written. */
-static void *
-copy_thread(void *argument)
+static void
+copy_write(void *job)
 {
-	struct copy *copy = argument;
-	const char *name = copy_name[copy->kind];
-	int r = 0;
+	struct copy *copy = job;
 
-	(void) pthread_mutex_lock(&copy_lock);
-	if (copy->number == __atomic_load_n(&copy_number[copy->kind], __ATOMIC_ACQUIRE))
-		r = state_file_write(copy->dir, name, copy->text, copy->len, true);
-	(void) pthread_mutex_unlock(&copy_lock);
-	if (r < 0)
+	copy->error = state_file_write(copy->dir, copy->name, copy->text, copy->len, true);
+}
+
+static void
+copy_done(void *queue, void *job)
+{
+	const struct copy *copy = job;
+
+	(void) queue;
+	if (copy->error < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "%s/%s cannot be written, so "
-		    "'corosync -t' does not show what has changed: %s", copy->dir, name,
-		    strerror(-r));
-	copy_free(copy);
-	return NULL;
+		    "'corosync -t' does not show what has changed: %s", copy->dir, copy->name,
+		    strerror(-copy->error));
 }
 
 /* Users and groups of all files, as one more section each. */
@@ -82,7 +81,6 @@ void
 reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *text, size_t len)
 {
 	struct copy *copy = calloc(1, sizeof *copy);
-	pthread_t thread;
 	FILE *to = copy == NULL ? NULL : open_memstream(&copy->text, &copy->len);
 	int r = -ENOMEM;
 
@@ -91,20 +89,19 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 		(void) fputc('\n', to);
 		users_print(to, &d->config);
 		r = fclose(to) == 0 ? 0 : -ENOMEM;
-		memcpy(copy->dir, d->instance.run_dir, sizeof copy->dir);
-		copy->kind = kind;
-		copy->number = __atomic_add_fetch(&copy_number[kind], 1, __ATOMIC_ACQ_REL);
+		copy->job = (struct work_job) { .run = copy_write, .done = copy_done,
+		    .release = copy_free, .owner = &queues[kind] };
+		copy->dir = d->instance.run_dir;
+		copy->name = copy_name[kind];
 	}
+	work_abandon(&queues[kind]);
 	if (r == 0)
-		r = thread_start(&thread, copy_thread, copy);
-	if (r == 0) {
-		(void) pthread_detach(thread);
-		return;
-	}
-	log_line(LOG_SUBSYS_MAIN, LOG_INFO, "There is no copy of the configuration for 'corosync "
-	    "-t': %s", strerror(-r));
-	if (copy != NULL)
+		r = work_add(&queues[kind], &copy->job);
+	else if (copy != NULL)
 		copy_free(copy);
+	if (r < 0)
+		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "There is no copy of the configuration for "
+		    "'corosync -t': %s", strerror(-r));
 }
 
 void
@@ -113,7 +110,7 @@ reload_copy_remove(const struct daemon *d)
 	char path[COPY_PATH_MAX];
 
 	for (size_t kind = 0; kind < RELOAD_COPIES; kind++) {
-		(void) __atomic_add_fetch(&copy_number[kind], 1, __ATOMIC_ACQ_REL);
+		work_abandon(&queues[kind]);
 		(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir, copy_name[kind]);
 		(void) unlink(path);
 	}

@@ -52,14 +52,10 @@ struct reload_lists {
 	char *all_links;
 };
 
-struct reading;
-
 struct reload {
 	struct daemon *daemon;
 	struct kv *keys;		/* of the file in use */
 	struct reload_lists common;	/* the same, as lists for other nodes */
-	struct reading *reading;	/* NULL: no file is being read */
-	unsigned int hanging;		/* atomic: threads that were given up */
 	struct reload_file *next;	/* was read and can be applied; or NULL */
 	struct reload_lists next_common;
 	struct kv_owner owner;		/* of the trackers below */

@@ -4,32 +4,22 @@
  * Reads the configuration file in a thread of its own.  The file can be on a disk that hangs or be
  * a pipe, and users' names can come from a server that does not answer.  Such a thread is left to
  * itself, and the next attempt gets another one.
- *
- * The main thread never waits for the end of this thread.  Real-time threads can keep a thread with
- * normal priority from running for a second, and the main thread would be silent for that time.
  */
 #include <errno.h>
 #include <poll.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include "exec/daemon/daemon_keys.h"
 #include "exec/daemon/reload_internal.h"
-#include "exec/os/thread.h"
+#include "exec/os/work.h"
 #include "exec/ring/shell.h"
 
 #define PATHS_MS	200
 
-/* The main thread and the reading thread use it, and the last of them frees it. */
 struct reading {
-	unsigned int users;		/* atomic */
-	int event_fd;			/* readable when it is done */
-	bool left;			/* The main thread does not want the result. */
-	unsigned int *hanging;		/* atomic: how many threads were left */
+	struct work_job job;
 	char path[INSTANCE_PATH_MAX], start_dir[INSTANCE_PATH_MAX];
 	uint32_t node_id;
 	struct config_node own;		/* this node in the file in use */
@@ -80,18 +70,6 @@ reload_file_load(struct reload_file *file, const char *path, const char *start_d
 	file->result = r;
 }
 
-static void
-reading_drop(struct reading *reading)
-{
-	if (__atomic_sub_fetch(&reading->users, 1, __ATOMIC_ACQ_REL) > 0)
-		return;
-	if (reading->left)
-		(void) __atomic_sub_fetch(reading->hanging, 1, __ATOMIC_RELAXED);
-	(void) reload_file_free(reading->file);
-	(void) close(reading->event_fd);
-	free(reading);
-}
-
 /* The names of other nodes can be resolved later, but this node must have its address before. */
 static void
 own_resolve(const struct reading *reading)
@@ -125,93 +103,62 @@ paths_wait(const struct reading *reading)
 		(void) poll(NULL, 0, PATHS_MS);
 }
 
-static void *
-reading_thread(void *argument)
+static void
+reading_run(void *argument)
 {
 	struct reading *reading = argument;
 
 	reload_file_load(reading->file, reading->path, reading->start_dir);
 	own_resolve(reading);
 	paths_wait(reading);
-	(void) eventfd_write(reading->event_fd, 1);
-	reading_drop(reading);
-	return NULL;
 }
 
-static int32_t
-on_done(int32_t fd, int32_t revents, void *argument)
+static void
+reading_done(void *reload, void *job)
 {
-	struct reload *reload = argument;
-	struct reading *reading = reload->reading;
-	struct reload_file *file = reading->file;
+	struct reading *reading = job;
 
-	(void) revents;
-	reload->reading = NULL;
+	reload_was_read(reload, reading->file);
 	reading->file = NULL;
-	(void) qb_loop_poll_del(reload->daemon->loop, fd);
-	reading_drop(reading);
-	reload_was_read(reload, file);
-	return 0;
+}
+
+static void
+reading_free(void *job)
+{
+	(void) reload_file_free(((struct reading *) job)->file);
+	free(job);
 }
 
 void
 reading_end(struct reload *reload)
 {
-	struct reading *reading = reload->reading;
-
-	if (reading == NULL)
-		return;
-	reload->reading = NULL;
-	(void) qb_loop_poll_del(reload->daemon->loop, reading->event_fd);
-	(void) __atomic_add_fetch(reading->hanging, 1, __ATOMIC_RELAXED);
-	reading->left = true;
-	reading_drop(reading);
+	work_abandon(reload);
 }
 
 int
 reading_begin(struct reload *reload)
 {
+	static struct work_queue queue = { .threads_max = RELOAD_HANGING_MAX,
+	    .jobs_max = RELOAD_HANGING_MAX };
 	/* The thread may outlive the daemon's parts. */
 	const struct config *config = &reload->daemon->config;
-	int at = config_node_index(config, (uint32_t) config->node_id);
-	static unsigned int hanging;
-	struct reading *reading;
-	pthread_t thread;
-	int r;
+	int at = config_node_index(config, (uint32_t) config->node_id), r;
+	struct reading *reading = calloc(1, sizeof *reading);
 
 	reading_end(reload);
-	if (__atomic_load_n(&hanging, __ATOMIC_RELAXED) >= RELOAD_HANGING_MAX)
-		return -EBUSY;
-	reading = calloc(1, sizeof *reading);
-	if (reading == NULL)
+	if (reading == NULL || (reading->file = calloc(1, sizeof *reading->file)) == NULL) {
+		free(reading);
 		return -ENOMEM;
-	reading->users = 1;
-	reading->hanging = &hanging;
+	}
+	reading->job = (struct work_job) { .run = reading_run, .done = reading_done,
+	    .release = reading_free, .owner = reload };
 	reading->node_id = (uint32_t) config->node_id;
 	if (at >= 0)
 		reading->own = config->nodes[at];
 	memcpy(reading->path, reload->daemon->config_file, sizeof reading->path);
 	memcpy(reading->start_dir, reload->daemon->start_dir, sizeof reading->start_dir);
-	reading->file = calloc(1, sizeof *reading->file);
-	reading->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	r = reading->file == NULL ? -ENOMEM : reading->event_fd < 0 ? -errno : 0;
+	r = work_add(&queue, &reading->job);
 	if (r == 0)
-		r = qb_loop_poll_add(reload->daemon->loop, QB_LOOP_MED, reading->event_fd, POLLIN,
-		    reload, on_done);
-	if (r == 0) {
-		reading->users = 2;
-		r = thread_start(&thread, reading_thread, reading);
-		if (r < 0) {
-			reading->users = 1;
-			(void) qb_loop_poll_del(reload->daemon->loop, reading->event_fd);
-		}
-	}
-	if (r < 0) {
-		reading_drop(reading);
-		return r;
-	}
-	(void) pthread_detach(thread);
-	reload->reading = reading;
-	totem_paths_test(shell_totem(reload->daemon->shell));
-	return 0;
+		totem_paths_test(shell_totem(reload->daemon->shell));
+	return r;
 }

@@ -15,7 +15,7 @@
 
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
-#include "exec/os/thread.h"
+#include "exec/os/work.h"
 
 #define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
 #define WAITING_NAME	CS_RECORD_WAITING_NAME
@@ -24,6 +24,7 @@
 #define BLOCK_BYTES	32768u		/* holds the tables; three are on the stack */
 
 struct keep {
+	struct work_job job;
 	char run_dir[PATH_MAX], state_dir[PATH_MAX];
 	unsigned int lives;
 };
@@ -151,8 +152,8 @@ life_store(const struct keep *keep, const char *waiting)
 	return r;
 }
 
-static void *
-keep_thread(void *argument)
+static void
+lives_store(void *argument)
 {
 	struct keep *keep = argument;
 	char waiting[PATH_MAX];
@@ -172,8 +173,6 @@ keep_thread(void *argument)
 		else
 			recorder_remove(waiting);
 	}
-	free(keep);
-	return NULL;
 }
 
 /* systemd starts a dead daemon again at once, so its user may not have noticed the end. */
@@ -206,7 +205,7 @@ recorder_keep(const struct recorder_config *config)
 {
 	struct keep *keep = calloc(1, sizeof *keep);
 	char last[PATH_MAX], waiting[PATH_MAX];
-	pthread_t thread;
+	static struct work_queue queue = { .threads_max = 1 };
 	unsigned int i = 0;
 
 	if (keep == NULL)
@@ -225,8 +224,6 @@ recorder_keep(const struct recorder_config *config)
 		(void) rename(last, waiting);
 		end_log(waiting, config);
 	}
-	if (thread_start(&thread, keep_thread, keep) < 0)
-		free(keep);
-	else
-		(void) pthread_detach(thread);
+	keep->job = (struct work_job) { .run = lives_store, .release = free };
+	(void) work_add(&queue, &keep->job);
 }

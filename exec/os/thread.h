@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Helper threads: for what blocks (disk, name resolution), never for the data path.
+ * Helper threads: for what blocks, never for the data path.  Single jobs use work.h.
  */
 #ifndef CORE_THREAD_H
 #define CORE_THREAD_H

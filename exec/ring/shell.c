@@ -18,7 +18,6 @@
 #include "exec/log/recorder.h"
 #include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
-#include "exec/ring/state.h"
 
 #define RECEIVE_BUDGET		256u	/* datagrams between two settlements */
 #define RECEIVE_ROUNDS_MAX	8	/* then clients get their turn */
@@ -114,8 +113,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 			    output->data, output->len);
 		break;
 	case TOTEM_RESERVE:
-		state_reserve(shell->config.state, output->ring_seq);
-		shell_storage_wait(shell, output->ring_seq);
+		shell_storage_reserve(shell, output->ring_seq);
 		break;
 	case TOTEM_HOLDERS:
 		shell_storage_holders(shell, output->holders);
@@ -393,18 +391,6 @@ on_timer(int32_t fd, int32_t revents, void *argument)
 	return 0;
 }
 
-static int32_t
-on_state(int32_t fd, int32_t revents, void *argument)
-{
-	struct shell *shell = argument;
-
-	(void) fd;
-	(void) revents;
-	shell_storage_done(shell);
-	run(shell);
-	return 0;
-}
-
 void
 shell_wake(struct shell *shell)
 {
@@ -423,12 +409,6 @@ shell_turned(struct shell *shell)
 	run(shell);
 }
 
-static int
-poll_add(struct shell *shell, int fd, qb_loop_poll_dispatch_fn dispatch)
-{
-	return qb_loop_poll_add(shell->config.loop, QB_LOOP_HIGH, fd, POLLIN, shell, dispatch);
-}
-
 int
 shell_poll(struct shell_socket *socket, int fd)
 {
@@ -439,15 +419,11 @@ shell_poll(struct shell_socket *socket, int fd)
 static int
 descriptors_add(struct shell *shell)
 {
-	int r;
-
 	shell->timer_fd = timerfd_create(CLOCK_BOOTTIME, TFD_NONBLOCK | TFD_CLOEXEC);
 	if (shell->timer_fd < 0)
 		return -errno;
-	r = poll_add(shell, shell->timer_fd, on_timer);
-	if (r == 0)
-		r = poll_add(shell, state_fd(shell->config.state), on_state);
-	return r;
+	return qb_loop_poll_add(shell->config.loop, QB_LOOP_HIGH, shell->timer_fd, POLLIN, shell,
+	    on_timer);
 }
 
 int
@@ -495,11 +471,9 @@ shell_free(struct shell *shell)
 		return NULL;
 	if (shell->alone_timer != 0)
 		(void) qb_loop_timer_del(shell->config.loop, shell->alone_timer);
-	if (shell->storage_timer != 0)
-		(void) qb_loop_timer_del(shell->config.loop, shell->storage_timer);
+	shell_storage_end(shell);
 	if (shell->timer_fd >= 0) {
 		(void) qb_loop_poll_del(shell->config.loop, shell->timer_fd);
-		(void) qb_loop_poll_del(shell->config.loop, state_fd(shell->config.state));
 		(void) close(shell->timer_fd);
 	}
 	shell->totem = totem_free(shell->totem);

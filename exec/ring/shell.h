@@ -23,7 +23,6 @@ struct latency;
 struct promises;
 struct token_watch;
 struct shell;
-struct state;
 
 struct shell_link {
 	/* local.len 0: the link is not open.  Its peers are not used.  The shell sets the callbacks
@@ -48,7 +47,6 @@ struct shell_config {
 	enum totem_link_mode link_mode;
 	const struct shell_node *nodes;	/* those of totem.peers; copied */
 	size_t node_count;
-	struct state *state;		/* stores ring numbers; belongs to the caller */
 	struct promises *promises;	/* has totem.promises; belongs to the caller */
 	struct last_words *words;	/* or NULL; belongs to the caller */
 	uint64_t late_warning_ns;	/* log a pause of this process that is longer than this */
@@ -117,4 +115,6 @@ int shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_pee
 void shell_link_set(struct shell *shell, uint32_t link, const struct shell_link *wanted);
 void shell_link_mode_set(struct shell *shell, enum totem_link_mode mode);
 void shell_link_mtu_set(struct shell *shell, uint32_t link, uint32_t mtu);
+/* Names the state directory, before shell_new().  The string must stay valid.  0 or -errno. */
+int shell_storage_open(const char *dir);
 #endif

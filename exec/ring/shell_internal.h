@@ -103,7 +103,7 @@ struct shell {
 	struct engines *engines;
 	struct token_watch watch;
 	int timer_fd;
-	qb_loop_timer_handle alone_timer, storage_timer;	/* 0: none */
+	qb_loop_timer_handle alone_timer;	/* 0: none */
 	uint64_t armed_ns;		/* when the timer will fire; UINT64_MAX: not set */
 	uint64_t timer_calls, wakes;	/* system calls for time; times that the main loop called */
 	uint64_t line_look_ns, line_frames;	/* shell_lines_look() */
@@ -146,8 +146,6 @@ struct shell {
 	uint32_t look_count;
 	uint64_t outside_ns;		/* last line of say_outside(); 0: none yet */
 	uint64_t unlisted_ns;		/* last line about an unlisted source; 0: none yet */
-	uint64_t storage_wanted;	/* the ring number that is being stored */
-	int holders_error;		/* of the last write of that list */
 	int storage_error;
 };
 
@@ -247,8 +245,8 @@ void shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct ne
 /* A node sends from shell->source, but the list has no address for it on that link. */
 void shell_lists_other_link(struct shell *shell, struct shell_listed *sender);
 
-/* shell_storage.c: a ring number is being stored; tell the core of those that are. */
-void shell_storage_wait(struct shell *shell, uint64_t ring_seq);
-void shell_storage_done(struct shell *shell);
+/* shell_storage.c: totem learns when a request is stored.  work_finish() completes the last. */
+void shell_storage_end(struct shell *shell);
+void shell_storage_reserve(struct shell *shell, uint64_t ring_seq);
 void shell_storage_holders(struct shell *shell, const struct totem_holders *list);
 #endif

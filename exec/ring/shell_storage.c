@@ -1,14 +1,57 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Waits for the disk that stores the ring numbers and the list of holders.
+ * Stores the ring number and the list of holders, with one write at a time.  A later request
+ * replaces an earlier one that still waits.  A failed write of the number is repeated at growing
+ * intervals.
  */
 #include <errno.h>
 #include <syslog.h>
 
+#include "exec/os/work.h"
+#include "exec/ring/holders_file.h"
 #include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/ring/state.h"
+
+#define RETRY_FIRST_NS	UINT64_C(500000000)
+#define RETRY_LAST_NS	(64 * RETRY_FIRST_NS)
+
+struct storage_values {
+	uint64_t ring_seq;
+	struct holders_file holders;
+};
+
+struct storage_write {
+	struct work_job job;
+	const char *dir;
+	struct storage_values values;
+	int error;
+};
+
+/* What the disk has is safe without the last write, so the end need not wait long for it. */
+static struct work_queue queue = { .threads_max = 1, .stays = true, .finish_ms = 2000 };
+
+/* The last writes outlive the shell. */
+static struct {
+	struct shell *shell;
+	struct storage_values wanted;
+	bool number_due, holders_due, writing;
+	struct storage_write write;
+	int holders_error;				/* of the last write */
+	qb_loop_timer_handle late_timer, retry_timer;	/* 0: none */
+	uint64_t retry_ns;
+} disk;
+
+static void write_next(void);
+
+static void
+timer_stop(struct shell *shell, qb_loop_timer_handle *timer)
+{
+	if (*timer != 0)
+		(void) qb_loop_timer_del(shell->config.loop, *timer);
+	*timer = 0;
+}
 
 static void
 storage_say(struct shell *shell, int error)
@@ -20,66 +63,136 @@ storage_say(struct shell *shell, int error)
 
 /* A disk that hangs returns no error.  Until it answers, this node cannot join a new ring. */
 static void
-storage_late(void *argument)
+number_late(void *shell)
 {
-	struct shell *shell = argument;
-
-	shell->storage_timer = 0;
+	disk.late_timer = 0;
 	storage_say(shell, -EINPROGRESS);
 }
 
-void
-shell_storage_wait(struct shell *shell, uint64_t ring_seq)
+static void
+number_retry(void *shell)
 {
-	shell->storage_wanted = ring_seq;
-	if (shell->storage_timer == 0)
-		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
-		    shell, storage_late, &shell->storage_timer);
+	(void) shell;
+	disk.retry_timer = 0;
+	if (disk.retry_ns < RETRY_LAST_NS)
+		disk.retry_ns *= 2;
+	disk.number_due = true;
+	write_next();
 }
 
 static void
-storage_waited(struct shell *shell, uint64_t ring_seq)
+number_write(void *job)
 {
-	if (ring_seq < shell->storage_wanted || shell->storage_timer == 0)
+	struct storage_write *w = job;
+
+	w->error = state_write(w->dir, w->values.ring_seq, true);
+}
+
+static void
+number_done(void *owner, void *job)
+{
+	const struct storage_write *w = job;
+	struct shell *shell = owner;
+
+	if (!disk.number_due)
+		timer_stop(shell, &disk.late_timer);
+	if (!disk.number_due && w->error < 0)
+		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, disk.retry_ns, shell,
+		    number_retry, &disk.retry_timer);
+	storage_say(shell, w->error);
+	/* A ring must be able to form even when the disk is full.  The log has the error. */
+	totem_reserved(shell->totem, shell_now_ns(), w->values.ring_seq);
+	shell_wake(shell);
+	shell_turned(shell);
+}
+
+static void
+holders_write(void *job)
+{
+	struct storage_write *w = job;
+
+	w->error = holders_file_write(w->dir, &w->values.holders);
+}
+
+static void
+holders_done(void *owner, void *job)
+{
+	const struct storage_write *w = job;
+	struct shell *shell = owner;
+
+	if (w->error != 0 && disk.holders_error == 0)
+		shell->config.log(shell->config.host, "MAIN", LOG_WARNING, "The file ring-promises "
+		    "in the state directory can be neither written nor removed.  If this node "
+		    "restarts for the repair, remove the file before the daemon starts.");
+	disk.holders_error = w->error;
+	totem_holders_stored(shell->totem, shell_now_ns(), w->error == 0);
+	shell_wake(shell);
+	shell_turned(shell);
+}
+
+static void
+write_release(void *job)
+{
+	(void) job;
+	disk.writing = false;
+	write_next();
+}
+
+/* A ring may be waiting for its number, so that goes first. */
+static void
+write_next(void)
+{
+	bool *due = disk.number_due ? &disk.number_due : &disk.holders_due;
+
+	if (disk.writing || !*due)
 		return;
-	(void) qb_loop_timer_del(shell->config.loop, shell->storage_timer);
-	shell->storage_timer = 0;
+	disk.write.job = (struct work_job) { .owner = disk.shell, .release = write_release,
+	    .run = disk.number_due ? number_write : holders_write,
+	    .done = disk.number_due ? number_done : holders_done };
+	disk.write.values = disk.wanted;
+	disk.writing = true;
+	*due = false;
+	(void) work_add(&queue, &disk.write.job);	/* The queue is prepared. */
+}
+
+int
+shell_storage_open(const char *dir)
+{
+	disk.write.dir = dir;
+	return work_prepare(&queue);
+}
+
+void
+shell_storage_reserve(struct shell *shell, uint64_t ring_seq)
+{
+	disk.shell = shell;
+	disk.wanted.ring_seq = ring_seq;
+	disk.number_due = true;
+	disk.retry_ns = RETRY_FIRST_NS;
+	timer_stop(shell, &disk.retry_timer);
+	if (disk.late_timer == 0)
+		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, SHELL_STORAGE_SLOW_NS,
+		    shell, number_late, &disk.late_timer);
+	write_next();
 }
 
 void
 shell_storage_holders(struct shell *shell, const struct totem_holders *list)
 {
-	const struct holders_file file = { shell->config.promises->id, *list };
-
-	state_holders_store(shell->config.state, &file);
+	disk.shell = shell;
+	disk.wanted.holders = (struct holders_file) { shell->config.promises->id, *list };
+	disk.holders_due = true;
+	write_next();
 }
 
-static void
-holders_done(struct shell *shell, int error)
-{
-	if (error != 0 && shell->holders_error == 0)
-		shell->config.log(shell->config.host, "MAIN", LOG_WARNING, "The file ring-promises "
-		    "in the state directory can be neither written nor removed.  If this node "
-		    "restarts for the repair, remove the file before the daemon starts.");
-	shell->holders_error = error;
-	totem_holders_stored(shell->totem, shell_now_ns(), error == 0);
-	shell_drain(shell);
-}
-
+/* A failed write is repeated a last time. */
 void
-shell_storage_done(struct shell *shell)
+shell_storage_end(struct shell *shell)
 {
-	uint64_t ring_seq;
-	int error;
-
-	while (state_done(shell->config.state, &ring_seq, &error)) {
-		storage_waited(shell, ring_seq);
-		storage_say(shell, error);
-		/* A ring must be able to form even when the disk is full.  The log has the
-		 * error. */
-		totem_reserved(shell->totem, shell_now_ns(), ring_seq);
-		shell_drain(shell);
-	}
-	if (state_holders_done(shell->config.state, &error))
-		holders_done(shell, error);
+	timer_stop(shell, &disk.late_timer);
+	timer_stop(shell, &disk.retry_timer);
+	work_abandon(shell);
+	disk.shell = NULL;
+	disk.number_due |= shell->storage_error < 0;
+	write_next();
 }

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The highest ring number that may have been used, in a small file.  A helper thread replaces the
- * file atomically, so the main loop never waits for a disk.  When the file is lost, damaged or
- * cannot be written, ring numbers continue from the system clock, so none is used twice.
- * The same thread writes the list of holders.
+ * The highest ring number that may have been used, in a small file.  When the file is lost, damaged
+ * or cannot be written, ring numbers continue from the system clock, so none is used twice.  These
+ * functions wait for the disk, so the main loop does not call them.
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H
@@ -13,13 +12,10 @@
 #include <stdint.h>
 
 #include "exec/os/state_file.h"
-#include "exec/ring/holders_file.h"
 #include <time.h>
 
 #define STATE_FILE_NAME		"ringstate"
 #define STATE_FILE_BYTES	32u
-
-struct state;
 
 struct state_found {
 	uint64_t ring_seq_floor;	/* numbers up to this one may have been used */
@@ -39,22 +35,8 @@ int state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq);
  * counted from an earlier time. */
 uint64_t state_floor_of_clock(time_t now);
 
-/* Read the files and check whether the directory is writable.  Fails only with -ENOMEM, or when the
- * thread or its descriptor cannot be created. */
-int state_open(const char *dir, time_t now, struct state_found *ret_found,
-    struct state **ret_state);
-/* Waits for the last write, unless the disk hangs.  Accepts NULL; returns NULL. */
-struct state *state_close(struct state *state);
-/* Readable when state_done() or state_holders_done() has an answer. */
-int state_fd(const struct state *state);
-/* Store the number.  The latest request replaces earlier ones.  A failed write is repeated now and
- * then. */
-void state_reserve(struct state *state, uint64_t ring_seq);
-/* True: numbers up to `*ret_ring_seq` were stored (0), or storing failed (-errno).  After a failure
- * there is another answer when a later attempt has another result. */
-bool state_done(struct state *state, uint64_t *ret_ring_seq, int *ret_error);
-/* Store the list.  The latest request replaces earlier ones. */
-void state_holders_store(struct state *state, const struct holders_file *file);
-/* True: a list was stored (0), or not (-errno).  To be called after state_done(). */
-bool state_holders_done(struct state *state, int *ret_error);
+/* Read the files and check whether the directory is writable. */
+void state_find(const char *dir, time_t now, struct state_found *found);
+/* Replace the file, as state_file_write() does.  0 or -errno. */
+int state_write(const char *dir, uint64_t ring_seq, bool durable);
 #endif

@@ -8,46 +8,39 @@
  */
 #include <dlfcn.h>
 #include <errno.h>
-#include <poll.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <syslog.h>
-#include <unistd.h>
 
 #include "exec/services/engines_internal.h"
 #include "exec/os/clock.h"
-#include "exec/os/thread.h"
+#include "exec/os/work.h"
 
 #define NAME_BYTES	64u
 #define PATH_BYTES	4096u
 #define AGAIN_NS	(UINT64_C(10) * 1000000)
 
 struct engines_change {
-	struct engines *set;
+	struct work_job job;		/* reads the module */
+	struct engines *set;		/* NULL until the job is done */
 	bool load;
 	char name[NAME_BYTES];
 	qb_loop_timer_handle timer;
 	/* A module that is read. */
 	char path[PATH_BYTES];
-	int event_fd;			/* readable when the thread is done; -1: there is none */
-	pthread_t thread;
 	void *module;			/* NULL: `why` says why not */
 	bool stayed;			/* its code was still in memory */
 	char why[512];
 };
+
+static struct work_queue queue = { .threads_max = 1 };
 
 static void change_run(void *argument);
 
 static void
 change_end(struct engines_change *change)
 {
-	if (change->event_fd >= 0) {
-		(void) qb_loop_poll_del(change->set->config.loop, change->event_fd);
-		(void) close(change->event_fd);
-	}
 	change->set->change = NULL;
 	free(change);
 }
@@ -179,8 +172,8 @@ change_run(void *argument)
 
 /* --- reading a module --- */
 
-static void *
-module_thread(void *argument)
+static void
+module_read(void *argument)
 {
 	struct engines_change *change = argument;
 	void *stayed = dlopen(change->path, RTLD_NOW | RTLD_LOCAL | RTLD_NOLOAD);
@@ -191,42 +184,24 @@ module_thread(void *argument)
 		(void) dlclose(stayed);
 	if (change->module == NULL)
 		(void) snprintf(change->why, sizeof change->why, "%s", dlerror());
-	(void) eventfd_write(change->event_fd, 1);
-	return NULL;
 }
 
-/* The thread is at its end, but waiting for it could make the main thread silent: real-time threads
- * of other programs can keep it from running. */
-static int32_t
-on_module(int32_t fd, int32_t revents, void *argument)
+/* The change goes on only here, because its end frees the job. */
+static void
+module_release(void *job)
 {
-	struct engines_change *change = argument;
+	struct engines_change *change = job;
 
-	(void) revents;
-	(void) qb_loop_poll_del(change->set->config.loop, fd);
-	(void) close(fd);
-	change->event_fd = -1;
-	(void) pthread_detach(change->thread);
-	change_run(change);
-	return 0;
+	if (change->set != NULL)
+		change_run(change);
+	else
+		free(change);
 }
 
-static int
-module_read(struct engines_change *change)
+static void
+module_done(void *set, void *job)
 {
-	qb_loop_t *loop = change->set->config.loop;
-	int r;
-
-	change->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (change->event_fd < 0)
-		return -errno;
-	r = qb_loop_poll_add(loop, QB_LOOP_MED, change->event_fd, POLLIN, change, on_module);
-	if (r < 0) {
-		(void) close(change->event_fd);
-		change->event_fd = -1;
-		return r;
-	}
-	return thread_start(&change->thread, module_thread, change);
+	((struct engines_change *) job)->set = set;
 }
 
 /* --- commands --- */
@@ -239,17 +214,20 @@ change_begin(struct engines *set, bool to_load, const char *name, size_t len)
 
 	if (change == NULL)
 		return -ENOMEM;
-	*change = (struct engines_change) { .set = set, .load = to_load, .event_fd = -1 };
+	change->job = (struct work_job) { .run = module_read, .done = module_done,
+	    .release = module_release, .owner = set };
+	change->set = to_load ? NULL : set;
+	change->load = to_load;
 	memcpy(change->name, name, len);
 	(void) snprintf(change->path, sizeof change->path, "%s/%s.so", set->config.directory,
 	    change->name);
 	set->change = change;
 	if (to_load)
-		r = module_read(change);
+		r = work_add(&queue, &change->job);
 	else
 		change_soon(change, 1);
 	if (r < 0)
-		change_end(change);
+		set->change = NULL;
 	return r;
 }
 
@@ -289,20 +267,15 @@ engines_command(struct engines *set, enum cs_command command, const char *name, 
 	return change_begin(set, to_load, text, len);
 }
 
-/* A thread whose disk hangs is left alone, with its memory: the process ends soon. */
 void
 engines_change_forget(struct engines *set)
 {
 	struct engines_change *change = set->change;
 
-	if (change == NULL)
-		return;
 	set->change = NULL;
-	if (change->event_fd >= 0) {
-		(void) qb_loop_poll_del(set->config.loop, change->event_fd);
-		(void) pthread_detach(change->thread);
+	work_abandon(set);
+	if (change == NULL || change->set == NULL)
 		return;
-	}
 	(void) qb_loop_timer_del(set->config.loop, change->timer);
 	if (change->module != NULL)
 		(void) dlclose(change->module);

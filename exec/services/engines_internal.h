@@ -20,7 +20,6 @@
 #define ENGINES_LINE_BYTES	1024u	/* of a log line */
 
 struct engines_change;
-struct keeper;
 struct stats;
 
 struct cs_host {			/* one engine's view of the daemon */
@@ -79,7 +78,6 @@ struct engines {
 	char quorum_provider[64];
 	bool quorum_is_new;		/* engines have not heard of it yet */
 	bool no_quorum_told;		/* the log says that there is no provider */
-	struct keeper *keeper;		/* NULL: no engine has kept anything yet */
 	struct stats *stats;
 	struct engines_change *change;	/* NULL: no engine is being loaded or unloaded */
 	struct kv_owner counter_owner;	/* see engines_keys.c */
@@ -136,9 +134,7 @@ const char *host_config_common(const struct cs_host *host);
 /* host_keep.c */
 int host_keep(struct cs_host *host, const char *name, const void *data, size_t len);
 ssize_t host_kept_before(struct cs_host *host, const char *name, void *data, size_t size);
-void keeper_forget(struct keeper *keeper, const struct cs_host *host);	/* accepts NULL */
-/* Writes what is left, which may wait for the disk.  Accepts NULL; returns NULL. */
-struct keeper *keeper_free(struct keeper *keeper);
+void host_keep_forget(const struct cs_host *host);
 
 /* host_ring.c */
 void host_timer(struct cs_host *host, uint64_t at_ns);

@@ -272,7 +272,7 @@ discard(struct cs_host *host)
 
 	host->server = ipc_server_free(host->server);
 	kv_disown(set->config.store, &host->owner);
-	keeper_forget(set->keeper, host);
+	host_keep_forget(host);
 	take_out(set, host);
 	(void) dlclose(host->module);
 	free(host);
@@ -467,7 +467,6 @@ engines_free(struct engines *set)
 	engines_change_forget(set);
 	while (set->count > 0)
 		engine_end(set->host[set->count - 1]);
-	(void) keeper_free(set->keeper);
 	set->stats = stats_free(set->stats);
 	kv_disown(set->config.store, &set->counter_owner);
 	/* The daemon may try again with another set, which could not provide the prefix then. */

@@ -2,11 +2,10 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Tests the ring number on disk.  A number that was reported as durable is in the file after any
- * fault.  A failed write is reported, and repeated until it succeeds.  A later start uses only
+ * fault.  A failed write is reported, and a repetition succeeds.  A later start uses only
  * numbers above all earlier ones.
  */
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,7 +19,7 @@
 #define BLOCK		UINT64_C(1048576)
 #define FOREIGN_ABOVE	UINT64_C(1000000000)
 #define RESERVES	4
-#define ANSWER_MS	15000
+#define ATTEMPTS_MAX	10
 
 static char dir[128];
 
@@ -48,52 +47,27 @@ static struct state_found
 found_now(time_t now)
 {
 	struct state_found found;
-	struct state *state;
-	int r;
 
-	r = state_open(dir, now, &found, &state);
-	if (r < 0)
-		fault_fail("state_open without a fault: %s", strerror(-r));
-	(void) state_close(state);
+	state_find(dir, now, &found);
 	return found;
-}
-
-/* Waits for the next answer.  Returns 0 or -errno, and the number that it is about. */
-static int
-answer(struct state *state, uint64_t *ret_seq)
-{
-	struct pollfd ready = { .fd = state_fd(state), .events = POLLIN };
-	int error;
-
-	do {
-		if (poll(&ready, 1, ANSWER_MS) <= 0)
-			fault_fail("state_reserve() gets no answer");
-	} while (!state_done(state, ret_seq, &error));
-	return error;
 }
 
 /* Reserves a number.  Returns how many failures were reported before it succeeded. */
 static unsigned int
-reserve(struct state *state, uint64_t wanted)
+reserve(uint64_t wanted)
 {
-	uint64_t seq = 0, kept;
+	uint64_t kept;
 	unsigned int told = 0;
-	int error;
 
 	fault_step("reserving");
-	state_reserve(state, wanted);
-	while ((error = answer(state, &seq)) < 0) {
-		if (seq != wanted)
-			fault_fail("the answer is about %llu, but %llu was requested", (unsigned
-			    long long) seq, (unsigned long long) wanted);
-		told++;
-		fault_step("waiting until the reservation is tried again");
-	}
+	while (state_write(dir, wanted, true) < 0)
+		if (++told == ATTEMPTS_MAX)
+			fault_fail("the number cannot be written after the fault");
 	fault_disarm(fault_own);
 	kept = found_now(1).ring_seq_floor;
-	if (seq != wanted || kept < wanted)
+	if (kept < wanted)
 		fault_fail("%llu was reported as durable, but the file contains %llu",
-		    (unsigned long long) seq, (unsigned long long) kept);
+		    (unsigned long long) wanted, (unsigned long long) kept);
 	return told;
 }
 
@@ -101,23 +75,19 @@ static enum outcome
 run(const struct fault *fault)
 {
 	struct state_found found;
-	struct state *state;
 	unsigned int told = 0;
 	uint64_t base;
-	int r;
 
 	dir_make();
 	base = found_now(NOW).ring_seq_floor;
 	fault_arm(fault_own, fault);
-	r = state_open(dir, NOW, &found, &state);
-	if (r < 0)
-		return fault_own->fired > 0 ? OUTCOME_ENDED : OUTCOME_NONE;
+	state_find(dir, NOW, &found);
 	if (found.ring_seq_floor < base && found.read_error == 0 && found.foreign_error == 0)
-		fault_fail("state_open() starts at %llu without an error, but %llu is in the file",
+		fault_fail("state_find() starts at %llu without an error, but %llu is in the file",
 		    (unsigned long long) found.ring_seq_floor, (unsigned long long) base);
 	told = found.read_error < 0 || found.write_error < 0 || found.foreign_error < 0;
 	for (unsigned int i = 1; i <= RESERVES; i++) {
-		told += reserve(state, base + i * BLOCK);
+		told += reserve(base + i * BLOCK);
 		if (fault_own->fired == 0) {
 			uint32_t count = fault_own->count;
 
@@ -126,7 +96,6 @@ run(const struct fault *fault)
 			fault_own->count = count;
 		}
 	}
-	(void) state_close(state);
 	return told > 0 ? OUTCOME_TOLD : OUTCOME_UNSEEN;
 }
 

@@ -25,6 +25,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
 	test/unit/test_votequorum_cases
+unit_tests += test/unit/test_work
 if HAVE_VERBS
 unit_tests += test/unit/test_verbs
 endif
@@ -62,6 +63,9 @@ test_unit_test_config_styles_LDADD = $(core_test_libs)
 test_unit_test_config_links_LDADD = $(core_test_libs)
 test_unit_test_config_values_LDADD = $(core_test_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
+test_unit_test_work_SOURCES = test/unit/test_work.c exec/ring/shell_storage.c
+test_unit_test_work_CFLAGS = $(AM_CFLAGS)
+test_unit_test_work_LDADD = libcore.la libbase.la $(CHECK_LIBS)
 test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
 test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/daemon/key_file.c
 test_unit_test_key_file_CFLAGS = $(AM_CFLAGS)

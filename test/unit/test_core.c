@@ -64,15 +64,6 @@ START_TEST(state_file_is_guarded)
 END_TEST
 
 static void
-state_wait(struct state *state, uint64_t *ret_seq, int *ret_error)
-{
-	struct pollfd fd = { .fd = state_fd(state), .events = POLLIN };
-
-	ck_assert_int_eq(poll(&fd, 1, 5000), 1);
-	ck_assert(state_done(state, ret_seq, ret_error));
-}
-
-static void
 file_put(const char *name, const void *data, size_t len)
 {
 	char path[128];
@@ -88,26 +79,15 @@ file_put(const char *name, const void *data, size_t len)
 START_TEST(state_is_kept)
 {
 	struct state_found found;
-	struct state *state;
-	uint64_t seq;
-	int error;
 
-	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
+	state_find(dir, 1000, &found);
 	ck_assert(!found.intact && !found.damaged && !found.foreign);
 	ck_assert_int_eq(found.write_error, 0);
 	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
-	state_reserve(state, 70000000);
-	state_wait(state, &seq, &error);
-	ck_assert_uint_eq(seq, 70000000);
-	ck_assert_int_eq(error, 0);
-	ck_assert(!state_done(state, &seq, &error));
-	/* A request is still written when the state is closed. */
-	state_reserve(state, 70000001);
-	state = state_close(state);
-	ck_assert_int_eq(state_open(dir, 1, &found, &state), 0);
+	ck_assert_int_eq(state_write(dir, 70000001, true), 0);
+	state_find(dir, 1, &found);
 	ck_assert(found.intact);
 	ck_assert_uint_eq(found.ring_seq_floor, 70000001);
-	state = state_close(state);
 }
 END_TEST
 
@@ -115,20 +95,17 @@ START_TEST(state_damage_and_stock_files)
 {
 	static const uint64_t stock = UINT64_C(1) << 50, absurd = UINT64_MAX;
 	struct state_found found;
-	struct state *state;
 
 	file_put(STATE_FILE_NAME, "garbage", 7);
-	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
+	state_find(dir, 1000, &found);
 	ck_assert(found.damaged && !found.intact);
 	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
-	state = state_close(state);
 	file_put("ringid_1", &stock, sizeof stock);
 	file_put("ringid_2", &absurd, sizeof absurd);
 	file_put("ringid_3", &stock, 5);
-	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
+	state_find(dir, 1000, &found);
 	ck_assert(found.foreign && found.damaged);
 	ck_assert_uint_eq(found.ring_seq_floor, stock);
-	state = state_close(state);
 }
 END_TEST
 
@@ -136,23 +113,20 @@ END_TEST
 START_TEST(state_that_is_no_file)
 {
 	struct state_found found;
-	struct state *state;
 	char path[128];
 
 	(void) snprintf(path, sizeof path, "%s/" STATE_FILE_NAME, dir);
 	ck_assert_int_eq(mkdir(path, 0700), 0);
-	ck_assert_int_eq(state_open(dir, 1000, &found, &state), 0);
+	state_find(dir, 1000, &found);
 	ck_assert(!found.damaged && !found.intact);
 	ck_assert_int_eq(found.read_error, -EISDIR);
 	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(1000));
-	state = state_close(state);
 	file_put("plain", "x", 1);
 	(void) snprintf(path, sizeof path, "%s/plain", dir);
-	ck_assert_int_eq(state_open(path, 1000, &found, &state), 0);
+	state_find(path, 1000, &found);
 	ck_assert(!found.damaged && !found.intact);
 	ck_assert_int_eq(found.read_error, -ENOTDIR);
 	ck_assert_int_eq(found.write_error, -ENOTDIR);
-	state = state_close(state);
 }
 END_TEST
 
@@ -161,44 +135,10 @@ END_TEST
 START_TEST(state_without_storage)
 {
 	struct state_found found;
-	struct state *state;
-	uint64_t seq;
-	int error;
 
-	ck_assert_int_eq(state_open("/proc/self", 1000, &found, &state), 0);
+	state_find("/proc/self", 1000, &found);
 	ck_assert_int_lt(found.write_error, 0);
-	state_reserve(state, 5);
-	state_wait(state, &seq, &error);
-	ck_assert_uint_eq(seq, 5);
-	ck_assert_int_lt(error, 0);
-	state = state_close(state);
-}
-END_TEST
-
-/* When the disk works again, the number is stored without a new request. */
-START_TEST(state_is_tried_again)
-{
-	struct state_found found;
-	struct state *state;
-	char path[128];
-	uint64_t seq;
-	int error;
-
-	(void) snprintf(path, sizeof path, "%s/later", dir);
-	ck_assert_int_eq(state_open(path, 1000, &found, &state), 0);
-	ck_assert_int_eq(found.write_error, -ENOENT);
-	state_reserve(state, 70000000);
-	state_wait(state, &seq, &error);
-	ck_assert_int_eq(error, -ENOENT);
-	ck_assert_int_eq(mkdir(path, 0700), 0);
-	state_wait(state, &seq, &error);
-	ck_assert_uint_eq(seq, 70000000);
-	ck_assert_int_eq(error, 0);
-	state = state_close(state);
-	ck_assert_int_eq(state_open(path, 1, &found, &state), 0);
-	ck_assert(found.intact);
-	ck_assert_uint_eq(found.ring_seq_floor, 70000000);
-	state = state_close(state);
+	ck_assert_int_lt(state_write("/proc/self", 5, true), 0);
 }
 END_TEST
 
@@ -208,22 +148,19 @@ START_TEST(state_file_is_trusted_while_it_can_be_written)
 	const uint64_t stored = UINT64_C(1700000000) << 16;
 	const time_t now = 1800000000;
 	struct state_found found;
-	struct state *state;
 	uint8_t data[STATE_FILE_BYTES];
 	char path[128];
 
 	state_encode(stored, data);
 	file_put(STATE_FILE_NAME, data, sizeof data);
-	ck_assert_int_eq(state_open(dir, now, &found, &state), 0);
+	state_find(dir, now, &found);
 	ck_assert(found.intact);
 	ck_assert_uint_eq(found.ring_seq_floor, stored);
-	state = state_close(state);
 	(void) snprintf(path, sizeof path, "%s/" STATE_FILE_NAME ".new", dir);
 	ck_assert_int_eq(mkdir(path, 0700), 0);
-	ck_assert_int_eq(state_open(dir, now, &found, &state), 0);
+	state_find(dir, now, &found);
 	ck_assert(found.intact && found.write_error < 0);
 	ck_assert_uint_eq(found.ring_seq_floor, state_floor_of_clock(now) + (uint32_t) stored);
-	state = state_close(state);
 }
 END_TEST
 
@@ -355,14 +292,9 @@ END_TEST
 /* --- names and addresses --------------------------------------------------------------------- */
 
 static void
-answer_wait(struct resolver *resolver, struct pollfd *fd, struct resolve_answer *ret_answer)
+on_answer(void *answer, void *question)
 {
-	for (int i = 0; i < 20; i++) {
-		if (resolver_answer(resolver, ret_answer))
-			return;
-		ck_assert_int_ge(poll(fd, 1, 1000), 0);
-	}
-	ck_abort_msg("no answer");
+	*(struct resolve_answer *) answer = ((struct resolve_question *) question)->answer;
 }
 
 START_TEST(names_resolve_in_a_thread)
@@ -372,10 +304,9 @@ START_TEST(names_resolve_in_a_thread)
 	/* On a machine without /etc/hosts even this name may be unknown, and then its error must
 	 * arrive. */
 	const int expected = getaddrinfo("localhost", NULL, &hints, &list);
-	struct resolve_answer answer, answers[2] = { 0 };
-	struct resolver *resolver;
+	struct resolve_answer answers[2] = { 0 };
+	static struct work_queue queue;
 	struct net_address address;
-	struct pollfd fd;
 
 	if (expected == 0)
 		freeaddrinfo(list);
@@ -383,17 +314,10 @@ START_TEST(names_resolve_in_a_thread)
 	ck_assert(!resolve_numeric("127.0.0.1", CONFIG_IP_6, &address));
 	ck_assert(resolve_numeric("::1", CONFIG_IP_46, &address));
 	ck_assert(!resolve_numeric("localhost", CONFIG_IP_46, &address));
-	ck_assert_int_eq(resolver_new(&resolver), 0);
-	ck_assert(!resolver_answer(resolver, &answer));
-	ck_assert_int_eq(resolver_ask(resolver, "localhost", CONFIG_IP_4, 0), 0);
-	ck_assert_int_eq(resolver_ask(resolver, "127.0.0.9", CONFIG_IP_4, 1), 0);
-	fd = (struct pollfd) { .fd = resolver_fd(resolver), .events = POLLIN };
-	/* A slow name must not delay the other one, so the answers come in any order. */
-	for (int i = 0; i < 2; i++) {
-		answer_wait(resolver, &fd, &answer);
-		ck_assert_uint_lt(answer.tag, 2);
-		answers[answer.tag] = answer;
-	}
+	ck_assert_int_eq(resolve_ask(&queue, "localhost", CONFIG_IP_4, on_answer, &answers[0]), 0);
+	ck_assert_int_eq(resolve_ask(&queue, "127.0.0.9", CONFIG_IP_4, on_answer, &answers[1]), 0);
+	for (int i = 0; i < 2; i++)
+		ck_assert(work_report(20000));
 	ck_assert_str_eq(answers[0].name, "localhost");
 	ck_assert_int_eq(answers[0].error, expected);
 	if (expected == 0)
@@ -401,7 +325,6 @@ START_TEST(names_resolve_in_a_thread)
 	ck_assert_str_eq(answers[1].name, "127.0.0.9");
 	ck_assert_int_eq(answers[1].error, 0);
 	ck_assert_uint_eq(ntohl(answers[1].address[0].sa.v4.sin_addr.s_addr), 0x7f000009u);
-	resolver = resolver_free(resolver);
 }
 END_TEST
 
@@ -419,7 +342,6 @@ main(void)
 	tcase_add_test(tc, state_file_is_guarded);
 	tcase_add_test(tc, state_is_kept);
 	tcase_add_test(tc, state_damage_and_stock_files);
-	tcase_add_test(tc, state_is_tried_again);
 	tcase_add_test(tc, state_file_is_trusted_while_it_can_be_written);
 	tcase_add_test(tc, state_numbers_of_the_clock);
 	tcase_add_test(tc, state_that_is_no_file);

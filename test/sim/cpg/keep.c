@@ -87,15 +87,8 @@ keep_end(struct cpg_node *node)
 }
 
 void
-keeper_forget(struct keeper *keeper, const struct cs_host *host)
+host_keep_forget(const struct cs_host *host)
 {
-	(void) keeper;
 	if (cpg_now_acting->disk.engine == host)
 		cpg_now_acting->disk.engine = NULL;
-}
-
-struct keeper *
-keeper_free(struct keeper *keeper)
-{
-	return keeper;
 }
