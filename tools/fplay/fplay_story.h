@@ -12,13 +12,15 @@
  */
 #ifndef TOOLS_FPLAY_STORY_H
 #define TOOLS_FPLAY_STORY_H
+#include <corosync/util/units.h>
+
 #include "tools/fplay/fplay_merge.h"
 #include "tools/fplay/fplay_print.h"
 
 #define STORY_NODES_MAX		256u
 #define STORY_NOBODY		STORY_NODES_MAX
 #define STORY_TEXT_BYTES	16384u
-#define MS			INT64_C(1000000)
+#define MS			((int64_t) MS_NS)
 
 /* Nodes are places in story->node. */
 struct nodes {
@@ -98,11 +100,9 @@ struct incident {
 	const struct fact *fact;	/* the main evidence */
 	struct nodes observers, gone;	/* the first went on without the second */
 	struct nodes suspects;		/* silent or gone, and no record explains that */
-	struct nodes rejoiners;		/* they came back */
-	bool mutual, inferred;		/* nodes gave each other up; a cause has no own record */
+	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
 	bool told;			/* the others learned that the process was gone */
-	bool dropped;			/* another incident has taken its facts */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
 	int64_t stopped;		/* longest stop of delivery */
 	bool at_least;
@@ -177,6 +177,18 @@ nodes_count(struct nodes set)
 	for (size_t i = 0; i < STORY_NODES_MAX / 64; i++)
 		count += __builtin_popcountll(set.bits[i]);
 	return (unsigned int) count;
+}
+
+static inline bool
+nodes_meet(struct nodes a, struct nodes b)
+{
+	return nodes_count(nodes_and(a, b)) > 0;
+}
+
+static inline bool
+nodes_within(struct nodes a, struct nodes b)
+{
+	return nodes_count(nodes_without(a, b)) == 0;
 }
 
 static inline struct nodes

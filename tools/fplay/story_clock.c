@@ -102,16 +102,15 @@ life_place(struct story *story, struct life *life, void **rings)
 static struct life *
 life_next(struct story *story, void **rings)
 {
-	struct life *const end = story->life + story->life_count, *first = NULL;
+	struct life *first = NULL;
 
-	for (struct life *life = story->life; life < end; life++)
+	LIVES_EACH(life, story)
 		if (!life->placed && (life->aligned = anchors_find(story, life, rings)))
 			return life;
-	for (struct life *life = story->life; life < end; life++) {
+	LIVES_EACH(life, story) {
 		first = first == NULL && !life->placed ? life : first;
-		for (const struct life *other = story->life; !life->placed && other < end;
-		    other++) {
-			if (!other->aligned || other->node != life->node)
+		LIVES_EACH(other, story) {
+			if (life->placed || !other->aligned || other->node != life->node)
 				continue;
 			life->offset += life_time(other, INT64_C(1) << 60) - (INT64_C(1) << 60)
 			    - (int64_t) fplay_file_offset_ns(other->file) % (INT64_C(1) << 62);
@@ -132,7 +131,7 @@ fact_compare(const void *a, const void *b)
 	return x->from != y->from ? (x->from < y->from ? -1 : 1) : (int) x->kind - (int) y->kind;
 }
 
-void
+static void
 story_align(struct story *story)
 {
 	void *rings = NULL;

@@ -149,7 +149,7 @@ shadow_end(const struct incident *one, const struct fact *loss)
 	const int64_t after = loss->kind == FACT_LOSSY ? MEASURE_NS : 3 * SLACK_NS;
 	const bool measured = one->fact != NULL && one->fact->kind >= FACT_KEY;
 
-	if (one->dropped || one->cause == CAUSE_LOSS || one->cause == CAUSE_SLOW
+	if (one->cause == CAUSE_LOSS || one->cause == CAUSE_SLOW
 	    || (one->cause == CAUSE_UNDECIDED && !one->silence)
 	    || (one->cause == CAUSE_PAUSE && one->to - one->from < 2 * SLACK_NS)
 	    || loss->from < one->from - NEAR_NS / 2)
@@ -220,9 +220,8 @@ hub_judge(const struct story *story, struct incident *one)
 			common = nodes_and(common, nodes_or(nodes_of(fact->life->node),
 			    nodes_of(fact->peer)));
 	one->nodes = nodes_count(common) > 0 ? common : nodes_or(one->senders, one->receivers);
-	if (one->cause == CAUSE_ONE_WAY
-	    && nodes_count(nodes_without(one->senders, one->receivers)) == 0
-	    && nodes_count(nodes_without(one->receivers, one->senders)) == 0)
+	if (one->cause == CAUSE_ONE_WAY && nodes_within(one->senders, one->receivers)
+	    && nodes_within(one->receivers, one->senders))
 		one->cause = CAUSE_PARTITION;
 }
 

@@ -13,22 +13,23 @@
 #define MEASURE_NS	(10000 * MS)	/* the probes of a path show a loss for so long after it */
 #define LOSSY_LATE_NS	(3000 * MS)	/* they notice its start so late, and its end twice so */
 
-#define FACTS_EACH(fact, story) \
-	for (struct fact *fact = (story)->fact; fact != NULL \
-	    && fact < (story)->fact + (story)->fact_count; fact++)
+#define FACTS_EACH(each, story) \
+	for (struct fact *each = (story)->fact; each != NULL \
+	    && each < (story)->fact + (story)->fact_count; each++)
+#define STALLS_EACH(stall, story, one) \
+	FACTS_EACH(stall, story) if (stall->kind == FACT_STALL && stall->incident == (one))
 #define LIVES_EACH(one, story) \
 	for (struct life *one = (story)->life; one < (story)->life + (story)->life_count; one++)
 #define INCIDENTS_EACH(one, story) \
 	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
 
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
-void story_align(struct story *story);
 void story_evidence(struct story *story);
 /* The losses that remain when the other incidents are known. */
 void story_losses(struct story *story);
 void story_judge(struct story *story);
-/* Finds the cause of an undecided incident.  `last`: the measured losses are known. */
-void story_network(struct story *story, struct incident *one, bool last);
+/* Finds the causes of undecided incidents: of those with suspects, or of the others. */
+void story_network(struct story *story, bool with_suspects);
 /* The life of that node whose record covers this time, or NULL. */
 const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
     int64_t to);
@@ -45,6 +46,19 @@ incident_widen(struct incident *one, int64_t from, int64_t to)
 static inline bool
 is_near(const struct incident *one, int64_t from, int64_t to, int64_t slack)
 {
-	return !one->dropped && one->from <= to + slack && from <= one->to + slack;
+	return one->from <= to + slack && from <= one->to + slack;
+}
+
+/* Nodes gave each other up. */
+static inline bool
+is_mutual(const struct incident *one)
+{
+	return nodes_meet(one->gone, one->observers);
+}
+
+static inline bool
+is_ending(const struct incident *one)
+{
+	return one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
 }
 #endif

@@ -9,6 +9,8 @@
 
 #include "tools/fplay/story_internal.h"
 
+#define NO_ROW	99u
+
 /* --- stops of delivery ----------------------------------------------------------------------- */
 
 static void
@@ -43,7 +45,7 @@ pause_find(const struct story *story, const struct fact *stall, unsigned int nod
 		if (one->cause == CAUSE_PAUSE
 		    && overlap(one->fact, stall->from, to) >= (to - stall->from) / 5 * 2
 		    && (node != STORY_NOBODY ? nodes_has(&one->nodes, node)
-		    : nodes_count(nodes_and(one->nodes, stall->change->before)) > 0))
+		    : nodes_meet(one->nodes, stall->change->before)))
 			return one;
 	return NULL;
 }
@@ -56,8 +58,8 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 	struct incident *one;
 
 	INCIDENTS_EACH(each, story)
-		if ((each->cause == CAUSE_STOP || each->cause == CAUSE_CRASH)
-		    && nodes_has(&each->nodes, node) && each->from >= stall->from - SLACK_NS
+		if (is_ending(each) && nodes_has(&each->nodes, node)
+		    && each->from >= stall->from - SLACK_NS
 		    && (each->life == NULL || each->life->from <= stall->from)
 		    && each->from <= stall->to + (nodes_has(&c->left, node) ? STARTS_NS : 0))
 			return each;
@@ -114,40 +116,51 @@ suspects_judge(struct story *story, struct fact *stall)
 	}
 }
 
-/* The first ring in which the nodes of an incident are together again. */
+static struct nodes
+away_nodes(const struct incident *one)
+{
+	return nodes_count(one->gone) > 0 ? one->gone : one->nodes;
+}
+
+/* The time of the first ring in which the nodes of an incident are together again; 0: never. */
+static int64_t
+return_find(const struct story *story, const struct incident *one)
+{
+	const int64_t after = one->excluded_at != 0 ? one->excluded_at : one->to;
+	const bool mutual = is_mutual(one), observed = nodes_count(one->observers) > 0;
+	struct nodes wanted = mutual ? nodes_or(one->gone, one->observers) : away_nodes(one);
+
+	FACTS_EACH(ring, story) {
+		if (ring->kind != FACT_RING || ring->to < after || ring->life == one->life)
+			continue;
+		/* Another node may install the last ring of a daemon after its end. */
+		if (is_ending(one) && !nodes_has(&one->nodes, ring->life->node)
+		    && !nodes_meet(one->nodes, ring->change->joined))
+			continue;
+		/* The rings cannot wait for a node that has ended meanwhile. */
+		LIVES_EACH(life, story)
+			if (mutual && life->ending >= ENDING_STOP && life->to > after
+			    && life->to < ring->to && nodes_count(wanted) > 2)
+				wanted = nodes_without(wanted, nodes_of(life->node));
+		if (nodes_within(wanted, ring->change->after)
+		    && (one->cause != CAUSE_PAUSE || nodes_count(ring->change->after) != 1)
+		    && (observed ? nodes_meet(one->observers, ring->change->after)
+		    : one->life == NULL || ring->life->node == one->life->node))
+			return ring->to;
+	}
+	return 0;
+}
+
+/* A fault of the network lasts at least until its nodes are back. */
 static void
 return_judge(const struct story *story, struct incident *one)
 {
-	const struct nodes away = nodes_count(one->gone) > 0 ? one->gone : one->nodes;
-	const struct nodes all = nodes_or(away, one->observers);
-	const int64_t after = one->excluded_at != 0 ? one->excluded_at : one->to;
-	struct nodes wanted = all;
-
-	FACTS_EACH(fact, story) {
-		if (fact->kind != FACT_RING || fact->to < after
-		    || (one->life != NULL && fact->life == one->life))
-			continue;
-		/* Another node may install the last ring of a daemon after its end. */
-		if ((one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH)
-		    && !nodes_has(&one->nodes, fact->life->node)
-		    && nodes_count(nodes_and(one->nodes, fact->change->joined)) == 0)
-			continue;
-		/* The rings cannot wait for a node that has ended meanwhile. */
-		if (one->mutual)
-			LIVES_EACH(life, story)
-				if (life->ending >= ENDING_STOP && life->to > after
-				    && life->to < fact->to && nodes_count(wanted) > 2)
-					wanted = nodes_without(wanted, nodes_of(life->node));
-		if (nodes_count(nodes_without(one->mutual ? wanted : away, fact->change->after)) > 0
-		    || (nodes_count(one->observers) > 0
-		    && nodes_count(nodes_and(one->observers, fact->change->after)) == 0)
-		    || (one->cause == CAUSE_PAUSE && nodes_count(fact->change->after) == 1)
-		    || (one->life != NULL && nodes_count(one->observers) == 0
-		    && fact->life->node != one->life->node))
-			continue;
-		one->back_at = fact->to;
-		one->rejoiners = away;
+	if (nodes_count(one->gone) == 0 && one->life == NULL && !one->inferred)
 		return;
+	one->back_at = return_find(story, one);
+	if (nodes_count(one->suspects) > 0 && (one->fact == NULL || one->back_at > one->to)) {
+		one->to = one->back_at != 0 ? one->back_at : story->end;
+		one->open = one->back_at == 0;
 	}
 }
 
@@ -160,7 +173,7 @@ start_judge(struct story *story, const struct life *life)
 	INCIDENTS_EACH(one, story) {
 		if (one->cause == CAUSE_START && is_near(one, life->from, life->from, STARTS_NS))
 			starts = one;
-		if (one->cause != CAUSE_START && nodes_has(&one->rejoiners, life->node)
+		if (one->back_at != 0 && nodes_meet(away_nodes(one), nodes_of(life->node))
 		    && one->from <= life->from && life->from <= one->back_at
 		    && one->back_at <= life->to)
 			return;
@@ -171,56 +184,53 @@ start_judge(struct story *story, const struct life *life)
 	incident_widen(starts, life->from, life->from);
 }
 
-/* How well an incident explains a stop in which no member was silent or gone.  0: not at all. */
-static int
-fitness(const struct incident *one, const struct fact *stall)
+/* The first row by which an incident explains a stop in which no member was silent or gone. */
+static size_t
+row_find(const struct incident *one, const struct fact *stall)
 {
 	const struct change *c = stall->change;
-	const bool begins = overlap(stall, one->from - NEAR_NS, one->from + SLACK_NS) >= 0;
+	const enum cause cause = one->cause;
+	const bool joins = nodes_count(c->joined) > 0;
+	const int64_t gap = -overlap(stall, one->from, one->to);
+	const bool rows[] = {
+		/* Its nodes came back, or have just started. */
+		joins && one->back_at != 0 && overlap(stall, one->from, one->back_at) >= -SLACK_NS
+		    && nodes_meet(nodes_or(c->joined, c->before), away_nodes(one)),
+		joins && (cause == CAUSE_START || cause == CAUSE_KEY) && gap <= STARTS_NS,
+		/* The ring stops until it has adapted to the paths. */
+		cause == CAUSE_SIZE
+		    && (overlap(stall, one->from - NEAR_NS, one->from + SLACK_NS) >= 0
+		    || ((c->oversized || nodes_count(one->gone) > 0) && gap <= 0)),
+		cause == CAUSE_LINK && overlap(stall, one->from, one->from) >= -SLACK_NS,
+		/* The token is repeated less and less often, so it needs a moment after a cut. */
+		(cause == CAUSE_SLOW || cause == CAUSE_ONE_WAY
+		    || (one->silence && one->settled_at == 0)) && gap <= 3 * SLACK_NS,
+		cause == CAUSE_LOSS && gap <= NEAR_NS,
+		/* An exclusion may take several rings. */
+		c->new_ring && one->settled_at != 0
+		    && overlap(stall, one->from, one->settled_at) >= -SLACK_NS,
+	};
 
-	if (one->dropped)
-		return 0;
-	if (nodes_count(c->joined) > 0 && one->back_at != 0
-	    && overlap(stall, one->from, one->back_at) >= -SLACK_NS
-	    && nodes_count(nodes_and(nodes_or(c->joined, c->before), one->rejoiners)) > 0)
-		return 5;
-	if (nodes_count(c->joined) > 0 && (one->cause == CAUSE_START || one->cause == CAUSE_KEY))
-		return is_near(one, stall->from, stall->to, STARTS_NS) ? 4 : 0;
-	if (one->cause == CAUSE_SIZE)
-		return begins || ((c->oversized || nodes_count(one->gone) > 0)
-		    && is_near(one, stall->from, stall->to, 0)) ? 3 : 0;
-	if (one->cause == CAUSE_LINK)
-		return overlap(stall, one->from - SLACK_NS, one->from + SLACK_NS) >= 0 ? 2 : 0;
-	if (one->cause == CAUSE_LOSS)
-		return is_near(one, stall->from, stall->to, NEAR_NS);
-	/* The token is repeated less and less often, so it needs a moment after a cut. */
-	if (one->cause == CAUSE_SLOW || one->cause == CAUSE_ONE_WAY
-	    || (one->silence && one->settled_at == 0))
-		return is_near(one, stall->from, stall->to, 3 * SLACK_NS) ? 2 : 0;
-	return one->cause != CAUSE_START && one->settled_at != 0 && c->new_ring
-	    && overlap(stall, one->from, one->settled_at) >= -SLACK_NS;
+	for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++)
+		if (rows[row])
+			return row;
+	return NO_ROW;
 }
 
+/* A pause explains such a stop best, and otherwise the incident with the earliest row. */
 static void
 rest_judge(struct story *story, struct fact *stall)
 {
 	struct incident *best = pause_find(story, stall, STORY_NOBODY);
-	int most = best != NULL ? 9 : 0;
+	size_t row = best != NULL ? 0 : NO_ROW;
 
 	INCIDENTS_EACH(one, story)
-		if (fitness(one, stall) > most)
-			most = fitness(best = one, stall);
+		if (row_find(one, stall) < row)
+			row = row_find(best = one, stall);
 	if (best == NULL && nodes_count(stall->change->joined) > 0) {
-		INCIDENTS_EACH(one, story)
-			if (one->cause == CAUSE_START && is_near(one, stall->from, stall->to, 0))
-				best = one;
-		best = best != NULL ? best : incident_add(story, CAUSE_START, stall->from,
-		    stall->to,
-		    STORY_NOBODY);
+		best = incident_add(story, CAUSE_START, stall->from, stall->to, STORY_NOBODY);
 		best->inferred = true;
-		if (nodes_count(best->nodes) == 0
-		    || nodes_count(stall->change->joined) < nodes_count(best->nodes))
-			best->nodes = stall->change->joined;
+		best->nodes = stall->change->joined;
 	}
 	stall_give(best != NULL ? best : unexplained_find(story, stall), stall, STORY_NOBODY);
 }
@@ -234,10 +244,6 @@ incidents_sort(struct story *story)
 
 	for (story->incidents = NULL; one != NULL; one = next) {
 		next = one->next;
-		if (one->dropped) {
-			free(one);
-			continue;
-		}
 		at = &story->incidents;
 		while (*at != NULL && (*at)->from < one->from)
 			at = &(*at)->next;
@@ -260,49 +266,28 @@ facts_sift(struct story *story)
 	story->fact_count = kept;
 }
 
-static void
-networks_judge(struct story *story, bool last)
-{
-	INCIDENTS_EACH(one, story)
-		if (one->cause == CAUSE_UNDECIDED && !one->dropped)
-			story_network(story, one, last);
-}
-
 void
 story_judge(struct story *story)
 {
 	facts_sift(story);
 	story_evidence(story);
-	FACTS_EACH(fact, story)
-		if (fact->kind == FACT_STALL)
-			suspects_judge(story, fact);
-	networks_judge(story, false);
+	STALLS_EACH(stall, story, NULL)
+		suspects_judge(story, stall);
+	/* A cut explains the packets that it swallowed, and the remaining losses explain stops. */
+	story_network(story, true);
 	story_losses(story);
-	networks_judge(story, true);
-	INCIDENTS_EACH(one, story) {
-		if (one->dropped || (nodes_count(one->gone) == 0 && one->life == NULL
-		    && !one->inferred))
-			continue;
-		one->mutual = nodes_count(nodes_and(one->gone, one->observers)) > 0;
+	story_network(story, true);
+	INCIDENTS_EACH(one, story)
 		return_judge(story, one);
-		if (nodes_count(one->suspects) > 0 && (one->fact == NULL
-		    || one->back_at > one->to)) {
-			one->to = one->back_at != 0 ? one->back_at : story->end;
-			one->open = one->back_at == 0;
-		}
-	}
 	LIVES_EACH(life, story)
 		if (life->whole && life->node != STORY_NOBODY)
 			start_judge(story, life);
-	FACTS_EACH(fact, story)
-		if (fact->kind == FACT_STALL && fact->incident == NULL)
-			rest_judge(story, fact);
+	STALLS_EACH(stall, story, NULL)
+		rest_judge(story, stall);
 	/* The stop of a paused node counts only if there is no other. */
 	FACTS_EACH(fact, story)
 		if (fact->kind == FACT_STALL && fact->incident->stopped == 0)
 			stall_give(fact->incident, fact, STORY_NOBODY);
-	INCIDENTS_EACH(one, story)
-		if (one->cause == CAUSE_UNDECIDED && nodes_count(one->suspects) == 0)
-			story_network(story, one, true);
+	story_network(story, false);
 	incidents_sort(story);
 }

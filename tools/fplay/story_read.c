@@ -316,31 +316,6 @@ on_path_down(struct reader *r)
 	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
 }
 
-static void
-on_path_up(struct reader *r)
-{
-	lasting_end(r, FACT_LINK, link_of(r), 0);
-}
-
-/* A link that is down gets one probe in a second. */
-static void
-on_path_answers(struct reader *r)
-{
-	lasting_end(r, FACT_LINK, link_of(r), 600 * MS);
-}
-
-static void
-on_path_lossy(struct reader *r)
-{
-	lasting_begin(r, FACT_LOSSY, link_of(r), 0)->value = r->event->value[1];
-}
-
-static void
-on_path_sound(struct reader *r)
-{
-	lasting_end(r, FACT_LOSSY, link_of(r), 0);
-}
-
 /* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
 static void
 on_path_size(struct reader *r)
@@ -359,49 +334,6 @@ on_path_size(struct reader *r)
 		fact->value = (uint64_t) bytes;
 		fact->detail |= blocked;
 	}
-}
-
-static void
-on_unheard(struct reader *r)
-{
-	/* Its last frame came up to a second before the cut. */
-	(void) lasting_begin(r, FACT_UNHEARD, 0, later(value(r, 0) - 300 * MS, 0));
-}
-
-static void
-on_heard(struct reader *r)
-{
-	lasting_end(r, FACT_UNHEARD, 0, 0);
-}
-
-static void
-on_apart(struct reader *r)
-{
-	(void) fact_add(r, FACT_APART, value(r, 0));
-}
-
-static void
-on_losing(struct reader *r)
-{
-	(void) lasting_begin(r, FACT_LOSING, 0, 250 * MS);
-}
-
-static void
-on_losing_ended(struct reader *r)
-{
-	lasting_end(r, FACT_LOSING, 0, value(r, 0));
-}
-
-static void
-on_stranger(struct reader *r)
-{
-	lasting_begin(r, FACT_KEY, 0, 0)->value = r->event->value[0];
-}
-
-static void
-on_slowed(struct reader *r)
-{
-	fact_add(r, FACT_SLOW, value(r, 0))->value = r->event->value[1];
 }
 
 static const char *
@@ -439,22 +371,57 @@ on_log(struct reader *r)
 
 /* --- the file -------------------------------------------------------------------------------- */
 
+/* Most events about paths only begin or end a fact, or report a whole one.  `link`, `value` and
+ * `ago` say which value of the event has that, counted from 1.  `late` is added to `ago`. */
 static const struct handler {
 	const char *event;
-	void (*take)(struct reader *r);
+	enum { MARK_BEGIN, MARK_END, MARK_WHOLE } mark;
+	enum fact_kind kind;
+	unsigned int link, value, ago;
+	int64_t late;
+	void (*take)(struct reader *r);		/* for all other events */
 } handlers[] = {
-	{ "token", on_token }, { "log", on_log }, { "sync_completed", on_sync_completed },
+	{ "token", .take = on_token }, { "log", .take = on_log },
+	{ "sync_completed", .take = on_sync_completed },
 	/* The following ones are overwritten last. */
-	{ "state", on_state }, { "suspected", on_trouble }, { "condemned", on_condemned },
-	{ "configuration", on_configuration }, { "stalled", on_stalled }, { "silent", on_silent },
-	{ "paused", on_paused }, { "quorum", on_quorum }, { "node_name", on_node_name },
-	{ "paths", on_paths }, { "path_down", on_path_down }, { "path_up", on_path_up },
-	{ "path_answers", on_path_answers }, { "path_lossy", on_path_lossy },
-	{ "path_sound", on_path_sound }, { "path_mtu", on_path_size },
-	{ "path_blocked", on_path_size }, { "unheard", on_unheard }, { "heard", on_heard },
-	{ "losing", on_losing }, { "losing_ended", on_losing_ended }, { "stranger", on_stranger },
-	{ "slowed", on_slowed }, { "apart", on_apart },
+	{ "state", .take = on_state }, { "suspected", .take = on_trouble },
+	{ "condemned", .take = on_condemned }, { "configuration", .take = on_configuration },
+	{ "stalled", .take = on_stalled }, { "silent", .take = on_silent },
+	{ "paused", .take = on_paused }, { "quorum", .take = on_quorum },
+	{ "node_name", .take = on_node_name }, { "paths", .take = on_paths },
+	{ "path_mtu", .take = on_path_size }, { "path_blocked", .take = on_path_size },
+	{ "path_down", .take = on_path_down },
+	{ "path_up", MARK_END, FACT_LINK, .link = 1 },
+	/* A link that is down gets one probe in a second. */
+	{ "path_answers", MARK_END, FACT_LINK, .link = 1, .late = 600 * MS },
+	{ "path_lossy", MARK_BEGIN, FACT_LOSSY, .link = 1, .value = 2 },
+	{ "path_sound", MARK_END, FACT_LOSSY, .link = 1 },
+	/* The last frame came up to a second before the cut. */
+	{ "unheard", MARK_BEGIN, FACT_UNHEARD, .ago = 1, .late = -300 * MS },
+	{ "heard", MARK_END, FACT_UNHEARD, .late = 0 },
+	{ "losing", MARK_BEGIN, FACT_LOSING, .late = 250 * MS },
+	{ "losing_ended", MARK_END, FACT_LOSING, .ago = 1 },
+	{ "stranger", MARK_BEGIN, FACT_KEY, .value = 1 },
+	{ "slowed", MARK_WHOLE, FACT_SLOW, .ago = 1, .value = 2 },
+	{ "apart", MARK_WHOLE, FACT_APART, .ago = 1 },
 };
+
+static void
+handler_run(struct reader *r, const struct handler *h)
+{
+	const unsigned int link = h->link > 0 ? link_of(r) : 0;
+	const int64_t ago = later((h->ago > 0 ? value(r, h->ago - 1) : 0) + h->late, 0);
+	const uint64_t number = h->value > 0 ? r->event->value[h->value - 1] : 0;
+
+	if (h->take != NULL)
+		h->take(r);
+	else if (h->mark == MARK_BEGIN)
+		lasting_begin(r, h->kind, link, ago)->value = number;
+	else if (h->mark == MARK_END)
+		lasting_end(r, h->kind, link, ago);
+	else
+		fact_add(r, h->kind, ago)->value = number;
+}
 
 static void
 event_take(void *argument, const struct fplay_event *event)
@@ -469,7 +436,7 @@ event_take(void *argument, const struct fplay_event *event)
 		if (r->life->from == 0 && i >= (r->life->sums ? 3 : 1))
 			r->life->from = r->now;
 		r->peer = node_of(r->story, event->node);
-		handlers[i].take(r);
+		handler_run(r, &handlers[i]);
 		return;
 	}
 }

@@ -20,17 +20,6 @@ struct words {
 	const char *start;
 };
 
-static const struct { const char *name, *title; } causes[] = {
-	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided" },
-	[CAUSE_START] = { "start", "Start" }, [CAUSE_STOP] = { "stop", "Stop" },
-	[CAUSE_CRASH] = { "crash", "Crash" }, [CAUSE_PAUSE] = { "pause", "Pause" },
-	[CAUSE_PARTITION] = { "partition", "Partition" },
-	[CAUSE_ONE_WAY] = { "one-way", "One-way cut" }, [CAUSE_LOSS] = { "loss", "Packet loss" },
-	[CAUSE_SIZE] = { "size", "Packet size limit" }, [CAUSE_KEY] = { "key", "Wrong key" },
-	[CAUSE_SLOW] = { "slow-client", "Slow client" }, [CAUSE_LINK] = { "link", "Failed link" },
-	[CAUSE_COMMAND] = { "command", "New ring by command" },
-};
-
 /* --- pieces ---------------------------------------------------------------------------------- */
 
 static void
@@ -73,12 +62,14 @@ nodes_put(struct words *w, struct nodes set)
 	}
 }
 
+static void say_paths(struct words *w);
+
 /* $n: struct nodes; $t: int64_t, a duration; $u: uint64_t; $s: text.  "$(a|b)" is "a" after one
- * node, and "b" after several. */
+ * node, and "b" after several.  $N, $P and $T are the nodes, paths and duration of the incident. */
 static void
 say(struct words *w, const char *format, ...)
 {
-	bool several = nodes_count(w->one != NULL ? w->one->nodes : nodes_of(0)) > 1;
+	bool several = nodes_count(w->one->nodes) > 1;
 	struct nodes set;
 	va_list args;
 
@@ -86,9 +77,14 @@ say(struct words *w, const char *format, ...)
 	for (const char *at = format, *bar; *at != '\0'; at++) {
 		if (*at != '$') {
 			fplay_put(w->out, at, 1);
-		} else if (*++at == 'n') {
-			nodes_put(w, set = va_arg(args, struct nodes));
+		} else if (*++at == 'n' || *at == 'N') {
+			nodes_put(w, set = *at == 'N' ? w->one->nodes : va_arg(args, struct nodes));
 			several = nodes_count(set) > 1;
+		} else if (*at == 'P') {
+			say_paths(w);
+		} else if (*at == 'T') {
+			say(w, w->one->open ? "$t until the end of the records" : "$t",
+			    w->one->to - w->one->from);
 		} else if (*at == 't') {
 			time_put(w->out, va_arg(args, int64_t));
 		} else if (*at == 'u') {
@@ -105,20 +101,7 @@ say(struct words *w, const char *format, ...)
 	va_end(args);
 }
 
-static bool
-is_within(struct nodes a, struct nodes b)
-{
-	return nodes_count(nodes_without(a, b)) == 0;
-}
-
-static void
-say_length(struct words *w, const char *about)
-{
-	say(w, w->one->open ? " for $s$t until the end of the records" : " for $s$t", about,
-	    w->one->to - w->one->from);
-}
-
-/* " between A and B", or " from A to B" */
+/* "between A and B", or "from A to B" */
 static void
 say_paths(struct words *w)
 {
@@ -126,13 +109,13 @@ say_paths(struct words *w)
 	const struct nodes rest = nodes_without(nodes_or(one->senders, one->receivers), one->nodes);
 
 	if (nodes_count(one->senders) == 0)
-		say(w, " on the way to $n", one->receivers);
-	else if (nodes_count(nodes_and(one->senders, one->receivers)) == 0)
-		say(w, " from $n to $n", one->senders, one->receivers);
+		say(w, "on the way to $n", one->receivers);
+	else if (!nodes_meet(one->senders, one->receivers))
+		say(w, "from $n to $n", one->senders, one->receivers);
 	else if (nodes_count(rest) > 0)
-		say(w, " between $n and the others ($n)", one->nodes, rest);
+		say(w, "between $n and the others ($n)", one->nodes, rest);
 	else
-		say(w, " between $n", one->nodes);
+		say(w, "between $n", one->nodes);
 }
 
 /* --- what happened --------------------------------------------------------------------------- */
@@ -146,14 +129,13 @@ say_end(struct words *w)
 	struct fplay_event doing;
 
 	if (life == NULL) {
-		say(w, one->cause == CAUSE_STOP ? "$n announced its leave" : nodes_count(nodes_and(
-		    one->fact->change->closed, one->nodes)) > 0 ? "The daemon of $n ended without "
-		    "announcing its leave" : "$n was restarted without announcing its leave",
-		    one->nodes);
+		say(w, one->cause == CAUSE_STOP ? "$N announced its leave"
+		    : nodes_meet(one->fact->change->closed, one->nodes)
+		    ? "The daemon of $N ended without announcing its leave"
+		    : "$N was restarted without announcing its leave");
 		say(w, ". Its record of that time is missing, so the reason is not known.");
 	} else if (life->ending == ENDING_STOP) {
-		say(w, life->stopped_by[0] != '\0' ? "$n was stopped by $s" : "$n ended",
-		    one->nodes,
+		say(w, life->stopped_by[0] != '\0' ? "$N was stopped by $s" : "$N ended",
 		    life->stopped_by);
 		say(w, h->end_value != 0 ? ", with exit status $u." : ".", (uint64_t) h->end_value);
 	} else if (life->ending == ENDING_CRASH) {
@@ -165,9 +147,8 @@ say_end(struct words *w)
 		say(w, ".");
 	} else if ((one->told && one->excluded_at < one->from + SETTLE_NS)
 	    || nodes_count(one->observers) == 0) {
-		say(w, "$n was killed without notice, for example by SIGKILL or for want of "
-		    "memory.",
-		    one->nodes);
+		say(w, "$N was killed without notice, for example by SIGKILL or for want of "
+		    "memory.");
 	} else {
 		say(w, "$n stopped running, and ended without notice. The records do not decide "
 		    "whether it was killed at once or hung first.", one->nodes);
@@ -202,18 +183,18 @@ say_cut(struct words *w)
 
 	if (one->cause == CAUSE_ONE_WAY)
 		say(w, "Packets from $n did not reach $n", one->senders, one->receivers);
-	else if (nodes_count(nodes_and(one->senders, one->receivers)) == 0)
+	else if (!nodes_meet(one->senders, one->receivers))
 		say(w, "The network separated $n from $n", one->senders, one->receivers);
 	else
 		say(w, "The network between $n was cut", one->senders);
-	say_length(w, one->fact != NULL ? "about " : "");
+	say(w, one->fact != NULL ? " for about $T." : " for $T.");
 	if (one->cause == CAUSE_PARTITION)
-		say(w, ".");
-	else if (one->fact != NULL && story_life(w->story, one->fact->peer, one->from,
+		return;
+	if (one->fact != NULL && story_life(w->story, one->fact->peer, one->from,
 	    one->fact->to - SKEW_NS) == NULL)
-		say(w, ". The records do not decide whether the other direction worked.");
+		say(w, " The records do not decide whether the other direction worked.");
 	else
-		say(w, ". The other direction worked.");
+		say(w, " The other direction worked.");
 }
 
 static void
@@ -223,13 +204,10 @@ say_unrecorded(struct words *w, unsigned int node)
 	const struct life *before = story_life(w->story, node, one->from - SKEW_NS,
 	    one->from - SKEW_NS), *after = NULL;
 
-	for (size_t i = 0; i < w->story->life_count; i++) {
-		const struct life *life = &w->story->life[i];
-
+	LIVES_EACH(life, w->story)
 		if (life->node == node && life->from > one->from
 		    && (after == NULL || life->from < after->from))
 			after = life;
-	}
 	if (before != NULL)
 		say(w, " The record of $n ends at that time.", nodes_of(node));
 	else if (after != NULL && after->whole && (one->back_at == 0 || after->from < one->back_at))
@@ -248,13 +226,9 @@ say_undecided(struct words *w)
 	struct nodes unrecorded = { { 0 } }, silent = { { 0 } };
 	bool sums = true;
 
-	for (size_t i = 0; i < w->story->fact_count; i++) {
-		const struct fact *stall = &w->story->fact[i];
-
-		if (stall->kind == FACT_STALL && stall->incident == one) {
-			silent = nodes_or(silent, stall->change->silent);
-			sums &= stall->life->sums;
-		}
+	STALLS_EACH(stall, w->story, one) {
+		silent = nodes_or(silent, stall->change->silent);
+		sums &= stall->life->sums;
 	}
 	NODES_EACH(node, &one->suspects)
 		if (story_life(w->story, node, one->from, one->from + one->stopped / 2) == NULL)
@@ -264,14 +238,13 @@ say_undecided(struct words *w)
 		    "held up: packets may have been lost, or a machine was busy.");
 	} else if (nodes_count(unrecorded) == 0 && nodes_count(one->gone) == 0) {
 		say(w, "$n $(was|were) not heard for a moment. The records do not decide between "
-		    "lost "
-		    "packets and a busy machine.", one->suspects);
+		    "lost packets and a busy machine.", one->suspects);
 	} else if (nodes_count(unrecorded) == 0) {
 		say(w, "$n lost contact with other members, although all ran. The records do "
 		    "not decide which fault of the network it was$s.", one->nodes, sums ? ""
 		    : ", because their version does not record which nodes were heard");
 	} else {
-		say(w, sums && nodes_count(nodes_and(silent, unrecorded)) == 0
+		say(w, sums && !nodes_meet(silent, unrecorded)
 		    ? "$n $(was|were) still heard, but dropped out of the ring. The records do not "
 		    "decide between a one-way cut, packet loss and a packet size limit."
 		    : "$n fell silent. The records do not decide between $sa pause and a cut of "
@@ -287,15 +260,12 @@ say_loss(struct words *w)
 {
 	uint64_t permille = 0;
 
-	for (size_t i = 0; i < w->story->fact_count; i++)
-		if (w->story->fact[i].incident == w->one && w->story->fact[i].kind == FACT_LOSSY
-		    && w->story->fact[i].value > permille)
-			permille = w->story->fact[i].value;
-	say(w, "Packets were lost");
-	say_paths(w);
-	say_length(w, "about ");
-	say(w, permille > 0 ? ". Up to $u % of the probes of a path were lost." : ".",
-	    (permille + 5) / 10);
+	FACTS_EACH(fact, w->story)
+		if (fact->incident == w->one && fact->kind == FACT_LOSSY && fact->value > permille)
+			permille = fact->value;
+	say(w, "Packets were lost $P for about $T.");
+	if (permille > 0)
+		say(w, " Up to $u % of the probes of a path were lost.", (permille + 5) / 10);
 }
 
 static void
@@ -303,15 +273,12 @@ say_size(struct words *w)
 {
 	const struct fact *fact = w->one->fact;
 
-	if (fact == NULL) {
+	if (fact == NULL)
 		say(w, "Frames were too large for a path. The records do not decide for which.");
-		return;
-	}
-	say(w, fact->detail ? "Link $u did not even carry packets of $u bytes"
-	    : "Link $u carried only packets of up to $u bytes", (uint64_t) fact->link, fact->value);
-	say_paths(w);
-	say_length(w, "about ");
-	say(w, ".");
+	else
+		say(w, "Link $u $s $u bytes $P for about $T.", (uint64_t) fact->link, fact->detail
+		    ? "did not even carry packets of" : "carried only packets of up to",
+		    fact->value);
 }
 
 static void
@@ -327,10 +294,8 @@ say_key(struct words *w)
 		say(w, "$n had another $s than $n", one->nodes, what[one->fact->value % 3], rest);
 	else
 		say(w, "$n did not have the same $s", one->nodes, what[one->fact->value % 3]);
-	if (one->fact->peer == STORY_NOBODY)
-		return;
-	say_length(w, "");
-	say(w, ", so they ignored each other.");
+	if (one->fact->peer != STORY_NOBODY)
+		say(w, " for $T, so they ignored each other.");
 }
 
 static void
@@ -338,8 +303,7 @@ say_slow(struct words *w)
 {
 	const struct incident *one = w->one;
 
-	say(w, "The client with pid $u on $n did not keep up with its events.", one->fact->value,
-	    one->nodes);
+	say(w, "The client with pid $u on $N did not keep up with its events.", one->fact->value);
 	if (one->to - one->from >= SETTLE_NS)
 		say(w, " All nodes sent more slowly because of it for $t.", one->to - one->from);
 	if (one->fact->detail)
@@ -347,35 +311,33 @@ say_slow(struct words *w)
 }
 
 static void
-say_cause(struct words *w)
+say_start(struct words *w)
 {
-	const struct incident *one = w->one;
-
-	switch (one->cause) {
-	case CAUSE_UNDECIDED: say_undecided(w); break;
-	case CAUSE_STOP: case CAUSE_CRASH: say_end(w); break;
-	case CAUSE_PARTITION: case CAUSE_ONE_WAY: say_cut(w); break;
-	case CAUSE_LOSS: say_loss(w); break;
-	case CAUSE_SIZE: say_size(w); break;
-	case CAUSE_KEY: say_key(w); break;
-	case CAUSE_SLOW: say_slow(w); break;
-	case CAUSE_COMMAND: say(w, "A command had the ring formed anew."); break;
-	case CAUSE_START:
-		say(w, one->inferred ? "$n joined the others." : "$n started.", one->nodes);
-		break;
-	case CAUSE_PAUSE:
-		say(w, "$n did not run", one->nodes);
-		say_length(w, "");
-		say(w, ".");
-		break;
-	case CAUSE_LINK:
-		say(w, "Link $u was down", (uint64_t) one->fact->link);
-		say_paths(w);
-		say_length(w, "about ");
-		say(w, ". The ring used another link.");
-		break;
-	}
+	say(w, w->one->inferred ? "$N joined the others." : "$N started.");
 }
+
+/* Each cause has a function or a fixed sentence, in which $u is the link. */
+static const struct {
+	const char *name, *title;
+	void (*say)(struct words *w);
+	const char *sentence;
+} causes[] = {
+	[CAUSE_UNDECIDED] = { "undecided", "Cause not decided", say_undecided, NULL },
+	[CAUSE_START] = { "start", "Start", say_start, NULL },
+	[CAUSE_STOP] = { "stop", "Stop", say_end, NULL },
+	[CAUSE_CRASH] = { "crash", "Crash", say_end, NULL },
+	[CAUSE_PAUSE] = { "pause", "Pause", NULL, "$N did not run for $T." },
+	[CAUSE_PARTITION] = { "partition", "Partition", say_cut, NULL },
+	[CAUSE_ONE_WAY] = { "one-way", "One-way cut", say_cut, NULL },
+	[CAUSE_LOSS] = { "loss", "Packet loss", say_loss, NULL },
+	[CAUSE_SIZE] = { "size", "Packet size limit", say_size, NULL },
+	[CAUSE_KEY] = { "key", "Wrong key", say_key, NULL },
+	[CAUSE_SLOW] = { "slow-client", "Slow client", say_slow, NULL },
+	[CAUSE_LINK] = { "link", "Failed link", NULL,
+	    "Link $u was down $P for about $T. The ring used another link." },
+	[CAUSE_COMMAND] = { "command", "New ring by command", NULL,
+	    "A command had the ring formed anew." },
+};
 
 /* --- what came of it ------------------------------------------------------------------------- */
 
@@ -391,14 +353,10 @@ quorums_find(const struct story *story, const struct incident *one)
 	struct nodes had = { { 0 } }, without = { { 0 } };
 	int64_t at = one->settled_at + SETTLE_NS;
 
-	for (size_t i = 0; i < story->fact_count; i++) {
-		const struct fact *fact = &story->fact[i];
-
+	FACTS_EACH(fact, story)
 		if (fact->kind == FACT_STALL && fact->from > one->settled_at)
 			at = earlier(at, fact->from);
-	}
-	for (size_t i = 0; i < story->fact_count; i++) {
-		const struct fact *fact = &story->fact[i];
+	FACTS_EACH(fact, story) {
 		const int64_t then = earlier(at, fact->life->to);
 
 		if (fact->kind == FACT_QUORUM && overlap(fact, one->from - SETTLE_NS,
@@ -420,7 +378,7 @@ say_exclusion(struct words *w)
 {
 	const struct incident *one = w->one;
 	const struct quorums q = quorums_find(w->story, one);
-	const bool plain = !one->mutual && is_within(one->gone, one->nodes)
+	const bool plain = !is_mutual(one) && nodes_within(one->gone, one->nodes)
 	    && one->cause != CAUSE_UNDECIDED;
 
 	if (!plain && one->fact == NULL) {
@@ -430,7 +388,7 @@ say_exclusion(struct words *w)
 	} else {
 		say(w, one->cause == CAUSE_STOP ? " The others went on without $(it|them)"
 		    : " The others excluded $(it|them) after $t", one->excluded_at - one->from);
-		if (is_within(one->observers, q.kept) || is_within(one->observers, q.lost)) {
+		if (nodes_within(one->observers, q.kept) || nodes_within(one->observers, q.lost)) {
 			say(w, nodes_count(q.kept) > 0 ? " and kept quorum." : " and lost quorum.");
 			return;
 		}
@@ -448,10 +406,13 @@ void
 story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
 	struct words w = { story, one, out, out->at };
-	const bool ended = one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
+	const bool ended = is_ending(one);
 	const bool away = nodes_count(one->gone) > 0;
 
-	say_cause(&w);
+	if (causes[one->cause].say != NULL)
+		causes[one->cause].say(&w);
+	else
+		say(&w, causes[one->cause].sentence, (uint64_t) (one->fact ? one->fact->link : 0));
 	if (away)
 		say_exclusion(&w);
 	else if (one->cause == CAUSE_PAUSE && one->inferred)
@@ -468,11 +429,11 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 	else if (one->fact != NULL && one->fact->kind > FACT_KEY && one->fact->life->sums)
 		say(&w, " No stop of delivery was recorded.");
 	if (one->back_at != 0)
-		say(&w, ended ? " It ran again and was back after $t." : one->mutual
+		say(&w, ended ? " It ran again and was back after $t." : is_mutual(one)
 		    ? " The rings merged after $t." : " $(It was|They were) back after $t.",
 		    one->back_at - one->from);
 	else if (away)
-		say(&w, one->mutual ? " The records end before the rings merge."
+		say(&w, is_mutual(one) ? " The records end before the rings merge."
 		    : " The records end before $(it is|they are) back.");
 }
 
@@ -481,8 +442,7 @@ story_title(const struct story *story, const struct incident *one, struct fplay_
 {
 	struct words w = { story, one, out, out->at };
 
-	say(&w, nodes_count(one->nodes) > 0 ? "$s: $n" : "$s", causes[one->cause].title,
-	    one->nodes);
+	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", causes[one->cause].title);
 }
 
 /* --- for programs, and about the records ----------------------------------------------------- */
@@ -492,7 +452,7 @@ story_json(const struct story *story, const struct incident *one, struct fplay_o
 {
 	char buffer[STORY_TEXT_BYTES];
 	struct fplay_out text = { buffer, buffer + sizeof buffer };
-	const bool ended = one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
+	const bool ended = is_ending(one);
 	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at : story->end;
 	const char *mark = "";
 
@@ -521,11 +481,10 @@ story_json(const struct story *story, const struct incident *one, struct fplay_o
 void
 story_remarks(const struct story *story, struct fplay_out *out)
 {
-	struct words w = { story, NULL, out, out->at };
+	struct words w = { story, &(struct incident) { 0 }, out, out->at };
 	struct nodes missing = { { 0 } }, seen = { { 0 } }, aligned = { { 0 } }, said = { { 0 } };
 
-	for (size_t i = 0; i < story->life_count; i++) {
-		const struct life *life = &story->life[i];
+	LIVES_EACH(life, story) {
 		const struct nodes node = nodes_of(life->node);
 		const int64_t skew = (life->anchor_count == 0 ? life->offset
 		    : life->anchor[life->anchor_count - 1].offset) - life->offset;
@@ -548,7 +507,7 @@ story_remarks(const struct story *story, struct fplay_out *out)
 		nodes_add(&missing, nodes_has(&seen, node) ? STORY_NOBODY : node);
 	if (nodes_count(missing) > 0)
 		say(&w, "There is no record of $n.\n", missing);
-	if (nodes_count(seen) > 1 && !is_within(seen, aligned))
+	if (nodes_count(seen) > 1 && !nodes_within(seen, aligned))
 		say(&w, "$n shared no ring with the others, so $(its|their) clock cannot be "
 		    "compared.\n", nodes_without(seen, aligned));
 }
