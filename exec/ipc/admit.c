@@ -68,8 +68,9 @@ ipc_admit(struct ipc_server *server, const struct ucred *peer)
 {
 	const size_t fds = server->shared->fds_max, count = connections_count(server->shared);
 	const size_t room = fds - (fds / 2 < RESERVE_FDS ? fds / 2 : RESERVE_FDS);
-	const bool is_set = server->clients_max != NULL && *server->clients_max <= room;
-	const size_t limit = is_set ? (size_t) *server->clients_max : room;
+	const uint64_t *setting = server->config.clients_max;
+	const bool is_set = setting != NULL && *setting <= room;
+	const size_t limit = is_set ? (size_t) *setting : room;
 
 	/* A reload may have lowered the limit below the count, so only descriptors limit tools. */
 	if (count < limit || (count < room + TOOLS_CONNECTIONS && is_tool(peer)))

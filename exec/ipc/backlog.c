@@ -78,7 +78,7 @@ static int
 block_open(struct ipc_conn *conn, size_t len)
 {
 	struct ipc_block *block = malloc(sizeof *block);
-	size_t size = conn->server->backlog_bytes_max / BLOCK_PARTS;
+	size_t size = conn->server->config.backlog_bytes_max / BLOCK_PARTS;
 	void *data;
 
 	if (block == NULL)

@@ -92,14 +92,6 @@ ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd
 	return 0;
 }
 
-void
-ipc_conn_unmap(struct ipc_conn *conn)
-{
-	if (conn->page != NULL)
-		(void) munmap(conn->page, conn->map_bytes);
-	conn->page = NULL;
-}
-
 /* --- to the client --- */
 
 /* The client's word is IPC_RUNG, and the client waits for this byte.  When the kernel has no memory
@@ -182,6 +174,16 @@ ipc_batch_end(struct ipc_shared *shared)
 {
 	shared->batching = false;
 	batch_publish(shared);
+}
+
+void
+ipc_disconnect(struct ipc_conn *conn, const char *why)
+{
+	if (conn->cut || conn->state != IPC_CONN_OPEN)
+		return;
+	ipc_log(conn->server, LOG_WARNING, "%s: disconnecting client pid %d (uid %u): %s",
+	    conn->server->name, (int) conn->pid, (unsigned int) conn->uid, why);
+	ipc_cut(conn, /* drain= */ false);
 }
 
 void
@@ -345,7 +347,8 @@ conn_record(struct ipc_conn *conn, const struct ipc_ring_record *record)
 		ipc_conn_garbage(conn, "length of a record");
 		return 0;
 	}
-	if (server->in_place && !is_call && record->len <= conn->to_daemon.size - record->place)
+	if (server->config.in_place && !is_call
+	    && record->len <= conn->to_daemon.size - record->place)
 		data = conn->to_daemon.data + record->place;
 	else
 		ipc_ring_read(&conn->to_daemon, record, 0, server->shared->record, record->len);

@@ -4,14 +4,14 @@
  * Shared by the files of exec/ipc/:
  *
  *	shared.c	what the servers of a daemon share
- *	server.c	sockets, and the life of a connection
+ *	server.c	the sockets of a server
+ *	life.c		the life of a server and of its connections
  *	admit.c		how many clients may connect
- *	watch.c		how the main loop learns of their sockets
+ *	watch.c		how the main loop calls the server
  *	trim.c		gives back the memory of rings that are used little
- *	work.c		the work of each turn of the main loop
  *	queue.c		the order of the connections' turns
  *	conn.c		one connection: its memory, calls, records and events
- *	poll.c		clients that are streaming, and the timer
+ *	poll.c		clients that are streaming
  *	slow.c		clients that do not read their events
  *	lag.c		which of them pause, and which fall behind
  *	backlog.c	events that wait for such clients
@@ -20,10 +20,9 @@
  *	closer.c	the thread that closes them
  *	signpost.c	programs with libraries of another kind
  *
- * The simulator of process groups uses conn.c, queue.c, slow.c, lag.c, backlog.c and aside.c, and
- * has test/sim/cpg/ipc.c instead of the others.
+ * The simulator of process groups has test/sim/cpg/ipc.c in the place of server.c and watch.c.
  *
- * A connection is freed by server.c only, from the main loop, never while a handler runs:
+ * A connection is freed by life.c only, from the main loop, never while a handler runs:
  *
  *	HELLO --hello accepted--> OPEN --hung up or cut off--> CLOSING --ring drained--> freed
  *	  `--refused, hung up or too slow: freed at once
@@ -57,8 +56,12 @@ _Static_assert(IPC_RECORD_BYTES_MAX > 1048576u + 1024u, "a message of 1 MiB is o
 
 enum ipc_conn_state { IPC_CONN_HELLO, IPC_CONN_OPEN, IPC_CONN_CLOSING };
 enum ipc_watch { IPC_WATCH_NONE, IPC_WATCH_LOOP, IPC_WATCH_CROWD };
-enum ipc_queue { IPC_QUEUE_NONE, IPC_QUEUE_READY, IPC_QUEUE_BLOCKED, IPC_QUEUE_STARVED,
-	IPC_QUEUE_POLLED };
+enum ipc_queue {
+	IPC_QUEUE_NONE, IPC_QUEUE_READY,
+	IPC_QUEUE_BLOCKED, IPC_QUEUE_STARVED,	/* starved: blocked without any progress */
+	IPC_QUEUE_POLLED,	/* read at each tick, and whenever the daemon is awake */
+	IPC_QUEUE_COUNT
+};
 
 struct ipc_block {		/* events that wait, for one client or several */
 	uint8_t *data;
@@ -165,18 +168,14 @@ struct ipc_shared {
 struct ipc_server {
 	TAILQ_ENTRY(ipc_server) link;	/* in shared->servers */
 	struct ipc_shared *shared;
-	bool shared_is_own;
-	bool gives_way, in_place;
+	struct ipc_config config;
+	const struct ipc_clock *clock;
 	qb_loop_t *loop;
 	struct ipc_handlers handlers;
 	void *host;
 	char name[IPC_NAME_BYTES_MAX];
-	size_t backlog_bytes_max;
-	uint64_t grace_ns;
-	const uint64_t *clients_max;
 	time_t full_told;		/* seconds; 0: never */
 	int crowd_fd;			/* epoll, for the sockets of further clients */
-	bool crowd_watched;		/* The main loop has it. */
 	size_t loop_count;		/* sockets of clients that the main loop has */
 	int listen_fd;
 	int signpost_fd;		/* -1: none */
@@ -184,20 +183,19 @@ struct ipc_server {
 	bool starved_told;		/* the log says that descriptors have run out */
 	bool deaf;			/* not listening until spare_fd is open; deaf_timer runs */
 	qb_loop_timer_handle deaf_timer;
-	int work_fd;			/* readable whenever `ready` is not empty */
+	int work_fd;			/* readable whenever a connection is ready */
 	bool work_due;			/* it is readable */
 	bool unclosed_told;		/* the log says that many descriptors wait there */
 	struct ipc_conns conns;
 	struct ipc_conns behind;	/* those with a backlog */
 	struct ipc_conns worn;		/* those whose rings may have memory to give back */
 	size_t worn_count, worn_due;	/* The first so many are to be looked at now. */
-	struct ipc_conns ready, blocked, starved;	/* starved: blocked without any progress */
-	struct ipc_conns polled;	/* read at each tick, and whenever the daemon is awake */
+	struct ipc_conns queue[IPC_QUEUE_COUNT];
 	bool streams;			/* a polled client was streaming at the last tick */
 	bool bells_owed;		/* a client's doorbell could not be rung */
 	bool ticks;			/* tick_fd is armed */
 	int tick_fd;			/* a timer */
-	bool work_watched, tick_watched;	/* The main loop has work_fd and tick_fd. */
+	bool work_added, tick_added, crowd_added;	/* The main loop has their descriptors. */
 	bool held;
 	struct ipc_block *last_block;	/* with the event that was stored last; NULL: it is gone */
 	uint32_t last_at;		/* where that event begins */
@@ -216,16 +214,27 @@ struct ipc_server {
 	struct ipc_stats stats;
 };
 
-/* server.c */
+/* life.c */
+void ipc_server_init(struct ipc_server *server, qb_loop_t *loop, const struct ipc_config *config,
+    const struct ipc_handlers *handlers, void *host);
+void ipc_server_end(struct ipc_server *server);		/* closes all connections */
+void ipc_server_turned(struct ipc_server *server);	/* tells the host of clients' turns */
 void ipc_log(const struct ipc_server *server, int priority, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Let the work handler run soon. */
-void ipc_work(struct ipc_server *server);
+void ipc_conn_init(struct ipc_conn *conn, struct ipc_server *server, int fd,
+    const struct ucred *peer);
 /* Give the connection a turn.  The connection may be freed afterwards. */
 void ipc_turn(struct ipc_conn *conn);
+void ipc_conn_rung(struct ipc_conn *conn, size_t bells);	/* the same, for its doorbell */
 /* Make the work handler hang up; `drain`: after handling what the client has sent. */
 void ipc_cut(struct ipc_conn *conn, bool drain);
+/* Close the socket.  What the client has sent is still handled, unless ipc_cut() forbade it. */
+void ipc_conn_hang_up(struct ipc_conn *conn);
+void ipc_conn_free(struct ipc_conn *conn);
 
+/* server.c */
+void ipc_conn_socket_close(struct ipc_conn *conn);
+void ipc_conn_release(struct ipc_conn *conn);	/* frees its memory */
 /* The client's socket is readable or hung up.  The connection may be freed afterwards. */
 void ipc_conn_socket(struct ipc_conn *conn, int32_t revents);
 
@@ -237,6 +246,10 @@ bool ipc_admit(struct ipc_server *server, const struct ucred *peer);
 int ipc_watch_init(struct ipc_server *server);	/* 0 or -errno */
 int ipc_watch_add(struct ipc_conn *conn);	/* the same */
 void ipc_watch_remove(struct ipc_conn *conn);
+/* Let the work handler run soon. */
+void ipc_work(struct ipc_server *server);
+/* Arm the timer for ipc_tick().  False: it failed. */
+bool ipc_tick_wanted(struct ipc_server *server);
 
 /* trim.c */
 /* Look at some of the connections that are due.  The work handler is called for the rest. */
@@ -265,7 +278,7 @@ void ipc_aside_count(struct ipc_conn *conn, size_t bytes);	/* of an event */
 void ipc_aside_sleep(struct ipc_server *server);
 
 /* queue.c */
-void ipc_queues_init(struct ipc_server *server);
+void ipc_queue_work(struct ipc_server *server);	/* the work handler */
 void ipc_queue_move(struct ipc_conn *conn, enum ipc_queue queue);
 /* Enter the connection at the end of server->worn, or remove it. */
 void ipc_worn_set(struct ipc_conn *conn, bool worn);
@@ -304,16 +317,8 @@ void ipc_slow_begin(struct ipc_conn *conn);
 bool ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
     size_t count, size_t len);
 
-/* server.c: tells the host that clients have had a turn. */
-void ipc_server_turned(struct ipc_server *server);
-/* work.c: adds the descriptors of the work queue and of the timer to the main loop. */
-int ipc_server_watch(struct ipc_server *server);
-
 /* poll.c */
-int ipc_tick_init(struct ipc_server *server);
-int ipc_tick_watch(struct ipc_server *server);	/* from the first client on */
-/* Arm the timer.  False: it failed. */
-bool ipc_tick_wanted(struct ipc_server *server);
+void ipc_tick(struct ipc_server *server);
 /* All records were taken: poll the ring if the client is streaming, else sleep. */
 void ipc_conn_rest(struct ipc_conn *conn);
 
@@ -321,7 +326,6 @@ void ipc_conn_rest(struct ipc_conn *conn);
 /* Both return 0, or -errno: refused.  The hello is checked first. */
 int ipc_hello_check(const struct ipc_hello *hello);
 int ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd);
-void ipc_conn_unmap(struct ipc_conn *conn);
 /* Do everything that is due for an open or closing connection.  The caller checks `cut` then. */
 void ipc_conn_turn(struct ipc_conn *conn);
 /* The connection is closing, and all its records were handled. */

@@ -69,7 +69,14 @@ struct ipc_shared *ipc_shared_free(struct ipc_shared *shared);
 void ipc_batch_begin(struct ipc_shared *shared);
 void ipc_batch_end(struct ipc_shared *shared);
 
+/* The time that clients get for their hello and for reading.  Tests let it pass as they like. */
+struct ipc_clock {
+	__typeof__(qb_loop_timer_add) *timer_add;
+	__typeof__(qb_loop_timer_del) *timer_del;
+};
+
 struct ipc_config {
+	const struct ipc_clock *clock;	/* NULL: that of the main loop */
 	struct ipc_shared *shared;	/* NULL: the server is alone and has its own */
 	/* The ring is not slowed for its clients, so they are the first that are cut off when the
 	 * events that wait for clients of all servers exceed the limit. */

@@ -5,26 +5,10 @@
  * every IPC_TICK_NS while there is such a client, or while a client's doorbell could not be rung.
  */
 #include "config.h"
-#include <errno.h>
-#include <poll.h>
-#include <sys/timerfd.h>
-#include <unistd.h>
 
 #include "exec/ipc/internal.h"
 
 #define TICK_CONNECTIONS	1024u	/* the others are the first at the next tick */
-
-bool
-ipc_tick_wanted(struct ipc_server *server)
-{
-	const struct itimerspec when = { .it_value = { .tv_nsec = IPC_TICK_NS } };
-
-	if (server->ticks)
-		return true;
-	server->stats.system_calls++;
-	server->ticks = timerfd_settime(server->tick_fd, 0, &when, NULL) == 0;
-	return server->ticks;
-}
 
 static bool
 conn_floods(const struct ipc_conn *conn)
@@ -78,10 +62,11 @@ ipc_server_is_filling(struct ipc_server *server)
 	bool filling = false;
 	uint64_t bytes = 0;
 
-	if (!TAILQ_EMPTY(&server->ready) || !TAILQ_EMPTY(&server->blocked)
-	    || !TAILQ_EMPTY(&server->starved))
+	if (!TAILQ_EMPTY(&server->queue[IPC_QUEUE_READY])
+	    || !TAILQ_EMPTY(&server->queue[IPC_QUEUE_BLOCKED])
+	    || !TAILQ_EMPTY(&server->queue[IPC_QUEUE_STARVED]))
 		return false;
-	TAILQ_FOREACH(conn, &server->polled, queue_link) {
+	TAILQ_FOREACH(conn, &server->queue[IPC_QUEUE_POLLED], queue_link) {
 		uint32_t head = __atomic_load_n(&conn->page->to_daemon.head, __ATOMIC_RELAXED);
 
 		filling |= conn_floods(conn) && (head - conn->head_seen >= IPC_FILLING_BYTES
@@ -99,10 +84,10 @@ look(struct ipc_server *server, size_t count_max)
 	struct ipc_conn *conn;
 	size_t count = 0;
 
-	TAILQ_FOREACH(conn, &server->polled, queue_link)
+	TAILQ_FOREACH(conn, &server->queue[IPC_QUEUE_POLLED], queue_link)
 		if (++count == count_max)
 			break;
-	while (count-- > 0 && (conn = TAILQ_FIRST(&server->polled)) != NULL)
+	while (count-- > 0 && (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_POLLED])) != NULL)
 		ipc_turn(conn);
 	if (server->congested)
 		ipc_congestion_check(server);
@@ -112,7 +97,7 @@ bool
 ipc_server_look(struct ipc_server *server)
 {
 	ipc_aside_sleep(server);
-	if (TAILQ_EMPTY(&server->polled))
+	if (TAILQ_EMPTY(&server->queue[IPC_QUEUE_POLLED]))
 		return false;
 	look(server, IPC_TURN_CONNECTIONS);
 	return server->streams;
@@ -125,7 +110,7 @@ streams_count(struct ipc_server *server)
 	struct ipc_conn *conn;
 
 	server->streams = false;
-	TAILQ_FOREACH(conn, &server->polled, queue_link) {
+	TAILQ_FOREACH(conn, &server->queue[IPC_QUEUE_POLLED], queue_link) {
 		server->streams |= conn->streamed >= IPC_STREAM_RECORDS;
 		conn->streamed_before = conn->streamed;
 		conn->streamed = 0;
@@ -143,46 +128,19 @@ bells_repeat(struct ipc_server *server)
 			ipc_conn_ring(conn);
 }
 
-static int32_t
-tick(int32_t fd, int32_t revents, void *data)
+void
+ipc_tick(struct ipc_server *server)
 {
-	struct ipc_server *server = data;
+	const struct ipc_conns *polled = &server->queue[IPC_QUEUE_POLLED];
 	struct ipc_conn *conn;
-	uint64_t count;
 
-	(void) revents;
-	server->stats.wakes++;
-	server->stats.system_calls++;
-	if (read(fd, &count, sizeof count) < 0)
-		return 0;
 	server->ticks = false;
 	streams_count(server);
 	look(server, TICK_CONNECTIONS);
 	if (server->bells_owed)
 		bells_repeat(server);
-	if ((server->bells_owed || !TAILQ_EMPTY(&server->polled)) && !ipc_tick_wanted(server))
-		while ((conn = TAILQ_FIRST(&server->polled)) != NULL)
+	if ((server->bells_owed || !TAILQ_EMPTY(polled)) && !ipc_tick_wanted(server))
+		while ((conn = TAILQ_FIRST(polled)) != NULL)
 			conn_sleep(conn, IPC_QUEUE_NONE);
-	if (server->handlers.turned != NULL)
-		server->handlers.turned(server->host);
-	return 0;
-}
-
-/* A timer of libqb's loop does not fit: libqb polls without a pause when one is due within a
- * millisecond. */
-int
-ipc_tick_init(struct ipc_server *server)
-{
-	server->tick_fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
-	return server->tick_fd < 0 ? -errno : 0;
-}
-
-int
-ipc_tick_watch(struct ipc_server *server)
-{
-	int r = server->tick_watched ? 0 : qb_loop_poll_add(server->loop, QB_LOOP_HIGH,
-	    server->tick_fd, POLLIN, server, tick);
-
-	server->tick_watched = r == 0;
-	return r;
+	ipc_server_turned(server);
 }

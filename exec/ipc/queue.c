@@ -2,6 +2,11 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The queues of connections: ready for a turn, blocked, polled, or in none.
+ *
+ * Fairness: a connection's doorbell gives it one turn at once.  If that was not enough, it is
+ * queued.  The work descriptor stays readable while the queue is not empty, so the main loop comes
+ * back after it has served its other descriptors.  When the engine has answered -EAGAIN, the
+ * connection waits for the kick.  Connections of which the engine took nothing are served first.
  */
 #include "config.h"
 #include <stddef.h>
@@ -9,48 +14,52 @@
 #include "exec/ipc/internal.h"
 
 void
-ipc_queues_init(struct ipc_server *server)
-{
-	TAILQ_INIT(&server->conns);
-	TAILQ_INIT(&server->behind);
-	TAILQ_INIT(&server->worn);
-	TAILQ_INIT(&server->ready);
-	TAILQ_INIT(&server->blocked);
-	TAILQ_INIT(&server->starved);
-	TAILQ_INIT(&server->polled);
-}
-
-static struct ipc_conns *
-queue_list(struct ipc_server *server, enum ipc_queue queue)
-{
-	switch (queue) {
-	case IPC_QUEUE_READY:
-		return &server->ready;
-	case IPC_QUEUE_BLOCKED:
-		return &server->blocked;
-	case IPC_QUEUE_STARVED:
-		return &server->starved;
-	case IPC_QUEUE_POLLED:
-		return &server->polled;
-	case IPC_QUEUE_NONE:
-		break;
-	}
-	return NULL;
-}
-
-void
 ipc_queue_move(struct ipc_conn *conn, enum ipc_queue queue)
 {
-	struct ipc_conns *from = queue_list(conn->server, conn->queue);
-	struct ipc_conns *to = queue_list(conn->server, queue);
-
-	if (from != NULL)
-		TAILQ_REMOVE(from, conn, queue_link);
-	if (to != NULL)
-		TAILQ_INSERT_TAIL(to, conn, queue_link);
+	if (conn->queue != IPC_QUEUE_NONE)
+		TAILQ_REMOVE(&conn->server->queue[conn->queue], conn, queue_link);
+	if (queue != IPC_QUEUE_NONE)
+		TAILQ_INSERT_TAIL(&conn->server->queue[queue], conn, queue_link);
 	conn->queue = queue;
 	if (queue == IPC_QUEUE_READY)
 		ipc_work(conn->server);
+}
+
+void
+ipc_queue_work(struct ipc_server *server)
+{
+	const struct ipc_conns *ready = &server->queue[IPC_QUEUE_READY];
+	struct ipc_conn *conn;
+
+	server->work_due = false;
+	server->stats.wakes++;
+	for (size_t i = 0; i < IPC_TURN_CONNECTIONS && (conn = TAILQ_FIRST(ready)) != NULL; i++) {
+		ipc_queue_move(conn, IPC_QUEUE_NONE);
+		ipc_turn(conn);
+	}
+	ipc_congestion_check(server);
+	ipc_backlog_sweep(server, IPC_SWEEP_BYTES);
+	if (!TAILQ_EMPTY(ready))
+		ipc_work(server);
+}
+
+void
+ipc_server_kick(struct ipc_server *server)
+{
+	struct ipc_conn *conn;
+
+	if (server->held)
+		return;
+	while ((conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_STARVED])) != NULL
+	    || (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_BLOCKED])) != NULL)
+		ipc_queue_move(conn, IPC_QUEUE_READY);
+}
+
+void
+ipc_server_hold(struct ipc_server *server, bool hold)
+{
+	server->held = hold;
+	ipc_server_kick(server);
 }
 
 void

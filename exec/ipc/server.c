@@ -1,23 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The server of one service: the listening socket, the doorbells, and the order of turns.
- *
- * Fairness: a connection's doorbell gives it one turn at once.  If that was not enough, it is
- * queued.  The work descriptor stays readable while the queue is not empty, so the main loop comes
- * back after it has served its other descriptors.  When the engine has answered -EAGAIN, the
- * connection waits for the kick.  Connections of which the engine took nothing are served first.
+ * The sockets of one service: listening, the hello, and the doorbells.
  */
 #include "config.h"
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <poll.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
+#include <sys/mman.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -31,40 +23,7 @@
 #define LISTEN_AGAIN_NS		UINT64_C(10000000)
 
 void
-ipc_log(const struct ipc_server *server, int priority, const char *format, ...)
-{
-	char text[512];
-	va_list ap;
-
-	va_start(ap, format);
-	(void) vsnprintf(text, sizeof text, format, ap);
-	va_end(ap);
-	server->handlers.log(server->host, priority, text);
-}
-
-void
-ipc_cut(struct ipc_conn *conn, bool drain)
-{
-	conn->cut = true;
-	conn->drain = drain;
-	ipc_backlog_drop(conn);
-	ipc_queue_move(conn, IPC_QUEUE_READY);
-}
-
-void
-ipc_disconnect(struct ipc_conn *conn, const char *why)
-{
-	if (conn->cut || conn->state != IPC_CONN_OPEN)
-		return;
-	ipc_log(conn->server, LOG_WARNING, "%s: disconnecting client pid %d (uid %u): %s",
-	    conn->server->name, (int) conn->pid, (unsigned int) conn->uid, why);
-	ipc_cut(conn, /* drain= */ false);
-}
-
-/* --- the life of a connection --- */
-
-static void
-conn_socket_close(struct ipc_conn *conn)
+ipc_conn_socket_close(struct ipc_conn *conn)
 {
 	if (conn->fd < 0)
 		return;
@@ -73,59 +32,12 @@ conn_socket_close(struct ipc_conn *conn)
 	conn->fd = -1;
 }
 
-static void
-conn_free(struct ipc_conn *conn)
-{
-	struct ipc_server *server = conn->server;
-
-	if (conn->state == IPC_CONN_HELLO)
-		(void) qb_loop_timer_del(server->loop, conn->hello_timer);
-	conn_socket_close(conn);
-	ipc_backlog_drop(conn);
-	ipc_queue_move(conn, IPC_QUEUE_NONE);
-	ipc_worn_set(conn, false);
-	ipc_conn_unmap(conn);
-	TAILQ_REMOVE(&server->conns, conn, link);
-	server->stats.active--;
-	free(conn);
-}
-
-/* Close the socket.  With `drain`, records that the client has sent are still handled. */
-static void
-conn_hang_up(struct ipc_conn *conn, bool drain)
-{
-	if (conn->state == IPC_CONN_HELLO) {
-		conn_free(conn);
-		return;
-	}
-	conn_socket_close(conn);
-	ipc_backlog_drop(conn);
-	if (conn->state == IPC_CONN_OPEN) {
-		conn->state = IPC_CONN_CLOSING;
-		conn->drain_until =
-		    __atomic_load_n(&conn->page->to_daemon.head, __ATOMIC_SEQ_CST);
-	}
-	if (!drain)
-		conn->drain_until = conn->to_daemon.at;
-	conn->cut = false;
-	if (!drain || conn->queue == IPC_QUEUE_NONE || conn->queue == IPC_QUEUE_POLLED)
-		ipc_queue_move(conn, IPC_QUEUE_READY);
-}
-
 void
-ipc_turn(struct ipc_conn *conn)
+ipc_conn_release(struct ipc_conn *conn)
 {
-	struct ipc_server *server = conn->server;
-
-	if (!conn->cut)
-		ipc_conn_turn(conn);
-	if (conn->cut)
-		conn_hang_up(conn, conn->drain);
-	if (!ipc_conn_drained(conn))
-		return;
-	server->stats.closed++;
-	server->handlers.closed(server->host, conn);
-	conn_free(conn);
+	if (conn->page != NULL)
+		(void) munmap(conn->page, conn->map_bytes);
+	free(conn);
 }
 
 /* 0 or -errno.  A refused client sees the end of the connection even if this fails. */
@@ -146,7 +58,7 @@ conn_refuse(struct ipc_conn *conn, int error, const char *why)
 	ipc_log(server, LOG_NOTICE, "%s: refused client pid %d (uid %u): %s (%s)", server->name,
 	    (int) conn->pid, (unsigned int) conn->uid, why, strerror(-error));
 	(void) welcome_send(conn->fd, error, -1);
-	conn_free(conn);
+	ipc_conn_free(conn);
 }
 
 /* --- the hello --- */
@@ -212,7 +124,7 @@ hello_answer(struct ipc_conn *conn, struct hello *hello)
 		conn_refuse(conn, r, "no memory can be shared with it");
 		return false;
 	}
-	(void) qb_loop_timer_del(server->loop, conn->hello_timer);
+	(void) server->clock->timer_del(server->loop, conn->hello_timer);
 	conn->state = IPC_CONN_OPEN;
 	r = server->handlers.opened(server->host, conn);
 	if (r < 0) {
@@ -286,28 +198,11 @@ ipc_conn_socket(struct ipc_conn *conn, int32_t revents)
 		conn_hello(conn);
 		return;
 	}
-	if ((revents & POLLIN) != 0) {
-		n = bells_receive(conn);
-		if (n > 0) {
-			server->stats.doorbells_rx += (uint64_t) n;
-			ipc_turn(conn);
-			/* The ring may have been slowed for this client. */
-			if (server->congested)
-				ipc_congestion_check(server);
-			return;
-		}
-		if (n == -EAGAIN || n == -EINTR)
-			return;
-	}
-	/* If the connection was cut off before, that call decided about draining. */
-	conn_hang_up(conn, !conn->cut || conn->drain);
-}
-
-void
-ipc_server_turned(struct ipc_server *server)
-{
-	if (server->handlers.turned != NULL)
-		server->handlers.turned(server->host);
+	n = (revents & POLLIN) != 0 ? bells_receive(conn) : 0;
+	if (n > 0)
+		ipc_conn_rung(conn, (size_t) n);
+	else if (n != -EAGAIN && n != -EINTR)
+		ipc_conn_hang_up(conn);
 }
 
 static void
@@ -340,18 +235,9 @@ conn_accept(struct ipc_server *server, int fd, const struct ucred *peer)
 		ipc_socket_close(server, fd);
 		return;
 	}
-	conn->server = server;
-	conn->fd = fd;
-	conn->pid = peer->pid;
-	conn->uid = peer->uid;
-	conn->gid = peer->gid;
-	STAILQ_INIT(&conn->backlog);
-	TAILQ_INSERT_TAIL(&server->conns, conn, link);
-	server->stats.active++;
-	r = qb_loop_timer_add(server->loop, QB_LOOP_LOW, IPC_HELLO_WAIT_NS, conn, hello_late,
+	ipc_conn_init(conn, server, fd, peer);
+	r = server->clock->timer_add(server->loop, QB_LOOP_LOW, IPC_HELLO_WAIT_NS, conn, hello_late,
 	    &conn->hello_timer);
-	if (r == 0)
-		r = ipc_server_watch(server);
 	if (r == 0)
 		r = ipc_watch_add(conn);
 	/* libqb returns -1, which is -EPERM, when it has no memory for a timer. */
@@ -457,19 +343,13 @@ server_start(struct ipc_server *server, const struct ipc_config *config)
 	int r;
 
 	server->shared = config->shared;
-	server->shared_is_own = config->shared == NULL;
-	if (server->shared_is_own) {
+	if (config->shared == NULL) {
 		r = ipc_shared_new(config->thread_start, &server->shared);
 		if (r < 0)
 			return r;
 	}
 	TAILQ_INSERT_TAIL(&server->shared->servers, server, link);
-	server->work_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (server->work_fd < 0)
-		return -errno;
-	r = ipc_tick_init(server);
-	if (r == 0)
-		r = ipc_watch_init(server);
+	r = ipc_watch_init(server);
 	return r < 0 ? r : server_listen(server);
 }
 
@@ -485,18 +365,7 @@ ipc_server_new(qb_loop_t *loop, const struct ipc_config *config,
 	server = calloc(1, sizeof *server);
 	if (server == NULL)
 		return -ENOMEM;
-	server->loop = loop;
-	server->handlers = *handlers;
-	server->host = host;
-	(void) snprintf(server->name, sizeof server->name, "%s", config->name);
-	server->backlog_bytes_max = config->backlog_bytes_max;
-	server->grace_ns = config->grace_ns;
-	server->clients_max = config->clients_max;
-	server->gives_way = config->gives_way;
-	server->in_place = config->in_place;
-	server->listen_fd = server->work_fd = server->tick_fd = -1;
-	server->signpost_fd = server->crowd_fd = -1;
-	ipc_queues_init(server);
+	ipc_server_init(server, loop, config, handlers, host);
 	r = server_start(server, config);
 	if (r < 0) {
 		(void) ipc_server_free(server);
@@ -540,21 +409,9 @@ listen_close(struct ipc_server *server)
 struct ipc_server *
 ipc_server_free(struct ipc_server *server)
 {
-	struct ipc_conn *conn;
-
 	if (server == NULL)
 		return NULL;
-	while ((conn = TAILQ_FIRST(&server->conns)) != NULL) {
-		if (conn->state != IPC_CONN_HELLO) {
-			conn->state = IPC_CONN_CLOSING;
-			server->stats.closed++;
-			server->handlers.closed(server->host, conn);
-		}
-		conn_free(conn);
-	}
-	ipc_backlog_sweep(server, SIZE_MAX);
-	if (server->congested && !server->check_due)
-		(void) qb_loop_timer_del(server->loop, server->check_timer);
+	ipc_server_end(server);
 	server_fd_close(server, server->signpost_fd);
 	listen_close(server);
 	server_fd_close(server, server->crowd_fd);
@@ -562,7 +419,7 @@ ipc_server_free(struct ipc_server *server)
 	server_fd_close(server, server->work_fd);
 	if (server->shared != NULL)
 		TAILQ_REMOVE(&server->shared->servers, server, link);
-	if (server->shared_is_own)
+	if (server->config.shared == NULL)
 		(void) ipc_shared_free(server->shared);
 	free(server);
 	return NULL;

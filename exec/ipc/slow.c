@@ -40,7 +40,7 @@
 static uint64_t
 flow_mark(const struct ipc_server *server, unsigned int quarters)
 {
-	const uint64_t limit = server->backlog_bytes_max;
+	const uint64_t limit = server->config.backlog_bytes_max;
 	const uint64_t flow = limit < FLOW_BYTES_MAX ? limit : FLOW_BYTES_MAX;
 
 	return limit - flow + flow * quarters / 4;
@@ -92,7 +92,7 @@ shares_count(struct ipc_server *server)
 	struct ipc_conn *conn;
 
 	if (!server->shares_known
-	    || server->queued_since > server->backlog_bytes_max / SHARES_PARTS)
+	    || server->queued_since > server->config.backlog_bytes_max / SHARES_PARTS)
 		server->shares_walked = 0;
 	else if (server->shares_walked >= SHARES_WALK_MAX)
 		return;
@@ -163,7 +163,7 @@ slow_cut(struct ipc_conn *conn)
 	    " KiB is the limit for all; disconnecting it", server->name, (int) conn->pid,
 	    (unsigned int) conn->uid,
 	    reads ? "reads its events too slowly" : "does not read its events",
-	    conn->backlog_bytes / 1024, server->backlog_bytes_max / 1024);
+	    conn->backlog_bytes / 1024, server->config.backlog_bytes_max / 1024);
 	ipc_cut(conn, /* drain= */ true);
 }
 
@@ -189,8 +189,8 @@ fullest(const struct ipc_server *server)
 	TAILQ_FOREACH(each, &server->shared->servers, link) {
 		if (each->stats.backlog_bytes == 0)
 			continue;
-		if (ret == NULL || each->gives_way > ret->gives_way
-		    || (each->gives_way == ret->gives_way
+		if (ret == NULL || each->config.gives_way > ret->config.gives_way
+		    || (each->config.gives_way == ret->config.gives_way
 		    && each->stats.backlog_bytes > ret->stats.backlog_bytes))
 			ret = each;
 	}
@@ -207,7 +207,7 @@ ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *i
 	/* Compute the cost each time, because a disconnected client may have shared the event. */
 	while (!conn->cut && shared_bytes(server) > 0
 	    && shared_bytes(server) + ipc_backlog_cost(conn, function, iov, count, len)
-	    > server->backlog_bytes_max) {
+	    > server->config.backlog_bytes_max) {
 		victim = slowest(fullest(server), -1);
 		cs_assert(victim != NULL);
 		slow_cut(victim);
@@ -229,8 +229,8 @@ check_later(struct ipc_server *server)
 {
 	server->check_due = false;
 	/* Without a timer the ring would stay slow for ever, so the check follows at once. */
-	if (qb_loop_timer_add(server->loop, QB_LOOP_HIGH, server->grace_ns / CHECKS, server,
-	    check_is_due, &server->check_timer) < 0)
+	if (server->clock->timer_add(server->loop, QB_LOOP_HIGH, server->config.grace_ns / CHECKS,
+	    server, check_is_due, &server->check_timer) < 0)
 		check_is_due(server);
 }
 
@@ -260,7 +260,7 @@ congestion_end(struct ipc_server *server)
 	ipc_log(server, server->slow_told ? LOG_NOTICE : LOG_DEBUG,
 	    "%s: clients have caught up; the ring runs at full speed again", server->name);
 	if (!server->check_due)
-		(void) qb_loop_timer_del(server->loop, server->check_timer);
+		(void) server->clock->timer_del(server->loop, server->check_timer);
 	server->check_due = false;
 	server->handlers.congested(server->host, false);
 }
@@ -288,7 +288,7 @@ conn_check(struct ipc_conn *conn)
 {
 	uint32_t tail = conn_tail(conn), used = conn->to_client.at - tail;
 	int32_t read = (int32_t) (tail - conn->slow.tail);
-	uint64_t enough = conn->server->grace_ns * READ_BYTES_SECOND / UINT64_C(1000000000)
+	uint64_t enough = conn->server->config.grace_ns * READ_BYTES_SECOND / UINT64_C(1000000000)
 	    * ENOUGH_CHECKS / CHECKS;
 
 	if (used > conn->to_client.size || (int32_t) (tail - conn->slow.seen) < 0) {
@@ -351,7 +351,7 @@ ipc_server_laggard(const struct ipc_server *server)
 
 	TAILQ_FOREACH(conn, &server->conns, link) {
 		const uint64_t rank = conn->backlog_bytes
-		    + (conn_lags(conn, LAG_BYTES) ? server->backlog_bytes_max : 0);
+		    + (conn_lags(conn, LAG_BYTES) ? server->config.backlog_bytes_max : 0);
 
 		if (rank > most) {
 			most = rank;

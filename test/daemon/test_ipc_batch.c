@@ -47,12 +47,12 @@ setup(void)
 		    hello.to_client_bytes));
 
 		ck_assert_int_eq(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
-		server[i] = (struct ipc_server) { .shared = &shared, .ticks = true, .work_fd = -1,
-		    .handlers.record = on_record };
-		ipc_queues_init(&server[i]);
-		conn[i] = (struct ipc_conn) { .server = &server[i], .state = IPC_CONN_OPEN,
-		    .fd = fds[0] };
-		STAILQ_INIT(&conn[i].backlog);
+		ipc_server_init(&server[i], NULL, &(struct ipc_config) { .name = "batch" },
+		    &(struct ipc_handlers) { .record = on_record }, NULL);
+		server[i].shared = &shared;
+		server[i].ticks = true;
+		ipc_conn_init(&conn[i], &server[i], fds[0], &(struct ucred) { .pid = 1 });
+		conn[i].state = IPC_CONN_OPEN;
 		ck_assert_int_eq(ipc_conn_map(&conn[i], &hello, memory_fd), 0);
 		conn[i].page->to_client.consumer_wish = IPC_ARMED;
 		client_fd[i] = fds[1];
@@ -154,7 +154,7 @@ END_TEST
 
 START_TEST(records_are_copied_unless_the_engine_asks)
 {
-	server[0].in_place = _i == 1;
+	server[0].config.in_place = _i == 1;
 	records_send(1);
 	ipc_conn_turn(&conn[0]);
 	ck_assert_ptr_eq(record_at, _i == 1 ? conn[0].to_daemon.data + IPC_RING_HEAD_BYTES

@@ -419,18 +419,29 @@ nothing_logged(void *host, int priority, const char *text)
 	(void) text;
 }
 
+/* Its main loop never runs, so the test says when a check is due. */
+static void
+server_open(struct ipc_server *server, struct ipc_shared *shared, qb_loop_t *loop, size_t limit)
+{
+	const struct ipc_handlers handlers = { .congested = nothing_congested,
+	    .log = nothing_logged };
+	const struct ipc_config config = { .name = "slow", .backlog_bytes_max = limit,
+	    .grace_ns = TOY_GRACE_NS };
+
+	ipc_server_init(server, loop, &config, &handlers, NULL);
+	server->shared = shared;
+	TAILQ_INSERT_TAIL(&shared->servers, server, link);
+}
+
 static void
 stopped_open(struct ipc_server *server, struct ipc_conn *conn, struct ipc_page *page)
 {
-	conn->server = server;
-	conn->fd = -1;
+	ipc_conn_init(conn, server, -1, &(struct ucred) { .pid = 1 });
 	conn->state = IPC_CONN_OPEN;
 	conn->page = page;
 	conn->to_client = (struct ipc_ring) {
 		.shared = &page->to_client, .size = IPC_RING_SMALL_BYTES,
 	};
-	STAILQ_INIT(&conn->backlog);
-	TAILQ_INSERT_TAIL(&server->conns, conn, link);
 }
 
 static uint64_t
@@ -459,7 +470,7 @@ stopped_fill(struct ipc_conn *conns)
 START_TEST(local_clients_give_way)
 {
 	struct ipc_shared shared = { .closer = NULL };
-	struct ipc_server servers[2] = { { .gives_way = true }, { .gives_way = false } };
+	struct ipc_server servers[2];
 	struct ipc_conn conns[2] = { { .fd = -1 }, { .fd = -1 } };
 	struct ipc_page *page = calloc(1, sizeof *page);
 	uint8_t bytes[4088] = { 0 };	/* a page, with its head */
@@ -467,12 +478,8 @@ START_TEST(local_clients_give_way)
 
 	TAILQ_INIT(&shared.servers);
 	for (size_t i = 0; i < 2; i++) {
-		TAILQ_INSERT_TAIL(&shared.servers, &servers[i], link);
-		servers[i].shared = &shared;
-		servers[i].handlers.log = nothing_logged;
-		servers[i].work_fd = -1;
-		servers[i].backlog_bytes_max = 64 * 1024;
-		ipc_queues_init(&servers[i]);
+		server_open(&servers[i], &shared, NULL, 64 * 1024);
+		servers[i].config.gives_way = i == 0;
 		stopped_open(&servers[i], &conns[i], page);
 	}
 	for (uint8_t i = 0; i < 14; i++) {
@@ -514,13 +521,7 @@ START_TEST(many_clients_are_cut_quickly)
 	ck_assert_ptr_nonnull(conns);
 	ck_assert_ptr_nonnull(page);
 	TAILQ_INIT(&shared.servers);
-	TAILQ_INSERT_TAIL(&shared.servers, server, link);
-	server->shared = &shared;
-	server->loop = qb_loop_create();
-	server->handlers.congested = nothing_congested;
-	server->handlers.log = nothing_logged;
-	server->work_fd = -1;
-	ipc_queues_init(server);
+	server_open(server, &shared, qb_loop_create(), 0);
 	for (size_t k = 0; k < STOPPED; k++)
 		stopped_open(server, &conns[k], page);
 	stopped_fill(conns);
@@ -528,8 +529,7 @@ START_TEST(many_clients_are_cut_quickly)
 	for (size_t k = 0; k < STOPPED; k++)
 		(void) ipc_backlog_share(&conns[k]);
 	walk_ns = worked_ns() - start;
-	server->backlog_bytes_max = _i == 0 ? server->stats.backlog_bytes : 1;
-	server->grace_ns = 1000 * 1000 * MS_NS;	/* the timer never expires during the test */
+	server->config.backlog_bytes_max = _i == 0 ? server->stats.backlog_bytes : 1;
 	page->to_client.head = page->to_client.tail = conns[0].to_client.at = 0;
 	start = worked_ns();
 	for (unsigned int checks = 0; _i == 0 && server->stats.slow_cut == 0; checks++) {
@@ -541,7 +541,8 @@ START_TEST(many_clients_are_cut_quickly)
 		ck_assert(!ipc_backlog_room(&conns[STOPPED - 1], 1, &iov, 1, iov.iov_len));
 	cut_ns = worked_ns() - start;
 	if (_i == 0)
-		ck_assert_uint_le(server->stats.backlog_bytes, server->backlog_bytes_max / 4);
+		ck_assert_uint_le(server->stats.backlog_bytes,
+		    server->config.backlog_bytes_max / 4);
 	ck_assert_uint_gt(server->stats.slow_cut, STOPPED / 2);
 	if (cut_ns > 40 * walk_ns)
 		ck_abort_msg("%" PRIu64 " us, and %" PRIu64 " us to go through all once",
@@ -573,15 +574,7 @@ static void
 pair_open(void)
 {
 	TAILQ_INIT(&pair.shared.servers);
-	TAILQ_INSERT_TAIL(&pair.shared.servers, &pair.server, link);
-	pair.server.shared = &pair.shared;
-	pair.server.loop = qb_loop_create();
-	pair.server.handlers.congested = nothing_congested;
-	pair.server.handlers.log = nothing_logged;
-	pair.server.work_fd = -1;
-	pair.server.backlog_bytes_max = 136 * MIB;
-	pair.server.grace_ns = 1000 * 1000 * MS_NS;	/* the timer never expires */
-	ipc_queues_init(&pair.server);
+	server_open(&pair.server, &pair.shared, qb_loop_create(), 136 * MIB);
 	stopped_open(&pair.server, &pair.paused, &pair.pages[0]);
 	stopped_open(&pair.server, &pair.reader, &pair.pages[1]);
 }

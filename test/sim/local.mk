@@ -32,7 +32,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	test/sim/cpg/lies.c test/sim/cpg/link.c test/sim/cpg/node.c test/sim/cpg/program.c \
 	test/sim/cpg/run.c test/sim/cpg/teller.c test/sim/cpg/trace.c test/sim/cpg/watch.c \
 	test/sim/cpg/wire.c test/sim/cpg/wire.h exec/ipc/aside.c exec/ipc/backlog.c exec/ipc/conn.c exec/ipc/internal.h \
-	exec/ipc/ipc.h exec/ipc/lag.c exec/ipc/queue.c exec/ipc/slow.c \
+	exec/ipc/ipc.h exec/ipc/lag.c exec/ipc/life.c exec/ipc/poll.c exec/ipc/queue.c exec/ipc/slow.c \
 	test/sim/check_c01_order.c test/sim/check_c02_views.c test/sim/check_c03_join_point.c \
 	test/sim/check_c04_leave_point.c test/sim/check_c05_members_only.c \
 	test/sim/check_c06_no_ghosts.c test/sim/check_c07_self_delivery.c \
@@ -52,7 +52,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	examples/savings/wire.c
 test_sim_vc_CPPFLAGS = $(AM_CPPFLAGS) -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
 test_sim_vc_CFLAGS = $(AM_CFLAGS)
-test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event
+test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event,--wrap=ipc_cut,--wrap=ipc_congestion_check
 test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c

@@ -73,12 +73,8 @@ wire_new(struct cpg_node *node, const char *name, struct client *client)
 	wire->welcome = 1;
 	wire->heard = true;
 	wire_memory(wire);
-	wire->conn.server = &service->ipc;
-	wire->conn.fd = -1;
-	wire->conn.pid = (pid_t) client->pid;
-	STAILQ_INIT(&wire->conn.backlog);
-	TAILQ_INSERT_TAIL(&service->ipc.conns, &wire->conn, link);
-	service->ipc.stats.active++;
+	ipc_conn_init(&wire->conn, &service->ipc, -1,
+	    &(struct ucred) { .pid = (pid_t) client->pid });
 	service_soon(service);
 	return wire;
 }

@@ -45,7 +45,6 @@ struct service {		/* the server of one engine in a daemon */
 	/* the engine's handler; service_congested() calls it */
 	void (*congested)(void *host, bool on);
 	bool due;			/* a turn of the main loop is scheduled */
-	bool work;			/* the descriptor for the queue is readable */
 	uint64_t events_seen;
 	/* watch.c */
 	bool slowed;			/* the engine was told to slow the ring */
