@@ -10,15 +10,15 @@
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/ipc/internal.h"
 
 #define TOOLS_CONNECTIONS	64u	/* a tool has up to four */
 #define RESERVE_FDS		(TOOLS_CONNECTIONS + 128u)	/* the rest is the daemon's */
 #define TOOLS_PREFIX		"corosync-"
-#define TELL_SECONDS		10	/* between two log lines */
+#define TELL_NS			(10 * SEC_NS)	/* between two log lines */
 
 /* Programs of root fill the limit as well, so the name tells the tools from them.  Root is trusted:
  * a process whose name cannot be read, as in another pid namespace, counts as a tool. */
@@ -51,18 +51,6 @@ connections_count(const struct ipc_shared *shared)
 	return count;
 }
 
-static bool
-tell_is_due(struct ipc_server *server)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	if (server->full_told != 0 && now.tv_sec + 1 - server->full_told < TELL_SECONDS)
-		return false;
-	server->full_told = now.tv_sec + 1;
-	return true;
-}
-
 bool
 ipc_admit(struct ipc_server *server, const struct ucred *peer)
 {
@@ -75,7 +63,7 @@ ipc_admit(struct ipc_server *server, const struct ucred *peer)
 	/* A reload may have lowered the limit below the count, so only descriptors limit tools. */
 	if (count < limit || (count < room + TOOLS_CONNECTIONS && is_tool(peer)))
 		return true;
-	if (tell_is_due(server))
+	if (limiter_due(&server->full_limiter, clock_now_ns(), TELL_NS))
 		ipc_log(server, LOG_WARNING, "%s: refused client pid %d (uid %u): there are %zu "
 		    "connections, and %s is %zu; raise it%s", server->name, (int) peer->pid,
 		    (unsigned int) peer->uid, count, is_set ? "system.client_limit in corosync.conf"

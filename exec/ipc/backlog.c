@@ -3,8 +3,8 @@
  *
  * Events that wait in the daemon because a client's ring has no room.  Millions of them may wait
  * for a client that pauses.  So they are packed into blocks, and the backlog of a client is a list
- * of runs: parts of blocks with events that follow each other.  Counting or dropping a backlog
- * looks at its runs only.
+ * of runs: parts of blocks with events that follow each other.  Dropping a backlog looks at its
+ * runs only.
  *
  *	event in a block: function u32, len u32, payload, without alignment
  *
@@ -42,13 +42,6 @@ static size_t
 block_cost(size_t used)
 {
 	return used == 0 ? 0 : sizeof(struct ipc_block) + MALLOC_BYTES + pages_round(used);
-}
-
-static void
-cost_add(struct ipc_server *server, size_t bytes)
-{
-	server->stats.backlog_bytes += bytes;
-	server->queued_since += bytes;
 }
 
 /* --- blocks --- */
@@ -165,7 +158,7 @@ event_store(struct ipc_conn *conn, uint32_t function, const struct iovec *iov, s
 	server->last_block = block;
 	server->last_at = block->used;
 	block->used += HEAD_BYTES + head[1];
-	cost_add(server, block_cost(block->used) - block_cost(server->last_at));
+	server->stats.backlog_bytes += block_cost(block->used) - block_cost(server->last_at);
 }
 
 /* --- runs --- */
@@ -185,14 +178,13 @@ run_begin(struct ipc_conn *conn, struct ipc_run *run)
 	if (STAILQ_EMPTY(&conn->backlog)) {
 		TAILQ_INSERT_TAIL(&server->behind, conn, behind_link);
 		ipc_slow_begin(conn);
-		conn->lag = (struct ipc_lag) { .given_up = false };
 	}
 	*run = (struct ipc_run) { .block = server->last_block, .from = server->last_at,
 	    .to = server->last_at };
 	run->block->users++;
 	STAILQ_INSERT_TAIL(&conn->backlog, run, link);
 	conn->run_last = run;
-	cost_add(server, RUN_COST);
+	server->stats.backlog_bytes += RUN_COST;
 }
 
 /* Removes the client's oldest run. */
@@ -264,20 +256,6 @@ ipc_backlog_add(struct ipc_conn *conn, uint32_t function, const struct iovec *io
 	conn->stats.queued++;
 	conn->stats.waits++;
 	return 0;
-}
-
-size_t
-ipc_backlog_share(struct ipc_conn *conn)
-{
-	const struct ipc_run *run;
-	size_t share = 0, count = 0;
-
-	STAILQ_FOREACH(run, &conn->backlog, link) {
-		share += RUN_COST + block_cost(run->block->used) / run->block->users;
-		count++;
-	}
-	conn->slow.share = share;
-	return count;
 }
 
 void

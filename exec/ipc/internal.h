@@ -13,7 +13,6 @@
  *	conn.c		one connection: its memory, calls, records and events
  *	poll.c		clients that are streaming
  *	slow.c		clients that do not read their events
- *	lag.c		which of them pause, and which fall behind
  *	backlog.c	events that wait for such clients
  *	aside.c		leaves a processor to the clients
  *	rights.c	sockets and descriptors of clients
@@ -33,6 +32,7 @@
 
 #include <corosync/ipc/link.h>
 #include "exec/base/assert.h"
+#include "exec/base/limiter.h"
 #include "exec/ipc/ipc.h"
 
 #define IPC_HELLO_WAIT_NS	UINT64_C(5000000000)
@@ -80,13 +80,9 @@ struct ipc_run {		/* events in a block that wait for room in the ring to a clien
 struct ipc_slow {		/* while something waits for the client */
 	uint32_t tail;			/* the client's position when it had last read enough */
 	int32_t still;			/* checks since then; -1: the next check does not count */
-	uint32_t seen, seen_before;	/* the client's positions at the last two checks */
-	size_t share;			/* the client's part of the backlog at the last count */
-};
-
-struct ipc_lag {		/* since the client's backlog was empty */
-	uint32_t tail;			/* the client's position at the last event */
-	uint64_t still_bytes;		/* that have come since it moved */
+	uint32_t seen;			/* its position at the last look */
+	uint32_t quiet_checks;		/* since it has moved */
+	uint64_t quiet_bytes;		/* that have come since then */
 	size_t excused_bytes;		/* of its backlog */
 	bool given_up;			/* A slow ring did not help it, so all is excused. */
 };
@@ -144,7 +140,6 @@ struct ipc_conn {
 	struct ipc_block *block;	/* of which it is the writer, or NULL */
 	size_t backlog_bytes;		/* events shared with other clients count in full */
 	struct ipc_slow slow;
-	struct ipc_lag lag;
 	struct ipc_aside aside;
 	bool slow_told;			/* the log says that the ring waits for this client */
 	struct ipc_conn_stats stats;
@@ -174,12 +169,11 @@ struct ipc_server {
 	struct ipc_handlers handlers;
 	void *host;
 	char name[IPC_NAME_BYTES_MAX];
-	time_t full_told;		/* seconds; 0: never */
+	struct limiter full_limiter, signpost_limiter;
 	int crowd_fd;			/* epoll, for the sockets of further clients */
 	size_t loop_count;		/* sockets of clients that the main loop has */
 	int listen_fd;
 	int signpost_fd;		/* -1: none */
-	time_t signpost_told;		/* seconds; 0: never */
 	bool starved_told;		/* the log says that descriptors have run out */
 	bool deaf;			/* not listening until spare_fd is open; deaf_timer runs */
 	qb_loop_timer_handle deaf_timer;
@@ -204,9 +198,6 @@ struct ipc_server {
 	bool check_due;			/* check clients now; otherwise check_timer runs */
 	uint32_t checks;		/* since the ring was slowed */
 	bool slow_told;			/* the log names a client for which the ring is slowed */
-	bool shares_known;		/* shares were counted since the last check */
-	size_t shares_walked;		/* runs looked at since the last full count */
-	uint64_t queued_since;		/* bytes queued since the shares were counted */
 	qb_loop_timer_handle check_timer;
 	uint32_t calls_near;		/* in a row that came from our processor */
 	bool sleep_due;			/* a client may be waiting for our processor */
@@ -290,30 +281,21 @@ int ipc_backlog_add(struct ipc_conn *conn, uint32_t function, const struct iovec
 /* How many bytes the event would add to the backlog of all clients. */
 size_t ipc_backlog_cost(const struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
     size_t count, size_t len);
-/* Count the client's part of the backlog into conn->slow.share.  Returns the number of runs. */
-size_t ipc_backlog_share(struct ipc_conn *conn);
 /* Move waiting events into the client's ring while there is room, until `bytes` were moved. */
 void ipc_backlog_move(struct ipc_conn *conn, size_t bytes);
 void ipc_backlog_drop(struct ipc_conn *conn);
 /* Give spent blocks back until `bytes` are reached.  The work handler is called for the rest. */
 void ipc_backlog_sweep(struct ipc_server *server, size_t bytes);
 
-/* lag.c */
-/* An event of so many bytes was queued for the client.  True: it has read since the last one. */
-bool ipc_lag_count(struct ipc_conn *conn, size_t bytes);
-/* The client pauses, so what waits for it now is no lag. */
-void ipc_lag_excuse(struct ipc_conn *conn);
-size_t ipc_lag_bytes(const struct ipc_conn *conn);
-
 /* slow.c */
 /* To be called when the client's backlog grew by so many bytes.  May slow the ring.  It may be
  * called from anywhere, because it disconnects no client. */
 void ipc_congestion_notice(struct ipc_conn *conn, size_t bytes);
-/* To be called when a backlog grew or shrank; from the main loop only. */
+/* To be called when a backlog shrank or a check is due; from the main loop only. */
 void ipc_congestion_check(struct ipc_server *server);
 /* Begin to measure how fast the client reads. */
 void ipc_slow_begin(struct ipc_conn *conn);
-/* Make room for the event by disconnecting the slowest clients.  False: `conn` was one of them. */
+/* Make room for the event by disconnecting clients.  False: `conn` was one of them. */
 bool ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *iov,
     size_t count, size_t len);
 

@@ -109,9 +109,7 @@ ipc_conn_rung(struct ipc_conn *conn, size_t bells)
 
 	server->stats.doorbells_rx += bells;
 	ipc_turn(conn);
-	/* The ring may have been slowed for this client. */
-	if (server->congested)
-		ipc_congestion_check(server);
+	ipc_congestion_check(server);	/* The ring may have been slowed for this client. */
 }
 
 void

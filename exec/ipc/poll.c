@@ -89,8 +89,7 @@ look(struct ipc_server *server, size_t count_max)
 			break;
 	while (count-- > 0 && (conn = TAILQ_FIRST(&server->queue[IPC_QUEUE_POLLED])) != NULL)
 		ipc_turn(conn);
-	if (server->congested)
-		ipc_congestion_check(server);
+	ipc_congestion_check(server);
 }
 
 bool

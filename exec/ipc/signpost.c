@@ -12,27 +12,14 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <syslog.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/ipc/internal.h"
 
 #define SIGNPOST_BACKLOG	16
 #define SIGNPOST_TURN		4	/* connections at once */
-#define SIGNPOST_QUIET_SECONDS	60	/* between two lines in the log */
-
-static bool
-log_is_due(struct ipc_server *server)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-	if (server->signpost_told != 0
-	    && now.tv_sec - server->signpost_told < SIGNPOST_QUIET_SECONDS)
-		return false;
-	server->signpost_told = now.tv_sec;
-	return true;
-}
+#define SIGNPOST_QUIET_NS	(60 * SEC_NS)	/* between two lines in the log */
 
 static void
 program_tell(struct ipc_server *server, pid_t pid)
@@ -79,7 +66,7 @@ signpost_ready(int32_t listen_fd, int32_t revents, void *data)
 		if (fd < 0)
 			return 0;
 		if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) == 0
-		    && log_is_due(server))
+		    && limiter_due(&server->signpost_limiter, clock_now_ns(), SIGNPOST_QUIET_NS))
 			program_tell(server, peer.pid);
 		ipc_socket_close(server, fd);
 	}

@@ -1,56 +1,59 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Handles clients that read slowly, or not at all.  The limit is for the events that wait for all
- * clients of the daemon.  Its last FLOW_BYTES_MAX are for flow control, and what comes before them
- * is room for pauses.
+ * Clients that read slowly, or not at all.  A pause costs only memory.  The ring waits for clients
+ * when one of them falls behind while it reads, or when the memory runs short, until half of that
+ * excess is gone.  After the grace time it no longer waits for those whom that does not help: lag
+ * is excused, and a client that holds short memory and reads next to nothing is disconnected.  At
+ * the limit, which is for all servers, a client is disconnected at once.  culprit() says which.
  *
  *	|<--------- room for pauses --------->|<------ flow control ------>|
- *	0                                            1/4    1/2          limit
- *
- * When the events of one server exceed half of the part for flow control, the ring is slowed, until
- * they are down to a quarter.  Clients that then read next to nothing for the grace time are
- * disconnected one after the other, but only while the ring must still be slow.  When a new event
- * would exceed the limit, the slowest client is disconnected at once.  fullest() says of which
- * server.  Clients that pause are spared as long as their events fit into the room for pauses.
- *
- * The room for pauses is not meant for clients that read but fall behind (lag.c).  The ring is
- * slowed for them earlier, but for one grace time at most.
- *
- * The slowest client is the one that would need the longest time to read what waits for it, at its
- * present speed: slowness().
+ *	0                                            1/4    1/2: short   limit
  */
 #include "config.h"
 #include <inttypes.h>
 #include <syslog.h>
 
+#include <corosync/util/units.h>
 #include "exec/ipc/internal.h"
 
 #define CHECKS			8	/* in the grace time */
 #define STUCK_CHECKS		7	/* without reading enough; then the client is cut off */
 #define ENOUGH_CHECKS		6	/* the client must read the amount below in these checks */
 #define READ_BYTES_SECOND	131072u	/* a slower client counts as one that does not read */
-#define SHARES_WALK_MAX		65536u	/* runs; looking at them takes half a millisecond */
-#define SHARES_PARTS		16u	/* count anew when this part of the limit was queued */
-#define SLOWNESS_UNIT		(UINT64_C(1) << 24)
 #define FLOW_BYTES_MAX		134217728u
-#define LAG_BYTES		8388608u	/* slow the ring until half of it is left */
+/* Without this limit for lag, messages come seconds late, and `bench threads` falls to a third. */
+#define LAG_BYTES		8388608u
+#define PAUSE_BYTES		(2 * LAG_BYTES)	/* less can come while it waits for a processor */
 
-/* The size of the backlog at which so many quarters of the part for flow control are used. */
 static uint64_t
-flow_mark(const struct ipc_server *server, unsigned int quarters)
+pauses_room(const struct ipc_server *server)
 {
 	const uint64_t limit = server->config.backlog_bytes_max;
-	const uint64_t flow = limit < FLOW_BYTES_MAX ? limit : FLOW_BYTES_MAX;
 
-	return limit - flow + flow * quarters / 4;
+	return limit > FLOW_BYTES_MAX ? limit - FLOW_BYTES_MAX : 0;
 }
 
-/* Without room for pauses the marks alone decide. */
 static bool
-conn_lags(const struct ipc_conn *conn, size_t bytes)
+exceeds(const struct ipc_server *server, uint64_t bytes, uint64_t excused, uint64_t allowed)
 {
-	return ipc_lag_bytes(conn) > bytes && flow_mark(conn->server, 0) > 0;
+	return bytes > excused + (server->congested ? allowed / 2 : allowed);
+}
+
+static bool
+memory_is_short(const struct ipc_server *server)
+{
+	const uint64_t room = pauses_room(server);
+
+	return exceeds(server, server->stats.backlog_bytes, room,
+	    (server->config.backlog_bytes_max - room) / 2);
+}
+
+static bool
+conn_lags(const struct ipc_conn *conn)
+{
+	return !conn->slow.given_up
+	    && exceeds(conn->server, conn->backlog_bytes, conn->slow.excused_bytes, LAG_BYTES);
 }
 
 static uint32_t
@@ -59,97 +62,78 @@ conn_tail(const struct ipc_conn *conn)
 	return __atomic_load_n(&conn->page->to_client.tail, __ATOMIC_RELAXED);
 }
 
-void
-ipc_slow_begin(struct ipc_conn *conn)
-{
-	uint32_t tail = conn_tail(conn);
-
-	/* Nothing is known of its speed yet, so it counts as one that has just read a full ring. */
-	conn->slow = (struct ipc_slow) { .tail = tail, .seen = tail,
-		.seen_before = tail - conn->to_client.size,
-		.still = conn->server->congested ? -1 : 0 };
-}
-
-/* The bytes that wait for the client, divided by those that it has read since the last check but
- * one.  The client writes the tail.  If it moves the tail backwards, it counts as one that read
- * nothing. */
-static uint64_t
-slowness(const struct ipc_conn *conn)
-{
-	int32_t read = (int32_t) (conn_tail(conn) - conn->slow.seen_before);
-
-	return (uint64_t) conn->slow.share * SLOWNESS_UNIT / (read > 0 ? (uint64_t) read + 1 : 1);
-}
-
-/* Counts the part of the backlog of each client.  The parts change whenever a client is
- * disconnected, because clients share events.  While that takes little, they are counted anew each
- * time.  Otherwise they are counted once for each check, and after so much was queued that the
- * order of the clients may have changed.  So the work does not grow with the number of disconnected
- * clients. */
-static void
-shares_count(struct ipc_server *server)
-{
-	struct ipc_conn *conn;
-
-	if (!server->shares_known
-	    || server->queued_since > server->config.backlog_bytes_max / SHARES_PARTS)
-		server->shares_walked = 0;
-	else if (server->shares_walked >= SHARES_WALK_MAX)
-		return;
-	TAILQ_FOREACH(conn, &server->behind, behind_link)
-		server->shares_walked += ipc_backlog_share(conn);
-	server->shares_known = true;
-	server->queued_since = 0;
-}
-
+/* The client has read nothing while much has come, or from one check to the next. */
 static bool
 conn_pauses(const struct ipc_conn *conn)
 {
-	return conn->slow.still >= STUCK_CHECKS || conn_tail(conn) == conn->slow.seen_before;
+	return (conn->slow.quiet_bytes >= PAUSE_BYTES || conn->slow.quiet_checks >= 2)
+	    && conn_tail(conn) == conn->slow.seen;
 }
 
-/* Whether the events for clients that pause fit into their room.  Then the backlog is large because
- * of other clients, which read too slowly.  A client may keep more than its share, because it keeps
- * shared events when the others have read them. */
 static bool
-pauses_fit(struct ipc_server *server)
+conn_is_stuck(const struct ipc_conn *conn)
 {
-	const struct ipc_conn *conn;
-	const uint64_t room = flow_mark(server, 0);
-	uint64_t bytes = 0;
-
-	shares_count(server);
-	TAILQ_FOREACH(conn, &server->behind, behind_link) {
-		if (!conn_pauses(conn))
-			continue;
-		bytes += conn->slow.share;
-		if (bytes > room || conn->backlog_bytes > room)
-			return false;
-	}
-	return true;
+	return conn->slow.still >= STUCK_CHECKS;
 }
 
-/* Returns the slowest client of those that have not read enough in the last `still` checks, or
- * NULL.  With -1 all clients for which events wait are compared.  Spared clients come last. */
-static struct ipc_conn *
-slowest(struct ipc_server *server, int32_t still)
+/* Counts new events or a check.  What waits during a pause is excused, so the ring is slowed
+ * neither for the pause nor while the client catches up.  True: it has read since the last look. */
+static bool
+conn_look(struct ipc_conn *conn, size_t bytes, uint32_t checks)
 {
-	const bool spare = pauses_fit(server);
-	struct ipc_conn *conn, *ret = NULL;
-	uint64_t most = 0;
+	struct ipc_slow *slow = &conn->slow;
+	const uint32_t tail = conn_tail(conn);
+	const bool moved = tail != slow->seen;
+
+	slow->seen = tail;
+	slow->quiet_bytes = moved ? 0 : slow->quiet_bytes + bytes;
+	slow->quiet_checks = (moved ? 0 : slow->quiet_checks) + checks;
+	if (conn_pauses(conn) || slow->excused_bytes > conn->backlog_bytes)
+		slow->excused_bytes = conn->backlog_bytes;
+	return moved;
+}
+
+void
+ipc_slow_begin(struct ipc_conn *conn)
+{
+	const uint32_t tail = conn_tail(conn);
+
+	conn->slow = (struct ipc_slow) { .tail = tail, .seen = tail, .still = -1 };
+}
+
+/* The client with the largest backlog, or NULL.  Those that read come first while the events of the
+ * others fit into the room for pauses, and otherwise last.  Clients share events, so the others
+ * count with the least that they can hold: their largest backlog, and what no reader waits for. */
+static struct ipc_conn *
+culprit(const struct ipc_server *server)
+{
+	struct ipc_conn *conn, *reader = NULL, *paused = NULL, *stuck = NULL, *other;
+	const uint64_t room = pauses_room(server);
+	uint64_t readers_bytes = 0;
+	bool fit = true;
 
 	TAILQ_FOREACH(conn, &server->behind, behind_link) {
-		uint64_t rank;
+		struct ipc_conn **largest = conn_is_stuck(conn) ? &stuck
+		    : conn_pauses(conn) ? &paused : &reader;
 
-		if (conn->slow.still < still)
-			continue;
-		rank = spare && conn_pauses(conn) ? 1 : 2 + slowness(conn);
-		if (rank > most) {
-			ret = conn;
-			most = rank;
-		}
+		if (*largest == NULL || conn->backlog_bytes > (*largest)->backlog_bytes)
+			*largest = conn;
+		if (largest == &reader)
+			readers_bytes += conn->backlog_bytes;
+		else if (conn->backlog_bytes > room)
+			fit = false;
 	}
-	return ret;
+	fit = fit && server->stats.backlog_bytes <= room + readers_bytes;
+	other = stuck != NULL ? stuck : paused;
+	return other == NULL || (fit && reader != NULL) ? reader : other;
+}
+
+pid_t
+ipc_server_laggard(const struct ipc_server *server)
+{
+	const struct ipc_conn *conn = culprit(server);
+
+	return conn == NULL ? 0 : conn->pid;
 }
 
 static void
@@ -208,7 +192,7 @@ ipc_backlog_room(struct ipc_conn *conn, uint32_t function, const struct iovec *i
 	while (!conn->cut && shared_bytes(server) > 0
 	    && shared_bytes(server) + ipc_backlog_cost(conn, function, iov, count, len)
 	    > server->config.backlog_bytes_max) {
-		victim = slowest(fullest(server), -1);
+		victim = culprit(fullest(server));
 		cs_assert(victim != NULL);
 		slow_cut(victim);
 	}
@@ -229,8 +213,8 @@ check_later(struct ipc_server *server)
 {
 	server->check_due = false;
 	/* Without a timer the ring would stay slow for ever, so the check follows at once. */
-	if (server->clock->timer_add(server->loop, QB_LOOP_HIGH, server->config.grace_ns / CHECKS,
-	    server, check_is_due, &server->check_timer) < 0)
+	if (server->clock->timer_add(server->loop, QB_LOOP_HIGH,
+	    server->config.grace_ns / CHECKS, server, check_is_due, &server->check_timer) < 0)
 		check_is_due(server);
 }
 
@@ -239,11 +223,14 @@ congestion_begin(struct ipc_server *server)
 {
 	struct ipc_conn *conn;
 
-	TAILQ_FOREACH(conn, &server->behind, behind_link)
-		ipc_slow_begin(conn);
+	TAILQ_FOREACH(conn, &server->behind, behind_link) {
+		conn->slow.quiet_checks = 0;
+		(void) conn_look(conn, 0, 1);
+		conn->slow.tail = conn->slow.seen;
+		conn->slow.still = 0;
+	}
 	server->congested = true;
 	server->checks = 0;
-	server->shares_known = false;
 	server->slow_told = false;
 	server->stats.congestions++;
 	/* Under full load this happens many times a second, so it is only a debug message. */
@@ -265,12 +252,12 @@ congestion_end(struct ipc_server *server)
 	server->handlers.congested(server->host, false);
 }
 
-/* The ring has been slow for a whole grace time.  Logs the slowest client, once for each client.  A
+/* The ring has been slow for a whole grace time.  Logs the culprit, once for each client.  A
  * client that has read too little in the last check may be disconnected soon, and is not logged. */
 static void
 reader_tell(struct ipc_server *server)
 {
-	struct ipc_conn *conn = slowest(server, -1);
+	struct ipc_conn *conn = culprit(server);
 
 	if (conn == NULL || conn->slow.still != 0 || conn->slow_told)
 		return;
@@ -288,19 +275,15 @@ conn_check(struct ipc_conn *conn)
 {
 	uint32_t tail = conn_tail(conn), used = conn->to_client.at - tail;
 	int32_t read = (int32_t) (tail - conn->slow.tail);
-	uint64_t enough = conn->server->config.grace_ns * READ_BYTES_SECOND / UINT64_C(1000000000)
+	uint64_t enough = conn->server->config.grace_ns * READ_BYTES_SECOND / SEC_NS
 	    * ENOUGH_CHECKS / CHECKS;
 
-	if (used > conn->to_client.size || (int32_t) (tail - conn->slow.seen) < 0) {
+	if (used > conn->to_client.size || read < 0) {
 		ipc_conn_garbage(conn, "tail of the event ring");
 		return;
 	}
-	conn->slow.seen_before = conn->slow.seen;
-	conn->slow.seen = tail;
-	if (tail == conn->slow.seen_before)
-		ipc_lag_excuse(conn);
-	if (conn->server->checks >= CHECKS && conn_lags(conn, LAG_BYTES / 2))
-		conn->lag.given_up = true;
+	(void) conn_look(conn, 0, 1);
+	conn->slow.given_up |= conn->server->checks >= CHECKS && conn_lags(conn);
 	if (read > 0 && (used == 0 || (uint64_t) read >= enough)) {
 		conn->slow.tail = tail;
 		conn->slow.still = 0;
@@ -309,10 +292,8 @@ conn_check(struct ipc_conn *conn)
 	}
 }
 
-/* Checks all slow clients.  While more than `target` bytes wait, disconnects those that do not
- * read. */
 static void
-readers_check(struct ipc_server *server, uint64_t target)
+readers_check(struct ipc_server *server)
 {
 	struct ipc_conn *conn, *next;
 
@@ -321,11 +302,9 @@ readers_check(struct ipc_server *server, uint64_t target)
 		next = TAILQ_NEXT(conn, behind_link);
 		conn_check(conn);
 	}
-	server->shares_known = false;
-	while (server->stats.backlog_bytes > target && !pauses_fit(server)
-	    && (conn = slowest(server, STUCK_CHECKS)) != NULL)
+	while (memory_is_short(server) && (conn = culprit(server)) != NULL && conn_is_stuck(conn))
 		slow_cut(conn);
-	if (server->stats.backlog_bytes > target && server->checks % CHECKS == 0)
+	if (memory_is_short(server) && server->checks % CHECKS == 0)
 		reader_tell(server);
 	check_later(server);
 }
@@ -336,51 +315,25 @@ void
 ipc_congestion_notice(struct ipc_conn *conn, size_t bytes)
 {
 	struct ipc_server *server = conn->server;
-	const bool behind = ipc_lag_count(conn, bytes) && conn_lags(conn, LAG_BYTES);
+	const bool reads = conn_look(conn, bytes, 0);
 
-	if (!server->congested && (behind || server->stats.backlog_bytes > flow_mark(server, 2)))
+	if (!server->congested && ((reads && conn_lags(conn)) || memory_is_short(server)))
 		congestion_begin(server);
-}
-
-pid_t
-ipc_server_laggard(const struct ipc_server *server)
-{
-	const struct ipc_conn *conn;
-	uint64_t most = 0;
-	pid_t pid = 0;
-
-	TAILQ_FOREACH(conn, &server->conns, link) {
-		const uint64_t rank = conn->backlog_bytes
-		    + (conn_lags(conn, LAG_BYTES) ? server->config.backlog_bytes_max : 0);
-
-		if (rank > most) {
-			most = rank;
-			pid = conn->pid;
-		}
-	}
-	return pid;
-}
-
-static bool
-any_lags(const struct ipc_server *server)
-{
-	const struct ipc_conn *conn;
-
-	TAILQ_FOREACH(conn, &server->behind, behind_link)
-		if (conn_lags(conn, LAG_BYTES / 2))
-			return true;
-	return false;
 }
 
 void
 ipc_congestion_check(struct ipc_server *server)
 {
-	uint64_t enough = flow_mark(server, 1);
+	const struct ipc_conn *conn;
 
-	if (server->congested && server->check_due)
-		readers_check(server, enough);
-	if (!server->congested && server->stats.backlog_bytes > flow_mark(server, 2))
-		congestion_begin(server);
-	if (server->congested && server->stats.backlog_bytes <= enough && !any_lags(server))
-		congestion_end(server);
+	if (!server->congested)
+		return;
+	if (server->check_due)
+		readers_check(server);
+	if (memory_is_short(server))
+		return;
+	TAILQ_FOREACH(conn, &server->behind, behind_link)
+		if (conn_lags(conn))
+			return;
+	congestion_end(server);
 }

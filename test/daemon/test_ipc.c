@@ -19,8 +19,9 @@
 
 #include <corosync/ipc/link.h>
 #include "exec/base/prng.h"
-#include "lib/client/client.h"
+#include "lib/client/client_private.h"
 #include "test/support/ipc_ask.h"
+#include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
 
 #define MS_NS		UINT64_C(1000000)
@@ -97,6 +98,7 @@ START_TEST(refused_records_come_again_in_order)
 		count_send(client, i);
 		count_send(other, i);
 	}
+	toy_release(pid);
 	state = ask_state(client);
 	ck_assert_uint_eq(state.connection_records, 200);
 	ck_assert_uint_eq(state.connection_errors, 0);
@@ -145,23 +147,16 @@ END_TEST
 START_TEST(server_on_hold_takes_no_records)
 {
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
-	bool accepted = false;
+	struct client *client = ask_open(), *late;
 
-	/* New connections are still accepted.  On a busy machine the hold may end before one. */
-	for (int i = 0; i < 20 && !accepted; i++) {
-		struct client *client = ask_open(), *late;
-		const uint64_t before = cs_timestamp_get();
-
-		ask_call(client, TOY_CALL_HOLD, NULL, 0);
-		count_send(client, 1);
-		late = ask_open();
-		accepted = cs_timestamp_get() - before < 90 * MS_NS;
-		ck_assert_uint_eq(ask_state(client).connection_records, 1);
-		ck_assert_uint_ge(cs_timestamp_get() - before, 90 * MS_NS);
-		late = client_close(late);
-		client = client_close(client);
-	}
-	ck_assert(accepted);
+	ask_call(client, TOY_CALL_HOLD, NULL, 0);
+	count_send(client, 1);
+	late = ask_open();	/* New connections are still accepted. */
+	ck_assert_uint_gt(ipc_ring_used(&client->to_daemon), 0);
+	toy_release(pid);
+	ck_assert_uint_eq(ask_state(client).connection_records, 1);
+	late = client_close(late);
+	client = client_close(client);
 	toy_kill(pid, SIGTERM);
 }
 END_TEST
@@ -179,7 +174,7 @@ static size_t
 bulk_next(struct bulk *bulk)
 {
 	uint64_t kind = prng_below(&bulk->lengths, 1000);
-	size_t len = 8 + (size_t) prng_below(&bulk->lengths, kind == 0 ? 1048576 :
+	size_t len = 8 + (size_t) prng_below(&bulk->lengths, kind == 0 ? 1000000 :
 	    kind < 20 ? 20000 : 200);
 
 	bulk->count++;
@@ -224,7 +219,8 @@ bulk_take(struct client *client, struct bulk *bulk, uint64_t until, bool wait)
 	}
 }
 
-/* Sends 100,000 records of 8 bytes to 1 MiB to the server, which returns them as events. */
+/* Sends 100,000 records of 8 bytes to 1 MB to the server, which returns them as events.  Each fits
+ * into the half of the backlog that is free until the server slows down. */
 START_TEST(a_hundred_thousand_each_way)
 {
 	struct bulk out = { .lengths = { .state = 77 } }, in = out;
@@ -233,7 +229,6 @@ START_TEST(a_hundred_thousand_each_way)
 	cs_error_t error;
 	pid_t pid;
 
-	toy_grace_ns = 100 * TOY_GRACE_NS;
 	pid = toy_start(TOY_DOOR_OPEN);
 	client = ask_open();
 	out.bytes = calloc(1, BIG_BYTES);
@@ -263,6 +258,29 @@ START_TEST(a_hundred_thousand_each_way)
 	toy_kill(pid, SIGTERM);
 	free(out.bytes);
 	free(in.bytes);
+}
+END_TEST
+
+/* The worst case of the test above: the client does not get to read until all is full. */
+START_TEST(own_records_do_not_cut_a_client_off)
+{
+	pid_t pid = toy_start(TOY_DOOR_OPEN);
+	struct client *client = ask_open(), *watcher = ask_open();
+	static uint8_t sent[BIG_BYTES], expected[BIG_BYTES];
+	struct bulk out = { .bytes = sent }, in = { .bytes = expected };
+	struct iovec iov = { .iov_base = sent, .iov_len = bulk_next(&out) };
+	cs_error_t error;
+
+	do {
+		while ((error = client_send(client, TOY_RECORD_ECHO, &iov, 1)) == CS_OK)
+			iov.iov_len = bulk_next(&out);
+		ck_assert_int_eq(error, CS_ERR_TRY_AGAIN);
+	} while (ask_state(watcher).refused == 0);
+	bulk_take(client, &in, out.count - 1, true);
+	ck_assert_uint_eq(ask_state(client).slow_cut, 0);
+	watcher = client_close(watcher);
+	client = client_close(client);
+	toy_kill(pid, SIGTERM);
 }
 END_TEST
 
@@ -299,6 +317,17 @@ START_TEST(large_records_and_too_large_ones)
 }
 END_TEST
 
+/* A child process ends the hold when the largest call is in the ring. */
+static void
+release_after_call(pid_t pid, const struct ipc_ring *ring)
+{
+	if (fork() != 0)
+		return;
+	if (word_becomes(&ring->shared->head, ring->at + IPC_CALL_RESERVE_BYTES))
+		toy_release(pid);
+	_exit(0);
+}
+
 /* When the ring to the daemon is full, sending returns CS_ERR_TRY_AGAIN and has no effect.  A call
  * still fits into the ring. */
 START_TEST(full_ring_returns_try_again)
@@ -319,6 +348,7 @@ START_TEST(full_ring_returns_try_again)
 	ck_assert_uint_gt(number, 3900);
 	ck_assert_int_eq(client_send(client, TOY_RECORD_COUNT, &iov, 1), CS_ERR_TRY_AGAIN);
 	ck_assert_uint_ge(client_send_fill(client), 99);
+	release_after_call(pid, &client->to_daemon);
 	iov = (struct iovec) { .iov_base = large, .iov_len = IPC_CALL_BYTES_MAX };
 	ck_assert_int_eq(client_call(client, TOY_CALL_NOTHING, &iov, 1, NULL, 0, NULL), CS_OK);
 	state = ask_state(client);
@@ -687,6 +717,7 @@ ipc_suite(void)
 	tcase_add_test(tc, a_close_comes_after_what_was_sent);
 	tcase_add_test(tc, server_on_hold_takes_no_records);
 	tcase_add_test(tc, a_hundred_thousand_each_way);
+	tcase_add_test(tc, own_records_do_not_cut_a_client_off);
 	tcase_add_test(tc, large_records_and_too_large_ones);
 	tcase_add_test(tc, full_ring_returns_try_again);
 	tcase_add_test(tc, select_and_one_at_a_time);

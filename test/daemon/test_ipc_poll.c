@@ -17,24 +17,11 @@
 #include <unistd.h>
 
 #include "lib/client/private.h"
+#include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
 
-#define MS_NS		UINT64_C(1000000)
-
 /* --- the real server with a client in this test --- */
-
-/* Waits at most 5 s. */
-static bool
-word_becomes(const uint32_t *word, uint32_t value)
-{
-	uint64_t until = cs_timestamp_get() + 5000 * MS_NS;
-
-	while (__atomic_load_n(word, __ATOMIC_SEQ_CST) != value)
-		if (cs_timestamp_get() > until)
-			return false;
-	return true;
-}
 
 /* Appends a record, and wakes the server if it sleeps. */
 static void
@@ -60,27 +47,47 @@ burst_ask(struct raw *raw, uint32_t count)
 /* The client sends and does not read.  The server polls while this continues, and then sleeps. */
 START_TEST(streaming_client_sends_no_doorbells)
 {
+	struct ipc_ring_shared *shared;
+	struct client *timer;
+	struct raw raw;
+	pid_t pid;
+
+	toy_ticks_on_call = true;
+	pid = toy_start(TOY_DOOR_OPEN);
+	timer = ask_open();
+	raw_open(&raw);
+	shared = &raw.page->to_daemon;
+	burst_ask(&raw, 3);
+	count_put(&raw, 1);
+	ck_assert(word_becomes(&shared->consumer_wish, IPC_POLLING));
+	(void) client_close(ask_open());	/* Meanwhile the server has read all doorbells. */
+	for (uint64_t number = 2; number <= 100; number++) {
+		raw_put(&raw, TOY_RECORD_COUNT, &number, sizeof number);
+		ck_assert_uint_eq(ask_after(timer, 0).total_records, number);
+		ck_assert_uint_eq(shared->consumer_wish, IPC_POLLING);
+	}
+	(void) ask_after(timer, 0);
+	ck_assert_uint_eq(shared->consumer_wish, IPC_ASLEEP);
+	raw_close(&raw);
+	(void) client_close(timer);
+	toy_kill(pid, SIGTERM);
+}
+END_TEST
+
+/* The same with the real timer, which may end the polling at any moment. */
+START_TEST(no_record_of_a_stream_is_left)
+{
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
-	uint32_t *wish;
-	int polled = 0;
 	struct raw raw;
 
 	raw_open(&raw);
-	wish = &raw.page->to_daemon.consumer_wish;
 	burst_ask(&raw, 3);
-	/* When this process pauses, the server stops polling, and the client has to wake it
-	 * again. */
-	for (uint64_t number = 1; number <= 2000; number++) {
-		/* The server releases the records before it says how it waits for more. */
-		for (int i = 0; i < 99 && __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_AWAKE; i++)
-			(void) usleep(20);
-		polled += __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_POLLING;
+	for (uint64_t number = 1; number <= 500; number++) {
 		count_put(&raw, number);
 		if (!word_becomes(&raw.page->to_daemon.tail, raw.to_daemon.at))
 			ck_abort_msg("record %" PRIu64 " was not taken", number);
 	}
-	ck_assert_int_gt(polled, 10);
-	ck_assert(word_becomes(wish, IPC_ASLEEP));
+	ck_assert(word_becomes(&raw.page->to_daemon.consumer_wish, IPC_ASLEEP));
 	raw_close(&raw);
 	toy_kill(pid, SIGTERM);
 }
@@ -438,6 +445,7 @@ polling_suite(void)
 
 	tcase_set_timeout(tc, 60);
 	tcase_add_test(tc, streaming_client_sends_no_doorbells);
+	tcase_add_test(tc, no_record_of_a_stream_is_left);
 	tcase_add_test(tc, server_sleeps_for_a_client_that_reads);
 	tcase_add_test(tc, polling_daemon_is_woken_for_many_bytes);
 	tcase_add_test(tc, polling_daemon_is_woken_when_all_is_read);

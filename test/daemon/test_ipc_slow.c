@@ -6,7 +6,6 @@
  */
 #include <check.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +29,7 @@ START_TEST(slow_client_is_cut_after_grace)
 	struct client *slow = ask_open(), *other = ask_open();
 	struct toy_burst burst = { .count = 5600, .bytes = 1024 };
 	struct client_record record;
-	uint64_t start = cs_timestamp_get(), taken = 0;
+	uint64_t taken = 0;
 	struct toy_state state;
 	cs_error_t error;
 
@@ -38,9 +37,9 @@ START_TEST(slow_client_is_cut_after_grace)
 	state = ask_state(other);
 	ck_assert_uint_gt(state.backlog_bytes, TOY_BACKLOG_BYTES / 2);
 	ck_assert_uint_le(state.backlog_bytes, TOY_BACKLOG_BYTES);
+	ck_assert_uint_eq(ask_after(other, TOY_GRACE_NS / 4 * 3).slow_cut, 0);
+	(void) ask_after(other, TOY_GRACE_NS / 4);
 	state = ask_active_wait(other, 1);
-	ck_assert_uint_ge(cs_timestamp_get() - start, TOY_GRACE_NS / 4 * 3);
-	ck_assert_uint_lt(cs_timestamp_get() - start, TOY_GRACE_NS + 2000 * MS_NS);
 	ck_assert_uint_eq(state.slow_cut, 1);
 	ck_assert_uint_eq(state.congested_on, 1);
 	ck_assert_uint_eq(state.congested_off, 1);
@@ -66,7 +65,6 @@ START_TEST(very_slow_client_is_cut_at_once)
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct client *slow = ask_open(), *other = ask_open();
 	struct toy_burst burst = { .count = 8000, .bytes = 1024 };
-	uint64_t start = cs_timestamp_get();
 	struct client_record record;
 	struct iovec iov;
 	cs_error_t error;
@@ -76,7 +74,6 @@ START_TEST(very_slow_client_is_cut_at_once)
 	ck_assert_int_eq(client_call(slow, TOY_CALL_BURST, &iov, 1, NULL, 0, NULL),
 	    CS_ERR_LIBRARY);
 	ck_assert_uint_eq(ask_active_wait(other, 1).slow_cut, 1);
-	ck_assert_uint_lt(cs_timestamp_get() - start, TOY_GRACE_NS);
 	while ((error = client_next(slow, 1000, &record)) == CS_OK)
 		client_done(slow);
 	ck_assert_int_eq(error, CS_ERR_LIBRARY);
@@ -110,21 +107,18 @@ START_TEST(late_client_stays)
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct client *late = ask_open(), *other = ask_open();
 	struct toy_burst burst = { .count = 5600, .bytes = 1024 };
-	uint64_t start = cs_timestamp_get(), took_ns;
 	struct toy_state state;
 
 	ask_call(late, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-	(void) poll(NULL, 0, 100);
+	(void) ask_after(other, TOY_GRACE_NS / 4 * 3);
 	events_take(late, 0, burst.count);
-	took_ns = cs_timestamp_get() - start;
-	(void) poll(NULL, 0, 400);
-	state = ask_state(other);
+	state = ask_after(other, 2 * TOY_GRACE_NS);
 	ck_assert_uint_eq(state.active, 2);
 	ck_assert_uint_eq(state.slow_cut, 0);
 	ck_assert_uint_eq(state.backlog_bytes, 0);
 	ck_assert_uint_eq(state.congested_on, 1);
 	ck_assert_uint_eq(state.congested_off, 1);
-	ck_assert_uint_lt(state.congested_ns, took_ns + 100 * MS_NS);
+	ck_assert_uint_eq(state.congested_ns, TOY_GRACE_NS / 4 * 3);
 	late = client_close(late);
 	other = client_close(other);
 	toy_kill(pid, SIGTERM);
@@ -144,7 +138,7 @@ START_TEST(slow_reader_stays)
 	ask_call(slow, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
 	for (; at < 1800; at += 60) {
 		events_take(slow, at, at + 60);
-		(void) poll(NULL, 0, TOY_GRACE_NS / MS_NS / 10);
+		(void) ask_after(other, TOY_GRACE_NS / 10);
 	}
 	state = ask_state(other);
 	ck_assert_uint_gt(state.backlog_bytes, TOY_BACKLOG_BYTES / 4);
@@ -200,13 +194,11 @@ START_TEST(stuck_clients_are_cut_not_readers)
 
 	ask_call(stuck, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
 	ask_call(reader, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-	do {
+	for (; at < 400; at += 40) {
 		events_take(reader, at, at + 40);
-		at += 40;
-		(void) poll(NULL, 0, TOY_GRACE_NS / MS_NS / 10);
-		state = ask_state(reader);
-	} while (state.active == 2 && at < 2000);
-	ck_assert_uint_eq(state.active, 1);
+		(void) ask_after(reader, TOY_GRACE_NS / 10);
+	}
+	state = ask_active_wait(reader, 1);
 	ck_assert_uint_eq(state.slow_cut, 1);
 	events_take(reader, at, burst.count);
 	stuck = client_close(stuck);
@@ -216,82 +208,50 @@ START_TEST(stuck_clients_are_cut_not_readers)
 END_TEST
 
 /* When the backlog is full, a client that does not read is disconnected before one that reads
- * slowly, even if that one has more events waiting.  On a busy machine both may be disconnected too
- * early, and then the test tries again. */
+ * slowly, even if that one has more events waiting. */
 START_TEST(client_that_does_not_read_makes_room)
 {
-	struct toy_state state = { .active = 0 };
+	pid_t pid = toy_start(TOY_DOOR_OPEN);
+	struct client *stuck = ask_open(), *reader = ask_open();
+	struct toy_burst burst = { .count = 4600, .bytes = 1024 };
 
-	for (uint32_t tries = 0; tries < 20 && state.active != 2; tries++) {
-		pid_t pid = toy_start(TOY_DOOR_OPEN);
-		struct client *stuck = ask_open(), *reader = ask_open();
-		struct toy_burst burst = { .count = 4600, .bytes = 1024 };
-
-		ask_call(stuck, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-		burst.count = 5000;
-		ask_call(reader, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-		for (uint32_t at = 0; at < 24; at += 4) {
-			events_take(reader, at, at + 4);
-			(void) poll(NULL, 0, TOY_GRACE_NS / MS_NS / 16);
-		}
-		state = ask_state(reader);
-		if (state.active == 2) {
-			burst.count = 700;
-			ask_call(reader, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-			ck_assert_uint_eq(ask_active_wait(reader, 1).slow_cut, 1);
-			events_take(reader, 24, 5000);
-		}
-		stuck = client_close(stuck);
-		reader = client_close(reader);
-		toy_kill(pid, SIGTERM);
+	ask_call(stuck, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
+	burst.count = 5000;
+	ask_call(reader, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
+	for (uint32_t at = 0; at < 24; at += 4) {
+		events_take(reader, at, at + 4);
+		ck_assert_uint_eq(ask_after(reader, TOY_GRACE_NS / 16).slow_cut, 0);
 	}
-	ck_assert_uint_eq(state.active, 2);
+	burst.count = 700;
+	ask_call(reader, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
+	ck_assert_uint_eq(ask_active_wait(reader, 1).slow_cut, 1);
+	events_take(reader, 24, 5000);
+	stuck = client_close(stuck);
+	reader = client_close(reader);
+	toy_kill(pid, SIGTERM);
 }
 END_TEST
 
-/* Reads 132 events of 1 KiB per second.  Returns false if this process was paused for too long. */
-static bool
-read_steadily(struct client *client, uint64_t span_ns, uint32_t *ret_at)
-{
-	uint64_t start = cs_timestamp_get(), last = start, now = start;
-	bool steady = true;
-
-	for (*ret_at = 0; now - start < span_ns; now = cs_timestamp_get()) {
-		uint32_t due = (uint32_t) ((now - start) / (1000 * MS_NS / 132));
-
-		steady = steady && now - last < TOY_GRACE_NS / 10;
-		last = now;
-		if (due > *ret_at) {
-			events_take(client, *ret_at, due);
-			*ret_at = due;
-		}
-		(void) poll(NULL, 0, 2);
-	}
-	return steady;
-}
-
-/* A steady client that reads 128 KiB per second stays connected, whatever period a check covers. */
+/* A steady client that reads 128 KiB per second stays connected, whatever period a check covers.
+ * One that reads 100 KiB does not. */
 START_TEST(steady_slow_reader_stays)
 {
-	bool steady = false;
+	const uint32_t kib_second = _i == 0 ? 128 : 100;
+	pid_t pid = toy_start(TOY_DOOR_OPEN);
+	struct client *slow = ask_open(), *other = ask_open();
+	struct toy_burst burst = { .count = 5600, .bytes = 1024 };
 
-	for (uint32_t tries = 0; tries < 20 && !steady; tries++) {
-		pid_t pid = toy_start(TOY_DOOR_OPEN);
-		struct client *slow = ask_open(), *other = ask_open();
-		struct toy_burst burst = { .count = 5600, .bytes = 1024 };
-		uint32_t at;
-
-		ask_call(slow, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
-		steady = read_steadily(slow, 3 * TOY_GRACE_NS, &at);
-		if (steady) {
-			ck_assert_uint_eq(ask_state(other).slow_cut, 0);
-			events_take(slow, at, burst.count);
-		}
-		slow = client_close(slow);
-		other = client_close(other);
-		toy_kill(pid, SIGTERM);
+	ask_call(slow, TOY_CALL_BURST_BEHIND, &burst, sizeof burst);
+	for (uint32_t at = 0; at < kib_second; at++) {
+		events_take(slow, at, at + 1);
+		(void) ask_after(other, 1000 * MS_NS / kib_second);
 	}
-	ck_assert(steady);
+	ck_assert_uint_eq(ask_state(other).slow_cut, (uint64_t) _i);
+	if (_i == 0)
+		events_take(slow, kib_second, burst.count);
+	slow = client_close(slow);
+	other = client_close(other);
+	toy_kill(pid, SIGTERM);
 }
 END_TEST
 
@@ -309,54 +269,36 @@ raw_open_behind(struct raw *raw)
 	raw_open(raw);
 	raw_put(raw, TOY_CALL_BURST | IPC_FUNCTION_CALL, &call, sizeof call);
 	raw_bell(raw);
-}
-
-/* Sends up to 100 records until the server polls the ring.  Returns whether it does. */
-static bool
-is_polled_after_sending(struct raw *raw)
-{
-	const uint32_t *wish = &raw->page->to_daemon.consumer_wish;
-	uint64_t until;
-
-	for (uint64_t number = 1; number <= 100; number++) {
-		raw_put(raw, TOY_RECORD_COUNT, &number, sizeof number);
-		raw_bell(raw);
-		until = cs_timestamp_get() + 5 * MS_NS;
-		while (cs_timestamp_get() < until)
-			if (__atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_POLLING)
-				return true;
-	}
-	return false;
+	ck_assert(word_becomes(&raw->page->reply_sequence, 1));
 }
 
 /* A client that sends but does not read slows down the ring, and then dies.  This must end the
  * congestion at once, whether the server sleeps or polls the client's ring at that moment. */
 START_TEST(dead_client_ends_the_congestion)
 {
-	pid_t pid = toy_start(TOY_DOOR_OPEN);
-	struct client *other = ask_open();
+	const uint64_t number = 1;
 	struct toy_state state;
-	uint64_t start, took_ns, polled = 0;
+	struct client *other;
 	struct raw raw;
+	pid_t pid;
 
-	for (uint64_t round = 1; round <= 5; round++) {
-		raw_open_behind(&raw);
-		start = cs_timestamp_get();
-		do
-			state = ask_state(other);
-		while (state.congested_on < round && cs_timestamp_get() - start < TOY_GRACE_NS);
-		ck_assert_uint_eq(state.congested_on, round);
-		polled += is_polled_after_sending(&raw);
-		took_ns = cs_timestamp_get() - start;
-		raw_close(&raw);
-		(void) poll(NULL, 0, 150);	/* a call would wake the server */
-		state = ask_active_wait(other, 1);
-		ck_assert_uint_eq(state.congested_off, round);
-		ck_assert_uint_lt(state.congested_ns, took_ns + 100 * MS_NS);
-		ck_assert_uint_eq(state.slow_cut, 0);
-		ck_assert_uint_eq(state.backlog_bytes, 0);
+	toy_ticks_on_call = true;
+	pid = toy_start(TOY_DOOR_OPEN);
+	other = ask_open();
+	raw_open_behind(&raw);
+	ck_assert_uint_eq(ask_state(other).congested_on, 1);
+	if (_i == IPC_POLLING) {
+		raw_put(&raw, TOY_RECORD_COUNT, &number, sizeof number);
+		raw_bell(&raw);
 	}
-	ck_assert_uint_gt(polled, 0);
+	ck_assert(word_becomes(&raw.page->to_daemon.consumer_wish, (uint32_t) _i));
+	raw_close(&raw);
+	(void) ask_active_wait(other, 1);
+	state = ask_after(other, 0);
+	ck_assert_uint_eq(state.congested_off, 1);
+	ck_assert_uint_eq(state.congested_idle, 0);
+	ck_assert_uint_eq(state.slow_cut, 0);
+	ck_assert_uint_eq(state.backlog_bytes, 0);
 	other = client_close(other);
 	toy_kill(pid, SIGTERM);
 }
@@ -372,22 +314,18 @@ START_TEST(moving_the_tail_gains_no_time)
 	struct client *other = ask_open();
 	struct toy_state state;
 	uint32_t *tail, first;
-	uint64_t start;
 	struct raw raw;
 
 	raw_open_behind(&raw);
-	start = cs_timestamp_get();
-	while (ask_state(other).congested_on == 0)
-		ck_assert_uint_lt(cs_timestamp_get() - start, TOY_GRACE_NS);
+	ck_assert_uint_eq(ask_state(other).congested_on, 1);
 	tail = &raw.page->to_client.tail;
 	first = *tail;
-	for (bool there = true; ask_state(other).active == 2; there = !there) {
-		ck_assert_uint_lt(cs_timestamp_get() - start, 2 * TOY_GRACE_NS);
-		__atomic_store_n(tail, there ? first + steps[_i] : first, __ATOMIC_RELEASE);
+	for (uint32_t i = 1; i <= 8; i++) {
+		__atomic_store_n(tail, first + i % 2 * steps[_i], __ATOMIC_RELEASE);
 		raw_bell(&raw);
-		(void) poll(NULL, 0, TOY_GRACE_NS / MS_NS / 10);
+		(void) ask_after(other, TOY_GRACE_NS / 8);
 	}
-	state = ask_state(other);
+	state = ask_active_wait(other, 1);
 	ck_assert_uint_eq(state.slow_cut + state.garbage_cut, 1);
 	if (_i == 1)
 		ck_assert_uint_eq(state.garbage_cut, 1);
@@ -462,7 +400,20 @@ stopped_fill(struct ipc_conn *conns)
 
 	for (; event[0] < STOPPED_EVENTS; event[0]++)
 		for (size_t k = 0; k < STOPPED; k++)
-			ck_assert_int_eq(ipc_backlog_add(&conns[k], 1, &iov, 1, sizeof event), 0);
+			if (ipc_backlog_add(&conns[k], 1, &iov, 1, sizeof event) < 0)
+				ck_abort_msg("no memory");
+}
+
+static void
+stopped_walk(const struct ipc_conn *conns)
+{
+	const struct ipc_run *run;
+	size_t count = 0;
+
+	for (size_t k = 0; k < STOPPED; k++)
+		STAILQ_FOREACH(run, &conns[k].backlog, link)
+			count += run->block->users == STOPPED;
+	ck_assert_uint_eq(count, STOPPED * STOPPED_EVENTS);
 }
 
 /* All services share one limit.  Clients that wait for local events are disconnected first, even if
@@ -526,11 +477,11 @@ START_TEST(many_clients_are_cut_quickly)
 		stopped_open(server, &conns[k], page);
 	stopped_fill(conns);
 	start = worked_ns();
-	for (size_t k = 0; k < STOPPED; k++)
-		(void) ipc_backlog_share(&conns[k]);
+	stopped_walk(conns);
 	walk_ns = worked_ns() - start;
 	server->config.backlog_bytes_max = _i == 0 ? server->stats.backlog_bytes : 1;
 	page->to_client.head = page->to_client.tail = conns[0].to_client.at = 0;
+	ipc_congestion_notice(&conns[0], 0);
 	start = worked_ns();
 	for (unsigned int checks = 0; _i == 0 && server->stats.slow_cut == 0; checks++) {
 		ck_assert_uint_lt(checks, 10);
@@ -612,9 +563,10 @@ START_TEST(pause_is_spared_beside_a_slow_reader)
 	pair_open();
 	pair_queue(&pair.paused, fits ? 7 : 9);
 	pair_queue(&pair.reader, 62);
-	ipc_congestion_check(&pair.server);
+	ipc_congestion_notice(&pair.reader, 0);
 	ck_assert(!pair.server.congested);
 	pair_queue(&pair.reader, 4);
+	ipc_congestion_notice(&pair.reader, 0);
 	for (int checks = 0; checks < 20; checks++) {
 		pair.pages[1].to_client.tail = pair.reader.to_client.at += 1024;
 		ipc_congestion_check(&pair.server);
@@ -702,8 +654,8 @@ slow_suite(void)
 	tcase_add_test(tc, late_clients_share_what_waits);
 	tcase_add_test(tc, stuck_clients_are_cut_not_readers);
 	tcase_add_test(tc, client_that_does_not_read_makes_room);
-	tcase_add_test(tc, steady_slow_reader_stays);
-	tcase_add_test(tc, dead_client_ends_the_congestion);
+	tcase_add_loop_test(tc, steady_slow_reader_stays, 0, 2);
+	tcase_add_loop_test(tc, dead_client_ends_the_congestion, IPC_ASLEEP, IPC_POLLING + 1);
 	tcase_add_test(tc, local_clients_give_way);
 	tcase_add_loop_test(tc, moving_the_tail_gains_no_time, 0, 2);
 	tcase_add_loop_test(tc, many_clients_are_cut_quickly, 0, 2);

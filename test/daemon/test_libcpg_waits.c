@@ -275,6 +275,27 @@ START_TEST(slow_callbacks)
 }
 END_TEST
 
+/* A program sends whenever there is room, and reads one message only when there is none.  Its own
+ * messages are three times the limit of the backlog, so only a slower ring keeps it connected. */
+START_TEST(sender_that_reads_is_not_cut_off)
+{
+	enum { COUNT = 1600 };
+	struct waiter own = { 0 };
+	cpg_handle_t h = waiter_open(&own, "reads", 1);
+	unsigned int sent = 0, most = 0;
+
+	while (own.messages < COUNT) {
+		while (sent < COUNT && send_message(h) == CS_OK)
+			sent++;
+		most = sent - own.messages > most ? sent - own.messages : most;
+		(void) poll(NULL, 0, 1);
+		ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
+	}
+	ck_assert_uint_gt(most * MESSAGE_BYTES, LARGE_BYTES);	/* more than its two rings hold */
+	ck_assert_int_eq(cpg_finalize(h), CS_OK);
+}
+END_TEST
+
 static void *
 dispatcher_thread(void *argument)
 {
@@ -496,6 +517,7 @@ waits_tests(void)
 	tcase_add_test(tc, waiting_for_flow_control);
 	tcase_add_test(tc, answers_from_callbacks);
 	tcase_add_test(tc, slow_callbacks);
+	tcase_add_test(tc, sender_that_reads_is_not_cut_off);
 	tcase_add_test(tc, mutex_for_sending_and_callbacks);
 	tcase_add_test(tc, two_threads_leave);
 	tcase_add_test(tc, child_keeps_its_message);

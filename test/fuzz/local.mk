@@ -36,7 +36,7 @@ test_fuzz_replay_config_LDADD = $(replay_libs)
 # This target defines the functions of the main loop that the server uses.
 test_fuzz_replay_ipc_SOURCES = test/fuzz/target_ipc.c $(cfg_la_SOURCES) exec/ipc/backlog.c \
 	exec/ipc/conn.c exec/ipc/poll.c exec/ipc/queue.c exec/ipc/rights.c exec/ipc/server.c exec/ipc/life.c exec/ipc/signpost.c \
-	exec/ipc/lag.c exec/ipc/slow.c $(replay_common)
+	exec/ipc/slow.c $(replay_common)
 test_fuzz_replay_ipc_CFLAGS = $(AM_CFLAGS)
 test_fuzz_replay_ipc_SOURCES += exec/ipc/shared.c
 test_fuzz_replay_ipc_SOURCES += exec/ipc/aside.c exec/ipc/admit.c exec/ipc/trim.c exec/ipc/watch.c

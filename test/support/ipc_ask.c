@@ -48,6 +48,13 @@ ask_state(struct client *client)
 }
 
 struct toy_state
+ask_after(struct client *client, uint64_t span_ns)
+{
+	ask_call(client, TOY_CALL_TIME, &span_ns, sizeof span_ns);
+	return ask_state(client);
+}
+
+struct toy_state
 ask_active_wait(struct client *client, uint64_t count)
 {
 	uint64_t until = cs_timestamp_get() + 5000 * MS_NS;

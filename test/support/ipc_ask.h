@@ -14,6 +14,8 @@
 struct client *ask_open(void);
 /* Makes a call whose reply has no content. */
 void ask_call(struct client *client, uint32_t function, void *data, size_t len);
+/* Lets time pass on the server's clock, and returns the state after it. */
+struct toy_state ask_after(struct client *client, uint64_t span_ns);
 struct toy_state ask_state(struct client *client);
 /* Waits at most 5 s until only `count` connections are left. */
 struct toy_state ask_active_wait(struct client *client, uint64_t count);

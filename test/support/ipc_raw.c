@@ -64,6 +64,17 @@ raw_close(struct raw *raw)
 	(void) munmap(raw->map, raw->bytes);
 }
 
+bool
+word_becomes(const uint32_t *word, uint32_t value)
+{
+	for (int i = 0; i < 100000; i++) {
+		if (__atomic_load_n(word, __ATOMIC_SEQ_CST) == value)
+			return true;
+		(void) usleep(50);
+	}
+	return false;
+}
+
 void
 raw_bell(const struct raw *raw)
 {

@@ -23,6 +23,8 @@ void raw_open(struct raw *raw);
 void raw_close(struct raw *raw);
 /* Returns the client's view of the ring with events. */
 struct ipc_ring raw_to_client(const struct raw *raw);
+/* Waits at least 5 s for a word of the shared memory. */
+bool word_becomes(const uint32_t *word, uint32_t value);
 void raw_bell(const struct raw *raw);
 /* Appends a record of at most 256 bytes.  Does not wake the server. */
 void raw_put(struct raw *raw, uint32_t function, const void *data, size_t len);

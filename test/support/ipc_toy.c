@@ -14,15 +14,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <corosync/corotypes.h>
 #include <corosync/ipc/link.h>
+#include <corosync/util/units.h>
 #include "exec/os/thread.h"
-#include "exec/ipc/ipc.h"
+#include "exec/ipc/internal.h"
 #include "test/support/ipc_toy.h"
 
-uint64_t toy_grace_ns = TOY_GRACE_NS;
-
-#define MS_NS	UINT64_C(1000000)
+bool toy_ticks_on_call;
 
 struct toy_conn {
 	LIST_ENTRY(toy_conn) link;
@@ -36,10 +34,91 @@ struct toy {
 	enum toy_door door;
 	uint32_t room_each, room;
 	bool kick_coming;
+	struct ipc_conn *waiter;	/* It gets its reply when the clock is at until_ns. */
+	uint64_t until_ns;
 	uint64_t congested_since_ns;
 	LIST_HEAD(, toy_conn) conns;
 	struct toy_state state;
 };
+
+/* --- the clock --- */
+
+#define TIMERS_MAX	128u
+
+static uint64_t now_ns;
+static struct toy_timer {
+	qb_loop_timer_dispatch_fn fire;		/* NULL: unused */
+	void *data;
+	uint64_t due_ns;
+} timers[TIMERS_MAX];
+
+static int32_t
+timer_add(qb_loop_t *loop, enum qb_loop_priority priority, uint64_t span_ns, void *data,
+    qb_loop_timer_dispatch_fn fire, qb_loop_timer_handle *ret_handle)
+{
+	size_t i = 0;
+
+	(void) loop;
+	(void) priority;
+	while (i < TIMERS_MAX && timers[i].fire != NULL)
+		i++;
+	if (i == TIMERS_MAX)
+		abort();
+	timers[i] = (struct toy_timer) { fire, data, now_ns + span_ns };
+	*ret_handle = i;
+	return 0;
+}
+
+static int32_t
+timer_del(qb_loop_t *loop, qb_loop_timer_handle handle)
+{
+	(void) loop;
+	timers[handle].fire = NULL;
+	return 0;
+}
+
+/* Goes on to the next timer and fires it.  False: the clock has reached `until_ns` instead. */
+static bool
+clock_step(uint64_t until_ns)
+{
+	struct toy_timer *first = NULL;
+	qb_loop_timer_dispatch_fn fire;
+
+	now_ns = until_ns;
+	for (size_t i = 0; i < TIMERS_MAX; i++)
+		if (timers[i].fire != NULL && timers[i].due_ns <= now_ns) {
+			first = &timers[i];
+			now_ns = first->due_ns;
+		}
+	if (first == NULL)
+		return false;
+	fire = first->fire;
+	first->fire = NULL;
+	fire(first->data);
+	return true;
+}
+
+/* Time passes between the turns of the clients, as in a main loop. */
+static void
+toy_turned(void *host)
+{
+	struct toy *toy = host;
+	struct ipc_server *server = toy->server;
+	struct ipc_conn *waiter = toy->waiter;
+
+	if (server->congested && server->stats.backlog_bytes == 0 && !server->work_due)
+		toy->state.congested_idle++;
+	if (waiter == NULL)
+		return;
+	toy->waiter = NULL;
+	while (clock_step(toy->until_ns))
+		ipc_congestion_check(server);
+	if (toy_ticks_on_call)
+		ipc_tick(server);
+	ipc_reply(waiter, NULL, 0);
+}
+
+/* --- the engine --- */
 
 static int
 toy_authorise(void *host, uid_t uid, gid_t gid, pid_t pid)
@@ -75,6 +154,8 @@ toy_closed(void *host, struct ipc_conn *conn)
 	struct toy *toy = host;
 	struct toy_conn *mine = ipc_conn_private(conn);
 
+	if (toy->waiter == conn)
+		toy->waiter = NULL;
 	toy->state.closed++;
 	toy->state.closed_records += mine->records;
 	toy->state.closed_errors += mine->errors;
@@ -92,12 +173,14 @@ toy_kick(void *data)
 	ipc_server_kick(toy->server);
 }
 
-static void
-toy_release(void *data)
+static int32_t
+toy_released(int32_t number, void *data)
 {
 	struct toy *toy = data;
 
+	(void) number;
 	ipc_server_hold(toy->server, false);
+	return 0;
 }
 
 static bool
@@ -135,7 +218,7 @@ toy_record(void *host, struct ipc_conn *conn, uint32_t function, const void *dat
 	if (function == TOY_RECORD_COUNT && len >= sizeof number) {
 		memcpy(&number, data, sizeof number);
 		toy->state.total_records++;
-		if (number == mine->records + 1)
+		if (number == mine->records + 1 && !toy->server->held)
 			mine->records++;
 		else
 			mine->errors++;
@@ -143,6 +226,11 @@ toy_record(void *host, struct ipc_conn *conn, uint32_t function, const void *dat
 	}
 	if (function != TOY_RECORD_ECHO)
 		return -EINVAL;
+	/* This stands for the slow ring.  The client's own ring holds twice as much as may wait. */
+	if (toy->server->congested) {
+		toy->state.refused++;
+		return -EAGAIN;
+	}
 	(void) ipc_event(conn, TOY_EVENT_ECHO, &iov, 1);
 	return 0;
 }
@@ -235,7 +323,6 @@ static void
 toy_request(void *host, struct ipc_conn *conn, uint32_t function, const void *data, size_t len)
 {
 	struct toy *toy = host;
-	qb_loop_timer_handle timer;
 
 	switch (function) {
 	case TOY_CALL_STATE:
@@ -258,9 +345,11 @@ toy_request(void *host, struct ipc_conn *conn, uint32_t function, const void *da
 		break;
 	case TOY_CALL_HOLD:
 		ipc_server_hold(toy->server, true);
-		(void) qb_loop_timer_add(toy->loop, QB_LOOP_HIGH, 100 * MS_NS, toy, toy_release,
-		    &timer);
 		break;
+	case TOY_CALL_TIME:
+		toy->until_ns = now_ns + (len == sizeof now_ns ? *(const uint64_t *) data : 0);
+		toy->waiter = conn;
+		return;
 	case TOY_CALL_LIMIT_FDS:
 		limit_fds();
 		break;
@@ -281,11 +370,12 @@ toy_congested(void *host, bool on)
 
 	if (on) {
 		toy->state.congested_on++;
-		toy->congested_since_ns = cs_timestamp_get();
+		toy->congested_since_ns = now_ns;
 		toy->state.congested_bytes = ipc_server_stats(toy->server)->backlog_bytes;
 	} else {
 		toy->state.congested_off++;
-		toy->state.congested_ns = cs_timestamp_get() - toy->congested_since_ns;
+		toy->state.congested_ns = now_ns - toy->congested_since_ns;
+		ipc_server_kick(toy->server);
 	}
 }
 
@@ -314,12 +404,13 @@ toy_run(enum toy_door door, int ready_fd)
 	static const struct ipc_handlers handlers = {
 		.authorise = toy_authorise, .opened = toy_opened, .closed = toy_closed,
 		.request = toy_request, .record = toy_record, .congested = toy_congested,
-		.log = toy_log,
+		.turned = toy_turned, .log = toy_log,
 	};
+	static const struct ipc_clock by_hand = { timer_add, timer_del };
 	char name[IPC_NAME_BYTES_MAX];
 	struct ipc_config config = {
-		.name = name, .backlog_bytes_max = TOY_BACKLOG_BYTES, .grace_ns = toy_grace_ns,
-		.thread_start = thread_start,
+		.name = name, .backlog_bytes_max = TOY_BACKLOG_BYTES, .grace_ns = TOY_GRACE_NS,
+		.thread_start = thread_start, .clock = &by_hand,
 	};
 	struct toy toy = { .door = door };
 	qb_loop_signal_handle signal_handle;
@@ -329,11 +420,14 @@ toy_run(enum toy_door door, int ready_fd)
 	(void) ipc_name(name, sizeof name, "toy", getenv("COROSYNC_INSTANCE"));
 	(void) qb_loop_signal_add(toy.loop, QB_LOOP_HIGH, SIGTERM, &toy, toy_stop,
 	    &signal_handle);
+	(void) qb_loop_signal_add(toy.loop, QB_LOOP_HIGH, SIGUSR1, &toy, toy_released,
+	    &signal_handle);
 	r = ipc_server_new(toy.loop, &config, &handlers, &toy, &toy.server);
 	(void) write(ready_fd, r == 0 ? "+" : "-", 1);
 	(void) close(ready_fd);
 	if (r < 0)
 		_exit(3);
+	toy.server->tick_added = toy_ticks_on_call;	/* Then the loop never gets that timer. */
 	qb_loop_run(toy.loop);
 	toy.server = ipc_server_free(toy.server);
 	qb_loop_destroy(toy.loop);
@@ -370,6 +464,19 @@ toy_start(enum toy_door door)
 	(void) snprintf(instance, sizeof instance, "unit%d", (int) getpid());
 	ck_assert_int_eq(setenv("COROSYNC_INSTANCE", instance, 1), 0);
 	return toy_start_again(door);
+}
+
+void
+toy_release(pid_t pid)
+{
+	ck_assert_int_eq(kill(pid, SIGUSR1), 0);
+}
+
+void
+toy_pause(pid_t pid)
+{
+	ck_assert_int_eq(kill(pid, SIGSTOP), 0);
+	ck_assert_int_eq(waitpid(pid, NULL, WUNTRACED), pid);
 }
 
 void
