@@ -123,12 +123,6 @@ atfork_init(void)
 	(void) pthread_atfork(forking, client_unlock, forked_child);
 }
 
-int64_t
-client_ns_since(const struct timespec *then, const struct timespec *now)
-{
-	return (now->tv_sec - then->tv_sec) * INT64_C(1000000000) + now->tv_nsec - then->tv_nsec;
-}
-
 bool
 client_is_ours(const struct client *client)
 {
@@ -160,12 +154,11 @@ client_look(struct client *client)
 static void
 client_look_sometimes(struct client *client)
 {
-	struct timespec now;
+	const uint64_t now_ns = clock_read_ns(CLOCK_MONOTONIC_COARSE);
 
-	(void) clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-	if (now.tv_nsec == client->looked.tv_nsec && now.tv_sec == client->looked.tv_sec)
+	if (now_ns == client->looked_ns)
 		return;
-	client->looked = now;
+	client->looked_ns = now_ns;
 	client_look(client);
 }
 
@@ -400,11 +393,11 @@ client_fd(struct client *client, int *ret_fd)
 /* Whether no callback has ended for at least `long_ns`, although sending was refused.  The caller
  * holds send_lock, and client_look_sometimes() has just set the time. */
 static bool
-refused_for_long(struct client *client, int64_t long_ns)
+refused_for_long(struct client *client, uint64_t long_ns)
 {
 	if (__atomic_exchange_n(&client->dispatched, false, __ATOMIC_RELAXED))
-		client->refused = client->looked;
-	return client_ns_since(&client->refused, &client->looked) >= long_ns;
+		client->refused_ns = client->looked_ns;
+	return client->looked_ns - client->refused_ns >= long_ns;
 }
 
 void
@@ -502,17 +495,15 @@ reply_is_there(const struct client *client)
 static bool
 reply_look(struct client *client)
 {
-	struct timespec begin, now;
+	const uint64_t until_ns = clock_now_ns() + CALL_SPIN_NS;
 
-	(void) clock_gettime(CLOCK_MONOTONIC, &begin);
 	do {
 		for (unsigned int i = 0; i < 32; i++) {
 			if (reply_is_there(client))
 				return true;
 			ipc_spin_relax();
 		}
-		(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	} while (client_ns_since(&begin, &now) < CALL_SPIN_NS);
+	} while (clock_now_ns() < until_ns);
 	__atomic_store_n(&client->page->reply_wish, IPC_REPLY_ASLEEP, __ATOMIC_SEQ_CST);
 	return false;
 }

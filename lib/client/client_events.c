@@ -408,7 +408,7 @@ ring_read_ahead(struct client *client, size_t bytes_max)
 		*client->ahead_end = copy;
 		client->ahead_end = &copy->next;
 		ahead_count(client, client->ahead_bytes + copy_bytes(copy->len));
-		(void) clock_gettime(CLOCK_MONOTONIC_COARSE, &client->moved);
+		client->moved_ns = clock_read_ns(CLOCK_MONOTONIC_COARSE);
 	}
 	client_release(client);
 }
@@ -420,11 +420,9 @@ static void
 ring_read_on(struct client *client)
 {
 	size_t bytes_max = client->ahead_most;
-	struct timespec now;
 
-	(void) clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
 	if (client->ahead_bytes >= bytes_max && client->ahead_bytes < AHEAD_BYTES_MAX
-	    && client_ns_since(&client->moved, &now) >= AHEAD_STUCK_NS)
+	    && clock_read_ns(CLOCK_MONOTONIC_COARSE) - client->moved_ns >= AHEAD_STUCK_NS)
 		bytes_max = client->ahead_bytes + 1;
 	ring_read_ahead(client, bytes_max);
 }
@@ -480,12 +478,7 @@ client_lock_reading(pthread_mutex_t *lock)
 		return;
 	do {
 		(void) client_read_ahead();
-		(void) clock_gettime(CLOCK_MONOTONIC, &until);
-		until.tv_nsec += LOCK_LOOK_NS;
-		if (until.tv_nsec >= 1000000000) {
-			until.tv_nsec -= 1000000000;
-			until.tv_sec++;
-		}
+		until = clock_timespec(clock_now_ns() + LOCK_LOOK_NS);
 	} while (pthread_mutex_clocklock(lock, CLOCK_MONOTONIC, &until) == ETIMEDOUT);
 }
 

@@ -20,9 +20,9 @@
 #include <pthread.h>
 #include <sys/queue.h>
 #include <sys/types.h>
-#include <time.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/util/clock.h>
 #include "lib/client/private.h"
 
 struct copy {			/* a record that was copied out of the ring */
@@ -56,10 +56,10 @@ struct client {
 	size_t head_bytes;		/* of the memory before the ring of events */
 	pthread_mutex_t send_lock, call_lock, dispatch_lock, ring_lock;
 	struct ipc_ring to_daemon, to_client;
-	struct timespec looked;		/* when the daemon was last seen alive; coarse clock */
+	uint64_t looked_ns;		/* when the daemon was last seen alive; coarse clock */
 	bool dispatched;		/* atomic; a callback ended since a record was refused */
-	struct timespec refused;	/* first refusal since that callback; coarse clock */
-	struct timespec moved;		/* when a record was last read ahead; coarse clock */
+	uint64_t refused_ns;		/* first refusal since that callback; coarse clock */
+	uint64_t moved_ns;		/* when a record was last read ahead; coarse clock */
 	uint32_t sequence;		/* of the last call */
 	struct ipc_spin spin;		/* of waiting for replies */
 	unsigned int lent;		/* records in callbacks; several when callbacks nest */
@@ -87,7 +87,6 @@ bool client_is_dead(const struct client *client);
 void client_died(struct client *client);
 /* Does memory_fd still refer to the memory?  The application may have closed it. */
 bool client_memory_is_ours(const struct client *client);
-int64_t client_ns_since(const struct timespec *then, const struct timespec *now);
 /* Check whether the daemon has hung up. */
 void client_look(struct client *client);
 void client_ring_bell(struct client *client);

@@ -24,7 +24,6 @@
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
 
-#define MS_NS		UINT64_C(1000000)
 #define BIG_BYTES	(1048576u + 1024u)
 
 /* Waits at most 5 s until the state of the server meets the condition. */

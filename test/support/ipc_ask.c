@@ -11,8 +11,6 @@
 #include "lib/client/client_private.h"
 #include "test/support/ipc_ask.h"
 
-#define MS_NS		UINT64_C(1000000)
-
 struct client *
 ask_open(void)
 {
