@@ -22,9 +22,9 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/address/address_watch.h"
 #include "exec/log/log.h"
 #include "exec/os/thread.h"
@@ -59,7 +59,7 @@ struct followed {
 	bool said;			/* the log has the present state */
 	enum reach said_reach;
 	unsigned int said_interface;
-	int64_t change_ms;		/* when the present state began */
+	uint64_t change_ns;		/* when the present state began */
 };
 
 /* The state of the thread. */
@@ -73,15 +73,6 @@ struct follower {
 };
 
 /* --- the log --------------------------------------------------------------------------------- */
-
-static int64_t
-now_ms(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t) now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 static void
 join_failed(int error)
@@ -205,7 +196,7 @@ address_look(const struct follower *follower, struct followed *f)
 	else
 		f->reach = holder->running ? REACHED : NO_LINK;
 	if (f->reach != before || (f->reach != NO_ADDRESS && interface != f->interface)) {
-		f->change_ms = now_ms();
+		f->change_ns = clock_now_ns();
 		f->said = false;
 		f->disturbed = true;
 	}
@@ -372,7 +363,7 @@ settled_say(struct follower *follower)
 	for (size_t i = 0; i < follower->count; i++) {
 		struct followed *f = &follower->address[i];
 
-		if (!f->said && now_ms() - f->change_ms >= SETTLE_MS)
+		if (!f->said && clock_now_ns() - f->change_ns >= SETTLE_MS * MS_NS)
 			reach_say(f);
 		said = said && f->said;
 	}

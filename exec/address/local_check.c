@@ -6,15 +6,13 @@
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/address/local.h"
 #include "exec/address/local_check.h"
 #include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
-
-#define MS_SECOND	1000
 
 struct checking {
 	const struct config *config;
@@ -23,15 +21,6 @@ struct checking {
 	struct machine machine;
 	struct resolve_answer answers[CONFIG_LINKS_MAX][CONFIG_NODES_MAX];
 };
-
-static int64_t
-now_ms(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t) now.tv_sec * MS_SECOND + now.tv_nsec / 1000000;
-}
 
 static void
 on_answer(void *answer, void *question)
@@ -43,10 +32,10 @@ on_answer(void *answer, void *question)
 static void
 answers_wait(const struct work_queue *queue)
 {
-	int64_t end_ms = now_ms() + (int64_t) LOCAL_CHECK_SECONDS * MS_SECOND, left_ms;
+	uint64_t end_ns = clock_now_ns() + LOCAL_CHECK_SECONDS * SEC_NS, now_ns;
 
-	while (work_next(queue, NULL) != NULL && (left_ms = end_ms - now_ms()) > 0)
-		(void) work_report((int) left_ms);
+	while (work_next(queue, NULL) != NULL && (now_ns = clock_now_ns()) < end_ns)
+		(void) work_report((int) ((end_ns - now_ns) / MS_NS) + 1);
 }
 
 static void

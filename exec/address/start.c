@@ -8,13 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/units.h>
 #include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
 #include "exec/log/log.h"
 #include "exec/address/resolve.h"
 #include "exec/address/start_internal.h"
 
-#define MS_NS			UINT64_C(1000000)
 #define TICK_NS			(100 * MS_NS)
 #define SAY_TICKS		50u	/* every five seconds */
 #define PATIENCE_TICKS		10u	/* a second for the first answers, then it is told */
@@ -260,7 +260,7 @@ port_wait(struct start *s, const char *why)
 	if (s->port_until == 0) {
 		s->port_until = s->tick_count + PORT_TICKS;
 		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Another program has the port: %s; trying "
-		    "again for %u s.", why, (unsigned int) (PORT_TICKS * TICK_NS / (1000 * MS_NS)));
+		    "again for %u s.", why, (unsigned int) (PORT_TICKS * TICK_NS / SEC_NS));
 	}
 	return s->tick_count < s->port_until;
 }

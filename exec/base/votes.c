@@ -4,11 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/units.h>
 #include "exec/base/hash.h"
 #include "exec/base/assert.h"
 #include "exec/base/votes.h"
-
-#define MS_NS	UINT64_C(1000000)
 
 const char *const vq_key_names[VQ_KEY_COUNT] = {
 	[VQ_KEY_EXPECTED] = "quorum.expected_votes",

@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/crypto/random.h"
@@ -16,9 +16,8 @@
 #define VERSION_CLEAR		1u
 #define VERSION_SEALED		2u
 #define CHECK_AT		36u
-#define SECOND_NS		INT64_C(1000000000)
-#define PAUSE_NS		(3 * SECOND_NS)	/* a ring that works is never silent for so long */
-#define JUMP_NS			SECOND_NS	/* of the wall clock */
+#define PAUSE_NS		(3 * (int64_t) SEC_NS)	/* a working ring is never silent so long */
+#define JUMP_NS			((int64_t) SEC_NS)	/* of the wall clock */
 #define SESSION_BYTES_MAX	(UINT64_C(1) << 38)	/* for one key of AES-GCM: RFC 8446, 5.5 */
 #define ASK_AGAIN_NS		2000000
 #define KEY_BUDGET_MAX		128	/* keys that are made at once, for new sessions */
@@ -65,15 +64,6 @@ struct hello {
 
 static const uint8_t nothing[CRYPTO_SESSION_BYTES];
 
-static int64_t
-clock_ns(clockid_t clock)
-{
-	struct timespec now;
-
-	(void) clock_gettime(clock, &now);
-	return (int64_t) now.tv_sec * SECOND_NS + (int64_t) now.tv_nsec;
-}
-
 /* --- our session ------------------------------------------------------------------------------ */
 
 static int
@@ -97,8 +87,8 @@ session_draw(struct crypto *c)
 	buf_put_u8(&out, PURPOSE_SESSION);
 	random = buf_put_room(&out, 32);
 	buf_put_u64(&out, random_fresh(c->in_processor));
-	buf_put_u64(&out, (uint64_t) clock_ns(CLOCK_REALTIME));
-	buf_put_u64(&out, (uint64_t) clock_ns(CLOCK_MONOTONIC));
+	buf_put_u64(&out, clock_read_ns(CLOCK_REALTIME));
+	buf_put_u64(&out, clock_read_ns(CLOCK_MONOTONIC));
 	buf_put_u32(&out, c->node_id);
 	cs_assert(buf_writer_ok(&out));
 	return random_bytes(random, 32) && cipher_derive(c->cipher, info, buf_written(&out),
@@ -122,7 +112,8 @@ session_begin(struct crypto *c)
 void
 crypto_turn(struct crypto *c)
 {
-	int64_t now_ns = clock_ns(CLOCK_MONOTONIC), wall_ns = clock_ns(CLOCK_REALTIME);
+	int64_t now_ns = (int64_t) clock_read_ns(CLOCK_MONOTONIC);
+	int64_t wall_ns = (int64_t) clock_read_ns(CLOCK_REALTIME);
 	int64_t passed_ns = now_ns - c->turn_ns, jump_ns = wall_ns - c->wall_ns - passed_ns;
 
 	c->turn_ns = now_ns;
@@ -274,7 +265,7 @@ newcomer_allowed(struct crypto *c, int64_t now_ns)
 static struct sender *
 newcomer(struct crypto *c, const struct header *header)
 {
-	int64_t now_ns = clock_ns(CLOCK_MONOTONIC);
+	int64_t now_ns = (int64_t) clock_read_ns(CLOCK_MONOTONIC);
 	struct cipher_key *key;
 	struct sender *sender;
 
@@ -300,7 +291,7 @@ hello_reply(struct crypto *c, struct sender *sender, const uint8_t *answer,
 	struct buf_writer out = buf_writer(body, sizeof body);
 
 	if (!sender->proven)
-		sender->asked_ns = (uint64_t) clock_ns(CLOCK_MONOTONIC);
+		sender->asked_ns = clock_read_ns(CLOCK_MONOTONIC);
 	buf_put_bytes(&out, sender->session, CRYPTO_SESSION_BYTES);
 	buf_put_bytes(&out, sender->proven ? nothing : sender->question, CRYPTO_SESSION_BYTES);
 	buf_put_bytes(&out, answer, CRYPTO_SESSION_BYTES);
@@ -336,7 +327,7 @@ static bool
 asked_just_now(const struct sender *sender)
 {
 	return !sender->proven && sender->asked_ns != 0
-	    && (uint64_t) clock_ns(CLOCK_MONOTONIC) - sender->asked_ns < ASK_AGAIN_NS;
+	    && clock_read_ns(CLOCK_MONOTONIC) - sender->asked_ns < ASK_AGAIN_NS;
 }
 
 enum crypto_verdict

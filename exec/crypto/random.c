@@ -3,12 +3,12 @@
  */
 #include <errno.h>
 #include <sys/random.h>
-#include <time.h>
 #if defined(__x86_64__)
 #include <cpuid.h>
 #include <immintrin.h>
 #endif
 
+#include <corosync/util/clock.h>
 #include "exec/crypto/random.h"
 
 #define HARDWARE_TRIES_MAX	10
@@ -70,13 +70,11 @@ hardware_random(uint64_t *ret_value)
 uint64_t
 random_fresh(bool in_processor)
 {
-	struct timespec now;
 	uint64_t value;
 
 	if (in_processor && hardware_random(&value))
 		return value;
 	value = 0;
 	(void) !getrandom(&value, sizeof value, GRND_NONBLOCK);
-	(void) clock_gettime(CLOCK_REALTIME, &now);
-	return value ^ ((uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec);
+	return value ^ clock_read_ns(CLOCK_REALTIME);
 }

@@ -15,19 +15,19 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/lastword/last_words.h"
 #include "exec/lastword/last_words_shared.h"
 
-#define LIFE_NS		INT64_C(2000000000)	/* A program that ends sooner will do so again. */
+#define LIFE_NS		(2 * SEC_NS)	/* A program that ends sooner will do so again. */
 
 struct last_words {
 	struct last_words_page *page;
 	int page_fd;
 	pid_t pid;			/* of the program; 0: it has ended */
-	struct timespec started;
+	uint64_t started_ns;
 };
 
 /* a global variable, because a signal handler has no struct last_words */
@@ -128,7 +128,7 @@ program_make(struct last_words *words)
 		return r;
 	}
 	bell_fd = bell[1];
-	(void) clock_gettime(CLOCK_MONOTONIC, &words->started);
+	words->started_ns = clock_now_ns();
 	return 0;
 }
 
@@ -197,16 +197,6 @@ last_words_new(struct last_words **ret_words)
 	return 0;
 }
 
-static int64_t
-life_ns(const struct last_words *words)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (now.tv_sec - words->started.tv_sec) * INT64_C(1000000000) + now.tv_nsec
-	    - words->started.tv_nsec;
-}
-
 int
 last_words_renew(struct last_words *words)
 {
@@ -222,7 +212,7 @@ last_words_renew(struct last_words *words)
 		words->pid = 0;
 		(void) close(bell_fd);
 		bell_fd = -1;
-		if (life_ns(words) < LIFE_NS)
+		if (clock_now_ns() - words->started_ns < LIFE_NS)
 			return -ECHILD;
 	}
 	r = program_make(words);

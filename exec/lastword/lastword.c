@@ -15,9 +15,9 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/lastword/last_words_shared.h"
 
 #define COPIES		2	/* The network may lose one. */
@@ -75,11 +75,9 @@ link_send(const struct last_words_message *message, size_t number)
 static void
 message_send(const struct last_words_message *message)
 {
-	const struct timespec pause = { .tv_nsec = PAUSE_NS };
-
 	for (int copy = 0; copy < COPIES && message->len <= sizeof message->frame; copy++) {
 		if (copy > 0)
-			(void) nanosleep(&pause, NULL);
+			clock_sleep(PAUSE_NS);
 		for (size_t i = 0; i < NET_LINKS_MAX; i++)
 			link_send(message, i);
 	}

@@ -12,12 +12,12 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/log/log.h"
 #include "exec/log/log_target.h"
 #include "exec/os/thread.h"
 
-#define MS_NS			UINT64_C(1000000)
 #define FILE_AGAIN_MS		5000u	/* until a file that did not open is tried again */
 #define FILE_LOOK_NS		(5000 * MS_NS)	/* between two looks for the file's name */
 #define SAY_AGAIN_NS		(60000 * MS_NS)	/* between two lines about failed writes */
@@ -57,15 +57,6 @@ static struct {
 	char path[CONFIG_TEXT_MAX];
 	int facility;
 } settings;
-
-static uint64_t
-now_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000 * MS_NS + (uint64_t) now.tv_nsec;
-}
 
 static void
 target_wake(const struct target *t)
@@ -109,7 +100,7 @@ open_error_text(int error)
 static void
 file_failed(struct file *file, int error)
 {
-	file->again_ns = now_ns() + FILE_AGAIN_MS * MS_NS;
+	file->again_ns = clock_now_ns() + FILE_AGAIN_MS * MS_NS;
 	if (file->open_failed)
 		return;
 	file->open_failed = true;
@@ -148,7 +139,7 @@ static bool
 file_is_lost(struct file *file)
 {
 	struct stat ours, named;
-	const uint64_t now = now_ns();
+	const uint64_t now = clock_now_ns();
 
 	if (file->fd < 0 || file->open_failed || now < file->look_ns)
 		return false;
@@ -170,7 +161,7 @@ file_tend(struct file *file)
 		memcpy(file->path, settings.path, sizeof file->path);
 		(void) pthread_mutex_unlock(&settings.lock);
 	}
-	if (wanted || file_is_lost(file) || (file->open_failed && now_ns() >= file->again_ns))
+	if (wanted || file_is_lost(file) || (file->open_failed && clock_now_ns() >= file->again_ns))
 		file_open(file);
 }
 
@@ -274,9 +265,9 @@ line_take(struct target *t, const struct log_record *record)
 	if (r == 0)
 		return;
 	t->lost_count++;
-	if (t->kind != LOG_TARGET_FILE || now_ns() < t->say_ns)
+	if (t->kind != LOG_TARGET_FILE || clock_now_ns() < t->say_ns)
 		return;
-	t->say_ns = now_ns() + SAY_AGAIN_NS;
+	t->say_ns = clock_now_ns() + SAY_AGAIN_NS;
 	log_trouble("The log file %s cannot be written: %s.", log_file.path, strerror(-r));
 }
 
@@ -439,19 +430,18 @@ log_target_file_fd(void)
 static bool
 target_wait(struct target *t, uint64_t patience_ns)
 {
-	const struct timespec pause = { .tv_nsec = (long) END_LOOK_NS };
-	uint64_t since_ns = now_ns();
+	uint64_t since_ns = clock_now_ns();
 	uint32_t written = 0;
 
 	while (!__atomic_load_n(&t->ended, __ATOMIC_ACQUIRE)) {
 		uint32_t count = __atomic_load_n(&t->written_count, __ATOMIC_RELAXED);
 
 		if (count != written)
-			since_ns = now_ns();
+			since_ns = clock_now_ns();
 		written = count;
-		if (now_ns() - since_ns > patience_ns)
+		if (clock_now_ns() - since_ns > patience_ns)
 			return false;
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(END_LOOK_NS);
 	}
 	return true;
 }

@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/syscall.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/log/recorder.h"
 
@@ -45,15 +45,6 @@ static uint64_t (*host_now_ns)(void);
 static int64_t wall_offset_ns;
 static pthread_key_t helper_key;		/* gives the ring back when its thread ends */
 static _Thread_local struct record_ring *own;
-
-static uint64_t
-clock_ns(clockid_t clock)
-{
-	struct timespec now;
-
-	(void) clock_gettime(clock, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
 
 /* --- the layout ------------------------------------------------------------------------------ */
 
@@ -101,7 +92,7 @@ recorder_records_at(void)
 static uint64_t
 record_now_ns(void)
 {
-	return host_now_ns != NULL ? host_now_ns() : clock_ns(CLOCK_MONOTONIC);
+	return host_now_ns != NULL ? host_now_ns() : clock_read_ns(CLOCK_MONOTONIC);
 }
 
 static void
@@ -115,7 +106,7 @@ head_fill(struct cs_record_head *h, const struct recorder_config *config, const 
 		.site_count = SITE_COUNT, .ring_count = RINGS,
 		.sites_at = l->sites_at, .rings_at = l->rings_at, .file_bytes = l->bytes,
 		.start_monotonic_ns = record_now_ns(),
-		.start_wall_ns = clock_ns(CLOCK_REALTIME),
+		.start_wall_ns = clock_read_ns(CLOCK_REALTIME),
 		.pid = (uint32_t) getpid(), .end = CS_RECORD_RUNNING,
 	};
 	(void) snprintf(h->release, sizeof h->release, "%s", config->release);
@@ -194,7 +185,7 @@ recorder_identify(uint32_t node_id, uint64_t incarnation)
 int64_t
 recorder_clock_look(uint64_t now_ns)
 {
-	uint64_t wall_ns = clock_ns(CLOCK_REALTIME), expected_ns;
+	uint64_t wall_ns = clock_read_ns(CLOCK_REALTIME), expected_ns;
 	int64_t change_ns = (int64_t) (wall_ns - now_ns) - wall_offset_ns;
 
 	if (change_ns < CLOCK_CHANGE_NS && change_ns > -CLOCK_CHANGE_NS)

@@ -22,13 +22,13 @@
  *   B4  A datagram that is too large for the path is dropped and counted.  Only one of at most
  *       `fragment_bytes_max` is sent again in fragments, because the caller has no smaller ones.
  */
+#include <corosync/util/clock.h>
 #include "exec/net/net_internal.h"
 
 #include <errno.h>
 #include <netinet/udp.h>
 #include <poll.h>
 #include <string.h>
-#include <time.h>
 
 #define BATCH_END	((uint16_t) NET_BATCH_MAX)	/* marks the end of a queue */
 #define TIMED_ENTRIES	16u
@@ -67,15 +67,6 @@ batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len)
 	queue->tail = at;
 }
 
-uint64_t
-net_clock_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000000000u + (uint64_t) now.tv_nsec;
-}
-
 /* The time until which that destination gets no trains; 0 when it may get them. */
 static uint64_t *
 plain_until_ns(struct net *net, uint16_t slot)
@@ -89,7 +80,7 @@ trains_allowed(struct net *net, uint16_t slot)
 {
 	uint64_t *until_ns = plain_until_ns(net, slot);
 
-	if (*until_ns != 0 && net_clock_ns() >= *until_ns)
+	if (*until_ns != 0 && clock_now_ns() >= *until_ns)
 		*until_ns = 0;		/* the path may have changed since */
 	return *until_ns == 0;
 }
@@ -202,7 +193,7 @@ static bool
 wait_for_room(struct net *net, bool socket_full)
 {
 	struct pollfd poll_fd = { .fd = net->fd[0], .events = POLLOUT };
-	uint64_t now_ns = net_clock_ns(), wait_ns;
+	uint64_t now_ns = clock_now_ns(), wait_ns;
 	struct timespec timeout = { 0 };
 
 	if (net->batch.patience == PATIENCE_NONE || net->batch.tests_size)
@@ -313,7 +304,7 @@ send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *
 		if (error != EPERM && ++*tries < NET_TRAIN_TRIES_MAX)
 			(void) evidence_read(net);
 		else
-			*plain_until_ns(net, train->slot) = net_clock_ns() + NET_PLAIN_NS;
+			*plain_until_ns(net, train->slot) = clock_now_ns() + NET_PLAIN_NS;
 		return SEND_AGAIN;
 	}
 	/* The error may belong to an older datagram, since the kernel reports it to the next
@@ -406,7 +397,7 @@ void
 batch_flush(struct net *net)
 {
 	struct batch *batch = &net->batch;
-	const uint64_t began_ns = batch->entry_count >= TIMED_ENTRIES ? net_clock_ns() : 0;
+	const uint64_t began_ns = batch->entry_count >= TIMED_ENTRIES ? clock_now_ns() : 0;
 	size_t count, at = 0, bytes = 0;
 
 	if (batch->entry_count == 0)
@@ -425,7 +416,7 @@ batch_flush(struct net *net)
 	}
 	batch_init(batch);
 	if (began_ns != 0)
-		net->sending_ns += net_clock_ns() - began_ns;
+		net->sending_ns += clock_now_ns() - began_ns;
 }
 
 void

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <corosync/util/clock.h>
 #include "exec/net/iba_keeper.h"
 
 #include <errno.h>
@@ -9,16 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <time.h>
 #include <unistd.h>
 
-#define MS			UINT64_C(1000000)
-#define OPEN_AGAIN_NS		(100 * MS)	/* after an error; many devices are back by then */
-#define OPEN_AGAIN_NS_MAX	(1000 * MS)
-#define STABLE_NS		(10000 * MS)	/* A port that lived longer is replaced at once. */
-#define FAILED_AGAIN_NS_MAX	(60000 * MS)	/* after many that lived shorter */
-#define JOIN_AGAIN_NS		(10000 * MS)
-#define JOIN_AGAIN_NS_MAX	(600000 * MS)
+#define OPEN_AGAIN_NS		(100 * MS_NS)	/* after an error; many devices are back by then */
+#define OPEN_AGAIN_NS_MAX	SEC_NS
+#define STABLE_NS		(10000 * MS_NS)	/* A port that lived longer is replaced at once. */
+#define FAILED_AGAIN_NS_MAX	(60000 * MS_NS)	/* after many that lived shorter */
+#define JOIN_AGAIN_NS		(10000 * MS_NS)
+#define JOIN_AGAIN_NS_MAX	(600000 * MS_NS)
 #define END_WAIT_S		2	/* for a driver that hangs, when the daemon ends */
 
 struct iba_keeper {
@@ -37,15 +36,6 @@ struct iba_keeper {
 };
 
 /* --- the thread --- */
-
-static uint64_t
-clock_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000 * MS + (uint64_t) now.tv_nsec;
-}
 
 static void
 report(struct iba_keeper *keeper, const struct iba_keeper_report *what)
@@ -72,7 +62,7 @@ lose(struct iba_keeper *keeper, const char *why)
 static void
 alone(struct iba_keeper *keeper, struct iba_keeper_report *of)
 {
-	keeper->join_at_ns = clock_ns() + keeper->join_wait_ns;
+	keeper->join_at_ns = clock_now_ns() + keeper->join_wait_ns;
 	of->event = KEEPER_ALONE;
 	if (keeper->join_wait_ns == JOIN_AGAIN_NS)
 		report(keeper, of);
@@ -126,7 +116,7 @@ port_open(struct iba_keeper *keeper)
 			report(keeper, &of);
 			memcpy(keeper->said, of.why, sizeof keeper->said);
 		}
-		keeper->open_at_ns = clock_ns() + keeper->open_wait_ns;
+		keeper->open_at_ns = clock_now_ns() + keeper->open_wait_ns;
 		keeper->open_wait_ns *= 2;
 		if (keeper->open_wait_ns > OPEN_AGAIN_NS_MAX)
 			keeper->open_wait_ns = OPEN_AGAIN_NS_MAX;
@@ -135,7 +125,7 @@ port_open(struct iba_keeper *keeper)
 	keeper->said[0] = '\0';
 	keeper->lost = false;
 	keeper->open_wait_ns = OPEN_AGAIN_NS;
-	keeper->opened_ns = clock_ns();
+	keeper->opened_ns = clock_now_ns();
 	keeper->join_at_ns = 0;
 	keeper->join_wait_ns = JOIN_AGAIN_NS;
 	of.session = config.session;
@@ -149,7 +139,7 @@ port_open(struct iba_keeper *keeper)
 static void
 port_close(struct iba_keeper *keeper)
 {
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 
 	if (keeper->port == NULL)
 		return;
@@ -210,12 +200,12 @@ obey(struct iba_keeper *keeper, const struct iba_keeper_order *order)
 static int
 wait_ms(const struct iba_keeper *keeper)
 {
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 	uint64_t due_ns = keeper->port == NULL ? keeper->open_at_ns : keeper->join_at_ns;
 
 	if (keeper->port != NULL && (keeper->lost || due_ns == 0))
 		return -1;
-	return now_ns >= due_ns ? 0 : (int) ((due_ns - now_ns + MS - 1) / MS);
+	return now_ns >= due_ns ? 0 : (int) ((due_ns - now_ns + MS_NS - 1) / MS_NS);
 }
 
 /* Waits for an order, for news of the port, and for what is due. */
@@ -246,7 +236,7 @@ turn(struct iba_keeper *keeper)
 static void
 due_do(struct iba_keeper *keeper)
 {
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 
 	if (keeper->port == NULL) {
 		if (now_ns >= keeper->open_at_ns)

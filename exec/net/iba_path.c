@@ -4,34 +4,24 @@
  * Which peers can be reached over the port.  Questions begin when there are frames to send, and the
  * ring sends at least a heartbeat.  A timer runs only while an answer is missing.
  */
+#include <corosync/util/clock.h>
 #include "exec/net/iba.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/timerfd.h>
-#include <time.h>
 
-#define MS		UINT64_C(1000000)
-#define LOOK_NS		(5 * MS)
-#define TIMER_NS	(20 * MS)	/* An active ring looks more often. */
-#define ASK_AGAIN_NS	(5 * MS)	/* and twice as long each time */
+#define LOOK_NS		(5 * MS_NS)
+#define TIMER_NS	(20 * MS_NS)	/* An active ring looks more often. */
+#define ASK_AGAIN_NS	(5 * MS_NS)	/* and twice as long each time */
 #define ASK_TRIES	4u
-#define GROUP_AGAIN_NS	(5 * MS)	/* one greeting of the group asks all its members */
-#define WAIT_NS		(100 * MS)	/* after a question without an answer */
-#define WAIT_NS_MAX	(30000 * MS)
-#define CHECK_NS	(200 * MS)	/* a path in use, and more with many peers */
-#define CHECK_PEER_NS	(1 * MS)
-#define DOUBT_PAUSE_NS	(100 * MS)	/* a lossy network repeats frames all the time */
-
-static uint64_t
-clock_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000 * MS + (uint64_t) now.tv_nsec;
-}
+#define GROUP_AGAIN_NS	(5 * MS_NS)	/* one greeting of the group asks all its members */
+#define WAIT_NS		(100 * MS_NS)	/* after a question without an answer */
+#define WAIT_NS_MAX	(30000 * MS_NS)
+#define CHECK_NS	(200 * MS_NS)	/* a path in use, and more with many peers */
+#define CHECK_PEER_NS	(1 * MS_NS)
+#define DOUBT_PAUSE_NS	(100 * MS_NS)	/* a lossy network repeats frames all the time */
 
 /* Lets the main loop call iba_paths_look() soon, or no more. */
 static void
@@ -276,7 +266,7 @@ iba_path_ask(struct net *net, uint16_t slot)
 		peer->told_absent = true;
 		return;
 	}
-	now_ns = clock_ns();
+	now_ns = clock_now_ns();
 	if (peer->waits || now_ns >= peer->ask_from_ns)
 		ask(net, slot, now_ns);
 }
@@ -287,7 +277,7 @@ void
 iba_path_doubt(struct net *net, uint16_t slot)
 {
 	const struct iba_peer *peer = &net->iba->peer[slot];
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 
 	if (iba_port_works(net->iba) && (peer->waits || now_ns >= peer->doubt_from_ns)
 	    && (peer->direct.works || peer->group.works))
@@ -343,7 +333,7 @@ void
 iba_paths_look(struct net *net)
 {
 	struct iba *iba = net->iba;
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 	bool fired = iba->timer_ns != 0 && now_ns >= iba->timer_ns;
 
 	if (!iba_port_works(iba)) {
@@ -379,7 +369,7 @@ answer_take(struct net *net, uint16_t slot, const struct iba_greeting *greeting)
 	peer->told_group = greeting->heard_group;
 	peer->direct.works |= hears_direct(peer);
 	peer->group.works |= hears_group(iba, peer);
-	now_ns = clock_ns();
+	now_ns = clock_now_ns();
 	/* The answer may be late, when the next question has been put off. */
 	if ((peer->direct.works || peer->group.works)
 	    && peer->ask_from_ns > check_due_ns(net, now_ns))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <corosync/util/clock.h>
 #include "exec/net/iba.h"
 
 #include <errno.h>
@@ -56,7 +57,7 @@ net_new(const struct net_config *config, struct net **ret_net)
 	net->notice_host = config->notice_host;
 	net->local = config->local;
 	net->dscp = config->dscp;
-	net->now_ns = config->now_ns != NULL ? config->now_ns : net_clock_ns;
+	net->now_ns = config->now_ns != NULL ? config->now_ns : clock_now_ns;
 	net->group = config->multicast;
 	net->frame_bytes_max = config->frame_bytes_max;
 	net->fragment_bytes_max = config->fragment_bytes_max;

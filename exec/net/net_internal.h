@@ -240,7 +240,6 @@ int socket_interface_find(const struct net_address *local, unsigned int *ret_ind
     unsigned int *ret_flags);
 
 /* batch.c */
-uint64_t net_clock_ns(void);
 void batch_init(struct batch *batch);
 void batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len);
 void batch_flush(struct net *net);

@@ -13,6 +13,7 @@
  * All frames have the same priority, because a token that overtakes data causes repetitions.  For
  * the same reason, the priority does not change while bulk data has a line for itself.
  */
+#include <corosync/util/clock.h>
 #include "exec/net/net_internal.h"
 
 #include <linux/sockios.h>
@@ -57,7 +58,7 @@ priority_choose(struct net *net, size_t bytes)
 
 	if (!p->yields && !must_wait(net, bytes))
 		return;
-	now_ns = net_clock_ns();
+	now_ns = clock_now_ns();
 	span_ns = now_ns - p->since_ns;
 	if (p->yields) {
 		cs_assert(p->period_ns >= PERIOD_MIN_NS && p->period_ns <= PERIOD_MAX_NS);

@@ -22,7 +22,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include <corosync/ipc/steady.h>
+#include <corosync/util/clock.h>
 
 #include "exec/ring/promises.h"
 #include "exec/os/clock.h"
@@ -48,8 +48,8 @@ left_ns(const struct promises_file *file, size_t i)
 {
 	const uint64_t until_ns = file->entry[i].until_ns;
 	const int64_t left = until_ns == 0 ? 0 : file->exact[i].until_ns == until_ns
-	    ? (int64_t) (file->exact[i].raw_ns - (uint64_t) steady_read_ns(CLOCK_MONOTONIC_RAW))
-	    : (int64_t) (until_ns - (uint64_t) steady_read_ns(CLOCK_MONOTONIC));
+	    ? (int64_t) (file->exact[i].raw_ns - clock_read_ns(CLOCK_MONOTONIC_RAW))
+	    : (int64_t) (until_ns - clock_read_ns(CLOCK_MONOTONIC));
 
 	return left > 0 ? (uint64_t) left : 0;
 }
@@ -154,7 +154,7 @@ promises_open(struct promises *promises, const char *run_dir, const char *state_
 
 	*promises = (struct promises) {
 		.path = path_make(run_dir), .fd = -1, .since_ns = shell_now_ns(),
-		.id = (uint64_t) steady_read_ns(CLOCK_REALTIME),
+		.id = clock_read_ns(CLOCK_REALTIME),
 	};
 	promises->has_found = holders_file_read(state_dir, &promises->found);
 	if (promises->path == NULL)
@@ -173,8 +173,8 @@ static void
 file_fill(struct promises_file *file, const struct totem_promises *table)
 {
 	const uint64_t now_ns = shell_now_ns();
-	const uint64_t monotonic_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC);
-	const uint64_t raw_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC_RAW);
+	const uint64_t monotonic_ns = clock_read_ns(CLOCK_MONOTONIC);
+	const uint64_t raw_ns = clock_read_ns(CLOCK_MONOTONIC_RAW);
 
 	for (size_t i = 0; i < TOTEM_NODES_MAX; i++) {
 		const uint64_t until_ns = table->entry[i].until_ns;

@@ -11,11 +11,12 @@
 #include <stdint.h>
 #include <qb/qbloop.h>
 
+#include <corosync/util/units.h>
 #include "exec/net/links.h"
 #include "exec/os/clock.h"
 #include "exec/totem/totem.h"
 
-#define SHELL_STORAGE_SLOW_NS	(UINT64_C(2) * 1000000000)
+#define SHELL_STORAGE_SLOW_NS	(2 * SEC_NS)
 #define SHELL_LINE_BYTES	4096u
 
 struct engines;

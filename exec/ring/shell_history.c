@@ -10,7 +10,6 @@
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 
-#define MS_NS		UINT64_C(1000000)
 #define PAUSE_NS	(100 * MS_NS)	/* a shorter delay is usual on a busy machine */
 #define LOOK_NS		(250 * MS_NS)
 #define ROUND_NS	(500 * MS_NS)	/* for each member, between two probes of a calm path */

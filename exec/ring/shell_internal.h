@@ -16,7 +16,7 @@
 #define SHELL_SEALING_MAX	16u
 /* Between two looks at the node list.  totem_hears() covers a longer time, so no frame is
  * missed. */
-#define SHELL_LOOK_NS		(UINT64_C(2) * 1000000000)
+#define SHELL_LOOK_NS		(2 * SEC_NS)
 /* After so many looks the log names nodes that were heard each time and are in no ring with this
  * one, or says that none was heard.  Even a slow ring should have formed by then. */
 #define SHELL_LOOKS		11u

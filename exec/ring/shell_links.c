@@ -18,7 +18,7 @@
 #define HEADERS_IPV6_BYTES	48u
 #define LINE_LOOK_NS		UINT64_C(5000000)
 #define LINE_LOOK_FRAMES	8u
-#define RETRY_NS		UINT64_C(1000000000)
+#define RETRY_NS		SEC_NS
 
 _Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
 

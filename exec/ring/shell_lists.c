@@ -17,10 +17,10 @@
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
-#define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
-#define ANY_PAUSE_NS	(UINT64_C(1) * 1000000000)	/* for all, as sources can be forged */
-#define OUTSIDE_PAUSE_NS (UINT64_C(300) * 1000000000)	/* between two lines of say_outside() */
-#define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / 1000000000))
+#define PAUSE_NS	(60 * SEC_NS)	/* between two lines about one source */
+#define ANY_PAUSE_NS	SEC_NS	/* for all, as sources can be forged */
+#define OUTSIDE_PAUSE_NS (300 * SEC_NS)	/* between two lines of say_outside() */
+#define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / SEC_NS))
 #define LINE_BYTES	1024u
 #define NODES_BYTES	512u
 #define NODE_BYTES	(80u + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))

@@ -14,10 +14,9 @@
 
 #define LINE_BYTES		2048u
 /* Between two similar lines: */
-#define NOTICE_PAUSE_NS		(UINT64_C(10) * 1000000000)
-#define MISTAKE_PAUSE_NS	(UINT64_C(60) * 1000000000)	/* about a wrong configuration */
-#define ANEW_PAUSE_NS		(UINT64_C(60) * 1000000000)	/* about rings of this node alone */
-#define MS_NS			UINT64_C(1000000)
+#define NOTICE_PAUSE_NS		(10 * SEC_NS)
+#define MISTAKE_PAUSE_NS	(60 * SEC_NS)	/* about a wrong configuration */
+#define ANEW_PAUSE_NS		(60 * SEC_NS)	/* about rings of this node alone */
 #define VERSION_SEALED		2u	/* exec/crypto/crypto.h */
 
 struct line {
@@ -465,7 +464,7 @@ slow_text(const struct totem_output *output, struct line *line)
 		add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
 		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
 		    " between it and the other nodes? Is its node id used twice? Is its disk"
-		    " slow?", output->node, output->value / (1000 * MS_NS));
+		    " slow?", output->node, output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_FAR)
 		add(line, "Node %" PRIu32 " is too far away for this ring: its round trip takes %"
 		    PRIu64 " ms. It stays outside until its line is faster, because it would delay"
@@ -520,13 +519,13 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		add(line, "FAILED TO RECEIVE: some messages do not reach node %" PRIu32
 		    ", although the token does. The ring continues without it for %" PRIu64
 		    " s, or until its corosync is restarted.", output->node,
-		    output->value / (1000 * MS_NS));
+		    output->value / SEC_NS);
 		lost_add(line, shell, "its path");
 		break;
 	case TOTEM_NOTICE_NOT_RECEIVED:
 		add(line, "FAILED TO RECEIVE: some messages of this node reach no other node,"
 		    " although the token does. This node leaves the ring for %" PRIu64
-		    " s, or until its corosync is restarted.", output->value / (1000 * MS_NS));
+		    " s, or until its corosync is restarted.", output->value / SEC_NS);
 		lost_add(line, shell, "this node's path");
 		break;
 	case TOTEM_NOTICE_ACCUSED:
@@ -539,7 +538,7 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		add(line, "FAILED TO RECEIVE: node %" PRIu32 " excludes members that some messages"
 		    " do not reach. These messages do not reach this node either, so it continues"
 		    " with those members for %" PRIu64 " s.", output->node,
-		    output->value / (1000 * MS_NS));
+		    output->value / SEC_NS);
 		lost_add(line, shell, "the path between two parts of the network");
 		break;
 	case TOTEM_NOTICE_UNANSWERED:

@@ -11,7 +11,7 @@
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
-#define MOVE_NS		UINT64_C(1000000000)	/* by then a member listens at its new address */
+#define MOVE_NS		SEC_NS	/* by then a member listens at its new address */
 
 /* A removed node keeps its address as long as it is a member, because the token goes through it.
  * Learned addresses are kept as long as totem knows the node. */

@@ -11,8 +11,8 @@
 
 #include "exec/ring/shell_internal.h"
 
-#define PAUSE_NS	(UINT64_C(60) * 1000000000)	/* between two lines about one source */
-#define LATE_NS		UINT64_C(1000000000)	/* frames with a former key may be on the way */
+#define PAUSE_NS	(60 * SEC_NS)	/* between two lines about one source */
+#define LATE_NS		SEC_NS	/* frames with a former key may be on the way */
 
 /* Returns the place that limits this line.  NULL: the log has this line already, or too many about
  * other sources. */

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/units.h>
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
@@ -399,7 +400,7 @@ rings_trim(struct engines *set, uint64_t now_ns)
 {
 	if (now_ns < set->rings_trim_ns)
 		return;
-	set->rings_trim_ns = now_ns + UINT64_C(1000000000);
+	set->rings_trim_ns = now_ns + SEC_NS;
 	for (size_t i = 0; i < set->count; i++)
 		ipc_server_trim(set->host[i]->server);
 }

@@ -7,6 +7,7 @@
 #include <syslog.h>
 
 #include <corosync/ipc/link.h>
+#include <corosync/util/units.h>
 
 #include "exec/config/config.h"
 #include "exec/log/recorder.h"
@@ -15,7 +16,7 @@
 #include "exec/services/engines_internal.h"
 #include "exec/stats/stats.h"
 
-#define DENIED_PAUSE_NS	(UINT64_C(10) * 1000000000)	/* between two log lines about it */
+#define DENIED_PAUSE_NS	(10 * SEC_NS)	/* between two log lines about it */
 
 static int
 on_authorise(void *argument, uid_t uid, gid_t gid, pid_t pid)
@@ -199,7 +200,7 @@ host_serve(struct cs_host *host)
 		.gives_way = (host->engine.flags & CS_ENGINE_LOCAL) != 0,
 		.in_place = (host->engine.flags & CS_ENGINE_IN_PLACE) != 0,
 		.backlog_bytes_max = (size_t) set->config.config->client_backlog_bytes,
-		.grace_ns = set->config.config->client_grace_ms * UINT64_C(1000000),
+		.grace_ns = set->config.config->client_grace_ms * MS_NS,
 		.clients_max = &set->config.config->client_limit,
 		.thread_start = thread_start,
 	};

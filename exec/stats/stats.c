@@ -5,14 +5,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/os/clock.h"
 #include "exec/stats/stats_internal.h"
 #include "exec/stats/token_watch.h"
 
-#define MS_NS			UINT64_C(1000000)
 #define GATHER_COUNT_MAX	3u	/* the same limit as in the other generations */
 
 /* --- where the values are --- */
@@ -486,13 +485,10 @@ stats_departures(struct stats *stats, const struct totem_configuration *config)
 void
 stats_pause(struct stats *stats, uint64_t late_ns)
 {
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_REALTIME, &now);
 	memmove(&stats->pauses[1], &stats->pauses[0],
 	    (STATS_PAUSES_MAX - 1) * sizeof stats->pauses[0]);
 	stats->pauses[0] = (struct stats_pause) { .late_us = late_ns / 1000,
-	    .timestamp_ms = (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / MS_NS };
+	    .timestamp_ms = clock_read_ns(CLOCK_REALTIME) / MS_NS };
 	if (stats->pause_count < STATS_PAUSES_MAX)
 		stats->pause_count++;
 }

@@ -9,6 +9,7 @@
 
 #include <corosync/corotypes.h>
 #include <corosync/ipc/votequorum_wire.h>
+#include <corosync/util/units.h>
 
 #include "exec/vqsim/cluster.h"
 
@@ -402,7 +403,7 @@ device_wait(struct cs_host *node)
 
 	if (store_get(node, "quorum.device.timeout", &value) == 0 && value.type == CS_VALUE_UINT32)
 		memcpy(&timeout_ms, value.data, sizeof timeout_ms);
-	cluster_wait(node->cluster, timeout_ms * UINT64_C(1000000));
+	cluster_wait(node->cluster, timeout_ms * MS_NS);
 }
 
 static void

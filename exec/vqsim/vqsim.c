@@ -13,13 +13,12 @@
 #include <unistd.h>
 
 #include <corosync/corotypes.h>
+#include <corosync/util/units.h>
 
 #include "exec/config/config.h"
 #include "exec/config/keys.h"
 #include "exec/vqsim/cluster.h"
 
-#define SECOND_NS	UINT64_C(1000000000)
-#define MS_NS		UINT64_C(1000000)
 #define WORDS_MAX	64u
 #define LINE_BYTES	1024u
 
@@ -488,7 +487,7 @@ main(int argc, char **argv)
 			return 1;
 		}
 	}
-	session.cluster.now_ns = SECOND_NS;
+	session.cluster.now_ns = SEC_NS;
 	if (!configuration_read(&session, file))
 		return 1;
 	for (size_t i = 0; i < session.cluster.node_count; i++)

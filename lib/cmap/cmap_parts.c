@@ -5,8 +5,8 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "lib/cmap/cmap_private.h"
 
 #define PAGE_LIFE_NS	20000000	/* keys that were fetched earlier are fetched again */
@@ -16,7 +16,7 @@
 struct iteration {
 	struct cmap_part part;
 	pthread_mutex_t lock;		/* protects the members below */
-	struct timespec fetched;
+	uint64_t fetched_ns;
 	uint32_t changes;		/* of this process, when this page was fetched */
 	struct cmap_cursor cursor;
 };
@@ -68,17 +68,15 @@ cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cma
 static void
 page_check(struct iteration *iteration)
 {
-	struct timespec now;
+	const uint64_t now_ns = clock_read_ns(CLOCK_MONOTONIC_COARSE);
 	const uint32_t changes = cmap_changes();
 
-	(void) clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
 	if (iteration->cursor.left > 0 && iteration->changes == changes
-	    && (now.tv_sec - iteration->fetched.tv_sec) * INT64_C(1000000000) + now.tv_nsec -
-	    iteration->fetched.tv_nsec < PAGE_LIFE_NS)
+	    && now_ns - iteration->fetched_ns < PAGE_LIFE_NS)
 		return;
 	cmap_cursor_forget(&iteration->cursor);
 	iteration->changes = changes;
-	iteration->fetched = now;
+	iteration->fetched_ns = now_ns;
 }
 
 cs_error_t

@@ -6,8 +6,8 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "lib/cpg/cpg_private.h"
 
 /* When so many percent of the ring to the daemon are in use, senders should wait. */
@@ -159,7 +159,6 @@ say_open(struct cpg *cpg)
 static cs_error_t
 cpg_restore(void *object)
 {
-	const struct timespec pause = { .tv_nsec = JOIN_PAUSE_NS };
 	struct cpg *cpg = object;
 	struct cpg_wire_reply reply;
 	unsigned int tries = 0;
@@ -171,7 +170,7 @@ cpg_restore(void *object)
 		return error;
 	while ((error = cpg_call(cpg, CPG_CALL_JOIN, &cpg->member_of, sizeof cpg->member_of, &reply,
 	    sizeof reply)) == CS_ERR_TRY_AGAIN && ++tries < JOIN_TRIES)
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(JOIN_PAUSE_NS);
 	if (error == CS_OK)
 		joined_set(cpg, true, reply.pid);
 	return error;

@@ -9,8 +9,8 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "lib/cpg/cpg_private.h"
 
 #define PARTS_ON_STACK	16u
@@ -60,9 +60,7 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 static void
 wait_a_little(void)
 {
-	struct timespec time = { .tv_nsec = LARGE_WAIT_NS };
-
-	(void) nanosleep(&time, NULL);
+	clock_sleep(LARGE_WAIT_NS);
 	(void) client_read_ahead();
 }
 

@@ -14,13 +14,7 @@
 #define RECONNECT_NS	(50 * MS_NS)
 #define RESEND_NS	MS_NS
 #define EVENTS_MAX	64		/* between two chances for the other threads */
-#define WAIT_NS_MAX	(1000 * MS_NS)
-
-static struct timespec
-timespec_of(uint64_t ns)
-{
-	return (struct timespec) { (time_t) (ns / 1000000000), (long) (ns % 1000000000) };
-}
+#define WAIT_NS_MAX	SEC_NS
 
 void
 shell_wake(const struct replica *replica)
@@ -147,7 +141,7 @@ events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
 {
 	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns(replica);
 	const uint64_t wait_ns = least(most(next_ns, now_ns) - now_ns, limit_ns);
-	const struct timespec wait = timespec_of(wait_ns);
+	const struct timespec wait = clock_timespec(wait_ns);
 	const bool announce = jobs_announce(replica);
 	eventfd_t count;
 

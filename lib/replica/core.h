@@ -9,9 +9,9 @@
 #define REPLICA_CORE_H
 #include <sys/queue.h>
 
+#include <corosync/util/units.h>
 #include "lib/replica/log.h"
 
-#define MS_NS		UINT64_C(1000000)
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
 #define WHY_WAITING	"The replica waits for answers from a majority."

@@ -5,7 +5,6 @@
  */
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -38,7 +37,7 @@ status_export(struct replica *replica)
 	struct replica_status status = replica->core.status;
 
 	if (status.leader_until_ns != 0) {
-		const uint64_t monotonic_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC);
+		const uint64_t monotonic_ns = clock_read_ns(CLOCK_MONOTONIC);
 		const uint64_t now_ns = shell_now_ns(replica);
 		const uint64_t left_ns = most(status.leader_until_ns, now_ns) - now_ns;
 
@@ -131,7 +130,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 {
 	struct epoll_event event = { .events = EPOLLIN };
 	struct core_settings settings = {
-		.first_term = (uint64_t) steady_read_ns(CLOCK_REALTIME) / MS_NS,
+		.first_term = clock_read_ns(CLOCK_REALTIME) / MS_NS,
 		.lease_ns = (options->lease_ms != 0 ? options->lease_ms : LEASE_MS_DEFAULT) * MS_NS,
 		.piece_bytes = 256u << 10, .keep_bytes = 16u << 20, .log_bytes_max = 2u << 30,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
@@ -199,9 +198,7 @@ replica_initialize(replica_handle_t *handle, const char *name,
 cs_error_t
 replica_finalize(replica_handle_t handle)
 {
-	const uint64_t limit_ns = (uint64_t) steady_read_ns(CLOCK_MONOTONIC) + LEAVE_WAIT_NS;
-	const struct timespec limit = { (time_t) (limit_ns / 1000000000),
-	    (long) (limit_ns % 1000000000) };
+	const struct timespec limit = clock_timespec(clock_now_ns() + LEAVE_WAIT_NS);
 	struct replica *replica = replica_enter(handle);
 
 	if (replica == NULL)

@@ -81,13 +81,13 @@ stage_change(enum sam_stage from, enum sam_stage to)
 static cs_error_t
 keys_wait(cs_error_t error)
 {
-	const uint64_t end_ns = sam_now_ns() + SAM_SHOW_NS;
-	const uint64_t quarter_ns = sam.interval_ms * SAM_MS_NS / 4;
+	const uint64_t end_ns = clock_now_ns() + SAM_SHOW_NS;
+	const uint64_t quarter_ns = sam.interval_ms * MS_NS / 4;
 	const uint64_t slice_ns = quarter_ns > 0 && quarter_ns < KEYS_LOOK_NS ? quarter_ns
 	    : KEYS_LOOK_NS;
 
 	while (error == CS_OK && __atomic_load_n(&sam.page->unshown, __ATOMIC_SEQ_CST) != 0
-	    && sam_now_ns() < end_ns) {
+	    && clock_now_ns() < end_ns) {
 		sam_word_wait(&sam.page->unshown, 1, (long) slice_ns);
 		sam_check_send(&sam);
 	}

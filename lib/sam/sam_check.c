@@ -29,7 +29,7 @@ sam_check_send(const struct sam *sam)
 {
 	static const struct sam_message message = { .what = SAM_TELL_CHECK };
 
-	__atomic_store_n(&sam->page->checked_ns, sam_now_ns(), __ATOMIC_SEQ_CST);
+	__atomic_store_n(&sam->page->checked_ns, clock_now_ns(), __ATOMIC_SEQ_CST);
 	if (__atomic_exchange_n(&sam->page->check_wanted, 0, __ATOMIC_SEQ_CST) != 0)
 		(void) sam_message_send(&sam->channel, &message, -1, /* wait= */ false);
 	/* The kernel ends the process with its supervisor, unless it has changed its user since. */
@@ -41,10 +41,7 @@ sam_check_send(const struct sam *sam)
 static bool
 quarter_wait(unsigned int round, uint64_t end_ns)
 {
-	const struct timespec end = {
-		.tv_sec = (time_t) (end_ns / UINT64_C(1000000000)),
-		.tv_nsec = (long) (end_ns % UINT64_C(1000000000)),
-	};
+	const struct timespec end = clock_timespec(end_ns);
 	bool on;
 
 	(void) pthread_mutex_lock(&check.lock);
@@ -62,7 +59,7 @@ check_run(void *argument)
 	const struct sam *sam = check.sam;
 	const sam_hc_callback_t callback = sam->callback;
 	const unsigned int round = (unsigned int) (uintptr_t) argument;
-	const uint64_t quarter_ns = sam->interval_ms * SAM_MS_NS / CHECKS_PER_INTERVAL;
+	const uint64_t quarter_ns = sam->interval_ms * MS_NS / CHECKS_PER_INTERVAL;
 	unsigned int count = 0;
 
 	do {
@@ -73,7 +70,7 @@ check_run(void *argument)
 			break;
 		}
 		sam_check_send(sam);
-	} while (quarter_wait(round, sam_now_ns() + quarter_ns));
+	} while (quarter_wait(round, clock_now_ns() + quarter_ns));
 	return NULL;
 }
 

@@ -11,7 +11,7 @@
 #include "lib/sam/sam_supervisor.h"
 
 #define RETRY_SOON_NS	UINT64_C(50000000)	/* a daemon that restarts is soon back */
-#define RETRY_NS	UINT64_C(1000000000)
+#define RETRY_NS	SEC_NS
 /* The daemon logs when it refuses a user.  If it is not needed, the time between two attempts then
  * doubles up to this. */
 #define REFUSED_MAX_NS	UINT64_C(3600000000000)

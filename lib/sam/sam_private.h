@@ -31,14 +31,13 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
-#include <time.h>
 
 #pragma GCC visibility push(default)
 #include <corosync/sam.h>
+#include <corosync/util/clock.h>
 #pragma GCC visibility pop
 
 #define SAM_DATA_BYTES_MAX	((size_t) 1 << 30)
-#define SAM_MS_NS		UINT64_C(1000000)
 /* A daemon that has not updated the keys after this time is not waited for until it answers. */
 #define SAM_SHOW_NS		UINT64_C(500000000)
 
@@ -85,15 +84,6 @@ struct sam {
 	struct sam_channel channel;
 	pid_t pid, supervisor;		/* set in each instance; 0 in the supervisor */
 };
-
-static inline uint64_t
-sam_now_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
 
 /* --- messages --- */
 

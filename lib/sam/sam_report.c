@@ -15,7 +15,7 @@
 
 #define CHECK_GAP_NS	UINT64_C(100000000)	/* or half an interval, if that is less */
 /* A process that has closed its socket cannot wake the supervisor with a health check. */
-#define CHECK_LOOK_NS	UINT64_C(1000000000)
+#define CHECK_LOOK_NS	SEC_NS
 #define END_LOOK_MS	20
 
 static void
@@ -52,7 +52,7 @@ tell(struct supervisor *s, bool confirm)
 
 	(void) snprintf(process.name, sizeof process.name, "%s", program_invocation_short_name);
 	(void) snprintf(process.failure, sizeof process.failure, "%s", s->failure);
-	s->told_ns = sam_now_ns();
+	s->told_ns = clock_now_ns();
 	s->told_check_ns = process.checked_ns;
 	sam_daemon_tell(&s->daemon, &process, confirm, s->told_ns);
 }
@@ -78,7 +78,7 @@ void
 sam_report_announce(struct supervisor *s)
 {
 	connection_hurry(s);
-	unshown_set(s, s->daemon.welcome || sam_daemon_is_awaited(&s->daemon, sam_now_ns()));
+	unshown_set(s, s->daemon.welcome || sam_daemon_is_awaited(&s->daemon, clock_now_ns()));
 }
 
 /* --- health checks --- */
@@ -86,7 +86,7 @@ sam_report_announce(struct supervisor *s)
 static uint64_t
 check_due_ns(const struct supervisor *s)
 {
-	const uint64_t half_ns = s->sam->interval_ms * SAM_MS_NS / 2;
+	const uint64_t half_ns = s->sam->interval_ms * MS_NS / 2;
 
 	return s->told_ns + (half_ns > 0 && half_ns < CHECK_GAP_NS ? half_ns : CHECK_GAP_NS);
 }
@@ -112,8 +112,8 @@ sam_report_plan(struct supervisor *s, uint64_t now_ns)
 		return shows ? check_due_ns(s) : SAM_NEVER;
 	/* A health check that came before the wish was set has woken nobody. */
 	checked_ns = __atomic_load_n(&page->checked_ns, __ATOMIC_SEQ_CST);
-	if (checked_ns > s->told_check_ns && checked_ns <= sam_now_ns())
-		return now_ns + SAM_MS_NS;
+	if (checked_ns > s->told_check_ns && checked_ns <= clock_now_ns())
+		return now_ns + MS_NS;
 	return now_ns + CHECK_LOOK_NS;
 }
 
@@ -122,7 +122,7 @@ sam_report_plan(struct supervisor *s, uint64_t now_ns)
 void
 sam_report_end(struct supervisor *s, bool failed)
 {
-	const uint64_t now_ns = sam_now_ns();
+	const uint64_t now_ns = clock_now_ns();
 
 	sam_daemon_end(&s->daemon, failed, now_ns);
 	unshown_set(s, sam_daemon_is_awaited(&s->daemon, now_ns));
@@ -131,12 +131,12 @@ sam_report_end(struct supervisor *s, bool failed)
 void
 sam_report_wait(struct supervisor *s)
 {
-	const uint64_t end_ns = sam_now_ns() + SAM_SHOW_NS;
+	const uint64_t end_ns = clock_now_ns() + SAM_SHOW_NS;
 
-	while (sam_daemon_is_awaited(&s->daemon, sam_now_ns()) && sam_now_ns() < end_ns) {
+	while (sam_daemon_is_awaited(&s->daemon, clock_now_ns()) && clock_now_ns() < end_ns) {
 		struct pollfd poller = { .fd = sam_daemon_fd(&s->daemon), .events = POLLIN };
 
 		(void) poll(&poller, 1, END_LOOK_MS);
-		(void) sam_daemon_step(&s->daemon, sam_now_ns());
+		(void) sam_daemon_step(&s->daemon, clock_now_ns());
 	}
 }

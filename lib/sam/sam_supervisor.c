@@ -77,7 +77,7 @@ is_replaced(const struct supervisor *s)
 static void
 instance_ended(struct supervisor *s)
 {
-	const uint64_t now_ns = sam_now_ns();
+	const uint64_t now_ns = clock_now_ns();
 
 	/* Without SAM, this signal would have ended the program. */
 	if (WIFSIGNALED(s->status) && sigismember(&s->received, WTERMSIG(s->status)) == 1)
@@ -112,7 +112,7 @@ gone_add(struct supervisor *s, pid_t pid)
 static void
 spare_drop(struct supervisor *s)
 {
-	s->spare_ns = sam_now_ns() + SPARE_NS;
+	s->spare_ns = clock_now_ns() + SPARE_NS;
 	if (s->spare.pid == 0)
 		return;
 	(void) close(s->spare.channel.fd);	/* so it ends */
@@ -171,7 +171,7 @@ quorum_look(struct supervisor *s)
 	if (__atomic_exchange_n(word, quorate, __ATOMIC_SEQ_CST) != quorate && quorate != 0)
 		sam_word_wake(word);
 	if (s->now.pid != 0 && s->state == SAM_STATE_RUNNING && quorum_lacks(s)) {
-		sam_watch_doom(&s->watch, sam_now_ns());
+		sam_watch_doom(&s->watch, clock_now_ns());
 		warn(s, "quorum was lost");
 	}
 }
@@ -189,7 +189,7 @@ start(struct supervisor *s)
 		/* A handler of the program has got the signal, and the program wants to end. */
 		return s->ending ? CS_ERR_INTERRUPT : CS_ERR_TRY_AGAIN;
 	}
-	sam_watch_begin(&s->watch, s->sam->interval_ms, sam_now_ns());
+	sam_watch_begin(&s->watch, s->sam->interval_ms, clock_now_ns());
 	sam_report_state(s, SAM_STATE_RUNNING);
 	return CS_OK;
 }
@@ -198,7 +198,7 @@ start(struct supervisor *s)
 static void
 stop(struct supervisor *s)
 {
-	s->checked = sam_watch_is_obeyed(&s->watch, sam_now_ns());
+	s->checked = sam_watch_is_obeyed(&s->watch, clock_now_ns());
 	if (!s->watch.doomed)			/* that one must still end in time */
 		sam_watch_end(&s->watch);
 	sam_report_state(s, s->checked ? SAM_STATE_FAILED : SAM_STATE_STOPPED);
@@ -269,7 +269,7 @@ messages_read(struct supervisor *s)
 			crash(s, (int) message.value);
 		} else if (message.what == SAM_TELL_UNWELL) {
 			if (s->state == SAM_STATE_RUNNING) {
-				sam_watch_doom(&s->watch, sam_now_ns());
+				sam_watch_doom(&s->watch, clock_now_ns());
 				warn(s, "its callback reported a failure");
 			}
 		} else if (message.what != SAM_TELL_CHECK) {
@@ -368,7 +368,7 @@ signals_read(struct supervisor *s)
 		const bool from_kernel = info.ssi_code == SI_KERNEL;
 
 		if (number == SIGCONT)
-			sam_watch_resume(&s->watch, sam_now_ns());
+			sam_watch_resume(&s->watch, clock_now_ns());
 		if (number == SIGCHLD || number == SIGCONT)
 			continue;
 		(void) sigaddset(&s->received, number);
@@ -395,9 +395,9 @@ spare_is_wanted(const struct supervisor *s)
 static int
 spare_look(struct supervisor *s)
 {
-	if (!spare_is_wanted(s) || sam_now_ns() < s->spare_ns)
+	if (!spare_is_wanted(s) || clock_now_ns() < s->spare_ns)
 		return 1;
-	s->spare_ns = sam_now_ns() + SPARE_NS;		/* if this fails */
+	s->spare_ns = clock_now_ns() + SPARE_NS;		/* if this fails */
 	return sam_instance_new(s->sam, &s->signals, 0, s->now.channel.fd, &s->spare,
 	    &s->number) != 0;
 }
@@ -423,7 +423,7 @@ instance_next(struct supervisor *s)
 	}
 	s->restarts += s->begun_ns != 0;
 	s->number = number;
-	s->begun_ns = sam_now_ns();
+	s->begun_ns = clock_now_ns();
 	s->spare_ns = s->begun_ns + SPARE_NS;
 	s->checked = false;
 	(void) sigemptyset(&s->received);
@@ -452,17 +452,14 @@ sleep_until_event(struct supervisor *s)
 		deadline_ns = s->spare_ns;
 	if (s->now.pid != 0 && sam_watch_deadline(&s->watch) < deadline_ns)
 		deadline_ns = sam_watch_deadline(&s->watch);
-	now_ns = sam_now_ns();
+	now_ns = clock_now_ns();
 	report_ns = sam_report_plan(s, now_ns);
 	if (report_ns < deadline_ns)
 		deadline_ns = report_ns;
 	deadline_ns = deadline_ns > now_ns ? deadline_ns - now_ns : 0;
-	if (deadline_ns > UINT64_C(3600000000000))
-		deadline_ns = UINT64_C(3600000000000);	/* an hour fits into each time_t */
-	timeout = (struct timespec) {
-		.tv_sec = (time_t) (deadline_ns / UINT64_C(1000000000)),
-		.tv_nsec = (long) (deadline_ns % UINT64_C(1000000000)),
-	};
+	if (deadline_ns > 3600 * SEC_NS)
+		deadline_ns = 3600 * SEC_NS;	/* an hour fits into each time_t */
+	timeout = clock_timespec(deadline_ns);
 	(void) ppoll(pollers, sizeof pollers / sizeof pollers[0], &timeout, NULL);
 }
 
@@ -473,15 +470,15 @@ supervise_instance(struct supervisor *s)
 	uint64_t checked_ns, now_ns;
 	int r = 1;
 
-	while (r != 0 && (s->now.pid != 0 || sam_now_ns() < s->next_ns)) {
+	while (r != 0 && (s->now.pid != 0 || clock_now_ns() < s->next_ns)) {
 		sleep_until_event(s);
 		/* The times are read before the signals.  If the job is stopped between here and
 		 * health_look(), SIGCONT is then seen before that time counts. */
 		checked_ns = __atomic_load_n(&s->sam->page->checked_ns, __ATOMIC_RELAXED);
-		now_ns = sam_now_ns();
+		now_ns = clock_now_ns();
 		messages_read(s);
 		signals_read(s);
-		if (sam_daemon_step(&s->daemon, sam_now_ns()))
+		if (sam_daemon_step(&s->daemon, clock_now_ns()))
 			sam_report(s);
 		quorum_look(s);
 		health_look(s, checked_ns, now_ns);
@@ -515,7 +512,7 @@ sam_supervise(struct sam *sam, unsigned int *ret_instance)
 		if (r != 0)
 			r = instance_next(s);
 		if (r < 0)
-			s->next_ns = sam_now_ns() + FORK_AGAIN_NS;
+			s->next_ns = clock_now_ns() + FORK_AGAIN_NS;
 	}
 	*ret_instance = s->number;
 	return 0;

@@ -7,22 +7,22 @@
 #include "lib/sam/sam_supervisor.h"
 
 /* From the warning to SIGKILL, when there is no interval. */
-#define WARNING_NS	UINT64_C(1000000000)
+#define WARNING_NS	SEC_NS
 /* A process that goes on for so many intervals after a warning has not obeyed it. */
 #define OBEY_INTERVALS	2u
 
 /* Restarts are immediate until more than QUICK_MAX instances in a row have lived less than
  * QUICK_NS. */
 #define QUICK_MAX	10u
-#define QUICK_NS	UINT64_C(1000000000)
+#define QUICK_NS	SEC_NS
 #define DELAY_NS	UINT64_C(10000000)	/* doubles with each further one */
-#define DELAY_MAX_NS	UINT64_C(1000000000)
+#define DELAY_MAX_NS	SEC_NS
 
 void
 sam_watch_begin(struct sam_watch *watch, uint64_t interval_ms, uint64_t now_ns)
 {
 	*watch = (struct sam_watch) {
-		.interval_ns = interval_ms * SAM_MS_NS, .since_ns = now_ns,
+		.interval_ns = interval_ms * MS_NS, .since_ns = now_ns,
 	};
 }
 

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "tools/common/links.h"
 #include "tools/common/patience.h"
 #include "tools/top/top.h"
@@ -331,11 +331,9 @@ links_get(const struct source *source, struct view *view)
 static cs_error_t
 view_fill(struct source *source, struct view *view)
 {
-	struct timespec now;
 	cs_error_t error;
 
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	view->time_ns = (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
+	view->time_ns = clock_now_ns();
 	for (enum count i = 0; i < COUNT_COUNT; i++)
 		view->known[i] = number_get(source->stats, count_info[i].key, &view->count[i]);
 	string_get(source->stats, "stats.srp.window_limit", view->limit, sizeof view->limit);

@@ -7,6 +7,7 @@
 #include "config.h"
 #include <stdlib.h>
 
+#include <corosync/util/clock.h>
 #include "tools/top/top.h"
 
 #ifdef HAVE_NCURSES
@@ -14,7 +15,6 @@
 #include <pthread.h>
 #include <signal.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "tools/common/trouble.h"
@@ -31,15 +31,6 @@ static struct {
 	unsigned int interval_ms;
 } shared = { .lock = PTHREAD_MUTEX_INITIALIZER, .error = CS_OK };
 
-static uint64_t
-time_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
-
 /* Views before and after a restart of the daemon are not compared. */
 static void
 answer_take(struct view *view, cs_error_t error)
@@ -52,7 +43,7 @@ answer_take(struct view *view, cs_error_t error)
 		(void) view_free(shared.now);
 	shared.now = view;
 	shared.error = error;
-	shared.answered_ns = time_ns();
+	shared.answered_ns = clock_now_ns();
 	shared.fresh = true;
 	(void) pthread_mutex_unlock(&shared.lock);
 }
@@ -60,8 +51,6 @@ answer_take(struct view *view, cs_error_t error)
 static void *
 reader(void *argument)
 {
-	struct timespec pause = { .tv_sec = shared.interval_ms / 1000,
-	    .tv_nsec = (long) (shared.interval_ms % 1000) * 1000000 };
 	struct source source = { .keys = 0 };
 	unsigned int count = 0;
 
@@ -69,11 +58,11 @@ reader(void *argument)
 	for (;;) {
 		struct view *view = NULL;
 		cs_error_t error = view_read(&source, &view);
-		struct timespec soon = { .tv_nsec = 300000000 };
 
 		answer_take(view, error);
 		/* The second view comes soon, because rates need two. */
-		(void) nanosleep(count++ == 0 && shared.interval_ms > 300 ? &soon : &pause, NULL);
+		clock_sleep((count++ == 0 && shared.interval_ms > 300 ? 300 : shared.interval_ms)
+		    * MS_NS);
 	}
 	return NULL;
 }
@@ -126,7 +115,7 @@ screen_draw(void)
 	uint64_t silent_ms;
 
 	(void) pthread_mutex_lock(&shared.lock);
-	silent_ms = (time_ns() - shared.answered_ns) / 1000000;
+	silent_ms = (clock_now_ns() - shared.answered_ns) / MS_NS;
 	(void) erase();
 	if (shared.now != NULL)
 		page_write(&page, shared.now, shared.before);
@@ -159,7 +148,7 @@ is_due(uint64_t drawn_ns)
 	(void) pthread_mutex_lock(&shared.lock);
 	fresh = shared.fresh;
 	(void) pthread_mutex_unlock(&shared.lock);
-	return fresh || time_ns() - drawn_ns >= UINT64_C(1000000000);
+	return fresh || clock_now_ns() - drawn_ns >= SEC_NS;
 }
 
 static volatile sig_atomic_t ended;
@@ -212,7 +201,7 @@ screen_run(unsigned int interval_ms)
 	(void) sigaction(SIGINT, &action, NULL);
 	(void) sigaction(SIGHUP, &action, NULL);
 	shared.interval_ms = interval_ms;
-	shared.answered_ns = time_ns();
+	shared.answered_ns = clock_now_ns();
 	if (pthread_create(&thread, NULL, reader, NULL) != 0) {
 		(void) endwin();
 		(void) fputs(PROGRAM ": there is no memory for a thread\n", stderr);
@@ -220,7 +209,7 @@ screen_run(unsigned int interval_ms)
 	}
 	while (ended == 0 && key != 'q' && key != 'Q') {
 		if (key != ERR || is_due(drawn_ns)) {
-			drawn_ns = time_ns();
+			drawn_ns = clock_now_ns();
 			screen_draw();
 		}
 		key = getch();

@@ -8,10 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/units.h>
 #include "exec/engines/cmap/cmap_engine.h"
 
 #define HASH_SIZE_FIRST		64u
-#define POLL_NS			1000000000u
+#define POLL_NS			SEC_NS
 
 static struct cmap_trackers *
 hash_slot(const struct cmap *cmap, uint64_t id)

@@ -12,7 +12,7 @@
 
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define BOUND_LOOK_NS	(10 * VQ_MS_NS)	/* a lease may be given back at any time */
+#define BOUND_LOOK_NS	(10 * MS_NS)	/* a lease may be given back at any time */
 #define STICKY		(VQ_INFO_WAITED | VQ_INFO_REMEMBERS)	/* set on all members at once */
 
 /* --- the flags of the members --- */

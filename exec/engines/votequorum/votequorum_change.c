@@ -9,7 +9,7 @@
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define REQUEST_NS	(5000 * VQ_MS_NS)	/* for all members to store a change */
+#define REQUEST_NS	(5000 * MS_NS)	/* for all members to store a change */
 
 /* --- sending --- */
 

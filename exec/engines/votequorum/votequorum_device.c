@@ -16,7 +16,7 @@
 
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define LEASE_LEAST_NS	(20 * VQ_MS_NS)
+#define LEASE_LEAST_NS	(20 * MS_NS)
 
 static bool
 is_registered_as(const struct vq_device *device, const char *name)
@@ -86,7 +86,7 @@ device_poll(struct vq *vq, const struct vq_wire_device *ask)
 	else if (begins && !vq_device_votes(vq))
 		vq->ops->log(vq->host, LOG_NOTICE, "The vote of the quorum device counts in %llu "
 		    "ms, when absent nodes can no longer have it.",
-		    (unsigned long long) (vq_device_wait_ns(vq) / VQ_MS_NS));
+		    (unsigned long long) (vq_device_wait_ns(vq) / MS_NS));
 	state_changed(vq);
 	return CS_OK;
 }

@@ -26,13 +26,13 @@
 #include <corosync/corotypes.h>
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/votequorum_wire.h>
+#include <corosync/util/units.h>
 
 #include "exec/engines/votequorum/votequorum_message.h"
 #include "exec/engines/votequorum/votequorum_rules.h"
 
 #define VQ_KEY_PREFIX	"runtime.votequorum."
 
-#define VQ_MS_NS	UINT64_C(1000000)
 
 struct vq_node {			/* in the configuration, or seen since the start */
 	uint32_t node_id;

@@ -9,10 +9,10 @@
  */
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define LOOK_NS		(5 * VQ_MS_NS)	/* while the leases do not suffice */
-#define LATE_NS		(50 * VQ_MS_NS)	/* a timer that is later shows a pause of this node */
-#define GRACE_NS	(100 * VQ_MS_NS)	/* for the leases to return after it */
-#define FORMING_NS	(1000 * VQ_MS_NS)	/* by which a promise outlasts the silence */
+#define LOOK_NS		(5 * MS_NS)	/* while the leases do not suffice */
+#define LATE_NS		(50 * MS_NS)	/* a timer that is later shows a pause of this node */
+#define GRACE_NS	(100 * MS_NS)	/* for the leases to return after it */
+#define FORMING_NS	SEC_NS	/* by which a promise outlasts the silence */
 
 static uint64_t
 lease_ns(const struct vq *vq, size_t place)

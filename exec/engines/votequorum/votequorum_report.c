@@ -13,7 +13,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define LINE_BYTES	1024u
-#define DELAY_MAX_NS	UINT64_C(1000000000)	/* of a line, when a disk is slow */
+#define DELAY_MAX_NS	SEC_NS	/* of a line, when a disk is slow */
 
 /* " 1 2 5": nodes.  Those that do not fit are left out. */
 static void

@@ -107,8 +107,8 @@ text_hash(const struct vq *vq, const char *key)
 static void
 times_read(struct vq *vq)
 {
-	vq->silence_ns = VQ_MS_NS * number_get(vq, TIMES_PREFIX "silence_timeout").value;
-	vq->heartbeat_ns = VQ_MS_NS * number_get(vq, TIMES_PREFIX "heartbeat_interval").value;
+	vq->silence_ns = MS_NS * number_get(vq, TIMES_PREFIX "silence_timeout").value;
+	vq->heartbeat_ns = MS_NS * number_get(vq, TIMES_PREFIX "heartbeat_interval").value;
 }
 
 static int

@@ -12,7 +12,7 @@
 
 #define FILE_NAME	"votequorum"
 #define NO_NAME		UINT64_MAX
-#define AGAIN_NS	(1000 * VQ_MS_NS)
+#define AGAIN_NS	SEC_NS
 
 /* Begins to write the record, unless the disk has it.  Returns whether it has. */
 static bool

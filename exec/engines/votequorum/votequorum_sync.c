@@ -10,7 +10,7 @@
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define EARLY_NS	(500 * VQ_MS_NS)	/* for the first leases and announcements */
+#define EARLY_NS	(500 * MS_NS)	/* for the first leases and announcements */
 
 void
 vq_confchg(void *instance, const struct cs_configuration *configuration)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <corosync/util/clock.h>
 #include "exec/net/verbs/cm.h"
 
 #include <dlfcn.h>
@@ -9,11 +10,10 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #define LIBRARY		"librdmacm.so.1"
-#define READY_NS	UINT64_C(1000000000)
+#define READY_NS	SEC_NS
 #define DOWN_NS		UINT64_C(5000000000)
 
 static void *library;
@@ -45,15 +45,6 @@ static struct {
 	char state_file[IBV_SYSFS_PATH_MAX + 32];
 	uint64_t until_ns;		/* Then the address may have moved to another device. */
 } down;
-
-static uint64_t
-clock_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
 
 static bool
 function_find(const char *name, void *ret_function)
@@ -175,7 +166,7 @@ cm_take(struct ibv_context *device)
 void
 cm_absent(void)
 {
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 
 	if (!removed_is_held() || access(removed.path, F_OK) < 0)
 		removed.back_ns = 0;
@@ -214,7 +205,7 @@ cm_down_set(const struct net_address *local, const struct ibv_context *device,
     unsigned int port_number)
 {
 	down.local = *local;
-	down.until_ns = clock_ns() + DOWN_NS;
+	down.until_ns = clock_now_ns() + DOWN_NS;
 	(void) snprintf(down.state_file, sizeof down.state_file, "%s/ports/%u/state",
 	    device->device->ibdev_path, port_number);
 }
@@ -226,7 +217,7 @@ cm_is_down(const struct net_address *local)
 	FILE *file;
 
 	if (down.local.len != local->len || memcmp(&down.local.sa, &local->sa, local->len) != 0
-	    || clock_ns() >= down.until_ns)
+	    || clock_now_ns() >= down.until_ns)
 		return false;
 	file = fopen(down.state_file, "re");
 	if (file == NULL)

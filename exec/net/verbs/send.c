@@ -4,23 +4,14 @@
  * Sending.  A frame is copied into registered memory once, whatever the number of its recipients,
  * and a flush gives all requests to the device with one call.
  */
+#include <corosync/util/clock.h>
 #include "exec/net/verbs/port.h"
 
 #include <string.h>
-#include <time.h>
 
 #define OPEN_REQUESTS	(2 * SEND_SIGNAL_EVERY)
 #define FULL_WAIT_NS	UINT64_C(2000000)	/* for a full queue, in one flush altogether */
-#define GIVE_UP_NS	UINT64_C(1000000000)	/* Flow control can stop a device for a while. */
-
-static uint64_t
-clock_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000000000u + (uint64_t) now.tv_nsec;
-}
+#define GIVE_UP_NS	SEC_NS	/* Flow control can stop a device for a while. */
 
 static void
 completions_take(struct verbs_port *port)
@@ -90,7 +81,7 @@ static bool
 room_make(struct verbs_port *port, size_t requests)
 {
 	struct send_queue *queue = &port->send;
-	uint64_t now_ns = clock_ns();
+	uint64_t now_ns = clock_now_ns();
 
 	if (queue->wait_until_ns == 0) {
 		queue->wait_until_ns = now_ns + FULL_WAIT_NS;
@@ -105,7 +96,7 @@ room_make(struct verbs_port *port, size_t requests)
 			return false;
 		}
 		completions_take(port);
-		now_ns = clock_ns();
+		now_ns = clock_now_ns();
 	}
 	return true;
 }

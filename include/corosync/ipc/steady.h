@@ -12,7 +12,8 @@
 #define COROSYNC_IPC_STEADY_H
 #include <stdint.h>
 #include <stdlib.h>
-#include <time.h>
+
+#include <corosync/util/clock.h>
 
 #define STEADY_FOLLOW_PART	4000	/* by which its rate may differ from the raw clock's */
 #define STEADY_STEP_NS		1000000	/* a smaller difference between clocks may be noise */
@@ -31,15 +32,6 @@ struct steady {			/* begins as zeros */
 	int64_t offset_ns __attribute__((aligned(8)));	/* atomic */
 };
 
-static inline int64_t
-steady_read_ns(clockid_t clock)
-{
-	struct timespec now;
-
-	(void) clock_gettime(clock, &now);
-	return (int64_t) now.tv_sec * 1000000000 + now.tv_nsec;
-}
-
 static inline struct steady_sample
 steady_sample_take(void)
 {
@@ -47,10 +39,10 @@ steady_sample_take(void)
 	int count = 0;
 
 	do {
-		now.boot_ns = steady_read_ns(CLOCK_BOOTTIME);
-		now.monotonic_ns = steady_read_ns(CLOCK_MONOTONIC);
-		now.raw_ns = steady_read_ns(CLOCK_MONOTONIC_RAW);
-		now.boot_after_ns = steady_read_ns(CLOCK_BOOTTIME);
+		now.boot_ns = (int64_t) clock_read_ns(CLOCK_BOOTTIME);
+		now.monotonic_ns = (int64_t) clock_read_ns(CLOCK_MONOTONIC);
+		now.raw_ns = (int64_t) clock_read_ns(CLOCK_MONOTONIC_RAW);
+		now.boot_after_ns = (int64_t) clock_read_ns(CLOCK_BOOTTIME);
 	} while (now.boot_after_ns - now.boot_ns > STEADY_SAMPLE_NS
 	    && ++count < STEADY_SAMPLES_MAX);
 	return now;
@@ -81,15 +73,15 @@ steady_step_ns(struct steady *clock, struct steady_sample now)
 static inline uint64_t
 steady_peek_ns(const struct steady *clock)
 {
-	return (uint64_t) (steady_read_ns(CLOCK_MONOTONIC_RAW)
-	    + __atomic_load_n(&clock->offset_ns, __ATOMIC_RELAXED));
+	return clock_read_ns(CLOCK_MONOTONIC_RAW)
+	    + (uint64_t) __atomic_load_n(&clock->offset_ns, __ATOMIC_RELAXED);
 }
 
 /* For one thread at a time.  The coarse clock costs little, and has moved after a suspension. */
 static inline uint64_t
 steady_now_ns(struct steady *clock)
 {
-	const int64_t tick_ns = steady_read_ns(CLOCK_REALTIME_COARSE);
+	const int64_t tick_ns = (int64_t) clock_read_ns(CLOCK_REALTIME_COARSE);
 	int64_t now_ns;
 
 	if (tick_ns != clock->tick_ns) {
@@ -108,8 +100,6 @@ steady_now_ns(struct steady *clock)
 static inline struct timespec
 steady_wait(uint64_t now_ns, uint64_t due_ns)
 {
-	const uint64_t wait_ns = due_ns > now_ns ? due_ns - now_ns : 1;
-
-	return (struct timespec) { (time_t) (wait_ns / 1000000000), (long) (wait_ns % 1000000000) };
+	return clock_timespec(due_ns > now_ns ? due_ns - now_ns : 1);
 }
 #endif
