@@ -3,7 +3,6 @@
  *
  * Compares, hashes and prints addresses.
  */
-
 #include "exec/net/net_internal.h"
 
 #include <arpa/inet.h>
@@ -53,7 +52,7 @@ net_address_equal(const struct net_address *a, const struct net_address *b)
 /* Equal addresses must have equal hashes, so the interface is left out.  The low byte is well
  * mixed. */
 uint32_t
-address_hash(const struct net_address *address)
+net_address_hash(const struct net_address *address)
 {
 	uint32_t hash, word[4] = { 0 };
 

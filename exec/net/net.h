@@ -232,4 +232,5 @@ uint64_t net_overflows(const struct net *net);
 const char *net_address_text(const struct net_address *address, char *text, size_t size);
 /* With port. */
 bool net_address_equal(const struct net_address *a, const struct net_address *b);
+uint32_t net_address_hash(const struct net_address *address);
 #endif

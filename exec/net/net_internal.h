@@ -215,7 +215,6 @@ struct net {
 /* address.c */
 bool address_valid(const struct net_address *address);
 bool address_is_group(const struct net_address *address);
-uint32_t address_hash(const struct net_address *address);
 
 /* peers.c */
 void net_peers_init(struct peers *peers);

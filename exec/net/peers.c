@@ -3,7 +3,6 @@
  *
  * The table of peers.  It has a fixed size, and finds a peer by its node id or address.
  */
-
 #include "exec/net/net_internal.h"
 
 #include <errno.h>
@@ -42,7 +41,7 @@ peers_rehash(struct peers *peers)
 		peers->used_count++;
 		hash_add(peers->by_id, id_hash(peer->node_id), i);
 		if (peer->address.len != 0)
-			hash_add(peers->by_address, address_hash(&peer->address), i);
+			hash_add(peers->by_address, net_address_hash(&peer->address), i);
 	}
 }
 
@@ -68,7 +67,7 @@ peers_find(const struct peers *peers, uint32_t node_id)
 uint16_t
 peers_find_address(const struct peers *peers, const struct net_address *address)
 {
-	uint32_t at = address_hash(address) & (NET_HASH_SLOTS - 1);
+	uint32_t at = net_address_hash(address) & (NET_HASH_SLOTS - 1);
 
 	for (; peers->by_address[at] != NET_SLOT_NONE; at = (at + 1) & (NET_HASH_SLOTS - 1)) {
 		if (net_address_equal(&peers->slot[peers->by_address[at]].peer.address, address))

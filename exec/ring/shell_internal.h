@@ -4,6 +4,8 @@
 #ifndef CORE_SHELL_INTERNAL_H
 #define CORE_SHELL_INTERNAL_H
 #include <corosync/ipc/spin.h>
+#include <corosync/util/text.h>
+#include "exec/base/limiter.h"
 #include "exec/stats/latency.h"
 #include "exec/ring/shell.h"
 #include "exec/ring/shell_history.h"
@@ -22,31 +24,10 @@
 #define SHELL_LOOKS		11u
 #define SHELL_NOTICES_MAX	64u	/* kinds and nodes whose lines are limited at a time */
 
-struct shell_notice {
-	enum totem_notice kind;
-	uint32_t node;
-	struct net_address source;	/* of notices about another version; len 0: of others */
-	uint64_t last_ns;	/* 0: free */
-	uint32_t suppressed_count;
-};
-
 /* A source whose frames name another version of the protocol. */
 struct shell_stranger {
 	struct net_address source;
 	uint32_t count;		/* such frames since the last valid one; 0: free */
-};
-
-/* A source that is not in the node list, or has another address there. */
-struct shell_unlisted {
-	struct net_address source;
-	uint64_t said_ns;	/* in the log; 0: free */
-};
-
-/* A source whose frames are sealed in another way, or not at all. */
-struct shell_sealing {
-	struct net_address source;
-	enum crypto_verdict why;
-	uint64_t said_ns;	/* in the log; 0: free */
 };
 
 /* A node of the node list. */
@@ -123,13 +104,12 @@ struct shell {
 	size_t previous_count;
 	struct totem_member moved[TOTEM_NODES_MAX];	/* of the transitional configuration */
 	size_t moved_count;
-	uint64_t anew_ns;		/* last line about a ring of this node alone; 0: none */
-	uint32_t anew_count;		/* such rings that were not logged since then */
-	struct shell_notice notices[SHELL_NOTICES_MAX];
+	struct limiter anew;		/* rings of this node alone */
+	struct limiter notices[SHELL_NOTICES_MAX];
 	struct shell_stranger strangers[SHELL_STRANGERS_MAX];
 	size_t stranger_next;		/* the place for the next one */
 	bool stranger_seen;		/* the datagram being handled named another version */
-	struct shell_sealing sealing[SHELL_SEALING_MAX];
+	struct limiter sealing[SHELL_SEALING_MAX];	/* sources that encrypt in another way */
 	struct net_keys keys;		/* of all links */
 	uint64_t keys_ns;		/* when they changed */
 	uint64_t words_session;		/* that seals the last words */
@@ -138,14 +118,14 @@ struct shell {
 	bool has_spares;	/* a listed node has had a spare address */
 	bool sweeps;		/* net has addresses of nodes that were removed */
 	uint64_t moving_until_ns;	/* a member moves, so its port may be closed for a moment */
-	struct shell_unlisted unlisted[SHELL_UNLISTED_MAX];
+	struct limiter unlisted[SHELL_UNLISTED_MAX];	/* sources that are not in the list */
 	struct shell_listed listed[TOTEM_NODES_MAX];	/* without this node */
 	size_t listed_count;
 	bool listed_heard;		/* a listed node has been heard */
 	uint64_t look_ns;		/* when the next look at the list is due */
 	uint32_t look_count;
-	uint64_t outside_ns;		/* last line of say_outside(); 0: none yet */
-	uint64_t unlisted_ns;		/* last line about an unlisted source; 0: none yet */
+	struct limiter outside;		/* say_outside() */
+	struct limiter any_unlisted;	/* all unlisted sources together */
 	int storage_error;
 };
 

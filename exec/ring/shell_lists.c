@@ -55,31 +55,15 @@ shell_lists_set(struct shell *shell, const struct shell_node *nodes, size_t coun
 	shell->listed_count = count;
 }
 
-/* May a line about shell->source be logged now?  The table keeps the sources of the latest
- * lines. */
+/* May a line about shell->source be logged now?  One that is left out starts no interval. */
 static bool
 line_is_due(struct shell *shell)
 {
-	struct shell_unlisted *place = &shell->unlisted[0];
-	uint64_t now_ns = shell_now_ns();
+	const uint64_t now_ns = shell_now_ns(), key = net_address_hash(shell->source);
 
-	for (size_t i = 0; i < SHELL_UNLISTED_MAX; i++) {
-		struct shell_unlisted *one = &shell->unlisted[i];
-
-		if (one->said_ns != 0 && net_address_equal(&one->source, shell->source)) {
-			place = one;
-			break;
-		}
-		if (one->said_ns < place->said_ns)
-			place = one;
-	}
-	if ((shell->unlisted_ns != 0 && now_ns - shell->unlisted_ns < ANY_PAUSE_NS)
-	    || (place->said_ns != 0 && net_address_equal(&place->source, shell->source)
-	    && now_ns - place->said_ns < PAUSE_NS))
-		return false;
-	*place = (struct shell_unlisted) { .source = *shell->source, .said_ns = now_ns };
-	shell->unlisted_ns = now_ns;
-	return true;
+	return now_ns >= shell->any_unlisted.next_ns
+	    && limiter_due(limiter_of(shell->unlisted, SHELL_UNLISTED_MAX, key), now_ns, PAUSE_NS)
+	    && limiter_due(&shell->any_unlisted, now_ns, ANY_PAUSE_NS);
 }
 
 /* The node that has this address in the list; 0: none. */
@@ -177,7 +161,7 @@ shell_lists_configuration(struct shell *shell, const struct totem_configuration 
 		shell->listed_heard = true;
 		/* The last line about this node is outdated, so the next one may come at once. */
 		if (one->outside_count >= SHELL_LOOKS)
-			shell->outside_ns = 0;
+			shell->outside.next_ns = 0;
 		/* This also counts if the ring ends before the next look. */
 		one->outside_count = 0;
 	}
@@ -261,10 +245,8 @@ shell_lists_turn(struct shell *shell)
 		one->outside_count = heard && !one->member && !hangs ? one->outside_count + 1 : 0;
 		outside |= one->outside_count >= SHELL_LOOKS;
 	}
-	if (outside && (shell->outside_ns == 0 || now_ns - shell->outside_ns >= OUTSIDE_PAUSE_NS)) {
-		shell->outside_ns = now_ns;
+	if (outside && limiter_due(&shell->outside, now_ns, OUTSIDE_PAUSE_NS))
 		say_outside(shell);
-	}
 	if (shell->look_count == SHELL_LOOKS && shell->listed_count > 0 && !shell->listed_heard
 	    && shell_net_config(shell)->kind == NET_UDPU)
 		say_unheard(shell);

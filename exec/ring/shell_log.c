@@ -10,6 +10,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/hash.h"
 #include "exec/ring/shell_internal.h"
 
 #define LINE_BYTES		2048u
@@ -99,22 +100,6 @@ is_alone_anew(const struct shell *shell, const struct totem_configuration *confi
 	    && contains(shell->moved, 1, &config->members[0]);
 }
 
-/* A node that no other one accepts, because its id is used twice for example, keeps trying, and
- * each attempt ends with a ring of itself.  Such rings are logged once in a while, with their
- * number. */
-static bool
-anew_due(struct shell *shell)
-{
-	uint64_t now_ns = shell_now_ns();
-
-	if (shell->anew_ns != 0 && now_ns - shell->anew_ns < ANEW_PAUSE_NS) {
-		shell->anew_count++;
-		return false;
-	}
-	shell->anew_ns = now_ns;
-	return true;
-}
-
 /* Names the members that did not move with this node.  `returned`: those of the last ring, which
  * continued without this node, for example while it was stopped.  The others are in the line about
  * the membership already, so only their names are news. */
@@ -177,6 +162,7 @@ say_departures(struct shell *shell, const struct totem_configuration *config)
 bool
 shell_log_configuration(struct shell *shell, const struct totem_configuration *config)
 {
+	const uint32_t unlogged_count = shell->anew.pending_count;
 	struct line line = { .len = 0 };
 
 	if (config->kind == TOTEM_TRANSITIONAL) {
@@ -185,7 +171,10 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 		shell->moved_count = config->member_count;
 		return false;
 	}
-	if (is_alone_anew(shell, config) && !anew_due(shell))
+	/* A node that no other one accepts, because its id is used twice for example, keeps trying,
+	 * and each attempt ends with a ring of itself. */
+	if (is_alone_anew(shell, config)
+	    && !limiter_due(&shell->anew, shell_now_ns(), ANEW_PAUSE_NS))
 		return false;
 	say_membership(shell, config);
 	say_departures(shell, config);
@@ -198,10 +187,10 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
 		    : totem_cause_name(config->cause),
 		    (double) config->change_ns / (double) MS_NS);
-	if (shell->anew_count > 0)
+	if (unlogged_count > 0)
 		add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",
-		    config->left_count == 0 ? "" : ".", shell->anew_count);
-	shell->anew_count = 0;
+		    config->left_count == 0 ? "" : ".", unlogged_count);
+	shell->anew.pending_count = 0;
 	say(shell, LOG_NOTICE, &line);
 	memcpy(shell->previous, config->members, config->member_count * sizeof config->members[0]);
 	shell->previous_count = config->member_count;
@@ -223,58 +212,23 @@ notice_pause_ns(enum totem_notice notice)
  * heard, and it also reports that it ignores this node; both mean the same.  All other nodes report
  * that this node's id is used twice, or that it is not in their list.  One line is enough for
  * that. */
-static struct shell_notice
+static uint64_t
 notice_key(const struct shell *shell, const struct totem_output *output)
 {
-	struct shell_notice key = { .kind = output->notice, .node = output->node };
+	enum totem_notice kind = output->notice;
+	uint32_t node = output->node, source = 0;
 
-	if (key.kind == TOTEM_NOTICE_REFUSED_DUPLICATE && key.node == shell->config.totem.node_id)
-		key.kind = TOTEM_NOTICE_DUPLICATE_ID;
-	if (key.kind == TOTEM_NOTICE_DUPLICATE_SEEN || key.kind == TOTEM_NOTICE_REFUSED_DUPLICATE
-	    || key.kind == TOTEM_NOTICE_REFUSED_UNLISTED
-	    || key.kind == TOTEM_NOTICE_REFUSED_OUTDATED)
-		key.node = 0;
+	if (kind == TOTEM_NOTICE_REFUSED_DUPLICATE && node == shell->config.totem.node_id)
+		kind = TOTEM_NOTICE_DUPLICATE_ID;
+	if (kind == TOTEM_NOTICE_DUPLICATE_SEEN || kind == TOTEM_NOTICE_REFUSED_DUPLICATE
+	    || kind == TOTEM_NOTICE_REFUSED_UNLISTED
+	    || kind == TOTEM_NOTICE_REFUSED_OUTDATED)
+		node = 0;
 	/* Such a frame has no node id that could be believed. */
-	if ((key.kind == TOTEM_NOTICE_VERSION || key.kind == TOTEM_NOTICE_REFUSED_VERSION)
+	if ((kind == TOTEM_NOTICE_VERSION || kind == TOTEM_NOTICE_REFUSED_VERSION)
 	    && shell->source != NULL)
-		key.source = *shell->source;
-	return key;
-}
-
-static bool
-is_similar(const struct shell_notice *a, const struct shell_notice *b)
-{
-	return a->kind == b->kind && a->node == b->node && ((a->source.len == 0
-	    && b->source.len == 0) || net_address_equal(&a->source, &b->source));
-}
-
-/* Log one line in a while for each kind and node.  Returns the slot, which counts the lines that
- * were left out since the last one; NULL: leave this line out. */
-static struct shell_notice *
-notice_due(struct shell *shell, const struct totem_output *output)
-{
-	struct shell_notice key = notice_key(shell, output), *oldest = &shell->notices[0];
-	struct shell_notice *slot = NULL;
-	uint64_t now_ns = shell_now_ns();
-
-	for (size_t i = 0; i < SHELL_NOTICES_MAX && slot == NULL; i++) {
-		struct shell_notice *notice = &shell->notices[i];
-
-		if (notice->last_ns != 0 && is_similar(notice, &key))
-			slot = notice;
-		else if (notice->last_ns < oldest->last_ns)
-			oldest = notice;
-	}
-	if (slot != NULL && now_ns - slot->last_ns < notice_pause_ns(slot->kind)) {
-		slot->suppressed_count++;
-		return NULL;
-	}
-	if (slot == NULL) {
-		slot = oldest;
-		*slot = key;
-	}
-	slot->last_ns = now_ns;
-	return slot;
+		source = net_address_hash(shell->source);
+	return hash_add(hash_add(hash_add(HASH_START, kind), node), source);
 }
 
 /* --- other versions of the protocol --- */
@@ -564,7 +518,7 @@ shell_log_notice(struct shell *shell, const struct totem_output *output)
 {
 	char address[INET6_ADDRSTRLEN] = "a node";
 	struct line line = { .len = 0 };
-	struct shell_notice *slot;
+	struct limiter *limiter;
 
 	if (output->notice == TOTEM_NOTICE_PAUSED) {
 		say_pause(shell, output->value);
@@ -574,16 +528,15 @@ shell_log_notice(struct shell *shell, const struct totem_output *output)
 	    || output->notice == TOTEM_NOTICE_REFUSED_VERSION)
 	    && !stranger_believed(shell, output->value))
 		return;
-	slot = notice_due(shell, output);
-	if (slot == NULL)
+	limiter = limiter_of(shell->notices, SHELL_NOTICES_MAX, notice_key(shell, output));
+	if (!limiter_due(limiter, shell_now_ns(), notice_pause_ns(output->notice)))
 		return;
 	if (shell->source != NULL)
 		(void) net_address_text(shell->source, address, sizeof address);
 	notice_text(shell, output, address, &line);
-	if (slot->suppressed_count > 0)
+	if (limiter->left_out_count > 0)
 		add(&line, " (%" PRIu32 " more such lines were left out.)",
-		    slot->suppressed_count);
-	slot->suppressed_count = 0;
+		    limiter->left_out_count);
 	if (line.len > 0)
 		say(shell, LOG_WARNING, &line);
 }

@@ -14,26 +14,6 @@
 #define PAUSE_NS	(60 * SEC_NS)	/* between two lines about one source */
 #define LATE_NS		SEC_NS	/* frames with a former key may be on the way */
 
-/* Returns the place that limits this line.  NULL: the log has this line already, or too many about
- * other sources. */
-static struct shell_sealing *
-place_find(struct shell *shell, enum crypto_verdict why, const struct net_address *source,
-    uint64_t now_ns)
-{
-	struct shell_sealing *oldest = &shell->sealing[0];
-
-	for (size_t i = 0; i < SHELL_SEALING_MAX; i++) {
-		struct shell_sealing *place = &shell->sealing[i];
-
-		if (place->said_ns != 0 && place->why == why
-		    && net_address_equal(&place->source, source))
-			return now_ns - place->said_ns >= PAUSE_NS ? place : NULL;
-		if (place->said_ns < oldest->said_ns)
-			oldest = place;
-	}
-	return oldest->said_ns == 0 || now_ns - oldest->said_ns >= PAUSE_NS ? oldest : NULL;
-}
-
 static const char *
 why_text(enum crypto_verdict why)
 {
@@ -85,7 +65,8 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 {
 	struct shell *shell = argument;
 	uint64_t now_ns = shell_now_ns();
-	struct shell_sealing *place = place_find(shell, why, source, now_ns);
+	const uint64_t key = (uint64_t) why << 32 | net_address_hash(source);
+	struct limiter *limiter = limiter_find(shell->sealing, SHELL_SEALING_MAX, key);
 	char address[INET6_ADDRSTRLEN], text[512];
 	uint32_t node_id;
 
@@ -96,11 +77,10 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	node_id = shell_history_stranger_due(shell, now_ns) ? peer_at(shell, source) : 0;
 	if (node_id != 0)
 		shell_history_stranger(shell, node_id, why);
-	if (place == NULL)
+	/* A new source waits for a free limiter, so many sources cannot fill the log. */
+	if (!limiter_due(limiter, now_ns, PAUSE_NS))
 		return;
-	*place = (struct shell_sealing) {
-		.source = *source, .why = why, .said_ns = now_ns,
-	};
+	limiter->key = key;
 	(void) snprintf(text, sizeof text, "%s %s. Until then these nodes ignore each other.",
 	    net_address_text(source, address, sizeof address),
 	    why_text(why));

@@ -8,6 +8,7 @@
 #define CORE_ENGINES_INTERNAL_H
 #include <corosync/engine/engine.h>
 
+#include "exec/base/limiter.h"
 #include "exec/services/engines.h"
 #include "exec/log/record_sites.h"
 #include "exec/store/store.h"
@@ -41,8 +42,7 @@ struct cs_host {			/* one engine's view of the daemon */
 	uint64_t farewell_count;	/* own messages that must come before we leave; 0: none */
 	uint64_t sent_count, delivered_count;	/* messages to and from the ring */
 	uint64_t expire_ns;		/* when its timer ends; 0: it has none */
-	uint64_t denied_ns;		/* when the log last said that somebody was refused */
-	unsigned int denied_count;	/* not said since */
+	struct limiter denied;		/* lines about users who were refused */
 };
 
 struct engines_departure {

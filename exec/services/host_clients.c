@@ -25,19 +25,13 @@ on_authorise(void *argument, uid_t uid, gid_t gid, pid_t pid)
 	struct engines *set = host->set;
 
 	if (!engines_may_connect(set, uid, gid)) {
-		uint64_t now_ns = shell_now_ns();
-
 		/* Any user can try this often, and must not fill the log. */
-		if (host->denied_ns != 0 && now_ns - host->denied_ns < DENIED_PAUSE_NS) {
-			host->denied_count++;
+		if (!limiter_due(&host->denied, shell_now_ns(), DENIED_PAUSE_NS))
 			return -EACCES;
-		}
-		host->denied_ns = now_ns;
 		engines_log(set, "IPC", LOG_WARNING, "denied connection to %s: process %ld of user"
 		    " %ld is neither the daemon's user nor in uidgid{} (%u more since the last"
 		    " such line)", host->engine.name, (long) pid, (long) uid,
-		    host->denied_count);
-		host->denied_count = 0;
+		    host->denied.left_out_count);
 		return -EACCES;
 	}
 	if (!host->begun)
