@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "exec/address/local_why.h"
 
 /* Where the lists end at the latest, so that the advice still fits behind them. */
@@ -18,11 +18,11 @@
 void
 why_add(char why[LOCAL_WHY_MAX], const char *format, ...)
 {
-	size_t len = strlen(why);
+	struct text text = text_resume(why, LOCAL_WHY_MAX);
 	va_list args;
 
 	va_start(args, format);
-	(void) vsnprintf(why + len, LOCAL_WHY_MAX - len, format, args);
+	text_addv(&text, format, args);
 	va_end(args);
 }
 
@@ -43,13 +43,13 @@ node_text(char item[WHY_ITEM_BYTES], const struct config_node *node, uint32_t li
 	char text[INET6_ADDRSTRLEN];
 	const char *address = answer->count == 0 ? "?"
 	    : net_address_text(&answer->address[0], text, sizeof text);
-	bool same = strcmp(address, node->address[link]) == 0;
-	int len = snprintf(item, WHY_ITEM_BYTES, "%.40s%s%s", node->address[link],
-	    same ? "" : " = ", same ? "" : address);
+	struct text out = text_begin(item, WHY_ITEM_BYTES);
 
-	if (node->node_id != CONFIG_UNSET && len > 0 && (size_t) len < WHY_ITEM_BYTES)
-		(void) snprintf(item + len, WHY_ITEM_BYTES - (size_t) len, " (node %" PRIu64 ")",
-		    node->node_id);
+	text_add(&out, "%.40s", node->address[link]);
+	if (strcmp(address, node->address[link]) != 0)
+		text_add(&out, " = %s", address);
+	if (node->node_id != CONFIG_UNSET)
+		text_add(&out, " (node %" PRIu64 ")", node->node_id);
 }
 
 void

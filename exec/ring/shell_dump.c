@@ -4,26 +4,10 @@
  * The ring's and the network's counters as log lines, for SIGUSR2.
  */
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <syslog.h>
 
 #include "exec/services/engines.h"
 #include "exec/ring/shell_internal.h"
-
-#define LINE_BYTES	512u
-
-static void __attribute__((format(printf, 3, 4)))
-say(struct shell *shell, const char *subsystem, const char *format, ...)
-{
-	char line[LINE_BYTES];
-	va_list arguments;
-
-	va_start(arguments, format);
-	(void) vsnprintf(line, sizeof line, format, arguments);
-	va_end(arguments);
-	shell->config.log(shell->config.host, subsystem, LOG_NOTICE, line);
-}
 
 static void
 dump_ring(struct shell *shell)
@@ -33,24 +17,26 @@ dump_ring(struct shell *shell)
 	size_t count;
 
 	(void) totem_members(shell->totem, &count);
-	say(shell, "TOTEM", "state %s, ring %" PRIu32 ".%" PRIx64 " of %zu members, rotation %.3f"
-	    " ms, window %" PRIu32 " frames", totem_state_name(totem_state(shell->totem)),
-	    ring.rep, ring.seq, count, (double) s->rotation_ns / 1e6, s->window_frames);
-	say(shell, "TOTEM", "tokens sent %" PRIu64 " received %" PRIu64 " repeated %" PRIu64
-	    "; data frames sent %" PRIu64 " received %" PRIu64 " repeated %" PRIu64, s->token_tx,
-	    s->token_rx, s->token_retransmit_tx, s->data_tx, s->data_rx, s->data_retransmit_tx);
-	say(shell, "TOTEM", "messages sent %" PRIu64 " (%" PRIu64 " bytes) delivered %" PRIu64
-	    " (%" PRIu64 " bytes); pauses %" PRIu64, s->message_tx, s->message_bytes_tx,
-	    s->message_rx, s->message_bytes_rx, s->pauses);
+	shell_log(shell, "TOTEM", LOG_NOTICE, "state %s, ring %" PRIu32 ".%" PRIx64 " of %zu"
+	    " members, rotation %.3f ms, window %" PRIu32 " frames",
+	    totem_state_name(totem_state(shell->totem)), ring.rep, ring.seq, count,
+	    (double) s->rotation_ns / 1e6, s->window_frames);
+	shell_log(shell, "TOTEM", LOG_NOTICE, "tokens sent %" PRIu64 " received %" PRIu64
+	    " repeated %" PRIu64 "; data frames sent %" PRIu64 " received %" PRIu64 " repeated %"
+	    PRIu64, s->token_tx, s->token_rx, s->token_retransmit_tx, s->data_tx, s->data_rx,
+	    s->data_retransmit_tx);
+	shell_log(shell, "TOTEM", LOG_NOTICE, "messages sent %" PRIu64 " (%" PRIu64 " bytes)"
+	    " delivered %" PRIu64 " (%" PRIu64 " bytes); pauses %" PRIu64, s->message_tx,
+	    s->message_bytes_tx, s->message_rx, s->message_bytes_rx, s->pauses);
 	for (enum totem_state state = 0; state < TOTEM_STATE_COUNT; state++)
 		if (s->entered[state] > 0)
-			say(shell, "TOTEM", "entered %s %" PRIu64 " times, token lost there %"
-			    PRIu64 " times", totem_state_name(state), s->entered[state],
-			    s->token_lost[state]);
+			shell_log(shell, "TOTEM", LOG_NOTICE, "entered %s %" PRIu64 " times, token"
+			    " lost there %" PRIu64 " times", totem_state_name(state),
+			    s->entered[state], s->token_lost[state]);
 	for (enum totem_drop drop = 0; drop < TOTEM_DROP_COUNT; drop++)
 		if (s->dropped[drop] > 0)
-			say(shell, "TOTEM", "dropped %s %" PRIu64, totem_drop_name(drop),
-			    s->dropped[drop]);
+			shell_log(shell, "TOTEM", LOG_NOTICE, "dropped %s %" PRIu64,
+			    totem_drop_name(drop), s->dropped[drop]);
 }
 
 static void
@@ -58,17 +44,18 @@ dump_net(struct shell *shell)
 {
 	const struct net_stats *s = links_stats(shell->links);
 
-	say(shell, "NET", "datagrams sent %" PRIu64 " in %" PRIu64 " calls, received %" PRIu64
-	    " in %" PRIu64 " calls; GSO %s, GRO %s", s->tx_datagrams, s->tx_calls,
-	    s->rx_datagrams, s->rx_calls, s->gso ? "on" : "off", s->gro ? "on" : "off");
-	say(shell, "NET", "not sent because buffers were full %" PRIu64 ", send errors %" PRIu64
-	    ", from unknown addresses %" PRIu64 ", port-closed reports %" PRIu64
-	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors,
-	    s->rx_unknown_source, s->refused, s->rcvbuf_bytes);
+	shell_log(shell, "NET", LOG_NOTICE, "datagrams sent %" PRIu64 " in %" PRIu64 " calls,"
+	    " received %" PRIu64 " in %" PRIu64 " calls; GSO %s, GRO %s", s->tx_datagrams,
+	    s->tx_calls, s->rx_datagrams, s->rx_calls, s->gso ? "on" : "off",
+	    s->gro ? "on" : "off");
+	shell_log(shell, "NET", LOG_NOTICE, "not sent because buffers were full %" PRIu64 ", send"
+	    " errors %" PRIu64 ", from unknown addresses %" PRIu64 ", port-closed reports %" PRIu64
+	    ", receive buffer %" PRIu32 " bytes", s->tx_dropped, s->tx_errors, s->rx_unknown_source,
+	    s->refused, s->rcvbuf_bytes);
 	if (shell->keys.own != NULL)
-		say(shell, "NET", "not opened: in clear %" PRIu64 ", other key %" PRIu64
-		    ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %" PRIu64
-		    ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
+		shell_log(shell, "NET", LOG_NOTICE, "not opened: in clear %" PRIu64 ", other key %"
+		    PRIu64 ", other cipher %" PRIu64 ", forged or damaged %" PRIu64 ", replayed %"
+		    PRIu64 ", of unproven sessions %" PRIu64, s->rx_dropped[CRYPTO_CLEAR],
 		    s->rx_dropped[CRYPTO_OTHER_KEY], s->rx_dropped[CRYPTO_OTHER_CIPHER],
 		    s->rx_dropped[CRYPTO_FORGED], s->rx_dropped[CRYPTO_REPLAYED],
 		    s->rx_dropped[CRYPTO_UNPROVEN]);
@@ -83,8 +70,8 @@ dump_links(struct shell *shell)
 		char address[INET6_ADDRSTRLEN];
 
 		if (s != NULL)
-			say(shell, "NET", "link %" PRIu32 " at %s: sent %" PRIu64 ", received %"
-			    PRIu64 ", not sent %" PRIu64, link,
+			shell_log(shell, "NET", LOG_NOTICE, "link %" PRIu32 " at %s: sent %" PRIu64
+			    ", received %" PRIu64 ", not sent %" PRIu64, link,
 			    net_address_text(net_local(net), address, sizeof address),
 			    s->tx_datagrams, s->rx_datagrams, s->tx_dropped + s->tx_errors);
 	}
@@ -102,9 +89,10 @@ dump_calls(struct shell *shell)
 	if (shell->engines != NULL)
 		engines_calls(shell->engines, &clients, &wakes);
 	wakes += shell->wakes;
-	say(shell, "MAIN", "system calls %" PRIu64 ": network %" PRIu64 ", timer %" PRIu64
-	    ", clients %" PRIu64 ", waiting %" PRIu64, network + shell->timer_calls + clients
-	    + wakes, network, shell->timer_calls, clients, wakes);
+	shell_log(shell, "MAIN", LOG_NOTICE, "system calls %" PRIu64 ": network %" PRIu64 ", timer"
+	    " %" PRIu64 ", clients %" PRIu64 ", waiting %" PRIu64,
+	    network + shell->timer_calls + clients + wakes, network, shell->timer_calls, clients,
+	    wakes);
 }
 
 void

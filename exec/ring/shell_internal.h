@@ -154,8 +154,11 @@ void shell_pause_after(struct shell *shell);
 
 /* shell_names.c.  NULL: the node has no name. */
 const char *shell_node_name(const struct shell *shell, uint32_t node_id);
-/* Logs a line, with its name behind each "node ID". */
-void shell_log_named(struct shell *shell, int priority, const char *text);
+void shell_log(const struct shell *shell, const char *subsystem, int priority, const char *format,
+    ...) __attribute__((format(printf, 4, 5)));
+/* Logs a line of TOTEM, with its name behind each "node ID". */
+void shell_log_named(const struct shell *shell, int priority, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 
 /* shell_log.c */
 /* True: it is a regular configuration, and it was logged. */

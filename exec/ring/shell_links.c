@@ -7,7 +7,6 @@
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -121,25 +120,22 @@ link_say(struct shell *shell, uint32_t link, const struct net_address *before, i
 {
 	const struct net_address now = local_of(shell, link);
 	const struct net_address *wanted = &shell->config.link[link].net.local;
-	char address[INET6_ADDRSTRLEN], text[256] = "";
+	char address[INET6_ADDRSTRLEN];
 	unsigned int port = ntohs(wanted->sa.v4.sin_port);
 
 	(void) net_address_text(wanted, address, sizeof address);
 	if (error < 0 && error != shell->socket[link].error)
-		(void) snprintf(text, sizeof text, "Link %" PRIu32 " cannot use the address %s, "
+		shell_log(shell, "TOTEM", LOG_ERR, "Link %" PRIu32 " cannot use the address %s, "
 		    "port %u: %s. This node keeps trying.", link, address, port, strerror(-error));
 	else if (error == 0 && before->len == 0 && now.len != 0)
-		(void) snprintf(text, sizeof text, "Link %" PRIu32 " is open at %s, port %u.", link,
-		    address, port);
+		shell_log(shell, "TOTEM", LOG_NOTICE, "Link %" PRIu32 " is open at %s, port %u.",
+		    link, address, port);
 	else if (error == 0 && before->len != 0 && now.len == 0)
-		(void) snprintf(text, sizeof text, "Link %" PRIu32 " is closed.", link);
+		shell_log(shell, "TOTEM", LOG_NOTICE, "Link %" PRIu32 " is closed.", link);
 	else if (error == 0 && now.len != 0 && !net_address_equal(before, &now))
-		(void) snprintf(text, sizeof text, "This node has the address %s now. It is that "
-		    "of link %" PRIu32 ".", address, link);
+		shell_log(shell, "TOTEM", LOG_NOTICE, "This node has the address %s now. It is that"
+		    " of link %" PRIu32 ".", address, link);
 	shell->socket[link].error = error;
-	if (text[0] != '\0')
-		shell->config.log(shell->config.host, "TOTEM", error < 0 ? LOG_ERR : LOG_NOTICE,
-		    text);
 }
 
 void

@@ -21,7 +21,6 @@
 #define ANY_PAUSE_NS	SEC_NS	/* for all, as sources can be forged */
 #define OUTSIDE_PAUSE_NS (300 * SEC_NS)	/* between two lines of say_outside() */
 #define LOOKS_SECONDS	((unsigned int) ((SHELL_LOOKS - 1) * SHELL_LOOK_NS / SEC_NS))
-#define LINE_BYTES	1024u
 #define NODES_BYTES	512u
 #define NODE_BYTES	(80u + NET_LINKS_MAX * (sizeof " and" + INET6_ADDRSTRLEN))
 #define OTHERS		" and others"
@@ -82,7 +81,7 @@ listed_at(const struct shell *shell, const struct net_address *source)
 void
 shell_lists_unlisted(struct shell *shell, uint32_t sender)
 {
-	char address[INET6_ADDRSTRLEN], there[64] = "", text[LINE_BYTES];
+	char address[INET6_ADDRSTRLEN], there[64] = "";
 	uint32_t other;
 
 	if (!line_is_due(shell))
@@ -91,22 +90,20 @@ shell_lists_unlisted(struct shell *shell, uint32_t sender)
 	if (other != 0)
 		(void) snprintf(there, sizeof there, " (which has node %" PRIu32
 		    " at this address)", other);
-	(void) snprintf(text, sizeof text, "Node %" PRIu32 " at %s sends frames but is not in this "
-	    "node's list%s, so it is ignored. The list must be the same on all nodes: compare "
-	    "nodelist in corosync.conf on both, correct it, and run 'corosync-cfgtool -R' where "
-	    "it was wrong.", sender,
-	    net_address_text(shell->source, address, sizeof address), there);
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+	shell_log(shell, "TOTEM", LOG_WARNING, "Node %" PRIu32 " at %s sends frames but is not in"
+	    " this node's list%s, so it is ignored. The list must be the same on all nodes: compare"
+	    " nodelist in corosync.conf on both, correct it, and run 'corosync-cfgtool -R' where it"
+	    " was wrong.", sender, net_address_text(shell->source, address, sizeof address), there);
 }
 
 void
 shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_address *listed)
 {
-	char address[INET6_ADDRSTRLEN], ours[INET6_ADDRSTRLEN], text[LINE_BYTES];
+	char address[INET6_ADDRSTRLEN], ours[INET6_ADDRSTRLEN];
 
 	if (!line_is_due(shell))
 		return;
-	(void) snprintf(text, sizeof text, "Node %" PRIu32 " sends from %s port %u, but the node "
+	shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 " sends from %s port %u, but the node "
 	    "list has it at %s port %u, where this node sends to. If it cannot be reached there, "
 	    "link %" PRIu32 " to it does not work: compare nodelist in corosync.conf on both "
 	    "nodes, correct it, and run 'corosync-cfgtool -R' where it was wrong.", sender,
@@ -114,24 +111,22 @@ shell_lists_elsewhere(struct shell *shell, uint32_t sender, const struct net_add
 	    (unsigned int) ntohs(shell->source->sa.v4.sin_port),
 	    net_address_text(listed, ours, sizeof ours),
 	    (unsigned int) ntohs(listed->sa.v4.sin_port), shell->source_link);
-	shell_log_named(shell, LOG_WARNING, text);
 }
 
 void
 shell_lists_other_link(struct shell *shell, struct shell_listed *sender)
 {
 	const uint32_t link = shell->source_link;
-	char address[INET6_ADDRSTRLEN], text[LINE_BYTES];
+	char address[INET6_ADDRSTRLEN];
 
 	if ((sender->links_said >> link & 1) != 0)
 		return;
 	sender->links_said |= (uint8_t) (1u << link);
-	(void) snprintf(text, sizeof text, "Node %" PRIu32 " sends on link %" PRIu32 " from %s, "
+	shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 " sends on link %" PRIu32 " from %s, "
 	    "but this node's list has no ring%" PRIu32 "_addr for it. The list must be the same on "
 	    "all nodes: compare nodelist in corosync.conf on both, correct it, and run "
 	    "'corosync-cfgtool -R' where it was wrong.", sender->node_id, link,
 	    net_address_text(shell->source, address, sizeof address), link);
-	shell_log_named(shell, LOG_WARNING, text);
 }
 
 /* --- looks at the node list --- */
@@ -176,56 +171,54 @@ shell_lists_paused(struct shell *shell)
 
 /* Append a node and the addresses to which this node sends, such as " 3 at 192.0.2.3". */
 static void
-node_add(const struct shell *shell, char nodes[NODES_BYTES], uint32_t node_id)
+node_add(const struct shell *shell, struct text *nodes, uint32_t node_id)
 {
-	char text[INET6_ADDRSTRLEN], one[NODE_BYTES];
-	struct net_address address;
-	size_t used = strlen(nodes), count = 0;
 	const char *name = shell_node_name(shell, node_id);
-	size_t len = (size_t) snprintf(one, sizeof one, name == NULL ? "%s %" PRIu32
-	    : "%s %" PRIu32 " (%.64s)", used > 0 ? "," : "", node_id, name);
+	struct text one = TEXT_NEW(NODE_BYTES);
+	char text[INET6_ADDRSTRLEN];
+	struct net_address address;
+	size_t count = 0;
 
-	if (strstr(nodes, OTHERS) != NULL)
+	if (strstr(nodes->str, OTHERS) != NULL)
 		return;
+	text_add(&one, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%.64s)",
+	    nodes->len > 0 ? "," : "", node_id, name);
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
 		if (links_peer_address_on(shell->links, link, node_id, &address))
-			len += (size_t) snprintf(one + len, sizeof one - len, " %s %s",
-			    count++ == 0 ? "at" : "and",
+			text_add(&one, " %s %s", count++ == 0 ? "at" : "and",
 			    net_address_text(&address, text, sizeof text));
 	if (count == 0)
-		len += (size_t) snprintf(one + len, sizeof one - len, " without an address yet");
-	(void) snprintf(nodes + used, NODES_BYTES - used, "%s",
-	    used + len + sizeof OTHERS <= NODES_BYTES ? one : OTHERS);
+		text_add(&one, " without an address yet");
+	text_add(nodes, "%s",
+	    nodes->len + one.len + sizeof OTHERS <= nodes->size ? one.str : OTHERS);
 }
 
 static void
 say_outside(struct shell *shell)
 {
-	char nodes[NODES_BYTES] = "", text[LINE_BYTES];
+	struct text nodes = TEXT_NEW(NODES_BYTES);
 
 	for (size_t i = 0; i < shell->listed_count; i++)
 		if (shell->listed[i].outside_count >= SHELL_LOOKS)
-			node_add(shell, nodes, shell->listed[i].node_id);
-	(void) snprintf(text, sizeof text, "These nodes have been heard for %u s but are not in a "
-	    "ring with this node:%s. If no earlier line names the cause, most likely they do not "
-	    "hear this node, a third node does not hear them or this node, or their disk does not "
-	    "answer. Compare nodelist on all nodes, with its addresses, then look for a firewall.",
-	    LOOKS_SECONDS, nodes);
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+			node_add(shell, &nodes, shell->listed[i].node_id);
+	shell_log(shell, "TOTEM", LOG_WARNING, "These nodes have been heard for %u s but are not in"
+	    " a ring with this node:%s. If no earlier line names the cause, most likely they do not"
+	    " hear this node, a third node does not hear them or this node, or their disk does not"
+	    " answer. Compare nodelist on all nodes, with its addresses, then look for a firewall.",
+	    LOOKS_SECONDS, nodes.str);
 }
 
 static void
 say_unheard(struct shell *shell)
 {
-	char nodes[NODES_BYTES] = "", text[LINE_BYTES];
+	struct text nodes = TEXT_NEW(NODES_BYTES);
 
 	for (size_t i = 0; i < shell->listed_count; i++)
-		node_add(shell, nodes, shell->listed[i].node_id);
-	(void) snprintf(text, sizeof text, "No other node of the node list has been heard since "
+		node_add(shell, &nodes, shell->listed[i].node_id);
+	shell_log(shell, "TOTEM", LOG_NOTICE, "No other node of the node list has been heard since "
 	    "the start:%s. If corosync runs there and no earlier line names the cause, its node "
 	    "list may lack this node or have another address for it (then its log says so), "
-	    "cluster_name may differ, or a firewall may block the frames.", nodes);
-	shell->config.log(shell->config.host, "TOTEM", LOG_NOTICE, text);
+	    "cluster_name may differ, or a firewall may block the frames.", nodes.str);
 }
 
 void

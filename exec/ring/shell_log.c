@@ -5,8 +5,6 @@
  * with the same words, because people and tools search for them.
  */
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -20,32 +18,6 @@
 #define ANEW_PAUSE_NS		(60 * SEC_NS)	/* about rings of this node alone */
 #define VERSION_SEALED		2u	/* exec/crypto/crypto.h */
 
-struct line {
-	char text[LINE_BYTES];
-	size_t len;
-};
-
-static void __attribute__((format(printf, 2, 3)))
-add(struct line *line, const char *format, ...)
-{
-	va_list arguments;
-	int len;
-
-	va_start(arguments, format);
-	len = vsnprintf(line->text + line->len, sizeof line->text - line->len, format, arguments);
-	va_end(arguments);
-	if (len > 0)
-		line->len += (size_t) len;
-	if (line->len >= sizeof line->text)
-		line->len = sizeof line->text - 1;
-}
-
-static void
-say(struct shell *shell, int priority, const struct line *line)
-{
-	shell_log_named(shell, priority, line->text);
-}
-
 static bool
 contains(const struct totem_member *member, size_t count, const struct totem_member *one)
 {
@@ -55,38 +27,31 @@ contains(const struct totem_member *member, size_t count, const struct totem_mem
 	return false;
 }
 
-static void
-members_add(struct line *line, const struct totem_member *member, size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		add(line, " %" PRIu32, member[i].node_id);
-}
-
 /* The line that Corosync has had since 1.x. */
 static void
 say_membership(struct shell *shell, const struct totem_configuration *config)
 {
-	struct line line = { .len = 0 };
+	struct text line = TEXT_NEW(LINE_BYTES);
 	size_t joined_count = 0, left_count = 0;
 
-	add(&line, "A new membership (%" PRIu32 ".%" PRIx64 ") was formed.", config->ring.rep,
+	text_add(&line, "A new membership (%" PRIu32 ".%" PRIx64 ") was formed.", config->ring.rep,
 	    config->ring.seq);
 	for (size_t i = 0; i < config->member_count; i++) {
 		if (contains(shell->moved, shell->moved_count, &config->members[i]))
 			continue;
-		add(&line, "%s %" PRIu32, joined_count++ == 0 ? " Members joined:" : "",
+		text_add(&line, "%s %" PRIu32, joined_count++ == 0 ? " Members joined:" : "",
 		    config->members[i].node_id);
 	}
 	for (size_t i = 0; i < shell->previous_count; i++) {
 		if (contains(shell->moved, shell->moved_count, &shell->previous[i]))
 			continue;
 		if (left_count++ == 0)
-			add(&line, "%s left:", joined_count == 0 ? " Members" : "");
-		add(&line, " %" PRIu32, shell->previous[i].node_id);
+			text_add(&line, "%s left:", joined_count == 0 ? " Members" : "");
+		text_add(&line, " %" PRIu32, shell->previous[i].node_id);
 	}
 	if (joined_count + left_count == 0)
-		add(&line, " Members unchanged.");
-	say(shell, LOG_NOTICE, &line);
+		text_add(&line, " Members unchanged.");
+	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
 }
 
 /* This node was alone and has formed a ring of itself again.  (When a ring of several nodes is
@@ -108,7 +73,7 @@ say_arrivals(struct shell *shell, const struct totem_configuration *config, bool
 {
 	const char *head = returned ? "These nodes had continued without this node and are members"
 	    " again:" : "These nodes have joined:";
-	struct line line = { .len = 0 };
+	struct text line = TEXT_NEW(LINE_BYTES);
 
 	for (size_t i = 0; i < config->member_count; i++) {
 		const struct totem_member *one = &config->members[i];
@@ -117,20 +82,18 @@ say_arrivals(struct shell *shell, const struct totem_configuration *config, bool
 		if (contains(shell->moved, shell->moved_count, one) || (name == NULL && !returned)
 		    || contains(shell->previous, shell->previous_count, one) != returned)
 			continue;
-		add(&line, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
+		text_add(&line, name == NULL ? "%s %" PRIu32 : "%s %" PRIu32 " (%s)",
 		    line.len == 0 ? head : "", one->node_id, name);
 	}
-	if (line.len == 0)
-		return;
-	add(&line, ".");
-	say(shell, LOG_NOTICE, &line);
+	if (line.len > 0)
+		shell_log_named(shell, LOG_NOTICE, "%s.", line.str);
 }
 
 /* Which nodes left, how that was noticed, and how long the change took. */
 static void
 say_departures(struct shell *shell, const struct totem_configuration *config)
 {
-	struct line line = { .len = 0 }, unannounced = { .len = 0 };
+	struct text line = TEXT_NEW(LINE_BYTES), unannounced = TEXT_NEW(LINE_BYTES);
 
 	if (config->left_count == 0)
 		return;
@@ -138,32 +101,30 @@ say_departures(struct shell *shell, const struct totem_configuration *config)
 		const struct totem_departure *left = &config->left[i];
 
 		if (left->how == TOTEM_CAUSE_LEFT) {
-			add(&line, "Node %" PRIu32 " has announced its leave. ", left->node_id);
+			text_add(&line, "Node %" PRIu32 " has announced its leave. ",
+			    left->node_id);
 			continue;
 		}
-		add(&line, "Node %" PRIu32 " is gone (%s", left->node_id,
+		text_add(&line, "Node %" PRIu32 " is gone (%s", left->node_id,
 		    totem_cause_name(left->how));
 		if (left->silent_ns != 0)
-			add(&line, ", %.1f ms after it was last heard",
+			text_add(&line, ", %.1f ms after it was last heard",
 			    (double) left->silent_ns / (double) MS_NS);
-		add(&line, "). ");
-		add(&unannounced, " %" PRIu32, left->node_id);
+		text_add(&line, "). ");
+		text_add(&unannounced, " %" PRIu32, left->node_id);
 	}
-	add(&line, "The change took %.1f ms.", (double) config->change_ns / (double) MS_NS);
-	if (unannounced.len > 0) {
-		struct line stock = { .len = 0 };
-
-		add(&stock, "Failed to receive the leave message. failed:%s", unannounced.text);
-		say(shell, LOG_NOTICE, &stock);
-	}
-	say(shell, LOG_NOTICE, &line);
+	text_add(&line, "The change took %.1f ms.", (double) config->change_ns / (double) MS_NS);
+	if (unannounced.len > 0)
+		shell_log_named(shell, LOG_NOTICE, "Failed to receive the leave message. failed:%s",
+		    unannounced.str);
+	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
 }
 
 bool
 shell_log_configuration(struct shell *shell, const struct totem_configuration *config)
 {
 	const uint32_t unlogged_count = shell->anew.pending_count;
-	struct line line = { .len = 0 };
+	struct text line = TEXT_NEW(LINE_BYTES);
 
 	if (config->kind == TOTEM_TRANSITIONAL) {
 		memcpy(shell->moved, config->members,
@@ -180,18 +141,19 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 	say_departures(shell, config);
 	say_arrivals(shell, config, /* returned= */ true);
 	say_arrivals(shell, config, /* returned= */ false);
-	add(&line, "Members[%zu]:", config->member_count);
-	members_add(&line, config->members, config->member_count);
+	text_add(&line, "Members[%zu]:", config->member_count);
+	for (size_t i = 0; i < config->member_count; i++)
+		text_add(&line, " %" PRIu32, config->members[i].node_id);
 	if (config->left_count == 0)
-		add(&line, ". The change (%s) took %.1f ms.",
+		text_add(&line, ". The change (%s) took %.1f ms.",
 		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
 		    : totem_cause_name(config->cause),
 		    (double) config->change_ns / (double) MS_NS);
 	if (unlogged_count > 0)
-		add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",
+		text_add(&line, "%s %" PRIu32 " earlier rings of this node alone were not logged.",
 		    config->left_count == 0 ? "" : ".", unlogged_count);
 	shell->anew.pending_count = 0;
-	say(shell, LOG_NOTICE, &line);
+	shell_log_named(shell, LOG_NOTICE, "%s", line.str);
 	memcpy(shell->previous, config->members, config->member_count * sizeof config->members[0]);
 	shell->previous_count = config->member_count;
 	shell->moved_count = 0;
@@ -287,18 +249,13 @@ shell_log_heard(struct shell *shell, enum totem_drop drop)
 static void
 say_pause(struct shell *shell, uint64_t late_ns)
 {
-	struct line line = { .len = 0 };
-
-	if (late_ns >= shell->config.late_warning_ns) {
-		add(&line, "Corosync main process was not scheduled for %.4f ms (threshold is %.4f"
-		    " ms). Consider token timeout increase.", (double) late_ns / (double) MS_NS,
+	if (late_ns >= shell->config.late_warning_ns)
+		shell_log_named(shell, LOG_WARNING, "Corosync main process was not scheduled for"
+		    " %.4f ms (threshold is %.4f ms). Consider token timeout increase.",
+		    (double) late_ns / (double) MS_NS,
 		    (double) shell->config.late_warning_ns / (double) MS_NS);
-		say(shell, LOG_WARNING, &line);
-		line.len = 0;
-	}
-	add(&line, "Process pause detected for %" PRIu64 " ms, flushing membership messages.",
-	    late_ns / MS_NS);
-	say(shell, LOG_NOTICE, &line);
+	shell_log_named(shell, LOG_NOTICE, "Process pause detected for %" PRIu64 " ms, flushing"
+	    " membership messages.", late_ns / MS_NS);
 }
 
 /* The address that this node has for `node_id` on the link of the datagram.  False: there is none,
@@ -332,105 +289,107 @@ came_from(const struct shell *shell, uint32_t node_id)
 /* Which id is used twice, and the addresses of both nodes. */
 static void
 duplicate_text(const struct shell *shell, const struct totem_output *output, const char *source,
-    struct line *line)
+    struct text *line)
 {
 	uint32_t own = shell->config.totem.node_id;
 	char text[INET6_ADDRSTRLEN];
 
 	if (output->node == own) {
-		add(line, "Two nodes use node id %" PRIu32 ": this one", own);
+		text_add(line, "Two nodes use node id %" PRIu32 ": this one", own);
 		if (known_address(shell, own, text))
-			add(line, " at %s", text);
-		add(line, " and another one at %s. They ignore each other.", source);
+			text_add(line, " at %s", text);
+		text_add(line, " and another one at %s. They ignore each other.", source);
 	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_ID && came_from(shell, output->node)) {
-		add(line, "Two machines have the address %s and use node id %" PRIu32 ", for"
+		text_add(line, "Two machines have the address %s and use node id %" PRIu32 ", for"
 		    " example because one is a copy of the other.", source, output->node);
 	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_ID) {
-		add(line, "Two nodes use node id %" PRIu32 ": one is", output->node);
+		text_add(line, "Two nodes use node id %" PRIu32 ": one is", output->node);
 		if (known_address(shell, output->node, text))
-			add(line, " at %s", text);
+			text_add(line, " at %s", text);
 		else
-			add(line, " known");
-		add(line, ", and another one at %s is ignored.", source);
+			text_add(line, " known");
+		text_add(line, ", and another one at %s is ignored.", source);
 	} else if (output->notice == TOTEM_NOTICE_DUPLICATE_SEEN) {
-		add(line, "Two nodes use node id %" PRIu32 ": this one and another one, which node"
-		    " %" PRIu32 " at %s hears and ignores. Its log has the address.", own,
+		text_add(line, "Two nodes use node id %" PRIu32 ": this one and another one, which"
+		    " node %" PRIu32 " at %s hears and ignores. Its log has the address.", own,
 		    output->node, source);
 	} else {
-		add(line, "%s (node %" PRIu32 ") ignores this node, because it knows another one"
-		    " with the same node id %" PRIu32 ". Its log has the addresses.", source,
+		text_add(line, "%s (node %" PRIu32 ") ignores this node, because it knows another"
+		    " one with the same node id %" PRIu32 ". Its log has the addresses.", source,
 		    output->node, own);
 	}
-	add(line, " Give each node an id of its own, and restart the daemon with the wrong one.");
+	text_add(line, " Give each node an id of its own, and restart the daemon with the wrong"
+	    " one.");
 }
 
 static void
-version_text(uint64_t version, const char *source, struct line *line)
+version_text(uint64_t version, const char *source, struct text *line)
 {
 	if (version == VERSION_SEALED)
-		add(line, "%s encrypts its frames, but this node sends in clear. Set the same"
+		text_add(line, "%s encrypts its frames, but this node sends in clear. Set the same"
 		    " crypto_cipher on all nodes. Until then these nodes ignore each other.",
 		    source);
 	else
-		add(line, "%s uses version %" PRIu64 " of the ring protocol, and this node another"
-		    " one, so its frames are dropped. Install the same version on all nodes.",
-		    source, version);
+		text_add(line, "%s uses version %" PRIu64 " of the ring protocol, and this node"
+		    " another one, so its frames are dropped. Install the same version on all"
+		    " nodes.", source, version);
 }
 
 /* Another node told this one why it ignores it. */
 static void
 refused_text(const struct shell *shell, const struct totem_output *output, const char *source,
-    struct line *line)
+    struct text *line)
 {
 	if (output->notice == TOTEM_NOTICE_REFUSED_CLUSTER)
-		add(line, "%s ignores this node, because it belongs to another cluster"
+		text_add(line, "%s ignores this node, because it belongs to another cluster"
 		    " (totem.cluster_name differs).", source);
 	else if (output->notice == TOTEM_NOTICE_REFUSED_VERSION)
-		add(line, "%s ignores this node, because it uses version %" PRIu64
+		text_add(line, "%s ignores this node, because it uses version %" PRIu64
 		    " of the ring protocol. Install the same version on all nodes.", source,
 		    output->value);
 	else if (output->notice == TOTEM_NOTICE_REFUSED_OUTDATED)
-		add(line, "This node stays out of the cluster, because its configuration is"
+		text_add(line, "This node stays out of the cluster, because its configuration is"
 		    " outdated: node %" PRIu32 " has the newer config_version %" PRIu64 ". Copy "
 		    "that corosync.conf to this node, which then joins by itself.", output->node,
 		    output->value);
 	else
-		add(line, "Node %" PRIu32 " at %s ignores this node, because its node list has no"
-		    " node %" PRIu32 ". If this node was removed from the cluster, stop corosync"
+		text_add(line, "Node %" PRIu32 " at %s ignores this node, because its node list has"
+		    " no node %" PRIu32 ". If this node was removed from the cluster, stop corosync"
 		    " here. Otherwise compare nodelist in corosync.conf on both nodes.",
 		    output->node, source, shell->config.totem.node_id);
 }
 
 /* With transport udp, messages travel by multicast and the token by unicast. */
 static void
-lost_add(struct line *line, const struct shell *shell, const char *path)
+lost_add(struct text *line, const struct shell *shell, const char *path)
 {
-	add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
+	text_add(line, " Are large frames lost on %s? See netmtu and the path's MTU.", path);
 	if (shell_net_config(shell)->kind == NET_UDP && !shell_net_config(shell)->broadcast)
-		add(line, " Or does a switch not forward multicast there? Switches with IGMP"
+		text_add(line, " Or does a switch not forward multicast there? Switches with IGMP"
 		    " snooping need a querier. With transport: udpu no multicast is needed.");
 }
 
 static void
-slow_text(const struct totem_output *output, struct line *line)
+slow_text(const struct totem_output *output, struct text *line)
 {
 	if (output->notice == TOTEM_NOTICE_UNANSWERED)
-		add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
+		text_add(line, "Node %" PRIu32 " wants to join but does not answer while a ring is"
 		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
 		    " between it and the other nodes? Is its node id used twice? Is its disk"
 		    " slow?", output->node, output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_FAR)
-		add(line, "Node %" PRIu32 " is too far away for this ring: its round trip takes %"
-		    PRIu64 " ms. It stays outside until its line is faster, because it would delay"
-		    " the messages of all members.", output->node, output->value / MS_NS);
+		text_add(line, "Node %" PRIu32 " is too far away for this ring: its round trip"
+		    " takes %" PRIu64 " ms. It stays outside until its line is faster, because it"
+		    " would delay the messages of all members.", output->node,
+		    output->value / MS_NS);
 	else
-		add(line, "This node cannot keep up with the frames of the others. It repeats less"
-		    " often and waits longer for silent nodes until its processor has time.");
+		text_add(line, "This node cannot keep up with the frames of the others. It repeats"
+		    " less often and waits longer for silent nodes until its processor has time.");
 }
 
 static void
 notice_text(const struct shell *shell, const struct totem_output *output, const char *source,
-    struct line *line)
+    struct text *line)
 {
 	switch (output->notice) {
 	case TOTEM_NOTICE_DUPLICATE_ID:
@@ -439,8 +398,8 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		duplicate_text(shell, output, source, line);
 		break;
 	case TOTEM_NOTICE_CLUSTER:
-		add(line, "Frames of another cluster come from %s (its node %" PRIu32 ") and are"
-		    " dropped. Either totem.cluster_name differs, or the address is wrong.",
+		text_add(line, "Frames of another cluster come from %s (its node %" PRIu32 ") and"
+		    " are dropped. Either totem.cluster_name differs, or the address is wrong.",
 		    source, output->node);
 		break;
 	case TOTEM_NOTICE_VERSION:
@@ -453,45 +412,46 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		refused_text(shell, output, source, line);
 		break;
 	case TOTEM_NOTICE_OUTDATED:
-		add(line, "Node %" PRIu32 " stays out of the cluster, because its configuration is"
-		    " outdated: it has the older config_version %" PRIu64 ". It joins by itself "
-		    "when it has the current corosync.conf.", output->node, output->value);
+		text_add(line, "Node %" PRIu32 " stays out of the cluster, because its"
+		    " configuration is outdated: it has the older config_version %" PRIu64 ". It"
+		    " joins by itself when it has the current corosync.conf.", output->node,
+		    output->value);
 		break;
 	case TOTEM_NOTICE_TOKEN_LOST:
-		add(line, "A processor failed, forming new configuration: token timed out (%"
+		text_add(line, "A processor failed, forming new configuration: token timed out (%"
 		    PRIu64 "ms).", output->value / MS_NS);
 		break;
 	case TOTEM_NOTICE_CONDEMNED:
-		add(line, "A processor failed, forming new configuration: node %" PRIu32 " (%s).",
-		    output->node, totem_cause_name((enum totem_cause) output->value));
+		text_add(line, "A processor failed, forming new configuration: node %" PRIu32
+		    " (%s).", output->node, totem_cause_name((enum totem_cause) output->value));
 		break;
 	case TOTEM_NOTICE_PARTIAL:
-		add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not hear"
-		    " each other. It stays outside until they do.", output->node);
+		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
+		    " hear each other. It stays outside until they do.", output->node);
 		break;
 	case TOTEM_NOTICE_FAILED_TO_RECEIVE:
-		add(line, "FAILED TO RECEIVE: some messages do not reach node %" PRIu32
+		text_add(line, "FAILED TO RECEIVE: some messages do not reach node %" PRIu32
 		    ", although the token does. The ring continues without it for %" PRIu64
 		    " s, or until its corosync is restarted.", output->node,
 		    output->value / SEC_NS);
 		lost_add(line, shell, "its path");
 		break;
 	case TOTEM_NOTICE_NOT_RECEIVED:
-		add(line, "FAILED TO RECEIVE: some messages of this node reach no other node,"
+		text_add(line, "FAILED TO RECEIVE: some messages of this node reach no other node,"
 		    " although the token does. This node leaves the ring for %" PRIu64
 		    " s, or until its corosync is restarted.", output->value / SEC_NS);
 		lost_add(line, shell, "this node's path");
 		break;
 	case TOTEM_NOTICE_ACCUSED:
-		add(line, "FAILED TO RECEIVE: node %" PRIu32 " reports that some messages do not"
-		    " reach this node. The other nodes continue without it for a while.",
+		text_add(line, "FAILED TO RECEIVE: node %" PRIu32 " reports that some messages do"
+		    " not reach this node. The other nodes continue without it for a while.",
 		    output->node);
 		lost_add(line, shell, "this node's path");
 		break;
 	case TOTEM_NOTICE_PARTED:
-		add(line, "FAILED TO RECEIVE: node %" PRIu32 " excludes members that some messages"
-		    " do not reach. These messages do not reach this node either, so it continues"
-		    " with those members for %" PRIu64 " s.", output->node,
+		text_add(line, "FAILED TO RECEIVE: node %" PRIu32 " excludes members that some"
+		    " messages do not reach. These messages do not reach this node either, so it"
+		    " continues with those members for %" PRIu64 " s.", output->node,
 		    output->value / SEC_NS);
 		lost_add(line, shell, "the path between two parts of the network");
 		break;
@@ -517,7 +477,7 @@ void
 shell_log_notice(struct shell *shell, const struct totem_output *output)
 {
 	char address[INET6_ADDRSTRLEN] = "a node";
-	struct line line = { .len = 0 };
+	struct text line = TEXT_NEW(LINE_BYTES);
 	struct limiter *limiter;
 
 	if (output->notice == TOTEM_NOTICE_PAUSED) {
@@ -535,8 +495,8 @@ shell_log_notice(struct shell *shell, const struct totem_output *output)
 		(void) net_address_text(shell->source, address, sizeof address);
 	notice_text(shell, output, address, &line);
 	if (limiter->left_out_count > 0)
-		add(&line, " (%" PRIu32 " more such lines were left out.)",
+		text_add(&line, " (%" PRIu32 " more such lines were left out.)",
 		    limiter->left_out_count);
 	if (line.len > 0)
-		say(shell, LOG_WARNING, &line);
+		shell_log_named(shell, LOG_WARNING, "%s", line.str);
 }

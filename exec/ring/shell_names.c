@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Puts the names of nodes beside their ids in log lines that no tool parses.
+ * Writes log lines.  Those that no tool parses get the names of nodes beside their ids.
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -26,11 +26,10 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
     char line[SHELL_LINE_BYTES])
 {
 	const char *const limit = text + head;
-	size_t len = 0;
+	struct text named = text_begin(line, SHELL_LINE_BYTES);
 	char *end;
 
-	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && at < limit
-	    && len < SHELL_LINE_BYTES;) {
+	for (const char *at = text; (at = strstr(at, "ode ")) != NULL && at < limit;) {
 		const char *name;
 		bool remark;
 
@@ -41,19 +40,33 @@ shell_text_named(const struct shell *shell, const char *text, size_t head,
 		if (name == NULL || *end == ')')
 			continue;
 		remark = strncmp(end, " (", 2) == 0;
-		len += (size_t) snprintf(line + len, SHELL_LINE_BYTES - len, "%.*s (%s%s",
-		    (int) (end - text), text, name, remark ? ", " : ")");
+		text_add(&named, "%.*s (%s%s", (int) (end - text), text, name, remark ? ", " : ")");
 		at = text = end + (remark ? 2 : 0);
 	}
-	if (len < SHELL_LINE_BYTES)
-		(void) snprintf(line + len, SHELL_LINE_BYTES - len, "%s", text);
+	text_add(&named, "%s", text);
 }
 
 void
-shell_log_named(struct shell *shell, int priority, const char *text)
+shell_log(const struct shell *shell, const char *subsystem, int priority, const char *format, ...)
 {
-	char line[SHELL_LINE_BYTES];
+	char text[SHELL_LINE_BYTES];
+	va_list arguments;
 
+	va_start(arguments, format);
+	(void) vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	shell->config.log(shell->config.host, subsystem, priority, text);
+}
+
+void
+shell_log_named(const struct shell *shell, int priority, const char *format, ...)
+{
+	char text[SHELL_LINE_BYTES], line[SHELL_LINE_BYTES];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void) vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
 	shell_text_named(shell, text, strlen(text), line);
 	shell->config.log(shell->config.host, "TOTEM", priority, line);
 }

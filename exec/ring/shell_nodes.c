@@ -57,7 +57,7 @@ int
 shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *peer)
 {
 	struct shell_listed *listed = shell_lists_find(shell, peer->node_id);
-	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN], text[256];
+	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
 	struct net_address known;
 
 	if (listed == NULL)
@@ -72,11 +72,10 @@ shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *p
 		return 0;
 	listed->spare[link] = peer->address;
 	shell->has_spares = true;
-	(void) snprintf(text, sizeof text, "The name of node %" PRIu32 " now resolves to %s, but "
-	    "it was a member at %s. This node tries both addresses.", peer->node_id,
-	    net_address_text(&peer->address, now, sizeof now),
-	    net_address_text(&known, before, sizeof before));
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
+	shell_log(shell, "TOTEM", LOG_WARNING, "The name of node %" PRIu32 " now resolves to %s,"
+	    " but it was a member at %s. This node tries both addresses.", peer->node_id,
+	    net_address_text(&peer->address, now, sizeof now), net_address_text(&known, before,
+	    sizeof before));
 	return 0;
 }
 

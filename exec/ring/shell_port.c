@@ -4,7 +4,6 @@
  * Log lines about the InfiniBand or RoCE port of the transport iba.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <syslog.h>
 
 #include "exec/ring/shell_internal.h"
@@ -15,17 +14,13 @@ static void
 port_opened(const struct shell *shell, const char *name, uint32_t frame_bytes_max)
 {
 	uint32_t wanted = shell_net_config(shell)->frame_bytes_max;
-	char text[384];
 
-	(void) snprintf(text, sizeof text, "The InfiniBand port is open: %s. It takes frames of up "
-	    "to %" PRIu32 " bytes.", name, frame_bytes_max);
-	shell->config.log(shell->config.host, NET_SUBSYSTEM, LOG_NOTICE, text);
-	if (wanted <= frame_bytes_max)
-		return;
-	(void) snprintf(text, sizeof text, "The ring has frames of up to %" PRIu32 " bytes, and "
-	    "the large ones travel by UDP. Restart corosync, or set a larger MTU for the network.",
-	    wanted);
-	shell->config.log(shell->config.host, NET_SUBSYSTEM, LOG_WARNING, text);
+	shell_log(shell, NET_SUBSYSTEM, LOG_NOTICE, "The InfiniBand port is open: %s. It takes"
+	    " frames of up to %" PRIu32 " bytes.", name, frame_bytes_max);
+	if (wanted > frame_bytes_max)
+		shell_log(shell, NET_SUBSYSTEM, LOG_WARNING, "The ring has frames of up to %" PRIu32
+		    " bytes, and the large ones travel by UDP. Restart corosync, or set a larger"
+		    " MTU for the network.", wanted);
 }
 
 void
@@ -34,7 +29,6 @@ shell_port_notice(void *argument, enum net_notice notice, const char *name_or_wh
 {
 	const struct shell *shell = argument;
 	const char *format = "Frames travel by UDP until a port for InfiniBand is open: %s";
-	char text[384];
 
 	if (notice == NET_PORT_OPEN) {
 		port_opened(shell, name_or_why, frame_bytes_max);
@@ -47,6 +41,5 @@ shell_port_notice(void *argument, enum net_notice notice, const char *name_or_wh
 		format = "Each node gets its own copy of a frame over InfiniBand: %s";
 	if (notice == NET_PORT_NO_ROUTE)
 		format = "Frames travel by UDP, because InfiniBand has no route to %s";
-	(void) snprintf(text, sizeof text, format, name_or_why);
-	shell->config.log(shell->config.host, NET_SUBSYSTEM, LOG_WARNING, text);
+	shell_log(shell, NET_SUBSYSTEM, LOG_WARNING, format, name_or_why);
 }

@@ -4,7 +4,6 @@
  * Records what the ring does, for the flight recorder and the statistics.  This may take only a few
  * nanoseconds for each message, so messages are counted, and a record is written for each frame.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "exec/log/recorder.h"
@@ -46,17 +45,15 @@ static void
 paths_record(const struct totem_trace *trace)
 {
 	const uint64_t value[CS_RECORD_VALUES] = { trace->a, trace->b };
-	char text[PATHS_BYTES] = "";
-	size_t len = 0;
+	struct text text = TEXT_NEW(PATHS_BYTES);
 
 	for (unsigned int link = 0; link < TOTEM_LINKS_MAX; link++) {
 		if ((trace->b >> link & 1) != 0)
-			len += (size_t) snprintf(text + len, sizeof text - len, "%s%u %s",
-			    len == 0 ? "" : ", ", link,
+			text_add(&text, "%s%u %s", text.len == 0 ? "" : ", ", link,
 			    (trace->a >> link & 1) != 0 ? "works" : "is avoided");
 	}
-	record_text(&recorder_history, SITE_PATHS, trace->now_ns, trace->node, value, text,
-	    strlen(text));
+	record_text(&recorder_history, SITE_PATHS, trace->now_ns, trace->node, value, text.str,
+	    text.len);
 }
 
 void
@@ -151,14 +148,12 @@ shell_record_configuration(const struct totem_configuration *config)
 {
 	const uint64_t value[CS_RECORD_VALUES] = { config->kind == TOTEM_REGULAR, config->ring.seq,
 	    config->member_count };
-	char ids[IDS_BYTES] = "";
-	size_t len = 0;
+	struct text ids = TEXT_NEW(IDS_BYTES);
 
-	for (size_t i = 0; i < config->member_count && len + 12 < sizeof ids; i++)
-		len += (size_t) snprintf(ids + len, sizeof ids - len, i == 0 ? "%u" : " %u",
-		    config->members[i].node_id);
+	for (size_t i = 0; i < config->member_count && ids.len + 12 < ids.size; i++)
+		text_add(&ids, i == 0 ? "%u" : " %u", config->members[i].node_id);
 	record_text(&recorder_history, SITE_CONFIGURATION, shell_now_ns(), config->ring.rep, value,
-	    ids, len);
+	    ids.str, ids.len);
 }
 
 const struct token_watch *

@@ -6,7 +6,6 @@
  * because they are not authenticated.  So there are few lines.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <syslog.h>
 
 #include "exec/ring/shell_internal.h"
@@ -67,7 +66,7 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	uint64_t now_ns = shell_now_ns();
 	const uint64_t key = (uint64_t) why << 32 | net_address_hash(source);
 	struct limiter *limiter = limiter_find(shell->sealing, SHELL_SEALING_MAX, key);
-	char address[INET6_ADDRSTRLEN], text[512];
+	char address[INET6_ADDRSTRLEN];
 	uint32_t node_id;
 
 	if (now_ns - shell->keys_ns < LATE_NS)
@@ -81,8 +80,7 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	if (!limiter_due(limiter, now_ns, PAUSE_NS))
 		return;
 	limiter->key = key;
-	(void) snprintf(text, sizeof text, "%s %s. Until then these nodes ignore each other.",
+	shell_log(shell, "TOTEM", LOG_WARNING, "%s %s. Until then these nodes ignore each other.",
 	    net_address_text(source, address, sizeof address),
 	    why_text(why));
-	shell->config.log(shell->config.host, "TOTEM", LOG_WARNING, text);
 }

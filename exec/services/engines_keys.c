@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "exec/services/engines_internal.h"
 
 #define ALLOWED	"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
@@ -16,14 +17,14 @@
 static const char *
 service_key(const char *name, const char *key, char text[CS_STORE_KEY_MAX + 1])
 {
-	size_t at;
+	struct text out = text_begin(text, CS_STORE_KEY_MAX + 1);
 
-	(void) snprintf(text, CS_STORE_KEY_MAX + 1, "runtime.services.%.64s", name);
-	for (at = strlen("runtime.services."); text[at] != '\0'; at++) {
+	text_add(&out, "runtime.services.%.64s", name);
+	for (size_t at = strlen("runtime.services."); text[at] != '\0'; at++) {
 		if (strchr(ALLOWED, text[at]) == NULL)
 			text[at] = '_';
 	}
-	(void) snprintf(text + at, CS_STORE_KEY_MAX + 1 - at, ".%s", key);
+	text_add(&out, ".%s", key);
 	return text;
 }
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "exec/config/config.h"
 #include "exec/stats/stats_internal.h"
 
@@ -48,16 +49,15 @@ join_count(struct kv *store, uint32_t node_id)
 static void
 ip_set(const struct stats *stats, uint32_t node_id)
 {
-	char ip[TOTEM_LINKS_MAX * 80] = "";
+	struct text ip = TEXT_NEW(TOTEM_LINKS_MAX * 80);
 	unsigned int count = 0;
-	size_t len = 0;
 
 	for (uint32_t link = 0; link < TOTEM_LINKS_MAX; link++) {
 		if (config_has_link(stats->from.config, link))
-			len += (size_t) snprintf(ip + len, sizeof ip - len, "r(%u) ip(%s) ",
-			    count++, stats->from.link(stats->from.host, node_id, link).address);
+			text_add(&ip, "r(%u) ip(%s) ", count++,
+			    stats->from.link(stats->from.host, node_id, link).address);
 	}
-	member_set(stats->from.store, node_id, "ip", CS_VALUE_STRING, ip, len + 1);
+	member_set(stats->from.store, node_id, "ip", CS_VALUE_STRING, ip.str, ip.len + 1);
 }
 
 static void

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <corosync/corotypes.h>
+#include <corosync/util/text.h>
 #include <corosync/util/units.h>
 
 #include "exec/config/config.h"
@@ -106,23 +107,21 @@ static void
 partition_text(const struct cluster *cluster, unsigned int partition, char text[LINE_BYTES])
 {
 	const struct cs_host *member = cluster_member(cluster, partition);
-	size_t at = 0;
+	struct text line = text_begin(text, LINE_BYTES);
 
-	text[0] = '\0';
 	if (member == NULL)
 		return;
-	at += (size_t) snprintf(text, LINE_BYTES, "%u: nodes", partition);
-	for (size_t i = 0; i < cluster->node_count && at + 160 < LINE_BYTES; i++) {
+	text_add(&line, "%u: nodes", partition);
+	for (size_t i = 0; i < cluster->node_count && line.len + 160 < LINE_BYTES; i++) {
 		const struct cs_host *node = cluster->node[i];
 
 		if (node->up && node->partition == partition)
-			at += (size_t) snprintf(text + at, LINE_BYTES - at, " %" PRIu32 "%s",
-			    node->id, node->device ? "+device" : "");
+			text_add(&line, " %" PRIu32 "%s", node->id, node->device ? "+device" : "");
 	}
 	if (member->instance == NULL)
-		(void) snprintf(text + at, LINE_BYTES - at, "; no quorum provider: it continues");
+		text_add(&line, "; no quorum provider: it continues");
 	else
-		(void) snprintf(text + at, LINE_BYTES - at, "; %" PRIu32 " of %" PRIu32 " votes, %"
+		text_add(&line, "; %" PRIu32 " of %" PRIu32 " votes, %"
 		    PRIu32 " needed: %s", member->quorum.total_votes,
 		    member->quorum.expected_votes, member->quorum.quorum_votes,
 		    member->quorum.quorate ? "quorate" : "NOT quorate");

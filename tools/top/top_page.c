@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "tools/top/top.h"
 
 #define ROW_BYTES	2048
@@ -24,14 +25,15 @@ struct row {
 static void __attribute__((format(printf, 2, 3)))
 row_add(struct row *row, const char *format, ...)
 {
-	size_t bytes, room = sizeof row->text - row->len;
+	struct text text = text_resume(row->text, sizeof row->text);
+	size_t bytes;
 	va_list args;
 
 	va_start(args, format);
-	(void) vsnprintf(row->text + row->len, room, format, args);
+	text_addv(&text, format, args);
 	va_end(args);
 	row->columns += text_columns(row->text + row->len, ROW_BYTES, &bytes);
-	row->len += strlen(row->text + row->len);
+	row->len = text.len;
 }
 
 /* Adds a text, cut or filled up to a width, and a blank. */

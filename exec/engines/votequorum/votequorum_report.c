@@ -8,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/text.h>
 #include <corosync/votequorum.h>
 
 #include "exec/engines/votequorum/votequorum_engine.h"
@@ -17,12 +18,10 @@
 
 /* " 1 2 5": nodes.  Those that do not fit are left out. */
 static void
-node_add(char text[LINE_BYTES], uint32_t node_id)
+node_add(struct text *text, uint32_t node_id)
 {
-	size_t at = strlen(text);
-
-	if (at + 16 < LINE_BYTES)
-		(void) snprintf(text + at, LINE_BYTES - at, " %" PRIu32, node_id);
+	if (text->len + 16 < text->size)
+		text_add(text, " %" PRIu32, node_id);
 }
 
 static bool
@@ -49,12 +48,11 @@ voters_of(const struct vq *vq)
 
 /* The absent nodes whose return would add votes.  Returns these votes. */
 static uint32_t
-absent_find(const struct vq *vq, char absent[LINE_BYTES])
+absent_find(const struct vq *vq, struct text *absent)
 {
 	const struct vq_voters *voters = voters_of(vq);
 	uint32_t votes = 0;
 
-	absent[0] = '\0';
 	for (size_t i = 0; i < voters->count; i++) {
 		if (voters->voter[i].votes == 0 || is_present(vq, voters->voter[i].node_id))
 			continue;
@@ -127,29 +125,28 @@ plural(uint32_t count)
 
 /* Too few votes are present. */
 static void
-votes_remedy(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
+votes_remedy(const struct vq *vq, uint32_t absent_votes, struct text *text)
 {
 	const uint32_t missing = missing_votes(vq);
 	const struct other_way way = other_way_find(vq, missing);
-	size_t at = 0;
 
 	if (voters_of(vq)->count > 0 && absent_votes < missing && way.what[0] == '\0') {
-		(void) snprintf(text, LINE_BYTES, " Quorum needs %" PRIu32 " more vote%s, and the "
+		text_add(text, " Quorum needs %" PRIu32 " more vote%s, and the "
 		    "absent nodes have %" PRIu32 ". 'corosync-quorumtool -e' changes the expected "
 		    "votes.", missing, plural(missing), absent_votes);
 		return;
 	}
-	at += (size_t) snprintf(text, LINE_BYTES, " Quorum returns when nodes with %" PRIu32
+	text_add(text, " Quorum returns when nodes with %" PRIu32
 	    " more vote%s join", missing, plural(missing));
 	if (half_suffices(vq))
-		at += (size_t) snprintf(text + at, LINE_BYTES - at, ", because half of the votes "
+		text_add(text, ", because half of the votes "
 		    "with node %" PRIu32 " is enough", voters_of(vq)->tie_node);
 	if (way.what[0] != '\0')
-		at += (size_t) snprintf(text + at, LINE_BYTES - at, ", or when %s", way.what);
+		text_add(text, ", or when %s", way.what);
 	if (way.votes > 0)
-		at += (size_t) snprintf(text + at, LINE_BYTES - at, " and nodes with %" PRIu32
+		text_add(text, " and nodes with %" PRIu32
 		    " more vote%s join", way.votes, plural(way.votes));
-	(void) snprintf(text + at, LINE_BYTES - at, ".");
+	text_add(text, ".");
 }
 
 /* Why there is no quorum if that is not a matter of missing votes, or NULL. */
@@ -188,31 +185,30 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 
 /* What would bring quorum back. */
 static void
-remedy_find(const struct vq *vq, uint32_t absent_votes, char text[LINE_BYTES])
+remedy_find(const struct vq *vq, uint32_t absent_votes, struct text *text)
 {
 	const char *why = reason_find(vq, absent_votes);
 
 	if (why != NULL)
-		(void) snprintf(text, LINE_BYTES, "%s", why);
+		text_add(text, "%s", why);
 	else
 		votes_remedy(vq, absent_votes, text);
 }
 
 /* Members that came after quorum was lost. */
 static void
-newcomers_find(const struct vq *vq, char text[LINE_BYTES])
+newcomers_find(const struct vq *vq, struct text *text)
 {
-	char nodes[LINE_BYTES] = "";
+	struct text nodes = TEXT_NEW(LINE_BYTES);
 
 	for (size_t i = 0; i < vq->node_count; i++) {
 		if (vq->node[i].heard && !is_voter(vq, vq->node[i].node_id))
-			node_add(nodes, vq->node[i].node_id);
+			node_add(&nodes, vq->node[i].node_id);
 	}
-	text[0] = '\0';
-	if (nodes[0] != '\0')
-		(void) snprintf(text, LINE_BYTES, " The votes of these nodes do not count until "
+	if (nodes.len > 0)
+		text_add(text, " The votes of these nodes do not count until "
 		    "they have been in a partition with quorum:%.*s. 'corosync-quorumtool -e' can "
-		    "give quorum to this one.", (int) LINE_BYTES - 160, nodes);
+		    "give quorum to this one.", (int) LINE_BYTES - 160, nodes.str);
 }
 
 /* Members whose daemon is older, or has another provider. */
@@ -233,25 +229,25 @@ vq_report_now(struct vq *vq)
 {
 	const struct vq_result *result = &vq->result;
 	const bool quorate = vq->told.quorate;
-	char members[LINE_BYTES] = "", absent[LINE_BYTES], remedy[LINE_BYTES] = "";
-	char newcomers[LINE_BYTES] = "";
-	uint32_t absent_votes = absent_find(vq, absent);
+	struct text members = TEXT_NEW(LINE_BYTES), absent = TEXT_NEW(LINE_BYTES);
+	struct text remedy = TEXT_NEW(2 * LINE_BYTES);
+	uint32_t absent_votes = absent_find(vq, &absent);
 
 	for (size_t i = 0; i < vq->node_count; i++) {
 		if (vq->node[i].state == VOTEQUORUM_NODESTATE_MEMBER)
-			node_add(members, vq->node[i].node_id);
+			node_add(&members, vq->node[i].node_id);
 	}
 	if (!quorate)
-		remedy_find(vq, absent_votes, remedy);
+		remedy_find(vq, absent_votes, &remedy);
 	if (result->lack == VQ_LACK_VOTES)
-		newcomers_find(vq, newcomers);
+		newcomers_find(vq, &remedy);
 	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
-	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s%s "
+	    " of %" PRIu32 " votes are present, and the quorum is %" PRIu32 ".%s "
 	    "Members:%s.%s%s%s", quorate
 	    ? "This node is within the primary component and will provide service."
 	    : "This node is within the non-primary component and will NOT provide any services.",
-	    result->total_votes, result->expected_votes, result->quorum_votes, remedy, newcomers,
-	    members, absent[0] != '\0' ? " Absent:" : "", absent, absent[0] != '\0' ? "." : "");
+	    result->total_votes, result->expected_votes, result->quorum_votes, remedy.str,
+	    members.str, absent.len > 0 ? " Absent:" : "", absent.str, absent.len > 0 ? "." : "");
 	vq->was_quorate = quorate;
 	vq->timer[VQ_TIMER_REPORT] = 0;
 	if (vq->active)

@@ -3,6 +3,7 @@
  *
  * Opens and closes a port, and the table that the daemon finds.
  */
+#include <corosync/util/text.h>
 #include "exec/net/verbs/port.h"
 
 #include <arpa/inet.h>
@@ -17,14 +18,14 @@
 static int __attribute__((format(printf, 3, 4)))
 refuse(char why[VERBS_WHY_MAX], int error, const char *format, ...)
 {
+	struct text text = text_begin(why, VERBS_WHY_MAX);
 	va_list arguments;
-	int len;
 
 	va_start(arguments, format);
-	len = vsnprintf(why, VERBS_WHY_MAX, format, arguments);
+	text_addv(&text, format, arguments);
 	va_end(arguments);
-	if (error > 0 && len >= 0 && (size_t) len < VERBS_WHY_MAX)
-		(void) snprintf(why + len, VERBS_WHY_MAX - (size_t) len, ": %s", strerror(error));
+	if (error > 0)
+		text_add(&text, ": %s", strerror(error));
 	return error > 0 ? -error : -ENODEV;
 }
 
