@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include <corosync/util/utf8.h>
 #include "exec/base/assert.h"
 
 enum text_kind {
@@ -18,31 +19,15 @@ enum text_kind {
 
 #define TEXT_ESCAPED_MAX(len)	((len) * 4u + 1u)	/* this room is always enough */
 
-/* The bytes of a valid letter of UTF-8 from U+00A0 on, or 0. */
-static inline size_t
-text_wide(const unsigned char *at, size_t len)
-{
-	const size_t size = at[0] < 0xc2 || at[0] > 0xf4 ? 0 : at[0] < 0xe0 ? 2 :
-	    at[0] < 0xf0 ? 3 : 4;
-	const unsigned int least = at[0] == 0xc2 || at[0] == 0xe0 ? 0xa0 :
-	    at[0] == 0xf0 ? 0x90 : 0x80;
-	const unsigned int most = at[0] == 0xed ? 0x9f : at[0] == 0xf4 ? 0x8f : 0xbf;
-
-	if (size == 0 || size > len || at[1] < least || at[1] > most)
-		return 0;
-	for (size_t i = 2; i < size; i++)
-		if ((at[i] & 0xc0) != 0x80)
-			return 0;
-	return size;
-}
-
 /* The bytes of the first character if it is kept, or 0. */
 static inline size_t
 text_kept(enum text_kind kind, const unsigned char *at, size_t len)
 {
+	const size_t size = utf8_size(at, len);
+
 	if (kind == TEXT_NAME)
 		return at[0] > ' ' && at[0] < 0x7f && at[0] != '\\';
-	return at[0] < 0x7f ? at[0] >= ' ' : text_wide(at, len);
+	return at[0] < 0x7f ? at[0] >= ' ' : utf8_code(at, size) >= 0xa0 ? size : 0;
 }
 
 /* Writes a string to `ret_text`, which has `size` > 0 bytes.  Text that does not fit is cut between

@@ -9,42 +9,34 @@
 #include "tools/common/json.h"
 #include "tools/common/text.h"
 
-size_t
-json_letter(const uint8_t *text, size_t len)
+const char *
+json_character(const uint8_t *at, size_t size, char to[JSON_CHARACTER_BYTES])
 {
-	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
-	const size_t size = text[0] < 0x80 ? 1 : text[0] < 0xc0 ? 0 : text[0] < 0xe0 ? 2 :
-	    text[0] < 0xf0 ? 3 : text[0] < 0xf8 ? 4 : 0;
-	uint32_t code = size == 0 ? 0 : text[0] & (0xffu >> size);
+	const uint32_t code = utf8_code(at, size);
 
-	if (size < 2 || size > len)
-		return size == 1 ? 1 : 0;
-	for (size_t i = 1; i < size; i++) {
-		if ((text[i] & 0xc0) != 0x80)
-			return 0;
-		code = code << 6 | (text[i] & 0x3fu);
-	}
-	return code < least[size] || code > 0x10ffff || (code >= 0xd800 && code < 0xe000) ? 0 :
-	    size;
+	if (text_is_control(code))
+		(void) snprintf(to, JSON_CHARACTER_BYTES, "\\u%04x", code & 0xffffu);
+	else if (code == '"' || code == '\\')
+		(void) snprintf(to, JSON_CHARACTER_BYTES, "\\%c", at[0]);
+	else
+		*(char *) mempcpy(to, at, size) = '\0';
+	return to;
 }
 
 void
 json_text(const void *text, size_t len)
 {
 	const uint8_t *at = text;
+	char one[JSON_CHARACTER_BYTES];
 
 	(void) putchar('"');
 	while (len > 0) {
-		const size_t size = json_letter(at, len);
+		const size_t size = utf8_size(at, len);
 
 		if (size == 0 || text_is_escape(at, len))
 			(void) printf("\\\\x%02X", at[0]);
-		else if (text_is_control(text_code(at, size)))
-			(void) printf("\\u%04x", (unsigned int) text_code(at, size));
-		else if (at[0] == '"' || at[0] == '\\')
-			(void) printf("\\%c", at[0]);
 		else
-			(void) fwrite(at, 1, size, stdout);
+			(void) fputs(json_character(at, size, one), stdout);
 		at += size == 0 ? 1 : size;
 		len -= size == 0 ? 1 : size;
 	}

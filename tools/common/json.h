@@ -9,8 +9,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* How many bytes the first letter of the text has; 0: it is no valid UTF-8. */
-size_t json_letter(const uint8_t *text, size_t len);
+#define JSON_CHARACTER_BYTES	sizeof "\\u0000"
+
+/* Writes a valid character of `size` bytes as it stands in a string.  Returns `to`. */
+const char *json_character(const uint8_t *at, size_t size, char to[JSON_CHARACTER_BYTES]);
 /* A string.  JSON cannot hold a byte that is no UTF-8, so the string has the four characters \xNN
  * for it, and also for a backslash that would begin such a sequence. */
 void json_text(const void *text, size_t len);

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/utf8.h>
 #include "tools/common/json.h"
 
 /* Whether the text begins with \xNN. */
@@ -24,17 +25,6 @@ text_is_escape(const uint8_t *text, size_t len)
 	    && memchr(digits, text[3], sizeof digits) != NULL;
 }
 
-/* The code of a valid letter of UTF-8 with `size` bytes. */
-static inline uint32_t
-text_code(const uint8_t *letter, size_t size)
-{
-	uint32_t code = size == 1 ? letter[0] : letter[0] & (0xffu >> size);
-
-	for (size_t i = 1; i < size; i++)
-		code = code << 6 | (letter[i] & 0x3fu);
-	return code;
-}
-
 /* C0, DEL and C1, and the characters of Unicode that end a line or change its direction. */
 static inline bool
 text_is_control(uint32_t code)
@@ -47,9 +37,9 @@ text_is_control(uint32_t code)
 static inline size_t
 text_letter(const uint8_t *text, size_t len)
 {
-	const size_t size = json_letter(text, len);
+	const size_t size = utf8_size(text, len);
 
-	return size == 0 || text_is_control(text_code(text, size)) ? 0 : size;
+	return size == 0 || text_is_control(utf8_code(text, size)) ? 0 : size;
 }
 
 /* `ascii`: other letters are escaped as well. */

@@ -7,10 +7,9 @@
 #include <string.h>
 #include <time.h>
 
+#include <corosync/util/units.h>
 #include "tools/fplay/fplay_print.h"
 #include "tools/common/text.h"
-
-#define SECOND_NS	UINT64_C(1000000000)
 
 struct field {			/* {name:kind} of a site's text */
 	const char *name, *kind;
@@ -78,42 +77,23 @@ put_byte(struct fplay_out *out, const char *prefix, unsigned char byte)
 	fplay_put(out, hex, sizeof hex);
 }
 
-/* Puts a control character, or a byte that is no UTF-8.  In JSON such a byte must not look like the
- * letter with its number.  Returns the number of bytes. */
-static size_t
-put_unprintable(struct fplay_out *out, const unsigned char *at, size_t len, bool json)
-{
-	const size_t size = json_letter(at, len);
-
-	if (size == 0) {
-		put_byte(out, json ? "\\\\x" : "\\x", at[0]);
-		return 1;
-	}
-	if (json) {
-		put_byte(out, "\\u", (unsigned char) (text_code(at, size) >> 8));
-		put_byte(out, "", (unsigned char) text_code(at, size));
-	}
-	for (size_t i = 0; !json && i < size; i++)
-		put_byte(out, "\\x", at[i]);
-	return size;
-}
-
 static void
 put_escaped(struct fplay_out *out, const char *text, size_t len, bool json)
 {
 	while (len > 0) {
 		const unsigned char *at = (const unsigned char *) text;
 		size_t size = plain_len(text, len);
+		char one[JSON_CHARACTER_BYTES];
 
 		if (size > 0) {
 			fplay_put(out, text, size);
-		} else if (json && (at[0] == '"' || at[0] == '\\')) {
-			fplay_put(out, "\\", 1);
-			fplay_put(out, text, size = 1);
+		} else if (json && (size = utf8_size(at, len)) > 0) {
+			fplay_put_text(out, json_character(at, size, one));
 		} else if ((size = text_letter(at, len)) > 0) {
 			fplay_put(out, text, size);
-		} else {
-			size = put_unprintable(out, at, len, json);
+		} else {	/* In JSON a byte must not look like the letter with its number. */
+			put_byte(out, json ? "\\\\x" : "\\x", at[0]);
+			size = 1;
 		}
 		text += size;
 		len -= size;
@@ -138,7 +118,7 @@ static void
 put_duration(struct fplay_out *out, uint64_t ns)
 {
 	static const struct { uint64_t ns; const char *name; } units[] = {
-		{ SECOND_NS, " s" }, { 1000000, " ms" }, { 1000, " us" },
+		{ SEC_NS, " s" }, { 1000000, " ms" }, { 1000, " us" },
 	};
 
 	for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
@@ -360,7 +340,7 @@ fplay_put_time(struct fplay_out *out, uint64_t wall_ns)
 {
 	static char text[32];
 	static uint64_t known = UINT64_MAX;
-	uint64_t seconds = wall_ns / SECOND_NS;
+	uint64_t seconds = wall_ns / SEC_NS;
 	time_t clock = (time_t) seconds;
 	struct tm tm;
 
@@ -372,7 +352,7 @@ fplay_put_time(struct fplay_out *out, uint64_t wall_ns)
 	}
 	fplay_put_text(out, text);
 	fplay_put(out, ".", 1);
-	put_padded(out, wall_ns % SECOND_NS / 1000, 6);
+	put_padded(out, wall_ns % SEC_NS / 1000, 6);
 }
 
 void
@@ -417,9 +397,9 @@ put_key(struct fplay_out *out, const char *key)
 static void
 put_seconds(struct fplay_out *out, uint64_t ns)
 {
-	fplay_put_number(out, ns / SECOND_NS, 10);
+	fplay_put_number(out, ns / SEC_NS, 10);
 	fplay_put(out, ".", 1);
-	put_padded(out, ns % SECOND_NS, 9);
+	put_padded(out, ns % SEC_NS, 9);
 }
 
 static void
