@@ -76,10 +76,7 @@ struct stats {
 	char key[CS_STORE_KEY_MAX + 1];
 	char text[32];
 	union {
-		uint8_t u8;
-		uint16_t u16;
-		uint32_t u32;
-		uint64_t u64;
+		uint64_t integer;	/* of any size */
 		float real;
 	} number;
 };

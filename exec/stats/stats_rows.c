@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include <corosync/util/integer.h>
 #include "exec/stats/stats_internal.h"
 
 const struct stats_row *
@@ -38,32 +39,16 @@ struct cs_value
 stats_row_value(struct stats *stats, const struct stats_row *row, const void *of)
 {
 	uint64_t number = row->value(of, row->at);
-	struct cs_value value = { row->type, &stats->number, sizeof(uint32_t) };
+	struct cs_value value = { row->type, &stats->number, integer_size(row->type) };
 
-	switch (row->type) {
-	case CS_VALUE_UINT8:
-		stats->number.u8 = (uint8_t) number;
-		value.len = sizeof stats->number.u8;
-		break;
-	case CS_VALUE_UINT16:
-		stats->number.u16 = (uint16_t) number;
-		value.len = sizeof stats->number.u16;
-		break;
-	case CS_VALUE_INT32:
-	case CS_VALUE_UINT32:
-		stats->number.u32 = (uint32_t) number;
-		break;
-	case CS_VALUE_STRING:
+	if (row->type == CS_VALUE_STRING) {
 		value.data = (const char *) (uintptr_t) number;
 		value.len = strlen(value.data) + 1;
-		break;
-	case CS_VALUE_FLOAT:
+	} else if (row->type == CS_VALUE_FLOAT) {
 		stats->number.real = (float) number / 1000;
-		break;
-	default:	/* tidy: open set: all others are 64 bits */
-		stats->number.u64 = number;
-		value.len = sizeof stats->number.u64;
-		break;
+		value.len = sizeof stats->number.real;
+	} else {
+		(void) integer_store(row->type, number, &stats->number.integer);
 	}
 	return value;
 }

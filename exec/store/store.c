@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/integer.h>
 #include "exec/base/assert.h"
 #include "exec/log/recorder.h"
 #include "exec/store/store_internal.h"
@@ -72,14 +73,8 @@ kv_value_release(struct kv_value *value)
 static size_t
 number_bytes(uint32_t type)
 {
-	static const uint8_t bytes[] = {
-		[CS_VALUE_INT8] = 1, [CS_VALUE_UINT8] = 1, [CS_VALUE_INT16] = 2,
-		[CS_VALUE_UINT16] = 2, [CS_VALUE_INT32] = 4, [CS_VALUE_UINT32] = 4,
-		[CS_VALUE_INT64] = 8, [CS_VALUE_UINT64] = 8, [CS_VALUE_FLOAT] = sizeof(float),
-		[CS_VALUE_DOUBLE] = sizeof(double),
-	};
-
-	return type < sizeof bytes ? bytes[type] : 0;
+	return type == CS_VALUE_FLOAT ? sizeof(float) : type == CS_VALUE_DOUBLE ? sizeof(double)
+	    : integer_size(type);
 }
 
 /* Whether the length is valid for the type.  A string ends at its first zero byte, or has none. */

@@ -5,26 +5,15 @@
  * from the configuration file is text.  What is written keeps the type that the key has, so that
  * programs that use cmap still find a number.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/integer.h>
 #include "lib/confdb/confdb_private.h"
 
 #define NUMBER_TEXT_SIZE	32u
-
-union number {
-	int8_t i8;
-	uint8_t u8;
-	int16_t i16;
-	uint16_t u16;
-	int32_t i32;
-	uint32_t u32;
-	int64_t i64;
-	uint64_t u64;
-};
 
 /* Types of cmap by those of confdb. */
 static const uint32_t store_types[] = {
@@ -41,69 +30,12 @@ static const uint32_t store_types[] = {
 };
 #define TYPE_COUNT	(sizeof store_types / sizeof store_types[0])
 
-static bool
-is_integer(uint32_t type)
-{
-	return type >= CMAP_VALUETYPE_INT8 && type <= CMAP_VALUETYPE_UINT64;
-}
-
-static bool
-is_signed(uint32_t type)
-{
-	return (type - CMAP_VALUETYPE_INT8) % 2 == 0;
-}
-
-static size_t
-integer_size(uint32_t type)
-{
-	return (size_t) 1 << ((type - CMAP_VALUETYPE_INT8) / 2);
-}
-
-/* Returns the integer as 64 bits with its sign. */
-static uint64_t
-integer_widen(uint32_t type, const void *data)
-{
-	union number number = { .u64 = 0 };
-
-	memcpy(&number, data, integer_size(type));
-	if (type == CMAP_VALUETYPE_INT8)
-		return (uint64_t) (int64_t) number.i8;
-	if (type == CMAP_VALUETYPE_UINT8)
-		return number.u8;
-	if (type == CMAP_VALUETYPE_INT16)
-		return (uint64_t) (int64_t) number.i16;
-	if (type == CMAP_VALUETYPE_UINT16)
-		return number.u16;
-	if (type == CMAP_VALUETYPE_INT32)
-		return (uint64_t) (int64_t) number.i32;
-	return type == CMAP_VALUETYPE_UINT32 ? number.u32 : number.u64;
-}
-
 unsigned int
 confdb_value_unsigned(uint32_t type, const void *data)
 {
 	if (type == CMAP_VALUETYPE_BINARY)
 		type = CMAP_VALUETYPE_UINT32;
-	return is_integer(type) ? (unsigned int) integer_widen(type, data) : 0;
-}
-
-/* Returns false when the type cannot hold the number. */
-static bool
-integer_narrow(uint32_t type, uint64_t wide, union number *ret_number)
-{
-	const size_t size = integer_size(type);
-	union number number = { .u64 = 0 };
-
-	if (size == sizeof number.u8)
-		number.u8 = (uint8_t) wide;
-	else if (size == sizeof number.u16)
-		number.u16 = (uint16_t) wide;
-	else if (size == sizeof number.u32)
-		number.u32 = (uint32_t) wide;
-	else
-		number.u64 = wide;
-	*ret_number = number;
-	return integer_widen(type, &number) == wide;
+	return (unsigned int) integer_load(type, data);
 }
 
 /* --- reading --- */
@@ -125,22 +57,22 @@ value_copy(confdb_value_types_t type, const void *data, size_t len, struct confd
 static cs_error_t
 integer_convert(const char *key, uint32_t type, const void *data, struct confdb_value *ret_value)
 {
-	const uint64_t number = integer_widen(type, data);
+	const uint64_t number = integer_load(type, data);
 	char text[NUMBER_TEXT_SIZE];
-	union number narrow;
+	uint64_t narrow;
 	uint32_t shown = type;
 	int len;
 
 	if (confdb_is_from_file(key)) {
-		if (is_signed(type))
+		if (integer_is_signed(type))
 			len = snprintf(text, sizeof text, "%" PRId64, (int64_t) number);
 		else
 			len = snprintf(text, sizeof text, "%" PRIu64, number);
 		return value_copy(CONFDB_VALUETYPE_STRING, text, (size_t) len, ret_value);
 	}
 	if (integer_size(type) == 1)
-		shown = is_signed(type) ? CMAP_VALUETYPE_INT16 : CMAP_VALUETYPE_UINT16;
-	(void) integer_narrow(shown, number, &narrow);
+		shown = integer_is_signed(type) ? CMAP_VALUETYPE_INT16 : CMAP_VALUETYPE_UINT16;
+	(void) integer_store(shown, number, &narrow);
 	/* The numbers of both generations have the same order. */
 	return value_copy((confdb_value_types_t) (shown - CMAP_VALUETYPE_INT16), &narrow,
 	    integer_size(shown), ret_value);
@@ -150,7 +82,7 @@ cs_error_t
 confdb_value_convert(const char *key, uint32_t type, const void *data, size_t len,
     struct confdb_value *ret_value)
 {
-	if (is_integer(type) && len == integer_size(type))
+	if (integer_size(type) > 0 && len == integer_size(type))
 		return integer_convert(key, type, data, ret_value);
 	if (type == CMAP_VALUETYPE_FLOAT)
 		return value_copy(CONFDB_VALUETYPE_FLOAT, data, len, ret_value);
@@ -207,9 +139,9 @@ confdb_value_get(const struct confdb *confdb, const char *key, struct confdb_val
 /* --- writing --- */
 
 static bool
-integer_parse(const void *data, size_t len, uint32_t type, union number *ret_number)
+text_parse(const void *data, size_t len, uint32_t type, uint64_t *ret_number)
 {
-	char text[NUMBER_TEXT_SIZE], *end;
+	char text[NUMBER_TEXT_SIZE];
 	uint64_t number;
 
 	while (len > 0 && ((const char *) data)[len - 1] == '\0')
@@ -218,14 +150,7 @@ integer_parse(const void *data, size_t len, uint32_t type, union number *ret_num
 		return false;
 	memcpy(text, data, len);
 	text[len] = '\0';
-	errno = 0;
-	if (is_signed(type))
-		number = (uint64_t) strtoll(text, &end, 10);
-	else if (text[0] == '-')
-		return false;
-	else
-		number = strtoull(text, &end, 10);
-	return errno == 0 && *end == '\0' && integer_narrow(type, number, ret_number);
+	return integer_parse(type, text, 10, &number) && integer_store(type, number, ret_number);
 }
 
 /* The object must still exist, because another program may destroy it at the same time. */
@@ -244,17 +169,17 @@ static cs_error_t
 integer_set(const struct confdb *confdb, const char *key, uint32_t present, const void *data,
     size_t len, uint32_t type)
 {
-	union number number;
+	uint64_t number;
 	bool valid;
 
-	if (is_integer(type))
+	if (integer_size(type) > 0)
 		valid = len == integer_size(type)
-		    && integer_narrow(present, integer_widen(type, data), &number);
+		    && integer_store(present, integer_load(type, data), &number);
 	else if (type == CMAP_VALUETYPE_BINARY && !confdb_is_from_file(key)
 	    && len == integer_size(present))
 		return value_store(confdb, key, data, len, present);
 	else
-		valid = integer_parse(data, len, present, &number);
+		valid = text_parse(data, len, present, &number);
 	if (!valid)
 		return CS_ERR_ACCESS;
 	return value_store(confdb, key, &number, integer_size(present), present);
@@ -275,7 +200,7 @@ confdb_value_set(const struct confdb *confdb, const char *key, const void *data,
 	error = cmap_call_get(&confdb->calls, key, &none, 0, &present_len, &present);
 	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
 		return error;
-	if (is_integer(present) && (confdb_is_from_file(key) || type == CONFDB_VALUETYPE_ANY))
+	if (integer_size(present) > 0 && (confdb_is_from_file(key) || type == CONFDB_VALUETYPE_ANY))
 		return integer_set(confdb, key, present, data, len, wanted);
 	if (wanted == CMAP_VALUETYPE_BINARY
 	    && (present == CMAP_VALUETYPE_STRING || confdb_is_from_file(key)))

@@ -12,6 +12,7 @@
 #include <check.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/integer.h>
 #include <corosync/util/text.h>
 #include <corosync/util/utf8.h>
 #include "exec/base/assert.h"
@@ -387,6 +388,32 @@ START_TEST(clock_counts_nanoseconds)
 }
 END_TEST
 
+START_TEST(integer_keeps_its_range)
+{
+	static const char *const ends[][2] = {
+		{ "-128", "127" }, { "0", "255" }, { "-32768", "32767" }, { "0", "65535" },
+		{ "-2147483648", "2147483647" }, { "0", "4294967295" },
+		{ "-9223372036854775808", "9223372036854775807" }, { "0", "18446744073709551615" },
+	};
+	const int16_t native = -300;
+	uint64_t low, high, data;
+
+	for (uint32_t type = 1; type <= 8; type++) {
+		ck_assert(integer_parse(type, ends[type - 1][0], 10, &low));
+		ck_assert(integer_parse(type, ends[type - 1][1], 10, &high));
+		ck_assert(integer_store(type, low, &data) && integer_store(type, high, &data));
+		ck_assert_int_eq(integer_store(type, high + 1, &data), type > 6);
+		ck_assert_uint_eq(integer_load(type, &data), low);
+		ck_assert_int_eq(integer_parse(type, "-1", 10, &data), low != 0);
+		ck_assert(!integer_parse(type, "18446744073709551616", 10, &data));
+		ck_assert(!integer_parse(type, "1x", 10, &data));
+		ck_assert(!integer_parse(type, "", 10, &data));
+	}
+	ck_assert_int_eq((int64_t) integer_load(3, &native), -300);
+	ck_assert_uint_eq(integer_load(9, &native), 0);
+}
+END_TEST
+
 static Suite *
 base_suite(void)
 {
@@ -410,6 +437,7 @@ base_suite(void)
 	tcase_add_test(tc, limiter_counts_what_it_leaves_out);
 	tcase_add_test(tc, limiter_forgets_the_key_that_ends_first);
 	tcase_add_test(tc, clock_counts_nanoseconds);
+	tcase_add_test(tc, integer_keeps_its_range);
 	tcase_add_exit_test(tc, assert_calls_the_handler, 7);
 	tcase_add_test_raise_signal(tc, assert_aborts_by_default, SIGABRT);
 	suite_add_tcase(suite, tc);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -39,74 +38,12 @@ type_parse(const char *name, cmap_value_types_t *ret_type)
 
 /* --- values --- */
 
-/* An integer of any size; false: the type is none. */
-static bool
-integer_print(cmap_value_types_t type, const void *data, size_t len)
-{
-	union {
-		int8_t i8;
-		uint8_t u8;
-		int16_t i16;
-		uint16_t u16;
-		int32_t i32;
-		uint32_t u32;
-		int64_t i64;
-		uint64_t u64;
-	} number = { .u64 = 0 };
-
-	if (len > sizeof number)
-		return false;
-	if (len > 0)
-		memcpy(&number, data, len);
-	switch (type) {
-	case CMAP_VALUETYPE_INT8:
-		return printf("%" PRId8, number.i8) > 0;
-	case CMAP_VALUETYPE_UINT8:
-		return printf("%" PRIu8, number.u8) > 0;
-	case CMAP_VALUETYPE_INT16:
-		return printf("%" PRId16, number.i16) > 0;
-	case CMAP_VALUETYPE_UINT16:
-		return printf("%" PRIu16, number.u16) > 0;
-	case CMAP_VALUETYPE_INT32:
-		return printf("%" PRId32, number.i32) > 0;
-	case CMAP_VALUETYPE_UINT32:
-		return printf("%" PRIu32, number.u32) > 0;
-	case CMAP_VALUETYPE_INT64:
-		return printf("%" PRId64, number.i64) > 0;
-	case CMAP_VALUETYPE_UINT64:
-		return printf("%" PRIu64, number.u64) > 0;
-	case CMAP_VALUETYPE_FLOAT:
-	case CMAP_VALUETYPE_DOUBLE:
-	case CMAP_VALUETYPE_STRING:
-	case CMAP_VALUETYPE_BINARY:
-		break;
-	}
-	return false;
-}
-
-static double
-real(cmap_value_types_t type, const void *data, size_t len)
-{
-	double wide = 0;
-	float narrow = 0;
-
-	if (type == CMAP_VALUETYPE_DOUBLE && len == sizeof wide)
-		memcpy(&wide, data, len);
-	if (type == CMAP_VALUETYPE_FLOAT && len == sizeof narrow) {
-		memcpy(&narrow, data, len);
-		wide = (double) narrow;
-	}
-	return wide;
-}
-
 static void
 value_print(cmap_value_types_t type, const uint8_t *data, size_t len)
 {
-	if (integer_print(type, data, len))
+	if (number_print(type, data, len, /* json= */ false))
 		return;
-	if (type == CMAP_VALUETYPE_FLOAT || type == CMAP_VALUETYPE_DOUBLE)
-		(void) printf("%f", real(type, data, len));
-	else if (type == CMAP_VALUETYPE_STRING)
+	if (type == CMAP_VALUETYPE_STRING)
 		text_write(data, strnlen((const char *) data, len), /* ascii= */ false);
 	else
 		text_write(data, len, /* ascii= */ true);
@@ -116,11 +53,9 @@ value_print(cmap_value_types_t type, const uint8_t *data, size_t len)
 static void
 json_value(cmap_value_types_t type, const uint8_t *data, size_t len)
 {
-	if (integer_print(type, data, len))
+	if (number_print(type, data, len, /* json= */ true))
 		return;
-	if (type == CMAP_VALUETYPE_FLOAT || type == CMAP_VALUETYPE_DOUBLE)
-		json_number(real(type, data, len));
-	else if (type == CMAP_VALUETYPE_STRING)
+	if (type == CMAP_VALUETYPE_STRING)
 		json_text(data, strnlen((const char *) data, len));
 	else
 		json_bytes(data, len);

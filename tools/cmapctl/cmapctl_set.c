@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/integer.h>
 #include "tools/cmapctl/cmapctl.h"
 #include "tools/common/lines.h"
 #include "tools/common/patience.h"
@@ -15,41 +16,13 @@
 
 #define VALUE_MAX	16384u	/* bytes; larger ones are refused by the daemon */
 
-/* Decimal, or hexadecimal with 0x; anything behind the number makes it none. */
-static bool
-integer_parse(const char *text, cmap_value_types_t type, uint64_t *ret_number)
+/* Numbers are decimal, or hexadecimal with 0x. */
+static int
+base_of(const char *text)
 {
 	const char *digits = text + strspn(text, "+-");
-	const int base = digits[0] == '0' && (digits[1] | 0x20) == 'x' ? 16 : 10;
-	char *end;
 
-	errno = 0;
-	if (type == CMAP_VALUETYPE_INT8 || type == CMAP_VALUETYPE_INT16
-	    || type == CMAP_VALUETYPE_INT32 || type == CMAP_VALUETYPE_INT64)
-		*ret_number = (uint64_t) strtoll(text, &end, base);
-	else if (text[0] == '-')
-		return false;
-	else
-		*ret_number = strtoull(text, &end, base);
-	return errno == 0 && end != text && *end == '\0';
-}
-
-/* The number of bytes of the integer, or 0 when the number does not fit. */
-static size_t
-integer_size(cmap_value_types_t type, uint64_t number)
-{
-	const size_t size = (size_t) 1 << ((type - CMAP_VALUETYPE_INT8) / 2);
-	const bool is_signed = (type - CMAP_VALUETYPE_INT8) % 2 == 0;
-	const unsigned int bits = 8 * (unsigned int) size;
-
-	if (bits == 64)
-		return size;
-	if (is_signed) {
-		const int64_t most = (INT64_C(1) << (bits - 1)) - 1;
-
-		return (int64_t) number <= most && (int64_t) number >= -most - 1 ? size : 0;
-	}
-	return number >> bits == 0 ? size : 0;
+	return digits[0] == '0' && (digits[1] | 0x20) == 'x' ? 16 : 10;
 }
 
 /* What will be stored. */
@@ -57,10 +30,6 @@ struct value {
 	cmap_value_types_t type;
 	size_t len;
 	union {
-		uint8_t u8;
-		uint16_t u16;
-		uint32_t u32;
-		uint64_t u64;
 		float flt;
 		double dbl;
 		uint8_t bytes[VALUE_MAX + 1];
@@ -81,19 +50,6 @@ real_parse(const char *text, struct value *value)
 		value->len = sizeof value->data.dbl;
 	}
 	return end != text && *end == '\0';
-}
-
-static void
-integer_store(uint64_t number, struct value *value)
-{
-	if (value->len == sizeof value->data.u8)
-		value->data.u8 = (uint8_t) number;
-	else if (value->len == sizeof value->data.u16)
-		value->data.u16 = (uint16_t) number;
-	else if (value->len == sizeof value->data.u32)
-		value->data.u32 = (uint32_t) number;
-	else
-		value->data.u64 = number;
 }
 
 /* The value is the content of a file. */
@@ -151,19 +107,18 @@ value_parse(const char *type, const char *text, struct value *value)
 	if (value->type == CMAP_VALUETYPE_FLOAT || value->type == CMAP_VALUETYPE_DOUBLE)
 		valid = real_parse(text, value);
 	else
-		valid = integer_parse(text, value->type, &number);
+		valid = integer_parse(value->type, text, base_of(text), &number);
 	if (!valid) {
 		fprintf(stderr, "%s is not valid %s type value\n", text, type);
 		return false;
 	}
 	if (value->type > CMAP_VALUETYPE_UINT64)
 		return true;
-	value->len = integer_size(value->type, number);
-	if (value->len == 0) {
+	value->len = integer_size(value->type);
+	if (!integer_store(value->type, number, value->data.bytes)) {
 		fprintf(stderr, "%s is not valid %s integer\n", text, type);
 		return false;
 	}
-	integer_store(number, value);
 	return true;
 }
 

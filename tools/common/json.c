@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <inttypes.h>
 #include <math.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/cmap.h>
+#include <corosync/util/integer.h>
 #include "tools/common/json.h"
 #include "tools/common/text.h"
 
@@ -56,13 +58,22 @@ json_bool(bool value)
 	return value ? "true" : "false";
 }
 
-void
-json_number(double number)
+bool
+number_print(uint32_t type, const void *data, size_t len, bool json)
 {
-	if (isfinite(number))
-		(void) printf("%.17g", number);
-	else
-		(void) printf("null");
+	union { float narrow; double wide; } value = { .wide = 0 };
+	double real;
+
+	if (type < CMAP_VALUETYPE_INT8 || type > CMAP_VALUETYPE_DOUBLE || len > sizeof value)
+		return false;
+	if (len > 0)
+		memcpy(&value, data, len);
+	if (integer_is_signed(type))
+		return printf("%" PRId64, (int64_t) integer_load(type, &value)) > 0;
+	if (integer_size(type) > 0)
+		return printf("%" PRIu64, integer_load(type, &value)) > 0;
+	real = type == CMAP_VALUETYPE_FLOAT ? (double) value.narrow : value.wide;
+	return printf(!json ? "%f" : isfinite(real) ? "%.17g" : "null", real) > 0;
 }
 
 void

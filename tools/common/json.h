@@ -19,8 +19,9 @@ void json_text(const void *text, size_t len);
 /* Prints `before`, such as a comma, and then a member of an object whose value is a string. */
 void json_field(const char *before, const char *name, const char *text);
 const char *json_bool(bool value);
-/* With all its digits; null for what JSON has no number for: infinity, and what is no number. */
-void json_number(double number);
+/* A value with a type of cmap.  False: it is no number.  With `json` a real number has all its
+ * digits, and infinity and NaN are null. */
+bool number_print(uint32_t type, const void *data, size_t len, bool json);
 /* A string of hexadecimal digits, two for each byte. */
 void json_bytes(const void *data, size_t len);
 #endif

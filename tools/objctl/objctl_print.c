@@ -5,12 +5,12 @@
  * below runtime.connections without the word "connections".
  */
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/cmap.h>
 #include "tools/common/json.h"
 #include "tools/common/text.h"
 #include "tools/objctl/objctl.h"
@@ -55,43 +55,11 @@ connections_sort(const struct entries *entries)
 
 /* --- values --- */
 
-static bool
-number_print(confdb_value_types_t type, const void *data, size_t len)
+/* The types of both generations have the same order. */
+static uint32_t
+cmap_type(confdb_value_types_t type)
 {
-	union {
-		int16_t i16;
-		uint16_t u16;
-		int32_t i32;
-		uint32_t u32;
-		int64_t i64;
-		uint64_t u64;
-		float flt;
-		double dbl;
-	} number = { .u64 = 0 };
-
-	memcpy(&number, data, len < sizeof number ? len : sizeof number);
-	switch (type) {
-	case CONFDB_VALUETYPE_INT16:
-		return printf("%" PRId16, number.i16) > 0;
-	case CONFDB_VALUETYPE_UINT16:
-		return printf("%" PRIu16, number.u16) > 0;
-	case CONFDB_VALUETYPE_INT32:
-		return printf("%" PRId32, number.i32) > 0;
-	case CONFDB_VALUETYPE_UINT32:
-		return printf("%" PRIu32, number.u32) > 0;
-	case CONFDB_VALUETYPE_INT64:
-		return printf("%" PRId64, number.i64) > 0;
-	case CONFDB_VALUETYPE_UINT64:
-		return printf("%" PRIu64, number.u64) > 0;
-	case CONFDB_VALUETYPE_FLOAT:
-		return printf("%f", (double) number.flt) > 0;
-	case CONFDB_VALUETYPE_DOUBLE:
-		return printf("%f", number.dbl) > 0;
-	case CONFDB_VALUETYPE_STRING:
-	case CONFDB_VALUETYPE_ANY:
-		break;
-	}
-	return false;
+	return (uint32_t) type + CMAP_VALUETYPE_INT16;
 }
 
 bool
@@ -107,7 +75,7 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 {
 	const unsigned char *bytes = data;
 
-	if (number_print(type, data, len))
+	if (number_print(cmap_type(type), data, len, /* json= */ false))
 		return;
 	if (type == CONFDB_VALUETYPE_ANY && !binary && !is_text(bytes, len)) {
 		(void) printf("**binary**(%d)", (int) type);
@@ -119,18 +87,8 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 static void
 json_value(const struct entry *entry)
 {
-	double wide = 0;
-	float narrow = 0;
-
-	if (entry->type == CONFDB_VALUETYPE_FLOAT && entry->len == sizeof narrow) {
-		memcpy(&narrow, entry->data, sizeof narrow);
-		json_number((double) narrow);
-	} else if (entry->type == CONFDB_VALUETYPE_DOUBLE && entry->len == sizeof wide) {
-		memcpy(&wide, entry->data, sizeof wide);
-		json_number(wide);
-	} else if (!number_print(entry->type, entry->data, entry->len)) {
+	if (!number_print(cmap_type(entry->type), entry->data, entry->len, /* json= */ true))
 		json_text(entry->data, entry->len);
-	}
 }
 
 /* An array, as several keys may have one name.  Bytes that are no text are "hex", not "value". */

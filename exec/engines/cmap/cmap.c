@@ -11,6 +11,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/integer.h>
 #include "exec/engines/cmap/cmap_engine.h"
 
 #define STATS_PREFIX	"stats."
@@ -299,23 +300,11 @@ value_delete_all(struct cmap *cmap, const struct cmap_client *client, const stru
 static void
 integer_add(void *data, size_t len, int32_t term)
 {
-	union {
-		uint8_t u8;
-		uint16_t u16;
-		uint32_t u32;
-		uint64_t u64;
-	} number;
+	uint64_t number = 0;
 
-	memcpy(&number, data, len);
-	if (len == sizeof number.u8)
-		number.u8 = (uint8_t) (number.u8 + (uint32_t) term);
-	else if (len == sizeof number.u16)
-		number.u16 = (uint16_t) (number.u16 + (uint32_t) term);
-	else if (len == sizeof number.u32)
-		number.u32 += (uint32_t) term;
-	else
-		number.u64 += (uint64_t) (int64_t) term;
-	memcpy(data, &number, len);
+	memcpy(integer_low(&number, len), data, len);
+	number += (uint64_t) (int64_t) term;
+	memcpy(data, integer_low(&number, len), len);
 }
 
 static bool
