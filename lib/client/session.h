@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The handle of a library: one connection, a context pointer, and events that are dispatched one
- * after the other.  libcpg and libsam have their own.
+ * after the other.  libsam has its own.
  */
 #ifndef LIB_SESSION_H
 #define LIB_SESSION_H

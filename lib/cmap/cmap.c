@@ -75,12 +75,6 @@ cmap_part_use(const struct cmap *cmap, struct client_handles *part_handles, uint
 	return CS_OK;
 }
 
-void
-cmap_part_put(struct client_handles *part_handles, uint64_t handle)
-{
-	client_handle_put(part_handles, handle);
-}
-
 cs_error_t
 cmap_part_close(struct cmap *cmap, struct client_handles *part_handles, uint64_t handle)
 {
@@ -95,7 +89,7 @@ cmap_part_close(struct cmap *cmap, struct client_handles *part_handles, uint64_t
 		LIST_REMOVE(part, link);
 		(void) pthread_mutex_unlock(&cmap->lock);
 	}
-	cmap_part_put(part_handles, handle);
+	client_handle_put(part_handles, handle);
 	return error;
 }
 

@@ -3,6 +3,7 @@
  *
  * The calls of the cmap engine as functions.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/cmap/cmap_calls.h"
@@ -104,6 +105,29 @@ cmap_call_get(const struct cmap_calls *calls, const char *key, void *value, size
 	*ret_len = head.len;
 	*ret_type = head.type;
 	return CS_OK;
+}
+
+cs_error_t
+cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_value, size_t *ret_len,
+    uint32_t *ret_type)
+{
+	/* Most values are shorter, and one may grow between two calls. */
+	for (size_t room = 256;; room = *ret_len) {
+		char *value = malloc(room + 1);
+		cs_error_t error;
+
+		if (value == NULL)
+			return CS_ERR_NO_MEMORY;
+		error = cmap_call_get(calls, key, value, room, ret_len, ret_type);
+		if (error == CS_OK && *ret_len <= room) {
+			value[*ret_len] = '\0';
+			*ret_value = value;
+			return CS_OK;
+		}
+		free(value);
+		if (error != CS_OK)
+			return error;
+	}
 }
 
 cs_error_t

@@ -17,6 +17,9 @@ struct cmap_calls {			/* first member of the library's object */
 /* Stores the value at `value` only if it fits, that is if `*ret_len` is at most `room`. */
 cs_error_t cmap_call_get(const struct cmap_calls *calls, const char *key, void *value, size_t room,
     size_t *ret_len, uint32_t *ret_type);
+/* Reads a value of any size, and appends a zero byte.  The caller frees `*ret_value`. */
+cs_error_t cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_value,
+    size_t *ret_len, uint32_t *ret_type);
 cs_error_t cmap_call_set(const struct cmap_calls *calls, const char *key, const void *value,
     size_t len, uint32_t type);
 /* Sets the key only if there are keys that begin with its first `prefix_len` characters; otherwise

@@ -110,7 +110,7 @@ cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter_handle, char key_na
 			*type = iteration->cursor.type;
 	}
 	(void) pthread_mutex_unlock(&iteration->lock);
-	cmap_part_put(&iterations, iter_handle);
+	client_handle_put(&iterations, iter_handle);
 	cmap_put(handle);
 	return error;
 }
@@ -145,7 +145,7 @@ cmap_track_use(const struct cmap *cmap, uint64_t handle)
 void
 cmap_track_put(uint64_t handle)
 {
-	cmap_part_put(&trackers, handle);
+	client_handle_put(&trackers, handle);
 }
 
 /* Another thread may already have handled an event and ended the tracker in its callback. */

@@ -44,10 +44,9 @@ void cmap_put(cmap_handle_t handle);
 /* Gives the part a handle, and owns the part even after an error. */
 cs_error_t cmap_part_new(struct cmap *cmap, struct client_handles *handles, struct cmap_part *part);
 /* Returns CS_ERR_BAD_HANDLE also when the part belongs to another connection.  The part stays in
- * use until cmap_part_put(). */
+ * use until client_handle_put(). */
 cs_error_t cmap_part_use(const struct cmap *cmap, struct client_handles *handles, uint64_t handle,
     struct cmap_part **ret_part);
-void cmap_part_put(struct client_handles *handles, uint64_t handle);
 cs_error_t cmap_part_close(struct cmap *cmap, struct client_handles *handles, uint64_t handle);
 
 /* Returns the tracker of an event, or NULL when it has ended.  It stays in use until

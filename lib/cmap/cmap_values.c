@@ -176,30 +176,23 @@ NUMBER(double, double, CMAP_VALUETYPE_DOUBLE)
 cs_error_t
 cmap_get_string(cmap_handle_t handle, const char *key_name, char **str)
 {
-	size_t room = 256, len = 0;	/* most strings are shorter */
+	struct cmap *cmap;
+	char *text = NULL;
 	uint32_t type;
-	char *text = NULL, *more;
-	cs_error_t error;
+	size_t len;
+	cs_error_t error = key_name == NULL || str == NULL ? CS_ERR_INVALID_PARAM
+	    : cmap_use(handle, &cmap);
 
-	if (str == NULL)
-		return CS_ERR_INVALID_PARAM;
-	do {	/* the value may have grown meanwhile */
-		room = len > room ? len : room;
-		more = realloc(text, room + 1);
-		if (more == NULL) {
-			free(text);
-			return CS_ERR_NO_MEMORY;
-		}
-		text = more;
-		error = get(handle, key_name, text, room, &len, &type);
-	} while (error == CS_OK && type == CMAP_VALUETYPE_STRING && len > room);
+	if (error != CS_OK)
+		return error;
+	error = cmap_call_fetch(&cmap->calls, key_name, &text, &len, &type);
+	cmap_put(handle);
 	if (error == CS_OK && type != CMAP_VALUETYPE_STRING)
 		error = CS_ERR_INVALID_PARAM;
 	if (error != CS_OK) {
 		free(text);
 		return error;
 	}
-	text[len] = '\0';
 	*str = text;
 	return CS_OK;
 }

@@ -243,19 +243,6 @@ confdb_key_get_typed2(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 
 /* --- iterating --- */
 
-cs_error_t
-confdb_key_iter_start(confdb_handle_t handle, hdb_handle_t object_handle)
-{
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
-
-	if (error != CS_OK)
-		return error;
-	error = confdb_walk_start(confdb, object_handle, CONFDB_WALK_KEYS);
-	confdb_put(handle);
-	return error;
-}
-
 /* Finds the next existing key that belongs to the object itself. */
 static cs_error_t
 walk_next_key(struct confdb *confdb, struct confdb_walk *walk, struct confdb_value *ret_value)

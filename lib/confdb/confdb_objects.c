@@ -31,6 +31,17 @@ name_check(const char *parent, const char *name)
 	    CS_ERR_INVALID_PARAM;
 }
 
+static cs_error_t
+handle_give(const char *prefix, hdb_handle_t *ret_object)
+{
+	const hdb_handle_t object = confdb_object_handle(prefix);
+
+	if (object == 0)
+		return CS_ERR_NO_MEMORY;
+	*ret_object = object;
+	return CS_OK;
+}
+
 /* --- iterations --- */
 
 struct confdb_walk *
@@ -123,19 +134,20 @@ confdb_walk_next(struct confdb *confdb, struct confdb_walk *walk)
 
 /* Returns the next object.  If `name` is not NULL, the object must have that name. */
 static cs_error_t
-object_next(struct confdb *confdb, hdb_handle_t parent, enum confdb_walk_kind kind,
-    const char *name, struct confdb_object *ret_object)
+object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind kind,
+    const char *name, struct confdb_object *ret_object, hdb_handle_t *ret_handle)
 {
 	struct confdb_walk *walk;
-	cs_error_t error;
+	struct confdb *confdb;
+	cs_error_t error = confdb_use(handle, &confdb);
 
+	if (error != CS_OK)
+		return error;
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, parent, kind);
 	if (walk == NULL) {	/* the 1.x generation starts the iteration with the first call */
 		error = walk_start_locked(confdb, parent, kind);
 		walk = confdb_walk_get(confdb, parent, kind);
-	} else {
-		error = CS_OK;
 	}
 	if (error == CS_OK && name != NULL)
 		error = name_check(walk->cursor.prefix, name);
@@ -152,6 +164,9 @@ object_next(struct confdb *confdb, hdb_handle_t parent, enum confdb_walk_kind ki
 	if (error == CS_ERR_ACCESS && walk != NULL)
 		confdb_walk_drop(walk);	/* programs of the 1.x generation may rely on it */
 	(void) pthread_mutex_unlock(&confdb->lock);
+	if (error == CS_OK)
+		error = handle_give(ret_object->prefix, ret_handle);
+	confdb_put(handle);
 	return error;
 }
 
@@ -171,6 +186,12 @@ walk_change(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 }
 
 cs_error_t
+confdb_key_iter_start(confdb_handle_t handle, hdb_handle_t object_handle)
+{
+	return walk_change(handle, object_handle, CONFDB_WALK_KEYS, confdb_walk_start);
+}
+
+cs_error_t
 confdb_object_find_start(confdb_handle_t handle, hdb_handle_t parent_object_handle)
 {
 	return walk_change(handle, parent_object_handle, CONFDB_WALK_FIND, confdb_walk_start);
@@ -182,26 +203,14 @@ confdb_object_find(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 {
 	char name[CONFDB_PATH_SIZE];
 	struct confdb_object object;
-	struct confdb *confdb;
 	cs_error_t error;
 
 	if (object_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = confdb_name_copy(object_name, object_name_len, name);
 	if (error == CS_OK)
-		error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
-	error = object_next(confdb, parent_object_handle, CONFDB_WALK_FIND, name, &object);
-	if (error == CS_OK) {
-		const hdb_handle_t found = confdb_object_handle(object.prefix);
-
-		if (found == 0)
-			error = CS_ERR_NO_MEMORY;
-		else
-			*object_handle = found;
-	}
-	confdb_put(handle);
+		error = object_next(handle, parent_object_handle, CONFDB_WALK_FIND, name, &object,
+		    object_handle);
 	return error;
 }
 
@@ -222,27 +231,16 @@ confdb_object_iter(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     hdb_handle_t *object_handle, void *object_name, size_t *object_name_len)
 {
 	struct confdb_object object;
-	struct confdb *confdb;
-	hdb_handle_t found;
 	cs_error_t error;
 
 	if (object_handle == NULL || object_name == NULL || object_name_len == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
-	error = object_next(confdb, parent_object_handle, CONFDB_WALK_OBJECTS, NULL, &object);
+	error = object_next(handle, parent_object_handle, CONFDB_WALK_OBJECTS, NULL, &object,
+	    object_handle);
 	if (error == CS_OK) {
-		found = confdb_object_handle(object.prefix);
-		if (found == 0) {
-			error = CS_ERR_NO_MEMORY;
-		} else {
-			*object_handle = found;
-			*object_name_len = strlen(object.name);
-			memcpy(object_name, object.name, *object_name_len + 1);
-		}
+		*object_name_len = strlen(object.name);
+		memcpy(object_name, object.name, *object_name_len + 1);
 	}
-	confdb_put(handle);
 	return error;
 }
 
@@ -404,19 +402,12 @@ confdb_object_parent_get(confdb_handle_t handle, hdb_handle_t object_handle,
 {
 	char parent[CONFDB_PATH_SIZE];
 	struct confdb_object object;
-	hdb_handle_t found;
 	cs_error_t error;
 
 	if (parent_object_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = object_look(handle, object_handle, &object, parent);
-	if (error != CS_OK)
-		return error;
-	found = confdb_object_handle(parent);
-	if (found == 0)
-		return CS_ERR_NO_MEMORY;
-	*parent_object_handle = found;
-	return CS_OK;
+	return error == CS_OK ? handle_give(parent, parent_object_handle) : error;
 }
 
 cs_error_t

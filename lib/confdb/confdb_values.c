@@ -93,41 +93,13 @@ confdb_value_convert(const char *key, uint32_t type, const void *data, size_t le
 	return value_copy(CONFDB_VALUETYPE_ANY, data, len, ret_value);
 }
 
-/* Converts the value to the type of the store.  The caller frees `*ret_data`. */
-static cs_error_t
-value_fetch(const struct confdb *confdb, const char *key, uint8_t **ret_data, size_t *ret_len,
-    uint32_t *ret_type)
-{
-	uint8_t *data = NULL, *more;
-	size_t room, len = CONFDB_PATH_SIZE;
-	cs_error_t error;
-
-	do {	/* the value may have grown meanwhile */
-		room = len;
-		more = realloc(data, room);
-		if (more == NULL) {
-			free(data);
-			return CS_ERR_NO_MEMORY;
-		}
-		data = more;
-		error = cmap_call_get(&confdb->calls, key, data, room, &len, ret_type);
-	} while (error == CS_OK && len > room);
-	if (error != CS_OK) {
-		free(data);
-		return error;
-	}
-	*ret_data = data;
-	*ret_len = len;
-	return CS_OK;
-}
-
 cs_error_t
 confdb_value_get(const struct confdb *confdb, const char *key, struct confdb_value *ret_value)
 {
-	uint8_t *data;
+	char *data;
 	uint32_t type;
 	size_t len;
-	cs_error_t error = value_fetch(confdb, key, &data, &len, &type);
+	cs_error_t error = cmap_call_fetch(&confdb->calls, key, &data, &len, &type);
 
 	if (error != CS_OK)
 		return error;

@@ -19,7 +19,7 @@
 static void cpg_destroy(void *object);
 static cs_error_t cpg_restore(void *object);
 
-struct client_handles cpg_handles = { .destroy = cpg_destroy };
+struct client_handles cpg_handles = { .destroy = cpg_destroy, .restore = cpg_restore };
 
 static void
 messages_drop(struct cpg *cpg)
@@ -38,7 +38,6 @@ cpg_destroy(void *object)
 {
 	struct cpg *cpg = object;
 
-	cpg->client = client_close(cpg->client);
 	messages_drop(cpg);
 	while (!LIST_EMPTY(&cpg->zcb)) {
 		struct cpg_zcb *zcb = LIST_FIRST(&cpg->zcb);
@@ -49,20 +48,14 @@ cpg_destroy(void *object)
 	(void) pthread_mutex_destroy(&cpg->lock);
 	(void) pthread_mutex_destroy(&cpg->large_lock);
 	(void) pthread_mutex_destroy(&cpg->join_lock);
-	free(cpg);
+	session_destroy(cpg);
 }
 
 cs_error_t
 cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
 {
-	void *object;
-	cs_error_t error = client_handle_get(&cpg_handles, handle, &object);
-
-	if (error != CS_OK)
-		return error;
-	*ret_cpg = object;
-	client_resume((*ret_cpg)->client, cpg_restore, object);
-	return CS_OK;
+	*ret_cpg = session_use(&cpg_handles, handle);
+	return *ret_cpg != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
 }
 
 void
@@ -80,7 +73,8 @@ cpg_call(struct cpg *cpg, uint32_t function, const void *data, size_t len, void 
 	cs_error_t error;
 	size_t got = 0;
 
-	error = client_call(cpg->client, function, &iov, len > 0 ? 1 : 0, reply, reply_size, &got);
+	error = client_call(cpg->session.client, function, &iov, len > 0 ? 1 : 0, reply, reply_size,
+	    &got);
 	if (error != CS_OK)
 		return error;
 	if (got < sizeof head)
@@ -185,14 +179,14 @@ cpg_new(const cpg_model_v1_data_t *model, void *context, cpg_handle_t *ret_handl
 	if (cpg == NULL)
 		return CS_ERR_NO_MEMORY;
 	cpg->model = *model;
-	cpg->context = context;
+	atomic_init(&cpg->session.context, context);
 	STAILQ_INIT(&cpg->own);
 	LIST_INIT(&cpg->zcb);
 	LIST_INIT(&cpg->partial);
 	(void) pthread_mutex_init(&cpg->lock, NULL);
 	(void) pthread_mutex_init(&cpg->large_lock, NULL);
 	(void) pthread_mutex_init(&cpg->join_lock, NULL);
-	error = client_open("cpg", /* data_rings= */ true, &cpg->client);
+	error = client_open("cpg", /* data_rings= */ true, &cpg->session.client);
 	if (error == CS_OK)
 		error = say_open(cpg);
 	if (error == CS_OK)
@@ -249,7 +243,7 @@ cpg_finalize(cpg_handle_t handle)
 		 * process can join again with another handle at once. */
 		if (cpg_is_joined(cpg))
 			(void) cpg_call(cpg, CPG_CALL_FINALIZE, NULL, 0, &reply, sizeof reply);
-		client_interrupt(cpg->client);
+		client_interrupt(cpg->session.client);
 	}
 	cpg_put(handle);
 	return error;
@@ -258,50 +252,21 @@ cpg_finalize(cpg_handle_t handle)
 cs_error_t
 cpg_fd_get(cpg_handle_t handle, int *fd)
 {
-	struct cpg *cpg;
-	cs_error_t error;
-
-	if (fd == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
-	error = client_fd(cpg->client, fd);
-	cpg_put(handle);
-	return error;
+	return session_fd(&cpg_handles, handle, fd);
 }
 
 cs_error_t
 cpg_context_get(cpg_handle_t handle, void **context)
 {
-	struct cpg *cpg;
-	cs_error_t error;
+	const union { void **given; const void **kept; } pointer = { context };
 
-	if (context == NULL)
-		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&cpg->lock);
-	*context = cpg->context;
-	(void) pthread_mutex_unlock(&cpg->lock);
-	cpg_put(handle);
-	return CS_OK;
+	return session_context(&cpg_handles, handle, pointer.kept);
 }
 
 cs_error_t
 cpg_context_set(cpg_handle_t handle, void *context)
 {
-	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
-
-	if (error != CS_OK)
-		return error;
-	(void) pthread_mutex_lock(&cpg->lock);
-	cpg->context = context;
-	(void) pthread_mutex_unlock(&cpg->lock);
-	cpg_put(handle);
-	return CS_OK;
+	return session_context_set(&cpg_handles, handle, context);
 }
 
 /* --- joining and leaving ------------------------------------------------------------------- */
@@ -390,9 +355,11 @@ cpg_flow_control_state_get(cpg_handle_t handle, cpg_flow_control_state_t *flow_c
 	if (error != CS_OK)
 		return error;
 	*flow_control_enabled = CPG_FLOW_CONTROL_DISABLED;
-	if (client_send_fill(cpg->client) >= FLOW_CONTROL_FILL || client_is_behind(cpg->client)) {
+	if (client_send_fill(cpg->session.client) >= FLOW_CONTROL_FILL
+	    || client_is_behind(cpg->session.client)) {
 		*flow_control_enabled = CPG_FLOW_CONTROL_ENABLED;
-		client_refused(cpg->client);	/* the caller probably waits until it is off */
+		/* The caller probably waits until it is off. */
+		client_refused(cpg->session.client);
 	}
 	cpg_put(handle);
 	return CS_OK;

@@ -272,7 +272,7 @@ on_event(void *object, cpg_handle_t handle, const struct client_record *record)
 		return CS_ERR_TRY_AGAIN;
 	/* An event that cannot be delivered must not be skipped.  So this process leaves the group
 	 * by hanging up. */
-	client_interrupt(cpg->client);
+	client_interrupt(cpg->session.client);
 	return outcome == NO_MEMORY ? CS_ERR_NO_MEMORY : CS_ERR_LIBRARY;
 }
 
@@ -284,7 +284,8 @@ cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t dispatch_types)
 
 	if (error != CS_OK)
 		return error;
-	error = client_dispatch(&cpg_handles, handle, cpg->client, dispatch_types, on_event, cpg);
+	error = client_dispatch(&cpg_handles, handle, cpg->session.client, dispatch_types, on_event,
+	    cpg);
 	cpg_put(handle);
 	return error;
 }

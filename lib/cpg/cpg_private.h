@@ -24,7 +24,7 @@
 #include <corosync/cpg.h>
 #pragma GCC visibility pop
 #include <corosync/ipc/cpg_wire.h>
-#include "lib/client/client.h"
+#include "lib/client/session.h"
 
 /* A large message of this process, until its place in the order is dispatched. */
 struct cpg_own {
@@ -49,7 +49,7 @@ struct cpg_zcb {
 };
 
 struct cpg {
-	struct client *client;
+	struct session session;
 	cpg_model_v1_data_t model;
 	uint32_t node_id, pid;		/* of this process, as messages name it */
 	uint32_t own_pid;		/* what our program knows itself by */
@@ -58,7 +58,6 @@ struct cpg {
 	struct cpg_wire_name member_of;	/* while `joined`; under join_lock */
 
 	pthread_mutex_t lock;
-	void *context;
 	STAILQ_HEAD(, cpg_own) own;
 	LIST_HEAD(, cpg_zcb) zcb;
 	pthread_mutex_t large_lock, join_lock;

@@ -49,7 +49,7 @@ send_whole(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigne
 	parts[0] = (struct iovec) { .iov_base = &head, .iov_len = sizeof head };
 	if (iov_len > 0)
 		memcpy(parts + 1, iov, iov_len * sizeof *iov);
-	error = client_send(cpg->client, CPG_RECORD_MCAST, parts, iov_len + 1u);
+	error = client_send(cpg->session.client, CPG_RECORD_MCAST, parts, iov_len + 1u);
 	if (parts != few)
 		free(parts);
 	return error;
@@ -119,7 +119,7 @@ parts_send(struct cpg *cpg, uint32_t guarantee, const struct cpg_own *own)
 		iov[1].iov_base = (void *) (uintptr_t) (own->data + done);
 		iov[1].iov_len = own->len - done < CPG_WIRE_PART_BYTES_MAX ?
 		    own->len - done : CPG_WIRE_PART_BYTES_MAX;
-		error = client_send(cpg->client, CPG_RECORD_PART, iov, 2);
+		error = client_send(cpg->session.client, CPG_RECORD_PART, iov, 2);
 		if (error == CS_ERR_TRY_AGAIN && done > 0) {
 			wait_a_little();
 			continue;
@@ -190,7 +190,7 @@ mcast(struct cpg *cpg, cpg_guarantee_t guarantee, const struct iovec *iov, unsig
 		return CS_ERR_TOO_BIG;
 	if (!cpg_is_joined(cpg))
 		return CS_ERR_NOT_EXIST;
-	if (client_is_behind(cpg->client))
+	if (client_is_behind(cpg->session.client))
 		return CS_ERR_TRY_AGAIN;
 	if (total > CPG_WIRE_MESSAGE_BYTES_MAX)
 		return send_large(cpg, guarantee, iov, iov_len, total);
