@@ -18,7 +18,7 @@ int delete_prefix(cmap_handle_t cmap, const char *prefix);
 /* Each line: KEY TYPE VALUE, or ^KEY or ^^PREFIX to delete. */
 int load_file(cmap_handle_t cmap, const char *path);
 
-/* Prints changes until quit_is_asked().  `track_type`: 0 or CMAP_TRACK_PREFIX. */
+/* Prints changes until the user quits.  `track_type`: 0 or CMAP_TRACK_PREFIX. */
 int follow(cmap_handle_t cmap, const char *const *word, int word_count, int32_t track_type,
     struct print *print);
 #endif

@@ -3,8 +3,6 @@
  *
  * corosync-cmapctl: following changes.
  */
-#include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,22 +22,6 @@ on_change(cmap_handle_t cmap, cmap_track_handle_t track, int32_t event, const ch
 		print_change(print, "delete", key, &old_value);
 	else
 		print_change(print, event == CMAP_TRACK_ADD ? "create" : "modify", key, &new_value);
-}
-
-static cs_error_t
-follow_until_told(cmap_handle_t cmap, int fd)
-{
-	struct pollfd poller[2] = {
-		{ .fd = fd, .events = POLLIN }, { .fd = quit_fd(), .events = POLLIN },
-	};
-	cs_error_t error;
-
-	do {
-		if (poll(poller, 2, -1) < 0 && errno != EINTR)
-			return CS_ERR_LIBRARY;
-		error = cmap_dispatch(cmap, CS_DISPATCH_ALL);
-	} while (error == CS_OK && (poller[1].revents == 0 || !quit_is_asked()));
-	return error;
 }
 
 /* A word that ends in a dot names the keys below it, as it does when keys are shown. */
@@ -70,7 +52,7 @@ follow(cmap_handle_t cmap, const char *const *word, int word_count, int32_t trac
 	if (!print->json)
 		(void) printf("Type \"q\" to finish\n");
 	(void) fflush(stdout);
-	error = follow_until_told(cmap, fd);
+	error = quit_wait(cmap, fd, cmap_dispatch);
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
 	fprintf(stderr, "Failed to wait for changes: the daemon has ended or has disconnected us. "

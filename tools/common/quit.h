@@ -5,11 +5,9 @@
  */
 #ifndef TOOLS_QUIT_H
 #define TOOLS_QUIT_H
-#include <stdbool.h>
+#include <corosync/corotypes.h>
 
-/* Returns the descriptor to poll, or -1 if standard input is /dev/null.  That is so in background
- * jobs of a shell script and in services, which end by a signal. */
-int quit_fd(void);
-/* Call it when quit_fd() is readable. */
-bool quit_is_asked(void);
+/* Dispatches the events of a library, whose descriptor is `fd`, until that end or an error. */
+cs_error_t quit_wait(uint64_t handle, int fd,
+    cs_error_t (*dispatch)(uint64_t, cs_dispatch_flags_t));
 #endif

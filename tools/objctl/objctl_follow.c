@@ -3,8 +3,6 @@
  *
  * corosync-objctl: following changes.
  */
-#include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -110,25 +108,6 @@ const confdb_callbacks_t follow_callbacks = {
 	.confdb_key_change_notify_fn = on_key,
 };
 
-static cs_error_t
-follow_until_told(confdb_handle_t confdb)
-{
-	struct pollfd poller[2] = {
-		{ .events = POLLIN }, { .fd = quit_fd(), .events = POLLIN },
-	};
-	cs_error_t error = confdb_fd_get(confdb, &poller[0].fd);
-
-	while (error == CS_OK) {
-		if (poll(poller, 2, -1) < 0 && errno != EINTR)
-			return CS_ERR_LIBRARY;
-		error = confdb_dispatch(confdb, CS_DISPATCH_ALL);
-		(void) fflush(stdout);
-		if (poller[1].revents != 0 && quit_is_asked())
-			break;
-	}
-	return error;
-}
-
 /* Follows all objects of a path. */
 static cs_error_t
 visit_track(confdb_handle_t confdb, hdb_handle_t object, void *data)
@@ -145,6 +124,7 @@ int
 follow(confdb_handle_t confdb, char *const *path, int count, bool binary)
 {
 	bool found;
+	int fd;
 	cs_error_t error;
 
 	show_binary = binary;
@@ -159,7 +139,9 @@ follow(confdb_handle_t confdb, char *const *path, int count, bool binary)
 	}
 	(void) printf("Type \"q\" to finish\n");
 	(void) fflush(stdout);
-	error = follow_until_told(confdb);
+	error = confdb_fd_get(confdb, &fd);
+	if (error == CS_OK)
+		error = quit_wait(confdb, fd, confdb_dispatch);
 	if (error == CS_OK)
 		return EXIT_SUCCESS;
 	trouble_say(error, "The daemon has ended or has disconnected us");

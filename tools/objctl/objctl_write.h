@@ -27,6 +27,6 @@ int delete_path(confdb_handle_t confdb, char *path);
 /* "OBJECT.KEY=VALUE" */
 int write_key(confdb_handle_t confdb, const char *text, bool is_new);
 int load_file(confdb_handle_t confdb, const char *path, bool is_new);
-/* Prints changes below these objects until quit_is_asked(). */
+/* Prints changes below these objects until the user quits. */
 int follow(confdb_handle_t confdb, char *const *path, int count, bool binary);
 #endif
