@@ -174,19 +174,6 @@ links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id
 	return peers_address(&links->link[link].peers, node_id, ret_address);
 }
 
-bool
-links_peer_address(const struct links *links, uint32_t node_id, struct net_address *ret_address)
-{
-	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
-		if (links->link[i].net != NULL
-		    && links_peer_address_on(links, i, node_id, ret_address))
-			return true;
-	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
-		if (links_peer_address_on(links, i, node_id, ret_address))
-			return true;
-	return false;
-}
-
 void
 links_ignore(struct links *links, const uint32_t *node_ids, size_t count)
 {

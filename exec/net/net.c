@@ -291,12 +291,6 @@ net_peer_remove(struct net *net, uint32_t node_id)
 	peers_remove(&net->peers, node_id);
 }
 
-size_t
-net_peer_ids(const struct net *net, uint32_t ret_ids[NET_PEERS_MAX])
-{
-	return peers_ids(&net->peers, ret_ids);
-}
-
 bool
 net_peer_address(const struct net *net, uint32_t node_id, struct net_address *ret_address)
 {

@@ -200,8 +200,6 @@ void net_flush(struct net *net, net_refused_fn refused, void *host);
  * our own).  Flushes before a change. */
 int net_peer_set(struct net *net, const struct net_peer *peer);
 void net_peer_remove(struct net *net, uint32_t node_id);
-/* Returns their number. */
-size_t net_peer_ids(const struct net *net, uint32_t ret_ids[NET_PEERS_MAX]);
 bool net_peer_address(const struct net *net, uint32_t node_id, struct net_address *ret_address);
 /* All is 0 for an unknown peer. */
 struct net_peer_counts net_peer_counts(const struct net *net, uint32_t node_id);

@@ -277,7 +277,7 @@ START_TEST(links_close_and_open)
 	send_from_1((struct links_frame) { .to_count = 3, .links = 3 });
 	ck_assert_str_eq(arrived(), "11 11 11");
 	node_close(1, 0);
-	ck_assert(links_peer_address(node[1].links, 2, &address));
+	ck_assert(links_peer_address_on(node[1].links, 1, 2, &address));
 	ck_assert(net_address_equal(&address, net_local(links_net(node[2].links, 1))));
 	node_close(1, 1);
 	links_ignore(node[1].links, &others[1], 1);

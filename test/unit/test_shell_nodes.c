@@ -146,7 +146,7 @@ START_TEST(learned_addresses_make_room)
 		const struct net_peer peer = peer_of(id);
 
 		ck_assert_int_eq(shell_peer_set(&shell, 0, &peer), 0);
-		ck_assert(links_peer_address(shell.links, id, &address));
+		ck_assert(links_peer_address_on(shell.links, 0, id, &address));
 	}
 	end();
 }
