@@ -15,6 +15,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include <corosync/util/text.h>
 #include "exec/base/assert.h"
 #include "exec/address/machine.h"
 #include "exec/address/resolve.h"
@@ -100,16 +101,16 @@ hosts_line_matches(const char *line, const char *name, bool loopback, char *ret_
 	char word[CONFIG_TEXT_MAX];
 	struct net_address address;
 	bool found = false;
-	size_t len;
+	struct text text;
 
 	if (!word_next(&line, word, sizeof word) || !resolve_numeric(word, CONFIG_IP_64, &address)
 	    || (loopback && !machine_is_loopback(&address)))
 		return false;
-	(void) snprintf(ret_line, size, "%s", word);
+	text = text_begin(ret_line, size);
+	text_add(&text, "%s", word);
 	while (word_next(&line, word, sizeof word)) {
 		found = found || strcasecmp(word, name) == 0;
-		len = strlen(ret_line);
-		(void) snprintf(ret_line + len, size - len, " %s", word);
+		text_add(&text, " %s", word);
 	}
 	return found;
 }

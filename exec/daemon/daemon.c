@@ -12,9 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/assert.h"
 #include "exec/config/schema.h"
 #include "exec/address/address_watch.h"
@@ -38,15 +38,6 @@
 
 /* --- beginning ------------------------------------------------------------------------------- */
 
-static uint64_t
-realtime_ns(void)
-{
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_REALTIME, &now);
-	return (uint64_t) now.tv_sec * UINT64_C(1000000000) + (uint64_t) now.tv_nsec;
-}
-
 static void
 totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
     struct totem_config *totem)
@@ -54,7 +45,7 @@ totem_config_fill(struct daemon *d, uint32_t node_id, uint32_t frame_bytes_max,
 	const struct config *config = &d->config;
 
 	totem->node_id = node_id;
-	totem->incarnation = realtime_ns();
+	totem->incarnation = clock_read_ns(CLOCK_REALTIME);
 	totem->cluster_hash = totem_cluster_hash(config->cluster_name);
 	if (getrandom(&totem->seed, sizeof totem->seed, GRND_NONBLOCK) != sizeof totem->seed)
 		totem->seed = totem->incarnation ^ (uint64_t) getpid();

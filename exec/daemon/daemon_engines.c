@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
 #include "exec/address/start.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
@@ -23,9 +24,9 @@
 #include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 
-#define LOG_END_NS		(UINT64_C(500) * 1000000)	/* the log may hang, too */
+#define LOG_END_NS		(500 * MS_NS)	/* the log may hang, too */
 #define FAIL_SECONDS		2u	/* until the end, whatever hangs */
-#define WAIT_NS			(UINT64_C(100) * 1000000)	/* see engines_wait() */
+#define WAIT_NS			(100 * MS_NS)	/* see engines_wait() */
 
 /* --- what the engines tell us ---------------------------------------------------------------- */
 

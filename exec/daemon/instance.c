@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/daemon/instance.h"
 
 #define LOCK_FILE_NAME	"corosync.pid"
@@ -162,14 +162,13 @@ instance_dir_make(const char *path, mode_t mode)
 static int
 lock_take(int fd, const struct flock *lock)
 {
-	const struct timespec pause = { .tv_nsec = LOCK_PAUSE_NS };
 	int r;
 
 	for (int i = 0; i < LOCK_TRIES; i++) {
 		r = fcntl(fd, F_SETLK, lock);
 		if (r == 0 || (errno != EACCES && errno != EAGAIN))
 			return r;
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(LOCK_PAUSE_NS);
 	}
 	return fcntl(fd, F_SETLK, lock);
 }

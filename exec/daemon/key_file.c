@@ -11,6 +11,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include <corosync/util/text.h>
 #include "exec/daemon/key_file.h"
 
 /* The path as one word of a shell. */
@@ -19,14 +20,14 @@ shell_word(const char *path, char ret_word[PATH_MAX])
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 	    "/._-+,:@%";
-	size_t len = 0;
+	struct text word = text_begin(ret_word, PATH_MAX);
 
 	if (path[strspn(path, plain)] == '\0')
 		return path;
-	ret_word[len++] = '\'';
-	for (; *path != '\0' && len < PATH_MAX - 8; path++)
-		len += (size_t) snprintf(ret_word + len, 5, *path == '\'' ? "'\\''" : "%c", *path);
-	(void) snprintf(ret_word + len, 2, "'");
+	text_add(&word, "'");
+	for (; *path != '\0' && word.len < PATH_MAX - 8; path++)
+		text_add(&word, *path == '\'' ? "'\\''" : "%c", *path);
+	text_add(&word, "'");
 	return ret_word;
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/address/local_check.h"
@@ -21,7 +22,7 @@
 #include "exec/ring/state.h"
 #include "exec/os/thread.h"
 
-#define LOG_END_NS	(UINT64_C(2) * 1000000000)	/* a log that hangs is given up then */
+#define LOG_END_NS	(2 * SEC_NS)	/* a log that hangs is given up then */
 
 /* What keeps the daemon from starting comes first. */
 static void

@@ -14,9 +14,9 @@
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/base/text.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
@@ -103,11 +103,9 @@ message_send(const char *text, int flags)
 static bool
 start_wait(void)
 {
-	struct timespec until;
+	const struct timespec until = clock_timespec(clock_now_ns() + EXTEND_EVERY_S * SEC_NS);
 	int r = 0;
 
-	(void) clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += EXTEND_EVERY_S;
 	while (notify.ready[0] == '\0' && r != ETIMEDOUT)
 		r = pthread_cond_timedwait(&notify.wake, &notify.lock, &until);
 	return notify.ready[0] != '\0';

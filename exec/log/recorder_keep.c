@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <corosync/util/text.h>
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
 #include "exec/os/work.h"
@@ -33,15 +34,12 @@ struct keep {
 static bool
 path_make(char path[PATH_MAX], const char *dir, const char *name, unsigned int number)
 {
-	int len = snprintf(path, PATH_MAX, "%s/", dir);
+	struct text text = text_begin(path, PATH_MAX);
 
-	if (len < 0 || len >= PATH_MAX)
-		return false;
-	if (strcmp(name, WAITING_NAME) == 0)
-		len += snprintf(path + len, (size_t) (PATH_MAX - len), WAITING_NAME, number);
-	else
-		len += snprintf(path + len, (size_t) (PATH_MAX - len), CS_RECORD_OLD_NAME, number);
-	return len < PATH_MAX;
+	text_add(&text, "%s/", dir);
+	text_add(&text, strcmp(name, WAITING_NAME) == 0 ? WAITING_NAME : CS_RECORD_OLD_NAME,
+	    number);
+	return !text.cut;
 }
 
 void

@@ -300,8 +300,7 @@ iba_keeper_free(struct iba_keeper *keeper)
 	if (keeper == NULL)
 		return NULL;
 	(void) iba_keeper_tell(keeper, &stop);
-	(void) clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
+	until = clock_timespec(clock_read_ns(CLOCK_REALTIME) + END_WAIT_S * SEC_NS);
 	/* The thread of a driver that hangs keeps its memory.  The daemon ends anyway. */
 	if (pthread_timedjoin_np(keeper->thread, NULL, &until) != 0)
 		return NULL;

@@ -13,13 +13,14 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/units.h>
 #include "exec/services/engines_internal.h"
 #include "exec/os/clock.h"
 #include "exec/os/work.h"
 
 #define NAME_BYTES	64u
 #define PATH_BYTES	4096u
-#define AGAIN_NS	(UINT64_C(10) * 1000000)
+#define AGAIN_NS	(10 * MS_NS)
 
 struct engines_change {
 	struct work_job job;		/* reads the module */

@@ -14,6 +14,7 @@
 
 #include <corosync/ipc/link.h>
 #include <corosync/ipc/memory.h>
+#include <corosync/util/clock.h>
 #include "lib/client/private.h"
 
 #define UID_UNKNOWN	65534u	/* the usual value of kernel.overflowuid */
@@ -68,10 +69,8 @@ connect_wait(int fd, uint64_t wait_ns)
 bool
 connect_lock_wait(uint32_t *lock)
 {
-	const struct timespec pause = { .tv_nsec = LOCK_PAUSE_NS };
-
 	for (unsigned int i = 0; i < LOCK_TRIES; i++) {
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(LOCK_PAUSE_NS);
 		if (ipc_wish_change(lock, IPC_LOCK_FREE, IPC_LOCK_TAKEN))
 			return true;
 	}

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/clock.h>
 #include "lib/client/private.h"
 
 #define SLOTS_FIRST	8u
@@ -53,19 +54,17 @@ slots_grow(struct client_handles *handles)
 {
 	uint32_t count = handles->slot_count == 0 ? SLOTS_FIRST : 2u * handles->slot_count;
 	struct client_slot *slots;
-	struct timespec now;
+	const uint32_t seed = (uint32_t) (clock_now_ns() ^ (uintptr_t) handles);
 
 	if (count > SLOTS_MAX)
 		return -EMFILE;
 	slots = realloc(handles->slots, count * sizeof *slots);
 	if (slots == NULL)
 		return -ENOMEM;
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
 	for (uint32_t i = handles->slot_count; i < count; i++)
 		slots[i] = (struct client_slot) {
 			/* So that handles of other processes and libraries are not valid here. */
-			.generation = ((uint32_t) now.tv_nsec ^
-			    (uint32_t) (uintptr_t) handles) * 2654435761u + i,
+			.generation = seed * 2654435761u + i,
 		};
 	handles->slots = slots;
 	handles->slot_count = count;

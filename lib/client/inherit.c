@@ -13,12 +13,13 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
 #include "lib/client/client_private.h"
 #include "lib/client/inherit.h"
 
 #pragma weak corosync_client_heirs	/* most programs do not have libsam */
 
-#define WELCOME_LOOK_NS	UINT64_C(1000000000)
+#define WELCOME_LOOK_NS	SEC_NS
 
 static bool
 memory_blank(void *at, size_t size)

@@ -10,9 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
+#include <corosync/util/text.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_explain.h"
 #include "tools/fplay/fplay_find.h"
@@ -27,7 +28,7 @@
 #define LIST_BYTES	1024u
 #define OUT_BYTES	(16 * LINE_BYTES_MAX)
 #define FOLLOW_NS	100000000L	/* between two looks at a living daemon */
-#define DAY_NS		(UINT64_C(86400) * 1000000000)
+#define DAY_NS		(86400 * SEC_NS)
 #define WAIT_S		30u		/* for the records of other nodes */
 #define SILENCE_S	2u		/* a living daemon records several events in a second */
 
@@ -106,11 +107,11 @@ number_read(const char *text, const char *option, uint64_t max, uint64_t *ret_nu
 static bool
 list_add(char list[LIST_BYTES], const char *more, const char **ret_list)
 {
-	size_t len = strlen(list);
-	int added = snprintf(list + len, LIST_BYTES - len, "%s%s", len > 0 ? "," : "", more);
+	struct text text = text_resume(list, LIST_BYTES);
 
+	text_add(&text, "%s%s", text.len > 0 ? "," : "", more);
 	*ret_list = list;
-	if (added >= 0 && (size_t) added < LIST_BYTES - len)
+	if (!text.cut)
 		return true;
 	(void) fprintf(stderr, "corosync-fplay: a list of names has more than %u characters\n",
 	    LIST_BYTES - 1);
@@ -432,10 +433,8 @@ follow_once(struct replay *replay)
 static bool
 follow(struct replay *replay)
 {
-	const struct timespec pause = { .tv_nsec = FOLLOW_NS };
-
 	do
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(FOLLOW_NS);
 	while (follow_once(replay));
 	return false;
 }

@@ -16,9 +16,9 @@
 #include <sys/mman.h>
 #include <sys/sendfile.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
@@ -313,7 +313,6 @@ own_fetch(struct fplay_merge *merge, const struct cluster *c)
 static void
 nodes_fetch(struct fplay_merge *merge, struct cluster *c, unsigned int seconds)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	const uint32_t own = merge->count > 0 ? fplay_file_head(merge->source[0].file)->node_id : 0;
 	bool runs = true;
 
@@ -327,7 +326,7 @@ nodes_fetch(struct fplay_merge *merge, struct cluster *c, unsigned int seconds)
 			node_say(node, ": cannot run ssh: ", strerror(-r));
 	}
 	for (unsigned int ms = 0; runs; ms += LOOK_MS) {
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(LOOK_MS * MS_NS);
 		runs = false;
 		for (size_t i = 0; i < c->count; i++)
 			runs |= node_look(merge, c, &c->node[i], ms >= seconds * 1000);

@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "tools/fplay/fplay_file.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_ring.h"
@@ -21,7 +21,7 @@
 #define FILE_BYTES_MAX		(UINT64_C(4) << 30)
 #define RINGS_MAX		1024u
 #define SITES_MAX		65535u
-#define DAY_NS			(UINT64_C(86400) * 1000000000)
+#define DAY_NS			(86400 * SEC_NS)
 #define LOOKS			4u	/* at a file that is being written */
 
 struct fplay_file {
@@ -174,11 +174,8 @@ static uint64_t
 latest_ns(const struct cs_record_head *h)
 {
 	const uint64_t offset_ns = wall_offset_ns(h);
-	struct timespec now;
-	uint64_t now_ns;
+	const uint64_t now_ns = clock_read_ns(CLOCK_REALTIME) + DAY_NS;
 
-	(void) clock_gettime(CLOCK_REALTIME, &now);
-	now_ns = (uint64_t) now.tv_sec * UINT64_C(1000000000) + DAY_NS;
 	return now_ns < offset_ns + h->start_monotonic_ns ? UINT64_MAX : now_ns - offset_ns;
 }
 

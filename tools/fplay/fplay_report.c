@@ -17,9 +17,9 @@
 #include <strings.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_report.h"
@@ -58,7 +58,6 @@ file_begin(const struct work *work, const char *name)
 static int
 program_wait(pid_t pid, int patience_ms)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	int status = 0;
 
 	for (int ms = 0; ms < patience_ms; ms += LOOK_MS) {
@@ -68,7 +67,7 @@ program_wait(pid_t pid, int patience_ms)
 			return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 		if (ended < 0 && errno != EINTR)
 			return -1;
-		(void) nanosleep(&pause, NULL);
+		clock_sleep(LOOK_MS * MS_NS);
 	}
 	(void) kill(pid, SIGKILL);
 	(void) waitpid(pid, &status, 0);

@@ -8,16 +8,15 @@
 #include <strings.h>
 #include <time.h>
 
+#include <corosync/util/units.h>
 #include "tools/fplay/fplay_print.h"
 #include "tools/fplay/fplay_select.h"
-
-#define SECOND_NS	UINT64_C(1000000000)
 
 /* Digits behind the point, as ns.  `*at` moves behind them. */
 static uint64_t
 fraction_read(const char **at)
 {
-	uint64_t ns = 0, unit = SECOND_NS;
+	uint64_t ns = 0, unit = SEC_NS;
 
 	if (**at != '.' && **at != ',')
 		return 0;
@@ -69,7 +68,7 @@ fplay_time_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 {
 	static const char *const formats[] = { "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S",
 	    "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M", "%Y-%m-%d", "%b %d %H:%M:%S", "%H:%M:%S", "%H:%M" };
-	time_t now = (time_t) (now_ns / SECOND_NS);
+	time_t now = (time_t) (now_ns / SEC_NS);
 	char *end;
 
 	while (*text == ' ')
@@ -78,7 +77,7 @@ fplay_time_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 		return ago_read(text + 1, now_ns, ret_ns);
 	if (*text == '@') {
 		errno = 0;
-		*ret_ns = strtoull(text + 1, &end, 10) * SECOND_NS;
+		*ret_ns = strtoull(text + 1, &end, 10) * SEC_NS;
 		if (end == text + 1 || errno != 0)
 			return false;
 		text = end;
@@ -101,7 +100,7 @@ fplay_time_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 		if (*at != '\0' && !zone_read(at, &zone_s))
 			continue;
 		*ret_ns += (uint64_t) (*at != '\0' ? timegm(&tm) - zone_s : mktime(&tm))
-		    * SECOND_NS;
+		    * SEC_NS;
 		return true;
 	}
 	return false;
