@@ -79,8 +79,7 @@ in_one_ring(const struct sim *sim, uint32_t first, uint32_t count)
 	return sim->history.ring[one->ring].member_count == count;
 }
 
-/* Returns the time until the survivors are in a ring of their own. */
-static uint64_t
+uint64_t
 repair_ns(struct sim *sim, uint64_t limit_ns)
 {
 	uint64_t from_ns = sim->now_ns, before_ns = sim->last_change_ns;
@@ -112,79 +111,6 @@ mend(struct sim *sim)
 	for (uint32_t i = 0; i < sim->host_count * sim->host_count; i++)
 		sim->link[i].cut_forever = false;
 }
-
-/* A daemon that starts is a member within 200 ms.  This also holds when the three nodes decide at
- * different moments, and one asks the others after they have formed a ring without it. */
-START_TEST(start_is_quick)
-{
-	struct sim *sim = sim_new(&(struct sim_options) {
-		.seed = (uint64_t) _i, .nodes = 3, .calm = true,
-	});
-
-	for (uint32_t i = 0; i < 3; i++)
-		host_start(sim, &sim->host[i], HOST_MISSING);
-	ck_assert_uint_le(repair_ns(sim, SEC_NS), 200 * MS_NS);
-	host_kill(sim, &sim->host[2]);
-	(void) repair_ns(sim, 2 * SEC_NS);
-	host_start(sim, &sim->host[2], HOST_INTACT);
-	ck_assert_uint_le(repair_ns(sim, SEC_NS), 200 * MS_NS);
-	all_is_well(sim);
-}
-END_TEST
-
-/* A daemon is killed without last words, and its host still answers.  A firewall could send the
- * same reports, so the others wait until a node that lives would have probed them. */
-START_TEST(crash_is_noticed)
-{
-	struct sim *sim = world(3, 1, 2);
-
-	host_kill(sim, &sim->host[_i % 3]);
-	if (_i >= 3)
-		load_all(sim, 30, 2000);
-	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), 150 * MS_NS);
-	all_is_well(sim);
-}
-END_TEST
-
-/* A host that stops sending is given up within 1.5 s at any size of the ring. */
-START_TEST(silence_is_noticed)
-{
-	static const uint32_t sizes[] = { 2, 3, 8, 16 };
-	struct sim *sim = world(sizes[_i], 1, 3);
-
-	host_kill(sim, &sim->host[1]);
-	sim->host[1].up = false;
-	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), 1500 * MS_NS);
-	all_is_well(sim);
-}
-END_TEST
-
-START_TEST(leave_is_quick)
-{
-	struct sim *sim = world(3, 1, 4);
-
-	load(sim, (uint32_t) _i, 5, 4000);
-	host_leave(sim, &sim->host[_i]);
-	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), 50 * MS_NS);
-	all_is_well(sim);
-}
-END_TEST
-
-/* A partition heals into one ring within 500 ms, after both sides have gone on. */
-START_TEST(heal_is_quick)
-{
-	struct sim *sim = world(5, 1, 5);
-
-	load_all(sim, 10, 3000);
-	islands(sim, 2);
-	sim_run_for(sim, 4 * SEC_NS);
-	load_all(sim, 10, 3000);
-	sim_run_for(sim, SEC_NS);
-	islands(sim, UINT32_MAX);
-	ck_assert_uint_le(repair_ns(sim, 5 * SEC_NS), 500 * MS_NS);
-	all_is_well(sim);
-}
-END_TEST
 
 /* The lowest node dies and starts again before any token timeout, with or without its storage.  Its
  * rings must get new ids. */
@@ -722,14 +648,9 @@ static Suite *
 scenario_suite(void)
 {
 	Suite *suite = suite_create("scenario");
-	TCase *quick = tcase_create("quick"), *bugs = tcase_create("bugs");
+	TCase *bugs = tcase_create("bugs");
 	TCase *parts = tcase_create("parts");
 
-	tcase_add_loop_test(quick, start_is_quick, 1, 100);
-	tcase_add_loop_test(quick, crash_is_noticed, 0, 6);
-	tcase_add_loop_test(quick, silence_is_noticed, 0, 4);
-	tcase_add_loop_test(quick, leave_is_quick, 0, 3);
-	tcase_add_test(quick, heal_is_quick);
 	tcase_add_loop_test(bugs, restart_lowest, 0, 16);
 	tcase_add_loop_test(bugs, restart_in_recovery, 0, 2);
 	tcase_add_test(bugs, commit_frames_doubled);
@@ -753,10 +674,9 @@ scenario_suite(void)
 	tcase_add_test(parts, disk_stops);
 	tcase_add_test(parts, double_node_id);
 	tcase_add_test(parts, many_nodes);
-	tcase_set_timeout(quick, 60);
-	tcase_set_timeout(bugs, 60);
-	tcase_set_timeout(parts, 60);
-	suite_add_tcase(suite, quick);
+	tcase_set_timeout(bugs, SCENARIO_TIMEOUT_S);
+	tcase_set_timeout(parts, SCENARIO_TIMEOUT_S);
+	suite_add_tcase(suite, scenario_quick());
 	suite_add_tcase(suite, bugs);
 	suite_add_tcase(suite, parts);
 	suite_add_tcase(suite, scenario_rare());

@@ -12,6 +12,8 @@
 #include "test/sim/sim.h"
 
 #define FRAME_TYPE_AT	5u
+/* This only ends an endless loop.  A scenario may get little of a busy machine. */
+#define SCENARIO_TIMEOUT_S	1800
 
 /* libcheck selects only whole cases.  With SIM_SCENARIO=NAME only the test of that name runs. */
 static inline bool
@@ -36,12 +38,16 @@ void load_all(struct sim *sim, uint32_t count, uint32_t len);
 void islands(struct sim *sim, uint32_t first);
 /* Whether `count` hosts from `first` on are in a ring of exactly these hosts. */
 bool in_one_ring(const struct sim *sim, uint32_t first, uint32_t count);
+/* Returns the time until the survivors are in a ring of their own. */
+uint64_t repair_ns(struct sim *sim, uint64_t limit_ns);
 /* Checks that all messages are delivered within 5 s, that no property was violated, and that the
  * configuration does not change any more.  Frees `sim`. */
 void all_is_well(struct sim *sim);
 
 /* scenario_rare.c: situations that few seeds reach */
 TCase *scenario_rare(void);
+/* scenario_quick.c: the promised times of repairs */
+TCase *scenario_quick(void);
 /* scenario_receive.c: members that do not receive all frames */
 TCase *scenario_receive(void);
 /* scenario_wait.c: nodes that the others wait for, or do not wait for */

@@ -110,7 +110,7 @@ scenario_nodes(void)
 {
 	TCase *tc = tcase_create("node list");
 
-	tcase_set_timeout(tc, 300);	/* the machine may do other work */
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, node_is_removed, 0, 10);
 	tcase_add_loop_test(tc, thousand_node_ids, 0, 2);
 	return tc;

@@ -481,7 +481,7 @@ scenario_rare(void)
 {
 	TCase *tc = tcase_create("rare");
 
-	tcase_set_timeout(tc, 60);
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, each_trial, 0, 2 * TRIAL_COUNT);
 	tcase_add_test(tc, brake_outlasts_a_change);
 	tcase_add_test(tc, answers_without_token);

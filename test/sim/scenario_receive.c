@@ -201,7 +201,7 @@ scenario_receive(void)
 {
 	TCase *tc = tcase_create("receive");
 
-	tcase_set_timeout(tc, 60);
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, large_frames_lost_to_one, 0, 10);
 	tcase_add_loop_test(tc, large_frames_lost_in_recovery, 0, 10);
 	tcase_add_loop_test(tc, messages_get_out_to_nobody, 0, 8);

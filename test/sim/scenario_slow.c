@@ -130,6 +130,9 @@ START_TEST(far_node_stops_nobody)
 	ck_assert(in_one_ring(sim, 0, 2));
 	stop_ns = longest_stop_ns(sim, 2, 30 * SEC_NS);
 	ck_assert_msg(stop_ns <= 100 * MS_NS, "stopped for %" PRIu64 " ms", stop_ns / MS_NS);
+	host_kill(sim, &sim->host[2]);
+	host_start(sim, &sim->host[2], HOST_INTACT);
+	ck_assert_uint_le(longest_stop_ns(sim, 2, 3 * SEC_NS), 100 * MS_NS);
 	ck_assert(in_one_ring(sim, 0, 2));
 	/* When the line is as quick as the others, the node joins. */
 	for (uint32_t i = 0; i < 2; i++)
@@ -198,7 +201,7 @@ scenario_slow(void)
 {
 	TCase *tc = tcase_create("slow lines");
 
-	tcase_set_timeout(tc, 60);
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, two_far_nodes, 0, 24);
 	tcase_add_loop_test(tc, distance_is_forgotten, 0, 2);
 	tcase_add_loop_test(tc, far_node_comes_back, 0, 12);

@@ -380,7 +380,7 @@ scenario_wait(void)
 {
 	TCase *tc = tcase_create("wait");
 
-	tcase_set_timeout(tc, 60);
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, slow_disk_at_start, 0, 4);
 	tcase_add_loop_test(tc, slow_disk_of_a_member, 0, 6);
 	tcase_add_loop_test(tc, hung_disk_of_a_member, 0, 12);
