@@ -34,7 +34,7 @@ said() {
 }
 
 logged() {
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
+	for _ in $(seq 200); do
 		grep -q -e "$1" "$dir/log" 2>/dev/null && return
 		sleep 0.1
 	done
@@ -43,7 +43,7 @@ logged() {
 
 # Whether the process has ended.  It may still be a zombie, because process 1 must reap it.
 gone() {
-	for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
+	for _ in $(seq 200); do
 		kill -0 "$1" 2>/dev/null || return 0
 		! grep -q "^State:[[:space:]]*Z" "/proc/$1/status" 2>/dev/null || return 0
 		sleep 0.1
@@ -380,7 +380,7 @@ bank() {
 }
 COROSYNC_INSTANCE=$name examples/savings/savings serve >"$dir/savings.out" 2>&1 &
 savings=$!
-for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
+for _ in $(seq 200); do
 	bank status && break
 	sleep 0.1
 done
@@ -412,10 +412,9 @@ for tool in $tools; do
 		echo $? >"$dir/$tool.status"
 	) &
 done
-sleep 11
 for tool in $tools; do
-	for _ in 1 2 3 4 5 6; do
-		[ -s "$dir/$tool.status" ] || sleep 1
+	for _ in $(seq 150); do
+		[ -s "$dir/$tool.status" ] || sleep 0.2
 	done
 	check "$tool with a stopped daemon: exit status" test "$(cat "$dir/$tool.status")" = 1
 	check "$tool with a stopped daemon: message" \

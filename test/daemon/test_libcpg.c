@@ -150,7 +150,7 @@ on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, 
 	ck_assert_uint_eq((uintptr_t) msg % 8, 0);
 	in_callback(handle, seen);
 	ck_assert_uint_eq(sum_of(msg, len), sum);	/* the nested dispatch has not changed it */
-	seen->messages++;
+	__atomic_fetch_add(&seen->messages, 1, __ATOMIC_RELAXED);
 	seen->bytes += len;
 	seen->len_last = len;
 	seen->sum ^= sum;
@@ -682,6 +682,12 @@ END_TEST
 static void *
 finalizer_thread(void *argument)
 {
+	struct seen *seen;
+
+	/* After the first message, the other thread is surely in its call. */
+	ck_assert_int_eq(cpg_context_get(*(cpg_handle_t *) argument, (void **) &seen), CS_OK);
+	while (__atomic_load_n(&seen->messages, __ATOMIC_RELAXED) == 0)
+		(void) poll(NULL, 0, 1);
 	(void) poll(NULL, 0, 100);
 	(void) cpg_finalize(*(cpg_handle_t *) argument);
 	return NULL;
@@ -693,6 +699,7 @@ START_TEST(another_thread_finalizes)
 	cpg_handle_t h = open_joined(&seen, "finalizer");
 	pthread_t thread;
 
+	ck_assert_int_eq(send_text(h, "in"), CS_OK);
 	ck_assert_int_eq(pthread_create(&thread, NULL, finalizer_thread, &h), 0);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
 	ck_assert_int_eq(pthread_join(thread, NULL), 0);

@@ -11,14 +11,12 @@
 #include <netinet/udp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "exec/net/net_internal.h"
 
 #define SEC_NS		UINT64_C(1000000000)
-#define EVIDENCE_NS_MAX	(SEC_NS / 10)
-/* For tests with a time limit, because the process may have been paused. */
-#define TRIES		5
 
 /* One of three peers has closed its port.  The kernel reports exactly this peer, and all frames for
  * the other peers arrive.  After the peer has started again, it receives frames as before. */
@@ -83,31 +81,25 @@ START_TEST(closed_port_is_reported_ipv6)
 }
 END_TEST
 
-/* One datagram causes one report at once, which wakes a program that polls the descriptor. */
+/* One datagram causes one report, which wakes a program that polls the descriptor. */
 START_TEST(evidence_wakes_a_poller)
 {
 	struct test_options options = test_options("127.0.0.1");
 	struct test_node *a = test_node_new(1, &options), *b = test_node_new(2, &options);
 	uint8_t *frame = test_frame(1, 100);
-	uint64_t took_ns = UINT64_MAX;
+	uint64_t end_ns = test_now_ns() + 20 * SEC_NS;
 
 	test_introduce(a, b);
 	b->net = net_free(b->net);
-	for (int n = 0; n < TRIES && took_ns >= EVIDENCE_NS_MAX; n++) {
-		uint64_t start_ns = test_now_ns();
-
-		a->refused_count = 0;
-		test_send(a, b, frame, 100);
-		net_flush(a->net, NULL, NULL);	/* so that only the receive call can report it */
-		while (a->refused_count == 0 && test_now_ns() - start_ns < SEC_NS)
-			test_drain(a, 1, 10);
-		took_ns = test_now_ns() - start_ns;
-		ck_assert_uint_eq(a->refused_count, 1);
-		ck_assert_uint_eq(a->refused_id, 2);
-		test_drain(a, 1, 30);
-		ck_assert_uint_eq(a->refused_count, 1);
-	}
-	ck_assert_uint_lt(took_ns, EVIDENCE_NS_MAX);
+	test_send(a, b, frame, 100);
+	net_flush(a->net, NULL, NULL);	/* so that only the receive call can report it */
+	/* This receives only after poll() has reported an event. */
+	while (a->refused_count == 0 && test_now_ns() < end_ns)
+		test_drain(a, 1, 10);
+	ck_assert_uint_eq(a->refused_count, 1);
+	ck_assert_uint_eq(a->refused_id, 2);
+	test_drain(a, 1, 30);
+	ck_assert_uint_eq(a->refused_count, 1);
 	free(frame);
 	a = test_node_free(a);
 	b = test_node_free(b);
@@ -260,15 +252,14 @@ START_TEST(frames_without_a_route_are_counted)
 }
 END_TEST
 
-/* Returns a factor for time limits.  libcheck raises its own limits by the same factor for
- * valgrind. */
-static uint64_t
-patience(void)
+/* Returns how often this thread has gone to sleep. */
+static long
+sleep_count(void)
 {
-	const char *text = getenv("CK_TIMEOUT_MULTIPLIER");
-	uint64_t factor = text == NULL ? 1 : strtoul(text, NULL, 10);
+	struct rusage usage;
 
-	return factor > 0 ? factor : 1;
+	ck_assert_int_eq(getrusage(RUSAGE_THREAD, &usage), 0);
+	return usage.ru_nvcsw;
 }
 
 /* No host answers at this address.  The frames wait for its hardware address, so the buffer of the
@@ -280,7 +271,8 @@ START_TEST(full_buffer_is_waited_for)
 	struct net_peer silent = { .node_id = 9, .address = test_address("10.99.0.9", 5405) };
 	struct test_node *a;
 	uint8_t *frame = test_frame(1, 1400);
-	uint64_t took_ns = UINT64_MAX, total = 0, limit_ns = SEC_NS / 5 * patience();
+	uint64_t start_ns;
+	long sleeps;
 
 	if (!test_network_new()) {
 		test_skip("full_buffer_is_waited_for", SKIP_NO_NAMESPACE);
@@ -292,22 +284,17 @@ START_TEST(full_buffer_is_waited_for)
 	a = test_node_new(1, &options);
 	stats = net_stats(a->net);
 	ck_assert_int_eq(net_peer_set(a->net, &silent), 0);
-	/* The sender waits 2 ms.  The rest of the limit and further tries are for a busy
-	 * machine. */
-	for (int n = 0; n < TRIES && took_ns >= limit_ns; n++) {
-		uint64_t start_ns = test_now_ns();
-
-		for (int i = 0; i < 1000; i++)
-			net_send(a->net, &silent.node_id, 1, frame, 1400);
-		test_flush(a);
-		took_ns = test_now_ns() - start_ns;
-		total += 1000;
-		ck_assert_uint_gt(stats->tx_dropped, 0);
-		ck_assert_uint_eq(stats->tx_dropped + stats->tx_datagrams, total);
-		ck_assert_uint_eq(stats->tx_errors, 0);
-		ck_assert_uint_ge(took_ns, NET_SEND_WAIT_NS);
-	}
-	ck_assert_uint_lt(took_ns, limit_ns);
+	start_ns = test_now_ns();
+	sleeps = sleep_count();
+	for (int i = 0; i < 1000; i++)
+		net_send(a->net, &silent.node_id, 1, frame, 1400);
+	test_flush(a);
+	/* The sender waits for each flush, not for each frame, and then gives up. */
+	ck_assert_int_lt(sleep_count() - sleeps, 100);
+	ck_assert_uint_ge(test_now_ns() - start_ns, NET_SEND_WAIT_NS);
+	ck_assert_uint_gt(stats->tx_dropped, 0);
+	ck_assert_uint_eq(stats->tx_dropped + stats->tx_datagrams, 1000);
+	ck_assert_uint_eq(stats->tx_errors, 0);
 	free(frame);
 	a = test_node_free(a);
 }

@@ -23,6 +23,8 @@
 
 #define INSTANCES_MAX	32u
 #define MS		UINT64_C(1000000)
+/* A healthy instance must get a processor within this time, also on a busy machine. */
+#define INTERVAL_MS	1000
 
 static struct board {
 	int wrong_line;			/* of the first EXPECT() that failed */
@@ -385,7 +387,7 @@ END_TEST
 static void
 program_closes_all(void)
 {
-	unsigned int at = begin(200, SAM_RECOVERY_POLICY_RESTART);
+	unsigned int at = begin(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART);
 
 	for (int fd = 3; fd < 100; fd++)
 		(void) close(fd);
@@ -446,9 +448,9 @@ END_TEST
 static void
 program_hangs(void)
 {
-	if (begin(100, SAM_RECOVERY_POLICY_RESTART) == 0) {
-		for (unsigned int i = 0; i < 10; i++) {
-			pause_ms(20);
+	if (begin(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART) == 0) {
+		for (unsigned int i = 0; i < 12; i++) {
+			pause_ms(INTERVAL_MS / 10);
 			board->checked_ns = now_ns();
 			EXPECT(sam_hc_send() == CS_OK);
 		}
@@ -461,14 +463,14 @@ START_TEST(hang_is_replaced)
 {
 	ck_assert_int_eq(run(program_hangs), 11);
 	ck_assert_uint_eq(board->count, 2);
-	ck_assert_uint_ge(board->begun_ns[1] - board->checked_ns, 99 * MS);
+	ck_assert_uint_ge(board->begun_ns[1] - board->checked_ns, (INTERVAL_MS - 1) * MS);
 }
 END_TEST
 
 static void
 program_is_deaf(void)
 {
-	if (begin(100, SAM_RECOVERY_POLICY_RESTART) == 0) {
+	if (begin(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART) == 0) {
 		(void) signal(SIGTERM, SIG_IGN);
 		hang();
 	}
@@ -479,7 +481,7 @@ START_TEST(deaf_process_is_killed)
 {
 	ck_assert_int_eq(run(program_is_deaf), 12);
 	ck_assert_uint_eq(board->count, 2);
-	ck_assert_uint_ge(board->begun_ns[1] - board->begun_ns[0], 199 * MS);
+	ck_assert_uint_ge(board->begun_ns[1] - board->begun_ns[0], (2 * INTERVAL_MS - 1) * MS);
 }
 END_TEST
 
@@ -495,14 +497,14 @@ static void
 program_is_late(void)
 {
 	(void) signal(SIGUSR1, on_warning);
-	EXPECT(begin(400, SAM_RECOVERY_POLICY_RESTART) == 0);
+	EXPECT(begin(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART) == 0);
 	EXPECT(sam_warn_signal_set(SIGUSR1) == CS_OK);
 	while (warned == 0)
 		(void) pause();
 	EXPECT(warned == SIGUSR1);
 	for (unsigned int i = 0; i < 50; i++) {
 		EXPECT(sam_hc_send() == CS_OK);
-		pause_ms(20);
+		pause_ms(INTERVAL_MS / 20);
 	}
 	end(13);
 }
@@ -527,7 +529,7 @@ static void
 program_obeys(void)
 {
 	(void) signal(SIGTERM, on_warning);
-	if (begin(500, SAM_RECOVERY_POLICY_RESTART) == 0)
+	if (begin(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART) == 0)
 		end_when_warned();
 	end(17);
 }
@@ -552,7 +554,7 @@ program_callback(void)
 {
 	unsigned int instance;
 
-	EXPECT(sam_initialize(400, SAM_RECOVERY_POLICY_RESTART) == CS_OK);
+	EXPECT(sam_initialize(INTERVAL_MS, SAM_RECOVERY_POLICY_RESTART) == CS_OK);
 	EXPECT(sam_register(&instance) == CS_OK);
 	EXPECT(sam_hc_callback_register(callback_fails) == CS_OK);
 	if (instance == 1) {
@@ -562,7 +564,7 @@ program_callback(void)
 	EXPECT(board->asked == 4);
 	board->asked = -1000000;
 	EXPECT(sam_start() == CS_OK);
-	pause_ms(900);
+	pause_ms(INTERVAL_MS * 9 / 4);
 	EXPECT(sam_stop() == CS_OK);
 	EXPECT(board->asked > -1000000);
 	_exit(14);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Tests how often a supervisor tries to connect to the daemon.  The test contains the functions of
- * the client library that sam_daemon.c calls, and the time is a number.
+ * Tests how often a supervisor tries to connect to the daemon, and how long it does without one.
+ * The test contains the functions of the client library that sam_daemon.c calls, and the time is a
+ * number.
  */
 #include <check.h>
 #include <stdlib.h>
@@ -15,6 +16,7 @@
 
 static cs_error_t answer;	/* of the daemon */
 static unsigned int tries;
+static bool quorum_unread;	/* the daemon has reported quorum */
 
 /* --- functions that sam_daemon.c calls ------------------------------------------------------ */
 
@@ -53,10 +55,19 @@ client_fd(struct client *client, int *ret_fd)
 cs_error_t
 client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
 {
+	static struct sam_wire_quorum quorum = { .quorate = 1 };
+
 	(void) client;
 	(void) timeout_ms;
-	(void) ret_record;
-	return CS_ERR_TRY_AGAIN;
+	if (answer != CS_OK)
+		return answer;
+	if (!quorum_unread)
+		return CS_ERR_TRY_AGAIN;
+	quorum_unread = false;
+	*ret_record = (struct client_record) {
+		.function = SAM_EVENT_QUORUM, .data = (void *) &quorum, .len = sizeof quorum,
+	};
+	return CS_OK;
 }
 
 void
@@ -118,6 +129,25 @@ START_TEST(program_that_needs_quorum_tries_on)
 }
 END_TEST
 
+/* The daemon has quorum and ends.  The next one is there after two seconds and needs 400 ms to get
+ * quorum, which interrupts nothing.  Without a next one, quorum ends after 2.2 s. */
+START_TEST(daemon_may_be_absent_for_two_seconds)
+{
+	struct sam_daemon daemon = { .needed = true };
+	const bool returns = _i == 1;
+
+	answer = CS_OK;
+	quorum_unread = true;
+	ck_assert(sam_daemon_step(&daemon, DAY));
+	for (uint64_t ms = 0; ms < 4000; ms += 10) {
+		answer = returns && ms >= 2000 ? CS_OK : CS_ERR_LIBRARY;
+		quorum_unread = ms == 2400;
+		(void) sam_daemon_step(&daemon, 2 * DAY + ms * SECOND / 1000);
+		ck_assert_int_eq(sam_daemon_quorate(&daemon), returns || ms < 2200);
+	}
+}
+END_TEST
+
 int
 main(void)
 {
@@ -129,6 +159,8 @@ main(void)
 	tcase_add_test(tcase, absent_daemon_is_tried_each_second);
 	tcase_add_test(tcase, refusals_become_rare);
 	tcase_add_test(tcase, program_that_needs_quorum_tries_on);
+	tcase_add_loop_test(tcase, daemon_may_be_absent_for_two_seconds, 0, 2);
+	tcase_set_timeout(tcase, 60);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

@@ -23,7 +23,7 @@ static struct {
 	struct rdma_cm_id id;
 	struct ibv_mr region;
 	struct verbs_route route, *routes[1];
-	uint64_t posted, completed;
+	uint64_t posted, completed, now_ns;
 	bool paused;
 	struct ibv_ah handle;
 	struct ibv_ah_attr way;		/* of the last route */
@@ -48,13 +48,14 @@ ibv_destroy_ah(struct ibv_ah *handle)
 	return 0;
 }
 
-static uint64_t
-now_ns(void)
+/* The port reads this clock.  Time passes only while it polls a paused device. */
+int
+clock_gettime(clockid_t clock, struct timespec *ret_now)
 {
-	struct timespec now;
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t) now.tv_sec * 1000 * MS + (uint64_t) now.tv_nsec;
+	(void) clock;
+	ret_now->tv_sec = (time_t) (1 + device.now_ns / (1000 * MS));
+	ret_now->tv_nsec = (long) (device.now_ns % (1000 * MS));
+	return 0;
 }
 
 static int
@@ -74,6 +75,7 @@ device_poll(struct ibv_cq *completions, int most, struct ibv_wc *ret_done)
 	int count = 0;
 
 	(void) completions;
+	device.now_ns += device.paused ? 100 : 0;
 	while (!device.paused && count < most
 	    && device.completed + SEND_SIGNAL_EVERY <= device.posted) {
 		device.completed += SEND_SIGNAL_EVERY;
@@ -133,9 +135,9 @@ START_TEST(a_paused_device_does_not_stop_the_daemon)
 	frames_send();
 	ck_assert_uint_eq(counts->tx_frames, FRAMES);
 	device.paused = true;
-	begin_ns = now_ns();
+	begin_ns = device.now_ns;
 	frames_send();
-	ck_assert_uint_lt(now_ns() - begin_ns, 200 * MS);
+	ck_assert_uint_lt(device.now_ns - begin_ns, 4 * MS);
 	ck_assert_uint_ge(counts->tx_dropped, FRAMES - SEND_SLOTS);
 	ck_assert_uint_eq(counts->failures, 0);
 	device.paused = false;
@@ -150,13 +152,11 @@ END_TEST
 
 START_TEST(a_device_that_stays_paused_is_given_up)
 {
-	const struct timespec pause = { .tv_sec = 1, .tv_nsec = 100 * (long) MS };
-
 	device_begin();
 	device.paused = true;
 	frames_send();
 	ck_assert_uint_eq(device.port->counts.failures, 0);
-	(void) nanosleep(&pause, NULL);
+	device.now_ns += 1100 * MS;
 	frames_send();
 	ck_assert_uint_gt(device.port->counts.failures, 0);
 	device_end();
