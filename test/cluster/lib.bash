@@ -18,8 +18,10 @@
 # `flavour` selects the daemon and the libcpg of its clients: `ours`, or the distribution's corosync
 # with its default transport (`knet`) or with `udpu`.  The rest of the configuration is the same.
 #
-# Environment:	STRICT=1	compare times with the promised ones, without a margin for load
-#		KEEP=1		keep the work directory
+# The tests check outcomes and their causes, so that they hold on a busy machine.  Promised times
+# are asserted in test/sim, and `measure` prints those of real daemons.
+#
+# Environment:	KEEP=1		keep the work directory
 #		STOCK, STOCK_LIB  the distribution's daemon, and the directory of its libcpg.so.4
 #		BUILD		top of the build tree (default: the working directory)
 set -u
@@ -57,22 +59,6 @@ at_most()
 	local text=$1 value=$2 limit=$3 unit=${4:-ms}
 	ok "$text: ${value:-nothing} $unit, at most $limit" \
 	    awk -v v="$value" -v l="$limit" 'BEGIN { exit !(v != "" && v + 0 <= l + 0) }'
-}
-
-# within TEXT MS FIGURE: checks a promised time, with a margin unless STRICT is set.
-within()
-{
-	at_most "$1" "$2" "$(figure "$3")"
-}
-
-# Prints the limit for a promised time.  The margin is for a machine that does other work as well.
-figure()		# MS
-{
-	if [ -n "${STRICT-}" ]; then
-		echo "$1"
-	else
-		echo $(($1 * 3 + 200))
-	fi
 }
 
 finish()
@@ -171,7 +157,7 @@ namespace_new()
 	pids+=("$holder")
 	disown "$holder"
 	local i
-	for ((i = 0; i < 100; i++)); do
+	for ((i = 0; i < 2000; i++)); do
 		[ "$(readlink "/proc/$holder/ns/net")" != "$(readlink /proc/self/ns/net)" ] &&
 			return 0
 		sleep 0.01
@@ -284,12 +270,12 @@ rules_apply()		# I
 }
 
 rules_apply_all()
-{
-	local i
+(
 	for ((i = 1; i <= node_count; i++)); do
-		rules_apply "$i"
+		rules_apply "$i" &
 	done
-}
+	wait
+)
 
 # partition "1 2" "3": nodes in different groups no longer hear each other.
 partition()
@@ -345,6 +331,9 @@ address() { if [ "${family-4}" = 6 ]; then echo "fd77::$1"; else echo "10.77.0.$
 
 # The addresses of each link without the number of the node, if the file has not just link 0.
 link_prefix=()
+
+# With this line in the section totem, no wait of a test lasts until a silent node is excluded.
+long_silence=$'\tsilence_timeout: 60000\n'
 
 transport_name()
 {
@@ -418,6 +407,7 @@ daemon_start()
 {
 	local i=$1
 	[ -f "$work/n$i/corosync.conf" ] || conf_write "$i"
+	: > "$work/n$i/started"
 	daemon_exec "$i" > "$work/n$i/started" 2>> "$work/n$i/daemon.log" &
 	daemon[i]=$!
 	pids+=("${daemon[i]}")
@@ -427,6 +417,18 @@ daemon_start()
 daemon_alive() { kill -0 "${daemon[$1]}" 2> /dev/null; }
 log_has() { grep -q -s -E -e "$2" "$work/n$1/daemon.log"; }
 log_lacks() { ! log_has "$@"; }
+# A thread of its own writes the log, so a line may come later than its event.
+log_gets() { until_true 5 log_has "$@"; }
+logs_clear() { truncate -s 0 "$work"/n*/daemon.log; }
+
+# departed I CAUSE: a log has this cause for the departure of node I.  Last words count as "port
+# closed".  Nothing else has that effect with long_silence, or while ICMP is filtered.
+departed()
+{
+	local words="is gone .$2"
+	[ "$2" != left ] || words="has announced its leave"
+	until_true 5 grep -q "Node $1 .n$1. $words" "$work"/n*/daemon.log
+}
 
 log_show()
 {
@@ -439,21 +441,50 @@ log_show()
 	done
 }
 
-# fault_signal SIGNAL I: sends a signal to a daemon, and prints the time.
-fault_signal() { "$fault" signal "$(kill -l "$1")" "${daemon[$2]}"; }
-
-# until_true SECONDS COMMAND...: repeats the command until it succeeds or the time is over.
-until_true()
+# fault_signal SIGNAL I: sends a signal to a daemon, and prints the time.  After SIGKILL it waits
+# until the next daemon can start.
+fault_signal()
 {
-	local end=$((SECONDS + $1 + 1))
+	"$fault" signal "$(kill -l "$1")" "${daemon[$2]}" || return
+	[ "$1" != KILL ] || until_true 5 process_gone "${daemon[$2]}"
+}
+
+# try_for SECONDS COMMAND...: repeats the command until it succeeds or the time is over.  A long
+# wait asks less often, which leaves the processors to other tests.
+try_for()
+{
+	local end=$((SECONDS + $1 + 1)) asked_count=0
 	shift
 	while ! "$@"; do
 		[ $SECONDS -lt $end ] || return 1
-		sleep 0.03
+		sleep "$((++asked_count < 10 ? 3 : 10))e-2"
 	done
 }
 
-process_gone() { ! kill -0 "$1" 2> /dev/null || grep -qs '^State:.*Z' "/proc/$1/status"; }
+# until_true SECONDS COMMAND...: waits for an outcome that an idle machine reaches within SECONDS.
+# The limit only ends a test that has failed, so it is generous.
+until_true() { try_for $(($1 + 15)) "${@:2}"; }
+
+# The files of a process stay open until its last thread has ended.
+process_gone()
+{
+	! kill -0 "$1" 2> /dev/null || grep -qsz 'State:.Z.*Threads:.1\b' "/proc/$1/status"
+}
+
+# Gives a process real-time priority where that is permitted.
+hasten() { chrt --rr --pid 1 "$1" 2> /dev/null || :; }
+
+# promptly COMMAND...: for a fault that a busy machine must not prolong.
+promptly() (hasten $BASHPID; "$@")
+
+# pause_for SECONDS PID...: stops the processes for that time.
+pause_for()
+(
+	hasten $BASHPID
+	kill -STOP "${@:2}"
+	sleep "$1"
+	kill -CONT "${@:2}"
+)
 
 # --- clients --------------------------------------------------------------------------------------
 
@@ -474,6 +505,7 @@ client_start()
 {
 	local i=$1
 	shift
+	: > "$work/n$i/client"
 	client_exec "$i" "$cpgload" --events "$@" > "$work/n$i/client" 2> "$work/n$i/client.err" &
 	client[i]=$!
 	pids+=("${client[i]}")
@@ -501,6 +533,24 @@ delivery_gap()
 		{ received = $3 }
 		$1 + 0 >= since + 0 { gap_end($1) }
 		END { gap_end(now); printf "%.1f\n", gap }' "$work/n$1/client"
+}
+
+# Prints how many messages the client of node I, which runs with --progress, has received.
+delivered() { awk '$2 == "progress" { n = $3 } END { print n + 0 }' "$work/n$1/client"; }
+delivered_above() { [ "$(delivered "$1")" -gt "$2" ]; }
+# delivers I COUNT: waits until that client has received so many more.
+delivers() { until_true 15 delivered_above "$1" $(($(delivered "$1") + $2)); }
+
+# keys_follow FILE I OPTION...: starts corosync-cmapctl on node I, and waits until it tracks its
+# keys.  Its pid is in `follower`.
+keys_follow()
+{
+	: > "$1"
+	client_exec "$2" "$(program corosync-cmapctl)" "${@:3}" >> "$1" 2>&1 &
+	follower=$!
+	pids+=("$follower")
+	disown "$follower"
+	until_true 5 grep -q '^Type' "$1" || bail "corosync-cmapctl tracks no keys"
 }
 
 client_ready() { grep -q ' ready' "$work/n$1/client" 2> /dev/null; }

@@ -40,6 +40,15 @@ come_back()
 		start_ms=$(minus "$start_ms" "$(cat "$work/n$victim/started")")
 }
 
+# repaired MEASUREMENT CAUSE: the witness learns of the fault, and the log has this cause.
+repaired()
+{
+	logs_clear
+	"measure_$1"
+	note "the repair took ${repair_ms:-too many} ms"
+	[ -n "$repair_ms" ] && departed "$victim" "$2"
+}
+
 measure_signal()	# SIGNAL
 {
 	local t0

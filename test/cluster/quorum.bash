@@ -56,11 +56,25 @@ expects() { quorumtool "$1" -s | grep -q "^Expected votes: *$2$"; }
 # Starts the program `quorumclient MODE` on a node.  It writes to $work/nI/MODE.log.
 observe()		# I MODE
 {
+	: > "$work/n$1/$2.log"
 	client_exec "$1" "$(program test/cluster/quorumclient)" "$2" > "$work/n$1/$2.log" 2>&1 &
 	pids+=($!)
 	disown $!
 	until_true 10 test -s "$work/n$1/$2.log"
 }
+
+# The same for a node that will lose quorum.  A program that reads an answer late would report an
+# overlap that did not exist.
+loser_observe() { observe "$1" ask && hasten $!; }
+
+# cut_off_for SECONDS GROUP...: a partition that heals after this time.
+cut_off_for()
+(
+	hasten $BASHPID
+	partition "${@:2}"
+	sleep "$1"
+	heal
+)
 
 # Prints when a program of node I was first told of a ring of COUNT nodes with quorum after T0.
 quorum_time()		# I T0 COUNT

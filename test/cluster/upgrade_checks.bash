@@ -128,7 +128,7 @@ restart_check()
 	ok "nodes ${rest[*]} never lost quorum" quorum_kept "$t0" "${rest[@]}"
 }
 
-partition_check()	# I
+partition_check()	# I [COMMAND that runs before the merge...]
 {
 	local t0 rest=(1 2 3)
 	unset "rest[$1 - 1]"
@@ -136,6 +136,7 @@ partition_check()	# I
 	partition "$1" "${rest[*]}"
 	ok_soon "node $1 loses quorum when it is cut off" told_last 0 1 "$1"
 	ok_soon "nodes ${rest[*]} have quorum" told_last 1 2 "${rest[@]}"
+	"${@:2}"
 	heal
 	ok_soon "all have quorum after the merge" told_last 1 3 1 2 3
 	ok "nodes ${rest[*]} never lost quorum" quorum_kept "$t0" "${rest[@]}"
@@ -299,7 +300,7 @@ forced_check()
 	node_start 1 new old
 	ok_soon "after its upgrade it has none" votes_are No 1 3 1
 	node_stop TERM 1
-	ok "and it has not kept the forced voters" log_has 1 "they were forced"
+	ok "and it has not kept the forced voters" log_gets 1 "they were forced"
 }
 
 # events_of VERSION ARGUMENT...: prints the kind and the sentence of each event in a flight record.
