@@ -475,12 +475,12 @@ process_gone()
 hasten() { chrt --rr --pid 1 "$1" 2> /dev/null || :; }
 
 # promptly COMMAND...: for a fault that a busy machine must not prolong.
-promptly() (hasten $BASHPID; "$@")
+promptly() (hasten "$BASHPID"; "$@")
 
 # pause_for SECONDS PID...: stops the processes for that time.
 pause_for()
 (
-	hasten $BASHPID
+	hasten "$BASHPID"
 	kill -STOP "${@:2}"
 	sleep "$1"
 	kill -CONT "${@:2}"

@@ -70,7 +70,7 @@ loser_observe() { observe "$1" ask && hasten $!; }
 # cut_off_for SECONDS GROUP...: a partition that heals after this time.
 cut_off_for()
 (
-	hasten $BASHPID
+	hasten "$BASHPID"
 	partition "${@:2}"
 	sleep "$1"
 	heal

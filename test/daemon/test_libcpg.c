@@ -679,34 +679,6 @@ START_TEST(one_thread_sends_one_dispatches)
 }
 END_TEST
 
-static void *
-finalizer_thread(void *argument)
-{
-	struct seen *seen;
-
-	/* After the first message, the other thread is surely in its call. */
-	ck_assert_int_eq(cpg_context_get(*(cpg_handle_t *) argument, (void **) &seen), CS_OK);
-	while (__atomic_load_n(&seen->messages, __ATOMIC_RELAXED) == 0)
-		(void) poll(NULL, 0, 1);
-	(void) poll(NULL, 0, 100);
-	(void) cpg_finalize(*(cpg_handle_t *) argument);
-	return NULL;
-}
-
-START_TEST(another_thread_finalizes)
-{
-	struct seen seen;
-	cpg_handle_t h = open_joined(&seen, "finalizer");
-	pthread_t thread;
-
-	ck_assert_int_eq(send_text(h, "in"), CS_OK);
-	ck_assert_int_eq(pthread_create(&thread, NULL, finalizer_thread, &h), 0);
-	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
-	ck_assert_int_eq(pthread_join(thread, NULL), 0);
-	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
-}
-END_TEST
-
 /* While the daemon is stopped, sending succeeds until the ring is full.  Then flow control reports
  * it.  All accepted messages are delivered, and no others. */
 START_TEST(flow_control)
@@ -786,7 +758,6 @@ main(void)
 	tcase_add_test(tc, fork_while_connecting);
 	tcase_add_test(tc, reasons);
 	tcase_add_test(tc, one_thread_sends_one_dispatches);
-	tcase_add_test(tc, another_thread_finalizes);
 	threads_tests(tc);
 	tcase_add_test(tc, flow_control);
 	cases[0] = tc;

@@ -143,9 +143,38 @@ START_TEST(callback_of_a_join_may_finalize)
 }
 END_TEST
 
+static void *
+finalizer_thread(void *argument)
+{
+	struct seen *seen;
+
+	/* After the first message, the other thread is surely in its call. */
+	ck_assert_int_eq(cpg_context_get(*(cpg_handle_t *) argument, (void **) &seen), CS_OK);
+	while (__atomic_load_n(&seen->messages, __ATOMIC_RELAXED) == 0)
+		(void) poll(NULL, 0, 1);
+	(void) poll(NULL, 0, 100);
+	(void) cpg_finalize(*(cpg_handle_t *) argument);
+	return NULL;
+}
+
+START_TEST(another_thread_finalizes)
+{
+	struct seen seen;
+	cpg_handle_t h = open_joined(&seen, "finalizer");
+	pthread_t thread;
+
+	ck_assert_int_eq(send_text(h, "in"), CS_OK);
+	ck_assert_int_eq(pthread_create(&thread, NULL, finalizer_thread, &h), 0);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_BLOCKING), CS_OK);
+	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_ERR_BAD_HANDLE);
+}
+END_TEST
+
 void
 threads_tests(TCase *tc)
 {
 	tcase_add_test(tc, callback_of_a_join_may_send);
 	tcase_add_test(tc, callback_of_a_join_may_finalize);
+	tcase_add_test(tc, another_thread_finalizes);
 }
