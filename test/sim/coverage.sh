@@ -2,14 +2,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Measures which branches of exec/totem/ the simulator reaches.  It builds both again with counters,
+# Measures which branches of the ring the simulators reach.  It compiles the ring with counters,
 # runs seeds and scenarios, and prints a table and all branches that were never taken.  Branches of
 # assertions are left out, because one of them is never taken.  COVERAGE.md explains the others.
 # The exit status is 0 if at least 90 % of the branches are reached.
 #
-#	coverage.sh TREE SOURCE...	in the build directory; SOURCE: sources of the simulator
+#	coverage.sh TREE SOURCE...	in the build directory; SOURCE: sources of the ring
 #
 # COVERAGE_SEEDS and COVERAGE_LARGE are the numbers of seeds with small and with large clusters.
+# make passes the other objects and libraries of each simulator in COVERAGE_PARTS_NAME.
 set -eu
 LC_ALL=C
 export LC_ALL
@@ -18,33 +19,28 @@ shift
 dir=$(pwd)/coverage-sim
 seeds=${COVERAGE_SEEDS:-300} large=${COVERAGE_LARGE:-3}
 here=$sources/test/sim
-compile="${CC:-cc} -std=gnu11 -g -D_GNU_SOURCE -I$sources -I$sources/include"
 
 rm -rf "$dir"
 mkdir -p "$dir"
-cd "$dir"
-for file in "$sources"/exec/totem/*.c; do
-	$compile -O0 --coverage -c -o "totem_$(basename "$file" .c).o" "$file"
-done
-for file in "$sources"/exec/base/*.c; do
-	$compile -O1 -c -o "$(basename "$file" .c)_plain.o" "$file"
-done
 for file; do
-	case $file in
-	*.h) continue ;;
-	esac
-	$compile -O1 -c -o "$(basename "$file" .c)_plain.o" "$sources/$file"
+	${CC:-cc} -std=gnu11 -D_GNU_SOURCE -I"$sources" -I"$sources/include" -O0 --coverage -c \
+	    -o "$dir/$(basename "$file" .c).o" "$sources/$file"
 done
-${CC:-cc} --coverage -o vs ./*.o
+for program in vs vc scenario; do
+	${CC:-cc} --coverage -o "$dir/$program" "$dir"/*.o $(printenv "COVERAGE_PARTS_$program")
+done
 
-./vs --seeds 1 "$seeds" --nodes-min 3 --nodes-max 9 --jobs 2 --quiet
-./vs --seeds 1 "$large" --nodes-min 32 --nodes-max 32 --jobs 2 --quiet
-for scenario in "$here"/scenarios/*.scenario "$here"/trace/*.scenario; do
-	./vs --scenario "$scenario" --quiet
+cd "$dir"
+./vs --seeds 1 "$seeds" --quiet
+./vs --seeds 1 "$large" --nodes-min 32 --nodes-max 32 --quiet
+for kind in SIM_LISTS=yes SIM_NAMES=yes SIM_LINKS=yes SIM_LINKS=only; do
+	env $kind ./vs --seeds 1 $((seeds / 3)) --quiet
 done
-for file in "$sources"/exec/totem/*.c; do
-	gcov -b -c -o "totem_$(basename "$file" .c).o" "$file" >/dev/null
+./vc --seeds 1 $((seeds / 6)) --quiet
+for kind in only progress; do
+	SIM_QUORUM=$kind ./vc --seeds 1 "$seeds" --nodes-min 2 --nodes-max 5 --quiet
 done
-# shellcheck disable=SC2046
-awk -f "$here/coverage.awk" $(cd "$sources/exec/totem" &&
-	echo *.c | sed 's/\.c/.c.gcov/g')
+SIM_VS=./vs SIM_VC=./vc srcdir=$sources "$here/scenarios.sh"
+CK_TIMEOUT_MULTIPLIER=10 ./scenario
+gcov -b -c ./*.o >/dev/null
+awk -f "$here/coverage.awk" ./*.c.gcov

@@ -104,8 +104,10 @@ check-long-progress: test/sim/vc$(EXEEXT)
 .PHONY: check-long-quorum check-long-progress
 DISTCLEANFILES += test/sim/long-quorum.state test/sim/long-progress.state
 
-coverage-sim:
-	$(srcdir)/test/sim/coverage.sh '$(srcdir)' $(libsim_la_SOURCES) $(test_sim_vs_SOURCES)
+coverage-sim: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT) test/sim/scenario$(EXEEXT)
+	$(foreach name,vs vc scenario,COVERAGE_PARTS_$(name)='$(test_sim_$(name)_OBJECTS) \
+	$(patsubst %.la,.libs/%.a,$(test_sim_$(name)_LDADD)) $(test_sim_$(name)_LDFLAGS)') \
+	$(srcdir)/test/sim/coverage.sh '$(srcdir)' $(filter %.c,$(libtotem_la_SOURCES))
 .PHONY: update-traces check-long check-long-groups coverage-sim
 DISTCLEANFILES += test/sim/long.state test/sim/long-groups.state
 TESTS += test/sim/groups.sh test/sim/shrink.sh
