@@ -144,8 +144,7 @@ return_find(const struct story *story, const struct incident *one)
 				wanted = nodes_without(wanted, nodes_of(life->node));
 		if (nodes_within(wanted, ring->change->after)
 		    && (one->cause != CAUSE_PAUSE || nodes_count(ring->change->after) != 1)
-		    && (observed ? nodes_meet(one->observers, ring->change->after)
-		    : one->life == NULL || ring->life->node == one->life->node))
+		    && (!observed || nodes_meet(one->observers, ring->change->after)))
 			return ring->to;
 	}
 	return 0;
