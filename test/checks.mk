@@ -82,7 +82,8 @@ check-valgrind: $(valgrind_tests)
 
 .PHONY: check-all-long
 EXTRA_DIST += test/long
-check-all-long: all test/sim/vs test/sim/vc test/replica/sim
+check-all-long: all
+	$(MAKE) test/sim/vs test/sim/vc test/replica/sim
 	MAKE='$(MAKE)' CC='$(CC)' $(top_srcdir)/test/long
 
 analyze:

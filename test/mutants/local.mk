@@ -9,7 +9,7 @@ mutants_environment = MUTANT_SOURCES='$(top_srcdir)' \
 	$(foreach name,$(mutants_linked),MUTANT_PARTS_$(name)='$($(name)_OBJECTS) \
 	$($(name)_LDADD) $($(name)_LIBADD) $(filter -Wl%,$($(name)_LDFLAGS))')
 
-check-mutants: all $(mutants_programs) test/daemon/test_libcpg
+check-mutants: $(mutants_programs) test/daemon/test_libcpg $(sbin_PROGRAMS)
 	$(mutants_environment) $(top_srcdir)/test/mutants/run $(MUTANTS)
 
 check-mutants-sample: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)
