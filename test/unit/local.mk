@@ -64,6 +64,12 @@ test_unit_test_config_parse_LDADD = $(core_test_libs)
 test_unit_test_config_styles_LDADD = $(core_test_libs)
 test_unit_test_config_links_LDADD = $(core_test_libs)
 test_unit_test_config_values_LDADD = $(core_test_libs)
+unit_scripts += test/unit/test_lists.sh
+EXTRA_DIST += test/unit/lists
+check_PROGRAMS += test/unit/lists_print
+test_unit_lists_print_SOURCES = test/unit/lists_print.c exec/daemon/daemon_keys.c \
+	exec/daemon/reload_common.c
+test_unit_lists_print_LDADD = $(replay_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
 test_unit_test_work_SOURCES = test/unit/test_work.c exec/ring/shell_storage.c
 test_unit_test_work_CFLAGS = $(AM_CFLAGS)

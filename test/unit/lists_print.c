@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Prints the lists of settings that nodes compare, for each configuration file that is named.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "exec/address/start.h"
+#include "exec/base/assert.h"
+#include "exec/daemon/daemon_keys.h"
+#include "exec/daemon/reload_internal.h"
+#include "exec/log/log.h"
+
+void
+log_write(unsigned int subsys, int priority, const char *function, const char *file, int line,
+    const char *format, ...)
+{
+	(void) subsys, (void) priority, (void) function, (void) file, (void) line, (void) format;
+}
+
+struct totem *
+shell_totem(struct shell *shell)
+{
+	(void) shell;
+	abort();
+}
+
+const struct net_address *
+start_link(const struct start *start, uint32_t link)
+{
+	(void) start, (void) link;
+	abort();
+}
+
+static void
+lists_print(const char *file)
+{
+	static struct config config;
+	struct kv *keys = kv_new(KV_CLIENT_BYTES_MAX);
+	struct config_reports reports;
+	struct reload_lists lists;
+	size_t len;
+	char *text;
+
+	cs_assert(keys != NULL && config_reports_init(&reports) == 0);
+	if (config_load_text(&config, file, &reports, &text, &len) == 0) {
+		cs_assert(daemon_keys_of_file(keys, &config, text, len) == 0);
+		cs_assert(reload_lists_make(&config, keys, &lists) == 0);
+		printf("== %s\n%s", file, lists.all_links);
+		if (strcmp(lists.one_link, lists.all_links) != 0)
+			printf("-- beside a node with one link\n%s", lists.one_link);
+		reload_lists_free(&lists);
+	}
+	config_reports_done(&reports);
+	(void) kv_free(keys);
+	free(text);
+}
+
+int
+main(int argc, char **argv)
+{
+	for (int i = 1; i < argc; i++)
+		lists_print(argv[i]);
+	return 0;
+}
