@@ -29,46 +29,25 @@
 #pragma weak corosync_cfg_ignore
 
 #define TRIES		100	/* a daemon that starts says: try again */
+#define LONG_ONLY	256	/* plus its row: what getopt_long() returns without a letter */
 
-enum action { ACTION_NONE, ACTION_STATUS, ACTION_NODES, ACTION_ADDRESSES, ACTION_IGNORE,
-	ACTION_HEAR_ALL, ACTION_RELOAD, ACTION_REOPEN, ACTION_KILL, ACTION_SHUTDOWN, ACTION_LOAD,
-	ACTION_UNLOAD, ACTION_REENABLE, ACTION_CRYPTO };
-
-enum { OPTION_JSON = 256, OPTION_IGNORE, OPTION_HEAR_ALL, OPTION_FORCE };
-
-struct options {
-	enum action action;
-	bool brief, json, force;
-	const char *link;		/* number or address; NULL: all */
-	const char *service;		/* to load or unload */
-	const char *version;		/* of it; NULL: not given */
-	unsigned int nodeids[NODES_MAX];
-	size_t nodeid_count;
+/* An option is an action, or modifies one. */
+struct row {
+	const char *name;		/* "-s", or "--json" if it has no letter */
+	const char *long_name;		/* or NULL */
+	const char *argument;		/* its name in the help; NULL: it takes none */
+	const char *help;		/* NULL: only the manual page lists it */
+	int (*act)(corosync_cfg_handle_t handle);	/* returns the exit status */
+	const char *with;		/* the actions that it modifies */
+	size_t nodeids_max;		/* the argument has up to so many node ids */
+	bool offline;			/* the action needs no daemon */
 };
 
-static void
-usage(FILE *to)
-{
-	(void) fprintf(to,
-	    "usage: corosync-cfgtool [OPTION]...\n"
-	    "  -s, --status         this node's id, transport, links and the peers on them\n"
-	    "  -b, --brief          with -s: one line a link\n"
-	    "  -i, --if LINK        with -s: this link only, by number or address\n"
-	    "  -n, --nodes          the other nodes that are reachable, and the links to them\n"
-	    "  -a, --address NODEID addresses of a node\n"
-	    "  --json               with -s or -n: for programs\n"
-	    "  -L, --reopen         open the log files again, after they were rotated\n"
-	    "  -R, --reload         read corosync.conf again on all nodes\n"
-	    "  -k, --kill NODEID    stop the daemon of a node, so that it leaves the cluster\n"
-	    "  -H, --shutdown       stop the daemon of this machine, if no program objects\n"
-	    "  --force              with -H: even if programs object\n"
-	    "  -l, --load SERVICE   load a service engine into the daemon of this machine\n"
-	    "  -u, --unload SERVICE unload it\n"
-	    "  --ignore ID[,ID]     be deaf and mute to these nodes (to test applications)\n"
-	    "  --hear-all           take --ignore back\n"
-	    "  -h, --help           this text\n"
-	    "COROSYNC_INSTANCE in the environment names the daemon's instance.\n");
-}
+static unsigned int nodeids[NODES_MAX];		/* in the argument of the action */
+static size_t nodeid_count;
+
+/* The argument of that option, or "" if it takes none.  NULL: the option was not given. */
+static const char *given(const char *name);
 
 /* --- asking --- */
 
@@ -154,25 +133,25 @@ link_select(struct cluster *cluster, const char *wanted)
 /* --- actions --- */
 
 static int
-do_status(corosync_cfg_handle_t handle, const struct options *options)
+do_status(corosync_cfg_handle_t handle)
 {
 	static struct cluster cluster;
 
 	if (!cluster_get(handle, &cluster))
 		return 1;
-	if (options->link != NULL && !link_select(&cluster, options->link))
+	if (given("-i") != NULL && !link_select(&cluster, given("-i")))
 		return 1;
-	if (options->json)
-		cluster_json(&cluster, options->action == ACTION_NODES);
-	else if (options->action == ACTION_NODES)
+	if (given("--json") != NULL)
+		cluster_json(&cluster, given("-n") != NULL);
+	else if (given("-n") != NULL)
 		nodes_text(&cluster);
 	else
-		status_text(&cluster, options->brief);
+		status_text(&cluster, given("-b") != NULL);
 	return 0;
 }
 
 static int
-do_addresses(corosync_cfg_handle_t handle, unsigned int nodeid)
+do_addresses(corosync_cfg_handle_t handle)
 {
 	corosync_cfg_node_address_t addresses[CFG_MAX_LINKS];
 	union {
@@ -185,10 +164,10 @@ do_addresses(corosync_cfg_handle_t handle, unsigned int nodeid)
 	int count = 0;
 	cs_error_t error;
 
-	error = corosync_cfg_get_node_addrs(handle, nodeid, CFG_MAX_LINKS, &count, addresses);
+	error = corosync_cfg_get_node_addrs(handle, nodeids[0], CFG_MAX_LINKS, &count, addresses);
 	patience_end();
 	if (error != CS_OK) {
-		trouble_say(error, "Could not get node address for nodeid %u%s", nodeid,
+		trouble_say(error, "Could not get node address for nodeid %u%s", nodeids[0],
 		    error == CS_ERR_NOT_EXIST ? ": no node has this id" : "");
 		return 1;
 	}
@@ -207,11 +186,10 @@ do_addresses(corosync_cfg_handle_t handle, unsigned int nodeid)
 }
 
 static int
-do_ignore(corosync_cfg_handle_t handle, const struct options *options)
+do_ignore(corosync_cfg_handle_t handle)
 {
-	cs_error_t error;
+	cs_error_t error = corosync_cfg_ignore(handle, nodeids, nodeid_count);
 
-	error = corosync_cfg_ignore(handle, options->nodeids, options->nodeid_count);
 	patience_end();
 	if (error == CS_OK)
 		return 0;
@@ -254,9 +232,10 @@ do_reopen(corosync_cfg_handle_t handle)
 }
 
 static int
-do_kill(corosync_cfg_handle_t handle, unsigned int nodeid)
+do_kill(corosync_cfg_handle_t handle)
 {
 	static const char reason[] = "Killed by corosync-cfgtool";
+	const unsigned int nodeid = nodeids[0];
 	char failure[128];
 	cs_error_t error;
 
@@ -276,15 +255,15 @@ do_kill(corosync_cfg_handle_t handle, unsigned int nodeid)
 }
 
 static int
-do_shutdown(corosync_cfg_handle_t handle, bool force)
+do_shutdown(corosync_cfg_handle_t handle)
 {
 	cs_error_t error;
 
 	/* Programs may take long to answer. */
 	patience_end();
 	announce("Shutting down corosync\n");
-	error = corosync_cfg_try_shutdown(handle, force ? COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS
-	    : COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST);
+	error = corosync_cfg_try_shutdown(handle, given("--force") != NULL
+	    ? COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS : COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST);
 	if (error == CS_ERR_LIBRARY)
 		error = CS_OK;		/* it ended meanwhile */
 	return order_end(error, error == CS_ERR_BUSY
@@ -295,11 +274,20 @@ do_shutdown(corosync_cfg_handle_t handle, bool force)
 	    "or send it SIGTERM");
 }
 
+static int
+do_service(corosync_cfg_handle_t handle)
+{
+	const bool loads = given("-l") != NULL;
+
+	return cfgtool_service(handle, loads, given(loads ? "-l" : "-u"), given("-v"));
+}
+
 /* Options of the 1.x generation that have no meaning here. */
 static int
-do_nothing(enum action action)
+do_nothing(corosync_cfg_handle_t handle)
 {
-	if (action == ACTION_REENABLE) {
+	(void) handle;
+	if (given("-r") != NULL) {
 		(void) printf("This daemon uses a link again as soon as it works, so there is "
 		    "nothing to re-enable\n");
 		return 0;
@@ -309,67 +297,85 @@ do_nothing(enum action action)
 	return 1;
 }
 
-static int
-act(const struct options *options)
-{
-	corosync_cfg_handle_t handle;
-	int status = 1;
+/* --- options --- */
 
-	if (!connect_daemon(&handle))
-		return 1;
-	switch (options->action) {
-	case ACTION_STATUS:
-	case ACTION_NODES:
-		status = do_status(handle, options);
-		break;
-	case ACTION_ADDRESSES:
-		status = do_addresses(handle, options->nodeids[0]);
-		break;
-	case ACTION_IGNORE:
-	case ACTION_HEAR_ALL:
-		status = do_ignore(handle, options);
-		break;
-	case ACTION_RELOAD:
-		status = cfgtool_reload(handle);
-		break;
-	case ACTION_REOPEN:
-		status = do_reopen(handle);
-		break;
-	case ACTION_KILL:
-		status = do_kill(handle, options->nodeids[0]);
-		break;
-	case ACTION_SHUTDOWN:
-		status = do_shutdown(handle, options->force);
-		break;
-	case ACTION_LOAD:
-	case ACTION_UNLOAD:
-		status = cfgtool_service(handle, options->action == ACTION_LOAD, options->service,
-		    options->version);
-		break;
-	case ACTION_REENABLE:
-	case ACTION_CRYPTO:
-	case ACTION_NONE:
-		break;
-	}
-	(void) corosync_cfg_finalize(handle);
-	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
-		(void) fprintf(stderr, "Could not write: %s\n", strerror(errno));
-		return 1;
-	}
-	return status;
+static const struct row rows[] = {
+	{ "-s", "status", NULL, "this node's id, transport, links and the peers on them",
+	    .act = do_status },
+	{ "-b", "brief", NULL, "one line a link", .with = "-s" },
+	{ "-i", "if", "LINK", "this link only, by number or address", .with = "-s" },
+	{ "-n", "nodes", NULL, "the other nodes that are reachable, and the links to them",
+	    .act = do_status },
+	{ "-a", "address", "NODEID", "addresses of a node", .act = do_addresses, .nodeids_max = 1 },
+	{ "--json", "json", NULL, "for programs", .with = "-s or -n" },
+	{ "-L", "reopen", NULL, "open the log files again, after they were rotated",
+	    .act = do_reopen },
+	{ "-R", "reload", NULL, "read corosync.conf again on all nodes", .act = cfgtool_reload },
+	{ "-k", "kill", "NODEID", "stop the daemon of a node, so that it leaves the cluster",
+	    .act = do_kill, .nodeids_max = 1 },
+	{ "-H", "shutdown", NULL, "stop the daemon of this machine, if no program objects",
+	    .act = do_shutdown },
+	{ "--force", "force", NULL, "even if programs object", .with = "-H" },
+	{ "-l", "load", "SERVICE", "load a service engine into the daemon of this machine",
+	    .act = do_service },
+	{ "-u", "unload", "SERVICE", "unload it", .act = do_service },
+	{ "-v", .argument = "VERSION", .with = "-l or -u" },
+	{ "-r", .act = do_nothing, .offline = true },
+	{ "-c", .argument = "TYPE", .act = do_nothing, .offline = true },
+	{ "--ignore", "ignore", "ID[,ID]", "be deaf and mute to these nodes (to test applications)",
+	    .act = do_ignore, .nodeids_max = NODES_MAX },
+	{ "--hear-all", "hear-all", NULL, "take --ignore back", .act = do_ignore },
+	{ "-h", "help", .help = "this text" },
+};
+#define ROW_COUNT	(sizeof rows / sizeof rows[0])
+
+static const char *arguments[ROW_COUNT];
+static const struct row *action;
+
+static const char *
+given(const char *name)
+{
+	for (size_t i = 0; i < ROW_COUNT; i++)
+		if (strcmp(rows[i].name, name) == 0)
+			return arguments[i];
+	return NULL;
 }
 
-/* --- options --- */
+static int
+row_code(const struct row *row)
+{
+	return row->name[1] != '-' ? row->name[1] : LONG_ONLY + (int) (row - rows);
+}
+
+static void
+usage(FILE *to)
+{
+	(void) fprintf(to, "usage: corosync-cfgtool [OPTION]...\n");
+	for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
+		const bool has_both = row_code(row) < LONG_ONLY && row->long_name != NULL;
+		char names[64];
+
+		if (row->help == NULL)
+			continue;
+		(void) snprintf(names, sizeof names, "%s%s%s %s", row->name, has_both ? ", --" : "",
+		    has_both ? row->long_name : "", row->argument != NULL ? row->argument : "");
+		if (row->with != NULL)
+			(void) fprintf(to, "  %-20s with %s: %s\n", names, row->with, row->help);
+		else
+			(void) fprintf(to, "  %-20s %s\n", names, row->help);
+	}
+	(void) fprintf(to, "COROSYNC_INSTANCE in the environment names the daemon's instance.\n");
+}
 
 /* ID[,ID]...  False, and said why. */
 static bool
-nodeids_parse(const char *text, const char *option, size_t max, struct options *options)
+nodeids_parse(const char *text, const char *option, size_t max)
 {
 	const char *at = text;
 	unsigned long value;
 	char *end;
 
-	options->nodeid_count = 0;
+	nodeid_count = 0;
 	for (;;) {
 		errno = 0;
 		value = *at >= '0' && *at <= '9' ? strtoul(at, &end, 10) : 0;
@@ -379,12 +385,12 @@ nodeids_parse(const char *text, const char *option, size_t max, struct options *
 			    option, text, UINT32_MAX);
 			return false;
 		}
-		if (options->nodeid_count == max) {
+		if (nodeid_count == max) {
 			(void) fprintf(stderr, "%s %s: at most %zu node id%s\n", option, text, max,
 			    max == 1 ? "" : "s");
 			return false;
 		}
-		options->nodeids[options->nodeid_count++] = (unsigned int) value;
+		nodeids[nodeid_count++] = (unsigned int) value;
 		if (*end == '\0')
 			return true;
 		at = end + 1;
@@ -392,128 +398,78 @@ nodeids_parse(const char *text, const char *option, size_t max, struct options *
 }
 
 static bool
-action_set(struct options *options, enum action action)
+option_take(int code)
 {
-	if (options->action != ACTION_NONE && options->action != action) {
-		(void) fprintf(stderr,
-		    "Only one of -s, -n, -a, -L, -R, -k, -H, -l, -u, -r, -c, --ignore and "
-		    "--hear-all at a time\n");
-		return false;
-	}
-	options->action = action;
-	return true;
-}
+	const struct row *row = rows;
 
-static bool
-option_take(int option, struct options *options)
-{
-	switch (option) {
-	case 's':
-		return action_set(options, ACTION_STATUS);
-	case 'n':
-		return action_set(options, ACTION_NODES);
-	case 'a':
-		return action_set(options, ACTION_ADDRESSES)
-		    && nodeids_parse(optarg, "-a", 1, options);
-	case 'L':
-		return action_set(options, ACTION_REOPEN);
-	case 'R':
-		return action_set(options, ACTION_RELOAD);
-	case 'k':
-		return action_set(options, ACTION_KILL)
-		    && nodeids_parse(optarg, "-k", 1, options);
-	case 'H':
-		return action_set(options, ACTION_SHUTDOWN);
-	case 'l':
-		options->service = optarg;
-		return action_set(options, ACTION_LOAD);
-	case 'u':
-		options->service = optarg;
-		return action_set(options, ACTION_UNLOAD);
-	case 'v':
-		options->version = optarg;
-		return true;
-	case 'r':
-		return action_set(options, ACTION_REENABLE);
-	case 'c':
-		return action_set(options, ACTION_CRYPTO);
-	case OPTION_FORCE:
-		options->force = true;
-		return true;
-	case 'b':
-		options->brief = true;
-		return true;
-	case 'i':
-		options->link = optarg;
-		return true;
-	case OPTION_JSON:
-		options->json = true;
-		return true;
-	case OPTION_IGNORE:
-		return action_set(options, ACTION_IGNORE)
-		    && nodeids_parse(optarg, "--ignore", NODES_MAX, options);
-	case OPTION_HEAR_ALL:
-		return action_set(options, ACTION_HEAR_ALL);
-	default:	/* tidy: open set: getopt_long() has said what is wrong */
+	while (row < rows + ROW_COUNT && row_code(row) != code)
+		row++;
+	if (row == rows + ROW_COUNT) {		/* getopt_long() has said what is wrong */
 		(void) fprintf(stderr, "Try corosync-cfgtool -h\n");
 		return false;
 	}
+	arguments[row - rows] = row->argument != NULL ? optarg : "";
+	if (row->act == NULL)
+		return true;
+	if (action != NULL && action != row) {
+		(void) fprintf(stderr, "Only one of %s and %s at a time\n", action->name,
+		    row->name);
+		return false;
+	}
+	action = row;
+	return row->nodeids_max == 0 || nodeids_parse(optarg, row->name, row->nodeids_max);
 }
 
 static bool
-options_fit(const struct options *options)
+options_fit(void)
 {
-	const char *wrong = NULL;
+	for (size_t i = 0; i < ROW_COUNT; i++) {
+		if (arguments[i] == NULL || rows[i].with == NULL
+		    || (action != NULL && strstr(rows[i].with, action->name) != NULL))
+			continue;
+		(void) fprintf(stderr, "%s goes with %s\n", rows[i].name, rows[i].with);
+		return false;
+	}
+	if (given("--json") != NULL && given("-b") != NULL) {
+		(void) fprintf(stderr, "--json or -b, not both\n");
+		return false;
+	}
+	if (action == NULL)
+		usage(stderr);
+	return action != NULL;
+}
 
-	if (options->brief && options->action != ACTION_STATUS)
-		wrong = "-b goes with -s";
-	else if (options->link != NULL && options->action != ACTION_STATUS)
-		wrong = "-i goes with -s";
-	else if (options->json && options->action != ACTION_STATUS
-	    && options->action != ACTION_NODES)
-		wrong = "--json goes with -s or -n";
-	else if (options->force && options->action != ACTION_SHUTDOWN)
-		wrong = "--force goes with -H";
-	else if (options->version != NULL && options->service == NULL)
-		wrong = "-v goes with -l or -u";
-	else if (options->json && options->brief)
-		wrong = "--json or -b, not both";
-	if (wrong != NULL)
-		(void) fprintf(stderr, "%s\n", wrong);
-	return wrong == NULL;
+/* Fills the arguments of getopt_long(), which begin as zeros. */
+static void
+getopt_fill(char *letters, struct option *longs)
+{
+	for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
+		if (row->long_name != NULL)
+			*longs++ = (struct option) { .name = row->long_name, .val = row_code(row),
+			    .has_arg = row->argument != NULL ? required_argument : no_argument };
+		if (row_code(row) >= LONG_ONLY)
+			continue;
+		*letters++ = row->name[1];
+		if (row->argument != NULL)
+			*letters++ = ':';
+	}
 }
 
 int
 main(int argc, char **argv)
 {
-	static const struct option longs[] = {
-		{ "status", no_argument, NULL, 's' },
-		{ "brief", no_argument, NULL, 'b' },
-		{ "if", required_argument, NULL, 'i' },
-		{ "nodes", no_argument, NULL, 'n' },
-		{ "address", required_argument, NULL, 'a' },
-		{ "reload", no_argument, NULL, 'R' },
-		{ "reopen", no_argument, NULL, 'L' },
-		{ "kill", required_argument, NULL, 'k' },
-		{ "shutdown", no_argument, NULL, 'H' },
-		{ "load", required_argument, NULL, 'l' },
-		{ "unload", required_argument, NULL, 'u' },
-		{ "force", no_argument, NULL, OPTION_FORCE },
-		{ "json", no_argument, NULL, OPTION_JSON },
-		{ "ignore", required_argument, NULL, OPTION_IGNORE },
-		{ "hear-all", no_argument, NULL, OPTION_HEAR_ALL },
-		{ "help", no_argument, NULL, 'h' },
-		{ NULL, 0, NULL, 0 },
-	};
-	static struct options options;
-	int option;
+	static struct option longs[ROW_COUNT + 1];
+	static char letters[2 * ROW_COUNT + 1];
+	corosync_cfg_handle_t handle;
+	int code, status;
 
-	while ((option = getopt_long(argc, argv, "sbi:na:LRk:Hl:u:v:rc:h", longs, NULL)) != -1) {
-		if (option == 'h') {
+	getopt_fill(letters, longs);
+	while ((code = getopt_long(argc, argv, letters, longs, NULL)) != -1) {
+		if (code == 'h') {
 			usage(stdout);
 			return 0;
 		}
-		if (!option_take(option, &options))
+		if (!option_take(code))
 			return 1;
 	}
 	if (optind < argc) {
@@ -521,15 +477,17 @@ main(int argc, char **argv)
 		    argv[optind]);
 		return 1;
 	}
-	if (!options_fit(&options))
+	if (!options_fit())
 		return 1;
-	if (options.action == ACTION_NONE) {
-		usage(stderr);
+	if (action->offline)
+		return action->act(0);
+	if (!library_check("corosync-cfgtool", "libcfg.so.7") || !connect_daemon(&handle))
+		return 1;
+	status = action->act(handle);
+	(void) corosync_cfg_finalize(handle);
+	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+		(void) fprintf(stderr, "Could not write: %s\n", strerror(errno));
 		return 1;
 	}
-	if (options.action == ACTION_REENABLE || options.action == ACTION_CRYPTO)
-		return do_nothing(options.action);
-	if (!library_check("corosync-cfgtool", "libcfg.so.7"))
-		return 1;
-	return act(&options);
+	return status;
 }
