@@ -1,53 +1,49 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/config/change.h"
 
-/* Sections that may come several times.  Their keys contain a number or name behind these texts. */
-static const struct { const char *prefix, *section; } numbered[] = {
-	{ "nodelist.node.", "nodelist.node" },
-	{ "totem.interface.", "totem.interface" },
-	{ "logging.logger_subsys.", "logging.logger_subsys" },
-	{ "uidgid.config.", "uidgid" },
-};
-
-/* Splits a key into its section, as the table has it, and its name there. */
-static const char *
-section_split(const char *key, char section[CONFIG_PATH_MAX])
+static bool
+begins(const char *key, const char *prefix)
 {
-	const char *name = strrchr(key, '.');
-
-	for (size_t i = 0; i < sizeof numbered / sizeof numbered[0]; i++) {
-		size_t len = strlen(numbered[i].prefix);
-
-		if (strncmp(key, numbered[i].prefix, len) != 0)
-			continue;
-		(void) snprintf(section, CONFIG_PATH_MAX, "%s", numbered[i].section);
-		if (strcmp(section, "uidgid") == 0)	/* "uidgid.config.uid.1000" */
-			return strncmp(key + len, "gid.", 4) == 0 ? "gid" : "uid";
-		if (strcmp(section, "totem.interface") == 0 && strstr(key, ".member.") != NULL) {
-			(void) snprintf(section, CONFIG_PATH_MAX, "totem.interface.member");
-			return "memberaddr";
-		}
-		return name + 1;
-	}
-	(void) snprintf(section, CONFIG_PATH_MAX, "%.*s", name == NULL ? 0 : (int) (name - key),
-	    key);
-	return name == NULL ? key : name + 1;
+	return strncmp(key, prefix, strlen(prefix)) == 0;
 }
 
 const struct config_key *
 config_change_row(const char *key)
 {
+	/* Sections that may come several times.  A number or name follows these texts. */
+	static const char *const numbered[] = { "nodelist.node.", "totem.interface.",
+	    "logging.logger_subsys." };
+	const char *dot = strrchr(key, '.'), *section_end = dot;
 	char section[CONFIG_PATH_MAX];
-	const char *name = section_split(key, section);
 
-	return config_key_find(section, name);
+	if (dot == NULL)
+		return NULL;
+	if (begins(key, "uidgid.config."))	/* "uidgid.config.uid.1000" */
+		return config_key_find("uidgid", begins(key, "uidgid.config.gid.") ? "gid" : "uid");
+	if (begins(key, "totem.interface.") && strstr(key, ".member.") != NULL)
+		return config_key_find("totem.interface.member", "memberaddr");
+	for (size_t i = 0; i < sizeof numbered / sizeof numbered[0]; i++)
+		if (begins(key, numbered[i]))
+			section_end = key + strlen(numbered[i]) - 1;
+	(void) snprintf(section, sizeof section, "%.*s", (int) (section_end - key), key);
+	return config_key_find(section, dot + 1);
+}
+
+bool
+config_change_name(const struct config_key *row, uint32_t link, char key[CONFIG_NAME_MAX + 1])
+{
+	if (row->scope == CONFIG_SCOPE_LINK) {
+		(void) snprintf(key, CONFIG_NAME_MAX + 1, "%s.%u.%s", row->section, link, row->key);
+		return link < CONFIG_LINKS_MAX;
+	}
+	(void) snprintf(key, CONFIG_NAME_MAX + 1, "%s.%s", row->section, row->key);
+	return link == 0 && strchr(row->section, '.') == NULL;
 }
 
 static bool
@@ -72,48 +68,23 @@ link_restarts(const struct config_key *row, uint32_t link, const struct config *
 {
 	if (!config_has_link(now, link) && !config_has_link(next, link))
 		link = 0;	/* the lowest section, whatever its number */
-	return now->node_count == 0 && strcmp(row->key, "knet_link_priority") != 0
-	    && (now->links != next->links
+	return now->node_count == 0 && (now->links != next->links
 	    || !field_equal(row, &now->link[link], &next->link[link]));
 }
 
-bool
-config_change_restarts(const char *key, const char *before, const char *after,
+static bool
+restarts(const struct config_key *row, const struct config_change *change,
     const struct config *now, const struct config *next)
 {
-	const struct config_key *row = config_change_row(key);
-
-	/* Multicast and a node list are different kinds of rings. */
-	if (strncmp(key, "nodelist.node.", 14) == 0
-	    && (now->node_count == 0) != (next->node_count == 0))
-		return true;
-	if (row != NULL && row->scope == CONFIG_SCOPE_LINK)
-		return link_restarts(row, config_change_link(key), now, next);
-	if (row == NULL || row->runtime || row->effect == CONFIG_IGNORED)
+	if ((row->is & CONFIG_RELOAD) != 0 || row->effect == CONFIG_IGNORED)
 		return false;
-	if (row->effect == CONFIG_USED && row->scope == CONFIG_SCOPE_ROOT)
+	if (row->scope == CONFIG_SCOPE_LINK)
+		return link_restarts(row, config_change_link(change->key), now, next);
+	if (row->scope == CONFIG_SCOPE_ROOT)
 		return !field_equal(row, now, next);
 	/* An engine reads it: no value means the same as 0. */
-	return strcmp(before[0] == '\0' ? "0" : before, after[0] == '\0' ? "0" : after) != 0;
-}
-
-static bool
-begins(const char *key, const char *prefix)
-{
-	return strncmp(key, prefix, strlen(prefix)) == 0;
-}
-
-bool
-config_change_splits(const char *key)
-{
-	static const char *const keys[] = { "transport", "cluster_name", "mcastport", "mcastaddr",
-		"broadcast" };
-	const struct config_key *row = config_change_row(key);
-	bool splits = begins(key, "nodelist.");
-
-	for (size_t i = 0; row != NULL && i < sizeof keys / sizeof keys[0]; i++)
-		splits = splits || strcmp(row->key, keys[i]) == 0;
-	return splits;
+	return strcmp(change->before[0] == '\0' ? "0" : change->before,
+	    change->after[0] == '\0' ? "0" : change->after) != 0;
 }
 
 /* Do all nodes have numeric addresses that this ip_version allows? */
@@ -143,39 +114,34 @@ name_is_address(const struct config *config)
 	return config->node_count == 0;
 }
 
-/* A node that starts with the file must find the running ones, give them the ids that they have,
- * and never see quorum on another side of a partition than they do. */
-bool
-config_change_blocks(const char *key, const struct config *now, const struct config *next)
+enum config_need
+config_change_needs(const struct config_change *change, const struct config *now,
+    const struct config *next)
 {
-	if (strcmp(key, "totem.cluster_name") == 0)
-		return name_is_address(now);
-	if (strcmp(key, "totem.ip_version") == 0)
-		return !addresses_fit(next, now->ip_version);
-	return config_change_splits(key) || strstr(key, ".member.") != NULL
-	    || strcmp(key, "totem.clear_node_high_bit") == 0 || strcmp(key, "quorum.provider") == 0
-	    || strcmp(key, "quorum.auto_tie_breaker_node") == 0;
+	const struct config_key *row = config_change_row(change->key);
+
+	/* Multicast and a node list are different kinds of rings. */
+	if (begins(change->key, "nodelist.node.")
+	    && (now->node_count == 0) != (next->node_count == 0))
+		return CONFIG_NEEDS_STOP;
+	if (row == NULL || !restarts(row, change, now, next))
+		return CONFIG_NEEDS_RELOAD;
+	/* These two block a reload only if addresses depend on them. */
+	if ((strcmp(row->key, "cluster_name") == 0 && !name_is_address(now))
+	    || (strcmp(row->key, "ip_version") == 0 && addresses_fit(next, now->ip_version)))
+		return CONFIG_NEEDS_RESTART;
+	return (row->is & CONFIG_SPLITS) != 0 ? CONFIG_NEEDS_STOP
+	    : (row->is & CONFIG_BLOCKS) != 0 ? CONFIG_NEEDS_RESTART_FIRST : CONFIG_NEEDS_RESTART;
 }
 
 bool
 config_change_is_common(const char *key)
 {
-	char section[CONFIG_PATH_MAX], word[CONFIG_NAME_MAX + 3];
-	const char *name = section_split(key, section);
-	const struct config_key *row = config_key_find(section, name);
+	const struct config_key *row = config_change_row(key);
 
 	if (begins(key, "quorum.device."))
 		return !begins(key, "quorum.device.heuristics.");
-	if (row == NULL || row->effect == CONFIG_IGNORED
-	    || (!begins(key, "totem.") && !begins(key, "nodelist.") && !begins(key, "quorum.")))
-		return false;
-	(void) snprintf(word, sizeof word, " %s ", name);
-	for (size_t i = 0; i < config_own_count; i++) {
-		if (strcmp(config_own[i].section, section) == 0
-		    && strstr(config_own[i].keys, word) != NULL)
-			return false;
-	}
-	return true;
+	return row != NULL && (row->is & CONFIG_COMMON) != 0;
 }
 
 void
@@ -184,7 +150,7 @@ config_change_take(struct config *config, const struct config *next)
 	for (size_t i = 0; i < config_key_count; i++) {
 		const struct config_key *row = &config_keys[i];
 
-		if (!row->runtime || row->effect != CONFIG_USED || row->scope != CONFIG_SCOPE_ROOT
+		if ((row->is & CONFIG_RELOAD) == 0 || row->scope != CONFIG_SCOPE_ROOT
 		    || config_type_is_text(row->type))
 			continue;
 		memcpy((char *) config + row->offset, (const char *) next + row->offset,
@@ -197,15 +163,4 @@ config_change_take(struct config *config, const struct config *next)
 	config->log = next->log;
 	memcpy(config->subsys, next->subsys, sizeof config->subsys);
 	config->subsys_count = next->subsys_count;
-}
-
-void
-config_change_users(struct config *config, const struct config *next)
-{
-	memcpy(config->uids, next->uids, sizeof config->uids);
-	memcpy(config->uid_rights, next->uid_rights, sizeof config->uid_rights);
-	config->uid_count = next->uid_count;
-	memcpy(config->gids, next->gids, sizeof config->gids);
-	memcpy(config->gid_rights, next->gid_rights, sizeof config->gid_rights);
-	config->gid_count = next->gid_count;
 }

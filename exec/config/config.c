@@ -132,8 +132,8 @@ subsys_begin(struct reading *in, unsigned int line)
 static void
 uidgid_begin(struct reading *in)
 {
-	in->uid_first = in->config->uid_count;
-	in->gid_first = in->config->gid_count;
+	in->uid_first = in->config->users.count;
+	in->gid_first = in->config->groups.count;
 	in->config->rights_choice = 0;
 }
 
@@ -144,10 +144,10 @@ rights_apply(const struct reading *in)
 	struct config *config = in->config;
 	uint8_t rights = config->rights_choice == 0 ? CONFIG_MAY_CONNECT : CONFIG_MAY_CHANGE;
 
-	for (size_t i = in->uid_first; i < config->uid_count; i++)
-		config->uid_rights[i] = rights;
-	for (size_t i = in->gid_first; i < config->gid_count; i++)
-		config->gid_rights[i] = rights;
+	for (size_t i = in->uid_first; i < config->users.count; i++)
+		config->users.rights[i] = rights;
+	for (size_t i = in->gid_first; i < config->groups.count; i++)
+		config->groups.rights[i] = rights;
 }
 
 /* A new section of a kind that may come several times: its keys are not there yet. */

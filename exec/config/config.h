@@ -60,6 +60,12 @@ enum config_rights {
 	CONFIG_MAY_CHANGE = 2,		/* also change keys, stop nodes, load engines */
 };
 
+struct config_ids {
+	uint32_t id[CONFIG_IDS_MAX];
+	uint8_t rights[CONFIG_IDS_MAX];		/* enum config_rights */
+	size_t count;
+};
+
 /* What people write behind and around a value; other versions do not read it so. */
 enum config_habit { CONFIG_HABIT_COMMENT, CONFIG_HABIT_QUOTES, CONFIG_HABIT_UNIT, CONFIG_HABITS };
 
@@ -115,10 +121,10 @@ struct config {
 	uint64_t netmtu, knet_mtu;		/* see config_mtu() */
 	uint64_t link_mode, rrp_mode;		/* see config_link_mode() */
 	uint64_t ip_dscp, iba_service_level;
-	uint64_t token_ms, token_coefficient_ms, token_warning_percent, token_retransmit_ms;
-	uint64_t hold_ms, retransmits_count, join_ms, consensus_ms, merge_ms;
-	uint64_t fail_recv_count, idle_count, window_count;
-	uint64_t heartbeat_ms, silence_ms, probe_ms, probe_count;
+	uint64_t token_ms, token_coefficient_ms, token_warning_percent, retransmits_count;
+	uint64_t silence_ms, window_count;
+	/* For each field of `timing`, the value of its key as the file has it. */
+	uint64_t timing_given[sizeof(struct totem_timing) / sizeof(uint32_t)];
 	uint64_t socket_buffer_bytes, udp_offload, block_unlisted, config_version;
 	bool node_id_hint;			/* counts only where addresses leave it open */
 	char cluster_name[CONFIG_TEXT_MAX];
@@ -140,12 +146,7 @@ struct config {
 	size_t node_count;
 	struct config_link sections[CONFIG_LINKS_MAX];	/* totem.interface, in the file's order */
 	size_t section_count;
-	uid_t uids[CONFIG_IDS_MAX];
-	uint8_t uid_rights[CONFIG_IDS_MAX];	/* enum config_rights */
-	size_t uid_count;
-	gid_t gids[CONFIG_IDS_MAX];
-	uint8_t gid_rights[CONFIG_IDS_MAX];
-	size_t gid_count;
+	struct config_ids users, groups;
 	uint64_t rights_choice;		/* of the section uidgid{} that was read last */
 	unsigned int quorum_line;		/* where section quorum begins; 0: there is none */
 	char quorum_provider[CONFIG_TEXT_MAX];

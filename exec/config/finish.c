@@ -7,19 +7,44 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
 
-#define MS_NS		UINT64_C(1000000)
 #define PROBE_PART	20u	/* of a short silence, between two probes */
 #define SIZE_NS_MAX	(20000 * MS_NS)	/* that the default token_coefficient adds to a silence */
 #define ANSWER_NS	(300 * MS_NS)	/* for the way from corosync-qnetd to the daemon */
 #define PROXMOX_MS_MAX	40000u	/* its locks last 120 s, its watchdog 60 s, and a round 10 s */
 
-static uint64_t
-ms_or(uint64_t ms, uint64_t other_ns)
+static bool
+is_given(const struct config *config, const char *key)
 {
-	return ms != CONFIG_UNSET ? ms * MS_NS : other_ns;
+	return config_key_number(config_key_find("totem", key), config) != CONFIG_UNSET;
+}
+
+/* Copies the value of a key into its field of the timing.  Times are in nanoseconds there. */
+static void
+timing_take(struct config *config, const struct config_key *key)
+{
+	const uint64_t number = config_key_number(key, config);
+	void *field = (char *) &config->timing + key->timing_offset;
+
+	if (number == CONFIG_UNSET)
+		return;
+	if (key->timing_bytes == sizeof(uint32_t))
+		*(uint32_t *) field = (uint32_t) number;
+	else
+		*(uint64_t *) field = number * (key->type == CONFIG_MS ? MS_NS : 1);
+}
+
+uint64_t
+config_timing_number(const struct config *config, const struct config_key *key)
+{
+	const void *field = (const char *) &config->timing + key->timing_offset;
+
+	return key->timing_bytes == sizeof(uint32_t) ? *(const uint32_t *) field
+	    : *(const uint64_t *) field / (key->type == CONFIG_MS ? MS_NS : 1);
 }
 
 /* The line of a key of totem, or of another that can be the reason too; 0: neither is there. */
@@ -83,14 +108,12 @@ detector_set(struct config *config, struct totem_timing *t, const char *file,
     struct config_reports *reports)
 {
 	t->silence_ns = survives_token(config) ? token_silence_ns(config)
-	    : ms_or(config->silence_ms, t->silence_ns);
+	    : config->silence_ms != CONFIG_UNSET ? config->silence_ms * MS_NS : t->silence_ns;
 	config->survived_ms = t->silence_ns / MS_NS;
-	t->heartbeat_ns = ms_or(config->heartbeat_ms, totem_heartbeat_default(t->silence_ns));
-	if (t->probe_ns > t->silence_ns / PROBE_PART)
+	if (!is_given(config, "heartbeat_interval"))
+		t->heartbeat_ns = totem_heartbeat_default(t->silence_ns);
+	if (!is_given(config, "probe_interval") && t->probe_ns > t->silence_ns / PROBE_PART)
 		t->probe_ns = t->silence_ns / PROBE_PART;
-	t->probe_ns = ms_or(config->probe_ms, t->probe_ns);
-	if (config->probe_count != CONFIG_UNSET)
-		t->probe_count = (uint32_t) config->probe_count;
 	t->ignores_closed_port = survives_token(config) || config->silence_ms != CONFIG_UNSET;
 	if (t->heartbeat_ns * 2 > t->silence_ns)
 		config_report(reports, CONFIG_ERROR, file,
@@ -153,8 +176,9 @@ consensus_set(struct config *config, struct totem_timing *t, const char *file,
 {
 	uint64_t least_ns = t->token_ns * 12 / 10;
 
-	t->consensus_ns = ms_or(config->consensus_ms, least_ns);
-	if (t->consensus_ns < t->join_ns && config->consensus_ms == CONFIG_UNSET) {
+	if (!is_given(config, "consensus"))
+		t->consensus_ns = least_ns;
+	if (t->consensus_ns < t->join_ns && !is_given(config, "consensus")) {
 		config_report(reports, CONFIG_ERROR, file, line_of(config, "join", "token"),
 		    "totem.join: %" PRIu64 " ms is not allowed; allowed: at most 1.2 * token (%"
 		    PRIu64 " ms)", t->join_ns / MS_NS, least_ns / MS_NS);
@@ -177,10 +201,13 @@ config_finish_timing(struct config *config, const char *file, struct config_repo
 	uint64_t extra_count = config->node_count > 2 ? config->node_count - 2 : 0;
 
 	*t = totem_timing_default(config->node_count);
+	for (size_t i = 0; i < config_key_count; i++)
+		if (config_keys[i].timing_bytes != 0)
+			timing_take(config, &config_keys[i]);
 	t->token_ns = (config->token_ms + config->token_coefficient_ms * extra_count) * MS_NS;
-	t->token_retransmit_ns = ms_or(config->token_retransmit_ms,
-	    t->token_ns * 10 / (config->retransmits_count * 10 + 2));
-	if (t->token_retransmit_ns < 30 * MS_NS && config->token_retransmit_ms == CONFIG_UNSET)
+	if (!is_given(config, "token_retransmit"))
+		t->token_retransmit_ns = t->token_ns * 10 / (config->retransmits_count * 10 + 2);
+	if (t->token_retransmit_ns < 30 * MS_NS)
 		t->token_retransmit_ns = 30 * MS_NS;
 	if (t->token_retransmit_ns >= t->token_ns)
 		config_report(reports, CONFIG_ERROR, file,
@@ -188,16 +215,13 @@ config_finish_timing(struct config *config, const char *file, struct config_repo
 		    "Not appropriate token or token_retransmits_before_loss_const value set: "
 		    "token_retransmit is %" PRIu64 " ms; allowed: less than token (%" PRIu64 " ms)",
 		    t->token_retransmit_ns / MS_NS, t->token_ns / MS_NS);
-	t->hold_ns = ms_or(config->hold_ms, t->token_retransmit_ns * 8 / 10 - 10 * MS_NS);
+	if (!is_given(config, "hold"))
+		t->hold_ns = t->token_retransmit_ns * 8 / 10 - 10 * MS_NS;
 	if (t->hold_ns >= t->token_ns)
 		config_report(reports, CONFIG_ERROR, file, line_of(config, "hold", "token"),
 		    "totem.hold: %" PRIu64 " ms is not allowed; allowed: less than token (%" PRIu64
 		    " ms)", t->hold_ns / MS_NS, t->token_ns / MS_NS);
-	t->join_ns = config->join_ms * MS_NS;
-	t->merge_ns = config->merge_ms * MS_NS;
 	consensus_set(config, t, file, reports);
-	t->fail_recv_rotations = (uint32_t) config->fail_recv_count;
-	t->idle_rotations = (uint32_t) config->idle_count;
 	detector_set(config, t, file, reports);
 }
 

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
+
 #include "exec/config/value.h"
 
 void
@@ -30,22 +32,19 @@ config_habits_report(struct config *config, const char *file, struct config_repo
 		[CONFIG_HABIT_QUOTES] = "quotes around a value are not part of the value",
 		[CONFIG_HABIT_UNIT] = "a unit behind a number is not part of the number",
 	};
-	char others[CONFIG_TEXT_MAX];
 
 	for (size_t habit = 0; habit < CONFIG_HABITS; habit++) {
 		struct config_habit_lines *lines = &config->habits[habit];
-		size_t len = 0;
+		struct text others = TEXT_NEW(CONFIG_TEXT_MAX);
 
-		others[0] = '\0';
 		for (unsigned int i = 1; i < lines->count && i < CONFIG_HABIT_LINES_MAX; i++)
-			len += (size_t) snprintf(others + len, sizeof others - len, "%s%u",
-			    i == 1 ? "; also in line " : ", ", lines->line[i]);
+			text_add(&others, i == 1 ? "; also in line %u" : ", %u", lines->line[i]);
 		if (lines->count > CONFIG_HABIT_LINES_MAX)
-			(void) snprintf(others + len, sizeof others - len, " and %u more",
-			    lines->count - CONFIG_HABIT_LINES_MAX);
+			text_add(&others, " and %u more", lines->count - CONFIG_HABIT_LINES_MAX);
 		if (lines->count > 0)
 			config_report(reports, CONFIG_NOTE, file, lines->line[0], "%s here, but "
-			    "other versions refuse or misread such a line%s", what[habit], others);
+			    "other versions refuse or misread such a line%s", what[habit],
+			    others.str);
 		*lines = (struct config_habit_lines) { .count = 0 };
 	}
 }

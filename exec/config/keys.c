@@ -195,7 +195,8 @@ key_tell(const struct walk *walk, const char *name, enum config_width width,
 		return walk->on_item(walk->host, &item);
 	item.text = config_value_plain(NULL, type, event, plain);
 	/* Nodes compare these items, and released versions list the other empty values. */
-	if (item.text[0] == '\0' && known != NULL && known->type == CONFIG_COUNT && !known->lenient)
+	if (item.text[0] == '\0' && known != NULL && known->type == CONFIG_COUNT
+	    && (known->is & CONFIG_LENIENT) == 0)
 		return 0;
 	(void) snprintf(changed, sizeof changed, "%s", item.text);
 	if (width != CONFIG_STRING) {
@@ -243,13 +244,13 @@ config_items(const struct config *config, const char *text, size_t len, config_i
 
 	if (r == 0)
 		r = node_id_tell(&walk);
-	for (size_t i = 0; r == 0 && i < config->uid_count; i++) {
-		(void) snprintf(key, sizeof key, "uidgid.config.uid.%u", config->uids[i]);
-		r = number_tell(&walk, key, CONFIG_U8, config->uid_rights[i]);
+	for (size_t i = 0; r == 0 && i < config->users.count; i++) {
+		(void) snprintf(key, sizeof key, "uidgid.config.uid.%u", config->users.id[i]);
+		r = number_tell(&walk, key, CONFIG_U8, config->users.rights[i]);
 	}
-	for (size_t i = 0; r == 0 && i < config->gid_count; i++) {
-		(void) snprintf(key, sizeof key, "uidgid.config.gid.%u", config->gids[i]);
-		r = number_tell(&walk, key, CONFIG_U8, config->gid_rights[i]);
+	for (size_t i = 0; r == 0 && i < config->groups.count; i++) {
+		(void) snprintf(key, sizeof key, "uidgid.config.gid.%u", config->groups.id[i]);
+		r = number_tell(&walk, key, CONFIG_U8, config->groups.rights[i]);
 	}
 	return r;
 }

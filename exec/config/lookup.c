@@ -50,6 +50,14 @@ config_key_find(const char *section, const char *key)
 	return NULL;
 }
 
+uint64_t
+config_key_number(const struct config_key *key, const void *base)
+{
+	const void *at = (const char *) base + key->offset;
+
+	return *(const uint64_t *) at;
+}
+
 const char *
 config_transport_name(const struct config *config)
 {

@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include <corosync/util/text.h>
+
 #include "exec/base/assert.h"
 #include "exec/config/config.h"
 
@@ -60,7 +62,7 @@ config_report(struct config_reports *reports, enum config_report_kind kind, cons
     unsigned int line, const char *format, ...)
 {
 	struct config_report *report;
-	size_t len;
+	struct text text;
 	va_list args;
 
 	cs_assert(reports->report != NULL);
@@ -69,14 +71,10 @@ config_report(struct config_reports *reports, enum config_report_kind kind, cons
 	if (report == NULL)
 		return;
 	report->kind = kind;
-	if (line > 0)
-		(void) snprintf(report->text, sizeof report->text, "%.300s:%u: ", file, line);
-	else
-		(void) snprintf(report->text, sizeof report->text, "%.300s: ", file);
-	for (len = 0; report->text[len] != '\0';)
-		len++;
+	text = text_begin(report->text, sizeof report->text);
+	text_add(&text, line > 0 ? "%.300s:%u: " : "%.300s: ", file, line);
 	va_start(args, format);
-	(void) vsnprintf(report->text + len, sizeof report->text - len, format, args);
+	text_addv(&text, format, args);
 	va_end(args);
 	controls_replace(report->text);
 }

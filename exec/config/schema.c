@@ -1,53 +1,50 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The table.  One line a key; the macros only save repeating what follows from the kind of key.
- * A row ends with its sentence, and then with its width unless the key is text in the store.
+ * The table of keys.  A row ends with its properties, and then with its width unless the key is
+ * text in the store.  corosync.conf(5) says what each key means, and a test compares the two.
  */
-#include <string.h>
-
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
 
 #define MS_MAX		3600000u	/* an hour: more is a slip */
 #define MS_MIN		30u		/* three ticks at HZ=100, as ever */
 
-#define ROOT(field)	CONFIG_SCOPE_ROOT, offsetof(struct config, field)
-#define NODE(field)	CONFIG_SCOPE_NODE, offsetof(struct config_node, field)
-#define LINK(field)	CONFIG_SCOPE_LINK, offsetof(struct config_link, field)
-#define LOG(field)	CONFIG_SCOPE_LOG, offsetof(struct config_log, field)
-#define UNSTORED	CONFIG_SCOPE_NONE, 0, 0, 0, 0, NULL
+/* Where the value is stored. */
+#define ROOT(field)	.scope = CONFIG_SCOPE_ROOT, .offset = offsetof(struct config, field)
+#define NODE(field)	.scope = CONFIG_SCOPE_NODE, .offset = offsetof(struct config_node, field)
+#define LINK(field)	.scope = CONFIG_SCOPE_LINK, .offset = offsetof(struct config_link, field)
+#define LOG(field)	.scope = CONFIG_SCOPE_LOG, .offset = offsetof(struct config_log, field)
+#define UNSTORED	.scope = CONFIG_SCOPE_NONE
+#define TIMING(field) \
+	ROOT(timing_given[offsetof(struct totem_timing, field) / sizeof(uint32_t)]), \
+	.timing_offset = offsetof(struct totem_timing, field), \
+	.timing_bytes = sizeof ((struct totem_timing *) NULL)->field
 
+/* Short names for enum config_property. */
+enum {
+	RESTART = 0, RELOAD = CONFIG_RELOAD, BLOCKS = CONFIG_BLOCKS, SPLITS = CONFIG_SPLITS,
+	COMMON = CONFIG_COMMON, LOCKED = CONFIG_LOCKED, SHOWN = CONFIG_SHOWN,
+	LENIENT = CONFIG_LENIENT,
+};
+
+#define KEY(s, k, type, at, ...) \
+	{ s, k, CONFIG_##type, CONFIG_USED, at, .is = __VA_ARGS__ }
+#define NUMBER(s, k, type, at, initial, min, max, ...) \
+	{ s, k, CONFIG_##type, CONFIG_USED, initial, min, max, at, .is = __VA_ARGS__ }
 #define MS(s, k, at, initial, min, ...) \
-	{ s, k, CONFIG_MS, CONFIG_USED, at, initial, min, MS_MAX, NULL, true, .what = __VA_ARGS__ }
-#define COUNT(s, k, at, initial, min, max, run, ...) \
-	{ s, k, CONFIG_COUNT, CONFIG_USED, at, initial, min, max, NULL, run, .what = __VA_ARGS__ }
+	{ s, k, CONFIG_MS, CONFIG_USED, initial, min, MS_MAX, at, .is = __VA_ARGS__ }
+#define COUNT(s, k, at, initial, min, max, ...) \
+	{ s, k, CONFIG_COUNT, CONFIG_USED, initial, min, max, at, .is = __VA_ARGS__ }
 #define BYTES(s, k, at, initial, min, max, ...) \
-	{ s, k, CONFIG_BYTES, CONFIG_USED, at, initial, min, max, NULL, false, .what = __VA_ARGS__ }
-#define BOOL(s, k, at, initial, run, ...) \
-	{ s, k, CONFIG_BOOL, CONFIG_USED, at, initial, 0, 1, NULL, run, .what = __VA_ARGS__ }
-#define CHOICE(s, k, at, initial, choices, run, ...) \
-	{ s, k, CONFIG_CHOICE, CONFIG_USED, at, initial, 0, 0, choices, run, .what = __VA_ARGS__ }
-#define TEXT(s, k, at, run, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
-#define WORD(s, k, at, run, ...) \
-	{ s, k, CONFIG_WORD, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
-#define ADDRESS(s, k, at, run, ...) \
-	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
-#define FURTHER(s, k, at) \
-	{ s, k, CONFIG_ADDRESS, CONFIG_USED, at, 0, 0, 0, NULL, true, \
-	    .what = "Address or name on a further link.", .lenient = true }
-#define NETWORK(s, k, at, run, ...) \
-	{ s, k, CONFIG_NETWORK, CONFIG_USED, at, 0, 0, 0, NULL, run, .what = __VA_ARGS__ }
-#define NO_EFFECT(s, k, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_IGNORED, UNSTORED, false, .what = __VA_ARGS__ }
-#define SILENT(s, k, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, false, .what = __VA_ARGS__ }
-/* An engine reads it, also while the daemon runs. */
-#define LIVE(s, k, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, true, .what = __VA_ARGS__ }
-#define SEALING(s, k, ...) \
-	{ s, k, CONFIG_TEXT, CONFIG_SEALING, UNSTORED, true, .what = __VA_ARGS__ }
+	{ s, k, CONFIG_BYTES, CONFIG_USED, initial, min, max, at, .is = __VA_ARGS__ }
+#define BOOL(s, k, at, initial, ...) \
+	{ s, k, CONFIG_BOOL, CONFIG_USED, initial, 0, 1, at, .is = __VA_ARGS__ }
+#define CHOICE(s, k, at, initial, names, ...) \
+	{ s, k, CONFIG_CHOICE, CONFIG_USED, initial, at, .choices = names, .is = __VA_ARGS__ }
+#define NO_EFFECT(s, k, ...)	{ s, k, CONFIG_TEXT, CONFIG_IGNORED, UNSTORED, .what = __VA_ARGS__ }
+#define SILENT(s, k, ...)	{ s, k, CONFIG_TEXT, CONFIG_SILENT, UNSTORED, .is = __VA_ARGS__ }
+#define SEALING(s, k, ...)	{ s, k, CONFIG_TEXT, CONFIG_SEALING, UNSTORED, .is = __VA_ARGS__ }
 
 #define PRIORITIES "emerg alert crit err|error warning|warn notice info debug"
 #define FACILITIES "kern user mail daemon auth syslog lpr news uucp cron authpriv ftp " \
@@ -60,266 +57,201 @@
 #define NOT_VOTEQUORUM "the quorum engine has no such setting"
 
 const struct config_key config_keys[] = {
-	COUNT("totem", "version", ROOT(version), CONFIG_UNSET, 2, 2, false,
-	    "Version of the file's format; must be 2.", CONFIG_U32),
-	MS("totem", "token", ROOT(token_ms), 3000, MS_MIN,
-	    "A pause of 1.5 times this time, with token_coefficient, is survived.", CONFIG_U32),
-	MS("totem", "token_coefficient", ROOT(token_coefficient_ms), 650, 0,
-	    "Added to token for each node of the list above two.", CONFIG_U32),
-	{ "totem", "token_warning", CONFIG_PERCENT, CONFIG_USED, ROOT(token_warning_percent), 75,
-	    0, 100, NULL, true,
-	    .what = "Warn when no token came for this share of token; 0: never.", CONFIG_U32 },
-	MS("totem", "token_retransmit", ROOT(token_retransmit_ms), CONFIG_UNSET, MS_MIN,
-	    "Longest wait before a passed token is sent again; by default from token.", CONFIG_U32),
-	MS("totem", "hold", ROOT(hold_ms), CONFIG_UNSET, 14,
-	    "An idle ring's token rests so long at the node that sent last.", CONFIG_U32),
+	COUNT("totem", "version", ROOT(version), CONFIG_UNSET, 2, 2, RESTART | COMMON | LOCKED,
+	    CONFIG_U32),
+	MS("totem", "token", ROOT(token_ms), 3000, MS_MIN, RELOAD | COMMON | SHOWN, CONFIG_U32),
+	MS("totem", "token_coefficient", ROOT(token_coefficient_ms), 650, 0, RELOAD | COMMON,
+	    CONFIG_U32),
+	NUMBER("totem", "token_warning", PERCENT, ROOT(token_warning_percent), 75, 0, 100,
+	    RELOAD | COMMON | SHOWN, CONFIG_U32),
+	MS("totem", "token_retransmit", TIMING(token_retransmit_ns), CONFIG_UNSET, MS_MIN,
+	    RELOAD | COMMON, CONFIG_U32),
+	MS("totem", "hold", TIMING(hold_ns), CONFIG_UNSET, 14, RELOAD | COMMON, CONFIG_U32),
 	COUNT("totem", "token_retransmits_before_loss_const", ROOT(retransmits_count), 4, 1, 64,
-	    true, "The default of token_retransmit is token / (this + 0.2).", CONFIG_U32),
-	MS("totem", "join", ROOT(join_ms), 50, MS_MIN,
-	    "Repeat a join message so often.", CONFIG_U32),
-	MS("totem", "consensus", ROOT(consensus_ms), CONFIG_UNSET, MS_MIN,
-	    "Of no effect, the failure detector ends waiting; less than join is refused.",
+	    RELOAD | COMMON | SHOWN, CONFIG_U32),
+	MS("totem", "join", TIMING(join_ns), 50, MS_MIN, RELOAD | COMMON, CONFIG_U32),
+	MS("totem", "consensus", TIMING(consensus_ns), CONFIG_UNSET, MS_MIN, RELOAD | COMMON,
 	    CONFIG_U32),
-	MS("totem", "merge", ROOT(merge_ms), 200, MS_MIN,
-	    "Look for nodes outside the ring so often.", CONFIG_U32),
-	COUNT("totem", "fail_recv_const", ROOT(fail_recv_count), 2500, 10, 1000000, true,
-	    "Rotations without progress of a member before it is said to receive nothing.",
-	    CONFIG_U32),
-	COUNT("totem", "seqno_unchanged_const", ROOT(idle_count), 2, 1, 1000000, true,
-	    "Rotations without a message before the token rests.", CONFIG_U32),
-	COUNT("totem", "window_size", ROOT(window_count), CONFIG_UNSET, 1, 8192, false,
-	    "Frames all nodes may send a rotation at most; by default as memory allows.",
-	    CONFIG_U32),
-	MS("totem", "heartbeat_interval", ROOT(heartbeat_ms), CONFIG_UNSET, 5,
-	    "Each member is confirmed so often, by the token or by a probe."),
+	MS("totem", "merge", TIMING(merge_ns), 200, MS_MIN, RELOAD | COMMON, CONFIG_U32),
+	COUNT("totem", "fail_recv_const", TIMING(fail_recv_rotations), 2500, 10, 1000000,
+	    RELOAD | COMMON, CONFIG_U32),
+	COUNT("totem", "seqno_unchanged_const", TIMING(idle_rotations), 2, 1, 1000000,
+	    RELOAD | COMMON, CONFIG_U32),
+	COUNT("totem", "window_size", ROOT(window_count), CONFIG_UNSET, 1, 8192,
+	    RESTART | COMMON | SHOWN, CONFIG_U32),
+	MS("totem", "heartbeat_interval", TIMING(heartbeat_ns), CONFIG_UNSET, 5, RELOAD | COMMON),
 	MS("totem", "silence_timeout", ROOT(silence_ms), CONFIG_UNSET, MS_MIN,
-	    "A member that is silent for so long is probed, and then excluded."),
-	MS("totem", "probe_interval", ROOT(probe_ms), CONFIG_UNSET, 1,
-	    "Time between two probes of a suspect."),
-	COUNT("totem", "probe_count", ROOT(probe_count), CONFIG_UNSET, 1, 100, true,
-	    "A suspect that answers none of so many probes is given up."),
+	    RELOAD | COMMON | SHOWN),
+	MS("totem", "probe_interval", TIMING(probe_ns), CONFIG_UNSET, 1, RELOAD | COMMON),
+	COUNT("totem", "probe_count", TIMING(probe_count), CONFIG_UNSET, 1, 100, RELOAD | COMMON),
 	CHOICE("totem", "transport", ROOT(transport), CONFIG_TRANSPORT_UDPU,
-	    "udpu|knet|none udp iba|rdma", false,
-	    "How frames travel: udpu to each node's address, udp by multicast, iba over "
-	    "InfiniBand or RoCE."),
+	    "udpu|knet|none udp iba|rdma", SPLITS | COMMON | LOCKED),
 	CHOICE("totem", "ip_version", ROOT(ip_version), CONFIG_IP_64, "ipv6-4 ipv4-6 ipv4 ipv6",
-	    false, "Which addresses of a name are taken, and which first."),
-	COUNT("totem", "nodeid", ROOT(node_id), CONFIG_UNSET, 0, UINT32_MAX, false,
-	    "This node's id; beside a node list, for several nodes on one machine.", CONFIG_U32),
-	BOOL("totem", "clear_node_high_bit", ROOT(clear_node_high_bit), 0, false,
-	    "Node ids that are made from addresses stay below 2^31."),
-	TEXT("totem", "cluster_name", ROOT(cluster_name), false,
-	    "Keeps clusters apart; the multicast address is made from it."),
-	LIVE("totem", "cluster_uuid", "Written by configuration tools; informative."),
-	COUNT("totem", "config_version", ROOT(config_version), 0, 0, UINT64_MAX - 1, true,
-	    "Number of this version of the configuration; a node with a lower one stays out.",
-	    CONFIG_U64),
-	{ "totem", "netmtu", CONFIG_SIZE_NEAR, CONFIG_USED, ROOT(netmtu), CONFIG_UNSET,
-	    CONFIG_MTU_MIN, 65028, NULL, false,
-	    .what = "Upper limit for packets, IP and UDP headers included; 9000.", CONFIG_U32 },
-	COUNT("totem", "knet_mtu", ROOT(knet_mtu), 0, 0, UINT32_MAX, true,
-	    "A further upper limit for packets; 0: none.", CONFIG_U32, .lenient = true),
-	CHOICE("totem", "link_mode", ROOT(link_mode), CONFIG_UNSET, MODES, true,
-	    "Frames take the best link, all links, or each link in turn.", .lenient = true),
-	CHOICE("totem", "rrp_mode", ROOT(rrp_mode), TOTEM_PASSIVE, MODES, true,
-	    "Old name of link_mode.", .lenient = true),
-	{ "totem", "ip_dscp", CONFIG_DSCP, CONFIG_USED, ROOT(ip_dscp), 0, 0, 63, NULL, true,
-	    .what = "The class of traffic that packets are marked with.", .lenient = true },
-	COUNT("totem", "iba_service_level", ROOT(iba_service_level), 0, 0, 15, false,
-	    "Transport iba: the service level of frames.", .lenient = true),
+	    BLOCKS | COMMON | LOCKED),
+	COUNT("totem", "nodeid", ROOT(node_id), CONFIG_UNSET, 0, UINT32_MAX, RESTART | LOCKED,
+	    CONFIG_U32),
+	BOOL("totem", "clear_node_high_bit", ROOT(clear_node_high_bit), 0,
+	    BLOCKS | COMMON | LOCKED),
+	KEY("totem", "cluster_name", TEXT, ROOT(cluster_name), SPLITS | COMMON | LOCKED),
+	SILENT("totem", "cluster_uuid", RELOAD | COMMON),
+	COUNT("totem", "config_version", ROOT(config_version), 0, 0, UINT64_MAX - 1,
+	    RELOAD | COMMON, CONFIG_U64),
+	NUMBER("totem", "netmtu", SIZE_NEAR, ROOT(netmtu), CONFIG_UNSET, CONFIG_MTU_MIN, 65028,
+	    RESTART | LOCKED, CONFIG_U32),
+	COUNT("totem", "knet_mtu", ROOT(knet_mtu), 0, 0, UINT32_MAX, RELOAD | SHOWN | LENIENT,
+	    CONFIG_U32),
+	CHOICE("totem", "link_mode", ROOT(link_mode), CONFIG_UNSET, MODES, RELOAD | LENIENT),
+	CHOICE("totem", "rrp_mode", ROOT(rrp_mode), TOTEM_PASSIVE, MODES,
+	    RELOAD | LOCKED | LENIENT),
+	NUMBER("totem", "ip_dscp", DSCP, ROOT(ip_dscp), 0, 0, 63, RELOAD | LENIENT),
+	COUNT("totem", "iba_service_level", ROOT(iba_service_level), 0, 0, 15, RESTART | LENIENT),
 	BYTES("totem", "socket_buffer", ROOT(socket_buffer_bytes), 4194304, 65536, 268435456,
-	    "Wanted size of the socket buffers; the kernel may give less."),
-	BOOL("totem", "udp_offload", ROOT(udp_offload), 1, false,
-	    "Use UDP segmentation and receive offload where the kernel has them."),
-	BOOL("totem", "block_unlisted_ips", ROOT(block_unlisted), 1, false,
-	    "Drop frames of nodes that are not in the node list."),
-	SEALING("totem", "secauth", "Encrypt all frames."),
-	SEALING("totem", "crypto_cipher",
-	    "Cipher that encrypts frames; the one of the same strength that authenticates, too."),
-	SEALING("totem", "crypto_hash",
-	    "Asks for encrypted frames; the cipher authenticates them."),
-	SEALING("totem", "key", "The secret key, for want of a key file."),
-	TEXT("totem", "keyfile", ROOT(keyfile), true, "File with the secret key."),
-	SEALING("totem", "crypto_type", "Names a library; NSS encrypts the frames."),
-	NO_EFFECT("totem", "crypto_model", "it names a library, and NSS encrypts the frames"),
-	NO_EFFECT("totem", "crypto_accept", "encrypted frames have one format"),
-	NO_EFFECT("totem", "send_join", "joins are spread by chance already", CONFIG_U32),
-	NO_EFFECT("totem", "downcheck",
-	    "an interface that goes down is never left for another", CONFIG_U32),
-	NO_EFFECT("totem", "heartbeat_failures_allowed", DETECTOR, CONFIG_U32),
-	NO_EFFECT("totem", "max_network_delay", DETECTOR, CONFIG_U32),
-	NO_EFFECT("totem", "max_messages", ADAPTIVE, CONFIG_U32),
-	NO_EFFECT("totem", "miss_count_const",
-	    "a gap is known by the token, not by counting", CONFIG_U32),
+	    RESTART),
+	BOOL("totem", "udp_offload", ROOT(udp_offload), 1, RESTART),
+	BOOL("totem", "block_unlisted_ips", ROOT(block_unlisted), 1, RESTART | COMMON | SHOWN),
+	SEALING("totem", "secauth", RELOAD | COMMON | LOCKED),
+	SEALING("totem", "crypto_cipher", RELOAD | COMMON | LOCKED),
+	SEALING("totem", "crypto_hash", RELOAD | COMMON | LOCKED),
+	SEALING("totem", "key", RELOAD | COMMON | LOCKED),
+	KEY("totem", "keyfile", TEXT, ROOT(keyfile), RELOAD | LOCKED),
+	SEALING("totem", "crypto_type", RELOAD | COMMON | LOCKED),
+	NO_EFFECT("totem", "crypto_model", "it names a library, and NSS encrypts the frames",
+	    LOCKED),
+	NO_EFFECT("totem", "crypto_accept", "encrypted frames have one format", LOCKED),
+	NO_EFFECT("totem", "send_join", "joins are spread by chance already", SHOWN, CONFIG_U32),
+	NO_EFFECT("totem", "downcheck", "an interface that goes down is never left for another",
+	    SHOWN, CONFIG_U32, .initial = 1000),
+	NO_EFFECT("totem", "heartbeat_failures_allowed", DETECTOR, SHOWN, CONFIG_U32),
+	NO_EFFECT("totem", "max_network_delay", DETECTOR, SHOWN, CONFIG_U32, .initial = 50),
+	NO_EFFECT("totem", "max_messages", ADAPTIVE, SHOWN, CONFIG_U32, .initial = 17),
+	NO_EFFECT("totem", "miss_count_const", "a gap is known by the token, not by counting",
+	    SHOWN, CONFIG_U32, .initial = 5),
 	NO_EFFECT("totem", "cancel_token_hold_on_retransmit",
-	    "the token never rests while a message is missing"),
-	NO_EFFECT("totem", "threads", "one thread handles all data", CONFIG_U32),
+	    "the token never rests while a message is missing", SHOWN),
+	NO_EFFECT("totem", "threads", "one thread handles all data", LOCKED, CONFIG_U32),
 	NO_EFFECT("totem", "vsftype", "quorum.provider says who decides about quorum"),
-	NO_EFFECT("totem", "rrp_problem_count_timeout", PROBED, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_problem_count_threshold", PROBED, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", PROBED, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_token_expired_timeout", PROBED, CONFIG_U32),
-	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", PROBED, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_timeout", PROBED, 0, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_threshold", PROBED, 0, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_problem_count_mcast_threshold", PROBED, 0, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_token_expired_timeout", PROBED, 0, CONFIG_U32),
+	NO_EFFECT("totem", "rrp_autorecovery_check_timeout", PROBED, 0, CONFIG_U32),
 	NO_EFFECT("totem", "knet_pmtud_interval",
-	    "a smaller size is noticed at once, and a larger one within 30 s", CONFIG_U32),
+	    "a smaller size is noticed at once, and a larger one within 30 s", SHOWN, CONFIG_U32,
+	    .initial = 30),
 	NO_EFFECT("totem", "knet_compression_model", NO_COMPRESSION),
-	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION, CONFIG_U32),
-	NO_EFFECT("totem", "knet_compression_level", NO_COMPRESSION, CONFIG_I32),
+	NO_EFFECT("totem", "knet_compression_threshold", NO_COMPRESSION, 0, CONFIG_U32),
+	NO_EFFECT("totem", "knet_compression_level", NO_COMPRESSION, 0, CONFIG_I32),
 
-	COUNT("totem.interface", "linknumber", LINK(number), CONFIG_UNSET, 0, 7, false,
-	    "Number of the link."),
-	COUNT("totem.interface", "ringnumber", LINK(number), CONFIG_UNSET, 0, 7, false,
-	    "Old name of linknumber."),
-	NETWORK("totem.interface", "bindnetaddr", LINK(bind), true,
-	    "Address of an interface, or of its network; needed only without a node list."),
-	BOOL("totem.interface", "broadcast", LINK(broadcast), 0, true,
-	    "Transport udp: broadcast instead of multicast."),
-	NETWORK("totem.interface", "mcastaddr", LINK(multicast), true,
-	    "Transport udp: multicast address; by default made from cluster_name."),
-	COUNT("totem.interface", "mcastport", LINK(port), CONFIG_UNSET, 1, 65535, true,
-	    "UDP port of every node that has none of its own; 5405 + linknumber.", CONFIG_U16),
-	COUNT("totem.interface", "ttl", LINK(ttl), CONFIG_UNSET, 0, 255, true,
-	    "Transport udp: hops that multicast packets may travel; 1.", CONFIG_U8),
-	COUNT("totem.interface", "knet_link_priority", LINK(priority), 1, 0, 255, true,
-	    "In passive mode the working link with the highest number is used.", CONFIG_U8,
-	    .lenient = true),
-	NO_EFFECT("totem.interface", "knet_ping_interval", DETECTOR, CONFIG_U32),
-	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR, CONFIG_U32),
-	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR, CONFIG_U32),
-	NO_EFFECT("totem.interface", "knet_pong_count", DETECTOR, CONFIG_U32),
+	COUNT("totem.interface", "linknumber", LINK(number), CONFIG_UNSET, 0, 7, RESTART | COMMON),
+	COUNT("totem.interface", "ringnumber", LINK(number), CONFIG_UNSET, 0, 7, RESTART | COMMON),
+	KEY("totem.interface", "bindnetaddr", NETWORK, LINK(bind), RESTART),
+	BOOL("totem.interface", "broadcast", LINK(broadcast), 0, SPLITS | COMMON),
+	KEY("totem.interface", "mcastaddr", NETWORK, LINK(multicast), SPLITS | COMMON),
+	COUNT("totem.interface", "mcastport", LINK(port), CONFIG_UNSET, 1, 65535, SPLITS | COMMON,
+	    CONFIG_U16),
+	COUNT("totem.interface", "ttl", LINK(ttl), CONFIG_UNSET, 0, 255, RESTART | COMMON,
+	    CONFIG_U8),
+	COUNT("totem.interface", "knet_link_priority", LINK(priority), 1, 0, 255, RELOAD | LENIENT,
+	    CONFIG_U8),
+	NO_EFFECT("totem.interface", "knet_ping_interval", DETECTOR, 0, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_ping_timeout", DETECTOR, 0, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_ping_precision", DETECTOR, 0, CONFIG_U32),
+	NO_EFFECT("totem.interface", "knet_pong_count", DETECTOR, 0, CONFIG_U32),
 	NO_EFFECT("totem.interface", "knet_transport", "frames travel by UDP"),
-	ADDRESS("totem.interface.member", "memberaddr", NODE(address[0]), false,
-	    "A node's address; old form of a node list, ids are made from addresses."),
+	KEY("totem.interface.member", "memberaddr", ADDRESS, NODE(address[0]), BLOCKS | COMMON),
 
-	ADDRESS("nodelist.node", "ring0_addr", NODE(address[0]), true, "Address or name."),
-	FURTHER("nodelist.node", "ring1_addr", NODE(address[1])),
-	FURTHER("nodelist.node", "ring2_addr", NODE(address[2])),
-	FURTHER("nodelist.node", "ring3_addr", NODE(address[3])),
-	FURTHER("nodelist.node", "ring4_addr", NODE(address[4])),
-	FURTHER("nodelist.node", "ring5_addr", NODE(address[5])),
-	FURTHER("nodelist.node", "ring6_addr", NODE(address[6])),
-	FURTHER("nodelist.node", "ring7_addr", NODE(address[7])),
-	COUNT("nodelist.node", "nodeid", NODE(node_id), CONFIG_UNSET, 0, UINT32_MAX, true,
-	    "The node's id; without it, made from the node's IPv4 address.", CONFIG_U32),
-	TEXT("nodelist.node", "name", NODE(name), true, "Name of the node, for people."),
-	COUNT("nodelist.node", "port", NODE(port), CONFIG_UNSET, 1, 65535, true,
-	    "The node's UDP port on all links, for several nodes on one machine; mcastport."),
-	LIVE("nodelist.node", "quorum_votes",
-	    "Votes of this node; quorum.votes, or 1.", CONFIG_U32),
+	KEY("nodelist.node", "ring0_addr", ADDRESS, NODE(address[0]), RELOAD | COMMON),
+	KEY("nodelist.node", "ring1_addr", ADDRESS, NODE(address[1]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring2_addr", ADDRESS, NODE(address[2]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring3_addr", ADDRESS, NODE(address[3]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring4_addr", ADDRESS, NODE(address[4]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring5_addr", ADDRESS, NODE(address[5]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring6_addr", ADDRESS, NODE(address[6]), RELOAD | COMMON | LENIENT),
+	KEY("nodelist.node", "ring7_addr", ADDRESS, NODE(address[7]), RELOAD | COMMON | LENIENT),
+	COUNT("nodelist.node", "nodeid", NODE(node_id), CONFIG_UNSET, 0, UINT32_MAX,
+	    RELOAD | COMMON, CONFIG_U32),
+	KEY("nodelist.node", "name", TEXT, NODE(name), RELOAD | COMMON),
+	COUNT("nodelist.node", "port", NODE(port), CONFIG_UNSET, 1, 65535, RELOAD | COMMON),
+	SILENT("nodelist.node", "quorum_votes", RELOAD | COMMON, CONFIG_U32),
 
-	WORD("quorum", "provider", ROOT(quorum_provider), false,
-	    "What decides who may provide service: corosync_votequorum."),
-	LIVE("quorum", "expected_votes",
-	    "Votes of the whole cluster; by default the sum of the node list.", CONFIG_U32),
-	LIVE("quorum", "votes", "Votes of each node without quorum_votes.", CONFIG_U32),
-	LIVE("quorum", "two_node", "Of two nodes, one is enough for quorum.", CONFIG_U8),
-	NO_EFFECT("quorum", "leaving_timeout", NOT_VOTEQUORUM, CONFIG_U32),
+	KEY("quorum", "provider", WORD, ROOT(quorum_provider), BLOCKS | COMMON),
+	SILENT("quorum", "expected_votes", RELOAD | COMMON, CONFIG_U32),
+	SILENT("quorum", "votes", RELOAD | COMMON, CONFIG_U32),
+	SILENT("quorum", "two_node", RELOAD | COMMON, CONFIG_U8),
+	NO_EFFECT("quorum", "leaving_timeout", NOT_VOTEQUORUM, 0, CONFIG_U32),
 	NO_EFFECT("quorum", "disallowed", NOT_VOTEQUORUM),
 	NO_EFFECT("quorum", "quorumdev_poll", NOT_VOTEQUORUM),
-	LIVE("quorum", "quorate", "With the provider testquorum: whether this node has quorum."),
-	SILENT("quorum", "wait_for_all", "No quorum until all nodes were present once.", CONFIG_U8),
-	SILENT("quorum", "last_man_standing",
-	    "Nodes that are absent for long stop counting.", CONFIG_U8),
-	LIVE("quorum", "last_man_standing_window", "After so many ms; 10000.", CONFIG_U32),
-	SILENT("quorum", "auto_tie_breaker", "Of two equal halves, one keeps quorum.", CONFIG_U8),
-	SILENT("quorum", "auto_tie_breaker_node",
-	    "The half with this node: lowest, highest, or the first of a list."),
-	SILENT("quorum", "allow_downscale",
-	    "Nodes that leave in good order stop counting.", CONFIG_U8),
+	SILENT("quorum", "quorate", RELOAD),
+	SILENT("quorum", "wait_for_all", RESTART | COMMON | LOCKED, CONFIG_U8),
+	SILENT("quorum", "last_man_standing", RESTART | COMMON | LOCKED, CONFIG_U8),
+	SILENT("quorum", "last_man_standing_window", RELOAD | COMMON | LOCKED, CONFIG_U32),
+	SILENT("quorum", "auto_tie_breaker", RESTART | COMMON | LOCKED, CONFIG_U8),
+	SILENT("quorum", "auto_tie_breaker_node", BLOCKS | COMMON | LOCKED),
+	SILENT("quorum", "allow_downscale", RESTART | COMMON | LOCKED, CONFIG_U8),
 	NO_EFFECT("quorum", "expected_votes_tracking",
-	    "changes of the voters are always kept on disk", CONFIG_U8),
-	LIVE("quorum", "cancel_wait_for_all", "Set it to 1 at run time to end the waiting."),
+	    "changes of the voters are always kept on disk", LOCKED, CONFIG_U8),
+	SILENT("quorum", "cancel_wait_for_all", RELOAD | COMMON),
 
-	BOOL("logging", "fileline", ROOT(fileline), 0, true, "Say the source line."),
-	BOOL("logging", "function_name", ROOT(function_name), 0, true, "Say the function."),
+	BOOL("logging", "fileline", ROOT(fileline), 0, RELOAD),
+	BOOL("logging", "function_name", ROOT(function_name), 0, RELOAD),
 	CHOICE("logging", "timestamp", ROOT(timestamp), CONFIG_TIMESTAMP_HIRES,
-	    "off|no|0|false on|yes|1|true hires", true,
-	    "Time of day on stderr and in the log file."),
-	BOOL("logging", "blackbox", ROOT(blackbox), 1, false, "Run the flight recorder."),
+	    "off|no|0|false on|yes|1|true hires", RELOAD),
+	BOOL("logging", "blackbox", ROOT(blackbox), 1, RESTART),
 	BYTES("logging", "blackbox_size", ROOT(blackbox_bytes), 8388608, 1048576, 1073741824,
-	    "Memory of the flight recorder, about."),
-	COUNT("logging", "blackbox_history", ROOT(blackbox_lives), 3, 0, 100, false,
-	    "Flight records of so many earlier lives of the daemon are kept."),
-	CHOICE("logging", "blackbox_priority", LOG(blackbox_priority), 8, PRIORITIES " trace", true,
-	    "Least priority of log lines that go to the flight recorder."),
+	    RESTART),
+	COUNT("logging", "blackbox_history", ROOT(blackbox_lives), 3, 0, 100, RESTART),
+	CHOICE("logging", "blackbox_priority", LOG(blackbox_priority), 8, PRIORITIES " trace",
+	    RELOAD),
 	NO_EFFECT("logging", "format", "the format follows timestamp, fileline, function_name"),
 	NO_EFFECT("logging", "tags", "there are no trace tags"),
-	BOOL("logging", "to_stderr", LOG(to_stderr), 1, true, "Log to stderr (foreground)."),
-	BOOL("logging", "to_logfile", LOG(to_logfile), 0, true, "Log to logfile."),
-	BOOL("logging", "to_file", LOG(to_logfile), 0, true, "Old name of to_logfile."),
-	BOOL("logging", "to_syslog", LOG(to_syslog), 1, true, "Log to syslog."),
-	TEXT("logging", "logfile", LOG(logfile), true, "The file for to_logfile."),
-	CHOICE("logging", "logfile_priority", LOG(logfile_priority), 6, PRIORITIES, true,
-	    "Least priority that goes to logfile and stderr."),
-	CHOICE("logging", "syslog_facility", LOG(syslog_facility), 3, FACILITIES, true,
-	    "Syslog facility."),
-	CHOICE("logging", "syslog_priority", LOG(syslog_priority), 6, PRIORITIES, true,
-	    "Least priority that goes to syslog."),
-	CHOICE("logging", "syslog_level", LOG(syslog_priority), 6, PRIORITIES, true,
-	    "Old name of syslog_priority."),
+	BOOL("logging", "to_stderr", LOG(to_stderr), 1, RELOAD),
+	BOOL("logging", "to_logfile", LOG(to_logfile), 0, RELOAD),
+	BOOL("logging", "to_file", LOG(to_logfile), 0, RELOAD),
+	BOOL("logging", "to_syslog", LOG(to_syslog), 1, RELOAD),
+	KEY("logging", "logfile", TEXT, LOG(logfile), RELOAD),
+	CHOICE("logging", "logfile_priority", LOG(logfile_priority), 6, PRIORITIES, RELOAD),
+	CHOICE("logging", "syslog_facility", LOG(syslog_facility), 3, FACILITIES, RELOAD),
+	CHOICE("logging", "syslog_priority", LOG(syslog_priority), 6, PRIORITIES, RELOAD),
+	CHOICE("logging", "syslog_level", LOG(syslog_priority), 6, PRIORITIES, RELOAD),
 	CHOICE("logging", "debug", LOG(debug), CONFIG_DEBUG_OFF,
-	    "off|no|0|false on|yes|1|true trace", true,
-	    "Log debug messages too."),
-	WORD("logging.logger_subsys", "subsys", LOG(subsys), true,
-	    "Subsystem (MAIN TOTEM NET IPC SYNC SERV STATE CPG …) that the section is for."),
-	BOOL("logging.logger_subsys", "to_stderr", LOG(to_stderr), CONFIG_UNSET, true,
-	    "As in logging."),
-	BOOL("logging.logger_subsys", "to_logfile", LOG(to_logfile), CONFIG_UNSET, true,
-	    "As in logging."),
-	BOOL("logging.logger_subsys", "to_file", LOG(to_logfile), CONFIG_UNSET, true,
-	    "As in logging."),
-	BOOL("logging.logger_subsys", "to_syslog", LOG(to_syslog), CONFIG_UNSET, true,
-	    "As in logging."),
+	    "off|no|0|false on|yes|1|true trace", RELOAD),
+	KEY("logging.logger_subsys", "subsys", WORD, LOG(subsys), RELOAD),
+	BOOL("logging.logger_subsys", "to_stderr", LOG(to_stderr), CONFIG_UNSET, RELOAD),
+	BOOL("logging.logger_subsys", "to_logfile", LOG(to_logfile), CONFIG_UNSET, RELOAD),
+	BOOL("logging.logger_subsys", "to_file", LOG(to_logfile), CONFIG_UNSET, RELOAD),
+	BOOL("logging.logger_subsys", "to_syslog", LOG(to_syslog), CONFIG_UNSET, RELOAD),
 	CHOICE("logging.logger_subsys", "logfile_priority", LOG(logfile_priority), CONFIG_UNSET,
-	    PRIORITIES, true, "As in logging."),
+	    PRIORITIES, RELOAD),
 	CHOICE("logging.logger_subsys", "syslog_priority", LOG(syslog_priority), CONFIG_UNSET,
-	    PRIORITIES, true, "As in logging."),
+	    PRIORITIES, RELOAD),
 	CHOICE("logging.logger_subsys", "syslog_level", LOG(syslog_priority), CONFIG_UNSET,
-	    PRIORITIES, true, "As in logging."),
+	    PRIORITIES, RELOAD),
 	CHOICE("logging.logger_subsys", "blackbox_priority", LOG(blackbox_priority), CONFIG_UNSET,
-	    PRIORITIES " trace", true, "As in logging."),
+	    PRIORITIES " trace", RELOAD),
 	CHOICE("logging.logger_subsys", "debug", LOG(debug), CONFIG_UNSET,
-	    "off|no|0|false on|yes|1|true trace", true, "As in logging."),
+	    "off|no|0|false on|yes|1|true trace", RELOAD),
 	NO_EFFECT("logging.logger_subsys", "logfile", "all subsystems share logging.logfile"),
 	NO_EFFECT("logging.logger_subsys", "syslog_facility",
 	    "all subsystems share logging.syslog_facility"),
 	NO_EFFECT("logging.logger_subsys", "tags", "there are no trace tags"),
 
-	BOOL("system", "sched_rr", ROOT(sched_rr), 1, false,
-	    "Run with the highest real-time priority."),
-	WORD("system", "priority", ROOT(priority), false,
-	    "Nice value when sched_rr is off: max, min or a number from -20 to 19."),
-	TEXT("system", "state_dir", ROOT(state_dir), false, "Where the ring's number is kept."),
-	TEXT("system", "run_dir", ROOT(run_dir), false, "Where the lock and pid file is."),
+	BOOL("system", "sched_rr", ROOT(sched_rr), 1, RESTART),
+	KEY("system", "priority", WORD, ROOT(priority), RESTART),
+	KEY("system", "state_dir", TEXT, ROOT(state_dir), RESTART),
+	KEY("system", "run_dir", TEXT, ROOT(run_dir), RESTART),
 	BYTES("system", "client_backlog", ROOT(client_backlog_bytes), 536870912, 65536, 2147483648,
-	    "Bytes queued for slow clients at most; near this limit the ring is slowed."),
-	{ "system", "client_grace", CONFIG_MS, CONFIG_USED, ROOT(client_grace_ms), 2000, 10, MS_MAX,
-	    NULL, false,
-	    .what = "So long may the ring be slowed for a client that reads nothing." },
-	COUNT("system", "client_limit", ROOT(client_limit), 32768, 1, 60000, true,
-	    "Connections of programs at most; the tools of root get in beyond it."),
+	    RESTART),
+	MS("system", "client_grace", ROOT(client_grace_ms), 2000, 10, RESTART),
+	COUNT("system", "client_limit", ROOT(client_limit), 32768, 1, 60000, RELOAD),
 	NO_EFFECT("system", "qb_ipc_type", "clients are connected by shared memory"),
 	NO_EFFECT("system", "move_to_root_cgroup", "the service manager places the daemon"),
 	NO_EFFECT("system", "allow_knet_handle_fallback", "there is no knet"),
 
-	{ "uidgid", "uid", CONFIG_USER, CONFIG_USED, UNSTORED, true,
-	    .what = "A user whose programs may connect." },
-	{ "uidgid", "gid", CONFIG_GROUP, CONFIG_USED, UNSTORED, true,
-	    .what = "A group whose programs may connect." },
-	CHOICE("uidgid", "rights", ROOT(rights_choice), 0, "connect change", true,
-	    "Whether these programs may also change keys, stop nodes and load engines."),
+	KEY("uidgid", "uid", USER, UNSTORED, RELOAD),
+	KEY("uidgid", "gid", GROUP, UNSTORED, RELOAD),
+	CHOICE("uidgid", "rights", ROOT(rights_choice), 0, "connect change", RELOAD),
 };
 const size_t config_key_count = sizeof config_keys / sizeof config_keys[0];
-
-/* Nodes compare the other keys, and released versions must make the same list of them.  So a key
- * that had no effect in one of those versions stands here. */
-const struct config_own config_own[] = {
-	{ "totem", " nodeid keyfile netmtu socket_buffer udp_offload " },
-	{ "totem", " knet_mtu link_mode rrp_mode ip_dscp iba_service_level " },
-	{ "totem.interface", " bindnetaddr knet_link_priority " },
-	{ "quorum", " quorate " },
-};
-const size_t config_own_count = sizeof config_own / sizeof config_own[0];
 
 const struct config_foreign config_foreign[] = {
 	{ "quorum.device", NULL },	/* the quorum engine reads it */

@@ -37,9 +37,9 @@ enum config_type {
 enum config_width { CONFIG_STRING, CONFIG_U8, CONFIG_U16, CONFIG_U32, CONFIG_U64, CONFIG_I32 };
 
 enum config_effect {
-	CONFIG_USED,		/* does what the sentence says */
+	CONFIG_USED,		/* the daemon reads it */
 	CONFIG_IGNORED,		/* without effect here; said in one line */
-	CONFIG_SILENT,		/* informative only: nothing to say */
+	CONFIG_SILENT,		/* an engine reads it, or it is only informative */
 	CONFIG_SEALING,		/* asks for encryption: refused unless it says no */
 };
 
@@ -52,26 +52,36 @@ enum config_scope {
 	CONFIG_SCOPE_NONE,
 };
 
+enum config_property {
+	/* A reload applies a change, and clients may make one.  Other keys need a restart, but with
+	 * a node list a reload also applies all keys of a link. */
+	CONFIG_RELOAD = 1,
+	/* A change blocks a reload.  A node that starts with the file must find the running ones,
+	 * give them their ids, and never see quorum in another partition than they do. */
+	CONFIG_BLOCKS = 2,
+	CONFIG_SPLITS = 4,	/* the same, and nodes with different values ignore each other */
+	/* Nodes compare it.  A new key with this property blocks reloads beside an older node while
+	 * it is set, because that node leaves it out of its list. */
+	CONFIG_COMMON = 8,
+	CONFIG_LOCKED = 16,	/* as in Corosync 3, clients can set no key that begins so */
+	CONFIG_SHOWN = 32,	/* runtime.config has its value, as for each key of the timing */
+	CONFIG_LENIENT = 64,	/* nodes of 0.1.0 take any value, so a wrong one is no error */
+};
+
 struct config_key {
 	const char *section;
 	const char *key;
 	enum config_type type;
 	enum config_effect effect;
-	enum config_scope scope;
-	size_t offset;		/* of a uint64_t, or of a char[CONFIG_TEXT_MAX] */
 	uint64_t initial;	/* CONFIG_UNSET: derived, or none */
 	uint64_t min, max;	/* of numbers */
 	const char *choices;	/* CONFIG_CHOICE: "a b c", with alternatives "a|b c" */
-	bool runtime;		/* a reload applies a change; otherwise a restart is needed */
-	const char *what;	/* one sentence */
+	enum config_scope scope;
+	size_t offset;		/* of a uint64_t, or of a char[CONFIG_TEXT_MAX] */
+	size_t timing_offset, timing_bytes;	/* of its field in struct totem_timing; or 0 */
+	const char *what;	/* CONFIG_IGNORED: the reason */
+	unsigned int is;	/* enum config_property */
 	enum config_width width;
-	bool lenient;		/* nodes of 0.1.0 take any value, so a wrong one is no error */
-};
-
-/* Keys that may differ between nodes, although their section describes the whole cluster. */
-struct config_own {
-	const char *section;
-	const char *keys;	/* between blanks */
 };
 
 /* Sections whose keys are taken as they are, because what reads them is not installed. */
@@ -88,8 +98,6 @@ struct config_foreign_number {
 
 extern const struct config_key config_keys[];
 extern const size_t config_key_count;
-extern const struct config_own config_own[];
-extern const size_t config_own_count;
 extern const struct config_foreign config_foreign[];
 extern const size_t config_foreign_count;
 extern const struct config_foreign_number config_foreign_numbers[];
@@ -102,6 +110,10 @@ bool config_type_is_text(enum config_type type);
 const char *config_section_name(const char *section, char to[CONFIG_PATH_MAX]);
 /* NULL: no such key. */
 const struct config_key *config_key_find(const char *section, const char *key);
+/* The number of a key in the struct of its scope. */
+uint64_t config_key_number(const struct config_key *key, const void *base);
+/* The value in use of a key of the timing, in the unit of the file. */
+uint64_t config_timing_number(const struct config *config, const struct config_key *key);
 /* "udpu", "udp" or "iba". */
 const char *config_transport_name(const struct config *config);
 /* The line of a key in the first text read, 0: it is not there. */

@@ -84,27 +84,9 @@ config_check_priority(const struct config *config, const char *file, struct conf
 static const char *
 unit_name(enum config_type type)
 {
-	switch (type) {
-	case CONFIG_MS:
-		return " ms";
-	case CONFIG_BYTES:
-	case CONFIG_SIZE_NEAR:
+	if (type == CONFIG_BYTES || type == CONFIG_SIZE_NEAR)
 		return " bytes";
-	case CONFIG_PERCENT:
-		return " %";
-	case CONFIG_COUNT:
-	case CONFIG_BOOL:
-	case CONFIG_CHOICE:
-	case CONFIG_DSCP:
-	case CONFIG_TEXT:
-	case CONFIG_WORD:
-	case CONFIG_ADDRESS:
-	case CONFIG_NETWORK:
-	case CONFIG_USER:
-	case CONFIG_GROUP:
-		return "";
-	}
-	return "";
+	return type == CONFIG_MS ? " ms" : type == CONFIG_PERCENT ? " %" : "";
 }
 
 /* Cuts the unit of that type off the end of a number. */
@@ -125,10 +107,11 @@ unit_cut(struct config *config, const struct target *t, char *value)
 static void
 refuse(const struct target *t, const char *allowed)
 {
-	config_report(t->reports, t->key->lenient ? CONFIG_WARNING : CONFIG_ERROR, t->file,
-	    t->event->line, "%s.%s: '%.100s' is not allowed%s; allowed: %s", t->event->section,
-	    t->event->key, t->event->value, t->key->lenient ? ", so the line has no effect" : "",
-	    allowed);
+	const bool lenient = (t->key->is & CONFIG_LENIENT) != 0;
+
+	config_report(t->reports, lenient ? CONFIG_WARNING : CONFIG_ERROR, t->file, t->event->line,
+	    "%s.%s: '%.100s' is not allowed%s; allowed: %s", t->event->section, t->event->key,
+	    t->event->value, lenient ? ", so the line has no effect" : "", allowed);
 }
 
 static void
@@ -272,7 +255,7 @@ address_refuse(const struct target *t, void *base, const char *allowed)
 {
 	struct config_link *link = base;
 
-	if (t->key->lenient) {
+	if ((t->key->is & CONFIG_LENIENT) != 0) {
 		(void) snprintf((char *) base + t->key->offset, CONFIG_TEXT_MAX, "%s", t->value);
 	} else if (t->key->scope == CONFIG_SCOPE_LINK) {
 		link->refused_line = t->event->line;
@@ -309,53 +292,29 @@ address_set(const struct target *t, void *base)
 }
 
 static void
-account_unknown(const struct target *t, const char *kind)
+account_add(const struct target *t, struct config *config)
 {
-	config_report(t->reports, CONFIG_ERROR, t->file, t->event->line,
-	    "%s.%s: this machine has no %s '%.100s'; create it, or remove the line",
-	    t->event->section, t->event->key, kind, t->value);
-}
-
-static void
-user_set(const struct target *t, struct config *config)
-{
-	const struct passwd *user;
+	const bool is_user = t->key->type == CONFIG_USER;
+	struct config_ids *ids = is_user ? &config->users : &config->groups;
 	uint64_t number;
 
 	if (config_number(t->value, &number) < 0) {
-		user = getpwnam(t->value);
-		if (user == NULL) {
-			account_unknown(t, "user");
+		const struct passwd *user = is_user ? getpwnam(t->value) : NULL;
+		const struct group *group = is_user ? NULL : getgrnam(t->value);
+
+		if (user == NULL && group == NULL) {
+			config_report(t->reports, CONFIG_ERROR, t->file, t->event->line,
+			    "%s.%s: this machine has no %s '%.100s'; create it, or remove the line",
+			    t->event->section, t->event->key, is_user ? "user" : "group", t->value);
 			return;
 		}
-		number = user->pw_uid;
+		number = user != NULL ? user->pw_uid : group->gr_gid;
 	}
-	if (number >= UINT32_MAX || config->uid_count == CONFIG_IDS_MAX) {
-		refuse(t, "a user's name or number, 64 of them");
-		return;
-	}
-	config->uids[config->uid_count++] = (uid_t) number;
-}
-
-static void
-group_set(const struct target *t, struct config *config)
-{
-	const struct group *group;
-	uint64_t number;
-
-	if (config_number(t->value, &number) < 0) {
-		group = getgrnam(t->value);
-		if (group == NULL) {
-			account_unknown(t, "group");
-			return;
-		}
-		number = group->gr_gid;
-	}
-	if (number >= UINT32_MAX || config->gid_count == CONFIG_IDS_MAX) {
-		refuse(t, "a group's name or number, 64 of them");
-		return;
-	}
-	config->gids[config->gid_count++] = (gid_t) number;
+	if (number < UINT32_MAX && ids->count < CONFIG_IDS_MAX)
+		ids->id[ids->count++] = (uint32_t) number;
+	else
+		refuse(t, is_user ? "a user's name or number, 64 of them"
+		    : "a group's name or number, 64 of them");
 }
 
 /* An empty value of these asks for nothing: templates write such lines for unset variables. */
@@ -407,10 +366,8 @@ used_set(const struct target *t, struct config *config, void *base)
 		address_set(t, base);
 		return;
 	case CONFIG_USER:
-		user_set(t, config);
-		return;
 	case CONFIG_GROUP:
-		group_set(t, config);
+		account_add(t, config);
 		return;
 	}
 }

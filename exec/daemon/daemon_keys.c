@@ -7,26 +7,27 @@
 #include <string.h>
 #include <strings.h>
 
+#include <corosync/util/units.h>
+
 #include "exec/address/start.h"
+#include "exec/config/change.h"
 #include "exec/config/keys.h"
 #include "exec/config/schema.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/log/log.h"
 #include "exec/store/store.h"
 
-#define MS_NS	UINT64_C(1000000)
-
-/* Beginnings of keys that only the daemon may change: those of the 3.x generation, and results of
- * the daemon.  Settings that need a restart follow from the table: see settings_protect(). */
+/* Beginnings of keys that only the daemon may change.  The table of keys names single settings. */
 static const char *const read_only[] = {
 	"internal_configuration.", "runtime.services.", "runtime.config.", "runtime.totem.",
-	"runtime.members.", "runtime.connections.", "uidgid.config.", "system.", "nodelist.",
-	"totem.crypto_", "totem.keyfile", "totem.key", "totem.secauth", "totem.ip_version",
-	"totem.rrp_mode", "totem.transport", "totem.cluster_name", "totem.netmtu", "totem.threads",
-	"totem.version", "totem.nodeid", "totem.clear_node_high_bit",
-	"config.reload_", "config.totemconfig_reload_in_progress", "runtime.votequorum.",
-	"quorum.allow_downscale", "quorum.wait_for_all", "quorum.last_man_standing",
-	"quorum.expected_votes_tracking", "quorum.auto_tie_breaker",
+	"runtime.members.", "runtime.connections.", "runtime.votequorum.", "uidgid.config.",
+	"system.", "nodelist.", "totem.crypto_", "config.reload_",
+	"config.totemconfig_reload_in_progress",
+};
+
+/* Programs give commands with these keys.  Without the key there would be no more commands. */
+static const char *const commands[] = {
+	"runtime.force_gather", "runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data",
 };
 
 static int
@@ -65,17 +66,15 @@ item_store(void *host, const struct config_item *item)
 	return r;
 }
 
-/* The number that the file gives for a key of the section totem, or `absent`. */
+/* Settings that have no effect are shown as they are in the file, or with the defaults of the 3.x
+ * generation, because programs that check the configuration of a cluster compare them. */
 static uint32_t
-file_number(struct kv *store, const char *name, uint32_t absent)
+ignored_number(struct kv *store, const char *key, uint32_t number)
 {
-	char key[CS_STORE_KEY_MAX + 1];
 	struct cs_value value;
-	uint32_t number = absent;
 
-	(void) snprintf(key, sizeof key, "totem.%s", name);
 	if (kv_get(store, key, &value) < 0)
-		return absent;
+		return number;
 	if (value.type == CS_VALUE_UINT32)
 		memcpy(&number, value.data, sizeof number);
 	else if (value.type == CS_VALUE_STRING && strncasecmp(value.data, "yes", value.len) == 0)
@@ -83,60 +82,57 @@ file_number(struct kv *store, const char *name, uint32_t absent)
 	return number;
 }
 
-/* Settings that have no effect are shown as they are in the file, or with the defaults of the 3.x
- * generation, because programs that check the configuration of a cluster compare them. */
-static int
-ignored_fill(struct kv *store)
-{
-	static const struct { const char *name; uint32_t initial; } rows[] = {
-		{ "cancel_token_hold_on_retransmit", 0 }, { "downcheck", 1000 },
-		{ "heartbeat_failures_allowed", 0 }, { "knet_pmtud_interval", 30 },
-		{ "max_messages", 17 }, { "max_network_delay", 50 }, { "miss_count_const", 5 },
-		{ "send_join", 0 },
-	};
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && i < sizeof rows / sizeof rows[0]; i++) {
-		char key[CS_STORE_KEY_MAX + 1];
-
-		(void) snprintf(key, sizeof key, "runtime.config.totem.%s", rows[i].name);
-		r = kv_set_u32(store, key, file_number(store, rows[i].name, rows[i].initial));
-	}
-	return r;
-}
-
-/* The values in use, whether the file gives them or not. */
-static int
-effective_fill(const struct daemon *d)
+/* The value in use, whether the file gives it or not.  CONFIG_UNSET: it is not shown. */
+static uint64_t
+effective_number(const struct daemon *d, const struct config_key *row, const char *key)
 {
 	const struct config *config = &d->config;
-	const struct totem_timing *t = &config->timing;
-	const struct { const char *name; uint64_t value; } values[] = {
-		{ "token", t->token_ns / MS_NS }, { "hold", t->hold_ns / MS_NS },
-		{ "token_retransmit", t->token_retransmit_ns / MS_NS },
-		{ "token_retransmits_before_loss_const", config->retransmits_count },
-		{ "token_warning", config->token_warning_percent },
-		{ "join", t->join_ns / MS_NS }, { "consensus", t->consensus_ns / MS_NS },
-		{ "merge", t->merge_ns / MS_NS },
-		{ "fail_recv_const", t->fail_recv_rotations },
-		{ "seqno_unchanged_const", t->idle_rotations },
-		{ "heartbeat_interval", t->heartbeat_ns / MS_NS },
-		{ "silence_timeout", config->survived_ms },
-		{ "probe_interval", t->probe_ns / MS_NS }, { "probe_count", t->probe_count },
-		{ "block_unlisted_ips", config->block_unlisted }, { "knet_mtu", config->knet_mtu },
-		{ "window_size", config->window_count != CONFIG_UNSET ? config->window_count
-		    : d->window_default > 0 ? d->window_default : CONFIG_UNSET },
-	};
+
+	if (row->timing_bytes != 0)
+		return config_timing_number(config, row);
+	if ((row->is & CONFIG_SHOWN) == 0)
+		return CONFIG_UNSET;
+	if (row->effect == CONFIG_IGNORED)
+		return ignored_number(d->store, key, (uint32_t) row->initial);
+	if (strcmp(row->key, "token") == 0)
+		return config->timing.token_ns / MS_NS;
+	if (strcmp(row->key, "silence_timeout") == 0)
+		return config->survived_ms;
+	if (strcmp(row->key, "window_size") == 0 && config->window_count == CONFIG_UNSET)
+		return d->window_default > 0 ? d->window_default : CONFIG_UNSET;
+	return config_key_number(row, config);
+}
+
+/* Shows the value in use, and protects a key whose change the daemon would not follow. */
+static int
+setting_fill(const struct daemon *d, const struct config_key *row, const char *key)
+{
+	const uint64_t number = effective_number(d, row, key);
+	char shown[2 * CS_STORE_KEY_MAX];
 	int r = 0;
 
-	for (size_t i = 0; r == 0 && i < sizeof values / sizeof values[0]; i++) {
-		char key[CS_STORE_KEY_MAX + 1];
+	if ((row->is & CONFIG_LOCKED) != 0)
+		r = kv_protect(d->store, key);
+	else if (row->effect == CONFIG_USED && (row->is & CONFIG_RELOAD) == 0)
+		r = kv_protect_key(d->store, key, /* keep_only= */ false);
+	if (r < 0 || number == CONFIG_UNSET)
+		return r;
+	(void) snprintf(shown, sizeof shown, "runtime.config.%s", key);
+	return kv_set_u32(d->store, shown, (uint32_t) number);
+}
 
-		(void) snprintf(key, sizeof key, "runtime.config.totem.%s", values[i].name);
-		if (values[i].value != CONFIG_UNSET)
-			r = kv_set_u32(d->store, key, (uint32_t) values[i].value);
-	}
-	return r == 0 ? ignored_fill(d->store) : r;
+int
+daemon_keys_effective(struct daemon *d)
+{
+	char key[CONFIG_NAME_MAX + 1];
+	int r = 0;
+
+	for (const struct config_key *row = config_keys; row < config_keys + config_key_count;
+	    row++)
+		for (uint32_t link = 0; r == 0 && config_change_name(row, link, key); link++)
+			if (row->scope != CONFIG_SCOPE_LINK || config_has_link(&d->config, link))
+				r = setting_fill(d, row, key);
+	return r;
 }
 
 /* Which of the nodes we are, and at which address.  The 3.x generation has the address here with a
@@ -167,62 +163,6 @@ daemon_keys_of_file(struct kv *store, const struct config *config, const char *t
 	return config_items(config, text, len, item_store, store);
 }
 
-/* Of the settings of a link, the daemon follows only its priority without a reload. */
-static int
-link_protect(struct kv *store, const struct config *config, const struct config_key *row)
-{
-	char key[CS_STORE_KEY_MAX + 1];
-	int r = 0;
-
-	if (strcmp(row->key, "knet_link_priority") == 0)
-		return 0;
-	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
-		(void) snprintf(key, sizeof key, "%s.%" PRIu32 ".%s", row->section, link, row->key);
-		if (config_has_link(config, link))
-			r = kv_protect_key(store, key, /* keep_only= */ false);
-	}
-	return r;
-}
-
-/* A client that changed one of these keys would believe that the daemon follows. */
-static int
-settings_protect(struct kv *store, const struct config *config)
-{
-	static const char *const sections[] = { "totem", "quorum", "logging" };
-	char key[CS_STORE_KEY_MAX + 1];
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && i < config_key_count; i++) {
-		const struct config_key *row = &config_keys[i];
-		size_t s = 0;
-
-		if (row->scope == CONFIG_SCOPE_LINK)
-			r = link_protect(store, config, row);
-		while (s < sizeof sections / sizeof sections[0]
-		    && strcmp(sections[s], row->section) != 0)
-			s++;
-		if (s == sizeof sections / sizeof sections[0] || row->runtime
-		    || row->effect != CONFIG_USED)
-			continue;
-		(void) snprintf(key, sizeof key, "%s.%s", row->section, row->key);
-		r = kv_protect_key(store, key, /* keep_only= */ false);
-	}
-	return r;
-}
-
-/* Programs give commands with these keys.  Without the key there would be no more commands. */
-static int
-commands_protect(struct kv *store)
-{
-	static const char *const keys[] = { "runtime.force_gather", "runtime.blackbox.dump_state",
-	    "runtime.blackbox.dump_flight_data" };
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && i < sizeof keys / sizeof keys[0]; i++)
-		r = kv_protect_key(store, keys[i], /* keep_only= */ true);
-	return r;
-}
-
 int
 daemon_keys_fill(struct daemon *d)
 {
@@ -230,38 +170,37 @@ daemon_keys_fill(struct daemon *d)
 
 	if (r == 0 && d->shell != NULL)
 		r = daemon_keys_local(d, d->store, &d->config);
-	if (r == 0)
-		r = effective_fill(d);
 	for (size_t i = 0; r == 0 && i < sizeof read_only / sizeof read_only[0]; i++)
 		r = kv_protect(d->store, read_only[i]);
-	if (r == 0)
-		r = settings_protect(d->store, &d->config);
-	return r == 0 ? commands_protect(d->store) : r;
+	for (size_t i = 0; r == 0 && i < sizeof commands / sizeof commands[0]; i++)
+		r = kv_protect_key(d->store, commands[i], /* keep_only= */ true);
+	return r == 0 ? daemon_keys_effective(d) : r;
 }
 
-/* Without memory a key keeps its old value, which only readers notice. */
-void
-daemon_keys_effective(struct daemon *d)
+int
+daemon_keys_ids(struct kv *store, const struct config *config)
 {
-	(void) effective_fill(d);
-	(void) settings_protect(d->store, &d->config);	/* those of new links */
-}
+	int r = 0;
 
-/* Ids that are made from addresses are new, and clients cannot change these keys. */
-static int
-node_item_store(void *host, const struct config_item *item)
-{
-	return strncmp(item->key, "nodelist.", 9) == 0 ? item_store(host, item) : 0;
+	for (size_t i = 0; r == 0 && i < config->node_count; i++) {
+		const struct config_node *node = &config->nodes[i];
+		char key[CS_STORE_KEY_MAX + 1];
+
+		(void) snprintf(key, sizeof key, "nodelist.node.%u.nodeid", node->position);
+		if (!node->member && node->node_id != CONFIG_UNSET)
+			r = kv_set_u32(store, key, (uint32_t) node->node_id);
+	}
+	return r;
 }
 
 int
 daemon_keys_complete(struct daemon *d)
 {
-	int r = config_items(&d->config, d->config_text, d->config_len, node_item_store, d->store);
+	int r = daemon_keys_ids(d->store, &d->config);
 
 	if (r == 0)
 		r = daemon_keys_local(d, d->store, &d->config);
-	return r == 0 ? effective_fill(d) : r;
+	return r == 0 ? daemon_keys_effective(d) : r;
 }
 
 static int

@@ -18,10 +18,12 @@ int daemon_keys_complete(struct daemon *daemon);
  * thread may call it.  0 or -ENOMEM. */
 int daemon_keys_of_file(struct kv *store, const struct config *config, const char *text,
     size_t len);
+/* Adds the node ids that were made from the addresses of names. */
+int daemon_keys_ids(struct kv *store, const struct config *config);
 /* Adds the keys that say which node of `config` this is, and where.  All ids must be known. */
 int daemon_keys_local(const struct daemon *daemon, struct kv *store, const struct config *config);
-/* The values in use below runtime.config, after a change of d->config. */
-void daemon_keys_effective(struct daemon *daemon);
+/* The values in use below runtime.config, after a change of d->config.  0 or -errno. */
+int daemon_keys_effective(struct daemon *daemon);
 /* The keys and types of the configuration file on stdout, as corosync-cmapctl prints them. */
 void daemon_keys_print(const struct daemon *daemon);
 #endif

@@ -3,9 +3,10 @@
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+
+#include <corosync/util/text.h>
 
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
@@ -85,25 +86,12 @@ nodes_check(const struct daemon *d, struct config *next,
 
 /* --- the change ------------------------------------------------------------------------------ */
 
-static void __attribute__((format(printf, 2, 3)))
-add(char list[LIST_BYTES], const char *format, ...)
-{
-	size_t len = strlen(list);
-	va_list args;
-
-	va_start(args, format);
-	(void) vsnprintf(list + len, LIST_BYTES - len, format, args);
-	va_end(args);
-}
-
 /* Adds " Added: 4 5." if the list has something. */
 static void
-list_say(char line[3 * LIST_BYTES + 64], const char *what, const char *list)
+list_say(struct text *line, const char *what, const struct text *list)
 {
-	size_t len = strlen(line);
-
-	if (list[0] != '\0')
-		(void) snprintf(line + len, 3 * LIST_BYTES + 64 - len, " %s:%s.", what, list);
+	if (list->len > 0)
+		text_add(line, " %s:%s.", what, list->str);
 }
 
 /* The node's address on the first link that stays and on which it has changed, or NULL. */
@@ -131,31 +119,31 @@ is_regrouped(const struct config_link *a, const struct config_link *b)
 static bool
 links_say(const struct config *now, const struct config *next)
 {
-	char added[LIST_BYTES] = "", removed[LIST_BYTES] = "", changed[LIST_BYTES] = "";
-	char line[3 * LIST_BYTES + 64] = "";
+	struct text added = TEXT_NEW(LIST_BYTES), removed = TEXT_NEW(LIST_BYTES);
+	struct text changed = TEXT_NEW(LIST_BYTES), line = TEXT_NEW(4 * LIST_BYTES);
 
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		bool was = config_has_link(now, link), is = config_has_link(next, link);
 
 		if (was != is)
-			add(is ? added : removed, " %" PRIu32, link);
+			text_add(is ? &added : &removed, " %" PRIu32, link);
 		else if (is && is_regrouped(&now->link[link], &next->link[link]))
-			add(changed, " %" PRIu32, link);
+			text_add(&changed, " %" PRIu32, link);
 	}
-	list_say(line, "Added", added);
-	list_say(line, "Removed", removed);
-	list_say(line, "New settings", changed);
-	if (line[0] != '\0')
-		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "The links have changed.%s", line);
-	return line[0] != '\0';
+	list_say(&line, "Added", &added);
+	list_say(&line, "Removed", &removed);
+	list_say(&line, "New settings", &changed);
+	if (line.len > 0)
+		log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "The links have changed.%s", line.str);
+	return line.len > 0;
 }
 
 /* Names the nodes that are new, gone, or elsewhere.  Returns false if there are none. */
 static bool
 change_say(const struct config *now, const struct config *next)
 {
-	char added[LIST_BYTES] = "", removed[LIST_BYTES] = "", moved[LIST_BYTES] = "";
-	char line[3 * LIST_BYTES + 64] = "";
+	struct text added = TEXT_NEW(LIST_BYTES), removed = TEXT_NEW(LIST_BYTES);
+	struct text moved = TEXT_NEW(LIST_BYTES), line = TEXT_NEW(4 * LIST_BYTES);
 
 	for (size_t i = 0; i < next->node_count; i++) {
 		const struct config_node *node = &next->nodes[i];
@@ -163,20 +151,20 @@ change_say(const struct config *now, const struct config *next)
 		const char *address = at < 0 ? NULL : address_new(now, &now->nodes[at], next, node);
 
 		if (at < 0)
-			add(added, " %" PRIu64, node->node_id);
+			text_add(&added, " %" PRIu64, node->node_id);
 		else if (address != NULL)
-			add(moved, " %" PRIu64 " (%s)", node->node_id, address);
+			text_add(&moved, " %" PRIu64 " (%s)", node->node_id, address);
 	}
 	for (size_t i = 0; i < now->node_count; i++)
 		if (config_node_index(next, (uint32_t) now->nodes[i].node_id) < 0)
-			add(removed, " %" PRIu64, now->nodes[i].node_id);
-	if (added[0] == '\0' && removed[0] == '\0' && moved[0] == '\0')
+			text_add(&removed, " %" PRIu64, now->nodes[i].node_id);
+	list_say(&line, "Added", &added);
+	list_say(&line, "Removed", &removed);
+	list_say(&line, "New address", &moved);
+	if (line.len == 0)
 		return false;
-	list_say(line, "Added", added);
-	list_say(line, "Removed", removed);
-	list_say(line, "New address", moved);
 	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "The node list has changed and has %zu node%s now."
-	    "%s", next->node_count, next->node_count == 1 ? "" : "s", line);
+	    "%s", next->node_count, next->node_count == 1 ? "" : "s", line.str);
 	return true;
 }
 
@@ -215,5 +203,5 @@ nodes_change(struct daemon *d, const struct config *next)
 			    "completely: %s. Restart corosync here.", strerror(-r));
 		engines_nodes_changed(d->engines);
 	}
-	daemon_keys_effective(d);
+	(void) daemon_keys_effective(d);	/* without memory, readers see old values */
 }

@@ -2,13 +2,10 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <errno.h>
-#include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/config/change.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
 #include "exec/log/log.h"
@@ -23,145 +20,103 @@ static const char *const of_file[] = {
 
 /* --- checking a file ------------------------------------------------------------------------- */
 
-static void __attribute__((format(printf, 4, 5)))
-why_set(char why[RELOAD_WHY_MAX], const char *path, unsigned int line, const char *format, ...)
+static bool
+has_all_links(const struct daemon *d)
 {
-	va_list args;
-	int len = line == 0 ? snprintf(why, RELOAD_WHY_MAX, "%.300s: ", path)
-	    : snprintf(why, RELOAD_WHY_MAX, "%.300s:%u: ", path, line);
-
-	va_start(args, format);
-	(void) vsnprintf(why + len, RELOAD_WHY_MAX - (size_t) len, format, args);
-	va_end(args);
-}
-
-/* The first error, and how many there are. */
-static void
-errors_tell(const struct reload_file *file, const char *path, char why[RELOAD_WHY_MAX])
-{
-	size_t i = 0;
-
-	while (i < file->reports.count && file->reports.report[i].kind != CONFIG_ERROR)
-		i++;
-	if (i == file->reports.count)
-		why_set(why, path, 0, "%s", strerror(-file->result));
-	else if (file->reports.error_count > 1)
-		(void) snprintf(why, RELOAD_WHY_MAX, "%s (and %zu more; 'corosync -t' shows them)",
-		    file->reports.report[i].text, file->reports.error_count - 1);
-	else
-		(void) snprintf(why, RELOAD_WHY_MAX, "%s", file->reports.report[i].text);
-}
-
-/* The ids that are made from addresses are keys, too. */
-static int
-ids_fill(struct reload_file *file)
-{
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && i < file->config.node_count; i++) {
-		const struct config_node *node = &file->config.nodes[i];
-		char key[CS_STORE_KEY_MAX + 1];
-
-		(void) snprintf(key, sizeof key, "nodelist.node.%u.nodeid", node->position);
-		if (!node->member && node->node_id != CONFIG_UNSET)
-			r = kv_set_u32(file->keys, key, (uint32_t) node->node_id);
-	}
-	return r;
-}
-
-/* A cluster that runs need not take a file that leaves a link down.  A node that is alone does, as
- * at its start, because the others may have that file. */
-static int
-links_check(const struct daemon *d, const struct reload_file *file, char why[RELOAD_WHY_MAX])
-{
-	const char *fault = config_link_fault_new(&d->config, &file->config, &file->reports);
+	const struct totem *totem = shell_totem(d->shell);
 	size_t count;
+	const struct totem_member *member = totem_members(totem, &count);
 
-	(void) totem_members(shell_totem(d->shell), &count);
-	if (fault == NULL || count < 2)
-		return 0;
-	(void) snprintf(why, RELOAD_WHY_MAX, "%s", fault);
-	return -EINVAL;
+	for (size_t i = 0; i < count; i++)
+		if (member[i].node_id != d->config.node_id
+		    && !totem_has_links(totem, member[i].node_id))
+			return false;
+	return true;
 }
 
-/* Can this daemon go on with that file?  0 or -errno and the reason. */
 static int
-file_check(const struct reload *reload, struct reload_file *file, char why[RELOAD_WHY_MAX])
+lists_make(const struct config *config, struct kv *keys, struct reload_lists *lists)
 {
-	struct daemon *d = reload->daemon;
-	const struct reload_fixed *fixed = &file->fixed;
+	lists->one_link = reload_list_make(config, keys, /* all_links= */ false, "");
+	lists->all_links = reload_list_make(config, keys, /* all_links= */ true, "");
+	return lists->one_link == NULL || lists->all_links == NULL ? -ENOMEM : 0;
+}
+
+/* Returns `error`.  Line 0 means the whole file. */
+static int
+refuse(const struct daemon *d, int error, unsigned int line, const char *reason, struct text *why)
+{
+	text_add(why, line > 0 ? "%.300s:%u: " : "%.300s: ", d->config_file, line);
+	text_add(why, "%s", reason);
+	return error;
+}
+
+/* Can this daemon go on with that file?  0 or -errno, and the reason if there is more to say. */
+static int
+file_check(const struct daemon *d, struct reload_file *file, struct text *why)
+{
+	const struct config_reports *reports = &file->reports;
 	char reason[LOCAL_WHY_MAX] = "";
 	unsigned int line = 0;
-	int r = file->result;
+	size_t member_count;
+	const char *fault;
+	int r;
 
-	if (r < 0) {
-		errors_tell(file, d->config_file, why);
-		return r;
-	}
+	for (size_t i = 0; i < reports->count && why->len == 0; i++)
+		if (reports->report[i].kind == CONFIG_ERROR)
+			text_add(why, "%s", reports->report[i].text);
+	if (reports->error_count > 1)
+		text_add(why, " (and %zu more; 'corosync -t' shows them)",
+		    reports->error_count - 1);
+	if (file->result < 0)
+		return file->result;
 	r = daemon_path_absolute(d, file->config.log.logfile, sizeof file->config.log.logfile);
 	if (r == 0)
 		r = daemon_path_absolute(d, file->config.keyfile, sizeof file->config.keyfile);
-	if (r < 0) {
-		why_set(why, d->config_file, 0, "the path of a file is too long");
-		return r;
-	}
-	if (file->key_result < 0) {
-		why_set(why, d->config_file, 0, "%s", file->key_why);
-		return file->key_result;
-	}
+	if (r < 0)
+		return refuse(d, r, 0, "the path of a file is too long", why);
+	if (file->key_result < 0)
+		return refuse(d, file->key_result, 0, file->key_why, why);
 	r = nodes_check(d, &file->config, file->own, &line, reason);
-	if (links_check(d, file, why) < 0)
+	/* A cluster that runs need not take a file that leaves a link down.  A node that is alone
+	 * does, as at its start, because the others may have that file. */
+	fault = config_link_fault_new(&d->config, &file->config, reports);
+	(void) totem_members(shell_totem(d->shell), &member_count);
+	if (fault != NULL && member_count > 1) {
+		text_add(why, "%s", fault);
 		return -EINVAL;
-	if (r < 0) {
-		why_set(why, d->config_file, line, "%s", reason);
-		return r;
 	}
-	r = ids_fill(file);
-	if (r < 0) {
-		why_set(why, d->config_file, 0, "%s", strerror(-r));
-		return r;
-	}
-	reload_fixed_find(&d->config, reload->keys, file);
-	if (fixed->blocking[0] == '\0')
-		return 0;
-	why_set(why, d->config_file, fixed->line, "%s cannot change while the daemon runs; %s with "
-	    "the new file, or take the change back", fixed->blocking, fixed->splits
-	    ? "stop all daemons, and then start them" : "restart the daemons");
-	return -EPERM;
-}
-
-static void
-next_drop(struct reload *reload)
-{
-	reload->next = reload_file_free(reload->next);
-	reload_lists_free(&reload->next_common);
+	return r < 0 ? refuse(d, r, line, reason, why) : daemon_keys_ids(file->keys, &file->config);
 }
 
 void
 reload_was_read(struct reload *reload, struct reload_file *file)
 {
 	struct daemon *d = reload->daemon;
-	char why[RELOAD_WHY_MAX] = "", *list = NULL;
-	struct cs_config_file told = { .size = sizeof told, .why = why, .common = "" };
+	const struct reload_fixed *fixed = &file->fixed;
+	struct text why = TEXT_NEW(RELOAD_WHY_MAX), print = TEXT_NEW(2 * CRYPTO_PRINT_BYTES + 1);
+	struct cs_config_file told = { .size = sizeof told, .why = why.str, .kept = fixed->kept };
+	char *list = NULL;
+	int r = file_check(d, file, &why);
 
-	next_drop(reload);
-	told.error = file_check(reload, file, why);
-	if (told.error == 0)
-		told.error = reload_lists_make(&file->config, file->keys, &reload->next_common);
-	if (told.error == 0)
-		told.error = reload_fixed_keep(&d->config, reload->keys, file);
-	if (told.error == 0) {
-		told.kept = file->fixed.kept;
-		told.common = reload_lists_choose(&reload->next_common, d);
-		told.error = reload_key_tell(d, file, &told, &list);
+	if (r == 0) {
+		reload_key_tell(d, file, &told, &print);
+		list = reload_list_make(&file->config, file->keys, has_all_links(d), print.str);
+		told.common = list;
+		r = list == NULL ? -ENOMEM : lists_make(&file->config, file->keys, &file->common);
 	}
-	if (told.error == 0) {
-		reload->next = file;
-	} else {
-		if (why[0] == '\0')
-			why_set(why, d->config_file, 0, "%s", strerror(-told.error));
-		(void) reload_file_free(file);
+	if (r == 0)
+		r = reload_fixed_keep(&d->config, reload->keys, file);
+	if (fixed->blocking[0] != '\0') {
+		r = refuse(d, -EPERM, fixed->line, fixed->blocking, &why);
+		text_add(&why, " cannot change while the daemon runs; %s with the new file, or "
+		    "take the change back", fixed->splits ? "stop all daemons, and then start them"
+		    : "restart the daemons");
 	}
+	if (r < 0)
+		told = (struct cs_config_file) { .size = sizeof told, .why = why.str, .common = "",
+		    .error = why.len > 0 ? r : refuse(d, r, 0, strerror(-r), &why) };
+	reload->next = r == 0 ? file : reload_file_free(file);
 	engines_config_was_read(d->engines, &told);
 	free(list);
 }
@@ -169,7 +124,7 @@ reload_was_read(struct reload *reload, struct reload_file *file)
 int
 reload_read(struct reload *reload)
 {
-	next_drop(reload);
+	reload->next = reload_file_free(reload->next);
 	return reading_begin(reload);
 }
 
@@ -228,6 +183,7 @@ reload_use(struct reload *reload)
 {
 	struct reload_file *next = reload->next;
 	struct kv *store = reload->daemon->store, *before = reload->keys;
+	const struct reload_lists lists_before = reload->common;
 	int r;
 
 	if (next == NULL || reload_key_use(reload->daemon, next) < 0)
@@ -240,7 +196,8 @@ reload_use(struct reload *reload)
 		r = daemon_keys_local(reload->daemon, next->keys, &next->config);
 	if (r == 0)
 		r = keys_take(reload, next->keys);
-	config_change_users(&reload->daemon->config, &next->config);
+	reload->daemon->config.users = next->config.users;
+	reload->daemon->config.groups = next->config.groups;
 	reload_settings_take(reload, &next->config);
 	/* This node may have another address now. */
 	if (r == 0)
@@ -258,9 +215,8 @@ reload_use(struct reload *reload)
 	reload_copy_write(reload->daemon, RELOAD_COPY_USED, next->text, next->len);
 	reload->keys = next->keys;
 	next->keys = before;
-	reload_lists_free(&reload->common);
-	reload->common = reload->next_common;
-	reload->next_common = (struct reload_lists) { NULL, NULL };
+	reload->common = next->common;
+	next->common = lists_before;
 	(void) reload_file_free(next);
 	return r;
 }
@@ -268,7 +224,7 @@ reload_use(struct reload *reload)
 const char *
 reload_common(const struct reload *reload)
 {
-	return reload_lists_choose(&reload->common, reload->daemon);
+	return has_all_links(reload->daemon) ? reload->common.all_links : reload->common.one_link;
 }
 
 /* --- beginning and end ----------------------------------------------------------------------- */
@@ -286,7 +242,7 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 	r = reload->keys == NULL ? -ENOMEM : daemon_keys_of_file(reload->keys, &d->config,
 	    d->config_text, d->config_len);
 	if (r == 0)
-		r = reload_lists_make(&d->config, reload->keys, &reload->common);
+		r = lists_make(&d->config, reload->keys, &reload->common);
 	if (r == 0)
 		r = reload_follow_begin(reload);
 	if (r < 0) {
@@ -305,11 +261,12 @@ reload_free(struct reload *reload)
 	if (reload == NULL)
 		return NULL;
 	reading_end(reload);
-	next_drop(reload);
+	(void) reload_file_free(reload->next);
 	reload_follow_end(reload);
 	reload_copy_remove(reload->daemon);
 	reload->keys = kv_free(reload->keys);
-	reload_lists_free(&reload->common);
+	free(reload->common.one_link);
+	free(reload->common.all_links);
 	free(reload);
 	return NULL;
 }

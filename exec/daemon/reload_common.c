@@ -13,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/config/change.h"
 #include "exec/daemon/reload_internal.h"
 
 #define NODE_PREFIX	"nodelist.node."
@@ -53,7 +52,7 @@ value_make(const struct config *config, bool all_links, const char *key,
     const struct cs_value *value, char *text, size_t size)
 {
 	const struct config_key *row = config_change_row(key);
-	const char *base = (const char *) config;
+	const void *base = config;
 	uint64_t number;
 
 	reload_value_text(value, text, size);
@@ -63,8 +62,8 @@ value_make(const struct config *config, bool all_links, const char *key,
 	    || (row->scope != CONFIG_SCOPE_ROOT && row->scope != CONFIG_SCOPE_LINK))
 		return true;
 	if (row->scope == CONFIG_SCOPE_LINK)
-		base = (const char *) &config->link[all_links ? config_change_link(key) : 0];
-	memcpy(&number, base + row->offset, sizeof number);
+		base = &config->link[all_links ? config_change_link(key) : 0];
+	number = config_key_number(row, base);
 	if (row->type == CONFIG_CHOICE)
 		choice_text(row->choices, number, text, size);
 	else
@@ -108,58 +107,25 @@ list_print(struct kv *list)
 	return NULL;
 }
 
-static char *
-list_make(const struct config *config, struct kv *keys, bool all_links)
+char *
+reload_list_make(const struct config *config, struct kv *keys, bool all_links, const char *print)
 {
 	char name[CS_STORE_KEY_MAX * 2], text[CONFIG_LINE_MAX + 1], *list;
 	struct kv *sorted = kv_new(KV_CLIENT_BYTES_MAX);
+	int r = sorted == NULL ? -ENOMEM : 0;
 	struct cs_value value;
 	const char *key = "";
 
-	if (sorted == NULL)
-		return NULL;
-	while (kv_next(keys, "", key, &key, &value) == 0) {
+	if (r == 0 && print[0] != '\0')
+		r = kv_set_text(sorted, CS_LIST_KEY_PRINT, print);
+	while (r != -ENOMEM && kv_next(keys, "", key, &key, &value) == 0) {
 		if (!config_change_is_common(key)
 		    || !value_make(config, all_links, key, &value, text, sizeof text))
 			continue;
 		name_make(config, key, name, sizeof name);
-		if (kv_set_text(sorted, name, text) == -ENOMEM) {
-			(void) kv_free(sorted);
-			return NULL;
-		}
+		r = kv_set_text(sorted, name, text);
 	}
-	list = list_print(sorted);
+	list = r == -ENOMEM ? NULL : list_print(sorted);
 	(void) kv_free(sorted);
 	return list;
-}
-
-int
-reload_lists_make(const struct config *config, struct kv *keys, struct reload_lists *ret_lists)
-{
-	ret_lists->one_link = list_make(config, keys, /* all_links= */ false);
-	ret_lists->all_links = list_make(config, keys, /* all_links= */ true);
-	return ret_lists->one_link == NULL || ret_lists->all_links == NULL ? -ENOMEM : 0;
-}
-
-void
-reload_lists_free(struct reload_lists *lists)
-{
-	free(lists->one_link);
-	free(lists->all_links);
-	*lists = (struct reload_lists) { NULL, NULL };
-}
-
-const char *
-reload_lists_choose(const struct reload_lists *lists, const struct daemon *d)
-{
-	const struct totem *totem = shell_totem(d->shell);
-	size_t count;
-	const struct totem_member *member = totem_members(totem, &count);
-
-	for (size_t i = 0; i < count; i++) {
-		if (member[i].node_id != d->config.node_id
-		    && !totem_has_links(totem, member[i].node_id))
-			return lists->one_link;
-	}
-	return lists->all_links;
 }

@@ -14,7 +14,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "exec/config/change.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/log/log.h"
 #include "exec/daemon/reload_internal.h"
@@ -65,16 +64,11 @@ copy_done(void *queue, void *job)
 
 /* Users and groups of all files, as one more section each. */
 static void
-users_print(FILE *to, const struct config *config)
+ids_print(FILE *to, const char *key, const struct config_ids *ids)
 {
-	for (size_t i = 0; i < config->uid_count; i++)
-		(void) fprintf(to, "uidgid {\n\tuid: %u\n\trights: %s\n}\n",
-		    (unsigned int) config->uids[i],
-		    config->uid_rights[i] == CONFIG_MAY_CHANGE ? "change" : "connect");
-	for (size_t i = 0; i < config->gid_count; i++)
-		(void) fprintf(to, "uidgid {\n\tgid: %u\n\trights: %s\n}\n",
-		    (unsigned int) config->gids[i],
-		    config->gid_rights[i] == CONFIG_MAY_CHANGE ? "change" : "connect");
+	for (size_t i = 0; i < ids->count; i++)
+		(void) fprintf(to, "uidgid {\n\t%s: %" PRIu32 "\n\trights: %s\n}\n", key,
+		    ids->id[i], ids->rights[i] == CONFIG_MAY_CHANGE ? "change" : "connect");
 }
 
 void
@@ -87,7 +81,8 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 	if (to != NULL) {
 		(void) fwrite(text, 1, len, to);
 		(void) fputc('\n', to);
-		users_print(to, &d->config);
+		ids_print(to, "uid", &d->config.users);
+		ids_print(to, "gid", &d->config.groups);
 		r = fclose(to) == 0 ? 0 : -ENOMEM;
 		copy->job = (struct work_job) { .run = copy_write, .done = copy_done,
 		    .release = copy_free, .owner = &queues[kind] };
@@ -125,21 +120,20 @@ struct comparison {
 };
 
 static void
-change_print(void *host, const char *key, const char *before, const char *after)
+change_print(struct comparison *c, const struct config_change *change)
 {
-	struct comparison *c = host;
-	bool restarts = config_change_restarts(key, before, after, c->now, c->next);
-	bool blocks = restarts && config_change_blocks(key, c->now, c->next);
+	static const char *const needs[] = { "reload", "restart", "restart, blocks a reload",
+	    "restart, all nodes together" };
+	const enum config_need need = config_change_needs(change, c->now, c->next);
 
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
-	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", key, before[0] != '\0' ? before : "(none)",
-	    after[0] != '\0' ? after : "(none)", !restarts ? "reload"
-	    : blocks && config_change_splits(key) ? "restart, all nodes together"
-	    : blocks ? "restart, blocks a reload" : "restart");
-	c->blocked |= blocks;
-	c->restart_count += restarts;
-	c->reload_count += !restarts;
+	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", change->key,
+	    change->before[0] != '\0' ? change->before : "(none)",
+	    change->after[0] != '\0' ? change->after : "(none)", needs[need]);
+	c->blocked |= need > CONFIG_NEEDS_RESTART;
+	c->restart_count += need != CONFIG_NEEDS_RELOAD;
+	c->reload_count += need == CONFIG_NEEDS_RELOAD;
 }
 
 static void
@@ -171,6 +165,7 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
     struct comparison *comparison)
 {
 	const bool own_file = d->config.sealing.key[0] == '\0';
+	struct config_change change = { "totem.key", "a secret", "another secret" };
 	char why[KEY_FILE_WHY_MAX];
 	struct stat copy, key;
 	struct crypto *next;
@@ -184,8 +179,9 @@ key_compare(const struct daemon *d, const struct reload_file *now, const char *p
 	if (equal && !(own_file && stat(path, &copy) == 0
 	    && stat(daemon_key_path(&d->config), &key) == 0 && arrived_after(&key, &copy)))
 		return;
-	change_print(comparison, "totem.key", "a secret", own_file ? "a newer file"
-	    : "another secret");
+	if (own_file)
+		(void) snprintf(change.after, sizeof change.after, "a newer file");
+	change_print(comparison, &change);
 }
 
 /* Returns the settings that decide what needs a restart.  Earlier versions leave no second copy. */
@@ -209,6 +205,7 @@ reload_compare_print(struct daemon *d)
 	char path[COPY_PATH_MAX];
 	struct reload_file *now = calloc(1, sizeof *now), *started = calloc(1, sizeof *started);
 	struct comparison comparison = { .next = &d->config };
+	struct config_change change = { .key = "" };
 	struct kv *next = kv_new(KV_CLIENT_BYTES_MAX);
 
 	(void) snprintf(path, sizeof path, "%s/%s", d->instance.run_dir,
@@ -219,7 +216,8 @@ reload_compare_print(struct daemon *d)
 		comparison.now = started_load(d, started, now);
 		if (now->result == 0 && daemon_keys_of_file(next, &d->config, d->config_text,
 		    d->config_len) == 0) {
-			reload_changes(now->keys, next, change_print, &comparison);
+			while (reload_change_next(now->keys, next, &change))
+				change_print(&comparison, &change);
 			key_compare(d, now, path, &comparison);
 			comparison_end(&comparison);
 		}

@@ -5,117 +5,59 @@
  * So they differ again at each reload, until the restart.  The list that nodes compare has the
  * values of the file, like that of a node that has started with it.
  */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/config/change.h"
 #include "exec/daemon/reload_internal.h"
 
-void
-reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host)
+bool
+reload_change_next(struct kv *now, struct kv *next, struct config_change *change)
 {
-	char before[CONFIG_LINE_MAX + 1], after[CONFIG_LINE_MAX + 1];
+	struct cs_value before, after;
 	const char *a = "", *b = "";
-	struct cs_value old_value, new_value;
-	bool has_a = kv_next(now, "", "", &a, &old_value) == 0;
-	bool has_b = kv_next(next, "", "", &b, &new_value) == 0;
+	int order;
 
-	while (has_a || has_b) {
-		int order = !has_b ? -1 : !has_a ? 1 : strcmp(a, b);
-		const char *key = order <= 0 ? a : b;
+	do {
+		const bool has_a = kv_next(now, "", change->key, &a, &before) == 0;
+		const bool has_b = kv_next(next, "", change->key, &b, &after) == 0;
 
-		before[0] = after[0] = '\0';
+		if (!has_a && !has_b)
+			return false;
+		order = !has_b ? -1 : !has_a ? 1 : strcmp(a, b);
+		(void) snprintf(change->key, sizeof change->key, "%s", order <= 0 ? a : b);
+		change->before[0] = change->after[0] = '\0';
 		if (order <= 0)
-			reload_value_text(&old_value, before, sizeof before);
+			reload_value_text(&before, change->before, sizeof change->before);
 		if (order >= 0)
-			reload_value_text(&new_value, after, sizeof after);
-		if (order != 0 || strcmp(before, after) != 0)
-			on_change(host, key, before, after);
-		if (order <= 0)
-			has_a = kv_next(now, "", a, &a, &old_value) == 0;
-		if (order >= 0)
-			has_b = kv_next(next, "", b, &b, &new_value) == 0;
-	}
-}
-
-static void
-name_add(char names[RELOAD_NAMES_MAX], const char *key)
-{
-	size_t len = strlen(names);
-
-	(void) snprintf(names + len, RELOAD_NAMES_MAX - len, "%s%s", len > 0 ? ", " : "", key);
-}
-
-struct search {
-	const struct config *now, *next;
-	struct reload_fixed *fixed;
-};
-
-static void
-key_look(void *host, const char *key, const char *before, const char *after)
-{
-	const struct search *search = host;
-	struct reload_fixed *fixed = search->fixed;
-	const struct config_key *row = config_change_row(key);
-
-	if (!config_change_restarts(key, before, after, search->now, search->next))
-		return;
-	if (!config_change_blocks(key, search->now, search->next)) {
-		name_add(fixed->kept, key);
-		return;
-	}
-	if (fixed->line == 0 && row != NULL)
-		fixed->line = config_key_line(search->next, row->section, row->key);
-	fixed->splits = fixed->splits || config_change_splits(key);
-	name_add(fixed->blocking, key);
-}
-
-void
-reload_fixed_find(const struct config *now, struct kv *keys, struct reload_file *file)
-{
-	struct search search = { now, &file->config, &file->fixed };
-
-	reload_changes(keys, file->keys, key_look, &search);
-}
-
-struct keeping {
-	const struct config *now, *next;
-	struct kv *running, *result;
-	int error;
-};
-
-static int
-key_copy(struct kv *to, struct kv *from, const char *key)
-{
-	struct cs_value value;
-
-	return kv_get(from, key, &value) < 0 ? kv_remove(to, KV_DAEMON, key)
-	    : kv_set(to, KV_DAEMON, key, &value);
-}
-
-static void
-key_keep(void *host, const char *key, const char *before, const char *after)
-{
-	struct keeping *k = host;
-
-	if (k->error == 0 && config_change_restarts(key, before, after, k->now, k->next))
-		k->error = key_copy(k->result, k->running, key);
+			reload_value_text(&after, change->after, sizeof change->after);
+	} while (order == 0 && strcmp(change->before, change->after) == 0);
+	return true;
 }
 
 int
 reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_file *file)
 {
-	struct keeping k = { now, &file->config, keys, kv_new(KV_CLIENT_BYTES_MAX), 0 };
+	struct reload_fixed *fixed = &file->fixed;
+	struct config_change change = { .key = "" };
 	struct cs_value value;
-	const char *key = "";
+	int r = 0;
 
-	if (k.result == NULL)
-		return -ENOMEM;
-	while (k.error == 0 && kv_next(file->keys, "", key, &key, &value) == 0)
-		k.error = kv_set(k.result, KV_DAEMON, key, &value);
-	reload_changes(keys, file->keys, key_keep, &k);
-	(void) kv_free(file->keys);
-	file->keys = k.result;
-	return k.error;
+	while (r == 0 && reload_change_next(keys, file->keys, &change)) {
+		const enum config_need need = config_change_needs(&change, now, &file->config);
+		const struct config_key *row = config_change_row(change.key);
+		const bool blocks = need > CONFIG_NEEDS_RESTART;
+		struct text names = text_resume(blocks ? fixed->blocking : fixed->kept,
+		    RELOAD_NAMES_MAX);
+
+		if (need == CONFIG_NEEDS_RELOAD)
+			continue;
+		text_add(&names, "%s%s", names.len > 0 ? ", " : "", change.key);
+		if (blocks && fixed->line == 0 && row != NULL)
+			fixed->line = config_key_line(&file->config, row->section, row->key);
+		fixed->splits |= need == CONFIG_NEEDS_STOP;
+		r = kv_get(keys, change.key, &value) < 0
+		    ? kv_remove(file->keys, KV_DAEMON, change.key)
+		    : kv_set(file->keys, KV_DAEMON, change.key, &value);
+	}
+	return r;
 }

@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/config/change.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
 #include "exec/daemon/nodes.h"
@@ -95,7 +94,6 @@ subsystems_take(struct reload *reload, struct config *config, struct config_repo
 	struct cs_value value;
 	const char *key = "";
 
-	config->subsys_count = 0;
 	while (kv_next(reload->daemon->store, SUBSYS_PREFIX, key, &key, &value) == 0) {
 		const struct config_key *row = config_change_row(key);
 		const char *dot = strrchr(key, '.');
@@ -111,46 +109,29 @@ subsystems_take(struct reload *reload, struct config *config, struct config_repo
 	}
 }
 
-static void
-priorities_take(struct reload *reload, struct config *config, struct config_reports *reports)
-{
-	const struct config_key *row = config_key_find("totem.interface", "knet_link_priority");
-	char key[CS_STORE_KEY_MAX + 1];
-
-	for (unsigned int link = 0; link < CONFIG_LINKS_MAX; link++) {
-		(void) snprintf(key, sizeof key, "%s.%u.%s", row->section, link, row->key);
-		value_take(reload, config, row, &config->link[link], key, reports);
-	}
-}
-
-/* All settings of these sections that need no restart.  What has no key has its default. */
+/* All settings that need no restart. */
 static void
 settings_read(struct reload *reload, struct config *config, struct config_reports *reports)
 {
-	struct config *defaults = malloc(sizeof *defaults);
+	char key[CONFIG_NAME_MAX + 1];
 	struct cs_value token;
 
-	if (defaults == NULL)
-		return;
-	config_init(defaults);
-	defaults->device_late_ns = config->device_late_ns;
-	config_change_take(config, defaults);
-	free(defaults);
 	for (size_t i = 0; i < config_key_count; i++) {
 		const struct config_key *row = &config_keys[i];
-		char key[CS_STORE_KEY_MAX + 1];
 
-		if (!row->runtime || row->effect != CONFIG_USED
-		    || (strcmp(row->section, "totem") != 0 && strcmp(row->section, "logging") != 0))
+		if ((row->is & CONFIG_RELOAD) == 0 || row->effect != CONFIG_USED
+		    || strcmp(row->section, "uidgid") == 0 || strcmp(row->section, "system") == 0)
 			continue;
-		(void) snprintf(key, sizeof key, "%s.%s", row->section, row->key);
-		value_take(reload, config, row, row->scope == CONFIG_SCOPE_LOG
-		    ? (void *) &config->log : (void *) config, key, reports);
+		for (uint32_t link = 0; config_change_name(row, link, key); link++) {
+			void *base = row->scope == CONFIG_SCOPE_LINK ? &config->link[link]
+			    : row->scope == CONFIG_SCOPE_LOG ? &config->log : (void *) config;
+
+			value_take(reload, config, row, base, key, reports);
+		}
 	}
 	config->token_written = kv_get(reload->daemon->store, "totem.token", &token) == 0;
 	config->coefficient_written
 	    = kv_get(reload->daemon->store, "totem.token_coefficient", &token) == 0;
-	priorities_take(reload, config, reports);
 	subsystems_take(reload, config, reports);
 }
 
@@ -159,7 +140,7 @@ follow(void *argument)
 {
 	struct reload *reload = argument;
 	struct daemon *d = reload->daemon;
-	struct config *next = malloc(sizeof *next);
+	struct config *next = malloc(2 * sizeof *next);		/* and one for the defaults */
 	struct config_reports reports = { .count = 0 };
 
 	reload->follow_due = false;
@@ -169,7 +150,11 @@ follow(void *argument)
 		free(next);
 		return;
 	}
+	/* What has no key has its default. */
 	*next = d->config;
+	config_init(&next[1]);
+	config_change_take(next, &next[1]);
+	next->device_late_ns = d->config.device_late_ns;
 	settings_read(reload, next, &reports);
 	if (reports.error_count == 0)
 		config_finish_timing(next, SOURCE, &reports);
@@ -222,7 +207,7 @@ on_changed(void *instance, const struct cs_store_change *change)
 	struct reload *reload = instance;
 	const struct config_key *row = config_change_row(change->key);
 
-	if (row == NULL || !row->runtime)
+	if (row == NULL || (row->is & CONFIG_RELOAD) == 0)
 		return;
 	other_name_set(reload, row, change);
 	if (reload->follow_due)

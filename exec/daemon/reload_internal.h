@@ -13,7 +13,10 @@
  */
 #ifndef CORE_RELOAD_INTERNAL_H
 #define CORE_RELOAD_INTERNAL_H
+#include <corosync/util/text.h>
+
 #include "exec/address/local.h"
+#include "exec/config/change.h"
 #include "exec/daemon/reload.h"
 #include "exec/store/store.h"
 
@@ -25,9 +28,15 @@
 /* The changed keys of a file that need a restart. */
 struct reload_fixed {
 	char kept[RELOAD_NAMES_MAX];		/* they keep their running values */
-	char blocking[RELOAD_NAMES_MAX];	/* see config_change_blocks() */
+	char blocking[RELOAD_NAMES_MAX];	/* they block the reload */
 	unsigned int line;			/* of the first blocking one */
-	bool splits;				/* see config_change_splits() */
+	bool splits;				/* all nodes must restart together */
+};
+
+/* The settings that must be equal on all nodes, as lines "name value". */
+struct reload_lists {
+	char *one_link;		/* for a ring with a member that knows only one link */
+	char *all_links;
 };
 
 /* One configuration file. */
@@ -37,6 +46,7 @@ struct reload_file {
 	char *text;
 	size_t len;
 	struct kv *keys;		/* as programs see them */
+	struct reload_lists common;
 	int result;			/* of reading it */
 	struct reload_fixed fixed;
 	struct resolve_answer own[CONFIG_LINKS_MAX];	/* for new names of this node */
@@ -46,18 +56,11 @@ struct reload_file {
 	char key_why[KEY_FILE_WHY_MAX];
 };
 
-/* The settings that must be equal on all nodes, as lines "name value". */
-struct reload_lists {
-	char *one_link;		/* for a ring with a member that knows only one link */
-	char *all_links;
-};
-
 struct reload {
 	struct daemon *daemon;
 	struct kv *keys;		/* of the file in use */
 	struct reload_lists common;	/* the same, as lists for other nodes */
 	struct reload_file *next;	/* was read and can be applied; or NULL */
-	struct reload_lists next_common;
 	struct kv_owner owner;		/* of the trackers below */
 	uint64_t track[2];		/* totem and logging */
 	bool follow_due;		/* a client has changed a key */
@@ -75,27 +78,23 @@ void reading_end(struct reload *reload);
 /* reload.c: takes over the file. */
 void reload_was_read(struct reload *reload, struct reload_file *file);
 
-/* reload_fixed.c: a key that reload_changes() found; "" stands for a value that is missing. */
-typedef void (*reload_change_fn)(void *host, const char *key, const char *before,
-    const char *after);
-void reload_changes(struct kv *now, struct kv *next, reload_change_fn on_change, void *host);
-/* `now` and `keys` are those of the running daemon. */
-void reload_fixed_find(const struct config *now, struct kv *keys, struct reload_file *file);
-/* Gives those keys of the file their running values.  0 or -errno. */
+/* reload_fixed.c: finds the first key behind `change->key` that differs.  False: there is none. */
+bool reload_change_next(struct kv *now, struct kv *next, struct config_change *change);
+/* Fills `file->fixed`, and gives those keys of the file their running values.  `now` and `keys`
+ * are those of the running daemon.  0 or -errno. */
 int reload_fixed_keep(const struct config *now, struct kv *keys, struct reload_file *file);
 
-/* reload_common.c: 0 or -ENOMEM.  The caller frees the lists in both cases. */
-int reload_lists_make(const struct config *config, struct kv *keys, struct reload_lists *ret_lists);
-void reload_lists_free(struct reload_lists *lists);
-/* The list that the present members compare. */
-const char *reload_lists_choose(const struct reload_lists *lists, const struct daemon *daemon);
+/* reload_common.c: `print` is that of a new secret key, or "".  The caller frees the list.  NULL:
+ * there is no memory. */
+char *reload_list_make(const struct config *config, struct kv *keys, bool all_links,
+    const char *print);
 /* The text of a value of the store. */
 void reload_value_text(const struct cs_value *value, char *text, size_t size);
 
 /* reload_key.c */
-/* Adds what concerns a new key.  `*ret_list` gets memory that the caller frees.  0 or -ENOMEM. */
-int reload_key_tell(const struct daemon *daemon, struct reload_file *file,
-    struct cs_config_file *told, char **ret_list);
+/* Adds what concerns a new key, and writes its fingerprint. */
+void reload_key_tell(const struct daemon *daemon, struct reload_file *file,
+    struct cs_config_file *told, struct text *print);
 int reload_key_use(struct daemon *daemon, const struct reload_file *file);
 
 /* reload_copy.c */

@@ -6,8 +6,6 @@
  * due (exec/engines/cfg/cfg_key.c).  Keys come only from files, and never over the network.
  */
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "exec/daemon/reload_internal.h"
@@ -15,43 +13,21 @@
 #include "exec/ring/shell.h"
 
 #define STRANGE_PAUSE_NS	UINT64_C(1000000000)	/* between two readings of the file */
-#define LINE_BYTES		(sizeof CS_LIST_KEY_PRINT + 2 * CRYPTO_PRINT_BYTES + 2)
 
-static void
-line_make(const struct crypto *key, char line[LINE_BYTES])
-{
-	size_t len = (size_t) snprintf(line, LINE_BYTES, CS_LIST_KEY_PRINT " %s",
-	    key == NULL ? "none" : "");
-
-	for (size_t i = 0; key != NULL && i < CRYPTO_PRINT_BYTES; i++)
-		len += (size_t) snprintf(line + len, LINE_BYTES - len, "%02x",
-		    crypto_print(key)[i]);
-}
-
-int
+void
 reload_key_tell(const struct daemon *d, struct reload_file *file, struct cs_config_file *told,
-    char **ret_list)
+    struct text *print)
 {
-	const char *rest = told->common;
-	const size_t size = strlen(rest) + LINE_BYTES + 1;
-	char line[LINE_BYTES];
-
 	told->key_is_new = file->key_is_new = !daemon_key_equal(d->keys.own, file->key);
 	if (!told->key_is_new)
-		return 0;
+		return;
 	told->key_is_heard = file->key != NULL
 	    ? crypto_recognises(file->key, d->strange, sizeof d->strange)
 	    : d->strange_ns != 0 && !crypto_is_sealed(d->strange, sizeof d->strange);
-	line_make(file->key, line);
-	while (*rest != '\0' && strcmp(rest, line) < 0)
-		rest += strcspn(rest, "\n") + 1;
-	*ret_list = malloc(size);
-	if (*ret_list == NULL)
-		return -ENOMEM;
-	(void) snprintf(*ret_list, size, "%.*s%s\n%s", (int) (rest - told->common), told->common,
-	    line, rest);
-	told->common = *ret_list;
-	return 0;
+	if (file->key == NULL)
+		text_add(print, "none");
+	for (size_t i = 0; file->key != NULL && i < CRYPTO_PRINT_BYTES; i++)
+		text_add(print, "%02x", crypto_print(file->key)[i]);
 }
 
 int

@@ -50,13 +50,6 @@ shell_keys_set(struct shell *shell, const struct net_keys *keys)
 	abort();
 }
 
-struct totem *
-shell_totem(struct shell *shell)
-{
-	(void) shell;
-	abort();
-}
-
 struct links *
 shell_links(struct shell *shell)
 {
@@ -100,14 +93,14 @@ reports_check(const struct config_reports *reports)
 static int
 item_compare(void *host, const struct config_item *item)
 {
-	const char *value = item->width == CONFIG_STRING ? item->text : "1";
+	static struct config_change change;
 
 	(void) host;
+	(void) snprintf(change.key, sizeof change.key, "%s", item->key);
+	(void) snprintf(change.before, sizeof change.before, "%s",
+	    item->width == CONFIG_STRING ? item->text : "1");
 	(void) config_change_is_common(item->key);
-	if (config_change_restarts(item->key, value, "", &fuzzed.config, &other.config)) {
-		(void) config_change_blocks(item->key, &fuzzed.config, &other.config);
-		(void) config_change_splits(item->key);
-	}
+	(void) config_change_needs(&change, &fuzzed.config, &other.config);
 	return 0;
 }
 
@@ -122,40 +115,37 @@ keys_make(const struct config *of, const char *text, size_t len)
 
 /* The list with a new key has one more line, and the others are unchanged. */
 static void
-list_check(struct reload_file *file, const char *common)
+list_check(struct reload_file *file, struct kv *keys)
 {
 	static const char line[] = CS_LIST_KEY_PRINT " none\n";
 	static struct daemon daemon;
-	struct cs_config_file told = { .common = common };
+	struct cs_config_file told = { .error = 0 };
+	struct text print = TEXT_NEW(80);
+	char *common = reload_list_make(&file->config, keys, true, ""), *list;
 	size_t at = 0;
-	char *list;
 
-	FUZZ_REQUIRE(reload_key_tell(&daemon, file, &told, &list) == 0 && told.common == list);
+	reload_key_tell(&daemon, file, &told, &print);
+	list = reload_list_make(&file->config, keys, true, print.str);
+	FUZZ_REQUIRE(common != NULL && list != NULL);
 	while (common[at] != '\0' && strncmp(list + at, line, strlen(line)) != 0)
 		at += strcspn(common + at, "\n") + 1;
 	FUZZ_REQUIRE(strlen(list) == strlen(common) + strlen(line) && memcmp(list, common, at) == 0
 	    && strcmp(list + at + strlen(line), common + at) == 0);
+	free(common);
 	free(list);
-}
-
-static void
-change_check(void *host, const char *key, const char *before, const char *after)
-{
-	const struct config *const *both = host;
-
-	FUZZ_REQUIRE(!config_change_restarts(key, before, after, both[0], both[1]));
 }
 
 /* Afterwards no key differs that needs a restart.  Returns the keys of the file. */
 static struct kv *
 reload_check(const struct config *now, struct kv *running, struct reload_file *file)
 {
-	const struct config *both[] = { now, &file->config };
+	struct config_change change = { .key = "" };
 
 	file->fixed = (struct reload_fixed) { .line = 0 };
-	reload_fixed_find(now, running, file);
 	FUZZ_REQUIRE(reload_fixed_keep(now, running, file) == 0);
-	reload_changes(running, file->keys, change_check, both);
+	while (reload_change_next(running, file->keys, &change))
+		FUZZ_REQUIRE(config_change_needs(&change, now, &file->config)
+		    == CONFIG_NEEDS_RELOAD);
 	return file->keys;
 }
 
@@ -163,13 +153,11 @@ static void
 reloads_check(const char *text, size_t len)
 {
 	struct kv *keys = keys_make(&fuzzed.config, text, len);
-	struct reload_lists lists;
 
 	if (keys == NULL)
 		return;
-	FUZZ_REQUIRE(reload_lists_make(&fuzzed.config, keys, &lists) == 0);
-	list_check(&fuzzed, lists.all_links);
-	reload_lists_free(&lists);
+	free(reload_list_make(&fuzzed.config, keys, /* all_links= */ false, ""));
+	list_check(&fuzzed, keys);
 	other.keys = keys_make(&other.config, OTHER_TEXT, strlen(OTHER_TEXT));
 	fuzzed.keys = keys;
 	(void) kv_free(reload_check(&fuzzed.config, keys, &other));

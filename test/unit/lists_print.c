@@ -20,13 +20,6 @@ log_write(unsigned int subsys, int priority, const char *function, const char *f
 	(void) subsys, (void) priority, (void) function, (void) file, (void) line, (void) format;
 }
 
-struct totem *
-shell_totem(struct shell *shell)
-{
-	(void) shell;
-	abort();
-}
-
 const struct net_address *
 start_link(const struct start *start, uint32_t link)
 {
@@ -40,18 +33,19 @@ lists_print(const char *file)
 	static struct config config;
 	struct kv *keys = kv_new(KV_CLIENT_BYTES_MAX);
 	struct config_reports reports;
-	struct reload_lists lists;
 	size_t len;
-	char *text;
+	char *text, *all, *one;
 
 	cs_assert(keys != NULL && config_reports_init(&reports) == 0);
 	if (config_load_text(&config, file, &reports, &text, &len) == 0) {
 		cs_assert(daemon_keys_of_file(keys, &config, text, len) == 0);
-		cs_assert(reload_lists_make(&config, keys, &lists) == 0);
-		printf("== %s\n%s", file, lists.all_links);
-		if (strcmp(lists.one_link, lists.all_links) != 0)
-			printf("-- beside a node with one link\n%s", lists.one_link);
-		reload_lists_free(&lists);
+		all = reload_list_make(&config, keys, /* all_links= */ true, "");
+		one = reload_list_make(&config, keys, /* all_links= */ false, "");
+		printf("== %s\n%s", file, all);
+		if (strcmp(one, all) != 0)
+			printf("-- beside a node with one link\n%s", one);
+		free(all);
+		free(one);
 	}
 	config_reports_done(&reports);
 	(void) kv_free(keys);

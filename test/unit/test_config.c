@@ -79,7 +79,7 @@ expect(enum config_report_kind kind, const char *part)
 
 /* --- the table ------------------------------------------------------------------------------- */
 
-/* No key is repeated, each has a description, and each initial value is within its limits. */
+/* No key is repeated, an ignored one has a reason, and each default is within its limits. */
 START_TEST(table_is_sound)
 {
 	for (size_t i = 0; i < config_key_count; i++) {
@@ -88,7 +88,7 @@ START_TEST(table_is_sound)
 		    || key->type == CONFIG_BYTES || key->type == CONFIG_PERCENT;
 
 		ck_assert_ptr_eq(config_key_find(key->section, key->key), key);
-		ck_assert_uint_gt(strlen(key->what), 5);
+		ck_assert(key->effect != CONFIG_IGNORED || strlen(key->what) > 5);
 		ck_assert(config_section_known(key->section));
 		if (key->effect == CONFIG_USED && number && key->initial != CONFIG_UNSET)
 			ck_assert_msg(key->initial >= key->min && key->initial <= key->max, "%s",
@@ -187,7 +187,7 @@ START_TEST(keys_given_twice_are_named)
 	expect(CONFIG_WARNING, "t.conf:17: nodelist.node.nodeid is given at line 16 already");
 	ck_assert_uint_eq(reports.count, 3);
 	ck_assert_uint_eq(config.token_ms, 6000);
-	ck_assert_uint_eq(config.uid_count, 2);
+	ck_assert_uint_eq(config.users.count, 2);
 }
 END_TEST
 
@@ -610,10 +610,10 @@ START_TEST(files_and_uidgid)
 	config_reports_done(&reports);
 	ck_assert_int_eq(config_reports_init(&reports), 0);
 	ck_assert_int_eq(config_load(&config, path, &reports), 0);
-	ck_assert_uint_eq(config.uid_count, 2);
-	ck_assert_uint_eq(config.uids[0], 12);
-	ck_assert_uint_eq(config.uids[1], 0);
-	ck_assert_uint_eq(config.gid_count, 1);
+	ck_assert_uint_eq(config.users.count, 2);
+	ck_assert_uint_eq(config.users.id[0], 12);
+	ck_assert_uint_eq(config.users.id[1], 0);
+	ck_assert_uint_eq(config.groups.count, 1);
 	/* Nothing waits for a pipe. */
 	(void) snprintf(command, sizeof command, "mkfifo %s/uidgid.d/pipe", dir);
 	ck_assert_int_eq(system(command), 0);
@@ -621,7 +621,7 @@ START_TEST(files_and_uidgid)
 	file_write(path, "totem {\ntoken: 99\ninterface {\nttl: 1\n}\n}\nuidgid {\nuid: 13\n}\n");
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
 	ck_assert_int_eq(config_load(&config, path, &reports), 0);
-	ck_assert_uint_eq(config.uid_count, 3);
+	ck_assert_uint_eq(config.users.count, 3);
 	ck_assert_uint_eq(config.token_ms, 99);
 	expect(CONFIG_WARNING, "uidgid.d/y~:1: section totem belongs into corosync.conf");
 	expect(CONFIG_WARNING, "uidgid.d/y~: this looks like an old copy");

@@ -235,6 +235,9 @@ END_TEST
 
 /* --- what a change means --------------------------------------------------------------------- */
 
+#define NEEDS(need, key, before, after) ck_assert(CONFIG_NEEDS_##need \
+	== config_change_needs((&(struct config_change) { key, before, after }), now, next))
+
 START_TEST(the_table_says_what_needs_a_restart)
 {
 	struct config *now = malloc(sizeof *now), *next = malloc(sizeof *next);
@@ -243,27 +246,28 @@ START_TEST(the_table_says_what_needs_a_restart)
 	ck_assert_ptr_nonnull(next);
 	config_init(now);
 	config_init(next);
-	ck_assert(!config_change_restarts("totem.token", "", "5000", now, next));
-	ck_assert(!config_change_restarts("nodelist.node.2.ring0_addr", "a", "b", now, next));
+	NEEDS(RELOAD, "totem.token", "", "5000");
+	NEEDS(RELOAD, "nodelist.node.2.ring0_addr", "a", "b");
 	next->node_count = 1;
-	ck_assert(config_change_restarts("nodelist.node.0.ring0_addr", "", "a", now, next));
+	NEEDS(STOP, "nodelist.node.0.ring0_addr", "", "a");
 	next->node_count = 0;
-	ck_assert(!config_change_restarts("logging.logger_subsys.CPG.debug", "", "on", now, next));
-	ck_assert(!config_change_restarts("quorum.expected_votes", "3", "4", now, next));
-	ck_assert(!config_change_restarts("unknown.key", "3", "4", now, next));
-	ck_assert(!config_change_restarts("totem.rrp_mode", "", "active", now, next));
+	NEEDS(RELOAD, "logging.logger_subsys.CPG.debug", "", "on");
+	NEEDS(RELOAD, "quorum.expected_votes", "3", "4");
+	NEEDS(RELOAD, "unknown.key", "3", "4");
+	NEEDS(RELOAD, "totem.rrp_mode", "", "active");
 	/* The default value in other words is no change. */
-	ck_assert(!config_change_restarts("totem.transport", "", "udpu", now, next));
+	NEEDS(RELOAD, "totem.transport", "", "udpu");
 	next->transport = CONFIG_TRANSPORT_UDP;
-	ck_assert(config_change_restarts("totem.transport", "", "udp", now, next));
-	ck_assert(config_change_splits("totem.transport"));
-	ck_assert(!config_change_restarts("totem.crypto_hash", "", "sha256", now, next));
-	ck_assert(config_change_splits("totem.interface.0.mcastport"));
-	ck_assert(!config_change_splits("totem.window_size"));
+	NEEDS(STOP, "totem.transport", "", "udp");
+	NEEDS(RELOAD, "totem.crypto_hash", "", "sha256");
+	next->link[0].port = next->window_count = 7;
+	NEEDS(STOP, "totem.interface.0.mcastport", "", "7");
+	NEEDS(RESTART, "totem.window_size", "", "7");
+	NEEDS(RESTART_FIRST, "quorum.auto_tie_breaker_node", "", "2");
 	next->client_grace_ms++;
-	ck_assert(config_change_restarts("system.client_grace", "", "2001", now, next));
-	ck_assert(!config_change_restarts("quorum.wait_for_all", "", "0", now, next));
-	ck_assert(config_change_restarts("quorum.wait_for_all", "", "1", now, next));
+	NEEDS(RESTART, "system.client_grace", "", "2001");
+	NEEDS(RELOAD, "quorum.wait_for_all", "", "0");
+	NEEDS(RESTART, "quorum.wait_for_all", "", "1");
 	free(now);
 	free(next);
 }

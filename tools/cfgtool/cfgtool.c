@@ -17,6 +17,7 @@
 
 #include <corosync/cfg.h>
 #include <corosync/corotypes.h>
+#include <corosync/util/text.h>
 
 #include "tools/cfgtool/cfgtool_print.h"
 #include "tools/common/library.h"
@@ -108,8 +109,7 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 static bool
 link_select(struct cluster *cluster, const char *wanted)
 {
-	char all[CFG_MAX_LINKS * 96] = "";
-	size_t len = 0;
+	struct text all = TEXT_NEW(CFG_MAX_LINKS * 96);
 
 	for (unsigned int number = 0; number < CFG_MAX_LINKS; number++) {
 		const corosync_cfg_link_t *own = cluster_link(cluster, cluster->local->nodeid,
@@ -123,10 +123,9 @@ link_select(struct cluster *cluster, const char *wanted)
 			cluster->shown = 1u << number;
 			return true;
 		}
-		len += (size_t) snprintf(all + len, sizeof all - len, "%slink %u, address %s",
-		    len == 0 ? "" : "; ", number, address);
+		text_add(&all, "%slink %u, address %s", all.len == 0 ? "" : "; ", number, address);
 	}
-	(void) fprintf(stderr, "No link %s: this node has %s\n", wanted, all);
+	(void) fprintf(stderr, "No link %s: this node has %s\n", wanted, all.str);
 	return false;
 }
 
