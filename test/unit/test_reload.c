@@ -192,21 +192,27 @@ END_TEST
 
 /* --- lists of settings ----------------------------------------------------------------------- */
 
+static bool
+differs(const char *ours, const char *theirs, uint32_t their_id, char text[CFG_TEXT_MAX])
+{
+	return cfg_judge_differs(&(struct cfg_pair) { ours, theirs, .their_id = their_id }, text);
+}
+
 START_TEST(differences_are_named)
 {
 	char text[CFG_TEXT_MAX];
 
-	ck_assert(!cfg_list_differs("a 1\nb 2\n", "a 1\nb 2\n", 3, text));
-	ck_assert(cfg_list_differs("nodelist.node:2.ring0_addr 10.0.0.2\ntotem.token 5000\n",
+	ck_assert(!differs("a 1\nb 2\n", "a 1\nb 2\n", 3, text));
+	ck_assert(differs("nodelist.node:2.ring0_addr 10.0.0.2\ntotem.token 5000\n",
 	    "nodelist.node:2.ring0_addr 10.0.0.9\nquorum.two_node 1\ntotem.token 5000\n", 3,
 	    text));
 	ck_assert_str_eq(text, "ring0_addr of node 2 is 10.0.0.2, but 10.0.0.9 on node 3; "
 	    "quorum.two_node is not set, but 1 on node 3");
-	ck_assert(cfg_list_differs("a 1\n", "", 3, text));
+	ck_assert(differs("a 1\n", "", 3, text));
 	ck_assert_str_eq(text, "a is 1, but not set on node 3");
 	/* Another node sends it: it may be anything. */
-	ck_assert(cfg_list_differs("a 1\n", "a\n\nb 1\n", 3, text));
-	ck_assert(cfg_list_differs("", " \n", 3, text));
+	ck_assert(differs("a 1\n", "a\n\nb 1\n", 3, text));
+	ck_assert(differs("", " \n", 3, text));
 }
 END_TEST
 
@@ -217,11 +223,11 @@ START_TEST(many_differences_fit)
 	for (int i = 0; i < 500; i++)
 		(void) snprintf(list + strlen(list), sizeof list - strlen(list),
 		    "key.with.a.long.name.%03d value\n", i);
-	ck_assert(cfg_list_differs(list, "", 1, text));
+	ck_assert(differs(list, "", 1, text));
 	ck_assert_ptr_nonnull(strstr(text, " more"));
 	memset(list, 'x', sizeof list - 1);
 	list[sizeof list - 1] = '\0';
-	ck_assert(cfg_list_differs(list, "", 1, text));
+	ck_assert(differs(list, "", 1, text));
 }
 END_TEST
 
@@ -291,6 +297,7 @@ END_TEST
 
 /* --- the second key -------------------------------------------------------------------------- */
 
+extern const struct cs_engine cs_engine_descriptor;
 static unsigned int forgotten;
 
 static int
@@ -312,8 +319,8 @@ START_TEST(a_look_at_the_file_keeps_no_second_key)
 	host.active = true;
 	host.ops.config_key = host_config_key;
 	cfg_outdated_changed(&cfg, &(struct cs_store_change) { .key = CS_KEY_STRANGER });
-	ck_assert(cfg.reload.looks);
-	cfg_room(&cfg);
+	ck_assert_int_eq(cfg.reload.state, CFG_RELOAD_LOOKING);
+	cs_engine_descriptor.room(&cfg);
 	cfg_config_was_read(&cfg, &(struct cs_config_file) { .why = "", .common = "" });
 	ck_assert_int_eq(cfg.reload.state, CFG_RELOAD_IDLE);
 	ck_assert_uint_eq(forgotten, 1);

@@ -76,45 +76,13 @@ cfg_conn_close(void *instance, struct cs_conn *conn)
 	cfg->ops->conn_private_set(conn, NULL);
 	LIST_REMOVE(client, link);
 	cfg_shutdown_close(cfg, client);
-	cfg_reload_close(cfg, client);
+	if (cfg->reload.caller == client)
+		cfg->reload.caller = NULL;	/* the request goes on without it */
 	free(client);
 }
 
-void
-cfg_reply(const struct cfg *cfg, struct cs_conn *conn, cs_error_t error)
-{
-	const struct cfg_wire_reply reply = { .error = (uint32_t) error };
-
-	cfg->ops->reply(cfg->host, conn, &reply, sizeof reply);
-}
-
-cs_error_t
-cfg_error(int r)
-{
-	switch (r) {
-	case 0:
-		return CS_OK;
-	case -EAGAIN:
-		return CS_ERR_TRY_AGAIN;
-	case -EOPNOTSUPP:
-		return CS_ERR_NOT_SUPPORTED;
-	case -ENOENT:
-		return CS_ERR_NOT_EXIST;
-	case -EEXIST:
-		return CS_ERR_EXIST;
-	case -EBUSY:
-		return CS_ERR_BUSY;
-	case -EINVAL:
-		return CS_ERR_INVALID_PARAM;
-	case -ENOMEM:
-		return CS_ERR_NO_MEMORY;
-	default:	/* tidy: open set */
-		return CS_ERR_FAILED_OPERATION;
-	}
-}
-
 static void
-call_local(const struct cfg *cfg, struct cs_conn *conn)
+call_local(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	const uint32_t node_id = cfg->ops->node_id(cfg->host);
 	const struct cfg_wire_local reply = {
@@ -122,7 +90,8 @@ call_local(const struct cfg *cfg, struct cs_conn *conn)
 		.node_id = node_id,
 	};
 
-	cfg->ops->reply(cfg->host, conn, &reply, sizeof reply);
+	(void) request;
+	cfg->ops->reply(cfg->host, client->conn, &reply, sizeof reply);
 }
 
 static struct cfg_wire_node
@@ -146,16 +115,12 @@ node_encode(const struct cs_node_info *info)
 }
 
 static void
-call_nodes(struct cfg *cfg, struct cs_conn *conn, const struct cs_request *request)
+call_nodes(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	struct cfg_wire_from from;
 	struct cs_node_info info;
 	uint32_t count = 0;
 
-	if (request->len != sizeof from) {
-		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
-		return;
-	}
 	memcpy(&from, request->data, sizeof from);
 	while (count < CFG_WIRE_PAGE_NODES
 	    && cfg->ops->node_info(cfg->host, (size_t) from.first + count, &info) == 0)
@@ -165,7 +130,7 @@ call_nodes(struct cfg *cfg, struct cs_conn *conn, const struct cs_request *reque
 	    && cfg->ops->node_info(cfg->host, (size_t) from.first + count, &info) == 0;
 	(void) snprintf(cfg->page.head.transport, sizeof cfg->page.head.transport, "%s",
 	    cfg->ops->transport(cfg->host));
-	cfg->ops->reply(cfg->host, conn, &cfg->page,
+	cfg->ops->reply(cfg->host, client->conn, &cfg->page,
 	    sizeof cfg->page.head + count * sizeof cfg->page.node[0]);
 }
 
@@ -208,21 +173,17 @@ links_add(struct cfg *cfg, size_t index)
 }
 
 static void
-call_links(struct cfg *cfg, struct cs_conn *conn, const struct cs_request *request)
+call_links(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	struct cfg_wire_links *head = &cfg->links.head;
 	struct cfg_wire_range range;
 
-	if (request->len != sizeof range) {
-		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
-		return;
-	}
 	memcpy(&range, request->data, sizeof range);
 	*head = (struct cfg_wire_links) { .error = CS_OK };
 	while (head->nodes < range.count && head->count + CS_ENGINE_LINKS_MAX <= CFG_WIRE_PAGE_LINKS
 	    && links_add(cfg, (size_t) range.first + head->nodes))
 		head->nodes++;
-	cfg->ops->reply(cfg->host, conn, &cfg->links,
+	cfg->ops->reply(cfg->host, client->conn, &cfg->links,
 	    sizeof *head + head->count * sizeof cfg->links.link[0]);
 }
 
@@ -230,129 +191,134 @@ static void
 ignore_log(const struct cfg *cfg, const struct cs_conn *conn, const uint32_t *node_ids,
     uint32_t count)
 {
-	char text[IGNORE_TEXT_BYTES] = "";
-	size_t at = 0;
+	struct text text = TEXT_NEW(IGNORE_TEXT_BYTES);
 
 	for (uint32_t i = 0; i < count; i++)
-		at += (size_t) snprintf(text + at, sizeof text - at, " %" PRIu32, node_ids[i]);
+		text_add(&text, " %" PRIu32, node_ids[i]);
 	if (count == 0)
 		cfg->ops->log(cfg->host, LOG_NOTICE,
 		    "No node is ignored any longer, by command of pid %d (uid %u)",
 		    (int) cfg->ops->conn_pid(conn), (unsigned int) cfg->ops->conn_uid(conn));
 	else
 		cfg->ops->log(cfg->host, LOG_NOTICE,
-		    "Ignoring nodes%s from now on, by command of pid %d (uid %u)", text,
+		    "Ignoring nodes%s from now on, by command of pid %d (uid %u)", text.str,
 		    (int) cfg->ops->conn_pid(conn), (unsigned int) cfg->ops->conn_uid(conn));
 }
 
 static void
-call_ignore(const struct cfg *cfg, struct cs_conn *conn, const struct cs_request *request)
+call_ignore(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	struct cfg_wire_ignore head;
 	uint32_t node_ids[CFG_WIRE_IGNORE_MAX] = { 0 };
-	int r;
+	const size_t len = request->len - sizeof head;
+	int r = -EINVAL;
 
-	if (!cfg->ops->conn_may_change(cfg->host, conn)) {
-		cfg_reply(cfg, conn, CS_ERR_ACCESS);
-		return;
-	}
-	if (request->len < sizeof head) {
-		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
-		return;
-	}
 	memcpy(&head, request->data, sizeof head);
-	if (head.count > CFG_WIRE_IGNORE_MAX
-	    || request->len != sizeof head + head.count * sizeof node_ids[0]) {
-		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
-		return;
+	if (head.count <= CFG_WIRE_IGNORE_MAX && len == head.count * sizeof node_ids[0]) {
+		memcpy(node_ids, (const uint8_t *) request->data + sizeof head, len);
+		r = cfg->ops->ignore(cfg->host, node_ids, head.count);
 	}
-	if (head.count > 0)
-		memcpy(node_ids, (const uint8_t *) request->data + sizeof head,
-		    head.count * sizeof node_ids[0]);
-	r = cfg->ops->ignore(cfg->host, node_ids, head.count);
-	if (r < 0) {
-		cfg_reply(cfg, conn, cfg_error(r));
-		return;
-	}
-	ignore_log(cfg, conn, node_ids, head.count);
-	cfg_reply(cfg, conn, CS_OK);
+	if (r == 0)
+		ignore_log(cfg, client->conn, node_ids, head.count);
+	cfg_reply(cfg, client->conn, cfg_error(r));
 }
 
-/* Carry out a command of the daemon for a client that may give it. */
 static void
-call_command(const struct cfg *cfg, struct cs_conn *conn, enum cs_command command,
-    const struct cs_request *request)
+call_reopen(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
-	if (!cfg->ops->conn_may_change(cfg->host, conn))
-		cfg_reply(cfg, conn, CS_ERR_ACCESS);
-	else
-		cfg_reply(cfg, conn, cfg_error(cfg->ops->command(cfg->host, command, request->data,
-		    request->len)));
+	int r = cfg->ops->command(cfg->host, CS_COMMAND_REOPEN_LOGS, NULL, 0);
+
+	(void) request;
+	cfg_reply(cfg, client->conn, cfg_error(r));
 }
 
 /* This engine receives the commands to load engines, so it must stay loaded. */
 static void
-call_unload(const struct cfg *cfg, struct cs_conn *conn, const struct cs_request *request)
+call_service(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
+	const bool loads = request->function == CFG_CALL_LOAD;
 	const char *own = cs_engine_descriptor.name;
 
-	if (request->len != strlen(own) || memcmp(request->data, own, request->len) != 0) {
-		call_command(cfg, conn, CS_COMMAND_UNLOAD, request);
+	if (loads || request->len != strlen(own) || memcmp(request->data, own, request->len) != 0) {
+		cfg_reply(cfg, client->conn, cfg_error(cfg->ops->command(cfg->host,
+		    loads ? CS_COMMAND_LOAD : CS_COMMAND_UNLOAD, request->data, request->len)));
 		return;
 	}
 	cfg->ops->log(cfg->host, LOG_WARNING, "engine %s is not unloaded: it receives the "
 	    "commands to load engines, so it could not be loaded again.", own);
-	cfg_reply(cfg, conn, CS_ERR_ACCESS);
+	cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
 }
+
+/* A handler runs after the length of the request and the client's rights were checked. */
+static const struct call {
+	void (*handle)(struct cfg *, struct cfg_client *, const struct cs_request *);
+	enum { ANYBODY, ADMIN } who;	/* ADMIN: a client with the right to change */
+	size_t head_bytes, tail_bytes_max;	/* of the request */
+} calls[] = {
+	[CFG_CALL_LOCAL] = { call_local, ANYBODY, 0, SIZE_MAX },
+	[CFG_CALL_NODES] = { call_nodes, ANYBODY, sizeof(struct cfg_wire_from), 0 },
+	[CFG_CALL_LINKS] = { call_links, ANYBODY, sizeof(struct cfg_wire_range), 0 },
+	[CFG_CALL_TRACK] = { cfg_request_track, ANYBODY, sizeof(struct cfg_wire_flags), 0 },
+	[CFG_CALL_ANSWER] = { cfg_request_answer, ANYBODY, sizeof(struct cfg_wire_flags), 0 },
+	[CFG_CALL_SHUTDOWN] = { cfg_request_shutdown, ADMIN, sizeof(struct cfg_wire_flags), 0 },
+	[CFG_CALL_KILL] = { cfg_request_kill, ADMIN, sizeof(struct cfg_wire_kill),
+	    CFG_WIRE_REASON_MAX },
+	[CFG_CALL_IGNORE] = { call_ignore, ADMIN, sizeof(struct cfg_wire_ignore), SIZE_MAX },
+	[CFG_CALL_REOPEN_LOGS] = { call_reopen, ADMIN, 0, SIZE_MAX },
+	[CFG_CALL_LOAD] = { call_service, ADMIN, 0, SIZE_MAX },
+	[CFG_CALL_UNLOAD] = { call_service, ADMIN, 0, SIZE_MAX },
+	[CFG_CALL_RELOAD] = { cfg_request_reload, ADMIN, 0, SIZE_MAX },
+};
 
 static void
 cfg_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
 {
-	static const struct cs_request nothing;
 	struct cfg *cfg = instance;
-	struct cfg_client *client = cfg->ops->conn_private(conn);
+	const struct call *call = request->function < sizeof calls / sizeof calls[0]
+	    ? &calls[request->function] : NULL;
 
-	switch (request->function) {
-	case CFG_CALL_LOCAL:
-		call_local(cfg, conn);
-		return;
-	case CFG_CALL_NODES:
-		call_nodes(cfg, conn, request);
-		return;
-	case CFG_CALL_LINKS:
-		call_links(cfg, conn, request);
-		return;
-	case CFG_CALL_IGNORE:
-		call_ignore(cfg, conn, request);
-		return;
-	case CFG_CALL_REOPEN_LOGS:
-		call_command(cfg, conn, CS_COMMAND_REOPEN_LOGS, &nothing);
-		return;
-	case CFG_CALL_TRACK:
-		cfg_request_track(cfg, client, request);
-		return;
-	case CFG_CALL_SHUTDOWN:
-		cfg_request_shutdown(cfg, client, request);
-		return;
-	case CFG_CALL_ANSWER:
-		cfg_request_answer(cfg, client, request);
-		return;
-	case CFG_CALL_KILL:
-		cfg_request_kill(cfg, client, request);
-		return;
-	case CFG_CALL_LOAD:
-		call_command(cfg, conn, CS_COMMAND_LOAD, request);
-		return;
-	case CFG_CALL_UNLOAD:
-		call_unload(cfg, conn, request);
-		return;
-	case CFG_CALL_RELOAD:
-		cfg_request_reload(cfg, client);
-		return;
-	default:	/* tidy: open set: the number is the client's */
+	if (call == NULL || call->handle == NULL)
 		cfg_reply(cfg, conn, CS_ERR_NOT_SUPPORTED);
+	else if (call->who == ADMIN && !cfg->ops->conn_may_change(cfg->host, conn))
+		cfg_reply(cfg, conn, CS_ERR_ACCESS);
+	else if (request->len < call->head_bytes
+	    || request->len - call->head_bytes > call->tail_bytes_max)
+		cfg_reply(cfg, conn, CS_ERR_INVALID_PARAM);
+	else
+		call->handle(cfg, cfg->ops->conn_private(conn), request);
+}
+
+static void
+cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
+{
+	struct cfg *cfg = instance;
+	struct buf_reader in = buf_reader(data, len);
+	uint8_t type = buf_get_u8(&in);
+
+	(void) incarnation;
+	if (type == CFG_MESSAGE_KILL) {
+		cfg_kill_take(cfg, node_id, &in);
 		return;
 	}
+	if (type == 0 || type >= CFG_MESSAGE_COUNT) {
+		cfg->ops->log(cfg->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
+		    " is of a later version, ignoring it", len, node_id);
+		return;
+	}
+	if (buf_get_u64(&in) != cfg->ring_seq || !buf_reader_ok(&in) || cfg->ring_seq == 0)
+		return;
+	if (type == CFG_MESSAGE_ASK)
+		cfg_ask_take(cfg, node_id, &in);
+	else if (type == CFG_MESSAGE_VOTE)
+		cfg_vote_take(cfg, node_id, &in);
+	else if (type == CFG_MESSAGE_HASH)
+		cfg_hash_take(cfg, node_id, &in);
+	else if (type == CFG_MESSAGE_SWITCHED)
+		cfg_switched_take(cfg);
+	else if (type == CFG_MESSAGE_LIST)
+		cfg_list_take(cfg, node_id, &in);
+	else
+		cfg_difference_take(cfg, node_id, &in);
 }
 
 static void
@@ -373,47 +339,31 @@ cfg_confchg(void *instance, const struct cs_configuration *configuration)
 	cfg_reload_abort(cfg);
 }
 
-void
-cfg_timer_set(struct cfg *cfg)
+static void
+cfg_room(void *instance)
 {
-	const uint64_t times[] = {
-		cfg->shutdown_ns, cfg->reload.expire_ns, cfg->reload.leave_ns, cfg->reload.look_ns,
-		cfg->reload.late.again_ns,
-	};
-	uint64_t at_ns = 0;
-
-	for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-		if (times[i] != 0 && (at_ns == 0 || times[i] < at_ns))
-			at_ns = times[i];
-	}
-	cfg->ops->timer(cfg->host, at_ns);
+	cfg_key_settle(instance);
+	if (cfg_unsent_send(instance))
+		cfg_compare_send(instance);
 }
 
 static void
 cfg_expire(void *instance)
 {
+	static void (*const on_timer[CFG_TIMERS])(struct cfg *cfg) = {
+		[CFG_TIMER_SHUTDOWN] = cfg_shutdown_expire, [CFG_TIMER_STATE] = cfg_reload_expire,
+		[CFG_TIMER_LEAVE] = cfg_reload_leave, [CFG_TIMER_OUTDATED] = cfg_outdated_look,
+	};
 	struct cfg *cfg = instance;
-	uint64_t now_ns = cfg->ops->now_ns(cfg->host);
+	const uint64_t now_ns = cfg->ops->now_ns(cfg->host);
 
-	if (cfg->shutdown_ns != 0 && cfg->shutdown_ns <= now_ns) {
-		cfg->shutdown_ns = 0;
-		cfg_shutdown_expire(cfg);
+	for (size_t i = 0; i < CFG_TIMERS; i++) {
+		if (cfg->due_ns[i] != 0 && cfg->due_ns[i] <= now_ns) {
+			cfg->due_ns[i] = 0;
+			on_timer[i](cfg);
+		}
 	}
-	if (cfg->reload.expire_ns != 0 && cfg->reload.expire_ns <= now_ns) {
-		cfg->reload.expire_ns = 0;
-		cfg_reload_expire(cfg);
-	}
-	if (cfg->reload.late.again_ns != 0 && cfg->reload.late.again_ns <= now_ns) {
-		cfg->reload.late.again_ns = 0;
-		cfg_reload_read_again(cfg);
-	}
-	if (cfg->reload.leave_ns != 0 && cfg->reload.leave_ns <= now_ns) {
-		cfg->reload.leave_ns = 0;
-		cfg_reload_leave(cfg);
-	}
-	if (cfg->reload.look_ns != 0 && cfg->reload.look_ns <= now_ns)
-		cfg_outdated_look(cfg);
-	cfg_timer_set(cfg);
+	cfg_timers_arm(cfg);
 }
 
 const struct cs_engine cs_engine_descriptor = {

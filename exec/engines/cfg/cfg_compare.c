@@ -4,7 +4,7 @@
  * Nodes may have started with different configuration files.  After each change of the ring, the
  * members compare hashes of what must be equal (HASH).  If these differ, the lowest node of the
  * largest group sends its settings (LIST), and each node that has others answers with the
- * difference (DIFFERENCE), which all nodes log.  If that node may be behind NAT (cfg_nat.c), a
+ * difference (DIFFERENCE), which all nodes log.  If that node may be behind NAT (cfg_judge.c), a
  * second one sends its settings too, which show the public addresses of the first.
  *
  * HASH also brings the number that the administrator gave to the configuration, which programs see.
@@ -15,10 +15,11 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/hash.h"
 #include "exec/base/text.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
-#define SAY_AGAIN_NS	UINT64_C(60000000000)	/* the same line, in a ring that changes often */
+#define SAY_AGAIN_NS	(60 * SEC_NS)	/* the same line, in a ring that changes often */
 
 static bool
 takes_part(const struct cfg *cfg, size_t at)
@@ -81,14 +82,14 @@ cfg_compare_send(struct cfg *cfg)
 	struct buf_writer out = buf_writer(body, sizeof body);
 	size_t count = 0;
 
-	if (cfg->compare.told || cfg->ring_seq == 0 || !cfg->ops->is_active(cfg->host))
+	if (cfg->compare.told || !cfg_ring_runs(cfg))
 		return;
 	cfg->compare.told = true;
 	for (size_t i = 0; i < cfg->member_count; i++)
 		count += takes_part(cfg, i);
 	if (count < 2)
 		return;
-	buf_put_u64(&out, cfg_list_hash(cfg->ops->config_common(cfg->host)));
+	buf_put_u64(&out, hash_text(cfg->ops->config_common(cfg->host)));
 	buf_put_u64(&out, own_version(cfg));
 	cfg_send(cfg, CFG_MESSAGE_HASH, body, sizeof body, "");
 }
@@ -180,41 +181,22 @@ cfg_list_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	const bool is_first = !cfg->compare.has_list, hidden = may_be_hidden(cfg, from);
 	uint8_t body[4];
 	struct buf_writer out = buf_writer(body, sizeof body);
-	char text[CFG_TEXT_MAX], *sent, *theirs;
+	struct cfg_pair pair = { ours, .their_id = from, .hidden = { own_id, hidden ? from : 0 } };
+	char text[CFG_TEXT_MAX], *theirs;
 
 	cfg->compare.has_list = true;
 	if (cfg->compare.done || from == own_id)
 		return;
-	sent = strndup((const char *) in->at, in->left);
-	theirs = sent == NULL ? NULL : cfg_nat_align(cfg, ours, sent, hidden ? from : 0,
-	    /* in_reload= */ false);
-	free(sent);
+	pair.theirs = theirs = strndup((const char *) in->at, in->left);
 	if (theirs == NULL)
 		return;
 	buf_put_u32(&out, from);
-	if (cfg_list_differs(ours, theirs, from, text))
+	if (cfg_judge_differs(&pair, text))
 		cfg_send(cfg, CFG_MESSAGE_DIFFERENCE, body, sizeof body, text);
 	else if (is_first && hidden && cfg->member_count > 2
 	    && cfg->member[cfg->member[0].node_id == from].node_id == own_id)
 		cfg_send(cfg, CFG_MESSAGE_LIST, "", 0, ours);
 	free(theirs);
-}
-
-/* Was this line logged a short time ago? */
-static bool
-was_said(struct cfg *cfg, uint64_t hash)
-{
-	struct cfg_compare *compare = &cfg->compare;
-	uint64_t now_ns = cfg->ops->now_ns(cfg->host);
-
-	for (size_t i = 0; i < CS_ENGINE_MEMBERS_MAX; i++)
-		if (compare->said[i] == hash && compare->said_ns[i] != 0
-		    && now_ns - compare->said_ns[i] < SAY_AGAIN_NS)
-			return true;
-	compare->said[compare->said_next] = hash;
-	compare->said_ns[compare->said_next] = now_ns;
-	compare->said_next = (compare->said_next + 1) % CS_ENGINE_MEMBERS_MAX;
-	return false;
 }
 
 void
@@ -226,7 +208,8 @@ cfg_difference_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	if (!buf_reader_ok(in) || cfg->compare.done)
 		return;
 	(void) text_escape(TEXT_LINE, (const char *) in->at, in->left, text, sizeof text);
-	if (was_said(cfg, cfg_list_hash(text) ^ from))
+	if (!limiter_due(limiter_of(cfg->compare.said, CS_ENGINE_MEMBERS_MAX,
+	    hash_text(text) ^ from), cfg->ops->now_ns(cfg->host), SAY_AGAIN_NS))
 		return;
 	cfg->ops->log(cfg->host, LOG_WARNING, "Node %" PRIu32 " has another configuration than "
 	    "node %" PRIu32 ": %s.  Make corosync.conf equal on all nodes, then use "

@@ -10,8 +10,11 @@
 #include <corosync/corotypes.h>
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/cfg_wire.h>
+#include <corosync/util/text.h>
+#include <corosync/util/units.h>
 
 #include "exec/base/buf.h"
+#include "exec/base/limiter.h"
 #include "exec/engines/cfg/cfg_list.h"
 #include "exec/engines/cfg/cfg_round.h"
 
@@ -43,11 +46,24 @@ struct cfg_client {
 	bool asked;			/* it was asked and has not answered yet */
 };
 
+enum cfg_timer {
+	CFG_TIMER_SHUTDOWN,		/* the time for the answers of clients is over */
+	CFG_TIMER_STATE,		/* the deadline of the reload's state */
+	CFG_TIMER_LEAVE,		/* this node was removed from the list, and leaves */
+	CFG_TIMER_OUTDATED,		/* runs while the others keep this node out */
+	CFG_TIMERS
+};
+#define CFG_NEVER	UINT64_MAX
+
 enum cfg_reload_state {
 	CFG_RELOAD_IDLE,
-	CFG_RELOAD_ASKING,		/* this node reads its file before it asks the others */
-	CFG_RELOAD_VOTING,		/* a member has asked */
-	CFG_RELOAD_SWITCHED,		/* other members may still send with the old key */
+	CFG_RELOAD_LOOKING,	/* reads the file, to see whether it has a reason to ask */
+	CFG_RELOAD_READING,	/* reads the file, to vote if a round is open and else to ask */
+	CFG_RELOAD_PAUSED,	/* the file is late, and is read again soon */
+	CFG_RELOAD_ASKED,	/* waits for its own request in the order of messages */
+	CFG_RELOAD_COLLECTING,	/* has asked, and votes after all others */
+	CFG_RELOAD_VOTED,
+	CFG_RELOAD_SWITCHED,	/* other members may still send with the old key */
 };
 
 /* Nodes of 0.1.0 take all but CFG_VOTE_YES as a refusal. */
@@ -55,12 +71,10 @@ enum cfg_vote {
 	CFG_VOTE_NO = 0,		/* the text says why */
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
 	CFG_VOTE_NEWER = 2,		/* no, because the file of the asking node is late */
-	CFG_VOTE_LATER,			/* is never sent */
 };
 
 struct cfg_late {			/* this node waits for its file */
 	uint64_t until_ns;		/* 0: it has not waited in this request */
-	uint64_t again_ns;		/* when it reads the file next; 0: not planned */
 	uint64_t asked, seen;		/* hashes of the lists that it sent and read last */
 	char why[CFG_TEXT_MAX + 32];	/* the answer if no other file comes */
 };
@@ -79,14 +93,9 @@ struct cfg_reload {
 	struct cfg_round round;
 	struct cfg_client *caller;	/* it waits for the result; NULL: none does */
 	uint64_t number;		/* of this node's last request */
-	char *theirs;			/* the asking node's list, while this node reads its file */
-	bool owes_vote;			/* this node has asked, and votes after all others */
+	char *theirs;			/* the list of another node that has asked; or NULL */
 	bool leaves;			/* this node is not in the new node list */
-	uint64_t leave_ns;		/* this node was removed and leaves then; 0: it stays */
-	uint64_t expire_ns;		/* the file must have been read; 0: it is not being read */
-	uint64_t look_ns;	/* an outdated node reads its file again; 0: it is current */
-	bool looks;			/* that is why it reads the file now */
-	uint64_t look_said;		/* hash of the last error that it has logged */
+	uint64_t look_said;		/* hash of the last error that a look has logged */
 	bool key_is_new;		/* in the file that was read last */
 	bool has_two_keys;
 	size_t switched_count;
@@ -100,9 +109,7 @@ struct cfg_compare {
 	bool has_list;			/* a member has sent its list in this ring */
 	bool heard[CS_ENGINE_MEMBERS_MAX];
 	uint64_t hash[CS_ENGINE_MEMBERS_MAX];	/* in the order of cfg.member */
-	uint64_t said[CS_ENGINE_MEMBERS_MAX];	/* hashes of the last lines in the log */
-	uint64_t said_ns[CS_ENGINE_MEMBERS_MAX];
-	size_t said_next;
+	struct limiter said[CS_ENGINE_MEMBERS_MAX];	/* by the hash of a difference */
 };
 
 struct cfg_unsent {			/* a message that multicast() did not accept yet */
@@ -119,7 +126,7 @@ struct cfg {
 	struct cfg_client *requester;
 	uint32_t shutdown_flags;	/* of that request */
 	uint32_t shutdown_ms;		/* time that the clients have for their answers */
-	uint64_t shutdown_ns;		/* when it is over; 0: no client is asked */
+	uint64_t due_ns[CFG_TIMERS];	/* 0: the timer does not run */
 	struct cfg_reload reload;
 	struct cfg_remarks remarks;
 	struct cfg_compare compare;
@@ -137,68 +144,47 @@ struct cfg {
 	} links;			/* the same */
 };
 
+/* cfg_message.c */
 void cfg_reply(const struct cfg *cfg, struct cs_conn *conn, cs_error_t error);
 /* Returns the error code of libcfg for an -errno of the daemon. */
 cs_error_t cfg_error(int r);
-
-/* Set the engine's one timer to what comes first. */
-void cfg_timer_set(struct cfg *cfg);
-
-/* cfg_message.c */
+void cfg_timer_set(struct cfg *cfg, enum cfg_timer timer, uint64_t after_ns);	/* or CFG_NEVER */
+void cfg_timers_arm(const struct cfg *cfg);	/* the engine has only one timer of the daemon */
+/* An empty text removes the key. */
+void cfg_text_store(const struct cfg *cfg, const char *key, const char *text);
+/* Whether the ring takes messages, and the versions of its members are known. */
+bool cfg_ring_runs(const struct cfg *cfg);
+/* A member whose engine is older than that version, or 0. */
+uint32_t cfg_older_member(const struct cfg *cfg, uint16_t version);
 /* Send a message of this ring, soon.  `body` is encoded already; `text` may be "". */
 void cfg_send(struct cfg *cfg, enum cfg_message type, const void *body, size_t len,
     const char *text);
-void cfg_room(void *instance);
+bool cfg_unsent_send(struct cfg *cfg);		/* false: some still wait */
 void cfg_unsent_drop(struct cfg *cfg);
-void cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data,
-    size_t len);
 
 /* cfg_reload.c */
-void cfg_request_reload(struct cfg *cfg, struct cfg_client *client);
+void cfg_request_reload(struct cfg *cfg, struct cfg_client *client,
+    const struct cs_request *request);
 void cfg_config_was_read(void *instance, const struct cs_config_file *file);
 void cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
 void cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in);
-/* Nothing is being read or voted on any more.  The client gets the result. */
-void cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why);
+void cfg_switched_take(struct cfg *cfg);
 /* The ring has ended. */
 void cfg_reload_abort(struct cfg *cfg);
 void cfg_reload_expire(struct cfg *cfg);
-void cfg_reload_read_again(struct cfg *cfg);
 void cfg_reload_leave(struct cfg *cfg);
 void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
 void cfg_outdated_look(struct cfg *cfg);
-void cfg_reload_close(struct cfg *cfg, const struct cfg_client *client);
 
 /* cfg_key.c */
 /* Whether the list changes the secret key, and that is not possible with these members. */
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
 bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
-void cfg_key_switched(struct cfg *cfg);
-void cfg_switched_take(struct cfg *cfg);
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
-void cfg_key_refused(struct cfg *cfg);
-
-/* cfg_late.c */
-/* How a member votes with this file.  `why` has its error, or gets the difference. */
-enum cfg_vote cfg_late_judge(struct cfg *cfg, const struct cs_config_file *file,
-    char why[CFG_TEXT_MAX]);
-/* After CFG_VOTE_NEWER.  True: this node has asked, and waits for its file now. */
-bool cfg_late_begin(struct cfg *cfg, const char *why);
-/* The asking node has read its file.  True: it waits on, or has given up. */
-bool cfg_late_holds(struct cfg *cfg, const struct cs_config_file *file);
-
-/* cfg_nat.c: the caller frees these texts.  NULL: there is no memory. */
-char *cfg_nat_ask(const struct cfg *cfg, const char *list);
-/* The line `head`, and the addresses that the list has for that node. */
-char *cfg_nat_view(const char *head, const char *list, uint32_t node_id);
-/* Their list, with our addresses where NAT explains the difference. */
-char *cfg_nat_align(const struct cfg *cfg, const char *ours, const char *theirs, uint32_t their_id,
-    bool in_reload);
 
 /* cfg_remarks.c */
 void cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file);
 void cfg_remarks_take(struct cfg *cfg, uint32_t from, const struct buf_reader *in);
-void cfg_remarks_show(const struct cfg *cfg);	/* the reload is applied */
 void cfg_remarks_clear(struct cfg *cfg);
 
 /* cfg_compare.c */

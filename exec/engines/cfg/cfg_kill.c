@@ -53,18 +53,10 @@ void
 cfg_request_kill(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
 {
 	struct cfg_wire_kill head;
-	cs_error_t error = CS_ERR_INVALID_PARAM;
 
-	if (!cfg->ops->conn_may_change(cfg->host, client->conn)) {
-		cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
-		return;
-	}
-	if (request->len >= sizeof head && request->len <= sizeof head + CFG_WIRE_REASON_MAX) {
-		memcpy(&head, request->data, sizeof head);
-		error = kill_send(cfg, head.node_id, (const uint8_t *) request->data + sizeof head,
-		    request->len - sizeof head);
-	}
-	cfg_reply(cfg, client->conn, error);
+	memcpy(&head, request->data, sizeof head);
+	cfg_reply(cfg, client->conn, kill_send(cfg, head.node_id,
+	    (const uint8_t *) request->data + sizeof head, request->len - sizeof head));
 }
 
 /* A user wrote the reason, so line ends in it are replaced before it is logged. */

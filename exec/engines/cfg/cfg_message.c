@@ -1,17 +1,94 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Messages between the nodes (enum cfg_message in cfg_engine.h).
+ * What the parts of the engine ask of the daemon: replies, timers, keys, and messages to the other
+ * nodes.  This file calls no other part.
  */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <syslog.h>
 
 #include "exec/engines/cfg/cfg_engine.h"
 
 #define HEAD_BYTES	9u		/* type and ring */
+
+void
+cfg_reply(const struct cfg *cfg, struct cs_conn *conn, cs_error_t error)
+{
+	const struct cfg_wire_reply reply = { .error = (uint32_t) error };
+
+	cfg->ops->reply(cfg->host, conn, &reply, sizeof reply);
+}
+
+cs_error_t
+cfg_error(int r)
+{
+	switch (r) {
+	case 0:
+		return CS_OK;
+	case -EAGAIN:
+		return CS_ERR_TRY_AGAIN;
+	case -EOPNOTSUPP:
+		return CS_ERR_NOT_SUPPORTED;
+	case -ENOENT:
+		return CS_ERR_NOT_EXIST;
+	case -EEXIST:
+		return CS_ERR_EXIST;
+	case -EBUSY:
+		return CS_ERR_BUSY;
+	case -EINVAL:
+		return CS_ERR_INVALID_PARAM;
+	case -ENOMEM:
+		return CS_ERR_NO_MEMORY;
+	default:	/* tidy: open set */
+		return CS_ERR_FAILED_OPERATION;
+	}
+}
+
+void
+cfg_timers_arm(const struct cfg *cfg)
+{
+	uint64_t at_ns = 0;
+
+	for (size_t i = 0; i < CFG_TIMERS; i++)
+		if (cfg->due_ns[i] != 0 && (at_ns == 0 || cfg->due_ns[i] < at_ns))
+			at_ns = cfg->due_ns[i];
+	cfg->ops->timer(cfg->host, at_ns);
+}
+
+void
+cfg_timer_set(struct cfg *cfg, enum cfg_timer timer, uint64_t after_ns)
+{
+	cfg->due_ns[timer] = after_ns == CFG_NEVER ? 0 : cfg->ops->now_ns(cfg->host) + after_ns;
+	cfg_timers_arm(cfg);
+}
+
+void
+cfg_text_store(const struct cfg *cfg, const char *key, const char *text)
+{
+	const struct cs_store_ops *store = cfg->ops->store(cfg->host);
+	const struct cs_value value = { CS_VALUE_STRING, text, strlen(text) + 1 };
+
+	if (text[0] == '\0')
+		(void) store->remove(cfg->host, NULL, key);
+	else
+		(void) store->set(cfg->host, NULL, key, &value);
+}
+
+bool
+cfg_ring_runs(const struct cfg *cfg)
+{
+	return cfg->ring_seq != 0 && cfg->ops->is_active(cfg->host);
+}
+
+uint32_t
+cfg_older_member(const struct cfg *cfg, uint16_t version)
+{
+	for (size_t i = 0; i < cfg->member_count; i++)
+		if (cfg->ops->peer_version(cfg->host, cfg->member[i].node_id) < version)
+			return cfg->member[i].node_id;
+	return 0;
+}
 
 static enum cs_guarantee
 guarantee_of(const struct cfg *cfg, size_t type)
@@ -62,12 +139,9 @@ cfg_unsent_drop(struct cfg *cfg)
 	}
 }
 
-void
-cfg_room(void *instance)
+bool
+cfg_unsent_send(struct cfg *cfg)
 {
-	struct cfg *cfg = instance;
-
-	cfg_key_settle(cfg);
 	for (size_t i = 0; i < CFG_MESSAGE_COUNT; i++) {
 		struct cfg_unsent *unsent = &cfg->unsent[i];
 		const struct iovec iov = { unsent->data, unsent->len };
@@ -75,42 +149,9 @@ cfg_room(void *instance)
 		if (unsent->data == NULL)
 			continue;
 		if (cfg->ops->multicast(cfg->host, guarantee_of(cfg, i), &iov, 1) == -EAGAIN)
-			return;
+			return false;
 		free(unsent->data);
 		unsent->data = NULL;
 	}
-	cfg_compare_send(cfg);
-}
-
-void
-cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *data, size_t len)
-{
-	struct cfg *cfg = instance;
-	struct buf_reader in = buf_reader(data, len);
-	uint8_t type = buf_get_u8(&in);
-
-	(void) incarnation;
-	if (type == CFG_MESSAGE_KILL) {
-		cfg_kill_take(cfg, node_id, &in);
-		return;
-	}
-	if (type == 0 || type >= CFG_MESSAGE_COUNT) {
-		cfg->ops->log(cfg->host, LOG_DEBUG, "Message of %zu bytes from node %" PRIu32
-		    " is of a later version, ignoring it", len, node_id);
-		return;
-	}
-	if (buf_get_u64(&in) != cfg->ring_seq || !buf_reader_ok(&in) || cfg->ring_seq == 0)
-		return;
-	if (type == CFG_MESSAGE_ASK)
-		cfg_ask_take(cfg, node_id, &in);
-	else if (type == CFG_MESSAGE_VOTE)
-		cfg_vote_take(cfg, node_id, &in);
-	else if (type == CFG_MESSAGE_HASH)
-		cfg_hash_take(cfg, node_id, &in);
-	else if (type == CFG_MESSAGE_SWITCHED)
-		cfg_switched_take(cfg);
-	else if (type == CFG_MESSAGE_LIST)
-		cfg_list_take(cfg, node_id, &in);
-	else
-		cfg_difference_take(cfg, node_id, &in);
+	return true;
 }

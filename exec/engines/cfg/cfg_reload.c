@@ -11,8 +11,18 @@
  *	3. The asking node votes last, and that decides (cfg_round.h).  When the ring changes
  *	   before it, the request ends.
  *
- * A node that the others keep out because of its old file reloads by itself when it has a newer
- * one.
+ *	asking node	IDLE -> READING or LOOKING -> ASKED -> COLLECTING -> VOTED -> IDLE
+ *	other member	IDLE -> READING -> VOTED -> IDLE
+ *
+ * With a new secret key, SWITCHED comes before the end (cfg_key.c).  Only state_enter() changes the
+ * state, and each state has at most one deadline.  A node has three reasons to read its file again:
+ *
+ *	late	  Tools copy the files and ask for one reload, which may come before the last copy.
+ *		  A member goes between PAUSED and READING for some seconds before it votes.  If the
+ *		  file of the asking node is late, a vote says so and ends the round.  That node
+ *		  then waits in the same way, and asks again when its file has changed.
+ *	outdated  The others keep it out.  It is LOOKING until it has a newer file, and then asks.
+ *	new key	  It hears frames with another key.  It is LOOKING whether its file has that key.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -21,210 +31,65 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/assert.h"
+#include "exec/base/hash.h"
 #include "exec/base/text.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
 /* A removed node stays for a moment, because its vote may be needed to change who votes.  The
  * others wait a little longer for it. */
-#define LEAVE_NS	UINT64_C(150000000)
-#define READ_NS		UINT64_C(10000000000)	/* for the file and the names in it */
-#define LOOK_NS		UINT64_C(500000000)	/* between two readings of an outdated file */
-#define STATUS_KEY	"config.reload_status"
-#define WHY_KEY		"config.reload_error_message"
+#define LEAVE_NS	(150 * MS_NS)
+#define READ_NS		(10 * SEC_NS)	/* for the file and the names in it */
+#define LATE_NS		(5 * SEC_NS)	/* for a late file */
+#define PAUSE_NS	(200 * MS_NS)	/* between two readings of it */
+#define LOOK_NS		(500 * MS_NS)	/* between two readings of an outdated file */
+#define REFUSED_NS	(10 * SEC_NS)	/* until frames with another key are a reason again */
+#define TOKEN_KEY	"totem.token"
 
-/* --- the result ------------------------------------------------------------------------------ */
+/* --- steps that several states share --------------------------------------------------------- */
 
-/* Tools of the 3.x generation look for these keys. */
 static void
-result_store(const struct cfg *cfg, cs_error_t error, const char *why)
+state_enter(struct cfg *cfg, enum cfg_reload_state state)
 {
-	const struct cs_store_ops *store = cfg->ops->store(cfg->host);
-	int32_t status = (int32_t) error;
-	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
-	const struct cs_value text = { CS_VALUE_STRING, why, strlen(why) + 1 };
+	const bool reads = state == CFG_RELOAD_READING || state == CFG_RELOAD_LOOKING;
 
-	(void) store->set(cfg->host, NULL, STATUS_KEY, &number);
-	if (why[0] == '\0')
-		(void) store->remove(cfg->host, NULL, WHY_KEY);
-	else
-		(void) store->set(cfg->host, NULL, WHY_KEY, &text);
+	cs_assert(cfg->reload.round.open
+	    || (state != CFG_RELOAD_COLLECTING && state != CFG_RELOAD_VOTED));
+	cfg->reload.state = state;
+	cfg_timer_set(cfg, CFG_TIMER_STATE, reads ? READ_NS
+	    : state == CFG_RELOAD_PAUSED ? PAUSE_NS : CFG_NEVER);
 }
 
-void
-cfg_reload_end(struct cfg *cfg, cs_error_t error, const char *why)
+/* The client gets the result.  Tools of the 3.x generation look for it in these keys. */
+static void
+request_end(struct cfg *cfg, cs_error_t error, const char *why)
 {
 	struct cfg_reload *reload = &cfg->reload;
 	const struct cfg_client *caller = reload->caller;
+	const int32_t status = (int32_t) error;
+	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
 
-	reload->state = CFG_RELOAD_IDLE;
+	state_enter(cfg, CFG_RELOAD_IDLE);
 	reload->caller = NULL;
-	reload->looks = false;
 	free(reload->theirs);
 	reload->theirs = NULL;
-	reload->expire_ns = reload->late.until_ns = reload->late.again_ns = 0;
+	reload->late.until_ns = 0;
 	cfg_remarks_clear(cfg);
-	cfg_timer_set(cfg);
 	cfg_key_settle(cfg);
-	result_store(cfg, error, why);
+	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
+	cfg_text_store(cfg, "config.reload_error_message", why);
 	if (caller != NULL)
 		cfg_reply(cfg, caller->conn, error);
 }
 
-/* --- asking ---------------------------------------------------------------------------------- */
-
-/* A member whose version takes no part; 0: there is none. */
-static uint32_t
-old_member(const struct cfg *cfg)
-{
-	for (size_t i = 0; i < cfg->member_count; i++)
-		if (cfg->ops->peer_version(cfg->host, cfg->member[i].node_id) < CFG_VERSION_RELOAD)
-			return cfg->member[i].node_id;
-	return 0;
-}
-
-/* 0 or -errno. */
-static int
-file_read(struct cfg *cfg)
-{
-	int r = cfg->ops->config_read(cfg->host);
-
-	cfg->reload.expire_ns = r < 0 ? 0 : cfg->ops->now_ns(cfg->host) + READ_NS;
-	cfg_timer_set(cfg);
-	return r;
-}
-
-static const char *
-read_error(int r)
-{
-	return r == -EBUSY ? "earlier attempts to read the configuration file still wait for it, "
-	    "or for the name of a user or group" : strerror(-r);
-}
-
-void
-cfg_request_reload(struct cfg *cfg, struct cfg_client *client)
-{
-	struct cfg_reload *reload = &cfg->reload;
-	char why[CFG_TEXT_MAX];
-	uint32_t old;
-	int r;
-
-	if (!cfg->ops->conn_may_change(cfg->host, client->conn)) {
-		cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
-		return;
-	}
-	if ((reload->state != CFG_RELOAD_IDLE && !reload->looks) || cfg->ring_seq == 0
-	    || !cfg->ops->is_active(cfg->host)) {
-		cfg_reply(cfg, client->conn, CS_ERR_TRY_AGAIN);
-		return;
-	}
-	reload->looks = false;
-	reload->caller = client;
-	old = old_member(cfg);
-	if (old != 0) {
-		(void) snprintf(why, sizeof why, "node %" PRIu32 " runs an older version, which "
-		    "cannot reload its configuration: update it first", old);
-		cfg_reload_end(cfg, CS_ERR_NOT_SUPPORTED, why);
-		return;
-	}
-	r = file_read(cfg);
-	if (r < 0) {
-		(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s",
-		    cfg->ops->node_id(cfg->host), read_error(r));
-		cfg_reload_end(cfg, cfg_error(r), why);
-		return;
-	}
-	reload->state = CFG_RELOAD_ASKING;
-}
-
-static void
-ask_send(struct cfg *cfg, const char *common)
-{
-	uint8_t body[8];
-	struct buf_writer out = buf_writer(body, sizeof body);
-	char *text = cfg_nat_ask(cfg, common);
-
-	buf_put_u64(&out, ++cfg->reload.number);
-	cfg->reload.leaves = cfg_list_lacks_node(common, cfg->ops->node_id(cfg->host));
-	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != NULL ? text : common);
-	free(text);
-}
-
-/* --- an outdated file ------------------------------------------------------------------------ */
-
-static void
-look_begin(struct cfg *cfg)
-{
-	struct cfg_reload *reload = &cfg->reload;
-
-	if (reload->state != CFG_RELOAD_IDLE || cfg->ring_seq == 0
-	    || !cfg->ops->is_active(cfg->host) || file_read(cfg) < 0)
-		return;
-	cfg_key_settle(cfg);		/* it may be overdue, and does nothing during the look */
-	reload->state = CFG_RELOAD_ASKING;
-	reload->looks = true;
-}
-
-void
-cfg_outdated_changed(void *instance, const struct cs_store_change *change)
-{
-	struct cfg *cfg = instance;
-
-	if (strcmp(change->key, CS_KEY_STRANGER) == 0) {
-		if (cfg->ops->now_ns(cfg->host) >= cfg->reload.heard_from_ns)
-			look_begin(cfg);
-		return;
-	}
-	cfg->reload.look_ns = change->event == CS_STORE_DELETE ? 0 : cfg->ops->now_ns(cfg->host);
-	cfg_timer_set(cfg);
-}
-
-void
-cfg_outdated_look(struct cfg *cfg)
-{
-	cfg->reload.look_ns = cfg->ops->now_ns(cfg->host) + LOOK_NS;
-	if (cfg->member_count == 1)
-		look_begin(cfg);
-}
-
-/* False: there is no newer file that this daemon can use, and nothing else happens. */
-static bool
-look_end(struct cfg *cfg, const struct cs_config_file *file)
-{
-	struct cfg_reload *reload = &cfg->reload;
-	const bool outdated = reload->look_ns != 0 && cfg->member_count == 1;
-	const uint64_t said = outdated && file->error < 0 ? cfg_list_hash(file->why) : 0;
-
-	if (said != 0 && said != reload->look_said)
-		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
-		    "cannot use its file: %s", file->why);
-	reload->look_said = said;
-	reload->looks = false;
-	if (file->error == 0 && file->key_is_heard) {
-		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
-		    "file says, so the file is reloaded.");
-		return true;
-	}
-	if (file->error == 0 && outdated
-	    && cfg_list_version(file->common)
-	    > cfg_list_version(cfg->ops->config_common(cfg->host)))
-		return true;
-	reload->state = CFG_RELOAD_IDLE;
-	return false;
-}
-
-/* --- voting ---------------------------------------------------------------------------------- */
-
 /* An empty text agrees.  Otherwise the vote is `refusal`. */
 static void
-vote_cast(struct cfg *cfg, enum cfg_vote refusal, const char *why)
+vote_send(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 {
 	uint8_t body[13];
 	struct buf_writer out = buf_writer(body, sizeof body);
 
-	cfg->reload.expire_ns = cfg->reload.late.again_ns = 0;
-	cfg_timer_set(cfg);
-	free(cfg->reload.theirs);
-	cfg->reload.theirs = NULL;
+	state_enter(cfg, CFG_RELOAD_VOTED);
 	/* The asking node has accepted its key before. */
 	if (why[0] == '\0' && cfg->reload.round.asker != cfg->ops->node_id(cfg->host)
 	    && !cfg_key_accept(cfg))
@@ -236,84 +101,217 @@ vote_cast(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 	    why[0] == '\0' && cfg->remarks.own != NULL ? cfg->remarks.own : why);
 }
 
+/* This node cannot go on: it votes against the open round, or ends its own request. */
 static void
-vote_send(struct cfg *cfg, const char *why)
+request_fail(struct cfg *cfg, cs_error_t error, const char *why)
 {
-	vote_cast(cfg, CFG_VOTE_NO, why);
+	struct text text = TEXT_NEW(CFG_TEXT_MAX + 32);
+
+	text_add(&text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host), why);
+	if (cfg->reload.round.open)
+		vote_send(cfg, CFG_VOTE_NO, why);
+	else
+		request_end(cfg, error, text.str);
 }
 
 static void
-vote_last(struct cfg *cfg)
+file_read(struct cfg *cfg)
 {
-	const struct cfg_round *round = &cfg->reload.round;
+	int r = cfg->ops->config_read(cfg->host);
 
-	if (round->agreed_count + 1 == round->member_count && cfg->reload.key_is_new)
-		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
-	if (round->asker == cfg->ops->node_id(cfg->host)
-	    && round->agreed_count + 1 == round->member_count && cfg->reload.owes_vote) {
-		cfg->reload.owes_vote = false;
-		vote_send(cfg, cfg->remarks.mistake);
+	if (r == 0)
+		state_enter(cfg, CFG_RELOAD_READING);
+	else
+		request_fail(cfg, cfg_error(r), r != -EBUSY ? strerror(-r)
+		    : "earlier attempts to read the configuration file still wait for it, or for "
+		    "the name of a user or group");
+}
+
+/* Has a late file read again soon.  False: the time is over. */
+static bool
+file_await(struct cfg *cfg)
+{
+	struct cfg_late *late = &cfg->reload.late;
+	const uint64_t now_ns = cfg->ops->now_ns(cfg->host);
+
+	if (late->until_ns == 0) {
+		late->until_ns = now_ns + LATE_NS;
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node has a newer file, so the reload "
+		    "waits up to 5 s for it to arrive here.");
 	}
-}
-
-/* The value of the line "nodelist.node:ID.KEY VALUE", which ends with the line.  "": none. */
-static const char *
-node_value(const char *list, uint32_t node_id, const char *key)
-{
-	char name[64];
-
-	(void) snprintf(name, sizeof name, "nodelist.node:%" PRIu32 ".%s", node_id, key);
-	return cfg_list_value(list, name);
-}
-
-static bool
-node_value_equal(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id,
-    const char *key)
-{
-	return cfg_list_values_equal(node_value(ours, our_id, key),
-	    node_value(theirs, their_id, key));
-}
-
-/* Do both nodes have this key, with the same value? */
-static bool
-node_value_shared(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id,
-    const char *key)
-{
-	return node_value(ours, our_id, key)[0] != '\0'
-	    && node_value_equal(ours, our_id, theirs, their_id, key);
-}
-
-/* Have they the same name, or the same address and port on a link? */
-static bool
-node_is_same(const char *ours, uint32_t our_id, const char *theirs, uint32_t their_id)
-{
-	bool address = false;
-
-	for (char key[] = "ring0_addr"; key[4] <= '7'; key[4]++)
-		address = address || node_value_shared(ours, our_id, theirs, their_id, key);
-	return (address && node_value_equal(ours, our_id, theirs, their_id, "port"))
-	    || node_value_shared(ours, our_id, theirs, their_id, "name");
-}
-
-/* Does the new list lack this node, but have its address or name under another id?  The others
- * would go on without it, and its daemon would end. */
-static bool
-id_changes(const struct cfg *cfg, const char *next, char why[CFG_TEXT_MAX])
-{
-	const char *now = cfg->ops->config_common(cfg->host), *at = next;
-	uint32_t own_id = cfg->ops->node_id(cfg->host), id;
-
-	if (!cfg_list_lacks_node(next, own_id))
+	if (now_ns >= late->until_ns)
 		return false;
-	for (; (at = strstr(at, "nodelist.node:")) != NULL; at++) {
-		if (sscanf(at, "nodelist.node:%" SCNu32, &id) != 1
-		    || !node_is_same(now, own_id, next, id))
-			continue;
-		(void) snprintf(why, CFG_TEXT_MAX, "the id of this node cannot change to %" PRIu32
-		    " while its corosync runs; stop it there first", id);
+	state_enter(cfg, CFG_RELOAD_PAUSED);
+	return true;
+}
+
+/* --- reasons to read the file ---------------------------------------------------------------- */
+
+void
+cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_request *request)
+{
+	struct cfg_reload *reload = &cfg->reload;
+	char why[CFG_TEXT_MAX];
+	uint32_t older;
+
+	(void) request;
+	if ((reload->state != CFG_RELOAD_IDLE && reload->state != CFG_RELOAD_LOOKING)
+	    || !cfg_ring_runs(cfg)) {
+		cfg_reply(cfg, client->conn, CS_ERR_TRY_AGAIN);
+		return;
+	}
+	reload->caller = client;
+	older = cfg_older_member(cfg, CFG_VERSION_RELOAD);
+	if (older == 0) {
+		file_read(cfg);
+		return;
+	}
+	(void) snprintf(why, sizeof why, "node %" PRIu32 " runs an older version, which cannot "
+	    "reload its configuration: update it first", older);
+	request_end(cfg, CS_ERR_NOT_SUPPORTED, why);
+}
+
+static void
+look_begin(struct cfg *cfg)
+{
+	if (cfg->reload.state != CFG_RELOAD_IDLE || !cfg_ring_runs(cfg)
+	    || cfg->ops->config_read(cfg->host) < 0)
+		return;
+	cfg_key_settle(cfg);		/* it may be overdue, and does nothing during the look */
+	state_enter(cfg, CFG_RELOAD_LOOKING);
+}
+
+void
+cfg_outdated_changed(void *instance, const struct cs_store_change *change)
+{
+	struct cfg *cfg = instance;
+
+	if (strcmp(change->key, CS_KEY_STRANGER) != 0)
+		cfg_timer_set(cfg, CFG_TIMER_OUTDATED,
+		    change->event == CS_STORE_DELETE ? CFG_NEVER : 0);
+	else if (cfg->ops->now_ns(cfg->host) >= cfg->reload.heard_from_ns)
+		look_begin(cfg);
+}
+
+void
+cfg_outdated_look(struct cfg *cfg)
+{
+	cfg_timer_set(cfg, CFG_TIMER_OUTDATED, LOOK_NS);
+	if (cfg->member_count == 1)
+		look_begin(cfg);
+}
+
+void
+cfg_reload_expire(struct cfg *cfg)
+{
+	if (cfg->reload.state == CFG_RELOAD_PAUSED)
+		file_read(cfg);
+	else
+		request_fail(cfg, CS_ERR_TIMEOUT, "the configuration file, or the name of a user "
+		    "or group in it, could not be read within 10 s");
+}
+
+/* --- the file was read ----------------------------------------------------------------------- */
+
+/* Is this a newer file that the daemon can use? */
+static bool
+look_finds(struct cfg *cfg, const struct cs_config_file *file)
+{
+	const bool outdated = cfg->due_ns[CFG_TIMER_OUTDATED] != 0 && cfg->member_count == 1;
+	const uint64_t said = outdated && file->error < 0 ? hash_text(file->why) : 0;
+
+	if (said != 0 && said != cfg->reload.look_said)
+		cfg->ops->log(cfg->host, LOG_ERR, "This node stays out of the cluster, because it "
+		    "cannot use its file: %s", file->why);
+	cfg->reload.look_said = said;
+	if (file->error == 0 && file->key_is_heard) {
+		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node already encrypts as this node's "
+		    "file says, so the file is reloaded.");
 		return true;
 	}
-	return false;
+	return file->error == 0 && outdated && cfg_list_version(file->common)
+	    > cfg_list_version(cfg->ops->config_common(cfg->host));
+}
+
+/* A ring works with unlike token times.  Where it began with unlike files, a node that keeps its
+ * time must not block a reload, which may be what brings quorum back. */
+static bool
+may_keep_token(const struct cfg *cfg, struct cfg_pair pair)
+{
+	char why[CFG_TEXT_MAX];
+
+	pair.exempt = TOKEN_KEY;
+	return cfg_compare_was_unlike(cfg) && !cfg_judge_differs(&pair, why)
+	    && cfg_list_values_equal(cfg_list_value(pair.ours, TOKEN_KEY),
+	    cfg_list_value(pair.used, TOKEN_KEY));
+}
+
+/* `list` is NULL if the file cannot be used, and then `why` has the reason. */
+static void
+file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
+{
+	const struct cfg_reload *reload = &cfg->reload;
+	const struct cfg_pair pair = { list, reload->theirs, reload->round.asker,
+	    .hidden = { cfg->ops->node_id(cfg->host), reload->round.asker },
+	    .used = cfg->ops->config_common(cfg->host) };
+	const int age = cfg_judge_age(&pair);
+
+	if (list != NULL && cfg_judge_differs(&pair, why) && may_keep_token(cfg, pair)) {
+		cfg->ops->log(cfg->host, LOG_WARNING, "This node keeps its token time: %s.", why);
+		why[0] = '\0';
+	}
+	if (why[0] != '\0' && (age < 0 || (age == 0 && reload->late.until_ns != 0))
+	    && file_await(cfg))
+		return;
+	vote_send(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
+}
+
+/* True: the asking node waits on, or has ended its request.  A late file counts when it was the
+ * same twice, because somebody may still be writing it. */
+static bool
+late_holds(struct cfg *cfg, const char *list)
+{
+	struct cfg_late *late = &cfg->reload.late;
+	const uint64_t hash = list == NULL ? 0 : hash_text(list);
+	const bool is_new = hash != 0 && hash != late->asked, is_stable = hash == late->seen;
+
+	late->seen = hash;
+	if (late->until_ns != 0 && !(is_new && is_stable) && file_await(cfg))
+		return true;
+	if (late->until_ns == 0 || hash != late->asked) {
+		late->asked = hash;
+		return false;
+	}
+	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is on all nodes: %s",
+	    late->why);
+	request_end(cfg, CS_ERR_INVALID_PARAM, late->why);
+	return true;
+}
+
+/* The arguments are those of file_vote(). */
+static void
+file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
+{
+	const char *used = cfg->ops->config_common(cfg->host);
+	const uint32_t own_id = cfg->ops->node_id(cfg->host);
+	uint8_t body[8];
+	struct buf_writer out = buf_writer(body, sizeof body);
+	char *text;
+
+	if (list == NULL || cfg_judge_new_id(used, list, own_id, why)
+	    || cfg_key_is_refused(cfg, list, why)) {
+		cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: node %" PRIu32
+		    ": %s", own_id, why);
+		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
+		request_fail(cfg, CS_ERR_INVALID_PARAM, why);
+		return;
+	}
+	state_enter(cfg, CFG_RELOAD_ASKED);
+	cfg->reload.leaves = cfg_list_lacks_node(list, own_id);
+	buf_put_u64(&out, ++cfg->reload.number);
+	text = cfg_list_addresses(list, used, 0, CFG_LIST_WAS);
+	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != NULL ? text : list);
+	free(text);
 }
 
 void
@@ -321,162 +319,114 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 {
 	struct cfg *cfg = instance;
 	struct cfg_reload *reload = &cfg->reload;
-	char why[CFG_TEXT_MAX] = "", text[CFG_TEXT_MAX + 32];
+	const char *list = file->error < 0 ? NULL : file->common;
+	char why[CFG_TEXT_MAX] = "";
 
-	if (reload->expire_ns == 0)
+	if (reload->state != CFG_RELOAD_READING && reload->state != CFG_RELOAD_LOOKING)
 		return;			/* nobody waits for it any more */
 	reload->key_is_new = file->key_is_new;
-	if (file->error < 0)
+	if (list == NULL)
 		(void) snprintf(why, sizeof why, "%s", file->why);
 	else
 		cfg_remarks_make(cfg, file);
-	if (reload->state == CFG_RELOAD_VOTING) {
-		const enum cfg_vote vote = cfg_late_judge(cfg, file, why);
-
-		if (vote != CFG_VOTE_LATER)
-			vote_cast(cfg, vote == CFG_VOTE_NEWER ? vote : CFG_VOTE_NO, why);
-		return;
-	}
-	reload->expire_ns = 0;
-	cfg_timer_set(cfg);
-	if ((reload->looks && !look_end(cfg, file)) || cfg_late_holds(cfg, file))
-		return;
-	if (file->error == 0 && !id_changes(cfg, file->common, why)
-	    && !cfg_key_is_refused(cfg, file->common, why)) {
-		ask_send(cfg, file->common);
-		return;
-	}
-	(void) snprintf(text, sizeof text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host),
-	    why);
-	cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: %s", text);
-	cfg_key_refused(cfg);
-	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, text);
-}
-
-void
-cfg_reload_read_again(struct cfg *cfg)
-{
-	int r = file_read(cfg);
-
-	if (r < 0 && cfg->reload.state == CFG_RELOAD_VOTING)
-		vote_send(cfg, read_error(r));
-	else if (r < 0)
-		cfg_reload_end(cfg, cfg_error(r), read_error(r));
-}
-
-void
-cfg_reload_expire(struct cfg *cfg)
-{
-	static const char why[] = "the configuration file, or the name of a user or group in it, "
-	    "could not be read within 10 s";
-	char text[CFG_TEXT_MAX];
-
-	if (cfg->reload.state == CFG_RELOAD_VOTING) {
-		vote_send(cfg, why);
-		return;
-	}
-	(void) snprintf(text, sizeof text, "node %" PRIu32 ": %s", cfg->ops->node_id(cfg->host),
-	    why);
-	cfg_reload_end(cfg, CS_ERR_TIMEOUT, text);
+	if (reload->round.open)
+		file_vote(cfg, list, why);
+	else if (reload->state == CFG_RELOAD_LOOKING && !look_finds(cfg, file))
+		state_enter(cfg, CFG_RELOAD_IDLE);
+	else if (!late_holds(cfg, list))
+		file_ask(cfg, list, why);
 }
 
 /* --- ordered messages ------------------------------------------------------------------------ */
 
-/* Text of another node as a string.  NULL: no memory. */
-static char *
-rest_copy(const struct buf_reader *in)
+static void
+vote_last(struct cfg *cfg)
 {
-	char *text = malloc(in->left + 1);
-
-	if (text == NULL)
-		return NULL;
-	memcpy(text, in->at, in->left);
-	text[in->left] = '\0';
-	return text;
+	if (cfg->reload.round.agreed_count + 1 != cfg->reload.round.member_count)
+		return;
+	if (cfg->reload.key_is_new)
+		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
+	if (cfg->reload.state == CFG_RELOAD_COLLECTING)
+		vote_send(cfg, CFG_VOTE_NO, cfg->remarks.mistake);
 }
 
 /* The file of the asking node was read before.  The other nodes read theirs now. */
 static void
-file_examine(struct cfg *cfg, const struct buf_reader *in)
+ask_examine(struct cfg *cfg, const struct buf_reader *in)
 {
 	struct cfg_reload *reload = &cfg->reload;
+	const char *used = cfg->ops->config_common(cfg->host);
+	const uint32_t own_id = cfg->ops->node_id(cfg->host);
 	char why[CFG_TEXT_MAX] = "";
-	int r;
 
-	reload->theirs = rest_copy(in);
+	cs_assert(reload->state == CFG_RELOAD_IDLE && reload->theirs == NULL);
+	reload->theirs = strndup((const char *) in->at, in->left);
 	if (reload->theirs == NULL) {
-		vote_send(cfg, strerror(ENOMEM));
+		vote_send(cfg, CFG_VOTE_NO, strerror(ENOMEM));
 		return;
 	}
 	reload->key_is_new = false;
 	cfg_remarks_clear(cfg);
-	reload->leaves = cfg_list_lacks_node(reload->theirs, cfg->ops->node_id(cfg->host));
-	if (reload->leaves && (id_changes(cfg, reload->theirs, why)
-	    || cfg_list_version(reload->theirs)
-	    >= cfg_list_version(cfg->ops->config_common(cfg->host)))) {
-		vote_send(cfg, why);
-		return;
-	}
-	r = file_read(cfg);
-	if (r < 0)
-		vote_send(cfg, read_error(r));
+	reload->leaves = cfg_list_lacks_node(reload->theirs, own_id);
+	if (reload->leaves && (cfg_judge_new_id(used, reload->theirs, own_id, why)
+	    || cfg_list_version(reload->theirs) >= cfg_list_version(used)))
+		vote_send(cfg, CFG_VOTE_NO, why);
+	else
+		file_read(cfg);
 }
 
 void
 cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 {
 	struct cfg_reload *reload = &cfg->reload;
-	uint64_t number = buf_get_u64(in);
-	bool own = from == cfg->ops->node_id(cfg->host);
-	/* Another node's request has replaced the own one, whose message was late. */
-	bool stale = own && (reload->state != CFG_RELOAD_ASKING || reload->expire_ns != 0
-	    || number != reload->number);
+	const uint64_t number = buf_get_u64(in);
 
 	if (!buf_reader_ok(in) || reload->state == CFG_RELOAD_SWITCHED)
 		return;
 	if (!cfg_round_begin(&reload->round, from, number, cfg->member, cfg->member_count))
 		return;			/* its client was told when the other request came */
-	if (!own && reload->state == CFG_RELOAD_ASKING)
-		cfg_reload_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the same "
-		    "time");
-	reload->state = CFG_RELOAD_VOTING;
 	cfg->ops->log(cfg->host, LOG_NOTICE, "Config reload requested by node %" PRIu32, from);
-	stale = stale || (own && !cfg_key_accept(cfg));
-	reload->owes_vote = own && !stale;
-	if (stale)
-		vote_send(cfg, "another request came first");
-	else if (own)
+	if (from != cfg->ops->node_id(cfg->host)) {
+		if (reload->state != CFG_RELOAD_IDLE)
+			request_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the "
+			    "same time");
+		ask_examine(cfg, in);
+	} else if (reload->state == CFG_RELOAD_ASKED && number == reload->number
+	    && cfg_key_accept(cfg)) {
+		state_enter(cfg, CFG_RELOAD_COLLECTING);
 		vote_last(cfg);
-	else
-		file_examine(cfg, in);
+	} else {
+		/* Another node's request has replaced the own one, whose message was late. */
+		vote_send(cfg, CFG_VOTE_NO, "another request came first");
+	}
 }
 
 /* All nodes are here at the same place in the order. */
 static void
 apply(struct cfg *cfg)
 {
-	int r;
-
 	cfg->compare.done = true;	/* all members have just compared their files */
-	cfg_remarks_show(cfg);
-	if (!cfg->reload.leaves) {
-		r = cfg->ops->config_use(cfg->host);
-		if (r < 0)
-			cfg->ops->fail(cfg->host, "the new configuration cannot be applied here, "
-			    "although the other nodes have it");
-		cfg_versions_equal(cfg);
-		cfg->ops->log(cfg->host, LOG_NOTICE, "The new configuration is in use on all "
-		    "nodes.");
-		if (cfg->reload.key_is_new)
-			cfg_key_switched(cfg);
-		else
-			cfg_reload_end(cfg, CS_OK, "");
+	cfg_text_store(cfg, "config.reload_restart_needed", cfg->remarks.kept);
+	if (cfg->reload.leaves) {
+		cfg->ops->log(cfg->host, LOG_ERR, "Node %" PRIu32 " has removed this node from the "
+		    "cluster.  The daemon ends.", cfg->reload.round.asker);
+		cfg_timer_set(cfg, CFG_TIMER_LEAVE, LEAVE_NS);
+		request_end(cfg, CS_OK, "");
 		return;
 	}
-	cfg->ops->log(cfg->host, LOG_ERR, "Node %" PRIu32 " has removed this node from the "
-	    "cluster.  The daemon ends.", cfg->reload.round.asker);
-	cfg->reload.leave_ns = cfg->ops->now_ns(cfg->host) + LEAVE_NS;
-	cfg_reload_end(cfg, CS_OK, "");
+	if (cfg->ops->config_use(cfg->host) < 0)
+		cfg->ops->fail(cfg->host, "the new configuration cannot be applied here, although "
+		    "the other nodes have it");
+	cfg_versions_equal(cfg);
+	cfg->ops->log(cfg->host, LOG_NOTICE, "The new configuration is in use on all nodes.");
+	if (!cfg->reload.key_is_new) {
+		request_end(cfg, CS_OK, "");
+		return;
+	}
+	state_enter(cfg, CFG_RELOAD_SWITCHED);
+	cfg->reload.switched_count = 0;
+	cfg->reload.heard_from_ns = 0;
+	cfg_send(cfg, CFG_MESSAGE_SWITCHED, "", 0, "");
 }
 
 void
@@ -493,16 +443,19 @@ cfg_reload_leave(struct cfg *cfg)
 static void
 refuse(struct cfg *cfg, uint32_t from, bool is_newer, const struct buf_reader *in)
 {
-	char reason[CFG_TEXT_MAX], why[CFG_TEXT_MAX + 32];
+	struct cfg_reload *reload = &cfg->reload;
+	char reason[CFG_TEXT_MAX], *why = reload->late.why;
 
 	(void) text_escape(TEXT_LINE, (const char *) in->at, in->left, reason, sizeof reason);
-	(void) snprintf(why, sizeof why, "node %" PRIu32 ": %s", from, reason);
-	if (is_newer && cfg_late_begin(cfg, why))
-		return;
+	(void) snprintf(why, sizeof reload->late.why, "node %" PRIu32 ": %s", from, reason);
+	cfg_remarks_clear(cfg);
+	if (is_newer && reload->caller != NULL && file_await(cfg))
+		return;			/* only the asking node has a caller */
 	cfg->ops->log(cfg->host, is_newer ? LOG_NOTICE : LOG_ERR, "The configuration stays as it "
 	    "is on all nodes: %s", why);
-	cfg_key_refused(cfg);
-	cfg_reload_end(cfg, CS_ERR_INVALID_PARAM, why);
+	/* A member may lack the file, and must not be asked all the time. */
+	reload->heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
+	request_end(cfg, CS_ERR_INVALID_PARAM, why);
 }
 
 void
@@ -531,27 +484,32 @@ cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	}
 }
 
-/* --- interruptions --------------------------------------------------------------------------- */
+void
+cfg_switched_take(struct cfg *cfg)
+{
+	struct text absent = TEXT_NEW(CFG_TEXT_MAX);
+	struct cs_node_info info;
+
+	if (cfg->reload.state != CFG_RELOAD_SWITCHED
+	    || ++cfg->reload.switched_count < cfg->member_count)
+		return;
+	for (size_t i = 0; cfg->ops->node_info(cfg->host, i, &info) == 0 && absent.len < 200; i++)
+		if (!info.member)
+			text_add(&absent, "%s %" PRIu32, absent.len > 0 ? ","
+			    : "Absent nodes can join only with the new key:", info.node_id);
+	cfg->ops->log(cfg->host, LOG_NOTICE, "All members use the new key, and the old one is no "
+	    "longer accepted.%s%s", absent.len > 0 ? " " : "", absent.str);
+	request_end(cfg, CS_OK, absent.str);
+}
 
 void
 cfg_reload_abort(struct cfg *cfg)
 {
-	if (cfg->reload.state == CFG_RELOAD_IDLE)
-		return;
-	if (cfg->reload.state == CFG_RELOAD_SWITCHED) {
-		cfg_reload_end(cfg, CS_OK, "");
-		return;
-	}
 	if (cfg_round_end(&cfg->reload.round))
 		cfg->ops->log(cfg->host, LOG_NOTICE, "The configuration stays as it is on all "
 		    "nodes, because the membership changed during the reload.");
-	cfg_reload_end(cfg, CS_ERR_TRY_AGAIN, "the membership changed during the reload");
-}
-
-/* The request goes on without its client. */
-void
-cfg_reload_close(struct cfg *cfg, const struct cfg_client *client)
-{
-	if (cfg->reload.caller == client)
-		cfg->reload.caller = NULL;
+	if (cfg->reload.state == CFG_RELOAD_SWITCHED)
+		request_end(cfg, CS_OK, "");
+	else if (cfg->reload.state != CFG_RELOAD_IDLE)
+		request_end(cfg, CS_ERR_TRY_AGAIN, "the membership changed during the reload");
 }

@@ -13,8 +13,6 @@
 #include "exec/base/text.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
-#define KEPT_KEY	"config.reload_restart_needed"
-
 void
 cfg_remarks_clear(struct cfg *cfg)
 {
@@ -26,22 +24,21 @@ cfg_remarks_clear(struct cfg *cfg)
 void
 cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file)
 {
-	const bool asks = cfg->reload.state != CFG_RELOAD_VOTING;
-
 	free(cfg->remarks.own);
-	cfg->remarks.own = cfg_nat_view(file->kept == NULL ? "" : file->kept,
-	    asks ? "" : file->common, cfg->reload.round.asker);
+	cfg->remarks.own = cfg_list_addresses(file->kept == NULL ? "" : file->kept,
+	    cfg->reload.round.open ? file->common : "", cfg->reload.round.asker, CFG_LIST_NODE);
 }
 
 static void
 view_take(struct cfg_remarks *remarks, uint32_t from, const char *view)
 {
+	const struct cfg_pair pair = { view, remarks->view, .their_id = remarks->view_from };
 	char text[CFG_TEXT_MAX];
 
 	if (remarks->view == NULL) {
 		remarks->view = strdup(view);
 		remarks->view_from = from;
-	} else if (cfg_list_differs(view, remarks->view, remarks->view_from, text)) {
+	} else if (cfg_judge_differs(&pair, text)) {
 		(void) snprintf(remarks->mistake, sizeof remarks->mistake, "on node %" PRIu32
 		    ", %.500s", from, text);
 	}
@@ -52,29 +49,16 @@ cfg_remarks_take(struct cfg *cfg, uint32_t from, const struct buf_reader *in)
 {
 	struct cfg_remarks *remarks = &cfg->remarks;
 	char *text = strndup((const char *) in->at, in->left), names[CFG_TEXT_MAX];
-	size_t len = strlen(remarks->kept), names_len;
+	struct text kept = text_resume(remarks->kept, sizeof remarks->kept);
+	size_t names_len;
 
 	if (text == NULL)
 		return;
 	names_len = strcspn(text, "\n");
 	(void) text_escape(TEXT_LINE, text, names_len, names, sizeof names);
 	if (names_len > 0)
-		(void) snprintf(remarks->kept + len, sizeof remarks->kept - len, "%snode %" PRIu32
-		    ": %s", len > 0 ? "; " : "", from, names);
+		text_add(&kept, "%snode %" PRIu32 ": %s", kept.len > 0 ? "; " : "", from, names);
 	if (text[names_len] != '\0' && text[names_len + 1] != '\0')
 		view_take(remarks, from, text + names_len + 1);
 	free(text);
-}
-
-void
-cfg_remarks_show(const struct cfg *cfg)
-{
-	const struct cs_store_ops *store = cfg->ops->store(cfg->host);
-	const char *kept = cfg->remarks.kept;
-	const struct cs_value text = { CS_VALUE_STRING, kept, strlen(kept) + 1 };
-
-	if (kept[0] == '\0')
-		(void) store->remove(cfg->host, NULL, KEPT_KEY);
-	else
-		(void) store->set(cfg->host, NULL, KEPT_KEY, &text);
 }

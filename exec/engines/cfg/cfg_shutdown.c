@@ -54,8 +54,7 @@ question_forget(struct cfg *cfg)
 	struct cfg_client *client;
 
 	cfg->requester = NULL;
-	cfg->shutdown_ns = 0;
-	cfg_timer_set(cfg);
+	cfg_timer_set(cfg, CFG_TIMER_SHUTDOWN, CFG_NEVER);
 	LIST_FOREACH(client, &cfg->clients, link)
 		client->asked = client->asked && cfg->ending;
 }
@@ -102,13 +101,8 @@ cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client, const struct cs
 {
 	struct cfg_wire_flags head;
 
-	if (!cfg->ops->conn_may_change(cfg->host, client->conn)) {
-		cfg_reply(cfg, client->conn, CS_ERR_ACCESS);
-		return;
-	}
-	if (request->len == sizeof head)
-		memcpy(&head, request->data, sizeof head);
-	if (request->len != sizeof head || head.flags > COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE) {
+	memcpy(&head, request->data, sizeof head);
+	if (head.flags > COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE) {
 		cfg_reply(cfg, client->conn, CS_ERR_INVALID_PARAM);
 		return;
 	}
@@ -138,8 +132,7 @@ cfg_request_shutdown(struct cfg *cfg, struct cfg_client *client, const struct cs
 	    PRIu32 " ms to %s.", (int) cfg->ops->conn_pid(client->conn), awaited_count(cfg),
 	    awaited_count(cfg) == 1 ? "program has" : "programs have", cfg->shutdown_ms,
 	    head.flags == COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST ? "agree" : "prepare for it");
-	cfg->shutdown_ns = cfg->ops->now_ns(cfg->host) + cfg->shutdown_ms * UINT64_C(1000000);
-	cfg_timer_set(cfg);
+	cfg_timer_set(cfg, CFG_TIMER_SHUTDOWN, cfg->shutdown_ms * MS_NS);
 }
 
 /* One answer less is missing. */
@@ -155,9 +148,8 @@ cfg_request_answer(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 {
 	struct cfg_wire_flags answer;
 
-	if (request->len == sizeof answer)
-		memcpy(&answer, request->data, sizeof answer);
-	if (request->len != sizeof answer || answer.flags > COROSYNC_CFG_SHUTDOWN_FLAG_YES) {
+	memcpy(&answer, request->data, sizeof answer);
+	if (answer.flags > COROSYNC_CFG_SHUTDOWN_FLAG_YES) {
 		cfg_reply(cfg, client->conn, CS_ERR_INVALID_PARAM);
 		return;
 	}
@@ -202,10 +194,6 @@ cfg_request_track(struct cfg *cfg, struct cfg_client *client, const struct cs_re
 {
 	struct cfg_wire_flags track;
 
-	if (request->len != sizeof track) {
-		cfg_reply(cfg, client->conn, CS_ERR_INVALID_PARAM);
-		return;
-	}
 	memcpy(&track, request->data, sizeof track);
 	client->tracks = track.flags != 0;
 	cfg_reply(cfg, client->conn, CS_OK);
