@@ -120,7 +120,7 @@ settings_read(struct reload *reload, struct config *config, struct config_report
 		const struct config_key *row = &config_keys[i];
 
 		if ((row->is & CONFIG_RELOAD) == 0 || row->effect != CONFIG_USED
-		    || strcmp(row->section, "uidgid") == 0 || strcmp(row->section, "system") == 0)
+		    || strcmp(row->section, "uidgid") == 0)
 			continue;
 		for (uint32_t link = 0; config_change_name(row, link, key); link++) {
 			void *base = row->scope == CONFIG_SCOPE_LINK ? &config->link[link]
