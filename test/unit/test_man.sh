@@ -4,7 +4,8 @@
 #
 # Compares the manual pages with the sources.
 #   corosync.conf(5) and the table of keys (exec/config/schema.c): the page describes every key
-#     below its section, and the default of a number is the one in the table.
+#     below its section, with the default and range that the table has for a number.  In TOTEM and
+#     SYSTEM it also says whether a reload applies the key.
 #   The pages of each library and its header, for example cpg_*(3) and include/corosync/cpg.h: every
 #     function has a page under its name, which is installed and contains its prototype and the
 #     errors that the header names.  No page names an unknown error or function.  The test also
@@ -80,10 +81,23 @@ table {
 		bad++
 		next
 	}
+	if (heading ~ /^(totem|system)$/ && kind != "NO" && key != "version" &&
+	    text[heading, key] !~ (rest ~ /RELOAD/ ? "A reload applies" : "needs a restart")) {
+		print "not ok - " section "." key ": the page and the table differ about a reload"
+		bad++
+	}
 	if (kind != "MS" && kind != "COUNT" && kind != "BYTES")
 		next
 	sub(/^ *[A-Z]+\([a-z_]*\), */, "", rest)
 	split(rest, field, ",")
+	sub(/MS_MIN/, "30", field[2])
+	range = "From" field[2] " to" (kind == "MS" ? " 3600000" : field[3])
+	gsub(/[ \t]+/, " ", range)
+	# A ttl of 0 is refused later, and only for multicast.
+	if (range !~ /MAX/ && key !~ /^(version|ttl)$/ && !index(text[heading, key], range ".")) {
+		print "not ok - " section "." key ": the page lacks the range: " range
+		bad++
+	}
 	if (field[1] ~ /^[0-9]+$/ && text[heading, key] !~ ("Default " field[1] "\\.")) {
 		print "not ok - " section "." key ": the table has default " field[1] \
 		    ", the page says:" text[heading, key]
