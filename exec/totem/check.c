@@ -52,8 +52,7 @@ totem_check(const struct totem *t)
 	    || current->store.base == current->store.aru);
 	cs_assert(t->recovery.phase == INSTALL_NONE			/* I5 */
 	    || t->state == TOTEM_OPERATIONAL);
-	cs_assert(t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY
-	    || !t->token_pending);
+	cs_assert(totem_is_running(t) || !t->token_pending);
 	cs_assert(t->state != TOTEM_GATHER || t->timer[TIMER_JOIN] != UINT64_MAX);
 	cs_assert(!nodebits_has(&installed->obliged, SELF)
 	    || !wire_ring_id_none(&installed->id));

@@ -468,8 +468,7 @@ info_fits(struct totem *t, const struct wire_commit *info)
 static void
 on_info(struct totem *t, uint32_t slot, const struct wire_commit *info)
 {
-	if ((t->state == TOTEM_RECOVERY || t->state == TOTEM_OPERATIONAL)
-	    && wire_ring_id_equal(&info->ring, &totem_current(t)->id)) {
+	if (totem_is_running(t) && wire_ring_id_equal(&info->ring, &totem_current(t)->id)) {
 		info_ack_send(t, slot, &info->ring);	/* the first one was lost */
 		return;
 	}

@@ -44,12 +44,6 @@ overdue_ns(const struct totem *t)
 	return ask_ns(t) + ask_ns(t) / 8;
 }
 
-uint64_t
-totem_verdict_ns(const struct totem_timing *timing)
-{
-	return timing->silence_ns + timing->probe_count * timing->probe_ns;
-}
-
 /* The token timeout is the last resort, so it never comes before the detector's verdict. */
 uint64_t
 detector_token_wait_ns(const struct totem *t)
@@ -87,6 +81,17 @@ detector_ask(struct totem *t, uint32_t slot)
 	t->stats.probe_tx++;
 }
 
+/* A node that is refused for its version leaves its ring. */
+static void
+version_hear(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	if (outdated_on_probe(t, slot, probe) && t->state != TOTEM_GATHER
+	    && (t->state != TOTEM_OPERATIONAL || totem_installed(t)->member_count > 1))
+		gather_begin(t, TOTEM_CAUSE_EXCLUDED, t->peer[slot].node_id);
+	if (t->peer[SELF].version != 0)
+		gather_evaluate(t);
+}
+
 void
 detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
@@ -96,7 +101,7 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	lease_on_wish(t, slot, probe->wish_ns);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
 	answer.lease_ns = lease_grant(t, slot, probe);
-	outdated_on_probe(t, slot, probe);
+	version_hear(t, slot, probe);
 	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
 	t->stats.probe_rx++;
 }
@@ -132,7 +137,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	lease_on_grant(t, slot, answer);
 	totem_timer_set(t, TIMER_WATCH, ns_sooner(t->timer[TIMER_WATCH],
 	    ns_later(t->now_ns, lease_short_due_ns(t, slot, ask_ns(t)))));
-	outdated_on_probe(t, slot, answer);
+	version_hear(t, slot, answer);
 	if (nodebits_has(&totem_installed(t)->set, slot))
 		return;
 	distance_answer(t, slot, answer->sent_ns);

@@ -8,18 +8,6 @@
 
 #define NOTICE_RATE_NS	SEC_NS
 
-struct control
-door_notice(struct totem *t, uint8_t reason, uint64_t value)
-{
-	struct control control = send_begin(t, WIRE_NOTICE, 16);
-
-	if (control.frame != NULL) {
-		buf_put_u8(&control.body, reason);
-		buf_put_u64(&control.body, value);
-	}
-	return control;
-}
-
 /* Tells the sender of the current datagram why we cannot talk to each other.  Returns false when it
  * was told so a short time ago. */
 static bool
@@ -32,7 +20,7 @@ notice_reply(struct totem *t, enum totem_notice reason, uint64_t value)
 	if (*sent_ns != 0 && t->now_ns - *sent_ns < NOTICE_RATE_NS)
 		return false;
 	*sent_ns = t->now_ns;
-	control = door_notice(t, (uint8_t) reason, value);
+	control = send_notice_begin(t, (uint8_t) reason, value);
 	send_to_source(t, &control);
 	return true;
 }
@@ -47,7 +35,7 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 	if (slot == NO_SLOT || !notice_reply(t, TOTEM_NOTICE_DUPLICATE_ID,
 	    t->peer[slot].incarnation) || slot == SELF)
 		return;
-	control = door_notice(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
+	control = send_notice_begin(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
 	(void) send_to_one(t, &control, node_id);
 }
 
@@ -143,7 +131,7 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 
 	if (!wire_token_get(body, len, &token))
 		return TOTEM_DROP_MALFORMED;
-	if (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY)
+	if (!totem_is_running(t))
 		return TOTEM_DROP_STATE;
 	if (!wire_ring_id_equal(&token.ring, &ring->id))
 		return TOTEM_DROP_STALE_RING;
@@ -156,10 +144,8 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 	keeper = peer_slot(t, token.keeper);
 	if (keeper == NO_SLOT || !nodebits_has(&ring->set, keeper))
 		return TOTEM_DROP_MALFORMED;
-	if (t->order.token_seen && !seq_lt(t->order.token_seq, token.token_seq)) {
-		order_on_repeat(t, token.token_seq);
+	if (retransmit_take_copy(t, &token))
 		return TOTEM_DROP_STALE;
-	}
 	if (seq_lt(token.seq, t->order.seq_last))
 		return TOTEM_DROP_MALFORMED;
 	order_on_token(t, slot, &token);

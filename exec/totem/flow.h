@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * New data: its frames (pack.c), how many a member sends (window.c), and which way they take
- * (forward.c).
+ * (forward.c).  The token that announces them is sent by retransmit.c.
  */
 #ifndef TOTEM_FLOW_H
 #define TOTEM_FLOW_H
@@ -35,6 +35,23 @@ struct packed {			/* a frame that was made in this visit */
 	const uint8_t *frame;
 	size_t len;
 };
+
+struct retransmit {
+	uint32_t token_seq;	/* of the last token that was accepted or sent, */
+	bool token_seen;	/* if there was one */
+	uint8_t frame[TOTEM_FRAME_BYTES_MIN];	/* the token that we sent last */
+	size_t len;
+	bool repeated;
+	uint64_t wait_ns;
+};
+
+/* retransmit.c */
+void retransmit_begin(struct totem *t, const struct wire_token *token);	/* passes it on */
+void retransmit_end(struct totem *t, const struct wire_token *token);	/* this one is newer */
+void retransmit_timer(struct totem *t);
+void retransmit_on_failover(struct totem *t);	/* the path of the token has failed */
+/* Returns false if the token is new. */
+bool retransmit_take_copy(struct totem *t, const struct wire_token *token);
 
 /* pack.c: makes frames of messages.  Fills `t->packed`, and returns the number of frames.  The
  * first one gets the number seq + 1. */

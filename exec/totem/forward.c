@@ -87,9 +87,8 @@ forward_flush(struct totem *t)
 {
 	struct forward *forward = &t->forward;
 	struct ring *ring = totem_current(t);
-	const bool running = t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY;
 
-	for (uint32_t i = 0; running && i < forward->count; i++) {
+	for (uint32_t i = 0; totem_is_running(t) && i < forward->count; i++) {
 		struct store_frame frame;
 		uint8_t *bytes = store_get(&ring->store, forward->seq[i], &frame);
 
@@ -97,7 +96,7 @@ forward_flush(struct totem *t)
 			continue;
 		cs_assert(frame.origin != t->config.node_id);
 		send_seal(t, bytes, frame.len, WIRE_DATA, WIRE_FLAG_FORWARD);
-		send_onward(t, ring, bytes, frame.len);
+		(void) send_onward(t, ring, bytes, frame.len);
 		t->stats.data_forward_tx++;
 	}
 	forward->count = 0;

@@ -18,7 +18,7 @@ is_listed(const struct totem *t, uint32_t slot)
 static void
 listed_tell(struct totem *t, const struct wire_header *header, uint8_t reason)
 {
-	struct control control = door_notice(t, reason, header->incarnation);
+	struct control control = send_notice_begin(t, reason, header->incarnation);
 
 	cs_assert(is_listed(t, peer_slot(t, header->sender)));
 	send_to_source(t, &control);

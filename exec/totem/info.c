@@ -48,6 +48,12 @@ totem_timing_default(size_t node_count)
 	};
 }
 
+uint64_t
+totem_verdict_ns(const struct totem_timing *timing)
+{
+	return timing->silence_ns + timing->probe_count * timing->probe_ns;
+}
+
 /* FNV-1a (Fowler, Noll, Vo) with 64 bits.  It only has to give different names different
  * numbers. */
 uint64_t

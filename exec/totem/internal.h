@@ -173,8 +173,6 @@ struct ring {
 };
 
 struct order {			/* the token's rotation on the current ring */
-	uint32_t token_seq;	/* of the last token that was accepted */
-	bool token_seen;
 	/* seq of the token before the last one; only frames up to it are asked for */
 	uint32_t promised;
 	uint32_t seq_last;	/* seq of the last token that we sent */
@@ -195,15 +193,12 @@ struct order {			/* the token's rotation on the current ring */
 	uint64_t renewed_ns;	/* when the token last confirmed the members */
 	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
 	uint32_t flow_seq;
-	uint64_t retransmit_wait_ns;
 	uint32_t asked_aru, asked_rounds;	/* rotations without an answer to our requests */
 	uint32_t stuck_rounds, stuck_aru, stuck_owner;
 	uint64_t stuck_since_ns;
 	bool stuck_lacks;		/* we lack that frame too */
 	struct wire_token token;	/* the token that we hold */
-	uint8_t sent[TOTEM_FRAME_BYTES_MIN];	/* the token frame that we sent last */
-	size_t sent_len;
-	bool repeated;
+	struct retransmit retransmit;
 };
 
 struct gather {
@@ -357,19 +352,32 @@ ns_sooner(uint64_t a_ns, uint64_t b_ns)
 	return a_ns < b_ns ? a_ns : b_ns;
 }
 
+static inline uint32_t
+frame_room(uint32_t frame_bytes_max)
+{
+	return (frame_bytes_max + 63u) & ~63u;
+}
+
+/* Whether a token goes round. */
+static inline bool
+totem_is_running(const struct totem *t)
+{
+	return t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY;
+}
+
 static inline size_t
 ring_next(const struct ring *ring)
 {
 	return ring->my_index + 1 < ring->member_count ? ring->my_index + 1 : 0;
 }
 
-/* totem.c */
+/* state.c */
 void totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node);
 void totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
     uint64_t c);
 void totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns);
 void totem_timer_stop(struct totem *t, enum timer timer);
-void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
+struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value);
 void totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
     uint64_t value);
@@ -385,6 +393,11 @@ enum identity identity_judge(struct totem *t, const struct wire_header *header);
 void identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t reason,
     uint64_t incarnation);
 
+/* admit.c */
+/* Whether the frame's sender can be who it claims to be.  Returns TOTEM_ACCEPTED or the reason
+ * against it. */
+enum totem_drop peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot);
+
 /* door.c: frames that arrive */
 /* Decides what the header alone can decide.  `*ret_slot` stays NO_SLOT when there is nothing more
  * to do. */
@@ -392,7 +405,6 @@ enum totem_drop door_admit(struct totem *t, const uint8_t *data, size_t len,
     struct wire_header *header, uint32_t *ret_slot);
 /* After this node has left: a holder may give its lease back. */
 void door_after_leave(struct totem *t, const uint8_t *data, size_t len);
-struct control door_notice(struct totem *t, uint8_t reason, uint64_t value);
 enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
     const uint8_t *frame, size_t frame_len);
 
@@ -404,6 +416,7 @@ struct control {		/* a control frame that is being written into the arena */
 	uint16_t flags;
 };
 struct control send_begin(struct totem *t, enum wire_type type, size_t body_max);
+struct control send_notice_begin(struct totem *t, uint8_t reason, uint64_t value);
 /* Control frames go over all links.  These functions return NULL when nothing is sent. */
 struct totem_output *send_to(struct totem *t, struct control *control, const uint32_t *ids,
     size_t count);
@@ -416,10 +429,9 @@ void send_to_source(struct totem *t, struct control *control);
 /* These frames follow the routes, and must stay valid until the host has taken the outputs. */
 void send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len,
     bool again);
-void send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len);
-void send_token(struct totem *t, const struct ring *ring, bool again);
+struct totem_output *send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame,
+    size_t len);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
-struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void send_arena_reset(struct totem *t);
 
 /* row.c */
@@ -428,6 +440,9 @@ void row_fill(struct totem *t, struct row *row, const struct wire_header *header
     const struct wire_status *status);
 /* Whether the two rows differ in something that can change a decision. */
 bool row_news(const struct row *before, const struct row *row);
+bool peer_hears(const struct totem *t, uint32_t slot);
+bool peer_row_fresh(const struct totem *t, uint32_t slot);
+bool peer_mutual(const struct totem *t, uint32_t slot);
 
 /* peer.c */
 int peer_table_init(struct totem *t);
@@ -435,16 +450,9 @@ void peer_table_done(struct totem *t);
 uint32_t peer_slot(const struct totem *t, uint32_t node_id);	/* NO_SLOT: the node is not known */
 /* NO_SLOT: the table is full */
 uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
-/* Whether the frame's sender can be who it claims to be.  Returns TOTEM_ACCEPTED or the reason
- * against it. */
-enum totem_drop peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot);
 void peer_heard(struct totem *t, uint32_t slot);
-uint64_t peer_hear_window(const struct totem *t);	/* how long a sign of life counts */
 /* Whether it is in the installed ring, or in the one that is being formed. */
 bool peer_is_member(const struct totem *t, uint32_t slot);
-bool peer_hears(const struct totem *t, uint32_t slot);
-bool peer_row_fresh(const struct totem *t, uint32_t slot);
-bool peer_mutual(const struct totem *t, uint32_t slot);
 uint64_t peer_quarantine(struct totem *t, uint32_t slot);	/* returns for how long */
 /* Allocates the memory for the messages of all nodes in the set.  Returns 0 or -ENOMEM. */
 int peers_assemblies(struct totem *t, const struct nodebits *set);
@@ -482,6 +490,7 @@ void detector_clear(struct totem *t, uint32_t slot);
 
 /* pace.c */
 uint64_t paced_ns(const struct totem *t, uint64_t span_ns);
+void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
 void pace_apply(struct totem *t);	/* sets t->timing */
 /* An input comes so long after the deadline that we named. */
 void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
@@ -504,10 +513,7 @@ void order_reset(struct totem *t, struct ring *ring, uint32_t first);
 void order_on_token(struct totem *t, uint32_t slot, const struct wire_token *token);
 void order_settle(struct totem *t);
 enum totem_drop order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward);
-void order_retransmit_timer(struct totem *t);
-void order_token_hurry(struct totem *t);	/* it was sent over a path that has failed */
 void order_first_token(struct totem *t);
-void order_on_repeat(struct totem *t, uint32_t token_seq);
 void order_visit(struct totem *t, bool fresh);
 void order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token);
 

@@ -192,17 +192,13 @@ lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 	    && t->peer[slot].lease.until_ns <= t->now_ns;
 }
 
-void
-leases_release(struct totem *t)
+bool
+lease_release(struct totem *t, uint32_t slot)
 {
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		struct lease *lease = &t->peer[slot].lease;
-
-		if (nodebits_has(&totem_installed(t)->set, slot) || lease->until_ns == 0)
-			continue;
-		lease->until_ns = 0;
-		detector_ask(t, slot);
-	}
+	if (nodebits_has(&totem_installed(t)->set, slot) || t->peer[slot].lease.until_ns == 0)
+		return false;
+	t->peer[slot].lease.until_ns = 0;
+	return true;
 }
 
 /* --- promises that we give --- */

@@ -46,7 +46,8 @@ void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *p
     bool is_answer);
 void lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns);
 void lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation);
-void leases_release(struct totem *t);	/* those from nodes outside the ring */
+/* Gives up a lease from a node outside the ring.  Returns whether a probe must tell it so. */
+bool lease_release(struct totem *t, uint32_t slot);
 void promises_inherit(struct totem *t);
 void lease_on_wish(struct totem *t, uint32_t slot, uint64_t wish);
 void leases_shortest_find(struct totem *t);

@@ -14,13 +14,12 @@
  * the last two tokens that this node has sent are safe: all members have received them.
  * PROTOCOL.md section 5 has the proof.
  *
- * When the token rests is decided in rest.c, and how much a member sends in window.c.
+ * When the token rests is decided in rest.c, when it is repeated in retransmit.c, and how much a
+ * member sends in window.c.
  */
 #include "exec/totem/internal.h"
 
 #define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
-#define RETRANSMIT_MIN_NS	(2 * MS_NS)
-#define RETRANSMIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
 
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
@@ -262,33 +261,17 @@ update_recovery(struct totem *t, struct ring *ring, struct wire_token *token, ui
 }
 
 static void
-token_send(struct totem *t, struct ring *ring)
+token_send(struct totem *t)
 {
 	struct order *order = &t->order;
-	struct buf_writer out = buf_writer(order->sent + TOTEM_HEADER_BYTES,
-	    sizeof order->sent - TOTEM_HEADER_BYTES);
 
 	order->aru_last = order->token.aru;	/* only a token that was sent proves anything */
 	order->token.token_seq++;
-	order->token_seq = order->token.token_seq;	/* to recognise it in a repeat */
-	wire_token_put(&out, &order->token);
-	cs_assert(buf_writer_ok(&out));
-	order->sent_len = TOTEM_HEADER_BYTES + buf_written(&out);
-	send_token(t, ring, /* again= */ false);
-	t->stats.token_tx++;
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0
 	    && order->token.keeper != t->config.node_id;
-	if (order->hold_flag)
-		order->retransmit_wait_ns = t->timing.token_retransmit_ns;
-	else if (t->stats.rotation_ns == 0)
-		order->retransmit_wait_ns = RETRANSMIT_FIRST_NS;
-	else
-		order->retransmit_wait_ns = 2 * t->stats.rotation_ns > RETRANSMIT_MIN_NS
-		    ? 2 * t->stats.rotation_ns : RETRANSMIT_MIN_NS;
-	if (order->retransmit_wait_ns > t->timing.token_retransmit_ns)
-		order->retransmit_wait_ns = t->timing.token_retransmit_ns;
-	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + order->retransmit_wait_ns);
+	retransmit_begin(t, &order->token);
+	t->stats.token_tx++;
 }
 
 /* The representative delays the token while a member asks to slow down. */
@@ -309,7 +292,7 @@ order_visit(struct totem *t, bool fresh)
 	uint32_t received_seq = token->seq, before = 0, resent, count;
 	bool install, rest, alone = rest_alone(t);
 
-	cs_assert(t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY);
+	cs_assert(totem_is_running(t));
 	order->holding = false;
 	totem_timer_stop(t, TIMER_HOLD);
 	if (t->state == TOTEM_RECOVERY) {
@@ -330,7 +313,7 @@ order_visit(struct totem *t, bool fresh)
 	if (ring->member_count == 1 || rest || order->braked)
 		rest_begin(t, ring);
 	else
-		token_send(t, ring);
+		token_send(t);
 	/* The next token follows these frames on their link. */
 	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
 		routes_choose(t);
@@ -339,7 +322,7 @@ order_visit(struct totem *t, bool fresh)
 		recovery_install(t);
 	else if (fresh)		/* a token that rests counts as one rotation */
 		stuck_watch(t, ring, token);
-	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY)
+	if (totem_is_running(t))
 		deliver_release(t);
 }
 
@@ -399,23 +382,21 @@ order_settle(struct totem *t)
 	if (!t->token_pending)
 		return;
 	t->token_pending = false;
-	cs_assert(t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY);
-	order->token_seq = order->token.token_seq;
-	order->token_seen = true;
+	cs_assert(totem_is_running(t));
+	retransmit_end(t, &order->token);
 	if (order->passed_ns != 0 && !order->hold_flag && t->now_ns >= order->passed_ns)
 		rotation_measure(t, t->now_ns - order->passed_ns);
 	t->stats.token_rx++;
 	t->stats.token_last_ns = t->now_ns;
 	totem_trace(t, TOTEM_TRACE_TOKEN, t->config.node_id, order->token.token_seq,
 	    order->token.seq, order->token.aru);
-	totem_timer_stop(t, TIMER_TOKEN_RETRANSMIT);
 	totem_timer_stop(t, TIMER_HOLD_CANCEL);
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + (t->state == TOTEM_RECOVERY
 	    ? recovery_token_wait_ns(t) : detector_token_wait_ns(t)));
 	if (t->state == TOTEM_OPERATIONAL)
 		flow_note(t);
 	detector_on_token(t, order->passed_ns);
-	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY)
+	if (totem_is_running(t))
 		order_visit(t, true);
 	if (order->renewed_ns == t->now_ns)
 		paths_on_token(t);	/* now its probes do not delay the token */
@@ -432,59 +413,6 @@ order_first_token(struct totem *t)
 	token->ring = ring->id;
 	token->seq = token->aru = ring->store.base;
 	token->keeper = t->config.node_id;
-	t->order.token_seen = true;
+	retransmit_end(t, token);
 	order_visit(t, true);
-}
-
-static void
-token_repeat(struct totem *t)
-{
-	const struct ring *ring = totem_current(t);
-
-	send_token(t, ring, /* again= */ true);
-	t->stats.token_retransmit_tx++;
-	paths_doubt(t, ring->slot[ring_next(ring)], /* of_size= */ false);
-}
-
-void
-order_token_hurry(struct totem *t)
-{
-	if (t->timer[TIMER_TOKEN_RETRANSMIT] != NEVER)
-		totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns);
-}
-
-/* This node has passed on a token that may rest, and its predecessor has repeated that token. */
-static bool
-is_repeat_of_resting_token(const struct order *order, uint32_t token_seq)
-{
-	return order->hold_flag && !order->holding && order->sent_len > 0
-	    && token_seq + 1 == order->token_seq;
-}
-
-/* The predecessor repeats a token that this node has already passed on.  A token that may rest is
- * not repeated by a timer, so this is the sign that its keeper has not received it. */
-void
-order_on_repeat(struct totem *t, uint32_t token_seq)
-{
-	if (is_repeat_of_resting_token(&t->order, token_seq)
-	    && t->now_ns - t->order.passed_ns >= RETRANSMIT_MIN_NS / 2) {
-		t->stats.token_answer_tx++;
-		token_repeat(t);
-	}
-}
-
-void
-order_retransmit_timer(struct totem *t)
-{
-	struct order *order = &t->order;
-
-	if ((t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY) || order->sent_len == 0)
-		return;
-	token_repeat(t);
-	/* The ring must go on soon after an outage has ended. */
-	if (order->retransmit_wait_ns < t->timing.heartbeat_ns)
-		order->retransmit_wait_ns *= 2;
-	if (order->retransmit_wait_ns > t->timing.token_retransmit_ns)
-		order->retransmit_wait_ns = t->timing.token_retransmit_ns;
-	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + order->retransmit_wait_ns);
 }

@@ -108,14 +108,13 @@ outdated_keeps_apart(const struct totem *t, uint32_t slot)
 }
 
 /* A node outside our ring has sent its status. */
-void
-outdated_ask(struct totem *t, uint32_t slot)
+bool
+outdated_needs_probe(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 
-	if (t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
-	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS))
-		detector_ask(t, slot);
+	return t->peer[SELF].version != 0 && !is_known(t, peer, KNOWN_NS / 4)
+	    && t->now_ns >= peer->asked_ns + paced_ns(t, RATE_LIMIT_NS);
 }
 
 void
@@ -128,7 +127,7 @@ outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 	probe->newer_version = refuses(t, slot) ? ring_version(t) : 0;
 }
 
-void
+bool
 outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
 	struct peer *peer = &t->peer[slot];
@@ -146,15 +145,12 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 		t->newer_node = peer->node_id;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
-		if (t->state != TOTEM_GATHER && (t->state != TOTEM_OPERATIONAL
-		    || totem_installed(t)->member_count > 1))
-			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
-	} else if (peer->node_id == t->newer_node && t->quorum == TOTEM_INQUORATE
-	    && peer->weight < WEIGHT_QUORATE && peer->list_hash == list_hash(t)) {
-		t->newer_until_ns = 0;	/* That ring has lost its quorum, and needs us. */
+		return true;
 	}
-	if (own != 0)
-		gather_evaluate(t);
+	if (peer->node_id == t->newer_node && t->quorum == TOTEM_INQUORATE
+	    && peer->weight < WEIGHT_QUORATE && peer->list_hash == list_hash(t))
+		t->newer_until_ns = 0;	/* That ring has lost its quorum, and needs us. */
+	return false;
 }
 
 void

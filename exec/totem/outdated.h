@@ -10,7 +10,8 @@
 
 bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
 void outdated_installed(struct totem *t);
-void outdated_ask(struct totem *t, uint32_t slot);
+bool outdated_needs_probe(const struct totem *t, uint32_t slot);
 void outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
-void outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+/* Returns whether the sender keeps this node out. */
+bool outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
 #endif

@@ -107,8 +107,9 @@ void
 pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to)
 {
 	for (const struct packed *at = t->packed + from; at < t->packed + to; at++) {
+		cs_assert(at->len <= ring->pack_bytes);	/* P3 */
 		if (t->packed_forward)
-			send_onward(t, ring, at->frame, at->len);
+			(void) send_onward(t, ring, at->frame, at->len);
 		else
 			send_data(t, ring, at->frame, at->len, /* again= */ false);
 	}

@@ -88,7 +88,7 @@ round_next(struct totem *t, enum path_urge *ret_urge)
 	uint64_t timer_ns = NEVER;
 	uint32_t next = NO_SLOT;
 
-	if (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY)
+	if (!totem_is_running(t))
 		return NO_SLOT;
 	for (size_t i = 0; i < ring->member_count; i++) {
 		const uint32_t slot = ring->slot[i];

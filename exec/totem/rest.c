@@ -159,7 +159,7 @@ rest_hold_timer(struct totem *t)
 {
 	struct ring *ring = totem_current(t);
 
-	if (!t->order.holding || (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY))
+	if (!t->order.holding || !totem_is_running(t))
 		return;
 	if (!t->order.braked && pack_ready(t) && kept_send(t, ring)) {
 		totem_timer_set(t, TIMER_HOLD, t->order.kept_until_ns);

@@ -102,7 +102,7 @@ routes_choose(struct totem *t)
 			continue;
 		if ((paths->route & ~route_usable(t, ring->slot[i])) != 0
 		    && i == ring_next(ring))
-			order_token_hurry(t);
+			retransmit_on_failover(t);
 		ring->route[count] = paths->route = route_of(t, ring->slot[i]);
 		ring->routes_differ |= ring->route[count++] != ring->route[0];
 	}
@@ -163,7 +163,7 @@ totem_links_set(struct totem *t, uint64_t now_ns, const struct totem_links *link
 {
 	t->now_ns = ns_later(t->now_ns, now_ns);
 	routes_links_take(t, links);
-	if (t->state != TOTEM_OPERATIONAL && t->state != TOTEM_RECOVERY)
+	if (!totem_is_running(t))
 		return;
 	routes_choose(t);
 	totem_timer_set(t, TIMER_PATHS, t->now_ns);

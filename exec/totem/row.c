@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What the latest JOIN or BEACON of a peer says, with nodes as slots of this node's peer table.
+ * What the latest JOIN or BEACON of a peer says, with nodes as slots of this node's peer table, and
+ * whether that peer and this node hear each other.
  */
 #include "exec/totem/internal.h"
 
@@ -81,4 +82,39 @@ bool
 row_is_overdue(const struct totem *t, const struct row *row)
 {
 	return t->now_ns > row->received_ns + t->timing.join_ns * 3 / 2;
+}
+
+/* A live node sends us at least one frame within this time: a JOIN, or else a BEACON. */
+static uint64_t
+peer_hear_window(const struct totem *t)
+{
+	if (t->state == TOTEM_GATHER || t->state == TOTEM_COMMIT)
+		return 10 * t->timing.join_ns;
+	return 5 * t->timing.merge_ns;
+}
+
+bool
+peer_hears(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	return peer->heard_ns != 0 && t->now_ns - peer->heard_ns <= peer_hear_window(t)
+	    && t->now_ns >= peer->quarantine_until_ns && !distance_too_far(t, slot)
+	    && !outdated_keeps_apart(t, slot);
+}
+
+bool
+peer_row_fresh(const struct totem *t, uint32_t slot)
+{
+	const struct row *row = &t->peer[slot].row;
+
+	return row->received_ns != 0 && t->now_ns - row->received_ns <= peer_hear_window(t);
+}
+
+/* Whether that node and we hear each other, as far as both know. */
+bool
+peer_mutual(const struct totem *t, uint32_t slot)
+{
+	return peer_row_fresh(t, slot) && peer_hears(t, slot)
+	    && nodebits_has(&t->peer[slot].row.hears, SELF);
 }

@@ -29,19 +29,6 @@ arena_take(struct totem *t, size_t len)
 	return at;
 }
 
-struct totem_output *
-send_output(struct totem *t, enum totem_output_kind kind)
-{
-	struct totem_output *output;
-
-	if (t->out_head + t->out_count == TOTEM_OUTPUT_MAX)
-		return NULL;
-	output = &t->out[t->out_head + t->out_count++];
-	memset(output, 0, sizeof *output);
-	output->kind = kind;
-	return output;
-}
-
 struct control
 send_begin(struct totem *t, enum wire_type type, size_t body_max)
 {
@@ -50,6 +37,18 @@ send_begin(struct totem *t, enum wire_type type, size_t body_max)
 	control.frame = arena_take(t, TOTEM_HEADER_BYTES + body_max);
 	if (control.frame != NULL)
 		control.body = buf_writer(control.frame + TOTEM_HEADER_BYTES, body_max);
+	return control;
+}
+
+struct control
+send_notice_begin(struct totem *t, uint8_t reason, uint64_t value)
+{
+	struct control control = send_begin(t, WIRE_NOTICE, 16);
+
+	if (control.frame != NULL) {
+		buf_put_u8(&control.body, reason);
+		buf_put_u64(&control.body, value);
+	}
 	return control;
 }
 
@@ -133,7 +132,6 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 {
 	struct totem_output *output = send_frame(t, frame, len, ring->to, ring->to_count, false);
 
-	cs_assert(again || len <= ring->pack_bytes);	/* P3 */
 	if (output == NULL)
 		return;
 	output->again = again;
@@ -146,36 +144,16 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	output->routes = ring->routes_differ ? ring->route : NULL;
 }
 
-void
+struct totem_output *
 send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len)
 {
 	const size_t next = ring_next(ring);
 	struct totem_output *output = send_frame(t, frame, len, &ring->member[next].node_id, 1,
 	    false);
 
-	cs_assert(len <= ring->pack_bytes);	/* P3 */
 	if (output != NULL)
 		output->links = t->peer[ring->slot[next]].paths.route;
-}
-
-/* A token follows a sound route, so that it does not overtake the data that it announces.  It takes
- * all links when it is lost again or may rest, and while a ring is made (P1). */
-void
-send_token(struct totem *t, const struct ring *ring, bool again)
-{
-	const size_t next = ring_next(ring);
-	struct totem_output *output;
-
-	send_seal(t, t->order.sent, t->order.sent_len, WIRE_TOKEN, 0);
-	output = send_frame(t, t->order.sent, t->order.sent_len, &ring->member[next].node_id, 1,
-	    true);
-	if (output == NULL)
-		return;
-	output->again = again;
-	output->links = t->state == TOTEM_RECOVERY || route_is_shaky(t, ring->slot[next])
-	    || (again && (t->order.repeated || t->order.hold_flag))
-	    ? route_links(t, ring->slot[next]) : t->peer[ring->slot[next]].paths.route;
-	t->order.repeated = again;
+	return output;
 }
 
 struct totem_output *

@@ -103,7 +103,7 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	struct store_frame frame;
 	bool own;
 
-	cs_assert(t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY);
+	cs_assert(totem_is_running(t));
 	if (!is_at_the_same_place(order, token)) {
 		order->stuck_aru = token->aru;
 		order->stuck_owner = token->aru_owner;

@@ -13,121 +13,6 @@
  * send until the host asks for new last words. */
 #define LAST_WORDS_AHEAD	(UINT64_C(1) << 48)
 
-struct ring *
-totem_installed(struct totem *t)
-{
-	return &t->ring[t->installed];
-}
-
-struct ring *
-totem_forming(struct totem *t)
-{
-	return &t->ring[1 - t->installed];
-}
-
-struct ring *
-totem_current(struct totem *t)
-{
-	return t->state == TOTEM_RECOVERY ? totem_forming(t) : totem_installed(t);
-}
-
-void
-totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
-    uint64_t c)
-{
-	struct totem_trace event = { .now_ns = t->now_ns, .kind = kind, .node = node,
-		.a = a, .b = b, .c = c };
-
-	if (t->config.trace != NULL)
-		t->config.trace(t->config.trace_host, &event);
-}
-
-void
-totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns)
-{
-	t->timer[timer] = at_ns;
-}
-
-void
-totem_timer_stop(struct totem *t, enum timer timer)
-{
-	t->timer[timer] = NEVER;
-}
-
-void
-totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value)
-{
-	struct totem_output *output = send_output(t, TOTEM_NOTICE);
-
-	if (output == NULL)
-		return;
-	output->notice = notice;
-	output->node = node;
-	output->value = value;
-}
-
-void
-totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
-    uint64_t value)
-{
-	const size_t count = t->out_count;
-
-	totem_notify(t, notice, t->peer[slot].node_id, value);
-	if (t->out_count > count)
-		t->out[t->out_head + count].link = link;
-}
-
-void
-totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node)
-{
-	cs_assert(cause != TOTEM_CAUSE_NONE);
-	cs_assert(state == TOTEM_IDLE || state != t->state);
-	totem_trace(t, TOTEM_TRACE_STATE, node, t->state, state, cause);
-	t->stats.entered[state]++;
-	t->stats.entered_for[cause]++;
-	t->state = state;
-}
-
-void
-totem_timing_fill(struct totem_timing *timing, size_t node_count)
-{
-	struct totem_timing d = totem_timing_default(node_count);
-
-#define FILL(field) do { if (timing->field == 0) timing->field = d.field; } while (0)
-	FILL(token_ns);
-	FILL(token_retransmit_ns);
-	FILL(hold_ns);
-	FILL(join_ns);
-	FILL(consensus_ns);
-	FILL(merge_ns);
-	FILL(heartbeat_ns);
-	FILL(silence_ns);
-	FILL(probe_ns);
-	FILL(probe_count);
-	FILL(idle_rotations);
-	FILL(fail_recv_rotations);
-#undef FILL
-}
-
-static uint32_t
-frame_room(uint32_t frame_bytes_max)
-{
-	return (frame_bytes_max + 63u) & ~63u;
-}
-
-/* At most a quarter of the frames in one store. */
-uint32_t
-totem_window_default(uint32_t frame_bytes_max)
-{
-	uint32_t frames = TOTEM_POOL_BYTES / frame_room(frame_bytes_max), window = TOTEM_WINDOW_MIN;
-
-	if (frames > TOTEM_STORE_FRAMES_MAX / 2)
-		frames = TOTEM_STORE_FRAMES_MAX / 2;
-	while (window * 4 <= frames)
-		window *= 2;
-	return window / 4;
-}
-
 /* The token takes longer in a larger ring, so more frames are under way.  Jumbo frames are only a
  * possibility, and do not lessen their number. */
 static uint32_t
@@ -416,19 +301,15 @@ totem_submit_parts(struct totem *t, uint64_t now_ns, enum totem_queue queue,
 	return 0;
 }
 
-size_t
-totem_app_room(const struct totem *t)
-{
-	return t->app_open ? queue_room(&t->queue[CLASS_APP]) : 0;
-}
-
 void
 totem_app_open(struct totem *t, uint64_t now_ns)
 {
 	input_begin(t, now_ns);
 	if (t->state == TOTEM_OPERATIONAL) {
 		t->app_open = true;
-		leases_release(t);
+		for (uint32_t slot = 1; slot < t->peer_count; slot++)
+			if (lease_release(t, slot))
+				detector_ask(t, slot);
 		rest_wake(t);
 	}
 	input_end(t);
@@ -505,7 +386,7 @@ fire(struct totem *t, enum timer timer)
 		gather_begin(t, TOTEM_CAUSE_TOKEN_LOST, 0);
 		break;
 	case TIMER_TOKEN_RETRANSMIT:
-		order_retransmit_timer(t);
+		retransmit_timer(t);
 		break;
 	case TIMER_HOLD:
 		rest_hold_timer(t);

@@ -32,6 +32,19 @@ most(uint32_t a, uint32_t b)
 	return a > b ? a : b;
 }
 
+/* At most a quarter of the frames in one store. */
+uint32_t
+totem_window_default(uint32_t frame_bytes_max)
+{
+	uint32_t frames = TOTEM_POOL_BYTES / frame_room(frame_bytes_max), window = TOTEM_WINDOW_MIN;
+
+	if (frames > TOTEM_STORE_FRAMES_MAX / 2)
+		frames = TOTEM_STORE_FRAMES_MAX / 2;
+	while (window * 4 <= frames)
+		window *= 2;
+	return window / 4;
+}
+
 /* How many frames all members may send in one rotation at most.  Of large ones there are fewer. */
 static uint32_t
 rotation_frames(const struct totem *t, const struct ring *ring)
@@ -159,6 +172,12 @@ window_on_sent(struct totem *t, uint32_t count)
 		w->own = least(w->own + most(OWN_STEP, w->own / 16), TOTEM_SEND_FRAMES_MAX);
 	w->lossy = false;
 	cs_assert(w->own >= OWN_MIN && w->ring >= RING_MIN);
+}
+
+size_t
+totem_app_room(const struct totem *t)
+{
+	return t->app_open ? queue_room(&t->queue[CLASS_APP]) : 0;
 }
 
 size_t

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Passes the token on, and repeats it until a newer one comes.  The sender repairs a loss:
+ *
+ *   when    It waits for two rotations, and then twice as long each time, up to about heartbeat_ns.
+ *           No wait is longer than token_retransmit_ns, and a token that may rest waits that long.
+ *   sooner  It repeats the token at once when its path has failed, or when the predecessor repeats
+ *           a token that may rest.
+ *   where   A token follows a sound route, so that it does not overtake the data that it announces.
+ *           It takes all links when it is lost again or may rest, and while a ring is made.
+ *
+ * The receiver accepts only a newer token, so copies do no harm.
+ */
+#include "exec/totem/internal.h"
+
+#define WAIT_MIN_NS	(2 * MS_NS)
+#define WAIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
+
+static void
+transmit(struct totem *t, bool again)
+{
+	struct retransmit *sent = &t->order.retransmit;
+	const struct ring *ring = totem_current(t);
+	const uint32_t next = ring->slot[ring_next(ring)];
+	struct totem_output *output;
+
+	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
+	output = send_onward(t, ring, sent->frame, sent->len);
+	if (output != NULL) {
+		output->urgent = true;
+		output->again = again;
+		if (t->state == TOTEM_RECOVERY || route_is_shaky(t, next)
+		    || (again && (sent->repeated || t->order.hold_flag)))
+			output->links = route_links(t, next);
+		sent->repeated = again;
+	}
+	if (again) {
+		t->stats.token_retransmit_tx++;
+		paths_doubt(t, next, /* of_size= */ false);
+	}
+}
+
+static void
+wait_begin(struct totem *t, uint64_t wait_ns)
+{
+	t->order.retransmit.wait_ns = ns_sooner(wait_ns, t->timing.token_retransmit_ns);
+	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + t->order.retransmit.wait_ns);
+}
+
+void
+retransmit_begin(struct totem *t, const struct wire_token *token)
+{
+	struct retransmit *sent = &t->order.retransmit;
+	struct buf_writer out = buf_writer(sent->frame + TOTEM_HEADER_BYTES,
+	    sizeof sent->frame - TOTEM_HEADER_BYTES);
+
+	wire_token_put(&out, token);
+	cs_assert(buf_writer_ok(&out));
+	sent->len = TOTEM_HEADER_BYTES + buf_written(&out);
+	sent->token_seq = token->token_seq;
+	transmit(t, /* again= */ false);
+	if (t->order.hold_flag)
+		wait_begin(t, NEVER);
+	else if (t->stats.rotation_ns == 0)
+		wait_begin(t, WAIT_FIRST_NS);
+	else
+		wait_begin(t, ns_later(2 * t->stats.rotation_ns, WAIT_MIN_NS));
+}
+
+void
+retransmit_end(struct totem *t, const struct wire_token *token)
+{
+	t->order.retransmit.token_seq = token->token_seq;
+	t->order.retransmit.token_seen = true;
+	totem_timer_stop(t, TIMER_TOKEN_RETRANSMIT);
+}
+
+void
+retransmit_timer(struct totem *t)
+{
+	const uint64_t wait_ns = t->order.retransmit.wait_ns;
+
+	if (!totem_is_running(t) || t->order.retransmit.len == 0)
+		return;
+	transmit(t, /* again= */ true);
+	/* The ring must go on soon after an outage has ended. */
+	wait_begin(t, wait_ns < t->timing.heartbeat_ns ? 2 * wait_ns : wait_ns);
+}
+
+void
+retransmit_on_failover(struct totem *t)
+{
+	if (t->timer[TIMER_TOKEN_RETRANSMIT] != NEVER)
+		totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns);
+}
+
+/* Only its keeper soon repeats a token that may rest.  So a copy of the one that we have passed on
+ * is the sign that it has not come back there. */
+bool
+retransmit_take_copy(struct totem *t, const struct wire_token *token)
+{
+	const struct order *order = &t->order;
+	const struct retransmit *sent = &order->retransmit;
+
+	if (!sent->token_seen || seq_lt(sent->token_seq, token->token_seq))
+		return false;
+	if (order->hold_flag && token->token_seq + 1 == sent->token_seq
+	    && t->now_ns - order->passed_ns >= WAIT_MIN_NS / 2) {
+		cs_assert(!order->holding && sent->len > 0);
+		t->stats.token_answer_tx++;
+		transmit(t, /* again= */ true);
+	}
+	return true;
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The lowest layer: the state, the two rings, the timers, and what goes to the host.  All other
+ * files may call this one, and it calls none of them.
+ */
+#include "exec/totem/internal.h"
+
+struct ring *
+totem_installed(struct totem *t)
+{
+	return &t->ring[t->installed];
+}
+
+struct ring *
+totem_forming(struct totem *t)
+{
+	return &t->ring[1 - t->installed];
+}
+
+struct ring *
+totem_current(struct totem *t)
+{
+	return t->state == TOTEM_RECOVERY ? totem_forming(t) : totem_installed(t);
+}
+
+void
+totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
+    uint64_t c)
+{
+	struct totem_trace event = { .now_ns = t->now_ns, .kind = kind, .node = node,
+		.a = a, .b = b, .c = c };
+
+	if (t->config.trace != NULL)
+		t->config.trace(t->config.trace_host, &event);
+}
+
+void
+totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns)
+{
+	t->timer[timer] = at_ns;
+}
+
+void
+totem_timer_stop(struct totem *t, enum timer timer)
+{
+	t->timer[timer] = NEVER;
+}
+
+struct totem_output *
+send_output(struct totem *t, enum totem_output_kind kind)
+{
+	struct totem_output *output;
+
+	if (t->out_head + t->out_count == TOTEM_OUTPUT_MAX)
+		return NULL;
+	output = &t->out[t->out_head + t->out_count++];
+	memset(output, 0, sizeof *output);
+	output->kind = kind;
+	return output;
+}
+
+void
+totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value)
+{
+	struct totem_output *output = send_output(t, TOTEM_NOTICE);
+
+	if (output == NULL)
+		return;
+	output->notice = notice;
+	output->node = node;
+	output->value = value;
+}
+
+void
+totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
+    uint64_t value)
+{
+	const size_t count = t->out_count;
+
+	totem_notify(t, notice, t->peer[slot].node_id, value);
+	if (t->out_count > count)
+		t->out[t->out_head + count].link = link;
+}
+
+void
+totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node)
+{
+	cs_assert(cause != TOTEM_CAUSE_NONE);
+	cs_assert(state == TOTEM_IDLE || state != t->state);
+	totem_trace(t, TOTEM_TRACE_STATE, node, t->state, state, cause);
+	t->stats.entered[state]++;
+	t->stats.entered_for[cause]++;
+	t->state = state;
+}
