@@ -138,8 +138,9 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 		if (drop != TOTEM_ACCEPTED)
 			return drop;
 	}
-	t->peer[slot].has_links = (header->flags & WIRE_FLAG_LINKS) != 0;
-	t->peer[slot].needs_name = (header->flags & WIRE_FLAG_ANY_NAME) == 0;
+	t->peer[slot].level = (header->flags & WIRE_FLAG_LINKS) == 0 ? TOTEM_LEVEL_FIRST
+	    : (header->flags & WIRE_FLAG_ANY_NAME) == 0 ? TOTEM_LEVEL_LINKS : TOTEM_LEVEL_ANY_NAME;
+	t->peer[slot].paths.is_old = t->peer[slot].level < TOTEM_LEVEL_LINKS;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;
 }

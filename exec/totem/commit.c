@@ -61,6 +61,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		else
 			ring->to[ring->to_count++] = m->node_id;
 	}
+	ring->level = peers_level(t, &ring->set);
 	cs_assert(nodebits_has(&ring->set, SELF));
 }
 

@@ -56,14 +56,10 @@ forward_choose(struct totem *t)
 bool
 forward_pays(const struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
-	if (!t->forward.on || t->state != TOTEM_OPERATIONAL || ring->to_count < 2
-	    || t->config.links.multicast || (token->flags & WIRE_TOKEN_DIRECT) != 0
-	    || t->queue[CLASS_APP].used < (size_t) BULK_FRAMES * ring->pack_bytes)
-		return false;
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
-			return false;
-	return true;
+	return t->forward.on && t->state == TOTEM_OPERATIONAL && ring->to_count >= 2
+	    && ring->level >= TOTEM_LEVEL_LINKS && !t->config.links.multicast
+	    && (token->flags & WIRE_TOKEN_DIRECT) == 0
+	    && t->queue[CLASS_APP].used >= (size_t) BULK_FRAMES * ring->pack_bytes;
 }
 
 void

@@ -106,6 +106,22 @@ totem_knows(const struct totem *t, uint32_t node_id)
 	return peer_slot(t, node_id) != NO_SLOT;
 }
 
+bool
+totem_has_links(const struct totem *t, uint32_t node_id)
+{
+	const uint32_t slot = peer_slot(t, node_id);
+
+	return slot == SELF || (slot != NO_SLOT && t->peer[slot].level >= TOTEM_LEVEL_LINKS);
+}
+
+enum totem_level
+totem_ring_level(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+
+	return ring->member_count > 0 ? ring->level : TOTEM_LEVEL_OWN;
+}
+
 struct totem_round_trips
 totem_round_trips(const struct totem *t, uint32_t node_id)
 {

@@ -112,7 +112,7 @@ struct peer {
 	uint64_t asked_ns, probe_stamp;	/* of our last probe */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint32_t probes_sent;	/* since it is suspected */
-	bool has_leases;	/* its version has them, and needs no heartbeats */
+	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */
 	struct lease lease;
 	/* of its configuration and its ring, as its last probe or answer told them */
@@ -129,8 +129,7 @@ struct peer {
 	bool refused;			/* its port was closed when we last heard about it */
 	struct totem_round_trips round_trips;
 	struct distance distance;
-	bool has_links;		/* its version probes paths */
-	bool needs_name;	/* its version accepts only frames with its own cluster name */
+	enum totem_level level;
 	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
 	struct paths paths;
 	/* for gathering and merging */
@@ -160,6 +159,7 @@ struct ring {
 	size_t member_count, to_count;
 	size_t my_index;
 	struct nodebits set;				/* the members as slots */
+	enum totem_level level;				/* the lowest of the members */
 	uint32_t frame_bytes;				/* frame size that the members agreed on */
 	uint32_t pack_bytes;				/* the size of our new frames */
 	uint32_t window;	/* number of frames that all members can keep */
@@ -431,6 +431,7 @@ void send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, s
     bool again);
 struct totem_output *send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame,
     size_t len);
+struct wire_header send_header(const struct totem *t, enum wire_type type, uint64_t counter);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
 void send_arena_reset(struct totem *t);
 
@@ -453,6 +454,7 @@ uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
 void peer_heard(struct totem *t, uint32_t slot);
 /* Whether it is in the installed ring, or in the one that is being formed. */
 bool peer_is_member(const struct totem *t, uint32_t slot);
+enum totem_level peers_level(const struct totem *t, const struct nodebits *set);	/* lowest */
 uint64_t peer_quarantine(struct totem *t, uint32_t slot);	/* returns for how long */
 /* Allocates the memory for the messages of all nodes in the set.  Returns 0 or -ENOMEM. */
 int peers_assemblies(struct totem *t, const struct nodebits *set);

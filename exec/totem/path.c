@@ -242,7 +242,7 @@ path_hear(struct totem *t, uint32_t slot, const struct wire_path *answer)
 {
 	struct paths *paths = &t->peer[slot].paths;
 	struct path *path = &paths->link[answer->link];
-	const uint32_t lost = t->peer[slot].has_links ? answer->round - answer->count
+	const uint32_t lost = !t->peer[slot].paths.is_old ? answer->round - answer->count
 	    : path->lost + (answer->round - path->answered - 1);
 	const int32_t more = (int32_t) (lost - path->lost);
 	const bool counts = path->counts && more > -(int32_t) BATCH_ROUNDS
@@ -258,7 +258,7 @@ path_hear(struct totem *t, uint32_t slot, const struct wire_path *answer)
 	path->counts = true;
 	path->misses = 0;
 	paths->closed &= (uint8_t) ~(1u << answer->link);
-	if (counts && !outage && !path->told_down && t->peer[slot].has_links)
+	if (counts && !outage && !path->told_down && !t->peer[slot].paths.is_old)
 		loss_count(t, slot, answer->link, more);
 }
 

@@ -55,6 +55,7 @@ struct path_arrivals {
 struct paths {
 	struct path link[TOTEM_LINKS_MAX];
 	struct path_arrivals arrived[TOTEM_LINKS_MAX];
+	bool is_old;		/* version 0.1.0 has only its first link, and counts no probes */
 	uint32_t nonce;
 	uint32_t round, answered;	/* the last one that was begun, and that was answered */
 	uint64_t round_ns;

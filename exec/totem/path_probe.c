@@ -103,7 +103,7 @@ path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header
 	const bool flagged = (header->flags & WIRE_FLAG_PATH) != 0;
 	struct wire_path probe;
 
-	if ((!flagged && t->peer[slot].has_links) || !wire_path_get(body, len, &probe))
+	if ((!flagged && !t->peer[slot].paths.is_old) || !wire_path_get(body, len, &probe))
 		return flagged;
 	if (header->type == WIRE_PROBE_ACK && probe.nonce != 0
 	    && probe.nonce == t->peer[slot].paths.nonce) {

@@ -107,6 +107,17 @@ peer_is_member(const struct totem *t, uint32_t slot)
 	    || (forming && nodebits_has(&t->ring[1 - t->installed].set, slot));
 }
 
+enum totem_level
+peers_level(const struct totem *t, const struct nodebits *set)
+{
+	enum totem_level level = TOTEM_LEVEL_OWN;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(set, slot) && t->peer[slot].level < level)
+			level = t->peer[slot].level;
+	return level;
+}
+
 /* Keeps a node outside for a while after it has harmed the ring, because it would do so again at
  * once.  Each further time costs the other members as much as the first.  Therefore the time
  * doubles. */

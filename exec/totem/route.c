@@ -11,8 +11,7 @@ route_links(const struct totem *t, uint32_t slot)
 {
 	const uint8_t open = t->routing.open;
 
-	return t->peer[slot].has_links || t->peer[slot].heard_ns == 0 ? open
-	    : (uint8_t) (open & ~(open - 1));
+	return !t->peer[slot].paths.is_old ? open : (uint8_t) (open & ~(open - 1));
 }
 
 uint8_t
@@ -167,12 +166,4 @@ totem_links_set(struct totem *t, uint64_t now_ns, const struct totem_links *link
 		return;
 	routes_choose(t);
 	totem_timer_set(t, TIMER_PATHS, t->now_ns);
-}
-
-bool
-totem_has_links(const struct totem *t, uint32_t node_id)
-{
-	const uint32_t slot = peer_slot(t, node_id);
-
-	return slot == SELF || (slot != NO_SLOT && t->peer[slot].has_links);
 }

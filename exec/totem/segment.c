@@ -16,13 +16,10 @@ _Static_assert(WIRE_INFO_BYTES_MAX / NARROW_BYTES + 1 < 64, "segments are counte
 void
 segments_send(struct totem *t, enum wire_type type, size_t len, const uint32_t *to, size_t count)
 {
-	size_t full = NARROW_BYTES;
-	uint8_t segments;
+	const size_t full = peers_level(t, &t->commit.waiting) >= TOTEM_LEVEL_LINKS ? NARROW_BYTES
+	    : WIDE_BYTES;
+	const uint8_t segments = (uint8_t) ((len + full - 1) / full);
 
-	for (size_t i = 0; i < count; i++)
-		if (!totem_has_links(t, to[i]))
-			full = WIDE_BYTES;
-	segments = (uint8_t) ((len + full - 1) / full);
 	for (uint8_t i = 0; i < segments; i++) {
 		const size_t at = i * full;
 		const struct wire_segment segment = { totem_forming(t)->id, i, segments,

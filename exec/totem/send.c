@@ -60,34 +60,30 @@ totem_sealing_set(struct totem *t, bool sealed, bool checksums)
 	t->checksums = checksums;
 }
 
-/* Only data is long enough for the wide checksum to pay, and only members need to read it. */
-static uint16_t
-checksum_flag(struct totem *t, enum wire_type type)
+struct wire_header
+send_header(const struct totem *t, enum wire_type type, uint64_t counter)
 {
-	const struct ring *ring = totem_current(t);
-
-	if (type != WIRE_DATA || !t->checksums)
-		return 0;
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
-			return 0;
-	return WIRE_FLAG_WIDE_SUM;
+	return (struct wire_header) {
+		.version = WIRE_VERSION,
+		.type = (uint8_t) type,
+		.flags = WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME,
+		.cluster = t->cluster,
+		.sender = t->config.node_id,
+		.incarnation = t->config.incarnation,
+		.counter = counter,
+		.sealed = !t->checksums,
+	};
 }
 
 void
 send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags)
 {
-	struct wire_header header = {
-		.version = WIRE_VERSION,
-		.type = (uint8_t) type,
-		.flags = flags | WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME | checksum_flag(t, type),
-		.cluster = t->cluster,
-		.sender = t->config.node_id,
-		.incarnation = t->config.incarnation,
-		.counter = ++t->counter,
-		.sealed = !t->checksums,
-	};
+	struct wire_header header = send_header(t, type, ++t->counter);
 
+	header.flags |= flags;
+	/* Only data is long enough for the wide checksum to pay, and only members read it. */
+	if (type == WIRE_DATA && t->checksums && totem_current(t)->level >= TOTEM_LEVEL_LINKS)
+		header.flags |= WIRE_FLAG_WIDE_SUM;
 	wire_seal(frame, len, &header);
 }
 

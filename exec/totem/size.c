@@ -180,10 +180,9 @@ size_offer(const struct totem *t, const struct ring *ring)
 {
 	const uint32_t bytes = size_frame_bytes(t, ring, /* confirmed= */ false) + TOTEM_TAG_BYTES;
 
-	for (size_t i = 0; i < ring->member_count && bytes < t->config.frame_bytes_max; i++)
-		if (ring->slot[i] != SELF && !t->peer[ring->slot[i]].has_links)
-			return bytes > TOTEM_FRAME_BYTES_MIN ? bytes : TOTEM_FRAME_BYTES_MIN;
-	return t->config.frame_bytes_max;
+	if (ring->level >= TOTEM_LEVEL_LINKS || bytes >= t->config.frame_bytes_max)
+		return t->config.frame_bytes_max;
+	return bytes > TOTEM_FRAME_BYTES_MIN ? bytes : TOTEM_FRAME_BYTES_MIN;
 }
 
 bool

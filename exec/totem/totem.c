@@ -192,16 +192,7 @@ totem_last_words(const struct totem *t, uint8_t frame[TOTEM_LAST_WORDS_BYTES])
 	const struct ring *ring = &t->ring[t->installed];
 	struct buf_writer body = buf_writer(frame + TOTEM_HEADER_BYTES,
 	    TOTEM_LAST_WORDS_BYTES - TOTEM_HEADER_BYTES);
-	const struct wire_header header = {
-		.version = WIRE_VERSION,
-		.type = WIRE_LEAVE,
-		.flags = WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME,
-		.cluster = t->cluster,
-		.sender = t->config.node_id,
-		.incarnation = t->config.incarnation,
-		.counter = t->counter + LAST_WORDS_AHEAD,
-		.sealed = !t->checksums,
-	};
+	const struct wire_header header = send_header(t, WIRE_LEAVE, t->counter + LAST_WORDS_AHEAD);
 	size_t len;
 
 	if (t->state == TOTEM_IDLE || ring->member_count <= 1)

@@ -73,6 +73,15 @@ enum totem_cause {
 	TOTEM_CAUSE_COUNT
 };
 
+/* What the version of a node can do.  PROTOCOL.md lists the differences in "Mixed versions". */
+enum totem_level {
+	TOTEM_LEVEL_UNKNOWN,	/* the node was never heard */
+	TOTEM_LEVEL_FIRST,	/* 0.1.0 */
+	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
+	TOTEM_LEVEL_ANY_NAME,	/* it accepts listed nodes with another cluster name */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_ANY_NAME
+};
+
 enum totem_guarantee {
 	TOTEM_AGREED,		/* all nodes deliver it at the same place in the order */
 	TOTEM_SAFE,		/* the same, and only after every member has received it */
@@ -554,6 +563,8 @@ struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32
 void totem_paths_test(struct totem *totem);
 /* Whether that node's version knows several links.  False if it was never heard. */
 bool totem_has_links(const struct totem *totem, uint32_t node_id);
+/* Returns the lowest level in the installed ring; before the first one, our own. */
+enum totem_level totem_ring_level(const struct totem *totem);
 
 const char *totem_state_name(enum totem_state state);
 const char *totem_cause_name(enum totem_cause cause);	/* "token lost", "port closed", … */
