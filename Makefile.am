@@ -29,6 +29,7 @@ EXTRA_PROGRAMS =
 
 include exec/base/local.mk
 include exec/totem/local.mk
+include exec/link/local.mk
 include exec/crypto/local.mk
 include exec/net/local.mk
 include exec/ipc/local.mk

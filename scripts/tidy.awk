@@ -86,7 +86,8 @@ function calls(code, name)
 function layers_define(    parts)
 {
 	may["exec/base"] = "memory corosync/record.h"
-	may["exec/totem"] = "memory exec/base"
+	may["exec/link"] = "memory exec/base"
+	may["exec/totem"] = "memory exec/base exec/link"
 	may["exec/crypto"] = "system exec/base"
 	may["exec/net"] = "system exec/base exec/crypto"
 	may["exec/ipc"] = "system qb exec/base corosync/ipc corosync/corotypes.h"
@@ -274,7 +275,7 @@ function is_mutable(text)
 # once a process.
 function check_global(    name, behind)
 {
-	if (FILENAME !~ /^exec\/(totem|net|ipc|engines|base|crypto)\//)
+	if (FILENAME !~ /^exec\/(totem|link|net|ipc|engines|base|crypto)\//)
 		return
 	if (FILENAME ~ /(assert|verbs\/cm)\.c$/)
 		return

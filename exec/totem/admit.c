@@ -28,15 +28,12 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
 	peer->unanswered_ns = 0;
-	memset(&peer->distance, 0, sizeof peer->distance);
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
-	memset(peer->paths.arrived, 0, sizeof peer->paths.arrived);
-	memset(peer->paths.copy, 0, sizeof peer->paths.copy);
-	paths_begin(t, slot);
+	paths_restart(&peer->paths);
 	if (was_known && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_COMMIT
 	    || t->state == TOTEM_RECOVERY || t->state == TOTEM_GATHER)) {
 		if (nodebits_has(&totem_installed(t)->set, slot)

@@ -53,7 +53,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		nodebits_add(&ring->set, slot);
 		if (!nodebits_has(&totem_installed(t)->set, slot)) {
 			detector_begin(t, slot);
-			paths_begin(t, slot);
+			paths_begin(&t->peer[slot].paths);
 			t->peer[slot].lease.renewed_ns = t->now_ns;
 		}
 		if (slot == SELF)

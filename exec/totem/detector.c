@@ -107,21 +107,6 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 }
 
 void
-detector_round_trip(const struct totem *t, struct totem_round_trips *trips, uint64_t round_trip_ns)
-{
-	/* One of the two nodes did not run for a while, so this is not the time of the way. */
-	if (round_trip_ns > ns_sooner(t->timing.silence_ns, SEC_NS))
-		return;
-	trips->last_ns = round_trip_ns;
-	trips->sum_ns += round_trip_ns;
-	if (trips->count == 0 || round_trip_ns < trips->least_ns)
-		trips->least_ns = round_trip_ns;
-	if (round_trip_ns > trips->most_ns)
-		trips->most_ns = round_trip_ns;
-	trips->count++;
-}
-
-void
 detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
 	struct peer *peer = &t->peer[slot];
@@ -131,7 +116,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 		return;
 	peer->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer->wish_ns);
-	detector_round_trip(t, &peer->round_trips, t->now_ns - answer->sent_ns);
+	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
 	detector_confirm(t, slot, t->now_ns);
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
@@ -140,7 +125,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	version_hear(t, slot, answer);
 	if (nodebits_has(&totem_installed(t)->set, slot))
 		return;
-	distance_answer(t, slot, answer->sent_ns);
+	distance_on_answer(t, slot, answer->sent_ns);
 	/* The version in the answer may have let this node install a ring just now. */
 	if (t->state == TOTEM_OPERATIONAL && t->recovery.phase == INSTALL_NONE
 	    && peer_row_fresh(t, slot))
@@ -153,7 +138,7 @@ void
 detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns)
 {
 	struct peer *peer = &t->peer[slot];
-	uint64_t *most_ns = &peer->round_trips.silence_most_ns;
+	uint64_t *most_ns = &peer->paths.round_trips.silence_most_ns;
 
 	if (at_ns <= peer->confirmed_ns)
 		return;
@@ -200,7 +185,7 @@ closed_due_ns(const struct totem *t, const struct peer *peer)
 	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
 		return NEVER;
 	return ns_later(ns_later(peer->heard_ns, peer->confirmed_ns), t->stats.token_last_ns)
-	    + overdue_ns(t) + t->timing.probe_ns + peer->distance.round_trip_ns;
+	    + overdue_ns(t) + t->timing.probe_ns + peer->paths.distance.round_trip_ns;
 }
 
 /* Returns when this member must be looked at again. */
@@ -209,7 +194,7 @@ member_watch(struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
-	    + peer->distance.round_trip_ns;
+	    + peer->paths.distance.round_trip_ns;
 	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (lease_is_new(t, slot) ? 4 : 1);
 
 	if (closed_due_ns(t, peer) <= t->now_ns) {

@@ -160,7 +160,9 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	size_t len = frame_len - TOTEM_HEADER_BYTES;
 	struct wire_probe probe;
 
-	if (path_is_copy(t, slot, header))
+	/* The store knows copies of data. */
+	if (header->type != WIRE_DATA
+	    && path_is_copy(&t->routing, &t->peer[slot].paths, header->counter))
 		return TOTEM_ACCEPTED;
 	switch ((enum wire_type) header->type) {
 	case WIRE_DATA:

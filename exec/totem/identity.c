@@ -52,7 +52,7 @@ name_is_needed(const struct totem *t, uint32_t except)
 static bool
 name_follow(struct totem *t, const struct wire_header *header, uint32_t slot, bool is_known)
 {
-	if (!is_known && (t->config.links.multicast || !is_listed(t, slot)))
+	if (!is_known && (t->routing.links.multicast || !is_listed(t, slot)))
 		return false;
 	if (header->cluster != t->cluster && header->type != WIRE_LEAVE && !name_is_needed(t, slot))
 		t->cluster = header->cluster;

@@ -128,16 +128,17 @@ totem_round_trips(const struct totem *t, uint32_t node_id)
 	uint32_t slot = peer_slot(t, node_id);
 	struct totem_round_trips none = { .count = 0 };
 
-	return slot == NO_SLOT ? none : t->peer[slot].round_trips;
+	return slot == NO_SLOT ? none : t->peer[slot].paths.round_trips;
 }
 
 void
 totem_round_trips_clear(struct totem *t)
 {
 	for (size_t i = 0; i < t->peer_count; i++) {
-		t->peer[i].round_trips = (struct totem_round_trips) { .count = 0 };
+		t->peer[i].paths.round_trips = (struct totem_round_trips) { .count = 0 };
 		for (size_t link = 0; link < TOTEM_LINKS_MAX; link++)
-			t->peer[i].paths.link[link].shown.round_trips = t->peer[i].round_trips;
+			t->peer[i].paths.link[link].shown.round_trips
+			    = t->peer[i].paths.round_trips;
 	}
 }
 

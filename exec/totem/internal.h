@@ -23,21 +23,16 @@
 #define TOTEM_INTERNAL_H
 #include "exec/base/assert.h"
 #include "exec/base/nodebits.h"
+#include "exec/base/ns.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
 #include "exec/totem/flow.h"
 #include "exec/totem/lease.h"
 #include "exec/totem/outdated.h"
-#include "exec/totem/path.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
 #include "exec/totem/totem.h"
 #include "exec/totem/wire.h"
-
-#define NEVER			UINT64_MAX
-#define MS_NS			UINT64_C(1000000)
-#define US_NS			UINT64_C(1000)
-#define SEC_NS			UINT64_C(1000000000)
 
 #define SELF			0u	/* our own slot in the peer table */
 #define NO_SLOT			UINT32_MAX
@@ -60,7 +55,7 @@ enum timer {
 	TIMER_COMMIT_LIMIT,	/* COMMIT: gives up */
 	TIMER_WATCH,		/* a member must be probed or given up */
 	TIMER_BEACON,		/* sends to nodes outside our ring */
-	TIMER_PATHS,		/* a round of probes is due (path.c) */
+	TIMER_PATHS,		/* a round of probes is due (path_probe.c) */
 	TIMER_COUNT
 };
 
@@ -92,15 +87,6 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 	uint16_t mutual_count;
 };
 
-/* the distance of a node outside our ring, or from the time before it came in */
-struct distance {
-	uint64_t round_trip_ns;	/* the shorter of the last two round trips; 0: not known */
-	uint64_t latest_ns, answered_ns;
-	uint64_t late_at_ns;	/* when the first late answer in a row came; 0: none */
-	/* times of the last probe, and of the first one in this series */
-	uint64_t asked_ns, asked_since_ns;
-};
-
 struct peer {
 	uint32_t node_id;
 	uint64_t incarnation;	/* 0: the node was never heard */
@@ -127,8 +113,6 @@ struct peer {
 	uint64_t quarantine_until_ns;
 	uint64_t quarantine_ns;		/* length of the last such period; 0: there was none */
 	bool refused;			/* its port was closed when we last heard about it */
-	struct totem_round_trips round_trips;
-	struct distance distance;
 	enum totem_level level;
 	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
 	struct paths paths;
@@ -154,8 +138,6 @@ struct ring {
 	uint64_t epoch[TOTEM_NODES_MAX];	/* the epoch of each member when it committed */
 	uint32_t slot[TOTEM_NODES_MAX];
 	uint32_t to[TOTEM_NODES_MAX];			/* all members but ourselves */
-	uint8_t route[TOTEM_NODES_MAX];			/* for each of `to` */
-	bool routes_differ;
 	size_t member_count, to_count;
 	size_t my_index;
 	struct nodebits set;				/* the members as slots */
@@ -286,6 +268,8 @@ struct totem {
 	uint64_t company_ns;		/* when we started, or last were in a ring with others */
 	uint64_t beat_ns;		/* the next heartbeat */
 	struct routing routing;
+	uint64_t doubt_ns;		/* of the last doubt about data */
+	uint32_t doubt_count;
 	struct totem_promises *promises;	/* by slot */
 	struct totem_promises own_promises;	/* if the host has no memory for them */
 	uint64_t shortest_lease_ns;	/* that another member wishes for; 0: none has said it */
@@ -340,16 +324,16 @@ struct totem {
 	struct wire_commit scratch_commit;
 };
 
-static inline uint64_t
-ns_later(uint64_t a_ns, uint64_t b_ns)
+static inline uint32_t
+least(uint64_t a, uint64_t b)
 {
-	return a_ns > b_ns ? a_ns : b_ns;
+	return (uint32_t) (a < b ? a : b);
 }
 
-static inline uint64_t
-ns_sooner(uint64_t a_ns, uint64_t b_ns)
+static inline uint32_t
+most(uint32_t a, uint32_t b)
 {
-	return a_ns < b_ns ? a_ns : b_ns;
+	return a > b ? a : b;
 }
 
 static inline uint32_t
@@ -375,11 +359,13 @@ ring_next(const struct ring *ring)
 void totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node);
 void totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
     uint64_t c);
+void totem_time_set(struct totem *t, uint64_t now_ns);
+void totem_members_route(struct totem *t);	/* the current ring or its slots have changed */
 void totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns);
 void totem_timer_stop(struct totem *t, enum timer timer);
 struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);
 void totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value);
-void totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
+void totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t node, uint32_t link,
     uint64_t value);
 struct ring *totem_installed(struct totem *t);
 struct ring *totem_forming(struct totem *t);
@@ -435,6 +421,22 @@ struct wire_header send_header(const struct totem *t, enum wire_type type, uint6
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
 void send_arena_reset(struct totem *t);
 
+/* routing.c */
+void routing_doubt(struct totem *t, uint32_t slot, bool of_size);	/* a frame was lost */
+void routing_doubt_data(struct totem *t);	/* frames do not reach some member */
+/* Returns whether the peer's port is closed on all links now. */
+bool routing_refused(struct totem *t, uint32_t slot, uint32_t link);
+void routing_choose(struct totem *t);
+uint32_t size_offer(const struct totem *t, const struct ring *ring);	/* for COMMIT */
+/* Whether only a new ring can make the frame with this number small enough. */
+bool size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t seq);
+
+/* path_probe.c */
+void path_probes_send(struct totem *t);		/* begins the rounds that are due */
+/* Returns false if this PROBE or PROBE_ACK is the failure detector's. */
+bool path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len);
+
 /* row.c */
 bool row_is_overdue(const struct totem *t, const struct row *row);
 void row_fill(struct totem *t, struct row *row, const struct wire_header *header,
@@ -487,7 +489,6 @@ void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const u
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
-void detector_round_trip(const struct totem *t, struct totem_round_trips *trips, uint64_t took_ns);
 void detector_clear(struct totem *t, uint32_t slot);
 
 /* pace.c */
@@ -498,11 +499,7 @@ void pace_apply(struct totem *t);	/* sets t->timing */
 void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
 
 /* distance.c: the distance of nodes outside our ring */
-void distance_ask(struct totem *t, uint32_t slot);
-void distance_answer(struct totem *t, uint32_t slot, uint64_t sent_ns);
-void distance_shorten(struct totem *t, uint32_t slot, uint64_t round_trip_ns);	/* of a member */
-/* false: the answer is still to come */
-bool distance_known(const struct totem *t, uint32_t slot);
+void distance_on_answer(struct totem *t, uint32_t slot, uint64_t sent_ns);
 /* too far for our ring at present */
 bool distance_too_far(const struct totem *t, uint32_t slot);
 /* Returns the time for so many round trips to the farthest node of the set, but at least

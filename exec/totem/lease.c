@@ -74,7 +74,7 @@ uint64_t
 lease_length_ns(const struct totem *t, uint32_t slot)
 {
 	return ns_sooner(common_ns(t, slot)
-	    + 2 * t->peer[slot].distance.round_trip_ns / TELL_NS * TELL_NS, LEASE_NS_MAX);
+	    + 2 * t->peer[slot].paths.distance.round_trip_ns / TELL_NS * TELL_NS, LEASE_NS_MAX);
 }
 
 /* A node keeps its own patience while most members confirm it.  Otherwise its leases would end long

@@ -6,15 +6,12 @@
  */
 #ifndef TOTEM_LIMITS_H
 #define TOTEM_LIMITS_H
+#include "exec/link/types.h"
 
-#define TOTEM_NODES_MAX		128u	/* members of one ring */
-#define TOTEM_LINKS_MAX		8u	/* networks between the nodes */
 #define TOTEM_MESSAGE_BYTES_MAX	(1048576u + 4096u)	/* 1 MiB and an engine's header */
 
 #define TOTEM_FRAME_BYTES_MIN	1000u	/* every node can store it; a JOIN of 128 nodes fits */
-#define TOTEM_FRAME_BYTES_NARROW 492u	/* with IPv4 and encryption a packet of 576 bytes */
 #define TOTEM_FRAME_BYTES_MAX	65000u	/* less than the largest UDP payload */
-#define TOTEM_MTU_USUAL		1500u	/* of Ethernet */
 #define TOTEM_MTU_JUMBO		9000u	/* larger packets only if the configuration says so */
 #define TOTEM_HEADER_BYTES	40u	/* the common header of all frames (wire.h) */
 #define TOTEM_LAST_WORDS_BYTES	80u	/* totem_last_words() */

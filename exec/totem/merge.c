@@ -80,7 +80,7 @@ static bool
 fits(struct totem *t, uint32_t slot, struct nodebits others)
 {
 	nodebits_remove(&others, SELF);
-	return peer_mutual(t, slot) && distance_known(t, slot)
+	return peer_mutual(t, slot) && distance_known(&t->routing, &t->peer[slot].paths.distance)
 	    && t->peer[slot].given_up == TOTEM_CAUSE_NONE
 	    && nodebits_within(&others, &t->peer[slot].row.mutual);
 }
@@ -111,7 +111,8 @@ merge_consider(struct totem *t, uint32_t slot)
 
 	cs_assert(t->state == TOTEM_OPERATIONAL);
 	/* the probe goes first, so that its answer comes before the BEACON's */
-	distance_ask(t, slot);
+	if (distance_ask(&t->routing, &t->peer[slot].paths.distance))
+		detector_ask(t, slot);
 	if (!nodebits_has(&row->hears, SELF) || !nodebits_has(&row->mutual, SELF))
 		merge_beacon_to(t, slot);	/* tells the node that we hear it */
 	if (row->state == TOTEM_COMMIT || row->state == TOTEM_RECOVERY

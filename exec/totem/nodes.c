@@ -104,6 +104,7 @@ peer_forget(struct totem *t, uint32_t slot)
 	t->promises->entry[slot] = t->promises->entry[last];
 	t->promises->entry[last] = (struct totem_promise) { .until_ns = 0 };
 	t->peer_count--;
+	totem_members_route(t);
 	cs_assert(count == t->peer_count && t->peer_ids_count + 1 == t->peer_count);
 }
 
@@ -287,8 +288,7 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 			if (peers[k] == peers[i])
 				return -EINVAL;
 	}
-	if (now_ns > t->now_ns)
-		t->now_ns = now_ns;
+	totem_time_set(t, now_ns);
 	t->config.timing = *timing;
 	totem_timing_fill(&t->config.timing, peers == NULL ? t->peer_count : count + 1);
 	pace_apply(t);

@@ -59,7 +59,7 @@ order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward)
 	if (slot == NO_SLOT || !nodebits_has(&ring->set, slot) || len > t->pool.frame_bytes)
 		return TOTEM_DROP_MALFORMED;
 	if (slot == SELF)
-		paths_doubt_data(t);	/* another member repeats a frame of ours */
+		routing_doubt_data(t);	/* another member repeats a frame of ours */
 	if (seq_le(data.seq, ring->store.base) || store_has(&ring->store, data.seq))
 		return TOTEM_DROP_DUPLICATE;
 	if (slot == SELF)
@@ -127,7 +127,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 	t->stats.own_retransmit_tx += own;
 	if (own > 0) {
 		window_on_loss(t);
-		paths_doubt_data(t);
+		routing_doubt_data(t);
 	}
 	return sent;
 }
@@ -187,7 +187,7 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_pays(t, ring, token));
 	uint32_t after = count / 2 < AFTER_TOKEN_MAX ? count / 2 : AFTER_TOKEN_MAX;
 
-	if (window_is_filled(t, count) && !t->config.links.multicast)
+	if (window_is_filled(t, count) && !t->routing.links.multicast)
 		after = count;
 	*ret_before = count - after;
 	pack_send(t, ring, 0, *ret_before);
@@ -315,8 +315,8 @@ order_visit(struct totem *t, bool fresh)
 	else
 		token_send(t);
 	/* The next token follows these frames on their link. */
-	if (fresh && t->config.links.mode == TOTEM_ROUND_ROBIN)
-		routes_choose(t);
+	if (fresh && t->routing.links.mode == TOTEM_ROUND_ROBIN)
+		routing_choose(t);
 	pack_send(t, ring, before, count);
 	if (install)
 		recovery_install(t);
@@ -398,8 +398,10 @@ order_settle(struct totem *t)
 	detector_on_token(t, order->passed_ns);
 	if (totem_is_running(t))
 		order_visit(t, true);
-	if (order->renewed_ns == t->now_ns)
-		paths_on_token(t);	/* now its probes do not delay the token */
+	/* Now probes do not delay the token.  A round that is due soon spares a wake-up. */
+	if (order->renewed_ns == t->now_ns
+	    && t->timer[TIMER_PATHS] <= t->now_ns + t->timing.heartbeat_ns)
+		path_probes_send(t);
 }
 
 void

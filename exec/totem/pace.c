@@ -60,6 +60,9 @@ pace_apply(struct totem *t)
 	stretch(t, &t->timing.silence_ns, usual.silence_ns);
 	stretch(t, &t->timing.probe_ns, usual.probe_ns);
 	stretch(t, &t->timing.token_ns, usual.token_ns);
+	t->routing.heartbeat_ns = t->timing.heartbeat_ns;
+	t->routing.silence_ns = t->timing.silence_ns;
+	t->routing.doublings = t->pace.doublings;
 }
 
 void

@@ -7,11 +7,13 @@
  */
 #include "exec/totem/internal.h"
 
+#define DOUBTS_MAX	8u	/* rounds in one turn */
+
 static void
-probe_send(struct totem *t, uint32_t slot, enum wire_type type, const struct wire_path *probe)
+probe_send(struct totem *t, uint32_t to, enum wire_type type, const struct wire_path *probe)
 {
 	const bool padded = type == WIRE_PROBE && probe->large;
-	const size_t len = padded ? probe->size - t->config.links.link[probe->link].overhead
+	const size_t len = padded ? probe->size - t->routing.links.link[probe->link].overhead
 	    - TOTEM_HEADER_BYTES : WIRE_PATH_BYTES;
 	struct control control = send_begin(t, type, len);
 	struct totem_output *output;
@@ -22,7 +24,7 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, const struct wir
 		memset(buf_put_room(&control.body, len - WIRE_PATH_BYTES), 0,
 		    len - WIRE_PATH_BYTES);
 	}
-	output = send_to_one(t, &control, t->peer[slot].node_id);
+	output = send_to_one(t, &control, to);
 	if (output == NULL || type != WIRE_PROBE)
 		return;
 	output->links = (uint8_t) (1u << probe->link);
@@ -32,68 +34,74 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, const struct wir
 
 /* Returns the size that was sent, or 0. */
 static uint16_t
-large_send(struct totem *t, uint32_t slot, struct wire_path probe, uint32_t size)
+large_send(struct totem *t, struct wire_path probe, uint32_t size)
 {
 	if (size == 0 || t->arena_used + size > ARENA_BYTES / 2)
 		return 0;
 	probe.large = true;
 	probe.size = (uint16_t) size;
-	probe_send(t, slot, WIRE_PROBE, &probe);
+	probe_send(t, probe.to, WIRE_PROBE, &probe);
 	return probe.size;
 }
 
-/* `sized`: the size in use is tested too, and not only one that is searched. */
-void
-path_round_send(struct totem *t, uint32_t slot, bool sized)
+static void
+round_send(struct totem *t, struct paths *paths, enum path_urge urge)
 {
-	struct paths *paths = &t->peer[slot].paths;
-	const uint8_t links = route_links(t, slot);
+	struct path_round round;
 
 	while (paths->nonce == 0)
 		paths->nonce = (uint32_t) prng_u64(&t->prng);
-	paths->round++;
-	paths->round_ns = t->now_ns;
-	for (uint32_t link = 0; links >> link != 0; link++) {
-		struct wire_path probe = { .nonce = paths->nonce, .round = paths->round,
-			.sent_us = (uint32_t) (t->now_ns / US_NS), .link = (uint8_t) link,
-			.to = t->peer[slot].node_id };
+	round = path_round_begin(&t->routing, paths, urge);
+	for (uint8_t link = 0; round.links >> link != 0; link++) {
+		struct wire_path probe = round.probe;
 
-		if (!links_has(links, link))
+		if (!links_has(round.links, link))
 			continue;
-		if (sized || size_urge(t, slot, link) != URGE_CALM)
-			probe.size = large_send(t, slot, probe, size_tested(t, slot, link));
-		(void) large_send(t, slot, probe, size_raise(t, slot, link));
-		probe.paired = t->config.links.multicast && links_are_several(links);
-		probe_send(t, slot, WIRE_PROBE, &probe);
+		probe.link = link;
+		probe.size = large_send(t, probe, round.tested[link]);
+		(void) large_send(t, probe, round.raised[link]);
+		probe.paired = t->routing.links.multicast && links_are_several(round.links);
+		probe_send(t, probe.to, WIRE_PROBE, &probe);
 		probe.by_group = true;
 		if (probe.paired)
-			probe_send(t, slot, WIRE_PROBE, &probe);
+			probe_send(t, probe.to, WIRE_PROBE, &probe);
+	}
+}
+
+void
+path_probes_send(struct totem *t)
+{
+	for (uint32_t i = 0; totem_is_running(t); i++) {
+		enum path_urge urge;
+		struct paths *paths = round_next(&t->routing, &urge, &t->timer[TIMER_PATHS]);
+
+		if (paths == NULL || i == DOUBTS_MAX)
+			return;
+		round_send(t, paths, urge);
 	}
 }
 
 static void
-probe_answer(struct totem *t, uint32_t slot, struct wire_path *probe)
+news_take(struct totem *t, const struct paths *paths, const struct path_news *news)
 {
-	struct path_arrivals *arrived = &t->peer[slot].paths.arrived[probe->link];
+	static const enum totem_notice notice[] = {
+		[PATH_DOWN] = TOTEM_NOTICE_PATH_DOWN, [PATH_UP] = TOTEM_NOTICE_PATH_UP,
+		[PATH_LOSSY] = TOTEM_NOTICE_PATH_LOSSY, [PATH_SOUND] = TOTEM_NOTICE_PATH_SOUND,
+		[PATH_BLOCKED] = TOTEM_NOTICE_PATH_BLOCKED, [PATH_MTU] = TOTEM_NOTICE_PATH_MTU,
+	};
+	enum path_urge urge;
 
-	if (!probe->large) {
-		/* A probe without a partner stands for both ways. */
-		for (size_t way = 0; way < 2; way++) {
-			if (probe->paired && probe->by_group != (way == 1))
-				continue;
-			arrived->count[way]++;
-			arrived->round[way] = probe->round;
-		}
-		if (seq_lt(arrived->round[!probe->by_group], probe->round))
-			return;
-	}
-	/* A link that has lost two probes in a row may have failed for this node too. */
-	for (uint32_t link = 0; link < TOTEM_LINKS_MAX && !probe->large; link++)
-		if (links_has(t->routing.open, link)
-		    && t->peer[slot].paths.arrived[link].round[0] + 3 == probe->round)
-			paths_doubt_link(t, link);
-	probe->count = seq_min(arrived->count[0], arrived->count[1]);
-	probe_send(t, slot, WIRE_PROBE_ACK, probe);
+	for (const struct path_notice *at = news->notice; at < news->notice + news->count; at++)
+		totem_notify_path(t, notice[at->change], paths->node_id, at->link, at->value);
+	if (news->paths_changed)
+		totem_trace(t, TOTEM_TRACE_PATHS, paths->node_id, paths->usable,
+		    route_links(&t->routing, paths), 0);
+	if (news->paths_changed || news->size_changed)
+		routing_choose(t);
+	if (news->heard && totem_is_running(t))
+		(void) round_next(&t->routing, &urge, &t->timer[TIMER_PATHS]);
+	else if (news->doubts)
+		totem_timer_set(t, TIMER_PATHS, t->now_ns);
 }
 
 bool
@@ -101,33 +109,18 @@ path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header
     const uint8_t *body, size_t len)
 {
 	const bool flagged = (header->flags & WIRE_FLAG_PATH) != 0;
+	struct paths *paths = &t->peer[slot].paths;
+	struct path_news news = { .count = 0 };
 	struct wire_path probe;
 
-	if ((!flagged && !t->peer[slot].paths.is_old) || !wire_path_get(body, len, &probe))
+	if ((!flagged && !paths->is_old) || !wire_path_get(body, len, &probe))
 		return flagged;
-	if (header->type == WIRE_PROBE_ACK && probe.nonce != 0
-	    && probe.nonce == t->peer[slot].paths.nonce) {
-		paths_on_answer(t, slot, &probe);
-		return true;
-	}
-	if (header->type == WIRE_PROBE && flagged && probe.to == t->config.node_id)
-		probe_answer(t, slot, &probe);
-	return flagged;
-}
-
-/* Some frames are answered by others, which would multiply with each hop.  The store knows copies
- * of data. */
-bool
-path_is_copy(struct totem *t, uint32_t slot, const struct wire_header *header)
-{
-	uint64_t *copy = t->peer[slot].paths.copy;
-
-	if (header->type == WIRE_DATA || !links_are_several(t->routing.open))
-		return false;
-	for (size_t i = 0; i < PATH_COPIES; i++)
-		if (copy[i] == header->counter)
-			return true;
-	memmove(copy + 1, copy, (PATH_COPIES - 1) * sizeof *copy);
-	copy[0] = header->counter;
-	return false;
+	if (header->type == WIRE_PROBE_ACK && probe.nonce != 0 && probe.nonce == paths->nonce)
+		paths_on_answer(&t->routing, paths, &probe, &news);
+	else if (header->type != WIRE_PROBE || !flagged || probe.to != t->config.node_id)
+		return flagged;
+	else if (paths_on_probe(&t->routing, paths, &probe, &news))
+		probe_send(t, paths->node_id, WIRE_PROBE_ACK, &probe);
+	news_take(t, paths, &news);
+	return true;
 }

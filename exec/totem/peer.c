@@ -33,7 +33,7 @@ peer_add(struct totem *t, uint32_t node_id, bool configured)
 	cs_assert(peer_slot(t, node_id) == NO_SLOT);
 	if (t->peer_count == TOTEM_NODES_MAX)
 		return NO_SLOT;
-	t->peer[slot].node_id = node_id;
+	t->peer[slot].node_id = t->peer[slot].paths.node_id = node_id;
 	t->peer[slot].configured = configured;
 	sorted_insert(t, slot);
 	t->peer_count++;

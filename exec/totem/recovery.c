@@ -91,8 +91,8 @@ recovery_begin(struct totem *t, const struct wire_commit *info)
 	totem_timer_stop(t, TIMER_COMMIT);
 	totem_timer_stop(t, TIMER_COMMIT_LIMIT);
 	totem_enter(t, TOTEM_RECOVERY, TOTEM_CAUSE_COMMITTED, ring->id.rep);
-	routes_choose(t);
-	paths_turn(t);
+	routing_choose(t);
+	path_probes_send(t);
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + recovery_token_wait_ns(t));
 }
 

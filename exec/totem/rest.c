@@ -187,7 +187,7 @@ hold_cancel_send(struct totem *t, bool again)
 		wire_ring_id_put(&control.body, &ring->id);
 	if (again || keeper == SELF) {
 		(void) send_to(t, &control, ring->to, ring->to_count);
-		paths_doubt(t, keeper, /* of_size= */ false);
+		routing_doubt(t, keeper, /* of_size= */ false);
 	} else if ((output = send_to_one(t, &control, t->order.token.keeper)) != NULL) {
 		output->links = t->peer[keeper].paths.route;
 	}

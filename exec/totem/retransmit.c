@@ -30,14 +30,14 @@ transmit(struct totem *t, bool again)
 	if (output != NULL) {
 		output->urgent = true;
 		output->again = again;
-		if (t->state == TOTEM_RECOVERY || route_is_shaky(t, next)
+		if (t->state == TOTEM_RECOVERY || route_is_shaky(&t->peer[next].paths)
 		    || (again && (sent->repeated || t->order.hold_flag)))
-			output->links = route_links(t, next);
+			output->links = route_links(&t->routing, &t->peer[next].paths);
 		sent->repeated = again;
 	}
 	if (again) {
 		t->stats.token_retransmit_tx++;
-		paths_doubt(t, next, /* of_size= */ false);
+		routing_doubt(t, next, /* of_size= */ false);
 	}
 }
 

@@ -134,10 +134,10 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	if (len > ring->pack_bytes)
 		return;
 	for (size_t i = 0; again && i < ring->member_count; i++)
-		if (route_is_shaky(t, ring->slot[i]))
+		if (route_is_shaky(&t->peer[ring->slot[i]].paths))
 			return;
-	output->links = ring->route[0];
-	output->routes = ring->routes_differ ? ring->route : NULL;
+	output->links = t->routing.route[0];
+	output->routes = t->routing.routes_differ ? t->routing.route : NULL;
 }
 
 struct totem_output *
@@ -195,7 +195,7 @@ send_to_one(struct totem *t, struct control *control, uint32_t node_id)
 	struct totem_output *output = to == NULL ? NULL : send_to(t, control, to, 1);
 
 	if (output != NULL && slot != NO_SLOT)
-		output->links = route_links(t, slot);
+		output->links = route_links(&t->routing, &t->peer[slot].paths);
 	return output;
 }
 

@@ -35,6 +35,13 @@ totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t
 		t->config.trace(t->config.trace_host, &event);
 }
 
+/* When the clock goes back, our time stands still. */
+void
+totem_time_set(struct totem *t, uint64_t now_ns)
+{
+	t->now_ns = t->routing.now_ns = ns_later(t->now_ns, now_ns);
+}
+
 void
 totem_timer_set(struct totem *t, enum timer timer, uint64_t at_ns)
 {
@@ -61,7 +68,8 @@ send_output(struct totem *t, enum totem_output_kind kind)
 }
 
 void
-totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value)
+totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t node, uint32_t link,
+    uint64_t value)
 {
 	struct totem_output *output = send_output(t, TOTEM_NOTICE);
 
@@ -69,18 +77,27 @@ totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t 
 		return;
 	output->notice = notice;
 	output->node = node;
+	output->link = link;
 	output->value = value;
 }
 
 void
-totem_notify_path(struct totem *t, enum totem_notice notice, uint32_t slot, uint32_t link,
-    uint64_t value)
+totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t value)
 {
-	const size_t count = t->out_count;
+	totem_notify_path(t, notice, node, 0, value);
+}
 
-	totem_notify(t, notice, t->peer[slot].node_id, value);
-	if (t->out_count > count)
-		t->out[t->out_head + count].link = link;
+/* The link layer gets the members in the order of `ring->to`. */
+void
+totem_members_route(struct totem *t)
+{
+	const struct ring *ring = totem_current(t);
+	struct routing *r = &t->routing;
+
+	r->member_count = 0;
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (ring->slot[i] != SELF)
+			r->member[r->member_count++] = &t->peer[ring->slot[i]].paths;
 }
 
 void
@@ -92,4 +109,5 @@ totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uin
 	t->stats.entered[state]++;
 	t->stats.entered_for[cause]++;
 	t->state = state;
+	totem_members_route(t);
 }

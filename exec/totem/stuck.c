@@ -115,9 +115,9 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	order->stuck_rounds++;
 	order->stuck_lacks = !store_has(&ring->store, token->aru + 1);
 	if (order->stuck_rounds >= SIZE_ROUNDS && slot != SELF && slot != NO_SLOT)
-		size_doubt(t, slot);
+		size_doubt(&t->routing, &t->peer[slot].paths);
 	if (order->stuck_rounds >= SIZE_ROUNDS)
-		paths_doubt_data(t);
+		routing_doubt_data(t);
 	if (order->stuck_rounds >= SIZE_ROUNDS && t->now_ns - order->stuck_since_ns >= SIZE_NS
 	    && size_needs_ring(t, ring, token->aru + 1)) {
 		gather_begin(t, TOTEM_CAUSE_FRAME_SIZE, token->aru_owner);

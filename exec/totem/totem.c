@@ -76,10 +76,11 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	r = memory_init(t);
 	/* the array belongs to the caller, and peer_table_init() copied it */
 	t->config.peers = NULL;
-	routes_links_take(t, &config->links);
+	t->routing.frame_bytes_max = config->frame_bytes_max;
+	totem_links_set(t, 0, &config->links);
 	if (t->routing.open == 0)
-		routes_links_take(t, &(struct totem_links) { .link[0].mtu = config->frame_bytes_max,
-		    .fixed_size = true });
+		totem_links_set(t, 0, &(struct totem_links) { .fixed_size = true,
+		    .link[0].mtu = config->frame_bytes_max });
 	if (r < 0) {
 		(void) totem_free(t);
 		return r;
@@ -120,7 +121,7 @@ pause_check(struct totem *t, uint64_t now_ns)
 	if (late <= t->timing.silence_ns / 3
 	    && (t->shortest_lease_ns == 0 || late <= paced_ns(t, t->shortest_lease_ns) / 3))
 		return;
-	t->now_ns = now_ns;
+	totem_time_set(t, now_ns);
 	t->stats.pauses++;
 	detector_forgive_all(t);
 	totem_notify(t, TOTEM_NOTICE_PAUSED, t->config.node_id, late);
@@ -140,8 +141,7 @@ input_begin(struct totem *t, uint64_t now_ns)
 	if (t->out_count == 0)
 		send_arena_reset(t);
 	pause_check(t, now_ns);
-	if (now_ns > t->now_ns)		/* when the clock goes back, our time stands still */
-		t->now_ns = now_ns;
+	totem_time_set(t, now_ns);
 }
 
 static void
@@ -155,7 +155,7 @@ void
 totem_start(struct totem *t, uint64_t now_ns)
 {
 	cs_assert(t->state == TOTEM_IDLE);
-	t->now_ns = now_ns;
+	totem_time_set(t, now_ns);
 	commit_reserve_ahead(t);
 	promises_inherit(t);
 	totem_timer_set(t, TIMER_WATCH, now_ns + t->timing.heartbeat_ns);
@@ -333,7 +333,7 @@ totem_refused(struct totem *t, uint64_t now_ns, uint32_t node_id, uint32_t link)
 	if (t->state == TOTEM_IDLE || slot == NO_SLOT || slot == SELF)
 		return;
 	input_begin(t, now_ns);
-	if (route_refused(t, slot, link))
+	if (routing_refused(t, slot, link))
 		detector_refused(t, slot);
 	input_end(t);
 }
@@ -401,7 +401,7 @@ fire(struct totem *t, enum timer timer)
 		merge_beacon_timer(t);
 		break;
 	case TIMER_PATHS:
-		paths_turn(t);
+		path_probes_send(t);
 		break;
 	case TIMER_COUNT:
 		break;

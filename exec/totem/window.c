@@ -20,18 +20,6 @@
 #define QUEUE_NS		(400 * US_NS)	/* that each member may add to a rotation */
 #define QUEUES_MAX_NS		(10 * MS_NS)
 
-static uint32_t
-least(uint64_t a, uint64_t b)
-{
-	return (uint32_t) (a < b ? a : b);
-}
-
-static uint32_t
-most(uint32_t a, uint32_t b)
-{
-	return a > b ? a : b;
-}
-
 /* At most a quarter of the frames in one store. */
 uint32_t
 totem_window_default(uint32_t frame_bytes_max)

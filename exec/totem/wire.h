@@ -8,6 +8,7 @@
 #ifndef TOTEM_WIRE_H
 #define TOTEM_WIRE_H
 #include "exec/base/buf.h"
+#include "exec/link/link.h"
 #include "exec/totem/totem.h"
 
 #define WIRE_MAGIC		UINT32_C(0x72545343)	/* "CSTr" */
@@ -48,7 +49,7 @@ enum wire_type {
 };
 
 enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
-	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (path.h) */
+	WIRE_FLAG_LINKS = 1,	/* the sender probes paths and sizes (exec/link/) */
 	WIRE_FLAG_PATH = 2,	/* this PROBE or PROBE_ACK has a wire_path */
 	WIRE_FLAG_NARROW = 4,	/* the segments of this commit message fit into narrow frames */
 	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
@@ -188,17 +189,6 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint16_t weight;		/* of the sender's ring */
 	bool had_company;		/* the sender has had a fellow member or quorum */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */
-};
-
-struct wire_path {		/* the answer repeats the probe, without its padding */
-	uint32_t nonce, round, sent_us;
-	uint16_t size;		/* of the packet of this round's large probe; 0: it has none */
-	uint8_t link;
-	bool large;
-	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
-	/* Version 0.1.0 does not repeat the rest. */
-	uint32_t to;		/* the node that shall answer */
-	uint32_t count;		/* answer: the rounds whose probes have arrived over this link */
 };
 
 struct wire_segment {		/* a piece of a wire_commit */

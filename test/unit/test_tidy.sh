@@ -279,6 +279,7 @@ exec/base/bad.h "exec/totem/totem.h"
 exec/base/bad.h <stdio.h>
 exec/totem/bad.c <corosync/util/clock.h>
 examples/bad.c <corosync/util/units.h>
+exec/link/bad.c "exec/totem/totem.h"
 exec/totem/bad.c <time.h>
 exec/totem/bad.c <poll.h>
 exec/totem/bad.c <sys/types.h>

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The link layer knows the ways to each peer.  A *path* leads to one peer over one link, in that
+ * direction only.  The *route* of a peer is the set of paths that data and tokens take.  The layer
+ * gets probes, their answers, reports of losses and the time.  It returns the probes to send,
+ * routes, a frame size and round trips.  It sends nothing itself, and knows neither ring nor token.
+ *
+ *   P1  Membership does not depend on a route: all other frames travel over all links.
+ *   P2  A path fails only by comparison with another one to the same peer.  So once a path has
+ *       answered, at least one is usable, and the pause of a peer changes nothing.
+ *   P3  A new frame has a size that all usable paths to all members have confirmed, or the
+ *       smallest one.
+ */
+#ifndef LINK_LINK_H
+#define LINK_LINK_H
+#include <stddef.h>
+
+#include "exec/link/types.h"
+
+#define PATH_COPIES	8u
+
+struct wire_path {		/* the answer repeats the probe, without its padding */
+	uint32_t nonce, round, sent_us;
+	uint16_t size;		/* of the packet of this round's large probe; 0: it has none */
+	uint8_t link;
+	bool large;
+	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
+	/* Version 0.1.0 does not repeat the rest. */
+	uint32_t to;		/* the node that shall answer */
+	uint32_t count;		/* answer: the rounds whose probes have arrived over this link */
+};
+
+/* Sizes are those of IP packets. */
+struct path_size {
+	uint32_t good;		/* the largest one that was confirmed; 0: none */
+	uint32_t bad;		/* the smallest one that has failed; 0: none */
+	uint32_t answered;	/* the last round whose large probe was answered */
+	uint32_t misses;	/* rounds in a row in which only the small probe was */
+	bool doubted;		/* the search waits until `good` is confirmed again */
+	uint32_t told;		/* `bad` at the last notice; 0: the link was the limit */
+	uint64_t raise_ns;	/* `bad` is not tried again sooner */
+};
+
+struct path {
+	uint32_t answered;	/* the last round that it answered; 0: none */
+	uint32_t misses;	/* later rounds that another path answered, */
+	uint64_t missed_ns;	/* from this time on */
+	uint64_t round_trip_ns;
+	uint64_t sound_ns;	/* it has lost no probe since then */
+	uint64_t failed_ns;
+	uint64_t hold_ns;	/* it must be sound for so long to be used again */
+	bool counts;		/* `lost` is valid */
+	uint32_t lost;		/* rounds whose probe did not arrive, from any beginning */
+	uint32_t batch_from;	/* the round with which the present measurement began; 0: none */
+	int32_t batch_lost;
+	bool told_down;
+	struct path_size size;
+	struct totem_path shown;
+};
+
+/* The peer's probes that came over one link, directly and by multicast. */
+struct path_arrivals {
+	uint32_t count[2], round[2];
+};
+
+/* the distance of a node outside our ring, or from the time before it came in */
+struct distance {
+	uint64_t round_trip_ns;	/* the shorter of the last two round trips; 0: not known */
+	uint64_t latest_ns, answered_ns;
+	uint64_t late_at_ns;	/* when the first late answer in a row came; 0: none */
+	/* times of the last probe, and of the first one in this series */
+	uint64_t asked_ns, asked_since_ns;
+};
+
+struct paths {			/* to one peer */
+	uint32_t node_id;
+	struct path link[TOTEM_LINKS_MAX];
+	struct path_arrivals arrived[TOTEM_LINKS_MAX];
+	bool is_old;		/* version 0.1.0 has only its first link, and counts no probes */
+	uint32_t nonce;
+	uint32_t round, answered;	/* the last one that was begun, and that was answered */
+	uint64_t round_ns;
+	bool doubted, doubts_size;
+	uint8_t usable, lossy, closed, route;	/* sets of links */
+	uint64_t copy[PATH_COPIES];	/* the counters of its last control frames */
+	struct totem_round_trips round_trips;
+	struct distance distance;
+};
+
+enum path_urge { URGE_CALM, URGE_WATCH, URGE_DOUBT, URGE_COUNT };
+
+struct routing {
+	/* The caller keeps these up to date. */
+	uint64_t now_ns, heartbeat_ns, silence_ns;
+	uint32_t doublings;		/* of all intervals and waits, in an overload */
+	uint32_t frame_bytes_max;
+	struct paths *member[TOTEM_NODES_MAX];	/* the peers that are probed and get data */
+	size_t member_count;
+	/* The rest belongs to this layer. */
+	struct totem_links links;
+	uint8_t open;			/* links */
+	uint64_t gate_ns[URGE_COUNT];	/* no round of that kind begins sooner */
+	uint8_t route[TOTEM_NODES_MAX];	/* for each of `member` */
+	bool routes_differ;
+};
+
+struct path_round {			/* the probes for one member */
+	uint8_t links;
+	/* The sizes of the large probes; 0: none.  Only the loss of the first one counts. */
+	uint32_t tested[TOTEM_LINKS_MAX], raised[TOTEM_LINKS_MAX];
+	struct wire_path probe;
+};
+
+enum path_change { PATH_DOWN, PATH_UP, PATH_LOSSY, PATH_SOUND, PATH_BLOCKED, PATH_MTU };
+
+struct path_news {		/* what a probe or an answer has shown */
+	bool doubts;		/* a round is due at once */
+	bool heard;		/* the next round may be due at another time */
+	bool paths_changed, size_changed;	/* the routes must be chosen again */
+	size_t count;
+	struct path_notice {
+		enum path_change change;
+		uint32_t link, value;
+	} notice[TOTEM_LINKS_MAX + 2];
+};
+
+static inline bool
+links_has(uint8_t links, uint32_t link)
+{
+	return (links >> link & 1) != 0;
+}
+
+static inline bool
+links_are_several(uint8_t links)
+{
+	return (links & (links - 1)) != 0;
+}
+
+/* The links that may lead to this peer. */
+static inline uint8_t
+route_links(const struct routing *r, const struct paths *paths)
+{
+	return paths->is_old ? (uint8_t) (r->open & ~(r->open - 1)) : r->open;
+}
+
+/* round.c */
+/* Returns the member that has waited longest for a round that is due, or NULL.  `*ret_timer_ns`
+ * says when to ask again. */
+struct paths *round_next(const struct routing *r, enum path_urge *ret_urge, uint64_t *ret_timer_ns);
+struct path_round path_round_begin(struct routing *r, struct paths *paths, enum path_urge urge);
+/* A frame was lost.  Returns whether a round is due at once. */
+bool paths_doubt(const struct routing *r, struct paths *paths, bool of_size);
+
+/* path.c */
+void paths_begin(struct paths *paths);		/* the peer is a new member */
+void paths_restart(struct paths *paths);	/* it has a new incarnation */
+/* Turns the probe into its answer.  Returns false if it gets none. */
+bool paths_on_probe(const struct routing *r, struct paths *paths, struct wire_path *probe,
+    struct path_news *news);
+void paths_on_answer(const struct routing *r, struct paths *paths, const struct wire_path *answer,
+    struct path_news *news);
+/* Whether the frame with this counter has come over another link. */
+bool path_is_copy(const struct routing *r, struct paths *paths, uint64_t counter);
+struct totem_path path_show(const struct routing *r, const struct paths *paths, uint32_t link);
+void paths_forget(struct paths *paths, uint8_t links);	/* these were closed */
+
+/* route.c */
+uint8_t route_usable(const struct routing *r, const struct paths *paths);
+/* Whether a path of the route has lately missed a probe, so that repetitions take all links. */
+bool route_is_shaky(const struct paths *paths);
+/* The largest frame for that peer that is known to pass, or that is not known to fail. */
+uint32_t route_frame_bytes(const struct routing *r, const struct paths *paths, bool confirmed);
+void routes_choose(struct routing *r, uint64_t turn);	/* `turn` counts for round robin */
+/* Returns the links that were closed. */
+uint8_t routes_links_take(struct routing *r, const struct totem_links *links);
+
+/* size.c */
+void size_doubt(const struct routing *r, struct paths *paths);	/* one frame is lost many times */
+
+/* trip.c */
+uint64_t trip_estimate_ns(const struct routing *r, const struct paths *paths);
+/* Returns `least_ns` at the present pace, or the time of some round trips if that is longer. */
+uint64_t trip_wait_ns(const struct routing *r, uint64_t least_ns, uint64_t trips_ns);
+void trip_count(const struct routing *r, struct totem_round_trips *trips, uint64_t round_trip_ns);
+/* Returns whether the caller must send a probe now. */
+bool distance_ask(const struct routing *r, struct distance *distance);
+/* Returns whether the answer counts as a measurement. */
+bool distance_answer(const struct routing *r, struct distance *distance, uint64_t sent_ns);
+/* false: the answer is still to come */
+bool distance_known(const struct routing *r, const struct distance *distance);
+bool distance_is_far(const struct routing *r, const struct distance *distance);
+#endif
