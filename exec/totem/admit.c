@@ -19,7 +19,6 @@ static void
 adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 {
 	struct peer *peer = &t->peer[slot];
-	bool was_known = peer->incarnation != 0;
 
 	peer->former_incarnation = peer->incarnation;
 	peer->incarnation = incarnation;
@@ -34,13 +33,9 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
 	paths_restart(&peer->paths);
-	if (was_known && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_COMMIT
-	    || t->state == TOTEM_RECOVERY || t->state == TOTEM_GATHER)) {
-		if (nodebits_has(&totem_installed(t)->set, slot)
-		    || (t->state != TOTEM_OPERATIONAL
-		    && nodebits_has(&totem_forming(t)->set, slot)))
-			detector_condemn(t, slot, TOTEM_CAUSE_RESTARTED);
-	}
+	if (nodebits_has(&totem_installed(t)->set, slot)
+	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&totem_forming(t)->set, slot)))
+		detector_condemn(t, slot, TOTEM_CAUSE_RESTARTED);
 	detector_clear(t, slot);
 }
 

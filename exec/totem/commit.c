@@ -83,9 +83,9 @@ ack_fill(struct totem *t, struct wire_ack *ack)
 			ack->obliged[ack->obliged_count++] = t->peer[t->sorted[i]].node_id;
 }
 
-/* Send the message in segments to those that have not answered it. */
+/* Send the message in segments to those that have not answered it, and again after a wait. */
 static void
-message_send(struct totem *t)
+message_send(struct totem *t, uint64_t wait_ns)
 {
 	struct commit *commit = &t->commit;
 	struct ring *ring = totem_forming(t);
@@ -102,6 +102,8 @@ message_send(struct totem *t)
 	to = send_ids(t, ids, count);
 	if (buf_writer_ok(&out) && count > 0 && to != NULL)
 		segments_send(t, type, buf_written(&out), to, count);
+	commit->resend_wait_ns = ns_sooner(wait_ns, paced_ns(t, RESEND_MAX_NS));
+	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
 }
 
 static uint8_t
@@ -165,9 +167,7 @@ info_make(struct totem *t)
 	commit->info = true;
 	commit->waiting = ring->set;
 	nodebits_remove(&commit->waiting, SELF);
-	commit->resend_wait_ns = paced_ns(t, RESEND_FIRST_NS);
-	message_send(t);
-	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
+	message_send(t, paced_ns(t, RESEND_FIRST_NS));
 }
 
 static void
@@ -227,10 +227,8 @@ commit_begin(struct totem *t)
 	commit->waiting = totem_forming(t)->set;
 	nodebits_remove(&commit->waiting, SELF);
 	ack_fill(t, &commit->ack[totem_forming(t)->my_index]);
-	commit->resend_wait_ns = paced_ns(t, RESEND_FIRST_NS);
 	limit_set(t);
-	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
-	message_send(t);
+	message_send(t, paced_ns(t, RESEND_FIRST_NS));
 	advance(t);
 }
 
@@ -250,13 +248,11 @@ static void
 unanswered_look(struct totem *t)
 {
 	struct commit *commit = &t->commit;
-	uint64_t span_ns = t->now_ns - commit->looked_ns, alive_ns = 2 * paced_ns(t, RESEND_MAX_NS);
+	const uint64_t most_ns = 2 * paced_ns(t, RESEND_MAX_NS);
+	const uint64_t span_ns = ns_sooner(t->now_ns - commit->looked_ns, most_ns);
+	const uint64_t alive_ns = ns_later(most_ns, 2 * t->timing.join_ns);
 
 	commit->looked_ns = t->now_ns;
-	if (span_ns > 2 * paced_ns(t, RESEND_MAX_NS))
-		span_ns = 2 * paced_ns(t, RESEND_MAX_NS);
-	if (alive_ns < 2 * t->timing.join_ns)
-		alive_ns = 2 * t->timing.join_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&commit->waiting, slot)
 		    && t->now_ns - t->peer[slot].heard_ns <= alive_ns)
@@ -266,15 +262,10 @@ unanswered_look(struct totem *t)
 void
 commit_timer(struct totem *t)
 {
-	struct commit *commit = &t->commit;
-
-	if (t->state != TOTEM_COMMIT || commit->asked)
+	if (t->state != TOTEM_COMMIT || t->commit.asked)
 		return;
 	unanswered_look(t);
-	message_send(t);
-	commit->resend_wait_ns = commit->resend_wait_ns * 2 < paced_ns(t, RESEND_MAX_NS)
-	    ? commit->resend_wait_ns * 2 : paced_ns(t, RESEND_MAX_NS);
-	totem_timer_set(t, TIMER_COMMIT, t->now_ns + commit->resend_wait_ns);
+	message_send(t, 2 * t->commit.resend_wait_ns);
 }
 
 /* Pause before the next commit when several have failed.  On paths of equal delay, the JOIN of a
@@ -284,14 +275,13 @@ static void
 again_later(struct totem *t)
 {
 	struct gather *gather = &t->gather;
-	uint32_t many, doublings;
+	uint32_t doublings;
 	uint64_t wait_ns;
 
 	gather->commit_from_ns = t->now_ns;
 	if (++gather->abandoned <= ABANDONED_FEW)
 		return;
-	many = gather->abandoned - ABANDONED_FEW - 1;
-	doublings = many < ABANDONED_DOUBLINGS ? many : ABANDONED_DOUBLINGS;
+	doublings = least(gather->abandoned - ABANDONED_FEW - 1, ABANDONED_DOUBLINGS);
 	wait_ns = distance_wait_ns(t, &totem_forming(t)->set, 1, ABANDONED_WAIT_NS << doublings);
 	gather->commit_from_ns += wait_ns + prng_below(&t->prng, wait_ns);
 }
@@ -325,8 +315,7 @@ ack_send(struct totem *t)
 	struct wire_ack ack;
 
 	ack_fill(t, &ack);
-	if (control.frame != NULL)
-		wire_ack_put(&control.body, &ack);
+	wire_ack_put(&control.body, &ack);
 	(void) send_to_one(t, &control, totem_forming(t)->id.rep);
 	t->stats.commit_tx++;
 }
@@ -336,8 +325,6 @@ ack_send(struct totem *t)
 static bool
 members_match(struct totem *t, const struct wire_commit *ask, struct nodebits *ret_set)
 {
-	bool self = false;
-
 	memset(ret_set, 0, sizeof *ret_set);
 	for (size_t i = 0; i < ask->member_count; i++) {
 		uint32_t slot = peer_slot(t, ask->member[i].node_id);
@@ -346,10 +333,9 @@ members_match(struct totem *t, const struct wire_commit *ask, struct nodebits *r
 			return false;
 		if (slot == SELF && ask->member[i].epoch != t->epoch)
 			return false;
-		self |= slot == SELF;
 		nodebits_add(ret_set, slot);
 	}
-	return self;
+	return nodebits_has(ret_set, SELF);
 }
 
 /* Has the representative gathered again since it began the ring that this node is forming with it?
@@ -435,8 +421,7 @@ info_ack_send(struct totem *t, uint32_t slot, const struct totem_ring_id *ring)
 {
 	struct control control = send_begin(t, WIRE_INFO_ACK, WIRE_RING_ID_BYTES);
 
-	if (control.frame != NULL)
-		wire_ring_id_put(&control.body, ring);
+	wire_ring_id_put(&control.body, ring);
 	(void) send_to_one(t, &control, t->peer[slot].node_id);
 	t->stats.commit_tx++;
 }

@@ -76,21 +76,11 @@ incarnation_of(const struct ring *ring, uint32_t node_id)
 	return 0;
 }
 
-/* Whether this mode may read the frame at the reading position.  Sets `*ret_skip` when that frame
- * is missing and the reader shall go on behind it. */
-static bool
-frame_readable(struct totem *t, struct ring *ring, enum mode mode, bool *ret_skip)
+/* Only the transitional configuration reads on behind a missing frame. */
+static uint32_t
+last_readable(const struct ring *ring, enum mode mode)
 {
-	*ret_skip = false;
-	if (seq_le(ring->read_seq, ring->store.aru))
-		return true;
-	if (mode != MODE_OLD_TRANSITIONAL || seq_lt(ring->store.high, ring->read_seq))
-		return false;
-	if (store_has(&ring->store, ring->read_seq))
-		return true;
-	t->recovery.gap = true;
-	*ret_skip = true;
-	return true;
+	return mode == MODE_OLD_TRANSITIONAL ? ring->store.high : ring->store.aru;
 }
 
 static bool
@@ -124,8 +114,7 @@ run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_
     struct totem_output *ret)
 {
 	/* The frames are not released meanwhile, so they may only be a small part of the store. */
-	const size_t count_max = ring->window / 16 < TOTEM_PARTS_MAX ? ring->window / 16
-	    : TOTEM_PARTS_MAX;
+	const size_t count_max = least(ring->window / 16, TOTEM_PARTS_MAX);
 	struct wire_chunk chunk = *first;
 	uint32_t seq = ring->read_seq;
 	size_t count = 1, len = first->len, offset = 0;
@@ -181,18 +170,18 @@ static bool
 message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_output *ret)
 {
 	struct store_frame frame;
-	bool skip;
 
-	while (frame_readable(t, ring, mode, &skip)) {
-		const uint8_t *bytes = skip ? NULL
-		    : store_get(&ring->store, ring->read_seq, &frame);
+	while (seq_le(ring->read_seq, last_readable(ring, mode))) {
+		const uint8_t *bytes = store_get(&ring->store, ring->read_seq, &frame);
 		struct wire_chunk chunk;
 		size_t offset = ring->read_offset;
 		enum run run = RUN_BROKEN;
 		uint32_t slot;
 
-		if (skip || !wire_chunk_next(bytes + WIRE_DATA_BYTES, frame.len - WIRE_DATA_BYTES,
-		    &offset, &chunk)) {
+		if (bytes == NULL)
+			t->recovery.gap = true;
+		if (bytes == NULL || !wire_chunk_next(bytes + WIRE_DATA_BYTES,
+		    frame.len - WIRE_DATA_BYTES, &offset, &chunk)) {
 			ring->read_seq++;
 			ring->read_offset = 0;
 			continue;
@@ -315,9 +304,10 @@ regular_output(struct totem *t, struct ring *old, struct totem_output *ret)
 	ret->config.left_count = departures(t, old, ring);
 	ret->config.cause = t->gather.cause;
 	ret->config.change_ns = t->now_ns - t->gather.change_since_ns;
-	for (size_t i = 0; i < t->peer_count; i++)
+	for (size_t i = 0; i < t->peer_count; i++) {
 		t->peer[i].left_how = TOTEM_CAUSE_NONE;
-	peers_assemblies_reset(t);
+		t->peer[i].assembly.active = false;
+	}
 	store_reset(&old->store, 0);
 	memset(&old->set, 0, sizeof old->set);
 	nodes_installed(t);

@@ -30,11 +30,9 @@
 static uint64_t
 ask_ns(const struct totem *t)
 {
-	uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
+	const uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
 
-	if (large_ns > t->timing.silence_ns / 4)
-		large_ns = t->timing.silence_ns / 4;
-	return large_ns > t->timing.heartbeat_ns ? large_ns : t->timing.heartbeat_ns;
+	return ns_later(ns_sooner(large_ns, t->timing.silence_ns / 4), t->timing.heartbeat_ns);
 }
 
 /* A confirmation by the token is up to two rests old. */
@@ -48,9 +46,8 @@ overdue_ns(const struct totem *t)
 uint64_t
 detector_token_wait_ns(const struct totem *t)
 {
-	uint64_t least_ns = totem_verdict_ns(&t->timing) + 3 * t->timing.heartbeat_ns;
-
-	return t->timing.token_ns > least_ns ? t->timing.token_ns : least_ns;
+	return ns_later(totem_verdict_ns(&t->timing) + 3 * t->timing.heartbeat_ns,
+	    t->timing.token_ns);
 }
 
 /* --- probes --- */
@@ -62,8 +59,7 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_prob
 
 	lease_tell(t, slot, probe);
 	outdated_tell(t, slot, probe);
-	if (control.frame != NULL)
-		wire_probe_put(&control.body, probe);
+	wire_probe_put(&control.body, probe);
 	(void) send_to_one(t, &control, t->peer[slot].node_id);
 }
 
@@ -245,8 +241,7 @@ heartbeats_send(struct totem *t)
 		if (peer->has_leases || !due || t->state == TOTEM_GATHER)
 			continue;
 		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
-		if (control.frame != NULL)
-			wire_ring_id_put(&control.body, &totem_installed(t)->id);
+		wire_ring_id_put(&control.body, &totem_installed(t)->id);
 		(void) send_to_one(t, &control, peer->node_id);
 		t->stats.heartbeat_tx++;
 	}

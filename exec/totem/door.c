@@ -148,7 +148,7 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 		return TOTEM_DROP_STALE;
 	if (seq_lt(token.seq, t->order.seq_last))
 		return TOTEM_DROP_MALFORMED;
-	order_on_token(t, slot, &token);
+	order_on_token(t, &token);
 	return TOTEM_ACCEPTED;
 }
 

@@ -40,11 +40,8 @@ longer_ns(const struct totem *t, uint32_t round_trips, uint64_t least_ns)
 static uint64_t
 mates_wait_ns(const struct totem *t)
 {
-	const uint64_t least_ns = totem_verdict_ns(&t->timing) + t->timing.probe_ns
-	    + MATES_EXTRA_NS;
-	const uint64_t far_ns = longer_ns(t, MATES_ROUND_TRIPS, 0);
-
-	return far_ns > least_ns ? far_ns : least_ns;
+	return ns_later(totem_verdict_ns(&t->timing) + t->timing.probe_ns + MATES_EXTRA_NS,
+	    longer_ns(t, MATES_ROUND_TRIPS, 0));
 }
 
 static uint64_t
@@ -247,15 +244,12 @@ join_send(struct totem *t)
 		gather->repeats = 0;
 	gather->told = status;
 	control = send_begin(t, WIRE_JOIN, WIRE_CONTROL_BYTES_MAX - TOTEM_HEADER_BYTES);
-	if (control.frame != NULL)
-		wire_status_put(&control.body, &gather->told);
+	wire_status_put(&control.body, &gather->told);
 	send_to_all(t, &control);
 	t->stats.join_tx++;
 	gather->join_sent_ns = t->now_ns;
-	wait_ns = paced_ns(t, JOIN_FIRST_NS) << (gather->repeats < 8 ? gather->repeats : 8);
-	gather->repeats++;
-	if (wait_ns > t->timing.join_ns)
-		wait_ns = t->timing.join_ns;
+	wait_ns = paced_ns(t, JOIN_FIRST_NS) << least(gather->repeats++, 8);
+	wait_ns = ns_sooner(wait_ns, t->timing.join_ns);
 	wait_ns -= prng_below(&t->prng, wait_ns / 8 + 1);
 	if (t->now_ns < gather->left_out_until_ns
 	    && t->now_ns + wait_ns > gather->left_out_until_ns)
@@ -271,10 +265,7 @@ join_soon(struct totem *t)
 	    : COALESCE_BASE_NS + COALESCE_NODE_NS * t->peer_count);
 
 	t->gather.repeats = 0;
-	if (at_ns < t->now_ns)
-		at_ns = t->now_ns;
-	if (t->timer[TIMER_JOIN] > at_ns)
-		totem_timer_set(t, TIMER_JOIN, at_ns);
+	totem_timer_set(t, TIMER_JOIN, ns_sooner(t->timer[TIMER_JOIN], ns_later(at_ns, t->now_ns)));
 }
 
 static void
@@ -370,7 +361,6 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	t->token_pending = false;
 	totem_enter(t, TOTEM_GATHER, cause, node);
 	t->epoch++;
-	gather->since_ns = t->now_ns;
 	deadlines_set(t);
 	gather->join_sent_ns = 0;
 	gather->repeats = 0;
@@ -485,8 +475,6 @@ gather_join_timer(struct totem *t)
 void
 gather_mate_joined(struct totem *t)
 {
-	uint64_t until_ns = t->now_ns + left_out_ns(t);
-
-	t->gather.left_out_until_ns = until_ns < t->gather.mates_until_ns ? until_ns
-	    : t->gather.mates_until_ns;
+	t->gather.left_out_until_ns = ns_sooner(t->now_ns + left_out_ns(t),
+	    t->gather.mates_until_ns);
 }

@@ -85,10 +85,10 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
     const struct wire_status *status)
 {
 	struct peer *peer = &t->peer[slot];
-	bool join = status->state == TOTEM_GATHER, gathered = t->state == TOTEM_GATHER;
+	bool operational = t->state == TOTEM_OPERATIONAL, gathered = t->state == TOTEM_GATHER;
 	struct row before;
 
-	if (join)
+	if (status->state == TOTEM_GATHER)
 		t->stats.join_rx++;
 	else
 		t->stats.beacon_rx++;
@@ -103,32 +103,19 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 	if (!peer_is_member(t, slot) && outdated_needs_probe(t, slot))
 		detector_ask(t, slot);
 
-	switch (t->state) {
-	case TOTEM_IDLE:
-		break;
-	case TOTEM_GATHER:
+	if (gathered) {
 		stuck_adopt(t, slot);
 		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
 			gather_mate_joined(t);
 		/* A repeated JOIN changes nothing.  The JOIN timer handles the passing of time. */
 		if (row_news(&before, &peer->row))
 			gather_evaluate(t);
-		break;
-	case TOTEM_COMMIT:
-	case TOTEM_RECOVERY:
-		if (gathers_again(t, slot) || went_elsewhere(t, slot))
-			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
-		break;
-	case TOTEM_OPERATIONAL:
-		if (gathers_again(t, slot))
-			gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
-		else if (excluded(t, slot))
-			gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
-		else if (!nodebits_has(&totem_installed(t)->set, slot))
-			merge_consider(t, slot);
-		break;
-	case TOTEM_STATE_COUNT:
-		break;
+	} else if (gathers_again(t, slot) || (!operational && went_elsewhere(t, slot))) {
+		gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
+	} else if (operational && excluded(t, slot)) {
+		gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
+	} else if (operational && !nodebits_has(&totem_installed(t)->set, slot)) {
+		merge_consider(t, slot);
 	}
 	if (!gathered && t->state == TOTEM_GATHER)
 		stuck_adopt(t, slot);

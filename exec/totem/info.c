@@ -18,34 +18,41 @@
 uint64_t
 totem_heartbeat_default(uint64_t silence_ns)
 {
-	uint64_t often_ns = silence_ns / HEARTBEATS_MIN;
-
-	return often_ns < HEARTBEAT_NS ? often_ns : HEARTBEAT_NS;
+	return ns_sooner(silence_ns / HEARTBEATS_MIN, HEARTBEAT_NS);
 }
 
 /* The token timeout grows with the ring, as the settings `token` and `token_coefficient` say.  It
  * is only the last resort: the failure detector's times do not depend on the number of nodes. */
-struct totem_timing
-totem_timing_default(size_t node_count)
+void
+totem_timing_fill(struct totem_timing *timing, size_t node_count)
 {
 	uint64_t token_ns = 3000 * MS_NS
 	    + (node_count > 2 ? (uint64_t) (node_count - 2) * 650 * MS_NS : 0);
 	uint64_t retransmit_ns = token_ns * 10 / 42;	/* token / (4 + 0.2) */
 
-	return (struct totem_timing) {
-		.token_ns = token_ns,
-		.token_retransmit_ns = retransmit_ns,
-		.hold_ns = retransmit_ns * 8 / 10 - 10 * MS_NS,
-		.join_ns = 50 * MS_NS,
-		.consensus_ns = token_ns * 12 / 10,
-		.merge_ns = 200 * MS_NS,
-		.heartbeat_ns = totem_heartbeat_default(SILENCE_NS),
-		.silence_ns = SILENCE_NS,
-		.probe_ns = 25 * MS_NS,
-		.probe_count = 6,
-		.idle_rotations = 2,
-		.fail_recv_rotations = 2500,
-	};
+#define DEFAULT(field, value) (timing->field = timing->field != 0 ? timing->field : (value))
+	DEFAULT(token_ns, token_ns);
+	DEFAULT(token_retransmit_ns, retransmit_ns);
+	DEFAULT(hold_ns, retransmit_ns * 8 / 10 - 10 * MS_NS);
+	DEFAULT(join_ns, 50 * MS_NS);
+	DEFAULT(consensus_ns, token_ns * 12 / 10);
+	DEFAULT(merge_ns, 200 * MS_NS);
+	DEFAULT(heartbeat_ns, totem_heartbeat_default(SILENCE_NS));
+	DEFAULT(silence_ns, SILENCE_NS);
+	DEFAULT(probe_ns, 25 * MS_NS);
+	DEFAULT(probe_count, 6);
+	DEFAULT(idle_rotations, 2);
+	DEFAULT(fail_recv_rotations, 2500);
+#undef DEFAULT
+}
+
+struct totem_timing
+totem_timing_default(size_t node_count)
+{
+	struct totem_timing timing = { .token_ns = 0 };
+
+	totem_timing_fill(&timing, node_count);
+	return timing;
 }
 
 uint64_t

@@ -185,7 +185,6 @@ struct order {			/* the token's rotation on the current ring */
 
 struct gather {
 	enum totem_cause cause;		/* why this change began */
-	uint64_t since_ns;		/* when this gathering began */
 	uint64_t change_since_ns;	/* when we left OPERATIONAL or started */
 	struct nodebits proposal;
 	struct nodebits mates;		/* members of the ring that ended, or that failed to form */
@@ -205,7 +204,6 @@ struct gather {
 };
 
 struct commit {
-	struct totem_ring_id ring;
 	struct wire_commit message;	/* first ASK, then INFO */
 	bool asked;			/* member: we answered an ASK */
 	bool info;	/* representative: we sent INFO; member: we have received it */
@@ -397,7 +395,7 @@ enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header,
 /* send.c: frames that are sent */
 struct control {		/* a control frame that is being written into the arena */
 	uint8_t *frame;		/* NULL: there is no room, and the frame counts as lost */
-	struct buf_writer body;
+	struct buf_writer body;	/* ignores all writes then */
 	enum wire_type type;
 	uint16_t flags;
 };
@@ -419,7 +417,6 @@ struct totem_output *send_onward(struct totem *t, const struct ring *ring, const
     size_t len);
 struct wire_header send_header(const struct totem *t, enum wire_type type, uint64_t counter);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
-void send_arena_reset(struct totem *t);
 
 /* routing.c */
 void routing_doubt(struct totem *t, uint32_t slot, bool of_size);	/* a frame was lost */
@@ -453,14 +450,12 @@ void peer_table_done(struct totem *t);
 uint32_t peer_slot(const struct totem *t, uint32_t node_id);	/* NO_SLOT: the node is not known */
 /* NO_SLOT: the table is full */
 uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
-void peer_heard(struct totem *t, uint32_t slot);
 /* Whether it is in the installed ring, or in the one that is being formed. */
 bool peer_is_member(const struct totem *t, uint32_t slot);
 enum totem_level peers_level(const struct totem *t, const struct nodebits *set);	/* lowest */
 uint64_t peer_quarantine(struct totem *t, uint32_t slot);	/* returns for how long */
 /* Allocates the memory for the messages of all nodes in the set.  Returns 0 or -ENOMEM. */
 int peers_assemblies(struct totem *t, const struct nodebits *set);
-void peers_assemblies_reset(struct totem *t);
 
 /* nodes.c: changes of the node list */
 void nodes_timer(struct totem *t);
@@ -491,9 +486,11 @@ void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
 void detector_clear(struct totem *t, uint32_t slot);
 
+/* info.c */
+void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
+
 /* pace.c */
 uint64_t paced_ns(const struct totem *t, uint64_t span_ns);
-void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
 void pace_apply(struct totem *t);	/* sets t->timing */
 /* An input comes so long after the deadline that we named. */
 void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
@@ -509,7 +506,7 @@ uint64_t distance_wait_ns(const struct totem *t, const struct nodebits *set, uin
 
 /* order.c: the token */
 void order_reset(struct totem *t, struct ring *ring, uint32_t first);
-void order_on_token(struct totem *t, uint32_t slot, const struct wire_token *token);
+void order_on_token(struct totem *t, const struct wire_token *token);
 void order_settle(struct totem *t);
 enum totem_drop order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward);
 void order_first_token(struct totem *t);

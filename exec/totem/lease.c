@@ -156,12 +156,10 @@ lease_ask(struct totem *t, uint32_t slot)
 static void
 renew(const struct totem *t, struct lease *lease, uint64_t from_ns, bool stayed)
 {
-	if (from_ns > lease->renewed_ns)
-		lease->renewed_ns = from_ns;
+	lease->renewed_ns = ns_later(lease->renewed_ns, from_ns);
 	if (t->state != TOTEM_OPERATIONAL && !stayed && lease->until_ns <= t->now_ns)
 		return;
-	if (from_ns + lease->granted_ns > lease->until_ns)
-		lease->until_ns = from_ns + lease->granted_ns;
+	lease->until_ns = ns_later(lease->until_ns, from_ns + lease->granted_ns);
 }
 
 /* A node of version 0.1.0 promises nothing.  Its answer is the best that we can get. */
@@ -222,8 +220,7 @@ promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
 	if (ring_seq > entry->ring_seq || entry->incarnation != t->peer[slot].incarnation)
 		entry->ring_seq = ring_seq;
 	entry->incarnation = t->peer[slot].incarnation;
-	if (until_ns > entry->until_ns)
-		entry->until_ns = until_ns;
+	entry->until_ns = ns_later(entry->until_ns, until_ns);
 	t->promises->changes++;
 }
 

@@ -19,8 +19,7 @@ beacon_send(struct totem *t, const struct peer *peer)
 
 	gather_status_fill(t, &status);
 	control = send_begin(t, WIRE_BEACON, WIRE_CONTROL_BYTES_MAX - TOTEM_HEADER_BYTES);
-	if (control.frame != NULL)
-		wire_status_put(&control.body, &status);
+	wire_status_put(&control.body, &status);
 	if (peer != NULL)
 		(void) send_to_one(t, &control, peer->node_id);
 	else
@@ -59,7 +58,6 @@ merge_beacon_timer(struct totem *t)
 	uint64_t jitter = prng_below(&t->prng, t->timing.merge_ns / 8 + 1);
 	bool outside = t->config.learn_peers;
 
-	totem_timer_stop(t, TIMER_BEACON);
 	if (t->state != TOTEM_OPERATIONAL)
 		return;
 	if (t->config.learn_peers)

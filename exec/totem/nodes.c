@@ -296,9 +296,7 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	for (uint32_t slot = 1; slot < t->peer_count && totem_verdict_ns(&t->timing) > before_ns;
 	    slot++)
 		lease_begin(t, slot);
-	if (peers == NULL)
-		return 0;
-	if (!t->list_changed && is_same_list(t, peers, count))
+	if (peers == NULL || (!t->list_changed && is_same_list(t, peers, count)))
 		return 0;
 	memcpy(t->listed, peers, count * sizeof peers[0]);
 	t->listed_count = count;

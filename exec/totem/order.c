@@ -156,8 +156,7 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 		t->order.asked_rounds = 0;
 	t->order.asked_aru = ring->store.aru;
 	if (t->order.asked_rounds > 2)
-		hops = (uint8_t) (t->order.asked_rounds / 2 < ring->member_count
-		    ? t->order.asked_rounds / 2 : ring->member_count);
+		hops = (uint8_t) least(t->order.asked_rounds / 2, ring->member_count);
 	for (uint32_t seq = ring->store.aru + 1; seq_le(seq, last); seq++) {
 		if (store_has(&ring->store, seq) || is_asked_for(token, seq))
 			continue;
@@ -328,9 +327,8 @@ order_visit(struct totem *t, bool fresh)
 
 /* A new token has come.  It is handled after the data frames that were received with it. */
 void
-order_on_token(struct totem *t, uint32_t slot, const struct wire_token *token)
+order_on_token(struct totem *t, const struct wire_token *token)
 {
-	(void) slot;
 	if (t->token_pending && !seq_lt(t->order.token.token_seq, token->token_seq))
 		return;
 	t->order.token = *token;

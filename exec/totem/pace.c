@@ -14,27 +14,6 @@
 #define CALM_NS		SEC_NS
 #define DOUBLINGS_MAX	5u
 
-void
-totem_timing_fill(struct totem_timing *timing, size_t node_count)
-{
-	struct totem_timing d = totem_timing_default(node_count);
-
-#define FILL(field) do { if (timing->field == 0) timing->field = d.field; } while (0)
-	FILL(token_ns);
-	FILL(token_retransmit_ns);
-	FILL(hold_ns);
-	FILL(join_ns);
-	FILL(consensus_ns);
-	FILL(merge_ns);
-	FILL(heartbeat_ns);
-	FILL(silence_ns);
-	FILL(probe_ns);
-	FILL(probe_count);
-	FILL(idle_rotations);
-	FILL(fail_recv_rotations);
-#undef FILL
-}
-
 uint64_t
 paced_ns(const struct totem *t, uint64_t span_ns)
 {

@@ -53,9 +53,8 @@ peer_table_init(struct totem *t)
 	for (size_t i = 0; i < t->config.peer_count; i++) {
 		uint32_t node_id = t->config.peers[i];
 
-		if (node_id == 0 || peer_slot(t, node_id) != NO_SLOT)
-			return -EINVAL;
-		if (peer_add(t, node_id, true) == NO_SLOT)
+		if (node_id == 0 || peer_slot(t, node_id) != NO_SLOT
+		    || peer_add(t, node_id, true) == NO_SLOT)
 			return -EINVAL;
 	}
 	return 0;
@@ -91,13 +90,6 @@ peer_slot(const struct totem *t, uint32_t node_id)
 	return NO_SLOT;
 }
 
-void
-peer_heard(struct totem *t, uint32_t slot)
-{
-	t->peer[slot].heard_ns = t->now_ns;
-	t->peer[slot].refused = false;
-}
-
 bool
 peer_is_member(const struct totem *t, uint32_t slot)
 {
@@ -125,13 +117,11 @@ uint64_t
 peer_quarantine(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
-	uint64_t span_ns = 2 * peer->quarantine_ns;
+	uint64_t span_ns = ns_sooner(2 * peer->quarantine_ns, QUARANTINE_MAX_NS);
 
 	cs_assert(slot != SELF);
 	if (span_ns == 0 || t->now_ns > peer->quarantine_until_ns + QUARANTINE_FORGET_NS)
 		span_ns = QUARANTINE_NS;
-	if (span_ns > QUARANTINE_MAX_NS)
-		span_ns = QUARANTINE_MAX_NS;
 	peer->quarantine_ns = span_ns;
 	peer->quarantine_until_ns = t->now_ns + span_ns;
 	return span_ns;
@@ -155,11 +145,4 @@ peers_assemblies(struct totem *t, const struct nodebits *set)
 		peer->recovered.size = TOTEM_FRAME_BYTES_MAX;
 	}
 	return 0;
-}
-
-void
-peers_assemblies_reset(struct totem *t)
-{
-	for (size_t i = 0; i < t->peer_count; i++)
-		t->peer[i].assembly.active = false;
 }

@@ -57,8 +57,7 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 {
 	struct order *order = &t->order;
 	struct wire_token *token = &order->token;
-	uint32_t idle_rounds = t->timing.idle_rotations > IDLE_ROUNDS_MIN
-	    ? t->timing.idle_rotations : IDLE_ROUNDS_MIN;
+	uint32_t idle_rounds = most(t->timing.idle_rotations, IDLE_ROUNDS_MIN);
 	bool marked = (token->flags & WIRE_TOKEN_HOLD) != 0;
 	bool more = pack_ready(t);
 	bool busy = resent > 0 || count > 0 || token->range_count > 0 || token->aru != token->seq
@@ -92,9 +91,7 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 static uint64_t
 braked_ns(const struct totem *t, const struct ring *ring)
 {
-	uint64_t rest_ns = BRAKED_REST_NS * ((ring->member_count + 3) / 4);
-
-	return rest_ns < t->timing.token_ns / 3 ? rest_ns : t->timing.token_ns / 3;
+	return ns_sooner(BRAKED_REST_NS * ((ring->member_count + 3) / 4), t->timing.token_ns / 3);
 }
 
 /* Keep the token because this node is alone, the ring is idle, this node sends, or a member asked
@@ -104,8 +101,7 @@ rest_begin(struct totem *t, struct ring *ring)
 {
 	struct order *order = &t->order;
 	/* The token confirms the members to each other. */
-	uint64_t hold_ns = t->timing.hold_ns < t->timing.heartbeat_ns / 2 ? t->timing.hold_ns
-	    : t->timing.heartbeat_ns / 2;
+	uint64_t hold_ns = ns_sooner(t->timing.hold_ns, t->timing.heartbeat_ns / 2);
 
 	order->holding = true;
 	order->hold_flag = false;
@@ -183,8 +179,7 @@ hold_cancel_send(struct totem *t, bool again)
 	const uint32_t keeper = peer_slot(t, t->order.token.keeper);
 	struct totem_output *output;
 
-	if (control.frame != NULL)
-		wire_ring_id_put(&control.body, &ring->id);
+	wire_ring_id_put(&control.body, &ring->id);
 	if (again || keeper == SELF) {
 		(void) send_to(t, &control, ring->to, ring->to_count);
 		routing_doubt(t, keeper, /* of_size= */ false);
@@ -194,8 +189,7 @@ hold_cancel_send(struct totem *t, bool again)
 	t->stats.hold_cancel_tx++;
 	if (t->now_ns > overdue_ns + wait_ns)
 		wait_ns = t->now_ns - overdue_ns;
-	totem_timer_set(t, TIMER_HOLD_CANCEL, t->now_ns
-	    + (wait_ns > HOLD_CANCEL_NS ? wait_ns : HOLD_CANCEL_NS));
+	totem_timer_set(t, TIMER_HOLD_CANCEL, t->now_ns + ns_later(wait_ns, HOLD_CANCEL_NS));
 }
 
 void

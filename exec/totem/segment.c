@@ -27,8 +27,7 @@ segments_send(struct totem *t, enum wire_type type, size_t len, const uint32_t *
 		struct control control = send_begin(t, type, HEAD_BYTES + full);
 
 		control.flags = full == NARROW_BYTES ? WIRE_FLAG_NARROW : 0;
-		if (control.frame != NULL)
-			wire_segment_put(&control.body, &segment);
+		wire_segment_put(&control.body, &segment);
 		(void) send_to(t, &control, to, count);
 		t->stats.commit_tx += count;
 	}

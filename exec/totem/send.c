@@ -9,14 +9,6 @@
 
 #define ARENA_ALIGN	8u
 
-void
-send_arena_reset(struct totem *t)
-{
-	cs_assert(t->out_count == 0);
-	t->arena_used = 0;
-	t->out_head = 0;
-}
-
 static uint8_t *
 arena_take(struct totem *t, size_t len)
 {
@@ -32,7 +24,7 @@ arena_take(struct totem *t, size_t len)
 struct control
 send_begin(struct totem *t, enum wire_type type, size_t body_max)
 {
-	struct control control = { .type = type };
+	struct control control = { .type = type, .body.failed = true };
 
 	control.frame = arena_take(t, TOTEM_HEADER_BYTES + body_max);
 	if (control.frame != NULL)
@@ -45,10 +37,8 @@ send_notice_begin(struct totem *t, uint8_t reason, uint64_t value)
 {
 	struct control control = send_begin(t, WIRE_NOTICE, 16);
 
-	if (control.frame != NULL) {
-		buf_put_u8(&control.body, reason);
-		buf_put_u64(&control.body, value);
-	}
+	buf_put_u8(&control.body, reason);
+	buf_put_u64(&control.body, value);
 	return control;
 }
 
@@ -85,20 +75,6 @@ send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint
 	if (type == WIRE_DATA && t->checksums && totem_current(t)->level >= TOTEM_LEVEL_LINKS)
 		header.flags |= WIRE_FLAG_WIDE_SUM;
 	wire_seal(frame, len, &header);
-}
-
-/* Finishes the frame.  Returns its length, or 0 when the frame did not fit into its memory. */
-static size_t
-control_finish(struct totem *t, struct control *control)
-{
-	size_t len;
-
-	if (control->frame == NULL)
-		return 0;
-	cs_assert(buf_writer_ok(&control->body));
-	len = TOTEM_HEADER_BYTES + buf_written(&control->body);
-	send_seal(t, control->frame, len, control->type, control->flags);
-	return len;
 }
 
 static struct totem_output *
@@ -155,11 +131,14 @@ send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size
 struct totem_output *
 send_to(struct totem *t, struct control *control, const uint32_t *ids, size_t count)
 {
-	size_t len = control_finish(t, control);
 	struct totem_output *output;
+	size_t len;
 
-	if (len == 0 || (count == 0 && ids != NULL))
+	if (control->frame == NULL)
 		return NULL;
+	cs_assert(buf_writer_ok(&control->body));
+	len = TOTEM_HEADER_BYTES + buf_written(&control->body);
+	send_seal(t, control->frame, len, control->type, control->flags);
 	output = send_frame(t, control->frame, len, ids, count, true);
 	/* Nodes that hear this frame are taken into rings.  Therefore it must use the same path as
 	 * data. */
@@ -202,15 +181,8 @@ send_to_one(struct totem *t, struct control *control, uint32_t node_id)
 void
 send_to_source(struct totem *t, struct control *control)
 {
-	size_t len = control_finish(t, control);
-	struct totem_output *output;
+	struct totem_output *output = send_to(t, control, NULL, 0);
 
-	if (len == 0)
-		return;
-	output = send_output(t, TOTEM_SEND_SOURCE);
-	if (output == NULL)
-		return;
-	output->data = control->frame;
-	output->len = len;
-	output->urgent = true;
+	if (output != NULL)
+		output->kind = TOTEM_SEND_SOURCE;
 }

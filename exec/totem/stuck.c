@@ -55,15 +55,11 @@ accuse(struct totem *t, uint32_t slot)
 static void
 withdraw(struct totem *t, const struct ring *ring)
 {
-	uint64_t span_ns, longest_ns = 0;
+	uint64_t longest_ns = 0;
 
-	for (size_t i = 0; i < ring->member_count; i++) {
-		if (ring->slot[i] == SELF)
-			continue;
-		span_ns = peer_quarantine(t, ring->slot[i]);
-		if (span_ns > longest_ns)
-			longest_ns = span_ns;
-	}
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (ring->slot[i] != SELF)
+			longest_ns = ns_later(longest_ns, peer_quarantine(t, ring->slot[i]));
 	totem_notify(t, TOTEM_NOTICE_NOT_RECEIVED, t->config.node_id, longest_ns);
 	gather_begin(t, TOTEM_CAUSE_FAILED_TO_RECEIVE, t->config.node_id);
 }

@@ -139,7 +139,7 @@ input_begin(struct totem *t, uint64_t now_ns)
 {
 	cs_assert(t->recovery.phase == INSTALL_NONE);	/* the host took all outputs */
 	if (t->out_count == 0)
-		send_arena_reset(t);
+		t->arena_used = t->out_head = 0;
 	pause_check(t, now_ns);
 	totem_time_set(t, now_ns);
 }
@@ -173,8 +173,7 @@ totem_leave(struct totem *t, uint64_t now_ns)
 		for (int copies = 0; copies < 2; copies++) {
 			struct control control = send_begin(t, WIRE_LEAVE, WIRE_RING_ID_BYTES);
 
-			if (control.frame != NULL)
-				wire_ring_id_put(&control.body, &totem_installed(t)->id);
+			wire_ring_id_put(&control.body, &totem_installed(t)->id);
 			send_to_all(t, &control);
 		}
 		totem_enter(t, TOTEM_IDLE, TOTEM_CAUSE_LEFT, t->config.node_id);
@@ -223,8 +222,10 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 		/* the host must take the outputs of an installation first */
 		drop = TOTEM_DROP_STATE;
 	if (drop == TOTEM_ACCEPTED && slot != NO_SLOT) {
-		if (header.type != WIRE_LEAVE)	/* a LEAVE frame is no sign of life */
-			peer_heard(t, slot);
+		if (header.type != WIRE_LEAVE) {	/* a LEAVE frame is no sign of life */
+			t->peer[slot].heard_ns = t->now_ns;
+			t->peer[slot].refused = false;
+		}
 		drop = door_dispatch(t, &header, slot, data, len);
 		if (ret_sender != NULL && header.type != WIRE_LEAVE)
 			*ret_sender = header.sender;
@@ -432,8 +433,7 @@ totem_deadline(const struct totem *t)
 	uint64_t first = NEVER;
 
 	for (size_t i = 0; i < TIMER_COUNT; i++)
-		if (t->timer[i] < first)
-			first = t->timer[i];
+		first = ns_sooner(first, t->timer[i]);
 	return first;
 }
 

@@ -26,8 +26,7 @@ totem_window_default(uint32_t frame_bytes_max)
 {
 	uint32_t frames = TOTEM_POOL_BYTES / frame_room(frame_bytes_max), window = TOTEM_WINDOW_MIN;
 
-	if (frames > TOTEM_STORE_FRAMES_MAX / 2)
-		frames = TOTEM_STORE_FRAMES_MAX / 2;
+	frames = least(frames, TOTEM_STORE_FRAMES_MAX / 2);
 	while (window * 4 <= frames)
 		window *= 2;
 	return window / 4;

@@ -239,38 +239,25 @@ bool
 wire_status_get(const uint8_t *body, size_t len, struct wire_status *ret_status)
 {
 	struct buf_reader in = buf_reader(body, len);
-	uint32_t previous = 0;
-	uint16_t count;
+	struct wire_status status = { .epoch = buf_get_u64(&in) };
 
-	/* Checks everything before it writes, because the caller's struct must stay unchanged when
-	 * something is wrong, and is too large for a copy. */
-	(void) buf_get_u64(&in);
-	if (buf_get_u8(&in) >= TOTEM_STATE_COUNT || buf_get_u64(&in) > WIRE_RING_SEQ_MAX)
+	status.state = buf_get_u8(&in);
+	status.ring_seq_max = buf_get_u64(&in);
+	status.ring = wire_ring_id_get(&in);
+	status.entry_count = buf_get_u16(&in);
+	if (status.state >= TOTEM_STATE_COUNT || status.ring_seq_max > WIRE_RING_SEQ_MAX
+	    || status.entry_count > TOTEM_NODES_MAX)
 		return false;
-	(void) wire_ring_id_get(&in);
-	count = buf_get_u16(&in);
-	if (!buf_reader_ok(&in) || count > TOTEM_NODES_MAX || in.left != count * 6u)
-		return false;
-	for (size_t i = 0; i < count; i++) {
-		uint32_t node_id = buf_get_u32(&in);
-
-		if (node_id <= previous)
+	for (size_t i = 0; i < status.entry_count; i++) {
+		status.entry[i].node_id = buf_get_u32(&in);
+		status.entry[i].flags = buf_get_u8(&in);
+		status.entry[i].cause = buf_get_u8(&in);
+		if (status.entry[i].node_id <= (i == 0 ? 0 : status.entry[i - 1].node_id))
 			return false;	/* ascending node ids, so no node comes twice */
-		previous = node_id;
-		(void) buf_get_u16(&in);
 	}
-
-	in = buf_reader(body, len);
-	ret_status->epoch = buf_get_u64(&in);
-	ret_status->state = buf_get_u8(&in);
-	ret_status->ring_seq_max = buf_get_u64(&in);
-	ret_status->ring = wire_ring_id_get(&in);
-	ret_status->entry_count = buf_get_u16(&in);
-	for (size_t i = 0; i < count; i++) {
-		ret_status->entry[i].node_id = buf_get_u32(&in);
-		ret_status->entry[i].flags = buf_get_u8(&in);
-		ret_status->entry[i].cause = buf_get_u8(&in);
-	}
+	if (!buf_done(&in))
+		return false;
+	*ret_status = status;
 	return true;
 }
 

@@ -244,9 +244,7 @@ wire_chunk_next(const uint8_t *chunks, size_t len, size_t *offset, struct wire_c
 	size_t left = len - *offset, chunk_len;
 	const uint8_t *at = chunks + *offset;
 
-	if (left == 0 || at[0] == WIRE_CHUNK_PAD)
-		return false;
-	if (left < WIRE_CHUNK_BYTES)
+	if (left < WIRE_CHUNK_BYTES || at[0] == WIRE_CHUNK_PAD)
 		return false;
 	chunk_len = (size_t) (at[1] | at[2] << 8);
 	if (chunk_len > left - WIRE_CHUNK_BYTES)
