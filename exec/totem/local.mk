@@ -43,3 +43,5 @@ libtotem_la_SOURCES += exec/totem/totem.c exec/totem/totem.h
 libtotem_la_SOURCES += exec/totem/window.c
 libtotem_la_SOURCES += exec/totem/wire.c exec/totem/wire.h
 EXTRA_DIST += exec/totem/PROTOCOL.md
+TESTS += scripts/cycles
+EXTRA_DIST += scripts/cycles
