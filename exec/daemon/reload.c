@@ -23,15 +23,7 @@ static const char *const of_file[] = {
 static bool
 has_all_links(const struct daemon *d)
 {
-	const struct totem *totem = shell_totem(d->shell);
-	size_t count;
-	const struct totem_member *member = totem_members(totem, &count);
-
-	for (size_t i = 0; i < count; i++)
-		if (member[i].node_id != d->config.node_id
-		    && !totem_has_links(totem, member[i].node_id))
-			return false;
-	return true;
+	return totem_ring_level(shell_totem(d->shell)) >= TOTEM_LEVEL_LINKS;
 }
 
 static int
