@@ -14,15 +14,15 @@
  */
 #include "config.h"
 #include <sched.h>
-#include <time.h>
 
+#include <corosync/util/clock.h>
 #include "exec/ipc/internal.h"
 
 #define CALLS_NEAR_MAX	32u		/* calls in a row that came from the daemon's processor */
 #define LOOK_BYTES	65536u		/* of events, between two looks at the client */
-#define STILL_NS	UINT64_C(4000000)	/* before each sleep */
+#define STILL_NS	(4 * MS_NS)	/* before each sleep */
 #define SLEEPS_MAX	16u
-#define SLEEP_NS	500000
+#define SLEEP_STEPS	5u		/* of ipc_server_is_filling() */
 
 /* Moves this thread to another processor.  The kernel chooses one of those that it may use. */
 static void
@@ -52,21 +52,10 @@ ipc_aside_check(struct ipc_server *server, uint32_t client_processor)
 	step_aside(client_processor - 1u);
 }
 
-/* One sleep serves all clients. */
-static void
-sleep_ask(struct ipc_server *server, uint64_t now_ns)
-{
-	if (now_ns - server->sleep_ns < STILL_NS)
-		return;
-	server->sleep_ns = now_ns;
-	server->sleep_due = true;
-}
-
 void
 ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 {
 	struct ipc_aside *aside = &conn->aside;
-	struct timespec now;
 	uint64_t now_ns;
 	uint32_t tail;
 
@@ -74,26 +63,15 @@ ipc_aside_count(struct ipc_conn *conn, size_t bytes)
 	if (aside->bytes < LOOK_BYTES)
 		return;
 	aside->bytes = 0;
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	now_ns = (uint64_t) now.tv_sec * 1000000000u + (uint64_t) now.tv_nsec;
+	now_ns = clock_now_ns();
 	tail = __atomic_load_n(&conn->page->to_client.tail, __ATOMIC_RELAXED);
 	if (tail != aside->tail) {
 		*aside = (struct ipc_aside) { .tail = tail, .since_ns = now_ns };
 	} else if (now_ns - aside->since_ns >= STILL_NS && aside->sleeps < SLEEPS_MAX) {
 		aside->since_ns = now_ns;
 		aside->sleeps++;
-		sleep_ask(conn->server, now_ns);
+		/* One sleep serves all clients. */
+		if (limiter_due(&conn->server->aside_limiter, now_ns, STILL_NS))
+			conn->server->aside_steps = SLEEP_STEPS;
 	}
-}
-
-void
-ipc_aside_sleep(struct ipc_server *server)
-{
-	const struct timespec span = { .tv_nsec = SLEEP_NS };
-
-	if (!server->sleep_due)
-		return;
-	server->sleep_due = false;
-	server->stats.system_calls++;
-	(void) nanosleep(&span, NULL);
 }

@@ -45,9 +45,8 @@
 #define IPC_SWEEP_BYTES		4194304u	/* are given back in one turn, which takes 1 ms */
 #define IPC_RECORD_BYTES_MAX	(IPC_RING_LARGE_BYTES / 2u)
 #define IPC_TICK_NS		UINT64_C(1000000)
-#define IPC_STREAM_RECORDS	8u	/* a client that sends so many in a tick is streaming */
-#define IPC_FLOOD_RECORDS	64u	/* with so many it floods, and a pause may bring more */
-#define IPC_FILLING_BYTES	2048u	/* such a pause was worth it */
+#define IPC_FLOOD_RECORDS	64u	/* a client that sends so many in a tick floods */
+#define IPC_FILLING_BYTES	2048u	/* a step of a pause that brings so many was worth it */
 #define IPC_STREAM_BYTES	8192u	/* each so many bytes of a record count as another one */
 #define IPC_TRIM_BYTES		16384u	/* so much traffic is not worth trimming a ring */
 #define IPC_BELL_TRIES_MAX	1000u	/* ticks */
@@ -185,7 +184,6 @@ struct ipc_server {
 	struct ipc_conns worn;		/* those whose rings may have memory to give back */
 	size_t worn_count, worn_due;	/* The first so many are to be looked at now. */
 	struct ipc_conns queue[IPC_QUEUE_COUNT];
-	bool streams;			/* a polled client was streaming at the last tick */
 	bool bells_owed;		/* a client's doorbell could not be rung */
 	bool ticks;			/* tick_fd is armed */
 	int tick_fd;			/* a timer */
@@ -200,8 +198,8 @@ struct ipc_server {
 	bool slow_told;			/* the log names a client for which the ring is slowed */
 	qb_loop_timer_handle check_timer;
 	uint32_t calls_near;		/* in a row that came from our processor */
-	bool sleep_due;			/* a client may be waiting for our processor */
-	uint64_t sleep_ns;		/* when that was last so */
+	unsigned int aside_steps;	/* of a pause, for a client that needs our processor */
+	struct limiter aside_limiter;
 	struct ipc_stats stats;
 };
 
@@ -266,7 +264,6 @@ ssize_t ipc_socket_receive(int fd, void *data, size_t len, int *ret_fds, size_t 
 /* A call came from that processor, counted from 1; 0: it is not known. */
 void ipc_aside_check(struct ipc_server *server, uint32_t client_processor);
 void ipc_aside_count(struct ipc_conn *conn, size_t bytes);	/* of an event */
-void ipc_aside_sleep(struct ipc_server *server);
 
 /* queue.c */
 void ipc_queue_work(struct ipc_server *server);	/* the work handler */

@@ -128,10 +128,10 @@ pid_t ipc_server_laggard(const struct ipc_server *server);
 /* While the server is held, calls and records stay in their rings; connections still come and go.
  * Ending the hold includes a kick. */
 void ipc_server_hold(struct ipc_server *server, bool hold);
-/* Handle what polled clients have sent.  The host calls this when it is awake anyway.  True: a
- * client is streaming, so the host should give clients more time. */
-bool ipc_server_look(struct ipc_server *server);
-/* Has a streaming client been busy since the last call, so that a pause brings more records? */
+/* Handle what polled clients have sent.  The host calls this when it is awake anyway. */
+void ipc_server_look(struct ipc_server *server);
+/* Should the host pause for another 0.1 ms?  That is so if a client that floods has been busy
+ * since the last call, or if one seems to wait for the processor. */
 bool ipc_server_is_filling(struct ipc_server *server);
 /* Give back the memory of rings that their clients have not needed since the last call.  The host
  * calls this about once a second. */

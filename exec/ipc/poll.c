@@ -3,6 +3,7 @@
  *
  * Polls the rings of clients that are streaming: corosync/ipc/wake.h has the rule.  A timer ticks
  * every IPC_TICK_NS while there is such a client, or while a client's doorbell could not be rung.
+ * Without polling, the throughput of messages up to 1 KiB falls by a quarter to a half.
  */
 #include "config.h"
 
@@ -62,6 +63,10 @@ ipc_server_is_filling(struct ipc_server *server)
 	bool filling = false;
 	uint64_t bytes = 0;
 
+	if (server->aside_steps > 0) {
+		server->aside_steps--;
+		return true;
+	}
 	if (!TAILQ_EMPTY(&server->queue[IPC_QUEUE_READY])
 	    || !TAILQ_EMPTY(&server->queue[IPC_QUEUE_BLOCKED])
 	    || !TAILQ_EMPTY(&server->queue[IPC_QUEUE_STARVED]))
@@ -92,28 +97,11 @@ look(struct ipc_server *server, size_t count_max)
 	ipc_congestion_check(server);
 }
 
-bool
+void
 ipc_server_look(struct ipc_server *server)
 {
-	ipc_aside_sleep(server);
-	if (TAILQ_EMPTY(&server->queue[IPC_QUEUE_POLLED]))
-		return false;
-	look(server, IPC_TURN_CONNECTIONS);
-	return server->streams;
-}
-
-/* A client that has sent nothing since the last tick is not streaming any more. */
-static void
-streams_count(struct ipc_server *server)
-{
-	struct ipc_conn *conn;
-
-	server->streams = false;
-	TAILQ_FOREACH(conn, &server->queue[IPC_QUEUE_POLLED], queue_link) {
-		server->streams |= conn->streamed >= IPC_STREAM_RECORDS;
-		conn->streamed_before = conn->streamed;
-		conn->streamed = 0;
-	}
+	if (!TAILQ_EMPTY(&server->queue[IPC_QUEUE_POLLED]))
+		look(server, IPC_TURN_CONNECTIONS);
 }
 
 static void
@@ -134,7 +122,11 @@ ipc_tick(struct ipc_server *server)
 	struct ipc_conn *conn;
 
 	server->ticks = false;
-	streams_count(server);
+	/* A client that sends nothing from one tick to the next is not streaming any more. */
+	TAILQ_FOREACH(conn, polled, queue_link) {
+		conn->streamed_before = conn->streamed;
+		conn->streamed = 0;
+	}
 	look(server, TICK_CONNECTIONS);
 	if (server->bells_owed)
 		bells_repeat(server);

@@ -26,7 +26,6 @@
 #define EXPIRE_ROUNDS_MAX	64
 #define ALONE_LOOK_NS		UINT64_C(10000000000)
 #define ARM_SLACK_NS		UINT64_C(8000000)
-#define EMPTY_TURNS_MAX		4u
 #define BUSY_NS			UINT64_C(50000000)	/* of a link, after it brought data */
 
 static void
@@ -275,20 +274,16 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	shell->source = NULL;
 }
 
-/* Must the network be asked again before the daemon sleeps?  While clients stream, the next frames
- * come soon anyway, so the first turns without frames do not ask for an event. */
+/* Must the network be asked again before the daemon sleeps?  While it pauses for clients, the next
+ * frames come soon anyway, so it does not ask for an event. */
 static bool
-must_look_again(struct shell *shell, struct net *net, size_t got, bool last)
+must_look_again(const struct shell *shell, struct net *net, size_t got, bool last)
 {
 	if (last)
 		return false;
-	if (got > 0) {
-		shell->empty_turns = 0;
+	if (got > 0)
 		return got >= RECEIVE_BUDGET || net_is_mapped(net);
-	}
-	if (shell->streams && ++shell->empty_turns < EMPTY_TURNS_MAX)
-		return false;
-	return net_rest(net);
+	return !shell->streams && net_rest(net);
 }
 
 /* Reads these links, and the others that have brought data lately.  Data may wait there while the
@@ -322,20 +317,20 @@ static void
 turn(struct shell *shell, struct net *net, uint8_t ready)
 {
 	shell->wakes++;
-	shell_pause_before(shell);
 	shell_lines_look(shell);
 	for (int i = 0; i < RECEIVE_ROUNDS_MAX; i++) {
 		size_t got = links_receive(shell, ready);
 
 		shell_drain(shell);
 		if (shell->engines != NULL)
-			shell->streams = engines_look(shell->engines, shell_now_ns());
+			engines_look(shell->engines, shell_now_ns());
 		shell_drain(shell);
 		totem_settle(shell->totem, shell_now_ns());
 		shell_drain(shell);
 		if (net == NULL || !must_look_again(shell, net, got, i + 1 == RECEIVE_ROUNDS_MAX))
 			break;
 	}
+	shell->streams = false;
 	shell->received_ns = shell_now_ns();
 	run(shell);
 }
@@ -349,7 +344,7 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 	(void) revents;
 	net_ready(net, fd);
 	turn(socket->shell, net, (uint8_t) (1u << socket->link));
-	shell_pause_after(socket->shell);
+	shell_pause(socket->shell);
 	return 0;
 }
 

@@ -88,8 +88,7 @@ struct shell {
 	uint64_t armed_ns;		/* when the timer will fire; UINT64_MAX: not set */
 	uint64_t timer_calls, wakes;	/* system calls for time; times that the main loop called */
 	uint64_t line_look_ns, line_frames;	/* shell_lines_look() */
-	bool streams;			/* clients are streaming (corosync/ipc/wake.h) */
-	unsigned int empty_turns;	/* in which nothing was received */
+	bool streams;			/* a pause for clients has followed the last turn */
 	uint64_t received_ns;		/* when datagrams were last received */
 	unsigned int undrained;		/* frames of data whose messages wait for a drain */
 	unsigned int unflushed;		/* frames that wait for links_flush() */
@@ -149,8 +148,7 @@ void shell_drain(struct shell *shell);
 void shell_turn_alone(struct shell *shell, int wait_ms);
 
 /* shell_pause.c: may sleep for a moment before and after a turn of the network. */
-void shell_pause_before(struct shell *shell);
-void shell_pause_after(struct shell *shell);
+void shell_pause(struct shell *shell);
 
 /* shell_names.c.  NULL: the node has no name. */
 const char *shell_node_name(const struct shell *shell, uint32_t node_id);

@@ -3,6 +3,13 @@
  *
  * To wake a process costs more than a message.  So while messages come quickly, the daemon pauses
  * for a moment, and then finds several.  A message that comes alone never meets a pause.
+ *
+ * This is the only place where the main thread sleeps on purpose.  On two processors, the message
+ * rate of three nodes falls by so much without each of the reasons:
+ *
+ *	single frames trickle in		21 % for one message after the other
+ *	a client floods (exec/ipc/poll.c)	20 % for messages up to 1 KiB
+ *	a client is starved (exec/ipc/aside.c)	12 % for three senders of 8 KiB or more
  */
 #include <corosync/ipc/steady.h>
 
@@ -26,15 +33,6 @@ sleep_until(struct shell *shell, uint64_t due_ns)
 	(void) clock_nanosleep(CLOCK_MONOTONIC, 0, &wait, NULL);
 }
 
-/* Streaming clients wait for no message.  They can write more messages meanwhile, so each frame is
- * full, and datagrams that come meanwhile cost a single wake-up. */
-void
-shell_pause_before(struct shell *shell)
-{
-	if (shell->streams)
-		sleep_until(shell, shell->received_ns + PAUSE_NS);
-}
-
 /* Does the keeper of the token send single frames in quick succession?  After a pause that gained
  * nothing or delayed the token, the next ones are left out. */
 static bool
@@ -55,7 +53,7 @@ trickles(struct shell *shell)
 }
 
 void
-shell_pause_after(struct shell *shell)
+shell_pause(struct shell *shell)
 {
 	const uint64_t kept_ns = totem_kept_until_ns(shell->totem);
 	const uint64_t due_ns = shell->received_ns + TRICKLE_PAUSE_NS;
@@ -66,6 +64,8 @@ shell_pause_after(struct shell *shell)
 	}
 	/* A token that hurries round for a few messages takes the processors from the clients. */
 	for (unsigned int i = 0; i < FILL_PAUSES_MAX && shell->engines != NULL
-	    && engines_are_filling(shell->engines); i++)
+	    && engines_are_filling(shell->engines); i++) {
+		shell->streams = true;
 		sleep_until(shell, shell_now_ns() + PAUSE_NS);
+	}
 }

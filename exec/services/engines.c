@@ -411,15 +411,12 @@ engines_trim_due(struct engines *set)
 	return set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0;
 }
 
-bool
+void
 engines_look(struct engines *set, uint64_t now_ns)
 {
-	bool streams = false;
-
 	for (size_t i = 0; i < set->count; i++)
-		streams = ipc_server_look(set->host[i]->server) || streams;
+		ipc_server_look(set->host[i]->server);
 	(void) brake(set, now_ns);
-	return streams;
 }
 
 bool

@@ -92,7 +92,7 @@ bool engines_turn(struct engines *engines, uint64_t now_ns);
 uint64_t engines_deadline(const struct engines *engines);
 /* Take what clients sent without ringing, and ask for the brake if some are too slow, before the
  * token is passed on: drain again.  True: some send without ringing. */
-bool engines_look(struct engines *engines, uint64_t now_ns);
+void engines_look(struct engines *engines, uint64_t now_ns);
 /* Would clients send more messages during a short pause?  See ipc_server_is_filling(). */
 bool engines_are_filling(struct engines *engines);
 /* Clients get the events of all deliveries between `on` and its end together. */

@@ -460,7 +460,7 @@ time_passes(struct ipc_server *server, struct cs_host *host, uint32_t what)
 		cs_engine_descriptor.expire(host->engine);
 	}
 	if ((what & 0x08) != 0)
-		(void) ipc_server_look(server);
+		ipc_server_look(server);
 	if ((what & 0x10) != 0)
 		tick_due();
 	if ((what & 0x20) != 0)
