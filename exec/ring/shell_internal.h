@@ -147,7 +147,7 @@ void shell_drain(struct shell *shell);
 /* A turn without the main loop, which waits so long for a datagram. */
 void shell_turn_alone(struct shell *shell, int wait_ms);
 
-/* shell_pause.c: may sleep for a moment before and after a turn of the network. */
+/* shell_pause.c: may sleep for a moment after a turn of the network. */
 void shell_pause(struct shell *shell);
 
 /* shell_names.c.  NULL: the node has no name. */

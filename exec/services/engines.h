@@ -91,9 +91,9 @@ bool engines_turn(struct engines *engines, uint64_t now_ns);
 /* When engines_turn() must be called at the latest; UINT64_MAX: never. */
 uint64_t engines_deadline(const struct engines *engines);
 /* Take what clients sent without ringing, and ask for the brake if some are too slow, before the
- * token is passed on: drain again.  True: some send without ringing. */
+ * token is passed on: drain again. */
 void engines_look(struct engines *engines, uint64_t now_ns);
-/* Would clients send more messages during a short pause?  See ipc_server_is_filling(). */
+/* Would a short pause help the clients?  See ipc_server_is_filling(). */
 bool engines_are_filling(struct engines *engines);
 /* Clients get the events of all deliveries between `on` and its end together. */
 void engines_batch(struct engines *engines, bool on);

@@ -46,7 +46,7 @@ void ipc_batch_end(struct ipc_shared *shared) { }
 void ipc_server_hold(struct ipc_server *server, bool hold) { }
 void ipc_server_kick(struct ipc_server *server) { }
 void ipc_server_trim(struct ipc_server *server) { }
-bool ipc_server_look(struct ipc_server *server) { return false; }
+void ipc_server_look(struct ipc_server *server) { }
 bool ipc_server_is_filling(struct ipc_server *server) { return false; }
 const struct ipc_stats *ipc_server_stats(const struct ipc_server *server) { abort(); }
 void stats_members(struct stats *stats, const struct cs_configuration *configuration) { }
