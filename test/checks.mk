@@ -19,7 +19,7 @@ quick_units = $(filter $(addprefix test/unit/test_,base config% core cpg reload 
 .PHONY: check-quick
 check-quick: $(quick_units) test/sim/vs$(EXEEXT)
 	$(MAKE) check-TESTS check_PROGRAMS= check_LTLIBRARIES= \
-	    TESTS='scripts/tidy test/sim/scenarios.sh $(quick_units)'
+	    TESTS='scripts/tidy scripts/cycles test/sim/scenarios.sh $(quick_units)'
 	test/sim/vs --seeds 1 20 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
 
 unit_programs = $(filter test/unit/test_% test/daemon/test_%,$(check_PROGRAMS))

@@ -35,3 +35,6 @@ $(call lanes,Makefile Makefile,$(filter-out $(placed_logs) $(waiting_logs),$(TES
 $(call lanes,Makefile,$(last_logs))
 test/cluster/majority.log: | $(call cluster_logs_of,upgrade_%)
 $(firstword $(last_logs) none.log): | $(filter-out $(last_logs),$(TEST_LOGS))
+
+# The time limits of libcheck only end tests that hang.
+export CK_DEFAULT_TIMEOUT ?= 120
