@@ -17,7 +17,7 @@ test-logs:
 quick_units = $(filter $(addprefix test/unit/test_,base config% core cpg reload store sync totem \
 	votequorum_engine votequorum_rules) test/replica/scenes,$(check_PROGRAMS))
 .PHONY: check-quick
-check-quick: $(quick_units) test/sim/vs$(EXEEXT)
+check-quick: $(quick_units) test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)
 	$(MAKE) check-TESTS check_PROGRAMS= check_LTLIBRARIES= \
 	    TESTS='scripts/tidy scripts/cycles test/sim/scenarios.sh $(quick_units)'
 	test/sim/vs --seeds 1 20 --nodes-min 3 --nodes-max 5 --jobs 2 --quiet
