@@ -6,13 +6,7 @@
 # there.
 guest_here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$guest_here/kernel.bash"
-
-guest_skip()			# REASON [DETAIL]
-{
-	[ -z "${2-}" ] || echo "# $2"
-	echo "1..0 # SKIP $1"
-	exit 77
-}
+. "$guest_here/../support/check.sh"
 
 # Copies modules, and those that they depend on.  A module without a file is a part of the kernel.
 guest_modules_copy()		# FROM TO MODULE...
@@ -54,19 +48,19 @@ guest_prepare()			# NAME "MODULE..." [PACKAGE...]
 {
 	local package
 	guest_cache=${CLUSTER_GUESTS:-/var/cache/cluster-executive}/$1
-	[ "$(uname -m)" = x86_64 ] || guest_skip "The guest needs another processor." "$(uname -m)"
+	[ "$(uname -m)" = x86_64 ] || skip_all "The guest needs another processor." "$(uname -m)"
 	for package in qemu-system-x86_64 busybox apt-get dpkg-deb; do
-		command -v $package > /dev/null || guest_skip "The program $package is missing."
+		command -v $package > /dev/null || skip_all "The program $package is missing."
 	done
-	ldd "$(command -v busybox)" > /dev/null 2>&1 && guest_skip "The busybox is not static."
+	ldd "$(command -v busybox)" > /dev/null 2>&1 && skip_all "The busybox is not static."
 	package=$(kernel_package linux-image-amd64)
-	[ -n "$package" ] || guest_skip "apt knows no kernel for the guest."
+	[ -n "$package" ] || skip_all "apt knows no kernel for the guest."
 	set -- "$package" "virtio_pci 9pnet_virtio 9p overlay $2" "${@:3}"
 	[ "$(cat "$guest_cache/stamp" 2> /dev/null)" != "$*" ] || return 0
 	rm -rf "$guest_cache"
-	mkdir -p "$guest_cache" || guest_skip "The guest's files cannot be stored." "$guest_cache"
+	mkdir -p "$guest_cache" || skip_all "The guest's files cannot be stored." "$guest_cache"
 	(guest_files_make "$@") > "$guest_cache/log" 2>&1 ||
-		guest_skip "The kernel cannot be downloaded." "$(tail -n 1 "$guest_cache/log")"
+		skip_all "The kernel cannot be downloaded." "$(tail -n 1 "$guest_cache/log")"
 	echo "$*" > "$guest_cache/stamp"
 }
 

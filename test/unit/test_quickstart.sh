@@ -6,10 +6,8 @@
 # variables.  The tools must work there, and a node that was killed can be started again.  Run it in
 # the build tree.
 top=$(cd "${srcdir:-$(dirname "$0")/../..}" && pwd) || exit 99
-[ -x corosync-cpgtool ] || {
-	echo "1..0 # SKIP The test must run in the build tree."
-	exit 77
-}
+. "$top/test/support/check.sh"
+built corosync-cpgtool
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
