@@ -63,9 +63,9 @@ cfg_page_get(struct client *client, uint32_t first, struct cfg_page *page)
 static cs_error_t
 cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 {
+	SESSION_USE(const struct session *session, &cfg_handles, handle);
 	struct cfg_nodes *nodes;
 	struct cfg_page *page;
-	const struct session *session = session_use(&cfg_handles, handle);
 	cs_error_t error = CS_OK;
 
 	if (session == NULL)
@@ -85,7 +85,6 @@ cfg_nodes_get(corosync_cfg_handle_t handle, struct cfg_nodes **ret_nodes)
 			break;
 	}
 	free(page);
-	client_handle_put(&cfg_handles, handle);
 	if (error == CS_OK)
 		*ret_nodes = nodes;
 	else
@@ -166,8 +165,8 @@ static cs_error_t
 cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
     const struct cfg_wire_node *only)
 {
+	SESSION_USE(const struct session *session, &cfg_handles, handle);
 	struct cfg_wire_range range = { 0, (uint32_t) nodes->count };
-	const struct session *session = session_use(&cfg_handles, handle);
 	struct cfg_links_page *page;
 	cs_error_t error;
 
@@ -180,7 +179,6 @@ cfg_links_get(corosync_cfg_handle_t handle, struct cfg_nodes *nodes,
 	while (error == CS_OK && range.count > 0)
 		error = links_page_get(session->client, &range, page, nodes);
 	free(page);
-	client_handle_put(&cfg_handles, handle);
 	if (error == CS_ERR_NOT_SUPPORTED) {
 		links_derive(nodes, range);
 		return CS_OK;

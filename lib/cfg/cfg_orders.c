@@ -51,17 +51,11 @@ corosync_cfg_reopen_log_files(corosync_cfg_handle_t handle)
 cs_error_t
 corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, const char *reason)
 {
-	struct cfg_wire_kill head = { .node_id = nodeid };
-	char text[CFG_WIRE_REASON_MAX] = "";
-	struct iovec iov[2] = {
-		{ .iov_base = &head, .iov_len = sizeof head },
-		{ .iov_base = text },
-	};
+	const struct cfg_wire_kill head = { .node_id = nodeid };
+	const char *text = reason != NULL ? reason : "";
+	const size_t len = reason != NULL ? strnlen(reason, CFG_WIRE_REASON_MAX) : 0;
+	const struct iovec iov[2] = { client_iov(&head, sizeof head), client_iov(text, len) };
 
-	if (reason != NULL) {
-		iov[1].iov_len = strnlen(reason, sizeof text);
-		memcpy(text, reason, iov[1].iov_len);
-	}
 	return order(cfg_handle, CFG_CALL_KILL, iov, 2);
 }
 
@@ -76,14 +70,13 @@ track_set(corosync_cfg_handle_t handle, uint32_t on)
 cs_error_t
 corosync_cfg_trackstart(corosync_cfg_handle_t cfg_handle, uint8_t track_flags)
 {
-	const struct cfg *cfg = session_use(&cfg_handles, cfg_handle);
+	SESSION_USE(const struct cfg *cfg, &cfg_handles, cfg_handle);
 	bool answers;
 
 	(void) track_flags;	/* none is defined */
 	if (cfg == NULL)
 		return CS_ERR_BAD_HANDLE;
 	answers = cfg->callbacks.corosync_cfg_shutdown_callback != NULL;
-	client_handle_put(&cfg_handles, cfg_handle);
 	/* Without a callback the program could not answer, and each shutdown would wait for it. */
 	return answers ? track_set(cfg_handle, 1) : CS_OK;
 }

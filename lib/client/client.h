@@ -26,6 +26,13 @@ struct client_record {		/* an event from the daemon */
 	size_t len;
 };
 
+/* struct iovec serves reading and writing; this one is only read. */
+static inline struct iovec
+client_iov(const void *data, size_t len)
+{
+	return (struct iovec) { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
+}
+
 /* Connect to the engine `service`, such as "cpg".  The environment variable COROSYNC_INSTANCE names
  * the daemon's instance; programs with set-user-id ignore it.  Returns CS_OK, CS_ERR_TRY_AGAIN (the
  * daemon is starting), CS_ERR_LIBRARY (there is no daemon), CS_ERR_VERSION (it is the

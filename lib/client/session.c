@@ -66,43 +66,36 @@ session_end(struct client_handles *handles, uint64_t handle)
 cs_error_t
 session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd)
 {
-	struct session *session;
-	cs_error_t error;
+	SESSION_USE(struct session *session, handles, handle);
 
 	if (ret_fd == NULL)
 		return CS_ERR_INVALID_PARAM;
-	session = session_use(handles, handle);
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
-	error = client_fd(session->client, ret_fd);
-	client_handle_put(handles, handle);
-	return error;
+	return client_fd(session->client, ret_fd);
 }
 
 cs_error_t
 session_context(struct client_handles *handles, uint64_t handle, const void **ret_context)
 {
-	struct session *session;
+	SESSION_USE(struct session *session, handles, handle);
 
 	if (ret_context == NULL)
 		return CS_ERR_INVALID_PARAM;
-	session = session_use(handles, handle);
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
 	*ret_context = atomic_load(&session->context);
-	client_handle_put(handles, handle);
 	return CS_OK;
 }
 
 cs_error_t
 session_context_set(struct client_handles *handles, uint64_t handle, const void *context)
 {
-	struct session *session = session_use(handles, handle);
+	SESSION_USE(struct session *session, handles, handle);
 
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
 	atomic_store(&session->context, context);
-	client_handle_put(handles, handle);
 	return CS_OK;
 }
 
@@ -110,14 +103,11 @@ cs_error_t
 session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_flags_t flags,
     client_event_fn event)
 {
-	struct session *session = session_use(handles, handle);
-	cs_error_t error;
+	SESSION_USE(struct session *session, handles, handle);
 
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
-	error = client_dispatch(handles, handle, session->client, flags, event, session);
-	client_handle_put(handles, handle);
-	return error;
+	return client_dispatch(handles, handle, session->client, flags, event, session);
 }
 
 /* --- calls --- */
@@ -126,7 +116,7 @@ cs_error_t
 session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
     const struct iovec *iov, size_t count, void *reply, size_t reply_size)
 {
-	struct session *session = session_use(handles, handle);
+	SESSION_USE(struct session *session, handles, handle);
 	uint32_t answer;
 	size_t len = 0;
 	cs_error_t error;
@@ -134,7 +124,6 @@ session_call(struct client_handles *handles, uint64_t handle, uint32_t function,
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
 	error = client_call(session->client, function, iov, count, reply, reply_size, &len);
-	client_handle_put(handles, handle);
 	if (error != CS_OK)
 		return error;
 	if (len < sizeof answer)
@@ -148,9 +137,7 @@ cs_error_t
 session_order(struct client_handles *handles, uint64_t handle, uint32_t function, const void *ask,
     size_t ask_len)
 {
-	/* struct iovec serves reading and writing; this is only read. */
-	const union { const void *data; void *base; } from = { ask };
-	const struct iovec iov = { .iov_base = from.base, .iov_len = ask_len };
+	const struct iovec iov = client_iov(ask, ask_len);
 	uint32_t reply[2];
 
 	return session_call(handles, handle, function, &iov, ask_len > 0 ? 1 : 0, reply,

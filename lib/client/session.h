@@ -27,6 +27,26 @@ cs_error_t session_begin(struct client_handles *handles, struct session *session
     const char *service, bool data_rings, uint64_t *ret_handle);
 /* The library's object, in use until client_handle_put().  NULL: the handle is bad. */
 void *session_use(struct client_handles *handles, uint64_t handle);
+
+struct session_hold {
+	struct client_handles *handles;
+	uint64_t handle;
+	void *object;
+};
+
+static inline void
+session_release(const struct session_hold *hold)
+{
+	if (hold->object != NULL)
+		client_handle_put(hold->handles, hold->handle);
+}
+
+/* Declares a pointer with the result of session_use().  The use ends with the enclosing block. */
+#define SESSION_USE(declaration, handles, handle) \
+	const struct session_hold hold __attribute__((cleanup(session_release))) = \
+	    { handles, handle, session_use(handles, handle) }; \
+	declaration = hold.object
+
 cs_error_t session_end(struct client_handles *handles, uint64_t handle);
 cs_error_t session_fd(struct client_handles *handles, uint64_t handle, int *ret_fd);
 cs_error_t session_context(struct client_handles *handles, uint64_t handle,

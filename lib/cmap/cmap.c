@@ -7,10 +7,6 @@
 
 #include "lib/cmap/cmap_private.h"
 
-static void cmap_destroy(void *object);
-
-static struct client_handles handles = { .destroy = cmap_destroy, .restore = cmap_tracks_restore };
-
 static void
 cmap_destroy(void *object)
 {
@@ -25,18 +21,7 @@ cmap_destroy(void *object)
 	session_destroy(cmap);
 }
 
-cs_error_t
-cmap_use(cmap_handle_t handle, struct cmap **ret_cmap)
-{
-	*ret_cmap = session_use(&handles, handle);
-	return *ret_cmap != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
-}
-
-void
-cmap_put(cmap_handle_t handle)
-{
-	client_handle_put(&handles, handle);
-}
+struct client_handles cmap_handles = { .destroy = cmap_destroy, .restore = cmap_tracks_restore };
 
 /* --- parts --- */
 
@@ -110,7 +95,7 @@ cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 	LIST_INIT(&cmap->parts);
 	(void) pthread_mutex_init(&cmap->lock, NULL);
 	cmap->calls.map = map;
-	return session_begin(&handles, &cmap->calls.session, "cmap", /* data_rings= */ false,
+	return session_begin(&cmap_handles, &cmap->calls.session, "cmap", /* data_rings= */ false,
 	    handle);
 }
 
@@ -123,25 +108,25 @@ cmap_initialize(cmap_handle_t *handle)
 cs_error_t
 cmap_finalize(cmap_handle_t handle)
 {
-	return session_end(&handles, handle);
+	return session_end(&cmap_handles, handle);
 }
 
 cs_error_t
 cmap_fd_get(cmap_handle_t handle, int *fd)
 {
-	return session_fd(&handles, handle, fd);
+	return session_fd(&cmap_handles, handle, fd);
 }
 
 cs_error_t
 cmap_context_get(cmap_handle_t handle, const void **context)
 {
-	return session_context(&handles, handle, context);
+	return session_context(&cmap_handles, handle, context);
 }
 
 cs_error_t
 cmap_context_set(cmap_handle_t handle, const void *context)
 {
-	return session_context_set(&handles, handle, context);
+	return session_context_set(&cmap_handles, handle, context);
 }
 
 /* --- dispatch --- */
@@ -171,5 +156,5 @@ on_event(void *object, cmap_handle_t handle, const struct client_record *record)
 cs_error_t
 cmap_dispatch(cmap_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	return session_dispatch(&handles, handle, dispatch_types, on_event);
+	return session_dispatch(&cmap_handles, handle, dispatch_types, on_event);
 }

@@ -31,8 +31,8 @@ call(const struct cmap_calls *calls, uint32_t function, struct cmap_wire_ask ask
 		return CS_ERR_NAME_TOO_LONG;
 	ask.map = calls->map;
 	ask.key_len = (uint32_t) key_len;
-	iov[1] = (struct iovec) { .iov_base = (void *) (uintptr_t) key, .iov_len = key_len };
-	iov[2] = (struct iovec) { .iov_base = (void *) (uintptr_t) rest, .iov_len = rest_len };
+	iov[1] = client_iov(key, key_len);
+	iov[2] = client_iov(rest, rest_len);
 	error = client_call(calls->session.client, function, iov, 3, reply, reply_size, ret_len);
 	if (error != CS_OK)
 		return error;

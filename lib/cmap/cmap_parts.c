@@ -21,10 +21,6 @@ struct iteration {
 	struct cmap_cursor cursor;
 };
 
-static void iteration_destroy(void *object);
-
-static struct client_handles iterations = { .destroy = iteration_destroy };
-
 static void
 iteration_destroy(void *object)
 {
@@ -34,23 +30,22 @@ iteration_destroy(void *object)
 	free(iteration);
 }
 
+static struct client_handles iterations = { .destroy = iteration_destroy };
+
 cs_error_t
 cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cmap_iter_handle)
 {
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct iteration *iteration;
-	struct cmap *cmap;
 	cs_error_t error;
 
 	if (cmap_iter_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
 	iteration = malloc(sizeof *iteration);
-	if (iteration == NULL) {
-		cmap_put(handle);
+	if (iteration == NULL)
 		return CS_ERR_NO_MEMORY;
-	}
 	(void) pthread_mutex_init(&iteration->lock, NULL);
 	error = cmap_cursor_begin(&iteration->cursor, prefix == NULL ? "" : prefix);
 	if (error == CS_OK)
@@ -59,7 +54,6 @@ cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cma
 		iteration_destroy(iteration);
 	if (error == CS_OK)
 		*cmap_iter_handle = iteration->part.handle;
-	cmap_put(handle);
 	return error;
 }
 
@@ -83,21 +77,18 @@ cs_error_t
 cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter_handle, char key_name[],
     size_t *value_len, cmap_value_types_t *type)
 {
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct iteration *iteration;
 	struct cmap_part *part;
-	struct cmap *cmap;
 	cs_error_t error;
 
 	if (key_name == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	error = cmap_part_use(cmap, &iterations, iter_handle, &part);
 	if (error != CS_OK)
 		return error;
-	error = cmap_part_use(cmap, &iterations, iter_handle, &part);
-	if (error != CS_OK) {
-		cmap_put(handle);
-		return error;
-	}
 	iteration = (struct iteration *) (void *) part;
 	(void) pthread_mutex_lock(&iteration->lock);
 	page_check(iteration);
@@ -111,21 +102,17 @@ cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t iter_handle, char key_na
 	}
 	(void) pthread_mutex_unlock(&iteration->lock);
 	client_handle_put(&iterations, iter_handle);
-	cmap_put(handle);
 	return error;
 }
 
 cs_error_t
 cmap_iter_finalize(cmap_handle_t handle, cmap_iter_handle_t iter_handle)
 {
-	struct cmap *cmap;
-	cs_error_t error = cmap_use(handle, &cmap);
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
-	if (error != CS_OK)
-		return error;
-	error = cmap_part_close(cmap, &iterations, iter_handle);
-	cmap_put(handle);
-	return error;
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return cmap_part_close(cmap, &iterations, iter_handle);
 }
 
 /* --- trackers --- */
@@ -190,50 +177,41 @@ cs_error_t
 cmap_track_add(cmap_handle_t handle, const char *key_name, int32_t track_type,
     cmap_notify_fn_t notify_fn, void *user_data, cmap_track_handle_t *cmap_track_handle)
 {
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct cmap_track *track;
-	struct cmap *cmap;
-	cs_error_t error;
 
 	if (notify_fn == NULL || cmap_track_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
 	if (key_name == NULL)
 		key_name = "";
 	track = calloc(1, sizeof *track + strlen(key_name) + 1);
-	if (track == NULL) {
-		cmap_put(handle);
+	if (track == NULL)
 		return CS_ERR_NO_MEMORY;
-	}
 	track->notify_fn = notify_fn;
 	track->user_data = user_data;
-	error = track_begin(cmap, track, key_name, (uint32_t) track_type, cmap_track_handle);
-	cmap_put(handle);
-	return error;
+	return track_begin(cmap, track, key_name, (uint32_t) track_type, cmap_track_handle);
 }
 
 cs_error_t
 cmap_track_delete(cmap_handle_t handle, cmap_track_handle_t track_handle)
 {
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	struct cmap_track *track;
-	struct cmap *cmap;
 	uint64_t id;
-	cs_error_t error = cmap_use(handle, &cmap);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
-	track = cmap_track_use(cmap, track_handle);
-	if (track == NULL) {
-		cmap_put(handle);
+	if (cmap == NULL)
 		return CS_ERR_BAD_HANDLE;
-	}
+	track = cmap_track_use(cmap, track_handle);
+	if (track == NULL)
+		return CS_ERR_BAD_HANDLE;
 	id = __atomic_load_n(&track->id, __ATOMIC_RELAXED);
 	cmap_track_put(track_handle);
 	error = cmap_part_close(cmap, &trackers, track_handle);
 	if (error == CS_OK && id != 0)	/* else track_began() does it */
 		error = cmap_call_untrack(&cmap->calls, id);
-	cmap_put(handle);
 	return error;
 }
 

@@ -37,9 +37,7 @@ struct cmap_track {
 	char key[];
 };
 
-/* Returns the handle's object, which stays in use until cmap_put(). */
-cs_error_t cmap_use(cmap_handle_t handle, struct cmap **ret_cmap);
-void cmap_put(cmap_handle_t handle);
+extern struct client_handles cmap_handles;
 
 /* Gives the part a handle, and owns the part even after an error. */
 cs_error_t cmap_part_new(struct cmap *cmap, struct client_handles *handles, struct cmap_part *part);

@@ -18,10 +18,9 @@ cmap_changes(void)
 
 /* An iteration must see the changes that the same process has made. */
 static cs_error_t
-changed(cmap_handle_t handle, cs_error_t error)
+changed(cs_error_t error)
 {
 	(void) __atomic_add_fetch(&changes, 1, __ATOMIC_RELAXED);
-	cmap_put(handle);
 	return error;
 }
 
@@ -29,15 +28,13 @@ cs_error_t
 cmap_set(cmap_handle_t handle, const char *key_name, const void *value, size_t value_len,
     cmap_value_types_t type)
 {
-	struct cmap *cmap;
-	cs_error_t error;
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
 	if (key_name == NULL || value == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	return changed(handle, cmap_call_set(&cmap->calls, key_name, value, value_len, type));
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return changed(cmap_call_set(&cmap->calls, key_name, value, value_len, type));
 }
 
 cs_error_t
@@ -51,30 +48,25 @@ cmap_set_string(cmap_handle_t handle, const char *key_name, const char *value)
 cs_error_t
 cmap_delete(cmap_handle_t handle, const char *key_name)
 {
-	struct cmap *cmap;
-	cs_error_t error;
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
 	if (key_name == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	return changed(handle, cmap_call_delete(&cmap->calls, key_name));
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return changed(cmap_call_delete(&cmap->calls, key_name));
 }
 
 static cs_error_t
 add(cmap_handle_t handle, const char *key_name, int32_t term)
 {
-	struct cmap *cmap;
-	cs_error_t error;
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
 	if (key_name == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	return changed(handle, cmap_call_add(&cmap->calls, key_name, term,
-	    /* untyped_too= */ false));
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return changed(cmap_call_add(&cmap->calls, key_name, term, /* untyped_too= */ false));
 }
 
 cs_error_t
@@ -95,17 +87,13 @@ static cs_error_t
 get(cmap_handle_t handle, const char *key_name, void *value, size_t room, size_t *ret_len,
     uint32_t *ret_type)
 {
-	struct cmap *cmap;
-	cs_error_t error;
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 
 	if (key_name == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cmap_use(handle, &cmap);
-	if (error != CS_OK)
-		return error;
-	error = cmap_call_get(&cmap->calls, key_name, value, room, ret_len, ret_type);
-	cmap_put(handle);
-	return error;
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return cmap_call_get(&cmap->calls, key_name, value, room, ret_len, ret_type);
 }
 
 cs_error_t
@@ -176,17 +164,17 @@ NUMBER(double, double, CMAP_VALUETYPE_DOUBLE)
 cs_error_t
 cmap_get_string(cmap_handle_t handle, const char *key_name, char **str)
 {
-	struct cmap *cmap;
+	SESSION_USE(struct cmap *cmap, &cmap_handles, handle);
 	char *text = NULL;
 	uint32_t type;
 	size_t len;
-	cs_error_t error = key_name == NULL || str == NULL ? CS_ERR_INVALID_PARAM
-	    : cmap_use(handle, &cmap);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (key_name == NULL || str == NULL)
+		return CS_ERR_INVALID_PARAM;
+	if (cmap == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = cmap_call_fetch(&cmap->calls, key_name, &text, &len, &type);
-	cmap_put(handle);
 	if (error == CS_OK && type != CMAP_VALUETYPE_STRING)
 		error = CS_ERR_INVALID_PARAM;
 	if (error != CS_OK) {

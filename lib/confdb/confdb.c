@@ -9,11 +9,6 @@
 
 #include "lib/confdb/confdb_private.h"
 
-static void confdb_destroy(void *object);
-
-static struct client_handles handles = {
-	.destroy = confdb_destroy, .restore = confdb_tracks_restore,
-};
 static unsigned int connection_count;	/* of this process */
 
 static void
@@ -29,23 +24,14 @@ confdb_destroy(void *object)
 		confdb_objects_end();
 }
 
-cs_error_t
-confdb_use(confdb_handle_t handle, struct confdb **ret_confdb)
-{
-	*ret_confdb = session_use(&handles, handle);
-	return *ret_confdb != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
-}
-
-void
-confdb_put(confdb_handle_t handle)
-{
-	client_handle_put(&handles, handle);
-}
+struct client_handles confdb_handles = {
+	.destroy = confdb_destroy, .restore = confdb_tracks_restore,
+};
 
 bool
 confdb_is_closed(confdb_handle_t handle)
 {
-	return client_handle_closed(&handles, handle);
+	return client_handle_closed(&confdb_handles, handle);
 }
 
 cs_error_t
@@ -72,32 +58,32 @@ confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 	LIST_INIT(&confdb->walks);
 	LIST_INIT(&confdb->tracks);
 	(void) pthread_mutex_init(&confdb->lock, NULL);
-	return session_begin(&handles, &confdb->calls.session, "cmap", /* data_rings= */ false,
-	    handle);
+	return session_begin(&confdb_handles, &confdb->calls.session, "cmap",
+	    /* data_rings= */ false, handle);
 }
 
 cs_error_t
 confdb_finalize(confdb_handle_t handle)
 {
-	return session_end(&handles, handle);
+	return session_end(&confdb_handles, handle);
 }
 
 cs_error_t
 confdb_fd_get(confdb_handle_t handle, int *fd)
 {
-	return session_fd(&handles, handle, fd);
+	return session_fd(&confdb_handles, handle, fd);
 }
 
 cs_error_t
 confdb_context_get(confdb_handle_t handle, const void **context)
 {
-	return session_context(&handles, handle, context);
+	return session_context(&confdb_handles, handle, context);
 }
 
 cs_error_t
 confdb_context_set(confdb_handle_t handle, const void *context)
 {
-	return session_context_set(&handles, handle, context);
+	return session_context_set(&confdb_handles, handle, context);
 }
 
 /* --- dispatch --- */
@@ -115,5 +101,5 @@ on_event(void *object, confdb_handle_t handle, const struct client_record *recor
 cs_error_t
 confdb_dispatch(confdb_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	return session_dispatch(&handles, handle, dispatch_types, on_event);
+	return session_dispatch(&confdb_handles, handle, dispatch_types, on_event);
 }

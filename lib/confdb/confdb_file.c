@@ -24,14 +24,12 @@ text_copy(char *to, size_t size, const char *text)
 cs_error_t
 confdb_write(confdb_handle_t handle, char *error_text, size_t errbuf_len)
 {
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	text_copy(error_text, errbuf_len,
 	    "the daemon never writes to its configuration file: edit the file");
-	confdb_put(handle);
 	return CS_ERR_NOT_SUPPORTED;
 }
 
@@ -53,13 +51,13 @@ reload_request(void)
 cs_error_t
 confdb_reload(confdb_handle_t handle, int flush, char *error_text, size_t errbuf_len)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct confdb_value why;
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	cs_error_t error;
 
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	(void) flush;
-	if (error != CS_OK)
-		return error;
 	error = reload_request();
 	if (error != CS_OK && confdb_value_get(confdb, WHY_KEY, &why) == CS_OK) {
 		text_copy(error_text, errbuf_len, (const char *) why.data);
@@ -69,6 +67,5 @@ confdb_reload(confdb_handle_t handle, int flush, char *error_text, size_t errbuf
 		    ? "this daemon reads its configuration file only when it starts"
 		    : cs_strerror(error));
 	}
-	confdb_put(handle);
 	return confdb_error(error);
 }

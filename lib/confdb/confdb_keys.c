@@ -8,15 +8,15 @@
 
 #include "lib/confdb/confdb_private.h"
 
-/* A key of the tree, looked up: the connection is in use until confdb_put(). */
+/* A key of the tree, looked up. */
 struct place {
-	struct confdb *confdb;
 	char object[CONFDB_PATH_SIZE];	/* its prefix */
 	char key[CONFDB_PATH_SIZE];	/* of the store */
 };
 
+/* `confdb` is NULL for a bad handle. */
 static cs_error_t
-place_find(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_len,
+place_find(const struct confdb *confdb, hdb_handle_t object, const void *name, size_t name_len,
     struct place *ret_place)
 {
 	char text[CONFDB_PATH_SIZE];
@@ -25,19 +25,17 @@ place_find(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t
 
 	if (error == CS_OK && (!confdb_name_valid(text) || strcmp(text, CONFDB_MARK) == 0))
 		error = CS_ERR_INVALID_PARAM;
-	if (error == CS_OK)
-		error = confdb_use(handle, &ret_place->confdb);
 	if (error != CS_OK)
 		return error;
-	error = confdb_handle_prefix(ret_place->confdb, object, ret_place->object);
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
+	error = confdb_handle_prefix(confdb, object, ret_place->object);
 	prefix_len = strlen(ret_place->object);
 	len = strlen(text);
 	if (error == CS_OK && prefix_len + len >= sizeof ret_place->key)
 		error = CS_ERR_INVALID_PARAM;
-	if (error != CS_OK) {
-		confdb_put(handle);
+	if (error != CS_OK)
 		return error;
-	}
 	memcpy(ret_place->key, ret_place->object, prefix_len);
 	memcpy(ret_place->key + prefix_len, text, len + 1);
 	return CS_OK;
@@ -49,15 +47,15 @@ static cs_error_t
 set(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_len,
     const void *value, size_t value_len, confdb_value_types_t type)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct place place;
-	cs_error_t error = place_find(handle, object, name, name_len, &place);
+	cs_error_t error = place_find(confdb, object, name, name_len, &place);
 
 	if (error != CS_OK)
 		return error;
-	error = confdb_prefix_check(place.confdb, place.object);
+	error = confdb_prefix_check(confdb, place.object);
 	if (error == CS_OK)
-		error = confdb_value_set(place.confdb, place.key, value, value_len, type);
-	confdb_put(handle);
+		error = confdb_value_set(confdb, place.key, value, value_len, type);
 	return confdb_error(error);
 }
 
@@ -84,6 +82,7 @@ confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle, co
     size_t key_name_len, const void *old_value, size_t old_value_len, const void *new_value,
     size_t new_value_len)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct place place;
 	uint8_t none;
 	uint32_t type;
@@ -92,14 +91,13 @@ confdb_key_replace(confdb_handle_t handle, hdb_handle_t parent_object_handle, co
 
 	(void) old_value;
 	(void) old_value_len;
-	error = place_find(handle, parent_object_handle, key_name, key_name_len, &place);
+	error = place_find(confdb, parent_object_handle, key_name, key_name_len, &place);
 	if (error != CS_OK)
 		return error;
-	error = cmap_call_get(&place.confdb->calls, place.key, &none, 0, &len, &type);
+	error = cmap_call_get(&confdb->calls, place.key, &none, 0, &len, &type);
 	if (error == CS_OK)
-		error = confdb_value_set(place.confdb, place.key, new_value, new_value_len,
+		error = confdb_value_set(confdb, place.key, new_value, new_value_len,
 		    CONFDB_VALUETYPE_ANY);
-	confdb_put(handle);
 	return confdb_error(error);
 }
 
@@ -107,24 +105,24 @@ cs_error_t
 confdb_key_delete(confdb_handle_t handle, hdb_handle_t parent_object_handle, const void *key_name,
     size_t key_name_len, const void *value, size_t value_len)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct place place;
 	cs_error_t error;
 
 	(void) value;
 	(void) value_len;
-	error = place_find(handle, parent_object_handle, key_name, key_name_len, &place);
+	error = place_find(confdb, parent_object_handle, key_name, key_name_len, &place);
 	if (error != CS_OK)
 		return error;
-	confdb_object_keep(place.confdb, place.object, place.key);
-	error = cmap_call_delete(&place.confdb->calls, place.key);
-	confdb_put(handle);
-	return confdb_error(error);
+	confdb_object_keep(confdb, place.object, place.key);
+	return confdb_error(cmap_call_delete(&confdb->calls, place.key));
 }
 
 static cs_error_t
 add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_len, int32_t term,
     unsigned int *ret_value)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	uint8_t number[sizeof(uint64_t)] = { 0 };
 	struct place place;
 	uint32_t type;
@@ -133,18 +131,17 @@ add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 
 	if (ret_value == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = place_find(handle, object, name, name_len, &place);
+	error = place_find(confdb, object, name, name_len, &place);
 	if (error != CS_OK)
 		return error;
-	error = cmap_call_add(&place.confdb->calls, place.key, term, /* untyped_too= */ true);
+	error = cmap_call_add(&confdb->calls, place.key, term, /* untyped_too= */ true);
 	if (error == CS_ERR_INVALID_PARAM)
 		error = CS_ERR_ACCESS;	/* it is no integer */
 	if (error == CS_OK)
-		error = cmap_call_get(&place.confdb->calls, place.key, number, sizeof number, &len,
+		error = cmap_call_get(&confdb->calls, place.key, number, sizeof number, &len,
 		    &type);
 	if (error == CS_OK)
 		*ret_value = confdb_value_unsigned(type, number);
-	confdb_put(handle);
 	return confdb_error(error);
 }
 
@@ -168,14 +165,13 @@ static cs_error_t
 get(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_len,
     struct confdb_value *ret_value)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct place place;
-	cs_error_t error = place_find(handle, object, name, name_len, &place);
+	cs_error_t error = place_find(confdb, object, name, name_len, &place);
 
 	if (error != CS_OK)
 		return error;
-	error = confdb_value_get(place.confdb, place.key, ret_value);
-	confdb_put(handle);
-	return confdb_error(error);
+	return confdb_error(confdb_value_get(confdb, place.key, ret_value));
 }
 
 /* Copies the value to the caller's memory, which has room for CONFDB_VALUE_MAX + 1 bytes. */
@@ -271,15 +267,14 @@ static cs_error_t
 iterate(confdb_handle_t handle, hdb_handle_t object, void *name, size_t *ret_name_len,
     struct confdb_value *ret_value)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct confdb_walk *walk;
-	struct confdb *confdb;
 	cs_error_t error;
 
 	if (name == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, object, CONFDB_WALK_KEYS);
 	error = walk == NULL ? CS_ERR_ACCESS : walk_next_key(confdb, walk, ret_value);
@@ -292,7 +287,6 @@ iterate(confdb_handle_t handle, hdb_handle_t object, void *name, size_t *ret_nam
 		confdb_walk_drop(walk);	/* there is no function that ends an iteration over keys */
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
-	confdb_put(handle);
 	return error;
 }
 

@@ -55,8 +55,9 @@ confdb_walk_get(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kin
 	return NULL;
 }
 
+/* Begins an iteration over `object`, or begins it again.  The caller holds the lock. */
 static cs_error_t
-walk_start_locked(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
+walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
 {
 	struct confdb_walk *walk = confdb_walk_get(confdb, object, kind);
 	char prefix[CONFDB_PATH_SIZE];
@@ -76,17 +77,6 @@ walk_start_locked(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_k
 	return cmap_cursor_begin(&walk->cursor, prefix);
 }
 
-cs_error_t
-confdb_walk_start(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
-{
-	cs_error_t error;
-
-	client_lock_reading(&confdb->lock);
-	error = walk_start_locked(confdb, object, kind);
-	(void) pthread_mutex_unlock(&confdb->lock);
-	return error;
-}
-
 void
 confdb_walk_drop(struct confdb_walk *walk)
 {
@@ -101,17 +91,15 @@ confdb_walks_end(struct confdb *confdb)
 		confdb_walk_drop(LIST_FIRST(&confdb->walks));
 }
 
-cs_error_t
-confdb_walk_end(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
+static cs_error_t
+walk_end(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind)
 {
-	struct confdb_walk *walk;
+	struct confdb_walk *walk = confdb_walk_get(confdb, object, kind);
 
-	client_lock_reading(&confdb->lock);
-	walk = confdb_walk_get(confdb, object, kind);
-	if (walk != NULL)
-		confdb_walk_drop(walk);
-	(void) pthread_mutex_unlock(&confdb->lock);
-	return walk != NULL ? CS_OK : CS_ERR_ACCESS;
+	if (walk == NULL)
+		return CS_ERR_ACCESS;
+	confdb_walk_drop(walk);
+	return CS_OK;
 }
 
 cs_error_t
@@ -137,16 +125,16 @@ static cs_error_t
 object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind kind,
     const char *name, struct confdb_object *ret_object, hdb_handle_t *ret_handle)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct confdb_walk *walk;
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	cs_error_t error = CS_OK;
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	walk = confdb_walk_get(confdb, parent, kind);
 	if (walk == NULL) {	/* the 1.x generation starts the iteration with the first call */
-		error = walk_start_locked(confdb, parent, kind);
+		error = walk_start(confdb, parent, kind);
 		walk = confdb_walk_get(confdb, parent, kind);
 	}
 	if (error == CS_OK && name != NULL)
@@ -166,7 +154,6 @@ object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	(void) pthread_mutex_unlock(&confdb->lock);
 	if (error == CS_OK)
 		error = handle_give(ret_object->prefix, ret_handle);
-	confdb_put(handle);
 	return error;
 }
 
@@ -175,26 +162,27 @@ static cs_error_t
 walk_change(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind kind,
     cs_error_t (*change)(struct confdb *, hdb_handle_t, enum confdb_walk_kind))
 {
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
+	client_lock_reading(&confdb->lock);
 	error = change(confdb, parent, kind);
-	confdb_put(handle);
+	(void) pthread_mutex_unlock(&confdb->lock);
 	return error;
 }
 
 cs_error_t
 confdb_key_iter_start(confdb_handle_t handle, hdb_handle_t object_handle)
 {
-	return walk_change(handle, object_handle, CONFDB_WALK_KEYS, confdb_walk_start);
+	return walk_change(handle, object_handle, CONFDB_WALK_KEYS, walk_start);
 }
 
 cs_error_t
 confdb_object_find_start(confdb_handle_t handle, hdb_handle_t parent_object_handle)
 {
-	return walk_change(handle, parent_object_handle, CONFDB_WALK_FIND, confdb_walk_start);
+	return walk_change(handle, parent_object_handle, CONFDB_WALK_FIND, walk_start);
 }
 
 cs_error_t
@@ -217,13 +205,13 @@ confdb_object_find(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 cs_error_t
 confdb_object_find_destroy(confdb_handle_t handle, hdb_handle_t parent_object_handle)
 {
-	return walk_change(handle, parent_object_handle, CONFDB_WALK_FIND, confdb_walk_end);
+	return walk_change(handle, parent_object_handle, CONFDB_WALK_FIND, walk_end);
 }
 
 cs_error_t
 confdb_object_iter_start(confdb_handle_t handle, hdb_handle_t parent_object_handle)
 {
-	return walk_change(handle, parent_object_handle, CONFDB_WALK_OBJECTS, confdb_walk_start);
+	return walk_change(handle, parent_object_handle, CONFDB_WALK_OBJECTS, walk_start);
 }
 
 cs_error_t
@@ -248,7 +236,7 @@ cs_error_t
 confdb_object_iter_destroy(confdb_handle_t handle, hdb_handle_t parent_object_handle)
 {
 	const cs_error_t error = walk_change(handle, parent_object_handle, CONFDB_WALK_OBJECTS,
-	    confdb_walk_end);
+	    walk_end);
 
 	/* The iteration may have reached its end and be gone. */
 	return error == CS_ERR_ACCESS ? CS_OK : error;
@@ -298,21 +286,20 @@ cs_error_t
 confdb_object_create(confdb_handle_t handle, hdb_handle_t parent_object_handle,
     const void *object_name, size_t object_name_len, hdb_handle_t *object_handle)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	char parent[CONFDB_PATH_SIZE], name[CONFDB_PATH_SIZE];
-	struct confdb *confdb;
 	cs_error_t error;
 
 	if (object_handle == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = confdb_name_copy(object_name, object_name_len, name);
-	if (error == CS_OK)
-		error = confdb_use(handle, &confdb);
 	if (error != CS_OK)
 		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = confdb_object_prefix(confdb, parent_object_handle, parent);
 	if (error == CS_OK)
 		error = object_create(confdb, parent, name, object_handle);
-	confdb_put(handle);
 	return confdb_error(error);
 }
 
@@ -359,18 +346,17 @@ object_destroy(const struct confdb *confdb, const char *prefix)
 cs_error_t
 confdb_object_destroy(confdb_handle_t handle, hdb_handle_t object_handle)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	char prefix[CONFDB_PATH_SIZE];
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = confdb_handle_prefix(confdb, object_handle, prefix);
 	if (error == CS_OK)
 		error = prefix[0] == '\0' ? CS_ERR_ACCESS : object_destroy(confdb, prefix);
 	if (error == CS_OK)
 		confdb_object_forget(prefix);
-	confdb_put(handle);
 	return confdb_error(error);
 }
 
@@ -379,12 +365,12 @@ static cs_error_t
 object_look(confdb_handle_t handle, hdb_handle_t object_handle, struct confdb_object *ret_object,
     char ret_parent[CONFDB_PATH_SIZE])
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	char prefix[CONFDB_PATH_SIZE];
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = confdb_handle_prefix(confdb, object_handle, prefix);
 	if (error == CS_OK && prefix[0] == '\0')
 		error = CS_ERR_ACCESS;
@@ -392,7 +378,6 @@ object_look(confdb_handle_t handle, hdb_handle_t object_handle, struct confdb_ob
 		error = confdb_prefix_check(confdb, prefix);
 	if (error == CS_OK)
 		confdb_object_split(prefix, ret_object, ret_parent);
-	confdb_put(handle);
 	return error;
 }
 

@@ -37,9 +37,8 @@ struct confdb {
 	uint64_t last_cookie;
 };
 
-/* The handle's object, in use until confdb_put(). */
-cs_error_t confdb_use(confdb_handle_t handle, struct confdb **ret_confdb);
-void confdb_put(confdb_handle_t handle);
+extern struct client_handles confdb_handles;
+
 bool confdb_is_closed(confdb_handle_t handle);
 /* Converts errors to those of the 1.x generation. */
 cs_error_t confdb_error(cs_error_t error);
@@ -83,10 +82,6 @@ void confdb_object_keep(const struct confdb *confdb, const char *prefix, const c
  * name. */
 cs_error_t confdb_name_copy(const void *name, size_t len, char ret_name[CONFDB_PATH_SIZE]);
 
-/* Begins an iteration over `object`, or begins it again. */
-cs_error_t confdb_walk_start(struct confdb *confdb, hdb_handle_t object,
-    enum confdb_walk_kind kind);
-cs_error_t confdb_walk_end(struct confdb *confdb, hdb_handle_t object, enum confdb_walk_kind kind);
 /* The caller holds the lock.  Returns NULL when the iteration was not started. */
 struct confdb_walk *confdb_walk_get(struct confdb *confdb, hdb_handle_t object,
     enum confdb_walk_kind kind);

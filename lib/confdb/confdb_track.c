@@ -156,24 +156,21 @@ reload_follow(struct confdb *confdb)
 cs_error_t
 confdb_track_changes(confdb_handle_t handle, hdb_handle_t object_handle, unsigned int flags)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	const uint32_t events = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY |
 	    CMAP_TRACK_PREFIX;
 	const unsigned int depth = flags & ~(unsigned int) CONFDB_TRACK_OBJECT;
 	struct confdb_object object;
 	struct confdb_track *track;
-	struct confdb *confdb;
 	cs_error_t error;
 
 	if (depth != CONFDB_TRACK_DEPTH_ONE && depth != CONFDB_TRACK_DEPTH_RECURSIVE)
 		return CS_ERR_INVALID_PARAM;
-	error = confdb_use(handle, &confdb);
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	track = calloc(1, sizeof *track);
-	if (track == NULL) {
-		confdb_put(handle);
+	if (track == NULL)
 		return CS_ERR_NO_MEMORY;
-	}
 	track->recursive = depth == CONFDB_TRACK_DEPTH_RECURSIVE;
 	error = confdb_object_prefix(confdb, object_handle, track->prefix);
 	if (error == CS_OK) {
@@ -189,26 +186,24 @@ confdb_track_changes(confdb_handle_t handle, hdb_handle_t object_handle, unsigne
 	} else {
 		free(track);
 	}
-	confdb_put(handle);
 	return confdb_error(error);
 }
 
 cs_error_t
 confdb_stop_track_changes(confdb_handle_t handle)
 {
+	SESSION_USE(struct confdb *confdb, &confdb_handles, handle);
 	struct confdb_track *track;
-	struct confdb *confdb;
-	cs_error_t error = confdb_use(handle, &confdb);
+	cs_error_t error = CS_OK;
 
-	if (error != CS_OK)
-		return error;
+	if (confdb == NULL)
+		return CS_ERR_BAD_HANDLE;
 	client_lock_reading(&confdb->lock);
 	while (error == CS_OK && (track = LIST_FIRST(&confdb->tracks)) != NULL) {
 		error = cmap_call_untrack(&confdb->calls, track->id);
 		track_drop(track);
 	}
 	(void) pthread_mutex_unlock(&confdb->lock);
-	confdb_put(handle);
 	return error;
 }
 

@@ -52,23 +52,10 @@ cpg_destroy(void *object)
 }
 
 cs_error_t
-cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
-{
-	*ret_cpg = session_use(&cpg_handles, handle);
-	return *ret_cpg != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
-}
-
-void
-cpg_put(cpg_handle_t handle)
-{
-	client_handle_put(&cpg_handles, handle);
-}
-
-cs_error_t
 cpg_call(struct cpg *cpg, uint32_t function, const void *data, size_t len, void *reply,
     size_t reply_size)
 {
-	struct iovec iov = { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
+	struct iovec iov = client_iov(data, len);
 	struct cpg_wire_reply head;
 	cs_error_t error;
 	size_t got = 0;
@@ -231,7 +218,7 @@ cpg_finalize(cpg_handle_t handle)
 	struct cpg_wire_reply reply;
 	struct cpg *cpg;
 	void *object;
-	/* cpg_get() would join an inherited group only to leave it. */
+	/* session_use() would join an inherited group only to leave it. */
 	cs_error_t error = client_handle_get(&cpg_handles, handle, &object);
 
 	if (error != CS_OK)
@@ -245,7 +232,7 @@ cpg_finalize(cpg_handle_t handle)
 			(void) cpg_call(cpg, CPG_CALL_FINALIZE, NULL, 0, &reply, sizeof reply);
 		client_interrupt(cpg->session.client);
 	}
-	cpg_put(handle);
+	client_handle_put(&cpg_handles, handle);
 	return error;
 }
 
@@ -275,14 +262,14 @@ cpg_context_set(cpg_handle_t handle, void *context)
 static cs_error_t
 membership_set(cpg_handle_t handle, const struct cpg_name *group, bool joined)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	const uint32_t function = joined ? CPG_CALL_JOIN : CPG_CALL_LEAVE;
 	struct cpg_wire_name wire;
 	struct cpg_wire_reply reply;
-	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
+	cs_error_t error;
 
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = cpg_name_check(group, &wire);
 	if (error == CS_OK) {
 		client_lock_reading(&cpg->join_lock);
@@ -293,7 +280,6 @@ membership_set(cpg_handle_t handle, const struct cpg_name *group, bool joined)
 		}
 		(void) pthread_mutex_unlock(&cpg->join_lock);
 	}
-	cpg_put(handle);
 	return error;
 }
 
@@ -314,46 +300,38 @@ cpg_leave(cpg_handle_t handle, const struct cpg_name *group)
 cs_error_t
 cpg_max_atomic_msgsize_get(cpg_handle_t handle, uint32_t *size)
 {
-	struct cpg *cpg;
-	cs_error_t error;
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
 	if (size == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	*size = CPG_WIRE_ATOMIC_BYTES;
-	cpg_put(handle);
 	return CS_OK;
 }
 
 cs_error_t
 cpg_local_get(cpg_handle_t handle, unsigned int *local_nodeid)
 {
-	struct cpg *cpg;
-	cs_error_t error;
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
 	if (local_nodeid == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	*local_nodeid = cpg->node_id;
-	cpg_put(handle);
 	return CS_OK;
 }
 
 cs_error_t
 cpg_flow_control_state_get(cpg_handle_t handle, cpg_flow_control_state_t *flow_control_enabled)
 {
-	struct cpg *cpg;
-	cs_error_t error;
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
 	if (flow_control_enabled == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	*flow_control_enabled = CPG_FLOW_CONTROL_DISABLED;
 	if (client_send_fill(cpg->session.client) >= FLOW_CONTROL_FILL
 	    || client_is_behind(cpg->session.client)) {
@@ -361,7 +339,6 @@ cpg_flow_control_state_get(cpg_handle_t handle, cpg_flow_control_state_t *flow_c
 		/* The caller probably waits until it is off. */
 		client_refused(cpg->session.client);
 	}
-	cpg_put(handle);
 	return CS_OK;
 }
 
@@ -369,31 +346,27 @@ cs_error_t
 cpg_membership_get(cpg_handle_t handle, struct cpg_name *group_name,
     struct cpg_address *member_list, int *member_list_entries)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_wire_name wire;
 	struct cpg_wire_members members;
-	struct cpg *cpg;
 	cs_error_t error;
 
 	if (member_list == NULL || member_list_entries == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	error = cpg_name_check(group_name, &wire);
 	if (error == CS_OK)
 		error = cpg_call(cpg, CPG_CALL_MEMBERSHIP, &wire, sizeof wire, &members,
 		    sizeof members);
 	if (error == CS_OK && members.count > CPG_MEMBERS_MAX)
 		error = CS_ERR_LIBRARY;
-	if (error != CS_OK) {
-		cpg_put(handle);
+	if (error != CS_OK)
 		return error;
-	}
 	for (uint32_t i = 0; i < members.count; i++)
 		member_list[i] = (struct cpg_address) { .nodeid = members.member[i].node_id,
 		    .pid = cpg_pid_shown(cpg, members.member[i].node_id, members.member[i].pid),
 		    .reason = CPG_REASON_UNDEFINED };
 	*member_list_entries = (int) members.count;
-	cpg_put(handle);
 	return CS_OK;
 }

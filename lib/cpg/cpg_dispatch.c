@@ -3,7 +3,7 @@
  *
  * Turns events of the daemon into callbacks.  A callback gets the message where it is, mostly in
  * the shared ring.  It may dispatch again, and it may finalize the handle, whose object lives until
- * cpg_put().
+ * the dispatch returns.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -279,13 +279,5 @@ on_event(void *object, cpg_handle_t handle, const struct client_record *record)
 cs_error_t
 cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
-
-	if (error != CS_OK)
-		return error;
-	error = client_dispatch(&cpg_handles, handle, cpg->session.client, dispatch_types, on_event,
-	    cpg);
-	cpg_put(handle);
-	return error;
+	return session_dispatch(&cpg_handles, handle, dispatch_types, on_event);
 }

@@ -18,10 +18,6 @@ struct iteration {
 	pthread_mutex_t lock;
 };
 
-static void iteration_destroy(void *object);
-
-static struct client_handles iterations = { .destroy = iteration_destroy };
-
 static void
 iteration_destroy(void *object)
 {
@@ -31,6 +27,8 @@ iteration_destroy(void *object)
 	free(iteration->entry);
 	free(iteration);
 }
+
+static struct client_handles iterations = { .destroy = iteration_destroy };
 
 static cs_error_t
 append(const struct cpg *cpg, struct iteration *iteration, const struct cpg_wire_page *page)
@@ -76,9 +74,9 @@ cs_error_t
 cpg_iteration_initialize(cpg_handle_t handle, cpg_iteration_type_t iteration_type,
     const struct cpg_name *group, cpg_iteration_handle_t *cpg_iteration_handle)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_wire_iterate ask = { .type = iteration_type };
 	struct iteration *iteration;
-	struct cpg *cpg;
 	cs_error_t error;
 
 	if (cpg_iteration_handle == NULL || iteration_type < CPG_ITERATION_NAME_ONLY
@@ -89,17 +87,13 @@ cpg_iteration_initialize(cpg_handle_t handle, cpg_iteration_type_t iteration_typ
 		if (error != CS_OK)
 			return error;
 	}
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	iteration = calloc(1, sizeof *iteration);
-	if (iteration == NULL) {
-		cpg_put(handle);
+	if (iteration == NULL)
 		return CS_ERR_NO_MEMORY;
-	}
 	(void) pthread_mutex_init(&iteration->lock, NULL);
 	error = fetch(cpg, iteration, &ask);
-	cpg_put(handle);
 	if (error == CS_OK)
 		error = client_handle_new(&iterations, iteration, cpg_iteration_handle);
 	if (error != CS_OK)
@@ -133,12 +127,5 @@ cpg_iteration_next(cpg_iteration_handle_t handle, struct cpg_iteration_descripti
 cs_error_t
 cpg_iteration_finalize(cpg_iteration_handle_t handle)
 {
-	void *object;
-	cs_error_t error = client_handle_get(&iterations, handle, &object);
-
-	if (error != CS_OK)
-		return error;
-	error = client_handle_close(&iterations, handle);
-	client_handle_put(&iterations, handle);
-	return error;
+	return client_handle_close(&iterations, handle);
 }

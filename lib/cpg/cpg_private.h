@@ -68,9 +68,6 @@ struct cpg {
 
 extern struct client_handles cpg_handles;
 
-/* Get the object of the handle, which stays valid until cpg_put(). */
-cs_error_t cpg_get(cpg_handle_t handle, struct cpg **ret_cpg);
-void cpg_put(cpg_handle_t handle);
 /* A synchronous call whose reply begins with struct cpg_wire_reply.  Returns that reply's error. */
 cs_error_t cpg_call(struct cpg *cpg, uint32_t function, const void *data, size_t len,
     void *reply, size_t reply_size);

@@ -201,14 +201,11 @@ cs_error_t
 cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, const struct iovec *iovec,
     unsigned int iov_len)
 {
-	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 
-	if (error != CS_OK)
-		return error;
-	error = mcast(cpg, guarantee, iovec, iov_len);
-	cpg_put(handle);
-	return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
+	return mcast(cpg, guarantee, iovec, iov_len);
 }
 
 /* --- zero-copy buffers --------------------------------------------------------------------- */
@@ -230,15 +227,13 @@ zcb_find(struct cpg *cpg, const void *at)
 cs_error_t
 cpg_zcb_alloc(cpg_handle_t handle, size_t size, void **buffer)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_zcb *zcb;
-	struct cpg *cpg;
-	cs_error_t error;
 
 	if (buffer == NULL)
 		return CS_ERR_INVALID_PARAM;
-	error = cpg_get(handle, &cpg);
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	zcb = size > CPG_WIRE_LARGE_BYTES_MAX ? NULL : malloc(sizeof *zcb + size);
 	if (zcb != NULL) {
 		zcb->size = size;
@@ -247,19 +242,17 @@ cpg_zcb_alloc(cpg_handle_t handle, size_t size, void **buffer)
 		(void) pthread_mutex_unlock(&cpg->lock);
 		*buffer = zcb->data;
 	}
-	cpg_put(handle);
 	return zcb != NULL ? CS_OK : CS_ERR_NO_MEMORY;
 }
 
 cs_error_t
 cpg_zcb_free(cpg_handle_t handle, void *buffer)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct cpg_zcb *zcb;
-	struct cpg *cpg;
-	cs_error_t error = cpg_get(handle, &cpg);
 
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	(void) pthread_mutex_lock(&cpg->lock);
 	zcb = zcb_find(cpg, buffer);
 	if (zcb != NULL && buffer == zcb->data)
@@ -267,7 +260,6 @@ cpg_zcb_free(cpg_handle_t handle, void *buffer)
 	else
 		zcb = NULL;
 	(void) pthread_mutex_unlock(&cpg->lock);
-	cpg_put(handle);
 	if (zcb == NULL)
 		return CS_ERR_INVALID_PARAM;
 	free(zcb);
@@ -277,20 +269,17 @@ cpg_zcb_free(cpg_handle_t handle, void *buffer)
 cs_error_t
 cpg_zcb_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, void *msg, size_t msg_len)
 {
+	SESSION_USE(struct cpg *cpg, &cpg_handles, handle);
 	struct iovec iov = { .iov_base = msg, .iov_len = msg_len };
 	const struct cpg_zcb *zcb;
-	struct cpg *cpg;
 	bool inside;
-	cs_error_t error = cpg_get(handle, &cpg);
 
-	if (error != CS_OK)
-		return error;
+	if (cpg == NULL)
+		return CS_ERR_BAD_HANDLE;
 	(void) pthread_mutex_lock(&cpg->lock);
 	zcb = zcb_find(cpg, msg);
 	inside = zcb != NULL
 	    && msg_len <= zcb->size - ((uintptr_t) msg - (uintptr_t) zcb->data);
 	(void) pthread_mutex_unlock(&cpg->lock);
-	error = inside ? mcast(cpg, guarantee, &iov, 1) : CS_ERR_INVALID_PARAM;
-	cpg_put(handle);
-	return error;
+	return inside ? mcast(cpg, guarantee, &iov, 1) : CS_ERR_INVALID_PARAM;
 }

@@ -68,33 +68,20 @@ call(struct client *client, uint32_t function, const struct iovec *iov, void *re
 	return CS_OK;
 }
 
-static struct iovec
-iov_of(const void *data, size_t len)
-{
-	union {
-		const void *data;
-		void *base;
-	} from = { .data = data };
-
-	return (struct iovec) { .iov_base = from.base, .iov_len = len };
-}
-
 cs_error_t
 corosync_client_call(corosync_client_handle_t handle, uint32_t function, const void *data,
     size_t len, void *reply, size_t reply_size, size_t *reply_len)
 {
-	const struct iovec iov = iov_of(data, len);
-	const struct session *session;
+	SESSION_USE(const struct session *session, &handles, handle);
+	const struct iovec iov = client_iov(data, len);
 	size_t got = 0;
 	cs_error_t error;
 
 	if ((data == NULL && len > 0) || (reply == NULL && reply_size > 0))
 		return CS_ERR_INVALID_PARAM;
-	session = session_use(&handles, handle);
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
 	error = call(session->client, function, &iov, reply, reply_size, &got);
-	client_handle_put(&handles, handle);
 	if (reply_len != NULL)
 		*reply_len = got;
 	return error;
@@ -104,21 +91,16 @@ cs_error_t
 corosync_client_send(corosync_client_handle_t handle, uint32_t function, const void *data,
     size_t len)
 {
-	const struct iovec iov = iov_of(data, len);
-	const struct session *session;
-	cs_error_t error;
+	SESSION_USE(const struct session *session, &handles, handle);
+	const struct iovec iov = client_iov(data, len);
 
 	if (data == NULL && len > 0)
 		return CS_ERR_INVALID_PARAM;
-	session = session_use(&handles, handle);
 	if (session == NULL)
 		return CS_ERR_BAD_HANDLE;
 	if (client_is_behind(session->client))
-		error = CS_ERR_TRY_AGAIN;
-	else
-		error = client_send(session->client, function, &iov, 1);
-	client_handle_put(&handles, handle);
-	return error;
+		return CS_ERR_TRY_AGAIN;
+	return client_send(session->client, function, &iov, 1);
 }
 
 /* --- from the engine --- */

@@ -15,7 +15,6 @@
 
 struct quorum {
 	struct session session;
-	quorum_model_t model;
 	quorum_notification_fn_t notify_v0;
 	quorum_v1_quorum_notification_fn_t notify_v1;
 	quorum_v1_nodelist_notification_fn_t nodes_v1;
@@ -44,7 +43,6 @@ callbacks_take(struct quorum *quorum, quorum_model_t model, const quorum_model_d
 	quorum_model_v0_data_t v0 = { .quorum_notify_fn = NULL };
 	quorum_model_v1_data_t v1 = { .quorum_notify_fn = NULL };
 
-	quorum->model = model;
 	if (model != QUORUM_MODEL_V0 && model != QUORUM_MODEL_V1)
 		return CS_ERR_INVALID_PARAM;
 	if (data == NULL)

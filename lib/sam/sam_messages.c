@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <corosync/ipc/memory.h>
 #include "lib/sam/sam_private.h"
 
 #define ANSWER_LOOK_NS	100000000	/* between two signals to the supervisor */
@@ -22,11 +23,6 @@
 #ifndef SYS_futex
 #define SYS_futex	SYS_futex_time64
 #endif
-
-union control {
-	struct cmsghdr align;
-	char bytes[CMSG_SPACE(sizeof(int))];
-};
 
 /* If the program has closed its standard streams, the socket may have the number of one of them.
  * Then it gets another number, because the program may print to the stream or open it again. */
@@ -79,7 +75,7 @@ int
 sam_message_send(const struct sam_channel *channel, const struct sam_message *message, int fd,
     bool wait)
 {
-	union control control;
+	union ipc_memory_control control;
 	struct sam_message copy = *message;
 	struct iovec iov = { .iov_base = &copy, .iov_len = sizeof copy };
 	struct msghdr head = { .msg_iov = &iov, .msg_iovlen = 1 };
@@ -121,7 +117,7 @@ int
 sam_message_receive(const struct sam_channel *channel, struct sam_message *ret_message,
     int *ret_fd, bool wait)
 {
-	union control control;
+	union ipc_memory_control control;
 	struct iovec iov = { .iov_base = ret_message, .iov_len = sizeof *ret_message };
 	struct msghdr head = {
 		.msg_iov = &iov, .msg_iovlen = 1,

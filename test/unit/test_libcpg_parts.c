@@ -23,11 +23,10 @@ static char delivered[64];
 /* --- functions that dispatch calls --------------------------------------------------------- */
 
 cs_error_t
-cpg_get(cpg_handle_t handle, struct cpg **ret_cpg)
+session_dispatch(struct client_handles *handles, uint64_t handle, cs_dispatch_flags_t flags,
+    client_event_fn event)
 {
-	(void) handle;
-	*ret_cpg = &cpg;
-	return CS_OK;
+	return client_dispatch(handles, handle, cpg.session.client, flags, event, &cpg);
 }
 
 bool
@@ -35,12 +34,6 @@ cpg_is_joined(struct cpg *joined)
 {
 	(void) joined;
 	return true;
-}
-
-void
-cpg_put(cpg_handle_t handle)
-{
-	(void) handle;
 }
 
 bool
