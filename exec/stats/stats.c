@@ -25,14 +25,6 @@ stats_of_ring(const struct stats *stats)
 	return stats->from.totem == NULL ? &none : totem_stats(stats->from.totem);
 }
 
-static const struct net_stats *
-stats_of_net(const struct stats *stats)
-{
-	static const struct net_stats none;
-
-	return stats->from.totem == NULL ? &none : links_stats(stats->from.links);
-}
-
 static uint64_t
 totem_count(const void *of, size_t at)
 {
@@ -47,18 +39,7 @@ net_count(const void *of, size_t at)
 {
 	const struct stats *stats = of;
 
-	return stats_counter_at(stats_of_net(stats), at);
-}
-
-static uint64_t
-dropped_count(const void *of, size_t at)
-{
-	uint64_t count = 0;
-
-	(void) at;
-	for (size_t i = 0; i < TOTEM_DROP_COUNT; i++)
-		count += totem_count(of, offsetof(struct totem_stats, dropped[i]));
-	return count;
+	return stats->from.totem == NULL ? 0 : stats_counter_at(links_stats(stats->from.links), at);
 }
 
 /* Other generations notice a failed member by the loss of the token, and monitoring counts failures
@@ -69,102 +50,49 @@ rings_broken(const void *of, size_t at)
 	return totem_count(of, at) + ((const struct stats *) of)->failures;
 }
 
-/* If the daemon gathers several times without a new ring, frames are probably lost. */
+/* The values that are not simply a counter. */
+struct derived {
+	/* If the daemon gathers several times without a new ring, frames are probably lost. */
+	uint64_t gather_count, is_cut_off;
+	/* In frames, like the messages of the 3.x generation. */
+	uint64_t backlog_frames;
+	/* Frames of other nodes that this one has sent again for a third. */
+	uint64_t others_repeated;
+	uint64_t rotation_ms, rotation_us, token_work_ms, token_timeouts;
+	uint64_t dropped_count;
+	uint64_t window_frames, window_limit, queue_room, queue_used;
+};
+
+#define COUNT(stats, member)	totem_count(stats, offsetof(struct totem_stats, member))
+
 static uint64_t
-gather_count(const void *of, size_t at)
+derived_value(const void *of, size_t at)
 {
 	const struct stats *stats = of;
+	const struct totem_stats *ring = stats_of_ring(stats);
+	const struct token_watch *tokens = stats->from.tokens;
+	struct derived now = {
+		.gather_count = ring->entered[TOTEM_GATHER] - stats->gather_base,
+		.others_repeated = COUNT(of, data_retransmit_tx) - COUNT(of, own_retransmit_tx),
+		.rotation_ms = ring->rotation_ns / MS_NS,
+		.rotation_us = ring->rotation_ns / US_NS,
+		.token_timeouts = COUNT(of, token_retransmit_tx) - COUNT(of, token_answer_tx),
+		.window_frames = ring->window_frames,
+		.window_limit = (uintptr_t) totem_limit_name(ring->limit),
+		.queue_room = stats->from.totem == NULL ? 0 : totem_app_room(stats->from.totem),
+	};
 
-	(void) at;
-	return stats_of_ring(stats)->entered[TOTEM_GATHER] - stats->gather_base;
-}
-
-static uint64_t
-is_cut_off(const void *of, size_t at)
-{
-	return gather_count(of, at) > GATHER_COUNT_MAX;
-}
-
-static uint64_t
-rotation_ms(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return stats_of_ring(stats)->rotation_ns / MS_NS;
-}
-
-static uint64_t
-token_work_ms(const void *of, size_t at)
-{
-	const struct token_watch *tokens = ((const struct stats *) of)->from.tokens;
-
-	(void) at;
-	return tokens == NULL ? 0 : tokens->work_ns / TOKEN_WATCH_COUNT / MS_NS;
-}
-
-/* In frames, like the messages of the 3.x generation. */
-static uint64_t
-backlog_frames(const void *of, size_t at)
-{
-	const struct token_watch *tokens = ((const struct stats *) of)->from.tokens;
-
-	(void) at;
-	return tokens == NULL ? 0 : (tokens->waiting_bytes / TOKEN_WATCH_COUNT
-	    + TOTEM_FRAME_BYTES_MIN / 2) / TOTEM_FRAME_BYTES_MIN;
-}
-
-static uint64_t
-send_failures(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return stats_of_net(stats)->tx_errors_row;
-}
-
-static uint64_t
-rotation_us(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return stats_of_ring(stats)->rotation_ns / 1000;
-}
-
-/* Frames of other nodes that this one has sent again for a third. */
-static uint64_t
-others_repeated(const void *of, size_t at)
-{
-	(void) at;
-	return totem_count(of, offsetof(struct totem_stats, data_retransmit_tx))
-	    - totem_count(of, offsetof(struct totem_stats, own_retransmit_tx));
-}
-
-static uint64_t
-token_timeouts(const void *of, size_t at)
-{
-	(void) at;
-	return totem_count(of, offsetof(struct totem_stats, token_retransmit_tx))
-	    - totem_count(of, offsetof(struct totem_stats, token_answer_tx));
-}
-
-static uint64_t
-window_frames(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return stats_of_ring(stats)->window_frames;
-}
-
-static uint64_t
-window_limit(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return (uintptr_t) totem_limit_name(stats_of_ring(stats)->limit);
+	now.is_cut_off = now.gather_count > GATHER_COUNT_MAX;
+	for (size_t i = 0; i < TOTEM_DROP_COUNT; i++)
+		now.dropped_count += COUNT(of, dropped[i]);
+	if (now.queue_room > 0 && now.queue_room <= TOTEM_APP_QUEUE_BYTES)
+		now.queue_used = TOTEM_APP_QUEUE_BYTES - now.queue_room;
+	if (tokens != NULL) {
+		now.token_work_ms = tokens->work_ns / TOKEN_WATCH_COUNT / MS_NS;
+		now.backlog_frames = (tokens->waiting_bytes / TOKEN_WATCH_COUNT
+		    + TOTEM_FRAME_BYTES_MIN / 2) / TOTEM_FRAME_BYTES_MIN;
+	}
+	return stats_counter_at(&now, at);
 }
 
 static uint64_t
@@ -188,23 +116,6 @@ token_age_ms(const void *of, size_t at)
 }
 
 static uint64_t
-queue_room(const void *of, size_t at)
-{
-	const struct stats *stats = of;
-
-	(void) at;
-	return stats->from.totem == NULL ? 0 : totem_app_room(stats->from.totem);
-}
-
-static uint64_t
-queue_used(const void *of, size_t at)
-{
-	uint64_t room = queue_room(of, at);
-
-	return room == 0 || room > TOTEM_APP_QUEUE_BYTES ? 0 : TOTEM_APP_QUEUE_BYTES - room;
-}
-
-static uint64_t
 pause_time(const void *of, size_t at)
 {
 	return ((const struct stats *) of)->pauses[at].timestamp_ms;
@@ -216,31 +127,26 @@ pause_length(const void *of, size_t at)
 	return ((const struct stats *) of)->pauses[at].late_us;
 }
 
-static uint64_t
-nothing(const void *of, size_t at)
-{
-	(void) of;
-	(void) at;
-	return 0;
-}
-
 /* --- the tables --- */
 
 #define TOTEM(name, member) \
 	{ name, CS_VALUE_UINT64, totem_count, offsetof(struct totem_stats, member) }
+#define DERIVED(name, type, member) \
+	{ name, type, derived_value, offsetof(struct derived, member) }
 #define NET(name, member) \
 	{ name, CS_VALUE_UINT64, net_count, offsetof(struct net_stats, member) }
 
 /* Both generations have these. */
 static const struct stats_row ring_rows[] = {
-	{ "avg_backlog_calc", CS_VALUE_UINT32, backlog_frames, 0 },
-	{ "avg_token_workload", CS_VALUE_UINT32, token_work_ms, 0 },
+	DERIVED("avg_backlog_calc", CS_VALUE_UINT32, backlog_frames),
+	DERIVED("avg_token_workload", CS_VALUE_UINT32, token_work_ms),
 	TOTEM("commit_entered", entered[TOTEM_COMMIT]),
 	TOTEM("commit_token_lost", token_lost[TOTEM_COMMIT]),
 	TOTEM("consensus_timeouts", entered_for[TOTEM_CAUSE_COMMIT_FAILED]),
-	{ "continuous_gather", CS_VALUE_UINT32, gather_count, 0 },
-	{ "continuous_sendmsg_failures", CS_VALUE_UINT32, send_failures, 0 },
-	{ "firewall_enabled_or_nic_failure", CS_VALUE_UINT8, is_cut_off, 0 },
+	DERIVED("continuous_gather", CS_VALUE_UINT32, gather_count),
+	{ "continuous_sendmsg_failures", CS_VALUE_UINT32, net_count,
+	    offsetof(struct net_stats, tx_errors_row) },
+	DERIVED("firewall_enabled_or_nic_failure", CS_VALUE_UINT8, is_cut_off),
 	TOTEM("gather_entered", entered[TOTEM_GATHER]),
 	TOTEM("gather_token_lost", token_lost[TOTEM_GATHER]),
 	TOTEM("heartbeat_rx", heartbeat_rx),
@@ -248,7 +154,7 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("mcast_forwarded", data_forward_tx),
 	TOTEM("mcast_requests", data_requests),
 	TOTEM("mcast_retx", data_retransmit_tx),
-	{ "mcast_retx_others", CS_VALUE_UINT64, others_repeated, 0 },
+	DERIVED("mcast_retx_others", CS_VALUE_UINT64, others_repeated),
 	TOTEM("mcast_retx_own", own_retransmit_tx),
 	TOTEM("mcast_retx_recovery", recovered_tx),
 	TOTEM("mcast_rx", data_rx),
@@ -261,25 +167,25 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("memb_merge_detect_tx", beacon_tx),
 	TOTEM("message_rx", message_rx),
 	TOTEM("message_tx", message_tx),
-	{ "mtt_rx_token", CS_VALUE_UINT32, rotation_ms, 0 },
+	DERIVED("mtt_rx_token", CS_VALUE_UINT32, rotation_ms),
 	TOTEM("operational_entered", entered[TOTEM_OPERATIONAL]),
 	{ "operational_token_lost", CS_VALUE_UINT64, rings_broken,
 	    offsetof(struct totem_stats, token_lost[TOTEM_OPERATIONAL]) },
 	TOTEM("orf_token_retx_answer", token_answer_tx),
-	{ "orf_token_retx_timeout", CS_VALUE_UINT64, token_timeouts, 0 },
+	DERIVED("orf_token_retx_timeout", CS_VALUE_UINT64, token_timeouts),
 	TOTEM("orf_token_rx", token_rx),
 	TOTEM("orf_token_tx", token_tx),
 	TOTEM("probe_rx", probe_rx),
 	TOTEM("probe_tx", probe_tx),
 	TOTEM("recovery_entered", entered[TOTEM_RECOVERY]),
 	TOTEM("recovery_token_lost", token_lost[TOTEM_RECOVERY]),
-	{ "rx_msg_dropped", CS_VALUE_UINT64, dropped_count, 0 },
+	DERIVED("rx_msg_dropped", CS_VALUE_UINT64, dropped_count),
 	{ "time_since_token_last_received", CS_VALUE_UINT64, token_age_ms, 0 },
 	TOTEM("token_hold_cancel_rx", hold_cancel_rx),
 	TOTEM("token_hold_cancel_tx", hold_cancel_tx),
-	{ "token_rotation_us", CS_VALUE_UINT64, rotation_us, 0 },
-	{ "window_frames", CS_VALUE_UINT32, window_frames, 0 },
-	{ "window_limit", CS_VALUE_STRING, window_limit, 0 },
+	DERIVED("token_rotation_us", CS_VALUE_UINT64, rotation_us),
+	DERIVED("window_frames", CS_VALUE_UINT32, window_frames),
+	DERIVED("window_limit", CS_VALUE_STRING, window_limit),
 	TOTEM("window_limited_clients", limited[TOTEM_LIMIT_BRAKE]),
 	TOTEM("window_limited_node", limited[TOTEM_LIMIT_RECEIVER]),
 	TOTEM("window_limited_not", limited[TOTEM_LIMIT_NONE]),
@@ -289,8 +195,8 @@ static const struct stats_row ring_rows[] = {
 };
 
 static const struct stats_row queue_rows[] = {		/* bytes */
-	{ "queue_avail", CS_VALUE_UINT32, queue_room, 0 },
-	{ "reserved", CS_VALUE_UINT32, queue_used, 0 },
+	DERIVED("queue_avail", CS_VALUE_UINT32, queue_room),
+	DERIVED("reserved", CS_VALUE_UINT32, queue_used),
 };
 
 static const struct stats_row net_rows[] = {
@@ -326,9 +232,9 @@ static const struct stats_row pause_rows[] = {
 
 /* The value of these keys can only be written. */
 static const struct stats_row clear_rows[] = {
-	{ "all", CS_VALUE_NONE, nothing, 0 }, { "ipc", CS_VALUE_NONE, nothing, 0 },
-	{ "knet", CS_VALUE_NONE, nothing, 0 }, { "schedmiss", CS_VALUE_NONE, nothing, 0 },
-	{ "totem", CS_VALUE_NONE, nothing, 0 },
+	{ "all", CS_VALUE_NONE, NULL, 0 }, { "ipc", CS_VALUE_NONE, NULL, 0 },
+	{ "knet", CS_VALUE_NONE, NULL, 0 }, { "schedmiss", CS_VALUE_NONE, NULL, 0 },
+	{ "totem", CS_VALUE_NONE, NULL, 0 },
 };
 
 /* --- the provider --- */

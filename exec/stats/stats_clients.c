@@ -36,62 +36,31 @@ static const char *const common_prefix[] = {
 static uint64_t
 count_of(const void *of, size_t at)
 {
+	return stats_counter_at(ipc_conn_stats(((const struct client *) of)->conn), at);
+}
+
+/* The values that are not simply a counter. */
+struct derived {
+	uint64_t queued, is_queueing, unread_bytes, is_refused, service_id, process_id;
+	uint64_t sent_late;		/* events that had to wait before */
+};
+
+static uint64_t
+derived_value(const void *of, size_t at)
+{
 	const struct client *client = of;
-	uint64_t value;
+	const struct ipc_conn_stats *stats = ipc_conn_stats(client->conn);
+	const struct derived now = {
+		.queued = stats->queued,
+		.is_queueing = stats->queued > 0,
+		.unread_bytes = ipc_conn_unread_bytes(client->conn),
+		.is_refused = ipc_conn_is_refused(client->conn),
+		.service_id = client->service_id,
+		.process_id = (uint64_t) ipc_conn_pid(client->conn),
+		.sent_late = stats->waits > stats->queued ? stats->waits - stats->queued : 0,
+	};
 
-	memcpy(&value, (const uint8_t *) ipc_conn_stats(client->conn) + at, sizeof value);
-	return value;
-}
-
-static uint64_t
-queued(const void *of, size_t at)
-{
-	(void) at;
-	return ipc_conn_stats(((const struct client *) of)->conn)->queued;
-}
-
-static uint64_t
-is_queueing(const void *of, size_t at)
-{
-	return queued(of, at) > 0;
-}
-
-static uint64_t
-unread_bytes(const void *of, size_t at)
-{
-	(void) at;
-	return ipc_conn_unread_bytes(((const struct client *) of)->conn);
-}
-
-/* Events that had to wait before. */
-static uint64_t
-sent_late(const void *of, size_t at)
-{
-	const struct ipc_conn_stats *stats = ipc_conn_stats(((const struct client *) of)->conn);
-
-	(void) at;
-	return stats->waits > stats->queued ? stats->waits - stats->queued : 0;
-}
-
-static uint64_t
-is_refused(const void *of, size_t at)
-{
-	(void) at;
-	return ipc_conn_is_refused(((const struct client *) of)->conn);
-}
-
-static uint64_t
-service_id(const void *of, size_t at)
-{
-	(void) at;
-	return ((const struct client *) of)->service_id;
-}
-
-static uint64_t
-process_id(const void *of, size_t at)
-{
-	(void) at;
-	return (uint64_t) ipc_conn_pid(((const struct client *) of)->conn);
+	return stats_counter_at(&now, at);
 }
 
 /* Of all engines. */
@@ -103,52 +72,50 @@ total(const void *of, size_t at)
 	uint64_t sum = 0;
 
 	for (size_t i = 0; stats->from.server(stats->from.host, i, &server) == 0; i++) {
-		uint64_t value;
-
-		if (server == NULL)
-			continue;
-		memcpy(&value, (const uint8_t *) ipc_server_stats(server) + at, sizeof value);
-		sum += value;
+		if (server != NULL)
+			sum += stats_counter_at(ipc_server_stats(server), at);
 	}
 	return at == offsetof(struct ipc_stats, closed) ? sum - stats->closed_base : sum;
 }
 
 #define COUNT(name, member) \
 	{ name, CS_VALUE_UINT64, count_of, offsetof(struct ipc_conn_stats, member) }
+#define DERIVED(name, type, member) \
+	{ name, type, derived_value, offsetof(struct derived, member) }
 #define TEXT(name)	{ name, CS_VALUE_STRING, NULL, 0 }	/* of the program */
 
 static const struct stats_row rows_3[] = {
 	COUNT("dispatched", events),
-	{ "flow_control", CS_VALUE_UINT32, is_refused, 0 },
+	DERIVED("flow_control", CS_VALUE_UINT32, is_refused),
 	COUNT("flow_control_count", refusals),
 	COUNT("invalid_request", garbage),
 	COUNT("overload", refusals),
 	TEXT("procname"),
-	{ "queued", CS_VALUE_UINT32, queued, 0 },
-	{ "queueing", CS_VALUE_INT32, is_queueing, 0 },
+	DERIVED("queued", CS_VALUE_UINT32, queued),
+	DERIVED("queueing", CS_VALUE_INT32, is_queueing),
 	COUNT("recv_retries", refusals),
 	COUNT("requests", requests),
 	COUNT("responses", replies),
 	COUNT("send_retries", waits),
-	{ "sent", CS_VALUE_UINT32, sent_late, 0 },
-	{ "unread_bytes", CS_VALUE_UINT64, unread_bytes, 0 },
+	DERIVED("sent", CS_VALUE_UINT32, sent_late),
+	DERIVED("unread_bytes", CS_VALUE_UINT64, unread_bytes),
 };
 
 static const struct stats_row rows_1[] = {
-	{ "client_pid", CS_VALUE_UINT32, process_id, 0 },
+	DERIVED("client_pid", CS_VALUE_UINT32, process_id),
 	COUNT("dispatched", events),
-	{ "flow_control", CS_VALUE_UINT32, is_refused, 0 },
+	DERIVED("flow_control", CS_VALUE_UINT32, is_refused),
 	COUNT("flow_control_count", refusals),
 	COUNT("invalid_request", garbage),
 	TEXT("name"),
 	COUNT("overload", refusals),
-	{ "queue_size", CS_VALUE_UINT64, queued, 0 },
+	DERIVED("queue_size", CS_VALUE_UINT64, queued),
 	COUNT("recv_retry_count", refusals),
 	COUNT("requests", requests),
 	COUNT("responses", replies),
 	COUNT("sem_retry_count", bell_retries),
 	COUNT("send_retry_count", waits),
-	{ "service_id", CS_VALUE_UINT32, service_id, 0 },
+	DERIVED("service_id", CS_VALUE_UINT32, service_id),
 };
 
 #define TOTAL(name, member) \
@@ -206,9 +173,11 @@ client_find(const struct stats *stats, enum generation generation, const char *k
 }
 
 static int
-clients_get(struct stats *stats, enum generation generation, const char *key,
-    struct cs_value *ret_value)
+clients_get(void *instance, const char *key, struct cs_value *ret_value)
 {
+	const struct stats_client_range *range = instance;
+	const enum generation generation = range->generation;
+	struct stats *stats = range->stats;
 	const struct stats_row *row = stats_row_find(totals[generation], TOTALS,
 	    key + strlen(common_prefix[generation]));
 	const struct client *client;
@@ -251,9 +220,11 @@ client_next(struct stats *stats, enum generation generation, const char *after,
 }
 
 static int
-clients_next(struct stats *stats, enum generation generation, const char *after,
-    const char **ret_key, struct cs_value *ret_value)
+clients_next(void *instance, const char *after, const char **ret_key, struct cs_value *ret_value)
 {
+	const struct stats_client_range *range = instance;
+	const enum generation generation = range->generation;
+	struct stats *stats = range->stats;
 	const char *common = common_prefix[generation];
 	size_t len = strlen(common);
 	const struct stats_row *sum = stats_row_after(totals[generation], TOTALS,
@@ -272,43 +243,18 @@ clients_next(struct stats *stats, enum generation generation, const char *after,
 	return 0;
 }
 
-static int
-get_3(void *stats, const char *key, struct cs_value *ret_value)
-{
-	return clients_get(stats, STATS_3, key, ret_value);
-}
-
-static int
-get_1(void *stats, const char *key, struct cs_value *ret_value)
-{
-	return clients_get(stats, STATS_1, key, ret_value);
-}
-
-static int
-next_3(void *stats, const char *after, const char **ret_key, struct cs_value *ret_value)
-{
-	return clients_next(stats, STATS_3, after, ret_key, ret_value);
-}
-
-static int
-next_1(void *stats, const char *after, const char **ret_key, struct cs_value *ret_value)
-{
-	return clients_next(stats, STATS_1, after, ret_key, ret_value);
-}
-
 int
 stats_clients_provide(struct stats *stats)
 {
-	static const struct cs_provider provider[] = {
-		[STATS_3] = { .size = sizeof provider[0], .get = get_3, .next = next_3 },
-		[STATS_1] = { .size = sizeof provider[0], .get = get_1, .next = next_1 },
-	};
+	static const struct cs_provider provider = { .size = sizeof provider, .get = clients_get,
+	    .next = clients_next };
 	int r = 0;
 
 	for (enum generation i = STATS_3; r == 0 && i <= STATS_1; i++) {
-		stats->client_owner[i].instance = stats;
-		r = kv_provide(stats->from.store, &stats->client_owner[i],
-		    common_prefix[i], &provider[i]);
+		struct stats_client_range *range = &stats->client_ranges[i];
+
+		*range = (struct stats_client_range) { { .instance = range }, stats, i };
+		r = kv_provide(stats->from.store, &range->owner, common_prefix[i], &provider);
 	}
 	return r;
 }
@@ -431,6 +377,6 @@ stats_clients_free(struct stats *stats)
 {
 	for (enum generation i = STATS_3; i <= STATS_1; i++) {
 		cs_assert(stats->clients[i].count == 0);
-		kv_disown(stats->from.store, &stats->client_owner[i]);
+		kv_disown(stats->from.store, &stats->client_ranges[i].owner);
 	}
 }

@@ -70,7 +70,12 @@ struct stats {
 	struct stats_places announced;	/* as trackers know them */
 	struct map clients[2];		/* by the names of each generation */
 	uint64_t client_last;
-	struct kv_owner client_owner[2], link_owner;
+	struct stats_client_range {
+		struct kv_owner owner;
+		struct stats *stats;
+		unsigned int generation;
+	} client_ranges[2];
+	struct kv_owner link_owner;
 	uint64_t gather_base;		/* gatherings until the last ring was formed */
 	/* The last value that a provider returned. */
 	char key[CS_STORE_KEY_MAX + 1];

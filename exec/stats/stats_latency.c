@@ -4,7 +4,6 @@
  * "stats.latency.*": how long messages of this node take from sending to delivery here.
  */
 #include <stddef.h>
-#include <string.h>
 
 #include "exec/stats/stats_internal.h"
 
@@ -12,13 +11,11 @@ static uint64_t
 counter(const void *of, size_t at)
 {
 	const struct stats *stats = of;
-	uint64_t value, base;
 
 	if (stats->from.latency == NULL)
 		return 0;
-	memcpy(&value, (const uint8_t *) stats->from.latency + at, sizeof value);
-	memcpy(&base, (const uint8_t *) &stats->latency_base + at, sizeof base);
-	return value - base;
+	return stats_counter_at(stats->from.latency, at)
+	    - stats_counter_at(&stats->latency_base, at);
 }
 
 static uint64_t
