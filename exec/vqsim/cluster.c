@@ -188,12 +188,6 @@ host_promised_ns(const struct cs_host *host)
 	return 0;
 }
 
-static uint64_t
-host_flowed_ns(const struct cs_host *host)
-{
-	return host->cluster->now_ns;
-}
-
 static bool
 host_has_ended(const struct cs_host *host, uint32_t node_id)
 {
@@ -301,7 +295,7 @@ static const struct cs_host_ops host_ops = {
 	.store = host_store, .timer = host_timer, .conn_may_change = conn_may_change,
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
 	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
-	.flowed_ns = host_flowed_ns, .peer_is_done = host_peer_is_done,
+	.flowed_ns = host_now_ns, .peer_is_done = host_peer_is_done,
 };
 
 /* --- the ring --- */

@@ -357,7 +357,6 @@ command(struct session *session, char **words, size_t count)
 		{ "up", ACTION_UP }, { "down", ACTION_DOWN }, { "leave", ACTION_LEAVE },
 		{ "move", ACTION_MOVE }, { "split", ACTION_MOVE },
 	};
-	bool always = false;
 
 	for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
 		if (strcmp(words[0], actions[i].name) != 0)
@@ -377,7 +376,7 @@ command(struct session *session, char **words, size_t count)
 	} else if (strcmp(words[0], "assert") == 0) {
 		session->asserts = is_on(words + 1, count - 1, session->asserts);
 	} else if (strcmp(words[0], "show") == 0) {
-		always = true;
+		show(session, NULL, true);
 	} else if (strcmp(words[0], "help") == 0) {
 		help();
 	} else if (strcmp(words[0], "exit") == 0 || strcmp(words[0], "quit") == 0) {
@@ -386,8 +385,6 @@ command(struct session *session, char **words, size_t count)
 		/* Those two are for simulators in which nodes need time. */
 		printf("unknown command '%s'; try help\n", words[0]);
 	}
-	if (always)
-		show(session, NULL, true);
 	return true;
 }
 

@@ -14,8 +14,6 @@
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
-#define TRIES		100	/* a daemon that starts says: try again */
-
 enum action { SHOW, GET, SET, DELETE, DELETE_PREFIX, LOAD, FOLLOW, FOLLOW_PREFIX, CLEAR };
 
 enum { OPTION_JSON = 256 };
@@ -353,9 +351,7 @@ main(int argc, char **argv)
 	if (!library_check(PROGRAM, "libcmap.so.4"))
 		return EXIT_FAILURE;
 	patience_begin(PROGRAM);
-	for (int i = 0; (error = cmap_initialize_map(&cmap, options.map)) == CS_ERR_TRY_AGAIN
-	    && i < TRIES; i++)
-		patience_pause();
+	PATIENCE_RETRY(error, cmap_initialize_map(&cmap, options.map));
 	patience_end();
 	if (error != CS_OK) {
 		fprintf(stderr, "Failed to initialize the cmap API. Error %s\n",

@@ -22,7 +22,6 @@
 
 #define PROGRAM		"corosync-cpgtool"
 #define ADDRESSES_MAX	8	/* of one node: its links */
-#define TRIES		100	/* a daemon that starts or synchronises says: try again */
 
 static struct {
 	const char *delimiter;	/* NULL: columns for people */
@@ -216,8 +215,7 @@ main(int argc, char **argv)
 	if (!library_check(PROGRAM, "libcpg.so.4"))
 		return EXIT_FAILURE;
 	patience_begin(PROGRAM);
-	for (int i = 0; (error = cpg_initialize(&cpg, NULL)) == CS_ERR_TRY_AGAIN && i < TRIES; i++)
-		patience_pause();
+	PATIENCE_RETRY(error, cpg_initialize(&cpg, NULL));
 	if (error != CS_OK) {
 		trouble_say(error, "Could not initialize corosync cpg API error %d", (int) error);
 		return EXIT_FAILURE;

@@ -12,8 +12,6 @@
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
 
-#define TRIES		100	/* a daemon that starts says: try again */
-
 cs_error_t
 connect_daemon(confdb_handle_t *ret_confdb)
 {
@@ -22,9 +20,7 @@ connect_daemon(confdb_handle_t *ret_confdb)
 
 	callbacks = follow_callbacks;
 	patience_begin(PROGRAM);
-	for (int i = 0; (error = confdb_initialize(ret_confdb, &callbacks)) == CS_ERR_TRY_AGAIN
-	    && i < TRIES; i++)
-		patience_pause();
+	PATIENCE_RETRY(error, confdb_initialize(ret_confdb, &callbacks));
 	patience_end();
 	return error;
 }

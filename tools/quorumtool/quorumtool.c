@@ -18,7 +18,6 @@
 #include "tools/quorumtool/quorumtool.h"
 
 #define STATUS_INQUORATE	2	/* of -s */
-#define TRIES			100	/* while the ring changes */
 
 enum command { COMMAND_STATUS, COMMAND_MONITOR, COMMAND_LIST, COMMAND_VOTES, COMMAND_EXPECTED,
 	COMMAND_UNREGISTER };
@@ -96,11 +95,7 @@ do_change(const struct daemon *daemon, const struct options *options)
 		return EXIT_FAILURE;
 	}
 	patience_begin(PROGRAM);
-	error = change(daemon, options);
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		patience_pause();
-		error = change(daemon, options);
-	}
+	PATIENCE_RETRY(error, change(daemon, options));
 	patience_end();
 	if (error == CS_OK)
 		return EXIT_SUCCESS;

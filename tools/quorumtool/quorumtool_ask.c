@@ -18,8 +18,6 @@
 /* Not in the distribution's libcfg, with which this program also starts, to say so. */
 #pragma weak corosync_cfg_nodes_get
 
-#define TRIES	100	/* a daemon that starts says: try again */
-
 /* pcs takes the words alone to mean that no daemon runs.  So in that case only people get the
  * advice, and in all others the cause follows. */
 static bool
@@ -35,13 +33,10 @@ static cs_error_t
 provider_get(char *provider, size_t size)
 {
 	cmap_handle_t cmap;
-	cs_error_t error = cmap_initialize(&cmap);
+	cs_error_t error;
 	char *text = NULL;
 
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		patience_pause();
-		error = cmap_initialize(&cmap);
-	}
+	PATIENCE_RETRY(error, cmap_initialize(&cmap));
 	if (error != CS_OK)
 		return error;
 	if (cmap_get_string(cmap, "quorum.provider", &text) == CS_OK)
@@ -74,14 +69,10 @@ quorum_connect(quorum_handle_t *handle)
 {
 	quorum_model_v1_data_t model = { .quorum_notify_fn = on_quorum };
 	uint32_t type;
-	cs_error_t error = CS_ERR_TRY_AGAIN;
+	cs_error_t error;
 
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		if (i > 0)
-			patience_pause();
-		error = quorum_model_initialize(handle, QUORUM_MODEL_V1,
-		    (quorum_model_data_t *) (void *) &model, &type, NULL);
-	}
+	PATIENCE_RETRY(error, quorum_model_initialize(handle, QUORUM_MODEL_V1,
+	    (quorum_model_data_t *) (void *) &model, &type, NULL));
 	return error == CS_OK ? quorum_trackstart(*handle, CS_TRACK_CHANGES) : error;
 }
 

@@ -14,7 +14,6 @@
 /* Not in the distribution's libcfg, with which this program also starts, to say so. */
 #pragma weak corosync_cfg_nodes_get
 
-#define TRIES		100	/* a daemon that starts or synchronises says: try again */
 #define CLIENTS		"stats.ipcs.service"
 #define SERVICES	"runtime.services."
 
@@ -56,21 +55,16 @@ quorum_open(struct source *source)
 static cs_error_t
 source_open(struct source *source)
 {
-	cs_error_t error = cmap_initialize(&source->keys);
+	cs_error_t error;
 
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		patience_pause();
-		error = cmap_initialize(&source->keys);
-	}
+	PATIENCE_RETRY(error, cmap_initialize(&source->keys));
 	if (error == CS_OK)
 		error = cmap_initialize_map(&source->stats, CMAP_MAP_STATS);
 	if (error == CS_OK)
 		error = corosync_cfg_initialize(&source->cfg, NULL);
 	if (error != CS_OK)
 		return error;
-	for (int i = 0; (error = cpg_initialize(&source->cpg, NULL)) == CS_ERR_TRY_AGAIN
-	    && i < TRIES; i++)
-		patience_pause();
+	PATIENCE_RETRY(error, cpg_initialize(&source->cpg, NULL));
 	if (error != CS_OK)
 		source->cpg = 0;	/* the engine may be unloaded */
 	quorum_open(source);
