@@ -36,14 +36,14 @@ history_missing()	# COMMIT; prints the reason
 }
 
 # The settings of an outer make are not meant for this tree.  A test can add rules for make in the
-# variable released_rules.
+# variable released_rules.  Without optimization, a reload overflows a stack of 544c6014.
 released_build()	# COMMIT TARGET...
 (
 	unset MAKEFLAGS MFLAGS MAKELEVEL CFLAGS CPPFLAGS LDFLAGS srcdir
 	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
-		    CFLAGS=-O0 &&
+		    CFLAGS=-Og &&
 		make -j2 -f Makefile -f - "${@:2}" <<< "${released_rules-}" && echo "$*" > built
 )
 
