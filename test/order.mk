@@ -15,26 +15,31 @@ heavy_logs := $(call cluster_logs_of,load loss trains alone slow paused stats re
 	churn crowd lines backup)
 after_heavy := $(lastword Makefile $(heavy_logs))
 # Each of these runs many clusters.
-wide_logs := $(call cluster_logs_of,twin rename addresses majority)
+wide_logs := $(call cluster_logs_of,rename addresses majority)
 # These share the builds of the releases, and majority.test uses their libraries.
 release_logs := $(call cluster_logs_of,upgrade_% chaos)
 # `make install` links libraries again in the build tree, where other tests use them.
 install_logs := $(call logs_of,%/test_install.sh %/test_savings_readme.sh test/cluster/engine)
-# Beside other tests the daemons of the virtual machine answer so late that they change to UDP.
-last_logs := $(call logs_of,test/rdma/rdma) $(install_logs)
-computing_logs := $(call logs_of,test/sim/% scripts/lint)
+# The real-time daemons of other tests would delay one side of the twin test, and would make the
+# daemons of the virtual machine change to UDP.
+calm_logs := $(call logs_of,test/cluster/twin test/rdma/rdma)
+daemon_logs := $(filter-out $(install_logs),$(call logs_of,test/daemon/% test/bench/%))
+computing_logs := $(call logs_of,scripts/lint test/sim/% test/fuzz/fuzz_totem)
 
-placed_logs := $(heavy_logs) $(wide_logs) $(release_logs) $(last_logs) $(computing_logs)
+placed_logs := $(foreach kind,heavy wide release install calm daemon computing,$($(kind)_logs))
 waiting_logs := $(filter-out $(placed_logs),$(call logs_of,test/cluster/% test/answers/%))
 
 $(call lanes,Makefile,$(heavy_logs) $(wide_logs))
 $(call lanes,Makefile,$(release_logs))
 $(call lanes,Makefile,$(computing_logs))
 $(call lanes,$(foreach lane,1 2 3 4,$(after_heavy)),$(waiting_logs))
+$(call lanes,Makefile,$(daemon_logs))
 $(call lanes,Makefile Makefile,$(filter-out $(placed_logs) $(waiting_logs),$(TEST_LOGS)))
-$(call lanes,Makefile,$(last_logs))
+$(call lanes,Makefile,$(calm_logs) $(install_logs))
 test/cluster/majority.log: | $(call cluster_logs_of,upgrade_%)
-$(firstword $(last_logs) none.log): | $(filter-out $(last_logs),$(TEST_LOGS))
+$(calm_logs): | $(heavy_logs) $(wide_logs) $(release_logs) $(waiting_logs) $(daemon_logs)
+$(install_logs): | $(filter-out $(install_logs),$(TEST_LOGS))
 
 # The time limits of libcheck only end tests that hang.
-export CK_DEFAULT_TIMEOUT ?= 120
+export CK_DEFAULT_TIMEOUT ?= 30
+export CK_TIMEOUT_MULTIPLIER ?= 10
