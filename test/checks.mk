@@ -83,7 +83,7 @@ check-valgrind: $(valgrind_tests)
 .PHONY: check-all-long
 EXTRA_DIST += test/long
 check-all-long: all
-	$(MAKE) test/sim/vs test/sim/vc test/replica/sim
+	$(MAKE) check TESTS=
 	MAKE='$(MAKE)' CC='$(CC)' $(top_srcdir)/test/long
 
 analyze:

@@ -47,7 +47,7 @@ jobs:
     steps:
       - run: >-
           apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
-          check clang libclang-rt-14-dev libqpid-proton11-dev python3
+          check clang libclang-rt-14-dev libqpid-proton11-dev python3 nftables iproute2 procps
       - uses: actions/checkout@v4
         with:
           persist-credentials: false

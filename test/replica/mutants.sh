@@ -9,7 +9,7 @@ set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
-count=0 failed=0
+. "$top/test/support/check.sh"
 
 compile()		# SOURCE OBJECT
 {
@@ -18,24 +18,20 @@ compile()		# SOURCE OBJECT
 
 mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 {
-	count=$((count + 1))
 	printf -- '--- replace\n%s\n--- with\n%s\n--- end\n' "$4" "$5" > "$work/mutant"
 	awk -f "$top/test/mutants/mutate.awk" "$work/mutant" "$top/lib/replica/$3.c" \
 	    > "$work/mutant.c" && compile "$work/mutant.c" "$work/mutant.obj" || exit 1
 	if [ -n "${rare-}" ] && [ "${REPLICA_MUTANTS-}" != all ]; then
-		echo "ok $count - $1: still fits the source"
+		skip "$1" \
+		    "The case is too long for every run; the head of its test says how to run it."
 		return
 	fi
 	mv "$work/$3.o" "$work/healthy"
 	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver.obj" "$work/mutant.obj" || exit 1
 	mv "$work/healthy" "$work/$3.o"
 	said=$("$work/run" 1 50000 2>&1 | grep -v '^ok ' | head -n 1)
-	if echo "$said" | grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):"; then
-		echo "ok $count - $1: ${said#not ok * - }"
-	else
-		echo "not ok $count - $1: $said"
-		failed=1
-	fi
+	echo "$said" > "$work/said"
+	ok "$1: ${said#not ok * - }" grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):" "$work/said"
 }
 
 for name in core election fetch lease log offer requests round view; do
@@ -96,5 +92,5 @@ mutant "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 mutant "the first start does not wait for all nodes" "$lost|one leader|terms|progress" election \
     '(all & HELLO_WHOLE) == 0' 'false'
-echo "1..$count"
-exit $failed
+echo "1..$test_count"
+checks_end

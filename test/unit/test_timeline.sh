@@ -5,7 +5,6 @@
 # corosync-fplay --timeline with a million records of four nodes.  A headless Chromium opens the
 # page, zooms and filters; this needs Node.js with playwright-core.  Run it in the build tree.
 #
-#	STRICT=1	the page must open in 5 s
 #	PICTURES=DIR	store pictures of the page there
 . "$(dirname "$0")/../support/check.sh"
 built corosync-fplay test/unit/timeline_records

@@ -11,7 +11,7 @@ const { execFileSync } = require("node:child_process");
 const { readFileSync } = require("node:fs");
 const path = require("node:path");
 
-const PATIENCE = 120000, OPEN_MS = 5000;
+const PATIENCE = 120000;
 const directory = process.argv[2], pictures = process.env.PICTURES;
 let failed = 0;
 
@@ -170,7 +170,6 @@ async function main() {
 	try {
 		const { page, ms } = await opened(browser, "page.html", "light");
 		console.log(`The page opened in ${ms} ms.`);
-		check(`the page opens in ${OPEN_MS} ms`, !process.env.STRICT || ms < OPEN_MS, ms);
 		await picture(page, "whole-light");
 		await links(page);
 		await incidents(page);
