@@ -3,5 +3,6 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Runs in place of the unit tests where they cannot be built, so that the summary names them.
-echo "1..0 # SKIP The unit tests in C need the library check."
-exit 77
+# shellcheck source-path=SCRIPTDIR
+. "$(dirname "$0")/support/check.sh"
+skip_all "The unit tests in C need the library check."

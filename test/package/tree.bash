@@ -9,7 +9,7 @@ tree_cache=${CLUSTER_TREES:-/var/cache/cluster-executive}
 tree_packages="corosync pacemaker pacemaker-cli-utils corosync-qdevice systemd-sysv dbus iproute2
 	logrotate procps"
 
-tree_skip() { echo "skipped: $*"; exit 77; }
+. "$(dirname "${BASH_SOURCE[0]}")/../support/check.sh"
 
 # Prints the mirror that apt on this machine uses for its release.
 tree_mirror()
@@ -48,13 +48,13 @@ tree_base()
 	. /etc/os-release
 	wanted="$VERSION_CODENAME $(echo $tree_packages)"
 	[ "$(cat "$base.stamp" 2> /dev/null)" != "$wanted" ] || return 0
-	command -v debootstrap > /dev/null || tree_skip "debootstrap is not installed"
+	command -v debootstrap > /dev/null || skip_all "debootstrap is not installed"
 	mirror=$(tree_mirror)
-	[ -n "$mirror" ] || tree_skip "apt knows no mirror with packages of this release"
+	[ -n "$mirror" ] || skip_all "apt knows no mirror with packages of this release"
 	mkdir -p "$tree_cache"
 	rm -rf --one-file-system "$base" "$base.stamp"
 	tree_make "$base" "$mirror" > "$base.log" 2>&1 ||
-		tree_skip "a minimal Debian could not be made, see $base.log"
+		skip_all "a minimal Debian could not be made, see $base.log"
 	echo "$wanted" > "$base.stamp"
 }
 
@@ -62,7 +62,7 @@ tree_base()
 tree_enter()			# SCRIPT ARGUMENT...
 {
 	[ -z "${TREE_INSIDE-}" ] || return 0
-	[ "$(id -u)" -eq 0 ] || tree_skip "needs root"
+	[ "$(id -u)" -eq 0 ] || skip_all "needs root"
 	tree_base
 	TREE_INSIDE=1 exec unshare --mount --net --uts --ipc --pid --fork --kill-child \
 	    --mount-proc bash "$@"
