@@ -3,7 +3,6 @@
  *
  * Tests libcfg with the cfg engine, and the output of corosync-cfgtool.
  */
-#include <check.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -15,6 +14,7 @@
 #include <corosync/cfg.h>
 #include "lib/client/client.h"
 #include "test/support/cfg_daemon.h"
+#include "test/support/libcheck.h"
 #include "tools/common/trouble.h"
 #include "test/support/skip.h"
 

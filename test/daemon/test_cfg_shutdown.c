@@ -4,7 +4,6 @@
  * Tests programs that take part in the decision about the shutdown of their node, and commands that
  * end nodes.
  */
-#include <check.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 
 #include <corosync/cfg.h>
 #include "test/support/cfg_daemon.h"
+#include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
 #define REQUEST		COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST

@@ -3,7 +3,6 @@
  *
  * Tests libconfdb, which shows the keys of the store as a tree of objects.
  */
-#include <check.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
@@ -16,6 +15,7 @@
 #include <corosync/cmap.h>
 #include <corosync/confdb.h>
 #include "test/support/cmap_daemon.h"
+#include "test/support/libcheck.h"
 
 #define ROOT	OBJECT_PARENT_HANDLE
 

@@ -3,7 +3,6 @@
  *
  * Tests libcorosync_client with the test server in ipc_toy.c.
  */
-#include <check.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -14,6 +13,7 @@
 
 #include <corosync/client.h>
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 static pid_t server;
 static corosync_client_handle_t handle;

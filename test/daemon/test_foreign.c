@@ -5,7 +5,6 @@
  * a program that uses the distribution's libraries.  The tests run in a network namespace, which
  * has its own abstract socket addresses.
  */
-#include <check.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdbool.h>
@@ -19,6 +18,7 @@
 #include <corosync/cfg.h>
 #include <corosync/cpg.h>
 #include "exec/ipc/ipc.h"
+#include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
 /* Returns the address of the distribution's daemon: its name, followed by NULs up to the full

@@ -5,7 +5,6 @@
  * its own, and the test is its client.  No test depends on the duration of a sleep: each wait has a
  * limit, and the timeout of the test case ends a test that hangs.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <pthread.h>
@@ -23,6 +22,7 @@
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 #define BIG_BYTES	(1048576u + 1024u)
 

@@ -4,7 +4,6 @@
  * Batches of events, the pauses for a client that floods, and the trimming of rings.  The
  * connections have no main loop, so the test sees their memory after each step.
  */
-#include <check.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -13,6 +12,7 @@
 
 #include <corosync/ipc/memory.h>
 #include "exec/ipc/internal.h"
+#include "test/support/libcheck.h"
 
 #define EVENT_BYTES	16u	/* with its head */
 #define MIB		1048576u

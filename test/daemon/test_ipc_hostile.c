@@ -4,7 +4,6 @@
  * Tests exec/ipc/ with clients that write garbage, die at any moment or stay silent, and the
  * library with a daemon that refuses, dies or does not exist.
  */
-#include <check.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
@@ -27,6 +26,7 @@
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
 #define MS_NS		UINT64_C(1000000)

@@ -4,7 +4,6 @@
  * Tests which side creates the memory of a connection.  The test replaces two system calls, so that
  * they refuse what a policy of SELinux refuses.
  */
-#include <check.h>
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -15,6 +14,7 @@
 #include "lib/client/client_private.h"
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 /* What this process may not do with memory of its own.  A server inherits the value. */
 static enum denial { DENY_NOTHING, DENY_MAP, DENY_CREATE } denial;

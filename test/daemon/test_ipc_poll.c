@@ -5,7 +5,6 @@
  * waits for a doorbell that does not come.  One side is real, and the test writes the words of the
  * other side into shared memory.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <pthread.h>
@@ -20,6 +19,7 @@
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 /* --- the real server with a client in this test --- */
 

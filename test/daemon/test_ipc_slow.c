@@ -4,7 +4,6 @@
  * Tests exec/ipc/ with clients that read slowly or not at all: for which clients the ring is slowed
  * down, for how long, and which clients are disconnected.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -17,6 +16,7 @@
 #include "test/support/ipc_ask.h"
 #include "test/support/ipc_raw.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 #define MS_NS		UINT64_C(1000000)
 

@@ -3,7 +3,6 @@
  *
  * Tests libcmap with the cmap engine, from the calls of a program to the store of the daemon.
  */
-#include <check.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 
 #include <corosync/cmap.h>
 #include "test/support/cmap_daemon.h"
+#include "test/support/libcheck.h"
 
 #define CLIENT_BYTES_MAX	(1024u * 1024u)
 

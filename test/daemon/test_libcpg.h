@@ -5,13 +5,14 @@
  */
 #ifndef TEST_DAEMON_TEST_LIBCPG_H
 #define TEST_DAEMON_TEST_LIBCPG_H
-#include <check.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
 
 #include <corosync/cpg.h>
+
+#include "test/support/libcheck.h"
 
 /* What the callbacks of a handle have seen.  The context of the handle points to this struct. */
 struct seen {

@@ -4,7 +4,6 @@
  * libquorum and the quorum engine: every function with its errors, and the order and contents of
  * events.
  */
-#include <check.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdarg.h>
@@ -14,6 +13,7 @@
 
 #include <corosync/quorum.h>
 
+#include "test/support/libcheck.h"
 #include "test/support/quorum_daemon.h"
 
 static char seen[4096];		/* what callbacks were called with, as text */

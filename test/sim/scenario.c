@@ -4,13 +4,13 @@
  * Scenarios of mistakes that rings like this one have made.  Each is played on a calm network, and
  * the checkers of V1 to V14 are active.  Times are virtual, so the limits are exact.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "exec/totem/wire.h"
 #include "test/sim/scenario.h"
+#include "test/support/libcheck.h"
 
 struct sim *
 world(uint32_t nodes, uint32_t seq_first, uint64_t seed)

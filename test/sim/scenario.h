@@ -5,11 +5,11 @@
  */
 #ifndef SIM_SCENARIO_H
 #define SIM_SCENARIO_H
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "test/sim/sim.h"
+#include "test/support/libcheck.h"
 
 #define FRAME_TYPE_AT	5u
 /* This only ends an endless loop.  A scenario may get little of a busy machine. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include <unistd.h>
 
 #include "test/support/cfg_daemon.h"
+#include "test/support/libcheck.h"
 #include "test/support/mock_daemon.h"
 
 #define NODES	CFG_DAEMON_NODES

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <errno.h>
 #include <string.h>
 
 #include "exec/store/store.h"
 #include "test/support/cmap_daemon.h"
+#include "test/support/libcheck.h"
 #include "test/support/mock_daemon.h"
 
 static struct kv *store;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -10,6 +9,7 @@
 
 #include "lib/client/client_private.h"
 #include "test/support/ipc_ask.h"
+#include "test/support/libcheck.h"
 
 struct client *
 ask_open(void)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -11,6 +10,7 @@
 #include <corosync/ipc/memory.h>
 #include "lib/client/private.h"
 #include "test/support/ipc_raw.h"
+#include "test/support/libcheck.h"
 
 int
 raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <dirent.h>
 #include <errno.h>
 #include <signal.h>
@@ -19,6 +18,7 @@
 #include "exec/os/thread.h"
 #include "exec/ipc/internal.h"
 #include "test/support/ipc_toy.h"
+#include "test/support/libcheck.h"
 
 bool toy_ticks_on_call;
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include <corosync/ipc/link.h>
 #include "exec/ipc/ipc.h"
 #include "exec/os/thread.h"
+#include "test/support/libcheck.h"
 #include "test/support/mock_daemon.h"
 
 static struct mock_daemon mock;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "test/support/libcheck.h"
 #include "test/support/mock_daemon.h"
 #include "test/support/quorum_daemon.h"
 

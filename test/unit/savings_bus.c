@@ -3,9 +3,10 @@
  */
 #include "savings_bus.h"
 
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "test/support/libcheck.h"
 
 #define STEPS_MAX 2000000
 

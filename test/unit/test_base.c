@@ -9,8 +9,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <check.h>
-
 #include <corosync/util/clock.h>
 #include <corosync/util/integer.h>
 #include <corosync/util/text.h>
@@ -22,6 +20,7 @@
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
 #include "exec/base/text.h"
+#include "test/support/libcheck.h"
 
 /* Bytes on the wire are little-endian on every machine. */
 START_TEST(buf_writes_little_endian)

@@ -3,12 +3,12 @@
  *
  * The checksums of frames: their values are formats, and they find damage.
  */
-#include <check.h>
 #include <stdlib.h>
 
 #include "exec/base/prng.h"
 #include "exec/totem/checksum.h"
 #include "exec/totem/wire.h"
+#include "test/support/libcheck.h"
 
 #define FRAME_BYTES	1472u
 

@@ -3,12 +3,12 @@
  *
  * Tests how the tree of confdb lies on the keys of the store.
  */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/confdb/confdb_names.h"
+#include "test/support/libcheck.h"
 
 START_TEST(prefixes_and_objects)
 {

@@ -3,7 +3,6 @@
  *
  * Tests the configuration: each key of the table, the checks, and the values that are derived.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include "exec/config/config.h"
 #include "exec/config/parse.h"
 #include "exec/config/schema.h"
+#include "test/support/libcheck.h"
 
 #define MS_NS	UINT64_C(1000000)
 #define LIST	"nodelist {\n node {\n ring0_addr: 10.0.0.1\n nodeid: 1\n }\n" \

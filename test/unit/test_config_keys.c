@@ -4,13 +4,13 @@
  * Tests the configuration file as programs read it.  Names, types and values must be those that the
  * distribution's daemon gives to clients for the same file.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/config/keys.h"
+#include "test/support/libcheck.h"
 
 static struct config config;
 static struct config_reports reports;

@@ -3,12 +3,12 @@
  *
  * Tests which links a file has, and that a fault of a further link is only a warning.
  */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/config/change.h"
+#include "test/support/libcheck.h"
 
 #define SECTION(keys)		"interface {\n" keys "\n}\n"
 #define NODE(id, keys)		"node {\nnodeid: " #id "\n" keys "\n}\n"

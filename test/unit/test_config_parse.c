@@ -3,13 +3,13 @@
  *
  * Tests the syntax of the configuration file.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/config/parse.h"
+#include "test/support/libcheck.h"
 
 struct seen {
 	char text[1024];

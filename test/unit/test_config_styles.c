@@ -4,7 +4,6 @@
  * Tests that one configuration has the same meaning in all the ways in which people write and save
  * it.  The loop index is the seed for a way of writing.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 
 #include "exec/config/config.h"
 #include "exec/config/schema.h"
+#include "test/support/libcheck.h"
 
 #define SEEDS		400
 #define TEXT_BYTES	16384u

@@ -4,7 +4,6 @@
  * Tests which values the daemon gets from a configuration file as people write it.  The files in
  * conf/ and test_conf.sh test the messages about it.
  */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include "exec/config/config.h"
 #include "exec/config/text.h"
 #include "exec/config/value.h"
+#include "test/support/libcheck.h"
 
 #define MS_NS	UINT64_C(1000000)
 

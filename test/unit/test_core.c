@@ -4,7 +4,6 @@
  * Tests smaller parts of the daemon: the state file, instances, names and addresses.
  */
 #include <arpa/inet.h>
-#include <check.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -20,6 +19,7 @@
 #include "exec/address/local.h"
 #include "exec/address/resolve.h"
 #include "exec/ring/state.h"
+#include "test/support/libcheck.h"
 
 static char dir[64];
 

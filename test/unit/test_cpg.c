@@ -4,7 +4,6 @@
  * Tests the messages of the cpg engine, and the engine itself in small simulated clusters
  * (cpg_world.h).
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 
 #include "exec/engines/cpg/cpg_message.h"
 #include "test/support/cpg_world.h"
+#include "test/support/libcheck.h"
 
 static const uint32_t one_ring[WORLD_NODES];
 

@@ -5,13 +5,13 @@
  * that the kernel reports, which is 0 for a process outside the daemon's pid namespace.  Also
  * tests that many processes come and go in portions.
  */
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "test/support/cpg_world.h"
+#include "test/support/libcheck.h"
 
 #define PID_LIMIT	4194304u	/* above all pids */
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include "exec/base/prng.h"
 #include "exec/crypto/senders.h"
 #include "exec/crypto/siphash.h"
+#include "test/support/libcheck.h"
 
 #define FRAME_BYTES_MAX	2000u
 #define AES128		CRYPTO_AES128_GCM

@@ -5,11 +5,11 @@
  */
 #ifndef TEST_DSCP_H
 #define TEST_DSCP_H
-#include <check.h>
 #include <poll.h>
 #include <string.h>
 
 #include "exec/net/net.h"
+#include "test/support/libcheck.h"
 
 /* Binds to `address`, which gets the port that the kernel chose. */
 static inline int

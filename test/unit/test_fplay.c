@@ -4,7 +4,6 @@
  * Tests the reader of corosync-fplay with files that the daemon's recorder has written, and that
  * were then cut off, damaged, or converted.  FPLAY_SEEDS sets the number of damaged files.
  */
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -12,6 +11,7 @@
 
 #include "exec/base/prng.h"
 #include "exec/log/recorder.h"
+#include "test/support/libcheck.h"
 #include "test/unit/recordmake.h"
 #include "tools/fplay/fplay_file.h"
 #include "tools/fplay/fplay_print.h"

@@ -3,7 +3,6 @@
  *
  * Tests which key files the daemon takes, and whether its messages name commands that help.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include <unistd.h>
 
 #include "exec/daemon/key_file.h"
+#include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
 static char path[] = "/tmp/test_key_file.XXXXXX", why[KEY_FILE_WHY_MAX];

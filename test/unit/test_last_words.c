@@ -4,7 +4,6 @@
  * Tests the program `lastword` with processes in place of daemons, and sockets in place of other
  * nodes.
  */
-#include <check.h>
 #include <dirent.h>
 #include <errno.h>
 #include <poll.h>
@@ -17,6 +16,7 @@
 #include <unistd.h>
 
 #include "exec/lastword/last_words_shared.h"
+#include "test/support/libcheck.h"
 #include "test/unit/test_dscp.h"
 
 #define WAIT_MS		5000

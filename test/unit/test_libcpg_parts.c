@@ -4,11 +4,11 @@
  * Tests how libcpg puts large messages together.  The test calls the dispatch function with events
  * of its own.  The daemon sends correct parts, but the daemon of another node may be older.
  */
-#include <check.h>
 #include <string.h>
 
 #include "lib/client/private.h"
 #include "lib/cpg/cpg_private.h"
+#include "test/support/libcheck.h"
 
 #define SENDER_NODE	9u
 #define SENDER_PID	90u

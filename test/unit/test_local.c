@@ -4,7 +4,6 @@
  * Tests how a node finds itself in the node list, with simulated machines and answers of the
  * resolver.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 #include "exec/address/local.h"
 #include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
+#include "test/support/libcheck.h"
 
 static struct config config;
 static struct resolve_answer answers[CONFIG_NODES_MAX], further[CONFIG_NODES_MAX];

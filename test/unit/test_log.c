@@ -3,7 +3,6 @@
  *
  * Tests the log: its queue, the text of its lines, and targets that block or cannot be opened.
  */
-#include <check.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
@@ -17,6 +16,7 @@
 #include "exec/log/log.h"
 #include "exec/log/log_format.h"
 #include "exec/log/log_queue.h"
+#include "test/support/libcheck.h"
 
 #define WRITERS		4u
 #define LINES_EACH	20000u

@@ -9,11 +9,11 @@
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
-#include <check.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "exec/net/net.h"
+#include "test/support/libcheck.h"
 #include "test/support/skip.h"
 
 #define SKIP_NO_GSO	"The kernel has no segmentation offload for UDP."

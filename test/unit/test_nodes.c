@@ -3,13 +3,13 @@
  *
  * Tests which changes of the node list a running daemon accepts, and what it keeps of the old list.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/address/start_internal.h"
+#include "test/support/libcheck.h"
 
 static struct config now, next;
 static struct start start;

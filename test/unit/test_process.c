@@ -4,7 +4,6 @@
  * Tests whether the daemon locks its memory, and with which priority it runs, for each kind of
  * system limit.  The test replaces the system calls for this.
  */
-#include <check.h>
 #include <errno.h>
 #include <sched.h>
 #include <stdarg.h>
@@ -15,6 +14,7 @@
 
 #include "exec/log/log.h"
 #include "exec/daemon/process.h"
+#include "test/support/libcheck.h"
 
 #define MIB	(UINT64_C(1024) * 1024)
 

@@ -4,7 +4,6 @@
  * Two daemons start at the same time, and their run directories are on a disk.  Each makes its
  * flight record in /dev/shm, and removes the files there that no daemon holds.
  */
-#include <check.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +13,7 @@
 #include <unistd.h>
 
 #include "exec/log/recorder.h"
+#include "test/support/libcheck.h"
 
 static char dirs[2][32] = { "/tmp/recorder.XXXXXX", "/tmp/recorder.XXXXXX" };
 static bool other_has_started;

@@ -3,7 +3,6 @@
  *
  * Tests whether all nodes apply a new configuration or none does, and how settings are compared.
  */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 #include "exec/engines/cfg/cfg_engine.h"
 #include "exec/engines/cfg/cfg_list.h"
 #include "exec/engines/cfg/cfg_round.h"
+#include "test/support/libcheck.h"
 #include "test/support/mock_host.h"
 
 #define NODES_MAX	6u

@@ -4,7 +4,6 @@
  * Tests the ring in shared memory: order and content across its end, impossible values from the
  * other side, and two threads that sleep and wake each other.
  */
-#include <check.h>
 #include <inttypes.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 
 #include <corosync/ipc/ring.h>
 #include "exec/base/prng.h"
+#include "test/support/libcheck.h"
 
 #define SIZE	4096u
 #define THREAD_RECORDS	200000u

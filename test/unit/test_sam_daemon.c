@@ -5,11 +5,11 @@
  * The test contains the functions of the client library that sam_daemon.c calls, and the time is a
  * number.
  */
-#include <check.h>
 #include <stdlib.h>
 
 #include "lib/sam/sam_private.h"
 #include "lib/sam/sam_supervisor.h"
+#include "test/support/libcheck.h"
 
 #define SECOND	UINT64_C(1000000000)
 #define DAY	(86400 * SECOND)

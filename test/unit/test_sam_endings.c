@@ -5,7 +5,6 @@
  * program leaves behind when it ends.  Each instance counts itself on a shared board.
  */
 #include <arpa/inet.h>
-#include <check.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -21,6 +20,8 @@
 #include <unistd.h>
 
 #include <corosync/sam.h>
+
+#include "test/support/libcheck.h"
 
 #define INTERVAL_MS	600
 #define TURN_MS		20

@@ -5,11 +5,12 @@
  */
 #include "savings_bus.h"
 
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "test/support/libcheck.h"
 
 static struct tx
 some_tx(const char *account, uint64_t order, uint64_t number, int64_t amount_cents)

@@ -5,13 +5,13 @@
  * the loopback interface.
  */
 #include <arpa/inet.h>
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/ring/shell_internal.h"
+#include "test/support/libcheck.h"
 
 #define SEC_NS	UINT64_C(1000000000)
 

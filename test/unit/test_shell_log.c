@@ -5,12 +5,12 @@
  * the time.
  */
 #include <arpa/inet.h>
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/ring/shell_internal.h"
+#include "test/support/libcheck.h"
 
 #define SEC_NS	UINT64_C(1000000000)
 

@@ -6,7 +6,6 @@
  * runs.
  */
 #include <arpa/inet.h>
-#include <check.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 
 #include "exec/ring/shell_internal.h"
+#include "test/support/libcheck.h"
 
 #define SEC_NS	UINT64_C(1000000000)
 

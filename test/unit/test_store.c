@@ -4,7 +4,6 @@
  * Tests the store of keys and values.  Random calls are compared with a simple, slow table.
  * Further tests check rules that random calls rarely reach.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 
 #include "exec/base/prng.h"
 #include "exec/store/store.h"
+#include "test/support/libcheck.h"
 
 #define SEEDS		300
 #define STEPS		600

@@ -4,12 +4,12 @@
  * Tests the synchronisation barrier: first one node alone, then three nodes that deliver messages
  * in one order while the ring changes at random moments.
  */
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "exec/base/prng.h"
 #include "exec/services/sync.h"
+#include "test/support/libcheck.h"
 
 #define ENGINES		3u
 #define NODES		3u

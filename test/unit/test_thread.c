@@ -3,7 +3,6 @@
  *
  * Tests the locks of helper threads, also on a system that refuses priority inheritance.
  */
-#include <check.h>
 #include <endian.h>
 #include <errno.h>
 #include <linux/filter.h>
@@ -16,6 +15,7 @@
 #include <unistd.h>
 
 #include "exec/os/thread.h"
+#include "test/support/libcheck.h"
 
 #define OPERATION_AT	(offsetof(struct seccomp_data, args[1]) + 4 * (BYTE_ORDER == BIG_ENDIAN))
 

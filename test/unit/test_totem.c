@@ -4,11 +4,11 @@
  * Tests the parts of the ring core: frame formats, frame store and queue.  Further tests run two
  * nodes in simulated time.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdlib.h>
 
 #include "exec/totem/internal.h"
+#include "test/support/libcheck.h"
 
 static uint8_t frame[TOTEM_FRAME_BYTES_MAX];
 

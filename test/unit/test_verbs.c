@@ -4,12 +4,12 @@
  * Tests how the module for InfiniBand sends when the queue of the device is full, and which
  * routes it asks for.  The device is a few functions.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "exec/net/verbs/port.h"
+#include "test/support/libcheck.h"
 
 #define FRAMES		(2 * SEND_SLOTS)
 #define SLOT_BYTES	128u

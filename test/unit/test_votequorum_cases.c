@@ -5,11 +5,11 @@
  * step any nodes form a ring, any of them leave in good order, and the change that the rest
  * proposes is cut off at any point.  After each step every possible ring is judged.
  */
-#include <check.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "exec/engines/votequorum/votequorum_rules.h"
+#include "test/support/libcheck.h"
 
 #define NODES_MAX	5u
 /* Sets of nodes are bits.  This visits all subsets that are not empty. */

@@ -4,7 +4,6 @@
  * The votequorum engine in a small cluster of corosync-vqsim: devices, leaves, restarts and
  * reloads, where the rules alone do not decide the result.
  */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 #include <corosync/ipc/votequorum_wire.h>
 
 #include "exec/vqsim/cluster.h"
+#include "test/support/libcheck.h"
 
 #define NODES_MAX	4u
 #define KEYS_MAX	(2u * NODES_MAX + 4u)

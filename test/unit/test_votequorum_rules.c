@@ -5,7 +5,6 @@
  * in which random nodes move, restart and miss messages.  It must never have two partitions with
  * quorum.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 
 #include "exec/base/prng.h"
 #include "exec/engines/votequorum/votequorum_rules.h"
+#include "test/support/libcheck.h"
 
 /* One node's view: its file, and the ring that it is in. */
 struct view {

@@ -4,7 +4,6 @@
  * Tests the queues of blocking jobs, and the ring's writes to the state directory that use them.
  * Each case has a process of its own.
  */
-#include <check.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +15,7 @@
 #include "exec/ring/promises.h"
 #include "exec/ring/shell_internal.h"
 #include "exec/ring/state.h"
+#include "test/support/libcheck.h"
 
 #define WAIT_MS		20000
 
