@@ -31,7 +31,7 @@ waiting_logs := $(filter-out $(placed_logs),$(call logs_of,test/cluster/% test/a
 
 $(call lanes,Makefile,$(heavy_logs) $(wide_logs))
 $(call lanes,Makefile,$(release_logs))
-$(call lanes,Makefile,$(computing_logs))
+$(call lanes,Makefile Makefile,$(computing_logs))
 $(call lanes,$(foreach lane,1 2 3 4,$(after_heavy)),$(waiting_logs))
 $(call lanes,Makefile,$(daemon_logs))
 $(call lanes,Makefile Makefile,$(filter-out $(placed_logs) $(waiting_logs),$(TEST_LOGS)))
