@@ -7,7 +7,7 @@
 # that runs there reaches this machine or its network.
 tree_cache=${CLUSTER_TREES:-/var/cache/cluster-executive}
 tree_packages="corosync pacemaker pacemaker-cli-utils corosync-qdevice systemd-sysv dbus iproute2
-	logrotate procps"
+	logrotate openssh-client procps"
 
 . "$(dirname "${BASH_SOURCE[0]}")/../support/check.sh"
 
