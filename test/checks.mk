@@ -91,6 +91,3 @@ analyze:
 
 -include $(srcdir)/test/order.mk
 EXTRA_DIST += test/order.mk
-# The cluster tests end in ".test", and all others give way to them.
-LOG_COMPILER = nice
-SH_LOG_COMPILER = nice
