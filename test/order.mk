@@ -28,7 +28,6 @@ daemon_logs := $(filter-out $(install_logs),$(call logs_of,test/daemon/% test/be
 computing_logs := $(call logs_of,scripts/lint test/sim/% test/fuzz/fuzz_totem test/model/% \
 	test/unit/test_votequorum_cases)
 $(computing_logs): private LOG_COMPILER = nice
-$(computing_logs): private SH_LOG_COMPILER = nice
 
 placed_logs := $(foreach kind,heavy wide release install calm daemon computing,$($(kind)_logs))
 waiting_logs := $(filter-out $(placed_logs),$(call logs_of,test/cluster/% test/answers/%))
