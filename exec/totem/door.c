@@ -9,12 +9,12 @@
 #define NOTICE_RATE_NS	SEC_NS
 
 /* Tells the sender of the current datagram why we cannot talk to each other.  Returns false when it
- * was told so a short time ago. */
+ * was told so a short time ago.  With one limit for all, the same sender could get every notice. */
 static bool
-notice_reply(struct totem *t, enum totem_notice reason, uint64_t value)
+notice_reply(struct totem *t, uint32_t node_id, enum totem_notice reason, uint64_t value)
 {
 	uint64_t *sent_ns = &t->notice_sent_ns[reason == TOTEM_NOTICE_UNLISTED ? 3
-	    : (size_t) reason % 3];
+	    : (size_t) reason % 3][node_id % TOTEM_NODES_MAX];
 	struct control control;
 
 	if (*sent_ns != 0 && t->now_ns - *sent_ns < NOTICE_RATE_NS)
@@ -32,7 +32,7 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 	uint32_t slot = peer_slot(t, node_id);
 	struct control control;
 
-	if (slot == NO_SLOT || !notice_reply(t, TOTEM_NOTICE_DUPLICATE_ID,
+	if (slot == NO_SLOT || !notice_reply(t, node_id, TOTEM_NOTICE_DUPLICATE_ID,
 	    t->peer[slot].incarnation) || slot == SELF)
 		return;
 	control = send_notice_begin(t, TOTEM_NOTICE_DUPLICATE_ID, t->peer[slot].incarnation);
@@ -98,7 +98,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 
 	if (drop == TOTEM_DROP_VERSION) {
 		totem_notify(t, TOTEM_NOTICE_VERSION, 0, header->version);
-		(void) notice_reply(t, TOTEM_NOTICE_VERSION, WIRE_VERSION);
+		(void) notice_reply(t, 0, TOTEM_NOTICE_VERSION, WIRE_VERSION);
 	}
 	if (drop != TOTEM_ACCEPTED)
 		return drop;
@@ -110,7 +110,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		return TOTEM_DROP_STATE;
 	if (identity == IDENTITY_FOREIGN) {
 		totem_notify(t, TOTEM_NOTICE_CLUSTER, header->sender, header->cluster);
-		(void) notice_reply(t, TOTEM_NOTICE_CLUSTER, 0);
+		(void) notice_reply(t, header->sender, TOTEM_NOTICE_CLUSTER, 0);
 		return TOTEM_DROP_CLUSTER;
 	}
 	drop = peer_admit(t, header, ret_slot);
@@ -118,7 +118,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		notice_duplicate(t, header->sender);
 	if (drop == TOTEM_DROP_UNKNOWN_NODE && !t->config.learn_peers
 	    && (header->type == WIRE_JOIN || header->type == WIRE_BEACON))
-		(void) notice_reply(t, TOTEM_NOTICE_UNLISTED, 0);
+		(void) notice_reply(t, header->sender, TOTEM_NOTICE_UNLISTED, 0);
 	return drop;
 }
 

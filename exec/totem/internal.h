@@ -283,7 +283,7 @@ struct totem {
 	bool app_open;
 	bool checksums;
 	uint32_t cluster;		/* hash of the name with which we send */
-	uint64_t notice_sent_ns[4];
+	uint64_t notice_sent_ns[4][TOTEM_NODES_MAX];
 
 	/* TOTEM_NODES_MAX slots.  SELF is the first.  Others move only in peer_forget(). */
 	struct peer *peer;
