@@ -18,18 +18,20 @@ after_heavy := $(lastword Makefile $(heavy_logs))
 wide_logs := $(call cluster_logs_of,rename addresses majority)
 # These share the builds of the releases, and majority.test uses their libraries.
 release_logs := $(call cluster_logs_of,upgrade_% chaos)
-# `make install` links libraries again in the build tree, where other tests use them.
-install_logs := $(call logs_of,%/test_install.sh %/test_savings_readme.sh test/cluster/engine)
+# `make install` links libraries again in the build tree, where other tests use them.  The count of
+# system calls depends on the size of batches, and so on free processors.
+last_logs := $(call logs_of,%/test_install.sh %/test_savings_readme.sh test/cluster/engine \
+	test/bench/check)
 # The real-time daemons of other tests would delay one side of the twin test, and would make the
 # daemons of the virtual machine change to UDP.
 calm_logs := $(call logs_of,test/cluster/twin test/rdma/rdma)
-daemon_logs := $(filter-out $(install_logs),$(call logs_of,test/daemon/% test/bench/%))
+daemon_logs := $(filter-out $(last_logs),$(call logs_of,test/daemon/%))
 # These read no clock, so they give way to all others.
 computing_logs := $(call logs_of,scripts/lint test/sim/% test/fuzz/fuzz_totem test/model/% \
 	test/unit/test_votequorum_cases)
 $(computing_logs): private LOG_COMPILER = nice
 
-placed_logs := $(foreach kind,heavy wide release install calm daemon computing,$($(kind)_logs))
+placed_logs := $(foreach kind,heavy wide release last calm daemon computing,$($(kind)_logs))
 waiting_logs := $(filter-out $(placed_logs),$(call logs_of,test/cluster/% test/answers/%))
 
 $(call lanes,Makefile,$(heavy_logs) $(wide_logs))
@@ -38,10 +40,10 @@ $(call lanes,Makefile Makefile,$(computing_logs))
 $(call lanes,$(foreach lane,1 2 3 4,$(after_heavy)),$(waiting_logs))
 $(call lanes,Makefile,$(daemon_logs))
 $(call lanes,Makefile Makefile,$(filter-out $(placed_logs) $(waiting_logs),$(TEST_LOGS)))
-$(call lanes,Makefile,$(calm_logs) $(install_logs))
+$(call lanes,Makefile,$(calm_logs) $(last_logs))
 test/cluster/majority.log: | $(call cluster_logs_of,upgrade_%)
 $(calm_logs): | $(heavy_logs) $(wide_logs) $(release_logs) $(waiting_logs) $(daemon_logs)
-$(install_logs): | $(filter-out $(install_logs),$(TEST_LOGS))
+$(last_logs): | $(filter-out $(last_logs),$(TEST_LOGS))
 
 # The time limits of libcheck only end tests that hang.
 export CK_DEFAULT_TIMEOUT ?= 30
