@@ -88,7 +88,7 @@ time_pass(unsigned int ms, bool with_jobs)
 	}
 }
 
-/* The replicas outside this set are cut off.  `whole`: the ring has all nodes. */
+/* The replicas outside this set are cut off.  `whole`: the ring has all nodes.  Then 50 ms pass. */
 static void
 meet(const char *group, bool whole)
 {
@@ -226,6 +226,21 @@ late_dispatch(void)
 	check(nodes[0].acknowledged == 1, "a committed command is acknowledged after its timeout");
 }
 
+/* Commands do not wait for the lease of the dead leader, also those that were on their way. */
+static void
+dead_leader(void)
+{
+	scene_begin("a dead leader", "");
+	check(acknowledges(0) && nodes[0].core.status.leader_until_ns > now_ns, "it has led");
+	nodes[0].group = NULL;
+	(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+	messages_send(&nodes[1]);
+	(void) core_submit(&nodes[2].core, "y", 1, NEVER, NULL);
+	meet("12", true);
+	check(nodes[1].acknowledged == 1 && nodes[2].acknowledged == 1,
+	    "the others go on within 50 ms");
+}
+
 int
 main(void)
 {
@@ -236,6 +251,7 @@ main(void)
 	handed_promises();
 	interrupted_fetch();
 	late_dispatch();
+	dead_leader();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);

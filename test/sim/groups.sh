@@ -26,6 +26,7 @@ for seed in 2320 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
 	SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 --quiet
 done
 "$vc" --check-mutants
+"$vc" --times
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new
 # memory.

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <malloc.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "test/sim/campaign.h"
 #include "test/sim/cpg/cpg.h"
@@ -44,5 +45,7 @@ main(int argc, char **argv)
 	 * pages only when they are touched, but a reused block would be cleared as a whole. */
 	(void) mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
 	engines_open(paths);
+	if (argc == 2 && strcmp(argv[1], "--times") == 0)
+		return times_main();
 	return command_main(argc, argv, &subject);
 }

@@ -8,7 +8,8 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_quickstart.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
-	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py
+	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py \
+	test/unit/test_setup_time.py
 unit_scripts += test/unit/test_explain.py
 EXTRA_DIST += test/unit/explain
 TESTS += $(unit_scripts)
@@ -20,6 +21,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_config_links test/unit/test_checksum test/unit/test_thread \
 	test/unit/test_config_values test/unit/test_core test/unit/test_cpg test/unit/test_cpg_pid \
 	test/unit/test_fplay test/unit/test_key_file test/unit/test_last_words \
+	test/unit/test_address_times \
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
 	test/unit/test_nodes test/unit/test_process test/unit/test_reload test/unit/test_ring \
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
@@ -81,6 +83,9 @@ test_unit_test_key_file_LDADD = $(CHECK_LIBS)
 test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c
 test_unit_test_last_words_CFLAGS = $(AM_CFLAGS) -UCS_PROGRAMDIR -DCS_PROGRAMDIR='"."'
 test_unit_test_last_words_LDADD = libbase.la $(CHECK_LIBS)
+test_unit_test_address_times_SOURCES = test/unit/test_address_times.c \
+	exec/address/start_names.c exec/address/start_nodes.c
+test_unit_test_address_times_LDADD = libnet.la $(core_test_libs) $(QB_LIBS)
 test_unit_test_local_LDADD = $(core_test_libs)
 test_unit_test_log_SOURCES = test/unit/test_log.c exec/log/log.c exec/log/log_target.c
 test_unit_test_log_CFLAGS = $(AM_CFLAGS)

@@ -446,6 +446,8 @@ struct cpg_sim {
 	bool quorum_is_void;		/* and an exception to its promise has happened */
 	uint32_t quorum_births;		/* files by which nodes without memory had quorum */
 	struct files files;
+	/* Writes the settings of quorum; NULL: the seed chooses them. */
+	void (*configure)(const struct file *file, struct kv *store);
 	struct witness witness;
 	struct day *day;		/* NULL: the run is no everyday history */
 	bool bank, parts;		/* the run has a bank; it has messages in parts */
@@ -546,6 +548,9 @@ extern const size_t cpg_mutant_count;
 
 void cpg_mutation_init(struct sim *sim, const struct cpg_mutant *mutant);
 void cpg_mutation_done(struct sim *sim);
+
+/* times.c */
+int times_main(void);
 
 /* run.c */
 uint32_t cpg_run(struct sim *sim);

@@ -19,9 +19,11 @@ host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 {
 	struct cpg_node *node = cpg_now_acting;
 	struct node_disk *disk = &node->disk;
+	const bool slow = !node->sim->options.calm
+	    && trace_mix(78, node->sim->options.seed) % 3 == 0;
 	/* This takes no random number of the run, so the rest of the run is the same without it. */
 	uint64_t span_ns = 1 + trace_mix(node->sim->now_ns, node->host->node_id)
-	    % (trace_mix(78, node->sim->options.seed) % 3 == 0 ? SLOW_NS_MAX : WRITE_NS_MAX);
+	    % (slow ? SLOW_NS_MAX : WRITE_NS_MAX);
 
 	(void) name;
 	if (disk->due_ns != 0)

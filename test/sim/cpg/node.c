@@ -248,7 +248,7 @@ node_crowd(struct sim *sim, const struct cpg_node *node)
 
 	if (trace_mix(node->tag.ring, node->host->node_id) % CROWD_PERIOD != 0
 	    || sim->window_frames_max != 0 || sim->network.delay_ns >= MS_NS
-	    || sim->network.bytes_per_us < 500 || day_of(sim) != NULL)
+	    || sim->network.bytes_per_us < 500 || day_of(sim) != NULL || sim->options.calm)
 		return;
 	buf_put_u16(&out, CROWD_SERVICE);
 	buf_put_u16(&out, 0);

@@ -204,6 +204,10 @@ quorum_configure(struct cpg_node *node, struct kv *store)
 	if (!cpg_of(sim)->quorum)
 		return;
 	(void) kv_set_text(store, "quorum.provider", "corosync_votequorum");
+	if (cpg_of(sim)->configure != NULL) {
+		cpg_of(sim)->configure(file, store);
+		return;
+	}
 	nodes_configure(sim, file, store);
 	if (has_two_node(sim))
 		(void) kv_set_u8(store, "quorum.two_node", 1);

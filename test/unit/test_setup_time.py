@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Three machines become a cluster in 15 s of virtual time.  Run it in the build tree.
+
+The daemons take the 10 s that `vc --times` allows them, and each request takes 50 ms.
+"""
+import os
+import sys
+import unittest
+from pathlib import Path
+from time import sleep as real_sleep
+from unittest.mock import patch
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
+from corosync_setup import Places, commands  # noqa: E402
+from corosync_setup.agent import Agent  # noqa: E402
+from corosync_setup.run import Run  # noqa: E402
+
+PLACES = Places(os.getcwd(), "/nonexistent")
+now = 0.0
+
+
+def sleep(seconds):
+    global now
+    now += seconds
+
+
+class Machine:
+    text = text_before = None
+    mode, active, enabled, pacemaker = 0o644, True, False, False
+    quorate_at = float("inf")
+
+    def __init__(self, name, user, places):
+        self.name = name
+
+    def send(self, request, *arguments):
+        self.answer_at = now + 0.05
+        self.result = None
+        if request == "parse":
+            # The wait for a real process must not move the virtual clock.
+            with patch("time.sleep", real_sleep):
+                self.result = Agent(PLACES, []).parse(*arguments)
+        elif request in ("resolve", "is_own"):
+            self.result = arguments
+        elif request == "exchange":
+            self.result = arguments[1]
+        elif request == "status":
+            self.result = [1, 2, 3], now >= self.quorate_at
+        elif (request, *arguments) == ("service", "start"):
+            self.quorate_at = now + 10
+
+    def answer(self):
+        sleep(max(0, self.answer_at - now))
+        return self.result
+
+    def call(self, *words):
+        self.send(*words)
+        return self.answer()
+
+
+class Times(unittest.TestCase):
+    @patch("time.sleep", sleep)
+    @patch("time.monotonic", lambda: now)
+    @patch.object(commands, "Host", Machine)
+    def test_init(self):
+        hosts = [(f"n{i}", [f"192.0.2.{i}"]) for i in (1, 2, 3)]    # Nothing is sent to them.
+        commands.init(commands.Options(PLACES, hosts, [], "shop", None, False, False), Run(False))
+        print(f"The command took {now:.2f} s.")
+        self.assertTrue(10 <= now <= 15)
+
+
+unittest.main()
