@@ -107,6 +107,8 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 	case TOTEM_TRACE_PATHS:
 		paths_record(trace);
 		break;
+	case TOTEM_TRACE_TERM:
+	case TOTEM_TRACE_RETURN:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}

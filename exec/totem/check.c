@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Asserts the invariants of internal.h after every input, in release builds too.  They concern only
+ * Asserts the invariants of state.h after every input, in release builds too.  They concern only
  * this node's state.  What a peer sends is checked when it arrives.
  */
 #include "exec/totem/internal.h"
@@ -11,7 +11,7 @@ check_store(const struct store *store)
 {
 	cs_assert(seq_le(store->base, store->aru));			/* I1 */
 	cs_assert(seq_le(store->aru, store->high));
-	cs_assert(store->high - store->base <= store->window);
+	cs_assert(store->high - store->base <= store->limit);
 }
 
 static void
@@ -52,6 +52,11 @@ totem_check(const struct totem *t)
 	    || current->store.base == current->store.aru);
 	cs_assert(t->recovery.phase == INSTALL_NONE			/* I5 */
 	    || t->state == TOTEM_OPERATIONAL);
+	cs_assert(seq_le(current->safe, current->line));
+	cs_assert(seq_le(current->line, current->store.aru));
+	cs_assert(t->state != TOTEM_OPERATIONAL || t->bypass.vote.promised == 0	/* B2 */
+	    || !(t->token_pending || t->order.holding));
+	cs_assert(!t->bypass.consents || t->bypass.own.care != CARE_OFF);	/* B10 */
 	cs_assert(totem_is_running(t) || !t->token_pending);
 	cs_assert(t->state != TOTEM_GATHER || t->timer[TIMER_JOIN] != UINT64_MAX);
 	cs_assert(!nodebits_has(&installed->obliged, SELF)

@@ -62,6 +62,9 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 			ring->to[ring->to_count++] = m->node_id;
 	}
 	ring->level = peers_level(t, &ring->set);
+	ring->has_terms = ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count >= 3;
+	ring->term = 0;
+	ring->out = WIRE_NOBODY;
 	cs_assert(nodebits_has(&ring->set, SELF));
 }
 
@@ -72,8 +75,8 @@ ack_fill(struct totem *t, struct wire_ack *ack)
 
 	memset(ack, 0, sizeof *ack);
 	ack->ring = totem_forming(t)->id;
-	ack->old = old->id;
-	ack->aru = old->store.aru;
+	ack->old = circuit_id(old);
+	ack->aru = old->has_terms ? old->line : old->store.aru;
 	ack->high = old->store.high;
 	ack->safe = old->safe;
 	ack->frame_bytes = size_offer(t, totem_forming(t));
@@ -203,6 +206,8 @@ commit_begin(struct totem *t)
 	commit_reserve_ahead(t);
 	if (!commit_ready(t))
 		return;		/* totem_reserved() continues when the number is stored */
+	if (!report_term_is_common(t, &t->gather.proposal))
+		return;
 	if (peers_assemblies(t, &t->gather.proposal) < 0)
 		return;		/* there is no memory; the next JOIN tries again */
 	memset(ask, 0, sizeof *ask);
@@ -402,7 +407,8 @@ on_ask(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 		return;
 	}
 	commit_number_heard(t, ask->ring.seq);
-	if (ask->ring.seq > t->ring_seq_reserved || peers_assemblies(t, &set) < 0)
+	if (ask->ring.seq > t->ring_seq_reserved || peers_assemblies(t, &set) < 0
+	    || !report_term_is_common(t, &set))
 		return;		/* the ASK is repeated in some milliseconds */
 	ring_fill(t, ask);
 	t->commit.asked = true;
@@ -446,7 +452,7 @@ info_fits(struct totem *t, const struct wire_commit *info)
 		return false;
 	for (size_t i = 0; i < ring->member_count; i++)
 		if (info->member[i].node_id != ring->member[i].node_id
-		    || info->member[i].high - info->member[i].aru > TOTEM_STORE_FRAMES_MAX)
+		    || info->member[i].high - info->member[i].aru > TOTEM_BACKLOG_FRAMES)
 			return false;
 	return true;
 }

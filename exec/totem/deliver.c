@@ -80,13 +80,13 @@ incarnation_of(const struct ring *ring, uint32_t node_id)
 static uint32_t
 last_readable(const struct ring *ring, enum mode mode)
 {
-	return mode == MODE_OLD_TRANSITIONAL ? ring->store.high : ring->store.aru;
+	return mode == MODE_OLD_TRANSITIONAL ? ring->store.high : ring->line;
 }
 
 static bool
 behind_gap(struct totem *t, struct ring *ring, enum mode mode, uint32_t slot)
 {
-	return mode == MODE_OLD_TRANSITIONAL && t->recovery.gap
+	return mode == MODE_OLD_TRANSITIONAL && seq_lt(ring->line, ring->read_seq)
 	    && !nodebits_has(&t->recovery.transitional, slot)
 	    && !nodebits_has(&ring->obliged, slot);
 }
@@ -126,7 +126,7 @@ run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_
 
 		if (count == count_max)
 			return RUN_BROKEN;
-		if (seq++ == ring->store.aru)
+		if (seq++ == ring->line)
 			return RUN_OPEN;
 		bytes = store_get(&ring->store, seq, &frame);
 		offset = 0;
@@ -178,8 +178,6 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 		enum run run = RUN_BROKEN;
 		uint32_t slot;
 
-		if (bytes == NULL)
-			t->recovery.gap = true;
 		if (bytes == NULL || !wire_chunk_next(bytes + WIRE_DATA_BYTES,
 		    frame.len - WIRE_DATA_BYTES, &offset, &chunk)) {
 			ring->read_seq++;
@@ -229,7 +227,7 @@ totem_safe_ahead(struct totem *t, uint32_t origin,
 
 	if (t->recovery.phase != INSTALL_OLD_TRANSITIONAL || slot == NO_SLOT)
 		return;
-	last = nodebits_has(&whole, slot) ? old->store.high : old->store.aru;
+	last = nodebits_has(&whole, slot) ? old->store.high : old->line;
 	for (uint32_t seq = old->read_seq; seq_le(seq, last); seq++, offset = 0) {
 		struct store_frame frame;
 		struct wire_chunk chunk;

@@ -178,9 +178,12 @@ suspect_watch(struct totem *t, uint32_t slot)
 static uint64_t
 closed_due_ns(const struct totem *t, const struct peer *peer)
 {
+	const uint64_t token_ns = circuit_lacks(&t->ring[t->installed], (uint32_t) (peer - t->peer))
+	    ? t->bypass.term_ns : t->stats.token_last_ns;
+
 	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
 		return NEVER;
-	return ns_later(ns_later(peer->heard_ns, peer->confirmed_ns), t->stats.token_last_ns)
+	return ns_later(ns_later(peer->heard_ns, peer->confirmed_ns), token_ns)
 	    + overdue_ns(t) + t->timing.probe_ns + peer->paths.distance.round_trip_ns;
 }
 
@@ -191,7 +194,10 @@ member_watch(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
-	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (lease_is_new(t, slot) ? 4 : 1);
+	/* Without the token, a member that loses most packets needs more probes. */
+	const bool is_lossy = totem_installed(t)->out != WIRE_NOBODY
+	    && peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8;
+	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (is_lossy || lease_is_new(t, slot) ? 4 : 1);
 
 	if (closed_due_ns(t, peer) <= t->now_ns) {
 		detector_condemn(t, slot, TOTEM_CAUSE_PORT_CLOSED);
@@ -264,7 +270,7 @@ detector_watch(struct totem *t)
 	totem_timer_set(t, TIMER_WATCH, next_ns);
 }
 
-/* The token has come.  All members have had it since we passed it on at `passed_ns`, and they will
+/* The token has come.  The whole circuit has had it since we passed it on at `passed_ns`, and will
  * take its return for our confirmation. */
 void
 detector_on_token(struct totem *t, uint64_t passed_ns)
@@ -275,7 +281,7 @@ detector_on_token(struct totem *t, uint64_t passed_ns)
 		return;
 	t->order.renewed_ns = t->now_ns;
 	for (size_t i = 0; i < ring->member_count; i++) {
-		if (ring->slot[i] == SELF)
+		if (ring->slot[i] == SELF || i == ring->out)
 			continue;
 		detector_confirm(t, ring->slot[i], passed_ns);
 		lease_on_token(t, ring->slot[i], passed_ns);

@@ -122,23 +122,37 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 	return drop;
 }
 
+/* A token is valid only from our predecessor; another one is a copy that was meant for another
+ * node. */
+static bool
+takes_its_way(const struct ring *ring, uint32_t slot, const struct wire_token *token)
+{
+	const size_t count = ring->member_count;
+
+	if (((token->flags & WIRE_TOKEN_TERMS) != 0) != ring->has_terms)
+		return false;
+	if ((token->flags & WIRE_TOKEN_BYPASS) == 0)
+		return slot == ring->slot[(ring->my_index + count - 1) % count];
+	return ring->out != WIRE_NOBODY && ring->out != ring->my_index
+	    && slot == ring->slot[circuit_before(ring, ring->my_index)];
+}
+
 static enum totem_drop
 on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 {
 	struct ring *ring = totem_current(t);
+	const struct totem_ring_id id = circuit_id(ring);
 	struct wire_token token;
 	uint32_t keeper;
 
 	if (!wire_token_get(body, len, &token))
 		return TOTEM_DROP_MALFORMED;
-	if (!totem_is_running(t))
+	if (!totem_is_running(t) || (t->state == TOTEM_OPERATIONAL && t->bypass.vote.promised != 0))
 		return TOTEM_DROP_STATE;
-	if (!wire_ring_id_equal(&token.ring, &ring->id))
+	if (!wire_ring_id_equal(&token.ring, &id))
 		return TOTEM_DROP_STALE_RING;
-	/* A token is valid only from our predecessor; another one is a copy that was meant for
-	 * another node.  A new token cannot lower what an earlier one said. */
-	if (slot != ring->slot[(ring->my_index + ring->member_count - 1) % ring->member_count])
-		return TOTEM_DROP_MALFORMED;
+	if (!takes_its_way(ring, slot, &token))
+		return ring->term > 0 ? TOTEM_DROP_STALE : TOTEM_DROP_MALFORMED;
 	if (token.quiet > ring->member_count || token.brake > ring->member_count)
 		return TOTEM_DROP_MALFORMED;
 	keeper = peer_slot(t, token.keeper);
@@ -146,6 +160,7 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 		return TOTEM_DROP_MALFORMED;
 	if (retransmit_take_copy(t, &token))
 		return TOTEM_DROP_STALE;
+	/* A new token cannot lower what an earlier one said. */
 	if (seq_lt(token.seq, t->order.seq_last))
 		return TOTEM_DROP_MALFORMED;
 	order_on_token(t, &token);
@@ -164,9 +179,16 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	if (header->type != WIRE_DATA
 	    && path_is_copy(&t->routing, &t->peer[slot].paths, header->counter))
 		return TOTEM_ACCEPTED;
+	if (header->type == WIRE_PROBE || header->type == WIRE_PROBE_ACK
+	    || header->type == WIRE_JOIN)
+		report_term_tell(t, slot);
 	switch ((enum wire_type) header->type) {
+	case WIRE_REPORT:
+		return term_on_report(t, slot, body, len);
+	case WIRE_BUNDLE:
+		return fetch_on_bundle(t, body, len);
 	case WIRE_DATA:
-		return order_on_data(t, frame, frame_len, (header->flags & WIRE_FLAG_FORWARD) != 0);
+		return order_on_data(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_TOKEN:
 		return on_token(t, slot, body, len);
 	case WIRE_JOIN:

@@ -114,7 +114,7 @@ merge_consider(struct totem *t, uint32_t slot)
 	if (!nodebits_has(&row->hears, SELF) || !nodebits_has(&row->mutual, SELF))
 		merge_beacon_to(t, slot);	/* tells the node that we hear it */
 	if (row->state == TOTEM_COMMIT || row->state == TOTEM_RECOVERY
-	    || row->state == TOTEM_IDLE || !commit_ready(t))
+	    || row->state == TOTEM_IDLE || !commit_ready(t) || circuit_is_waiting(t))
 		return;
 	if (row->state == TOTEM_OPERATIONAL) {
 		if (row->ring_unknown)

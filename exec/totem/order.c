@@ -29,31 +29,56 @@ order_reset(struct totem *t, struct ring *ring, uint32_t first)
 	store_reset(&ring->store, first);
 	ring->read_seq = first + 1;
 	ring->read_offset = 0;
-	ring->safe = first;
+	ring->safe = ring->line = first;
+	if (ring->has_terms)
+		ring->store.limit = TOTEM_BACKLOG_FRAMES;
 	memset(&t->order, 0, sizeof t->order);
 	t->order.brake = brake;
 	t->order.promised = first;
-	t->order.seq_last = t->order.aru_last = first;
+	t->order.seq_last = t->order.aru_last = t->order.held = first;
 	window_reset(t);
 	t->forward.count = 0;
 	t->token_pending = false;
 	t->stats.rotation_ns = 0;
 }
 
-enum totem_drop
-order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward)
+void
+order_stop(struct totem *t)
 {
+	t->token_pending = t->order.holding = t->order.hold_flag = false;
+	t->forward.count = 0;
+	totem_timer_stop(t, TIMER_TOKEN_RETRANSMIT);
+	totem_timer_stop(t, TIMER_HOLD_CANCEL);
+}
+
+void
+order_restart(struct totem *t, uint32_t cut)
+{
+	const uint32_t safe = totem_installed(t)->safe;
+
+	order_stop(t);
+	t->order = (struct order) { .promised = cut, .seq_last = cut, .aru_last = safe,
+	    .held = seq_max(t->order.held, safe), .brake = t->order.brake,
+	    .window = t->order.window };
+}
+
+enum totem_drop
+order_on_data(struct totem *t, const uint8_t *body, size_t body_len, bool forward)
+{
+	const size_t len = TOTEM_HEADER_BYTES + body_len;
 	struct wire_data data;
 	struct ring *ring = totem_current(t);
+	const struct totem_ring_id id = circuit_id(ring);
 	uint32_t slot;
 	uint8_t *to;
 
-	if (!wire_data_get(frame + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &data))
+	if (!wire_data_get(body, body_len, &data))
 		return TOTEM_DROP_MALFORMED;
 	/* This node has reported which frames of the old ring it has, and that must stay true. */
-	if (t->state == TOTEM_COMMIT)
+	if (t->state == TOTEM_COMMIT
+	    || (t->state != TOTEM_RECOVERY && t->bypass.vote.promised != 0))
 		return TOTEM_DROP_STATE;
-	if (wire_ring_id_none(&ring->id) || !wire_ring_id_equal(&data.ring, &ring->id))
+	if (wire_ring_id_none(&ring->id) || !wire_ring_id_equal(&data.ring, &id))
 		return TOTEM_DROP_STALE_RING;
 	slot = peer_slot(t, data.origin);
 	if (slot == NO_SLOT || !nodebits_has(&ring->set, slot) || len > t->pool.frame_bytes)
@@ -64,12 +89,13 @@ order_on_data(struct totem *t, const uint8_t *frame, size_t len, bool forward)
 		return TOTEM_DROP_DUPLICATE;
 	if (slot == SELF)
 		return TOTEM_DROP_MALFORMED;	/* own frames are stored before they are sent */
-	if (!store_fits(&ring->store, data.seq))
+	if (!store_fits(&ring->store, data.seq) || data.seq - ring->store.aru > ring->store.window)
 		return TOTEM_DROP_WINDOW;
 	to = store_add(&ring->store, data.seq, data.origin, len);
 	if (to == NULL)
 		return TOTEM_DROP_WINDOW;
-	memcpy(to, frame, len);
+	memcpy(to + TOTEM_HEADER_BYTES, body, body_len);
+	line_on_frame(t, ring, &data);
 	if (forward)
 		forward_note(t, ring, &data, len);
 	t->stats.data_rx++;
@@ -103,7 +129,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			uint8_t *bytes = store_get(&ring->store, seq, &frame);
 
 			if (bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX) {
-				send_seal(t, bytes, frame.len, WIRE_DATA, 0);
+				send_seal_again(t, ring, bytes, frame.len);
 				send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
 				sent++;
@@ -146,7 +172,8 @@ static void
 request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 {
 	uint8_t others = token->range_count, hops = 0;
-	uint32_t last = seq_min(t->order.promised, ring->store.base + ring->store.window);
+	uint32_t last = seq_min(t->order.promised, seq_min(ring->store.aru + ring->store.window,
+	    ring->store.base + ring->store.limit));
 
 	/* After several requests for the same frame let more members answer, because the one that
 	 * answers first may not reach this node. */
@@ -205,18 +232,24 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 void
 order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token)
 {
-	uint32_t mine = ring->store.aru;
+	const uint32_t mine = ring->line;
+	/* The owner may be the frame's origin, which only waits for an acknowledgement. */
+	const bool lacks = ring->has_terms && ring->store.aru == token->aru
+	    && t->order.asked_rounds > 0;
+	uint32_t held = mine;
 
 	if (seq_lt(mine, token->aru) || token->aru_owner == t->config.node_id
-	    || token->aru_owner == 0) {
+	    || token->aru_owner == 0 || lacks) {
 		token->aru = seq_min(mine, token->seq);
 		token->aru_owner = token->aru == token->seq ? 0 : t->config.node_id;
 	}
-	if (ring->member_count == 1)
-		ring->safe = mine;
-	else
-		ring->safe = seq_max(ring->safe, seq_min(mine,
-		    seq_min(token->aru, t->order.aru_last)));
+	if (ring->member_count > 1)
+		held = seq_min(mine, seq_min(token->aru, t->order.aru_last));
+	t->order.held = seq_max(t->order.held, held);
+	if ((token->flags & WIRE_TOKEN_BYPASS) != 0)		/* B7 */
+		held = seq_min(held, token->trail);
+	if (held - ring->safe <= mine - ring->safe)
+		ring->safe = held;
 	cs_assert(seq_le(ring->safe, mine));
 }
 
@@ -259,26 +292,39 @@ update_recovery(struct totem *t, struct ring *ring, struct wire_token *token, ui
 	return true;
 }
 
+static bool
+is_braked(const struct wire_token *token)
+{
+	return token->brake > 0 || token->quota == 0;
+}
+
 static void
-token_send(struct totem *t)
+token_send(struct totem *t, const struct ring *ring)
 {
 	struct order *order = &t->order;
 
+	if (ring->has_terms && t->state == TOTEM_OPERATIONAL) {
+		line_token_fill(t, &order->token);
+		turn_token_fill(t, &order->token);
+	}
 	order->aru_last = order->token.aru;	/* only a token that was sent proves anything */
 	order->token.token_seq++;
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0
 	    && order->token.keeper != t->config.node_id;
 	retransmit_begin(t, &order->token);
+	circuit_expect(t, order->hold_flag ? t->timing.heartbeat_ns
+	    : is_braked(&order->token) ? rest_braked_ns(t, ring) : 0);
 	t->stats.token_tx++;
 }
 
-/* The representative delays the token while a member asks to slow down. */
+/* The first member of the circuit delays the token while all must slow down. */
 static bool
 must_brake(const struct totem *t, const struct ring *ring, bool fresh, bool install)
 {
-	return t->order.token.brake > 0 && (fresh || ring->member_count == 1)
-	    && ring->my_index == 0 && !install && t->state == TOTEM_OPERATIONAL;
+	return is_braked(&t->order.token) && (fresh || ring->member_count == 1)
+	    && ring->my_index == (size_t) (ring->out == 0) && !install
+	    && t->state == TOTEM_OPERATIONAL;
 }
 
 /* Handle the token.  `fresh`: it has just come; otherwise it has rested here. */
@@ -312,7 +358,7 @@ order_visit(struct totem *t, bool fresh)
 	if (ring->member_count == 1 || rest || order->braked)
 		rest_begin(t, ring);
 	else
-		token_send(t);
+		token_send(t, ring);
 	/* The next token follows these frames on their link. */
 	if (fresh && t->routing.links.mode == TOTEM_ROUND_ROBIN)
 		routing_choose(t);
@@ -360,7 +406,7 @@ flow_note(struct totem *t)
 {
 	struct order *order = &t->order;
 
-	if (order->flow_ns == 0) {
+	if (order->flow_ns == 0 && (order->token.flags & WIRE_TOKEN_BYPASS) == 0) {
 		order->flow_ns = order->passed_ns;
 		order->flow_seq = order->token.seq;
 	}
@@ -377,6 +423,7 @@ order_settle(struct totem *t)
 	struct order *order = &t->order;
 
 	forward_flush(t);
+	line_ack_send(t);
 	if (!t->token_pending)
 		return;
 	t->token_pending = false;
@@ -391,9 +438,13 @@ order_settle(struct totem *t)
 	totem_timer_stop(t, TIMER_HOLD_CANCEL);
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + (t->state == TOTEM_RECOVERY
 	    ? recovery_token_wait_ns(t) : detector_token_wait_ns(t)));
+	if (t->state == TOTEM_OPERATIONAL && totem_installed(t)->has_terms)
+		turn_token_take(t, &order->token);
 	if (t->state == TOTEM_OPERATIONAL)
 		flow_note(t);
 	detector_on_token(t, order->passed_ns);
+	if (t->state == TOTEM_OPERATIONAL && t->bypass.gathers && !circuit_is_waiting(t))
+		gather_begin(t, TOTEM_CAUSE_COMMAND, t->config.node_id);
 	if (totem_is_running(t))
 		order_visit(t, true);
 	/* Now probes do not delay the token.  A round that is due soon spares a wake-up. */
@@ -411,7 +462,9 @@ order_first_token(struct totem *t)
 	cs_assert(t->state == TOTEM_RECOVERY);
 	memset(token, 0, sizeof *token);
 	token->ring = ring->id;
-	token->seq = token->aru = ring->store.base;
+	token->seq = token->aru = token->received = ring->store.base;
+	token->flags = ring->has_terms ? WIRE_TOKEN_TERMS : 0;
+	token->quota = WIRE_NO_QUOTA;
 	token->keeper = t->config.node_id;
 	retransmit_end(t, token);
 	order_visit(t, true);

@@ -67,12 +67,13 @@ uint32_t
 pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max, bool forward)
 {
 	size_t size = ring->pack_bytes;
+	const struct totem_ring_id id = circuit_id(ring);
 	uint32_t count = 0;
 
 	cs_assert(count_max <= TOTEM_SEND_FRAMES_MAX && size > WIRE_DATA_BYTES);
 	t->packed_safe = false;
 	t->packed_forward = forward;
-	while (count < count_max) {
+	while (count < count_max && line_has_room(t)) {
 		enum send_class class = next_class(t);
 		struct buf_writer out;
 		uint8_t *frame;
@@ -85,21 +86,22 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 			break;
 		seq++;
 		out = buf_writer(frame + TOTEM_HEADER_BYTES, size - TOTEM_HEADER_BYTES);
-		wire_data_head_put(&out, &ring->id, t->config.node_id, seq);
+		wire_data_head_put(&out, &id, t->config.node_id, seq);
 		while (out.left > WIRE_CHUNK_BYTES && class != CLASS_COUNT) {
 			pack_chunk(t, class, &out, seq);
 			class = next_class(t);
 		}
 		while (out.left > 0 && out.left <= WIRE_CHUNK_BYTES)
 			buf_put_u8(&out, WIRE_CHUNK_PAD);
-		t->packed[count].frame = frame;
 		t->packed[count].len = TOTEM_HEADER_BYTES + buf_written(&out);
-		store_set_len(&ring->store, seq, t->packed[count].len);
+		frame = store_set_len(&ring->store, seq, t->packed[count].len);
+		t->packed[count].frame = frame;
 		send_seal(t, frame, t->packed[count].len, WIRE_DATA,
 		    forward ? WIRE_FLAG_FORWARD : 0);
 		count++;
 	}
 	t->stats.data_tx += count;
+	line_on_numbered(t, ring, seq - count + 1, count);
 	return count;
 }
 

@@ -38,7 +38,7 @@ queue_empty(const struct queue *queue)
 size_t
 queue_room(const struct queue *queue)
 {
-	size_t left = queue->size - queue->used;
+	size_t left = queue->size - queue->used - queue->kept;
 
 	return left > sizeof (struct queue_head) ? left - sizeof (struct queue_head) : 0;
 }
@@ -117,21 +117,59 @@ queue_take(struct queue *queue, uint8_t *to, size_t len)
 
 	cs_assert(len <= head.len - queue->head_taken);
 	ring_read(queue, queue->head + sizeof head + queue->head_taken, to, len);
-	queue->head_taken += len;
-	if (queue->head_taken == head.len) {
-		queue->head += sizeof head + head.len;
-		queue->used -= sizeof head + head.len;
-		queue->head_taken = 0;
-		if (queue->used == 0)
-			/* an empty queue starts at its beginning again, and so uses few pages */
-			queue->head = 0;
-	}
+	queue_skip(queue, len, queue->head_taken + len == head.len);
+	if (!queue->keeps)
+		queue_confirm_all(queue);
+}
+
+void
+queue_skip(struct queue *queue, size_t len, bool last)
+{
+	const size_t record = sizeof (struct queue_head) + queue->head_taken + len;
+
+	cs_assert(record <= queue->used);
+	queue->head_taken = last ? 0 : queue->head_taken + len;
+	if (!last)
+		return;
+	queue->head += record;
+	queue->used -= record;
+	queue->kept += record;
+}
+
+void
+queue_confirm(struct queue *queue, size_t len, bool last)
+{
+	const size_t record = last ? sizeof (struct queue_head) + queue->kept_taken + len : 0;
+
+	cs_assert(record <= queue->kept);
+	queue->kept -= record;
+	queue->kept_taken = last ? 0 : queue->kept_taken + len;
+}
+
+/* An empty queue starts at its beginning again, and so uses few pages. */
+void
+queue_confirm_all(struct queue *queue)
+{
+	queue->kept = 0;
+	queue->kept_taken = queue->head_taken;
+	if (queue->used == 0)
+		queue->head = 0;
+}
+
+void
+queue_rewind(struct queue *queue)
+{
+	queue->head -= queue->kept;
+	queue->used += queue->kept;
+	queue->head_taken = queue->kept_taken;
+	queue->kept = 0;
 }
 
 void
 queue_restart(struct queue *queue)
 {
 	queue->head_taken = 0;
+	queue_confirm_all(queue);
 }
 
 void

@@ -3,7 +3,7 @@
  *
  * The messages that wait for a place in the order, in a queue of limited size.  The first message
  * is taken in pieces, and leaves the queue with the last one.  Until then it can be read again from
- * its beginning.
+ * its beginning.  A queue that `keeps` its messages can give pieces again until they are confirmed.
  */
 #ifndef TOTEM_QUEUE_H
 #define TOTEM_QUEUE_H
@@ -19,6 +19,9 @@ struct queue {
 	/* bytes before the first message's record, and bytes in all records */
 	size_t head, used;
 	size_t head_taken;	/* bytes of the first message that were taken already */
+	bool keeps;
+	size_t kept;		/* bytes in the records before `head` that are not confirmed */
+	size_t kept_taken;	/* bytes of the oldest message that are confirmed */
 };
 
 struct queue_head {		/* before each message in the ring of bytes */
@@ -41,6 +44,11 @@ struct queue_head queue_peek(const struct queue *queue);
 /* Copies the next `len` bytes of the first message.  The message leaves the queue with its last
  * byte. */
 void queue_take(struct queue *queue, uint8_t *to, size_t len);
+/* The same without a copy.  `last`: the piece ends its message. */
+void queue_skip(struct queue *queue, size_t len, bool last);
+void queue_confirm(struct queue *queue, size_t len, bool last);	/* the oldest piece */
+void queue_confirm_all(struct queue *queue);
+void queue_rewind(struct queue *queue);		/* to the first byte that is not confirmed */
 /* The next queue_take() begins with the first byte of the first message again. */
 void queue_restart(struct queue *queue);
 void queue_clear(struct queue *queue);

@@ -15,6 +15,7 @@
 
 /* after so long without a token RECOVERY goes back to GATHER */
 #define RECOVERY_TOKEN_NS	SEC_NS
+#define LAG_FRAMES		512u
 
 /* The token timeout in RECOVERY. Slow lines need more than the default: half a round trip for each
  * hop, and a reserve. */
@@ -47,18 +48,22 @@ group_fill(struct totem *t, const struct wire_commit *info)
 		if (m->group != mine)
 			continue;
 		nodebits_add(&recovery->transitional, totem_forming(t)->slot[i]);
-		if (first || seq_lt(m->aru, recovery->low))
+		if (first || seq_lt(m->aru, recovery->low)) {
 			recovery->low = m->aru;
+			recovery->laggard = m->node_id;
+		}
 		if (first || seq_lt(recovery->high, m->high))
 			recovery->high = m->high;
 		if (first || seq_lt(recovery->max_aru, m->aru))
 			recovery->max_aru = m->aru;
 		first = false;
 	}
-	/* The members' positions lie within one window.  This limit protects the loops below from a
-	 * member that claims something else. */
-	if (recovery->high - recovery->low > TOTEM_STORE_FRAMES_MAX)
-		recovery->high = recovery->low + TOTEM_STORE_FRAMES_MAX;
+	/* The members' positions lie within one backlog.  This limit protects the loops below from
+	 * a member that claims something else. */
+	if (recovery->high - recovery->low > TOTEM_BACKLOG_FRAMES)
+		recovery->high = recovery->low + TOTEM_BACKLOG_FRAMES;
+	if (recovery->max_aru - recovery->low < LAG_FRAMES || totem_installed(t)->term == 0)
+		recovery->laggard = 0;
 	recovery->safe_max = info->group[mine].safe;
 	for (size_t i = 0; i < info->group[mine].obliged_count; i++) {
 		uint32_t slot = peer_slot(t, info->group[mine].obliged[i]);
@@ -76,6 +81,8 @@ recovery_begin(struct totem *t, const struct wire_commit *info)
 
 	memset(recovery, 0, sizeof *recovery);
 	recovery->info = *info;
+	recovery->since_ns = t->now_ns;
+	t->bypass.fixed = true;
 	for (size_t i = 0; i < ring->member_count; i++)
 		t->peer[ring->slot[i]].committed_epoch = ring->epoch[i];
 	group_fill(t, info);
@@ -136,6 +143,7 @@ recovery_fill_queue(struct totem *t)
 {
 	struct recovery *recovery = &t->recovery;
 	const struct ring *old = totem_installed(t);
+	const struct totem_ring_id id = circuit_id(old);
 	struct store_frame frame;
 
 	while (recovery->has_group && seq_le(recovery->cursor, recovery->high)) {
@@ -146,7 +154,7 @@ recovery_fill_queue(struct totem *t)
 
 		if (responsible(t, recovery->cursor)) {
 			bytes = store_get(&old->store, recovery->cursor, &frame);
-			wire_data_head_put(&out, &old->id, frame.origin, recovery->cursor);
+			wire_data_head_put(&out, &id, frame.origin, recovery->cursor);
 			parts[0] = (struct totem_part) { head, sizeof head };
 			parts[1] = (struct totem_part) { bytes + WIRE_DATA_BYTES,
 				frame.len - WIRE_DATA_BYTES };
@@ -170,12 +178,13 @@ void
 recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 {
 	struct ring *old = totem_installed(t);
+	const struct totem_ring_id id = circuit_id(old);
 	struct wire_data old_frame;
 	uint32_t slot;
 	uint8_t *bytes;
 
 	if (!t->recovery.has_group || !wire_data_get(data, len, &old_frame)
-	    || !wire_ring_id_equal(&old_frame.ring, &old->id))
+	    || !wire_ring_id_equal(&old_frame.ring, &id))
 		return;
 	slot = peer_slot(t, old_frame.origin);
 	if (slot == NO_SLOT || !nodebits_has(&old->set, slot)
@@ -191,8 +200,10 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 		return;
 	}
 	bytes = store_add(&old->store, old_frame.seq, old_frame.origin, len + TOTEM_HEADER_BYTES);
-	cs_assert(bytes != NULL);	/* the pool has room for both windows */
-	memcpy(bytes + TOTEM_HEADER_BYTES, data, len);
+	if (bytes == NULL)
+		t->recovery.incomplete = true;	/* there is no memory for a backlog */
+	else
+		memcpy(bytes + TOTEM_HEADER_BYTES, data, len);
 }
 
 /* All members have all old frames, and each will know that we know it.  From now on we are obliged
@@ -201,8 +212,15 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 void
 recovery_oblige(struct totem *t)
 {
+	struct ring *old = totem_installed(t);
+
 	if (!t->recovery.has_group)
 		return;
+	/* B9: what lies behind the group's line may have lost its place in a later term. */
+	if (!old->has_terms)
+		old->line = old->store.aru;
+	else if (t->recovery.max_aru - old->line <= old->store.aru - old->line)
+		old->line = t->recovery.max_aru;
 	/* The group's earlier obligations become ours as well, because only now do we have the
 	 * frames that they need. */
 	totem_installed(t)->obliged = nodebits_or(totem_installed(t)->obliged,
@@ -222,6 +240,7 @@ recovery_install(struct totem *t)
 	memset(&t->gather.accused, 0, sizeof t->gather.accused);
 	queue_restart(&t->queue[CLASS_SYNC]);
 	queue_restart(&t->queue[CLASS_APP]);
+	circuit_begin(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		/* Nodes outside the ring keep their entry, because a ring without them may be one
 		 * of many attempts. */

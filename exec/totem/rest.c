@@ -30,6 +30,17 @@
 #define KEPT_FRAMES_MAX		16u	/* numbered until the token is passed on */
 #define KEPT_BURST_MAX		2u	/* at a time; with more a rotating token is faster */
 
+/* The keeper holds the aru down while its last frames wait for an acknowledgement (B1). */
+static bool
+is_complete(const struct totem *t)
+{
+	const struct wire_token *token = &t->order.token;
+	const struct ring *ring = &t->ring[t->installed];
+
+	return token->aru == token->seq || (ring->has_terms && token->aru_owner == token->keeper
+	    && ring->store.aru == token->seq);
+}
+
 /* Whether only this node sends: no other member has sent or requested anything since this node
  * passed the token on, and all members have all frames. */
 bool
@@ -38,7 +49,7 @@ rest_alone(const struct totem *t)
 	const struct wire_token *token = &t->order.token;
 
 	return t->state == TOTEM_OPERATIONAL && token->keeper == t->config.node_id
-	    && token->seq == t->order.seq_last && token->aru == token->seq
+	    && token->seq == t->order.seq_last && is_complete(t) && token->quota > 0
 	    && token->range_count == 0 && token->brake == 0 && !t->order.brake
 	    && !t->order.hold_cancelled;
 }
@@ -60,7 +71,7 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 	uint32_t idle_rounds = most(t->timing.idle_rotations, IDLE_ROUNDS_MIN);
 	bool marked = (token->flags & WIRE_TOKEN_HOLD) != 0;
 	bool more = pack_ready(t);
-	bool busy = resent > 0 || count > 0 || token->range_count > 0 || token->aru != token->seq
+	bool busy = resent > 0 || count > 0 || token->range_count > 0 || !is_complete(t)
 	    || more || t->state != TOTEM_OPERATIONAL;
 
 	order->hold_cancelled = false;
@@ -69,7 +80,7 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 		order->alone_rounds = 0;
 	else if (fresh)
 		order->alone_rounds = count_up(order->alone_rounds);
-	if (!alone || busy)
+	if (!alone || busy || token->aru != token->seq || order->aru_last != token->seq)
 		order->idle_rounds = 0;
 	else if (fresh)
 		order->idle_rounds = count_up(order->idle_rounds);
@@ -88,8 +99,8 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 
 /* How long the token rests while a member asks to slow down: longer in a larger ring, so that the
  * load on that member is about the same. */
-static uint64_t
-braked_ns(const struct totem *t, const struct ring *ring)
+uint64_t
+rest_braked_ns(const struct totem *t, const struct ring *ring)
 {
 	return ns_sooner(BRAKED_REST_NS * ((ring->member_count + 3) / 4), t->timing.token_ns / 3);
 }
@@ -106,7 +117,7 @@ rest_begin(struct totem *t, struct ring *ring)
 	order->holding = true;
 	order->hold_flag = false;
 	if (order->braked)
-		totem_timer_set(t, TIMER_HOLD, t->now_ns + braked_ns(t, ring));
+		totem_timer_set(t, TIMER_HOLD, t->now_ns + rest_braked_ns(t, ring));
 	else if (ring->member_count > 1 && order->kept_frames > 0)
 		totem_timer_set(t, TIMER_HOLD, order->kept_until_ns);
 	else if (ring->member_count > 1)
@@ -147,6 +158,12 @@ kept_send(struct totem *t, struct ring *ring)
 uint64_t
 totem_kept_until_ns(const struct totem *t)
 {
+	const struct ring *ring = &t->ring[t->installed];
+
+	/* The keeper waits for the acknowledgements of its successor. */
+	if (t->bypass.own.care != CARE_OFF && t->order.token.keeper
+	    == ring->member[circuit_before(ring, ring->my_index)].node_id)
+		return 0;
 	return t->order.hold_flag && !pack_ready(t) ? t->order.passed_ns + KEPT_NS : 0;
 }
 
@@ -187,6 +204,7 @@ hold_cancel_send(struct totem *t, bool again)
 		output->links = t->peer[keeper].paths.route;
 	}
 	t->stats.hold_cancel_tx++;
+	circuit_expect(t, 0);
 	if (t->now_ns > overdue_ns + wait_ns)
 		wait_ns = t->now_ns - overdue_ns;
 	totem_timer_set(t, TIMER_HOLD_CANCEL, t->now_ns + ns_later(wait_ns, HOLD_CANCEL_NS));

@@ -26,8 +26,8 @@ transmit(struct totem *t, bool again)
 	struct totem_output *output;
 
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
-	output = send_onward(t, ring, sent->frame, sent->len);
-	if (output != NULL) {
+	for (uint32_t copies = turn_token_copies(t); copies > 0
+	    && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL; copies--) {
 		output->urgent = true;
 		output->again = again;
 		if (t->state == TOTEM_RECOVERY || route_is_shaky(&t->peer[next].paths)

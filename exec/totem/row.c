@@ -100,7 +100,7 @@ peer_hears(const struct totem *t, uint32_t slot)
 
 	return peer->heard_ns != 0 && t->now_ns - peer->heard_ns <= peer_hear_window(t)
 	    && t->now_ns >= peer->quarantine_until_ns && !distance_too_far(t, slot)
-	    && !outdated_keeps_apart(t, slot);
+	    && !outdated_keeps_apart(t, slot) && !report_keeps_apart(t, slot);
 }
 
 bool

@@ -56,7 +56,7 @@ send_header(const struct totem *t, enum wire_type type, uint64_t counter)
 	return (struct wire_header) {
 		.version = WIRE_VERSION,
 		.type = (uint8_t) type,
-		.flags = WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME,
+		.flags = WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME | WIRE_FLAG_BYPASS,
 		.cluster = t->cluster,
 		.sender = t->config.node_id,
 		.incarnation = t->config.incarnation,
@@ -75,6 +75,16 @@ send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint
 	if (type == WIRE_DATA && t->checksums && totem_current(t)->level >= TOTEM_LEVEL_LINKS)
 		header.flags |= WIRE_FLAG_WIDE_SUM;
 	wire_seal(frame, len, &header);
+}
+
+void
+send_seal_again(struct totem *t, const struct ring *ring, uint8_t *frame, size_t len)
+{
+	struct buf_writer out = buf_writer(frame + TOTEM_HEADER_BYTES, WIRE_RING_ID_BYTES);
+	const struct totem_ring_id id = circuit_id(ring);
+
+	wire_ring_id_put(&out, &id);
+	send_seal(t, frame, len, WIRE_DATA, 0);
 }
 
 static struct totem_output *
@@ -102,7 +112,8 @@ send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to
 void
 send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len, bool again)
 {
-	struct totem_output *output = send_frame(t, frame, len, ring->to, ring->to_count, false);
+	struct totem_output *output = send_frame(t, frame, len, ring->to,
+	    ring->to_count - (ring->out != WIRE_NOBODY), false);
 
 	if (output == NULL)
 		return;
@@ -117,15 +128,21 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 }
 
 struct totem_output *
-send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len)
+send_routed(struct totem *t, const struct ring *ring, size_t index, const uint8_t *frame,
+    size_t len)
 {
-	const size_t next = ring_next(ring);
-	struct totem_output *output = send_frame(t, frame, len, &ring->member[next].node_id, 1,
+	struct totem_output *output = send_frame(t, frame, len, &ring->member[index].node_id, 1,
 	    false);
 
 	if (output != NULL)
-		output->links = t->peer[ring->slot[next]].paths.route;
+		output->links = t->peer[ring->slot[index]].paths.route;
 	return output;
+}
+
+struct totem_output *
+send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len)
+{
+	return send_routed(t, ring, ring_next(ring), frame, len);
 }
 
 struct totem_output *

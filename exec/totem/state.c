@@ -91,13 +91,19 @@ totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t 
 void
 totem_members_route(struct totem *t)
 {
-	const struct ring *ring = totem_current(t);
+	struct ring *ring = totem_current(t);
 	struct routing *r = &t->routing;
 
 	r->member_count = 0;
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->slot[i] != SELF)
-			r->member[r->member_count++] = &t->peer[ring->slot[i]].paths;
+	for (size_t i = 0; i < ring->member_count; i++) {
+		const size_t at = ring->out == WIRE_NOBODY ? i
+		    : (ring->out + 1 + i) % ring->member_count;
+
+		if (ring->slot[at] == SELF)
+			continue;
+		ring->to[r->member_count] = ring->member[at].node_id;
+		r->member[r->member_count++] = &t->peer[ring->slot[at]].paths;
+	}
 }
 
 void

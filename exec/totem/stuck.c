@@ -91,6 +91,15 @@ is_held_up_by(const struct totem *t, const struct ring *ring, uint32_t slot)
 	return waited(t, HALVES);
 }
 
+/* A backlog may be too long for the line of its member.  All wait for that as for its silence. */
+static bool
+is_recovery_too_long(const struct totem *t)
+{
+	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
+	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
+	    + ns_later(t->timing.token_ns, t->timing.silence_ns);
+}
+
 void
 stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
@@ -100,6 +109,10 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	bool own;
 
 	cs_assert(totem_is_running(t));
+	if (is_recovery_too_long(t)) {
+		accuse(t, peer_slot(t, t->recovery.laggard));
+		return;
+	}
 	if (!is_at_the_same_place(order, token)) {
 		order->stuck_aru = token->aru;
 		order->stuck_owner = token->aru_owner;

@@ -71,6 +71,7 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	t->promises = &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
 	t->deadline_told_ns = NEVER;
+	t->ring[0].out = t->ring[1].out = WIRE_NOBODY;
 	for (size_t i = 0; i < TIMER_COUNT; i++)
 		t->timer[i] = NEVER;
 	r = memory_init(t);
@@ -127,7 +128,8 @@ pause_check(struct totem *t, uint64_t now_ns)
 	totem_notify(t, TOTEM_NOTICE_PAUSED, t->config.node_id, late);
 	if (t->timer[TIMER_TOKEN_LOSS] != NEVER)
 		totem_timer_set(t, TIMER_TOKEN_LOSS, now_ns + detector_token_wait_ns(t));
-	t->token_pending = false;
+	if (t->order.token.token_seq != 0)	/* nobody repeats the first one of a term */
+		t->token_pending = false;
 	if (t->state == TOTEM_GATHER)
 		gather_forgive(t, late);
 	else if (late > t->timing.silence_ns)
@@ -246,6 +248,8 @@ totem_settle(struct totem *t, uint64_t now_ns)
 	if (t->state == TOTEM_IDLE)
 		return;
 	input_begin(t, now_ns);
+	if (t->out_count == 0)
+		frame_pool_sweep(&t->pool);
 	order_settle(t);
 	input_end(t);
 }
@@ -299,6 +303,7 @@ totem_app_open(struct totem *t, uint64_t now_ns)
 	input_begin(t, now_ns);
 	if (t->state == TOTEM_OPERATIONAL) {
 		t->app_open = true;
+		circuit_spare_look(t);
 		for (uint32_t slot = 1; slot < t->peer_count; slot++)
 			if (lease_release(t, slot))
 				detector_ask(t, slot);
@@ -311,7 +316,8 @@ void
 totem_gather(struct totem *t, uint64_t now_ns)
 {
 	input_begin(t, now_ns);
-	if (t->state == TOTEM_OPERATIONAL && t->recovery.phase == INSTALL_NONE)
+	t->bypass.gathers = true;
+	if (t->state == TOTEM_OPERATIONAL && !circuit_is_waiting(t))
 		gather_begin(t, TOTEM_CAUSE_COMMAND, t->config.node_id);
 	input_end(t);
 }
@@ -403,6 +409,15 @@ fire(struct totem *t, enum timer timer)
 		break;
 	case TIMER_PATHS:
 		path_probes_send(t);
+		break;
+	case TIMER_SUSPECT:
+		suspect_timer(t);
+		break;
+	case TIMER_VOTE:
+		vote_timer(t);
+		break;
+	case TIMER_FETCH:
+		fetch_timer(t);
 		break;
 	case TIMER_COUNT:
 		break;

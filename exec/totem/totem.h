@@ -79,7 +79,8 @@ enum totem_level {
 	TOTEM_LEVEL_FIRST,	/* 0.1.0 */
 	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
 	TOTEM_LEVEL_ANY_NAME,	/* it accepts listed nodes with another cluster name */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_ANY_NAME
+	TOTEM_LEVEL_BYPASS,	/* the token can bypass a member */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BYPASS
 };
 
 enum totem_guarantee {
@@ -151,6 +152,9 @@ enum totem_trace_kind {
 	TOTEM_TRACE_RELEASE,		/* the memory of the frames up to seq a is free again */
 	TOTEM_TRACE_EXPIRE,		/* a: number of the timer that expired */
 	TOTEM_TRACE_PATHS,	/* node: a member; a: links that work to it, b: all its links */
+	/* Term a begins, and the frames above b lose their place.  node: is bypassed; or 0 */
+	TOTEM_TRACE_TERM,
+	TOTEM_TRACE_RETURN,		/* node: gets the token again; a: after so many ns */
 	TOTEM_TRACE_COUNT
 };
 
@@ -212,6 +216,7 @@ struct totem_stats {
 	uint64_t token_lost[TOTEM_STATE_COUNT];
 	uint64_t dropped[TOTEM_DROP_COUNT];
 	uint64_t pauses;
+	uint64_t terms;			/* decisions on a bypass */
 	/* Repeated frames of this node are a part of data_retransmit_tx, and tokens that were
 	 * repeated because the one before was too are a part of token_retransmit_tx. */
 	uint64_t own_retransmit_tx, token_answer_tx;
@@ -446,7 +451,8 @@ void totem_line_busy(struct totem *t);
  * back.  Has an effect only in OPERATIONAL. */
 void totem_app_open(struct totem *totem, uint64_t now_ns);
 /* Forms a new ring with the same members, so that the engines synchronise again.  Has an effect
- * only in OPERATIONAL, because every other state leads to a new ring anyway. */
+ * only in OPERATIONAL, because every other state leads to a new ring anyway.  It waits while a
+ * bypassed member is silent. */
 void totem_gather(struct totem *totem, uint64_t now_ns);
 /* Asks all members to send as little as possible, or ends that request. */
 void totem_brake(struct totem *totem, uint64_t now_ns, bool on);
@@ -481,6 +487,24 @@ void totem_links_set(struct totem *totem, uint64_t now_ns, const struct totem_li
 /* The host's encryption changes.  `sealed` is as in struct totem_config.  With `checksums`, frames
  * get one all the same, because some may travel in clear.  May be called at any time. */
 void totem_sealing_set(struct totem *totem, bool sealed, bool checksums);
+
+/* The token may bypass one of these nodes, which can include this one, if all members allow that.
+ * With none, own messages are delivered a round trip sooner.  A bypass that is no longer allowed
+ * ends within a rotation.  May be called at any time. */
+void totem_spare_set(struct totem *totem, const uint32_t *node_ids, size_t count);
+
+struct totem_bypass {
+	enum totem_bypass_state {
+		TOTEM_BYPASS_READY,
+		TOTEM_BYPASS_FEW,	/* the ring has fewer than three members */
+		TOTEM_BYPASS_OLD,	/* a member has an earlier version */
+		TOTEM_BYPASS_REFUSED,	/* by our host */
+		TOTEM_BYPASS_WAITING	/* the ring changes, or another member refuses */
+	} state;
+	uint32_t node_id;		/* which is bypassed now; or 0 */
+	uint64_t since_ns, backlog_bytes;
+};
+struct totem_bypass totem_bypass(const struct totem *totem);
 
 enum totem_quorum { TOTEM_INQUORATE, TOTEM_QUORATE, TOTEM_NO_PROVIDER };
 

@@ -135,8 +135,9 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
 	/* The safe line is that of the last visit.  A later one could be more than half a store
 	 * ahead of what another member has released, and recovery would not fit there. */
-	lower(t, &allowed, ring->window / 2 - least(token->seq - ring->safe, ring->window / 2),
+	lower(t, &allowed, ring->window / 2 - least(token->seq - t->order.held, ring->window / 2),
 	    TOTEM_LIMIT_RECEIVER);
+	lower(t, &allowed, token->quota, TOTEM_LIMIT_RECEIVER);
 	if (token->brake > 0)
 		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
 	w->planned = most(least(allowed - allowed / 8, most(by_time, as_others)), SHARE_MIN);

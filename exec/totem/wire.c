@@ -187,13 +187,19 @@ wire_token_put(struct buf_writer *out, const struct wire_token *token)
 		buf_put_u32(out, token->range[i].count);
 		buf_put_u8(out, token->range[i].hops);
 	}
+	if ((token->flags & WIRE_TOKEN_TERMS) == 0)
+		return;
+	buf_put_u32(out, token->received);
+	buf_put_u32(out, token->trail);
+	buf_put_u16(out, token->quota);
+	buf_put_u8(out, token->ready);
 }
 
 bool
 wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_token token = { .ring = wire_ring_id_get(&in) };
+	struct wire_token token = { .ring = wire_ring_id_get(&in), .quota = WIRE_NO_QUOTA };
 
 	token.token_seq = buf_get_u32(&in);
 	token.seq = buf_get_u32(&in);
@@ -213,6 +219,12 @@ wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token)
 		token.range[i].hops = buf_get_u8(&in);
 		if (token.range[i].count == 0 || token.range[i].count > TOTEM_STORE_FRAMES_MAX)
 			return false;
+	}
+	if ((token.flags & WIRE_TOKEN_TERMS) != 0) {
+		token.received = buf_get_u32(&in);
+		token.trail = buf_get_u32(&in);
+		token.quota = buf_get_u16(&in);
+		token.ready = buf_get_u8(&in);
 	}
 	if (!buf_done(&in))
 		return false;
@@ -399,7 +411,7 @@ wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
 	ack.window = buf_get_u32(&in);
 	if (!ids_get(&in, ack.obliged, &ack.obliged_count) || !buf_done(&in)
 	    || ack.frame_bytes < TOTEM_FRAME_BYTES_MIN || ack.window < TOTEM_WINDOW_MIN
-	    || ack.high - ack.aru > TOTEM_STORE_FRAMES_MAX)
+	    || ack.high - ack.aru > TOTEM_BACKLOG_FRAMES)
 		return false;
 	*ret_ack = ack;
 	return true;

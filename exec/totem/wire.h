@@ -8,6 +8,7 @@
 #ifndef TOTEM_WIRE_H
 #define TOTEM_WIRE_H
 #include "exec/base/buf.h"
+#include "exec/base/nodebits.h"
 #include "exec/link/link.h"
 #include "exec/totem/totem.h"
 
@@ -29,6 +30,10 @@
 #define WIRE_RANGES_MADE	40u	/* a member adds no more to a token */
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
 #define WIRE_CONTROL_BYTES_MAX	TOTEM_FRAME_BYTES_MIN
+#define WIRE_RUNS_MAX		40u
+#define WIRE_REPORT_BYTES_MAX	(81u + 8u * WIRE_RUNS_MAX)
+#define WIRE_NOBODY		0xffu	/* in place of a member's index in the ring */
+#define WIRE_NO_QUOTA		UINT16_MAX
 
 enum wire_type {
 	WIRE_DATA = 1,
@@ -45,6 +50,8 @@ enum wire_type {
 	WIRE_COMMIT_INFO,
 	WIRE_INFO_ACK,
 	WIRE_NOTICE,
+	WIRE_REPORT,		/* everything about a bypass */
+	WIRE_BUNDLE,		/* bodies of DATA, each after its length */
 	WIRE_TYPE_END
 };
 
@@ -55,6 +62,7 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_FORWARD = 8,	/* the receiver passes this DATA frame on (forward.c) */
 	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to version 0.1.0 */
 	WIRE_FLAG_ANY_NAME = 32,	/* the sender accepts listed nodes with another name */
+	WIRE_FLAG_BYPASS = 64,	/* the sender has TOTEM_LEVEL_BYPASS */
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose
@@ -98,7 +106,9 @@ enum wire_token_flag {
 	WIRE_TOKEN_HOLD = 1,		/* the keeper may let the token rest */
 	WIRE_TOKEN_RECOVERED = 2,	/* all members have all frames of their old rings */
 	WIRE_TOKEN_INSTALL = 4,		/* all members know that all have them */
-	WIRE_TOKEN_DIRECT = 8		/* a member cannot forward frames */
+	WIRE_TOKEN_DIRECT = 8,		/* a member cannot forward frames */
+	WIRE_TOKEN_TERMS = 16,		/* it has the fields for a bypass */
+	WIRE_TOKEN_BYPASS = 32		/* the member that this term left out has not returned */
 };
 
 struct wire_token {
@@ -114,6 +124,50 @@ struct wire_token {
 	uint8_t flags;
 	uint8_t range_count;
 	struct wire_range range[TOTEM_RTR_RANGES_MAX];
+	uint32_t received;		/* the aru of the last holder */
+	uint32_t trail;			/* the line of the bypassed member */
+	uint16_t quota;			/* frames that each member may number in a visit */
+	uint8_t ready;			/* holders in a row that allow a bypass */
+};
+
+struct wire_run {
+	uint32_t first, count;
+};
+
+struct wire_cut {		/* the decision that ends a term */
+	uint32_t seq;
+	uint8_t out, starter;	/* who is bypassed, and who makes the token */
+	bool ready;		/* all members allow a bypass */
+};
+
+enum wire_report_kind {
+	WIRE_PLAIN, WIRE_TELL,	/* the second one asks for the first */
+	WIRE_POLL, WIRE_POLLED,
+	WIRE_STOP, WIRE_STOPPED, WIRE_CUT, WIRE_ACCEPTED,
+	WIRE_FETCH, WIRE_FETCHED
+};
+
+enum wire_report_flag {
+	WIRE_REPORT_RUNNING = 1,	/* the sender is in OPERATIONAL */
+	WIRE_REPORT_FIXED = 2,		/* it can learn no later term */
+	WIRE_REPORT_KNOWN = 4,		/* all members have this term */
+	WIRE_REPORT_WHOLE = 8,		/* nobody is bypassed any more */
+	WIRE_REPORT_WANTS = 16		/* FETCH: it has messages to send */
+};
+
+struct wire_report {
+	struct totem_ring_id ring;
+	uint32_t term;
+	struct wire_cut last;
+	uint8_t kind, flags;
+	uint32_t aru, line, safe;
+	uint32_t number;	/* of a poll, ballot or request; the answer repeats it */
+	uint32_t promised;	/* the sender's highest ballot */
+	uint32_t amount;	/* STOPPED: the ballot of `value`.  FETCH: datagrams. */
+	struct wire_cut value;
+	struct nodebits spare;	/* STOPPED: who may be bypassed */
+	uint8_t run_count;	/* STOPPED: own frames above the line.  FETCH: missing ones. */
+	struct wire_run run[WIRE_RUNS_MAX];
 };
 
 enum wire_status_flag {
@@ -227,6 +281,8 @@ void wire_probe_put(struct buf_writer *out, const struct wire_probe *probe);
 bool wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe);
 void wire_path_put(struct buf_writer *out, const struct wire_path *probe);
 bool wire_path_get(const uint8_t *body, size_t len, struct wire_path *ret_probe);
+void wire_report_put(struct buf_writer *out, const struct wire_report *report);
+bool wire_report_get(const uint8_t *body, size_t len, struct wire_report *ret_report);
 void wire_segment_put(struct buf_writer *out, const struct wire_segment *segment);
 bool wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *ret_segment);
 

@@ -138,6 +138,8 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_DATA:
 	case TOTEM_TRACE_RELEASE:
 	case TOTEM_TRACE_EXPIRE:
+	case TOTEM_TRACE_TERM:
+	case TOTEM_TRACE_RETURN:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The members that the token visits, and those that the host allows it to leave out (bypass.h).
+ */
+#include "exec/totem/internal.h"
+
+void
+circuit_begin(struct totem *t)
+{
+	const struct ring *ring = totem_installed(t);
+	struct bypass *b = &t->bypass;
+
+	memset(b, 0, sizeof *b);
+	b->own.acked = b->owed = b->told = ring->line;
+	b->last.out = WIRE_NOBODY;
+	b->polls.late_ns = NEVER;
+	for (size_t i = 0; i < ring->member_count; i++)
+		nodebits_add(&b->knowing, i);
+	t->queue[CLASS_SYNC].keeps = t->queue[CLASS_APP].keeps = ring->has_terms;
+}
+
+/* The engines synchronise with all members in the circuit. */
+void
+circuit_spare_look(struct totem *t)
+{
+	const struct ring *ring = totem_installed(t);
+
+	memset(&t->bypass.spare, 0, sizeof t->bypass.spare);
+	for (size_t i = 0; i < ring->member_count && ring->has_terms && t->app_open; i++)
+		if (t->peer[ring->slot[i]].is_spare)
+			nodebits_add(&t->bypass.spare, i);
+}
+
+void
+totem_spare_set(struct totem *t, const uint32_t *node_ids, size_t count)
+{
+	for (size_t slot = 0; slot < t->peer_count; slot++)
+		t->peer[slot].is_spare = false;
+	for (size_t i = 0; i < count; i++)
+		if (peer_slot(t, node_ids[i]) != NO_SLOT)
+			t->peer[peer_slot(t, node_ids[i])].is_spare = true;
+	circuit_spare_look(t);
+}
+
+void
+circuit_set(struct totem *t, uint8_t out)
+{
+	struct ring *ring = totem_installed(t);
+
+	cs_assert(ring->has_terms && (out == WIRE_NOBODY || out < ring->member_count));
+	if (ring->out != WIRE_NOBODY) {
+		struct peer *peer = &t->peer[ring->slot[ring->out]];
+
+		t->bypass.back_ns = t->now_ns;
+		totem_trace(t, TOTEM_TRACE_RETURN, peer->node_id, t->now_ns - t->bypass.term_ns, 0,
+		    0);
+	}
+	ring->out = out;
+	ring->store.packs = out != WIRE_NOBODY;
+	t->order.renewed_ns = 0;	/* The next token renews other leases. */
+	totem_members_route(t);
+	routing_choose(t);
+}
+
+size_t
+circuit_next(const struct ring *ring, size_t index)
+{
+	do
+		index = index + 1 < ring->member_count ? index + 1 : 0;
+	while (ring->has_terms && index == ring->out);
+	return index;
+}
+
+size_t
+circuit_before(const struct ring *ring, size_t index)
+{
+	do
+		index = (index > 0 ? index : ring->member_count) - 1;
+	while (index == ring->out);
+	return index;
+}
+
+uint8_t
+circuit_index(const struct ring *ring, uint32_t slot)
+{
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (ring->slot[i] == slot)
+			return (uint8_t) i;
+	return WIRE_NOBODY;
+}
+
+bool
+circuit_lacks(const struct ring *ring, uint32_t slot)
+{
+	return ring->out != WIRE_NOBODY && ring->slot[ring->out] == slot;
+}
+
+/* A bypassed member that runs probes all others. */
+bool
+circuit_is_waiting(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	uint64_t heard_ns;
+
+	if (ring->out == WIRE_NOBODY || ring->out == ring->my_index)
+		return false;
+	heard_ns = t->peer[ring->slot[ring->out]].heard_ns;
+	return heard_ns < t->bypass.term_ns || heard_ns + t->timing.heartbeat_ns < t->now_ns;
+}
+
+struct totem_ring_id
+circuit_id(const struct ring *ring)
+{
+	return (struct totem_ring_id) { ring->id.rep, ring->id.seq, ring->id.nonce + ring->term };
+}
+
+/* A rotation through all members takes longer than any round trip. */
+uint64_t
+circuit_wait_ns(const struct totem *t, uint64_t least_ns, uint32_t rotations)
+{
+	return paced_ns(t, least_ns) + rotations * t->stats.rotation_ns;
+}
+
+void
+circuit_expect(struct totem *t, uint64_t rest_ns)
+{
+	struct polls *polls = &t->bypass.polls;
+	const uint64_t late_ns = t->now_ns + rest_ns + circuit_wait_ns(t, REPEAT_NS, 2);
+
+	if (t->state != TOTEM_OPERATIONAL || late_ns >= polls->late_ns
+	    || !(t->bypass.consents || t->bypass.vote.promised != 0))
+		return;
+	polls->late_ns = late_ns;
+	totem_timer_set(t, TIMER_SUSPECT, late_ns);
+}
+
+struct totem_bypass
+totem_bypass(const struct totem *t)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	struct totem_bypass shown = { .state = TOTEM_BYPASS_READY };
+
+	if (ring->member_count < 3)
+		shown.state = TOTEM_BYPASS_FEW;
+	else if (!ring->has_terms)
+		shown.state = TOTEM_BYPASS_OLD;
+	else if (t->app_open && nodebits_empty(&t->bypass.spare))
+		shown.state = TOTEM_BYPASS_REFUSED;
+	else if (!t->bypass.consents || t->state != TOTEM_OPERATIONAL)
+		shown.state = TOTEM_BYPASS_WAITING;
+	if (ring->out != WIRE_NOBODY) {
+		shown.node_id = ring->member[ring->out].node_id;
+		shown.since_ns = t->bypass.term_ns;
+		shown.backlog_bytes = ring->store.bytes;
+	}
+	return shown;
+}

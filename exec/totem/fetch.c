@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The bypassed member fetches the frames that it lacks from its predecessor.  Small frames travel
+ * in bundles.  The size of a request follows the delay of the answers and not their loss, because
+ * a member that loses most packets must still keep up.
+ */
+#include "exec/totem/internal.h"
+
+#define BUDGET_FIRST	4u		/* datagrams for one request */
+#define BUDGET_MAX	256u
+#define BUNDLES_BYTES	(ARENA_BYTES / 2)
+#define QUEUE_NS	(10 * MS_NS)	/* by which an answer may be later than the quickest */
+#define PAUSE_MAX_NS	(20 * MS_NS)
+#define BRAKED_NS	(5 * MS_NS)
+
+static uint32_t
+stamp_of(const struct totem *t)
+{
+	return (uint32_t) (t->now_ns / US_NS);
+}
+
+/* Requests become rare when nothing has happened since that time. */
+static uint64_t
+pause_ns(const struct totem *t, uint64_t since_ns)
+{
+	return paced_ns(t, ns_later(REPEAT_NS, ns_sooner(PAUSE_MAX_NS,
+	    (t->now_ns - ns_later(since_ns, t->bypass.term_ns)) / 16)));
+}
+
+static void
+missing_list(const struct store *store, struct wire_report *request)
+{
+	uint32_t seq = store->aru + 1;
+
+	while (request->run_count < WIRE_RUNS_MAX) {
+		struct wire_run *run = &request->run[request->run_count++];
+
+		run->first = seq;
+		if (seq_lt(store->high, seq)) {
+			run->count = store->window - least(store->high - store->aru, store->window);
+			return;
+		}
+		while (!store_has(store, seq))
+			seq++;
+		run->count = seq - run->first;
+		while (store_has(store, seq))
+			seq++;
+	}
+}
+
+void
+fetch_timer(struct totem *t)
+{
+	const struct ring *ring = totem_installed(t);
+	struct fetch *fetch = &t->bypass.fetch;
+	struct wire_report request = report_of(t, WIRE_FETCH, stamp_of(t));
+
+	if (ring->out != ring->my_index || t->bypass.vote.promised != 0)
+		return;
+	if (fetch->budget == 0 || t->order.brake)
+		fetch->budget = BUDGET_FIRST;
+	fetch->stamp = request.number;
+	request.amount = fetch->budget;
+	request.flags |= pack_ready(t) ? WIRE_REPORT_WANTS : 0;
+	missing_list(&ring->store, &request);
+	(void) report_send(t, &request, circuit_before(ring, ring->my_index));
+	totem_timer_set(t, TIMER_FETCH, t->now_ns + pause_ns(t, fetch->heard_ns)
+	    + 2 * (fetch->trip_ns != 0 ? fetch->trip_ns : t->stats.rotation_ns));
+}
+
+/* A long time counts only by steps, because this process may have been paused. */
+static void
+budget_adapt(struct fetch *fetch, uint64_t trip_ns, bool is_behind)
+{
+	fetch->trip_ns = ns_sooner(trip_ns, 2 * fetch->trip_ns + QUEUE_NS);
+	if (fetch->least_ns == 0 || trip_ns < fetch->least_ns)
+		fetch->least_ns = trip_ns;
+	if (trip_ns > fetch->least_ns + QUEUE_NS)
+		fetch->budget = most(fetch->budget / 2, 1);
+	else if (is_behind)
+		fetch->budget = least(2 * fetch->budget, BUDGET_MAX);
+}
+
+/* This answer follows the frames.  It stands for the token, which does not come here. */
+void
+fetch_on_answer(struct totem *t, const struct wire_report *report)
+{
+	struct ring *ring = totem_installed(t);
+	struct fetch *fetch = &t->bypass.fetch;
+	const bool is_behind = seq_lt(ring->store.aru, report->aru);
+
+	if (ring->out != ring->my_index)
+		return;
+	if (store_fits(&ring->store, report->safe))
+		ring->safe = seq_max(ring->safe, seq_min(report->safe, ring->line));
+	deliver_release(t);
+	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + detector_token_wait_ns(t));
+	budget_adapt(fetch, (stamp_of(t) - report->number) * US_NS + 1, is_behind);
+	fetch->heard_ns = t->now_ns;
+	if (fetch->aru != ring->store.aru)
+		fetch->moved_ns = t->now_ns;
+	fetch->aru = ring->store.aru;
+	if (report->number == fetch->stamp)
+		totem_timer_set(t, TIMER_FETCH, t->now_ns + (t->order.brake ? BRAKED_NS
+		    : is_behind && fetch->moved_ns == t->now_ns ? 0
+		    : pause_ns(t, fetch->moved_ns)));
+}
+
+enum totem_drop
+fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len)
+{
+	struct buf_reader in = buf_reader(body, len);
+
+	t->bypass.fetch.heard_ns = t->now_ns;
+	while (in.left > 0) {
+		const size_t data_len = buf_get_u16(&in);
+		const uint8_t *data = buf_get_bytes(&in, data_len);
+
+		if (!buf_reader_ok(&in))
+			return TOTEM_DROP_MALFORMED;
+		(void) order_on_data(t, data, data_len, /* forward= */ false);
+	}
+	return TOTEM_ACCEPTED;
+}
+
+/* --- the predecessor --- */
+
+static void
+bundle_send(struct totem *t, struct control *bundle, size_t to)
+{
+	const size_t len = TOTEM_HEADER_BYTES + buf_written(&bundle->body);
+
+	if (bundle->frame == NULL)
+		return;
+	send_seal(t, bundle->frame, len, WIRE_BUNDLE, 0);
+	(void) send_routed(t, totem_installed(t), to, bundle->frame, len);
+	*bundle = (struct control) { .frame = NULL };
+}
+
+/* Returns false when the budget is spent. */
+static bool
+frame_serve(struct totem *t, struct control *bundle, size_t to, uint32_t seq, uint32_t *budget)
+{
+	struct ring *ring = totem_installed(t);
+	struct store_frame frame;
+	uint8_t *bytes = store_get(&ring->store, seq, &frame);
+	const size_t len = frame.len - TOTEM_HEADER_BYTES;
+
+	if (bundle->body.left < len + 2) {
+		bundle_send(t, bundle, to);
+		if (*budget == 0 || t->arena_used > BUNDLES_BYTES)
+			return false;
+		--*budget;
+		if (2 * len + TOTEM_HEADER_BYTES < ring->pack_bytes)
+			*bundle = send_begin(t, WIRE_BUNDLE, ring->pack_bytes - TOTEM_HEADER_BYTES);
+	}
+	send_seal_again(t, ring, bytes, frame.len);
+	if (bundle->frame == NULL) {
+		(void) send_routed(t, ring, to, bytes, frame.len);
+	} else {
+		buf_put_u16(&bundle->body, (uint16_t) len);
+		buf_put_bytes(&bundle->body, bytes + TOTEM_HEADER_BYTES, len);
+	}
+	return true;
+}
+
+void
+fetch_serve(struct totem *t, size_t to, const struct wire_report *request)
+{
+	const struct store *store = &totem_installed(t)->store;
+	const struct wire_report answer = report_of(t, WIRE_FETCHED, request->number);
+	uint32_t budget = least(request->amount, BUDGET_MAX);
+	struct control bundle = { .frame = NULL };
+
+	for (const struct wire_run *run = request->run; run < request->run + request->run_count;
+	    run++)
+		for (uint32_t i = 0; i < run->count && store_has(store, run->first + i); i++)
+			if (!frame_serve(t, &bundle, to, run->first + i, &budget))
+				break;
+	bundle_send(t, &bundle, to);
+	(void) report_send(t, &answer, to);
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Sends REPORT frames.  Each tells the sender's term, the decision that began it, and how far the
+ * sender has come.  So any of them acknowledges frames, and brings a member to the present term.
+ */
+#include "exec/totem/internal.h"
+
+struct wire_report
+report_of(const struct totem *t, enum wire_report_kind kind, uint32_t number)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	const struct bypass *b = &t->bypass;
+
+	return (struct wire_report) {
+		.ring = ring->id, .term = ring->term, .last = b->last, .kind = (uint8_t) kind,
+		.flags = (uint8_t) ((t->state == TOTEM_OPERATIONAL ? WIRE_REPORT_RUNNING : 0)
+		    | (b->fixed ? WIRE_REPORT_FIXED : 0)
+		    | (nodebits_count(&b->knowing) == ring->member_count ? WIRE_REPORT_KNOWN : 0)
+		    | (ring->out == WIRE_NOBODY ? WIRE_REPORT_WHOLE : 0)),
+		.aru = ring->store.aru, .line = ring->line, .safe = ring->safe,
+		.number = number, .promised = b->vote.promised, .value.out = WIRE_NOBODY,
+	};
+}
+
+static struct control
+report_put(struct totem *t, const struct wire_report *report)
+{
+	struct control control = send_begin(t, WIRE_REPORT, WIRE_REPORT_BYTES_MAX);
+
+	wire_report_put(&control.body, report);
+	return control;
+}
+
+struct totem_output *
+report_send(struct totem *t, const struct wire_report *report, size_t to)
+{
+	struct control control = report_put(t, report);
+
+	return send_to_one(t, &control, totem_installed(t)->member[to].node_id);
+}
+
+void
+report_send_all(struct totem *t, const struct wire_report *report, struct nodebits but)
+{
+	const struct ring *ring = totem_installed(t);
+	struct control control = report_put(t, report);
+	uint32_t ids[TOTEM_NODES_MAX] = { 0 };
+	const uint32_t *to;
+	size_t count = 0;
+
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (i != ring->my_index && !nodebits_has(&but, i))
+			ids[count++] = ring->member[i].node_id;
+	to = send_ids(t, ids, count);
+	if (to != NULL)
+		(void) send_to(t, &control, to, count);
+}
+
+/* Returns the index of this node if it is a member that may lack our term. */
+static uint8_t
+lacking(const struct totem *t, uint32_t slot)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	const uint8_t index = ring->term == 0 ? WIRE_NOBODY : circuit_index(ring, slot);
+
+	return index == WIRE_NOBODY || nodebits_has(&t->bypass.knowing, index) ? WIRE_NOBODY
+	    : index;
+}
+
+void
+report_term_tell(struct totem *t, uint32_t slot)
+{
+	const uint8_t to = lacking(t, slot);
+	struct wire_report report;
+
+	if (to == WIRE_NOBODY || t->now_ns < t->bypass.told_ns[to] + paced_ns(t, REPEAT_NS))
+		return;
+	t->bypass.told_ns[to] = t->now_ns;
+	report = report_of(t, WIRE_TELL, 0);
+	(void) report_send(t, &report, to);
+}
+
+static bool
+is_from_our_ring(const struct totem *t, uint32_t slot)
+{
+	return wire_ring_id_equal(&t->peer[slot].row.ring, &t->ring[t->installed].id);
+}
+
+bool
+report_term_is_common(struct totem *t, const struct nodebits *set)
+{
+	bool common = true;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!nodebits_has(set, slot) || lacking(t, slot) == WIRE_NOBODY
+		    || !is_from_our_ring(t, slot))
+			continue;
+		report_term_tell(t, slot);
+		common = false;
+	}
+	return common;
+}
+
+bool
+report_keeps_apart(const struct totem *t, uint32_t slot)
+{
+	return !nodebits_empty(&t->bypass.apart) && is_from_our_ring(t, slot)
+	    && lacking(t, slot) != WIRE_NOBODY && nodebits_has(&t->bypass.apart, lacking(t, slot));
+}

@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The state of one node in the ring.  Only the files of this folder use it.
+ *
+ *     IDLE --start--> GATHER --consensus--> COMMIT --everybody answered--> RECOVERY
+ *                       ^  ^                  |                               |
+ *                       |  +---- a member gathers again, no answer, token lost+
+ *                       |                                                     |
+ *                       +-- token lost, condemned, leave, join, merge --- OPERATIONAL
+ *                                                                             ^
+ *                                  RECOVERY --all have all frames of old rings+
+ *
+ * Invariants.  totem_check() asserts I1 to I5 after each input:
+ *   I1  In each store base <= aru <= high, and high - base <= limit (store.h).
+ *   I2  Each ring sequence that we drew or accepted was reserved on stable storage before.
+ *   I3  We are a member of our installed ring and of the one that is being formed.
+ *   I4  A frame is released only when we have delivered it and all members are known to have it.
+ *   I5  Messages are delivered only in OPERATIONAL and during the installation of a ring.
+ *   I6  Every change of state goes through totem_enter() and has a cause.
+ */
+#ifndef TOTEM_STATE_H
+#define TOTEM_STATE_H
+#include "exec/base/assert.h"
+#include "exec/base/nodebits.h"
+#include "exec/base/ns.h"
+#include "exec/base/prng.h"
+#include "exec/base/seq.h"
+#include "exec/totem/bypass.h"
+#include "exec/totem/flow.h"
+#include "exec/totem/lease.h"
+#include "exec/totem/outdated.h"
+#include "exec/totem/queue.h"
+#include "exec/totem/store.h"
+#include "exec/totem/totem.h"
+#include "exec/totem/wire.h"
+
+#define SELF			0u	/* our own slot in the peer table */
+#define NO_SLOT			UINT32_MAX
+/* for the control frames that are queued between two inputs */
+#define ARENA_BYTES		(256u * 1024u)
+#define RECOVERY_QUEUE_BYTES	(256u * 1024u)
+#define NEIGHBOURS		2u	/* a node of 0.1.0 watches so many members before it */
+#define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
+#define RATE_LIMIT_NS		(10 * MS_NS)	/* between two answers to the BEACONs of one peer */
+
+enum timer {
+	TIMER_NODES,	/* the node list has changed, or a removed member did not leave */
+	TIMER_TOKEN_LOSS,	/* each new token arms it; when it expires, we gather */
+	/* each sent token arms it; it sends the token again, each time later */
+	TIMER_TOKEN_RETRANSMIT,
+	TIMER_HOLD,		/* the resting token is passed on */
+	TIMER_HOLD_CANCEL,	/* asks the keeper again for the resting token */
+	TIMER_JOIN,		/* GATHER: the next JOIN, after a change or a period */
+	TIMER_COMMIT,		/* COMMIT: repeats what was not answered */
+	TIMER_COMMIT_LIMIT,	/* COMMIT: gives up */
+	TIMER_WATCH,		/* a member must be probed or given up */
+	TIMER_BEACON,		/* sends to nodes outside our ring */
+	TIMER_PATHS,		/* a round of probes is due (path_probe.c) */
+	TIMER_SUSPECT,		/* the token is late (suspect.c) */
+	TIMER_VOTE,		/* repeats what was not answered (vote.c) */
+	TIMER_FETCH,		/* the bypassed member asks for frames */
+	TIMER_COUNT
+};
+
+/* Messages of three classes share the frames.  Lower values go first. */
+enum send_class {
+	CLASS_RECOVERED,	/* a frame of an old ring */
+	CLASS_SYNC,
+	CLASS_APP,
+	CLASS_COUNT
+};
+
+struct assembly {		/* a message that comes in several frames, for each origin */
+	uint8_t *memory;	/* its pages are touched only when they are used */
+	size_t size, len;
+	bool active, overflow;
+};
+
+struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slots */
+	uint64_t received_ns;	/* 0: none */
+	uint64_t steady_ns;	/* since when such frames have come without a gap */
+	uint64_t counter;	/* of the frame; frames with a lower one are out of date */
+	uint64_t epoch;
+	enum totem_state state;
+	struct totem_ring_id ring;
+	struct nodebits hears, mutual, proposed, given_up, ring_members, expected;
+	struct nodebits accused;	/* given up because messages do not reach them */
+	bool proposes_unknown, ring_unknown;	/* names a node that is not in our node list */
+	bool unready;		/* it starts, and can't be a member yet */
+	uint16_t mutual_count;
+};
+
+struct peer {
+	uint32_t node_id;
+	uint64_t incarnation;	/* 0: the node was never heard */
+	uint64_t heard_ns;	/* time of the last accepted frame; 0: never */
+	bool configured;	/* it is in the node list */
+	bool is_spare;		/* the host allows to bypass it */
+	uint64_t removed_ns;	/* since when it is in `removed` */
+	/* for the failure detector */
+	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
+	uint64_t asked_ns, probe_stamp;	/* of our last probe */
+	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
+	uint32_t probes_sent;	/* since it is suspected */
+	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
+	bool ended;		/* this incarnation has left or died */
+	struct lease lease;
+	/* of its configuration and its ring, as its last probe or answer told them */
+	uint64_t version, version_ns, list_hash;
+	uint16_t weight;
+	bool had_company;
+	uint64_t mate_version;	/* its version in the last ring with us, since our last reload */
+	enum totem_cause given_up;	/* TOTEM_CAUSE_NONE: it was not given up */
+	enum totem_cause left_how;	/* why it was last given up; kept when it returns */
+	uint64_t left_silent_ns;	/* how long it had been silent then */
+	/* the node delayed the ring, so we ignore it until this time */
+	uint64_t quarantine_until_ns;
+	uint64_t quarantine_ns;		/* length of the last such period; 0: there was none */
+	bool refused;			/* its port was closed when we last heard about it */
+	enum totem_level level;
+	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
+	struct paths paths;
+	/* for gathering and merging */
+	struct row row;
+	uint64_t beacon_sent_ns;
+	/* its JOINs of this epoch and earlier ones are out of date */
+	uint64_t committed_epoch;
+	uint64_t unanswered_ns;		/* how long we waited in vain for its answers in COMMIT */
+	uint64_t unanswered_at_ns;	/* when that wait ended */
+	/* Does another node have this id? */
+	uint64_t former_incarnation;
+	uint64_t other_incarnation, other_since_ns, other_probe_ns;
+	/* time of the first probe since the known incarnation was heard; 0: none */
+	uint64_t other_unanswered_ns;
+	struct assembly assembly;
+	struct assembly recovered;	/* for a frame of an old ring; one frame's size is enough */
+};
+
+struct ring {
+	struct totem_ring_id id;	/* zero: there is no such ring */
+	struct totem_member member[TOTEM_NODES_MAX];	/* in ascending order of node ids */
+	uint64_t epoch[TOTEM_NODES_MAX];	/* the epoch of each member when it committed */
+	uint32_t slot[TOTEM_NODES_MAX];
+	uint32_t to[TOTEM_NODES_MAX];	/* all members but ourselves, a bypassed one last */
+	size_t member_count, to_count;
+	size_t my_index;
+	struct nodebits set;				/* the members as slots */
+	enum totem_level level;				/* the lowest of the members */
+	uint32_t frame_bytes;				/* frame size that the members agreed on */
+	uint32_t pack_bytes;				/* the size of our new frames */
+	uint32_t window;	/* number of frames that all members can keep */
+	struct store store;
+	bool has_terms;			/* the rules of the bypass apply */
+	uint8_t out;			/* index of the bypassed member, or WIRE_NOBODY */
+	uint32_t term;
+	uint32_t line;			/* frames up to here may be delivered */
+	/* Everything before (read_seq, read_offset) was delivered or skipped. */
+	uint32_t read_seq;		/* the frame that is being read */
+	size_t read_offset;		/* the next chunk in that frame */
+	uint32_t safe;			/* every member is known to have all frames up to here */
+	/* members (slots) whose messages we must deliver even behind a gap */
+	struct nodebits obliged;
+};
+
+struct order {			/* the token's rotation on the current ring */
+	/* seq of the token before the last one; only frames up to it are asked for */
+	uint32_t promised;
+	uint32_t seq_last;	/* seq of the last token that we sent */
+	uint32_t aru_last;	/* aru of the last token that we sent */
+	uint32_t held;		/* the members of the circuit have all frames up to here */
+	uint32_t sent_last;	/* frames that we sent in the last visit */
+	uint32_t alone_rounds;	/* keeper: rotations in which no other member sent */
+	uint32_t idle_rounds;	/* keeper: rotations in which no member sent */
+	uint32_t kept_frames;	/* frames that were numbered since the token came */
+	uint64_t kept_until_ns;	/* how long the token may stay here for them */
+	bool hold_flag;		/* the token that we passed on may rest at its keeper */
+	bool hold_cancelled;	/* a member asks for the token, so it does not rest here */
+	bool holding;			/* the token rests here */
+	/* the host asks all to slow down; the token counts that request */
+	bool brake, brake_counted;
+	bool braked;	/* the token rests here because a member asked all to slow down */
+	struct window window;
+	uint64_t passed_ns;	/* when we passed the token on; 0: not yet */
+	uint64_t renewed_ns;	/* when the token last confirmed the members */
+	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
+	uint32_t flow_seq;
+	uint32_t asked_aru, asked_rounds;	/* rotations without an answer to our requests */
+	uint32_t stuck_rounds, stuck_aru, stuck_owner;
+	uint64_t stuck_since_ns;
+	bool stuck_lacks;		/* we lack that frame too */
+	struct wire_token token;	/* the token that we hold */
+	struct retransmit retransmit;
+};
+
+struct gather {
+	enum totem_cause cause;		/* why this change began */
+	uint64_t change_since_ns;	/* when we left OPERATIONAL or started */
+	struct nodebits proposal;
+	struct nodebits mates;		/* members of the ring that ended, or that failed to form */
+	/* those of them that a member accused; one accusation is enough */
+	struct nodebits accused;
+	struct nodebits foreign;	/* nodes outside our ring for which we wait */
+	struct wire_status told;	/* our last JOIN */
+	uint32_t repeats;		/* JOINs that we sent since their content changed */
+	/* end of the wait for `foreign`, and for nodes that do not hear us yet */
+	uint64_t foreign_until_ns;
+	uint64_t mates_until_ns;	/* end of the wait for members of our ring */
+	/* end of the wait for nodes that joined and do not fit in */
+	uint64_t left_out_until_ns;
+	uint64_t join_sent_ns;
+	uint32_t abandoned;	/* rings that we began to commit in this change and gave up */
+	uint64_t commit_from_ns;	/* we do not begin to commit a ring sooner */
+};
+
+struct commit {
+	struct wire_commit message;	/* first ASK, then INFO */
+	bool asked;			/* member: we answered an ASK */
+	bool info;	/* representative: we sent INFO; member: we have received it */
+	/* representative: members (slots) that did not answer yet */
+	struct nodebits waiting;
+	struct wire_ack ack[TOTEM_NODES_MAX];	/* in the order of the members */
+	uint64_t resend_wait_ns, since_ns;
+	uint64_t looked_ns;		/* when we last checked which members do not answer */
+	/* segments that arrive */
+	uint8_t blob[WIRE_INFO_BYTES_MAX];
+	struct totem_ring_id blob_ring;
+	enum wire_type blob_type;
+	uint8_t blob_count;
+	size_t blob_segment_bytes;
+	uint64_t blob_have;		/* one bit for each segment that we have */
+	size_t blob_len;
+};
+
+enum install_phase {
+	INSTALL_NONE,
+	INSTALL_OLD_REGULAR,	/* rest of the old regular configuration, then TRANSITIONAL */
+	INSTALL_OLD_TRANSITIONAL,	/* rest of the old ring, then REGULAR */
+	INSTALL_REGULAR		/* there was no old ring */
+};
+
+struct recovery {
+	uint32_t cursor;		/* next old frame that may have to be sent again */
+	uint32_t low, high, max_aru;	/* of the members that come from our old ring */
+	uint32_t safe_max;
+	bool has_group;			/* we had an old ring */
+	bool incomplete;	/* an old frame did not fit into the store, so recovery can't end */
+	/* members (slots) that move with us from the old ring, and ourselves */
+	struct nodebits transitional;
+	struct nodebits obliged;	/* all obligations of these members */
+	struct wire_commit info;
+	enum install_phase phase;
+	uint32_t laggard;		/* the node that needs a backlog; 0: none does */
+	uint64_t since_ns;
+	/* frames that a member sent again, from low + 1 */
+	uint64_t seen[TOTEM_STORE_FRAMES_MAX / 64];
+};
+
+struct pace {
+	uint32_t doublings;		/* of all intervals and waits */
+	uint32_t late_count;		/* inputs in a row that came late */
+	uint64_t late_at_ns;		/* the last one */
+};
+
+struct totem {
+	struct totem_config config;
+	struct totem_timing timing;	/* that of `config`, at the present pace */
+	struct pace pace;
+	enum totem_state state;
+	struct totem_stats stats;
+	struct prng prng;
+	uint64_t now_ns;		/* time of the latest input */
+	uint64_t deadline_told_ns;	/* when we wanted to run; a later input shows a pause */
+	uint64_t timer[TIMER_COUNT];
+	uint64_t counter;		/* number of frames sent */
+	uint64_t epoch;
+	uint64_t company_ns;		/* when we started, or last were in a ring with others */
+	uint64_t beat_ns;		/* the next heartbeat */
+	struct routing routing;
+	uint64_t doubt_ns;		/* of the last doubt about data */
+	uint32_t doubt_count;
+	struct totem_promises *promises;	/* by slot */
+	struct totem_promises own_promises;	/* if the host has no memory for them */
+	uint64_t shortest_lease_ns;	/* that another member wishes for; 0: none has said it */
+	struct holders holders;
+	enum totem_quorum quorum;
+	bool had_company;
+	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
+	uint32_t newer_node;		/* which has said so last */
+	uint64_t ring_seq_max;		/* highest ring sequence that we heard of */
+	uint64_t ring_seq_reserved;	/* ring sequences up to this one may be used */
+	uint64_t ring_seq_asked;
+	uint64_t submit_number;
+	bool app_open;
+	bool checksums;
+	uint32_t cluster;		/* hash of the name with which we send */
+	uint64_t notice_sent_ns[4][TOTEM_NODES_MAX];
+
+	/* TOTEM_NODES_MAX slots.  SELF is the first.  Others move only in peer_forget(). */
+	struct peer *peer;
+	size_t peer_count;
+	struct nodebits removed;	/* nodes that were removed from the node list */
+	uint32_t listed[TOTEM_NODES_MAX];	/* the new node list */
+	size_t listed_count;
+	bool list_changed;	/* some nodes of `listed` have no slot yet */
+	uint32_t sorted[TOTEM_NODES_MAX];	/* slots in ascending order of node ids */
+	uint32_t peer_ids[TOTEM_NODES_MAX];	/* all node ids but ours, for frames to all */
+	size_t peer_ids_count;
+
+	struct frame_pool pool;
+	struct ring ring[2];
+	unsigned int installed;	/* index of the installed ring; the other one is being formed */
+	struct queue queue[CLASS_COUNT];
+	struct order order;
+	struct forward forward;
+	struct bypass bypass;
+	struct gather gather;
+	struct commit commit;
+	struct recovery recovery;
+	bool token_pending;
+
+	struct totem_output out[TOTEM_OUTPUT_MAX];
+	size_t out_head, out_count;
+	uint8_t *arena;
+	size_t arena_used;
+	/* the host reads it with the CONFIGURATION output */
+	struct totem_part told_parts[TOTEM_PARTS_MAX];
+	struct totem_member told_members[TOTEM_NODES_MAX];
+	struct totem_departure told_left[TOTEM_NODES_MAX];
+	struct packed packed[TOTEM_SEND_FRAMES_MAX];
+	bool packed_safe;		/* a SAFE message has a part in these frames */
+	bool packed_forward;		/* they travel along the ring */
+	struct wire_status scratch_status;
+	struct wire_commit scratch_commit;
+	struct wire_run vote_run[TOTEM_NODES_MAX * WIRE_RUNS_MAX];	/* from the answers */
+};
+#endif
