@@ -73,6 +73,10 @@ struct distance {
 	uint64_t asked_ns, asked_since_ns;
 };
 
+struct bridge {			/* the path through a third node */
+	uint32_t told;		/* that node, once the links count as dead; or 0 */
+};
+
 struct paths {			/* to one peer */
 	uint32_t node_id;
 	struct path link[TOTEM_LINKS_MAX];
@@ -86,6 +90,7 @@ struct paths {			/* to one peer */
 	uint64_t copy[PATH_COPIES];	/* the counters of its last control frames */
 	struct totem_round_trips round_trips;
 	struct distance distance;
+	struct bridge bridge;
 };
 
 enum path_urge { URGE_CALM, URGE_WATCH, URGE_DOUBT, URGE_COUNT };

@@ -330,6 +330,9 @@ enum totem_notice {
 	TOTEM_NOTICE_PATH_BLOCKED,	/* value: the least MTU, which it does not have */
 	/* value: its MTU, which is below that of the link, or was so in the last such notice */
 	TOTEM_NOTICE_PATH_MTU,
+	/* No link carries our frames to `node`.  value: the node that passes them on from now on */
+	TOTEM_NOTICE_BRIDGED,
+	TOTEM_NOTICE_DIRECT,		/* node: a link carries them again */
 	TOTEM_NOTICE_COUNT
 };
 
@@ -538,6 +541,9 @@ struct totem_round_trips totem_round_trips(const struct totem *totem, uint32_t n
 void totem_round_trips_clear(struct totem *totem);	/* also those of the paths */
 /* For this node itself only `mtu` is set, to that of the link. */
 struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
+/* Returns the node that passes our frames on to that one, because no link carries them; or 0.  The
+ * other direction may work.  A bridge to a node that has gone ends without a notice. */
+uint32_t totem_bridge(const struct totem *totem, uint32_t node_id);
 /* Probes all paths now, so that a failed reserve is known within some tens of milliseconds.  May be
  * called while the outputs are taken. */
 void totem_paths_test(struct totem *totem);
