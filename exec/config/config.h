@@ -122,7 +122,7 @@ struct config {
 	uint64_t link_mode, rrp_mode;		/* see config_link_mode() */
 	uint64_t ip_dscp, iba_service_level;
 	uint64_t token_ms, token_coefficient_ms, token_warning_percent, retransmits_count;
-	uint64_t silence_ms, window_count;
+	uint64_t silence_ms, window_count, bypass;
 	/* For each field of `timing`, the value of its key as the file has it. */
 	uint64_t timing_given[sizeof(struct totem_timing) / sizeof(uint32_t)];
 	uint64_t socket_buffer_bytes, udp_offload, block_unlisted, config_version;

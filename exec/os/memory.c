@@ -41,7 +41,7 @@ memory_lock_all(void)
 	return mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 }
 
-/* The lists of events that waited have made the heap grow.  The locks stay as they are, because
+/* Events or frames that waited have made the heap grow.  The locks stay as they are, because
  * locking anew would also lock the events that wait now (exec/ipc/backlog.c). */
 void
 process_memory_trim(void)

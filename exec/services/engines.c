@@ -135,6 +135,7 @@ activated(struct engines *set)
 {
 	set->open_wanted = true;
 	hold(set, false);
+	engines_spare_tell(set);
 	if (!set->quiet || !set->was_ready)
 		engines_log(set, "SYNC", LOG_NOTICE, "Completed service synchronization, ready to "
 		    "provide service%s.", set->quorum.quorate ? "" : " when there is quorum");
@@ -408,7 +409,13 @@ rings_trim(struct engines *set, uint64_t now_ns)
 bool
 engines_trim_due(struct engines *set)
 {
-	return set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0;
+	const uint64_t terms = totem_stats(set->config.totem)->terms;
+	const bool had_backlog = set->had_backlog;
+
+	set->had_backlog = terms != set->terms || totem_bypass(set->config.totem).node_id != 0;
+	set->terms = terms;
+	return (set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0)
+	    || had_backlog;
 }
 
 void

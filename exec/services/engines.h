@@ -97,8 +97,8 @@ void engines_look(struct engines *engines, uint64_t now_ns);
 bool engines_are_filling(struct engines *engines);
 /* Clients get the events of all deliveries between `on` and its end together. */
 void engines_batch(struct engines *engines, bool on);
-/* To be called every few seconds.  True: many events have waited for slow clients, and none does
- * any more, so process_memory_trim() is worth its price. */
+/* To be called every few seconds.  True: many events have waited for slow clients, or frames for a
+ * bypassed member, so process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);
 /* This node is about to leave.  True: engines sent messages that the others need; wait a little
  * until engines_have_left(). */
@@ -108,5 +108,8 @@ void engines_dump(struct engines *engines);	/* their state to the log */
 /* System calls made for clients, and times that the main loop called because of them. */
 void engines_calls(const struct engines *engines, uint64_t *ret_system_calls,
     uint64_t *ret_wakes);
+/* Why this node does not let the token bypass that member, as words that can follow "because".
+ * NULL: it does. */
+const char *engines_bypass_refusal(const struct engines *engines, uint32_t node_id);
 bool engines_active(const struct engines *engines);
 #endif

@@ -167,6 +167,7 @@ change_run(void *argument)
 		load(set, change);
 	else
 		unload(set, change->name);
+	engines_spare_tell(set);
 	change_end(change);
 	set->config.turned(set->config.host);
 }

@@ -23,6 +23,13 @@
 struct engines_change;
 struct stats;
 
+struct host_spare {			/* as the last spare_set() said */
+	bool was_set, is_limited;
+	uint32_t node_id[TOTEM_NODES_MAX];
+	size_t count;
+	char why[200];
+};
+
 struct cs_host {			/* one engine's view of the daemon */
 	struct cs_host_head head;
 	struct engines *set;
@@ -43,6 +50,8 @@ struct cs_host {			/* one engine's view of the daemon */
 	uint64_t sent_count, delivered_count;	/* messages to and from the ring */
 	uint64_t expire_ns;		/* when its timer ends; 0: it has none */
 	struct limiter denied;		/* lines about users who were refused */
+	bool is_provider;		/* it decides about quorum */
+	struct host_spare spare;
 };
 
 struct engines_departure {
@@ -78,6 +87,9 @@ struct engines {
 	char quorum_provider[64];
 	bool quorum_is_new;		/* engines have not heard of it yet */
 	bool no_quorum_told;		/* the log says that there is no provider */
+	uint64_t bypass;		/* the key totem.bypass, as totem knows it */
+	uint64_t terms;			/* of totem, at the last call of engines_trim_due() */
+	bool had_backlog;		/* a member was bypassed shortly before that call */
 	struct stats *stats;
 	struct engines_change *change;	/* NULL: no engine is being loaded or unloaded */
 	struct kv_owner counter_owner;	/* see engines_keys.c */
@@ -155,6 +167,10 @@ bool engines_expire(struct engines *set, uint64_t now_ns);
 /* Tell all engines about quorum: now, or only if it changed and they are active. */
 void engines_quorum(struct engines *set);
 void engines_quorum_look(struct engines *set);
+
+/* host_spare.c */
+void host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why);
+void engines_spare_tell(struct engines *set);	/* to totem */
 
 /* host_rights.c */
 bool engines_may_connect(const struct engines *set, uid_t uid, gid_t gid);

@@ -233,4 +233,5 @@ const struct cs_host_ops host_ops = {
 	.peer_is_done = host_peer_is_done,
 	.node_link = host_node_link,
 	.safe_ahead = host_safe_ahead,
+	.spare_set = host_spare_set,
 };

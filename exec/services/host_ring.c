@@ -130,6 +130,8 @@ engines_standing(struct engines *set)
 	else if (set->quorum.provider == NULL && set->config.config->quorum_provider[0] == '\0')
 		quorum = TOTEM_NO_PROVIDER;
 	totem_standing(set->config.totem, set->config.config->config_version, quorum);
+	if (set->bypass != set->config.config->bypass)
+		engines_spare_tell(set);
 	version = totem_newer_version(set->config.totem);
 	if (version == set->newer_version)
 		return;
@@ -170,6 +172,10 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		(void) snprintf(set->quorum_provider, sizeof set->quorum_provider, "%s",
 		    quorum->provider);
 		set->quorum.provider = set->quorum_provider;
+	}
+	if (host->is_provider != (quorum->provider != NULL)) {
+		host->is_provider = !host->is_provider;
+		engines_spare_tell(set);
 	}
 	if (quorum->provider != NULL && (before.provider == NULL
 	    || before.quorate != set->quorum.quorate || before.ring.seq != set->quorum.ring.seq))

@@ -288,6 +288,16 @@ host_store(struct cs_host *host)
 	return &ops;
 }
 
+/* No member of these rings is ever silent. */
+static void
+host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why)
+{
+	(void) host;
+	(void) node_ids;
+	(void) count;
+	(void) why;
+}
+
 static const struct cs_host_ops host_ops = {
 	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
 	.reply = host_reply, .event = host_event, .conn_private = conn_private,
@@ -295,7 +305,7 @@ static const struct cs_host_ops host_ops = {
 	.store = host_store, .timer = host_timer, .conn_may_change = conn_may_change,
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
 	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
-	.flowed_ns = host_now_ns, .peer_is_done = host_peer_is_done,
+	.flowed_ns = host_now_ns, .peer_is_done = host_peer_is_done, .spare_set = host_spare_set,
 };
 
 /* --- the ring --- */

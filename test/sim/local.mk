@@ -42,6 +42,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/services/engines.c exec/services/engines.h exec/services/engines_internal.h \
 	exec/services/engines_change.c exec/services/host_clients.c exec/services/host_nodes.c \
 	exec/services/engines_keys.c exec/services/engines_load.c exec/services/host.c exec/services/host_ring.c \
+	exec/services/host_spare.c \
 	exec/services/host_config.c exec/services/host_rights.c exec/services/host_store.c exec/stats/stats.c \
 	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
 	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \

@@ -147,6 +147,14 @@ key_track(struct cs_host *host, const char *key, uint32_t events, uint64_t *ret_
 	return 0;
 }
 
+static void
+spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why)
+{
+	host->needed = node_ids == NULL ? 0 : UINT64_MAX;
+	for (size_t i = 0; node_ids != NULL && i < count; i++)
+		host->needed &= ~(UINT64_C(1) << node_ids[i] % 64);
+}
+
 /* --- the start --- */
 
 static const struct cs_host_ops ops = {
@@ -159,6 +167,7 @@ static const struct cs_host_ops ops = {
 	.conn_private = conn_private, .conn_private_set = conn_private_set, .conn_pid = conn_pid,
 	.conn_uid = conn_uid, .conn_is_closing = conn_is_closing, .conn_may_change = may_change,
 	.disconnect = disconnect, .reply = reply, .event = event, .store = store,
+	.spare_set = spare_set,
 };
 
 void

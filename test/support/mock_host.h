@@ -44,6 +44,7 @@ struct cs_host {
 	uint64_t timer_ns;
 	bool reads, keeps;		/* it has called config_read(), keep() */
 	struct cs_quorum quorum;
+	uint64_t needed;		/* bit N: node N may not be bypassed */
 
 	struct kv *store;		/* only with a real store */
 	struct kv_owner owner;

@@ -28,6 +28,8 @@ int
 cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const void *payload,
     size_t payload_len)
 {
+	const bool safe = message->safe || (message->type == CPG_MESSAGE_JOIN
+	    && cpg_bypass_is_forbidden(engine, &message->name));
 	uint8_t head[CPG_MESSAGE_HEAD_BYTES_MAX];
 	struct iovec iov[2];
 
@@ -38,7 +40,7 @@ cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const voi
 	iov[0].iov_len = cpg_message_encode(message, head, sizeof head);
 	iov[1].iov_base = (void *) (uintptr_t) payload;
 	iov[1].iov_len = payload_len;
-	return engine->ops->multicast(engine->host, message->safe ? CS_SAFE : CS_AGREED, iov,
+	return engine->ops->multicast(engine->host, safe ? CS_SAFE : CS_AGREED, iov,
 	    payload_len > 0 ? 2 : 1);
 }
 

@@ -15,7 +15,11 @@ static void
 sink_change(struct cpg_sink *sink, const struct cpg_change *change)
 {
 	/* The sink is the engine's first member. */
-	cpg_event_change((struct cpg_engine *) (void *) sink, change);
+	struct cpg_engine *engine = (struct cpg_engine *) (void *) sink;
+
+	if (cpg_bypass_is_forbidden(engine, &change->group->name))
+		cpg_bypass_look(engine);
+	cpg_event_change(engine, change);
 }
 
 _Noreturn void
@@ -34,6 +38,7 @@ static int
 cpg_init(struct cs_host *host, void **ret_instance)
 {
 	struct cpg_engine *engine = calloc(1, sizeof *engine);
+	int r;
 
 	if (engine == NULL)
 		return -ENOMEM;
@@ -46,9 +51,11 @@ cpg_init(struct cs_host *host, void **ret_instance)
 	engine->sink.change = sink_change;
 	engine->sink.no_memory = sink_no_memory;
 	engine->state = cpg_state_new(engine->ops->node_id(host), &engine->sink);
-	if (engine->state == NULL) {
+	r = engine->state == NULL ? -ENOMEM : cpg_bypass_begin(engine);
+	if (r < 0) {
+		(void) cpg_state_free(engine->state);
 		free(engine);
-		return -ENOMEM;
+		return r;
 	}
 	*ret_instance = engine;
 	return 0;
@@ -390,4 +397,5 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.sync_abort = cpg_sync_abort,
 	.dump = cpg_dump,
 	.room = cpg_room,
+	.changed = cpg_bypass_changed,
 };

@@ -159,6 +159,13 @@ bool cpg_lane_is_full(const struct cpg_lane *lane);
 void cpg_lane_charge(struct cpg_engine *engine, struct cpg_local *local);
 void cpg_lane_release(struct cpg_engine *engine, struct cpg_local *local);
 
+/* cpg_bypass.c */
+int cpg_bypass_begin(const struct cpg_engine *engine);	/* 0 or -errno */
+void cpg_bypass_changed(void *instance, const struct cs_store_change *change);
+/* Whether a member of that group forbids the bypass. */
+bool cpg_bypass_is_forbidden(const struct cpg_engine *engine, const struct cpg_group_name *name);
+void cpg_bypass_look(const struct cpg_engine *engine);	/* Such a group has changed. */
+
 /* cpg_pid.c */
 /* Find out `client->pid`; its library says that its getpid() is `own_pid`. */
 void cpg_pid_set(struct cpg_engine *engine, struct cpg_client *client, uint32_t own_pid);

@@ -93,6 +93,37 @@ knows_all(const struct vq_ring *ring)
 	    && ((flags & (VQ_TIE_MOVES | VQ_SHRINKS)) == 0 || vq_may_change(ring));
 }
 
+static bool
+holds_without(const struct vq *vq, size_t first, size_t count)
+{
+	bool out[VQ_NODES_MAX];
+
+	for (size_t i = 0; i < VQ_NODES_MAX; i++)
+		out[i] = i >= first && i < first + count;
+	return vq_holds(&vq->ring, out, /* device= */ false);
+}
+
+/* The token may bypass a member if the others have quorum without it, or have none to lose.  A
+ * device's vote does not count for that, because its lease needs the turns of all members.  Asking
+ * for a quarter of the members at once saves most of the work in a large ring. */
+static void
+spare_tell(const struct vq *vq)
+{
+	const size_t step = vq->ring.count / 4 + 1;
+	uint32_t node_id[VQ_NODES_MAX] = { 0 };
+	size_t count = 0;
+	bool all = false;
+
+	for (size_t i = 0; i < vq->ring.count; i++) {
+		if (i % step == 0)
+			all = vq->result.lack != VQ_LACK_NOTHING || holds_without(vq, i, step);
+		if (all || holds_without(vq, i, 1))
+			node_id[count++] = vq->ring.member[i].node_id;
+	}
+	vq->ops->spare_set(vq->host, node_id, count, count == 0 ? "quorum needs each member"
+	    : "quorum needs that member");
+}
+
 void
 vq_compute(struct vq *vq)
 {
@@ -108,6 +139,7 @@ vq_compute(struct vq *vq)
 		if (knows_all(&vq->ring))
 			vq_flag_all(vq, VQ_INFO_REMEMBERS);
 	}
+	spare_tell(vq);
 	vq_store(vq);
 	vq_lease_look(vq);
 	if (!vq->news && vq->timer[VQ_TIMER_REPORT] != 0)
@@ -325,7 +357,7 @@ vq_exit(void *instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_3,
+	.abi = CS_ENGINE_ABI_4,
 	.service_id = 5,
 	.version = 2,
 	.name = "votequorum",

@@ -294,7 +294,7 @@ struct cs_host_ops {
 	/* A step of a change of the secret key.  0 or -errno. */
 	int (*config_key)(struct cs_host *host, enum cs_key_step step);
 	/* Since this time each other member has had a turn to send, and that is delivered.  It
-	 * stands still while the ring delivers nothing. */
+	 * stands still while the ring delivers nothing, or bypasses a member. */
 	uint64_t (*flowed_ns)(const struct cs_host *host);
 
 	/* ---- edition 4 ---- */
@@ -304,6 +304,12 @@ struct cs_host_ops {
 	 * before REGULAR.  At other times it shows nothing. */
 	void (*safe_ahead)(const struct cs_host *host, uint32_t node_id,
 	    void (*show)(void *argument, const void *head, size_t len), void *argument);
+	/* The ring may deliver AGREED messages while one member is silent.  This allows that only
+	 * for these nodes, or with NULL for any, within a rotation of the token.  Until its first
+	 * call an engine allows any, but the one that decides about quorum allows none.  Tools show
+	 * `why` behind the word "because".  Copies. */
+	void (*spare_set)(struct cs_host *host, const uint32_t *node_ids, size_t count,
+	    const char *why);
 };
 
 /* The first member of every struct cs_host. */
