@@ -81,6 +81,10 @@ ack_fill(struct totem *t, struct wire_ack *ack)
 	ack->safe = old->safe;
 	ack->frame_bytes = size_offer(t, totem_forming(t));
 	ack->window = old->store.window;
+	/* B9: a later term needs all members but one to stop, and that one to follow B1. */
+	if (old->has_terms && t->bypass.vote.promised == 0
+	    && totem_forming(t)->level >= TOTEM_LEVEL_BYPASS)
+		ack->vetoes = t->bypass.own.care == CARE_OFF ? WIRE_VETOES : 1;
 	for (size_t i = 0; i < t->peer_count; i++)
 		if (nodebits_has(&old->obliged, t->sorted[i]))
 			ack->obliged[ack->obliged_count++] = t->peer[t->sorted[i]].node_id;
@@ -130,6 +134,7 @@ static void
 group_add(struct wire_commit_group *group, const struct wire_ack *ack)
 {
 	group->safe = seq_max(group->safe, ack->safe);
+	group->vetoes = (uint8_t) least((uint32_t) group->vetoes + ack->vetoes, WIRE_VETOES);
 	for (size_t i = 0; i < ack->obliged_count; i++) {
 		size_t k = 0;
 

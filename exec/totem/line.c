@@ -69,9 +69,7 @@ line_advance(struct totem *t, struct ring *ring)
 		ring->line = line;
 		return;
 	}
-	/* B9: the line stands still if another member may be in a later term. */
-	if (t->state != TOTEM_OPERATIONAL
-	    && (own->care != CARE_OFF || t->bypass.vote.promised != 0))
+	if (t->state != TOTEM_OPERATIONAL)	/* B9 */
 		return;
 	for (uint32_t i = 0; i < own->run_count && own->care != CARE_OFF; i++) {
 		const struct wire_run acked = run_up_to(own->run[i], own->acked);

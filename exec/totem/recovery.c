@@ -64,6 +64,8 @@ group_fill(struct totem *t, const struct wire_commit *info)
 		recovery->high = recovery->low + TOTEM_BACKLOG_FRAMES;
 	if (recovery->max_aru - recovery->low < LAG_FRAMES || totem_installed(t)->term == 0)
 		recovery->laggard = 0;
+	recovery->is_last_term = !totem_installed(t)->has_terms
+	    || info->group[mine].vetoes == WIRE_VETOES;
 	recovery->safe_max = info->group[mine].safe;
 	for (size_t i = 0; i < info->group[mine].obliged_count; i++) {
 		uint32_t slot = peer_slot(t, info->group[mine].obliged[i]);
@@ -217,7 +219,7 @@ recovery_oblige(struct totem *t)
 	if (!t->recovery.has_group)
 		return;
 	/* B9: what lies behind the group's line may have lost its place in a later term. */
-	if (!old->has_terms)
+	if (t->recovery.is_last_term)
 		old->line = old->store.aru;
 	else if (t->recovery.max_aru - old->line <= old->store.aru - old->line)
 		old->line = t->recovery.max_aru;

@@ -250,6 +250,7 @@ struct recovery {
 	struct nodebits obliged;	/* all obligations of these members */
 	struct wire_commit info;
 	enum install_phase phase;
+	bool is_last_term;		/* no member of the old ring can be in a later one */
 	uint32_t laggard;		/* the node that needs a backlog; 0: none does */
 	uint64_t since_ns;
 	/* frames that a member sent again, from low + 1 */

@@ -320,6 +320,9 @@ wire_commit_put(struct buf_writer *out, const struct wire_commit *commit)
 		buf_put_u32(out, commit->group[i].safe);
 		ids_put(out, commit->group[i].obliged, commit->group[i].obliged_count);
 	}
+	for (size_t i = 0; i < commit->group_count; i++)
+		if (commit->group[i].vetoes == WIRE_VETOES)
+			buf_put_u8(out, (uint8_t) i);
 }
 
 static bool
@@ -375,6 +378,10 @@ wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit)
 		if (!ids_get(&in, g->obliged, &g->obliged_count))
 			return false;
 	}
+	for (size_t i = 0; i < commit->group_count && in.left > 0; i++) {
+		if (*in.at == i)
+			commit->group[buf_get_u8(&in)].vetoes = WIRE_VETOES;
+	}
 	if (commit->info && (commit->frame_bytes < TOTEM_FRAME_BYTES_MIN
 	    || commit->frame_bytes > TOTEM_FRAME_BYTES_MAX
 	    || commit->window < TOTEM_WINDOW_MIN || commit->window > TOTEM_STORE_FRAMES_MAX))
@@ -393,6 +400,8 @@ wire_ack_put(struct buf_writer *out, const struct wire_ack *ack)
 	buf_put_u32(out, ack->frame_bytes);
 	buf_put_u32(out, ack->window);
 	ids_put(out, ack->obliged, ack->obliged_count);
+	if (ack->vetoes != 0)
+		buf_put_u8(out, ack->vetoes);
 }
 
 bool
@@ -409,7 +418,8 @@ wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
 	ack.safe = buf_get_u32(&in);
 	ack.frame_bytes = buf_get_u32(&in);
 	ack.window = buf_get_u32(&in);
-	if (!ids_get(&in, ack.obliged, &ack.obliged_count) || !buf_done(&in)
+	if (!ids_get(&in, ack.obliged, &ack.obliged_count)
+	    || (in.left > 0 && (ack.vetoes = buf_get_u8(&in)) == 0) || !buf_done(&in)
 	    || ack.frame_bytes < TOTEM_FRAME_BYTES_MIN || ack.window < TOTEM_WINDOW_MIN
 	    || ack.high - ack.aru > TOTEM_BACKLOG_FRAMES)
 		return false;

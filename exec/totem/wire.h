@@ -33,6 +33,7 @@
 #define WIRE_RUNS_MAX		40u
 #define WIRE_REPORT_BYTES_MAX	(81u + 8u * WIRE_RUNS_MAX)
 #define WIRE_NOBODY		0xffu	/* in place of a member's index in the ring */
+#define WIRE_VETOES		2u	/* so many prove that a term is the last of its ring */
 #define WIRE_NO_QUOTA		UINT16_MAX
 
 enum wire_type {
@@ -205,6 +206,7 @@ struct wire_commit_member {
 struct wire_commit_group {
 	struct totem_ring_id ring;
 	uint32_t safe;		/* highest frame that a member of the group knows to be safe */
+	uint8_t vetoes;		/* of its members, at most WIRE_VETOES */
 	uint16_t obliged_count;
 	uint32_t obliged[TOTEM_NODES_MAX];
 };
@@ -227,6 +229,7 @@ struct wire_ack {		/* COMMIT_ACK */
 	uint32_t aru, high, safe;
 	uint32_t frame_bytes;
 	uint32_t window;	/* number of frames that the sender can keep */
+	uint8_t vetoes;		/* against a later term of the old ring */
 	uint16_t obliged_count;
 	uint32_t obliged[TOTEM_NODES_MAX];
 };

@@ -5,6 +5,8 @@
  * configuration, which names both.  It comes as late as possible: the first message after it is
  * SAFE and not known to be safe, or a frame before it is missing.  Processes that move together get
  * the transitional configuration after the same messages.
+ *
+ * It may come sooner only for processes that cannot know whether a bypass has cut their order.
  */
 #include <inttypes.h>
 
@@ -47,6 +49,21 @@ v05_transitional(struct check *check, const struct event *event)
 		    check_proc(h, h->move[move].first), other->regular_count);
 }
 
+/* A cut needs the votes of all members but one, and the consent of that one. */
+static bool
+v05_may_be_cut(const struct history *h, const struct move *move)
+{
+	size_t vetoes = 0;
+
+	for (size_t i = 0; i < move->member_count; i++) {
+		const struct period *period = history_period_in(h, move->member[i], move->from);
+
+		if (period != NULL && !period->stopped)
+			vetoes += period->spares ? 1 : 2;
+	}
+	return vetoes < 2 && h->ring[move->from].member_count >= 3;
+}
+
 static void
 v05_regular(struct check *check, const struct event *event)
 {
@@ -78,7 +95,8 @@ v05_deliver(struct check *check, const struct event *event)
 	    || event->guarantee == TOTEM_SAFE)
 		return;
 	last = h->message[p->delivery[p->delivery_count - 1]].seq;
-	if (seq_diff(event->seq, last) <= 1)
+	if (seq_diff(event->seq, last) <= 1
+	    && !v05_may_be_cut(h, &h->move[period->move]))
 		check_fail(check, V5_ALTERNATION, "%s delivers %s behind the transitional of %s,"
 		    " but nothing is missing between seq %" PRIu32 " and it",
 		    check_proc(h, event->proc), check_message(h, event->message),

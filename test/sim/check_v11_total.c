@@ -8,6 +8,9 @@
  *
  * There is an exception.  A process that acknowledged an earlier recovery from the same ring must
  * also deliver the messages of its partners in that recovery, even if they do not move along now.
+ *
+ * All processes end a term at the same cut.  No message above it is delivered in the regular
+ * configuration, and one that its origin will send again is delivered nowhere.
  */
 #include <inttypes.h>
 
@@ -20,21 +23,42 @@ v11_originate(struct check *check, const struct event *event)
 	const struct history *h = check->history;
 	const struct period *period = history_period(h, event->proc);
 	const struct ring *ring;
-	const struct message *last;
+	const struct message *last = NULL;
 	int32_t step;
 
 	if (period == NULL || event->message == NONE)
 		return;
 	ring = &h->ring[period->ring];
-	if (ring->order_count == 0)
+	for (size_t i = ring->order_count; i-- > 0 && last == NULL;)
+		last = history_placed(h, period->ring, i, period->term);
+	if (last == NULL)
 		return;
-	last = &h->message[ring->order[ring->order_count - 1]];
 	step = seq_diff(event->seq, last->seq);
 	if (step < 0 || (step == 0 && last->origin != event->proc))
 		check_fail(check, V11_TOTAL, "%s takes place %" PRIu32 " in %s after %s took %"
 		    PRIu32, check_message(h, event->message), event->seq,
 		    check_ring(h, period->ring),
-		    check_message(h, ring->order[ring->order_count - 1]), last->seq);
+		    check_message(h, ring->order[last->order]), last->seq);
+}
+
+static void
+v11_term(struct check *check, const struct event *event)
+{
+	const struct history *h = check->history;
+	const struct period *period = history_period(h, event->proc);
+	const struct ring *ring = &h->ring[period->ring];
+
+	if (period->term < ring->cut_count && ring->cut[period->term] != event->seq)
+		check_fail(check, V11_TOTAL, "%s has another cut", check_proc(h, event->proc));
+	for (size_t i = ring->order_count; i-- > 0;) {
+		const struct message *m = history_placed(h, period->ring, i, period->term);
+
+		if (m != NULL && seq_le(m->seq, event->seq))
+			return;
+		if (m != NULL && (m->origin == event->proc ? m->delivered_count > 0 : m->regular))
+			check_fail(check, V11_TOTAL, "%s cuts off %s, which was delivered",
+			    check_proc(h, event->proc), check_message(h, ring->order[i]));
+	}
 }
 
 /* Whether there was an earlier attempt to recover from this ring, and this origin took part in
@@ -64,8 +88,10 @@ v11_skips(struct check *check, uint32_t proc, const struct period *period, uint3
 	const struct move *move = period->move == NONE ? NULL : &h->move[period->move];
 
 	for (size_t i = first; i < end; i++) {
-		const struct message *m = &h->message[ring->order[i]];
+		const struct message *m = history_placed(h, period->ring, i, period->term);
 
+		if (m == NULL)
+			continue;
 		if (move == NULL)
 			check_fail(check, V11_TOTAL, "%s leaves out %s in the regular %s",
 			    check_proc(h, proc), check_message(h, ring->order[i]),
@@ -90,6 +116,10 @@ v11_deliver(struct check *check, const struct event *event)
 	m = &h->message[event->message];
 	if (m->ring != period->ring)
 		return;
+	if (history_placed(h, m->ring, m->order, period->term) == NULL || (period->move == NONE
+	    && history_placed(h, m->ring, m->order, h->ring[m->ring].cut_count) == NULL))
+		check_fail(check, V11_TOTAL, "%s delivers %s, which has no place in its term",
+		    check_proc(h, event->proc), check_message(h, event->message));
 	if (m->order < period->order_next) {
 		check_fail(check, V11_TOTAL, "%s delivers %s too late: the order of %s is past it",
 		    check_proc(h, event->proc), check_message(h, event->message),
@@ -97,7 +127,7 @@ v11_deliver(struct check *check, const struct event *event)
 		return;
 	}
 	v11_skips(check, event->proc, period, period->order_next, m->order);
-	if (period->move == NONE || (!period->skipped && m->order == period->order_next))
+	if (period->move == NONE || (!period->skipped && m->order == history_next(h, period)))
 		return;
 	move = &h->move[period->move];
 	if (!procs_have(move->member, move->member_count, m->origin)
@@ -115,6 +145,8 @@ v11_event(struct check *check, const struct event *event)
 
 	if (event->kind == EVENT_ORIGINATE)
 		v11_originate(check, event);
+	if (event->kind == EVENT_TERM)
+		v11_term(check, event);
 	if (event->kind == EVENT_DELIVER)
 		v11_deliver(check, event);
 	if (event->kind != EVENT_REGULAR)

@@ -41,12 +41,10 @@ v13_pair(struct check *check, uint32_t receiver, uint32_t sender)
 static uint32_t
 v13_first_place(const struct history *h, const struct message *m)
 {
-	const struct ring *ring = &h->ring[m->ring];
-
 	for (size_t i = 0; i < m->order; i++) {
-		const struct message *other = &h->message[ring->order[i]];
+		const struct message *other = history_placed(h, m->ring, i, m->term);
 
-		if (other->origin == m->origin && other->queue == m->queue)
+		if (other != NULL && other->origin == m->origin && other->queue == m->queue)
 			return other->place;
 	}
 	return m->place;

@@ -81,7 +81,8 @@ check_v14_undelivered(const struct history *h)
 			    p->originated[0] + p->originated[1]);
 			return v14_text;
 		}
-		if (period != NULL && period->order_next != h->ring[period->ring].order_count) {
+		if (period != NULL
+		    && history_next(h, period) != h->ring[period->ring].order_count) {
 			(void) snprintf(v14_text, sizeof v14_text, "%s delivered up to %" PRIu32
 			    " of %zu messages of %s", check_proc(h, i), period->order_next,
 			    h->ring[period->ring].order_count, check_ring(h, period->ring));

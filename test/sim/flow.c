@@ -90,7 +90,11 @@ flow_braked(struct sim *sim, const struct host *host, const struct wire_token *t
     const struct flow *before)
 {
 	const struct flow *last = &host->flow;
-	bool rests = token->ring.rep == host->node_id;
+	size_t count;
+	const struct totem_member *member = totem_members(host->totem, &count);
+	bool rests = host->node_id == ((before->flags & WIRE_TOKEN_BYPASS) != 0
+	    && totem_bypass(host->totem).node_id == token->ring.rep ? member[1].node_id
+	    : token->ring.rep);
 	uint32_t numbered = token->seq - before->seq;
 	uint32_t most = rests ? 2 * BRAKED_FRAMES : BRAKED_FRAMES;
 	uint32_t members = token->token_seq - last->token_seq;
@@ -142,6 +146,9 @@ flow_repeated(struct sim *sim, struct host *host)
 	if (least_ns > longest_ns)
 		least_ns = longest_ns;
 
+	/* A sick member has its turn with several copies at once. */
+	if (span_ns == 0 && totem_stats(host->totem)->terms > 1)
+		return;
 	/* A token with the mark HOLD is repeated when the holder before repeats it. */
 	if ((flow->flags & WIRE_TOKEN_HOLD) == 0 && span_ns < least_ns)
 		flow_fail(sim, host, "ns until a token is repeated", span_ns, least_ns);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exec/base/seq.h"
 #include "test/sim/history.h"
 
 void
@@ -32,6 +33,7 @@ history_done(struct history *h)
 	for (size_t i = 0; i < h->ring_count; i++) {
 		free(h->ring[i].member);
 		free(h->ring[i].order);
+		free(h->ring[i].cut);
 		free(h->ring[i].safe);
 		free(h->ring[i].installer);
 	}
@@ -128,6 +130,31 @@ history_period_in(const struct history *h, uint32_t proc, uint32_t ring)
 		if (p->period[i].ring == ring)
 			return &p->period[i];
 	return NULL;
+}
+
+const struct message *
+history_placed(const struct history *h, uint32_t ring, size_t place, size_t term)
+{
+	const struct message *m = &h->message[h->ring[ring].order[place]];
+
+	if (m->ring != ring || m->order != place || m->term > term)
+		return NULL;
+	for (size_t past = m->term; past < term; past++)
+		if (seq_lt(h->ring[ring].cut[past], m->seq))
+			return NULL;
+	return m;
+}
+
+size_t
+history_next(const struct history *h, const struct period *period)
+{
+	size_t place = period->order_next;
+
+	while (place < h->ring[period->ring].order_count
+	    && history_placed(h, period->ring, place, h->ring[period->ring].cut_count) == NULL
+	    && history_placed(h, period->ring, place, period->term) == NULL)
+		place++;
+	return place;
 }
 
 bool
@@ -285,6 +312,7 @@ add_originate(struct history *h, const struct event *event)
 	ring = &h->ring[period->ring];
 	m->ring = period->ring;
 	m->seq = event->seq;
+	m->term = period->term;
 	m->order = (uint32_t) ring->order_count;
 	m->causal_count = period->count;
 	m->previous = period->own_last;
@@ -292,6 +320,25 @@ add_originate(struct history *h, const struct event *event)
 	list_add(&ring->order, &ring->order_count, &ring->order_room, event->message);
 	period->own_open++;
 	h->proc[event->proc].originated[m->queue]++;
+}
+
+static void
+add_term(struct history *h, const struct event *event)
+{
+	struct period *period = history_period(h, event->proc);
+	struct ring *ring = &h->ring[period->ring];
+
+	period->stopped = false;
+	if (period->term++ == ring->cut_count)
+		list_add(&ring->cut, &ring->cut_count, &ring->cut_room, event->seq);
+	while (period->own_last != NONE && seq_lt(event->seq, h->message[period->own_last].seq)) {
+		struct message *m = &h->message[period->own_last];
+
+		m->ring = NONE;
+		period->own_last = m->previous;
+		period->own_open--;
+		h->proc[event->proc].originated[m->queue]--;
+	}
 }
 
 static uint64_t
@@ -332,7 +379,8 @@ add_deliver(struct history *h, const struct event *event)
 	period->count++;
 	if (m->ring != period->ring)
 		return;
-	if (m->order > period->order_next)
+	m->regular |= period->move == NONE;
+	if (m->order > history_next(h, period))
 		period->skipped = true;
 	if (m->order >= period->order_next)
 		period->order_next = m->order + 1;
@@ -383,6 +431,9 @@ history_add(struct history *h, const struct event *event)
 		break;
 	case EVENT_ORIGINATE:
 		add_originate(h, event);
+		break;
+	case EVENT_TERM:
+		add_term(h, event);
 		break;
 	case EVENT_DELIVER:
 		add_deliver(h, event);

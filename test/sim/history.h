@@ -35,6 +35,7 @@ enum event_kind {
 	EVENT_TRANSITIONAL,
 	EVENT_REGULAR,
 	EVENT_ACTIVATE,
+	EVENT_TERM,		/* the messages above `seq` lose their place */
 	EVENT_NOTE,
 	EVENT_COUNT
 };
@@ -78,6 +79,8 @@ struct message {
 	uint32_t ring;			/* the ring that it was sent in; NONE: not yet */
 	uint32_t order;			/* place in that ring's order */
 	uint32_t seq;
+	uint32_t term;
+	bool regular;		/* it was delivered in the regular configuration */
 	uint32_t causal_count;	/* messages of that ring that its origin had delivered before */
 	uint32_t previous;		/* the origin's message before it in that ring; NONE */
 	uint32_t delivered_count;
@@ -93,6 +96,9 @@ struct period {
 	uint32_t transitional_at;
 	uint32_t order_next;	/* place in the ring's order after the last delivered message */
 	bool skipped;	/* a message was left out in the transitional configuration */
+	uint32_t term;
+	bool spares;			/* the host has allowed a bypass */
+	bool stopped;			/* it has voted on the end of this term */
 	bool activated;
 	bool closed;			/* the next regular configuration has come */
 	uint32_t recoveries;		/* how often the process entered RECOVERY from here */
@@ -133,6 +139,8 @@ struct ring {
 	size_t member_count;
 	uint32_t *order;		/* messages sent in it */
 	size_t order_count, order_room;
+	uint32_t *cut;			/* the end of each past term */
+	size_t cut_count, cut_room;
 	uint32_t *safe;	/* SAFE messages that were delivered in the regular configuration */
 	size_t safe_count, safe_room;
 	uint32_t *installer;		/* processes that installed it */
@@ -175,6 +183,11 @@ uint32_t history_move_find(const struct history *h, uint32_t from, uint32_t to);
 struct period *history_period(const struct history *h, uint32_t proc);
 /* Returns the process's period in that ring, or NULL. */
 struct period *history_period_in(const struct history *h, uint32_t proc, uint32_t ring);
+/* Returns the message at this place of the ring's order, or NULL if that term lacks it. */
+const struct message *history_placed(const struct history *h, uint32_t ring, size_t place,
+    size_t term);
+/* Returns the place of the message that this period must deliver next, or the end of the order. */
+size_t history_next(const struct history *h, const struct period *period);
 bool history_delivered(const struct history *h, uint32_t proc, uint32_t message);
 /* Returns the message that totem gave this submit number, or NONE. */
 uint32_t history_submitted(const struct history *h, uint32_t proc, uint64_t number);

@@ -126,6 +126,10 @@ host_trace(void *context, const struct totem_trace *trace)
 		    (unsigned int) trace->a);
 		host->flow.repeat_ns = 0;	/* the token's path may have failed */
 		break;
+	case TOTEM_TRACE_TERM:
+	case TOTEM_TRACE_RETURN:
+		sick_trace(sim, host, trace);
+		break;
 	case TOTEM_TRACE_SUSPECT:
 		sim->result.count[COUNT_SUSPECTED]++;
 		break;
@@ -138,8 +142,6 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_DATA:
 	case TOTEM_TRACE_RELEASE:
 	case TOTEM_TRACE_EXPIRE:
-	case TOTEM_TRACE_TERM:
-	case TOTEM_TRACE_RETURN:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}
@@ -151,6 +153,7 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 	struct frame *frame = frame_new(output->data, output->len);
 	const bool by_group = output->as_data || output->to_count != 1;
 
+	sick_sent(sim, host, output->data, output->len);
 	flow_sent(sim, host, output->data, output->len);
 	if (output->kind == TOTEM_SEND_SOURCE && host->source != NONE)
 		lanes_send(sim, host, &sim->host[host->source], frame, UINT8_MAX, false);
@@ -416,6 +419,7 @@ host_synchronise(struct sim *sim, struct host *host)
 	if (barrier->open_now) {
 		barrier->open_now = false;
 		record_event(sim, &event);
+		sick_allow(sim, host, sim->sick.bypass);
 		totem_app_open(host->totem, host_clock(sim, host));
 		host_retry_later(sim, host);
 		return true;

@@ -84,8 +84,10 @@ message_find_small(const struct history *h, const struct event *event)
 		return NONE;
 	ring = &h->ring[period->ring];
 	for (size_t i = period->order_next; i < ring->order_count; i++) {
-		const struct message *m = &h->message[ring->order[i]];
+		const struct message *m = history_placed(h, period->ring, i, period->term);
 
+		if (m == NULL)
+			continue;
 		if (seq_lt(event->seq, m->seq))
 			return NONE;
 		if (m->seq == event->seq && m->len == event->len)

@@ -26,7 +26,8 @@ record_count(struct sim *sim, const struct event *event)
 		period = history_period(&sim->history, event->proc);
 		count[COUNT_REGULAR]++;
 		if (period != NULL && (period->skipped
-		    || period->order_next != sim->history.ring[period->ring].order_count))
+		    || history_next(&sim->history, period)
+		    != sim->history.ring[period->ring].order_count))
 			count[COUNT_GAPS]++;
 	}
 }

@@ -41,6 +41,7 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_REMOVED] = "nodes removed from the list",
 	[COUNT_ADDED] = "nodes added to the list",
 	[COUNT_LINK_FAULTS] = "faults of links",
+	[COUNT_TERMS] = "terms that members began",
 };
 
 static void

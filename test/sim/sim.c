@@ -72,6 +72,7 @@ sim_new(const struct sim_options *options)
 		sim->host[i].node_id = sim->node_ids[i];
 	lists_init(sim);
 	lanes_init(sim);
+	sick_init(sim);
 	if (options->record != NULL)
 		plan_of_seed(options->record, sim);
 	sim->record = options->record;
@@ -454,6 +455,8 @@ sim_run(struct sim *sim)
 		return sim->options.app->run(sim);
 	if (sim->options.plan != NULL)
 		sim_play(sim);
+	else if (sim->sick.run != NULL)
+		sim->sick.run(sim);
 	else if (sim->links.only)
 		lanes_run(sim);
 	else
@@ -461,7 +464,7 @@ sim_run(struct sim *sim)
 	if (sim->check.failed == 0)
 		sim_converge(sim);
 	if (sim->check.failed == 0 && sim->options.seconds >= 30 && sim->options.plan == NULL
-	    && !sim->links.only)
+	    && !sim->links.only && sim->sick.run == NULL)
 		sim_not_easy(sim, faults);
 	sim_finish(sim);
 	return sim->result.failed;

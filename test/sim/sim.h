@@ -28,6 +28,7 @@
 #include "test/sim/history.h"
 #include "test/sim/lanes.h"
 #include "test/sim/plan.h"
+#include "test/sim/sick.h"
 #include "test/sim/util.h"
 
 #define SIM_HOSTS_MAX		(TOTEM_NODES_MAX + 2u)	/* the nodes, a double and a stranger */
@@ -166,6 +167,7 @@ enum sim_count {
 	COUNT_REMOVED,		/* nodes that were removed from the node list */
 	COUNT_ADDED,
 	COUNT_LINK_FAULTS,
+	COUNT_TERMS,
 	COUNT_COUNT
 };
 
@@ -423,6 +425,7 @@ struct sim {
 	struct mutation *mutation;
 	struct lists lists;
 	struct lanes links;
+	struct sick sick;
 	struct sim_result result;
 	sim_filter_fn filter;
 	uint64_t last_change_ns;	/* time of the last configuration event */

@@ -73,6 +73,10 @@ story_line(struct sim *sim, const struct event *event)
 	case EVENT_ACTIVATE:
 		(void) fprintf(out, "synchronised\n");
 		break;
+	case EVENT_TERM:
+		(void) fprintf(out, "cuts at seq %" PRIx32 " and bypasses %" PRIu32 "\n",
+		    event->seq, event->node);
+		break;
 	case EVENT_NOTE:
 		(void) fprintf(out, "%s\n", event->text);
 		break;

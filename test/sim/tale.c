@@ -202,6 +202,7 @@ tale_event(struct sim *sim, const struct event *event)
 	case EVENT_LEAVE:
 	case EVENT_SUBMIT:
 	case EVENT_ORIGINATE:
+	case EVENT_TERM:
 	case EVENT_ACTIVATE:
 	case EVENT_NOTE:
 	case EVENT_COUNT:
