@@ -13,6 +13,7 @@
 #define SILENT_NS	(25 * MS_NS)
 #define TURN_NS		(10 * MS_NS)	/* a member that has returned may lose polls so long */
 #define RECENT		0xfu		/* the polls that show whether the others answer */
+#define LATELY		0xffu		/* those that show whether a loss goes on */
 #define LOSSY_COUNT	8u		/* of 64 polls, and so many times more than any other */
 #define FORGET_NS	(10 * SEC_NS)
 
@@ -37,12 +38,12 @@ is_suspect(const struct totem *t, size_t index)
 {
 	const struct polls *polls = &t->bypass.polls;
 
-	if (polls->silent_ns[index] == 0 || polls->sent_ns < polls->late_ns)
-		return false;
-	if (t->now_ns >= ns_later(polls->silent_ns[index], polls->late_ns)
+	if (polls->silent_ns[index] != 0 && polls->sent_ns >= polls->late_ns
+	    && t->now_ns >= ns_later(polls->silent_ns[index], polls->late_ns)
 	    + circuit_wait_ns(t, SILENT_NS, 3) && stands_out(t, index, RECENT, 3))
 		return true;
 	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
+	    && t->now_ns <= polls->sent_ns + FORGET_NS && misses(t, index, LATELY) > 0
 	    && misses(t, index, UINT64_MAX) >= LOSSY_COUNT
 	    && stands_out(t, index, UINT64_MAX, LOSSY_COUNT);
 }

@@ -676,6 +676,7 @@ scenario_suite(void)
 	tcase_add_test(parts, many_nodes);
 	tcase_set_timeout(bugs, SCENARIO_TIMEOUT_S);
 	tcase_set_timeout(parts, SCENARIO_TIMEOUT_S);
+	suite_add_tcase(suite, scenario_bypass());
 	suite_add_tcase(suite, scenario_quick());
 	suite_add_tcase(suite, bugs);
 	suite_add_tcase(suite, parts);

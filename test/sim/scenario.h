@@ -46,6 +46,8 @@ void all_is_well(struct sim *sim);
 
 /* scenario_rare.c: situations that few seeds reach */
 TCase *scenario_rare(void);
+/* scenario_bypass.c: a member that the token leaves out */
+TCase *scenario_bypass(void);
 /* scenario_quick.c: the promised times of repairs */
 TCase *scenario_quick(void);
 /* scenario_receive.c: members that do not receive all frames */

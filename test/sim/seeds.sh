@@ -17,6 +17,10 @@ SIM_NAMES=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_NAMES_SEEDS:-40}" --jobs 2 
 for kind in yes only; do
 	SIM_LINKS=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LINKS_SEEDS:-40}" --jobs 2 --quiet
 done
+# One sick member, and many votes on a bypass.
+for kind in lasting storm; do
+	SIM_SICK=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SICK_SEEDS:-90}" --jobs 2 --quiet
+done
 # In this seed the limit of a path falls again while its size is searched.
 SIM_LINKS=only "$vs" --seed 1491 --nodes 9 --seconds 10 --quiet
 "$vs" --check-mutants

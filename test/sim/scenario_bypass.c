@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The bypass of one member: what goes on, what still waits, and what stays as it is without it.
+ */
+#include "test/sim/scenario.h"
+
+#define LONG_NS		(60 * SEC_NS)
+#define ALL_PPM		1000000u
+
+static struct sim *
+ready(uint32_t nodes, uint64_t silence_ns, uint64_t seed, bool bypass)
+{
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = seed, .nodes = nodes,
+	    .calm = true, .seq_first = 0xffffff00u });
+
+	sim->sick.bypass = bypass;
+	sim->timing.silence_ns = silence_ns;
+	sim->timing_default = false;
+	for (uint32_t i = 0; i < nodes; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	sim_run_for(sim, SEC_NS);
+	ck_assert(in_one_ring(sim, 0, nodes));
+	return sim;
+}
+
+/* Sends a message, and returns whether it comes back in this time. */
+static bool
+returns(struct sim *sim, uint32_t host, uint32_t len, bool safe, uint64_t limit_ms)
+{
+	const struct proc *proc = &sim->history.proc[sim->host[host].proc];
+	const uint64_t end_ns = sim->now_ns + limit_ms * MS_NS;
+
+	workload_want(sim, &sim->host[host], len, safe);
+	host_flush(sim, &sim->host[host]);
+	while (sim->host[host].pending_count > 0 || proc->own_delivered != proc->submit_count)
+		if (sim->now_ns > end_ns || !sim_step(sim))
+			return false;
+	return true;
+}
+
+/* Host 0 sends one message after the other.  Returns their number. */
+static uint32_t
+stream(struct sim *sim, uint64_t span_ns, uint64_t limit_ms)
+{
+	const uint64_t end_ns = sim->now_ns + span_ns;
+	uint32_t count = 0;
+
+	for (; sim->now_ns < end_ns; count++)
+		if (!returns(sim, 0, 64, false, limit_ms))
+			ck_abort_msg("message %u waits; %s", count, sim->check.what);
+	return count;
+}
+
+/* The paused member may be the keeper of the token, or the representative. */
+START_TEST(pause_is_bypassed)
+{
+	static const uint32_t sizes[] = { 3, 5, 16, 32 };
+	struct sim *sim = ready(sizes[_i % 4], LONG_NS, 1, true);
+	const uint32_t sick = (uint32_t) _i / 4, sender = (sick + 1 + sick % 2) % 3;
+	const uint64_t change_ns = sim->last_change_ns;
+
+	ck_assert(returns(sim, sick == 2 ? sender : sick, 64, false, 20));
+	host_pause(sim, &sim->host[sick]);
+	for (uint32_t i = 0; i < 30; i++, sim_run_for(sim, 20 * MS_NS))
+		ck_assert(returns(sim, sender, 5000, false, _i % 4 < 2 ? 50 : 100));
+	ck_assert_uint_eq(totem_bypass(sim->host[sender].totem).node_id, sick + 1);
+	ck_assert(!returns(sim, sender, 64, /* safe= */ true, 300));
+	host_resume(sim, &sim->host[sick]);
+	ck_assert(sim_run_until(sim, sim_settled, 100 * MS_NS));
+	ck_assert_uint_eq(totem_bypass(sim->host[sender].totem).node_id, 0);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	all_is_well(sim);
+}
+END_TEST
+
+/* The token neither confirms the bypassed member, nor renews leases from it or for it. */
+START_TEST(exclusion_keeps_its_time)
+{
+	uint64_t gone_ns[2], free_ns[2];
+
+	for (size_t bypass = 0; bypass < 2; bypass++) {
+		struct sim *sim = ready(4, 2 * SEC_NS, 2, bypass != 0);
+		const struct totem *totem = sim->host[0].totem;
+		uint64_t from_ns;
+
+		(void) stream(sim, 20 * MS_NS, 10);
+		from_ns = sim->now_ns;
+		islands(sim, 3);
+		sim_run_for(sim, SEC_NS);
+		ck_assert(returns(sim, 0, 64, false, 100) == (bypass != 0));
+		ck_assert_uint_le(totem_stats(totem)->flowed_ns, from_ns);
+		while (!in_one_ring(sim, 0, 3))
+			ck_assert(sim_step(sim) && sim->now_ns < from_ns + 3 * SEC_NS);
+		gone_ns[bypass] = sim->now_ns - from_ns;
+		free_ns[bypass] = totem_promised_ns(totem) - from_ns;
+		islands(sim, UINT32_MAX);
+		all_is_well(sim);
+	}
+	ck_assert_int_le(llabs((int64_t) (gone_ns[0] - gone_ns[1])), 10 * MS_NS);
+	ck_assert_int_le(llabs((int64_t) (free_ns[0] - free_ns[1])), 10 * MS_NS);
+}
+END_TEST
+
+/* One host's refusal is enough, before the bypass or during it. */
+START_TEST(refusal_stalls)
+{
+	struct sim *sim = ready(4, LONG_NS, 3, true);
+
+	host_pause(sim, &sim->host[3]);
+	if (_i >= 3)
+		(void) stream(sim, 100 * MS_NS, 50);
+	sick_allow(sim, &sim->host[_i % 3], false);
+	sim_run_for(sim, 60 * MS_NS);
+	ck_assert(!returns(sim, 0, 64, false, 1000));
+	host_resume(sim, &sim->host[3]);
+	all_is_well(sim);
+}
+END_TEST
+
+/* The others keep nine tenths of their rate, and the sick member still has service. */
+START_TEST(lossy_member_gets_turns)
+{
+	struct sim *sim = ready(_i < 6 ? 3 : 5, 5 * SEC_NS, 4, true);
+	const uint32_t ppm = _i % 2 == 0 ? 300000 : 700000, rate = stream(sim, SEC_NS, 10);
+	const uint64_t change_ns = sim->last_change_ns;
+
+	sick_lose(sim, 1, _i % 3 != 0 ? ppm : 0, _i % 3 != 1 ? ppm : 0);
+	ck_assert_uint_ge(stream(sim, 6 * SEC_NS, 100), 6 * rate / 10 * 9);
+	ck_assert(returns(sim, 0, 64, /* safe= */ true, 1000));
+	ck_assert(returns(sim, 1, 1048576, false, 120000));
+	ck_assert_uint_le(sim->now_ns - totem_stats(sim->host[0].totem)->flowed_ns, 5 * SEC_NS);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	sim->filter = NULL;
+	all_is_well(sim);
+}
+END_TEST
+
+/* The member then catches up in the same ring, or in a recovery. */
+START_TEST(full_backlog_stops_senders)
+{
+	struct sim *sim = ready(4, LONG_NS, 5, true);
+	const uint64_t change_ns = sim->last_change_ns;
+	uint32_t count = 0;
+
+	host_pause(sim, &sim->host[1]);
+	while (count < 100 && returns(sim, 0, 1048576, false, 500))
+		count++;
+	ck_assert_msg(count >= 58 && count <= 64, "%u MiB were kept", count);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	if (_i == 1)
+		host_leave(sim, &sim->host[3]);
+	sim_run_for(sim, 10 * MS_NS);
+	host_resume(sim, &sim->host[1]);
+	ck_assert(sim_run_until(sim, sim_settled, 2 * SEC_NS));
+	ck_assert_uint_eq(sim->result.count[COUNT_SHRUNK], _i == 1 ? 3 : 0);
+	all_is_well(sim);
+}
+END_TEST
+
+/* The others wait for a backlog in a recovery no longer than for a silent member. */
+START_TEST(slow_recovery_ends)
+{
+	struct sim *sim = ready(4, 5 * SEC_NS, 6, true);
+
+	host_pause(sim, &sim->host[2]);
+	for (uint32_t i = 0; i < 20; i++)
+		ck_assert(returns(sim, 0, 1048576, false, 200));
+	host_leave(sim, &sim->host[3]);
+	sim_run_for(sim, 10 * MS_NS);
+	sim->host[2].cost_ns = MS_NS;
+	host_resume(sim, &sim->host[2]);
+	ck_assert(returns(sim, 0, 64, false, 7000) && in_one_ring(sim, 0, 2));
+	sim->host[2].cost_ns = US_NS;
+	sim_run_for(sim, sim_apart_ns(sim));
+	all_is_well(sim);
+}
+END_TEST
+
+/* A member that is slower than the load makes the others slow, and so comes back. */
+START_TEST(slow_member_catches_up)
+{
+	struct sim *sim = ready(3, LONG_NS, 7, true);
+	uint64_t end_ns;
+
+	host_pause(sim, &sim->host[2]);
+	(void) stream(sim, 200 * MS_NS, 50);
+	sim->host[2].cost_ns = 200 * US_NS;
+	host_resume(sim, &sim->host[2]);
+	for (end_ns = sim->now_ns + 20 * SEC_NS; totem_bypass(sim->host[0].totem).node_id != 0;)
+		ck_assert(returns(sim, 0, 20000, false, 100) && sim->now_ns < end_ns);
+	all_is_well(sim);
+}
+END_TEST
+
+/* A new node and a command to gather wait for the silent member, and the ring runs meanwhile. */
+START_TEST(change_waits_for_silent_member)
+{
+	struct sim *sim = ready(5, LONG_NS, 8, true);
+	uint64_t change_ns;
+
+	host_leave(sim, &sim->host[4]);
+	sim_run_for(sim, 500 * MS_NS);
+	host_pause(sim, &sim->host[2]);
+	(void) stream(sim, 100 * MS_NS, 50);
+	if (_i == 0)
+		host_start(sim, &sim->host[4], HOST_INTACT);
+	else
+		totem_gather(sim->host[1].totem, host_clock(sim, &sim->host[1]));
+	host_follow_up(sim, &sim->host[1]);
+	(void) stream(sim, SEC_NS, 10);
+	change_ns = sim->last_change_ns;
+	host_resume(sim, &sim->host[2]);
+	sim_run_for(sim, SEC_NS);
+	ck_assert(sim->last_change_ns != change_ns && in_one_ring(sim, 0, _i == 0 ? 5 : 4));
+	all_is_well(sim);
+}
+END_TEST
+
+/* The coordinator or a third member dies at each step of a vote.  All others stay together. */
+START_TEST(crash_in_a_vote)
+{
+	struct sim *sim = ready(5, LONG_NS, 9, true);
+	struct host *dead = &sim->host[_i % 2];
+
+	(void) stream(sim, 10 * MS_NS, 10);
+	sick_lose(sim, 3, ALL_PPM, ALL_PPM);
+	load_all(sim, 5, 3000);
+	while (!history_period(&sim->history, dead->proc)->stopped)
+		ck_assert(sim_step(sim) && sim->now_ns < 2 * SEC_NS);
+	sim_run_for(sim, (uint64_t) _i * 30 * US_NS);
+	host_last_words(sim, dead);
+	host_kill(sim, dead);
+	sim_run_for(sim, 20 * MS_NS);
+	sim->filter = NULL;
+	ck_assert(sim_run_until(sim, sim_settled, SEC_NS));
+	ck_assert_uint_eq(sim->result.count[COUNT_SHRUNK], 4);
+	ck_assert_uint_eq(sim->history.move[sim->history.move_count - 1].member_count, 4);
+	all_is_well(sim);
+}
+END_TEST
+
+START_TEST(brake_causes_no_vote)
+{
+	struct sim *sim = ready(64, LONG_NS, 10, true);
+
+	host_brake(sim, &sim->host[40], true);
+	(void) stream(sim, SEC_NS, 200);
+	ck_assert_uint_eq(sim->result.count[COUNT_TERMS], 0);
+	host_brake(sim, &sim->host[40], false);
+	all_is_well(sim);
+}
+END_TEST
+
+START_TEST(member_without_large_frames_leaves)
+{
+	struct sim *sim = ready(4, LONG_NS, 11, true);
+
+	host_pause(sim, &sim->host[3]);
+	ck_assert(returns(sim, 0, 500000, false, 100));
+	sim->host[3].bytes_max = 300;
+	host_resume(sim, &sim->host[3]);
+	sim_run_for(sim, 7 * SEC_NS);
+	ck_assert(in_one_ring(sim, 0, 3));
+	sim->host[3].bytes_max = 0;
+	sim_run_for(sim, sim_apart_ns(sim));
+	all_is_well(sim);
+}
+END_TEST
+
+TCase *
+scenario_bypass(void)
+{
+	TCase *tc = tcase_create("bypass");
+
+	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
+	tcase_add_loop_test(tc, pause_is_bypassed, 0, 12);
+	tcase_add_test(tc, exclusion_keeps_its_time);
+	tcase_add_loop_test(tc, refusal_stalls, 0, 6);
+	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
+	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);
+	tcase_add_test(tc, slow_recovery_ends);
+	tcase_add_test(tc, slow_member_catches_up);
+	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
+	tcase_add_loop_test(tc, crash_in_a_vote, 0, 24);
+	tcase_add_test(tc, brake_causes_no_vote);
+	tcase_add_test(tc, member_without_large_frames_leaves);
+	return tc;
+}
