@@ -126,7 +126,8 @@ void
 circuit_expect(struct totem *t, uint64_t rest_ns)
 {
 	struct polls *polls = &t->bypass.polls;
-	const uint64_t late_ns = t->now_ns + rest_ns + circuit_wait_ns(t, REPEAT_NS, 2);
+	const uint64_t late_ns = t->now_ns + rest_ns
+	    + ns_later(REPEAT_NS, circuit_wait_ns(t, 0, 2));
 
 	if (t->state != TOTEM_OPERATIONAL || late_ns >= polls->late_ns
 	    || !(t->bypass.consents || t->bypass.vote.promised != 0))
