@@ -73,6 +73,7 @@ struct bypass {
 	uint32_t owed, told;	/* our predecessor's last frame, and our last acknowledgement */
 	struct wire_cut last;	/* which began the term */
 	uint64_t term_ns, back_ns;	/* when it began, and when the circuit became whole */
+	uint64_t token_ns;	/* when the last token of the term before came */
 	uint64_t wait_ns;	/* the back-off of the bypassed member */
 	struct nodebits knowing;	/* the members that are known to have the term */
 	struct nodebits apart;	/* those whose term can never be ours */

@@ -154,6 +154,20 @@ detector_begin(struct totem *t, uint32_t slot)
 	totem_timer_set(t, TIMER_WATCH, t->now_ns);
 }
 
+/* The next ring would stand still until our promise to the silent member has ended.  A ring that
+ * bypasses that member runs, so it spends this time before the verdict. */
+static uint64_t
+reprieve_ns(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	if (t->state != TOTEM_OPERATIONAL || !t->config.stores_holders
+	    || !circuit_lacks(&t->ring[t->installed], slot))
+		return 0;
+	return ns_sooner(t->promises->entry[slot].until_ns, peer->confirmed_ns
+	    + lease_promise_ns(lease_length_ns(t, slot)) + t->timing.heartbeat_ns);
+}
+
 /* Probes a suspect, or gives it up.  Returns when the next step is due. */
 static uint64_t
 suspect_watch(struct totem *t, uint32_t slot)
@@ -163,6 +177,8 @@ suspect_watch(struct totem *t, uint32_t slot)
 	if (peer->probes_sent > 0 && t->now_ns < peer->asked_ns + t->timing.probe_ns)
 		return peer->asked_ns + t->timing.probe_ns;
 	if (peer->probes_sent >= t->timing.probe_count) {
+		if (t->now_ns < reprieve_ns(t, slot))
+			return ns_sooner(reprieve_ns(t, slot), t->now_ns + t->timing.probe_ns);
 		detector_condemn(t, slot, peer->closed_ns != 0 ? TOTEM_CAUSE_PORT_CLOSED
 		    : TOTEM_CAUSE_SILENT);
 		return NEVER;
@@ -179,7 +195,7 @@ static uint64_t
 closed_due_ns(const struct totem *t, const struct peer *peer)
 {
 	const uint64_t token_ns = circuit_lacks(&t->ring[t->installed], (uint32_t) (peer - t->peer))
-	    ? t->bypass.term_ns : t->stats.token_last_ns;
+	    ? t->bypass.token_ns : t->stats.token_last_ns;
 
 	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
 		return NEVER;

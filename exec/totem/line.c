@@ -10,6 +10,8 @@
  */
 #include "exec/totem/internal.h"
 
+#define ACK_FRAMES	16u
+
 /* Applies `step` to the queues for each chunk of these own frames. */
 static void
 chunks_walk(struct totem *t, struct wire_run run, void (*step)(struct queue *, size_t, bool))
@@ -135,7 +137,7 @@ line_on_frame(struct totem *t, struct ring *ring, const struct wire_data *data)
 	line_advance(t, ring);
 }
 
-/* The successor acknowledges at once.  If that is lost, the next token does. */
+/* The successor acknowledges a few frames at once.  Otherwise the next token does. */
 void
 line_ack_send(struct totem *t)
 {
@@ -144,10 +146,14 @@ line_ack_send(struct totem *t)
 	struct totem_output *output;
 	struct wire_report report;
 	size_t to;
+	bool is_bulk;
 
 	if (b->owed == b->told || seq_lt(ring->store.aru, b->owed) || t->state != TOTEM_OPERATIONAL)
 		return;
+	is_bulk = b->owed - b->told > ACK_FRAMES;
 	b->told = b->owed;
+	if (is_bulk)
+		return;
 	to = circuit_before(ring, ring->my_index);
 	report = report_of(t, WIRE_PLAIN, 0);
 	output = report_send(t, &report, to);

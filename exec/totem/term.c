@@ -45,6 +45,7 @@ term_begin(struct totem *t, struct wire_cut cut)
 	turn_begin(t, cut.out);
 	b->last = cut;
 	b->term_ns = t->now_ns;
+	b->token_ns = t->stats.token_last_ns;
 	b->knowing = nobody;
 	nodebits_add(&b->knowing, ring->my_index);
 	memset(&b->vote, 0, sizeof b->vote);
