@@ -74,7 +74,8 @@ START_TEST(pause_is_bypassed)
 }
 END_TEST
 
-/* The token neither confirms the bypassed member, nor renews leases from it or for it. */
+/* The token neither confirms the bypassed member, nor renews leases from it or for it.  So the
+ * next ring can have quorum at the same time, and the member stays exactly until then. */
 START_TEST(exclusion_keeps_its_time)
 {
 	uint64_t gone_ns[2], free_ns[2];
@@ -97,7 +98,8 @@ START_TEST(exclusion_keeps_its_time)
 		islands(sim, UINT32_MAX);
 		all_is_well(sim);
 	}
-	ck_assert_int_le(llabs((int64_t) (gone_ns[0] - gone_ns[1])), 10 * MS_NS);
+	ck_assert_uint_le(gone_ns[0], gone_ns[1]);
+	ck_assert_int_le(llabs((int64_t) (free_ns[0] - gone_ns[1])), 10 * MS_NS);
 	ck_assert_int_le(llabs((int64_t) (free_ns[0] - free_ns[1])), 10 * MS_NS);
 }
 END_TEST
@@ -240,6 +242,30 @@ START_TEST(crash_in_a_vote)
 }
 END_TEST
 
+/* Host 3 is cut off until host 0 has decided to bypass it.  Nobody hears of that decision. */
+static enum sim_verdict
+decision_hide(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	const uint32_t cut_off = totem_stats(sim->host[0].totem)->terms == 0 ? 3 : 0;
+
+	(void) data, (void) len;
+	return from == cut_off || to == cut_off ? FRAME_DROP : FRAME_PASS;
+}
+
+START_TEST(accepted_cut_stands)
+{
+	struct sim *sim = ready(4, LONG_NS, 12, true);
+
+	sim->filter = decision_hide;
+	load(sim, 0, 1, 64);
+	sim_run_for(sim, SEC_NS);
+	for (uint32_t i = 0; i < 4; i++)
+		ck_assert_uint_eq(totem_bypass(sim->host[i].totem).node_id, 4);
+	sim->filter = NULL;
+	all_is_well(sim);
+}
+END_TEST
+
 START_TEST(brake_causes_no_vote)
 {
 	struct sim *sim = ready(64, LONG_NS, 10, true);
@@ -283,6 +309,7 @@ scenario_bypass(void)
 	tcase_add_test(tc, slow_member_catches_up);
 	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
 	tcase_add_loop_test(tc, crash_in_a_vote, 0, 24);
+	tcase_add_test(tc, accepted_cut_stands);
 	tcase_add_test(tc, brake_causes_no_vote);
 	tcase_add_test(tc, member_without_large_frames_leaves);
 	return tc;
