@@ -11,6 +11,7 @@
 #include "exec/link/link.h"
 
 #define DOUBT_NS	(5 * MS_NS)
+#define DOWN_NS		(500 * MS_NS)	/* until the host is told */
 #define MISSES		4u	/* the answer of the last one may be on its way */
 
 static inline uint64_t

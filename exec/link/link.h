@@ -11,6 +11,7 @@
  *       answered, at least one is usable, and the pause of a peer changes nothing.
  *   P3  A new frame has a size that all usable paths to all members have confirmed, or the
  *       smallest one.
+ *   P4  All links to a peer fail only by comparison with a path through a third node (bridge.c).
  */
 #ifndef LINK_LINK_H
 #define LINK_LINK_H
@@ -28,7 +29,10 @@ struct wire_path {		/* the answer repeats the probe, without its padding */
 	bool paired, by_group;	/* the round has a probe by multicast, too; this is that one */
 	/* Version 0.1.0 does not repeat the rest. */
 	uint32_t to;		/* the node that shall answer */
-	uint32_t count;		/* answer: the rounds whose probes have arrived over this link */
+	union {
+		uint32_t count;	/* answer: the rounds whose probes have arrived over this link */
+		uint32_t via;	/* bridge.c: the node that passes the probe on, or 0 */
+	};
 };
 
 /* Sizes are those of IP packets. */
@@ -73,8 +77,18 @@ struct distance {
 	uint64_t asked_ns, asked_since_ns;
 };
 
-struct bridge {			/* the path through a third node */
-	uint32_t told;		/* that node, once the links count as dead; or 0 */
+struct bridge {			/* the path through a third node; an id or time of 0 is none */
+	uint32_t via;		/* that node gets copies of tokens and control frames */
+	uint32_t misses;	/* rounds that the links owe; while there are any, also of data */
+	uint32_t told;		/* that node, once the links count as dead */
+	uint32_t bytes;		/* the largest frame for both hops */
+	uint32_t hint, turn;	/* whom a search tries next */
+	uint32_t round, direct_round, via_round;	/* the last one begun, and answered */
+	uint32_t silent, sound;	/* rounds in a row without any answer, and with one of the links */
+	uint64_t round_ns, missed_ns, content_ns;
+	uint64_t doubt_ns, next_ns;	/* a round is due; any answer cancels the first */
+	uint64_t trusted_ns;	/* no search begins sooner */
+	uint64_t copies_until_ns;	/* the peer's frames may come twice */
 };
 
 struct paths {			/* to one peer */
@@ -108,6 +122,8 @@ struct routing {
 	uint64_t gate_ns[URGE_COUNT];	/* no round of that kind begins sooner */
 	uint8_t route[TOTEM_NODES_MAX];	/* for each of `member` */
 	bool routes_differ;
+	uint64_t search_gate_ns;	/* no search for a bridge goes on sooner */
+	uint32_t last_via;		/* the last bridge that has answered */
 };
 
 struct path_round {			/* the probes for one member */
@@ -179,6 +195,18 @@ uint32_t route_frame_bytes(const struct routing *r, const struct paths *paths, b
 void routes_choose(struct routing *r, uint64_t turn);	/* `turn` counts for round robin */
 /* Returns the links that were closed. */
 uint8_t routes_links_take(struct routing *r, const struct totem_links *links);
+
+/* bridge.c */
+/* A search begins unless the peer answers within a round trip and `patience_ns`. */
+void bridge_doubt(const struct routing *r, struct paths *paths, uint64_t patience_ns);
+void bridge_content(const struct routing *r, struct paths *paths);	/* it has answered */
+/* A frame of the peer has come through that node. */
+void bridge_offer(const struct routing *r, struct paths *paths, uint32_t via, bool is_probe);
+uint64_t bridge_due_ns(const struct routing *r, const struct bridge *bridge);
+struct wire_path bridge_round_begin(struct routing *r, struct paths *paths, bool is_member,
+    size_t node_count);
+void bridge_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer);
+bool bridge_is_alone(const struct bridge *bridge);	/* data takes no link to the peer */
 
 /* size.c */
 void size_doubt(const struct routing *r, struct paths *paths);	/* one frame is lost many times */

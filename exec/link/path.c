@@ -12,7 +12,6 @@
 
 #include "exec/link/internal.h"
 
-#define DOWN_NS		(500 * MS_NS)
 #define HOLD_NS		SEC_NS
 #define HOLD_MAX_NS	(60 * SEC_NS)
 #define BATCH_ROUNDS	200u
@@ -46,6 +45,7 @@ paths_restart(struct paths *paths)
 	memset(&paths->distance, 0, sizeof paths->distance);
 	memset(paths->arrived, 0, sizeof paths->arrived);
 	memset(paths->copy, 0, sizeof paths->copy);
+	paths->bridge.trusted_ns = paths->bridge.silent = 0;
 	paths_begin(paths);
 }
 
@@ -95,7 +95,7 @@ paths_on_probe(const struct routing *r, struct paths *paths, struct wire_path *p
 bool
 path_is_copy(const struct routing *r, struct paths *paths, uint64_t counter)
 {
-	if (!links_are_several(r->open))
+	if (!links_are_several(r->open) && r->now_ns >= paths->bridge.copies_until_ns)
 		return false;
 	for (size_t i = 0; i < PATH_COPIES; i++)
 		if (paths->copy[i] == counter)
@@ -253,5 +253,9 @@ path_show(const struct routing *r, const struct paths *paths, uint32_t link)
 	shown.answers = paths->link[link].misses < MISSES;
 	shown.in_use = links_has(r->links.mode == TOTEM_ROUND_ROBIN ? paths->usable
 	    : paths->route, link);
+	if (bridge_is_alone(&paths->bridge)) {
+		shown.state = TOTEM_PATH_DOWN;
+		shown.answers = shown.in_use = false;
+	}
 	return shown;
 }

@@ -22,6 +22,8 @@ path_urge(const struct routing *r, const struct paths *paths, uint32_t link)
 	const bool usable = links_has(paths->usable, link);
 	const enum path_urge of_size = usable ? size_urge(r, &path->size, link) : URGE_CALM;
 
+	if (bridge_is_alone(&paths->bridge))
+		return URGE_CALM;
 	if (of_size == URGE_DOUBT || (usable && path->answered != paths->round
 	    && links_are_several(route_links(r, paths))))
 		return URGE_DOUBT;

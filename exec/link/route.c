@@ -56,6 +56,9 @@ route_of(const struct routing *r, const struct paths *paths, uint64_t turn)
 	const uint8_t usable = route_usable(r, paths);
 	uint8_t blocked = 0, sound;
 
+	/* One multicast is cheaper than a frame for each of the others. */
+	if (bridge_is_alone(&paths->bridge) && !r->links.multicast)
+		return 0;
 	if ((usable & paths->usable) == 0 || r->links.mode == TOTEM_ACTIVE)
 		return usable;
 	for (uint32_t link = 0; usable >> link != 0; link++)
@@ -78,9 +81,11 @@ routes_choose(struct routing *r, uint64_t turn)
 uint32_t
 route_frame_bytes(const struct routing *r, const struct paths *paths, bool confirmed)
 {
-	const uint8_t links = route_usable(r, paths);
+	const uint8_t links = bridge_is_alone(&paths->bridge) ? 0 : route_usable(r, paths);
 	uint32_t bytes = r->frame_bytes_max;
 
+	if (paths->bridge.misses > 0 && paths->bridge.bytes < bytes)
+		bytes = paths->bridge.bytes;
 	for (uint32_t link = 0; links >> link != 0; link++) {
 		const uint32_t fits = size_fitting(r, &paths->link[link].size, link, confirmed);
 

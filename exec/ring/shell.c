@@ -67,7 +67,7 @@ frame_send(struct shell *shell, const struct totem_output *output)
 	if (shell->has_spares && frame.control)
 		shell_nodes_seek(shell, &frame);
 	shell->unflushed++;
-	if (output->urgent && !links_are_mapped(shell->links))
+	if (output->flush || (output->urgent && !links_are_mapped(shell->links)))
 		flush(shell);
 }
 

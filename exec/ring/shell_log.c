@@ -466,8 +466,6 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 	case TOTEM_NOTICE_PATH_SOUND:
 	case TOTEM_NOTICE_PATH_BLOCKED:
 	case TOTEM_NOTICE_PATH_MTU:
-	case TOTEM_NOTICE_BRIDGED:
-	case TOTEM_NOTICE_DIRECT:
 	case TOTEM_NOTICE_PAUSED:
 	case TOTEM_NOTICE_UNLISTED:
 	case TOTEM_NOTICE_COUNT:

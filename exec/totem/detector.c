@@ -75,6 +75,8 @@ detector_ask(struct totem *t, uint32_t slot)
 	peer->asked_ns = t->now_ns;
 	probe_send(t, slot, WIRE_PROBE, &probe);
 	t->stats.probe_tx++;
+	if (peer_is_member(t, slot))
+		bridges_doubt(t, slot, 0);
 }
 
 /* A node that is refused for its version leaves its ring. */
@@ -106,6 +108,8 @@ void
 detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
 	struct peer *peer = &t->peer[slot];
+	/* The answer to an earlier probe may have been on its way when the daemon died. */
+	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
 
 	/* An answer to a probe that we did not send proves nothing. */
 	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
@@ -113,9 +117,11 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	peer->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer->wish_ns);
 	trip_count(&t->routing, &peer->paths.round_trips, t->now_ns - answer->sent_ns);
+	bridges_content(t, slot);
 	detector_confirm(t, slot, t->now_ns);
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
+	peer->closed_ns = closed_ns;
 	totem_timer_set(t, TIMER_WATCH, ns_sooner(t->timer[TIMER_WATCH],
 	    ns_later(t->now_ns, lease_short_due_ns(t, slot, ask_ns(t)))));
 	version_hear(t, slot, answer);

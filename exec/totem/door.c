@@ -76,7 +76,8 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 	struct wire_probe probe;
 	uint32_t slot;
 
-	if (frame_open(t, data, len, &header) != TOTEM_ACCEPTED)
+	if (frame_open(t, data, len, &header) != TOTEM_ACCEPTED
+	    || (header.flags & WIRE_FLAG_RELAY) != 0)
 		return;
 	slot = peer_slot(t, header.sender);
 	if (slot == NO_SLOT || slot == SELF || t->peer[slot].incarnation != header.incarnation)
@@ -86,6 +87,20 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 	else if (header.type == WIRE_PROBE && (header.flags & WIRE_FLAG_PATH) == 0
 	    && wire_probe_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &probe))
 		lease_on_release(t, slot, &probe, /* is_answer= */ false);
+}
+
+/* The bridge has accepted the sender, so it vouches for another name.  A NOTICE would reach the
+ * wrong node, and a report to the host would name the wrong address. */
+static enum totem_drop
+bridged_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot)
+{
+	const uint32_t via = peer_slot(t, header->third), slot = peer_slot(t, header->sender);
+
+	if (via == NO_SLOT || t->peer[via].level < TOTEM_LEVEL_BYPASS || slot == SELF || slot == via
+	    || (slot == NO_SLOT && !t->config.learn_peers)
+	    || (header->cluster != t->cluster && !identity_is_listed(t, via)))
+		return TOTEM_DROP_STATE;
+	return peer_admit(t, header, ret_slot);
 }
 
 /* Decides what the frame's header alone can decide. */
@@ -104,6 +119,8 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		return drop;
 	if (header->type == WIRE_NOTICE)
 		return on_notice(t, header, data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
+	if ((header->flags & WIRE_FLAG_BRIDGED) != 0)
+		return bridged_admit(t, header, ret_slot);
 	if (header->cluster != t->cluster || t->cluster != (uint32_t) t->config.cluster_hash)
 		identity = identity_judge(t, header);
 	if (identity == IDENTITY_ASKED)
@@ -175,6 +192,10 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	size_t len = frame_len - TOTEM_HEADER_BYTES;
 	struct wire_probe probe;
 
+	if ((header->flags & WIRE_FLAG_RELAY) != 0)
+		return relay_pass(t, header, slot, body, len);
+	if (header->third != 0)
+		bridges_on_frame(t, slot, header);
 	/* The store knows copies of data. */
 	if (header->type != WIRE_DATA
 	    && path_is_copy(&t->routing, &t->peer[slot].paths, header->counter))
@@ -202,6 +223,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		break;
 	case WIRE_PROBE:
 	case WIRE_PROBE_ACK:
+		if ((header->flags & WIRE_FLAG_BRIDGE_PROBE) != 0)
+			return bridges_probe_take(t, slot, header, body, len);
 		if (path_probe_take(t, slot, header, body, len))
 			break;
 		if (!wire_probe_get(body, len, &probe))
@@ -212,6 +235,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 			detector_on_probe_ack(t, slot, &probe);
 		break;
 	case WIRE_LEAVE:
+		relay_last_words(t, header, slot, body, len);
 		detector_on_leave(t, slot, header->counter, body, len);
 		break;
 	case WIRE_HOLD_CANCEL:

@@ -326,7 +326,8 @@ gather_invite(struct totem *t)
 static bool
 timer_stays(enum timer timer)
 {
-	return timer == TIMER_WATCH || timer == TIMER_BEACON || timer == TIMER_NODES;
+	return timer == TIMER_WATCH || timer == TIMER_BEACON || timer == TIMER_NODES
+	    || timer == TIMER_BRIDGE;
 }
 
 void

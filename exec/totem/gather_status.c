@@ -96,6 +96,7 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		return;		/* a newer frame has overtaken this one */
 	before = peer->row;
 	row_fill(t, &peer->row, header, status);
+	bridges_on_status(t, slot);
 	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)
 		commit_number_heard(t, status->ring_seq_max);
 	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))

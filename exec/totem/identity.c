@@ -7,8 +7,8 @@
  */
 #include "exec/totem/internal.h"
 
-static bool
-is_listed(const struct totem *t, uint32_t slot)
+bool
+identity_is_listed(const struct totem *t, uint32_t slot)
 {
 	return slot != NO_SLOT && slot != SELF && t->peer[slot].configured
 	    && t->config.comes_from != NULL
@@ -20,7 +20,7 @@ listed_tell(struct totem *t, const struct wire_header *header, uint8_t reason)
 {
 	struct control control = send_notice_begin(t, reason, header->incarnation);
 
-	cs_assert(is_listed(t, peer_slot(t, header->sender)));
+	cs_assert(identity_is_listed(t, peer_slot(t, header->sender)));
 	send_to_source(t, &control);
 }
 
@@ -30,7 +30,7 @@ identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t re
 {
 	const uint32_t slot = peer_slot(t, header->sender);
 
-	if (incarnation != t->config.incarnation || !is_listed(t, slot))
+	if (incarnation != t->config.incarnation || !identity_is_listed(t, slot))
 		return;
 	t->peer[slot].listing_incarnation = header->incarnation;
 	if (reason == WIRE_NOTICE_LISTED)
@@ -52,7 +52,7 @@ name_is_needed(const struct totem *t, uint32_t except)
 static bool
 name_follow(struct totem *t, const struct wire_header *header, uint32_t slot, bool is_known)
 {
-	if (!is_known && (t->routing.links.multicast || !is_listed(t, slot)))
+	if (!is_known && (t->routing.links.multicast || !identity_is_listed(t, slot)))
 		return false;
 	if (header->cluster != t->cluster && header->type != WIRE_LEAVE && !name_is_needed(t, slot))
 		t->cluster = header->cluster;
@@ -73,7 +73,7 @@ identity_judge(struct totem *t, const struct wire_header *header)
 		return name_follow(t, header, slot, is_known) ? IDENTITY_OURS : IDENTITY_FOREIGN;
 	if (is_known)
 		return IDENTITY_OURS;
-	if (!is_listed(t, slot))
+	if (!identity_is_listed(t, slot))
 		return IDENTITY_FOREIGN;
 	if (header->type != WIRE_DATA)
 		listed_tell(t, header, WIRE_NOTICE_LISTED);

@@ -58,6 +58,8 @@ struct ring *totem_current(struct totem *t);
 
 /* identity.c */
 enum identity { IDENTITY_OURS, IDENTITY_ASKED, IDENTITY_FOREIGN };
+/* Whether the current datagram comes from that node's address in the list. */
+bool identity_is_listed(const struct totem *t, uint32_t slot);
 enum identity identity_judge(struct totem *t, const struct wire_header *header);
 void identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t reason,
     uint64_t incarnation);
@@ -83,9 +85,12 @@ struct control {		/* a control frame that is being written into the arena */
 	struct buf_writer body;	/* ignores all writes then */
 	enum wire_type type;
 	uint16_t flags;
+	uint32_t third;
 };
 struct control send_begin(struct totem *t, enum wire_type type, size_t body_max);
 struct control send_notice_begin(struct totem *t, uint8_t reason, uint64_t value);
+struct totem_output *send_frame(struct totem *t, const uint8_t *frame, size_t len,
+    const uint32_t *to, size_t to_count, bool urgent);
 /* Control frames go over all links.  These functions return NULL when nothing is sent. */
 struct totem_output *send_to(struct totem *t, struct control *control, const uint32_t *ids,
     size_t count);
@@ -121,6 +126,24 @@ bool size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t se
 void path_probes_send(struct totem *t);		/* begins the rounds that are due */
 /* Returns false if this PROBE or PROBE_ACK is the failure detector's. */
 bool path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len);
+
+/* bridge_probe.c */
+void bridges_doubt(struct totem *t, uint32_t slot, uint64_t patience_ns);	/* it must answer */
+void bridges_content(struct totem *t, uint32_t slot);	/* it has answered */
+void bridges_on_status(struct totem *t, uint32_t from);
+/* A bridge has passed this frame on. */
+void bridges_on_frame(struct totem *t, uint32_t slot, const struct wire_header *header);
+enum totem_drop bridges_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len);
+void bridges_timer(struct totem *t);
+
+/* relay.c */
+/* Makes the next copy of this output for a bridge.  Returns false when there is no more. */
+bool relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret);
+enum totem_drop relay_pass(struct totem *t, const struct wire_header *header, uint32_t from,
+    const uint8_t *body, size_t len);
+void relay_last_words(struct totem *t, const struct wire_header *header, uint32_t from,
     const uint8_t *body, size_t len);
 
 /* row.c */

@@ -52,6 +52,9 @@ round_send(struct totem *t, struct paths *paths, enum path_urge urge)
 	while (paths->nonce == 0)
 		paths->nonce = (uint32_t) prng_u64(&t->prng);
 	round = path_round_begin(&t->routing, paths, urge);
+	/* Another timer comes sooner, so a round that is answered costs the host nothing. */
+	if (paths->bridge.via == 0)
+		bridges_doubt(t, peer_slot(t, paths->node_id), 2 * t->timing.heartbeat_ns);
 	for (uint8_t link = 0; round.links >> link != 0; link++) {
 		struct wire_path probe = round.probe;
 
@@ -122,5 +125,7 @@ path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header
 	else if (paths_on_probe(&t->routing, paths, &probe, &news))
 		probe_send(t, paths->node_id, WIRE_PROBE_ACK, &probe);
 	news_take(t, paths, &news);
+	if (news.heard)
+		bridges_content(t, slot);
 	return true;
 }

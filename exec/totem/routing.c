@@ -10,8 +10,10 @@
 void
 routing_doubt(struct totem *t, uint32_t slot, bool of_size)
 {
-	if (slot != SELF && slot != NO_SLOT
-	    && paths_doubt(&t->routing, &t->peer[slot].paths, of_size))
+	if (slot == SELF || slot == NO_SLOT)
+		return;
+	bridges_doubt(t, slot, 0);
+	if (paths_doubt(&t->routing, &t->peer[slot].paths, of_size))
 		totem_timer_set(t, TIMER_PATHS, t->now_ns);
 }
 
@@ -28,14 +30,14 @@ routing_doubt_data(struct totem *t)
 	routing_doubt(t, ring->slot[t->doubt_count++ % ring->member_count], /* of_size= */ true);
 }
 
-/* A firewall on one link may report a closed port, too. */
+/* A firewall on one link, or beside a bridge, may report a closed port, too. */
 bool
 routing_refused(struct totem *t, uint32_t slot, uint32_t link)
 {
 	struct paths *paths = &t->peer[slot].paths;
 	const uint8_t usable = route_usable(&t->routing, paths);
 
-	if (link >= TOTEM_LINKS_MAX || !links_has(usable, link))
+	if (link >= TOTEM_LINKS_MAX || !links_has(usable, link) || paths->bridge.told != 0)
 		return false;
 	paths->closed |= (uint8_t) (1u << link);
 	if ((paths->closed & usable) == usable)

@@ -87,7 +87,7 @@ send_seal_again(struct totem *t, const struct ring *ring, uint8_t *frame, size_t
 	send_seal(t, frame, len, WIRE_DATA, 0);
 }
 
-static struct totem_output *
+struct totem_output *
 send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to,
     size_t to_count, bool urgent)
 {
@@ -149,13 +149,17 @@ struct totem_output *
 send_to(struct totem *t, struct control *control, const uint32_t *ids, size_t count)
 {
 	struct totem_output *output;
+	struct wire_header header;
 	size_t len;
 
 	if (control->frame == NULL)
 		return NULL;
 	cs_assert(buf_writer_ok(&control->body));
 	len = TOTEM_HEADER_BYTES + buf_written(&control->body);
-	send_seal(t, control->frame, len, control->type, control->flags);
+	header = send_header(t, control->type, ++t->counter);
+	header.flags |= control->flags;
+	header.third = control->third;
+	wire_seal(control->frame, len, &header);
 	output = send_frame(t, control->frame, len, ids, count, true);
 	/* Nodes that hear this frame are taken into rings.  Therefore it must use the same path as
 	 * data. */

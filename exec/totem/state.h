@@ -60,6 +60,7 @@ enum timer {
 	TIMER_SUSPECT,		/* the token is late (suspect.c) */
 	TIMER_VOTE,		/* repeats what was not answered (vote.c) */
 	TIMER_FETCH,		/* the bypassed member asks for frames */
+	TIMER_BRIDGE,		/* a round of probes is due (bridge_probe.c) */
 	TIMER_COUNT
 };
 
@@ -121,6 +122,7 @@ struct peer {
 	enum totem_level level;
 	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
 	struct paths paths;
+	uint64_t served_until_ns;	/* we count as its bridge */
 	/* for gathering and merging */
 	struct row row;
 	uint64_t beacon_sent_ns;
@@ -263,6 +265,13 @@ struct pace {
 	uint64_t late_at_ns;		/* the last one */
 };
 
+struct relay {			/* our frames that take a bridge */
+	bool is_used;		/* some peer has one */
+	size_t cursor;		/* in the recipients of the next output */
+	size_t used;
+	uint8_t copies[3 * TOTEM_FRAME_BYTES_MAX];
+};
+
 struct totem {
 	struct totem_config config;
 	struct totem_timing timing;	/* that of `config`, at the present pace */
@@ -333,6 +342,7 @@ struct totem {
 	bool packed_forward;		/* they travel along the ring */
 	struct wire_status scratch_status;
 	struct wire_commit scratch_commit;
+	struct relay relay;
 	struct wire_run vote_run[TOTEM_NODES_MAX * WIRE_RUNS_MAX];	/* from the answers */
 };
 #endif

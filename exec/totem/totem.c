@@ -220,6 +220,8 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 	}
 	input_begin(t, now_ns);
 	drop = door_admit(t, data, len, &header, &slot);
+	if ((header.flags & WIRE_FLAG_BRIDGED) != 0)
+		ret_sender = NULL;
 	if (drop == TOTEM_ACCEPTED && t->recovery.phase != INSTALL_NONE)
 		/* the host must take the outputs of an installation first */
 		drop = TOTEM_DROP_STATE;
@@ -419,6 +421,9 @@ fire(struct totem *t, enum timer timer)
 	case TIMER_FETCH:
 		fetch_timer(t);
 		break;
+	case TIMER_BRIDGE:
+		bridges_timer(t);
+		break;
 	case TIMER_COUNT:
 		break;
 	}
@@ -456,6 +461,8 @@ bool
 totem_output(struct totem *t, struct totem_output *ret_output)
 {
 	if (t->out_count > 0) {
+		if (t->relay.is_used && relay_output(t, &t->out[t->out_head], ret_output))
+			return true;
 		*ret_output = t->out[t->out_head++];
 		t->out_count--;
 		return true;

@@ -330,9 +330,6 @@ enum totem_notice {
 	TOTEM_NOTICE_PATH_BLOCKED,	/* value: the least MTU, which it does not have */
 	/* value: its MTU, which is below that of the link, or was so in the last such notice */
 	TOTEM_NOTICE_PATH_MTU,
-	/* No link carries our frames to `node`.  value: the node that passes them on from now on */
-	TOTEM_NOTICE_BRIDGED,
-	TOTEM_NOTICE_DIRECT,		/* node: a link carries them again */
 	TOTEM_NOTICE_COUNT
 };
 
@@ -365,6 +362,7 @@ struct totem_output {
 	bool urgent;	/* TOTEM_SEND: a token or control frame, which must not wait for a batch */
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */
 	bool again;	/* TOTEM_SEND: the frame was lost, perhaps together with others */
+	bool flush;	/* TOTEM_SEND: the next output reuses the memory of earlier frames */
 	/* for TOTEM_DELIVER, which leaves the members of other kinds as they were */
 	const struct totem_part *parts;	/* if `data` is NULL; see totem_join() */
 	size_t part_count;		/* 0: the message has come in one piece */
@@ -415,8 +413,8 @@ size_t totem_last_words(const struct totem *totem, uint8_t frame[TOTEM_LAST_WORD
 /* Takes a datagram.  Returns TOTEM_ACCEPTED, or why it was dropped; bad datagrams are not errors.
  * A token waits until totem_settle(), so that data that was received with it is handled first.  For
  * the log, `*ret_sender` gets the node id that the frame claims; `ret_sender` may be NULL. It is
- * set for TOTEM_ACCEPTED and TOTEM_DROP_UNKNOWN_NODE, but not for a LEAVE, because nobody can be
- * reached where that came from. */
+ * set for TOTEM_ACCEPTED and TOTEM_DROP_UNKNOWN_NODE, but not for a LEAVE or a bridged frame,
+ * because the sender cannot be reached where that came from. */
 enum totem_drop totem_datagram(struct totem *totem, uint64_t now_ns, const uint8_t *data,
     size_t len, uint32_t *ret_sender);
 /* The host calls this when the receive queue is empty or it has taken enough datagrams.  The token
@@ -542,7 +540,7 @@ void totem_round_trips_clear(struct totem *totem);	/* also those of the paths */
 /* For this node itself only `mtu` is set, to that of the link. */
 struct totem_path totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
 /* Returns the node that passes our frames on to that one, because no link carries them; or 0.  The
- * other direction may work.  A bridge to a node that has gone ends without a notice. */
+ * other direction may work. */
 uint32_t totem_bridge(const struct totem *totem, uint32_t node_id);
 /* Probes all paths now, so that a failed reserve is known within some tens of milliseconds.  May be
  * called while the outputs are taken. */

@@ -38,7 +38,7 @@ wire_seal(uint8_t *frame, size_t len, const struct wire_header *header)
 	buf_put_u8(&out, header->version);
 	buf_put_u8(&out, header->type);
 	buf_put_u16(&out, header->flags);
-	buf_put_u32(&out, (uint32_t) len);
+	buf_put_u32(&out, header->third != 0 ? header->third : (uint32_t) len);
 	buf_put_u32(&out, 0);
 	buf_put_u32(&out, header->cluster);
 	buf_put_u32(&out, header->sender);
@@ -53,7 +53,7 @@ header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *r
 {
 	struct buf_reader in = buf_reader(frame, len);
 	struct wire_header header = { .sealed = sealed };
-	uint32_t length, sum;
+	uint32_t length, sum, hop;
 
 	if (len < TOTEM_HEADER_BYTES)
 		return TOTEM_DROP_SHORT;
@@ -72,13 +72,18 @@ header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *r
 	header.sender = buf_get_u32(&in);
 	header.incarnation = buf_get_u64(&in);
 	header.counter = buf_get_u64(&in);
-	if (length != len)
+	/* The checksum and the host's authentication cover the true length. */
+	hop = header.flags & (WIRE_FLAG_RELAY | WIRE_FLAG_BRIDGED);
+	if (hop != 0)
+		header.third = length;
+	else if (length != len)
 		return TOTEM_DROP_SHORT;
 	if (!sealed && sum != frame_checksum(frame, len, header.flags))
 		return TOTEM_DROP_CHECKSUM;
 	if (header.type == 0 || header.type >= WIRE_TYPE_END)
 		return TOTEM_DROP_TYPE;
-	if (header.sender == 0 || header.incarnation == 0)
+	if (header.sender == 0 || header.incarnation == 0 || (hop != 0 && (length == 0
+	    || hop == (WIRE_FLAG_RELAY | WIRE_FLAG_BRIDGED) || header.type == WIRE_NOTICE)))
 		return TOTEM_DROP_MALFORMED;
 	*ret_header = header;
 	return TOTEM_ACCEPTED;

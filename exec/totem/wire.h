@@ -64,6 +64,9 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_WIDE_SUM = 16,	/* checksum_wide(); never sent to version 0.1.0 */
 	WIRE_FLAG_ANY_NAME = 32,	/* the sender accepts listed nodes with another name */
 	WIRE_FLAG_BYPASS = 64,	/* the sender has TOTEM_LEVEL_BYPASS */
+	WIRE_FLAG_RELAY = 128,	/* the receiver passes this frame on to the node `third` */
+	WIRE_FLAG_BRIDGED = 256,	/* the node `third` has passed it on */
+	WIRE_FLAG_BRIDGE_PROBE = 512,	/* with WIRE_FLAG_PATH: it belongs to bridge_probe.c */
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose
@@ -77,6 +80,7 @@ struct wire_header {
 	uint16_t flags;
 	uint32_t cluster;
 	uint32_t sender;
+	uint32_t third;		/* if not 0, it takes the place of the length */
 	uint64_t incarnation;
 	uint64_t counter;
 	bool sealed;		/* the host authenticates whole frames: there is no checksum */

@@ -14,7 +14,7 @@ stop 13 1 36
 host 13 1 3
 hang 13 1 1
 partition 13 1 1
-one_way 13 1 0.5
+one_way 13 0 0.5
 link 13 0 6
 link_one_way 13 0 1
 short_pause 0.1 0 365

@@ -75,7 +75,7 @@ partition_begin()
 partition_shows() { has_dropped && was_missed "$a"; }
 partition_end() { drops_end; }
 
-# Node a does not hear b, or hears no node, or is heard by none.
+# Node a does not hear b, or hears no node, or is heard by none.  The first is bridged.
 cut_begin()
 {
 	local i
@@ -87,7 +87,7 @@ cut_begin()
 		esac
 	done
 }
-cut_shows() { has_dropped && was_missed "[$a$b]"; }
+cut_shows() { has_dropped && { ((dice % 3 == 0)) || was_missed "[$a$b]"; }; }
 cut_end() { drops_end; }
 
 loss_begin()

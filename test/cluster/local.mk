@@ -5,6 +5,7 @@ cluster_tests = test/cluster/refuse.test
 cluster_tests += test/cluster/repair.test
 cluster_tests += test/cluster/load.test
 cluster_tests += test/cluster/partition.test
+cluster_tests += test/cluster/bridge.test
 cluster_tests += test/cluster/prefix.test
 EXTRA_DIST += test/cluster/prefix.bash
 cluster_tests += test/cluster/foreign.test

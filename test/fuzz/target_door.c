@@ -144,9 +144,15 @@ forged_feed(struct totem *totem, uint64_t now_ns, const struct event *event, str
 		buf_put_u32(&length, (uint32_t) len);
 	}
 	if (wire_open_sealed(frame, len, &header) == TOTEM_ACCEPTED) {
+		uint32_t step;
+
 		header.sealed = false;
 		header.flags ^= (uint16_t) input_number(in, 1);
-		header.counter += input_number(in, 1);
+		step = input_number(in, 1);
+		header.counter += step;
+		header.flags ^= (uint16_t) (step / 64 * WIRE_FLAG_BRIDGED);
+		header.third = (header.flags & (WIRE_FLAG_RELAY | WIRE_FLAG_BRIDGED)) != 0
+		    ? 1 + step % (NODES + 1) : 0;
 		wire_seal(frame, len, &header);
 	}
 	feed(totem, now_ns, frame, len);

@@ -12,6 +12,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
+#include "exec/totem/wire.h"
 #include "test/sim/sim.h"
 
 #define FRAME_SENDER_AT		20u
@@ -152,9 +153,14 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 {
 	struct frame *frame = frame_new(output->data, output->len);
 	const bool by_group = output->as_data || output->to_count != 1;
+	struct wire_header header;
 
-	sick_sent(sim, host, output->data, output->len);
-	flow_sent(sim, host, output->data, output->len);
+	/* A frame on a bridge is a copy, and perhaps that of another host. */
+	cs_assert(wire_open_sealed(output->data, output->len, &header) == TOTEM_ACCEPTED);
+	if (header.third == 0) {
+		sick_sent(sim, host, output->data, output->len);
+		flow_sent(sim, host, output->data, output->len);
+	}
 	if (output->kind == TOTEM_SEND_SOURCE && host->source != NONE)
 		lanes_send(sim, host, &sim->host[host->source], frame, UINT8_MAX, false);
 	/* Without a list the frame is a multicast, which the sender receives as well. */

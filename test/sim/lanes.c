@@ -56,6 +56,8 @@ lanes_init(struct sim *sim)
 
 	links->chance.state = sim->options.seed * UINT64_C(0xd6e8feb86659fd93) + 3;
 	links->count = 1;
+	sim->no_bridges |= !sim->options.calm && sim->options.plan == NULL
+	    && sim->options.seed % 4 == 2;
 	if (sim->options.calm || (!dice_ppm(&links->chance, 333333) && wish == NULL))
 		return;
 	links->count = dice_ppm(&links->chance, 700000) ? 2

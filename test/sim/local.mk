@@ -70,7 +70,7 @@ test_sim_scenario_SOURCES = test/sim/scenario.c test/sim/scenario.h test/sim/sce
 	test/sim/scenario_quick.c test/sim/scenario_bypass.c
 test_sim_scenario_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_sim_scenario_LDADD = libsim.la $(CHECK_LIBS)
-test_sim_scenario_SOURCES += test/sim/scenario_rare.c
+test_sim_scenario_SOURCES += test/sim/scenario_rare.c test/sim/scenario_bridge.c
 TESTS += test/sim/scenario
 endif
 

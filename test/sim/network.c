@@ -14,6 +14,7 @@
 #define ICMP_BURST		6u
 #define PORT_PASSED		0x100u	/* beside the lane of a frame that arrives */
 #define FRAME_TYPE_AT		5u	/* place of the frame's type */
+#define FRAME_FLAGS_AT		6u
 
 struct frame *
 frame_new(const uint8_t *data, size_t len)
@@ -143,6 +144,9 @@ static bool
 network_filtered(struct sim *sim, const struct host *from, const struct host *to,
     const struct frame *frame)
 {
+	if (sim->no_bridges && frame->len > FRAME_FLAGS_AT
+	    && (frame->data[FRAME_FLAGS_AT] & WIRE_FLAG_RELAY) != 0)
+		return true;
 	if (from->holes_ppm != 0 && frame->len > FRAME_TYPE_AT
 	    && frame->data[FRAME_TYPE_AT] == WIRE_DATA && dice_ppm(&sim->prng, from->holes_ppm))
 		return true;

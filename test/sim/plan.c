@@ -34,6 +34,7 @@ static const struct {
 	KEY(learn_peers, 0, 1),
 	KEY(icmp_filtered, 0, 1),
 	KEY(last_words, 0, 1),
+	KEY(no_bridges, 0, 1),
 	KEY(safe_ppm, 0, MILLION),
 	KEY(message_bytes_max, 1, TOTEM_MESSAGE_BYTES_MAX),
 	KEY(after_each, 0, 10000),
@@ -305,6 +306,7 @@ plan_of_seed(struct plan *plan, const struct sim *sim)
 	w->learn_peers = sim->learn_peers;
 	w->icmp_filtered = sim->icmp_filtered;
 	w->last_words = sim->last_words;
+	w->no_bridges = sim->no_bridges;
 	w->safe_ppm = sim->safe_ppm;
 	w->message_bytes_max = sim->message_bytes_max;
 	w->trial = sim->trial;
@@ -334,6 +336,7 @@ plan_to_world(const struct plan *plan, struct sim *sim)
 	sim->learn_peers = w->learn_peers != 0;
 	sim->icmp_filtered = w->icmp_filtered != 0;
 	sim->last_words = w->last_words != 0;
+	sim->no_bridges = w->no_bridges != 0;
 	sim->safe_ppm = w->safe_ppm;
 	sim->message_bytes_max = (uint32_t) w->message_bytes_max;
 	sim->trial = (enum sim_trial) w->trial;

@@ -99,7 +99,7 @@ struct plan_world {	/* all members are uint64_t, because a table reads and write
 	uint64_t nodes, seed;
 	uint64_t loss, duplicate, reorder, corrupt, delay_ns, jitter_ns, bytes_per_us, fifo;
 	uint64_t port_bytes;
-	uint64_t seq_first, window_frames, learn_peers, icmp_filtered, last_words;
+	uint64_t seq_first, window_frames, learn_peers, icmp_filtered, last_words, no_bridges;
 	uint64_t safe_ppm, message_bytes_max;
 	uint64_t after_each, after_extra;	/* messages that are sent after all faults */
 	uint64_t trial;				/* enum sim_trial */

@@ -480,13 +480,14 @@ START_TEST(largest_messages)
 }
 END_TEST
 
-/* Two nodes do not hear each other, and the others hear both.  Any rings may result, but they must
- * stay. */
+/* Two nodes do not hear each other, and the others hear both but are no bridges.  Any rings may
+ * result, but they must stay. */
 START_TEST(partial_connectivity)
 {
 	struct sim *sim = world(3 + (uint32_t) _i % 3, 1, 63 + (uint64_t) _i);
 	uint64_t change_ns;
 
+	sim->no_bridges = true;
 	cut(sim, 0, 2, _i < 3);
 	sim_run_for(sim, 10 * SEC_NS);
 	change_ns = sim->last_change_ns;
@@ -678,6 +679,7 @@ scenario_suite(void)
 	tcase_set_timeout(parts, SCENARIO_TIMEOUT_S);
 	suite_add_tcase(suite, scenario_bypass());
 	suite_add_tcase(suite, scenario_quick());
+	suite_add_tcase(suite, scenario_bridge());
 	suite_add_tcase(suite, bugs);
 	suite_add_tcase(suite, parts);
 	suite_add_tcase(suite, scenario_rare());

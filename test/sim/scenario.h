@@ -50,6 +50,8 @@ TCase *scenario_rare(void);
 TCase *scenario_bypass(void);
 /* scenario_quick.c: the promised times of repairs */
 TCase *scenario_quick(void);
+/* scenario_bridge.c: dead paths */
+TCase *scenario_bridge(void);
 /* scenario_receive.c: members that do not receive all frames */
 TCase *scenario_receive(void);
 /* scenario_wait.c: nodes that the others wait for, or do not wait for */

@@ -283,6 +283,7 @@ START_TEST(three_meet_at_once)
 	sim_run_for(sim, 3 * SEC_NS);
 	ring_count = proc->period_count;
 	network_link(sim, 1, 2)->cut = network_link(sim, 2, 1)->cut = true;
+	sim->no_bridges = true;
 	host_pause(sim, &sim->host[0]);
 	islands(sim, UINT32_MAX);
 	sim_run_for(sim, 220 * MS_NS);

@@ -122,6 +122,7 @@ START_TEST(data_lost_to_one_and_a_cut)
 	unheard_to = (unheard_from + 1 + (uint32_t) _i / 4 % 3) % 4;
 	outcast = (uint32_t) _i / 12;
 	sim->filter = one_way;
+	sim->no_bridges = true;
 	load(sim, (outcast + 1) % 4, 1, 1000);
 	sim_run_for(sim, 8 * SEC_NS);
 	ck_assert_msg(sim_run_until(sim, sender_is_done, 2 * SEC_NS), "nothing is delivered");

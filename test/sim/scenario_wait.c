@@ -285,6 +285,7 @@ START_TEST(decides_for_another)
 		sim->host[i].island = i;
 	sim_run_for(sim, 4 * SEC_NS);
 	network_link(sim, 1, 0)->cut_forever = true;
+	sim->no_bridges = true;
 	islands(sim, UINT32_MAX);
 	in_ring_ns = sim->now_ns;
 	for (uint32_t step = 0; step < 400; step++) {

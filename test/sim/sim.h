@@ -394,6 +394,7 @@ struct sim {
 	uint32_t seq_first;
 	uint32_t window_frames_max;
 	bool icmp_filtered, learn_peers, last_words;
+	bool no_bridges;	/* no frame reaches one, so dead paths stay dead */
 	bool timing_default;	/* the hosts configure no timing, which means the same values */
 	bool faults_on;
 	uint64_t healed_ns;		/* when the faults ended; 0: not yet */

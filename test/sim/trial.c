@@ -510,7 +510,7 @@ trial_brake(struct sim *sim, struct host *victim)
 
 /* The victim no longer hears its successor, which is the first to answer its requests for missing
  * frames.  So others must answer as well.  In a ring of four or more no member watches its
- * successor, so the ring must go on. */
+ * successor, so the ring must go on even without a bridge. */
 static void
 trial_cut(struct sim *sim, struct host *victim, uint32_t alive)
 {
@@ -518,7 +518,7 @@ trial_cut(struct sim *sim, struct host *victim, uint32_t alive)
 	struct link *link = network_link(sim, next->index, victim->index);
 	uint64_t change_ns = sim->last_change_ns;
 
-	if (alive < 4)
+	if (alive < (sim->no_bridges ? 4 : 3))
 		return;
 	link->cut = true;
 	for (uint32_t i = 0; i < 5; i++)

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Carries frames through a third node, when exec/link/bridge.c has chosen one.  Such a frame keeps
+ * its size, sender and counter.  Only a flag and the field of the length change (wire.h).
+ *
+ *   R1  A frame is passed on once: both hops take links, and never a bridge.
+ *   R2  The bridge acts on nothing in the frame, so answers and leases stay end to end.
+ */
+#include "exec/totem/internal.h"
+
+#define SERVED_NS	(3 * SEC_NS)	/* a bridge that is in use gets a probe each second */
+
+/* A hop may have to take all links, because nobody here would notice the loss of a token. */
+static uint8_t
+hop_links(const struct totem *t, uint32_t slot, uint8_t type)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+
+	return (type == WIRE_DATA || type == WIRE_BUNDLE) && paths->route != 0
+	    && !route_is_shaky(paths) ? paths->route : t->routing.open;
+}
+
+static void
+hop_seal(const struct totem *t, uint8_t *frame, size_t len, struct wire_header header,
+    uint16_t flag, uint32_t third)
+{
+	cs_assert((header.flags & WIRE_FLAG_BRIDGED) == 0);	/* R1 */
+	header.flags = (header.flags & (uint16_t) ~(WIRE_FLAG_RELAY | WIRE_FLAG_WIDE_SUM)) | flag;
+	header.third = third;
+	header.sealed = !t->checksums;
+	wire_seal(frame, len, &header);
+}
+
+bool
+relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret)
+{
+	const uint32_t *to = output->to != NULL ? output->to : t->peer_ids;
+	const size_t count = output->to != NULL ? output->to_count : t->peer_ids_count;
+	struct relay *relay = &t->relay;
+	struct wire_header header;
+
+	if (output->kind != TOTEM_SEND
+	    || wire_open_sealed(output->data, output->len, &header) != TOTEM_ACCEPTED
+	    || header.third != 0 || header.type == WIRE_NOTICE
+	    || (header.type == WIRE_PROBE && (header.flags & WIRE_FLAG_PATH) != 0))
+		return false;
+	while (relay->cursor < count) {
+		const uint32_t node_id = to[relay->cursor++], slot = peer_slot(t, node_id);
+		const struct bridge *b = &t->peer[slot == NO_SLOT ? SELF : slot].paths.bridge;
+		const uint32_t via = b->via == 0 ? NO_SLOT : peer_slot(t, b->via);
+		uint8_t *copy = relay->copies + relay->used;
+
+		if (via == NO_SLOT || (b->misses == 0 && !output->urgent))
+			continue;
+		memcpy(copy, output->data, output->len);
+		hop_seal(t, copy, output->len, header, WIRE_FLAG_RELAY, node_id);
+		relay->used += output->len;
+		if (relay->used + TOTEM_FRAME_BYTES_MAX > sizeof relay->copies)
+			relay->used = 0;
+		*ret = (struct totem_output) { .kind = TOTEM_SEND, .data = copy, .len = output->len,
+		    .to = &b->via, .to_count = 1, .links = hop_links(t, via, header.type),
+		    .urgent = output->urgent, .again = output->again, .flush = relay->used == 0 };
+		return true;
+	}
+	relay->cursor = 0;
+	return false;
+}
+
+/* A probe learns here which frames the second hop carries. */
+static void
+pass_on(struct totem *t, const struct wire_header *header, uint32_t to, const uint8_t *body,
+    size_t len)
+{
+	const struct peer *peer = &t->peer[to];
+	struct control control = send_begin(t, header->type, len);
+	const uint32_t *ids = send_ids(t, &peer->node_id, 1);
+	struct totem_output *output;
+	struct wire_path probe;
+
+	if (control.frame == NULL || ids == NULL || peer->level < TOTEM_LEVEL_BYPASS
+	    || TOTEM_HEADER_BYTES + len > t->config.frame_bytes_max)
+		return;
+	memcpy(control.frame + TOTEM_HEADER_BYTES, body, len);
+	if (header->type == WIRE_PROBE && (header->flags & WIRE_FLAG_BRIDGE_PROBE) != 0
+	    && wire_path_get(body, len, &probe)) {
+		probe.size = (uint16_t) least(probe.size,
+		    route_frame_bytes(&t->routing, &peer->paths, /* confirmed= */ true));
+		wire_path_put(&control.body, &probe);
+	}
+	len += TOTEM_HEADER_BYTES;
+	hop_seal(t, control.frame, len, *header, WIRE_FLAG_BRIDGED, t->config.node_id);
+	output = send_frame(t, control.frame, len, ids, 1, /* urgent= */ true);
+	if (output != NULL)
+		output->links = hop_links(t, to, header->type);
+}
+
+/* The copies of one frame for different nodes have the same counter. */
+enum totem_drop
+relay_pass(struct totem *t, const struct wire_header *header, uint32_t from, const uint8_t *body,
+    size_t len)
+{
+	const uint32_t to = peer_slot(t, header->third);
+
+	if (to == SELF || to == from)
+		return TOTEM_DROP_MALFORMED;
+	if (to == NO_SLOT)
+		return TOTEM_DROP_STATE;
+	t->peer[from].served_until_ns = t->now_ns + paced_ns(t, SERVED_NS);
+	if (!path_is_copy(&t->routing, &t->peer[from].paths, header->counter ^ (uint64_t) to << 56))
+		pass_on(t, header, to, body, len);
+	return TOTEM_ACCEPTED;
+}
+
+/* The process that sends last words knows no bridges. */
+void
+relay_last_words(struct totem *t, const struct wire_header *header, uint32_t from,
+    const uint8_t *body, size_t len)
+{
+	if (header->third != 0 || len <= WIRE_RING_ID_BYTES
+	    || t->now_ns >= t->peer[from].served_until_ns)
+		return;
+	for (uint32_t to = 1; to < t->peer_count; to++)
+		if (to != from && peer_is_member(t, to))
+			pass_on(t, header, to, body, len);
+}
