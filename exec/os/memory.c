@@ -4,8 +4,11 @@
 #include <malloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "exec/os/memory.h"
+
+static char *heap_mark;		/* the end of the heap when memory was locked; or NULL */
 
 /* Whether this process may lock memory without a limit.  It raises the limit if that is allowed.
  * Otherwise the capability CAP_IPC_LOCK would allow it, but in a user namespace a process can seem
@@ -38,13 +41,29 @@ memory_lockable(void)
 int
 memory_lock_all(void)
 {
-	return mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+		return -1;
+	heap_mark = sbrk(0);
+	return 0;
 }
 
-/* Events or frames that waited have made the heap grow.  The locks stay as they are, because
- * locking anew would also lock the events that wait now (exec/ipc/backlog.c). */
+static size_t
+heap_locked_bytes(void)
+{
+	const char *end = sbrk(0);
+
+	return heap_mark != NULL && end > heap_mark ? (size_t) (end - heap_mark) : 0;
+}
+
+/* Events or frames that waited have made the heap grow.  The kernel takes no locked pages back from
+ * the middle of it.  Only the heap is locked anew, and not the events that wait now
+ * (exec/ipc/backlog.c). */
 void
 process_memory_trim(void)
 {
+	if (heap_locked_bytes() > 0)
+		(void) munlock(heap_mark, heap_locked_bytes());
 	(void) malloc_trim(0);
+	if (heap_locked_bytes() > 0)
+		(void) mlock2(heap_mark, heap_locked_bytes(), MLOCK_ONFAULT);
 }

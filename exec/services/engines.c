@@ -17,6 +17,9 @@
 #include "exec/os/clock.h"
 #include "exec/stats/stats.h"
 
+#define TRIM_BACKLOG_BYTES	(TOTEM_BACKLOG_BYTES / 16)
+#define TRIM_BACKLOG_LOOKS	5u	/* An idle ring needs seconds to free a full backlog. */
+
 void
 engines_log(struct engines *set, const char *subsystem, int priority, const char *format, ...)
 {
@@ -409,13 +412,7 @@ rings_trim(struct engines *set, uint64_t now_ns)
 bool
 engines_trim_due(struct engines *set)
 {
-	const uint64_t terms = totem_stats(set->config.totem)->terms;
-	const bool had_backlog = set->had_backlog;
-
-	set->had_backlog = terms != set->terms || totem_bypass(set->config.totem).node_id != 0;
-	set->terms = terms;
-	return (set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0)
-	    || had_backlog;
+	return set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0;
 }
 
 void
@@ -483,6 +480,8 @@ engines_turn(struct engines *set, uint64_t now_ns)
 	engines_standing(set);
 	input = engines_expire(set, now_ns) || input;
 	rings_trim(set, now_ns);
+	if (totem_bypass(set->config.totem).backlog_bytes > TRIM_BACKLOG_BYTES)
+		set->trim_looks = TRIM_BACKLOG_LOOKS;
 	sync_retry(&set->sync);
 	drive(set);
 	feed(set);

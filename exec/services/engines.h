@@ -98,7 +98,7 @@ bool engines_are_filling(struct engines *engines);
 /* Clients get the events of all deliveries between `on` and its end together. */
 void engines_batch(struct engines *engines, bool on);
 /* To be called every few seconds.  True: many events have waited for slow clients, or frames for a
- * bypassed member, so process_memory_trim() is worth its price. */
+ * bypassed member, and none does any more.  So process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);
 /* This node is about to leave.  True: engines sent messages that the others need; wait a little
  * until engines_have_left(). */

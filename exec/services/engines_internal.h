@@ -88,8 +88,6 @@ struct engines {
 	bool quorum_is_new;		/* engines have not heard of it yet */
 	bool no_quorum_told;		/* the log says that there is no provider */
 	uint64_t bypass;		/* the key totem.bypass, as totem knows it */
-	uint64_t terms;			/* of totem, at the last call of engines_trim_due() */
-	bool had_backlog;		/* a member was bypassed shortly before that call */
 	struct stats *stats;
 	struct engines_change *change;	/* NULL: no engine is being loaded or unloaded */
 	struct kv_owner counter_owner;	/* see engines_keys.c */
