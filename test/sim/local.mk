@@ -59,7 +59,7 @@ EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c
 test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
-	test/sim/cpg/qdevice.c test/sim/cpg/times.c
+	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += lib/cfg/cfg.c lib/cfg/cfg_orders.c lib/cfg/cfg_private.h
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum/quorum.c lib/client/session.c lib/client/session.h lib/votequorum/votequorum.c
 

@@ -67,6 +67,7 @@ enum cpg_property {
 	C16_QUORUM_ORDER,
 	C17_PROGRESS,
 	C18_PREFIX,
+	C19_SPARE,
 	CPG_PROPERTY_END
 };
 
@@ -141,6 +142,10 @@ struct cpg_node {
 	uint32_t ring_files, told_files;	/* that members used in the ring, and in that one */
 	uint64_t answer[3];		/* about quorum, when it was checked last */
 	uint64_t engines_ns;		/* when a timer of an engine wakes the daemon */
+	struct spare_watch {
+		uint64_t tokens;	/* that the node had got when it was checked last */
+		uint32_t visits;	/* of the token in a row, in a forbidden bypass */
+	} spare;
 };
 
 /* node.c */
@@ -165,6 +170,9 @@ void files_turn(struct cpg_node *node);
 int files_read(void *node);		/* These three are those of struct engines_config. */
 int files_use(void *node);
 const char *files_common(const void *node);
+/* spare.c */
+void spare_configure(struct cpg_node *node);
+void spare_check(struct cpg_node *node);
 /* quorum.c */
 bool quorum_has_files(const struct sim *sim);	/* whether the files change */
 /* Returns whether this run is about quorum alone, because SIM_QUORUM=only is set.  Then there are
@@ -405,7 +413,7 @@ enum cpg_count {
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
 	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
-	CPG_COUNT_EXCUSED, CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN,
+	CPG_COUNT_EXCUSED, CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
@@ -533,7 +541,8 @@ const char *judge_message(const struct sim *sim, uint32_t message);
 extern const struct cpg_checker check_c01_order, check_c02_views, check_c03_join_point,
     check_c04_leave_point, check_c05_members_only, check_c06_no_ghosts, check_c07_self_delivery,
     check_c08_whole, check_c09_barrier, check_c10_paused, check_c11_rejoin, check_c12_flow,
-    check_savings, check_safe, check_quorum, check_quorum_order, check_progress, check_prefix;
+    check_savings, check_safe, check_quorum, check_quorum_order, check_progress, check_prefix,
+    check_spare;
 
 /* --- false reports ------------------------------------------------------------------------- */
 

@@ -14,6 +14,7 @@ static const struct cpg_checker *const checkers[] = {
 	&check_c05_members_only, &check_c06_no_ghosts, &check_c07_self_delivery, &check_c08_whole,
 	&check_c09_barrier, &check_c10_paused, &check_c11_rejoin, &check_c12_flow, &check_savings,
 	&check_safe, &check_quorum, &check_quorum_order, &check_progress, &check_prefix,
+	&check_spare,
 };
 
 #define CHECKER_COUNT	(sizeof checkers / sizeof *checkers)

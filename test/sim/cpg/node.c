@@ -320,6 +320,7 @@ node_start(struct sim *sim, struct host *host)
 	node->member_count = node->barrier_count = 0;
 	node->was_active = node->has_met = false;
 	node->read_ns = 0;
+	spare_configure(node);
 	files_take(node, node->file_on_disk);
 	cs_assert(engines_new(&config, &node->engines) == 0);
 	cs_assert(engines_count(node->engines) >= 2);
@@ -375,6 +376,7 @@ node_turn(struct sim *sim, struct host *host)
 	input = engines_turn(node->engines, host_clock(sim, host));
 	node_timer(sim, node);
 	quorum_check(node);
+	spare_check(node);
 	watch_settle(node);
 	return input;
 }

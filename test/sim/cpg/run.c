@@ -432,6 +432,7 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_EXCUSED] = "two sides by a stated exception",
 	[CPG_COUNT_SIDES] = "sides that had to go on",
 	[CPG_COUNT_DEVICE_TAKEN] = "votes taken from a living ring",
+	[CPG_COUNT_BYPASSES] = "tokens that bypassed a member",
 };
 
 void

@@ -237,6 +237,7 @@ scene_begin(uint32_t nodes, bool has_device)
 
 	scene = (struct scene) { .sim = sim, .round = scene.round, .running = nodes,
 	    .has_device = has_device };
+	sim->sick.bypass = scene.round % 3 != 0;
 	cpg->configure = configure;
 	cpg->quorum = cpg->files.change = true;
 	cpg->files.file[0].nodes = UINT32_MAX >> (NODES_MAX - nodes);
