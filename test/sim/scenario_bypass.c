@@ -242,20 +242,21 @@ START_TEST(crash_in_a_vote)
 }
 END_TEST
 
-/* Host 3 is cut off until host 0 has decided to bypass it.  Nobody hears of that decision. */
+/* Host 3 is cut off until a host has decided to bypass it.  Nobody hears of that decision. */
 static enum sim_verdict
 decision_hide(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
-	const uint32_t cut_off = totem_stats(sim->host[0].totem)->terms == 0 ? 3 : 0;
-
 	(void) data, (void) len;
-	return from == cut_off || to == cut_off ? FRAME_DROP : FRAME_PASS;
+	if (sim->sick.host == 3 && totem_stats(sim->host[from].totem)->terms > 0)
+		sim->sick.host = from;
+	return from == sim->sick.host || to == sim->sick.host ? FRAME_DROP : FRAME_PASS;
 }
 
 START_TEST(accepted_cut_stands)
 {
 	struct sim *sim = ready(4, LONG_NS, 12, true);
 
+	sim->sick.host = 3;
 	sim->filter = decision_hide;
 	load(sim, 0, 1, 64);
 	sim_run_for(sim, SEC_NS);
