@@ -154,6 +154,7 @@ totem_bypass(const struct totem *t)
 		shown.node_id = ring->member[ring->out].node_id;
 		shown.since_ns = t->bypass.term_ns;
 		shown.backlog_bytes = ring->store.bytes;
+		shown.served_ns = t->bypass.fetch.heard_ns;
 	}
 	return shown;
 }

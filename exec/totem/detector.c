@@ -102,6 +102,7 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	version_hear(t, slot, probe);
 	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
 	t->stats.probe_rx++;
+	health_on_probe(t, slot, probe);
 }
 
 void
@@ -111,6 +112,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	/* The answer to an earlier probe may have been on its way when the daemon died. */
 	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
 
+	health_on_answer(t, slot, answer);
 	/* An answer to a probe that we did not send proves nothing. */
 	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
 		return;
@@ -209,6 +211,17 @@ closed_due_ns(const struct totem *t, const struct peer *peer)
 	    + overdue_ns(t) + t->timing.probe_ns + peer->paths.distance.round_trip_ns;
 }
 
+/* Whether our last probe of this member, or of its paths, should have been answered by now. */
+static bool
+owes_answer(const struct totem *t, const struct peer *peer)
+{
+	const uint64_t wait_ns = t->timing.probe_ns + 2 * peer->paths.round_trips.least_ns;
+
+	return (peer->asked_ns > peer->confirmed_ns && t->now_ns >= peer->asked_ns + wait_ns)
+	    || (peer->paths.answered != peer->paths.round
+	    && t->now_ns >= peer->paths.round_ns + wait_ns);
+}
+
 /* Returns when this member must be looked at again. */
 static uint64_t
 member_watch(struct totem *t, uint32_t slot)
@@ -221,6 +234,8 @@ member_watch(struct totem *t, uint32_t slot)
 	    && peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8;
 	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (is_lossy || lease_is_new(t, slot) ? 4 : 1);
 
+	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
+		health_doubt(t, slot);
 	if (closed_due_ns(t, peer) <= t->now_ns) {
 		detector_condemn(t, slot, TOTEM_CAUSE_PORT_CLOSED);
 		return NEVER;

@@ -16,6 +16,7 @@ libtotem_la_SOURCES += exec/totem/flow.h
 libtotem_la_SOURCES += exec/totem/forward.c
 libtotem_la_SOURCES += exec/totem/gather.c
 libtotem_la_SOURCES += exec/totem/gather_status.c
+libtotem_la_SOURCES += exec/totem/health.c exec/totem/health.h
 libtotem_la_SOURCES += exec/totem/identity.c
 libtotem_la_SOURCES += exec/totem/info.c
 libtotem_la_SOURCES += exec/totem/internal.h exec/totem/state.h

@@ -38,6 +38,7 @@ transmit(struct totem *t, bool again)
 	if (again) {
 		t->stats.token_retransmit_tx++;
 		routing_doubt(t, next, /* of_size= */ false);
+		health_doubt(t, next);
 	}
 }
 

@@ -28,6 +28,7 @@
 #include "exec/base/seq.h"
 #include "exec/totem/bypass.h"
 #include "exec/totem/flow.h"
+#include "exec/totem/health.h"
 #include "exec/totem/lease.h"
 #include "exec/totem/outdated.h"
 #include "exec/totem/queue.h"
@@ -61,6 +62,7 @@ enum timer {
 	TIMER_VOTE,		/* repeats what was not answered (vote.c) */
 	TIMER_FETCH,		/* the bypassed member asks for frames */
 	TIMER_BRIDGE,		/* a round of probes is due (bridge_probe.c) */
+	TIMER_HEALTH,		/* probes the members that may be sick */
 	TIMER_COUNT
 };
 
@@ -107,6 +109,7 @@ struct peer {
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */
 	struct lease lease;
+	struct score score;
 	/* of its configuration and its ring, as its last probe or answer told them */
 	uint64_t version, version_ns, list_hash;
 	uint16_t weight;
@@ -324,6 +327,7 @@ struct totem {
 	struct order order;
 	struct forward forward;
 	struct bypass bypass;
+	struct health health;
 	struct gather gather;
 	struct commit commit;
 	struct recovery recovery;

@@ -424,6 +424,9 @@ fire(struct totem *t, enum timer timer)
 	case TIMER_BRIDGE:
 		bridges_timer(t);
 		break;
+	case TIMER_HEALTH:
+		health_timer(t);
+		break;
 	case TIMER_COUNT:
 		break;
 	}

@@ -504,8 +504,21 @@ struct totem_bypass {
 	} state;
 	uint32_t node_id;		/* which is bypassed now; or 0 */
 	uint64_t since_ns, backlog_bytes;
+	uint64_t served_ns;		/* if it is this node: the last answer to its requests */
 };
 struct totem_bypass totem_bypass(const struct totem *totem);
+
+struct totem_health {
+	enum totem_verdict {		/* statistics and records show these numbers */
+		TOTEM_SOUND,
+		TOTEM_SICK_OR_PATH,	/* many answers of the member are lost or late */
+		TOTEM_SICK		/* a third member finds that too */
+	} verdict;
+	uint64_t first_ns, last_ns;	/* of the probes that it has missed */
+};
+/* From now on this node looks for members that hold up the ring (health.c). */
+void totem_health_watch(struct totem *totem);
+struct totem_health totem_health(const struct totem *totem, uint32_t node_id);
 
 enum totem_quorum { TOTEM_INQUORATE, TOTEM_QUORATE, TOTEM_NO_PROVIDER };
 

@@ -125,6 +125,12 @@ EXTRA_DIST += test/sim/detect.sh
 detect-table: test/sim/detect$(EXEEXT)
 	test/sim/detect
 
+# Whom the nodes name as holding up the ring.
+check_PROGRAMS += test/sim/health
+test_sim_health_SOURCES = test/sim/health.c
+test_sim_health_LDADD = libsim.la
+TESTS += test/sim/health
+
 # Throughput on lines with a rate and a buffer.
 check_PROGRAMS += test/sim/lines
 test_sim_lines_SOURCES = test/sim/lines.c
