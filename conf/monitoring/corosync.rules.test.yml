@@ -95,6 +95,26 @@ tests:
               summary: "Link 1 from a to node 5 (five) loses 10% of its packets"
               description: "Look at the cables and the switch ports on this way."
 
+  - name: a fault that lasts or comes and goes names its node, and a single pause does not
+    interval: 15s
+    input_series:
+      - {series: 'corosync_cluster_info{instance="a",cluster="bank",node="1"}', values: "1x20"}
+      - {series: 'corosync_node_sick{instance="a",node="2",name="two"}', values: "2 0 2 0 0 2 0 2 0 2 0 2 0"}
+      - {series: 'corosync_node_sick{instance="a",node="3",name="three"}', values: "0x5 2 0x10"}
+      - {series: 'corosync_node_sick{instance="a",node="4",name="four"}', values: "1x20"}
+    alert_rule_test:
+      - alertname: CorosyncNodeSick
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bank, node: "2", name: two}
+            exp_annotations:
+              summary: "Node 2 (two) of bank holds up the ring"
+              description: "Its answers are lost or late.  Look at its load and at the network."
+          - exp_labels: {severity: warning, cluster: bank, node: "4", name: four}
+            exp_annotations:
+              summary: "Node 4 (four) of bank, or a path to it, holds up the ring"
+              description: "Its answers are lost or late.  Look at its load and at the network."
+
   - name: what makes a ring slow
     interval: 15s
     input_series:

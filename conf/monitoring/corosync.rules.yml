@@ -38,6 +38,16 @@ groups:
           summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }} is not in the ring of all others"
           description: "Its daemon or its network is down.  corosync-cfgtool -s on both sides shows more."
 
+      - alert: CorosyncNodeSick
+        expr: >-
+          max by (cluster, node, name) (quantile_over_time(0.75, corosync_node_sick[3m])
+          * on (instance) group_left (cluster) corosync_cluster_info) >= 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} ({{ $labels.name }}) of {{ $labels.cluster }}{{ if lt $value 2.0 }}, or a path to it,{{ end }} holds up the ring"
+          description: "Its answers are lost or late.  Look at its load and at the network."
+
       - alert: CorosyncLinkDown
         expr: >-
           corosync_link_connected == 0 unless corosync_link_unused == 1

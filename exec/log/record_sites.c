@@ -30,7 +30,7 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "outdated|duplicate|beyond the window|no use in this state|wrong checksum"),
 	[SITE_TIMER] = NAMES("timer", "node list|token loss|token retransmission|token hold|"
 	    "token request|join|commit|commit limit|failure detection|search for nodes|"
-	    "probes of paths"),
+	    "probes of paths|late token|vote|fetching frames|health of members"),
 	[SITE_CALL] = NAMES("call", "confchg|quorum|expire|sync_init|sync_process|sync_activate|"
 	    "sync_abort|leave"),
 	[SITE_CONFIGURATION_KIND] = NAMES("configuration_kind", "transitional|regular"),
@@ -78,6 +78,10 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "Link {link:u} to node {node} carries packets of up to {bytes:u} bytes|{mtu:u}"),
 	[SITE_PATH_BLOCKED] = EVENT("path_blocked", "TOTEM", LOG_WARNING,
 	    "Link {link:u} to node {node} does not carry packets of {bytes:u} bytes"),
+	[SITE_TERM] = EVENT("term", "TOTEM", LOG_DEBUG,
+	    "Term {term:u} begins behind frame {seq:x}, and its token bypasses node {node}"),
+	[SITE_RETURNED] = EVENT("returned", "TOTEM", LOG_DEBUG,
+	    "Node {node} gets the token again after {time:t}"),
 
 	[SITE_SYNC_BEGUN] = EVENT("sync_begun", "SYNC", LOG_DEBUG,
 	    "Starting synchronization for ({engine:s})"),
@@ -144,4 +148,14 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "Quorate: {quorate:u}, with {votes:u} votes of {needed:u} that are needed"),
 	[SITE_SLOWED] = EVENT("slowed", "IPC", LOG_NOTICE,
 	    "The ring was slowed for {time:t}, because process {pid:u} did not read its events"),
+	[SITE_BYPASSED] = EVENT("bypassed", "TOTEM", LOG_INFO,
+	    "Node {node} was bypassed for {time:t}, and its longest silence was {silence:t}"),
+	[SITE_SICK] = EVENT("sick", "TOTEM", LOG_WARNING,
+	    "Answers of node {node} have been lost or late for {time:t}|{verdict:u}"),
+	[SITE_SICK_ENDED] = EVENT("sick_ended", "TOTEM", LOG_NOTICE,
+	    "Node {node} has answered in time for {time:t}, or is no longer a member"),
+	[SITE_BRIDGED] = EVENT("bridged", "TOTEM", LOG_WARNING,
+	    "For {time:t}, frames have reached node {node} only through node {bridge:u}"),
+	[SITE_DIRECT] = EVENT("direct", "TOTEM", LOG_NOTICE,
+	    "Frames to node {node} have not been bridged for {time:t}"),
 };

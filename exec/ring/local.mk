@@ -9,4 +9,4 @@ corosync_SOURCES += exec/ring/promises.c exec/ring/promises.h exec/ring/shell.c 
 	exec/ring/shell_sealing.c
 corosync_SOURCES += exec/ring/shell_paths.c exec/ring/shell_storage.c
 corosync_SOURCES += exec/ring/shell_pause.c exec/ring/shell_names.c
-corosync_SOURCES += exec/ring/shell_history.c exec/ring/shell_history.h
+corosync_SOURCES += exec/ring/shell_history.c exec/ring/shell_history.h exec/ring/shell_health.c

@@ -239,6 +239,8 @@ run(struct shell *shell)
 		if (shell->engines != NULL && engines_trim_due(shell->engines))
 			process_memory_trim();
 	}
+	if (end_ns >= shell->health_ns)
+		shell_health_turn(shell, end_ns);
 	arm(shell);
 	shell_history_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
 }
@@ -507,6 +509,7 @@ shell_start(struct shell *shell)
 	if (shell_net_config(shell)->kind == NET_UDP)
 		(void) qb_loop_timer_add(shell->config.loop, QB_LOOP_LOW, ALONE_LOOK_NS, shell,
 		    alone_look, &shell->alone_timer);
+	totem_health_watch(shell->totem);
 	totem_start(shell->totem, shell_now_ns());
 	run(shell);
 }

@@ -18,6 +18,9 @@
 #define LOSS_END_NS	(2000 * MS_NS)
 #define APART_BEACONS	4u
 #define STRANGER_NS	(10 * MS_NS)	/* between two searches for the source of such a frame */
+#define SERIES_GAP_NS	(5 * SEC_NS)	/* a longer one ends a series */
+#define SERIES_FIRST	16u
+#define SERIES_NS	(60 * SEC_NS)
 
 /* NULL: another node has the place. */
 static struct shell_heard *
@@ -32,6 +35,23 @@ static void
 note(enum record_site site, uint32_t node_id, uint64_t a, uint64_t b)
 {
 	record_event(&recorder_history, site, shell_now_ns(), node_id, a, b);
+}
+
+/* A lasting fault must not overwrite the history.  So only the first events of a series are
+ * recorded, then those that are clearly the longest, and one in each SERIES_NS. */
+static bool
+is_news(struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
+{
+	if (now_ns > series->last_ns + length_ns + SERIES_GAP_NS)
+		series->count = 0;
+	if (series->count++ == 0 || now_ns > series->recorded_ns + SERIES_NS)
+		series->longest_ns = 0;
+	series->last_ns = now_ns;
+	if (series->count > SERIES_FIRST && length_ns <= series->longest_ns / 4 * 5)
+		return false;
+	series->longest_ns = length_ns > series->longest_ns ? length_ns : series->longest_ns;
+	series->recorded_ns = now_ns;
+	return true;
 }
 
 /* The names are repeated before the recorder overwrites them. */
@@ -60,7 +80,10 @@ void
 shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
 {
 	const uint64_t since_ns = heard->at_ns > h->token_ns ? heard->at_ns : h->token_ns;
+	const uint64_t out_ns = heard->at_ns > h->bypass_ns ? heard->at_ns : h->bypass_ns;
 
+	if (heard->node_id == h->bypassed && now_ns > out_ns + h->bypass_silent_ns)
+		h->bypass_silent_ns = now_ns - out_ns;
 	if (heard->silent_after_ns != h->flow_ns)
 		heard->silent_ns = 0;
 	heard->silent_after_ns = h->flow_ns;
@@ -84,6 +107,10 @@ shell_history_stall(struct shell_history *h, uint64_t now_ns)
 	const uint64_t stall_ns = h->flow_ns == 0 ? 0 : now_ns - h->flow_ns;
 	uint64_t least_ns = stall_ns / 5 * 3;
 
+	if (!h->flows)
+		shell_history_bypass(h, 0, now_ns);
+	else if (!is_news(&h->stalls, stall_ns, now_ns))
+		return;
 	least_ns = least_ns < h->probed_ns ? h->probed_ns : least_ns;
 	least_ns = least_ns > h->silence_ns / 5 * 3 ? h->silence_ns / 5 * 3 : least_ns;
 	shell_history_silences(h, now_ns);
@@ -95,6 +122,33 @@ shell_history_stall(struct shell_history *h, uint64_t now_ns)
 		heard->was_member = heard->member;
 	}
 	note(SITE_STALLED, 0, stall_ns, 0);
+}
+
+/* A bypass is recorded if a stop of its length would be. */
+void
+shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
+{
+	struct shell_heard *heard = h->bypassed == 0 ? NULL : heard_of(h, h->bypassed);
+
+	if (heard != NULL && now_ns > h->bypass_ns + h->stall_ns
+	    && (!h->flows || is_news(&h->bypasses, now_ns - h->bypass_ns, now_ns))) {
+		shell_history_silence(h, heard, now_ns);
+		note(SITE_BYPASSED, h->bypassed, now_ns - h->bypass_ns, h->bypass_silent_ns);
+	}
+	h->bypassed = node_id;
+	h->bypass_ns = now_ns < h->token_ns + h->stall_ns ? h->token_ns : now_ns;
+	h->bypass_silent_ns = 0;
+}
+
+/* While this node is bypassed, the answers to its requests stand for the token. */
+static void
+served_look(struct shell *shell)
+{
+	struct shell_history *h = &shell->tally.history;
+	const uint64_t served_ns = totem_bypass(shell->totem).served_ns;
+
+	if (served_ns > h->token_ns)
+		shell_history_token(h, served_ns, /* complete= */ served_ns > h->flow_ns);
 }
 
 void
@@ -220,7 +274,7 @@ look(struct shell *shell, uint64_t now_ns)
 	h->probed_ns = 2 * heartbeat_ns + ASK_NS * h->member_count;
 	h->stall_ns = PAUSE_NS + heartbeat_ns / 2
 	    + 2 * (stats->rotation_ns < h->silence_ns / 4 ? stats->rotation_ns : h->silence_ns / 4);
-	if (!h->flows || now_ns > h->token_ns + h->stall_ns)
+	if (!h->flows || h->bypassed != 0 || now_ns > h->token_ns + h->stall_ns)
 		h->calm_ns = now_ns;
 	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
 		if (h->heard[i].node_id == 0)
@@ -239,9 +293,12 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 	struct shell_history *h = &shell->tally.history;
 
 	if (h->due_ns != 0 && now_ns > h->due_ns && now_ns - h->due_ns > PAUSE_NS) {
-		note(SITE_PAUSED, 0, now_ns - h->due_ns, now_ns - h->ran_ns);
+		if (is_news(&h->pauses, now_ns - h->due_ns, now_ns))
+			note(SITE_PAUSED, 0, now_ns - h->due_ns, now_ns - h->ran_ns);
 		h->calm_ns = now_ns;
 	}
+	if (h->bypassed == shell->config.totem.node_id)
+		served_look(shell);
 	if (now_ns >= h->look_ns)
 		look(shell, now_ns);
 	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {

@@ -10,6 +10,15 @@
 #define SHELL_HEARD_MAX		251u	/* a prime, so that ids like 100 and 356 differ */
 #define SHELL_TOKEN_LATE_NS	UINT64_C(60000000)	/* longer than an idle token rests */
 
+struct shell_told {		/* by shell_health.c */
+	uint32_t value;
+	uint64_t full_ns;	/* from then on a whole burst may be told again */
+};
+
+struct shell_series {		/* events of one kind that follow each other closely */
+	uint64_t count, last_ns, recorded_ns, longest_ns;
+};
+
 /* A node that is or was a member.  It has the place node_id % SHELL_HEARD_MAX. */
 struct shell_heard {
 	uint32_t node_id;
@@ -21,6 +30,8 @@ struct shell_heard {
 	uint64_t silent_ns;		/* longest time without such a frame and without a token */
 	uint64_t silent_after_ns;	/* the flow_ns to which silent_ns belongs */
 	uint64_t unheard_ns;		/* when SITE_UNHEARD was recorded; 0: it is heard */
+	struct shell_told verdict, bridge;
+	uint64_t bridge_ns;		/* when the bridge last was the one that is told */
 };
 
 struct shell_history {
@@ -36,6 +47,9 @@ struct shell_history {
 	uint64_t requests, frames;	/* at the last look */
 	uint64_t loss_ns;		/* last look that found losses; 0: they have ended */
 	uint64_t named;			/* number of the record behind the names of the nodes */
+	uint32_t bypassed;		/* that node has had no token since bypass_ns; or 0 */
+	uint64_t bypass_ns, bypass_silent_ns;	/* the latter is its longest silence */
+	struct shell_series pauses, stalls, bypasses;
 	struct shell_heard heard[SHELL_HEARD_MAX];
 };
 
@@ -44,6 +58,8 @@ void shell_history_silence(struct shell_history *h, struct shell_heard *heard, u
 void shell_history_silences(struct shell_history *h, uint64_t now_ns);
 /* Records the stop of delivery that ends now. */
 void shell_history_stall(struct shell_history *h, uint64_t now_ns);
+/* The token bypasses this node from now on.  0: none. */
+void shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns);
 /* The ring state has changed. */
 void shell_history_state(struct shell_history *h, uint64_t now_ns);
 /* Takes a regular configuration. */
@@ -83,7 +99,7 @@ shell_history_heard(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
 
 	if (heard->node_id != node_id)
 		return;
-	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS)
+	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS || node_id == h->bypassed)
 		shell_history_silence(h, heard, now_ns);
 	heard->at_ns = now_ns;
 }

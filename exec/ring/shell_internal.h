@@ -123,6 +123,7 @@ struct shell {
 	bool listed_heard;		/* a listed node has been heard */
 	uint64_t look_ns;		/* when the next look at the list is due */
 	uint32_t look_count;
+	uint64_t health_ns;		/* when shell_health_turn() is due */
 	struct limiter outside;		/* say_outside() */
 	struct limiter any_unlisted;	/* all unlisted sources together */
 	int storage_error;
@@ -207,6 +208,8 @@ void shell_lines_look(struct shell *shell);
 void shell_links_close(struct shell *shell);
 /* shell_paths.c: logs a notice about a path.  False: it is another notice. */
 bool shell_paths_notice(struct shell *shell, const struct totem_output *output);
+/* shell_health.c */
+void shell_health_turn(struct shell *shell, uint64_t now_ns);
 /* shell_leave.c: prepares the frame that another process sends when this daemon dies. */
 void shell_words_leave(struct shell *shell);
 /* shell_lists.c: copies the node list. */

@@ -108,7 +108,13 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 		paths_record(trace);
 		break;
 	case TOTEM_TRACE_TERM:
+		record_event(traffic, SITE_TERM, now_ns, node, trace->a, trace->b);
+		shell_history_bypass(&tally->history, node, now_ns);
+		break;
 	case TOTEM_TRACE_RETURN:
+		record_event(traffic, SITE_RETURNED, now_ns, node, trace->a);
+		shell_history_bypass(&tally->history, 0, now_ns);
+		break;
 	case TOTEM_TRACE_COUNT:
 		break;
 	}

@@ -389,6 +389,12 @@ server_at(const void *argument, size_t index, const struct ipc_server **ret_serv
 	return 0;
 }
 
+static const char *
+refusal_of(const void *set, uint32_t node_id)
+{
+	return engines_bypass_refusal(set, node_id);
+}
+
 static struct stats_sources
 sources_of(const struct engines *set)
 {
@@ -397,7 +403,7 @@ sources_of(const struct engines *set)
 	return (struct stats_sources) { .config = config->config, .store = config->store,
 	    .totem = config->totem, .links = config->links,
 	    .latency = config->latency, .tokens = config->tokens, .node = engines_node_at,
-	    .link = engines_link_info, .server = server_at, .host = set };
+	    .link = engines_link_info, .server = server_at, .refusal = refusal_of, .host = set };
 }
 
 int

@@ -50,6 +50,32 @@ rings_broken(const void *of, size_t at)
 	return totem_count(of, at) + ((const struct stats *) of)->failures;
 }
 
+/* Returns words that follow "because", or "".  A refusal for a single member counts when that one
+ * is sick. */
+static uint64_t
+bypass_off(const void *of, size_t at)
+{
+	static const char *const reason[] = {
+		[TOTEM_BYPASS_READY] = "",
+		[TOTEM_BYPASS_FEW] = "the ring has fewer than three members",
+		[TOTEM_BYPASS_OLD] = "a member runs an earlier version",
+		[TOTEM_BYPASS_REFUSED] = "this node does not allow it",
+		[TOTEM_BYPASS_WAITING] = "the ring changes, or another member does not allow it",
+	};
+	const struct stats *stats = of;
+	const struct totem *totem = stats->from.totem;
+	const enum totem_bypass_state state = totem == NULL ? TOTEM_BYPASS_FEW
+	    : totem_bypass(totem).state;
+	const char *why = NULL;
+
+	(void) at;
+	for (size_t i = 0; i < stats->member_count && why == NULL; i++)
+		if (state == TOTEM_BYPASS_REFUSED || (state == TOTEM_BYPASS_READY
+		    && totem_health(totem, stats->members[i].node_id).verdict != TOTEM_SOUND))
+			why = stats->from.refusal(stats->from.host, stats->members[i].node_id);
+	return (uintptr_t) (why != NULL ? why : reason[state]);
+}
+
 /* The values that are not simply a counter. */
 struct derived {
 	/* If the daemon gathers several times without a new ring, frames are probably lost. */
@@ -61,6 +87,7 @@ struct derived {
 	uint64_t rotation_ms, rotation_us, token_work_ms, token_timeouts;
 	uint64_t dropped_count;
 	uint64_t window_frames, window_limit, queue_room, queue_used;
+	uint64_t bypass_node, bypass_bytes;
 };
 
 #define COUNT(stats, member)	totem_count(stats, offsetof(struct totem_stats, member))
@@ -87,6 +114,10 @@ derived_value(const void *of, size_t at)
 		now.dropped_count += COUNT(of, dropped[i]);
 	if (now.queue_room > 0 && now.queue_room <= TOTEM_APP_QUEUE_BYTES)
 		now.queue_used = TOTEM_APP_QUEUE_BYTES - now.queue_room;
+	if (stats->from.totem != NULL) {
+		now.bypass_node = totem_bypass(stats->from.totem).node_id;
+		now.bypass_bytes = totem_bypass(stats->from.totem).backlog_bytes;
+	}
 	if (tokens != NULL) {
 		now.token_work_ms = tokens->work_ns / TOKEN_WATCH_COUNT / MS_NS;
 		now.backlog_frames = (tokens->waiting_bytes / TOKEN_WATCH_COUNT
@@ -140,6 +171,10 @@ pause_length(const void *of, size_t at)
 static const struct stats_row ring_rows[] = {
 	DERIVED("avg_backlog_calc", CS_VALUE_UINT32, backlog_frames),
 	DERIVED("avg_token_workload", CS_VALUE_UINT32, token_work_ms),
+	DERIVED("bypass_backlog", CS_VALUE_UINT64, bypass_bytes),
+	DERIVED("bypass_node", CS_VALUE_UINT32, bypass_node),
+	{ "bypass_off", CS_VALUE_STRING, bypass_off, 0 },
+	TOTEM("bypass_votes", terms),
 	TOTEM("commit_entered", entered[TOTEM_COMMIT]),
 	TOTEM("commit_token_lost", token_lost[TOTEM_COMMIT]),
 	TOTEM("consensus_timeouts", entered_for[TOTEM_CAUSE_COMMIT_FAILED]),

@@ -38,6 +38,8 @@ struct stats_sources {
 	int (*node)(const void *host, size_t index, uint32_t *ret_node_id);
 	int (*server)(const void *host, size_t index, const struct ipc_server **ret_server);
 	struct cs_link_info (*link)(const void *host, uint32_t node_id, uint32_t link);
+	/* Why this node allows no bypass of that member, or NULL. */
+	const char *(*refusal)(const void *host, uint32_t node_id);
 	const void *host;
 };
 

@@ -24,6 +24,7 @@ struct place {
 struct link {
 	uint64_t connected, tx_connected, rx_connected, enabled, in_use, loss_permille, mtu;
 	uint64_t latency_ave_us, latency_max_us, latency_min_us, latency_samples, silence_max_us;
+	uint64_t bridge, sick;
 	uint64_t count[STATS_LINK_COUNT];
 	uint64_t none;			/* for packets that only the 3.x generation has */
 };
@@ -35,6 +36,7 @@ struct link {
 	ROW("tx_" kind "_packets", 64, none), ROW("tx_" kind "_retries", 32, none)
 
 static const struct stats_row rows[] = {
+	ROW("bridge", 32, bridge),
 	ROW("connected", 8, connected),
 	ROW("down_count", 32, count[STATS_DOWNS]),
 	ROW("enabled", 8, enabled),
@@ -52,6 +54,7 @@ static const struct stats_row rows[] = {
 	ROW("rx_total_bytes", 64, count[STATS_RX_BYTES]),
 	ROW("rx_total_packets", 64, count[STATS_RX_PACKETS]),
 	ROW("rx_total_retries", 64, none),
+	ROW("sick", 8, sick),
 	ROW("silence_max", 64, silence_max_us),
 	ROW("tx_connected", 8, tx_connected),
 	ROW("tx_data_bytes", 64, count[STATS_TX_BYTES]),
@@ -145,6 +148,8 @@ measures_fill(struct stats *stats, struct place place, struct link *link)
 	link->latency_samples = trips->count;
 	link->silence_max_us = totem_round_trips(stats->from.totem, place.node_id).silence_most_ns
 	    / 1000;
+	link->bridge = totem_bridge(stats->from.totem, place.node_id);
+	link->sick = totem_health(stats->from.totem, place.node_id).verdict;
 	counts_get(stats, place, &path, link->count);
 	if (node == NULL)
 		return;

@@ -3,6 +3,7 @@
  */
 #include <inttypes.h>
 
+#include "exec/base/ns.h"
 #include "exec/log/log.h"
 #include "exec/stats/token_watch.h"
 
@@ -12,6 +13,11 @@ token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)
 	uint64_t last_ns = totem_stats(watch->totem)->token_last_ns;
 	size_t count;
 
+	if (now_ns < last_ns + watch->late_ns)
+		return 0;
+	/* A bypassed node gets no token, but answers to its requests. */
+	watch->served_ns = ns_later(watch->served_ns, totem_bypass(watch->totem).served_ns);
+	last_ns = ns_later(last_ns, watch->served_ns);
 	(void) totem_members(watch->totem, &count);
 	/* A single node waits for no token, and there is none while a ring is being formed. */
 	if (count < 2 || totem_state(watch->totem) != TOTEM_OPERATIONAL || last_ns == 0

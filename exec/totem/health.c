@@ -18,9 +18,9 @@
 #define PROBE_NS	(10 * MS_NS)	/* for each of our probes */
 #define LATE_NS		(100 * MS_NS)	/* a shorter delay is usual on a busy machine */
 #define SECONDED_NS	(10 * SEC_NS)
-#define MISS		9u		/* points; an answer takes one away, so 10 % add none */
+#define MISS		12u		/* points; an answer takes one away, so 7 % add none */
 #define SURE		(5 * MISS)
-#define SICK		(20 * MISS)
+#define SICK		(16 * MISS)
 #define CURED_ANSWERS	60u
 
 /* The lower half of a stamp is the id of a node that the sender doubts, or 0. */
@@ -137,8 +137,8 @@ other(const struct ring *ring, size_t distance)
 	return (ring->my_index + 1 + distance % (ring->member_count - 1)) % ring->member_count;
 }
 
-/* The witness has the fewest points.  The members that we are sure of are told in turn.  Returns
- * the number of probes. */
+/* The witness has the fewest points.  The doubt that is told is any sure one, or else the
+ * strongest.  Returns the number of probes. */
 static size_t
 round_send(struct totem *t)
 {
@@ -147,17 +147,20 @@ round_send(struct totem *t)
 	struct health_round *round = &h->round[h->begun % HEALTH_ROUNDS];
 	const size_t others = ring->member_count - 1, told = other(ring, h->begun);
 	size_t worst = told;
-	uint32_t points = 0;
+	uint32_t points = 0, sure_count = 0;
 
 	if (h->witness > others || h->witness == ring->my_index)
 		h->witness = told;
 	for (size_t i = 0; i < others; i++) {
-		const size_t index = other(ring, h->begun + h->begun / others + i);
+		const size_t index = other(ring, h->begun + i);
+		const uint32_t its = score_of(t, index)->points;
 
-		if (score_of(t, index)->points < score_of(t, h->witness)->points)
+		if (its < score_of(t, h->witness)->points)
 			h->witness = index;
-		if (score_of(t, index)->points > points && points < SURE)
-			points = score_of(t, worst = index)->points;
+		if (its >= SURE ? prng_below(&t->prng, ++sure_count) == 0 : its > points) {
+			points = its;
+			worst = index;
+		}
 	}
 	*round = (struct health_round) { .sent_ns = t->now_ns, .witness = h->witness };
 	for (size_t i = 0; i <= others; i++) {

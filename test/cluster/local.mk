@@ -66,6 +66,7 @@ cluster_tests += test/cluster/flood.test
 cluster_tests += test/cluster/reload.test test/cluster/reload_tools.test
 cluster_tests += test/cluster/nodes.test
 cluster_tests += test/cluster/record.test test/cluster/diagnosis.test test/cluster/explain.test
+cluster_tests += test/cluster/naming.test
 cluster_tests += test/cluster/stats.test
 TESTS += $(cluster_tests)
 EXTRA_DIST += $(cluster_tests) test/cluster/lib.bash test/cluster/measures.bash \

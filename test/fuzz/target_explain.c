@@ -26,7 +26,8 @@ static const struct cs_record_site sites[] = {
 	SITE("node_name"), SITE("paths"), SITE("path_down"), SITE("path_up"), SITE("path_answers"),
 	SITE("path_lossy"), SITE("path_sound"), SITE("path_mtu"), SITE("path_blocked"),
 	SITE("unheard"), SITE("heard"), SITE("losing"), SITE("losing_ended"), SITE("stranger"),
-	SITE("slowed"), SITE("stalled"),
+	SITE("slowed"), SITE("bypassed"), SITE("sick"), SITE("sick_ended"), SITE("bridged"),
+	SITE("direct"), SITE("stalled"),
 };
 #define LINE(text) "IPC\0\0\0" text
 static const char texts[][72] = { "1 2 3", "1 2", "1", "2", "2 3", "3", "0 4294967296 7",

@@ -124,6 +124,7 @@ play(uint64_t seed)
 	uint32_t ms = 0;
 
 	sim->timing.silence_ns = sim->timing.token_ns + SEC_NS / 2;
+	sim->timing_default = false;
 	sim->filter = filter;
 	for (uint32_t i = 0; i < scene.nodes; i++) {
 		host_start(sim, &sim->host[i], HOST_MISSING);

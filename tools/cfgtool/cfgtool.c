@@ -70,6 +70,18 @@ connect_daemon(corosync_cfg_handle_t *ret_handle)
 	return false;
 }
 
+/* The links are worth showing also without the engine cmap. */
+static void
+health_get(struct cluster *cluster)
+{
+	cmap_handle_t stats;
+
+	if (cmap_initialize_map(&stats, CMAP_MAP_STATS) != CS_OK)
+		return;
+	health_read(stats, cluster->node, cluster->count, cluster->link[0].link, &cluster->health);
+	(void) cmap_finalize(stats);
+}
+
 static bool
 cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 {
@@ -83,6 +95,8 @@ cluster_get(corosync_cfg_handle_t handle, struct cluster *cluster)
 	if (error == CS_OK)
 		error = links_read(handle, cluster->node, cluster->count, NODES_MAX * CFG_MAX_LINKS,
 		    &cluster->link_count, cluster->link);
+	if (error == CS_OK)
+		health_get(cluster);
 	patience_end();
 	if (error != CS_OK) {
 		trouble_say(error, "Could not get the state of the nodes");

@@ -99,6 +99,17 @@ status_long(const struct cluster *cluster, unsigned int number)
 	}
 }
 
+static void
+status_health(const struct health *health)
+{
+	char line[HEALTH_LINE_BYTES];
+
+	for (size_t at = 0; health_line(health, &at, line);)
+		(void) puts(line);
+	if (health->bypass_off[0] != '\0')
+		(void) printf("The bypass is off, because %s.\n", health->bypass_off);
+}
+
 void
 status_text(const struct cluster *cluster, bool brief)
 {
@@ -114,6 +125,8 @@ status_text(const struct cluster *cluster, bool brief)
 		else
 			status_long(cluster, number);
 	}
+	if (!brief)
+		status_health(&cluster->health);
 }
 
 void
@@ -182,7 +195,9 @@ json_node(const struct cluster *cluster, const corosync_cfg_node_t *node)
 		json_link(link_of(cluster, node, number), number);
 		separator = ", ";
 	}
-	(void) printf("]}");
+	(void) putchar(']');
+	health_json(&cluster->health, (size_t) (node - cluster->node));
+	(void) putchar('}');
 }
 
 void
@@ -192,6 +207,8 @@ cluster_json(const struct cluster *cluster, bool reachable_only)
 
 	(void) printf("{\n  \"local_nodeid\": %u", cluster->local->nodeid);
 	json_field(", ", "transport", cluster->transport);
+	if (cluster->health.count > 0)
+		json_field(",\n  ", "bypass_off", cluster->health.bypass_off);
 	(void) printf(",\n  \"nodes\": [");
 	for (size_t i = 0; i < cluster->count; i++) {
 		const corosync_cfg_node_t *node = &cluster->node[i];

@@ -10,6 +10,8 @@
 
 #include <corosync/cfg.h>
 
+#include "tools/common/health.h"
+
 #define NODES_MAX	128u
 
 struct cluster {
@@ -20,6 +22,7 @@ struct cluster {
 	size_t link_count;
 	corosync_cfg_link_t link[NODES_MAX * CFG_MAX_LINKS];
 	unsigned int shown;			/* bit N: link N is printed */
+	struct health health;
 };
 
 /* cfgtool_reload.c: returns the exit status. */

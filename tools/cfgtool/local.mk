@@ -4,4 +4,5 @@ corosync_cfgtool_SOURCES = tools/cfgtool/cfgtool.c tools/cfgtool/cfgtool_print.c
 	tools/common/json.c tools/common/json.h tools/common/links.c tools/common/links.h $(tools_common)
 corosync_cfgtool_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
 corosync_cfgtool_SOURCES += tools/cfgtool/cfgtool_reload.c tools/cfgtool/cfgtool_service.c
+corosync_cfgtool_SOURCES += tools/common/health.c tools/common/health.h
 corosync_cfgtool_LDADD = libcfg.la libcmap.la libcorosync_common.la

@@ -8,6 +8,7 @@
  *	story_evidence.c	begins incidents with what a daemon knows itself
  *	story_judge.c	decides which stops of delivery belong to them
  *	story_cause.c	decides between the faults of the network
+ *	story_sick.c	makes one incident of all that a sick member has caused
  *	story_words.c	makes the sentences
  */
 #ifndef TOOLS_FPLAY_STORY_H
@@ -32,13 +33,15 @@ struct nodes {
 
 enum fact_kind {
 	FACT_RING,		/* value: its number; peer: its representative */
-	FACT_STALL,		/* delivery stopped, with or without a new ring */
+	FACT_STALL,		/* delivery stopped, or would have without a bypass */
 	FACT_APART,		/* the former member `peer` was not heard */
 	FACT_PAUSE,
 	FACT_QUORUM, FACT_NO_QUORUM,
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
+	FACT_BRIDGED,		/* value: the node that passes the frames on */
+	FACT_SICK,		/* value: 2 if a third node finds that too */
 	FACT_SIZE,		/* value: bytes that pass; detail: not even these do */
 	FACT_LOSSY,		/* value: permille */
 	FACT_LOSING,
@@ -52,6 +55,8 @@ struct change {
 	struct nodes silent;		/* they were not heard */
 	struct nodes accused;		/* this node gave them up, because no answer came */
 	struct nodes left, closed, restarted, unreceived;	/* other reasons for that */
+	struct nodes bypassed;
+	int64_t spared;			/* for so long delivery went on without them */
 	int64_t ring_at;		/* when the first member was gone */
 	bool new_ring, oversized, by_command, at_least;
 };
@@ -88,7 +93,8 @@ struct life {
 };
 
 enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
-	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND };
+	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND,
+	CAUSE_SICK };
 
 struct incident {
 	enum cause cause;
@@ -104,7 +110,7 @@ struct incident {
 	bool silence;			/* a suspect was not heard */
 	bool told;			/* the others learned that the process was gone */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
-	int64_t stopped;		/* longest stop of delivery */
+	int64_t stopped;		/* the longest of its stalls */
 	bool at_least;
 	struct incident *next;
 };

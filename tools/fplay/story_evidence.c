@@ -190,7 +190,7 @@ static void
 fault_judge(struct story *story, struct fact *fact, enum cause cause)
 {
 	const bool outward = fact->kind == FACT_LINK || fact->kind == FACT_SIZE
-	    || fact->kind == FACT_LOSSY;
+	    || fact->kind == FACT_LOSSY || fact->kind == FACT_BRIDGED;
 	struct incident *one = story->incidents;
 
 	while (one != NULL && !is_same_fault(one, fact, cause))
@@ -229,7 +229,8 @@ void
 story_evidence(struct story *story)
 {
 	static const enum cause causes[] = { [FACT_KEY] = CAUSE_KEY, [FACT_LINK] = CAUSE_LINK,
-	    [FACT_UNHEARD] = CAUSE_ONE_WAY, [FACT_SIZE] = CAUSE_SIZE, [FACT_SLOW] = CAUSE_SLOW };
+	    [FACT_UNHEARD] = CAUSE_ONE_WAY, [FACT_BRIDGED] = CAUSE_ONE_WAY,
+	    [FACT_SIZE] = CAUSE_SIZE, [FACT_SLOW] = CAUSE_SLOW };
 
 	ends_judge(story);
 	hangs_judge(story);

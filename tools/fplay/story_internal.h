@@ -30,6 +30,7 @@ void story_losses(struct story *story);
 void story_judge(struct story *story);
 /* Finds the causes of undecided incidents: of those with suspects, or of the others. */
 void story_network(struct story *story, bool with_suspects);
+void story_sick(struct story *story);
 /* The life of that node whose record covers this time, or NULL. */
 const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
     int64_t to);

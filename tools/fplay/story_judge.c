@@ -288,5 +288,6 @@ story_judge(struct story *story)
 		if (fact->kind == FACT_STALL && fact->incident->stopped == 0)
 			stall_give(fact->incident, fact, STORY_NOBODY);
 	story_network(story, false);
+	story_sick(story);
 	incidents_sort(story);
 }

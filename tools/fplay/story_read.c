@@ -18,7 +18,7 @@ struct reader {
 	struct story *story;
 	struct life *life;
 	const struct fplay_event *event;
-	int64_t now, token_at, change_at;
+	int64_t now, token_at, change_at, bypass_at;
 	unsigned int peer;
 	struct change change;		/* since the last delivery */
 	struct nodes members, moved;
@@ -157,16 +157,31 @@ static void
 stall_end(struct reader *r, int64_t length)
 {
 	r->change.after = r->members;
+	r->change.spared = r->bypass_at == 0 ? 0 : later(r->now - r->bypass_at - length, 0);
+	length += r->change.spared;
 	if (length > 0)
 		(void) change_add(r, FACT_STALL, length, &r->change);
 	r->change = (struct change) { .before = r->members };
-	r->change_at = 0;
+	r->change_at = r->bypass_at = 0;
 }
 
 static void
 on_stalled(struct reader *r)
 {
 	stall_end(r, value(r, 0));
+}
+
+/* A bypass that a new ring ends is a part of that change.  A member that runs is heard about every
+ * 100 ms. */
+static void
+on_bypassed(struct reader *r)
+{
+	r->bypass_at = r->now - earlier(value(r, 0), r->now);
+	nodes_add(&r->change.bypassed, r->peer);
+	if (value(r, 1) >= later(value(r, 0) / 2, 250 * MS))
+		nodes_add(&r->change.silent, r->peer);
+	if (!r->change.new_ring)
+		stall_end(r, 0);
 }
 
 static void
@@ -316,6 +331,13 @@ on_path_down(struct reader *r)
 	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
 }
 
+static void
+on_bridged(struct reader *r)
+{
+	lasting_begin(r, FACT_BRIDGED, 0, value(r, 0))->value = node_of(r->story,
+	    r->event->value[1]);
+}
+
 /* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
 static void
 on_path_size(struct reader *r)
@@ -404,6 +426,10 @@ static const struct handler {
 	{ "stranger", MARK_BEGIN, FACT_KEY, .value = 1 },
 	{ "slowed", MARK_WHOLE, FACT_SLOW, .ago = 1, .value = 2 },
 	{ "apart", MARK_WHOLE, FACT_APART, .ago = 1 },
+	{ "bypassed", .take = on_bypassed }, { "bridged", .take = on_bridged },
+	{ "direct", MARK_END, FACT_BRIDGED, .ago = 1 },
+	{ "sick", MARK_BEGIN, FACT_SICK, .ago = 1, .value = 2 },
+	{ "sick_ended", MARK_END, FACT_SICK, .ago = 1 },
 };
 
 static void

@@ -12,6 +12,7 @@
 
 #define SETTLE_NS	(500 * MS)	/* after a new ring, until its quorum is decided */
 #define SKEW_NS		(500 * MS)	/* a clock that differs by more is mentioned */
+#define STOP_NS		(150 * MS)	/* a shorter wait for a bypass is not recorded */
 
 struct words {
 	const struct story *story;
@@ -255,15 +256,28 @@ say_undecided(struct words *w)
 	}
 }
 
+/* This is also for a sick member. */
 static void
 say_loss(struct words *w)
 {
+	const struct incident *one = w->one;
+	struct nodes paused = { { 0 } };
 	uint64_t permille = 0;
+	int64_t pause = 0;
 
-	FACTS_EACH(fact, w->story)
-		if (fact->incident == w->one && fact->kind == FACT_LOSSY && fact->value > permille)
+	FACTS_EACH(fact, w->story) {
+		if (fact->incident == one && fact->kind == FACT_LOSSY && fact->value > permille)
 			permille = fact->value;
-	say(w, "Packets were lost $P for about $T.");
+		if (fact->incident == one && fact->kind == FACT_PAUSE) {
+			nodes_add(&paused, fact->life->node);
+			pause = later(pause, fact->to - fact->from);
+		}
+	}
+	say(w, one->cause == CAUSE_LOSS ? "Packets were lost $P for about $T."
+	    : "$(|One of )$N$(|, or the path between them,) held up the ring for about $T: answers "
+	    "were lost or late.");
+	if (pause > 0)
+		say(w, " $n did not run for up to $t at a time.", paused, pause);
 	if (permille > 0)
 		say(w, " Up to $u % of the probes of a path were lost.", (permille + 5) / 10);
 }
@@ -337,6 +351,7 @@ static const struct {
 	    "Link $u was down $P for about $T. The ring used another link." },
 	[CAUSE_COMMAND] = { "command", "New ring by command", NULL,
 	    "A command had the ring formed anew." },
+	[CAUSE_SICK] = { "sick", "Sick member", say_loss, NULL },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -402,6 +417,54 @@ say_exclusion(struct words *w)
 		say(w, " $n had no quorum.", q.lacked);
 }
 
+struct relief {
+	struct nodes bypassed, bridges;
+	int64_t stopped, stopped_there;		/* on the other nodes, and on the bypassed ones */
+};
+
+static struct relief
+relief_find(const struct story *story, const struct incident *one)
+{
+	struct relief relief = { .stopped = 0 };
+
+	FACTS_EACH(fact, story)
+		if (fact->incident == one && fact->kind == FACT_BRIDGED)
+			nodes_add(&relief.bridges, (unsigned int) fact->value);
+	STALLS_EACH(stall, story, one)
+		relief.bypassed = nodes_or(relief.bypassed, stall->change->bypassed);
+	STALLS_EACH(stall, story, one) {
+		int64_t *most = nodes_has(&relief.bypassed, stall->life->node)
+		    ? &relief.stopped_there : &relief.stopped;
+
+		*most = later(*most, stall->to - stall->from - stall->change->spared);
+	}
+	if (nodes_count(relief.bypassed) == 0)
+		relief.stopped = one->stopped;
+	return relief;
+}
+
+static void
+say_delivery(struct words *w)
+{
+	const struct incident *one = w->one;
+	const struct relief relief = relief_find(w->story, one);
+
+	if (nodes_count(relief.bridges) > 0)
+		say(w, " $n passed the packets on.", relief.bridges);
+	if (nodes_count(relief.bypassed) > 0)
+		say(w, relief.stopped < STOP_NS
+		    ? " The token bypassed $n, so the others went on delivering."
+		    : " The token bypassed $n, but delivery on the others stopped for $t.",
+		    relief.bypassed, relief.stopped);
+	else if (one->stopped > 0)
+		say(w, " Delivery stopped for $s$t.", one->at_least ? "at least " : "",
+		    one->stopped);
+	else if (one->fact != NULL && one->fact->kind > FACT_KEY && one->fact->life->sums)
+		say(w, " No stop of delivery was recorded.");
+	if (relief.stopped_there >= STOP_NS && one->cause != CAUSE_PAUSE)
+		say(w, " On $n, delivery stopped for $t.", relief.bypassed, relief.stopped_there);
+}
+
 void
 story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
@@ -423,11 +486,7 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 	    && one->cause != CAUSE_PAUSE)
 		say(&w, one->fact != NULL ? " No member was excluded because of it."
 		    : " No member was excluded.");
-	if (one->stopped > 0)
-		say(&w, " Delivery stopped for $s$t.", one->at_least ? "at least " : "",
-		    one->stopped);
-	else if (one->fact != NULL && one->fact->kind > FACT_KEY && one->fact->life->sums)
-		say(&w, " No stop of delivery was recorded.");
+	say_delivery(&w);
 	if (one->back_at != 0)
 		say(&w, ended ? " It ran again and was back after $t." : is_mutual(one)
 		    ? " The rings merged after $t." : " $(It was|They were) back after $t.",
@@ -461,7 +520,7 @@ story_json(const struct story *story, const struct incident *one, struct fplay_o
 	    causes[one->cause].name, (long long) (one->from / (1000 * MS)),
 	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
 	    one->open || (ended && one->back_at == 0) ? "false" : "true",
-	    (double) one->stopped / 1e9);
+	    (double) relief_find(story, one).stopped / 1e9);
 	fplay_put_text(out, buffer);
 	NODES_EACH(node, &one->nodes) {
 		fplay_put_text(out, mark);

@@ -24,8 +24,10 @@
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 
+#include "tools/common/health.h"
+
 #define PROGRAM			"corosync-top"
-#define VIEW_NODES_MAX		512u
+#define VIEW_NODES_MAX		HEALTH_NODES_MAX
 #define VIEW_LINKS_MAX		(128u * CFG_MAX_LINKS)
 #define LATENCY_BUCKETS		25u	/* bucket N: less than 2^N us */
 #define NAME_BYTES		64u
@@ -38,14 +40,14 @@ enum count {
 	COUNT_LACKED, COUNT_IGNORED,
 	COUNT_TOKENS_SENT, COUNT_TOKENS_RECEIVED,
 	COUNT_TOKENS_TIMEOUT, COUNT_TOKENS_ANSWER, COUNT_TOKENS_LOST,
-	COUNT_RINGS, COUNT_GATHERINGS,
+	COUNT_RINGS, COUNT_GATHERINGS, COUNT_VOTES,
 	COUNT_LIMIT_NOT, COUNT_LIMIT_RING, COUNT_LIMIT_OWN, COUNT_LIMIT_VISIT, COUNT_LIMIT_NODE,
 	COUNT_LIMIT_CLIENTS,
 	COUNT_BYTES_SENT, COUNT_BYTES_RECEIVED,
 	COUNT_NO_ROOM_RECEIVED, COUNT_NO_ROOM_SENT, COUNT_SEND_ERRORS,
 	/* present values */
 	COUNT_ROTATION, COUNT_TOKEN_AGE, COUNT_ATTEMPTS, COUNT_WINDOW, COUNT_QUEUED,
-	COUNT_QUEUE_ROOM,
+	COUNT_QUEUE_ROOM, COUNT_BACKLOG,
 	COUNT_COUNT
 };
 
@@ -89,6 +91,7 @@ struct view {
 	size_t link_count;
 	uint64_t silence_us[VIEW_NODES_MAX];	/* the longest of each node; 0: not known */
 	uint64_t silence_limit_ms;
+	struct health health;
 	bool known[COUNT_COUNT];	/* older daemons do not have all keys */
 	uint64_t count[COUNT_COUNT];
 	char limit[NAME_BYTES];		/* what limits the window now */

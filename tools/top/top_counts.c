@@ -38,6 +38,8 @@ const struct count_info count_info[COUNT_COUNT] = {
 	    "Rings that were formed." },
 	[COUNT_GATHERINGS] = { "stats.srp.gather_entered", "gatherings_total", NULL, 0,
 	    "Attempts to form a ring." },
+	[COUNT_VOTES] = { "stats.srp.bypass_votes", "bypass_votes_total", NULL, 0,
+	    "Votes on the bypass of a member." },
 	[COUNT_LIMIT_NOT] = { "stats.srp.window_limited_not", "window_limited_total",
 	    "by=\"nothing\"", 0, "Visits of the token by what limited the number of new frames." },
 	[COUNT_LIMIT_RING] = { "stats.srp.window_limited_ring", "window_limited_total",
@@ -72,4 +74,6 @@ const struct count_info count_info[COUNT_COUNT] = {
 	    "Bytes of messages that wait for the token." },
 	[COUNT_QUEUE_ROOM] = { "stats.pg.msg_queue_avail", "queue_free_bytes", NULL, 0,
 	    "Bytes that the queue of messages has room for." },
+	[COUNT_BACKLOG] = { "stats.srp.bypass_backlog", "bypass_backlog_bytes", NULL, 0,
+	    "Bytes of frames that this node keeps for the bypassed member." },
 };

@@ -47,11 +47,13 @@ nodes(const struct view *view)
 		json_field(", ", "address", node->address);
 		(void) printf(", \"local\": %s, \"member\": %s, \"heard\": %s, \"ignored\": %s, "
 		    "\"round_trip_us\": %" PRIu64 ", \"packet_bytes\": %u, "
-		    "\"silence_max_us\": %" PRIu64 ", \"silence_limit_us\": %" PRIu64 "}",
+		    "\"silence_max_us\": %" PRIu64 ", \"silence_limit_us\": %" PRIu64,
 		    json_bool(node->local), json_bool(node->member || node->local),
 		    json_bool(node->connected || node->local), json_bool(node->ignored),
 		    node->round_trip_ns / 1000, node->mtu,
 		    view->silence_us[i], view->silence_limit_ms * 1000);
+		health_json(&view->health, i);
+		(void) putchar('}');
 	}
 	(void) printf("\n  ],\n");
 }
@@ -127,6 +129,8 @@ json_write(const struct view *view)
 		(void) printf("  \"quorate\": %s,\n  \"ring\": {\"node\": %" PRIu32 ", \"seq\": %"
 		    PRIu64 "},\n", json_bool(view->quorate), view->ring.nodeid, view->ring.seq);
 	json_field("  ", "window_limit", view->limit);
+	if (view->health.count > 0)
+		json_field(",\n  ", "bypass_off", view->health.bypass_off);
 	(void) printf(",\n");
 	counts(view);
 	latency(view);

@@ -134,6 +134,29 @@ nodes(FILE *to, const struct view *view)
 }
 
 static void
+faults(FILE *to, const struct view *view)
+{
+	static const char *const about[][2] = {
+		{ "node_sick", "2: the node holds up the ring; 1: it does, or the path to it." },
+		{ "node_bypassed", "1: the token bypasses the node." },
+		{ "node_bridged", "1: frames reach the node only through a third one." },
+	};
+
+	for (size_t i = 0; i < sizeof about / sizeof about[0]; i++) {
+		head(to, about[i][0], "gauge", about[i][1]);
+		for (size_t k = 0; k < view->health.count; k++) {
+			const struct health_node *node = &view->health.node[k];
+			const int value[] = { node->sick, node->id == view->health.bypassed,
+				node->bridge != 0 };
+
+			(void) fprintf(to, "corosync_%s{node=\"%u\",", about[i][0], node->id);
+			label(to, "name", view->node[k].name, strlen(view->node[k].name));
+			(void) fprintf(to, "} %d\n", value[i]);
+		}
+	}
+}
+
+static void
 links(FILE *to, const struct view *view)
 {
 	static const char *const about[][2] = {
@@ -262,6 +285,7 @@ metrics_write(FILE *to, const struct view *view)
 	counts(to, view);
 	latency(to, view);
 	nodes(to, view);
+	faults(to, view);
 	links(to, view);
 	groups(to, view);
 	clients(to, view);

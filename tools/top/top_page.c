@@ -282,15 +282,22 @@ losses(const struct page *page, const struct span *span)
 	row_end(page, &row, all > 0 ? STYLE_BAD : STYLE_PLAIN);
 }
 
-static void
+/* Returns the number of its rows. */
+static int
 head(const struct page *page, const struct span *span)
 {
 	struct row row = { .len = 0 };
 	uint64_t used = span->now->count[COUNT_QUEUED];
 	uint64_t size = used + span->now->count[COUNT_QUEUE_ROOM];
+	char line[HEALTH_LINE_BYTES];
+	int rows = HEAD_ROWS;
 
 	title(page, span->now);
 	ring(page, span->now);
+	for (size_t at = 0; health_line(&span->now->health, &at, line); rows++) {
+		row_add(&row, "Fault     %s", line);
+		row_end(page, &row, STYLE_BAD);
+	}
 	row_add(&row, "Messages  ");
 	add_count(&row, span, COUNT_SENT, "sent");
 	add_count(&row, span, COUNT_DELIVERED, "delivered");
@@ -301,6 +308,7 @@ head(const struct page *page, const struct span *span)
 	window(page, span);
 	losses(page, span);
 	row_end(page, &row, STYLE_PLAIN);
+	return rows;
 }
 
 /* --- tables --- */
@@ -565,9 +573,8 @@ page_write(const struct page *page, const struct view *view, const struct view *
 	const struct span span = { view, before,
 	    before == NULL ? 0 : view->time_ns - before->time_ns };
 	struct row row = { .len = 0 };
-	int left = page->rows - HEAD_ROWS, first = 0;
+	int left = page->rows - head(page, &span), first = 0;
 
-	head(page, &span);
 	if (table[1].count == 0)
 		table[++first] = table[0];
 	for (int i = first; i < 4; i++) {

@@ -343,6 +343,7 @@ view_fill(struct source *source, struct view *view)
 	if (error == CS_OK)
 		error = links_get(source, view);
 	silences_get(source, view);
+	health_read(source->stats, view->node, view->node_count, view->link[0].link, &view->health);
 	if (error == CS_OK && source->quorum != 0
 	    && quorum_dispatch(source->quorum, CS_DISPATCH_ALL) == CS_OK) {
 		view->has_quorum = true;

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Tells the log and the flight recorder which member holds up the ring, and which one this node
+ * reaches only through a third.  A fault that comes and goes is soon told only every few minutes.
+ */
+#include <inttypes.h>
+#include <syslog.h>
+
+#include "exec/log/recorder.h"
+#include "exec/ring/shell_internal.h"
+
+#define LOOK_NS		(200 * MS_NS)
+#define STEADY_NS	(500 * MS_NS)	/* of a bridge */
+#define BURST		8u		/* beginnings that are told at once */
+#define REFILL_NS	(120 * SEC_NS)	/* until one more is */
+
+/* Whether to tell this value now.  The value 0 is the end of the fault, which is always told. */
+static bool
+is_due(struct shell_told *told, uint32_t value, uint64_t now_ns)
+{
+	if (value == told->value
+	    || (value != 0 && told->full_ns > now_ns + (BURST - 1) * REFILL_NS))
+		return false;
+	if (value != 0)
+		told->full_ns = (told->full_ns > now_ns ? told->full_ns : now_ns) + REFILL_NS;
+	told->value = value;
+	return true;
+}
+
+static void
+verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	const uint32_t id = heard->node_id;
+	const struct totem_health health = totem_health(shell->totem, id);
+
+	if (!is_due(&heard->verdict, health.verdict, now_ns))
+		return;
+	if (health.verdict != TOTEM_SOUND) {
+		record_event(&recorder_history, SITE_SICK, now_ns, id, now_ns - health.first_ns,
+		    health.verdict);
+		shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 "%s holds up the ring: its "
+		    "answers are lost or late. Look at its load and at the network.", id,
+		    health.verdict == TOTEM_SICK ? "" : ", or the path between it and this node,");
+		return;
+	}
+	record_event(&recorder_history, SITE_SICK_ENDED, now_ns, id,
+	    health.last_ns == 0 ? 0 : now_ns - health.last_ns);
+	if (heard->member)
+		shell_log_named(shell, LOG_NOTICE, "Node %" PRIu32 " no longer holds up the ring.",
+		    id);
+}
+
+static void
+bridge_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	const uint32_t id = heard->node_id, own = shell->config.totem.node_id;
+	const uint32_t bridge = heard->member ? totem_bridge(shell->totem, id) : 0;
+
+	if (bridge == heard->bridge.value || heard->bridge_ns == 0)
+		heard->bridge_ns = now_ns;
+	if (now_ns < heard->bridge_ns + STEADY_NS || !is_due(&heard->bridge, bridge, now_ns))
+		return;
+	record_event(&recorder_history, bridge != 0 ? SITE_BRIDGED : SITE_DIRECT, now_ns, id,
+	    now_ns - heard->bridge_ns, bridge);
+	heard->bridge_ns = now_ns;
+	if (bridge != 0)
+		shell_log_named(shell, LOG_WARNING, "Packets from node %" PRIu32 " do not reach "
+		    "node %" PRIu32 ". Node %" PRIu32 " passes them on.", own, id, bridge);
+	else if (heard->member)
+		shell_log_named(shell, LOG_NOTICE, "Packets from node %" PRIu32 " to node %" PRIu32
+		    " take the direct path again.", own, id);
+}
+
+void
+shell_health_turn(struct shell *shell, uint64_t now_ns)
+{
+	struct shell_heard *heard = shell->tally.history.heard;
+
+	shell->health_ns = now_ns + LOOK_NS;
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+		if (heard[i].node_id == 0)
+			continue;
+		verdict_look(shell, &heard[i], now_ns);
+		bridge_look(shell, &heard[i], now_ns);
+	}
+}

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A sick member causes many short pauses, silences and losses.  They become parts of one incident,
+ * which lasts as long as the other nodes have named that member.
+ */
+#include <stdlib.h>
+
+#include "tools/fplay/story_internal.h"
+
+/* Without a second opinion, the fault may be at either end of the path. */
+static struct nodes
+subjects(const struct fact *verdict)
+{
+	return nodes_or(nodes_of(verdict->peer),
+	    nodes_of(verdict->value == 2 ? STORY_NOBODY : verdict->life->node));
+}
+
+/* An incident about that member says more, if it covers most of the time.  One about a loss does
+ * so only if it has found the same node. */
+static bool
+explains(const struct incident *one, const struct fact *verdict)
+{
+	const int64_t common = overlap(verdict, one->from, later(one->to, one->excluded_at));
+
+	if (one->cause == CAUSE_START || !nodes_meet(one->nodes, subjects(verdict))
+	    || (one->cause == CAUSE_LOSS && !nodes_within(one->nodes, subjects(verdict))))
+		return false;
+	return common >= (one->cause == CAUSE_SICK ? 0 : (verdict->to - verdict->from) / 4 * 3);
+}
+
+static void
+verdict_place(struct story *story, struct fact *verdict)
+{
+	struct incident *one = story->incidents;
+
+	while (one != NULL && !explains(one, verdict))
+		one = one->next;
+	if (one == NULL)
+		one = incident_add(story, CAUSE_SICK, verdict->from, verdict->to, STORY_NOBODY);
+	verdict->incident = one;
+	if (one->cause != CAUSE_SICK)
+		return;
+	if (one->fact == NULL || verdict->value > one->fact->value) {
+		one->fact = verdict;
+		one->nodes = subjects(verdict);
+	}
+	incident_widen(one, verdict->from, verdict->to);
+	one->open |= verdict->open;
+}
+
+/* Heavy loss looks like short cuts.  A change of the membership remains an incident. */
+static bool
+is_symptom(const struct incident *one, const struct fact *verdict)
+{
+	const enum cause cause = one->cause;
+
+	if (one == verdict->incident || nodes_count(one->gone) > 0 || one->inferred
+	    || !is_near(one, verdict->from, verdict->to, 2 * SLACK_NS))
+		return false;
+	if (cause == CAUSE_PAUSE)
+		return verdict->incident->cause == CAUSE_SICK && !one->open
+		    && nodes_within(one->nodes, nodes_of(verdict->peer));
+	if (one->from < verdict->from - LOSSY_LATE_NS || one->to > verdict->to + LOSSY_LATE_NS)
+		return false;
+	return cause == CAUSE_UNDECIDED || ((cause == CAUSE_LOSS || cause == CAUSE_ONE_WAY
+	    || cause == CAUSE_PARTITION) && nodes_has(&one->nodes, verdict->peer));
+}
+
+static void
+symptoms_fold(struct story *story, const struct fact *verdict)
+{
+	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
+		if (!is_symptom(one, verdict)) {
+			at = &one->next;
+			continue;
+		}
+		FACTS_EACH(fact, story)
+			if (fact->incident == one)
+				fact->incident = verdict->incident;
+		verdict->incident->stopped = later(verdict->incident->stopped, one->stopped);
+		*at = one->next;
+		free(one);
+	}
+}
+
+void
+story_sick(struct story *story)
+{
+	FACTS_EACH(fact, story) {
+		if (fact->kind != FACT_SICK || fact->peer == STORY_NOBODY)
+			continue;
+		verdict_place(story, fact);
+		symptoms_fold(story, fact);
+	}
+}
