@@ -274,7 +274,8 @@ look(struct shell *shell, uint64_t now_ns)
 	h->probed_ns = 2 * heartbeat_ns + ASK_NS * h->member_count;
 	h->stall_ns = PAUSE_NS + heartbeat_ns / 2
 	    + 2 * (stats->rotation_ns < h->silence_ns / 4 ? stats->rotation_ns : h->silence_ns / 4);
-	if (!h->flows || h->bypassed != 0 || now_ns > h->token_ns + h->stall_ns)
+	if (!h->flows || now_ns > h->token_ns + h->stall_ns
+	    || (h->bypassed != 0 && h->bypassed != shell->config.totem.node_id))
 		h->calm_ns = now_ns;
 	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
 		if (h->heard[i].node_id == 0)

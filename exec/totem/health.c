@@ -97,19 +97,14 @@ patience_ns(const struct totem *t)
 static void
 rounds_judge(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	const uint64_t wait_ns = patience_ns(t);
 	struct health *h = &t->health;
 
-	if (t->now_ns > h->due_ns + LATE_NS / 2 || h->ring_seq != ring->id.seq)
+	if (t->now_ns > h->due_ns + LATE_NS / 2)
 		h->judged = h->begun;
-	h->ring_seq = ring->id.seq;
 	while (h->judged != h->begun
 	    && t->now_ns >= h->round[h->judged % HEALTH_ROUNDS].sent_ns + wait_ns)
 		round_judge(t, &h->round[h->judged++ % HEALTH_ROUNDS]);
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (!nodebits_has(&ring->set, slot))
-			t->peer[slot].score = (struct score) { .points = 0 };
 }
 
 /* --- probes --- */
@@ -184,13 +179,13 @@ health_timer(struct totem *t)
 	struct health *h = &t->health;
 	size_t probes = 0;
 
+	cs_assert(t->state == TOTEM_OPERATIONAL && h->begun - h->judged <= HEALTH_ROUNDS);
 	rounds_judge(t);
-	cs_assert(h->begun - h->judged <= HEALTH_ROUNDS);
-	if (t->state == TOTEM_OPERATIONAL && count > 1 && h->begun - h->judged < HEALTH_ROUNDS)
+	if (count > 1 && h->begun - h->judged < HEALTH_ROUNDS)
 		probes = round_send(t);
 	h->due_ns = t->now_ns + paced_ns(t, ns_later(ROUND_NS,
 	    ns_later(NODE_NS * count, PROBE_NS * probes)));
-	if (h->judged != h->begun || t->state != TOTEM_OPERATIONAL)
+	if (h->judged != h->begun)
 		totem_timer_set(t, TIMER_HEALTH, h->due_ns);
 }
 
@@ -202,6 +197,18 @@ health_doubt(struct totem *t, uint32_t slot)
 	t->peer[slot].score.doubted = true;
 	if (t->timer[TIMER_HEALTH] == NEVER)
 		totem_timer_set(t, TIMER_HEALTH, t->now_ns);
+}
+
+/* A node that has stayed with us keeps its points. */
+void
+health_begin(struct totem *t)
+{
+	t->health.judged = t->health.begun;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (!nodebits_has(&t->recovery.transitional, slot))
+			t->peer[slot].score = (struct score) { .points = 0 };
+		else if (t->peer[slot].score.points > 0)
+			health_doubt(t, slot);
 }
 
 /* A sender that is not sure may be the sick one itself. */
@@ -244,7 +251,7 @@ totem_health(const struct totem *t, uint32_t node_id)
 {
 	const uint32_t slot = peer_slot(t, node_id);
 
-	if (slot == NO_SLOT || !nodebits_has(&t->ring[t->installed].set, slot))
+	if (slot == NO_SLOT)
 		return (struct totem_health) { .verdict = TOTEM_SOUND };
 	return t->peer[slot].score.shown;
 }

@@ -16,9 +16,9 @@ struct score {			/* of one member */
 	struct totem_health shown;
 };
 
-struct health {			/* members are named by their index in the ring `ring_seq` */
+struct health {			/* members are named by their index in the installed ring */
 	bool on;
-	uint64_t ring_seq, due_ns;
+	uint64_t due_ns;
 	uint32_t begun, judged;		/* rounds */
 	size_t witness;
 	struct health_round {
@@ -28,6 +28,7 @@ struct health {			/* members are named by their index in the ring `ring_seq` */
 	} round[HEALTH_ROUNDS];
 };
 
+void health_begin(struct totem *t);	/* a ring was installed */
 void health_doubt(struct totem *t, uint32_t slot);	/* a frame to it or from it is overdue */
 void health_timer(struct totem *t);
 void health_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);

@@ -256,6 +256,7 @@ recovery_install(struct totem *t)
 		}
 	}
 	outdated_installed(t);
+	health_begin(t);
 	if (totem_installed(t)->member_count > 1)
 		totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + detector_token_wait_ns(t));
 	else

@@ -14,6 +14,7 @@
 #define TICK_MS		10u
 #define LIMIT_MS	9700u	/* the log follows a verdict within 300 ms */
 #define CURE_MS		5000u
+#define MERGE_MS	2500u
 
 static const struct fault {
 	const char *name;
@@ -139,7 +140,8 @@ play(uint64_t seed)
 	for (uint32_t i = 0; i < scene.nodes * scene.nodes; i++)
 		if (!scene.named[i / scene.nodes][i % scene.nodes])
 			scene.wrong = "a verdict is missing";
-	for (scene.active = false; tick(sim, ms) > 0 && scene.wrong == NULL; ms += TICK_MS)
+	for (scene.active = false; scene.wrong == NULL
+	    && (tick(sim, ms) > 0 || ms < LIMIT_MS + MERGE_MS); ms += TICK_MS)
 		if (ms > LIMIT_MS + CURE_MS)
 			scene.wrong = "a verdict outlasts the fault";
 	if (sim->check.failed != 0)

@@ -350,6 +350,50 @@ START_TEST(every_change_of_a_path_is_logged)
 }
 END_TEST
 
+static struct totem_health health;
+struct totem_health __wrap_totem_health(const struct totem *totem, uint32_t node_id);
+uint32_t __wrap_totem_bridge(const struct totem *totem, uint32_t node_id);
+
+struct totem_health
+__wrap_totem_health(const struct totem *totem, uint32_t node_id)
+{
+	(void) totem;
+	(void) node_id;
+	return health;
+}
+
+/* This bridge is used only for moments. */
+uint32_t
+__wrap_totem_bridge(const struct totem *totem, uint32_t node_id)
+{
+	(void) totem;
+	return clock_ns % SEC_NS == 0 ? node_id + 1 : 0;
+}
+
+static const char *
+verdict_lines(enum totem_verdict verdict, unsigned int seconds)
+{
+	health.verdict = verdict;
+	log_text[0] = '\0';
+	for (unsigned int i = 0; i < 5 * seconds; i++)
+		shell_health_turn(&shell, clock_ns += SEC_NS / 5);
+	return log_text;
+}
+
+START_TEST(a_fault_that_comes_and_goes_is_logged_seldom)
+{
+	static const char begins[] = "Node 3 holds up the ring: its answers are lost or late. Look "
+	    "at its load and at the network.\n", ends[] = "Node 3 no longer holds up the ring.\n";
+
+	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .member = true };
+	for (int i = 0; i < 14; i++) {
+		ck_assert_str_eq(verdict_lines(TOTEM_SICK, 4), i < 8 ? begins : "");
+		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 4), i < 8 ? ends : "");
+	}
+	ck_assert_str_eq(verdict_lines(TOTEM_SICK, 600), begins);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -366,6 +410,7 @@ main(void)
 	tcase_add_test(tc, duplicate_ids_are_logged_once_a_minute);
 	tcase_add_test(tc, duplicate_ids_of_others_are_logged);
 	tcase_add_test(tc, every_change_of_a_path_is_logged);
+	tcase_add_test(tc, a_fault_that_comes_and_goes_is_logged_seldom);
 	tcase_add_test(tc, own_address_is_logged_once);
 	tcase_add_loop_test(tc, versions_are_reported_after_several_frames, 0, 2);
 	srunner_run_all(runner, CK_NORMAL);
