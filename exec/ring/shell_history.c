@@ -18,8 +18,6 @@
 #define LOSS_END_NS	(2000 * MS_NS)
 #define APART_BEACONS	4u
 #define STRANGER_NS	(10 * MS_NS)	/* between two searches for the source of such a frame */
-#define SERIES_GAP_NS	(5 * SEC_NS)	/* a longer one ends a series */
-#define SERIES_FIRST	16u
 #define SERIES_NS	(60 * SEC_NS)
 
 /* NULL: another node has the place. */
@@ -42,12 +40,12 @@ note(enum record_site site, uint32_t node_id, uint64_t a, uint64_t b)
 static bool
 is_news(struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
 {
-	if (now_ns > series->last_ns + length_ns + SERIES_GAP_NS)
+	if (now_ns > series->last_ns + length_ns + SHELL_SERIES_GAP_NS)
 		series->count = 0;
 	if (series->count++ == 0 || now_ns > series->recorded_ns + SERIES_NS)
 		series->longest_ns = 0;
 	series->last_ns = now_ns;
-	if (series->count > SERIES_FIRST && length_ns <= series->longest_ns / 4 * 5)
+	if (shell_series_repeats(series, length_ns, now_ns))
 		return false;
 	series->longest_ns = length_ns > series->longest_ns ? length_ns : series->longest_ns;
 	series->recorded_ns = now_ns;

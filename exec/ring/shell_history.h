@@ -9,6 +9,8 @@
 
 #define SHELL_HEARD_MAX		251u	/* a prime, so that ids like 100 and 356 differ */
 #define SHELL_TOKEN_LATE_NS	UINT64_C(60000000)	/* longer than an idle token rests */
+#define SHELL_SERIES_GAP_NS	UINT64_C(5000000000)	/* a longer one ends a series */
+#define SHELL_SERIES_FIRST	16u
 
 struct shell_told {		/* by shell_health.c */
 	uint32_t value;
@@ -70,6 +72,14 @@ void shell_history_turn(struct shell *shell, uint64_t now_ns, bool active);
 /* A frame cannot be decrypted.  If it is due, the caller finds its node and reports that. */
 bool shell_history_stranger_due(struct shell *shell, uint64_t now_ns);
 void shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why);
+
+/* Whether an event that ends now is only one more of a long series. */
+static inline bool
+shell_series_repeats(const struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
+{
+	return series->count > SHELL_SERIES_FIRST && length_ns <= series->longest_ns / 4 * 5
+	    && now_ns <= series->last_ns + length_ns + SHELL_SERIES_GAP_NS;
+}
 
 static inline void
 shell_history_flow(struct shell_history *h, uint64_t now_ns)

@@ -104,6 +104,7 @@ struct shell {
 	struct totem_member moved[TOTEM_NODES_MAX];	/* of the transitional configuration */
 	size_t moved_count;
 	struct limiter anew;		/* rings of this node alone */
+	struct limiter pauses;		/* in a long series */
 	struct limiter notices[SHELL_NOTICES_MAX];
 	struct shell_stranger strangers[SHELL_STRANGERS_MAX];
 	size_t stranger_next;		/* the place for the next one */

@@ -249,6 +249,9 @@ shell_log_heard(struct shell *shell, enum totem_drop drop)
 static void
 say_pause(struct shell *shell, uint64_t late_ns)
 {
+	if (!limiter_due(&shell->pauses, shell_now_ns(), MISTAKE_PAUSE_NS)
+	    && shell_series_repeats(&shell->tally.history.pauses, late_ns, shell_now_ns()))
+		return;
 	if (late_ns >= shell->config.late_warning_ns)
 		shell_log_named(shell, LOG_WARNING, "Corosync main process was not scheduled for"
 		    " %.4f ms (threshold is %.4f ms). Consider token timeout increase.",

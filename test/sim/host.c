@@ -570,6 +570,8 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	cs_assert(totem_new(&config, &host->totem) == 0);
 	if (sim->options.app != NULL && host->watched)
 		sim->options.app->start(sim, host);
+	if (getenv("SIM_HEALTH") != NULL)
+		totem_health_watch(host->totem);
 	totem_start(host->totem, host_clock(sim, host));
 	host_follow_up(sim, host);
 }

@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """corosync-fplay --explain prints the expected text for fixed records.  Run it in the build tree.
 
-The files in explain/ hold the evidence that real daemons recorded.  Times are in seconds.
+Most files in explain/ hold the evidence that real daemons recorded.  Times are in seconds.
 
     record NODE START END END_VALUE     begins the record of one daemon
     TIME EVENT PEER VALUE... [| TEXT]   is an event; a value is a number or a name
