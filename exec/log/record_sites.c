@@ -30,7 +30,7 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "outdated|duplicate|beyond the window|no use in this state|wrong checksum"),
 	[SITE_TIMER] = NAMES("timer", "node list|token loss|token retransmission|token hold|"
 	    "token request|join|commit|commit limit|failure detection|search for nodes|"
-	    "probes of paths|late token|vote|fetching frames|health of members"),
+	    "probes of paths|late token|vote|fetching frames|bridges|health of members"),
 	[SITE_CALL] = NAMES("call", "confchg|quorum|expire|sync_init|sync_process|sync_activate|"
 	    "sync_abort|leave"),
 	[SITE_CONFIGURATION_KIND] = NAMES("configuration_kind", "transitional|regular"),

@@ -218,7 +218,7 @@ owes_answer(const struct totem *t, const struct peer *peer)
 	const uint64_t wait_ns = t->timing.probe_ns + 2 * peer->paths.round_trips.least_ns;
 
 	return (peer->asked_ns > peer->confirmed_ns && t->now_ns >= peer->asked_ns + wait_ns)
-	    || (peer->paths.answered != peer->paths.round
+	    || (peer->paths.answered != peer->paths.round && peer->paths.bridge.via == 0
 	    && t->now_ns >= peer->paths.round_ns + wait_ns);
 }
 

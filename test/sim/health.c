@@ -85,7 +85,7 @@ expected(uint32_t host, uint32_t about)
 	return is_sick(about) && !is_sick(host) ? TOTEM_SICK : TOTEM_SOUND;
 }
 
-/* Returns the number of verdicts. */
+/* Returns the number of verdicts.  A dead pair that is bridged holds nobody up, but is named. */
 static uint32_t
 tick(struct sim *sim, uint32_t ms)
 {
@@ -102,9 +102,12 @@ tick(struct sim *sim, uint32_t ms)
 	sim_run_for(sim, TICK_MS * MS_NS);
 	for (uint32_t i = 0; i < scene.nodes * scene.nodes; i++) {
 		const uint32_t host = i / scene.nodes, about = i % scene.nodes;
-		const enum totem_verdict verdict = totem_health(sim->host[host].totem,
-		    sim->node_ids[about]).verdict;
+		const struct totem *totem = sim->host[host].totem;
+		enum totem_verdict verdict = totem_health(totem, sim->node_ids[about]).verdict;
 
+		if (verdict == TOTEM_SOUND && scene.fault->named == PAIR
+		    && totem_bridge(totem, sim->node_ids[about]) != 0)
+			verdict = TOTEM_SICK_OR_PATH;
 		count += verdict != TOTEM_SOUND;
 		if (verdict > expected(host, about))
 			scene.wrong = "a healthy node is named";
