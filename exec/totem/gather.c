@@ -23,6 +23,7 @@
 #define LEFT_OUT_ROUND_TRIPS	2u
 #define MATES_ROUND_TRIPS	4u
 #define MATES_EXTRA_NS		(150 * MS_NS)	/* beyond silence and probes */
+#define MATES_WAITS_MORE	3u		/* if members go silent one after another */
 #define COALESCE_BASE_NS	(200 * US_NS)	/* so several changes go into one JOIN */
 #define COALESCE_NODE_NS	(15 * US_NS)
 #define JOIN_FIRST_NS		(8 * MS_NS)	/* to the first repeat; then slower and slower */
@@ -56,6 +57,25 @@ foreign_wait_ns(const struct totem *t)
 	return longer_ns(t, FOREIGN_ROUND_TRIPS, FOREIGN_WAIT_NS);
 }
 
+/* The wait for a member counts from when it last fitted into the proposal.  That has a limit,
+ * because members that pause in turn would hold up the others for ever. */
+static void
+mates_renew(struct totem *t)
+{
+	const uint64_t wait_ns = mates_wait_ns(t), first_ns = t->gather.mates_until_ns;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&t->gather.proposal, slot) && t->now_ns + wait_ns > first_ns)
+			t->peer[slot].wait_more_ns = ns_sooner(t->now_ns + wait_ns - first_ns,
+			    MATES_WAITS_MORE * wait_ns);
+}
+
+static uint64_t
+mate_until_ns(const struct totem *t, uint32_t slot)
+{
+	return t->gather.mates_until_ns + t->peer[slot].wait_more_ns;
+}
+
 bool
 gather_joined(const struct totem *t, uint32_t slot)
 {
@@ -76,7 +96,7 @@ is_awaited_mate(const struct totem *t, uint32_t slot)
 	return nodebits_has(&ring->set, slot) && !row->unready
 	    && t->now_ns < (row->state == TOTEM_OPERATIONAL && row->ring.seq > ring->id.seq
 	    && !nodebits_has(&row->ring_members, SELF) ? t->gather.foreign_until_ns
-	    : t->gather.mates_until_ns);
+	    : mate_until_ns(t, slot));
 }
 
 /* A node outside the old ring is worth a short wait, unless its port is closed. */
@@ -140,18 +160,42 @@ is_excluded(const struct totem *t, uint32_t slot)
 	return peer->given_up != TOTEM_CAUSE_NONE || t->now_ns < peer->quarantine_until_ns;
 }
 
+/* The nodes that proposed members of our ring have given up.  Such a member may have moved to
+ * another ring already. */
+static struct nodebits
+verdicts(const struct totem *t)
+{
+	const struct nodebits mates = nodebits_and(t->gather.proposal, t->ring[t->installed].set);
+	struct nodebits set = { { 0, 0 } };
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&mates, slot))
+			set = nodebits_or(set, t->peer[slot].row.given_up);
+	return set;
+}
+
+/* Whoever calls a node silent may have been cut off itself.  So we agree only when our lease from
+ * that node is about to end.  A ring that formed sooner would wait for our promise anyway. */
+static bool
+is_silent_here(const struct totem *t, uint32_t slot)
+{
+	return t->peer[slot].left_how == TOTEM_CAUSE_SILENT && lease_is_ending(t, slot);
+}
+
 /* The nodes for which this one waits: they have not joined yet, or it is not known yet that both
  * hear each other.  A member that has joined late is named until it fits into the proposal, because
  * the representative may be a new node that would not wait for it. */
 static struct nodebits
 expected(struct totem *t)
 {
+	const struct nodebits given_up = verdicts(t);
 	struct nodebits set = { { 0, 0 } };
 
 	if (t->now_ns >= t->gather.foreign_until_ns && yields(t))
 		return set;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (is_excluded(t, slot)
+		    || (nodebits_has(&given_up, slot) && is_silent_here(t, slot))
 		    || (!is_awaited_mate(t, slot) && !is_awaited_foreigner(t, slot)))
 			continue;
 		if (!is_gathering(t, slot)
@@ -274,6 +318,8 @@ deadlines_set(struct totem *t)
 	t->gather.left_out_until_ns = t->now_ns + left_out_ns(t);
 	t->gather.mates_until_ns = t->now_ns + mates_wait_ns(t);
 	t->gather.foreign_until_ns = t->now_ns + foreign_wait_ns(t);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		t->peer[slot].wait_more_ns = 0;
 }
 
 /* This process did not run for `span_ns`, so that time does not count as waiting. */
@@ -401,7 +447,8 @@ left_out(struct totem *t, const struct nodebits *proposal)
 static bool
 consensus(struct totem *t, const struct nodebits *proposal)
 {
-	struct nodebits waiting = expected(t), given_up = { { 0, 0 } };
+	struct nodebits waiting = expected(t), given_up = verdicts(t);
+	struct nodebits judged = waiting;	/* by nodes that have weighed the verdicts */
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const struct row *row = &t->peer[slot].row;
@@ -412,13 +459,16 @@ consensus(struct totem *t, const struct nodebits *proposal)
 			continue;
 		if (row->proposes_unknown || !nodebits_equal(&row->proposed, proposal))
 			return false;
-		if (t->now_ns < t->gather.mates_until_ns)
-			waiting = nodebits_or(waiting, row->expected);
-		/* A member of our ring may have moved to another ring already.  Its verdicts count
-		 * all the same. */
-		if (nodebits_has(&totem_installed(t)->set, slot))
-			given_up = nodebits_or(given_up, row->given_up);
+		if (t->now_ns >= mate_until_ns(t, slot))
+			continue;
+		waiting = nodebits_or(waiting, row->expected);
+		if (t->peer[slot].level >= TOTEM_LEVEL_ANY_NAME
+		    && nodebits_has(&row->ring_members, SELF))
+			judged = nodebits_or(judged, row->expected);
 	}
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&judged, slot) && t->peer[slot].left_how == TOTEM_CAUSE_SILENT)
+			nodebits_remove(&given_up, slot);
 	if (yields(t))
 		given_up = nodebits_and(given_up, totem_installed(t)->set);
 	nodebits_remove(&waiting, SELF);
@@ -446,6 +496,7 @@ gather_evaluate(struct totem *t)
 		return;
 	proposal = propose_set(t);
 	t->gather.proposal = proposal;
+	mates_renew(t);
 	gather_status_fill(t, &status);
 	/* The others must know what this node knows, or they might propose another set. */
 	if (status_differs(&status, &t->gather.told)) {

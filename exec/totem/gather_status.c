@@ -69,14 +69,18 @@ excluded(struct totem *t, uint32_t slot)
 
 /* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts
  * only with a newer epoch, because it may have died since it sent an older frame, and only if it
- * hears us. */
+ * hears us.  Two members that have given each other up do not say that, so then it is enough that
+ * it hears any node. */
 static bool
 shows_life(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const bool hears = nodebits_has(&peer->row.hears, SELF)
+	    || (peer->given_up == TOTEM_CAUSE_SILENT && nodebits_has(&peer->row.given_up, SELF)
+	    && peer->row.state == TOTEM_GATHER && !nodebits_empty(&peer->row.hears));
 
 	return t->now_ns >= peer->quarantine_until_ns && !nodebits_has(&t->removed, slot)
-	    && ((peer->row.epoch > peer->committed_epoch && nodebits_has(&peer->row.hears, SELF))
+	    && ((peer->row.epoch > peer->committed_epoch && hears)
 	    || !nodebits_has(&t->ring[t->installed].set, slot));
 }
 

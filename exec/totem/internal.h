@@ -118,6 +118,7 @@ struct peer {
 	struct paths paths;
 	/* for gathering and merging */
 	struct row row;
+	uint64_t wait_more_ns;		/* by which the wait for it outlasts mates_until_ns */
 	uint64_t beacon_sent_ns;
 	/* its JOINs of this epoch and earlier ones are out of date */
 	uint64_t committed_epoch;
@@ -195,7 +196,7 @@ struct gather {
 	uint32_t repeats;		/* JOINs that we sent since their content changed */
 	/* end of the wait for `foreign`, and for nodes that do not hear us yet */
 	uint64_t foreign_until_ns;
-	uint64_t mates_until_ns;	/* end of the wait for members of our ring */
+	uint64_t mates_until_ns;	/* end of the wait for members of our ring that never fit */
 	/* end of the wait for nodes that joined and do not fit in */
 	uint64_t left_out_until_ns;
 	uint64_t join_sent_ns;

@@ -100,6 +100,16 @@ lease_silence_ns(const struct totem *t, uint32_t slot)
 
 /* --- leases that we hold --- */
 
+/* The rest of the lease only covers the last probes and the forming of the next ring. */
+bool
+lease_is_ending(const struct totem *t, uint32_t slot)
+{
+	const struct lease *lease = &t->peer[slot].lease;
+
+	return lease->until_ns <= t->now_ns + t->timing.probe_count * t->timing.probe_ns
+	    + spare_ns(t, lease->granted_ns);
+}
+
 bool
 lease_is_new(const struct totem *t, uint32_t slot)
 {
@@ -231,6 +241,15 @@ promise_end(struct totem *t, uint32_t slot)
 	t->promises->changes++;
 }
 
+/* After a restart, the former members may gather with us for longer than their leases last.  We
+ * have been in no ring yet, so we cannot have quorum without them. */
+static bool
+may_hold(const struct totem *t, uint32_t slot)
+{
+	return peer_is_member(t, slot) || (wire_ring_id_none(&t->ring[t->installed].id)
+	    && t->state == TOTEM_GATHER && nodebits_has(&t->gather.proposal, slot));
+}
+
 /* The token renews the lease by any length that the holder was granted for its present request.  So
  * only a newer request for less shortens the promise. */
 uint64_t
@@ -239,7 +258,7 @@ lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 	struct lease *lease = &t->peer[slot].lease;
 	uint64_t length = probe->lease_ns;
 
-	if (length == 0 || length > LEASE_NS_MAX || t->peer[slot].ended || !peer_is_member(t, slot)
+	if (length == 0 || length > LEASE_NS_MAX || t->peer[slot].ended || !may_hold(t, slot)
 	    || (probe->sent_ns < lease->request_ns && length != lease->promised_ns))
 		return 0;
 	if (probe->wish_ns > common_ns(t, slot))

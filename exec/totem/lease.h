@@ -37,6 +37,7 @@ struct holders {
 void lease_begin(struct totem *t, uint32_t slot);	/* the node is a new member */
 /* Whether the member has yet to grant the length that we need. */
 bool lease_is_new(const struct totem *t, uint32_t slot);
+bool lease_is_ending(const struct totem *t, uint32_t slot);
 uint64_t lease_ask(struct totem *t, uint32_t slot);	/* returns the length for a probe */
 /* Returns the length for the answer. */
 uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe);

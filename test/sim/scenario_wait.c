@@ -375,6 +375,116 @@ START_TEST(old_joins_after_a_pause)
 }
 END_TEST
 
+/* Returns five nodes that tolerate 3 s of silence.  The last one is cut off, and the others have
+ * just begun to gather, because `restarted` has a new daemon. */
+static struct sim *
+long_gathering(uint64_t seed, uint32_t restarted)
+{
+	struct sim *sim = world(5, 1, seed);
+
+	sim->timing_default = false;
+	sim->timing.silence_ns = 3 * SEC_NS;
+	for (uint32_t i = 0; i < 5; i++)
+		host_reconfigure(sim, &sim->host[i]);
+	sim_run_for(sim, SEC_NS);
+	islands(sim, 4);
+	host_leave(sim, &sim->host[restarted]);
+	host_start(sim, &sim->host[restarted], HOST_INTACT);
+	return sim;
+}
+
+static size_t
+rings_of(const struct sim *sim, uint32_t host)
+{
+	return sim->history.proc[sim->host[host].proc].period_count;
+}
+
+/* A member pauses shortly before the wait for a silent node ends.  It gets its own time, also from
+ * a representative that is new, and the others keep their leases meanwhile. */
+START_TEST(pause_late_in_gather)
+{
+	struct sim *sim = long_gathering(720 + (uint64_t) _i, _i % 2 == 0 ? 0 : 3);
+	const size_t rings = rings_of(sim, 1);
+
+	sim_run_for(sim, SEC_NS + (uint64_t) _i / 2 * 600 * MS_NS);
+	host_pause(sim, &sim->host[2]);
+	sim_run_for(sim, 2800 * MS_NS);
+	ck_assert_msg(rings_of(sim, 1) == rings, "the others have not waited");
+	for (uint32_t i = 0; i < 4; i++)
+		ck_assert_uint_gt(totem_lease_ns(sim->host[1].totem, sim->host[i].node_id),
+		    host_clock(sim, &sim->host[1]));
+	host_resume(sim, &sim->host[2]);
+	sim_run_for(sim, 500 * MS_NS);
+	ck_assert(in_one_ring(sim, 0, 4));
+	ck_assert_uint_eq(rings_of(sim, 1), rings + 1);
+	islands(sim, UINT32_MAX);
+	sim_run_for(sim, SEC_NS);
+	all_is_well(sim);
+}
+END_TEST
+
+/* Two members pause in turn, so that one is always missing.  The gathering ends all the same. */
+START_TEST(pauses_in_turn)
+{
+	struct sim *sim = long_gathering(730 + (uint64_t) _i, 3);
+	const size_t rings = rings_of(sim, 0);
+	uint32_t turn = 0;
+
+	host_pause(sim, &sim->host[1]);
+	for (; turn < 9 && rings_of(sim, 0) == rings; turn++) {
+		sim_run_for(sim, SEC_NS);
+		host_pause(sim, &sim->host[2 - turn % 2]);
+		sim_run_for(sim, 800 * MS_NS);
+		host_resume(sim, &sim->host[1 + turn % 2]);
+	}
+	ck_assert_msg(turn == 8, "the gathering has lasted %u turns", turn);
+	host_resume(sim, &sim->host[1]);
+	islands(sim, UINT32_MAX);
+	sim_run_for(sim, SEC_NS);
+	all_is_well(sim);
+}
+END_TEST
+
+/* A node that was cut off has given up all others.  It returns during a short outage of a member,
+ * and its verdict on that member must not count. */
+START_TEST(verdict_of_one_that_was_cut_off)
+{
+	struct sim *sim = long_gathering(740 + (uint64_t) _i, 3);
+	const size_t rings = rings_of(sim, 2);
+
+	sim_run_for(sim, 2 * SEC_NS);
+	sim->host[2].island = 7;
+	sim_run_for(sim, 1500 * MS_NS);
+	sim->host[4].island = sim->host[0].island;
+	sim_run_for(sim, SEC_NS);
+	islands(sim, UINT32_MAX);
+	sim_run_for(sim, SEC_NS);
+	ck_assert(in_one_ring(sim, 0, 5));
+	ck_assert_uint_eq(rings_of(sim, 2), rings + 1);
+	all_is_well(sim);
+}
+END_TEST
+
+/* Two outages overlap.  Each is tolerated, but the two nodes give each other up. */
+START_TEST(given_up_by_each_other)
+{
+	struct sim *sim = long_gathering(750 + (uint64_t) _i, 3);
+	const uint32_t second = (uint32_t) _i % 3;
+	const size_t rings = rings_of(sim, second) + rings_of(sim, 4);
+
+	sim_run_for(sim, 2 * SEC_NS);
+	sim->host[second].island = 7;
+	sim_run_for(sim, 700 * MS_NS);
+	sim->host[4].island = sim->host[3].island;
+	sim_run_for(sim, 1500 * MS_NS);
+	islands(sim, UINT32_MAX);
+	sim_run_for(sim, SEC_NS);
+	ck_assert(in_one_ring(sim, 0, 5));
+	ck_assert_uint_eq(rings_of(sim, second) + rings_of(sim, 4), rings + 2);
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_wait(void)
 {
@@ -395,5 +505,9 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, last_frames_come_late, 0, 60);
 	tcase_add_loop_test(tc, few_requests_in_a_stall, 0, 4);
 	tcase_add_loop_test(tc, old_joins_after_a_pause, 0, 4);
+	tcase_add_loop_test(tc, pause_late_in_gather, 0, 8);
+	tcase_add_loop_test(tc, pauses_in_turn, 0, 2);
+	tcase_add_loop_test(tc, verdict_of_one_that_was_cut_off, 0, 4);
+	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	return tc;
 }
