@@ -25,6 +25,13 @@ SIM_QUORUM=progress "$vc" --seed 5810 --nodes 5 --quiet
 for seed in 2320 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
 	SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 --quiet
 done
+# Nodes pause or are cut off while rings change.  A returning node brings its verdicts, a new
+# member's lease is missing or brief, and a member with quorum waits beside restarted ones.
+for seed in 130 212 334 337 366 386; do
+	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 \
+		--quiet
+done
+SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed 2307 --nodes 5 --quiet
 "$vc" --check-mutants
 "$vc" --times
 

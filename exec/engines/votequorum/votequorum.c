@@ -146,6 +146,7 @@ vq_room(void *instance)
 static void
 deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *message)
 {
+	node->pleads |= (message->flags & VQ_INFO_SERVES) != 0;
 	if (message->ring_seq != vq->ring_id.seq)
 		return;			/* a vote for an earlier ring */
 	node->flags = message->flags;

@@ -41,6 +41,7 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	uint32_t flags;			/* VQ_INFO_*, as it announced them */
 	uint32_t state;			/* VOTEQUORUM_NODESTATE_* */
 	bool heard;			/* it has announced itself in this ring */
+	bool pleads;			/* it has said before that it has quorum to lose */
 	bool confirmed;			/* it has stored record.next */
 	bool removed;			/* from the node list, since the daemon started */
 	bool present;			/* it is in the ring, */
@@ -126,8 +127,8 @@ struct vq {
 	struct vq_ring forming;		/* what the members of that one have announced so far */
 	bool forming_stored;		/* its record comes from a disk */
 	size_t sets_count;		/* messages SETS in it */
-	bool info_sent;			/* by this node in it */
-	uint64_t begin_ns;		/* of its synchronisation */
+	bool info_sent, plea_sent;	/* by this node in it */
+	uint64_t begin_ns;		/* of its synchronisation, or of its last standstill */
 	uint32_t announced;		/* the flags that this node has sent last */
 
 	struct cs_quorum told;		/* to the daemon */

@@ -24,7 +24,7 @@
  *   RAISE        u8 9, u32 raised votes
  *
  * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time
- * after.
+ * after.  A node that delays its INFO may send STATE with VQ_INFO_SERVES and ring_seq 0 before.
  */
 #ifndef ENGINES_VOTEQUORUM_MESSAGE_H
 #define ENGINES_VOTEQUORUM_MESSAGE_H

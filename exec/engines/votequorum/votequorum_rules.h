@@ -18,7 +18,7 @@
 #define VQ_INFO_SETS		128u	/* its version has the message SETS */
 #define VQ_INFO_REMEMBERS	256u	/* it has stored the voters */
 #define VQ_INFO_RULES_3		512u	/* it has the rules that `has_elder` switches off */
-#define VQ_INFO_SERVES		1024u	/* only in INFO: it has quorum to lose */
+#define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */

@@ -11,6 +11,8 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define EARLY_NS	(500 * MS_NS)	/* for the first leases and announcements */
+#define BRIEF_NS	(750 * MS_NS)
+#define EARLY_LOOK_NS	(50 * MS_NS)
 
 void
 vq_confchg(void *instance, const struct cs_configuration *configuration)
@@ -28,7 +30,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->ring_id = configuration->ring;
 	vq->forming = (struct vq_ring) { .count = 0 };
 	vq->sets_count = 0;
-	vq->info_sent = false;
+	vq->info_sent = vq->plea_sent = false;
 	vq->begin_ns = vq_now_ns(vq);
 	vq->proposing = vq->shrink_due = vq->confirm_due = false;
 	vq->unsent &= ~(VQ_UNSENT_PROPOSAL | VQ_UNSENT_CONFIRM | VQ_UNSENT_STATE);
@@ -117,42 +119,59 @@ may_be_in_service(const struct vq *vq, bool is_early)
 
 		if (node->present && node->node_id != vq->own_id
 		    && (node->heard ? (node->flags & sign) != 0
-		    : is_early || vq->settings.file.device_votes > 0))
+		    : node->pleads || is_early || vq->settings.file.device_votes > 0))
 			return true;
 	}
 	return vq->told.quorate;
 }
 
+/* A new member grants a brief lease until its disk has answered.  Quorum that depended on such a
+ * lease would not survive a pause that the ring tolerates. */
 static bool
 has_all_leases(const struct vq *vq, uint64_t now_ns)
 {
-	for (size_t i = 0; i < vq->node_count; i++) {
-		if (vq->node[i].present
-		    && vq->ops->lease_ns(vq->host, vq->node[i].node_id) <= now_ns)
+	struct vq_ring ring;
+	bool brief[VQ_NODES_MAX], any = false;
+
+	ring_guess(vq, &ring);
+	for (size_t i = 0; i < ring.count; i++) {
+		const uint64_t until_ns = vq->ops->lease_ns(vq->host, ring.member[i].node_id);
+
+		if (until_ns <= now_ns)
 			return false;
+		brief[i] = until_ns <= now_ns + BRIEF_NS && vq->silence_ns >= 2 * BRIEF_NS;
+		any |= brief[i];
 	}
-	return true;
+	return !any || !vq->told.quorate || vq_holds(&ring, brief, /* device= */ false);
+}
+
+/* Nothing arrives while a member pauses or is cut off, so the time for that begins again.  An idle
+ * ring shows only in each heartbeat that it delivers. */
+static bool
+early_look(struct vq *vq, uint64_t now_ns)
+{
+	if (vq->ops->flowed_ns(vq->host) + 3 * vq->heartbeat_ns + EARLY_LOOK_NS < now_ns)
+		vq->begin_ns = now_ns;
+	vq_timer_set(vq, VQ_TIMER_LOOK, now_ns + EARLY_LOOK_NS);
+	return now_ns < vq->begin_ns + EARLY_NS;
 }
 
 /* The ring would be safe without waiting, but it would lack quorum at first, and programs would
  * stop their work.  So a member whose vote does not count yet holds the ring up, but only until the
  * others have announced enough votes.  A ring that has no quorum anyway does not wait. */
 static bool
-must_wait(struct vq *vq)
+must_wait(struct vq *vq, bool is_early)
 {
 	const uint64_t now_ns = vq_now_ns(vq), bound_ns = vq_bound_ns(vq);
-	const bool is_early = now_ns < vq->begin_ns + EARLY_NS;
 
 	if (vq_device_is_awaited(vq) && waiting_helps(vq, 0))
 		return true;
-	if (is_early)
-		vq_timer_set(vq, VQ_TIMER_LOOK, vq->begin_ns + EARLY_NS);
 	if (bound_ns > now_ns && may_be_in_service(vq, is_early)
 	    && waiting_helps(vq, VQ_INFO_BOUND)) {
 		vq_timer_set(vq, VQ_TIMER_LOOK, bound_ns);
 		return true;
 	}
-	return is_early && !has_all_leases(vq, now_ns);
+	return false;
 }
 
 /* --- announcing --- */
@@ -169,6 +188,18 @@ info_send(struct vq *vq)
 
 	vq->announced = message.flags & ~VQ_INFO_SERVES;
 	return vq_send(vq, CS_AGREED, &message);
+}
+
+/* A node that waits cannot announce that it has quorum to lose, so it says that ahead.  Earlier
+ * versions ignore this state, because it is for no ring. */
+static int
+plea_send(struct vq *vq)
+{
+	const struct vq_message message = { .type = VQ_MESSAGE_STATE, .flags = VQ_INFO_SERVES };
+
+	if (vq->told.quorate && !vq->plea_sent)
+		vq->plea_sent = vq_send(vq, CS_AGREED, &message) == 0;
+	return -EAGAIN;
 }
 
 /* Has each member announced itself, or shown that it does not run this engine? */
@@ -211,10 +242,14 @@ int
 vq_sync_process(void *instance)
 {
 	struct vq *vq = instance;
+	const uint64_t now_ns = vq_now_ns(vq);
+	const bool is_early = early_look(vq, now_ns);
 	int r;
 
+	if (is_early && !has_all_leases(vq, now_ns))
+		return now_ns < vq->begin_ns + EARLY_LOOK_NS ? -EAGAIN : plea_send(vq);
 	if (!vq->info_sent) {
-		r = must_wait(vq) ? -EAGAIN : info_send(vq);
+		r = must_wait(vq, is_early) ? plea_send(vq) : info_send(vq);
 		if (r < 0)
 			return r;
 		vq->info_sent = true;

@@ -4,6 +4,9 @@
  * Chooses and plays an everyday history.  Each seed has some of the kinds of events.  Half of the
  * events begin while the one before still goes on.  In a third of the seeds, faults of single
  * nodes spare a set that holds quorum.  The network loses frames only where it is cut.
+ *
+ * With SIM_HICCUPS=yes, nodes also pause or are cut off for a tolerated time just when a ring
+ * changes.  Chance alone rarely hits these moments.
  */
 #include <stdlib.h>
 
@@ -12,6 +15,7 @@
 
 #define LOOK_NS		(100 * MS_NS)
 #define EVENT_SECONDS	5u	/* --seconds gives one event for each of these */
+#define AIM_NS		(500 * US_NS)
 #define SLEW_PPM	490u
 
 /* --- steps of one host --- */
@@ -122,6 +126,62 @@ later(struct sim *sim, uint64_t span_ns, void (*take)(struct sim *, uint32_t, ui
 	day->step[at] = (struct day_step) { sim->now_ns + span_ns, take, hosts, value };
 }
 
+static uint64_t
+tolerance_ns(const struct sim *sim)
+{
+	return day_of(sim)->file[day_of(sim)->file_count - 1].tolerance_ns;
+}
+
+static void
+step_hiccup(struct sim *sim, uint32_t host, uint32_t is_cut)
+{
+	const uint64_t span_ns = dice_scaled(&sim->chance, 200 * MS_NS, tolerance_ns(sim) * 9 / 10);
+
+	if (sim->host[host].paused || sim->host[host].island != 0)
+		return;
+	later(sim, 0, is_cut ? step_island : step_pause, 1u << host, NONE);
+	later(sim, span_ns, is_cut ? step_island : step_resume, 1u << host, 0);
+}
+
+/* The result changes when a node enters another state or ring. */
+static uint64_t
+states_sum(const struct sim *sim)
+{
+	uint64_t sum = 0;
+
+	EACH_HOST(i, day_of(sim)->all) {
+		if (sim->host[i].totem != NULL)
+			sum += sim->history.proc[sim->host[i].proc].state
+			    + 8 * sim->history.proc[sim->host[i].proc].period_count;
+	}
+	return sum;
+}
+
+/* Runs until shortly before that time.  Returns true if it has stopped for a hiccup. */
+static bool
+hiccup_aim(struct sim *sim, uint64_t until_ns)
+{
+	struct day *day = day_of(sim);
+	struct prng *prng = &sim->chance;
+
+	while (day->hiccups > 0 && sim->now_ns + AIM_NS < until_ns && sim->check.failed == 0) {
+		const uint64_t sum = states_sum(sim);
+		uint64_t delay_ns;
+		uint32_t host;
+
+		sim_run_for(sim, AIM_NS);
+		if (sum == states_sum(sim) || !dice_ppm(prng, 200000))
+			continue;
+		day->hiccups--;
+		delay_ns = dice_scaled(prng, 100 * US_NS, tolerance_ns(sim));
+		host = (uint32_t) prng_below(prng, sim->node_count);
+		later(sim, delay_ns, step_hiccup, 1u << host, dice_ppm(prng, 300000));
+		progress_look(sim);
+		return true;
+	}
+	return false;
+}
+
 static void
 play_for(struct sim *sim, uint64_t span_ns)
 {
@@ -133,7 +193,11 @@ play_for(struct sim *sim, uint64_t span_ns)
 		    : sim->now_ns + LOOK_NS };
 
 		if (day->step_count > 0 && day->step[day->step_count - 1].at_ns <= step.at_ns)
-			step = day->step[--day->step_count];
+			step = day->step[day->step_count - 1];
+		if (hiccup_aim(sim, step.at_ns))
+			continue;
+		if (day->step_count > 0 && day->step[day->step_count - 1].at_ns == step.at_ns)
+			day->step_count--;
 		sim_run_for(sim, step.at_ns - sim->now_ns);
 		progress_look(sim);
 		EACH_HOST(i, sim->check.failed == 0 ? step.hosts : 0) {
@@ -142,12 +206,6 @@ play_for(struct sim *sim, uint64_t span_ns)
 		}
 		witness_turn(sim);
 	}
-}
-
-static uint64_t
-tolerance_ns(const struct sim *sim)
-{
-	return day_of(sim)->file[day_of(sim)->file_count - 1].tolerance_ns;
 }
 
 /* Plays the remaining steps, and goes on until no reason to wait is left. */
@@ -401,6 +459,7 @@ day_run(struct sim *sim)
 		EACH_HOST(i, day->all)
 			host_slew(sim, &sim->host[i], ((int64_t) dice(prng, 0, 2) - 1) * SLEW_PPM,
 			    /* timers_slow= */ dice_ppm(prng, 200000));
+		day_of(sim)->hiccups = getenv("SIM_HICCUPS") != NULL ? 2 : 0;
 		events[kind](sim);
 		if (dice_ppm(prng, 500000) && day->step_count < DAY_STEPS_MAX / 2)
 			play_for(sim, dice(prng, 1, day->step[0].at_ns - sim->now_ns + SEC_NS));

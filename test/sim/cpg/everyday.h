@@ -37,6 +37,7 @@ struct day_seen {			/* by the programs of the daemon that runs */
 	bool quorate, was_quorate;	/* in the last event, and in any */
 	bool had_company;		/* An event has named another member. */
 	uint32_t members;		/* of the last event */
+	uint64_t ring_seq;		/* of the last event */
 	uint64_t asked_ns, info_ns;	/* since when these two calls wait; 0: they do not */
 	uint64_t sent_ns[DAY_NODES_MAX];	/* when the last message from each host was sent */
 };
@@ -78,6 +79,7 @@ struct day {
 	uint32_t step_count;
 	uint32_t spared;		/* Faults of single nodes do not hit these. */
 	uint32_t island_last;
+	uint32_t hiccups;		/* that the present event may still have */
 	struct progress *progress;
 };
 
@@ -125,6 +127,8 @@ void progress_look(struct sim *sim);
 void progress_end(struct sim *sim, uint32_t host, enum day_end how);	/* before a daemon ends */
 /* A program was told "no quorum" by `what`.  `at_once`: that call cannot wait for a result. */
 void progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once);
+/* The first event of a ring with these members has taken quorum away. */
+void progress_ring_denied(struct sim *sim, uint32_t host, uint32_t members);
 /* Whether the last look has checked all nodes that may have quorum. */
 bool progress_is_checked(const struct sim *sim);
 #endif

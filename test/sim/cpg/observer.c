@@ -46,9 +46,10 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 {
 	const struct client *client = link_running();
 	struct day_seen *seen = seen_by(client);
+	const bool ring_denies = seen->quorate && quorate == 0 && ring_seq != seen->ring_seq;
 
 	(void) handle;
-	(void) ring_seq;
+	seen->ring_seq = ring_seq;
 	seen->quorate = quorate != 0;
 	seen->was_quorate |= seen->quorate;
 	seen->had_company |= count > 1;
@@ -57,6 +58,8 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	    seen->quorate ? "quorum" : "no quorum", seen->members);
 	if (!seen->quorate)
 		progress_denied(client->sim, client->host, "an event", /* at_once= */ false);
+	if (ring_denies)
+		progress_ring_denied(client->sim, client->host, seen->members);
 }
 
 static void

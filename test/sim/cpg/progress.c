@@ -13,6 +13,7 @@
  *     that begin with "Safety" give all reasons.
  *  2. From then on the side *keeps* quorum: no event and no answer says otherwise.  That lasts
  *     through pauses and outages that its files tolerate, and through any pause of all nodes.
+ *  3. A node that has quorum does not lose it with a new ring that has enough votes of nodes.
  */
 #include <inttypes.h>
 
@@ -23,6 +24,7 @@
 #define ANSWER_NS	(100 * MS_NS)	/* for a call that is answered at once */
 #define LINGER_NS	(250 * MS_NS)	/* A daemon that stops waits a little longer. */
 #define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
+#define GATHER_WAITS	4u		/* tolerated silences after which a gathering ends */
 
 struct outage {
 	uint64_t running_ns, frozen_ns;	/* while any node ran, and while none did */
@@ -35,6 +37,9 @@ struct side {
 	uint64_t whole_ns;	/* since when it is whole */
 	uint64_t free_ns;	/* since when it has no reason to wait either */
 	uint64_t stall_ns;	/* when it last was not whole or had a silent node */
+	uint64_t flow_ns;	/* when that last was at least RENEW_NS ago */
+	uint64_t stalled_ns;	/* for how long any node has run since then */
+	uint64_t broken_ns;	/* when it last was not whole */
 	struct outage last, series;	/* its present outage, alone and with those just before */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
 };
@@ -43,6 +48,8 @@ struct member {
 	uint32_t reach;		/* the hosts that it reaches, itself included; 0: it does not run */
 	uint32_t ended;		/* those that have told this daemon of their end */
 	uint32_t unsure;	/* those whose time begins again when it runs again */
+	uint32_t givers;	/* those that give their leases back to its daemon that stops, */
+	uint64_t linger_ns;	/* which waits for that until then */
 	uint64_t met_ns[DAY_NODES_MAX];		/* since when it reaches each host */
 	uint64_t lease_ns[DAY_NODES_MAX];	/* until when each may have a lease from it */
 	uint64_t leases_ns;	/* the latest of these among the hosts that it does not reach */
@@ -183,6 +190,11 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 	for (uint32_t i = 0; i < p->side_count; i++)
 		if ((p->side[i].hosts >> host & 1) != 0)
 			p->side[i].keeps = p->side[i].listens = false;
+	/* Safety: the disk names a holder that has ended until a ring has formed without it. */
+	EACH_HOST(k, how == DAY_POWER_OFF ? m->ended & day->node[host].seen.members : 0) {
+		m->lease_ns[k] = sim->now_ns;
+		m->unsure |= 1u << k;
+	}
 	if (how == DAY_POWER_OFF)
 		m->ended = 0;
 	EACH_HOST(k, how == DAY_POWER_OFF ? 0 : m->reach & day->node[host].seen.members) {
@@ -192,8 +204,26 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 		p->member[k].lease_ns[host] = 0;
 		if (how != DAY_KILL && p->is_checked && !is_slow) {
 			m->ended |= 1u << k;
+			m->givers |= 1u << k & ~(1u << host);
+			m->linger_ns = sim->now_ns + LINGER_NS;
 			m->lease_ns[k] = 0;
 		}
+	}
+}
+
+/* Safety: the members give leases back only in their next ring, which a new fault may delay. */
+static void
+givers_look(const struct sim *sim, uint32_t host)
+{
+	struct member *all = day_of(sim)->progress->member, *m = &all[host];
+
+	if (sim->now_ns > m->linger_ns || m->reach != 0)
+		m->givers = 0;
+	EACH_HOST(k, m->givers) {
+		if (all[k].reach != 0 && sim->host[k].island == sim->host[host].island)
+			continue;
+		m->ended &= ~m->givers;
+		m->unsure |= m->givers;
 	}
 }
 
@@ -208,6 +238,7 @@ member_look(struct sim *sim, uint32_t host)
 	uint32_t near = 0, newer = 0;
 
 	reach_look(sim, host);
+	givers_look(sim, host);
 	/* Safety: after a pause, a node does not know whether the others went on without it. */
 	if (m->paused || sim->host[host].paused)
 		m->doubt_ns = sim->now_ns + m->most_ns + DAY_REPAIR_NS;
@@ -282,7 +313,7 @@ side_device_look(struct sim *sim, struct side *side)
 	if (side->free_ns + RENEW_NS < sim->now_ns)
 		side->device_ns = 0;
 	else if (side->device_ns == 0 && (until_ns >= sim->now_ns
-	    || side->series.running_ns + side->series.frozen_ns >= day->progress->least_ns))
+	    || sim->now_ns - side->flow_ns >= day->progress->least_ns))
 		side->device_ns = sim->now_ns;
 	/* Safety: a loser must know within sync_timeout, and this side may yet be the loser. */
 	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
@@ -290,8 +321,7 @@ side_device_look(struct sim *sim, struct side *side)
 	return true;
 }
 
-/* Any member may exclude another.  So the shortest tolerance of all files counts, and an outage of
- * a ring that already waits for a silent node counts from the start of that wait.  Safety: a node
+/* Any member may exclude another.  So the shortest tolerance of all files counts.  Safety: a node
  * whose leases have ended must tell its programs, and a pause delays that only by its own
  * length. */
 static void
@@ -317,8 +347,16 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	bool whole = !day->wait_for_all || side->hosts == day->all, waits = false, out = false;
 
 	if (!side->whole)
-		side->whole_ns = side->free_ns = side->stall_ns = sim->now_ns;
-	outage_look(sim, side, &side->series, frozen, sim->now_ns >= side->stall_ns + RENEW_NS);
+		side->whole_ns = side->free_ns = side->stall_ns = side->broken_ns = sim->now_ns;
+	if (sim->now_ns >= side->stall_ns + RENEW_NS)
+		side->flow_ns = sim->now_ns;
+	/* A gathering must end even if some member is always missing. */
+	if (!side->whole && !frozen && side->stalled_ns >= GATHER_WAITS * p->least_ns)
+		side->keeps = false;
+	side->stalled_ns = side->flow_ns == sim->now_ns ? 0
+	    : side->stalled_ns + (frozen ? 0 : sim->now_ns - p->look_ns);
+	/* Safety: leases are renewed only by the next probes after an outage. */
+	outage_look(sim, side, &side->series, frozen, sim->now_ns >= side->broken_ns + RENEW_NS);
 	outage_look(sim, side, &side->last, frozen, side->whole);
 	EACH_HOST(i, side->hosts) {
 		const struct member *m = &p->member[i];
@@ -414,6 +452,17 @@ progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once)
 			judge_fail(sim, C17_PROGRESS, "%s denies quorum on node %" PRIu32
 			    ", although the hosts %" PRIx32 " keep it%s", what, host + 1,
 			    side->hosts, side->needs_device ? " with the device" : "");
+}
+
+void
+progress_ring_denied(struct sim *sim, uint32_t host, uint32_t members)
+{
+	const struct member *m = &day_of(sim)->progress->member[host];
+
+	if (!link_running()->killed && sim->now_ns > m->doubt_ns && (members & ~m->reach) == 0
+	    && day_holds(day_of(sim), members, /* device= */ false))
+		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " loses quorum with the new ring of "
+		    "the hosts %" PRIx32, host + 1, members);
 }
 
 bool
