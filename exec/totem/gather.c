@@ -160,26 +160,20 @@ is_excluded(const struct totem *t, uint32_t slot)
 	return peer->given_up != TOTEM_CAUSE_NONE || t->now_ns < peer->quarantine_until_ns;
 }
 
-/* The nodes that proposed members of our ring have given up.  Such a member may have moved to
- * another ring already. */
-static struct nodebits
-verdicts(const struct totem *t)
-{
-	const struct nodebits mates = nodebits_and(t->gather.proposal, t->ring[t->installed].set);
-	struct nodebits set = { { 0, 0 } };
-
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (nodebits_has(&mates, slot))
-			set = nodebits_or(set, t->peer[slot].row.given_up);
-	return set;
-}
-
-/* Whoever calls a node silent may have been cut off itself.  So we agree only when our lease from
- * that node is about to end.  A ring that formed sooner would wait for our promise anyway. */
+/* A member that calls a node silent may have been cut off itself.  So we agree only when most
+ * members say it, or when our lease from that node is about to end. */
 static bool
-is_silent_here(const struct totem *t, uint32_t slot)
+is_found_silent(const struct totem *t, uint32_t slot)
 {
-	return t->peer[slot].left_how == TOTEM_CAUSE_SILENT && lease_is_ending(t, slot);
+	const struct ring *ring = &t->ring[t->installed];
+	size_t count = 0;
+
+	if (t->peer[slot].left_how != TOTEM_CAUSE_SILENT)
+		return false;
+	for (size_t i = 0; i < ring->member_count; i++)
+		count += nodebits_has(&t->gather.proposal, ring->slot[i])
+		    && nodebits_has(&t->peer[ring->slot[i]].row.given_up, slot);
+	return 2 * count > ring->member_count || (count > 0 && lease_is_ending(t, slot));
 }
 
 /* The nodes for which this one waits: they have not joined yet, or it is not known yet that both
@@ -188,14 +182,13 @@ is_silent_here(const struct totem *t, uint32_t slot)
 static struct nodebits
 expected(struct totem *t)
 {
-	const struct nodebits given_up = verdicts(t);
 	struct nodebits set = { { 0, 0 } };
 
 	if (t->now_ns >= t->gather.foreign_until_ns && yields(t))
 		return set;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (is_excluded(t, slot)
-		    || (nodebits_has(&given_up, slot) && is_silent_here(t, slot))
+		    || is_found_silent(t, slot)
 		    || (!is_awaited_mate(t, slot) && !is_awaited_foreigner(t, slot)))
 			continue;
 		if (!is_gathering(t, slot)
@@ -447,7 +440,7 @@ left_out(struct totem *t, const struct nodebits *proposal)
 static bool
 consensus(struct totem *t, const struct nodebits *proposal)
 {
-	struct nodebits waiting = expected(t), given_up = verdicts(t);
+	struct nodebits waiting = expected(t), given_up = { { 0, 0 } };
 	struct nodebits judged = waiting;	/* by nodes that have weighed the verdicts */
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
@@ -459,6 +452,10 @@ consensus(struct totem *t, const struct nodebits *proposal)
 			continue;
 		if (row->proposes_unknown || !nodebits_equal(&row->proposed, proposal))
 			return false;
+		/* A member of our ring may have moved to another ring already.  Its verdicts count
+		 * all the same. */
+		if (nodebits_has(&totem_installed(t)->set, slot))
+			given_up = nodebits_or(given_up, row->given_up);
 		if (t->now_ns >= mate_until_ns(t, slot))
 			continue;
 		waiting = nodebits_or(waiting, row->expected);
