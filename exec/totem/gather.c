@@ -64,7 +64,8 @@ mates_renew(struct totem *t)
 {
 	const uint64_t wait_ns = mates_wait_ns(t), first_ns = t->gather.mates_until_ns;
 
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+	/* The others wait as long for this node, from when it last had a ring number. */
+	for (uint32_t slot = commit_ready(t) ? SELF : 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&t->gather.proposal, slot) && t->now_ns + wait_ns > first_ns)
 			t->peer[slot].wait_more_ns = ns_sooner(t->now_ns + wait_ns - first_ns,
 			    MATES_WAITS_MORE * wait_ns);
@@ -210,7 +211,7 @@ is_mute(const struct totem *t)
 	if (commit_ready(t))
 		return false;
 	if (t->state == TOTEM_GATHER && !wire_ring_id_none(&t->ring[t->installed].id))
-		return t->now_ns >= t->gather.mates_until_ns;
+		return t->now_ns >= mate_until_ns(t, SELF);
 	return true;
 }
 
@@ -311,7 +312,7 @@ deadlines_set(struct totem *t)
 	t->gather.left_out_until_ns = t->now_ns + left_out_ns(t);
 	t->gather.mates_until_ns = t->now_ns + mates_wait_ns(t);
 	t->gather.foreign_until_ns = t->now_ns + foreign_wait_ns(t);
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
 		t->peer[slot].wait_more_ns = 0;
 }
 
@@ -338,7 +339,7 @@ gather_ready(struct totem *t)
 		return;
 	if (wire_ring_id_none(&totem_installed(t)->id)) {
 		deadlines_set(t);
-	} else if (t->now_ns >= t->gather.mates_until_ns) {
+	} else if (t->now_ns >= mate_until_ns(t, SELF)) {
 		/* This node was silent for long.  Its mates may still gather, or be in another
 		 * ring. */
 		t->gather.foreign = nodebits_or(t->gather.foreign, totem_installed(t)->set);
@@ -524,5 +525,5 @@ void
 gather_mate_joined(struct totem *t)
 {
 	t->gather.left_out_until_ns = ns_sooner(t->now_ns + left_out_ns(t),
-	    t->gather.mates_until_ns);
+	    mate_until_ns(t, SELF));
 }

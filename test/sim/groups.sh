@@ -31,7 +31,10 @@ for seed in 130 212 334 337 366 386; do
 	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 \
 		--quiet
 done
-SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed 2307 --nodes 5 --quiet
+# A member needs a new ring number late in a gathering, and a doubt lasts into a second ring.
+for seed in 2307 2323 2375 2541; do
+	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 5 --quiet
+done
 "$vc" --check-mutants
 "$vc" --times
 

@@ -128,6 +128,7 @@ struct vq {
 	bool forming_stored;		/* its record comes from a disk */
 	size_t sets_count;		/* messages SETS in it */
 	bool info_sent, plea_sent;	/* by this node in it */
+	uint64_t formed_ns;		/* when it was installed */
 	uint64_t begin_ns;		/* of its synchronisation, or of its last standstill */
 	uint32_t announced;		/* the flags that this node has sent last */
 

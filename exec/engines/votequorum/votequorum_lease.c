@@ -78,16 +78,18 @@ device_has_decided(const struct vq *vq)
 	    && (vq_member_find(&vq->ring, vq->own_id)->flags & VQ_INFO_DEVICE_VOTES) != 0;
 }
 
-/* Could the members of the newest ring from which this node has leases still get quorum? */
+/* Could the members of the newest ring from which this node has leases still get quorum?  A
+ * doubt that is older than that ring does not end only because its first leases are on the way. */
 static bool
 may_hold(const struct vq *vq, uint64_t now_ns, bool device)
 {
+	const bool is_new = vq->doubt_ns < vq->formed_ns && now_ns < vq->formed_ns + GRACE_NS;
 	struct vq_ring ring;
 	bool out[VQ_NODES_MAX];
 
 	vq_ring_hoped(vq, vq_device_is_awaited(vq) || vq_device_votes(vq), &ring);
 	for (size_t i = 0; i < ring.count; i++)
-		out[i] = vq->ops->lease_ns(vq->host, ring.member[i].node_id) <= now_ns;
+		out[i] = !is_new && vq->ops->lease_ns(vq->host, ring.member[i].node_id) <= now_ns;
 	return vq_holds(&ring, out, device);
 }
 
@@ -97,9 +99,12 @@ doubt_lasts(const struct vq *vq, uint64_t now_ns)
 {
 	const uint64_t span_ns = now_ns - vq->doubt_ns, promise_ns = vq->silence_ns + FORMING_NS;
 	const bool has_won = !vq->active && vq->device.answered && vq->device.votes;
+	/* An earlier ring may have waited so long for its device, or for a further member. */
+	const uint64_t before_ns = promise_ns
+	    + (vq->settings.file.device_votes > 0 ? vq->settings.device_sync_timeout_ns : 0);
 
 	if (now_ns < vq->grace_ns
-	    || (span_ns < promise_ns && may_hold(vq, now_ns, /* device= */ false)))
+	    || (span_ns < before_ns + promise_ns && may_hold(vq, now_ns, /* device= */ false)))
 		return true;
 	return span_ns < vq->settings.device_sync_timeout_ns
 	    + (has_won ? vq_device_wait_ns(vq) + promise_ns : 0) && !device_has_decided(vq)

@@ -31,7 +31,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->forming = (struct vq_ring) { .count = 0 };
 	vq->sets_count = 0;
 	vq->info_sent = vq->plea_sent = false;
-	vq->begin_ns = vq_now_ns(vq);
+	vq->formed_ns = vq->begin_ns = vq_now_ns(vq);
 	vq->proposing = vq->shrink_due = vq->confirm_due = false;
 	vq->unsent &= ~(VQ_UNSENT_PROPOSAL | VQ_UNSENT_CONFIRM | VQ_UNSENT_STATE);
 	vq_nodes_ring(vq, configuration);

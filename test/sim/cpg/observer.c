@@ -46,7 +46,13 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 {
 	const struct client *client = link_running();
 	struct day_seen *seen = seen_by(client);
-	const bool ring_denies = seen->quorate && quorate == 0 && ring_seq != seen->ring_seq;
+	const struct history *h = &client->sim->history;
+	const struct period *period = history_period(h, client->sim->host[client->host].proc);
+	const struct ring *ring = period == NULL ? NULL : &h->ring[period->ring];
+	/* The newest ring counts also before its own event. */
+	const bool ring_denies = seen->quorate && quorate == 0 && ring != NULL
+	    && ring->id.seq != seen->ring_seq;
+	uint32_t hosts = 0;
 
 	(void) handle;
 	seen->ring_seq = ring_seq;
@@ -58,8 +64,10 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	    seen->quorate ? "quorum" : "no quorum", seen->members);
 	if (!seen->quorate)
 		progress_denied(client->sim, client->host, "an event", /* at_once= */ false);
+	for (size_t i = 0; ring_denies && i < ring->member_count; i++)
+		hosts |= 1u << h->proc[ring->member[i]].host;
 	if (ring_denies)
-		progress_ring_denied(client->sim, client->host, seen->members);
+		progress_ring_denied(client->sim, client->host, hosts);
 }
 
 static void
