@@ -22,8 +22,18 @@ SIM_QUORUM=progress "$vc" --seed 2380 --nodes 3 --quiet
 SIM_QUORUM=progress "$vc" --seed 5217 --nodes 3 --quiet
 SIM_QUORUM=progress "$vc" --seed 5810 --nodes 5 --quiet
 # Members pause while they gather, and rings merge while one of them waits for a silent member.
-for seed in 2320 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
+for seed in 2192 2320 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
 	SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 --quiet
+done
+# Nodes pause or are cut off while rings change.  A returning node brings its verdicts, a new
+# member's lease is missing or brief, and a member with quorum waits beside restarted ones.
+for seed in 130 212 334 337 366 386; do
+	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 \
+		--quiet
+done
+# A member needs a new ring number late in a gathering, and a doubt lasts into a second ring.
+for seed in 2307 2323 2375 2541; do
+	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 5 --quiet
 done
 "$vc" --check-mutants
 "$vc" --times
