@@ -12,6 +12,7 @@
 #define BUNDLES_BYTES	(ARENA_BYTES / 2)
 #define QUEUE_NS	(10 * MS_NS)	/* by which an answer may be later than the quickest */
 #define PAUSE_MAX_NS	(20 * MS_NS)
+#define NOTICE_NS	(10 * MS_NS)	/* for the host to notice a new lease */
 #define BRAKED_NS	(5 * MS_NS)
 
 static uint32_t
@@ -49,6 +50,21 @@ missing_list(const struct store *store, struct wire_report *request)
 	}
 }
 
+/* Programs that heard "no quorum" because the leases had ended must hear of its return before they
+ * get what the others have written meanwhile. */
+static bool
+awaits_quorum(const struct totem *t, const struct ring *ring)
+{
+	for (size_t i = 0; i < ring->member_count && t->quorum == TOTEM_INQUORATE; i++) {
+		const struct lease *lease = &t->peer[ring->slot[i]].lease;
+
+		if (lease->until_ns != 0 && !lease->denied
+		    && (lease->until_ns <= t->now_ns || t->now_ns < lease->revived_ns + NOTICE_NS))
+			return true;
+	}
+	return false;
+}
+
 void
 fetch_timer(struct totem *t)
 {
@@ -58,6 +74,10 @@ fetch_timer(struct totem *t)
 
 	if (ring->out != ring->my_index || t->bypass.vote.promised != 0)
 		return;
+	if (awaits_quorum(t, ring)) {
+		totem_timer_set(t, TIMER_FETCH, t->now_ns + NOTICE_NS);
+		return;
+	}
 	if (fetch->budget == 0 || t->order.brake)
 		fetch->budget = BUDGET_FIRST;
 	fetch->stamp = request.number;

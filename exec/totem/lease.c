@@ -169,6 +169,8 @@ renew(const struct totem *t, struct lease *lease, uint64_t from_ns, bool stayed)
 	lease->renewed_ns = ns_later(lease->renewed_ns, from_ns);
 	if (t->state != TOTEM_OPERATIONAL && !stayed && lease->until_ns <= t->now_ns)
 		return;
+	if (lease->until_ns <= t->now_ns)
+		lease->revived_ns = t->now_ns;
 	lease->until_ns = ns_later(lease->until_ns, from_ns + lease->granted_ns);
 }
 

@@ -13,6 +13,7 @@ struct lease {
 	/* from that node */
 	uint64_t until_ns;
 	uint64_t renewed_ns;	/* when we asked for its last renewal */
+	uint64_t revived_ns;	/* when it last began after an end */
 	uint64_t asked_ns;	/* the length for which our probes ask, */
 	uint64_t since_ns;	/* since this time */
 	uint64_t granted_ns;	/* the length by which the token renews it; 0: not known yet */

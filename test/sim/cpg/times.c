@@ -28,6 +28,7 @@ static struct scene {
 	uint64_t reloaded_ns;
 	struct seen {			/* by the programs of one node; times of the last events */
 		size_t members, quorate_nodes;
+		uint64_t first_ns;	/* of any message */
 		uint64_t view_ns, quorum_ns, error_ns, message_ns, vote_ns, asked_ns;
 		uint64_t lease_ns;	/* when the leases of those outside the view end */
 		uint64_t gap_ns, call_ns;	/* the longest ones */
@@ -72,6 +73,8 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
     void *data, size_t len)
 {
 	(void) handle, (void) group, (void) node, (void) data, (void) len;
+	if (seen_here()->first_ns == 0)
+		seen_here()->first_ns = scene.sim->now_ns;
 	if (pid != link_running()->pid)
 		return;
 	longest_note(&seen_here()->gap_ns, seen_here()->message_ns);
@@ -387,6 +390,41 @@ messages_pass_reloads(void)
 	scene_end();
 }
 
+static bool
+third_lacks_quorum(struct sim *sim)
+{
+	(void) sim;
+	return scene.seen[2].quorate_nodes == 0;
+}
+
+/* After a pause of all nodes, a member that is cut off loses its leases before it is excluded.
+ * pmxcfs leaves its group if a write arrives while it believes that it has no quorum. */
+static void
+quorum_precedes_backlog(void)
+{
+	const uint64_t begin_ns = scene_begin(3, false);
+	struct sim *sim = scene.sim;
+	struct seen *seen = &scene.seen[2];
+	bool lost;
+
+	scene.sends = true;
+	link_wake(client_at(0, MEMBER));
+	sim->host[2].island = 1;
+	sim_run_for(sim, sim->timing.silence_ns / 4);
+	for (uint32_t i = 0; i < 3; i++)
+		host_pause(sim, &sim->host[i]);
+	sim_run_for(sim, sim->timing.silence_ns / 2);
+	for (uint32_t i = 0; i < 3; i++)
+		host_resume(sim, &sim->host[i]);
+	lost = sim_run_until(sim, third_lacks_quorum, 5 * SEC_NS);
+	sim_run_for(sim, scene.round * 7 * MS_NS);
+	seen->first_ns = sim->host[2].island = 0;
+	sim_run_for(sim, SEC_NS);
+	within("a bypassed member's backlog after its quorum", lost && seen->quorate_nodes == 3
+	    && seen->view_ns < begin_ns, seen->first_ns - seen->quorum_ns, 200);
+	scene_end();
+}
+
 int
 times_main(void)
 {
@@ -397,6 +435,8 @@ times_main(void)
 		node_is_cut_off();
 		device_decides();
 		messages_pass_reloads();
+		if (scene.round % 3 != 0)
+			quorum_precedes_backlog();
 	}
 	(void) scene_begin(NODES_MAX, false);
 	reload(NODES_MAX, 0);
