@@ -16,6 +16,7 @@
 #define ASK_NS		(16 * MS_NS)	/* for each member, between two probes without a token */
 #define LOSS_FRAMES	5u		/* requests between two looks; also 1 % of the frames */
 #define LOSS_END_NS	(2000 * MS_NS)
+#define RETURN_TOKENS	4u		/* so long a node asks for frames from its bypass */
 #define APART_BEACONS	4u
 #define STRANGER_NS	(10 * MS_NS)	/* between two searches for the source of such a frame */
 #define SERIES_NS	(60 * SEC_NS)
@@ -145,6 +146,7 @@ served_look(struct shell *shell)
 	struct shell_history *h = &shell->tally.history;
 	const uint64_t served_ns = totem_bypass(shell->totem).served_ns;
 
+	h->returned = totem_stats(shell->totem)->token_rx + RETURN_TOKENS;
 	if (served_ns > h->token_ns)
 		shell_history_token(h, served_ns, /* complete= */ served_ns > h->flow_ns);
 }
@@ -286,6 +288,15 @@ look(struct shell *shell, uint64_t now_ns)
 	names_record(shell);
 }
 
+/* The frames that a bypassed node lacks were never sent to it. */
+static void
+return_look(struct shell_history *h, const struct totem_stats *stats)
+{
+	h->requests = stats->data_requests;
+	if (stats->token_rx >= h->returned)
+		h->returned = 0;
+}
+
 void
 shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 {
@@ -298,6 +309,8 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 	}
 	if (h->bypassed == shell->config.totem.node_id)
 		served_look(shell);
+	if (h->returned != 0)
+		return_look(h, totem_stats(shell->totem));
 	if (now_ns >= h->look_ns)
 		look(shell, now_ns);
 	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {

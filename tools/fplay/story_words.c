@@ -430,8 +430,12 @@ relief_find(const struct story *story, const struct incident *one)
 	FACTS_EACH(fact, story)
 		if (fact->incident == one && fact->kind == FACT_BRIDGED)
 			nodes_add(&relief.bridges, (unsigned int) fact->value);
-	STALLS_EACH(stall, story, one)
-		relief.bypassed = nodes_or(relief.bypassed, stall->change->bypassed);
+	/* One bypass may span several pauses. */
+	FACTS_EACH(fact, story)
+		if (fact->kind == FACT_STALL && (fact->incident == one || (one->cause == CAUSE_PAUSE
+		    && nodes_meet(one->nodes, fact->change->bypassed)
+		    && overlap(fact, one->from, one->to) > STOP_NS / 2)))
+			relief.bypassed = nodes_or(relief.bypassed, fact->change->bypassed);
 	STALLS_EACH(stall, story, one) {
 		int64_t *most = nodes_has(&relief.bypassed, stall->life->node)
 		    ? &relief.stopped_there : &relief.stopped;
