@@ -146,6 +146,7 @@ served_look(struct shell *shell)
 	struct shell_history *h = &shell->tally.history;
 	const uint64_t served_ns = totem_bypass(shell->totem).served_ns;
 
+	h->returned_requests = totem_stats(shell->totem)->data_requests;
 	h->returned = totem_stats(shell->totem)->token_rx + RETURN_TOKENS;
 	if (served_ns > h->token_ns)
 		shell_history_token(h, served_ns, /* complete= */ served_ns > h->flow_ns);
@@ -288,11 +289,14 @@ look(struct shell *shell, uint64_t now_ns)
 	names_record(shell);
 }
 
-/* The frames that a bypassed node lacks were never sent to it. */
+/* The frames that a bypassed node lacks were never sent to it.  So a bypass neither begins a loss
+ * nor ends one. */
 static void
-return_look(struct shell_history *h, const struct totem_stats *stats)
+return_look(struct shell_history *h, const struct totem_stats *stats, uint64_t now_ns)
 {
-	h->requests = stats->data_requests;
+	h->requests += stats->data_requests - h->returned_requests;
+	h->returned_requests = stats->data_requests;
+	h->loss_ns = h->loss_ns == 0 ? 0 : now_ns;
 	if (stats->token_rx >= h->returned)
 		h->returned = 0;
 }
@@ -310,7 +314,7 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 	if (h->bypassed == shell->config.totem.node_id)
 		served_look(shell);
 	if (h->returned != 0)
-		return_look(h, totem_stats(shell->totem));
+		return_look(h, totem_stats(shell->totem), now_ns);
 	if (now_ns >= h->look_ns)
 		look(shell, now_ns);
 	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {

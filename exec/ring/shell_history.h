@@ -52,6 +52,7 @@ struct shell_history {
 	uint32_t bypassed;		/* that node has had no token since bypass_ns; or 0 */
 	uint64_t bypass_ns, bypass_silent_ns;	/* the latter is its longest silence */
 	uint64_t returned;		/* this node has caught up after so many tokens; or 0 */
+	uint64_t returned_requests;	/* in the last turn until then */
 	struct shell_series pauses, stalls, bypasses;
 	struct shell_heard heard[SHELL_HEARD_MAX];
 };
