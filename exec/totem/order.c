@@ -236,10 +236,13 @@ order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token)
 	/* The owner may be the frame's origin, which only waits for an acknowledgement. */
 	const bool lacks = ring->has_terms && ring->store.aru == token->aru
 	    && t->order.asked_rounds > 0;
+	/* While the token rests here, the former owner cannot say what it still lacks. */
+	const bool may_raise = !t->order.aru_taken
+	    && (token->aru_owner == t->config.node_id || token->aru_owner == 0);
 	uint32_t held = mine;
 
-	if (seq_lt(mine, token->aru) || token->aru_owner == t->config.node_id
-	    || token->aru_owner == 0 || lacks) {
+	if (may_raise || seq_lt(mine, token->aru) || lacks) {
+		t->order.aru_taken = !may_raise;
 		token->aru = seq_min(mine, token->seq);
 		token->aru_owner = token->aru == token->seq ? 0 : t->config.node_id;
 	}
@@ -308,6 +311,7 @@ token_send(struct totem *t, const struct ring *ring)
 		turn_token_fill(t, &order->token);
 	}
 	order->aru_last = order->token.aru;	/* only a token that was sent proves anything */
+	order->aru_taken = false;
 	order->token.token_seq++;
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0
