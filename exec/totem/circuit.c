@@ -59,6 +59,8 @@ circuit_set(struct totem *t, uint8_t out)
 	ring->out = out;
 	ring->store.packs = out != WIRE_NOBODY;
 	t->order.renewed_ns = 0;	/* The next token renews other leases. */
+	if (out == WIRE_NOBODY)
+		return;		/* Waiting outputs rely on the order of `ring->to`. */
 	totem_members_route(t);
 	routing_choose(t);
 }
