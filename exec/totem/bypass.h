@@ -63,6 +63,7 @@ struct trail {			/* what the predecessor knows of the bypassed member (turn.c) *
 
 struct fetch {			/* the bypassed member's requests (fetch.c) */
 	uint32_t stamp, budget, aru;
+	uint32_t vain_count;	/* answers in a row without the next frame, in any term */
 	uint64_t trip_ns, least_ns, heard_ns, moved_ns;
 };
 
@@ -134,6 +135,7 @@ bool vote_on_report(struct totem *t, size_t from, const struct wire_report *repo
 /* fetch.c */
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
+bool fetch_is_vain(const struct totem *t);
 void fetch_serve(struct totem *t, size_t to, const struct wire_report *request);
 enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len);
 

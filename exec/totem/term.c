@@ -49,7 +49,7 @@ term_begin(struct totem *t, struct wire_cut cut)
 	b->knowing = nobody;
 	nodebits_add(&b->knowing, ring->my_index);
 	memset(&b->vote, 0, sizeof b->vote);
-	memset(&b->fetch, 0, sizeof b->fetch);
+	b->fetch = (struct fetch) { .aru = b->fetch.aru, .vain_count = b->fetch.vain_count };
 	b->polls.late_ns = NEVER;
 	t->stats.terms++;
 	totem_trace(t, TOTEM_TRACE_TERM, totem_bypass(t).node_id, ring->term, cut.seq, 0);
