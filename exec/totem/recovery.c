@@ -206,6 +206,9 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 		t->recovery.incomplete = true;	/* there is no memory for a backlog */
 	else
 		memcpy(bytes + TOTEM_HEADER_BYTES, data, len);
+	/* B9: no cut lies below a partner's line.  So another attempt can begin here. */
+	if (t->recovery.max_aru - old->line <= old->store.limit)
+		old->line = seq_min(old->store.aru, t->recovery.max_aru);
 }
 
 /* All members have all old frames, and each will know that we know it.  From now on we are obliged
