@@ -177,8 +177,9 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 		return TOTEM_DROP_MALFORMED;
 	if (retransmit_take_copy(t, &token))
 		return TOTEM_DROP_STALE;
-	/* A new token cannot lower what an earlier one said. */
-	if (seq_lt(token.seq, t->order.seq_last))
+	/* A new token cannot lower what an earlier one said, not even by leaps that wrap. */
+	if (seq_lt(token.seq, t->order.seq_last)
+	    || (ring->has_terms && token.seq - ring->safe > 2 * TOTEM_BACKLOG_FRAMES))
 		return TOTEM_DROP_MALFORMED;
 	order_on_token(t, &token);
 	return TOTEM_ACCEPTED;
