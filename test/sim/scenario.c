@@ -678,6 +678,7 @@ scenario_suite(void)
 	tcase_set_timeout(bugs, SCENARIO_TIMEOUT_S);
 	tcase_set_timeout(parts, SCENARIO_TIMEOUT_S);
 	suite_add_tcase(suite, scenario_bypass());
+	suite_add_tcase(suite, scenario_behind());
 	suite_add_tcase(suite, scenario_quick());
 	suite_add_tcase(suite, scenario_bridge());
 	suite_add_tcase(suite, bugs);

@@ -48,6 +48,8 @@ void all_is_well(struct sim *sim);
 TCase *scenario_rare(void);
 /* scenario_bypass.c: a member that the token leaves out */
 TCase *scenario_bypass(void);
+/* scenario_behind.c: a member that is behind the others */
+TCase *scenario_behind(void);
 /* scenario_quick.c: the promised times of repairs */
 TCase *scenario_quick(void);
 /* scenario_bridge.c: dead paths */
