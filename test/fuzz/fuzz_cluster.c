@@ -105,6 +105,7 @@ packet_send(struct fuzz_cluster *cluster, uint32_t to, const uint8_t *data, size
 	struct fuzz_packet *packet;
 
 	if (to < 1 || to > cluster->node_count || cluster->packet_count == FUZZ_PACKETS_MAX
+	    || cluster->node[to - 1].deaf
 	    || prng_below(&cluster->prng, 1000) < cluster->loss_permille)
 		return;
 	packet = &cluster->packet[(cluster->packet_head + cluster->packet_count)
@@ -243,6 +244,7 @@ fuzz_node_start(struct fuzz_cluster *cluster, size_t index)
 	memset(node, 0, sizeof *node);
 	node->starts = starts;
 	FUZZ_CHECK(totem_new(&config, &node->totem) == 0);
+	fuzz_allow(cluster, index, true);
 	totem_start(node->totem, cluster->now_ns);
 	node_settle_down(cluster, node);
 }
@@ -307,6 +309,34 @@ fuzz_brake(struct fuzz_cluster *cluster, size_t index, bool on)
 		return;
 	totem_brake(node->totem, cluster->now_ns, on);
 	node_settle_down(cluster, node);
+}
+
+void
+fuzz_allow(struct fuzz_cluster *cluster, size_t index, bool on)
+{
+	static const uint32_t ids[FUZZ_NODES_MAX] = { 1, 2, 3, 4, 5 };
+
+	if (cluster->node[index].totem != NULL)
+		totem_spare_set(cluster->node[index].totem, ids, on ? cluster->node_count : 0);
+}
+
+bool
+fuzz_bypass(struct fuzz_cluster *cluster, size_t index, size_t steps)
+{
+	const size_t next = (index + 1) % cluster->node_count;
+	const struct totem *totem = cluster->node[next].totem;
+
+	if (totem == NULL || totem_bypass(totem).state != TOTEM_BYPASS_READY)
+		return false;
+	cluster->node[index].deaf = true;
+	fuzz_submit(cluster, next, 3000);
+	for (size_t sent = 0; steps > 0 && sent < 12; steps--) {
+		if (totem_bypass(totem).node_id != 0)
+			fuzz_submit(cluster, sent++ % cluster->node_count, 200);
+		fuzz_step(cluster);
+	}
+	cluster->node[index].deaf = false;
+	return totem_bypass(totem).node_id != 0;
 }
 
 void

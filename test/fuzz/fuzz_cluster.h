@@ -41,6 +41,7 @@ struct fuzz_node {
 	uint64_t submitted;	/* by this incarnation */
 	uint64_t fed, accepted;
 	uint64_t reserve;	/* ring number that the node wants to reserve; 0: none */
+	bool deaf;		/* it gets no packets */
 	bool open_wanted;	/* a regular configuration was delivered */
 	/* The last message that this node has delivered from each origin: its incarnation and its
 	 * number. */
@@ -82,6 +83,11 @@ void fuzz_pause(struct fuzz_cluster *cluster, uint64_t span_ns);
 void fuzz_refused(struct fuzz_cluster *cluster, size_t index, size_t other);
 void fuzz_leave(struct fuzz_cluster *cluster, size_t index);
 void fuzz_brake(struct fuzz_cluster *cluster, size_t index, bool on);
+/* A node allows a bypass from its start. */
+void fuzz_allow(struct fuzz_cluster *cluster, size_t index, bool on);
+/* Cuts the node off until the others bypass it and have sent some messages, but for at most so many
+ * steps.  Returns whether it is bypassed. */
+bool fuzz_bypass(struct fuzz_cluster *cluster, size_t index, size_t steps);
 void fuzz_submit(struct fuzz_cluster *cluster, size_t index, size_t len_max);
 
 /* Feeds one datagram to a node, checks its counters, and carries out its outputs. */

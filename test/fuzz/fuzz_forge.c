@@ -64,13 +64,15 @@ put_le(uint8_t *at, uint64_t value, size_t size)
 static uint32_t
 near(struct prng *prng, uint32_t value)
 {
-	switch (prng_below(prng, 4)) {
+	switch (prng_below(prng, 5)) {
 	case 0:
 		return value + 1 + (uint32_t) prng_below(prng, 8);
 	case 1:
 		return value - 1 - (uint32_t) prng_below(prng, 8);
 	case 2:
 		return value + (uint32_t) prng_below(prng, 20000) - 10000;
+	case 3:		/* Serial numbers have no order at this distance. */
+		return value + 0x7ffffffcu + (uint32_t) prng_below(prng, 8);
 	default:
 		return (uint32_t) fuzz_interesting(prng);
 	}
@@ -102,7 +104,7 @@ repeat_tail(struct buf_writer *out, size_t bytes, size_t times)
 static void
 token_distort(struct prng *prng, struct wire_token *token)
 {
-	switch (prng_below(prng, 9)) {
+	switch (prng_below(prng, 12)) {
 	case 0:
 		token->token_seq = near(prng, token->token_seq);
 		break;
@@ -126,6 +128,16 @@ token_distort(struct prng *prng, struct wire_token *token)
 		break;
 	case 7:
 		token->keeper = (uint32_t) prng_below(prng, 8);
+		break;
+	case 8:
+		token->received = near(prng, token->received);
+		break;
+	case 9:
+		token->trail = near(prng, token->trail);
+		break;
+	case 10:
+		token->quota = (uint16_t) fuzz_interesting(prng);
+		token->ready = (uint8_t) fuzz_interesting(prng);
 		break;
 	default:
 		token->flags = (uint8_t) prng_u64(prng);
@@ -161,6 +173,9 @@ forge_token(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
 		struct buf_writer empty = body_writer(forged);
 
 		count = token.range_count;
+		token.flags &= (uint8_t) ~WIRE_TOKEN_TERMS;	/* Then the ranges come last. */
+		out = empty;
+		wire_token_put(&out, &token);
 		token.range_count = 0;
 		wire_token_put(&empty, &token);
 		head_bytes = buf_written(&empty);
@@ -236,7 +251,7 @@ commit_distort(struct prng *prng, struct wire_commit *message)
 	struct wire_commit_member *member =
 	    &message->member[prng_below(prng, message->member_count)];
 
-	switch (prng_below(prng, 6)) {
+	switch (prng_below(prng, 7)) {
 	case 0:
 		for (size_t i = 0; i < message->member_count; i++)
 			message->member[i].group = (uint8_t) prng_u64(prng);
@@ -252,6 +267,9 @@ commit_distort(struct prng *prng, struct wire_commit *message)
 		break;
 	case 4:
 		message->frame_bytes = near(prng, message->frame_bytes);
+		break;
+	case 5:
+		message->group[0].vetoes ^= WIRE_VETOES;
 		break;
 	default:
 		message->group[0].safe = near(prng, message->group[0].safe);
@@ -310,10 +328,95 @@ forge_data(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
 	return true;
 }
 
+static struct wire_cut
+cut_forged(struct prng *prng, uint32_t seq)
+{
+	struct wire_cut cut = { .seq = prng_below(prng, 2) == 0 ? seq : near(prng, seq) };
+
+	cut.out = (uint8_t) (prng_below(prng, FUZZ_NODES_MAX + 1) - 1);
+	cut.starter = (uint8_t) prng_below(prng, FUZZ_NODES_MAX);
+	cut.ready = prng_below(prng, 4) != 0;
+	return cut;
+}
+
+static void
+report_distort(struct prng *prng, struct wire_report *report)
+{
+	uint32_t *const numbers[] = { &report->term, &report->aru, &report->line, &report->safe,
+	    &report->number, &report->promised, &report->amount };
+	uint32_t *number = numbers[prng_below(prng, sizeof numbers / sizeof numbers[0])];
+
+	switch (prng_below(prng, 8)) {
+	case 0:
+		report->term++;
+		report->last = cut_forged(prng, report->line);
+		break;
+	case 1:
+		report->kind = prng_below(prng, 2) == 0 ? WIRE_STOP : WIRE_CUT;
+		report->number = report->promised = near(prng, report->promised);
+		report->value = cut_forged(prng, report->line);
+		break;
+	case 2:
+		report->kind = (uint8_t) prng_below(prng, WIRE_FETCHED + 2);
+		break;
+	case 3:
+		report->flags = (uint8_t) prng_u64(prng);
+		report->spare.word[0] = fuzz_interesting(prng);
+		break;
+	case 4:
+		report->run_count = (uint8_t) prng_below(prng, WIRE_RUNS_MAX + 1);
+		for (size_t i = 0; i < report->run_count; i++) {
+			report->run[i].first = near(prng, report->aru);
+			report->run[i].count = near(prng, 8) % (TOTEM_STORE_FRAMES_MAX + 1);
+		}
+		break;
+	default:
+		*number = near(prng, *number);
+		break;
+	}
+}
+
+/* Forges a decision, a step of a vote, a request for frames or an acknowledgement. */
+static bool
+forge_report(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
+{
+	struct buf_writer out = body_writer(forged);
+	struct wire_report report;
+
+	if (!fuzz_take_flying(cluster, WIRE_REPORT, forged) || !wire_report_get(forged->data
+	    + TOTEM_HEADER_BYTES, forged->len - TOTEM_HEADER_BYTES, &report))
+		return false;
+	for (uint64_t n = 1 + prng_below(&cluster->prng, 3); n > 0; n--)
+		report_distort(&cluster->prng, &report);
+	wire_report_put(&out, &report);
+	forged->len = TOTEM_HEADER_BYTES + buf_written(&out);
+	return true;
+}
+
+/* Puts copies of a forged data frame into a bundle. */
+static bool
+forge_bundle(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
+{
+	struct buf_writer out = body_writer(forged);
+	size_t len;
+
+	if (!forge_data(cluster, forged))
+		return false;
+	len = forged->len - TOTEM_HEADER_BYTES;
+	memmove(out.at + 2, out.at, len);
+	buf_put_u16(&out, (uint16_t) (prng_below(&cluster->prng, 4) != 0 ? len
+	    : near(&cluster->prng, (uint32_t) len)));
+	(void) buf_put_room(&out, len);
+	repeat_tail(&out, len + 2, (size_t) prng_below(&cluster->prng, 3));
+	forged->header.type = WIRE_BUNDLE;
+	forged->len = TOTEM_HEADER_BYTES + buf_written(&out);
+	return true;
+}
+
 bool
 fuzz_forge(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
 {
-	switch (prng_below(&cluster->prng, 5)) {
+	switch (prng_below(&cluster->prng, 8)) {
 	case 0:
 		return forge_token(cluster, forged);
 	case 1:
@@ -322,6 +425,11 @@ fuzz_forge(struct fuzz_cluster *cluster, struct fuzz_forged *forged)
 		return forge_segment(cluster, forged);
 	case 3:
 		return forge_commit(cluster, forged);
+	case 4:
+	case 5:
+		return forge_report(cluster, forged);
+	case 6:
+		return forge_bundle(cluster, forged);
 	default:
 		return forge_data(cluster, forged);
 	}

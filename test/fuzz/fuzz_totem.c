@@ -23,6 +23,8 @@
 #define STEPS_FORGED	200u	/* few steps in many rings, because a forgery often ruins a ring */
 #define STEPS_ENDLESS	1000u
 #define STEPS_TOGETHER	1500u	/* enough to form a ring */
+#define STEPS_BYPASS	200u	/* enough for a vote */
+#define SEEDS		60u
 #define RINGS_FORGED	12u	/* rings for each seed */
 #define CALM_NS		(20 * SEC_NS)
 #define AGREE_MESSAGES	5u
@@ -33,7 +35,7 @@ static struct fuzz_forged forged;
 #define frame		forged.data
 #define frame_len	forged.len
 
-static uint64_t total_fed, total_accepted, total_dropped[TOTEM_DROP_COUNT];
+static uint64_t total_fed, total_accepted, total_bypasses, total_dropped[TOTEM_DROP_COUNT];
 
 _Noreturn void
 fuzz_fail(const char *expression, const char *file, int line)
@@ -234,6 +236,10 @@ attack_step(struct fuzz_cluster *cluster)
 	struct prng *prng = &cluster->prng;
 	size_t target = (size_t) prng_below(prng, cluster->node_count);
 
+	if (prng_below(prng, 400) == 0)
+		total_bypasses += fuzz_bypass(cluster, target, prng_below(prng, STEPS_BYPASS));
+	if (prng_below(prng, 100) == 0)
+		fuzz_allow(cluster, target, prng_below(prng, 8) != 0);
 	fuzz_step(cluster);
 	if (prng_below(prng, 8) == 0)
 		fuzz_submit(cluster, target, cluster->endless ? 500000
@@ -319,7 +325,7 @@ run_noise(uint64_t seed)
 	cluster = fuzz_cluster_free(cluster);
 }
 
-/* Some rings are attacked after they have formed, and some while they form. */
+/* Some rings are attacked while they form, some afterwards, and some in a vote or a bypass. */
 static void
 run_forged(uint64_t seed)
 {
@@ -329,6 +335,11 @@ run_forged(uint64_t seed)
 
 	for (size_t i = 0; wait && i < STEPS_TOGETHER && !fuzz_together(cluster); i++)
 		fuzz_step(cluster);
+	if (wait && prng_below(&cluster->prng, 3) != 0) {
+		calm_until(cluster, cluster->now_ns + 5 * MS_NS);
+		total_bypasses += fuzz_bypass(cluster, seed % cluster->node_count,
+		    prng_below(&cluster->prng, STEPS_BYPASS));
+	}
 	for (size_t i = 0; i < (cluster->endless ? STEPS_ENDLESS : STEPS_FORGED); i++)
 		attack_step(cluster);
 	totals_add(cluster);
@@ -356,14 +367,14 @@ totals_print(uint64_t first, uint64_t count)
 		printf("%s %s %llu", i > 0 ? "," : "", totem_drop_name((enum totem_drop) i),
 		    (unsigned long long) total_dropped[i]);
 	}
-	printf("\n");
+	printf("; %llu bypasses\n", (unsigned long long) total_bypasses);
 }
 
 int
 main(int argc, char **argv)
 {
 	uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : 60;
+	uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : SEEDS;
 
 	for (uint64_t i = 0; i < count; i++) {
 		/* A report of the sanitizer does not contain the seed, so print it first. */
@@ -372,5 +383,6 @@ main(int argc, char **argv)
 		run_seed(first + i);
 	}
 	totals_print(first, count);
+	FUZZ_CHECK(count < SEEDS || total_bypasses > 0);
 	return EXIT_SUCCESS;
 }

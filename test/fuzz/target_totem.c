@@ -35,6 +35,8 @@ frame_made(struct fuzz_cluster *cluster, struct input *in, size_t target)
 	header.incarnation = 1 + input_number(in, 1) % 3;
 	header.counter = input_number(in, 2);
 	header.flags = (uint16_t) (header.counter >> 14);
+	if ((header.counter & 0x2000) != 0)
+		header.flags |= WIRE_FLAG_LINKS | WIRE_FLAG_ANY_NAME | WIRE_FLAG_BYPASS;
 	header.cluster = (uint32_t) totem_cluster_hash("fuzz");
 	body = input_block(in, input_number(in, 1), &body_len);
 	memcpy(forged.data + TOTEM_HEADER_BYTES, body, body_len);
@@ -65,12 +67,14 @@ frame_changed(struct fuzz_cluster *cluster, struct input *in, size_t target)
 	(void) fuzz_feed(cluster, target, forged.data, forged.len);
 }
 
-/* Lets the node leave its ring, or switches its brake on or off. */
+/* Lets the node leave its ring, switches its brake, or changes its consent to a bypass. */
 static void
 host_asks(struct fuzz_cluster *cluster, size_t target, uint32_t what)
 {
 	if (what % 4 == 0)
 		fuzz_leave(cluster, target);
+	else if (what % 4 == 3)
+		fuzz_allow(cluster, target, (what & 4) != 0);
 	else
 		fuzz_brake(cluster, target, what % 4 == 1);
 }
@@ -121,7 +125,10 @@ operate(struct fuzz_cluster *cluster, struct input *in, size_t *steps)
 		}
 		break;
 	case 5:
-		frame_made(cluster, in, target);
+		if (otherwise)
+			(void) fuzz_bypass(cluster, target, input_number(in, 1));
+		else
+			frame_made(cluster, in, target);
 		break;
 	default:	/* tidy: open set */
 		frame_changed(cluster, in, target);

@@ -3,8 +3,8 @@
  *
  * Fuzzes the decoders of wire.c.  The first byte selects a decoder.  When the decoder accepts the
  * input, the encoder must produce a message that is accepted again and encoded to the same bytes.
- * Each input is also taken as a lease, as a probe of a path, as segments of a commit message, and
- * as a frame with the wide checksum.
+ * Each input is also taken as a lease, as a probe of a path, as segments of a commit message, as a
+ * report, and as a frame with the wide checksum.
  */
 #include "exec/totem/internal.h"
 #include "test/fuzz/input.h"
@@ -140,6 +140,27 @@ probes_check(const uint8_t *bytes, size_t len)
 	}
 }
 
+/* A report may have more bytes than this version reads. */
+static void
+report_check(const uint8_t *bytes, size_t len)
+{
+	uint8_t copy[2][WIRE_REPORT_BYTES_MAX];
+	struct wire_report report;
+
+	if (!wire_report_get(bytes, len, &report))
+		return;
+	for (size_t i = 0; i < 2; i++) {
+		struct buf_writer out = buf_writer(copy[i], sizeof copy[i]);
+
+		wire_report_put(&out, &report);
+		FUZZ_REQUIRE(buf_writer_ok(&out) && buf_written(&out) <= len);
+		len = buf_written(&out);
+		FUZZ_REQUIRE(!wire_report_get(copy[i], len - 1, &report));
+		FUZZ_REQUIRE(wire_report_get(copy[i], len, &report));
+	}
+	FUZZ_REQUIRE(memcmp(copy[0], copy[1], len) == 0);
+}
+
 /* The sanitizer does not see a write from one member of a struct into the next, so the place of
  * each segment is checked. */
 static void
@@ -190,6 +211,7 @@ additions_check(struct input in)
 	segments_check(in);
 	block = input_block(&in, in.left, &len);
 	probes_check(block, len);
+	report_check(block, len);
 	wide_check(block, len);
 	free(block);
 }

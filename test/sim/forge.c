@@ -40,6 +40,7 @@ static const struct breakage {
 	{ WIRE_TOKEN, 36, 4, 0 },			/* no keeper */
 	{ WIRE_TOKEN, 36, 4, 0x7fffffff },
 	{ WIRE_TOKEN, 30, CUT, 0 },
+	{ WIRE_TOKEN, 57, CUT, 0 },			/* in a range or the fields for a bypass */
 	{ WIRE_TOKEN, 4, 8, UINT64_MAX },
 	{ WIRE_JOIN, 8, 1, 9 },				/* unknown state */
 	{ WIRE_JOIN, 9, 8, UINT64_MAX },		/* impossible ring number */
@@ -92,6 +93,14 @@ static const struct breakage {
 	{ WIRE_PROBE_ACK, 8, 8, UINT64_MAX },		/* time in the future */
 	{ WIRE_PROBE_ACK, 0, 8, 1 },			/* unknown stamp */
 	{ WIRE_NOTICE, 3, CUT, 0 },
+	{ WIRE_REPORT, 4, 8, UINT64_MAX },		/* impossible ring number */
+	{ WIRE_REPORT, 49, 4, 0xffffffff },		/* a ballot that none can follow */
+	{ WIRE_REPORT, 80, 1, WIRE_RUNS_MAX + 1 },
+	{ WIRE_REPORT, 85, 4, 0xffffffff },		/* run of all frames */
+	{ WIRE_REPORT, 60, CUT, 0 },
+	{ WIRE_BUNDLE, 0, 2, 0xffff },			/* a part longer than the frame */
+	{ WIRE_BUNDLE, 22, 4, 0 },			/* no origin */
+	{ WIRE_BUNDLE, 1, CUT, 0 },
 };
 
 #define BREAKAGE_COUNT	(sizeof breakages / sizeof *breakages)
