@@ -8,12 +8,15 @@ vc=${SIM_VC:-test/sim/vc}
 "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-120}" --nodes-min 3 --nodes-max 9 --jobs 2
 SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
+SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-200}" --nodes-min 2 \
+	--nodes-max 5 --jobs 2 --quiet
+
+# The following seeds reach their cases in a ring without the bypass.
+export SIM_BYPASS=no
 # In this run the answer to a probe ends a gathering, and its sender could be merged at once.
 SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
 # Here the witness changes sides while a ring with its vote has not finished its synchronisation.
 SIM_QUORUM=only "$vc" --seed 66 --nodes 11 --seconds 30 --quiet
-SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-200}" --nodes-min 2 \
-	--nodes-max 5 --jobs 2 --quiet
 # A node boots just after a pause, and must not assume a lease of a node that died long ago.
 SIM_QUORUM=progress "$vc" --seed 2262 --nodes 4 --quiet
 # A ring loses its quorum just after it has refused a node.
@@ -35,6 +38,8 @@ done
 for seed in 2307 2323 2375 2541; do
 	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 5 --quiet
 done
+unset SIM_BYPASS
+
 "$vc" --check-mutants
 "$vc" --times
 
