@@ -39,6 +39,7 @@ bool kv_report(struct kv *store) { return false; }
 void engines_quorum(struct engines *set) { }
 void engines_quorum_look(struct engines *set) { }
 void engines_standing(struct engines *set) { }
+void engines_spare_tell(struct engines *set) { }
 void engines_departures(struct engines *set, const struct totem_configuration *config) { }
 bool engines_expire(struct engines *set, uint64_t now_ns) { return false; }
 void ipc_batch_begin(struct ipc_shared *shared) { }
@@ -57,6 +58,7 @@ size_t totem_app_room(const struct totem *totem) { return 0; }
 size_t totem_app_wanted(const struct totem *totem) { return 0; }
 void totem_app_open(struct totem *totem, uint64_t now_ns) { }
 void totem_brake(struct totem *totem, uint64_t now_ns, bool on) { }
+struct totem_bypass totem_bypass(const struct totem *totem) { abort(); }
 void totem_gather(struct totem *totem, uint64_t now_ns) { }
 void totem_join(struct totem *totem, struct totem_output *output) { output->data = message; }
 static void on_log(void *host, const char *subsystem, int priority, const char *text) { }
