@@ -147,6 +147,9 @@ bridge_on_answer(struct routing *r, struct paths *paths, const struct wire_path 
 	} else if (seq_lt(b->via_round + (b->via != 0 && b->via != answer->via), answer->round)) {
 		if (b->via != answer->via)
 			r->search_gate_ns = 0;
+		/* If the bridge loses rounds too, one of the two ends may be lossy. */
+		if (b->told == 0 && answer->round - b->via_round > 2)
+			b->misses = 0;
 		b->via = r->last_via = answer->via;
 		b->via_round = answer->round;
 		b->bytes = answer->size > TOTEM_FRAME_BYTES_NARROW ? answer->size

@@ -105,8 +105,7 @@ tick(struct sim *sim, uint32_t ms)
 		const struct totem *totem = sim->host[host].totem;
 		enum totem_verdict verdict = totem_health(totem, sim->node_ids[about]).verdict;
 
-		if (verdict == TOTEM_SOUND && scene.fault->named == PAIR
-		    && totem_bridge(totem, sim->node_ids[about]) != 0)
+		if (verdict == TOTEM_SOUND && totem_bridge(totem, sim->node_ids[about]) != 0)
 			verdict = TOTEM_SICK_OR_PATH;
 		count += verdict != TOTEM_SOUND;
 		if (verdict > expected(host, about))
