@@ -135,7 +135,6 @@ bool vote_on_report(struct totem *t, size_t from, const struct wire_report *repo
 /* fetch.c */
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
-bool fetch_is_vain(const struct totem *t);
 void fetch_serve(struct totem *t, size_t to, const struct wire_report *request);
 enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len);
 

@@ -13,7 +13,6 @@
 #define QUEUE_NS	(10 * MS_NS)	/* by which an answer may be later than the quickest */
 #define PAUSE_MAX_NS	(20 * MS_NS)
 #define NOTICE_NS	(10 * MS_NS)	/* for the host to notice a new lease */
-#define VAIN_COUNT	48u		/* random loss does not hit one frame so often */
 #define BRAKED_NS	(5 * MS_NS)
 
 static uint32_t
@@ -127,16 +126,6 @@ fetch_on_answer(struct totem *t, const struct wire_report *report)
 		totem_timer_set(t, TIMER_FETCH, t->now_ns + (t->order.brake ? BRAKED_NS
 		    : is_behind && fetch->moved_ns == t->now_ns ? 0
 		    : pause_ns(t, fetch->moved_ns)));
-}
-
-/* A bypass cannot help a member that gets the answers but never a certain frame.  It must stay in
- * the circuit until stuck.c has judged it. */
-bool
-fetch_is_vain(const struct totem *t)
-{
-	const struct fetch *fetch = &t->bypass.fetch;
-
-	return fetch->vain_count >= VAIN_COUNT && fetch->aru == t->ring[t->installed].store.aru;
 }
 
 enum totem_drop

@@ -11,6 +11,7 @@
 #include "exec/totem/internal.h"
 
 #define ACK_FRAMES	16u
+#define VAIN_COUNT	48u		/* random loss does not hit one frame so often */
 
 /* Applies `step` to the queues for each chunk of these own frames. */
 static void
@@ -182,6 +183,16 @@ line_cut(struct totem *t, uint32_t cut)
 		own->care = CARE_ON;	/* That token may not have come round. */
 	t->bypass.told = t->bypass.owed;
 	store_cut(&ring->store, cut);
+}
+
+/* A bypass cannot help a member that gets answers but never a certain frame.  It must stay in
+ * the circuit until stuck.c has judged it. */
+static bool
+fetch_is_vain(const struct totem *t)
+{
+	const struct fetch *fetch = &t->bypass.fetch;
+
+	return fetch->vain_count >= VAIN_COUNT && fetch->aru == t->ring[t->installed].store.aru;
 }
 
 void
