@@ -160,6 +160,7 @@ struct order {			/* the token's rotation on the current ring */
 	uint32_t promised;
 	uint32_t seq_last;	/* seq of the last token that we sent */
 	uint32_t aru_last;	/* aru of the last token that we sent */
+	bool aru_taken;		/* from another owner, since the token came */
 	uint32_t sent_last;	/* frames that we sent in the last visit */
 	uint32_t alone_rounds;	/* keeper: rotations in which no other member sent */
 	uint32_t idle_rounds;	/* keeper: rotations in which no member sent */

@@ -206,9 +206,12 @@ void
 order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token)
 {
 	uint32_t mine = ring->store.aru;
+	/* While the token rests here, the former owner cannot say what it still lacks. */
+	const bool may_raise = !t->order.aru_taken
+	    && (token->aru_owner == t->config.node_id || token->aru_owner == 0);
 
-	if (seq_lt(mine, token->aru) || token->aru_owner == t->config.node_id
-	    || token->aru_owner == 0) {
+	if (may_raise || seq_lt(mine, token->aru)) {
+		t->order.aru_taken = !may_raise;
 		token->aru = seq_min(mine, token->seq);
 		token->aru_owner = token->aru == token->seq ? 0 : t->config.node_id;
 	}
@@ -265,6 +268,7 @@ token_send(struct totem *t)
 	struct order *order = &t->order;
 
 	order->aru_last = order->token.aru;	/* only a token that was sent proves anything */
+	order->aru_taken = false;
 	order->token.token_seq++;
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0

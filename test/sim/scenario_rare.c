@@ -476,6 +476,34 @@ START_TEST(obligations_are_inherited)
 }
 END_TEST
 
+static enum sim_verdict
+tail_lose(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	(void) sim, (void) from;
+	return to == 2 && data[FRAME_TYPE_AT] == WIRE_DATA && len < 1000 ? FRAME_DROP : FRAME_PASS;
+}
+
+/* Host 2 lacks the second of two frames.  Host 0 takes the aru over from it, because it lacks both,
+ * and gets them while the braked token rests there. */
+START_TEST(braked_token_keeps_the_aru_down)
+{
+	struct sim *sim = world(3, 1, 1);
+	const struct proc *sender = &sim->history.proc[sim->host[1].proc];
+
+	host_brake(sim, &sim->host[2], true);
+	sim_run_for(sim, 100 * MS_NS);
+	network_link(sim, 1, 0)->extra_ns = 2 * MS_NS;
+	sim->filter = tail_lose;
+	load(sim, 1, 1, 1600);
+	sim_run_for(sim, 100 * MS_NS);
+	ck_assert_msg(sim->check.failed == 0, "%s", sim->check.what);
+	ck_assert_uint_lt(sender->own_delivered, sender->submit_count);
+	sim->filter = NULL;
+	host_brake(sim, &sim->host[2], false);
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_rare(void)
 {
@@ -501,5 +529,6 @@ scenario_rare(void)
 	tcase_add_test(tc, rings_of_equal_number);
 	tcase_add_test(tc, recovery_across_the_wrap);
 	tcase_add_loop_test(tc, obligations_are_inherited, 0, 8);
+	tcase_add_test(tc, braked_token_keeps_the_aru_down);
 	return tc;
 }
