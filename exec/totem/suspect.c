@@ -37,6 +37,7 @@ static bool
 is_suspect(const struct totem *t, size_t index)
 {
 	const struct polls *polls = &t->bypass.polls;
+	const bool is_urgent = t->now_ns >= polls->late_ns + circuit_wait_ns(t, SILENT_NS, 3);
 
 	if (polls->silent_ns[index] != 0 && polls->sent_ns >= polls->late_ns
 	    && t->now_ns >= ns_later(polls->silent_ns[index], polls->late_ns)
@@ -44,7 +45,7 @@ is_suspect(const struct totem *t, size_t index)
 		return true;
 	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
 	    && t->now_ns <= polls->sent_ns + FORGET_NS && misses(t, index, LATELY) > 0
-	    && misses(t, index, UINT64_MAX) >= LOSSY_COUNT
+	    && misses(t, index, UINT64_MAX) >= (is_urgent ? LOSSY_COUNT / 2 : LOSSY_COUNT)
 	    && stands_out(t, index, UINT64_MAX, LOSSY_COUNT);
 }
 
@@ -55,11 +56,13 @@ judge(struct totem *t)
 	const struct ring *ring = totem_installed(t);
 	const struct bypass *b = &t->bypass;
 	const bool stopped = b->vote.promised != 0;
+	/* When all paths lose packets, no single poll may get all answers. */
+	const uint64_t needed = t->now_ns < b->vote.until_ns + 4 * SILENT_NS ? 1 : RECENT;
 	uint8_t suspect = WIRE_NOBODY;
 	size_t silent = 0;
 
 	for (size_t i = 0; i < ring->member_count; i++) {
-		silent += b->polls.silent_ns[i] != 0;
+		silent += (b->polls.missed[i] & needed) == needed;
 		if (is_suspect(t, i))
 			suspect = (uint8_t) i;
 	}
