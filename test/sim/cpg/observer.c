@@ -52,6 +52,10 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	/* The newest ring counts also before its own event. */
 	const bool ring_denies = seen->quorate && quorate == 0 && ring != NULL
 	    && ring->id.seq != seen->ring_seq;
+	const bool is_new = ring_seq != seen->ring_seq;
+	/* Safety: a node whose leases end must say so, also while the first new ones travel. */
+	const bool is_early = !is_new && seen->asked_ns == 0
+	    && client->sim->now_ns < client->sim->last_change_ns + sim_rotation_ns(client->sim);
 	uint32_t hosts = 0;
 
 	(void) handle;
@@ -66,8 +70,10 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 		progress_denied(client->sim, client->host, "an event", /* at_once= */ false);
 	for (size_t i = 0; ring_denies && i < ring->member_count; i++)
 		hosts |= 1u << h->proc[ring->member[i]].host;
-	if (ring_denies)
-		progress_ring_denied(client->sim, client->host, hosts);
+	/* The event of a ring with too few votes may arrive after the next ring. */
+	if (ring_denies && !is_early)
+		progress_ring_denied(client->sim, client->host,
+		    is_new ? hosts & seen->members : hosts);
 }
 
 static void
