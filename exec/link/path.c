@@ -249,7 +249,8 @@ path_show(const struct routing *r, const struct paths *paths, uint32_t link)
 		newest = newest > paths->arrived[i].round[0] ? newest : paths->arrived[i].round[0];
 	shown.state = paths->link[link].told_down || !(paths->link[link].answered != 0
 	    || links_has(route_usable(r, paths), link)) ? TOTEM_PATH_DOWN : TOTEM_PATH_UP;
-	shown.incoming = !several || newest - paths->arrived[link].round[0] < MISSES;
+	shown.incoming = !several || newest == 0 || (paths->arrived[link].round[0] != 0
+	    && newest - paths->arrived[link].round[0] < MISSES);
 	shown.answers = paths->link[link].misses < MISSES;
 	shown.in_use = links_has(r->links.mode == TOTEM_ROUND_ROBIN ? paths->usable
 	    : paths->route, link);
