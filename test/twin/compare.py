@@ -54,8 +54,11 @@ def moments(history):
                      [(a, b) for a, b in reach if b not in near[a]])
 
 
-def is_majority(history, nodes):
-    return 2 * sum(history.votes[n] for n in nodes) > sum(history.votes.values())
+def is_majority(history, nodes, at=0):
+    """Counts the votes of the file, and those that `-v VOTES -n NODE` has set before that time."""
+    votes = {**history.votes, **{step[-1]: step[-3] for step in history.steps
+                                 if "-v" in step and step[0] < at}}
+    return 2 * sum(votes[n] for n in nodes) > sum(votes.values())
 
 
 def has_quorum(history, record, at, gone):
@@ -65,7 +68,7 @@ def has_quorum(history, record, at, gone):
         return record.quorate(at)
     following = record.next_ring(at)
     return following.quorate and (following.members <= members - gone
-                                  or is_majority(history, members - gone))
+                                  or is_majority(history, members - gone, at))
 
 
 def is_other_choice(moment, theirs, side):
