@@ -385,13 +385,11 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_IDLE) {
 		gather->cause = cause;
 		gather->change_since_ns = t->now_ns;
-		gather->abandoned = 0;
+		gather->abandoned = gather->slow_recoveries = 0;
 		gather->commit_from_ns = t->now_ns;
 	}
-	if (t->state == TOTEM_RECOVERY) {
-		store_reset(&totem_forming(t)->store, 0);
-		queue_clear(&t->queue[CLASS_RECOVERED]);
-	}
+	if (t->state == TOTEM_RECOVERY)
+		recovery_abandoned(t);
 	if (cause != TOTEM_CAUSE_MERGE)
 		memset(&gather->foreign, 0, sizeof gather->foreign);
 	for (enum timer timer = 0; timer < TIMER_COUNT; timer++)

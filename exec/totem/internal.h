@@ -295,6 +295,7 @@ bool segment_add(struct commit *commit, const struct wire_header *header,
 void recovery_begin(struct totem *t, const struct wire_commit *info);
 /* after so long without a token RECOVERY goes back to GATHER */
 uint64_t recovery_token_wait_ns(struct totem *t);
+void recovery_abandoned(struct totem *t);
 void recovery_fill_queue(struct totem *t);
 bool recovery_done_here(struct totem *t);
 void recovery_on_message(struct totem *t, const uint8_t *data, size_t len);

@@ -18,7 +18,8 @@
 #define LAG_FRAMES		512u
 
 /* The token timeout in RECOVERY. Slow lines need more than the default: half a round trip for each
- * hop, and a reserve. */
+ * hop, and a reserve.  Round trips do not show the load of a recovery, so a wait that has been too
+ * short twice grows. */
 uint64_t
 recovery_token_wait_ns(struct totem *t)
 {
@@ -26,7 +27,19 @@ recovery_token_wait_ns(struct totem *t)
 	uint64_t wait_ns = distance_wait_ns(t, &ring->set, ring->member_count / 2 + 2,
 	    RECOVERY_TOKEN_NS);
 
-	return t->timing.token_ns < wait_ns ? t->timing.token_ns : wait_ns;
+	for (uint32_t i = 1; i < t->gather.slow_recoveries && wait_ns < t->timing.token_ns; i++)
+		wait_ns *= 2;
+	return ns_sooner(wait_ns, t->timing.token_ns);
+}
+
+/* Only the first member's wait ends, and its JOIN ends the recovery of the others. */
+void
+recovery_abandoned(struct totem *t)
+{
+	store_reset(&totem_forming(t)->store, 0);
+	queue_clear(&t->queue[CLASS_RECOVERED]);
+	if (t->now_ns - t->recovery.since_ns >= RECOVERY_TOKEN_NS / 2)
+		t->gather.slow_recoveries++;
 }
 
 static void

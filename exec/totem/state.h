@@ -217,6 +217,7 @@ struct gather {
 	uint64_t left_out_until_ns;
 	uint64_t join_sent_ns;
 	uint32_t abandoned;	/* rings that we began to commit in this change and gave up */
+	uint32_t slow_recoveries;	/* that failed in this change after a long time */
 	uint64_t commit_from_ns;	/* we do not begin to commit a ring sooner */
 };
 

@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 
+#include "exec/totem/wire.h"
 #include "test/sim/scenario.h"
 
 #define FAR_NS		(400 * MS_NS)	/* one way */
@@ -196,6 +197,34 @@ START_TEST(overload_ends)
 }
 END_TEST
 
+static enum sim_verdict
+recovery_slowed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	static uint64_t committed_ns;
+
+	(void) to;
+	(void) len;
+	if (data[FRAME_TYPE_AT] == WIRE_COMMIT_ACK)
+		committed_ns = sim->now_ns;
+	return data[FRAME_TYPE_AT] == WIRE_TOKEN && from == 2
+	    && sim->now_ns < committed_ns + 1500 * MS_NS ? FRAME_DROP : FRAME_PASS;
+}
+
+/* The first rotation of each recovery takes 1.5 s, as behind the old frames of many members,
+ * although the round trips are short. */
+START_TEST(slow_recovery_ends)
+{
+	struct sim *sim = world(5, 1, 795 + (uint64_t) _i);
+
+	sim->filter = recovery_slowed;
+	host_kill(sim, &sim->host[4]);
+	ck_assert_msg(sim_run_until(sim, sim_settled, 20 * SEC_NS), "no ring: %s",
+	    check_v14_unsettled(&sim->history, false));
+	sim->filter = NULL;
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_slow(void)
 {
@@ -209,5 +238,6 @@ scenario_slow(void)
 	tcase_add_loop_test(tc, distant_node_comes_in, 0, 6);
 	tcase_add_loop_test(tc, three_far_nodes, 0, 4);
 	tcase_add_loop_test(tc, overload_ends, 0, 2);
+	tcase_add_loop_test(tc, slow_recovery_ends, 0, 3);
 	return tc;
 }
