@@ -135,6 +135,8 @@ struct cpg_node {
 	bool was_active;
 	bool has_met;			/* two_node: it has been in a ring with the other node */
 	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
+	uint32_t file_first;		/* with which the daemon started */
+	uint64_t started_ns;
 	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
 	uint32_t members;		/* of the newest ring; one bit for each host */

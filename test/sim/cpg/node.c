@@ -321,6 +321,8 @@ node_start(struct sim *sim, struct host *host)
 	node->was_active = node->has_met = false;
 	node->read_ns = 0;
 	spare_configure(node);
+	node->file_first = node->file_on_disk;
+	node->started_ns = sim->now_ns;
 	files_take(node, node->file_on_disk);
 	cs_assert(engines_new(&config, &node->engines) == 0);
 	cs_assert(engines_count(node->engines) >= 2);

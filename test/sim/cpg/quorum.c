@@ -325,16 +325,31 @@ birth_note(struct sim *sim, const struct cpg_node *node)
 	cpg_of(sim)->quorum_births |= node->told_files;
 }
 
-/* Was a node of `b` added again, which the file of `a` has deleted and so declared to be off? */
-static bool
-has_deleted(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
+static uint32_t
+deleted_by(struct sim *sim, uint32_t number)
 {
 	const struct file *file = cpg_of(sim)->files.file;
 	uint32_t before = 0;
 
-	for (uint32_t i = 0; i < a->file_used; i++)
+	for (uint32_t i = 0; i < number; i++)
 		before |= file[i].nodes;
-	return (before & ~file[a->file_used].nodes & b->told_members) != 0;
+	return before & ~file[number].nodes;
+}
+
+/* Does a node of `b` run, which the file of `a` has deleted and so declared to be off?  A member
+ * that has just started with such a file keeps no earlier promise to `b` either. */
+static bool
+has_deleted(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
+{
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		const struct cpg_node *member = cpg_node_of(sim, i);
+
+		if (((a->told_members & b->told_members) >> i & 1) != 0
+		    && sim->now_ns < member->started_ns + sim->timing.silence_ns + SEC_NS / 4
+		    && (deleted_by(sim, member->file_first) >> b->host->index & 1) != 0)
+			return true;
+	}
+	return (deleted_by(sim, a->file_used) & b->told_members) != 0;
 }
 
 /* Nodes without memory cannot respect voters that they have never heard of.  The others respect
