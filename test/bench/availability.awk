@@ -57,7 +57,7 @@ function year_lost(c,    i, name, sum)
 
 function row_print(name, times, text)
 {
-	printf "%-22s %7s %20s %20s %20s\n", name, times, text[1], text[2], text[3]
+	printf "%-22s %7s %18s %18s %18s %18s\n", name, times, text[1], text[2], text[3], text[4]
 }
 
 function table_print(    i, c, text, lost, share)
@@ -65,11 +65,11 @@ function table_print(    i, c, text, lost, share)
 	print "\nMedian time without service in ms (nodes excluded by mistake, in so many runs)"
 	row_print("fault", "a year", title)
 	for (i = 1; i <= names; i++) {
-		for (c = 1; c <= 3; c++)
+		for (c = 1; c <= columns; c++)
 			text[c] = cell(fault[i], c)
 		row_print(fault[i], rate[fault[i]], text)
 	}
-	for (c = 1; c <= 3; c++) {
+	for (c = 1; c <= columns; c++) {
 		lost = year_lost(c)
 		text[c] = lost < 0 ? "-" : figure(lost)
 		share[c] = lost < 0 ? "-" : sprintf("%.5f %%", 100 * (1 - lost / YEAR_S))
@@ -97,28 +97,28 @@ function width_of(ms) { return ms > 1 ? 130 * log(ms) / log(10) : 1 }
 
 function plot_print(    i, c, y, ms, height, colour, mark)
 {
-	split("#1f6fb4 #7fb8e6 #9a9a9a", colour, " ")
-	height = 90 + 44 * names
+	split("#1f6fb4 #e08a2e #7fb8e6 #9a9a9a", colour, " ")
+	height = 90 + 57 * names
 	printf "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"860\" height=\"%d\"" \
 	    " font-family=\"sans-serif\" font-size=\"12\">\n", height
 	box(0, 0, 860, height, "#fff")
 	label(20, 24, "start", "#000", "time without service in ms")
 	label(840, height - 8, "end", "#777", machine)
-	for (c = 1; c <= 3; c++) {
+	for (c = 1; c <= columns; c++) {
 		box(100 + 140 * c, 14, 12, 12, colour[c])
 		label(117 + 140 * c, 24, "start", "#333", title[c])
 	}
 	for (ms = 1; ms <= 10000; ms *= 10) {
-		box(130 + width_of(ms), 40, 1, 44 * names + 6, "#e4e4e4")
-		label(130 + width_of(ms), 60 + 44 * names, "middle", "#777", ms)
+		box(130 + width_of(ms), 40, 1, 57 * names + 6, "#e4e4e4")
+		label(130 + width_of(ms), 60 + 57 * names, "middle", "#777", ms)
 	}
 	for (i = 1; i <= names; i++) {
-		label(120, 44 * i + 24, "end", "#333", fault[i])
-		for (c = 1; c <= 3; c++) {
+		label(120, 57 * i + 18, "end", "#333", fault[i])
+		for (c = 1; c <= columns; c++) {
 			if (!measured(fault[i], c))
 				continue
 			ms = down_ms(fault[i], c)
-			y = 44 * i + 13 * c - 12
+			y = 57 * i + 13 * c - 25
 			mark = mean("mistakes", fault[i], c) > 0 ? ", excludes by mistake" : ""
 			box(130, y, width_of(ms), 11, colour[c])
 			label(135 + width_of(ms), y + 10, "start", "#555", figure(ms) mark)
@@ -129,8 +129,8 @@ function plot_print(    i, c, y, ms, height, colour, mark)
 
 END {
 	YEAR_S = 365 * 86400
-	split("ours quick knet", column, " ")
-	split("ours;ours, quick;Corosync 3", title, ";")
+	columns = split("ours stalling quick knet", column, " ")
+	split("ours;ours, no bypass;ours, quick;Corosync 3", title, ";")
 	words = split(rates, word, " ")
 	for (w = 1; w <= words; w++) {
 		split(word[w], pair, "=")

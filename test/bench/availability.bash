@@ -2,8 +2,8 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # The command `availability` of bench.  Three nodes have two links and votequorum.  Each fault meets
-# new daemons, and the flavours run side by side.  The flavour `quick` is our daemon with
-# one more line in the file.  served.c defines what service is.
+# new daemons, and the flavours run side by side.  The flavours `stalling` and `quick` are our
+# daemon with one more line in the file.  served.c defines what service is.
 #
 # shellcheck shell=bash disable=SC2034,SC2154
 
@@ -139,7 +139,9 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 service_measure()	# COLUMN NAME SECONDS EXPECTED
 {
 	[ "$1" != quick ] || local totem_extra=$'\tsilence_timeout: 200\n'
-	with_cluster "${1/quick/ours}" 3 service_here "$@" ||
+	[ "$1" != stalling ] || local totem_extra=$'\tbypass: no\n'
+	local kind=${1/quick/ours}
+	with_cluster "${kind/stalling/ours}" 3 service_here "$@" ||
 		record service "$1" 3 0 "$2" failed 1
 }
 
@@ -155,7 +157,7 @@ availability_measure()
 		victim=$((3 - round % 3))
 		while read -r -u 5 name length expected _; do
 			[[ -z $faults || " $faults " = *" $name "* ]] || continue
-			for column in ${columns/ours/ours quick}; do
+			for column in ${columns/ours/ours stalling quick}; do
 				service_measure "$column" "$name" "$length" "$expected" &
 			done
 			wait
