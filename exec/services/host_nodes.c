@@ -144,6 +144,10 @@ state_fill(const struct engines *set, uint32_t link, struct cs_link_info *info)
 	} else {
 		info->tx_connected = path.state == TOTEM_PATH_UP;
 		info->rx_connected = path.incoming;
+		/* That compares the links with each other, but beside a bridge all may be dead. */
+		if (totem_bridge(set->config.totem, info->node_id) != 0)
+			info->rx_connected &= net_peer_counts(links_net(set->config.links, link),
+			    info->node_id).heard_ns + HEARD_NS > shell_now_ns();
 		info->connected = info->tx_connected && info->rx_connected;
 		info->in_use = path.in_use;
 		info->unused = path.state == TOTEM_PATH_UNUSED;
