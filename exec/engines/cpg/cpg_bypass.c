@@ -17,6 +17,7 @@
 #define KEY		"totem.bypass_forbidden_groups"
 #define DEFAULT_LIST	"stonith-ng dlm:controld"
 #define SEPARATORS	" \t,\"'"
+#define SHOWN_NUL	"\\x00"	/* ends many names in the output of corosync-cpgtool */
 
 static const char *
 list_get(const struct cpg_engine *engine)
@@ -31,15 +32,19 @@ list_get(const struct cpg_engine *engine)
 static bool
 list_next(const char **list, struct cpg_group_name *ret_name)
 {
+	const size_t nul_len = strlen(SHOWN_NUL);
+	const char *name;
 	size_t len;
 
 	do {
-		*list += strspn(*list, SEPARATORS);
-		len = strcspn(*list, SEPARATORS);
-		*list += len;
+		name = *list + strspn(*list, SEPARATORS);
+		len = strcspn(name, SEPARATORS);
+		*list = name + len;
+		if (len > nul_len && memcmp(*list - nul_len, SHOWN_NUL, nul_len) == 0)
+			len -= nul_len;
 	} while (len > CPG_NAME_BYTES_MAX);
 	*ret_name = (struct cpg_group_name) { .len = (uint8_t) len };
-	memcpy(ret_name->value, *list - len, len);
+	memcpy(ret_name->value, name, len);
 	return len > 0;
 }
 
