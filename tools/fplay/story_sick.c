@@ -63,6 +63,9 @@ is_symptom(const struct incident *one, const struct fact *verdict)
 		    && nodes_within(one->nodes, nodes_of(verdict->peer));
 	if (one->from < verdict->from - LOSSY_LATE_NS || one->to > verdict->to + LOSSY_LATE_NS)
 		return false;
+	/* Nodes that miss frames do not know whose these were. */
+	if (cause == CAUSE_LOSS && nodes_count(one->senders) == 0)
+		return true;
 	return cause == CAUSE_UNDECIDED || ((cause == CAUSE_LOSS || cause == CAUSE_ONE_WAY
 	    || cause == CAUSE_PARTITION) && nodes_has(&one->nodes, verdict->peer));
 }

@@ -178,10 +178,34 @@ say_rings(struct words *w)
 }
 
 static void
+say_pairs(struct words *w)
+{
+	unsigned int said = 0;
+
+	say(w, "Several paths were cut in one direction or both for about $T");
+	for (unsigned int node = 0; node < w->story->node_count; node++) {
+		struct nodes ends = { { 0 } };
+
+		FACTS_EACH(f, w->story)
+			if (f->incident == w->one && earlier(f->life->node, f->peer) == node
+			    && (f->kind == FACT_BRIDGED || f->kind == FACT_UNHEARD))
+				nodes_add(&ends, (unsigned int) later(f->life->node, f->peer));
+		if (nodes_count(ends) > 0)
+			say(w, "$s of $n with $n", said++ ? ";" : ": those", nodes_of(node), ends);
+	}
+	say(w, ".");
+}
+
+static void
 say_cut(struct words *w)
 {
 	const struct incident *one = w->one;
 
+	if (one->fact != NULL && nodes_count(one->senders) > 1 && nodes_count(one->receivers) > 1
+	    && nodes_count(nodes_or(one->senders, one->receivers)) > 2) {
+		say_pairs(w);
+		return;
+	}
 	if (one->cause == CAUSE_ONE_WAY)
 		say(w, "Packets from $n did not reach $n", one->senders, one->receivers);
 	else if (!nodes_meet(one->senders, one->receivers))
