@@ -162,19 +162,26 @@ is_excluded(const struct totem *t, uint32_t slot)
 }
 
 /* A member that calls a node silent may have been cut off itself.  So we agree only when most
- * members say it, or when our lease from that node is about to end. */
+ * members say it, or when our lease from that node is about to end.  That is no sign if the member
+ * has gone on without us too, because the lease may have ended in a pause of ours. */
 static bool
 is_found_silent(const struct totem *t, uint32_t slot)
 {
 	const struct ring *ring = &t->ring[t->installed];
-	size_t count = 0;
+	size_t count = 0, with_us = 0;
 
 	if (t->peer[slot].left_how != TOTEM_CAUSE_SILENT)
 		return false;
-	for (size_t i = 0; i < ring->member_count; i++)
-		count += nodebits_has(&t->gather.proposal, ring->slot[i])
-		    && nodebits_has(&t->peer[ring->slot[i]].row.given_up, slot);
-	return 2 * count > ring->member_count || (count > 0 && lease_is_ending(t, slot));
+	for (size_t i = 0; i < ring->member_count; i++) {
+		const struct row *row = &t->peer[ring->slot[i]].row;
+
+		if (!nodebits_has(&t->gather.proposal, ring->slot[i])
+		    || !nodebits_has(&row->given_up, slot))
+			continue;
+		count++;
+		with_us += nodebits_has(&row->ring_members, SELF) || wire_ring_id_none(&row->ring);
+	}
+	return 2 * count > ring->member_count || (with_us > 0 && lease_is_ending(t, slot));
 }
 
 /* The nodes for which this one waits: they have not joined yet, or it is not known yet that both

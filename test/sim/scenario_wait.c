@@ -446,6 +446,30 @@ START_TEST(pauses_in_turn)
 }
 END_TEST
 
+/* One node has gone on alone during a pause of the others.  The first of them that runs again has
+ * no leases, and waits for the rest all the same. */
+START_TEST(verdicts_from_our_own_pause)
+{
+	struct sim *sim = world(4, 1, 745 + (uint64_t) _i);
+	const size_t rings = rings_of(sim, 1);
+
+	sim_run_for(sim, SEC_NS);
+	for (uint32_t i = 1; i < 4; i++)
+		host_pause(sim, &sim->host[i]);
+	islands(sim, 1);
+	sim_run_for(sim, 3 * SEC_NS);
+	totem_standing(sim->host[0].totem, 0, TOTEM_INQUORATE);
+	islands(sim, UINT32_MAX);
+	for (uint32_t i = 1; i < 4; i++) {
+		host_resume(sim, &sim->host[i]);
+		sim_run_for(sim, 250 * MS_NS);
+	}
+	ck_assert(in_one_ring(sim, 0, 4));
+	ck_assert_uint_eq(rings_of(sim, 1), rings + 1);
+	all_is_well(sim);
+}
+END_TEST
+
 /* A node that was cut off has given up all others.  It returns during a short outage of a member,
  * and its verdict on that member must not count. */
 START_TEST(verdict_of_one_that_was_cut_off)
@@ -510,5 +534,6 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, pauses_in_turn, 0, 2);
 	tcase_add_loop_test(tc, verdict_of_one_that_was_cut_off, 0, 4);
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
+	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
 	return tc;
 }
