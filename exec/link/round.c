@@ -3,13 +3,15 @@
  *
  * Decides when probes are sent.  A *round* sends a probe over each path to one member.
  *
- *   calm    Each member gets a round each second, but this node begins only two in that time.
+ *   calm    Each member gets a round each second, but this node begins only two in that time.  In a
+ *           large ring it begins as many as reach all members within SWEEP_NS.
  *   watch   A path has lost probes, is about to return, or its size is searched.
  *   doubt   A frame was repeated, or a usable path owes an answer.
  */
 #include "exec/link/internal.h"
 
 #define LINE_SHARE	8u	/* round trips between two rounds, to leave a slow line to data */
+#define SWEEP_NS	(6 * SEC_NS)
 
 static const uint64_t interval_ns[URGE_COUNT] = {
 	[URGE_CALM] = SEC_NS, [URGE_WATCH] = 20 * MS_NS, [URGE_DOUBT] = DOUBT_NS
@@ -96,7 +98,8 @@ path_round_begin(struct routing *r, struct paths *paths, enum path_urge urge)
 	struct path_round round = { .links = route_links(r, paths) };
 
 	if (urge != URGE_DOUBT)
-		r->gate_ns[urge] = r->now_ns + paced_ns(r, interval_ns[urge]) / 2;
+		r->gate_ns[urge] = r->now_ns + paced_ns(r, ns_sooner(interval_ns[urge] / 2,
+		    SWEEP_NS / (r->member_count + 1)));
 	paths->round_ns = r->now_ns;
 	paths->doubted = paths->doubts_size = false;
 	round.probe = (struct wire_path) { .nonce = paths->nonce, .round = ++paths->round,

@@ -269,6 +269,21 @@ START_TEST(no_bridge_beside_a_release)
 }
 END_TEST
 
+/* No token and no message takes the dead paths of a large idle ring. */
+START_TEST(idle_paths_are_found)
+{
+	struct sim *sim = start(cluster(48, 0));
+
+	sim_run_for(sim, 2 * SEC_NS);
+	for (uint32_t to = 5; to < 48; to += 8)
+		path_set(sim, 1, to, LANE_CUT, /* both= */ false);
+	sim_run_for(sim, 10 * SEC_NS);
+	for (uint32_t to = 5; to < 48; to += 8)
+		ck_assert_uint_ne(via(sim, 1, to), 0);
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_bridge(void)
 {
@@ -283,5 +298,6 @@ scenario_bridge(void)
 	tcase_add_loop_test(tc, bridge_is_narrow, 0, KINDS);
 	tcase_add_loop_test(tc, bridges_cost_little, 0, 2);
 	tcase_add_test(tc, no_bridge_beside_a_release);
+	tcase_add_test(tc, idle_paths_are_found);
 	return tc;
 }
