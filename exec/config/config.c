@@ -274,7 +274,7 @@ key_line_note(struct reading *in, const struct config_key *key, const struct con
 	unsigned int *line = &in->key_line[key - config_keys];
 
 	/* uid and gid are lists. */
-	if (*line != 0 && (key->effect == CONFIG_USED || key->effect == CONFIG_SEALING)
+	if (*line != 0 && key->effect != CONFIG_IGNORED
 	    && key->type != CONFIG_USER && key->type != CONFIG_GROUP)
 		config_report(in->reports, CONFIG_WARNING, in->file, event->line,
 		    "%s.%s is given at line %u already; this one is used", event->section,

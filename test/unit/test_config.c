@@ -180,12 +180,14 @@ START_TEST(keys_given_twice_are_named)
 	read_config("totem {\n version: 2\n token: 1000\n token: 5000\n}\n"
 	    "totem {\n token: 6000\n}\nnodelist {\n node {\n ring0_addr: a\n nodeid: 1\n"
 	    " }\n node {\n ring0_addr: b\n"
-	    " nodeid: 2\n nodeid: 3\n }\n}\nuidgid {\n uid: 12\n uid: 13\n}\n");
+	    " nodeid: 2\n nodeid: 3\n }\n}\nuidgid {\n uid: 12\n uid: 13\n}\n"
+	    "totem {\n bypass_forbidden_groups: a\n bypass_forbidden_groups: b\n}\n");
 	expect(CONFIG_WARNING, "t.conf:4: totem.token is given at line 3 already; this one is"
 	    " used");
 	expect(CONFIG_WARNING, "t.conf:7: totem.token is given at line 4 already");
 	expect(CONFIG_WARNING, "t.conf:17: nodelist.node.nodeid is given at line 16 already");
-	ck_assert_uint_eq(reports.count, 3);
+	expect(CONFIG_WARNING, "t.conf:26: totem.bypass_forbidden_groups is given at line 25");
+	ck_assert_uint_eq(reports.count, 4);
 	ck_assert_uint_eq(config.token_ms, 6000);
 	ck_assert_uint_eq(config.users.count, 2);
 }
