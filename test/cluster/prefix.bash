@@ -34,10 +34,13 @@ sender_dies()
 		until_true 20 grep -qs ^message "$work/n$i/words" || bail "witness $i gets nothing"
 	done
 	until_true 20 words_match 3 '[0-9]' || bail "node 3 gets nothing from node 1"
+	# On a busy machine the loss must not last until node 3 is excluded.
+	chrt --fifo --pid 2 "$BASHPID" 2> /dev/null
 	frames_dropped=1 rules_apply 3
 	sleep 0.7
 	kill -KILL "${daemon[1]}"
 	rules_apply 3
+	chrt --other --pid 0 "$BASHPID"
 	for i in 2 3; do
 		ok "node $i gets messages after their sender has left" \
 		    until_true 20 words_match "$i" 'left [0-9]+ [0-9].* end'

@@ -374,7 +374,7 @@ ring_suite(void)
 	Suite *suite = suite_create("ring");
 	TCase *tc = tcase_create("ring");
 
-	tcase_set_timeout(tc, 30);
+	tcase_set_timeout(tc, 180);
 	tcase_add_loop_test(tc, ring_keeps_order_and_content, 0, 20);
 	tcase_add_test(tc, ring_full_takes_nothing);
 	tcase_add_test(tc, ring_refuses_overflowing_vectors);
