@@ -170,7 +170,8 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 		return TOTEM_DROP_STALE_RING;
 	if (!takes_its_way(ring, slot, &token))
 		return ring->term > 0 ? TOTEM_DROP_STALE : TOTEM_DROP_MALFORMED;
-	if (token.quiet > ring->member_count || token.brake > ring->member_count)
+	if (token.quiet > ring->member_count || token.brake > ring->member_count
+	    || ((token.flags & WIRE_TOKEN_BYPASS) != 0 && seq_lt(token.seq, token.trail)))
 		return TOTEM_DROP_MALFORMED;
 	keeper = peer_slot(t, token.keeper);
 	if (keeper == NO_SLOT || !nodebits_has(&ring->set, keeper))

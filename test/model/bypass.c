@@ -408,8 +408,8 @@ install(int i, uint64_t group, int line, int safe)				/* B9 */
 	    && (!HAS(w.is_safe, a->store[seq]) || seq <= safe); seq++)
 		deliver(i, a->store[seq], 0);
 	for (; seq <= PLACES; seq++)
-		if (a->store[seq] != NONE && (seq <= (variant == ALL_BEHIND_LINE ? aru_of(a) : line)
-		    || HAS(a->obliged, ORIGIN(a->store[seq]))))
+		if (a->store[seq] != NONE && (HAS(a->obliged, ORIGIN(a->store[seq]))
+		    || (variant == ALL_BEHIND_LINE ? aru_of(a) : line) >= seq))
 			deliver(i, a->store[seq], group);
 	if (variant == RELAY_LAST && w.relayed != NONE && HAS(a->obliged, ORIGIN(w.relayed))
 	    && !HAS(a->delivered, w.relayed))

@@ -155,6 +155,16 @@ forge_choose(uint8_t type, const uint8_t *data, size_t len, struct prng *prng)
 	return chosen;
 }
 
+/* A token without ranges has the line of a bypassed member in their place. */
+static uint64_t
+forge_value(const struct breakage *b, const uint8_t *body, size_t len)
+{
+	struct wire_token token;
+
+	return b->type == WIRE_TOKEN && b->at == 54 && wire_token_get(body, len, &token)
+	    && token.range_count == 0 ? token.seq + 1 : b->value;
+}
+
 /* Changes a frame and seals it again.  Returns its length, or 0 if there is nothing to change in
  * it. */
 static size_t
@@ -163,6 +173,7 @@ forge_frame(const struct frame *frame, struct prng *prng, uint8_t *data)
 	struct wire_header header;
 	const struct breakage *b;
 	size_t len = frame->len;
+	uint64_t value;
 
 	if (len < TOTEM_HEADER_BYTES + 1 || len > TOTEM_FRAME_BYTES_MAX
 	    || wire_open(frame->data, len, &header) != TOTEM_ACCEPTED)
@@ -179,10 +190,11 @@ forge_frame(const struct frame *frame, struct prng *prng, uint8_t *data)
 	b = forge_choose(header.type, data, len, prng);
 	if (b == NULL)
 		return 0;
+	value = forge_value(b, data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
 	if (b->width == CUT)
 		len = TOTEM_HEADER_BYTES + b->at;
 	for (size_t k = 0; b->width != CUT && k < b->width; k++)
-		data[TOTEM_HEADER_BYTES + b->at + k] = (uint8_t) (b->value >> (8 * k));
+		data[TOTEM_HEADER_BYTES + b->at + k] = (uint8_t) (value >> (8 * k));
 	wire_seal(data, len, &header);
 	return len;
 }
