@@ -108,7 +108,7 @@ send_frame(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *to
 }
 
 /* A repeated frame stays on sound routes, because a burst would fill a slow reserve link.  One from
- * before the limit fell may still fit on another link. */
+ * before the limit fell may still fit on another link, also while the fall is not known yet. */
 void
 send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len, bool again)
 {
@@ -118,7 +118,7 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	if (output == NULL)
 		return;
 	output->again = again;
-	if (len > ring->pack_bytes)
+	if (len > ring->pack_bytes || (again && stuck_is_lasting(t)))
 		return;
 	for (size_t i = 0; again && i < ring->member_count; i++)
 		if (route_is_shaky(&t->peer[ring->slot[i]].paths))

@@ -100,6 +100,12 @@ is_recovery_too_long(const struct totem *t)
 	    + ns_later(t->timing.token_ns, t->timing.silence_ns);
 }
 
+bool
+stuck_is_lasting(const struct totem *t)
+{
+	return t->order.stuck_rounds >= SIZE_ROUNDS;
+}
+
 void
 stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *token)
 {
