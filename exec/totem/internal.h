@@ -228,8 +228,7 @@ void order_visit(struct totem *t, bool fresh);
 void order_update_aru(struct totem *t, struct ring *ring, struct wire_token *token);
 
 /* stuck.c: called after each new token */
-/* One frame has been lost too often for random loss. */
-bool stuck_is_lasting(const struct totem *t);
+#define SIZE_ROUNDS	16u	/* random loss does not hit one frame so often */
 void stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *token);
 void stuck_adopt(struct totem *t, uint32_t from);	/* in GATHER, with the peer's row */
 

@@ -118,7 +118,7 @@ send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t
 	if (output == NULL)
 		return;
 	output->again = again;
-	if (len > ring->pack_bytes || (again && stuck_is_lasting(t)))
+	if (len > ring->pack_bytes || (again && t->order.stuck_rounds >= SIZE_ROUNDS))
 		return;
 	for (size_t i = 0; again && i < ring->member_count; i++)
 		if (route_is_shaky(&t->peer[ring->slot[i]].paths))

@@ -31,7 +31,6 @@
 #define HALVES			2u
 #define HALVES_OWN		3u
 #define SIZE_NS			(30 * MS_NS)
-#define SIZE_ROUNDS		16u	/* random loss does not hit one frame so often */
 
 static void
 give_up(struct totem *t, uint32_t slot)
@@ -98,12 +97,6 @@ is_recovery_too_long(const struct totem *t)
 	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
 	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
 	    + ns_later(t->timing.token_ns, t->timing.silence_ns);
-}
-
-bool
-stuck_is_lasting(const struct totem *t)
-{
-	return t->order.stuck_rounds >= SIZE_ROUNDS;
 }
 
 void
