@@ -406,6 +406,7 @@ batch_flush(struct net *net)
 	for (size_t i = 0; i < count && !batch->tests_size; i++)
 		bytes += batch->train[i].bytes;
 	priority_choose(net, bytes);
+	priority_overtake(net, /* begins= */ true);
 	batch->wait_until_ns = 0;
 	while (at < count) {
 		at += messages_send(net, &batch->message[at], &batch->train[at], count - at);
@@ -414,6 +415,7 @@ batch_flush(struct net *net)
 			at++;
 		}
 	}
+	priority_overtake(net, /* begins= */ false);
 	batch_init(batch);
 	if (began_ns != 0)
 		net->sending_ns += clock_now_ns() - began_ns;

@@ -224,6 +224,7 @@ link_send(struct net *net, const struct links_frame *frame, const uint32_t *to, 
 	    && !net_peer_address(net, to[0], &address))
 		return;
 	net->batch.each = count < frame->to_count;
+	net->priority.overtakes |= frame->overtakes;
 	if (frame->tests_size)
 		net_send_test(net, to, count, frame->as_data, frame->data, frame->len);
 	else if (frame->as_data && !net->batch.each)

@@ -31,6 +31,7 @@ struct links_frame {
 	const uint8_t *routes;	/* NULL, or the links for each of `to` */
 	bool control;		/* it is no data */
 	bool as_data, again, tests_size;	/* see net_send_as_data() and those after it */
+	bool overtakes;		/* it goes first also while bulk data yields to other programs */
 };
 
 /* No link is open yet.  0 or -ENOMEM. */

@@ -127,6 +127,7 @@ struct batch {
 
 struct priority {
 	bool yields;			/* fd[0] has the ordinary priority */
+	bool overtakes;			/* but not for the next flush */
 	uint64_t since_ns, since_bytes;	/* the clock and tx_bytes when this period began */
 	uint64_t waited_bytes;		/* in this period, behind our own datagrams */
 	uint64_t period_ns, line_bytes;	/* of the period that made it yield */
@@ -247,6 +248,8 @@ void batch_send_now(struct net *net, const struct net_address *to, const uint8_t
 
 /* priority.c: so many bytes are about to be sent. */
 void priority_choose(struct net *net, size_t bytes);
+/* Called before and after a flush. */
+void priority_overtake(struct net *net, bool begins);
 
 /* seal.c */
 int seal_init(struct net *net, const struct net_config *config);

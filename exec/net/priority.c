@@ -9,8 +9,10 @@
  *       ordinary priority.  The bytes of that period show what the line carries.
  *   P2  It goes first again after an equally long period in which it sent less than half as much.
  *       Either the bulk data has ended, or other programs have had their turn.
+ *   P3  Signs of life always go first.  Otherwise the others would take a node that yields for
+ *       sick, and bypass it whenever it sends.
  *
- * All frames have the same priority, because a token that overtakes data causes repetitions.  For
+ * Other frames have the same priority, because a token that overtakes data causes repetitions.  For
  * the same reason, the priority does not change while bulk data has a line for itself.
  */
 #include <corosync/util/clock.h>
@@ -47,6 +49,17 @@ period_begin(struct net *net, uint64_t now_ns, bool yields)
 	p->since_ns = now_ns;
 	p->since_bytes = net->stats.tx_bytes;
 	p->waited_bytes = 0;
+}
+
+void
+priority_overtake(struct net *net, bool begins)
+{
+	struct priority *p = &net->priority;
+
+	if (p->overtakes && p->yields)
+		(void) socket_option(net->fd[0], SOL_SOCKET, SO_PRIORITY,
+		    begins ? NET_PRIORITY : 0);
+	p->overtakes &= begins;
 }
 
 void

@@ -61,6 +61,7 @@ frame_send(struct shell *shell, const struct totem_output *output)
 		.links = output->links, .routes = output->routes,
 		.control = output->urgent || output->tests_size, .as_data = output->as_data,
 		.again = output->again, .tests_size = output->tests_size,
+		.overtakes = output->overtakes,
 	};
 
 	links_frame_send(shell->links, &frame);

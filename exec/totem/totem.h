@@ -359,6 +359,7 @@ struct totem_output {
 	const uint8_t *routes;
 	/* TOTEM_SEND: it tests a size, so it goes alone and whole, and its loss is no error */
 	bool tests_size;
+	bool overtakes;	/* TOTEM_SEND: a sign of life, which must not wait behind other programs */
 	bool urgent;	/* TOTEM_SEND: a token or control frame, which must not wait for a batch */
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */
 	bool again;	/* TOTEM_SEND: the frame was lost, perhaps together with others */
