@@ -12,7 +12,7 @@ cluster_tests += test/cluster/stock.test
 cluster_tests += test/cluster/majority.test
 cluster_tests += test/cluster/rename.test
 EXTRA_DIST += test/cluster/machines.bash test/cluster/pacemaker.bash test/cluster/distribution \
-	test/cluster/systemd.bash test/cluster/systemd_init \
+	test/cluster/setup.bash test/cluster/systemd.bash test/cluster/systemd_init \
 	test/cluster/scenes.bash test/cluster/resources.test
 
 check_PROGRAMS += test/cluster/told

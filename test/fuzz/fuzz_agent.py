@@ -34,9 +34,13 @@ class Fed(host.Host):
         self.number = 1
         self.received = line + b"\n" + host.MARK + json.dumps([1, None, FACTS]).encode() + b"\n"
         super().__init__("one", None, Places("", ""))
+        self.begin()
 
-    def connect(self) -> Any:
-        return self.answer()
+    def start(self) -> None:
+        pass
+
+    def send(self, request: str, *arguments: object) -> None:
+        pass
 
 
 def line_make(rng: random.Random, message: list[Any], damages: int) -> bytes:

@@ -12,6 +12,9 @@ dist_setupmodules_DATA = tools/setup/corosync_setup/__init__.py \
 	tools/setup/corosync_setup/main.py tools/setup/corosync_setup/network.py \
 	tools/setup/corosync_setup/probe.py tools/setup/corosync_setup/run.py \
 	tools/setup/corosync_setup/settings.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
+	tools/setup/corosync_setup/options.py tools/setup/corosync_setup/pacemaker.py \
+	tools/setup/corosync_setup/reach.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

@@ -6,6 +6,10 @@ The command starts itself as an agent on each host, and sends it requests as lin
 name and no key is ever part of a command line of a shell.
 
     main       the command line
+    options    how a module declares its commands
+    cluster    the nodes of this machine's cluster
+    reach      connecting to all nodes at the same time
+    pacemaker  what is asked of Pacemaker
     commands   the steps of init, add, remove and key
     run        progress, and the way back after a failure
     network    the choice of addresses, and the check of the ports

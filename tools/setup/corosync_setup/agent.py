@@ -17,7 +17,7 @@ import tempfile
 import time
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Iterable, Mapping
 
 from . import Failure, Places, probe
 from .host import MARK, message_read
@@ -97,7 +97,9 @@ class Agent:
             raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
         self.lock()
+        return self.look()
 
+    def look(self) -> dict[str, object]:
         def service(question: str, name: str) -> bool:
             return command("systemctl", question, name).returncode == 0
 
@@ -166,16 +168,19 @@ def reply_make(requests: Requests, line: bytes) -> bytes:
     return MARK + json.dumps(answer).encode() + b"\n"
 
 
-def serve(places: Places, connection: list[str]) -> None:
+def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent], Requests]]
+          ) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     agent, probes = Agent(places, connection), probe.Probes()
-    requests: Requests = {
-        "begin": agent.begin, "parse": agent.parse, "status": agent.status,
+    requests: dict[str, Callable[..., Any]] = {
+        "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
         "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
+    for requests_make in more:
+        requests.update(requests_make(agent))
     for line in sys.stdin.buffer:
         sys.stdout.buffer.write(reply_make(requests, line))
         sys.stdout.buffer.flush()

@@ -7,110 +7,33 @@ run completes an interrupted one without a journal.
 """
 from __future__ import annotations
 
-import difflib
 import secrets
 import socket
 from contextlib import suppress
-from dataclasses import dataclass
 from itertools import count
 
-from . import Failure, Places, network, probe
+from . import Failure, network, probe
+from . import options as kinds
+from .cluster import Cluster, changes_show, equal_check
 from .host import Host, Unreachable, call_all
+from .options import HOST_HELP, Commands, Options
 from .run import Run, names, say
 from .settings import Node, Settings
 
 KEY_BYTES = 256
 
 
-@dataclass
-class Options:
-    places: Places
-    hosts: list[tuple[str, list[str]]]      # each with the addresses that were given for it
-    links: list[network.Network]
-    name: str
-    user: str | None
-    two_node: bool
-    force: bool
-
-    def connect(self, destination: str) -> Host:
-        return Host(destination, self.user, self.places)
-
-
-class Cluster:
-    """The nodes that the file of this machine lists."""
-
-    def __init__(self, options: Options) -> None:
-        self.options = options
-        self.local = options.connect(socket.gethostname())
-        if self.local.text is None or (own := Settings(self.local, self.local.text)).is_example:
-            raise Failure("This machine is in no cluster. Run the command on a member, or begin "
-                          "with 'corosync-setup init'.")
-        self.own = own
-        if not own.nodes or "totem.nodeid" in own.keys or any("port" in n.keys for n in own.nodes):
-            raise Failure("corosync-setup needs a node list with one node for each machine, "
-                          "without the keys totem.nodeid and port.")
-        self.key_path = own.keys.get("totem.keyfile")
-        if self.key_path and not self.key_path.startswith("/"):
-            raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
-        self.hosts: dict[int, Host] = {}
-        self.files: dict[Host, Settings] = {}
-
-    def reach(self, node: Node) -> Host:
-        """Tries the name of the node, and then its addresses."""
-        addresses = [a for name in node.addresses.values() for a in probe.resolve(name)]
-        if any(map(probe.is_own, addresses)):
-            self.local.name = node.names[0]
-            return self.local
-        errors = []
-        for name in dict.fromkeys(node.names):
-            try:
-                host = self.options.connect(name)
-            except Unreachable as error:
-                errors.append(str(error))
-                continue
-            if not any(host.call("is_own", address) for address in addresses):
-                raise Failure(f"The host {name} has none of the addresses of node {node.id}.")
-            host.name = node.names[0]
-            return host
-        raise Unreachable("\n".join(errors))
-
-    def connect(self, but: Node | None = None) -> None:
-        nodes = [node for node in self.own.nodes if node != but]
-        say(f"Step: connect to {', '.join(node.names[0] for node in nodes)}.")
-        for node in nodes:
-            host = self.hosts[node.id] = self.reach(node)
-            if host.text is None:
-                raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
-            self.files[host] = Settings(host, host.text)
-
-    def running(self, needs_quorum: bool) -> dict[int, Host]:
-        """Returns the hosts that are in the largest partition, or in the one with quorum."""
-        states = call_all(list(self.hosts.values()), "status")
-        members, quorate = max(states, key=lambda state: (state[1], len(state[0])))
-        if not members:
-            raise Failure("corosync runs on none of the nodes. Start it first.")
-        if needs_quorum and not quorate:
-            raise Failure("The cluster has no quorum. Start the missing nodes first.")
-        return {number: host for number, host in self.hosts.items() if number in members}
-
-    def changed(self, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
-        if any(key.startswith("quorum.device.") for key in self.own.keys):
-            raise Failure("The cluster has a quorum device, whose votes and certificates depend on "
-                          "the nodes. Use pcs, or change the files by hand.")
-        files = {host: file.changed(node, present, self.options.two_node)
-                 for host, file in self.files.items()}
-        host, first = next(iter(files.items()))
-        _equal_check(list(files.values()))
-        _two_nodes_check(first, self.options)
-        _changes_show(run, host.text, first.text)
-        return files
-
-
-def _equal_check(files: list[Settings]) -> None:
-    for file in files:
-        if key := files[0].difference(file):
-            raise Failure(f"The files of {files[0].host.name} and {file.host.name} differ in "
-                          f"{key}. Make them equal, or repeat the command that was interrupted.")
+def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
+    if any(key.startswith("quorum.device.") for key in cluster.own.keys):
+        raise Failure("The cluster has a quorum device, whose votes and certificates depend on "
+                      "the nodes. Use pcs, or change the files by hand.")
+    files = {host: file.changed(node, present, cluster.options.two_node)
+             for host, file in cluster.files.items()}
+    host, first = next(iter(files.items()))
+    equal_check(list(files.values()))
+    _two_nodes_check(first, cluster.options)
+    changes_show(run, host.text, first.text)
+    return files
 
 
 def _two_nodes_check(file: Settings, options: Options) -> None:
@@ -119,14 +42,6 @@ def _two_nodes_check(file: Settings, options: Options) -> None:
     if len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
         say("Note: Two nodes have quorum only while both run. With fencing, --two-node lets one "
             "go on alone.")
-
-
-def _changes_show(run: Run, old: str | None, new: str) -> None:
-    """Only changed lines appear, because another one could hold a secret key."""
-    if run.dry:
-        for line in difflib.ndiff((old or "").splitlines(), new.splitlines()):
-            if line[0] in "+-" and "key:" not in line:
-                say("    " + line)
 
 
 def _is_fresh(host: Host, wanted: Settings) -> bool:
@@ -181,7 +96,7 @@ def init(options: Options, run: Run) -> str:
         raise Failure("The hosts have different keys. Run 'corosync-setup key'.")
     say("Step: check that the hosts reach each other.")
     network.ports_check(file, dict(enumerate(hosts, 1)), hosts)
-    _changes_show(run, None, file.text)
+    changes_show(run, None, file.text)
     # In this order, a host that has the file also has the key, and no daemon with an older file.
     run.service("stop", "start", [host for host in fresh if host.active])
     run.key_write(hosts, None, keys.pop() if keys else secrets.token_hex(KEY_BYTES))
@@ -220,7 +135,7 @@ def add(options: Options, run: Run) -> str:
     node = listed or _newcomer(cluster, host)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
-    files = cluster.changed(node, True, run)
+    files = _changed(cluster, node, True, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file)
     keys = set(call_all(list(files), "key_read", cluster.key_path)) if file.has_key_file else set()
@@ -281,7 +196,7 @@ def remove(options: Options, run: Run) -> str:
     cluster.connect(but=node)
     leavers = _leaver_reach(cluster, node)
     running = cluster.running(needs_quorum=not options.force)
-    files = cluster.changed(node, False, run)
+    files = _changed(cluster, node, False, run)
     file = next(iter(files.values()))
     # A reload that is interrupted may still end the daemon there.
     run.way_back += [(host, "service", ("start",)) for host in leavers
@@ -321,6 +236,26 @@ def key(options: Options, run: Run) -> str:
                       "'crypto_hash: sha256' and no totem.key on all nodes; then this command "
                       "makes the file.")
     cluster.connect()
-    _equal_check(list(cluster.files.values()))
+    equal_check(list(cluster.files.values()))
     _key_change(cluster, cluster.running(needs_quorum=False), run)
     return "The cluster uses a new key."
+
+
+def commands_add(commands: Commands) -> None:
+    first = commands.add("init", init, "make an encrypted cluster, and start it")
+    more = commands.add("add", add, "add a machine to the cluster of this one")
+    less = commands.add("remove", remove, "remove a node, and change the key")
+    commands.add("key", key, "give all nodes a new key")
+    first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
+    first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
+    more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
+    less.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help="its name or address")
+    less.add_argument("--force", action="store_true",
+                      help="also without quorum, or a member that ssh does not reach")
+    for each in first, more:
+        each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
+                          metavar="NETWORK",
+                          help="the network of the next link, such as 10.1.0.0/24")
+    for each in first, more, less:
+        each.add_argument("--two-node", action="store_true",
+                          help="one of two nodes keeps quorum alone; this needs fencing")

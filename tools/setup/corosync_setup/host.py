@@ -3,16 +3,18 @@
 """The connection to the agent on one host."""
 from __future__ import annotations
 
+import atexit
 import json
+import math
 import os
 import re
 import select
 import shlex
-import signal
 import socket
 import subprocess
 import sys
 import tempfile
+import time
 from contextlib import suppress
 from typing import Any
 
@@ -20,12 +22,17 @@ from . import Failure, Places, probe
 
 # ssh may pass the name to a shell, for example in a ProxyCommand.
 DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
+CONNECT_S = 6
 PATIENCE_S = 120
 MARK = b"corosync-setup 1 "
 
 
 class Unreachable(Failure):
     pass
+
+
+class Outdated(Failure):
+    """The agent is of a release that does not have the request."""
 
 
 def message_read(line: bytes) -> tuple[int, str | None, Any] | None:
@@ -43,25 +50,41 @@ def is_local(name: str) -> bool:
 
 
 class Host:
-    """One machine, and what its agent found there at the start."""
+    """One machine, and what its agent found there at the start.
 
-    def __init__(self, destination: str, user: str | None, places: Places) -> None:
-        self.name = destination.rpartition("@")[2]
+    The constructor only starts the agent, and `begin` fetches the facts.  ssh may put questions to
+    the user only with `asks`.  No answer is awaited after `deadline`, a value of time.monotonic().
+    """
+
+    def __init__(self, destination: str, user: str | None, places: Places, asks: bool = True,
+                 deadline: float = math.inf) -> None:
+        self.name, self.deadline = destination.rpartition("@")[2], deadline
         if user and "@" not in destination:
             destination = f"{user}@{destination}"
         if not DESTINATION.fullmatch(destination):
             raise Unreachable(f"{destination!r} is not the name of a host.")
-        if is_local(self.name):
-            self.command = ["sudo"] * (os.geteuid() != 0) + [os.path.abspath(sys.argv[0]), "agent"]
-        else:
-            script = (f"PATH={shlex.quote(places.programs)}:$PATH:/usr/sbin:/usr/local/sbin; "
-                      'p=$(command -v corosync-setup) || '
-                      '{ echo "It is not installed." >&2; exit; }; '
-                      'set -- "$p" agent $SSH_CONNECTION; '
-                      '[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"')
-            self.command = ["ssh", "-T", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5",
-                            "--", destination, "sh -c " + shlex.quote(script)]
-        facts = self.connect()
+        self.ssh = [] if is_local(self.name) else [
+            "ssh", "-T", "-o", f"ConnectTimeout={CONNECT_S}", "-o", "ServerAliveInterval=5",
+            *([] if asks else ["-o", "BatchMode=yes"]), "--", destination]
+        self.command = self.command_make(places)
+        self.start()
+
+    def command_make(self, places: Places) -> list[str]:
+        if not self.ssh:
+            return ["sudo"] * (os.geteuid() != 0) + [os.path.abspath(sys.argv[0]), "agent"]
+        script = (f"PATH={shlex.quote(places.programs)}:$PATH:/usr/sbin:/usr/local/sbin; "
+                  'p=$(command -v corosync-setup) || { echo "It is not installed." >&2; exit; }; '
+                  'set -- "$p" agent $SSH_CONNECTION; '
+                  '[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"')
+        return [*self.ssh, "sh -c " + shlex.quote(script)]
+
+    def begin(self, greeting: str = "begin") -> None:
+        """The greeting "begin" locks the host, and "look" does not."""
+        try:
+            facts = self.call(greeting)
+        except Outdated:
+            facts = self.call(greeting := "begin")
+        self.greeting = greeting
         try:
             self.hostname: str = facts["hostname"]
             self.ssh_address: str | None = facts["ssh_address"]
@@ -74,21 +97,24 @@ class Host:
         except (KeyError, TypeError):
             raise self._damaged() from None
 
-    def connect(self) -> Any:
+    def start(self) -> None:
         self.errors = tempfile.TemporaryFile()
         self.received, self.number = b"", 0
-        try:
-            # The connection must survive Ctrl-C, because the old files go back through it.
-            self.process = subprocess.Popen(
-                self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.errors,
-                bufsize=0, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_IGN))
-        except OSError as error:
-            raise Unreachable(f"{self.command[0]} cannot be started: {error.strerror}.") from None
-        try:
-            return self.call("begin")
-        except BaseException:
+        # The connection must survive Ctrl-C, because the old files go back through it.
+        self.process = subprocess.Popen(
+            ["/bin/sh", "-c", 'trap "" INT HUP; exec "$@"', "sh", *self.command],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.errors, bufsize=0)
+        atexit.register(self.close)
+
+    def connect(self) -> None:
+        """Replaces a connection that was lost.  The facts stay those of the start."""
+        self.start()
+        self.call(self.greeting)
+
+    def close(self) -> None:
+        """The agent finishes its request, and ends with its input."""
+        if self.ssh:
             self.process.terminate()
-            raise
 
     def _lost(self) -> Unreachable:
         with suppress(subprocess.TimeoutExpired):
@@ -117,10 +143,10 @@ class Host:
         assert self.process.stdout
         while True:
             while b"\n" not in self.received:
-                if not select.select([self.process.stdout], [], [], PATIENCE_S)[0]:
-                    self.process.terminate()
-                    self.process.wait()
-                    raise Unreachable(f"{self.name} has not answered for {PATIENCE_S} s.")
+                patience = max(0, min(PATIENCE_S, self.deadline - time.monotonic()))
+                if not select.select([self.process.stdout], [], [], patience)[0]:
+                    self.close()
+                    raise Unreachable(f"{self.name} has not answered in time.")
                 data = os.read(self.process.stdout.fileno(), 65536)
                 if not data:
                     raise self._lost()
@@ -133,7 +159,8 @@ class Host:
                 raise self._damaged()
             number, error, result = message
             if number == self.number and error:
-                raise Failure(f"{self.name}: {error}")
+                kind = Outdated if "does not know the request" in error else Failure
+                raise kind(f"{self.name}: {error}")
             if number == self.number:
                 return result
 

@@ -5,60 +5,32 @@ from __future__ import annotations
 
 import argparse
 import io
-import ipaddress
 import signal
 import sys
+from typing import Any
 
-from . import Failure, Places, agent, commands
+from . import Failure, Places, agent, commands, pacemaker
+from .options import Commands, Options
 from .run import SIGNALS, Run, say
 
-HOST_HELP = "[USER@]HOST, or with its address on each link: HOST=ADDRESS,..."
+# Each of these may have commands_add(Commands), and requests(Agent) for its work on a host.
+MODULES = (
+    commands,
+    pacemaker,
+)
 
 
-def host(word: str) -> tuple[str, list[str]]:
-    name, _, addresses = word.partition("=")
-    return name, [str(ipaddress.ip_address(a)) for a in addresses.split(",") if addresses]
-
-
-def network(word: str) -> object:
-    if "/" not in word:
-        raise ValueError(word)
-    return ipaddress.ip_network(word, strict=False)
-
-
-def name(word: str) -> str:
-    if not word or not word.isprintable():
-        raise ValueError(word)
-    return word
+def hooks(name: str) -> list[Any]:
+    return [getattr(module, name) for module in MODULES if hasattr(module, name)]
 
 
 def parser_make(version: str) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="corosync-setup",
                                      description="Makes and changes a cluster over ssh.")
     parser.add_argument("--version", action="version", version=f"corosync-setup {version}")
-    choices = parser.add_subparsers(required=True, metavar="COMMAND")
-    init = choices.add_parser("init", help="make an encrypted cluster, and start it")
-    add = choices.add_parser("add", help="add a machine to the cluster of this one")
-    remove = choices.add_parser("remove", help="remove a node, and change the key")
-    key = choices.add_parser("key", help="give all nodes a new key")
-    init.add_argument("hosts", nargs="*", type=host, metavar="HOST", help=HOST_HELP)
-    init.add_argument("--name", type=name, default="cluster", help="the name of the cluster")
-    add.add_argument("hosts", nargs=1, type=host, metavar="HOST", help=HOST_HELP)
-    remove.add_argument("hosts", nargs=1, type=host, metavar="HOST", help="its name or address")
-    remove.add_argument("--force", action="store_true",
-                        help="also without quorum, or a member that ssh does not reach")
-    for each in init, add:
-        each.add_argument("--link", type=network, action="append", default=[], metavar="NETWORK",
-                          help="the network of the next link, such as 10.1.0.0/24")
-    for each in init, add, remove:
-        each.add_argument("--two-node", action="store_true",
-                          help="one of two nodes keeps quorum alone; this needs fencing")
-    for each, command in ((init, commands.init), (add, commands.add), (remove, commands.remove),
-                          (key, commands.key)):
-        each.set_defaults(command=command)
-        each.add_argument("-n", "--dry-run", action="store_true",
-                          help="check everything, and only print the changes")
-        each.add_argument("-u", "--user", help="log in as this user, who may use sudo")
+    choices = Commands(parser)
+    for commands_add in hooks("commands_add"):
+        commands_add(choices)
     return parser
 
 
@@ -68,21 +40,20 @@ def interrupt(number: int, frame: object) -> None:
 
 def main(places: Places, version: str) -> int:
     if sys.argv[1:2] == ["agent"]:
-        agent.serve(places, sys.argv[2:])
+        agent.serve(places, sys.argv[2:], hooks("requests"))
         return 0
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")
-    given = vars(parser_make(version).parse_args())
-    options = commands.Options(places, given.get("hosts", []), given.get("link", []),
-                               given.get("name", ""), given["user"], given.get("two_node", False),
-                               given.get("force", False))
-    run = Run(given["dry_run"])
+    options = parser_make(version).parse_args(namespace=Options(places=places, version=version))
+    run = Run(options.dry_run)
     for number in SIGNALS:
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, interrupt)
     try:
-        result = given["command"](options, run)
+        result = options.command(options, run)
         run.keep()
+        if isinstance(result, int):
+            return result
         say("Nothing was changed." if run.dry else result)
         return 0
     except (Failure, KeyboardInterrupt) as error:

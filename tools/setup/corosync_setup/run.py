@@ -7,6 +7,7 @@ import signal
 import sys
 import time
 from contextlib import suppress
+from typing import Any, Callable
 
 from . import Failure
 from .host import Host, Unreachable, call_all
@@ -26,6 +27,16 @@ def names(hosts: list[Host]) -> str:
     return ", ".join(host.name for host in hosts)
 
 
+def until(seconds: float, what: str, faults_find: Callable[[], list[str]]) -> None:
+    """Waits until there are no faults.  `what` begins the message if some remain."""
+    began = time.monotonic()
+    while faults := faults_find():
+        waited = time.monotonic() - began
+        if waited > seconds:
+            raise Failure("\n".join([f"{what} in {seconds:.0f} s.", *faults]))
+        time.sleep(min(1, 0.1 + waited / 10))
+
+
 class Run:
     def __init__(self, dry: bool) -> None:
         self.dry = dry
@@ -37,10 +48,15 @@ class Run:
             say(f"{'Would' if self.dry else 'Step:'} {text} on {names(hosts)}.")
         return [] if self.dry else hosts
 
+    def do(self, text: str, hosts: list[Host], request: tuple[Any, ...],
+           opposite: tuple[Any, ...] = ()) -> None:
+        """A step of one request.  Each tuple has the name and the arguments."""
+        hosts = self.step(text, hosts)
+        self.way_back += [(host, opposite[0], opposite[1:]) for host in hosts if opposite]
+        call_all(hosts, *request)
+
     def service(self, action: str, opposite: str, hosts: list[Host]) -> None:
-        hosts = self.step(f"{action} corosync", hosts)
-        self.way_back += [(host, "service", (opposite,)) for host in hosts]
-        call_all(hosts, "service", action)
+        self.do(f"{action} corosync", hosts, ("service", action), ("service", opposite))
 
     def key_write(self, hosts: list[Host], path: str | None, key: str | None) -> None:
         old = dict(zip(hosts, call_all(hosts, "key_read", path)))

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""How a module declares its commands, and what they get from the command line."""
+from __future__ import annotations
+
+import argparse
+import ipaddress
+import math
+from typing import Callable
+
+from . import Places
+from .host import Host
+from .run import Run
+
+HOST_HELP = "[USER@]HOST, or with its address on each link: HOST=ADDRESS,..."
+
+
+def host(word: str) -> tuple[str, list[str]]:
+    name, _, addresses = word.partition("=")
+    return name, [str(ipaddress.ip_address(a)) for a in addresses.split(",") if addresses]
+
+
+def network(word: str) -> object:
+    if "/" not in word:
+        raise ValueError(word)
+    return ipaddress.ip_network(word, strict=False)
+
+
+def name(word: str) -> str:
+    if not word or not word.isprintable():
+        raise ValueError(word)
+    return word
+
+
+class Options(argparse.Namespace):
+    """Each argument is an attribute.  A command may change those below before it connects."""
+
+    places: Places
+    user: str | None
+    greeting = "begin"
+    deadline = math.inf
+    host_class = Host
+
+    def start(self, destination: str, asks: bool) -> Host:
+        return self.host_class(destination, self.user, self.places, asks, self.deadline)
+
+    def connect(self, destination: str) -> Host:
+        result = self.start(destination, True)
+        result.begin(self.greeting)
+        return result
+
+
+class Commands:
+    def __init__(self, parser: argparse.ArgumentParser) -> None:
+        self.choices = parser.add_subparsers(required=True, metavar="COMMAND")
+
+    def add(self, word: str, command: Callable[[Options, Run], str | int], text: str
+            ) -> argparse.ArgumentParser:
+        """The command returns its last line, or an exit status if it has printed everything."""
+        parser: argparse.ArgumentParser = self.choices.add_parser(word, help=text)
+        parser.set_defaults(command=command)
+        parser.add_argument("-n", "--dry-run", action="store_true",
+                            help="check everything, and only print the changes")
+        parser.add_argument("-u", "--user", help="log in as this user, who may use sudo")
+        return parser
+
+    def group(self, word: str, text: str) -> Commands:
+        """Returns the place for commands of two words."""
+        return Commands(self.choices.add_parser(word, help=text))

@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Connects to all nodes at the same time, so that those which are down cost one wait together."""
+from __future__ import annotations
+
+import math
+import os
+import time
+from concurrent.futures import FIRST_COMPLETED, Future, wait
+from threading import Thread
+from typing import Callable, TypeVar
+
+from . import Failure, probe
+from .host import Host, Unreachable
+from .options import Options
+from .settings import Node
+
+HEAD_START_S = 1
+T = TypeVar("T")
+
+
+def background(work: Callable[..., T], *arguments: object) -> Future[T]:
+    """The command may end before the work does, for example while a name server is silent."""
+    future: Future[T] = Future()
+
+    def run() -> None:
+        try:
+            future.set_result(work(*arguments))
+        except Exception as error:
+            future.set_exception(error)
+
+    Thread(target=run, daemon=True).start()
+    return future
+
+
+def _addresses(node: Node) -> list[str]:
+    return [address for name in node.addresses.values() for address in probe.resolve(name)]
+
+
+def _attempt(options: Options, node: Node, name: str, asks: bool) -> Host:
+    host = options.start(name, asks)
+    if not any(host.call("is_own", address) for address in _addresses(node)):
+        raise Failure(f"The host {name} has none of the addresses of node {node.id}.")
+    return host
+
+
+def _first(options: Options, node: Node, asks: bool) -> Host:
+    """Tries the name of the node, and a little later each address, because a link may be down."""
+    names = list(dict.fromkeys(node.names))
+    attempts: list[Future[Host]] = []
+    pending: set[Future[Host]] = set()
+    while names or pending:
+        if names:
+            attempts.append(background(_attempt, options, node, names.pop(0), asks))
+            pending.add(attempts[-1])
+        done, pending = wait(pending, HEAD_START_S if names and not asks else None, FIRST_COMPLETED)
+        for attempt in done:
+            if not isinstance(attempt.exception(), Unreachable):
+                return attempt.result()
+    raise Unreachable("\n".join(str(attempt.exception()) for attempt in attempts))
+
+
+def _reach(options: Options, local: Host, node: Node, asks: bool) -> Host | Failure:
+    try:
+        host = local if any(map(probe.is_own, _addresses(node))) else _first(options, node, asks)
+        host.name = node.names[0]
+        if host is not local:
+            host.begin(options.greeting)
+        return host
+    except Failure as error:
+        return error
+
+
+def _needs_user(result: Host | Failure) -> bool:
+    return isinstance(result, Unreachable) and any(map(os.isatty, range(3))) and any(
+        words in str(result) for words in ("Permission denied", "Host key verification failed"))
+
+
+def reach_all(options: Options, local: Host, nodes: list[Node]
+              ) -> tuple[dict[int, Host], dict[int, Failure]]:
+    """Returns the hosts, and the reasons for the other nodes, both by the id.
+
+    Without a deadline, ssh may then ask for passwords and host keys, for one host after the other.
+    """
+    futures = [background(_reach, options, local, node, False) for node in nodes]
+    is_patient = options.deadline == math.inf
+    wait(futures, None if is_patient else max(0, options.deadline - time.monotonic()))
+    hosts, errors = {}, {}
+    for node, future in zip(nodes, futures):
+        result = (future.result() if future.done()
+                  else Unreachable(f"{node.names[0]} has not answered in time."))
+        if is_patient and _needs_user(result):
+            result = _reach(options, local, node, True)
+        if isinstance(result, Host):
+            hosts[node.id] = result
+        else:
+            errors[node.id] = result
+    return hosts, errors
