@@ -158,4 +158,22 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "For {time:t}, frames have reached node {node} only through node {bridge:u}"),
 	[SITE_DIRECT] = EVENT("direct", "TOTEM", LOG_NOTICE,
 	    "Frames to node {node} have not been bridged for {time:t}"),
+	[SITE_QUIET] = EVENT("quiet", "TOTEM", LOG_WARNING,
+	    "Node {node} has been silent for {time:t}, of {tolerance:t} that are tolerated"),
+	[SITE_LAST_HEARD] = EVENT("last_heard", "TOTEM", LOG_INFO,
+	    "Node {node} was last heard {time:t} ago|{incarnation:u}"),
+	[SITE_HEARD_AGAIN] = EVENT("heard_again", "TOTEM", LOG_INFO,
+	    "The former member {node} is heard again after {time:t}"),
+	[SITE_PAUSE_REASON] = NAMES("pause_reason", "unknown|the hypervisor|other processes|"
+	    "the CPU limit of its cgroup|the freezer of its cgroup|paging|a stop signal|"
+	    "a suspension of the machine"),
+	[SITE_PAUSE_CAUSE] = EVENT("pause_cause", "MAIN", LOG_NOTICE,
+	    "The cause of the pause of {least:t} was {cause:pause_reason}|{end:u}{evidence:t}"),
+	[SITE_SAVED] = EVENT("saved", "MAIN", LOG_DEBUG,
+	    "The history is written to disk, in boot {boot:s}|{previous:u}"),
+	[SITE_LEAVING] = EVENT("leaving", "MAIN", LOG_NOTICE, "The daemon is shut down by {by:s}"),
+	[SITE_WATCHDOG] = EVENT("watchdog", "MAIN", LOG_CRIT,
+	    "The watchdog of the service manager ends the daemon, which has not run for {time:t}"),
+	[SITE_RESULT] = EVENT("result", "MAIN", LOG_CRIT,
+	    "The service manager gives the result {result:s}"),
 };
