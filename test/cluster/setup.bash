@@ -4,7 +4,7 @@
 # What the tests of corosync-setup share.  They call machines_begin, systemd_begin and machine_make.
 # shellcheck shell=bash
 # shellcheck source=test/cluster/machines.bash
-. "$(dirname "$0")/machines.bash"
+declare -F machines_begin > /dev/null || . "$(dirname "$0")/machines.bash"
 # shellcheck source=test/cluster/systemd.bash
 . "$here/systemd.bash"
 top=$(cd "$here/../.." && pwd)

@@ -32,8 +32,11 @@ class Machine:
     mode, active, enabled, pacemaker = 0o644, True, False, False
     quorate_at = float("inf")
 
-    def __init__(self, name, user, places):
+    def __init__(self, name, *how):
         self.name = name
+
+    def begin(self, greeting):
+        pass
 
     def send(self, request, *arguments):
         self.answer_at = now + 0.05
@@ -63,10 +66,11 @@ class Machine:
 class Times(unittest.TestCase):
     @patch("time.sleep", sleep)
     @patch("time.monotonic", lambda: now)
-    @patch.object(commands, "Host", Machine)
+    @patch.object(commands.Options, "host_class", Machine)
     def test_init(self):
         hosts = [(f"n{i}", [f"192.0.2.{i}"]) for i in (1, 2, 3)]    # Nothing is sent to them.
-        commands.init(commands.Options(PLACES, hosts, [], "shop", None, False, False), Run(False))
+        commands.init(commands.Options(places=PLACES, hosts=hosts, links=[], name="shop", user=None,
+                                       two_node=False), Run(False))
         print(f"The command took {now:.2f} s.")
         self.assertTrue(10 <= now <= 15)
 

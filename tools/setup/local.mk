@@ -14,7 +14,9 @@ dist_setupmodules_DATA = tools/setup/corosync_setup/__init__.py \
 	tools/setup/corosync_setup/settings.py
 dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
 	tools/setup/corosync_setup/options.py tools/setup/corosync_setup/pacemaker.py \
-	tools/setup/corosync_setup/reach.py
+	tools/setup/corosync_setup/reach.py tools/setup/corosync_setup/configure.py \
+	tools/setup/corosync_setup/ids.py tools/setup/corosync_setup/restart.py \
+	tools/setup/corosync_setup/sync.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

@@ -11,6 +11,10 @@ name and no key is ever part of a command line of a shell.
     reach      connecting to all nodes at the same time
     pacemaker  what is asked of Pacemaker
     commands   the steps of init, add, remove and key
+    configure  set and link
+    restart    the restart of one node after the other
+    sync       the return of nodes that have missed a change
+    ids        the highest node id that was ever used
     run        progress, and the way back after a failure
     network    the choice of addresses, and the check of the ports
     settings   what the daemon reads from a file

@@ -113,7 +113,13 @@ class Agent:
                 "pacemaker": service("is-active", "pacemaker")}
 
     def parse(self, text: str) -> str:
-        """The host may not have the key yet, so the daemon gets another one for this check."""
+        return self.check(text)[0]
+
+    def check(self, text: str) -> tuple[str, str]:
+        """Returns the keys and the remarks of the daemon.
+
+        The host may not have the secret key yet, so the daemon gets another one for this check.
+        """
         with tempfile.TemporaryDirectory() as directory:
             file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
             file.write_bytes(text.encode(errors="surrogateescape"))
@@ -124,7 +130,7 @@ class Agent:
         if done.returncode != 0:
             raise Failure("The daemon does not accept the configuration:\n"
                           + done.stderr.replace(directory + "/", "").strip())
-        return done.stdout
+        return done.stdout, re.sub(re.escape(str(file)) + r"(:\d+)?: ", "", done.stderr)
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
         for path, content in (self.file_before, before), (self.file, text):
@@ -175,6 +181,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
     requests: dict[str, Callable[..., Any]] = {
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
+        "check": agent.check,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,

@@ -5,9 +5,10 @@ from __future__ import annotations
 
 import difflib
 import socket
+from contextlib import suppress
 
 from . import Failure
-from .host import Host, call_all
+from .host import Host, Unreachable, call_all
 from .options import Options
 from .reach import reach_all
 from .run import Run, say
@@ -32,7 +33,17 @@ class Cluster:
             raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
         self.hosts: dict[int, Host] = {}
         self.absent: list[Node] = []
+        self.errors: dict[int, Failure] = {}
         self.files: dict[Host, Settings] = {}
+
+    def nodes_before(self) -> list[Node]:
+        """Returns the nodes of corosync.conf.old, if that is a file of this cluster."""
+        with suppress(Failure):
+            if self.local.text_before is not None:
+                nodes = Settings(self.local, self.local.text_before).nodes
+                if any(map(self.own.has, nodes)):
+                    return nodes
+        return []
 
     def reach(self, node: Node) -> Host:
         hosts, errors = reach_all(self.options, self.local, [node])
@@ -41,32 +52,70 @@ class Cluster:
         return hosts[node.id]
 
     def connect(self, but: Node | None = None) -> None:
+        """Nodes that are down become `absent`.  A command that changes files calls leave_out."""
         nodes = [node for node in self.own.nodes if node != but]
-        say(f"Step: connect to {', '.join(node.names[0] for node in nodes)}.")
-        self.hosts, errors = reach_all(self.options, self.local, nodes)
-        for error in errors.values():
-            raise error
+        self.hosts = self.gather(nodes)
         for host in self.hosts.values():
             if host.text is None:
                 raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
             self.files[host] = Settings(host, host.text)
+        members = self.partition()[0] if self.absent else []
+        for node in self.absent:
+            if node.id in members:
+                raise Failure(f"{self.errors[node.id]}\n{node.names[0]} is a member, so the "
+                              "command must reach it. Repair ssh, or stop corosync there.")
+
+    def gather(self, nodes: list[Node]) -> dict[int, Host]:
+        say(f"Step: connect to {node_names(nodes)}.")
+        hosts, errors = reach_all(self.options, self.local, nodes)
+        self.errors.update(errors)
+        for node in nodes:
+            if error := errors.get(node.id):
+                if not isinstance(error, Unreachable):
+                    raise error
+                say(f"Note: {str(error).splitlines()[0]}")
+                self.absent.append(node)
+        return hosts
+
+    def leave_out(self, run: Run, force: bool = False) -> None:
+        """Only a minority may miss a change, so that it cannot make another one by itself."""
+        if not self.absent:
+            return
+        down = node_names(self.absent)
+        rest = [node.id for node in self.own.nodes if node not in self.absent]
+        if not force and not self.own.is_majority(rest):
+            raise Failure(f"Without {down}, the nodes are no majority. Start the missing machines. "
+                          "If one is gone for good, run 'corosync-setup remove --force NODE'.")
+        say(f"Note: The change is made without {down}.")
+        run.advice.append(f"{down} missed this change, and cannot join without it. After the "
+                          f"return, run: {self.options.line('sync')}")
+
+    def partition(self) -> tuple[list[int], bool]:
+        """Returns the members of the partition with quorum, or else those of the largest one."""
+        states = call_all(list(self.hosts.values()), "status")
+        return max(states, key=lambda state: (state[1], len(state[0])), default=([], False))
 
     def running(self, needs_quorum: bool) -> dict[int, Host]:
-        """Returns the hosts that are in the largest partition, or in the one with quorum."""
-        states = call_all(list(self.hosts.values()), "status")
-        members, quorate = max(states, key=lambda state: (state[1], len(state[0])))
+        """Returns the hosts of that partition."""
+        members, quorate = self.partition()
         if not members:
             raise Failure("corosync runs on none of the nodes. Start it first.")
         if needs_quorum and not quorate:
-            raise Failure("The cluster has no quorum. Start the missing nodes first.")
+            raise Failure("The cluster has no quorum. Start the missing nodes first. If they run "
+                          "but have missed a change, run 'corosync-setup sync'.")
         return {number: host for number, host in self.hosts.items() if number in members}
+
+
+def node_names(nodes: list[Node]) -> str:
+    return ", ".join(node.names[0] for node in nodes)
 
 
 def equal_check(files: list[Settings]) -> None:
     for file in files:
         if key := files[0].difference(file):
             raise Failure(f"The files of {files[0].host.name} and {file.host.name} differ in "
-                          f"{key}. Make them equal, or repeat the command that was interrupted.")
+                          f"{key}. Repeat the command that was interrupted, or run "
+                          "'corosync-setup sync'.")
 
 
 def changes_show(run: Run, old: str | None, new: str) -> None:

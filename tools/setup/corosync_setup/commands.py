@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The four commands.
+"""The commands init, add, remove and key.
 
 Each one works out the state that it wants, and does only the steps that are missing.  So a second
 run completes an interrupted one without a journal.
@@ -12,15 +12,18 @@ import socket
 from contextlib import suppress
 from itertools import count
 
-from . import Failure, network, probe
+from . import Failure, ids, network, pacemaker, probe
 from . import options as kinds
-from .cluster import Cluster, changes_show, equal_check
-from .host import Host, Unreachable, call_all
+from .cluster import Cluster, changes_show, equal_check, node_names
+from .host import Host, Outdated, Unreachable, call_all
 from .options import HOST_HELP, Commands, Options
-from .run import Run, names, say
+from .restart import harm_check
+from .run import Run, names, reason, say
 from .settings import Node, Settings
 
 KEY_BYTES = 256
+GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
+CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
 
 
 def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
@@ -44,7 +47,7 @@ def _two_nodes_check(file: Settings, options: Options) -> None:
             "go on alone.")
 
 
-def _is_fresh(host: Host, wanted: Settings) -> bool:
+def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
     """Whether the host still needs the file.  A host of another cluster is refused."""
     if host.text is not None:
         file = Settings(host, host.text)
@@ -52,15 +55,13 @@ def _is_fresh(host: Host, wanted: Settings) -> bool:
             return False
         if not file.is_example:
             raise Failure(f"{host.name} has the configuration of a cluster already "
-                          f"({file.keys.get('totem.cluster_name', 'without a name')}). If that is "
-                          "no longer needed, stop corosync there and delete corosync.conf.")
-    _pacemaker_check(host)
-    return True
-
-
-def _pacemaker_check(host: Host) -> None:
+                          f"({file.keys.get('totem.cluster_name', 'without a name')}). {advice}\n"
+                          "If that configuration is no longer needed, stop corosync there and "
+                          "delete corosync.conf.")
     if host.pacemaker:
-        raise Failure(f"Pacemaker runs on {host.name}, and would lose corosync. Stop it first.")
+        raise Failure(f"Pacemaker runs on {host.name}, and would lose corosync. First run there: "
+                      "systemctl stop pacemaker")
+    return True
 
 
 def _node_make(host: Host, number: int, addresses: dict[int, str]) -> Node:
@@ -75,25 +76,35 @@ def _start(run: Run, hosts: list[Host], fresh: list[Host]) -> None:
     run.service("enable", "disable", [host for host in hosts if not host.enabled])
 
 
-def init(options: Options, run: Run) -> str:
-    given = options.hosts or [(socket.gethostname(), [])]
-    say(f"Step: connect to {', '.join(name for name, _ in given)}.")
-    hosts = [options.connect(name) for name, _ in given]
+def _first_file(options: Options, hosts: list[Host], given: list[list[str]]) -> Settings:
     lists = [network.addresses_given(host, words, options.links)
              or [*filter(None, [network.address_by_name(host)])]
-             for host, (_, words) in zip(hosts, given)]
+             for host, words in zip(hosts, given)]
     known = next((addresses[0] for addresses in lists if addresses), None)
     nodes = [_node_make(host, number, dict(enumerate(
              addresses or [network.address_towards(host, 0, known)])))
              for number, host, addresses in zip(count(1), hosts, lists)]
     if len({len(node.addresses) for node in nodes}) > 1:
         raise Failure("All hosts need the same number of addresses.")
-    file = Settings.first(hosts[0], options.name, nodes, options.two_node)
+    return Settings.first(hosts[0], options.name, nodes, options.two_node)
+
+
+def init(options: Options, run: Run) -> str:
+    given = options.hosts or [(socket.gethostname(), [])]
+    say(f"Step: connect to {', '.join(name for name, _ in given)}.")
+    hosts = [options.connect(name) for name, _ in given]
+    try:
+        file = _first_file(options, hosts, [words for _, words in given])
+    except Failure as error:
+        for host in hosts:
+            if host.text is not None and not Settings(host, host.text).is_example:
+                raise Failure(f"{error}\n{host.name} is in a cluster already. {GROW}") from None
+        raise
     _two_nodes_check(file, options)
-    fresh = [host for host in hosts if _is_fresh(host, file)]
+    fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
-        raise Failure("The hosts have different keys. Run 'corosync-setup key'.")
+        raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
     say("Step: check that the hosts reach each other.")
     network.ports_check(file, dict(enumerate(hosts, 1)), hosts)
     changes_show(run, None, file.text)
@@ -101,7 +112,10 @@ def init(options: Options, run: Run) -> str:
     run.service("stop", "start", [host for host in fresh if host.active])
     run.key_write(hosts, None, keys.pop() if keys else secrets.token_hex(KEY_BYTES))
     run.texts_write({host: file.text for host in fresh})
+    ids.store(run, hosts, file.nodes)
     _start(run, hosts, fresh)
+    if not fresh:
+        run.advice.append(f"It was set up already. {GROW}")
     run.members_await(file, dict(enumerate(hosts, 1)))
     return f"The cluster runs with quorum on {names(hosts)}."
 
@@ -114,8 +128,7 @@ def _newcomer(cluster: Cluster, host: Host) -> Node:
         for link, name in model.addresses.items()]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
-    # Large ids are made from addresses.
-    number = max((node.id for node in cluster.own.nodes if node.id < 1 << 16), default=0) + 1
+    number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
     return _node_make(host, number, dict(zip(model.addresses, addresses)))
 
 
@@ -131,16 +144,18 @@ def add(options: Options, run: Run) -> str:
     host = options.connect(options.hosts[0][0])
     cluster.connect(but=_listed(cluster.own, host))
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
+    if not listed:
+        cluster.leave_out(run)
     running = cluster.running(needs_quorum=listed is None)
     node = listed or _newcomer(cluster, host)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
     files = _changed(cluster, node, True, run)
     file = next(iter(files.values()))
-    fresh = [host] * _is_fresh(host, file)
+    fresh = [host] * _is_fresh(host, file, CATCH_UP)
     keys = set(call_all(list(files), "key_read", cluster.key_path)) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
-        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup key'.")
+        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     say(f"Step: check that {host.name} and the other nodes reach each other.")
     network.ports_check(file, {**cluster.hosts, node.id: host}, [host])
     if len(file.nodes) == 2:
@@ -150,21 +165,26 @@ def add(options: Options, run: Run) -> str:
         run.key_write([host], cluster.key_path, secret)
     run.texts_write({member: files[member].text for member in files})
     run.texts_write({new: file.text for new in fresh}, file.host.mode)
+    ids.store(run, [*files, host], file.nodes)
     # The new vote is expected from the reload on, so the start comes first.
     _start(run, [host], fresh)
     run.reload(next(iter(running.values())))
+    managers = pacemaker.running(list(files))
+    if managers:
+        # Pacemaker may know the node by now, and would fence it if it were taken away again.
+        run.keep()
     run.members_await(file, {**running, node.id: host})
+    if managers and not host.pacemaker:
+        run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
+                          "to the fencing devices, and run there: systemctl enable --now pacemaker")
     return f"{host.name} is node {node.id} of the cluster."
 
 
 def _leaver(cluster: Cluster, name: str) -> Node:
     """After an interrupted run, only the file from before may still have the node."""
-    node = cluster.own.node(name)
-    if not node and cluster.local.text_before is not None:
-        with suppress(Failure):
-            before = Settings(cluster.local, cluster.local.text_before).node(name)
-            if before and all(before.id != other.id for other in cluster.own.nodes):
-                node = before
+    listed = [node.id for node in cluster.own.nodes]
+    node = cluster.own.node(name) or next(
+        (old for old in cluster.nodes_before() if name in old.names and old.id not in listed), None)
     if not node:
         raise Failure(f"The node list has no node {name!r}.")
     if cluster.own.nodes == [node]:
@@ -181,12 +201,12 @@ def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
         if not cluster.options.force and any(node.id in members for members, _ in states):
             raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
                           "a look at what runs there.") from None
-        say(f"Note: {error}\nNote: Disable corosync on {node.names[0]}, and delete its files.")
+        say(f"Note: {error}\nNote: If {node.names[0]} returns, delete its corosync.conf and its "
+            "key, and run there: systemctl disable --now corosync; systemctl disable pacemaker")
         return []
     if host.text is None or not any(other.addresses == ours.addresses for ours in cluster.own.nodes
                                     for other in Settings(host, host.text).nodes if ours != node):
         return []
-    _pacemaker_check(host)
     return [host]
 
 
@@ -195,9 +215,20 @@ def remove(options: Options, run: Run) -> str:
     node = _leaver(cluster, options.hosts[0][0].rpartition("@")[2])
     cluster.connect(but=node)
     leavers = _leaver_reach(cluster, node)
+    cluster.leave_out(run, options.force)
     running = cluster.running(needs_quorum=not options.force)
     files = _changed(cluster, node, False, run)
     file = next(iter(files.values()))
+    stopped = [other for other in file.nodes if other.id not in running]
+    is_short = bool(stopped) and not file.is_majority(running)
+    if is_short and not options.force:
+        raise Failure(f"Without {node.names[0]}, the running nodes would be no majority. Start "
+                      f"{node_names(stopped)} first, or use --force.")
+    with suppress(Outdated):
+        for host in leavers:
+            harm_check(host)
+    pacemaker.vacate(run, leavers)
+    ids.store(run, list(files), [node, *file.nodes])
     # A reload that is interrupted may still end the daemon there.
     run.way_back += [(host, "service", ("start",)) for host in leavers
                      if host.active and not run.dry]
@@ -208,7 +239,9 @@ def remove(options: Options, run: Run) -> str:
         run.service("disable", "enable", [host for host in leavers if host.enabled])
         run.service("stop", "start", leavers)
         run.keep()
-        run.members_await(file, running)
+        pacemaker.disable(run, leavers)
+        run.members_await(file, running, not is_short)
+        pacemaker.forget(run, list(files), node)
         if file.has_key_file:
             _key_change(cluster, running, run)
             run.keep()
@@ -217,10 +250,11 @@ def remove(options: Options, run: Run) -> str:
         elif file.is_encrypted:
             say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
         for host in run.step("rename corosync.conf to corosync.conf.old", leavers):
+            host.call("key_write", ids.FILE, None)
             host.call("text_write", None, host.mode, host.text)
-    except Failure as error:
-        raise Failure(f"{error}\n{node.names[0]} has left the cluster. Run the same command again "
-                      "to complete the removal.") from None
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
+                      "command again to complete the removal.") from None
     return f"{node.names[0]} is no longer a node of the cluster."
 
 
@@ -236,6 +270,7 @@ def key(options: Options, run: Run) -> str:
                       "'crypto_hash: sha256' and no totem.key on all nodes; then this command "
                       "makes the file.")
     cluster.connect()
+    cluster.leave_out(run)
     equal_check(list(cluster.files.values()))
     _key_change(cluster, cluster.running(needs_quorum=False), run)
     return "The cluster uses a new key."

@@ -22,6 +22,8 @@ KEY = re.compile(f"{NAME}(:{BLANK}*)?")
 # In a section on one line, a value ends before ";", "}" and the next key.
 INNER_END = re.compile(rf"#.*|(?=[;}}]|{BLANK}\w+:({BLANK}|$))|$")
 ENDS_SECTION = re.compile(f"[^{{]*[ \t;]}}+{BLANK}*$")
+# Sections that come several times, and the keys that tell them apart.  Nodes go by their position.
+LABELS = {"interface": ("linknumber", "ringnumber"), "logger_subsys": ("subsys",), "node": ()}
 
 
 @dataclass
@@ -81,10 +83,35 @@ class Text:
         for line in self.text.split(self.separator):
             self._line_scan(at, at + len(line), stack)
             at += len(line) + 1
-        for name in path.split("."):
-            items = [item for parent in items for item in parent.items
-                     if item.name.lower() == name]
+        outer = ""
+        for name in path.lower().split("."):
+            if outer in LABELS:
+                items = [item for position, item in enumerate(items)
+                         if (self._label(item) if LABELS[outer] else str(position)) == name]
+            else:
+                items = [item for parent in items for item in parent.items
+                         if item.name.lower() == name]
+            outer = name
         return items
+
+    def value(self, item: Item) -> str:
+        return self.text[item.inside:item.end]
+
+    def _label(self, section: Item) -> str:
+        return next((self.value(item).partition("#")[0].strip(BLANKS + "\"'").lower()
+                     for item in section.items
+                     if item.name.lower() in LABELS[section.name.lower()]), "0")
+
+    def _section_make(self, path: str) -> None:
+        outer, _, name = path.rpartition(".")
+        parent, _, kind = outer.rpartition(".")
+        if not outer:
+            end = "" if self.text.endswith(self.separator) else self.newline
+            self.text += end + self.newline.join(["", f"{name} {{", "}", ""])
+        elif kind not in LABELS:
+            self.append(outer, [f"{name} {{", "}"])
+        elif LABELS[kind] and parent:
+            self.append(parent, [f"{kind} {{", f"\t{LABELS[kind][0]}: {name}", "}"])
 
     def _replace(self, start: int, end: int, text: str) -> None:
         self.text = self.text[:start] + text + self.text[end:]
@@ -97,6 +124,8 @@ class Text:
     def append(self, path: str, lines: list[str]) -> None:
         """Adds lines at the end of a section.  A tab at their start is one level of indentation."""
         if not self.find(path):
+            self._section_make(path)
+        if not self.find(path):
             raise Failure(f"The configuration has no section {path} that can be edited.")
         section = self.find(path)[-1]
         outer = self._indentation(section.inside)
@@ -105,9 +134,11 @@ class Text:
             words = words.replace("{;", "{").replace("; }", " }")
             self._replace(section.inside, section.inside, f"; {words} ")
             return
-        step = next((self._indentation(item.start) for item in section.items), None) or "\t"
+        inner = (next((self._indentation(item.start) for item in section.items), None)
+                 or outer + (outer[:len(outer) // max(1, path.count("."))] or "\t"))
+        step = inner[len(outer):] or "\t"
         at = section.inside - len(outer)
-        self._replace(at, at, "".join(step + line.replace("\t", step) + self.newline
+        self._replace(at, at, "".join(inner + line.replace("\t", step) + self.newline
                                       for line in lines))
 
     def delete(self, item: Item) -> None:
@@ -121,7 +152,7 @@ class Text:
         self._replace(start, end, "")
 
     def assign(self, path: str, value: str | None) -> None:
-        """Sets a key, or deletes it if the value is None."""
+        """Sets a key, or deletes a key or a section if the value is None."""
         items = self.find(path)
         for item in reversed(items):
             if value is None:

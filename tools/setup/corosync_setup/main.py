@@ -10,12 +10,16 @@ import sys
 from typing import Any
 
 from . import Failure, Places, agent, commands, pacemaker
+from . import configure, restart, sync
 from .options import Commands, Options
-from .run import SIGNALS, Run, say
+from .run import SIGNALS, Run, reason, say
 
 # Each of these may have commands_add(Commands), and requests(Agent) for its work on a host.
 MODULES = (
     commands,
+    configure,
+    restart,
+    sync,
     pacemaker,
 )
 
@@ -54,10 +58,11 @@ def main(places: Places, version: str) -> int:
         run.keep()
         if isinstance(result, int):
             return result
-        say("Nothing was changed." if run.dry else result)
+        say("\n".join([*(f"Afterwards: {line}" for line in run.advice), "Nothing was changed."]
+                      if run.dry else [result, *run.advice]))
         return 0
     except (Failure, KeyboardInterrupt) as error:
-        say(f"corosync-setup: {str(error) or 'The command was interrupted.'}", error=True)
+        say(f"corosync-setup: {reason(error)}", error=True)
         return 1
     finally:
         run.take_back()

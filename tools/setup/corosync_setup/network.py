@@ -65,10 +65,12 @@ def resolved(host: Host, name: str) -> str:
     raise Failure(f"{host.name} does not have the address {name}, or other hosts cannot use it.")
 
 
-def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host]) -> None:
-    """Tests each link in both directions between the new hosts and all others."""
+def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
+                only: int | None = None) -> None:
+    """Tests each link, or only one, in both directions between the new hosts and all others."""
     own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
-                            for link, name in node.addresses.items()} for node in settings.nodes}
+                            for link, name in node.addresses.items() if only in (None, link)}
+           for node in settings.nodes if node.id in hosts}
     paths = {f"corosync-setup {secrets.token_hex(8)}":
              Path(link, sender, source, receiver, own[receiver][link], settings.port(link))
              for sender in own for receiver in own for link, source in own[sender].items()

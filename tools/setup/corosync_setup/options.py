@@ -6,6 +6,7 @@ from __future__ import annotations
 import argparse
 import ipaddress
 import math
+import shlex
 from typing import Callable
 
 from . import Places
@@ -40,6 +41,10 @@ class Options(argparse.Namespace):
     greeting = "begin"
     deadline = math.inf
     host_class = Host
+
+    def line(self, *words: str) -> str:
+        """Returns another command for this user, ready for a shell."""
+        return shlex.join(["corosync-setup", *words, *(["--user", self.user] if self.user else [])])
 
     def start(self, destination: str, asks: bool) -> Host:
         return self.host_class(destination, self.user, self.places, asks, self.deadline)

@@ -3,16 +3,22 @@
 """What the commands ask of Pacemaker."""
 from __future__ import annotations
 
+import os
+import shlex
+import shutil
+from contextlib import suppress
 from xml.etree import ElementTree
 
 from . import Failure
 from .agent import Agent, Requests, command, must
-from .host import Host, call_all
-from .run import Run, until
+from .host import Host, Outdated, call_all
+from .run import Run, names, until
+from .settings import Node
 
 # Resources may take long to stop.  Pacemaker's own unit waits as long.
 STOP_PATIENCE_S = 1800
 PATIENCE_S = 300
+CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 TRUE = {"true", "yes", "y", "on", "1"}
 
 
@@ -23,8 +29,46 @@ def _controller() -> str:
     return next((word for word in (done.stdout + done.stderr).split() if word[:2] == "S_"), "")
 
 
+def _tree(text: str) -> ElementTree.Element:
+    try:
+        return ElementTree.fromstring(text)
+    except (ElementTree.ParseError, UnicodeError) as error:
+        raise Failure(f"Pacemaker's answer cannot be read: {error}.") from None
+
+
+def _is(state: str) -> bool:
+    return command("systemctl", f"is-{state}", "pacemaker").returncode == 0
+
+
+def _unmanaged() -> list[str]:
+    """Returns the resources that would go on running here after Pacemaker's stop."""
+    own = must("crm_node", "--name").strip()
+    resources = _tree(must("crm_mon", "--output-as=xml")).iterfind(".//resource[@managed='false']")
+    return [each.get("id", "") for each in resources
+            if not each.get("resource_agent", "").startswith("stonith:")
+            and any(node.get("name") == own for node in each)]
+
+
+def _known(number: int) -> str | None:
+    """Returns the name under which the running or the stored configuration has the node."""
+    if not _is("active") and not (os.path.exists(CIB_FILE) and shutil.which("cibadmin")):
+        return None
+    stored = [] if _is("active") else ["env", f"CIB_file={CIB_FILE}"]
+    node = _tree(must(*stored, "cibadmin", "--query")).find(f".//nodes/node[@id='{number}']")
+    return None if node is None else node.get("uname", str(number))
+
+
+def _forgetting(is_running: bool, number: int, name: str) -> list[str]:
+    if is_running:
+        return ["crm_node", "--force", f"--remove={name}"]
+    return ["env", f"CIB_file={CIB_FILE}", "cibadmin", "--delete", "--scope=nodes",
+            f'--xml-text=<node id="{number}"/>']
+
+
 def requests(agent: Agent) -> Requests:
     return {
+        "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
+        "pacemaker_forget": lambda number, name: must(*_forgetting(_is("active"), number, name)),
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
         "pacemaker_controller": _controller,
         "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
@@ -40,10 +84,7 @@ def running(hosts: list[Host]) -> list[Host]:
 
 
 def cib(host: Host) -> ElementTree.Element:
-    try:
-        return ElementTree.fromstring(host.call("pacemaker_cib"))
-    except (ElementTree.ParseError, UnicodeError) as error:
-        raise Failure(f"{host.name}: Pacemaker's configuration cannot be read: {error}.") from None
+    return _tree(host.call("pacemaker_cib"))
 
 
 def in_maintenance(tree: ElementTree.Element) -> bool:
@@ -73,8 +114,55 @@ def settle(run: Run, hosts: list[Host]) -> None:
 
     def faults() -> list[str]:
         states = call_all(hosts, "pacemaker_controller")
-        if [state for state in states if state != "S_NOT_DC"] == ["S_IDLE"]:
+        if not hosts or [state for state in states if state != "S_NOT_DC"] == ["S_IDLE"]:
             return []
         return [f"{host.name} is in {state or 'no state'}." for host, state in zip(hosts, states)]
 
     until(PATIENCE_S, "Pacemaker has not come to rest", faults)
+
+
+def vacate(run: Run, hosts: list[Host]) -> None:
+    """Stops Pacemaker, so that the resources move to other nodes."""
+    for host in running(hosts):
+        try:
+            left = host.call("pacemaker_unmanaged")
+        except Outdated:
+            raise Failure(f"Pacemaker runs on {host.name}, which has an older corosync-setup. "
+                          "First run there: systemctl disable --now pacemaker") from None
+        if left:
+            raise Failure(f"Pacemaker does not manage {', '.join(left)} on {host.name} now, and "
+                          "would later start a second copy. End the maintenance first.")
+    stop(run, running(hosts))
+
+
+def disable(run: Run, hosts: list[Host]) -> None:
+    with suppress(Outdated):
+        run.do("disable Pacemaker", [h for h in hosts if h.call("pacemaker_is", "enabled")],
+               ("pacemaker_service", "disable"))
+
+
+def forget(run: Run, hosts: list[Host], node: Node) -> None:
+    """Pacemaker fences each node of its configuration that it does not see at its start."""
+    known, old = {}, []
+    for host in hosts:
+        try:
+            known[host] = host.call("pacemaker_known", node.id)
+        except Outdated:
+            old.append(host)
+    # A running Pacemaker passes the change on to the others.
+    if old and not running(list(known)):
+        words = _forgetting(bool(running(old)), node.id, node.names[0])
+        run.advice.append(f"If the cluster uses Pacemaker, run on {names(running(old)[:1] or old)}"
+                          f": {shlex.join(words)}")
+    knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
+
+    def faults() -> list[str]:
+        """Pacemaker keeps a node until it has noticed that it left."""
+        found = []
+        for host in knowing:
+            if name := host.call("pacemaker_known", node.id):
+                host.call("pacemaker_forget", node.id, name)
+                found.append(f"{host.name} still lists it.")
+        return found
+
+    until(PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}", faults)

@@ -23,6 +23,10 @@ def say(text: str, error: bool = False) -> None:
         print(text, file=sys.stderr if error else sys.stdout, flush=True)
 
 
+def reason(error: BaseException) -> str:
+    return str(error) or "The command was interrupted."
+
+
 def names(hosts: list[Host]) -> str:
     return ", ".join(host.name for host in hosts)
 
@@ -40,6 +44,7 @@ def until(seconds: float, what: str, faults_find: Callable[[], list[str]]) -> No
 class Run:
     def __init__(self, dry: bool) -> None:
         self.dry = dry
+        self.advice: list[str] = []     # what is left to the administrator after a success
         self.way_back: list[tuple[Host, str, tuple[object, ...]]] = []
 
     def step(self, text: str, hosts: list[Host]) -> list[Host]:
@@ -59,11 +64,14 @@ class Run:
         self.do(f"{action} corosync", hosts, ("service", action), ("service", opposite))
 
     def key_write(self, hosts: list[Host], path: str | None, key: str | None) -> None:
+        self.file_write("write the key" if key else "delete the key", hosts, path, key)
+
+    def file_write(self, text: str, hosts: list[Host], path: str | None, data: str | None) -> None:
+        """The data are hexadecimal, and only root may read the file."""
         old = dict(zip(hosts, call_all(hosts, "key_read", path)))
-        hosts = [host for host in hosts if old[host] != key]
-        hosts = self.step("write the key" if key else "delete the key", hosts)
+        hosts = self.step(text, [host for host in hosts if old[host] != data])
         self.way_back += [(host, "key_write", (path, old[host])) for host in hosts]
-        call_all(hosts, "key_write", path, key)
+        call_all(hosts, "key_write", path, data)
 
     def texts_write(self, texts: dict[Host, str], mode: int | None = None) -> None:
         """No file is replaced until the daemons of all hosts have accepted theirs."""
@@ -80,7 +88,8 @@ class Run:
             self.way_back.insert(0, (host, "reload", ()))
             host.call("reload")
 
-    def members_await(self, settings: Settings, hosts: dict[int, Host]) -> None:
+    def members_await(self, settings: Settings, hosts: dict[int, Host], needs_quorum: bool = True
+                      ) -> None:
         """Waits until exactly these nodes are members, and have quorum."""
         waiting = self.step("wait for the members and quorum", list(hosts.values()))
         end = time.monotonic() + MEMBERS_PATIENCE_S
@@ -88,7 +97,7 @@ class Run:
         while True:
             faults = [f"{host.name} has the members {members} and {'' if quorate else 'no '}quorum."
                       for host, (members, quorate) in zip(waiting, call_all(waiting, "status"))
-                      if not quorate or not set(hosts) <= set(members) <= listed]
+                      if (needs_quorum and not quorate) or not set(hosts) <= set(members) <= listed]
             if not faults:
                 return
             if time.monotonic() > end:

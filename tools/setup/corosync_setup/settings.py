@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from typing import Container, Mapping
 
 from . import Failure
 from .edit import Text
@@ -77,7 +78,9 @@ class Settings:
         self.host, self.text = host, text
         self.keys: dict[str, str] = {}
         nodes: dict[int, Node] = {}
-        for key, value in re.findall(r"^(\S+) \(\w+\) = (.*)$", host.call("parse", text), re.M):
+        self.all: dict[str, str] = dict(
+            re.findall(r"^(\S+) \(\w+\) = (.*)$", host.call("parse", text), re.M))
+        for key, value in self.all.items():
             if found := re.fullmatch(r"nodelist\.node\.(\d+)\.(.*)", key):
                 nodes.setdefault(int(found[1]), Node({})).keys[found[2]] = value
             elif key.startswith(("totem.", "quorum.")):
@@ -106,12 +109,29 @@ class Settings:
     def node(self, name: str) -> Node | None:
         return next((node for node in self.nodes if name in node.names), None)
 
+    def has(self, node: Node) -> bool:
+        """Whether a node of another file is in this one, perhaps with other links."""
+        return any(ours.id == node.id and set(ours.names) & set(node.names) for ours in self.nodes)
+
     def port(self, link: int) -> int:
         """Link 0 uses the section with the lowest number if it has none, as in the daemon."""
         sections = [int(found[1]) for key in self.keys
                     if (found := re.match(r"totem\.interface\.(\d+)\.", key))]
         section = link or min(sections, default=0)
         return int(self.keys.get(f"totem.interface.{section}.mcastport", 5405 + link))
+
+    @property
+    def version(self) -> int:
+        return _number(self.keys, "totem.config_version", "0")
+
+    def is_majority(self, ids: Container[int]) -> bool:
+        """Whether these nodes, with the quorum device, have more than half of all votes."""
+        usual = self.keys.get("quorum.votes", "1")
+        votes = {node.id: _number(node.keys, "quorum_votes", usual) for node in self.nodes}
+        device = ("quorum.device.model" in self.keys
+                  and _number(self.keys, "quorum.device.votes", str(len(votes) - 1)))
+        total = max(sum(votes.values()) + device, _number(self.keys, "quorum.expected_votes", "0"))
+        return 2 * (sum(votes[number] for number in votes if number in ids) + device) > total
 
     @property
     def is_example(self) -> bool:
@@ -130,6 +150,29 @@ class Settings:
         return self.is_encrypted and ("totem.keyfile" in self.keys
                                       or not Text(self.text).find("totem.key"))
 
+    def assigned(self, changes: Mapping[str, str | None]) -> Settings:
+        """Returns the file with these keys and the next version, or this one if it has them.
+
+        The keys have the names that the daemon prints.  None deletes a key or a section.
+        """
+        text = Text(self.text)
+        for key, value in changes.items():
+            text.assign(key, value)
+            if {text.value(item) for item in text.find(key)} != {value} - {None}:
+                raise Failure(f"The value {value!r} cannot be written into corosync.conf as it is.")
+        if text.text == self.text:
+            return self
+        text.assign("totem.config_version", str(self.version + 1))
+        result = Settings(self.host, text.text)
+        meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
+        wrong = [key for key, _ in self.all.items() ^ result.all.items()
+                 if not f"{key}.".startswith(meant) and not key.endswith(".subsys")]
+        wrong += [key for key, value in changes.items() if (key in result.all) == (value is None)]
+        if wrong:
+            raise Failure(f"{self.host.name}: The daemon would not read {wrong[0]} as it is meant. "
+                          "Change the file by hand, and run 'corosync-setup sync'.")
+        return result
+
     def changed(self, node: Node, present: bool, two_node: bool) -> Settings:
         """Returns the file with or without the node, which is this one if it is so already."""
         ids = [other.id for other in self.nodes]
@@ -144,8 +187,7 @@ class Settings:
             nodes.append(node)
         else:
             text.delete(sections[ids.index(node.id)])
-        changes: dict[str, str | None] = {
-            "totem.config_version": str(_number(self.keys, "totem.config_version", "0") + 1)}
+        changes: dict[str, str | None] = {"totem.config_version": str(self.version + 1)}
         if two_node or len(nodes) != 2:
             changes["quorum.two_node"] = "1" if two_node else None
         if expected := _number(self.keys, "quorum.expected_votes", "0"):

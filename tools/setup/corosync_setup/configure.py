@@ -1,0 +1,216 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands set and link, which change keys in all files and reload."""
+from __future__ import annotations
+
+import argparse
+import ipaddress
+import re
+import secrets
+from contextlib import suppress
+from typing import Callable, Mapping
+
+from . import Failure, network, probe
+from . import options as kinds
+from .cluster import Cluster, changes_show, equal_check
+from .commands import KEY_BYTES
+from .host import Host, Outdated, call_all
+from .options import Commands, Options
+from .restart import STOP_ALL, pending
+from .run import Run, say
+from .settings import LINKS_MAX, Node, Settings
+
+RESERVED = {
+    r"totem\.key": "A secret does not belong on a command line. Use 'corosync-setup key'.",
+    r"totem\.config_version": "Each change raises it.",
+    r"totem\.nodeid|nodelist\.(?!node\.\d+\.(quorum_votes|ring\d_addr)$).*":
+        "Use the commands add and remove.",
+    r"quorum\.device(\.model|\.net)?": "Use 'corosync-setup device'.",
+    r"uidgid\..*": "Put a file into the directory uidgid.d, and reload.",
+}
+
+
+def assignment(word: str) -> tuple[str, str | None]:
+    key, sign, value = word.partition("=")
+    if not (sign and value.isprintable() and re.fullmatch(r"\w+(\.[\w-]+){1,5}", key, re.ASCII)):
+        raise argparse.ArgumentTypeError(f"{word!r} is not like totem.token=5000")
+    key = re.sub(r"(?<=logger_subsys\.)\w+", lambda name: name[0].upper(), key.lower())
+    for pattern, advice in RESERVED.items():
+        if re.fullmatch(pattern, key):
+            raise argparse.ArgumentTypeError(f"{key} cannot be set. {advice}")
+    return key, value.strip() or None
+
+
+def _warnings_check(cluster: Cluster, file: Settings) -> None:
+    """The daemon starts with a misspelt key, but nobody wants to set one."""
+    before = cluster.local.call("check", cluster.own.text)[1].splitlines()
+    for line in cluster.local.call("check", file.text)[1].splitlines():
+        kind, _, text = line.partition(": ")
+        if kind in ("warning", "note") and line not in before:
+            if kind == "warning" and re.search("^unknown |has no effect", text):
+                raise Failure(f"The daemon would warn: {text}")
+            say(f"{kind.capitalize()}: {text}")
+
+
+def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str | None]]
+                ) -> dict[Host, Settings]:
+    files = {host: file.assigned(changes(file)) for host, file in cluster.files.items()}
+    if len({file.version for file in cluster.files.values()}) == 1:
+        # A node may have had the value already, and needs the new version all the same.
+        version = max(file.version for file in files.values())
+        files.update({host: file.assigned({"totem.config_version": str(version)})
+                      for host, file in files.items() if file.version < version})
+    equal_check(list(files.values()))
+    _warnings_check(cluster, files[cluster.local])
+    return files
+
+
+def _needs_check(cluster: Cluster, file: Settings, run: Run) -> None:
+    """An older agent cannot tell.  Then a reload that is refused takes the change back."""
+    with suppress(Outdated):
+        needs = pending(file)
+        if blocking := [key for key in needs if needs[key] != "restart"]:
+            raise Failure(f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
+                          "Run this command again, and start the services.")
+        if needs:
+            run.advice.append(f"The daemons keep their {', '.join(needs)} until you run: "
+                              + cluster.options.line("restart"))
+
+
+def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
+    file = files[cluster.local]
+    members, quorate = cluster.partition()
+    running = {number: host for number, host in cluster.hosts.items() if number in members}
+    asked = sorted(running.values(), key=lambda host: host is not cluster.local)[:1]
+    if any(host.text != files[host].text for host in files):
+        cluster.leave_out(run)
+    if quorate and cluster.own.is_majority(members) and not file.is_majority(members):
+        raise Failure("With these votes, the running nodes would lose quorum.")
+    for host in asked:
+        _needs_check(cluster, files[host], run)
+    changes_show(run, cluster.own.text, file.text)
+    path = file.keys.get("totem.keyfile")
+    if path and not path.startswith("/"):
+        raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
+    if file.has_key_file and set(call_all(list(files), "key_read", path)) == {None}:
+        run.key_write(list(files), path, secrets.token_hex(KEY_BYTES))
+    run.texts_write({host: files[host].text for host in files})
+    for host in asked:
+        run.reload(host)
+    if quorate:
+        run.members_await(file, running)
+
+
+def _connected(options: Options) -> Cluster:
+    cluster = Cluster(options)
+    cluster.connect()
+    if cluster.local not in cluster.files:
+        raise Failure("This machine has no address of the node list. Run the command on a member.")
+    return cluster
+
+
+def keys_set(options: Options, run: Run) -> str:
+    cluster, changes = _connected(options), dict(options.assignments)
+    if "totem.cluster_name" in changes and "quorum.device.model" in cluster.own.keys:
+        raise Failure("The quorum device knows the cluster by its name. Run 'corosync-setup "
+                      "device remove' first, and add the device again after the restart.")
+    for key, value in changes.items():
+        if value is None and not any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all):
+            say(f"Note: The file of this node has no {key}.")
+    _apply(cluster, _files_make(cluster, lambda file: changes), run)
+    return "The files have " + ", ".join(f"{key}={value}" if value else f"no {key}"
+                                         for key, value in changes.items()) + "."
+
+
+def _link_changes(file: Settings, link: int, addresses: dict[int, str]) -> dict[str, str | None]:
+    """Without addresses, the link is deleted."""
+    changes: dict[str, str | None] = {} if addresses else {f"totem.interface.{link}": None}
+    for position, node in enumerate(file.nodes):
+        prefix = f"nodelist.node.{position}"
+        # The id may come from the address on link 0, and that address from the name.
+        if link == 0:
+            changes[f"{prefix}.nodeid"] = str(node.id)
+        elif 0 in node.addresses and "ring0_addr" not in node.keys:
+            changes[f"{prefix}.ring0_addr"] = node.addresses[0]
+        changes[f"{prefix}.ring{link}_addr"] = addresses.get(node.id)
+    return changes
+
+
+def _addresses(cluster: Cluster, places: list[object]) -> dict[int, str]:
+    given = {place[0]: place[1] for place in places if isinstance(place, tuple)}
+    networks = [ipaddress.ip_network(str(p)) for p in places if not isinstance(p, tuple)]
+    for name in given:
+        if not cluster.own.node(name):
+            raise Failure(f"The node list has no node {name!r}.")
+    addresses = {}
+    for node in cluster.own.nodes:
+        found = [address for name in given if name in node.names for address in given[name]]
+        if node.id in cluster.hosts:
+            found = network.addresses_given(cluster.hosts[node.id], found, networks)
+        if len(found) != 1:
+            raise Failure(f"{node.names[0]} needs one address on the new link. Give it as "
+                          f"{node.names[0]}=ADDRESS.")
+        addresses[node.id] = found[0]
+    return addresses
+
+
+def _links(nodes: list[Node]) -> set[int]:
+    return {link for node in nodes for link in node.addresses}
+
+
+def link_add(options: Options, run: Run) -> str:
+    cluster = _connected(options)
+    addresses = _addresses(cluster, options.where)
+    # An interrupted run may have chosen the number.
+    begun = [link for file in cluster.files.values() for link in _links(file.nodes)
+             if {node.id: node.addresses.get(link) for node in file.nodes} == addresses]
+    free = begun or sorted(set(range(LINKS_MAX)) - _links(cluster.own.nodes))
+    if not free:
+        raise Failure(f"The cluster has {LINKS_MAX} links already.")
+    files = _files_make(cluster, lambda file: _link_changes(file, free[0], addresses))
+    say(f"Step: check that the nodes reach each other on link {free[0]}.")
+    network.ports_check(files[cluster.local], cluster.hosts, list(files), free[0])
+    _apply(cluster, files, run)
+    return f"Link {free[0]} connects {', '.join(addresses.values())}."
+
+
+def _link_find(nodes: list[Node], which: int | network.Network) -> set[int]:
+    if isinstance(which, int):
+        return _links(nodes) & {which}
+    return {link for node in nodes for link, name in node.addresses.items()
+            if any(ipaddress.ip_address(address) in which for address in probe.resolve(name))}
+
+
+def link_remove(options: Options, run: Run) -> str:
+    cluster = _connected(options)
+    found = (_link_find(cluster.own.nodes, options.link)
+             or _link_find(cluster.nodes_before(), options.link) - _links(cluster.own.nodes))
+    if len(found) != 1:
+        raise Failure(f"{options.link} does not name one link. The links are: " + ", ".join(
+            f"{link} ({name})" for link, name in cluster.own.nodes[0].addresses.items()) + ".")
+    if any(set(node.addresses) == found for node in cluster.own.nodes):
+        raise Failure("The last link cannot be removed. Add another one first.")
+    link = found.pop()
+    if link == 0 and not all("name" in node.keys for node in cluster.own.nodes):
+        raise Failure("Pacemaker and other programs call a node without a name by link 0. Write "
+                      "these names into the node list first, and run 'corosync-setup sync'.")
+    _apply(cluster, _files_make(cluster, lambda file: _link_changes(file, link, {})), run)
+    return f"The cluster no longer has link {link}."
+
+
+def commands_add(commands: Commands) -> None:
+    def address(word: str) -> object:
+        return kinds.host(word) if "=" in word else kinds.network(word)
+
+    def link(word: str) -> object:
+        return int(word) if word.isdecimal() else kinds.network(word)
+
+    commands.add("set", keys_set, "change keys of corosync.conf on all nodes").add_argument(
+        "assignments", nargs="+", type=assignment, metavar="KEY=VALUE",
+        help="such as totem.token=5000; without a value, the key is deleted")
+    links = commands.group("link", "add or remove a network between the nodes")
+    links.add("add", link_add, "add a link").add_argument(
+        "where", nargs="+", type=address, metavar="NETWORK|NODE=ADDRESS",
+        help="the network, such as 10.2.0.0/24, or the address of a node")
+    links.add("remove", link_remove, "remove a link").add_argument(
+        "link", type=link, metavar="NUMBER|NETWORK", help="the number or the network of the link")

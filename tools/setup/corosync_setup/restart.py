@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The command restart.
+
+The restart of a node is one job of systemd, which stops the services that require corosync before
+it and starts them afterwards.  So the node comes back whatever happens to the command.
+"""
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from . import Failure, pacemaker
+from .agent import Agent, Requests, command, must
+from .cluster import Cluster, equal_check, node_names
+from .host import Host, Outdated, call_all
+from .options import Commands, Options
+from .run import Run, names, reason, say, until
+from .settings import Settings
+
+STOP_ALL = ("Run 'systemctl stop pacemaker' on all nodes that have it, and then 'systemctl stop "
+            "corosync' on all.")
+VOTES_PATIENCE_S = 60
+
+
+def _units() -> dict[str, dict[str, str]]:
+    """Returns the state of corosync, and of the services that restart with it."""
+    others = must("systemctl", "show", "--value", "--property=RequiredBy,BoundBy,ConsistsOf",
+                  "corosync").split()
+    shown = must("systemctl", "show", "--property=Id,ActiveState,Job", "--", "corosync", *others)
+    units = [dict(re.findall(r"(\w+)=(.*)", part)) for part in shown.split("\n\n")]
+    return {unit["Id"].removesuffix(".service"): unit for unit in units}
+
+
+def _votes() -> Any:
+    try:
+        return json.loads(command("corosync-quorumtool", "-s", "--json").stdout)
+    except ValueError:
+        return {"quorate": False, "members": []}
+
+
+def requests(agent: Agent) -> Requests:
+    return {"restart": lambda: must("systemctl", "--no-block", "restart", "corosync"),
+            "restart_check": lambda: must("corosync", "-t", "-c", str(agent.file)),
+            "restart_units": _units, "restart_votes": _votes,
+            "restart_lockspaces": lambda: [path.name for path in Path("/sys/kernel/dlm").glob("*")]}
+
+
+def pending(file: Settings) -> dict[str, str]:
+    """Returns the keys that the daemon of the host cannot reload, each with what it needs."""
+    remarks = file.host.call("check", file.text)[1]
+    return dict(re.findall(r"^  (\S+): .* \((restart[a-z, ]*)\)$", remarks, re.M))
+
+
+def _active(host: Host) -> list[str]:
+    units = host.call("restart_units")
+    return [name for name in units if units[name]["ActiveState"] == "active"]
+
+
+def quorum_faults(hosts: dict[int, Host], number: int) -> list[str]:
+    """Asks each other member whether it keeps quorum without that node."""
+    others = [host for host in hosts.values() if host is not hosts[number]]
+    faults = [] if others else [f"{hosts[number].name} is the only member."]
+    for host, votes in zip(others, call_all(others, "restart_votes")):
+        rest = [member for member in votes["members"] if member["nodeid"] != number]
+        left = sum(member.get("votes", 0) for member in rest)
+        if any(member["local"] and member.get("device", {}).get("votes") for member in rest):
+            left += votes["total_votes"] - sum(member["votes"] for member in votes["members"])
+        if not votes["quorate"]:
+            faults.append(f"{host.name} has no quorum.")
+        elif left < votes.get("quorum", 0):
+            faults.append(f"{host.name} would have {left} of the {votes['quorum']} votes needed.")
+    return faults
+
+
+def harm_check(host: Host) -> None:
+    """Refuses if the node would be fenced or would reset itself when its daemon stops."""
+    active = _active(host)
+    unmanaged = host.pacemaker and host.call("pacemaker_unmanaged")
+    if unmanaged and "sbd" in active:
+        raise Failure(f"sbd would reset {host.name}, because Pacemaker does not manage "
+                      f"{', '.join(unmanaged)} now. End the maintenance first.")
+    lockspaces = host.call("restart_lockspaces")
+    if lockspaces and (unmanaged or not host.pacemaker
+                       or pacemaker.cib(host).find(".//primitive[@type='controld']") is None):
+        raise Failure(f"dlm would have {host.name} fenced, because Pacemaker does not release its "
+                      f"lockspaces {', '.join(lockspaces)}. Unmount GFS2 and stop lvmlockd there.")
+
+
+def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
+    """Refuses if a node would not come back."""
+    hosts = list(running.values())
+    equal_check([cluster.files[host] for host in hosts])
+    if cluster.own.has_key_file and len(set(call_all(hosts, "key_read", cluster.key_path))) > 1:
+        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+    for host in chosen:
+        if not host.active:
+            raise Failure(f"The daemon of {host.name} is not an active service of systemd.")
+        host.call("restart_check")
+        for key, need in pending(cluster.files[host]).items():
+            if "together" in need:
+                raise Failure(f"With its new {key}, {host.name} could not join the others. "
+                              f"{STOP_ALL} Then start the services.")
+
+
+def _cost_check(cluster: Cluster, running: dict[int, Host], number: int) -> None:
+    host = running[number]
+    missing = node_names([node for node in cluster.own.nodes if node.id not in running])
+    if faults := quorum_faults(running, number):
+        raise Failure(f"The restart of {host.name} would cost quorum: {faults[0]} "
+                      + f"Bring back {missing} first. " * bool(missing) + "--force accepts that.")
+    if missing and pacemaker.running(list(running.values())) == [host]:
+        raise Failure(f"Pacemaker runs only on {host.name}, and would fence {missing} at its "
+                      "start. --force accepts that.")
+
+
+def _node_restart(host: Host, run: Run) -> None:
+    active = _active(host)
+    run.do(f"restart {', '.join(active)}", [host], ("restart",))
+    until(pacemaker.STOP_PATIENCE_S, f"{host.name} has not restarted", lambda: [
+        f"{name} is {unit['ActiveState']}." for name, unit in host.call("restart_units").items()
+        if name in active and unit["Job"]])
+    until(VOTES_PATIENCE_S, f"{host.name} has not come back", lambda: [
+        f"'journalctl -u {name}' there shows why that service does not run."
+        for name in set(active) - set(_active(host))])
+
+
+def _chosen(cluster: Cluster, running: dict[int, Host]) -> dict[int, Host]:
+    chosen = {}
+    for name in cluster.options.nodes:
+        node = cluster.own.node(name)
+        if not node or node.id not in running:
+            raise Failure(f"The cluster has no member {name!r}.")
+        chosen[node.id] = running[node.id]
+    return chosen or dict(running)
+
+
+def restart(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    cluster.connect()
+    running = cluster.running(needs_quorum=not options.force)
+    chosen, quorate = _chosen(cluster, running), cluster.partition()[1]
+    hosts, managers = list(chosen.values()), pacemaker.running(list(running.values()))
+    say("Step: check that each node can be spared, and can come back.")
+    try:
+        call_all(list(running.values()), "restart_votes")
+    except Outdated as error:
+        raise Failure(f"{error} An upgrade of the package also restarts the daemon.") from None
+    _return_check(cluster, running, hosts)
+    for number, host in chosen.items():
+        harm_check(host)
+        if not options.force:
+            _cost_check(cluster, running, number)
+    left = [host.name for host in hosts]
+    try:
+        for number, host in chosen.items():
+            pacemaker.settle(run, managers)
+            # The quorum device of the node before may not vote yet, or another node has failed.
+            until(VOTES_PATIENCE_S, f"The cluster could not spare {host.name}",
+                  lambda: [] if options.force else quorum_faults(running, number))
+            _node_restart(host, run)
+            run.members_await(cluster.own, running, quorate)
+            left.pop(0)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nsystemd completes a restart that has begun. To go on, "
+                      f"run: {options.line('restart', *left)}") from None
+    pacemaker.settle(run, managers)
+    return f"corosync was restarted on {names(hosts)}."
+
+
+def commands_add(commands: Commands) -> None:
+    parser = commands.add("restart", restart, "restart one node after the other")
+    parser.add_argument("nodes", nargs="*", metavar="NODE", help="only these nodes")
+    parser.add_argument("--force", action="store_true", help="also if that costs quorum")

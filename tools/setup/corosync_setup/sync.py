@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The command sync, which brings the file and the key to nodes that have missed a change."""
+from __future__ import annotations
+
+from contextlib import suppress
+
+from . import Failure, ids, pacemaker
+from .cluster import Cluster, changes_show, node_names
+from .host import Host, Outdated, Unreachable, call_all
+from .options import Commands, Options
+from .restart import pending
+from .run import Run, names, say
+from .settings import Node, Settings
+
+
+def _collect(cluster: Cluster, known: Settings, nodes: list[Node]) -> None:
+    """A machine that has left for another cluster neither gives nor gets a file."""
+    for number, host in cluster.gather(nodes).items():
+        try:
+            file = None if host.text is None else Settings(host, host.text)
+        except Unreachable:
+            raise
+        except Failure as error:
+            say(f"Note: {error}")
+            cluster.hosts[number] = host
+            continue
+        if file and (host is cluster.local
+                     or any(known.has(node) for node in file.nodes if node.id != number)):
+            cluster.hosts[number], cluster.files[host] = host, file
+        else:
+            say(f"Note: {host.name} has no file of this cluster. If it shall be a node, run: "
+                + cluster.options.line("add", host.name))
+
+
+def _key(file: Settings) -> str | None:
+    return file.host.call("key_read", file.keys.get("totem.keyfile")) if file.has_key_file else None
+
+
+def _source(cluster: Cluster) -> Settings:
+    """Returns the newest file.  Where that is in doubt, the administrator decides."""
+    if name := cluster.options.source:
+        node = cluster.own.node(name)
+        if not node or cluster.hosts.get(node.id) not in cluster.files:
+            raise Failure(f"No node {name!r} with a file of this cluster was reached.")
+        return cluster.files[cluster.hosts[node.id]]
+    version = max((file.version for file in cluster.files.values()), default=0)
+    newest = [file for file in cluster.files.values() if file.version == version]
+    members, quorate = cluster.partition()
+    trusted = [f for f in newest if not quorate or f.host in map(cluster.hosts.get, members)]
+    if not trusted:
+        doubt = "The newest file is on no member."
+    elif other := next((file for file in newest if file.difference(newest[0])), None):
+        doubt = (f"{newest[0].host.name} and {other.host.name} have the same config_version, but "
+                 f"differ in {other.difference(newest[0])}.")
+    elif len(set(map(_key, trusted)) - {None}) > 1:
+        doubt = f"The keys of {names([file.host for file in trusted])} are not all the same."
+    else:
+        return next(filter(_key, trusted), trusted[0])
+    raise Failure(f"{doubt} Name the node whose files are right: "
+                  + cluster.options.line("sync", "--from", "NODE"))
+
+
+def _survey(cluster: Cluster) -> Settings:
+    """This machine may be the outdated one, so the node list of the source decides."""
+    _collect(cluster, cluster.own, cluster.own.nodes)
+    source = _source(cluster)
+    if more := [node for node in source.nodes if not cluster.own.has(node)]:
+        _collect(cluster, source, more)
+        source = _source(cluster)
+    cluster.hosts = {n.id: cluster.hosts[n.id] for n in source.nodes if n.id in cluster.hosts}
+    if cluster.local not in cluster.hosts.values():
+        raise Failure(f"The file of {source.host.name} does not list this machine. Stop corosync "
+                      "here, delete corosync.conf, and run 'corosync-setup add' on a member.")
+    return source
+
+
+def _reload(cluster: Cluster, source: Settings, run: Run) -> dict[int, Host]:
+    """Reloads each partition, and returns the hosts that run a daemon."""
+    running, reloaded = {}, set()
+    for number, host in cluster.hosts.items():
+        if members := host.call("status")[0]:
+            running[number] = host
+            with suppress(Outdated):
+                if needs := pending(Settings(host, source.text)):
+                    run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
+                                      + cluster.options.line("restart", host.name))
+        else:
+            run.advice.append(f"{host.name} has no daemon. Run there: systemctl start corosync")
+        if members and number not in reloaded:
+            run.reload(host)
+            reloaded.update(members)
+    return running
+
+
+def sync(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    source = _survey(cluster)
+    hosts = list(cluster.hosts.values())
+    behind = [host for host in hosts if options.source or host not in cluster.files
+              or source.difference(cluster.files[host])]
+    gone = {node.id: node for file in cluster.files.values() for node in file.nodes
+            if all(node.id != listed.id for listed in source.nodes)}
+    for members, _ in call_all(hosts, "status"):
+        if running_yet := [gone[number] for number in members if number in gone]:
+            raise Failure(f"The file of {source.host.name} lacks {node_names(running_yet)}, where "
+                          "corosync runs. Use 'corosync-setup remove', or stop it there.")
+    for text in {host.text for host in behind}:
+        changes_show(run, text, source.text)
+    if source.has_key_file:
+        if not (key := _key(source)):
+            raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
+        run.key_write(hosts, source.keys.get("totem.keyfile"), key)
+    run.texts_write({host: source.text for host in behind}, source.host.mode)
+    ids.store(run, hosts, [*source.nodes, *gone.values()])
+    if not any(cluster.hosts.get(number) in behind for number in cluster.partition()[0]):
+        # A node may join at any moment now, and its old files would be of no use to it.
+        run.keep()
+    running = _reload(cluster, source, run)
+    run.keep()
+    run.members_await(source, running, needs_quorum=False)
+    for node in gone.values():
+        pacemaker.forget(run, hosts, node)
+    if missing := [node for node in source.nodes if node.id not in cluster.hosts]:
+        raise Failure("\n".join([f"{node_names(missing)} could not be brought up to date. Run the "
+                                 "command again later.", *run.advice]))
+    return f"All nodes have the files of {source.host.name}."
+
+
+def commands_add(commands: Commands) -> None:
+    commands.add("sync", sync, "bring the files to nodes that have missed a change").add_argument(
+        "--from", dest="source", metavar="NODE", help="copy the files of this node, not the newest")
