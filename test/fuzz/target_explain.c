@@ -27,11 +27,13 @@ static const struct cs_record_site sites[] = {
 	SITE("path_lossy"), SITE("path_sound"), SITE("path_mtu"), SITE("path_blocked"),
 	SITE("unheard"), SITE("heard"), SITE("losing"), SITE("losing_ended"), SITE("stranger"),
 	SITE("slowed"), SITE("bypassed"), SITE("sick"), SITE("sick_ended"), SITE("bridged"),
-	SITE("direct"), SITE("stalled"),
+	SITE("direct"), SITE("apart"), SITE("quiet"), SITE("last_heard"), SITE("heard_again"),
+	SITE("pause_cause"), SITE("watchdog"), SITE("result"), SITE("crash"), SITE("saved"),
+	SITE("stalled"),
 };
 #define LINE(text) "IPC\0\0\0" text
 static const char texts[][72] = { "1 2 3", "1 2", "1", "2", "2 3", "3", "0 4294967296 7",
-	"a\n\"\xff", LINE("Node was shut down by \n. It is leaving"),
+	"a\n\"\xff", "watchdog", LINE("Node was shut down by \n. It is leaving"),
 	LINE("cpg: client pid 7: 9 KiB are queued for it, disconnecting it"),
 	LINE("Process pause detected for 99999999999 ms"), LINE("This node is within the primary"),
 	LINE("Node 2 encrypts its frames with another key") };
@@ -43,6 +45,7 @@ const char *fplay_file_path(const struct fplay_file *file) { return "file"; }
 enum fplay_origin fplay_file_origin(const struct fplay_file *file) { return file->what / 16 % 3; }
 uint64_t fplay_file_offset_ns(const struct fplay_file *file) { return file->head.wall_offset_ns; }
 uint64_t fplay_file_last_ns(const struct fplay_file *file) { return file->last_ns; }
+bool fplay_file_is_partial(const struct fplay_file *file) { return file->head.pid % 2 != 0; }
 bool fplay_is_alive(const struct fplay_file *file) { return false; }
 bool fplay_is_written(const struct fplay_file *file) { return false; }
 
@@ -85,7 +88,8 @@ int
 fplay_file_scan(struct fplay_file *file, void (*take)(void *, const struct fplay_event *),
     void *argument)
 {
-	struct fplay_event event = { .file = file, .monotonic_ns = file->head.start_monotonic_ns };
+	struct fplay_event event = { .file = file, .thread = "main",
+	    .monotonic_ns = file->head.start_monotonic_ns };
 	struct input in = file->events;
 
 	while (in.left > 0) {
@@ -113,6 +117,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct fplay_source sources[FILES];
 	struct fplay_merge merge = { sources, 0 };
 	struct input in = { data, len };
+	struct story_pauses pauses = { .count = 0 };
 
 	do {
 		struct fplay_file *file = sources[merge.count].file = &files[merge.count];
@@ -124,6 +129,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 			.head.pid = who / 32 };
 		file->head.start_monotonic_ns = number_get(&in);
 		file->head.wall_offset_ns = number_get(&in);
+		file->head.start_wall_ns = file->head.start_monotonic_ns + file->head.wall_offset_ns;
 		file->events = (struct input) { in.at, bytes < in.left ? bytes : in.left };
 		in = (struct input) { in.at + file->events.left, in.left - file->events.left };
 	} while (++merge.count < FILES && in.left > 0);
@@ -134,7 +140,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 
 		story_json(&story, one, &out);
 		FUZZ_REQUIRE(memchr(text, '\n', (size_t) (out.at - text)) == NULL);
+		if (story_is_harmless(&story, one))
+			story_pauses_add(&story, one, &pauses);
 	}
+	story_pauses_text(&story, &pauses, &(struct fplay_out) { text, text + sizeof text });
 	story_remarks(&story, &(struct fplay_out) { text, text + sizeof text });
 	story_done(&story);
 	return 0;

@@ -269,12 +269,40 @@ file_add(struct fplay_merge *merge, const char *path, const struct options *o)
 
 	if (r == 0)
 		r = fplay_merge_add(merge, file);
-	if (r == 0)
+	if (r == 0 || (r == -EBADMSG && !o->follow && fplay_import_file(merge, path)))
 		return true;
 	(void) fprintf(stderr, "corosync-fplay: %s: %s%s\n", path, why != NULL ? why : strerror(-r),
+	    r == -EBADMSG && o->path_count == 0 ? ".  That run has left no record, for example "
+	    "because the disk was full.  A larger number for --previous shows an older run" :
 	    r == -ENOENT ? missing_why(o) : r == -EACCES ? ".  Only root and the user of the "
 	    "daemon may read its records: run this as root" : "");
 	return false;
+}
+
+/* Says which run was found, because runs without a record cannot be counted. */
+static void
+run_say(const struct options *o, const struct fplay_file *file)
+{
+	static struct story story;
+	struct fplay_merge runs = { 0 };
+	const uint64_t start_ns = fplay_file_head(file)->start_wall_ns;
+	char text[64];
+	struct fplay_out out = { text, text + sizeof text };
+	bool gap = false;
+
+	fplay_lives_add(&runs, o->instance);
+	if (story_make(&story, &runs) == 0)
+		for (size_t i = 0; i < runs.count; i++) {
+			gap |= story.life[i].skips;
+			if (fplay_file_head(story.life[i].file)->start_wall_ns == start_ns)
+				break;
+		}
+	story_done(&story);
+	fplay_merge_done(&runs);
+	fplay_put_time(&out, start_ns);
+	if (gap || !o->json)
+		(void) fprintf(stderr, "corosync-fplay: this is the run that began at %.19s.%s\n",
+		    text, gap ? "  The record of a later run is missing." : "");
 }
 
 /* One good file is enough. */
@@ -304,6 +332,8 @@ files_add(struct fplay_merge *merge, const struct options *o)
 	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == NULL)
 		(void) fprintf(stderr, "corosync-fplay: the present daemon has no record, or none "
 		    "has run since the start of the machine.  This is an earlier one: %s\n", path);
+	if (strstr(path, "/" CS_RECORD_NAME) == NULL)
+		run_say(o, merge->source[0].file);
 	return true;
 }
 
@@ -358,11 +388,12 @@ end_print(const struct fplay_file *file, bool named)
 	bool alive = fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE || fplay_is_alive(file);
 	struct fplay_event event;
 	char text[LINE_BYTES_MAX];
+	const bool cut_short = h->end == CS_RECORD_RUNNING && fplay_file_is_partial(file);
 
 	for (size_t i = 0; fplay_file_doing(file, i, &event); i++) {
 		struct fplay_out out = { text, text + sizeof text };
 
-		if (event.site == NULL || h->end == CS_RECORD_STOPPED)
+		if (event.site == NULL || h->end == CS_RECORD_STOPPED || cut_short)
 			continue;
 		fplay_text(&out, &event);
 		(void) printf("%s of node %u %s: %.*s\n", event.thread, (unsigned int) h->node_id,
@@ -372,6 +403,11 @@ end_print(const struct fplay_file *file, bool named)
 		(void) printf("The daemon of node %u was ended by signal %u (%s).\n",
 		    (unsigned int) h->node_id, (unsigned int) h->end_value,
 		    strsignal((int) h->end_value));
+	else if (cut_short)
+		(void) printf("This is only the history that node %u had written to disk, and its "
+		    "later events are missing.  The daemon ended without notice, as in a power "
+		    "failure or a reset%s.\n", (unsigned int) h->node_id,
+		    named ? "; or it still runs" : "");
 	else if (h->end == CS_RECORD_RUNNING && !alive)
 		(void) printf("The daemon of node %u ended without notice, for example by SIGKILL, "
 		    "for want of memory, or with its machine%s.\n", (unsigned int) h->node_id,

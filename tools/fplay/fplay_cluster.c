@@ -15,6 +15,7 @@
 #include <strings.h>
 #include <sys/mman.h>
 #include <sys/sendfile.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,7 +26,6 @@
 #include "tools/fplay/fplay_print.h"
 
 #define NODES_MAX	128u
-#define LIVES_MAX	(100u + CS_RECORD_WAITING_MAX)
 #define HOSTS_MAX	9u		/* the name, and an address for each link */
 #define HOST_BYTES	256u
 #define LOOK_MS		20
@@ -62,7 +62,8 @@ fplay_lives_add(struct fplay_merge *merge, const char *instance)
 	char path[PATH_MAX], last[PATH_MAX] = "";
 	uint32_t own = 0;
 
-	for (unsigned int life = 0; life <= LIVES_MAX && fplay_find(instance, life, path); life++) {
+	for (unsigned int life = 0; life <= FPLAY_LIVES_MAX && fplay_find(instance, life, path)
+	    && access(path, F_OK) == 0; life++) {
 		struct fplay_file *file;
 		const char *why;
 
@@ -129,6 +130,18 @@ fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
 		if (sscanf(line, "record %zu %7s", &bytes, state) == 2)
 			good += record_take(merge, answer, host, bytes,
 			    strcmp(state, "alive") == 0);
+	return good;
+}
+
+bool
+fplay_import_file(struct fplay_merge *merge, const char *path)
+{
+	struct stat st;
+	FILE *answer = stat(path, &st) == 0 && S_ISREG(st.st_mode) ? fopen(path, "re") : NULL;
+	const bool good = answer != NULL && fplay_import(merge, answer, path) > 0;
+
+	if (answer != NULL)
+		(void) fclose(answer);
 	return good;
 }
 

@@ -16,6 +16,8 @@ void fplay_lives_add(struct fplay_merge *merge, const char *instance);
 bool fplay_export(const struct fplay_merge *merge);
 /* Adds the records of such an output, which is in a file.  Returns how many were usable. */
 size_t fplay_import(struct fplay_merge *merge, FILE *answer, const char *host);
+/* The same for a path.  False: the file has no such record. */
+bool fplay_import_file(struct fplay_merge *merge, const char *path);
 /* Adds the lives of all nodes of the configuration, and says on stderr which are missing.  It waits
  * for at most `seconds`.  ssh logs in as `user`, unless that is NULL.  False: it has said why there
  * is no record at all. */

@@ -22,6 +22,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 {
 	static char buffer[8 * STORY_TEXT_BYTES];
 	struct fplay_out out = { buffer, buffer + sizeof buffer };
+	struct story_pauses pauses = { .count = 0 };
 	size_t count = 0;
 
 	for (const struct incident *one = story->incidents; one != NULL; one = one->next) {
@@ -30,6 +31,9 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 		count++;
 		if (json) {
 			story_json(story, one, &out);
+		} else if (story_is_harmless(story, one)) {
+			story_pauses_add(story, one, &pauses);
+			continue;
 		} else {
 			fplay_put_time(&out, (uint64_t) one->from);
 			out.at -= 3;	/* milliseconds are exact enough */
@@ -43,6 +47,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 	}
 	if (count == 0 && !json)
 		(void) printf("The records show no incident.\n");
+	story_pauses_text(story, &pauses, &out);
 	story_remarks(story, &out);
 	(void) fprintf(json ? stderr : stdout, "%.*s", (int) (out.at - buffer), buffer);
 	return fflush(stdout) == 0 && ferror(stdout) == 0;

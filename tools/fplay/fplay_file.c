@@ -484,6 +484,12 @@ fplay_file_data(const struct fplay_file *file, size_t *ret_len)
 	return file->data;
 }
 
+bool
+fplay_file_is_partial(const struct fplay_file *file)
+{
+	return file->ring_count > 1 && file->ring[0].head.record_count == 0;
+}
+
 enum fplay_origin
 fplay_file_origin(const struct fplay_file *file)
 {

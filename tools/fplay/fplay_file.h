@@ -47,6 +47,8 @@ struct fplay_file *fplay_file_close(struct fplay_file *file);
 const struct cs_record_head *fplay_file_head(const struct fplay_file *file);
 const char *fplay_file_path(const struct fplay_file *file);
 const void *fplay_file_data(const struct fplay_file *file, size_t *ret_len);
+/* Is it only the history that a running daemon has written to disk?  Its end is missing then. */
+bool fplay_file_is_partial(const struct fplay_file *file);
 enum fplay_origin fplay_file_origin(const struct fplay_file *file);
 void fplay_file_origin_set(struct fplay_file *file, enum fplay_origin origin);
 /* The wall clock, as it was set last, minus the monotonic clock. */

@@ -2,6 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include "tools/fplay/fplay_find.h"
 
 #define NAME_CHARACTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+#define PLACE_COPY	(CS_RECORD_WAITING_MAX + 1)
 
 /* Whether the file exists, or lies where this user may not look. */
 static bool
@@ -77,43 +79,65 @@ fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[P
 	return true;
 }
 
-/* The next start copies the last record to the state directory.  If that failed, for example
- * because the disk is full, it is still in the run directory.  The largest number is the newest. */
-static bool
-waiting_find(const char *run, unsigned int life, char ret_path[PATH_MAX], unsigned int *ret_count)
+/* The places of records, from the newest run to the oldest.  A record waits in the run directory
+ * until it is stored in the state directory, where number 0 is a copy of the present or last run. */
+static void
+place_path(const char *run, const char *state, unsigned int place, char ret_path[PATH_MAX])
 {
-	char path[PATH_MAX];
-
-	*ret_count = 0;
-	for (unsigned int i = CS_RECORD_WAITING_MAX; i-- > 0;) {
-		(void) snprintf(path, sizeof path, "%.4000s/" CS_RECORD_WAITING_NAME, run, i);
-		if (access(path, F_OK) != 0 || ++*ret_count != life)
-			continue;
-		memcpy(ret_path, path, PATH_MAX);
-		return true;
-	}
-	return false;
+	if (place == 0)
+		(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_NAME, run);
+	else if (place < PLACE_COPY)
+		(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_WAITING_NAME, run,
+		    CS_RECORD_WAITING_MAX - place);
+	else
+		(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_OLD_NAME, state,
+		    place - PLACE_COPY);
 }
 
+/* The start of a run identifies it.  0: the file does not say. */
+static uint64_t
+start_read(const char *path)
+{
+	struct cs_record_head head;
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	const bool good = fd >= 0 && read(fd, &head, sizeof head) == (ssize_t) sizeof head;
+
+	if (fd >= 0)
+		(void) close(fd);
+	return good ? head.start_wall_ns : 0;
+}
+
+/* A user who may not look into a directory learns that from opening the file. */
 bool
 fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 {
-	char run[PATH_MAX], state[PATH_MAX], present[PATH_MAX];
-	unsigned int waiting, wanted = life == 0 ? 1 : life;
+	char run[PATH_MAX], state[PATH_MAX];
+	uint64_t start[FPLAY_LIVES_MAX + 1] = { 0 };
+	unsigned int number = 0;
 
 	if (!fplay_directories(instance, run, state))
 		return false;
-	(void) snprintf(present, sizeof present, "%.4000s/" CS_RECORD_NAME, run);
-	/* A user who may not look into the run directory learns that from opening this file. */
-	if (access(present, F_OK) == 0 ? life == 0 : errno == EACCES) {
-		memcpy(ret_path, present, PATH_MAX);
-		return true;
+	for (unsigned int place = 0; place <= FPLAY_LIVES_MAX; place++) {
+		bool known;
+
+		place_path(run, state, place, ret_path);
+		if (!may_exist(ret_path))
+			continue;
+		start[place] = start_read(ret_path);
+		known = place == PLACE_COPY && start[place] == 0 && start[0] != 0;
+		for (unsigned int i = 0; i < place; i++)
+			known |= start[i] != 0 && start[i] == start[place];
+		number += place > 0 && !known;
+		if (number >= life)
+			return true;
 	}
-	if (waiting_find(run, wanted, ret_path, &waiting))
-		return true;
-	(void) snprintf(ret_path, PATH_MAX, "%.4000s/" CS_RECORD_OLD_NAME, state, wanted - waiting);
-	if (life == 0 && !may_exist(ret_path))
-		memcpy(ret_path, present, PATH_MAX);
+	/* There is no such life, so the caller gets the name of a missing file. */
+	for (unsigned int place = life == 0 ? 0 : PLACE_COPY + life; place <= FPLAY_LIVES_MAX + life;
+	    place++) {
+		place_path(run, state, place, ret_path);
+		if (!may_exist(ret_path))
+			break;
+	}
 	return true;
 }
 
@@ -124,8 +148,8 @@ fplay_is_alive(const struct fplay_file *file)
 	char path[64], line[64] = "", host[sizeof h->host], *end;
 	FILE *status;
 
-	if (h->end != CS_RECORD_RUNNING || h->pid == 0 || gethostname(host, sizeof host) != 0
-	    || strncmp(host, h->host, sizeof host - 1) != 0)
+	if (h->end != CS_RECORD_RUNNING || h->pid == 0 || fplay_file_is_partial(file)
+	    || gethostname(host, sizeof host) != 0 || strncmp(host, h->host, sizeof host - 1) != 0)
 		return false;
 	(void) snprintf(path, sizeof path, "/proc/%u/stat", (unsigned int) h->pid);
 	status = fopen(path, "re");

@@ -12,6 +12,7 @@
 
 /* The copy of the configuration in use, which the daemon keeps in its run directory. */
 #define FPLAY_USED_NAME	"corosync.conf.used"
+#define FPLAY_LIVES_MAX	(101u + CS_RECORD_WAITING_MAX)	/* without the present one */
 
 /* The path of the configuration file. */
 const char *fplay_configuration(void);

@@ -5,11 +5,13 @@
  *
  *	story_read.c	turns the events of each file into facts
  *	story_clock.c	puts the facts of all nodes on one time axis
+ *	story_runs.c	finds how each run ended, and the gaps between the records
  *	story_evidence.c	begins incidents with what a daemon knows itself
  *	story_judge.c	decides which stops of delivery belong to them
  *	story_cause.c	decides between the faults of the network
  *	story_sick.c	makes one incident of all that a sick member has caused
- *	story_words.c	makes the sentences
+ *	story_words.c	makes the sentences, with story_say.c and story_ends.c
+ *	story_summary.c	makes JSON, and the lines behind the paragraphs
  */
 #ifndef TOOLS_FPLAY_STORY_H
 #define TOOLS_FPLAY_STORY_H
@@ -35,7 +37,8 @@ enum fact_kind {
 	FACT_RING,		/* value: its number; peer: its representative */
 	FACT_STALL,		/* delivery stopped, or would have without a bypass */
 	FACT_APART,		/* the former member `peer` was not heard */
-	FACT_PAUSE,
+	FACT_LAST_HEARD, FACT_HEARD_AGAIN,	/* the former member `peer` was heard at `from` */
+	FACT_PAUSE,		/* value: its least length, which identifies it */
 	FACT_QUORUM, FACT_NO_QUORUM,
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
@@ -59,6 +62,7 @@ struct change {
 	int64_t spared;			/* for so long delivery went on without them */
 	int64_t ring_at;		/* when the first member was gone */
 	bool new_ring, oversized, by_command, at_least;
+	bool unfinished;		/* the record ends in it */
 };
 
 struct fact {
@@ -68,12 +72,14 @@ struct fact {
 	bool open;			/* it lasts until the end of the record */
 	bool detail;
 	unsigned int peer, link;
+	unsigned int reason;		/* of a pause, as in the list pause_reason; 0: unknown */
 	uint64_t value;
 	struct change *change;		/* FACT_STALL; FACT_RING: `after` and `joined` */
 	struct incident *incident;	/* the first one that explains it */
 };
 
-enum ending { ENDING_UNKNOWN, ENDING_NONE, ENDING_STOP, ENDING_CRASH, ENDING_KILL };
+/* ENDING_LOST: the daemon has ended, but only its history on disk is left. */
+enum ending { ENDING_UNKNOWN, ENDING_NONE, ENDING_STOP, ENDING_CRASH, ENDING_KILL, ENDING_LOST };
 
 /* One daemon from its start to its end, which is one file. */
 struct life {
@@ -83,23 +89,33 @@ struct life {
 	bool whole;			/* its start is not overwritten */
 	bool sums;			/* its version records pauses, stops and silences */
 	bool placed, aligned;		/* on the time axis; by a ring that it shares */
+	bool partial;			/* it is the history on disk, and has no end */
+	bool saves;			/* its version writes such a history */
+	bool skips;			/* runs between this one and `next` have no record */
+	bool watchdog;			/* that of the service manager ended it */
 	int64_t from, to;		/* the time for which it has evidence */
+	int64_t start, end;		/* `end` is after `to` if others have noticed the end */
+	int64_t ran;			/* its last sign of life before the end */
+	const struct life *next;	/* of its node */
+	uint64_t previous;		/* the start_wall_ns of the run before it; 0: not known */
 	int64_t offset;			/* from its monotonic clock to the axis, without anchors */
 	size_t first, count;		/* of its facts, until they are sorted */
 	struct anchor { int64_t at, offset; } *anchor;
 	size_t anchor_count;
-	char stopped_by[96];
+	char stopped_by[96], result[32];	/* the second is from the service manager */
 	struct fact hang;		/* a pause that has not ended */
 };
 
 enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
 	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND,
-	CAUSE_SICK };
+	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP };
 
 struct incident {
 	enum cause cause;
 	int64_t from, to;
 	bool open;			/* it has not ended in the records */
+	bool cut_short;			/* it may have lasted longer than the records show */
+	int64_t gap_at;			/* from here on, a gap hides the return; 0: none */
 	struct nodes nodes;		/* that it is about */
 	struct nodes senders, receivers;	/* of the packets that did not arrive */
 	const struct life *life;	/* that ended */
@@ -116,8 +132,15 @@ struct incident {
 };
 
 struct story {		/* begins with zeros */
-	struct story_node { uint32_t id; char name[72]; uint64_t named_ns; } node[STORY_NODES_MAX];
+	struct story_node { uint32_t id; } node[STORY_NODES_MAX];
 	unsigned int node_count;
+	struct story_name {
+		const struct life *life;	/* that has recorded it */
+		uint64_t monotonic_ns;
+		unsigned int node;
+		char text[72];
+	} *name;
+	size_t name_count;
 	struct life *life;
 	size_t life_count;
 	struct fact *fact;
@@ -132,6 +155,21 @@ int story_make(struct story *story, const struct fplay_merge *merge);
 void story_done(struct story *story);
 /* The time of an event of this file on the common axis, in ns since 1970. */
 uint64_t story_time(const struct story *story, size_t file, uint64_t monotonic_ns);
+/* The name that the node had at that time, or "". */
+const char *story_name(const struct story *story, unsigned int node, int64_t at);
+/* Is it a pause that excluded nobody, and hardly stopped delivery? */
+bool story_is_harmless(const struct story *story, const struct incident *one);
+/* Sums up such pauses, and makes one line of them. */
+struct story_pauses {		/* begins with zeros */
+	uint64_t count;
+	struct nodes nodes;
+	uint32_t reasons;
+	const struct incident *longest;
+};
+void story_pauses_add(const struct story *story, const struct incident *one,
+    struct story_pauses *pauses);
+void story_pauses_text(const struct story *story, const struct story_pauses *pauses,
+    struct fplay_out *out);
 /* The heading and the paragraph, without control characters. */
 void story_title(const struct story *story, const struct incident *one, struct fplay_out *out);
 void story_text(const struct story *story, const struct incident *one, struct fplay_out *out);

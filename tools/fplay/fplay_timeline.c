@@ -321,7 +321,7 @@ story_write(struct timeline *t)
 static void
 life_put(struct fplay_out *out, const struct story *story, const struct life *life)
 {
-	const char *name = life->node == STORY_NOBODY ? "" : story->node[life->node].name;
+	const char *name = story_name(story, life->node, life->to);
 
 	fplay_put_text(out, ",\"name\":");
 	fplay_put_string(out, name, strlen(name));

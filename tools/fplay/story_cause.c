@@ -75,6 +75,24 @@ is_heavy_loss(const struct hearing *h)
 	return heard > 0 && 2 * heard >= cut;
 }
 
+/* The life whose record says whom that node heard.  A history on disk need not reach the end of the
+ * incident: it has each silence from the middle of the tolerance on. */
+static const struct life *
+witness_find(const struct story *story, const struct incident *one, unsigned int node)
+{
+	const struct life *life = story_life(story, node, one->from, one->from);
+	int64_t needed = one->to - 50 * MS;
+
+	if (life != NULL && life->partial) {
+		STALLS_EACH(stall, story, one)
+			if (stall->life == life && nodes_count(stall->change->silent) > 0)
+				return life;
+		if (one->excluded_at != 0)
+			needed = one->excluded_at - (one->excluded_at - one->from) / 5;
+	}
+	return life != NULL && life->to >= needed ? life : NULL;
+}
+
 static void
 hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 {
@@ -88,7 +106,7 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 		h->by_command |= stall->change->by_command;
 	}
 	for (unsigned int node = 0; node < story->node_count; node++) {
-		const struct life *life = story_life(story, node, one->from, one->to - 50 * MS);
+		const struct life *life = witness_find(story, one, node);
 
 		nodes_add(&h->recorded, life != NULL ? node : STORY_NOBODY);
 		nodes_add(&h->witnesses, life != NULL && life->sums ? node : STORY_NOBODY);
@@ -140,7 +158,8 @@ minority(const struct story *story, const struct incident *one)
 	struct nodes largest = { { 0 } }, rest;
 
 	STALLS_EACH(stall, story, one)
-		if (nodes_count(stall->change->after) > nodes_count(largest))
+		if (nodes_count(stall->change->after) > nodes_count(largest)
+		    && !stall->change->unfinished)
 			largest = stall->change->after;
 	rest = nodes_without(one->suspects, largest);
 	return nodes_count(rest) > 0 && nodes_count(rest) < nodes_count(largest) ? rest

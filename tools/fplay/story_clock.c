@@ -94,8 +94,11 @@ life_place(struct story *story, struct life *life, void **rings)
 	}
 	life->from = life_time(life, life->from);
 	life->to = life_time(life, life->to);
+	life->start = life_time(life, life->start);
+	life->ran = life_time(life, life->ran);
+	life->end = life_time(life, life->end);
 	life->placed = true;
-	story->end = later(story->end, life->to);
+	story->end = later(story->end, life->end);
 }
 
 /* A life that shares no ring has the error of the clock of another life of its node. */
@@ -146,19 +149,21 @@ story_align(struct story *story)
 		qsort(story->fact, story->fact_count, sizeof *story->fact, fact_compare);
 }
 
-/* Of two copies of one record, the later one counts. */
+/* Of two copies of one record, the whole one counts, or else the later one. */
 static bool
 is_copy(const struct fplay_merge *merge, size_t at)
 {
 	const struct fplay_file *file = merge->source[at].file;
 	const struct cs_record_head *h = fplay_file_head(file);
+	const bool partial = fplay_file_is_partial(file);
 
 	for (size_t i = 0; i < merge->count; i++) {
 		const struct fplay_file *other = merge->source[i].file;
 		const struct cs_record_head *o = fplay_file_head(other);
 
 		if (i != at && o->node_id == h->node_id && o->start_wall_ns == h->start_wall_ns
-		    && fplay_file_last_ns(other) + (i < at) > fplay_file_last_ns(file))
+		    && (fplay_file_is_partial(other) != partial ? partial
+		    : fplay_file_last_ns(other) + (i < at) > fplay_file_last_ns(file)))
 			return true;
 	}
 	return false;
@@ -194,6 +199,7 @@ story_done(struct story *story)
 		free(story->fact[i].change);
 	for (size_t i = 0; i < story->life_count; i++)
 		free(story->life[i].anchor);
+	free(story->name);
 	free(story->fact);
 	free(story->life);
 }

@@ -34,81 +34,23 @@ story_life(const struct story *story, unsigned int node, int64_t from, int64_t t
 
 /* --- what the daemons know themselves -------------------------------------------------------- */
 
-/* A file without an end may be a copy from a living daemon.  It was killed if another life follows,
- * or if another node learned that its process was gone. */
-static bool
-was_killed(const struct story *story, const struct life *life)
-{
-	FACTS_EACH(fact, story) {
-		const struct change *c = fact->change;
-
-		if (fact->kind == FACT_STALL && fact->from > life->to + NEAR_NS
-		    && nodes_has(&c->before, life->node)
-		    && story_life(story, life->node, fact->from, fact->from - SLACK_NS) == NULL)
-			return false;	/* it was still a member later */
-		if (fact->kind == FACT_STALL && overlap(fact, life->to, life->to) >= -SLACK_NS
-		    && (nodes_has(&c->closed, life->node) || nodes_has(&c->restarted, life->node)))
-			return true;
-	}
-	LIVES_EACH(other, story)
-		if (other->node == life->node && other != life && other->from >= life->to)
-			return true;
-	return false;
-}
-
-/* Did the others miss this node at the end of its record? */
-static bool
-is_excluded(const struct story *story, const struct life *life)
-{
-	FACTS_EACH(fact, story)
-		if (fact->kind == FACT_STALL && nodes_has(&fact->change->gone, life->node)
-		    && life->to >= fact->from - SLACK_NS && life->to < (fact->from + fact->to) / 2)
-			return true;
-	return false;
-}
-
+/* What lasts ends with the daemon at either end. */
 static void
-ends_judge(struct story *story)
+lasting_judge(struct story *story)
 {
-	LIVES_EACH(life, story) {
-		if (life->node == STORY_NOBODY)
-			continue;
-		if (life->ending == ENDING_UNKNOWN && was_killed(story, life))
-			life->ending = ENDING_KILL;
-		if (life->ending >= ENDING_STOP)
-			incident_add(story, life->ending == ENDING_STOP ? CAUSE_STOP : CAUSE_CRASH,
-			    life->to, life->to, life->node)->life = life;
-	}
-	/* What lasts ends with the daemon at either end. */
 	FACTS_EACH(fact, story) {
-		const struct life *peer = fact->kind < FACT_KEY || fact->peer == STORY_NOBODY ? NULL
-		    : story_life(story, fact->peer, fact->from + SLACK_NS, fact->from);
+		const struct life *peer = fact->kind < FACT_KEY ? NULL
+		    : story_run_at(story, fact->peer, fact->from + SLACK_NS);
 
+		if (fact->open && fact->life->ending == ENDING_LOST)
+			fact->to = fact->life->end;
 		fact->open &= fact->life->ending < ENDING_STOP;
-		if (peer != NULL && peer->ending >= ENDING_STOP && peer->to < fact->to
-		    && (fact->kind == FACT_KEY || !story_life(story, fact->peer, fact->to,
-		    fact->to - NEAR_NS))) {
-			fact->to = peer->to;
+		if (peer != NULL && peer->ending >= ENDING_STOP && peer->end < fact->to
+		    && peer->end >= fact->from && (fact->kind == FACT_KEY
+		    || !story_life(story, fact->peer, fact->to, fact->to - NEAR_NS))) {
+			fact->to = peer->end;
 			fact->open = false;
 		}
-	}
-}
-
-/* A daemon that lives and has recorded nothing since the others missed it still does not run. */
-static void
-hangs_judge(struct story *story)
-{
-	LIVES_EACH(life, story) {
-		struct incident *one;
-
-		if (life->ending != ENDING_NONE || life->node == STORY_NOBODY
-		    || !is_excluded(story, life))
-			continue;
-		life->hang = (struct fact) { .kind = FACT_PAUSE, .life = life, .from = life->to,
-		    .to = story->end, .open = true };
-		one = incident_add(story, CAUSE_PAUSE, life->to, story->end, life->node);
-		one->fact = &life->hang;
-		one->open = true;
 	}
 }
 
@@ -117,7 +59,8 @@ static void
 pause_judge(struct story *story, struct fact *fact)
 {
 	INCIDENTS_EACH(one, story)
-		if (one->cause == CAUSE_PAUSE && llabs(one->from - fact->from) < SLACK_NS / 2
+		if (one->cause == CAUSE_PAUSE && one->life == NULL
+		    && llabs(one->from - fact->from) < SLACK_NS / 2
 		    && llabs(one->to - fact->to) < SLACK_NS / 2)
 			fact->incident = one;
 	if (fact->incident == NULL) {
@@ -152,7 +95,7 @@ shadow_end(const struct incident *one, const struct fact *loss)
 	if (one->cause == CAUSE_LOSS || one->cause == CAUSE_SLOW
 	    || (one->cause == CAUSE_UNDECIDED && !one->silence)
 	    || (one->cause == CAUSE_PAUSE && one->to - one->from < 2 * SLACK_NS)
-	    || loss->from < one->from - NEAR_NS / 2)
+	    || loss->from < one->from - (one->cause == CAUSE_SILENCE ? 2 * SLACK_NS : NEAR_NS / 2))
 		return 0;
 	/* The ring adapts to these. */
 	if (measured && (one->cause == CAUSE_LINK ? loss->kind != FACT_LOSSY
@@ -232,8 +175,8 @@ story_evidence(struct story *story)
 	    [FACT_UNHEARD] = CAUSE_ONE_WAY, [FACT_BRIDGED] = CAUSE_ONE_WAY,
 	    [FACT_SIZE] = CAUSE_SIZE, [FACT_SLOW] = CAUSE_SLOW };
 
-	ends_judge(story);
-	hangs_judge(story);
+	story_runs(story);
+	lasting_judge(story);
 	FACTS_EACH(fact, story)
 		if (fact->kind == FACT_PAUSE)
 			pause_judge(story, fact);

@@ -9,6 +9,7 @@
 
 #define SLACK_NS	(200 * MS)	/* between the times of two nodes for one event */
 #define NEAR_NS		(2000 * MS)	/* nodes find the same fault of a path within this time */
+#define SETTLE_NS	(500 * MS)	/* after a new ring, until its quorum is decided */
 #define STARTS_NS	(5000 * MS)
 #define MEASURE_NS	(10000 * MS)	/* the probes of a path show a loss for so long after it */
 #define LOSSY_LATE_NS	(3000 * MS)	/* they notice its start so late, and its end twice so */
@@ -24,6 +25,13 @@
 	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
 
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
+/* Puts the lives of each node in their order, and begins the incidents of their ends. */
+void story_runs(struct story *story);
+void story_gaps(struct story *story);
+/* Until when the records of that node have no gap, from this time on.  INT64_MAX: to their end. */
+int64_t story_horizon(const struct story *story, unsigned int node, int64_t from);
+/* The life of that node which started last before this time, or NULL. */
+const struct life *story_run_at(const struct story *story, unsigned int node, int64_t at);
 void story_evidence(struct story *story);
 /* The losses that remain when the other incidents are known. */
 void story_losses(struct story *story);
@@ -60,6 +68,6 @@ is_mutual(const struct incident *one)
 static inline bool
 is_ending(const struct incident *one)
 {
-	return one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH;
+	return one->cause == CAUSE_STOP || one->cause == CAUSE_CRASH || one->cause == CAUSE_SILENCE;
 }
 #endif

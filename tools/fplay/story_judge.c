@@ -61,6 +61,7 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 		if (is_ending(each) && nodes_has(&each->nodes, node)
 		    && each->from >= stall->from - SLACK_NS
 		    && (each->life == NULL || each->life->from <= stall->from)
+		    && (each->cause != CAUSE_SILENCE || each->from < stall->to - SLACK_NS)
 		    && each->from <= stall->to + (nodes_has(&c->left, node) ? STARTS_NS : 0))
 			return each;
 	if (story_life(story, node, stall->from, stall->to) != NULL || !(nodes_has(&c->left, node)
@@ -150,16 +151,61 @@ return_find(const struct story *story, const struct incident *one)
 	return 0;
 }
 
+/* Until when a record would show the return. */
+static int64_t
+horizon_find(const struct story *story, const struct incident *one)
+{
+	const struct nodes all = nodes_or(one->observers, away_nodes(one));
+	const int64_t from = one->excluded_at != 0 ? one->excluded_at : one->to;
+	int64_t horizon = from;
+
+	NODES_EACH(node, &all)
+		horizon = later(horizon, story_horizon(story, node, from));
+	return horizon;
+}
+
+/* A fault of the network is known to last only while a daemon runs on this side of it. */
+static void
+side_judge(const struct story *story, struct incident *one, struct nodes side)
+{
+	int64_t last = one->from;
+
+	NODES_EACH(node, &side) {
+		const struct life *life = story_run_at(story, node, one->from);
+
+		/* A run that found no others shows that the fault has lasted. */
+		while (life != NULL && life->next != NULL && !life->skips
+		    && earlier(life->next->end, one->to) > life->next->start + STARTS_NS)
+			life = life->next;
+		last = life == NULL || life->ending < ENDING_STOP ? one->to : later(last, life->end);
+	}
+	if (last > one->from && last < one->to) {
+		one->to = last;
+		one->open = false;
+		one->cut_short = true;
+	}
+}
+
 /* A fault of the network lasts at least until its nodes are back. */
 static void
 return_judge(const struct story *story, struct incident *one)
 {
+	int64_t horizon;
+
 	if (nodes_count(one->gone) == 0 && one->life == NULL && !one->inferred)
 		return;
+	horizon = horizon_find(story, one);
 	one->back_at = return_find(story, one);
+	if (horizon < (one->back_at != 0 ? one->back_at : story->end) - SLACK_NS) {
+		one->back_at = 0;
+		one->gap_at = horizon;
+	}
 	if (nodes_count(one->suspects) > 0 && (one->fact == NULL || one->back_at > one->to)) {
-		one->to = one->back_at != 0 ? one->back_at : story->end;
-		one->open = one->back_at == 0;
+		one->to = one->back_at != 0 ? one->back_at : earlier(horizon, story->end);
+		one->cut_short = one->gap_at != 0;
+		one->open = one->back_at == 0 && !one->cut_short;
+		side_judge(story, one, one->senders);
+		side_judge(story, one, one->receivers);
 	}
 }
 
@@ -289,5 +335,6 @@ story_judge(struct story *story)
 			stall_give(fact->incident, fact, STORY_NOBODY);
 	story_network(story, false);
 	story_sick(story);
+	story_gaps(story);
 	incidents_sort(story);
 }

@@ -19,9 +19,11 @@ struct reader {
 	struct life *life;
 	const struct fplay_event *event;
 	int64_t now, token_at, change_at, bypass_at;
+	int64_t quiet_at, quiet_until;	/* from the silence of `quiet` until their exclusion */
+	bool dying;
 	unsigned int peer;
 	struct change change;		/* since the last delivery */
-	struct nodes members, moved;
+	struct nodes members, moved, quiet;
 	size_t lasting[LASTING_MAX], lasting_count;	/* facts that have not ended */
 	int64_t avoided_at[STORY_NODES_MAX][LINKS_MAX];
 	struct fact spare;		/* takes the place of a fact without memory */
@@ -162,7 +164,7 @@ stall_end(struct reader *r, int64_t length)
 	if (length > 0)
 		(void) change_add(r, FACT_STALL, length, &r->change);
 	r->change = (struct change) { .before = r->members };
-	r->change_at = r->bypass_at = 0;
+	r->change_at = r->bypass_at = r->quiet_until = 0;
 }
 
 static void
@@ -240,6 +242,29 @@ on_silent(struct reader *r)
 }
 
 static void
+on_quiet(struct reader *r)
+{
+	if (r->now > r->quiet_until) {
+		r->quiet = (struct nodes) { { 0 } };
+		r->quiet_at = r->now - value(r, 0);
+		r->quiet_until = r->now + 2 * value(r, 1);
+	}
+	if (r->now - value(r, 0) < r->quiet_at + 2 * SLACK_NS && value(r, 0) > SLACK_NS)
+		nodes_add(&r->quiet, r->peer);
+}
+
+/* The history on disk may end while members are silent. */
+static void
+stall_break(struct reader *r)
+{
+	if (!r->life->partial || r->now > r->quiet_until || nodes_count(r->quiet) == 0)
+		return;
+	r->change.silent = r->quiet;
+	r->change.unfinished = r->change.at_least = true;
+	stall_end(r, r->now - r->quiet_at);
+}
+
+static void
 on_configuration(struct reader *r)
 {
 	struct change *c = &r->change;
@@ -273,8 +298,8 @@ on_configuration(struct reader *r)
 static void
 on_paused(struct reader *r)
 {
-	(void) fact_add(r, FACT_PAUSE, value(r, 0)
-	    + earlier(later(value(r, 1) - value(r, 0), 0) / 2, 50 * MS));
+	fact_add(r, FACT_PAUSE, value(r, 0) + earlier(later(value(r, 1) - value(r, 0), 0) / 2,
+	    50 * MS))->value = r->event->value[0];
 }
 
 static void
@@ -290,18 +315,19 @@ on_quorum(struct reader *r)
 	quorum_set(r, value(r, 0) != 0);
 }
 
-/* A node may have been renamed, so the newest life decides. */
 static void
 on_node_name(struct reader *r)
 {
-	const uint64_t start_ns = fplay_file_head(r->life->file)->start_wall_ns;
+	struct story *s = r->story;
+	struct story_name *name = realloc(s->name, (s->name_count + 1) * sizeof *name);
 
-	if (r->peer != STORY_NOBODY && start_ns >= r->story->node[r->peer].named_ns) {
-		struct story_node *node = &r->story->node[r->peer];
-
-		node->named_ns = start_ns;
-		(void) snprintf(node->name, sizeof node->name, "%s", r->event->text);
-	}
+	s->failed |= name == NULL;
+	if (name == NULL)
+		return;
+	s->name = name;
+	name += s->name_count++;
+	*name = (struct story_name) { r->life, (uint64_t) r->now, r->peer, "" };
+	(void) snprintf(name->text, sizeof name->text, "%s", r->event->text);
 }
 
 /* --- paths and clients ----------------------------------------------------------------------- */
@@ -425,6 +451,8 @@ static const struct handler {
 	{ "losing_ended", MARK_END, FACT_LOSING, .ago = 1 },
 	{ "stranger", MARK_BEGIN, FACT_KEY, .value = 1 },
 	{ "slowed", MARK_WHOLE, FACT_SLOW, .ago = 1, .value = 2 },
+	{ "quiet", .take = on_quiet }, { "last_heard", MARK_WHOLE, FACT_LAST_HEARD, .ago = 1 },
+	{ "heard_again", MARK_WHOLE, FACT_HEARD_AGAIN, .late = 0 },
 	{ "apart", MARK_WHOLE, FACT_APART, .ago = 1 },
 	{ "bypassed", .take = on_bypassed }, { "bridged", .take = on_bridged },
 	{ "direct", MARK_END, FACT_BRIDGED, .ago = 1 },
@@ -449,13 +477,47 @@ handler_run(struct reader *r, const struct handler *h)
 		fact_add(r, h->kind, ago)->value = number;
 }
 
+/* Takes the events that are about the run, but do not show that its main thread worked. */
+static bool
+aside_take(struct reader *r, const char *name, int64_t at)
+{
+	struct life *life = r->life;
+	struct fact *pause = life->watchdog ? &life->hang : &r->spare;
+
+	if (strcmp(name, "saved") == 0) {
+		life->previous = r->event->value[0];
+	} else if (strcmp(name, "pause_cause") == 0) {
+		for (size_t i = life->first; i < r->story->fact_count; i++)
+			if (r->story->fact[i].kind == FACT_PAUSE
+			    && r->story->fact[i].value == r->event->value[0])
+				pause = &r->story->fact[i];
+		pause->reason = (unsigned int) earlier(value(r, 1), UINT8_MAX);
+	} else if (strcmp(name, "watchdog") == 0) {
+		life->watchdog = r->dying = true;
+		life->ran = later(life->ran, at - value(r, 0));
+	} else if (strcmp(name, "result") == 0) {
+		(void) snprintf(life->result, sizeof life->result, "%s", r->event->text);
+		life->watchdog |= strcmp(life->result, "watchdog") == 0;
+		life->end = life->watchdog && !r->dying ? at : 0;
+	} else {
+		return false;
+	}
+	return true;
+}
+
 static void
 event_take(void *argument, const struct fplay_event *event)
 {
+	const int64_t at = (int64_t) (event->monotonic_ns % TIME_MAX);
 	struct reader *r = argument;
 
 	r->event = event;
-	r->now = later(r->now, (int64_t) (event->monotonic_ns % TIME_MAX));
+	if (aside_take(r, event->site->name, at))
+		return;
+	r->now = later(r->now, at);
+	r->dying |= strcmp(event->site->name, "crash") == 0;
+	if (!r->dying && strcmp(event->thread, "helper") != 0)
+		r->life->ran = r->now;
 	for (size_t i = 0; i < sizeof handlers / sizeof handlers[0]; i++) {
 		if (strcmp(handlers[i].event, event->site->name) != 0)
 			continue;
@@ -488,20 +550,26 @@ story_read(struct story *story, struct life *life, struct fplay_file *file)
 	const struct cs_record_site *site;
 
 	*life = (struct life) { .file = file, .node = node_of(story, h->node_id),
-	    .ending = ending_of(file), .first = story->fact_count,
+	    .ending = ending_of(file), .first = story->fact_count, .start = start, .ran = start,
+	    .partial = h->end == CS_RECORD_RUNNING && fplay_file_is_partial(file),
 	    .offset = (int64_t) fplay_file_offset_ns(file) % (int64_t) (4 * TIME_MAX) };
 	story->failed |= r == NULL;
 	if (r == NULL)
 		return;
-	for (size_t i = 1; (site = fplay_file_site(file, i)) != NULL; i++)
+	for (size_t i = 1; (site = fplay_file_site(file, i)) != NULL; i++) {
 		life->sums |= strcmp(site->name, "stalled") == 0;
+		life->saves |= strcmp(site->name, "saved") == 0;
+	}
 	r->story = story;
 	r->life = life;
 	r->now = start;
 	if (life->node != STORY_NOBODY)
 		story->failed |= fplay_file_scan(file, event_take, r) < 0;
+	r->now = life->partial ? life->ran : r->now;
+	stall_break(r);
 	life->from = life->whole ? start : life->from != 0 ? life->from : r->now;
 	life->to = r->now;
+	life->end = later(life->end, life->to);
 	life->count = story->fact_count - life->first;
 	for (size_t i = life->first; i < story->fact_count; i++)
 		if (story->fact[i].open)

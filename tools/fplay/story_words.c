@@ -4,157 +4,11 @@
  * The sentences about an incident: what happened, what the ring did about it, who kept quorum, for
  * how long delivery stopped, and how it ended.
  */
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
+#include "tools/fplay/story_words.h"
 
-#include "tools/fplay/story_internal.h"
-
-#define SETTLE_NS	(500 * MS)	/* after a new ring, until its quorum is decided */
-#define SKEW_NS		(500 * MS)	/* a clock that differs by more is mentioned */
 #define STOP_NS		(150 * MS)	/* a shorter wait for a bypass is not recorded */
 
-struct words {
-	const struct story *story;
-	const struct incident *one;
-	struct fplay_out *out;
-	const char *start;
-};
-
-/* --- pieces ---------------------------------------------------------------------------------- */
-
-static void
-time_put(struct fplay_out *out, int64_t ns)
-{
-	const long long s = (ns + 500 * MS) / (1000 * MS);
-	char text[64];
-
-	if (ns < 95 * MS)
-		(void) snprintf(text, sizeof text, "%lld ms", (long long) later(ns / MS, 1));
-	else if (s < 100)
-		(void) snprintf(text, sizeof text, "%.1f s", (double) ns / 1e9);
-	else if (s < 3600)
-		(void) snprintf(text, sizeof text, "%lld min %lld s", s / 60, s % 60);
-	else
-		(void) snprintf(text, sizeof text, "%lld h %lld min", s / 3600, s / 60 % 60);
-	fplay_put_text(out, text);
-}
-
-static void
-nodes_put(struct words *w, struct nodes set)
-{
-	const struct story_node *node = w->story->node;
-
-	for (unsigned int left = nodes_count(set); left-- > 0;) {
-		const char *at = w->out->at;
-		unsigned int least = STORY_NOBODY;
-
-		NODES_EACH(each, &set)
-			least = least == STORY_NOBODY || node[each].id < node[least].id ? each
-			    : least;
-		set = nodes_without(set, nodes_of(least));
-		fplay_put_plain(w->out, node[least].name);
-		if (node[least].name[0] == '\0') {
-			fplay_put_text(w->out, at == w->start || at[-1] == '\n'
-			    || (at > w->start + 1 && at[-2] == '.') ? "Node " : "node ");
-			fplay_put_number(w->out, node[least].id, 10);
-		}
-		fplay_put_text(w->out, left > 1 ? ", " : left == 1 ? " and " : "");
-	}
-}
-
-static void say_paths(struct words *w);
-
-/* $n: struct nodes; $t: int64_t, a duration; $u: uint64_t; $s: text.  "$(a|b)" is "a" after one
- * node, and "b" after several.  $N, $P and $T are the nodes, paths and duration of the incident. */
-static void
-say(struct words *w, const char *format, ...)
-{
-	bool several = nodes_count(w->one->nodes) > 1;
-	struct nodes set;
-	va_list args;
-
-	va_start(args, format);
-	for (const char *at = format, *bar; *at != '\0'; at++) {
-		if (*at != '$') {
-			fplay_put(w->out, at, 1);
-		} else if (*++at == 'n' || *at == 'N') {
-			nodes_put(w, set = *at == 'N' ? w->one->nodes : va_arg(args, struct nodes));
-			several = nodes_count(set) > 1;
-		} else if (*at == 'P') {
-			say_paths(w);
-		} else if (*at == 'T') {
-			say(w, w->one->open ? "$t until the end of the records" : "$t",
-			    w->one->to - w->one->from);
-		} else if (*at == 't') {
-			time_put(w->out, va_arg(args, int64_t));
-		} else if (*at == 'u') {
-			fplay_put_number(w->out, va_arg(args, uint64_t), 10);
-		} else if (*at == 's') {
-			fplay_put_plain(w->out, va_arg(args, const char *));
-		} else {
-			bar = at + strcspn(at, "|");
-			fplay_put(w->out, several ? bar + 1 : at + 1,
-			    several ? strcspn(bar + 1, ")") : (size_t) (bar - at - 1));
-			at = bar + strcspn(bar, ")");
-		}
-	}
-	va_end(args);
-}
-
-/* "between A and B", or "from A to B" */
-static void
-say_paths(struct words *w)
-{
-	const struct incident *one = w->one;
-	const struct nodes rest = nodes_without(nodes_or(one->senders, one->receivers), one->nodes);
-
-	if (nodes_count(one->senders) == 0)
-		say(w, "on the way to $n", one->receivers);
-	else if (!nodes_meet(one->senders, one->receivers))
-		say(w, "from $n to $n", one->senders, one->receivers);
-	else if (nodes_count(rest) > 0)
-		say(w, "between $n and the others ($n)", one->nodes, rest);
-	else
-		say(w, "between $n", one->nodes);
-}
-
 /* --- what happened --------------------------------------------------------------------------- */
-
-static void
-say_end(struct words *w)
-{
-	const struct incident *one = w->one;
-	const struct life *life = one->life;
-	const struct cs_record_head *h = life == NULL ? NULL : fplay_file_head(life->file);
-	struct fplay_event doing;
-
-	if (life == NULL) {
-		say(w, one->cause == CAUSE_STOP ? "$N announced its leave"
-		    : nodes_meet(one->fact->change->closed, one->nodes)
-		    ? "The daemon of $N ended without announcing its leave"
-		    : "$N was restarted without announcing its leave");
-		say(w, ". Its record of that time is missing, so the reason is not known.");
-	} else if (life->ending == ENDING_STOP) {
-		say(w, life->stopped_by[0] != '\0' ? "$N was stopped by $s" : "$N ended",
-		    life->stopped_by);
-		say(w, h->end_value != 0 ? ", with exit status $u." : ".", (uint64_t) h->end_value);
-	} else if (life->ending == ENDING_CRASH) {
-		say(w, "$n crashed with signal $u", one->nodes, (uint64_t) h->end_value);
-		if (fplay_file_doing(life->file, 0, &doing) && doing.site != NULL) {
-			say(w, " in ");
-			fplay_text(w->out, &doing);
-		}
-		say(w, ".");
-	} else if ((one->told && one->excluded_at < one->from + SETTLE_NS)
-	    || nodes_count(one->observers) == 0) {
-		say(w, "$N was killed without notice, for example by SIGKILL or for want of "
-		    "memory.");
-	} else {
-		say(w, "$n stopped running, and ended without notice. The records do not decide "
-		    "whether it was killed at once or hung first.", one->nodes);
-	}
-}
 
 /* Names each ring that came of the incident. */
 static void
@@ -220,28 +74,6 @@ say_cut(struct words *w)
 		say(w, " The records do not decide whether the other direction worked.");
 	else
 		say(w, " The other direction worked.");
-}
-
-static void
-say_unrecorded(struct words *w, unsigned int node)
-{
-	const struct incident *one = w->one;
-	const struct life *before = story_life(w->story, node, one->from - SKEW_NS,
-	    one->from - SKEW_NS), *after = NULL;
-
-	LIVES_EACH(life, w->story)
-		if (life->node == node && life->from > one->from
-		    && (after == NULL || life->from < after->from))
-			after = life;
-	if (before != NULL)
-		say(w, " The record of $n ends at that time.", nodes_of(node));
-	else if (after != NULL && after->whole && (one->back_at == 0 || after->from < one->back_at))
-		say(w, " $n started again after $t, but has no record from before, as after a "
-		    "reboot.", nodes_of(node), after->from - one->from);
-	else
-		say(w, after != NULL && !after->whole
-		    ? " The record of $n is overwritten for that time."
-		    : " There is no record of $n for that time.", nodes_of(node));
 }
 
 static void
@@ -364,7 +196,7 @@ static const struct {
 	[CAUSE_START] = { "start", "Start", say_start, NULL },
 	[CAUSE_STOP] = { "stop", "Stop", say_end, NULL },
 	[CAUSE_CRASH] = { "crash", "Crash", say_end, NULL },
-	[CAUSE_PAUSE] = { "pause", "Pause", NULL, "$N did not run for $T." },
+	[CAUSE_PAUSE] = { "pause", "Pause", say_pause, NULL },
 	[CAUSE_PARTITION] = { "partition", "Partition", say_cut, NULL },
 	[CAUSE_ONE_WAY] = { "one-way", "One-way cut", say_cut, NULL },
 	[CAUSE_LOSS] = { "loss", "Packet loss", say_loss, NULL },
@@ -376,6 +208,8 @@ static const struct {
 	[CAUSE_COMMAND] = { "command", "New ring by command", NULL,
 	    "A command had the ring formed anew." },
 	[CAUSE_SICK] = { "sick", "Sick member", say_loss, NULL },
+	[CAUSE_SILENCE] = { "silence", "Fell silent", say_end, NULL },
+	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, NULL },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -497,7 +331,7 @@ void
 story_text(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
 	struct words w = { story, one, out, out->at };
-	const bool ended = is_ending(one);
+	const bool ended = is_ending(one) || one->life != NULL;
 	const bool away = nodes_count(one->gone) > 0;
 
 	if (causes[one->cause].say != NULL)
@@ -508,7 +342,7 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		say_exclusion(&w);
 	else if (one->cause == CAUSE_PAUSE && one->inferred)
 		say(&w, " The others went on without $(it|them).");
-	else if (one->cause == CAUSE_PAUSE && !one->open)
+	else if (one->cause == CAUSE_PAUSE && !one->open && !ended)
 		say(&w, " $(It|They) stayed in the ring.");
 	else if (!ended && one->cause != CAUSE_START && one->cause != CAUSE_KEY
 	    && one->cause != CAUSE_PAUSE)
@@ -516,12 +350,16 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		    : " No member was excluded.");
 	say_delivery(&w);
 	if (one->back_at != 0)
-		say(&w, ended ? " It ran again and was back after $t." : is_mutual(one)
+		say(&w, one->cause == CAUSE_SILENCE ? " After a new start, it was back after $t."
+		    : ended ? " It ran again and was back after $t." : is_mutual(one)
 		    ? " The rings merged after $t." : " $(It was|They were) back after $t.",
 		    one->back_at - one->from);
+	else if (one->gap_at != 0)
+		say(&w, " A gap in the records hides when $(it was|they were) back.");
 	else if (away)
 		say(&w, is_mutual(one) ? " The records end before the rings merge."
 		    : " The records end before $(it is|they are) back.");
+	say_reasons(&w);
 }
 
 void
@@ -532,69 +370,14 @@ story_title(const struct story *story, const struct incident *one, struct fplay_
 	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", causes[one->cause].title);
 }
 
-/* --- for programs, and about the records ----------------------------------------------------- */
-
-void
-story_json(const struct story *story, const struct incident *one, struct fplay_out *out)
+const char *
+story_cause_name(const struct incident *one)
 {
-	char buffer[STORY_TEXT_BYTES];
-	struct fplay_out text = { buffer, buffer + sizeof buffer };
-	const bool ended = is_ending(one);
-	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at : story->end;
-	const char *mark = "";
-
-	(void) snprintf(buffer, sizeof buffer, "{\"cause\":\"%s\",\"time\":%lld.%09lld,"
-	    "\"duration\":%.6f,\"ended\":%s,\"delivery_stopped\":%.6f,\"nodes\":[",
-	    causes[one->cause].name, (long long) (one->from / (1000 * MS)),
-	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
-	    one->open || (ended && one->back_at == 0) ? "false" : "true",
-	    (double) relief_find(story, one).stopped / 1e9);
-	fplay_put_text(out, buffer);
-	NODES_EACH(node, &one->nodes) {
-		fplay_put_text(out, mark);
-		fplay_put_number(out, story->node[node].id, 10);
-		mark = ",";
-	}
-	fplay_put_text(out, "],\"title\":");
-	story_title(story, one, &text);
-	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
-	fplay_put_text(out, ",\"text\":");
-	text.at = buffer;
-	story_text(story, one, &text);
-	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
-	fplay_put_text(out, "}");
+	return causes[one->cause].name;
 }
 
-void
-story_remarks(const struct story *story, struct fplay_out *out)
+int64_t
+story_stopped(const struct story *story, const struct incident *one)
 {
-	struct words w = { story, &(struct incident) { 0 }, out, out->at };
-	struct nodes missing = { { 0 } }, seen = { { 0 } }, aligned = { { 0 } }, said = { { 0 } };
-
-	LIVES_EACH(life, story) {
-		const struct nodes node = nodes_of(life->node);
-		const int64_t skew = (life->anchor_count == 0 ? life->offset
-		    : life->anchor[life->anchor_count - 1].offset) - life->offset;
-
-		if (life->node == STORY_NOBODY)
-			continue;
-		nodes_add(&seen, life->node);
-		nodes_add(&aligned, life->aligned ? life->node : STORY_NOBODY);
-		if (llabs(skew) >= SKEW_NS && !nodes_has(&said, life->node)) {
-			say(&w, "The clock of $n is $t $s that of $n. Its times were corrected.\n",
-			    node, (int64_t) llabs(skew), skew > 0 ? "behind" : "ahead of",
-			    nodes_of(story->life[0].node));
-			nodes_add(&said, life->node);
-		}
-		if (!life->whole && life->count > 0)
-			say(&w, "A record of $n covers only its last $t. Earlier events are "
-			    "overwritten.\n", node, life->to - life->from);
-	}
-	for (unsigned int node = 0; node < story->node_count; node++)
-		nodes_add(&missing, nodes_has(&seen, node) ? STORY_NOBODY : node);
-	if (nodes_count(missing) > 0)
-		say(&w, "There is no record of $n.\n", missing);
-	if (nodes_count(seen) > 1 && !nodes_within(seen, aligned))
-		say(&w, "$n shared no ring with the others, so $(its|their) clock cannot be "
-		    "compared.\n", nodes_without(seen, aligned));
+	return relief_find(story, one).stopped;
 }

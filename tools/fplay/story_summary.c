@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Sums incidents up: the reasons of their pauses, JSON, and the lines behind the paragraphs.
+ */
+#include <stdlib.h>
+
+#include "tools/fplay/story_words.h"
+
+#define HARM_NS		(1000 * MS)	/* a stop of delivery gets a paragraph from this length on */
+#define REASONS		(sizeof reasons / sizeof reasons[0])
+
+/* --- pauses ---------------------------------------------------------------------------------- */
+
+/* In the order of the daemon's list pause_reason. */
+static const struct { const char *name, *words; } reasons[] = {
+	{ "unknown", "" }, { "hypervisor", "the hypervisor" }, { "processes", "other processes" },
+	{ "cgroup-limit", "the CPU limit of its cgroup" },
+	{ "cgroup-freezer", "the freezer of its cgroup" }, { "paging", "paging" },
+	{ "signal", "a stop signal" }, { "suspension", "a suspension of the machine" },
+};
+
+static struct nodes
+paused_nodes(const struct story *story, const struct incident *one, unsigned int reason)
+{
+	struct nodes nodes = { { 0 } };
+
+	if (one->fact != NULL && one->fact->reason == reason)
+		nodes_add(&nodes, one->fact->life->node);
+	FACTS_EACH(fact, story)
+		if (fact->incident == one && fact->reason == reason)
+			nodes_add(&nodes, fact->life->node);
+	return nodes;
+}
+
+/* One bit for each known reason. */
+static uint32_t
+reasons_find(const struct story *story, const struct incident *one)
+{
+	uint32_t found = 0;
+
+	for (unsigned int i = 1; i < REASONS; i++)
+		found |= nodes_count(paused_nodes(story, one, i)) > 0 ? 1u << i : 0;
+	return found;
+}
+
+void
+say_reasons(struct words *w)
+{
+	const struct incident *one = w->one;
+	const uint32_t found = reasons_find(w->story, one);
+
+	for (unsigned int i = 1; i < REASONS; i++)
+		if ((found >> i & 1) != 0)
+			say(w, " $n $(|each )paused because of $s.", paused_nodes(w->story, one, i),
+			    reasons[i].words);
+	if (found == 0 && one->cause == CAUSE_PAUSE && one->fact->life->saves)
+		say(w, " The records do not show why $(it|they) paused.");
+}
+
+bool
+story_is_harmless(const struct story *story, const struct incident *one)
+{
+	if (one->cause != CAUSE_PAUSE || one->open || one->inferred || one->life != NULL
+	    || nodes_count(one->gone) > 0)
+		return false;
+	/* Its record must show that the node went on as before. */
+	FACTS_EACH(fact, story)
+		if (fact->kind == FACT_NO_QUORUM && is_near(one, fact->from, fact->from, SLACK_NS)
+		    && fact->from > one->from && fact->from > fact->life->start + NEAR_NS)
+			return false;
+	if (one->fact->life->partial && one->fact->life->end < one->to + SLACK_NS
+	    && one->to - one->from >= SETTLE_NS)
+		return false;
+	return story_stopped(story, one) < HARM_NS;
+}
+
+void
+story_pauses_add(const struct story *story, const struct incident *one, struct story_pauses *pauses)
+{
+	if (pauses->count++ == 0 || one->to - one->from > pauses->longest->to - pauses->longest->from)
+		pauses->longest = one;
+	pauses->nodes = nodes_or(pauses->nodes, one->nodes);
+	pauses->reasons |= reasons_find(story, one);
+}
+
+void
+story_pauses_text(const struct story *story, const struct story_pauses *pauses,
+    struct fplay_out *out)
+{
+	struct words w = { story, pauses->longest, out, out->at };
+	unsigned int said = 0;
+
+	if (pauses->count == 0)
+		return;
+	say(&w, pauses->count == 1 ? "$u pause of $n harmed nothing: $T at $d."
+	    : "$u pauses of $n harmed nothing. The longest was $T on $N at $d.", pauses->count,
+	    pauses->nodes, w.one->from);
+	for (unsigned int i = 1; i < REASONS; i++)
+		if ((pauses->reasons >> i & 1) != 0)
+			say(&w, said++ == 0 ? " Known causes: $s" : ", $s", reasons[i].words);
+	say(&w, said > 0 ? ".\n" : "\n");
+}
+
+/* --- for programs, and about the records ----------------------------------------------------- */
+
+/* It is no fault, or it is only the end of a node that another incident has excluded. */
+static bool
+is_minor(const struct story *story, const struct incident *one)
+{
+	if (one->cause == CAUSE_GAP && !one->cut_short)
+		return true;
+	if (one->cause == CAUSE_GAP || one->cause == CAUSE_SILENCE)
+		INCIDENTS_EACH(other, story)
+			if (other != one && nodes_meet(one->nodes, other->gone)
+			    && nodes_count(one->gone) == 0 && other->from <= one->from
+			    && other->from >= one->life->start
+			    && (other->back_at == 0 || other->back_at + NEAR_NS > one->from))
+				return true;
+	return one->cause == CAUSE_START || one->cause == CAUSE_COMMAND
+	    || story_is_harmless(story, one);
+}
+
+void
+story_json(const struct story *story, const struct incident *one, struct fplay_out *out)
+{
+	char buffer[STORY_TEXT_BYTES];
+	struct fplay_out text = { buffer, buffer + sizeof buffer };
+	const bool ended = is_ending(one);
+	const int64_t to = !ended ? one->to : one->back_at != 0 ? one->back_at
+	    : one->gap_at != 0 ? one->gap_at : story->end;
+	const uint32_t found = reasons_find(story, one);
+	const char *mark = "";
+
+	(void) snprintf(buffer, sizeof buffer, "{\"cause\":\"%s\",\"time\":%lld.%09lld,"
+	    "\"duration\":%.6f,\"ended\":%s,\"delivery_stopped\":%.6f,\"nodes\":[",
+	    story_cause_name(one), (long long) (one->from / (1000 * MS)),
+	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
+	    one->open || (one->cut_short && one->cause != CAUSE_GAP)
+	    || (ended && one->back_at == 0) ? "false" : "true",
+	    (double) story_stopped(story, one) / 1e9);
+	fplay_put_text(out, buffer);
+	NODES_EACH(node, &one->nodes) {
+		fplay_put_text(out, mark);
+		fplay_put_number(out, story->node[node].id, 10);
+		mark = ",";
+	}
+	fplay_put_text(out, "],\"title\":");
+	story_title(story, one, &text);
+	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
+	fplay_put_text(out, ",\"text\":");
+	text.at = buffer;
+	story_text(story, one, &text);
+	fplay_put_string(out, buffer, (size_t) (text.at - buffer));
+	if (one->cause == CAUSE_PAUSE || found != 0) {
+		fplay_put_text(out, ",\"reason\":\"");
+		fplay_put_text(out, __builtin_popcount(found) > 1 ? "several"
+		    : reasons[found == 0 ? 0 : __builtin_ctz(found)].name);
+		fplay_put_text(out, "\"");
+	}
+	fplay_put_text(out, is_minor(story, one) ? ",\"minor\":true}" : ",\"minor\":false}");
+}
+
+void
+story_remarks(const struct story *story, struct fplay_out *out)
+{
+	struct words w = { story, &(struct incident) { .from = story->end }, out, out->at };
+	struct nodes missing = { { 0 } }, seen = { { 0 } }, aligned = { { 0 } }, said = { { 0 } };
+
+	LIVES_EACH(life, story) {
+		const struct nodes node = nodes_of(life->node);
+		const int64_t skew = (life->anchor_count == 0 ? life->offset
+		    : life->anchor[life->anchor_count - 1].offset) - life->offset;
+
+		if (life->node == STORY_NOBODY)
+			continue;
+		nodes_add(&seen, life->node);
+		nodes_add(&aligned, life->aligned ? life->node : STORY_NOBODY);
+		if (llabs(skew) >= SKEW_NS && !nodes_has(&said, life->node)) {
+			say(&w, "The clock of $n is $t $s that of $n. Its times were corrected.\n",
+			    node, (int64_t) llabs(skew), skew > 0 ? "behind" : "ahead of",
+			    nodes_of(story->life[0].node));
+			nodes_add(&said, life->node);
+		}
+		if (!life->whole && life->count > 0)
+			say(&w, "A record of $n covers only its last $t. Earlier events are "
+			    "overwritten.\n", node, life->to - life->from);
+	}
+	for (unsigned int node = 0; node < story->node_count; node++)
+		nodes_add(&missing, nodes_has(&seen, node) ? STORY_NOBODY : node);
+	if (nodes_count(missing) > 0)
+		say(&w, "There is no record of $n.\n", missing);
+	if (nodes_count(seen) > 1 && !nodes_within(seen, aligned))
+		say(&w, "$n shared no ring with the others, so $(its|their) clock cannot be "
+		    "compared.\n", nodes_without(seen, aligned));
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What the files that make sentences share.
+ */
+#ifndef TOOLS_FPLAY_STORY_WORDS_H
+#define TOOLS_FPLAY_STORY_WORDS_H
+#include "tools/fplay/story_internal.h"
+
+#define SKEW_NS		(500 * MS)	/* a clock that differs by more is mentioned */
+
+struct words {
+	const struct story *story;
+	const struct incident *one;
+	struct fplay_out *out;
+	const char *start;
+};
+
+/* $n: struct nodes; $t: int64_t, a duration; $d: int64_t, a date and time; $u: uint64_t; $s: text.
+ * "$(a|b)" is "a" after one node, and "b" after several.  $N, $P and $T are the nodes, paths and
+ * duration of the incident. */
+void say(struct words *w, const char *format, ...);
+void say_end(struct words *w);
+void say_pause(struct words *w);
+void say_gap(struct words *w);
+/* What is known of a node that has no record of the incident. */
+void say_unrecorded(struct words *w, unsigned int node);
+/* Why the nodes of the incident paused. */
+void say_reasons(struct words *w);
+const char *story_cause_name(const struct incident *one);
+/* For how long delivery stopped on the nodes that were not bypassed. */
+int64_t story_stopped(const struct story *story, const struct incident *one);
+#endif
