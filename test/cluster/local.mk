@@ -66,6 +66,7 @@ cluster_tests += test/cluster/flood.test
 cluster_tests += test/cluster/reload.test test/cluster/reload_tools.test
 cluster_tests += test/cluster/nodes.test
 cluster_tests += test/cluster/record.test test/cluster/diagnosis.test test/cluster/explain.test
+cluster_tests += test/cluster/fence.test
 cluster_tests += test/cluster/naming.test
 cluster_tests += test/cluster/stats.test
 TESTS += $(cluster_tests)
@@ -119,6 +120,10 @@ include test/cluster/savings.mk
 # The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results
+
+.PHONY: check-fences
+check-fences: all test/cluster/cpgload test/cluster/fault test/cluster/synced_disk.la
+	bash $(srcdir)/test/cluster/fence.test 1 100
 
 .PHONY: check-cluster
 check-cluster:

@@ -129,7 +129,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 			.head.pid = who / 32 };
 		file->head.start_monotonic_ns = number_get(&in);
 		file->head.wall_offset_ns = number_get(&in);
-		file->head.start_wall_ns = file->head.start_monotonic_ns + file->head.wall_offset_ns;
+		file->head.start_wall_ns = file->head.start_monotonic_ns
+		    + file->head.wall_offset_ns;
 		file->events = (struct input) { in.at, bytes < in.left ? bytes : in.left };
 		in = (struct input) { in.at + file->events.left, in.left - file->events.left };
 	} while (++merge.count < FILES && in.left > 0);

@@ -5,7 +5,7 @@
 
 Most files in explain/ hold the evidence that real daemons recorded.  Times are in seconds.
 
-    record NODE START END END_VALUE     begins the record of one daemon
+    record NODE START END END_VALUE     begins the record of one daemon; END may be "partial"
     TIME EVENT PEER VALUE... [| TEXT]   is an event; a value is a number or a name
     explain NODE...                     is followed by the output for the records of these nodes
 """
@@ -19,7 +19,7 @@ import tempfile
 from pathlib import Path
 
 WALL_NS = 1_699_920_000 * 10**9
-ENDS = ["running", "stopped", "crashed"]
+ENDS = {"running": 0, "partial": 0, "stopped": 1, "crashed": 2}
 LISTS = ["cause", "ring_state", "configuration_kind"]
 KINDS = {"log": 1, **dict.fromkeys(LISTS, 2)}
 
@@ -31,8 +31,11 @@ def number_in(table, word):
 
 
 def record_encode(head, lines):
-    """Returns a file of <corosync/record.h> with one ring."""
-    node, start, end, end_value = head
+    """Returns a file of <corosync/record.h> with one ring.  A history on disk has an empty one
+    before it.  A word behind the head is the time of the boot."""
+    node, start, end, end_value, *boot = head
+    wall_ns = WALL_NS + sum(map(int, boot)) * 10**9
+    rings = 2 if end == "partial" else 1
     sites, names, records = ["", *LISTS, "stalled"], [""], [bytes(64)]
 
     def add(*fields):
@@ -53,12 +56,13 @@ def record_encode(head, lines):
     ring_at = 256 + 512 * len(sites)
     start_ns = round(float(start) * 1e9)
     return b"".join([
-        struct.pack("=8s8I6Q4I144xQ", b"CSRECORD", 0x01020304, 1, 256, 512, 64, 64, len(sites), 1,
-                    256, ring_at, ring_at + 64 + 64 * count, WALL_NS + start_ns, start_ns, 0,
-                    int(node), 0, ENDS.index(end), int(end_value), WALL_NS),
+        struct.pack("=8s8I6Q4I144xQ", b"CSRECORD", 0x01020304, 1, 256, 512, 64, 64, len(sites),
+                    rings, 256, ring_at, ring_at + 64 * (rings + count), wall_ns + start_ns,
+                    start_ns, 0, int(node), 0, ENDS[end], int(end_value), wall_ns),
         *(struct.pack("=24s16xB7x464s", site.encode(), KINDS.get(site, 0),
                       "|".join(names).encode() if site in LISTS else b"") for site in sites),
-        struct.pack("=QII48s", ring_at + 64, count, 1, b"main"),
+        bytes(64 * (rings - 1)),
+        struct.pack("=QII48s", ring_at + 64 * rings, count, 1, b"main"),
         b"".join(records).ljust(64 * count, b"\0")])
 
 

@@ -80,7 +80,7 @@ fplay_directories(const char *instance, char ret_run[PATH_MAX], char ret_state[P
 }
 
 /* The places of records, from the newest run to the oldest.  A record waits in the run directory
- * until it is stored in the state directory, where number 0 is a copy of the present or last run. */
+ * until it is stored in the state directory, where number 0 is a copy of the newest run. */
 static void
 place_path(const char *run, const char *state, unsigned int place, char ret_path[PATH_MAX])
 {
@@ -132,8 +132,8 @@ fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 			return true;
 	}
 	/* There is no such life, so the caller gets the name of a missing file. */
-	for (unsigned int place = life == 0 ? 0 : PLACE_COPY + life; place <= FPLAY_LIVES_MAX + life;
-	    place++) {
+	for (unsigned int place = life == 0 ? 0 : PLACE_COPY + life;
+	    place <= FPLAY_LIVES_MAX + life; place++) {
 		place_path(run, state, place, ret_path);
 		if (!may_exist(ret_path))
 			break;

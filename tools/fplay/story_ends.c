@@ -33,15 +33,15 @@ say_end(struct words *w)
 		    : "$N was restarted without announcing its leave");
 		say(w, ". Its record of that time is missing, so the reason is not known.");
 	} else if (one->cause == CAUSE_SILENCE) {
-		say(w, "$N fell silent at this time and never ran again, as far as its disk and the "
-		    "other nodes show. A power failure or a reset looks like this. So does a pause "
-		    "or a cut, if the machine went down before it could write that to its disk.");
+		say(w, "$N fell silent at this time and never ran again, as far as its disk and "
+		    "the other nodes show. A power failure or a reset looks like this. So does a "
+		    "pause or a cut, if the machine went down before it could write that to disk.");
 	} else if (strcmp(life->result, "oom-kill") == 0) {
 		say(w, "$N was killed for want of memory.");
 	} else if (life->partial) {
 		say(w, one->cause == CAUSE_STOP ? "$N announced its leave."
 		    : "The daemon of $N ended without announcing its leave.");
-		say(w, " The end of its record did not reach the disk, so the reason is not known.");
+		say(w, " The end of its record is not on disk, so the reason is not known.");
 	} else if (life->ending == ENDING_STOP) {
 		say(w, life->stopped_by[0] != '\0' ? "$N was stopped by $s" : "$N ended",
 		    life->stopped_by);

@@ -177,7 +177,8 @@ side_judge(const struct story *story, struct incident *one, struct nodes side)
 		while (life != NULL && life->next != NULL && !life->skips
 		    && earlier(life->next->end, one->to) > life->next->start + STARTS_NS)
 			life = life->next;
-		last = life == NULL || life->ending < ENDING_STOP ? one->to : later(last, life->end);
+		last = life == NULL || life->ending < ENDING_STOP ? one->to
+		    : later(last, life->end);
 	}
 	if (last > one->from && last < one->to) {
 		one->to = last;

@@ -163,8 +163,8 @@ end_judge(struct story *story, struct life *life)
 	if (life->ending == ENDING_UNKNOWN && (life->result[0] != '\0' || was_killed(story, life)))
 		life->ending = ENDING_KILL;
 	if (!hang_judge(story, life) && life->ending >= ENDING_STOP)
-		incident_add(story, life->ending == ENDING_STOP ? CAUSE_STOP : CAUSE_CRASH, life->to,
-		    life->to, life->node)->life = life;
+		incident_add(story, life->ending == ENDING_STOP ? CAUSE_STOP : CAUSE_CRASH,
+		    life->to, life->to, life->node)->life = life;
 }
 
 /* --- ends that the survivors tell ------------------------------------------------------------ */
@@ -218,7 +218,7 @@ testimony_find(const struct story *story, const struct life *life)
 }
 
 /* A node that ran while nobody heard it did not end when it fell silent.  A history that lacks a
- * ring was not written any more.  A port that closes long after the silence is that of a new boot. */
+ * ring was not written any more.  A port that closes long after the silence is a new boot's. */
 static enum cause
 testimony_judge(const struct testimony *t, const struct life *life)
 {
@@ -273,8 +273,8 @@ story_gaps(struct story *story)
 			untold &= one->life != life;
 		if (!untold && !lacks_sequel(life))
 			continue;
-		gap = incident_add(story, CAUSE_GAP, life->end,
-		    later(life->end, life->next != NULL ? life->next->from : story->end), life->node);
+		gap = incident_add(story, CAUSE_GAP, life->end, later(life->end,
+		    life->next != NULL ? life->next->from : story->end), life->node);
 		gap->life = life;
 		gap->open = life->next == NULL;
 		gap->cut_short = untold;

@@ -7,7 +7,7 @@
 
 #include "tools/fplay/story_words.h"
 
-#define HARM_NS		(1000 * MS)	/* a stop of delivery gets a paragraph from this length on */
+#define HARM_NS		(1000 * MS)	/* so long a stop of delivery gets a paragraph */
 #define REASONS		(sizeof reasons / sizeof reasons[0])
 
 /* --- pauses ---------------------------------------------------------------------------------- */
@@ -78,7 +78,8 @@ story_is_harmless(const struct story *story, const struct incident *one)
 void
 story_pauses_add(const struct story *story, const struct incident *one, struct story_pauses *pauses)
 {
-	if (pauses->count++ == 0 || one->to - one->from > pauses->longest->to - pauses->longest->from)
+	if (pauses->count++ == 0
+	    || one->to - one->from > pauses->longest->to - pauses->longest->from)
 		pauses->longest = one;
 	pauses->nodes = nodes_or(pauses->nodes, one->nodes);
 	pauses->reasons |= reasons_find(story, one);
