@@ -71,6 +71,19 @@ check "all of them are in the report" eval \
     'play --report="$dir/all.tgz" && has "has 3 flight records"'
 check "with the configuration in use" eval \
     'tar -xOzf "$dir/all.tgz" --wildcards "*/corosync.conf.used" | grep -q state_dir'
+cp "$dir/run/flight.waiting.1.record" "$dir/state/flight.0.record"
+play -p 3
+check "the copy on disk is no run of its own" has 'found \[5000\]'
+check "the start of an earlier run is named" grep -q 'the run that began at 2' "$dir/err"
+test/unit/recordmake "$dir/state/flight.0.record" 800
+check "a run that is only on disk is found" eval 'play -p 3 && has "found \[800\]"'
+: > "$dir/state/flight.0.record"
+check "no older run stands for one without a record" eval '! play -p 3'
+check "and that is said" grep -q 'That run has left no record' "$dir/err"
+rm "$dir/state/flight.0.record"
+"$fplay" --export > "$dir/export"
+play "$dir/export"
+check "an export is read like its records" has 'found \[6300\]'
 for form in 'system { run_dir: @ }' 'system {\nrun_dir: "@"\n}' 'System\r{\rRun_Dir : @\r}\r' \
     'system: { run_dir: /none; run_dir: @; };' 'system { run_dir: .@ }' \
     'system {\nrun_dir: @\n}\nother {\nrun_dir: /none\n}'; do

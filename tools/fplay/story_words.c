@@ -252,7 +252,8 @@ say_exclusion(struct words *w)
 	const struct incident *one = w->one;
 	const struct quorums q = quorums_find(w->story, one);
 	const bool plain = !is_mutual(one) && nodes_within(one->gone, one->nodes)
-	    && one->cause != CAUSE_UNDECIDED;
+	    && one->cause != CAUSE_UNDECIDED
+	    && (one->fact != NULL || !nodes_meet(one->observers, one->nodes));
 
 	if (!plain && one->fact == NULL) {
 		say_rings(w);
