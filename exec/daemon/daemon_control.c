@@ -12,6 +12,7 @@
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/notify.h"
 #include "exec/log/log.h"
+#include "exec/log/recorder.h"
 #include "exec/ring/shell.h"
 
 void
@@ -67,6 +68,7 @@ daemon_leave(struct daemon *d, const char *by)
 {
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by %s. It is leaving the ring.",
 	    by);
+	recorder_text(SITE_LEAVING, 0, (const uint64_t [CS_RECORD_VALUES]) { 0 }, by, strlen(by));
 	if (d->shell != NULL && !d->stopping)
 		shell_leave(d->shell);
 	notify_stopping();

@@ -18,6 +18,7 @@
 #include "exec/services/engines.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
+#include "exec/log/recorder.h"
 #include "exec/daemon/notify.h"
 #include "exec/daemon/reload.h"
 #include "exec/ring/shell.h"
@@ -74,6 +75,7 @@ on_fail(void *host, const char *engine, const char *why)
 	if (len > 0)
 		log_crash(text, (size_t) len < sizeof text ? (size_t) len : sizeof text - 1);
 	process_failed(&d->ready_fd, PROCESS_EXIT_FATAL);
+	recorder_sync_last();
 	instance_unlock(&d->instance);
 	log_end(LOG_END_NS);
 	_exit(PROCESS_EXIT_FATAL);

@@ -17,6 +17,7 @@
 #include "exec/address/local_check.h"
 #include "exec/log/log.h"
 #include "exec/daemon/notify.h"
+#include "exec/log/pause_watch.h"
 #include "exec/log/recorder.h"
 #include "exec/daemon/reload.h"
 #include "exec/ring/state.h"
@@ -255,16 +256,22 @@ limit_hint(void)
 	    "-u, TasksMax of systemd, or that of the container)" : "";
 }
 
-/* The daemon works without it. */
-static void
-recorder_start(const struct daemon *d)
+static struct recorder_config
+recorder_config_of(const struct daemon *d)
 {
-	const struct recorder_config config = {
+	return (struct recorder_config) {
 		.run_dir = d->instance.run_dir, .state_dir = d->instance.state_dir,
 		.release = PACKAGE_VERSION, .instance = d->instance.name,
 		.bytes = (size_t) d->config.blackbox_bytes,
 		.lives = (unsigned int) d->config.blackbox_lives, .now_ns = clock_peek_ns,
 	};
+}
+
+/* The daemon works without it. */
+static void
+recorder_start(const struct daemon *d)
+{
+	const struct recorder_config config = recorder_config_of(d);
 	int r = 0;
 
 	if (d->config.blackbox)
@@ -275,6 +282,35 @@ recorder_start(const struct daemon *d)
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The flight recorder is off: %s.",
 		    r == -EOPNOTSUPP ? "neither the run directory nor /dev/shm is in memory (tmpfs)"
 		    : strerror(-r));
+	r = pause_watch_begin();
+	if (r < 0)
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The causes of pauses will not be known: "
+		    "%s.", strerror(-r));
+}
+
+/* For --ended.  A daemon that has exited by itself has stored its record, or has made none. */
+static enum process_exit
+record_bury(struct daemon *d, const char *result)
+{
+	struct recorder_config config;
+	pid_t holder = 0;
+	int r;
+
+	if (strcmp(result, "success") == 0 || strcmp(result, "exit-code") == 0)
+		return PROCESS_EXIT_DONE;
+	if (config_begin(d) < 0 || instance_find(d) < 0) {
+		reports_print(&d->reports);
+		return PROCESS_EXIT_CONFIG;
+	}
+	r = instance_lock(&d->instance, &holder);
+	if (r < 0)
+		return lock_refuse(d->instance.run_dir, "/corosync.pid", r, holder);
+	config = recorder_config_of(d);
+	r = recorder_bury(&config, result);
+	instance_unlock(&d->instance);
+	if (r < 0)
+		fprintf(stderr, "corosync: the flight record was not stored: %s\n", strerror(-r));
+	return r < 0 ? PROCESS_EXIT_FATAL : PROCESS_EXIT_DONE;
 }
 
 /* In the process that stays. */
@@ -315,6 +351,7 @@ life(struct daemon *d)
 	    "Corosync Cluster Engine exiting with status %d%s.", (int) status,
 	    status == PROCESS_EXIT_DONE ? "" : limit_hint());
 	recorder_stop((int) status);
+	recorder_finish();
 	log_end(LOG_END_NS);
 	instance_unlock(&d->instance);
 	return status;
@@ -327,6 +364,8 @@ begin(struct daemon *d)
 	int r;
 
 	process_inherited_mend();
+	if (d->options->ended != NULL)
+		return record_bury(d, d->options->ended);
 	process_crash_handlers();
 	notify_init();
 	r = config_begin(d);

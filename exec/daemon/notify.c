@@ -17,9 +17,11 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/clock.h>
 #include "exec/base/text.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
+#include "exec/log/pause_watch.h"
 #include "exec/daemon/notify.h"
 #include "exec/os/thread.h"
 
@@ -33,6 +35,7 @@ static struct {
 	int fd;
 	uint64_t watchdog_usec;		/* 0: the manager does not watch us */
 	uint64_t pause_usec;		/* the ring keeps a node that pauses for so long */
+	uint64_t reported_ns, allowed_ns;	/* the last report, and its time limit */
 	pthread_mutex_t lock;		/* of what follows */
 	pthread_cond_t wake;
 	bool starting;			/* the thread runs */
@@ -214,9 +217,23 @@ watchdog_report(void)
 	uint64_t needed_usec = notify.pause_usec + 2 * watchdog_interval_usec();
 	char text[64];
 
-	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64,
-	    needed_usec > notify.watchdog_usec ? needed_usec : notify.watchdog_usec);
+	if (needed_usec < notify.watchdog_usec)
+		needed_usec = notify.watchdog_usec;
+	notify.reported_ns = clock_now_ns();
+	notify.allowed_ns = needed_usec * 1000;
+	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64, needed_usec);
 	(void) message_send(text, MSG_DONTWAIT);
+}
+
+bool
+notify_watchdog_bites(void)
+{
+	const uint64_t silent_ns = clock_now_ns() - notify.reported_ns;
+
+	if (notify.reported_ns == 0 || silent_ns < notify.watchdog_usec * 1000)
+		return false;
+	pause_watch_watchdog(silent_ns, silent_ns < notify.allowed_ns + 2 * SEC_NS);
+	return true;
 }
 
 void

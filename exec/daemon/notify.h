@@ -25,4 +25,6 @@ void notify_stopping(void);
 void notify_watchdog_begin(qb_loop_t *loop);
 /* Lengthens the manager's time, so that it does not end a daemon that pauses for so long. */
 void notify_watchdog_allow(uint64_t pause_ns);
+/* For the handler of a SIGABRT from outside: if it is the watchdog's, records that and is true. */
+bool notify_watchdog_bites(void);
 #endif

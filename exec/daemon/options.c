@@ -20,7 +20,7 @@
 #define CRYPTO_MODELS	""
 #endif
 
-enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT };
+enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT, OPTION_ENDED };
 
 static const struct option long_options[] = {
 	{ "foreground", no_argument, NULL, 'f' },
@@ -33,6 +33,7 @@ static const struct option long_options[] = {
 	{ "state-dir", required_argument, NULL, OPTION_STATE_DIR },
 	{ "nodeid", required_argument, NULL, OPTION_NODE_ID },
 	{ "print", no_argument, NULL, OPTION_PRINT },
+	{ "ended", required_argument, NULL, OPTION_ENDED },
 	{ "version", no_argument, NULL, 'v' },
 	{ "help", no_argument, NULL, 'h' },
 	{ NULL, 0, NULL, 0 },
@@ -53,6 +54,7 @@ options_help(FILE *to)
 	    "  -l, --pid-file FILE    write the process id there, and lock the file\n"
 	    "      --run-dir DIR      directory of the lock file and the flight record\n"
 	    "      --state-dir DIR    directory of the ring number\n"
+	    "      --ended RESULT     store the flight record of a dead daemon, and exit\n"
 	    "  -p                     no real-time priority\n"
 	    "  -v, --version          print the version and exit\n"
 	    "  -h, --help             print this and exit\n", to);
@@ -121,6 +123,9 @@ option_take(int option, struct options *o)
 		return node_id_parse(optarg, o);
 	case OPTION_PRINT:
 		o->test = o->print = true;
+		return 0;
+	case OPTION_ENDED:
+		o->ended = optarg;
 		return 0;
 	case 'p':
 		o->plain_priority = true;

@@ -13,6 +13,7 @@ struct options {
 	bool foreground, test, print, version, help, plain_priority;
 	const char *config_file, *instance, *engine_dir, *run_dir, *state_dir;	/* never NULL */
 	const char *pid_file;
+	const char *ended;	/* NULL: not given */
 	uint64_t node_id;	/* CONFIG_UNSET: not given */
 };
 

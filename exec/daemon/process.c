@@ -18,6 +18,7 @@
 #include "exec/base/assert.h"
 #include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
+#include "exec/daemon/notify.h"
 #include "exec/daemon/process.h"
 #include "exec/log/recorder.h"
 #include "exec/os/memory.h"
@@ -268,16 +269,22 @@ crash_handler(int signal_number, siginfo_t *info, void *context)
 {
 	static const char *const names[] = { [SIGSEGV] = "SIGSEGV", [SIGABRT] = "SIGABRT",
 	    [SIGBUS] = "SIGBUS", [SIGFPE] = "SIGFPE", [SIGILL] = "SIGILL" };
+	static const char watchdog[] = "corosync: the service manager's watchdog has expired\n";
 	char text[64] = "corosync: ended by ";
 	size_t len = strlen(text), name_len = strlen(names[signal_number]);
+	bool bitten;
 
 	(void) signal(signal_number, SIG_DFL);
 	end_begin();
+	bitten = signal_number == SIGABRT && info->si_pid != getpid() && notify_watchdog_bites();
 	recorder_crash(signal_number, info, context);
+	if (bitten)
+		log_crash(watchdog, sizeof watchdog - 1);
 	memcpy(text + len, names[signal_number], name_len);
 	len += name_len;
 	text[len++] = '\n';
 	log_crash(text, len);
+	recorder_sync_last();
 	(void) raise(signal_number);
 	/* The first process of a container ignores such a signal, but it cannot ignore a fault. */
 	(void) signal(SIGILL, SIG_DFL);

@@ -15,6 +15,8 @@
 #include "exec/base/record.h"
 #include "exec/log/record_sites.h"
 
+#define RECORDER_DISK_RECORDS	8192u	/* so many of recorder_history are kept on disk */
+
 struct recorder_config {
 	const char *run_dir, *state_dir;
 	const char *release, *instance;
@@ -26,6 +28,8 @@ struct recorder_config {
 /* The rings of the main thread: the events of messages, of which there are many; the evidence for
  * incidents, which no client may overwrite; and the others.  Without a file they record nothing. */
 extern struct record_ring recorder_traffic, recorder_history, recorder_events;
+/* The ring of the thread that finds the causes of pauses. */
+extern struct record_ring recorder_causes;
 
 /* Called by the main thread.  0 or -errno; -EOPNOTSUPP: there is no directory on tmpfs. */
 int recorder_begin(const struct recorder_config *config);
@@ -84,7 +88,18 @@ recorder_idle(void)
 int recorder_copy(const char *from_path, const char *to_path);
 /* Removes such a file, also when it is elsewhere and has a link here. */
 void recorder_remove(const char *path);
-/* Moves the file of the last life out of the way, and a thread stores it in the
- * state directory. */
+
+/* recorder_disk.c: moves the file of the last life out of the way.  A thread stores it in the state
+ * directory, and keeps the history of this life there.  The strings of `config` must stay. */
 void recorder_keep(const struct recorder_config *config);
+/* The main thread calls this in each turn, so that new evidence reaches the disk. */
+void recorder_history_look(void);
+/* For any thread: the history is synced within a second. */
+void recorder_sync_soon(void);
+/* The process dies.  Waits a moment for a last sync, also in a signal handler. */
+void recorder_sync_last(void);
+/* Stores the whole record after recorder_stop(), and waits for that a few seconds at most. */
+void recorder_finish(void);
+/* The same in another process, for a daemon that has died.  0 or -errno. */
+int recorder_bury(const struct recorder_config *config, const char *result);
 #endif

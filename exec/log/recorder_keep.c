@@ -3,6 +3,9 @@
  *
  * Keeps the files of earlier lives.  The start renames the last one within the run directory, which
  * takes no time.  A thread then copies it to the state directory, whose disk may be slow or hang.
+ *
+ * The number 0 there belongs to the present run.  Version 0.2.0 and earlier replace that file
+ * whenever they store a record, so it is the newest one even after a downgrade.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -15,32 +18,14 @@
 
 #include <corosync/util/text.h>
 #include "exec/log/log.h"
-#include "exec/log/recorder.h"
-#include "exec/os/work.h"
+#include "exec/log/record_past.h"
+#include "exec/log/recorder_internal.h"
 
 #define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
 #define WAITING_NAME	CS_RECORD_WAITING_NAME
 #define WAITING_MAX	CS_RECORD_WAITING_MAX
 #define LINK_TARGET	"/dev/shm/corosync-flight-"
-#define BLOCK_BYTES	32768u		/* holds the tables; three are on the stack */
-
-struct keep {
-	struct work_job job;
-	char run_dir[PATH_MAX], state_dir[PATH_MAX];
-	unsigned int lives;
-};
-
-/* false: the path is too long. */
-static bool
-path_make(char path[PATH_MAX], const char *dir, const char *name, unsigned int number)
-{
-	struct text text = text_begin(path, PATH_MAX);
-
-	text_add(&text, "%s/", dir);
-	text_add(&text, strcmp(name, WAITING_NAME) == 0 ? WAITING_NAME : CS_RECORD_OLD_NAME,
-	    number);
-	return !text.cut;
-}
+#define BLOCK_BYTES	32768u		/* three are on the stack */
 
 void
 recorder_remove(const char *path)
@@ -65,7 +50,7 @@ changes_drop(int from, uint8_t *block, size_t len, off_t at)
 	const size_t record_bytes = sizeof(struct cs_record);
 
 	if (at == 0 || pread(from, again, len, at) != (ssize_t) len)
-		return;			/* the first block has the tables */
+		return;			/* the first block has the head */
 	for (size_t i = 0; i + record_bytes <= len; i += record_bytes)
 		if (memcmp(block + i, &again[i / 8], 8) != 0)
 			memset(block + i, 0, record_bytes);
@@ -119,109 +104,194 @@ recorder_copy(const char *from_path, const char *to_path)
 	return r;
 }
 
-/* Removes the files that are left from when the setting blackbox_history was larger. */
-static void
-surplus_remove(const struct keep *keep)
+const char *
+lives_path(const struct recorder_config *config, unsigned int number, char path[PATH_MAX])
 {
-	char path[PATH_MAX];
-
-	for (unsigned int i = keep->lives + 1; i <= LIVES_MAX; i++)
-		if (path_make(path, keep->state_dir, CS_RECORD_OLD_NAME, i))
-			(void) unlink(path);
+	(void) snprintf(path, PATH_MAX, "%.4000s/" CS_RECORD_OLD_NAME, config->state_dir, number);
+	return path;
 }
 
-/* Stores the file as number 1.  The numbers of all others grow by one, and the oldest is lost.  The
- * others stay as they are when the disk has no room for the file. */
-static int
-life_store(const struct keep *keep, const char *waiting)
+static bool
+is_waiting(const struct recorder_config *config, unsigned int number, char path[PATH_MAX])
 {
-	char from[PATH_MAX], to[PATH_MAX];
-	int r;
+	(void) snprintf(path, PATH_MAX, "%.4000s/" WAITING_NAME, config->run_dir, number);
+	return access(path, F_OK) == 0;
+}
 
-	if (keep->lives == 0)
-		return 0;
-	if (!path_make(to, keep->state_dir, CS_RECORD_OLD_NAME, 0))
-		return -ENAMETOOLONG;
-	r = recorder_copy(waiting, to);
-	for (unsigned int i = keep->lives; r == 0 && i > 0; i--)
-		if (path_make(to, keep->state_dir, CS_RECORD_OLD_NAME, i)
-		    && path_make(from, keep->state_dir, CS_RECORD_OLD_NAME, i - 1))
-			(void) rename(from, to);
+static bool
+newest_waiting(const struct recorder_config *config, char path[PATH_MAX])
+{
+	for (unsigned int i = WAITING_MAX; i-- > 0;)
+		if (is_waiting(config, i, path))
+			return true;
+	return false;
+}
+
+/* The time of its start tells a run from all others.  0: the file has no run. */
+static uint64_t
+start_of(const char *path)
+{
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	struct cs_record_head head;
+	const bool found = fd >= 0 && record_head_read(fd, &head);
+
+	if (fd >= 0)
+		(void) close(fd);
+	return found ? head.start_wall_ns : 0;
+}
+
+int
+lives_find(const struct recorder_config *config, const char *path)
+{
+	const uint64_t start_ns = start_of(path);
+	char other[PATH_MAX];
+
+	for (unsigned int i = 0; start_ns != 0 && i <= config->lives; i++)
+		if (start_of(lives_path(config, i, other)) == start_ns)
+			return (int) i;
+	return -1;
+}
+
+int
+lives_sync(const struct recorder_config *config)
+{
+	const int fd = open(config->state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int r = fd < 0 || fsync(fd) < 0 ? -errno : 0;
+
+	if (fd >= 0)
+		(void) close(fd);
 	return r;
 }
 
-static void
-lives_store(void *argument)
+/* The files from this number up to the first free one move back, and the oldest may be lost. */
+static int
+life_insert(const struct recorder_config *config, const char *path, unsigned int number)
 {
-	struct keep *keep = argument;
+	char from[PATH_MAX], to[PATH_MAX];
+	unsigned int i = number;
+
+	while (i < config->lives && access(lives_path(config, i, to), F_OK) == 0)
+		i++;
+	for (; i > number; i--)
+		(void) rename(lives_path(config, i - 1, from), lives_path(config, i, to));
+	return rename(path, lives_path(config, number, to)) < 0 ? -errno : 0;
+}
+
+static bool
+is_empty(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && st.st_size == 0;
+}
+
+int
+lives_advance(const struct recorder_config *config)
+{
+	char last[PATH_MAX], path[PATH_MAX];
+
+	/* These are left from when the setting blackbox_history was larger. */
+	for (unsigned int i = config->lives == 0 ? 0 : config->lives + 1; i <= LIVES_MAX; i++)
+		(void) unlink(lives_path(config, i, path));
+	if (access(lives_path(config, 0, last), F_OK) != 0)
+		return errno == ENOENT ? 0 : -errno;
+	/* One empty file stands for all runs in a row that could store nothing. */
+	if (is_empty(last) && is_empty(lives_path(config, 1, path)))
+		return 0;
+	return life_insert(config, last, 1);
+}
+
+/* A whole record replaces what its run has left on the disk, or else goes behind the later runs.
+ * The other files stay as they are when the disk has no room. */
+static int
+life_store(const struct recorder_config *config, const char *waiting, unsigned int index)
+{
+	const int own = lives_find(config, waiting);
+	unsigned int number = 1;
+	char path[PATH_MAX];
+	int r;
+
+	if (own > 0)
+		return recorder_copy(waiting, lives_path(config, (unsigned int) own, path));
+	for (unsigned int i = WAITING_MAX - 1; i > index; i--)
+		if (is_waiting(config, i, path) && (r = lives_find(config, path)) > 0)
+			number = (unsigned int) r + 1;
+	if (number > config->lives)
+		return 0;
+	if (is_empty(lives_path(config, number, path)))
+		return recorder_copy(waiting, path);
+	(void) snprintf(path, sizeof path, "%.4000s/flight.next", config->state_dir);
+	r = recorder_copy(waiting, path);
+	return r < 0 ? r : life_insert(config, path, number);
+}
+
+void
+lives_store(const struct recorder_config *config)
+{
 	char waiting[PATH_MAX];
 
-	surplus_remove(keep);
 	for (unsigned int i = 0; i < WAITING_MAX; i++) {
 		int r;
 
-		if (!path_make(waiting, keep->run_dir, WAITING_NAME, i)
-		    || access(waiting, F_OK) != 0)
+		if (!is_waiting(config, i, waiting))
 			continue;
-		r = life_store(keep, waiting);
-		if (r < 0)
+		r = life_store(config, waiting, i);
+		if (r < 0) {
 			log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The flight record of an earlier "
 			    "life could not be stored in %s: %s.  It stays in %s.",
-			    keep->state_dir, strerror(-r), waiting);
-		else
-			recorder_remove(waiting);
+			    config->state_dir, strerror(-r), waiting);
+			return;
+		}
+		recorder_remove(waiting);
+		(void) lives_sync(config);
 	}
 }
 
 /* systemd starts a dead daemon again at once, so its user may not have noticed the end. */
-static void
-end_log(const char *path, const struct recorder_config *config)
+uint64_t
+lives_tell(const struct recorder_config *config)
 {
-	const bool named = config->instance[0] != '\0';
-	char how[160] = "ended without notice, for example by SIGKILL, for want of memory, or with "
-	    "its machine";
-	struct cs_record_head head;
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool whole = fd >= 0 && pread(fd, &head, sizeof head, 0) == sizeof head;
+	struct text text = TEXT_NEW(768);
+	struct record_past past;
+	char path[PATH_MAX];
+	const bool booted = !newest_waiting(config, path);
+	const int fd = open(booted ? lives_path(config, 0, path) : path,
+	    O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	bool found;
 
-	if (fd >= 0)
-		(void) close(fd);
-	if (!whole || memcmp(head.magic, CS_RECORD_MAGIC, sizeof head.magic) != 0
-	    || head.end == CS_RECORD_STOPPED)
-		return;
-	if (head.end == CS_RECORD_CRASHED)
-		(void) snprintf(how, sizeof how, "was ended by signal %u (%s)",
-		    (unsigned int) head.end_value, strsignal((int) head.end_value));
-	log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The daemon before this one, process %u, %s.%s%s%s",
-	    (unsigned int) head.pid, how, config->lives == 0 ? ""
-	    : "  Its last events: corosync-fplay --previous 1", config->lives > 0 && named
-	    ? " --instance " : "", config->lives > 0 && named ? config->instance : "");
+	if (fd < 0)
+		return 0;
+	found = record_past_read(fd, &past);
+	(void) close(fd);
+	if (!found) {
+		if (recorder_head() != NULL)
+			log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The daemon before this one has left "
+			    "no flight record, so it is not known why it ended.");
+		return 0;
+	}
+	record_past_tell(&past, booted, &text);
+	if (config->lives > 0)
+		text_add(&text, "  Its last events: corosync-fplay --previous 1%s%s",
+		    config->instance[0] != '\0' ? " --instance " : "", config->instance);
+	if (booted || past.head.end != CS_RECORD_STOPPED)
+		log_line(LOG_SUBSYS_MAIN, past.head.end == CS_RECORD_STOPPED ? LOG_NOTICE
+		    : LOG_WARNING, "%s", text.str);
+	return past.head.start_wall_ns;
 }
 
 void
-recorder_keep(const struct recorder_config *config)
+lives_set_aside(const struct recorder_config *config)
 {
-	struct keep *keep = calloc(1, sizeof *keep);
 	char last[PATH_MAX], waiting[PATH_MAX];
-	static struct work_queue queue = { .threads_max = 1 };
-	unsigned int i = 0;
+	unsigned int i = WAITING_MAX - 1;
 
-	if (keep == NULL)
-		return;
-	(void) snprintf(keep->run_dir, sizeof keep->run_dir, "%s", config->run_dir);
-	(void) snprintf(keep->state_dir, sizeof keep->state_dir, "%s", config->state_dir);
-	keep->lives = config->lives;
 	/* When all places are taken, the newest file replaces the one in the last place, because
 	 * the first deaths in a row say more than the later ones. */
-	while (path_make(waiting, keep->run_dir, WAITING_NAME, i) && i + 1 < WAITING_MAX
-	    && access(waiting, F_OK) == 0)
-		i++;
+	while (!is_waiting(config, i, waiting) && i > 0 && !is_waiting(config, i - 1, last))
+		i--;
 	(void) snprintf(last, sizeof last, "%.4000s/" CS_RECORD_NAME, config->run_dir);
 	if (access(last, F_OK) == 0) {
 		recorder_remove(waiting);
 		(void) rename(last, waiting);
-		end_log(waiting, config);
 	}
-	keep->job = (struct work_job) { .run = lives_store, .release = free };
-	(void) work_add(&queue, &keep->job);
 }

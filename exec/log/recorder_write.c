@@ -11,14 +11,17 @@
 
 #include <corosync/util/clock.h>
 #include "exec/base/assert.h"
-#include "exec/log/recorder.h"
+#include "exec/log/recorder_internal.h"
 
 #define HELPERS			16u		/* rings for other threads than the main one */
-#define HISTORY			(2 + HELPERS)	/* its ring is the last one */
+#define CAUSES			(2 + HELPERS)
+#define HISTORY			(CAUSES + 1)	/* its ring is the last one */
 #define RINGS			(HISTORY + 1)
 #define RECORDS_MIN		1024u
 #define PAGE_BYTES		4096u
 #define CLOCK_CHANGE_NS		INT64_C(100000)
+
+_Static_assert(RINGS == RECORDER_RINGS, "the history on disk has the same rings");
 
 struct helper {
 	struct record_ring ring;
@@ -32,7 +35,7 @@ struct layout {
 };
 
 struct record_ring recorder_traffic = { .next = 1 }, recorder_events = { .next = 1 };
-struct record_ring recorder_history = { .next = 1 };
+struct record_ring recorder_history = { .next = 1 }, recorder_causes = { .next = 1 };
 
 static uint64_t nowhere;
 uint64_t *recorder_doing_now = &nowhere;
@@ -40,7 +43,7 @@ uint64_t *recorder_doing_now = &nowhere;
 static struct cs_record_head *head;		/* NULL: nothing is recorded */
 static struct cs_record_ring *rings;
 static struct helper helpers[HELPERS];
-static uint64_t main_last_ns;
+static uint64_t main_last_ns, causes_last_ns;
 static uint64_t (*host_now_ns)(void);
 static int64_t wall_offset_ns;
 static pthread_key_t helper_key;		/* gives the ring back when its thread ends */
@@ -71,6 +74,7 @@ layout_make(size_t bytes)
 	for (unsigned int i = 0; i < RINGS; i++) {
 		l.count[i] = i == 0 ? power_of_two(records / 2) : i == 1 ? power_of_two(records / 4)
 		    : i == HISTORY ? power_of_two(records / 16)
+		    : i == CAUSES ? power_of_two(records / 16) / 4
 		    : power_of_two(records / 8 / HELPERS) / 4;
 		l.bytes += l.count[i] * sizeof(struct cs_record);
 	}
@@ -81,6 +85,12 @@ size_t
 recorder_bytes(size_t wanted)
 {
 	return (size_t) layout_make(wanted).bytes;
+}
+
+struct cs_record_head *
+recorder_head(void)
+{
+	return head;
 }
 
 uint64_t
@@ -134,12 +144,13 @@ rings_fill(uint8_t *map, const struct layout *l)
 		(void) snprintf(rings[i].name, sizeof rings[i].name, "%s",
 		    i < 2 || i == HISTORY ? "main" : "helper");
 		at += l->count[i] * sizeof(struct cs_record);
-		if (i >= 2 && i != HISTORY)
+		if (i >= 2 && i < CAUSES)
 			helpers[i - 2].ring = ring_make(map, &rings[i], &helpers[i - 2].last_ns);
 	}
 	recorder_traffic = ring_make(map, &rings[0], &main_last_ns);
 	recorder_events = ring_make(map, &rings[1], &main_last_ns);
 	recorder_history = ring_make(map, &rings[HISTORY], &main_last_ns);
+	recorder_causes = ring_make(map, &rings[CAUSES], &causes_last_ns);
 	rings[0].thread = rings[1].thread = rings[HISTORY].thread = (uint32_t) getpid();
 	recorder_doing_now = &rings[0].doing;
 }

@@ -4,3 +4,4 @@ libcore_la_SOURCES += exec/os/state_file.c exec/os/state_file.h exec/os/thread.c
 corosync_SOURCES += exec/os/clock.c exec/os/clock.h exec/os/memory.c exec/os/memory.h \
 	exec/os/loop_room.c exec/os/loop_room.h
 libcore_la_SOURCES += exec/os/work.c exec/os/work.h
+corosync_SOURCES += exec/os/counters.c exec/os/counters.h

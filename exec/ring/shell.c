@@ -243,7 +243,7 @@ run(struct shell *shell)
 	if (end_ns >= shell->health_ns)
 		shell_health_turn(shell, end_ns);
 	arm(shell);
-	shell_history_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
+	shell_record_turn(shell, end_ns, shell->engines == NULL || engines_active(shell->engines));
 }
 
 static void
@@ -529,4 +529,5 @@ shell_timing_change(struct shell *shell, const struct totem_timing *timing,
 	shell->config.late_warning_ns = timing->token_ns * 8 / 10;
 	shell->watch.late_ns = timing->token_ns / 100 * token_warning_percent;
 	(void) totem_reconfigure(shell->totem, shell_now_ns(), timing, NULL, 0);
+	shell_history_reloaded(shell);
 }

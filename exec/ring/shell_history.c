@@ -5,7 +5,10 @@
  * load the records of tokens and frames last only for seconds, so the daemon sums them up here: for
  * how long it did not run, for how long delivery stopped, and which members it did not hear.
  */
+#include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
+#include <syslog.h>
 
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
@@ -53,17 +56,24 @@ is_news(struct shell_series *series, uint64_t length_ns, uint64_t now_ns)
 	return true;
 }
 
+/* This node comes first. */
+static uint32_t
+listed_id(const struct shell *shell, size_t i)
+{
+	return i == 0 ? shell->config.totem.node_id : shell->listed[i - 1].node_id;
+}
+
 /* The names are repeated before the recorder overwrites them. */
 static void
 names_record(struct shell *shell)
 {
 	struct shell_history *h = &shell->tally.history;
 
-	if (h->named != 0 && recorder_history.next - h->named < recorder_history.mask / 2)
+	if (h->named != 0 && recorder_history.next - h->named
+	    < MIN(recorder_history.mask, RECORDER_DISK_RECORDS) / 2)
 		return;
 	for (size_t i = 0; i <= shell->listed_count; i++) {
-		const uint32_t node_id = i == 0 ? shell->config.totem.node_id
-		    : shell->listed[i - 1].node_id;
+		const uint32_t node_id = listed_id(shell, i);
 		const char *name = shell_node_name(shell, node_id);
 
 		if (name != NULL)
@@ -71,6 +81,104 @@ names_record(struct shell *shell)
 			    (const uint64_t [CS_RECORD_VALUES]) { 0 }, name, strlen(name));
 	}
 	h->named = recorder_history.next;
+}
+
+void
+shell_history_reloaded(struct shell *shell)
+{
+	struct shell_history *h = &shell->tally.history;
+	uint64_t hash = 0;
+
+	for (size_t i = 0; i <= shell->listed_count; i++) {
+		const char *name = shell_node_name(shell, listed_id(shell, i));
+
+		hash = hash * 31 + (name == NULL ? 0 : totem_cluster_hash(name));
+	}
+	h->named = hash == h->names_hash ? h->named : 0;
+	h->names_hash = hash;
+}
+
+/* --- silent members --- */
+
+/* The token vouches for all members that it does not bypass. */
+static uint64_t
+alive_update(const struct shell_history *h, struct shell_heard *heard)
+{
+	if (h->flows && heard->member && heard->node_id != h->bypassed)
+		heard->alive_ns = MAX(heard->alive_ns, h->token_ns);
+	heard->alive_ns = MAX(heard->alive_ns, heard->at_ns);
+	return heard->alive_ns;
+}
+
+/* Notes a silence that has reached half of the tolerance, or else when it will. */
+static void
+quiet_find(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns)
+{
+	const uint64_t alive_ns = alive_update(h, heard);
+	const uint64_t since_ns = h->flows ? h->awake_ns : MAX(h->awake_ns, h->token_ns);
+	const uint64_t due_ns = MAX(alive_ns, since_ns) + h->quiet_ns;
+
+	if (h->quiet_ns == 0 || !heard->member || heard->quiet_after_ns == alive_ns)
+		return;
+	h->quiet_look_ns = MIN(h->quiet_look_ns, due_ns);
+	if (now_ns >= due_ns) {
+		heard->quiet_ns = now_ns - alive_ns;
+		heard->quiet_after_ns = alive_ns;
+	}
+}
+
+static void
+quiet_tell(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	if (is_news(&heard->quiets, h->quiet_ns, now_ns))
+		note(SITE_QUIET, heard->node_id, heard->quiet_ns, h->silence_ns);
+	if (is_news(&h->quiets, h->quiet_ns, now_ns))
+		shell_log_named(shell, LOG_WARNING, "Node %" PRIu32 " has not been heard for %"
+		    PRIu64 " ms, which is half of the tolerated silence.  The tolerance ends at %"
+		    PRIu64 " ms.", heard->node_id, heard->quiet_ns / MS_NS,
+		    totem_verdict_ns(&shell->config.totem.timing) / MS_NS);
+}
+
+static void
+quiet_look(struct shell *shell, uint64_t now_ns)
+{
+	struct shell_history *h = &shell->tally.history;
+
+	h->quiet_look_ns = now_ns + h->quiet_ns;
+	for (struct shell_heard *heard = h->heard; heard < h->heard + SHELL_HEARD_MAX; heard++) {
+		if (!heard->member)
+			continue;
+		quiet_find(h, heard, now_ns);
+		/* A node that did not listen accuses nobody. */
+		if (heard->quiet_ns != 0 && h->awake_ns == now_ns)
+			heard->quiet_after_ns = 0;
+		else if (heard->quiet_ns != 0)
+			quiet_tell(shell, heard, now_ns);
+		heard->quiet_ns = 0;
+	}
+}
+
+/* A node that loses its power cannot record when it fell silent, so the others do. */
+static void
+departure_note(const struct shell_history *h, struct shell_heard *heard,
+    const struct totem_configuration *config)
+{
+	const uint64_t alive_ns = alive_update(h, heard), now_ns = shell_now_ns();
+
+	for (size_t i = 0; i < config->member_count; i++)
+		if (config->members[i].node_id == heard->node_id)
+			return;
+	note(SITE_LAST_HEARD, heard->node_id, now_ns - MIN(alive_ns, now_ns), heard->incarnation);
+	heard->missed = now_ns >= alive_ns + h->quiet_ns;
+}
+
+void
+shell_history_return(struct shell_heard *heard, uint64_t now_ns)
+{
+	heard->missed = false;
+	note(SITE_HEARD_AGAIN, heard->node_id, now_ns - MIN(heard->alive_ns, now_ns), 0);
 }
 
 /* --- stops of delivery --- */
@@ -81,6 +189,7 @@ shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64
 	const uint64_t since_ns = heard->at_ns > h->token_ns ? heard->at_ns : h->token_ns;
 	const uint64_t out_ns = heard->at_ns > h->bypass_ns ? heard->at_ns : h->bypass_ns;
 
+	quiet_find(h, heard, now_ns);
 	if (heard->node_id == h->bypassed && now_ns > out_ns + h->bypass_silent_ns)
 		h->bypass_silent_ns = now_ns - out_ns;
 	if (heard->silent_after_ns != h->flow_ns)
@@ -134,6 +243,9 @@ shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
 		shell_history_silence(h, heard, now_ns);
 		note(SITE_BYPASSED, h->bypassed, now_ns - h->bypass_ns, h->bypass_silent_ns);
 	}
+	/* The tokens until now have come through that node. */
+	if (node_id != 0 && heard_of(h, node_id) != NULL)
+		(void) alive_update(h, heard_of(h, node_id));
 	h->bypassed = node_id;
 	h->bypass_ns = now_ns < h->token_ns + h->stall_ns ? h->token_ns : now_ns;
 	h->bypass_silent_ns = 0;
@@ -157,6 +269,8 @@ shell_history_state(struct shell_history *h, uint64_t now_ns)
 {
 	if (h->flows && h->member_count == 1)	/* it waits for no token */
 		h->flow_ns = now_ns;
+	for (size_t i = 0; h->flows && i < SHELL_HEARD_MAX; i++)
+		(void) alive_update(h, &h->heard[i]);
 	h->flows = false;
 }
 
@@ -165,8 +279,11 @@ shell_history_configuration(struct shell *shell, const struct totem_configuratio
 {
 	struct shell_history *h = &shell->tally.history;
 
-	for (size_t i = 0; i < SHELL_HEARD_MAX; i++)
+	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
+		if (h->heard[i].member)
+			departure_note(h, &h->heard[i], config);
 		h->heard[i].member = false;
+	}
 	for (size_t i = 0; i < config->member_count; i++) {
 		const uint32_t node_id = config->members[i].node_id;
 		struct shell_heard *heard = &h->heard[node_id % SHELL_HEARD_MAX];
@@ -178,6 +295,7 @@ shell_history_configuration(struct shell *shell, const struct totem_configuratio
 		h->named = heard->at_ns == 0 && h->member_count > 0 ? 0 : h->named;
 		heard->at_ns = heard->at_ns == 0 ? shell_now_ns() : heard->at_ns;
 		heard->member = true;
+		heard->incarnation = config->members[i].incarnation;
 		heard->strange = heard->apart = false;
 	}
 	h->member_count = config->member_count;
@@ -272,6 +390,7 @@ look(struct shell *shell, uint64_t now_ns)
 
 	h->look_ns = now_ns + LOOK_NS;
 	h->silence_ns = shell->config.totem.timing.silence_ns;
+	h->quiet_ns = MAX(h->silence_ns / 2, heartbeat_ns / 2 * 3);
 	h->probed_ns = 2 * heartbeat_ns + ASK_NS * h->member_count;
 	h->stall_ns = PAUSE_NS + heartbeat_ns / 2
 	    + 2 * (stats->rotation_ns < h->silence_ns / 4 ? stats->rotation_ns : h->silence_ns / 4);
@@ -301,14 +420,17 @@ return_look(struct shell_history *h, const struct totem_stats *stats, uint64_t n
 		h->returned = 0;
 }
 
-void
+uint64_t
 shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 {
 	struct shell_history *h = &shell->tally.history;
+	const uint64_t late_ns = h->due_ns != 0 && now_ns > h->due_ns ? now_ns - h->due_ns : 0;
 
-	if (h->due_ns != 0 && now_ns > h->due_ns && now_ns - h->due_ns > PAUSE_NS) {
-		if (is_news(&h->pauses, now_ns - h->due_ns, now_ns))
-			note(SITE_PAUSED, 0, now_ns - h->due_ns, now_ns - h->ran_ns);
+	if (late_ns > h->quiet_ns / 4)
+		h->awake_ns = now_ns;
+	if (late_ns > PAUSE_NS) {
+		if (is_news(&h->pauses, late_ns, now_ns))
+			note(SITE_PAUSED, 0, late_ns, now_ns - h->ran_ns);
 		h->calm_ns = now_ns;
 	}
 	if (h->bypassed == shell->config.totem.node_id)
@@ -317,6 +439,8 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 		return_look(h, totem_stats(shell->totem), now_ns);
 	if (now_ns >= h->look_ns)
 		look(shell, now_ns);
+	if (now_ns >= h->quiet_look_ns)
+		quiet_look(shell, now_ns);
 	if (active && !h->flows && totem_state(shell->totem) == TOTEM_OPERATIONAL) {
 		shell_history_stall(h, now_ns);
 		h->flows = true;
@@ -324,6 +448,7 @@ shell_history_turn(struct shell *shell, uint64_t now_ns, bool active)
 	}
 	h->ran_ns = now_ns;
 	h->due_ns = shell->armed_ns > now_ns ? shell->armed_ns : now_ns;
+	return late_ns > PAUSE_NS ? late_ns : 0;
 }
 
 /* --- other keys --- */

@@ -32,6 +32,12 @@ struct shell_heard {
 	uint64_t silent_ns;		/* longest time without such a frame and without a token */
 	uint64_t silent_after_ns;	/* the flow_ns to which silent_ns belongs */
 	uint64_t unheard_ns;		/* when SITE_UNHEARD was recorded; 0: it is heard */
+	uint64_t incarnation;
+	uint64_t alive_ns;		/* its last sign of life, which may be the token */
+	uint64_t quiet_ns;		/* a long silence that is yet to be told; or 0 */
+	uint64_t quiet_after_ns;	/* the alive_ns of the last such silence */
+	struct shell_series quiets;
+	bool missed;			/* it was silent when it left, and still is */
 	struct shell_told verdict, bridge;
 	uint64_t bridge_ns;		/* when the bridge last was the one that is told */
 };
@@ -49,28 +55,37 @@ struct shell_history {
 	uint64_t requests, frames;	/* at the last look */
 	uint64_t loss_ns;		/* last look that found losses; 0: they have ended */
 	uint64_t named;			/* number of the record behind the names of the nodes */
+	uint64_t names_hash;		/* at the last reload */
 	uint32_t bypassed;		/* that node has had no token since bypass_ns; or 0 */
 	uint64_t bypass_ns, bypass_silent_ns;	/* the latter is its longest silence */
 	uint64_t returned;		/* this node has caught up after so many tokens; or 0 */
 	uint64_t returned_requests;	/* in the last turn until then */
-	struct shell_series pauses, stalls, bypasses;
+	uint64_t quiet_ns;		/* a silence of this length is told */
+	uint64_t quiet_look_ns;		/* no silence reaches it before */
+	uint64_t awake_ns;		/* this node has listened since then */
+	struct shell_series pauses, stalls, bypasses, quiets;
 	struct shell_heard heard[SHELL_HEARD_MAX];
 };
 
 /* Counts the present silence of one member, or of all. */
 void shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64_t now_ns);
 void shell_history_silences(struct shell_history *h, uint64_t now_ns);
+/* A node that was missed is heard. */
+void shell_history_return(struct shell_heard *heard, uint64_t now_ns);
 /* Records the stop of delivery that ends now. */
 void shell_history_stall(struct shell_history *h, uint64_t now_ns);
 /* The token bypasses this node from now on.  0: none. */
 void shell_history_bypass(struct shell_history *h, uint32_t node_id, uint64_t now_ns);
+/* Records the names of the nodes again if they have changed. */
+void shell_history_reloaded(struct shell *shell);
 /* The ring state has changed. */
 void shell_history_state(struct shell_history *h, uint64_t now_ns);
 /* Takes a regular configuration. */
 void shell_history_configuration(struct shell *shell, const struct totem_configuration *config);
 void shell_history_path(struct shell *shell, const struct totem_output *output);
-/* To be called at the end of each turn, when the timer is set.  `active`: the engines are. */
-void shell_history_turn(struct shell *shell, uint64_t now_ns, bool active);
+/* To be called at the end of each turn, when the timer is set.  `active`: the engines are.
+ * Returns the length of the pause that has ended, or 0. */
+uint64_t shell_history_turn(struct shell *shell, uint64_t now_ns, bool active);
 /* A frame cannot be decrypted.  If it is due, the caller finds its node and reports that. */
 bool shell_history_stranger_due(struct shell *shell, uint64_t now_ns);
 void shell_history_stranger(struct shell *shell, uint32_t node_id, enum crypto_verdict why);
@@ -113,6 +128,8 @@ shell_history_heard(struct shell_history *h, uint32_t node_id, uint64_t now_ns)
 		return;
 	if (now_ns > h->token_ns + SHELL_TOKEN_LATE_NS || node_id == h->bypassed)
 		shell_history_silence(h, heard, now_ns);
+	if (heard->missed)
+		shell_history_return(heard, now_ns);
 	heard->at_ns = now_ns;
 }
 #endif

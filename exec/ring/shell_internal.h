@@ -166,7 +166,9 @@ bool shell_log_configuration(struct shell *shell, const struct totem_configurati
 void shell_log_notice(struct shell *shell, const struct totem_output *output);
 /* Called when the datagram from shell->source and its notices were handled. */
 void shell_log_heard(struct shell *shell, enum totem_drop drop);
-/* shell_record.c: a totem_trace_fn. */
+/* shell_record.c: calls shell_history_turn(), and passes its evidence to the helper threads. */
+void shell_record_turn(struct shell *shell, uint64_t now_ns, bool active);
+/* A totem_trace_fn. */
 void shell_record_trace(void *tally, const struct totem_trace *trace);
 /* The first message of a frame. */
 void shell_record_frame(struct shell_tally *tally, const struct totem_output *output);

@@ -6,6 +6,7 @@
  */
 #include <string.h>
 
+#include "exec/log/pause_watch.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 
@@ -162,6 +163,19 @@ shell_record_configuration(const struct totem_configuration *config)
 		text_add(&ids, i == 0 ? "%u" : " %u", config->members[i].node_id);
 	record_text(&recorder_history, SITE_CONFIGURATION, shell_now_ns(), config->ring.rep, value,
 	    ids.str, ids.len);
+}
+
+void
+shell_record_turn(struct shell *shell, uint64_t now_ns, bool active)
+{
+	const struct shell_history *h = &shell->tally.history;
+	const uint64_t pause_ns = shell_history_turn(shell, now_ns, active);
+
+	if (pause_ns != 0)
+		pause_watch_report(&(struct pause_report) { .end_ns = now_ns, .length_ns = pause_ns,
+		    .tolerance_ns = h->silence_ns, .recorded = h->pauses.recorded_ns == now_ns });
+	pause_watch_due(h->due_ns);
+	recorder_history_look();
 }
 
 const struct token_watch *

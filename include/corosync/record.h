@@ -23,7 +23,8 @@
 #define CS_RECORD_VERSION	1u
 #define CS_RECORD_ORDER		0x01020304u
 #define CS_RECORD_NAME		"flight.record"	/* in the run directory of the daemon */
-/* Earlier lives, in the state directory; %u counts from 1, which is the newest. */
+/* Earlier lives, in the state directory; %u counts from 1, which is the newest.  0 is what the
+ * present life, or the last one until the next start, has put on the disk. */
 #define CS_RECORD_OLD_NAME	"flight.%u.record"
 /* Earlier lives that could not be stored there yet, in the run directory; %u counts from 0, the
  * oldest. */

@@ -69,6 +69,8 @@ cluster_tests += test/cluster/record.test test/cluster/diagnosis.test test/clust
 cluster_tests += test/cluster/fence.test
 cluster_tests += test/cluster/naming.test
 cluster_tests += test/cluster/stats.test
+cluster_tests += test/cluster/survive.test
+EXTRA_DIST += test/cluster/causes.test
 TESTS += $(cluster_tests)
 EXTRA_DIST += $(cluster_tests) test/cluster/lib.bash test/cluster/measures.bash \
 	test/cluster/measure test/cluster/upgrade.bash test/cluster/links.bash
@@ -109,6 +111,10 @@ check_LTLIBRARIES += test/cluster/false_clock.la
 test_cluster_false_clock_la_SOURCES = test/cluster/false_clock.c
 test_cluster_false_clock_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_false_clock_la_LIBADD = -ldl
+
+.PHONY: check-causes
+check-causes: all test/cluster/fault test/cluster/cpgload
+	bash $(top_srcdir)/test/cluster/causes.test
 
 include test/cluster/chaos.mk
 include test/cluster/cpgload.mk

@@ -17,13 +17,15 @@ power_on()		# I
 # Prints the lines "INODE NAME" of the state directory.
 synced_names() { cat "$work/n$1/synced/$(stat -c %i "$(state_of "$1")")"; } 2> /dev/null
 
-# synced_has I PATTERN: the history of the present run would have this after a power failure.
-synced_has()
+# Prints what a power failure would leave of the history of the present run.
+synced_text()		# I
 {
 	local inode
 	inode=$(synced_names "$1" | sed -n 's/ flight.0.record$//p')
-	"$(program corosync-fplay)" "$work/n$1/synced/$inode" 2> /dev/null | grep -q -E -e "$2"
+	set -- "$(program corosync-fplay)" "$work/n$1/synced/$inode" "${daemon[$1]}"
+	"$1" --json "$2" 2> /dev/null | grep -q "\"pid\":$3,\"start" && "$1" "$2" 2> /dev/null
 }
+synced_has() { synced_text "$1" | grep -q -E -e "$2"; }
 
 # The daemon may have ended before.
 power_off()		# I

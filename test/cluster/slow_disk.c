@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * A library for LD_PRELOAD that imitates disks that hang.  While the file in SLOW_DISK exists,
- * fsync() does not return.  While the file in SLOW_LOG_DISK exists, log files can neither be opened
+ * no sync returns.  While the file in SLOW_LOG_DISK exists, log files can neither be opened
  * nor written.  The library recognises log files by O_APPEND, which the daemon uses only for them.
  */
 #include <dlfcn.h>
@@ -31,6 +31,12 @@ fsync(int fd)
 	disk_wait("SLOW_DISK");
 	*(void **) &real = dlsym(RTLD_NEXT, "fsync");
 	return real(fd);
+}
+
+int __attribute__((visibility("default")))
+fdatasync(int fd)
+{
+	return fsync(fd);
 }
 
 int __attribute__((visibility("default")))
