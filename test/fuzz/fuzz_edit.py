@@ -42,7 +42,8 @@ def edit_check(rng: random.Random, text: Text, keys: dict[str, str]) -> None:
 
 def damage_check(rng: random.Random, text: Text) -> None:
     if rng.random() < 0.3:
-        text.assign("a.b", rng.choice([None, "1"]))
+        text.assign(rng.choice(["a.b", "d.e.b", "a.interface.1.b", "a.node.0.b"]),
+                    rng.choice([None, "1"]))
     for section in text.find("a"):
         for item in section.items:
             assert section.start < item.start <= len(text.text) and item.end <= len(text.text)

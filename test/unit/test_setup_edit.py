@@ -104,6 +104,27 @@ class Edits(unittest.TestCase):
                 self.assertEqual(three.changed(THIRD, False, True).text,
                                  FILES[form].replace("version: 7", "version: 9"))
 
+    def test_keys_and_sections_come_and_go(self) -> None:
+        keys = {"totem.token": "5000", "nodelist.node.0.ring1_addr": "198.51.100.1",
+                "nodelist.node.1.ring1_addr": "198.51.100.2", "system.client_limit": "9",
+                "totem.interface.1.knet_link_priority": "3", "totem.interface.1.mcastport": "5500",
+                "logging.logger_subsys.CPG.debug": "on"}
+        for form, text in FILES.items():
+            with self.subTest(form):
+                old = Settings(Here(), text)
+                new = old.assigned(keys)
+                self.assertLessEqual(keys.items(), new.all.items())
+                self.assertIs(new.assigned(keys), new)
+                back = new.assigned(dict.fromkeys([*keys, "totem.interface.1", "logging"]))
+                self.assertEqual(back.all,
+                                 {**old.all, "totem.config_version": str(old.version + 2)})
+                self.assertEqual(comments(back.text), comments(text))
+
+    def test_a_value_sets_no_other_key(self) -> None:
+        for value in "a; token: 99", "a token: 99", "a }", "{":
+            with self.subTest(value), self.assertRaises(Failure):
+                Settings(Here(), ONE_LINE).assigned({"totem.cluster_uuid": value})
+
     def test_utf_16_is_refused(self) -> None:
         file = Settings(Here(), PLAIN.encode("utf-16").decode(errors="surrogateescape"))
         with self.assertRaisesRegex(Failure, "UTF-16"):

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import shutil
 from contextlib import suppress
@@ -18,6 +19,7 @@ from .settings import Node
 # Resources may take long to stop.  Pacemaker's own unit waits as long.
 STOP_PATIENCE_S = 1800
 PATIENCE_S = 300
+NOTICE_S = 5
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 TRUE = {"true", "yes", "y", "on", "1"}
 
@@ -50,10 +52,13 @@ def _unmanaged() -> list[str]:
 
 
 def _known(number: int) -> str | None:
-    """Returns the name under which the running or the stored configuration has the node."""
-    if not _is("active") and not (os.path.exists(CIB_FILE) and shutil.which("cibadmin")):
-        return None
+    """Returns the name under which the controller or the configuration has the node."""
     stored = [] if _is("active") else ["env", f"CIB_file={CIB_FILE}"]
+    if stored and not (os.path.exists(CIB_FILE) and shutil.which("cibadmin")):
+        return None
+    cache = "" if stored else must("crm_node", "--list")
+    if cached := re.search(rf"^{number} (\S+)", cache, re.M):
+        return cached[1]
     node = _tree(must(*stored, "cibadmin", "--query")).find(f".//nodes/node[@id='{number}']")
     return None if node is None else node.get("uname", str(number))
 
@@ -142,22 +147,20 @@ def disable(run: Run, hosts: list[Host]) -> None:
 
 
 def forget(run: Run, hosts: list[Host], node: Node) -> None:
-    """Pacemaker fences each node of its configuration that it does not see at its start."""
+    """Pacemaker fences each node of its configuration that it does not see at its start.
+
+    A controller that remembers the node writes it back there.  With Pacemaker 2.1, crm_node makes
+    the controllers forget only if it runs on another node than the DC, so all nodes try.
+    """
     known, old = {}, []
     for host in hosts:
         try:
             known[host] = host.call("pacemaker_known", node.id)
         except Outdated:
             old.append(host)
-    # A running Pacemaker passes the change on to the others.
-    if old and not running(list(known)):
-        words = _forgetting(bool(running(old)), node.id, node.names[0])
-        run.advice.append(f"If the cluster uses Pacemaker, run on {names(running(old)[:1] or old)}"
-                          f": {shlex.join(words)}")
     knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
 
     def faults() -> list[str]:
-        """Pacemaker keeps a node until it has noticed that it left."""
         found = []
         for host in knowing:
             if name := host.call("pacemaker_known", node.id):
@@ -165,4 +168,17 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
                 found.append(f"{host.name} still lists it.")
         return found
 
-    until(PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}", faults)
+    line = shlex.join(_forgetting(bool(running(hosts)), node.id, node.names[0]))
+    is_alone = len(running(list(known))) < 2
+    try:
+        until(NOTICE_S if is_alone else PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}",
+              faults)
+    except Failure:
+        if not is_alone or not running(knowing):
+            raise
+        if not running(old):
+            run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run "
+                              f"on {names(running(knowing))}, which restarts the resources: "
+                              f"systemctl restart pacemaker && sleep 30 && {line}")
+    if is_alone and (untold := running(old) if running(hosts) else old):
+        run.advice.append(f"If the cluster uses Pacemaker, run on each of {names(untold)}: {line}")

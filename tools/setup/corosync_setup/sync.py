@@ -107,20 +107,27 @@ def sync(options: Options, run: Run) -> str:
                           "corosync runs. Use 'corosync-setup remove', or stop it there.")
     for text in {host.text for host in behind}:
         changes_show(run, text, source.text)
+    inside = [cluster.hosts.get(number) for number in cluster.partition()[0]]
+    # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.
+    paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
+    pacemaker.vacate(run, paused)
+    resumption = run.way_back[:]
     if source.has_key_file:
         if not (key := _key(source)):
             raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
         run.key_write(hosts, source.keys.get("totem.keyfile"), key)
     run.texts_write({host: source.text for host in behind}, source.host.mode)
     ids.store(run, hosts, [*source.nodes, *gone.values()])
-    if not any(cluster.hosts.get(number) in behind for number in cluster.partition()[0]):
+    if not any(host in inside for host in behind):
         # A node may join at any moment now, and its old files would be of no use to it.
-        run.keep()
+        run.way_back = resumption[:]
     running = _reload(cluster, source, run)
-    run.keep()
+    run.way_back = resumption
     run.members_await(source, running, needs_quorum=False)
     for node in gone.values():
         pacemaker.forget(run, hosts, node)
+    pacemaker.start(run, paused)
+    run.keep()
     if missing := [node for node in source.nodes if node.id not in cluster.hosts]:
         raise Failure("\n".join([f"{node_names(missing)} could not be brought up to date. Run the "
                                  "command again later.", *run.advice]))
