@@ -12,6 +12,11 @@ dist_setupmodules_DATA = tools/setup/corosync_setup/__init__.py \
 	tools/setup/corosync_setup/main.py tools/setup/corosync_setup/network.py \
 	tools/setup/corosync_setup/probe.py tools/setup/corosync_setup/run.py \
 	tools/setup/corosync_setup/settings.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/status.py \
+	tools/setup/corosync_setup/verdict.py tools/setup/corosync_setup/census.py \
+	tools/setup/corosync_setup/survey.py tools/setup/corosync_setup/findings.py \
+	tools/setup/corosync_setup/device.py tools/setup/corosync_setup/qdevice.py \
+	tools/setup/corosync_setup/witness.py
 dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
 	tools/setup/corosync_setup/options.py tools/setup/corosync_setup/pacemaker.py \
 	tools/setup/corosync_setup/reach.py tools/setup/corosync_setup/configure.py \

@@ -11,6 +11,14 @@ name and no key is ever part of a command line of a shell.
     reach      connecting to all nodes at the same time
     pacemaker  what is asked of Pacemaker
     commands   the steps of init, add, remove and key
+    status     the screen of status
+    verdict    what status concludes
+    census     the visits of all nodes, within a fixed time
+    survey     the program that such a visit brings along
+    findings   its answers
+    device     the steps of device add and device remove
+    qdevice    corosync-qdevice and its certificates
+    witness    the host of corosync-qnetd
     configure  set and link
     restart    the restart of one node after the other
     sync       the return of nodes that have missed a change

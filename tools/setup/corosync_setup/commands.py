@@ -12,7 +12,7 @@ import socket
 from contextlib import suppress
 from itertools import count
 
-from . import Failure, ids, network, pacemaker, probe
+from . import Failure, ids, network, pacemaker, probe, qdevice
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, node_names
 from .host import Host, Outdated, Unreachable, call_all
@@ -27,9 +27,6 @@ CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup 
 
 
 def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
-    if any(key.startswith("quorum.device.") for key in cluster.own.keys):
-        raise Failure("The cluster has a quorum device, whose votes and certificates depend on "
-                      "the nodes. Use pcs, or change the files by hand.")
     files = {host: file.changed(node, present, cluster.options.two_node)
              for host, file in cluster.files.items()}
     host, first = next(iter(files.items()))
@@ -42,7 +39,13 @@ def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host
 def _two_nodes_check(file: Settings, options: Options) -> None:
     if options.two_node and len(file.nodes) != 2:
         raise Failure(f"--two-node does not suit a cluster of {len(file.nodes)} nodes.")
-    if len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
+    if file.has_device:
+        if options.two_node:
+            raise Failure("--two-node does not suit a cluster with a quorum device.")
+        if len(file.nodes) % 2 and file.keys.get("quorum.device.net.algorithm") != "lms":
+            say("Note: With an odd number of nodes, the device's algorithm ffsplit bears no more "
+                "failures than the nodes alone. 'device remove' and 'device add' change it to lms.")
+    elif len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
         say("Note: Two nodes have quorum only while both run. With fencing, --two-node lets one "
             "go on alone.")
 
@@ -158,7 +161,8 @@ def add(options: Options, run: Run) -> str:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     say(f"Step: check that {host.name} and the other nodes reach each other.")
     network.ports_check(file, {**cluster.hosts, node.id: host}, [host])
-    if len(file.nodes) == 2:
+    qdevice.change_check(file, {**running, node.id: host} if listed else running, [host])
+    if len(file.nodes) == 2 and not listed:
         say("Note: Quorum is interrupted until the second node has joined.")
     run.service("stop", "start", fresh if host.active else [])
     for secret in keys:
@@ -174,6 +178,7 @@ def add(options: Options, run: Run) -> str:
         # Pacemaker may know the node by now, and would fence it if it were taken away again.
         run.keep()
     run.members_await(file, {**running, node.id: host})
+    qdevice.follow(run, file, [*files, host], [*running.values(), host])
     if managers and not host.pacemaker:
         run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
                           "to the fencing devices, and run there: systemctl enable --now pacemaker")
@@ -224,6 +229,8 @@ def remove(options: Options, run: Run) -> str:
     if is_short and not options.force:
         raise Failure(f"Without {node.names[0]}, the running nodes would be no majority. Start "
                       f"{node_names(stopped)} first, or use --force.")
+    if not options.force:
+        qdevice.change_check(file, running, [])
     with suppress(Outdated):
         for host in leavers:
             harm_check(host)
@@ -240,6 +247,8 @@ def remove(options: Options, run: Run) -> str:
         run.service("stop", "start", leavers)
         run.keep()
         pacemaker.disable(run, leavers)
+        if cluster.own.has_device:
+            qdevice.retire(run, leavers if file.has_device else [*leavers, *files])
         run.members_await(file, running, not is_short)
         pacemaker.forget(run, list(files), node)
         if file.has_key_file:

@@ -11,12 +11,16 @@ from typing import Any
 
 from . import Failure, Places, agent, commands, pacemaker
 from . import configure, restart, sync
+from . import device, qdevice, status
 from .options import Commands, Options
 from .run import SIGNALS, Run, reason, say
 
 # Each of these may have commands_add(Commands), and requests(Agent) for its work on a host.
 MODULES = (
+    status,
     commands,
+    device,
+    qdevice,
     configure,
     restart,
     sync,

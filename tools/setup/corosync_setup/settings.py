@@ -124,14 +124,32 @@ class Settings:
     def version(self) -> int:
         return _number(self.keys, "totem.config_version", "0")
 
-    def is_majority(self, ids: Container[int]) -> bool:
-        """Whether these nodes, with the quorum device, have more than half of all votes."""
+    @property
+    def has_device(self) -> bool:
+        return "quorum.device.model" in self.keys
+
+    @property
+    def votes(self) -> dict[int, int]:
         usual = self.keys.get("quorum.votes", "1")
-        votes = {node.id: _number(node.keys, "quorum_votes", usual) for node in self.nodes}
-        device = ("quorum.device.model" in self.keys
-                  and _number(self.keys, "quorum.device.votes", str(len(votes) - 1)))
+        return {node.id: _number(node.keys, "quorum_votes", usual) for node in self.nodes}
+
+    def device_removal(self) -> dict[str, str | None]:
+        """Returns the changes for that.  expected_votes may include the votes of the device."""
+        return dict.fromkeys(["quorum.device", "quorum.expected_votes"] * self.has_device)
+
+    def _device_changes(self, node_count: int) -> dict[str, str | None]:
+        """A single node would only depend on a device.  The votes of lms follow the nodes."""
+        if node_count == 1:
+            return self.device_removal()
+        is_lms = self.keys.get("quorum.device.net.algorithm") == "lms"
+        return dict.fromkeys(["quorum.device.votes", "quorum.expected_votes"] * is_lms)
+
+    def is_majority(self, ids: Container[int], with_device: bool = True) -> bool:
+        """Whether these nodes have more than half of all votes."""
+        votes = self.votes
+        device = self.has_device and _number(self.keys, "quorum.device.votes", str(len(votes) - 1))
         total = max(sum(votes.values()) + device, _number(self.keys, "quorum.expected_votes", "0"))
-        return 2 * (sum(votes[number] for number in votes if number in ids) + device) > total
+        return 2 * (sum(votes[n] for n in votes if n in ids) + device * with_device) > total
 
     @property
     def is_example(self) -> bool:
@@ -193,10 +211,12 @@ class Settings:
         if expected := _number(self.keys, "quorum.expected_votes", "0"):
             votes = _number(node.keys, "quorum_votes", "1")
             changes["quorum.expected_votes"] = str(expected + (votes if present else -votes))
+        changes.update(self._device_changes(len(nodes)))
         for key, value in changes.items():
             text.assign(key, value)
         result = Settings(self.host, text.text)
-        keys = {key: value for key, value in self.keys.items() if key not in changes}
+        keys = {key: value for key, value in self.keys.items()
+                if not f"{key}.".startswith(tuple(f"{changed}." for changed in changes))}
         keys.update((key, value) for key, value in changes.items() if value is not None)
         if result.keys != keys or result.nodes != nodes:
             raise Failure(f"{self.host.name}: The configuration cannot be edited safely. "

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from . import Failure, ids, pacemaker
+from . import Failure, ids, pacemaker, qdevice
 from .cluster import Cluster, changes_show, node_names
 from .host import Host, Outdated, Unreachable, call_all
 from .options import Commands, Options
@@ -124,6 +124,9 @@ def sync(options: Options, run: Run) -> str:
     running = _reload(cluster, source, run)
     run.way_back = resumption
     run.members_await(source, running, needs_quorum=False)
+    qdevice.follow(run, source, hosts, running.values())
+    qdevice.retire(run, [host for host in hosts if host in cluster.files
+                         and cluster.files[host].has_device and not source.has_device])
     for node in gone.values():
         pacemaker.forget(run, hosts, node)
     pacemaker.start(run, paused)

@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Collects the surveys of all nodes.  Whatever can hang runs in a thread that nobody waits for."""
+from __future__ import annotations
+
+import json
+import os
+import secrets
+import socket
+import subprocess
+import time
+import zlib
+from base64 import b64decode
+from concurrent.futures import Future, wait
+from contextlib import ExitStack, suppress
+from pathlib import Path
+from typing import Any, cast
+
+from . import Failure, Places, survey
+from .agent import Agent
+from .findings import Findings
+from .host import Host, is_local
+from .options import Options
+from .reach import HEAD_START_S, background
+from .settings import Node, Settings
+from .witness import as_root
+
+RECORDS_MAX = 8     # nodes; each sends some tens of megabytes
+TICK_S = 0.02
+
+
+class Visit(Host):
+    def command_make(self, places: Places) -> list[str]:
+        return as_root(self.ssh, "python3 -IS -")
+
+    def read(self, program: str, found: Findings) -> None:
+        assert self.process.stdin and self.process.stdout
+        with suppress(OSError), self.process.stdin as pipe:
+            pipe.write(program.encode())
+        for line in open(self.process.stdout.fileno(), "rb", closefd=False):
+            found.take(line)
+        self.errors.seek(0)
+        found.error = (self.errors.read().decode(errors="replace").strip().rpartition("\n")[2]
+                       or "The connection has ended.")
+
+
+class Reader(Agent):
+    """Lets the daemon of this machine read the files of all nodes, which needs no rights."""
+
+    def call(self, request: str, text: str) -> str:
+        return self.parse(text)
+
+
+class Census:
+    """Hosts may answer until `deadline`, and their records are read until `end`."""
+
+    def __init__(self, options: Options, deadline: float, end: float) -> None:
+        self.end, self.explained = end, 0
+        self.explanations: list[Future[list[dict[str, Any]]]] = []
+        self.options, self.deadline, self.salt = options, deadline, secrets.token_hex(16)
+        self.reader = cast(Host, Reader(options.places, []))
+        self.parsed: dict[str, Future[Settings]] = {}
+        self.nodes: dict[int, Node] = {}
+        self.found: dict[int, Findings] = {}
+        self.local = Findings()
+        self.work = [background(self._visit, socket.gethostname(), self.local, True)]
+
+    def _visit(self, name: str, found: Findings, with_records: bool) -> None:
+        arguments = (*self.options.places, self.salt, self.deadline - time.monotonic(),
+                     with_records)
+        try:
+            Visit(name, self.options.user, self.options.places, asks=False).read(
+                f"{Path(survey.__file__).read_text()}\nmain{arguments!a}\n", found)
+        except (Failure, OSError) as error:
+            found.error = str(error)
+
+    def _node_visit(self, node: Node, with_records: bool) -> None:
+        """Tries the name, and a little later all addresses.  The first answer counts."""
+        names = list(dict.fromkeys(node.names))
+        found = {name: Findings() for name in names}
+        self.found[node.id] = found[names[0]]
+
+        def attempt(name: str) -> None:
+            if is_local(name):
+                found[name] = self.local
+                wait(self.work[:1])
+            else:
+                self._visit(name, found[name], with_records)
+
+        attempts = {names[0]: background(attempt, names[0])}
+        later = time.monotonic() + HEAD_START_S
+        while time.monotonic() < self.deadline:
+            have_ended = all(each.done() for each in attempts.values())
+            if winner := next((name for name in names if found[name].answers), None):
+                self.found[node.id] = found[winner]
+                return attempts[winner].result()
+            if len(attempts) < len(names) and (have_ended or time.monotonic() > later):
+                attempts.update({name: background(attempt, name) for name in names[1:]})
+            elif have_ended:
+                return
+            time.sleep(TICK_S)
+
+    def _nodes_of(self, found: Findings) -> list[Node]:
+        """Without a node list that can be read, the members are all that is known."""
+        text = found.text("file")
+        if text and text not in self.parsed:
+            self.parsed[text] = background(Settings, self.reader, text)
+        if text and not self.parsed[text].done():
+            return []
+        if text and not self.parsed[text].exception():
+            found.file = self.parsed[text].result()
+            if found.file.nodes:
+                is_ours = found is self.local or any(map(found.file.has, self.nodes.values()))
+                return found.file.nodes if is_ours else []
+        return [Node({"nodeid": str(number), "name": member.address})
+                for number, member in found.view().members.items()]
+
+    def take(self) -> None:
+        """This machine may have an outdated list, so the lists of the others count too."""
+        while time.monotonic() < self.deadline:
+            work: list[Future[Any]] = [*self.work, *self.parsed.values()]
+            have_ended = all(each.done() for each in work)
+            for found in [self.local, *self.found.values()]:
+                for node in self._nodes_of(found):
+                    if node.id not in self.nodes:
+                        self.nodes[node.id], self.found[node.id] = node, Findings()
+                        self.work.append(background(self._node_visit, node,
+                                                    len(self.nodes) <= RECORDS_MAX))
+            if have_ended and len(work) == len(self.work) + len(self.parsed):
+                return
+            self._explain_anew()
+            time.sleep(TICK_S)
+
+    def _explain_anew(self) -> None:
+        """Works on the records that have come, while others are still awaited."""
+        records = {found.text("records") for found in [self.local, *self.found.values()]} - {""}
+        if len(records) > self.explained and all(each.done() for each in self.explanations):
+            self.explained = len(records)
+            self.explanations.append(background(_explain, records, self.end))
+
+    def incidents(self) -> list[dict[str, Any]] | None:
+        """Returns the best explanation that is ready in time, or None."""
+        for _ in range(2):
+            self._explain_anew()
+            wait(self.explanations, max(0, self.end - time.monotonic()))
+        return next((each.result() for each in reversed(self.explanations)
+                     if each.done() and not each.exception()), None)
+
+
+def _explain(records: set[str], end: float) -> list[dict[str, Any]]:
+    """The files have no names, so none stays behind when the time is up."""
+    with ExitStack() as stack:
+        numbers = [os.memfd_create("records") for _ in records]
+        for number, data in zip(numbers, records):
+            stack.enter_context(open(number, "wb", 0)).write(zlib.decompress(b64decode(data)))
+        done = subprocess.run(
+            ["corosync-fplay", "--explain", "--json", *(f"/dev/fd/{n}" for n in numbers)],
+            stdin=subprocess.DEVNULL, capture_output=True, pass_fds=numbers, check=True,
+            timeout=end - time.monotonic())
+    return [json.loads(line.decode(errors="replace")) for line in done.stdout.splitlines()]

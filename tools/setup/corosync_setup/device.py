@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands device add and device remove.
+
+The votes of a device are expected from the reload on, and corosync-qdevice can start only after
+it.  So both commands demand that the running nodes have quorum without the device.
+"""
+from __future__ import annotations
+
+from typing import Callable
+
+from . import Failure, network, probe, qdevice
+from . import options as kinds
+from .cluster import Cluster, changes_show, equal_check, node_names
+from .edit import Text
+from .host import Host, call_all
+from .options import Commands, Options
+from .restart import pending
+from .run import Run, reason, say
+from .settings import OFF, Settings
+from .witness import Witness
+
+NET = "quorum.device.net"
+EXCLUDED = "last_man_standing", "auto_tie_breaker", "allow_downscale"
+WAITING = {"totem.cluster_name", *(f"quorum.{key}" for key in EXCLUDED)}
+WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
+
+
+def _is_on(file: Settings, key: str) -> bool:
+    return file.keys.get(f"quorum.{key}", "").lower() not in OFF
+
+
+def _with(file: Settings, net: dict[str, str]) -> Settings:
+    if file.has_device:
+        return file
+    result = file.assigned({"quorum.two_node": None, "quorum.device.model": "net",
+                            "quorum.device.votes": "1" if net["algorithm"] == "ffsplit" else None,
+                            **{f"{NET}.{key}": value for key, value in net.items()}})
+    if _is_on(file, "two_node"):
+        newline = Text(result.text).newline
+        result.text += newline * (not result.text.endswith(newline)) + WAS_TWO_NODE + newline
+    return result
+
+
+def _without(file: Settings, two_node: bool) -> Settings:
+    changes = file.device_removal()
+    if two_node:
+        changes["quorum.two_node"] = "1"
+    result = file.assigned(changes)
+    result.text = result.text.replace(WAS_TWO_NODE + Text(result.text).newline, "")
+    return result
+
+
+def _files(cluster: Cluster, change: Callable[[Settings], Settings]) -> list[Settings]:
+    files = [change(file) for file in cluster.files.values()]
+    equal_check(files)
+    return files
+
+
+def _missing(cluster: Cluster, running: dict[int, Host]) -> str:
+    return node_names([node for node in cluster.own.nodes if node.id not in running])
+
+
+def _algorithm(file: Settings, wanted: str | None) -> str:
+    """Refuses a cluster that cannot have a device."""
+    if len(file.nodes) < 2:
+        raise Failure("A single node has no use for a quorum device. Add another node first.")
+    for key in EXCLUDED:
+        if _is_on(file, key):
+            raise Failure(f"A quorum device excludes {key}. First run 'corosync-setup set "
+                          f"quorum.{key}=', and 'corosync-setup restart'.")
+    if (file.keys.get("quorum.provider") != "corosync_votequorum"
+            or "totem.cluster_name" not in file.keys or set(file.votes.values()) != {1}):
+        raise Failure("A quorum device needs a cluster_name, the provider corosync_votequorum, "
+                      "and one vote for each node.")
+    return wanted or ("lms" if len(file.nodes) % 2 else "ffsplit")
+
+
+def _is_node(cluster: Cluster, address: str) -> bool:
+    return any(call_all(list(cluster.files), "is_own", address)) or any(
+        address in probe.resolve(name) for node in cluster.absent for name in node.names)
+
+
+def _address(cluster: Cluster, witness: Witness, given: list[str]) -> str:
+    """The file gets an address, so that the vote depends on no name server."""
+    known = [*given, *probe.resolve(witness.name), *filter(None, [witness.ssh_address])]
+    address = next(filter(network.is_usable, known), None)
+    if not witness.ssh or (address and _is_node(cluster, address)):
+        raise Failure(f"{witness.name} is a node. The device needs a machine outside the cluster.")
+    if not address or len(given) > 1:
+        raise Failure(f"{witness.name} needs one address. Give it as {witness.name}=ADDRESS.")
+    for file in cluster.files.values():
+        had = file.keys.get(f"{NET}.host", "")
+        is_same = cluster.options.algorithm in (None, file.keys.get(f"{NET}.algorithm", "ffsplit"))
+        if file.has_device and not (is_same and set(probe.resolve(had)) & set(given or known)):
+            raise Failure(f"The cluster has another quorum device, on {had}. First run: "
+                          + cluster.options.line("device", "remove"))
+    return address
+
+
+def _certify(cluster: Cluster, witness: Witness, authority: str, run: Run) -> None:
+    """Certificates from before the device was configured may be those of another name."""
+    hosts = list(cluster.files)
+    good = [host for host in qdevice.having(hosts, "certified")
+            if cluster.files[host].has_device and qdevice.trusts(host, authority)]
+    if not good:
+        good = hosts[:1]
+        qdevice.certificate_make(run, good[0], witness, authority,
+                                 cluster.own.keys["totem.cluster_name"])
+    qdevice.certificates_copy(run, good[0], [host for host in hosts if host not in good])
+
+
+def _witness_use(cluster: Cluster, witness: Witness, address: str, run: Run) -> dict[str, str]:
+    """Prepares the connections, and returns their keys for the section net."""
+    if not witness.prepare(run):
+        _certify(cluster, witness, "", run)
+        return {"host": address, "tls": "required"}
+    name = cluster.own.keys["totem.cluster_name"]
+    port, authority, clients = witness.service(name)
+    others = [client for client in clients if not _is_node(cluster, client)]
+    if others and not cluster.own.has_device:
+        raise Failure(f"{witness.name} serves another cluster with the name {name!r}, at "
+                      f"{', '.join(others)}, and would take both for one. First run "
+                      "'corosync-setup set totem.cluster_name=NAME', and 'corosync-setup restart'.")
+    say(f"Step: check that the nodes reach {witness.name}.")
+    qdevice.port_check(list(cluster.files), address, port)
+    if authority:
+        _certify(cluster, witness, authority, run)
+    else:
+        say(f"Note: corosync-qnetd on {witness.name} runs without TLS.")
+    return {"host": address, "port": port, "tls": "required" if authority else "off"}
+
+
+def _apply(files: list[Settings], running: dict[int, Host], run: Run) -> None:
+    changes_show(run, files[0].host.text, files[0].text)
+    run.texts_write({file.host: file.text for file in files})
+    for host in list(running.values())[:1]:
+        run.reload(host)
+
+
+def add(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    net = {"algorithm": _algorithm(cluster.own, options.algorithm)}
+    cluster.connect()
+    hosts, running = list(cluster.files), cluster.running(needs_quorum=not cluster.own.has_device)
+    qdevice.installed_check(hosts)
+    for host in running.values():
+        if waiting := WAITING & set(pending(cluster.files[host])):
+            raise Failure(f"{host.name} does not use its new {min(waiting)} yet. First run: "
+                          + options.line("restart"))
+    if not all(file.has_device for file in cluster.files.values()):
+        if not _with(cluster.own, net).is_majority(running, with_device=False):
+            raise Failure("The cluster would have no quorum until the device votes. First start "
+                          f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
+        cluster.leave_out(run)
+    say(f"Step: connect to {options.host[0]}.")
+    witness = Witness(options.host[0], options.user, options.places)
+    net.update(_witness_use(cluster, witness, _address(cluster, witness, options.host[1]), run))
+    _apply(_files(cluster, lambda file: _with(file, net)), running, run)
+    qdevice.start(run, hosts, running.values())
+    qdevice.votes_await(run, list(running.values()))
+    return f"The quorum device on {witness.name} votes."
+
+
+def _removal_check(cluster: Cluster, file: Settings, running: dict[int, Host]) -> None:
+    if cluster.own.is_majority([node.id for node in cluster.absent]):
+        raise Failure(f"With the old file and the device, {node_names(cluster.absent)} could have "
+                      "a second quorum. Start the missing machines first. Use --force only if "
+                      "they or corosync-qnetd stay off until 'corosync-setup sync' can reach them.")
+    if cluster.partition()[1] and not file.is_majority(running) and not _is_on(file, "two_node"):
+        raise Failure("Without the device, the cluster would lose quorum. First start "
+                      f"{_missing(cluster, running)}. --force accepts the loss.")
+
+
+def remove(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    is_pair = len(cluster.own.nodes) == 2
+    if options.two_node and not is_pair:
+        raise Failure(f"--two-node does not suit a cluster of {len(cluster.own.nodes)} nodes.")
+    cluster.connect()
+    hosts, members = list(cluster.files), cluster.partition()[0]
+    running = {number: host for number, host in cluster.hosts.items() if number in members}
+    two_node = is_pair and (options.two_node or any(WAS_TWO_NODE in f"{h.text}" for h in hosts))
+    files = _files(cluster, lambda file: _without(file, two_node))
+    if any(file.text != file.host.text for file in files):
+        if not options.force:
+            _removal_check(cluster, files[0], running)
+        cluster.leave_out(run, options.force)
+    if is_pair:
+        say("Note: With two_node, one node goes on alone. That needs fencing."
+            if _is_on(files[0], "two_node") else "Note: Two nodes have quorum only while both "
+            "run. With fencing, --two-node lets one go on alone.")
+    # The witness would give its vote to nodes that do not take part in the reload.
+    run.do(f"stop {qdevice.UNIT}",
+           [host for host in qdevice.having(hosts, "active") if host not in running.values()],
+           ("device_service", "stop"), ("device_service", "start"))
+    try:
+        _apply(files, running, run)
+    finally:
+        # A reload ends the devices, so they start again after the reload of the way back.
+        run.way_back[:0] = [(host, "device_service", ("start",)) for host in running.values()
+                            if run.way_back and cluster.files[host].has_device]
+    run.keep()
+    try:
+        qdevice.retire(run, hosts)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nThe device no longer counts. Run the same command again "
+                      "to complete its removal.") from None
+    return "The cluster has no quorum device. corosync-qnetd stays, because it may serve others."
+
+
+def commands_add(commands: Commands) -> None:
+    group = commands.group("device", "add or remove a quorum device")
+    more = group.add("add", add, "let a machine with corosync-qnetd vote")
+    more.add_argument("host", type=kinds.host, metavar="HOST", help="[USER@]HOST[=ADDRESS]")
+    more.add_argument("--algorithm", choices=("ffsplit", "lms"),
+                      help="by default ffsplit for an even number of nodes, and otherwise lms")
+    less = group.add("remove", remove, "do without the device")
+    less.add_argument("--two-node", action="store_true",
+                      help="one of two nodes keeps quorum alone; this needs fencing")
+    less.add_argument("--force", action="store_true", help="also if missing nodes forbid it")

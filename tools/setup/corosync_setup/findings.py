@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The answers of one host to the survey, and what they mean."""
+from __future__ import annotations
+
+import json
+import re
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from .settings import Settings
+from .survey import MARK
+
+ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
+LOSS_PERMILLE = 10
+
+
+class Member(NamedTuple):
+    votes: int
+    has_device_vote: bool
+    address: str
+
+
+@dataclass
+class View:
+    """A partition, as one of its members sees it."""
+
+    quorate: bool = False
+    votes: int | None = None
+    expected: int | None = None
+    needed: int | None = None
+    members: dict[int, Member] = field(default_factory=dict)
+
+    @property
+    def device_votes(self) -> int:
+        return max(0, (self.votes or 0) - sum(member.votes for member in self.members.values()))
+
+    def _holds(self, rest: list[Member]) -> bool:
+        device = self.device_votes * any(member.has_device_vote for member in rest)
+        return sum(member.votes for member in rest) + device >= (self.needed or 0)
+
+    def failures_borne(self) -> int:
+        """The worst failures are those with the most votes, or those that end the device's."""
+        heavy = sorted(self.members.values(), reverse=True)
+        voting = sorted(heavy, key=lambda member: not member.has_device_vote)
+        return sum(self.quorate and self._holds(heavy[count:]) and self._holds(voting[count:])
+                   for count in range(1, len(heavy)))
+
+
+def _link_fault(link: dict[str, Any]) -> str | None:
+    if not link["enabled"] or link.get("unused"):
+        return None
+    if not link["connected"]:
+        return None if link.get("tx_connected") else "down"
+    loss = link.get("loss_permille", 0)
+    return f"loses {loss / 10:.0f} %" if loss >= LOSS_PERMILLE else None
+
+
+class Findings:
+    def __init__(self) -> None:
+        self.answers: dict[str, tuple[int, str]] = {}
+        self.error = "It has not answered in time."
+        self.file: Settings | None = None
+
+    def take(self, line: bytes) -> None:
+        """Skips what the login prints, and a line that was cut short."""
+        with suppress(ValueError, TypeError, RecursionError):
+            name, status, text = json.loads(line.partition(MARK.encode())[2])
+            if isinstance(status, int) and isinstance(text, str):
+                self.answers[name] = status, text
+
+    def failed(self, name: str) -> bool:
+        return self.answers.get(name, (0, ""))[0] != 0
+
+    def output(self, name: str) -> str:
+        return self.answers.get(name, (0, ""))[1]
+
+    def text(self, name: str) -> str:
+        return "" if self.failed(name) else self.output(name)
+
+    def match(self, name: str, pattern: str) -> str | None:
+        found = re.search(pattern, self.output(name), re.M)
+        return found[1] if found else None
+
+    def number(self, label: str) -> int | None:
+        digits = self.match("votes", rf"^{label}: *(\d{{1,10}})")
+        return int(digits) if digits else None
+
+    def version(self, name: str) -> str | None:
+        return self.match(name, r"(\d+\.\d[\w.+~-]*)") if self.text(name) else None
+
+    def view(self) -> View:
+        """Reads the text of corosync-quorumtool, which all generations print alike."""
+        rows = ROW.findall(self.output("votes").partition("Membership information")[2])
+        return View(bool(self.match("votes", r"^Quorate: *(Yes)")), self.number("Total votes"),
+                    self.number("Expected votes"), self.number("Quorum"),
+                    {int(number): Member(int(votes or 0), flags.startswith("A,V"), address)
+                     for number, votes, flags, address in rows})
+
+    def paths(self) -> list[tuple[int, int | None, str]]:
+        """Returns the node, the link and the fault of each bad path that begins here."""
+        faults: list[tuple[int, int | None, str]] = []
+        with suppress(ValueError, TypeError, LookupError, AttributeError):
+            for node in json.loads(self.text("links"))["nodes"]:
+                number = int(node["nodeid"])
+                faults += [(number, int(link["link"]), fault) for link in node["links"]
+                           if not node["local"] and (fault := _link_fault(link))]
+                faults += [(number, None, fault) for key, fault in
+                           (("sick", "holds up the ring"), ("ignored", "ignored")) if node.get(key)]
+        return faults
+
+    def pending(self) -> dict[str, str]:
+        """Returns the keys of the file that the daemon does not use, and what each needs."""
+        return dict(re.findall(r"^  (\S+): .* \((reload|restart)[a-z, ]*\)$", self.output("test"),
+                               re.M))

@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Judges the findings of all nodes.  The result is what status prints as JSON."""
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from typing import Any
+
+from . import Failure
+from .edit import Text
+from .findings import Findings, View
+from .settings import Node, Settings
+
+Report = dict[str, Any]
+# These keys may differ between nodes, or are compared in another way.
+OWN_KEYS = re.compile(r"nodelist\..*|totem\.(nodeid|key|interface\.\d+\.bindnetaddr)")
+STATES = {"apart": "runs, but is outside the partition.",
+          "stopped": "has no daemon. Run there: systemctl start corosync",
+          "hung": "has a daemon that does not answer."}
+
+
+def _settings(file: Settings) -> dict[str, str]:
+    return {key: value for key, value in {**file.all, **file.flat()}.items()
+            if not OWN_KEYS.fullmatch(key)}
+
+
+def _secret(found: Findings) -> str | None:
+    with suppress(Failure):
+        text = Text(found.text("file"))
+        if not text.find("totem.keyfile") and (items := text.find("totem.key")):
+            return text.value(items[-1])
+    return found.text("key") if "key" in found.answers else None
+
+
+def some(words: list[str]) -> str:
+    return ", ".join(words[:4]) + f" and {len(words) - 4} more" * (len(words) > 4)
+
+
+class Verdict:
+    def __init__(self, nodes: dict[int, Node], found: dict[int, Findings]) -> None:
+        self.problems: list[str] = []
+        self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
+        self.views = {number: view for number, each in self.found.items()
+                      if (view := each.view()).members}
+        views = list(self.views.values())
+        self.view = max(views, default=View(), key=lambda view: (
+            view.quorate, views.count(view), len(view.members)))
+        self.files = {number: each.file for number, each in self.found.items() if each.file}
+        self.source = self._source()
+        self.file = self.files.get(self.source)
+        listed = {node.id: node for node in self.file.nodes} if self.file else {}
+        self.names = {number: listed.get(number, nodes[number]).names[0] for number in sorted(nodes)
+                      if not listed or number in listed or number in self.views}
+
+    @staticmethod
+    def _identified(number: int, found: Findings, nodes: dict[int, Node]) -> Findings:
+        """Returns a copy, which late answers do not change."""
+        result, actual = Findings(), found.number("Node ID")
+        if found.file and found.file.is_example and len(nodes) > 1:
+            result.error = "It has the example file of the package. Use 'corosync-setup add'."
+        elif actual not in (None, number):
+            result.error = f"Its name leads to node {actual}."
+        else:
+            result.answers, result.error, result.file = dict(found.answers), found.error, found.file
+        return result
+
+    def _source(self) -> int:
+        """Returns the node with which the others are compared."""
+        settings = {number: _settings(file) for number, file in self.files.items()}
+        texts = [file.text for file in self.files.values()]
+        return max(self.files, default=0, key=lambda n: (
+            n in self.view.members, not self.found[n].pending(), self.files[n].version,
+            list(settings.values()).count(settings[n]), texts.count(self.files[n].text)))
+
+    def _state(self, number: int) -> str:
+        found, is_member = self.found[number], number in self.view.members
+        if not found.answers:
+            return "member" if is_member else "unreachable"
+        if "votes" not in found.answers and "links" not in found.answers:
+            return "hung"
+        if is_member:
+            return "member"
+        runs = number in self.views or found.text("links") or found.version("running")
+        return "apart" if runs else "stopped"
+
+    def _node(self, number: int) -> Report:
+        found, name, state = self.found[number], self.names[number], self._state(number)
+        installed, running = found.version("installed"), found.version("running")
+        is_compared = "key" in found.answers and bool(found.file or found.failed("keys"))
+        if not found.answers:
+            self.problems.append(f"{name} {'is a member, but ' * (state == 'member')}cannot be "
+                                 f"asked: {found.error}")
+        elif state in STATES:
+            self.problems.append(f"{name} {STATES[state]}")
+        elif not is_compared or not {"votes", "links", "test"} <= set(found.answers):
+            self.problems.append(f"{name} has not given all answers in time.")
+        if running and installed and running != installed:
+            self.problems.append(f"{name} has {installed} installed, but still runs {running}.")
+        return {"id": number, "name": name, "state": state, "reached": bool(found.answers),
+                "compared": is_compared,
+                "quorate": self.views[number].quorate if number in self.views else None,
+                "version": running or installed, "installed_version": installed,
+                "config_version": found.file.version if found.file else None}
+
+    def _quorum(self) -> Report:
+        view = self.view
+        rivals = [self.names[number] for number, other in self.views.items()
+                  if other.quorate and not set(other.members) & set(view.members)]
+        if rivals:
+            self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
+        if not view.quorate:
+            self.problems.append("No node that has answered has quorum.")
+        return {"quorate": view.quorate, "split": bool(rivals), "members": sorted(view.members),
+                "votes": view.votes, "expected": view.expected, "needed": view.needed,
+                "failures_borne": view.failures_borne()}
+
+    def _paths(self) -> list[Report]:
+        """The paths to a node that is down say nothing new."""
+        paths = [{"from": name, "to": self.names[to], "link": link, "fault": fault}
+                 for number, name in self.names.items()
+                 for to, link, fault in self.found[number].paths()
+                 if to in self.names and self._state(to) in ("member", "apart")]
+        if paths:
+            self.problems.append("Paths between the nodes are bad.")
+        return paths
+
+    def _device(self) -> Report | None:
+        if not self.file or not self.file.has_device:
+            return None
+        states = {}
+        for number in sorted(self.view.members.keys() & self.names.keys()):
+            found = self.found[number]
+            states[self.names[number]] = (
+                "disconnected" if found.match("device", r"^State:\s*(?!Connected)(\S)") else
+                "voting" if self.view.members[number].has_device_vote else
+                "stopped" if found.failed("device") else "not voting")
+        for state, advice in (("disconnected", "Check corosync-qnetd and the way to it."),
+                              ("stopped", "Run there: systemctl start corosync-qdevice"),
+                              ("not voting", "See there: journalctl -u corosync-qdevice")):
+            if names := [name for name in states if states[name] == state]:
+                self.problems.append(f"The device is {state} on {some(names)}. {advice}")
+        view = self.view
+        return {"host": self.file.keys.get("quorum.device.net.host"),
+                "algorithm": self.file.keys.get("quorum.device.net.algorithm", "ffsplit"),
+                "votes": view.device_votes, "nodes": states,
+                "needed": (view.votes or 0) - view.device_votes < (view.needed or 0)}
+
+    def _file(self, number: int) -> Report | None:
+        """Only the names of keys are told, because a value or an error could show a secret."""
+        found, name, keys = self.found[number], self.names[number], []
+        if found.failed("file"):
+            fault, problem = "missing", "has no corosync.conf. Use 'corosync-setup add'."
+        elif found.file and self.file and (keys := sorted(
+                dict(_settings(self.file).items() ^ _settings(found.file).items()))):
+            fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
+                                         f"{some(keys)}. Use 'corosync-setup sync'.")
+        elif keys := list(found.pending()):
+            cure = "setup restart" if "restart" in found.pending().values() else "cfgtool -R"
+            fault, problem = "not in use", f"has not loaded {some(keys)}. Run: corosync-{cure}"
+        elif found.failed("test"):
+            fault, problem = "invalid", "could not start with its files. Run there: corosync -t"
+        elif found.file and self.file and found.file.text != self.file.text:
+            fault, problem = "differs only in its text", ""
+        else:
+            return None
+        self.problems += [f"{name} {problem}"] * bool(problem)
+        return {"node": name, "fault": fault, "keys": keys}
+
+    def _keys(self) -> list[Report] | None:
+        if not self.file or not self.file.is_encrypted:
+            return None
+        secrets = {number: secret for number in self.names
+                   if (secret := _secret(self.found[number])) is not None}
+        used = [secrets[number] for number in secrets if number in self.view.members]
+        used = list(filter(None, used or secrets.values()))
+        usual = max(used, key=used.count, default=None)
+        faults = [{"node": self.names[number], "fault": "differs" if secret else "missing"}
+                  for number, secret in secrets.items() if secret != usual]
+        if faults:
+            self.problems.append(f"The key of {some([fault['node'] for fault in faults])} is not "
+                                 "that of the others. Use 'corosync-setup sync'.")
+        return faults
+
+    def report(self) -> Report:
+        quorum, nodes = self._quorum(), [self._node(number) for number in self.names]
+        if len({node["version"] for node in nodes} - {None}) > 1:
+            self.problems.append("The nodes have different versions.")
+        parts = {"cluster": self.file.keys.get("totem.cluster_name") if self.file else None,
+                 "quorum": quorum, "nodes": nodes, "bad_paths": self._paths(),
+                 "device": self._device(), "files": list(filter(None, map(self._file, self.names))),
+                 "keys": self._keys()}
+        level = ("critical" if quorum["split"] or not quorum["quorate"] else
+                 "warning" if self.problems else "ok")
+        return {"status": level, "problems": self.problems, **parts}
