@@ -9,6 +9,14 @@ test_fuzz_fuzz_totem_CFLAGS = $(AM_CFLAGS) -O1 -fno-omit-frame-pointer \
 	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
 test_fuzz_fuzz_totem_LDFLAGS = -fsanitize=address,undefined
 
+check_PROGRAMS += test/fuzz/fuzz_evidence
+TESTS += test/fuzz/fuzz_evidence
+test_fuzz_fuzz_evidence_SOURCES = test/fuzz/fuzz_evidence.c exec/base/assert.c \
+	exec/log/pause_judge.c exec/log/record_past.c exec/log/record_sites.c \
+	exec/log/recorder_history.c exec/log/recorder_write.c exec/os/counters.c
+test_fuzz_fuzz_evidence_CFLAGS = $(test_fuzz_fuzz_totem_CFLAGS)
+test_fuzz_fuzz_evidence_LDFLAGS = $(test_fuzz_fuzz_totem_LDFLAGS)
+
 # These are targets for libFuzzer.  Here a simple main program replays their committed inputs.
 replay_targets = test/fuzz/replay_wire test/fuzz/replay_totem test/fuzz/replay_config \
 	test/fuzz/replay_ipc test/fuzz/replay_data_ring test/fuzz/replay_sync

@@ -13,7 +13,9 @@
 #include <sys/resource.h>
 
 #include "exec/log/log.h"
+#include "exec/daemon/notify.h"
 #include "exec/daemon/process.h"
+#include "exec/log/recorder.h"
 #include "test/support/libcheck.h"
 
 #define MIB	(UINT64_C(1024) * 1024)
@@ -119,6 +121,17 @@ log_crash(const char *text, size_t len)
 {
 	(void) text;
 	(void) len;
+}
+
+bool
+notify_watchdog_bites(void)
+{
+	return false;
+}
+
+void
+recorder_sync_last(void)
+{
 }
 
 /* --- tests --------------------------------------------------------------------------------- */
