@@ -29,6 +29,8 @@ deb: packages-version
 	    { tail -n 30 ../build.log; exit 1; }
 	rm -rf deb/source
 	cd deb && dpkg-scanpackages . > Packages
+	PYTHONPATH=$(srcdir)/tools/setup python3 -B -m corosync_setup.carrier \
+	    deb/corosync-setup $(VERSION)
 	@echo "The packages are in $(abs_builddir)/deb"
 
 # "make rpm" leaves packages with the names of Fedora's in rpm/RPMS.  On another distribution the
@@ -62,3 +64,10 @@ check-packages: deb dist all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
 check-systemd: deb
 	$(srcdir)/test/systemd/systemd.test deb
+
+TESTS += test/unit/test_setup_switch.py
+EXTRA_DIST += test/unit/test_setup_switch.py test/systemd/containers.bash test/systemd/switch.test \
+	test/systemd/switch.xml test/systemd/switch_agent
+.PHONY: check-switch
+check-switch: deb
+	$(srcdir)/test/systemd/switch.test deb $(SWITCH_PARTS)

@@ -22,6 +22,11 @@ dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
 	tools/setup/corosync_setup/reach.py tools/setup/corosync_setup/configure.py \
 	tools/setup/corosync_setup/ids.py tools/setup/corosync_setup/restart.py \
 	tools/setup/corosync_setup/sync.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/carrier.py \
+	tools/setup/corosync_setup/debs.py tools/setup/corosync_setup/maintenance.py \
+	tools/setup/corosync_setup/obstacles.py tools/setup/corosync_setup/store.py \
+	tools/setup/corosync_setup/switch.py tools/setup/corosync_setup/switch_checks.py \
+	tools/setup/corosync_setup/switch_node.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

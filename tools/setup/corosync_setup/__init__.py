@@ -30,6 +30,14 @@ name and no key is ever part of a command line of a shell.
     host       the connection to an agent
     agent      what is done on a host
     probe      the sockets of an agent
+
+    switch         the steps of switch, in both directions
+    switch_checks  what is checked and noted before them
+    switch_node    the daemon and its services on a node
+    obstacles      what would not survive a switch
+    maintenance    Pacemaker's restart while resources run
+    debs, store    the choice of packages, and the exchange of their files
+    carrier        this program as one file, which travels to the hosts
 """
 from typing import NamedTuple
 

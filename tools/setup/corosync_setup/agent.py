@@ -81,12 +81,13 @@ class Agent:
         self.file = self.directory / "corosync.conf"
         self.file_before = self.directory / "corosync.conf.old"
         self.connection = connection
+        self.silence_s = 0      # if set, the agent ends when no line comes for so long
         os.environ["PATH"] = f"{places.programs}:{os.environ.get('PATH', os.defpath)}"
 
-    def lock(self) -> None:
+    def lock(self, patience_s: int = LOCK_PATIENCE_S) -> None:
         """The agent of an interrupted run may still be finishing its last request."""
         directory = os.open(self.directory, os.O_RDONLY)
-        for _ in range(LOCK_PATIENCE_S * 20):
+        for _ in range(patience_s * 20):
             with suppress(BlockingIOError):
                 return fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
             time.sleep(0.05)
@@ -189,5 +190,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
     for requests_make in more:
         requests.update(requests_make(agent))
     for line in sys.stdin.buffer:
+        signal.alarm(0)
         sys.stdout.buffer.write(reply_make(requests, line))
         sys.stdout.buffer.flush()
+        signal.alarm(agent.silence_s)

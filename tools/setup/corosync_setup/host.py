@@ -128,10 +128,12 @@ class Host:
                        "login may print text, or corosync-setup may have another version there.")
 
     def send(self, request: str, *arguments: object) -> None:
-        assert self.process.stdin
         self.number += 1
         # The first newline ends a request that a signal has cut short.
-        data = b"\n" + json.dumps([self.number, request, arguments]).encode() + b"\n"
+        self.write(b"\n" + json.dumps([self.number, request, arguments]).encode() + b"\n")
+
+    def write(self, data: bytes) -> None:
+        assert self.process.stdin
         try:
             while data:
                 data = data[os.write(self.process.stdin.fileno(), data):]

@@ -12,6 +12,7 @@ from typing import Any
 from . import Failure, Places, agent, commands, pacemaker
 from . import configure, restart, sync
 from . import device, qdevice, status
+from . import maintenance, switch, switch_node
 from .options import Commands, Options
 from .run import SIGNALS, Run, reason, say
 
@@ -25,6 +26,9 @@ MODULES = (
     restart,
     sync,
     pacemaker,
+    switch,
+    switch_node,
+    maintenance,
 )
 
 

@@ -74,12 +74,12 @@ class Node:
 class Settings:
     """Holds a text that the daemon of a host accepts, and the keys that all nodes share."""
 
-    def __init__(self, host: Host, text: str) -> None:
+    def __init__(self, host: Host, text: str, printed: str = "") -> None:
         self.host, self.text = host, text
         self.keys: dict[str, str] = {}
         nodes: dict[int, Node] = {}
         self.all: dict[str, str] = dict(
-            re.findall(r"^(\S+) \(\w+\) = (.*)$", host.call("parse", text), re.M))
+            re.findall(r"^(\S+) \(\w+\) = (.*)$", printed or host.call("parse", text), re.M))
         for key, value in self.all.items():
             if found := re.fullmatch(r"nodelist\.node\.(\d+)\.(.*)", key):
                 nodes.setdefault(int(found[1]), Node({})).keys[found[2]] = value

@@ -1,0 +1,312 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The steps of corosync-setup switch, with a fault at each request to a model of three nodes.
+
+The exchange of files is tested with the real dpkg.  test/systemd/switch.test has real machines.
+"""
+import io
+import itertools
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from contextlib import redirect_stderr, redirect_stdout
+from pathlib import Path
+from unittest.mock import patch
+from xml.etree.ElementTree import fromstring
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
+from corosync_setup import Failure, agent, carrier, debs, obstacles, store, switch  # noqa: E402
+from corosync_setup import switch_checks  # noqa: E402
+from corosync_setup.debs import OTHER, OURS, THEIRS  # noqa: E402
+from corosync_setup.host import Unreachable  # noqa: E402
+from corosync_setup.options import Options  # noqa: E402
+from corosync_setup.run import Run  # noqa: E402
+
+VERSIONS = {OURS: "3.99+1-1", THEIRS: "3.1.7-1"}
+CONSTANTS = {
+    "switch_keys": "".join(f"nodelist.node.{n}.nodeid (u32) = {n}\n"
+                           f"nodelist.node.{n}.name (str) = n{n}\n" for n in (1, 2, 3)),
+    "switch_clients": [["pacemaker.service"], []], "switch_test": "", "switch_draft": None,
+    "switch_collect": None, "maintenance_managed": [], "pacemaker_state": "inactive"}
+
+
+class Killed(BaseException):
+    pass
+
+
+class Node:
+    """Answers as an agent does, and asserts what would harm a real cluster."""
+
+    def __init__(self, world, number, side):
+        self.world, self.id, self.name, self.text = world, number, f"n{number}", ""
+        self.running = self.installed = side
+        self.is_up = self.manages = self.has_score = True
+        self.is_stored = self.is_diverted = False
+        self.journal, self.boot = None, "first"
+
+    def send(self, request, *arguments):
+        self.world.faults.pop(next(self.world.count), lambda: None)()
+        if not self.is_up:
+            raise Unreachable("It is off.")
+        self.result = (CONSTANTS[request] if request in CONSTANTS
+                       else getattr(self, request.removeprefix("switch_") + "_do")(*arguments))
+
+    def answer(self):
+        return self.result
+
+    def call(self, *words):
+        self.send(*words)
+        return self.result
+
+    def peers(self):
+        return [node for node in self.world.nodes if node.is_up and node.running == self.running
+                and self.world.broken != ("members", node.running)]
+
+    def facts_do(self):
+        self.pacemaker = self.manages
+        return {"journal": self.journal, "running": self.running, "boot": self.boot,
+                "version": VERSIONS[self.installed], "obstacles": []}
+
+    def versions_do(self, side):
+        return {"corosync": VERSIONS[side]}
+
+    def view_do(self):
+        ids = [node.id for node in self.peers()]
+        return {"members": ids, "votes": len(ids), "quorate": len(ids) > 1}
+
+    def groups_do(self):
+        return [["crmd", node.id] for node in self.peers()
+                if node.manages and self.world.broken != ("groups", node.running)]
+
+    def state_do(self):
+        return self.running, self.manages
+
+    def keep_do(self, program):
+        self.is_stored = True
+
+    def journal_do(self, journal):
+        assert all(node.is_stored for node in self.world.nodes)
+        self.journal = journal and json.dumps(journal)
+
+    def install_do(self, side):
+        assert side == self.installed or any(
+            node.view_do()["quorate"] for node in self.world.nodes), "Slow work needs quorum."
+        self.is_diverted |= side != self.installed
+        self.installed = side
+
+    def prepare_do(self, side):
+        assert not self.manages
+        self.is_diverted = True
+
+    def restart_do(self, side, units):
+        assert self.journal and self.is_diverted and self.world.maintenance == "true"
+        self.running = side
+
+    def start_do(self, units):
+        self.manages |= "pacemaker.service" in units
+
+    def release_do(self, side):
+        assert self.running == self.installed == side
+        self.is_diverted = False
+
+    def pacemaker_service_do(self, action):
+        assert self.world.maintenance == "true", "Resources would stop."
+        self.manages = self.has_score = False
+
+    def pacemaker_controller_do(self):
+        return "S_IDLE" if self is self.peers()[0] else "S_NOT_DC"
+
+    def pacemaker_cib_do(self):
+        assert self.manages
+        return (f"<cib><configuration><crm_config><nvpair name='maintenance-mode' "
+                f"value='{self.world.maintenance}'/></crm_config></configuration><status>"
+                + "".join(f"<node_state id='{node.id}'><transient_attributes><nvpair name='score' "
+                          "value='1'/></transient_attributes></node_state>"
+                          for node in self.world.nodes if node.has_score) + "</status></cib>")
+
+    def maintenance_attribute_do(self, name, value):
+        self.has_score = True
+
+    def maintenance_forecast_do(self):
+        return self.world.plans
+
+    def maintenance_set_do(self, value):
+        assert value == "true" or all(
+            node.manages and node.running == self.running
+            and (node.has_score or node.boot != "first") for node in self.world.nodes)
+        self.world.maintenance = value
+
+
+class World:
+    def __init__(self, side, maintenance="false", broken=None):
+        self.nodes = [Node(self, number, side) for number in (1, 2, 3)]
+        self.maintenance, self.broken, self.plans, self.now = maintenance, broken, [], 1.0
+
+    def sleep(self, seconds):
+        self.now += 20 * seconds
+
+    def reach(self, *arguments):
+        return ({node.id: node for node in self.nodes if node.is_up},
+                {node.id: Unreachable("It is off.") for node in self.nodes if not node.is_up})
+
+    def switch(self, side, faults=(), dry=False):
+        self.faults, self.count = dict(faults), itertools.count()
+        options = Options(back=side == THEIRS, version="1", user=None,
+                          connect=lambda name: self.nodes[0])
+        with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
+                patch.multiple(switch_checks, reach_all=self.reach, _given=lambda options: {}), \
+                redirect_stdout(io.StringIO()), redirect_stderr(io.StringIO()):
+            try:
+                return switch.switch(options, Run(dry))
+            except (Failure, Killed, KeyboardInterrupt) as error:
+                return f"failed: {error}"
+
+    def is_on(self, side, maintenance="false"):
+        return self.maintenance == maintenance and all(
+            node.running == node.installed == side and node.manages
+            and not node.journal and not node.is_diverted for node in self.nodes)
+
+
+def raising(kind):
+    def fault(world):
+        raise kind()
+    return fault
+
+
+@patch("signal.signal", lambda *arguments: None)
+@patch("corosync_setup.network.ports_check", lambda *arguments: None)
+class Steps(unittest.TestCase):
+    def interrupted(self, goal, fault, **settings):
+        for at in range(1000):
+            world = World(OTHER[goal], **settings)
+            world.switch(goal, {at: lambda: fault(world)})
+            if world.faults:
+                return self.assertGreater(at, 80)
+            yield world
+        self.fail("The switch does not end.")
+
+    def test_second_run_finishes_or_undoes(self):
+        for goal, then, kind in itertools.product(OTHER, OTHER, (Killed, KeyboardInterrupt)):
+            for world in self.interrupted(goal, raising(kind)):
+                self.assertNotIn("failed", world.switch(then))
+                self.assertTrue(world.is_on(then))
+
+    def test_maintenance_of_the_user_stays(self):
+        for world in self.interrupted(OURS, raising(Killed), maintenance="true"):
+            world.switch(OURS)
+            self.assertTrue(world.is_on(OURS, "true"))
+
+    def test_failed_check_rolls_back(self):
+        for goal, check in itertools.product(OTHER, ("members", "groups")):
+            world = World(OTHER[goal], broken=(check, goal))
+            self.assertIn("rolled back", world.switch(goal))
+            self.assertTrue(world.is_on(OTHER[goal]))
+
+    def test_killed_rollback(self):
+        for world in self.interrupted(OURS, raising(Killed), broken=("members", OURS)):
+            world.switch(THEIRS)
+            self.assertTrue(world.is_on(THEIRS))
+
+    def test_power_failure(self):
+        for world in self.interrupted(OURS, lambda w: setattr(w.nodes[1], "is_up", False)):
+            for _ in range(2):
+                self.assertEqual(world.nodes[0].groups_do(), [["crmd", 1], ["crmd", 3]])
+                self.assertIn("failed", world.switch(OURS))
+            world.nodes[1].is_up, world.nodes[1].boot = True, "second"
+            world.switch(OURS)
+            self.assertTrue(world.is_on(OURS))
+
+    def test_harmful_plan_keeps_the_maintenance(self):
+        world = World(THEIRS)
+        world.plans = ["Stop shop"]
+        self.assertIn("Stop shop", world.switch(OURS))
+        self.assertEqual(world.maintenance, "true")
+
+    def test_dry_run(self):
+        world = World(THEIRS)
+        self.assertNotIn("failed", world.switch(OURS, dry=True))
+        self.assertTrue(world.is_on(THEIRS) and not world.nodes[0].is_stored)
+
+
+class Files(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.root)
+
+    def write(self, name, text=""):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def test_obstacles_of_a_node(self):
+        def reasons(state="active"):
+            with patch.object(obstacles, "show", lambda unit, *keys:
+                              ["0"] if unit == "sbd" else ["loaded", state]):
+                return " ".join(obstacles.of_node(self.root))
+
+        self.write("proc/mounts", "/dev/a /gfs2 ext4 rw 0 0\n")
+        self.assertEqual(reasons(), "")
+        self.write("etc/pve/ha/resources.cfg", "vm: 100\n")
+        self.assertIn("HA is armed", reasons())
+        self.assertEqual(reasons("inactive"), "")
+        self.write("run/watchdog-mux.active")
+        self.assertIn("HA is armed", reasons("inactive"))
+        self.write("proc/mounts", "/dev/a /shared gfs2 rw 0 0\n")
+        self.assertIn("GFS2 is mounted on /shared", reasons())
+
+    def test_obstacles_of_pacemaker(self):
+        for resource in ("<primitive id='far' provider='pacemaker' type='remote'/>",
+                         "<primitive id='far' class='systemd' type='shop'/>",
+                         "<bundle id='far'><primitive/></bundle>", "<primitive><meta_attributes>"
+                         "<nvpair name='remote-node' value='far'/></meta_attributes></primitive>"):
+            cib = f"<cib><configuration><resources>{resource}</resources></configuration></cib>"
+            self.assertIn("far", "".join(obstacles.of_pacemaker(fromstring(cib), {"shop.service"})))
+
+    def test_single_file(self):
+        (self.root / "program").write_bytes(carrier.program("7"))
+        self.assertEqual(agent.must(sys.executable, "-I", str(self.root / "program"), "--version"),
+                         "corosync-setup 7\n")
+
+    def test_programs_stay_while_dpkg_works(self):
+        if not shutil.which("dpkg"):
+            return print("ok - the exchange of files # SKIP dpkg is not installed.")
+        os.umask(0o022)
+        node = store.Store(self.root)
+        self.write("var/lib/dpkg/status")
+        for side, version in VERSIONS.items():
+            top = node.home / side
+            self.write(top / "files/DEBIAN/control", f"Package: corosync\nVersion: {version}\n"
+                       "Architecture: all\nMaintainer: none\nDescription: none\n")
+            for name in "corosync", side:
+                self.write(top / "files/usr/sbin" / name, side)
+            agent.must("dpkg-deb", "-Znone", "--build", str(top / "files"), str(top))
+
+        def programs():
+            return {path.name: path.read_text() for path in self.root.glob("usr/sbin/*")}
+
+        def confined(*words):
+            if words[0] == "sync":
+                return ""
+            at = 1 + next(i for i, word in enumerate(words) if word.startswith("dpkg"))
+            more = ["--force-not-root,bad-path", "--log=/dev/null"] * (words[at - 1] == "dpkg")
+            return subprocess.check_output(
+                [*words[:at], f"--root={self.root}", *more, *words[at:]], text=True)
+
+        with patch.object(store, "must", confined), patch.object(debs, "must", confined):
+            for side in THEIRS, OURS, THEIRS:
+                before = programs()
+                node.install(side)
+                self.assertEqual(programs(), before)
+                node.place(side, False)
+                node.release()
+                self.assertEqual(programs(), {"corosync": side, side: side})
+                self.assertEqual(debs.installed(), {"corosync": (VERSIONS[side], "ii")})
+                self.assertEqual(confined("dpkg-divert", "--list"), "")
+
+
+unittest.main()

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What would not survive a switch.  Each reason is a text that also says what to do."""
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Iterator
+from xml.etree.ElementTree import Element
+
+from .agent import command
+from .pacemaker import TRUE
+
+
+def read(path: Path) -> str:
+    try:
+        return path.read_text(errors="replace")
+    except OSError:
+        return ""
+
+
+def show(unit: str, *keys: str) -> list[str]:
+    return command("systemctl", "show", "--value", "-p", ",".join(keys), "--", unit).stdout.split()
+
+
+def _is_armed(root: Path) -> bool:
+    """With resources, the services of Proxmox may open the watchdog at any moment."""
+    return (root / "run/watchdog-mux.active").exists() or (
+        bool(re.search(r"^\w+:", read(root / "etc/pve/ha/resources.cfg"), re.M))
+        and any(set(show(unit, "LoadState", "ActiveState")) not in (
+            {"loaded", "inactive"}, {"masked", "inactive"})
+            for unit in ("pve-ha-lrm", "pve-ha-crm")))
+
+
+def of_node(root: Path) -> Iterator[str]:
+    if mounts := re.findall(r"^\S+ (\S+) gfs2 ", read(root / "proc/mounts"), re.M):
+        yield (f"GFS2 is mounted on {', '.join(mounts)}, and its locks do not survive the end of "
+               "the daemon. Unmount it and stop dlm on all nodes first.")
+    elif spaces := sorted(path.name for path in root.glob("sys/kernel/dlm/*")):
+        yield (f"dlm has the lockspaces {', '.join(spaces)}, which do not survive the end of the "
+               "daemon. Stop their users and dlm on all nodes first.")
+    if _is_armed(root):
+        yield ("Proxmox's HA is armed, and its watchdog would reset the node. First run "
+               "'systemctl stop pve-ha-lrm' on all nodes, and then 'systemctl stop pve-ha-crm'.")
+    for pid in set(show("sbd", "MainPID")) - {"0"}:
+        variables = read(root / "proc" / pid / "environ").lower().split("\0")
+        if not any(f"sbd_sync_resource_startup={word}" in variables for word in TRUE):
+            yield ("sbd may reset a node whose Pacemaker stops while resources run. Set "
+                   "SBD_SYNC_RESOURCE_STARTUP=yes, and restart one node after the other first.")
+
+
+def of_pacemaker(cib: Element, units: set[str]) -> Iterator[str]:
+    """The units are those that are restarted with the daemon."""
+    remote = [each.get(key, "") for key, path in (
+        ("id", "primitive[@provider='pacemaker'][@type='remote']"),
+        ("id", "template[@provider='pacemaker'][@type='remote']"),
+        ("value", "meta_attributes/nvpair[@name='remote-node']"),
+        ("id", "bundle[primitive]")) for each in cib.iterfind(f"configuration/resources//{path}")]
+    if remote:
+        yield (f"Pacemaker has remote nodes: {', '.join(remote)}. Their connections end with "
+               "Pacemaker, which would then recover or fence them. Remove them first, or stop "
+               "Pacemaker on all nodes.")
+    for each in cib.iterfind("configuration/resources//primitive"):
+        if each.get("class") != "ocf" and {each.get("type"), f"{each.get('type')}.service"} & units:
+            yield (f"The resource {each.get('id')} uses corosync, and would be restarted with it. "
+                   "Stop it first.")

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The stored packages of a node, and the exchange of their files.
+
+A daemon works only with the libraries and tools of its own side, and dpkg is slow.  So these files
+are diverted while dpkg works, and stay as they are.  `place` exchanges them within milliseconds, in
+either direction, and `release` gives them back to dpkg.  Each function may be repeated.
+"""
+from __future__ import annotations
+
+import atexit
+import base64
+import json
+import os
+import shutil
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from . import Failure, debs
+from .agent import command, file_write, must, text_read
+
+HOME = "var/lib/corosync-switch"
+PROGRAMS = "lib", "usr/bin", "usr/lib", "usr/libexec", "usr/sbin"
+
+
+def _content(path: Path) -> bytes | str | None:
+    return os.readlink(path) if path.is_symlink() else path.read_bytes() if path.exists() else None
+
+
+def _dpkg(*words: str) -> None:
+    """The scripts of the packages cannot restart a service while systemctl is offline."""
+    must("env", "SYSTEMD_OFFLINE=1", "DEBIAN_FRONTEND=noninteractive", "dpkg", *words)
+
+
+class Store:
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        self.home = self.top = root / HOME
+        self.journal = self.home / "journal"
+
+    def draft(self) -> None:
+        """What is collected from now on disappears with the agent, unless `keep` is called."""
+        self.top = self.home.with_suffix(".new")
+        shutil.rmtree(self.top, True)
+        (self.top / "given").mkdir(parents=True)
+        atexit.register(shutil.rmtree, self.top, True)
+
+    def receive(self, name: str, data: str) -> None:
+        (self.top / "given" / Path(name).name).write_bytes(base64.b64decode(data))
+
+    def collect(self, goal: str) -> None:
+        directories = [self.top / "given", self.home, self.home.with_suffix(".old")]
+        debs.collect(debs.Sources(directories), goal, self.top)
+        shutil.rmtree(self.top / "given")
+
+    def keep(self, program: str) -> None:
+        file_write(self.top / "corosync-setup", base64.b64decode(program), 0o755)
+        must("sync", "--file-system", str(self.top))
+        old = self.home.with_suffix(".old")
+        if self.home.exists():
+            shutil.rmtree(old, True)
+            self.home.rename(old)
+        self.top = self.top.rename(self.home)
+        shutil.rmtree(old, True)
+
+    def journal_read(self) -> str | None:
+        return text_read(self.journal)
+
+    def journal_write(self, journal: dict[str, Any] | None) -> None:
+        self.top = self.home    # A run that goes on with a switch uses the packages of the first.
+        file_write(self.journal, None if journal is None else json.dumps(journal).encode(), 0o600)
+        must("sync", "--file-system", str(self.home))
+
+    def versions(self, side: str) -> dict[str, str]:
+        return dict(map(debs.identity, (self.top / side).glob("*.deb")))
+
+    def daemon_ask(self, side: str, option: str) -> tuple[str, str]:
+        """Lets the daemon of a side read the configuration and the key, without installing it."""
+        trees = [self.top / name / "files" for name in (side, "needed")]
+        libraries = [str(path) for tree in trees for path in tree.glob("**/lib/*-linux-*")]
+        done = command(str(trees[0] / "usr/sbin/corosync"), option,
+                       LD_LIBRARY_PATH=":".join(libraries))
+        if done.returncode != 0:
+            raise Failure(f"The daemon of the {side} does not accept the configuration:\n"
+                          + (done.stderr or done.stdout).strip())
+        return done.stdout, done.stderr
+
+    def _paths(self) -> list[Path]:
+        trees = [self.top / side / "files" for side in debs.OTHER]
+        if not all((tree / "usr/sbin/corosync").exists() for tree in trees):
+            raise Failure(f"{self.top} is incomplete. Copy it from another node.")
+        return sorted({path.relative_to(tree) for tree in trees for part in PROGRAMS
+                       for path in (tree / part).rglob("*")
+                       if not path.is_dir() and path.suffix != ".py"})
+
+    def differing(self, side: str, units: bool) -> list[Path]:
+        """Returns either the units of systemd or the other files that are not those of the side."""
+        return [path for path in self._paths() if ("systemd" in path.parts) == units
+                and _content(self.root / path) != _content(self.top / side / "files" / path)]
+
+    def place(self, side: str, units: bool) -> None:
+        for path in self.differing(side, units):
+            source, target = self.top / side / "files" / path, self.root / path
+            new = target.with_name(".corosync-switch")
+            new.unlink(missing_ok=True)
+            if os.path.lexists(source):
+                target.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy2(source, new, follow_symlinks=False)
+                new.replace(target)
+                continue
+            target.unlink()
+            with suppress(OSError):
+                if "corosync" in path.parent.parts:
+                    os.removedirs(target.parent)
+
+    def divert(self, on: bool) -> None:
+        listed = must("dpkg-divert", "--list", f"/{HOME}/*").split()
+        for path in self._paths():
+            if (f"/{path}" in listed) != on:
+                must("dpkg-divert", "--local", "--no-rename", "--divert",
+                     f"/{HOME}/diverted/{quote(str(path), safe='')}",
+                     "--add" if on else "--remove", f"/{path}")
+
+    def install(self, side: str) -> None:
+        wanted, present = self.versions(side), debs.installed()
+        surplus = [n for n in self.versions(debs.OTHER[side]) if n in present and n not in wanted]
+        if not surplus and all(present.get(name) == (wanted[name], "ii") for name in wanted):
+            return
+        (self.home / "diverted").mkdir(exist_ok=True)
+        self.divert(True)
+        # Our libraries break the distribution's daemon, so it leaves first and returns last.
+        files = sorted((self.top / side).glob("*.deb"), reverse=side == debs.THEIRS)
+        _dpkg("--install", "--force-confold", "--auto-deconfigure",
+              *map(str, [*self.top.glob("needed/*.deb"), *files]))
+        if surplus:
+            _dpkg("--remove", "--force-remove-reinstreq", *surplus)
+
+    def release(self) -> None:
+        must("sync", "--file-system", str(self.root / "usr"))
+        self.divert(False)
+        shutil.rmtree(self.home / "diverted", True)

@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What is checked before a switch, and what is noted of the cluster for the time after it."""
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import socket
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from . import Failure, maintenance, network, obstacles, pacemaker
+from .debs import OTHER, OURS, THEIRS, side_of
+from .host import Host, Unreachable, call_all
+from .options import Options
+from .reach import reach_all
+from .run import names, say
+from .settings import Settings
+from .store import HOME
+
+
+@dataclass
+class Journal:
+    """The cluster before the switch.  Each node has a copy until the work is finished or undone."""
+
+    format: int
+    side: str
+    votes: int
+    groups: list[list[Any]]                 # pairs of a name and a node id
+    maintenance: str | None                 # the administrator's own setting
+    boots: dict[str, str]                   # this and the following by the node id
+    units: dict[str, list[str]]
+    attributes: dict[str, dict[str, str]]
+
+    @classmethod
+    def read(cls, host: Host, text: str) -> Journal:
+        try:
+            journal = cls(**json.loads(text))
+            if journal.format == 1 and journal.side in OTHER:
+                return journal
+        except (ValueError, TypeError):
+            pass
+        raise Failure(f"{host.name}: /{HOME}/journal is damaged or of another version. Copy it "
+                      f"from another node, or run /{HOME}/corosync-setup.")
+
+
+def _refuse(reasons: list[str]) -> None:
+    if reasons:
+        raise Failure("\n".join([*reasons, "Nothing was changed."]))
+
+
+def _given(options: Options) -> dict[str, str]:
+    directory = Path(options.packages or os.path.dirname(os.path.realpath(sys.argv[0])))
+    try:
+        return {file.name: base64.b64encode(file.read_bytes()).decode()
+                for file in directory.iterdir()
+                if file.suffix == ".deb" and "-dbgsym_" not in file.name}
+    except OSError as error:
+        raise Failure(f"{error.filename} cannot be read: {error.strerror}.") from None
+
+
+class Survey:
+    """The nodes as the command finds them."""
+
+    def __init__(self, options: Options, goal: str) -> None:
+        self.options, self.goal = options, goal
+        say("Step: look at this node.")
+        self.local = local = options.connect(socket.gethostname())
+        self.facts = {local: local.call("switch_facts")}
+        self.collected: list[Host] = []
+        # Only our daemon can tell how it reads the node list, so its package is needed first.
+        if not self.facts[local]["journal"] and side_of(self.facts[local]["version"]) != goal:
+            self._obstacles_refuse()
+            self._collect([local])
+        self.own = self._settings(local)
+        if not self.own.nodes:
+            raise Failure("The switch needs a node list in corosync.conf.")
+        say(f"Step: connect to {', '.join(node.names[0] for node in self.own.nodes)}.")
+        self.hosts, self.errors = reach_all(options, local, self.own.nodes)
+        self.all = list(self.hosts.values())
+        self.facts = dict(zip(self.all, call_all(self.all, "switch_facts")))
+        self.journal = next((Journal.read(host, facts["journal"])
+                             for host, facts in self.facts.items() if facts["journal"]), None)
+        _refuse([str(e) for e in self.errors.values() if not isinstance(e, Unreachable)])
+        if self.errors and not self.journal:
+            _refuse([*map(str, self.errors.values()), "All nodes must change together. Start the "
+                     "missing ones, or remove them from the cluster."])
+        self.is_there = all(facts["running"] == side_of(facts["version"]) == goal
+                            for facts in self.facts.values())
+        if not self.is_there:
+            self._obstacles_refuse()
+
+    def _settings(self, host: Host) -> Settings:
+        return Settings(host, host.text or "", host.call("switch_keys"))
+
+    def _obstacles_refuse(self) -> None:
+        _refuse([f"{host.name}: {reason}" for host, facts in self.facts.items()
+                 for reason in facts["obstacles"]])
+
+    def _collect(self, hosts: list[Host]) -> None:
+        if hosts := [host for host in hosts if host not in self.collected]:
+            say(f"Step: collect both sets of packages on {names(hosts)}.")
+            call_all(hosts, "switch_draft")
+            for name, data in _given(self.options).items():
+                call_all(hosts, "switch_receive", name, data)
+            call_all(hosts, "switch_collect", self.goal)
+            self.collected += hosts
+
+    def _files_check(self) -> None:
+        own = self.own
+        for host in self.all:
+            if key := own.difference(self._settings(host)):
+                _refuse([f"The files of {self.local.name} and {host.name} differ in {key}."])
+        if own.has_key_file:
+            keys = call_all(self.all, "key_read", own.keys.get("totem.keyfile"))
+            _refuse([f"The keys of {self.all[0].name} and {host.name} differ."
+                     for host, key in zip(self.all, keys) if key != keys[0]])
+        # A rollback needs the other daemon to start as well.
+        remarks = {side: call_all(self.all, "switch_test", side)[0] for side in OTHER}
+        for line in remarks[OURS].splitlines() if self.goal == OURS else []:
+            say(f"    {line}")
+        versions = {side: self.local.call("switch_versions", side)["corosync"] for side in OTHER}
+        if ([*map(int, re.findall(r"\d+", versions[THEIRS])[:3])] > [3, 1, 10]
+                and own.keys.get("totem.transport", "knet") == "knet"
+                and not {"totem.crypto_cipher", "totem.secauth"} & own.keys.keys()):
+            _refuse(["Only one of the two daemons encrypts by default. Write crypto_cipher and "
+                     "crypto_hash into the section totem first."])
+        say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
+
+    def _cluster_note(self) -> Journal:
+        side, views = OTHER[self.goal], call_all(self.all, "switch_view")
+        _refuse([f"{host.name} does not run the installed daemon of the {side} with quorum and all "
+                 "nodes as members. Repair that first." for host, view in zip(self.all, views)
+                 if not view["quorate"] or view["members"] != sorted(self.hosts)
+                 or not self.facts[host]["running"] == side_of(self.facts[host]["version"]) == side
+                 ])
+        journal = Journal(1, side, min(view["votes"] for view in views),
+                          self.local.call("switch_groups"), None, {}, {}, {})
+        reasons = []
+        for node, host in self.hosts.items():
+            journal.boots[str(node)] = self.facts[host]["boot"]
+            journal.units[str(node)], lost = host.call("switch_clients", node)
+            reasons += [f"{host.name}: {reason}" for reason in lost]
+        for host in pacemaker.running(self.all)[:1]:
+            cib = pacemaker.cib(host)
+            reasons += obstacles.of_pacemaker(cib, set().union(*journal.units.values()))
+            journal.maintenance = maintenance.setting(cib)
+            journal.attributes = {str(n): maintenance.attributes(cib, n) for n in self.hosts}
+        _refuse(reasons)
+        return journal
+
+    def check(self) -> Journal:
+        say(f"Step: check the members and their programs on {names(self.all)}.")
+        self._cluster_note()
+        self._collect(self.all)
+        say(f"Step: check the files, keys and ports on {names(self.all)}.")
+        self._files_check()
+        if len(self.all) > 1:
+            network.ports_check(self.own, self.hosts, self.all)
+        # Downloads can take long, and the journal must be fresh.
+        return self._cluster_note()

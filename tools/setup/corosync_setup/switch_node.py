@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The agent's part of a switch: the daemon, and the services that use it."""
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from . import Failure, carrier, debs, obstacles
+from .agent import Agent, Requests, command, must
+from .obstacles import read, show
+from .store import Store
+
+START_PATIENCE_S = 15
+PACEMAKER = "pacemaker.service"
+
+
+def _runs(unit: str) -> bool:
+    return show(unit, "ActiveState") not in (["inactive"], ["failed"])
+
+
+def _dependents() -> list[str]:
+    """Returns the units that systemd stops with the daemon.  sbd also starts with it."""
+    units = ["corosync.service"]
+    for unit in units:
+        units += filter(_runs, set(show(unit, "RequiredBy", "BoundBy", "ConsistsOf")) - set(units))
+    return [unit for unit in units[1:] if unit != "sbd.service"]
+
+
+def _members() -> list[tuple[str, int, int]]:
+    """Returns the group, the pid and the node of each."""
+    members, group = [], ""
+    for line in command("corosync-cpgtool").stdout.split("\n")[1:]:
+        if found := re.match(r"\t\t *(\d+)\t *(\d+)", line):
+            members.append((group, int(found[1]), int(found[2])))
+        else:
+            group = line
+    return members
+
+
+def _service_of(pid: int) -> str | None:
+    """A login or a resource lies in the control group of a service that would not restart it."""
+    found = re.search(r"/system\.slice/(?:.*\.slice/)?([^/\n]+\.service)",
+                      read(Path(f"/proc/{pid}/cgroup")))
+    with suppress(OSError):
+        if found and show(found[1], "Transient") == ["no"]:
+            main = int(show(found[1], "MainPID")[0])
+            if main and os.getsid(main) == os.getsid(pid) and found[1] != PACEMAKER:
+                return found[1]
+    return None
+
+
+def _clients(node: int) -> tuple[list[str], list[str]]:
+    """Returns the units to restart, and the reasons why other programs would be lost."""
+    units, reasons = set(_dependents()), []
+    for pid, group in {pid: group for group, pid, at in _members() if at == node}.items():
+        name = read(Path(f"/proc/{pid}/comm")).strip()
+        if not name or name == "sbd" or (name.startswith("pacemaker") and PACEMAKER in units):
+            continue
+        if unit := _service_of(pid):
+            units.add(unit)
+        else:
+            reasons.append(f"The process {pid} ({name!r}) is in the group {group!r}, and no "
+                           "service would start it again with the other library. Stop it first.")
+    return sorted(units), reasons
+
+
+def _view() -> dict[str, Any]:
+    text = command("corosync-quorumtool", "-s", "-i").stdout
+    return {"quorate": bool(re.search(r"^Quorate: +Yes", text, re.M)),
+            "votes": sum(map(int, re.findall(r"^Total votes: +(\d+)", text, re.M))),
+            "members": sorted(map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M)))}
+
+
+def _side() -> str | None:
+    """Returns the side of the running daemon.  Only the distribution's uses knet."""
+    maps = read(Path("/proc", *show("corosync", "MainPID"), "maps"))
+    return None if not maps else debs.THEIRS if "/libknet." in maps else debs.OURS
+
+
+class Switcher:
+    def __init__(self, agent: Agent) -> None:
+        self.agent, self.store = agent, Store(Path("/"))
+
+    def begin(self) -> dict[str, object]:
+        os.umask(0o022)
+        os.environ.update(LC_ALL="C", PATH=f"{os.environ['PATH']}:/sbin")
+        if not shutil.which("dpkg") or "corosync" not in debs.installed():
+            raise Failure("The switch needs a corosync that was installed as a Debian package.")
+        # The agent of an interrupted run may still be installing packages.
+        self.agent.lock(2 * carrier.SILENCE_S)
+        self.agent.silence_s = carrier.SILENCE_S
+        return self.agent.look()
+
+    def facts(self) -> dict[str, Any]:
+        return {"journal": self.store.journal_read(), "running": _side(),
+                "version": debs.installed()["corosync"][0],
+                "boot": read(Path("/proc/sys/kernel/random/boot_id")),
+                "obstacles": list(obstacles.of_node(self.store.root))}
+
+    def state(self) -> tuple[str | None, bool]:
+        """Returns the side that runs with its own files, and whether Pacemaker runs."""
+        side = _side()
+        return None if side and self.store.differing(side, False) else side, _runs(PACEMAKER)
+
+    def keys(self) -> str:
+        """A node that has reached the goal already has not collected any packages."""
+        if self.store.top == self.store.home and not self.store.journal.exists():
+            return must("corosync", "--print") if _side() == debs.OURS else must("corosync-cmapctl")
+        return self.store.daemon_ask(debs.OURS, "--print")[0]
+
+    def units_place(self, side: str) -> None:
+        self.store.place(side, True)
+        must("systemctl", "daemon-reload")
+
+    def prepare(self, side: str) -> None:
+        if units := _dependents():
+            must("systemctl", "stop", "--", *units)
+        self.store.divert(True)
+        self.units_place(side)
+
+    def restart(self, side: str, units: list[str]) -> None:
+        """This is one request, so that the end of the command leaves no node without a daemon."""
+        must("systemctl", "stop", "corosync")
+        self.store.place(side, False)
+        command("systemctl", "reset-failed", "--", "corosync", *units)
+        if command("timeout", str(START_PATIENCE_S), "systemctl", "start", "corosync").returncode:
+            raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
+        if units := [unit for unit in units if unit != PACEMAKER]:
+            must("systemctl", "--no-block", "restart", "--", *units)
+
+    def release(self, side: str) -> bool:
+        """Returns whether the next upgrade by apt would change the side."""
+        self.units_place(side)
+        must("ldconfig")
+        self.store.release()
+        offered = re.findall(r"Candidate: (\S+)", command("apt-cache", "policy", "corosync").stdout)
+        return any(debs.side_of(version) != side for version in offered)
+
+
+def requests(agent: Agent) -> Requests:
+    node = Switcher(agent)
+    store = node.store
+    table: Requests = {
+        "begin": node.begin, "facts": node.facts, "state": node.state, "keys": node.keys,
+        "prepare": node.prepare, "restart": node.restart, "release": node.release,
+        "draft": store.draft, "receive": store.receive, "collect": store.collect,
+        "keep": store.keep, "journal": store.journal_write, "install": store.install,
+        "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
+        "clients": _clients, "view": _view,
+        "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
+        "start": lambda units: units and must("systemctl", "--no-block", "start", "--", *units)}
+    return {f"switch_{name}": work for name, work in table.items()}
