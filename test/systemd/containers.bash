@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Boots the Debian of tree.bash as the machines n1 to n4, with systemd, sshd, sudo and dpkg.  root
-# and admin log in everywhere.  All see $work/share as /srv.  Call containers_begin after tree_enter.
+# and admin log in everywhere.  All see $work/share as /srv.  Call tree_enter first.
 # shellcheck shell=bash
 # shellcheck source=test/package/tree.bash
 . "$(dirname "${BASH_SOURCE[0]}")/../package/tree.bash"
@@ -26,7 +26,7 @@ containers_begin()
 	cgroup=$work/cgroup/${work##*/}
 	mkdir "$work/share" "$work/cgroup"
 	trap containers_end EXIT
-	unshare --cgroup mount -t cgroup2 none "$work/cgroup" && mkdir "$cgroup" ||
+	{ unshare --cgroup mount -t cgroup2 none "$work/cgroup" && mkdir "$cgroup"; } ||
 		skip_all "Control groups for systemd are not permitted."
 	ip link add hub up type bridge
 }
@@ -98,7 +98,8 @@ power_on()		# I
 	(
 		echo 0 > "$cgroup/n$1/cgroup.procs"
 		unshare --mount --net --uts --ipc --cgroup --pid --fork bash -ec \
-		    "$(declare -f eventually container_furnish container_init); container_init \"\$@\"" \
+		    "$(declare -f eventually container_furnish container_init)
+		    container_init \"\$@\"" \
 		    bash "$1" "$top" "$tree_cache/base" "${confined[@]}" &> "$top/log" < /dev/null &
 	)
 	eventually test -s "$top/pid" &&

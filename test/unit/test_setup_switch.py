@@ -302,7 +302,7 @@ class Files(unittest.TestCase):
                 before = programs()
                 node.install(side)
                 self.assertEqual(programs(), before)
-                node.place(side, False)
+                node.place(side, node.differing(side, False))
                 node.release()
                 self.assertEqual(programs(), {"corosync": side, side: side})
                 self.assertEqual(debs.installed(), {"corosync": (VERSIONS[side], "ii")})

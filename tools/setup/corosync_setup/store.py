@@ -100,8 +100,8 @@ class Store:
         return [path for path in self._paths() if ("systemd" in path.parts) == units
                 and _content(self.root / path) != _content(self.top / side / "files" / path)]
 
-    def place(self, side: str, units: bool) -> None:
-        for path in self.differing(side, units):
+    def place(self, side: str, paths: list[Path]) -> None:
+        for path in paths:
             source, target = self.top / side / "files" / path, self.root / path
             new = target.with_name(".corosync-switch")
             new.unlink(missing_ok=True)

@@ -65,8 +65,8 @@ class Switch:
             is_late = is_urgent and time.monotonic() > limit
             views = call_all(hosts, "switch_view")
             found = [f"{host.name} has the members {view['members']} and "
-                     f"{'' if view['quorate'] else 'no '}quorum." for host, view in zip(hosts, views)
-                     if set(self.hosts) - set(view["members"])
+                     f"{'' if view['quorate'] else 'no '}quorum."
+                     for host, view in zip(hosts, views) if set(self.hosts) - set(view["members"])
                      or not (view["quorate"] or self.absent)]
             if self.stopped_at is not None and any(view["quorate"] for view in views):
                 say(f"Note: Quorum is back after {time.monotonic() - self.stopped_at:.1f} s.")

@@ -114,7 +114,7 @@ class Switcher:
         return self.store.daemon_ask(debs.OURS, "--print")[0]
 
     def units_place(self, side: str) -> None:
-        self.store.place(side, True)
+        self.store.place(side, self.store.differing(side, True))
         must("systemctl", "daemon-reload")
 
     def prepare(self, side: str) -> None:
@@ -125,9 +125,10 @@ class Switcher:
 
     def restart(self, side: str, units: list[str]) -> None:
         """This is one request, so that the end of the command leaves no node without a daemon."""
-        must("systemctl", "stop", "corosync")
-        self.store.place(side, False)
+        paths = self.store.differing(side, False)
         command("systemctl", "reset-failed", "--", "corosync", *units)
+        must("systemctl", "stop", "corosync")
+        self.store.place(side, paths)
         if command("timeout", str(START_PATIENCE_S), "systemctl", "start", "corosync").returncode:
             raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
         if units := [unit for unit in units if unit != PACEMAKER]:
