@@ -87,8 +87,8 @@ class Cluster:
             raise Failure(f"Without {down}, the nodes are no majority. Start the missing machines. "
                           "If one is gone for good, run 'corosync-setup remove --force NODE'.")
         say(f"Note: The change is made without {down}.")
-        run.advice.append(f"{down} missed this change, and cannot join without it. After the "
-                          f"return, run: {self.options.line('sync')}")
+        run.advice.append(f"{down} missed this change, and may stay outside without it. After "
+                          f"the return, run: {self.options.line('sync')}")
 
     def partition(self) -> tuple[list[int], bool]:
         """Returns the members of the partition with quorum, or else those of the largest one."""

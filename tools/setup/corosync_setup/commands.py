@@ -7,8 +7,10 @@ run completes an interrupted one without a journal.
 """
 from __future__ import annotations
 
+import re
 import secrets
 import socket
+import time
 from contextlib import suppress
 from itertools import count
 
@@ -142,17 +144,55 @@ def _listed(file: Settings, host: Host) -> Node | None:
                  if network.is_usable(address) and host.call("is_own", address)), None)
 
 
+def _waits_for_vote(cluster: Cluster, node: Node, running: dict[int, Host]) -> bool:
+    """Whether the members would lose quorum if they expected the vote before the node joins."""
+    own = cluster.own
+    if any(file.has(node) for file in cluster.files.values()):
+        # An interrupted run has just added it.
+        before = cluster.nodes_before() if own.has(node) else own.nodes
+        return (node.keys.get("quorum_votes") == "0" and bool(before)
+                and all(node.id != old.id for old in before))
+    if len(running) == len(own.nodes) or own.changed(node, True, False).is_majority(running):
+        return False
+    if {"quorum.device.model", "quorum.last_man_standing"} & set(own.keys):
+        say(f"Note: Quorum is interrupted until {node.names[0]} has joined.")
+        return False
+    return True
+
+
+def _vote_give(cluster: Cluster, files: dict[Host, Settings], node: Node, run: Run) -> None:
+    """While a node is absent, the vote of a new one counts only after the tolerated silence."""
+    run.keep()
+    hosts = list(files)
+    if run.step("wait until the new vote can count", hosts[-1:]):
+        remarks = cluster.local.call("check", files[hosts[0]].text)[1]
+        time.sleep(sum(map(int, re.findall(r"is excluded after (\d+) ms", remarks)[:1])) / 1000)
+    texts = {}
+    for host, file in files.items():
+        if host.text != file.text:
+            host.text_before, host.text = host.text, file.text
+        changes: dict[str, str | None] = {
+            f"nodelist.node.{file.nodes.index(node)}.quorum_votes": None}
+        if expected := int(file.keys.get("quorum.expected_votes", 0)):
+            changes["quorum.expected_votes"] = str(expected + 1)
+        texts[host] = file.assigned(changes).text
+    run.texts_write(texts, hosts[0].mode)
+    run.reload(hosts[-1])
+
+
 def add(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     host = options.connect(options.hosts[0][0])
     cluster.connect(but=_listed(cluster.own, host))
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
-    if not listed:
-        cluster.leave_out(run)
+    cluster.leave_out(run, force=listed is not None)
     running = cluster.running(needs_quorum=listed is None)
     node = listed or _newcomer(cluster, host)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
+    if votes_later := _waits_for_vote(cluster, node, running):
+        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
+        node.keys["quorum_votes"] = "0"
     files = _changed(cluster, node, True, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
@@ -177,8 +217,14 @@ def add(options: Options, run: Run) -> str:
     if managers:
         # Pacemaker may know the node by now, and would fence it if it were taken away again.
         run.keep()
-    run.members_await(file, {**running, node.id: host})
-    qdevice.follow(run, file, [*files, host], [*running.values(), host])
+    try:
+        run.members_await(file, {**running, node.id: host})
+        qdevice.follow(run, file, [*files, host], [*running.values(), host])
+        if votes_later:
+            _vote_give(cluster, {**files, host: file}, node, run)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
+                      ) from None
     if managers and not host.pacemaker:
         run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
                           "to the fencing devices, and run there: systemctl enable --now pacemaker")

@@ -129,6 +129,11 @@ class Text:
             raise Failure(f"The configuration has no section {path} that can be edited.")
         section = self.find(path)[-1]
         outer = self._indentation(section.inside)
+        line = self.text[self.text.rfind(self.separator, 0, section.inside) + 1:section.inside]
+        if outer is None and "{" not in line and line.count(": ") == 1:
+            # The brace follows a single key, behind which no section could stand.
+            self._replace(section.inside, section.inside, self.newline)
+            return self.append(path, lines)
         if outer is None:
             words = "; ".join(line.strip() for line in lines)
             words = words.replace("{;", "{").replace("; }", " }")
