@@ -36,6 +36,7 @@ static struct {
 	uint64_t watchdog_usec;		/* 0: the manager does not watch us */
 	uint64_t pause_usec;		/* the ring keeps a node that pauses for so long */
 	uint64_t reported_ns, allowed_ns;	/* the last report, and its time limit */
+	uint64_t belated_ns;		/* the last report that may have come too late */
 	pthread_mutex_t lock;		/* of what follows */
 	pthread_cond_t wake;
 	bool starting;			/* the thread runs */
@@ -209,6 +210,13 @@ watchdog_interval_usec(void)
 	return notify.watchdog_usec / 3;
 }
 
+static bool
+watchdog_is_overdue(void)
+{
+	return notify.reported_ns != 0
+	    && clock_now_ns() - notify.reported_ns >= notify.watchdog_usec * 1000;
+}
+
 /* A pause may begin just before a report is due, and the manager must wait for its end.  A second
  * interval is the margin.  Each report has the time, because any of them may get lost. */
 static void
@@ -219,6 +227,8 @@ watchdog_report(void)
 
 	if (needed_usec < notify.watchdog_usec)
 		needed_usec = notify.watchdog_usec;
+	if (watchdog_is_overdue())
+		notify.belated_ns = clock_now_ns();
 	notify.reported_ns = clock_now_ns();
 	notify.allowed_ns = needed_usec * 1000;
 	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64, needed_usec);
@@ -228,9 +238,11 @@ watchdog_report(void)
 bool
 notify_watchdog_bites(void)
 {
-	const uint64_t silent_ns = clock_now_ns() - notify.reported_ns;
+	const uint64_t now_ns = clock_now_ns(), silent_ns = now_ns - notify.reported_ns;
 
-	if (notify.reported_ns == 0 || silent_ns < notify.watchdog_usec * 1000)
+	/* The main loop may have had some turns before the signal reached it. */
+	if (!watchdog_is_overdue()
+	    && (notify.belated_ns == 0 || now_ns > notify.belated_ns + 5 * SEC_NS))
 		return false;
 	pause_watch_watchdog(silent_ns, silent_ns < notify.allowed_ns + 2 * SEC_NS);
 	return true;

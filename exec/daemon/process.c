@@ -272,11 +272,20 @@ crash_handler(int signal_number, siginfo_t *info, void *context)
 	static const char watchdog[] = "corosync: the service manager's watchdog has expired\n";
 	char text[64] = "corosync: ended by ";
 	size_t len = strlen(text), name_len = strlen(names[signal_number]);
+	static volatile sig_atomic_t passed_on;
+	const bool is_main = gettid() == getpid();
+	const bool ordered = signal_number == SIGABRT && (passed_on || info->si_pid != getpid());
 	bool bitten;
 
+	/* After a stop, any thread may get the signal of a watchdog.  It means the main thread. */
+	if (ordered && !is_main && !passed_on) {
+		passed_on = true;
+		(void) tgkill(getpid(), getpid(), SIGABRT);
+		return;
+	}
 	(void) signal(signal_number, SIG_DFL);
 	end_begin();
-	bitten = signal_number == SIGABRT && info->si_pid != getpid() && notify_watchdog_bites();
+	bitten = ordered && is_main && notify_watchdog_bites();
 	recorder_crash(signal_number, info, context);
 	if (bitten)
 		log_crash(watchdog, sizeof watchdog - 1);
@@ -284,7 +293,9 @@ crash_handler(int signal_number, siginfo_t *info, void *context)
 	len += name_len;
 	text[len++] = '\n';
 	log_crash(text, len);
-	recorder_sync_last();
+	/* Another thread must not wait, because the main one would go on after its last words. */
+	if (is_main)
+		recorder_sync_last();
 	(void) raise(signal_number);
 	/* The first process of a container ignores such a signal, but it cannot ignore a fault. */
 	(void) signal(SIGILL, SIG_DFL);

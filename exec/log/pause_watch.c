@@ -32,6 +32,7 @@ static struct {
 	sigset_t continued;
 	uint64_t due_ns __attribute__((aligned(8)));	/* atomic; 0: not known */
 	unsigned int open_count;	/* atomic: reports without a verdict */
+	struct pause_report last;	/* belongs to the main thread */
 	/* These belong to the thread. */
 	struct counters before, sample;
 	struct pause_evidence evidence;
@@ -189,9 +190,19 @@ pause_watch_due(uint64_t due_ns)
 	__atomic_store_n(&watch.due_ns, due_ns, __ATOMIC_RELEASE);
 }
 
+/* The main loop may run for a moment between a long pause and the signal of the watchdog. */
+static bool
+last_outweighs(uint64_t now_ns, uint64_t length_ns)
+{
+	return length_ns <= watch.last.length_ns
+	    && now_ns < watch.last.end_ns + watch.last.length_ns;
+}
+
 void
 pause_watch_report(const struct pause_report *report)
 {
+	if (!last_outweighs(report->end_ns, report->length_ns))
+		watch.last = *report;
 	(void) __atomic_add_fetch(&watch.open_count, 1, __ATOMIC_SEQ_CST);
 	if (!watch.runs || write(watch.pipe_fd[1], report, sizeof *report) != sizeof *report)
 		(void) __atomic_sub_fetch(&watch.open_count, 1, __ATOMIC_SEQ_CST);
@@ -204,12 +215,13 @@ pause_watch_watchdog(uint64_t silent_ns, bool at_once)
 {
 	const uint64_t now_ns = clock_peek_ns();
 	const uint64_t due_ns = __atomic_load_n(&watch.due_ns, __ATOMIC_ACQUIRE);
-	const uint64_t value[CS_RECORD_VALUES] = { due_ns != 0 && due_ns < now_ns ? now_ns - due_ns
-	    : silent_ns };
+	const uint64_t late_ns = due_ns == 0 ? silent_ns : now_ns - MIN(due_ns, now_ns);
 
-	recorder_text(SITE_WATCHDOG, 0, value, "", 0);
-	pause_watch_report(&(struct pause_report) { .end_ns = now_ns, .length_ns = value[0],
-	    .recorded = true, .signal_unsure = !at_once });
+	if (!last_outweighs(now_ns, late_ns))
+		pause_watch_report(&(struct pause_report) { .end_ns = now_ns, .length_ns = late_ns,
+		    .recorded = true, .signal_unsure = !at_once });
+	recorder_text(SITE_WATCHDOG, 0,
+	    (const uint64_t [CS_RECORD_VALUES]) { watch.last.length_ns }, "", 0);
 	pause_watch_due(0);
 	pause_watch_await();
 }

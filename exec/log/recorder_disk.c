@@ -69,9 +69,10 @@ static void
 history_save(void)
 {
 	const uint64_t value[CS_RECORD_VALUES] = { disk.previous_ns };
+	const struct cs_record_head *head = recorder_head();
 	int r;
 
-	if (disk.config.lives > 0)
+	if (disk.config.lives > 0 && head != NULL && head->end == CS_RECORD_RUNNING)
 		recorder_text(SITE_SAVED, 0, value, disk.boot, strlen(disk.boot));
 	r = history_store();
 	if (r < 0 && disk.error == 0)

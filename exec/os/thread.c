@@ -28,7 +28,7 @@ thread_limit_reached(void)
 int
 thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 {
-	static const int faults[] = { SIGSEGV, SIGBUS, SIGFPE, SIGILL };
+	static const int faults[] = { SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL };
 	const struct sched_param param = { .sched_priority = 0 };
 	pthread_attr_t attr;
 	sigset_t all, before;
@@ -44,8 +44,7 @@ thread_start(pthread_t *ret_thread, void *(*run)(void *), void *argument)
 	(void) pthread_attr_setstacksize(&attr, THREAD_STACK_BYTES);
 	(void) sigfillset(&all);
 	/* While its own fault is blocked, it ends us without the handler, and last words wait for
-	 * the core file.  abort() unblocks its signal, and that of a watchdog is for the main
-	 * thread. */
+	 * the core file. */
 	for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++)
 		(void) sigdelset(&all, faults[i]);
 	(void) pthread_sigmask(SIG_SETMASK, &all, &before);
