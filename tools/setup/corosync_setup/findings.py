@@ -88,7 +88,7 @@ class Findings:
         return int(digits) if digits else None
 
     def version(self, name: str) -> str | None:
-        return self.match(name, r"(\d+\.\d[\w.+~-]*)") if self.text(name) else None
+        return self.match(name, r"\b(\d+\.\d[\w.+~-]*)") if self.text(name) else None
 
     def view(self) -> View:
         """Reads the text of corosync-quorumtool, which all generations print alike."""
@@ -101,7 +101,8 @@ class Findings:
     def paths(self) -> list[tuple[int, int | None, str]]:
         """Returns the node, the link and the fault of each bad path that begins here."""
         faults: list[tuple[int, int | None, str]] = []
-        with suppress(ValueError, TypeError, LookupError, AttributeError):
+        with suppress(ValueError, TypeError, LookupError, AttributeError, OverflowError,
+                      RecursionError):
             for node in json.loads(self.text("links"))["nodes"]:
                 number = int(node["nodeid"])
                 faults += [(number, int(link["link"]), fault) for link in node["links"]

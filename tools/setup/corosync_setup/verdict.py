@@ -74,13 +74,14 @@ class Verdict:
             list(settings.values()).count(settings[n]), texts.count(self.files[n].text)))
 
     def _state(self, number: int) -> str:
-        found, is_member = self.found[number], number in self.view.members
-        if not found.answers:
-            return "member" if is_member else "unreachable"
-        if "votes" not in found.answers and "links" not in found.answers:
+        found = self.found[number]
+        answered = found.answers.keys() & {"installed", "votes", "links"}
+        if answered == {"installed"}:
             return "hung"
-        if is_member:
+        if number in self.view.members:
             return "member"
+        if not answered:
+            return "unreachable"
         runs = number in self.views or found.text("links") or found.version("running")
         return "apart" if runs else "stopped"
 

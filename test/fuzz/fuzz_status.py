@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Checks what corosync-setup status concludes, and fuzzes its input:  fuzz_status.py [COUNT [SEED]]
+
+Whatever the hosts answer, there is a report, and it has no secret.  No program is started.
+"""
+import json
+import random
+import sys
+from itertools import combinations
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
+from corosync_setup import findings, settings, status, survey, verdict  # noqa: E402
+
+IDS = 1, 2, 3
+KEYS = "totem.crypto_hash (str) = sha256\nquorum.device.model (str) = net\n" + "".join(
+    f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n" for n in IDS)
+FILE = settings.Settings(mock.Mock(call=lambda *_: KEYS), "")
+PIECES = [*'[]{}",:\\-.e019 \n\r\0\udcff', "", "null", "NaN", "1e999", "9" * 5000, "[" * 5000]
+Answers = dict[str, tuple[int, str]]
+
+
+def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **link: Any) -> Answers:
+    votes = (f"Node ID: {own}\nQuorate: {'Yes' if quorate else 'No'}\nExpected votes: 5\n"
+             f"Total votes: {len(members) + 2}\nQuorum: 3\nMembership information\n"
+             + "".join(f"  {n}  1  A,V,NMW 10.0.0.{n}\n" for n in members) + "  0  2  Qdevice\n")
+    links = [{"link": 0, "enabled": True, "connected": True, "loss_permille": 0, **link}]
+    texts = {"votes": votes, "file": "totem {\n}\n", "key": "SECRET", "test": "",
+             "device": "State:\tConnected", "installed": "version '3.99+0.2.0'",
+             "links": json.dumps({"nodes": [{"nodeid": 1, "local": own == 1, "links": links}]})}
+    return {name: (0, text) for name, text in texts.items()}
+
+
+def lines(given: Answers) -> list[str]:
+    return [f"$ {survey.MARK}{json.dumps([name, *given[name]])}" for name in given]
+
+
+def screen(*hosts: list[str]) -> str:
+    found = {number: findings.Findings() for number in IDS}
+    for each, sent in zip(found.values(), hosts):
+        each.file = FILE if sent else None
+        for line in sent:
+            each.take(line.encode(errors="surrogateescape"))
+    report = verdict.Verdict(dict(zip(IDS, FILE.nodes)), found).report()
+    assert "SECRET" not in json.dumps(report, allow_nan=False)
+    return "\n".join(status.screen({**report, "last_incident": None, "records_read": True}))
+
+
+def cases_check() -> None:
+    good = answers(3)
+    for members, third, level, text in (
+            (IDS, good, "OK", "bears 2 more"),
+            (IDS, {}, "WARNING", "n3 is a member, but cannot be asked"),
+            (IDS, answers(2), "WARNING", "leads to node 2"),
+            (IDS, {"installed": good["installed"]}, "WARNING", "daemon that does not answer"),
+            (IDS, answers(3, connected=False), "WARNING", "link 0 down (n3 -> n1)"),
+            (IDS, answers(3, loss_permille=300), "WARNING", "loses 30 %"),
+            (IDS, {**good, "running": (0, "0.1.0")}, "WARNING", "still runs 0.1.0"),
+            (IDS, {**good, "file": (0, "totem {\nkey: SECRET2\n}")}, "WARNING", "The key of n3"),
+            (IDS, {**good, "test": (0, "  totem.key: a -> SECRET (reload)")}, "WARNING", "loaded"),
+            (IDS, {**good, "device": (0, "State:\tConnect failed")}, "WARNING", "disconnected"),
+            ((1, 2), answers(3, (3,), False), "WARNING", "n3 runs, but is outside"),
+            ((1, 2), answers(3, (3,)), "CRITICAL", "A second partition has quorum")):
+        shown = screen(*map(lines, (answers(1, members), answers(2, members), third)))
+        assert shown.startswith(level) and text in shown, (text, shown)
+
+
+def failures_check(rng: random.Random) -> None:
+    """Compares the number of failures with a trial of all sets of survivors."""
+    members = [findings.Member(rng.randrange(4), rng.random() < 0.6, "") for _ in range(5)]
+    device = rng.randrange(5)
+
+    def votes(rest: Any) -> int:
+        return int(sum(m.votes for m in rest) + device * any(m.has_device_vote for m in rest))
+
+    needed = rng.randint(0, votes(members))
+    least = next(n for n in range(1, 6) if min(map(votes, combinations(members, n))) >= needed)
+    view = findings.View(True, votes(members), None, needed, dict(enumerate(members)))
+    assert view.failures_borne() == 5 - least, view
+
+
+def damaged(rng: random.Random, text: str) -> str:
+    while rng.random() < 0.3:
+        at = rng.randrange(len(text) + 1)
+        text = text[:at] + rng.choice(PIECES) + text[at + rng.choice([0, 1, 4, len(text)]):]
+    return text
+
+
+def main(count: int = 300, seed: int = 1) -> None:
+    cases_check()
+    rng = random.Random(seed)
+    for _ in range(count):
+        failures_check(rng)
+        screen(*([damaged(rng, line) for line in lines({
+            name: (int(rng.random() < 0.1), damaged(rng, text))
+            for name, (_, text) in answers(own).items()})] for own in IDS))
+    print(f"{count} executions")
+
+
+main(*map(int, sys.argv[1:]))
