@@ -11,6 +11,13 @@ top=$(cd "$here/../.." && pwd)
 
 [ -x /usr/bin/python3 ] || skip_all "The program python3 is missing."
 
+# The tools find the daemon's files, although the build has another prefix than our packages.
+var_link()
+{
+	mkdir -p "$system/usr/local"
+	[ -e "$system/usr/local/var" ] || ln -s /var "$system/usr/local/var"
+}
+
 machine_make()		# I
 {
 	cp "$top/debian/corosync.conf" "$work/n$1/"

@@ -116,7 +116,7 @@ class Agent:
     def parse(self, text: str) -> str:
         return self.check(text)[0]
 
-    def check(self, text: str) -> tuple[str, str]:
+    def check(self, text: str, **environment: str) -> tuple[str, str]:
         """Returns the keys and the remarks of the daemon.
 
         The host may not have the secret key yet, so the daemon gets another one for this check.
@@ -127,7 +127,7 @@ class Agent:
             key.write_bytes(os.urandom(256))
             key.chmod(0o400)
             done = command("corosync", "--print", "-c", str(file),
-                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key))
+                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key), **environment)
         if done.returncode != 0:
             raise Failure("The daemon does not accept the configuration:\n"
                           + done.stderr.replace(directory + "/", "").strip())

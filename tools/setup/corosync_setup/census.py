@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import secrets
 import socket
 import subprocess
@@ -19,18 +20,26 @@ from typing import Any, cast
 from . import Failure, Places, survey
 from .agent import Agent
 from .findings import Findings
-from .host import Host, is_local
+from .host import DESTINATION, Host, is_local
 from .options import Options
-from .reach import HEAD_START_S, background
+from .reach import background
 from .settings import Node, Settings
 from .witness import as_root
 
 RECORDS_MAX = 8     # nodes; each sends some tens of megabytes
-TICK_S = 0.02
+TICK_S = 0.05
 
 
 class Visit(Host):
+    """With an alias, ssh expects the host key that it knows under that name."""
+
+    def __init__(self, name: str, alias: str, options: Options) -> None:
+        self.alias = alias
+        super().__init__(name, options.user, options.places, asks=False)
+
     def command_make(self, places: Places) -> list[str]:
+        if self.ssh and DESTINATION.fullmatch(self.alias):
+            self.ssh[1:1] = "-o", f"HostKeyAlias={self.alias}"
         return as_root(self.ssh, "python3 -IS -")
 
     def read(self, program: str, found: Findings) -> None:
@@ -48,7 +57,15 @@ class Reader(Agent):
     """Lets the daemon of this machine read the files of all nodes, which needs no rights."""
 
     def call(self, request: str, text: str) -> str:
-        return self.parse(text)
+        """The name server may hang, so it is asked only if an id comes from an address."""
+        keys = self.check(text, RES_OPTIONS=survey.NO_NAME_SERVER)[0]
+        nodes = set(re.findall(r"^nodelist\.node\.\d+", keys, re.M))
+        return keys if all(f"{node}.nodeid " in keys for node in nodes) else self.parse(text)
+
+    def settings(self, text: str) -> Settings:
+        file = Settings(cast(Host, self), text)
+        file.flat()     # This fails if an id is still missing.
+        return file
 
 
 class Census:
@@ -58,27 +75,26 @@ class Census:
         self.end, self.explained = end, 0
         self.explanations: list[Future[list[dict[str, Any]]]] = []
         self.options, self.deadline, self.salt = options, deadline, secrets.token_hex(16)
-        self.reader = cast(Host, Reader(options.places, []))
+        self.reader = Reader(options.places, [])
         self.parsed: dict[str, Future[Settings]] = {}
         self.nodes: dict[int, Node] = {}
         self.found: dict[int, Findings] = {}
         self.local = Findings()
         self.work = [background(self._visit, socket.gethostname(), self.local, True)]
 
-    def _visit(self, name: str, found: Findings, with_records: bool) -> None:
+    def _visit(self, name: str, found: Findings, with_records: bool, alias: str = "") -> None:
         arguments = (*self.options.places, self.salt, self.deadline - time.monotonic(),
                      with_records)
         try:
-            Visit(name, self.options.user, self.options.places, asks=False).read(
+            Visit(name, alias, self.options).read(
                 f"{Path(survey.__file__).read_text()}\nmain{arguments!a}\n", found)
         except (Failure, OSError) as error:
             found.error = str(error)
 
     def _node_visit(self, node: Node, with_records: bool) -> None:
         """Tries the name, and a little later all addresses.  The first answer counts."""
-        names = list(dict.fromkeys(node.names))
-        found = {name: Findings() for name in names}
-        self.found[node.id] = found[names[0]]
+        first = node.names[0]
+        found = {first: self.found[node.id]}
 
         def attempt(name: str) -> None:
             if is_local(name):
@@ -86,28 +102,35 @@ class Census:
                 wait(self.work[:1])
             else:
                 self._visit(name, found[name], with_records)
+                if name != first and "Host key verification" in found[name].error:
+                    self._visit(name, found[name], with_records, first)
 
-        attempts = {names[0]: background(attempt, names[0])}
-        later = time.monotonic() + HEAD_START_S
+        attempts = {first: background(attempt, first)}
+        later = time.monotonic() + self.options.wait / 5
         while time.monotonic() < self.deadline:
             have_ended = all(each.done() for each in attempts.values())
-            if winner := next((name for name in names if found[name].answers), None):
+            if winner := next((name for name in attempts if found[name].answers), None):
                 self.found[node.id] = found[winner]
                 return attempts[winner].result()
-            if len(attempts) < len(names) and (have_ended or time.monotonic() > later):
-                attempts.update({name: background(attempt, name) for name in names[1:]})
-            elif have_ended:
+            # The daemon knows the address of a member also without a name server.
+            member = self.local.view().members.get(node.id)
+            untried = {*node.names, member.address if member else first} - set(attempts)
+            if have_ended and not untried:
                 return
+            for name in untried if have_ended or time.monotonic() > later else ():
+                found[name] = Findings()
+                attempts[name] = background(attempt, name)
             time.sleep(TICK_S)
 
     def _nodes_of(self, found: Findings) -> list[Node]:
         """Without a node list that can be read, the members are all that is known."""
         text = found.text("file")
         if text and text not in self.parsed:
-            self.parsed[text] = background(Settings, self.reader, text)
-        if text and not self.parsed[text].done():
+            self.parsed[text] = background(self.reader.settings, text)
+        is_read = text and self.parsed[text].done()
+        if text and not is_read and time.monotonic() < self.deadline - self.options.wait / 3:
             return []
-        if text and not self.parsed[text].exception():
+        if is_read and not self.parsed[text].exception():
             found.file = self.parsed[text].result()
             if found.file.nodes:
                 is_ours = found is self.local or any(map(found.file.has, self.nodes.values()))

@@ -18,7 +18,7 @@ from .verdict import Report, Verdict, some
 
 LEVELS = "ok", "warning", "critical", "unknown"     # as the plugins of Nagios count them
 # The parts of the time after which the hosts, and then their records, are given up.
-HOSTS_SHARE, RECORDS_SHARE = 0.75, 0.88
+HOSTS_SHARE, RECORDS_SHARE = 0.72, 0.86
 ROWS_MAX, PROBLEMS_MAX = 8, 8
 
 
@@ -119,6 +119,8 @@ def screen(report: Report) -> list[str]:
             "Bad paths": _paths(report["bad_paths"]), "Files": faults(report["files"]),
             "Keys": "none in use" if report["keys"] is None else faults(report["keys"]),
             "Last incident": _incident(report)}
+    if all(node["config_version"] is None for node in nodes):
+        rows.update(Device="unknown", Keys="unknown")
     if len(problems) > PROBLEMS_MAX:
         problems = [*problems[:PROBLEMS_MAX - 1], f"--json lists all {len(problems)} problems."]
     return [f"{head}: {report['cluster'] or 'The cluster'} has {'no ' * (not quorum['quorate'])}"

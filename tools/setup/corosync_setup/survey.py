@@ -20,8 +20,9 @@ from contextlib import suppress
 from threading import Lock, Thread
 
 MARK = "corosync-setup survey "
+NO_NAME_SERVER = "attempts:0"
 QUESTIONS = {"votes": "corosync-quorumtool -s -p -i", "links": "corosync-cfgtool -s --json",
-             "test": "corosync -t", "device": "corosync-qdevice-tool -s",
+             "test": "corosync -t -c corosync.conf", "device": "corosync-qdevice-tool -s",
              "installed": "corosync -v"}
 
 
@@ -55,10 +56,13 @@ class Survey:
         if pid.isdecimal():
             self.ask("running", f"/proc/{pid}/exe -v")
 
-    def key(self, directory: str, salt: str) -> None:
+    def key(self, text: str, directory: str, salt: str) -> None:
         """The digest serves only for the comparison within one run."""
-        named = re.search(r"^totem\.keyfile \(str\) = (.*)$", self.ask("keys", "corosync --print"),
-                          re.M)
+        keys = self.ask("keys",
+                        f"env RES_OPTIONS={NO_NAME_SERVER} corosync --print -c corosync.conf")
+        if not re.search(r"^totem\.", keys, re.M) and "keyfile" in text.lower():
+            return      # The path is not known.
+        named = re.search(r"^totem\.keyfile \(str\) = (.*)$", keys, re.M)
         try:
             with open(named[1] if named else f"{directory}/authkey", "rb") as file:
                 self.tell("key", 0, hashlib.sha256(salt.encode() + file.read(65536)).hexdigest())
@@ -66,7 +70,6 @@ class Survey:
             self.tell("key", 1, "")
 
     def records(self) -> None:
-        os.nice(5)      # Linux applies this to the thread alone.
         with suppress(subprocess.TimeoutExpired):
             done = self.run("corosync-fplay --export")
             self.tell("records", done.returncode,
@@ -75,15 +78,14 @@ class Survey:
 
 def main(programs: str, directory: str, salt: str, seconds: float, with_records: bool) -> None:
     os.environ["PATH"] = ":".join([programs, *os.get_exec_path(), "/usr/sbin", "/usr/local/sbin"])
-    survey = Survey(seconds)
-    try:
-        with open(f"{directory}/corosync.conf", "rb") as file:
-            survey.tell("file", 0, file.read().decode(errors="surrogateescape"))
-    except OSError:
-        survey.tell("file", 1, "")
+    survey, text = Survey(seconds), ""
+    with suppress(OSError), open(f"{directory}/corosync.conf", "rb") as file:
+        os.chdir(directory)
+        text = file.read().decode(errors="surrogateescape")
+    survey.tell("file", 0 if text else 1, text)
     for question in QUESTIONS.items():
         Thread(target=survey.ask, args=question).start()
     Thread(target=survey.daemon).start()
-    Thread(target=survey.key, args=(directory, salt)).start()
+    Thread(target=survey.key, args=(text, directory, salt)).start()
     if with_records:
         survey.records()

@@ -94,7 +94,8 @@ class Verdict:
                                  f"asked: {found.error}")
         elif state in STATES:
             self.problems.append(f"{name} {STATES[state]}")
-        elif not is_compared or not {"votes", "links", "test"} <= set(found.answers):
+        elif not ({"votes", "links", "test"} <= set(found.answers)
+                  and (is_compared or found.failed("test"))):
             self.problems.append(f"{name} has not given all answers in time.")
         if running and installed and running != installed:
             self.problems.append(f"{name} has {installed} installed, but still runs {running}.")
@@ -108,13 +109,14 @@ class Verdict:
         view = self.view
         rivals = [self.names[number] for number, other in self.views.items()
                   if other.quorate and not set(other.members) & set(view.members)]
+        hung = sum(self._state(number) == "hung" for number in self.names if number in view.members)
         if rivals:
             self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
         if not view.quorate:
             self.problems.append("No node that has answered has quorum.")
         return {"quorate": view.quorate, "split": bool(rivals), "members": sorted(view.members),
                 "votes": view.votes, "expected": view.expected, "needed": view.needed,
-                "failures_borne": view.failures_borne()}
+                "failures_borne": max(0, view.failures_borne() - hung)}
 
     def _paths(self) -> list[Report]:
         """The paths to a node that is down say nothing new."""
