@@ -36,6 +36,7 @@ cluster_tests += test/cluster/trains.test test/cluster/backup.test
 cluster_tests += test/cluster/interfaces.test
 cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
 cluster_tests += test/cluster/rekey.test
+cluster_tests += test/cluster/setup_device.test
 cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
 EXTRA_DIST += test/cluster/setup_pacemaker.test
 cluster_tests += test/cluster/python.test

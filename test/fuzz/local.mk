@@ -106,7 +106,8 @@ test_fuzz_replay_dispatch_LDADD = libcpgengine.la libmockhost.la libbase.la
 endif
 EXTRA_DIST += test/fuzz/replay.sh test/fuzz/fuzz.sh test/fuzz/config.dict test/fuzz/corpus \
 	test/fuzz/blocks.c test/fuzz/blocks.h test/fuzz/blocks_probe.c test/fuzz/fuzz_edit.py
-EXTRA_DIST += test/fuzz/fuzz_agent.py
+EXTRA_DIST += test/fuzz/fuzz_agent.py test/fuzz/fuzz_status.py
+TESTS += test/fuzz/fuzz_status.py
 
 # This target is not part of make check.  It needs clang with libFuzzer: clang, libclang-rt-14-dev.
 .PHONY: check-fuzz fuzz-parts

@@ -83,7 +83,7 @@ class Cluster:
             return
         down = node_names(self.absent)
         rest = [node.id for node in self.own.nodes if node not in self.absent]
-        if not force and not self.own.is_majority(rest):
+        if not force and not self.own.is_majority(rest, with_device=self.partition()[1]):
             raise Failure(f"Without {down}, the nodes are no majority. Start the missing machines. "
                           "If one is gone for good, run 'corosync-setup remove --force NODE'.")
         say(f"Note: The change is made without {down}.")

@@ -277,6 +277,10 @@ def remove(options: Options, run: Run) -> str:
                       f"{node_names(stopped)} first, or use --force.")
     if not options.force:
         qdevice.change_check(file, running, [])
+        if cluster.own.has_device and not file.has_device and not leavers:
+            raise Failure(f"The last node does without the device, so {node.names[0]} would get "
+                          "its vote and a second quorum if it returned with its old file. Use "
+                          "--force if that cannot happen.")
     with suppress(Outdated):
         for host in leavers:
             harm_check(host)

@@ -185,7 +185,7 @@ def remove(options: Options, run: Run) -> str:
     if any(file.text != file.host.text for file in files):
         if not options.force:
             _removal_check(cluster, files[0], running)
-        cluster.leave_out(run, options.force)
+        cluster.leave_out(run, options.force or files[0].is_majority(cluster.hosts))
     if is_pair:
         say("Note: With two_node, one node goes on alone. That needs fencing."
             if _is_on(files[0], "two_node") else "Note: Two nodes have quorum only while both "
