@@ -7,6 +7,7 @@ it.  So both commands demand that the running nodes have quorum without the devi
 """
 from __future__ import annotations
 
+import re
 from typing import Callable
 
 from . import Failure, network, probe, qdevice
@@ -23,6 +24,7 @@ from .witness import Witness
 NET = "quorum.device.net"
 EXCLUDED = "last_man_standing", "auto_tie_breaker", "allow_downscale"
 WAITING = {"totem.cluster_name", *(f"quorum.{key}" for key in EXCLUDED)}
+RENAME = "First run 'corosync-setup set totem.cluster_name=NAME', and 'corosync-setup restart'."
 WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
 
 
@@ -100,13 +102,15 @@ def _address(cluster: Cluster, witness: Witness, given: list[str]) -> str:
 
 def _certify(cluster: Cluster, witness: Witness, authority: str, run: Run) -> None:
     """Certificates from before the device was configured may be those of another name."""
-    hosts = list(cluster.files)
+    hosts, name = list(cluster.files), cluster.own.keys["totem.cluster_name"]
+    # NSS puts such a name in quotes before it compares it with that of the cluster.
+    if sign := re.search(r'[,=+<>#;"\\]|  ', name):
+        raise Failure(f"corosync-qnetd accepts no cluster name with {sign[0]!r}. {RENAME}")
     good = [host for host in qdevice.having(hosts, "certified")
             if cluster.files[host].has_device and qdevice.trusts(host, authority)]
     if not good:
         good = hosts[:1]
-        qdevice.certificate_make(run, good[0], witness, authority,
-                                 cluster.own.keys["totem.cluster_name"])
+        qdevice.certificate_make(run, good[0], witness, authority, name)
     qdevice.certificates_copy(run, good[0], [host for host in hosts if host not in good])
 
 
@@ -120,8 +124,7 @@ def _witness_use(cluster: Cluster, witness: Witness, address: str, run: Run) -> 
     others = [client for client in clients if not _is_node(cluster, client)]
     if others and not cluster.own.has_device:
         raise Failure(f"{witness.name} serves another cluster with the name {name!r}, at "
-                      f"{', '.join(others)}, and would take both for one. First run "
-                      "'corosync-setup set totem.cluster_name=NAME', and 'corosync-setup restart'.")
+                      f"{', '.join(others)}, and would take both for one. {RENAME}")
     say(f"Step: check that the nodes reach {witness.name}.")
     qdevice.port_check(list(cluster.files), address, port)
     if authority:

@@ -68,8 +68,7 @@ def _request_make(authority: str, cluster: str) -> str:
     _files_write({})
     _import("-i", authority.encode())
     file_write(DATABASE / AUTHORITY, authority.encode(), 0o600)
-    # The name becomes part of a distinguished name, in which many signs have a meaning.
-    must(TOOL, "-r", "-n", '"' + re.sub(r'["\\]', r"\\\g<0>", cluster) + '"')
+    must(TOOL, "-r", "-n", cluster)
     return b64encode((DATABASE / "qdevice-net-node.crq").read_bytes()).decode()
 
 

@@ -83,7 +83,7 @@ def _device(device: Report | None) -> str:
         return "none"
     count = device["votes"]
     return (f"{device['host']} ({device['algorithm']}) gives {count} vote{'s' * (count != 1)}"
-            + "; quorum depends on it" * device["needed"])
+            + "; quorum depends on it" * bool(device["needed"]))
 
 
 def _paths(paths: list[Report]) -> str:
