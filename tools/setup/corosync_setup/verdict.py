@@ -154,6 +154,8 @@ class Verdict:
         found, name, keys = self.found[number], self.names[number], []
         if found.failed("file"):
             fault, problem = "missing", "has no corosync.conf. Use 'corosync-setup add'."
+        elif self.file and self.file.nodes and number not in self.file.votes:
+            fault, problem = "differs", "is not in the node list of the others."
         elif found.file and self.file and (keys := sorted(
                 dict(_settings(self.file).items() ^ _settings(found.file).items()))):
             fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
