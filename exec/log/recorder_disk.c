@@ -28,7 +28,9 @@
 #define END_BYTE_NS	20u		/* more for each byte of the record */
 #define NEVER		UINT64_MAX
 
-enum { WISH_LATER = 1, WISH_FAULT = 2, WISH_QUIET = 4, WISH_SOON = 8, WISH_NOW = 16, WISH_END = 32 };
+enum {
+	WISH_LATER = 1, WISH_FAULT = 2, WISH_QUIET = 4, WISH_SOON = 8, WISH_NOW = 16, WISH_END = 32
+};
 
 static struct {
 	struct recorder_config config;
@@ -223,7 +225,7 @@ whole_store_within(const struct recorder_config *config, uint64_t limit_ns)
 		(void) dup2(fds[1], STDIN_FILENO);
 		(void) close_range(STDOUT_FILENO, ~0u, 0);
 		r = whole_store(config);
-		_exit(write(STDIN_FILENO, &r, sizeof r) != sizeof r);
+		_exit(write(STDIN_FILENO, &r, sizeof r) == sizeof r ? 0 : 1);
 	}
 	limit_ns += (uint64_t) config->bytes * END_BYTE_NS;
 	if (pid < 0)

@@ -4,6 +4,9 @@
 # Power failures for the nodes of lib.bash.  A file keeps the content of its last sync, and the
 # state directory the names of its last sync (synced_disk.c).  With `icmp_filter yes` the other
 # nodes notice only silence.
+#
+# The variables are those of lib.bash.
+# shellcheck shell=bash disable=SC2154
 
 state_of() { echo "$work/n$1/state-$(instance "$1")"; }
 

@@ -64,7 +64,7 @@ file_put(const char *path, const void *data, size_t len)
 static void
 counters_check(void)
 {
-	struct counters c;
+	struct counters c = { .cpu_group = 0 };
 
 	for (size_t i = 0; i < COUNT(files); i++)
 		file_put(files[i].path, files[i].text, strlen(files[i].text));
