@@ -28,6 +28,7 @@ from .witness import as_root
 
 RECORDS_MAX = 8     # nodes; each sends some tens of megabytes
 TICK_S = 0.05
+CHATTER = re.compile(r"debug\d:|Authenticated to |Transferred: |Bytes per second: |$")
 
 
 class Visit(Host):
@@ -38,9 +39,14 @@ class Visit(Host):
         super().__init__(name, options.user, options.places, asks=False)
 
     def command_make(self, places: Places) -> list[str]:
+        if self.ssh:
+            self.ssh[1:1] = "-o", "LogLevel=DEBUG"
         if self.ssh and DESTINATION.fullmatch(self.alias):
             self.ssh[1:1] = "-o", f"HostKeyAlias={self.alias}"
         return as_root(self.ssh, "python3 -IS -")
+
+    def log(self) -> str:
+        return os.pread(self.errors.fileno(), 1 << 20, 0).decode(errors="replace")
 
     def read(self, program: str, found: Findings) -> None:
         assert self.process.stdin and self.process.stdout
@@ -48,9 +54,8 @@ class Visit(Host):
             pipe.write(program.encode())
         for line in open(self.process.stdout.fileno(), "rb", closefd=False):
             found.take(line)
-        self.errors.seek(0)
-        found.error = (self.errors.read().decode(errors="replace").strip().rpartition("\n")[2]
-                       or "The connection has ended.")
+        errors = [text for text in self.log().splitlines() if not CHATTER.match(text)]
+        found.error = errors[-1] if errors else "The connection has ended."
 
 
 class Reader(Agent):
@@ -79,6 +84,7 @@ class Census:
         self.parsed: dict[str, Future[Settings]] = {}
         self.nodes: dict[int, Node] = {}
         self.found: dict[int, Findings] = {}
+        self.visits: dict[str, Visit] = {}
         self.local = Findings()
         self.work = [background(self._visit, socket.gethostname(), self.local, True)]
 
@@ -86,10 +92,14 @@ class Census:
         arguments = (*self.options.places, self.salt, self.deadline - time.monotonic(),
                      with_records)
         try:
-            Visit(name, alias, self.options).read(
-                f"{Path(survey.__file__).read_text()}\nmain{arguments!a}\n", found)
+            visit = self.visits[name] = Visit(name, alias, self.options)
+            visit.read(f"{Path(survey.__file__).read_text()}\nmain{arguments!a}\n", found)
         except (Failure, OSError) as error:
             found.error = str(error)
+
+    def _is_greeted(self, name: str) -> bool:
+        """If sshd has answered, further logins would only slow a busy machine."""
+        return name in self.visits and "Remote protocol version" in self.visits[name].log()
 
     def _node_visit(self, node: Node, with_records: bool) -> None:
         """Tries the name, and a little later all addresses.  The first answer counts."""
@@ -117,7 +127,8 @@ class Census:
             untried = {*node.names, member.address if member else first} - set(attempts)
             if have_ended and not untried:
                 return
-            for name in untried if have_ended or time.monotonic() > later else ():
+            is_stuck = time.monotonic() > later and not self._is_greeted(first)
+            for name in untried if attempts[first].done() or is_stuck else ():
                 found[name] = Findings()
                 attempts[name] = background(attempt, name)
             time.sleep(TICK_S)
