@@ -8,6 +8,7 @@ the rollback, and the run after an interruption.
 from __future__ import annotations
 
 import base64
+import math
 import signal
 import time
 from dataclasses import asdict
@@ -22,8 +23,7 @@ from .switch_checks import Journal, Survey
 from .switch_node import PACEMAKER
 
 PATIENCE_S = 60
-# Our daemons find each other at once.  If they do not, waiting only adds time without quorum.
-QUORUM_S_PER_NODE = 0.4
+QUORUM_S_PER_NODE = 0.2
 TITLES = {OURS: "the cluster executive", THEIRS: "the distribution's corosync"}
 
 
@@ -57,12 +57,20 @@ class Switch:
         for host in hosts:
             host.answer()
 
-    def _members_await(self, is_urgent: bool) -> None:
+    def _quorum_patience_s(self, side: str) -> float:
+        """Before a rollback, waiting for longer than daemons need only adds time without quorum."""
+        if side == self.journal.side or self.absent:
+            return math.inf
+        if side == OURS:
+            return QUORUM_S_PER_NODE * max(3, len(self.hosts))
+        return 2 * self.survey.knet_start_s()
+
+    def _members_await(self, side: str) -> None:
         hosts = self.run.step("check the members and quorum", self.all)
-        limit = time.monotonic() + QUORUM_S_PER_NODE * max(3, len(hosts))
+        limit = time.monotonic() + self._quorum_patience_s(side)
 
         def faults() -> list[str]:
-            is_late = is_urgent and time.monotonic() > limit
+            is_late = time.monotonic() > limit
             views = call_all(hosts, "switch_view")
             found = [f"{host.name} has the members {view['members']} and "
                      f"{'' if view['quorate'] else 'no '}quorum."
@@ -109,7 +117,7 @@ class Switch:
         if wrong == self.all and self.stopped_at is None:
             self.stopped_at = time.monotonic()
         self._with_units(f"change to {TITLES[side]}", wrong, "switch_restart", side)
-        self._members_await(side == OURS != self.journal.side and not self.absent)
+        self._members_await(side)
         self._with_units("start the services that use corosync",
                          [h for h in self.all if self.units[h] or h.pacemaker], "switch_start")
         try:

@@ -94,6 +94,18 @@ class Survey:
         if not self.is_there:
             self._obstacles_refuse()
 
+    def knet_start_s(self) -> float:
+        """Estimates how long the distribution's daemons need to bring a link up and to meet."""
+        def number(key: str, default: float) -> float:
+            value = self.own.keys.get(f"totem.{key}", "")
+            return max(1, int(value)) if value.isdecimal() else default
+
+        token_ms = (number("token", 3000)
+                    + number("token_coefficient", 650) * max(0, len(self.own.nodes) - 2))
+        pongs = number("interface.0.knet_pong_count", 2)
+        ping_ms = number("interface.0.knet_ping_interval", token_ms / pongs / 2)
+        return 1.5 + (pongs + 1) * ping_ms / 1000
+
     def _settings(self, host: Host) -> Settings:
         return Settings(host, host.text or "", host.call("switch_keys"))
 
@@ -129,6 +141,10 @@ class Survey:
                 and not {"totem.crypto_cipher", "totem.secauth"} & own.keys.keys()):
             _refuse(["Only one of the two daemons encrypts by default. Write crypto_cipher and "
                      "crypto_hash into the section totem first."])
+        if self.knet_start_s() > 5 and own.keys.get("totem.transport", "knet") == "knet":
+            say("Note: With this token time, the distribution's daemon may need "
+                f"{self.knet_start_s():.0f} s for quorum after its start. knet_ping_interval: 200 "
+                "with a knet_ping_timeout in totem.interface shortens that.")
         say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
 
     def _cluster_note(self) -> Journal:
