@@ -9,6 +9,8 @@ import io
 import itertools
 import json
 import os
+import random
+import re
 import shutil
 import subprocess
 import sys
@@ -228,6 +230,17 @@ class Steps(unittest.TestCase):
         self.assertIn("Stop shop", world.switch(OURS))
         self.assertEqual(world.maintenance, "true")
 
+    def test_damaged_journal_causes_no_crash(self):
+        journal = next(world.nodes[0].journal for world in self.interrupted(OURS, raising(Killed))
+                       if world.nodes[0].journal)
+        for seed in range(300):
+            chance, world = random.Random(seed), World(THEIRS)
+            parts = re.split(r'("[^"]*"|\d+)', journal)
+            parts[chance.randrange(len(parts))] = chance.choice(["", "null", "7", "[1]", "{}"])
+            for node in world.nodes:
+                node.journal, node.is_stored = "".join(parts), True
+            self.assertRegex(world.switch(THEIRS), "is damaged|All nodes run")
+
     def test_dry_run(self):
         world = World(THEIRS)
         self.assertNotIn("failed", world.switch(OURS, dry=True))
@@ -297,7 +310,8 @@ class Files(unittest.TestCase):
             return subprocess.check_output(
                 [*words[:at], f"--root={self.root}", *more, *words[at:]], text=True)
 
-        with patch.object(store, "must", confined), patch.object(debs, "must", confined):
+        with patch.multiple(store, must=confined, command=confined), \
+                patch.object(debs, "must", confined):
             for side in THEIRS, OURS, THEIRS:
                 before = programs()
                 node.install(side)

@@ -42,7 +42,8 @@ def of_node(root: Path) -> Iterator[str]:
     if _is_armed(root):
         yield ("Proxmox's HA is armed, and its watchdog would reset the node. First run "
                "'systemctl stop pve-ha-lrm' on all nodes, and then 'systemctl stop pve-ha-crm'.")
-    for pid in set(show("sbd", "MainPID")) - {"0"}:
+    # sbd overwrites its environment, but Pacemaker has read the same file.
+    if show("sbd", "MainPID") != ["0"] and (pid := show("pacemaker", "MainPID")[0]) != "0":
         variables = read(root / "proc" / pid / "environ").lower().split("\0")
         if not any(f"sbd_sync_resource_startup={word}" in variables for word in TRUE):
             yield ("sbd may reset a node whose Pacemaker stops while resources run. Set "

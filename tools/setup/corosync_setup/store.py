@@ -140,4 +140,6 @@ class Store:
     def release(self) -> None:
         must("sync", "--file-system", str(self.root / "usr"))
         self.divert(False)
+        # apt refuses to work after an interrupted dpkg, even if only triggers were left.
+        command("dpkg", "--triggers-only", "--pending")
         shutil.rmtree(self.home / "diverted", True)

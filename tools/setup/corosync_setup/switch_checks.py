@@ -40,9 +40,14 @@ class Journal:
     def read(cls, host: Host, text: str) -> Journal:
         try:
             journal = cls(**json.loads(text))
-            if journal.format == 1 and journal.side in OTHER:
+            words = [journal.maintenance or "", *journal.boots.values(),
+                     *(group for group, _ in journal.groups), *sum(journal.units.values(), []),
+                     *(value for node in journal.attributes.values() for value in node.values())]
+            numbers = [journal.votes, *(node for _, node in journal.groups)]
+            if (journal.format == 1 and journal.side in OTHER
+                    and {*map(type, words)} == {str} and {*map(type, numbers)} == {int}):
                 return journal
-        except (ValueError, TypeError):
+        except (ValueError, TypeError, AttributeError):
             pass
         raise Failure(f"{host.name}: /{HOME}/journal is damaged or of another version. Copy it "
                       f"from another node, or run /{HOME}/corosync-setup.")

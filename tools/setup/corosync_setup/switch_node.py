@@ -76,9 +76,13 @@ def _view() -> dict[str, Any]:
             "members": sorted(map(int, re.findall(r"^ *([1-9]\d*) ", text, re.M)))}
 
 
+def _daemon_read(name: str) -> str:
+    return read(Path("/proc", *show("corosync", "MainPID"), name))
+
+
 def _side() -> str | None:
     """Returns the side of the running daemon.  Only the distribution's uses knet."""
-    maps = read(Path("/proc", *show("corosync", "MainPID"), "maps"))
+    maps = _daemon_read("maps")
     return None if not maps else debs.THEIRS if "/libknet." in maps else debs.OURS
 
 
@@ -105,7 +109,11 @@ class Switcher:
     def state(self) -> tuple[str | None, bool]:
         """Returns the side that runs with its own files, and whether Pacemaker runs."""
         side = _side()
-        return None if side and self.store.differing(side, False) else side, _runs(PACEMAKER)
+        # After a boot with our unit, its watchdog would soon end the distribution's daemon.
+        if side and (self.store.differing(side, False)
+                     or (side == debs.THEIRS and "WATCHDOG_USEC=" in _daemon_read("environ"))):
+            side = None
+        return side, _runs(PACEMAKER)
 
     def keys(self) -> str:
         """A node that has reached the goal already has not collected any packages."""
@@ -129,7 +137,8 @@ class Switcher:
         command("systemctl", "reset-failed", "--", "corosync", *units)
         must("systemctl", "stop", "corosync")
         self.store.place(side, paths)
-        if command("timeout", str(START_PATIENCE_S), "systemctl", "start", "corosync").returncode:
+        # Our unit starts a failed daemon again, and may have done so with the old files.
+        if command("timeout", str(START_PATIENCE_S), "systemctl", "restart", "corosync").returncode:
             raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
         if units := [unit for unit in units if unit != PACEMAKER]:
             must("systemctl", "--no-block", "restart", "--", *units)
