@@ -210,6 +210,8 @@ def switch(options: Options, run: Run) -> str:
             advice += ["Pacemaker may still be in maintenance. To let it recover resources and "
                        "fence missing nodes now, run:", f"    {maintenance.END}"]
         raise Failure("\n".join(advice)) from None
+    finally:
+        run.keep()      # The switch has a rollback of its own.
     if not is_done:
         raise Failure(f"The switch was rolled back. All nodes run {TITLES[journal.side]}.")
     if side == OURS:
