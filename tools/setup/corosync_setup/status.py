@@ -3,6 +3,7 @@
 """The command status: one screen about the whole cluster, within a fixed time."""
 from __future__ import annotations
 
+import gc
 import json
 import os
 import subprocess
@@ -137,6 +138,7 @@ def status(options: Options, run: Run) -> int:
     say(json.dumps(report, indent=2) if options.json else "\n".join(
         "".join(sign if sign.isprintable() else ascii(sign)[1:-1] for sign in line)
         for line in screen(report)))
+    gc.freeze()     # This shortens the end of Python, which counts towards the time.
     return LEVELS.index(report["status"])
 
 
