@@ -90,6 +90,7 @@ struct life {
 	bool sums;			/* its version records pauses, stops and silences */
 	bool placed, aligned;		/* on the time axis; by a ring that it shares */
 	bool partial;			/* it is the history on disk, and has no end */
+	bool untold;			/* it is lost, and no other node can tell its end */
 	bool saves;			/* its version writes such a history */
 	bool skips;			/* runs between this one and `next` have no record */
 	bool watchdog;			/* that of the service manager ended it */

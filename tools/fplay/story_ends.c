@@ -80,7 +80,7 @@ say_gap(struct words *w)
 
 	say(w, next == NULL ? "$N has no record after this time."
 	    : "$N has no record of the next $t.", one->to - one->from);
-	if (one->cut_short)
+	if (one->life->untold)
 		say(w, " Only the history that it had written to disk is left, as after a power "
 		    "failure or a reset at some time in this gap.");
 	if (one->life->skips)

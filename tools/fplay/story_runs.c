@@ -57,9 +57,9 @@ next_find(const struct story *story, struct life *life)
 }
 
 static bool
-lacks_sequel(const struct life *life)
+ends_in_gap(const struct life *life)
 {
-	return life->skips || (life->next != NULL && !life->next->whole);
+	return life->untold || life->skips || (life->next != NULL && !life->next->whole);
 }
 
 int64_t
@@ -70,7 +70,7 @@ story_horizon(const struct story *story, unsigned int node, int64_t from)
 	if (life == NULL || life->from > from)
 		return from;
 	for (; life != NULL; life = life->next)
-		if (life->ending == ENDING_LOST || lacks_sequel(life))
+		if (ends_in_gap(life))
 			return later(life->end, from);
 	return INT64_MAX;
 }
@@ -240,6 +240,7 @@ lost_judge(struct story *story, struct life *life)
 
 	if (life->ending == ENDING_KILL || life->next != NULL || cause != CAUSE_UNDECIDED)
 		life->ending = ENDING_LOST;
+	life->untold = life->ending == ENDING_LOST && cause == CAUSE_UNDECIDED;
 	if (cause == CAUSE_UNDECIDED)
 		return;
 	life->ran = later(life->to, t.heard);
@@ -266,17 +267,13 @@ void
 story_gaps(struct story *story)
 {
 	LIVES_EACH(life, story) {
-		bool untold = life->ending == ENDING_LOST;
 		struct incident *gap;
 
-		INCIDENTS_EACH(one, story)
-			untold &= one->life != life;
-		if (!untold && !lacks_sequel(life))
+		if (!ends_in_gap(life))
 			continue;
 		gap = incident_add(story, CAUSE_GAP, life->end, later(life->end,
 		    life->next != NULL ? life->next->from : story->end), life->node);
 		gap->life = life;
 		gap->open = life->next == NULL;
-		gap->cut_short = untold;
 	}
 }

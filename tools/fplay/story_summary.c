@@ -109,7 +109,7 @@ story_pauses_text(const struct story *story, const struct story_pauses *pauses,
 static bool
 is_minor(const struct story *story, const struct incident *one)
 {
-	if (one->cause == CAUSE_GAP && !one->cut_short)
+	if (one->cause == CAUSE_GAP && !one->life->untold)
 		return true;
 	if (one->cause == CAUSE_GAP || one->cause == CAUSE_SILENCE)
 		INCIDENTS_EACH(other, story)
@@ -137,8 +137,7 @@ story_json(const struct story *story, const struct incident *one, struct fplay_o
 	    "\"duration\":%.6f,\"ended\":%s,\"delivery_stopped\":%.6f,\"nodes\":[",
 	    story_cause_name(one), (long long) (one->from / (1000 * MS)),
 	    llabs(one->from % (1000 * MS)), (double) (to - one->from) / 1e9,
-	    one->open || (one->cut_short && one->cause != CAUSE_GAP)
-	    || (ended && one->back_at == 0) ? "false" : "true",
+	    one->open || one->cut_short || (ended && one->back_at == 0) ? "false" : "true",
 	    (double) story_stopped(story, one) / 1e9);
 	fplay_put_text(out, buffer);
 	NODES_EACH(node, &one->nodes) {
