@@ -7,6 +7,7 @@
  *	story_clock.c	puts the facts of all nodes on one time axis
  *	story_runs.c	finds how each run ended, and the gaps between the records
  *	story_evidence.c	begins incidents with what a daemon knows itself
+ *	story_halt.c	finds the pauses in which a clock stood still
  *	story_judge.c	decides which stops of delivery belong to them
  *	story_cause.c	decides between the faults of the network
  *	story_sick.c	makes one incident of all that a sick member has caused
@@ -69,6 +70,7 @@ struct fact {
 	enum fact_kind kind;
 	struct life *life;
 	int64_t from, to;
+	int64_t own;			/* when it was recorded, by the clock of its life */
 	bool open;			/* it lasts until the end of the record */
 	bool detail;
 	unsigned int peer, link;
@@ -121,6 +123,7 @@ struct incident {
 	struct nodes senders, receivers;	/* of the packets that did not arrive */
 	const struct life *life;	/* that ended */
 	const struct fact *fact;	/* the main evidence */
+	struct fact halt;		/* a pause that its node could not measure */
 	struct nodes observers, gone;	/* the first went on without the second */
 	struct nodes suspects;		/* silent or gone, and no record explains that */
 	bool inferred;			/* its cause has no record of its own */

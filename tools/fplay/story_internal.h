@@ -27,6 +27,7 @@
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
 /* Puts the lives of each node in their order, and begins the incidents of their ends. */
 void story_runs(struct story *story);
+void story_halts(struct story *story);
 void story_gaps(struct story *story);
 /* Until when the records of that node have no gap, from this time on.  INT64_MAX: to their end. */
 int64_t story_horizon(const struct story *story, unsigned int node, int64_t from);

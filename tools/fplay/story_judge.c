@@ -193,7 +193,8 @@ return_judge(const struct story *story, struct incident *one)
 {
 	int64_t horizon;
 
-	if (nodes_count(one->gone) == 0 && one->life == NULL && !one->inferred)
+	if (one->back_at != 0
+	    || (nodes_count(one->gone) == 0 && one->life == NULL && !one->inferred))
 		return;
 	horizon = horizon_find(story, one);
 	one->back_at = return_find(story, one);
@@ -316,6 +317,7 @@ void
 story_judge(struct story *story)
 {
 	facts_sift(story);
+	story_halts(story);
 	story_evidence(story);
 	STALLS_EACH(stall, story, NULL)
 		suspects_judge(story, stall);

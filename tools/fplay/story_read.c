@@ -75,7 +75,7 @@ fact_add(struct reader *r, enum fact_kind kind, int64_t length)
 		s->fact_room = 2 * s->fact_room + 256;
 	}
 	s->fact[s->fact_count] = (struct fact) { .kind = kind, .life = r->life, .peer = r->peer,
-	    .from = r->now - earlier(length, r->now), .to = r->now };
+	    .from = r->now - earlier(length, r->now), .to = r->now, .own = r->now };
 	return &s->fact[s->fact_count++];
 }
 

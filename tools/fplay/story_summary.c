@@ -54,7 +54,10 @@ say_reasons(struct words *w)
 		if ((found >> i & 1) != 0)
 			say(w, " $n $(|each )paused because of $s.", paused_nodes(w->story, one, i),
 			    reasons[i].words);
-	if (found == 0 && one->cause == CAUSE_PAUSE && one->fact->life->saves)
+	if (one->fact == &one->halt)
+		say(w, " Its clock stood still too, so a hypervisor or a suspension had halted the "
+		    "whole machine.");
+	else if (found == 0 && one->cause == CAUSE_PAUSE && one->fact->life->saves)
 		say(w, " The records do not show why $(it|they) paused.");
 }
 
