@@ -180,7 +180,10 @@ class Survey:
         self._collect(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
         self._files_check()
-        if len(self.all) > 1:
-            network.ports_check(self.own, self.hosts, self.all)
+        try:
+            if len(self.all) > 1:
+                network.ports_check(self.own, self.hosts, self.all)
+        except Failure as error:
+            _refuse([str(error)])
         # Downloads can take long, and the journal must be fresh.
         return self._cluster_note()
