@@ -36,7 +36,9 @@ cluster_tests += test/cluster/trains.test test/cluster/backup.test
 cluster_tests += test/cluster/interfaces.test
 cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
 cluster_tests += test/cluster/rekey.test
-cluster_tests += test/cluster/setup.test
+cluster_tests += test/cluster/setup_device.test
+cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
+EXTRA_DIST += test/cluster/setup_pacemaker.test
 cluster_tests += test/cluster/python.test
 cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test test/cluster/outdated.test
@@ -66,8 +68,11 @@ cluster_tests += test/cluster/flood.test
 cluster_tests += test/cluster/reload.test test/cluster/reload_tools.test
 cluster_tests += test/cluster/nodes.test
 cluster_tests += test/cluster/record.test test/cluster/diagnosis.test test/cluster/explain.test
+cluster_tests += test/cluster/fence.test
 cluster_tests += test/cluster/naming.test
 cluster_tests += test/cluster/stats.test
+cluster_tests += test/cluster/survive.test
+EXTRA_DIST += test/cluster/causes.test
 TESTS += $(cluster_tests)
 EXTRA_DIST += $(cluster_tests) test/cluster/lib.bash test/cluster/measures.bash \
 	test/cluster/measure test/cluster/upgrade.bash test/cluster/links.bash
@@ -100,10 +105,18 @@ check_LTLIBRARIES += test/cluster/slow_disk.la
 test_cluster_slow_disk_la_SOURCES = test/cluster/slow_disk.c
 test_cluster_slow_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_slow_disk_la_LIBADD = -ldl
+check_LTLIBRARIES += test/cluster/synced_disk.la
+test_cluster_synced_disk_la_SOURCES = test/cluster/synced_disk.c
+test_cluster_synced_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
+EXTRA_DIST += test/cluster/power.bash
 check_LTLIBRARIES += test/cluster/false_clock.la
 test_cluster_false_clock_la_SOURCES = test/cluster/false_clock.c
 test_cluster_false_clock_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
 test_cluster_false_clock_la_LIBADD = -ldl
+
+.PHONY: check-causes
+check-causes: all test/cluster/fault test/cluster/cpgload
+	bash $(top_srcdir)/test/cluster/causes.test
 
 include test/cluster/chaos.mk
 include test/cluster/cpgload.mk
@@ -115,6 +128,10 @@ include test/cluster/savings.mk
 # The upgrade tests keep their builds of the released versions until `make distclean`.
 distclean-local:
 	rm -rf test/cluster/released test/cluster/unpacked* test/twin/results
+
+.PHONY: check-fences
+check-fences: all test/cluster/cpgload test/cluster/fault test/cluster/synced_disk.la
+	bash $(srcdir)/test/cluster/fence.test 1 100
 
 .PHONY: check-cluster
 check-cluster:

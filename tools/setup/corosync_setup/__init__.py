@@ -6,7 +6,23 @@ The command starts itself as an agent on each host, and sends it requests as lin
 name and no key is ever part of a command line of a shell.
 
     main       the command line
+    options    how a module declares its commands
+    cluster    the nodes of this machine's cluster
+    reach      connecting to all nodes at the same time
+    pacemaker  what is asked of Pacemaker
     commands   the steps of init, add, remove and key
+    status     the screen of status
+    verdict    what status concludes
+    census     the visits of all nodes, within a fixed time
+    survey     the program that such a visit brings along
+    findings   its answers
+    device     the steps of device add and device remove
+    qdevice    corosync-qdevice and its certificates
+    witness    the host of corosync-qnetd
+    configure  set and link
+    restart    the restart of one node after the other
+    sync       the return of nodes that have missed a change
+    ids        the highest node id that was ever used
     run        progress, and the way back after a failure
     network    the choice of addresses, and the check of the ports
     settings   what the daemon reads from a file
@@ -14,6 +30,14 @@ name and no key is ever part of a command line of a shell.
     host       the connection to an agent
     agent      what is done on a host
     probe      the sockets of an agent
+
+    switch         the steps of switch, in both directions
+    switch_checks  what is checked and noted before them
+    switch_node    the daemon and its services on a node
+    obstacles      what would not survive a switch
+    maintenance    Pacemaker's restart while resources run
+    debs, store    the choice of packages, and the exchange of their files
+    carrier        this program as one file, which travels to the hosts
 """
 from typing import NamedTuple
 

@@ -17,7 +17,7 @@ import tempfile
 import time
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Iterable, Mapping
 
 from . import Failure, Places, probe
 from .host import MARK, message_read
@@ -81,12 +81,13 @@ class Agent:
         self.file = self.directory / "corosync.conf"
         self.file_before = self.directory / "corosync.conf.old"
         self.connection = connection
+        self.silence_s = 0      # if set, the agent ends when no line comes for so long
         os.environ["PATH"] = f"{places.programs}:{os.environ.get('PATH', os.defpath)}"
 
-    def lock(self) -> None:
+    def lock(self, patience_s: int = LOCK_PATIENCE_S) -> None:
         """The agent of an interrupted run may still be finishing its last request."""
         directory = os.open(self.directory, os.O_RDONLY)
-        for _ in range(LOCK_PATIENCE_S * 20):
+        for _ in range(patience_s * 20):
             with suppress(BlockingIOError):
                 return fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
             time.sleep(0.05)
@@ -97,7 +98,9 @@ class Agent:
             raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
         self.lock()
+        return self.look()
 
+    def look(self) -> dict[str, object]:
         def service(question: str, name: str) -> bool:
             return command("systemctl", question, name).returncode == 0
 
@@ -111,18 +114,24 @@ class Agent:
                 "pacemaker": service("is-active", "pacemaker")}
 
     def parse(self, text: str) -> str:
-        """The host may not have the key yet, so the daemon gets another one for this check."""
+        return self.check(text)[0]
+
+    def check(self, text: str, **environment: str) -> tuple[str, str]:
+        """Returns the keys and the remarks of the daemon.
+
+        The host may not have the secret key yet, so the daemon gets another one for this check.
+        """
         with tempfile.TemporaryDirectory() as directory:
             file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
             file.write_bytes(text.encode(errors="surrogateescape"))
             key.write_bytes(os.urandom(256))
             key.chmod(0o400)
             done = command("corosync", "--print", "-c", str(file),
-                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key))
+                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key), **environment)
         if done.returncode != 0:
             raise Failure("The daemon does not accept the configuration:\n"
                           + done.stderr.replace(directory + "/", "").strip())
-        return done.stdout
+        return done.stdout, re.sub(re.escape(str(file)) + r"(:\d+)?: ", "", done.stderr)
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
         for path, content in (self.file_before, before), (self.file, text):
@@ -166,16 +175,22 @@ def reply_make(requests: Requests, line: bytes) -> bytes:
     return MARK + json.dumps(answer).encode() + b"\n"
 
 
-def serve(places: Places, connection: list[str]) -> None:
+def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent], Requests]]
+          ) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     agent, probes = Agent(places, connection), probe.Probes()
-    requests: Requests = {
-        "begin": agent.begin, "parse": agent.parse, "status": agent.status,
+    requests: dict[str, Callable[..., Any]] = {
+        "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
+        "check": agent.check,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
         "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
+    for requests_make in more:
+        requests.update(requests_make(agent))
     for line in sys.stdin.buffer:
+        signal.alarm(0)
         sys.stdout.buffer.write(reply_make(requests, line))
         sys.stdout.buffer.flush()
+        signal.alarm(agent.silence_s)

@@ -1,135 +1,58 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""The four commands.
+"""The commands init, add, remove and key.
 
 Each one works out the state that it wants, and does only the steps that are missing.  So a second
 run completes an interrupted one without a journal.
 """
 from __future__ import annotations
 
-import difflib
+import re
 import secrets
 import socket
+import time
 from contextlib import suppress
-from dataclasses import dataclass
 from itertools import count
 
-from . import Failure, Places, network, probe
-from .host import Host, Unreachable, call_all
-from .run import Run, names, say
+from . import Failure, ids, network, pacemaker, probe, qdevice
+from . import options as kinds
+from .cluster import Cluster, changes_show, equal_check, node_names
+from .host import Host, Outdated, Unreachable, call_all
+from .options import HOST_HELP, Commands, Options
+from .restart import harm_check
+from .run import Run, names, reason, say
 from .settings import Node, Settings
 
 KEY_BYTES = 256
+GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
+CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
 
 
-@dataclass
-class Options:
-    places: Places
-    hosts: list[tuple[str, list[str]]]      # each with the addresses that were given for it
-    links: list[network.Network]
-    name: str
-    user: str | None
-    two_node: bool
-    force: bool
-
-    def connect(self, destination: str) -> Host:
-        return Host(destination, self.user, self.places)
-
-
-class Cluster:
-    """The nodes that the file of this machine lists."""
-
-    def __init__(self, options: Options) -> None:
-        self.options = options
-        self.local = options.connect(socket.gethostname())
-        if self.local.text is None or (own := Settings(self.local, self.local.text)).is_example:
-            raise Failure("This machine is in no cluster. Run the command on a member, or begin "
-                          "with 'corosync-setup init'.")
-        self.own = own
-        if not own.nodes or "totem.nodeid" in own.keys or any("port" in n.keys for n in own.nodes):
-            raise Failure("corosync-setup needs a node list with one node for each machine, "
-                          "without the keys totem.nodeid and port.")
-        self.key_path = own.keys.get("totem.keyfile")
-        if self.key_path and not self.key_path.startswith("/"):
-            raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
-        self.hosts: dict[int, Host] = {}
-        self.files: dict[Host, Settings] = {}
-
-    def reach(self, node: Node) -> Host:
-        """Tries the name of the node, and then its addresses."""
-        addresses = [a for name in node.addresses.values() for a in probe.resolve(name)]
-        if any(map(probe.is_own, addresses)):
-            self.local.name = node.names[0]
-            return self.local
-        errors = []
-        for name in dict.fromkeys(node.names):
-            try:
-                host = self.options.connect(name)
-            except Unreachable as error:
-                errors.append(str(error))
-                continue
-            if not any(host.call("is_own", address) for address in addresses):
-                raise Failure(f"The host {name} has none of the addresses of node {node.id}.")
-            host.name = node.names[0]
-            return host
-        raise Unreachable("\n".join(errors))
-
-    def connect(self, but: Node | None = None) -> None:
-        nodes = [node for node in self.own.nodes if node != but]
-        say(f"Step: connect to {', '.join(node.names[0] for node in nodes)}.")
-        for node in nodes:
-            host = self.hosts[node.id] = self.reach(node)
-            if host.text is None:
-                raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
-            self.files[host] = Settings(host, host.text)
-
-    def running(self, needs_quorum: bool) -> dict[int, Host]:
-        """Returns the hosts that are in the largest partition, or in the one with quorum."""
-        states = call_all(list(self.hosts.values()), "status")
-        members, quorate = max(states, key=lambda state: (state[1], len(state[0])))
-        if not members:
-            raise Failure("corosync runs on none of the nodes. Start it first.")
-        if needs_quorum and not quorate:
-            raise Failure("The cluster has no quorum. Start the missing nodes first.")
-        return {number: host for number, host in self.hosts.items() if number in members}
-
-    def changed(self, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
-        if any(key.startswith("quorum.device.") for key in self.own.keys):
-            raise Failure("The cluster has a quorum device, whose votes and certificates depend on "
-                          "the nodes. Use pcs, or change the files by hand.")
-        files = {host: file.changed(node, present, self.options.two_node)
-                 for host, file in self.files.items()}
-        host, first = next(iter(files.items()))
-        _equal_check(list(files.values()))
-        _two_nodes_check(first, self.options)
-        _changes_show(run, host.text, first.text)
-        return files
-
-
-def _equal_check(files: list[Settings]) -> None:
-    for file in files:
-        if key := files[0].difference(file):
-            raise Failure(f"The files of {files[0].host.name} and {file.host.name} differ in "
-                          f"{key}. Make them equal, or repeat the command that was interrupted.")
+def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
+    files = {host: file.changed(node, present, cluster.options.two_node)
+             for host, file in cluster.files.items()}
+    host, first = next(iter(files.items()))
+    equal_check(list(files.values()))
+    _two_nodes_check(first, cluster.options)
+    changes_show(run, host.text, first.text)
+    return files
 
 
 def _two_nodes_check(file: Settings, options: Options) -> None:
     if options.two_node and len(file.nodes) != 2:
         raise Failure(f"--two-node does not suit a cluster of {len(file.nodes)} nodes.")
-    if len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
+    if file.has_device:
+        if options.two_node:
+            raise Failure("--two-node does not suit a cluster with a quorum device.")
+        if len(file.nodes) % 2 and file.keys.get("quorum.device.net.algorithm") != "lms":
+            say("Note: With an odd number of nodes, the device's algorithm ffsplit bears no more "
+                "failures than the nodes alone. 'device remove' and 'device add' change it to lms.")
+    elif len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
         say("Note: Two nodes have quorum only while both run. With fencing, --two-node lets one "
             "go on alone.")
 
 
-def _changes_show(run: Run, old: str | None, new: str) -> None:
-    """Only changed lines appear, because another one could hold a secret key."""
-    if run.dry:
-        for line in difflib.ndiff((old or "").splitlines(), new.splitlines()):
-            if line[0] in "+-" and "key:" not in line:
-                say("    " + line)
-
-
-def _is_fresh(host: Host, wanted: Settings) -> bool:
+def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
     """Whether the host still needs the file.  A host of another cluster is refused."""
     if host.text is not None:
         file = Settings(host, host.text)
@@ -137,15 +60,13 @@ def _is_fresh(host: Host, wanted: Settings) -> bool:
             return False
         if not file.is_example:
             raise Failure(f"{host.name} has the configuration of a cluster already "
-                          f"({file.keys.get('totem.cluster_name', 'without a name')}). If that is "
-                          "no longer needed, stop corosync there and delete corosync.conf.")
-    _pacemaker_check(host)
-    return True
-
-
-def _pacemaker_check(host: Host) -> None:
+                          f"({file.keys.get('totem.cluster_name', 'without a name')}). {advice}\n"
+                          "If that configuration is no longer needed, stop corosync there and "
+                          "delete corosync.conf.")
     if host.pacemaker:
-        raise Failure(f"Pacemaker runs on {host.name}, and would lose corosync. Stop it first.")
+        raise Failure(f"Pacemaker runs on {host.name}, and would lose corosync. First run there: "
+                      "systemctl stop pacemaker")
+    return True
 
 
 def _node_make(host: Host, number: int, addresses: dict[int, str]) -> Node:
@@ -160,33 +81,46 @@ def _start(run: Run, hosts: list[Host], fresh: list[Host]) -> None:
     run.service("enable", "disable", [host for host in hosts if not host.enabled])
 
 
-def init(options: Options, run: Run) -> str:
-    given = options.hosts or [(socket.gethostname(), [])]
-    say(f"Step: connect to {', '.join(name for name, _ in given)}.")
-    hosts = [options.connect(name) for name, _ in given]
+def _first_file(options: Options, hosts: list[Host], given: list[list[str]]) -> Settings:
     lists = [network.addresses_given(host, words, options.links)
              or [*filter(None, [network.address_by_name(host)])]
-             for host, (_, words) in zip(hosts, given)]
+             for host, words in zip(hosts, given)]
     known = next((addresses[0] for addresses in lists if addresses), None)
     nodes = [_node_make(host, number, dict(enumerate(
              addresses or [network.address_towards(host, 0, known)])))
              for number, host, addresses in zip(count(1), hosts, lists)]
     if len({len(node.addresses) for node in nodes}) > 1:
         raise Failure("All hosts need the same number of addresses.")
-    file = Settings.first(hosts[0], options.name, nodes, options.two_node)
+    return Settings.first(hosts[0], options.name, nodes, options.two_node)
+
+
+def init(options: Options, run: Run) -> str:
+    given = options.hosts or [(socket.gethostname(), [])]
+    say(f"Step: connect to {', '.join(name for name, _ in given)}.")
+    hosts = [options.connect(name) for name, _ in given]
+    try:
+        file = _first_file(options, hosts, [words for _, words in given])
+    except Failure as error:
+        for host in hosts:
+            if host.text is not None and not Settings(host, host.text).is_example:
+                raise Failure(f"{error}\n{host.name} is in a cluster already. {GROW}") from None
+        raise
     _two_nodes_check(file, options)
-    fresh = [host for host in hosts if _is_fresh(host, file)]
+    fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
-        raise Failure("The hosts have different keys. Run 'corosync-setup key'.")
+        raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
     say("Step: check that the hosts reach each other.")
     network.ports_check(file, dict(enumerate(hosts, 1)), hosts)
-    _changes_show(run, None, file.text)
+    changes_show(run, None, file.text)
     # In this order, a host that has the file also has the key, and no daemon with an older file.
     run.service("stop", "start", [host for host in fresh if host.active])
     run.key_write(hosts, None, keys.pop() if keys else secrets.token_hex(KEY_BYTES))
     run.texts_write({host: file.text for host in fresh})
+    ids.store(run, hosts, file.nodes)
     _start(run, hosts, fresh)
+    if not fresh:
+        run.advice.append(f"It was set up already. {GROW}")
     run.members_await(file, dict(enumerate(hosts, 1)))
     return f"The cluster runs with quorum on {names(hosts)}."
 
@@ -199,8 +133,7 @@ def _newcomer(cluster: Cluster, host: Host) -> Node:
         for link, name in model.addresses.items()]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
-    # Large ids are made from addresses.
-    number = max((node.id for node in cluster.own.nodes if node.id < 1 << 16), default=0) + 1
+    number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
     return _node_make(host, number, dict(zip(model.addresses, addresses)))
 
 
@@ -211,45 +144,98 @@ def _listed(file: Settings, host: Host) -> Node | None:
                  if network.is_usable(address) and host.call("is_own", address)), None)
 
 
+def _waits_for_vote(cluster: Cluster, node: Node, running: dict[int, Host]) -> bool:
+    """Whether the members would lose quorum if they expected the vote before the node joins."""
+    own = cluster.own
+    if any(file.has(node) for file in cluster.files.values()):
+        # An interrupted run has just added it.
+        before = cluster.nodes_before() if own.has(node) else own.nodes
+        return (node.keys.get("quorum_votes") == "0" and bool(before)
+                and all(node.id != old.id for old in before))
+    if len(running) == len(own.nodes) or own.changed(node, True, False).is_majority(running):
+        return False
+    if {"quorum.device.model", "quorum.last_man_standing"} & set(own.keys):
+        say(f"Note: Quorum is interrupted until {node.names[0]} has joined.")
+        return False
+    return True
+
+
+def _vote_give(cluster: Cluster, files: dict[Host, Settings], node: Node, run: Run) -> None:
+    """While a node is absent, the vote of a new one counts only after the tolerated silence."""
+    run.keep()
+    hosts = list(files)
+    if run.step("wait until the new vote can count", hosts[-1:]):
+        remarks = cluster.local.call("check", files[hosts[0]].text)[1]
+        time.sleep(sum(map(int, re.findall(r"is excluded after (\d+) ms", remarks)[:1])) / 1000)
+    texts = {}
+    for host, file in files.items():
+        if host.text != file.text:
+            host.text_before, host.text = host.text, file.text
+        changes: dict[str, str | None] = {
+            f"nodelist.node.{file.nodes.index(node)}.quorum_votes": None}
+        if expected := int(file.keys.get("quorum.expected_votes", 0)):
+            changes["quorum.expected_votes"] = str(expected + 1)
+        texts[host] = file.assigned(changes).text
+    run.texts_write(texts, hosts[0].mode)
+    run.reload(hosts[-1])
+
+
 def add(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     host = options.connect(options.hosts[0][0])
     cluster.connect(but=_listed(cluster.own, host))
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
+    cluster.leave_out(run, force=listed is not None)
     running = cluster.running(needs_quorum=listed is None)
     node = listed or _newcomer(cluster, host)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
-    files = cluster.changed(node, True, run)
+    if votes_later := _waits_for_vote(cluster, node, running):
+        say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
+        node.keys["quorum_votes"] = "0"
+    files = _changed(cluster, node, True, run)
     file = next(iter(files.values()))
-    fresh = [host] * _is_fresh(host, file)
+    fresh = [host] * _is_fresh(host, file, CATCH_UP)
     keys = set(call_all(list(files), "key_read", cluster.key_path)) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
-        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup key'.")
+        raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     say(f"Step: check that {host.name} and the other nodes reach each other.")
     network.ports_check(file, {**cluster.hosts, node.id: host}, [host])
-    if len(file.nodes) == 2:
+    qdevice.change_check(file, {**running, node.id: host} if listed else running, [host])
+    if len(file.nodes) == 2 and not listed:
         say("Note: Quorum is interrupted until the second node has joined.")
     run.service("stop", "start", fresh if host.active else [])
     for secret in keys:
         run.key_write([host], cluster.key_path, secret)
     run.texts_write({member: files[member].text for member in files})
     run.texts_write({new: file.text for new in fresh}, file.host.mode)
+    ids.store(run, [*files, host], file.nodes)
     # The new vote is expected from the reload on, so the start comes first.
     _start(run, [host], fresh)
     run.reload(next(iter(running.values())))
-    run.members_await(file, {**running, node.id: host})
+    managers = pacemaker.running(list(files))
+    if managers:
+        # Pacemaker may know the node by now, and would fence it if it were taken away again.
+        run.keep()
+    try:
+        run.members_await(file, {**running, node.id: host})
+        qdevice.follow(run, file, [*files, host], [*running.values(), host])
+        if votes_later:
+            _vote_give(cluster, {**files, host: file}, node, run)
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
+                      ) from None
+    if managers and not host.pacemaker:
+        run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
+                          "to the fencing devices, and run there: systemctl enable --now pacemaker")
     return f"{host.name} is node {node.id} of the cluster."
 
 
 def _leaver(cluster: Cluster, name: str) -> Node:
     """After an interrupted run, only the file from before may still have the node."""
-    node = cluster.own.node(name)
-    if not node and cluster.local.text_before is not None:
-        with suppress(Failure):
-            before = Settings(cluster.local, cluster.local.text_before).node(name)
-            if before and all(before.id != other.id for other in cluster.own.nodes):
-                node = before
+    listed = [node.id for node in cluster.own.nodes]
+    node = cluster.own.node(name) or next(
+        (old for old in cluster.nodes_before() if name in old.names and old.id not in listed), None)
     if not node:
         raise Failure(f"The node list has no node {name!r}.")
     if cluster.own.nodes == [node]:
@@ -266,12 +252,12 @@ def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
         if not cluster.options.force and any(node.id in members for members, _ in states):
             raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
                           "a look at what runs there.") from None
-        say(f"Note: {error}\nNote: Disable corosync on {node.names[0]}, and delete its files.")
+        say(f"Note: {error}\nNote: If {node.names[0]} returns, delete its corosync.conf and its "
+            "key, and run there: systemctl disable --now corosync; systemctl disable pacemaker")
         return []
     if host.text is None or not any(other.addresses == ours.addresses for ours in cluster.own.nodes
                                     for other in Settings(host, host.text).nodes if ours != node):
         return []
-    _pacemaker_check(host)
     return [host]
 
 
@@ -280,9 +266,26 @@ def remove(options: Options, run: Run) -> str:
     node = _leaver(cluster, options.hosts[0][0].rpartition("@")[2])
     cluster.connect(but=node)
     leavers = _leaver_reach(cluster, node)
+    cluster.leave_out(run, options.force)
     running = cluster.running(needs_quorum=not options.force)
-    files = cluster.changed(node, False, run)
+    files = _changed(cluster, node, False, run)
     file = next(iter(files.values()))
+    stopped = [other for other in file.nodes if other.id not in running]
+    is_short = bool(stopped) and not file.is_majority(running)
+    if is_short and not options.force:
+        raise Failure(f"Without {node.names[0]}, the running nodes would be no majority. Start "
+                      f"{node_names(stopped)} first, or use --force.")
+    if not options.force:
+        qdevice.change_check(file, running, [])
+        if cluster.own.has_device and not file.has_device and not leavers:
+            raise Failure(f"The last node does without the device, so {node.names[0]} would get "
+                          "its vote and a second quorum if it returned with its old file. Use "
+                          "--force if that cannot happen.")
+    with suppress(Outdated):
+        for host in leavers:
+            harm_check(host)
+    pacemaker.vacate(run, leavers)
+    ids.store(run, list(files), [node, *file.nodes])
     # A reload that is interrupted may still end the daemon there.
     run.way_back += [(host, "service", ("start",)) for host in leavers
                      if host.active and not run.dry]
@@ -293,7 +296,11 @@ def remove(options: Options, run: Run) -> str:
         run.service("disable", "enable", [host for host in leavers if host.enabled])
         run.service("stop", "start", leavers)
         run.keep()
-        run.members_await(file, running)
+        pacemaker.disable(run, leavers)
+        if cluster.own.has_device:
+            qdevice.retire(run, leavers if file.has_device else [*leavers, *files])
+        run.members_await(file, running, not is_short)
+        pacemaker.forget(run, list(files), node)
         if file.has_key_file:
             _key_change(cluster, running, run)
             run.keep()
@@ -302,10 +309,11 @@ def remove(options: Options, run: Run) -> str:
         elif file.is_encrypted:
             say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
         for host in run.step("rename corosync.conf to corosync.conf.old", leavers):
+            host.call("key_write", ids.FILE, None)
             host.call("text_write", None, host.mode, host.text)
-    except Failure as error:
-        raise Failure(f"{error}\n{node.names[0]} has left the cluster. Run the same command again "
-                      "to complete the removal.") from None
+    except (Failure, KeyboardInterrupt) as error:
+        raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
+                      "command again to complete the removal.") from None
     return f"{node.names[0]} is no longer a node of the cluster."
 
 
@@ -321,6 +329,27 @@ def key(options: Options, run: Run) -> str:
                       "'crypto_hash: sha256' and no totem.key on all nodes; then this command "
                       "makes the file.")
     cluster.connect()
-    _equal_check(list(cluster.files.values()))
+    cluster.leave_out(run)
+    equal_check(list(cluster.files.values()))
     _key_change(cluster, cluster.running(needs_quorum=False), run)
     return "The cluster uses a new key."
+
+
+def commands_add(commands: Commands) -> None:
+    first = commands.add("init", init, "make an encrypted cluster, and start it")
+    more = commands.add("add", add, "add a machine to the cluster of this one")
+    less = commands.add("remove", remove, "remove a node, and change the key")
+    commands.add("key", key, "give all nodes a new key")
+    first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
+    first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
+    more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
+    less.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help="its name or address")
+    less.add_argument("--force", action="store_true",
+                      help="also without quorum, or a member that ssh does not reach")
+    for each in first, more:
+        each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
+                          metavar="NETWORK",
+                          help="the network of the next link, such as 10.1.0.0/24")
+    for each in first, more, less:
+        each.add_argument("--two-node", action="store_true",
+                          help="one of two nodes keeps quorum alone; this needs fencing")

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""What the commands ask of Pacemaker."""
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import shutil
+from contextlib import suppress
+from xml.etree import ElementTree
+
+from . import Failure
+from .agent import Agent, Requests, command, must
+from .host import Host, Outdated, call_all
+from .run import Run, names, until
+from .settings import Node
+
+# Resources may take long to stop.  Pacemaker's own unit waits as long.
+STOP_PATIENCE_S = 1800
+PATIENCE_S = 300
+NOTICE_S = 5
+CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
+TRUE = {"true", "yes", "y", "on", "1"}
+
+
+def _controller() -> str:
+    """Returns the state of this node's controller, or nothing."""
+    name = command("crm_node", "--name").stdout.strip()
+    done = command("crmadmin", "--quiet", f"--status={name}")
+    return next((word for word in (done.stdout + done.stderr).split() if word[:2] == "S_"), "")
+
+
+def _tree(text: str) -> ElementTree.Element:
+    try:
+        return ElementTree.fromstring(text)
+    except (ElementTree.ParseError, UnicodeError) as error:
+        raise Failure(f"Pacemaker's answer cannot be read: {error}.") from None
+
+
+def _is(state: str) -> bool:
+    return command("systemctl", f"is-{state}", "pacemaker").returncode == 0
+
+
+def _unmanaged() -> list[str]:
+    """Returns the resources that would go on running here after Pacemaker's stop."""
+    own = must("crm_node", "--name").strip()
+    resources = _tree(must("crm_mon", "--output-as=xml")).iterfind(".//resource[@managed='false']")
+    return [each.get("id", "") for each in resources
+            if not each.get("resource_agent", "").startswith("stonith:")
+            and any(node.get("name") == own for node in each)]
+
+
+def _known(number: int) -> str | None:
+    """Returns the name under which the controller or the configuration has the node."""
+    stored = [] if _is("active") else ["env", f"CIB_file={CIB_FILE}"]
+    if stored and not (os.path.exists(CIB_FILE) and shutil.which("cibadmin")):
+        return None
+    cache = "" if stored else must("crm_node", "--list")
+    if cached := re.search(rf"^{number} (\S+)", cache, re.M):
+        return cached[1]
+    node = _tree(must(*stored, "cibadmin", "--query")).find(f".//nodes/node[@id='{number}']")
+    return None if node is None else node.get("uname", str(number))
+
+
+def _forgetting(is_running: bool, number: int, name: str) -> list[str]:
+    if is_running:
+        return ["crm_node", "--force", f"--remove={name}"]
+    return ["env", f"CIB_file={CIB_FILE}", "cibadmin", "--delete", "--scope=nodes",
+            f'--xml-text=<node id="{number}"/>']
+
+
+def requests(agent: Agent) -> Requests:
+    return {
+        "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
+        "pacemaker_forget": lambda number, name: must(*_forgetting(_is("active"), number, name)),
+        "pacemaker_cib": lambda: must("cibadmin", "--query"),
+        "pacemaker_controller": _controller,
+        "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
+        "pacemaker_state": lambda: command("systemctl", "is-active", "pacemaker").stdout.strip(),
+        "pacemaker_maintenance": lambda on: must(
+            "crm_attribute", "--type=crm_config", "--name=maintenance-mode",
+            "--update=true" if on else "--delete")}
+
+
+def running(hosts: list[Host]) -> list[Host]:
+    """Returns the hosts on which Pacemaker ran when the command began."""
+    return [host for host in hosts if host.pacemaker]
+
+
+def cib(host: Host) -> ElementTree.Element:
+    return _tree(host.call("pacemaker_cib"))
+
+
+def in_maintenance(tree: ElementTree.Element) -> bool:
+    return any(pair.get("value", "").lower() in TRUE for pair in
+               tree.iterfind("configuration/crm_config//nvpair[@name='maintenance-mode']"))
+
+
+def maintenance(run: Run, host: Host, on: bool) -> None:
+    run.do(f"{'begin' if on else 'end'} Pacemaker's maintenance", [host],
+           ("pacemaker_maintenance", on), ("pacemaker_maintenance", not on))
+
+
+def stop(run: Run, hosts: list[Host]) -> None:
+    run.do("stop Pacemaker", hosts, ("pacemaker_service", "stop"), ("pacemaker_service", "start"))
+    until(STOP_PATIENCE_S, "Pacemaker has not stopped", lambda: [
+        f"It is {state} on {host.name}." for host in hosts
+        if not run.dry and (state := host.call("pacemaker_state")) not in ("inactive", "failed")])
+
+
+def start(run: Run, hosts: list[Host]) -> None:
+    run.do("start Pacemaker", hosts, ("pacemaker_service", "start"))
+
+
+def settle(run: Run, hosts: list[Host]) -> None:
+    """Waits until these hosts, which must be all that run Pacemaker, have joined and are idle."""
+    hosts = run.step("wait until Pacemaker is idle", hosts)
+
+    def faults() -> list[str]:
+        states = call_all(hosts, "pacemaker_controller")
+        if not hosts or [state for state in states if state != "S_NOT_DC"] == ["S_IDLE"]:
+            return []
+        return [f"{host.name} is in {state or 'no state'}." for host, state in zip(hosts, states)]
+
+    until(PATIENCE_S, "Pacemaker has not come to rest", faults)
+
+
+def vacate(run: Run, hosts: list[Host]) -> None:
+    """Stops Pacemaker, so that the resources move to other nodes."""
+    for host in running(hosts):
+        try:
+            left = host.call("pacemaker_unmanaged")
+        except Outdated:
+            raise Failure(f"Pacemaker runs on {host.name}, which has an older corosync-setup. "
+                          "First run there: systemctl disable --now pacemaker") from None
+        if left:
+            raise Failure(f"Pacemaker does not manage {', '.join(left)} on {host.name} now, and "
+                          "would later start a second copy. End the maintenance first.")
+    stop(run, running(hosts))
+
+
+def disable(run: Run, hosts: list[Host]) -> None:
+    with suppress(Outdated):
+        run.do("disable Pacemaker", [h for h in hosts if h.call("pacemaker_is", "enabled")],
+               ("pacemaker_service", "disable"))
+
+
+def forget(run: Run, hosts: list[Host], node: Node) -> None:
+    """Pacemaker fences each node of its configuration that it does not see at its start.
+
+    A controller that remembers the node writes it back there.  With Pacemaker 2.1, crm_node makes
+    the controllers forget only if it runs on another node than the DC, so all nodes try.
+    """
+    known, old = {}, []
+    for host in hosts:
+        try:
+            known[host] = host.call("pacemaker_known", node.id)
+        except Outdated:
+            old.append(host)
+    knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
+
+    def faults() -> list[str]:
+        found = []
+        for host in knowing:
+            if name := host.call("pacemaker_known", node.id):
+                host.call("pacemaker_forget", node.id, name)
+                found.append(f"{host.name} still lists it.")
+        return found
+
+    line = shlex.join(_forgetting(bool(running(hosts)), node.id, node.names[0]))
+    is_alone = len(running(list(known))) < 2
+    try:
+        until(NOTICE_S if is_alone else PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}",
+              faults)
+    except Failure:
+        if not is_alone or not running(knowing):
+            raise
+        if not running(old):
+            run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run "
+                              f"on {names(running(knowing))}, which restarts the resources: "
+                              f"systemctl restart pacemaker && sleep 30 && {line}")
+    if is_alone and (untold := running(old) if running(hosts) else old):
+        run.advice.append(f"If the cluster uses Pacemaker, run on each of {names(untold)}: {line}")
