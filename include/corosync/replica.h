@@ -3,15 +3,16 @@
  *
  * Replicated state.  Programs with the same name apply the same commands in the same order.  An
  * acknowledged command survives every partition and the loss of any minority of the replicas.
+ * With a directory it also survives a power failure of all nodes.
  * Link with -lcorosync_replica; replica_overview(3) explains the model and has a complete program.
  *
  * In general
  *   - Every function returns CS_OK or an error.  CS_ERR_BAD_HANDLE: never made, or finalized, or
  *     used in a child after fork().  CS_ERR_INVALID_PARAM: a pointer is NULL, or a value is out of
- *     its range.  CS_ERR_NO_MEMORY.  CS_ERR_FAILED_OPERATION: the replica has stopped for good, and
- *     the reason is in its status.
- *   - No function waits for the daemon.  A thread of the library connects, reconnects and answers
- *     the other replicas.
+ *     its range.  CS_ERR_NO_MEMORY.  CS_ERR_FAILED_OPERATION: the replica has stopped, and the
+ *     reason is in its status.
+ *   - Only replica_close() and replica_finalize() wait for the daemon, and for a limited time.  A
+ *     thread of the library connects, reconnects and answers the other replicas.
  *   - Every thread may call every function.  Callbacks run only in replica_dispatch(), one at a
  *     time, and may call every function except that one.
  */
@@ -33,6 +34,12 @@ typedef uint64_t replica_handle_t;
 #define REPLICA_COUNT_MAX	128u		/* replicas of one name */
 #define REPLICA_COMMAND_MAX	1000000u	/* bytes of a command */
 #define REPLICA_GROUP_PREFIX	"replica:"	/* with the name, this is the process group */
+#define REPLICA_DIGEST_MAX	64u		/* bytes of a digest */
+#define REPLICA_CLOSE_MS	30000		/* the timeout of replica_finalize() */
+
+/* The options and the status have grown.  The symbols without a number serve older programs. */
+#define replica_initialize	replica_initialize_2
+#define replica_status_get	replica_status_get_2
 
 typedef enum {
 	REPLICA_APPLIED = 0,		/* a majority has it, and it was applied here */
@@ -45,8 +52,31 @@ typedef enum {
 	REPLICA_WAITING = 1,		/* for the first start, or for a majority */
 	REPLICA_CATCHING_UP = 2,	/* it gets the state from another replica */
 	REPLICA_READY = 3,
-	REPLICA_STOPPED = 4		/* for good, for example because a callback has failed */
+	REPLICA_STOPPED = 4		/* for good, unless the cause is a failed command */
 } replica_state_t;
+
+/* Why a replica is not ready.  Later versions may add values. */
+typedef enum {
+	REPLICA_CAUSE_NONE = 0,		/* it is ready, or only `reason` tells why not */
+	REPLICA_CAUSE_ACCESS = 1,	/* this user may not connect to the daemon */
+	REPLICA_CAUSE_COMMAND = 2,	/* apply() has failed; an operator can skip the command */
+	REPLICA_CAUSE_DIFFERS = 3,	/* its digest is not that of the majority */
+	REPLICA_CAUSE_DISK = 4		/* its directory cannot be used */
+} replica_cause_t;
+
+/* How the history began that the state belongs to. */
+typedef enum {
+	REPLICA_START_NONE = 0,		/* there is no state yet, or older replicas began it */
+	REPLICA_START_FIRST = 1,	/* nothing is known of an earlier state */
+	REPLICA_START_LOST = 2,		/* an earlier state was lost, and this one began empty */
+	REPLICA_START_OPERATOR = 3	/* from a survivor or a backup */
+} replica_start_t;
+
+typedef enum {
+	REPLICA_CLOSED_KEPT = 0,	/* others or the directory have all that this replica had */
+	REPLICA_CLOSED_ENDED = 1,	/* it was the last one with the state, which has ended */
+	REPLICA_CLOSED_UNKNOWN = 2	/* the others have not confirmed it in time */
+} replica_closed_t;
 
 struct replica_status {
 	uint64_t term;			/* of the last known leader; it only grows; 0: none yet */
@@ -63,6 +93,14 @@ struct replica_status {
 	uint32_t stranger_pid;
 	uint32_t reserved;
 	char reason[192];		/* a sentence that explains the state */
+	uint64_t origin;		/* the number of the history; 0: there is no state yet */
+	uint64_t durable_from;		/* the value of `applied` from which `durable` holds */
+	uint64_t failed;		/* the position of the command that has failed; 0: none */
+	uint32_t durable;		/* 1: acknowledged commands survive a power failure */
+	uint32_t lowest_version;	/* among the programs of the group */
+	uint32_t cause;			/* replica_cause_t */
+	uint32_t start;			/* replica_start_t */
+	uint64_t spare[8];
 };
 
 typedef struct {
@@ -70,10 +108,10 @@ typedef struct {
 	 * waits for this command here, and otherwise NULL: store the result there.  `data` is lent
 	 * for the call and aligned to 8 bytes.  Return 0; anything else stops this replica. */
 	int (*apply)(void *context, const void *data, size_t len, void *request);
-	/* Write the state to the file `fd`, and leave it open.  Return 0, or -1 after a failure,
-	 * which stops the replica that asked for the state.  So that a large state delays no
-	 * command, the callback may fork(): the parent returns the child's pid, and the child
-	 * writes and returns 0 or -1.  The library then ends the child and collects it. */
+	/* Write the state to the file `fd`, and leave it open.  Return 0, or -1 after a failure.
+	 * So that a large state delays no command, the callback may fork(): the parent returns the
+	 * child's pid, and the child writes and returns 0 or -1.  The library then ends the child
+	 * and collects it. */
 	int (*snapshot)(void *context, int fd);
 	/* Replace the state by a snapshot.  Return 0; anything else stops this replica. */
 	int (*restore)(void *context, const void *data, size_t len);
@@ -95,6 +133,15 @@ struct replica_options {
 	 * one start by an operator, never for a program that is started again automatically. */
 	uint32_t restart;
 	uint32_t reserved[5];		/* must be zero */
+	/* The replica keeps its state in this directory, which the library creates.  Each replica
+	 * needs its own.  If it cannot be used, the replica stops with REPLICA_CAUSE_DISK. */
+	const char *directory;
+	/* A callback that writes a checksum of the state to `digest`, which has room for
+	 * REPLICA_DIGEST_MAX bytes.  It returns their number, or -1 if it has none this time. */
+	int (*digest)(void *context, void *digest);
+	/* The version of the program.  Submit a new kind of command only when `lowest_version` of
+	 * the status shows that all programs know it. */
+	uint32_t version;
 };
 
 /* Start a replica.  At the first start all take the state of one of them, through restore().
@@ -103,8 +150,13 @@ struct replica_options {
 cs_error_t replica_initialize(replica_handle_t *handle, const char *name,
     const replica_callbacks_t *callbacks, const struct replica_options *options, void *context);
 
-/* Leave.  No callback begins afterwards, so open requests get no done(): their outcome is unknown.
- * The call waits for a callback that runs in another thread. */
+/* Hand over the lead, wait at most `timeout_ms` until the others can do without this replica, and
+ * leave.  If they need its state, the call runs apply(), restore() and snapshot() meanwhile, so
+ * free the state only afterwards.  Open requests get no done(): their outcome is unknown.  The call
+ * waits for a callback that runs in another thread.  `closed` may be NULL. */
+cs_error_t replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed);
+
+/* replica_close() with REPLICA_CLOSE_MS. */
 cs_error_t replica_finalize(replica_handle_t handle);
 
 /* A descriptor that is readable when replica_dispatch() has something to do.  It stays the same
@@ -113,8 +165,9 @@ cs_error_t replica_fd_get(replica_handle_t handle, int *fd);
 
 /* Run callbacks, with the flags of cpg_dispatch().  CS_DISPATCH_ALL returns after some thousand
  * callbacks even if more wait; the descriptor then stays readable.  A stopped replica ends all its
- * requests, calls changed(), and then returns CS_ERR_FAILED_OPERATION.  CS_ERR_BUSY: called in a
- * callback, or another thread dispatches. */
+ * requests, calls changed(), and then returns CS_ERR_FAILED_OPERATION.  A program with a directory,
+ * a digest or a version gets CS_OK after a failed command, and goes on when an operator has skipped
+ * it.  CS_ERR_BUSY: called in a callback, or another thread dispatches. */
 cs_error_t replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags);
 
 /* Submit a command, which is copied.  Commands of one handle are applied in the order of the calls.
@@ -131,6 +184,12 @@ cs_error_t replica_barrier(replica_handle_t handle, int timeout_ms, void *reques
 
 /* The status at this moment.  It also works in a stopped replica. */
 cs_error_t replica_status_get(replica_handle_t handle, struct replica_status *status);
+
+/* The own term while this replica leads, and otherwise 0.  This is the number for fencing. */
+cs_error_t replica_leading_term(replica_handle_t handle, uint64_t *term);
+
+/* Stop leading at once, and let another replica lead if one can. */
+cs_error_t replica_resign(replica_handle_t handle);
 
 /* Start again after the loss of a majority.  The caller declares that all replicas that are not in
  * the group have ended.  When a majority of `count` is there, empty replicas included, they go

@@ -6,10 +6,11 @@ replica_core_sources = lib/replica/core.c lib/replica/core.h lib/replica/electio
 	lib/replica/wire.h
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = $(replica_core_sources) lib/replica/connection.c \
+	lib/replica/older.c \
 	lib/replica/nodes.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -pthread
 # Threads of the library may outlive a handle, so it is never unloaded.
-libcorosync_replica_la_LDFLAGS = -version-info 1:0:0 -no-undefined -Wl,-z,nodelete \
+libcorosync_replica_la_LDFLAGS = -version-info 2:0:1 -no-undefined -Wl,-z,nodelete \
 	-Wl,--version-script=$(top_srcdir)/lib/replica/libcorosync_replica.versions
 libcorosync_replica_la_LIBADD = libclient.la libcpg.la libquorum.la libcmap.la \
 	libcorosync_common.la -lpthread
