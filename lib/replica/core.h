@@ -7,6 +7,7 @@
  */
 #ifndef REPLICA_CORE_H
 #define REPLICA_CORE_H
+#include <assert.h>
 #include <sys/queue.h>
 
 #include <corosync/util/units.h>
@@ -14,15 +15,20 @@
 
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
+#define CORE_STATE_BYTES_MAX	8192u
+#define REASON_BYTES	sizeof ((struct replica_status *) NULL)->reason
 #define WHY_WAITING	"The replica waits for answers from a majority."
 
 struct voter {
-	uint64_t id, nodeid;
+	uint64_t id, nodeid, traits;
 	uint64_t seen[3];		/* in this view, by enum seen */
+	uint64_t hash;			/* of its digest in this check; 0: none */
+	bool answered;			/* in the round of this view */
 };
 enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME };
 
-/* A majority is more than half of `size`, and more than half of `count`. */
+/* A majority is more than half of `size`, and more than half of `count`.  Commands and leases need
+ * one.  A quorum is more than half of `count`.  It elects a log and changes the voters. */
 struct voters {
 	uint32_t size, count;
 	struct voter voter[REPLICA_COUNT_MAX];
@@ -33,11 +39,13 @@ enum { NEW, OLD };
 struct electorate {
 	struct voters set[2];
 	bool founding;			/* a voter may be empty, so nothing is committed */
+	uint64_t durable_from;		/* 1 + the index since which all are on disk; 0: not all */
 };
 
 struct hello {
 	uint64_t id, nodeid;
 	struct wire_hello says;
+	struct wire_preface preface;
 	struct electorate electorate;
 };
 
@@ -45,10 +53,12 @@ struct round {
 	uint64_t term, opener;		/* 0: none since the members changed */
 	bool open;
 	bool joined;			/* this replica has promised the term to this round */
-	bool hello_due, close_due;
-	uint64_t close_ns;
-	uint32_t hello_count;
-	struct hello *hello[REPLICA_COUNT_MAX];
+	bool refused;			/* the answers so far elect no log */
+	bool old_member;		/* one of the members is of the first release */
+	bool preface_due, hello_due, close_due;
+	uint64_t hello_ns, close_ns;
+	uint32_t hello_count, preface_count;
+	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
 };
 
 struct view {
@@ -56,6 +66,13 @@ struct view {
 	bool synced;			/* the log of this replica is that of the view */
 	bool votes;			/* and it is one of the new voters */
 	bool may_ask_vote;
+	bool modern;			/* no replica of the first release takes part */
+	bool settled;			/* a quorum of both sets has adopted it */
+	bool counts_me;			/* it began with this replica in one of the sets */
+	bool deferred;			/* it only finishes an earlier change of the voters */
+	bool newcomers;			/* a member is on its way to a vote */
+	bool asked;			/* this replica has asked for the next round */
+	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;
 	uint64_t start;			/* the length of the log when the view began */
 	struct electorate electorate;
@@ -72,6 +89,11 @@ struct lease {
 	uint64_t echo, beat_ns, silent_ns;
 	uint64_t until_ns, term;	/* of this replica as the leader */
 	uint32_t leader_nodeid;
+	uint64_t given_ns;		/* until then the program may believe that it leads */
+	uint64_t busy_ns;		/* since then commands wait and no job has ended; 0: not */
+	uint64_t ask_ns;		/* no round for another leader before this time */
+	bool resigns, stalled;
+	bool vacant;			/* all declined in the last round */
 };
 
 struct snapshot {
@@ -83,6 +105,8 @@ struct fetch {				/* this replica catches up */
 	uint64_t origin, donor, attempt;
 	uint64_t term;			/* of the view whose entries `fill` has */
 	uint64_t ask_ns, heard_ns, progress_ns;
+	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
+	uint32_t refuser_nodeid;
 	struct snapshot snapshot;
 	struct log fill, live;		/* the entries before and since the start of the view */
 };
@@ -91,6 +115,9 @@ struct offer {				/* others catch up */
 	enum { OFFER_NONE, OFFER_WANTED, OFFER_MAKING, OFFER_MADE, OFFER_FAILED } state;
 	struct snapshot snapshot;
 	uint64_t used_ns, made_count;
+	uint64_t begun_ns, asked_ns, overdue_count;
+	bool overdue;			/* the host should end the making, and report a failure */
+	bool outdated;			/* the state was replaced during the making */
 	uint32_t want_count;
 	struct wire_transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
 };
@@ -113,13 +140,41 @@ struct requests {
 	size_t bytes;
 };
 
+struct durability {			/* what the host's store has of this replica */
+	uint64_t serial;		/* grows when core_state_write() has news */
+	uint64_t taken;			/* the store raises it; it has the entries before it */
+	bool snapshot_due;		/* the store clears it when it has taken `restore` */
+	bool damaged;			/* the store sets it when it has lost a state */
+	uint64_t synced_serial, synced_end;
+	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
+	uint64_t term_max, lease_ns;	/* no promise is higher or longer */
+};
+
+struct closing {
+	bool begun, leaving;
+	bool done;			/* the host may leave the group */
+	replica_closed_t result;	/* if it leaves now */
+	uint64_t hurry_ns, deadline_ns;
+	uint64_t heard_ns;		/* the last message of a view */
+	uint64_t parted_ns;		/* when another replica last went away; 0: never */
+};
+
+struct check {				/* the comparison of digests */
+	enum { CHECK_NONE, CHECK_WANTED, CHECK_MAKING, CHECK_MADE } state;
+	uint64_t count, number;		/* of the checks in this view, and of the own one */
+	uint64_t index, hash, next_ns;
+	bool disputed;			/* digests differ, and none has a quorum */
+};
+
 struct core_settings {
-	uint64_t id;			/* random, and never used again */
+	uint64_t id;			/* random; only core_state_read() brings one back */
 	uint64_t first_term;		/* above the terms of earlier histories, if possible */
 	uint64_t lease_ns;
 	size_t piece_bytes;		/* of a transfer */
 	size_t keep_bytes;		/* of applied commands, for replicas that return */
 	size_t log_bytes_max;
+	uint32_t version;
+	bool durable, digests;
 	void *(*snapshot_alloc)(size_t bytes);
 	void (*snapshot_free)(void *data, size_t bytes);
 };
@@ -130,6 +185,10 @@ struct core {
 	bool each_node, whole, restart, stopped;
 	bool round_due;
 	uint64_t promised, proposed;
+	uint64_t run_id;		/* the id that this process began with */
+	bool witness;			/* there has been a state; the host may set it too */
+	bool restart_ignored;
+	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
 
 	/* The log, with the history and the view that it belongs to, and that view's voters. */
 	uint64_t origin, log_term;
@@ -139,6 +198,16 @@ struct core {
 	struct snapshot restore;	/* the program takes it before it applies more */
 	bool restoring;
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
+	bool reloads;			/* a founder takes its own snapshot, as the others do */
+	struct snapshot backup;		/* waits for the round that begins a history with it */
+	replica_start_t start;
+	uint32_t lowest_version;
+
+	/* Positions of commands, which are 1 + their index; 0: none. */
+	uint64_t failed;		/* the program applies nothing until it is skipped */
+	uint64_t skipped;		/* no state or entries before it may be handed on */
+	uint64_t restored;		/* the last one in the snapshot that the program took */
+	uint64_t skips[WIRE_SKIPS];	/* the last ones that any replica has skipped */
 
 	struct round round;
 	struct view view;
@@ -146,21 +215,26 @@ struct core {
 	struct fetch fetch;
 	struct offer offer;
 	struct requests requests;
+	struct durability disk;
+	struct closing close;
+	struct check check;
 
 	uint64_t ready_index, ready_ns;
 	const char *why, *why_waiting, *why_absent;
+	char why_text[REASON_BYTES];	/* for a reason that names nodes */
 	struct replica_status status;
 	bool status_changed;
 };
 
 struct job {
-	enum { JOB_APPLY, JOB_DONE, JOB_SNAPSHOT, JOB_RESTORE, JOB_CHANGED } kind;
+	enum { JOB_APPLY, JOB_DONE, JOB_SNAPSHOT, JOB_RESTORE, JOB_CHANGED, JOB_DIGEST } kind;
 	const void *data;		/* APPLY (NULL: a barrier) and RESTORE */
 	size_t len;
 	bool requested;			/* APPLY and DONE: report the outcome */
 	void *cookie;
 	replica_outcome_t outcome;
 	struct entry *entry;
+	uint64_t position;
 	struct snapshot snapshot;
 };
 
@@ -180,7 +254,8 @@ most(uint64_t a, uint64_t b)
 
 void core_init(struct core *core, const struct core_settings *settings);
 void core_free(struct core *core);
-/* `each_node`: `count` is the number of the cluster's nodes, and the program has stated none. */
+/* `each_node`: `count` is the number of the cluster's nodes, and the program has stated none.  Call
+ * it again when the number changes. */
 void core_connected(struct core *core, uint32_t nodeid, uint32_t count, bool each_node);
 /* `why` is a static text. */
 void core_disconnected(struct core *core, const char *why, uint64_t now_ns);
@@ -198,6 +273,14 @@ size_t core_output(struct core *core, uint8_t *buffer, uint64_t now_ns);
 cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns,
     void *cookie);
 void core_restart(struct core *core);
+/* Begin a new history with this state, also if there is one.  snapshot_free() gets `data`, also
+ * after an error.  The request ends with the next round. */
+cs_error_t core_replace(struct core *core, void *data, size_t len);
+/* Go on behind the command that has failed.  CS_ERR_NOT_EXIST: it has another index. */
+cs_error_t core_skip(struct core *core, uint64_t index);
+void core_resign(struct core *core);
+/* The host goes on as before, until `close.done`. */
+void core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns);
 void core_stop(struct core *core, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Jobs also arise when the time `requests.earliest_ns` has come. */
@@ -208,6 +291,19 @@ bool core_job(struct core *core, struct job *job, uint64_t now_ns);
 void core_job_end(struct core *core, struct job *job, bool failed);
 /* The result of JOB_SNAPSHOT, at any later time.  snapshot_free() gets `data`; NULL: failure. */
 void core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns);
+/* The result of JOB_DIGEST, before core_job_end().  Without this call there is none. */
+void core_digest_made(struct core *core, const void *digest, size_t len);
+/* A snapshot with at least this index; NULL: ask again.  Each call keeps it for a while. */
+const struct snapshot *core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns);
+
+/* What a store keeps beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
+size_t core_state_write(const struct core *core, uint8_t *buffer);
+/* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
+bool core_state_read(struct core *core, struct reader state);
+/* The state is a copy, so it goes on under another id.  Call it before core_members(). */
+void core_renew(struct core *core, uint64_t id);
+/* The state `serial` is synced, with the log of that moment, which went up to `end`. */
+void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns);
 
 /* --- between the parts --- */
 

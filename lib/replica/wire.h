@@ -21,10 +21,10 @@
 #define WIRE_BARRIER		UINT64_MAX			/* as the length of an entry */
 
 enum wire_type {
-	WIRE_ROUND = 1,		/* opens a round */
+	WIRE_ROUND = 1,		/* opens a round; with `ack` it ends the one of that term */
 	WIRE_HELLO,		/* wire_hello, and a wire_voter for each voter of both sets */
 	WIRE_CLOSE,		/* ends a round although some members have not answered */
-	WIRE_ACK,		/* only the head */
+	WIRE_ACK,		/* only the head, or a note, which the first release ignores */
 	WIRE_COMMANDS,		/* entries */
 	WIRE_BEAT,		/* wire_beat */
 	WIRE_WANT,		/* wire_transfer */
@@ -40,7 +40,36 @@ struct wire_head {
 	uint64_t echo;			/* `time_ns` of the last beat that the sender has seen */
 };
 
-enum { HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4, HELLO_FOUNDING = 8 };
+enum {
+	HELLO_RESTART = 1, HELLO_WHOLE = 2, HELLO_EACH_NODE = 4, HELLO_FOUNDING = 8,
+	HELLO_MODERN = 1 << 4,		/* it knows the notes, the flags below and their rules */
+	HELLO_CLOSING = 1 << 5,
+	HELLO_LEAVING = 1 << 6,		/* it gives up its vote */
+	HELLO_DECLINES = 1 << 7,	/* it does not want to lead */
+	HELLO_RELEASES = 1 << 8,	/* it needs none of the promises that were made to it */
+	HELLO_RESTORING = 1 << 9,	/* its program has not taken the state yet */
+	HELLO_FAILED = 1 << 10,		/* its program has failed on a command */
+	HELLO_WITNESS = 1 << 11,	/* it knows that there has been a state */
+	HELLO_DAMAGED = 1 << 12,	/* its directory has lost one */
+	HELLO_REPLACES = 1 << 13,	/* it has a backup, with which a new history begins */
+};
+
+/* The first word of a note.  Other kinds, and further bytes, are ignored. */
+enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST };
+
+#define WIRE_SKIPS	16
+#define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
+
+/* Goes before a HELLO, which cannot grow.  The traits of the new voters follow. */
+struct wire_preface {
+	uint64_t kind, traits, start, durable_from;
+	uint64_t skips[WIRE_SKIPS];
+	uint64_t voter_count;
+};
+
+struct wire_digest {
+	uint64_t kind, check, hash;
+};
 
 struct wire_hello {
 	uint64_t origin, log_term, length;	/* all 0: the replica is empty */
@@ -66,7 +95,7 @@ struct wire_transfer {
 	uint64_t to;
 	uint64_t index;			/* entries that the asker has, or that the snapshot holds */
 	uint64_t empty;			/* the asker has no state */
-	uint64_t serial, offset, total;	/* of the snapshot */
+	uint64_t serial, offset, total;	/* of the snapshot; a WANT asks for all before `total` */
 };
 
 struct reader {
