@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The inputs and outputs of the protocol, and the status that the program sees.
+ * The inputs and outputs of the protocol.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -21,7 +21,8 @@ core_init(struct core *core, const struct core_settings *settings)
 	core->lease.length_ns = settings->lease_ns;
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
 	core->why_absent = "The replica connects to the daemon.";
-	core->why_waiting = WHY_WAITING;
+	core->run_id = settings->id;
+	status_explain(core, &(struct verdict) { .lacks = LACKS_ANSWERS });
 	STAILQ_INIT(&core->requests.open);
 	STAILQ_INIT(&core->requests.ended);
 }
@@ -40,6 +41,7 @@ core_free(struct core *core)
 	log_reset(&core->log, 0);
 	log_reset(&core->fetch.fill, 0);
 	snapshot_drop(core, &core->restore);
+	snapshot_drop(core, &core->backup);
 	snapshot_drop(core, &core->fetch.snapshot);
 	snapshot_drop(core, &core->offer.snapshot);
 }
@@ -48,6 +50,7 @@ void
 core_connected(struct core *core, uint32_t nodeid, uint32_t count, bool each_node)
 {
 	core->status.nodeid = nodeid;
+	core->round_due |= core->member_count != 0 && count != core->count;
 	core->count = count;
 	core->each_node = each_node;
 }
@@ -59,6 +62,7 @@ core_disconnected(struct core *core, const char *why, uint64_t now_ns)
 	core->member_count = core->lease.leader_nodeid = 0;
 	core->lease.until_ns = core->ready_ns = 0;
 	core->whole = false;
+	snapshot_drop(core, &core->backup);
 	core->why_absent = why;
 }
 
@@ -74,6 +78,7 @@ core_stop(struct core *core, const char *format, ...)
 	va_end(arguments);
 	core->stopped = core->status_changed = true;
 	core->status.state = REPLICA_STOPPED;
+	core->status.cause = REPLICA_CAUSE_NONE;
 	core->status.leader_until_ns = core->status.leader_nodeid = 0;
 	requests_end(core, NEVER, true);
 }
@@ -84,6 +89,11 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 	if (core->member_count == 0 && member_count > REPLICA_COUNT_MAX)
 		core_stop(core, "The group has more than %u members.", REPLICA_COUNT_MAX);
 	round_forget(core, now_ns);
+	if (member_count < core->member_count)
+		core->close.parted_ns = now_ns;
+	core->lease.others_ns = most(core->lease.others_ns, now_ns + core->disk.owed_ns);
+	core->disk.owed_ns = 0;
+	core->round.old_member = false;
 	core->member_count = member_count;
 	core->round_due = true;
 }
@@ -93,6 +103,9 @@ core_cluster(struct core *core, bool whole)
 {
 	if (whole && !core->whole && core->origin == 0 && !core->view.active)
 		core->round_due = true;
+	/* The reason for the wait depends on it. */
+	if (whole != core->whole && core->round.refused)
+		core->round.close_ns = 0;
 	core->whole = whole;
 }
 
@@ -100,6 +113,21 @@ void
 core_restart(struct core *core)
 {
 	core->restart = core->round_due = true;
+}
+
+cs_error_t
+core_replace(struct core *core, void *data, size_t len)
+{
+	struct snapshot backup = { .data = data, .total = len, .filled = len,
+	    .serial = core->run_id + ++core->offer.made_count };
+
+	if (core->stopped || core->backup.data != NULL || core->member_count == 0) {
+		snapshot_drop(core, &backup);
+		return core->stopped ? CS_ERR_FAILED_OPERATION : CS_ERR_TRY_AGAIN;
+	}
+	core->backup = backup;
+	core->round_due = true;
+	return CS_OK;
 }
 
 /* --- messages ------------------------------------------------------------------------------ */
@@ -146,8 +174,9 @@ commands_deliver(struct core *core, uint64_t sender, uint32_t nodeid, struct rea
 		core_stop(core, "The program is too slow: %zu MiB of commands wait for it.",
 		    log->bytes >> 20);
 	view->flight_count -= own && view->flight_count > 0;
-	view->ack_ns = least(view->ack_ns,
-	    !own && ack_is_needed(core, sender, nodeid) ? 0 : now_ns + LATE_ACK_NS);
+	if (!core->settings.durable)
+		view->ack_ns = least(view->ack_ns,
+		    !own && ack_is_needed(core, sender, nodeid) ? 0 : now_ns + LATE_ACK_NS);
 }
 
 /* False: the message is not valid. */
@@ -167,15 +196,22 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 		if (!wire_get(&body, &beat, sizeof beat) || beat.lease_ns > LEASE_MS_MAX * MS_NS)
 			return false;
 		lease_deliver(core, head->sender, nodeid, &beat, now_ns);
-	} else if (head->type != WIRE_ACK) {
+	} else if (head->type == WIRE_ACK) {
+		check_deliver(core, head->sender, body, now_ns);
+	} else {
 		if (!wire_get(&body, &transfer, sizeof transfer)
 		    || (head->type == WIRE_ENTRIES && !entries_are_valid(body)))
 			return false;
+		core->view.newcomers |= head->type == WIRE_WANT
+		    && voters_find(&electorate->set[NEW], head->sender) == NULL;
 		if (transfer.to == core->settings.id && head->type == WIRE_WANT)
 			offer_deliver(core, head->sender, &transfer, now_ns);
 		else if (transfer.to == core->settings.id)
 			fetch_deliver(core, head, nodeid, &transfer, body, now_ns);
 	}
+	if (core->stopped)
+		return true;
+	core->close.heard_ns = now_ns;
 	if (head->sender == core->fetch.donor)
 		core->fetch.heard_ns = now_ns;
 	if (head->ack != 0) {
@@ -185,6 +221,14 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 	}
 	view_commit(core);
 	return true;
+}
+
+static bool
+message_is_preface(const struct wire_head *head, struct reader body)
+{
+	uint64_t kind;
+
+	return head->type == WIRE_ACK && wire_get(&body, &kind, sizeof kind) && kind == NOTE_PREFACE;
 }
 
 void
@@ -198,7 +242,7 @@ core_deliver(struct core *core, uint32_t nodeid, uint32_t pid, const void *messa
 
 	if (core->stopped || core->member_count == 0)
 		return;
-	if (valid && head.type <= WIRE_CLOSE)
+	if (valid && (head.type <= WIRE_CLOSE || message_is_preface(&head, body)))
 		valid = round_deliver(core, &head, nodeid, body, now_ns);
 	else if (valid && core->view.active && head.term == core->round.term
 	    && head.opener == core->round.opener)
@@ -221,6 +265,8 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 		end = lease_output(core, head, at, now_ns);
 	if (end == NULL)
 		end = fetch_output(core, head, at, now_ns);
+	if (end == NULL)
+		end = check_output(core, head, at, now_ns);
 	if (end == NULL && core->view.synced && now_ns >= core->view.ack_ns) {
 		head->type = WIRE_ACK;
 		end = at;
@@ -228,7 +274,7 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 	if (end == NULL)
 		end = offer_output(core, head, at);
 	if (end != NULL && core->view.synced) {
-		head->ack = core->view.last_ack = core->log.end + 1;
+		head->ack = core->view.last_ack = durable_ack(core);
 		head->echo = core->lease.echo;
 		core->view.ack_ns = NEVER;
 	}
@@ -259,8 +305,11 @@ static void
 log_trim(struct core *core)
 {
 	const struct offer *offer = &core->offer;
-	uint64_t end = least(core->applied, core->log.base + TRIM_COUNT_MAX);
+	uint64_t end = least(core->applied - least(core->applying, core->applied),
+	    core->log.base + TRIM_COUNT_MAX);
 
+	if (core->settings.durable)
+		end = least(end, core->disk.taken);
 	if ((offer->state == OFFER_MAKING || offer->state == OFFER_MADE)
 	    && core->log.bytes < core->settings.log_bytes_max / 2)
 		end = least(end, offer->snapshot.index);
@@ -268,61 +317,24 @@ log_trim(struct core *core)
 		log_drop_first(&core->log);
 }
 
-static replica_state_t
-state_find(struct core *core, const char **why, uint64_t now_ns)
+/* These hold whatever other members send. */
+static void
+invariants_assert(const struct core *core)
 {
 	const struct view *view = &core->view;
-	const uint64_t heard_ns = view->synced
-	    ? electorate_reached(&view->electorate, SEEN_TIME) : 0;
 
-	*why = core->why_absent;
-	if (core->member_count == 0)
-		return REPLICA_CONNECTING;
-	*why = "The replica gets the state from another one.";
-	if (core->restoring || (view->active
-	    && (!view->votes || core->applied < least(core->ready_index, core->commit)))) {
-		core->ready_ns = 0;
-		return REPLICA_CATCHING_UP;
-	}
-	*why = "The start waits until all replicas have the state.";
-	if (view->active && view->electorate.founding) {
-		core->ready_ns = 0;
-		return REPLICA_WAITING;
-	}
-	if (heard_ns != 0)
-		core->ready_ns = heard_ns + core->lease.length_ns;
-	*why = now_ns < core->ready_ns ? "The replica is ready." : core->why_waiting;
-	return now_ns < core->ready_ns ? REPLICA_READY : REPLICA_WAITING;
-}
-
-static uint64_t
-status_tick(struct core *core, uint64_t now_ns)
-{
-	struct replica_status *status = &core->status;
-	const struct lease *lease = &core->lease;
-	const struct voters *voters = &core->electorate.set[NEW];
-	const char *why;
-	const replica_state_t state = state_find(core, &why, now_ns);
-	const bool leads = lease->until_ns > now_ns;
-	const bool follows = lease->holder != core->settings.id && state == REPLICA_READY;
-	const uint32_t leader_nodeid = leads ? status->nodeid : follows ? lease->leader_nodeid : 0;
-
-	if (why != core->why || status->term != lease->term
-	    || status->leader_nodeid != leader_nodeid || (status->leader_until_ns != 0) != leads) {
-		core->status_changed = true;
-		core->why = why;
-		(void) snprintf(status->reason, sizeof status->reason, "%s", why);
-	}
-	status->state = state;
-	status->term = lease->term;
-	status->leader_nodeid = leader_nodeid;
-	status->leader_until_ns = leads ? lease->until_ns : 0;
-	status->applied = core->applied;
-	status->present = core->member_count;
-	status->count = core->origin != 0 ? (uint32_t) most(voters->size, voters->count)
-	    : core->count;
-	return least(leads ? lease->until_ns : NEVER,
-	    state == REPLICA_READY ? core->ready_ns : NEVER);
+	assert(core->log.base <= core->applied && core->applied <= core->commit);
+	assert(core->commit <= core->log.end);
+	assert(!core->settings.durable
+	    || (core->log.base <= core->disk.taken && core->disk.taken <= core->log.end));
+	assert(core->failed == 0 || core->failed == core->applied + 1);
+	assert(core->restoring || core->restore.data == NULL);
+	assert(!view->active || (!core->round.open && core->round.term == core->promised));
+	assert(!view->synced || (view->active && core->log_term == core->promised));
+	assert(!view->synced || (core->origin == view->origin && view->start <= core->log.end));
+	assert(!view->votes || view->synced);
+	assert(core->lease.until_ns == 0 || core->lease.holder == core->settings.id);
+	assert(core->lease.until_ns <= core->lease.given_ns);
 }
 
 uint64_t
@@ -330,11 +342,16 @@ core_tick(struct core *core, uint64_t now_ns)
 {
 	uint64_t next_ns;
 
+	if (!core->stopped)
+		skips_tick(core);
 	if (core->stopped)
-		return NEVER;
+		return close_tick(core, now_ns);
+	invariants_assert(core);
 	log_trim(core);
+	view_tick(core);
 	next_ns = least(round_tick(core, now_ns), lease_tick(core, now_ns));
 	next_ns = least(next_ns, least(fetch_tick(core, now_ns), offer_tick(core, now_ns)));
+	next_ns = least(next_ns, least(close_tick(core, now_ns), check_tick(core, now_ns)));
 	if (core->view.synced && core->view.ack_ns > now_ns)
 		next_ns = least(next_ns, core->view.ack_ns);
 	return least(next_ns, status_tick(core, now_ns));

@@ -15,9 +15,9 @@
 
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
+#define SNAPSHOT_PATIENCE_NS	(30 * SEC_NS)	/* it doubles each time that it is exceeded */
 #define CORE_STATE_BYTES_MAX	8192u
 #define REASON_BYTES	sizeof ((struct replica_status *) NULL)->reason
-#define WHY_WAITING	"The replica waits for answers from a majority."
 
 struct voter {
 	uint64_t id, nodeid, traits;
@@ -53,7 +53,7 @@ struct round {
 	uint64_t term, opener;		/* 0: none since the members changed */
 	bool open;
 	bool joined;			/* this replica has promised the term to this round */
-	bool refused;			/* the answers so far elect no log */
+	bool refused;			/* all have answered, and no log is elected */
 	bool old_member;		/* one of the members is of the first release */
 	bool preface_due, hello_due, close_due;
 	uint64_t hello_ns, close_ns;
@@ -65,7 +65,6 @@ struct view {
 	bool active;
 	bool synced;			/* the log of this replica is that of the view */
 	bool votes;			/* and it is one of the new voters */
-	bool may_ask_vote;
 	bool modern;			/* no replica of the first release takes part */
 	bool settled;			/* a quorum of both sets has adopted it */
 	bool counts_me;			/* it began with this replica in one of the sets */
@@ -102,7 +101,7 @@ struct snapshot {
 };
 
 struct fetch {				/* this replica catches up */
-	uint64_t origin, donor, attempt;
+	uint64_t origin, donor, attempt, turn;
 	uint64_t term;			/* of the view whose entries `fill` has */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
@@ -148,6 +147,7 @@ struct durability {			/* what the host's store has of this replica */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
 	uint64_t term_max, lease_ns;	/* no promise is higher or longer */
+	uint64_t owed_ns;		/* to leaders by the last process; it runs from the join */
 };
 
 struct closing {
@@ -188,6 +188,7 @@ struct core {
 	uint64_t run_id;		/* the id that this process began with */
 	bool witness;			/* there has been a state; the host may set it too */
 	bool restart_ignored;
+	bool is_durable;		/* a quorum has adopted `electorate.durable_from` */
 	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
 
 	/* The log, with the history and the view that it belongs to, and that view's voters. */
@@ -208,6 +209,7 @@ struct core {
 	uint64_t skipped;		/* no state or entries before it may be handed on */
 	uint64_t restored;		/* the last one in the snapshot that the program took */
 	uint64_t skips[WIRE_SKIPS];	/* the last ones that any replica has skipped */
+	bool skip_untold;		/* no round has had the own answer since */
 
 	struct round round;
 	struct view view;
@@ -220,8 +222,8 @@ struct core {
 	struct check check;
 
 	uint64_t ready_index, ready_ns;
-	const char *why, *why_waiting, *why_absent;
-	char why_text[REASON_BYTES];	/* for a reason that names nodes */
+	const char *why, *why_absent;
+	char why_waiting[REASON_BYTES];
 	struct replica_status status;
 	bool status_changed;
 };
@@ -309,6 +311,9 @@ void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_
 
 struct voter *voters_find(struct voters *voters, uint64_t id);
 bool voters_are_majority(const struct voters *voters, uint32_t count);
+bool voters_are_on_disk(const struct voters *voters);
+/* How many of them have adopted the view. */
+uint32_t voters_adopted(const struct voters *voters);
 /* The highest value that a majority of each set has reached. */
 uint64_t electorate_reached(const struct electorate *electorate, enum seen what);
 void electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint64_t value);
@@ -318,14 +323,34 @@ void electorate_copy(struct electorate *to, const struct electorate *from);
 struct verdict {
 	const struct hello *source;	/* has the log of the view */
 	bool founds;			/* a new history begins */
-	const char *why_not;
+	bool replaces;			/* with the backup of the source */
+	bool modern;			/* by the rules that the first release does not know */
+	enum { LACKS_ANSWERS, LACKS_VOTERS, LACKS_DIRECTORY, LACKS_MAJORITY, LACKS_EACH_NODE,
+	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES } lacks;	/* without a source */
+	const struct hello *best;
 };
-bool election_decide(const struct core *core, struct verdict *verdict);
+/* `may_be_modern`: no replica of the first release takes this for the end of the round. */
+bool election_decide(const struct core *core, bool may_be_modern, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
 /* False: an earlier change of the voters is still under way. */
 bool election_voters(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate);
 
+static inline bool
+hello_has(const struct hello *hello, uint64_t flags)
+{
+	return (hello->says.flags & flags) != 0;
+}
+
+uint64_t hello_traits(const struct core *core);
+uint8_t *preface_write(const struct core *core, uint8_t *at);
+bool preface_read(struct hello *hello, struct reader *body);
+uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
+bool hello_read(struct hello *hello, struct reader body);
+
+const struct hello *round_hello(const struct round *round, uint64_t id);
+/* How many answers have one of the flags. */
+uint32_t round_count(const struct round *round, uint64_t flags);
 void round_forget(struct core *core, uint64_t now_ns);
 bool round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     struct reader body, uint64_t now_ns);
@@ -336,7 +361,27 @@ void view_begin(struct core *core, const struct verdict *verdict, uint64_t now_n
 void view_end(struct core *core, uint64_t now_ns);
 void view_adopt(struct core *core);
 void view_commit(struct core *core);
+void view_ask_round(struct core *core);
+void view_tick(struct core *core);
 
+bool durable_has(const struct core *core, uint64_t serial);
+/* What this replica may acknowledge, as in the head of a message. */
+uint64_t durable_ack(const struct core *core);
+void durable_promise(struct core *core);
+void durable_lease(struct core *core, uint64_t now_ns);
+
+uint64_t close_tick(struct core *core, uint64_t now_ns);
+void status_explain(struct core *core, const struct verdict *verdict);
+uint64_t status_tick(struct core *core, uint64_t now_ns);
+
+void skips_gather(struct core *core, const struct verdict *verdict);
+void skips_tick(struct core *core);
+void check_fail(struct core *core, const char *what);
+void check_deliver(struct core *core, uint64_t sender, struct reader note, uint64_t now_ns);
+uint64_t check_tick(const struct core *core, uint64_t now_ns);
+uint8_t *check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
+
+bool lease_is_declined(const struct core *core);
 void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid,
     const struct wire_beat *beat, uint64_t now_ns);
@@ -344,11 +389,14 @@ uint64_t lease_tick(struct core *core, uint64_t now_ns);
 uint8_t *lease_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 
 void snapshot_drop(const struct core *core, struct snapshot *snapshot);
+/* It takes the place of the state and the log. */
+void snapshot_install(struct core *core, struct snapshot *snapshot);
 void fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     const struct wire_transfer *transfer, struct reader data, uint64_t now_ns);
 uint64_t fetch_tick(struct core *core, uint64_t now_ns);
 uint8_t *fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
+void offer_forget(struct core *core);
 void offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *want,
     uint64_t now_ns);
 uint64_t offer_tick(struct core *core, uint64_t now_ns);

@@ -62,10 +62,13 @@ electorate_note(struct electorate *electorate, uint64_t id, enum seen what, uint
 }
 
 static void
-voters_add(struct voters *voters, uint64_t id, uint64_t nodeid)
+voters_add(struct voters *voters, uint64_t id, uint64_t nodeid, uint64_t traits)
 {
-	if (voters_find(voters, id) == NULL)
-		voters->voter[voters->count++] = (struct voter) { .id = id, .nodeid = nodeid };
+	if (voters_find(voters, id) != NULL)
+		return;
+	assert(voters->count < REPLICA_COUNT_MAX);
+	voters->voter[voters->count++] =
+	    (struct voter) { .id = id, .nodeid = nodeid, .traits = traits };
 }
 
 static void
@@ -74,7 +77,7 @@ voters_copy(struct voters *to, const struct voters *from)
 	to->size = from->size;
 	to->count = 0;
 	for (uint32_t i = 0; i < from->count; i++)
-		voters_add(to, from->voter[i].id, from->voter[i].nodeid);
+		voters_add(to, from->voter[i].id, from->voter[i].nodeid, from->voter[i].traits);
 }
 
 void
@@ -83,6 +86,7 @@ electorate_copy(struct electorate *to, const struct electorate *from)
 	voters_copy(&to->set[NEW], &from->set[NEW]);
 	voters_copy(&to->set[OLD], &from->set[OLD]);
 	to->founding = from->founding;
+	to->durable_from = from->durable_from;
 }
 
 /* --- the log of the next view -------------------------------------------------------------- */
@@ -138,7 +142,8 @@ round_is_complete(const struct round *round, uint64_t origin)
 /* Only a first start or a restart makes an empty replica a voter.  It may have helped to begin
  * another history since, so it counts only when all voters or all replicas are here. */
 static bool
-round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin)
+round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin,
+    bool modern)
 {
 	uint32_t count = 0, empty_count = 0;
 
@@ -149,12 +154,12 @@ round_has_majority(const struct round *round, const struct voters *voters, uint6
 		}
 	if (count < voters->count && !round_is_complete(round, origin))
 		count -= empty_count;
-	return voters_are_majority(voters, count);
+	return modern ? 2 * count > voters->count : voters_are_majority(voters, count);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
 static bool
-hello_is_elected(const struct round *round, const struct hello *hello)
+hello_is_elected(const struct round *round, const struct hello *hello, bool modern)
 {
 	const struct voters *set = hello->electorate.set;
 	const uint64_t origin = hello->says.origin;
@@ -163,8 +168,8 @@ hello_is_elected(const struct round *round, const struct hello *hello)
 		if (round->hello[i]->says.origin == origin
 		    && hello_is_better(round->hello[i], hello))
 			return false;
-	return origin != 0 && round_has_majority(round, &set[NEW], origin)
-	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin));
+	return origin != 0 && round_has_majority(round, &set[NEW], origin, modern)
+	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin, modern));
 }
 
 static uint32_t
@@ -174,7 +179,7 @@ round_node_count(const struct round *round)
 
 	nodes.count = 0;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		voters_add(&nodes, round->hello[i]->nodeid, 0);
+		voters_add(&nodes, round->hello[i]->nodeid, 0, 0);
 	return nodes.count;
 }
 
@@ -200,33 +205,51 @@ founding_decide(const struct core *core, struct verdict *verdict)
 	if (restarter == NULL && (all & HELLO_EACH_NODE) != 0)
 		count = round_node_count(round);
 	if (restarter == NULL && best->says.origin != 0)
-		verdict->why_not = "No majority of the replicas that have the state is here.";
+		verdict->lacks = LACKS_VOTERS;
+	else if (restarter == NULL && round_count(round, HELLO_DAMAGED) > 0)
+		verdict->lacks = LACKS_DIRECTORY;
 	else if (restarter != NULL && 2 * count <= round_size(round))
-		verdict->why_not = "The restart waits for a majority of the replicas.";
+		verdict->lacks = LACKS_MAJORITY;
 	else if (restarter == NULL && count < round_size(round))
-		verdict->why_not = (all & HELLO_EACH_NODE) != 0
-		    ? "No replica here has a state. The first start waits for a replica on each "
-		    "node, unless the program states their count."
-		    : "No replica here has a state. The first start waits for all replicas.";
+		verdict->lacks = (all & HELLO_EACH_NODE) != 0 ? LACKS_EACH_NODE : LACKS_REPLICAS;
 	else if (round->hello_count < core->member_count)
-		verdict->why_not = "A member of the group does not answer. It may have a state.";
+		verdict->lacks = LACKS_MEMBER;
 	else if (restarter == NULL && (all & HELLO_WHOLE) == 0)
-		verdict->why_not = "No replica here has a state. The first start waits for all "
-		    "nodes of the cluster.";
+		verdict->lacks = LACKS_NODES;
 	else
-		*verdict = (struct verdict) { .founds = true,
-		    .source = best->says.origin == 0 && restarter != NULL ? restarter : best };
+		verdict->source = best->says.origin == 0 && restarter != NULL ? restarter : best;
+	verdict->founds = verdict->source != NULL;
+	verdict->best = best;
 }
 
-bool
-election_decide(const struct core *core, struct verdict *verdict)
+/* A member that has not answered would be left with another history. */
+static bool
+replacement_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	*verdict = (struct verdict) { .why_not = WHY_WAITING };
+	if (!verdict->modern || round->hello_count < core->member_count
+	    || 2 * round->hello_count <= round_size(round))
+		return false;
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (hello_has(round->hello[i], HELLO_REPLACES))
+			verdict->source = round->hello[i];
+	verdict->founds = verdict->replaces = verdict->source != NULL;
+	return verdict->replaces;
+}
+
+bool
+election_decide(const struct core *core, bool may_be_modern, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+
+	*verdict = (struct verdict) {
+	    .modern = may_be_modern && round_count(round, HELLO_MODERN) == round->hello_count };
+	if (replacement_decide(core, verdict))
+		return true;
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if ((verdict->source == NULL || hello_is_better(round->hello[i], verdict->source))
-		    && hello_is_elected(round, round->hello[i]))
+		    && hello_is_elected(round, round->hello[i], verdict->modern))
 			verdict->source = round->hello[i];
 	if (verdict->source == NULL && round->hello_count > 0)
 		founding_decide(core, verdict);
@@ -240,60 +263,113 @@ election_is_synced(const struct verdict *verdict, const struct hello *hello)
 	const struct wire_hello *source = &verdict->source->says;
 
 	return hello->id == verdict->source->id
-	    || (source->origin != 0 && hello->says.origin == source->origin
+	    || (!verdict->replaces && source->origin != 0 && hello->says.origin == source->origin
 	    && hello->says.log_term == source->log_term && hello->says.length == source->length);
 }
 
 /* --- the voters of the next view ----------------------------------------------------------- */
 
 /* Absent voters keep their places while there are any, because they may return.  One whose node has
- * a present replica was probably replaced by that, so it comes last. */
+ * a present replica was probably replaced by that, so it comes last.  The present ones stay a
+ * quorum. */
 static void
-voters_fill(struct voters *next, const struct voters *last)
+voters_fill(struct voters *next, const struct voters *last, const struct round *round,
+    bool modern)
 {
 	const uint32_t present = next->count;
+	const uint64_t places = modern ? least(next->size, 2 * present - 1) : next->size;
 
 	for (int pass = 0; pass < 2; pass++)
-		for (uint32_t i = 0; i < last->count && next->count < next->size; i++) {
+		for (uint32_t i = 0; i < last->count && next->count < places; i++) {
+			const struct voter *voter = &last->voter[i];
 			bool replaced = false;
 
 			for (uint32_t k = 0; k < present; k++)
-				replaced |= next->voter[k].nodeid == last->voter[i].nodeid;
-			if (pass == 1 || !replaced)
-				voters_add(next, last->voter[i].id, last->voter[i].nodeid);
+				replaced |= next->voter[k].nodeid == voter->nodeid;
+			if ((pass == 1 || !replaced)
+			    && !(modern && round_hello(round, voter->id) != NULL))
+				voters_add(next, voter->id, voter->nodeid, voter->traits);
 		}
 }
 
+/* If all voters leave, the one with the best log stays. */
+static void
+voters_admit(struct voters *next, const struct round *round, const struct verdict *verdict)
+{
+	const struct hello *source = verdict->source, *heir = NULL;
+
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct hello *hello = round->hello[i];
+		const bool voted = hello_votes_in(hello, &source->electorate.set[NEW],
+		    source->says.origin);
+		const bool barred = verdict->modern
+		    && hello_has(hello, voted ? HELLO_LEAVING : HELLO_CLOSING | HELLO_RESTORING);
+
+		if (verdict->founds || (!barred && (voted || election_is_synced(verdict, hello))))
+			voters_add(next, hello->id, hello->nodeid, 0);
+		if (voted && (heir == NULL || hello_is_better(hello, heir)))
+			heir = hello;
+	}
+	if (next->count == 0 && heir != NULL)
+		voters_add(next, heir->id, heir->nodeid, 0);
+}
+
+static void
+voters_change(const struct round *round, const struct verdict *verdict,
+    struct electorate *electorate)
+{
+	const struct voters *last = &verdict->source->electorate.set[NEW];
+	struct voters *next = &electorate->set[NEW];
+
+	next->count = electorate->set[OLD].count = 0;
+	next->size = round_size(round);
+	voters_admit(next, round, verdict);
+	electorate->founding |= verdict->founds;
+	if (verdict->founds)
+		return;
+	/* A new node counts only when it has a replica. */
+	if (verdict->modern && round_count(round, HELLO_EACH_NODE) == round->hello_count)
+		next->size = (uint32_t) least(next->size, most(last->size, next->count));
+	if (!voters_are_majority(next, next->count))
+		next->size = last->size;
+	/* A restart ends the wait for absent founders. */
+	if (round_count(round, HELLO_RESTART) == 0 || !electorate->founding)
+		voters_fill(next, last, round, verdict->modern);
+	voters_copy(&electorate->set[OLD], last);
+}
+
+bool
+voters_are_on_disk(const struct voters *voters)
+{
+	for (uint32_t i = 0; i < voters->count; i++)
+		if ((voters->voter[i].traits & TRAIT_DISK) == 0)
+			return false;
+	return true;
+}
+
+/* The state is durable once no stored view needs a voter without a directory. */
 bool
 election_voters(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate)
 {
-	const struct hello *source = verdict->source;
-	const struct voters *last = &source->electorate.set[NEW];
-	struct voters *next = &electorate->set[NEW];
-	bool restart = false;
+	const struct electorate *last = &verdict->source->electorate;
+	const bool changes = verdict->founds || last->set[OLD].count == 0;
 
-	electorate_copy(electorate, &source->electorate);
-	if (!verdict->founds && electorate->set[OLD].count > 0)
-		return false;
-	next->count = electorate->set[OLD].count = 0;
-	next->size = round_size(round);
+	electorate_copy(electorate, last);
+	if (changes)
+		voters_change(round, verdict, electorate);
 	for (uint32_t i = 0; i < round->hello_count; i++) {
-		const struct hello *hello = round->hello[i];
+		struct voter *voter = voters_find(&electorate->set[NEW], round->hello[i]->id);
 
-		restart |= (hello->says.flags & HELLO_RESTART) != 0;
-		if (verdict->founds || election_is_synced(verdict, hello)
-		    || hello_votes_in(hello, last, source->says.origin))
-			voters_add(next, hello->id, hello->nodeid);
+		if (voter != NULL) {
+			voter->traits = round->hello[i]->preface.traits;
+			voter->answered = true;
+		}
 	}
-	electorate->founding |= verdict->founds;
-	if (verdict->founds)
-		return true;
-	if (!voters_are_majority(next, next->count))
-		next->size = last->size;
-	/* A restart ends the wait for absent founders. */
-	if (!restart || !electorate->founding)
-		voters_fill(next, last);
-	voters_copy(&electorate->set[OLD], last);
-	return true;
+	if (!voters_are_on_disk(&electorate->set[NEW]))
+		electorate->durable_from = 0;
+	else if (verdict->founds
+	    || (last->durable_from == 0 && changes && voters_are_on_disk(&last->set[NEW])))
+		electorate->durable_from = verdict->source->says.length + 1;
+	return changes;
 }

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Catching up.  The replica asks a donor for one piece after the other, so commands never wait
- * behind more than one.  It gets the entries that it lacks, after a snapshot if the donor has
+ * Catching up.  The replica asks a donor for a few pieces at a time, so commands never wait
+ * behind more than these.  It gets the entries that it lacks, after a snapshot if the donor has
  * dropped some of them.  Its own log and state stay until everything is there, because a later
  * round may need them.  A snapshot holds only committed entries, so it outlasts views.
  */
 #include "lib/replica/core.h"
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
-#define FETCH_PATIENCE_NS	(30000 * MS_NS)	/* for a snapshot; it doubles with each donor */
+#define FETCH_REFUSED_NS	SEC_NS
+#define FETCH_PIECES		4
 
 void
 snapshot_drop(const struct core *core, struct snapshot *snapshot)
@@ -29,7 +30,35 @@ static bool
 fetch_has_state(const struct core *core)
 {
 	return core->fetch.snapshot.data != NULL ? snapshot_is_whole(&core->fetch.snapshot)
-	    : core->origin != 0;
+	    : core->origin == core->view.origin;
+}
+
+/* How many of the own entries are surely those of the view. */
+static uint64_t
+fetch_common(const struct core *core)
+{
+	return core->origin == core->view.origin ? core->commit : 0;
+}
+
+void
+snapshot_install(struct core *core, struct snapshot *snapshot)
+{
+	if (core->origin != 0 && core->origin != core->view.origin) {
+		memset(core->skips, 0, sizeof core->skips);
+		core->skipped = core->requests.spared = 0;
+	}
+	snapshot_drop(core, &core->restore);
+	core->restore = *snapshot;
+	snapshot->data = NULL;
+	core->restoring = true;
+	core->reloads = false;
+	core->disk.snapshot_due = core->settings.durable;
+	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
+	core->failed = 0;
+	log_reset(&core->log, core->commit);
+	offer_forget(core);
+	/* The snapshot does not tell which of the own commands it includes. */
+	requests_end(core, 0, true);
 }
 
 static void
@@ -39,43 +68,44 @@ fetch_finish(struct core *core)
 
 	if (!fetch_has_state(core) || fetch->fill.end < core->view.start)
 		return;
-	if (fetch->snapshot.data != NULL) {
-		snapshot_drop(core, &core->restore);
-		core->restore = fetch->snapshot;
-		core->restoring = true;
-		fetch->snapshot.data = NULL;
-		core->commit = core->applied = core->restore.index;
-		log_reset(&core->log, core->commit);
-		/* The snapshot does not tell which of the own commands it includes. */
-		requests_end(core, 0, true);
-	}
+	if (fetch->snapshot.data != NULL)
+		snapshot_install(core, &fetch->snapshot);
+	core->disk.taken = least(core->disk.taken, core->commit);
 	log_truncate(&core->log, core->commit);
 	if (!log_extend(&core->log, &fetch->fill) || !log_extend(&core->log, &fetch->live)) {
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 		return;
 	}
 	log_reset(&fetch->live, 0);
-	fetch->donor = 0;
+	fetch->donor = fetch->refuser_nodeid = 0;
 	core->origin = core->view.origin;
 	core->ready_index = core->log.end;
 	view_adopt(core);
 }
 
-/* The donor stays if it can.  Otherwise the choice differs between replicas and attempts. */
+/* The donor stays if it can.  Otherwise the choice differs between replicas and attempts.  One that
+ * closes or hangs comes last. */
 static uint64_t
 donor_choose(const struct core *core, const struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 	uint64_t able[REPLICA_COUNT_MAX], count = 0;
 
-	for (uint32_t i = 0; i < round->hello_count; i++) {
-		if (!election_is_synced(verdict, round->hello[i]))
-			continue;
-		if (round->hello[i]->id == core->fetch.donor)
-			return core->fetch.donor;
-		able[count++] = round->hello[i]->id;
-	}
-	return count > 0 ? able[(core->settings.id + core->fetch.attempt) % count] : 0;
+	for (int pass = 0; pass < 2 && count == 0; pass++)
+		for (uint32_t i = 0; i < round->hello_count; i++) {
+			const struct hello *hello = round->hello[i];
+			const bool fit = pass == 1 || !hello_has(hello, HELLO_DECLINES);
+
+			if (!election_is_synced(verdict, hello) || hello_has(hello, HELLO_FAILED))
+				continue;
+			if (hello->id == core->fetch.donor
+			    && (fit || core->fetch.snapshot.data != NULL))
+				return hello->id;
+			if (fit)
+				able[count++] = hello->id;
+		}
+	return count > 0 ? able[(core->settings.id + core->fetch.turn) % count]
+	    : verdict->source->id;
 }
 
 void
@@ -90,7 +120,7 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		snapshot_drop(core, &fetch->snapshot);
 	if (donor != fetch->donor)
 		fetch->progress_ns = now_ns;
-	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : core->commit;
+	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : fetch_common(core);
 	/* Each log of a view has the entries before its start, so these outlast a round. */
 	if (fetch->origin != core->view.origin || fetch->term != verdict->source->says.log_term
 	    || fetch->fill.base != base)
@@ -111,7 +141,7 @@ piece_take(struct core *core, const struct wire_transfer *piece, struct reader d
 
 	if (piece->offset == 0 && (snapshot->data == NULL || snapshot->serial != piece->serial)) {
 		/* An answer to a repeated question may be older than what has come since. */
-		if (piece->index < core->commit || piece->index > core->fetch.live.end)
+		if (piece->index < fetch_common(core) || piece->index > core->fetch.live.end)
 			return false;
 		snapshot_drop(core, snapshot);
 		*snapshot = (struct snapshot) { .serial = piece->serial, .index = piece->index,
@@ -147,11 +177,12 @@ fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	if (core->view.synced || head->sender != core->fetch.donor)
 		return;
 	if (head->type == WIRE_REFUSE) {
-		core_stop(core, "The snapshot of the replica on node %u has failed.", nodeid);
+		core->fetch.refuser_nodeid = nodeid;
+		core->fetch.ask_ns = core->fetch.refused_ns = now_ns + FETCH_REFUSED_NS;
 	} else if (head->type == WIRE_PIECE ? piece_take(core, transfer, data)
 	    : entries_take(core, transfer, data)) {
 		core->fetch.progress_ns = now_ns;
-		core->fetch.ask_ns = 0;
+		core->fetch.ask_ns = core->fetch.refused_ns = core->fetch.refuser_nodeid = 0;
 		fetch_finish(core);
 	}
 }
@@ -161,12 +192,15 @@ uint64_t
 fetch_tick(struct core *core, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
+	const bool late = now_ns >= fetch->progress_ns
+	    + (SNAPSHOT_PATIENCE_NS << least(fetch->attempt, 8));
 
 	if (!core->view.active || core->view.synced)
 		return NEVER;
-	if (now_ns >= fetch->progress_ns + (FETCH_PATIENCE_NS << least(fetch->attempt, 8))) {
-		fetch->attempt++;
-		fetch->donor = 0;
+	if (late || (fetch->refused_ns != 0 && now_ns >= fetch->refused_ns)) {
+		fetch->attempt += late;
+		fetch->turn++;
+		fetch->donor = fetch->refused_ns = 0;
 		fetch->progress_ns = now_ns;
 		core->round_due = true;
 	}
@@ -189,6 +223,7 @@ fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	if (fetch->snapshot.data != NULL && want.empty) {
 		want.serial = fetch->snapshot.serial;
 		want.offset = fetch->snapshot.filled;
+		want.total = want.offset + FETCH_PIECES * core->settings.piece_bytes;
 	}
 	fetch->ask_ns = now_ns + FETCH_REPEAT_NS;
 	head->type = WIRE_WANT;

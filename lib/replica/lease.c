@@ -9,25 +9,59 @@
 
 #define BEATS_PER_LEASE	8
 #define DRIFT_SHARE	64	/* the leader stops earlier by this part, because clocks differ */
+#define STALL_LEASES	2	/* so long may commands wait without the end of a job */
+
+bool
+lease_is_declined(const struct core *core)
+{
+	return core->lease.resigns || core->lease.stalled || core->close.begun || core->failed != 0;
+}
+
+void
+core_resign(struct core *core)
+{
+	struct lease *lease = &core->lease;
+
+	lease->resigns = lease->holder == core->settings.id;
+	lease->until_ns = lease->given_ns = lease->ask_ns = 0;
+}
 
 static void
-lease_inherit(struct lease *lease, uint64_t holder, uint64_t until_ns)
+lease_inherit(struct core *core, uint64_t holder, uint64_t until_ns)
 {
+	const struct hello *hello = round_hello(&core->round, holder);
+	struct lease *lease = &core->lease;
+
+	if (hello != NULL && hello_has(hello, HELLO_RELEASES))
+		return;
 	if (holder == lease->holder)
 		lease->holder_ns = most(lease->holder_ns, until_ns);
 	else
 		lease->others_ns = most(lease->others_ns, until_ns);
 }
 
-/* The leader stays if it has answered and has the log. */
-static uint64_t
+static bool
+hello_may_lead(const struct verdict *verdict, const struct hello *hello)
+{
+	return hello != NULL && election_is_synced(verdict, hello)
+	    && !(verdict->modern && hello_has(hello, HELLO_DECLINES));
+}
+
+/* The leader stays if it has answered and has the log.  NULL: all decline. */
+static const struct hello *
 leader_choose(const struct round *round, const struct verdict *verdict)
 {
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (round->hello[i]->id == verdict->source->says.holder
-		    && election_is_synced(verdict, round->hello[i]))
-			return round->hello[i]->id;
-	return verdict->source->id;
+	const struct hello *hello = round_hello(round, verdict->source->says.holder);
+
+	/* A replica that has come back from its disk knows no leader. */
+	for (uint32_t i = 0; i < round->hello_count && verdict->modern && hello == NULL; i++)
+		if (round->hello[i]->says.holder == round->hello[i]->id)
+			hello = round->hello[i];
+	if (!hello_may_lead(verdict, hello))
+		hello = verdict->source;
+	for (uint32_t i = 0; i < round->hello_count && !hello_may_lead(verdict, hello); i++)
+		hello = round->hello[i];
+	return hello_may_lead(verdict, hello) ? hello : NULL;
 }
 
 void
@@ -36,21 +70,26 @@ lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	const struct round *round = &core->round;
 	struct lease *lease = &core->lease;
 	const struct lease last = *lease;
+	const struct hello *leader = leader_choose(round, verdict);
 
-	lease->holder = leader_choose(round, verdict);
+	lease->vacant = leader == NULL;
+	lease->holder = lease->vacant ? verdict->source->id : leader->id;
+	lease->resigns &= lease->holder == core->settings.id
+	    && (core->view.said & HELLO_DECLINES) == 0;
 	lease->holder_ns = lease->echo = lease->beat_ns = 0;
 	lease->silent_ns = now_ns + lease->length_ns;
-	lease_inherit(lease, last.holder, last.holder_ns);
+	lease_inherit(core, last.holder, last.holder_ns);
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct wire_hello *says = &round->hello[i]->says;
 
-		lease_inherit(lease, says->holder, now_ns + says->holder_ns);
+		lease_inherit(core, says->holder, now_ns + says->holder_ns);
 		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);
 	}
 	if (lease->holder != last.holder)
 		lease->leader_nodeid = 0;
 	if (lease->holder != core->settings.id)
 		lease->until_ns = 0;
+	durable_lease(core, now_ns);
 }
 
 void
@@ -68,6 +107,7 @@ lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid, const struct 
 	lease->leader_nodeid = beat->term != 0 ? nodeid : 0;
 	lease->term = most(lease->term, beat->term);
 	core->view.ack_ns = 0;
+	durable_lease(core, now_ns);
 }
 
 /* A new leader has applied all commands of earlier views.  Its term lasts as long as its lease. */
@@ -79,7 +119,8 @@ lease_renew(struct core *core, uint64_t now_ns)
 	const uint64_t echo = electorate_reached(&core->view.electorate, SEEN_ECHO);
 	const uint64_t until_ns = echo + length_ns - length_ns / DRIFT_SHARE;
 
-	if (echo == 0 || until_ns <= now_ns || core->view.electorate.founding)
+	if (echo == 0 || until_ns <= now_ns || core->view.electorate.founding
+	    || lease_is_declined(core))
 		return;
 	if (lease->until_ns <= now_ns) {
 		if (now_ns < lease->others_ns || core->restoring
@@ -89,6 +130,30 @@ lease_renew(struct core *core, uint64_t now_ns)
 		lease->beat_ns = 0;
 	}
 	lease->until_ns = most(lease->until_ns, until_ns);
+	lease->given_ns = most(lease->given_ns, until_ns);
+}
+
+/* Beats call it often enough.  It asks for a round if that would bring a better leader. */
+static void
+leader_watch(struct core *core, uint64_t now_ns)
+{
+	struct lease *lease = &core->lease;
+
+	if (core->applying == 0 && core->applied == core->commit)
+		lease->busy_ns = 0;
+	else if (lease->busy_ns == 0)
+		lease->busy_ns = now_ns;
+	lease->stalled = lease->busy_ns != 0
+	    && now_ns >= lease->busy_ns + STALL_LEASES * core->settings.lease_ns;
+	if (lease_is_declined(core))
+		lease->until_ns = 0;
+	if (!core->view.synced || now_ns < lease->ask_ns || core->close.begun)
+		return;
+	if (lease->vacant ? !lease_is_declined(core) || lease->resigns
+	    : lease->holder == core->settings.id && lease_is_declined(core)) {
+		lease->ask_ns = now_ns + core->settings.lease_ns;
+		view_ask_round(core);
+	}
 }
 
 uint64_t
@@ -96,6 +161,7 @@ lease_tick(struct core *core, uint64_t now_ns)
 {
 	struct lease *lease = &core->lease;
 
+	leader_watch(core, now_ns);
 	if (!core->view.active)
 		return NEVER;
 	if (lease->holder == core->settings.id) {

@@ -2,6 +2,8 @@
 # .so.1.  The simulator links the protocol alone.
 replica_core_sources = lib/replica/core.c lib/replica/core.h lib/replica/election.c \
 	lib/replica/fetch.c lib/replica/lease.c lib/replica/log.c lib/replica/log.h \
+	lib/replica/check.c lib/replica/close.c lib/replica/durable.c lib/replica/hello.c \
+	lib/replica/skip.c lib/replica/status.c \
 	lib/replica/offer.c lib/replica/requests.c lib/replica/round.c lib/replica/view.c \
 	lib/replica/wire.h
 lib_LTLIBRARIES += libcorosync_replica.la

@@ -13,22 +13,70 @@ offer_drop(struct core *core)
 {
 	snapshot_drop(core, &core->offer.snapshot);
 	core->offer.state = OFFER_NONE;
+	core->offer.want_count = 0;
 }
 
+/* The state of the program no longer follows from the snapshot and the log. */
+void
+offer_forget(struct core *core)
+{
+	if (core->offer.state == OFFER_MAKING)
+		core->offer.outdated = true;
+	else
+		offer_drop(core);
+}
+
+/* The group loses nothing within a view, so the pieces that are on their way are not sent again. */
 void
 offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *want, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
+	uint64_t offset = want->offset;
 	uint32_t i = 0;
 
 	while (i < offer->want_count && offer->want[i].to != asker)
 		i++;
 	if (!core->view.synced || i == REPLICA_COUNT_MAX)
 		return;
+	if (i < offer->want_count && want->total != 0 && offer->want[i].serial == want->serial)
+		offset = most(offset, offer->want[i].offset);
 	offer->want_count += i == offer->want_count;
 	offer->want[i] = *want;
 	offer->want[i].to = asker;
-	offer->used_ns = now_ns;
+	offer->want[i].offset = offset;
+	offer->used_ns = offer->asked_ns = now_ns;
+}
+
+/* One that an asker still fetches is not replaced. */
+const struct snapshot *
+core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns)
+{
+	struct offer *offer = &core->offer;
+
+	if (offer->state == OFFER_MADE && offer->snapshot.index >= index_min) {
+		offer->used_ns = now_ns;
+		return &offer->snapshot;
+	}
+	if (offer->state == OFFER_MADE && now_ns >= offer->asked_ns + OFFER_IDLE_NS)
+		offer_drop(core);
+	if (offer->state == OFFER_NONE && core->origin != 0 && core->applied >= index_min)
+		offer->state = OFFER_WANTED;
+	return NULL;
+}
+
+/* A state may change on its way through snapshot() and restore(), so the founder's goes it too. */
+static void
+founder_reload(struct core *core)
+{
+	const struct snapshot *snapshot = &core->offer.snapshot;
+
+	core->restore = *snapshot;
+	core->restore.data = core->settings.snapshot_alloc((size_t) snapshot->total);
+	if (core->restore.data == NULL)
+		core_stop(core, "There is no memory for the first state.");
+	else
+		memcpy(core->restore.data, snapshot->data, (size_t) snapshot->total);
+	core->reloads = false;
 }
 
 void
@@ -36,20 +84,35 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
 
+	assert(offer->state == OFFER_MAKING);
 	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
 	offer->snapshot.data = data;
 	offer->snapshot.total = len;
 	/* The serial numbers of two donors differ, because their ids are random. */
-	offer->snapshot.serial = core->settings.id + ++offer->made_count;
+	offer->snapshot.serial = core->run_id + ++offer->made_count;
 	offer->used_ns = now_ns;
+	if (offer->outdated)
+		offer_drop(core);
+	else if (core->reloads && data != NULL)
+		founder_reload(core);
+	else if (core->reloads)
+		core_stop(core, "The callback snapshot has failed.");
+	offer->overdue_count += offer->overdue;
+	offer->outdated = offer->overdue = false;
 }
 
 /* A snapshot is of no use without the entries behind it. */
 uint64_t
 offer_tick(struct core *core, uint64_t now_ns)
 {
-	const struct offer *offer = &core->offer;
+	struct offer *offer = &core->offer;
+	const uint64_t limit_ns = offer->begun_ns
+	    + (SNAPSHOT_PATIENCE_NS << least(offer->overdue_count, 8));
 
+	if (offer->state == OFFER_MAKING) {
+		offer->overdue = now_ns >= limit_ns;
+		return offer->overdue ? NEVER : limit_ns;
+	}
 	if (offer->state != OFFER_MADE && offer->state != OFFER_FAILED)
 		return NEVER;
 	if (now_ns < offer->used_ns + OFFER_IDLE_NS && offer->snapshot.index >= core->log.base
@@ -76,7 +139,7 @@ entries_write(const struct core *core, const struct wire_transfer *want, uint8_t
 }
 
 static uint8_t *
-piece_write(const struct core *core, const struct wire_transfer *want, uint8_t *at)
+piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 {
 	const struct snapshot *snapshot = &core->offer.snapshot;
 	const struct wire_transfer piece = { .to = want->to, .index = snapshot->index,
@@ -84,6 +147,11 @@ piece_write(const struct core *core, const struct wire_transfer *want, uint8_t *
 	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
 	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
 
+	if (want->serial != snapshot->serial)
+		want->total = 0;
+	else if (want->total != 0 && piece.offset >= least(want->total, piece.total))
+		return NULL;
+	want->offset = piece.offset + bytes;
 	at = wire_put(at, &piece, sizeof piece);
 	memcpy(at, snapshot->data + piece.offset, bytes);
 	return at + bytes;
@@ -91,21 +159,22 @@ piece_write(const struct core *core, const struct wire_transfer *want, uint8_t *
 
 /* NULL: the asker must wait for the snapshot. */
 static uint8_t *
-want_answer(struct core *core, const struct wire_transfer *want, struct wire_head *head,
-    uint8_t *at)
+want_answer(struct core *core, struct wire_transfer *want, struct wire_head *head, uint8_t *at)
 {
 	struct offer *offer = &core->offer;
 
-	if (!want->empty && want->index >= core->log.base) {
+	if (!want->empty && want->index >= most(core->log.base, core->skipped)) {
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, want, at);
 	}
+	if (core->failed != 0)
+		return NULL;
 	if (offer->state == OFFER_MADE) {
 		head->type = WIRE_PIECE;
 		return piece_write(core, want, at);
 	}
 	if (offer->state == OFFER_FAILED) {
-		offer_drop(core);
+		offer->state = OFFER_NONE;
 		head->type = WIRE_REFUSE;
 		return wire_put(at, want, sizeof *want);
 	}
@@ -122,10 +191,11 @@ offer_output(struct core *core, struct wire_head *head, uint8_t *at)
 	for (uint32_t i = 0; i < offer->want_count; i++) {
 		uint8_t *end = want_answer(core, &offer->want[i], head, at);
 
-		if (end != NULL) {
+		if (end == NULL)
+			continue;
+		if (head->type != WIRE_PIECE || offer->want[i].total == 0)
 			offer->want[i] = offer->want[--offer->want_count];
-			return end;
-		}
+		return end;
 	}
 	return NULL;
 }

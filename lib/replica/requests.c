@@ -19,14 +19,14 @@ core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline
 	const size_t bytes = wire_data_bytes(len);
 	struct request *request;
 
-	if (core->stopped)
+	if (core->stopped || core->failed != 0)
 		return CS_ERR_FAILED_OPERATION;
 	if (requests->bytes >= REQUESTS_BYTES_MAX)
 		return CS_ERR_TRY_AGAIN;
 	request = malloc(sizeof *request + bytes);
 	if (request == NULL)
 		return CS_ERR_NO_MEMORY;
-	*request = (struct request) { .head = { core->settings.id, ++requests->seq, len },
+	*request = (struct request) { .head = { core->run_id, ++requests->seq, len },
 	    .deadline_ns = deadline_ns, .cookie = cookie };
 	if (bytes > 0)
 		memcpy(request->data, data, bytes);
@@ -66,7 +66,7 @@ requests_rewind(struct core *core)
 	uint64_t seq = 0;
 
 	for (uint64_t i = core->log.end; request != NULL && seq == 0 && i > core->applied; i--)
-		if (log_at(&core->log, i - 1)->head.sender == core->settings.id)
+		if (log_at(&core->log, i - 1)->head.sender == core->run_id)
 			seq = log_at(&core->log, i - 1)->head.seq;
 	while (request != NULL && request->head.seq <= seq)
 		request = STAILQ_NEXT(request, link);
@@ -79,9 +79,11 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 {
 	struct view *view = &core->view;
 	struct request *request = core->requests.unsent;
+	const struct voters *voters = &view->electorate.set[NEW];
 	const uint8_t *start = at;
 
 	if (!view->votes || view->electorate.founding || request == NULL
+	    || !voters_are_majority(voters, voters->count)
 	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT))
 		return NULL;
 	do {
@@ -123,9 +125,10 @@ job_apply(struct core *core, struct job *job)
 	core->applying++;
 	job->kind = JOB_APPLY;
 	job->entry = entry;
+	job->position = core->applied;
 	job->data = entry->head.len == WIRE_BARRIER ? NULL : entry->data;
 	job->len = wire_data_bytes(entry->head.len);
-	if (request != NULL && entry->head.sender == core->settings.id
+	if (request != NULL && entry->head.sender == core->run_id
 	    && entry->head.seq == request->head.seq)
 		request_finish(core, &core->requests.open, job);
 }
@@ -139,19 +142,29 @@ requests_spare(struct core *core)
 	uint64_t seq = 0;
 
 	for (uint64_t i = most(requests->spared, core->applied); i < core->commit; i++)
-		if (log_at(&core->log, i)->head.sender == core->settings.id)
+		if (log_at(&core->log, i)->head.sender == core->run_id)
 			seq = log_at(&core->log, i)->head.seq;
 	requests->spared = core->commit;
 	for (; request != NULL && request->head.seq <= seq; request = STAILQ_NEXT(request, link))
 		request->deadline_ns = NEVER;
 }
 
+static bool
+digest_is_due(const struct core *core)
+{
+	return core->check.state == CHECK_WANTED && core->check.index == core->applied;
+}
+
 bool
 core_has_job(const struct core *core)
 {
-	return core->status_changed || !STAILQ_EMPTY(&core->requests.ended)
-	    || (!core->stopped && (core->restore.data != NULL || core->applied < core->commit
-	    || core->offer.state == OFFER_WANTED));
+	if (core->status_changed || !STAILQ_EMPTY(&core->requests.ended))
+		return true;
+	if (core->stopped || core->disk.snapshot_due)
+		return false;
+	return core->restore.data != NULL || core->offer.state == OFFER_WANTED
+	    || (core->failed == 0 && !core->reloads
+	    && (core->applied < core->commit || digest_is_due(core)));
 }
 
 bool
@@ -180,25 +193,39 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		job->kind = JOB_SNAPSHOT;
 		core->offer.state = OFFER_MAKING;
 		core->offer.snapshot.index = core->applied;
+		core->offer.begun_ns = now_ns;
+	} else if (digest_is_due(core)) {
+		job->kind = JOB_DIGEST;
+		core->check.state = CHECK_MAKING;
 	} else {
 		job_apply(core, job);
 	}
 	return true;
 }
 
-/* After a failure the state may hold half of a change, so nobody may see it again. */
+/* The jobs behind a failed command have not run.  A snapshot that has come meanwhile mends it. */
 void
 core_job_end(struct core *core, struct job *job, bool failed)
 {
+	core->lease.busy_ns = 0;
 	if (job->kind == JOB_APPLY) {
+		assert(core->applying > 0);
 		core->applying--;
 		entry_put(job->entry);
-	}
-	if (job->kind == JOB_RESTORE) {
+		if (failed && core->failed == 0 && !core->restoring) {
+			core->failed = job->position;
+			core->applied = job->position - 1;
+			requests_end(core, NEVER, true);
+		}
+	} else if (job->kind == JOB_RESTORE) {
 		snapshot_drop(core, &job->snapshot);
 		core->restoring = core->restore.data != NULL;
+		if (failed)
+			core_stop(core, "The callback restore has failed.");
+	} else if (job->kind == JOB_SNAPSHOT && failed) {
+		core->offer.state = OFFER_NONE;
+		core->offer.outdated = false;
+	} else if (job->kind == JOB_DIGEST && core->check.state == CHECK_MAKING) {
+		core->check.state = CHECK_NONE;
 	}
-	if (failed)
-		core_stop(core, "The callback %s has failed.",
-		    job->kind == JOB_APPLY ? "apply" : "restore");
 }

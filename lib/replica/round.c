@@ -10,13 +10,36 @@
 #include "lib/replica/core.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
+#define BACKUP_PATIENCE_NS	SEC_NS		/* a backup needs all answers */
+#define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
+
+const struct hello *
+round_hello(const struct round *round, uint64_t id)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (round->hello[i]->id == id)
+			return round->hello[i];
+	return NULL;
+}
+
+uint32_t
+round_count(const struct round *round, uint64_t flags)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		count += hello_has(round->hello[i], flags);
+	return count;
+}
 
 static void
 round_end(struct round *round)
 {
 	while (round->hello_count > 0)
 		free(round->hello[--round->hello_count]);
-	round->open = round->hello_due = round->close_due = false;
+	while (round->preface_count > 0)
+		free(round->preface[--round->preface_count]);
+	round->open = round->refused = round->hello_due = round->close_due = false;
 	round->close_ns = NEVER;
 }
 
@@ -37,56 +60,96 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->term = head->term;
 	round->opener = head->sender;
 	round->open = true;
-	round->joined = round->hello_due = head->term > core->promised;
+	round->joined = round->hello_due = round->preface_due = head->term > core->promised;
 	core->round_due = !round->joined;
 	core->promised = most(core->promised, head->term);
+	durable_promise(core);
+	/* The first release keeps a leader that answers in time. */
+	round->hello_ns = round->old_member && core->lease.holder == core->settings.id
+	    && lease_is_declined(core) && !core->close.begun ? now_ns + ROUND_ABSTAIN_NS : 0;
 }
 
-static bool
-hello_read(struct hello *hello, struct reader body)
+/* The answer that a preface has begun, or a new one. */
+static struct hello *
+hello_get(struct round *round, uint64_t id)
 {
-	struct wire_hello *says = &hello->says;
+	for (uint32_t i = 0; i < round->preface_count; i++) {
+		struct hello *hello = round->preface[i];
 
-	if (!wire_get(&body, says, sizeof *says) || says->count > REPLICA_COUNT_MAX
-	    || says->length > INT64_MAX
-	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
-		return false;
-	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;
-	for (int set = NEW; set <= OLD; set++) {
-		struct voters *voters = &hello->electorate.set[set];
-		struct wire_voter voter;
-
-		if (most(says->size[set], says->voter_count[set]) > REPLICA_COUNT_MAX)
-			return false;
-		voters->size = (uint32_t) says->size[set];
-		for (voters->count = 0; voters->count < says->voter_count[set]; voters->count++) {
-			if (!wire_get(&body, &voter, sizeof voter))
-				return false;
-			voters->voter[voters->count] =
-			    (struct voter) { .id = voter.id, .nodeid = voter.nodeid };
+		if (hello->id == id) {
+			round->preface[i] = round->preface[--round->preface_count];
+			return hello;
 		}
 	}
-	return body.left == 0;
+	return calloc(1, sizeof(struct hello));
 }
 
 static bool
-hello_take(struct core *core, uint64_t id, uint32_t nodeid, struct reader body)
+answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, struct reader body)
 {
 	struct round *round = &core->round;
-	struct hello *hello = malloc(sizeof *hello);
+	struct hello *hello = hello_get(round, head->sender);
 
 	if (hello == NULL) {
 		core_stop(core, "There is no memory for the answer of another replica.");
 		return true;
 	}
-	hello->id = id;
+	hello->id = head->sender;
 	hello->nodeid = nodeid;
-	if (round->hello_count == REPLICA_COUNT_MAX || !hello_read(hello, body)) {
+	if (round->hello_count + round->preface_count == REPLICA_COUNT_MAX
+	    || !(head->type == WIRE_HELLO ? hello_read(hello, body) : preface_read(hello, &body))) {
 		free(hello);
 		return false;
 	}
-	round->hello[round->hello_count++] = hello;
+	if (head->type == WIRE_HELLO)
+		round->hello[round->hello_count++] = hello;
+	else
+		round->preface[round->preface_count++] = hello;
+	core->witness |= hello->says.origin != 0 && !hello->electorate.founding;
 	return true;
+}
+
+static void
+round_conclude(struct core *core, bool may_be_modern, uint64_t now_ns)
+{
+	struct verdict verdict;
+
+	if (!election_decide(core, may_be_modern, &verdict))
+		return;
+	view_begin(core, &verdict, now_ns);
+	round_end(&core->round);
+}
+
+/* A silent member may be of the first release, and would end the round by other rules.  So modern
+ * replicas end it with what that release takes for the next ROUND. */
+static void
+opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns)
+{
+	const struct round *round = &core->round;
+
+	if (head->ack == 0) {
+		if (head->term > round->term)
+			round_open(core, head, now_ns);
+		return;
+	}
+	core->proposed = most(core->proposed, head->term);
+	if (round->open && head->ack == round->term && head->echo == round->opener)
+		round_conclude(core, true, now_ns);
+}
+
+/* A replica of the first release that answers such a ROUND needs a real one. */
+static void
+old_member_notice(struct core *core, const struct wire_head *head, struct reader body)
+{
+	struct round *round = &core->round;
+	struct wire_hello says;
+
+	if (!wire_get(&body, &says, sizeof says) || (says.flags & HELLO_MODERN) != 0)
+		return;
+	round->old_member = true;
+	core->lowest_version = 0;
+	core->round_due |= head->term > round->term
+	    || (head->term == round->term && head->opener != round->opener);
 }
 
 /* False: the message is not valid. */
@@ -95,67 +158,55 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     struct reader body, uint64_t now_ns)
 {
 	struct round *round = &core->round;
-	struct verdict verdict;
 
 	if (head->type == WIRE_ROUND) {
 		if (body.left > 0 || head->term > INT64_MAX)
 			return false;
-		if (head->term > round->term)
-			round_open(core, head, now_ns);
+		opening_deliver(core, head, now_ns);
 		return true;
 	}
+	if (head->type == WIRE_HELLO)
+		old_member_notice(core, head, body);
 	if (!round->open || head->term != round->term || head->opener != round->opener)
 		return true;
-	if (head->type == WIRE_HELLO && !hello_take(core, head->sender, nodeid, body))
+	if (head->type != WIRE_CLOSE && !answer_take(core, head, nodeid, body))
 		return false;
+	if (head->type == WIRE_ACK)
+		return true;
 	round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
-	if ((head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
-	    && election_decide(core, &verdict)) {
-		view_begin(core, &verdict, now_ns);
-		round_end(round);
-	}
+	if (round_count(round, HELLO_REPLACES) > 0 && round->hello_count < core->member_count)
+		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
+	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
+		round_conclude(core, head->type == WIRE_HELLO, now_ns);
 	return true;
 }
 
 uint64_t
 round_tick(struct core *core, uint64_t now_ns)
 {
+	struct round *round = &core->round;
 	struct verdict verdict;
 
-	if (now_ns < core->round.close_ns)
-		return core->round.close_ns;
-	core->round.close_due = election_decide(core, &verdict);
-	if (!core->round.close_due)
-		core->why_waiting = verdict.why_not;
-	core->round.close_ns = NEVER;
-	return NEVER;
+	if (now_ns >= round->close_ns) {
+		round->close_due = election_decide(core, !round->old_member, &verdict);
+		round->refused = !round->close_due && round->hello_count >= core->member_count;
+		round->close_ns = NEVER;
+		if (!round->close_due)
+			status_explain(core, &verdict);
+		if (round->refused && round_count(round, HELLO_REPLACES) > 0)
+			snapshot_drop(core, &core->backup);
+	}
+	return least(round->close_ns, round->hello_ns > now_ns ? round->hello_ns : NEVER);
 }
 
+/* A replica on disk forgets what it has proposed, so the opener is the process. */
 static uint8_t *
-hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+opening_write(struct core *core, struct wire_head *head, uint8_t *at)
 {
-	const struct voters *set = core->electorate.set;
-	const struct wire_hello says = {
-		.origin = core->origin, .log_term = core->log_term, .length = core->log.end,
-		.count = core->count,
-		.flags = (core->restart ? HELLO_RESTART : 0u) | (core->whole ? HELLO_WHOLE : 0u)
-		    | (core->each_node ? HELLO_EACH_NODE : 0u)
-		    | (core->electorate.founding ? HELLO_FOUNDING : 0u),
-		.holder = core->lease.holder,
-		.holder_ns = most(core->lease.holder_ns, now_ns) - now_ns,
-		.others_ns = most(core->lease.others_ns, now_ns) - now_ns,
-		.size = { set[NEW].size, set[OLD].size },
-		.voter_count = { set[NEW].count, set[OLD].count },
-	};
-
-	at = wire_put(at, &says, sizeof says);
-	for (int k = NEW; k <= OLD; k++)
-		for (uint32_t i = 0; i < set[k].count; i++) {
-			const struct voter *voter = &set[k].voter[i];
-			const struct wire_voter wire = { voter->id, voter->nodeid };
-
-			at = wire_put(at, &wire, sizeof wire);
-		}
+	core->proposed = most(core->proposed, core->promised) + 1;
+	head->type = WIRE_ROUND;
+	head->sender = core->run_id;
+	head->term = core->proposed;
 	return at;
 }
 
@@ -166,19 +217,23 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 
 	if (core->round_due) {
 		core->round_due = false;
-		core->proposed = most(core->proposed, core->promised) + 1;
-		head->type = WIRE_ROUND;
-		head->term = core->proposed;
-		return at;
+		return opening_write(core, head, at);
 	}
-	if (round->hello_due) {
-		round->hello_due = false;
-		head->type = WIRE_HELLO;
-		return hello_write(core, at, now_ns);
+	if (round->hello_due && now_ns >= round->hello_ns
+	    && durable_has(core, core->disk.hello_serial)) {
+		assert(core->promised == round->term && !core->view.active);
+		round->hello_due = round->preface_due;
+		round->preface_due = false;
+		head->type = round->hello_due ? WIRE_ACK : WIRE_HELLO;
+		return round->hello_due ? preface_write(core, at) : hello_write(core, at, now_ns);
 	}
 	if (!round->close_due)
 		return NULL;
 	round->close_due = false;
 	head->type = WIRE_CLOSE;
-	return at;
+	if (round->old_member)
+		return at;
+	head->ack = round->term;
+	head->echo = round->opener;
+	return opening_write(core, head, at);
 }

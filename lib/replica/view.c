@@ -14,40 +14,79 @@ view_end(struct core *core, uint64_t now_ns)
 {
 	core->view.active = core->view.synced = core->view.votes = false;
 	core->offer.want_count = 0;
+	core->check.state = CHECK_NONE;
+	core->check.count = core->check.number = core->check.hash = 0;
 	core->ready_ns = least(core->ready_ns, now_ns + READY_GRACE_NS);
 	log_reset(&core->fetch.live, 0);
 }
 
-static bool
-voters_have_adopted(const struct voters *voters)
+uint32_t
+voters_adopted(const struct voters *voters)
 {
+	uint32_t count = 0;
+
 	for (uint32_t i = 0; i < voters->count; i++)
-		if (voters->voter[i].seen[SEEN_ACK] == 0)
-			return false;
-	return true;
+		count += voters->voter[i].seen[SEEN_ACK] != 0;
+	return count;
+}
+
+static bool
+quorum_has_adopted(const struct voters *voters, bool modern)
+{
+	const uint32_t count = voters_adopted(voters);
+
+	return modern ? 2 * count > voters->count : voters_are_majority(voters, count);
 }
 
 void
 view_commit(struct core *core)
 {
 	struct view *view = &core->view;
+	struct voters *set = view->electorate.set;
 	uint64_t reached;
 
-	if (!view->synced)
+	electorate_note(&view->electorate, core->settings.id, SEEN_ACK, durable_ack(core));
+	view->settled = view->settled || (quorum_has_adopted(&set[NEW], view->modern)
+	    && (set[OLD].count == 0 || quorum_has_adopted(&set[OLD], view->modern)));
+	if (!view->synced || !view->settled)
 		return;
-	electorate_note(&view->electorate, core->settings.id, SEEN_ACK, core->log.end + 1);
-	reached = electorate_reached(&view->electorate, SEEN_ACK);
-	if (reached == 0)
-		return;
-	if (view->electorate.founding && voters_have_adopted(&view->electorate.set[NEW]))
+	/* A quorum of the old voters knows the new ones, so every later round finds these. */
+	core->disk.serial += set[OLD].count != 0;
+	set[OLD].count = core->electorate.set[OLD].count = 0;
+	if (view->electorate.founding) {
+		if (voters_adopted(&set[NEW]) < set[NEW].count)
+			return;
 		view->electorate.founding = core->electorate.founding = false;
-	if (!view->electorate.founding)
+		core->disk.serial++;
+	}
+	core->is_durable = view->electorate.durable_from != 0;
+	reached = electorate_reached(&view->electorate, SEEN_ACK);
+	if (reached != 0)
 		core->commit = most(core->commit, least(reached - 1, core->log.end));
-	/* A majority of the old voters knows the new ones, so every later round finds these. */
-	view->electorate.set[OLD].count = core->electorate.set[OLD].count = 0;
-	if (view->may_ask_vote && !view->votes)
-		core->round_due = true;
-	view->may_ask_vote = false;
+}
+
+void
+view_ask_round(struct core *core)
+{
+	core->round_due |= !core->view.asked;
+	core->view.asked = true;
+}
+
+/* Asks for a round if that would improve the voters. */
+void
+view_tick(struct core *core)
+{
+	struct view *view = &core->view;
+	struct voters *voters = &view->electorate.set[NEW];
+	const struct voter *own = voters_find(voters, core->settings.id);
+
+	if (durable_ack(core) == 0 || !view->settled || core->close.begun)
+		return;
+	if (own == NULL ? !core->restoring
+	    : view->modern && (view->deferred || own->traits != hello_traits(core)
+	    || core->skip_untold
+	    || (view->electorate.durable_from == 0 && voters_are_on_disk(voters))))
+		view_ask_round(core);
 }
 
 /* The log of this replica is now that of the view. */
@@ -58,6 +97,8 @@ view_adopt(struct core *core)
 	core->view.votes = voters_find(&core->view.electorate.set[NEW], core->settings.id) != NULL;
 	core->view.ack_ns = 0;
 	core->log_term = core->round.term;
+	core->disk.ack_serial = ++core->disk.serial;
+	core->is_durable &= core->view.electorate.durable_from != 0;
 	electorate_copy(&core->electorate, &core->view.electorate);
 	snapshot_drop(core, &core->fetch.snapshot);
 	log_reset(&core->fetch.fill, 0);
@@ -65,13 +106,69 @@ view_adopt(struct core *core)
 	view_commit(core);
 }
 
+/* A state gives way to another history only for a backup, or if the beginning of one of the two was
+ * interrupted. */
 static bool
-round_has_hello(const struct round *round, uint64_t id)
+history_may_change(const struct core *core, const struct verdict *verdict)
 {
+	if (core->settings.durable && core->electorate.founding && core->log.end == 0)
+		return true;
+	if (verdict->founds)
+		return verdict->replaces;
+	return core->view.counts_me && (core->electorate.founding || core->view.electorate.founding);
+}
+
+/* Notes how the history began, and takes the state that a new one begins with. */
+static void
+history_enter(struct core *core, const struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	const bool gives = verdict->source->id == core->settings.id;
+
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (round->hello[i]->id == id)
-			return true;
-	return false;
+		if (round->hello[i]->says.origin == core->view.origin
+		    && round->hello[i]->preface.start != REPLICA_START_NONE)
+			core->start = (replica_start_t) round->hello[i]->preface.start;
+	core->restart_ignored |= core->restart && core->origin == 0 && !verdict->founds;
+	core->restart = false;
+	if (!verdict->founds)
+		return;
+	core->start = round_count(round, HELLO_RESTART | HELLO_REPLACES) > 0
+	    ? REPLICA_START_OPERATOR
+	    : round_count(round, HELLO_WITNESS) > 0 ? REPLICA_START_LOST : REPLICA_START_FIRST;
+	core->restart_ignored = false;
+	if (gives && verdict->replaces) {
+		core->backup.index = core->log.end;
+		snapshot_install(core, &core->backup);
+	} else if (gives && core->origin == 0
+	    && (round->hello_count > 1 || core->settings.durable)) {
+		core->reloads = core->restoring = true;
+		core->offer.state = OFFER_WANTED;
+	}
+}
+
+/* An absent voter may return with its version. */
+static void
+members_note(struct core *core, uint64_t now_ns)
+{
+	struct view *view = &core->view;
+	struct voters *voters = &view->electorate.set[NEW];
+	uint64_t version = core->round.old_member ? 0 : core->settings.version;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		version = least(version, (uint32_t) voters->voter[i].traits);
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+
+		version = least(version, (uint32_t) hello->preface.traits);
+		if (hello->id == core->settings.id)
+			view->said = hello->says.flags;
+		else if (hello_has(hello, HELLO_CLOSING))
+			core->close.parted_ns = now_ns;
+		else
+			view->newcomers |= voters_find(voters, hello->id) == NULL;
+	}
+	core->lowest_version = (uint32_t) version;
 }
 
 /* A member whose answer came too late has seen the same messages, and takes part all the same. */
@@ -84,30 +181,40 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	const struct hello own = { .id = core->settings.id, .says = {
 	    .origin = core->origin, .log_term = core->log_term, .length = core->log.end } };
 	const bool synced = election_is_synced(verdict, &own);
+	const bool foreign = core->origin != 0
+	    && (core->origin != source->origin || verdict->replaces);
 
 	if (!round->joined)
 		return;
-	if (core->origin != 0 && core->origin != source->origin) {
+	*view = (struct view) { .modern = verdict->modern, .start = source->length, .ack_ns = NEVER,
+	    .origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin };
+	view->deferred = !election_voters(round, verdict, &view->electorate);
+	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
+	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
+	if (foreign && !history_may_change(core, verdict)) {
 		core_stop(core, "The other replicas have started again without this one, so its "
-		    "state belongs to another history.");
+		    "state belongs to another history.%s", core->settings.durable
+		    ? " Move its directory away, and start it again." : "");
 		return;
 	}
-	if (synced && source->length != core->log.end) {
+	if (synced && (source->length != core->log.end
+	    || (verdict->replaces && core->backup.data == NULL))) {
 		core_stop(core, "Another member of the group has answered in the name of this "
 		    "replica.");
 		return;
 	}
-	view->origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin;
-	if (synced || core->origin != 0)
+	members_note(core, now_ns);
+	history_enter(core, verdict);
+	if ((view->said & HELLO_REPLACES) != 0)
+		snapshot_drop(core, &core->backup);
+	core->skip_untold &= view->said == 0;
+	if (!foreign)
+		skips_gather(core, verdict);
+	if (synced || (core->origin != 0 && !foreign))
 		core->origin = view->origin;
-	view->may_ask_vote = !election_voters(round, verdict, &view->electorate) || !synced
-	    || !round_has_hello(round, own.id);
+	core->ready_index = least(core->ready_index, view->start);
 	view->active = true;
-	view->start = source->length;
-	view->ack_ns = NEVER;
-	view->flight_count = 0;
-	core->restart = false;
-	core->why_waiting = WHY_WAITING;
+	status_explain(core, verdict);
 	lease_begin(core, verdict, now_ns);
 	if (synced)
 		view_adopt(core);

@@ -34,7 +34,8 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 	ok "$1: ${said#not ok * - }" grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):" "$work/said"
 }
 
-for name in core election fetch lease log offer requests round view; do
+for name in check close core durable election fetch hello journal lease load log offer requests \
+    round skip status store view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 compile "$top/test/replica/sim.c" "$work/sim.obj" || exit 1

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The orderly end of a replica.  It gives up the lead, and serves those that catch up.  Without a
+ * directory it then gives up its vote, and leaves when a view does without it.
+ */
+#include "lib/replica/core.h"
+
+#define SUCCESSOR_NS	(3 * SEC_NS)	/* for a program that has just left to start again */
+#define SILENCE_NS	(5 * SEC_NS)	/* for a new ring, if the vote would be lost */
+
+void
+core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+
+	if (close->begun)
+		return;
+	close->begun = true;
+	close->deadline_ns = deadline_ns;
+	close->hurry_ns = now_ns + (most(deadline_ns, now_ns) - now_ns) / 2;
+	close->heard_ns = now_ns;
+	core_resign(core);
+	(void) close_tick(core, now_ns);
+}
+
+static replica_closed_t
+result_find(struct core *core)
+{
+	struct voters *set = core->electorate.set;
+	const bool votes = voters_find(&set[NEW], core->settings.id) != NULL;
+	bool alone = core->member_count == 1 && core->whole;
+
+	if (core->settings.durable || core->origin == 0
+	    || (!votes && voters_find(&set[OLD], core->settings.id) == NULL && !alone))
+		return REPLICA_CLOSED_KEPT;
+	for (uint32_t i = 0; i < set[NEW].count; i++)
+		alone &= (set[NEW].voter[i].traits & TRAIT_DISK) == 0;
+	return alone || (votes && set[NEW].count == 1 && !core->stopped) ? REPLICA_CLOSED_ENDED
+	    : REPLICA_CLOSED_UNKNOWN;
+}
+
+/* A replica with a failed command has no state to give. */
+static bool
+others_catch_up(const struct core *core)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+	bool lag = core->view.newcomers;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		lag |= voters->voter[i].answered && voters->voter[i].seen[SEEN_ACK] == 0;
+	return lag && core->failed == 0;
+}
+
+/* In a settled view whose members know of the close.  Returns the end of the wait; 0: it is over. */
+static uint64_t
+close_step(struct core *core, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+	const struct view *view = &core->view;
+	const struct voters *voters = &view->electorate.set[NEW];
+
+	if (!view->counts_me) {
+		close->result = REPLICA_CLOSED_KEPT;
+		return 0;
+	}
+	if (close->result == REPLICA_CLOSED_ENDED && !view->deferred)
+		return others_catch_up(core) ? NEVER
+		    : close->parted_ns != 0 ? close->parted_ns + SUCCESSOR_NS : 0;
+	if (others_catch_up(core) && now_ns < close->hurry_ns && !close->leaving)
+		return close->hurry_ns;
+	if (core->settings.durable)
+		return 0;
+	if (!view->modern) {
+		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))
+			close->result = REPLICA_CLOSED_KEPT;
+		return 0;
+	}
+	close->leaving = true;
+	view_ask_round(core);
+	return NEVER;
+}
+
+uint64_t
+close_tick(struct core *core, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+	const struct view *view = &core->view;
+	uint64_t end_ns;
+
+	if (!close->begun || close->done)
+		return NEVER;
+	close->result = result_find(core);
+	end_ns = least(close->deadline_ns, close->heard_ns + most(core->lease.length_ns / 4,
+	    close->result == REPLICA_CLOSED_KEPT ? SEC_NS : SILENCE_NS));
+	if (core->stopped || core->member_count == 0 || core->round.refused
+	    || (core->origin == 0 && !view->counts_me && !core->round.open))
+		end_ns = 0;
+	else if (view->active && (view->said & HELLO_CLOSING) == 0)
+		view_ask_round(core);
+	else if (view->active && view->settled)
+		end_ns = least(end_ns, close_step(core, now_ns));
+	close->done = now_ns >= end_ns;
+	return close->done ? NEVER : end_ns;
+}

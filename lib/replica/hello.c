@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What a replica says about itself in a round.  Its directory keeps the same words.
+ */
+#include "lib/replica/core.h"
+
+uint64_t
+hello_traits(const struct core *core)
+{
+	return core->settings.version | (core->settings.durable ? TRAIT_DISK : 0);
+}
+
+uint8_t *
+preface_write(const struct core *core, uint8_t *at)
+{
+	const struct voters *voters = &core->electorate.set[NEW];
+	struct wire_preface preface = { .kind = NOTE_PREFACE, .traits = hello_traits(core),
+	    .start = core->start, .durable_from = core->electorate.durable_from,
+	    .voter_count = voters->count };
+
+	memcpy(preface.skips, core->skips, sizeof preface.skips);
+	at = wire_put(at, &preface, sizeof preface);
+	for (uint32_t i = 0; i < voters->count; i++)
+		at = wire_put(at, &voters->voter[i].traits, sizeof(uint64_t));
+	return at;
+}
+
+bool
+preface_read(struct hello *hello, struct reader *body)
+{
+	struct wire_preface *preface = &hello->preface;
+
+	if (!wire_get(body, preface, sizeof *preface) || preface->voter_count > REPLICA_COUNT_MAX)
+		return false;
+	if (preface->start > REPLICA_START_OPERATOR)
+		preface->start = REPLICA_START_NONE;
+	hello->electorate.durable_from = preface->durable_from;
+	for (uint32_t i = 0; i < preface->voter_count; i++)
+		if (!wire_get(body, &hello->electorate.set[NEW].voter[i].traits, sizeof(uint64_t)))
+			return false;
+	return true;
+}
+
+/* Without HELLO_WHOLE from a damaged replica, the first release begins no empty history either. */
+static uint64_t
+hello_flags(const struct core *core, uint64_t now_ns)
+{
+	const bool damaged = core->disk.damaged && core->origin == 0;
+
+	return HELLO_MODERN | (core->restart ? HELLO_RESTART : 0u)
+	    | (damaged ? HELLO_DAMAGED : core->whole ? HELLO_WHOLE : 0u)
+	    | (core->each_node ? HELLO_EACH_NODE : 0u)
+	    | (core->electorate.founding ? HELLO_FOUNDING : 0u)
+	    | (core->close.begun ? HELLO_CLOSING : 0u)
+	    | (core->close.leaving ? HELLO_LEAVING : 0u)
+	    | (lease_is_declined(core) ? HELLO_DECLINES : 0u)
+	    | (core->lease.given_ns <= now_ns ? HELLO_RELEASES : 0u)
+	    | (core->restoring ? HELLO_RESTORING : 0u)
+	    | (core->failed != 0 ? HELLO_FAILED : 0u)
+	    | (core->witness ? HELLO_WITNESS : 0u)
+	    | (core->backup.data != NULL ? HELLO_REPLACES : 0u);
+}
+
+uint8_t *
+hello_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+{
+	const struct voters *set = core->electorate.set;
+	const struct wire_hello says = {
+		.origin = core->origin, .log_term = core->log_term, .length = core->log.end,
+		.count = core->count,
+		.flags = hello_flags(core, now_ns),
+		.holder = core->lease.holder,
+		.holder_ns = most(core->lease.holder_ns, now_ns) - now_ns,
+		.others_ns = most(core->lease.others_ns, now_ns) - now_ns,
+		.size = { set[NEW].size, set[OLD].size },
+		.voter_count = { set[NEW].count, set[OLD].count },
+	};
+
+	at = wire_put(at, &says, sizeof says);
+	for (int k = NEW; k <= OLD; k++)
+		for (uint32_t i = 0; i < set[k].count; i++) {
+			const struct voter *voter = &set[k].voter[i];
+			const struct wire_voter wire = { voter->id, voter->nodeid };
+
+			at = wire_put(at, &wire, sizeof wire);
+		}
+	return at;
+}
+
+bool
+hello_read(struct hello *hello, struct reader body)
+{
+	struct wire_hello *says = &hello->says;
+
+	if (!wire_get(&body, says, sizeof *says) || says->count > REPLICA_COUNT_MAX
+	    || says->length > INT64_MAX
+	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
+		return false;
+	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;
+	for (int set = NEW; set <= OLD; set++) {
+		struct voters *voters = &hello->electorate.set[set];
+		struct wire_voter voter;
+
+		if (most(says->size[set], says->voter_count[set]) > REPLICA_COUNT_MAX)
+			return false;
+		voters->size = (uint32_t) says->size[set];
+		for (voters->count = 0; voters->count < says->voter_count[set]; voters->count++) {
+			if (!wire_get(&body, &voter, sizeof voter))
+				return false;
+			voters->voter[voters->count].id = voter.id;
+			voters->voter[voters->count].nodeid = voter.nodeid;
+		}
+	}
+	return body.left == 0;
+}
