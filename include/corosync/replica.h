@@ -13,8 +13,8 @@
  *     reason is in its status.
  *   - Only replica_close() and replica_finalize() wait for the daemon, and for a limited time.  A
  *     thread of the library connects, reconnects and answers the other replicas.
- *   - Every thread may call every function.  Callbacks run only in replica_dispatch(), one at a
- *     time, and may call every function except that one.
+ *   - Every thread may call every function.  Callbacks run only in replica_dispatch() and
+ *     replica_close(), one at a time, and may call every function except replica_dispatch().
  */
 #ifndef COROSYNC_REPLICA_H
 #define COROSYNC_REPLICA_H
@@ -156,7 +156,8 @@ cs_error_t replica_initialize(replica_handle_t *handle, const char *name,
  * waits for a callback that runs in another thread.  `closed` may be NULL. */
 cs_error_t replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed);
 
-/* replica_close() with REPLICA_CLOSE_MS. */
+/* Like replica_close() with REPLICA_CLOSE_MS, but no callback begins.  So it cannot hand its state
+ * to a new replica.  The same holds for replica_close() in a callback. */
 cs_error_t replica_finalize(replica_handle_t handle);
 
 /* A descriptor that is readable when replica_dispatch() has something to do.  It stays the same

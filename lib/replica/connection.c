@@ -5,6 +5,7 @@
  * the group to the protocol.
  */
 #include <poll.h>
+#include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -15,6 +16,8 @@
 #define RESEND_NS	MS_NS
 #define EVENTS_MAX	64		/* between two chances for the other threads */
 #define WAIT_NS_MAX	SEC_NS
+
+enum { FD_CPG, FD_QUORUM, FD_CMAP, FD_WAKE, FD_CHILD, FD_COUNT };
 
 void
 shell_wake(const struct replica *replica)
@@ -48,6 +51,7 @@ protocol_run(struct replica *replica)
 	const uint64_t next_ns = core_tick(&replica->core, now_ns);
 
 	messages_send(replica, now_ns);
+	disk_wake(replica, now_ns);
 	return replica->out_len > 0 ? least(next_ns, now_ns + RESEND_NS) : next_ns;
 }
 
@@ -63,8 +67,10 @@ jobs_announce(struct replica *replica)
 		time.it_value = steady_wait(shell_now_ns(replica), replica->timer_ns);
 		(void) timerfd_settime(replica->timer_fd, 0, &time, NULL);
 	}
+	if (replica->closing && !replica->mute && core_has_job(core))
+		(void) pthread_cond_broadcast(&replica->ended);
 	if (replica->jobs_signalled || replica->in_jobs
-	    || !(core_has_job(core) || core->stopped || replica->closed))
+	    || !(core_has_job(core) || core->stopped || replica->closing))
 		return false;
 	replica->jobs_signalled = true;
 	return true;
@@ -113,11 +119,26 @@ on_members(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_a
 }
 
 static void
+ring_report(struct replica *replica)
+{
+	core_cluster(&replica->core, replica->quorate_count >= most(replica->node_count, 1));
+}
+
+static void
 on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
     uint32_t *members)
 {
 	(void) handle, (void) ring_seq, (void) members;
-	core_cluster(&current->core, quorate != 0 && count >= current->node_count);
+	current->quorate_count = quorate != 0 ? count : 0;
+	ring_report(current);
+}
+
+static void
+on_key(cmap_handle_t handle, cmap_track_handle_t track, int32_t event, const char *key,
+    struct cmap_notify_value value, struct cmap_notify_value before, void *changed)
+{
+	(void) handle, (void) track, (void) event, (void) key, (void) value, (void) before;
+	*(bool *) changed = true;
 }
 
 /* False: the connection has ended.  A round needs the news of its ring, which can be read when its
@@ -135,9 +156,9 @@ events_take(struct replica *replica, bool quorum)
 	return error == CS_OK || error == CS_ERR_TRY_AGAIN;
 }
 
-/* Let the protocol run, and wait without the lock.  Of `fds`, the caller sets the first two. */
+/* Let the protocol run, and wait without the lock.  Of `fds`, the caller sets the daemon's. */
 static void
-events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
+events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit_ns)
 {
 	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns(replica);
 	const uint64_t wait_ns = least(most(next_ns, now_ns) - now_ns, limit_ns);
@@ -145,31 +166,84 @@ events_wait(struct replica *replica, struct pollfd fds[4], uint64_t limit_ns)
 	const bool announce = jobs_announce(replica);
 	eventfd_t count;
 
-	fds[2].fd = replica->wake_fd;
-	fds[3].fd = replica->making.child != 0 ? replica->making.pipe : -1;
-	for (int i = 0; i < 4; i++)
+	fds[FD_WAKE].fd = replica->wake_fd;
+	fds[FD_CHILD].fd = replica->making.child != 0 ? replica->making.pipe : -1;
+	for (int i = 0; i < FD_COUNT; i++)
 		fds[i] = (struct pollfd) { .fd = fds[i].fd, .events = POLLIN };
 	replica->wake_ns = now_ns + wait_ns;
 	(void) pthread_mutex_unlock(&replica->lock);
 	if (announce)
 		(void) eventfd_write(replica->jobs_fd, 1);
-	(void) ppoll(fds, 4, &wait, NULL);
-	if (fds[2].revents != 0)
+	(void) ppoll(fds, FD_COUNT, &wait, NULL);
+	if (fds[FD_WAKE].revents != 0)
 		(void) eventfd_read(replica->wake_fd, &count);
 	(void) pthread_mutex_lock(&replica->lock);
-	if (fds[3].revents != 0)
+	if (fds[FD_CHILD].revents != 0 || replica->core.offer.overdue)
 		snapshot_collect(replica);
 }
 
 /* --- connecting ---------------------------------------------------------------------------- */
 
 struct joining {
-	uint32_t nodeid, node_count, count;
-	uint64_t counted_ns;
+	uint32_t nodeid, count;
+	struct nodes nodes;
+	bool nodes_changed;
+	/* The daemon remembers in this key that the replicas have had a state. */
+	char mark[CMAP_KEYNAME_MAXLEN + 1];
+	bool marked;
+	cmap_handle_t cmap;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
-	struct pollfd fds[4];
+	struct pollfd fds[FD_COUNT];
 };
+
+/* A list that changes while it is read is read again. */
+static cs_error_t
+nodes_count(const struct replica *replica, struct joining *joining)
+{
+	cs_error_t error = cmap_dispatch(joining->cmap, CS_DISPATCH_ALL);
+
+	while (error == CS_OK && joining->nodes_changed) {
+		joining->nodes_changed = false;
+		error = shell_nodes_read(joining->cmap, &joining->nodes);
+		if (error == CS_OK)
+			error = cmap_dispatch(joining->cmap, CS_DISPATCH_ALL);
+	}
+	joining->count = replica->count != 0 ? replica->count : joining->nodes.count;
+	return error == CS_OK && (joining->count == 0 || joining->count > REPLICA_COUNT_MAX)
+	    ? CS_ERR_NOT_SUPPORTED : error;
+}
+
+static void
+nodes_report(struct replica *replica, const struct joining *joining)
+{
+	replica->node_count = joining->nodes.count;
+	replica->core.node_count = joining->nodes.id_count;
+	memcpy(replica->core.nodes, joining->nodes.id, sizeof replica->core.nodes);
+	core_connected(&replica->core, joining->nodeid, joining->count, replica->count == 0);
+	ring_report(replica);
+}
+
+/* A key cannot have all characters of a name, so the mark has it in hexadecimal digits. */
+static cs_error_t
+keys_open(const struct replica *replica, struct joining *joining)
+{
+	static const char *const prefixes[] = { "nodelist.node.", "quorum.expected_votes" };
+	char *at = stpcpy(joining->mark, "replica.begun.");
+	cs_error_t error = cmap_initialize(&joining->cmap);
+	cmap_track_handle_t track;
+
+	for (int i = 0; i < 2 && error == CS_OK; i++)
+		error = cmap_track_add(joining->cmap, prefixes[i], CMAP_TRACK_PREFIX
+		    | CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY, on_key,
+		    &joining->nodes_changed, &track);
+	for (const char *name = replica->name; *name != '\0'; name++)
+		at += snprintf(at, sizeof "ff", "%02x", (unsigned char) *name);
+	joining->marked = cmap_get_uint8(joining->cmap, joining->mark, &(uint8_t) { 0 }) == CS_OK;
+	if (error == CS_OK)
+		error = cmap_fd_get(joining->cmap, &joining->fds[FD_CMAP].fd);
+	return error == CS_OK ? nodes_count(replica, joining) : error;
+}
 
 static cs_error_t
 group_join(const struct replica *replica, struct joining *joining)
@@ -180,18 +254,15 @@ group_join(const struct replica *replica, struct joining *joining)
 	cs_error_t error = cpg_initialize(&joining->cpg, &cpg_callbacks);
 
 	if (error == CS_OK)
-		error = shell_nodes_count(&joining->node_count);
-	joining->count = replica->count != 0 ? replica->count : joining->node_count;
-	if (error == CS_OK && (joining->count == 0 || joining->count > REPLICA_COUNT_MAX))
-		error = CS_ERR_NOT_SUPPORTED;
+		error = keys_open(replica, joining);
 	if (error == CS_OK)
 		error = quorum_initialize(&joining->quorum, &quorum_callbacks, &type);
 	if (error == CS_OK)
 		error = quorum_trackstart(joining->quorum, CS_TRACK_CHANGES);
 	if (error == CS_OK)
-		error = quorum_fd_get(joining->quorum, &joining->fds[1].fd);
+		error = quorum_fd_get(joining->quorum, &joining->fds[FD_QUORUM].fd);
 	if (error == CS_OK)
-		error = cpg_fd_get(joining->cpg, &joining->fds[0].fd);
+		error = cpg_fd_get(joining->cpg, &joining->fds[FD_CPG].fd);
 	if (error == CS_OK)
 		error = cpg_local_get(joining->cpg, &joining->nodeid);
 	return error == CS_OK ? cpg_join(joining->cpg, &replica->group) : error;
@@ -220,41 +291,54 @@ replica_goes_on(const struct replica *replica)
 	return !replica->closed && !replica->core.stopped;
 }
 
-/* A replica that waits for others follows a reload of the node list by connecting again. */
+/* Follows a reload, and sets the mark.  False: the connection has ended. */
 static bool
-nodes_have_changed(struct replica *replica, struct joining *joining)
+keys_serve(struct replica *replica, struct joining *joining)
 {
-	const struct core *core = &replica->core;
-	uint32_t count = 0;
+	const bool marks = !joining->marked && replica->core.commit > 0;
 	cs_error_t error;
 
-	if (core->view.active || core->status.state != REPLICA_WAITING
-	    || shell_now_ns(replica) < joining->counted_ns + WAIT_NS_MAX)
-		return false;
-	joining->counted_ns = shell_now_ns(replica);
+	if (!marks && joining->fds[FD_CMAP].revents == 0)
+		return true;
+	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
-	error = shell_nodes_count(&count);
+	if (marks)
+		(void) cmap_set_uint8(joining->cmap, joining->mark, 1);
+	joining->marked |= marks;
+	error = nodes_count(replica, joining);
 	(void) pthread_mutex_lock(&replica->lock);
-	return error == CS_OK && count != joining->node_count;
+	if (error == CS_OK)
+		nodes_report(replica, joining);
+	return error == CS_OK;
+}
+
+static void
+access_report(struct replica_status *status, cs_error_t error)
+{
+	if (status->cause == REPLICA_CAUSE_NONE || status->cause == REPLICA_CAUSE_ACCESS)
+		status->cause = error == CS_ERR_ACCESS ? REPLICA_CAUSE_ACCESS : REPLICA_CAUSE_NONE;
 }
 
 static void
 connection_serve(struct replica *replica)
 {
-	struct joining joining = { .counted_ns = shell_now_ns(replica) };
+	struct joining joining = { .nodes_changed = true };
 	cs_error_t error;
 
 	(void) pthread_mutex_unlock(&replica->lock);
 	error = group_join(replica, &joining);
 	(void) pthread_mutex_lock(&replica->lock);
+	access_report(&replica->core.status, error);
 	if (error == CS_OK) {
 		replica->cpg = joining.cpg;
 		replica->quorum = joining.quorum;
-		replica->node_count = joining.node_count;
+		replica->quorate_count = 0;
 		replica->connected = true;
-		core_connected(&replica->core, joining.nodeid, joining.count, replica->count == 0);
-		while (events_take(replica, joining.fds[1].revents)
-		    && !nodes_have_changed(replica, &joining) && replica_goes_on(replica))
+		replica->core.witness |= joining.marked;
+		disk_place(replica, joining.nodeid);
+		nodes_report(replica, &joining);
+		while (events_take(replica, joining.fds[FD_QUORUM].revents)
+		    && keys_serve(replica, &joining) && replica_goes_on(replica))
 			events_wait(replica, joining.fds, WAIT_NS_MAX);
 	}
 	replica->connected = false;
@@ -263,6 +347,7 @@ connection_serve(struct replica *replica)
 	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	(void) cpg_finalize(joining.cpg);
+	(void) cmap_finalize(joining.cmap);
 	(void) quorum_finalize(joining.quorum);
 	(void) pthread_mutex_lock(&replica->lock);
 }
@@ -275,7 +360,7 @@ connection_run(void *argument)
 	(void) pthread_mutex_lock(&replica->lock);
 	while (replica_goes_on(replica)) {
 		const uint64_t again_ns = shell_now_ns(replica) + RECONNECT_NS;
-		struct pollfd fds[4] = { { .fd = -1 }, { .fd = -1 } };
+		struct pollfd fds[FD_COUNT] = { { .fd = -1 }, { .fd = -1 }, { .fd = -1 } };
 
 		connection_serve(replica);
 		while (replica_goes_on(replica) && shell_now_ns(replica) < again_ns)

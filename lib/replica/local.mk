@@ -6,9 +6,12 @@ replica_core_sources = lib/replica/core.c lib/replica/core.h lib/replica/electio
 	lib/replica/skip.c lib/replica/status.c \
 	lib/replica/offer.c lib/replica/requests.c lib/replica/round.c lib/replica/view.c \
 	lib/replica/wire.h
+replica_store_sources = lib/replica/journal.c lib/replica/journal.h lib/replica/load.c \
+	lib/replica/store.c lib/replica/store.h
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = $(replica_core_sources) lib/replica/connection.c \
-	lib/replica/older.c \
+	$(replica_store_sources) lib/replica/callbacks.c lib/replica/directory.c \
+	lib/replica/directory.h lib/replica/disk.c lib/replica/older.c \
 	lib/replica/nodes.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -pthread
 # Threads of the library may outlive a handle, so it is never unloaded.

@@ -18,9 +18,7 @@
 #define LEASE_MS_DEFAULT	1000u
 #define LEASE_MS_MIN		50u
 #define LEAVE_WAIT_NS		(100 * MS_NS)	/* for the daemon, which may be frozen */
-#define JOBS_MAX		4096		/* in one turn of a dispatch */
-#define BATCH_MAX		128
-#define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
+#define CLOSE_LOOK_NS		(2 * MS_NS)
 #define SLEW_PART		10		/* by which a time service may slow the clock */
 #define BURST_BYTES		1024u		/* of open requests */
 
@@ -30,9 +28,17 @@ shell_now_ns(struct replica *replica)
 	return steady_now_ns(&replica->clock);
 }
 
+void
+shell_wait(struct replica *replica, pthread_cond_t *condition, uint64_t wait_ns)
+{
+	const struct timespec limit = clock_timespec(clock_now_ns() + wait_ns);
+
+	(void) pthread_cond_clockwait(condition, &replica->lock, CLOCK_MONOTONIC, &limit);
+}
+
 /* Programs compare the end of the lease with CLOCK_MONOTONIC, which may run slowly until then. */
-static struct replica_status
-status_export(struct replica *replica)
+struct replica_status
+shell_status(struct replica *replica)
 {
 	struct replica_status status = replica->core.status;
 
@@ -74,6 +80,8 @@ shell_put(struct replica *replica)
 			(void) close(fds[i]);
 	(void) pthread_cond_destroy(&replica->ended);
 	(void) pthread_mutex_destroy(&replica->lock);
+	(void) pthread_cond_destroy(&replica->disk.wake);
+	free(replica->directory);
 	free(replica);
 }
 
@@ -120,6 +128,7 @@ options_are_valid(const struct replica_options *options)
 		if (options->reserved[i] != 0)
 			return false;
 	return options->count <= REPLICA_COUNT_MAX && options->restart <= 1
+	    && (options->directory == NULL || options->directory[0] != '\0')
 	    && options->lease_ms <= LEASE_MS_MAX
 	    && (options->lease_ms == 0 || options->lease_ms >= LEASE_MS_MIN);
 }
@@ -134,14 +143,19 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.lease_ns = (options->lease_ms != 0 ? options->lease_ms : LEASE_MS_DEFAULT) * MS_NS,
 		.piece_bytes = 256u << 10, .keep_bytes = 16u << 20, .log_bytes_max = 2u << 30,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
+		.version = options->version, .durable = options->directory != NULL,
+		.digests = options->digest != NULL,
 	};
 	const bool has_id = getrandom(&settings.id, sizeof settings.id, 0) == sizeof settings.id;
 
 	(void) pthread_mutex_init(&replica->lock, NULL);
 	(void) pthread_cond_init(&replica->ended, NULL);
+	(void) pthread_cond_init(&replica->disk.wake, NULL);
 	core_init(&replica->core, &settings);
 	if (options->restart != 0)
 		core_restart(&replica->core);
+	replica->digest = options->digest;
+	replica->directory = settings.durable ? strdup(options->directory) : NULL;
 	replica->users = 1;
 	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
@@ -150,7 +164,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->jobs_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	replica->wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	replica->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
-	return has_id && replica->wake_fd >= 0
+	return has_id && replica->wake_fd >= 0 && (replica->directory != NULL || !settings.durable)
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->jobs_fd, &event) == 0
 	    && epoll_ctl(replica->fd, EPOLL_CTL_ADD, replica->timer_fd, &event) == 0;
 }
@@ -176,6 +190,7 @@ replica_initialize(replica_handle_t *handle, const char *name,
 		return CS_ERR_NO_MEMORY;
 	replica->callbacks = *callbacks;
 	replica->context = context;
+	memcpy(replica->name, name, strlen(name));
 	replica->group.length = (uint32_t) (strlen(REPLICA_GROUP_PREFIX) + strlen(name));
 	memcpy(mempcpy(replica->group.value, REPLICA_GROUP_PREFIX, strlen(REPLICA_GROUP_PREFIX)),
 	    name, strlen(name));
@@ -186,130 +201,100 @@ replica_initialize(replica_handle_t *handle, const char *name,
 		return error;
 	}
 	replica->users++;
+	(void) pthread_mutex_lock(&replica->lock);
+	if (replica->directory != NULL)
+		disk_start(replica);
+	shell_announce(replica);
+	(void) pthread_mutex_unlock(&replica->lock);
 	replica->thread_runs = true;
 	if (shell_thread_start(connection_run, replica))
 		return CS_OK;
-	replica->users--;
+	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;
 	(void) replica_finalize(*handle);
 	return CS_ERR_NO_RESOURCES;
 }
 
-cs_error_t
-replica_finalize(replica_handle_t handle)
+/* Without callbacks a replica cannot hand its state on, so it does not wait for a chance to. */
+static bool
+handover_goes_on(const struct replica *replica)
 {
-	const struct timespec limit = clock_timespec(clock_now_ns() + LEAVE_WAIT_NS);
+	const struct core *core = &replica->core;
+
+	return !core->close.done && !core->stopped && !(replica->mute
+	    && (core->close.result == REPLICA_CLOSED_ENDED
+	    || (core->offer.state == OFFER_WANTED && core->offer.want_count > 0)));
+}
+
+static void
+handover_run(struct replica *replica, uint64_t deadline_ns)
+{
+	core_close(&replica->core, deadline_ns, shell_now_ns(replica));
+	shell_settle(replica);
+	while (handover_goes_on(replica) && shell_now_ns(replica) < deadline_ns) {
+		if (replica->mute || replica->dispatching || jobs_run(replica, false) == 0)
+			shell_wait(replica, &replica->ended, CLOSE_LOOK_NS);
+		shell_settle(replica);
+	}
+}
+
+/* The directory is free when its thread has ended. */
+static void
+threads_end(struct replica *replica, uint64_t deadline_ns)
+{
+	const uint64_t left_ns = shell_now_ns(replica) + LEAVE_WAIT_NS;
+
+	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
+	replica->closed = true;
+	shell_settle(replica);
+	while ((replica->dispatching && !replica_in_callback(replica))
+	    || (replica->thread_runs && shell_now_ns(replica) < left_ns)
+	    || (replica->disk.runs && shell_now_ns(replica) < most(left_ns, deadline_ns)))
+		shell_wait(replica, &replica->ended, LEAVE_WAIT_NS);
+}
+
+static cs_error_t
+replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t *closed)
+{
 	struct replica *replica = replica_enter(handle);
+	uint64_t deadline_ns;
 
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
 	if (client_handle_close(&handles, handle) != CS_OK)
 		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
-	__atomic_store_n(&replica->closed, true, __ATOMIC_RELAXED);
-	shell_settle(replica);
-	while (replica->dispatching && !replica_in_callback(replica))
-		(void) pthread_cond_wait(&replica->ended, &replica->lock);
-	while (replica->thread_runs && pthread_cond_clockwait(&replica->ended, &replica->lock,
-	    CLOCK_MONOTONIC, &limit) == 0)
-		continue;
+	deadline_ns = shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
+	__atomic_store_n(&replica->mute, mute || replica_in_callback(replica), __ATOMIC_RELAXED);
+	__atomic_store_n(&replica->closing, true, __ATOMIC_RELAXED);
+	handover_run(replica, deadline_ns);
+	if (closed != NULL)
+		*closed = replica->core.close.result;
+	threads_end(replica, deadline_ns);
 	return replica_leave(handle, replica, CS_OK);
+}
+
+cs_error_t
+replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed)
+{
+	return timeout_ms < 0 ? CS_ERR_INVALID_PARAM : replica_end(handle, timeout_ms, false, closed);
+}
+
+cs_error_t
+replica_finalize(replica_handle_t handle)
+{
+	return replica_end(handle, REPLICA_CLOSE_MS, true, NULL);
 }
 
 /* --- callbacks ----------------------------------------------------------------------------- */
 
+/* A program without the newer options may not know that a failed command can be skipped. */
 static bool
-replica_is_closed(const struct replica *replica)
+dispatch_fails(const struct core *core)
 {
-	return __atomic_load_n(&replica->closed, __ATOMIC_RELAXED);
-}
+	const struct core_settings *settings = &core->settings;
+	const bool stays = settings->durable || settings->digests || settings->version != 0;
 
-/* Called without the lock.  False: this callback or an earlier one has failed. */
-static bool
-job_call(struct replica *replica, const struct job *job, const struct replica_status *status,
-    bool ok)
-{
-	const replica_callbacks_t *calls = &replica->callbacks;
-
-	if (ok && job->kind == JOB_RESTORE)
-		ok = calls->restore(replica->context, job->data, job->len) == 0;
-	if (ok && job->kind == JOB_APPLY && job->data != NULL)
-		ok = calls->apply(replica->context, job->data, job->len, job->cookie) == 0;
-	if (job->kind == JOB_CHANGED && calls->changed != NULL)
-		calls->changed(replica->context, status);
-	if (job->requested && calls->done != NULL && !replica_is_closed(replica))
-		calls->done(replica->context, job->cookie,
-		    ok || job->kind == JOB_DONE ? job->outcome : REPLICA_UNKNOWN);
-	return ok;
-}
-
-/* Commands are taken in batches, so that this thread and the library's seldom meet at the lock.  A
- * batch may end with one job of another kind. */
-static int
-batch_run(struct replica *replica, int count_max, uint64_t now_ns)
-{
-	struct job jobs[BATCH_MAX];
-	struct replica_status status;
-	int count = 0, good = 0;
-
-	while (count < count_max && (count == 0 || jobs[count - 1].kind == JOB_APPLY)
-	    && core_job(&replica->core, &jobs[count], now_ns))
-		count++;
-	if (count == 0)
-		return 0;
-	status = jobs[count - 1].kind == JOB_CHANGED ? status_export(replica)
-	    : replica->core.status;
-	(void) pthread_mutex_unlock(&replica->lock);
-	for (int i = 0; i < count && !replica_is_closed(replica); i++)
-		good += job_call(replica, &jobs[i], &status, good == i);
-	(void) pthread_mutex_lock(&replica->lock);
-	for (int i = 0; i < count; i++)
-		core_job_end(&replica->core, &jobs[i], i >= good);
-	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->closed)
-		snapshot_make(replica);
-	return count;
-}
-
-/* Commands that the callbacks submit are sent together, at least once a millisecond. */
-static int
-jobs_run(struct replica *replica, int count_max)
-{
-	uint64_t now_ns = shell_now_ns(replica), settled_ns = now_ns;
-	eventfd_t value;
-	int count = 0;
-
-	replica->in_jobs = true;
-	if (now_ns >= replica->timer_ns) {
-		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) { 0 }, NULL);
-		replica->timer_ns = NEVER;
-	}
-	while (count < count_max && !replica->closed) {
-		const uint64_t begin_ns = now_ns;
-		const int size = count_max == 1 ? 1 : replica->batch_count;
-		const int done = batch_run(replica, size, now_ns);
-
-		if (done == 0)
-			break;
-		count += done;
-		now_ns = shell_now_ns(replica);
-		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
-		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
-		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
-		if (now_ns - settled_ns >= JOBS_NS_MAX) {
-			shell_settle(replica);
-			settled_ns = now_ns;
-		}
-	}
-	/* A timer that has come early is set again. */
-	if (count == 0 && replica->timer_ns != NEVER
-	    && read(replica->timer_fd, &value, sizeof value) > 0)
-		replica->timer_ns = NEVER;
-	shell_settle(replica);
-	/* The thread writes without the lock, so its write may come after this read. */
-	if (replica->jobs_signalled || count == 0)
-		(void) eventfd_read(replica->jobs_fd, &value);
-	replica->in_jobs = replica->jobs_signalled = false;
-	shell_announce(replica);
-	return count;
+	return (core->stopped || (core->failed != 0 && !stays)) && !core_has_job(core);
 }
 
 static cs_error_t
@@ -320,11 +305,11 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags)
 	bool readable = flags == CS_DISPATCH_ONE && poll(&fd, 1, 0) > 0;
 
 	for (;;) {
-		const int count = jobs_run(replica, once ? 1 : JOBS_MAX);
+		const int count = jobs_run(replica, once);
 
-		if (replica->closed)
+		if (replica->closing)
 			return CS_OK;
-		if (replica->core.stopped && !core_has_job(&replica->core))
+		if (dispatch_fails(&replica->core))
 			return CS_ERR_FAILED_OPERATION;
 		if (flags == CS_DISPATCH_ALL || readable || (once && count > 0))
 			return CS_OK;
@@ -346,6 +331,8 @@ replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 		return CS_ERR_BAD_HANDLE;
 	if (flags < CS_DISPATCH_ONE || flags > CS_DISPATCH_ONE_NONBLOCKING)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
+	if (replica->closing)
+		return replica_leave(handle, replica, CS_ERR_BAD_HANDLE);
 	if (replica->dispatching)
 		return replica_leave(handle, replica, CS_ERR_BUSY);
 	replica->dispatching = true;
@@ -419,7 +406,30 @@ replica_status_get(replica_handle_t handle, struct replica_status *status)
 	if (status == NULL)
 		return replica_leave(handle, replica, CS_ERR_INVALID_PARAM);
 	shell_settle(replica);
-	*status = status_export(replica);
+	*status = shell_status(replica);
+	return replica_leave(handle, replica, CS_OK);
+}
+
+cs_error_t
+replica_leading_term(replica_handle_t handle, uint64_t *term)
+{
+	struct replica_status status;
+	const cs_error_t error = replica_status_get(handle, term != NULL ? &status : NULL);
+
+	if (error == CS_OK && term != NULL)
+		*term = status.leader_until_ns != 0 ? status.term : 0;
+	return error;
+}
+
+cs_error_t
+replica_resign(replica_handle_t handle)
+{
+	struct replica *replica = replica_enter(handle);
+
+	if (replica == NULL)
+		return CS_ERR_BAD_HANDLE;
+	core_resign(&replica->core);
+	shell_settle(replica);
 	return replica_leave(handle, replica, CS_OK);
 }
 

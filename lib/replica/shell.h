@@ -10,27 +10,48 @@
 #include <pthread.h>
 #include <sys/types.h>
 
+#include <corosync/cmap.h>
 #include <corosync/cpg.h>
 #include <corosync/ipc/steady.h>
 #include <corosync/quorum.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/directory.h"
+#include "lib/replica/store.h"
 
 struct making {			/* a child process writes a snapshot */
 	pid_t child;		/* 0: none does */
 	int file, pipe;
 };
 
+struct writer {
+	pthread_cond_t wake;
+	bool runs, sleeps;		/* other threads look at the store only while it sleeps */
+	uint64_t new_id;		/* in case the directory is a copy */
+	struct directory directory;
+	struct store store;
+};
+
+struct nodes {
+	uint32_t count;			/* of the list, or without one the expected votes; 0: neither */
+	uint32_t id_count, id[REPLICA_COUNT_MAX];
+};
+
 struct replica {
 	pthread_mutex_t lock;
-	pthread_cond_t ended;		/* the thread or a dispatch has ended */
-	unsigned int users;		/* the handle and the thread */
+	pthread_cond_t ended;		/* a thread or a dispatch has ended */
+	unsigned int users;		/* the handle and the threads */
+	bool closing;			/* the program hears no more of requests and the status */
+	bool mute;			/* no callback begins at all */
 	bool closed, thread_runs;
 	struct core core;
 	struct steady clock;
 
 	replica_callbacks_t callbacks;
+	int (*digest)(void *context, void *digest);
 	void *context;
+	char name[REPLICA_NAME_MAX + 1];
+	char *directory;		/* NULL: there is none */
+	struct writer disk;
 	struct cpg_name group;
 	uint32_t count;
 
@@ -47,7 +68,7 @@ struct replica {
 	bool connected;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
-	uint32_t node_count;
+	uint32_t node_count, quorate_count;	/* the nodes of the ring if it has quorum */
 	size_t out_len;			/* of a message that the daemon has not taken yet */
 	uint8_t out[WIRE_BYTES_MAX];
 };
@@ -57,7 +78,9 @@ uint64_t shell_now_ns(struct replica *replica);	/* with the lock */
 bool shell_thread_start(void *(*run)(void *), void *argument);
 void shell_put(struct replica *replica);
 
-/* The next five are called with the lock. */
+/* These are called with the lock. */
+void shell_wait(struct replica *replica, pthread_cond_t *condition, uint64_t wait_ns);
+struct replica_status shell_status(struct replica *replica);
 void shell_wake(const struct replica *replica);
 /* Make the descriptor readable if there are jobs. */
 void shell_announce(struct replica *replica);
@@ -67,11 +90,16 @@ void shell_settle(struct replica *replica);
 void snapshot_make(struct replica *replica);
 /* The pipe of the child is readable, or the replica ends. */
 void snapshot_collect(struct replica *replica);
+/* Run callbacks, and return their number. */
+int jobs_run(struct replica *replica, bool once);
+/* Load the directory and start its thread, or stop the replica. */
+void disk_start(struct replica *replica);
+/* Before core_connected(). */
+void disk_place(struct replica *replica, uint32_t nodeid);
+void disk_wake(struct replica *replica, uint64_t now_ns);
 
 void *connection_run(void *argument);
 void *snapshot_alloc(size_t bytes);
 void snapshot_free(void *data, size_t bytes);
-/* Counts the nodes of the list, or without one the expected votes.  `*count` begins at 0, and stays
- * so if the cluster has neither. */
-cs_error_t shell_nodes_count(uint32_t *count);
+cs_error_t shell_nodes_read(cmap_handle_t cmap, struct nodes *nodes);
 #endif

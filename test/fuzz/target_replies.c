@@ -168,24 +168,23 @@ key_give(char key[CMAP_KEYNAME_MAXLEN + 1])
 	return CS_OK;
 }
 
-#define cmap_initialize(handle)			(*(handle) = 0, users++, CS_OK)
-#define cmap_finalize(handle)			(users--, (handle))
 #define cmap_iter_init(handle, prefix, keys)	CS_OK
 #define cmap_iter_next(handle, keys, key, len, type)	key_give(key)
 #define cmap_iter_finalize(handle, keys)	(keys)
-#define cmap_get_uint32(handle, key, number)	CS_ERR_NOT_EXIST
+#define cmap_get_uint32(handle, key, number)	((void) (handle), CS_ERR_NOT_EXIST)
 #include "lib/replica/nodes.c"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	uint32_t call, count = 0;
+	struct nodes nodes;
+	uint32_t call;
 
 	in = (struct input) { data, len };
 	call = input_number(&in, 1) % 6;
 	positions = 0;
 	if (call == 0)
-		FUZZ_REQUIRE(shell_nodes_count(&count) == CS_OK && count >= positions);
+		FUZZ_REQUIRE(shell_nodes_read(0, &nodes) == CS_OK && nodes.count >= positions);
 	else if (call == 1)
 		rings_check();
 	else if (call < 4)

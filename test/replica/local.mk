@@ -13,3 +13,8 @@ test_replica_test_calls_SOURCES = test/replica/test_calls.c
 test_replica_test_calls_LDADD = libcorosync_replica.la
 TESTS += test/replica/test_calls test/replica/scenes test/replica/sim test/replica/mutants.sh
 EXTRA_DIST += test/replica/mutants.sh test/replica/bench test/replica/etcd_load.py
+check_PROGRAMS += test/replica/test_store
+test_replica_test_store_SOURCES = test/replica/test_store.c test/replica/simdisk.c \
+	test/replica/simdisk.h $(replica_core_sources) $(replica_store_sources)
+test_replica_test_store_CFLAGS = $(AM_CFLAGS)
+TESTS += test/replica/test_store

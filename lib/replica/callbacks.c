@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Carries out the jobs of the protocol with the callbacks of the program.
+ */
+#include <sys/eventfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "lib/replica/shell.h"
+
+#define JOBS_MAX		4096		/* in one turn of a dispatch */
+#define BATCH_MAX		128
+#define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
+
+static bool
+flag_read(const bool *flag)
+{
+	return __atomic_load_n(flag, __ATOMIC_RELAXED);
+}
+
+static void
+digest_make(struct replica *replica)
+{
+	uint64_t digest[REPLICA_DIGEST_MAX / sizeof(uint64_t)];
+	const int len = replica->digest(replica->context, digest);
+
+	if (len < 0 || (size_t) len > sizeof digest)
+		return;
+	(void) pthread_mutex_lock(&replica->lock);
+	core_digest_made(&replica->core, digest, (size_t) len);
+	(void) pthread_mutex_unlock(&replica->lock);
+}
+
+/* Called without the lock.  False: this callback or an earlier one has failed. */
+static bool
+job_call(struct replica *replica, const struct job *job, const struct replica_status *status,
+    bool ok)
+{
+	const replica_callbacks_t *calls = &replica->callbacks;
+
+	if (ok && job->kind == JOB_RESTORE)
+		ok = calls->restore(replica->context, job->data, job->len) == 0;
+	if (ok && job->kind == JOB_APPLY && job->data != NULL)
+		ok = calls->apply(replica->context, job->data, job->len,
+		    flag_read(&replica->closing) ? NULL : job->cookie) == 0;
+	if (flag_read(&replica->closing))
+		return ok;
+	if (ok && job->kind == JOB_DIGEST)
+		digest_make(replica);
+	if (job->kind == JOB_CHANGED && calls->changed != NULL)
+		calls->changed(replica->context, status);
+	if (job->requested && calls->done != NULL)
+		calls->done(replica->context, job->cookie,
+		    ok || job->kind == JOB_DONE ? job->outcome : REPLICA_UNKNOWN);
+	return ok;
+}
+
+/* Commands are taken in batches, so that this thread and the library's seldom meet at the lock.  A
+ * batch may end with one job of another kind. */
+static int
+batch_run(struct replica *replica, int count_max, uint64_t now_ns)
+{
+	struct job jobs[BATCH_MAX];
+	struct replica_status status;
+	int count = 0, good = 0, called = 0;
+
+	while (count < count_max && (count == 0 || jobs[count - 1].kind == JOB_APPLY)
+	    && core_job(&replica->core, &jobs[count], now_ns))
+		count++;
+	if (count == 0)
+		return 0;
+	status = jobs[count - 1].kind == JOB_CHANGED ? shell_status(replica)
+	    : replica->core.status;
+	(void) pthread_mutex_unlock(&replica->lock);
+	for (; called < count && !flag_read(&replica->mute); called++)
+		good += job_call(replica, &jobs[called], &status, good == called);
+	(void) pthread_mutex_lock(&replica->lock);
+	for (int i = 0; i < count; i++)
+		core_job_end(&replica->core, &jobs[i], i >= good && good < called);
+	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->mute)
+		snapshot_make(replica);
+	else if (jobs[count - 1].kind == JOB_SNAPSHOT)
+		core_snapshot_made(&replica->core, NULL, 0, now_ns);
+	return count;
+}
+
+/* Commands that the callbacks submit are sent together, at least once a millisecond. */
+int
+jobs_run(struct replica *replica, bool once)
+{
+	uint64_t now_ns = shell_now_ns(replica), settled_ns = now_ns;
+	eventfd_t value;
+	int count = 0;
+
+	replica->in_jobs = true;
+	if (now_ns >= replica->timer_ns) {
+		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) { 0 }, NULL);
+		replica->timer_ns = NEVER;
+	}
+	while (count < (once ? 1 : JOBS_MAX) && !replica->mute) {
+		const uint64_t begin_ns = now_ns;
+		const int size = once ? 1 : replica->batch_count;
+		const int done = batch_run(replica, size, now_ns);
+
+		if (done == 0)
+			break;
+		count += done;
+		now_ns = shell_now_ns(replica);
+		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
+		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
+		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
+		if (now_ns - settled_ns >= JOBS_NS_MAX) {
+			shell_settle(replica);
+			settled_ns = now_ns;
+		}
+		/* The caller must look at its deadline. */
+		if (replica->closing)
+			break;
+	}
+	/* A timer that has come early is set again. */
+	if (count == 0 && replica->timer_ns != NEVER
+	    && read(replica->timer_fd, &value, sizeof value) > 0)
+		replica->timer_ns = NEVER;
+	shell_settle(replica);
+	/* The thread writes without the lock, so its write may come after this read. */
+	if (replica->jobs_signalled || count == 0)
+		(void) eventfd_read(replica->jobs_fd, &value);
+	replica->in_jobs = replica->jobs_signalled = false;
+	shell_announce(replica);
+	return count;
+}

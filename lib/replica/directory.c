@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The system calls behind the files of a replica.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/replica/shell.h"
+
+#define LOCK_TRIES	50
+#define LOCK_PAUSE_US	10000
+#define FLUSH_BYTES	(512u << 10)
+
+static int
+outcome(int result)
+{
+	return result < 0 ? -errno : result;
+}
+
+/* With NULL it finds a free place. */
+static struct open_file *
+file_find(struct directory *directory, const char *name)
+{
+	for (int i = 0; i < DIRECTORY_FILES_MAX; i++) {
+		const char *has = directory->open[i].name;
+
+		if (has == NULL || name == NULL ? has == name : strcmp(has, name) == 0)
+			return &directory->open[i];
+	}
+	return NULL;
+}
+
+static int
+file_fd(struct directory *directory, const char *name, int flags)
+{
+	struct open_file *file = file_find(directory, name);
+
+	if (file != NULL)
+		return file->fd;
+	file = file_find(directory, NULL);
+	if (file == NULL)
+		return -EMFILE;
+	file->fd = outcome(openat(directory->fd, name, O_RDWR | O_CLOEXEC | flags, 0600));
+	file->name = file->fd >= 0 ? name : NULL;
+	return file->fd;
+}
+
+static void *
+fd_close(void *fd)
+{
+	(void) close((int) (intptr_t) fd);
+	return NULL;
+}
+
+/* The last close frees the blocks of a removed file, which takes longer than a command may wait. */
+static void
+file_forget(struct directory *directory, const char *name)
+{
+	struct open_file *file = file_find(directory, name);
+
+	if (file == NULL)
+		return;
+	if (!shell_thread_start(fd_close, (void *) (intptr_t) file->fd))
+		(void) close(file->fd);
+	file->name = NULL;
+}
+
+/* A large write starts for the disk at once, so that the next sync has little to wait for. */
+static int
+file_write(void *context, const char *name, uint64_t offset, const void *data, size_t len)
+{
+	const int fd = file_fd(context, name, O_CREAT);
+
+	if (fd < 0)
+		return fd;
+	for (size_t at = 0; at < len;) {
+		const ssize_t count = TEMP_FAILURE_RETRY(pwrite(fd, (const uint8_t *) data + at,
+		    len - at, (off_t) (offset + at)));
+
+		if (count <= 0)
+			return count < 0 ? -errno : -ENOSPC;
+		at += (size_t) count;
+	}
+	if (len >= FLUSH_BYTES)
+		(void) sync_file_range(fd, (off_t) offset, (off_t) len, SYNC_FILE_RANGE_WRITE);
+	return 0;
+}
+
+static int
+file_read(void *context, const char *name, uint64_t offset, void *data, size_t len)
+{
+	const int fd = file_fd(context, name, 0);
+
+	for (size_t at = 0; fd >= 0 && at < len;) {
+		const ssize_t count = TEMP_FAILURE_RETRY(pread(fd, (uint8_t *) data + at, len - at,
+		    (off_t) (offset + at)));
+
+		if (count <= 0)
+			return count < 0 ? -errno : -EIO;
+		at += (size_t) count;
+	}
+	return fd < 0 ? fd : 0;
+}
+
+static int
+file_size(void *context, const char *name, uint64_t *size)
+{
+	const struct directory *directory = context;
+	struct stat status;
+
+	if (fstatat(directory->fd, name, &status, 0) != 0)
+		return -errno;
+	*size = (uint64_t) status.st_size;
+	return 0;
+}
+
+/* After a failure the cache may show what the disk lacks, and the next start must not trust it. */
+static int
+file_sync(void *context, const char *name)
+{
+	struct directory *directory = context;
+	const int fd = name != NULL ? file_fd(directory, name, 0) : directory->fd;
+	const int error = fd < 0 ? fd : outcome(name != NULL ? fdatasync(fd) : fsync(fd));
+
+	if (fd >= 0 && error != 0)
+		(void) posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+	return error;
+}
+
+static int
+file_rename(void *context, const char *from, const char *to)
+{
+	struct directory *directory = context;
+	struct open_file *file = file_find(directory, from);
+
+	if (renameat(directory->fd, from, directory->fd, to) != 0)
+		return -errno;
+	file_forget(directory, to);
+	if (file != NULL)
+		file->name = to;
+	return 0;
+}
+
+static int
+file_remove(void *context, const char *name)
+{
+	struct directory *directory = context;
+	const int error = outcome(unlinkat(directory->fd, name, 0));
+
+	file_forget(directory, name);
+	return error;
+}
+
+/* A new directory lasts only when its parent is synced.  Parents that cannot be read or synced were
+ * not made here. */
+static int
+path_make(const char *path)
+{
+	char part[PATH_MAX + sizeof "/.."];
+	const size_t len = strlen(path);
+
+	if (len >= PATH_MAX)
+		return -ENAMETOOLONG;
+	for (size_t end = 1; end <= len; end++) {
+		int parent, error;
+
+		if (end < len && path[end] != '/')
+			continue;
+		*(char *) mempcpy(part, path, end) = '\0';
+		if (mkdir(part, path[end + strspn(path + end, "/")] != '\0' ? 0755 : 0700) != 0
+		    && errno != EEXIST)
+			return -errno;
+		memcpy(part + end, "/..", sizeof "/..");
+		parent = open(part, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+		if (parent < 0)
+			continue;
+		error = outcome(fsync(parent));
+		(void) close(parent);
+		if (error == -EIO || error == -ENOSPC)
+			return error;
+	}
+	return 0;
+}
+
+/* A process that was just killed may hold the lock for a moment.  Afterwards only a mapping keeps
+ * the lock.  Unlike a descriptor, it does not pass to children, which may outlive the program. */
+static int
+lock_take(struct directory *directory, int fd)
+{
+	struct statx status;
+
+	for (int tries = 0; flock(fd, LOCK_EX | LOCK_NB) != 0; tries++) {
+		if (errno != EWOULDBLOCK || tries == LOCK_TRIES)
+			return -errno;
+		(void) usleep(LOCK_PAUSE_US);
+	}
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_BTIME, &status) == 0
+	    && (status.stx_mask & STATX_BTIME) != 0)
+		directory->birth = (uint64_t) status.stx_btime.tv_sec * SEC_NS
+		    + status.stx_btime.tv_nsec;
+	directory->lock = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
+	if (directory->lock == MAP_FAILED || madvise(directory->lock, 1, MADV_DONTFORK) != 0)
+		return -errno;
+	return outcome(fsync(fd));
+}
+
+int
+directory_open(struct directory *directory, const char *path)
+{
+	int fd, error = path_make(path);
+
+	*directory = (struct directory) { .fd = -1, .lock = MAP_FAILED, .files = { directory,
+	    file_write, file_read, file_size, file_sync, file_rename, file_remove } };
+	if (error != 0)
+		return error;
+	directory->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (directory->fd < 0)
+		return -errno;
+	fd = openat(directory->fd, "replica.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (fd < 0)
+		return -errno;
+	error = lock_take(directory, fd);
+	(void) close(fd);
+	return error;
+}
+
+void
+directory_close(struct directory *directory)
+{
+	for (int i = 0; i < DIRECTORY_FILES_MAX; i++)
+		if (directory->open[i].name != NULL)
+			(void) close(directory->open[i].fd);
+	if (directory->fd >= 0)
+		(void) close(directory->fd);
+	if (directory->lock != MAP_FAILED)
+		(void) munmap(directory->lock, 1);
+}

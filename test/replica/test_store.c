@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * test_store [SEEDS]: fuzzes the directory of a single replica that counts its commands.  Power
+ * failures must lose nothing, damage must be noticed, and wrong records with right checksums must
+ * not hurt the reader.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "lib/replica/store.h"
+#include "test/replica/simdisk.h"
+
+static struct simdisk disk;
+static struct store store;
+static struct core core;
+static uint64_t seed, now_ns, count, acknowledged;
+
+static void
+require(bool holds, const char *text)
+{
+	if (holds)
+		return;
+	printf("not ok 1 - seed %lu: %s\n1..1\n", (unsigned long) seed, text);
+	exit(1);
+}
+
+static void *
+bytes_alloc(size_t bytes)
+{
+	return calloc(1, bytes + 1);
+}
+
+static void
+bytes_free(void *data, size_t bytes)
+{
+	(void) bytes;
+	free(data);
+}
+
+static bool
+replica_begin(uint64_t birth)
+{
+	core_init(&core, &(struct core_settings) { .id = now_ns += SEC_NS, .lease_ns = SEC_NS,
+	    .piece_bytes = 64, .log_bytes_max = 1u << 20, .snapshot_alloc = bytes_alloc,
+	    .snapshot_free = bytes_free, .durable = true });
+	count = 0;
+	return store_open(&store, &disk.files, "test", birth, &core);
+}
+
+static void
+replica_end(void)
+{
+	store_close(&store);
+	core_free(&core);
+}
+
+static void
+jobs_run(void)
+{
+	struct job job;
+
+	while (core_job(&core, &job, now_ns)) {
+		const size_t len = sizeof count + (size_t) simdisk_below(&disk, 300);
+
+		count += job.kind == JOB_APPLY && job.data != NULL;
+		if (job.kind == JOB_RESTORE)
+			memcpy(&count, job.data, sizeof count);
+		if (job.requested && job.outcome == REPLICA_APPLIED) {
+			require(count > acknowledged, "An acknowledged command is lost.");
+			acknowledged = count;
+		}
+		core_job_end(&core, &job, false);
+		if (job.kind == JOB_SNAPSHOT)
+			core_snapshot_made(&core, memcpy(bytes_alloc(len), &count, sizeof count),
+			    len, now_ns);
+	}
+}
+
+static void
+replica_run(void)
+{
+	static uint8_t message[WIRE_BYTES_MAX];
+	size_t len;
+
+	store.compact_bytes = 1000;
+	store.piece_bytes = 64;
+	core_connected(&core, 1, 1, true);
+	core_cluster(&core, true);
+	core_members(&core, 1, now_ns);
+	for (int step = 0; step < 80 && store.error == 0; step++) {
+		const bool writes = store_take(&store, &core, now_ns += 10 * MS_NS);
+
+		(void) core_submit(&core, message, simdisk_below(&disk, 60), NEVER, NULL);
+		(void) core_tick(&core, now_ns);
+		while ((len = core_output(&core, message, now_ns)) > 0)
+			core_deliver(&core, 1, 1, message, len, now_ns);
+		jobs_run();
+		if (writes) {
+			store_write(&store);
+			store_done(&store, &core, now_ns);
+		}
+	}
+}
+
+/* Writes the journal again with a few wrong words, and with records that are cut or missing. */
+static void
+records_mutate(void)
+{
+	struct journal from = { .files = &disk.files, .file = STORE_FILE };
+	struct journal to = { .files = &disk.files, .file = STORE_NEXT_FILE };
+	struct buffer body = { 0 }, record = { 0 };
+
+	require(journal_open(&from, "test") == 0 && journal_create(&to, "test", seed) == 0,
+	    "The journal cannot be copied.");
+	while (journal_next(&from, &body) > 0) {
+		const size_t at = 8 * (size_t) simdisk_below(&disk, body.len / 8);
+		const uint64_t kind = simdisk_below(&disk, 16);
+
+		if (kind == 0)
+			memset(body.data + at, (int) simdisk_below(&disk, 2) * 255, 8);
+		body.data[at] ^= (uint8_t) (kind == 1 ? simdisk_below(&disk, 256) : 0);
+		body.len = kind == 2 ? at + 8 : body.len;
+		record.len = 0;
+		require(buffer_extend(&record, JOURNAL_FRAME_BYTES + body.len) != NULL, "Memory.");
+		memcpy(record.data + JOURNAL_FRAME_BYTES, body.data, body.len);
+		if (kind != 3)
+			(void) journal_append(&to, &record);
+	}
+	(void) journal_publish(&to, STORE_FILE);
+	buffer_free(&body);
+	buffer_free(&record);
+}
+
+/* The last life has no failure.  Before the others, sometimes only the process ends. */
+static void
+lives_run(void)
+{
+	for (int left = 6; left >= 0; left--) {
+		const uint64_t before = acknowledged;
+
+		disk.calls_left = left > 0 ? 1 + (long) simdisk_below(&disk, 120) : 0;
+		if (replica_begin(1))
+			replica_run();
+		require(left > 0 || acknowledged > before, "The replica does not go on.");
+		replica_end();
+		disk.failed = false;
+		if (simdisk_below(&disk, 3) != 0)
+			simdisk_crash(&disk);
+	}
+}
+
+int
+main(int argc, char **argv)
+{
+	const uint64_t seeds = argc > 1 ? strtoul(argv[1], NULL, 10) : 1000;
+
+	for (seed = 1; seed <= seeds; seed++) {
+		simdisk_init(&disk, seed);
+		acknowledged = 0;
+		lives_run();
+		require(replica_begin(2) && core.origin != 0 && core.settings.id == now_ns,
+		    "A copy does not keep its state under a new id.");
+		replica_end();
+		if (seed % 2 == 0)
+			simdisk_damage(&disk);
+		else
+			records_mutate();
+		for (int start = 0; start < 2; start++) {
+			require(replica_begin(1), "A damaged directory cannot be used again.");
+			require(seed % 2 != 0 || (core.disk.damaged && core.origin == 0),
+			    "Damage is not noticed.");
+			replica_end();
+		}
+		simdisk_free(&disk);
+	}
+	printf("ok 1 - %lu seeds\n1..1\n", (unsigned long) seeds);
+	return 0;
+}
