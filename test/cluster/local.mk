@@ -42,6 +42,7 @@ cluster_tests += test/cluster/quorum.test
 cluster_tests += test/cluster/voters.test test/cluster/outdated.test
 cluster_tests += test/cluster/lease.test test/cluster/lease_boot.test test/cluster/lease_time.test
 cluster_tests += test/cluster/replica.test test/cluster/replica_faults.test
+cluster_tests += test/cluster/replica_deploy.test test/cluster/replica_disk.test
 EXTRA_DIST += test/cluster/replica.bash
 EXTRA_DIST += test/cluster/quorum.bash
 cluster_tests += test/cluster/libquorum.test

@@ -16,7 +16,7 @@ replica_cluster()	# NODES
 	conf_extra="quorum {
 	provider: corosync_votequorum
 }"
-	for ((i = 1; i <= $1; i++)); do
+	for i in ${listed-$(seq "$1")}; do
 		daemon_start "$i"
 	done
 }
@@ -99,3 +99,49 @@ longest_wait()		# TIME W...
 }
 
 history_holds() { "$judge" < "$work/history"; }
+stops() { until_true 10 worker_said "$1" "$2" && until_true 10 process_gone "${worker_pid[$1]}"; }
+one_leads() { leader_find "$@" > /dev/null; }
+says_later() { until_true 10 workers_are "$@"; }
+
+# An orderly stop of all these workers at once.  A worker takes signals when it has said something.
+workers_close()		# W...
+{
+	local w
+	for w in "$@"; do
+		until_true 10 test -s "$work/w$w" && kill -TERM "${worker_pid[w]}" || return 1
+	done
+	for w in "$@"; do
+		until_true 30 process_gone "${worker_pid[w]}" || return 1
+	done
+}
+
+# Restarts the workers 1 to 3 with the test's function `start`, and never waits until one is ready.
+workers_roll()		# ROUNDS
+{
+	local turn
+	for ((turn = 0; turn < 3 * $1; turn++)); do
+		workers_close $((turn % 3 + 1)) || return 1
+		worker_said $((turn % 3 + 1)) 'closed kept' || return 1
+		start $((turn % 3 + 1))
+	done
+}
+
+# Like ok, but a failure shows what the workers have said, and ends the test.
+need()			# TEXT COMMAND...
+{
+	local file
+	ok "$@" && return
+	for file in "$work"/w?; do
+		grep -Ev ' (progress|outcome) ' "$file" | tail -n 5 | sed "s/^/# ${file##*/}: /"
+	done
+	finish
+}
+
+# Ends all workers, and begins a new history.
+history_ends()
+{
+	workers_end "${!worker_pid[@]}"
+	worker_pid=()
+	need "nothing acknowledged was lost, and one replica led at a time" history_holds
+	rm "$work/history" "$work"/w?
+}

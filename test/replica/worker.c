@@ -7,16 +7,19 @@
  *
  *	-n NAME		of the replicas
  *	-c COUNT, -l MS, -r	the options count, lease_ms and restart
+ *	-d DIRECTORY, -v VERSION, -g	the options directory, version and digest
  *	-w COUNT	keeps so many requests open; -p US waits between them, -t MS is the timeout
  *	-b BYTES	of a command
  *	-s SECONDS	measures for so long, prints the rate and the median wait in us, and ends
  *	-h FILE		appends facts for the judge; a quarter of the requests are then reads
  *	-m MIB		the state is larger by so much, and a child process writes snapshots
  *	-P PLACE	begins with a state at this place, as if it had loaded a snapshot
- *	-f CALLBACK	this callback fails
+ *	-f CALLBACK	this callback fails; with `child`, the first child of -m with a state hangs
+ *	-u FAULT	at SIGUSR2: apply() will `hang`, the state will `differ`, a `bad` command is
+ *			submitted, or the replica will `resign`
  *	-x		is no replica, but sends something else to their group
  *
- * SIGUSR1 calls replica_restart().
+ * SIGUSR1 calls replica_restart(), and SIGTERM replica_close().
  */
 #include <fcntl.h>
 #include <inttypes.h>
@@ -42,16 +45,17 @@ struct slot {
 	bool reads;
 };
 
-static const char *name = "test", *failing = "";
+static const char *name = "test", *failing = "", *fault = "";
 static size_t window, command_bytes = 64, ballast_bytes, free_count;
 static int history = -1, timeout_ms = -1;
 static uint64_t pause_ns, measure_ns, next_ns, id, acknowledged, longest_ns, measured;
 static uint64_t *ballast;	/* little-endian */
 static struct object object;
-static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX];
+static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX], bad_slot;
 static uint32_t waits[WAIT_US_MAX + 1];
 static replica_handle_t handle;
-static volatile sig_atomic_t restart_wanted;
+static volatile sig_atomic_t signalled[NSIG];
+static bool hangs;
 
 static void
 fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
@@ -79,6 +83,8 @@ apply(void *context, const void *data, size_t len, void *request)
 	(void) context, (void) request;
 	if (len < sizeof command || failing[0] == 'a')
 		return -1;
+	if (hangs)
+		(void) sleep(300);
 	words_copy(&command, data, sizeof command);
 	object_apply(&object, command.id);
 	fact_write(FACT_APPLY, command, 0, object);
@@ -93,12 +99,18 @@ apply(void *context, const void *data, size_t len, void *request)
 static int
 snapshot(void *context, int fd)
 {
+	static int count;
+	const bool first = object.place > 0 && count++ == 0;
 	const pid_t child = ballast_bytes > 0 ? fork() : 0;
 	struct object saved;
 
 	(void) context;
 	if (child != 0)
 		return child;
+	if (failing[0] == 'c' && first) {
+		printf("0 child %d hangs\n", (int) getpid());
+		(void) sleep(300);
+	}
 	words_copy(&saved, &object, sizeof saved);
 	if (failing[0] == 's' || write(fd, &saved, sizeof saved) != sizeof saved)
 		return -1;
@@ -127,6 +139,14 @@ restore(void *context, const void *data, size_t len)
 	for (size_t i = 0; ballast != NULL && i < ballast_bytes / sizeof *ballast; i++)
 		sum += le64toh(ballast[i]) - i;
 	return sum == 0 ? 0 : -1;
+}
+
+static int
+digest(void *context, void *bytes)
+{
+	(void) context;
+	words_copy(bytes, &object, sizeof object);
+	return sizeof object;
 }
 
 static void
@@ -161,6 +181,8 @@ done(void *context, void *request, replica_outcome_t outcome)
 	const uint64_t now_ns = cs_timestamp_get(), wait_ns = now_ns - slot->command.begin_ns;
 
 	(void) context;
+	if (slot == &bad_slot)
+		return;
 	if (outcome == REPLICA_APPLIED) {
 		fact_write(slot->reads ? FACT_READ : FACT_WRITE, slot->command, now_ns, object);
 		acknowledged++;
@@ -183,20 +205,22 @@ changed(void *context, const struct replica_status *status)
 	    "stopped" };
 
 	(void) context;
-	printf("%.3f status %s %s term %" PRIu64 " stranger %u: %s\n",
+	printf("%.3f status %s %s term %" PRIu64 " count %u durable %u version %u start %u failed %"
+	    PRIu64 " stranger %u: %s\n",
 	    (double) cs_timestamp_get() / MS, states[status->state],
 	    status->leader_until_ns != 0 ? "leads"
 	    : status->leader_nodeid != 0 ? "follows" : "alone",
-	    status->term, status->stranger_pid, status->reason);
+	    status->term, status->count, status->durable, status->lowest_version, status->start,
+	    status->failed, status->stranger_pid, status->reason);
 }
 
 static void
 lead_note(void)
 {
-	static uint64_t noted_ns;
+	static uint64_t noted_ns, noted_term;
 	const uint64_t before_ns = cs_timestamp_get();
 	struct replica_status status;
-	uint64_t now_ns;
+	uint64_t now_ns, term;
 
 	if (history < 0 || replica_status_get(handle, &status) != CS_OK)
 		return;
@@ -207,6 +231,8 @@ lead_note(void)
 		fact_write(FACT_LEAD, (struct command) { id >> 32, now_ns }, status.leader_until_ns,
 		    (struct object) { status.term, 0 });
 	noted_ns = status.leader_until_ns;
+	if (replica_leading_term(handle, &term) == CS_OK && term != noted_term)
+		printf("%.3f own-term %" PRIu64 "\n", (double) now_ns / MS, noted_term = term);
 }
 
 /* True: the measurement is over.  It begins at the first report with an acknowledgement. */
@@ -251,9 +277,35 @@ stranger_run(void)
 }
 
 static void
-restart_ask(int number)
+signal_note(int number)
 {
-	restart_wanted = number;
+	signalled[number] = 1;
+}
+
+/* False: the replica has closed. */
+static bool
+signals_obey(void)
+{
+	static const char *const results[] = { "kept", "ended", "unknown" };
+	replica_closed_t closed;
+
+	if (signalled[SIGUSR1]) {
+		signalled[SIGUSR1] = 0;
+		printf("0 restart %s\n", cs_strerror(replica_restart(handle)));
+	}
+	if (signalled[SIGUSR2]) {
+		signalled[SIGUSR2] = 0;
+		hangs = fault[0] == 'h';
+		object.hash += fault[0] == 'd';
+		if (fault[0] == 'b')
+			(void) replica_submit(handle, "bad", 3, -1, &bad_slot);
+		if (fault[0] == 'r')
+			(void) replica_resign(handle);
+	}
+	if (!signalled[SIGTERM] || replica_close(handle, REPLICA_CLOSE_MS, &closed) != CS_OK)
+		return true;
+	printf("%.3f closed %s\n", (double) cs_timestamp_get() / MS, results[closed]);
+	return false;
 }
 
 static int
@@ -268,9 +320,8 @@ replica_run(void)
 		const uint64_t now_ns = cs_timestamp_get();
 		uint64_t wake_ns;
 
-		if (restart_wanted != 0)
-			printf("0 restart %s\n", cs_strerror(replica_restart(handle)));
-		restart_wanted = 0;
+		if (!signals_obey())
+			return 0;
 		requests_make(now_ns);
 		lead_note();
 		if (now_ns >= report_ns) {
@@ -293,7 +344,7 @@ main(int argc, char **argv)
 	struct replica_options options = { 0 };
 	int option;
 
-	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:x")) != -1) {
+	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:")) != -1) {
 		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
@@ -301,6 +352,10 @@ main(int argc, char **argv)
 		case 'c': options.count = number; break;
 		case 'l': options.lease_ms = number; break;
 		case 'r': options.restart = 1; break;
+		case 'd': options.directory = optarg; break;
+		case 'v': options.version = number; break;
+		case 'g': options.digest = digest; break;
+		case 'u': fault = optarg; break;
 		case 'w': window = number < WINDOW_MAX ? number : WINDOW_MAX; break;
 		case 'p': pause_ns = number * UINT64_C(1000); break;
 		case 't': timeout_ms = (int) number; break;
@@ -323,7 +378,9 @@ main(int argc, char **argv)
 	/* Process ids may be used again during a long run. */
 	id = (cs_timestamp_get() / MS * 4096 + (uint64_t) getpid() % 4096) << 32;
 	(void) setvbuf(stdout, NULL, _IOLBF, 0);
-	(void) signal(SIGUSR1, restart_ask);
+	(void) signal(SIGUSR1, signal_note);
+	(void) signal(SIGUSR2, signal_note);
+	(void) signal(SIGTERM, signal_note);
 	if (replica_initialize(&handle, name, &callbacks, &options, NULL) != CS_OK)
 		return 1;
 	return replica_run();
