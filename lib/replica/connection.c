@@ -16,6 +16,7 @@
 #define RESEND_NS	MS_NS
 #define EVENTS_MAX	64		/* between two chances for the other threads */
 #define WAIT_NS_MAX	SEC_NS
+#define MARK_PREFIX	"replica.begun."
 
 enum { FD_CPG, FD_QUORUM, FD_CMAP, FD_WAKE, FD_CHILD, FD_COUNT };
 
@@ -229,7 +230,7 @@ static cs_error_t
 keys_open(const struct replica *replica, struct joining *joining)
 {
 	static const char *const prefixes[] = { "nodelist.node.", "quorum.expected_votes" };
-	char *at = stpcpy(joining->mark, "replica.begun.");
+	char *at = mempcpy(joining->mark, MARK_PREFIX, strlen(MARK_PREFIX));
 	cs_error_t error = cmap_initialize(&joining->cmap);
 	cmap_track_handle_t track;
 

@@ -163,10 +163,10 @@ file_remove(void *context, const char *name)
 static int
 path_make(const char *path)
 {
-	char part[PATH_MAX + sizeof "/.."];
+	char part[PATH_MAX];
 	const size_t len = strlen(path);
 
-	if (len >= PATH_MAX)
+	if (len + sizeof "/.." > sizeof part)
 		return -ENAMETOOLONG;
 	for (size_t end = 1; end <= len; end++) {
 		int parent, error;

@@ -276,7 +276,8 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 cs_error_t
 replica_close(replica_handle_t handle, int timeout_ms, replica_closed_t *closed)
 {
-	return timeout_ms < 0 ? CS_ERR_INVALID_PARAM : replica_end(handle, timeout_ms, false, closed);
+	return timeout_ms < 0 ? CS_ERR_INVALID_PARAM
+	    : replica_end(handle, timeout_ms, false, closed);
 }
 
 cs_error_t

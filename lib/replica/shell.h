@@ -32,7 +32,7 @@ struct writer {
 };
 
 struct nodes {
-	uint32_t count;			/* of the list, or without one the expected votes; 0: neither */
+	uint32_t count;			/* of the list, or else the expected votes; 0: neither */
 	uint32_t id_count, id[REPLICA_COUNT_MAX];
 };
 

@@ -7,7 +7,7 @@
  * between the batches, and that journal takes the place of this one when it has caught up.
  *
  * The host repeats store_take(), store_write() and store_done().  Only store_write() waits for the
- * disk, and the core may go on meanwhile.  So one sync serves all that has come during the last one.
+ * disk, and the core may go on meanwhile.  So one sync serves all that came during the last one.
  */
 #ifndef REPLICA_STORE_H
 #define REPLICA_STORE_H

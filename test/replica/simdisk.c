@@ -172,7 +172,8 @@ file_tear(struct simdisk *disk, struct simfile *file)
 	const size_t stretch = (size_t) 4 << simdisk_below(disk, 12);
 	uint64_t fate = 0;
 
-	bytes_resize(stored, stored->len + (size_t) least(simdisk_below(disk, 2 * grown + 1), grown));
+	bytes_resize(stored,
+	    stored->len + (size_t) least(simdisk_below(disk, 2 * grown + 1), grown));
 	for (size_t at = 0; at < stored->len; at++) {
 		if (at % stretch == 0)
 			fate = simdisk_below(disk, 8);

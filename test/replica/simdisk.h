@@ -12,7 +12,7 @@
 
 struct simdisk {
 	struct files files;
-	long calls_left;		/* above 0: so many writes and syncs until the power fails */
+	long calls_left;		/* above 0: the writes and syncs until the power fails */
 	bool failed;			/* each call gives -EIO until simdisk_crash() */
 	uint64_t random;
 	struct simfile {
