@@ -25,8 +25,10 @@ snapshot_alloc(size_t bytes)
 	void *data = mmap(NULL, bytes + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1,
 	    0);
 
-	if (data != MAP_FAILED)
+	if (data != MAP_FAILED) {
+		(void) madvise(data, bytes, MADV_HUGEPAGE);
 		return data;
+	}
 	/* cppcheck-suppress memleak */
 	return NULL;
 }
