@@ -97,6 +97,8 @@ leaders_check(const struct fact *facts, size_t count)
 	for (const struct fact *fact = facts; fact < facts + count; fact++) {
 		const bool other = last != NULL && last->command.id != fact->command.id;
 
+		if (fact->kind == FACT_RESIGN && !other)
+			end_ns = 0;
 		if (fact->kind != FACT_LEAD)
 			continue;
 		if (other && fact->command.begin_ns < end_ns)

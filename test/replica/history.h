@@ -28,6 +28,7 @@ enum fact_kind {
 	FACT_NOT_APPLIED,
 	FACT_UNKNOWN,
 	FACT_LEAD,		/* the replica `command.id` leads, in the term `object.place` */
+	FACT_RESIGN,		/* it is about to resign or close, and so gives up its deadline */
 };
 
 struct fact {

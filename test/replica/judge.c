@@ -12,7 +12,7 @@
 int
 main(void)
 {
-	size_t count, kinds[FACT_LEAD + 1] = { 0 }, leaders = 0;
+	size_t count, kinds[FACT_RESIGN + 1] = { 0 }, leaders = 0;
 	uint64_t leader = 0;
 	const char *violated;
 	struct fact *facts;
@@ -23,7 +23,7 @@ main(void)
 	count = fread(facts, sizeof *facts, (size_t) file.st_size / sizeof *facts, stdin);
 	words_copy(facts, facts, count * sizeof *facts);
 	violated = history_check(facts, count);
-	for (size_t i = 0; i < count && facts[i].kind <= FACT_LEAD; i++) {
+	for (size_t i = 0; i < count && facts[i].kind <= FACT_RESIGN; i++) {
 		kinds[facts[i].kind]++;
 		if (facts[i].kind == FACT_LEAD && facts[i].command.id != leader) {
 			leader = facts[i].command.id;

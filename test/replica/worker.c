@@ -112,7 +112,8 @@ snapshot(void *context, int fd)
 		(void) sleep(300);
 	}
 	words_copy(&saved, &object, sizeof saved);
-	if (failing[0] == 's' || write(fd, &saved, sizeof saved) != sizeof saved)
+	if ((failing[0] == 's' && object.place > 0)
+	    || write(fd, &saved, sizeof saved) != sizeof saved)
 		return -1;
 	for (size_t at = 0; object.place > 0 && at < ballast_bytes; at += 1 << 20)
 		if (write(fd, (const char *) ballast + at, 1 << 20) != 1 << 20)
@@ -282,6 +283,12 @@ signal_note(int number)
 	signalled[number] = 1;
 }
 
+static void
+resign_note(void)
+{
+	fact_write(FACT_RESIGN, (struct command) { id >> 32, cs_timestamp_get() }, 0, object);
+}
+
 /* False: the replica has closed. */
 static bool
 signals_obey(void)
@@ -299,11 +306,16 @@ signals_obey(void)
 		object.hash += fault[0] == 'd';
 		if (fault[0] == 'b')
 			(void) replica_submit(handle, "bad", 3, -1, &bad_slot);
-		if (fault[0] == 'r')
+		if (fault[0] == 'r') {
+			resign_note();
 			(void) replica_resign(handle);
+		}
 	}
-	if (!signalled[SIGTERM] || replica_close(handle, REPLICA_CLOSE_MS, &closed) != CS_OK)
+	if (!signalled[SIGTERM])
 		return true;
+	resign_note();
+	if (replica_close(handle, REPLICA_CLOSE_MS, &closed) != CS_OK)
+		abort();
 	printf("%.3f closed %s\n", (double) cs_timestamp_get() / MS, results[closed]);
 	return false;
 }
