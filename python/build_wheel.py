@@ -27,12 +27,6 @@ def _project() -> dict[str, Any]:
     return project
 
 
-def _license() -> bytes:
-    """Return the licence, which is here in a source archive, and above in the repository."""
-    here = HERE / "LICENSE"
-    return (here if here.exists() else HERE.parent / "LICENSE").read_bytes()
-
-
 def _metadata(project: dict[str, Any]) -> str:
     head = [
         "Metadata-Version: 2.2",
@@ -54,7 +48,7 @@ def _wheel(directory: str, files: dict[str, bytes]) -> str:
     stem = f"{project['name']}-{project['version']}"
     info = f"{stem}.dist-info"
     files = files | {
-        f"{info}/LICENSE": _license(),
+        f"{info}/LICENSE": (HERE / "LICENSE").read_bytes(),
         f"{info}/METADATA": _metadata(project).encode(),
         f"{info}/WHEEL": b"Wheel-Version: 1.0\nGenerator: corosync\nRoot-Is-Purelib: true\n"
                          b"Tag: py3-none-any\n",
@@ -91,9 +85,9 @@ def build_sdist(sdist_directory: str, config_settings: Any = None) -> str:
     """Build a source archive."""
     project = _project()
     stem = f"{project['name']}-{project['version']}"
-    names = ["pyproject.toml", "README.md", "build_wheel.py", "corosync/py.typed",
+    names = ["LICENSE", "pyproject.toml", "README.md", "build_wheel.py", "corosync/py.typed",
              *(f"corosync/{path.name}" for path in sorted((HERE / "corosync").glob("*.py")))]
-    made = {"LICENSE": _license(), "PKG-INFO": _metadata(project).encode()}
+    made = {"PKG-INFO": _metadata(project).encode()}
     with tarfile.open(Path(sdist_directory) / f"{stem}.tar.gz", "w:gz") as archive:
         for name in names:
             archive.add(HERE / name, f"{stem}/{name}")

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The Python package.  pip or a distribution's package installs it, not "make install".
-EXTRA_DIST += python/README.md python/build_wheel.py python/pyproject.toml \
+EXTRA_DIST += python/LICENSE python/README.md python/build_wheel.py python/pyproject.toml \
 	python/corosync/__init__.py python/corosync/_machine.py python/corosync/_native.py \
 	python/corosync/_rings.py python/corosync/_source.py python/corosync/_worker.py \
 	python/corosync/aio.py python/corosync/database.py python/corosync/errors.py \
 	python/corosync/group.py python/corosync/py.typed python/corosync/quorum.py \
-	python/corosync/replica.py python/tests/__init__.py python/tests/node.py \
+	python/corosync/replica.py python/tests/__init__.py python/tests/node.py python/tests/store.py \
 	python/tests/test_aio.py python/tests/test_database.py python/tests/test_frozen.py \
 	python/tests/test_group.py python/tests/test_replica.py python/tests/test_rings.py

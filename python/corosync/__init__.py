@@ -13,7 +13,7 @@
 `corosync.aio` has the same for asyncio.
 """
 
-from ._machine import ReplicaState, ReplicaStatus
+from ._machine import ReplicaCause, ReplicaClosed, ReplicaStart, ReplicaState, ReplicaStatus
 from .database import Change, ChangeKind, Changes, Database, KeyMissingError, Type, Value
 from .errors import AccessError, BadFlagsError, BadHandleError, BadOperationError, BusyError
 from .errors import ContextNotFoundError, CorosyncError, ExistError, FailedOperationError
@@ -35,7 +35,8 @@ __all__ = [
     "NameNotFoundError", "NameTooLongError", "NoDaemonError", "NoMemoryError", "NoResourcesError",
     "NoSectionsError", "NoSpaceError", "NotAppliedError", "NotExistError", "NotSupportedError",
     "OutcomeUnknownError", "QueueFullError", "QueueNotAvailableError", "Quorum", "QuorumGroup",
-    "QuorumState", "Reason", "Replica", "ReplicaState", "ReplicaStatus", "ReplicaStoppedError",
-    "SecurityError", "TimedOutError", "TooBigError", "TooManyGroupsError", "TryAgainError", "Type",
-    "Value", "VersionError", "VoteFlags", "VoteInfo", "Votes", "groups",
+    "QuorumState", "Reason", "Replica", "ReplicaCause", "ReplicaClosed", "ReplicaStart",
+    "ReplicaState", "ReplicaStatus", "ReplicaStoppedError", "SecurityError", "TimedOutError",
+    "TooBigError", "TooManyGroupsError", "TryAgainError", "Type", "Value", "VersionError",
+    "VoteFlags", "VoteInfo", "Votes", "groups",
 ]

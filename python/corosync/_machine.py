@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""One handle of libcorosync_replica, for threads and for asyncio.  Nothing here waits."""
+"""One handle of libcorosync_replica, for threads and for asyncio.  Only `leave()` waits."""
 
 from __future__ import annotations
 
 import asyncio
 import concurrent.futures
 import ctypes
+import hashlib
 import itertools
 import logging
 import math
@@ -19,14 +20,16 @@ from typing import Any, NamedTuple, TypeAlias
 
 from . import _native
 from .errors import CS_ERR_FAILED_OPERATION, CS_ERR_INVALID_PARAM, CS_ERR_TIMEOUT
-from .errors import CS_ERR_TRY_AGAIN, CS_OK
+from .errors import CS_ERR_ACCESS, CS_ERR_EXIST, CS_ERR_TRY_AGAIN, CS_OK, AccessError, ExistError
 from .errors import BadHandleError, CorosyncError, InvalidParameterError, NameTooLongError
 from .errors import NotAppliedError, NotSupportedError, OutcomeUnknownError, ReplicaStoppedError
-from .errors import TooBigError, check
+from .errors import TimedOutError, TooBigError, check
 from .group import name_from_bytes, name_to_bytes
 
 NAME_BYTES_MAX = 120
 COMMAND_BYTES_MAX = 1_000_000
+CLOSE_TIME = 30.0
+WATCH_PAUSE = 0.1       # between two looks at a replica for something that is rare
 
 _APPLIED = 0
 _NOT_APPLIED = 1
@@ -34,6 +37,7 @@ _UNKNOWN = 2
 _INT_MAX = (1 << 31) - 1
 
 Data: TypeAlias = bytes | bytearray | memoryview
+Directory: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
 Waiter: TypeAlias = "concurrent.futures.Future[Any] | asyncio.Future[Any]"
 
 log = logging.getLogger("corosync")
@@ -50,7 +54,51 @@ class ReplicaState(IntEnum):
     """It gets the state from another replica."""
     READY = 3
     STOPPED = 4
-    """It has stopped for good, for example because a callback has failed."""
+    """It has stopped for good, unless the cause is a failed command."""
+
+
+class ReplicaCause(IntEnum):
+    """Why a replica is not ready."""
+
+    NONE = 0
+    """It is ready, or only the reason tells why not."""
+    ACCESS = 1
+    """This user may not connect to the daemon."""
+    COMMAND = 2
+    """`apply` has failed.  An operator can skip the command."""
+    DIFFERS = 3
+    """Its digest is not that of the majority."""
+    DISK = 4
+    """Its directory cannot be used."""
+
+    @classmethod
+    def _missing_(cls, value: object) -> ReplicaCause:
+        """A later library may know more causes."""
+        return cls.NONE
+
+
+class ReplicaStart(IntEnum):
+    """How the history began that the state belongs to."""
+
+    NONE = 0
+    """There is no state yet, or older replicas began it."""
+    FIRST = 1
+    """Nothing is known of an earlier state."""
+    LOST = 2
+    """An earlier state was lost, and this one began empty."""
+    OPERATOR = 3
+    """It began from a survivor or a backup."""
+
+
+class ReplicaClosed(IntEnum):
+    """What has become of the state when a replica was closed."""
+
+    KEPT = 0
+    """Others or the directory have all that this replica had."""
+    ENDED = 1
+    """It was the last one with the state, which has ended."""
+    UNKNOWN = 2
+    """The others have not confirmed it in time."""
 
 
 class ReplicaStatus(NamedTuple):
@@ -63,7 +111,7 @@ class ReplicaStatus(NamedTuple):
     leader: int | None
     """The node of the leader, if one is known."""
     term: int
-    """The number of the last known leader.  It only grows."""
+    """The number of the last known leader, which may be another replica.  It only grows."""
     leader_until: float
     """This replica leads until `time.monotonic()` shows this time."""
     applied: int
@@ -73,6 +121,18 @@ class ReplicaStatus(NamedTuple):
     present: int
     stranger_messages: int
     """Messages in the group that no replica has sent."""
+    origin: int = 0
+    """The number of the history, or 0 without a state."""
+    start: ReplicaStart = ReplicaStart.NONE
+    durable: bool = False
+    """Acknowledged commands survive a power failure of all nodes."""
+    durable_from: int | None = None
+    """The value of `applied` from which that holds."""
+    lowest_version: int = 0
+    """The lowest version among the programs of the group."""
+    cause: ReplicaCause = ReplicaCause.NONE
+    failed: int | None = None
+    """The position of the command that has failed."""
 
     @property
     def leading(self) -> bool:
@@ -84,12 +144,19 @@ def _status_from(native: Any) -> ReplicaStatus:
     return ReplicaStatus(
         ReplicaState(native.state), native.reason.decode(errors="replace"), native.node,
         native.leader or None, native.term, native.leader_until_ns / 1e9, native.applied,
-        native.count, native.present, native.stranger_messages)
+        native.count, native.present, native.stranger_messages, native.origin,
+        ReplicaStart(native.start), bool(native.durable),
+        native.durable_from if native.durable else None, native.lowest_version,
+        ReplicaCause(native.cause), native.failed or None)
 
 
-def to_bytes(data: Data) -> bytes:
+def to_bytes(data: Data, what: str = "a command") -> bytes:
     """Return the bytes of a buffer.  `bytes()` alone would also accept a number."""
-    return data if isinstance(data, bytes) else bytes(memoryview(data))
+    try:
+        return data if isinstance(data, bytes) else bytes(memoryview(data))
+    except TypeError:
+        advice = "; call its encode()" if hasattr(data, "encode") else ""
+        raise TypeError(f"{what} must be bytes, not {type(data).__name__}{advice}") from None
 
 
 class Program(NamedTuple):
@@ -103,6 +170,9 @@ class Program(NamedTuple):
     lease: float
     fork: bool
     restart: bool
+    directory: Directory | None
+    version: int
+    digest: Callable[[], Data] | None
 
 
 class Machine:
@@ -114,18 +184,20 @@ class Machine:
         if not 0 < len(raw) <= NAME_BYTES_MAX or b"\0" in raw:
             raise NameTooLongError(self.what, 13, f"a name has 1 to {NAME_BYTES_MAX} bytes, and "
                                    "none of them is zero")
-        if not 0.05 <= program.lease <= 60 or program.replicas not in (None, *range(1, 129)):
-            raise InvalidParameterError(self.what, CS_ERR_INVALID_PARAM, "the lease must be 0.05 "
-                                        "to 60 seconds, and the number of replicas 1 to 128")
         self.lock = threading.RLock()
         """It is held while a callback uses the state."""
         self.closed = False
+        self.outcome = ReplicaClosed.UNKNOWN
+        self.awaits_skip = False
         self.failure: BaseException | None = None
-        self.snapshot_failure: BaseException | None = None
+        self.side_failure: BaseException | None = None      # of snapshot() or digest()
         self.process = os.getpid()
-        self._program = program
+        self.program = program
+        self._seen = (ReplicaState.CONNECTING, ReplicaCause.NONE)
+        self._origin = 0
+        self._digest_has_failed = False
         self._numbers = itertools.count(1)
-        self._waiters: dict[int, Waiter] = {}
+        self._waiters: dict[int, tuple[Waiter, bool]] = {}      # True: a barrier
         self._result: object = None
         self._stranger: tuple[int, int] = (0, 0)
         self._handle = _native.Handle()
@@ -133,16 +205,40 @@ class Machine:
             _native.ReplicaApply(self._apply), _native.ReplicaSnapshot(self._snapshot),
             _native.ReplicaRestore(self._restore), _native.ReplicaDone(self._done),
             _native.ReplicaChanged(self._changed))
-        self.descriptor = self._initialize(raw, _native.ReplicaOptions(
-            program.replicas or 0, round(program.lease * 1000), bool(program.restart)))
+        self._options = self._options_from(program)
+        self.descriptor = self._initialize(raw)
+        if self.status().cause == ReplicaCause.DISK:
+            error = self.stopped()
+            _native.replica.close(self._handle, 0, None)
+            raise error
 
-    def _initialize(self, name: bytes, options: _native.ReplicaOptions) -> int:
+    def _options_from(self, program: Program) -> _native.ReplicaOptions:
+        directory = None if program.directory is None else os.fsencode(program.directory)
+        if not 0.05 <= program.lease <= 60 or program.replicas not in (None, *range(1, 129)):
+            fault = "the lease must be 0.05 to 60 seconds, and the number of replicas 1 to 128"
+        elif not isinstance(program.version, int) or not 0 <= program.version < 1 << 32:
+            fault = "the version must be an int from 0 to 4,294,967,295"
+        elif directory is not None and (not directory or b"\0" in directory):
+            fault = "the directory must not be empty or contain a zero byte"
+        else:
+            digest = () if program.digest is None else (self._digest,)
+            return _native.ReplicaOptions(
+                program.replicas or 0, round(program.lease * 1000), bool(program.restart),
+                directory=directory, version=program.version, digest=_native.ReplicaDigest(*digest))
+        raise InvalidParameterError(self.what, CS_ERR_INVALID_PARAM, fault)
+
+    def _initialize(self, name: bytes) -> int:
         try:
-            initialize = _native.replica.initialize
+            initialize = _native.replica.initialize_2
         except OSError as error:
-            raise NotSupportedError(self.what, 19, "libcorosync_replica is not installed; the "
-                                    "distribution's corosync does not have it") from error
-        check(initialize(ctypes.byref(self._handle), name, self._callbacks, options, None),
+            raise NotSupportedError(
+                self.what, 19, "libcorosync_replica is not installed where the loader looks: name "
+                "its directory in LD_LIBRARY_PATH, or run ldconfig; the distribution's corosync "
+                f"does not have it ({error})") from error
+        except AttributeError as error:
+            raise NotSupportedError(self.what, 19, "libcorosync_replica is older than this "
+                                    f"package; upgrade it ({error})") from error
+        check(initialize(ctypes.byref(self._handle), name, self._callbacks, self._options, None),
               self.what)
         descriptor = ctypes.c_int()
         check(_native.replica.fd_get(self._handle, ctypes.byref(descriptor)), self.what)
@@ -150,12 +246,16 @@ class Machine:
 
     def offer(self, command: bytes | None, timeout: float | None, waiter: Waiter) -> bool:
         """Submit a command, or a barrier for None.  False: too many requests are open."""
+        if self.closed:
+            raise BadHandleError(self.what, 9)
         if command is not None and len(command) > COMMAND_BYTES_MAX:
             raise TooBigError(self.what, 26, f"the command has {len(command):,} bytes, and the "
                               f"limit is {COMMAND_BYTES_MAX:,}")
+        if self._seen[1] == ReplicaCause.ACCESS and self._cause() == ReplicaCause.ACCESS:
+            raise AccessError(self.what, CS_ERR_ACCESS)
         limit = -1 if timeout is None or timeout * 1000 > _INT_MAX else math.ceil(timeout * 1000)
         number = next(self._numbers) % _INT_MAX + 1
-        self._waiters[number] = waiter
+        self._waiters[number] = (waiter, command is None)
         if command is None:
             code = _native.replica_quick.barrier(self._handle, limit, number)
         else:
@@ -168,33 +268,91 @@ class Machine:
         return False
 
     def dispatch(self) -> bool:
-        """Run the callbacks that are due.  False: no more will come."""
+        """Run the callbacks that are due.  False: no more will come.
+
+        While `awaits_skip` is true, call it after WATCH_PAUSE instead of watching the descriptor.
+        """
+        if self.closed:
+            return False
+        if self.awaits_skip and self._cause() != ReplicaCause.COMMAND:
+            self.failure = None
         code = _native.replica_quick.dispatch(self._handle, _native.DISPATCH_ALL)
-        if code == CS_ERR_FAILED_OPERATION and not self.closed:
-            log.error("%s has stopped: %s", self.what, self._reason(), exc_info=self.failure)
-        return code == CS_OK and not self.closed
+        self.awaits_skip = self._seen[1] == ReplicaCause.COMMAND
+        return (code == CS_OK or self.awaits_skip) and not self.closed
 
     def status(self) -> ReplicaStatus:
         """Return the status at this moment."""
         native = _native.ReplicaStatus()
-        self._check(_native.replica_quick.status_get(self._handle, native))
+        self._check(_native.replica_quick.status_get_2(self._handle, native))
         return _status_from(native)
+
+    def ready_status(self, time_is_over: bool) -> ReplicaStatus | None:
+        """Return the status if the replica is ready, or None if it is worth waiting longer."""
+        status = self.status()
+        if status.state == ReplicaState.READY:
+            return status
+        if status.state == ReplicaState.STOPPED and (status.failed is None or time_is_over):
+            raise self.stopped()
+        if status.cause == ReplicaCause.ACCESS:
+            raise AccessError(self.what, CS_ERR_ACCESS)
+        if time_is_over:
+            raise TimedOutError(self.what, CS_ERR_TIMEOUT, f"it is not ready: {self._reason()}")
+        return None
+
+    def is_open(self) -> bool:
+        """Return False after closing, and raise if the replica has stopped for good."""
+        state, cause = self._seen
+        if not self.closed and state == ReplicaState.STOPPED and cause != ReplicaCause.COMMAND:
+            raise self.stopped()
+        return not self.closed
+
+    def state_check(self) -> None:
+        """Raise if the state is wrong.  A failed callback may have left half of a change."""
+        if self.failure is not None or self._seen[1] == ReplicaCause.DIFFERS:
+            raise self.stopped()
+
+    def leading_term(self) -> int | None:
+        """See replica_leading_term(3)."""
+        term = ctypes.c_uint64()
+        code = _native.replica_quick.leading_term(self._handle, term)
+        return term.value if code == CS_OK and term.value != 0 and not self.closed else None
+
+    def resign(self) -> None:
+        """See replica_resign(3)."""
+        self._check(_native.replica.resign(self._handle))
 
     def restart(self) -> None:
         """See replica_restart(3)."""
-        self._check(_native.replica.restart(self._handle))
+        code = _native.replica.restart(self._handle)
+        if code == CS_ERR_EXIST:
+            raise ExistError(self.what, code, "the replicas have a majority, so they need no "
+                             "restart")
+        self._check(code)
 
-    def close(self) -> None:
-        """Leave.  The call waits for a callback that runs in another thread."""
+    def leave(self, timeout: float) -> None:
+        """See replica_close(3).  It may run the callbacks of `program` in this thread."""
         self.closed = True
-        if os.getpid() != self.process:
+        outcome = ctypes.c_int()
+        limit = math.ceil(min(max(timeout, 0) * 1000, _INT_MAX))
+        if _native.replica.close(self._handle, limit, outcome) != CS_OK:
             return
-        _native.replica.finalize(self._handle)
+        self.outcome = ReplicaClosed(outcome.value)
+        if self.outcome == ReplicaClosed.ENDED:
+            log.warning("%s was the last one and has no directory, so its state has ended",
+                        self.what)
+        elif self.outcome == ReplicaClosed.UNKNOWN and limit > 0:
+            log.warning("%s has left before the others confirmed that they have its state",
+                        self.what)
+
+    def requests_abandon(self) -> None:
+        """End the open requests of a closed replica."""
         for number in list(self._waiters):
             self._done(0, number, _UNKNOWN)
 
     def error(self, applied_nowhere: bool, reason: str | None = None) -> CorosyncError:
         """Return the exception for a request that did not succeed."""
+        if applied_nowhere and self._cause() == ReplicaCause.ACCESS:
+            return AccessError(self.what, CS_ERR_ACCESS)
         kind: type[CorosyncError]
         if applied_nowhere:
             kind, code = NotAppliedError, CS_ERR_TRY_AGAIN
@@ -211,16 +369,22 @@ class Machine:
         error.__cause__ = self.failure
         return error
 
-    def _reason(self) -> str:
+    def _status_if_open(self) -> ReplicaStatus | None:
         try:
-            status = self.status()
+            return None if self.closed else self.status()
         except BadHandleError:
+            return None
+
+    def _cause(self) -> ReplicaCause:
+        return ReplicaCause.NONE if (status := self._status_if_open()) is None else status.cause
+
+    def _reason(self) -> str:
+        if (status := self._status_if_open()) is None:
             return "the replica was closed"
+        reason = status.reason[:1].lower() + status.reason[1:].removesuffix(".")
         if self.failure is not None:
-            return f"a callback raised {self.failure!r}"
-        if status.state == ReplicaState.READY:
-            return "the time ran out"
-        return status.reason[:1].lower() + status.reason[1:].removesuffix(".")
+            return f"a callback raised {self.failure!r}" + (f": {reason}" if status.failed else "")
+        return "the time ran out" if status.state == ReplicaState.READY else reason
 
     def _check(self, code: int) -> None:
         if code == CS_ERR_FAILED_OPERATION:
@@ -232,7 +396,7 @@ class Machine:
     def _apply(self, _context: int, data: int, length: int, request: int | None) -> int:
         with self.lock:
             try:
-                result = self._program.apply(ctypes.string_at(data, length))
+                result = self.program.apply(ctypes.string_at(data, length))
                 self._result = result if request else None
                 return 0
             except BaseException as failure:
@@ -243,7 +407,7 @@ class Machine:
         with self.lock:
             try:
                 # string_at() cannot copy 2 GiB.
-                self._program.restore(
+                self.program.restore(
                     (ctypes.c_char * length).from_address(data).raw if length > 0 else b"")
                 return 0
             except BaseException as failure:
@@ -253,35 +417,65 @@ class Machine:
     def _snapshot(self, _context: int, descriptor: int) -> int:
         try:
             with self.lock:
-                if self._program.fork and (child := os.fork()) != 0:
+                if self.program.fork and (child := os.fork()) != 0:
                     return child
-                state = to_bytes(self._program.snapshot())
+                state = to_bytes(self.program.snapshot(), "the result of snapshot()")
             with open(descriptor, "wb", closefd=False) as file:
                 file.write(state)
             return 0
         except BaseException as failure:
-            self.snapshot_failure = failure
-            log.exception("%s could not make a snapshot for another replica", self.what)
+            self.side_failure = failure
+            log.exception("%s could not make a snapshot", self.what)
+            return -1
+
+    def _digest(self, _context: int, room: int) -> int:
+        if self.program.digest is None:
+            return -1
+        try:
+            with self.lock:
+                value = to_bytes(self.program.digest(), "the result of digest()")
+            digest = hashlib.sha256(value).digest()
+            ctypes.memmove(room, digest, len(digest))
+            self._digest_has_failed = False
+            return len(digest)
+        except BaseException as failure:
+            self.side_failure = failure
+            if not self._digest_has_failed:
+                log.exception("%s could not make a digest, so it is not compared", self.what)
+            self._digest_has_failed = True
             return -1
 
     def _done(self, _context: int, request: int, outcome: int) -> None:
         result, self._result = self._result, None
-        waiter = self._waiters.pop(request, None)
+        waiter, is_barrier = self._waiters.pop(request, (None, False))
         if waiter is None or waiter.done():
             return
         if outcome == _APPLIED:
+            self.failure = None
             waiter.set_result(result)
         else:
-            waiter.set_exception(self.error(outcome == _NOT_APPLIED))
+            waiter.set_exception(self.error(is_barrier or outcome == _NOT_APPLIED))
+
+    def _news_log(self, status: ReplicaStatus) -> None:
+        if (status.state, status.cause) != self._seen:
+            if status.state == ReplicaState.STOPPED:
+                log.error("%s has stopped: %s", self.what, self._reason(), exc_info=self.failure)
+            elif status.cause == ReplicaCause.ACCESS:
+                log.error("%s: %s", self.what, AccessError.reason)
+        if status.origin != self._origin and status.start == ReplicaStart.LOST:
+            log.warning("%s: an earlier state was lost, and this one began empty", self.what)
+        self._seen, self._origin = (status.state, status.cause), status.origin
 
     def _changed(self, _context: int, pointer: Any) -> None:
         native = pointer.contents
+        status = _status_from(native)
+        self._news_log(status)
         if (stranger := (native.stranger_node, native.stranger_pid)) != self._stranger:
             self._stranger = stranger
             log.warning("%s ignores messages of node %d process %d, which is no replica",
                         self.what, *stranger)
         try:
-            if self._program.changed is not None:
-                self._program.changed(_status_from(native))
+            if self.program.changed is not None:
+                self.program.changed(status)
         except Exception:
             log.exception("%s: the callback changed() has failed", self.what)

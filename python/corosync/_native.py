@@ -112,14 +112,21 @@ class ReplicaStatus(Structure):
         *((name, c_uint64) for name in ("term", "leader_until_ns", "applied", "stranger_messages")),
         *((name, c_uint32) for name in ("state", "node", "leader", "count", "present",
                                         "stranger_node", "stranger_pid", "reserved")),
-        ("reason", c_char * 192)]
+        ("reason", c_char * 192),
+        *((name, c_uint64) for name in ("origin", "durable_from", "failed")),
+        *((name, c_uint32) for name in ("durable", "lowest_version", "cause", "start")),
+        ("spare", c_uint64 * 8)]
+
+
+ReplicaDigest = ctypes.CFUNCTYPE(c_int, c_void_p, c_void_p)
 
 
 class ReplicaOptions(Structure):
     """struct replica_options"""
 
     _fields_ = [("count", c_uint32), ("lease_ms", c_uint32), ("restart", c_uint32),
-                ("reserved", c_uint32 * 5)]
+                ("reserved", c_uint32 * 5), ("directory", c_char_p), ("digest", ReplicaDigest),
+                ("version", c_uint32)]
 
 
 ReplicaApply = ctypes.CFUNCTYPE(c_int, c_void_p, c_void_p, c_size_t, c_void_p)
@@ -198,8 +205,10 @@ votequorum = Library("libvotequorum.so.8", "votequorum_", {
     "setvotes": (Handle, c_uint, c_uint),
 })
 replica = Library("libcorosync_replica.so.1", "replica_", {
-    "initialize": (HandlePointer, c_char_p, POINTER(ReplicaCallbacks), POINTER(ReplicaOptions),
-                   c_void_p),
+    "initialize_2": (HandlePointer, c_char_p, POINTER(ReplicaCallbacks), POINTER(ReplicaOptions),
+                     c_void_p),
+    "close": (Handle, c_int, POINTER(c_int)),
+    "resign": (Handle,),
     "restart": (Handle,),
 })
 
@@ -210,5 +219,6 @@ quorum_quick = Library("libquorum.so.5", "quorum_", {}, ctypes.PyDLL)
 replica_quick = Library("libcorosync_replica.so.1", "replica_", {
     "submit": (Handle, c_char_p, c_size_t, c_int, c_void_p),
     "barrier": (Handle, c_int, c_void_p),
-    "status_get": (Handle, POINTER(ReplicaStatus)),
+    "leading_term": (Handle, POINTER(c_uint64)),
+    "status_get_2": (Handle, POINTER(ReplicaStatus)),
 }, ctypes.PyDLL)

@@ -16,7 +16,8 @@ from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
-from ._machine import Data, Machine, Program, ReplicaStatus, to_bytes
+from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
+from ._machine import ReplicaStatus, to_bytes
 from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
 from ._worker import Result, thread_start
 from .errors import BadHandleError
@@ -27,19 +28,31 @@ Event = TypeVar("Event")
 _CALLS_IN_TURN = 64
 
 
+def _future_run(future: Future[Result], function: Callable[[], Result]) -> None:
+    if future.set_running_or_notify_cancel():
+        try:
+            future.set_result(function())
+        except BaseException as failure:
+            future.set_exception(failure)
+
+
 async def _in_thread(function: Callable[[], Result]) -> Result:
     """Like `asyncio.to_thread()`, but `asyncio.run()` does not wait for a cancelled call."""
     future: Future[Result] = Future()
-
-    def run() -> None:
-        if future.set_running_or_notify_cancel():
-            try:
-                future.set_result(function())
-            except BaseException as failure:
-                future.set_exception(failure)
-
-    thread_start(run)
+    thread_start(lambda: _future_run(future, function))
     return await asyncio.wrap_future(future)
+
+
+def _in_loop(function: Callable[..., Result]) -> Callable[..., Result]:
+    """Return a function with which another thread calls this one in the running event loop."""
+    loop = asyncio.get_running_loop()
+
+    def call(*arguments: object) -> Result:
+        future: Future[Result] = Future()
+        loop.call_soon_threadsafe(_future_run, future, lambda: function(*arguments))
+        return future.result()
+
+    return call
 
 
 class AsyncSource(Generic[Event]):
@@ -210,27 +223,55 @@ class Replica(Generic[Result]):
     """
 
     _machine: Machine | None = None
+    _leaving: asyncio.Task[None] | None = None
 
     def __init__(self, name: str | bytes, *, apply: Callable[[bytes], Result],
                  snapshot: Callable[[], Data], restore: Callable[[bytes], object],
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
-                 restart: bool = False) -> None:
+                 restart: bool = False, directory: Directory | None = None, version: int = 0,
+                 digest: Callable[[], Data] | None = None) -> None:
         self._name = name
-        self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart)
+        self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
+                                directory, version, digest)
         self._turns = asyncio.Lock()      # Commands that wait for room keep their order.
         self._waiting = 0
 
     async def open(self) -> Self:
         """Start the replica.  `async with` does it, too."""
         if self._machine is None:
-            machine = self._machine = Machine(self._name, self._program)
-            asyncio.get_running_loop().add_reader(machine.descriptor, self._dispatch, machine)
+            self._machine = Machine(self._name, self._program)
+            self._watch(self._machine)
         return self
 
-    async def close(self) -> None:
-        """Leave.  Open commands end with `OutcomeUnknownError`."""
-        self._close()
+    async def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
+        """Hand over and leave.  See `corosync.Replica.close()`."""
+        if self._machine is None:
+            return ReplicaClosed.KEPT
+        machine = self._machine
+        if not machine.closed:
+            self._unwatch(machine)
+            program = machine.program
+            machine.program = program._replace(
+                apply=_in_loop(program.apply), restore=_in_loop(program.restore), fork=False,
+                snapshot=_in_loop(program.snapshot), digest=None)
+            self._leaving = asyncio.create_task(_in_thread(lambda: machine.leave(timeout)))
+        if self._leaving is not None:
+            await asyncio.shield(self._leaving)
+        return machine.outcome
+
+    async def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
+        """Wait until this replica has the state and reaches a majority, and return its status."""
+        deadline = deadline_from(timeout)
+        while (status := self._opened().ready_status(time_left(deadline) == 0)) is None:
+            await asyncio.sleep(LONGEST_PAUSE)
+        return status
+
+    async def wait_closed(self) -> None:
+        """Wait for `close()`, or raise `ReplicaStoppedError` when the replica stops for good."""
+        while self._opened().is_open():
+            await asyncio.sleep(WATCH_PAUSE)
+        await self.close()
 
     async def submit(self, data: Data, timeout: float | None = None) -> Result:
         """Have all replicas apply the command, and return the value of `apply(data)` here.
@@ -247,8 +288,7 @@ class Replica(Generic[Result]):
     async def barrier(self, timeout: float | None = None) -> None:
         """Wait until the state here has all commands that were acknowledged anywhere before."""
         await (await self._begin(None, timeout))
-        if (machine := self._opened()).failure is not None:
-            raise machine.stopped()
+        self._opened().state_check()
 
     @property
     def status(self) -> ReplicaStatus:
@@ -260,6 +300,15 @@ class Replica(Generic[Result]):
         """This replica is the leader now.  That is never true for two at the same moment."""
         return self._machine is not None and not self._machine.closed and self.status.leading
 
+    @property
+    def leading_term(self) -> int | None:
+        """The own term while this replica leads, and otherwise None.  Use it for fencing."""
+        return None if self._machine is None else self._machine.leading_term()
+
+    def resign(self) -> None:
+        """Stop leading at once, and let another replica lead if one can."""
+        self._opened().resign()
+
     def restart(self) -> None:
         """Start again after a majority was lost for good.  See `corosync.Replica.restart()`."""
         self._opened().restart()
@@ -269,17 +318,26 @@ class Replica(Generic[Result]):
 
     async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
                         trace: TracebackType | None) -> None:
-        self._close()
+        await self.close()
 
     def _opened(self) -> Machine:
         if self._machine is None:
             raise BadHandleError("replica", 9, "it is not open")
         return self._machine
 
-    def _close(self) -> None:
-        if self._machine is not None and not self._machine.closed:
-            asyncio.get_running_loop().remove_reader(self._machine.descriptor)
-            self._machine.close()
+    def _watch(self, machine: Machine) -> None:
+        if not machine.closed:
+            asyncio.get_running_loop().add_reader(machine.descriptor, self._dispatch, machine)
+
+    def _unwatch(self, machine: Machine) -> None:
+        machine.closed = True
+        asyncio.get_running_loop().remove_reader(machine.descriptor)
+        machine.requests_abandon()
+
+    def _abort(self, machine: Machine) -> None:
+        if not machine.closed:
+            self._unwatch(machine)
+            machine.leave(0)
 
     async def _begin(self, command: bytes | None, timeout: float | None) -> asyncio.Future[Any]:
         machine = self._opened()
@@ -314,19 +372,21 @@ class Replica(Generic[Result]):
                 before(event)
                 return
             escaped.append(event.exc_value)
-            self._close()
+            self._abort(machine)
 
         sys.unraisablehook = unraisable
         try:
             goes_on = machine.dispatch()
         finally:
             sys.unraisablehook = before
-        if not goes_on and not machine.closed:
+        if (not goes_on or machine.awaits_skip) and not machine.closed:
             asyncio.get_running_loop().remove_reader(machine.descriptor)
+            if goes_on:
+                asyncio.get_running_loop().call_later(WATCH_PAUSE, self._watch, machine)
         if escaped:
             raise escaped[0]
-        failures, machine.snapshot_failure = (machine.failure, machine.snapshot_failure), None
+        failures, machine.side_failure = (machine.failure, machine.side_failure), None
         for failure in failures:
             if isinstance(failure, KeyboardInterrupt | SystemExit):
-                self._close()
+                self._abort(machine)
                 raise failure

@@ -15,7 +15,9 @@ CS_ERR_LIBRARY = 2
 CS_ERR_TIMEOUT = 5
 CS_ERR_TRY_AGAIN = 6
 CS_ERR_INVALID_PARAM = 7
+CS_ERR_ACCESS = 11
 CS_ERR_NOT_EXIST = 12
+CS_ERR_EXIST = 14
 CS_ERR_FAILED_OPERATION = 21
 CS_ERR_NO_SECTIONS = 27
 
@@ -257,7 +259,7 @@ class OutcomeUnknownError(TimedOutError):
 
 
 class ReplicaStoppedError(FailedOperationError):
-    """The replica has stopped for good.  `__cause__` is the exception of its callback, if any."""
+    """The replica has stopped.  `__cause__` is the exception of its callback, if any."""
 
     reason = "it has stopped"
 
@@ -272,10 +274,10 @@ _CLASSES: dict[int, type[CorosyncError]] = {
     8: NoMemoryError,
     9: BadHandleError,
     10: BusyError,
-    11: AccessError,
+    CS_ERR_ACCESS: AccessError,
     CS_ERR_NOT_EXIST: NotExistError,
     13: NameTooLongError,
-    14: ExistError,
+    CS_ERR_EXIST: ExistError,
     15: NoSpaceError,
     16: InterruptError,
     17: NameNotFoundError,

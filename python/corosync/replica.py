@@ -14,7 +14,8 @@ from concurrent.futures import Future
 from types import TracebackType
 from typing import Any, Generic, Self
 
-from ._machine import Data, Machine, Program, ReplicaStatus, to_bytes
+from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
+from ._machine import ReplicaStatus, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
 from ._worker import Result, lock_timeout, thread_start
 from .errors import BadOperationError
@@ -26,12 +27,17 @@ class Replica(Generic[Result]):
     `apply(data)` changes the state, and must do the same on every replica.  `snapshot()` returns
     the state as bytes, and `restore(data)` replaces the state by such bytes.  They run in a thread
     of the replica, one at a time.  An exception in `apply` or `restore` stops the replica.
+    After one in `apply` it goes on when an operator has skipped the command.
     `changed(status)` runs there when the state of the replica or the leader changes.
 
     `replicas` is their number, by default one on each node.  The first start waits for all of
     them.  A leader leads for `lease` seconds without news from a majority.  With `fork`, a child
     process makes the snapshot, so that commands go on meanwhile.  With `restart`, the replica
     begins as if `restart()` had been called.
+
+    With a `directory` the state is kept on disk.  `version` is that of the program, and the status
+    has the lowest one in the group.  `digest()` returns bytes that are equal for equal states, and
+    a replica that differs from the majority stops.
 
     The constructor does not wait, and the replica connects whenever a daemon runs.
     """
@@ -42,17 +48,43 @@ class Replica(Generic[Result]):
                  snapshot: Callable[[], Data], restore: Callable[[bytes], object],
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
-                 restart: bool = False) -> None:
+                 restart: bool = False, directory: Directory | None = None, version: int = 0,
+                 digest: Callable[[], Data] | None = None) -> None:
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
-                                              fork, restart))
+                                              fork, restart, directory, version, digest))
         self._reader: int | None = None     # the thread that is inside reading()
         self._dispatcher: int | None = 0    # the thread of the callbacks, until it ends
+        self._close_time = CLOSE_TIME
+        self._first_close = threading.Lock()
+        self._leaver: int | None = None     # the thread of the callbacks during close()
+        self._left = threading.Event()
         try:
             self._stop = os.pipe()
             thread_start(self._run)
         except BaseException:
-            self._machine.close()
+            self._machine.leave(0)
             raise
+
+    def wait_ready(self, timeout: float | None = None) -> ReplicaStatus:
+        """Wait until this replica has the state and reaches a majority, and return its status.
+
+        After `timeout` seconds it raises a `TimeoutError` that says what the replica waits for.
+        """
+        self._waiting_check()
+        deadline = deadline_from(timeout)
+        while (status := self._machine.ready_status(time_left(deadline) == 0)) is None:
+            time.sleep(LONGEST_PAUSE)
+        return status
+
+    def wait_closed(self) -> None:
+        """Wait for `close()`, or raise `ReplicaStoppedError` when the replica stops for good.
+
+        A server calls this in its main thread, so that it ends and its supervisor replaces it.
+        """
+        self._waiting_check()
+        while self._machine.is_open():
+            time.sleep(WATCH_PAUSE)
+        self.close(self._close_time)
 
     def submit(self, data: Data, timeout: float | None = None) -> Result:
         """Have all replicas apply the command, and return the value of `apply(data)` here.
@@ -88,14 +120,13 @@ class Replica(Generic[Result]):
             raise machine.error(applied_nowhere=True, reason="the state is in use")
         outer, self._reader = self._reader, threading.get_ident()
         try:
-            if machine.failure is not None:     # The callback may have left half of a change.
-                raise machine.stopped()
+            machine.state_check()
             yield
         finally:
             self._reader = outer
             machine.lock.release()
             if machine.closed:
-                self.close()
+                self.close(self._close_time)
 
     @property
     def status(self) -> ReplicaStatus:
@@ -107,6 +138,15 @@ class Replica(Generic[Result]):
         """This replica is the leader now.  That is never true for two at the same moment."""
         return not self._machine.closed and self.status.leading
 
+    @property
+    def leading_term(self) -> int | None:
+        """The own term while this replica leads, and otherwise None.  Use it for fencing."""
+        return self._machine.leading_term()
+
+    def resign(self) -> None:
+        """Stop leading at once, and let another replica lead if one can."""
+        self._machine.resign()
+
     def restart(self) -> None:
         """Start again after a majority was lost for good.  Acknowledged commands can be lost.
 
@@ -114,14 +154,21 @@ class Replica(Generic[Result]):
         """
         self._machine.restart()
 
-    def close(self) -> None:
-        """Leave.  Open commands end with `OutcomeUnknownError`.  It never waits for the daemon."""
-        self._machine.closed = True
-        if self._reader == threading.get_ident() or os.getpid() != self._machine.process:
-            return      # A callback may be waiting for the end of reading(), which then closes.
-        if self._dispatcher is not None:
-            os.write(self._stop[1], b"x")
-        self._machine.close()
+    def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
+        """Hand over the lead, wait until the others can do without this replica, and leave.
+
+        The wait lasts `timeout` seconds at most.  Open commands end with `OutcomeUnknownError`.
+        """
+        machine = self._machine
+        machine.closed, self._close_time = True, timeout
+        # A callback may be waiting for the end of reading(), which then closes.
+        if self._reader == threading.get_ident() or os.getpid() != machine.process:
+            return machine.outcome
+        if self._first_close.acquire(blocking=False):
+            self._leave_begin()
+        if not self._would_deadlock():
+            self._left.wait()
+        return machine.outcome
 
     def __enter__(self) -> Self:
         return self
@@ -135,7 +182,30 @@ class Replica(Generic[Result]):
             os.close(descriptor)
 
     def _would_deadlock(self) -> bool:
-        return threading.get_ident() in (self._reader, self._dispatcher)
+        return threading.get_ident() in (self._reader, self._dispatcher, self._leaver)
+
+    def _waiting_check(self) -> None:
+        if self._would_deadlock():
+            raise BadOperationError(self._machine.what, 20, "a callback or a block of reading() "
+                                    "cannot wait for a command or a state; use begin()")
+
+    def _leave_begin(self) -> None:
+        """Leave in another thread, because a signal could cut a callback short in the main one."""
+        def leave() -> None:
+            self._leaver = threading.get_ident()
+            try:
+                self._machine.leave(self._close_time)
+                self._machine.requests_abandon()
+            finally:
+                self._leaver = None
+                self._left.set()
+
+        os.write(self._stop[1], b"x")
+        if threading.current_thread() is threading.main_thread():
+            with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
+                thread_start(leave)
+                return
+        leave()
 
     def _begin(self, command: bytes | None, deadline: float | None) -> Future[Any]:
         future: Future[Any] = Future()
@@ -149,9 +219,7 @@ class Replica(Generic[Result]):
         return future
 
     def _request(self, command: bytes | None, timeout: float | None) -> Any:
-        if self._would_deadlock():
-            raise BadOperationError(self._machine.what, 20, "a callback or a block of reading() "
-                                    "cannot wait for a command; use begin()")
+        self._waiting_check()
         deadline = deadline_from(timeout)
         future = self._begin(command, deadline)
         # The library reports the timeout, unless a callback keeps its thread busy.
@@ -159,7 +227,7 @@ class Replica(Generic[Result]):
         try:
             future.exception(None if left is None else lock_timeout(left + ANSWER_TIME))
         except TimeoutError:
-            raise self._machine.error(applied_nowhere=False) from None
+            raise self._machine.error(applied_nowhere=command is None) from None
         return future.result()
 
     def _run(self) -> None:
@@ -168,5 +236,8 @@ class Replica(Generic[Result]):
         poll.register(self._machine.descriptor, select.POLLIN)
         poll.register(self._stop[0], select.POLLIN)
         while self._machine.dispatch():
-            poll.poll()
+            if self._machine.awaits_skip:
+                time.sleep(WATCH_PAUSE)
+            else:
+                poll.poll()
         self._dispatcher = None

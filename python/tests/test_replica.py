@@ -8,6 +8,7 @@ import asyncio
 import os
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
@@ -16,7 +17,7 @@ from typing import Any
 
 import corosync
 from corosync import NotAppliedError, OutcomeUnknownError, Replica, ReplicaState
-from corosync import ReplicaStoppedError, aio
+from corosync import ReplicaClosed, ReplicaStoppedError, aio
 
 from .test_group import PATIENCE
 
@@ -102,12 +103,26 @@ class ReplicaTest(unittest.TestCase):
         self.assertEqual((status.state, status.node, status.replicas, status.present),
                          (ReplicaState.READY, 1, 1, 1))
         self.assertGreater(status.term, 0)
-        with self.assertRaises(corosync.ExistError):
+        self.until(lambda: replica.leading_term == replica.status.term)
+        with self.assertRaisesRegex(corosync.ExistError, "need no restart"):
             replica.restart()
-        replica.close()
+        with self.assertLogs("corosync"):
+            self.assertEqual(replica.close(), ReplicaClosed.ENDED)
         self.assertFalse(replica.leading)
+        self.assertIsNone(replica.leading_term)
         with self.assertRaises(corosync.BadHandleError):
             replica.submit(b"")
+
+    def test_a_directory(self) -> None:
+        directory = self.enterContext(tempfile.TemporaryDirectory()) + "/new"
+        replica = self.start(directory=directory, version=7)
+        replica.submit(b"kept", PATIENCE)
+        before = replica.wait_ready(PATIENCE)
+        self.assertEqual((before.durable, before.lowest_version), (True, 7))
+        self.assertEqual(replica.close(), ReplicaClosed.KEPT)
+        replica.wait_closed()
+        after = self.start(directory=directory).wait_ready(PATIENCE)
+        self.assertEqual((after.origin, self.state.text), (before.origin, b"kept"))
 
     def test_more_than_fits(self) -> None:
         replica = self.start()
@@ -119,19 +134,25 @@ class ReplicaTest(unittest.TestCase):
         with self.assertRaisesRegex(corosync.TooBigError, "1,000,001 bytes, and the limit is"):
             replica.submit(bytes(1_000_001))
         for wrong in (5, "text"):
-            with self.assertRaises(TypeError):
+            with self.assertRaisesRegex(TypeError, "a command must be bytes, not"):
                 replica.submit(wrong)       # type: ignore[arg-type]
         for name in ("", "a\0b", "x" * 121):
             with self.assertRaises(corosync.NameTooLongError):
                 Replica(name, **Text().arguments())
         with self.assertRaisesRegex(ValueError, "the lease must be"):
             self.start(lease=0)
+        with self.assertRaisesRegex(ValueError, "the version must be"):
+            self.start(version="1.0")
+        with self.assertRaisesRegex(ReplicaStoppedError, "Not a directory"):
+            self.start(directory="/dev/null/state")
         self.assertEqual(replica.submit(b"a", PATIENCE), 1)
 
     def test_without_a_majority(self) -> None:
         replica = self.start(replicas=2)
         with self.assertRaisesRegex(NotAppliedError, "not applied: "):
             replica.submit(b"a", 0.1)
+        with self.assertRaisesRegex(TimeoutError, "it is not ready: "):
+            replica.wait_ready(0.1)
         with self.assertRaises(TimeoutError), replica.reading(0.1):
             pass
         with replica.reading(barrier=False):
@@ -148,6 +169,8 @@ class ReplicaTest(unittest.TestCase):
         self.state.before_apply = lambda _: go.wait(PATIENCE)
         with self.assertRaises(OutcomeUnknownError):
             replica.submit(b"a", 0.2)
+        with self.assertRaises(NotAppliedError):
+            replica.barrier(0)
         go.set()
         with replica.reading(PATIENCE):
             self.assertEqual(self.state.text, b"a")
@@ -190,15 +213,14 @@ class ReplicaTest(unittest.TestCase):
     def transfer(self, mode: str, **options: Any) -> tuple[str, str]:
         """Add a second replica, and return what it prints."""
         self.start(**options).submit(b"kept", PATIENCE)
-        if mode == "no snapshot":
-            del self.state.text
         return self.second(mode).communicate(timeout=PATIENCE)
 
     def test_restart_from_a_survivor(self) -> None:
         replica = self.start(replicas=2)
         first = self.second()
         replica.submit(b"kept", PATIENCE)
-        first.communicate(timeout=PATIENCE)
+        first.kill()
+        first.wait(PATIENCE)
         successor = self.second()
         self.until(lambda: replica.status.state == ReplicaState.WAITING
                    and replica.status.present == 2)
@@ -206,6 +228,13 @@ class ReplicaTest(unittest.TestCase):
             replica.submit(b"lost", 0.1)
         replica.restart()
         self.assertEqual(successor.communicate(timeout=PATIENCE), ("kept\n", ""))
+
+    def test_one_of_two_closes_and_starts_again(self) -> None:
+        replica = self.start(replicas=2)
+        first = self.second()
+        replica.submit(b"kept", PATIENCE)
+        first.communicate(timeout=PATIENCE)
+        self.assertEqual(self.second().communicate(timeout=PATIENCE), ("kept\n", ""))
 
     def test_transfer(self) -> None:
         self.assertEqual(self.transfer("well"), ("kept\n", ""))
@@ -227,11 +256,16 @@ class ReplicaTest(unittest.TestCase):
                       self.transfer("fail")[1])
 
     def test_snapshot_fails(self) -> None:
+        """The replica that has asked waits until the snapshot succeeds."""
+        self.start().submit(b"kept", PATIENCE)
+        self.state.text = "text"        # type: ignore[assignment]
         with self.assertLogs("corosync") as logs:
-            output, errors = self.transfer("no snapshot")
+            other = self.second()
+            self.until(lambda: logs.output)
         self.assertIn("could not make a snapshot", logs.output[0])
-        self.assertEqual(output, "")
-        self.assertIn("snapshot", errors)
+        self.assertIn("the result of snapshot() must be bytes, not str", logs.output[0])
+        self.state.text = b"kept"
+        self.assertEqual(other.communicate(timeout=PATIENCE), ("kept\n", ""))
 
 
 class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
@@ -242,6 +276,7 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
         state.before_apply = lambda _: threads.add(threading.current_thread())
         replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
         async with asyncio.timeout(PATIENCE), replica:
+            self.assertEqual((await replica.wait_ready()).state, ReplicaState.READY)
             sizes = [1_000_000] * 40 + [8] * 200
             results = await asyncio.gather(*(replica.submit(bytes(size)) for size in sizes))
             self.assertEqual(results, list(range(8, 8 * 241, 8)))

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""A program of test/cluster/replicatool.test: a dictionary that answers each line with one line.
+
+    store.py NAME VERSION [DIRECTORY]
+
+Only version 2 knows the command "double".  SIGTERM closes the replica.
+"""
+
+from __future__ import annotations
+
+import json
+import signal
+import sys
+
+from corosync import CorosyncError, Replica
+
+version = int(sys.argv[2])
+table: dict[str, str] = {}
+
+
+def apply(data: bytes) -> str:
+    """Carry out a command."""
+    match data.decode().split():
+        case ["set", key, value]:
+            table[key] = value
+        case ["fill", size]:
+            table["filling"] = "x" * int(size)
+        case ["double", key] if version >= 2:
+            table[key] *= 2
+        case _:
+            raise ValueError(data)
+    return "done"
+
+
+def snapshot() -> bytes:
+    """Return the state, which also serves as its digest."""
+    return json.dumps(table, sort_keys=True).encode()
+
+
+def restore(data: bytes) -> None:
+    """Replace the state."""
+    table.clear()
+    table.update(json.loads(data))
+
+
+def answer(replica: Replica[str], line: str) -> object:
+    """Carry out one line."""
+    match line.split():
+        case ["get", key]:
+            with replica.reading(20):
+                return table.get(key)
+        case ["spoil", key]:
+            with replica.reading(20):
+                return table.pop(key)
+        case ["status", field]:
+            value = getattr(replica.wait_ready(20), field)
+            return getattr(value, "name", value)
+        case ["close"]:
+            return replica.close().name
+    return replica.submit(line.strip().encode(), 20)
+
+
+def main() -> None:
+    """Answer until the input ends."""
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    with Replica(sys.argv[1], apply=apply, snapshot=snapshot, restore=restore, digest=snapshot,
+                 version=version, directory=sys.argv[3] if sys.argv[3:] else None) as replica:
+        for line in sys.stdin:
+            try:
+                print(answer(replica, line))
+            except CorosyncError as error:
+                print(type(error).__name__, error)
+
+
+if __name__ == "__main__":
+    main()
