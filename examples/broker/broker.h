@@ -31,17 +31,18 @@
 
 /* The kinds are part of the format of commands and snapshots. */
 enum op_kind {
-	OP_PUT,		/* Append the message `body` to the queue. */
+	OP_PUT,		/* Append the message `body` to the queue.  It expires at `number`. */
 	OP_TAKE,	/* The link takes up to `number` messages whose ids are not in `body`. */
 	OP_REMOVE,	/* The link is done with the message `number`. */
 	OP_RELEASE,	/* The link gives the message `number` back. */
 	OP_FAIL,	/* The same, and it counts as a failed delivery. */
 	OP_DETACH,	/* The link has ended, and each message that it holds has failed. */
 	OP_BEAT,	/* The broker is alive. */
-	OP_TICK,	/* The leader says that BEAT_MS have passed. */
+	OP_TICK,	/* The leader says that BEAT_MS have passed, and the time is `number`. */
 	SAVED_BROKER,	/* In a snapshot: a broker that was silent for `number` ticks. */
 	SAVED_MESSAGE,	/* In a snapshot: the message `number`, and who holds it. */
-	SAVED_LAST_ID	/* In a snapshot: the last id that a message got. */
+	SAVED_LAST_ID,	/* In a snapshot: the last id that a message got. */
+	SAVED_EXPIRY	/* In a snapshot: the last message of the queue expires at `number`. */
 };
 
 /* One change of the queues.  A command is a sequence of operations, and so is a snapshot. */
@@ -59,10 +60,17 @@ struct message {
 	TAILQ_ENTRY(message) entry;
 	uint64_t id;
 	uint64_t broker, link;		/* who holds it until it is settled; 0: nobody */
+	uint64_t expiry_ms;		/* by wall_ms(); 0: never */
 	uint16_t failure_count;
 	size_t size;
 	char body[];			/* as the producer has encoded it */
 };
+
+static inline bool
+message_has_expired(const struct message *message, uint64_t time_ms)
+{
+	return message->expiry_ms != 0 && message->expiry_ms <= time_ms;
+}
 
 /* op.c */
 #define OP_BYTES_MAX (32 + NAME_BYTES_MAX + 1 + MESSAGE_BYTES_MAX)
@@ -78,7 +86,8 @@ size_t queue_room(const char *name);
 bool queue_can_give(const struct op *take);
 
 /* cluster.c */
-int cluster_begin(bool is_alone);
+int cluster_begin(bool is_alone, const char *directory);
+void cluster_end(void);
 void cluster_submit(struct op *op);
 bool cluster_flush(void);
 void cluster_dispatch(void);
@@ -87,6 +96,17 @@ void cluster_restart(void);
 void cluster_expired(uint64_t broker);
 bool cluster_is_ready(void);
 bool cluster_is_behind(void);
+bool cluster_is_durable(void);
+bool cluster_knows_expiry(void);
+
+/* header.c */
+struct header {
+	size_t size;			/* 0: the message has no header */
+	bool is_durable, has_ttl;
+	uint32_t ttl_ms;
+};
+struct header header_read(const char *bytes, size_t size);
+size_t header_send(pn_link_t *amqp, const struct message *message, uint64_t time_ms);
 
 /* links.c */
 bool link_begin(pn_link_t *amqp);
@@ -109,5 +129,7 @@ void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 #define die(...) (say(__VA_ARGS__), exit(1))
 void *resize(void *memory, size_t size);
 int64_t now_ms(void);
+uint64_t wall_ms(void);
+uint64_t random_id(void);
 
 #endif

@@ -6,15 +6,16 @@
  */
 #include "broker.h"
 
-#include <sys/random.h>
 #include <unistd.h>
 
 #include <corosync/replica.h>
 
 #define COMMAND_TIMEOUT_MS 5000	/* longer than the ring waits for a silent node by default */
 #define WAITING_BYTES_MAX (4u << 20)
+#define VERSION_EXPIRY 1	/* Brokers of version 0 keep messages for ever. */
 
 static replica_handle_t replica;
+static struct replica_status status;	/* as of the last change or beat */
 static uint64_t self;		/* our id as the holder of messages */
 static bool is_replicated;
 static bool is_ready;		/* Our last command was applied. */
@@ -33,8 +34,7 @@ begin_anew(const char *reason)
 	clients_dismiss();
 	is_ready = false;
 	waiting_size = 0;
-	if (getrandom(&self, sizeof self, 0) != sizeof self)
-		die("cannot get a random number");
+	self = random_id();
 }
 
 /* The library calls this when a majority has the command.  All brokers skip the same bad bytes. */
@@ -56,6 +56,7 @@ on_done(void *context, void *request, replica_outcome_t outcome)
 		begin_anew("a majority of the brokers does not answer");
 	} else if (!is_ready) {
 		is_ready = true;
+		replica_status_get(replica, &status);
 		say("serving");
 	}
 }
@@ -84,20 +85,27 @@ on_restore(void *context, const void *data, size_t size)
 }
 
 static void
-on_changed(void *context, const struct replica_status *status)
+on_changed(void *context, const struct replica_status *news)
 {
+	static struct replica_status told;
+
 	(void) context;
-	say("%s", status->reason);
+	if (strcmp(news->reason, told.reason) != 0)
+		say("%s", news->reason);
+	if (news->origin != told.origin && news->start == REPLICA_START_LOST)
+		say("the earlier queues were lost, and these began empty");
+	status = told = *news;
 }
 
 /* Returns the descriptor for cluster_dispatch(), or -1 without replication. */
 int
-cluster_begin(bool is_alone)
+cluster_begin(bool is_alone, const char *directory)
 {
 	static const replica_callbacks_t callbacks = {
 		.apply = on_apply, .snapshot = on_snapshot, .restore = on_restore,
 		.done = on_done, .changed = on_changed
 	};
+	struct replica_options options = { .directory = directory, .version = VERSION_EXPIRY };
 	cs_error_t error;
 	int fd;
 
@@ -105,10 +113,23 @@ cluster_begin(bool is_alone)
 	is_replicated = !is_alone;
 	if (is_alone)
 		return -1;
-	error = replica_initialize(&replica, "broker", &callbacks, NULL, NULL);
+	error = replica_initialize(&replica, "broker", &callbacks, &options, NULL);
 	if (error != CS_OK || (error = replica_fd_get(replica, &fd)) != CS_OK)
 		die("cannot start the replica: %s", cs_strerror(error));
 	return fd;
+}
+
+/* The other brokers need not wait for this one, and do not count it as lost. */
+void
+cluster_end(void)
+{
+	replica_closed_t closed;
+
+	begin_anew("this broker ends");
+	if (is_replicated && replica_close(replica, REPLICA_CLOSE_MS, &closed) == CS_OK
+	    && closed != REPLICA_CLOSED_KEPT)
+		say(closed == REPLICA_CLOSED_ENDED ? "this was the last broker, so the queues end"
+		    : "the other brokers have not confirmed that they have the queues");
 }
 
 void
@@ -117,7 +138,7 @@ cluster_dispatch(void)
 	cs_error_t error = replica_dispatch(replica, CS_DISPATCH_ALL);
 
 	if (error != CS_OK)
-		die("the replica has stopped: %s", cs_strerror(error));
+		die("the replica has stopped");
 }
 
 void
@@ -154,8 +175,10 @@ cluster_flush(void)
 		return true;
 	}
 	error = replica_submit(replica, command, size, COMMAND_TIMEOUT_MS, command);
-	if (error != CS_OK)
+	if (error != CS_OK) {
+		cluster_dispatch();	/* This tells why the replica has stopped. */
 		die("cannot submit a command: %s", cs_strerror(error));
+	}
 	is_under_way = true;
 	return false;
 }
@@ -165,12 +188,10 @@ cluster_flush(void)
 void
 cluster_beat(void)
 {
-	struct replica_status status;
-
 	cluster_submit(&(struct op) { .kind = OP_BEAT });
-	if (is_replicated && replica_status_get(replica, &status) == CS_OK
-	    && status.leader_until_ns / 1000000 > (uint64_t) now_ms())
-		cluster_submit(&(struct op) { .kind = OP_TICK });
+	if (!is_replicated || (replica_status_get(replica, &status) == CS_OK
+	    && status.leader_until_ns / 1000000 > (uint64_t) now_ms()))
+		cluster_submit(&(struct op) { .kind = OP_TICK, .number = wall_ms() });
 }
 
 void
@@ -183,9 +204,25 @@ cluster_expired(uint64_t broker)
 void
 cluster_restart(void)
 {
-	if (is_replicated)
-		say("asked to go on without the lost brokers: %s",
-		    cs_strerror(replica_restart(replica)));
+	cs_error_t error = is_replicated ? replica_restart(replica) : CS_ERR_EXIST;
+
+	if (error == CS_ERR_EXIST)
+		say("the brokers have a majority, so they need no restart");
+	else
+		say("asked to go on without the lost brokers: %s", cs_strerror(error));
+}
+
+bool
+cluster_is_durable(void)
+{
+	return status.durable != 0;
+}
+
+/* The queues would differ if only some brokers let a message expire. */
+bool
+cluster_knows_expiry(void)
+{
+	return !is_replicated || status.lowest_version >= VERSION_EXPIRY;
 }
 
 bool

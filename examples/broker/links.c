@@ -6,12 +6,15 @@
  */
 #include "broker.h"
 
-#include <proton/message.h>
+#include <inttypes.h>
 
 #define LINKS_MAX 1024
-#define WINDOW 1000		/* unsettled messages of one link */
+#define WINDOW 1000		/* unsettled messages of a producer, unsent ones of a consumer */
 #define REFUSED_MAX 256
-#define HEADER_BYTES_MAX 128
+#define DYNAMIC_PREFIX "$dynamic-"
+#define DYNAMIC_TTL_MS 60000	/* Nobody reads the replies to a client that has gone. */
+#define PRECONDITION_FAILED "amqp:precondition-failed"
+#define NOT_DURABLE "Durable messages need brokers that all run with --directory."
 
 struct link {
 	uint64_t id;		/* never used again; id % LINKS_MAX is the place in the table */
@@ -67,7 +70,9 @@ link_begin(pn_link_t *amqp)
 {
 	static uint64_t serial;
 	pn_terminus_t *source = pn_link_remote_source(amqp), *target = pn_link_remote_target(amqp);
-	const char *name = pn_terminus_get_address(pn_link_is_sender(amqp) ? source : target);
+	pn_terminus_t *node = pn_link_is_sender(amqp) ? source : target;
+	const char *name = pn_terminus_get_address(node);
+	char dynamic[NAME_BYTES_MAX + 1];
 	struct link *link;
 	size_t place = 0;
 
@@ -82,6 +87,10 @@ link_begin(pn_link_t *amqp)
 	pn_link_set_max_message_size(amqp, MESSAGE_BYTES_MAX);
 	pn_link_set_snd_settle_mode(amqp, pn_link_remote_snd_settle_mode(amqp));
 	pn_link_open(amqp);
+	if (pn_terminus_is_dynamic(node)) {
+		snprintf(dynamic, sizeof dynamic, DYNAMIC_PREFIX "%016" PRIx64, random_id());
+		name = dynamic;
+	}
 	if (name == NULL || name[0] == '\0' || strlen(name) > NAME_BYTES_MAX) {
 		link_fail(link, "amqp:invalid-field",
 		    "The address must be the name of a queue, of 1 to %d bytes.", NAME_BYTES_MAX);
@@ -91,6 +100,8 @@ link_begin(pn_link_t *amqp)
 	} else {
 		pn_terminus_copy(pn_link_source(amqp), source);
 		pn_terminus_copy(pn_link_target(amqp), target);
+		pn_terminus_set_address(node == source ? pn_link_source(amqp)
+		    : pn_link_target(amqp), name);
 		snprintf(link->queue, sizeof link->queue, "%s", name);
 		link->is_open = true;
 	}
@@ -141,7 +152,50 @@ producer_turn(struct link *link)
 		pn_link_flow(link->amqp, credit);
 }
 
-/* A message or a part of it has arrived.  It stays unsettled until producer_answer(). */
+static void
+delivery_end(pn_delivery_t *delivery, const char *error, const char *refusal)
+{
+	if (refusal != NULL)
+		pn_condition_format(pn_disposition_condition(pn_delivery_local(delivery)), error,
+		    "%s", refusal);
+	pn_delivery_update(delivery, refusal != NULL ? PN_REJECTED : PN_ACCEPTED);
+	pn_delivery_settle(delivery);
+}
+
+static uint64_t
+expiry_choose(const struct link *link, const struct header *header)
+{
+	const bool is_dynamic = strncmp(link->queue, DYNAMIC_PREFIX, strlen(DYNAMIC_PREFIX)) == 0;
+
+	if (!(header->has_ttl || is_dynamic) || !cluster_knows_expiry())
+		return 0;
+	return wall_ms() + (header->has_ttl ? header->ttl_ms : DYNAMIC_TTL_MS);
+}
+
+/* The message stays unsettled until producer_answer(). */
+static void
+producer_put(struct link *link, pn_delivery_t *delivery, const char *body, size_t size)
+{
+	const struct header header = header_read(body, size);
+
+	if (header.is_durable && !cluster_is_durable()) {
+		/* A producer that has settled the message would not see the rejection. */
+		if (pn_delivery_settled(delivery))
+			link_fail(link, PRECONDITION_FAILED, NOT_DURABLE, 0);
+		delivery_end(delivery, PRECONDITION_FAILED, NOT_DURABLE);
+		return;
+	}
+	if (link->oldest == NULL)
+		link->oldest = delivery;
+	else
+		pn_delivery_set_context(link->newest, delivery);
+	link->newest = delivery;
+	link_submit(link, (struct op) {
+		.kind = OP_PUT, .number = expiry_choose(link, &header), .body = body, .size = size
+	});
+}
+
+/* A message or a part of it has arrived. */
 static void
 producer_receive(struct link *link, pn_delivery_t *delivery)
 {
@@ -163,12 +217,7 @@ producer_receive(struct link *link, pn_delivery_t *delivery)
 	} else if (!pn_delivery_partial(delivery)) {
 		pn_link_recv(link->amqp, body, size);
 		pn_link_advance(link->amqp);
-		if (link->oldest == NULL)
-			link->oldest = delivery;
-		else
-			pn_delivery_set_context(link->newest, delivery);
-		link->newest = delivery;
-		link_submit(link, (struct op) { .kind = OP_PUT, .body = body, .size = size });
+		producer_put(link, delivery, body, size);
 	}
 }
 
@@ -182,11 +231,7 @@ producer_answer(uint64_t id, const char *refusal)
 	if (delivery == NULL)
 		return;
 	link->oldest = pn_delivery_get_context(delivery);
-	if (refusal != NULL)
-		pn_condition_format(pn_disposition_condition(pn_delivery_local(delivery)),
-		    LIMIT_EXCEEDED, "%s", refusal);
-	pn_delivery_update(delivery, refusal != NULL ? PN_REJECTED : PN_ACCEPTED);
-	pn_delivery_settle(delivery);
+	delivery_end(delivery, LIMIT_EXCEEDED, refusal);
 }
 
 /* --- consumers -------------------------------------------------------------------------------- */
@@ -196,8 +241,7 @@ producer_answer(uint64_t id, const char *refusal)
 static void
 consumer_turn(struct link *link)
 {
-	int busy = MAX(pn_link_unsettled(link->amqp), pn_link_queued(link->amqp));
-	int wanted = MIN(pn_link_credit(link->amqp), WINDOW - busy);
+	int wanted = MIN(pn_link_credit(link->amqp), WINDOW - pn_link_queued(link->amqp));
 	struct op take = {
 		.kind = OP_TAKE, .queue = link->queue, .number = (uint64_t) wanted,
 		.body = (const char *) link->refused, .size = link->refused_count * sizeof(uint64_t)
@@ -223,53 +267,25 @@ consumer_taken(uint64_t id, bool is_exhausted)
 		pn_link_drained(link->amqp);
 }
 
-/* Returns the size of the header section with which a message begins, or 0 if it has none. */
-static size_t
-header_size(const char *bytes, size_t size)
-{
-	pn_data_t *data = pn_data(0);
-	ssize_t used = pn_data_decode(data, bytes, MIN(size, HEADER_BYTES_MAX));
-	bool is_header;
-
-	pn_data_rewind(data);
-	is_header = used > 0 && pn_data_next(data) && pn_data_is_described(data)
-	    && pn_data_enter(data) && pn_data_next(data) && pn_data_get_ulong(data) == 0x70;
-	pn_data_free(data);
-	return is_header ? (size_t) used : 0;
-}
-
-/* Sends a header that counts the failed deliveries, and returns the size of the one it replaces. */
-static size_t
-header_send(pn_link_t *amqp, const struct message *message)
-{
-	size_t old_size = header_size(message->body, message->size), size = HEADER_BYTES_MAX;
-	pn_message_t *header = pn_message();
-	char bytes[HEADER_BYTES_MAX];
-
-	if (old_size > 0)
-		pn_message_decode(header, message->body, old_size);
-	pn_message_set_first_acquirer(header, false);
-	pn_message_set_delivery_count(header,
-	    pn_message_get_delivery_count(header) + message->failure_count);
-	if (pn_message_encode(header, bytes, &size) == 0)
-		pn_link_send(amqp, bytes, header_size(bytes, size));
-	pn_message_free(header);
-	return old_size;
-}
-
 /* The message is now held by this link.  The tag of the delivery is the id of the message. */
 void
 consumer_send(uint64_t id, const struct message *message)
 {
 	struct link *link = link_find(id);
 	pn_delivery_t *delivery;
+	uint64_t time_ms = message->expiry_ms != 0 ? wall_ms() : 0;
 	size_t skip;
 
 	if (link == NULL)
 		return;
+	/* It may have expired since the last tick. */
+	if (message_has_expired(message, time_ms)) {
+		link_submit(link, (struct op) { .kind = OP_REMOVE, .number = message->id });
+		return;
+	}
 	delivery = pn_delivery(link->amqp,
 	    pn_dtag((const char *) &message->id, sizeof message->id));
-	skip = message->failure_count > 0 ? header_send(link->amqp, message) : 0;
+	skip = header_send(link->amqp, message, time_ms);
 	pn_link_send(link->amqp, message->body + skip, message->size - skip);
 	pn_link_advance(link->amqp);
 	if (pn_link_snd_settle_mode(link->amqp) == PN_SND_SETTLED) {

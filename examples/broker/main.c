@@ -8,6 +8,7 @@
 #include <getopt.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <sys/random.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -16,13 +17,15 @@
 #define HEALTH_MS 5000		/* A broker whose main loop stands still for so long is replaced. */
 
 static const char usage[] =
-    "usage: broker [--listen ADDRESS] [--port PORT] [--limit MESSAGES] [--alone]\n"
-    "  --listen  the address for clients, by default 127.0.0.1; they need no password\n"
-    "  --port    by default 5672\n"
-    "  --limit   a queue with so many messages gives no more credit; by default 10000\n"
-    "  --alone   run without replication and without a daemon\n";
+    "usage: broker [--listen ADDRESS] [--port PORT] [--limit MESSAGES]\n"
+    "              [--directory DIRECTORY | --alone]\n"
+    "  --listen     the address for clients, by default 127.0.0.1; they need no password\n"
+    "  --port       by default 5672\n"
+    "  --limit      a queue with so many messages gives no more credit; by default 10000\n"
+    "  --directory  keep the queues on disk; without it, durable messages are refused\n"
+    "  --alone      run without replication and without a daemon\n";
 
-static volatile sig_atomic_t wants_restart;
+static volatile sig_atomic_t wants_restart, wants_end;
 
 void
 say(const char *format, ...)
@@ -46,20 +49,45 @@ resize(void *memory, size_t size)
 	return memory;
 }
 
-int64_t
-now_ms(void)
+static int64_t
+clock_ms(clockid_t clock)
 {
 	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
+	clock_gettime(clock, &now);
 	return (int64_t) now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+int64_t
+now_ms(void)
+{
+	return clock_ms(CLOCK_MONOTONIC);
+}
+
+/* Messages expire by the time of day, which also passes while all nodes are off. */
+uint64_t
+wall_ms(void)
+{
+	return (uint64_t) clock_ms(CLOCK_REALTIME);
+}
+
+uint64_t
+random_id(void)
+{
+	uint64_t id;
+
+	if (getrandom(&id, sizeof id, 0) != sizeof id)
+		die("cannot get a random number");
+	return id;
 }
 
 static void
 on_signal(int number)
 {
-	(void) number;
-	wants_restart = true;
+	if (number == SIGUSR1)
+		wants_restart = true;
+	else
+		wants_end = true;
 }
 
 /* The caller becomes the supervisor.  The function returns in each instance that it starts. */
@@ -73,17 +101,19 @@ supervision_begin(void)
 	if ((error = sam_initialize(HEALTH_MS, SAM_RECOVERY_POLICY_RESTART)) != CS_OK
 	    || (error = sam_register(&instance)) != CS_OK || (error = sam_start()) != CS_OK)
 		die("no supervision: %s", cs_strerror(error));
+	signal(SIGTERM, on_signal);
+	signal(SIGINT, on_signal);
 	say("instance %u has started", instance);
 }
 
-static _Noreturn void
+static void
 serve(int replica_fd)
 {
 	static struct pollfd fds[1 + CLIENTS_MAX + 1];
 	int64_t beat_ms = 0;
 
 	fds[0] = (struct pollfd) { .fd = replica_fd, .events = POLLIN };
-	for (;;) {
+	while (!wants_end) {
 		if (now_ms() >= beat_ms) {
 			beat_ms = now_ms() + BEAT_MS;
 			sam_hc_send();
@@ -122,11 +152,12 @@ main(int argc, char **argv)
 		{ "listen", required_argument, NULL, 'l' },
 		{ "port", required_argument, NULL, 'p' },
 		{ "limit", required_argument, NULL, 'm' },
+		{ "directory", required_argument, NULL, 'd' },
 		{ "alone", no_argument, NULL, 'a' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
 	};
-	const char *host = "127.0.0.1", *port = "5672";
+	const char *host = "127.0.0.1", *port = "5672", *directory = NULL;
 	bool is_alone = false;
 	int option;
 
@@ -137,6 +168,8 @@ main(int argc, char **argv)
 			number_parse("--port", port = optarg, UINT16_MAX);
 		else if (option == 'm')
 			queue_limit = number_parse("--limit", optarg, 1000000);
+		else if (option == 'd')
+			directory = optarg;
 		else if (option == 'a')
 			is_alone = true;
 		else
@@ -146,8 +179,13 @@ main(int argc, char **argv)
 		fputs(usage, option == 'h' ? stdout : stderr);
 		return option == 'h' ? 0 : 2;
 	}
+	if (is_alone && directory != NULL)
+		die("--directory needs a daemon, so it excludes --alone; one node is enough");
 	/* All instances share the socket, so a port that is in use ends the program at once. */
 	clients_listen(host, port);
 	supervision_begin();
-	serve(cluster_begin(is_alone));
+	serve(cluster_begin(is_alone, directory));
+	sam_stop();
+	cluster_end();
+	return 0;
 }

@@ -42,7 +42,7 @@ op_decode(struct op *op, const char *bytes, size_t size)
 	memcpy(&head, bytes, sizeof head);
 	body_at = sizeof head + head.name_size + 1;
 	body_size = le32toh(head.body_size);
-	if (head.kind > SAVED_LAST_ID || body_size > MESSAGE_BYTES_MAX || body_at + body_size > size
+	if (head.kind > SAVED_EXPIRY || body_size > MESSAGE_BYTES_MAX || body_at + body_size > size
 	    || bytes[body_at - 1] != '\0')
 		return 0;
 	*op = (struct op) {

@@ -16,8 +16,9 @@
 /* A message keeps its place while a consumer holds it.  A queue exists while it has messages. */
 struct queue {
 	LIST_ENTRY(queue) entry;
-	TAILQ_HEAD(, message) messages;
+	TAILQ_HEAD(messages, message) messages;
 	size_t count, bytes;
+	uint64_t expiry_ms;	/* No message expires earlier; 0: none expires. */
 	char name[NAME_BYTES_MAX + 1];
 };
 
@@ -78,6 +79,31 @@ message_remove(struct queue *queue, struct message *message)
 }
 
 static void
+queue_expiry_note(struct queue *queue, uint64_t expiry_ms)
+{
+	if (expiry_ms != 0 && (queue->expiry_ms == 0 || expiry_ms < queue->expiry_ms))
+		queue->expiry_ms = expiry_ms;
+}
+
+/* A message that a consumer holds stays until that has settled it.  The queue may end here. */
+static void
+queue_expire(struct queue *queue, uint64_t time_ms)
+{
+	struct message *message, *next;
+
+	if (queue->expiry_ms == 0 || queue->expiry_ms > time_ms)
+		return;
+	queue->expiry_ms = 0;
+	for (message = TAILQ_FIRST(&queue->messages); message != NULL; message = next) {
+		next = TAILQ_NEXT(message, entry);
+		if (message->broker == 0 && message_has_expired(message, time_ms))
+			message_remove(queue, message);
+		else
+			queue_expiry_note(queue, message->expiry_ms);
+	}
+}
+
+static void
 message_release(struct message *message, bool has_failed)
 {
 	message->broker = message->link = 0;
@@ -132,6 +158,17 @@ broker_heard(uint64_t id)
 /* --- operations ------------------------------------------------------------------------------- */
 
 static void
+apply_expiry(const struct op *op)
+{
+	struct queue *queue = op->number != 0 ? queue_find(op->queue) : NULL;
+
+	if (queue == NULL)
+		return;
+	TAILQ_LAST(&queue->messages, messages)->expiry_ms = op->number;
+	queue_expiry_note(queue, op->number);
+}
+
+static void
 apply_put(struct queue *queue, const struct op *op, bool is_ours)
 {
 	const char *refusal = NULL;
@@ -140,8 +177,10 @@ apply_put(struct queue *queue, const struct op *op, bool is_ours)
 		refusal = "The memory for messages is full.";
 	else if (queue == NULL && queue_count == QUEUES_MAX)
 		refusal = "There are too many queues.";
-	else
+	if (refusal == NULL) {
 		message_add(queue, op, ++last_id);
+		apply_expiry(op);
+	}
 	if (is_ours)
 		producer_answer(op->link, refusal);
 }
@@ -183,11 +222,15 @@ apply_settle(struct queue *queue, const struct op *op)
 
 /* Time is an operation like the others, so all brokers give up a silent one at the same place. */
 static void
-apply_tick(void)
+apply_tick(uint64_t time_ms)
 {
 	struct broker *broker, *next;
-	struct queue *queue;
+	struct queue *queue, *next_queue;
 
+	for (queue = LIST_FIRST(&queues); queue != NULL; queue = next_queue) {
+		next_queue = LIST_NEXT(queue, entry);
+		queue_expire(queue, time_ms);
+	}
 	for (broker = LIST_FIRST(&brokers); broker != NULL; broker = next) {
 		next = LIST_NEXT(broker, entry);
 		if (++broker->silent_ticks <= SILENT_TICKS_MAX)
@@ -226,7 +269,7 @@ op_apply(const struct op *op, bool is_ours)
 		broker_heard(op->broker);
 		break;
 	case OP_TICK:
-		apply_tick();
+		apply_tick(op->number);
 		break;
 	case SAVED_BROKER:
 		broker_heard(op->broker)->silent_ticks = op->number;
@@ -239,6 +282,9 @@ op_apply(const struct op *op, bool is_ours)
 		break;
 	case SAVED_LAST_ID:
 		last_id = op->number;
+		break;
+	case SAVED_EXPIRY:
+		apply_expiry(op);
 		break;
 	}
 }
@@ -279,13 +325,17 @@ queues_save(FILE *file)
 			.kind = SAVED_BROKER, .broker = broker->id, .number = broker->silent_ticks
 		});
 	LIST_FOREACH(queue, &queues, entry)
-		TAILQ_FOREACH(message, &queue->messages, entry)
+		TAILQ_FOREACH(message, &queue->messages, entry) {
 			op_save(file, (struct op) {
 				.kind = SAVED_MESSAGE, .queue = queue->name, .number = message->id,
 				.broker = message->broker, .link = message->link,
 				.failure_count = message->failure_count,
 				.body = message->body, .size = message->size
 			});
+			if (message->expiry_ms != 0)
+				op_save(file, (struct op) { .kind = SAVED_EXPIRY,
+				    .queue = queue->name, .number = message->expiry_ms });
+		}
 	return fflush(file) == 0 && !ferror(file);
 }
 

@@ -6,6 +6,7 @@
 
 A case is a function of this file.  It fails with an exception.
 """
+import os
 import socket
 import struct
 import sys
@@ -19,6 +20,7 @@ from proton.utils import BlockingConnection, BlockingReceiver, LinkDetached
 
 PATIENCE = 20
 QUEUE_LIMIT = 3000      # as broker.test starts the brokers
+DURABLE = os.environ.get("DURABLE") == "yes"
 
 
 def connect(host: str) -> BlockingConnection:
@@ -29,14 +31,14 @@ def put(host: str, queue: str, *bodies: Any) -> None:
     connection = connect(host)
     sender = connection.create_sender(queue)
     for body in bodies:
-        sender.send(Message(body=body, durable=True, priority=7))
+        sender.send(Message(body=body, durable=DURABLE, priority=7))
     connection.close()
 
 
 def expect(receiver: BlockingReceiver, body: Any, failures: int = 0) -> Delivery:
     message = receiver.receive()
     seen = (message.body, message.delivery_count, message.durable, message.priority)
-    assert seen == (body, failures, True, 7), seen
+    assert seen == (body, failures, DURABLE, 7), seen
     return receiver.fetcher.unsettled.pop() if receiver.fetcher.unsettled else None
 
 
@@ -142,7 +144,7 @@ def send_without_credit(host: str, queue: str) -> None:
 def credit(first: str, second: str) -> None:
     connection = connect(first)
     link = connection.create_sender("full").link
-    sent = [link.send(Message(body=i, durable=True, priority=7)) for i in range(QUEUE_LIMIT + 1)]
+    sent = [link.send(Message(body=i, durable=DURABLE, priority=7)) for i in range(QUEUE_LIMIT + 1)]
     connection.wait(lambda: sent[-2].settled)
     try:
         connection.wait(lambda: sent[-1].settled, timeout=0.3)
@@ -174,10 +176,47 @@ def memory(host: str) -> None:
 def full_queue(host: str) -> None:
     """Finds what `credit` has left, without taking it away."""
     connection = connect(host)
-    for start in range(1, QUEUE_LIMIT, 1000):
-        receiver = connection.create_receiver("full", credit=1000, name=str(start))
-        assert [receiver.receive().body for _ in range(1000)] == list(range(start, start + 1000))
+    receiver = connection.create_receiver("full", credit=QUEUE_LIMIT)
+    assert [receiver.receive().body for _ in range(QUEUE_LIMIT)] == list(range(1, QUEUE_LIMIT + 1))
     connection.close()
+
+
+def not_durable(host: str) -> None:
+    connection = connect(host)
+    delivery = connection.create_sender("frail").send(Message(durable=True), error_states=[])
+    assert delivery.remote_state == Delivery.REJECTED
+    assert delivery.remote.condition.name == "amqp:precondition-failed"
+    link = connection.create_sender("frail", name="settled", options=AtMostOnce()).link
+    link.send(Message(durable=True))
+    expect_error("amqp:precondition-failed",
+                 lambda: connection.wait(lambda: link.state & link.REMOTE_CLOSED))
+    expect_empty(host, "frail")
+
+
+def durable_put(host: str) -> None:
+    put(host, "lasting", "kept")
+
+
+def durable_get(host: str) -> None:
+    expect(connect(host).create_receiver("lasting"), "kept")
+
+
+def ttl(first: str, second: str) -> None:
+    """The last message fits only when others have expired without a consumer."""
+    sender = connect(first).create_sender("brief")
+    for _ in range(QUEUE_LIMIT):
+        sender.link.send(Message(body="stale", ttl=0.3))
+    sender.send(Message(body="stale", ttl=0.01))
+    sender.send(Message(body="fresh", ttl=600))
+    time.sleep(0.35)
+    message = connect(second).create_receiver("brief").receive()
+    assert message.body == "fresh" and 500 < message.ttl < 600, message
+
+
+def dynamic(first: str, second: str) -> None:
+    receiver = connect(first).create_receiver(None, dynamic=True)
+    put(second, receiver.remote_source.address, "reply")
+    expect(receiver, "reply")
 
 
 def serves(host: str) -> None:
