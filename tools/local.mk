@@ -10,6 +10,7 @@ include tools/keygen/local.mk
 include tools/fplay/local.mk
 include tools/top/local.mk
 include tools/setup/local.mk
+include tools/replicatool/local.mk
 
 # Users other than root run these, and their PATH may lack sbin.  On some systems the two
 # directories are the same.

@@ -119,6 +119,10 @@ tests:
     interval: 15s
     input_series:
       - {series: 'corosync_ring_attempts{instance="a"}', values: "0+1x80"}
+      - {series: 'corosync_replicas_ready{group="down"}', values: "0x80"}
+      - {series: 'corosync_replicas_ready{group="degraded"}', values: "2x80"}
+      - {series: 'corosync_replicas_expected{group="down"}', values: "3x80"}
+      - {series: 'corosync_replicas_expected{group="degraded"}', values: "3x80"}
       - {series: 'corosync_rings_total{instance="a"}', values: "0+1x80"}
       - {series: 'corosync_frames_total{instance="a",direction="received"}', values: "0+1000x80"}
       - {series: 'corosync_frames_requested_total{instance="a"}', values: "0+50x80"}
@@ -139,6 +143,8 @@ tests:
           - {labels: '{alertname="CorosyncLatency"}', value: 1}
           - {labels: '{alertname="CorosyncMetricsOld"}', value: 1}
           - {labels: '{alertname="CorosyncNoRing"}', value: 1}
+          - {labels: '{alertname="CorosyncReplicasDegraded"}', value: 1}
+          - {labels: '{alertname="CorosyncReplicasDown"}', value: 1}
           - {labels: '{alertname="CorosyncRingUnstable"}', value: 1}
           - {labels: '{alertname="CorosyncSlowClient"}', value: 1}
           - {labels: '{alertname="CorosyncSlowed"}', value: 1}

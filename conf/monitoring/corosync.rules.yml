@@ -124,3 +124,19 @@ groups:
         annotations:
           summary: "Messages of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: "corosync-top shows what limits the ring."
+
+      - alert: CorosyncReplicasDown
+        expr: corosync_replicas_ready == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no ready replica of {{ $labels.group }}"
+          description: "corosync-replicatool shows the reason and the remedy."
+
+      - alert: CorosyncReplicasDegraded
+        expr: 0 < corosync_replicas_ready < corosync_replicas_expected
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only {{ $value }} replicas of {{ $labels.group }} are ready"
+          description: "corosync-replicatool names the nodes."

@@ -12,6 +12,7 @@ lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = $(replica_core_sources) lib/replica/connection.c \
 	$(replica_store_sources) lib/replica/callbacks.c lib/replica/directory.c \
 	lib/replica/directory.h lib/replica/disk.c lib/replica/older.c \
+	lib/replica/answers.c lib/replica/operator.c lib/replica/operator.h \
 	lib/replica/nodes.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -pthread
 # Threads of the library may outlive a handle, so it is never unloaded.

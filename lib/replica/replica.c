@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "lib/client/client.h"
+#include "lib/replica/operator.h"
 #include "lib/replica/shell.h"
 
 #define LEASE_MS_DEFAULT	1000u
@@ -88,6 +89,7 @@ shell_put(struct replica *replica)
 static void
 replica_destroy(void *object)
 {
+	operator_stop(((struct replica *) object)->operator);
 	shell_put(object);
 }
 
@@ -207,7 +209,8 @@ replica_initialize(replica_handle_t *handle, const char *name,
 	shell_announce(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	replica->thread_runs = true;
-	if (shell_thread_start(connection_run, replica))
+	replica->operator = operator_start(replica);
+	if (replica->operator != NULL && shell_thread_start(connection_run, replica))
 		return CS_OK;
 	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;

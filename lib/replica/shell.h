@@ -52,6 +52,7 @@ struct replica {
 	char name[REPLICA_NAME_MAX + 1];
 	char *directory;		/* NULL: there is none */
 	struct writer disk;
+	struct operator *operator;
 	struct cpg_name group;
 	uint32_t count;
 

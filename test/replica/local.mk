@@ -6,6 +6,11 @@ test_replica_sim_CFLAGS = $(AM_CFLAGS)
 test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
 test_replica_worker_SOURCES = test/replica/worker.c
 test_replica_worker_LDADD = libcorosync_replica.la libcpg.la libcorosync_common.la
+check_PROGRAMS += test/replica/fuzz_operator
+TESTS += test/replica/fuzz_operator
+test_replica_fuzz_operator_SOURCES = test/replica/fuzz_operator.c lib/replica/answers.c \
+	tools/replicatool/backup_format.c tools/replicatool/group.c $(replica_core_sources)
+test_replica_fuzz_operator_CFLAGS = $(AM_CFLAGS)
 check_PROGRAMS += test/replica/scenes test/replica/test_calls
 test_replica_scenes_SOURCES = test/replica/scenes.c $(replica_core_sources)
 test_replica_scenes_CFLAGS = $(AM_CFLAGS)

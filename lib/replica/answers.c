@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What a replica does with each question of corosync-replicatool.
+ */
+#include "lib/replica/operator.h"
+
+static cs_error_t
+status_answer(struct answers *answers, const struct core *core)
+{
+	const struct replica_status *status = &core->status;
+	const struct voters *voters = &core->electorate.set[NEW];
+	const uint64_t report[REPORT_WORDS] = {
+		[REPORT_STATE] = status->state, [REPORT_ORIGIN] = core->origin,
+		[REPORT_LEADING] = status->leader_until_ns != 0,
+		[REPORT_LEADER] = status->leader_nodeid, [REPORT_TERM] = status->term,
+		[REPORT_COUNT] = status->count, [REPORT_CONFIGURED] = core->count,
+		[REPORT_VOTES] = core->view.votes && !core->stopped,
+		[REPORT_APPLIED] = core->applied - core->applying,
+		[REPORT_COMMITTED] = core->commit, [REPORT_LOGGED] = core->log.end,
+		[REPORT_FAILED] = status->failed, [REPORT_VERSION] = core->settings.version,
+		[REPORT_LOWEST_VERSION] = status->lowest_version,
+		[REPORT_ON_DISK] = core->settings.durable, [REPORT_DURABLE] = status->durable,
+		[REPORT_SKIPPED] = core->skipped,
+	};
+	uint8_t *const start = (uint8_t *) answers->data;
+	uint8_t *at = wire_put(start, report, sizeof report);
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		at = wire_put(at, &voters->voter[i].nodeid, sizeof(uint64_t));
+	at = mempcpy(at, status->reason, strlen(status->reason));
+	answers->len = (size_t) (at - start);
+	answers->head.total = REPORT_WORDS;
+	answers->head.offset = voters->count;
+	answers->head.serial = core->log_term;
+	return CS_OK;
+}
+
+static cs_error_t
+failed_answer(struct answers *answers, const struct core *core)
+{
+	const uint64_t position = answers->head.position;
+	const struct entry *entry;
+
+	if (position != core->status.failed || position <= core->log.base
+	    || position > core->log.end)
+		return CS_ERR_NOT_EXIST;
+	entry = log_at(&core->log, position - 1);
+	answers->len = wire_data_bytes(entry->head.len);
+	memcpy(answers->data, entry->data, answers->len);
+	return CS_OK;
+}
+
+static cs_error_t
+restart_answer(struct core *core)
+{
+	if (core->view.active && core->status.state != REPLICA_WAITING)
+		return CS_ERR_EXIST;
+	core_restart(core);
+	return CS_OK;
+}
+
+static cs_error_t
+read_answer(struct answers *answers, struct core *core, uint64_t now_ns)
+{
+	struct operator_head *head = &answers->head;
+	const struct snapshot *snapshot = core_snapshot_lend(core, head->position, now_ns);
+
+	if (snapshot == NULL && core->offer.state == OFFER_FAILED)
+		return CS_ERR_FAILED_OPERATION;
+	if (snapshot == NULL)
+		return CS_ERR_TRY_AGAIN;
+	if (head->offset > snapshot->total)
+		return CS_ERR_NOT_EXIST;
+	head->position = snapshot->index;
+	head->serial = snapshot->serial;
+	head->total = snapshot->total;
+	answers->len = (size_t) least(head->total - head->offset, OPERATOR_PIECE_BYTES);
+	memcpy(answers->data, snapshot->data + head->offset, answers->len);
+	return CS_OK;
+}
+
+/* Of two tools that restore at once, the later one wins. */
+static cs_error_t
+write_answer(struct answers *answers, struct core *core, const void *data, size_t len)
+{
+	const struct operator_head *head = &answers->head;
+	struct snapshot *upload = &answers->upload;
+	cs_error_t error;
+
+	if (head->offset == 0) {
+		snapshot_drop(core, upload);
+		*upload = (struct snapshot) { .serial = head->serial, .total = head->total };
+		if (head->total < SIZE_MAX / 2)
+			upload->data = core->settings.snapshot_alloc((size_t) head->total);
+		if (upload->data == NULL)
+			return CS_ERR_NO_MEMORY;
+	}
+	if (upload->data == NULL || head->serial != upload->serial || head->offset != upload->filled
+	    || len > upload->total - upload->filled)
+		return CS_ERR_BUSY;
+	memcpy(upload->data + upload->filled, data, len);
+	upload->filled += len;
+	if (upload->filled < upload->total)
+		return CS_OK;
+	error = core_replace(core, upload->data, (size_t) upload->total);
+	upload->data = NULL;
+	return error;
+}
+
+static cs_error_t
+question_answer(struct answers *answers, struct core *core, const void *data, size_t len,
+    uint64_t now_ns)
+{
+	const struct operator_head *head = &answers->head;
+
+	if (head->type == OPERATOR_STATUS)
+		return status_answer(answers, core);
+	if (head->origin != core->origin)
+		return CS_ERR_NOT_EXIST;
+	if (core->stopped)
+		return CS_ERR_FAILED_OPERATION;
+	switch (head->type) {
+	case OPERATOR_FAILED:
+		return failed_answer(answers, core);
+	case OPERATOR_SKIP:
+		return core_skip(core, head->position - 1);
+	case OPERATOR_RESTART:
+		return restart_answer(core);
+	case OPERATOR_READ:
+		return read_answer(answers, core, now_ns);
+	case OPERATOR_WRITE:
+		return write_answer(answers, core, data, len);
+	default:	/* tidy: open set */
+		return CS_ERR_NOT_SUPPORTED;
+	}
+}
+
+bool
+answer_make(struct answers *answers, struct core *core, const void *message, size_t len,
+    uint64_t now_ns)
+{
+	struct operator_head *head = &answers->head;
+
+	if (!operator_head_read(head, message, len) || head->type == OPERATOR_ANSWER
+	    || (head->type != OPERATOR_STATUS && head->replica != answers->id))
+		return false;
+	answers->len = 0;
+	head->error = question_answer(answers, core, (const uint8_t *) message + sizeof *head,
+	    len - sizeof *head, now_ns);
+	head->type = OPERATOR_ANSWER;
+	head->replica = answers->id;
+	return true;
+}

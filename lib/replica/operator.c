@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The thread that answers corosync-replicatool.  It has a connection of its own, so a replica that
+ * has stopped can still tell why.  A frozen daemon may hold it up beyond the end of the replica.
+ */
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "lib/replica/operator.h"
+#include "lib/replica/shell.h"
+
+#define RECONNECT_MS	100
+#define RESEND_MS	2
+
+struct operator {
+	pthread_mutex_t lock;		/* for `replica`; it is taken before the lock of that */
+	struct replica *replica;	/* NULL: it has ended */
+	int stop_fd;
+	struct cpg_name group;
+	struct cpg_address uploader;
+	struct answers answers;
+};
+
+static __thread struct operator *current;
+
+/* Returns NULL, or the replica with both locks. */
+static struct replica *
+replica_hold(struct operator *operator)
+{
+	(void) pthread_mutex_lock(&operator->lock);
+	if (operator->replica == NULL) {
+		(void) pthread_mutex_unlock(&operator->lock);
+		return NULL;
+	}
+	(void) pthread_mutex_lock(&operator->replica->lock);
+	return operator->replica;
+}
+
+static void
+replica_release(struct operator *operator)
+{
+	(void) pthread_mutex_unlock(&operator->replica->lock);
+	(void) pthread_mutex_unlock(&operator->lock);
+}
+
+/* False: the replica has ended. */
+static bool
+operator_wait(const struct operator *operator, int fd, int timeout_ms)
+{
+	struct pollfd fds[] = { { operator->stop_fd, POLLIN, 0 }, { fd, POLLIN, 0 } };
+
+	(void) poll(fds, 2, timeout_ms);
+	return fds[0].revents == 0;
+}
+
+static void
+upload_drop(struct snapshot *upload)
+{
+	if (upload->data != NULL)
+		snapshot_free(upload->data, (size_t) upload->total);
+	upload->data = NULL;
+}
+
+static void
+on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint32_t pid,
+    void *message, size_t len)
+{
+	struct answers *answers = &current->answers;
+	struct replica *replica = replica_hold(current);
+	const uint64_t serial = answers->upload.serial;
+	bool answered;
+
+	(void) group;
+	if (replica == NULL)
+		return;
+	shell_settle(replica);
+	answered = answer_make(answers, &replica->core, message, len, shell_now_ns(replica));
+	shell_settle(replica);
+	replica_release(current);
+	if (answers->upload.serial != serial)
+		current->uploader = (struct cpg_address) { .nodeid = nodeid, .pid = pid };
+	while (answered && operator_send(cpg, &answers->head, answers->data, answers->len)
+	    == CS_ERR_TRY_AGAIN && operator_wait(current, -1, RESEND_MS))
+		continue;
+}
+
+static void
+on_members(cpg_handle_t cpg, const struct cpg_name *group, const struct cpg_address *members,
+    size_t count, const struct cpg_address *left, size_t left_count,
+    const struct cpg_address *joined, size_t joined_count)
+{
+	const struct cpg_address *uploader = &current->uploader;
+
+	(void) cpg, (void) group, (void) members, (void) count, (void) joined, (void) joined_count;
+	for (size_t i = 0; i < left_count; i++)
+		if (left[i].nodeid == uploader->nodeid && left[i].pid == uploader->pid)
+			upload_drop(&current->answers.upload);
+}
+
+/* The replica comes first, in case that the daemon has few places left for clients. */
+static bool
+operator_may_connect(struct operator *operator)
+{
+	const struct replica *replica = replica_hold(operator);
+	const bool may = replica != NULL && (replica->connected || replica->core.stopped);
+
+	if (replica != NULL)
+		replica_release(operator);
+	return may;
+}
+
+static void
+operator_serve(struct operator *operator)
+{
+	cpg_callbacks_t callbacks = { on_message, on_members };
+	cpg_handle_t cpg;
+	int fd;
+
+	if (!operator_may_connect(operator) || cpg_initialize(&cpg, &callbacks) != CS_OK)
+		return;
+	if (cpg_fd_get(cpg, &fd) == CS_OK && cpg_join(cpg, &operator->group) == CS_OK)
+		while (operator_wait(operator, fd, -1)
+		    && cpg_dispatch(cpg, CS_DISPATCH_ALL) == CS_OK)
+			continue;
+	(void) cpg_finalize(cpg);
+	upload_drop(&operator->answers.upload);
+}
+
+static void
+operator_free(struct operator *operator)
+{
+	if (operator->stop_fd >= 0)
+		(void) close(operator->stop_fd);
+	(void) pthread_mutex_destroy(&operator->lock);
+	free(operator);
+}
+
+static void *
+operator_run(void *argument)
+{
+	current = argument;
+	for (int pause_ms = 1; operator_wait(current, -1, pause_ms);
+	    pause_ms += pause_ms < RECONNECT_MS)
+		operator_serve(current);
+	operator_free(current);
+	return NULL;
+}
+
+struct operator *
+operator_start(struct replica *replica)
+{
+	struct operator *operator = calloc(1, sizeof *operator);
+
+	if (operator == NULL)
+		return NULL;
+	(void) pthread_mutex_init(&operator->lock, NULL);
+	operator->replica = replica;
+	operator->group = replica->group;
+	memcpy(operator->group.value, OPERATOR_GROUP_PREFIX, sizeof OPERATOR_GROUP_PREFIX - 1);
+	operator->stop_fd = eventfd(0, EFD_CLOEXEC);
+	if (operator->stop_fd >= 0 && getrandom(&operator->answers.id, sizeof(uint64_t), 0) > 0
+	    && shell_thread_start(operator_run, operator))
+		return operator;
+	operator_free(operator);
+	return NULL;
+}
+
+void
+operator_stop(struct operator *operator)
+{
+	if (operator == NULL)
+		return;
+	(void) pthread_mutex_lock(&operator->lock);
+	operator->replica = NULL;
+	(void) pthread_mutex_unlock(&operator->lock);
+	(void) eventfd_write(operator->stop_fd, 1);
+}

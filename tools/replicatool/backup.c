@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The commands backup and restore.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tools/replicatool/replicatool.h"
+
+static const uint8_t *
+file_map(const char *path, size_t *ret_len)
+{
+	const int fd = open(path, O_RDONLY | O_NONBLOCK);
+	struct stat status;
+	const uint8_t *file;
+
+	if (fd < 0 || fstat(fd, &status) != 0)
+		fail("Cannot read %s: %s.", path, strerror(errno));
+	if (!S_ISREG(status.st_mode))
+		fail("%s is not a regular file.", path);
+	*ret_len = (size_t) status.st_size;
+	file = mmap(NULL, MAX(*ret_len, 1), PROT_READ, MAP_PRIVATE, fd, 0);
+	if (file == MAP_FAILED)
+		fail("Cannot read %s: %s.", path, strerror(errno));
+	(void) close(fd);
+	return file;
+}
+
+/* A nightly backup must not put an empty state in the place of the last copy of a lost one. */
+static void
+old_file_protect(const char *path, const struct backup *new)
+{
+	struct backup old;
+	const uint8_t *file;
+	size_t len;
+
+	if (options.force || access(path, F_OK) != 0)
+		return;
+	file = file_map(path, &len);
+	if (len > 0 && (!backup_head_read(&old, file, len) || strcmp(old.name, new->name) != 0
+	    || old.words.origin != new->words.origin || old.words.position > new->words.position))
+		fail("%s exists, and is no earlier backup of this history. Choose another file, or "
+		    "replace it with --force.", path);
+}
+
+static struct operator_head
+piece_read(const struct member *donor, uint64_t position, uint64_t offset, struct iovec *data)
+{
+	const uint64_t limit_ns = clock_now_ns() + options.timeout_ns;
+
+	for (;;) {
+		struct operator_head head = { .type = OPERATOR_READ, .position = position,
+		    .offset = offset };
+		cs_error_t error;
+
+		data->iov_len = 0;
+		error = channel_ask(donor, &head, data);
+		if (error != CS_ERR_TRY_AGAIN) {
+			order_require(donor, error);
+			return head;
+		}
+		if (clock_now_ns() >= limit_ns)
+			fail("The program on node %" PRIu32 " has made no snapshot in time. A "
+			    "large state needs a longer --timeout.", donor->nodeid);
+		channel_pause();
+	}
+}
+
+static uint64_t
+bytes_write(uint64_t sum, const void *data, size_t len, const char *path)
+{
+	if (fwrite(data, 1, len, stdout) != len)
+		fail("Cannot write %s: %s.", path, strerror(errno));
+	return backup_sum(sum, data, len);
+}
+
+/* Each acknowledged command is in the logs of a majority, so the longest one has them all. */
+static uint64_t
+position_choose(const struct group *group, const struct member *donor)
+{
+	uint64_t position = donor->says[REPORT_APPLIED];
+
+	MEMBERS_FOREACH(member, group)
+		if (member_is_ready(member))
+			position = MAX(position, member->says[REPORT_LOGGED]);
+	return position;
+}
+
+void
+backup_run(struct group *group, const char *path)
+{
+	const struct member *donor = group_require(group);
+	struct backup backup = { .words = { .format = BACKUP_FORMAT,
+	    .origin = donor->says[REPORT_ORIGIN], .version = donor->says[REPORT_LOWEST_VERSION] } };
+	struct operator_head first;
+	struct iovec data = { 0 };
+	uint64_t sum;
+
+	if (backup.words.origin == 0)
+		fail("No replica of \"%s\" has a state.", group->name);
+	if (!member_is_ready(donor) && !options.force)
+		fail("No replica is READY, so a backup may lack acknowledged commands. With "
+		    "--force it gets what node %" PRIu32 " has applied.", donor->nodeid);
+	memcpy(backup.name, group->name, strlen(group->name));
+	backup.words.position = position_choose(group, donor);
+	old_file_protect(path, &backup);
+	output_begin(path, 0600);
+	first = piece_read(donor, backup.words.position, 0, &data);
+	backup.words.position = first.position;
+	backup.words.bytes = first.total;
+	operator_words_copy(&backup.words, &backup.words, sizeof backup.words);
+	sum = bytes_write(0, &backup, sizeof backup, path);
+	for (uint64_t offset = 0; offset < first.total; offset += data.iov_len) {
+		if (offset > 0 && piece_read(donor, 0, offset, &data).serial != first.serial)
+			fail("The replica has dropped its snapshot meanwhile. Try again.");
+		if (data.iov_len == 0 || data.iov_len > first.total - offset)
+			order_require(donor, CS_ERR_MESSAGE_ERROR);
+		sum = bytes_write(sum, data.iov_base, data.iov_len, path);
+	}
+	sum = htole64(sum);
+	(void) bytes_write(0, &sum, sizeof sum, path);
+	output_end();
+	printf("Saved the state of node %" PRIu32 " at position %" PRIu64 ", with %" PRIu64
+	    " bytes.\n", donor->nodeid, first.position, first.total);
+}
+
+static void
+restore_check(const struct group *group, const struct backup *backup)
+{
+	group_require_majority(group);
+	MEMBERS_FOREACH(member, group) {
+		if (member->id == 0)
+			fail("All replicas must take part, also that on node %" PRIu32 ". %s",
+			    member->nodeid, member->reason);
+		if (!options.force && member->says[REPORT_VERSION] < backup->words.version)
+			fail("The backup has version %" PRIu64 ", and the program on node %" PRIu32
+			    " is older. Upgrade it, or use --force.", backup->words.version,
+			    member->nodeid);
+	}
+	if (!options.force && strcmp(backup->name, group->name) != 0)
+		fail("The backup is of another group. Use --force if that is intended.");
+	if (!options.force && group_highest(group, REPORT_LOGGED) > 0)
+		fail("The replicas have a state at position %" PRIu64 ", which would be lost. Use "
+		    "--force to replace it.", group_highest(group, REPORT_LOGGED));
+}
+
+static bool
+group_is_founded(const struct group *group, const struct member *taker)
+{
+	MEMBERS_FOREACH(member, group)
+		if (member->id == taker->id && !member_has_ended(member))
+			return member_is_ready(member)
+			    && member->says[REPORT_ORIGIN] != taker->says[REPORT_ORIGIN];
+	group_fail(group, "The replica that got the backup has stopped or left. Its program may "
+	    "be unable to read this state.");
+}
+
+void
+restore_run(struct group *group, const char *path)
+{
+	struct backup backup;
+	size_t len, offset = 0;
+	const uint8_t *file = file_map(path, &len);
+	const char *fault = backup_check(&backup, file, len);
+	const uint64_t serial = clock_read_ns(CLOCK_REALTIME);
+	struct member taker;
+
+	if (fault != NULL)
+		fail("%s %s.", path, fault);
+	taker = *group_require(group);
+	restore_check(group, &backup);
+	do {
+		struct operator_head head = { .type = OPERATOR_WRITE, .serial = serial,
+		    .offset = offset, .total = backup.words.bytes };
+		struct iovec data = { (void *) (uintptr_t) (file + sizeof backup + offset),
+		    (size_t) MIN(head.total - offset, OPERATOR_PIECE_BYTES) };
+
+		offset += data.iov_len;
+		order_require(&taker, channel_ask(&taker, &head, &data));
+	} while (offset < backup.words.bytes);
+	group_await(group, group_is_founded, &taker);
+	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",
+	    backup.words.position);
+}

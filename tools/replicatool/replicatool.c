@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * corosync-replicatool: the command line.
+ */
+#include <errno.h>
+#include <getopt.h>
+#include <stdarg.h>
+
+#include "tools/common/library.h"
+#include "tools/replicatool/replicatool.h"
+
+#define EXIT_USAGE	2
+#define TIMEOUT_S_MAX	1e9
+
+struct options options = { .timeout_ns = 60 * SEC_NS };
+
+static const struct command {
+	const char *name, *usage, *help;
+	int arguments_min, arguments_max;
+	const char *options;
+	void (*run)(struct group *group, const char *argument);
+} commands[] = {
+	{ "status", "[NAME] [--json | --metrics[=FILE]]",
+	    "Show the replicas, their leader and positions, and why they wait.", 0, 1, "jm",
+	    status_run },
+	{ "wait", "NAME [--all | --any]",
+	    "Wait until the replica of this node is READY, or all replicas, or any.", 1, 1, "ay",
+	    wait_run },
+	{ "backup", "NAME FILE [--force]", "Save the state in a file.", 2, 2, "f", backup_run },
+	{ "restore", "NAME FILE [--force]", "Replace the state of running replicas by a backup.",
+	    2, 2, "f", restore_run },
+	{ "restart", "NAME [--force]",
+	    "Go on from the newest survivor.  All absent replicas must have ended.", 1, 1, "f",
+	    restart_run },
+	{ "failed", "NAME [--json | --raw]", "Show the command that has failed in apply().", 1, 1,
+	    "jr", failed_run },
+	{ "skip", "NAME POSITION", "Go on without that command.", 2, 2, "", skip_run },
+	{ 0 }
+};
+
+void
+fail(const char *format, ...)
+{
+	va_list arguments;
+
+	(void) fflush(stdout);
+	fputs(PROGRAM ": ", stderr);
+	va_start(arguments, format);
+	vfprintf(stderr, format, arguments);
+	va_end(arguments);
+	fputc('\n', stderr);
+	exit(EXIT_FAILURE);
+}
+
+static _Noreturn void
+usage(FILE *to, int status)
+{
+	fputs("usage: " PROGRAM " [COMMAND] [--timeout SECONDS]\n", to);
+	for (const struct command *command = commands; command->name != NULL; command++)
+		fprintf(to, "  %s %s\n      %s\n", command->name, command->usage, command->help);
+	fputs("The default command is status, and the default timeout is 60 seconds.\n"
+	    "COROSYNC_INSTANCE in the environment names the daemon's instance.\n", to);
+	exit(status);
+}
+
+static uint64_t
+timeout_parse(const char *text)
+{
+	char *end;
+	const double seconds = strtod(text, &end);
+
+	if (end != text && *end == '\0' && seconds >= 0 && seconds <= TIMEOUT_S_MAX)
+		return (uint64_t) (seconds * (double) SEC_NS);
+	fprintf(stderr, PROGRAM ": --timeout needs a number of seconds, not \"%s\".\n", text);
+	exit(EXIT_USAGE);
+}
+
+/* Besides --timeout, each command takes one option at most.  Returns its letter, 0 for none, and
+ * '?' for several. */
+static int
+options_parse(int argc, char **argv)
+{
+	static const struct option longs[] = {
+		{ "all", no_argument, NULL, 'a' }, { "any", no_argument, NULL, 'y' },
+		{ "force", no_argument, NULL, 'f' }, { "help", no_argument, NULL, 'h' },
+		{ "json", no_argument, NULL, 'j' }, { "metrics", optional_argument, NULL, 'm' },
+		{ "raw", no_argument, NULL, 'r' }, { "timeout", required_argument, NULL, 't' },
+		{ 0 }
+	};
+	int option, given = 0;
+
+	while ((option = getopt_long(argc, argv, "ht:", longs, NULL)) != -1) {
+		if (option == 'h')
+			usage(stdout, EXIT_SUCCESS);
+		if (option == '?')
+			usage(stderr, EXIT_USAGE);
+		if (option == 'm')
+			options.metrics_path = optarg;
+		if (option == 't')
+			options.timeout_ns = timeout_parse(optarg);
+		else
+			given = given == 0 || given == option ? option : '?';
+	}
+	options.all = given == 'a';
+	options.any = given == 'y';
+	options.force = given == 'f';
+	options.json = given == 'j';
+	options.metrics = given == 'm';
+	options.raw = given == 'r';
+	return given;
+}
+
+int
+main(int argc, char **argv)
+{
+	static struct group group;
+	const int given = options_parse(argc, argv);
+	const char *word = optind < argc ? argv[optind++] : "status";
+	const struct command *command = commands;
+	const int count = argc - optind;
+
+	while (command->name != NULL && strcmp(command->name, word) != 0)
+		command++;
+	if (command->name == NULL) {
+		fprintf(stderr, PROGRAM ": There is no command \"%s\".\n", word);
+		usage(stderr, EXIT_USAGE);
+	}
+	if (count < command->arguments_min || count > command->arguments_max
+	    || strchr(command->options, given) == NULL) {
+		fprintf(stderr, "usage: " PROGRAM " %s %s\n", command->name, command->usage);
+		return EXIT_USAGE;
+	}
+	if (count > 0 && (argv[optind][0] == '\0' || strlen(argv[optind]) > REPLICA_NAME_MAX))
+		fail("A name has 1 to %u bytes.", REPLICA_NAME_MAX);
+	if (!library_check(PROGRAM, "libcpg.so.4"))
+		return EXIT_FAILURE;
+	(void) snprintf(group.name, sizeof group.name, "%s", count > 0 ? argv[optind] : "");
+	command->run(&group, count > 1 ? argv[optind + 1] : NULL);
+	if (fflush(stdout) != 0 || ferror(stdout))
+		fail("Cannot write: %s.", strerror(errno));
+	return EXIT_SUCCESS;
+}

@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The command status, for people, as JSON, and in the text format of Prometheus.
+ */
+#include "tools/common/text.h"
+#include "tools/replicatool/replicatool.h"
+
+struct field {
+	const char *name;
+	bool is_flag;
+	const char *help;
+};
+
+static const struct field member_fields[REPORT_WORDS] = {
+	[REPORT_LEADING] = { "leading", true, "1: the replica is the leader." },
+	[REPORT_VOTES] = { "voting", true, "1: the replica counts for a majority." },
+	[REPORT_APPLIED] = { "applied", false, "The position that the program has reached." },
+	[REPORT_COMMITTED] = { "committed", false, "The position that a majority has reached." },
+	[REPORT_LOGGED] = { "logged", false, "The position of the last command that has arrived." },
+	[REPORT_FAILED] = { "failed", false, "The position of the command that has failed, or 0." },
+	[REPORT_VERSION] = { "version", false, "The version of the program." },
+	[REPORT_ON_DISK] = { "on_disk", true, "1: the replica has a directory." },
+};
+
+enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, GROUP_FIELDS };
+static const struct field group_fields[GROUP_FIELDS] = {
+	{ "expected", false, "The replicas among which a majority is counted." },
+	{ "present", false, "The replicas that run on nodes in reach." },
+	{ "ready", false, "The replicas that are READY." },
+	{ "leader", false, "The node of the leader, or 0." },
+	{ "term", false, "The term of the last known leader." },
+	{ "lowest_version", false, "The lowest version of the programs." },
+	{ "durable", true, "1: acknowledged commands survive a power failure of all nodes." },
+};
+
+struct summary {
+	uint64_t value[GROUP_FIELDS], origin;
+};
+
+static struct summary
+summary_make(const struct group *group)
+{
+	const struct member *best = group_best(group);
+	const uint64_t *says = (best != NULL ? best : group->member)->says;
+	struct summary summary = { .origin = says[REPORT_ORIGIN], .value = {
+		[EXPECTED] = says[REPORT_COUNT], [PRESENT] = group->count,
+		[READY] = group_ready_count(group), [LEADER] = says[REPORT_LEADER],
+		[TERM] = says[REPORT_TERM], [LOWEST_VERSION] = says[REPORT_LOWEST_VERSION],
+		[DURABLE] = says[REPORT_DURABLE] } };
+
+	return summary;
+}
+
+static const char *
+state_name(const struct member *member)
+{
+	static const char *const names[] = {
+		"CONNECTING", "WAITING", "CATCHING_UP", "READY", "STOPPED"
+	};
+	const uint64_t state = member->says[REPORT_STATE];
+
+	return member->id != 0 && state <= REPLICA_STOPPED ? names[state] : "UNKNOWN";
+}
+
+/* Prints the nodes that have a voter but no replica, the first one behind `before`. */
+static void
+missing_print(const struct group *group, const char *before)
+{
+	for (size_t i = 0; i < group->voter_count; i++) {
+		bool skip = false;
+
+		MEMBERS_FOREACH(member, group)
+			skip |= member->nodeid == group->voter[i];
+		for (size_t k = 0; k < i; k++)
+			skip |= group->voter[k] == group->voter[i];
+		if (!skip) {
+			printf("%s%" PRIu64, before, group->voter[i]);
+			before = ", ";
+		}
+	}
+}
+
+static void
+member_show(const struct member *member)
+{
+	const uint64_t *says = member->says;
+
+	printf("%6" PRIu32 " %8" PRIu32 "  ", member->nodeid, member->pid);
+	printf(member->id != 0 ? "%-11s" : "%s", state_name(member));
+	if (member->id != 0)
+		printf(" %-6s %11" PRIu64 " %11" PRIu64 " %11" PRIu64 " %8" PRIu64 "  %s",
+		    says[REPORT_LEADING] ? "leader" : says[REPORT_VOTES] ? "voter" : "-",
+		    says[REPORT_APPLIED], says[REPORT_COMMITTED], says[REPORT_LOGGED],
+		    says[REPORT_VERSION], says[REPORT_ON_DISK] ? "disk" : "memory");
+	if (!member_is_ready(member)) {
+		printf("\n%17s", "");
+		text_show(member->reason);
+	}
+	putchar('\n');
+}
+
+void
+group_show(const struct group *group)
+{
+	const struct summary summary = summary_make(group);
+	const uint64_t *value = summary.value;
+
+	text_show(group->name);
+	if (group_best(group) == NULL)
+		fputs(": no replica answers", stdout);
+	else
+		printf(": %" PRIu64 " of %" PRIu64 " ready", value[READY], value[EXPECTED]);
+	if (value[LEADER] != 0)
+		printf(", node %" PRIu64 " leads in term %" PRIu64, value[LEADER], value[TERM]);
+	if (summary.origin != 0)
+		printf(", %s, history %016" PRIx64, value[DURABLE] ? "durable" : "not durable",
+		    summary.origin);
+	missing_print(group, "\n  Missing nodes: ");
+	printf("\n%6s %8s  %-11s %-6s %11s %11s %11s %8s  %s\n", "node", "pid", "state", "role",
+	    "applied", "committed", "logged", "version", "kept in");
+	MEMBERS_FOREACH(member, group)
+		member_show(member);
+}
+
+static void
+fields_json(const struct field *fields, const uint64_t *values, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (fields[i].is_flag)
+			printf(", \"%s\": %s", fields[i].name, json_bool(values[i] != 0));
+		else if (fields[i].name != NULL)
+			printf(", \"%s\": %" PRIu64, fields[i].name, values[i]);
+}
+
+static void
+group_json(const struct group *group)
+{
+	const struct summary summary = summary_make(group);
+
+	json_field("{", "name", group->name);
+	fields_json(group_fields, summary.value, GROUP_FIELDS);
+	printf(", \"history\": \"%016" PRIx64 "\", \"missing\": [", summary.origin);
+	missing_print(group, "");
+	fputs("], \"replicas\": [", stdout);
+	MEMBERS_FOREACH(member, group) {
+		printf("%s{\"node\": %" PRIu32 ", \"pid\": %" PRIu32,
+		    member > group->member ? ", " : "", member->nodeid, member->pid);
+		json_field(", ", "state", state_name(member));
+		json_field(", ", "reason", member->reason);
+		fields_json(member_fields, member->says, member->id != 0 ? REPORT_WORDS : 0);
+		putchar('}');
+	}
+	fputs("]}", stdout);
+}
+
+static void
+metric_head(const char *prefix, const struct field *field)
+{
+	printf("# HELP corosync_%s_%s %s\n# TYPE corosync_%s_%s gauge\n", prefix, field->name,
+	    field->help, prefix, field->name);
+}
+
+/* Names that differ stay different, because Prometheus refuses a file with equal series. */
+static void
+series_begin(const char *prefix, const struct field *field, const struct group *group)
+{
+	printf("corosync_%s_%s{group=\"", prefix, field->name);
+	for (const char *at = group->name; *at != '\0';) {
+		const size_t size = *at == '\\' ? 0 : text_letter((const uint8_t *) at, strlen(at));
+
+		if (size == 0)
+			printf("\\\\x%02X", (uint8_t) *at++);
+		else
+			printf("%s%.*s", *at == '"' ? "\\" : "", (int) size, at);
+		at += size;
+	}
+	putchar('"');
+}
+
+/* Further replicas of one node get a number, because pids would make new series without end. */
+static void
+members_metric(const struct group *group, const struct field *field, enum report what)
+{
+	unsigned int number = 0;
+
+	MEMBERS_FOREACH(member, group) {
+		number = member > group->member && member[-1].nodeid == member->nodeid
+		    ? number + 1 : 1;
+		if (member->id == 0 && what != REPORT_STATE)
+			continue;
+		series_begin("replica", field, group);
+		printf(",node=\"%" PRIu32 "\"", member->nodeid);
+		if (number > 1)
+			printf(",number=\"%u\"", number);
+		if (what == REPORT_STATE)
+			printf(",state=\"%s\"} 1\n", state_name(member));
+		else
+			printf("} %" PRIu64 "\n", member->says[what]);
+	}
+}
+
+static void
+groups_metrics(const struct group *groups, size_t count)
+{
+	static const struct field state = { "state", true, "1 for the state of the replica." };
+
+	if (options.metrics_path != NULL)
+		output_begin(options.metrics_path, 0644);
+	for (size_t what = 0; what < GROUP_FIELDS; what++) {
+		metric_head("replicas", &group_fields[what]);
+		for (size_t i = 0; i < count; i++) {
+			series_begin("replicas", &group_fields[what], &groups[i]);
+			printf("} %" PRIu64 "\n", summary_make(&groups[i]).value[what]);
+		}
+	}
+	for (enum report what = 0; what < REPORT_WORDS; what++) {
+		const struct field *field = what == REPORT_STATE ? &state : &member_fields[what];
+
+		if (field->name == NULL)
+			continue;
+		metric_head("replica", field);
+		for (size_t i = 0; i < count; i++)
+			members_metric(&groups[i], field, what);
+	}
+	if (options.metrics_path != NULL)
+		output_end();
+}
+
+static void
+groups_print(const struct group *groups, size_t count)
+{
+	if (options.json)
+		fputs("{\"groups\": [", stdout);
+	for (size_t i = 0; i < count; i++) {
+		fputs(i == 0 ? "" : options.json ? ", " : "\n", stdout);
+		(options.json ? group_json : group_show)(&groups[i]);
+	}
+	if (options.json)
+		puts("]}");
+	else if (count == 0)
+		puts("No replica runs on a node that this one reaches.");
+}
+
+/* A group that was asked for by name has metrics even without a replica, so that alerts see it. */
+void
+status_run(struct group *group, const char *unused)
+{
+	const bool is_named = group->name[0] != '\0';
+	size_t listed_count = 1, count = 0;
+	struct group *groups = is_named ? group : channel_groups(&listed_count);
+
+	(void) unused;
+	for (size_t i = 0; i < listed_count; i++) {
+		channel_require(channel_survey(&groups[i]));
+		if (groups[i].count > 0 || (is_named && options.metrics))
+			memmove(&groups[count++], &groups[i], sizeof *groups);
+	}
+	if (is_named && count == 0)
+		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
+	(options.metrics ? groups_metrics : groups_print)(groups, count);
+	if (!is_named)
+		free(groups);
+}
