@@ -9,7 +9,7 @@
 #include "test/fuzz/input.h"
 
 #define CORES		2u
-#define STEPS_MAX	48u
+#define STEPS_MAX	96u
 #define STATE_BYTES	40u
 
 static struct core cores[CORES];
@@ -32,7 +32,7 @@ static void
 core_start(uint32_t at, uint64_t id)
 {
 	const struct core_settings settings = { .id = id, .lease_ns = 1000 * MS_NS,
-		.piece_bytes = 32, .keep_bytes = 64, .log_bytes_max = 65536,
+		.piece_bytes = 32, .keep_bytes = 64, .log_bytes_max = 65536, .digests = true,
 		.snapshot_alloc = state_alloc, .snapshot_free = state_free };
 
 	core_init(&cores[at], &settings);
@@ -49,7 +49,9 @@ jobs_run(struct core *core)
 		FUZZ_REQUIRE(count < 10000);
 		if (job.kind == JOB_SNAPSHOT)
 			core_snapshot_made(core, state_alloc(STATE_BYTES), STATE_BYTES, now_ns);
-		core_job_end(core, &job, false);
+		if (job.kind == JOB_DIGEST)
+			core_digest_made(core, "digest", 6);
+		core_job_end(core, &job, job.kind == JOB_APPLY && job.position % 3 == 0);
 	}
 	(void) core_tick(core, now_ns);
 }
@@ -97,10 +99,18 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		} else if (what < 224) {
 			(void) core_submit(&cores[at], "a command",
 			    (what & 2) != 0 ? WIRE_BARRIER : 9, now_ns + 500 * MS_NS, NULL);
-		} else if (what < 248) {
+		} else if (what < 240) {
 			now_ns += MS_NS << what % 16;
 			jobs_run(&cores[0]);
 			jobs_run(&cores[1]);
+		} else if (what < 242) {
+			core_close(&cores[at], now_ns + SEC_NS, now_ns);
+		} else if (what < 244) {
+			core_resign(&cores[at]);
+		} else if (what < 246) {
+			(void) core_skip(&cores[at], cores[at].applied);
+		} else if (what < 248) {
+			(void) core_replace(&cores[at], state_alloc(STATE_BYTES), STATE_BYTES);
 		} else if (what < 252) {
 			core_restart(&cores[at]);
 		} else {

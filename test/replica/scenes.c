@@ -16,7 +16,10 @@ static struct node {
 	struct core core;
 	const char *group;		/* NULL: it is cut off, or has not started */
 	uint64_t misses;		/* a type of message that does not reach it; 0: none */
-	unsigned int acknowledged;
+	unsigned int acknowledged, restored;
+	uint64_t state;			/* counts the commands */
+	bool hangs, knows_bad;		/* the command "!" fails unless it is known */
+	enum { SNAPSHOT_WORKS, SNAPSHOT_FAILS, SNAPSHOT_HANGS } snapshots;
 } nodes[REPLICAS];
 static uint64_t now_ns;
 static const char *scene;
@@ -39,16 +42,37 @@ memory_free(void *data, size_t bytes)
 	free(data);
 }
 
+static void *
+state_copy(uint64_t state)
+{
+	uint64_t *copy = malloc(sizeof *copy);
+
+	if (copy == NULL)
+		abort();
+	*copy = state;
+	return copy;
+}
+
 static void
 jobs_run(struct node *node)
 {
 	struct job job;
 
-	while (core_job(&node->core, &job, now_ns)) {
+	while (!node->hangs && core_job(&node->core, &job, now_ns)) {
+		const bool fails = job.kind == JOB_APPLY && *(const char *) job.data == '!'
+		    && !node->knows_bad;
+
 		node->acknowledged += job.requested && job.outcome == REPLICA_APPLIED;
-		core_job_end(&node->core, &job, false);
-		if (job.kind == JOB_SNAPSHOT)
-			core_snapshot_made(&node->core, calloc(1, 8), 8, now_ns);
+		node->state += job.kind == JOB_APPLY;
+		node->restored += job.kind == JOB_RESTORE;
+		if (job.kind == JOB_RESTORE)
+			memcpy(&node->state, job.data, sizeof node->state);
+		if (job.kind == JOB_DIGEST)
+			core_digest_made(&node->core, &node->state, sizeof node->state);
+		core_job_end(&node->core, &job, fails);
+		if (job.kind == JOB_SNAPSHOT && node->snapshots != SNAPSHOT_HANGS)
+			core_snapshot_made(&node->core, node->snapshots == SNAPSHOT_FAILS ? NULL
+			    : state_copy(node->state), sizeof node->state, now_ns);
 	}
 }
 
@@ -130,6 +154,7 @@ scene_begin(const char *name, const char *starved)
 		const uint32_t index = (uint32_t) (node - nodes);
 		const struct core_settings settings = { .id = index + 1,
 		    .lease_ns = LEASE_MS * MS_NS, .piece_bytes = 256, .log_bytes_max = 1 << 20,
+		    .version = index + 1, .digests = true,
 		    .snapshot_alloc = malloc, .snapshot_free = memory_free };
 
 		core_free(&node->core);
@@ -241,6 +266,161 @@ dead_leader(void)
 	    "the others go on within 50 ms");
 }
 
+static bool
+says(int index, const char *text)
+{
+	return strstr(nodes[index].core.status.reason, text) != NULL;
+}
+
+static bool
+leads(int index)
+{
+	return nodes[index].core.status.leader_until_ns > now_ns;
+}
+
+static bool
+closes(int index, unsigned int ms, replica_closed_t result)
+{
+	struct core *core = &nodes[index].core;
+
+	core_close(core, now_ns + 30 * SEC_NS, now_ns);
+	time_pass(ms, true);
+	return core->close.done && core->close.result == result;
+}
+
+static void
+closing(void)
+{
+	scene_begin("closing", "");
+	check(nodes[0].restored == 1 && nodes[1].core.status.start == REPLICA_START_FIRST,
+	    "all restore at the first start, and know it as that");
+	check(acknowledges(0) && closes(0, 50, REPLICA_CLOSED_KEPT) && (leads(1) || leads(2)),
+	    "the leader hands over within 50 ms");
+	meet("12", true);
+	check(closes(1, 50, REPLICA_CLOSED_KEPT), "a second one closes");
+	meet("2", true);
+	check(!acknowledges(2), "one of three acknowledges nothing");
+	check(!closes(2, 1000, REPLICA_CLOSED_ENDED), "the last one waits for a successor");
+	meet("23", true);
+	check(closes(2, 50, REPLICA_CLOSED_KEPT), "and gives it the state");
+	meet("34", true);
+	check(acknowledges(4) && nodes[4].state == 2, "two new ones go on");
+	core_close(&nodes[3].core, NEVER, now_ns);
+	(void) closes(4, 4000, REPLICA_CLOSED_KEPT);
+	check(closes(3, 0, REPLICA_CLOSED_KEPT) ? closes(4, 0, REPLICA_CLOSED_ENDED)
+	    : closes(3, 0, REPLICA_CLOSED_ENDED) && closes(4, 0, REPLICA_CLOSED_KEPT),
+	    "when both close, one says that the state has ended");
+}
+
+static void
+losses(void)
+{
+	scene_begin("losses", "");
+	meet("0", false);
+	time_pass(300, true);
+	check(says(0, "nodes 2, 3.") && says(0, "out of reach"), "a partition names the nodes");
+	meet("034", true);
+	check(says(3, "nodes 2, 3.") && says(3, "replicatool restart"), "a loss names the remedy");
+	meet("345", true);
+	check(nodes[5].core.status.start == REPLICA_START_LOST, "the next start is no first one");
+}
+
+static void
+nodes_count(uint32_t node_count)
+{
+	EACH(node)
+		core_connected(&node->core, node->core.status.nodeid, node_count, true);
+	time_pass(50, true);
+}
+
+static void
+node_list(void)
+{
+	scene_begin("the node list", "");
+	nodes_count(4);
+	meet("01", true);
+	check(acknowledges(0), "a node without a replica does not count");
+	meet("0123", true);
+	check(nodes[0].core.status.count == 4, "with one it does");
+	meet("123", true);
+	check(nodes[3].core.status.lowest_version == 1, "the version of an absent voter counts");
+	nodes_count(3);
+	meet("23", true);
+	check(acknowledges(2) && nodes[3].core.status.lowest_version == 2,
+	    "a removed node counts no more");
+}
+
+static void
+hanging(void)
+{
+	scene_begin("hanging", "");
+	nodes[0].hangs = true;
+	check(leads(0) && acknowledges(1), "commands pass a leader that hangs");
+	time_pass(3 * LEASE_MS, true);
+	check(!leads(0) && (leads(1) || leads(2)) && !two_have_led, "another one leads");
+
+	scene_begin("hanging", "");
+	time_pass(3000, true);
+	nodes[0].snapshots = nodes[1].snapshots = SNAPSHOT_HANGS;
+	meet("013", true);
+	time_pass(31000, true);
+	check(nodes[0].core.offer.overdue != nodes[1].core.offer.overdue, "a snapshot is overdue");
+	for (int i = 0; i < 2; i++) {
+		nodes[i].snapshots = SNAPSHOT_FAILS;
+		core_snapshot_made(&nodes[i].core, NULL, 0, now_ns);
+	}
+	time_pass(3000, true);
+	check(says(3, "has failed") && !nodes[3].core.stopped, "a failed one stops no asker");
+	nodes[1].snapshots = SNAPSHOT_WORKS;
+	time_pass(3000, true);
+	check(acknowledges(3), "it finds the donor that works");
+}
+
+static void
+digests(void)
+{
+	scene_begin("digests", "");
+	nodes[0].core.settings.keep_bytes = nodes[1].core.settings.keep_bytes = 1 << 20;
+	meet("01", true);
+	nodes[0].state++;
+	time_pass(4000, true);
+	check(says(1, "digests differ") && acknowledges(1), "without a majority nobody stops");
+	meet("012", true);
+	time_pass(4000, true);
+	check(nodes[0].core.status.cause == REPLICA_CAUSE_DIFFERS && acknowledges(1),
+	    "then the minority stops, and the others go on");
+}
+
+static void
+bad_command(void)
+{
+	scene_begin("a bad command", "");
+	nodes[2].hangs = nodes[2].knows_bad = true;
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	check(!acknowledges(1) && nodes[1].core.status.failed == 1 && !leads(0), "it halts all");
+	check(core_skip(&nodes[0].core, 1) == CS_ERR_NOT_EXIST, "no other one can be skipped");
+	check(core_skip(&nodes[0].core, 0) == CS_OK && acknowledges(0) && acknowledges(1),
+	    "all go on after one skip");
+	nodes[2].hangs = false;
+	time_pass(1, true);
+	check(says(2, "skipped"), "a replica that applies it stops");
+	meet("013", true);
+	check(acknowledges(3) && nodes[3].state == nodes[0].state, "a new one gets the state");
+}
+
+static void
+backup(void)
+{
+	scene_begin("a backup", "");
+	core_restart(&nodes[3].core);
+	meet("0123", true);
+	check(acknowledges(3) && says(3, "no effect"), "an ignored restart says so");
+	(void) core_replace(&nodes[1].core, state_copy(70), sizeof(uint64_t));
+	time_pass(50, true);
+	check(acknowledges(0) && nodes[1].state == 71 && nodes[2].state == 71
+	    && nodes[0].core.status.start == REPLICA_START_OPERATOR, "it replaces a living state");
+}
+
 int
 main(void)
 {
@@ -252,6 +432,13 @@ main(void)
 	interrupted_fetch();
 	late_dispatch();
 	dead_leader();
+	closing();
+	losses();
+	node_list();
+	hanging();
+	digests();
+	bad_command();
+	backup();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);

@@ -6,21 +6,21 @@
  *	sim FIRST COUNT		runs these seeds, and stops at the first that fails
  *	sim SEED		prints the faults and each change of a status
  *
- * The model promises only what cpg_overview(3) does.  At a partition each side keeps a beginning of
- * the messages, learns of the change at a time of its own, and gets the rest of its own messages
- * afterwards.  Clocks differ in their time and by up to 1 % in rate.
+ * Clocks differ in their time and by up to 1 % in rate.  Replicas close and resign, and commands fail.
  * Processes, programs and daemons pause, and processes and daemons end.  In a quarter of the seeds
  * a majority may end, and the rest is restarted on purpose.  At the end all must work again.
+ *
+ * The seed modulo 4 chooses replicas in memory, beside some that speak only the messages of the
+ * first release, on their way to disk, or on disk.  REPLICA_KIND (0 to 3) chooses for all seeds.
+ * The real store writes to simulated disks.  The power fails at any write, for one or for all, and
+ * directories are damaged and copied.  After a last power failure a bare majority must start.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "lib/replica/core.h"
-#include "test/replica/history.h"
+#include "test/replica/sim.h"
 
-#define PROCESSES_MAX	7
-#define QUEUE_MAX	16384
 #define FACTS_MAX	200000
 #define ARENA_BYTES	(64u << 20)
 #define STEP_NS		MS_NS
@@ -29,69 +29,15 @@
 #define FAULT_STEPS	2000
 #define REPAIR_STEPS	5000
 
-struct event {
-	uint64_t number, at_ns;		/* the number is its place in the order of the group */
-	uint32_t member_count;		/* not 0: a change of the members */
-	bool whole;			/* its ring has all nodes */
-	uint32_t sender, len;
-	const uint8_t *data;
-};
-
-struct queue {
-	size_t first, end;
-	struct event event[QUEUE_MAX];
-};
-
-struct process {
-	uint32_t node, ring;
-	bool alive, joined, has_voted, in_job, making;
-	uint64_t back_ns, paused_ns, slow_ns, frozen_ns, wake_ns, made_ns;
-	uint64_t offset_ns, rate;	/* of its clock; the rate in thousandths */
-	uint64_t taken;			/* the number of its last event */
-	uint64_t id, led_ns, acknowledged;
-	size_t open_count;
-	struct object object, snapshot;
-	struct job job;
-	struct core core;
-	struct queue in, out;
-};
-
 struct open_request {
 	struct command command;
 	bool reads;
 };
 
-static struct process processes[PROCESSES_MAX];
 static struct fact facts[FACTS_MAX];
 static uint8_t arena[ARENA_BYTES];
-static struct {
-	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
-	uint32_t process_count, count, ring_serial, load;
-	bool loses_majority, restarted;
-	size_t fact_count, arena_used, keep_bytes;
-	const char *failure;
-} run;
 static uint64_t totals[FACT_LEAD + 1], restore_count, restart_count;
-static bool tracing;
-
-#define EACH(p)	for (struct process *p = processes; p < processes + run.process_count; p++)
-
-static uint64_t
-below(uint64_t limit)
-{
-	uint64_t x = run.random += UINT64_C(0x9e3779b97f4a7c15);
-
-	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
-	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
-	return (x ^ x >> 31) % limit;
-}
-
-/* Short and long times are equally likely. */
-static uint64_t
-some_time_ns(void)
-{
-	return run.now_ns + below(MS_NS << below(10));
-}
+static uint64_t close_count, blackout_count, damage_count, skip_count;
 
 static void *
 arena_take(size_t bytes)
@@ -102,14 +48,6 @@ arena_take(size_t bytes)
 	if (run.arena_used > ARENA_BYTES - WIRE_BYTES_MAX)
 		abort();
 	return data;
-}
-
-static void
-trace(const struct process *p, const char *text)
-{
-	if (tracing)
-		printf("%6" PRIu64 " ms, process %td, ring %u, place %" PRIu64 ": %s\n",
-		    run.now_ns / MS_NS, p - processes, p->ring, p->object.place, text);
 }
 
 static void
@@ -133,136 +71,6 @@ real_time(const struct process *p, uint64_t ns)
 	return ns == NEVER ? NEVER : (most(ns, p->offset_ns) - p->offset_ns) * 1000 / p->rate;
 }
 
-/* --- the group ----------------------------------------------------------------------------- */
-
-static struct event *
-queue_at(struct queue *queue, size_t index)
-{
-	return &queue->event[index % QUEUE_MAX];
-}
-
-static void
-queue_add(struct queue *queue, struct event event)
-{
-	if (queue->end - queue->first == QUEUE_MAX)
-		run.failure = "progress: the replicas send without end";
-	else
-		*queue_at(queue, queue->end++) = event;
-}
-
-static void
-ring_send(uint32_t ring, struct event event, uint64_t at_ns)
-{
-	event.number = ++run.number;
-	event.whole = true;
-	EACH(p)
-		event.whole &= p->ring == ring;
-	EACH(p)
-		if (p->joined && p->ring == ring) {
-			event.at_ns = at_ns + below(run.delay_ns);
-			queue_add(&p->in, event);
-		}
-}
-
-static void
-ring_change(uint32_t ring, uint64_t at_ns)
-{
-	struct event event = { 0 };
-
-	EACH(p)
-		event.member_count += p->joined && p->ring == ring;
-	ring_send(ring, event, at_ns);
-}
-
-/* The members of `ring` have just lost the others. */
-static void
-ring_cut(uint32_t ring)
-{
-	static struct queue rest;
-	uint64_t cut = run.number - least(run.number, below(12));
-
-	EACH(p) {
-		if (!p->joined || p->ring != ring)
-			continue;
-		cut = most(cut, p->taken);
-		for (size_t i = p->in.first; i < p->in.end; i++)
-			if (queue_at(&p->in, i)->member_count != 0)
-				cut = most(cut, queue_at(&p->in, i)->number);
-	}
-	rest.end = 0;
-	EACH(p) {
-		if (!p->joined || p->ring != ring)
-			continue;
-		rest.end = 0;
-		while (p->in.end > p->in.first && queue_at(&p->in, p->in.end - 1)->number > cut)
-			queue_add(&rest, *queue_at(&p->in, --p->in.end));
-	}
-	ring_change(ring, some_time_ns());
-	while (rest.end > 0) {
-		const struct event *event = queue_at(&rest, --rest.end);
-
-		if (processes[event->sender].ring == ring || below(4) == 0)
-			ring_send(ring, *event, run.now_ns);
-	}
-}
-
-/* Rings first split into those that stay together, and these parts then merge. */
-static void
-network_set(const uint32_t side_of_node[])
-{
-	uint32_t before[PROCESSES_MAX] = { 0 };
-	const uint32_t first = run.ring_serial + 1;
-
-	EACH(p) {
-		before[p - processes] = p->ring;
-		p->ring = ++run.ring_serial;
-		for (const struct process *q = processes; q < p; q++)
-			if (before[q - processes] == before[p - processes]
-			    && side_of_node[q->node] == side_of_node[p->node])
-				p->ring = q->ring;
-	}
-	EACH(p) {
-		bool lost = false;
-
-		EACH(q)
-			lost |= before[q - processes] == before[p - processes]
-			    && q->ring != p->ring;
-		if (lost && p->ring == first + (uint32_t) (p - processes))
-			ring_cut(p->ring);
-	}
-	EACH(p) {
-		bool merged = false;
-
-		EACH(q)
-			if (side_of_node[q->node] == side_of_node[p->node] && q->ring != p->ring) {
-				q->ring = p->ring;
-				merged = true;
-			}
-		if (merged)
-			ring_change(p->ring, run.now_ns);
-		trace(p, "The network changes.");
-	}
-}
-
-static void
-daemon_send(struct process *p)
-{
-	while (p->out.first < p->out.end && run.now_ns >= p->frozen_ns && below(4) != 0)
-		ring_send(p->ring, *queue_at(&p->out, p->out.first++), run.now_ns);
-}
-
-static void
-group_leave(struct process *p)
-{
-	daemon_send(p);
-	if (p->joined) {
-		p->joined = false;
-		ring_change(p->ring, run.now_ns);
-	}
-	p->in.first = p->in.end = p->out.first = p->out.end = 0;
-	p->back_ns = some_time_ns();
-}
-
 /* --- a process ----------------------------------------------------------------------------- */
 
 static void *
@@ -278,15 +86,43 @@ memory_free(void *data, size_t bytes)
 	free(data);
 }
 
+/* The power may fail again during the start. */
+static void
+directory_load(struct process *p, const struct core_settings *settings)
+{
+	while (!store_open(&p->store, &p->disk.files, "sim", p->birth, &p->core)) {
+		if (!p->disk.failed)
+			abort();
+		store_close(&p->store);
+		core_free(&p->core);
+		core_init(&p->core, settings);
+		simdisk_crash(&p->disk);
+		p->disk.calls_left = 0;
+	}
+	if (p->core.disk.damaged && !p->was_damaged)
+		run.failure = "damage: a power failure has damaged a directory";
+	p->store.compact_bytes = 2000u << below(5);
+	p->store.piece_bytes = 256u << below(4);
+	p->writing = DISK_IDLE;
+}
+
 static void
 process_start(struct process *p)
 {
+	const bool old = run.kind == WITH_OLD && below(3) == 0;
+	const bool on_disk = p->on_disk || run.kind == ON_DISK
+	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
 	const struct core_settings settings = { .id = 1 + below(NEVER), .lease_ns = LEASE_NS,
 	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0, .piece_bytes = 256u << below(5),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
+	    .durable = on_disk, .digests = !old,
 	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
 
 	core_init(&p->core, &settings);
+	p->old = old;
+	p->on_disk = on_disk;
+	if (on_disk)
+		directory_load(p, &settings);
 	p->alive = true;
 	p->has_voted = p->in_job = p->making = false;
 	p->paused_ns = p->slow_ns = p->led_ns = p->acknowledged = p->open_count = 0;
@@ -302,8 +138,57 @@ process_end(struct process *p)
 	if (p->in_job)
 		core_job_end(&p->core, &p->job, false);
 	core_free(&p->core);
+	store_close(&p->store);
 	p->alive = false;
 	group_leave(p);
+}
+
+static void
+power_fail(struct process *p)
+{
+	trace(p, "The power fails.");
+	if (p->alive)
+		process_end(p);
+	simdisk_crash(&p->disk);
+	p->disk.calls_left = below(8) == 0 ? 1 + (long) below(6) : 0;
+}
+
+static void
+blackout(void)
+{
+	blackout_count++;
+	EACH(p)
+		power_fail(p);
+}
+
+/* The protocol goes on between the three parts of a write. */
+static void
+disk_step(struct process *p)
+{
+	if (!p->alive || !p->on_disk || run.now_ns < most(p->disk_ns, p->paused_ns))
+		return;
+	if (p->writing == DISK_IDLE && store_take(&p->store, &p->core, clock_of(p))) {
+		p->writing = DISK_TAKEN;
+	} else if (p->writing == DISK_TAKEN) {
+		store_write(&p->store);
+		p->writing = DISK_WRITTEN;
+	} else if (p->writing == DISK_WRITTEN) {
+		store_done(&p->store, &p->core, clock_of(p));
+		p->writing = DISK_IDLE;
+		p->wake_ns = 0;
+	}
+	if (p->disk.failed && below(2) == 0)
+		blackout();
+	else if (p->disk.failed)
+		power_fail(p);
+}
+
+/* A bad command fails after its change. */
+static bool
+job_fails(const struct process *p)
+{
+	return p->job.kind == JOB_APPLY && p->job.data != NULL
+	    && (p->object.place == run.bad_places[0] || p->object.place == run.bad_places[1]);
 }
 
 static void
@@ -327,6 +212,8 @@ job_begin(struct process *p)
 		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)
 			run.failure = "snapshot: its pieces do not belong together";
 		restore_count++;
+	} else if (job->kind == JOB_DIGEST) {
+		core_digest_made(&p->core, &p->object, sizeof p->object);
 	} else if (job->kind == JOB_CHANGED) {
 		trace(p, p->core.status.reason);
 	}
@@ -338,6 +225,7 @@ job_begin(struct process *p)
 		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL
 		    && !run.restarted)
 			run.failure = "founders: a command is acknowledged while a voter is empty";
+	run.founded |= job->outcome == REPLICA_APPLIED;
 	p->acknowledged += job->outcome == REPLICA_APPLIED;
 	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
 	    : job->outcome == REPLICA_NOT_APPLIED ? FACT_NOT_APPLIED
@@ -374,17 +262,46 @@ program_step(struct process *p)
 	if (run.now_ns < p->slow_ns)
 		return busy;
 	if (p->in_job)
-		core_job_end(&p->core, &p->job, false);
+		core_job_end(&p->core, &p->job, job_fails(p));
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
 		job_begin(p);
 		busy = true;
 		if (below(8) == 0)
 			return true;
-		core_job_end(&p->core, &p->job, false);
+		core_job_end(&p->core, &p->job, job_fails(p));
+	}
+	if (p->core.failed != 0 && below(100) == 0) {
+		skip_count += core_skip(&p->core, p->core.failed - 1) == CS_OK;
+		busy = true;
 	}
 	for (; run.load > 0 && p->open_count < 8 && below(run.load) == 0; busy = true)
 		request_make(p);
 	return busy;
+}
+
+static bool process_may_end(const struct process *victim);
+
+/* Beside old replicas a closed one counts as lost.  Spares might begin anew. */
+static bool
+process_may_close(const struct process *p)
+{
+	return (run.kind != WITH_OLD && !run.loses_majority && run.process_count == run.count
+	    && run.count > 1) || process_may_end(p);
+}
+
+/* The program waits until it may leave without a loss, so no close may need an operator.  An empty
+ * founder that goes away without a view is lost for the first start. */
+static void
+close_observe(struct process *p)
+{
+	p->core.close.done = false;
+	p->wake_ns = 0;
+	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
+	    || (!run.founded && p->core.origin == 0 && !p->core.view.active))
+		return;
+	trace(p, "The replica has closed.");
+	close_count++;
+	process_end(p);
 }
 
 static void
@@ -399,13 +316,33 @@ process_observe(struct process *p)
 	p->led_ns = until_ns;
 	p->has_voted |= p->acknowledged > 0 && core->electorate.set[OLD].count == 0
 	    && voters_find(&core->electorate.set[NEW], core->settings.id) != NULL;
-	if (!core->stopped)
+	if (core->status.durable != 0 && !run.durable) {
+		run.durable = true;
+		EACH(q)
+			run.durable &= q->on_disk;
+	}
+	if (!core->stopped) {
+		if (core->close.done)
+			close_observe(p);
 		return;
+	}
 	/* Only a first start that was interrupted, or a restart, leaves another history. */
 	trace(p, core->status.reason);
-	if (p->object.place > 0 && !run.restarted)
+	if (core->status.cause == REPLICA_CAUSE_DIFFERS)
+		run.failure = "one order: the digests differ";
+	else if (p->object.place > 0 && !run.restarted)
 		run.failure = "one order: another history has displaced applied commands";
 	process_end(p);
+}
+
+static void
+message_deliver(struct process *p, const struct event *event)
+{
+	static uint8_t copy[WIRE_BYTES_MAX];
+
+	memcpy(copy, event->data, event->len);
+	core_deliver(&p->core, processes[event->sender].node + 1, event->sender, copy,
+	    p->old ? message_make_old(copy, event->len) : event->len, clock_of(p));
 }
 
 /* The protocol runs only when something has happened or when it has asked for that. */
@@ -434,16 +371,18 @@ process_step(struct process *p)
 		if (event->member_count != 0)
 			core_members(&p->core, event->member_count, clock_of(p));
 		else
-			core_deliver(&p->core, processes[event->sender].node + 1, event->sender,
-			    event->data, event->len, clock_of(p));
+			message_deliver(p, event);
 		core_cluster(&p->core, event->whole);
 	}
 	if (!program_step(p) && !busy)
 		return;
 	p->wake_ns = real_time(p, core_tick(&p->core, clock_of(p)));
-	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0)
+	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0) {
+		if (p->old)
+			len = message_make_old(arena + run.arena_used, len);
 		queue_add(&p->out, (struct event) { .sender = (uint32_t) (p - processes),
 		    .len = (uint32_t) len, .data = arena_take(len) });
+	}
 	process_observe(p);
 }
 
@@ -455,7 +394,7 @@ voters_survive(struct voters *voters, const struct process *victim)
 	uint32_t count = 0;
 
 	EACH(p)
-		count += p != victim && p->alive
+		count += p != victim && p->alive && !p->core.close.begun
 		    && voters_find(voters, p->core.settings.id) != NULL;
 	return voters->count == 0 || voters_are_majority(voters, count);
 }
@@ -468,7 +407,7 @@ process_may_end(const struct process *victim)
 	bool survive = true;
 
 	EACH(p) {
-		lost += p == victim || !p->alive || !p->has_voted;
+		lost += p == victim || !p->alive || !p->has_voted || p->core.close.begun;
 		if (p->alive && p->core.origin != 0)
 			survive &= voters_survive(&p->core.electorate.set[NEW], victim)
 			    && voters_survive(&p->core.electorate.set[OLD], victim);
@@ -528,11 +467,64 @@ voters_have_changed(void)
 	return run.voters != before;
 }
 
+/* The program no longer acts as the leader. */
+static void
+lead_give_up(struct process *p)
+{
+	for (struct fact *fact = facts; fact < facts + run.fact_count; fact++)
+		if (fact->kind == FACT_LEAD && fact->command.id == p->id >> 32)
+			fact->end_ns = least(fact->end_ns, run.now_ns);
+	p->wake_ns = 0;
+}
+
+static void
+program_fault_make(struct process *p)
+{
+	const uint64_t kind = below(4);
+
+	if (kind == 0) {
+		p->core.check.next_ns = 0;
+	} else if (kind == 1) {
+		lead_give_up(p);
+		core_resign(&p->core);
+	} else if (run.closes && process_may_close(p)) {
+		trace(p, "The program closes.");
+		lead_give_up(p);
+		core_close(&p->core, NEVER, clock_of(p));
+		p->core.close.hurry_ns = clock_of(p) + some_time_ns() - run.now_ns;
+	}
+}
+
+static void
+disk_fault_make(struct process *p)
+{
+	const uint64_t kind = below(8);
+
+	if (kind < 2) {
+		p->disk_ns = some_time_ns();
+	} else if (kind < 4 && run.durable) {
+		p->disk.calls_left = 1 + (long) below(20);
+	} else if (kind == 4 && run.durable) {
+		trace(p, "The process ends.");
+		process_end(p);
+	} else if (kind > 4 && run.durable && process_may_end(p)) {
+		power_fail(p);
+		trace(p, kind == 5 ? "The directory is copied." : "The directory is damaged.");
+		if (kind == 5) {
+			p->birth++;
+			return;
+		}
+		simdisk_damage(&p->disk);
+		p->was_damaged = true;
+		damage_count++;
+	}
+}
+
 static void
 fault_make(void)
 {
 	struct process *p = &processes[below(run.process_count)];
-	const uint64_t kind = below(16);
+	const uint64_t kind = below(run.kind >= TO_DISK ? 28 : 20);
 	const bool spares = run.process_count > run.count;
 
 	if (kind < 7) {
@@ -555,6 +547,10 @@ fault_make(void)
 		p->slow_ns = some_time_ns();
 	} else if (kind == 15) {
 		stranger_send(p);
+	} else if (kind >= 20 && p->alive && p->on_disk) {
+		disk_fault_make(p);
+	} else if (kind >= 16 && p->alive && !p->old) {
+		program_fault_make(p);
 	}
 }
 
@@ -570,6 +566,7 @@ step(void)
 		struct process *p = &processes[(first + i) % run.process_count];
 
 		process_step(p);
+		disk_step(p);
 		daemon_send(p);
 	}
 }
@@ -587,6 +584,12 @@ replicas_recover(void)
 
 		step();
 		EACH(p) {
+			if (p->back_ns == NEVER)
+				continue;
+			/* A process that starts again counts from 0. */
+			if (!p->alive)
+				wanted[p - processes] = 10;
+			all &= !p->core.close.begun;
 			all &= p->alive && p->acknowledged >= wanted[p - processes]
 			    && p->core.status.state == REPLICA_READY;
 			led |= p->led_ns != 0;
@@ -614,6 +617,21 @@ replicas_agree(void)
 	return false;
 }
 
+/* The power fails under load, and a minority stays off. */
+static bool
+majority_starts(void)
+{
+	run.load = 4;
+	if (!replicas_recover())
+		return false;
+	blackout();
+	EACH(p)
+		p->disk.calls_left = 0;
+	for (uint64_t i = 0, first = below(run.count); i < (run.count - 1) / 2; i++)
+		processes[(first + i) % run.count].back_ns = NEVER;
+	return replicas_recover();
+}
+
 /* The restart may lose commands, so the history ends before it. */
 static const char *
 run_finish(void)
@@ -637,12 +655,17 @@ run_finish(void)
 		return "progress: the replicas do not work again";
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
+	if (run.durable && !majority_starts() && run.failure == NULL)
+		return "progress: a majority does not start after a power failure";
+	if (run.failure != NULL)
+		return run.failure;
 	return run.restarted ? NULL : history_check(facts, run.fact_count);
 }
 
 static const char *
-seed_run(uint64_t seed)
+seed_run(uint64_t seed, bool tracing)
 {
+	const char *kind = getenv("REPLICA_KIND");
 	static const uint32_t counts[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
 	static const uint32_t whole[PROCESSES_MAX];
 	uint64_t fault_ns = 0;
@@ -652,18 +675,26 @@ seed_run(uint64_t seed)
 	memset(&run, 0, sizeof run);
 	run.random = seed << 20;
 	run.process_count = run.count = counts[below(10)];
-	run.loses_majority = below(4) == 0;
+	run.tracing = tracing;
+	run.kind = (kind != NULL ? strtoull(kind, NULL, 10) : seed) % 4;
+	run.durable = run.kind == ON_DISK;
+	run.loses_majority = run.kind < TO_DISK && below(4) == 0;
+	run.closes = run.kind == TO_DISK || (!run.loses_majority && below(2) == 0);
+	for (int i = 0; i < 2 && run.kind != WITH_OLD && below(4) == 0; i++)
+		run.bad_places[i] = below(60);
 	run.delay_ns = MS_NS << below(3);
 	run.keep_bytes = below(3) * below(4000);
 	run.load = 4u << below(4);
 	shares_nodes = below(4) == 0;
-	if (!run.loses_majority && run.count == 3 && below(2) == 0)
+	if (run.kind < TO_DISK && !run.loses_majority && run.count == 3 && below(2) == 0)
 		run.process_count += (uint32_t) below(PROCESSES_MAX - 2);
 	EACH(p) {
 		p->node = (uint32_t) (shares_nodes ? below(run.count) : (uint64_t) (p - processes));
 		p->ring = 0;
-		p->alive = p->joined = false;
-		p->frozen_ns = p->wake_ns = 0;
+		p->alive = p->joined = p->on_disk = p->was_damaged = false;
+		p->frozen_ns = p->wake_ns = p->disk_ns = p->id = 0;
+		p->birth = 1;
+		simdisk_init(&p->disk, below(NEVER));
 		p->back_ns = below(20 * MS_NS);
 	}
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
@@ -676,10 +707,14 @@ seed_run(uint64_t seed)
 		fault_ns = below(2) == 0 ? some_time_ns() : run.now_ns + below(12 * MS_NS);
 	}
 	network_set(whole);
-	failure = run_finish();
 	EACH(p)
+		p->disk.calls_left = 0;
+	failure = run_finish();
+	EACH(p) {
 		if (p->alive)
 			process_end(p);
+		simdisk_free(&p->disk);
+	}
 	return failure;
 }
 
@@ -689,9 +724,8 @@ main(int argc, char **argv)
 	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
 	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : 500;
 
-	tracing = argc == 2;
 	for (uint64_t seed = first; seed < first + count; seed++) {
-		const char *failure = seed_run(seed);
+		const char *failure = seed_run(seed, argc == 2);
 
 		if (failure != NULL) {
 			printf("seed %" PRIu64 ": %s\n", seed, failure);
@@ -702,5 +736,7 @@ main(int argc, char **argv)
 	    " not applied, %" PRIu64 " unknown, %" PRIu64 " snapshots, %" PRIu64 " restarts\n",
 	    count, totals[FACT_WRITE], totals[FACT_READ], totals[FACT_NOT_APPLIED],
 	    totals[FACT_UNKNOWN], restore_count, restart_count);
+	printf("%" PRIu64 " closes, %" PRIu64 " skips, %" PRIu64 " power failures of all, %" PRIu64
+	    " damaged directories\n", close_count, skip_count, blackout_count, damage_count);
 	return 0;
 }
