@@ -31,8 +31,7 @@ result_find(struct core *core)
 	const bool votes = voters_find(&set[NEW], core->settings.id) != NULL;
 	bool alone = core->member_count == 1 && core->whole;
 
-	if (core->settings.durable || core->origin == 0
-	    || (!votes && voters_find(&set[OLD], core->settings.id) == NULL && !alone))
+	if (core->settings.durable || core->origin == 0)
 		return REPLICA_CLOSED_KEPT;
 	for (uint32_t i = 0; i < set[NEW].count; i++)
 		alone &= (set[NEW].voter[i].traits & TRAIT_DISK) == 0;
@@ -71,7 +70,7 @@ close_step(struct core *core, uint64_t now_ns)
 		return close->hurry_ns;
 	if (core->settings.durable)
 		return 0;
-	if (!view->modern) {
+	if (!view->modern || !voters_all_have(voters, TRAIT_MODERN)) {
 		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))
 			close->result = REPLICA_CLOSED_KEPT;
 		return 0;

@@ -311,7 +311,7 @@ void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_
 
 struct voter *voters_find(struct voters *voters, uint64_t id);
 bool voters_are_majority(const struct voters *voters, uint32_t count);
-bool voters_are_on_disk(const struct voters *voters);
+bool voters_all_have(const struct voters *voters, uint64_t trait);
 /* How many of them have adopted the view. */
 uint32_t voters_adopted(const struct voters *voters);
 /* The highest value that a majority of each set has reached. */

@@ -339,10 +339,10 @@ voters_change(const struct round *round, const struct verdict *verdict,
 }
 
 bool
-voters_are_on_disk(const struct voters *voters)
+voters_all_have(const struct voters *voters, uint64_t trait)
 {
 	for (uint32_t i = 0; i < voters->count; i++)
-		if ((voters->voter[i].traits & TRAIT_DISK) == 0)
+		if ((voters->voter[i].traits & trait) == 0)
 			return false;
 	return true;
 }
@@ -366,10 +366,10 @@ election_voters(const struct round *round, const struct verdict *verdict,
 			voter->answered = true;
 		}
 	}
-	if (!voters_are_on_disk(&electorate->set[NEW]))
+	if (!voters_all_have(&electorate->set[NEW], TRAIT_DISK))
 		electorate->durable_from = 0;
-	else if (verdict->founds
-	    || (last->durable_from == 0 && changes && voters_are_on_disk(&last->set[NEW])))
+	else if (verdict->founds || (last->durable_from == 0 && changes
+	    && voters_all_have(&last->set[NEW], TRAIT_DISK)))
 		electorate->durable_from = verdict->source->says.length + 1;
 	return changes;
 }

@@ -8,7 +8,7 @@
 uint64_t
 hello_traits(const struct core *core)
 {
-	return core->settings.version | (core->settings.durable ? TRAIT_DISK : 0);
+	return core->settings.version | TRAIT_MODERN | (core->settings.durable ? TRAIT_DISK : 0);
 }
 
 uint8_t *

@@ -85,7 +85,7 @@ view_tick(struct core *core)
 	if (own == NULL ? !core->restoring
 	    : view->modern && (view->deferred || own->traits != hello_traits(core)
 	    || core->skip_untold
-	    || (view->electorate.durable_from == 0 && voters_are_on_disk(voters))))
+	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK))))
 		view_ask_round(core);
 }
 
@@ -213,6 +213,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	if (synced || (core->origin != 0 && !foreign))
 		core->origin = view->origin;
 	core->ready_index = least(core->ready_index, view->start);
+	core->close.heard_ns = now_ns;
 	view->active = true;
 	status_explain(core, verdict);
 	lease_begin(core, verdict, now_ns);

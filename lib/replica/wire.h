@@ -59,6 +59,7 @@ enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST };
 
 #define WIRE_SKIPS	16
 #define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
+#define TRAIT_MODERN	(UINT64_C(1) << 33)
 
 /* Goes before a HELLO, which cannot grow.  The traits of the new voters follow. */
 struct wire_preface {

@@ -34,8 +34,10 @@ void
 trace(const struct process *p, const char *text)
 {
 	if (run.tracing)
-		printf("%6" PRIu64 " ms, process %td, ring %u, place %" PRIu64 ": %s\n",
-		    run.now_ns / MS_NS, p - processes, p->ring, p->object.place, text);
+		printf("%6" PRIu64 " ms, process %td, ring %u, place %" PRIu64
+		    ", voters %u+%u: %s\n", run.now_ns / MS_NS, p - processes, p->ring,
+		    p->object.place, p->core.electorate.set[NEW].count,
+		    p->core.electorate.set[OLD].count, text);
 }
 
 struct event *

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 check_PROGRAMS += test/replica/sim test/replica/judge test/replica/worker
 test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h \
-	$(replica_core_sources)
+	test/replica/group.c test/replica/sim.h test/replica/simdisk.c test/replica/simdisk.h \
+	$(replica_core_sources) $(replica_store_sources)
 test_replica_sim_CFLAGS = $(AM_CFLAGS)
 test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
 test_replica_worker_SOURCES = test/replica/worker.c

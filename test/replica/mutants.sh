@@ -11,9 +11,10 @@ work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 . "$top/test/support/check.sh"
 
+# The checker must find the faults without the help of assertions.
 compile()		# SOURCE OBJECT
 {
-	${CC:-cc} -w -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
+	${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
 }
 
 mutant()		# TITLE RULE FILE TEXT REPLACEMENT
@@ -40,18 +41,21 @@ for name in check close core durable election fetch hello journal lease load log
 done
 compile "$top/test/replica/sim.c" "$work/sim.obj" || exit 1
 compile "$top/test/replica/scenes.c" "$work/scenes.obj" || exit 1
-compile "$top/test/replica/history.c" "$work/history.o" || exit 1
+for name in group history simdisk; do
+	compile "$top/test/replica/$name.c" "$work/$name.o" || exit 1
+done
 
 driver=scenes
 mutant "an empty voter always counts" "two histories" election \
     'count -= empty_count;' ';'
 mutant "rounds do not hand promises on" "promises" lease \
-    'lease_inherit(lease, says->holder, now_ns + says->holder_ns);
+    'lease_inherit(core, says->holder, now_ns + says->holder_ns);
 		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
 mutant "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
 
 driver=sim
+export REPLICA_KIND=0
 lost="one order|once|sender's order"
 mutant "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
@@ -59,8 +63,8 @@ mutant "half of the voters are a majority" "$lost|one leader|terms" election \
     '2 * count > most(' '2 * count >= most('
 mutant "a majority of empty replicas starts" "$lost" election \
     'count < round_size(round))
-		verdict->why_not = (all' '2 * count <= round_size(round))
-		verdict->why_not = (all'
+		verdict->lacks = (all' '2 * count <= round_size(round))
+		verdict->lacks = (all'
 mutant "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
@@ -82,7 +86,21 @@ mutant "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
+REPLICA_KIND=3
+mutant "a batch is not synced" "$lost|terms|damage" store \
+    'error = journal_sync(&store->journal);' ';'
+mutant "a replica acknowledges before the sync" "$lost" durable \
+    'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
+mutant "the name of a new journal is not synced" "$lost|terms|damage" journal \
+    'return files->sync(files->context, NULL);' 'return 0;'
+mutant "a restart forgets the promises to the leader" "one leader" durable \
+    'core->disk.owed_ns = ' ''
 rare=yes
+mutant "a restart forgets the promised term" "$lost|one leader|terms" durable \
+    'most(core->promised, stored.term_max)' '0'
+mutant "an entry of the last process completes a request" "$lost|real time|outcome" durable \
+    'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
+REPLICA_KIND=0
 mutant "the longest log wins, whatever its term" "$lost" election \
     'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'
 mutant "a term is promised twice" "$lost|terms" round \

@@ -6,8 +6,8 @@
  *	sim FIRST COUNT		runs these seeds, and stops at the first that fails
  *	sim SEED		prints the faults and each change of a status
  *
- * Clocks differ in their time and by up to 1 % in rate.  Replicas close and resign, and commands fail.
- * Processes, programs and daemons pause, and processes and daemons end.  In a quarter of the seeds
+ * Clocks differ in their time and by up to 1 % in rate.  Replicas close and resign.  Commands fail.
+ * Processes, programs and daemons pause, and processes and daemons end.  In an eighth of the seeds
  * a majority may end, and the rest is restarted on purpose.  At the end all must work again.
  *
  * The seed modulo 4 chooses replicas in memory, beside some that speak only the messages of the
@@ -86,6 +86,20 @@ memory_free(void *data, size_t bytes)
 	free(data);
 }
 
+/* By its rules closed replicas are lost, so it needs a majority of others. */
+static bool
+old_one_may_start(void)
+{
+	EACH(p) {
+		const struct voters *voters = &p->core.electorate.set[NEW];
+
+		if (p->alive && (p->core.close.begun
+		    || (p->core.origin != 0 && !voters_are_majority(voters, voters->count))))
+			return false;
+	}
+	return true;
+}
+
 /* The power may fail again during the start. */
 static void
 directory_load(struct process *p, const struct core_settings *settings)
@@ -109,7 +123,7 @@ directory_load(struct process *p, const struct core_settings *settings)
 static void
 process_start(struct process *p)
 {
-	const bool old = run.kind == WITH_OLD && below(3) == 0;
+	const bool old = run.kind == WITH_OLD && below(3) == 0 && old_one_may_start();
 	const bool on_disk = p->on_disk || run.kind == ON_DISK
 	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
 	const struct core_settings settings = { .id = 1 + below(NEVER), .lease_ns = LEASE_NS,
@@ -290,14 +304,15 @@ process_may_close(const struct process *p)
 }
 
 /* The program waits until it may leave without a loss, so no close may need an operator.  An empty
- * founder that goes away without a view is lost for the first start. */
+ * founder that goes away unnoticed is lost for the first start. */
 static void
 close_observe(struct process *p)
 {
 	p->core.close.done = false;
 	p->wake_ns = 0;
 	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
-	    || (!run.founded && p->core.origin == 0 && !p->core.view.active))
+	    || (!run.founded && p->core.origin == 0
+	    && (!p->core.view.active || p->core.view.counts_me)))
 		return;
 	trace(p, "The replica has closed.");
 	close_count++;
