@@ -51,7 +51,7 @@ others_catch_up(const struct core *core)
 	return lag && core->failed == 0;
 }
 
-/* In a settled view whose members know of the close.  Returns the end of the wait; 0: it is over. */
+/* In a settled view whose members know of the close.  Returns the end of the wait; 0: now. */
 static uint64_t
 close_step(struct core *core, uint64_t now_ns)
 {

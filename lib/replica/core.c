@@ -228,7 +228,8 @@ message_is_preface(const struct wire_head *head, struct reader body)
 {
 	uint64_t kind;
 
-	return head->type == WIRE_ACK && wire_get(&body, &kind, sizeof kind) && kind == NOTE_PREFACE;
+	return head->type == WIRE_ACK && wire_get(&body, &kind, sizeof kind)
+	    && kind == NOTE_PREFACE;
 }
 
 void

@@ -95,6 +95,8 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 		offer_drop(core);
 	else if (core->reloads && data != NULL)
 		founder_reload(core);
+	else if (core->reloads && offer->overdue)
+		offer->state = OFFER_WANTED;
 	else if (core->reloads)
 		core_stop(core, "The callback snapshot has failed.");
 	offer->overdue_count += offer->overdue;

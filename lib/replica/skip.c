@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Commands that have failed.  The program may have made half of the change.  So that all states stay
- * equal, a replica passes such a command only by failing on it too, or with a later snapshot.
+ * Commands that have failed.  The program may have made half of the change.  So that all states
+ * stay equal, a replica passes such a command only by failing on it too, or with a later snapshot.
  */
 #include "lib/replica/core.h"
 

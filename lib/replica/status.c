@@ -85,7 +85,8 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 	if (!core->whole)
 		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
 	return missing->on_disk ? " Start them. If their directories are lost, use "
-	    "corosync-replicatool restart." : " If they have ended, use corosync-replicatool restart.";
+	    "corosync-replicatool restart."
+	    : " If they have ended, use corosync-replicatool restart.";
 }
 
 /* Prepares the reason for a wait after this round. */

@@ -115,7 +115,8 @@ history_may_change(const struct core *core, const struct verdict *verdict)
 		return true;
 	if (verdict->founds)
 		return verdict->replaces;
-	return core->view.counts_me && (core->electorate.founding || core->view.electorate.founding);
+	return core->view.counts_me
+	    && (core->electorate.founding || core->view.electorate.founding);
 }
 
 /* Notes how the history began, and takes the state that a new one begins with. */
