@@ -225,7 +225,7 @@ handover_goes_on(const struct replica *replica)
 	const struct core *core = &replica->core;
 
 	return !core->close.done && !core->stopped && !(replica->mute
-	    && (core->close.result == REPLICA_CLOSED_ENDED
+	    && ((core->close.result == REPLICA_CLOSED_ENDED && core->member_count == 1)
 	    || (core->offer.state == OFFER_WANTED && core->offer.want_count > 0)));
 }
 
