@@ -6,19 +6,21 @@
  */
 #include "lib/replica/core.h"
 
-#define SUCCESSOR_NS	(3 * SEC_NS)	/* for a program that has just left to start again */
-#define SILENCE_NS	(5 * SEC_NS)	/* for a new ring, if the vote would be lost */
+#define SUCCESSOR_PART		3	/* of the time, for a program that starts again */
+#define SUCCESSOR_NS_MAX	(60 * SEC_NS)
 
 void
 core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns)
 {
 	struct closing *close = &core->close;
+	const uint64_t time_ns = most(deadline_ns, now_ns) - now_ns;
 
 	if (close->begun)
 		return;
 	close->begun = true;
 	close->deadline_ns = deadline_ns;
-	close->hurry_ns = now_ns + (most(deadline_ns, now_ns) - now_ns) / 2;
+	close->hurry_ns = now_ns + time_ns / 2;
+	close->linger_ns = least(time_ns / SUCCESSOR_PART, SUCCESSOR_NS_MAX);
 	close->heard_ns = now_ns;
 	core_resign(core);
 	(void) close_tick(core, now_ns);
@@ -63,9 +65,13 @@ close_step(struct core *core, uint64_t now_ns)
 		close->result = REPLICA_CLOSED_KEPT;
 		return 0;
 	}
-	if (close->result == REPLICA_CLOSED_ENDED && !view->deferred)
-		return others_catch_up(core) ? NEVER
-		    : close->parted_ns != 0 ? close->parted_ns + SUCCESSOR_NS : 0;
+	if (close->result == REPLICA_CLOSED_ENDED && !view->deferred) {
+		if (core->failed != 0)
+			return 0;
+		if (core->member_count > view->closer_count)
+			return NEVER;
+		return close->parted_ns != 0 ? close->parted_ns + close->linger_ns : 0;
+	}
 	if (others_catch_up(core) && now_ns < close->hurry_ns && !close->leaving)
 		return close->hurry_ns;
 	if (core->settings.durable)
@@ -85,13 +91,15 @@ close_tick(struct core *core, uint64_t now_ns)
 {
 	struct closing *close = &core->close;
 	const struct view *view = &core->view;
-	uint64_t end_ns;
+	uint64_t end_ns = close->deadline_ns;
 
 	if (!close->begun || close->done)
 		return NEVER;
 	close->result = result_find(core);
-	end_ns = least(close->deadline_ns, close->heard_ns + most(core->lease.length_ns / 4,
-	    close->result == REPLICA_CLOSED_KEPT ? SEC_NS : SILENCE_NS));
+	/* A silent daemon ends the wait only if nobody needs the vote or the state. */
+	if (close->result == REPLICA_CLOSED_KEPT
+	    || (core->member_count == 1 && close->parted_ns == 0))
+		end_ns = least(end_ns, close->heard_ns + most(core->lease.length_ns / 4, SEC_NS));
 	if (core->stopped || core->member_count == 0 || core->round.refused
 	    || (core->origin == 0 && !view->counts_me && !core->round.open))
 		end_ns = 0;

@@ -70,6 +70,7 @@ struct view {
 	bool counts_me;			/* it began with this replica in one of the sets */
 	bool deferred;			/* it only finishes an earlier change of the voters */
 	bool newcomers;			/* a member is on its way to a vote */
+	uint32_t closer_count;		/* of the members that have said that they close */
 	bool asked;			/* this replica has asked for the next round */
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;
@@ -155,6 +156,7 @@ struct closing {
 	bool done;			/* the host may leave the group */
 	replica_closed_t result;	/* if it leaves now */
 	uint64_t hurry_ns, deadline_ns;
+	uint64_t linger_ns;		/* how long the last one waits after `parted_ns` */
 	uint64_t heard_ns;		/* the last message of a view */
 	uint64_t parted_ns;		/* when another replica last went away; 0: never */
 };
@@ -311,6 +313,8 @@ void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_
 
 struct voter *voters_find(struct voters *voters, uint64_t id);
 bool voters_are_majority(const struct voters *voters, uint32_t count);
+/* The first release takes only a majority for one. */
+bool voters_are_quorum(const struct voters *voters, uint32_t count, bool modern);
 bool voters_all_have(const struct voters *voters, uint64_t trait);
 /* How many of them have adopted the view. */
 uint32_t voters_adopted(const struct voters *voters);

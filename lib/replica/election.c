@@ -16,9 +16,15 @@ voters_find(struct voters *voters, uint64_t id)
 }
 
 bool
+voters_are_quorum(const struct voters *voters, uint32_t count, bool modern)
+{
+	return 2 * count > most(modern ? 0 : voters->size, voters->count);
+}
+
+bool
 voters_are_majority(const struct voters *voters, uint32_t count)
 {
-	return 2 * count > most(voters->size, voters->count);
+	return voters_are_quorum(voters, count, false);
 }
 
 static uint64_t
@@ -154,7 +160,7 @@ round_has_majority(const struct round *round, const struct voters *voters, uint6
 		}
 	if (count < voters->count && !round_is_complete(round, origin))
 		count -= empty_count;
-	return modern ? 2 * count > voters->count : voters_are_majority(voters, count);
+	return voters_are_quorum(voters, count, modern);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */

@@ -33,9 +33,7 @@ voters_adopted(const struct voters *voters)
 static bool
 quorum_has_adopted(const struct voters *voters, bool modern)
 {
-	const uint32_t count = voters_adopted(voters);
-
-	return modern ? 2 * count > voters->count : voters_are_majority(voters, count);
+	return voters_are_quorum(voters, voters_adopted(voters), modern);
 }
 
 void
@@ -169,6 +167,7 @@ members_note(struct core *core, uint64_t now_ns)
 		else
 			view->newcomers |= voters_find(voters, hello->id) == NULL;
 	}
+	view->closer_count = round_count(&core->round, HELLO_CLOSING);
 	core->lowest_version = (uint32_t) version;
 }
 

@@ -300,13 +300,17 @@ closing(void)
 	check(closes(1, 50, REPLICA_CLOSED_KEPT), "a second one closes");
 	meet("2", true);
 	check(!acknowledges(2), "one of three acknowledges nothing");
-	check(!closes(2, 1000, REPLICA_CLOSED_ENDED), "the last one waits for a successor");
+	check(!closes(2, 9000, REPLICA_CLOSED_ENDED), "the last one waits for a successor");
+	nodes[3].misses = WIRE_ROUND;
+	meet("23", true);
+	check(!closes(2, 12000, REPLICA_CLOSED_ENDED), "also for one that is slow to answer");
+	nodes[3].misses = 0;
 	meet("23", true);
 	check(closes(2, 50, REPLICA_CLOSED_KEPT), "and gives it the state");
 	meet("34", true);
 	check(acknowledges(4) && nodes[4].state == 2, "two new ones go on");
-	core_close(&nodes[3].core, NEVER, now_ns);
-	(void) closes(4, 4000, REPLICA_CLOSED_KEPT);
+	core_close(&nodes[3].core, now_ns + 30 * SEC_NS, now_ns);
+	(void) closes(4, 11000, REPLICA_CLOSED_KEPT);
 	check(closes(3, 0, REPLICA_CLOSED_KEPT) ? closes(4, 0, REPLICA_CLOSED_ENDED)
 	    : closes(3, 0, REPLICA_CLOSED_ENDED) && closes(4, 0, REPLICA_CLOSED_KEPT),
 	    "when both close, one says that the state has ended");
