@@ -91,7 +91,7 @@ mutant "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
 mutant "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
-mutant "the name of a new journal is not synced" "$lost|terms|damage" journal \
+mutant "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, NULL);' 'return 0;'
 mutant "a restart forgets the promises to the leader" "one leader" durable \
     'core->disk.owed_ns = ' ''
