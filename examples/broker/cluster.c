@@ -116,6 +116,8 @@ cluster_begin(bool is_alone, const char *directory)
 	error = replica_initialize(&replica, "broker", &callbacks, &options, NULL);
 	if (error != CS_OK || (error = replica_fd_get(replica, &fd)) != CS_OK)
 		die("cannot start the replica: %s", cs_strerror(error));
+	if (replica_status_get(replica, &status) == CS_OK && status.cause == REPLICA_CAUSE_DISK)
+		die("%s", status.reason);
 	return fd;
 }
 

@@ -90,7 +90,8 @@ on_signal(int number)
 		wants_end = true;
 }
 
-/* The caller becomes the supervisor.  The function returns in each instance that it starts. */
+/* The caller becomes the supervisor.  The function returns in each instance that it starts.  One
+ * that hangs gets SIGALRM, because after SIGTERM it would end in order and not be replaced. */
 static void
 supervision_begin(void)
 {
@@ -99,7 +100,8 @@ supervision_begin(void)
 
 	signal(SIGUSR1, on_signal);
 	if ((error = sam_initialize(HEALTH_MS, SAM_RECOVERY_POLICY_RESTART)) != CS_OK
-	    || (error = sam_register(&instance)) != CS_OK || (error = sam_start()) != CS_OK)
+	    || (error = sam_warn_signal_set(SIGALRM)) != CS_OK
+	    || (error = sam_register(&instance)) != CS_OK)
 		die("no supervision: %s", cs_strerror(error));
 	signal(SIGTERM, on_signal);
 	signal(SIGINT, on_signal);
@@ -112,6 +114,9 @@ serve(int replica_fd)
 	static struct pollfd fds[1 + CLIENTS_MAX + 1];
 	int64_t beat_ms = 0;
 
+	/* Loading the directory was no hang, and one that cannot be used has ended the program. */
+	if (sam_start() != CS_OK)
+		die("cannot start the supervision");
 	fds[0] = (struct pollfd) { .fd = replica_fd, .events = POLLIN };
 	while (!wants_end) {
 		if (now_ms() >= beat_ms) {
