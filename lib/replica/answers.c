@@ -21,17 +21,23 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_FAILED] = status->failed, [REPORT_VERSION] = core->settings.version,
 		[REPORT_LOWEST_VERSION] = status->lowest_version,
 		[REPORT_ON_DISK] = core->settings.durable, [REPORT_DURABLE] = status->durable,
-		[REPORT_SKIPPED] = core->skipped,
+		[REPORT_SKIPPED] = core->skipped, [REPORT_DISPUTED] = core->check.disputed,
 	};
+	/* Closed replicas are no voters, so the node list may know better who is missing. */
+	const bool by_list = core->node_count == status->count && voters->count < status->count;
+	const uint32_t count = by_list ? core->node_count : voters->count;
 	uint8_t *const start = (uint8_t *) answers->data;
 	uint8_t *at = wire_put(start, report, sizeof report);
 
-	for (uint32_t i = 0; i < voters->count; i++)
-		at = wire_put(at, &voters->voter[i].nodeid, sizeof(uint64_t));
+	for (uint32_t i = 0; i < count; i++) {
+		const uint64_t nodeid = by_list ? core->nodes[i] : voters->voter[i].nodeid;
+
+		at = wire_put(at, &nodeid, sizeof nodeid);
+	}
 	at = mempcpy(at, status->reason, strlen(status->reason));
 	answers->len = (size_t) (at - start);
 	answers->head.total = REPORT_WORDS;
-	answers->head.offset = voters->count;
+	answers->head.offset = count;
 	answers->head.serial = core->log_term;
 	return CS_OK;
 }

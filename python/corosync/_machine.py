@@ -12,6 +12,7 @@ import itertools
 import logging
 import math
 import os
+import re
 import threading
 import time
 from collections.abc import Callable
@@ -29,12 +30,13 @@ from .group import name_from_bytes, name_to_bytes
 NAME_BYTES_MAX = 120
 COMMAND_BYTES_MAX = 1_000_000
 CLOSE_TIME = 30.0
-WATCH_PAUSE = 0.1       # between two looks at a replica for something that is rare
+WATCH_PAUSE = 0.1       # between two looks for a skip or for the end
 
 _APPLIED = 0
 _NOT_APPLIED = 1
 _UNKNOWN = 2
 _INT_MAX = (1 << 31) - 1
+_NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
 
 Data: TypeAlias = bytes | bytearray | memoryview
 Directory: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
@@ -194,7 +196,7 @@ class Machine:
         self.process = os.getpid()
         self.program = program
         self._seen = (ReplicaState.CONNECTING, ReplicaCause.NONE)
-        self._origin = 0
+        self._origin, self._remark = 0, ""
         self._digest_has_failed = False
         self._numbers = itertools.count(1)
         self._waiters: dict[int, tuple[Waiter, bool]] = {}      # True: a barrier
@@ -464,6 +466,10 @@ class Machine:
                 log.error("%s: %s", self.what, AccessError.reason)
         if status.origin != self._origin and status.start == ReplicaStart.LOST:
             log.warning("%s: an earlier state was lost, and this one began empty", self.what)
+        if (status.state == ReplicaState.READY and status.reason != self._remark
+                and not _NO_REMARK.fullmatch(status.reason)):
+            self._remark = status.reason
+            log.warning("%s: %s", self.what, status.reason)
         self._seen, self._origin = (status.state, status.cause), status.origin
 
     def _changed(self, _context: int, pointer: Any) -> None:

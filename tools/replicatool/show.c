@@ -21,6 +21,7 @@ static const struct field member_fields[REPORT_WORDS] = {
 	[REPORT_FAILED] = { "failed", false, "The position of the command that has failed, or 0." },
 	[REPORT_VERSION] = { "version", false, "The version of the program." },
 	[REPORT_ON_DISK] = { "on_disk", true, "1: the replica has a directory." },
+	[REPORT_DISPUTED] = { "disputed", true, "1: digests differ, and none has a majority." },
 };
 
 enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, GROUP_FIELDS };
@@ -63,7 +64,7 @@ state_name(const struct member *member)
 	return member->id != 0 && state <= REPLICA_STOPPED ? names[state] : "UNKNOWN";
 }
 
-/* Prints the nodes that have a voter but no replica, the first one behind `before`. */
+/* Prints the nodes that should have a replica and have none, the first one behind `before`. */
 static void
 missing_print(const struct group *group, const char *before)
 {
@@ -93,7 +94,7 @@ member_show(const struct member *member)
 		    says[REPORT_LEADING] ? "leader" : says[REPORT_VOTES] ? "voter" : "-",
 		    says[REPORT_APPLIED], says[REPORT_COMMITTED], says[REPORT_LOGGED],
 		    says[REPORT_VERSION], says[REPORT_ON_DISK] ? "disk" : "memory");
-	if (!member_is_ready(member)) {
+	if (!member_is_ready(member) || says[REPORT_DISPUTED]) {
 		printf("\n%17s", "");
 		text_show(member->reason);
 	}

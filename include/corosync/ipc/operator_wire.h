@@ -20,8 +20,8 @@
 
 enum operator_type {
 	OPERATOR_ANSWER = 1,	/* has the ticket of the question, and an error */
-	/* The answer has `total` words by enum report, the nodes of `offset` voters as of the
-	 * term `serial`, and the reason.  Another tool answers with an error. */
+	/* The answer has `total` words by enum report, `offset` nodes that should have a replica
+	 * as of the term `serial`, and the reason.  Another tool answers with an error. */
 	OPERATOR_STATUS,
 	OPERATOR_FAILED,	/* the answer has the command at `position`, which has failed */
 	OPERATOR_SKIP,		/* the command at `position` */
@@ -47,7 +47,7 @@ enum report {
 	REPORT_STATE, REPORT_ORIGIN, REPORT_LEADING, REPORT_LEADER, REPORT_TERM, REPORT_COUNT,
 	REPORT_CONFIGURED, REPORT_VOTES, REPORT_APPLIED, REPORT_COMMITTED, REPORT_LOGGED,
 	REPORT_FAILED, REPORT_VERSION, REPORT_LOWEST_VERSION, REPORT_ON_DISK, REPORT_DURABLE,
-	REPORT_SKIPPED, REPORT_WORDS
+	REPORT_SKIPPED, REPORT_DISPUTED, REPORT_WORDS
 };
 
 /* Converts in both directions. */
