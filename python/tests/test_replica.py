@@ -73,7 +73,7 @@ class ReplicaTest(unittest.TestCase):
     def start(self, replicas: int = 1, **options: Any) -> Replica[int]:
         self.state = Text()
         replica: Replica[int] = Replica(self.id(), **self.state.arguments(replicas), **options)
-        self.addCleanup(replica.close)
+        self.addCleanup(replica.close, 0)
         return replica
 
     def second(self, mode: str = "well") -> subprocess.Popen[str]:
@@ -121,8 +121,8 @@ class ReplicaTest(unittest.TestCase):
         self.assertEqual((before.durable, before.lowest_version), (True, 7))
         self.assertEqual(replica.close(), ReplicaClosed.KEPT)
         replica.wait_closed()
-        after = self.start(directory=directory).wait_ready(PATIENCE)
-        self.assertEqual((after.origin, self.state.text), (before.origin, b"kept"))
+        with self.start(directory=directory) as again, again.reading(PATIENCE):
+            self.assertEqual((again.status.origin, self.state.text), (before.origin, b"kept"))
 
     def test_more_than_fits(self) -> None:
         replica = self.start()
@@ -248,8 +248,9 @@ class ReplicaTest(unittest.TestCase):
     def test_start_from_a_saved_snapshot(self) -> None:
         saved = Text()
         saved.restore(b"saved")
-        with Replica(self.id(), **saved.arguments(3), restart=True):
+        with Replica(self.id(), **saved.arguments(3), restart=True) as replica:
             self.assertEqual(self.second().communicate(timeout=PATIENCE), ("saved\n", ""))
+            replica.close(0)
 
     def test_restore_fails(self) -> None:
         self.assertIn("has stopped: a callback raised ValueError('damaged')",
@@ -258,6 +259,7 @@ class ReplicaTest(unittest.TestCase):
     def test_snapshot_fails(self) -> None:
         """The replica that has asked waits until the snapshot succeeds."""
         self.start().submit(b"kept", PATIENCE)
+        time.sleep(2.5)                 # The snapshot of the first start is kept for 2 s.
         self.state.text = "text"        # type: ignore[assignment]
         with self.assertLogs("corosync") as logs:
             other = self.second()
