@@ -218,15 +218,18 @@ replica_initialize(replica_handle_t *handle, const char *name,
 	return CS_ERR_NO_RESOURCES;
 }
 
-/* Without callbacks a replica cannot hand its state on, so it does not wait for a chance to. */
+/* Without callbacks a replica cannot hand its state on, so it does not wait for a chance to.  Nor
+ * do the callers of replica_finalize() expect a long wait for a frozen daemon. */
 static bool
-handover_goes_on(const struct replica *replica)
+handover_goes_on(struct replica *replica)
 {
 	const struct core *core = &replica->core;
+	const bool last = core->close.result == REPLICA_CLOSED_ENDED && core->member_count == 1;
+	const bool asked = core->offer.state == OFFER_WANTED && core->offer.want_count > 0;
+	const bool silent = shell_now_ns(replica)
+	    > core->close.heard_ns + most(core->lease.length_ns / 4, SEC_NS);
 
-	return !core->close.done && !core->stopped && !(replica->mute
-	    && ((core->close.result == REPLICA_CLOSED_ENDED && core->member_count == 1)
-	    || (core->offer.state == OFFER_WANTED && core->offer.want_count > 0)));
+	return !core->close.done && !core->stopped && !(replica->mute && (last || asked || silent));
 }
 
 static void
