@@ -56,13 +56,22 @@ replica_end(void)
 }
 
 static void
+snapshot_make(void)
+{
+	const size_t len = sizeof count + (size_t) simdisk_below(&disk, 300);
+	void *data = bytes_alloc(len);
+
+	if (data != NULL)
+		memcpy(data, &count, sizeof count);
+	core_snapshot_made(&core, data, len, now_ns);
+}
+
+static void
 jobs_run(void)
 {
 	struct job job;
 
 	while (core_job(&core, &job, now_ns)) {
-		const size_t len = sizeof count + (size_t) simdisk_below(&disk, 300);
-
 		count += job.kind == JOB_APPLY && job.data != NULL;
 		if (job.kind == JOB_RESTORE)
 			memcpy(&count, job.data, sizeof count);
@@ -72,8 +81,7 @@ jobs_run(void)
 		}
 		core_job_end(&core, &job, false);
 		if (job.kind == JOB_SNAPSHOT)
-			core_snapshot_made(&core, memcpy(bytes_alloc(len), &count, sizeof count),
-			    len, now_ns);
+			snapshot_make();
 	}
 }
 
