@@ -140,6 +140,11 @@ piece_take(struct core *core, const struct wire_transfer *piece, struct reader d
 	struct snapshot *snapshot = &core->fetch.snapshot;
 
 	if (piece->offset == 0 && (snapshot->data == NULL || snapshot->serial != piece->serial)) {
+		/* The donor no longer has the begun one, but it has the entries behind this one. */
+		if (piece->index < fetch_common(core) && !fetch_has_state(core)) {
+			snapshot_drop(core, snapshot);
+			log_reset(&core->fetch.fill, fetch_common(core));
+		}
 		/* An answer to a repeated question may be older than what has come since. */
 		if (piece->index < fetch_common(core) || piece->index > core->fetch.live.end)
 			return false;

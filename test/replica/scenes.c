@@ -241,6 +241,26 @@ interrupted_fetch(void)
 	check(nodes[2].core.applied == 600, "rounds do not undo it");
 }
 
+/* Replica 2 has begun a snapshot that is gone, and the donors keep one from before its state. */
+static void
+older_snapshot(void)
+{
+	struct fetch *fetch = &nodes[2].core.fetch;
+
+	scene_begin("an older snapshot", "");
+	(void) core_snapshot_lend(&nodes[1].core, 0, now_ns);
+	(void) acknowledges(0);
+	meet("01", false);
+	(void) acknowledges(0);
+	nodes[2].misses = WIRE_ENTRIES;
+	meet("012", true);
+	fetch->snapshot = (struct snapshot) { .data = state_copy(0), .index = 2, .total = 8 };
+	log_reset(&fetch->fill, 2);
+	nodes[2].misses = 0;
+	time_pass(1000, true);
+	check(acknowledges(2), "the replica takes the entries instead");
+}
+
 static void
 late_dispatch(void)
 {
@@ -434,6 +454,7 @@ main(void)
 	two_histories();
 	handed_promises();
 	interrupted_fetch();
+	older_snapshot();
 	late_dispatch();
 	dead_leader();
 	closing();
