@@ -250,6 +250,7 @@ channel_groups(size_t *ret_count)
 	    &iteration));
 	while (cpg_iteration_next(iteration, &entry) == CS_OK) {
 		char name[sizeof groups->name] = "";
+		struct group *more;
 		size_t i = 0;
 
 		if (entry.group.length <= PREFIX_BYTES
@@ -259,9 +260,13 @@ channel_groups(size_t *ret_count)
 		memcpy(name, entry.group.value + PREFIX_BYTES, entry.group.length - PREFIX_BYTES);
 		while (i < count && strcmp(groups[i].name, name) != 0)
 			i++;
-		if (i == count && (groups = reallocarray(groups, ++count, sizeof *groups)) == NULL)
+		if (i < count)
+			continue;
+		more = reallocarray(groups, count + 1, sizeof *groups);
+		if (more == NULL)
 			fail("There is not enough memory.");
-		memcpy(groups[i].name, name, sizeof name);
+		groups = more;
+		memcpy(groups[count++].name, name, sizeof name);
 	}
 	(void) cpg_iteration_finalize(iteration);
 	patience_end();

@@ -50,7 +50,7 @@ extern struct options {
 	const char *metrics_path;
 	uint64_t timeout_ns;
 } options;
-_Noreturn void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
+void fail(const char *format, ...) __attribute__((noreturn, format(printf, 1, 2)));
 
 /* channel.c */
 extern uint32_t local_nodeid;
