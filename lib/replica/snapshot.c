@@ -8,14 +8,12 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "lib/replica/shell.h"
 
-#define CHILD_NICE	10
 #define FREE_STEP_BYTES	((size_t) 4 << 20)
 
 /* Mappings have one more byte, because none can be empty. */
@@ -125,8 +123,6 @@ snapshot_make(struct replica *replica)
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
 	if (result > 0 && (waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
 	    WEXITED | WNOHANG | WNOWAIT) == 0 || (kill(result, 0) != 0 && errno == ESRCH))) {
-		/* The child gives way to the commands. */
-		(void) setpriority(PRIO_PROCESS, (id_t) result, CHILD_NICE);
 		replica->making = (struct making) { result, file, ends[0] };
 		shell_wake(replica);
 		return;
