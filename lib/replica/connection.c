@@ -179,7 +179,7 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	if (fds[FD_WAKE].revents != 0)
 		(void) eventfd_read(replica->wake_fd, &count);
 	(void) pthread_mutex_lock(&replica->lock);
-	if (fds[FD_CHILD].revents != 0 || replica->core.offer.overdue)
+	if (fds[FD_CHILD].revents != 0 || snapshot_hangs(replica))
 		snapshot_collect(replica);
 }
 

@@ -91,6 +91,7 @@ void shell_settle(struct replica *replica);
 void snapshot_make(struct replica *replica);
 /* The pipe of the child is readable, or the replica ends. */
 void snapshot_collect(struct replica *replica);
+bool snapshot_hangs(struct replica *replica);
 /* Run callbacks, and return their number. */
 int jobs_run(struct replica *replica, bool once);
 /* Load the directory and start its thread, or stop the replica. */

@@ -10,10 +10,12 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lib/replica/shell.h"
 
+#define CHILD_IDLE_S	10
 #define FREE_STEP_BYTES	((size_t) 4 << 20)
 
 /* Mappings have one more byte, because none can be empty. */
@@ -98,6 +100,17 @@ snapshot_collect(struct replica *replica)
 	(void) shell_thread_start(child_collect, (void *) (intptr_t) making->child);
 	making->child = 0;
 	snapshot_end(replica, making->file, written);
+}
+
+/* A child that has written lately is only slow. */
+bool
+snapshot_hangs(struct replica *replica)
+{
+	struct stat status;
+
+	return replica->core.offer.overdue && replica->making.child != 0
+	    && (fstat(replica->making.file, &status) != 0
+	    || llabs(time(NULL) - status.st_mtime) > CHILD_IDLE_S);
 }
 
 void
