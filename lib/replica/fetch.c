@@ -10,7 +10,7 @@
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
 #define FETCH_REFUSED_NS	SEC_NS
-#define FETCH_PIECES		4
+#define FETCH_PIECES		16
 
 void
 snapshot_drop(const struct core *core, struct snapshot *snapshot)
