@@ -8,14 +8,14 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lib/replica/shell.h"
 
-#define CHILD_NICE	10
+#define CHILD_IDLE_S	10
 #define FREE_STEP_BYTES	((size_t) 4 << 20)
 
 /* Mappings have one more byte, because none can be empty. */
@@ -25,8 +25,10 @@ snapshot_alloc(size_t bytes)
 	void *data = mmap(NULL, bytes + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1,
 	    0);
 
-	if (data != MAP_FAILED)
+	if (data != MAP_FAILED) {
+		(void) madvise(data, bytes, MADV_HUGEPAGE);
 		return data;
+	}
 	/* cppcheck-suppress memleak */
 	return NULL;
 }
@@ -100,6 +102,17 @@ snapshot_collect(struct replica *replica)
 	snapshot_end(replica, making->file, written);
 }
 
+/* A child that has written lately is only slow. */
+bool
+snapshot_hangs(struct replica *replica)
+{
+	struct stat status;
+
+	return replica->core.offer.overdue && replica->making.child != 0
+	    && (fstat(replica->making.file, &status) != 0
+	    || llabs(time(NULL) - status.st_mtime) > CHILD_IDLE_S);
+}
+
 void
 snapshot_make(struct replica *replica)
 {
@@ -123,8 +136,6 @@ snapshot_make(struct replica *replica)
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
 	if (result > 0 && (waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
 	    WEXITED | WNOHANG | WNOWAIT) == 0 || (kill(result, 0) != 0 && errno == ESRCH))) {
-		/* The child gives way to the commands. */
-		(void) setpriority(PRIO_PROCESS, (id_t) result, CHILD_NICE);
 		replica->making = (struct making) { result, file, ends[0] };
 		shell_wake(replica);
 		return;

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The orderly end of a replica.  It gives up the lead, and serves those that catch up.  Without a
+ * directory it then gives up its vote, and leaves when a view does without it.
+ */
+#include "lib/replica/core.h"
+
+#define SUCCESSOR_PART		3	/* of the time, for a program that starts again */
+#define SUCCESSOR_NS_MAX	(60 * SEC_NS)
+
+void
+core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+	const uint64_t time_ns = most(deadline_ns, now_ns) - now_ns;
+
+	if (close->begun)
+		return;
+	close->begun = true;
+	close->deadline_ns = deadline_ns;
+	close->hurry_ns = now_ns + time_ns / 2;
+	close->linger_ns = least(time_ns / SUCCESSOR_PART, SUCCESSOR_NS_MAX);
+	close->heard_ns = now_ns;
+	core_resign(core);
+	(void) close_tick(core, now_ns);
+}
+
+static replica_closed_t
+result_find(struct core *core)
+{
+	struct voters *set = core->electorate.set;
+	const bool votes = voters_find(&set[NEW], core->settings.id) != NULL;
+	bool alone = core->member_count == 1 && core->whole;
+
+	if (core->settings.durable || core->origin == 0)
+		return REPLICA_CLOSED_KEPT;
+	for (uint32_t i = 0; i < set[NEW].count; i++)
+		alone &= (set[NEW].voter[i].traits & TRAIT_DISK) == 0;
+	return alone || (votes && set[NEW].count == 1 && !core->stopped) ? REPLICA_CLOSED_ENDED
+	    : REPLICA_CLOSED_UNKNOWN;
+}
+
+/* A replica with a failed command has no state to give. */
+static bool
+others_catch_up(const struct core *core)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+	bool lag = core->view.newcomers;
+
+	for (uint32_t i = 0; i < voters->count; i++)
+		lag |= voters->voter[i].answered && voters->voter[i].seen[SEEN_ACK] == 0;
+	return lag && core->failed == 0;
+}
+
+/* In a settled view whose members know of the close.  Returns the end of the wait; 0: now. */
+static uint64_t
+close_step(struct core *core, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+	const struct view *view = &core->view;
+	const struct voters *voters = &view->electorate.set[NEW];
+
+	if (!view->counts_me) {
+		close->result = REPLICA_CLOSED_KEPT;
+		return 0;
+	}
+	if (close->result == REPLICA_CLOSED_ENDED && !view->deferred) {
+		if (core->failed != 0)
+			return 0;
+		if (core->member_count > view->closer_count)
+			return NEVER;
+		return close->parted_ns != 0 ? close->parted_ns + close->linger_ns : 0;
+	}
+	if (others_catch_up(core) && now_ns < close->hurry_ns && !close->leaving)
+		return close->hurry_ns;
+	if (core->settings.durable)
+		return 0;
+	if (!view->modern || !voters_all_have(voters, TRAIT_MODERN)) {
+		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))
+			close->result = REPLICA_CLOSED_KEPT;
+		return 0;
+	}
+	close->leaving = true;
+	view_ask_round(core);
+	return NEVER;
+}
+
+uint64_t
+close_tick(struct core *core, uint64_t now_ns)
+{
+	struct closing *close = &core->close;
+	const struct view *view = &core->view;
+	uint64_t end_ns = close->deadline_ns;
+
+	if (!close->begun || close->done)
+		return NEVER;
+	close->result = result_find(core);
+	/* A silent daemon ends the wait only if nobody needs the vote or the state. */
+	if (close->result == REPLICA_CLOSED_KEPT
+	    || (core->member_count == 1 && close->parted_ns == 0))
+		end_ns = least(end_ns, close->heard_ns + most(core->lease.length_ns / 4, SEC_NS));
+	if (core->stopped || core->member_count == 0 || core->round.refused
+	    || (core->origin == 0 && !view->counts_me && !core->round.open))
+		end_ns = 0;
+	else if (view->active && (view->said & HELLO_CLOSING) == 0)
+		view_ask_round(core);
+	else if (view->active && view->settled)
+		end_ns = least(end_ns, close_step(core, now_ns));
+	close->done = now_ns >= end_ns;
+	return close->done ? NEVER : end_ns;
+}
