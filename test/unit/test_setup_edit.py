@@ -5,16 +5,22 @@
 
 Settings.changed() fails unless the daemon reads exactly the wanted keys from the result.
 """
+import io
 import os
 import re
 import sys
 import unittest
+from argparse import ArgumentTypeError
+from contextlib import redirect_stdout
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, Places  # noqa: E402
 from corosync_setup.agent import Agent  # noqa: E402
+from corosync_setup.cluster import changes_show  # noqa: E402
+from corosync_setup.configure import assignment  # noqa: E402
+from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 
 PLAIN = """\
@@ -124,6 +130,18 @@ class Edits(unittest.TestCase):
         for value in "a; token: 99", "a token: 99", "a }", "{":
             with self.subTest(value), self.assertRaises(Failure):
                 Settings(Here(), ONE_LINE).assigned({"totem.cluster_uuid": value})
+
+    def test_set_does_not_lead_to_a_second_witness(self) -> None:
+        for word in "host=192.0.2.9", "HOST=", "port=5404", "algorithm=lms":
+            with self.subTest(word), self.assertRaisesRegex(ArgumentTypeError, "device"):
+                assignment(f"quorum.device.net.{word}")
+        self.assertEqual(assignment("quorum.device.timeout=9"), ("quorum.device.timeout", "9"))
+
+    def test_a_dry_run_shows_no_secret(self) -> None:
+        for line in "key: secret", "Key: secret", "key : secret", "totem { key\xa0: secret }":
+            with self.subTest(line), redirect_stdout(io.StringIO()) as output:
+                changes_show(Run(True), line, "keyfile: /etc/key")
+                self.assertEqual(output.getvalue(), "    + keyfile: /etc/key\n")
 
     def test_utf_16_is_refused(self) -> None:
         file = Settings(Here(), PLAIN.encode("utf-16").decode(errors="surrogateescape"))

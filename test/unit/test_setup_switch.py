@@ -269,6 +269,8 @@ class Files(unittest.TestCase):
         self.assertEqual(reasons("inactive"), "")
         self.write("run/watchdog-mux.active")
         self.assertIn("HA is armed", reasons("inactive"))
+        self.write("sys/kernel/dlm/lvm_global/id")
+        self.assertIn("dlm has the lockspaces lvm_global", reasons())
         self.write("proc/mounts", "/dev/a /shared gfs2 rw 0 0\n")
         self.assertIn("GFS2 is mounted on /shared", reasons())
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import difflib
+import re
 import socket
 from contextlib import suppress
 
@@ -122,5 +123,5 @@ def changes_show(run: Run, old: str | None, new: str) -> None:
     """Only changed lines appear, because another one could hold a secret key."""
     if run.dry:
         for line in difflib.ndiff((old or "").splitlines(), new.splitlines()):
-            if line[0] in "+-" and "key:" not in line:
+            if line[0] in "+-" and not re.search(r"\bkey\W*[:\s]", line, re.I):
                 say("    " + line)
