@@ -75,6 +75,7 @@ on_fail(void *host, const char *engine, const char *why)
 	if (len > 0)
 		log_crash(text, (size_t) len < sizeof text ? (size_t) len : sizeof text - 1);
 	process_failed(&d->ready_fd, PROCESS_EXIT_FATAL);
+	recorder_stop(PROCESS_EXIT_FATAL);
 	recorder_sync_last();
 	instance_unlock(&d->instance);
 	log_end(LOG_END_NS);

@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
-#include <corosync/util/clock.h>
 #include "exec/base/text.h"
 #include "exec/config/value.h"
 #include "exec/log/log.h"
