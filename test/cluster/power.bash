@@ -17,6 +17,14 @@ power_on()		# I
 	    LD_PRELOAD=$(program test/cluster/synced_disk.so) daemon_start "$1"
 }
 
+# Does what the systemd unit does when the daemon has died.
+record_store()		# I RESULT
+{
+	ASAN_OPTIONS=${ASAN_OPTIONS-}:verify_asan_link_order=0 SYNCED_DISK=$work/n$1/synced \
+	    LD_PRELOAD=$(program test/cluster/synced_disk.so) "$corosync" --ended "$2" \
+	    -i "$(instance "$1")" --run-dir "$work/n$1/run" -c "$work/n$1/corosync.conf"
+}
+
 # Prints the lines "INODE NAME" of the state directory.
 synced_names() { cat "$work/n$1/synced/$(stat -c %i "$(state_of "$1")")"; } 2> /dev/null
 
