@@ -313,9 +313,14 @@ keys_serve(struct replica *replica, struct joining *joining)
 	return error == CS_OK;
 }
 
+/* In a replica that was never admitted, requests with a timeout do not wait for it. */
 static void
-access_report(struct replica_status *status, cs_error_t error)
+access_report(struct core *core, cs_error_t error)
 {
+	struct replica_status *status = &core->status;
+
+	if (error == CS_ERR_ACCESS && status->nodeid == 0)
+		requests_end(core, NEVER - 1, false);
 	if (status->cause == REPLICA_CAUSE_NONE || status->cause == REPLICA_CAUSE_ACCESS)
 		status->cause = error == CS_ERR_ACCESS ? REPLICA_CAUSE_ACCESS : REPLICA_CAUSE_NONE;
 }
@@ -329,7 +334,7 @@ connection_serve(struct replica *replica)
 	(void) pthread_mutex_unlock(&replica->lock);
 	error = group_join(replica, &joining);
 	(void) pthread_mutex_lock(&replica->lock);
-	access_report(&replica->core.status, error);
+	access_report(&replica->core, error);
 	if (error == CS_OK) {
 		replica->cpg = joining.cpg;
 		replica->quorum = joining.quorum;

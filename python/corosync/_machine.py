@@ -256,6 +256,8 @@ class Machine:
         if self._seen[1] == ReplicaCause.ACCESS and self._cause() == ReplicaCause.ACCESS:
             raise AccessError(self.what, CS_ERR_ACCESS)
         limit = -1 if timeout is None or timeout * 1000 > _INT_MAX else math.ceil(timeout * 1000)
+        if limit < 0 and self._seen[0] == ReplicaState.CONNECTING and self._origin == 0:
+            limit = _INT_MAX    # A lack of permission ends only requests that have a timeout.
         number = next(self._numbers) % _INT_MAX + 1
         self._waiters[number] = (waiter, command is None)
         if command is None:

@@ -25,6 +25,13 @@ done
 listing() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`\$/q;/^\`/!p}" "$top/docs/first-program.md"; }
 listing c > "$dir/first.c"
 listing python > "$dir/bin/first.py"
+cat > "$dir/bin/one.py" << END
+import asyncio, corosync.aio
+async def main():
+    async with corosync.aio.Replica("one", apply=len, snapshot=bytes, restore=len) as replica:
+        await replica.submit(b"")
+asyncio.run(main())
+END
 ${CC:-cc} -I "$top/include" "$dir/first.c" -L .libs -Wl,-rpath-link,.libs -lcpg -o "$dir/bin/first"
 chmod -R a+rX "$dir/bin"
 
@@ -55,6 +62,7 @@ if grep -q libasan "/proc/$daemon/maps"; then
 	skip "first.py" "Python cannot load libraries with a sanitizer."
 else
 	check "first.py" says "AccessError.*uidgid" python3 "$dir/bin/first.py"
+	check "the first command of a replica" says "AccessError.*uidgid" python3 "$dir/bin/one.py"
 fi
 # The servers keep trying.
 for command in "savings serve" "broker --port $port"; do
