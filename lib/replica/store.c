@@ -19,7 +19,7 @@ static bool
 snapshot_is_needed(const struct store *store, const struct core *core)
 {
 	return core->disk.snapshot_due || (core->origin != 0 && !store->has_snapshot)
-	    || store->snapshot_index < core->skipped;
+	    || core->disk.replaced || store->snapshot_index < core->skipped;
 }
 
 static bool
@@ -173,7 +173,7 @@ next_take(struct store *store, struct core *core, const struct snapshot *source)
 	store->snapshot_index = source->index;
 	store->compact_index = NEVER;
 	store->next.serial = store->work.batch.len = 0;
-	core->disk.snapshot_due = false;
+	core->disk.snapshot_due = core->disk.replaced = false;
 }
 
 bool

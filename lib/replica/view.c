@@ -139,6 +139,9 @@ history_enter(struct core *core, const struct verdict *verdict)
 	if (gives && verdict->replaces) {
 		core->backup.index = core->log.end;
 		snapshot_install(core, &core->backup);
+		/* The program may refuse the backup, so the store waits for its next snapshot. */
+		core->disk.snapshot_due = false;
+		core->disk.replaced = true;
 	} else if (gives && core->origin == 0
 	    && (round->hello_count > 1 || core->settings.durable)) {
 		core->reloads = core->restoring = true;

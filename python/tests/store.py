@@ -41,6 +41,8 @@ def snapshot() -> bytes:
 def restore(data: bytes) -> None:
     """Replace the state."""
     table.clear()
+    if b"unreadable" in data:
+        raise ValueError("This state cannot be read.")
     table.update(json.loads(data))
 
 
