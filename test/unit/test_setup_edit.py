@@ -19,7 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, Places  # noqa: E402
 from corosync_setup.agent import Agent  # noqa: E402
 from corosync_setup.cluster import changes_show  # noqa: E402
-from corosync_setup.configure import assignment  # noqa: E402
+from corosync_setup.configure import assignment, names_check  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 
@@ -136,6 +136,14 @@ class Edits(unittest.TestCase):
             with self.subTest(word), self.assertRaisesRegex(ArgumentTypeError, "device"):
                 assignment(f"quorum.device.net.{word}")
         self.assertEqual(assignment("quorum.device.timeout=9"), ("quorum.device.timeout", "9"))
+
+    def test_a_node_without_a_name_keeps_its_first_address(self) -> None:
+        nameless = Settings(Here(), PLAIN).assigned({"nodelist.node.0.name": None})
+        named = nameless.assigned({"nodelist.node.0.name": "first"})
+        change = {"nodelist.node.0.ring0_addr": "192.0.2.99"}
+        names_check(named, named.assigned(change))
+        with self.assertRaisesRegex(Failure, "without a name"):
+            names_check(nameless, nameless.assigned(change))
 
     def test_a_dry_run_shows_no_secret(self) -> None:
         for line in "key: secret", "Key: secret", "key : secret", "totem { key\xa0: secret }":

@@ -55,6 +55,13 @@ def _warnings_check(cluster: Cluster, file: Settings) -> None:
             say(f"{kind.capitalize()}: {text}")
 
 
+def names_check(old: Settings, new: Settings) -> None:
+    if any("name" not in before.keys and before.addresses.get(0) != after.addresses.get(0)
+           for before, after in zip(old.nodes, new.nodes)):
+        raise Failure("Pacemaker and other programs call a node without a name by link 0. Write "
+                      "these names into the node list first, and run 'corosync-setup sync'.")
+
+
 def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str | None]]
                 ) -> dict[Host, Settings]:
     files = {host: file.assigned(changes(file)) for host, file in cluster.files.items()}
@@ -64,6 +71,7 @@ def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str
         files.update({host: file.assigned({"totem.config_version": str(version)})
                       for host, file in files.items() if file.version < version})
     equal_check(list(files.values()))
+    names_check(cluster.own, files[cluster.local])
     _warnings_check(cluster, files[cluster.local])
     return files
 
@@ -121,6 +129,9 @@ def keys_set(options: Options, run: Run) -> str:
         if value is None and not any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all):
             say(f"Note: The file of this node has no {key}.")
     _apply(cluster, _files_make(cluster, lambda file: changes), run)
+    if any(key.startswith("quorum.device.") for key in changes):
+        run.advice.append("corosync-qdevice reads its keys when it starts. Run on all nodes, while "
+                          "all are members: systemctl restart corosync-qdevice")
     return "The files have " + ", ".join(f"{key}={value}" if value else f"no {key}"
                                          for key, value in changes.items()) + "."
 
@@ -194,9 +205,6 @@ def link_remove(options: Options, run: Run) -> str:
     if any(set(node.addresses) == found for node in cluster.own.nodes):
         raise Failure("The last link cannot be removed. Add another one first.")
     link = found.pop()
-    if link == 0 and not all("name" in node.keys for node in cluster.own.nodes):
-        raise Failure("Pacemaker and other programs call a node without a name by link 0. Write "
-                      "these names into the node list first, and run 'corosync-setup sync'.")
     _apply(cluster, _files_make(cluster, lambda file: _link_changes(file, link, {})), run)
     return f"The cluster no longer has link {link}."
 
