@@ -103,8 +103,8 @@ class ReplicaClosed(IntEnum):
     """The others have not confirmed it in time."""
 
 
-class ReplicaStatus(NamedTuple):
-    """The status of a replica at one moment."""
+class _StatusTuple(NamedTuple):
+    """Programs may unpack these ten fields, so the others are only attributes."""
 
     state: ReplicaState
     reason: str
@@ -123,6 +123,11 @@ class ReplicaStatus(NamedTuple):
     present: int
     stranger_messages: int
     """Messages in the group that no replica has sent."""
+
+
+class ReplicaStatus(_StatusTuple):
+    """The status of a replica at one moment."""
+
     origin: int = 0
     """The number of the history, or 0 without a state."""
     start: ReplicaStart = ReplicaStart.NONE
@@ -143,13 +148,15 @@ class ReplicaStatus(NamedTuple):
 
 
 def _status_from(native: Any) -> ReplicaStatus:
-    return ReplicaStatus(
+    status = ReplicaStatus(
         ReplicaState(native.state), native.reason.decode(errors="replace"), native.node,
         native.leader or None, native.term, native.leader_until_ns / 1e9, native.applied,
-        native.count, native.present, native.stranger_messages, native.origin,
-        ReplicaStart(native.start), bool(native.durable),
-        native.durable_from if native.durable else None, native.lowest_version,
-        ReplicaCause(native.cause), native.failed or None)
+        native.count, native.present, native.stranger_messages)
+    status.origin, status.start = native.origin, ReplicaStart(native.start)
+    status.durable, status.lowest_version = bool(native.durable), native.lowest_version
+    status.durable_from = native.durable_from if native.durable else None
+    status.cause, status.failed = ReplicaCause(native.cause), native.failed or None
+    return status
 
 
 def to_bytes(data: Data, what: str = "a command") -> bytes:

@@ -103,6 +103,7 @@ class ReplicaTest(unittest.TestCase):
         self.assertEqual((status.state, status.node, status.replicas, status.present),
                          (ReplicaState.READY, 1, 1, 1))
         self.assertGreater(status.term, 0)
+        self.assertEqual(len(status), 10)
         self.until(lambda: replica.leading_term == replica.status.term)
         with self.assertRaisesRegex(corosync.ExistError, "need no restart"):
             replica.restart()
