@@ -144,7 +144,7 @@ struct durability {			/* what the host's store has of this replica */
 	uint64_t serial;		/* grows when core_state_write() has news */
 	uint64_t taken;			/* the store raises it; it has the entries before it */
 	bool snapshot_due;		/* the store clears it when it has taken `restore` */
-	bool replaced;			/* by a backup; the store clears it with a new snapshot */
+	bool replaced;			/* by a backup or a skip, until the store has a snapshot */
 	bool damaged;			/* the store sets it when it has lost a state */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */

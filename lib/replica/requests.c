@@ -155,6 +155,7 @@ digest_is_due(const struct core *core)
 	return core->check.state == CHECK_WANTED && core->check.index == core->applied;
 }
 
+/* A command that fails would leave half of its change in the snapshot that the store awaits. */
 bool
 core_has_job(const struct core *core)
 {
@@ -163,7 +164,7 @@ core_has_job(const struct core *core)
 	if (core->stopped || core->disk.snapshot_due)
 		return false;
 	return core->restore.data != NULL || core->offer.state == OFFER_WANTED
-	    || (core->failed == 0 && !core->reloads
+	    || (core->failed == 0 && !core->reloads && !core->disk.replaced
 	    && (core->applied < core->commit || digest_is_due(core)));
 }
 

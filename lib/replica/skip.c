@@ -43,6 +43,7 @@ skip_make(struct core *core)
 	core->applied = core->skipped = core->failed;
 	core->failed = 0;
 	core->disk.serial++;
+	core->disk.replaced = core->settings.durable;
 	offer_forget(core);
 }
 

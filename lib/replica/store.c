@@ -19,7 +19,7 @@ static bool
 snapshot_is_needed(const struct store *store, const struct core *core)
 {
 	return core->disk.snapshot_due || (core->origin != 0 && !store->has_snapshot)
-	    || core->disk.replaced || store->snapshot_index < core->skipped;
+	    || core->disk.replaced;
 }
 
 static bool
@@ -40,6 +40,7 @@ source_find(struct store *store, struct core *core, uint64_t now_ns)
 
 	if (core->disk.snapshot_due)
 		return &core->restore;
+	assert(core->failed == 0 || store->snapshot_index >= core->skipped);
 	if (core->fetch.snapshot.data != NULL && !snapshot_is_needed(store, core))
 		return &core->fetch.snapshot;
 	if (now_ns < store->compact_ns

@@ -141,7 +141,7 @@ history_enter(struct core *core, const struct verdict *verdict)
 		snapshot_install(core, &core->backup);
 		/* The program may refuse the backup, so the store waits for its next snapshot. */
 		core->disk.snapshot_due = false;
-		core->disk.replaced = true;
+		core->disk.replaced = core->settings.durable;
 	} else if (gives && core->origin == 0
 	    && (round->hello_count > 1 || core->settings.durable)) {
 		core->reloads = core->restoring = true;
