@@ -123,6 +123,12 @@ away_nodes(const struct incident *one)
 	return nodes_count(one->gone) > 0 ? one->gone : one->nodes;
 }
 
+static bool
+side_lacks(struct nodes side, const struct fact *ring)
+{
+	return nodes_count(side) > 0 && !nodes_meet(side, ring->change->after);
+}
+
 /* The time of the first ring in which the nodes of an incident are together again; 0: never. */
 static int64_t
 return_find(const struct story *story, const struct incident *one)
@@ -137,6 +143,8 @@ return_find(const struct story *story, const struct incident *one)
 		/* Another node may install the last ring of a daemon after its end. */
 		if (is_ending(one) && !nodes_has(&one->nodes, ring->life->node)
 		    && !nodes_meet(one->nodes, ring->change->joined))
+			continue;
+		if (mutual && (side_lacks(one->senders, ring) || side_lacks(one->receivers, ring)))
 			continue;
 		/* The rings cannot wait for a node that has ended meanwhile. */
 		LIVES_EACH(life, story)
