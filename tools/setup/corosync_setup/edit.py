@@ -35,6 +35,7 @@ class Item:
     inside: int = 0
     end: int = 0
     items: list[Item] = field(default_factory=list)
+    is_section: bool = False
 
 
 class Text:
@@ -56,7 +57,7 @@ class Text:
                 return
             if text[at] == "}" and len(stack) > 1:
                 section = stack.pop()
-                section.inside, section.end = at, at + 1
+                section.inside, section.end, section.is_section = at, at + 1, True
                 at += 1
             elif (found := SECTION.match(text, at, end)) and (found[1] or items):
                 # A brace without a name belongs to the name on the line before.
@@ -125,9 +126,9 @@ class Text:
         """Adds lines at the end of a section.  A tab at their start is one level of indentation."""
         if not self.find(path):
             self._section_make(path)
-        if not self.find(path):
+        section = next((item for item in reversed(self.find(path)) if item.is_section), None)
+        if section is None:
             raise Failure(f"The configuration has no section {path} that can be edited.")
-        section = self.find(path)[-1]
         outer = self._indentation(section.inside)
         line = self.text[self.text.rfind(self.separator, 0, section.inside) + 1:section.inside]
         if outer is None and "{" not in line and line.count(": ") == 1:
