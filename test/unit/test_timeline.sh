@@ -26,7 +26,8 @@ check "there is no explanation" ./corosync-fplay --explain --json "$dir"/*.recor
 check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" = \
     "start link partition pause crash"
 ./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
-check "a name does not stay text" grep -q '^</script><i>two\\x1b did not run for 0.5 s' "$dir/out"
+check "a name does not stay text" \
+    grep -q '^1 pause of </script><i>two\\x1b harmed nothing: 0.5 s' "$dir/out"
 rm -f "$dir"/node[234].record
 for i in 1 2 3; do
 	test/unit/timeline_records $i ends "$dir/end$i" || exit 99

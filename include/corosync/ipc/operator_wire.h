@@ -12,7 +12,11 @@
 #include <stdint.h>
 #include <string.h>
 
+/* The structs of libcpg have gaps, but are not part of these messages. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wpadded"
 #include <corosync/cpg.h>
+#pragma GCC diagnostic pop
 
 #define OPERATOR_GROUP_PREFIX	"replctl:"	/* as long as REPLICA_GROUP_PREFIX */
 #define OPERATOR_FORMAT		UINT64_C(0x016c74636c706572)	/* "replctl" and the number 1 */
