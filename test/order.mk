@@ -23,8 +23,9 @@ release_logs := $(call cluster_logs_of,upgrade_% chaos)
 last_logs := $(call logs_of,%/test_install.sh %/test_savings_readme.sh test/cluster/engine \
 	test/bench/check)
 # The real-time daemons of other tests would delay one side of the twin test, and would make the
-# daemons of the virtual machine change to UDP.
-calm_logs := $(call logs_of,test/cluster/twin test/rdma/rdma)
+# daemons of the virtual machine change to UDP.  They would also prolong the faults whose length
+# explain.test checks.
+calm_logs := $(call logs_of,test/cluster/twin test/cluster/explain test/rdma/rdma)
 daemon_logs := $(filter-out $(last_logs),$(call logs_of,test/daemon/%))
 # These read no clock, so they give way to all others.
 computing_logs := $(call logs_of,scripts/lint test/sim/% test/fuzz/fuzz_totem test/model/% \
