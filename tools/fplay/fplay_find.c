@@ -94,9 +94,30 @@ place_path(const char *run, const char *state, unsigned int place, char ret_path
 		    place - PLACE_COPY);
 }
 
-/* The start of a run identifies it.  0: the file does not say. */
-static uint64_t
-start_read(const char *path)
+static bool
+daemon_runs(const struct cs_record_head *h)
+{
+	char path[64], line[64] = "", host[sizeof h->host], *end;
+	FILE *status;
+
+	if (h->end != CS_RECORD_RUNNING || h->pid == 0
+	    || gethostname(host, sizeof host) != 0 || strncmp(host, h->host, sizeof host - 1) != 0)
+		return false;
+	(void) snprintf(path, sizeof path, "/proc/%u/stat", (unsigned int) h->pid);
+	status = fopen(path, "re");
+	if (status == NULL)
+		return false;
+	if (fgets(line, sizeof line, status) == NULL)
+		line[0] = '\0';
+	(void) fclose(status);
+	/* "4711 (corosync) S ...".  A dead process that nobody has waited for has the state Z. */
+	end = strrchr(line, ')');
+	return strstr(line, "corosync") != NULL && end != NULL && strncmp(end, ") Z", 3) != 0;
+}
+
+/* All zero: the file has none. */
+static struct cs_record_head
+head_read(const char *path)
 {
 	struct cs_record_head head;
 	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -104,7 +125,7 @@ start_read(const char *path)
 
 	if (fd >= 0)
 		(void) close(fd);
-	return good ? head.start_wall_ns : 0;
+	return good ? head : (struct cs_record_head) { 0 };
 }
 
 /* A user who may not look into a directory learns that from opening the file. */
@@ -118,13 +139,17 @@ fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 	if (!fplay_directories(instance, run, state))
 		return false;
 	for (unsigned int place = 0; place <= FPLAY_LIVES_MAX; place++) {
+		struct cs_record_head head;
 		bool known;
 
 		place_path(run, state, place, ret_path);
 		if (!may_exist(ret_path))
 			continue;
-		start[place] = start_read(ret_path);
-		known = place == PLACE_COPY && start[place] == 0 && start[0] != 0;
+		head = head_read(ret_path);
+		start[place] = head.start_wall_ns;	/* It identifies the run. */
+		/* The present daemon may have a run directory that is not known here. */
+		known = place == PLACE_COPY
+		    && (start[0] != 0 ? start[place] == 0 : daemon_runs(&head));
 		for (unsigned int i = 0; i < place; i++)
 			known |= start[i] != 0 && start[i] == start[place];
 		number += place > 0 && !known;
@@ -144,23 +169,7 @@ fplay_find(const char *instance, unsigned int life, char ret_path[PATH_MAX])
 bool
 fplay_is_alive(const struct fplay_file *file)
 {
-	const struct cs_record_head *h = fplay_file_head(file);
-	char path[64], line[64] = "", host[sizeof h->host], *end;
-	FILE *status;
-
-	if (h->end != CS_RECORD_RUNNING || h->pid == 0 || fplay_file_is_partial(file)
-	    || gethostname(host, sizeof host) != 0 || strncmp(host, h->host, sizeof host - 1) != 0)
-		return false;
-	(void) snprintf(path, sizeof path, "/proc/%u/stat", (unsigned int) h->pid);
-	status = fopen(path, "re");
-	if (status == NULL)
-		return false;
-	if (fgets(line, sizeof line, status) == NULL)
-		line[0] = '\0';
-	(void) fclose(status);
-	/* "4711 (corosync) S ...".  A dead process that nobody has waited for has the state Z. */
-	end = strrchr(line, ')');
-	return strstr(line, "corosync") != NULL && end != NULL && strncmp(end, ") Z", 3) != 0;
+	return !fplay_file_is_partial(file) && daemon_runs(fplay_file_head(file));
 }
 
 bool
