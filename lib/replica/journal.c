@@ -110,7 +110,7 @@ journal_create(struct journal *journal, const char *name, uint64_t salt)
 
 	if (error != 0 && error != -ENOENT)
 		return error;
-	memcpy(head.name, name, least(strlen(name), REPLICA_NAME_MAX));
+	memcpy(head.name, name, strnlen(name, REPLICA_NAME_MAX));
 	head.sum = htole64(head_sum(&head));
 	journal->salt = journal->sum = salt;
 	journal->end = sizeof head;
