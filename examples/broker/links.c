@@ -12,7 +12,7 @@
 #define WINDOW 1000		/* unsettled messages of a producer, unsent ones of a consumer */
 #define REFUSED_MAX 256
 #define DYNAMIC_PREFIX "$dynamic-"
-#define DYNAMIC_TTL_MS 60000	/* Nobody reads the replies to a client that has gone. */
+#define DYNAMIC_TTL_MS 60000	/* Replies expire, because their client may have gone. */
 #define PRECONDITION_FAILED "amqp:precondition-failed"
 #define NOT_DURABLE "Durable messages need brokers that all run with --directory."
 

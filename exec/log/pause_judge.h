@@ -11,7 +11,7 @@
 
 #define PAUSE_SAMPLE_NS	UINT64_C(2000000000)
 
-/* What has happened to the sampling thread itself. */
+/* The sampling thread measures its own delays. */
 struct pause_signs {
 	uint64_t held_ns;		/* sleeps in which the kernel has stopped it */
 	uint64_t stopped_ns, frozen_ns;	/* the same with SIGCONT, or with a use of the freezer */

@@ -19,7 +19,7 @@ struct record_past {
 	char by[128], result[32];		/* texts of SITE_LEAVING and SITE_RESULT */
 };
 
-/* What happened longer before the end of a run does not explain that end. */
+/* An event explains the end of a run only within this time. */
 #define RECORD_RECENT_NS	UINT64_C(60000000000)
 
 /* False: this is no record that this machine has written. */

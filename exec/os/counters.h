@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The counters of the kernel that show why the main thread did not run.  One helper thread reads
- * them.  What the kernel does not offer stays 0.
+ * them.  A counter stays 0 if the kernel lacks it.
  */
 #ifndef OS_COUNTERS_H
 #define OS_COUNTERS_H
@@ -30,7 +30,7 @@ struct counters {
 	uint64_t cpu_group;		/* identifies the cgroup of COUNTER_THROTTLED */
 };
 
-/* What can be read after a pause. */
+/* The sampling thread reads these settings after a pause. */
 struct circumstances {
 	bool guest;			/* of a hypervisor */
 	bool realtime;			/* the main thread, for which no quota counts */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What a replica does with each question of corosync-replicatool.
+ * A replica answers the requests of corosync-replicatool.
  */
 #include "lib/replica/operator.h"
 

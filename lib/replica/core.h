@@ -301,7 +301,7 @@ void core_digest_made(struct core *core, const void *digest, size_t len);
 /* A snapshot with at least this index; NULL: ask again.  Each call keeps it for a while. */
 const struct snapshot *core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns);
 
-/* What a store keeps beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
+/* A store keeps this state beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
 size_t core_state_write(const struct core *core, uint8_t *buffer);
 /* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
 bool core_state_read(struct core *core, struct reader state);
@@ -370,7 +370,7 @@ void view_ask_round(struct core *core);
 void view_tick(struct core *core);
 
 bool durable_has(const struct core *core, uint64_t serial);
-/* What this replica may acknowledge, as in the head of a message. */
+/* Returns the position that this replica may acknowledge, as in the head of a message. */
 uint64_t durable_ack(const struct core *core);
 void durable_promise(struct core *core);
 void durable_lease(struct core *core, uint64_t now_ns);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What a replica with a directory remembers, and which of its words wait for a sync.  It stores
+ * A replica with a directory syncs its state before it sends certain messages.  It stores
  * bounds for its promises, so that most rounds and all beats need none.
  */
 #include "lib/replica/core.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What a replica says about itself in a round.  Its directory keeps the same words.
+ * A replica describes itself in each round.  Its directory stores the same fields.
  */
 #include "lib/replica/core.h"
 

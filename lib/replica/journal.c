@@ -216,7 +216,7 @@ journal_sync(struct journal *journal)
 	return error != 0 ? error : journal->files->sync(journal->files->context, journal->file);
 }
 
-/* Nobody reads the file before it has its name, so both marks cover all of it. */
+/* The file is read only after its rename, so both marks cover all of it. */
 int
 journal_publish(struct journal *journal, const char *file)
 {

@@ -47,7 +47,7 @@ offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *wan
 	offer->used_ns = offer->asked_ns = now_ns;
 }
 
-/* One that an asker still fetches is not replaced. */
+/* The donor keeps a snapshot while another replica fetches it. */
 const struct snapshot *
 core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns)
 {

@@ -92,7 +92,7 @@ say_gap(struct words *w)
 		    next->start);
 }
 
-/* What the survivors tell. */
+/* This uses the records of the survivors. */
 static void
 say_heard(struct words *w, unsigned int node)
 {

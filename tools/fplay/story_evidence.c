@@ -34,7 +34,7 @@ story_life(const struct story *story, unsigned int node, int64_t from, int64_t t
 
 /* --- what the daemons know themselves -------------------------------------------------------- */
 
-/* What lasts ends with the daemon at either end. */
+/* A lasting fault ends with the daemon at either end. */
 static void
 lasting_judge(struct story *story)
 {

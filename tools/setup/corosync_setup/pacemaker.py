@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""What the commands ask of Pacemaker."""
+"""Queries and controls Pacemaker for the commands."""
 from __future__ import annotations
 
 import os

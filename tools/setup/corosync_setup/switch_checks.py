@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""What is checked before a switch, and what is noted of the cluster for the time after it."""
+"""Checks the cluster before a switch, and records its state for the checks afterwards."""
 from __future__ import annotations
 
 import base64
