@@ -13,6 +13,9 @@ check_PROGRAMS += test/bench/served
 test_bench_served_SOURCES = test/bench/served.c
 test_bench_served_LDADD = libcpg.la libquorum.la libcorosync_common.la
 
+check_PROGRAMS += test/bench/udplimit
+test_bench_udplimit_SOURCES = test/bench/udplimit.c
+
 EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns
 test_bench_taketurns_SOURCES = test/bench/taketurns.c test/bench/cputime.h

@@ -51,6 +51,7 @@ function words(title,    part)
 BEGIN {
 	kind_word["hot"] = "latency, back to back"
 	kind_word["cold"] = "latency, one every 20 ms"
+	kind_word["sockets"] = "the limit of the machine, UDP sockets without a daemon"
 	kind_word["idle"] = "at rest"
 	kind_word["syscalls"] = "system calls"
 	kind_word["keys"] = "cmap, one client"
