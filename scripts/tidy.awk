@@ -78,7 +78,7 @@ function calls(code, name)
 # --- layering ----------------------------------------------------------------------------------
 
 # What each folder may include beside itself.  A word is a folder, a header, or one of these kinds:
-#   memory	the memory and string functions of libc, and units.h and utf8.h of corosync/util
+#   memory	the memory and string functions of libc, and cache.h, units.h, utf8.h of corosync/util
 #   system	these, all other headers of the system, config.h, and corosync/util (not examples)
 #   qb		libqb
 #   public	the headers directly in corosync/
@@ -158,7 +158,7 @@ function layer_breach(room, name, angle,    row, words)
 	if (has_word(words, name) || has_word(words, kind_of(name, angle)))
 		return ""
 	if (begins(name, "corosync/util/") && room != "examples" \
-	    && (has_word(words, "system") || name ~ /\/(units|utf8)\.h$/))
+	    && (has_word(words, "system") || name ~ /\/(cache|units|utf8)\.h$/))
 		return ""
 	if (has_word(words, "memory") && angle \
 	    && name ~ /^(stdbool|stddef|stdint|stdlib|string|errno|limits|inttypes)\.h$/)

@@ -28,6 +28,7 @@ record_begin(struct record_ring *ring, uint64_t now_ns)
 {
 	struct cs_record *record = &ring->record[ring->next & ring->mask];
 
+	__builtin_prefetch(&ring->record[(ring->next + 8) & ring->mask]);
 	__atomic_store_n(&record->sequence, 0, __ATOMIC_RELAXED);
 	__atomic_thread_fence(__ATOMIC_RELEASE);
 	if (now_ns <= *ring->last_ns)

@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define TRAIN_SLOTS	3u	/* More trains would leave the cache before they are read. */
+
 int
 rx_init(struct rx *rx)
 {
@@ -141,7 +143,9 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 	size_t taken = 0;
 
 	while (taken < budget) {
-		size_t wanted = budget - taken < NET_RX_SLOTS ? budget - taken : NET_RX_SLOTS;
+		const size_t slots = net->rx.had_trains ? TRAIN_SLOTS : NET_RX_SLOTS;
+		const size_t wanted = budget - taken < slots ? budget - taken : slots;
+		const size_t taken_before = taken;
 		int got;
 
 		rx_prepare(&net->rx, wanted);
@@ -156,6 +160,8 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 		}
 		for (size_t i = 0; i < (size_t) got; i++)
 			taken += rx_take(net, i, receive, host);
+		if (got > 1)
+			net->rx.had_trains = taken - taken_before >= NET_RX_SLOTS + (size_t) got;
 		if ((size_t) got < wanted)
 			break;
 	}

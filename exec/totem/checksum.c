@@ -69,22 +69,64 @@ sums_mix(const struct sums *sums)
 }
 
 /* The last block ends with the data, so it may overlap the one before. */
+static inline const uint8_t *
+block_at(const uint8_t *data, size_t len, size_t offset)
+{
+	return data + (offset < len - BLOCK_BYTES ? offset : len - BLOCK_BYTES);
+}
+
+static inline uint32_t
+sums_end(size_t len, struct sums a, struct sums b, struct sums c, struct sums d)
+{
+	const uint64_t sum = mix(mix(mix(mix(len, sums_mix(&a)), sums_mix(&b)), sums_mix(&c)),
+	    sums_mix(&d));
+
+	return (uint32_t) (sum ^ sum >> 32);
+}
+
+#ifdef __x86_64__
+typedef uint64_t quad __attribute__((vector_size(32), aligned(1), may_alias));
+
+#define HALF(first, second, i) \
+	(struct sums) { { first[i], first[i + 1] }, { second[i], second[i + 1] } }
+
+/* Computes the same sum with two pairs in each register. */
+__attribute__((target("avx2"))) static uint32_t
+wide_avx2(const uint8_t *data, size_t len)
+{
+	quad ab = { KEY, ~KEY, KEY, ~KEY }, cd = ab, ab_second = { 0 }, cd_second = { 0 };
+
+	for (size_t i = 0; i < len; i += BLOCK_BYTES) {
+		const quad *at = (const quad *) block_at(data, len, i);
+
+		ab_second += ab += at[0];
+		cd_second += cd += at[1];
+		ab = ab << 29 | ab >> 35;
+		cd = cd << 29 | cd >> 35;
+	}
+	return sums_end(len, HALF(ab, ab_second, 0), HALF(ab, ab_second, 2), HALF(cd, cd_second, 0),
+	    HALF(cd, cd_second, 2));
+}
+#endif
+
 uint32_t
 checksum_wide(const uint8_t *data, size_t len)
 {
 	struct sums a = { .first = { KEY, ~KEY } }, b = a, c = a, d = a;
-	uint64_t sum;
 
 	if (len < BLOCK_BYTES)
 		return checksum_plain(data, len);
+#ifdef __x86_64__
+	if (__builtin_cpu_supports("avx2"))
+		return wide_avx2(data, len);
+#endif
 	for (size_t i = 0; i < len; i += BLOCK_BYTES) {
-		const uint8_t *at = data + (i < len - BLOCK_BYTES ? i : len - BLOCK_BYTES);
+		const uint8_t *at = block_at(data, len, i);
 
 		sums_add(&a, at);
 		sums_add(&b, at + 16);
 		sums_add(&c, at + 32);
 		sums_add(&d, at + 48);
 	}
-	sum = mix(mix(mix(mix(len, sums_mix(&a)), sums_mix(&b)), sums_mix(&c)), sums_mix(&d));
-	return (uint32_t) (sum ^ sum >> 32);
+	return sums_end(len, a, b, c, d);
 }

@@ -25,7 +25,7 @@
 #define TOTEM_WINDOW_MIN	(TOTEM_POOL_FRAMES_MIN / 2u)	/* frames in one store */
 #define TOTEM_SEND_FRAMES_MAX	3072u	/* frames that one member sends in one visit of the token */
 #define TOTEM_FORWARD_FRAMES_MAX 2048u	/* that it passes on at a time */
-#define TOTEM_PARTS_MAX		64u	/* of a message that is delivered without a copy */
+#define TOTEM_PARTS_MAX		200u	/* of a message that is delivered without a copy */
 #define TOTEM_RTR_RANGES_MAX	64u	/* ranges of missing frames in one token */
 #define TOTEM_OUTPUT_MAX	8704u	/* outputs that wait between two inputs */
 

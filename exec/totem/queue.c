@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/cache.h>
 #include "exec/base/assert.h"
 #include "exec/totem/queue.h"
 
@@ -94,6 +95,7 @@ queue_put(struct queue *queue, bool safe, uint64_t number, const struct totem_pa
 		ring_write(queue, at, parts[i].data, parts[i].len);
 		at += parts[i].len;
 	}
+	cache_prefetch(queue->memory, at + CACHE_AHEAD_BYTES, len);
 	queue->used += sizeof head + len;
 	cs_assert(queue->used <= queue->size);
 	return true;
@@ -114,9 +116,11 @@ void
 queue_take(struct queue *queue, uint8_t *to, size_t len)
 {
 	struct queue_head head = queue_peek(queue);
+	const size_t at = queue->head + sizeof head + queue->head_taken;
 
 	cs_assert(len <= head.len - queue->head_taken);
-	ring_read(queue, queue->head + sizeof head + queue->head_taken, to, len);
+	ring_read(queue, at, to, len);
+	cache_prefetch(queue->memory, (at + len + CACHE_AHEAD_BYTES) & (queue->size - 1), len);
 	queue_skip(queue, len, queue->head_taken + len == head.len);
 	if (!queue->keeps)
 		queue_confirm_all(queue);

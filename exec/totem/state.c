@@ -62,7 +62,10 @@ send_output(struct totem *t, enum totem_output_kind kind)
 	if (t->out_head + t->out_count == TOTEM_OUTPUT_MAX)
 		return NULL;
 	output = &t->out[t->out_head + t->out_count++];
-	memset(output, 0, sizeof *output);
+	if (kind == TOTEM_SEND)
+		memset(output, 0, SEND_OUTPUT_BYTES);
+	else
+		memset(output, 0, sizeof *output);
 	output->kind = kind;
 	return output;
 }

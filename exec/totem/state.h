@@ -39,6 +39,7 @@
 #define SELF			0u	/* our own slot in the peer table */
 #define NO_SLOT			UINT32_MAX
 /* for the control frames that are queued between two inputs */
+#define SEND_OUTPUT_BYTES offsetof(struct totem_output, parts)
 #define ARENA_BYTES		(256u * 1024u)
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
 #define NEIGHBOURS		2u	/* a node of 0.1.0 watches so many members before it */

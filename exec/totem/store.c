@@ -5,11 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/cache.h>
 #include "exec/base/assert.h"
 #include "exec/base/seq.h"
 #include "exec/totem/store.h"
 
 #define USUAL_BYTES	1472u
+#define AHEAD_FRAMES	3u
 #define SWEEP_BLOCKS	4096u
 
 struct block {			/* before a frame in the heap */
@@ -127,6 +129,9 @@ frame_new(struct frame_pool *pool, const struct store_frame *frame)
 	if (pool->free_count == 0)
 		return NULL;
 	pool->free_count--;
+	if (places->freed_count >= AHEAD_FRAMES)
+		cache_prefetch(places->memory, places->freed[places->freed_count - AHEAD_FRAMES],
+		    frame->len);
 	cs_assert(places->freed_count > 0 || places->used_count < pool->frame_count);
 	return places->memory + (places->freed_count > 0 ? places->freed[--places->freed_count]
 	    : places->used_count++ * places->bytes);

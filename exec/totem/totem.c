@@ -464,9 +464,15 @@ bool
 totem_output(struct totem *t, struct totem_output *ret_output)
 {
 	if (t->out_count > 0) {
-		if (t->relay.is_used && relay_output(t, &t->out[t->out_head], ret_output))
+		const struct totem_output *next = &t->out[t->out_head];
+
+		if (t->relay.is_used && relay_output(t, next, ret_output))
 			return true;
-		*ret_output = t->out[t->out_head++];
+		if (next->kind == TOTEM_SEND)
+			memcpy(ret_output, next, SEND_OUTPUT_BYTES);
+		else
+			*ret_output = *next;
+		t->out_head++;
 		t->out_count--;
 		return true;
 	}

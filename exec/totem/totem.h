@@ -364,7 +364,7 @@ struct totem_output {
 	bool as_data;	/* TOTEM_SEND: use the path of data frames, even for one recipient */
 	bool again;	/* TOTEM_SEND: the frame was lost, perhaps together with others */
 	bool flush;	/* TOTEM_SEND: the next output reuses the memory of earlier frames */
-	/* for TOTEM_DELIVER, which leaves the members of other kinds as they were */
+	/* for TOTEM_DELIVER; it and TOTEM_SEND leave the members of other kinds as they were */
 	const struct totem_part *parts;	/* if `data` is NULL; see totem_join() */
 	size_t part_count;		/* 0: the message has come in one piece */
 	uint32_t origin;

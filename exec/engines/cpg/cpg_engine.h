@@ -182,7 +182,7 @@ _Noreturn void cpg_out_of_memory(const struct cpg_engine *engine);
 void cpg_event_change(struct cpg_engine *engine, const struct cpg_change *change);
 void cpg_event_totem(struct cpg_engine *engine, struct cpg_client *client);
 /* The payload goes on in `rest`, which has at most CPG_REST_MAX pieces. */
-#define CPG_REST_MAX	64u
+#define CPG_REST_MAX	200u
 void cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
     uint32_t node_id, uint32_t pid, const struct cpg_message *message, const struct iovec *rest,
     size_t rest_count);

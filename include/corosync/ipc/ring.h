@@ -29,6 +29,8 @@
 #include <string.h>
 #include <sys/uio.h>
 
+#include <corosync/util/cache.h>
+
 #define IPC_RING_HEAD_BYTES	8u	/* of a record */
 #define IPC_RING_COPY_BYTES	2048u	/* at a time */
 #define IPC_RING_REBASE_BYTES	65536u	/* an empty ring goes back to its start beyond this */
@@ -174,6 +176,7 @@ ipc_ring_append(struct ipc_ring *ring, uint32_t function, const struct iovec *io
 		ipc_ring_write(ring, place, iov[i].iov_base, iov[i].iov_len);
 		place = (place + (uint32_t) iov[i].iov_len) & (ring->size - 1u);
 	}
+	cache_prefetch(ring->data, place + CACHE_AHEAD_BYTES, len);
 	ring->at += need;
 	return 0;
 }
@@ -226,6 +229,8 @@ ipc_ring_peek(const struct ipc_ring *ring, struct ipc_ring_record *ret_record)
 	if (record.len > ipc_ring_record_max(ring)
 	    || IPC_RING_HEAD_BYTES + ipc_ring_round(record.len) > used)
 		return -EBADMSG;
+	if (used > 2 * (record.len + CACHE_AHEAD_BYTES))
+		cache_prefetch(ring->data, record.place + CACHE_AHEAD_BYTES, record.len);
 	*ret_record = record;
 	return 0;
 }
