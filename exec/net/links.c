@@ -323,12 +323,12 @@ links_are_busy(struct links *links, uint64_t span_ns)
 	for (size_t i = 0; i < links->open_count && links->iba == NULL; i++) {
 		struct net *net = links->link[links->order[i]].net;
 		int bytes = 0;
-		const bool busy = net->sending_ns > span_ns / 3 * 2
-		    || (ioctl(net->fd[0], SIOCOUTQ, &bytes) == 0 && bytes >= BACKLOG_BYTES);
+		const bool full = ioctl(net->fd[0], SIOCOUTQ, &bytes) == 0
+		    && bytes >= BACKLOG_BYTES;
 
+		net->busy_looks = full ? BUSY_LOOKS : net->busy_looks - (net->busy_looks > 0);
+		found |= full || net->sending_ns > span_ns / 3 * 2;
 		net->sending_ns = 0;
-		net->busy_looks = busy ? BUSY_LOOKS : net->busy_looks - (net->busy_looks > 0);
-		found |= busy;
 	}
 	return found;
 }

@@ -191,7 +191,7 @@ struct net {
 	uint8_t ttl, dscp;
 	bool broadcast;
 	uint32_t frame_bytes_max, fragment_bytes_max;
-	uint32_t busy_looks;	/* above 0: links_are_busy() has lately found it so */
+	uint32_t busy_looks;	/* above 0: links_are_busy() has lately found a queue */
 	uint64_t sending_ns;	/* in large flushes, since the last look */
 	int fd[NET_SOCKETS_MAX];	/* [0] sends all and receives unicast; [1] the group's */
 	size_t fd_count;
