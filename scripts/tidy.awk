@@ -78,7 +78,7 @@ function calls(code, name)
 # --- layering ----------------------------------------------------------------------------------
 
 # What each folder may include beside itself.  A word is a folder, a header, or one of these kinds:
-#   memory	the memory and string functions of libc, and cache.h, units.h, utf8.h of corosync/util
+#   memory	memory and string functions of libc, and cache.h, units.h, utf8.h of corosync/util
 #   system	these, all other headers of the system, config.h, and corosync/util (not examples)
 #   qb		libqb
 #   public	the headers directly in corosync/

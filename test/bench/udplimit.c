@@ -129,8 +129,12 @@ run(bool sends, uint64_t for_ns)
 int
 main(int argc, char **argv)
 {
+	double seconds;
+	char *end;
+
 	if (argc < 6 || (count = (size_t) argc - 4) > NODES_MAX
-	    || (self = strtoul(argv[1], NULL, 10) - 1) >= count || !(atof(argv[3]) > 0))
+	    || (self = strtoul(argv[1], NULL, 10) - 1) >= count
+	    || !((seconds = strtod(argv[3], &end)) > 0) || *end != '\0')
 		errx(2, "usage: udplimit NODE SENDERS SECONDS ADDRESS ADDRESS...");
 	for (size_t i = 0; i < count; i++) {
 		peer[i].address.sin_family = AF_INET;
@@ -148,7 +152,6 @@ main(int argc, char **argv)
 	peers_await();
 
 	const bool sends = self < strtoul(argv[2], NULL, 10);
-	const double seconds = atof(argv[3]);
 	const uint64_t before = run(sends, WARM_NS);
 
 	printf("%.0f\n", (double) (run(sends, (uint64_t) (seconds * 1e9)) - before) / seconds);
