@@ -375,7 +375,7 @@ on_config(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_ad
 static bool
 is_sender(void)
 {
-	return bench.node_id <= options.senders;
+	return bench.node_id <= options.senders || options.members == 1;
 }
 
 /* Returns false if the library does not accept the message now. */

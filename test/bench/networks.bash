@@ -35,22 +35,26 @@ node_move()		# MILLISECONDS
 # Called before the daemons start.
 network_prepare()
 {
-	case $network in
-	free) ;;
-	plain) offload_end ;;
-	tcp | udp) line_share 1 ;;
-	*bit) lines_limit "$network" ;;
-	*ms) node_move "${network%ms}" ;;
-	*) false ;;
-	esac || bail "the network $network cannot be made"
+	local part
+	for part in ${network//+/ }; do
+		case $part in
+		free) ;;
+		plain) offload_end ;;
+		tcp | udp) line_share 1 ;;
+		loss[1-9] | loss[1-9][0-9]) loss "${part#loss}0" ;;
+		*bit) lines_limit "$part" ;;
+		*ms) node_move "${part%ms}" ;;
+		*) false ;;
+		esac || bail "the network $network cannot be made"
+	done
 }
 
-# Node 1 has a second program, which sends 64 bytes to a group of its own.  It starts before the
+# One node has a second program, which sends 64 bytes to a group of its own.  It starts before the
 # load, which could delay its start, and counts only what comes back during the load.
 small_start()
 {
-	client_exec 1 "$(program test/bench/cpgbench)" --mode cold --group small --every 3 \
-	    --warm 0.5 --seconds "$seconds" > "$work/small" &
+	client_exec "$small_node" "$(program test/bench/cpgbench)" --mode cold --group small \
+	    --every 3 --warm 0.5 --seconds "$seconds" > "$work/small" &
 }
 
 # The backup begins.  All nodes send small messages, so that the token has to travel.
@@ -88,7 +92,7 @@ network_here()
 				{
 					flood_summary | grep mb_s
 					cat "$work/watched"
-					tr ' =' '\n ' < "$work/small" | grep -e p99_us -e max_us
+					tr ' =' '\n ' < "$work/small" | grep -E 'p50_us|p99_us|max_us'
 				} | record_all "network=$network" "$size" "$who"
 			else
 				record_failed "network=$network" "$size" "$who"
