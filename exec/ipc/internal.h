@@ -87,10 +87,11 @@ struct ipc_slow {		/* while something waits for the client */
 };
 
 struct ipc_aside {
-	size_t bytes;			/* of events since the last look at the client */
-	uint32_t tail;			/* its position then */
-	uint32_t sleeps;		/* since it has moved */
-	uint64_t since_ns;		/* of the move or the last sleep */
+	TAILQ_ENTRY(ipc_conn) link;
+	bool listed;			/* in server->unread */
+	uint32_t tail;			/* the client's position at the last look */
+	uint32_t sleeps;		/* for it, less one for each of its moves */
+	uint64_t since_ns;		/* of the move or the last sleep; 0: no look yet */
 };
 
 struct ipc_wear {		/* of a ring */
@@ -200,6 +201,8 @@ struct ipc_server {
 	uint32_t calls_near;		/* in a row that came from our processor */
 	unsigned int aside_steps;	/* of a pause, for a client that needs our processor */
 	struct limiter aside_limiter;
+	struct ipc_conns unread;	/* clients that may have events to read */
+	size_t unseen_bytes;		/* of events since the last look at them */
 	struct ipc_stats stats;
 };
 
@@ -264,6 +267,7 @@ ssize_t ipc_socket_receive(int fd, void *data, size_t len, int *ret_fds, size_t 
 /* A call came from that processor, counted from 1; 0: it is not known. */
 void ipc_aside_check(struct ipc_server *server, uint32_t client_processor);
 void ipc_aside_count(struct ipc_conn *conn, size_t bytes);	/* of an event */
+void ipc_aside_forget(struct ipc_conn *conn);
 
 /* queue.c */
 void ipc_queue_work(struct ipc_server *server);	/* the work handler */

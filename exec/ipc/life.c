@@ -51,6 +51,7 @@ ipc_conn_free(struct ipc_conn *conn)
 	ipc_backlog_drop(conn);
 	ipc_queue_move(conn, IPC_QUEUE_NONE);
 	ipc_worn_set(conn, false);
+	ipc_aside_forget(conn);
 	TAILQ_REMOVE(&server->conns, conn, link);
 	server->stats.active--;
 	ipc_conn_release(conn);
@@ -133,6 +134,7 @@ ipc_server_init(struct ipc_server *server, qb_loop_t *loop, const struct ipc_con
 	TAILQ_INIT(&server->conns);
 	TAILQ_INIT(&server->behind);
 	TAILQ_INIT(&server->worn);
+	TAILQ_INIT(&server->unread);
 	for (size_t i = 0; i < IPC_QUEUE_COUNT; i++)
 		TAILQ_INIT(&server->queue[i]);
 }
