@@ -14,8 +14,11 @@ struct window {			/* in frames */
 	uint32_t ring;		/* of all members in a rotation; it follows the time */
 	uint32_t own;		/* of this node in a visit; it follows the losses */
 	uint32_t planned;	/* for the next visit */
-	bool lossy;		/* frames of ours were asked for since we last sent new ones */
+	uint32_t noise;		/* hundredths of frames whose loss would not mean congestion */
+	bool congested;		/* more were lost since we last sent new frames */
+	bool found;		/* a rotation has been too long, so `ring` no longer doubles */
 	uint64_t base_ns;	/* a rotation without load */
+	uint64_t jitter_ns;	/* the sum of about eight differences between such rotations */
 	uint64_t last_ns;	/* the rotation before this one, */
 	uint32_t last_frames;	/* and its frames */
 };
@@ -63,13 +66,15 @@ bool pack_ready(const struct totem *t);
 /* window.c */
 void window_reset(struct totem *t);
 void window_on_rotation(struct totem *t, uint64_t rotation_ns);
-void window_on_loss(struct totem *t);
+void window_on_loss(struct totem *t, uint32_t count);	/* of our frames */
 void window_divide(struct totem *t, uint32_t by);	/* each frame will take longer */
 /* The other members have sent `others` frames in the last rotation. */
 uint32_t window_allowance(struct totem *t, const struct ring *ring, const struct wire_token *token,
     uint32_t others);
 /* Whether so many frames are about what was planned for this visit. */
 bool window_is_filled(const struct totem *t, uint32_t count);
+/* How many of the `count` new frames are sent before the token. */
+uint32_t window_before_token(const struct totem *t, uint32_t count, uint32_t others);
 void window_on_sent(struct totem *t, uint32_t count);
 
 /* forward.c */

@@ -10,7 +10,7 @@
  */
 #include "exec/totem/internal.h"
 
-#define ACK_FRAMES	16u
+#define ACK_FRAMES	128u
 #define VAIN_COUNT	48u		/* random loss does not hit one frame so often */
 
 /* Applies `step` to the queues for each chunk of these own frames. */
@@ -138,7 +138,8 @@ line_on_frame(struct totem *t, struct ring *ring, const struct wire_data *data)
 	line_advance(t, ring);
 }
 
-/* The successor acknowledges a few frames at once.  Otherwise the next token does. */
+/* The successor acknowledges when it has all frames that the token has announced, and now and
+ * then within a long burst.  The token would do it up to two rotations later. */
 void
 line_ack_send(struct totem *t)
 {
@@ -147,14 +148,12 @@ line_ack_send(struct totem *t)
 	struct totem_output *output;
 	struct wire_report report;
 	size_t to;
-	bool is_bulk;
 
 	if (b->owed == b->told || seq_lt(ring->store.aru, b->owed) || t->state != TOTEM_OPERATIONAL)
 		return;
-	is_bulk = b->owed - b->told > ACK_FRAMES;
-	b->told = b->owed;
-	if (is_bulk)
+	if (b->owed - b->told < ACK_FRAMES && seq_lt(ring->store.aru, t->order.promised))
 		return;
+	b->told = b->owed;
 	to = circuit_before(ring, ring->my_index);
 	report = report_of(t, WIRE_PLAIN, 0);
 	output = report_send(t, &report, to);

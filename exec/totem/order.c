@@ -19,8 +19,6 @@
  */
 #include "exec/totem/internal.h"
 
-#define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
-
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
 {
@@ -152,7 +150,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 	t->stats.data_retransmit_tx += sent;
 	t->stats.own_retransmit_tx += own;
 	if (own > 0) {
-		window_on_loss(t);
+		window_on_loss(t, own);
 		routing_doubt_data(t);
 	}
 	return sent;
@@ -203,19 +201,15 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 	}
 }
 
-/* Send new frames, apart from the last ones, which are sent after the token.  With a full window
- * the token goes first, so that it is back before the line has sent them all. */
+/* Send new frames, apart from the last ones, which are sent after the token. */
 static uint32_t
 send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t *ret_before)
 {
 	uint32_t others = token->fcc > t->order.sent_last ? token->fcc - t->order.sent_last : 0;
 	uint32_t allowed = window_allowance(t, ring, token, others);
 	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_pays(t, ring, token));
-	uint32_t after = count / 2 < AFTER_TOKEN_MAX ? count / 2 : AFTER_TOKEN_MAX;
 
-	if (window_is_filled(t, count) && !t->routing.links.multicast)
-		after = count;
-	*ret_before = count - after;
+	*ret_before = window_before_token(t, count, others);
 	pack_send(t, ring, 0, *ret_before);
 	token->seq += count;
 	token->fcc = others + count;

@@ -5,20 +5,29 @@
  *
  *   time      The token waits behind the frames of a rotation, in lines and in processors.  So the
  *             time of a rotation shows the rate.  The members share a window that keeps a rotation
- *             about twice as long as one without load: lines stay busy, and queues short.
- *   losses    The node's own window halves when its frames are asked for again.
+ *             a little longer than one without load: lines stay busy, and queues short.
+ *   losses    The node's own window halves when more of its frames are asked for again than a
+ *             noisy line would lose.  Sending less does not help against noise.
  *   memory    All members must be able to store what some of them still lack.
  *   brake     A member has slow clients.
  */
 #include "exec/totem/internal.h"
 
-#define RING_MIN		16u	/* frames in a rotation */
+#define RING_MIN		4u	/* frames in a rotation */
+#define RING_FIRST		16u
+#define RING_LIGHT		32u	/* So few do not cause jitter themselves. */
 #define OWN_MIN			16u	/* frames in a visit */
-#define OWN_STEP		8u
-#define SHARE_MIN		4u
+#define OWN_STEP		2u
+#define SHARE_MIN		2u
+#define SLACK_FRAMES		8u
+#define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
 #define BRAKED_FRAMES		2u
 #define QUEUE_NS		(400 * US_NS)	/* that each member may add to a rotation */
 #define QUEUES_MAX_NS		(10 * MS_NS)
+#define WAKE_NS			MS_NS	/* by which the token may be later than without load */
+#define NOISE_PERCENT		2u	/* of the frames may be lost for each receiver, */
+#define NOISE_PERCENT_MAX	12u	/* and for all together */
+#define NOISE_FRAMES_MAX	256u	/* at once, because offload loses whole trains */
 
 /* At most a quarter of the frames in one store. */
 uint32_t
@@ -45,8 +54,37 @@ rotation_frames(const struct totem *t, const struct ring *ring)
 void
 window_reset(struct totem *t)
 {
-	t->order.window = (struct window) { .ring = RING_MIN, .own = TOTEM_SEND_FRAMES_MAX,
-	    .planned = RING_MIN, .base_ns = NEVER };
+	t->order.window = (struct window) { .ring = RING_FIRST, .own = TOTEM_SEND_FRAMES_MAX,
+	    .planned = RING_FIRST, .noise = 100 * NOISE_FRAMES_MAX, .base_ns = NEVER };
+}
+
+/* Learns the time without load from two rotations, which had at most so many frames. */
+static void
+base_learn(struct window *w, uint32_t frames, uint64_t quick_ns, uint64_t slow_ns)
+{
+	/* With so few frames, a long rotation means a long way. */
+	if (quick_ns < w->base_ns || least(frames, w->ring) <= RING_MIN)
+		w->base_ns = quick_ns;
+	if (frames <= RING_LIGHT)
+		w->jitter_ns = w->jitter_ns / 8 * 7 + ns_sooner(slow_ns - quick_ns, w->base_ns / 4);
+}
+
+/* A message waits for two or three rotations.  But a goal within the jitter would close the
+ * window. */
+static uint64_t
+rotation_goal_ns(const struct window *w, const struct ring *ring)
+{
+	const uint64_t queues_ns = ns_sooner(QUEUES_MAX_NS, ring->member_count * QUEUE_NS);
+
+	return w->base_ns + ns_later(w->base_ns / 4 + queues_ns,
+	    ns_sooner(w->jitter_ns, w->base_ns));
+}
+
+/* A sender yields a little less than the others use, so equal senders get equal shares. */
+static uint32_t
+yielded(uint32_t others)
+{
+	return others - others / 8;
 }
 
 /* Two rotations must agree, because a token may be lost, and may travel before its frames. */
@@ -55,22 +93,22 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 {
 	const struct ring *ring = totem_current(t);
 	struct window *w = &t->order.window;
-	const uint32_t frames = least(t->order.token.fcc, TOTEM_STORE_FRAMES_MAX);
+	const uint32_t fcc = least(t->order.token.fcc, TOTEM_STORE_FRAMES_MAX);
+	const uint32_t own = least(t->order.sent_last, fcc), frames = own + yielded(fcc - own);
 	const uint32_t fewer = least(frames, w->last_frames), more = most(frames, w->last_frames);
 	const uint64_t last_ns = w->last_ns != 0 ? w->last_ns : rotation_ns;
 	const uint64_t quick_ns = ns_sooner(rotation_ns, last_ns) + 1;
 	const uint64_t slow_ns = ns_later(rotation_ns, last_ns) + 1;
 	uint64_t goal_ns;
 
-	/* With so few frames, a long rotation means a long way. */
-	if (quick_ns < w->base_ns || least(more, w->ring) <= RING_MIN)
-		w->base_ns = quick_ns;
-	goal_ns = 2 * w->base_ns + ns_sooner(QUEUES_MAX_NS, ring->member_count * QUEUE_NS);
+	base_learn(w, more, quick_ns, slow_ns);
+	goal_ns = rotation_goal_ns(w, ring);
+	w->found = w->ring > RING_MIN && (w->found || (quick_ns > goal_ns && fewer > w->ring / 2));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
 	else if (quick_ns + slow_ns > 3 * goal_ns)	/* the load may come in every second one */
 		w->ring = most(w->ring - w->ring / 8, RING_MIN);
-	else if (2 * slow_ns < goal_ns + w->base_ns)
+	else if (!w->found && 2 * quick_ns < goal_ns + w->base_ns)
 		w->ring = most(w->ring, 2 * frames);
 	else
 		w->ring = most(w->ring, least(fewer * goal_ns / slow_ns, 2 * fewer));
@@ -80,12 +118,14 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 }
 
 void
-window_on_loss(struct totem *t)
+window_on_loss(struct totem *t, uint32_t count)
 {
 	struct window *w = &t->order.window;
 
-	w->own = most(least(w->own, w->ring) / 2, OWN_MIN);
-	w->lossy = true;
+	w->congested = 100 * count > w->noise;
+	w->noise -= least(100 * count, w->noise);
+	if (w->congested)
+		w->own = most(least(w->own, w->ring) / 2, OWN_MIN);
 }
 
 void
@@ -105,11 +145,10 @@ lower(struct totem *t, uint32_t *allowed, uint32_t limit, enum totem_limit why)
 	t->stats.limit = why;
 }
 
-/* A sender yields a little less than the others use, so equal senders get equal shares. */
 static uint32_t
 share_by_time(const struct totem *t, const struct ring *ring, uint32_t others)
 {
-	const uint32_t all = t->order.window.ring, used = least(others - others / 8, all);
+	const uint32_t all = t->order.window.ring, used = least(yielded(others), all);
 
 	if (ring->member_count == 1)
 		return TOTEM_SEND_FRAMES_MAX;
@@ -129,7 +168,7 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	const uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
 	uint32_t allowed = most(all - least(others, all), share);
 
-	allowed = least(allowed, most(by_time + by_time / 4 + 2 * SHARE_MIN, as_others));
+	allowed = least(allowed, most(most(by_time, w->planned) * 5 / 4 + SLACK_FRAMES, as_others));
 	t->stats.limit = TOTEM_LIMIT_SHARE;
 	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
 	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
@@ -151,14 +190,32 @@ window_is_filled(const struct totem *t, uint32_t count)
 	return count >= t->order.window.planned - t->order.window.planned / 4;
 }
 
+/* The frames behind the token keep the line busy until the token is back.  Any more would only
+ * make the messages of the next visit wait. */
+uint32_t
+window_before_token(const struct totem *t, uint32_t count, uint32_t others)
+{
+	const struct window *w = &t->order.window;
+	const uint64_t away_ns = w->base_ns + WAKE_NS;
+
+	if (!window_is_filled(t, count) || t->routing.links.multicast)
+		return count - least(count / 2, AFTER_TOKEN_MAX);
+	if (w->last_ns <= away_ns)
+		return 0;
+	return count - least(others + count * away_ns / w->last_ns + 1, count);
+}
+
 void
 window_on_sent(struct totem *t, uint32_t count)
 {
 	struct window *w = &t->order.window;
+	const uint32_t percent = least(NOISE_PERCENT * totem_current(t)->to_count,
+	    NOISE_PERCENT_MAX);
 
-	if (!w->lossy && count >= w->own - w->own / 4)
+	if (!w->congested && count >= w->own - w->own / 4)
 		w->own = least(w->own + most(OWN_STEP, w->own / 16), TOTEM_SEND_FRAMES_MAX);
-	w->lossy = false;
+	w->noise = least(w->noise + count * percent, 100 * NOISE_FRAMES_MAX);
+	w->congested = false;
 	cs_assert(w->own >= OWN_MIN && w->ring >= RING_MIN);
 }
 
@@ -171,7 +228,8 @@ totem_app_room(const struct totem *t)
 size_t
 totem_app_wanted(const struct totem *t)
 {
-	const size_t bytes = (size_t) t->order.window.planned * t->ring[t->installed].pack_bytes;
+	const uint32_t frame_bytes = most(t->ring[t->installed].pack_bytes, WIRE_DATA_BYTES);
+	const size_t bytes = (size_t) t->order.window.planned * (frame_bytes - WIRE_DATA_BYTES);
 	const size_t used = t->queue[CLASS_APP].used;
 
 	return t->app_open && used < bytes ? least(bytes - used, totem_app_room(t)) : 0;

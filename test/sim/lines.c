@@ -3,31 +3,72 @@
  *
  * Throughput on simulated lines with a rate, and a switch with 128 KiB for each port.  Packets have
  * 1,500 bytes and messages 8 KiB.  A host needs 1 us for each datagram, and up to 20 us to wake up.
- * Virtual time is exact, so the result can be a test.
+ * Each host also sends one small message after the other, with pauses of up to 6 ms.  Virtual time
+ * is exact, so the result can be a test.
  *
- *	usage: lines [MBIT_S NODES SENDERS]	without arguments it checks the table of goals
+ *	usage: lines [MBIT_S NODES SENDERS [LOSS_PERMILLE [DISTANCE_MS [JITTER_MS
+ *	           [PORT_PERCENT PORT_KIB]]]]]
+ *
+ * The distance is that of the last host.  The switch sends with PORT_PERCENT of the hosts' rate.
+ * Without arguments the program checks the table of goals.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "test/sim/sim.h"
 
 #define FRAME_BYTES	1472u
 #define WIRE_BYTES	1538u		/* with IP, UDP and Ethernet */
 #define MESSAGE_BYTES	8192u
+#define SMALL_BYTES	64u
+#define STEP_NS		(100 * US_NS)
+#define STEPS		2000u
+
+struct setting {
+	uint32_t mbit_s, nodes, senders, loss_permille, distance_ms, jitter_ms;
+	uint32_t port_percent, port_kib;
+};
+
+struct figures {
+	uint64_t percent;	/* of its line, which the slowest host receives as messages */
+	uint64_t small_us;	/* until 99 % of the small messages of each host are back */
+	uint64_t overflow_permille;
+};
 
 static const struct goal {
-	uint32_t mbit_s, nodes, senders, percent;
+	struct setting setting;
+	struct figures worst;
 } goals[] = {
-	{ 100, 3, 1, 80 }, { 100, 8, 1, 80 }, { 100, 3, 3, 120 }, { 100, 8, 8, 95 },
-	{ 1000, 3, 1, 80 }, { 1000, 8, 8, 80 }, { 10000, 16, 1, 70 }, { 10000, 16, 16, 70 },
+	{ { 100, 3, 1, 0, 0, 0, 100, 128 }, { 80, 10000, 0 } },
+	{ { 100, 8, 1, 0, 0, 0, 100, 128 }, { 80, 12000, 0 } },
+	{ { 100, 3, 3, 0, 0, 0, 100, 128 }, { 120, 15000, 0 } },
+	{ { 100, 8, 8, 0, 0, 0, 100, 128 }, { 95, 40000, 0 } },
+	{ { 1000, 3, 1, 0, 0, 0, 100, 128 }, { 80, 10000, 0 } },
+	{ { 1000, 8, 8, 0, 0, 0, 100, 128 }, { 80, 15000, 0 } },
+	{ { 10000, 16, 1, 0, 0, 0, 100, 128 }, { 70, 10000, 0 } },
+	{ { 10000, 16, 16, 0, 0, 0, 100, 128 }, { 70, 15000, 0 } },
+	/* One host is far away, and then the way also varies. */
+	{ { 1000, 3, 3, 0, 1, 0, 100, 128 }, { 115, 14000, 0 } },
+	{ { 1000, 3, 1, 0, 5, 0, 100, 128 }, { 80, 30000, 0 } },
+	{ { 300, 3, 1, 0, 5, 4, 100, 128 }, { 15, 60000, 0 } },
+	/* Noise must not close the window. */
+	{ { 10000, 3, 1, 10, 0, 0, 100, 128 }, { 70, 10000, 0 } },
+	{ { 1000, 5, 1, 10, 0, 0, 100, 128 }, { 63, 20000, 0 } },
+	{ { 1000, 3, 1, 10, 1, 0, 100, 128 }, { 70, 30000, 0 } },
+	/* A slow port with a short buffer must. */
+	{ { 10000, 3, 1, 0, 0, 0, 10, 32 }, { 60, 10000, 80 } },
+	{ { 10000, 3, 3, 0, 0, 0, 10, 64 }, { 110, 10000, 80 } },
 };
 
 static struct {
 	uint32_t senders;
 	bool opens[SIM_HOSTS_MAX];
 	uint64_t bytes[SIM_HOSTS_MAX];
+	uint64_t small_ns[SIM_HOSTS_MAX];	/* when it was sent, or is due */
+	bool waits[SIM_HOSTS_MAX];
+	uint32_t took[SIM_HOSTS_MAX][STEPS];
 } load;
 
 static void
@@ -46,8 +87,14 @@ on_host(struct sim *sim, struct host *host)
 static void
 on_deliver(struct sim *sim, struct host *host, const struct totem_output *output)
 {
-	(void) sim;
+	const uint64_t step = (sim->now_ns - load.small_ns[host->index]) / STEP_NS;
+
 	load.bytes[host->index] += output->len;
+	if (output->len != SMALL_BYTES || output->origin != host->node_id)
+		return;
+	load.took[host->index][step < STEPS ? step : STEPS - 1]++;
+	load.waits[host->index] = false;
+	load.small_ns[host->index] = sim->now_ns + dice(&sim->prng, 0, 6 * MS_NS);
 }
 
 static void
@@ -58,77 +105,146 @@ on_configuration(struct sim *sim, struct host *host, const struct totem_configur
 }
 
 static bool
-on_turn(struct sim *sim, struct host *host)
+submit(struct sim *sim, struct host *host, size_t len)
 {
 	static const uint8_t message[MESSAGE_BYTES];
 
+	return totem_submit(host->totem, host_clock(sim, host), TOTEM_QUEUE_APP, TOTEM_AGREED,
+	    message, len, NULL) == 0;
+}
+
+static bool
+on_turn(struct sim *sim, struct host *host)
+{
 	if (load.opens[host->index]) {
 		load.opens[host->index] = false;
+		totem_spare_set(host->totem, sim->node_ids, sim->node_count);
 		totem_app_open(host->totem, host_clock(sim, host));
 		return true;
 	}
+	if (load.senders > 0 && !load.waits[host->index]
+	    && sim->now_ns >= load.small_ns[host->index] && submit(sim, host, SMALL_BYTES)) {
+		load.small_ns[host->index] = sim->now_ns;
+		load.waits[host->index] = true;
+		return true;
+	}
 	return host->index < load.senders && totem_app_wanted(host->totem) > 0
-	    && totem_submit(host->totem, host_clock(sim, host), TOTEM_QUEUE_APP, TOTEM_AGREED,
-	    message, sizeof message, NULL) == 0;
+	    && submit(sim, host, MESSAGE_BYTES);
 }
 
-/* Returns what the slowest host receives, in percent of one line. */
-static uint64_t
-measure(const struct goal *goal)
+static struct sim *
+ring_start(const struct setting *s)
 {
 	static const struct sim_app app = { .init = on_nothing, .done = on_nothing,
 		.start = on_host, .end = on_host, .deliver = on_deliver,
 		.configuration = on_configuration, .turn = on_turn };
-	struct sim *sim = sim_new(&(struct sim_options) { .seed = 1, .nodes = goal->nodes,
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 1, .nodes = s->nodes,
 	    .calm = true, .app = &app });
-	const uint64_t span_ns = 200 * SEC_NS / goal->mbit_s + goal->nodes * 3 * MS_NS;
-	uint64_t least = UINT64_MAX;
 
 	sim->usual = sim->network = (struct network) { .delay_ns = 5 * US_NS, .fifo = true,
-	    .bytes_per_us = (goal->mbit_s * FRAME_BYTES + 4 * WIRE_BYTES) / (8 * WIRE_BYTES),
-	    .port_bytes = 131072 };
-	load.senders = 0;
-	for (uint32_t i = 0; i < goal->nodes; i++) {
+	    .bytes_per_us = (s->mbit_s * FRAME_BYTES + 4 * WIRE_BYTES) / (8 * WIRE_BYTES),
+	    .port_bytes = s->port_kib * 1024, .port_slower = 100 - s->port_percent,
+	    .loss = s->loss_permille * 1000, .jitter_ns = s->jitter_ms * MS_NS };
+	memset(&load, 0, sizeof load);
+	for (uint32_t i = 0; i < s->nodes; i++) {
+		network_link(sim, i, s->nodes - 1)->extra_ns = s->distance_ms * MS_NS;
+		network_link(sim, s->nodes - 1, i)->extra_ns = s->distance_ms * MS_NS;
 		sim->host[i].frame_bytes = FRAME_BYTES;
 		sim->host[i].cost_ns = US_NS;
 		host_start(sim, &sim->host[i], HOST_MISSING);
 	}
 	sim_run_for(sim, 5 * SEC_NS);
-	load.senders = goal->senders;
-	for (uint32_t i = 0; i < goal->senders; i++)
-		host_follow_up(sim, &sim->host[i]);
-	sim_run_for(sim, span_ns);
-	for (uint32_t i = 0; i < goal->nodes; i++)
-		load.bytes[i] = 0;
-	sim_run_for(sim, span_ns);
-	for (uint32_t i = 0; i < goal->nodes; i++)
-		least = load.bytes[i] < least ? load.bytes[i] : least;
-	least = sim->check.failed != 0 ? 0 : least * 800 * US_NS / span_ns / goal->mbit_s;
-	printf("%" PRIu32 " Mbit/s, %" PRIu32 " nodes, %" PRIu32 " sending: %" PRIu64
-	    " %% of a line; %" PRIu64 " frames did not fit into a buffer\n", goal->mbit_s,
-	    goal->nodes, goal->senders, least, sim->result.count[COUNT_OVERFLOWED]);
+	load.senders = s->senders;
+	return sim;
+}
+
+static void
+load_run(struct sim *sim, uint64_t span_ns)
+{
+	memset(load.bytes, 0, sizeof load.bytes);
+	memset(load.took, 0, sizeof load.took);
+	sim->result.count[COUNT_OVERFLOWED] = sim->result.count[COUNT_FRAMES] = 0;
+	for (uint64_t step = 0; step < span_ns / STEP_NS; step++) {
+		for (uint32_t i = 0; i < sim->node_count; i++)
+			host_follow_up(sim, &sim->host[i]);
+		sim_run_for(sim, STEP_NS);
+	}
+}
+
+static uint64_t
+percentile_us(const uint32_t took[STEPS])
+{
+	uint32_t count = 0, step = 0;
+
+	for (size_t i = 0; i < STEPS; i++)
+		count += took[i];
+	for (uint32_t below = 0; step < STEPS && below * 100 <= count * 99; step++)
+		below += took[step];
+	return step * STEP_NS / US_NS;
+}
+
+static struct figures
+measure(const struct setting *s)
+{
+	struct sim *sim = ring_start(s);
+	const uint64_t mbit_s = s->mbit_s * s->port_percent / 100;
+	const uint64_t span_ns = 200 * SEC_NS / mbit_s
+	    + (3 * s->nodes + 10 * s->loss_permille + 150 * s->distance_ms) * MS_NS;
+	struct figures got = { .percent = UINT64_MAX };
+
+	load_run(sim, span_ns);
+	load_run(sim, span_ns);
+	for (uint32_t i = 0; i < s->nodes; i++) {
+		const uint64_t percent = load.bytes[i] * 800 * US_NS / span_ns / mbit_s;
+		const uint64_t small_us = percentile_us(load.took[i]);
+
+		got.percent = percent < got.percent ? percent : got.percent;
+		got.small_us = small_us > got.small_us ? small_us : got.small_us;
+	}
+	if (sim->check.failed != 0)
+		got.percent = 0;
+	got.overflow_permille = 1000 * sim->result.count[COUNT_OVERFLOWED]
+	    / (sim->result.count[COUNT_FRAMES] + 1);
+	printf("lines %u %u %u %u %u %u %u %u: %" PRIu64 " %% of a line; small messages %" PRIu64
+	    " us; overflow %" PRIu64 " of 1000\n", s->mbit_s, s->nodes, s->senders,
+	    s->loss_permille, s->distance_ms, s->jitter_ms, s->port_percent, s->port_kib,
+	    got.percent, got.small_us, got.overflow_permille);
 	(void) sim_free(sim);
-	return least;
+	return got;
+}
+
+static bool
+is_reached(const struct goal *goal)
+{
+	const struct figures got = measure(&goal->setting);
+
+	if (got.percent >= goal->worst.percent && got.small_us <= goal->worst.small_us
+	    && got.overflow_permille <= goal->worst.overflow_permille)
+		return true;
+	puts("This misses its goal.");
+	return false;
 }
 
 int
 main(int argc, char **argv)
 {
-	struct goal asked = { 0 };
+	struct setting s = { .port_percent = 100, .port_kib = 128 };
+	uint32_t *const field[] = { &s.mbit_s, &s.nodes, &s.senders, &s.loss_permille,
+		&s.distance_ms, &s.jitter_ms, &s.port_percent, &s.port_kib };
 	bool missed = false;
 
 	for (size_t i = 0; argc == 1 && i < sizeof goals / sizeof goals[0]; i++)
-		missed |= measure(&goals[i]) < goals[i].percent;
+		missed |= !is_reached(&goals[i]);
 	if (argc == 1)
 		return missed ? EXIT_FAILURE : EXIT_SUCCESS;
-	if (argc == 4)
-		asked = (struct goal) { (uint32_t) strtoul(argv[1], NULL, 10),
-		    (uint32_t) strtoul(argv[2], NULL, 10),
-		    (uint32_t) strtoul(argv[3], NULL, 10), 0 };
-	if (asked.mbit_s < 10 || asked.mbit_s > 100000 || asked.nodes < 2
-	    || asked.nodes > TOTEM_NODES_MAX || asked.senders > asked.nodes) {
-		fprintf(stderr, "usage: lines [MBIT_S NODES SENDERS]\n");
+	for (int i = 1; i < argc && argc <= 9; i++)
+		*field[i - 1] = (uint32_t) strtoul(argv[i], NULL, 10);
+	if (s.mbit_s < 10 || s.mbit_s > 100000 || s.nodes < 2 || s.nodes > TOTEM_NODES_MAX
+	    || s.senders < 1 || s.senders > s.nodes || s.loss_permille > 500 || s.distance_ms > 50
+	    || s.port_percent < 10 || s.port_percent > 100) {
+		fprintf(stderr, "usage: lines [MBIT_S NODES SENDERS [LOSS_PERMILLE [DISTANCE_MS "
+		    "[JITTER_MS [PORT_PERCENT PORT_KIB]]]]]\n");
 		return 2;
 	}
-	return measure(&asked) > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	return measure(&s).percent > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -281,12 +281,13 @@ network_port(struct sim *sim, struct host *host, const struct happening *happeni
 {
 	const struct network *n = &sim->network;
 	const uint64_t free_ns = host->rx_free_ns > sim->now_ns ? host->rx_free_ns : sim->now_ns;
+	const uint64_t bytes_per_ms = n->bytes_per_us * 10 * (100 - n->port_slower);
 
-	if ((free_ns - sim->now_ns) * n->bytes_per_us / US_NS > n->port_bytes) {
+	if ((free_ns - sim->now_ns) * bytes_per_ms / MS_NS > n->port_bytes) {
 		sim->result.count[COUNT_OVERFLOWED]++;
 		return;
 	}
-	host->rx_free_ns = free_ns + happening->frame->len * US_NS / n->bytes_per_us;
+	host->rx_free_ns = free_ns + happening->frame->len * MS_NS / bytes_per_ms;
 	network_schedule(sim, happening->other, host->index, happening->frame, host->rx_free_ns,
 	    (uint32_t) happening->value | PORT_PASSED);
 }

@@ -317,6 +317,7 @@ struct network {		/* rates in parts per million */
 	uint64_t delay_ns, jitter_ns;
 	uint64_t bytes_per_us;
 	uint64_t port_bytes;	/* the buffer of a switch before each host; 0: there is no switch */
+	uint32_t port_slower;	/* by so many percent, that port is slower than the hosts */
 	bool fifo;
 };
 
