@@ -92,7 +92,7 @@ network_here()
 				{
 					flood_summary | grep mb_s
 					cat "$work/watched"
-					tr ' =' '\n ' < "$work/small" | grep -E 'p50_us|p99_us|max_us'
+					tr ' =' '\n ' < "$work/small" | grep -E '(p..|max)_us'
 				} | record_all "network=$network" "$size" "$who"
 			else
 				record_failed "network=$network" "$size" "$who"
