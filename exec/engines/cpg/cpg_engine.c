@@ -256,12 +256,16 @@ static bool
 cpg_deliver_parts(void *instance, uint32_t node_id, uint64_t incarnation, const struct iovec *iov,
     size_t iov_count)
 {
+	const size_t len = ipc_iov_len(iov, iov_count);
 	struct cpg_message message;
 
 	(void) incarnation;
-	if (iov_count - 1 > CPG_REST_MAX || ipc_iov_len(iov, iov_count) > CPG_WIRE_MESSAGE_BYTES_MAX
-	    || cpg_message_decode(iov[0].iov_base, iov[0].iov_len, &message) < 0
-	    || message.type != CPG_MESSAGE_MCAST)
+	if (iov_count - 1 > CPG_REST_MAX || len > CPG_WIRE_MESSAGE_BYTES_MAX
+	    || cpg_message_decode(iov[0].iov_base, iov[0].iov_len, &message) < 0)
+		return false;
+	/* The decoder has compared only the first piece with the total. */
+	if (message.type == CPG_MESSAGE_PART ? len > message.total_bytes
+	    : message.type != CPG_MESSAGE_MCAST)
 		return false;
 	deliver_to_group(instance, node_id, &message, iov + 1, iov_count - 1);
 	cpg_departures_flush(instance);
