@@ -43,6 +43,7 @@ core_free(struct core *core)
 	snapshot_drop(core, &core->restore);
 	snapshot_drop(core, &core->backup);
 	snapshot_drop(core, &core->fetch.snapshot);
+	snapshot_drop(core, &core->fetch.draft);
 	snapshot_drop(core, &core->offer.snapshot);
 }
 
@@ -329,6 +330,7 @@ invariants_assert(const struct core *core)
 	assert(!core->settings.durable
 	    || (core->log.base <= core->disk.taken && core->disk.taken <= core->log.end));
 	assert(core->failed == 0 || core->failed == core->applied + 1);
+	assert(core->fetch.draft.data == NULL || core->fetch.snapshot.data == NULL);
 	assert(core->restoring || core->restore.data == NULL);
 	assert(!view->active || (!core->round.open && core->round.term == core->promised));
 	assert(!view->synced || (view->active && core->log_term == core->promised));

@@ -108,6 +108,8 @@ struct fetch {				/* this replica catches up */
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
 	uint32_t refuser_nodeid;
 	struct snapshot snapshot;
+	struct snapshot draft;		/* before the snapshot begins; `total` is its room */
+	uint64_t drafted;		/* so many bytes of the snapshot are those of the draft */
 	struct log fill, live;		/* the entries before and since the start of the view */
 };
 
@@ -169,6 +171,7 @@ struct check {				/* the comparison of digests */
 	bool disputed;			/* digests differ, and none has a quorum */
 };
 
+struct core;
 struct core_settings {
 	uint64_t id;			/* random; only core_state_read() brings one back */
 	uint64_t first_term;		/* above the terms of earlier histories, if possible */
@@ -180,6 +183,10 @@ struct core_settings {
 	bool durable, digests;
 	void *(*snapshot_alloc)(size_t bytes);
 	void (*snapshot_free)(void *data, size_t bytes);
+	/* Both may be NULL, and serve drafts.  The first one works like realloc().  The second one
+	 * copies bytes of the snapshot in the making, or returns false if they are not there. */
+	void *(*snapshot_resize)(void *data, size_t bytes, size_t new_bytes);
+	bool (*snapshot_peek)(const struct core *core, uint64_t offset, void *data, size_t len);
 };
 
 struct core {

@@ -118,8 +118,10 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	if (fetch->origin != core->view.origin
 	    || (donor != fetch->donor && !snapshot_is_whole(&fetch->snapshot)))
 		snapshot_drop(core, &fetch->snapshot);
-	if (donor != fetch->donor)
+	if (donor != fetch->donor) {
+		snapshot_drop(core, &fetch->draft);
 		fetch->progress_ns = now_ns;
+	}
 	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : fetch_common(core);
 	/* Each log of a view has the entries before its start, so these outlast a round. */
 	if (fetch->origin != core->view.origin || fetch->term != verdict->source->says.log_term
@@ -134,11 +136,87 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	fetch_finish(core);
 }
 
+static uint64_t
+draft_length(const struct fetch *fetch)
+{
+	return fetch->draft.data != NULL ? fetch->draft.filled : 0;
+}
+
+static bool
+draft_resize(struct core *core, uint64_t total)
+{
+	struct snapshot *draft = &core->fetch.draft;
+	uint8_t *data = total >= SIZE_MAX / 2 ? NULL
+	    : draft->data == NULL ? core->settings.snapshot_alloc((size_t) total)
+	    : core->settings.snapshot_resize(draft->data, (size_t) draft->total, (size_t) total);
+
+	if (data != NULL)
+		*draft = (struct snapshot) { .data = data, .total = total,
+		    .filled = least(draft_length(&core->fetch), total) };
+	return data != NULL;
+}
+
+/* The room is one byte below a power of two, which lets the host move whole huge pages. */
+static bool
+draft_take(struct core *core, const struct wire_transfer *piece, struct reader data)
+{
+	struct snapshot *draft = &core->fetch.draft;
+	uint64_t room = 1;
+
+	if (core->settings.snapshot_resize == NULL || core->fetch.snapshot.data != NULL
+	    || piece->offset != draft_length(&core->fetch))
+		return false;
+	while (room < piece->offset + data.left)
+		room = 2 * room + 1;
+	if ((draft->data == NULL || room > draft->total) && !draft_resize(core, room))
+		return false;
+	memcpy(draft->data + draft->filled, data.at, data.left);
+	draft->filled += data.left;
+	return true;
+}
+
+/* A program may write parts of its file again.  The draft then counts only up to this piece. */
+static bool
+draft_confirm(struct fetch *fetch, uint64_t len, struct reader data)
+{
+	struct snapshot *snapshot = &fetch->snapshot;
+	uint64_t sum;
+
+	assert(fetch->drafted <= snapshot->total);
+	if (!wire_get(&data, &sum, sizeof sum) || len % sizeof sum != 0
+	    || len > fetch->drafted - least(snapshot->filled, fetch->drafted))
+		return false;
+	if (sum == wire_sum(0, snapshot->data + snapshot->filled, (size_t) len))
+		snapshot->filled += len;
+	else
+		fetch->drafted = 0;
+	return true;
+}
+
+static void
+snapshot_begin(struct core *core, const struct wire_transfer *piece)
+{
+	struct fetch *fetch = &core->fetch;
+
+	snapshot_drop(core, &fetch->snapshot);
+	if (!draft_resize(core, piece->total)) {
+		core_stop(core, "There is no memory for the state of the other replicas.");
+		return;
+	}
+	fetch->snapshot = (struct snapshot) { .data = fetch->draft.data, .serial = piece->serial,
+	    .index = piece->index, .total = piece->total };
+	fetch->drafted = fetch->draft.filled;
+	fetch->draft.data = NULL;
+	log_reset(&fetch->fill, piece->index);
+}
+
 static bool
 piece_take(struct core *core, const struct wire_transfer *piece, struct reader data)
 {
 	struct snapshot *snapshot = &core->fetch.snapshot;
 
+	if (piece->serial == 0)
+		return draft_take(core, piece, data);
 	if (piece->offset == 0 && (snapshot->data == NULL || snapshot->serial != piece->serial)) {
 		/* The donor no longer has the begun one, but it has the entries behind this one. */
 		if (piece->index < fetch_common(core) && !fetch_has_state(core)) {
@@ -148,18 +226,13 @@ piece_take(struct core *core, const struct wire_transfer *piece, struct reader d
 		/* An answer to a repeated question may be older than what has come since. */
 		if (piece->index < fetch_common(core) || piece->index > core->fetch.live.end)
 			return false;
-		snapshot_drop(core, snapshot);
-		*snapshot = (struct snapshot) { .serial = piece->serial, .index = piece->index,
-		    .total = piece->total };
-		if (piece->total < SIZE_MAX / 2)
-			snapshot->data = core->settings.snapshot_alloc((size_t) piece->total);
-		if (snapshot->data == NULL)
-			core_stop(core, "There is no memory for the state of the other replicas.");
-		log_reset(&core->fetch.fill, piece->index);
+		snapshot_begin(core, piece);
 	}
 	if (snapshot->data == NULL || snapshot->serial != piece->serial
 	    || snapshot->filled != piece->offset || data.left > snapshot->total - snapshot->filled)
 		return false;
+	if (piece->empty != 0)
+		return draft_confirm(&core->fetch, piece->empty, data);
 	memcpy(snapshot->data + snapshot->filled, data.at, data.left);
 	snapshot->filled += data.left;
 	return true;
@@ -221,15 +294,16 @@ fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 {
 	struct fetch *fetch = &core->fetch;
 	struct wire_transfer want = { .to = fetch->donor, .index = fetch->fill.end,
-	    .empty = !fetch_has_state(core) };
+	    .empty = !fetch_has_state(core), .offset = draft_length(fetch) };
 
 	if (core->view.synced || now_ns < fetch->ask_ns)
 		return NULL;
 	if (fetch->snapshot.data != NULL && want.empty) {
 		want.serial = fetch->snapshot.serial;
 		want.offset = fetch->snapshot.filled;
-		want.total = want.offset + FETCH_PIECES * core->settings.piece_bytes;
+		want.empty += fetch->drafted;
 	}
+	want.total = want.offset + FETCH_PIECES * core->settings.piece_bytes;
 	fetch->ask_ns = now_ns + FETCH_REPEAT_NS;
 	head->type = WIRE_WANT;
 	return wire_put(at, &want, sizeof want);

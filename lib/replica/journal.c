@@ -3,7 +3,6 @@
  *
  * The file of records.  journal.h describes its format.
  */
-#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 
@@ -44,28 +43,10 @@ buffer_free(struct buffer *buffer)
 	*buffer = (struct buffer) { 0 };
 }
 
-/* Each step can be inverted, so a change within one word always changes the result.  The second
- * multiplication keeps a change in the next word from undoing it. */
-static uint64_t
-checksum(uint64_t sum, const void *data, size_t len)
-{
-	assert(len % sizeof sum == 0);
-	sum += len + 1;
-	for (size_t at = 0; at < len; at += sizeof sum) {
-		uint64_t word;
-
-		wire_copy(&word, (const uint8_t *) data + at, sizeof word);
-		word *= UINT64_C(0xd6e8feb86659fd93);
-		sum = (sum ^ word ^ word >> 29) * UINT64_C(0x9e3779b97f4a7c15);
-		sum = sum << 31 | sum >> 33;
-	}
-	return sum;
-}
-
 static uint64_t
 head_sum(const struct journal_head *head)
 {
-	return checksum(0, (const uint8_t *) head + sizeof head->sum,
+	return wire_sum(0, (const uint8_t *) head + sizeof head->sum,
 	    offsetof(struct journal_head, mark) - sizeof head->sum);
 }
 
@@ -74,7 +55,7 @@ mark_make(const struct journal *journal, uint64_t offset)
 {
 	const uint64_t word = htole64(offset);
 
-	return (struct mark) { htole64(checksum(journal->salt, &word, sizeof word)), word };
+	return (struct mark) { htole64(wire_sum(journal->salt, &word, sizeof word)), word };
 }
 
 static int
@@ -169,7 +150,7 @@ record_read(struct journal *journal, struct buffer *body)
 	error = bytes_read(journal, journal->end + sizeof frame, body->data, body->len);
 	if (error != 0)
 		return error;
-	if (checksum(journal->sum, body->data, body->len) != le64toh(frame[0]))
+	if (wire_sum(journal->sum, body->data, body->len) != le64toh(frame[0]))
 		return -EBADMSG;
 	journal->sum = le64toh(frame[0]);
 	journal->end += sizeof frame + len;
@@ -194,7 +175,7 @@ journal_append(struct journal *journal, const struct buffer *record)
 {
 	static uint8_t zeros[AHEAD_BYTES_MAX];
 	const size_t len = record->len - JOURNAL_FRAME_BYTES;
-	const uint64_t sum = checksum(journal->sum, record->data + JOURNAL_FRAME_BYTES, len);
+	const uint64_t sum = wire_sum(journal->sum, record->data + JOURNAL_FRAME_BYTES, len);
 	const size_t ahead = (size_t) least(journal->end / 4, sizeof zeros);
 	int error;
 

@@ -7,6 +7,7 @@
 #include "lib/replica/core.h"
 
 #define OFFER_IDLE_NS	(2000 * MS_NS)
+#define DRAFT_LOOK_NS	(4 * MS_NS)
 
 static void
 offer_drop(struct core *core)
@@ -38,7 +39,8 @@ offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *wan
 		i++;
 	if (!core->view.synced || i == REPLICA_COUNT_MAX)
 		return;
-	if (i < offer->want_count && want->total != 0 && offer->want[i].serial == want->serial)
+	if (i < offer->want_count && want->total != 0 && offer->want[i].serial == want->serial
+	    && offer->want[i].empty == want->empty)
 		offset = most(offset, offer->want[i].offset);
 	offer->want_count += i == offer->want_count;
 	offer->want[i] = *want;
@@ -113,6 +115,8 @@ offer_tick(struct core *core, uint64_t now_ns)
 
 	if (offer->state == OFFER_MAKING) {
 		offer->overdue = now_ns >= limit_ns;
+		if (offer->want_count > 0)
+			return now_ns + DRAFT_LOOK_NS;
 		return offer->overdue ? NEVER : limit_ns;
 	}
 	if (offer->state != OFFER_MADE && offer->state != OFFER_FAILED)
@@ -141,10 +145,23 @@ entries_write(const struct core *core, const struct wire_transfer *want, uint8_t
 }
 
 static uint8_t *
+draft_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
+{
+	const struct wire_transfer piece = { .to = want->to, .offset = want->offset };
+	const size_t bytes = core->settings.piece_bytes;
+
+	if (want->serial != 0 || want->offset >= want->total || core->settings.snapshot_peek == NULL
+	    || !core->settings.snapshot_peek(core, want->offset, at + sizeof piece, bytes))
+		return NULL;
+	want->offset += bytes;
+	return wire_put(at, &piece, sizeof piece) + bytes;
+}
+
+static uint8_t *
 piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 {
 	const struct snapshot *snapshot = &core->offer.snapshot;
-	const struct wire_transfer piece = { .to = want->to, .index = snapshot->index,
+	struct wire_transfer piece = { .to = want->to, .index = snapshot->index,
 	    .serial = snapshot->serial, .total = snapshot->total,
 	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
 	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
@@ -154,9 +171,13 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	else if (want->total != 0 && piece.offset >= least(want->total, piece.total))
 		return NULL;
 	want->offset = piece.offset + bytes;
+	if (piece.offset > 0 && want->offset < want->empty && bytes % sizeof(uint64_t) == 0)
+		piece.empty = bytes;
 	at = wire_put(at, &piece, sizeof piece);
-	memcpy(at, snapshot->data + piece.offset, bytes);
-	return at + bytes;
+	if (piece.empty == 0)
+		return mempcpy(at, snapshot->data + piece.offset, bytes);
+	return wire_put(at, &(uint64_t) { wire_sum(0, snapshot->data + piece.offset, bytes) },
+	    sizeof(uint64_t));
 }
 
 /* NULL: the asker must wait for the snapshot. */
@@ -171,9 +192,9 @@ want_answer(struct core *core, struct wire_transfer *want, struct wire_head *hea
 	}
 	if (core->failed != 0)
 		return NULL;
-	if (offer->state == OFFER_MADE) {
+	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;
-		return piece_write(core, want, at);
+		return (offer->state == OFFER_MADE ? piece_write : draft_write)(core, want, at);
 	}
 	if (offer->state == OFFER_FAILED) {
 		offer->state = OFFER_NONE;

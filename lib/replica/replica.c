@@ -145,6 +145,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.lease_ns = (options->lease_ms != 0 ? options->lease_ms : LEASE_MS_DEFAULT) * MS_NS,
 		.piece_bytes = 256u << 10, .keep_bytes = 16u << 20, .log_bytes_max = 2u << 30,
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
+		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
 		.version = options->version, .durable = options->directory != NULL,
 		.digests = options->digest != NULL,
 	};
@@ -159,6 +160,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->digest = options->digest;
 	replica->directory = settings.durable ? strdup(options->directory) : NULL;
 	replica->users = 1;
+	replica->making.file = -1;
 	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
 	replica->timer_ns = NEVER;

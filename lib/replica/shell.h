@@ -18,8 +18,8 @@
 #include "lib/replica/directory.h"
 #include "lib/replica/store.h"
 
-struct making {			/* a child process writes a snapshot */
-	pid_t child;		/* 0: none does */
+struct making {			/* the program writes a snapshot */
+	pid_t child;		/* 0: no child process does */
 	int file, pipe;
 };
 
@@ -102,6 +102,8 @@ void disk_wake(struct replica *replica, uint64_t now_ns);
 
 void *connection_run(void *argument);
 void *snapshot_alloc(size_t bytes);
+void *snapshot_resize(void *data, size_t bytes, size_t new_bytes);
+bool snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len);
 void snapshot_free(void *data, size_t bytes);
 cs_error_t shell_nodes_read(cmap_handle_t cmap, struct nodes *nodes);
 #endif

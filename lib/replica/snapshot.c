@@ -26,11 +26,31 @@ snapshot_alloc(size_t bytes)
 	    0);
 
 	if (data != MAP_FAILED) {
-		(void) madvise(data, bytes, MADV_HUGEPAGE);
+		(void) madvise(data, bytes + 1, MADV_HUGEPAGE);
 		return data;
 	}
 	/* cppcheck-suppress memleak */
 	return NULL;
+}
+
+void *
+snapshot_resize(void *data, size_t bytes, size_t new_bytes)
+{
+	data = mremap(data, bytes + 1, new_bytes + 1, MREMAP_MAYMOVE);
+	return data != MAP_FAILED ? data : NULL;
+}
+
+/* The blocks tell how much is written, also if the program has set the size first. */
+bool
+snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
+{
+	const struct replica *replica = (const void *) ((const char *) core
+	    - offsetof(struct replica, core));
+	struct stat status;
+
+	return fstat(replica->making.file, &status) == 0
+	    && offset + len < (uint64_t) status.st_blocks * S_BLKSIZE
+	    && pread(replica->making.file, data, len, (off_t) offset) == (ssize_t) len;
 }
 
 /* The first bytes of the mapping hold its size.  Each step keeps the other threads from mapping
@@ -72,6 +92,7 @@ snapshot_end(struct replica *replica, int file, bool written)
 		    file, 0);
 	if (file >= 0)
 		(void) close(file);
+	replica->making.file = -1;
 	core_snapshot_made(&replica->core, data == MAP_FAILED ? NULL : data,
 	    (size_t) status.st_size, shell_now_ns(replica));
 }
@@ -124,6 +145,8 @@ snapshot_make(struct replica *replica)
 		snapshot_end(replica, file, false);
 		return;
 	}
+	replica->making.file = file;
+	shell_wake(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	result = replica->callbacks.snapshot(replica->context, file);
 	if (getpid() != parent) {

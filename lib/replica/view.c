@@ -99,6 +99,7 @@ view_adopt(struct core *core)
 	core->is_durable &= core->view.electorate.durable_from != 0;
 	electorate_copy(&core->electorate, &core->view.electorate);
 	snapshot_drop(core, &core->fetch.snapshot);
+	snapshot_drop(core, &core->fetch.draft);
 	log_reset(&core->fetch.fill, 0);
 	requests_rewind(core);
 	view_commit(core);

@@ -6,6 +6,7 @@
  */
 #ifndef REPLICA_WIRE_H
 #define REPLICA_WIRE_H
+#include <assert.h>
 #include <endian.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -92,6 +93,9 @@ struct wire_beat {
 	uint64_t term;			/* 0: the sender does not lead yet */
 };
 
+/* The serial 0 stands for a draft, which is what the program has written of a snapshot so far.
+ * Afterwards a WANT adds the length of its draft to `empty`.  A PIECE within that length has its
+ * size in `empty`, and only the sum of its bytes. */
 struct wire_transfer {
 	uint64_t to;
 	uint64_t index;			/* entries that the asker has, or that the snapshot holds */
@@ -114,6 +118,24 @@ wire_copy(void *to, const void *from, size_t bytes)
 		word = htole64(word);
 		memcpy((uint8_t *) to + i, &word, sizeof word);
 	}
+}
+
+/* Each step can be inverted, so a change within one word always changes the result.  The second
+ * multiplication keeps a change in the next word from undoing it. */
+static inline uint64_t
+wire_sum(uint64_t sum, const void *data, size_t len)
+{
+	assert(len % sizeof sum == 0);
+	sum += len + 1;
+	for (size_t at = 0; at < len; at += sizeof sum) {
+		uint64_t word;
+
+		wire_copy(&word, (const uint8_t *) data + at, sizeof word);
+		word *= UINT64_C(0xd6e8feb86659fd93);
+		sum = (sum ^ word ^ word >> 29) * UINT64_C(0x9e3779b97f4a7c15);
+		sum = sum << 31 | sum >> 33;
+	}
+	return sum;
 }
 
 static inline uint8_t *

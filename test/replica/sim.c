@@ -86,6 +86,24 @@ memory_free(void *data, size_t bytes)
 	free(data);
 }
 
+static void *
+memory_resize(void *data, size_t bytes, size_t new_bytes)
+{
+	(void) bytes;
+	return realloc(data, new_bytes);
+}
+
+/* Some programs write a part of their file again, or shorten it at the end. */
+static bool
+snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
+{
+	EACH(p)
+		for (size_t at = 0; &p->core == core && at < len; at += sizeof p->snapshot)
+			memcpy((uint8_t *) data + at, &p->snapshot, sizeof p->snapshot);
+	((uint8_t *) data)[below(len)] ^= below(4) == 0;
+	return offset <= STATE_COPIES * sizeof(struct object) && below(2) == 0;
+}
+
 /* By its rules closed replicas are lost, so it needs a majority of others. */
 static bool
 old_one_may_start(void)
@@ -130,6 +148,7 @@ process_start(struct process *p)
 	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0, .piece_bytes = 256u << below(5),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
 	    .durable = on_disk, .digests = !old,
+	    .snapshot_resize = memory_resize, .snapshot_peek = snapshot_peek,
 	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
 
 	core_init(&p->core, &settings);
