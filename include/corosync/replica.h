@@ -67,9 +67,10 @@ typedef enum {
 /* How the history began that the state belongs to. */
 typedef enum {
 	REPLICA_START_NONE = 0,		/* there is no state yet, or older replicas began it */
-	REPLICA_START_FIRST = 1,	/* nothing is known of an earlier state */
+	REPLICA_START_FIRST = 1,	/* the nodes of the replicas have had no earlier state */
 	REPLICA_START_LOST = 2,		/* an earlier state was lost, and this one began empty */
-	REPLICA_START_OPERATOR = 3	/* from a survivor or a backup */
+	REPLICA_START_OPERATOR = 3,	/* from a survivor or a backup */
+	REPLICA_START_UNKNOWN = 4	/* it began empty, and a node cannot tell FIRST from LOST */
 } replica_start_t;
 
 typedef enum {

@@ -10,13 +10,15 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include <corosync/ipc/cmap_wire.h>
 #include "lib/replica/shell.h"
 
 #define RECONNECT_NS	(50 * MS_NS)
 #define RESEND_NS	MS_NS
 #define EVENTS_MAX	64		/* between two chances for the other threads */
 #define WAIT_NS_MAX	SEC_NS
-#define MARK_PREFIX	"replica.begun."
+#define MARK_LOOK_NS	(2 * MS_NS)
+#define MARK_WAIT_NS	(10 * SEC_NS)	/* for the disk of the daemon */
 
 enum { FD_CPG, FD_QUORUM, FD_CMAP, FD_WAKE, FD_CHILD, FD_COUNT };
 
@@ -191,7 +193,8 @@ struct joining {
 	bool nodes_changed;
 	/* The daemon remembers in this key that the replicas have had a state. */
 	char mark[CMAP_KEYNAME_MAXLEN + 1];
-	bool marked;
+	int begun;			/* its value at the start; -1: it is unknown */
+	uint64_t mark_ns;		/* the end of the wait for it; 0: it is not set yet */
 	cmap_handle_t cmap;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;
@@ -225,12 +228,42 @@ nodes_report(struct replica *replica, const struct joining *joining)
 	ring_report(replica);
 }
 
+static int
+mark_read(const struct joining *joining)
+{
+	const uint64_t limit_ns = clock_now_ns() + MARK_WAIT_NS;
+	cs_error_t error;
+	uint8_t value;
+
+	while ((error = cmap_get_uint8(joining->cmap, joining->mark, &value)) == CS_ERR_TRY_AGAIN
+	    && clock_now_ns() < limit_ns)
+		clock_sleep(MARK_LOOK_NS);
+	return error == CS_OK ? value : -1;
+}
+
+/* False: the daemon still writes the mark. */
+static bool
+mark_write(struct joining *joining)
+{
+	if (joining->mark_ns == 0) {
+		joining->mark_ns = clock_now_ns() + MARK_WAIT_NS;
+		(void) cmap_set_uint8(joining->cmap, joining->mark, CMAP_BEGUN_YES);
+	}
+	return mark_read(joining) != CMAP_BEGUN_WRITING || clock_now_ns() >= joining->mark_ns;
+}
+
+static bool
+mark_is_due(const struct core *core)
+{
+	return core->unmarked && core->origin != 0;
+}
+
 /* A key cannot have all characters of a name, so the mark has it in hexadecimal digits. */
 static cs_error_t
 keys_open(const struct replica *replica, struct joining *joining)
 {
 	static const char *const prefixes[] = { "nodelist.node.", "quorum.expected_votes" };
-	char *at = mempcpy(joining->mark, MARK_PREFIX, strlen(MARK_PREFIX));
+	char *at = mempcpy(joining->mark, CMAP_BEGUN_PREFIX, strlen(CMAP_BEGUN_PREFIX));
 	cs_error_t error = cmap_initialize(&joining->cmap);
 	cmap_track_handle_t track;
 
@@ -240,7 +273,7 @@ keys_open(const struct replica *replica, struct joining *joining)
 		    &joining->nodes_changed, &track);
 	for (const char *name = replica->name; *name != '\0'; name++)
 		at += snprintf(at, sizeof "ff", "%02x", (unsigned char) *name);
-	joining->marked = cmap_get_uint8(joining->cmap, joining->mark, &(uint8_t) { 0 }) == CS_OK;
+	joining->begun = mark_read(joining);
 	if (error == CS_OK)
 		error = cmap_fd_get(joining->cmap, &joining->fds[FD_CMAP].fd);
 	return error == CS_OK ? nodes_count(replica, joining) : error;
@@ -296,18 +329,18 @@ replica_goes_on(const struct replica *replica)
 static bool
 keys_serve(struct replica *replica, struct joining *joining)
 {
-	const bool marks = !joining->marked && replica->core.commit > 0;
+	bool marks = mark_is_due(&replica->core);
 	cs_error_t error;
 
 	if (!marks && joining->fds[FD_CMAP].revents == 0)
 		return true;
 	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
-	if (marks)
-		(void) cmap_set_uint8(joining->cmap, joining->mark, 1);
-	joining->marked |= marks;
+	marks = marks && mark_write(joining);
 	error = nodes_count(replica, joining);
 	(void) pthread_mutex_lock(&replica->lock);
+	if (error == CS_OK && marks)
+		core_marked(&replica->core);
 	if (error == CS_OK)
 		nodes_report(replica, joining);
 	return error == CS_OK;
@@ -340,12 +373,15 @@ connection_serve(struct replica *replica)
 		replica->quorum = joining.quorum;
 		replica->quorate_count = 0;
 		replica->connected = true;
-		replica->core.witness |= joining.marked;
+		replica->core.witness |= joining.begun > CMAP_BEGUN_NO;
+		replica->core.unsure = joining.begun < 0;
+		replica->core.unmarked = joining.begun != CMAP_BEGUN_YES;
 		disk_place(replica, joining.nodeid);
 		nodes_report(replica, &joining);
 		while (events_take(replica, joining.fds[FD_QUORUM].revents)
 		    && keys_serve(replica, &joining) && replica_goes_on(replica))
-			events_wait(replica, joining.fds, WAIT_NS_MAX);
+			events_wait(replica, joining.fds,
+			    mark_is_due(&replica->core) ? MARK_LOOK_NS : WAIT_NS_MAX);
 	}
 	replica->connected = false;
 	replica->out_len = 0;

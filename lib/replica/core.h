@@ -197,6 +197,8 @@ struct core {
 	uint64_t promised, proposed;
 	uint64_t run_id;		/* the id that this process began with */
 	bool witness;			/* there has been a state; the host may set it too */
+	bool unsure;			/* the host sets it if its node may have forgotten one */
+	bool unmarked;			/* the host sets it, and a start awaits core_marked() */
 	bool restart_ignored;
 	bool is_durable;		/* a quorum has adopted `electorate.durable_from` */
 	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
@@ -284,6 +286,8 @@ size_t core_output(struct core *core, uint8_t *buffer, uint64_t now_ns);
 /* `len` is WIRE_BARRIER for a barrier. */
 cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns,
     void *cookie);
+/* The node will remember that there has been a state. */
+void core_marked(struct core *core);
 void core_restart(struct core *core);
 /* Begin a new history with this state, also if there is one.  snapshot_free() gets `data`, also
  * after an error.  The request ends with the next round. */

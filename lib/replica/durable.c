@@ -77,6 +77,13 @@ core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
 	view_commit(core);
 }
 
+void
+core_marked(struct core *core)
+{
+	core->unmarked = false;
+	core->view.ack_ns = 0;
+}
+
 bool
 durable_has(const struct core *core, uint64_t serial)
 {
@@ -87,7 +94,8 @@ durable_has(const struct core *core, uint64_t serial)
 uint64_t
 durable_ack(const struct core *core)
 {
-	if (!core->view.synced || !durable_has(core, core->disk.ack_serial))
+	if (!core->view.synced || !durable_has(core, core->disk.ack_serial)
+	    || (core->unmarked && core->electorate.founding))
 		return 0;
 	assert(core->disk.synced_end <= core->log.end);
 	return 1 + (core->settings.durable ? core->disk.synced_end : core->log.end);

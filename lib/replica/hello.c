@@ -33,7 +33,7 @@ preface_read(struct hello *hello, struct reader *body)
 
 	if (!wire_get(body, preface, sizeof *preface) || preface->voter_count > REPLICA_COUNT_MAX)
 		return false;
-	if (preface->start > REPLICA_START_OPERATOR)
+	if (preface->start > REPLICA_START_UNKNOWN)
 		preface->start = REPLICA_START_NONE;
 	hello->electorate.durable_from = preface->durable_from;
 	for (uint32_t i = 0; i < preface->voter_count; i++)
@@ -59,6 +59,7 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    | (core->restoring ? HELLO_RESTORING : 0u)
 	    | (core->failed != 0 ? HELLO_FAILED : 0u)
 	    | (core->witness ? HELLO_WITNESS : 0u)
+	    | (core->unsure ? 0u : HELLO_SURE)
 	    | (core->backup.data != NULL ? HELLO_REPLACES : 0u);
 }
 

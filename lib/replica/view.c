@@ -135,7 +135,9 @@ history_enter(struct core *core, const struct verdict *verdict)
 		return;
 	core->start = round_count(round, HELLO_RESTART | HELLO_REPLACES) > 0
 	    ? REPLICA_START_OPERATOR
-	    : round_count(round, HELLO_WITNESS) > 0 ? REPLICA_START_LOST : REPLICA_START_FIRST;
+	    : round_count(round, HELLO_WITNESS) > 0 ? REPLICA_START_LOST
+	    : round_count(round, HELLO_SURE) < round->hello_count ? REPLICA_START_UNKNOWN
+	    : REPLICA_START_FIRST;
 	core->restart_ignored = false;
 	if (gives && verdict->replaces) {
 		core->backup.index = core->log.end;

@@ -53,6 +53,7 @@ enum {
 	HELLO_WITNESS = 1 << 11,	/* it knows that there has been a state */
 	HELLO_DAMAGED = 1 << 12,	/* its directory has lost one */
 	HELLO_REPLACES = 1 << 13,	/* it has a backup, with which a new history begins */
+	HELLO_SURE = 1 << 14,		/* its node would know of an earlier state */
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */

@@ -85,11 +85,13 @@ class ReplicaStart(IntEnum):
     NONE = 0
     """There is no state yet, or older replicas began it."""
     FIRST = 1
-    """Nothing is known of an earlier state."""
+    """The nodes of the replicas have had no earlier state."""
     LOST = 2
     """An earlier state was lost, and this one began empty."""
     OPERATOR = 3
     """It began from a survivor or a backup."""
+    UNKNOWN = 4
+    """It began empty, and a node cannot tell whether there was an earlier state."""
 
 
 class ReplicaClosed(IntEnum):

@@ -347,6 +347,14 @@ losses(void)
 	check(says(3, "nodes 2, 3.") && says(3, "replicatool restart"), "a loss names the remedy");
 	meet("345", true);
 	check(nodes[5].core.status.start == REPLICA_START_LOST, "the next start is no first one");
+
+	scene_begin("losses", "");
+	nodes[4].core.unsure = nodes[5].core.unmarked = true;
+	meet("345", true);
+	check(!acknowledges(3), "a start waits until each node will remember it");
+	core_marked(&nodes[5].core);
+	check(acknowledges(3) && nodes[3].core.status.start == REPLICA_START_UNKNOWN,
+	    "it is no first one if a node is unsure");
 }
 
 static void

@@ -82,6 +82,7 @@ cmap_init(struct cs_host *host, void **ret_instance)
 		free(cmap);
 		return -ENOMEM;
 	}
+	cmap_begun_init(cmap);
 	*ret_instance = cmap;
 	return 0;
 }
@@ -188,7 +189,8 @@ call_get(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *a
 		return;
 	}
 	if (cmap_map_has(ask->head.map, ask->key))
-		r = cmap->store->get(cmap->host, ask->key, &value);
+		r = cmap_begun_has(ask->key) ? cmap_begun_get(cmap, ask->key, &value)
+		    : cmap->store->get(cmap->host, ask->key, &value);
 	if (r == 0 && value.len > CMAP_WIRE_PIECE_MAX && ask->head.argument >= value.len)
 		r = large_keep(client, &value);
 	if (r == 0)
@@ -227,6 +229,8 @@ value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 		return -EINVAL;
 	if (!cmap_map_has(ask->head.map, ask->key))
 		return -EACCES;
+	if (cmap_begun_has(ask->key))
+		return cmap_begun_set(cmap, ask->key);
 	if (ask->head.offset > 0) {
 		int r = prefix_find(cmap, ask, ask->head.offset);
 
@@ -511,4 +515,5 @@ const struct cs_engine cs_engine_descriptor = {
 	.dump = cmap_dump,
 	.expire = cmap_expire,
 	.changed = cmap_changed,
+	.kept = cmap_kept,
 };

@@ -41,6 +41,15 @@ struct cmap_client {
 	uint32_t large_type;
 };
 
+#define CMAP_BEGUN_WORDS	(CS_ENGINE_KEEP_MAX / sizeof(uint64_t))
+struct cmap_begun {
+	uint64_t word[CMAP_BEGUN_WORDS];
+	size_t count, kept_count, writing_count;	/* of words; the last is 0 between writes */
+	int error;			/* of the last write */
+	bool was_tried;
+	uint8_t answer;
+};
+
 struct cmap {
 	struct cs_host *host;
 	const struct cs_host_ops *ops;
@@ -48,6 +57,7 @@ struct cmap {
 	struct cmap_trackers *hash;	/* by the store's id; a power of two */
 	size_t hash_size, tracker_count;
 	struct cmap_trackers polled;
+	struct cmap_begun begun;
 	union {				/* the reply being built */
 		struct cmap_wire_value value;
 		struct cmap_wire_page page;
@@ -69,6 +79,13 @@ void cmap_reply_error(const struct cmap *cmap, struct cs_conn *conn, cs_error_t 
 bool cmap_map_has(uint32_t map, const char *key);
 /* Returns the error code of libcmap for an error of the store. */
 cs_error_t cmap_error(int r);
+
+void cmap_begun_init(struct cmap *cmap);
+/* Whether the next two functions serve this key instead of the store. */
+bool cmap_begun_has(const char *key);
+int cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value);
+int cmap_begun_set(struct cmap *cmap, const char *key);
+void cmap_kept(void *instance, const char *name, int error);
 
 int cmap_trackers_init(struct cmap *cmap);
 void cmap_trackers_exit(struct cmap *cmap);

@@ -16,6 +16,11 @@
 #define CMAP_WIRE_PIECE_MAX	16384u	/* of a value, in one reply; a larger one takes several */
 #define CMAP_WIRE_PAGE_BYTES	16384u	/* entries of an iteration, in one reply */
 
+/* A replica that has a state sets this key, which ends with its name, and the daemon keeps that on
+ * disk.  A read gives one of these values, or CS_ERR_NOT_EXIST if the daemon cannot tell. */
+#define CMAP_BEGUN_PREFIX	"replica.begun."
+enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
+
 enum cmap_wire_call {
 	/* `argument`: bytes of the value that the client has room for; `offset`: where they begin.
 	 * The pieces behind the first one belong to the same value, even if the key changes
