@@ -213,6 +213,7 @@ struct core {
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 	bool reloads;			/* a founder takes its own snapshot, as the others do */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
+	uint32_t backup_tries;		/* rounds in which a member has not answered it */
 	replica_start_t start;
 	uint32_t lowest_version;
 
@@ -290,7 +291,7 @@ cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64
 void core_marked(struct core *core);
 void core_restart(struct core *core);
 /* Begin a new history with this state, also if there is one.  snapshot_free() gets `data`, also
- * after an error.  The request ends with the next round. */
+ * after an error.  The request ends when a round refuses it, or a member stays silent. */
 cs_error_t core_replace(struct core *core, void *data, size_t len);
 /* Go on behind the command that has failed.  CS_ERR_NOT_EXIST: it has another index. */
 cs_error_t core_skip(struct core *core, uint64_t index);
@@ -325,8 +326,9 @@ void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_
 
 struct voter *voters_find(struct voters *voters, uint64_t id);
 bool voters_are_majority(const struct voters *voters, uint32_t count);
-/* The first release takes only a majority for one. */
-bool voters_are_quorum(const struct voters *voters, uint32_t count, bool modern);
+/* Among more voters than places, the half with the first voter is one too.  The first release takes
+ * only a majority for one. */
+bool voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first, bool modern);
 bool voters_all_have(const struct voters *voters, uint64_t trait);
 /* How many of them have adopted the view. */
 uint32_t voters_adopted(const struct voters *voters);

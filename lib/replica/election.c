@@ -16,15 +16,17 @@ voters_find(struct voters *voters, uint64_t id)
 }
 
 bool
-voters_are_quorum(const struct voters *voters, uint32_t count, bool modern)
+voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first, bool modern)
 {
+	if (modern && with_first && voters->count > voters->size && 2 * count == voters->count)
+		return true;
 	return 2 * count > most(modern ? 0 : voters->size, voters->count);
 }
 
 bool
 voters_are_majority(const struct voters *voters, uint32_t count)
 {
-	return voters_are_quorum(voters, count, false);
+	return voters_are_quorum(voters, count, false, false);
 }
 
 static uint64_t
@@ -152,15 +154,18 @@ round_has_majority(const struct round *round, const struct voters *voters, uint6
     bool modern)
 {
 	uint32_t count = 0, empty_count = 0;
+	bool with_first = false;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if (hello_votes_in(round->hello[i], voters, origin)) {
 			count++;
 			empty_count += round->hello[i]->says.origin == 0;
+			with_first |= round->hello[i]->id == voters->voter[0].id
+			    && round->hello[i]->says.origin != 0;
 		}
 	if (count < voters->count && !round_is_complete(round, origin))
 		count -= empty_count;
-	return voters_are_quorum(voters, count, modern);
+	return voters_are_quorum(voters, count, with_first, modern);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
@@ -320,6 +325,22 @@ voters_admit(struct voters *next, const struct round *round, const struct verdic
 		voters_add(next, heir->id, heir->nodeid, 0);
 }
 
+/* The first voter decides a tie.  It is the newest one, because a deployment ends the old ones. */
+static void
+voters_rank(struct voters *next, struct voters *last)
+{
+	struct voter *newest = voters_find(next, last->voter[0].id);
+	const struct voter first = next->voter[0];
+
+	for (uint32_t i = 0; i < next->count; i++)
+		if (voters_find(last, next->voter[i].id) == NULL)
+			newest = &next->voter[i];
+	if (newest != NULL) {
+		next->voter[0] = *newest;
+		*newest = first;
+	}
+}
+
 static void
 voters_change(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate)
@@ -342,6 +363,8 @@ voters_change(const struct round *round, const struct verdict *verdict,
 	if (round_count(round, HELLO_RESTART) == 0 || !electorate->founding)
 		voters_fill(next, last, round, verdict->modern);
 	voters_copy(&electorate->set[OLD], last);
+	if (verdict->modern && next->count > next->size)
+		voters_rank(next, &electorate->set[OLD]);
 }
 
 bool

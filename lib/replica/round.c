@@ -10,7 +10,7 @@
 #include "lib/replica/core.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
-#define BACKUP_PATIENCE_NS	SEC_NS		/* a backup needs all answers */
+#define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
 #define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
 
 const struct hello *

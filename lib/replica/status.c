@@ -45,11 +45,14 @@ node_has_answered(const struct round *round, uint64_t nodeid)
 	return false;
 }
 
+/* When a log is elected, a new replica on the node of a voter takes its place. */
 static void
-voters_miss(struct missing *missing, const struct round *round, const struct voters *voters)
+voters_miss(struct missing *missing, const struct round *round, const struct voters *voters,
+    bool elected)
 {
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
-		if (round_hello(round, v->id) == NULL) {
+		if (round_hello(round, v->id) == NULL
+		    && !(elected && node_has_answered(round, v->nodeid))) {
 			missing_add(missing, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
 			    && !node_has_answered(round, v->nodeid);
@@ -112,7 +115,8 @@ status_explain(struct core *core, const struct verdict *verdict)
 	char nodes[NODES_TEXT_BYTES], text[REASON_BYTES];
 
 	for (int set = NEW; set <= OLD && best != NULL; set++)
-		voters_miss(&missing, &core->round, &best->electorate.set[set]);
+		voters_miss(&missing, &core->round, &best->electorate.set[set],
+		    verdict->source != NULL);
 	if (verdict->lacks != LACKS_VOTERS && core->count >= core->node_count)
 		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
 			if (!node_has_answered(&core->round, core->nodes[i]))

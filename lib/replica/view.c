@@ -8,6 +8,7 @@
 #include "lib/replica/core.h"
 
 #define READY_GRACE_NS	(200 * MS_NS)	/* a program does not notice a round that is shorter */
+#define BACKUP_TRIES	3
 
 void
 view_end(struct core *core, uint64_t now_ns)
@@ -33,7 +34,8 @@ voters_adopted(const struct voters *voters)
 static bool
 quorum_has_adopted(const struct voters *voters, bool modern)
 {
-	return voters_are_quorum(voters, voters_adopted(voters), modern);
+	return voters_are_quorum(voters, voters_adopted(voters),
+	    voters->voter[0].seen[SEEN_ACK] != 0, modern);
 }
 
 void
@@ -211,8 +213,10 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	}
 	members_note(core, now_ns);
 	history_enter(core, verdict);
-	if ((view->said & HELLO_REPLACES) != 0)
+	if ((view->said & HELLO_REPLACES) != 0
+	    && (round->hello_count >= core->member_count || ++core->backup_tries == BACKUP_TRIES))
 		snapshot_drop(core, &core->backup);
+	core->round_due |= core->backup.data != NULL;
 	core->skip_untold &= view->said == 0;
 	if (!foreign)
 		skips_gather(core, verdict);

@@ -28,12 +28,20 @@ state_free(void *data, size_t bytes)
 	free(data);
 }
 
+static void *
+state_resize(void *data, size_t bytes, size_t new_bytes)
+{
+	(void) bytes;
+	return new_bytes < 4096 ? realloc(data, new_bytes + 1) : NULL;
+}
+
 static void
 core_start(uint32_t at, uint64_t id)
 {
 	const struct core_settings settings = { .id = id, .lease_ns = 1000 * MS_NS,
 		.piece_bytes = 32, .keep_bytes = 64, .log_bytes_max = 65536, .digests = true,
-		.snapshot_alloc = state_alloc, .snapshot_free = state_free };
+		.snapshot_alloc = state_alloc, .snapshot_free = state_free,
+		.snapshot_resize = state_resize };
 
 	core_init(&cores[at], &settings);
 	core_connected(&cores[at], at + 1, 1, false);

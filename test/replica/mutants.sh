@@ -53,6 +53,8 @@ mutant "rounds do not hand promises on" "promises" lease \
 		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
 mutant "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
+mutant "each half of the voters is a quorum" "halves" election \
+    'modern && with_first && ' 'modern && '
 
 driver=sim
 export REPLICA_KIND=0

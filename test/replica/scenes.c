@@ -451,6 +451,34 @@ backup(void)
 	time_pass(50, true);
 	check(acknowledges(0) && nodes[1].state == 71 && nodes[2].state == 71
 	    && nodes[0].core.status.start == REPLICA_START_OPERATOR, "it replaces a living state");
+	nodes[2].misses = WIRE_ROUND;
+	(void) core_replace(&nodes[1].core, state_copy(80), sizeof(uint64_t));
+	time_pass(7000, true);
+	nodes[2].misses = 0;
+	time_pass(5000, true);
+	check(acknowledges(2) && nodes[2].state == 81, "it waits for a member that is slow");
+	nodes[2].group = NULL;
+	(void) core_replace(&nodes[1].core, state_copy(90), sizeof(uint64_t));
+	time_pass(16000, true);
+	check(acknowledges(0), "the others go on if one stays silent");
+	meet("0123", true);
+	check(acknowledges(2) && nodes[2].state == 83, "and it does not strike later");
+}
+
+static void
+halves(void)
+{
+	scene_begin("halves", "");
+	meet("012345", true);
+	check(acknowledges(0) && nodes[0].core.status.count == 6, "three new replicas join");
+	meet("012345", true);
+	meet("012", false);
+	meet("345", false);
+	time_pass(2 * LEASE_MS, true);
+	check(acknowledges(3) && nodes[3].state == 2, "they go on without the old ones");
+	check(!acknowledges(0) && !two_have_led, "the old ones do not");
+	meet("012345", true);
+	check(acknowledges(0) && nodes[0].state == nodes[3].state, "all meet again");
 }
 
 int
@@ -472,6 +500,7 @@ main(void)
 	digests();
 	bad_command();
 	backup();
+	halves();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);

@@ -160,6 +160,31 @@ group_is_founded(const struct group *group, const struct member *taker)
 	    "be unable to read this state.");
 }
 
+/* A program that refuses the backup stops, which would end the only copy of the present state.
+ * Returns the file that has that state meanwhile, or NULL. */
+static const char *
+last_copy_save(struct group *group, const struct member *taker)
+{
+	static char path[PATH_MAX];
+	const char *directory = getenv("TMPDIR");
+	int fd;
+
+	if (taker->says[REPORT_ON_DISK] || taker->says[REPORT_LOGGED] == 0)
+		return NULL;
+	MEMBERS_FOREACH(member, group)
+		if (member->id != taker->id && member_is_ready(member))
+			return NULL;
+	(void) snprintf(path, sizeof path, "%s/replica-state.XXXXXX",
+	    directory != NULL && directory[0] != '\0' ? directory : "/var/tmp");
+	if ((fd = mkstemp(path)) < 0 || close(fd) != 0)
+		fail("Cannot save the present state as %s: %s. Set TMPDIR to another directory.",
+		    path, strerror(errno));
+	backup_run(group, path);
+	printf("If the restore fails, that state stays in %s\n", path);
+	(void) fflush(stdout);
+	return path;
+}
+
 void
 restore_run(struct group *group, const char *path)
 {
@@ -169,11 +194,13 @@ restore_run(struct group *group, const char *path)
 	const char *fault = backup_check(&backup, file, len);
 	const uint64_t serial = clock_read_ns(CLOCK_REALTIME);
 	struct member taker;
+	const char *saved;
 
 	if (fault != NULL)
 		fail("%s %s.", path, fault);
 	taker = *group_require(group);
 	restore_check(group, &backup);
+	saved = last_copy_save(group, &taker);
 	do {
 		struct operator_head head = { .type = OPERATOR_WRITE, .serial = serial,
 		    .offset = offset, .total = backup.words.bytes };
@@ -184,6 +211,8 @@ restore_run(struct group *group, const char *path)
 		order_require(&taker, channel_ask(&taker, &head, &data));
 	} while (offset < backup.words.bytes);
 	group_await(group, group_is_founded, &taker);
+	if (saved != NULL)
+		(void) unlink(saved);
 	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",
 	    backup.words.position);
 }
