@@ -17,6 +17,7 @@
 #define RESEND_NS	MS_NS
 #define EVENTS_MAX	64		/* between two chances for the other threads */
 #define WAIT_NS_MAX	SEC_NS
+#define YIELD_NS	(MS_NS / 10)
 #define MARK_LOOK_NS	(2 * MS_NS)
 #define MARK_WAIT_NS	(10 * SEC_NS)	/* for the disk of the daemon */
 
@@ -163,6 +164,7 @@ events_take(struct replica *replica, bool quorum)
 static void
 events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit_ns)
 {
+	const uint64_t begin_ns = replica->core.offer.want_count > 0 ? shell_now_ns(replica) : 0;
 	const uint64_t next_ns = protocol_run(replica), now_ns = shell_now_ns(replica);
 	const uint64_t wait_ns = least(most(next_ns, now_ns) - now_ns, limit_ns);
 	const struct timespec wait = clock_timespec(wait_ns);
@@ -177,6 +179,9 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	(void) pthread_mutex_unlock(&replica->lock);
 	if (announce)
 		(void) eventfd_write(replica->jobs_fd, 1);
+	/* The lock is not fair, and a donor always has more to do. */
+	if (begin_ns != 0 && now_ns - begin_ns > 5 * YIELD_NS)
+		clock_sleep(YIELD_NS);
 	(void) ppoll(fds, FD_COUNT, &wait, NULL);
 	if (fds[FD_WAKE].revents != 0)
 		(void) eventfd_read(replica->wake_fd, &count);

@@ -17,6 +17,7 @@
 #define LOCK_TRIES	50
 #define LOCK_PAUSE_US	10000
 #define FLUSH_BYTES	(512u << 10)
+#define CACHED_BYTES	(32u << 20)
 
 static int
 outcome(int result)
@@ -72,7 +73,8 @@ file_forget(struct directory *directory, const char *name)
 	file->name = NULL;
 }
 
-/* A large write starts for the disk at once, so that the next sync has little to wait for. */
+/* A large write starts for the disk at once, so that the next sync has little to wait for.  Only a
+ * start reads the file, so the pages of earlier writes can serve the next ones. */
 static int
 file_write(void *context, const char *name, uint64_t offset, const void *data, size_t len)
 {
@@ -90,6 +92,9 @@ file_write(void *context, const char *name, uint64_t offset, const void *data, s
 	}
 	if (len >= FLUSH_BYTES)
 		(void) sync_file_range(fd, (off_t) offset, (off_t) len, SYNC_FILE_RANGE_WRITE);
+	if (len >= FLUSH_BYTES && offset > 2 * CACHED_BYTES)
+		(void) posix_fadvise(fd, (off_t) (offset - 2 * CACHED_BYTES), CACHED_BYTES,
+		    POSIX_FADV_DONTNEED);
 	return 0;
 }
 

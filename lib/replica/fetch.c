@@ -183,10 +183,10 @@ draft_confirm(struct fetch *fetch, uint64_t len, struct reader data)
 	uint64_t sum;
 
 	assert(fetch->drafted <= snapshot->total);
-	if (!wire_get(&data, &sum, sizeof sum) || len % sizeof sum != 0
+	if (!wire_get(&data, &sum, sizeof sum) || len % WIRE_PIECE_UNIT != 0
 	    || len > fetch->drafted - least(snapshot->filled, fetch->drafted))
 		return false;
-	if (sum == wire_sum(0, snapshot->data + snapshot->filled, (size_t) len))
+	if (sum == wire_piece_sum(snapshot->data + snapshot->filled, (size_t) len))
 		snapshot->filled += len;
 	else
 		fetch->drafted = 0;

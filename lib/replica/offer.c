@@ -171,12 +171,12 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	else if (want->total != 0 && piece.offset >= least(want->total, piece.total))
 		return NULL;
 	want->offset = piece.offset + bytes;
-	if (piece.offset > 0 && want->offset < want->empty && bytes % sizeof(uint64_t) == 0)
+	if (piece.offset > 0 && want->offset < want->empty && bytes % WIRE_PIECE_UNIT == 0)
 		piece.empty = bytes;
 	at = wire_put(at, &piece, sizeof piece);
 	if (piece.empty == 0)
 		return mempcpy(at, snapshot->data + piece.offset, bytes);
-	return wire_put(at, &(uint64_t) { wire_sum(0, snapshot->data + piece.offset, bytes) },
+	return wire_put(at, &(uint64_t) { wire_piece_sum(snapshot->data + piece.offset, bytes) },
 	    sizeof(uint64_t));
 }
 

@@ -19,6 +19,7 @@
 #define WIRE_FORMAT		UINT64_C(0x016163696c706572)	/* "replica" and the number 1 */
 #define WIRE_BYTES_MAX		(REPLICA_COMMAND_MAX + 1024u)
 #define WIRE_BATCH_BYTES	65536u
+#define WIRE_PIECE_UNIT		32u				/* of pieces that have a sum */
 #define WIRE_BARRIER		UINT64_MAX			/* as the length of an entry */
 
 enum wire_type {
@@ -124,19 +125,42 @@ wire_copy(void *to, const void *from, size_t bytes)
 /* Each step can be inverted, so a change within one word always changes the result.  The second
  * multiplication keeps a change in the next word from undoing it. */
 static inline uint64_t
+wire_sum_step(uint64_t sum, const uint8_t *at)
+{
+	uint64_t word;
+
+	wire_copy(&word, at, sizeof word);
+	word *= UINT64_C(0xd6e8feb86659fd93);
+	sum = (sum ^ word ^ word >> 29) * UINT64_C(0x9e3779b97f4a7c15);
+	return sum << 31 | sum >> 33;
+}
+
+static inline uint64_t
 wire_sum(uint64_t sum, const void *data, size_t len)
 {
 	assert(len % sizeof sum == 0);
 	sum += len + 1;
-	for (size_t at = 0; at < len; at += sizeof sum) {
-		uint64_t word;
-
-		wire_copy(&word, (const uint8_t *) data + at, sizeof word);
-		word *= UINT64_C(0xd6e8feb86659fd93);
-		sum = (sum ^ word ^ word >> 29) * UINT64_C(0x9e3779b97f4a7c15);
-		sum = sum << 31 | sum >> 33;
-	}
+	for (size_t at = 0; at < len; at += sizeof sum)
+		sum = wire_sum_step(sum, (const uint8_t *) data + at);
 	return sum;
+}
+
+/* The processor works on the four quarters of a piece at the same time. */
+static inline uint64_t
+wire_piece_sum(const uint8_t *data, size_t len)
+{
+	const size_t quarter = len / 4;
+	uint64_t sums[4] = { 0 };
+
+	assert(len % WIRE_PIECE_UNIT == 0);
+	for (const uint8_t *at = data; at < data + quarter; at += sizeof(uint64_t)) {
+		sums[0] = wire_sum_step(sums[0], at);
+		sums[1] = wire_sum_step(sums[1], at + quarter);
+		sums[2] = wire_sum_step(sums[2], at + 2 * quarter);
+		sums[3] = wire_sum_step(sums[3], at + 3 * quarter);
+	}
+	wire_copy(sums, sums, sizeof sums);
+	return wire_sum(len, sums, sizeof sums);
 }
 
 static inline uint8_t *

@@ -83,7 +83,7 @@ mutant "a barrier ends before the commands in front of it" "real time" requests 
 mutant "a snapshot claims the commands that were not applied yet" "$lost" requests \
     'snapshot.index = core->applied' 'snapshot.index = core->commit'
 mutant "a draft counts without its sums" "snapshot" fetch \
-    'if (sum == wire_sum(' 'if (true || wire_sum('
+    'if (sum == ' 'if (true || '
 mutant "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < lease->others_ns || ' ''
 mutant "the lease counts from the arrival of the echoes" "one leader" lease \
