@@ -94,6 +94,8 @@ on_changed(void *context, const struct replica_status *news)
 		say("%s", news->reason);
 	if (news->origin != told.origin && news->start == REPLICA_START_LOST)
 		say("the earlier queues were lost, and these began empty");
+	if (news->origin != told.origin && news->start == REPLICA_START_UNKNOWN)
+		say("the queues began empty, and it is unknown whether there were earlier ones");
 	status = told = *news;
 }
 

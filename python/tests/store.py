@@ -58,6 +58,11 @@ def answer(replica: Replica[str], line: str) -> object:
         case ["status", field]:
             value = getattr(replica.wait_ready(20), field)
             return getattr(value, "name", value)
+        case ["leads"]:
+            return replica.leading_term is not None
+        case ["resign"]:
+            replica.resign()
+            return "done"
         case ["close"]:
             return replica.close().name
     return replica.submit(line.strip().encode(), 20)

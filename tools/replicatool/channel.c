@@ -243,12 +243,13 @@ channel_groups(size_t *ret_count)
 	cpg_iteration_handle_t iteration;
 	struct group *groups = NULL;
 	size_t count = 0;
+	cs_error_t error;
 
 	channel_require(channel_open(NULL));
 	patience_begin(PROGRAM);
-	channel_require(cpg_iteration_initialize(channel.cpg, CPG_ITERATION_NAME_ONLY, NULL,
+	PATIENCE_RETRY(error, cpg_iteration_initialize(channel.cpg, CPG_ITERATION_NAME_ONLY, NULL,
 	    &iteration));
-	while (cpg_iteration_next(iteration, &entry) == CS_OK) {
+	while (error == CS_OK && (error = cpg_iteration_next(iteration, &entry)) == CS_OK) {
 		char name[sizeof groups->name] = "";
 		struct group *more;
 		size_t i = 0;
@@ -268,6 +269,7 @@ channel_groups(size_t *ret_count)
 		groups = more;
 		memcpy(groups[count++].name, name, sizeof name);
 	}
+	channel_require(error == CS_ERR_NO_SECTIONS ? CS_OK : error);
 	(void) cpg_iteration_finalize(iteration);
 	patience_end();
 	*ret_count = count;
