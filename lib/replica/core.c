@@ -40,6 +40,7 @@ core_free(struct core *core)
 	}
 	log_reset(&core->log, 0);
 	log_reset(&core->fetch.fill, 0);
+	log_reset(&core->fetch.live, 0);
 	snapshot_drop(core, &core->restore);
 	snapshot_drop(core, &core->backup);
 	snapshot_drop(core, &core->fetch.snapshot);

@@ -103,14 +103,14 @@ struct snapshot {
 
 struct fetch {				/* this replica catches up */
 	uint64_t origin, donor, attempt, turn;
-	uint64_t term;			/* of the view whose entries `fill` has */
+	uint64_t term;			/* of the view whose entries `fill` and `live` have */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
 	uint32_t refuser_nodeid;
 	struct snapshot snapshot;
 	struct snapshot draft;		/* before the snapshot begins; `total` is its room */
 	uint64_t drafted;		/* so many bytes of the snapshot are those of the draft */
-	struct log fill, live;		/* the entries before and since the start of the view */
+	struct log fill, live;		/* the entries from the donor, and those behind them */
 };
 
 struct offer {				/* others catch up */
@@ -150,6 +150,7 @@ struct durability {			/* what the host's store has of this replica */
 	bool damaged;			/* the store sets it when it has lost a state */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
+	uint64_t state_serial;		/* the replica becomes no voter until that is */
 	uint64_t term_max, lease_ns;	/* no promise is higher or longer */
 	uint64_t owed_ns;		/* to leaders by the last process; it runs from the join */
 };

@@ -53,6 +53,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	core->restoring = true;
 	core->reloads = false;
 	core->disk.snapshot_due = core->settings.durable;
+	core->disk.state_serial = ++core->disk.serial;
 	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
 	core->failed = 0;
 	log_reset(&core->log, core->commit);
@@ -66,7 +67,7 @@ fetch_finish(struct core *core)
 {
 	struct fetch *fetch = &core->fetch;
 
-	if (!fetch_has_state(core) || fetch->fill.end < core->view.start)
+	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base)
 		return;
 	if (fetch->snapshot.data != NULL)
 		snapshot_install(core, &fetch->snapshot);
@@ -76,7 +77,6 @@ fetch_finish(struct core *core)
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 		return;
 	}
-	log_reset(&fetch->live, 0);
 	fetch->donor = fetch->refuser_nodeid = 0;
 	core->origin = core->view.origin;
 	core->ready_index = core->log.end;
@@ -113,6 +113,8 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
 	const uint64_t donor = donor_choose(core, verdict);
+	const bool continues = fetch->origin == core->view.origin
+	    && fetch->term == verdict->source->says.log_term;
 	uint64_t base;
 
 	if (fetch->origin != core->view.origin
@@ -123,16 +125,19 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		fetch->progress_ns = now_ns;
 	}
 	base = fetch->snapshot.data != NULL ? fetch->snapshot.index : fetch_common(core);
-	/* Each log of a view has the entries before its start, so these outlast a round. */
-	if (fetch->origin != core->view.origin || fetch->term != verdict->source->says.log_term
-	    || fetch->fill.base != base)
+	/* Each log of a view is a beginning of the same one, so its entries outlast a round. */
+	if (!continues || fetch->fill.base != base)
 		log_reset(&fetch->fill, base);
+	if (continues && fetch->live.base <= core->view.start
+	    && core->view.start <= fetch->live.end)
+		log_truncate(&fetch->live, core->view.start);
+	else
+		log_reset(&fetch->live, core->view.start);
 	fetch->term = core->round.term;
 	fetch->origin = core->view.origin;
 	fetch->donor = donor;
 	fetch->heard_ns = now_ns;
 	fetch->ask_ns = 0;
-	log_reset(&fetch->live, core->view.start);
 	fetch_finish(core);
 }
 

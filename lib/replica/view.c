@@ -18,7 +18,6 @@ view_end(struct core *core, uint64_t now_ns)
 	core->check.state = CHECK_NONE;
 	core->check.count = core->check.number = core->check.hash = 0;
 	core->ready_ns = least(core->ready_ns, now_ns + READY_GRACE_NS);
-	log_reset(&core->fetch.live, 0);
 }
 
 uint32_t
@@ -103,6 +102,7 @@ view_adopt(struct core *core)
 	snapshot_drop(core, &core->fetch.snapshot);
 	snapshot_drop(core, &core->fetch.draft);
 	log_reset(&core->fetch.fill, 0);
+	log_reset(&core->fetch.live, 0);
 	requests_rewind(core);
 	view_commit(core);
 }

@@ -49,7 +49,7 @@ enum {
 	HELLO_LEAVING = 1 << 6,		/* it gives up its vote */
 	HELLO_DECLINES = 1 << 7,	/* it does not want to lead */
 	HELLO_RELEASES = 1 << 8,	/* it needs none of the promises that were made to it */
-	HELLO_RESTORING = 1 << 9,	/* its program has not taken the state yet */
+	HELLO_RESTORING = 1 << 9,	/* its program or directory has not taken the state yet */
 	HELLO_FAILED = 1 << 10,		/* its program has failed on a command */
 	HELLO_WITNESS = 1 << 11,	/* it knows that there has been a state */
 	HELLO_DAMAGED = 1 << 12,	/* its directory has lost one */

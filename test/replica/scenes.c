@@ -239,6 +239,14 @@ interrupted_fetch(void)
 	for (int i = 0; i < 3; i++)
 		meet("012", true);
 	check(nodes[2].core.applied == 600, "rounds do not undo it");
+
+	nodes[3].misses = WIRE_PIECE;
+	time_pass(3000, true);
+	meet("013", true);
+	(void) acknowledges(0);
+	nodes[3].misses = WIRE_ENTRIES;
+	meet("013", true);
+	check(acknowledges(3), "commands that came meanwhile need not be fetched");
 }
 
 /* Replica 2 has begun a snapshot that is gone, and the donors keep one from before its state. */
@@ -259,6 +267,26 @@ older_snapshot(void)
 	nodes[2].misses = 0;
 	time_pass(1000, true);
 	check(acknowledges(2), "the replica takes the entries instead");
+}
+
+/* After a crash it would be an empty voter, which helps no majority to start. */
+static void
+slow_directory(void)
+{
+	struct core *core = &nodes[3].core;
+
+	scene_begin("a slow directory", "");
+	core->settings.durable = true;
+	core->disk.term_max = 1000;
+	meet("013", true);
+	core->disk.snapshot_due = false;
+	meet("013", true);
+	check(core->view.synced && !core->view.votes, "a state that is not synced gives no vote");
+	for (int i = 0; i < 3; i++) {
+		core_synced(core, core->disk.serial, core->log.end, now_ns);
+		time_pass(50, true);
+	}
+	check(core->view.votes, "a synced one does");
 }
 
 static void
@@ -491,6 +519,7 @@ main(void)
 	handed_promises();
 	interrupted_fetch();
 	older_snapshot();
+	slow_directory();
 	late_dispatch();
 	dead_leader();
 	closing();
