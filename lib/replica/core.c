@@ -9,7 +9,6 @@
 
 #include "lib/replica/core.h"
 
-#define LATE_ACK_NS		(5 * MS_NS)	/* when the sender of a command does not need it */
 #define TRIM_COUNT_MAX		16384	/* in one turn, so that no command waits for long */
 
 void
@@ -147,30 +146,35 @@ entries_are_valid(struct reader reader)
 }
 
 /* The sender needs only a majority.  Those that follow it in the order of the nodes answer at once,
- * and a voter that has fallen behind is passed over. */
+ * and a voter that has fallen behind is passed over.  With a slow disk that may be the sender. */
 static bool
-ack_is_needed(const struct core *core, uint64_t sender, uint32_t nodeid)
+ack_is_needed(const struct core *core, const struct wire_head *head, uint32_t nodeid)
 {
 	const struct voters *voters = &core->view.electorate.set[NEW];
-	uint32_t count = 1;
+	uint32_t count = !core->settings.durable || head->ack >= core->view.last_ack;
 
 	for (uint32_t i = 0; i < voters->count; i++) {
 		const struct voter *voter = &voters->voter[i];
 
-		count += voter->id != sender && voter->seen[SEEN_ACK] >= core->view.last_ack
+		count += voter->id != head->sender && voter->seen[SEEN_ACK] >= core->view.last_ack
 		    && (uint32_t) voter->nodeid - nodeid < core->status.nodeid - nodeid;
 	}
 	return !voters_are_majority(voters, count);
 }
 
 static void
-commands_deliver(struct core *core, uint64_t sender, uint32_t nodeid, struct reader entries,
-    uint64_t now_ns)
+commands_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
+    struct reader entries, uint64_t now_ns)
 {
 	struct view *view = &core->view;
 	struct log *log = view->synced ? &core->log : &core->fetch.live;
-	const bool own = sender == core->settings.id;
+	const bool own = head->sender == core->settings.id;
+	const bool needed = !own && ack_is_needed(core, head, nodeid);
 
+	if (own || needed)
+		core->disk.rest_ns = 0;
+	else if (core->settings.durable && core->disk.taken == core->log.end)
+		core->disk.rest_ns = now_ns + LATE_ACK_NS;
 	if (!log_read(log, entries))
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 	if (log->bytes > core->settings.log_bytes_max)
@@ -178,8 +182,9 @@ commands_deliver(struct core *core, uint64_t sender, uint32_t nodeid, struct rea
 		    log->bytes >> 20);
 	view->flight_count -= own && view->flight_count > 0;
 	if (!core->settings.durable)
-		view->ack_ns = least(view->ack_ns,
-		    !own && ack_is_needed(core, sender, nodeid) ? 0 : now_ns + LATE_ACK_NS);
+		view->ack_ns = least(view->ack_ns, needed ? 0 : now_ns + LATE_ACK_NS);
+	else if (!own)
+		view->awaited_end = log->end;
 }
 
 /* False: the message is not valid. */
@@ -194,7 +199,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 	if (head->type == WIRE_COMMANDS) {
 		if (!entries_are_valid(body))
 			return false;
-		commands_deliver(core, head->sender, nodeid, body, now_ns);
+		commands_deliver(core, head, nodeid, body, now_ns);
 	} else if (head->type == WIRE_BEAT) {
 		if (!wire_get(&body, &beat, sizeof beat) || beat.lease_ns > LEASE_MS_MAX * MS_NS)
 			return false;
@@ -359,5 +364,7 @@ core_tick(struct core *core, uint64_t now_ns)
 	next_ns = least(next_ns, least(close_tick(core, now_ns), check_tick(core, now_ns)));
 	if (core->view.synced && core->view.ack_ns > now_ns)
 		next_ns = least(next_ns, core->view.ack_ns);
+	if (core->disk.rest_ns > now_ns)
+		next_ns = least(next_ns, core->disk.rest_ns);
 	return least(next_ns, status_tick(core, now_ns));
 }

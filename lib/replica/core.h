@@ -16,6 +16,7 @@
 #define NEVER		UINT64_MAX
 #define LEASE_MS_MAX	60000u
 #define SNAPSHOT_PATIENCE_NS	(30 * SEC_NS)	/* it doubles each time that it is exceeded */
+#define LATE_ACK_NS		(5 * MS_NS)	/* when the sender of a command does not need it */
 #define CORE_STATE_BYTES_MAX	8192u
 #define REASON_BYTES	sizeof ((struct replica_status *) NULL)->reason
 
@@ -78,6 +79,7 @@ struct view {
 	struct electorate electorate;
 	uint64_t ack_ns;		/* when an acknowledgement is due */
 	uint64_t last_ack;
+	uint64_t awaited_end;		/* behind the last command of another replica */
 	uint32_t flight_count;		/* own messages with commands that have not come back */
 	bool batch_was_full;
 };
@@ -148,6 +150,7 @@ struct durability {			/* what the host's store has of this replica */
 	bool snapshot_due;		/* the store clears it when it has taken `restore` */
 	bool replaced;			/* by a backup or a skip, until the store has a snapshot */
 	bool damaged;			/* the store sets it when it has lost a state */
+	uint64_t rest_ns;		/* until then no sender awaits the entries behind `taken` */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
 	uint64_t state_serial;		/* the replica becomes no voter until that is */

@@ -77,6 +77,7 @@ disk_run(void *argument)
 	while (!replica->closed && !replica->core.stopped)
 		if (!disk_turn(replica))
 			disk_sleep(replica);
+	replica->core.disk.rest_ns = 0;
 	(void) disk_turn(replica);
 	disk->store.seal_ns = 0;
 	(void) disk_turn(replica);

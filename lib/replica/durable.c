@@ -73,7 +73,8 @@ core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_ns)
 	core->disk.synced_end = end;
 	if (core->stopped || durable_ack(core) == ack)
 		return;
-	core->view.ack_ns = now_ns;
+	core->view.ack_ns = least(core->view.ack_ns,
+	    ack <= core->view.awaited_end ? now_ns : now_ns + LATE_ACK_NS);
 	view_commit(core);
 }
 

@@ -73,6 +73,7 @@ static bool
 batch_is_due(const struct store *store, const struct core *core, uint64_t now_ns)
 {
 	return !snapshot_is_needed(store, core)
+	    && (now_ns >= core->disk.rest_ns || core->disk.serial != store->serial)
 	    && (core_has_news(store, core) || now_ns >= store->seal_ns);
 }
 
