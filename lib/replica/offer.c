@@ -8,6 +8,7 @@
 
 #define OFFER_IDLE_NS	(2000 * MS_NS)
 #define DRAFT_LOOK_NS	(4 * MS_NS)
+#define ENTRIES_PIECES	3	/* in one answer, because only one is on its way at a time */
 
 static void
 offer_drop(struct core *core)
@@ -133,11 +134,12 @@ entries_write(const struct core *core, const struct wire_transfer *want, uint8_t
 {
 	const uint8_t *start = at = wire_put(at, want, sizeof *want);
 
+	assert(ENTRIES_PIECES * core->settings.piece_bytes <= REPLICA_COMMAND_MAX);
 	for (uint64_t i = want->index; i < core->view.start; i++) {
 		const struct entry *entry = log_at(&core->log, i);
 		const size_t bytes = (size_t) (at - start) + wire_padded(entry->head.len);
 
-		if (at > start && bytes > core->settings.piece_bytes)
+		if (at > start && bytes > ENTRIES_PIECES * core->settings.piece_bytes)
 			break;
 		at = wire_entry_put(at, &entry->head, entry->data);
 	}

@@ -686,7 +686,8 @@ run_finish(void)
 		works = replicas_recover();
 	}
 	if (!works)
-		return "progress: the replicas do not work again";
+		return run.failure != NULL ? run.failure
+		    : "progress: the replicas do not work again";
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
 	if (run.durable && !majority_starts() && run.failure == NULL)
