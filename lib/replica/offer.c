@@ -167,6 +167,7 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	    .serial = snapshot->serial, .total = snapshot->total,
 	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
 	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
+	uint64_t sum;
 
 	if (want->serial != snapshot->serial)
 		want->total = 0;
@@ -178,8 +179,8 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	at = wire_put(at, &piece, sizeof piece);
 	if (piece.empty == 0)
 		return mempcpy(at, snapshot->data + piece.offset, bytes);
-	return wire_put(at, &(uint64_t) { wire_piece_sum(snapshot->data + piece.offset, bytes) },
-	    sizeof(uint64_t));
+	sum = wire_piece_sum(snapshot->data + piece.offset, bytes);
+	return wire_put(at, &sum, sizeof sum);
 }
 
 /* NULL: the asker must wait for the snapshot. */
