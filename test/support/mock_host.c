@@ -157,7 +157,15 @@ spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const ch
 
 /* --- the start --- */
 
+static ssize_t
+nothing_kept(struct cs_host *host, const char *name, void *data, size_t size)
+{
+	(void) host, (void) name, (void) data, (void) size;
+	return -ENOENT;
+}
+
 static const struct cs_host_ops ops = {
+	.kept_before = nothing_kept,
 	.node_id = node_id, .now_ns = now, .flowed_ns = now, .timer = timer, .is_active = is_active,
 	.multicast_room = room, .command = command, .config_read = config_read,
 	.config_use = config_use, .config_key = config_key, .keep = keep, .log = log_line,
