@@ -12,7 +12,7 @@ cluster_logs_of = $(call logs_of,$(addprefix test/cluster/,$1))
 
 # Daemons with real-time priority take all processors in these, so most cluster tests come later.
 heavy_logs := $(call cluster_logs_of,load loss trains alone slow paused stats record flood alarms \
-	churn crowd lines backup)
+	churn crowd lines backup large)
 after_heavy := $(lastword Makefile $(heavy_logs))
 # Each of these runs many clusters.
 wide_logs := $(call cluster_logs_of,rename addresses majority)

@@ -136,7 +136,7 @@ bool vote_on_report(struct totem *t, size_t from, const struct wire_report *repo
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
 void fetch_serve(struct totem *t, size_t to, const struct wire_report *request);
-enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len);
+enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len, bool convoy);
 
 /* turn.c */
 void turn_begin(struct totem *t, uint8_t out);	/* a term begins */

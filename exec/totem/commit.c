@@ -32,6 +32,18 @@ limit_set(struct totem *t)
 	    &totem_forming(t)->set, COMMIT_ROUND_TRIPS, COMMIT_LIMIT_NS));
 }
 
+/* Hashes the incarnations that we know of these nodes. */
+static uint64_t
+incarnations_hash(const struct totem *t, const struct nodebits *set)
+{
+	struct prng mixer = { 0 };
+
+	for (size_t i = 0; i < t->peer_count; i++)
+		if (nodebits_has(set, t->sorted[i]))
+			mixer.state = prng_u64(&mixer) ^ t->peer[t->sorted[i]].incarnation;
+	return mixer.state;
+}
+
 static void
 ring_fill(struct totem *t, const struct wire_commit *ask)
 {
@@ -47,7 +59,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		uint32_t slot = peer_slot(t, m->node_id);
 
 		cs_assert(slot != NO_SLOT);
-		ring->member[i] = (struct totem_member) { m->node_id, m->incarnation };
+		ring->member[i] = (struct totem_member) { m->node_id, t->peer[slot].incarnation };
 		ring->epoch[i] = m->epoch;
 		ring->slot[i] = slot;
 		nodebits_add(&ring->set, slot);
@@ -63,6 +75,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 	}
 	ring->level = peers_level(t, &ring->set);
 	ring->has_terms = ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count >= 3;
+	ring->is_large = collect_is_for(t, ring);
 	ring->term = 0;
 	ring->out = WIRE_NOBODY;
 	cs_assert(nodebits_has(&ring->set, SELF));
@@ -228,6 +241,8 @@ commit_begin(struct totem *t)
 	}
 	t->ring_seq_max = ask->ring.seq;
 	ring_fill(t, ask);
+	ask->packed = totem_forming(t)->is_large;
+	ask->incarnations = incarnations_hash(t, &t->gather.proposal);
 	totem_timer_stop(t, TIMER_JOIN);
 	totem_enter(t, TOTEM_COMMIT, TOTEM_CAUSE_CONSENSUS, t->config.node_id);
 	commit->since_ns = commit->looked_ns = t->now_ns;
@@ -339,13 +354,15 @@ members_match(struct totem *t, const struct wire_commit *ask, struct nodebits *r
 	for (size_t i = 0; i < ask->member_count; i++) {
 		uint32_t slot = peer_slot(t, ask->member[i].node_id);
 
-		if (slot == NO_SLOT || t->peer[slot].incarnation != ask->member[i].incarnation)
+		if (slot == NO_SLOT
+		    || (!ask->packed && t->peer[slot].incarnation != ask->member[i].incarnation))
 			return false;
 		if (slot == SELF && ask->member[i].epoch != t->epoch)
 			return false;
 		nodebits_add(ret_set, slot);
 	}
-	return nodebits_has(ret_set, SELF);
+	return nodebits_has(ret_set, SELF)
+	    && (!ask->packed || ask->incarnations == incarnations_hash(t, ret_set));
 }
 
 /* Has the representative gathered again since it began the ring that this node is forming with it?

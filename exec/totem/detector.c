@@ -22,6 +22,7 @@
 #include "exec/totem/internal.h"
 
 #define ASK_NODE_NS		(8 * MS_NS)	/* for each member, between two rounds of probes */
+#define ASK_PAIR_NS		(250 * US_NS)	/* the same for holders, for each pair of nodes */
 
 /* --- times --- */
 
@@ -253,15 +254,19 @@ member_watch(struct totem *t, uint32_t slot)
 	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
 }
 
-/* A node outside the ring that may still have a lease from us is asked to give it back. */
+/* A node outside the ring that may still have a lease from us is asked to give it back.  A first
+ * start assumes that of all nodes, so the pause then follows their number. */
 static uint64_t
 holder_watch(struct totem *t, uint32_t slot)
 {
+	const uint64_t pause_ns = t->promises->entry[slot].incarnation != 0 ? ask_ns(t)
+	    : ns_later(ask_ns(t), t->peer_count * t->peer_count * ASK_PAIR_NS);
+
 	if (t->promises->entry[slot].until_ns <= t->now_ns)
 		return NEVER;
-	if (t->peer[slot].asked_ns + ask_ns(t) <= t->now_ns)
+	if (t->peer[slot].asked_ns + pause_ns <= t->now_ns)
 		detector_ask(t, slot);
-	return t->peer[slot].asked_ns + ask_ns(t);
+	return t->peer[slot].asked_ns + pause_ns;
 }
 
 /* Nodes of version 0.1.0 watch the two members before them, and need their heartbeats. */

@@ -209,7 +209,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	case WIRE_REPORT:
 		return term_on_report(t, slot, body, len);
 	case WIRE_BUNDLE:
-		return fetch_on_bundle(t, body, len);
+		return fetch_on_bundle(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_DATA:
 		return order_on_data(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_TOKEN:

@@ -26,6 +26,7 @@
 #define MATES_WAITS_MORE	3u		/* if members go silent one after another */
 #define COALESCE_BASE_NS	(200 * US_NS)	/* so several changes go into one JOIN */
 #define COALESCE_NODE_NS	(15 * US_NS)
+#define ROUND_PAIR_NS		(2 * US_NS)
 #define JOIN_FIRST_NS		(8 * MS_NS)	/* to the first repeat; then slower and slower */
 
 /* Returns `least_ns`, or the time for that many round trips to members of the old ring and of a
@@ -45,16 +46,23 @@ mates_wait_ns(const struct totem *t)
 	    longer_ns(t, MATES_ROUND_TRIPS, 0));
 }
 
+/* JOINs from all to all cost so much time, which matters from 15 nodes on. */
+static uint64_t
+round_ns(const struct totem *t)
+{
+	return ROUND_PAIR_NS * t->peer_count * t->peer_count;
+}
+
 static uint64_t
 left_out_ns(const struct totem *t)
 {
-	return longer_ns(t, LEFT_OUT_ROUND_TRIPS, LEFT_OUT_NS);
+	return longer_ns(t, LEFT_OUT_ROUND_TRIPS, ns_later(LEFT_OUT_NS, 5 * round_ns(t)));
 }
 
 static uint64_t
 foreign_wait_ns(const struct totem *t)
 {
-	return longer_ns(t, FOREIGN_ROUND_TRIPS, FOREIGN_WAIT_NS);
+	return longer_ns(t, FOREIGN_ROUND_TRIPS, ns_later(FOREIGN_WAIT_NS, 8 * round_ns(t)));
 }
 
 /* The wait for a member counts from when it last fitted into the proposal.  That has a limit,
@@ -229,7 +237,7 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 	struct nodebits waiting = { { 0, 0 } };
 
 	memset(status, 0, sizeof *status);
-	if (t->state == TOTEM_GATHER)
+	if (t->state == TOTEM_GATHER && !t->gather.collects)
 		waiting = expected(t);
 	status->epoch = t->epoch;
 	status->state = (uint8_t) t->state;
@@ -249,6 +257,9 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 			flags |= WIRE_MUTUAL;
 		if (t->state == TOTEM_GATHER && nodebits_has(&t->gather.proposal, slot))
 			flags |= WIRE_PROPOSED;
+		/* The ring that has just run stands for the JOINs that we do not get. */
+		if (slot != SELF && (flags & WIRE_PROPOSED) != 0 && t->gather.collects)
+			flags |= WIRE_HEARS | WIRE_MUTUAL;
 		if (slot != SELF && peer->given_up != TOTEM_CAUSE_NONE)
 			flags |= WIRE_GIVEN_UP;
 		if (nodebits_has(&ring->set, slot))
@@ -290,10 +301,14 @@ join_send(struct totem *t)
 	gather->told = status;
 	control = send_begin(t, WIRE_JOIN, WIRE_CONTROL_BYTES_MAX - TOTEM_HEADER_BYTES);
 	wire_status_put(&control.body, &gather->told);
-	send_to_all(t, &control);
+	if (gather->collects)
+		collect_send(t, &control);
+	else
+		send_to_all(t, &control);
 	t->stats.join_tx++;
 	gather->join_sent_ns = t->now_ns;
-	wait_ns = paced_ns(t, JOIN_FIRST_NS) << least(gather->repeats++, 8);
+	wait_ns = paced_ns(t, ns_later(JOIN_FIRST_NS, 2 * round_ns(t)))
+	    << least(gather->repeats++, 8);
 	wait_ns = ns_sooner(wait_ns, t->timing.join_ns);
 	wait_ns -= prng_below(&t->prng, wait_ns / 8 + 1);
 	if (t->now_ns < gather->left_out_until_ns
@@ -307,7 +322,8 @@ static void
 join_soon(struct totem *t)
 {
 	uint64_t at_ns = t->gather.join_sent_ns + (t->pace.doublings > 0 ? t->timing.join_ns / 2
-	    : COALESCE_BASE_NS + COALESCE_NODE_NS * t->peer_count);
+	    : ns_later(COALESCE_BASE_NS + COALESCE_NODE_NS * t->peer_count,
+	    t->gather.collects ? 0 : round_ns(t)));
 
 	t->gather.repeats = 0;
 	totem_timer_set(t, TIMER_JOIN, ns_sooner(t->timer[TIMER_JOIN], ns_later(at_ns, t->now_ns)));
@@ -405,6 +421,7 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	t->order.holding = false;
 	t->order.hold_flag = false;
 	t->token_pending = false;
+	collect_begin(t, cause, node);
 	totem_enter(t, TOTEM_GATHER, cause, node);
 	t->epoch++;
 	deadlines_set(t);
@@ -418,6 +435,28 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	if (committing)
 		commit_abandoned(t);
 	gather_soon(t);
+}
+
+/* The new epoch ends a COMMIT that the collector may have begun with our last JOIN. */
+void
+gather_widen(struct totem *t)
+{
+	cs_assert(t->state == TOTEM_GATHER && t->gather.collects);
+	t->gather.collects = false;
+	t->gather.repeats = 0;
+	t->gather.proposal = propose_set(t);
+	t->epoch++;
+	deadlines_set(t);
+	gather_soon(t);
+}
+
+static void
+proposal_choose(struct totem *t)
+{
+	if (!t->gather.collects)
+		t->gather.proposal = propose_set(t);
+	else if (!collect_propose(t))
+		gather_widen(t);
 }
 
 /* Sends a JOIN and evaluates the state at the next turn, not within the present input.  A node that
@@ -498,8 +537,8 @@ gather_evaluate(struct totem *t)
 
 	if (t->state != TOTEM_GATHER)
 		return;
-	proposal = propose_set(t);
-	t->gather.proposal = proposal;
+	proposal_choose(t);
+	proposal = t->gather.proposal;
 	mates_renew(t);
 	gather_status_fill(t, &status);
 	/* The others must know what this node knows, or they might propose another set. */
@@ -507,7 +546,8 @@ gather_evaluate(struct totem *t)
 		join_soon(t);
 		return;
 	}
-	if (!consensus(t, &proposal) || !is_representative(t, &proposal))
+	if (!is_representative(t, &proposal)
+	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, &proposal)))
 		return;
 	if (t->now_ns >= t->gather.commit_from_ns)
 		commit_begin(t);
@@ -520,7 +560,7 @@ gather_join_timer(struct totem *t)
 {
 	if (t->state != TOTEM_GATHER)
 		return;
-	t->gather.proposal = propose_set(t);
+	proposal_choose(t);
 	join_send(t);
 	gather_evaluate(t);
 }

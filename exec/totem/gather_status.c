@@ -8,6 +8,7 @@
 
 #define CHANGED_MIND_NS		(100 * MS_NS)	/* until a member's proposal must fit */
 #define CHANGED_MIND_ROUND_TRIPS 2u
+#define MANY_NODES		16u
 
 /* Has a member of the forming ring joined another ring since it agreed to this one? */
 static bool
@@ -84,6 +85,57 @@ shows_life(const struct totem *t, uint32_t slot)
 	    || !nodebits_has(&t->ring[t->installed].set, slot));
 }
 
+/* Takes over the verdicts and the newcomer of a member that collects.  Returns false if they are
+ * in doubt.  A verdict of silence needs our own evidence, as in gather.c. */
+static bool
+change_adopt(struct totem *t, const struct wire_status *status)
+{
+	for (size_t i = 0; i < status->entry_count; i++) {
+		const struct wire_status_entry *entry = &status->entry[i];
+		const bool comes = (entry->flags & WIRE_PROPOSED) != 0;
+		uint32_t slot;
+
+		if (comes == ((entry->flags & WIRE_RING) != 0))
+			continue;
+		slot = peer_slot(t, entry->node_id);
+		if (slot == NO_SLOT || slot == SELF || (comes && !peer_mutual(t, slot)))
+			return false;
+		if (comes)
+			nodebits_add(&t->gather.foreign, slot);
+		else if (collect_is_plain(entry->cause)
+		    && (entry->cause != TOTEM_CAUSE_SILENT || lease_is_ending(t, slot)))
+			detector_condemn(t, slot, entry->cause);
+		else if (t->peer[slot].given_up == TOTEM_CAUSE_NONE)
+			return false;
+	}
+	return true;
+}
+
+/* Whether the attempt with a collector can go on after this status. */
+static bool
+collect_on_status(struct totem *t, uint32_t slot, const struct wire_status *status)
+{
+	const struct ring *ring = totem_installed(t);
+	const struct row *row = &t->peer[slot].row;
+
+	if (!nodebits_has(&ring->set, slot))
+		return row->state != TOTEM_GATHER || row->unready
+		    || nodebits_has(&t->gather.foreign, slot);
+	if (row->epoch <= t->peer[slot].committed_epoch
+	    || (!row->collects && nodebits_has(&t->removed, slot)))
+		return true;
+	return row->collects && t->peer[slot].given_up == TOTEM_CAUSE_NONE
+	    && wire_ring_id_equal(&row->ring, &ring->id) && change_adopt(t, status);
+}
+
+/* A changed JOIN of ours is about to be sent.  Among many nodes it saves much time to look at all
+ * news only then. */
+static bool
+is_evaluated_soon(const struct totem *t)
+{
+	return t->gather.repeats == 0 && t->peer_count >= MANY_NODES;
+}
+
 void
 gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
     const struct wire_status *status)
@@ -100,7 +152,8 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		return;		/* a newer frame has overtaken this one */
 	before = peer->row;
 	row_fill(t, &peer->row, header, status);
-	bridges_on_status(t, slot);
+	if (!peer->row.collects && !(gathered && t->gather.collects))
+		bridges_on_status(t, slot);
 	if (status->ring_seq_max <= WIRE_RING_SEQ_HEARD_MAX)
 		commit_number_heard(t, status->ring_seq_max);
 	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
@@ -112,9 +165,6 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		stuck_adopt(t, slot);
 		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
 			gather_mate_joined(t);
-		/* A repeated JOIN changes nothing.  The JOIN timer handles the passing of time. */
-		if (row_news(&before, &peer->row))
-			gather_evaluate(t);
 	} else if (gathers_again(t, slot) || (!operational && went_elsewhere(t, slot))) {
 		gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
 	} else if (operational && excluded(t, slot)) {
@@ -122,6 +172,11 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 	} else if (operational && !nodebits_has(&totem_installed(t)->set, slot)) {
 		merge_consider(t, slot);
 	}
+	if (t->state == TOTEM_GATHER && t->gather.collects && !collect_on_status(t, slot, status))
+		gather_widen(t);
+	/* A repeated JOIN changes nothing.  The JOIN timer handles the passing of time. */
+	if (gathered && row_news(&before, &peer->row) && !is_evaluated_soon(t))
+		gather_evaluate(t);
 	if (!gathered && t->state == TOTEM_GATHER)
 		stuck_adopt(t, slot);
 	if (t->state == TOTEM_GATHER)

@@ -250,6 +250,7 @@ void deliver_release(struct totem *t);
 /* gather.c */
 void gather_invite(struct totem *t);	/* a member was given up */
 void gather_begin(struct totem *t, enum totem_cause cause, uint32_t node);
+void gather_widen(struct totem *t);	/* ends the attempt with a collector */
 void gather_join_timer(struct totem *t);
 void gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
     const struct wire_status *status);
@@ -262,6 +263,20 @@ void gather_forgive(struct totem *t, uint64_t span_ns);
 void gather_status_fill(struct totem *t, struct wire_status *status);
 /* Whether that node gathers, hears us, is heard by us, and speaks of this gathering. */
 bool gather_joined(const struct totem *t, uint32_t slot);
+
+/* collect.c */
+bool collect_is_for(const struct totem *t, const struct ring *ring);
+bool collect_is_plain(enum totem_cause cause);	/* such a verdict needs no JOINs to all */
+void collect_begin(struct totem *t, enum totem_cause cause, uint32_t node);	/* if it may */
+bool collect_propose(struct totem *t);		/* false: all must tell all */
+bool collect_is_complete(const struct totem *t);
+void collect_send(struct totem *t, struct control *join);
+
+/* convoy.c */
+/* Whether the new frames of this visit, which begin with `seq`, go with the token. */
+bool convoy_takes(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count);
+void convoy_note(struct totem *t, uint32_t seq);
+void convoy_send(struct totem *t, const struct ring *ring);
 
 /* propose.c */
 struct nodebits propose_set(struct totem *t);

@@ -7,6 +7,7 @@ libtotem_la_SOURCES += exec/totem/line.c exec/totem/report.c exec/totem/suspect.
 libtotem_la_SOURCES += exec/totem/term.c exec/totem/turn.c exec/totem/vote.c
 libtotem_la_SOURCES += exec/totem/check.c
 libtotem_la_SOURCES += exec/totem/checksum.c exec/totem/checksum.h
+libtotem_la_SOURCES += exec/totem/collect.c exec/totem/convoy.c exec/totem/wire_packed.c
 libtotem_la_SOURCES += exec/totem/commit.c
 libtotem_la_SOURCES += exec/totem/deliver.c
 libtotem_la_SOURCES += exec/totem/detector.c

@@ -210,7 +210,10 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 	uint32_t count = pack_frames(t, ring, token->seq, allowed, forward_pays(t, ring, token));
 
 	*ret_before = window_before_token(t, count, others);
-	pack_send(t, ring, 0, *ret_before);
+	if (convoy_takes(t, ring, token->seq + 1, count))
+		*ret_before = count;
+	else
+		pack_send(t, ring, 0, *ret_before);
 	token->seq += count;
 	token->fcc = others + count;
 	t->order.sent_last = count;
@@ -310,6 +313,8 @@ token_send(struct totem *t, const struct ring *ring)
 	order->passed_ns = t->now_ns;
 	order->hold_flag = (order->token.flags & WIRE_TOKEN_HOLD) != 0
 	    && order->token.keeper != t->config.node_id;
+	if (order->convoy_count > 0)
+		convoy_send(t, ring);
 	retransmit_begin(t, &order->token);
 	circuit_expect(t, order->hold_flag ? t->timing.heartbeat_ns
 	    : is_braked(&order->token) ? rest_braked_ns(t, ring) : 0);

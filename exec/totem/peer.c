@@ -76,6 +76,9 @@ peer_slot(const struct totem *t, uint32_t node_id)
 {
 	size_t low = 0, high = t->peer_count;
 
+	/* Most clusters number their nodes from 1. */
+	if (node_id - 1 < high && t->peer[t->sorted[node_id - 1]].node_id == node_id)
+		return t->sorted[node_id - 1];
 	while (low < high) {
 		size_t middle = (low + high) / 2;
 		uint32_t slot = t->sorted[middle];

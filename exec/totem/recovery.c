@@ -15,6 +15,7 @@
 
 /* after so long without a token RECOVERY goes back to GATHER */
 #define RECOVERY_TOKEN_NS	SEC_NS
+#define FIRST_HOP_NS		(500 * US_NS)
 #define LAG_FRAMES		512u
 
 /* The token timeout in RECOVERY. Slow lines need more than the default: half a round trip for each
@@ -107,6 +108,9 @@ recovery_begin(struct totem *t, const struct wire_commit *info)
 	ring->frame_bytes = info->frame_bytes;
 	ring->window = info->window;
 	order_reset(t, ring, info->seq_first);
+	/* Without a guess, all members of a large ring would repeat the first token. */
+	if (ring->is_large)
+		t->stats.rotation_ns = FIRST_HOP_NS * ring->member_count;
 	for (size_t i = 0; i < t->peer_count; i++)
 		t->peer[i].recovered.active = false;
 	queue_clear(&t->queue[CLASS_RECOVERED]);

@@ -81,9 +81,12 @@ report_term_tell(struct totem *t, uint32_t slot)
 	(void) report_send(t, &report, to);
 }
 
+/* With a collector, the members send us no JOINs that would say so. */
 static bool
 is_from_our_ring(const struct totem *t, uint32_t slot)
 {
+	if (t->gather.collects && !totem_is_running(t))
+		return nodebits_has(&t->ring[t->installed].set, slot);
 	return wire_ring_id_equal(&t->peer[slot].row.ring, &t->ring[t->installed].id);
 }
 

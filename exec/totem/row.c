@@ -32,6 +32,7 @@ row_fill(struct totem *t, struct row *row, const struct wire_header *header,
 	row->epoch = status->epoch;
 	row->state = (enum totem_state) status->state;
 	row->ring = status->ring;
+	row->collects = (header->flags & WIRE_FLAG_COLLECTED) != 0;
 	row->unready = status->entry_count == 0 && row->state == TOTEM_GATHER;
 	for (size_t i = 0; i < status->entry_count; i++) {
 		uint32_t slot = peer_slot(t, status->entry[i].node_id);

@@ -92,6 +92,7 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 	struct nodebits accused;	/* given up because messages do not reach them */
 	bool proposes_unknown, ring_unknown;	/* names a node that is not in our node list */
 	bool unready;		/* it starts, and can't be a member yet */
+	bool collects;		/* it sends its JOINs to a collector */
 	uint16_t mutual_count;
 };
 
@@ -158,6 +159,7 @@ struct ring {
 	uint32_t pack_bytes;				/* the size of our new frames */
 	uint32_t window;	/* number of frames that all members can keep */
 	struct store store;
+	bool is_large;			/* the rules of collect.c and convoy.c apply */
 	bool has_terms;			/* the rules of the bypass apply */
 	uint8_t out;			/* index of the bypassed member, or WIRE_NOBODY */
 	uint32_t term;
@@ -199,12 +201,15 @@ struct order {			/* the token's rotation on the current ring */
 	bool stuck_lacks;		/* we lack that frame too */
 	struct wire_token token;	/* the token that we hold */
 	struct retransmit retransmit;
+	uint32_t convoy_count, convoy[TOTEM_NODES_MAX];	/* frames that go with the next token */
 };
 
 struct gather {
 	enum totem_cause cause;		/* why this change began */
 	uint64_t change_since_ns;	/* when we left OPERATIONAL or started */
 	struct nodebits proposal;
+	bool collects;			/* our JOINs go to a collector, */
+	uint64_t collect_until_ns;	/* at most until then */
 	struct nodebits mates;		/* members of the ring that ended, or that failed to form */
 	/* those of them that a member accused; one accusation is enough */
 	struct nodebits accused;

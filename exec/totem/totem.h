@@ -80,7 +80,8 @@ enum totem_level {
 	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
 	TOTEM_LEVEL_ANY_NAME,	/* it accepts listed nodes with another cluster name */
 	TOTEM_LEVEL_BYPASS,	/* the token can bypass a member */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BYPASS
+	TOTEM_LEVEL_COLLECT,	/* a large ring changes with few frames */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_COLLECT
 };
 
 enum totem_guarantee {
@@ -245,6 +246,7 @@ struct totem_config {
 	uint32_t window_frames_max;
 	/* first frame sequence of rings that this node represents; tests use it */
 	uint32_t seq_first;
+	uint32_t large_members;		/* from which a ring is large; 0: 16; tests use it */
 	bool sealed;			/* the host authenticates frames: they need no checksum */
 	bool learn_peers;		/* accept frames from nodes that are not in `peers` */
 	const uint32_t *peers;		/* node ids without our own; copied */

@@ -300,19 +300,27 @@ ids_get(struct buf_reader *in, uint32_t ids[TOTEM_NODES_MAX], uint16_t *ret_coun
 	return buf_reader_ok(in);
 }
 
+static const struct wire_commit_member no_member;
+
 void
 wire_commit_put(struct buf_writer *out, const struct wire_commit *commit)
 {
 	wire_ring_id_put(out, &commit->ring);
-	buf_put_u8(out, commit->info);
+	buf_put_u8(out, (uint8_t) (commit->info | (commit->packed ? WIRE_COMMIT_PACKED : 0)));
 	buf_put_u32(out, commit->frame_bytes);
 	buf_put_u32(out, commit->seq_first);
 	buf_put_u32(out, commit->window);
 	buf_put_u16(out, commit->member_count);
 	buf_put_u16(out, commit->group_count);
+	if (commit->packed)
+		buf_put_u64(out, commit->incarnations);
 	for (size_t i = 0; i < commit->member_count; i++) {
 		const struct wire_commit_member *m = &commit->member[i];
 
+		if (commit->packed) {
+			wire_packed_put(out, m, i == 0 ? &no_member : m - 1);
+			continue;
+		}
 		buf_put_u32(out, m->node_id);
 		buf_put_u64(out, m->incarnation);
 		buf_put_u64(out, m->epoch);
@@ -338,12 +346,16 @@ commit_members_get(struct buf_reader *in, struct wire_commit *commit)
 	for (size_t i = 0; i < commit->member_count; i++) {
 		struct wire_commit_member *m = &commit->member[i];
 
-		m->node_id = buf_get_u32(in);
-		m->incarnation = buf_get_u64(in);
-		m->epoch = buf_get_u64(in);
-		m->group = buf_get_u8(in);
-		m->aru = buf_get_u32(in);
-		m->high = buf_get_u32(in);
+		if (commit->packed) {
+			*m = wire_packed_get(in, i == 0 ? &no_member : m - 1);
+		} else {
+			m->node_id = buf_get_u32(in);
+			m->incarnation = buf_get_u64(in);
+			m->epoch = buf_get_u64(in);
+			m->group = buf_get_u8(in);
+			m->aru = buf_get_u32(in);
+			m->high = buf_get_u32(in);
+		}
 		if (m->node_id <= previous)
 			return false;
 		previous = m->node_id;
@@ -359,15 +371,19 @@ wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit)
 	struct buf_reader in = buf_reader(data, len);
 	/* the caller lends this memory; it is always complete */
 	struct wire_commit *commit = ret_commit;
+	uint8_t kind;
 
 	memset(commit, 0, sizeof *commit);
 	commit->ring = wire_ring_id_get(&in);
-	commit->info = buf_get_u8(&in) != 0;
+	kind = buf_get_u8(&in);
+	commit->info = (kind & ~WIRE_COMMIT_PACKED) != 0;
+	commit->packed = (kind & WIRE_COMMIT_PACKED) != 0;
 	commit->frame_bytes = buf_get_u32(&in);
 	commit->seq_first = buf_get_u32(&in);
 	commit->window = buf_get_u32(&in);
 	commit->member_count = buf_get_u16(&in);
 	commit->group_count = buf_get_u16(&in);
+	commit->incarnations = commit->packed ? buf_get_u64(&in) : 0;
 	if (!buf_reader_ok(&in) || commit->member_count == 0
 	    || commit->member_count > TOTEM_NODES_MAX || commit->group_count > TOTEM_NODES_MAX)
 		return false;

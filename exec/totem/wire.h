@@ -30,6 +30,7 @@
 #define WIRE_RANGES_MADE	40u	/* a member adds no more to a token */
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
 #define WIRE_CONTROL_BYTES_MAX	TOTEM_FRAME_BYTES_MIN
+#define WIRE_COMMIT_PACKED	2u	/* beside the 1 of INFO */
 #define WIRE_RUNS_MAX		40u
 #define WIRE_REPORT_BYTES_MAX	(81u + 8u * WIRE_RUNS_MAX)
 #define WIRE_NOBODY		0xffu	/* in place of a member's index in the ring */
@@ -67,6 +68,8 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_RELAY = 128,	/* the receiver passes this frame on to the node `third` */
 	WIRE_FLAG_BRIDGED = 256,	/* the node `third` has passed it on */
 	WIRE_FLAG_BRIDGE_PROBE = 512,	/* with WIRE_FLAG_PATH: it belongs to bridge_probe.c */
+	WIRE_FLAG_COLLECT = 1024,	/* the sender has TOTEM_LEVEL_COLLECT */
+	WIRE_FLAG_COLLECTED = 2048,	/* this JOIN does not go to all (collect.c) */
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose
@@ -218,6 +221,8 @@ struct wire_commit_group {
 struct wire_commit {		/* the message that the segments of ASK and INFO carry */
 	struct totem_ring_id ring;
 	bool info;
+	bool packed;		/* the members have no incarnations, */
+	uint64_t incarnations;	/* but there is a hash of them */
 	uint32_t frame_bytes;	/* INFO */
 	uint32_t seq_first;	/* INFO */
 	uint32_t window;	/* INFO: number of frames that every member can keep */
@@ -282,6 +287,10 @@ void wire_status_put(struct buf_writer *out, const struct wire_status *status);
 bool wire_status_get(const uint8_t *body, size_t len, struct wire_status *ret_status);
 void wire_commit_put(struct buf_writer *out, const struct wire_commit *commit);
 bool wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit);
+void wire_packed_put(struct buf_writer *out, const struct wire_commit_member *m,
+    const struct wire_commit_member *before);
+struct wire_commit_member wire_packed_get(struct buf_reader *in,
+    const struct wire_commit_member *before);
 void wire_ack_put(struct buf_writer *out, const struct wire_ack *ack);
 bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack);
 void wire_probe_put(struct buf_writer *out, const struct wire_probe *probe);

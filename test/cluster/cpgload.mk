@@ -7,3 +7,7 @@ test_cluster_cpgload_LDADD = libcpg.la libcorosync_common.la
 check_PROGRAMS += test/cluster/crowd
 test_cluster_crowd_SOURCES = test/cluster/crowd.c
 test_cluster_crowd_LDADD = libcpg.la libcorosync_common.la
+
+check_PROGRAMS += test/cluster/exchange
+test_cluster_exchange_SOURCES = test/cluster/exchange.c
+test_cluster_exchange_LDADD = libcpg.la libcorosync_common.la

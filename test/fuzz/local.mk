@@ -134,3 +134,10 @@ test_fuzz_fuzz_crypto_CFLAGS = $(AM_CFLAGS) $(NSS_CFLAGS) -O1 -fno-omit-frame-po
 	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
 test_fuzz_fuzz_crypto_LDFLAGS = -fsanitize=address,undefined
 test_fuzz_fuzz_crypto_LDADD = $(NSS_LIBS)
+
+check_PROGRAMS += test/fuzz/fuzz_packed
+test_fuzz_fuzz_packed_SOURCES = test/fuzz/fuzz_packed.c \
+	exec/engines/votequorum/votequorum_message.c
+test_fuzz_fuzz_packed_CFLAGS = $(AM_CFLAGS)
+test_fuzz_fuzz_packed_LDADD = libtotem.la libbase.la
+TESTS += test/fuzz/fuzz_packed

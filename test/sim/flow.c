@@ -156,6 +156,25 @@ flow_repeated(struct sim *sim, struct host *host)
 	flow->clock_ns = now_ns;
 }
 
+/* Counts how often the rules of large rings are used. */
+static void
+flow_large(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
+{
+	const bool collected = host->flow.collecting == host->incarnation;
+	struct wire_header header;
+
+	if (wire_open_sealed(data, len, &header) != TOTEM_ACCEPTED)
+		return;
+	if (header.type == WIRE_BUNDLE) {
+		sim->result.count[COUNT_CONVOYS] += (header.flags & WIRE_FLAG_FORWARD) != 0;
+	} else if ((header.flags & WIRE_FLAG_COLLECTED) != 0) {
+		host->flow.collecting = host->incarnation;
+	} else if (collected && (header.type == WIRE_JOIN || header.type == WIRE_COMMIT_ASK)) {
+		sim->result.count[header.type == WIRE_JOIN ? COUNT_WIDENED : COUNT_COLLECTED]++;
+		host->flow.collecting = 0;
+	}
+}
+
 void
 flow_sent(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
 {
@@ -163,6 +182,7 @@ flow_sent(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
 	const struct flow *before;
 	struct wire_token token;
 
+	flow_large(sim, host, data, len);
 	if (!host->watched || len < TOTEM_HEADER_BYTES || data[FRAME_TYPE_AT] != WIRE_TOKEN
 	    || !wire_token_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &token))
 		return;

@@ -12,6 +12,8 @@
 #include "test/sim/sim.h"
 
 #define CUT		0xfe	/* instead of a width: the body ends at this place */
+#define KIND_AT			42u	/* of a commit message, in its first piece */
+#define PACKED_AT		67u	/* its packed members */
 #define PIECE_AT		20u	/* in ASK and INFO: index and number of the pieces */
 #define PIECE_HEAD_BYTES	22u	/* the content of the piece follows */
 
@@ -127,12 +129,13 @@ forge_header(struct wire_header *header, struct prng *prng)
 	}
 }
 
-/* Whether the frame has a later piece of a commit message.  It may begin anywhere in the message,
- * so a changed value could be valid there. */
+/* Later pieces of a commit message and its packed members have no fixed places, so a changed value
+ * could be valid there. */
 static bool
-forge_later_piece(uint8_t type, const uint8_t *body)
+forge_is_unplaced(const struct breakage *b, const uint8_t *body)
 {
-	return (type == WIRE_COMMIT_ASK || type == WIRE_COMMIT_INFO) && body[PIECE_AT] != 0;
+	return (b->type == WIRE_COMMIT_ASK || b->type == WIRE_COMMIT_INFO) && (body[PIECE_AT] != 0
+	    || (b->at >= PACKED_AT && (body[KIND_AT] & WIRE_COMMIT_PACKED) != 0));
 }
 
 /* Chooses one of the changes that fit the frame.  Returns NULL if there is none. */
@@ -147,7 +150,7 @@ forge_choose(uint8_t type, const uint8_t *data, size_t len, struct prng *prng)
 		size_t end = TOTEM_HEADER_BYTES + b->at + (b->width == CUT ? 0 : b->width);
 
 		if (b->type != type || end > len || (b->at >= PIECE_HEAD_BYTES
-		    && forge_later_piece(type, data + TOTEM_HEADER_BYTES)))
+		    && forge_is_unplaced(b, data + TOTEM_HEADER_BYTES)))
 			continue;
 		if (prng_below(prng, ++count) == 0)
 			chosen = b;

@@ -539,6 +539,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	cs_assert(host->totem == NULL);
 	lists_start(sim, host);
 	lists_name(host, &config);
+	config.large_members = getenv("SIM_LARGE") != NULL ? 3 : 0;
 	config.peer_count = lists_peers(sim, host, peers);
 	host->incarnation = host_wall(sim, host);
 	while (history_proc_find(&sim->history, host->node_id, host->incarnation) != NONE)

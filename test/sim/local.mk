@@ -136,3 +136,9 @@ check_PROGRAMS += test/sim/lines
 test_sim_lines_SOURCES = test/sim/lines.c
 test_sim_lines_LDADD = libsim.la
 TESTS += test/sim/lines
+
+# The frames of a change of the membership in large rings.
+check_PROGRAMS += test/sim/large
+test_sim_large_SOURCES = test/sim/large.c
+test_sim_large_LDADD = libsim.la
+TESTS += test/sim/large

@@ -42,6 +42,9 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_ADDED] = "nodes added to the list",
 	[COUNT_LINK_FAULTS] = "faults of links",
 	[COUNT_TERMS] = "terms that members began",
+	[COUNT_COLLECTED] = "commits by a collector",
+	[COUNT_WIDENED] = "nodes that gave a collector up",
+	[COUNT_CONVOYS] = "bundles with the token",
 };
 
 static void

@@ -17,6 +17,8 @@ SIM_NAMES=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_NAMES_SEEDS:-40}" --jobs 2 
 for kind in yes only; do
 	SIM_LINKS=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_LINKS_SEEDS:-40}" --jobs 2 --quiet
 done
+# The rules of large rings in small ones, where faults hit the collector more often.
+SIM_LARGE=yes "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_COLLECT_SEEDS:-60}" --jobs 2 --quiet
 # One sick member, and many votes on a bypass.
 for kind in lasting storm; do
 	SIM_SICK=$kind "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SICK_SEEDS:-90}" --jobs 2 --quiet

@@ -168,6 +168,9 @@ enum sim_count {
 	COUNT_ADDED,
 	COUNT_LINK_FAULTS,
 	COUNT_TERMS,
+	COUNT_COLLECTED,
+	COUNT_WIDENED,
+	COUNT_CONVOYS,
 	COUNT_COUNT
 };
 
@@ -245,6 +248,7 @@ struct flow {			/* the last token that a host passed on */
 	uint64_t clock_ns;	/* the host's clock when it last sent that token */
 	uint64_t repeat_ns;	/* least time until it sends the token again */
 	bool operational;
+	uint64_t collecting;	/* the incarnation that has since sent a JOIN to a collector */
 };
 
 struct host {

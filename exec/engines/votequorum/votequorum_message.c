@@ -9,9 +9,12 @@
 
 #define MAGIC_1	UINT64_C(0x3130535245544f56)	/* "VOTERS01" in the file */
 #define MAGIC_2	UINT64_C(0x3230535245544f56)
+#define RUN_SHIFT	24u
+
+_Static_assert(VQ_NODE_VOTES_MAX >> RUN_SHIFT == 0 && VQ_NODES_MAX <= 256, "a run fits a byte");
 
 static void
-put_voters(struct buf_writer *out, const struct vq_voters *voters)
+put_voters(struct buf_writer *out, const struct vq_voters *voters, bool runs)
 {
 	buf_put_u64(out, voters->epoch);
 	buf_put_u64(out, voters->ring_seq);
@@ -20,8 +23,15 @@ put_voters(struct buf_writer *out, const struct vq_voters *voters)
 	buf_put_u32(out, voters->tie_node);
 	buf_put_u16(out, (uint16_t) voters->count);
 	for (size_t i = 0; i < voters->count; i++) {
-		buf_put_u32(out, voters->voter[i].node_id);
-		buf_put_u32(out, voters->voter[i].votes);
+		const struct vq_voter *first = &voters->voter[i];
+		uint32_t more = 0;
+
+		while (runs && i + more + 1 < voters->count && first[more + 1].votes == first->votes
+		    && first[more + 1].node_id == first[more].node_id + 1)
+			more++;
+		buf_put_u32(out, first->node_id);
+		buf_put_u32(out, first->votes | more << RUN_SHIFT);
+		i += more;
 	}
 }
 
@@ -29,7 +39,7 @@ put_voters(struct buf_writer *out, const struct vq_voters *voters)
 static bool
 get_voters(struct buf_reader *in, struct vq_voters *voters)
 {
-	uint32_t last = 0;
+	uint32_t last = 0, word = 0;
 
 	voters->epoch = buf_get_u64(in);
 	voters->ring_seq = buf_get_u64(in);
@@ -40,19 +50,22 @@ get_voters(struct buf_reader *in, struct vq_voters *voters)
 	if (voters->count > VQ_NODES_MAX || voters->expected_votes > VQ_EXPECTED_MAX)
 		return false;
 	for (size_t i = 0; i < voters->count; i++) {
-		voters->voter[i].node_id = buf_get_u32(in);
-		voters->voter[i].votes = buf_get_u32(in);
+		const bool follows = word >> RUN_SHIFT != 0;
+
+		voters->voter[i].node_id = follows ? last + 1 : buf_get_u32(in);
+		word = follows ? word - (1u << RUN_SHIFT) : buf_get_u32(in);
+		voters->voter[i].votes = word % (1u << RUN_SHIFT);
 		if (voters->voter[i].node_id <= last || voters->voter[i].votes > VQ_NODE_VOTES_MAX)
 			return false;
 		last = voters->voter[i].node_id;
 	}
-	return buf_reader_ok(in);
+	return word >> RUN_SHIFT == 0 && buf_reader_ok(in);
 }
 
 static void
-put_set(struct buf_writer *out, const struct vq_voters *voters)
+put_set(struct buf_writer *out, const struct vq_voters *voters, bool runs)
 {
-	put_voters(out, voters);
+	put_voters(out, voters, runs);
 	buf_put_u64(out, voters->file);
 	buf_put_u32(out, voters->device_votes);
 	buf_put_u32(out, voters->flags);
@@ -98,11 +111,11 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		buf_put_u32(&out, message->expected_votes);
 		buf_put_u32(&out, message->flags);
 		buf_put_u64(&out, message->config);
-		put_voters(&out, &message->record.current);
-		put_voters(&out, &message->record.next);
+		put_voters(&out, &message->record.current, message->runs);
+		put_voters(&out, &message->record.next, message->runs);
 		break;
 	case VQ_MESSAGE_PROPOSE:
-		put_voters(&out, &message->record.next);
+		put_voters(&out, &message->record.next, message->runs);
 		break;
 	case VQ_MESSAGE_CONFIRM:
 		buf_put_u64(&out, message->epoch);
@@ -119,13 +132,13 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		put_ring(&out, &message->ring);
 		buf_put_u32(&out, message->expected_votes);
 		buf_put_u8(&out, message->stale);
-		put_set(&out, &message->file);
-		put_set(&out, &message->record.current);
-		put_set(&out, &message->record.next);
-		put_voters(&out, &message->ended);
+		put_set(&out, &message->file, message->runs);
+		put_set(&out, &message->record.current, message->runs);
+		put_set(&out, &message->record.next, message->runs);
+		put_voters(&out, &message->ended, message->runs);
 		break;
 	case VQ_MESSAGE_PROPOSE_SET:
-		put_set(&out, &message->record.next);
+		put_set(&out, &message->record.next, message->runs);
 		break;
 	case VQ_MESSAGE_RAISE:
 		buf_put_u32(&out, message->expected_votes);
@@ -210,8 +223,8 @@ vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MA
 	buf_put_u64(&out, stored->cluster);
 	buf_put_u64(&out, stored->uuid);
 	buf_put_u64(&out, stored->stale_file);
-	put_set(&out, &stored->record.current);
-	put_set(&out, &stored->record.next);
+	put_set(&out, &stored->record.current, /* runs= */ false);
+	put_set(&out, &stored->record.next, /* runs= */ false);
 	cs_assert(buf_writer_ok(&out));
 	return buf_written(&out);
 }

@@ -23,6 +23,9 @@
  *   PROPOSE_SET  u8 8, set
  *   RAISE        u8 9, u32 raised votes
  *
+ * Among nodes with VQ_INFO_RUNS, the highest byte of the votes in INFO and SETS counts the next
+ * voters that are left out, because they have the following ids and the same votes.
+ *
  * Each node sends INFO and then SETS while a new ring synchronises, and the others at any time
  * after.  A node that delays its INFO may send STATE with VQ_INFO_SERVES and ring_seq 0 before.
  */
@@ -56,6 +59,7 @@ struct vq_message {
 	uint64_t config;		/* INFO: of the sender's file */
 	uint64_t epoch;			/* CONFIRM */
 	uint64_t ring_seq;		/* CONFIRM, STATE */
+	bool runs;			/* for the encoder: all members have VQ_INFO_RUNS */
 	bool stale;			/* SETS */
 	struct vq_record record;	/* INFO, SETS; proposals: only `next` */
 	struct vq_voters file, ended;	/* SETS */

@@ -86,7 +86,8 @@ node_depart(struct vq *vq, struct vq_node *node)
 		vq_device_split(vq);
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
 	node->leaving = false;
-	node->flags &= ~VQ_INFO_RULES_3;	/* It may return with another version. */
+	/* It may return with another version. */
+	node->flags &= ~(VQ_INFO_RULES_3 | VQ_INFO_RUNS);
 }
 
 void

@@ -176,6 +176,17 @@ must_wait(struct vq *vq, bool is_early)
 
 /* --- announcing --- */
 
+/* Without runs, the bytes of a synchronisation grow with the cube of the members. */
+static bool
+all_read_runs(const struct vq *vq)
+{
+	for (size_t i = 0; i < vq->node_count; i++) {
+		if (vq->node[i].present && (vq->node[i].flags & VQ_INFO_RUNS) == 0)
+			return false;
+	}
+	return true;
+}
+
 static int
 info_send(struct vq *vq)
 {
@@ -184,6 +195,7 @@ info_send(struct vq *vq)
 		.expected_votes = vq->settings.file.expected_votes,
 		.flags = vq_own_flags(vq) | (vq->told.quorate ? VQ_INFO_SERVES : 0),
 		.config = vq->settings.file.config, .record = vq->ring.record,
+		.runs = all_read_runs(vq),
 	};
 
 	vq->announced = message.flags & ~VQ_INFO_SERVES;
@@ -233,6 +245,7 @@ sets_send(const struct vq *vq)
 		.type = VQ_MESSAGE_SETS, .ring = vq->ring_id, .record = vq->ring.record,
 		.expected_votes = vq->own_raised, .file = vq->settings.file,
 		.stale = vq->stale_file == vq->settings.file.file, .ended = vq_nodes_ended(vq),
+		.runs = all_read_runs(vq),
 	};
 
 	return is_mixed(&vq->forming) ? 0 : vq_send(vq, CS_AGREED, &message);

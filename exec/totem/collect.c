@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A large ring first tries to gather through one *collector*, because JOINs from all to all cost
+ * the square of the members.  The members have just heard each other.  So each proposes its ring,
+ * without the nodes that were given up and with at most one newcomer, and tells only the lowest
+ * node of that set.  When anything else happens, gather.c begins again with JOINs to all.
+ *
+ *   C1  Only the choice of the members differs.  COMMIT and RECOVERY check and do the same.
+ *   C2  A node collects at most once in a change, and for a limited time.
+ *   C3  Nodes that go or come get the JOINs too, so they can object.
+ */
+#include "exec/totem/internal.h"
+
+#define LARGE_MEMBERS	16u
+#define WAIT_NODE_NS	(10 * MS_NS)	/* for each member */
+#define WAIT_ROUND_TRIPS 4u
+
+bool
+collect_is_for(const struct totem *t, const struct ring *ring)
+{
+	return ring->level >= TOTEM_LEVEL_COLLECT && ring->member_count
+	    >= (t->config.large_members != 0 ? t->config.large_members : LARGE_MEMBERS);
+}
+
+bool
+collect_is_plain(enum totem_cause cause)
+{
+	return cause == TOTEM_CAUSE_LEFT || cause == TOTEM_CAUSE_PORT_CLOSED
+	    || cause == TOTEM_CAUSE_SILENT;
+}
+
+void
+collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
+{
+	const struct ring *ring = totem_installed(t);
+	const uint32_t slot = peer_slot(t, node);
+
+	t->gather.collects = t->state == TOTEM_OPERATIONAL && ring->is_large
+	    && (collect_is_plain(cause) || cause == TOTEM_CAUSE_MERGE
+	    || (cause == TOTEM_CAUSE_JOIN
+	    && (t->peer[slot].row.collects || nodebits_has(&t->removed, slot))));
+	t->gather.collect_until_ns = t->now_ns + distance_wait_ns(t, &ring->set, WAIT_ROUND_TRIPS,
+	    ns_sooner(WAIT_NODE_NS * ring->member_count, t->timing.silence_ns / 2));
+}
+
+bool
+collect_propose(struct totem *t)
+{
+	const struct ring *ring = totem_installed(t);
+	struct nodebits set = nodebits_or(ring->set, t->gather.foreign);
+
+	cs_assert(t->state == TOTEM_GATHER && ring->is_large);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const struct peer *peer = &t->peer[slot];
+
+		if (!nodebits_has(&set, slot))
+			continue;
+		if (collect_is_plain(peer->given_up))
+			nodebits_remove(&set, slot);
+		else if (peer->given_up != TOTEM_CAUSE_NONE || peer->level < TOTEM_LEVEL_COLLECT
+		    || peer->left_how == TOTEM_CAUSE_RESTARTED || report_keeps_apart(t, slot)
+		    || t->now_ns < peer->quarantine_until_ns || outdated_keeps_apart(t, slot))
+			return false;
+	}
+	t->gather.proposal = set;
+	return t->now_ns < t->gather.collect_until_ns && commit_ready(t)
+	    && nodebits_count(&t->gather.foreign) <= 1
+	    && 2 * nodebits_count(&set) > ring->member_count;
+}
+
+static bool
+agrees(const struct totem *t, uint32_t slot)
+{
+	const struct row *row = &t->peer[slot].row;
+
+	return gather_joined(t, slot) && !row->proposes_unknown
+	    && nodebits_equal(&row->proposed, &t->gather.proposal);
+}
+
+bool
+collect_is_complete(const struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&t->gather.proposal, slot) && !agrees(t, slot))
+			return false;
+	return true;
+}
+
+static uint32_t
+lowest(const struct totem *t, const struct nodebits *set)
+{
+	size_t i = 0;
+
+	cs_assert(nodebits_has(set, SELF));
+	while (!nodebits_has(set, t->sorted[i]))
+		i++;
+	return t->sorted[i];
+}
+
+/* The lowest member that stays calls those that do not agree yet.  A newcomer with a lower id gets
+ * all JOINs by C3.  Each frame has one recipient, because several would mean a multicast. */
+void
+collect_send(struct totem *t, struct control *join)
+{
+	const struct nodebits *ring = &totem_installed(t)->set;
+	const struct nodebits staying = nodebits_and(*ring, t->gather.proposal);
+	const struct nodebits moving = nodebits_minus(nodebits_or(*ring, t->gather.proposal),
+	    staying);
+	const uint32_t collector = lowest(t, &staying);
+	const size_t len = TOTEM_HEADER_BYTES + buf_written(&join->body);
+
+	if (join->frame == NULL)
+		return;
+	send_seal(t, join->frame, len, WIRE_JOIN, WIRE_FLAG_COLLECTED);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const uint32_t *to;
+
+		if ((slot == collector || (nodebits_has(&moving, slot) && !t->peer[slot].ended)
+		    || (collector == SELF && nodebits_has(&staying, slot) && !agrees(t, slot)))
+		    && (to = send_ids(t, &t->peer[slot].node_id, 1)) != NULL)
+			(void) send_frame(t, join->frame, len, to, 1, /* urgent= */ true);
+	}
+}
