@@ -5,7 +5,8 @@
  * that faster than their processors can follow, no ring forms, and so the load never ends.  A node
  * whose timers are late again and again therefore doubles all its intervals and waits.  It halves
  * them when it has been in time for a while.  In a ring that runs it does not double them, because
- * the others would wait that much longer if its host then failed.
+ * the others would wait that much longer if its host then failed.  A large ring is the exception,
+ * because the probes that follow a late token can keep it overloaded.
  */
 #include "exec/totem/internal.h"
 
@@ -56,7 +57,7 @@ pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns)
 		    : 1;
 		pace->late_at_ns = now_ns;
 		if (pace->late_count >= LATE_COUNT && pace->doublings < DOUBLINGS_MAX
-		    && t->state != TOTEM_OPERATIONAL)
+		    && (t->state != TOTEM_OPERATIONAL || totem_installed(t)->is_large))
 			pace->doublings++;
 	} else if (pace->doublings > 0 && now_ns > pace->late_at_ns + paced_ns(t, CALM_NS) / 2) {
 		pace->late_at_ns = now_ns;
