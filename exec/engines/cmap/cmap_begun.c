@@ -9,10 +9,12 @@
 #include <string.h>
 #include <syslog.h>
 
+#include <corosync/util/units.h>
 #include "exec/engines/cmap/cmap_engine.h"
 
 #define BEGUN_FILE	"cmap.replicas"
 #define BEGUN_FORMAT	UINT64_C(0x016e67626c706572)	/* "replbgn" and the number 1 */
+#define RETRY_NS	SEC_NS
 
 /* The file has these little-endian words, and then a hash of each key. */
 enum { WORD_SUM, WORD_FORMAT, WORD_HAS_GAPS, WORD_KEYS };
@@ -55,6 +57,8 @@ file_write(struct cmap *cmap)
 {
 	struct cmap_begun *begun = &cmap->begun;
 
+	if (LIST_EMPTY(&cmap->polled))	/* Otherwise the timer runs already. */
+		cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + RETRY_NS);
 	if (begun->writing_count != 0)
 		return;
 	begun->word[WORD_SUM] = words_sum(begun);
@@ -62,6 +66,14 @@ file_write(struct cmap *cmap)
 	begun->error = cmap->ops->keep(cmap->host, BEGUN_FILE, begun->word,
 	    begun->count * sizeof(uint64_t));
 	begun->writing_count = begun->error == 0 ? begun->count : 0;
+}
+
+/* A write that has failed is repeated, and no replica waits for that. */
+void
+cmap_begun_retry(struct cmap *cmap)
+{
+	if (cmap->begun.kept_count < cmap->begun.count)
+		file_write(cmap);
 }
 
 void
@@ -75,10 +87,11 @@ cmap_kept(void *instance, const char *name, int error)
 	begun->error = error;
 	if (error == 0)
 		begun->kept_count = count;
-	else
+	else if (!begun->has_failed)
 		cmap->ops->log(cmap->host, LOG_WARNING, "The file %s cannot be written to the "
 		    "state directory: %s.  Replicas need it to tell a lost state from a first "
 		    "start.", name, strerror(-error));
+	begun->has_failed = error != 0;
 	if (count < begun->count)
 		file_write(cmap);
 }

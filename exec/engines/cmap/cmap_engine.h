@@ -46,7 +46,7 @@ struct cmap_begun {
 	uint64_t word[CMAP_BEGUN_WORDS];
 	size_t count, kept_count, writing_count;	/* of words; the last is 0 between writes */
 	int error;			/* of the last write */
-	bool was_tried;
+	bool has_failed, was_tried;
 	uint8_t answer;
 };
 
@@ -85,6 +85,7 @@ void cmap_begun_init(struct cmap *cmap);
 bool cmap_begun_has(const char *key);
 int cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value);
 int cmap_begun_set(struct cmap *cmap, const char *key);
+void cmap_begun_retry(struct cmap *cmap);
 void cmap_kept(void *instance, const char *name, int error);
 
 int cmap_trackers_init(struct cmap *cmap);

@@ -178,6 +178,7 @@ cmap_expire(void *instance)
 
 	LIST_FOREACH(tracker, &cmap->polled, polled)
 		tracker_look(cmap, tracker);
+	cmap_begun_retry(cmap);
 	if (!LIST_EMPTY(&cmap->polled))
 		cmap->ops->timer(cmap->host, cmap->ops->now_ns(cmap->host) + POLL_NS);
 }
