@@ -127,7 +127,7 @@ core_replace(struct core *core, void *data, size_t len)
 		return core->stopped ? CS_ERR_FAILED_OPERATION : CS_ERR_TRY_AGAIN;
 	}
 	core->backup = backup;
-	core->backup_tries = 0;
+	core->backup_ns = 0;
 	core->round_due = true;
 	return CS_OK;
 }

@@ -217,7 +217,7 @@ struct core {
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 	bool reloads;			/* a founder takes its own snapshot, as the others do */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
-	uint32_t backup_tries;		/* rounds in which a member has not answered it */
+	uint64_t backup_ns;		/* when it expires; 0: not set yet; NEVER: it has */
 	replica_start_t start;
 	uint32_t lowest_version;
 

@@ -128,7 +128,8 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	/* Each log of a view is a beginning of the same one, so its entries outlast a round. */
 	if (!continues || fetch->fill.base != base)
 		log_reset(&fetch->fill, base);
-	if (continues && fetch->live.base <= core->view.start
+	/* The new entries would grow without end while one donor after the other is given up. */
+	if (continues && fetch->donor != 0 && fetch->live.base <= core->view.start
 	    && core->view.start <= fetch->live.end)
 		log_truncate(&fetch->live, core->view.start);
 	else

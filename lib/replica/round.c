@@ -11,6 +11,7 @@
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
 #define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
+#define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
 #define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
 
 const struct hello *
@@ -60,6 +61,8 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->term = head->term;
 	round->opener = head->sender;
 	round->open = true;
+	if (core->backup_ns == NEVER)
+		snapshot_drop(core, &core->backup);
 	round->joined = round->hello_due = round->preface_due = head->term > core->promised;
 	core->round_due = !round->joined;
 	core->promised = most(core->promised, head->term);
@@ -181,6 +184,21 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	return true;
 }
 
+/* The open round may still choose an expired backup, so only the next one drops it. */
+static uint64_t
+backup_tick(struct core *core, uint64_t now_ns)
+{
+	if (core->backup.data == NULL)
+		return NEVER;
+	if (core->backup_ns == 0)
+		core->backup_ns = now_ns + BACKUP_LIFE_NS;
+	if (now_ns >= core->backup_ns) {
+		core->backup_ns = NEVER;
+		core->round_due = true;
+	}
+	return core->backup_ns;
+}
+
 uint64_t
 round_tick(struct core *core, uint64_t now_ns)
 {
@@ -196,7 +214,8 @@ round_tick(struct core *core, uint64_t now_ns)
 		if (round->refused && round_count(round, HELLO_REPLACES) > 0)
 			snapshot_drop(core, &core->backup);
 	}
-	return least(round->close_ns, round->hello_ns > now_ns ? round->hello_ns : NEVER);
+	return least(least(round->close_ns, backup_tick(core, now_ns)),
+	    round->hello_ns > now_ns ? round->hello_ns : NEVER);
 }
 
 /* A replica on disk forgets what it has proposed, so the opener is the process. */

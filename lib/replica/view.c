@@ -8,7 +8,6 @@
 #include "lib/replica/core.h"
 
 #define READY_GRACE_NS	(200 * MS_NS)	/* a program does not notice a round that is shorter */
-#define BACKUP_TRIES	3
 
 void
 view_end(struct core *core, uint64_t now_ns)
@@ -213,8 +212,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	}
 	members_note(core, now_ns);
 	history_enter(core, verdict);
-	if ((view->said & HELLO_REPLACES) != 0
-	    && (round->hello_count >= core->member_count || ++core->backup_tries == BACKUP_TRIES))
+	if ((view->said & HELLO_REPLACES) != 0 && round->hello_count >= core->member_count)
 		snapshot_drop(core, &core->backup);
 	core->round_due |= core->backup.data != NULL;
 	core->skip_untold &= view->said == 0;

@@ -491,6 +491,12 @@ backup(void)
 	check(acknowledges(0), "the others go on if one stays silent");
 	meet("0123", true);
 	check(acknowledges(2) && nodes[2].state == 83, "and it does not strike later");
+	nodes[2].misses = nodes[3].misses = WIRE_ROUND;
+	(void) core_replace(&nodes[1].core, state_copy(90), sizeof(uint64_t));
+	time_pass(16000, true);
+	nodes[2].misses = nodes[3].misses = 0;
+	meet("0123", true);
+	check(acknowledges(2) && nodes[2].state == 84, "nor if no majority has answered");
 }
 
 static void

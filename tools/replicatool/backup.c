@@ -179,6 +179,9 @@ last_copy_save(struct group *group, const struct member *taker)
 	if ((fd = mkstemp(path)) < 0 || close(fd) != 0)
 		fail("Cannot save the present state as %s: %s. Set TMPDIR to another directory.",
 		    path, strerror(errno));
+	printf("Saving the last copy of the present state. To give that up instead, restart the "
+	    "program on node %" PRIu32 ".\n", taker->nodeid);
+	(void) fflush(stdout);
 	backup_run(group, path);
 	printf("If the restore fails, that state stays in %s\n", path);
 	(void) fflush(stdout);
