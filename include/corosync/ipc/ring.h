@@ -176,7 +176,6 @@ ipc_ring_append(struct ipc_ring *ring, uint32_t function, const struct iovec *io
 		ipc_ring_write(ring, place, iov[i].iov_base, iov[i].iov_len);
 		place = (place + (uint32_t) iov[i].iov_len) & (ring->size - 1u);
 	}
-	cache_prefetch(ring->data, place + CACHE_AHEAD_BYTES, len);
 	ring->at += need;
 	return 0;
 }

@@ -11,13 +11,18 @@
 #include <stdint.h>
 
 #define CACHE_LINE_BYTES	64u
+#define CACHE_STEP_BYTES	256u	/* The processor foresees shorter copies by itself. */
 #define CACHE_AHEAD_BYTES	2048u
 
 /* The memory need not exist, and a page that was never used stays so. */
 static inline __attribute__((always_inline)) void
 cache_prefetch(const void *base, size_t offset, size_t len)
 {
-	for (size_t i = 0; i < len && i < CACHE_AHEAD_BYTES; i += CACHE_LINE_BYTES)
-		__builtin_prefetch((const void *) ((uintptr_t) base + offset + i));
+	if (len < CACHE_STEP_BYTES)
+		return;
+	for (size_t i = 0; i < len && i < CACHE_AHEAD_BYTES; i += CACHE_STEP_BYTES)
+#pragma GCC unroll 4
+		for (size_t line = 0; line < CACHE_STEP_BYTES; line += CACHE_LINE_BYTES)
+			__builtin_prefetch((const void *) ((uintptr_t) base + offset + i + line));
 }
 #endif
