@@ -30,6 +30,7 @@ collect_is_plain(enum totem_cause cause)
 	    || cause == TOTEM_CAUSE_SILENT;
 }
 
+/* A closed port without last words may be a firewall on one path, so all members must judge. */
 void
 collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 {
@@ -37,6 +38,7 @@ collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	const uint32_t slot = peer_slot(t, node);
 
 	t->gather.collects = t->state == TOTEM_OPERATIONAL && ring->is_large
+	    && (cause != TOTEM_CAUSE_PORT_CLOSED || t->peer[peer_slot(t, node)].ended)
 	    && (collect_is_plain(cause) || cause == TOTEM_CAUSE_MERGE
 	    || (cause == TOTEM_CAUSE_JOIN
 	    && (t->peer[slot].row.collects || nodebits_has(&t->removed, slot))));
