@@ -46,7 +46,9 @@ repaired()
 	logs_clear
 	"measure_$1"
 	note "the repair took ${repair_ms:-too many} ms"
-	[ -n "$repair_ms" ] && departed "$victim" "$2"
+	[ -n "$repair_ms" ] && departed "$victim" "$2" && return
+	grep -h -m 4 TOTEM "$work"/n*/daemon.log | sed 's/^/# /'
+	false
 }
 
 measure_signal()	# SIGNAL
@@ -60,27 +62,30 @@ measure_signal()	# SIGNAL
 measure_kill() { measure_signal KILL; }
 
 # Prints the pid of the process that reports the death of this daemon.
-watcher_of()		# PID
-{
-	sed -n "s/^\([0-9]*\) (lastword) . $1 .*/\1/p" /proc/[0-9]*/stat 2> /dev/null
-}
+watcher_of() { pgrep -x -P "$1" lastword; }
 
 # Kills the daemon together with its watcher, as when a service manager kills the whole service.
 # The daemon is stopped first, because otherwise it would start a new watcher.
-measure_kill_both()
+both_kill()
 {
 	local watcher
-	repair_ms=
-	sleep $((3 - ${rest:-0}))	# see come_back() about the kernel's answers
-	watcher=$(watcher_of "${daemon[victim]}")
-	[ -n "$watcher" ] || return
+	watcher=$(watcher_of "${daemon[victim]}") || return
+	hasten "$watcher"
+	chrt --all-tasks --rr --pid 1 "${daemon[victim]}" 2> /dev/null
 	kill -STOP "${daemon[victim]}"
 	kill -KILL "$watcher"
-	if until_true 5 process_gone "$watcher"; then
-		measure_kill
-	else
-		kill -CONT "${daemon[victim]}"
-	fi
+	fault_signal KILL "$victim"
+}
+
+# If the processes took long to end, the silence would be the first sign.
+measure_kill_both()
+{
+	local t0
+	repair_ms=
+	sleep $((3 - ${rest:-0}))	# see come_back() about the kernel's answers
+	t0=$(promptly both_kill) || return
+	repair_ms=$(repair_time "$witness" "$t0" $((node_count - 1)))
+	come_back
 }
 
 measure_leave() { measure_signal TERM; }
