@@ -191,12 +191,13 @@ window_is_filled(const struct totem *t, uint32_t count)
 }
 
 /* The frames behind the token keep the line busy until the token is back.  Any more would only
- * make the messages of the next visit wait. */
+ * make the messages of the next visit wait.  But frames before the token prolong the rotation, and
+ * a long rotation must not sustain itself.  The margin for that gains 20 % at 5 ms of distance. */
 uint32_t
 window_before_token(const struct totem *t, uint32_t count, uint32_t others)
 {
 	const struct window *w = &t->order.window;
-	const uint64_t away_ns = w->base_ns + WAKE_NS;
+	const uint64_t away_ns = 2 * ns_sooner(w->base_ns, SEC_NS) + WAKE_NS;
 
 	if (!window_is_filled(t, count) || t->routing.links.multicast)
 		return count - least(count / 2, AFTER_TOKEN_MAX);
