@@ -38,7 +38,7 @@ collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	const uint32_t slot = peer_slot(t, node);
 
 	t->gather.collects = t->state == TOTEM_OPERATIONAL && ring->is_large
-	    && (cause != TOTEM_CAUSE_PORT_CLOSED || t->peer[peer_slot(t, node)].ended)
+	    && (cause != TOTEM_CAUSE_PORT_CLOSED || t->peer[slot].ended)
 	    && (collect_is_plain(cause) || cause == TOTEM_CAUSE_MERGE
 	    || (cause == TOTEM_CAUSE_JOIN
 	    && (t->peer[slot].row.collects || nodebits_has(&t->removed, slot))));

@@ -45,6 +45,14 @@ pace_apply(struct totem *t)
 	t->routing.doublings = t->pace.doublings;
 }
 
+/* A delay for which a running ring excludes a member is a pause. */
+static bool
+may_be_own_load(const struct totem *t, uint64_t late_ns)
+{
+	return t->state != TOTEM_OPERATIONAL
+	    || (t->ring[t->installed].is_large && late_ns < t->timing.silence_ns);
+}
+
 void
 pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns)
 {
@@ -57,7 +65,7 @@ pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns)
 		    : 1;
 		pace->late_at_ns = now_ns;
 		if (pace->late_count >= LATE_COUNT && pace->doublings < DOUBLINGS_MAX
-		    && (t->state != TOTEM_OPERATIONAL || totem_installed(t)->is_large))
+		    && may_be_own_load(t, late_ns))
 			pace->doublings++;
 	} else if (pace->doublings > 0 && now_ns > pace->late_at_ns + paced_ns(t, CALM_NS) / 2) {
 		pace->late_at_ns = now_ns;

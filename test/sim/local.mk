@@ -67,7 +67,8 @@ if HAVE_CHECK
 check_PROGRAMS += test/sim/scenario
 test_sim_scenario_SOURCES = test/sim/scenario.c test/sim/scenario.h test/sim/scenario_receive.c \
 	test/sim/scenario_slow.c test/sim/scenario_wait.c test/sim/scenario_nodes.c \
-	test/sim/scenario_quick.c test/sim/scenario_bypass.c test/sim/scenario_behind.c
+	test/sim/scenario_quick.c test/sim/scenario_bypass.c test/sim/scenario_behind.c \
+	test/sim/scenario_large.c
 test_sim_scenario_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_sim_scenario_LDADD = libsim.la $(CHECK_LIBS)
 test_sim_scenario_SOURCES += test/sim/scenario_rare.c test/sim/scenario_bridge.c

@@ -688,6 +688,7 @@ scenario_suite(void)
 	suite_add_tcase(suite, scenario_wait());
 	suite_add_tcase(suite, scenario_slow());
 	suite_add_tcase(suite, scenario_nodes());
+	suite_add_tcase(suite, scenario_large());
 	return suite;
 }
 

@@ -3,6 +3,7 @@
  *
  * The bypass of one member: what goes on, what still waits, and what stays as it is without it.
  */
+#include "exec/totem/wire.h"
 #include "test/sim/scenario.h"
 
 #define LONG_NS		(60 * SEC_NS)
@@ -252,6 +253,32 @@ decision_hide(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, 
 	return from == sim->sick.host || to == sim->sick.host ? FRAME_DROP : FRAME_PASS;
 }
 
+/* B8: no ring forms before the member has the term that it missed, also with a collector. */
+START_TEST(commit_waits_for_the_term)
+{
+	const uint32_t nodes = _i < 2 ? 5 : 17;
+	struct sim *sim = ready(nodes, LONG_NS, 1, true);
+	const uint64_t change_ns = sim->last_change_ns;
+	struct host *sick = &sim->host[_i % 2];
+
+	sick->type_lost = WIRE_REPORT;
+	sick->type_lost_ppm = ALL_PPM;
+	host_pause(sim, sick);
+	ck_assert(returns(sim, 3, 64, false, 100));
+	sim_run_for(sim, 100 * MS_NS);
+	host_last_words(sim, &sim->host[nodes - 1]);
+	host_kill(sim, &sim->host[nodes - 1]);
+	sim_run_for(sim, 5 * MS_NS);
+	host_resume(sim, sick);
+	sim_run_for(sim, 50 * MS_NS);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	sick->type_lost = 0;
+	sim_run_for(sim, 300 * MS_NS);
+	ck_assert(in_one_ring(sim, 0, nodes - 1));
+	all_is_well(sim);
+}
+END_TEST
+
 START_TEST(accepted_cut_stands)
 {
 	struct sim *sim = ready(4, LONG_NS, 12, true);
@@ -311,6 +338,7 @@ scenario_bypass(void)
 	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
 	tcase_add_loop_test(tc, crash_in_a_vote, 0, 24);
 	tcase_add_test(tc, accepted_cut_stands);
+	tcase_add_loop_test(tc, commit_waits_for_the_term, 0, 4);
 	tcase_add_test(tc, brake_causes_no_vote);
 	tcase_add_test(tc, member_without_large_frames_leaves);
 	return tc;

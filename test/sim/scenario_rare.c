@@ -354,6 +354,9 @@ START_TEST(answer_to_an_earlier_attempt)
 }
 END_TEST
 
+/* A large ring sends only a hash of the incarnations, behind the heads of segment and message. */
+#define PACKED_HASH_AT	(TOTEM_HEADER_BYTES + 2 * WIRE_RING_ID_BYTES + 19)
+
 static enum sim_verdict
 ask_changed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
@@ -370,6 +373,8 @@ ask_changed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 	buf_put_u64(&out, sim->host[2].incarnation);
 	frame = frame_new(data, len);
 	at = memmem(frame->data, len, member, sizeof member);
+	if (sim->node_count > 16)
+		at = frame->data + PACKED_HASH_AT;
 	ck_assert_ptr_nonnull(at);
 	at[4] ^= 1;
 	wire_seal(frame->data, len, &header);
@@ -380,7 +385,7 @@ ask_changed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 /* Nobody agrees to a ring with another incarnation of a node than the one that it knows. */
 START_TEST(ask_for_another_incarnation)
 {
-	struct sim *sim = world(4, 1, 804);
+	struct sim *sim = world(_i == 0 ? 4 : 17, 1, 804);
 
 	memset(sent_count, 0, sizeof sent_count);
 	sim->filter = ask_changed;
@@ -498,7 +503,7 @@ scenario_rare(void)
 	tcase_add_loop_test(tc, three_meet_at_once, 0, 4);
 	tcase_add_test(tc, failed_commits_back_off);
 	tcase_add_test(tc, answer_to_an_earlier_attempt);
-	tcase_add_test(tc, ask_for_another_incarnation);
+	tcase_add_loop_test(tc, ask_for_another_incarnation, 0, 2);
 	tcase_add_test(tc, rings_of_equal_number);
 	tcase_add_test(tc, recovery_across_the_wrap);
 	tcase_add_loop_test(tc, obligations_are_inherited, 0, 8);
