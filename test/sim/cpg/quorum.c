@@ -267,6 +267,18 @@ ring_is_whole(struct sim *sim, const struct cpg_node *node)
 	return present == node->member_count;
 }
 
+/* The double is in the ring of `a`, and the node whose id and votes it uses is in that of `b`. */
+static bool
+counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
+{
+	const struct cpg_node *twin = cpg_node_of(sim, sim->node_count), *original;
+
+	if (!has_result(twin) || !ring_id_equal(&twin->ring, &a->ring))
+		return false;
+	original = cpg_node_of(sim, network_find(sim, twin->host->node_id)->index);
+	return has_result(original) && ring_id_equal(&original->ring, &b->ring);
+}
+
 /* With two_node, a node may go on alone after it has met the other one.  Before that it must not,
  * because the other one may run, too. */
 static void
@@ -435,7 +447,8 @@ quorum_check(struct cpg_node *node)
 		const struct cpg_node *other = cpg_node_of(sim, i);
 
 		if (has_result(other) && other->engines->quorum.quorate
-		    && !ring_id_equal(&other->ring, &node->ring) && ring_is_whole(sim, other))
+		    && !ring_id_equal(&other->ring, &node->ring) && ring_is_whole(sim, other)
+		    && !counts_twice(sim, node, other) && !counts_twice(sim, other, node))
 			judge_fail(sim, C15_QUORUM, "nodes %" PRIu32 " and %" PRIu32 " are in "
 			    "different rings, and both have quorum", node->host->node_id,
 			    other->host->node_id);
