@@ -152,8 +152,10 @@ main(void)
 	cpg_handle_t handle;
 
 	(void) sigaction(SIGUSR1, &(struct sigaction) { .sa_handler = on_signal }, NULL);
-	require(cpg_initialize(&handle, &callbacks) == CS_OK
-	    && cpg_local_get(handle, &own_node) == CS_OK
+	/* A daemon accepts clients only when its first ring is synchronised. */
+	for (int i = 0; i < 6000 && (error = cpg_initialize(&handle, &callbacks)) != CS_OK; i++)
+		(void) poll(NULL, 0, 10);
+	require(error == CS_OK && cpg_local_get(handle, &own_node) == CS_OK
 	    && cpg_fd_get(handle, &events.fd) == CS_OK, "There is no daemon.");
 	for (int i = 0; i < 6000 && (error = cpg_join(handle, &group)) == CS_ERR_TRY_AGAIN; i++)
 		(void) poll(NULL, 0, 10);
