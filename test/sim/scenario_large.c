@@ -57,6 +57,7 @@ START_TEST(collector_fails)
 	sim->filter = joins_lost;
 	host_leave(sim, &sim->host[SICK]);
 	sim_run_for(sim, 20 * MS_NS);
+	ck_assert_uint_eq(sim->host[0].barrier.members, NODES);	/* JOINs to all would be done */
 	if (_i == 2)
 		host_last_words(sim, &sim->host[0]);
 	if (_i > 0) {

@@ -267,16 +267,14 @@ ring_is_whole(struct sim *sim, const struct cpg_node *node)
 	return present == node->member_count;
 }
 
-/* The double is in the ring of `a`, and the node whose id and votes it uses is in that of `b`. */
+/* `a` is the double and alone, and the node whose id and votes it uses is in the ring of `b`. */
 static bool
 counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
 {
-	const struct cpg_node *twin = cpg_node_of(sim, sim->node_count), *original;
+	const struct host *original = network_find(sim, a->host->node_id);
 
-	if (!has_result(twin) || !ring_id_equal(&twin->ring, &a->ring))
-		return false;
-	original = cpg_node_of(sim, network_find(sim, twin->host->node_id)->index);
-	return has_result(original) && ring_id_equal(&original->ring, &b->ring);
+	return original != NULL && a->host->index == sim->node_count && a->member_count == 1
+	    && ring_id_equal(&cpg_node_of(sim, original->index)->ring, &b->ring);
 }
 
 /* With two_node, a node may go on alone after it has met the other one.  Before that it must not,
