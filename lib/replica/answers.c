@@ -22,6 +22,7 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_LOWEST_VERSION] = status->lowest_version,
 		[REPORT_ON_DISK] = core->settings.durable, [REPORT_DURABLE] = status->durable,
 		[REPORT_SKIPPED] = core->skipped, [REPORT_DISPUTED] = core->check.disputed,
+		[REPORT_WARNS] = status_warns(core),
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;

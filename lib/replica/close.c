@@ -41,16 +41,22 @@ result_find(struct core *core)
 	    : REPLICA_CLOSED_UNKNOWN;
 }
 
-/* A replica with a failed command has no state to give. */
+/* The others have the log, but cannot apply it. */
+static bool
+lacks_heir(const struct core *core)
+{
+	return core->view.heirs_failed && core->failed == 0 && !core->settings.durable;
+}
+
 static bool
 others_catch_up(const struct core *core)
 {
 	const struct voters *voters = &core->view.electorate.set[NEW];
-	bool lag = core->view.newcomers;
+	bool lag = core->view.newcomers || lacks_heir(core);
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		lag |= voters->voter[i].answered && voters->voter[i].seen[SEEN_ACK] == 0;
-	return lag && core->failed == 0;
+	return lag;
 }
 
 /* In a settled view whose members know of the close.  Returns the end of the wait; 0: now. */
@@ -62,12 +68,10 @@ close_step(struct core *core, uint64_t now_ns)
 	const struct voters *voters = &view->electorate.set[NEW];
 
 	if (!view->counts_me) {
-		close->result = REPLICA_CLOSED_KEPT;
+		close->result = lacks_heir(core) ? REPLICA_CLOSED_UNKNOWN : REPLICA_CLOSED_KEPT;
 		return 0;
 	}
 	if (close->result == REPLICA_CLOSED_ENDED && !view->deferred) {
-		if (core->failed != 0)
-			return 0;
 		if (core->member_count > view->closer_count)
 			return NEVER;
 		return close->parted_ns != 0 ? close->parted_ns + close->linger_ns : 0;

@@ -390,7 +390,8 @@ connection_serve(struct replica *replica)
 	}
 	replica->connected = false;
 	replica->out_len = 0;
-	core_disconnected(&replica->core, error_explain(error), shell_now_ns(replica));
+	core_disconnected(&replica->core, replica->closed ? "The replica has left the group."
+	    : error_explain(error), shell_now_ns(replica));
 	shell_settle(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	(void) cpg_finalize(joining.cpg);

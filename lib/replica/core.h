@@ -71,6 +71,7 @@ struct view {
 	bool counts_me;			/* it began with this replica in one of the sets */
 	bool deferred;			/* it only finishes an earlier change of the voters */
 	bool newcomers;			/* a member is on its way to a vote */
+	bool heirs_failed;		/* some have failed on a command, and all others close */
 	uint32_t closer_count;		/* of the members that have said that they close */
 	bool asked;			/* this replica has asked for the next round */
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
@@ -101,6 +102,7 @@ struct lease {
 struct snapshot {
 	uint8_t *data;			/* NULL: there is none */
 	uint64_t serial, index, total, filled;
+	bool failed;			/* the command behind it has failed, and may have changed it */
 };
 
 struct fetch {				/* this replica catches up */
@@ -109,6 +111,7 @@ struct fetch {				/* this replica catches up */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
 	uint32_t refuser_nodeid;
+	bool donor_failed;		/* on a command, like all others that have the log */
 	struct snapshot snapshot;
 	struct snapshot draft;		/* before the snapshot begins; `total` is its room */
 	uint64_t drafted;		/* so many bytes of the snapshot are those of the draft */
@@ -394,6 +397,7 @@ void durable_lease(struct core *core, uint64_t now_ns);
 
 uint64_t close_tick(struct core *core, uint64_t now_ns);
 void status_explain(struct core *core, const struct verdict *verdict);
+bool status_warns(const struct core *core);	/* it is READY, and the reason has a warning */
 uint64_t status_tick(struct core *core, uint64_t now_ns);
 
 void skips_gather(struct core *core, const struct verdict *verdict);

@@ -66,8 +66,10 @@ static void
 fetch_finish(struct core *core)
 {
 	struct fetch *fetch = &core->fetch;
+	const bool fails = fetch->snapshot.data != NULL && fetch->snapshot.failed;
 
-	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base)
+	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base
+	    || (fails && fetch->snapshot.index >= fetch->live.end))
 		return;
 	if (fetch->snapshot.data != NULL)
 		snapshot_install(core, &fetch->snapshot);
@@ -77,47 +79,57 @@ fetch_finish(struct core *core)
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 		return;
 	}
+	if (fails) {
+		assert(!core->settings.durable && core->applied < core->log.end);
+		core->commit = core->failed = core->applied + 1;
+		requests_end(core, NEVER, true);
+	}
 	fetch->donor = fetch->refuser_nodeid = 0;
+	fetch->donor_failed = false;
 	core->origin = core->view.origin;
 	core->ready_index = core->log.end;
 	view_adopt(core);
 }
 
 /* The donor stays if it can.  Otherwise the choice differs between replicas and attempts.  One that
- * closes or hangs comes last. */
-static uint64_t
+ * closes or hangs comes later, and one with a failed command comes last. */
+static const struct hello *
 donor_choose(const struct core *core, const struct verdict *verdict)
 {
 	const struct round *round = &core->round;
-	uint64_t able[REPLICA_COUNT_MAX], count = 0;
+	const struct hello *able[REPLICA_COUNT_MAX];
+	uint64_t count = 0;
 
-	for (int pass = 0; pass < 2 && count == 0; pass++)
+	for (int pass = 0; pass < 3 && count == 0; pass++)
 		for (uint32_t i = 0; i < round->hello_count; i++) {
 			const struct hello *hello = round->hello[i];
-			const bool fit = pass == 1 || !hello_has(hello, HELLO_DECLINES);
+			const bool fit = pass > 0 || !hello_has(hello, HELLO_DECLINES);
 
-			if (!election_is_synced(verdict, hello) || hello_has(hello, HELLO_FAILED))
+			if (!election_is_synced(verdict, hello)
+			    || (pass < 2 && hello_has(hello, HELLO_FAILED)))
 				continue;
 			if (hello->id == core->fetch.donor
 			    && (fit || core->fetch.snapshot.data != NULL))
-				return hello->id;
+				return hello;
 			if (fit)
-				able[count++] = hello->id;
+				able[count++] = hello;
 		}
-	return count > 0 ? able[(core->settings.id + core->fetch.turn) % count]
-	    : verdict->source->id;
+	assert(count > 0);
+	return able[(core->settings.id + core->fetch.turn) % count];
 }
 
 void
 fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
-	const uint64_t donor = donor_choose(core, verdict);
+	const struct hello *giver = donor_choose(core, verdict);
+	const uint64_t donor = giver->id;
 	const bool continues = fetch->origin == core->view.origin
 	    && fetch->term == verdict->source->says.log_term;
 	uint64_t base;
 
-	if (fetch->origin != core->view.origin
+	fetch->donor_failed = hello_has(giver, HELLO_FAILED);
+	if (fetch->origin != core->view.origin || (fetch->snapshot.failed && !fetch->donor_failed)
 	    || (donor != fetch->donor && !snapshot_is_whole(&fetch->snapshot)))
 		snapshot_drop(core, &fetch->snapshot);
 	if (donor != fetch->donor) {
@@ -210,7 +222,7 @@ snapshot_begin(struct core *core, const struct wire_transfer *piece)
 		return;
 	}
 	fetch->snapshot = (struct snapshot) { .data = fetch->draft.data, .serial = piece->serial,
-	    .index = piece->index, .total = piece->total };
+	    .index = piece->index, .total = piece->total, .failed = piece->empty != 0 };
 	fetch->drafted = fetch->draft.filled;
 	fetch->draft.data = NULL;
 	log_reset(&fetch->fill, piece->index);
@@ -232,12 +244,15 @@ piece_take(struct core *core, const struct wire_transfer *piece, struct reader d
 		/* An answer to a repeated question may be older than what has come since. */
 		if (piece->index < fetch_common(core) || piece->index > core->fetch.live.end)
 			return false;
+		/* A start from a directory would apply the failed command a second time. */
+		if (piece->empty != 0 && core->settings.durable)
+			return false;
 		snapshot_begin(core, piece);
 	}
 	if (snapshot->data == NULL || snapshot->serial != piece->serial
 	    || snapshot->filled != piece->offset || data.left > snapshot->total - snapshot->filled)
 		return false;
-	if (piece->empty != 0)
+	if (piece->offset > 0 && piece->empty != 0)
 		return draft_confirm(&core->fetch, piece->empty, data);
 	memcpy(snapshot->data + snapshot->filled, data.at, data.left);
 	snapshot->filled += data.left;

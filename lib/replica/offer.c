@@ -176,8 +176,10 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	want->offset = piece.offset + bytes;
 	if (piece.offset > 0 && want->offset < want->empty && bytes % WIRE_PIECE_UNIT == 0)
 		piece.empty = bytes;
+	if (piece.offset == 0)
+		piece.empty = snapshot->failed;
 	at = wire_put(at, &piece, sizeof piece);
-	if (piece.empty == 0)
+	if (piece.offset == 0 || piece.empty == 0)
 		return mempcpy(at, snapshot->data + piece.offset, bytes);
 	sum = wire_piece_sum(snapshot->data + piece.offset, bytes);
 	return wire_put(at, &sum, sizeof sum);
@@ -193,7 +195,8 @@ want_answer(struct core *core, struct wire_transfer *want, struct wire_head *hea
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, want, at);
 	}
-	if (core->failed != 0)
+	/* An asker that knew of the failure had no other choice. */
+	if (core->failed != 0 && !(core->view.modern && (core->view.said & HELLO_FAILED) != 0))
 		return NULL;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;

@@ -194,6 +194,7 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		job->kind = JOB_SNAPSHOT;
 		core->offer.state = OFFER_MAKING;
 		core->offer.snapshot.index = core->applied;
+		core->offer.snapshot.failed = core->failed != 0;
 		core->offer.begun_ns = now_ns;
 	} else if (digest_is_due(core)) {
 		job->kind = JOB_DIGEST;

@@ -45,17 +45,29 @@ node_has_answered(const struct round *round, uint64_t nodeid)
 	return false;
 }
 
+static bool
+node_is_listed(const struct core *core, uint64_t nodeid)
+{
+	for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
+		if (core->nodes[i] == nodeid)
+			return true;
+	return core->node_count == 0 || core->node_count > REPLICA_COUNT_MAX;
+}
+
 /* When a log is elected, a new replica on the node of a voter takes its place. */
 static void
-voters_miss(struct missing *missing, const struct round *round, const struct voters *voters,
+voters_miss(struct missing *missing, const struct core *core, const struct voters *voters,
     bool elected)
 {
+	const struct round *round = &core->round;
+
 	for (const struct voter *v = voters->voter; v < voters->voter + voters->count; v++)
 		if (round_hello(round, v->id) == NULL
 		    && !(elected && node_has_answered(round, v->nodeid))) {
 			missing_add(missing, v->nodeid);
 			missing->on_disk |= (v->traits & TRAIT_DISK) != 0
-			    && !node_has_answered(round, v->nodeid);
+			    && !node_has_answered(round, v->nodeid)
+			    && node_is_listed(core, v->nodeid);
 		}
 }
 
@@ -111,18 +123,20 @@ status_explain(struct core *core, const struct verdict *verdict)
 		    "of the cluster.",
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
+	const bool damaged = verdict->lacks == LACKS_VOTERS
+	    && round_count(&core->round, HELLO_DAMAGED) > 0;
 	struct missing missing = { 0 };
 	char nodes[NODES_TEXT_BYTES], text[REASON_BYTES];
 
 	for (int set = NEW; set <= OLD && best != NULL; set++)
-		voters_miss(&missing, &core->round, &best->electorate.set[set],
-		    verdict->source != NULL);
+		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != NULL);
 	if (verdict->lacks != LACKS_VOTERS && core->count >= core->node_count)
 		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
 			if (!node_has_answered(&core->round, core->nodes[i]))
 				missing_add(&missing, core->nodes[i]);
 	missing_print(nodes, &missing);
-	(void) snprintf(text, sizeof text, "%s%s%s", texts[verdict->lacks], nodes,
+	(void) snprintf(text, sizeof text, "%s%s%s", damaged ? "A directory is damaged, and no "
+	    "majority with the state is here." : texts[verdict->lacks], nodes,
 	    remedy_find(core, verdict, &missing));
 	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
 		core->why = NULL;
@@ -132,8 +146,13 @@ status_explain(struct core *core, const struct verdict *verdict)
 static const char *
 ready_explain(const struct core *core)
 {
+	if (core->lease.stalled)
+		return "The replica is ready, but commands wait for its program. A callback may "
+		    "hang.";
 	if (core->check.disputed)
 		return "The replica is ready, but the digests differ, and none has a majority.";
+	if (core->disk.damaged && !core->restart_ignored)
+		return "The replica is ready. Its directory was damaged, and has been filled again.";
 	return !core->restart_ignored ? why_ready : "The replica is ready. Its restart had no "
 	    "effect: it has taken the state of the others. Use corosync-replicatool restore to "
 	    "replace that.";
@@ -156,6 +175,8 @@ state_find(struct core *core, const char **why, uint64_t now_ns)
 	if (core->close.leaving)
 		return REPLICA_WAITING;
 	*why = core->fetch.refuser_nodeid != 0 ? why_refused
+	    : core->fetch.donor_failed ? "The replicas that have the state stand at a failed "
+	    "command. Use corosync-replicatool failed to see it, and skip to go on."
 	    : "The replica gets the state from another one.";
 	if (core->restoring || (view->active
 	    && (!view->votes || core->applied < least(core->ready_index, core->commit)))) {
@@ -171,6 +192,12 @@ state_find(struct core *core, const char **why, uint64_t now_ns)
 		core->ready_ns = heard_ns + core->lease.length_ns;
 	*why = now_ns < core->ready_ns ? ready_explain(core) : core->why_waiting;
 	return now_ns < core->ready_ns ? REPLICA_READY : REPLICA_WAITING;
+}
+
+bool
+status_warns(const struct core *core)
+{
+	return core->status.state == REPLICA_READY && core->why != why_ready;
 }
 
 static void

@@ -153,6 +153,16 @@ history_enter(struct core *core, const struct verdict *verdict)
 	}
 }
 
+static bool
+heirs_have_failed(const struct round *round, const struct verdict *verdict)
+{
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (election_is_synced(verdict, round->hello[i])
+		    && !hello_has(round->hello[i], HELLO_FAILED | HELLO_CLOSING))
+			return false;
+	return round_count(round, HELLO_FAILED) > 0;
+}
+
 /* An absent voter may return with its version. */
 static void
 members_note(struct core *core, uint64_t now_ns)
@@ -211,6 +221,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 		return;
 	}
 	members_note(core, now_ns);
+	view->heirs_failed = heirs_have_failed(round, verdict);
 	history_enter(core, verdict);
 	if ((view->said & HELLO_REPLACES) != 0 && round->hello_count >= core->member_count)
 		snapshot_drop(core, &core->backup);

@@ -97,7 +97,8 @@ struct wire_beat {
 
 /* The serial 0 stands for a draft, which is what the program has written of a snapshot so far.
  * Afterwards a WANT adds the length of its draft to `empty`.  A PIECE within that length has its
- * size in `empty`, and only the sum of its bytes. */
+ * size in `empty`, and only the sum of its bytes.  In the first PIECE, `empty` is 1 if the donor
+ * made the snapshot after the failure of a command. */
 struct wire_transfer {
 	uint64_t to;
 	uint64_t index;			/* entries that the asker has, or that the snapshot holds */

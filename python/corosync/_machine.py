@@ -321,7 +321,8 @@ class Machine:
 
     def state_check(self) -> None:
         """Raise if the state is wrong.  A failed callback may have left half of a change."""
-        if self.failure is not None or self._seen[1] == ReplicaCause.DIFFERS:
+        if (self.failure is not None
+                or self._seen[1] in (ReplicaCause.COMMAND, ReplicaCause.DIFFERS)):
             raise self.stopped()
 
     def leading_term(self) -> int | None:

@@ -20,6 +20,8 @@ from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, tim
 from ._worker import Result, lock_timeout, thread_start
 from .errors import BadOperationError
 
+CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
+
 
 class Replica(Generic[Result]):
     """One copy of a state that is kept on several nodes.
@@ -157,7 +159,8 @@ class Replica(Generic[Result]):
     def close(self, timeout: float = CLOSE_TIME) -> ReplicaClosed:
         """Hand over the lead, wait until the others can do without this replica, and leave.
 
-        The wait lasts `timeout` seconds at most.  Open commands end with `OutcomeUnknownError`.
+        The wait lasts `timeout` seconds, and a callback that hangs is then given up within a
+        second.  Open commands end with `OutcomeUnknownError`.
         """
         machine = self._machine
         machine.closed, self._close_time = True, timeout
@@ -167,7 +170,7 @@ class Replica(Generic[Result]):
         if self._first_close.acquire(blocking=False):
             self._leave_begin()
         if not self._would_deadlock():
-            self._left.wait()
+            self._left.wait(lock_timeout(max(timeout, 0) + CALLBACK_TIME))
         return machine.outcome
 
     def __enter__(self) -> Self:
@@ -190,7 +193,7 @@ class Replica(Generic[Result]):
                                     "cannot wait for a command or a state; use begin()")
 
     def _leave_begin(self) -> None:
-        """Leave in another thread, because a signal could cut a callback short in the main one."""
+        """Leave in another thread, because a callback may hang, or a signal may cut it short."""
         def leave() -> None:
             self._leaver = threading.get_ident()
             try:
@@ -201,7 +204,7 @@ class Replica(Generic[Result]):
                 self._left.set()
 
         os.write(self._stop[1], b"x")
-        if threading.current_thread() is threading.main_thread():
+        if threading.get_ident() != self._dispatcher:
             with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
                 thread_start(leave)
                 return

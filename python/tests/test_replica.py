@@ -230,6 +230,20 @@ class ReplicaTest(unittest.TestCase):
         replica.restart()
         self.assertEqual(successor.communicate(timeout=PATIENCE), ("kept\n", ""))
 
+    def test_close_beside_a_callback_that_hangs(self) -> None:
+        replica = self.start()
+        entered, released = threading.Event(), threading.Event()
+        self.addCleanup(released.set)
+
+        def hang(_: bytes) -> None:
+            entered.set()
+            released.wait(PATIENCE)
+
+        self.state.before_apply = hang
+        replica.begin(b"x")
+        self.assertTrue(entered.wait(PATIENCE))
+        self.assertEqual((replica.close(0), self.state.text), (ReplicaClosed.UNKNOWN, b""))
+
     def test_one_of_two_closes_and_starts_again(self) -> None:
         replica = self.start(replicas=2)
         first = self.second()

@@ -418,6 +418,7 @@ hanging(void)
 	check(leads(0) && acknowledges(1), "commands pass a leader that hangs");
 	time_pass(3 * LEASE_MS, true);
 	check(!leads(0) && (leads(1) || leads(2)) && !two_have_led, "another one leads");
+	check(says(0, "callback"), "the reason names the hang");
 
 	scene_begin("hanging", "");
 	time_pass(3000, true);
@@ -466,6 +467,73 @@ bad_command(void)
 	check(says(2, "skipped"), "a replica that applies it stops");
 	meet("013", true);
 	check(acknowledges(3) && nodes[3].state == nodes[0].state, "a new one gets the state");
+}
+
+static void
+all_fail(const char *name)
+{
+	scene_begin(name, "");
+	(void) acknowledges(0);
+	(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+	time_pass(3000, true);
+}
+
+/* The half of the change that the command has made counts as 1. */
+static void
+failed_donors(void)
+{
+	all_fail("failed donors");
+	nodes[3].knows_bad = true;
+	(void) closes(0, 50, REPLICA_CLOSED_KEPT);
+	meet("123", true);
+	check(nodes[3].core.status.failed == 2 && nodes[3].state == 2,
+	    "a successor stands at the same command, and does not apply it");
+	(void) closes(1, 50, REPLICA_CLOSED_KEPT);
+	meet("234", true);
+	check(closes(2, 50, REPLICA_CLOSED_KEPT), "the last old one closes");
+	meet("345", true);
+	check(core_skip(&nodes[5].core, 1) == CS_OK && acknowledges(5) && nodes[4].state == 3,
+	    "the state has outlasted a rolling restart");
+
+	all_fail("failed donors");
+	nodes[3].core.settings.durable = true;
+	nodes[3].core.disk.term_max = 1000;
+	meet("0123", true);
+	check(nodes[3].core.origin == 0 && says(3, "replicatool failed"),
+	    "no directory gets that state, and the reason names the remedy");
+
+	all_fail("failed donors");
+	(void) core_replace(&nodes[1].core, state_copy(70), sizeof(uint64_t));
+	time_pass(50, true);
+	check(acknowledges(0) && nodes[2].state == 71, "a backup replaces their state");
+}
+
+static void
+last_sound_one(void)
+{
+	for (int follows = 0; follows < 2; follows++) {
+		scene_begin("the last sound replica", "");
+		nodes[0].knows_bad = nodes[3].knows_bad = true;
+		(void) core_submit(&nodes[0].core, "!", 1, NEVER, NULL);
+		time_pass(3000, true);
+		check(!closes(0, 9000, REPLICA_CLOSED_KEPT), "it waits for a successor");
+		if (follows)
+			meet("0123", true);
+		check(follows ? closes(0, 50, REPLICA_CLOSED_KEPT) && acknowledges(3)
+		    : closes(0, 7000, REPLICA_CLOSED_UNKNOWN), "its result says whether one came");
+	}
+}
+
+static void
+damaged_directory(void)
+{
+	scene_begin("a damaged directory", "");
+	nodes[3].core.disk.damaged = true;
+	meet("03", true);
+	time_pass(300, true);
+	check(says(0, "damaged") && says(3, "damaged"), "the reason for a wait names it");
+	meet("013", true);
+	check(acknowledges(3) && says(3, "damaged"), "so does the replica that was filled again");
 }
 
 static void
@@ -534,6 +602,9 @@ main(void)
 	hanging();
 	digests();
 	bad_command();
+	failed_donors();
+	last_sound_one();
+	damaged_directory();
 	backup();
 	halves();
 	EACH(node)

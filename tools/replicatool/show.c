@@ -22,6 +22,7 @@ static const struct field member_fields[REPORT_WORDS] = {
 	[REPORT_VERSION] = { "version", false, "The version of the program." },
 	[REPORT_ON_DISK] = { "on_disk", true, "1: the replica has a directory." },
 	[REPORT_DISPUTED] = { "disputed", true, "1: digests differ, and none has a majority." },
+	[REPORT_WARNS] = { "warning", true, "1: the replica is READY, but its reason warns." },
 };
 
 enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, GROUP_FIELDS };
@@ -94,7 +95,7 @@ member_show(const struct member *member)
 		    says[REPORT_LEADING] ? "leader" : says[REPORT_VOTES] ? "voter" : "-",
 		    says[REPORT_APPLIED], says[REPORT_COMMITTED], says[REPORT_LOGGED],
 		    says[REPORT_VERSION], says[REPORT_ON_DISK] ? "disk" : "memory");
-	if (!member_is_ready(member) || says[REPORT_DISPUTED]) {
+	if (!member_is_ready(member) || says[REPORT_WARNS]) {
 		printf("\n%17s", "");
 		text_show(member->reason);
 	}
