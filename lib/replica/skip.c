@@ -42,6 +42,7 @@ skip_make(struct core *core)
 	assert(core->failed == core->applied + 1 && core->failed <= core->commit);
 	core->applied = core->skipped = core->failed;
 	core->failed = 0;
+	core->round_due = true;		/* The others must learn that it works again. */
 	core->disk.serial++;
 	core->disk.replaced = core->settings.durable;
 	offer_forget(core);

@@ -55,6 +55,8 @@ mutant "the start does not wait for an empty founder" "an empty founder" electio
     'electorate->founding |= verdict->founds;' ''
 mutant "each half of the voters is a quorum" "halves" election \
     'modern && with_first && ' 'modern && '
+mutant "a snapshot hides the failure of a command" "failed donors" requests \
+    'core->offer.snapshot.failed = core->failed != 0;' ''
 
 driver=sim
 export REPLICA_KIND=0

@@ -303,7 +303,7 @@ program_step(struct process *p)
 			return true;
 		core_job_end(&p->core, &p->job, job_fails(p));
 	}
-	if (p->core.failed != 0 && below(100) == 0) {
+	if (p->core.failed != 0 && below(run.skips_late ? 10000 : 100) == 0) {
 		skip_count += core_skip(&p->core, p->core.failed - 1) == CS_OK;
 		busy = true;
 	}
@@ -717,6 +717,7 @@ seed_run(uint64_t seed, bool tracing)
 	run.closes = run.kind == TO_DISK || (!run.loses_majority && below(2) == 0);
 	for (int i = 0; i < 2 && run.kind != WITH_OLD && below(4) == 0; i++)
 		run.bad_places[i] = below(60);
+	run.skips_late = run.bad_places[0] % 2 == 1;
 	run.delay_ns = MS_NS << below(3);
 	run.keep_bytes = below(3) * below(4000);
 	run.load = 4u << below(4);
@@ -742,6 +743,7 @@ seed_run(uint64_t seed, bool tracing)
 		fault_ns = below(2) == 0 ? some_time_ns() : run.now_ns + below(12 * MS_NS);
 	}
 	network_set(whole);
+	run.skips_late = false;
 	EACH(p)
 		p->disk.calls_left = 0;
 	failure = run_finish();

@@ -51,6 +51,7 @@ struct run {
 	bool loses_majority, founded, restarted, closes, tracing;
 	bool durable;			/* all have a directory, and a status has said so */
 	uint64_t bad_places[2];		/* the commands at these places fail */
+	bool skips_late;		/* so that replicas come and go meanwhile */
 	size_t fact_count, arena_used, keep_bytes;
 	const char *failure;
 };
