@@ -102,7 +102,7 @@ struct lease {
 struct snapshot {
 	uint8_t *data;			/* NULL: there is none */
 	uint64_t serial, index, total, filled;
-	bool failed;			/* the command behind it has failed, and may have changed it */
+	bool failed;			/* the next command has failed, and may have changed it */
 };
 
 struct fetch {				/* this replica catches up */

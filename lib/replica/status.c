@@ -99,6 +99,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return "";
 	if (!core->whole)
 		return " Nodes are out of reach. Bring them back, or remove them from the cluster.";
+	if (round_count(&core->round, HELLO_DAMAGED) > 0)
+		return " A directory is damaged. If the others are lost, use "
+		    "corosync-replicatool restart.";
 	return missing->on_disk ? " Start them. If their directories are lost, use "
 	    "corosync-replicatool restart."
 	    : " If they have ended, use corosync-replicatool restart.";
@@ -123,8 +126,6 @@ status_explain(struct core *core, const struct verdict *verdict)
 		    "of the cluster.",
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
-	const bool damaged = verdict->lacks == LACKS_VOTERS
-	    && round_count(&core->round, HELLO_DAMAGED) > 0;
 	struct missing missing = { 0 };
 	char nodes[NODES_TEXT_BYTES], text[REASON_BYTES];
 
@@ -135,8 +136,7 @@ status_explain(struct core *core, const struct verdict *verdict)
 			if (!node_has_answered(&core->round, core->nodes[i]))
 				missing_add(&missing, core->nodes[i]);
 	missing_print(nodes, &missing);
-	(void) snprintf(text, sizeof text, "%s%s%s", damaged ? "A directory is damaged, and no "
-	    "majority with the state is here." : texts[verdict->lacks], nodes,
+	(void) snprintf(text, sizeof text, "%s%s%s", texts[verdict->lacks], nodes,
 	    remedy_find(core, verdict, &missing));
 	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
 		core->why = NULL;
@@ -152,7 +152,7 @@ ready_explain(const struct core *core)
 	if (core->check.disputed)
 		return "The replica is ready, but the digests differ, and none has a majority.";
 	if (core->disk.damaged && !core->restart_ignored)
-		return "The replica is ready. Its directory was damaged, and has been filled again.";
+		return "The replica is ready. Its directory was damaged, and is filled again.";
 	return !core->restart_ignored ? why_ready : "The replica is ready. Its restart had no "
 	    "effect: it has taken the state of the others. Use corosync-replicatool restore to "
 	    "replace that.";
