@@ -86,7 +86,7 @@ descriptors_check(void)
 	uint64_t end_ms = fault_now_ms() + 2000;
 
 	fault_step("counting descriptors");
-	while (daemon_descriptors(1) > descriptors) {
+	while (daemon_descriptors(1) != descriptors) {
 		if (fault_now_ms() > end_ms)
 			fault_fail("the daemon has %u open descriptors, but earlier it had %u",
 			    daemon_descriptors(1), descriptors);
