@@ -208,8 +208,7 @@ skip_run(struct group *group, const char *position_text)
 		fail("The failed command has the position %" PRIu64 ", not \"%s\".", position,
 		    position_text);
 	MEMBERS_FOREACH(member, group)
-		if (member->id == 0 || member->says[REPORT_ORIGIN] == first.says[REPORT_ORIGIN])
-			skip_check(member, position);
+		skip_check(member, position);
 	order_require(&first, channel_ask(&first, &head, &(struct iovec) { 0 }));
 	group_await(group, group_has_skipped, &first);
 	printf("The command at position %" PRIu64 " is skipped.\n", position);
