@@ -111,7 +111,7 @@ struct fetch {				/* this replica catches up */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
 	uint32_t refuser_nodeid;
-	bool donor_failed;		/* on a command, like all others that have the log */
+	bool donor_failed;		/* all possible donors have failed on a command */
 	struct snapshot snapshot;
 	struct snapshot draft;		/* before the snapshot begins; `total` is its room */
 	uint64_t drafted;		/* so many bytes of the snapshot are those of the draft */

@@ -147,7 +147,7 @@ leader_watch(struct core *core, uint64_t now_ns)
 	    && now_ns >= lease->busy_ns + STALL_LEASES * core->settings.lease_ns;
 	if (lease_is_declined(core))
 		lease->until_ns = 0;
-	/* Nobody leads during a start, and a round could elect the history before a backup. */
+	/* A new history needs no leader yet, and another round could undo a restore. */
 	if (!core->view.synced || core->view.electorate.founding || now_ns < lease->ask_ns
 	    || core->close.begun)
 		return;

@@ -195,7 +195,7 @@ want_answer(struct core *core, struct wire_transfer *want, struct wire_head *hea
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, want, at);
 	}
-	/* An asker that knew of the failure had no other choice. */
+	/* An asker chooses a donor that has announced a failure only if all donors have one. */
 	if (core->failed != 0 && !(core->view.modern && (core->view.said & HELLO_FAILED) != 0))
 		return NULL;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
