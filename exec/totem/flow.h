@@ -6,7 +6,7 @@
  */
 #ifndef TOTEM_FLOW_H
 #define TOTEM_FLOW_H
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 struct ring;
 

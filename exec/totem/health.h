@@ -5,7 +5,7 @@
  */
 #ifndef TOTEM_HEALTH_H
 #define TOTEM_HEALTH_H
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 #define HEALTH_ROUNDS	32u
 

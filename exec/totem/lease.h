@@ -6,7 +6,7 @@
 #ifndef TOTEM_LEASE_H
 #define TOTEM_LEASE_H
 #include "exec/totem/totem.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 struct lease {
 	uint64_t wish_ns;	/* the length that its own timing needs; 0: it does not say */

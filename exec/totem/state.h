@@ -26,15 +26,15 @@
 #include "exec/base/ns.h"
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
-#include "exec/totem/bypass.h"
+#include "exec/totem/bypass/bypass.h"
 #include "exec/totem/flow.h"
 #include "exec/totem/health.h"
 #include "exec/totem/lease.h"
-#include "exec/totem/outdated.h"
+#include "exec/totem/membership/outdated.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
 #include "exec/totem/totem.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 #define SELF			0u	/* our own slot in the peer table */
 #define NO_SLOT			UINT32_MAX

@@ -319,7 +319,7 @@ loss() { loss_permille=$1; rules_apply_all; }
 # Prints two numbers: how many datagrams arrived since loss(), and how many of them were dropped.  A
 # segment train counts as one datagram.
 loss_count() { in_node "$1" nft list ruleset | sed -n 's/.*counter packets \([0-9]*\).*/\1/p'; }
-# Drops all frames of one type (exec/totem/wire.h), or none if the type is empty.
+# Drops all frames of one type (exec/totem/wire/wire.h), or none if the type is empty.
 frames_drop() { frames_dropped=$1; rules_apply_all; }
 icmp_filter() { icmp_filtered=$1; rules_apply_all; }
 cable_pull() { in_switch ip link set "sw$1" down; }

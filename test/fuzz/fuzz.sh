@@ -81,7 +81,7 @@ export ASAN_OPTIONS
 special() {
 	blocks="-include $top/test/fuzz/blocks.h"
 	case $1 in
-	exec/totem/wire*.c|exec/engines/cpg/*) echo -Ifuzz/small ;;
+	exec/totem/wire/wire*.c|exec/engines/cpg/*) echo -Ifuzz/small ;;
 	exec/totem/*|exec/link/*|test/fuzz/fuzz_*|*/target_totem.c|*/target_door.c)
 		echo "-Ifuzz/small $blocks -fno-sanitize-coverage=trace-cmp" ;;
 	tools/fplay/*|lib/replica/*|exec/config/*|*/votequorum_[!m]*)

@@ -14,7 +14,7 @@
 
 #include "exec/base/prng.h"
 #include "exec/totem/totem.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 #define FUZZ_NODES_MAX		5u
 #define FUZZ_PACKETS_MAX	16384u

@@ -7,7 +7,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/prng.h"
 #include "exec/engines/votequorum/votequorum_message.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 #define SEEDS	3000u
 

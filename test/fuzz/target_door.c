@@ -5,7 +5,7 @@
  * form a ring once, and their inputs are recorded.  Each execution replays those of one node, and
  * changes or repeats frames.  This is much faster than the whole cluster of the target totem.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/fuzz/input.h"
 
 #define NODES		3u

@@ -3,7 +3,7 @@
  *
  * Draws the faults of a run from its seed, and undoes them later.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 static const char *const fault_names[FAULT_COUNT] = {

@@ -15,7 +15,7 @@
  */
 #include <inttypes.h>
 
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define BRAKED_FRAMES	2u

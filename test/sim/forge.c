@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "exec/base/buf.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define CUT		0xfe	/* instead of a width: the body ends at this place */

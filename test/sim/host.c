@@ -12,7 +12,7 @@
 
 #include "exec/base/assert.h"
 #include "exec/base/buf.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define FRAME_SENDER_AT		20u

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define STATE_BYTES	64u	/* that each node sends in a new ring */

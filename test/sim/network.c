@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define DATAGRAM_OVERHEAD_BYTES	768u	/* what the kernel counts in addition to the payload */

@@ -3,7 +3,7 @@
  *
  * A member that is behind the others: its return, its backlog, and the safe line that waits for it.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 /* The sequence numbers soon pass 2^31. */

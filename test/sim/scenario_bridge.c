@@ -3,7 +3,7 @@
  *
  * Dead paths, which a third node bridges.  The limits hold with and without the bypass.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 #define WAIT_NS		(500 * MS_NS)

@@ -3,7 +3,7 @@
  *
  * The bypass of one member: what goes on, what still waits, and what stays as it is without it.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 #define LONG_NS		(60 * SEC_NS)

@@ -3,7 +3,7 @@
  *
  * One sick member must not cost a large ring more than a small one.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 #define NODES	17u

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "exec/base/buf.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 static struct frame *kept;

@@ -4,7 +4,7 @@
  * Scenarios with members that get tokens but no messages, or no large ones, and with a member whose
  * messages reach no other node.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 static uint32_t outcast;

@@ -5,7 +5,7 @@
  */
 #include <inttypes.h>
 
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 #define FAR_NS		(400 * MS_NS)	/* one way */

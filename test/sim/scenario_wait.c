@@ -4,7 +4,7 @@
  * Scenarios with nodes that are not ready or do not answer.  The other nodes must wait for some of
  * them, and must go on without the others.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
 /* A node that starts must write its first ring number before it can be a member.  If its disk is

@@ -8,7 +8,7 @@
  */
 #include <inttypes.h>
 
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 #include "test/sim/sim.h"
 
 #define FRAME_TYPE_AT	5u

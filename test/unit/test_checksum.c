@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "exec/base/prng.h"
-#include "exec/totem/checksum.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/checksum.h"
+#include "exec/totem/wire/wire.h"
 #include "test/support/libcheck.h"
 
 #define FRAME_BYTES	1472u

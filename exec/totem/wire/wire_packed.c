@@ -4,7 +4,7 @@
  * The members of a packed commit message.  Neighbours have nearly the same numbers, so each member
  * has only its differences from the one before it.  128 members then usually fit into one segment.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 enum field { NODE_ID, EPOCH, GROUP, ARU, HIGH, FIELD_COUNT };
 

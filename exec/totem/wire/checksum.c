@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include "exec/base/buf.h"
-#include "exec/totem/checksum.h"
+#include "exec/totem/wire/checksum.h"
 
 #define KEY		UINT64_C(0x9fb21c651e98df25)
 #define BLOCK_BYTES	64u

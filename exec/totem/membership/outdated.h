@@ -6,7 +6,7 @@
 #ifndef TOTEM_OUTDATED_H
 #define TOTEM_OUTDATED_H
 #include "exec/totem/totem.h"
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
 void outdated_installed(struct totem *t);

@@ -3,7 +3,7 @@
  *
  * Encodes and decodes REPORT frames.  BYPASS.md shows them.
  */
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 _Static_assert(TOTEM_HEADER_BYTES + WIRE_REPORT_BYTES_MAX <= TOTEM_FRAME_BYTES_NARROW,
     "a report passes a narrow path");

@@ -11,7 +11,7 @@
  */
 #ifndef TOTEM_BYPASS_H
 #define TOTEM_BYPASS_H
-#include "exec/totem/wire.h"
+#include "exec/totem/wire/wire.h"
 
 #define REPEAT_NS	(2 * MS_NS)	/* at least so long before a frame counts as lost */
 
