@@ -131,9 +131,7 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 			return drop;
 	}
 	t->peer[slot].level = (header->flags & WIRE_FLAG_LINKS) == 0 ? TOTEM_LEVEL_FIRST
-	    : (header->flags & WIRE_FLAG_ANY_NAME) == 0 ? TOTEM_LEVEL_LINKS
-	    : (header->flags & WIRE_FLAG_BYPASS) == 0 ? TOTEM_LEVEL_ANY_NAME
-	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_BYPASS : TOTEM_LEVEL_COLLECT;
+	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_LINKS : TOTEM_LEVEL_BYPASS;
 	t->peer[slot].paths.is_old = t->peer[slot].level < TOTEM_LEVEL_LINKS;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;

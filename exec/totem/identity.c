@@ -41,7 +41,7 @@ static bool
 name_is_needed(const struct totem *t, uint32_t except)
 {
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (slot != except && t->peer[slot].level < TOTEM_LEVEL_ANY_NAME
+		if (slot != except && t->peer[slot].level < TOTEM_LEVEL_BYPASS
 		    && (peer_is_member(t, slot) || peer_hears(t, slot)))
 			return true;
 	return false;

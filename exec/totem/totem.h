@@ -78,10 +78,8 @@ enum totem_level {
 	TOTEM_LEVEL_UNKNOWN,	/* the node was never heard */
 	TOTEM_LEVEL_FIRST,	/* 0.1.0 */
 	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
-	TOTEM_LEVEL_ANY_NAME,	/* it accepts listed nodes with another cluster name */
-	TOTEM_LEVEL_BYPASS,	/* the token can bypass a member */
-	TOTEM_LEVEL_COLLECT,	/* a large ring changes with few frames */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_COLLECT
+	TOTEM_LEVEL_BYPASS,	/* 331babee has the bypass, bridges and large rings */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BYPASS
 };
 
 enum totem_guarantee {

@@ -19,7 +19,7 @@
 bool
 collect_is_for(const struct totem *t, const struct ring *ring)
 {
-	return ring->level >= TOTEM_LEVEL_COLLECT && ring->member_count
+	return ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count
 	    >= (t->config.large_members != 0 ? t->config.large_members : LARGE_MEMBERS);
 }
 
@@ -60,7 +60,7 @@ collect_propose(struct totem *t)
 			continue;
 		if (collect_is_plain(peer->given_up))
 			nodebits_remove(&set, slot);
-		else if (peer->given_up != TOTEM_CAUSE_NONE || peer->level < TOTEM_LEVEL_COLLECT
+		else if (peer->given_up != TOTEM_CAUSE_NONE || peer->level < TOTEM_LEVEL_BYPASS
 		    || peer->left_how == TOTEM_CAUSE_RESTARTED || report_keeps_apart(t, slot)
 		    || t->now_ns < peer->quarantine_until_ns || outdated_keeps_apart(t, slot))
 			return false;

@@ -505,7 +505,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 		if (t->now_ns >= mate_until_ns(t, slot))
 			continue;
 		waiting = nodebits_or(waiting, row->expected);
-		if (t->peer[slot].level >= TOTEM_LEVEL_ANY_NAME
+		if (t->peer[slot].level >= TOTEM_LEVEL_BYPASS
 		    && nodebits_has(&row->ring_members, SELF))
 			judged = nodebits_or(judged, row->expected);
 	}

@@ -68,7 +68,7 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_RELAY = 128,	/* the receiver passes this frame on to the node `third` */
 	WIRE_FLAG_BRIDGED = 256,	/* the node `third` has passed it on */
 	WIRE_FLAG_BRIDGE_PROBE = 512,	/* with WIRE_FLAG_PATH: it belongs to bridge_probe.c */
-	WIRE_FLAG_COLLECT = 1024,	/* the sender has TOTEM_LEVEL_COLLECT */
+	WIRE_FLAG_COLLECT = 1024,	/* the sender has TOTEM_LEVEL_BYPASS */
 	WIRE_FLAG_COLLECTED = 2048,	/* this JOIN does not go to all (collect.c) */
 };
 
