@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The package names are those of Fedora, so these packages replace its own.  The version begins with
-# 3.99 for the same reason.  "make rpm" builds them, or "rpmbuild -ta corosync-0.2.0.tar.gz" does.
+# 3.99 for the same reason.  "make rpm" builds them, or "rpmbuild -ta corosync-*.tar.gz" does.
 # The administrator's files are ghosts: they belong to the package without being in it, so rpm keeps
 # them when it replaces the distribution's package.
-%global executive 0.2.0
+%global executive 0.3.0
 %{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
 
 Name:           corosync
@@ -142,6 +142,9 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync-vqsim.8*
 
 %changelog
+* Tue Dec 29 2026 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.3.0-1
+- Packages of version 0.3.0
+
 * Fri Dec 25 2026 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.2.0-1
 - Packages of version 0.2.0
 
