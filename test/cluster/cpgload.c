@@ -52,6 +52,7 @@ struct sender {
 struct options {
 	const char *group;
 	bool events, safe, listen;
+	bool nul;			/* the length of the name includes its NUL */
 	double seconds;			/* 0: until a signal comes */
 	unsigned long size_min, size_max, rate, stop_count, members, progress_ms;
 };
@@ -395,7 +396,7 @@ connect_and_join(void)
 	cs_error_t error;
 	unsigned int node_id;
 
-	name.length = (uint32_t) strlen(options.group);
+	name.length = (uint32_t) strlen(options.group) + options.nul;
 	memcpy(name.value, options.group, name.length);
 	do {
 		error = cpg_model_initialize(&load.handle, CPG_MODEL_V1,
@@ -514,6 +515,7 @@ options_read(int argc, char **argv)
 {
 	static const struct option known[] = {
 		{ "group", required_argument, NULL, 'g' },
+		{ "nul", no_argument, NULL, '0' },
 		{ "events", no_argument, NULL, 'e' },
 		{ "seconds", required_argument, NULL, 't' },
 		{ "sizes", required_argument, NULL, 's' },
@@ -530,6 +532,7 @@ options_read(int argc, char **argv)
 	while ((c = getopt_long(argc, argv, "", known, NULL)) != -1) {
 		switch (c) {
 		case 'g': options.group = optarg; break;
+		case '0': options.nul = true; break;
 		case 'e': options.events = true; break;
 		case 't': options.seconds = (double) number(optarg, 86400, NULL); break;
 		case 's': sizes_read(optarg); break;
@@ -542,10 +545,10 @@ options_read(int argc, char **argv)
 		default: exit(2);
 		}
 	}
-	if (optind < argc || strlen(options.group) > CPG_MAX_NAME_LENGTH) {
+	if (optind < argc || strlen(options.group) + options.nul > CPG_MAX_NAME_LENGTH) {
 		fprintf(stderr, "usage: cpgload [--group NAME] [--events] [--seconds T] [--sizes "
 		    "MIN[-MAX]] [--rate N]\n               [--safe] [--listen] [--stop-on-count N] "
-		    "[--members N] [--progress MS]\n");
+		    "[--members N] [--progress MS] [--nul]\n");
 		exit(2);
 	}
 }

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Some programs conclude from a message that comes back that each member of the ring ran a moment
- * ago.  Pacemaker then reports a fence as done.  So the token bypasses nobody while the group of
- * such a program has a member on any node.
+ * ago.  Pacemaker then reports a fence as done, and Proxmox reads a renamed file on another node.
+ * So the token bypasses nobody while the group of such a program has a member on any node.
  *
  * Its JOIN is a SAFE message, which waits until a bypassed node has caught up or is excluded.  Each
  * node ends the bypass when it delivers the JOIN.
@@ -15,7 +15,8 @@
 #include "exec/engines/cpg/cpg_engine.h"
 
 #define KEY		"totem.bypass_forbidden_groups"
-#define DEFAULT_LIST	"stonith-ng dlm:controld"
+#define FENCING_LIST	"stonith-ng dlm:controld"
+#define DEFAULT_LIST	FENCING_LIST " pve_dcdb_v1"
 #define SEPARATORS	" \t,\"'"
 #define SHOWN_NUL	"\\x00"	/* ends many names in the output of corosync-cpgtool */
 
@@ -90,13 +91,14 @@ cpg_bypass_look(const struct cpg_engine *engine)
 	engine->ops->spare_set(engine->host, NULL, 0, NULL);
 }
 
-/* An administrator who adds a group may not know that the key replaces the default. */
+/* An administrator who adds a group may not know that the key replaces the default.  To leave
+ * out Proxmox's group is a valid choice. */
 static void
 list_check(const struct cpg_engine *engine)
 {
 	struct cpg_group_name name;
 
-	for (const char *list = DEFAULT_LIST; list_next(&list, &name);)
+	for (const char *list = FENCING_LIST; list_next(&list, &name);)
 		if (!cpg_bypass_is_forbidden(engine, &name))
 			engine->ops->log(engine->host, LOG_WARNING, "The key " KEY " lacks %s.  "
 			    "Add it if this cluster runs Pacemaker or dlm, because their fencing "
