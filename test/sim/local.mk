@@ -132,6 +132,11 @@ test_sim_health_SOURCES = test/sim/health.c
 test_sim_health_LDADD = libsim.la
 TESTS += test/sim/health
 
+# The bounds for a cluster with one sick member.
+check_PROGRAMS += test/sim/bounds
+test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_draw.c
+test_sim_bounds_LDADD = libsim.la
+
 # Throughput on lines with a rate and a buffer.
 check_PROGRAMS += test/sim/lines
 test_sim_lines_SOURCES = test/sim/lines.c

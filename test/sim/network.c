@@ -11,6 +11,7 @@
 #include "test/sim/sim.h"
 
 #define DATAGRAM_OVERHEAD_BYTES	768u	/* what the kernel counts in addition to the payload */
+#define PACKET_HEADER_BYTES	82u	/* Ethernet, IP, UDP and encryption */
 #define ICMP_BURST		6u
 #define PORT_PASSED		0x100u	/* beside the lane of a frame that arrives */
 #define FRAME_TYPE_AT		5u	/* place of the frame's type */
@@ -157,6 +158,22 @@ network_filtered(struct sim *sim, const struct host *from, const struct host *to
 	    && dice_ppm(&sim->prng, to->type_lost_ppm);
 }
 
+/* Moves `*at_ns` to the other end of the cable.  Returns false if the frame is lost there. */
+static bool
+cable_pass(struct sim *sim, struct cable *cable, const struct frame *frame, uint64_t *at_ns)
+{
+	if (dice_ppm(&sim->prng, cable->loss_ppm))
+		return false;
+	if (cable->bytes_per_ms != 0) {
+		if (cable->free_ns > *at_ns + cable->queue_ns)
+			return false;
+		*at_ns = cable->free_ns = (cable->free_ns > *at_ns ? cable->free_ns : *at_ns)
+		    + (frame->len + PACKET_HEADER_BYTES) * MS_NS / cable->bytes_per_ms;
+	}
+	*at_ns += cable->delay_ns + cable->shared_ns / 2 + *at_ns / 16 % (cable->shared_ns / 2 + 1);
+	return true;
+}
+
 static void
 network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *frame,
     uint32_t lane)
@@ -168,7 +185,9 @@ network_pass(struct sim *sim, struct host *from, struct host *to, struct frame *
 
 	depart_ns += frame->len * US_NS / n->bytes_per_us;
 	from->tx_free_ns = depart_ns;
-	if (network_filtered(sim, from, to, frame) || dice_ppm(&sim->prng, n->loss)) {
+	if (network_filtered(sim, from, to, frame) || dice_ppm(&sim->prng, n->loss)
+	    || !cable_pass(sim, &from->out, frame, &depart_ns)
+	    || !cable_pass(sim, &to->in, frame, &depart_ns)) {
 		sim->result.count[COUNT_LOST]++;
 		network_lose(sim, from->index, to->index, frame);
 		return;

@@ -251,6 +251,14 @@ struct flow {			/* the last token that a host passed on */
 	uint64_t collecting;	/* the incarnation that has since sent a JOIN to a collector */
 };
 
+struct cable {			/* one direction between a host and the switch */
+	uint64_t loss_ppm, delay_ns;
+	uint64_t bytes_per_ms;	/* 0: any rate */
+	uint64_t queue_ns;	/* A frame that would wait longer for that rate is lost. */
+	uint64_t shared_ns;	/* Other traffic keeps a queue of half to all of this. */
+	uint64_t free_ns;
+};
+
 struct host {
 	struct sim *sim;
 	uint32_t index, node_id;
@@ -276,6 +284,7 @@ struct host {
 	/* network */
 	uint32_t island;
 	bool deaf, mute;
+	struct cable in, out;
 	uint8_t links_closed;
 	uint8_t type_lost;		/* type of the frames to this host that get lost; 0: none */
 	uint32_t type_lost_ppm;
