@@ -15,7 +15,7 @@ heavy_logs := $(call cluster_logs_of,load loss trains alone slow paused stats re
 	churn crowd lines backup large)
 after_heavy := $(lastword Makefile $(heavy_logs))
 # Each of these runs many clusters.
-wide_logs := $(call cluster_logs_of,rename addresses majority)
+wide_logs := $(call cluster_logs_of,rename addresses sick majority)
 # These share the builds of the releases, and majority.test uses their libraries.
 release_logs := $(call cluster_logs_of,upgrade_% chaos)
 # `make install` links libraries again in the build tree, where other tests use them.  The count of

@@ -12,6 +12,8 @@
  *	end
  *
  * Events, questions and messages have a thread each, because each of them may have to wait.
+ *
+ * `observer BYTES` is a load instead.  It only sends messages of that size, one after the other.
  */
 #include <inttypes.h>
 #include <poll.h>
@@ -19,6 +21,8 @@
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -27,10 +31,12 @@
 
 #define ASK_MS		250
 #define SEND_MS		500
+#define LOAD_MS		50
 #define RETRY_MS	100
 #define CONNECT_TRIES	600
 
 static uint64_t asked_ring, asked_events;
+static size_t load_bytes;
 static bool is_delivered;
 
 static uint64_t
@@ -153,13 +159,18 @@ static void *
 messages_run(void *unused)
 {
 	cpg_callbacks_t calls = { .cpg_deliver_fn = on_message };
-	struct cpg_name name = { .length = 8 };
-	const struct iovec iov = { name.value, name.length };
+	static char text[1 << 20];
+	struct cpg_name name = { 0 };
+	const struct iovec iov = { text, load_bytes > 0 ? MIN(load_bytes, sizeof text) : 8 };
+	unsigned int node = 0;
 	cpg_handle_t handle;
 
-	(void) gethostname(name.value, name.length);
 	for (int tries = 0; is_absent(cpg_initialize(&handle, &calls), tries); tries++)
 		continue;
+	while (is_refused(cpg_local_get(handle, &node)))
+		continue;
+	name.length = (uint32_t) snprintf(name.value, sizeof name.value, "%u.%zu",
+	    node, load_bytes);
 	while (is_refused(cpg_join(handle, &name)))
 		continue;
 	do {
@@ -169,16 +180,22 @@ messages_run(void *unused)
 		for (is_delivered = false; !is_delivered;)
 			(void) is_refused(cpg_dispatch(handle, CS_DISPATCH_ONE));
 		say("delivered");
-	} while (poll(NULL, 0, until_tick_ms(SEND_MS)) == 0);
+	} while (poll(NULL, 0, until_tick_ms(load_bytes > 0 ? LOAD_MS : SEND_MS)) == 0);
 	return unused;
 }
 
 int
-main(void)
+main(int argc, char **argv)
 {
-	const quorum_handle_t handle = quorum_follow(on_view);
+	quorum_handle_t handle;
 	pthread_t thread;
 
+	if (argc > 1) {
+		load_bytes = strtoul(argv[1], NULL, 10);
+		(void) messages_run(NULL);
+		return 0;
+	}
+	handle = quorum_follow(on_view);
 	if (pthread_create(&thread, NULL, questions_run, NULL) != 0
 	    || pthread_create(&thread, NULL, messages_run, NULL) != 0)
 		return 1;
