@@ -4,10 +4,10 @@
  * A line that delays each packet, as a satellite link does.  Its ends are two tap devices, each in
  * a network namespace of its own:
  *
- *	slow_line MS PID DEVICE PID DEVICE
+ *	slow_line MS[,BACK_MS] PID DEVICE PID DEVICE
  *
  * PID is a process in the namespace.  The program prints "ready" when both devices exist.  SIGUSR1
- * ends the delay.
+ * ends the delay, and SIGUSR2 resumes it.  BACK_MS is another delay towards the first device.
  */
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
@@ -57,8 +57,7 @@ die(const char *what)
 static void
 on_signal(int signal_number)
 {
-	(void) signal_number;
-	quick = 1;
+	quick = signal_number == SIGUSR1;
 }
 
 static uint64_t
@@ -136,13 +135,15 @@ int
 main(int argc, char **argv)
 {
 	struct direction way[2] = { { .from = -1 }, { .from = -1 } };
-	uint64_t delay_ns;
+	uint64_t delay_ns[2];
+	char *rest;
 
 	if (argc != 6) {
-		fprintf(stderr, "usage: slow_line MS PID DEVICE PID DEVICE\n");
+		fprintf(stderr, "usage: slow_line MS[,BACK_MS] PID DEVICE PID DEVICE\n");
 		return 2;
 	}
-	delay_ns = strtoull(argv[1], NULL, 10) * 1000000u;
+	delay_ns[0] = strtoull(argv[1], &rest, 10) * 1000000u;
+	delay_ns[1] = *rest == ',' ? strtoull(rest + 1, NULL, 10) * 1000000u : delay_ns[0];
 	way[0].from = way[1].to = device_open(argv[2], argv[3]);
 	way[1].from = way[0].to = device_open(argv[4], argv[5]);
 	for (size_t i = 0; i < 2; i++) {
@@ -150,7 +151,7 @@ main(int argc, char **argv)
 		if (way[i].packet == NULL)
 			die("memory");
 	}
-	if (signal(SIGUSR1, on_signal) == SIG_ERR)
+	if (signal(SIGUSR1, on_signal) == SIG_ERR || signal(SIGUSR2, on_signal) == SIG_ERR)
 		die("signal");
 	puts("ready");
 	(void) fflush(stdout);
@@ -169,6 +170,6 @@ main(int argc, char **argv)
 		}
 		(void) ppoll(poll_fd, 2, &timeout, NULL);
 		for (size_t i = 0; i < 2; i++)
-			take(&way[i], now_ns() + delay_ns);
+			take(&way[i], now_ns() + delay_ns[i]);
 	}
 }

@@ -20,11 +20,14 @@ def section(name, *lines):
 class History:
     """`steps` has tuples of a time, a step of the script `side`, and its arguments."""
 
+    kinds, sizes, totem = KINDS, (2, 3, 3, 3, 4, 5), ()
+
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.pick = pick = self.random.choice
-        self.kind = kind = KINDS[seed % len(KINDS)]
-        self.nodes = list(range(1, pick(SIZES.get(kind, (2, 3, 3, 3, 4, 5))) + 1))
+        self.kind = kind = self.kinds[seed % len(self.kinds)]
+        self.nodes = list(range(1, pick(SIZES.get(kind, self.sizes)) + 1))
+        self.title = f"seed {seed}, {len(self.nodes)} nodes, {kind}"
         self.witness = len(self.nodes) + 1 if kind in ("ffsplit", "lms") else None
         self.machines = self.nodes + ([self.witness] if self.witness else [])
         self.device_ms = pick((6000, 10000, 10000)) if self.witness else 0
@@ -92,7 +95,8 @@ class History:
             name, token = f"n{node}.{self.version}.conf", self.tokens[node]
             self.files[name] = "\n".join((
                 section("totem", "version: 2", "cluster_name: twin", "transport: knet",
-                        f"config_version: {self.version}", token and f"token: {token}"),
+                        f"config_version: {self.version}", token and f"token: {token}",
+                        *self.totem),
                 section("nodelist", *listed),
                 section("quorum", "provider: corosync_votequorum", *self.quorum),
                 # So many daemons with real-time priority can starve everything else.

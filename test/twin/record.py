@@ -22,7 +22,8 @@ class Record:
 
     def __init__(self, lines, zero=0, log=()):
         self.log = log      # times and lines of the daemon
-        self.views, self.claims = [NO_VIEW], []
+        self.views, self.claims, self.ends = [NO_VIEW], [], []
+        self.messages = []      # when each was sent, and when it came back
         self.answers = [(-math.inf, False)]
         self.stops = {"ask": [(-math.inf, True)], "send": [(-math.inf, True)]}
         asked, claim, claims = 0, None, []
@@ -32,12 +33,15 @@ class Record:
             if word == "view":
                 self.views.append(View(at, numbers[0], bool(numbers[1]), frozenset(numbers[2:])))
             elif word == "end":
+                self.ends.append(at)
                 self.views.append(NO_VIEW._replace(at=at))
                 self.stops["send"].append((at, True))
             elif word in self.stops:
                 self.stops[word].append((at, True))
                 asked = at if word == "ask" else asked
+                self.messages += [(at, math.inf)] * (word == "send")
             elif word == "delivered":
+                self.messages[-1] = self.messages[-1][0], at
                 self.wait_end("send", at)
             else:
                 self.wait_end("ask", at)

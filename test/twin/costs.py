@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Sums up what a sickness has cost one side, and compares the costs of several runs.
+
+Single waits under random loss are chance, so the sides are not compared moment by moment.
+"""
+import collections
+import itertools
+import math
+import statistics
+from typing import Iterator
+
+from compare import TICKS, TOLERATED_S, is_majority
+from record import Record
+from sickness import Sickness
+
+RETURN_S = 2    # A node that was rightly excluded may need so long to return, and ten round trips.
+
+Span = tuple[float, float]
+Side = dict[int, Record]
+Costs = dict[tuple[str, str], float]    # by the name of the figure, and whose it is
+
+
+def lives(history: Sickness, node: int) -> Iterator[Span]:
+    """Yields the spans in which a daemon should run."""
+    since = None
+    for at, step, *words in history.steps:
+        if step == "start" and words == [node]:
+            since = at
+        elif since is not None and step in ("stop", "kill", "off", "end") and words in ([node], []):
+            yield since, at
+            since = None
+
+
+def runs(history: Sickness, node: int, begin: float, end: float) -> bool:
+    return any(since <= begin and end < until for since, until in lives(history, node))
+
+
+def crashes(history: Sickness, side: Side) -> list[str]:
+    return [f"{at:.1f} s: the daemon of node {node} has ended." for node in side
+            for at in side[node].ends if runs(history, node, at, at + 0.1)]
+
+
+def is_rightly_out(history: Sickness, at: float) -> bool:
+    """The sick node has been silent for too long.  A delay lengthens each silence."""
+    limit_s = history.silence_s - history.round_trip_s
+    return any(end - begin > limit_s
+               and begin + limit_s - 0.5 <= at <= end + RETURN_S + 10 * history.round_trip_s
+               for begin, end in history.silences)
+
+
+def exclusions(history: Sickness, side: Side, node: int, other: int) -> Iterator[float]:
+    """Yields when a node has lost another from its ring, although both ran."""
+    rings = [next(views) for _, views in itertools.groupby(side[node].views, lambda v: v.ring)]
+    for old, new in zip(rings, rings[1:]):
+        if other in old.members - new.members and new.at > history.begin and all(
+                runs(history, n, old.at, new.at + 0.1) for n in (node, other)):
+            yield new.at
+
+
+def waits(record: Record, begin: float, end: float) -> Iterator[Span]:
+    """A wait ends when a message returns on a node with quorum."""
+    since = begin
+    for (_, back), (sent, _) in zip(record.messages, record.messages[1:] + [(end, end)]):
+        if begin < back < end and record.view(back).quorate:
+            yield since, back
+            since = min(sent, back + TOLERATED_S, end)
+    yield since, end
+
+
+def is_within_bound(history: Sickness, begin: float, end: float) -> bool:
+    marks = sorted([begin, end, *(at for at in history.faults if begin < at < end)])
+    return all(b - a <= 1.5 * history.silence_s + 1 for a, b in zip(marks, marks[1:]))
+
+
+def is_quorum_due(history: Sickness, node: int, at: float) -> bool:
+    present = {n for n in history.nodes if runs(history, n, at, at)}
+    if is_rightly_out(history, at):
+        present.discard(history.sick)
+    return node in present and (history.kind == "two_node" or is_majority(history, present))
+
+
+def node_costs(history: Sickness, record: Record, node: int, until: float,
+               is_ours: bool) -> dict[str, float]:
+    spans = [(max(begin, history.begin), min(end, until)) for begin, end in lives(history, node)]
+    found = [wait for span in spans for wait in waits(record, *span)]
+    lengths = [0.0] + [end - begin for begin, end in found]
+    if is_ours:
+        lengths.remove(max((end - begin for begin, end in found
+                            if is_within_bound(history, begin, end)), default=0))
+    ticks = [tick / TICKS for begin, end in spans
+             for tick in range(round(begin * TICKS), round(end * TICKS))]
+    return {"longest wait": max(lengths),
+            "sum of waits": sum(length for length in lengths if length > 1),
+            "time without quorum": sum(not record.quorate(at) and is_quorum_due(history, node, at)
+                                       for at in ticks) / TICKS}
+
+
+def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
+    """Our side is spared one wait within the bound, and exclusions after too long a silence.
+
+    A node that loses most probes returns with a back-off.  So on our side its first exclusion
+    counts, but the time that it spends outside does not.
+    """
+    costs: Costs = collections.defaultdict(float)
+
+    def cost_raise(name: str, value: float, *nodes: int) -> None:
+        key = name, "the sick node" if history.sick in nodes else "healthy nodes"
+        costs[key] = max(costs[key], value)
+
+    out_at = math.inf
+    for pair in itertools.permutations(side, 2):
+        times = list(exclusions(history, side, *pair))
+        if is_ours and history.sick in pair:
+            if math.prod(1 - percent / 100 for percent in history.lost) < 0.5:
+                out_at = min([out_at, *times])
+            times = [at for at in times if not is_rightly_out(history, at)]
+        cost_raise("exclusions", len(times), *pair)
+    for node, record in side.items():
+        until = out_at if node == history.sick else math.inf
+        for name, value in node_costs(history, record, node, until, is_ours).items():
+            cost_raise(name, value, node)
+    return costs
+
+
+def differences(theirs: list[Costs], ours: list[Costs]) -> list[str]:
+    """Names each figure whose median in our runs is above that of all the distribution's runs."""
+    def text(plays: list[Costs], key: tuple[str, str]) -> str:
+        return ", ".join(f"{round(costs[key], 1):g}" for costs in plays)
+
+    return [f"{' of '.join(key)}: {text(ours, key)} against {text(theirs, key)}" for key in ours[0]
+            if statistics.median(costs[key] for costs in ours)
+            > max(costs[key] for costs in theirs) + TOLERATED_S * (key[0] != "exclusions")]
