@@ -373,6 +373,21 @@ START_TEST(forced)
 }
 END_TEST
 
+START_TEST(quorum_is_not_forced_by_accident)
+{
+	struct view v = view_new("123", "tie=lowest");
+
+	ck_assert(quorate(&v, "1?2"));
+	ck_assert_int_eq(votes_set(&v, "1?2", 1, 3), -EINVAL);
+	ck_assert_int_eq(expect(&v, "1?2", 2), -EINVAL);
+	ck_assert_int_eq(votes_set(&v, "1!2", 1, 3), -EAGAIN);
+	ck_assert_int_eq(expect(&v, "1!2", 2), -EAGAIN);
+	ck_assert_int_eq(expect(&v, "!2", 1), 0);
+	v = view_new("12", "two_node=1");
+	force(&v, "1", 1);
+}
+END_TEST
+
 /* One of two nodes is left, and the device does not run.  It counts again when it returns. */
 START_TEST(forced_without_device)
 {
@@ -550,6 +565,7 @@ main(void)
 	tcase_add_test(tcase, device_without_list);
 	tcase_add_test(tcase, device_changes_nothing);
 	tcase_add_test(tcase, forced);
+	tcase_add_test(tcase, quorum_is_not_forced_by_accident);
 	tcase_add_test(tcase, forced_without_device);
 	tcase_add_test(tcase, longer_node_list);
 	tcase_add_test(tcase, tie_breaker_changes);

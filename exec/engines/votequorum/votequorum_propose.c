@@ -163,16 +163,27 @@ vq_has_plain_quorum(const struct vq_ring *ring)
 	return vq_decide(&plain).lack == VQ_LACK_NOTHING;
 }
 
-/* Begins a command.  0; -EAGAIN; -EINVAL: the device could later give quorum to another partition,
- * so it must not force a change. */
+/* Bound members count again when their promises have ended, so a command waits for them. */
+static bool
+has_quorum_unbound(const struct vq_ring *ring)
+{
+	struct vq_ring unbound = *ring;
+
+	for (size_t i = 0; i < unbound.count; i++)
+		unbound.member[i].flags &= ~VQ_INFO_BOUND;
+	return vq_has_plain_quorum(&unbound);
+}
+
+/* Begins a command.  0; -EAGAIN; -EINVAL: the ring has quorum, but may not change the voters.  Its
+ * administrator has not declared the absent nodes to be off, so the change must not be forced.
+ * Only with two_node does that take no promise away. */
 static int
 command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
     struct vq_voters *next)
 {
 	const bool device = vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
-	const bool quorate = vq_has_plain_quorum(ring);
 
-	if (quorate && vq_may_change(ring)) {
+	if (vq_has_plain_quorum(ring) && vq_may_change(ring)) {
 		*next = next_begin(ring, &ring->record.current);
 		if (next->count == 0)
 			members_add(ring, next);
@@ -185,7 +196,9 @@ command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
 	next->device_votes = device ? next->device_votes : 0;
 	members_add(ring, next);
 	absent_remove(ring, next);
-	return quorate && device && ring->record.current.device_votes > 0 ? -EINVAL : 0;
+	if (!has_quorum_unbound(ring) || vq_is_pair(&ring->record.current))
+		return 0;
+	return vq_any_has(ring, VQ_INFO_BOUND) ? -EAGAIN : -EINVAL;
 }
 
 static int

@@ -101,9 +101,9 @@ bool vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, 
     struct vq_voters *ret_next);
 /* Would the ring have quorum without its raised votes? */
 bool vq_has_plain_quorum(const struct vq_ring *ring);
-/* An administrator's commands.  In a ring that has no quorum or may not change the voters, they are
- * forced.  0; -EINVAL: the ring would have no quorum, or the number is not possible; -ENOENT: there
- * is no such node; -EAGAIN: a change is under way. */
+/* An administrator's commands.  In a ring that lacks the votes for quorum, they are forced.  0;
+ * -EINVAL: the ring would have no quorum or may not change the voters, or the number is not
+ * possible; -ENOENT: there is no such node; -EAGAIN: a change is under way or a member is bound. */
 int vq_propose_expected(const struct vq_settings *settings, const struct vq_ring *ring,
     uint32_t expected_votes, struct vq_voters *ret_next);
 int vq_propose_votes(const struct vq_settings *settings, const struct vq_ring *ring,
