@@ -117,6 +117,16 @@ holders_cover_ns(const struct totem *t, uint32_t slot)
 	return ns_later(t->peer[slot].lease.stored_ns, t->peer[SELF].lease.stored_ns);
 }
 
+/* Our own slot stands for the nodes that we do not know.  With a node list, we assume no brief
+ * lease for them, because that would delay each start after a power failure. */
+static bool
+is_for(const struct totem *t, const struct totem_holder *holder, uint32_t slot)
+{
+	if (holder->node_id == 0)
+		return slot != SELF || t->config.learn_peers || holder->length_ns > BRIEF_NS;
+	return peer_slot(t, holder->node_id) == (slot == SELF ? NO_SLOT : slot);
+}
+
 static uint64_t
 found_ns(const struct totem *t, const struct totem_holders *found, uint32_t slot)
 {
@@ -128,8 +138,7 @@ found_ns(const struct totem *t, const struct totem_holders *found, uint32_t slot
 		    : ns_later(t->timing.token_ns + SEC_NS, t->timing.silence_ns)
 		    - t->timing.silence_ns);
 	for (uint32_t i = 0; i < found->count; i++)
-		if (found->entry[i].node_id == 0
-		    || found->entry[i].node_id == t->peer[slot].node_id)
+		if (is_for(t, &found->entry[i], slot))
 			length = ns_later(length, found->entry[i].length_ns);
 	return length;
 }
@@ -145,8 +154,8 @@ holders_assume(struct totem *t)
 		if (found->entry[i].node_id != 0
 		    && peer_slot(t, found->entry[i].node_id) == NO_SLOT)
 			(void) peer_add(t, found->entry[i].node_id, false);
-	/* Our own slot stands for the nodes that we do not know yet. */
-	for (uint32_t slot = t->config.learn_peers ? SELF : 1; slot < t->peer_count; slot++) {
+	for (uint32_t slot = t->config.learn_peers || found != NULL ? SELF : 1;
+	    slot < t->peer_count; slot++) {
 		struct totem_promise *entry = &t->promises->entry[slot];
 		const uint64_t until_ns = t->config.promises_since_ns
 		    + lease_promise_ns(found_ns(t, found, slot));

@@ -315,7 +315,8 @@ lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe,
 		promise_end(t, slot);
 }
 
-/* The daemon before us had other slots.  A node that is not in the list any more is off. */
+/* The daemon before us had other slots.  Our own slot stands for the holders that are not in our
+ * list, because they may be in the lists of the other members. */
 void
 promises_inherit(struct totem *t)
 {
@@ -330,8 +331,10 @@ promises_inherit(struct totem *t)
 			continue;
 		if (slot == NO_SLOT && t->config.learn_peers)
 			slot = peer_add(t, entry->node_id, false);
-		if (slot != NO_SLOT && (slot != SELF || t->config.learn_peers))
+		if (slot != NO_SLOT && slot != SELF)
 			now.entry[slot] = *entry;
+		else if (entry->until_ns > now.entry[SELF].until_ns)
+			now.entry[SELF] = *entry;
 	}
 	now.changes = kept->changes + 1;
 	*kept = now;

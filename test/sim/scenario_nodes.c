@@ -105,6 +105,36 @@ START_TEST(thousand_node_ids)
 }
 END_TEST
 
+/* A daemon or its host crashes twice, and starts with a file that lacks the holder of a lease. */
+START_TEST(promise_to_a_deleted_node)
+{
+	struct sim *sim = world(3, 1, 960);
+	struct host *host = &sim->host[0];
+	uint64_t lease_ns;
+
+	sim->timing.silence_ns = 5 * SEC_NS;
+	sim->timing_default = false;
+	for (uint32_t i = 0; i < 3; i++)
+		host_reconfigure(sim, &sim->host[i]);
+	sim_run_for(sim, 2 * SEC_NS);
+	islands(sim, 2);
+	lease_ns = totem_lease_ns(sim->host[2].totem, host->node_id);
+	ck_assert_uint_gt(lease_ns, host_clock(sim, host) + 4 * SEC_NS);
+	nodebits_remove(&sim->lists.now, 2);
+	for (uint32_t round = 0; round < 2; round++) {
+		host_kill(sim, &sim->host[1]);
+		act_do(sim, (struct act) { .kind = _i == 0 ? ACT_CRASH : ACT_CRASH_HOST });
+		host_start(sim, host, HOST_INTACT);
+		host_start(sim, &sim->host[1], HOST_INTACT);
+		sim_run_for(sim, SEC_NS);
+		ck_assert(in_one_ring(sim, 0, 2));
+		ck_assert_uint_gt(totem_promised_ns(host->totem), lease_ns);
+	}
+	ck_assert_uint_lt(totem_promised_ns(host->totem), host_clock(sim, host) + 6 * SEC_NS);
+	sim_free(sim);
+}
+END_TEST
+
 TCase *
 scenario_nodes(void)
 {
@@ -113,5 +143,6 @@ scenario_nodes(void)
 	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, node_is_removed, 0, 10);
 	tcase_add_loop_test(tc, thousand_node_ids, 0, 2);
+	tcase_add_loop_test(tc, promise_to_a_deleted_node, 0, 2);
 	return tc;
 }
