@@ -23,6 +23,8 @@ kept_start(struct sim *sim, struct host *host, enum host_storage storage,
 	if (!host->up && host->generation > 0) {
 		kept->promises = (struct totem_promises) { 0 };
 		config->promises_since_ns = host_clock(sim, host);
+		if (kept->missing)
+			kept->lost_ns = sim->now_ns;
 	}
 	config->promises = &kept->promises;
 	config->holders = kept->missing ? NULL : &kept->stored;

@@ -56,7 +56,7 @@ test_sim_vc_CFLAGS = $(AM_CFLAGS)
 test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event,--wrap=ipc_cut,--wrap=ipc_congestion_check
 test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
-test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c
+test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c test/sim/cpg/excuse.c
 test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c

@@ -35,7 +35,7 @@
 #define SIM_RECORDED_MAX	128u
 #define SIM_LOST_MAX		64u	/* lost frames that are kept to arrive late */
 #define SIM_STEPS_MAX		UINT64_C(60000000)
-#define SIM_APP_COUNTS		56u
+#define SIM_APP_COUNTS		64u
 
 enum sim_happening {
 	HAPPEN_ARRIVE,		/* a frame from `other` arrives at `host` */
@@ -214,6 +214,7 @@ struct kept {
 	struct totem_promises promises;	/* outlive the daemon, but not the machine */
 	struct totem_holders stored, next;
 	bool missing, writing;
+	uint64_t lost_ns;		/* when it last booted without the list; 0: never */
 	struct totem *lingering;	/* has left, and takes leases back */
 	uint64_t linger_ns;		/* until the host's clock shows this */
 };

@@ -117,6 +117,8 @@ struct files {				/* the versions of the configuration */
 	bool have_ended;		/* the last version is on all disks */
 };
 
+enum excuse { EXCUSE_FORCED, EXCUSE_NEWBORN, EXCUSE_DELETED, EXCUSE_COUNT };
+
 struct cpg_node {
 	struct sim *sim;
 	struct host *host;
@@ -135,8 +137,9 @@ struct cpg_node {
 	bool was_active;
 	bool has_met;			/* two_node: it has been in a ring with the other node */
 	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
-	uint32_t file_first;		/* with which the daemon started */
-	uint64_t started_ns;
+	uint64_t formed_ns;		/* when it installed its ring */
+	uint32_t unmet[EXCUSE_COUNT];	/* the hosts that may have quorum beside it (excuse.c) */
+	bool commands;			/* A program waits for a change of votes. */
 	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
 	uint32_t members;		/* of the newest ring; one bit for each host */
@@ -191,12 +194,14 @@ bool quorum_master_wins(const struct sim *sim);	/* and whether their votes are e
 bool quorum_waits_for_all(const struct sim *sim);	/* whether wait_for_all is set */
 /* Whether votes may change while the cluster runs.  Some promises need the configured ones. */
 bool quorum_may_change(const struct sim *sim);
-/* Notes that an administrator has forced quorum, so two rings may have it. */
-void quorum_forced(const struct cpg_node *node, const char *log_line);
 /* Checks C15: two sides never answer that they have quorum at the same moment. */
 void quorum_check(struct cpg_node *node);
 /* Notes which files the members of the node's ring use; `begins`: the ring is new. */
 void quorum_files_note(struct cpg_node *node, bool begins);
+/* excuse.c */
+void excuse_look(struct cpg_node *node, bool quorate);	/* in each turn of a synchronised ring */
+bool excuse_applies(const struct cpg_node *a, const struct cpg_node *b);
+void excuse_log_check(const struct cpg_node *node, const char *line);
 
 /* --- slow processes ------------------------------------------------------------------------ */
 
@@ -415,7 +420,8 @@ enum cpg_count {
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
 	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
-	CPG_COUNT_EXCUSED, CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
+	CPG_COUNT_NEWBORN, CPG_COUNT_DELETED, CPG_COUNT_PROMISE_LOST,
+	CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
@@ -453,7 +459,7 @@ struct cpg_sim {
 	uint64_t gap_ns;		/* mean time between two acts of one process */
 	uint32_t acts_left;		/* acts that all processes together may still do */
 	bool quorum;			/* the run has votequorum */
-	bool quorum_is_void;		/* and an exception to its promise has happened */
+	uint64_t forced_seq;		/* of the last ring without quorum that got a command */
 	uint32_t quorum_births;		/* files by which nodes without memory had quorum */
 	struct files files;
 	/* Writes the settings of quorum; NULL: the seed chooses them. */

@@ -224,10 +224,12 @@ settings_change(const struct guard *guard)
 	    || votequorum_getinfo(guard->device.votes, 0, &info) != CS_OK
 	    || (info.flags & VOTEQUORUM_INFO_QUORATE) == 0)
 		return;
+	cpg_node_of(sim, guard->client->host)->commands = true;
 	if (prng_below(&sim->prng, 3) == 0)
 		expected_change(guard, info.total_votes);
 	else
 		votes_change(guard);
+	cpg_node_of(sim, guard->client->host)->commands = false;
 }
 
 /* Whether a file would remove a node that runs.  That happens if the node was added again later.

@@ -132,7 +132,7 @@ node_log(void *argument, const char *subsystem, int priority, const char *text)
 {
 	struct cpg_node *node = argument;
 
-	quorum_forced(node, text);
+	excuse_log_check(node, text);
 	if (priority < LOG_INFO)
 		record_note(node->sim, "%u: %s: %s", node->host->node_id, subsystem, text);
 	if (priority <= LOG_ERR && strstr(text, "The configuration stays as it is") == NULL)
@@ -275,6 +275,7 @@ node_configuration(struct sim *sim, struct host *host, const struct totem_config
 			cpg_counted(sim, CPG_COUNT_ABORTED);
 	} else {
 		node->ring = config->ring;
+		node->formed_ns = sim->now_ns;
 		node->tag = (struct tag) { .ring = node_ring_hash(&config->ring) };
 		node->member_count = (uint32_t) config->member_count;
 		node->barrier_count = node->members = 0;
@@ -321,8 +322,6 @@ node_start(struct sim *sim, struct host *host)
 	node->was_active = node->has_met = false;
 	node->read_ns = 0;
 	spare_configure(node);
-	node->file_first = node->file_on_disk;
-	node->started_ns = sim->now_ns;
 	files_take(node, node->file_on_disk);
 	cs_assert(engines_new(&config, &node->engines) == 0);
 	cs_assert(engines_count(node->engines) >= 2);

@@ -219,17 +219,6 @@ quorum_configure(struct cpg_node *node, struct kv *store)
 		(void) kv_set_u8(store, "quorum.wait_for_all", 1);
 }
 
-void
-quorum_forced(const struct cpg_node *node, const char *log_line)
-{
-	struct cpg_sim *cpg = cpg_of(node->sim);
-
-	if (cpg->quorum_is_void || strstr(log_line, "By command of an administrator") == NULL)
-		return;
-	cpg->quorum_is_void = true;
-	cpg_counted(node->sim, CPG_COUNT_FORCED);
-}
-
 /* The votes of a device expire while a node is stopped.  The node notices that in the first turn
  * after the pause, because a timer is due. */
 static bool
@@ -310,69 +299,6 @@ quorum_files_note(struct cpg_node *node, bool begins)
 	}
 }
 
-/* Do the voters of this node change in ways that no file shows? */
-static bool
-has_hidden_changes(const struct cpg_node *node)
-{
-	struct cs_value value;
-
-	return kv_get(node->store, "quorum.last_man_standing", &value) == 0
-	    || kv_get(node->store, "quorum.auto_tie_breaker", &value) == 0
-	    || kv_get(node->store, "quorum.allow_downscale", &value) == 0
-	    || node->sim->result.app[CPG_COUNT_VOTES_CHANGED] > 0
-	    || node->sim->result.app[CPG_COUNT_EXPECTED_CHANGED] > 0;
-}
-
-/* Notes when nodes that have all stored nothing get quorum, other than at the first start. */
-static void
-birth_note(struct sim *sim, const struct cpg_node *node)
-{
-	if (sim->result.app[CPG_COUNT_DISKS_LOST] == 0 && cpg_of(sim)->files.newest == 0)
-		return;
-	for (uint32_t i = 0; i < sim->node_count; i++)
-		if ((node->told_members >> i & 1) != 0 && cpg_node_of(sim, i)->disk.len > 0)
-			return;
-	cpg_of(sim)->quorum_births |= node->told_files;
-}
-
-static uint32_t
-deleted_by(struct sim *sim, uint32_t number)
-{
-	const struct file *file = cpg_of(sim)->files.file;
-	uint32_t before = 0;
-
-	for (uint32_t i = 0; i < number; i++)
-		before |= file[i].nodes;
-	return before & ~file[number].nodes;
-}
-
-/* Does a node of `b` run, which the file of `a` has deleted and so declared to be off?  A member
- * that has just started with such a file keeps no earlier promise to `b` either. */
-static bool
-has_deleted(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
-{
-	for (uint32_t i = 0; i < sim->node_count; i++) {
-		const struct cpg_node *member = cpg_node_of(sim, i);
-
-		if (((a->told_members & b->told_members) >> i & 1) != 0
-		    && sim->now_ns < member->started_ns + sim->timing.silence_ns + SEC_NS / 4
-		    && (deleted_by(sim, member->file_first) >> b->host->index & 1) != 0)
-			return true;
-	}
-	return (deleted_by(sim, a->file_used) & b->told_members) != 0;
-}
-
-/* Nodes without memory cannot respect voters that they have never heard of.  The others respect
- * theirs only if they have the same file. */
-static bool
-is_excused(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b)
-{
-	const uint32_t known = a->told_files & b->told_files;
-
-	return cpg_of(sim)->quorum_births != 0 && ((cpg_of(sim)->quorum_births & ~known) != 0
-	    || has_hidden_changes(a) || has_hidden_changes(b));
-}
-
 /* The other node is not in our ring.  That is harmless only if we are about to join its ring. */
 static void
 sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node *other)
@@ -380,14 +306,8 @@ sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node 
 	if ((node->told_members >> other->host->index & 1) != 0 || !answers_quorate(other)
 	    || ((other->told_members >> node->host->index & 1) != 0
 	    && other->engines->quorum.ring.seq > node->engines->quorum.ring.seq)
-	    || cpg_of(sim)->quorum_is_void)
+	    || excuse_applies(node, other))
 		return;
-	if (is_excused(sim, node, other) || has_deleted(sim, node, other)
-	    || has_deleted(sim, other, node)) {
-		cpg_counted(sim, CPG_COUNT_EXCUSED);
-		cpg_of(sim)->quorum_is_void = true;
-		return;
-	}
 	judge_fail(sim, C15_QUORUM, "node %" PRIu32 " with the hosts %" PRIx32 " and node %" PRIu32
 	    " with the hosts %" PRIx32 " both say that they have quorum", node->host->node_id,
 	    node->told_members, other->host->node_id, other->told_members);
@@ -398,7 +318,6 @@ moment_check(struct sim *sim, struct cpg_node *node)
 {
 	if (!answers_quorate(node) || has_two_node(sim))
 		return;
-	birth_note(sim, node);
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		sides_check(sim, node, cpg_node_of(sim, i));
 		if (answers_quorate(cpg_node_of(sim, i)))
@@ -429,11 +348,13 @@ quorum_check(struct cpg_node *node)
 		return;
 	if (has_result(node) && node->member_count == 2)
 		node->has_met = true;
+	if (quorum_alone() && has_result(node))
+		excuse_look(node, answers_quorate(node));
 	if (quorum_alone())
 		moment_check(sim, node);
 	if (quorum_everyday() && !has_two_node(sim))
 		return;
-	if (!cpg_of(sim)->quorum || cpg_of(sim)->quorum_is_void || !has_result(node)
+	if (!cpg_of(sim)->quorum || !has_result(node)
 	    || !node->engines->quorum.quorate || !ring_is_whole(sim, node))
 		return;
 	cpg_counted(sim, CPG_COUNT_QUORATE);
