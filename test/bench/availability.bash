@@ -130,7 +130,7 @@ service_here()		# COLUMN NAME SECONDS EXPECTED
 	end=$(now)
 	excluded=$(excluded_count "$since")
 	((excluded >= $4)) || bail "the fault $2 has excluded no node"
-	flavour=$1 record_all service 0 "$2" <<- END
+	column=$1 record_all service 0 "$2" <<- END
 		down_ms $(service_missed "$since" "$end")
 		mistakes $((excluded > $4 ? excluded - $4 : 0))
 	END

@@ -35,7 +35,11 @@ function row_text(nodes, size, who)
 }
 
 BEGIN {
-	split("ours knet udpu", flavour)
+	flavour_count = split("ours knet udpu", flavour)
+}
+
+NF == 7 && !has_column[$2]++ && $2 !~ /^(ours|knet|udpu)$/ {
+	flavour[++flavour_count] = $2
 }
 
 # These lines count failed runs, either of a kind of measurement or of one metric.

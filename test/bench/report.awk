@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Prints tables of the measurements of bench.  They contain medians and ranges, and compare ours
-# with the better one of the distribution's flavours.  The ratio is above 1 where ours is better.
+# with the best one of the other flavours.  The ratio is above 1 where ours is better.
 
 # Returns the text for one row and flavour.  "+1!" means that one more run failed.
 function cell(key,    part, kind, lost, i, sum)
@@ -25,7 +25,7 @@ function cell(key,    part, kind, lost, i, sum)
 function ratio(row, metric,    i, best, m, ours)
 {
 	best = -1
-	for (i = 2; i <= 3; i++) {
+	for (i = 2; i <= flavour_count; i++) {
 		if (!((row, flavour[i]) in seen))
 			continue
 		m = median(row SUBSEP flavour[i])
@@ -100,16 +100,21 @@ END {
 		}
 	}
 	for (t = 1; t <= titles; t++) {
-		printf "\n%s\n%-18s %26s %26s %26s %7s\n", words(title[t]), "", "ours",
-		    "knet", "udpu", "ratio"
+		printf "\n%s\n%-18s", words(title[t]), ""
+		for (f = 1; f <= flavour_count; f++)
+			if (flavour[f] in has_column)
+				printf " %26s", flavour[f]
+		printf " %7s\n", "ratio"
 		for (i = 1; i <= row_count; i++) {
 			split(row_name[i], part, SUBSEP)
 			if (part[1] != title[t])
 				continue
 			row = row_name[i]
-			printf "%-18s %26s %26s %26s %7s\n", part[2], cell(row SUBSEP "ours"),
-			    cell(row SUBSEP "knet"), cell(row SUBSEP "udpu"),
-			    ratio(row, metric_of[row])
+			printf "%-18s", part[2]
+			for (f = 1; f <= flavour_count; f++)
+				if (flavour[f] in has_column)
+					printf " %26s", cell(row SUBSEP flavour[f])
+			printf " %7s\n", ratio(row, metric_of[row])
 		}
 	}
 }
