@@ -58,7 +58,4 @@ assert m.version("corosync")') || fail "the installed package"
 else
 	skip "the installation" "pip is not installed."
 fi
-version=$(sed -n 's/^AC_INIT(\[corosync\], \[\(.*\)\])$/\1/p' "$top/configure.ac")
-grep -q "^version = \"$version\"$" "$top/python/pyproject.toml" \
-    || fail "pyproject.toml does not have the version $version"
 checks_end

@@ -1,0 +1,39 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# Package managers upgrade only to a higher version.  So that of configure.ac must be above all
+# releases in docs/formats.md, and all files that repeat it must agree.
+# shellcheck source=test/support/check.sh
+. "$(dirname "$0")/../support/check.sh"
+cd "$(dirname "$0")/../.." || exit 99
+
+first() { sed -n "s/^$1\$/\\1/p" | head -n 1; }		# PATTERN with one group
+configured() { first 'AC_INIT(\[corosync\], \[\(.*\)\])'; }
+agrees() { ok "$1 has the version $version" test "$(first "$2" < "$1")" = "$version"; }
+
+version=$(configured < configure.ac)
+agrees debian/changelog 'cluster-executive (3\.99+\(.*\)-[0-9]*) .*'
+agrees packaging/corosync.spec '%global executive \(.*\)'
+agrees packaging/corosync.spec '\* .* - 3\.99+\(.*\)-[0-9]*'
+agrees python/pyproject.toml 'version = "\(.*\)"'
+agrees NEWS.md '# Upgrading to \(.*\)'
+
+releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | \([0-9a-f]\{7,\}\) |.*/\2:\1/p' docs/formats.md)
+ok "exactly the listed releases have upgrade tests" test \
+    "$(echo "$releases" | sed 's,\(.*\):.*,test/cluster/upgrade_\1.test,' | sort)" = \
+    "$(printf '%s\n' test/cluster/upgrade_*.test | sort)"
+for release in $releases; do
+	commit=${release%:*} number=${release#*:}
+	ok "$version is above $number of $commit" sort -C -u -V <<- END
+		$number
+		$version
+	END
+	if [ -e .git ] && released=$(git show "$commit:configure.ac" 2> /dev/null); then
+		ok "that is its version" test "$(echo "$released" | configured)" = "$number"
+	else
+		skip "that is its version" \
+		    "The history of the source tree lacks a released version."
+	fi
+done
+checks_end
