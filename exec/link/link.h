@@ -91,6 +91,15 @@ struct bridge {			/* the path through a third node; an id or time of 0 is none *
 	uint64_t copies_until_ns;	/* the peer's frames may come twice */
 };
 
+struct losses {			/* of the failure detector's probes, which have numbers */
+	uint64_t asked, answered;	/* the highest ones */
+	uint64_t points;
+	bool is_lossy;
+	uint64_t sound_ns;	/* the last answer that left no points */
+	uint64_t cost_ns;	/* for how long the peer has held up the caller since then */
+	uint64_t trip_ns, trip_until_ns;	/* of the last answer, and how long that counts */
+};
+
 struct paths {			/* to one peer */
 	uint32_t node_id;
 	struct path link[TOTEM_LINKS_MAX];
@@ -104,6 +113,7 @@ struct paths {			/* to one peer */
 	uint64_t copy[PATH_COPIES];	/* the counters of its last control frames */
 	struct totem_round_trips round_trips;
 	struct distance distance;
+	struct losses losses;
 	struct bridge bridge;
 };
 
@@ -207,6 +217,10 @@ struct wire_path bridge_round_begin(struct routing *r, struct paths *paths, bool
     size_t node_count);
 void bridge_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer);
 bool bridge_is_alone(const struct bridge *bridge);	/* data takes no link to the peer */
+
+/* losses.c */
+void losses_on_answer(const struct routing *r, struct losses *losses, uint64_t number,
+    uint64_t sent_ns);
 
 /* size.c */
 void size_doubt(const struct routing *r, struct paths *paths);	/* one frame is lost many times */

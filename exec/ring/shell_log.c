@@ -380,6 +380,14 @@ slow_text(const struct totem_output *output, struct text *line)
 		    " formed. The ring continues without it for %" PRIu64 " s. Does unicast work"
 		    " between it and the other nodes? Is its node id used twice? Is its disk"
 		    " slow?", output->node, output->value / SEC_NS);
+	else if (output->notice == TOTEM_NOTICE_LOSSY)
+		text_add(line, "Node %" PRIu32 " loses most packets, and has held up the ring for"
+		    " longer than the tolerated silence. The ring continues without it for %" PRIu64
+		    " s, and until it answers reliably. Check its cable, its port of the switch and"
+		    " its firewall.", output->node, output->value / SEC_NS);
+	else if (output->notice == TOTEM_NOTICE_PARTIAL)
+		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
+		    " hear each other. It stays outside until they do.", output->node);
 	else if (output->notice == TOTEM_NOTICE_FAR)
 		text_add(line, "Node %" PRIu32 " is too far away for this ring: its round trip"
 		    " takes %" PRIu64 " ms. It stays outside until its line is faster, because it"
@@ -428,10 +436,6 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		text_add(line, "A processor failed, forming new configuration: node %" PRIu32
 		    " (%s).", output->node, totem_cause_name((enum totem_cause) output->value));
 		break;
-	case TOTEM_NOTICE_PARTIAL:
-		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
-		    " hear each other. It stays outside until they do.", output->node);
-		break;
 	case TOTEM_NOTICE_FAILED_TO_RECEIVE:
 		text_add(line, "FAILED TO RECEIVE: some messages do not reach node %" PRIu32
 		    ", although the token does. The ring continues without it for %" PRIu64
@@ -458,6 +462,8 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		    output->value / SEC_NS);
 		lost_add(line, shell, "the path between two parts of the network");
 		break;
+	case TOTEM_NOTICE_PARTIAL:
+	case TOTEM_NOTICE_LOSSY:
 	case TOTEM_NOTICE_UNANSWERED:
 	case TOTEM_NOTICE_FAR:
 	case TOTEM_NOTICE_PACE:

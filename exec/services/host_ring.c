@@ -173,6 +173,9 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		    quorum->provider);
 		set->quorum.provider = set->quorum_provider;
 	}
+	if (!engines_have_no_ring(set) && set->quorum.voter_count <= CS_ENGINE_MEMBERS_MAX)
+		totem_votes_set(set->config.totem, set->quorum.expected_votes, set->quorum.voter_id,
+		    set->quorum.voter_votes, set->quorum.voter_count);
 	if (host->is_provider != (quorum->provider != NULL)) {
 		host->is_provider = !host->is_provider;
 		engines_spare_tell(set);

@@ -26,7 +26,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->committed_epoch = 0;
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
-	peer->unanswered_ns = 0;
+	peer->unanswered_ns = peer->paths.losses.answered = peer->withheld.lease_ns = 0;
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;
@@ -131,7 +131,8 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 			return drop;
 	}
 	t->peer[slot].level = (header->flags & WIRE_FLAG_LINKS) == 0 ? TOTEM_LEVEL_FIRST
-	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_LINKS : TOTEM_LEVEL_BYPASS;
+	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_LINKS
+	    : (header->flags & WIRE_FLAG_BOUNDS) == 0 ? TOTEM_LEVEL_BYPASS : TOTEM_LEVEL_BOUNDS;
 	t->peer[slot].paths.is_old = t->peer[slot].level < TOTEM_LEVEL_LINKS;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;

@@ -21,26 +21,29 @@
  */
 #include "exec/totem/internal.h"
 
-#define ASK_NODE_NS		(8 * MS_NS)	/* for each member, between two rounds of probes */
-#define ASK_PAIR_NS		(250 * US_NS)	/* the same for holders, for each pair of nodes */
+#define ASK_PAIR_NS		(250 * US_NS)	/* between probes of outsiders, for each pair */
 
 /* --- times --- */
-
-/* The time between two probes of a member that is not suspected yet.  A round costs the square of
- * the members, so large rings ask less often. */
-static uint64_t
-ask_ns(const struct totem *t)
-{
-	const uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
-
-	return ns_later(ns_sooner(large_ns, t->timing.silence_ns / 4), t->timing.heartbeat_ns);
-}
 
 /* A confirmation by the token is up to two rests old. */
 static uint64_t
 overdue_ns(const struct totem *t)
 {
-	return ask_ns(t) + ask_ns(t) / 8;
+	return paced_ask_ns(t) + paced_ask_ns(t) / 8;
+}
+
+/* At a start all nodes are outside, so this follows their number. */
+static uint64_t
+outsider_ask_ns(const struct totem *t)
+{
+	return ns_later(paced_ask_ns(t), paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
+}
+
+/* From then on probes must show who holds up the ring. */
+static uint64_t
+stalled_ns(const struct totem *t)
+{
+	return t->stall.since_ns + 2 * overdue_ns(t);
 }
 
 /* The token timeout is the last resort, so it never comes before the detector's verdict. */
@@ -72,7 +75,7 @@ detector_ask(struct totem *t, uint32_t slot)
 
 	if (peer->probe_stamp == 0)
 		peer->probe_stamp = prng_u64(&t->prng);
-	probe.stamp = peer->probe_stamp;
+	probe.stamp = peer->probe_stamp + ++peer->paths.losses.asked;
 	peer->asked_ns = t->now_ns;
 	probe_send(t, slot, WIRE_PROBE, &probe);
 	t->stats.probe_tx++;
@@ -92,18 +95,55 @@ version_hear(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 }
 
 void
+detector_on_outsider(struct totem *t, uint32_t slot)
+{
+	if (outdated_needs_probe(t, slot) || (t->now_ns >= stalled_ns(t)
+	    && t->now_ns >= t->peer[slot].asked_ns + outsider_ask_ns(t)))
+		detector_ask(t, slot);
+}
+
+/* A probe that gets no promise is answered again as soon as its sender is sound. */
+static void
+probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
+{
+	struct wire_probe answer = { .stamp = probe.stamp, .sent_ns = probe.sent_ns };
+
+	if (probe.lease_ns != 0) {
+		const bool withholds = stall_withholds(t, slot);
+
+		answer.lease_ns = withholds ? 0 : lease_grant(t, slot, &probe);
+		t->peer[slot].withheld = withholds ? probe : (struct wire_probe) { .lease_ns = 0 };
+	}
+	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
+}
+
+void
 detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	struct wire_probe answer = { .stamp = probe->stamp, .sent_ns = probe->sent_ns };
-
 	t->peer[slot].has_leases |= probe->complete;
 	lease_on_wish(t, slot, probe->wish_ns);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
-	answer.lease_ns = lease_grant(t, slot, probe);
 	version_hear(t, slot, probe);
-	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
+	probe_answer(t, slot, *probe);
 	t->stats.probe_rx++;
 	health_on_probe(t, slot, probe);
+}
+
+/* After a loss each answer gets the next probe, so the end of an outage is known at once. */
+static void
+answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
+{
+	struct peer *peer = &t->peer[slot];
+	struct losses *losses = &peer->paths.losses;
+	const bool was_sound = peer_is_sound(t, slot);
+
+	losses_on_answer(&t->routing, losses, number, sent_ns);
+	if (!was_sound && losses->points == 0 && peer_is_member(t, slot))
+		peer->awaited_ns = t->now_ns;
+	if (losses->points > 0 && number == losses->asked)
+		detector_ask(t, slot);
+	if (losses->points == 0 && peer->withheld.lease_ns != 0)
+		probe_answer(t, slot, peer->withheld);
 }
 
 void
@@ -112,10 +152,11 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	struct peer *peer = &t->peer[slot];
 	/* The answer to an earlier probe may have been on its way when the daemon died. */
 	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
+	const uint64_t number = answer->stamp - peer->probe_stamp;
 
 	health_on_answer(t, slot, answer);
 	/* An answer to a probe that we did not send proves nothing. */
-	if (answer->stamp != peer->probe_stamp || answer->stamp == 0 || answer->sent_ns > t->now_ns)
+	if (number - 1 >= peer->paths.losses.asked || answer->sent_ns > t->now_ns)
 		return;
 	peer->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer->wish_ns);
@@ -124,9 +165,10 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	detector_confirm(t, slot, t->now_ns);
 	lease_on_release(t, slot, answer, /* is_answer= */ true);
 	lease_on_grant(t, slot, answer);
+	answer_count(t, slot, number, answer->sent_ns);
 	peer->closed_ns = closed_ns;
 	totem_timer_set(t, TIMER_WATCH, ns_sooner(t->timer[TIMER_WATCH],
-	    ns_later(t->now_ns, lease_short_due_ns(t, slot, ask_ns(t)))));
+	    ns_later(t->now_ns, lease_short_due_ns(t, slot, paced_ask_ns(t)))));
 	version_hear(t, slot, answer);
 	if (nodebits_has(&totem_installed(t)->set, slot))
 		return;
@@ -230,10 +272,10 @@ member_watch(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
-	/* Without the token, a member that loses most packets needs more probes. */
-	const bool is_lossy = totem_installed(t)->out != WIRE_NOBODY
-	    && peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8;
-	uint64_t due_ns = peer->asked_ns + ask_ns(t) / (is_lossy || lease_is_new(t, slot) ? 4 : 1);
+	/* A member that loses most packets needs more probes. */
+	const bool is_urgent = lease_is_new(t, slot) || peer->paths.losses.points > 0
+	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
+	uint64_t due_ns = peer->asked_ns + paced_ask_ns(t) / (is_urgent ? 4 : 1);
 
 	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
 		health_doubt(t, slot);
@@ -243,24 +285,30 @@ member_watch(struct totem *t, uint32_t slot)
 	}
 	if (silent_ns <= t->now_ns)
 		return suspect_watch(t, slot);
-	if (!lease_is_new(t, slot))
-		due_ns = ns_later(due_ns, peer->lease.renewed_ns + overdue_ns(t));
-	due_ns = ns_sooner(due_ns, lease_short_due_ns(t, slot, ask_ns(t)));
+	if (stall_is_blamed_on(t, slot)) {
+		totem_notify(t, TOTEM_NOTICE_LOSSY, peer->node_id, peer_quarantine(t, slot));
+		detector_condemn(t, slot, TOTEM_CAUSE_LOSSY);
+		return NEVER;
+	}
+	if (!is_urgent)
+		due_ns = ns_later(due_ns, ns_sooner(peer->lease.renewed_ns + overdue_ns(t),
+		    stalled_ns(t)));
+	due_ns = ns_sooner(due_ns, lease_short_due_ns(t, slot, paced_ask_ns(t)));
 	if (due_ns <= t->now_ns) {
 		detector_ask(t, slot);
-		due_ns = ns_sooner(t->now_ns + ask_ns(t) / 4,
-		    lease_short_due_ns(t, slot, ask_ns(t)));
+		due_ns = ns_sooner(t->now_ns + paced_ask_ns(t) / 4,
+		    lease_short_due_ns(t, slot, paced_ask_ns(t)));
 	}
 	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
 }
 
 /* A node outside the ring that may still have a lease from us is asked to give it back.  A first
- * start assumes that of all nodes, so the pause then follows their number. */
+ * start assumes that of all nodes, so the pause is longer then. */
 static uint64_t
 holder_watch(struct totem *t, uint32_t slot)
 {
-	const uint64_t pause_ns = t->promises->entry[slot].incarnation != 0 ? ask_ns(t)
-	    : ns_later(ask_ns(t), t->peer_count * t->peer_count * ASK_PAIR_NS);
+	const uint64_t pause_ns = t->promises->entry[slot].incarnation != 0 ? paced_ask_ns(t)
+	    : outsider_ask_ns(t);
 
 	if (t->promises->entry[slot].until_ns <= t->now_ns)
 		return NEVER;
@@ -301,6 +349,7 @@ detector_watch(struct totem *t)
 {
 	uint64_t next_ns = ns_sooner(heartbeats_send(t), t->now_ns + overdue_ns(t));
 
+	stall_look(t);
 	leases_shortest_find(t);
 	holders_look(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
@@ -402,6 +451,7 @@ detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_
 void
 detector_forgive_all(struct totem *t)
 {
+	t->stall.since_ns = t->now_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		detector_begin(t, slot);
 		if (t->peer[slot].heard_ns != 0)

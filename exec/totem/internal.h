@@ -196,13 +196,27 @@ void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const u
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
+void detector_on_outsider(struct totem *t, uint32_t slot);	/* it has sent its status */
 void detector_clear(struct totem *t, uint32_t slot);
+
+/* stall.c */
+void stall_look(struct totem *t);
+void stall_end(struct totem *t);
+bool stall_withholds(const struct totem *t, uint32_t slot);	/* it gets no promise now */
+bool stall_keeps_token(struct totem *t);
+bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
+bool peer_is_sound(const struct totem *t, uint32_t slot);
+bool peer_is_ignored(const struct totem *t, uint32_t slot);
+uint64_t peers_votes(const struct totem *t, struct nodebits set);
+/* Whether we and our sound peers have a strict majority of the votes without that one. */
+bool peers_outvote(const struct totem *t, uint32_t other);
 
 /* info.c */
 void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
 
 /* pace.c */
 uint64_t paced_ns(const struct totem *t, uint64_t span_ns);
+uint64_t paced_ask_ns(const struct totem *t);
 void pace_apply(struct totem *t);	/* sets t->timing */
 /* An input comes so long after the deadline that we named. */
 void pace_look(struct totem *t, uint64_t now_ns, uint64_t late_ns);
@@ -254,12 +268,11 @@ void gather_widen(struct totem *t);	/* ends the attempt with a collector */
 void gather_join_timer(struct totem *t);
 void gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *header,
     const struct wire_status *status);
-void gather_mate_joined(struct totem *t);
 void gather_evaluate(struct totem *t);
 /* evaluates the state and sends a JOIN as soon as possible */
 void gather_soon(struct totem *t);
 void gather_ready(struct totem *t);	/* the next ring sequence is reserved */
-void gather_forgive(struct totem *t, uint64_t span_ns);
+void gather_waits_begin(struct totem *t);
 void gather_status_fill(struct totem *t, struct wire_status *status);
 /* Whether that node gathers, hears us, is heard by us, and speaks of this gathering. */
 bool gather_joined(const struct totem *t, uint32_t slot);

@@ -409,14 +409,18 @@ flow_note(struct totem *t)
 {
 	struct order *order = &t->order;
 
-	if (order->flow_ns == 0 && (order->token.flags & WIRE_TOKEN_BYPASS) == 0) {
+	if (order->flow_ns == 0) {
+		order->flow_is_whole = (order->token.flags & WIRE_TOKEN_BYPASS) == 0;
 		order->flow_ns = order->passed_ns;
 		order->flow_seq = order->token.seq;
 	}
 	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, totem_current(t)->read_seq))
 		return;
 	cs_assert(order->flow_ns >= t->stats.flowed_ns);
-	t->stats.flowed_ns = order->flow_ns;
+	if (order->flow_is_whole)
+		t->stats.flowed_ns = order->flow_ns;
+	if (t->app_open)
+		stall_end(t);
 	order->flow_ns = 0;
 }
 
@@ -427,7 +431,7 @@ order_settle(struct totem *t)
 
 	forward_flush(t);
 	line_ack_send(t);
-	if (!t->token_pending)
+	if (!t->token_pending || stall_keeps_token(t))
 		return;
 	t->token_pending = false;
 	cs_assert(totem_is_running(t));

@@ -12,6 +12,7 @@
 
 #define LATE_NS		(25 * MS_NS)	/* half of the interval of JOINs */
 #define LATE_COUNT	4u		/* so often in a row; fewer are pauses */
+#define ASK_NODE_NS	(8 * MS_NS)	/* for each member, between two rounds of probes */
 #define CALM_NS		SEC_NS
 #define DOUBLINGS_MAX	5u
 
@@ -19,6 +20,16 @@ uint64_t
 paced_ns(const struct totem *t, uint64_t span_ns)
 {
 	return span_ns << t->pace.doublings;
+}
+
+/* The time between two probes of a member that is not suspected yet.  A round costs the square of
+ * the members, so large rings ask less often. */
+uint64_t
+paced_ask_ns(const struct totem *t)
+{
+	const uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
+
+	return ns_later(ns_sooner(large_ns, t->timing.silence_ns / 4), t->timing.heartbeat_ns);
 }
 
 static void

@@ -35,6 +35,7 @@ peer_add(struct totem *t, uint32_t node_id, bool configured)
 		return NO_SLOT;
 	t->peer[slot].node_id = t->peer[slot].paths.node_id = node_id;
 	t->peer[slot].configured = configured;
+	t->peer[slot].votes = 1;
 	sorted_insert(t, slot);
 	t->peer_count++;
 	if (slot != SELF)

@@ -31,6 +31,7 @@
 #include "exec/totem/health.h"
 #include "exec/totem/lease.h"
 #include "exec/totem/membership/outdated.h"
+#include "exec/totem/membership/wait.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
 #include "exec/totem/totem.h"
@@ -83,7 +84,6 @@ struct assembly {		/* a message that comes in several frames, for each origin */
 
 struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slots */
 	uint64_t received_ns;	/* 0: none */
-	uint64_t steady_ns;	/* since when such frames have come without a gap */
 	uint64_t counter;	/* of the frame; frames with a lower one are out of date */
 	uint64_t epoch;
 	enum totem_state state;
@@ -101,11 +101,14 @@ struct peer {
 	uint64_t incarnation;	/* 0: the node was never heard */
 	uint64_t heard_ns;	/* time of the last accepted frame; 0: never */
 	bool configured;	/* it is in the node list */
+	uint32_t votes;
 	bool is_spare;		/* the host allows to bypass it */
 	uint64_t removed_ns;	/* since when it is in `removed` */
 	/* for the failure detector */
 	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
-	uint64_t asked_ns, probe_stamp;	/* of our last probe */
+	uint64_t asked_ns;	/* of our last probe */
+	uint64_t probe_stamp;	/* a probe adds its number to this */
+	struct wire_probe withheld;	/* its last probe, if that got no promise */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
@@ -130,7 +133,7 @@ struct peer {
 	uint64_t served_until_ns;	/* we count as its bridge */
 	/* for gathering and merging */
 	struct row row;
-	uint64_t wait_more_ns;		/* by which the wait for it outlasts mates_until_ns */
+	uint64_t awaited_ns;		/* the wait for it counts from then on */
 	uint64_t beacon_sent_ns;
 	/* its JOINs of this epoch and earlier ones are out of date */
 	uint64_t committed_epoch;
@@ -195,6 +198,7 @@ struct order {			/* the token's rotation on the current ring */
 	uint64_t renewed_ns;	/* when the token last confirmed the members */
 	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
 	uint32_t flow_seq;
+	bool flow_is_whole;	/* that rotation has bypassed nobody */
 	uint32_t asked_aru, asked_rounds;	/* rotations without an answer to our requests */
 	uint32_t stuck_rounds, stuck_aru, stuck_owner;
 	uint64_t stuck_since_ns;
@@ -216,11 +220,9 @@ struct gather {
 	struct nodebits foreign;	/* nodes outside our ring for which we wait */
 	struct wire_status told;	/* our last JOIN */
 	uint32_t repeats;		/* JOINs that we sent since their content changed */
-	/* end of the wait for `foreign`, and for nodes that do not hear us yet */
-	uint64_t foreign_until_ns;
-	uint64_t mates_until_ns;	/* end of the wait for members of our ring that never fit */
-	/* end of the wait for nodes that joined and do not fit in */
-	uint64_t left_out_until_ns;
+	struct nodebits expected;	/* the nodes for which we wait, and say so */
+	bool settles;			/* we wait for another one */
+	uint64_t due_ns;		/* the first of these waits ends */
 	uint64_t join_sent_ns;
 	uint32_t abandoned;	/* rings that we began to commit in this change and gave up */
 	uint32_t slow_recoveries;	/* that failed in this change after a long time */
@@ -271,6 +273,12 @@ struct recovery {
 	uint64_t seen[TOTEM_STORE_FRAMES_MAX / 64];
 };
 
+struct stall {
+	uint64_t since_ns;
+	uint64_t minority_ns;		/* when our sound peers last had no majority */
+	uint32_t expected_votes;	/* 0: one for each known node */
+};
+
 struct pace {
 	uint32_t doublings;		/* of all intervals and waits */
 	uint32_t late_count;		/* inputs in a row that came late */
@@ -288,6 +296,7 @@ struct totem {
 	struct totem_config config;
 	struct totem_timing timing;	/* that of `config`, at the present pace */
 	struct pace pace;
+	struct stall stall;
 	enum totem_state state;
 	struct totem_stats stats;
 	struct prng prng;

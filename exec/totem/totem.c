@@ -131,7 +131,7 @@ pause_check(struct totem *t, uint64_t now_ns)
 	if (t->order.token.token_seq != 0)	/* nobody repeats the first one of a term */
 		t->token_pending = false;
 	if (t->state == TOTEM_GATHER)
-		gather_forgive(t, late);
+		gather_waits_begin(t);
 	else if (late > t->timing.silence_ns)
 		gather_begin(t, TOTEM_CAUSE_PAUSED, t->config.node_id);
 }
@@ -158,6 +158,7 @@ totem_start(struct totem *t, uint64_t now_ns)
 {
 	cs_assert(t->state == TOTEM_IDLE);
 	totem_time_set(t, now_ns);
+	stall_end(t);
 	commit_reserve_ahead(t);
 	promises_inherit(t);
 	totem_timer_set(t, TIMER_WATCH, now_ns + t->timing.heartbeat_ns);

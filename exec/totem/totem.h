@@ -70,6 +70,7 @@ enum totem_cause {
 	TOTEM_CAUSE_PARTITIONED,	/* another member did not hear it; we did not give it up */
 	TOTEM_CAUSE_COMMAND,		/* totem_gather() was called */
 	TOTEM_CAUSE_FRAME_SIZE,		/* a frame that has its number no longer fits a path */
+	TOTEM_CAUSE_LOSSY,		/* it lost most probes while the ring stood still */
 	TOTEM_CAUSE_COUNT
 };
 
@@ -79,7 +80,8 @@ enum totem_level {
 	TOTEM_LEVEL_FIRST,	/* 0.1.0 */
 	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
 	TOTEM_LEVEL_BYPASS,	/* 331babee has the bypass, bridges and large rings */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BYPASS
+	TOTEM_LEVEL_BOUNDS,	/* 0.3.0 excludes a member whose losses hold up the ring */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BOUNDS
 };
 
 enum totem_guarantee {
@@ -330,6 +332,7 @@ enum totem_notice {
 	TOTEM_NOTICE_PATH_BLOCKED,	/* value: the least MTU, which it does not have */
 	/* value: its MTU, which is below that of the link, or was so in the last such notice */
 	TOTEM_NOTICE_PATH_MTU,
+	TOTEM_NOTICE_LOSSY,	/* node: holds up the ring; value: least time that it is kept out */
 	TOTEM_NOTICE_COUNT
 };
 
@@ -526,6 +529,10 @@ enum totem_quorum { TOTEM_INQUORATE, TOTEM_QUORATE, TOTEM_NO_PROVIDER };
 /* Sets the version of this node's configuration (0: none), and whether it has quorum.  May be
  * called at any time. */
 void totem_standing(struct totem *totem, uint64_t version, enum totem_quorum quorum);
+/* Sets the votes of these nodes, and their expected sum.  Without nodes each one has one vote, and
+ * without a sum all known nodes are expected.  May be called at any time. */
+void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_t *node_ids,
+    const uint32_t *votes, size_t count);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 

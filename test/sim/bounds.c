@@ -33,6 +33,7 @@ struct run {
 	const struct bad_day *day;
 	struct sim *sim;
 	uint64_t begun_ns, fault_ns;	/* when the first and the latest fault began */
+	bool may_exclude;
 	bool is_out, has_changed, has_returned, is_excluded;
 	struct client client[BAD_NODES_MAX];
 	size_t wait_count;
@@ -112,7 +113,7 @@ rings_check(struct run *run, uint32_t index)
 			    || procs_have(ring->member, ring->member_count, old->member[i]))
 				continue;
 			run->is_excluded = true;
-			if (!is_sick || !may_be_excluded(run->day))
+			if (!is_sick || !run->may_exclude)
 				FAIL(run, "bound %d: node %u goes on without node %u",
 				    is_sick ? 1 : 2, index + 1, lost->node);
 		}
@@ -129,7 +130,7 @@ leases_check(struct run *run, const struct host *host)
 	for (uint32_t i = 0; i < day->nodes; i++)
 		if (!(changes && (i == day->other || host->index == day->other))
 		    && totem_lease_ns(host->totem, i + 1) <= host_clock(run->sim, host)
-		    && !((i == day->sick || host->index == day->sick) && may_be_excluded(day)))
+		    && !((i == day->sick || host->index == day->sick) && run->may_exclude))
 			FAIL(run, "bound 1: node %u has no lease from node %u", host->node_id,
 			    i + 1);
 }
@@ -178,7 +179,7 @@ client_step(struct run *run, struct host *host)
 		host_flush(sim, host);
 	} else if (is_served(run, host)) {
 		wait_end(run, host->index);
-	} else if (host->index != day->sick && (healthy_are_majority(run) || !may_be_excluded(day))
+	} else if (host->index != day->sick && (healthy_are_majority(run) || !run->may_exclude)
 	    && sim->now_ns > ns_later(client->sent_ns, run->fault_ns) + wait_limit_ns(day)) {
 		FAIL(run, "bound 2: node %u has waited since %" PRIu64 " ms", host->node_id,
 		    client->sent_ns / MS_NS);
@@ -291,7 +292,7 @@ sickness_end(struct run *run)
 	host->in = host->out = (struct cable) { .loss_ppm = 0 };
 	host->cost_ns -= run->day->cost_ns;
 	if (!sim_run_until(run->sim, sim_settled, wait_limit_ns(run->day)
-	    + (may_be_excluded(run->day) ? run->day->span_ns : 0)))
+	    + (run->may_exclude ? run->day->span_ns : 0)))
 		FAIL(run, "the cluster does not recover");
 }
 
@@ -328,7 +329,7 @@ day_passes(struct run *run, const struct bad_day *day, FILE *story)
 	struct sim *sim;
 	bool passes;
 
-	*run = (struct run) { .day = day };
+	*run = (struct run) { .day = day, .may_exclude = may_be_excluded(day) };
 	cluster_start(run, story);
 	sim = run->sim;
 	sickness_begin(run);

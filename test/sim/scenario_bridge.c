@@ -247,7 +247,7 @@ two_are_old(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 	struct wire_header header;
 
 	if (from >= 3 && wire_open(data, len, &header) == TOTEM_ACCEPTED) {
-		header.flags &= (uint16_t) ~WIRE_FLAG_BYPASS;
+		header.flags &= (uint16_t) ~(WIRE_FLAG_BYPASS | WIRE_FLAG_COLLECT);
 		wire_seal((uint8_t *) (uintptr_t) data, len, &header);
 	}
 	return bridge_frames_count(sim, from, to, data, len);

@@ -161,20 +161,22 @@ START_TEST(full_backlog_stops_senders)
 }
 END_TEST
 
-/* The others wait for a backlog in a recovery no longer than for a silent member. */
+/* A majority waits for a backlog in a recovery no longer than for a silent member.  Two of four
+ * nodes need that member. */
 START_TEST(slow_recovery_ends)
 {
-	struct sim *sim = ready(4, 5 * SEC_NS, 6, true);
+	const uint32_t slow = 3 - (uint32_t) _i;
+	struct sim *sim = ready(slow + 2, 5 * SEC_NS, 6, true);
 
-	host_pause(sim, &sim->host[2]);
+	host_pause(sim, &sim->host[slow]);
 	for (uint32_t i = 0; i < 20; i++)
 		ck_assert(returns(sim, 0, 1048576, false, 200));
-	host_leave(sim, &sim->host[3]);
+	host_leave(sim, &sim->host[slow + 1]);
 	sim_run_for(sim, 10 * MS_NS);
-	sim->host[2].cost_ns = MS_NS;
-	host_resume(sim, &sim->host[2]);
-	ck_assert(returns(sim, 0, 64, false, 7000) && in_one_ring(sim, 0, 2));
-	sim->host[2].cost_ns = US_NS;
+	sim->host[slow].cost_ns = MS_NS;
+	host_resume(sim, &sim->host[slow]);
+	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 7000 : 30000) && in_one_ring(sim, 0, 3));
+	sim->host[slow].cost_ns = US_NS;
 	sim_run_for(sim, sim_apart_ns(sim));
 	all_is_well(sim);
 }
@@ -333,7 +335,7 @@ scenario_bypass(void)
 	tcase_add_loop_test(tc, refusal_stalls, 0, 6);
 	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
 	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);
-	tcase_add_test(tc, slow_recovery_ends);
+	tcase_add_loop_test(tc, slow_recovery_ends, 0, 2);
 	tcase_add_test(tc, slow_member_catches_up);
 	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
 	tcase_add_loop_test(tc, crash_in_a_vote, 0, 24);

@@ -424,7 +424,7 @@ START_TEST(pause_late_in_gather)
 }
 END_TEST
 
-/* Two members pause in turn, so that one is always missing.  The gathering ends all the same. */
+/* Two members pause in turn, so that one is always missing.  Their pauses do not add up. */
 START_TEST(pauses_in_turn)
 {
 	struct sim *sim = long_gathering(730 + (uint64_t) _i, 3);
@@ -432,14 +432,16 @@ START_TEST(pauses_in_turn)
 	uint32_t turn = 0;
 
 	host_pause(sim, &sim->host[1]);
-	for (; turn < 9 && rings_of(sim, 0) == rings; turn++) {
+	for (; turn < 20 && rings_of(sim, 0) == rings; turn++) {
 		sim_run_for(sim, SEC_NS);
 		host_pause(sim, &sim->host[2 - turn % 2]);
 		sim_run_for(sim, 800 * MS_NS);
 		host_resume(sim, &sim->host[1 + turn % 2]);
 	}
-	ck_assert_msg(turn == 8, "the gathering has lasted %u turns", turn);
+	ck_assert_msg(rings_of(sim, 0) == rings, "the gathering has lasted %u turns", turn);
 	host_resume(sim, &sim->host[1]);
+	sim_run_for(sim, 500 * MS_NS);
+	ck_assert(in_one_ring(sim, 0, 4) && rings_of(sim, 0) == rings + 1);
 	islands(sim, UINT32_MAX);
 	sim_run_for(sim, SEC_NS);
 	all_is_well(sim);

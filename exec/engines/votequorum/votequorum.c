@@ -343,7 +343,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	    .voters = &vq->ring.record.current, .expected_votes = vq->expected_told };
 	vq->told = (struct cs_quorum) { .size = sizeof vq->told, .provider = "corosync_votequorum",
 	    .expected_votes = vq->expected_told };
-	vq->ops->quorum_set(host, &vq->told);
+	vq_told_publish(vq);
 	vq_keys_set(vq);		/* corosync-qdevice ends if it does not find them. */
 	*ret_instance = vq;
 	return 0;

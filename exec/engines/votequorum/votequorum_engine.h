@@ -214,6 +214,7 @@ void vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *mes
 void vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *message);
 
 /* votequorum_lease.c */
+void vq_told_publish(struct vq *vq);	/* gives `told` and the voters to the daemon */
 /* Tell the daemon the result, as far as the leases back it. */
 void vq_lease_look(struct vq *vq);
 /* Only these members go on from the old ring together with this node. */

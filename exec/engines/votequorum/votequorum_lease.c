@@ -129,6 +129,25 @@ pause_note(struct vq *vq, uint64_t now_ns)
 		vq->grace_ns = until_ns;
 }
 
+/* Without a node list, the members have announced their votes. */
+void
+vq_told_publish(struct vq *vq)
+{
+	const struct vq_voters *voters = vq->result.voters;
+	const struct vq_member *member = vq->ring.member;
+	struct cs_quorum *told = &vq->told;
+
+	told->voter_count = (uint32_t) (voters->count > 0 ? voters->count : vq->ring.count);
+	for (uint32_t i = 0; i < told->voter_count; i++) {
+		const struct vq_voter voter = voters->count > 0 ? voters->voter[i]
+		    : (struct vq_voter) { member[i].node_id, member[i].votes };
+
+		told->voter_id[i] = voter.node_id;
+		told->voter_votes[i] = voter.votes;
+	}
+	vq->ops->quorum_set(vq->host, told);
+}
+
 static void
 tell(struct vq *vq, bool quorate, uint64_t until_ns)
 {
@@ -149,7 +168,7 @@ tell(struct vq *vq, bool quorate, uint64_t until_ns)
 	told->expected_votes = result->expected_votes;
 	told->total_votes = result->total_votes;
 	told->quorum_votes = result->quorum_votes;
-	vq->ops->quorum_set(vq->host, told);
+	vq_told_publish(vq);
 }
 
 /* A new ring needs an event.  If a pause has delayed it, it says what the other members were told,

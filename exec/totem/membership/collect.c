@@ -62,7 +62,7 @@ collect_propose(struct totem *t)
 			nodebits_remove(&set, slot);
 		else if (peer->given_up != TOTEM_CAUSE_NONE || peer->level < TOTEM_LEVEL_BYPASS
 		    || peer->left_how == TOTEM_CAUSE_RESTARTED || report_keeps_apart(t, slot)
-		    || t->now_ns < peer->quarantine_until_ns || outdated_keeps_apart(t, slot))
+		    || peer_is_ignored(t, slot) || outdated_keeps_apart(t, slot))
 			return false;
 	}
 	t->gather.proposal = set;

@@ -267,6 +267,22 @@ unanswered_add(struct peer *peer, uint64_t now_ns, uint64_t span_ns)
 	peer->unanswered_at_ns = now_ns;
 }
 
+/* Losses and delays are the matter of stall.c.  A fault of another member changes proposals, which
+ * is a good reason not to answer. */
+static bool
+has_no_excuse(const struct totem *t, uint32_t slot)
+{
+	const struct losses *losses = &t->peer[slot].paths.losses;
+
+	if (losses->answered == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
+		return true;
+	for (uint32_t other = 1; other < t->peer_count; other++)
+		if (nodebits_has(&t->ring[1 - t->installed].set, other)
+		    && (t->peer[other].paths.losses.points > 0 || !peer_is_sound(t, other)))
+			return false;
+	return losses->answered == losses->asked;
+}
+
 /* Measure how long members do not answer although they are heard.  Time in which a member was
  * silent, or in which this process did not run, does not count. */
 static void
@@ -279,7 +295,7 @@ unanswered_look(struct totem *t)
 
 	commit->looked_ns = t->now_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (nodebits_has(&commit->waiting, slot)
+		if (nodebits_has(&commit->waiting, slot) && has_no_excuse(t, slot)
 		    && t->now_ns - t->peer[slot].heard_ns <= alive_ns)
 			unanswered_add(&t->peer[slot], t->now_ns, span_ns);
 }

@@ -80,7 +80,7 @@ shows_life(const struct totem *t, uint32_t slot)
 	    || (peer->given_up == TOTEM_CAUSE_SILENT && nodebits_has(&peer->row.given_up, SELF)
 	    && peer->row.state == TOTEM_GATHER && !nodebits_empty(&peer->row.hears));
 
-	return t->now_ns >= peer->quarantine_until_ns && !nodebits_has(&t->removed, slot)
+	return !peer_is_ignored(t, slot) && !nodebits_has(&t->removed, slot)
 	    && ((peer->row.epoch > peer->committed_epoch && hears)
 	    || !nodebits_has(&t->ring[t->installed].set, slot));
 }
@@ -158,13 +158,14 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		commit_number_heard(t, status->ring_seq_max);
 	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
 		detector_clear(t, slot);
-	if (!peer_is_member(t, slot) && outdated_needs_probe(t, slot))
-		detector_ask(t, slot);
+	if (!peer_is_member(t, slot))
+		detector_on_outsider(t, slot);
 
 	if (gathered) {
 		stuck_adopt(t, slot);
+		/* A member that comes late does not know yet who hears it. */
 		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
-			gather_mate_joined(t);
+			peer->awaited_ns = t->now_ns;
 	} else if (gathers_again(t, slot) || (!operational && went_elsewhere(t, slot))) {
 		gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
 	} else if (operational && excluded(t, slot)) {

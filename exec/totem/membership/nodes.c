@@ -60,6 +60,7 @@ bits_move(struct totem *t, uint32_t from, uint32_t to)
 	ring_bits_move(&t->ring[0], from, to);
 	ring_bits_move(&t->ring[1], from, to);
 	bit_move(&t->gather.proposal, from, to);
+	bit_move(&t->gather.expected, from, to);
 	bit_move(&t->gather.mates, from, to);
 	bit_move(&t->gather.accused, from, to);
 	bit_move(&t->gather.foreign, from, to);

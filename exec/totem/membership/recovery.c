@@ -25,12 +25,13 @@ uint64_t
 recovery_token_wait_ns(struct totem *t)
 {
 	const struct ring *ring = totem_forming(t);
+	const uint64_t most_ns = ns_later(t->timing.token_ns, t->timing.silence_ns);
 	uint64_t wait_ns = distance_wait_ns(t, &ring->set, ring->member_count / 2 + 2,
 	    RECOVERY_TOKEN_NS);
 
-	for (uint32_t i = 1; i < t->gather.slow_recoveries && wait_ns < t->timing.token_ns; i++)
+	for (uint32_t i = 1; i < t->gather.slow_recoveries && wait_ns < most_ns; i++)
 		wait_ns *= 2;
-	return ns_sooner(wait_ns, t->timing.token_ns);
+	return ns_sooner(wait_ns, most_ns);
 }
 
 /* Only the first member's wait ends, and its JOIN ends the recovery of the others. */

@@ -23,11 +23,8 @@ void
 row_fill(struct totem *t, struct row *row, const struct wire_header *header,
     const struct wire_status *status)
 {
-	const uint64_t steady_ns = row_is_overdue(t, row) ? t->now_ns : row->steady_ns;
-
 	memset(row, 0, sizeof *row);
 	row->received_ns = t->now_ns;
-	row->steady_ns = steady_ns;
 	row->counter = header->counter;
 	row->epoch = status->epoch;
 	row->state = (enum totem_state) status->state;
@@ -100,7 +97,7 @@ peer_hears(const struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 
 	return peer->heard_ns != 0 && t->now_ns - peer->heard_ns <= peer_hear_window(t)
-	    && t->now_ns >= peer->quarantine_until_ns && !distance_too_far(t, slot)
+	    && !peer_is_ignored(t, slot) && !distance_too_far(t, slot)
 	    && !outdated_keeps_apart(t, slot) && !report_keeps_apart(t, slot);
 }
 

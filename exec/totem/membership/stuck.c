@@ -96,7 +96,8 @@ is_recovery_too_long(const struct totem *t)
 {
 	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
 	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
-	    + ns_later(t->timing.token_ns, t->timing.silence_ns);
+	    + ns_later(t->timing.token_ns, t->timing.silence_ns)
+	    && peers_outvote(t, peer_slot(t, t->recovery.laggard));
 }
 
 void

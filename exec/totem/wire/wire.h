@@ -70,6 +70,7 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_BRIDGE_PROBE = 512,	/* with WIRE_FLAG_PATH: it belongs to bridge_probe.c */
 	WIRE_FLAG_COLLECT = 1024,	/* the sender has TOTEM_LEVEL_BYPASS */
 	WIRE_FLAG_COLLECTED = 2048,	/* this JOIN does not go to all (collect.c) */
+	WIRE_FLAG_BOUNDS = 4096,	/* the sender has TOTEM_LEVEL_BOUNDS */
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose

@@ -144,6 +144,10 @@ struct cs_quorum {
 	/* From this time of now_ns() on, the node is not sure of its quorum; 0: there is no limit.
 	 * A provider moves it forward without a call of the hook quorum(). */
 	uint64_t until_ns;
+	/* Only nodes with most of `expected_votes` exclude a member that still answers.  Without
+	 * this list each node has one vote. */
+	uint32_t voter_count;
+	uint32_t voter_id[CS_ENGINE_MEMBERS_MAX], voter_votes[CS_ENGINE_MEMBERS_MAX];
 };
 
 /* While the other nodes keep this one out because of its file: the config_version that they

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Each node outside the proposal has one wait.  It counts from when the gathering began, or from
+ * when that node last fitted, joined, was invited or returned from a silence.
+ */
+#include "exec/totem/internal.h"
+
+#define SETTLING_NS	(50 * MS_NS)	/* by then lost JOINs were repeated */
+#define INVITED_NS	(150 * MS_NS)
+#define ROUND_PAIR_NS	(2 * US_NS)
+
+struct wait
+wait_decide(unsigned int facts, uint64_t since_ns, const struct wait_spans *spans)
+{
+	const bool is_mate = (facts & FACT_MATE) != 0, has_joined = (facts & FACT_JOINED) != 0;
+
+	if ((facts & FACT_GONE) != 0)
+		return (struct wait) { WAIT_NONE, 0 };
+	if (is_mate && (facts & FACT_SOUND) == 0)
+		return (struct wait) { WAIT_VERDICT, NEVER };
+	if (is_mate && !(has_joined && (facts & FACT_PARTED) != 0))
+		return (struct wait) { WAIT_UNFIT, since_ns + spans->unfit_ns };
+	if (has_joined)
+		return (struct wait) { WAIT_SETTLING, since_ns + spans->settling_ns };
+	if ((facts & FACT_INVITED) != 0)
+		return (struct wait) { WAIT_INVITED, since_ns + spans->invited_ns };
+	return (struct wait) { WAIT_NONE, 0 };
+}
+
+/* This matters from 15 nodes on. */
+uint64_t
+wait_round_ns(const struct totem *t)
+{
+	return ROUND_PAIR_NS * t->peer_count * t->peer_count;
+}
+
+static struct wait_spans
+spans_of(const struct totem *t)
+{
+	const struct nodebits set = nodebits_or(t->gather.mates, t->gather.foreign);
+	const uint64_t trip_ns = distance_wait_ns(t, &set, 1, 0), round_ns = wait_round_ns(t);
+
+	return (struct wait_spans) {
+		.settling_ns = ns_later(paced_ns(t, ns_later(SETTLING_NS, 5 * round_ns)),
+		    2 * trip_ns),
+		.invited_ns = ns_later(paced_ns(t, ns_later(INVITED_NS, 8 * round_ns)),
+		    3 * trip_ns),
+		.unfit_ns = totem_verdict_ns(&t->timing) + INVITED_NS + 4 * trip_ns,
+	};
+}
+
+void
+wait_renew(struct totem *t, struct nodebits set)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (nodebits_has(&set, slot))
+			t->peer[slot].awaited_ns = t->now_ns;
+}
+
+static bool
+is_most_of_ring(const struct totem *t, struct nodebits set)
+{
+	const struct nodebits ring = t->ring[t->installed].set;
+
+	return 2 * peers_votes(t, nodebits_and(set, ring)) > peers_votes(t, ring);
+}
+
+static bool
+is_in_later_ring(const struct totem *t, const struct row *row)
+{
+	return row->ring.seq > t->ring[t->installed].id.seq
+	    && !nodebits_has(&row->ring_members, SELF);
+}
+
+/* A ring has nothing to lose if it has no quorum, or if most of it has restarted or gone on without
+ * us.  So its members neither hold up the nodes of other rings, nor end their waits. */
+bool
+wait_yields(const struct totem *t)
+{
+	struct nodebits moved = { { 0, 0 } };
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		const struct row *row = &t->peer[slot].row;
+
+		if (!nodebits_has(&t->gather.proposal, slot)
+		    || wire_ring_id_equal(&row->ring, &t->ring[t->installed].id))
+			continue;
+		if (t->quorum == TOTEM_INQUORATE)
+			return true;
+		if (wire_ring_id_none(&row->ring))
+			nodebits_add(&moved, slot);
+		else if (is_in_later_ring(t, row))
+			moved = nodebits_or(moved, row->ring_members);
+	}
+	return is_most_of_ring(t, moved);
+}
+
+/* A member that calls a node silent may have been cut off itself.  So we agree only when most of
+ * the ring says it, or when our lease from that node is about to end.  That is no sign if the
+ * member has been apart from us too, because the lease may have ended in a pause of ours. */
+static unsigned int
+verdicts_weigh(const struct totem *t, uint32_t slot)
+{
+	struct nodebits judges = { { 0, 0 } };
+	unsigned int facts = 0;
+
+	if (t->peer[slot].left_how != TOTEM_CAUSE_SILENT)
+		return 0;
+	for (uint32_t i = 1; i < t->peer_count; i++) {
+		const struct row *row = &t->peer[i].row;
+
+		if (!nodebits_has(&t->gather.proposal, i) || !nodebits_has(&row->given_up, slot)
+		    || !nodebits_has(&t->ring[t->installed].set, i))
+			continue;
+		nodebits_add(&judges, i);
+		if (peer_is_sound(t, i))
+			facts |= FACT_PARTED;
+		if (!is_in_later_ring(t, row) && t->peer[i].left_how != TOTEM_CAUSE_SILENT
+		    && lease_is_ending(t, slot))
+			facts |= FACT_GONE;
+	}
+	return is_most_of_ring(t, judges) ? FACT_GONE : facts;
+}
+
+static unsigned int
+facts_of(const struct totem *t, uint32_t slot, bool yields)
+{
+	const struct peer *peer = &t->peer[slot];
+	const unsigned int joined = gather_joined(t, slot) ? FACT_JOINED : 0;
+
+	if (peer->given_up != TOTEM_CAUSE_NONE || peer_is_ignored(t, slot))
+		return FACT_GONE;
+	if (!nodebits_has(&t->ring[t->installed].set, slot) || peer->row.unready)
+		return peer->refused ? FACT_GONE
+		    : joined | (nodebits_has(&t->gather.foreign, slot) ? FACT_INVITED : 0);
+	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)
+	    || (peer->row.state == TOTEM_OPERATIONAL && is_in_later_ring(t, &peer->row)))
+		return FACT_INVITED | joined | verdicts_weigh(t, slot);
+	return FACT_MATE | joined | verdicts_weigh(t, slot)
+	    | (peer_is_sound(t, slot) ? FACT_SOUND : 0);
+}
+
+/* Our JOINs name the expected nodes, because the representative may be new and not wait for them.
+ * It sees by itself whether a node outside our ring may still fit. */
+void
+waits_look(struct totem *t)
+{
+	struct gather *gather = &t->gather;
+	const struct wait_spans spans = spans_of(t);
+	const bool yields = wait_yields(t);
+
+	cs_assert(t->state == TOTEM_GATHER);
+	wait_renew(t, gather->proposal);
+	memset(&gather->expected, 0, sizeof gather->expected);
+	gather->settles = false;
+	gather->due_ns = NEVER;
+	for (uint32_t slot = 1; slot < t->peer_count && !gather->collects; slot++) {
+		const unsigned int facts = nodebits_has(&gather->proposal, slot) ? 0
+		    : facts_of(t, slot, yields);
+		const struct wait wait = wait_decide(facts, t->peer[slot].awaited_ns, &spans);
+
+		if (wait.until_ns <= t->now_ns)
+			continue;
+		gather->due_ns = ns_sooner(gather->due_ns, wait.until_ns);
+		if (wait.reason == WAIT_SETTLING && (facts & FACT_MATE) == 0)
+			gather->settles = true;
+		else
+			nodebits_add(&gather->expected, slot);
+	}
+}

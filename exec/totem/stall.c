@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Who holds up the ring.  The ring *stalls* from the end of one rotation that has delivered its
+ * messages to the end of the next one, through all states and attempts.  The detector probes all
+ * members meanwhile.  A member *blocks* the ring while it stalls, from its last sound answer on.
+ * Only nodes whose sound peers have most of the votes act on that:
+ *
+ *   after 0.4 S in one stall   They renew no promise to that member, so it ends in time.
+ *   after 1.2 S in all         They give it up, and do not hear it while it loses most probes.
+ *
+ * A sound answer ends both, so a slow member stays, and outages do not add up.
+ */
+#include "exec/totem/internal.h"
+
+#define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
+#define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
+
+static uint64_t
+blocked_ns(const struct totem *t, uint32_t slot)
+{
+	return t->now_ns - ns_later(t->stall.since_ns, t->peer[slot].paths.losses.sound_ns);
+}
+
+/* While most votes do not answer, the fault may be ours. */
+static uint64_t
+blamed_ns(const struct totem *t, uint32_t slot)
+{
+	return ns_sooner(blocked_ns(t, slot), t->now_ns - t->stall.minority_ns);
+}
+
+static uint64_t
+patience_ns(const struct totem *t)
+{
+	return ns_later(t->timing.silence_ns / 5 * 2, 5 * paced_ask_ns(t));
+}
+
+void
+stall_end(struct totem *t)
+{
+	for (uint32_t slot = 1; t->now_ns > t->stall.since_ns + BRIEF_NS && slot < t->peer_count;
+	    slot++)
+		if (t->peer[slot].paths.losses.points > 0 && peer_is_member(t, slot))
+			t->peer[slot].paths.losses.cost_ns += blamed_ns(t, slot);
+	t->stall.since_ns = t->now_ns;
+}
+
+bool
+peer_is_sound(const struct totem *t, uint32_t slot)
+{
+	const struct losses *losses = &t->peer[slot].paths.losses;
+
+	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || losses->is_lossy)
+		return false;
+	return peer_is_member(t, slot) ? blocked_ns(t, slot) < patience_ns(t) / 4 * 3
+	    : losses->sound_ns != 0 && t->now_ns < losses->sound_ns + OUTSIDE_NS;
+}
+
+uint64_t
+peers_votes(const struct totem *t, struct nodebits set)
+{
+	uint64_t votes = 0;
+
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
+		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
+	return votes;
+}
+
+bool
+peers_outvote(const struct totem *t, uint32_t other)
+{
+	uint64_t votes = t->peer[SELF].votes;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		votes += slot != other && peer_is_sound(t, slot) ? t->peer[slot].votes : 0;
+	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
+}
+
+/* No token tells a node that is alone or bypassed that the ring runs. */
+void
+stall_look(struct totem *t)
+{
+	const struct ring *ring = totem_installed(t);
+
+	if (t->state == TOTEM_OPERATIONAL
+	    && (ring->member_count == 1 || ring->out == ring->my_index))
+		stall_end(t);
+	if (t->now_ns > t->stall.since_ns + patience_ns(t) / 2 && !peers_outvote(t, NO_SLOT))
+		t->stall.minority_ns = t->now_ns;
+}
+
+static bool
+may_act(const struct totem *t, uint32_t slot)
+{
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && peers_outvote(t, slot);
+}
+
+bool
+stall_withholds(const struct totem *t, uint32_t slot)
+{
+	return t->peer[slot].given_up == TOTEM_CAUSE_LOSSY
+	    || (blamed_ns(t, slot) >= patience_ns(t) && may_act(t, slot));
+}
+
+/* The token would renew the promises to its whole circuit. */
+bool
+stall_keeps_token(struct totem *t)
+{
+	const struct ring *ring = totem_current(t);
+
+	for (size_t i = 0; t->now_ns >= t->stall.since_ns + patience_ns(t)
+	    && i < ring->member_count; i++)
+		if (i != ring->my_index && stall_withholds(t, ring->slot[i])
+		    && (i != ring->out || (t->order.token.flags & WIRE_TOKEN_BYPASS) == 0))
+			return true;
+	return false;
+}
+
+/* All members must go on without the same node.  So the verdict of one is enough for the others, if
+ * they have lost probes too. */
+bool
+stall_is_blamed_on(const struct totem *t, uint32_t slot)
+{
+	const struct losses *losses = &t->peer[slot].paths.losses;
+	const uint64_t limit_ns = ns_later(totem_verdict_ns(&t->timing) + patience_ns(t) / 2,
+	    paced_ns(t, SEC_NS));
+
+	return nodebits_has(&t->ring[t->installed].set, slot)
+	    && (losses->cost_ns + blamed_ns(t, slot) >= limit_ns
+	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && losses->points > 0))
+	    && may_act(t, slot);
+}
+
+/* Nodes without a majority need even a lossy one. */
+bool
+peer_is_ignored(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
+
+	if (nodebits_has(&t->ring[t->installed].set, slot)
+	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
+		return is_apart;
+	return (is_apart || peer->paths.losses.is_lossy) && may_act(t, slot);
+}
+
+void
+totem_votes_set(struct totem *t, uint32_t expected_votes, const uint32_t *node_ids,
+    const uint32_t *votes, size_t count)
+{
+	t->stall.expected_votes = expected_votes;
+	for (size_t slot = 0; slot < t->peer_count; slot++)
+		t->peer[slot].votes = count == 0;
+	for (size_t i = 0; i < count; i++)
+		if (peer_slot(t, node_ids[i]) != NO_SLOT)
+			t->peer[peer_slot(t, node_ids[i])].votes = votes[i];
+}
