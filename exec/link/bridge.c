@@ -23,7 +23,7 @@ wait_ns(const struct routing *r, const struct paths *paths, uint64_t least_ns)
 {
 	const uint32_t link = (uint32_t) __builtin_ctz(r->open | 1u << (TOTEM_LINKS_MAX - 1));
 
-	return trip_wait_ns(r, least_ns, (paths->bridge.via != 0 ? 3 : 2)
+	return trip_wait_ns(r, budget_wait_ns(r, least_ns), (paths->bridge.via != 0 ? 3 : 2)
 	    * ns_later(trip_estimate_ns(r, paths), paths->link[link].round_trip_ns));
 }
 
@@ -75,7 +75,8 @@ bridge_due_ns(const struct routing *r, const struct bridge *b)
 	const uint64_t due_ns = ns_sooner(b->doubt_ns != 0 ? b->doubt_ns : NEVER,
 	    b->next_ns != 0 ? b->next_ns : NEVER);
 
-	return b->via != 0 && b->silent < MISSES ? due_ns : ns_later(due_ns, r->search_gate_ns);
+	return due_ns == NEVER ? NEVER : ns_later(ns_later(due_ns, budget_due_ns(r, RANK_DOUBT)),
+	    b->via != 0 && b->silent < MISSES ? 0 : r->search_gate_ns);
 }
 
 struct wire_path

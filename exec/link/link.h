@@ -20,6 +20,7 @@
 #include "exec/link/types.h"
 
 #define PATH_COPIES	8u
+#define ANSWERS_KEPT	64u
 
 struct wire_path {		/* the answer repeats the probe, without its padding */
 	uint32_t nonce, round, sent_us;
@@ -100,6 +101,16 @@ struct losses {			/* of the failure detector's probes, which have numbers */
 	uint64_t trip_ns, trip_until_ns;	/* of the last answer, and how long that counts */
 };
 
+struct answers {		/* of one peer; a set of questions has the last one in bit 0 */
+	uint32_t count, sent_us[ANSWERS_KEPT];
+	uint64_t missed;	/* the set of those without an answer */
+	uint64_t owed_ns;	/* the first question since the last answer; 0: none */
+	uint64_t heard_ns, delay_ns;	/* when that answer came, and how long it took */
+};
+
+/* A prober waits while the debt is above the price of asking all members so many times. */
+enum budget_rank { RANK_ROUTINE = 3, RANK_HEALTH = 4, RANK_DOUBT = 6, RANK_POLL = 8 };
+
 struct paths {			/* to one peer */
 	uint32_t node_id;
 	struct path link[TOTEM_LINKS_MAX];
@@ -112,6 +123,7 @@ struct paths {			/* to one peer */
 	uint8_t usable, lossy, closed, route;	/* sets of links */
 	uint64_t copy[PATH_COPIES];	/* the counters of its last control frames */
 	struct totem_round_trips round_trips;
+	struct answers answers;
 	struct distance distance;
 	struct losses losses;
 	struct bridge bridge;
@@ -125,10 +137,13 @@ struct routing {
 	uint32_t doublings;		/* of all intervals and waits, in an overload */
 	uint32_t frame_bytes_max;
 	struct paths *member[TOTEM_NODES_MAX];	/* the peers that are probed and get data */
-	size_t member_count;
+	size_t member_count, first;	/* Each node begins its rounds with another one. */
 	/* The rest belongs to this layer. */
 	struct totem_links links;
 	uint8_t open;			/* links */
+	const struct answers *last;	/* of the peer that has answered last */
+	uint64_t other_ns, common_ns;	/* the delay of the one before it, and that of all */
+	uint64_t paid_ns;		/* the budget has paid for all probes by then */
 	uint64_t gate_ns[URGE_COUNT];	/* no round of that kind begins sooner */
 	uint8_t route[TOTEM_NODES_MAX];	/* for each of `member` */
 	bool routes_differ;
@@ -162,6 +177,12 @@ links_has(uint8_t links, uint32_t link)
 	return (links >> link & 1) != 0;
 }
 
+static inline uint64_t
+links_count(uint8_t links)
+{
+	return (uint64_t) __builtin_popcount(links);
+}
+
 static inline bool
 links_are_several(uint8_t links)
 {
@@ -174,6 +195,16 @@ route_links(const struct routing *r, const struct paths *paths)
 {
 	return paths->is_old ? (uint8_t) (r->open & ~(r->open - 1)) : r->open;
 }
+
+/* answers.c */
+void answers_ask(const struct routing *r, struct answers *a);
+void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);
+uint64_t answers_since(const struct answers *a, uint64_t from_ns);	/* a set of questions */
+uint32_t answers_lost(const struct answers *a, uint64_t which);
+uint64_t budget_sweep_ns(const struct routing *r);	/* the price of asking all members */
+uint64_t budget_wait_ns(const struct routing *r, uint64_t least_ns);	/* before a doubt */
+uint64_t budget_due_ns(const struct routing *r, enum budget_rank rank);
+void budget_spend(struct routing *r, uint8_t links, enum budget_rank rank);	/* for one probe */
 
 /* round.c */
 /* Returns the member that has waited longest for a round that is due, or NULL.  `*ret_timer_ns`
@@ -189,7 +220,7 @@ void paths_restart(struct paths *paths);	/* it has a new incarnation */
 /* Turns the probe into its answer.  Returns false if it gets none. */
 bool paths_on_probe(const struct routing *r, struct paths *paths, struct wire_path *probe,
     struct path_news *news);
-void paths_on_answer(const struct routing *r, struct paths *paths, const struct wire_path *answer,
+void paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer,
     struct path_news *news);
 /* Whether the frame with this counter has come over another link. */
 bool path_is_copy(const struct routing *r, struct paths *paths, uint64_t counter);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The link layer is a part of the ring's library.
+libtotem_la_SOURCES += exec/link/answers.c
 libtotem_la_SOURCES += exec/link/bridge.c
 libtotem_la_SOURCES += exec/link/internal.h
 libtotem_la_SOURCES += exec/link/link.h

@@ -34,6 +34,7 @@ paths_begin(struct paths *paths)
 		paths->link[link].counts = false;
 		paths->link[link].hold_ns = 0;
 	}
+	paths->answers = (struct answers) { .count = 0 };
 	paths->answered = paths->round;
 	paths->round_ns = 0;
 	paths->closed = 0;
@@ -210,7 +211,7 @@ path_return(const struct routing *r, struct paths *paths, uint32_t link, struct 
 }
 
 void
-paths_on_answer(const struct routing *r, struct paths *paths, const struct wire_path *answer,
+paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer,
     struct path_news *news)
 {
 	const uint8_t links = route_links(r, paths), usable = paths->usable, lossy = paths->lossy;
@@ -221,6 +222,8 @@ paths_on_answer(const struct routing *r, struct paths *paths, const struct wire_
 	size_on_answer(r, &paths->link[answer->link], answer, news);
 	if (answer->large)
 		return;
+	if (seq_lt(paths->answered, answer->round))
+		answers_take(r, &paths->answers, answer->sent_us);
 	trip_on_answer(r, paths, answer);
 	path_hear(r, paths, answer, news);
 	path_return(r, paths, answer->link, news);

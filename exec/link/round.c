@@ -40,8 +40,11 @@ path_wait_ns(const struct routing *r, const struct paths *paths, uint32_t link, 
 {
 	const uint64_t round_trip_ns = paths->link[link].round_trip_ns;
 	const uint32_t silent = paths->round - paths->answered;
-	uint64_t wait_ns = paced_ns(r, interval_ns[urge]);
+	uint64_t wait_ns = paced_ns(r, budget_wait_ns(r, interval_ns[urge]));
 
+	/* All members may watch the same one, which must answer them all. */
+	if (urge == URGE_WATCH && paths->link[link].batch_from != 0)
+		wait_ns = ns_later(wait_ns, 2 * budget_sweep_ns(r));
 	/* No path answers, so there is nothing to compare. */
 	for (uint32_t i = MISSES; i < silent && wait_ns < r->heartbeat_ns; i++)
 		wait_ns *= 2;
@@ -71,14 +74,17 @@ round_due_ns(const struct routing *r, const struct paths *paths, enum path_urge 
 struct paths *
 round_next(const struct routing *r, enum path_urge *ret_urge, uint64_t *ret_timer_ns)
 {
+	const uint64_t routine_ns = budget_due_ns(r, RANK_ROUTINE);
+	const uint64_t doubt_ns = budget_due_ns(r, RANK_DOUBT);
 	struct paths *next = NULL;
 
 	*ret_timer_ns = NEVER;
 	for (size_t i = 0; i < r->member_count; i++) {
-		struct paths *paths = r->member[i];
+		struct paths *paths = r->member[(r->first + i) % r->member_count];
 		enum path_urge urge = URGE_DOUBT;
-		const uint64_t due_ns = round_due_ns(r, paths, &urge);
+		uint64_t due_ns = round_due_ns(r, paths, &urge);
 
+		due_ns = ns_later(due_ns, urge == URGE_DOUBT ? doubt_ns : routine_ns);
 		*ret_timer_ns = ns_sooner(*ret_timer_ns, ns_later(due_ns, r->now_ns)
 		    + (urge == URGE_CALM ? r->heartbeat_ns : 0));
 		if (due_ns <= r->now_ns && (next == NULL || paths->round_ns < next->round_ns)) {
@@ -100,6 +106,8 @@ path_round_begin(struct routing *r, struct paths *paths, enum path_urge urge)
 	if (urge != URGE_DOUBT)
 		r->gate_ns[urge] = r->now_ns + paced_ns(r, ns_sooner(interval_ns[urge] / 2,
 		    SWEEP_NS / (r->member_count + 1)));
+	if (paths->bridge.via == 0)
+		answers_ask(r, &paths->answers);
 	paths->round_ns = r->now_ns;
 	paths->doubted = paths->doubts_size = false;
 	round.probe = (struct wire_path) { .nonce = paths->nonce, .round = ++paths->round,
@@ -121,7 +129,7 @@ bool
 paths_doubt(const struct routing *r, struct paths *paths, bool of_size)
 {
 	const uint64_t pause_ns = links_are_several(route_links(r, paths))
-	    ? paced_ns(r, 2 * DOUBT_NS) : r->heartbeat_ns;
+	    ? paced_ns(r, 2 * budget_wait_ns(r, DOUBT_NS)) : r->heartbeat_ns;
 
 	paths->doubts_size |= of_size;
 	if (r->now_ns - paths->round_ns < ns_later(pause_ns,

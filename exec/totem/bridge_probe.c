@@ -121,6 +121,8 @@ probe_send(struct totem *t, enum wire_type type, const struct wire_path *probe, 
 	output = send_to_one(t, &control, via != 0 ? via : to);
 	if (output != NULL)
 		output->overtakes = true;
+	if (type == WIRE_PROBE)
+		budget_spend(&t->routing, t->routing.open, RANK_DOUBT);
 }
 
 /* Returns false if that node is no candidate. */

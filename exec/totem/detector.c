@@ -78,9 +78,11 @@ detector_ask(struct totem *t, uint32_t slot)
 	probe.stamp = peer->probe_stamp + ++peer->paths.losses.asked;
 	peer->asked_ns = t->now_ns;
 	probe_send(t, slot, WIRE_PROBE, &probe);
+	answers_ask(&t->routing, &peer->paths.answers);
+	budget_spend(&t->routing, t->routing.open, RANK_ROUTINE);
 	t->stats.probe_tx++;
 	if (peer_is_member(t, slot))
-		bridges_doubt(t, slot, 0);
+		bridges_doubt(t, slot, budget_sweep_ns(&t->routing) / 4);
 }
 
 /* A node that is refused for its version leaves its ring. */
@@ -154,7 +156,9 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	const uint64_t closed_ns = answer->sent_ns < peer->closed_ns ? peer->closed_ns : 0;
 	const uint64_t number = answer->stamp - peer->probe_stamp;
 
-	health_on_answer(t, slot, answer);
+	if (answer->sent_ns <= t->now_ns)
+		answers_take(&t->routing, &peer->paths.answers,
+		    (uint32_t) (answer->sent_ns / US_NS));
 	/* An answer to a probe that we did not send proves nothing. */
 	if (number - 1 >= peer->paths.losses.asked || answer->sent_ns > t->now_ns)
 		return;
@@ -258,11 +262,11 @@ closed_due_ns(const struct totem *t, const struct peer *peer)
 static bool
 owes_answer(const struct totem *t, const struct peer *peer)
 {
-	const uint64_t wait_ns = t->timing.probe_ns + 2 * peer->paths.round_trips.least_ns;
+	const uint64_t wait_ns = budget_wait_ns(&t->routing, t->timing.probe_ns)
+	    + 2 * peer->paths.round_trips.least_ns;
 
-	return (peer->asked_ns > peer->confirmed_ns && t->now_ns >= peer->asked_ns + wait_ns)
-	    || (peer->paths.answered != peer->paths.round && peer->paths.bridge.via == 0
-	    && t->now_ns >= peer->paths.round_ns + wait_ns);
+	return peer->paths.answers.owed_ns != 0
+	    && t->now_ns >= peer->paths.answers.owed_ns + wait_ns;
 }
 
 /* Returns when this member must be looked at again. */

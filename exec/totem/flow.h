@@ -40,6 +40,7 @@ struct packed {			/* a frame that was made in this visit */
 };
 
 struct retransmit {
+	uint64_t at_ns;		/* when it was last sent */
 	uint32_t token_seq;	/* of the last token that was accepted or sent, */
 	bool token_seen;	/* if there was one */
 	uint8_t frame[TOTEM_FRAME_BYTES_MIN];	/* the token that we sent last */

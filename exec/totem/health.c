@@ -4,7 +4,7 @@
  * Names the member that holds up the ring, for the administrator.  No rule of the ring uses this.
  *
  * A repeated token, an unanswered probe and a bypass are reasons to probe that member.  It gets
- * points for each answer that is lost or late, and is probed in each round while it has any.  Each
+ * points when its record shows a miss, and is probed in each round while it has any.  Each
  * such round also probes a *witness*.  If that one misses, the fault may be ours, and all others
  * lose points.  So a sick node names nobody.  One more probe of each round tells another member
  * whom we doubt.  Thus all look at the sick node, and can tell it from a fault of a single path.
@@ -13,15 +13,13 @@
  */
 #include "exec/totem/internal.h"
 
-#define ROUND_NS	(50 * MS_NS)	/* at least, and longer in a large ring: */
-#define NODE_NS		(2 * MS_NS)	/* for each member, which may all probe the same one */
-#define PROBE_NS	(10 * MS_NS)	/* for each of our probes */
+#define ROUND_NS	(50 * MS_NS)	/* at least, because all may probe the same member */
 #define LATE_NS		(100 * MS_NS)	/* a shorter delay is usual on a busy machine */
 #define SECONDED_NS	(10 * SEC_NS)
 #define MISS		12u		/* points; an answer takes one away, so 7 % add none */
 #define SURE		(5 * MISS)
 #define SICK		(16 * MISS)
-#define CURED_ANSWERS	60u
+#define CURED_NS	(3 * SEC_NS)	/* without a miss */
 
 /* The lower half of a stamp is the id of a node that the sender doubts, or 0. */
 #define STAMP		(UINT64_C(0x7369636a) << 32)
@@ -35,36 +33,50 @@ score_of(struct totem *t, size_t index)
 
 /* --- the verdict --- */
 
-static void
-score_count(struct score *score, const struct health_round *round, bool answered)
+/* Returns the last question before that time, unless it has been judged.  The others of a round do
+ * not count, so that the points do not depend on how often anybody asks. */
+static uint64_t
+question_of(struct totem *t, size_t index, uint64_t until_ns)
 {
-	if (answered) {
-		score->points -= least(score->points, ++score->answers < CURED_ANSWERS ? 1 : SICK);
+	const struct answers *answers = answers_of(t, index);
+
+	return (answers_since(answers, until_ns) + 1) & answers_since(answers, t->health.judged_ns);
+}
+
+static void
+score_count(struct score *score, uint64_t at_ns, bool missed)
+{
+	if (!missed) {
+		score->points -= score->points > 0;
 		return;
 	}
 	if (score->points == 0)
-		score->shown.first_ns = round->sent_ns;
-	score->shown.last_ns = round->sent_ns;
+		score->shown.first_ns = at_ns;
+	score->shown.last_ns = at_ns;
 	score->points = least(score->points + MISS, SICK);
-	score->answers = 0;
 }
 
 /* A node that misses most of the ring is itself cut off. */
 static void
-round_judge(struct totem *t, const struct health_round *round)
+round_judge(struct totem *t, uint64_t until_ns)
 {
 	const size_t count = totem_installed(t)->member_count;
-	const bool is_ours = nodebits_has(&round->asked, round->witness)
-	    && !nodebits_has(&round->answered, round->witness);
-	size_t missing = 0;
+	size_t missing = 0, witness = count;	/* one that has missed */
 
+	for (size_t i = 0; i < count; i++)
+		if (score_of(t, i)->witness_ns >= t->health.judged_ns
+		    && (question_of(t, i, until_ns) & answers_of(t, i)->missed) != 0)
+			witness = i;
 	for (size_t i = 0; i < count; i++) {
+		const uint64_t question = question_of(t, i, until_ns);
 		struct score *score = score_of(t, i);
 
-		if (is_ours && i != round->witness)
+		if (witness < count && i != witness)
 			score->points -= least(score->points, SURE);
-		else if (nodebits_has(&round->asked, i))
-			score_count(score, round, nodebits_has(&round->answered, i));
+		else if (question != 0)
+			score_count(score, until_ns, (question & answers_of(t, i)->missed) != 0);
+		if (t->now_ns >= score->shown.last_ns + CURED_NS && answers_of(t, i)->owed_ns == 0)
+			score->points = 0;
 		missing += score->points >= SURE;
 	}
 	for (size_t i = 0; i < count; i++) {
@@ -90,30 +102,16 @@ patience_ns(const struct totem *t)
 		for (size_t link = 0; link < TOTEM_LINKS_MAX; link++)
 			trip_ns = ns_later(trip_ns, paths->link[link].round_trip_ns);
 	}
-	return paced_ns(t, LATE_NS) + 2 * trip_ns;
-}
-
-/* After a pause of this process, answers may still wait in its socket. */
-static void
-rounds_judge(struct totem *t)
-{
-	const uint64_t wait_ns = patience_ns(t);
-	struct health *h = &t->health;
-
-	if (t->now_ns > h->due_ns + LATE_NS / 2)
-		h->judged = h->begun;
-	while (h->judged != h->begun
-	    && t->now_ns >= h->round[h->judged % HEALTH_ROUNDS].sent_ns + wait_ns)
-		round_judge(t, &h->round[h->judged++ % HEALTH_ROUNDS]);
+	return paced_ns(t, budget_wait_ns(&t->routing, LATE_NS)) + 2 * trip_ns;
 }
 
 /* --- probes --- */
 
 static void
-probe_send(struct totem *t, struct health_round *round, size_t index, uint64_t stamp)
+probe_send(struct totem *t, size_t index, uint64_t stamp)
 {
 	const uint32_t slot = totem_installed(t)->slot[index];
-	struct wire_probe probe = { .stamp = stamp, .sent_ns = round->sent_ns };
+	struct wire_probe probe = { .stamp = stamp, .sent_ns = t->now_ns };
 	struct control control = send_begin(t, WIRE_PROBE, WIRE_PROBE_BYTES);
 
 	cs_assert(slot != SELF);
@@ -121,7 +119,9 @@ probe_send(struct totem *t, struct health_round *round, size_t index, uint64_t s
 	outdated_tell(t, slot, &probe);
 	wire_probe_put(&control.body, &probe);
 	(void) send_to_one(t, &control, t->peer[slot].node_id);
-	nodebits_add(&round->asked, index);
+	answers_ask(&t->routing, answers_of(t, index));
+	budget_spend(&t->routing, t->routing.open, RANK_HEALTH);
+	t->health.asked_ns = t->now_ns;
 	t->stats.probe_tx++;
 }
 
@@ -133,21 +133,20 @@ other(const struct ring *ring, size_t distance)
 }
 
 /* The witness has the fewest points.  The doubt that is told is any sure one, or else the
- * strongest.  Returns the number of probes. */
-static size_t
+ * strongest. */
+static void
 round_send(struct totem *t)
 {
 	const struct ring *ring = totem_installed(t);
 	struct health *h = &t->health;
-	struct health_round *round = &h->round[h->begun % HEALTH_ROUNDS];
-	const size_t others = ring->member_count - 1, told = other(ring, h->begun);
+	const size_t others = ring->member_count - 1, told = other(ring, ++h->turn);
 	size_t worst = told;
 	uint32_t points = 0, sure_count = 0;
 
-	if (h->witness > others || h->witness == ring->my_index)
+	if (h->witness == ring->my_index)
 		h->witness = told;
 	for (size_t i = 0; i < others; i++) {
-		const size_t index = other(ring, h->begun + i);
+		const size_t index = other(ring, h->turn + i);
 		const uint32_t its = score_of(t, index)->points;
 
 		if (its < score_of(t, h->witness)->points)
@@ -157,35 +156,38 @@ round_send(struct totem *t)
 			worst = index;
 		}
 	}
-	*round = (struct health_round) { .sent_ns = t->now_ns, .witness = h->witness };
+	score_of(t, h->witness)->witness_ns = t->now_ns;
 	for (size_t i = 0; i <= others; i++) {
 		struct score *score = score_of(t, i);
 
 		if (points > 0 && i == told)
-			probe_send(t, round, i, STAMP | (points >= SURE ? STAMP_SURE : 0)
+			probe_send(t, i, STAMP | (points >= SURE ? STAMP_SURE : 0)
 			    | ring->member[worst].node_id);
-		else if (score->doubted || score->points > 0 || (points > 0 && i == h->witness))
-			probe_send(t, round, i, STAMP);
-		score->doubted = false;
+		else if (t->now_ns < score->doubted_ns || score->points > 0
+		    || (points > 0 && i == h->witness))
+			probe_send(t, i, STAMP);
+		score->doubted_ns = 0;
 	}
-	h->begun += !nodebits_empty(&round->asked);
-	return nodebits_count(&round->asked);
 }
 
+/* After a pause of this process, answers may still wait in its socket. */
 void
 health_timer(struct totem *t)
 {
 	const size_t count = totem_installed(t)->member_count;
+	const uint64_t until_ns = t->now_ns - ns_sooner(t->now_ns, patience_ns(t));
+	const bool may_ask = budget_due_ns(&t->routing, RANK_HEALTH) <= t->now_ns;
 	struct health *h = &t->health;
-	size_t probes = 0;
 
-	cs_assert(t->state == TOTEM_OPERATIONAL && h->begun - h->judged <= HEALTH_ROUNDS);
-	rounds_judge(t);
-	if (count > 1 && h->begun - h->judged < HEALTH_ROUNDS)
-		probes = round_send(t);
-	h->due_ns = t->now_ns + paced_ns(t, ns_later(ROUND_NS,
-	    ns_later(NODE_NS * count, PROBE_NS * probes)));
-	if (h->judged != h->begun)
+	cs_assert(t->state == TOTEM_OPERATIONAL && h->witness < count);
+	if (t->now_ns > h->due_ns + LATE_NS / 2)
+		h->judged_ns = t->now_ns;
+	round_judge(t, until_ns);
+	h->judged_ns = ns_later(h->judged_ns, until_ns);
+	if (count > 1 && may_ask)
+		round_send(t);
+	h->due_ns = t->now_ns + paced_ns(t, 4 * budget_wait_ns(&t->routing, ROUND_NS / 4));
+	if (h->asked_ns >= h->judged_ns || !may_ask)
 		totem_timer_set(t, TIMER_HEALTH, h->due_ns);
 }
 
@@ -194,7 +196,7 @@ health_doubt(struct totem *t, uint32_t slot)
 {
 	if (!t->health.on || t->state != TOTEM_OPERATIONAL || slot == SELF)
 		return;
-	t->peer[slot].score.doubted = true;
+	t->peer[slot].score.doubted_ns = t->now_ns + paced_ns(t, SEC_NS);
 	if (t->timer[TIMER_HEALTH] == NEVER)
 		totem_timer_set(t, TIMER_HEALTH, t->now_ns);
 }
@@ -203,7 +205,8 @@ health_doubt(struct totem *t, uint32_t slot)
 void
 health_begin(struct totem *t)
 {
-	t->health.judged = t->health.begun;
+	t->health.judged_ns = t->now_ns;
+	t->health.witness = totem_installed(t)->my_index;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (!nodebits_has(&t->recovery.transitional, slot))
 			t->peer[slot].score = (struct score) { .points = 0 };
@@ -224,18 +227,6 @@ health_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 		t->peer[doubted].score.seconded_ns = t->now_ns + SECONDED_NS;
 	else
 		health_doubt(t, slot);
-}
-
-void
-health_on_answer(struct totem *t, uint32_t slot, const struct wire_probe *answer)
-{
-	struct health *h = &t->health;
-	const uint8_t index = h->judged == h->begun ? WIRE_NOBODY
-	    : circuit_index(totem_installed(t), slot);
-
-	for (uint32_t i = h->judged; i != h->begun && index != WIRE_NOBODY; i++)
-		if (h->round[i % HEALTH_ROUNDS].sent_ns == answer->sent_ns)
-			nodebits_add(&h->round[i % HEALTH_ROUNDS].answered, index);
 }
 
 /* --- the host --- */

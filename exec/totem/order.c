@@ -94,6 +94,7 @@ order_on_data(struct totem *t, const uint8_t *body, size_t body_len, bool forwar
 		return TOTEM_DROP_WINDOW;
 	memcpy(to + TOTEM_HEADER_BYTES, body, body_len);
 	line_on_frame(t, ring, &data);
+	turn_on_frame(t, &data);
 	if (forward)
 		forward_note(t, ring, &data, len);
 	t->stats.data_rx++;

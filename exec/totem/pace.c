@@ -5,8 +5,8 @@
  * that faster than their processors can follow, no ring forms, and so the load never ends.  A node
  * whose timers are late again and again therefore doubles all its intervals and waits.  It halves
  * them when it has been in time for a while.  In a ring that runs it does not double them, because
- * the others would wait that much longer if its host then failed.  A large ring is the exception,
- * because the probes that follow a late token can keep it overloaded.
+ * the others would wait that much longer if its host then failed.  A large ring is the exception
+ * if it tolerates so little silence that the probes of the detector exceed their budget.
  */
 #include "exec/totem/internal.h"
 
@@ -27,7 +27,8 @@ paced_ns(const struct totem *t, uint64_t span_ns)
 uint64_t
 paced_ask_ns(const struct totem *t)
 {
-	const uint64_t large_ns = ASK_NODE_NS * t->ring[t->installed].member_count;
+	const uint64_t large_ns = ns_later(ASK_NODE_NS * t->ring[t->installed].member_count,
+	    2 * budget_sweep_ns(&t->routing));
 
 	return ns_later(ns_sooner(large_ns, t->timing.silence_ns / 4), t->timing.heartbeat_ns);
 }
@@ -61,7 +62,8 @@ static bool
 may_be_own_load(const struct totem *t, uint64_t late_ns)
 {
 	return t->state != TOTEM_OPERATIONAL
-	    || (t->ring[t->installed].is_large && late_ns < t->timing.silence_ns);
+	    || (t->ring[t->installed].is_large && late_ns < t->timing.silence_ns
+	    && t->config.timing.silence_ns < 8 * budget_sweep_ns(&t->routing));
 }
 
 void

@@ -28,6 +28,7 @@ probe_send(struct totem *t, uint32_t to, enum wire_type type, const struct wire_
 	if (output == NULL || type != WIRE_PROBE)
 		return;
 	output->links = (uint8_t) (1u << probe->link);
+	budget_spend(&t->routing, output->links, RANK_DOUBT);
 	output->tests_size = padded;
 	output->as_data = probe->by_group;
 }

@@ -245,5 +245,7 @@ rest_on_hold_cancel(struct totem *t, const uint8_t *body, size_t len)
 	    || !wire_ring_id_equal(&id, &totem_installed(t)->id))
 		return;
 	t->order.hold_cancelled = true;
+	if (t->order.hold_flag)
+		circuit_expect(t, 0);
 	rest_wake(t);
 }

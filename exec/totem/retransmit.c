@@ -25,6 +25,7 @@ transmit(struct totem *t, bool again)
 	const uint32_t next = ring->slot[ring_next(ring)];
 	struct totem_output *output;
 
+	sent->at_ns = t->now_ns;
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
 	for (uint32_t copies = turn_token_copies(t); copies > 0
 	    && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL; copies--) {
@@ -66,7 +67,8 @@ retransmit_begin(struct totem *t, const struct wire_token *token)
 	else if (t->stats.rotation_ns == 0)
 		wait_begin(t, WAIT_FIRST_NS);
 	else
-		wait_begin(t, ns_later(2 * t->stats.rotation_ns, WAIT_MIN_NS));
+		wait_begin(t, ns_later(2 * t->stats.rotation_ns, t->order.idle_rounds == 0
+		    ? WAIT_MIN_NS : budget_wait_ns(&t->routing, WAIT_MIN_NS)));
 }
 
 void
@@ -107,9 +109,10 @@ retransmit_take_copy(struct totem *t, const struct wire_token *token)
 	if (!sent->token_seen || seq_lt(sent->token_seq, token->token_seq))
 		return false;
 	if (order->hold_flag && token->token_seq + 1 == sent->token_seq
-	    && t->now_ns - order->passed_ns >= WAIT_MIN_NS / 2) {
+	    && t->now_ns - sent->at_ns >= ns_later(WAIT_MIN_NS, t->stats.rotation_ns) / 2) {
 		cs_assert(!order->holding && sent->len > 0);
 		t->stats.token_answer_tx++;
+		circuit_expect(t, 0);
 		transmit(t, /* again= */ true);
 	}
 	return true;

@@ -98,6 +98,7 @@ totem_members_route(struct totem *t)
 	struct routing *r = &t->routing;
 
 	r->member_count = 0;
+	r->first = ring->my_index;
 	for (size_t i = 0; i < ring->member_count; i++) {
 		const size_t at = ring->out == WIRE_NOBODY ? i
 		    : (ring->out + 1 + i) % ring->member_count;

@@ -137,6 +137,12 @@ check_PROGRAMS += test/sim/bounds
 test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_draw.c
 test_sim_bounds_LDADD = libsim.la
 
+# What a large ring sends at rest, on shared processors.
+check_PROGRAMS += test/sim/rest
+test_sim_rest_SOURCES = test/sim/rest.c
+test_sim_rest_LDADD = libsim.la
+TESTS += test/sim/rest
+
 # Throughput on lines with a rate and a buffer.
 check_PROGRAMS += test/sim/lines
 test_sim_lines_SOURCES = test/sim/lines.c

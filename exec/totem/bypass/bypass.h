@@ -15,6 +15,7 @@
 
 #define REPEAT_NS	(2 * MS_NS)	/* at least so long before a frame counts as lost */
 
+struct answers;
 struct ring;
 
 enum care {
@@ -33,11 +34,8 @@ struct own {			/* the frames of this node (line.c) */
 
 struct polls {			/* suspect.c */
 	uint64_t late_ns;	/* the token is late from then on; NEVER: it is not expected */
-	uint64_t sent_ns, next_ns;
-	uint32_t number;
-	/* for each member: a bit for each poll without an answer, the last one lowest */
-	uint64_t missed[TOTEM_NODES_MAX];
-	uint64_t silent_ns[TOTEM_NODES_MAX];	/* since when it owes an answer; 0: it does not */
+	uint64_t moved_ns;	/* when frames last arrived here or at the successor, */
+	uint32_t high, next_aru;	/* as these numbers show */
 };
 
 struct vote {			/* on the end of the present term (vote.c) */
@@ -55,10 +53,12 @@ struct vote {			/* on the end of the present term (vote.c) */
 
 struct trail {			/* what the predecessor knows of the bypassed member (turn.c) */
 	uint32_t line;
-	uint64_t heard_ns, awake_ns, moved_ns;	/* its last request, its first, and its progress */
+	uint64_t heard_ns, moved_ns;	/* its last request, and its progress */
 	bool wants, is_close;
 	int64_t credit;		/* frames that it has confirmed, less twice those numbered */
 	uint32_t seq;		/* of the token when the credit was counted */
+	uint64_t granted_ns;	/* when the others last got a quota */
+	uint64_t bytes_per_ms;	/* that the whole ring could carry */
 };
 
 struct fetch {			/* the bypassed member's requests (fetch.c) */
@@ -76,6 +76,10 @@ struct bypass {
 	uint64_t term_ns, back_ns;	/* when it began, and when the circuit became whole */
 	uint64_t token_ns;	/* when the last token of the term before came */
 	uint64_t wait_ns;	/* the back-off of the bypassed member */
+	uint64_t reach;		/* the frames that it has confirmed lately */
+	uint64_t offered_ns;	/* its first turn since it last could send; 0: none */
+	uint32_t visits;	/* of the token in its present turn */
+	uint64_t refuses_ns;	/* until then this node allows no bypass for its sake */
 	struct nodebits knowing;	/* the members that are known to have the term */
 	struct nodebits apart;	/* those whose term can never be ours */
 	uint64_t told_ns[TOTEM_NODES_MAX];
@@ -94,6 +98,7 @@ void circuit_set(struct totem *t, uint8_t out);
 size_t circuit_next(const struct ring *ring, size_t index);
 size_t circuit_before(const struct ring *ring, size_t index);
 uint8_t circuit_index(const struct ring *ring, uint32_t slot);	/* WIRE_NOBODY: no member */
+struct answers *answers_of(const struct totem *t, size_t index);
 bool circuit_lacks(const struct ring *ring, uint32_t slot);
 bool circuit_is_waiting(const struct totem *t);	/* the bypassed member is silent */
 struct totem_ring_id circuit_id(const struct ring *ring);	/* as frames name the term */
@@ -142,6 +147,7 @@ enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len
 void turn_begin(struct totem *t, uint8_t out);	/* a term begins */
 /* Returns whether the token is needed here. */
 bool turn_on_request(struct totem *t, const struct wire_report *request);
+void turn_on_frame(struct totem *t, const struct wire_data *data);
 uint16_t turn_quota(struct totem *t, uint32_t seq);
 void turn_token_take(struct totem *t, struct wire_token *token);
 void turn_token_fill(struct totem *t, struct wire_token *token);

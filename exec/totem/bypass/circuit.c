@@ -92,6 +92,12 @@ circuit_index(const struct ring *ring, uint32_t slot)
 	return WIRE_NOBODY;
 }
 
+struct answers *
+answers_of(const struct totem *t, size_t index)
+{
+	return &t->peer[t->ring[t->installed].slot[index]].paths.answers;
+}
+
 bool
 circuit_lacks(const struct ring *ring, uint32_t slot)
 {
@@ -135,7 +141,8 @@ circuit_expect(struct totem *t, uint64_t rest_ns)
 	    || !(t->bypass.consents || t->bypass.vote.promised != 0))
 		return;
 	polls->late_ns = late_ns;
-	totem_timer_set(t, TIMER_SUSPECT, late_ns);
+	totem_timer_set(t, TIMER_SUSPECT,
+	    ns_later(late_ns, budget_due_ns(&t->routing, RANK_POLL)));
 }
 
 struct totem_bypass

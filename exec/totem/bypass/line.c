@@ -200,8 +200,8 @@ line_token_fill(struct totem *t, struct wire_token *token)
 	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 	struct own *own = &b->own;
-	const bool allowed = ring->out != WIRE_NOBODY ? nodebits_has(&b->spare, ring->out)
-	    : !nodebits_empty(&b->spare) && !fetch_is_vain(t);
+	const bool allowed = t->now_ns >= b->refuses_ns && (ring->out != WIRE_NOBODY
+	    ? nodebits_has(&b->spare, ring->out) : !nodebits_empty(&b->spare) && !fetch_is_vain(t));
 
 	if (own->care == CARE_OFF)
 		own->care_from = ring->line;

@@ -1,126 +1,135 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Finds the member that holds the token up.  While the token is late, this node polls all members.
- * One is the suspect if it alone is silent, or alone loses many polls.  A sick node misses the
- * answers of all others, so it names nobody and stops nobody.  The order does not depend on any of
- * these numbers.
+ * Finds the member that holds the token up.  While the token is late, this node polls its two
+ * neighbours, and judges its successor by the record of its answers.  A vote needs an answer of
+ * each other member.  So a sick node stops nobody, and neither does a delay that hits all.  The
+ * order does not depend on any of these numbers.
  */
 #include "exec/totem/internal.h"
 
 #define POLL_NS		(4 * MS_NS)
-#define POLL_NODE_NS	(100 * US_NS)	/* for each member, after a poll of any node */
 #define SILENT_NS	(25 * MS_NS)
 #define TURN_NS		(10 * MS_NS)	/* a member that has returned may lose polls so long */
-#define RECENT		0xfu		/* the polls that show whether the others answer */
-#define LATELY		0xffu		/* those that show whether a loss goes on */
-#define LOSSY_COUNT	8u		/* of 64 polls, and so many times more than any other */
-#define FORGET_NS	(10 * SEC_NS)
+#define LATELY		0xffu		/* the questions that show whether a loss goes on */
+#define LOSSY_COUNT	8u		/* of 64, and so many times more than the witness */
 
-static uint32_t
-misses(const struct totem *t, size_t index, uint64_t which)
-{
-	return (uint32_t) __builtin_popcountll(t->bypass.polls.missed[index] & which);
-}
-
-/* Whether this member has missed `times` more of these polls than any other one. */
-static bool
-stands_out(const struct totem *t, size_t index, uint64_t which, uint32_t times)
-{
-	for (size_t i = 0; i < t->ring[t->installed].member_count; i++)
-		if (i != index && times * misses(t, i, which) > misses(t, index, which))
-			return false;
-	return true;
-}
-
-static bool
-is_suspect(const struct totem *t, size_t index)
+/* A member that answers late is not silent, and neither is one whose line still carries frames. */
+static uint64_t
+silent_from_ns(const struct totem *t, const struct answers *its)
 {
 	const struct polls *polls = &t->bypass.polls;
-	const bool is_urgent = t->now_ns >= polls->late_ns + circuit_wait_ns(t, SILENT_NS, 3);
+	const uint64_t moved_ns = ns_later(polls->moved_ns, polls->late_ns);
 
-	if (polls->silent_ns[index] != 0 && polls->sent_ns >= polls->late_ns
-	    && t->now_ns >= ns_later(polls->silent_ns[index], polls->late_ns)
-	    + circuit_wait_ns(t, SILENT_NS, 3) && stands_out(t, index, RECENT, 3))
-		return true;
-	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
-	    && t->now_ns <= polls->sent_ns + FORGET_NS && misses(t, index, LATELY) > 0
-	    && misses(t, index, UINT64_MAX) >= (is_urgent ? LOSSY_COUNT / 2 : LOSSY_COUNT)
-	    && stands_out(t, index, UINT64_MAX, LOSSY_COUNT);
+	return its->owed_ns == 0 ? NEVER : ns_later(its->owed_ns, moved_ns) + 2 * its->delay_ns
+	    + (moved_ns - polls->late_ns) / 2 + circuit_wait_ns(t, SILENT_NS, 2);
 }
 
-/* A vote whose coordinator has failed must be finished, if need be with all members. */
-static void
-judge(struct totem *t)
+/* Late answers show that a full queue causes the losses.  A bypass does not help against that. */
+static bool
+is_lossy(const struct totem *t, const struct answers *its, const struct answers *witness)
+{
+	const bool is_urgent = t->now_ns >= t->bypass.polls.late_ns
+	    + circuit_wait_ns(t, SILENT_NS, 3);
+
+	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
+	    && its->delay_ns <= TURN_NS + 2 * witness->delay_ns && answers_lost(its, LATELY) > 0
+	    && answers_lost(its, UINT64_MAX) >= most(LOSSY_COUNT >> is_urgent,
+	    LOSSY_COUNT * answers_lost(witness, UINT64_MAX));
+}
+
+/* Returns the members that have not answered since then, and the longest delay of the others. */
+static struct nodebits
+unheard_find(const struct totem *t, uint64_t since_ns, uint64_t *ret_delay_ns)
+{
+	const struct ring *ring = &t->ring[t->installed];
+	struct nodebits unheard = { { 0, 0 } };
+
+	*ret_delay_ns = 0;
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (answers_of(t, i)->heard_ns >= since_ns)
+			*ret_delay_ns = ns_later(*ret_delay_ns, answers_of(t, i)->delay_ns);
+		else if (i != ring->my_index)
+			nodebits_add(&unheard, i);
+	return unheard;
+}
+
+/* A vote whose coordinator has failed must be finished, without any one member or with all.
+ * Returns the members whose answers the verdict needs. */
+static struct nodebits
+judge(struct totem *t, size_t suspect, size_t witness, uint64_t next_ns)
 {
 	const struct ring *ring = totem_installed(t);
 	const struct bypass *b = &t->bypass;
 	const bool stopped = b->vote.promised != 0;
-	/* When all paths lose packets, no single poll may get all answers. */
-	const uint64_t needed = t->now_ns < b->vote.until_ns + 4 * SILENT_NS ? 1 : RECENT;
-	uint8_t suspect = WIRE_NOBODY;
-	size_t silent = 0;
+	uint64_t delay_ns, from_ns;
+	const struct nodebits none = { { 0, 0 } }, unheard = unheard_find(t,
+	    stopped ? b->vote.until_ns : b->polls.late_ns, &delay_ns);
 
-	for (size_t i = 0; i < ring->member_count; i++) {
-		silent += (b->polls.missed[i] & needed) == needed;
-		if (is_suspect(t, i))
-			suspect = (uint8_t) i;
-	}
-	if (stopped ? t->now_ns >= b->vote.until_ns && (silent == 0 || suspect != WIRE_NOBODY)
-	    : suspect != WIRE_NOBODY && suspect != ring->out && nodebits_has(&b->spare, suspect)
-	    && nodebits_count(&b->knowing) == ring->member_count)	/* B6 */
-		vote_begin(t, suspect);
+	for (size_t i = 0; i < ring->member_count && stopped; i++)
+		if (nodebits_has(&unheard, i))
+			suspect = i;
+	from_ns = is_lossy(t, answers_of(t, suspect), answers_of(t, witness)) ? 0
+	    : silent_from_ns(t, answers_of(t, suspect));
+	if (stopped ? t->now_ns < b->vote.until_ns : from_ns > next_ns || !b->consents
+	    || !nodebits_has(&b->spare, suspect) || nodebits_has(&unheard, witness))
+		return none;
+	if (nodebits_count(&unheard) > nodebits_has(&unheard, suspect))
+		return unheard;
+	if (from_ns != NEVER && t->now_ns >= from_ns + 2 * delay_ns
+	    && (stopped || nodebits_count(&b->knowing) == ring->member_count))	/* B6 */
+		vote_begin(t, (uint8_t) suspect);
+	else if (stopped && nodebits_empty(&unheard))
+		vote_begin(t, WIRE_NOBODY);
+	return unheard;
 }
 
 static void
-poll_send(struct totem *t)
+poll_send(struct totem *t, size_t to)
 {
-	const struct ring *ring = totem_installed(t);
-	struct polls *polls = &t->bypass.polls;
-	const struct wire_report report = report_of(t, WIRE_POLL, ++polls->number);
+	const struct wire_report poll = report_of(t, WIRE_POLL, (uint32_t) (t->now_ns / US_NS));
 
-	for (size_t i = 0; i < ring->member_count; i++) {
-		if (t->now_ns > polls->sent_ns + FORGET_NS)
-			polls->missed[i] = 0;
-		polls->missed[i] = polls->missed[i] << 1 | (i != ring->my_index);
-		if (polls->silent_ns[i] == 0 && i != ring->my_index)
-			polls->silent_ns[i] = t->now_ns;
-	}
-	polls->sent_ns = t->now_ns;
-	polls->next_ns = t->now_ns + 2 * POLL_NODE_NS * ring->member_count
-	    + circuit_wait_ns(t, POLL_NS, 2);
-	report_send_all(t, &report, (struct nodebits) { { 0, 0 } });
+	answers_ask(&t->routing, answers_of(t, to));
+	budget_spend(&t->routing, t->routing.open, RANK_POLL);
+	(void) report_send(t, &poll, to);
 }
 
-/* In a stall that no bypass can end, the polls become rare. */
+/* In a stall that no bypass can end, and beside a slow member, the polls become rare. */
 void
 suspect_timer(struct totem *t)
 {
-	const struct polls *polls = &t->bypass.polls;
+	const struct ring *ring = totem_installed(t);
+	struct polls *polls = &t->bypass.polls;
+	struct nodebits needed;
+	size_t next, before;
+	uint64_t wait_ns;
 
 	if (t->state != TOTEM_OPERATIONAL || t->now_ns < polls->late_ns)
 		return;
-	if (t->now_ns >= polls->sent_ns + circuit_wait_ns(t, POLL_NS, 2))
-		judge(t);
-	if (t->now_ns >= polls->next_ns)
-		poll_send(t);
-	totem_timer_set(t, TIMER_SUSPECT, ns_later(t->now_ns + (t->now_ns - polls->late_ns) / 8,
-	    ns_sooner(polls->next_ns, t->now_ns + circuit_wait_ns(t, POLL_NS, 2))));
+	next = ring_next(ring);
+	before = (ring->my_index + ring->member_count - 1) % ring->member_count;
+	wait_ns = ns_later(circuit_wait_ns(t, POLL_NS, 1), (t->now_ns - polls->late_ns) / 8)
+	    + ns_sooner(answers_of(t, next)->delay_ns, SEC_NS) / 4;
+	if (polls->high != ring->store.high)
+		polls->moved_ns = t->now_ns;
+	polls->high = ring->store.high;
+	needed = judge(t, next, before, t->now_ns + wait_ns);
+	for (size_t i = 0; i < ring->member_count; i++)
+		if (i == next || i == before || nodebits_has(&needed, i))
+			poll_send(t, i);
+	totem_timer_set(t, TIMER_SUSPECT, ns_later(t->now_ns + wait_ns,
+	    budget_due_ns(&t->routing, RANK_POLL)));
 }
 
-/* The polls of others delay ours, so that their sum does not grow with the number of senders.  A
- * late answer counts, because a bypass does not help a slow member. */
 void
 suspect_on_report(struct totem *t, size_t from, const struct wire_report *report)
 {
 	struct polls *polls = &t->bypass.polls;
-	const uint64_t share_ns = POLL_NODE_NS * totem_installed(t)->member_count;
-	const uint32_t age = polls->number - report->number;
 
-	if (report->kind == WIRE_POLL && polls->next_ns < t->now_ns + SILENT_NS + share_ns)
-		polls->next_ns = ns_later(polls->next_ns, t->now_ns) + share_ns;
-	if (report->kind != WIRE_POLLED || age >= 64)
-		return;
-	polls->missed[from] &= ~(UINT64_C(1) << age);
-	polls->silent_ns[from] = 0;
+	if (report->kind == WIRE_POLLED)
+		answers_take(&t->routing, answers_of(t, from), report->number);
+	if (from == ring_next(totem_installed(t)) && report->aru != polls->next_aru) {
+		polls->next_aru = report->aru;
+		polls->moved_ns = t->now_ns;
+	}
 }

@@ -3,16 +3,22 @@
  *
  * The predecessor of the bypassed member decides when that one returns to the circuit, and how far
  * the others may go ahead of it.  A member that is still sick is soon voted out again, so it gets
- * short turns with a back-off between them.
+ * short turns with a back-off between them.  If it cannot send in these, the predecessor withdraws
+ * its consent, and the ring runs as it does without the bypass.
  */
 #include "exec/totem/internal.h"
 
 #define RELAPSE_NS	(500 * MS_NS)	/* a longer turn ends the back-off */
 #define WAIT_FIRST_NS	(125 * MS_NS)
-#define WAIT_WANTS_NS	(400 * MS_NS)	/* at most, if the member has messages */
+#define WAIT_WANTS_NS	(250 * MS_NS)	/* at most, if the member has messages */
 #define WAIT_MAX_NS	SEC_NS
 #define FRESH_NS	(30 * MS_NS)	/* a request shows for so long that the member runs */
-#define LAG_NS		(200 * MS_NS)	/* for catching up, before the others slow down */
+#define STARVED_NS	(700 * MS_NS)	/* of turns in which it could not send */
+#define REFUSE_NS	(20 * SEC_NS)
+#define LAG_NS		(250 * MS_NS)	/* that it may need for the backlog */
+#define LAG_BYTES	65536u		/* A smaller backlog slows nobody down. */
+#define WINDOW_FRAMES	16u		/* that any ring can carry in a rotation */
+#define SERVED_VISITS	8u
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
 #define TURN_COPIES	3u
@@ -20,13 +26,17 @@
 void
 turn_begin(struct totem *t, uint8_t out)
 {
+	const struct ring *ring = totem_installed(t);
+	const struct window *w = &t->order.window;
 	struct bypass *b = &t->bypass;
 
 	if (out == b->last.out && t->now_ns < b->back_ns + circuit_wait_ns(t, RELAPSE_NS, 30))
 		b->wait_ns = ns_sooner(ns_later(2 * b->wait_ns, WAIT_FIRST_NS), WAIT_MAX_NS);
 	else
-		b->wait_ns = 0;
-	b->trail = (struct trail) { .line = totem_installed(t)->safe };
+		b->wait_ns = b->reach = 0;
+	b->trail = (struct trail) { .line = ring->safe, .bytes_per_ms = MS_NS * ring->pack_bytes
+	    * most(most(w->ring, w->last_frames), WINDOW_FRAMES) / (t->stats.rotation_ns + US_NS) };
+	b->trail.seq = ring->store.high;
 }
 
 static uint64_t
@@ -51,43 +61,72 @@ bool
 turn_on_request(struct totem *t, const struct wire_report *request)
 {
 	const struct ring *ring = totem_installed(t);
-	struct trail *trail = &t->bypass.trail;
-	const bool moved = seq_lt(trail->line, request->line)
-	    && store_fits(&ring->store, request->line);
+	struct bypass *b = &t->bypass;
+	struct trail *trail = &b->trail;
+	const uint64_t gap_ns = t->now_ns - ns_later(trail->heard_ns, b->term_ns);
+	const uint32_t gain = seq_lt(trail->line, request->line)
+	    && store_fits(&ring->store, request->line) ? request->line - trail->line : 0;
 
-	if (t->now_ns > trail->heard_ns + circuit_wait_ns(t, LAG_NS, 2) || trail->heard_ns == 0)
-		trail->awake_ns = trail->moved_ns = t->now_ns;
-	trail->heard_ns = t->now_ns;
 	trail->wants = (request->flags & WIRE_REPORT_WANTS) != 0;
 	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES);
-	if (moved || trail->is_close)
+	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
-	if (moved) {
-		trail->credit += request->line - trail->line;
-		trail->line = request->line;
-	}
-	return is_due(t) || (moved && seq_le(ring->read_seq, trail->line));
+	trail->heard_ns = t->now_ns;
+	trail->credit += gain;
+	trail->line += gain;
+	b->reach = (b->reach + gain) * LAG_NS / (LAG_NS + gap_ns);
+	if (!trail->wants || gap_ns > STUCK_NS)
+		b->offered_ns = 0;
+	if (b->offered_ns != 0 && t->now_ns >= b->offered_ns + STARVED_NS && is_due(t))
+		b->refuses_ns = t->now_ns + REFUSE_NS;
+	return is_due(t) || (gain > 0 && seq_le(ring->read_seq, trail->line));
 }
 
-/* Returns how many frames each member may number in the next rotation.  While the bypassed member
- * is late for its turn but makes progress, all together number half of what it confirms. */
+/* A frame that is not full has emptied its origin's queue.  Behind a full one the token does not
+ * rest, and our polls then tell the predecessor that frames still arrive. */
+void
+turn_on_frame(struct totem *t, const struct wire_data *data)
+{
+	const struct ring *ring = totem_installed(t);
+	const bool is_full = 2 * data->chunks_len > ring->pack_bytes;
+
+	if (is_full && t->order.hold_flag)
+		circuit_expect(t, 0);
+	if (t->bypass.offered_ns != 0 && !is_full && seq_le(data->seq, ring->store.aru)
+	    && data->origin == ring->member[(ring->my_index + 1) % ring->member_count].node_id)
+		t->bypass.offered_ns = 0;
+}
+
+/* Returns how many frames each member may number in the next rotation.  The backlog grows no faster
+ * than the whole ring could carry it.  While the member fetches and needs more than LAG_NS for it,
+ * or is late for its turn, all together number half of what it confirms.
+ * Only a full backlog stops them for long. */
 uint16_t
 turn_quota(struct totem *t, uint32_t seq)
 {
 	const struct ring *ring = totem_installed(t);
-	struct trail *trail = &t->bypass.trail;
-	const bool lags = t->now_ns < trail->moved_ns + LAG_NS / 2
-	    && t->now_ns > ns_later(due_ns(&t->bypass), trail->awake_ns) + LAG_NS;
+	struct bypass *b = &t->bypass;
+	struct trail *trail = &b->trail;
+	const uint64_t room = trail->bytes_per_ms * ((t->now_ns - b->term_ns + LAG_NS) / MS_NS);
+	const bool lags = trail->heard_ns != 0 && t->now_ns < trail->moved_ns + STUCK_NS
+	    && ((ring->store.bytes > LAG_BYTES && seq - trail->line > b->reach)
+	    || (!trail->is_close && t->now_ns > due_ns(b) + LAG_NS));
 
-	trail->credit = lags ? trail->credit - 2 * (int64_t) (seq - trail->seq) : 0;
+	trail->credit = lags ? trail->credit - 2 * (int64_t) (seq - trail->seq) : CLOSE_FRAMES;
 	trail->seq = seq;
 	if (ring->out == WIRE_NOBODY)
 		return WIRE_NO_QUOTA;
-	if (ring->store.bytes >= TOTEM_BACKLOG_BYTES || trail->credit < 0
+	if (ring->store.bytes >= TOTEM_BACKLOG_BYTES
 	    || seq - ring->safe >= TOTEM_BACKLOG_FRAMES / 2)
 		return 0;
-	return (uint16_t) least(lags ? (uint64_t) trail->credit / (2 * ring->member_count) + 1
-	    : NEVER, WIRE_NO_QUOTA);
+	if (trail->credit >= 0 && ring->store.bytes <= room)
+		return (uint16_t) least((lags ? (uint64_t) trail->credit / 2
+		    : (room - ring->store.bytes) / ring->pack_bytes) / ring->member_count + 1,
+		    WIRE_NO_QUOTA);
+	if (t->now_ns < trail->granted_ns + FRESH_NS)
+		return 0;
+	trail->granted_ns = t->now_ns;
+	return 1;
 }
 
 static bool
@@ -100,8 +139,14 @@ void
 turn_token_take(struct totem *t, struct wire_token *token)
 {
 	const struct ring *ring = totem_installed(t);
+	struct answers *next = answers_of(t, ring_next(ring));
 	struct bypass *b = &t->bypass;
 
+	/* The token is an answer too, so a pause does not count as a delay. */
+	next->delay_ns = ns_sooner(next->delay_ns, t->now_ns - t->order.passed_ns);
+	b->visits = ring->out == WIRE_NOBODY ? b->visits + 1 : 0;
+	if (b->visits >= SERVED_VISITS)
+		b->offered_ns = 0;
 	b->polls.late_ns = NEVER;
 	totem_timer_stop(t, TIMER_SUSPECT);
 	if (ring->out != WIRE_NOBODY && (token->flags & WIRE_TOKEN_BYPASS) == 0)
@@ -127,6 +172,8 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 			token->flags &= (uint8_t) ~WIRE_TOKEN_HOLD;
 	}
 	if (is_due(t) || token->ready < ring->member_count) {
+		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
+			t->bypass.offered_ns = t->now_ns;
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);
 	}

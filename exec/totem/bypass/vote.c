@@ -11,19 +11,21 @@
 #include "exec/totem/internal.h"
 
 #define BALLOT_NS	(25 * MS_NS)	/* to twice as long, before another one begins */
+#define DOUBLINGS_MAX	7u		/* of that time, because a slow member may be needed */
 
 static void
 stop(struct totem *t, uint32_t ballot)
 {
 	struct vote *vote = &t->bypass.vote;
-	const uint64_t wait_ns = circuit_wait_ns(t, BALLOT_NS, 6);
+	const uint64_t wait_ns = circuit_wait_ns(t,
+	    BALLOT_NS << least(ballot / TOTEM_NODES_MAX / 2, DOUBLINGS_MAX), 6);
 
 	cs_assert(ballot >= vote->promised && ballot != 0);
 	if (ballot != vote->promised)
 		vote->until_ns = t->now_ns + wait_ns + prng_below(&t->prng, wait_ns);
 	vote->promised = ballot;
 	order_stop(t);
-	circuit_expect(t, wait_ns / 2);
+	circuit_expect(t, circuit_wait_ns(t, BALLOT_NS, 6) / 2);
 }
 
 /* Each frame that another member may have delivered is below an aru, or still with its origin. */

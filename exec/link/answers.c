@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * The record of a peer's answers, and the budget for asking.  Polls, rounds of paths and the probes
+ * of the detector and of health.c all count, because each answer repeats the time of its question.
+ */
+#include "exec/link/internal.h"
+
+#define DATAGRAM_PAIR_NS	1750u	/* the price of a datagram, for each pair of members */
+#define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
+
+void
+answers_ask(const struct routing *r, struct answers *a)
+{
+	const uint32_t now_us = (uint32_t) (r->now_ns / US_NS);
+
+	if (a->sent_us[a->count % ANSWERS_KEPT] == now_us)
+		return;
+	a->sent_us[++a->count % ANSWERS_KEPT] = now_us;
+	a->missed = a->missed << 1 | 1;
+	if (a->owed_ns == 0)
+		a->owed_ns = r->now_ns;
+}
+
+/* A delay is common if the last other peer to answer had it too. */
+void
+answers_take(struct routing *r, struct answers *a, uint32_t sent_us)
+{
+	for (uint32_t age = 0; age < ANSWERS_KEPT && a->missed >> age != 0; age++)
+		if (a->sent_us[(a->count - age) % ANSWERS_KEPT] == sent_us)
+			a->missed &= ~(UINT64_C(1) << age);
+	a->delay_ns = US_NS * (uint32_t) (r->now_ns / US_NS - sent_us);
+	if (a != r->last) {
+		r->other_ns = r->last != NULL ? r->last->delay_ns : 0;
+		r->last = a;
+	}
+	r->common_ns = (r->common_ns + ns_sooner(ns_sooner(a->delay_ns, r->other_ns),
+	    4 * r->common_ns + MS_NS)) / 2;
+	a->heard_ns = r->now_ns;
+	a->owed_ns = 0;
+}
+
+uint64_t
+answers_since(const struct answers *a, uint64_t from_ns)
+{
+	uint64_t which = 0;
+
+	for (uint32_t age = 0; age < ANSWERS_KEPT && age < a->count && seq_le((uint32_t) (from_ns
+	    / US_NS), a->sent_us[(a->count - age) % ANSWERS_KEPT]); age++)
+		which = which << 1 | 1;
+	return which;
+}
+
+/* A question is lost only when a later one was answered, so no delay looks like a loss. */
+uint32_t
+answers_lost(const struct answers *a, uint64_t which)
+{
+	return (uint32_t) __builtin_popcountll(a->missed & (a->missed + 1) & which);
+}
+
+/* --- the budget --- */
+
+/* All members may ask all others, so the price grows with the square of their number. */
+static uint64_t
+datagram_ns(const struct routing *r)
+{
+	const uint64_t members = ns_sooner(r->member_count + 1, PRICE_MEMBERS_MAX);
+
+	return DATAGRAM_PAIR_NS * members * members;
+}
+
+uint64_t
+budget_sweep_ns(const struct routing *r)
+{
+	return r->member_count * 2 * links_count(r->open) * datagram_ns(r);
+}
+
+/* Among many members, some answer is always a little late, and asking again adds to a common
+ * delay. */
+uint64_t
+budget_wait_ns(const struct routing *r, uint64_t least_ns)
+{
+	return ns_later(least_ns, budget_sweep_ns(r) / 32 + 2 * ns_sooner(r->common_ns,
+	    budget_sweep_ns(r)));
+}
+
+uint64_t
+budget_due_ns(const struct routing *r, enum budget_rank rank)
+{
+	return r->paid_ns - ns_sooner(r->paid_ns, rank * budget_sweep_ns(r));
+}
+
+/* The answer returns over all links.  The detector never waits, so the debt needs a limit. */
+void
+budget_spend(struct routing *r, uint8_t links, enum budget_rank rank)
+{
+	if (budget_due_ns(r, rank + 1) <= r->now_ns)
+		r->paid_ns = ns_later(r->paid_ns, r->now_ns)
+		    + (links_count(links) + links_count(r->open)) * datagram_ns(r);
+}
