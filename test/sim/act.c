@@ -306,6 +306,7 @@ act_heal(struct sim *sim)
 			host_brake(sim, host, false);
 	}
 	lists_heal(sim);
+	lanes_heal(sim);
 }
 
 static void

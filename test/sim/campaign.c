@@ -75,7 +75,7 @@ campaign_child(const struct campaign *campaign, uint64_t seed, uint32_t nodes,
 	    NULL);
 	campaign_sim = sim_new(&(struct sim_options) {
 		.seed = seed, .nodes = nodes, .seconds = campaign->seconds, .only = only,
-		.app = campaign->subject->app, .lie = lie,
+		.app = campaign->subject->app, .lie = lie, .modes = campaign->subject->modes,
 	});
 	cs_assert_handler_set(campaign_assert_failed);
 	(void) sim_run(campaign_sim);

@@ -14,6 +14,7 @@ struct subject {
 	const struct sim_app *app;	/* NULL: none */
 	const struct lie *(*lie)(size_t index);
 	size_t lie_count;
+	uint32_t modes;			/* those that its seeds draw */
 	const char *const *files;	/* files that it loads; NULL at the end */
 };
 

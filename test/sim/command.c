@@ -314,6 +314,11 @@ run_single(struct arguments *a)
 		/* the same acts with other random numbers */
 		a->plan.world.seed = a->options.seed;
 	if (a->scenario == NULL && (a->shrink || a->write != NULL)) {
+		if ((modes_choose(&a->options) & MODES_OWN_RUN) != 0) {
+			(void) fprintf(stderr, "%s: runs in the modes SIM_SICK and SIM_LINKS=only "
+			    "cannot be recorded\n", a->subject->program);
+			return 2;
+		}
 		if (!shrink_record(&a->plan, &a->options)) {
 			(void) fprintf(stderr, "%s: the run could not be recorded\n",
 			    a->subject->program);
@@ -340,7 +345,7 @@ command_main(int argc, char **argv, const struct subject *subject)
 		.limit_seconds = 300,
 		.campaign = { .first = 1, .count = 1, .nodes_min = 3, .nodes_max = 9, .jobs = 2,
 		    .subject = subject },
-		.options.app = subject->app,
+		.options = { .app = subject->app, .modes = subject->modes },
 	};
 	int status;
 

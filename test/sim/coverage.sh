@@ -31,11 +31,8 @@ for program in vs vc scenario; do
 done
 
 cd "$dir"
-./vs --seeds 1 "$seeds" --quiet
+./vs --seeds 1 $((seeds * 7 / 3)) --quiet
 ./vs --seeds 1 "$large" --nodes-min 32 --nodes-max 32 --quiet
-for kind in SIM_LISTS=yes SIM_NAMES=yes SIM_LINKS=yes SIM_LINKS=only; do
-	env $kind ./vs --seeds 1 $((seeds / 3)) --quiet
-done
 ./vc --seeds 1 $((seeds / 6)) --quiet
 for kind in only progress; do
 	SIM_QUORUM=$kind ./vc --seeds 1 "$seeds" --nodes-min 2 --nodes-max 5 --quiet

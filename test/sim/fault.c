@@ -624,7 +624,6 @@ fault_heal(struct sim *sim)
 	bool some_alive = false;
 
 	fault_act(sim, ACT_HEAL, 0, 0, 0);
-	lanes_heal(sim);
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		if (!leave_dead || (!some_alive && i + 1 == sim->node_count))
 			fault_restart(sim, &sim->host[i]);

@@ -8,11 +8,11 @@ vc=${SIM_VC:-test/sim/vc}
 "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-120}" --nodes-min 3 --nodes-max 9 --jobs 2
 SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
-SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-200}" --nodes-min 2 \
-	--nodes-max 5 --jobs 2 --quiet
+SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-150}" --nodes-min 2 \
+	--nodes-max 7 --jobs 2 --quiet
 
-# The following seeds reach their cases in a ring without the bypass.
-export SIM_BYPASS=no
+# The following seeds reach their cases without other modes, in a ring without the bypass.
+export SIM_MODES=plain SIM_BYPASS=no
 # In this run the answer to a probe ends a gathering, and its sender could be merged at once.
 SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
 # Here the witness changes sides while a ring with its vote has not finished its synchronisation.
@@ -42,6 +42,7 @@ unset SIM_BYPASS
 
 "$vc" --check-mutants
 "$vc" --times
+unset SIM_MODES
 
 # A seed gives the same run in another process, at other addresses and with other bytes in new
 # memory.

@@ -7,7 +7,6 @@
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "exec/base/assert.h"
@@ -151,7 +150,7 @@ host_trace(void *context, const struct totem_trace *trace)
 static void
 host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 {
-	struct frame *frame = frame_new(output->data, output->len);
+	struct frame *frame = level_limit(host, frame_new(output->data, output->len), true);
 	const bool by_group = output->as_data || output->to_count != 1;
 	struct wire_header header;
 
@@ -270,7 +269,7 @@ host_last_words(struct sim *sim, struct host *host)
 
 	if (host->words.len == 0)
 		return;
-	frame = frame_new(host->words.frame, host->words.len);
+	frame = level_limit(host, frame_new(host->words.frame, host->words.len), true);
 	sim->result.count[COUNT_LAST_WORDS]++;
 	for (size_t i = 0; i < host->words.to_count; i++) {
 		struct host *to = network_find(sim, host->words.to[i]);
@@ -322,13 +321,12 @@ host_reserve(struct sim *sim, struct host *host, uint64_t ring_seq)
 }
 
 static void
-host_notice(const struct sim *sim, struct host *host, const struct totem_output *output)
+host_notice(struct sim *sim, struct host *host, const struct totem_output *output)
 {
-	if ((output->notice == TOTEM_NOTICE_FAILED_TO_RECEIVE
+	if (output->notice == TOTEM_NOTICE_FAILED_TO_RECEIVE
 	    || output->notice == TOTEM_NOTICE_NOT_RECEIVED || output->notice == TOTEM_NOTICE_LOSSY
 	    || output->notice == TOTEM_NOTICE_PARTED || output->notice == TOTEM_NOTICE_UNANSWERED)
-	    && sim->now_ns + output->value > host->apart_until_ns)
-		host->apart_until_ns = sim->now_ns + output->value;
+		quarantine_begin(sim, host, output->node, output->value);
 }
 
 static void
@@ -539,7 +537,8 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	cs_assert(host->totem == NULL);
 	lists_start(sim, host);
 	lists_name(host, &config);
-	config.large_members = getenv("SIM_LARGE") != NULL ? 3 : 0;
+	config.large_members = (sim->modes & MODE_LARGE) != 0 ? 3 : 0;
+	level_choose(sim, host);
 	config.peer_count = lists_peers(sim, host, peers);
 	host->incarnation = host_wall(sim, host);
 	while (history_proc_find(&sim->history, host->node_id, host->incarnation) != NONE)
@@ -571,7 +570,7 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 	cs_assert(totem_new(&config, &host->totem) == 0);
 	if (sim->options.app != NULL && host->watched)
 		sim->options.app->start(sim, host);
-	if (getenv("SIM_HEALTH") != NULL)
+	if ((sim->modes & MODE_HEALTH) != 0)
 		totem_health_watch(host->totem);
 	totem_start(host->totem, host_clock(sim, host));
 	host_follow_up(sim, host);
@@ -700,6 +699,7 @@ host_work(struct sim *sim, struct host *host)
 		host->queue_count--;
 		host->queue_bytes -= received.frame->len + 768u;
 		host->source = received.from;
+		received.frame = level_limit(host, received.frame, /* sends= */ false);
 		host_datagram(host, now_ns, received.frame, taken % 2 == 0);
 		host_follow_up(sim, host);
 		frame_put(received.frame);

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Gives the hosts of a third of the seeds several links.  With SIM_LINKS=yes in the environment all
- * seeds have several, and these fail beside the other faults.
+ * Gives the hosts of a third of the seeds several links.  In the mode SIM_LINKS=yes they always
+ * have several, and these fail beside the other faults.
  *
  * With SIM_LINKS=only nothing else fails, and each ordered pair of nodes keeps one sound path. Then
  * no member may leave, and on a local network each message is delivered within 100 ms.  If the
  * size of packets falls on all links, that may take a second.  A pause must fail no path.
  */
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "test/sim/sim.h"
 
@@ -52,13 +50,13 @@ void
 lanes_init(struct sim *sim)
 {
 	struct lanes *links = &sim->links;
-	const char *wish = getenv("SIM_LINKS");
+	const bool fail = (sim->modes & (MODE_LINKS | MODE_LINKS_ONLY)) != 0;
 
 	links->chance.state = sim->options.seed * UINT64_C(0xd6e8feb86659fd93) + 3;
 	links->count = 1;
 	sim->no_bridges |= !sim->options.calm && sim->options.plan == NULL
 	    && sim->options.seed % 4 == 2;
-	if (sim->options.calm || (!dice_ppm(&links->chance, 333333) && wish == NULL))
+	if (sim->options.calm || (!dice_ppm(&links->chance, 333333) && !fail))
 		return;
 	links->count = dice_ppm(&links->chance, 700000) ? 2
 	    : (uint32_t) dice(&links->chance, 3, SIM_LINKS_MAX);
@@ -66,8 +64,8 @@ lanes_init(struct sim *sim)
 	links->local.multicast = dice_ppm(&links->chance, 250000);
 	for (uint32_t link = 0; link < links->count; link++)
 		links->local.link[link].priority = (uint8_t) prng_below(&links->chance, 2);
-	links->only = wish != NULL && strcmp(wish, "only") == 0;
-	links->faults = wish != NULL && !links->only;
+	links->only = (sim->modes & MODE_LINKS_ONLY) != 0;
+	links->faults = fail && !links->only;
 	if (links->only)
 		profile_local(sim);
 	if (links->faults)

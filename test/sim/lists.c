@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Adds nodes to the node list and removes them while the cluster runs.  With SIM_LISTS=yes in the
- * environment this happens in all runs, and has random numbers of its own.
+ * Adds nodes to the node list and removes them while the cluster runs.  This happens in runs with
+ * MODE_LISTS, and has random numbers of its own.
  *
  * A message carries the new list, and each node uses it from the place of that message on.  Some
  * lists are changed without a message, at different times on each node.  A removed node leaves, or
  * stays until the others go on without it.  When it starts again, it still has the old list.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "exec/base/assert.h"
@@ -31,13 +30,11 @@ lists_later(struct sim *sim, struct host *host, uint64_t span_ns)
 void
 lists_init(struct sim *sim)
 {
-	const char *wanted = getenv("SIM_LISTS");
-
 	sim->lists.chance.state = sim->options.seed * UINT64_C(0x2545f4914f6cdd1d) + 3;
 	memset(&sim->lists.now, 0xff, sizeof sim->lists.now);
 	for (uint32_t i = 0; i < sim->host_count; i++)
 		sim->host[i].list = sim->lists.now;
-	if (wanted != NULL && strcmp(wanted, "yes") == 0 && !sim->options.calm
+	if ((sim->modes & MODE_LISTS) != 0 && !sim->options.calm
 	    && sim->options.plan == NULL && !sim->learn_peers)
 		lists_later(sim, NULL, dice(&sim->lists.chance, SEC_NS, GAP_NS));
 }
@@ -188,9 +185,7 @@ lists_comes_from(void *argument, uint32_t node_id)
 void
 lists_name(struct host *host, struct totem_config *config)
 {
-	const char *wanted = getenv("SIM_NAMES");
-
-	if (wanted == NULL || strcmp(wanted, "yes") != 0 || host->sim->learn_peers)
+	if ((host->sim->modes & MODE_NAMES) == 0 || host->sim->learn_peers)
 		return;
 	config->cluster_hash += (host->index + host->generation) % 3;
 	config->comes_from = lists_comes_from;

@@ -10,7 +10,8 @@ libsim_la_SOURCES = \
 	test/sim/check_v10_causal.c test/sim/check_v11_total.c test/sim/check_v12_safe.c \
 	test/sim/check_v13_fifo.c test/sim/check_v14_liveness.c test/sim/contract.c test/sim/fault.c test/sim/flow.c test/sim/forge.c test/sim/heap.c \
 	test/sim/heap.h test/sim/history.c test/sim/history.h test/sim/host.c \
-	test/sim/holders.c test/sim/lie.h test/sim/message.c \
+	test/sim/holders.c test/sim/lie.h test/sim/message.c test/sim/modes.c test/sim/modes.h \
+	test/sim/quarantine.c \
 	test/sim/mutant.c test/sim/mutant.h test/sim/network.c test/sim/plan.c test/sim/plan.h \
 	test/sim/clock.c test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
 	test/sim/record.c test/sim/report.c test/sim/report.h test/sim/shrink.c test/sim/sim.c test/sim/sim.h \
@@ -77,7 +78,7 @@ endif
 
 TESTS += test/sim/seeds.sh test/sim/scenarios.sh
 EXTRA_DIST += test/sim/seeds.sh test/sim/scenarios.sh test/sim/scenarios test/sim/trace \
-	test/sim/coverage.sh test/sim/coverage.awk test/sim/COVERAGE.md
+	test/sim/coverage.sh test/sim/coverage.awk test/sim/COVERAGE.md test/sim/README.md
 
 # Writes the expected summaries again after an intended change of the ring.  Check the difference.
 update-traces: test/sim/vs$(EXEEXT)
@@ -101,7 +102,7 @@ check-long-quorum: test/sim/vc$(EXEEXT)
 		--seconds 15 --jobs $(LONG_JOBS) --quiet --resume test/sim/long-quorum.state
 # Everyday histories, in which healthy nodes go on and two sides never have quorum.
 check-long-progress: test/sim/vc$(EXEEXT)
-	SIM_QUORUM=progress test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 5 \
+	SIM_QUORUM=progress test/sim/vc --seeds 1 $(QUORUM_SEEDS) --nodes-min 2 --nodes-max 9 \
 		--jobs $(LONG_JOBS) --quiet --resume test/sim/long-progress.state
 .PHONY: check-long-quorum check-long-progress
 DISTCLEANFILES += test/sim/long-quorum.state test/sim/long-progress.state

@@ -20,6 +20,7 @@ static const struct {
 } keys[] = {
 #define KEY(field, low, high) { #field, offsetof(struct plan_world, field), low, high }
 	KEY(seed, 0, UINT64_MAX),
+	KEY(modes, 0, MODE_LINKS_ONLY - 1),
 	KEY(loss, 0, MILLION),
 	KEY(duplicate, 0, MILLION),
 	KEY(reorder, 0, MILLION),
@@ -292,6 +293,7 @@ plan_of_seed(struct plan *plan, const struct sim *sim)
 
 	plan_init(plan, sim->node_count);
 	w->seed = sim->options.seed;
+	w->modes = sim->modes;
 	w->loss = sim->usual.loss;
 	w->duplicate = sim->usual.duplicate;
 	w->reorder = sim->usual.reorder;

@@ -96,7 +96,7 @@ struct plan_host {
 };
 
 struct plan_world {	/* all members are uint64_t, because a table reads and writes them */
-	uint64_t nodes, seed;
+	uint64_t nodes, seed, modes;
 	uint64_t loss, duplicate, reorder, corrupt, delay_ns, jitter_ns, bytes_per_us, fifo;
 	uint64_t port_bytes;
 	uint64_t seq_first, window_frames, learn_peers, icmp_filtered, last_words, no_bridges;

@@ -45,6 +45,7 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_COLLECTED] = "commits by a collector",
 	[COUNT_WIDENED] = "nodes that gave a collector up",
 	[COUNT_CONVOYS] = "bundles with the token",
+	[COUNT_QUARANTINES] = "excused: justified quarantines",
 };
 
 static void
@@ -64,6 +65,7 @@ report_add(struct sim_result *sum, const struct sim_result *one)
 	sum->filtered_runs += one->filtered_runs;
 	if (one->converge_ns > sum->converge_ns)
 		sum->converge_ns = one->converge_ns;
+	report_sums(sum->mode, one->mode, MODE_COUNT);
 	report_sums(sum->fault, one->fault, FAULT_COUNT);
 	report_sums(sum->count, one->count, COUNT_COUNT);
 	report_sums(sum->entered, one->entered, TOTEM_STATE_COUNT);
@@ -92,6 +94,8 @@ report_print(const struct sim_result *sum)
 	    " longest repair after the last fault %" PRIu64 " ms\n", sum->runs,
 	    sum->simulated_ns / SEC_NS, sum->forever_runs, sum->wrap_runs, sum->filtered_runs,
 	    sum->converge_ns / MS_NS);
+	for (uint32_t i = 0; i < MODE_COUNT; i++)
+		report_line("mode", mode_name(i), sum->mode[i]);
 	for (int i = 0; i < TOTEM_STATE_COUNT; i++)
 		report_line("entered", totem_state_name((enum totem_state) i), sum->entered[i]);
 	for (int i = 0; i < TOTEM_STATE_COUNT; i++)

@@ -8,6 +8,7 @@
 . "$(dirname "$0")/../support/check.sh"
 set -u
 vs=${SIM_VS:-test/sim/vs} vc=${SIM_VC:-test/sim/vc}
+export SIM_SICK=no SIM_LINKS=no	# Some runs in these modes cannot be recorded.
 patience=${CK_TIMEOUT_MULTIPLIER:-1}
 dir=$(mktemp -d) || exit 2
 trap 'rm -rf "$dir"' EXIT
@@ -48,6 +49,11 @@ for seed in 1 2 3; do
 	check "vs, seed $seed: the recorded run is the same" same_again "$vs" $seed
 	check "vc, seed $seed: the recorded run is the same" same_again "$vc" $seed
 done
+SIM_LINKS=yes SIM_LISTS=yes SIM_NAMES=yes SIM_LARGE=yes SIM_OLD=yes \
+    "$vs" --seed 4 --nodes 3 --seconds 5 --trace --write "$dir/kept" >"$dir/run"
+"$vs" --scenario "$dir/kept" --trace >"$dir/played"
+check "a recorded run keeps its modes" cmp "$dir/run" "$dir/played"
+export SIM_MODES=plain
 check "a run of the ring is shrunk" made_small "$vs" swap 25
 check "a run of process groups is shrunk" made_small "$vc" lose 25
 checks_end

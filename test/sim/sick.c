@@ -252,15 +252,16 @@ storm_run(struct sim *sim)
 void
 sick_init(struct sim *sim)
 {
-	const char *bypass = getenv("SIM_BYPASS"), *kind = getenv("SIM_SICK");
+	const char *bypass = getenv("SIM_BYPASS");
+	const uint32_t kind = sim->modes & (MODE_LASTING | MODE_STORM);
 	struct sick *sick = &sim->sick;
 
 	sick->chance.state = sim->options.seed * UINT64_C(0xd1342543de82ef95) + 5;
 	sick->bypass = bypass != NULL ? strcmp(bypass, "yes") == 0
-	    : !sim->options.calm && (kind != NULL || sim->options.seed % 5 != 0);
-	if (kind == NULL || sim->options.calm)
+	    : !sim->options.calm && (kind != 0 || sim->options.seed % 5 != 0);
+	if (kind == 0 || sim->options.calm)
 		return;
-	sick->run = strcmp(kind, "storm") == 0 ? storm_run : lasting_run;
+	sick->run = kind == MODE_STORM ? storm_run : lasting_run;
 	sim->network.delay_ns = dice(&sick->chance, 10, 100) * US_NS;
 	sim->network.jitter_ns = sim->network.delay_ns / 2;
 	sim->network.loss = sim->network.corrupt = 0;

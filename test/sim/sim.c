@@ -67,6 +67,8 @@ sim_new(const struct sim_options *options)
 	sim->check.only = options->only;
 	sim->result.seed = sim->options.seed;
 	sim->result.nodes = sim->node_count;
+	sim->modes = modes_choose(options);
+	modes_note(sim);
 	profile_choose(sim);
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		sim->host[i].node_id = sim->node_ids[i];
@@ -126,6 +128,8 @@ sim_step(struct sim *sim)
 	if (sim->check.failed != 0 || !heap_pop(&sim->heap, &next))
 		return false;
 	sim->now_ns = next.at_ns;
+	if (sim->now_ns >= sim->look_ns && !sim->options.calm)
+		quarantine_look(sim);
 	if (sim->steps++ > SIM_STEPS_MAX)
 		check_fail(&sim->check, V14_LIVENESS, "the run does not end after %" PRIu64
 		    " steps", SIM_STEPS_MAX);

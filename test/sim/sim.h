@@ -27,6 +27,7 @@
 #include "test/sim/heap.h"
 #include "test/sim/history.h"
 #include "test/sim/lanes.h"
+#include "test/sim/modes.h"
 #include "test/sim/plan.h"
 #include "test/sim/sick.h"
 #include "test/sim/util.h"
@@ -171,6 +172,7 @@ enum sim_count {
 	COUNT_COLLECTED,
 	COUNT_WIDENED,
 	COUNT_CONVOYS,
+	COUNT_QUARANTINES,
 	COUNT_COUNT
 };
 
@@ -182,6 +184,7 @@ struct sim_result {
 	char what[512];
 	uint64_t simulated_ns, converge_ns;
 	uint64_t runs, forever_runs, wrap_runs, filtered_runs;
+	uint64_t mode[MODE_COUNT];
 	uint64_t fault[FAULT_COUNT];
 	uint64_t count[COUNT_COUNT];
 	uint64_t entered[TOTEM_STATE_COUNT];
@@ -273,6 +276,7 @@ struct host {
 	bool leaving;
 	uint64_t incarnation;
 	uint64_t cluster_hash;
+	uint16_t flags_unknown, flags_hidden;	/* of later levels; those that its core announces */
 	/* time */
 	bool paused;
 	uint64_t clock_offset_ns;	/* of the monotonic clock */
@@ -281,6 +285,8 @@ struct host {
 	int64_t wall_offset_ns;
 	uint64_t busy_until_ns, timer_at_ns;
 	uint64_t apart_until_ns;	/* until then it is kept apart from a node */
+	uint64_t hit_until_ns;		/* until then a fault justifies a quarantine */
+	uint8_t doublings[TOTEM_NODES_MAX];	/* of its next quarantine for each host, at most */
 	uint64_t cost_ns;		/* processing time of one datagram */
 	/* network */
 	uint32_t island;
@@ -373,6 +379,7 @@ struct sim_options {
 	FILE *story;			/* each event is printed there; NULL: nowhere */
 	const struct lie *lie;		/* the false report to inject; NULL: none */
 	uint32_t only;			/* the only property to check; 0: all */
+	uint32_t modes;			/* those that the seed may draw */
 	bool calm;			/* no faults and no load but those of the caller */
 	uint32_t seq_first;		/* with `calm`: the first sequence number; 0: 1 */
 	const struct plan *plan;	/* the acts to play instead of the seed's choice; NULL */
@@ -390,6 +397,8 @@ struct sim {
 	struct sim_options options;
 	uint64_t now_ns;
 	uint64_t steps;
+	uint32_t modes;			/* enum sim_mode */
+	uint64_t look_ns;		/* when quarantine_look() is due */
 	struct prng prng;		/* for the network and the hosts */
 	struct prng keep;		/* chooses the frames that are kept for a replay */
 	struct prng chance;		/* chooses what happens to them: profile, faults, load */
@@ -498,6 +507,10 @@ void host_follow_up(struct sim *sim, struct host *host);
 void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uint64_t span_ns,
     uint64_t value);
 
+/* quarantine.c */
+void quarantine_look(struct sim *sim);	/* notes which hosts a fault hits now */
+void quarantine_begin(struct sim *sim, struct host *host, uint32_t node_id, uint64_t span_ns);
+
 /* holders.c */
 void kept_start(struct sim *sim, struct host *host, enum host_storage storage,
     struct totem_config *config);
@@ -555,7 +568,7 @@ void fault_leave(struct sim *sim, struct host *host);	/* it starts again later *
 void lists_init(struct sim *sim);
 /* Gets the node list of a host without its own id. */
 uint32_t lists_peers(const struct sim *sim, const struct host *host, uint32_t *ret_peers);
-/* With SIM_NAMES=yes in the environment, the name of the cluster changes at each start. */
+/* With MODE_NAMES, the name of the cluster changes at each start. */
 void lists_name(struct host *host, struct totem_config *config);
 void lists_start(struct sim *sim, struct host *host);	/* the daemon reads its file */
 void lists_deliver(struct sim *sim, struct host *host, uint32_t message);

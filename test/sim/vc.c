@@ -33,13 +33,23 @@ engines_open(char paths[ENGINE_COUNT][PATH_MAX])
 	}
 }
 
+/* In runs about quorum alone, files.c changes the node list.  The waits that everyday histories
+ * allow are those of sound links and of the present protocol level. */
+static uint32_t
+vc_modes(void)
+{
+	if (quorum_everyday())
+		return MODES_ANY_RUN | MODES_EVERYDAY | MODE_LISTS;
+	return MODES_ANY_RUN | MODE_LINKS | MODE_OLD | (quorum_alone() ? 0 : MODE_LISTS);
+}
+
 int
 main(int argc, char **argv)
 {
 	static char paths[ENGINE_COUNT][PATH_MAX];
 	const char *const files[] = { paths[0], paths[1], paths[2], paths[3], NULL };
 	struct subject subject = { .program = "vc", .app = &cpg_app, .lie = vc_lie,
-	    .lie_count = cpg_mutant_count, .files = files };
+	    .lie_count = cpg_mutant_count, .files = files, .modes = vc_modes() };
 
 	/* A connection has megabytes of memory, of which most is never used.  The kernel clears
 	 * pages only when they are touched, but a reused block would be cleared as a whole. */

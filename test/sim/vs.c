@@ -14,7 +14,8 @@ vs_lie(size_t index)
 int
 main(int argc, char **argv)
 {
-	struct subject subject = { .program = "vs", .lie = vs_lie, .lie_count = mutant_count };
+	struct subject subject = { .program = "vs", .lie = vs_lie, .lie_count = mutant_count,
+	    .modes = ~(uint32_t) MODES_EVERYDAY };
 
 	return command_main(argc, argv, &subject);
 }

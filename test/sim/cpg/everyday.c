@@ -3,10 +3,14 @@
  *
  * Chooses and plays an everyday history.  Each seed has some of the kinds of events.  Half of the
  * events begin while the one before still goes on.  In a third of the seeds, faults of single
- * nodes spare a set that holds quorum.  The network loses frames only where it is cut.
+ * nodes spare a set that holds quorum.
+ * The modes of a seed add to that:
  *
- * With SIM_HICCUPS=yes, nodes also pause or are cut off for a tolerated time just when a ring
- * changes.  Chance alone rarely hits these moments.
+ *   SIM_HICCUPS   Nodes pause or are cut off for a tolerated time just when a ring changes.
+ *   SIM_LOSS      The network loses up to 2 % of all frames.
+ *   SIM_ONE_WAY   Nodes cannot send, or cannot receive.
+ *   SIM_TIE       The files have auto_tie_breaker.
+ *   SIM_LISTS     A node is deleted from the list, and added again.
  */
 #include <stdlib.h>
 
@@ -33,7 +37,7 @@ step_start(struct sim *sim, uint32_t host, uint32_t storage)
 	static void (*const lives[])(struct client *client) = { [DAY_LISTENER] = listener_life,
 	    [DAY_ASKER] = asker_life, [DAY_DEVICE] = qdevice_life, [DAY_ADMIN] = admin_life };
 
-	if (sim->host[host].totem != NULL)
+	if (sim->host[host].totem != NULL || sim->host[host].off)
 		return;
 	sim->timing = day_of(sim)->file[cpg_node_of(sim, host)->file_on_disk].timing;
 	act_do(sim, (struct act) { .kind = ACT_START, .host = host, .value = storage });
@@ -99,6 +103,16 @@ step_island(struct sim *sim, uint32_t host, uint32_t island)
 	act_do(sim, (struct act) { .kind = ACT_ISLAND, .host = host,
 	    .value = island == NONE ? ++day_of(sim)->island_last : island });
 	sim->result.fault[FAULT_PARTITION] += island != 0;
+}
+
+enum { CUT_IN = 1, CUT_OUT };
+
+static void
+step_one_way(struct sim *sim, uint32_t host, uint32_t way)
+{
+	act_do(sim, (struct act) { .kind = ACT_DEAF, .host = host, .value = way == CUT_IN });
+	act_do(sim, (struct act) { .kind = ACT_MUTE, .host = host, .value = way == CUT_OUT });
+	sim->result.fault[FAULT_ISOLATE] += way != 0;
 }
 
 static void
@@ -398,11 +412,85 @@ event_reload(struct sim *sim)
 	later(sim, DAY_REPAIR_NS, NULL, 0, 0);
 }
 
+static void
+event_one_way(struct sim *sim)
+{
+	const uint32_t host = one_host(sim);
+
+	later(sim, 0, step_one_way, host, (uint32_t) dice(&sim->chance, CUT_IN, CUT_OUT));
+	later(sim, span_choose(sim), step_one_way, host, 0);
+}
+
+/* The administrator repeats a reload that a fault has held up. */
+static void
+reload_complete(struct sim *sim)
+{
+	struct day *day = day_of(sim);
+	uint32_t behind = day->listed;
+
+	for (uint32_t tries = 0; tries < 3 && behind != 0; tries++) {
+		day->node[0].wants_reload = true;
+		programs_wake(sim, 0);
+		later(sim, DAY_REPAIR_NS + tries * day->file[day->file_count - 2].tolerance_ns,
+		    NULL, 0, 0);
+		play_out(sim);
+		EACH_HOST(i, day->listed) {
+			if (cpg_node_of(sim, i)->file_used == day->file_count - 1)
+				behind &= ~(1u << i);
+		}
+	}
+	if (behind != 0)
+		judge_fail(sim, C17_PROGRESS, "the hosts %x do not take the new node list", behind);
+}
+
+/* As the manual demands, a node is stopped before it is deleted, and started before the reload
+ * that adds it.  All other nodes run meanwhile. */
+static void
+event_list(struct sim *sim)
+{
+	struct day *day = day_of(sim);
+	const bool adds = day->listed != day->all;
+	const uint32_t host = adds ? day->all & ~day->listed
+	    : 1u << dice(&sim->chance, 1, sim->node_count - 1);
+
+	play_out(sim);
+	later(sim, 0, step_start, day->listed, HOST_INTACT);
+	play_out(sim);
+	end_later(sim, 0, host);
+	play_out(sim);
+	day->listed ^= host;
+	sim->host[__builtin_ctz(host)].off = !adds;
+	sim->result.count[adds ? COUNT_ADDED : COUNT_REMOVED]++;
+	progress_sides_find(day->progress, day);
+	file_give(sim, day->listed, day_file_edit(sim));
+	later(sim, 0, step_start, host, HOST_INTACT);
+	play_for(sim, dice(&sim->chance, MS_NS, SEC_NS));
+	reload_complete(sim);
+	day->listed_before = day->listed;
+	progress_sides_find(day->progress, day);
+	later(sim, LOOK_NS, NULL, 0, 0);
+}
+
 static void (*const events[])(struct sim *sim) = { event_reboot, event_absence, event_rolling,
     event_pause, event_snapshot, event_outage, event_split, event_witness, event_unlike_file,
     event_reload };
 
 #define EVENT_KINDS	(sizeof events / sizeof *events)
+
+/* The votes of a device depend on the number of nodes, so its list stays the same. */
+static void
+event_begin(struct sim *sim, uint64_t kind)
+{
+	const struct day *day = day_of(sim);
+
+	if ((sim->modes & MODE_ONE_WAY) != 0 && dice_ppm(&sim->chance, 333333))
+		event_one_way(sim);
+	else if ((sim->modes & MODE_LISTS) != 0 && sim->node_count > 2 && day->device_votes == 0
+	    && day->file_count < FILES_MAX && dice_ppm(&sim->chance, 333333))
+		event_list(sim);
+	else
+		events[kind](sim);
+}
 
 /* --- a run --- */
 
@@ -418,8 +506,10 @@ day_init(struct sim *sim)
 	}
 	cpg_of(sim)->day = day;
 	cpg_of(sim)->ring_bytes = 1u << 20;	/* Such blocks are mapped, and not cleared. */
-	day->all = (1u << sim->node_count) - 1;
+	day->all = day->listed = day->listed_before = (1u << sim->node_count) - 1;
 	sim->network.loss = sim->network.corrupt = 0;
+	if ((sim->modes & MODE_LOSS) != 0)
+		sim->network.loss = dice_scaled(&sim->chance, 1000, 20000);
 	if (sim->network.delay_ns > MS_NS)
 		sim->network.delay_ns = sim->network.jitter_ns = MS_NS;
 	sim->usual = sim->network;
@@ -459,8 +549,8 @@ day_run(struct sim *sim)
 		EACH_HOST(i, day->all)
 			host_slew(sim, &sim->host[i], ((int64_t) dice(prng, 0, 2) - 1) * SLEW_PPM,
 			    /* timers_slow= */ dice_ppm(prng, 200000));
-		day_of(sim)->hiccups = getenv("SIM_HICCUPS") != NULL ? 2 : 0;
-		events[kind](sim);
+		day_of(sim)->hiccups = (sim->modes & MODE_HICCUPS) != 0 ? 2 : 0;
+		event_begin(sim, kind);
 		if (dice_ppm(prng, 500000) && day->step_count < DAY_STEPS_MAX / 2)
 			play_for(sim, dice(prng, 1, day->step[0].at_ns - sim->now_ns + SEC_NS));
 		else

@@ -28,6 +28,7 @@ enum day_end { DAY_STOP, DAY_KILL, DAY_SHUTDOWN, DAY_POWER_OFF, DAY_END_COUNT };
 enum day_word { WORD_NONE, WORD_YES, WORD_NO };
 
 struct day_file {
+	uint32_t listed;		/* the hosts in its node list */
 	uint32_t version, token_ms;	/* 0: the file has no such line */
 	uint64_t tolerance_ns;		/* the silence that is survived, by the manual */
 	struct totem_timing timing;	/* what the daemon makes of the file */
@@ -69,7 +70,8 @@ struct day_step {
 
 struct day {
 	uint32_t all;
-	bool two_node, wait_for_all;
+	uint32_t listed, listed_before;	/* These differ while the node list is being changed. */
+	bool two_node, wait_for_all, tie_breaker;
 	uint32_t device_votes;		/* 0: there is no device */
 	uint64_t device_ns, heuristics_ns;	/* its timeout, and the time of its heuristics */
 	struct day_node node[DAY_NODES_MAX];
@@ -107,6 +109,10 @@ uint32_t day_file_edit(struct sim *sim);
 void day_file_take(struct cpg_node *node);
 /* Whether the files give these hosts quorum, with or without the votes of the device. */
 bool day_holds(const struct day *day, uint32_t hosts, bool device);
+/* Whether they have half of the votes, and the files have a tie breaker. */
+bool day_is_tie(const struct day *day, uint32_t hosts);
+/* Whether they may have quorum, depending on the tie breaker and on the list that applies. */
+bool day_may_hold(const struct day *day, uint32_t hosts, bool device);
 
 /* qdevice.c */
 void qdevice_life(struct client *client);
@@ -122,6 +128,7 @@ uint32_t day_hosts(struct sim *sim, const uint32_t *node_ids, uint32_t count);
 
 /* progress.c */
 struct progress *progress_new(const struct day *day);
+void progress_sides_find(struct progress *progress, const struct day *day);	/* for a new list */
 /* Call it before and after each event, and often between them. */
 void progress_look(struct sim *sim);
 void progress_end(struct sim *sim, uint32_t host, enum day_end how);	/* before a daemon ends */

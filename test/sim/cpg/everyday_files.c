@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The files of everyday histories.  All have the same nodes and votes.  The daemon's own parser
+ * The files of everyday histories.  A node has the same votes in all.  The daemon's own parser
  * makes the ring's timing from them, and the checker gets the time that the manual promises.
  */
 #include <inttypes.h>
@@ -15,16 +15,38 @@
 #define TOKEN_MS	3000u
 #define COEFFICIENT_MS	650u
 
+/* Returns the votes of these hosts less those of all others in the list. */
+static int
+lead_of(const struct day *day, uint32_t listed, uint32_t hosts, bool device)
+{
+	int lead = (device ? 1 : -1) * (int) day->device_votes;
+
+	EACH_HOST(i, listed)
+		lead += ((hosts >> i & 1) != 0 ? 1 : -1) * (int) day->node[i].votes;
+	return lead;
+}
+
 bool
 day_holds(const struct day *day, uint32_t hosts, bool device)
 {
-	uint32_t votes = device ? day->device_votes : 0, expected = day->device_votes;
+	return hosts != 0 && (day->two_node || (lead_of(day, day->listed, hosts, device) > 0
+	    && lead_of(day, day->listed_before, hosts, device) > 0));
+}
 
-	EACH_HOST(i, day->all) {
-		expected += day->node[i].votes;
-		votes += (hosts >> i & 1) * day->node[i].votes;
-	}
-	return hosts != 0 && (day->two_node || 2 * votes > expected);
+bool
+day_is_tie(const struct day *day, uint32_t hosts)
+{
+	return day->tie_breaker && lead_of(day, day->listed, hosts, false) == 0
+	    && day->listed == day->listed_before;
+}
+
+bool
+day_may_hold(const struct day *day, uint32_t hosts, bool device)
+{
+	const int least = day->tie_breaker ? 0 : 1;
+
+	return hosts != 0 && (day->two_node || lead_of(day, day->listed, hosts, device) >= least
+	    || lead_of(day, day->listed_before, hosts, device) >= least);
 }
 
 static struct totem_timing
@@ -41,7 +63,7 @@ timing_read(const struct sim *sim, uint32_t token_ms)
 	if (token_ms != 0)
 		(void) fprintf(out, "token: %" PRIu32 "\n", token_ms);
 	(void) fputs("}\nquorum {\nprovider: corosync_votequorum\n}\nnodelist {\n", out);
-	for (uint32_t i = 1; i <= sim->node_count; i++)
+	EACH_HOST(i, day_of(sim)->listed << 1)
 		(void) fprintf(out, "node {\nnodeid: %u\nring0_addr: 127.0.0.%u\n}\n", i, i);
 	(void) fputs("}\n", out);
 	(void) fclose(out);
@@ -59,10 +81,11 @@ file_add(struct sim *sim, uint32_t version, uint32_t token_ms)
 {
 	struct day *day = day_of(sim);
 	const uint64_t time_ms = (token_ms != 0 ? token_ms : TOKEN_MS)
-	    + (sim->node_count - 2) * COEFFICIENT_MS;
+	    + ((uint32_t) __builtin_popcount(day->listed) - 2) * COEFFICIENT_MS;
 
 	day->file[day->file_count] = (struct day_file) { .version = version, .token_ms = token_ms,
-	    .tolerance_ns = time_ms * MS_NS * 3 / 2, .timing = timing_read(sim, token_ms) };
+	    .listed = day->listed, .tolerance_ns = time_ms * MS_NS * 3 / 2,
+	    .timing = timing_read(sim, token_ms) };
 	record_note(sim, "file %u has config_version %u and the token time %" PRIu64 " ms",
 	    day->file_count, version, time_ms);
 	cpg_counted(sim, CPG_COUNT_FILES);
@@ -96,7 +119,8 @@ day_files_init(struct sim *sim)
 	static const uint64_t timeouts_s[] = { 2, 2, 2, 4, 4, 10, 10, 30 };
 	struct day *day = day_of(sim);
 	struct prng *prng = &sim->chance;
-	const bool device = dice_ppm(prng, sim->node_count == 2 ? 700000 : 250000);
+	const bool tie = (sim->modes & MODE_TIE) != 0;
+	const bool device = !tie && dice_ppm(prng, sim->node_count == 2 ? 700000 : 250000);
 	const bool unequal = !device && dice_ppm(prng, 200000);
 	const uint32_t version = dice_ppm(prng, 500000);
 
@@ -108,7 +132,8 @@ day_files_init(struct sim *sim)
 		    PRIu64 " ms", day->device_votes, day->device_ns / MS_NS,
 		    day->heuristics_ns / MS_NS);
 	}
-	day->two_node = sim->node_count == 2 && !device && !unequal;
+	day->two_node = sim->node_count == 2 && !device && !unequal && !tie;
+	day->tie_breaker = tie;
 	day->wait_for_all = day->two_node || dice_ppm(prng, 150000);
 	record_note(sim, "two_node %d, wait_for_all %d", day->two_node, day->wait_for_all);
 	EACH_HOST(i, day->all) {
@@ -127,17 +152,20 @@ day_file_take(struct cpg_node *node)
 	const struct day_file *file = &day->file[node->file_used];
 	const uint32_t timeout_ms = (uint32_t) (day->device_ns / MS_NS);
 	struct kv *store = node->store;
-	uint32_t peers[SIM_HOSTS_MAX];
-	const uint32_t count = lists_peers(sim, node->host, peers);
+	uint32_t peers[SIM_HOSTS_MAX], count = 0, place = 0;
 	char key[64];
 
 	(void) kv_set_text(store, "quorum.provider", "corosync_votequorum");
 	(void) kv_set_u8(store, "quorum.two_node", day->two_node);
 	(void) kv_set_u8(store, "quorum.wait_for_all", day->wait_for_all);
-	EACH_HOST(i, day->all) {
-		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", i);
+	if (day->tie_breaker)
+		(void) kv_set_u8(store, "quorum.auto_tie_breaker", 1);
+	EACH_HOST(i, file->listed & ~(1u << node->host->index))
+		peers[count++] = sim->host[i].node_id;
+	EACH_HOST(i, file->listed) {
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", place);
 		(void) kv_set_u32(store, key, sim->host[i].node_id);
-		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", i);
+		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", place++);
 		(void) kv_set_u32(store, key, day->node[i].votes);
 	}
 	if (day->device_votes != 0) {

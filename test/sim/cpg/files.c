@@ -37,10 +37,11 @@ common_write(const struct sim *sim, uint32_t number, char text[FILES_TEXT_BYTES]
 	const struct day *day = day_of(sim);
 	const uint32_t version = day != NULL ? day->file[number].version
 	    : files->has_versions ? number + 1 : 0;
+	const uint32_t nodes = day != NULL ? day->file[number].listed : files->file[number].nodes;
 	size_t len = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
-		if (day != NULL || (files->file[number].nodes >> i & 1) != 0)
+		if ((nodes >> i & 1) != 0)
 			len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
 			    "nodelist.node:%" PRIu32 ".port 1\n", sim->host[i].node_id);
 	(void) snprintf(text + len, FILES_TEXT_BYTES - len, "totem.cluster_name %" PRIu32

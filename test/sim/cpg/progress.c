@@ -32,7 +32,7 @@ struct outage {
 
 struct side {
 	uint32_t hosts;
-	bool needs_device, whole, keeps;
+	bool holds, needs_device, needs_tie, whole, keeps;
 	bool listens;		/* none of its daemons has ended since it was checked */
 	uint64_t whole_ns;	/* since when it is whole */
 	uint64_t free_ns;	/* since when it has no reason to wait either */
@@ -68,7 +68,9 @@ struct progress {
 	uint32_t side_count;
 	uint32_t running;
 	uint64_t look_ns, least_ns;
+	uint64_t stored_ns;	/* until when a change of the voters may wait for a disk */
 	bool is_checked;
+	bool has_tie;		/* The first host surely is the tie breaker. */
 };
 
 static uint64_t
@@ -77,16 +79,40 @@ larger(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
+/* Safety: while the list changes, a side needs quorum in the old and in the new one. */
+void
+progress_sides_find(struct progress *p, const struct day *day)
+{
+	for (uint32_t hosts = 1; hosts <= day->all; hosts++) {
+		struct side *side = &p->side[hosts - 1];
+		const bool tie = (hosts & 1) != 0 && day_is_tie(day, hosts);
+
+		side->hosts = hosts;
+		side->holds = (hosts & ~(day->listed & day->listed_before)) == 0
+		    && (tie || day_holds(day, hosts, /* device= */ true));
+		side->needs_tie = tie;
+		side->needs_device = !tie && !day_holds(day, hosts, /* device= */ false);
+		if (!side->holds)
+			*side = (struct side) { .hosts = hosts };
+	}
+	p->side_count = day->all;
+}
+
 struct progress *
 progress_new(const struct day *day)
 {
 	struct progress *p = util_alloc(sizeof *p);
 
-	for (uint32_t hosts = 1; hosts <= day->all; hosts++)
-		if (day_holds(day, hosts, /* device= */ true))
-			p->side[p->side_count++] = (struct side) { .hosts = hosts,
-			    .needs_device = !day_holds(day, hosts, /* device= */ false) };
+	progress_sides_find(p, day);
 	return p;
+}
+
+static bool
+are_connected(const struct sim *sim, uint32_t one, uint32_t other)
+{
+	const struct host *a = &sim->host[one], *b = &sim->host[other];
+
+	return a == b || (a->island == b->island && !a->deaf && !a->mute && !b->deaf && !b->mute);
 }
 
 /* --- reasons to wait --- */
@@ -149,7 +175,7 @@ reach_look(struct sim *sim, uint32_t host)
 	uint64_t wait_ns = m->most_ns;
 
 	EACH_HOST(k, (p->running >> host & 1) != 0 ? p->running : 0) {
-		if (sim->host[k].island != sim->host[host].island)
+		if (!are_connected(sim, host, k))
 			continue;
 		reach |= 1u << k;
 		wait_ns = larger(wait_ns, p->member[k].most_ns);
@@ -220,11 +246,27 @@ givers_look(const struct sim *sim, uint32_t host)
 	if (sim->now_ns > m->linger_ns || m->reach != 0)
 		m->givers = 0;
 	EACH_HOST(k, m->givers) {
-		if (all[k].reach != 0 && sim->host[k].island == sim->host[host].island)
+		if (all[k].reach != 0 && are_connected(sim, host, k))
 			continue;
 		m->ended &= ~m->givers;
 		m->unsure |= m->givers;
 	}
+}
+
+/* Safety: a ring without the tie breaker chooses another one.  That change, and a new node list,
+ * are complete only when all members have stored them. */
+static void
+voters_look(struct sim *sim, uint32_t host)
+{
+	const struct day *day = day_of(sim);
+	struct progress *p = day->progress;
+
+	if ((day->node[host].seen.members & 1) == 0 && day->node[host].seen.quorate)
+		p->has_tie = false;
+	if (cpg_node_of(sim, host)->disk.due_ns != 0)
+		p->stored_ns = sim->now_ns + RENEW_NS;
+	if (day->listed != day->listed_before && p->stored_ns > sim->now_ns)
+		p->is_checked = false;
 }
 
 static void
@@ -239,6 +281,7 @@ member_look(struct sim *sim, uint32_t host)
 
 	reach_look(sim, host);
 	givers_look(sim, host);
+	voters_look(sim, host);
 	/* Safety: after a pause, a node does not know whether the others went on without it. */
 	if (m->paused || sim->host[host].paused)
 		m->doubt_ns = sim->now_ns + m->most_ns + DAY_REPAIR_NS;
@@ -256,7 +299,7 @@ member_look(struct sim *sim, uint32_t host)
 		near |= 1u << k | holders_of(sim, k);
 	EACH_HOST(k, near)
 		newer |= (uint32_t) (file_of(sim, k)->version > file_of(sim, host)->version) << k;
-	if (newer != 0 && day_holds(day, newer, /* device= */ true))
+	if (newer != 0 && day_may_hold(day, newer, /* device= */ true))
 		m->outdated_ns = sim->now_ns + REFUSAL_NS;
 }
 
@@ -288,6 +331,8 @@ side_check(struct sim *sim, struct side *side)
 	if (!side->keeps)
 		cpg_counted(sim, CPG_COUNT_SIDES);
 	side->keeps = side->listens = true;
+	if (side->hosts == day_of(sim)->listed && sim->now_ns > day_of(sim)->progress->stored_ns)
+		day_of(sim)->progress->has_tie = true;
 }
 
 /* Returns whether the witness is on this side. */
@@ -344,7 +389,7 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	const struct day *day = day_of(sim);
 	struct progress *p = day->progress;
 	/* Safety: wait_for_all is the administrator's order to wait. */
-	bool whole = !day->wait_for_all || side->hosts == day->all, waits = false, out = false;
+	bool whole = !day->wait_for_all || side->hosts == day->listed, waits = false, out = false;
 
 	if (!side->whole)
 		side->whole_ns = side->free_ns = side->stall_ns = side->broken_ns = sim->now_ns;
@@ -368,7 +413,7 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	if (waits)
 		side->stall_ns = sim->now_ns;
 	side->free_ns = larger(side->free_ns, side->stall_ns);
-	if (side->needs_device && !side_device_look(sim, side))
+	if (side->needs_tie ? !p->has_tie : side->needs_device && !side_device_look(sim, side))
 		whole = side->keeps = false;
 	if (!side->listens)	/* A new listener cannot join its group during a wait. */
 		side->whole_ns = side->free_ns;
@@ -422,7 +467,8 @@ progress_look(struct sim *sim)
 	EACH_HOST(i, day->all)
 		member_look(sim, i);
 	for (struct side *side = p->side; side < p->side + p->side_count; side++) {
-		side_look(sim, side, frozen);
+		if (side->holds)
+			side_look(sim, side, frozen);
 		if (side->keeps && (!side->needs_device
 		    || (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)))
 			sure |= side->hosts;

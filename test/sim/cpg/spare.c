@@ -58,7 +58,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 	if (!cpg_of(node->sim)->quorum || !node->engines->quorum.quorate)
 		return false;
 	if (day != NULL)
-		return !day_holds(day, node->members
+		return !day_may_hold(day, node->members
 		    & ~(1u << network_find(node->sim, node_id)->index), /* device= */ false);
 	vq = engines_find(node->engines, "votequorum")->instance;
 	for (const struct vq_member *m = vq->ring.member; m < vq->ring.member + vq->ring.count;
