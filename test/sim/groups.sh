@@ -38,6 +38,8 @@ done
 for seed in 2307 2323 2375 2541; do
 	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 5 --quiet
 done
+# All nodes pause while two parts of the ring have given each other up.
+SIM_BYPASS=yes SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed 30110 --nodes 5 --quiet
 unset SIM_BYPASS
 
 "$vc" --check-mutants

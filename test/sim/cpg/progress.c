@@ -24,7 +24,6 @@
 #define ANSWER_NS	(100 * MS_NS)	/* for a call that is answered at once */
 #define LINGER_NS	(250 * MS_NS)	/* A daemon that stops waits a little longer. */
 #define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
-#define GATHER_WAITS	4u		/* tolerated silences after which a gathering ends */
 
 struct outage {
 	uint64_t running_ns, frozen_ns;	/* while any node ran, and while none did */
@@ -38,7 +37,6 @@ struct side {
 	uint64_t free_ns;	/* since when it has no reason to wait either */
 	uint64_t stall_ns;	/* when it last was not whole or had a silent node */
 	uint64_t flow_ns;	/* when that last was at least RENEW_NS ago */
-	uint64_t stalled_ns;	/* for how long any node has run since then */
 	uint64_t broken_ns;	/* when it last was not whole */
 	struct outage last, series;	/* its present outage, alone and with those just before */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
@@ -395,11 +393,6 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 		side->whole_ns = side->free_ns = side->stall_ns = side->broken_ns = sim->now_ns;
 	if (sim->now_ns >= side->stall_ns + RENEW_NS)
 		side->flow_ns = sim->now_ns;
-	/* A gathering must end even if some member is always missing. */
-	if (!side->whole && !frozen && side->stalled_ns >= GATHER_WAITS * p->least_ns)
-		side->keeps = false;
-	side->stalled_ns = side->flow_ns == sim->now_ns ? 0
-	    : side->stalled_ns + (frozen ? 0 : sim->now_ns - p->look_ns);
 	/* Safety: leases are renewed only by the next probes after an outage. */
 	outage_look(sim, side, &side->series, frozen, sim->now_ns >= side->broken_ns + RENEW_NS);
 	outage_look(sim, side, &side->last, frozen, side->whole);
