@@ -80,6 +80,17 @@ def is_quorum_due(history: Sickness, node: int, at: float) -> bool:
     return node in present and (history.kind == "two_node" or is_majority(history, present))
 
 
+def quorum_lost_s(history: Sickness, record: Record, node: int, span: Span,
+                  unnoticed: list[Span]) -> float:
+    """The time until a starting node first has quorum is a wait, and no loss."""
+    ticks = (tick / TICKS for tick in range(round(span[0] * TICKS), round(span[1] * TICKS)))
+    if span[0] > history.begin:
+        ticks = itertools.dropwhile(
+            lambda at: record.view(at).at < span[0] or not record.quorate(at), ticks)
+    return sum(is_quorum_due(history, node, at) for at in ticks if not record.quorate(at)
+               or any(begin <= at < end for begin, end in unnoticed)) / TICKS
+
+
 def node_costs(history: Sickness, record: Record, node: int, until: float,
                is_ours: bool) -> dict[str, float]:
     spans = [(max(begin, history.begin), min(end, until)) for begin, end in lives(history, node)]
@@ -88,12 +99,12 @@ def node_costs(history: Sickness, record: Record, node: int, until: float,
     if is_ours:
         lengths.remove(max((end - begin for begin, end in found
                             if is_within_bound(history, begin, end)), default=0))
-    ticks = [tick / TICKS for begin, end in spans
-             for tick in range(round(begin * TICKS), round(end * TICKS))]
+    # The distribution's daemon may notice only at the end of a wait that it has lost quorum.
+    unnoticed = [wait for wait in found if not is_ours and not record.has_kept_quorum(*wait)]
     return {"longest wait": max(lengths),
             "sum of waits": sum(length for length in lengths if length > 1),
-            "time without quorum": sum(not record.quorate(at) and is_quorum_due(history, node, at)
-                                       for at in ticks) / TICKS}
+            "time without quorum": sum(quorum_lost_s(history, record, node, span, unnoticed)
+                                       for span in spans)}
 
 
 def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
