@@ -101,7 +101,8 @@ bridges_on_frame(struct totem *t, uint32_t slot, const struct wire_header *heade
 	struct paths *paths = &t->peer[slot].paths;
 
 	paths->bridge.copies_until_ns = t->now_ns + 2 * SEC_NS;
-	if (!may_search(t, slot) || header->type == WIRE_LEAVE)
+	/* If JOINs crossed the bridge in one direction only, the proposals would never agree. */
+	if (header->type != WIRE_JOIN && (!may_search(t, slot) || header->type == WIRE_LEAVE))
 		return;
 	bridge_offer(&t->routing, paths, header->third, header->type == WIRE_PROBE);
 	bridge_look(t, &paths->bridge);
