@@ -29,7 +29,7 @@ static const struct mode {
 	MODE("SIM_SICK", "storm", 8, MODE_LISTS | MODE_LINKS | MODE_LINKS_ONLY | MODE_LASTING),
 	MODE("SIM_HICCUPS", "yes", 40, 0),
 	MODE("SIM_LOSS", "yes", 25, 0),
-	MODE("SIM_ONE_WAY", "yes", 0, 0),
+	MODE("SIM_ONE_WAY", "yes", 25, 0),
 	MODE("SIM_TIE", "yes", 25, 0),
 #undef MODE
 };

@@ -44,6 +44,7 @@ struct side {
 
 struct member {
 	uint32_t reach;		/* the hosts that it reaches, itself included; 0: it does not run */
+	uint32_t heard;		/* those whose frames arrive, even if the way back is cut */
 	uint32_t ended;		/* those that have told this daemon of their end */
 	uint32_t unsure;	/* those whose time begins again when it runs again */
 	uint32_t givers;	/* those that give their leases back to its daemon that stops, */
@@ -106,11 +107,17 @@ progress_new(const struct day *day)
 }
 
 static bool
+hears(const struct sim *sim, uint32_t receiver, uint32_t sender)
+{
+	const struct host *to = &sim->host[receiver], *from = &sim->host[sender];
+
+	return to == from || (to->island == from->island && !to->deaf && !from->mute);
+}
+
+static bool
 are_connected(const struct sim *sim, uint32_t one, uint32_t other)
 {
-	const struct host *a = &sim->host[one], *b = &sim->host[other];
-
-	return a == b || (a->island == b->island && !a->deaf && !a->mute && !b->deaf && !b->mute);
+	return hears(sim, one, other) && hears(sim, other, one);
 }
 
 /* --- reasons to wait --- */
@@ -169,18 +176,22 @@ reach_look(struct sim *sim, uint32_t host)
 {
 	struct progress *p = day_of(sim)->progress;
 	struct member *m = &p->member[host];
-	uint32_t reach = 0, silent;
+	uint32_t reach = 0, heard = 0, silent;
 	uint64_t wait_ns = m->most_ns;
 
 	EACH_HOST(k, (p->running >> host & 1) != 0 ? p->running : 0) {
+		heard |= (uint32_t) hears(sim, host, k) << k;
 		if (!are_connected(sim, host, k))
 			continue;
 		reach |= 1u << k;
 		wait_ns = larger(wait_ns, p->member[k].most_ns);
 	}
-	if (reach == m->reach)
+	if (reach == m->reach && heard == m->heard)
 		return;
-	silent = (m->reach | m->unsure | token_renews(sim, host, reach)) & ~reach & ~m->ended;
+	/* Safety: a node that answers a probe does not know that the answer is lost. */
+	silent = (m->reach | m->unsure | token_renews(sim, host, reach)
+	    | (m->heard & ~heard & holders_of(sim, host))) & ~reach & ~m->ended;
+	m->heard = heard;
 	EACH_HOST(k, silent)
 		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns + wait_ns + VERDICT_NS);
 	EACH_HOST(k, reach & ~m->reach)
