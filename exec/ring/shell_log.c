@@ -167,6 +167,7 @@ notice_pause_ns(enum totem_notice notice)
 	    || notice == TOTEM_NOTICE_DUPLICATE_ID || notice == TOTEM_NOTICE_DUPLICATE_SEEN
 	    || notice == TOTEM_NOTICE_REFUSED_DUPLICATE || notice == TOTEM_NOTICE_FAR
 	    || notice == TOTEM_NOTICE_REFUSED_UNLISTED || notice == TOTEM_NOTICE_OUTDATED
+	    || notice == TOTEM_NOTICE_LOSSY
 	    || notice == TOTEM_NOTICE_REFUSED_OUTDATED ? MISTAKE_PAUSE_NS : NOTICE_PAUSE_NS;
 }
 
@@ -381,10 +382,9 @@ slow_text(const struct totem_output *output, struct text *line)
 		    " between it and the other nodes? Is its node id used twice? Is its disk"
 		    " slow?", output->node, output->value / SEC_NS);
 	else if (output->notice == TOTEM_NOTICE_LOSSY)
-		text_add(line, "Node %" PRIu32 " loses most packets, and has held up the ring for"
-		    " longer than the tolerated silence. The ring continues without it for %" PRIu64
-		    " s, and until it answers reliably. Check its cable, its port of the switch and"
-		    " its firewall.", output->node, output->value / SEC_NS);
+		text_add(line, "Node %" PRIu32 " loses most packets, which holds up the ring. It"
+		    " stays outside until it answers reliably. Check its cable, its port of the"
+		    " switch and its firewall.", output->node);
 	else if (output->notice == TOTEM_NOTICE_PARTIAL)
 		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
 		    " hear each other. It stays outside until they do.", output->node);

@@ -43,7 +43,7 @@ outsider_ask_ns(const struct totem *t)
 static uint64_t
 stalled_ns(const struct totem *t)
 {
-	return t->stall.since_ns + 2 * overdue_ns(t);
+	return t->stall.since_ns + overdue_ns(t) + t->timing.heartbeat_ns;
 }
 
 /* The token timeout is the last resort, so it never comes before the detector's verdict. */

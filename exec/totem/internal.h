@@ -202,10 +202,12 @@ void detector_clear(struct totem *t, uint32_t slot);
 /* stall.c */
 void stall_look(struct totem *t);
 void stall_end(struct totem *t);
+void stall_on_knock(struct totem *t, uint32_t slot);
 bool stall_withholds(const struct totem *t, uint32_t slot);	/* it gets no promise now */
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);
+bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
 uint64_t peers_votes(const struct totem *t, struct nodebits set);
 /* Whether we and our sound peers have a strict majority of the votes without that one. */

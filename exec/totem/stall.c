@@ -32,17 +32,32 @@ blamed_ns(const struct totem *t, uint32_t slot)
 static uint64_t
 patience_ns(const struct totem *t)
 {
-	return ns_later(t->timing.silence_ns / 5 * 2, 5 * paced_ask_ns(t));
+	return ns_later(t->timing.silence_ns / 5 * 2,
+	    ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + BRIEF_NS));
 }
 
 void
 stall_end(struct totem *t)
 {
+	if (t->now_ns < t->stall.knocked_until_ns)
+		return;
 	for (uint32_t slot = 1; t->now_ns > t->stall.since_ns + BRIEF_NS && slot < t->peer_count;
 	    slot++)
 		if (t->peer[slot].paths.losses.points > 0 && peer_is_member(t, slot))
 			t->peer[slot].paths.losses.cost_ns += blamed_ns(t, slot);
 	t->stall.since_ns = t->now_ns;
+}
+
+/* A node that cannot join for a sick member waits too, although the ring may run. */
+void
+stall_on_knock(struct totem *t, uint32_t slot)
+{
+	const struct ring *ring = totem_installed(t);
+
+	for (size_t i = 0; i < ring->member_count && peer_is_sound(t, slot); i++)
+		if (i != ring->my_index
+		    && (i == ring->out || t->peer[ring->slot[i]].paths.losses.points > 0))
+			t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
 bool
@@ -131,17 +146,36 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	    && may_act(t, slot);
 }
 
-/* Nodes without a majority need even a lossy one. */
+/* We take such a ring as it is, because we cannot join it without that node. */
+bool
+peer_has_stronger_ring(const struct totem *t, uint32_t slot)
+{
+	const struct row *its = &t->peer[slot].row;
+	struct nodebits ours = t->ring[t->installed].set, theirs = { { 0, 0 } };
+
+	nodebits_add(&ours, SELF);
+	for (uint32_t i = 1; i < t->peer_count; i++)
+		if (nodebits_has(&its->ring_members, i)
+		    && t->now_ns < t->peer[i].heard_ns + OUTSIDE_NS
+		    && nodebits_has(&t->peer[i].row.ring_members, slot))
+			nodebits_add(&theirs, i);
+	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
+}
+
+/* A node outside the ring must be sound, unless a majority needs it. */
 bool
 peer_is_ignored(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const struct losses *losses = &peer->paths.losses;
 	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
 
 	if (nodebits_has(&t->ring[t->installed].set, slot)
 	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
 		return is_apart;
-	return (is_apart || peer->paths.losses.is_lossy) && may_act(t, slot);
+	return (is_apart || losses->is_lossy
+	    || (losses->points > 0 && t->now_ns >= losses->sound_ns + OUTSIDE_NS))
+	    && may_act(t, slot) && !peer_has_stronger_ring(t, slot);
 }
 
 void

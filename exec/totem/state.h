@@ -276,6 +276,7 @@ struct recovery {
 struct stall {
 	uint64_t since_ns;
 	uint64_t minority_ns;		/* when our sound peers last had no majority */
+	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
 	uint32_t expected_votes;	/* 0: one for each known node */
 };
 

@@ -16,6 +16,7 @@
 
 #define SEEDS		300u
 #define TICK_NS		(5 * MS_NS)
+#define PROBES_NS	(100 * MS_NS)	/* between two of them */
 #define CHANGE_TRIPS	20u	/* round trips of a change, and of the message behind it */
 #define WAITS_MAX	4096u
 #define SUM_NS		(25 * SEC_NS)
@@ -56,16 +57,19 @@ trip_ns(const struct bad_day *day)
 	    + day->out.queue_ns + day->out.shared_ns + 64 * day->cost_ns;
 }
 
-/* Delays lengthen an outage, and so do the probes that are lost once in a million times. */
+/* Delays lengthen an outage, and so do the frames that have queued up in it, and the probes that
+ * are lost once in a million times.  Outages that then touch each other are one. */
 static bool
 may_be_silent(const struct bad_day *day)
 {
-	uint64_t silent_ns = day->outage_ns + 2 * trip_ns(day);
+	uint64_t more_ns = 2 * trip_ns(day) + day->cost_ns * day->outage_ns / MS_NS;
 
-	for (uint64_t ppm = MILLION - answered_ppm(day); ppm > 0 && silent_ns < day->silence_ns;
+	for (uint64_t ppm = MILLION - answered_ppm(day); ppm > 0 && more_ns < day->silence_ns;
 	    ppm = ppm * (MILLION - answered_ppm(day)) / MILLION)
-		silent_ns += 100 * MS_NS;
-	return silent_ns >= day->silence_ns;
+		more_ns += PROBES_NS;
+	if (day->outages > 1 && more_ns + PROBES_NS >= day->between_ns)
+		more_ns += (day->outages - 1) * (day->outage_ns + day->between_ns);
+	return day->outage_ns + more_ns >= day->silence_ns;
 }
 
 static bool

@@ -24,7 +24,8 @@ is_outside(const struct totem *t, uint32_t slot)
 	uint64_t round_trip_ns = t->peer[slot].paths.distance.round_trip_ns;
 
 	if (!distance_is_far(&t->routing, &t->peer[slot].paths.distance)
-	    || peer_is_member(t, slot))
+	    || peer_is_member(t, slot)
+	    || 2 * distance_wait_ns(t, &t->ring[t->installed].set, 1, 0) > round_trip_ns)
 		return false;
 	return TOKEN_ROUND_TRIPS * round_trip_ns > t->timing.token_ns
 	    || (t->ring[t->installed].member_count > 1 && t->stats.rotation_ns < round_trip_ns / 2);
@@ -48,7 +49,8 @@ bool
 distance_too_far(const struct totem *t, uint32_t slot)
 {
 	return distance_is_far(&t->routing, &t->peer[slot].paths.distance)
-	    && !peer_is_member(t, slot) && (is_outside(t, slot) || near_node_may_come(t, slot));
+	    && !peer_is_member(t, slot) && (is_outside(t, slot) || near_node_may_come(t, slot))
+	    && !peer_has_stronger_ring(t, slot);
 }
 
 void
