@@ -8,6 +8,10 @@
 
 #define DATAGRAM_PAIR_NS	1750u	/* the price of a datagram, for each pair of members */
 #define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
+#define ANSWER_POINTS		3u	/* A lost probe adds one, or four if the peer is lossy. */
+#define GAP_POINTS		12u
+#define LOSSY_POINTS		48u
+#define LOSSY_ANSWERS		24u	/* in a row that leave points */
 
 void
 answers_ask(const struct routing *r, struct answers *a)
@@ -56,6 +60,32 @@ uint32_t
 answers_lost(const struct answers *a, uint64_t which)
 {
 	return (uint32_t) __builtin_popcountll(a->missed & (a->missed + 1) & which);
+}
+
+/* An exclusion rests only on the detector's probes, which take all ways and are answered in all
+ * states.  A delay adds no points, and an outage few, however long it was.  A peer becomes lossy at
+ * about 70 % of loss and stays so above 45 %, so that the members do not judge it by turns. */
+void
+answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns)
+{
+	cs_assert(number <= a->asked && sent_ns <= r->now_ns);
+	if (number > a->answered) {
+		if (a->answered != 0)
+			a->points += ns_sooner(number - a->answered - 1, GAP_POINTS)
+			    * (a->is_lossy ? ANSWER_POINTS + 1 : 1);
+		a->answered = number;
+		a->trip_ns = r->now_ns - sent_ns;
+		a->trip_until_ns = r->now_ns + a->trip_ns + r->silence_ns;
+	}
+	a->points -= ns_sooner(a->points, ANSWER_POINTS);
+	if (a->points == 0) {
+		a->is_lossy = false;
+		a->sound_ns = r->now_ns;
+		a->cost_ns = a->unsound_count = 0;
+	} else if (++a->unsound_count == LOSSY_ANSWERS || a->points >= LOSSY_POINTS) {
+		a->is_lossy = true;
+		a->points = LOSSY_POINTS;
+	}
 }
 
 /* --- the budget --- */

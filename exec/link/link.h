@@ -92,20 +92,17 @@ struct bridge {			/* the path through a third node; an id or time of 0 is none *
 	uint64_t copies_until_ns;	/* the peer's frames may come twice */
 };
 
-struct losses {			/* of the failure detector's probes, which have numbers */
-	uint64_t asked, answered;	/* the highest ones */
-	uint64_t points;
-	bool is_lossy;
-	uint64_t sound_ns;	/* the last answer that left no points */
-	uint64_t cost_ns;	/* for how long the peer has held up the caller since then */
-	uint64_t trip_ns, trip_until_ns;	/* of the last answer, and how long that counts */
-};
-
 struct answers {		/* of one peer; a set of questions has the last one in bit 0 */
 	uint32_t count, sent_us[ANSWERS_KEPT];
 	uint64_t missed;	/* the set of those without an answer */
 	uint64_t owed_ns;	/* the first question since the last answer; 0: none */
 	uint64_t heard_ns, delay_ns;	/* when that answer came, and how long it took */
+	/* The rest is about the probes of the detector, which have numbers. */
+	uint64_t asked, answered, points;
+	bool is_lossy;
+	uint64_t sound_ns, unsound_count;	/* the last answer without points; later ones */
+	uint64_t cost_ns;	/* for how long the peer has held up the caller since then */
+	uint64_t trip_ns, trip_until_ns;	/* of the last answer, and how long that counts */
 };
 
 /* A prober waits while the debt is above the price of asking all members so many times. */
@@ -125,7 +122,6 @@ struct paths {			/* to one peer */
 	struct totem_round_trips round_trips;
 	struct answers answers;
 	struct distance distance;
-	struct losses losses;
 	struct bridge bridge;
 };
 
@@ -197,6 +193,7 @@ route_links(const struct routing *r, const struct paths *paths)
 }
 
 /* answers.c */
+void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
 void answers_ask(const struct routing *r, struct answers *a);
 void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);
 uint64_t answers_since(const struct answers *a, uint64_t from_ns);	/* a set of questions */
@@ -248,10 +245,6 @@ struct wire_path bridge_round_begin(struct routing *r, struct paths *paths, bool
     size_t node_count);
 void bridge_on_answer(struct routing *r, struct paths *paths, const struct wire_path *answer);
 bool bridge_is_alone(const struct bridge *bridge);	/* data takes no link to the peer */
-
-/* losses.c */
-void losses_on_answer(const struct routing *r, struct losses *losses, uint64_t number,
-    uint64_t sent_ns);
 
 /* size.c */
 void size_doubt(const struct routing *r, struct paths *paths);	/* one frame is lost many times */

@@ -10,4 +10,3 @@ libtotem_la_SOURCES += exec/link/route.c
 libtotem_la_SOURCES += exec/link/size.c
 libtotem_la_SOURCES += exec/link/trip.c
 libtotem_la_SOURCES += exec/link/types.h
-libtotem_la_SOURCES += exec/link/losses.c

@@ -27,7 +27,7 @@ trip_estimate_ns(const struct routing *r, const struct paths *paths)
 {
 	const uint8_t links = route_links(r, paths);
 	uint64_t longest_ns = ns_later(paths->distance.round_trip_ns,
-	    r->now_ns < paths->losses.trip_until_ns ? paths->losses.trip_ns : 0);
+	    r->now_ns < paths->answers.trip_until_ns ? paths->answers.trip_ns : 0);
 
 	for (uint32_t link = 0; links_are_several(links) && links >> link != 0; link++)
 		longest_ns = ns_later(longest_ns, 2 * paths->link[link].round_trip_ns);

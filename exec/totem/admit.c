@@ -26,7 +26,9 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->committed_epoch = 0;
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
-	peer->unanswered_ns = peer->paths.losses.answered = peer->withheld.lease_ns = 0;
+	peer->unanswered_ns = peer->paths.answers.answered = peer->withheld.lease_ns = 0;
+	peer->paths.answers.sound_ns = t->now_ns;
+	peer->paths.answers.cost_ns = 0;
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;

@@ -75,7 +75,7 @@ detector_ask(struct totem *t, uint32_t slot)
 
 	if (peer->probe_stamp == 0)
 		peer->probe_stamp = prng_u64(&t->prng);
-	probe.stamp = peer->probe_stamp + ++peer->paths.losses.asked;
+	probe.stamp = peer->probe_stamp + ++peer->paths.answers.asked;
 	peer->asked_ns = t->now_ns;
 	probe_send(t, slot, WIRE_PROBE, &probe);
 	answers_ask(&t->routing, &peer->paths.answers);
@@ -136,15 +136,15 @@ static void
 answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 {
 	struct peer *peer = &t->peer[slot];
-	struct losses *losses = &peer->paths.losses;
+	struct answers *answers = &peer->paths.answers;
 	const bool was_sound = peer_is_sound(t, slot);
 
-	losses_on_answer(&t->routing, losses, number, sent_ns);
-	if (!was_sound && losses->points == 0 && peer_is_member(t, slot))
+	answers_score(&t->routing, answers, number, sent_ns);
+	if (!was_sound && answers->points == 0 && peer_is_member(t, slot))
 		peer->awaited_ns = t->now_ns;
-	if (losses->points > 0 && number == losses->asked)
+	if (answers->points > 0 && number == answers->asked)
 		detector_ask(t, slot);
-	if (losses->points == 0 && peer->withheld.lease_ns != 0)
+	if (answers->points == 0 && peer->withheld.lease_ns != 0)
 		probe_answer(t, slot, peer->withheld);
 }
 
@@ -160,7 +160,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 		answers_take(&t->routing, &peer->paths.answers,
 		    (uint32_t) (answer->sent_ns / US_NS));
 	/* An answer to a probe that we did not send proves nothing. */
-	if (number - 1 >= peer->paths.losses.asked || answer->sent_ns > t->now_ns)
+	if (number - 1 >= peer->paths.answers.asked || answer->sent_ns > t->now_ns)
 		return;
 	peer->has_leases |= answer->complete;
 	lease_on_wish(t, slot, answer->wish_ns);
@@ -277,7 +277,7 @@ member_watch(struct totem *t, uint32_t slot)
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
 	/* A member that loses most packets needs more probes. */
-	const bool is_urgent = lease_is_new(t, slot) || peer->paths.losses.points > 0
+	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
 	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
 	uint64_t due_ns = peer->asked_ns + paced_ask_ns(t) / (is_urgent ? 4 : 1);
 
@@ -405,6 +405,7 @@ detector_clear(struct totem *t, uint32_t slot)
 {
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
 	t->peer[slot].refused = false;
+	t->peer[slot].cleared_ns = t->now_ns;
 	detector_begin(t, slot);
 }
 

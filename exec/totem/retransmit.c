@@ -9,6 +9,7 @@
  *           a token that may rest.
  *   where   A token follows a sound route, so that it does not overtake the data that it announces.
  *           It takes all links when it is lost again or may rest, and while a ring is made.
+ *   copies  A repeat goes out several times while the successor loses probes.
  *
  * The receiver accepts only a newer token, so copies do no harm.
  */
@@ -16,6 +17,15 @@
 
 #define WAIT_MIN_NS	(2 * MS_NS)
 #define WAIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
+#define LOSSY_COPIES	4u
+
+static bool
+is_lost_often(struct totem *t)
+{
+	const struct ring *ring = totem_current(t);
+
+	return t->peer[ring->slot[ring_next(ring)]].paths.answers.points > 0;
+}
 
 static void
 transmit(struct totem *t, bool again)
@@ -27,7 +37,8 @@ transmit(struct totem *t, bool again)
 
 	sent->at_ns = t->now_ns;
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
-	for (uint32_t copies = turn_token_copies(t); copies > 0
+	for (uint32_t copies = again && is_lost_often(t) ? LOSSY_COPIES : turn_token_copies(t);
+	    copies > 0
 	    && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL; copies--) {
 		output->urgent = true;
 		output->again = again;
@@ -46,6 +57,9 @@ transmit(struct totem *t, bool again)
 static void
 wait_begin(struct totem *t, uint64_t wait_ns)
 {
+	/* Losses make a rotation seem long. */
+	if (wait_ns != NEVER && (t->state == TOTEM_RECOVERY || is_lost_often(t)))
+		wait_ns = ns_sooner(wait_ns, paced_ask_ns(t));
 	t->order.retransmit.wait_ns = ns_sooner(wait_ns, t->timing.token_retransmit_ns);
 	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + t->order.retransmit.wait_ns);
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Who holds up the ring.  The ring *stalls* from the end of one rotation that has delivered its
- * messages to the end of the next one, through all states and attempts.  The detector probes all
- * members meanwhile.  A member *blocks* the ring while it stalls, from its last sound answer on.
+ * Who holds up the ring.  The ring *stalls* from the end of one quick rotation that has delivered
+ * its messages to the end of the next one, through all states and attempts.  The detector probes
+ * all members meanwhile.  A member *blocks* a ring that stalls, from its last sound answer on.
  * Only nodes whose sound peers have most of the votes act on that:
  *
- *   after 0.4 S in one stall   They renew no promise to that member, so it ends in time.
+ *   after S / 3 in one stall   They renew no promise to that member, so it ends in time.
  *   after 1.2 S in all         They give it up, and do not hear it while it loses most probes.
  *
  * A sound answer ends both, so a slow member stays, and outages do not add up.
@@ -19,7 +19,7 @@
 static uint64_t
 blocked_ns(const struct totem *t, uint32_t slot)
 {
-	return t->now_ns - ns_later(t->stall.since_ns, t->peer[slot].paths.losses.sound_ns);
+	return t->now_ns - ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
 }
 
 /* While most votes do not answer, the fault may be ours. */
@@ -32,19 +32,23 @@ blamed_ns(const struct totem *t, uint32_t slot)
 static uint64_t
 patience_ns(const struct totem *t)
 {
-	return ns_later(t->timing.silence_ns / 5 * 2,
+	return ns_later(t->timing.silence_ns / 3,
 	    ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + BRIEF_NS));
 }
 
 void
 stall_end(struct totem *t)
 {
-	if (t->now_ns < t->stall.knocked_until_ns)
+	const uint64_t took_ns = t->now_ns - t->stall.rotated_ns;
+
+	t->stall.rotated_ns = t->now_ns;
+	if (t->now_ns < t->stall.knocked_until_ns
+	    || (took_ns > BRIEF_NS && took_ns > 2 * paced_ask_ns(t)))
 		return;
 	for (uint32_t slot = 1; t->now_ns > t->stall.since_ns + BRIEF_NS && slot < t->peer_count;
 	    slot++)
-		if (t->peer[slot].paths.losses.points > 0 && peer_is_member(t, slot))
-			t->peer[slot].paths.losses.cost_ns += blamed_ns(t, slot);
+		if (t->peer[slot].paths.answers.points > 0 && peer_is_member(t, slot))
+			t->peer[slot].paths.answers.cost_ns += blamed_ns(t, slot);
 	t->stall.since_ns = t->now_ns;
 }
 
@@ -56,19 +60,19 @@ stall_on_knock(struct totem *t, uint32_t slot)
 
 	for (size_t i = 0; i < ring->member_count && peer_is_sound(t, slot); i++)
 		if (i != ring->my_index
-		    && (i == ring->out || t->peer[ring->slot[i]].paths.losses.points > 0))
+		    && (i == ring->out || t->peer[ring->slot[i]].paths.answers.points > 0))
 			t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
 bool
 peer_is_sound(const struct totem *t, uint32_t slot)
 {
-	const struct losses *losses = &t->peer[slot].paths.losses;
+	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || losses->is_lossy)
+	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || answers->is_lossy)
 		return false;
 	return peer_is_member(t, slot) ? blocked_ns(t, slot) < patience_ns(t) / 4 * 3
-	    : losses->sound_ns != 0 && t->now_ns < losses->sound_ns + OUTSIDE_NS;
+	    : answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
 }
 
 uint64_t
@@ -132,18 +136,18 @@ stall_keeps_token(struct totem *t)
 }
 
 /* All members must go on without the same node.  So the verdict of one is enough for the others, if
- * they have lost probes too. */
+ * they have lost probes too.  A member that returns from a silence needs a moment to answer. */
 bool
 stall_is_blamed_on(const struct totem *t, uint32_t slot)
 {
-	const struct losses *losses = &t->peer[slot].paths.losses;
+	const struct answers *answers = &t->peer[slot].paths.answers;
 	const uint64_t limit_ns = ns_later(totem_verdict_ns(&t->timing) + patience_ns(t) / 2,
 	    paced_ns(t, SEC_NS));
 
 	return nodebits_has(&t->ring[t->installed].set, slot)
-	    && (losses->cost_ns + blamed_ns(t, slot) >= limit_ns
-	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && losses->points > 0))
-	    && may_act(t, slot);
+	    && (answers->cost_ns + blamed_ns(t, slot) >= limit_ns
+	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && answers->points > 0))
+	    && t->now_ns >= t->peer[slot].cleared_ns + BRIEF_NS && may_act(t, slot);
 }
 
 /* We take such a ring as it is, because we cannot join it without that node. */
@@ -167,14 +171,14 @@ bool
 peer_is_ignored(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const struct losses *losses = &peer->paths.losses;
+	const struct answers *answers = &peer->paths.answers;
 	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
 
 	if (nodebits_has(&t->ring[t->installed].set, slot)
 	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
 		return is_apart;
-	return (is_apart || losses->is_lossy
-	    || (losses->points > 0 && t->now_ns >= losses->sound_ns + OUTSIDE_NS))
+	return (is_apart || answers->is_lossy
+	    || (answers->points > 0 && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
 	    && may_act(t, slot) && !peer_has_stronger_ring(t, slot);
 }
 

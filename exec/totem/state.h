@@ -110,6 +110,7 @@ struct peer {
 	uint64_t probe_stamp;	/* a probe adds its number to this */
 	struct wire_probe withheld;	/* its last probe, if that got no promise */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
+	uint64_t cleared_ns;	/* when a verdict on it was last withdrawn */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */
@@ -274,7 +275,7 @@ struct recovery {
 };
 
 struct stall {
-	uint64_t since_ns;
+	uint64_t since_ns, rotated_ns;
 	uint64_t minority_ns;		/* when our sound peers last had no majority */
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
 	uint32_t expected_votes;	/* 0: one for each known node */

@@ -11,7 +11,7 @@
  *   brake        It counts exactly the members that ask for it.  Then each member numbers at most
  *                two frames in a visit, and the representative four.  The token rests there.
  *   repetition   A token is repeated after 2 ms at the earliest, then after twice that, and so on,
- *                until the time between two heartbeats is reached.
+ *                until the time between two heartbeats is reached.  A repeat has up to 4 copies.
  */
 #include <inttypes.h>
 
@@ -22,6 +22,7 @@
 #define BRAKED_REST_NS	(5 * MS_NS)	/* for every four members */
 #define KEPT_FRAMES	24u	/* frames that the keeper may number while the token rests */
 #define REPEAT_NS	(2 * MS_NS)
+#define REPEAT_COPIES	4u
 #define FRAME_TYPE_AT	5u
 
 static void
@@ -149,6 +150,9 @@ flow_repeated(struct sim *sim, struct host *host)
 	/* A sick member has its turn with several copies at once. */
 	if (span_ns == 0 && totem_stats(host->totem)->terms > 1)
 		return;
+	if (span_ns == 0 && flow->repeat_ns > REPEAT_NS && ++flow->copies < REPEAT_COPIES)
+		return;
+	flow->copies = 0;
 	/* A token with the mark HOLD is repeated when the holder before repeats it. */
 	if ((flow->flags & WIRE_TOKEN_HOLD) == 0 && span_ns < least_ns)
 		flow_fail(sim, host, "ns until a token is repeated", span_ns, least_ns);

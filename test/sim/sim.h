@@ -251,6 +251,7 @@ struct flow {			/* the last token that a host passed on */
 	uint64_t at_ns;
 	uint64_t clock_ns;	/* the host's clock when it last sent that token */
 	uint64_t repeat_ns;	/* least time until it sends the token again */
+	uint32_t copies;
 	bool operational;
 	uint64_t collecting;	/* the incarnation that has since sent a JOIN to a collector */
 };

@@ -272,15 +272,15 @@ unanswered_add(struct peer *peer, uint64_t now_ns, uint64_t span_ns)
 static bool
 has_no_excuse(const struct totem *t, uint32_t slot)
 {
-	const struct losses *losses = &t->peer[slot].paths.losses;
+	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	if (losses->answered == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
+	if (answers->answered == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
 		return true;
 	for (uint32_t other = 1; other < t->peer_count; other++)
 		if (nodebits_has(&t->ring[1 - t->installed].set, other)
-		    && (t->peer[other].paths.losses.points > 0 || !peer_is_sound(t, other)))
+		    && (t->peer[other].paths.answers.points > 0 || !peer_is_sound(t, other)))
 			return false;
-	return losses->answered == losses->asked;
+	return answers->answered == answers->asked;
 }
 
 /* Measure how long members do not answer although they are heard.  Time in which a member was
