@@ -70,9 +70,8 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 {
 	cs_assert(number <= a->asked && sent_ns <= r->now_ns);
 	if (number > a->answered) {
-		if (a->answered != 0)
-			a->points += ns_sooner(number - a->answered - 1, GAP_POINTS)
-			    * (a->is_lossy ? ANSWER_POINTS + 1 : 1);
+		a->points += ns_sooner(number - a->answered - 1, GAP_POINTS)
+		    * (a->is_lossy ? ANSWER_POINTS + 1 : 1);
 		a->answered = number;
 		a->trip_ns = r->now_ns - sent_ns;
 		a->trip_until_ns = r->now_ns + a->trip_ns + r->silence_ns;
@@ -86,6 +85,21 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 		a->is_lossy = true;
 		a->points = LOSSY_POINTS;
 	}
+}
+
+/* What an earlier daemon has not answered does not count, but its network may still be bad. */
+void
+answers_restart(const struct routing *r, struct answers *a)
+{
+	a->answered = a->asked;
+	a->sound_ns = r->now_ns;
+	a->cost_ns = a->trip_until_ns = 0;
+}
+
+bool
+answers_are_scarce(const struct answers *a)
+{
+	return a->points > 0 || answers_lost(a, 0xffff) >= 6;
 }
 
 /* --- the budget --- */

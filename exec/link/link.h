@@ -194,6 +194,8 @@ route_links(const struct routing *r, const struct paths *paths)
 
 /* answers.c */
 void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
+void answers_restart(const struct routing *r, struct answers *a);
+bool answers_are_scarce(const struct answers *a);
 void answers_ask(const struct routing *r, struct answers *a);
 void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);
 uint64_t answers_since(const struct answers *a, uint64_t from_ns);	/* a set of questions */

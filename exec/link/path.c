@@ -34,7 +34,7 @@ paths_begin(struct paths *paths)
 		paths->link[link].counts = false;
 		paths->link[link].hold_ns = 0;
 	}
-	paths->answers = (struct answers) { .count = 0 };
+	paths->answers.missed = paths->answers.owed_ns = paths->answers.delay_ns = 0;
 	paths->answered = paths->round;
 	paths->round_ns = 0;
 	paths->closed = 0;

@@ -26,9 +26,8 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->committed_epoch = 0;
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
-	peer->unanswered_ns = peer->paths.answers.answered = peer->withheld.lease_ns = 0;
-	peer->paths.answers.sound_ns = t->now_ns;
-	peer->paths.answers.cost_ns = 0;
+	peer->unanswered_ns = peer->withheld.lease_ns = 0;
+	answers_restart(&t->routing, &peer->paths.answers);
 	peer->has_leases = peer->ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;
@@ -124,8 +123,10 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 	 * late. */
 	if (header->type == WIRE_LEAVE && header->incarnation != t->peer[slot].incarnation)
 		return TOTEM_DROP_STALE;
-	if (t->peer[slot].incarnation == 0)
+	if (t->peer[slot].incarnation == 0) {
 		t->peer[slot].incarnation = header->incarnation;
+		t->peer[slot].paths.answers.answered = t->peer[slot].paths.answers.asked;
+	}
 	if (t->peer[slot].incarnation != header->incarnation) {
 		enum totem_drop drop = other_incarnation(t, slot, header);
 

@@ -279,7 +279,8 @@ member_watch(struct totem *t, uint32_t slot)
 	/* A member that loses most packets needs more probes. */
 	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
 	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
-	uint64_t due_ns = peer->asked_ns + paced_ask_ns(t) / (is_urgent ? 4 : 1);
+	uint64_t due_ns = peer->asked_ns + paced_ask_ns(t)
+	    / (is_urgent || answers_are_scarce(&peer->paths.answers) ? 4 : 1);
 
 	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
 		health_doubt(t, slot);

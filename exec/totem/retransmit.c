@@ -19,14 +19,6 @@
 #define WAIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
 #define LOSSY_COPIES	4u
 
-static bool
-is_lost_often(struct totem *t)
-{
-	const struct ring *ring = totem_current(t);
-
-	return t->peer[ring->slot[ring_next(ring)]].paths.answers.points > 0;
-}
-
 static void
 transmit(struct totem *t, bool again)
 {
@@ -37,8 +29,8 @@ transmit(struct totem *t, bool again)
 
 	sent->at_ns = t->now_ns;
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
-	for (uint32_t copies = again && is_lost_often(t) ? LOSSY_COPIES : turn_token_copies(t);
-	    copies > 0
+	for (uint32_t copies = again && answers_are_scarce(&t->peer[next].paths.answers)
+	    ? LOSSY_COPIES : turn_token_copies(t); copies > 0
 	    && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL; copies--) {
 		output->urgent = true;
 		output->again = again;
@@ -57,9 +49,12 @@ transmit(struct totem *t, bool again)
 static void
 wait_begin(struct totem *t, uint64_t wait_ns)
 {
-	/* Losses make a rotation seem long. */
-	if (wait_ns != NEVER && (t->state == TOTEM_RECOVERY || is_lost_often(t)))
-		wait_ns = ns_sooner(wait_ns, paced_ask_ns(t));
+	const struct ring *ring = totem_current(t);
+
+	/* Losses make a rotation seem longer than the round trips explain. */
+	if (wait_ns > 2 * t->timing.heartbeat_ns && !t->order.hold_flag)
+		wait_ns = ns_sooner(wait_ns, 2 * paced_ask_ns(t)
+		    + distance_wait_ns(t, &ring->set, ring->member_count, 0));
 	t->order.retransmit.wait_ns = ns_sooner(wait_ns, t->timing.token_retransmit_ns);
 	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + t->order.retransmit.wait_ns);
 }

@@ -95,14 +95,13 @@ peers_outvote(const struct totem *t, uint32_t other)
 	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
 }
 
-/* No token tells a node that is alone or bypassed that the ring runs. */
+/* No token tells a node that is bypassed that the ring runs. */
 void
 stall_look(struct totem *t)
 {
 	const struct ring *ring = totem_installed(t);
 
-	if (t->state == TOTEM_OPERATIONAL
-	    && (ring->member_count == 1 || ring->out == ring->my_index))
+	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_end(t);
 	if (t->now_ns > t->stall.since_ns + patience_ns(t) / 2 && !peers_outvote(t, NO_SLOT))
 		t->stall.minority_ns = t->now_ns;

@@ -139,17 +139,23 @@ leases_check(struct run *run, const struct host *host)
 			    i + 1);
 }
 
-/* Programs also wait while their ring has no majority, or while a promise binds their node. */
+/* Programs also wait until a majority is in their ring, and free of promises to other nodes. */
 static bool
 is_served(const struct run *run, const struct host *host)
 {
 	const struct proc *proc = &run->sim->history.proc[host->proc];
-	size_t count;
+	size_t count, free_count = 0;
+	const struct totem_member *member = totem_members(host->totem, &count);
 
-	(void) totem_members(host->totem, &count);
-	return host->pending_count == 0 && proc->own_delivered == proc->submit_count
-	    && 2 * count > run->day->nodes
-	    && totem_promised_ns(host->totem) <= host_clock(run->sim, host);
+	if (host->pending_count > 0 || proc->own_delivered < proc->submit_count)
+		return false;
+	for (size_t i = 0; i < count; i++) {
+		const struct host *its = network_find(run->sim, member[i].node_id);
+
+		free_count += its->totem != NULL
+		    && totem_promised_ns(its->totem) <= host_clock(run->sim, its);
+	}
+	return 2 * free_count > run->day->nodes;
 }
 
 static void

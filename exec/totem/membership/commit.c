@@ -274,7 +274,7 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	if (answers->answered == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
+	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
 		return true;
 	for (uint32_t other = 1; other < t->peer_count; other++)
 		if (nodebits_has(&t->ring[1 - t->installed].set, other)
