@@ -24,6 +24,8 @@
 #define BRAKED_FRAMES		2u
 #define QUEUE_NS		(400 * US_NS)	/* that each member may add to a rotation */
 #define QUEUES_MAX_NS		(10 * MS_NS)
+#define WORK_MAX_NS		(20 * MS_NS)	/* is about enough for the largest window */
+#define NEAR_NS			MS_NS	/* of the way earn no time for work */
 #define WAKE_NS			MS_NS	/* by which the token may be later than without load */
 #define NOISE_PERCENT		2u	/* of the frames may be lost for each receiver, */
 #define NOISE_PERCENT_MAX	12u	/* and for all together */
@@ -70,13 +72,17 @@ base_learn(struct window *w, uint32_t frames, uint64_t quick_ns, uint64_t slow_n
 }
 
 /* A message waits for two or three rotations.  But a goal within the jitter would close the
- * window. */
+ * window.  A line sends while the token travels, but processors may work only while it waits for
+ * them.  So unless sending is the limit, they get about as much time as a long way takes. */
 static uint64_t
-rotation_goal_ns(const struct window *w, const struct ring *ring)
+rotation_goal_ns(const struct totem *t, const struct ring *ring)
 {
+	const struct window *w = &t->order.window;
 	const uint64_t queues_ns = ns_sooner(QUEUES_MAX_NS, ring->member_count * QUEUE_NS);
+	const uint64_t work_ns = t->now_ns < t->forward.busy_until_ns ? 0
+	    : ns_sooner(WORK_MAX_NS, ns_later(w->base_ns, NEAR_NS) - NEAR_NS);
 
-	return w->base_ns + ns_later(w->base_ns / 4 + queues_ns,
+	return w->base_ns + ns_later(w->base_ns / 4 + ns_later(queues_ns, work_ns),
 	    ns_sooner(w->jitter_ns, w->base_ns));
 }
 
@@ -102,7 +108,7 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	uint64_t goal_ns;
 
 	base_learn(w, more, quick_ns, slow_ns);
-	goal_ns = rotation_goal_ns(w, ring);
+	goal_ns = rotation_goal_ns(t, ring);
 	w->found = w->ring > RING_MIN && (w->found || (quick_ns > goal_ns && fewer > w->ring / 2));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
