@@ -20,7 +20,7 @@ EXTRA_DIST += test/bench/pairs.awk test/bench/versus
 check_PROGRAMS += test/bench/taketurns
 test_bench_taketurns_SOURCES = test/bench/taketurns.c test/bench/cputime.h
 
-EXTRA_DIST += test/bench/recorder test/bench/sick test/bench/silence
+EXTRA_DIST += test/bench/recorder test/bench/rest test/bench/sick test/bench/silence
 check_PROGRAMS += test/bench/recordertime
 test_bench_recordertime_SOURCES = test/bench/recordertime.c test/bench/cputime.h
 test_bench_recordertime_LDADD = libcmap.la libcorosync_common.la

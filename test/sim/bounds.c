@@ -382,7 +382,8 @@ own_wait_ns(struct run *run)
 	return run->wait_ns[(run->wait_count - 1) / (answered_ppm(run->day) < MILLION ? 2 : 1)];
 }
 
-/* Bound 4 compares a steady fault with the same one in a ring without the bypass. */
+/* Bound 4 compares a steady fault with the same one in a ring without the bypass.  The vote at
+ * the onset of a delay and the acknowledgement cost a round trip each. */
 static bool
 seed_passes(uint64_t seed, FILE *story)
 {
@@ -398,7 +399,9 @@ seed_passes(uint64_t seed, FILE *story)
 		return true;
 	if (!day_passes(&without, &plain, NULL))
 		return false;
-	if (without.is_excluded || own_wait_ns(&with) <= own_wait_ns(&without) + HARM_NS)
+	if (without.is_excluded || own_wait_ns(&with) <= own_wait_ns(&without)
+	    + ns_later(HARM_NS, 2 * (day.in.delay_ns + day.in.shared_ns + day.out.delay_ns
+	    + day.out.shared_ns)))
 		return true;
 	printf("seed %" PRIu64 ": bound 4: the sick node waits %" PRIu64 " ms, and %" PRIu64
 	    " ms without the bypass\n", seed, own_wait_ns(&with) / MS_NS,

@@ -198,6 +198,24 @@ START_TEST(slow_member_catches_up)
 }
 END_TEST
 
+/* The member has 4 Mbit/s, and needs about as long for the backlog as it was cut off. */
+START_TEST(backlog_follows_the_line)
+{
+	struct sim *sim = ready(3, LONG_NS, 13, true);
+
+	sim->host[2].in = (struct cable) { .bytes_per_ms = 500, .queue_ns = 400 * MS_NS };
+	while (sim->now_ns < 6 * SEC_NS)
+		ck_assert(returns(sim, 0, 100000, false, 1000));
+	ck_assert_uint_eq(sim->result.count[COUNT_TERMS], 0);
+	for (islands(sim, 2); sim->now_ns < 8 * SEC_NS;)
+		ck_assert(returns(sim, 0, 100000, false, 1000));
+	islands(sim, UINT32_MAX);
+	ck_assert_msg(returns(sim, 2, 64, false, 4000), "%u bytes are left",
+	    (unsigned int) totem_bypass(sim->host[0].totem).backlog_bytes);
+	all_is_well(sim);
+}
+END_TEST
+
 /* A new node and a command to gather wait for the silent member, and the ring runs meanwhile. */
 START_TEST(change_waits_for_silent_member)
 {
@@ -336,6 +354,7 @@ scenario_bypass(void)
 	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
 	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);
 	tcase_add_loop_test(tc, slow_recovery_ends, 0, 2);
+	tcase_add_test(tc, backlog_follows_the_line);
 	tcase_add_test(tc, slow_member_catches_up);
 	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
 	tcase_add_loop_test(tc, crash_in_a_vote, 0, 24);

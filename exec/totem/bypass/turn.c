@@ -17,7 +17,7 @@
 #define REFUSE_NS	(20 * SEC_NS)
 #define LAG_NS		(250 * MS_NS)	/* that it may need for the backlog */
 #define LAG_BYTES	65536u		/* A smaller backlog slows nobody down. */
-#define WINDOW_FRAMES	16u		/* that any ring can carry in a rotation */
+#define WINDOW_FRAMES	8u		/* in any rotation, and one for each member */
 #define SERVED_VISITS	8u
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
@@ -28,15 +28,17 @@ turn_begin(struct totem *t, uint8_t out)
 {
 	const struct ring *ring = totem_installed(t);
 	const struct window *w = &t->order.window;
+	const uint64_t rotation_ns = ns_later(t->stats.rotation_ns,
+	    ns_sooner(w->base_ns, w->last_ns) * 3 / 2);
 	struct bypass *b = &t->bypass;
 
 	if (out == b->last.out && t->now_ns < b->back_ns + circuit_wait_ns(t, RELAPSE_NS, 30))
 		b->wait_ns = ns_sooner(ns_later(2 * b->wait_ns, WAIT_FIRST_NS), WAIT_MAX_NS);
 	else
 		b->wait_ns = b->reach = 0;
-	b->trail = (struct trail) { .line = ring->safe, .bytes_per_ms = MS_NS * ring->pack_bytes
-	    * most(most(w->ring, w->last_frames), WINDOW_FRAMES) / (t->stats.rotation_ns + US_NS) };
-	b->trail.seq = ring->store.high;
+	b->trail = (struct trail) { .line = ring->safe, .seq = ring->store.high,
+	    .bytes_per_ms = MS_NS * ring->pack_bytes
+	    * most(w->ring, WINDOW_FRAMES + ring->member_count) / (rotation_ns + US_NS) };
 }
 
 static uint64_t
