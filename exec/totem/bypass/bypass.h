@@ -58,7 +58,6 @@ struct trail {			/* what the predecessor knows of the bypassed member (turn.c) *
 	int64_t credit;		/* frames that it has confirmed, less twice those numbered */
 	uint32_t seq;		/* of the token when the credit was counted */
 	uint64_t granted_ns;	/* when the others last got a quota */
-	uint64_t bytes_per_ms;	/* that the whole ring could carry */
 };
 
 struct fetch {			/* the bypassed member's requests (fetch.c) */
@@ -80,6 +79,7 @@ struct bypass {
 	uint64_t offered_ns;	/* its first turn since it last could send; 0: none */
 	uint32_t visits;	/* of the token in its present turn */
 	uint64_t refuses_ns;	/* until then this node allows no bypass for its sake */
+	uint64_t carried, carried_ns;	/* the whole ring takes so many frames in that time */
 	struct nodebits knowing;	/* the members that are known to have the term */
 	struct nodebits apart;	/* those whose term can never be ours */
 	uint64_t told_ns[TOTEM_NODES_MAX];

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Finds the member that holds the token up.  While the token is late, this node polls its two
- * neighbours, and judges its successor by the record of its answers.  A vote needs an answer of
- * each other member.  So a sick node stops nobody, and neither does a delay that hits all.  The
+ * neighbours, and judges its successor by the record of its answers.  Silence counts only when
+ * all others answer.  So a sick node stops nobody, and neither does a delay that hits all.  The
  * order does not depend on any of these numbers.
  */
 #include "exec/totem/internal.h"
@@ -12,7 +12,7 @@
 #define SILENT_NS	(25 * MS_NS)
 #define TURN_NS		(10 * MS_NS)	/* a member that has returned may lose polls so long */
 #define LATELY		0xffu		/* the questions that show whether a loss goes on */
-#define LOSSY_COUNT	8u		/* of 64, and so many times more than the witness */
+#define LOSSY_COUNT	8u		/* of 64, and so many times more than any other */
 
 /* A member that answers late is not silent, and neither is one whose line still carries frames. */
 static uint64_t
@@ -27,15 +27,20 @@ silent_from_ns(const struct totem *t, const struct answers *its)
 
 /* Late answers show that a full queue causes the losses.  A bypass does not help against that. */
 static bool
-is_lossy(const struct totem *t, const struct answers *its, const struct answers *witness)
+is_lossy(const struct totem *t, size_t index)
 {
+	const struct answers *its = answers_of(t, index);
+	const uint32_t lost = answers_lost(its, UINT64_MAX);
 	const bool is_urgent = t->now_ns >= t->bypass.polls.late_ns
-	    + circuit_wait_ns(t, SILENT_NS, 3);
+	    + circuit_wait_ns(t, SILENT_NS, 2);
 
+	for (size_t i = 0; i < t->ring[t->installed].member_count; i++)
+		if (i != index && lost < LOSSY_COUNT
+		    * (uint32_t) __builtin_popcountll(answers_of(t, i)->missed >> 1))
+			return false;
 	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
-	    && its->delay_ns <= TURN_NS + 2 * witness->delay_ns && answers_lost(its, LATELY) > 0
-	    && answers_lost(its, UINT64_MAX) >= most(LOSSY_COUNT >> is_urgent,
-	    LOSSY_COUNT * answers_lost(witness, UINT64_MAX));
+	    && its->delay_ns <= TURN_NS + 2 * t->routing.common_ns
+	    && answers_lost(its, LATELY) > 0 && lost >= LOSSY_COUNT >> is_urgent;
 }
 
 /* Returns the members that have not answered since then, and the longest delay of the others. */
@@ -69,19 +74,17 @@ judge(struct totem *t, size_t suspect, size_t witness, uint64_t next_ns)
 	for (size_t i = 0; i < ring->member_count && stopped; i++)
 		if (nodebits_has(&unheard, i))
 			suspect = i;
-	from_ns = is_lossy(t, answers_of(t, suspect), answers_of(t, witness)) ? 0
-	    : silent_from_ns(t, answers_of(t, suspect));
-	if (stopped ? t->now_ns < b->vote.until_ns : from_ns > next_ns || !b->consents
-	    || !nodebits_has(&b->spare, suspect) || nodebits_has(&unheard, witness))
+	from_ns = silent_from_ns(t, answers_of(t, suspect));
+	if (stopped ? t->now_ns < b->vote.until_ns
+	    : !b->consents || !nodebits_has(&b->spare, suspect))
 		return none;
-	if (nodebits_count(&unheard) > nodebits_has(&unheard, suspect))
-		return unheard;
-	if (from_ns != NEVER && t->now_ns >= from_ns + 2 * delay_ns
-	    && (stopped || nodebits_count(&b->knowing) == ring->member_count))	/* B6 */
+	if ((stopped || nodebits_count(&b->knowing) == ring->member_count)	/* B6 */
+	    && (is_lossy(t, suspect) || (from_ns != NEVER && t->now_ns >= from_ns + 2 * delay_ns
+	    && nodebits_count(&unheard) == nodebits_has(&unheard, suspect))))
 		vote_begin(t, (uint8_t) suspect);
 	else if (stopped && nodebits_empty(&unheard))
 		vote_begin(t, WIRE_NOBODY);
-	return unheard;
+	return stopped || (from_ns <= next_ns && !nodebits_has(&unheard, witness)) ? unheard : none;
 }
 
 static void
@@ -94,7 +97,8 @@ poll_send(struct totem *t, size_t to)
 	(void) report_send(t, &poll, to);
 }
 
-/* In a stall that no bypass can end, and beside a slow member, the polls become rare. */
+/* A loss needs many polls to be measured.  In a stall that no bypass can end, and beside a slow
+ * member, they become rare. */
 void
 suspect_timer(struct totem *t)
 {
@@ -108,7 +112,8 @@ suspect_timer(struct totem *t)
 		return;
 	next = ring_next(ring);
 	before = (ring->my_index + ring->member_count - 1) % ring->member_count;
-	wait_ns = ns_later(circuit_wait_ns(t, POLL_NS, 1), (t->now_ns - polls->late_ns) / 8)
+	wait_ns = ns_later(circuit_wait_ns(t, answers_lost(answers_of(t, next), LATELY) > 0
+	    ? POLL_NS / 4 : POLL_NS, 1), (t->now_ns - polls->late_ns) / 8)
 	    + ns_sooner(answers_of(t, next)->delay_ns, SEC_NS) / 4;
 	if (polls->high != ring->store.high)
 		polls->moved_ns = t->now_ns;

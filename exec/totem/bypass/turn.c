@@ -17,7 +17,7 @@
 #define REFUSE_NS	(20 * SEC_NS)
 #define LAG_NS		(250 * MS_NS)	/* that it may need for the backlog */
 #define LAG_BYTES	65536u		/* A smaller backlog slows nobody down. */
-#define WINDOW_FRAMES	8u		/* in any rotation, and one for each member */
+#define WINDOW_FRAMES	8u		/* that any rotation could carry */
 #define SERVED_VISITS	8u
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
@@ -27,18 +27,13 @@ void
 turn_begin(struct totem *t, uint8_t out)
 {
 	const struct ring *ring = totem_installed(t);
-	const struct window *w = &t->order.window;
-	const uint64_t rotation_ns = ns_later(t->stats.rotation_ns,
-	    ns_sooner(w->base_ns, w->last_ns) * 3 / 2);
 	struct bypass *b = &t->bypass;
 
 	if (out == b->last.out && t->now_ns < b->back_ns + circuit_wait_ns(t, RELAPSE_NS, 30))
 		b->wait_ns = ns_sooner(ns_later(2 * b->wait_ns, WAIT_FIRST_NS), WAIT_MAX_NS);
 	else
 		b->wait_ns = b->reach = 0;
-	b->trail = (struct trail) { .line = ring->safe, .seq = ring->store.high,
-	    .bytes_per_ms = MS_NS * ring->pack_bytes
-	    * most(w->ring, WINDOW_FRAMES + ring->member_count) / (rotation_ns + US_NS) };
+	b->trail = (struct trail) { .line = ring->safe, .seq = ring->store.high };
 }
 
 static uint64_t
@@ -101,15 +96,16 @@ turn_on_frame(struct totem *t, const struct wire_data *data)
 
 /* Returns how many frames each member may number in the next rotation.  The backlog grows no faster
  * than the whole ring could carry it.  While the member fetches and needs more than LAG_NS for it,
- * or is late for its turn, all together number half of what it confirms.
- * Only a full backlog stops them for long. */
+ * or is late for its turn, all together number half of what it confirms.  Only a full backlog stops
+ * them for long. */
 uint16_t
 turn_quota(struct totem *t, uint32_t seq)
 {
 	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 	struct trail *trail = &b->trail;
-	const uint64_t room = trail->bytes_per_ms * ((t->now_ns - b->term_ns + LAG_NS) / MS_NS);
+	const uint64_t room = ring->pack_bytes * (b->carried + 1)
+	    * ((t->now_ns - b->term_ns + LAG_NS) / US_NS) / (b->carried_ns / US_NS + 1);
 	const bool lags = trail->heard_ns != 0 && t->now_ns < trail->moved_ns + STUCK_NS
 	    && ((ring->store.bytes > LAG_BYTES && seq - trail->line > b->reach)
 	    || (!trail->is_close && t->now_ns > due_ns(b) + LAG_NS));
@@ -137,6 +133,14 @@ is_predecessor(const struct ring *ring)
 	return ring->out != WIRE_NOBODY && circuit_before(ring, ring->out) == ring->my_index;
 }
 
+/* Sums about eight rotations.  A long one counts only in part, because a token may be lost. */
+static void
+rate_measure(struct bypass *b, uint32_t frames, uint64_t rotation_ns)
+{
+	b->carried += least(most(frames, WINDOW_FRAMES), TOTEM_STORE_FRAMES_MAX) - b->carried / 8;
+	b->carried_ns += ns_sooner(rotation_ns, b->carried_ns / 2 + MS_NS) - b->carried_ns / 8;
+}
+
 void
 turn_token_take(struct totem *t, struct wire_token *token)
 {
@@ -147,6 +151,8 @@ turn_token_take(struct totem *t, struct wire_token *token)
 	/* The token is an answer too, so a pause does not count as a delay. */
 	next->delay_ns = ns_sooner(next->delay_ns, t->now_ns - t->order.passed_ns);
 	b->visits = ring->out == WIRE_NOBODY ? b->visits + 1 : 0;
+	if (b->visits > 1 && t->order.passed_ns != 0 && !t->order.hold_flag)
+		rate_measure(b, token->fcc, t->now_ns - t->order.passed_ns);
 	if (b->visits >= SERVED_VISITS)
 		b->offered_ns = 0;
 	b->polls.late_ns = NEVER;
