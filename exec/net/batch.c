@@ -18,7 +18,8 @@
  *       the single datagrams are too large as well.
  *   B3  A flush waits at most NET_SEND_WAIT_NS in total for a full kernel.  Datagrams that the
  *       kernel does not take then are dropped and counted.  After other errors a datagram is
- *       tried again, up to NET_SEND_TRIES_MAX times.
+ *       tried again, up to NET_SEND_TRIES_MAX times.  No flush waits once reading has been behind
+ *       for BEHIND_NS, or the answers to old datagrams would make new ones wait for a slow line.
  *   B4  A datagram that is too large for the path is dropped and counted.  Only one of at most
  *       `fragment_bytes_max` is sent again in fragments, because the caller has no smaller ones.
  */
@@ -32,6 +33,7 @@
 
 #define BATCH_END	((uint16_t) NET_BATCH_MAX)	/* marks the end of a queue */
 #define TIMED_ENTRIES	16u
+#define BEHIND_NS	100000000u
 #define WAIT_STEP_NS	100000	/* the kernel does not tell when a device queue has room again */
 
 void
@@ -197,6 +199,8 @@ wait_for_room(struct net *net, bool socket_full)
 	struct timespec timeout = { 0 };
 
 	if (net->batch.patience == PATIENCE_NONE || net->batch.tests_size)
+		return false;
+	if (net->rx.behind_ns != 0 && net->received_ns > net->rx.behind_ns + BEHIND_NS)
 		return false;
 	if (net->batch.wait_until_ns == 0)
 		net->batch.wait_until_ns = now_ns + NET_SEND_WAIT_NS;

@@ -151,6 +151,8 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 		rx_prepare(&net->rx, wanted);
 		got = recvmmsg(fd, net->rx.message, (unsigned int) wanted, MSG_DONTWAIT, NULL);
 		net->stats.rx_calls++;
+		if (fd == net->fd[0] && got < (int) wanted)
+			net->rx.behind_ns = 0;
 		if (got < 0) {
 			if (errno == EAGAIN || ++errors > NET_RX_ERRORS_MAX)
 				break;
@@ -164,6 +166,8 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 			net->rx.had_trains = taken - taken_before >= NET_RX_SLOTS + (size_t) got;
 		if ((size_t) got < wanted)
 			break;
+		if (fd == net->fd[0] && net->rx.behind_ns == 0)
+			net->rx.behind_ns = net->received_ns;
 	}
 	if (fd != net->fd[0])
 		net->stats.rx_group += net->stats.rx_datagrams - before;
