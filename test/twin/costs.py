@@ -14,6 +14,7 @@ from compare import TICKS, TOLERATED_S, is_majority
 from record import Record
 from sickness import Sickness
 
+EVENT_S = 0.2   # The event of a change may come so long after the messages that it has released.
 RETURN_S = 2    # A node that was rightly excluded may need so long to return, and ten round trips.
 
 Span = tuple[float, float]
@@ -58,11 +59,20 @@ def exclusions(history: Sickness, side: Side, node: int, other: int) -> Iterator
             yield new.at
 
 
-def waits(record: Record, begin: float, end: float) -> Iterator[Span]:
-    """A wait ends when a message returns on a node with quorum."""
-    since = begin
+def is_in_service(history: Sickness, side: Side, node: int, at: float) -> bool:
+    """The node has quorum, and no other has quorum without it."""
+    views = [side[n].view(at + EVENT_S) for n in side if runs(history, n, at, at + EVENT_S)]
+    own = side[node].view(at + EVENT_S)
+    return own.quorate and not any(
+        view.quorate and node not in view.members
+        and (view.ring > own.ring or history.kind == "two_node") for view in views)
+
+
+def waits(history: Sickness, side: Side, node: int, begin: float, end: float) -> Iterator[Span]:
+    """A wait ends when a message returns on a node that is in service."""
+    record, since = side[node], begin
     for (_, back), (sent, _) in zip(record.messages, record.messages[1:] + [(end, end)]):
-        if begin < back < end and record.view(back).quorate:
+        if begin < back < end and is_in_service(history, side, node, back):
             yield since, back
             since = min(sent, back + TOLERATED_S, end)
     yield since, end
@@ -91,10 +101,11 @@ def quorum_lost_s(history: Sickness, record: Record, node: int, span: Span,
                or any(begin <= at < end for begin, end in unnoticed)) / TICKS
 
 
-def node_costs(history: Sickness, record: Record, node: int, until: float,
+def node_costs(history: Sickness, side: Side, node: int, until: float,
                is_ours: bool) -> dict[str, float]:
+    record = side[node]
     spans = [(max(begin, history.begin), min(end, until)) for begin, end in lives(history, node)]
-    found = [wait for span in spans for wait in waits(record, *span)]
+    found = [wait for span in spans for wait in waits(history, side, node, *span)]
     lengths = [0.0] + [end - begin for begin, end in found]
     if is_ours:
         lengths.remove(max((end - begin for begin, end in found
@@ -127,9 +138,9 @@ def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
                 out_at = min([out_at, *times])
             times = [at for at in times if not is_rightly_out(history, at)]
         cost_raise("exclusions", len(times), *pair)
-    for node, record in side.items():
+    for node in side:
         until = out_at if node == history.sick else math.inf
-        for name, value in node_costs(history, record, node, until, is_ours).items():
+        for name, value in node_costs(history, side, node, until, is_ours).items():
             cost_raise(name, value, node)
     return costs
 
