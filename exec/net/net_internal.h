@@ -149,7 +149,7 @@ struct seal {
 struct rx {
 	uint8_t *buffer;			/* NET_RX_SLOTS * NET_RX_SLOT_BYTES */
 	bool had_trains;			/* in the last batch */
-	uint64_t behind_ns;	/* since when each read of fd[0] was full; 0: the last one was not */
+	uint64_t behind_ns;	/* since when each read of fd[0] was full, or 0 */
 	struct mmsghdr message[NET_RX_SLOTS];
 	struct iovec iov[NET_RX_SLOTS];
 	struct net_address source[NET_RX_SLOTS];
