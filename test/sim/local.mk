@@ -137,6 +137,7 @@ TESTS += test/sim/health
 check_PROGRAMS += test/sim/bounds
 test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_draw.c
 test_sim_bounds_LDADD = libsim.la
+TESTS += test/sim/bounds
 
 # What a large ring sends at rest, on shared processors.
 check_PROGRAMS += test/sim/rest

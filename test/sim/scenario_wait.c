@@ -4,6 +4,7 @@
  * Scenarios with nodes that are not ready or do not answer.  The other nodes must wait for some of
  * them, and must go on without the others.
  */
+#include "exec/totem/membership/wait.h"
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
@@ -512,6 +513,77 @@ START_TEST(given_up_by_each_other)
 }
 END_TEST
 
+START_TEST(table_of_waits)
+{
+	static const struct wait_spans spans = { .settling_ns = 1, .invited_ns = 2, .unfit_ns = 3 };
+	static const struct {
+		unsigned int facts;
+		struct wait wait;
+	} table[] = {
+		{ 0, { WAIT_NONE, 0 } },
+		{ FACT_SOUND | FACT_PARTED, { WAIT_NONE, 0 } },
+		{ FACT_INVITED, { WAIT_INVITED, 12 } },
+		{ FACT_JOINED, { WAIT_SETTLING, 11 } },
+		{ FACT_INVITED | FACT_JOINED, { WAIT_SETTLING, 11 } },
+		{ FACT_MATE, { WAIT_VERDICT, NEVER } },
+		{ FACT_MATE | FACT_JOINED | FACT_PARTED, { WAIT_VERDICT, NEVER } },
+		{ FACT_MATE | FACT_SOUND, { WAIT_UNFIT, 13 } },
+		{ FACT_MATE | FACT_SOUND | FACT_JOINED, { WAIT_UNFIT, 13 } },
+		{ FACT_MATE | FACT_SOUND | FACT_PARTED, { WAIT_UNFIT, 13 } },
+		{ FACT_MATE | FACT_SOUND | FACT_JOINED | FACT_PARTED, { WAIT_SETTLING, 11 } },
+	};
+
+	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
+		const struct wait wait = wait_decide(table[i].facts, 10, &spans);
+
+		ck_assert_msg(wait.reason == table[i].wait.reason
+		    && wait.until_ns == table[i].wait.until_ns, "row %zu", i);
+		ck_assert_uint_eq(wait_decide(table[i].facts | FACT_GONE, 10, &spans).until_ns, 0);
+	}
+}
+END_TEST
+
+static enum sim_verdict
+first_is_older(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	(void) sim;
+	if ((from == 0 || to == 0) && wire_open(data, len, &header) == TOTEM_ACCEPTED) {
+		header.flags &= (uint16_t) ~WIRE_FLAG_BOUNDS;
+		wire_seal((uint8_t *) (uintptr_t) data, len, &header);
+	}
+	return FRAME_PASS;
+}
+
+/* Two nodes exclude a lossy one once, and take it back when it is sound.  They keep it if it has
+ * half of the votes, or if one of them has an earlier version. */
+START_TEST(lossy_member_needs_a_majority)
+{
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 770, .nodes = 3, .calm = true });
+	const uint32_t votes[] = { 1, 1, _i == 1 ? 2 : 1 };
+	size_t rings;
+
+	sim->timing.silence_ns = 5 * SEC_NS;
+	sim->filter = _i == 2 ? first_is_older : NULL;
+	for (uint32_t i = 0; i < 3; i++) {
+		host_start(sim, &sim->host[i], HOST_MISSING);
+		totem_votes_set(sim->host[i].totem, 2 + votes[2], sim->node_ids, votes, 3);
+	}
+	sim_run_for(sim, SEC_NS);
+	rings = rings_of(sim, 0);
+	sim->host[2].out.loss_ppm = 900000;
+	sim_run_for(sim, 5 * SEC_NS);
+	ck_assert_uint_eq(rings_of(sim, 0), rings);
+	sim_run_for(sim, 60 * SEC_NS);
+	ck_assert(in_one_ring(sim, 0, _i == 0 ? 2 : 3));
+	ck_assert_uint_eq(rings_of(sim, 0), rings + (_i == 0));
+	sim->host[2].out.loss_ppm = 0;
+	ck_assert(sim_run_until(sim, sim_settled, SEC_NS));
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_wait(void)
 {
@@ -537,5 +609,7 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, verdict_of_one_that_was_cut_off, 0, 4);
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
+	tcase_add_test(tc, table_of_waits);
+	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 3);
 	return tc;
 }

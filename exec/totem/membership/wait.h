@@ -5,6 +5,7 @@
  */
 #ifndef TOTEM_WAIT_H
 #define TOTEM_WAIT_H
+#include "exec/base/nodebits.h"
 #include "exec/totem/totem.h"
 
 enum wait_fact {		/* about a node outside our proposal */
