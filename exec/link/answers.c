@@ -9,7 +9,6 @@
 #define DATAGRAM_PAIR_NS	1750u	/* the price of a datagram, for each pair of members */
 #define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
 #define ANSWER_POINTS		3u	/* A lost probe adds one, or four if the peer is lossy. */
-#define GAP_POINTS		12u
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
 
@@ -70,7 +69,7 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 {
 	cs_assert(number <= a->asked && sent_ns <= r->now_ns);
 	if (number > a->answered) {
-		a->points += ns_sooner(number - a->answered - 1, GAP_POINTS)
+		a->points += ns_sooner(number - a->answered - 1, ANSWERS_GAP_POINTS)
 		    * (a->is_lossy ? ANSWER_POINTS + 1 : 1);
 		a->answered = number;
 		a->trip_ns = r->now_ns - sent_ns;
@@ -94,6 +93,19 @@ answers_restart(const struct routing *r, struct answers *a)
 	a->answered = a->asked;
 	a->sound_ns = r->now_ns;
 	a->cost_ns = a->trip_until_ns = 0;
+}
+
+/* Another node has found some peer lossy.  It is this one if we lose most of its answers, too, and
+ * not just in one outage. */
+void
+answers_second(struct answers *a, uint64_t since_ns)
+{
+	if (a->is_lossy || answers_lost(a, 0xffff) < 8 || answers_lost(a, UINT64_MAX) <= 32
+	    || __builtin_popcountll(a->missed & ~(a->missed >> 1)) < 4)
+		return;
+	a->is_lossy = true;
+	a->points = LOSSY_POINTS;
+	a->sound_ns = ns_sooner(a->sound_ns, since_ns);
 }
 
 bool

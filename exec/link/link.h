@@ -20,6 +20,7 @@
 #include "exec/link/types.h"
 
 #define PATH_COPIES	8u
+#define ANSWERS_GAP_POINTS 12u	/* for one outage at most */
 #define ANSWERS_KEPT	64u
 
 struct wire_path {		/* the answer repeats the probe, without its padding */
@@ -195,6 +196,7 @@ route_links(const struct routing *r, const struct paths *paths)
 /* answers.c */
 void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
 void answers_restart(const struct routing *r, struct answers *a);
+void answers_second(struct answers *a, uint64_t since_ns);
 bool answers_are_scarce(const struct answers *a);
 void answers_ask(const struct routing *r, struct answers *a);
 void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);

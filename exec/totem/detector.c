@@ -61,6 +61,7 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_prob
 {
 	struct control control = send_begin(t, type, WIRE_PROBE_BYTES);
 
+	probe->blames = t->stall.blames && peer_is_sound(t, slot);
 	lease_tell(t, slot, probe);
 	outdated_tell(t, slot, probe);
 	wire_probe_put(&control.body, probe);
@@ -125,6 +126,8 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	t->peer[slot].has_leases |= probe->complete;
 	lease_on_wish(t, slot, probe->wish_ns);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
+	if (probe->blames)
+		stall_on_blame(t, slot);
 	version_hear(t, slot, probe);
 	probe_answer(t, slot, *probe);
 	t->stats.probe_rx++;
@@ -276,11 +279,12 @@ member_watch(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
-	/* A member that loses most packets needs more probes. */
+	/* A member that loses most packets needs more probes, unless a full queue loses them. */
 	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
 	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
-	uint64_t due_ns = peer->asked_ns + paced_ask_ns(t)
-	    / (is_urgent || answers_are_scarce(&peer->paths.answers) ? 4 : 1);
+	const uint64_t ask_ns = paced_ask_ns(t);
+	uint64_t due_ns = peer->asked_ns + (is_urgent || answers_are_scarce(&peer->paths.answers)
+	    ? ns_sooner(ask_ns / 4 + 4 * peer->paths.answers.trip_ns, ask_ns) : ask_ns);
 
 	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
 		health_doubt(t, slot);

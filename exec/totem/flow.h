@@ -21,6 +21,8 @@ struct window {			/* in frames */
 	uint64_t jitter_ns;	/* the sum of about eight differences between such rotations */
 	uint64_t last_ns;	/* the rotation before this one, */
 	uint32_t last_frames;	/* and its frames */
+	uint32_t mark_seq, mark_visits;	/* a frame that some member lacks, and the visits */
+	uint64_t mark_ns;		/* since this time */
 };
 
 struct forward {

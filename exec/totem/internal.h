@@ -203,6 +203,7 @@ void detector_clear(struct totem *t, uint32_t slot);
 void stall_look(struct totem *t);
 void stall_end(struct totem *t);
 void stall_on_knock(struct totem *t, uint32_t slot);
+void stall_on_blame(struct totem *t, uint32_t from);
 bool stall_withholds(const struct totem *t, uint32_t slot);	/* it gets no promise now */
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);

@@ -19,6 +19,8 @@
  */
 #include "exec/totem/internal.h"
 
+#define REQUESTS_MIN	32u	/* frames in a visit */
+
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
 {
@@ -166,10 +168,12 @@ is_asked_for(const struct wire_token *token, uint32_t seq)
 	return false;
 }
 
-/* Ask for frames that an earlier token has numbered and that have not come. */
+/* Ask for frames that an earlier token has numbered and that have not come.  Repeats may
+ * overflow the same queue again, so their number follows that of the frames that arrive. */
 static void
 request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 {
+	uint64_t room = REQUESTS_MIN + 2 * (t->stats.data_rx - t->order.received_count);
 	uint8_t others = token->range_count, hops = 0;
 	uint32_t last = seq_min(t->order.promised, seq_min(ring->store.aru + ring->store.window,
 	    ring->store.base + ring->store.limit));
@@ -181,12 +185,14 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 	else
 		t->order.asked_rounds = 0;
 	t->order.asked_aru = ring->store.aru;
+	t->order.received_count = t->stats.data_rx;
 	if (t->order.asked_rounds > 2)
 		hops = (uint8_t) least(t->order.asked_rounds / 2, ring->member_count);
-	for (uint32_t seq = ring->store.aru + 1; seq_le(seq, last); seq++) {
+	for (uint32_t seq = ring->store.aru + 1; seq_le(seq, last) && room > 0; seq++) {
 		if (store_has(&ring->store, seq) || is_asked_for(token, seq))
 			continue;
 		t->stats.data_requests++;
+		room--;
 		if (token->range_count > others) {
 			struct wire_range *range = &token->range[token->range_count - 1];
 

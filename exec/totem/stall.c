@@ -103,8 +103,23 @@ stall_look(struct totem *t)
 
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_end(t);
-	if (t->now_ns > t->stall.since_ns + patience_ns(t) / 2 && !peers_outvote(t, NO_SLOT))
+	t->stall.blames = false;
+	if (t->now_ns <= t->stall.since_ns + patience_ns(t) / 2)
+		return;
+	if (!peers_outvote(t, NO_SLOT))
 		t->stall.minority_ns = t->now_ns;
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		t->stall.blames |= t->peer[slot].paths.answers.is_lossy && peer_is_member(t, slot)
+		    && stall_withholds(t, slot);
+}
+
+/* The promises of all members must end together, also when a loss is just at the limit. */
+void
+stall_on_blame(struct totem *t, uint32_t from)
+{
+	for (uint32_t slot = 1; slot < t->peer_count && peer_is_sound(t, from); slot++)
+		if (slot != from && peer_is_member(t, slot))
+			answers_second(&t->peer[slot].paths.answers, t->stall.since_ns);
 }
 
 static bool
@@ -145,7 +160,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 
 	return nodebits_has(&t->ring[t->installed].set, slot)
 	    && (answers->cost_ns + blamed_ns(t, slot) >= limit_ns
-	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && answers->points > 0))
+	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && answers_are_scarce(answers)))
 	    && t->now_ns >= t->peer[slot].cleared_ns + BRIEF_NS && may_act(t, slot);
 }
 
@@ -176,8 +191,8 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	if (nodebits_has(&t->ring[t->installed].set, slot)
 	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
 		return is_apart;
-	return (is_apart || answers->is_lossy
-	    || (answers->points > 0 && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
+	return (is_apart || answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
+	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
 	    && may_act(t, slot) && !peer_has_stronger_ring(t, slot);
 }
 

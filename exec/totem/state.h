@@ -201,6 +201,7 @@ struct order {			/* the token's rotation on the current ring */
 	uint32_t flow_seq;
 	bool flow_is_whole;	/* that rotation has bypassed nobody */
 	uint32_t asked_aru, asked_rounds;	/* rotations without an answer to our requests */
+	uint64_t received_count;	/* of all frames, at the last visit */
 	uint32_t stuck_rounds, stuck_aru, stuck_owner;
 	uint64_t stuck_since_ns;
 	bool stuck_lacks;		/* we lack that frame too */
@@ -278,6 +279,7 @@ struct stall {
 	uint64_t since_ns, rotated_ns;
 	uint64_t minority_ns;		/* when our sound peers last had no majority */
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
+	bool blames;			/* we withhold our promise from a lossy member */
 	uint32_t expected_votes;	/* 0: one for each known node */
 };
 

@@ -9,6 +9,7 @@
  *   losses    The node's own window halves when more of its frames are asked for again than a
  *             noisy line would lose.  Sending less does not help against noise.
  *   memory    All members must be able to store what some of them still lack.
+ *   lag       A member has lacked a frame for long, so repeats need the line.
  *   brake     A member has slow clients.
  */
 #include "exec/totem/internal.h"
@@ -22,6 +23,8 @@
 #define SLACK_FRAMES		8u
 #define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
 #define BRAKED_FRAMES		2u
+#define LAG_NS			(250 * MS_NS)
+#define LAG_VISITS		5u
 #define QUEUE_NS		(400 * US_NS)	/* that each member may add to a rotation */
 #define QUEUES_MAX_NS		(10 * MS_NS)
 #define WORK_MAX_NS		(20 * MS_NS)	/* is about enough for the largest window */
@@ -161,6 +164,21 @@ share_by_time(const struct totem *t, const struct ring *ring, uint32_t others)
 	return most(all - used, all / (2 * (uint32_t) ring->member_count) + SHARE_MIN);
 }
 
+/* A short queue loses frames without making the rotation long, and only the member that repeats
+ * them sees the requests.  But all see how long a frame takes to reach the whole circuit. */
+static bool
+member_lags(struct totem *t, const struct wire_token *token)
+{
+	struct window *w = &t->order.window;
+
+	if (w->mark_seq - t->order.held - 1 >= token->seq - t->order.held) {
+		w->mark_seq = token->seq;
+		w->mark_ns = t->now_ns;
+		w->mark_visits = 0;
+	}
+	return ++w->mark_visits > LAG_VISITS && t->now_ns > w->mark_ns + LAG_NS;
+}
+
 /* The host fills the queue for the planned number.  A message that comes behind those frames shall
  * not wait for another visit, so the limit of time is soft.  Other members may have a larger
  * window, as nodes of 0.1.0 do, and must not starve this one. */
@@ -183,6 +201,8 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	lower(t, &allowed, ring->window / 2 - least(token->seq - t->order.held, ring->window / 2),
 	    TOTEM_LIMIT_RECEIVER);
 	lower(t, &allowed, token->quota, TOTEM_LIMIT_RECEIVER);
+	if (member_lags(t, token))
+		lower(t, &allowed, 1, TOTEM_LIMIT_RECEIVER);
 	if (token->brake > 0)
 		lower(t, &allowed, BRAKED_FRAMES, TOTEM_LIMIT_BRAKE);
 	w->planned = most(least(allowed - allowed / 8, most(by_time, as_others)), SHARE_MIN);

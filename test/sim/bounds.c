@@ -87,12 +87,14 @@ wait_limit_ns(const struct bad_day *day)
 	return day->silence_ns * 3 / 2 + SEC_NS + CHANGE_TRIPS * trip_ns(day) * MILLION / answered;
 }
 
+/* Nodes without a majority also go on, if they need only a slow member for that. */
 static bool
-healthy_are_majority(const struct run *run)
+is_wait_limited(const struct run *run)
 {
 	const struct bad_day *day = run->day;
 
-	return 2 * (day->nodes - 1 - (run->sim->host[day->other].totem == NULL)) > day->nodes;
+	return 2 * (day->nodes - 1 - (run->sim->host[day->other].totem == NULL)) > day->nodes
+	    || !(run->may_exclude || (day->outages > 0 && day->change != CHANGE_NONE));
 }
 
 /* --- the checks --- */
@@ -189,7 +191,7 @@ client_step(struct run *run, struct host *host)
 		host_flush(sim, host);
 	} else if (is_served(run, host)) {
 		wait_end(run, host->index);
-	} else if (host->index != day->sick && (healthy_are_majority(run) || !run->may_exclude)
+	} else if (host->index != day->sick && is_wait_limited(run)
 	    && sim->now_ns > ns_later(client->sent_ns, run->fault_ns) + wait_limit_ns(day)) {
 		FAIL(run, "bound 2: node %u has waited since %" PRIu64 " ms", host->node_id,
 		    client->sent_ns / MS_NS);

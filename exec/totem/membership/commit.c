@@ -277,7 +277,8 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
 		return true;
 	for (uint32_t other = 1; other < t->peer_count; other++)
-		if (nodebits_has(&t->ring[1 - t->installed].set, other)
+		if (peer_is_member(t, other) && !t->peer[other].ended
+		    && t->now_ns < t->peer[other].heard_ns + UNANSWERED_FORGOTTEN_NS
 		    && (t->peer[other].paths.answers.points > 0 || !peer_is_sound(t, other)))
 			return false;
 	return answers->answered == answers->asked;
