@@ -38,7 +38,9 @@ path_urge(const struct routing *r, const struct paths *paths, uint32_t link)
 static uint64_t
 path_wait_ns(const struct routing *r, const struct paths *paths, uint32_t link, enum path_urge urge)
 {
-	const uint64_t round_trip_ns = paths->link[link].round_trip_ns;
+	/* Rounds that overlap do not measure the queue that they fill. */
+	const uint64_t round_trip_ns = ns_later(paths->link[link].round_trip_ns, ns_sooner(
+	    r->heartbeat_ns, ns_sooner(paths->answers.trip_ns, paths->answers.delay_ns)));
 	const uint32_t silent = paths->round - paths->answered;
 	uint64_t wait_ns = paced_ns(r, budget_wait_ns(r, interval_ns[urge]));
 
