@@ -187,7 +187,7 @@ client_step(struct run *run, struct host *host)
 			return;
 		client->sent_ns = sim->now_ns;
 		workload_want(sim, host, day->bulk_bytes != 0
-		    && host->index == (day->sick + 1) % day->nodes ? day->bulk_bytes : 64, false);
+		    && host->index == day->bulk ? day->bulk_bytes : 64, false);
 		host_flush(sim, host);
 	} else if (is_served(run, host)) {
 		wait_end(run, host->index);
@@ -397,7 +397,7 @@ seed_passes(uint64_t seed, FILE *story)
 	if (!day_passes(&with, &day, story))
 		return false;
 	if (!day.bypass || day.nodes < 3 || day.is_quiet || day.outages > 0
-	    || day.change != CHANGE_NONE)
+	    || day.change != CHANGE_NONE || (day.bulk == day.sick && day.bulk_bytes != 0))
 		return true;
 	if (!day_passes(&without, &plain, NULL))
 		return false;

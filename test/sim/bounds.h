@@ -32,7 +32,7 @@ struct bad_day {
 	enum totem_state ambush;
 
 	uint64_t gap_ns;		/* between the small messages of each node */
-	uint32_t bulk_bytes;		/* of the messages of one healthy node; 0: they are small */
+	uint32_t bulk, bulk_bytes;	/* that node sends messages of this size, unless it is 0 */
 	bool is_quiet;			/* the sick node sends no messages */
 };
 

@@ -126,8 +126,9 @@ bad_day_draw(uint64_t seed)
 		sickness_draw(&prng, &day);
 	if (day.nodes > 2 && dice_ppm(&prng, 700000))
 		change_draw(&prng, &day);
-	if (dice_ppm(&prng, day.in.bytes_per_ms != 0 ? 600000 : 80000))
+	if (dice_ppm(&prng, day.in.bytes_per_ms + day.out.bytes_per_ms != 0 ? 600000 : 80000))
 		day.bulk_bytes = (uint32_t) dice_scaled(&prng, 2000, 100000);
+	day.bulk = dice_ppm(&prng, 300000) ? day.sick : (uint32_t) prng_below(&prng, day.nodes);
 	if (day.in.loss_ppm + day.out.loss_ppm == 0 || day.nodes != 5 || day.bulk_bytes != 0)
 		day.span_ns = day.change_at_ns + day.down_ns + 3 * day.silence_ns
 		    + day.outages * day.outage_ns;
@@ -159,8 +160,8 @@ bad_day_print(const struct bad_day *day)
 	static const char *const change[] = { "", "stops", "is killed", "loses power", "starts",
 	    "reloads" };
 
-	printf("  %u nodes, %u links, bypass %s, bulk %u", day->nodes, day->links,
-	    day->bypass ? "yes" : "no", day->bulk_bytes);
+	printf("  %u nodes, %u links, bypass %s, %u sends %u", day->nodes, day->links,
+	    day->bypass ? "yes" : "no", day->bulk + 1, day->bulk_bytes);
 	time_print("S", day->silence_ns);
 	printf("; %u is sick%s", day->sick + 1, day->is_quiet ? " and quiet" : "");
 	if (day->ambush != TOTEM_IDLE)

@@ -6,7 +6,8 @@
  */
 #include "exec/totem/internal.h"
 
-/* Another node has noticed first why this one left; the log names that cause. */
+/* Another node has noticed first why this one left; the log names that cause.  We may follow the
+ * verdict "lossy", so that one must come from a present gathering. */
 static void
 hearsay(struct totem *t, uint32_t slot, uint8_t cause)
 {
@@ -53,7 +54,9 @@ row_fill(struct totem *t, struct row *row, const struct wire_header *header,
 			nodebits_add(&row->given_up, slot);
 			if (status->entry[i].cause == TOTEM_CAUSE_FAILED_TO_RECEIVE)
 				nodebits_add(&row->accused, slot);
-			hearsay(t, slot, status->entry[i].cause);
+			if (status->entry[i].cause != TOTEM_CAUSE_LOSSY
+			    || (row->state == TOTEM_GATHER && t->state == TOTEM_GATHER))
+				hearsay(t, slot, status->entry[i].cause);
 		}
 		if ((flags & WIRE_RING) != 0)
 			nodebits_add(&row->ring_members, slot);
