@@ -175,7 +175,8 @@ peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 	for (uint32_t i = 1; i < t->peer_count; i++)
 		if (nodebits_has(&its->ring_members, i)
 		    && t->now_ns < t->peer[i].heard_ns + OUTSIDE_NS
-		    && nodebits_has(&t->peer[i].row.ring_members, slot))
+		    && nodebits_has(&t->peer[i].row.ring_members, slot)
+		    && !nodebits_has(&t->peer[i].row.given_up, slot))
 			nodebits_add(&theirs, i);
 	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
 }

@@ -382,6 +382,8 @@ fire(struct totem *t, enum timer timer)
 		nodes_timer(t);
 		break;
 	case TIMER_TOKEN_LOSS:
+		if (t->state == TOTEM_OPERATIONAL && circuit_lacks(totem_installed(t), SELF))
+			break;		/* The members of the circuit watch the token. */
 		t->stats.token_lost[t->state]++;
 		totem_notify(t, TOTEM_NOTICE_TOKEN_LOST, 0, t->timing.token_ns);
 		gather_begin(t, TOTEM_CAUSE_TOKEN_LOST, 0);

@@ -161,7 +161,7 @@ START_TEST(full_backlog_stops_senders)
 }
 END_TEST
 
-/* A majority waits for a backlog in a recovery no longer than for a silent member.  Two of four
+/* A majority waits for a backlog in a recovery twice as long as for a silent member.  Two of four
  * nodes need that member. */
 START_TEST(slow_recovery_ends)
 {
@@ -175,7 +175,7 @@ START_TEST(slow_recovery_ends)
 	sim_run_for(sim, 10 * MS_NS);
 	sim->host[slow].cost_ns = MS_NS;
 	host_resume(sim, &sim->host[slow]);
-	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 7000 : 30000) && in_one_ring(sim, 0, 3));
+	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 11000 : 30000) && in_one_ring(sim, 0, 3));
 	sim->host[slow].cost_ns = US_NS;
 	sim_run_for(sim, sim_apart_ns(sim));
 	all_is_well(sim);

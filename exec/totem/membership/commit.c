@@ -268,14 +268,14 @@ unanswered_add(struct peer *peer, uint64_t now_ns, uint64_t span_ns)
 }
 
 /* Losses and delays are the matter of stall.c.  A fault of another member changes proposals, which
- * is a good reason not to answer. */
+ * is a good reason not to answer.  A newcomer that only multicast reaches answers no probe. */
 static bool
 has_no_excuse(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 
 	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
-		return true;
+		return peer_mutual(t, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)
 		if (peer_is_member(t, other) && !t->peer[other].ended
 		    && t->now_ns < t->peer[other].heard_ns + UNANSWERED_FORGOTTEN_NS

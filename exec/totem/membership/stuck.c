@@ -90,13 +90,14 @@ is_held_up_by(const struct totem *t, const struct ring *ring, uint32_t slot)
 	return waited(t, HALVES);
 }
 
-/* A backlog may be too long for the line of its member.  All wait for that as for its silence. */
+/* A backlog takes about as long as its member was away, unless the line has become slower since.
+ * Then it could stop all for minutes. */
 static bool
 is_recovery_too_long(const struct totem *t)
 {
 	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
 	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
-	    + ns_later(t->timing.token_ns, t->timing.silence_ns)
+	    + ns_later(t->timing.token_ns, 2 * t->timing.silence_ns)
 	    && peers_outvote(t, peer_slot(t, t->recovery.laggard));
 }
 
