@@ -64,6 +64,35 @@ v05_may_be_cut(const struct history *h, const struct move *move)
 	return vetoes < 2 && h->ring[move->from].member_count >= 3;
 }
 
+/* Vetoes are not sent to a new ring with a member that does not know the bypass.  Its members are
+ * known only with the regular configuration, which follows at once. */
+static bool
+v05_may_meet_old(const struct history *h, const struct ring *from)
+{
+	for (size_t i = 0; i < from->member_count; i++)
+		if (h->proc[from->member[i]].is_old)
+			return false;
+	return h->has_old && from->member_count >= 3;
+}
+
+static void
+v05_old_check(struct check *check, const struct event *event)
+{
+	const struct history *h = check->history;
+
+	check->needs_old = false;
+	check->old_count++;
+	for (size_t i = 0; i < event->member_count; i++) {
+		const uint32_t proc = history_proc_find(h, event->members[i].node_id,
+		    event->members[i].incarnation);
+
+		if (proc != NONE && h->proc[proc].is_old)
+			return;
+	}
+	check_fail(check, V5_ALTERNATION, "%s got the transitional before %s too soon",
+	    check_proc(h, event->proc), check_ring_id(&event->ring));
+}
+
 static void
 v05_regular(struct check *check, const struct event *event)
 {
@@ -72,6 +101,8 @@ v05_regular(struct check *check, const struct event *event)
 
 	if (period == NULL)
 		return;
+	if (check->needs_old)
+		v05_old_check(check, event);
 	if (period->move == NONE)
 		check_fail(check, V5_ALTERNATION, "%s installs %s after %s without a transitional",
 		    check_proc(h, event->proc), check_ring_id(&event->ring),
@@ -95,8 +126,10 @@ v05_deliver(struct check *check, const struct event *event)
 	    || event->guarantee == TOTEM_SAFE)
 		return;
 	last = h->message[p->delivery[p->delivery_count - 1]].seq;
-	if (seq_diff(event->seq, last) <= 1
-	    && !v05_may_be_cut(h, &h->move[period->move]))
+	if (seq_diff(event->seq, last) > 1 || v05_may_be_cut(h, &h->move[period->move]))
+		return;
+	check->needs_old = v05_may_meet_old(h, &h->ring[period->ring]);
+	if (!check->needs_old)
 		check_fail(check, V5_ALTERNATION, "%s delivers %s behind the transitional of %s,"
 		    " but nothing is missing between seq %" PRIu32 " and it",
 		    check_proc(h, event->proc), check_message(h, event->message),

@@ -556,6 +556,8 @@ host_start(struct sim *sim, struct host *host, enum host_storage storage)
 		host->proc = history_proc_new(&sim->history, host->index, host->node_id,
 		    host->incarnation);
 		sim->history.proc[host->proc].intact = intact;
+		if ((host->flags_unknown & WIRE_FLAG_BYPASS) != 0)
+			sim->history.has_old = sim->history.proc[host->proc].is_old = true;
 		event = host_event(sim, host, EVENT_START);
 		record_event(sim, &event);
 		sim->result.count[COUNT_STARTS]++;

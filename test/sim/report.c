@@ -46,6 +46,7 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_WIDENED] = "nodes that gave a collector up",
 	[COUNT_CONVOYS] = "bundles with the token",
 	[COUNT_QUARANTINES] = "excused: justified quarantines",
+	[COUNT_EARLY] = "excused: early transitionals",
 };
 
 static void

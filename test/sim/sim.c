@@ -380,6 +380,7 @@ sim_finish(struct sim *sim)
 	sim->result.failed = sim->check.failed;
 	(void) snprintf(sim->result.what, sizeof sim->result.what, "%s", sim->check.what);
 	sim->result.simulated_ns = sim->now_ns;
+	sim->result.count[COUNT_EARLY] = sim->check.old_count;
 	sim->result.runs = 1;
 	sim->result.forever_runs = sim->forever;
 	sim->result.wrap_runs = sim->seq_first != 1;
