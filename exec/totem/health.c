@@ -62,18 +62,22 @@ round_judge(struct totem *t, uint64_t until_ns)
 {
 	const size_t count = totem_installed(t)->member_count;
 	size_t missing = 0, witness = count;	/* one that has missed */
+	bool is_witnessed = false;
 
-	for (size_t i = 0; i < count; i++)
-		if (score_of(t, i)->witness_ns >= t->health.judged_ns
-		    && (question_of(t, i, until_ns) & answers_of(t, i)->missed) != 0)
+	for (size_t i = 0; i < count; i++) {
+		if (score_of(t, i)->witness_ns < t->health.judged_ns)
+			continue;
+		is_witnessed |= question_of(t, i, until_ns) != 0;
+		if ((question_of(t, i, until_ns) & answers_of(t, i)->missed) != 0)
 			witness = i;
+	}
 	for (size_t i = 0; i < count; i++) {
 		const uint64_t question = question_of(t, i, until_ns);
 		struct score *score = score_of(t, i);
 
 		if (witness < count && i != witness)
 			score->points -= least(score->points, SURE);
-		else if (question != 0)
+		else if (question != 0 && (is_witnessed || score->points < SURE))
 			score_count(score, until_ns, (question & answers_of(t, i)->missed) != 0);
 		if (t->now_ns >= score->shown.last_ns + CURED_NS && answers_of(t, i)->owed_ns == 0)
 			score->points = 0;

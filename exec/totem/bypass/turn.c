@@ -65,7 +65,9 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	    && store_fits(&ring->store, request->line) ? request->line - trail->line : 0;
 
 	trail->wants = (request->flags & WIRE_REPORT_WANTS) != 0;
-	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES);
+	/* For a far member the token follows the frames of this answer, to save a round trip. */
+	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES
+	    + least(request->amount, answers_of(t, ring->out)->delay_ns / MS_NS));
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
 	trail->heard_ns = t->now_ns;
