@@ -9,6 +9,7 @@
 #define DATAGRAM_PAIR_NS	1750u	/* the price of a datagram, for each pair of members */
 #define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
 #define ANSWER_POINTS		3u	/* A lost probe adds one, or four if the peer is lossy. */
+#define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
 
@@ -95,13 +96,18 @@ answers_restart(const struct routing *r, struct answers *a)
 	a->cost_ns = a->trip_until_ns = 0;
 }
 
-/* Another node has found some peer lossy.  It is this one if we lose most of its answers, too, and
- * not just in one outage. */
+bool
+answers_lack(const struct answers *a, uint32_t count)
+{
+	return answers_lost(a, UINT64_MAX) >= count
+	    && __builtin_popcountll(a->missed & ~(a->missed >> 1)) >= LOSSY_GAPS;
+}
+
+/* Another node has found some peer lossy.  It is this one if we lose most of its answers, too. */
 void
 answers_second(struct answers *a, uint64_t since_ns)
 {
-	if (a->is_lossy || answers_lost(a, 0xffff) < 8 || answers_lost(a, UINT64_MAX) <= 32
-	    || __builtin_popcountll(a->missed & ~(a->missed >> 1)) < 4)
+	if (a->is_lossy || answers_lost(a, 0xffff) < 8 || !answers_lack(a, ANSWERS_KEPT / 2 + 1))
 		return;
 	a->is_lossy = true;
 	a->points = LOSSY_POINTS;

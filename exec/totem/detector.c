@@ -32,13 +32,6 @@ overdue_ns(const struct totem *t)
 	return paced_ask_ns(t) + paced_ask_ns(t) / 8;
 }
 
-/* At a start all nodes are outside, so this follows their number. */
-static uint64_t
-outsider_ask_ns(const struct totem *t)
-{
-	return ns_later(paced_ask_ns(t), paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
-}
-
 /* From then on probes must show who holds up the ring. */
 static uint64_t
 stalled_ns(const struct totem *t)
@@ -95,14 +88,6 @@ version_hear(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 		gather_begin(t, TOTEM_CAUSE_EXCLUDED, t->peer[slot].node_id);
 	if (t->peer[SELF].version != 0)
 		gather_evaluate(t);
-}
-
-void
-detector_on_outsider(struct totem *t, uint32_t slot)
-{
-	if (outdated_needs_probe(t, slot) || (t->now_ns >= stalled_ns(t)
-	    && t->now_ns >= t->peer[slot].asked_ns + outsider_ask_ns(t)))
-		detector_ask(t, slot);
 }
 
 /* A probe that gets no promise is answered again as soon as its sender is sound. */
@@ -311,15 +296,20 @@ member_watch(struct totem *t, uint32_t slot)
 	return ns_sooner(ns_sooner(due_ns, silent_ns), closed_due_ns(t, peer));
 }
 
-/* A node outside the ring that may still have a lease from us is asked to give it back.  A first
- * start assumes that of all nodes, so the pause is longer then. */
+/* A node outside the ring that may still have a lease from us is asked to give it back.  In a
+ * stall, one that runs may complete a majority.  At a start these are all nodes, so the pause then
+ * follows their number. */
 static uint64_t
-holder_watch(struct totem *t, uint32_t slot)
+outsider_watch(struct totem *t, uint32_t slot)
 {
-	const uint64_t pause_ns = t->promises->entry[slot].incarnation != 0 ? paced_ask_ns(t)
-	    : outsider_ask_ns(t);
+	const struct totem_promise *promise = &t->promises->entry[slot];
+	const struct peer *peer = &t->peer[slot];
+	const bool holds = promise->until_ns > t->now_ns;
+	const uint64_t pause_ns = ns_later(paced_ask_ns(t), holds && promise->incarnation != 0 ? 0
+	    : paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
 
-	if (t->promises->entry[slot].until_ns <= t->now_ns)
+	if (!holds && (t->now_ns < stalled_ns(t) || peer->ended || peer->heard_ns == 0
+	    || t->now_ns > peer->heard_ns + t->timing.silence_ns))
 		return NEVER;
 	if (t->peer[slot].asked_ns + pause_ns <= t->now_ns)
 		detector_ask(t, slot);
@@ -363,7 +353,7 @@ detector_watch(struct totem *t)
 	holders_look(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!peer_is_member(t, slot))
-			next_ns = ns_sooner(next_ns, holder_watch(t, slot));
+			next_ns = ns_sooner(next_ns, outsider_watch(t, slot));
 		else if (t->peer[slot].given_up == TOTEM_CAUSE_NONE)
 			next_ns = ns_sooner(next_ns, member_watch(t, slot));
 	}

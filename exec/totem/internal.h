@@ -196,7 +196,6 @@ void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const u
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
-void detector_on_outsider(struct totem *t, uint32_t slot);	/* it has sent its status */
 void detector_clear(struct totem *t, uint32_t slot);
 
 /* stall.c */

@@ -19,6 +19,14 @@
 #define WAIT_FIRST_NS	(10 * MS_NS)	/* before a rotation was measured */
 #define LOSSY_COPIES	4u
 
+static bool
+is_lost_often(struct totem *t)
+{
+	const struct ring *ring = totem_current(t);
+
+	return answers_are_scarce(&t->peer[ring->slot[ring_next(ring)]].paths.answers);
+}
+
 static void
 transmit(struct totem *t, bool again)
 {
@@ -29,9 +37,9 @@ transmit(struct totem *t, bool again)
 
 	sent->at_ns = t->now_ns;
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
-	for (uint32_t copies = again && answers_are_scarce(&t->peer[next].paths.answers)
-	    ? LOSSY_COPIES : turn_token_copies(t); copies > 0
-	    && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL; copies--) {
+	for (uint32_t copies = again && is_lost_often(t) ? LOSSY_COPIES : turn_token_copies(t);
+	    copies > 0 && (output = send_onward(t, ring, sent->frame, sent->len)) != NULL;
+	    copies--) {
 		output->urgent = true;
 		output->again = again;
 		if (t->state == TOTEM_RECOVERY || route_is_shaky(&t->peer[next].paths)
@@ -53,8 +61,8 @@ wait_begin(struct totem *t, uint64_t wait_ns)
 
 	/* Losses make a rotation seem longer than the round trips explain. */
 	if (wait_ns > 2 * t->timing.heartbeat_ns && !t->order.hold_flag)
-		wait_ns = ns_sooner(wait_ns, 2 * paced_ask_ns(t)
-		    + distance_wait_ns(t, &ring->set, ring->member_count, 0));
+		wait_ns = ns_sooner(wait_ns, 2 * paced_ask_ns(t) + distance_wait_ns(t, &ring->set,
+		    is_lost_often(t) ? 0 : ring->member_count, 0));
 	t->order.retransmit.wait_ns = ns_sooner(wait_ns, t->timing.token_retransmit_ns);
 	totem_timer_set(t, TIMER_TOKEN_RETRANSMIT, t->now_ns + t->order.retransmit.wait_ns);
 }

@@ -22,11 +22,14 @@ blocked_ns(const struct totem *t, uint32_t slot)
 	return t->now_ns - ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
 }
 
-/* While most votes do not answer, the fault may be ours. */
+/* While most votes do not answer, the fault may be ours.  A member needs some round trips to show
+ * that it is sound. */
 static uint64_t
 blamed_ns(const struct totem *t, uint32_t slot)
 {
-	return ns_sooner(blocked_ns(t, slot), t->now_ns - t->stall.minority_ns);
+	const uint64_t span_ns = ns_sooner(blocked_ns(t, slot), t->now_ns - t->stall.minority_ns);
+
+	return span_ns - ns_sooner(span_ns, 4 * t->peer[slot].paths.answers.trip_ns);
 }
 
 static uint64_t
@@ -85,13 +88,16 @@ peers_votes(const struct totem *t, struct nodebits set)
 	return votes;
 }
 
+/* A node that loses many answers of all is the sick one, although some seem sound by chance. */
 bool
 peers_outvote(const struct totem *t, uint32_t other)
 {
 	uint64_t votes = t->peer[SELF].votes;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		votes += slot != other && peer_is_sound(t, slot) ? t->peer[slot].votes : 0;
+		if (slot != other && peer_is_sound(t, slot)
+		    && !answers_lack(&t->peer[slot].paths.answers, ANSWERS_KEPT * 3 / 8))
+			votes += t->peer[slot].votes;
 	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
 }
 

@@ -284,6 +284,7 @@ START_TEST(three_meet_at_once)
 	ring_count = proc->period_count;
 	network_link(sim, 1, 2)->cut = network_link(sim, 2, 1)->cut = true;
 	sim->no_bridges = true;
+	sim->network.delay_ns = MS_NS;	/* No timer is later, so all join before two agree. */
 	host_pause(sim, &sim->host[0]);
 	islands(sim, UINT32_MAX);
 	sim_run_for(sim, 220 * MS_NS);

@@ -208,7 +208,7 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	if (t->state == TOTEM_RECOVERY)
 		recovery_abandoned(t);
 	if (cause != TOTEM_CAUSE_MERGE)
-		memset(&gather->foreign, 0, sizeof gather->foreign);
+		gather->foreign = nodebits_minus(gather->mates, totem_installed(t)->set);
 	for (enum timer timer = 0; timer < TIMER_COUNT; timer++)
 		if (!timer_stays(timer))
 			totem_timer_stop(t, timer);

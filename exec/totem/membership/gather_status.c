@@ -158,8 +158,8 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 		commit_number_heard(t, status->ring_seq_max);
 	if (peer->given_up != TOTEM_CAUSE_NONE && shows_life(t, slot))
 		detector_clear(t, slot);
-	if (!peer_is_member(t, slot))
-		detector_on_outsider(t, slot);
+	if (!peer_is_member(t, slot) && outdated_needs_probe(t, slot))
+		detector_ask(t, slot);
 
 	if (gathered) {
 		stuck_adopt(t, slot);
