@@ -117,7 +117,7 @@ answers_second(struct answers *a, uint64_t since_ns)
 bool
 answers_are_scarce(const struct answers *a)
 {
-	return a->points > 0 || answers_lost(a, 0xffff) >= 6;
+	return a->points > 0 || answers_lost(a, 0xffff) >= 6 || answers_lack(a, ANSWERS_KEPT / 4);
 }
 
 /* --- the budget --- */
