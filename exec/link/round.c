@@ -34,13 +34,19 @@ path_urge(const struct routing *r, const struct paths *paths, uint32_t link)
 	return !usable || path->batch_from != 0 ? URGE_WATCH : of_size;
 }
 
+/* Rounds that overlap do not measure the queue that they fill, but the detector does. */
+static uint64_t
+queued_ns(const struct routing *r, const struct paths *paths, uint64_t round_trip_ns)
+{
+	return ns_later(round_trip_ns, ns_sooner(r->heartbeat_ns,
+	    ns_sooner(paths->answers.trip_ns, paths->answers.delay_ns)));
+}
+
 /* Returns how long after the last round this path wants the next one. */
 static uint64_t
 path_wait_ns(const struct routing *r, const struct paths *paths, uint32_t link, enum path_urge urge)
 {
-	/* Rounds that overlap do not measure the queue that they fill. */
-	const uint64_t round_trip_ns = ns_later(paths->link[link].round_trip_ns, ns_sooner(
-	    r->heartbeat_ns, ns_sooner(paths->answers.trip_ns, paths->answers.delay_ns)));
+	const uint64_t round_trip_ns = queued_ns(r, paths, paths->link[link].round_trip_ns);
 	const uint32_t silent = paths->round - paths->answered;
 	uint64_t wait_ns = paced_ns(r, budget_wait_ns(r, interval_ns[urge]));
 
@@ -135,7 +141,7 @@ paths_doubt(const struct routing *r, struct paths *paths, bool of_size)
 
 	paths->doubts_size |= of_size;
 	if (r->now_ns - paths->round_ns < ns_later(pause_ns,
-	    LINE_SHARE * paths->round_trips.least_ns))
+	    LINE_SHARE * queued_ns(r, paths, paths->round_trips.least_ns)))
 		return false;
 	paths->doubted = true;
 	return true;

@@ -15,7 +15,7 @@ struct window {			/* in frames */
 	uint32_t own;		/* of this node in a visit; it follows the losses */
 	uint32_t planned;	/* for the next visit */
 	uint32_t noise;		/* hundredths of frames whose loss would not mean congestion */
-	bool congested;		/* more were lost since we last sent new frames */
+	uint32_t congested;	/* the repeats of this visit, if more were lost */
 	bool found;		/* a rotation has been too long, so `ring` no longer doubles */
 	uint64_t base_ns;	/* a rotation without load */
 	uint64_t jitter_ns;	/* the sum of about eight differences between such rotations */
@@ -69,6 +69,8 @@ bool pack_ready(const struct totem *t);
 /* window.c */
 void window_reset(struct totem *t);
 void window_on_rotation(struct totem *t, uint64_t rotation_ns);
+bool window_is_slow(const struct totem *t);	/* a few more frames may overflow a queue */
+uint32_t window_repeats(const struct totem *t);	/* of our frames in a visit, at most */
 void window_on_loss(struct totem *t, uint32_t count);	/* of our frames */
 void window_divide(struct totem *t, uint32_t by);	/* each frame will take longer */
 /* The other members have sent `others` frames in the last rotation. */
@@ -87,6 +89,7 @@ bool forward_pays(const struct totem *t, const struct ring *ring, const struct w
 /* Such a frame has arrived.  It is passed on with the others of its batch. */
 void forward_note(struct totem *t, const struct ring *ring, const struct wire_data *data,
     size_t len);
+bool forward_repeats(const struct totem *t, const struct ring *ring);	/* F3 */
 void forward_flush(struct totem *t);
 void forward_mark(struct totem *t, struct wire_token *token);
 #endif

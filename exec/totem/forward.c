@@ -11,7 +11,8 @@
  *   F1  A member forwards frames before it passes on a token that came behind them.  So they
  *       arrive before the next rotation, which may ask for them.
  *   F2  A frame is forwarded at most once by each member, and never to its origin.
- *   F3  Repeated frames go directly to all.  So delivery never depends on forwarding.
+ *   F3  Repeated frames go directly to all.  So delivery never depends on forwarding.  Only an
+ *       origin with a very slow line first lets its successor repeat them, while that helps.
  */
 #include "exec/totem/internal.h"
 
@@ -19,6 +20,7 @@
 #define TRIAL_NS	(50 * MS_NS)
 #define KEPT_NS		(3 * SEC_NS)
 #define REFUSED_NS	SEC_NS
+#define HANDED_ROUNDS	3u
 #define BULK_FRAMES	3u
 
 void
@@ -31,7 +33,9 @@ void
 forward_choose(struct totem *t)
 {
 	struct forward *f = &t->forward;
-	const bool busy = t->now_ns < f->busy_until_ns;
+	/* On a very slow line, the host has nothing to report between the visits of the token. */
+	const bool busy = f->busy_until_ns != 0
+	    && t->now_ns < f->busy_until_ns + ns_sooner(4 * t->order.window.last_ns, KEPT_NS);
 	uint64_t rate, span_ns;
 
 	if (t->now_ns < f->until_ns || !(busy || f->on || f->rival != 0))
@@ -60,6 +64,13 @@ forward_pays(const struct totem *t, const struct ring *ring, const struct wire_t
 	    && ring->level >= TOTEM_LEVEL_LINKS && !t->routing.links.multicast
 	    && (token->flags & WIRE_TOKEN_DIRECT) == 0
 	    && t->queue[CLASS_APP].used >= (size_t) BULK_FRAMES * ring->pack_bytes;
+}
+
+bool
+forward_repeats(const struct totem *t, const struct ring *ring)
+{
+	return t->forward.on && window_is_slow(t) && ring->to_count >= 2
+	    && t->order.stuck_rounds < HANDED_ROUNDS;
 }
 
 void

@@ -19,7 +19,7 @@
  */
 #include "exec/totem/internal.h"
 
-#define REQUESTS_MIN	32u	/* frames in a visit */
+#define REQUESTS_MIN	8u	/* frames in a visit */
 
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
@@ -118,6 +118,7 @@ static uint32_t
 serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 {
 	struct wire_range left[TOTEM_RTR_RANGES_MAX];
+	const uint32_t own_max = window_repeats(t);
 	uint32_t sent = 0, own = 0;
 	uint8_t left_count = 0;
 
@@ -128,16 +129,22 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			uint32_t seq = range.first + k;
 			struct store_frame frame;
 			uint8_t *bytes = store_get(&ring->store, seq, &frame);
+			const bool answers = bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX
+			    && (own < own_max || frame.origin != t->config.node_id);
+			const bool hands_over = answers && frame.origin == t->config.node_id
+			    && forward_repeats(t, ring);
 
-			if (bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX) {
+			if (answers) {
 				send_seal_again(t, ring, bytes, frame.len);
-				send_data(t, ring, bytes, frame.len, /* again= */ true);
+				if (hands_over)
+					(void) send_onward(t, ring, bytes, frame.len);
+				else
+					send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
 				sent++;
 				own += frame.origin == t->config.node_id;
 			}
-			if (stays_asked_for(ring, token, seq, bytes != NULL
-			    && sent != TOTEM_SEND_FRAMES_MAX, range.hops)) {
+			if (stays_asked_for(ring, token, seq, answers && !hands_over, range.hops)) {
 				if (rest.count == 0)
 					rest.first = seq;
 				rest.count = seq - rest.first + 1;
@@ -189,10 +196,12 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 	if (t->order.asked_rounds > 2)
 		hops = (uint8_t) least(t->order.asked_rounds / 2, ring->member_count);
 	for (uint32_t seq = ring->store.aru + 1; seq_le(seq, last) && room > 0; seq++) {
-		if (store_has(&ring->store, seq) || is_asked_for(token, seq))
+		if (store_has(&ring->store, seq))
+			continue;
+		room--;
+		if (is_asked_for(token, seq))
 			continue;
 		t->stats.data_requests++;
-		room--;
 		if (token->range_count > others) {
 			struct wire_range *range = &token->range[token->range_count - 1];
 

@@ -21,6 +21,7 @@
 #define OWN_STEP		2u
 #define SHARE_MIN		2u
 #define SLACK_FRAMES		8u
+#define SLOW_NS			(50 * MS_NS)	/* for a rotation */
 #define AFTER_TOKEN_MAX		48u	/* frames sent after the token, unless more wait */
 #define BRAKED_FRAMES		2u
 #define LAG_NS			(250 * MS_NS)
@@ -110,7 +111,8 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	const uint64_t slow_ns = ns_later(rotation_ns, last_ns) + 1;
 	uint64_t goal_ns;
 
-	base_learn(w, more, quick_ns, slow_ns);
+	if (t->order.token.range_count == 0 || quick_ns < ns_later(w->base_ns, SLOW_NS))
+		base_learn(w, more, quick_ns, slow_ns);	/* Repeats are a load, too. */
 	goal_ns = rotation_goal_ns(t, ring);
 	w->found = w->ring > RING_MIN && (w->found || (quick_ns > goal_ns && fewer > w->ring / 2));
 	if (quick_ns > goal_ns)
@@ -126,14 +128,27 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 	w->last_ns = rotation_ns;
 }
 
+bool
+window_is_slow(const struct totem *t)
+{
+	return t->order.window.last_ns >= SLOW_NS;
+}
+
+/* Other members may be able to answer the rest. */
+uint32_t
+window_repeats(const struct totem *t)
+{
+	return window_is_slow(t) ? t->order.window.ring + SLACK_FRAMES : TOTEM_SEND_FRAMES_MAX;
+}
+
 void
 window_on_loss(struct totem *t, uint32_t count)
 {
 	struct window *w = &t->order.window;
 
-	w->congested = 100 * count > w->noise;
+	w->congested = 100 * count > w->noise ? count : 0;
 	w->noise -= least(100 * count, w->noise);
-	if (w->congested)
+	if (w->congested > 0)
 		w->own = most(least(w->own, w->ring) / 2, OWN_MIN);
 }
 
@@ -190,12 +205,14 @@ window_allowance(struct totem *t, const struct ring *ring, const struct wire_tok
 	const uint32_t all = rotation_frames(t, ring), by_time = share_by_time(t, ring, others);
 	const uint32_t as_others = others / 4 * 3 / most((uint32_t) ring->to_count, 1);
 	const uint32_t share = all / (4 * (uint32_t) ring->member_count) + 1;
+	const uint32_t soft = window_is_slow(t) ? by_time * 5 / 4 + 1
+	    : most(by_time, w->planned) * 5 / 4 + SLACK_FRAMES;
 	uint32_t allowed = most(all - least(others, all), share);
 
-	allowed = least(allowed, most(most(by_time, w->planned) * 5 / 4 + SLACK_FRAMES, as_others));
+	allowed = least(allowed, most(soft, as_others));
 	t->stats.limit = TOTEM_LIMIT_SHARE;
 	lower(t, &allowed, TOTEM_SEND_FRAMES_MAX, TOTEM_LIMIT_VISIT);
-	lower(t, &allowed, w->own, TOTEM_LIMIT_LOSS);
+	lower(t, &allowed, w->own - least(2 * w->congested, w->own - 1), TOTEM_LIMIT_LOSS);
 	/* The safe line is that of the last visit.  A later one could be more than half a store
 	 * ahead of what another member has released, and recovery would not fit there. */
 	lower(t, &allowed, ring->window / 2 - least(token->seq - t->order.held, ring->window / 2),
@@ -239,10 +256,10 @@ window_on_sent(struct totem *t, uint32_t count)
 	const uint32_t percent = least(NOISE_PERCENT * totem_current(t)->to_count,
 	    NOISE_PERCENT_MAX);
 
-	if (!w->congested && count >= w->own - w->own / 4)
+	if (w->congested == 0 && count >= w->own - w->own / 4)
 		w->own = least(w->own + most(OWN_STEP, w->own / 16), TOTEM_SEND_FRAMES_MAX);
 	w->noise = least(w->noise + count * percent, 100 * NOISE_FRAMES_MAX);
-	w->congested = false;
+	w->congested = 0;
 	cs_assert(w->own >= OWN_MIN && w->ring >= RING_MIN);
 }
 

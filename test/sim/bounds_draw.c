@@ -24,6 +24,11 @@ static const struct bad_day known[] = {
 	  .in = { .bytes_per_ms = 500, .queue_ns = 400 * MS_NS } },
 	/* A node is lossy, and the bypass is off. */
 	{ .nodes = 5, .sick = 2, .out.loss_ppm = 920000 },
+	/* A node sends more than its own line carries, and another host dies. */
+	{ .nodes = 5, .sick = 0, .other = 1, .bulk_bytes = 40000, .gap_ns = 20 * MS_NS,
+	  .in = { .bytes_per_ms = 140, .queue_ns = 340 * MS_NS },
+	  .out = { .bytes_per_ms = 140, .queue_ns = 340 * MS_NS },
+	  .change = CHANGE_POWER, .change_at_ns = 16 * SEC_NS },
 };
 
 /* Half of the rates are near 100 %, where a member only just answers. */
