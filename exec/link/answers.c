@@ -62,6 +62,13 @@ answers_lost(const struct answers *a, uint64_t which)
 	return (uint32_t) __builtin_popcountll(a->missed & (a->missed + 1) & which);
 }
 
+void
+answers_distrust(struct answers *a)
+{
+	a->is_lossy = true;
+	a->points = LOSSY_POINTS;
+}
+
 /* An exclusion rests only on the detector's probes, which take all ways and are answered in all
  * states.  A delay adds no points, and an outage few, however long it was.  A peer becomes lossy at
  * about 70 % of loss and stays so above 45 %, so that the members do not judge it by turns. */
@@ -82,8 +89,7 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 		a->sound_ns = r->now_ns;
 		a->cost_ns = a->unsound_count = 0;
 	} else if (++a->unsound_count == LOSSY_ANSWERS || a->points >= LOSSY_POINTS) {
-		a->is_lossy = true;
-		a->points = LOSSY_POINTS;
+		answers_distrust(a);
 	}
 }
 
@@ -109,8 +115,7 @@ answers_second(struct answers *a, uint64_t since_ns)
 {
 	if (a->is_lossy || answers_lost(a, 0xffff) < 8 || !answers_lack(a, ANSWERS_KEPT / 2 + 1))
 		return;
-	a->is_lossy = true;
-	a->points = LOSSY_POINTS;
+	answers_distrust(a);
 	a->sound_ns = ns_sooner(a->sound_ns, since_ns);
 }
 

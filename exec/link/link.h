@@ -196,6 +196,7 @@ route_links(const struct routing *r, const struct paths *paths)
 /* answers.c */
 void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
 void answers_restart(const struct routing *r, struct answers *a);
+void answers_distrust(struct answers *a);	/* the peer is lossy until it proves otherwise */
 void answers_second(struct answers *a, uint64_t since_ns);
 /* Whether so many of the kept questions were lost, and not just in a few outages. */
 bool answers_lack(const struct answers *a, uint32_t count);

@@ -132,7 +132,7 @@ answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 		peer->awaited_ns = t->now_ns;
 	if (answers->points > 0 && number == answers->asked)
 		detector_ask(t, slot);
-	if (answers->points == 0 && peer->withheld.lease_ns != 0)
+	if (peer->withheld.lease_ns != 0 && !stall_withholds(t, slot))
 		probe_answer(t, slot, peer->withheld);
 }
 
@@ -281,6 +281,7 @@ member_watch(struct totem *t, uint32_t slot)
 		return suspect_watch(t, slot);
 	if (stall_is_blamed_on(t, slot)) {
 		totem_notify(t, TOTEM_NOTICE_LOSSY, peer->node_id, peer_quarantine(t, slot));
+		answers_distrust(&t->peer[slot].paths.answers);
 		detector_condemn(t, slot, TOTEM_CAUSE_LOSSY);
 		return NEVER;
 	}

@@ -88,7 +88,8 @@ peers_votes(const struct totem *t, struct nodebits set)
 	return votes;
 }
 
-/* A node that loses many answers of all is the sick one, although some seem sound by chance. */
+/* A node that loses many answers of all is the sick one, although some seem sound by chance.  It
+ * may have most votes itself, so it needs a witness where there can be one. */
 bool
 peers_outvote(const struct totem *t, uint32_t other)
 {
@@ -98,6 +99,8 @@ peers_outvote(const struct totem *t, uint32_t other)
 		if (slot != other && peer_is_sound(t, slot)
 		    && !answers_lack(&t->peer[slot].paths.answers, ANSWERS_KEPT * 3 / 8))
 			votes += t->peer[slot].votes;
+	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
+		return false;
 	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
 }
 
@@ -208,7 +211,7 @@ totem_votes_set(struct totem *t, uint32_t expected_votes, const uint32_t *node_i
     const uint32_t *votes, size_t count)
 {
 	t->stall.expected_votes = expected_votes;
-	for (size_t slot = 0; slot < t->peer_count; slot++)
+	for (size_t slot = 0; slot < t->peer_count && !t->config.learn_peers; slot++)
 		t->peer[slot].votes = count == 0;
 	for (size_t i = 0; i < count; i++)
 		if (peer_slot(t, node_ids[i]) != NO_SLOT)

@@ -557,11 +557,11 @@ first_is_older(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data,
 }
 
 /* Two nodes exclude a lossy one once, and take it back when it is sound.  They keep it if it has
- * half of the votes, or if one of them has an earlier version. */
+ * half of the votes or more, or if one of them has an earlier version. */
 START_TEST(lossy_member_needs_a_majority)
 {
 	struct sim *sim = sim_new(&(struct sim_options) { .seed = 770, .nodes = 3, .calm = true });
-	const uint32_t votes[] = { 1, 1, _i == 1 ? 2 : 1 };
+	const uint32_t votes[] = { 1, 1, _i == 1 ? 2 : _i == 3 ? 3 : 1 };
 	size_t rings;
 
 	sim->timing.silence_ns = 5 * SEC_NS;
@@ -610,6 +610,6 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
 	tcase_add_test(tc, table_of_waits);
-	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 3);
+	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 4);
 	return tc;
 }

@@ -274,6 +274,8 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 
+	if (totem_ring_level(t) < TOTEM_LEVEL_BOUNDS)
+		return true;
 	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
 		return peer_mutual(t, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)

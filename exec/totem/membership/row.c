@@ -54,6 +54,8 @@ row_fill(struct totem *t, struct row *row, const struct wire_header *header,
 			nodebits_add(&row->given_up, slot);
 			if (status->entry[i].cause == TOTEM_CAUSE_FAILED_TO_RECEIVE)
 				nodebits_add(&row->accused, slot);
+			if (status->entry[i].cause == TOTEM_CAUSE_LOSSY && slot == SELF)
+				totem_notify(t, TOTEM_NOTICE_LOSSY, t->config.node_id, 0);
 			if (status->entry[i].cause != TOTEM_CAUSE_LOSSY
 			    || (row->state == TOTEM_GATHER && t->state == TOTEM_GATHER))
 				hearsay(t, slot, status->entry[i].cause);

@@ -137,8 +137,9 @@ facts_of(const struct totem *t, uint32_t slot, bool yields)
 	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)
 	    || (peer->row.state == TOTEM_OPERATIONAL && is_in_later_ring(t, &peer->row)))
 		return FACT_INVITED | joined | verdicts_weigh(t, slot);
+	/* Beside an earlier version, no verdict ends the wait for a lossy member. */
 	return FACT_MATE | joined | verdicts_weigh(t, slot)
-	    | (peer_is_sound(t, slot) ? FACT_SOUND : 0);
+	    | (peer_is_sound(t, slot) || totem_ring_level(t) < TOTEM_LEVEL_BOUNDS ? FACT_SOUND : 0);
 }
 
 /* Our JOINs name the expected nodes, because the representative may be new and not wait for them.
