@@ -59,6 +59,7 @@ struct change {
 	struct nodes silent;		/* they were not heard */
 	struct nodes accused;		/* this node gave them up, because no answer came */
 	struct nodes left, closed, restarted, unreceived;	/* other reasons for that */
+	struct nodes lossy;		/* these accused ones had lost most probes */
 	struct nodes bypassed;
 	int64_t spared;			/* for so long delivery went on without them */
 	int64_t ring_at;		/* when the first member was gone */
@@ -128,6 +129,7 @@ struct incident {
 	struct nodes suspects;		/* silent or gone, and no record explains that */
 	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
+	bool lossy;			/* a majority gave up `nodes` for their losses */
 	bool told;			/* the others learned that the process was gone */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
 	int64_t stopped;		/* the longest of its stalls */

@@ -19,6 +19,7 @@ struct hearing {
 	struct nodes witnesses;			/* their records say that */
 	struct nodes recorded;			/* also those of older versions */
 	struct nodes unreceived;
+	struct nodes condemned, majority;	/* the second gave up the first as lossy */
 	struct nodes both, senders, receivers;	/* of the paths that were cut */
 	bool oversized, by_command, lossy;
 };
@@ -93,6 +94,18 @@ witness_find(const struct story *story, const struct incident *one, unsigned int
 	return life != NULL && life->to >= needed ? life : NULL;
 }
 
+/* The verdict "lossy" decides only if it explains each suspect that has left the ring. */
+static void
+verdict_find(const struct incident *one, const struct change *c, struct hearing *h)
+{
+	const struct nodes gone = nodes_and(c->gone, one->suspects);
+
+	if (nodes_count(gone) == 0 || !nodes_within(gone, c->lossy))
+		return;
+	h->condemned = nodes_or(h->condemned, gone);
+	h->majority = nodes_or(h->majority, c->after);
+}
+
 static void
 hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 {
@@ -104,6 +117,7 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 		h->unreceived = nodes_or(h->unreceived, stall->change->unreceived);
 		h->oversized |= stall->change->oversized;
 		h->by_command |= stall->change->by_command;
+		verdict_find(one, stall->change, h);
 	}
 	for (unsigned int node = 0; node < story->node_count; node++) {
 		const struct life *life = witness_find(story, one, node);
@@ -193,6 +207,7 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 	const struct { enum cause cause; int64_t slack; bool holds; } rows[] = {
 		{ CAUSE_KEY,       FOUND_NS / 6, suspects },
 		{ CAUSE_SIZE,      FOUND_NS,     h->oversized || nodes_count(h->unreceived) > 0 },
+		{ CAUSE_LOSS,      UNMEASURED,   nodes_count(h->condemned) > 0 },
 		{ CAUSE_ONE_WAY,   0,            one_way || !cut },
 		{ CAUSE_LOSS,      FOUND_NS / 6, !one->silence },
 		{ CAUSE_PARTITION, UNMEASURED,   cut },
@@ -215,6 +230,12 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 static void
 subjects_find(const struct story *story, struct incident *one, struct hearing *h)
 {
+	one->lossy = one->cause == CAUSE_LOSS && nodes_count(h->condemned) > 0;
+	if (one->lossy) {
+		one->nodes = h->condemned;
+		one->senders = one->receivers = nodes_or(h->condemned, h->majority);
+		return;
+	}
 	if (one->cause == CAUSE_PARTITION)
 		sides_find(h);
 	one->senders = one->cause == CAUSE_LOSS ? one->suspects : h->senders;

@@ -233,6 +233,8 @@ on_condemned(struct reader *r)
 	    : is_named(r, "cause", 0, "port closed") ? &c->closed
 	    : is_named(r, "cause", 0, "restarted") ? &c->restarted
 	    : is_named(r, "cause", 0, "failed to receive") ? &c->unreceived : &c->accused, r->peer);
+	if (is_named(r, "cause", 0, "lossy"))
+		nodes_add(&c->lossy, r->peer);
 }
 
 static void

@@ -71,6 +71,16 @@ is_symptom(const struct incident *one, const struct fact *verdict)
 }
 
 static void
+part_fold(struct story *story, struct incident *one, struct incident *into)
+{
+	FACTS_EACH(fact, story)
+		if (fact->incident == one)
+			fact->incident = into;
+	into->stopped = later(into->stopped, one->stopped);
+	free(one);
+}
+
+static void
 symptoms_fold(struct story *story, const struct fact *verdict)
 {
 	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
@@ -78,12 +88,27 @@ symptoms_fold(struct story *story, const struct fact *verdict)
 			at = &one->next;
 			continue;
 		}
-		FACTS_EACH(fact, story)
-			if (fact->incident == one)
-				fact->incident = verdict->incident;
-		verdict->incident->stopped = later(verdict->incident->stopped, one->stopped);
 		*at = one->next;
-		free(one);
+		part_fold(story, one, verdict->incident);
+	}
+}
+
+/* The exclusion of a lossy member includes the trouble that led to it, and its later losses.
+ * Those incidents name the member, or the two ends of one of its paths. */
+static void
+exclusion_complete(struct story *story, struct incident *into)
+{
+	for (struct incident **at = &story->incidents, *one; (one = *at) != NULL;) {
+		if ((one->cause != CAUSE_SICK && one->cause != CAUSE_LOSS)
+		    || nodes_count(one->gone) > 0 || !is_near(one, into->from, into->to, SLACK_NS)
+		    || !nodes_meet(one->nodes, into->nodes) || nodes_count(one->nodes) > 2) {
+			at = &one->next;
+			continue;
+		}
+		incident_widen(into, one->from, one->to);
+		into->open |= one->open;
+		*at = one->next;
+		part_fold(story, one, into);
 	}
 }
 
@@ -96,4 +121,7 @@ story_sick(struct story *story)
 		verdict_place(story, fact);
 		symptoms_fold(story, fact);
 	}
+	INCIDENTS_EACH(one, story)
+		if (one->lossy)
+			exclusion_complete(story, one);
 }
