@@ -97,6 +97,27 @@ START_TEST(interrupted_recovery_keeps_its_progress)
 }
 END_TEST
 
+/* The quick rotations between large messages must not make a slow line seem fast. */
+START_TEST(pause_on_a_slow_line)
+{
+	struct sim *sim = started(3, true);
+
+	sim->host[2].in = (struct cable) { .bytes_per_ms = 500, .queue_ns = 400 * MS_NS };
+	for (uint32_t i = 0; i < 20; i++)
+		send_agreed(sim, 0, 100000, 400 * MS_NS);
+	for (uint32_t i = 0; i < 50; i++)
+		send_agreed(sim, i % 3, 64, 5 * MS_NS);
+	host_pause(sim, &sim->host[2]);
+	for (uint32_t i = 0; i < 30; i++)
+		send_agreed(sim, 0, 100000, 20 * MS_NS);
+	ck_assert_uint_eq(totem_bypass(sim->host[1].totem).node_id, 3);
+	ck_assert_uint_le(totem_bypass(sim->host[1].totem).backlog_bytes, 2000 * 500);
+	sim->host[2].in.bytes_per_ms = 0;
+	host_resume(sim, &sim->host[2]);
+	all_is_well(sim);
+}
+END_TEST
+
 static enum sim_verdict
 tail_lose(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
@@ -173,5 +194,6 @@ scenario_behind(void)
 	tcase_add_test(tc, interrupted_recovery_keeps_its_progress);
 	tcase_add_loop_test(tc, braked_token_keeps_the_aru_down, 0, 2);
 	tcase_add_test(tc, token_beyond_any_backlog_is_refused);
+	tcase_add_test(tc, pause_on_a_slow_line);
 	return tc;
 }

@@ -80,6 +80,7 @@ struct bypass {
 	uint32_t visits;	/* of the token in its present turn */
 	uint64_t refuses_ns;	/* until then this node allows no bypass for its sake */
 	uint64_t carried, carried_ns;	/* the whole ring takes so many frames in that time */
+	uint64_t loaded_until_ns;
 	struct nodebits knowing;	/* the members that are known to have the term */
 	struct nodebits apart;	/* those whose term can never be ours */
 	uint64_t told_ns[TOTEM_NODES_MAX];

@@ -18,6 +18,8 @@
 #define LAG_NS		(250 * MS_NS)	/* that it may need for the backlog */
 #define LAG_BYTES	65536u		/* A smaller backlog slows nobody down. */
 #define WINDOW_FRAMES	8u		/* that any rotation could carry */
+#define LOADED_NS	(5 * MS_NS)	/* A longer rotation with more frames shows a limit. */
+#define RATE_KEPT_NS	(2 * SEC_NS)
 #define SERVED_VISITS	8u
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
@@ -135,10 +137,15 @@ is_predecessor(const struct ring *ring)
 	return ring->out != WIRE_NOBODY && circuit_before(ring, ring->out) == ring->my_index;
 }
 
-/* Sums about eight rotations.  A long one counts only in part, because a token may be lost. */
+/* Sums about eight rotations.  A long one counts only in part, because a token may be lost.  Quick
+ * ones with few frames do not disprove what a load has lately shown. */
 static void
-rate_measure(struct bypass *b, uint32_t frames, uint64_t rotation_ns)
+rate_measure(struct bypass *b, uint64_t now_ns, uint32_t frames, uint64_t rotation_ns)
 {
+	if (frames > WINDOW_FRAMES && rotation_ns > LOADED_NS)
+		b->loaded_until_ns = now_ns + RATE_KEPT_NS;
+	if (frames <= WINDOW_FRAMES && rotation_ns <= LOADED_NS && now_ns < b->loaded_until_ns)
+		return;
 	b->carried += least(most(frames, WINDOW_FRAMES), TOTEM_STORE_FRAMES_MAX) - b->carried / 8;
 	b->carried_ns += ns_sooner(rotation_ns, b->carried_ns / 2 + MS_NS) - b->carried_ns / 8;
 }
@@ -154,7 +161,7 @@ turn_token_take(struct totem *t, struct wire_token *token)
 	next->delay_ns = ns_sooner(next->delay_ns, t->now_ns - t->order.passed_ns);
 	b->visits = ring->out == WIRE_NOBODY ? b->visits + 1 : 0;
 	if (b->visits > 1 && t->order.passed_ns != 0 && !t->order.hold_flag)
-		rate_measure(b, token->fcc, t->now_ns - t->order.passed_ns);
+		rate_measure(b, t->now_ns, token->fcc, t->now_ns - t->order.passed_ns);
 	if (b->visits >= SERVED_VISITS)
 		b->offered_ns = 0;
 	b->polls.late_ns = NEVER;
