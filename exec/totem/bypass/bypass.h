@@ -54,6 +54,7 @@ struct vote {			/* on the end of the present term (vote.c) */
 struct trail {			/* what the predecessor knows of the bypassed member (turn.c) */
 	uint32_t line;
 	uint64_t heard_ns, moved_ns;	/* its last request, and its progress */
+	uint64_t content_ns;	/* when it last had nothing to send, or answered quickly */
 	bool wants, is_close;
 	int64_t credit;		/* frames that it has confirmed, less twice those numbered */
 	uint32_t seq;		/* of the token when the credit was counted */

@@ -70,6 +70,11 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	/* For a far member the token follows the frames of this answer, to save a round trip. */
 	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES
 	    + least(request->amount, answers_of(t, ring->out)->delay_ns / MS_NS));
+	/* Behind a queue that others fill, it may never catch up by fetching. */
+	if (!trail->wants || trail->heard_ns == 0 || gap_ns > STUCK_NS
+	    || answers_of(t, ring->out)->delay_ns < 2 * FRESH_NS)
+		trail->content_ns = t->now_ns;
+	trail->is_close |= t->now_ns > trail->content_ns + LAG_NS;
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
 	trail->heard_ns = t->now_ns;

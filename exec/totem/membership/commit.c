@@ -287,7 +287,8 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 }
 
 /* Measure how long members do not answer although they are heard.  Time in which a member was
- * silent, or in which this process did not run, does not count. */
+ * silent, or in which this process did not run, does not count.  In the first attempt its JOINs
+ * must go on, because it may have answered another representative. */
 static void
 unanswered_look(struct totem *t)
 {
@@ -299,7 +300,8 @@ unanswered_look(struct totem *t)
 	commit->looked_ns = t->now_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&commit->waiting, slot) && has_no_excuse(t, slot)
-		    && t->now_ns - t->peer[slot].heard_ns <= alive_ns)
+		    && t->now_ns - (t->gather.abandoned > 0 ? t->peer[slot].heard_ns
+		    : t->peer[slot].row.received_ns) <= alive_ns)
 			unanswered_add(&t->peer[slot], t->now_ns, span_ns);
 }
 

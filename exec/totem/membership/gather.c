@@ -291,6 +291,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&judged, slot) && (t->peer[slot].left_how == TOTEM_CAUSE_SILENT
+		    || t->peer[slot].given_up == TOTEM_CAUSE_SILENT
 		    || t->peer[slot].left_how == TOTEM_CAUSE_LOSSY))
 			nodebits_remove(&given_up, slot);
 	if (wait_yields(t))
