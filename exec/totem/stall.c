@@ -14,6 +14,7 @@
 #include "exec/totem/internal.h"
 
 #define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
+#define FEW_MEMBERS	16u
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
 static uint64_t
@@ -131,9 +132,13 @@ stall_on_blame(struct totem *t, uint32_t from)
 			answers_second(&t->peer[slot].paths.answers, t->stall.since_ns);
 }
 
+/* A large ring with a short silence sends too few probes to tell a lossy member from chance. */
 static bool
 may_act(const struct totem *t, uint32_t slot)
 {
+	if (t->ring[t->installed].member_count > FEW_MEMBERS
+	    && 5 * paced_ask_ns(t) > t->timing.silence_ns)
+		return false;
 	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && peers_outvote(t, slot);
 }
 
