@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Who holds up the ring.  The ring *stalls* from the end of one quick rotation that has delivered
+ * Finds the member that holds up the ring.
+ *
+ * The ring *stalls* from the end of one quick rotation that has delivered
  * its messages to the end of the next one, through all states and attempts.  The detector probes
  * all members meanwhile.  A member *blocks* a ring that stalls, from its last sound answer on.
  * Only nodes whose sound peers have most of the votes act on that:

@@ -293,7 +293,7 @@ sickness_begin(struct run *run)
 	host->cost_ns += day->cost_ns;
 }
 
-/* Whoever was excluded returns, at the latest after a back-off as long as the day. */
+/* An excluded node must return, at the latest after a back-off as long as the day. */
 static void
 sickness_end(struct run *run)
 {
