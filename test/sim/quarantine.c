@@ -81,8 +81,8 @@ quarantine_begin(struct sim *sim, struct host *host, uint32_t node_id, uint64_t 
 {
 	const struct host *other = network_find(sim, node_id);
 
-	if (span_ns == 0)
-		return;		/* This is only a log line, for which no check waits. */
+	if (other == host && span_ns == 0)
+		return;		/* The node only logs the verdict of another one. */
 	if (sim->now_ns + span_ns > host->apart_until_ns)
 		host->apart_until_ns = sim->now_ns + span_ns;
 	/* The caller of a calm run brings its own faults and checks. */

@@ -115,7 +115,8 @@ merge_consider(struct totem *t, uint32_t slot)
 		merge_beacon_to(t, slot);	/* tells the node that we hear it */
 	if (peer_mutual(t, slot))
 		stall_on_knock(t, slot);
-	else if (t->peer[slot].paths.answers.is_lossy && peer_is_ignored(t, slot))
+	else if (t->peer[slot].paths.answers.is_lossy && peer_is_ignored(t, slot)
+	    && answers_lack(&t->peer[slot].paths.answers, ANSWERS_KEPT / 2 + 1))
 		totem_notify(t, TOTEM_NOTICE_LOSSY, t->peer[slot].node_id, 0);
 	if (row->state == TOTEM_COMMIT || row->state == TOTEM_RECOVERY
 	    || row->state == TOTEM_IDLE || !commit_ready(t) || circuit_is_waiting(t))
