@@ -8,6 +8,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/infiniband.md docs/links.md docs/monitoring.md \
 	docs/performance.md docs/throughput.svg docs/availability.svg \
 	docs/python.md docs/record.md docs/timeline.png \
-	docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md docs/timeline.md docs/troubleshooting.md \
+	docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md \
+	docs/quorum-and-fencing.md docs/troubleshooting.md \
 	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md \
 	exec/engines/votequorum/PROTOCOL.md examples/broker/README.md
