@@ -15,12 +15,16 @@ EXTRA_DIST += debian/libcfg-dev.install debian/libcmap-dev.install debian/libcon
 
 # For a build of your own that others upgrade to, say, DEB_VERSION=3.99+0.3.0-1+mine1.
 DEB_VERSION =
+# The secret key of gpg that signs the repository.
+DEB_KEY =
+EXTRA_DIST += packaging/repository
 .PHONY: deb packages-version
 packages-version:
 	@grep -q '^cluster-executive (3\.99+$(VERSION)-' $(srcdir)/debian/changelog && \
 	    grep -q '^%global executive $(VERSION)$$' $(srcdir)/packaging/corosync.spec || \
 	    { echo "debian/changelog or packaging/corosync.spec has another version"; exit 1; }
 deb: packages-version
+	test -z "$(DEB_KEY)" || gpg --list-secret-keys -- "$(DEB_KEY)" > /dev/null
 	rm -rf deb && mkdir deb
 	$(MAKE) distdir distdir=deb/source
 	test -z "$(DEB_VERSION)" || sed -i '1s/(.*)/($(DEB_VERSION))/' deb/source/debian/changelog
@@ -28,7 +32,7 @@ deb: packages-version
 	    dpkg-buildpackage -b -us -uc -j"$$(nproc)" >../build.log 2>&1 || \
 	    { tail -n 30 ../build.log; exit 1; }
 	rm -rf deb/source
-	cd deb && dpkg-scanpackages . > Packages
+	$(srcdir)/packaging/repository deb "$(DEB_KEY)"
 	PYTHONPATH=$(srcdir)/tools/setup python3 -B -m corosync_setup.carrier \
 	    deb/corosync-setup $(VERSION)
 	@echo "The packages are in $(abs_builddir)/deb"
@@ -48,7 +52,7 @@ rpm: packages-version dist
 clean-local: packages-clean
 .PHONY: packages-clean
 packages-clean:
-	rm -rf deb rpm rpm.log
+	rm -rf deb deb-released rpm rpm.log
 
 TESTS += test/unit/test_from_distribution.sh
 EXTRA_DIST += test/unit/test_from_distribution.sh
@@ -56,18 +60,21 @@ EXTRA_DIST += test/unit/test_from_distribution.sh
 # These tests take minutes, and download a minimal Debian once.
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
-	test/systemd/systemd.test test/cluster/conversion.test
-.PHONY: check-packages check-systemd
-check-packages: deb dist all test/cluster/cpgload test/cluster/fault
+	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
+	test/package/upgrade.test
+.PHONY: check-archive check-packages check-systemd
+check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/packages.test deb
+	$(srcdir)/test/package/upgrade.test deb
 	srcdir=$(srcdir) $(srcdir)/test/cluster/conversion.test
+check-archive: dist
 	$(srcdir)/test/package/install.test $(distdir).tar.gz $(srcdir)
 check-systemd: deb
 	$(srcdir)/test/systemd/systemd.test deb
 
 TESTS += test/unit/test_setup_switch.py
 EXTRA_DIST += test/unit/test_setup_switch.py test/systemd/containers.bash test/systemd/switch.test \
-	test/systemd/switch.xml test/systemd/switch_agent
+	test/systemd/cluster.bash test/systemd/switch.xml test/systemd/switch_agent
 .PHONY: check-switch
 check-switch: deb
 	$(srcdir)/test/systemd/switch.test deb $(SWITCH_PARTS)
