@@ -57,6 +57,9 @@ packages-clean:
 TESTS += test/unit/test_from_distribution.sh
 EXTRA_DIST += test/unit/test_from_distribution.sh
 
+TESTS += test/unit/test_long.sh
+EXTRA_DIST += test/unit/test_long.sh test/long.skips
+
 # These tests take minutes, and download a minimal Debian once.
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \

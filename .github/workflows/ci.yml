@@ -41,23 +41,38 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [packages, programs, clusters, builds, simulators]
+    env:
+      LONG_STEPS: ${{ matrix.group }}
     container:
       image: debian:12
+      # An overlay cannot write to the container's own file system.
+      volumes: [/var/cache/cluster-executive]
       options: --privileged --init
     steps:
       - run: >-
           apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
           check clang libclang-rt-14-dev libqpid-proton11-dev python3 nftables iproute2 procps
+          build-essential debhelper dh-python debootstrap gpg gpg-agent systemd e2fsprogs
+          qemu-system-x86 qemu-user busybox-static valgrind spin cppcheck
+          python3-qpid-proton xz-utils zstd ibverbs-providers openssh-client libwrap0
+          gcc-i686-linux-gnu gcc-s390x-linux-gnu gcc-aarch64-linux-gnu
+          libc6-dev-i386-cross libc6-dev-s390x-cross libc6-dev-arm64-cross
       - uses: actions/checkout@v4
         with:
+          fetch-depth: 0
           persist-credentials: false
-      # The shell has no input, so this only builds, and starts and stops three nodes.
-      - run: ./quickstart shell < /dev/null
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      # This installs what all tests need.
+      - run: ./quickstart check
       - run: make -C build -j"$(nproc)" check-all-long
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-long
+          name: logs-long-${{ matrix.group }}
           path: |
             build/long/*.log
             build/fuzz/*.log
