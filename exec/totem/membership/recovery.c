@@ -16,6 +16,7 @@
 /* after so long without a token RECOVERY goes back to GATHER */
 #define RECOVERY_TOKEN_NS	SEC_NS
 #define FIRST_HOP_NS		(500 * US_NS)
+#define SHARED_FRAMES		16u
 #define LAG_FRAMES		512u
 
 /* The token timeout in RECOVERY. Slow lines need more than the default: half a round trip for each
@@ -158,15 +159,20 @@ responsible(struct totem *t, uint32_t seq)
 	return false;
 }
 
+/* Each member would send a frame that waits in its queue.  So it takes only a few of those that
+ * others may have, and more when it has sent these. */
 void
 recovery_fill_queue(struct totem *t)
 {
 	struct recovery *recovery = &t->recovery;
 	const struct ring *old = totem_installed(t);
 	const struct totem_ring_id id = circuit_id(old);
+	const uint32_t shared_max = recovery->shared + (queue_empty(&t->queue[CLASS_RECOVERED])
+	    ? 2 * recovery->shared + SHARED_FRAMES : 0);
 	struct store_frame frame;
 
 	while (recovery->has_group && seq_le(recovery->cursor, recovery->high)) {
+		const bool is_shared = seq_lt(recovery->max_aru, recovery->cursor);
 		uint8_t head[WIRE_RECOVERED_BYTES];
 		struct buf_writer out = buf_writer(head, sizeof head);
 		struct totem_part parts[2];
@@ -178,8 +184,10 @@ recovery_fill_queue(struct totem *t)
 			parts[0] = (struct totem_part) { head, sizeof head };
 			parts[1] = (struct totem_part) { bytes + WIRE_DATA_BYTES,
 				frame.len - WIRE_DATA_BYTES };
-			if (!queue_put(&t->queue[CLASS_RECOVERED], false, 0, parts, 2))
+			if (recovery->shared + is_shared > shared_max
+			    || !queue_put(&t->queue[CLASS_RECOVERED], false, 0, parts, 2))
 				return;
+			recovery->shared += is_shared;
 			t->stats.recovered_tx++;
 		}
 		recovery->cursor++;
