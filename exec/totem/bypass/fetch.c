@@ -195,7 +195,7 @@ fetch_serve(struct totem *t, size_t to, const struct wire_report *request)
 {
 	const struct store *store = &totem_installed(t)->store;
 	const struct wire_report answer = report_of(t, WIRE_FETCHED, request->number);
-	uint32_t budget = least(request->amount, BUDGET_MAX);
+	uint32_t budget = least(request->amount, BUDGET_MAX) + turn_lead(t, to);
 	struct control bundle = { .frame = NULL };
 
 	for (const struct wire_run *run = request->run; run < request->run + request->run_count;

@@ -23,6 +23,8 @@
 #define SERVED_VISITS	8u
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
+#define LEAD_FRAME_NS	(500 * US_NS)	/* of its round trip, for each datagram */
+#define LEAD_FRAMES	2048u
 #define TURN_COPIES	3u
 
 void
@@ -55,6 +57,16 @@ is_due(const struct totem *t)
 	    && (trail->is_close || t->now_ns >= trail->moved_ns + STUCK_NS);
 }
 
+/* A far member cannot wait for the round trips in which its requests grow. */
+static uint32_t
+lead_frames(const struct totem *t)
+{
+	const uint64_t delay_ns = answers_of(t, t->ring[t->installed].out)->delay_ns;
+
+	return !t->bypass.trail.has_lead && delay_ns >= 2 * FRESH_NS
+	    ? least(delay_ns / LEAD_FRAME_NS, LEAD_FRAMES) : 0;
+}
+
 /* A SAFE message waits for the member's line. */
 bool
 turn_on_request(struct totem *t, const struct wire_report *request)
@@ -69,12 +81,13 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	trail->wants = (request->flags & WIRE_REPORT_WANTS) != 0;
 	/* For a far member the token follows the frames of this answer, to save a round trip. */
 	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES
+	    + (trail->wants ? lead_frames(t) : 0)
 	    + least(request->amount, answers_of(t, ring->out)->delay_ns / MS_NS));
 	/* Behind a queue that others fill, it may never catch up by fetching. */
 	if (!trail->wants || trail->heard_ns == 0 || gap_ns > STUCK_NS
 	    || answers_of(t, ring->out)->delay_ns < 2 * FRESH_NS)
 		trail->content_ns = t->now_ns;
-	trail->is_close |= t->now_ns > trail->content_ns + LAG_NS;
+	trail->is_close |= trail->has_lead || t->now_ns > trail->content_ns + LAG_NS;
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
 	trail->heard_ns = t->now_ns;
@@ -86,6 +99,16 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	if (b->offered_ns != 0 && t->now_ns >= b->offered_ns + STARVED_NS && is_due(t))
 		b->refuses_ns = t->now_ns + REFUSE_NS;
 	return is_due(t) || (gain > 0 && seq_le(ring->read_seq, trail->line));
+}
+
+/* Returns how many more datagrams go ahead of the token to a member that returns. */
+uint32_t
+turn_lead(struct totem *t, size_t to)
+{
+	const uint32_t count = to == totem_installed(t)->out && is_due(t) ? lead_frames(t) : 0;
+
+	t->bypass.trail.has_lead |= count > 0;
+	return count;
 }
 
 /* A frame that is not full has emptied its origin's queue.  Behind a full one the token does not
