@@ -8,7 +8,10 @@
 
 #define DATAGRAM_PAIR_NS	1750u	/* the price of a datagram, for each pair of members */
 #define PRICE_MEMBERS_MAX	64u	/* which makes 140 datagrams a second */
-#define ANSWER_POINTS		3u	/* A lost probe adds one, or four if the peer is lossy. */
+#define BURST_NS		(20 * MS_NS)
+#define FEW_RUN			4u
+#define FEW_LEAD		10u
+#define WORSE_LEAD		8
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
@@ -69,24 +72,45 @@ answers_distrust(struct answers *a)
 	a->points = LOSSY_POINTS;
 }
 
+/* After a pause the old questions are answered together.  Behind a delay, the answers keep coming
+ * while a question is on its way. */
+static void
+trip_take(const struct routing *r, struct answers *a, uint64_t sent_ns)
+{
+	if (r->now_ns >= a->burst_ns + BURST_NS) {
+		a->burst_before_ns = a->burst_ns;
+		a->burst_ns = r->now_ns;
+	}
+	a->trip_ns = r->now_ns - sent_ns;
+	a->trip_until_ns = r->now_ns + a->trip_ns + r->silence_ns;
+	a->steady_ns = a->burst_before_ns >= sent_ns ? a->trip_ns
+	    : ns_sooner(a->trip_ns, a->steady_ns);
+}
+
+/* A lucky series must not clear a peer that loses most probes. */
+static uint64_t
+loss_points(const struct answers *a)
+{
+	return a->is_lossy ? ANSWER_POINTS + 1 : answers_are_few(a) ? 2 : 1;
+}
+
 /* An exclusion rests only on the detector's probes, which take all ways and are answered in all
  * states.  A delay adds no points, and an outage few, however long it was.  A peer becomes lossy at
- * about 70 % of loss and stays so above 45 %, so that the members do not judge it by turns. */
+ * about 60 % of loss and stays so above 45 %, so that the members do not judge it by turns. */
 void
 answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns)
 {
 	cs_assert(number <= a->asked && sent_ns <= r->now_ns);
 	if (number > a->answered) {
 		a->points += ns_sooner(number - a->answered - 1, ANSWERS_GAP_POINTS)
-		    * (a->is_lossy ? ANSWER_POINTS + 1 : 1);
+		    * loss_points(a);
 		a->answered = number;
-		a->trip_ns = r->now_ns - sent_ns;
-		a->trip_until_ns = r->now_ns + a->trip_ns + r->silence_ns;
+		trip_take(r, a, sent_ns);
 	}
 	a->points -= ns_sooner(a->points, ANSWER_POINTS);
 	if (a->points == 0) {
 		a->is_lossy = false;
-		a->sound_ns = r->now_ns;
+		a->sound_ns = ns_later(a->sound_ns, ns_sooner(sent_ns + a->steady_ns, r->now_ns));
 		a->cost_ns = a->unsound_count = 0;
 	} else if (++a->unsound_count == LOSSY_ANSWERS || a->points >= LOSSY_POINTS) {
 		answers_distrust(a);
@@ -109,11 +133,26 @@ answers_lack(const struct answers *a, uint32_t count)
 	    && __builtin_popcountll(a->missed & ~(a->missed >> 1)) >= LOSSY_GAPS;
 }
 
+/* Whether most of the last questions were lost.  An outage counts as a few of them. */
+bool
+answers_are_few(const struct answers *a)
+{
+	uint32_t lost = 0, answered = 0, run = 0;
+
+	for (uint64_t missed = a->missed; missed != 0; missed >>= 1) {
+		run = (missed & 1) != 0 ? run + 1 : 0;
+		answered += run == 0;
+		lost += run > 0 && run <= FEW_RUN && answered > 0;
+	}
+	return lost >= answered + FEW_LEAD;
+}
+
 /* Another node has found some peer lossy.  It is this one if we lose most of its answers, too. */
 void
 answers_second(struct answers *a, uint64_t since_ns)
 {
-	if (a->is_lossy || answers_lost(a, 0xffff) < 8 || !answers_lack(a, ANSWERS_KEPT / 2 + 1))
+	if (a->is_lossy || answers_lost(a, 0xffff) < 8
+	    || !(answers_are_few(a) || answers_lack(a, ANSWERS_KEPT / 2 + 1)))
 		return;
 	answers_distrust(a);
 	a->sound_ns = ns_sooner(a->sound_ns, since_ns);
@@ -123,6 +162,12 @@ bool
 answers_are_scarce(const struct answers *a)
 {
 	return a->points > 0 || answers_lost(a, 0xffff) >= 6 || answers_lack(a, ANSWERS_KEPT / 4);
+}
+
+bool
+answers_are_worse(const struct answers *a, const struct answers *than)
+{
+	return __builtin_popcountll(a->missed) >= __builtin_popcountll(than->missed) + WORSE_LEAD;
 }
 
 /* --- the budget --- */

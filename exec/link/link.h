@@ -20,6 +20,7 @@
 #include "exec/link/types.h"
 
 #define PATH_COPIES	8u
+#define ANSWER_POINTS		3u	/* that an answer removes */
 #define ANSWERS_GAP_POINTS 12u	/* for one outage at most */
 #define ANSWERS_KEPT	64u
 
@@ -104,6 +105,8 @@ struct answers {		/* of one peer; a set of questions has the last one in bit 0 *
 	uint64_t sound_ns, unsound_count;	/* the last answer without points; later ones */
 	uint64_t cost_ns;	/* for how long the peer has held up the caller since then */
 	uint64_t trip_ns, trip_until_ns;	/* of the last answer, and how long that counts */
+	uint64_t steady_ns;	/* the part of that round trip which no pause explains */
+	uint64_t burst_ns, burst_before_ns;	/* when the last two groups of answers began */
 };
 
 /* A prober waits while the debt is above the price of asking all members so many times. */
@@ -200,6 +203,8 @@ void answers_distrust(struct answers *a);	/* the peer is lossy until it proves o
 void answers_second(struct answers *a, uint64_t since_ns);
 /* Whether so many of the kept questions were lost, and not just in a few outages. */
 bool answers_lack(const struct answers *a, uint32_t count);
+bool answers_are_few(const struct answers *a);
+bool answers_are_worse(const struct answers *a, const struct answers *than);
 bool answers_are_scarce(const struct answers *a);
 void answers_ask(const struct routing *r, struct answers *a);
 void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);

@@ -34,7 +34,9 @@ paths_begin(struct paths *paths)
 		paths->link[link].counts = false;
 		paths->link[link].hold_ns = 0;
 	}
-	paths->answers.missed = paths->answers.owed_ns = paths->answers.delay_ns = 0;
+	if (!answers_are_few(&paths->answers))
+		paths->answers.missed = 0;
+	paths->answers.owed_ns = paths->answers.delay_ns = 0;
 	paths->answered = paths->round;
 	paths->round_ns = 0;
 	paths->closed = 0;

@@ -119,18 +119,25 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	health_on_probe(t, slot, probe);
 }
 
-/* After a loss each answer gets the next probe, so the end of an outage is known at once. */
+/* After a loss each answer gets the next probe.  The end of an outage gets as many as make the peer
+ * sound in one round trip.  The end of a pause gets one, because the newest ones may have found the
+ * socket full. */
 static void
 answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 {
 	struct peer *peer = &t->peer[slot];
 	struct answers *answers = &peer->paths.answers;
 	const bool was_sound = peer_is_sound(t, slot);
+	const bool returns = !was_sound && answers->points == 0;
 
 	answers_score(&t->routing, answers, number, sent_ns);
 	if (!was_sound && answers->points == 0 && peer_is_member(t, slot))
 		peer->awaited_ns = t->now_ns;
-	if (answers->points > 0 && number == answers->asked)
+	if (returns && answers->burst_ns == t->now_ns && peer->asked_ns < t->now_ns
+	    && number < answers->asked && answers->points == 0)
+		detector_ask(t, slot);
+	for (uint64_t paid = 0; paid < answers->points && (returns || number == answers->asked);
+	    paid += ANSWER_POINTS)
 		detector_ask(t, slot);
 	if (peer->withheld.lease_ns != 0 && !stall_withholds(t, slot))
 		probe_answer(t, slot, peer->withheld);
@@ -257,6 +264,14 @@ owes_answer(const struct totem *t, const struct peer *peer)
 	    && t->now_ns >= peer->paths.answers.owed_ns + wait_ns;
 }
 
+/* A peer that loses most packets needs more probes, unless a full queue loses them. */
+static uint64_t
+ask_pause_ns(const struct peer *peer, uint64_t usual_ns, bool is_urgent)
+{
+	return is_urgent || answers_are_scarce(&peer->paths.answers)
+	    ? ns_sooner(usual_ns / 4 + 4 * peer->paths.answers.steady_ns, usual_ns) : usual_ns;
+}
+
 /* Returns when this member must be looked at again. */
 static uint64_t
 member_watch(struct totem *t, uint32_t slot)
@@ -264,12 +279,9 @@ member_watch(struct totem *t, uint32_t slot)
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t silent_ns = peer->confirmed_ns + lease_silence_ns(t, slot)
 	    + peer->paths.distance.round_trip_ns;
-	/* A member that loses most packets needs more probes, unless a full queue loses them. */
 	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
 	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
-	const uint64_t ask_ns = paced_ask_ns(t);
-	uint64_t due_ns = peer->asked_ns + (is_urgent || answers_are_scarce(&peer->paths.answers)
-	    ? ns_sooner(ask_ns / 4 + 4 * peer->paths.answers.trip_ns, ask_ns) : ask_ns);
+	uint64_t due_ns = peer->asked_ns + ask_pause_ns(peer, paced_ask_ns(t), is_urgent);
 
 	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
 		health_doubt(t, slot);
@@ -306,8 +318,9 @@ outsider_watch(struct totem *t, uint32_t slot)
 	const struct totem_promise *promise = &t->promises->entry[slot];
 	const struct peer *peer = &t->peer[slot];
 	const bool holds = promise->until_ns > t->now_ns;
-	const uint64_t pause_ns = ns_later(paced_ask_ns(t), holds && promise->incarnation != 0 ? 0
-	    : paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
+	const uint64_t pause_ns = holds && promise->incarnation != 0
+	    ? ask_pause_ns(peer, paced_ask_ns(t), /* is_urgent= */ false)
+	    : ns_later(paced_ask_ns(t), paced_ns(t, t->peer_count * t->peer_count * ASK_PAIR_NS));
 
 	if (!holds && (t->now_ns < stalled_ns(t) || peer->ended || peer->heard_ns == 0
 	    || t->now_ns > peer->heard_ns + t->timing.silence_ns))

@@ -16,7 +16,6 @@
 #include "exec/totem/internal.h"
 
 #define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
-#define FEW_MEMBERS	16u
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
 static uint64_t
@@ -32,7 +31,7 @@ blamed_ns(const struct totem *t, uint32_t slot)
 {
 	const uint64_t span_ns = ns_sooner(blocked_ns(t, slot), t->now_ns - t->stall.minority_ns);
 
-	return span_ns - ns_sooner(span_ns, 4 * t->peer[slot].paths.answers.trip_ns);
+	return span_ns - ns_sooner(span_ns, 4 * t->peer[slot].paths.answers.steady_ns);
 }
 
 static uint64_t
@@ -121,8 +120,9 @@ stall_look(struct totem *t)
 	if (!peers_outvote(t, NO_SLOT))
 		t->stall.minority_ns = t->now_ns;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		t->stall.blames |= t->peer[slot].paths.answers.is_lossy && peer_is_member(t, slot)
-		    && stall_withholds(t, slot);
+		t->stall.blames |= (t->peer[slot].paths.answers.is_lossy
+		    || answers_are_few(&t->peer[slot].paths.answers))
+		    && peer_is_member(t, slot) && stall_withholds(t, slot);
 }
 
 /* The promises of all members must end together, also when a loss is just at the limit. */
@@ -134,13 +134,9 @@ stall_on_blame(struct totem *t, uint32_t from)
 			answers_second(&t->peer[slot].paths.answers, t->stall.since_ns);
 }
 
-/* A large ring with a short silence sends too few probes to tell a lossy member from chance. */
 static bool
 may_act(const struct totem *t, uint32_t slot)
 {
-	if (t->ring[t->installed].member_count > FEW_MEMBERS
-	    && 5 * paced_ask_ns(t) > t->timing.silence_ns)
-		return false;
 	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && peers_outvote(t, slot);
 }
 
@@ -165,8 +161,20 @@ stall_keeps_token(struct totem *t)
 	return false;
 }
 
-/* All members must go on without the same node.  So the verdict of one is enough for the others, if
- * they have lost probes too.  A member that returns from a silence needs a moment to answer. */
+/* All members must go on without the same node.  So the verdict of one is enough for the others of
+ * that gathering, if they have lost probes too. */
+static bool
+is_accused(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t i = 1; t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && i < t->peer_count; i++)
+		if (t->state == TOTEM_GATHER && peer_row_fresh(t, i)
+		    && nodebits_has(&t->peer[i].row.given_up, slot))
+			return !peer_is_sound(t, slot)
+			    || answers_are_scarce(&t->peer[slot].paths.answers);
+	return false;
+}
+
+/* A member that returns from a silence needs a moment to answer. */
 bool
 stall_is_blamed_on(const struct totem *t, uint32_t slot)
 {
@@ -175,8 +183,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	    paced_ns(t, SEC_NS));
 
 	return nodebits_has(&t->ring[t->installed].set, slot)
-	    && (answers->cost_ns + blamed_ns(t, slot) >= limit_ns
-	    || (t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && answers_are_scarce(answers)))
+	    && (answers->cost_ns + blamed_ns(t, slot) >= limit_ns || is_accused(t, slot))
 	    && t->now_ns >= t->peer[slot].cleared_ns + BRIEF_NS && may_act(t, slot);
 }
 
@@ -208,7 +215,8 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	if (nodebits_has(&t->ring[t->installed].set, slot)
 	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
 		return is_apart;
-	return (is_apart || answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
+	return (is_apart || answers->is_lossy || is_accused(t, slot)
+	    || (answers->points > ANSWERS_GAP_POINTS
 	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
 	    && may_act(t, slot) && !peer_has_stronger_ring(t, slot);
 }

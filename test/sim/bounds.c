@@ -24,6 +24,16 @@
 
 #define FAIL(run, ...)	check_fail(&(run)->sim->check, V14_LIVENESS, __VA_ARGS__)
 
+/* The default run also has these days, because few seeds draw their like. */
+static const uint64_t rare[] = {
+	202817, 213448, 214916, 217654,		/* A lossy member pauses. */
+	110233, 202172, 39640010,		/* It answers a series of probes by chance. */
+	212456, 18910010,			/* A new daemon must follow the verdict on it. */
+	36690026,				/* It calls a healthy member silent. */
+	203035, 216049, 216694,			/* A long delay begins beside bulk data. */
+	212052,					/* Outages follow each other behind a delay. */
+};
+
 struct client {
 	uint64_t sent_ns;	/* of the message for which it waits; 0: there is none */
 	uint64_t next_ns, sum_ns;
@@ -417,11 +427,14 @@ main(int argc, char **argv)
 {
 	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
 	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : SEEDS;
+	const size_t rare_count = argc > 1 ? 0 : sizeof rare / sizeof rare[0];
 	uint64_t failed = 0;
 
 	(void) setvbuf(stdout, NULL, _IOLBF, 0);
 	for (uint64_t seed = first; seed < first + count; seed++)
 		failed += !seed_passes(seed, argc == 2 ? stdout : NULL);
-	printf("%" PRIu64 " of %" PRIu64 " seeds failed\n", failed, count);
+	for (size_t i = 0; i < rare_count; i++)
+		failed += !seed_passes(rare[i], NULL);
+	printf("%" PRIu64 " of %" PRIu64 " seeds failed\n", failed, count + rare_count);
 	return failed > 0 || count == 0;
 }

@@ -572,7 +572,7 @@ START_TEST(lossy_member_needs_a_majority)
 	}
 	sim_run_for(sim, SEC_NS);
 	rings = rings_of(sim, 0);
-	sim->host[2].out.loss_ppm = 900000;
+	sim->host[2].out.loss_ppm = 950000;
 	sim_run_for(sim, 5 * SEC_NS);
 	ck_assert_uint_eq(rings_of(sim, 0), rings);
 	sim_run_for(sim, 60 * SEC_NS);

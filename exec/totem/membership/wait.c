@@ -114,7 +114,8 @@ verdicts_weigh(const struct totem *t, uint32_t slot)
 		    || !nodebits_has(&t->ring[t->installed].set, i))
 			continue;
 		nodebits_add(&judges, i);
-		if (peer_is_sound(t, i))
+		if (peer_is_sound(t, i) && !answers_are_worse(&t->peer[i].paths.answers,
+		    &t->peer[slot].paths.answers))
 			facts |= FACT_PARTED;
 		if (!is_in_later_ring(t, row) && t->peer[i].left_how != TOTEM_CAUSE_SILENT
 		    && lease_is_ending(t, slot))
