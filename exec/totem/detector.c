@@ -204,17 +204,19 @@ detector_begin(struct totem *t, uint32_t slot)
 	totem_timer_set(t, TIMER_WATCH, t->now_ns);
 }
 
-/* The next ring would stand still until our promise to the silent member has ended.  A ring that
- * bypasses that member runs, so it spends this time before the verdict. */
+/* The next ring would stand still until the promises to the silent member have ended.  A majority
+ * spends this time before the verdict, because Pacemaker sleeps for seconds if its messages wait
+ * after a change.  The token may have rested once between our promise and those of the others. */
 static uint64_t
 reprieve_ns(const struct totem *t, uint32_t slot)
 {
-	const struct peer *peer = &t->peer[slot];
+	const bool is_bypassed = circuit_lacks(&t->ring[t->installed], slot);
 
 	if (t->state != TOTEM_OPERATIONAL || !t->config.stores_holders
-	    || !circuit_lacks(&t->ring[t->installed], slot))
+	    || !(is_bypassed || peers_outvote(t, slot)))
 		return 0;
-	return ns_sooner(t->promises->entry[slot].until_ns, peer->confirmed_ns
+	return ns_sooner(t->promises->entry[slot].until_ns
+	    + (is_bypassed ? 0 : t->timing.heartbeat_ns / 2), t->peer[slot].confirmed_ns
 	    + lease_promise_ns(lease_length_ns(t, slot)) + t->timing.heartbeat_ns);
 }
 
