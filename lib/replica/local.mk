@@ -14,7 +14,6 @@ libcorosync_replica_la_SOURCES = $(replica_core_sources) lib/replica/connection.
 	lib/replica/directory.h lib/replica/disk.c lib/replica/older.c \
 	lib/replica/answers.c lib/replica/operator.c lib/replica/operator.h \
 	lib/replica/nodes.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
-libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -pthread
 # Threads of the library may outlive a handle, so it is never unloaded.
 libcorosync_replica_la_LDFLAGS = -version-info 2:0:1 -no-undefined -Wl,-z,nodelete \
 	-Wl,--version-script=$(top_srcdir)/lib/replica/libcorosync_replica.versions

@@ -27,9 +27,8 @@ test_bench_recordertime_LDADD = libcmap.la libcorosync_common.la
 
 # bench-check counts the instructions of this program.
 check_PROGRAMS += test/bench/workload
-test_bench_workload_SOURCES = test/bench/workload.c $(cpg_la_SOURCES)
-test_bench_workload_CFLAGS = $(AM_CFLAGS)
-test_bench_workload_LDADD = libmockhost.la libtotem.la libbase.la
+test_bench_workload_SOURCES = test/bench/workload.c
+test_bench_workload_LDADD = libcpgparts.la libmockhost.la libtotem.la libbase.la
 
 # This test compares the costs of a message with the recorded ones.
 TESTS += test/bench/check

@@ -32,8 +32,7 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	test/sim/cpg/cpg.h test/sim/cpg/ipc.c test/sim/cpg/judge.c test/sim/cpg/ledger.h \
 	test/sim/cpg/lies.c test/sim/cpg/link.c test/sim/cpg/node.c test/sim/cpg/program.c \
 	test/sim/cpg/run.c test/sim/cpg/teller.c test/sim/cpg/trace.c test/sim/cpg/watch.c \
-	test/sim/cpg/wire.c test/sim/cpg/wire.h exec/ipc/aside.c exec/ipc/backlog.c exec/ipc/conn.c exec/ipc/internal.h \
-	exec/ipc/ipc.h exec/ipc/life.c exec/ipc/poll.c exec/ipc/queue.c exec/ipc/slow.c \
+	test/sim/cpg/wire.c test/sim/cpg/wire.h \
 	test/sim/check_c01_order.c test/sim/check_c02_views.c test/sim/check_c03_join_point.c \
 	test/sim/check_c04_leave_point.c test/sim/check_c05_members_only.c \
 	test/sim/check_c06_no_ghosts.c test/sim/check_c07_self_delivery.c \
@@ -48,21 +47,22 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 	exec/stats/stats.h exec/stats/stats_clients.c exec/stats/stats_internal.h \
 	exec/stats/latency.h exec/stats/stats_latency.c exec/stats/stats_links.c \
 	exec/stats/stats_members.c exec/stats/stats_rows.c exec/services/sync.h \
-	lib/cpg/cpg.c lib/cpg/cpg_dispatch.c lib/cpg/cpg_iterate.c lib/cpg/cpg_private.h lib/cpg/cpg_send.c \
-	lib/client/dispatch.c lib/client/handles.c \
 	examples/savings/bank.c examples/savings/replica.c examples/savings/round.c \
 	examples/savings/wire.c
-test_sim_vc_CPPFLAGS = $(AM_CPPFLAGS) -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
-test_sim_vc_CFLAGS = $(AM_CFLAGS)
+test/sim/cpg/%.o: AM_CPPFLAGS += -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
 test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event,--wrap=ipc_cut,--wrap=ipc_congestion_check
-test_sim_vc_LDADD = libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
+test_sim_vc_LDADD = libvcparts.la libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c test/sim/cpg/excuse.c
 test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
-test_sim_vc_SOURCES += lib/cfg/cfg.c lib/cfg/cfg_orders.c lib/cfg/cfg_private.h
-test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c lib/quorum/quorum.c lib/client/session.c lib/client/session.h lib/votequorum/votequorum.c
+test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c
+check_LTLIBRARIES += libvcparts.la
+libvcparts_la_SOURCES = exec/ipc/aside.c exec/ipc/backlog.c exec/ipc/conn.c exec/ipc/life.c \
+	exec/ipc/poll.c exec/ipc/queue.c exec/ipc/slow.c lib/cfg/cfg.c lib/cfg/cfg_orders.c \
+	lib/client/dispatch.c lib/client/handles.c lib/client/session.c $(libcpg_la_SOURCES) \
+	$(libquorum_la_SOURCES) $(libvotequorum_la_SOURCES)
 
 if HAVE_CHECK
 check_PROGRAMS += test/sim/scenario

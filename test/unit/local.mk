@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests that start no daemon.  Without _SOURCES, NAME is made of NAME.c.  A test that contains a
-# source of a library has _CFLAGS, because automake then compiles that source separately.
+# Tests that start no daemon.  Without _SOURCES, NAME is made of NAME.c.  A test links the
+# objects of libraries.  With flags of its own, automake would compile all its sources again.
 EXTRA_DIST += test/unit/abi
 unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_fplay.sh test/unit/test_headers.sh \
@@ -78,12 +78,9 @@ test_unit_lists_print_SOURCES = test/unit/lists_print.c exec/daemon/daemon_keys.
 test_unit_lists_print_LDADD = $(replay_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
 test_unit_test_work_SOURCES = test/unit/test_work.c exec/ring/shell_storage.c
-test_unit_test_work_CFLAGS = $(AM_CFLAGS)
 test_unit_test_work_LDADD = libcore.la libbase.la $(CHECK_LIBS)
 test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
-test_unit_test_key_file_SOURCES = test/unit/test_key_file.c exec/daemon/key_file.c
-test_unit_test_key_file_CFLAGS = $(AM_CFLAGS)
-test_unit_test_key_file_LDADD = $(CHECK_LIBS)
+test_unit_test_key_file_LDADD = exec/daemon/key_file.lo $(CHECK_LIBS)
 test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c
 test_unit_test_last_words_CFLAGS = $(AM_CFLAGS) -UCS_PROGRAMDIR -DCS_PROGRAMDIR='"."'
 test_unit_test_last_words_LDADD = libbase.la $(CHECK_LIBS)
@@ -92,34 +89,27 @@ test_unit_test_address_times_SOURCES = test/unit/test_address_times.c \
 test_unit_test_address_times_LDADD = libnet.la $(core_test_libs) $(QB_LIBS)
 test_unit_test_local_LDADD = $(core_test_libs)
 test_unit_test_log_SOURCES = test/unit/test_log.c exec/log/log.c exec/log/log_target.c
-test_unit_test_log_CFLAGS = $(AM_CFLAGS)
 test_unit_test_log_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_nodes_SOURCES = test/unit/test_nodes.c exec/address/start_nodes.c
-test_unit_test_nodes_CFLAGS = $(AM_CFLAGS)
 test_unit_test_nodes_LDADD = $(core_test_libs)
 test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
 	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
-test_unit_test_process_CFLAGS = $(AM_CFLAGS)
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_recorder_SOURCES = test/unit/test_recorder.c exec/log/log.c exec/log/log_target.c \
 	exec/log/recorder.c exec/log/recorder_keep.c exec/log/recorder_disk.c \
 	exec/log/recorder_history.c exec/log/record_past.c exec/log/pause_watch.c \
 	exec/log/pause_judge.c exec/os/counters.c exec/os/clock.c
-test_unit_test_recorder_CFLAGS = $(AM_CFLAGS)
 test_unit_test_recorder_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_lists_SOURCES = test/unit/test_shell_lists.c exec/ring/shell_lists.c \
 	exec/ring/shell_names.c
-test_unit_test_shell_lists_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_lists_LDADD = libnet.la libbase.la $(CHECK_LIBS)
 test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_log.c \
 	exec/ring/shell_paths.c exec/ring/shell_names.c exec/ring/shell_health.c
 test_unit_test_shell_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=totem_health,--wrap=totem_bridge
-test_unit_test_shell_log_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_log_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c \
 	exec/ring/shell_links.c exec/ring/shell_lists.c exec/ring/shell_port.c \
 	exec/ring/shell_sealing.c exec/ring/shell_names.c exec/ring/shell_history.c
-test_unit_test_shell_nodes_CFLAGS = $(AM_CFLAGS)
 test_unit_test_shell_nodes_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_store_LDADD = $(core_test_libs)
 test_unit_test_sync_LDADD = $(core_test_libs)
@@ -128,36 +118,19 @@ test_unit_test_sync_LDADD = $(core_test_libs)
 test_unit_test_cpg_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_bypass_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
-test_unit_test_reload_SOURCES = test/unit/test_reload.c $(cfg_la_SOURCES)
-test_unit_test_reload_CFLAGS = $(AM_CFLAGS)
-test_unit_test_reload_LDADD = libmockhost.la $(core_test_libs)
+test_unit_test_reload_LDADD = libcfgparts.la libmockhost.la $(core_test_libs)
 test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \
-	exec/vqsim/cluster.h $(votequorum_la_SOURCES)
-test_unit_test_votequorum_engine_CFLAGS = $(AM_CFLAGS)
-test_unit_test_votequorum_engine_LDADD = libbase.la $(CHECK_LIBS)
-votequorum_rules_sources = \
-	exec/engines/votequorum/votequorum_record.c exec/engines/votequorum/votequorum_rules.c \
-	exec/engines/votequorum/votequorum_rules.h exec/engines/votequorum/votequorum_propose.c
-test_unit_test_votequorum_cases_SOURCES = test/unit/test_votequorum_cases.c $(votequorum_rules_sources)
-test_unit_test_votequorum_cases_CFLAGS = $(AM_CFLAGS)
-test_unit_test_votequorum_cases_LDADD = libbase.la $(CHECK_LIBS)
-test_unit_test_votequorum_rules_SOURCES = test/unit/test_votequorum_rules.c $(votequorum_rules_sources)
-test_unit_test_votequorum_rules_CFLAGS = $(AM_CFLAGS)
-test_unit_test_votequorum_rules_LDADD = libbase.la $(CHECK_LIBS)
+	exec/vqsim/cluster.h
+test_unit_test_votequorum_engine_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_cases_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
+test_unit_test_votequorum_rules_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 
 # The libraries.  A test with sources of a library contains the functions that these call.
-test_unit_test_confdb_names_SOURCES = test/unit/test_confdb_names.c lib/confdb/confdb_names.c
-test_unit_test_confdb_names_CFLAGS = $(AM_CFLAGS)
-test_unit_test_confdb_names_LDADD = $(CHECK_LIBS) -lpthread
-test_unit_test_libcpg_parts_SOURCES = test/unit/test_libcpg_parts.c lib/cpg/cpg_dispatch.c \
-	lib/client/dispatch.c
-test_unit_test_libcpg_parts_CFLAGS = $(AM_CFLAGS)
-test_unit_test_libcpg_parts_LDADD = $(CHECK_LIBS)
+test_unit_test_confdb_names_LDADD = lib/confdb/confdb_names.lo $(CHECK_LIBS) -lpthread
+test_unit_test_libcpg_parts_LDADD = lib/cpg/cpg_dispatch.lo lib/client/dispatch.lo $(CHECK_LIBS)
 test_unit_test_ring_LDADD = $(CHECK_LIBS) -lpthread
 test_unit_test_sam_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
-test_unit_test_sam_daemon_SOURCES = test/unit/test_sam_daemon.c lib/sam/sam_daemon.c
-test_unit_test_sam_daemon_CFLAGS = $(AM_CFLAGS)
-test_unit_test_sam_daemon_LDADD = $(CHECK_LIBS)
+test_unit_test_sam_daemon_LDADD = lib/sam/sam_daemon.lo $(CHECK_LIBS)
 test_unit_test_sam_endings_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
 
 # corosync-fplay, and two programs that write records for it.
@@ -176,6 +149,6 @@ test_unit_test_fplay_LDADD = libcore.la libbase.la $(CHECK_LIBS) -lpthread
 test_unit_test_savings_SOURCES = test/unit/test_savings.c test/unit/savings_bus.c \
 	test/unit/savings_bus.h examples/savings/bank.c examples/savings/wire.c \
 	examples/savings/replica.c examples/savings/round.c
-test_unit_test_savings_CPPFLAGS = -I$(srcdir)/examples/savings $(AM_CPPFLAGS)
+test/unit/test_saving%.o test/unit/savings_%.o: AM_CPPFLAGS += -I$(srcdir)/examples/savings
 test_unit_test_savings_LDFLAGS = -Wl,--wrap=malloc -Wl,--wrap=calloc -Wl,--wrap=realloc
 test_unit_test_savings_LDADD = $(CHECK_LIBS)

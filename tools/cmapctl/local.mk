@@ -4,5 +4,4 @@ corosync_cmapctl_SOURCES = tools/cmapctl/cmapctl.c tools/cmapctl/cmapctl.h tools
 	tools/cmapctl/cmapctl_print.c tools/cmapctl/cmapctl_print.h tools/cmapctl/cmapctl_set.c tools/common/json.c tools/common/json.h \
 	tools/common/quit.c tools/common/quit.h tools/common/lines.c tools/common/lines.h \
 	$(tools_common)
-corosync_cmapctl_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
 corosync_cmapctl_LDADD = libcmap.la libcorosync_common.la

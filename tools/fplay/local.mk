@@ -18,10 +18,9 @@ story_sources += tools/fplay/story_read.c tools/fplay/story_sick.c tools/fplay/s
 story_sources += tools/fplay/story_ends.c tools/fplay/story_runs.c tools/fplay/story_say.c
 story_sources += tools/fplay/story_halt.c tools/fplay/story_summary.c tools/fplay/story_words.h
 corosync_fplay_SOURCES += $(story_sources) tools/common/json.c tools/common/json.h
-syntax_sources = exec/config/parse.c exec/config/text.c exec/base/assert.c
-syntax_sources += tools/fplay/fplay_config.c tools/fplay/fplay_config.h
-corosync_fplay_SOURCES += $(syntax_sources)
-corosync_fplay_CFLAGS = $(AM_CFLAGS)
+syntax_objects = exec/config/parse.lo exec/config/text.lo exec/base/assert.lo
+corosync_fplay_SOURCES += tools/fplay/fplay_config.c tools/fplay/fplay_config.h
+corosync_fplay_LDADD = $(syntax_objects)
 noinst_HEADERS += include/corosync/record.h
 dist_sbin_SCRIPTS = tools/fplay/corosync-blackbox
 
@@ -37,4 +36,4 @@ CLEANFILES += tools/fplay/timeline_page.h
 tools/fplay/timeline_page.h: $(timeline_parts)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && sh $(srcdir)/tools/fplay/timeline/embed \
 	    $(srcdir)/tools/fplay/timeline > $@.new && mv $@.new $@
-tools/fplay/corosync_fplay-fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h
+tools/fplay/fplay_timeline.$(OBJEXT): tools/fplay/timeline_page.h

@@ -4,5 +4,4 @@ corosync_objctl_SOURCES = tools/common/json.c tools/common/json.h tools/objctl/o
 	tools/objctl/objctl_follow.c tools/objctl/objctl_print.c tools/objctl/objctl_tree.c tools/objctl/objctl_write.c \
 	tools/objctl/objctl_write.h tools/common/quit.c tools/common/quit.h \
 	tools/common/lines.c tools/common/lines.h $(tools_common)
-corosync_objctl_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
 corosync_objctl_LDADD = libconfdb.la libcorosync_common.la

@@ -2,6 +2,5 @@
 sbin_PROGRAMS += corosync-quorumtool
 corosync_quorumtool_SOURCES = tools/common/json.c tools/common/json.h tools/quorumtool/quorumtool.c tools/quorumtool/quorumtool.h \
 	tools/quorumtool/quorumtool_ask.c tools/quorumtool/quorumtool_print.c $(tools_common)
-corosync_quorumtool_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
 corosync_quorumtool_LDADD = libcmap.la libcfg.la libquorum.la libvotequorum.la \
 	libcorosync_common.la

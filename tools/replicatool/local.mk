@@ -4,7 +4,6 @@ corosync_replicatool_SOURCES = tools/replicatool/backup.c tools/replicatool/back
 	tools/replicatool/channel.c tools/replicatool/group.c tools/replicatool/orders.c \
 	tools/replicatool/output.c tools/replicatool/replicatool.c tools/replicatool/replicatool.h \
 	tools/replicatool/show.c tools/common/json.c tools/common/json.h $(tools_common)
-corosync_replicatool_CPPFLAGS = $(AM_CPPFLAGS) -DCS_LIBDIR='"$(libdir)"'
 corosync_replicatool_LDADD = libcpg.la libcorosync_common.la
 noinst_HEADERS += include/corosync/ipc/operator_wire.h
 dist_man_MANS += man/corosync-replicatool.8
