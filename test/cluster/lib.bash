@@ -23,6 +23,8 @@
 #
 # Environment:	KEEP=1		keep the work directory
 #		STOCK, STOCK_LIB  the distribution's daemon, and the directory of its libcpg.so.4
+#		DAEMON_NICE	a nice value for our daemons in place of real-time priority, which
+#				would starve other tests; test/queue sets it for the class `waits`
 #		BUILD		top of the build tree (default: the working directory)
 set -u
 umask 022
@@ -402,24 +404,71 @@ daemon_exec()		# I
 		exec "$@"' sh "$fault" run "$STOCK" -f -c "$work/n$i/corosync.conf"
 }
 
+# Runs the command that makes a background job a daemon, with DAEMON_NICE.
+nicely()		# COMMAND...
+{
+	if [ -n "${DAEMON_NICE-}" ]; then
+		local daemon_options="-p ${daemon_options-}"
+		renice -n "$DAEMON_NICE" -p "$BASHPID" > /dev/null 2>&1
+	fi
+	"$@"
+}
+
 # daemon_start I: starts a daemon with the configuration of the node, and sets daemon[I].
 daemon_start()
 {
 	local i=$1
 	[ -f "$work/n$i/corosync.conf" ] || conf_write "$i"
 	: > "$work/n$i/started"
-	daemon_exec "$i" > "$work/n$i/started" 2>> "$work/n$i/daemon.log" &
+	nicely daemon_exec "$i" > "$work/n$i/started" 2>> "$work/n$i/daemon.log" &
 	daemon[i]=$!
 	pids+=("${daemon[i]}")
 	disown "${daemon[i]}"
 }
 
 daemon_alive() { kill -0 "${daemon[$1]}" 2> /dev/null; }
-log_has() { grep -q -s -E -e "$2" "$work/n$1/daemon.log"; }
+daemon_pid() { echo "${daemon[$1]-}"; }
+
+thread_is_busy()	# DIRECTORY
+{
+	local state
+	read -r state 2> /dev/null < "$1/stat" && [[ ${state##*) } == [RD]* ]]
+}
+
+# Waits until the log has the lines about all that the daemon has done.  A line wakes the thread
+# that writes it, which sleeps only when none is left.  So it is enough to see the main thread and
+# then each other thread asleep.  Under load the main thread never sleeps, so its wait is short.
+log_settle()		# I
+{
+	local pid thread tries
+	pid=$(daemon_pid "$1")
+	[ -n "$pid" ] || return 0
+	for ((tries = 0; tries < 10; tries++)); do
+		thread_is_busy "/proc/$pid" || break
+		sleep 0.01
+	done
+	for thread in "/proc/$pid/task"/*; do
+		[ "${thread##*/}" != "$pid" ] || continue
+		while thread_is_busy "$thread" && ((tries++ < 500)); do
+			sleep 0.01
+		done
+	done
+}
+
+log_matches() { grep -q -s -E -e "$2" "$work/n$1/daemon.log"; }
+log_has() { log_matches "$@" || { log_settle "$1"; log_matches "$@"; }; }
 log_lacks() { ! log_has "$@"; }
-# A thread of its own writes the log, so a line may come later than its event.
-log_gets() { until_true 5 log_has "$@"; }
-logs_clear() { truncate -s 0 "$work"/n*/daemon.log; }
+# For an event that is still to come.
+log_gets() { until_true 5 log_matches "$@"; }
+
+logs_clear()
+{
+	local i
+	for ((i = 1; i <= node_count; i++)); do
+		log_settle "$i"
+	done
+	truncate -s 0 "$work"/n*/daemon.log
+}
 
 # departed I CAUSE: a log has this cause for the departure of node I.  Last words count as "port
 # closed".  Nothing else has that effect with long_silence, or while ICMP is filtered.
@@ -634,5 +683,28 @@ resident_at_most()
 	fi
 }
 rss_kb() { awk '/^VmRSS:/ { print $2 }' "/proc/$1/status"; }
+
+# Prints "KIND COUNT" for the descriptors of a process.  Helper threads hold a file of the node
+# while they sync it, and others for a moment.  So each kind has the least of five counts, and a
+# file of the node counts only from its second descriptor.
+descriptors_by_kind()	# PID
+{
+	local look
+	for look in 1 2 3 4 5; do
+		find "/proc/$1/fd" -mindepth 1 -printf "$look %l\n" 2> /dev/null
+		sleep 0.05
+	done | awk -v work="$work/" '
+		NF < 2 || index($2, work) == 1 && !seen[$1, $2]++ { next }
+		{ gsub(/:?\[?[0-9]+\]?/, "", $2); kinds[$2]; count[$2, $1]++ }
+		END {
+			for (kind in kinds) {
+				least = count[kind, 1] + 0
+				for (i = 2; i <= 5; i++)
+					if (count[kind, i] + 0 < least) least = count[kind, i] + 0
+				if (least > 0) print kind, least
+			}
+		}' | sort
+}
+descriptors() { descriptors_by_kind "$1" | awk '{ sum += $2 } END { print sum }'; }
 
 script_args=("$@")

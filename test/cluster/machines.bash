@@ -219,4 +219,16 @@ corosync_options()
 
 # The options are words.
 # shellcheck disable=SC2046
-corosync_start() { service_start "$1" daemon corosync -f $(corosync_options); }
+corosync_start()	# I
+{
+	local command=(corosync)
+	[ "$flavour" != ours ] || [ -z "${DAEMON_NICE-}" ] ||
+		command=(nice -n "$DAEMON_NICE" corosync -p)
+	service_start "$1" daemon "${command[@]}" -f $(corosync_options)
+}
+
+daemon_pid()		# I
+{
+	[ -z "${service[$1.daemon]-}" ] || { service_pid "$1" daemon; return; }
+	echo "${daemon[$1]-}"
+}
