@@ -8,10 +8,36 @@ if !HAVE_CHECK
 TESTS += test/no_check.sh
 endif
 
-# Prints the arguments for test/summary.
-.PHONY: test-logs
-test-logs:
-	@printf '%s\n' $(TEST_LOGS)
+# test/queue takes the place of automake's runner.
+EXTRA_DIST += test/queue test/queue.table test/queue.sh
+TESTS += test/queue.sh
+installing_tests = %/engine.test %/test_install.sh %/test_savings_readme.sh
+check-TESTS: $(check_PROGRAMS) $(check_LTLIBRARIES)
+	@test -z '$(filter $(installing_tests),$(TESTS))' || $(MAKE) installation.cache/output
+	@set -- $(TESTS); test $$# = 0 || exec $(srcdir)/test/queue "$$@"
+
+# ./quickstart check builds what a tier needs, and passes these names to test/queue.
+.PHONY: test-build-user test-build-ci test-names-user test-names-ci
+test-build-user: all
+	$(MAKE) test/bench/cpgbench \
+	    $(filter-out test/fuzz/% test/bench/% test/model/%,$(check_PROGRAMS) $(check_LTLIBRARIES))
+	$(MAKE) installation.cache/output
+test-build-ci: all
+	$(MAKE) $(check_PROGRAMS) $(check_LTLIBRARIES)
+	$(MAKE) installation.cache/output
+test-names-user:
+	@echo $(TESTS)
+test-names-ci:
+	@echo $(TESTS) $(addprefix asan/,$(asan_units))
+
+# Tests copy this installation.  It is made before any of them runs, because "make install" links
+# libraries again in the build tree.  Some machines have this umask for root.
+installation.cache/output: Makefile $(PROGRAMS) $(LTLIBRARIES) $(SCRIPTS) $(DATA) $(HEADERS)
+	@rm -rf $(@D) && mkdir $(@D)
+	$(AM_V_GEN)umask 077; MAKEFLAGS= $(MAKE) -s install DESTDIR='$(abs_builddir)/$(@D)/root' \
+	    > $@.new 2>&1 && mv $@.new $@ || { cat $@.new; exit 1; }
+mostlyclean-local:
+	rm -rf installation.cache ci
 
 # A first signal: the rules of the tree, tests without input or output, and some seeds.
 quick_units = $(filter $(addprefix test/unit/test_,base config% core cpg reload store sync totem \
@@ -34,29 +60,28 @@ asan_units = $(filter $(unit_programs) %/test_daemon.sh test/fuzz/replay.sh,$(TE
 asan_sim = test/sim/scenario test/sim/scenarios.sh test/sim/groups.sh test/sim/shrink.sh
 ASAN_SEEDS = 40
 ASAN_CLUSTER = $(cluster_tests)
-# The unit tests need none of the large programs.
-asan_unit_parts = check_LTLIBRARIES='$(filter-out libsim.la,$(check_LTLIBRARIES))' \
-	check_PROGRAMS='$(filter-out test/sim/% test/bench/% test/fault/%,$(check_PROGRAMS))'
+# replay_totem has the sanitizers in each build.
+asan_unit_parts = corosync lastword $(addprefix corosync-,cfgtool cmapctl cpgtool objctl) \
+	examples/savings/savings $(engine_LTLIBRARIES) $(unit_programs) \
+	$(filter-out %/replay_totem,$(filter test/fuzz/replay_%,$(check_PROGRAMS)))
 
-.PHONY: asan-build asan-build-unit test-logs-asan-unit
+.PHONY: asan-build asan-build-unit
 .PHONY: check-asan check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
+# libtool starts faster with a small shell.
 asan-build-unit:
-	test -e asan/config.status || { mkdir -p asan && cd asan && \
+	test -e asan/config.status || { mkdir -p asan && cd asan && CONFIG_SHELL=/bin/sh \
 	    $(abs_top_srcdir)/configure --enable-silent-rules CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
-	cd asan && $(MAKE) check TESTS= $(asan_unit_parts)
+	cd asan && $(MAKE) $(asan_unit_parts)
 asan-build: asan-build-unit
 	cd asan && $(MAKE) check TESTS=
 check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
-# libcheck's own time limits are for the plain build.
 check-asan-unit: asan-build-unit
-	cd asan && CK_TIMEOUT_MULTIPLIER=10 $(MAKE) check TESTS='$(asan_units)' $(asan_unit_parts)
-test-logs-asan-unit:
-	@$(MAKE) -s test-logs TESTS='$(asan_units)' | sed 's|^|asan/|'
+	cd asan && $(abs_top_srcdir)/test/queue $(asan_units)
 check-asan-sim: asan-build
 	cd asan && test/sim/vs --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
 	cd asan && test/sim/vc --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
-	cd asan && CK_TIMEOUT_MULTIPLIER=10 $(MAKE) check TESTS='$(asan_sim)'
+	cd asan && $(MAKE) check TESTS='$(asan_sim)'
 check-asan-faults: asan-build
 	cd asan && test/fault/faults
 check-asan-cluster: asan-build
@@ -88,6 +113,3 @@ check-all-long: all
 
 analyze:
 	srcdir=$(abs_top_srcdir) $(abs_top_srcdir)/test/analyze.sh
-
--include $(srcdir)/test/order.mk
-EXTRA_DIST += test/order.mk

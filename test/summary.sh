@@ -59,4 +59,16 @@ ends "listed skips are allowed" 0 "Allowed skips: 2|1 passed, 0 failed" \
     --allowed allowed 0 cases.log
 ends "a skip is allowed for one test and one whole reason" 1 "Allowed skips: 0|1 passed, 3 failed" \
     --allowed allowed 0 good.log whole.log plain.log empty.log
+
+test_make other 0 ''
+echo ':times: waits 100 110 3' >> good.trs
+echo ':times: waits 105 125 4' >> other.trs
+printf 'budget %s\n' 'ci waits 30 6' 'user waits 30 8' > budgets
+class="25 s       7 s  waits, 2 tests"
+rest="elapsed processor  longest tests|20 s       4 s  other|10 s       3 s  good"
+rest+="|2 passed, 0 failed"
+ends "times that overlap count once" 0 "$class, within the budget of 30 s and 8 s|$rest" \
+    --budgets budgets user 0 good.log other.log
+ends "an exceeded budget is no failure" 0 "$class, OVER the budget of 30 s and 6 s|$rest" \
+    --budgets budgets ci 0 good.log other.log
 exit $failed

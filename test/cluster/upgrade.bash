@@ -9,7 +9,8 @@
 # A VERSION is `old` for the release and `new` for this build.  A daemon can also be `mixed`, which
 # is the new daemon with the engines of the release.
 #
-# The release is built from the history of the source tree, once for each build directory.
+# The release is built from the history of the source tree, once for each build directory.  With
+# the argument --build, a test does only that.
 #
 # Environment:	RELEASED	the directory for these builds (default: test/cluster/released)
 # shellcheck shell=bash source-path=SCRIPTDIR
@@ -40,6 +41,7 @@ history_missing()	# COMMIT; prints the reason
 released_build()	# COMMIT TARGET...
 (
 	unset MAKEFLAGS MFLAGS MAKELEVEL CFLAGS CPPFLAGS LDFLAGS srcdir
+	export CONFIG_SHELL=/bin/sh	# libtool starts faster with a small shell.
 	rm -rf "${tree[old]}" && mkdir -p "${tree[old]}" && cd "${tree[old]}" &&
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
@@ -91,12 +93,13 @@ upgrade_begin()
 	released_is_built "$2" "${targets[@]}" || ! reason=$(history_missing "$2") ||
 		skip_all "The history of the source tree lacks a released version." \
 		    "commit $2: $reason"
-	cluster_begin "$1"
-	: > "$work/said"
 	mkdir -p "${tree[old]%/*}"
 	released_is_built "$2" "${targets[@]}" ||
 		released_build "$2" "${targets[@]}" > "${tree[old]}.log" 2>&1 ||
 		bail "the released version does not build, see ${tree[old]}.log"
+	[ "${script_args[*]}" != --build ] || exit 0
+	cluster_begin "$1"
+	: > "$work/said"
 	for version in old new; do
 		ok "the $version programs load the $version libraries" \
 		    libraries_are_own $version "${programs[@]}" || finish

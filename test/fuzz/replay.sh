@@ -10,6 +10,8 @@ seen=0
 without=
 grep -q 'S\["HAVE_CHECK_TRUE"\]="#"' config.status 2>/dev/null && without="cpg dispatch"
 grep -q 'S\["HAVE_PROTON_TRUE"\]="#"' config.status 2>/dev/null && without="$without broker"
+# This program has the sanitizers in the plain build too, and runs there.
+[ "${PWD##*/}" != asan ] || without="$without totem"
 srcdir=$top sh "$top/test/fuzz/fuzz.sh" --limits || failed=1
 for corpus in "$top"/test/fuzz/corpus/*; do
 	replay=test/fuzz/replay_${corpus##*/}
@@ -21,7 +23,7 @@ for corpus in "$top"/test/fuzz/corpus/*; do
 	}
 	seen=$((seen + 1))
 	# The limit is for CPU time, because other work can take most of the machine.
-	timeout 900 prlimit --cpu=120 "$replay" "$corpus" || {
+	timeout 3000 prlimit --cpu=120 "$replay" "$corpus" || {
 		echo "FAIL: run REPLAY_VERBOSE=1 $replay $corpus to see the name of the input"
 		failed=1
 	}

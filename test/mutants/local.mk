@@ -15,12 +15,7 @@ check-mutants: $(mutants_programs) test/daemon/test_libcpg $(sbin_PROGRAMS)
 check-mutants-sample: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)
 	$(mutants_environment) $(top_srcdir)/test/mutants/run --sample --seeds 40
 
-# Not with `make check TESTS=...`: whoever chose the tests has chosen.
-check-local:
-	@case '$(origin TESTS)' in \
-	command*) ;; \
-	*) $(MAKE) check-mutants-sample ;; \
-	esac
+TESTS += test/mutants/sample.sh
 .PHONY: check-mutants check-mutants-sample
 
 EXTRA_DIST += test/mutants

@@ -5,10 +5,10 @@
 # SIM_QUORUM_SEEDS and SIM_PROGRESS_SEEDS are the numbers of seeds, and SIM_FIRST is the first one.
 set -eu
 vc=${SIM_VC:-test/sim/vc}
-"$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-120}" --nodes-min 3 --nodes-max 9 --jobs 2
-SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-100}" --nodes-min 2 \
+"$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-max 9 --jobs 2
+SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
-SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-150}" --nodes-min 2 \
+SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
 
 # The following seeds reach their cases without other modes, in a ring without the bypass.

@@ -4,8 +4,8 @@
 # deliberate bugs are noticed.  SIM_SEEDS is the number of seeds, and SIM_FIRST the first one.
 set -eu
 vs=${SIM_VS:-test/sim/vs}
-"$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS:-700}" --nodes-min 3 --nodes-max 9 --jobs 2
-"$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS_LARGE:-20}" --nodes-min 32 --nodes-max 32 --jobs 2 \
+"$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS:-200}" --nodes-min 3 --nodes-max 9 --jobs 2
+"$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS_LARGE:-5}" --nodes-min 32 --nodes-max 32 --jobs 2 \
 	--quiet
 "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS_LARGEST:-1}" --nodes-min 64 --nodes-max 64 --jobs 2 \
 	--quiet

@@ -93,3 +93,10 @@ built()			# FILE...
 		exit 99
 	done
 }
+
+# Copies the installation that the tests share.  Its messages are in installation.cache/output.
+installation_copy()	# NEW-DIRECTORY
+{
+	MAKEFLAGS='' flock "${BUILD:-.}/Makefile" make -s -C "${BUILD:-.}" \
+	    installation.cache/output && cp -a "${BUILD:-.}/installation.cache/root" "$1"
+}

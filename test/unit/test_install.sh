@@ -11,10 +11,11 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 99' HUP INT TERM
 unset MAKEFLAGS MAKELEVEL MFLAGS DESTDIR
 
-# engine.test must not run at the same time, because both link libraries again in the build tree.
-install_to()		# DIRECTORY [TARGET]
+# The libraries must not be linked again, because other tests use them.
+data_install()
 {
-	flock Makefile make -s "${2:-install}" DESTDIR="$1" > "$work/out" 2>&1 && return
+	make -s -o install-libLTLIBRARIES install-data DESTDIR="$work/a" > "$work/out" 2>&1 &&
+		return
 	cat "$work/out"
 	return 1
 }
@@ -26,12 +27,9 @@ END
 # shellcheck disable=SC2086
 set -- $places
 file=$work/a$1 sbindir=$2 libdir=$3 bindir=$4
-# Some machines have this umask for root.  Other users must still be able to use the installed
-# files.
-mask=$(umask)
-umask 077
-check "make install fails" install_to "$work/a"
-umask "$mask"
+# It was made with the umask 077.  Other users must still be able to use the installed files.
+check "make install fails" installation_copy "$work/a"
+cp installation.cache/output "$work/out" || exit 99
 check "not all users may enter the directories" test -z "$(find "$work/a"/* -type d ! -perm -055)"
 check "not all users may read the files" test -z "$(find "$work/a" -type f ! -perm -044)"
 check "the library is missing" test -e "$work/a$libdir/libcpg.so.4"
@@ -47,7 +45,7 @@ check "the file for logrotate is missing or wrong" grep -q "$sbindir/corosync-cf
 check "make install warns about the loader with DESTDIR" \
     sh -c "! grep -e WARNING -e NOTE '$work/out'"
 echo "# of the administrator" > "$file"
-check "make install-data fails the second time" install_to "$work/a" install-data
+check "make install-data fails the second time" data_install
 check "an existing file for logrotate was replaced" grep -q "of the administrator" "$file"
 check "no note says that the file for logrotate was kept" grep -q "^NOTE: kept $file" "$work/out"
 

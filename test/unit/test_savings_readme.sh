@@ -6,6 +6,7 @@
 # A copy of examples/savings builds too.  Run by make check, in the build directory.
 set -u
 top=${srcdir:-.}
+. "$top/test/support/check.sh"
 work=$(mktemp -d) || exit 1
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
@@ -44,13 +45,8 @@ grep -q "no daemon runs" "$work/said" || {
 	exit 1
 }
 
-# A copy of examples/savings builds against an installation with the line in its README.  No other
-# test may install at the same time, because that links libraries again in the build tree.
-unset MAKEFLAGS MAKELEVEL MFLAGS
-flock Makefile make -s install DESTDIR="$work/root" > "$work/said" 2>&1 || {
-	cat "$work/said"
-	exit 1
-}
+# A copy of examples/savings builds against an installation with the line in its README.
+installation_copy "$work/root" || exit 1
 cp -r "$top/examples/savings" "$work/copy" && cd "$work/copy" && rm -f savings || exit 1
 found=$(find "$work/root" -name libcpg.pc)
 export PKG_CONFIG_PATH="${found%/*}" PKG_CONFIG_SYSROOT_DIR="$work/root"
