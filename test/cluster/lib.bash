@@ -37,7 +37,7 @@ BUILD=$(cd "${BUILD:-.}" && pwd)
 flavour=ours
 STOCK=${STOCK:-/usr/sbin/corosync}
 STOCK_LIB=${STOCK_LIB:-/usr/lib/$(uname -m)-linux-gnu}
-holder_seconds=900	# lifetime of the namespaces
+holder_seconds=${HOLDER_SECONDS:-900}	# lifetime of the namespaces
 
 pids=()			# the processes to kill at the end, in the order of their start
 
