@@ -16,7 +16,7 @@ mkdir -p "$log" || exit 99
 cd "$top" || exit 99
 
 analyzer() {
-	for file in exec/*/*.c exec/engines/*/*.c lib/*/*.c tools/*/*.c examples/*/*.c; do
+	for file in exec/*/*.c exec/*/*/*.c lib/*/*.c tools/*/*.c examples/*/*.c; do
 		${CC:-gcc} -fanalyzer -O1 -std=gnu11 -Wall -D_GNU_SOURCE -I. -Iinclude -I"$build" \
 			-DCS_SYSCONFDIR='"/etc"' -DCS_LOCALSTATEDIR='"/var"' \
 			-DCS_RUNSTATEDIR='"/run"' -DCS_ENGINEDIR='"/usr/lib"' \
