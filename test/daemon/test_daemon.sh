@@ -398,7 +398,8 @@ kill "$savings"
 wait "$savings"
 savings=
 # Another process has the sockets for programs.  A daemon without service must not run.
-sed "s/port: $port/port: $((port + 1))/; s|$dir/log|$dir/log.2|" "$dir/conf" >"$dir/taken"
+sed "s/port: $port/port: $((10000 + $$ % 10000))/; s|$dir/log|$dir/log.2|" "$dir/conf" \
+	>"$dir/taken"
 check "occupied sockets: exit status" status 13 "$@" -c "$dir/taken" -e "$(pwd)/.libs" \
 	--run-dir "$dir/run.2" --state-dir "$dir/state.2"
 check "occupied sockets: reason" said "cannot start: the engines of .*: Address already in use"

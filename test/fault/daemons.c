@@ -67,7 +67,7 @@ configure(unsigned int node, unsigned int count, unsigned int port)
 void
 daemons_configure(unsigned int count)
 {
-	unsigned int port = 20000u + (unsigned int) fault_pid % 20000u;
+	unsigned int port = 20000u + (unsigned int) fault_pid % 40000u;
 
 	for (unsigned int node = 1; node <= count; node++)
 		configure(node, count, port);

@@ -10,7 +10,7 @@ built corosync
 dir=$(mktemp -d "/tmp/$(basename "$0" .sh).XXXXXX") || exit 99
 export COROSYNC_INSTANCE="test$$"
 unset COROSYNC_ENGINE_DIR COROSYNC_MAIN_CONFIG_FILE
-port=$((20000 + $$ % 20000))
+port=$((20000 + $$ % 40000))
 failure_shows="$dir/out $dir/err"
 processes=
 
