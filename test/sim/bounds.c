@@ -30,7 +30,8 @@ static const uint64_t rare[] = {
 	110233, 202172, 39640010,		/* It answers a series of probes by chance. */
 	212456, 18910010,			/* A new daemon must follow the verdict on it. */
 	36690026,				/* It calls a healthy member silent. */
-	203035, 216049, 216694,			/* A long delay begins beside bulk data. */
+	203035, 216049, 216694, 303261,		/* A long delay begins beside other senders. */
+	308987,					/* A slow member brings a backlog into a change. */
 	212052,					/* Outages follow each other behind a delay. */
 };
 

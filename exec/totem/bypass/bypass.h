@@ -56,7 +56,6 @@ struct trail {			/* what the predecessor knows of the bypassed member (turn.c) *
 	uint64_t heard_ns, moved_ns;	/* its last request, and its progress */
 	uint64_t content_ns;	/* when it last had nothing to send, or answered quickly */
 	bool wants, is_close;
-	bool has_lead;			/* turn_lead() has answered in this term */
 	int64_t credit;		/* frames that it has confirmed, less twice those numbered */
 	uint32_t seq;		/* of the token when the credit was counted */
 	uint64_t granted_ns;	/* when the others last got a quota */
@@ -143,13 +142,13 @@ bool vote_on_report(struct totem *t, size_t from, const struct wire_report *repo
 /* fetch.c */
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
+void fetch_push(struct totem *t, size_t to, uint32_t first, uint32_t budget);
 void fetch_serve(struct totem *t, size_t to, const struct wire_report *request);
 enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len, bool convoy);
 
 /* turn.c */
 void turn_begin(struct totem *t, uint8_t out);	/* a term begins */
 /* Returns whether the token is needed here. */
-uint32_t turn_lead(struct totem *t, size_t to);
 bool turn_on_request(struct totem *t, const struct wire_report *request);
 void turn_on_frame(struct totem *t, const struct wire_data *data);
 uint16_t turn_quota(struct totem *t, uint32_t seq);

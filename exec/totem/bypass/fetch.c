@@ -190,12 +190,25 @@ frame_serve(struct totem *t, struct control *bundle, size_t to, uint32_t seq, ui
 	return true;
 }
 
+/* The frames of this visit are not packed yet, and will go to all members. */
+void
+fetch_push(struct totem *t, size_t to, uint32_t first, uint32_t budget)
+{
+	const struct store *store = &totem_installed(t)->store;
+	struct control bundle = { .frame = NULL };
+
+	for (uint32_t seq = first; seq_le(seq, t->order.promised) && store_has(store, seq); seq++)
+		if (!frame_serve(t, &bundle, to, seq, &budget))
+			break;
+	bundle_send(t, &bundle, to);
+}
+
 void
 fetch_serve(struct totem *t, size_t to, const struct wire_report *request)
 {
 	const struct store *store = &totem_installed(t)->store;
 	const struct wire_report answer = report_of(t, WIRE_FETCHED, request->number);
-	uint32_t budget = least(request->amount, BUDGET_MAX) + turn_lead(t, to);
+	uint32_t budget = least(request->amount, BUDGET_MAX);
 	struct control bundle = { .frame = NULL };
 
 	for (const struct wire_run *run = request->run; run < request->run + request->run_count;

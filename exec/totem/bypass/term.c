@@ -116,10 +116,8 @@ report_handle(struct totem *t, size_t from, const struct wire_report *report)
 	    && ring->out != ring->my_index)
 		circuit_set(t, WIRE_NOBODY);
 	if (report->kind == WIRE_FETCH) {
-		const bool wakes = from == ring->out && turn_on_request(t, report);
-
 		fetch_serve(t, from, report);
-		if (wakes)
+		if (from == ring->out && turn_on_request(t, report))
 			rest_wake(t);
 	} else if (report->kind == WIRE_FETCHED) {
 		fetch_on_answer(t, report);

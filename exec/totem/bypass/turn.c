@@ -57,14 +57,14 @@ is_due(const struct totem *t)
 	    && (trail->is_close || t->now_ns >= trail->moved_ns + STUCK_NS);
 }
 
-/* A far member cannot wait for the round trips in which its requests grow. */
+/* A far member cannot wait for the round trips in which its requests grow.  So this many datagrams
+ * go ahead of the token with which it returns. */
 static uint32_t
 lead_frames(const struct totem *t)
 {
 	const uint64_t delay_ns = answers_of(t, t->ring[t->installed].out)->delay_ns;
 
-	return !t->bypass.trail.has_lead && delay_ns >= 2 * FRESH_NS
-	    ? least(delay_ns / LEAD_FRAME_NS, LEAD_FRAMES) : 0;
+	return delay_ns >= 2 * FRESH_NS ? least(delay_ns / LEAD_FRAME_NS, LEAD_FRAMES) : 0;
 }
 
 /* A SAFE message waits for the member's line. */
@@ -87,7 +87,7 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	if (!trail->wants || trail->heard_ns == 0 || gap_ns > STUCK_NS
 	    || answers_of(t, ring->out)->delay_ns < 2 * FRESH_NS)
 		trail->content_ns = t->now_ns;
-	trail->is_close |= trail->has_lead || t->now_ns > trail->content_ns + LAG_NS;
+	trail->is_close |= t->now_ns > trail->content_ns + LAG_NS;
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
 		trail->moved_ns = t->now_ns;
 	trail->heard_ns = t->now_ns;
@@ -99,16 +99,6 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 	if (b->offered_ns != 0 && t->now_ns >= b->offered_ns + STARVED_NS && is_due(t))
 		b->refuses_ns = t->now_ns + REFUSE_NS;
 	return is_due(t) || (gain > 0 && seq_le(ring->read_seq, trail->line));
-}
-
-/* Returns how many more datagrams go ahead of the token to a member that returns. */
-uint32_t
-turn_lead(struct totem *t, size_t to)
-{
-	const uint32_t count = to == totem_installed(t)->out && is_due(t) ? lead_frames(t) : 0;
-
-	t->bypass.trail.has_lead |= count > 0;
-	return count;
 }
 
 /* A frame that is not full has emptied its origin's queue.  Behind a full one the token does not
@@ -219,6 +209,7 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 	if (is_due(t) || token->ready < ring->member_count) {
 		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
 			t->bypass.offered_ns = t->now_ns;
+		fetch_push(t, ring->out, t->bypass.trail.line + 1, lead_frames(t));
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);
 	}
