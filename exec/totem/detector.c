@@ -206,17 +206,19 @@ detector_begin(struct totem *t, uint32_t slot)
 
 /* The next ring would stand still until the promises to the silent member have ended.  A majority
  * spends this time before the verdict, because Pacemaker sleeps for seconds if its messages wait
- * after a change.  The token may have rested once between our promise and those of the others. */
+ * after a change.  The token may have rested once between our promise and those of the others.  A
+ * silence below a second asks for the quickest report instead. */
 static uint64_t
 reprieve_ns(const struct totem *t, uint32_t slot)
 {
 	const bool is_bypassed = circuit_lacks(&t->ring[t->installed], slot);
+	const uint64_t rest_ns = !is_bypassed && t->order.hold_flag ? t->timing.heartbeat_ns / 2
+	    : 0;
 
 	if (t->state != TOTEM_OPERATIONAL || !t->config.stores_holders
-	    || !(is_bypassed || peers_outvote(t, slot)))
+	    || !(is_bypassed || (t->timing.silence_ns >= SEC_NS && peers_outvote(t, slot))))
 		return 0;
-	return ns_sooner(t->promises->entry[slot].until_ns
-	    + (is_bypassed ? 0 : t->timing.heartbeat_ns / 2), t->peer[slot].confirmed_ns
+	return ns_sooner(t->promises->entry[slot].until_ns + rest_ns, t->peer[slot].confirmed_ns
 	    + lease_promise_ns(lease_length_ns(t, slot)) + t->timing.heartbeat_ns);
 }
 

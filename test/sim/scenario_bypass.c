@@ -99,7 +99,7 @@ START_TEST(exclusion_keeps_its_time)
 		islands(sim, UINT32_MAX);
 		all_is_well(sim);
 	}
-	ck_assert_uint_le(gone_ns[0], gone_ns[1]);
+	ck_assert_int_le(llabs((int64_t) (gone_ns[0] - gone_ns[1])), MS_NS);
 	ck_assert_int_le(llabs((int64_t) (free_ns[0] - gone_ns[1])), 10 * MS_NS);
 	ck_assert_int_le(llabs((int64_t) (free_ns[0] - free_ns[1])), 10 * MS_NS);
 }
@@ -162,10 +162,10 @@ START_TEST(full_backlog_stops_senders)
 END_TEST
 
 /* A majority waits for a backlog in a recovery twice as long as for a silent member.  Two of four
- * nodes need that member. */
+ * nodes need that member, and one that has half of the backlog by then stays too. */
 START_TEST(slow_recovery_ends)
 {
-	const uint32_t slow = 3 - (uint32_t) _i;
+	const uint32_t slow = _i == 1 ? 2 : 3;
 	struct sim *sim = ready(slow + 2, 5 * SEC_NS, 6, true);
 
 	host_pause(sim, &sim->host[slow]);
@@ -173,9 +173,10 @@ START_TEST(slow_recovery_ends)
 		ck_assert(returns(sim, 0, 1048576, false, 200));
 	host_leave(sim, &sim->host[slow + 1]);
 	sim_run_for(sim, 10 * MS_NS);
-	sim->host[slow].cost_ns = MS_NS;
+	sim->host[slow].cost_ns = _i == 0 ? 2 * MS_NS : MS_NS;
 	host_resume(sim, &sim->host[slow]);
-	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 11000 : 30000) && in_one_ring(sim, 0, 3));
+	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 11000 : _i == 1 ? 30000 : 21000));
+	ck_assert(in_one_ring(sim, 0, _i == 2 ? 4 : 3));
 	sim->host[slow].cost_ns = US_NS;
 	sim_run_for(sim, sim_apart_ns(sim));
 	all_is_well(sim);
@@ -353,7 +354,7 @@ scenario_bypass(void)
 	tcase_add_loop_test(tc, refusal_stalls, 0, 6);
 	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
 	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);
-	tcase_add_loop_test(tc, slow_recovery_ends, 0, 2);
+	tcase_add_loop_test(tc, slow_recovery_ends, 0, 3);
 	tcase_add_test(tc, backlog_follows_the_line);
 	tcase_add_test(tc, slow_member_catches_up);
 	tcase_add_loop_test(tc, change_waits_for_silent_member, 0, 2);
