@@ -13,7 +13,7 @@
 #include "exec/crypto/cipher.h"
 
 #define SENDERS_PROVEN_MAX	256u
-#define SENDERS_UNPROVEN_MAX	64u
+#define SENDERS_UNPROVEN_MAX	256u	/* All nodes may start at once, and answer late. */
 #define SENDERS_MAX		(SENDERS_PROVEN_MAX + SENDERS_UNPROVEN_MAX)
 #define SENDERS_SLOTS		1024u	/* of the hash table; a power of two */
 #define SENDERS_PATIENCE_NS	UINT64_C(100000000)	/* to answer, while others wait */

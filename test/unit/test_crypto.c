@@ -239,7 +239,7 @@ START_TEST(recordings_displace_nobody)
 	size_t asked = 0;
 
 	meet(a, b);
-	for (size_t i = 0; i < 500; i++) {
+	for (size_t i = 0; i < 700; i++) {
 		struct crypto *old = node_new(3, 7, AES256);
 		enum crypto_verdict verdict = opened(b, sealed(old, "old"), &result);
 
@@ -250,6 +250,28 @@ START_TEST(recordings_displace_nobody)
 	ck_assert_uint_ge(asked, 64);
 	ck_assert_int_eq(opened(b, sealed(a, "text"), &result), CRYPTO_OPENED);
 	(void) crypto_free(a);
+	(void) crypto_free(b);
+}
+END_TEST
+
+/* All other nodes of the largest cluster are asked before the first one answers. */
+START_TEST(all_nodes_meet_at_once)
+{
+	struct crypto *b = node_new(128, 7, AES256), *node[127];
+	static struct wire question[127];
+	struct crypto_opened result;
+
+	for (uint32_t i = 0; i < 127; i++) {
+		node[i] = node_new(i + 1, 7, AES256);
+		ck_assert_int_eq(opened(b, sealed(node[i], "first"), &result), CRYPTO_UNPROVEN);
+		question[i] = reply_of(&result);
+	}
+	for (uint32_t i = 0; i < 127; i++) {
+		ck_assert_int_eq(opened(node[i], question[i], &result), CRYPTO_HANDLED);
+		ck_assert_int_eq(opened(b, reply_of(&result), &result), CRYPTO_HANDLED);
+		ck_assert_int_eq(opened(b, sealed(node[i], "text"), &result), CRYPTO_OPENED);
+		(void) crypto_free(node[i]);
+	}
 	(void) crypto_free(b);
 }
 END_TEST
@@ -440,6 +462,7 @@ main(void)
 	tcase_add_test(tcase, replays_are_dropped);
 	tcase_add_test(tcase, recordings_are_dropped);
 	tcase_add_test(tcase, recordings_displace_nobody);
+	tcase_add_test(tcase, all_nodes_meet_at_once);
 	tcase_add_test(tcase, silent_sessions_keep_no_window);
 	tcase_add_test(tcase, strangers_are_named);
 	tcase_add_test(tcase, last_words);
