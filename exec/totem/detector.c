@@ -43,8 +43,11 @@ stalled_ns(const struct totem *t)
 uint64_t
 detector_token_wait_ns(const struct totem *t)
 {
+	const uint64_t reprieved_ns = t->config.stores_holders
+	    ? lease_promise_ns(lease_length_ns(t, SELF)) + t->timing.heartbeat_ns : 0;
+
 	return ns_later(totem_verdict_ns(&t->timing) + 3 * t->timing.heartbeat_ns,
-	    t->timing.token_ns);
+	    ns_later(reprieved_ns, t->timing.token_ns));
 }
 
 /* --- probes --- */
@@ -216,7 +219,7 @@ reprieve_ns(const struct totem *t, uint32_t slot)
 	    : 0;
 
 	if (t->state != TOTEM_OPERATIONAL || !t->config.stores_holders
-	    || !(is_bypassed || (t->timing.silence_ns >= SEC_NS && peers_outvote(t, slot))))
+	    || !(is_bypassed || (t->timing.silence_ns >= SEC_NS && members_outvote(t, slot))))
 		return 0;
 	return ns_sooner(t->promises->entry[slot].until_ns + rest_ns, t->peer[slot].confirmed_ns
 	    + lease_promise_ns(lease_length_ns(t, slot)) + t->timing.heartbeat_ns);

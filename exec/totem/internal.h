@@ -211,6 +211,7 @@ bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
 uint64_t peers_votes(const struct totem *t, struct nodebits set);
 /* Whether we and our sound peers have a strict majority of the votes without that one. */
+bool members_outvote(const struct totem *t, uint32_t other);
 bool peers_outvote(const struct totem *t, uint32_t other);
 
 /* info.c */

@@ -92,18 +92,31 @@ peers_votes(const struct totem *t, struct nodebits set)
 
 /* A node that loses many answers of all is the sick one, although some seem sound by chance.  It
  * may have most votes itself, so it needs a witness where there can be one. */
-bool
-peers_outvote(const struct totem *t, uint32_t other)
+static bool
+outvote(const struct totem *t, uint32_t other, bool only_members)
 {
 	uint64_t votes = t->peer[SELF].votes;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (slot != other && peer_is_sound(t, slot)
+		    && (!only_members || peer_is_member(t, slot))
 		    && !answers_lack(&t->peer[slot].paths.answers, ANSWERS_KEPT * 3 / 8))
 			votes += t->peer[slot].votes;
 	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
 		return false;
 	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
+}
+
+bool
+peers_outvote(const struct totem *t, uint32_t other)
+{
+	return outvote(t, other, /* only_members= */ false);
+}
+
+bool
+members_outvote(const struct totem *t, uint32_t other)
+{
+	return outvote(t, other, /* only_members= */ true);
 }
 
 /* No token tells a node that is bypassed that the ring runs. */
@@ -166,11 +179,13 @@ stall_keeps_token(struct totem *t)
 static bool
 is_accused(const struct totem *t, uint32_t slot)
 {
+	const struct answers *answers = &t->peer[slot].paths.answers;
+
 	for (uint32_t i = 1; t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && i < t->peer_count; i++)
 		if (t->state == TOTEM_GATHER && peer_row_fresh(t, i)
 		    && nodebits_has(&t->peer[i].row.given_up, slot))
-			return !peer_is_sound(t, slot)
-			    || answers_are_scarce(&t->peer[slot].paths.answers);
+			return answers_are_scarce(answers) || (!peer_is_sound(t, slot)
+			    && answers->asked - answers->answered > ANSWER_POINTS);
 	return false;
 }
 

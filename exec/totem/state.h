@@ -260,6 +260,7 @@ enum install_phase {
 struct recovery {
 	uint32_t cursor;		/* next old frame that may have to be sent again */
 	uint32_t low, high, max_aru;	/* of the members that come from our old ring */
+	uint32_t carried;		/* old frames that the new ring has brought */
 	uint32_t shared;		/* frames above max_aru that we have queued */
 	uint32_t safe_max;
 	bool has_group;			/* we had an old ring */

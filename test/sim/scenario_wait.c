@@ -584,6 +584,35 @@ START_TEST(lossy_member_needs_a_majority)
 }
 END_TEST
 
+/* Only a ring that is a majority by itself waits for the end of its promises to a dead host.  One
+ * that needs a new node must have it before the lease ends.  The token timeout comes later. */
+START_TEST(dead_host_costs_no_quorum)
+{
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 780 + (uint64_t) _i, .nodes = 3,
+	    .calm = true });
+	const bool is_late = _i % 2 == 0;
+	const struct host *host = &sim->host[1];
+	uint64_t lease_ns;
+
+	sim->timing_default = false;
+	sim->timing.silence_ns = 20 * SEC_NS;
+	for (uint32_t i = 0; i < 3u - is_late; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	sim_run_for(sim, dice(&sim->chance, SEC_NS, 2 * SEC_NS));
+	sim->host[0].deaf = sim->host[0].mute = true;
+	sim_run_for(sim, SEC_NS);
+	if (is_late)
+		host_start(sim, &sim->host[2], HOST_MISSING);
+	lease_ns = totem_lease_ns(host->totem, 1);
+	while (!in_one_ring(sim, 1, 2))
+		ck_assert(sim_step(sim) && sim->now_ns < 25 * SEC_NS);
+	ck_assert(is_late ? host_clock(sim, host) < lease_ns
+	    : totem_promised_ns(host->totem) <= host_clock(sim, host) + 5 * MS_NS);
+	ck_assert_uint_eq(sim->result.entered_for[TOTEM_CAUSE_TOKEN_LOST], 0);
+	sim = sim_free(sim);
+}
+END_TEST
+
 TCase *
 scenario_wait(void)
 {
@@ -610,6 +639,7 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
 	tcase_add_test(tc, table_of_waits);
+	tcase_add_loop_test(tc, dead_host_costs_no_quorum, 0, 8);
 	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 4);
 	return tc;
 }

@@ -93,10 +93,9 @@ is_held_up_by(const struct totem *t, const struct ring *ring, uint32_t slot)
 /* A backlog takes about as long as its member was away, unless the line has become slower since.
  * Then it could stop all for minutes.  A member that has half of it gets the time for the rest. */
 static bool
-is_recovery_too_long(const struct totem *t, const struct wire_token *token)
+is_recovery_too_long(const struct totem *t)
 {
-	const bool is_half_done = token->aru + 1 - t->recovery.info.seq_first
-	    > (t->recovery.max_aru - t->recovery.low) / 2;
+	const bool is_half_done = t->recovery.carried > (t->recovery.max_aru - t->recovery.low) / 2;
 
 	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
 	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
@@ -113,7 +112,7 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	bool own;
 
 	cs_assert(totem_is_running(t));
-	if (is_recovery_too_long(t, token)) {
+	if (is_recovery_too_long(t)) {
 		accuse(t, peer_slot(t, t->recovery.laggard));
 		return;
 	}
