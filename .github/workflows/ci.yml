@@ -18,7 +18,11 @@ jobs:
         include:
           # Debian 12 has the versions of the linters that decide.
           - {debian: 12, command: .ci/run}
-          - {debian: 13, command: ./quickstart && ./quickstart check}
+          - debian: 13
+            command: >-
+              ./quickstart && QUICKSTART_PACKAGES='valgrind cppcheck abigail-tools spin qemu-system-x86
+              busybox-static xz-utils zstd ibverbs-providers libqpid-proton11-dev python3-qpid-proton'
+              ./quickstart check && make -C build -j"$(nproc)" check
     container:
       image: debian:${{ matrix.debian }}
       # The cluster tests make network and mount namespaces.  Some tests need an init that reaps.
