@@ -120,6 +120,8 @@ switch_run()
 # --- the cluster ---------------------------------------------------------------------------------
 
 # The configuration that a cluster starts with.  An administrator would write it with cibadmin.
+# The attribute manager may connect seconds after the controller, which exits if it is elected
+# before that.  So dc-deadtime must not be shorter.
 cib()
 {
 	local fencing_option=stonith-action fencing_value=off device=
@@ -137,7 +139,7 @@ cib()
 <nvpair id="o1" name="stonith-enabled" value="$enabled"/>
 <nvpair id="o2" name="$fencing_option" value="$fencing_value"/>
 <nvpair id="o3" name="no-quorum-policy" value="stop"/>
-<nvpair id="o4" name="dc-deadtime" value="2s"/>
+<nvpair id="o4" name="dc-deadtime" value="5s"/>
 </cluster_property_set></crm_config>
 <nodes/>
 <resources>

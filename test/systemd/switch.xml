@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: BSD-3-Clause -->
 <configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
-<nvpair id="deadtime" name="dc-deadtime" value="2s"/>
+<nvpair id="deadtime" name="dc-deadtime" value="5s"/>
 </cluster_property_set></crm_config>
 <nodes/>
 <resources>
