@@ -44,6 +44,7 @@ libtotem_la_SOURCES += exec/totem/bypass/circuit.c
 libtotem_la_SOURCES += exec/totem/bypass/fetch.c
 libtotem_la_SOURCES += exec/totem/bypass/line.c
 libtotem_la_SOURCES += exec/totem/bypass/report.c
+libtotem_la_SOURCES += exec/totem/bypass/supply.c
 libtotem_la_SOURCES += exec/totem/bypass/suspect.c
 libtotem_la_SOURCES += exec/totem/bypass/term.c
 libtotem_la_SOURCES += exec/totem/bypass/turn.c

@@ -139,11 +139,14 @@ void vote_timer(struct totem *t);
 /* Returns whether `vote.proposal` is decided. */
 bool vote_on_report(struct totem *t, size_t from, const struct wire_report *report);
 
+/* supply.c */
+#define FETCH_BUDGET_MAX	256u	/* datagrams for one request */
+void supply_ahead(struct totem *t, size_t to, uint32_t first, uint32_t budget);
+void supply_on_request(struct totem *t, size_t to, const struct wire_report *request);
+
 /* fetch.c */
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
-void fetch_push(struct totem *t, size_t to, uint32_t first, uint32_t budget);
-void fetch_serve(struct totem *t, size_t to, const struct wire_report *request);
 enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len, bool convoy);
 
 /* turn.c */

@@ -116,7 +116,7 @@ report_handle(struct totem *t, size_t from, const struct wire_report *report)
 	    && ring->out != ring->my_index)
 		circuit_set(t, WIRE_NOBODY);
 	if (report->kind == WIRE_FETCH) {
-		fetch_serve(t, from, report);
+		supply_on_request(t, from, report);
 		if (from == ring->out && turn_on_request(t, report))
 			rest_wake(t);
 	} else if (report->kind == WIRE_FETCHED) {

@@ -209,7 +209,7 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 	if (is_due(t) || token->ready < ring->member_count) {
 		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
 			t->bypass.offered_ns = t->now_ns;
-		fetch_push(t, ring->out, t->bypass.trail.line + 1, lead_frames(t));
+		supply_ahead(t, ring->out, t->bypass.trail.line + 1, lead_frames(t));
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);
 	}
