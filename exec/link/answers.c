@@ -12,6 +12,7 @@
 #define FEW_RUN			4u
 #define FEW_LEAD		10u
 #define WORSE_LEAD		8
+#define STANDING_FACTOR		3u
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
@@ -168,6 +169,14 @@ bool
 answers_are_worse(const struct answers *a, const struct answers *than)
 {
 	return __builtin_popcountll(a->missed) >= __builtin_popcountll(than->missed) + WORSE_LEAD;
+}
+
+/* Where the whole network loses packets, only a peer that loses far more is to blame. */
+bool
+answers_stand_out(const struct answers *a, const struct answers *beside)
+{
+	return !answers_lack(beside, 1) || (uint32_t) __builtin_popcountll(a->missed)
+	    >= STANDING_FACTOR * answers_lost(beside, UINT64_MAX);
 }
 
 /* --- the budget --- */

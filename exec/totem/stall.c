@@ -18,6 +18,8 @@
 #define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
+enum witnesses { WITNESSES_ALL, WITNESSES_MEMBERS, WITNESSES_BETTER };
+
 static uint64_t
 blocked_ns(const struct totem *t, uint32_t slot)
 {
@@ -90,17 +92,27 @@ peers_votes(const struct totem *t, struct nodebits set)
 	return votes;
 }
 
-/* A node that loses many answers of all is the sick one, although some seem sound by chance.  It
- * may have most votes itself, so it needs a witness where there can be one. */
+/* A node that loses many answers of all is the sick one, although some seem sound by chance. */
 static bool
-outvote(const struct totem *t, uint32_t other, bool only_members)
+is_witness(const struct totem *t, uint32_t slot, uint32_t other, enum witnesses which)
+{
+	const struct answers *answers = &t->peer[slot].paths.answers;
+
+	if (slot == other || !peer_is_sound(t, slot) || answers_lack(answers, ANSWERS_KEPT * 3 / 8))
+		return false;
+	if (which == WITNESSES_BETTER)
+		return answers_stand_out(&t->peer[other].paths.answers, answers);
+	return which != WITNESSES_MEMBERS || peer_is_member(t, slot);
+}
+
+/* The sick node may have most votes itself, so it needs a witness where there can be one. */
+static bool
+outvote(const struct totem *t, uint32_t other, enum witnesses which)
 {
 	uint64_t votes = t->peer[SELF].votes;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (slot != other && peer_is_sound(t, slot)
-		    && (!only_members || peer_is_member(t, slot))
-		    && !answers_lack(&t->peer[slot].paths.answers, ANSWERS_KEPT * 3 / 8))
+		if (is_witness(t, slot, other, which))
 			votes += t->peer[slot].votes;
 	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
 		return false;
@@ -110,13 +122,13 @@ outvote(const struct totem *t, uint32_t other, bool only_members)
 bool
 peers_outvote(const struct totem *t, uint32_t other)
 {
-	return outvote(t, other, /* only_members= */ false);
+	return outvote(t, other, WITNESSES_ALL);
 }
 
 bool
 members_outvote(const struct totem *t, uint32_t other)
 {
-	return outvote(t, other, /* only_members= */ true);
+	return outvote(t, other, WITNESSES_MEMBERS);
 }
 
 /* No token tells a node that is bypassed that the ring runs. */
@@ -150,7 +162,7 @@ stall_on_blame(struct totem *t, uint32_t from)
 static bool
 may_act(const struct totem *t, uint32_t slot)
 {
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && peers_outvote(t, slot);
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && outvote(t, slot, WITNESSES_BETTER);
 }
 
 bool
@@ -174,6 +186,16 @@ stall_keeps_token(struct totem *t)
 	return false;
 }
 
+/* Verdicts on several nodes point to the network, and would spread if others followed them. */
+static bool
+is_only_one_called_lossy(const struct totem *t, uint32_t slot)
+{
+	for (uint32_t i = 1; t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && i < t->peer_count; i++)
+		if (i != slot && t->peer[i].left_how == TOTEM_CAUSE_LOSSY)
+			return false;
+	return t->peer[slot].left_how == TOTEM_CAUSE_LOSSY;
+}
+
 /* All members must go on without the same node.  So the verdict of one is enough for the others of
  * that gathering, if they have lost probes too. */
 static bool
@@ -181,9 +203,10 @@ is_accused(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	for (uint32_t i = 1; t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && i < t->peer_count; i++)
-		if (t->state == TOTEM_GATHER && peer_row_fresh(t, i)
-		    && nodebits_has(&t->peer[i].row.given_up, slot))
+	if (t->state != TOTEM_GATHER || !is_only_one_called_lossy(t, slot))
+		return false;
+	for (uint32_t i = 1; i < t->peer_count; i++)
+		if (peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.given_up, slot))
 			return answers_are_scarce(answers) || (!peer_is_sound(t, slot)
 			    && answers->asked - answers->answered > ANSWER_POINTS);
 	return false;

@@ -584,6 +584,29 @@ START_TEST(lossy_member_needs_a_majority)
 }
 END_TEST
 
+/* Each node loses 20 to 50 % of the packets that it sends. */
+START_TEST(common_loss_excludes_nobody)
+{
+	const uint32_t nodes = 3 + (uint32_t) _i % 3 * 2;
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 790 + (uint64_t) _i,
+	    .nodes = nodes, .calm = true });
+	size_t rings;
+
+	sim->timing_default = false;
+	sim->timing.silence_ns = 3 * SEC_NS;
+	for (uint32_t i = 0; i < nodes; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	sim_run_for(sim, 5 * SEC_NS);
+	rings = rings_of(sim, 0);
+	for (uint32_t i = 0; i < nodes; i++)
+		sim->host[i].out.loss_ppm = 100000 * (2 + (uint32_t) _i % 4);
+	sim_run_for(sim, 15 * SEC_NS);
+	ck_assert(in_one_ring(sim, 0, nodes));
+	ck_assert_uint_eq(rings_of(sim, 0), rings);
+	sim = sim_free(sim);
+}
+END_TEST
+
 /* Only a ring that is a majority by itself waits for the end of its promises to a dead host.  One
  * that needs a new node must have it before the lease ends.  The token timeout comes later. */
 START_TEST(dead_host_costs_no_quorum)
@@ -639,6 +662,7 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
 	tcase_add_test(tc, table_of_waits);
+	tcase_add_loop_test(tc, common_loss_excludes_nobody, 0, 12);
 	tcase_add_loop_test(tc, dead_host_costs_no_quorum, 0, 8);
 	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 4);
 	return tc;

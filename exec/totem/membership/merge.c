@@ -105,9 +105,11 @@ merge_candidates(struct totem *t)
 static bool
 still_loses(const struct totem *t, const struct answers *answers)
 {
+	const uint64_t recent = answers_since(answers,
+	    t->now_ns - ns_sooner(t->now_ns, 2 * SEC_NS));
+
 	return answers->is_lossy && answers_lack(answers, ANSWERS_KEPT / 2 + 1)
-	    && answers_lost(answers, answers_since(answers,
-	    t->now_ns - ns_sooner(t->now_ns, 2 * SEC_NS))) > 1;
+	    && answers_lost(answers, recent) > 1 + (uint32_t) __builtin_popcountll(recent) / 3;
 }
 
 void
