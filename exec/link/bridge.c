@@ -64,6 +64,13 @@ bridge_offer(const struct routing *r, struct paths *paths, uint32_t via, bool is
 	    : b->trusted_ns != 0 && r->now_ns < b->trusted_ns + (is_probe ? 0 : SEC_NS))
 		return;
 	b->via = via;
+	/* Behind a long delay, the searches of both ends would keep restarting each other. */
+	if (is_probe && b->round - seq_max(b->direct_round, b->via_round)
+	    > SEARCH_ROUNDS + 2 * r->member_count) {
+		b->next_ns = ns_sooner(b->next_ns != 0 ? b->next_ns : NEVER,
+		    ns_later(r->now_ns, b->round_ns + r->heartbeat_ns));
+		return;
+	}
 	b->silent = 0;
 	b->next_ns = r->now_ns;
 }

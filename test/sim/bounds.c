@@ -29,6 +29,7 @@ static const uint64_t rare[] = {
 	202817, 213448, 214916, 217654,		/* A lossy member pauses. */
 	110233, 202172, 39640010,		/* It answers a series of probes by chance. */
 	212456, 18910010,			/* A new daemon must follow the verdict on it. */
+	505762, 613856,				/* Searches for a bridge flood a slow node. */
 	36690026,				/* It calls a healthy member silent. */
 	203035, 216049, 216694, 303261,		/* A long delay begins beside other senders. */
 	308987,					/* A slow member brings a backlog into a change. */
