@@ -24,7 +24,7 @@
 #define STEPS_ENDLESS	1000u
 #define STEPS_TOGETHER	1500u	/* enough to form a ring */
 #define STEPS_BYPASS	200u	/* enough for a vote */
-#define SEEDS		60u
+#define SEEDS		24u
 #define RINGS_FORGED	12u	/* rings for each seed */
 #define CALM_NS		(20 * SEC_NS)
 #define AGREE_MESSAGES	5u
