@@ -293,6 +293,7 @@ tree_read_file(struct entries *entries)
 	if (r < 0) {
 		fprintf(stderr, "%s: no daemon runs, and the program corosync, which reads the "
 		    "configuration file, does not start: %s\n", PROGRAM, strerror(-r));
+		messages_end(messages, /* wanted= */ false);
 		return false;
 	}
 	file = must(fdopen(fd, "r"));
