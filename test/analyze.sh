@@ -16,11 +16,16 @@ mkdir -p "$log" || exit 99
 cd "$top" || exit 99
 
 analyzer() {
+	nss=$(sed -n 's/^NSS_CFLAGS = //p' "$build/Makefile")
 	for file in exec/*/*.c exec/*/*/*.c lib/*/*.c tools/*/*.c examples/*/*.c; do
+		case $file in
+		*/cipher_nss.c) grep -q '^#define HAVE_NSS' "$build/config.h" || continue ;;
+		esac
+		# shellcheck disable=SC2086 # The flags of NSS are several words.
 		${CC:-gcc} -fanalyzer -O1 -std=gnu11 -Wall -D_GNU_SOURCE -I. -Iinclude -I"$build" \
 			-DCS_SYSCONFDIR='"/etc"' -DCS_LOCALSTATEDIR='"/var"' \
 			-DCS_RUNSTATEDIR='"/run"' -DCS_ENGINEDIR='"/usr/lib"' \
-			-DCS_PROGRAMDIR='"/usr/libexec"' \
+			-DCS_PROGRAMDIR='"/usr/libexec"' -DCS_LIBDIR='"/usr/lib"' $nss \
 			-c -o /dev/null "$file" || echo "$file:0: error: does not compile [compile]"
 	done >"$log/gcc.log" 2>&1
 	sed -n -E 's/^([^ :]*):[0-9:]+ (warning|error):.* \[([^][]*)\]$/\1 \3/p' "$log/gcc.log" |
@@ -40,7 +45,8 @@ checker() {
 	grep -E '^[^ :]+ [A-Za-z0-9_]+$' "$log/cppcheck.log" | sort -u
 }
 
-for tool in ${*:-gcc cppcheck}; do
+[ $# -gt 0 ] || set -- gcc cppcheck
+for tool in "$@"; do
 	program=$tool
 	[ "$tool" = gcc ] && program=${CC:-gcc}
 	command -v "${program%% *}" >/dev/null || {
