@@ -18,7 +18,10 @@
 #define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
-enum witnesses { WITNESSES_ALL, WITNESSES_MEMBERS, WITNESSES_BETTER };
+struct witnesses {		/* what a sound peer needs, so that its votes count */
+	bool are_members, are_better;
+	uint64_t since_ns;	/* It has answered since then. */
+};
 
 static uint64_t
 blocked_ns(const struct totem *t, uint32_t slot)
@@ -94,20 +97,20 @@ peers_votes(const struct totem *t, struct nodebits set)
 
 /* A node that loses many answers of all is the sick one, although some seem sound by chance. */
 static bool
-is_witness(const struct totem *t, uint32_t slot, uint32_t other, enum witnesses which)
+is_witness(const struct totem *t, uint32_t slot, uint32_t other, struct witnesses which)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	if (slot == other || !peer_is_sound(t, slot) || answers_lack(answers, ANSWERS_KEPT * 3 / 8))
-		return false;
-	if (which == WITNESSES_BETTER)
-		return answers_stand_out(&t->peer[other].paths.answers, answers);
-	return which != WITNESSES_MEMBERS || peer_is_member(t, slot);
+	return slot != other && peer_is_sound(t, slot)
+	    && !answers_lack(answers, ANSWERS_KEPT * 3 / 8)
+	    && t->now_ns - blocked_ns(t, slot) >= which.since_ns
+	    && (!which.are_members || peer_is_member(t, slot))
+	    && (!which.are_better || answers_stand_out(&t->peer[other].paths.answers, answers));
 }
 
 /* The sick node may have most votes itself, so it needs a witness where there can be one. */
 static bool
-outvote(const struct totem *t, uint32_t other, enum witnesses which)
+outvote(const struct totem *t, uint32_t other, struct witnesses which)
 {
 	uint64_t votes = t->peer[SELF].votes;
 
@@ -122,13 +125,13 @@ outvote(const struct totem *t, uint32_t other, enum witnesses which)
 bool
 peers_outvote(const struct totem *t, uint32_t other)
 {
-	return outvote(t, other, WITNESSES_ALL);
+	return outvote(t, other, (struct witnesses) { 0 });
 }
 
 bool
 members_outvote(const struct totem *t, uint32_t other)
 {
-	return outvote(t, other, WITNESSES_MEMBERS);
+	return outvote(t, other, (struct witnesses) { .are_members = true });
 }
 
 /* No token tells a node that is bypassed that the ring runs. */
@@ -160,16 +163,17 @@ stall_on_blame(struct totem *t, uint32_t from)
 }
 
 static bool
-may_act(const struct totem *t, uint32_t slot)
+may_act(const struct totem *t, uint32_t slot, uint64_t since_ns)
 {
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && outvote(t, slot, WITNESSES_BETTER);
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS
+	    && outvote(t, slot, (struct witnesses) { .are_better = true, .since_ns = since_ns });
 }
 
 bool
 stall_withholds(const struct totem *t, uint32_t slot)
 {
 	return t->peer[slot].given_up == TOTEM_CAUSE_LOSSY
-	    || (blamed_ns(t, slot) >= patience_ns(t) && may_act(t, slot));
+	    || (blamed_ns(t, slot) >= patience_ns(t) && may_act(t, slot, 0));
 }
 
 /* The token would renew the promises to its whole circuit. */
@@ -212,17 +216,21 @@ is_accused(const struct totem *t, uint32_t slot)
 	return false;
 }
 
-/* A member that returns from a silence needs a moment to answer. */
+/* A member that returns from a silence needs a moment to answer.  The majority must answer after
+ * the limit is reached, because this node may have been cut off just before. */
 bool
 stall_is_blamed_on(const struct totem *t, uint32_t slot)
 {
 	const struct answers *answers = &t->peer[slot].paths.answers;
 	const uint64_t limit_ns = ns_later(totem_verdict_ns(&t->timing) + patience_ns(t) / 2,
 	    paced_ns(t, SEC_NS));
+	const uint64_t cost_ns = answers->cost_ns + blamed_ns(t, slot);
 
-	return nodebits_has(&t->ring[t->installed].set, slot)
-	    && (answers->cost_ns + blamed_ns(t, slot) >= limit_ns || is_accused(t, slot))
-	    && t->now_ns >= t->peer[slot].cleared_ns + BRIEF_NS && may_act(t, slot);
+	if (!nodebits_has(&t->ring[t->installed].set, slot)
+	    || t->now_ns < t->peer[slot].cleared_ns + BRIEF_NS)
+		return false;
+	return is_accused(t, slot) ? may_act(t, slot, 0) : cost_ns >= limit_ns
+	    && may_act(t, slot, t->now_ns - ns_sooner(t->now_ns, cost_ns - limit_ns));
 }
 
 /* We take such a ring as it is, because we cannot join it without that node. */
@@ -256,7 +264,7 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	return (is_apart || answers->is_lossy || is_accused(t, slot)
 	    || (answers->points > ANSWERS_GAP_POINTS
 	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
-	    && may_act(t, slot) && !peer_has_stronger_ring(t, slot);
+	    && may_act(t, slot, 0) && !peer_has_stronger_ring(t, slot);
 }
 
 void

@@ -11,6 +11,8 @@ SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --node
 SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
 
+# A node is cut off just before it would call a member lossy.
+SIM_QUORUM=progress "$vc" --seed 700415 --nodes 8 --quiet
 # The following seeds reach their cases without other modes, in a ring without the bypass.
 export SIM_MODES=plain SIM_BYPASS=no
 # In this run the answer to a probe ends a gathering, and its sender could be merged at once.
