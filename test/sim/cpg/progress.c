@@ -358,9 +358,11 @@ side_device_look(struct sim *sim, struct side *side)
 		until_ns = larger(until_ns, day->progress->member[i].device_ns);
 	}
 	/* Safety: a node counts the vote while it has leases from its whole ring.  So a lease from
-	 * any of our members may stand for the vote on another side. */
+	 * any of our members may stand for the vote on another side.  A node that cannot send
+	 * keeps giving leases, because it does not know that its answers are lost. */
 	EACH_HOST(i, day->progress->member[__builtin_ctz(side->hosts)].reach) {
-		if (day->progress->member[i].leases_ns > day->progress->look_ns)
+		if (day->progress->member[i].leases_ns > day->progress->look_ns
+		    || sim->host[i].mute)
 			side->free_ns = larger(side->free_ns, sim->now_ns);
 	}
 	side->free_ns = larger(side->free_ns, until_ns);
