@@ -165,8 +165,9 @@ stall_on_blame(struct totem *t, uint32_t from)
 static bool
 may_act(const struct totem *t, uint32_t slot, uint64_t since_ns)
 {
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS
-	    && outvote(t, slot, (struct witnesses) { .are_better = true, .since_ns = since_ns });
+	const struct witnesses which = { .are_better = true, .since_ns = since_ns };
+
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && outvote(t, slot, which);
 }
 
 bool
