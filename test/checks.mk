@@ -58,6 +58,7 @@ asan_flags = -Og -g1 -fno-omit-frame-pointer -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined
 asan_units = $(filter $(unit_programs) %/test_daemon.sh test/fuzz/replay.sh,$(TESTS))
 asan_sim = test/sim/scenario test/sim/scenarios.sh test/sim/groups.sh test/sim/shrink.sh
+ASAN_FIRST = 1
 ASAN_SEEDS = 40
 ASAN_CLUSTER = $(cluster_tests)
 # replay_totem has the sanitizers in each build.
@@ -79,8 +80,10 @@ check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster
 check-asan-unit: asan-build-unit
 	cd asan && $(abs_top_srcdir)/test/queue $(asan_units)
 check-asan-sim: asan-build
-	cd asan && test/sim/vs --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
-	cd asan && test/sim/vc --seeds 1 $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 --quiet
+	cd asan && test/sim/vs --seeds $(ASAN_FIRST) $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 \
+	    --quiet
+	cd asan && test/sim/vc --seeds $(ASAN_FIRST) $(ASAN_SEEDS) --nodes-min 3 --nodes-max 9 \
+	    --quiet
 	cd asan && $(MAKE) check TESTS='$(asan_sim)'
 check-asan-faults: asan-build
 	cd asan && test/fault/faults

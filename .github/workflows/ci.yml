@@ -70,7 +70,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      # This installs what all tests need.
+      # This installs what the build needs, and builds.
       - run: ./quickstart check
       - run: make -C build -j"$(nproc)" check-all-long
       - if: failure()

@@ -178,6 +178,7 @@ cluster_begin()
 {
 	local i reason
 	node_count=$1
+	PATH=$PATH:/usr/sbin:/sbin	# Debian gives these only to root.
 	for i in unshare nsenter ip nft; do
 		command -v $i > /dev/null || skip_all "The program $i is missing."
 	done
@@ -457,6 +458,7 @@ log_settle()		# I
 
 log_matches() { grep -q -s -E -e "$2" "$work/n$1/daemon.log"; }
 log_has() { log_matches "$@" || { log_settle "$1"; log_matches "$@"; }; }
+log_count() { log_settle "$1"; grep -c -E -e "$2" "$work/n$1/daemon.log"; }
 log_lacks() { ! log_has "$@"; }
 # For an event that is still to come.
 log_gets() { until_true 5 log_matches "$@"; }

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Checks the readers of an earlier run and of the kernel's counters with sound files, and then
- * damages these files.  usage: fuzz_evidence [SEEDS]
+ * damages these files.  usage: fuzz_evidence [SEEDS [FIRST]]
  */
 #include <fcntl.h>
 #include <ftw.h>
@@ -202,6 +202,7 @@ int
 main(int argc, char **argv)
 {
 	const uint64_t seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 300;
+	const uint64_t first = argc > 2 ? strtoull(argv[2], NULL, 10) : 0;
 	char dir[] = "/tmp/evidence.XXXXXX";
 	int fd;
 
@@ -209,7 +210,7 @@ main(int argc, char **argv)
 	counters_check();
 	verdicts_check();
 	fd = history_check();
-	for (uint64_t seed = 0; seed < seeds; seed++) {
+	for (uint64_t seed = first; seed < first + seeds; seed++) {
 		struct prng prng = { seed };
 
 		counters_fuzz(&prng);

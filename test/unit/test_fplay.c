@@ -306,11 +306,12 @@ END_TEST
 /* Any bytes: the reader ends, and prints no more events than there are records. */
 START_TEST(random_damage)
 {
-	const char *wanted = getenv("FPLAY_SEEDS");
+	const char *wanted = getenv("FPLAY_SEEDS"), *from = getenv("FPLAY_FIRST");
+	const unsigned long first = from != NULL ? strtoul(from, NULL, 10) : 1;
 	unsigned long seeds = wanted != NULL ? strtoul(wanted, NULL, 10) : SEEDS;
 	const size_t tables = ((const struct cs_record_head *) (const void *) made.data)->rings_at;
 
-	for (unsigned long seed = 1; seed <= seeds; seed++) {
+	for (unsigned long seed = first; seed < first + seeds; seed++) {
 		struct prng prng = { .state = seed };
 		size_t len = made.len;
 		struct result result;
