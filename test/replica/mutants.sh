@@ -104,8 +104,8 @@ mutant "a restart forgets the promises to the leader" "one leader" durable \
 rare=yes
 mutant "a restart forgets the promised term" "$lost|one leader|terms" durable \
     'most(core->promised, stored.term_max)' '0'
-mutant "an entry of the last process completes a request" "$lost|real time|outcome" durable \
-    'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
+mutant "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
+    durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
 mutant "the longest log wins, whatever its term" "$lost" election \
     'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'

@@ -152,7 +152,7 @@ token_kept(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, siz
 START_TEST(token_of_the_old_ring)
 {
 	struct sim *sim = world(3, 1, 809);
-	uint64_t change_ns;
+	uint64_t change_ns, stale;
 
 	load_all(sim, 10, 1400);
 	sim_run_for(sim, SEC_NS);
@@ -161,9 +161,35 @@ START_TEST(token_of_the_old_ring)
 	host_leave(sim, &sim->host[2]);
 	sim_run_for(sim, 100 * MS_NS);
 	change_ns = sim->last_change_ns;
+	stale = totem_stats(sim->host[1].totem)->dropped[TOTEM_DROP_STALE_RING];
 	frame_arrives(sim, 0, 1, kept);
 	sim_run_for(sim, 5 * SEC_NS);
+	ck_assert_uint_gt(totem_stats(sim->host[1].totem)->dropped[TOTEM_DROP_STALE_RING], stale);
 	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	all_is_well(sim);
+}
+END_TEST
+
+static enum sim_verdict
+data_from_predecessor(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	(void) sim;
+	(void) len;
+	return to == 2 && from != 1 && data[FRAME_TYPE_AT] == WIRE_DATA ? FRAME_DROP : FRAME_PASS;
+}
+
+/* Neither the origin nor the first holder reaches the member that asks.  No bridge helps, because
+ * probes pass. */
+START_TEST(last_holder_repeats)
+{
+	struct sim *sim = world(4, 1, 816);
+	const uint64_t change_ns = sim->last_change_ns;
+
+	sim->filter = data_from_predecessor;
+	load(sim, 0, 1, 100);
+	ck_assert(sim_run_until(sim, sim_settled, 100 * MS_NS));
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	sim->filter = NULL;
 	all_is_well(sim);
 }
 END_TEST
@@ -496,6 +522,7 @@ scenario_rare(void)
 	tcase_add_test(tc, load_beyond_the_stores);
 	tcase_add_test(tc, token_lost_behind_a_message);
 	tcase_add_test(tc, token_of_the_old_ring);
+	tcase_add_test(tc, last_holder_repeats);
 	tcase_add_test(tc, safe_message_in_part);
 	tcase_add_test(tc, one_member_gathers);
 	tcase_add_test(tc, join_of_the_last_gathering);
