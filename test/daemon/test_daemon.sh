@@ -324,17 +324,24 @@ answers() {
 	COROSYNC_INSTANCE=$name "./corosync-$@" >"$dir/asked" 2>&1 || return 1
 	grep -q -- "$pattern" "$dir/asked"
 }
-check "missing address: corosync-cfgtool reports it" answers "waits for its network address" \
-	cfgtool -s
-check "missing address: corosync-cfgtool lists the nodes" answers "nodeid:  *1:.*disconnected" \
-	cfgtool -s
-check "missing address: the address in the file" answers '^192\.0\.2\.77$' cfgtool -a 1
-check "missing address: keys of the file" answers '^totem.cluster_name (str)' cmapctl totem.
-check "missing address: objects of the file" answers '^totem.cluster_name=' objctl totem
-check "missing address: statistics" answers '^stats.srp.mcast_tx (u64) = 0$' \
-	cmapctl -m stats stats.srp.
-check "missing address: a key of a program" sh -c \
-	"COROSYNC_INSTANCE=$name ./corosync-cmapctl -s my.key u32 7"
+if [ "$(id -u)" = 0 ]; then
+	check "missing address: corosync-cfgtool reports it" \
+		answers "waits for its network address" \
+		cfgtool -s
+	check "missing address: corosync-cfgtool lists the nodes" \
+		answers "nodeid:  *1:.*disconnected" \
+		cfgtool -s
+	check "missing address: the address in the file" answers '^192\.0\.2\.77$' cfgtool -a 1
+	check "missing address: keys of the file" answers '^totem.cluster_name (str)' cmapctl totem.
+	check "missing address: objects of the file" answers '^totem.cluster_name=' objctl totem
+	check "missing address: statistics" answers '^stats.srp.mcast_tx (u64) = 0$' \
+		cmapctl -m stats stats.srp.
+	check "missing address: a key of a program" sh -c \
+		"COROSYNC_INSTANCE=$name ./corosync-cmapctl -s my.key u32 7"
+else
+	answers . cmapctl totem.
+	check "missing address: only root gets an answer" grep -q CS_ERR_TRY_AGAIN "$dir/asked"
+fi
 check "missing address: the file decides about its settings" sh -c \
 	"! COROSYNC_INSTANCE=$name ./corosync-cmapctl -s totem.token u32 4000 2>'$dir/asked'"
 check "missing address: the setting can be changed later" grep -q CS_ERR_TRY_AGAIN "$dir/asked"
