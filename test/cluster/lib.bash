@@ -178,6 +178,7 @@ cluster_begin()
 {
 	local i reason
 	node_count=$1
+	PATH=$PATH:/usr/sbin:/sbin	# Debian gives these only to root.
 	for i in unshare nsenter ip nft; do
 		command -v $i > /dev/null || skip_all "The program $i is missing."
 	done

@@ -98,5 +98,6 @@ built()			# FILE...
 installation_copy()	# NEW-DIRECTORY
 {
 	MAKEFLAGS='' flock "${BUILD:-.}/Makefile" make -s -C "${BUILD:-.}" \
-	    installation.cache/output && cp -a "${BUILD:-.}/installation.cache/root" "$1"
+	    installation.cache/output &&
+		cp -a --no-preserve=ownership "${BUILD:-.}/installation.cache/root" "$1"
 }
