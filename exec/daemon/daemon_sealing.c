@@ -58,6 +58,7 @@ key_read(const struct config *config, uint8_t key[CRYPTO_KEY_BYTES_MAX],
 {
 	size_t len = strlen(config->sealing.key);
 
+	why[0] = '\0';
 	if (!crypto_supported()) {
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "the configuration asks for encryption, "
 		    "but this corosync was built without NSS; install libnss3-dev and build it "
@@ -130,11 +131,13 @@ daemon_sealing_begin(struct daemon *d, char why[KEY_FILE_WHY_MAX])
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, EXPOSED_TEXT, d->options->config_file,
 		    d->options->config_file);
 	r = daemon_key_load(&d->config, &d->keys.own, why);
+	if (r == 0 && why[0] != '\0')
+		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The secret is not safe: %s", why);
 	explicit_bzero(d->config.sealing.key, sizeof d->config.sealing.key);
 	return r;
 }
 
-/* Reports a key that the daemon could not use, because it would not start. */
+/* Reports a key with which the daemon would not start, or of which it would warn. */
 void
 daemon_sealing_check(struct daemon *d)
 {
@@ -151,8 +154,8 @@ daemon_sealing_check(struct daemon *d)
 	r = key_read(&d->config, key, why);
 	explicit_bzero(key, sizeof key);
 	/* Only root can read it, so another user cannot check it. */
-	if (r >= 0 || (r == -EACCES && geteuid() != 0))
+	if ((r >= 0 && why[0] == '\0') || (r == -EACCES && geteuid() != 0))
 		return;
-	config_report(&d->reports, CONFIG_ERROR, d->options->config_file, d->config.cipher_line,
-	    "%s", why);
+	config_report(&d->reports, r < 0 ? CONFIG_ERROR : CONFIG_WARNING, d->options->config_file,
+	    d->config.cipher_line, "%s", why);
 }

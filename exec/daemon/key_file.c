@@ -34,15 +34,16 @@ shell_word(const char *path, char ret_word[PATH_MAX])
 /* The group root has no other members than root.  In a file with an access control list, the bits
  * of the group are the limit for all users and groups in this list. */
 static bool
-others_may(int fd, const struct stat *status)
+others_may(int fd, const struct stat *status, mode_t right)
 {
-	return (status->st_mode & 007) != 0 || ((status->st_mode & 070) != 0
+	return (status->st_mode & right) != 0 || ((status->st_mode & right << 3) != 0
 	    && (status->st_gid != 0 || fgetxattr(fd, "system.posix_acl_access", NULL, 0) > 0));
 }
 
 static int
 status_check(int fd, const char *path, const struct stat *status, char why[KEY_FILE_WHY_MAX])
 {
+	const bool writable = others_may(fd, status, S_IWOTH);
 	char word[PATH_MAX];
 
 	if (!S_ISREG(status->st_mode)) {
@@ -55,12 +56,12 @@ status_check(int fd, const char *path, const struct stat *status, char why[KEY_F
 		    "user; this command mends it: chown root %.255s", path, shell_word(path, word));
 		return -EPERM;
 	}
-	if (others_may(fd, status)) {
-		(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can read the key file %.255s; "
-		    "this command mends it: chmod 400 %.255s", path, shell_word(path, word));
-		return -EPERM;
-	}
-	return 0;
+	if (!writable && !others_may(fd, status, S_IROTH))
+		return 0;
+	(void) snprintf(why, KEY_FILE_WHY_MAX, "other users can %s the key file %.255s; this "
+	    "command mends it: chmod 400 %.255s", writable ? "write" : "read", path,
+	    shell_word(path, word));
+	return writable ? -EPERM : 0;
 }
 
 static int
@@ -103,6 +104,7 @@ key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX], char why[KEY_
 	struct stat status;
 	char word[PATH_MAX];
 
+	why[0] = '\0';
 	if (fd < 0 || fstat(fd, &status) < 0) {
 		r = -errno;
 		(void) snprintf(why, KEY_FILE_WHY_MAX, "the key file %.255s: %s%s%.255s", path,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The file with the cluster's secret key.  A key that other users of this machine can read is
- * refused: each of them could read and forge the ring's messages.
+ * The file with the cluster's secret key.  A key that other users of this machine can replace is
+ * refused.  One that they can read gets a warning, because Proxmox writes it so.
  */
 #ifndef CORE_KEY_FILE_H
 #define CORE_KEY_FILE_H
@@ -14,7 +14,7 @@
 #define KEY_FILE_WHY_MAX	768u
 
 /* Returns the key's length or -errno; then `ret_why` says what is wrong and which command mends
- * it. */
+ * it.  After a success it is empty, or a warning. */
 int key_file_read(const char *path, uint8_t key[CRYPTO_KEY_BYTES_MAX],
     char ret_why[KEY_FILE_WHY_MAX]);
 #endif
