@@ -199,6 +199,10 @@ recorder_clock_look(uint64_t now_ns)
 	uint64_t wall_ns = clock_read_ns(CLOCK_REALTIME), expected_ns;
 	int64_t change_ns = (int64_t) (wall_ns - now_ns) - wall_offset_ns;
 
+	if (wall_offset_ns == 0) {	/* Without a recorder, this is the first look. */
+		wall_offset_ns = change_ns;
+		return 0;
+	}
 	if (change_ns < CLOCK_CHANGE_NS && change_ns > -CLOCK_CHANGE_NS)
 		return 0;
 	/* When the process was interrupted since `now_ns`, the difference means nothing. */

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <corosync/util/clock.h>
 #include "exec/log/recorder.h"
 #include "test/support/libcheck.h"
 
@@ -75,6 +76,12 @@ START_TEST(both_have_a_record)
 }
 END_TEST
 
+START_TEST(clock_is_steady_without_a_recorder)
+{
+	ck_assert_int_eq(recorder_clock_look(clock_read_ns(CLOCK_MONOTONIC)), 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -84,6 +91,7 @@ main(void)
 	int failed;
 
 	tcase_set_timeout(tc, 60);
+	tcase_add_test(tc, clock_is_steady_without_a_recorder);
 	tcase_add_test(tc, both_have_a_record);
 	suite_add_tcase(suite, tc);
 	srunner_run_all(runner, CK_NORMAL);
