@@ -8,6 +8,7 @@
 #define CORE_DAEMON_H
 #include <qb/qbloop.h>
 
+#include "exec/config/change.h"
 #include "exec/config/config.h"
 #include "exec/daemon/instance.h"
 #include "exec/daemon/key_file.h"
@@ -130,4 +131,8 @@ void daemon_on_storage(void *daemon, int error);
 /* daemon_clear.c */
 void daemon_clear_check(struct daemon *daemon);		/* reports a key file that is not used */
 void daemon_clear_say(const struct daemon *daemon);	/* when the addresses are known */
+
+/* daemon_json.c; `compares` adds the changes against the running daemon. */
+void daemon_json_print(struct daemon *daemon, bool starts, bool compares);
+void daemon_json_change(bool is_first, const char *key, enum config_need need);
 #endif

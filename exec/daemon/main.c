@@ -377,7 +377,9 @@ begin(struct daemon *d)
 		reports_print(&d->reports);
 		verdict_print(d, r);
 	}
-	if (d->options->test && starts(r) && instance_find(d) == 0)
+	if (d->options->json)
+		daemon_json_print(d, starts(r), /* compares= */ starts(r) && instance_find(d) == 0);
+	else if (d->options->test && starts(r) && instance_find(d) == 0)
 		reload_compare_print(d);
 	if (d->options->print && starts(r))
 		daemon_keys_print(d);

@@ -20,7 +20,8 @@
 #define CRYPTO_MODELS	""
 #endif
 
-enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT, OPTION_ENDED };
+enum { OPTION_RUN_DIR = 256, OPTION_STATE_DIR, OPTION_NODE_ID, OPTION_PRINT, OPTION_ENDED,
+    OPTION_JSON };
 
 static const struct option long_options[] = {
 	{ "foreground", no_argument, NULL, 'f' },
@@ -33,6 +34,7 @@ static const struct option long_options[] = {
 	{ "state-dir", required_argument, NULL, OPTION_STATE_DIR },
 	{ "nodeid", required_argument, NULL, OPTION_NODE_ID },
 	{ "print", no_argument, NULL, OPTION_PRINT },
+	{ "json", no_argument, NULL, OPTION_JSON },
 	{ "ended", required_argument, NULL, OPTION_ENDED },
 	{ "version", no_argument, NULL, 'v' },
 	{ "help", no_argument, NULL, 'h' },
@@ -48,6 +50,7 @@ options_help(FILE *to)
 	    "/corosync/corosync.conf)\n"
 	    "  -t, --test             check the configuration and exit: 0 good, 8 not\n"
 	    "      --print            the same, and print its keys as programs will see them\n"
+	    "      --json             the same, and print the result for programs\n"
 	    "  -i, --instance NAME    be this one of several daemons on one machine\n"
 	    "      --nodeid ID        be this node of the node list\n"
 	    "  -e, --engine-dir DIR   load the engines from there\n"
@@ -124,6 +127,9 @@ option_take(int option, struct options *o)
 	case OPTION_PRINT:
 		o->test = o->print = true;
 		return 0;
+	case OPTION_JSON:
+		o->test = o->json = true;
+		return 0;
 	case OPTION_ENDED:
 		o->ended = optarg;
 		return 0;
@@ -164,6 +170,10 @@ options_parse(int argc, char **argv, struct options *ret_options)
 	if (optind < argc) {
 		fprintf(stderr, "corosync: unexpected argument '%s'\n", argv[optind]);
 		options_help(stderr);
+		return -EINVAL;
+	}
+	if (o.json && o.print) {
+		fprintf(stderr, "corosync: --json and --print exclude each other\n");
 		return -EINVAL;
 	}
 	*ret_options = o;

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 struct options {
-	bool foreground, test, print, version, help, plain_priority;
+	bool foreground, test, print, json, version, help, plain_priority;
 	const char *config_file, *instance, *engine_dir, *run_dir, *state_dir;	/* never NULL */
 	const char *pid_file;
 	const char *ended;	/* NULL: not given */

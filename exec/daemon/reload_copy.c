@@ -116,7 +116,7 @@ reload_copy_remove(const struct daemon *d)
 struct comparison {
 	const struct config *now, *next;
 	unsigned int reload_count, restart_count;
-	bool blocked;
+	bool blocked, json;
 };
 
 static void
@@ -126,6 +126,8 @@ change_print(struct comparison *c, const struct config_change *change)
 	    "restart, all nodes together" };
 	const enum config_need need = config_change_needs(change, c->now, c->next);
 
+	if (c->json)
+		daemon_json_change(c->reload_count + c->restart_count == 0, change->key, need);
 	if (c->reload_count + c->restart_count == 0)
 		(void) fprintf(stderr, "changes that the running daemon does not have yet:\n");
 	(void) fprintf(stderr, "  %s: %s -> %s (%s)\n", change->key,
@@ -204,7 +206,7 @@ reload_compare_print(struct daemon *d)
 {
 	char path[COPY_PATH_MAX];
 	struct reload_file *now = calloc(1, sizeof *now), *started = calloc(1, sizeof *started);
-	struct comparison comparison = { .next = &d->config };
+	struct comparison comparison = { .next = &d->config, .json = d->options->json };
 	struct config_change change = { .key = "" };
 	struct kv *next = kv_new(KV_CLIENT_BYTES_MAX);
 

@@ -218,7 +218,8 @@ say_unheard(struct shell *shell)
 	shell_log(shell, "TOTEM", LOG_NOTICE, "No other node of the node list has been heard since "
 	    "the start:%s. If corosync runs there and no earlier line names the cause, its node "
 	    "list may lack this node or have another address for it (then its log says so), "
-	    "cluster_name may differ, or a firewall may block the frames.", nodes.str);
+	    "cluster_name may differ, it may be Corosync 3, whose frames this daemon cannot read, "
+	    "or a firewall may block the frames.", nodes.str);
 }
 
 void

@@ -17,8 +17,8 @@ static const char *
 why_text(enum crypto_verdict why)
 {
 	if (why == CRYPTO_CLEAR)
-		return "sends its frames in clear, but this node encrypts them. Set the same "
-		    "crypto_cipher on all nodes";
+		return "sends its frames in clear, but this node encrypts them, or it runs "
+		    "Corosync 3. Use the same daemon and the same crypto_cipher on all nodes";
 	if (why == CRYPTO_OTHER_CIPHER)
 		return "encrypts its frames with another cipher. Set the same crypto_cipher on all "
 		    "nodes";

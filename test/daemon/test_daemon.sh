@@ -144,7 +144,12 @@ check "message of the daemon about the missing key" said \
 	"cannot start: the key file $dir/key: No such file"
 head -c 128 /dev/urandom >"$dir/key"
 chmod 644 "$dir/key"
-check "a key that others can read" status 8 -t -c "$dir/sealed"
+check "a key that others can read, as Proxmox writes it" status 0 -t -c "$dir/sealed"
+check "the warning about it" said "^warning: .*other users can read the key file"
+check "the same for programs" status 0 --json -c "$dir/sealed"
+check "the object" said '^{"starts": true, "silence_ms": [1-9].*"warning", "text": ".*other users'
+chmod 646 "$dir/key"
+check "a key that others can write" status 8 -t -c "$dir/sealed"
 check "the command that mends it" said "this command mends it: chmod 400 $dir/key"
 chmod 400 "$dir/key"
 printf 'totem {\n\tversion: 2\n\tsecauth: on\n\tkey: short\n}\n' >"$dir/short"
