@@ -164,7 +164,7 @@ cib_switch()
 	cat << 'END'
 <primitive id="switch" class="stonith" type="fence_switch">
 <instance_attributes id="switch-a">
-<nvpair id="switch-a1" name="pcmk_host_list" value="n1 n2 n3"/>
+<nvpair id="switch-a1" name="pcmk_host_list" value="n1 n2 n3 n4"/>
 <nvpair id="switch-a2" name="pcmk_host_check" value="static-list"/>
 </instance_attributes>
 </primitive>

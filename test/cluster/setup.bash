@@ -28,7 +28,7 @@ machine_make()		# I
 }
 
 wanted=var/lib/units/system/multi-user.target.wants
-setup() { in_machine 1 corosync-setup "$@" > "$work/out" 2>&1; }
+setup() { in_machine "${at:-1}" corosync-setup "$@" > "$work/out" 2>&1; }
 show() { sed 's/^/# /' "$work/out"; return 1; }
 succeeds() { setup "$@" || show; }
 said() { grep -q -F -e "$1" "$work/out" || show; }
@@ -57,7 +57,7 @@ cluster_is()		# I...
 # The command gets the signal at the moment when it announces the step.
 interrupt()		# SIGNAL STEP ARGUMENT...
 {
-	in_machine 1 python3 -IB - "$@" > "$work/out" 2>&1 <<- 'END'
+	in_machine "${at:-1}" python3 -IB - "$@" > "$work/out" 2>&1 <<- 'END'
 		import builtins, runpy, signal, sys
 		name, step, *arguments = sys.argv[1:]
 		def print(text: str, **options: object) -> None:

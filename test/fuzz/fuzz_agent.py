@@ -32,7 +32,8 @@ class Fed(host.Host):
 
     def __init__(self, line: bytes) -> None:
         self.number = 1
-        self.received = line + b"\n" + host.MARK + json.dumps([1, None, FACTS]).encode() + b"\n"
+        good = host.MARK + json.dumps([1, None, FACTS]).encode()
+        self.received = bytearray(line + b"\n" + good + b"\n")
         super().__init__("one", None, Places("", ""))
         self.begin()
 

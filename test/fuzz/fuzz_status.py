@@ -15,7 +15,7 @@ from unittest import mock
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import findings, settings, status, survey, verdict  # noqa: E402
+from corosync_setup import findings, host, settings, status, verdict  # noqa: E402
 
 IDS = 1, 2, 3
 KEYS = "totem.crypto_hash (str) = sha256\nquorum.device.model (str) = net\n" + "".join(
@@ -25,19 +25,25 @@ PIECES = [*'[]{}",:\\-.e019 \n\r\0\udcff', "", "null", "NaN", "1e999", "9" * 500
 Answers = dict[str, tuple[int, str]]
 
 
+def remarks(**changes: str) -> str:
+    return json.dumps({"starts": True, "silence_ms": 5500, "excluded_ms": 5700, "reports": [],
+                       "changes": changes})
+
+
 def answers(own: int, members: tuple[int, ...] = IDS, quorate: bool = True, **link: Any) -> Answers:
     votes = (f"Node ID: {own}\nQuorate: {'Yes' if quorate else 'No'}\nExpected votes: 5\n"
              f"Total votes: {len(members) + 2}\nQuorum: 3\nMembership information\n"
              + "".join(f"  {n}  1  A,V,NMW 10.0.0.{n}\n" for n in members) + "  0  2  Qdevice\n")
     links = [{"link": 0, "enabled": True, "connected": True, "loss_permille": 0, **link}]
-    texts = {"votes": votes, "file": "totem {\n}\n", "key": "SECRET", "test": "",
+    texts = {"votes": votes, "file": "totem {\n}\n", "key": "SECRET", "test": remarks(),
+             "fencing": json.dumps({"installed": True, "runs": True, "standby": ["2"]}),
              "device": "State:\tConnected", "installed": "version '3.99+0.2.0'",
              "links": json.dumps({"nodes": [{"nodeid": 1, "local": own == 1, "links": links}]})}
     return {name: (0, text) for name, text in texts.items()}
 
 
 def lines(given: Answers) -> list[str]:
-    return [f"$ {survey.MARK}{json.dumps([name, *given[name]])}" for name in given]
+    return [f"$ {host.SURVEY_MARK.decode()}{json.dumps([name, *given[name]])}" for name in given]
 
 
 def screen(*hosts: list[str]) -> str:
@@ -62,12 +68,17 @@ def cases_check() -> None:
             (IDS, answers(3, loss_permille=300), "WARNING", "loses 30 %"),
             (IDS, {**good, "running": (0, "0.1.0")}, "WARNING", "still runs 0.1.0"),
             (IDS, {**good, "file": (0, "totem {\nkey: SECRET2\n}")}, "WARNING", "The key of n3"),
-            (IDS, {**good, "test": (0, "  totem.key: a -> SECRET (reload)")}, "WARNING", "loaded"),
+            (IDS, {**good, "test": (0, remarks(token="reload"))}, "WARNING", "loaded"),
             (IDS, {**good, "device": (0, "State:\tConnect failed")}, "WARNING", "disconnected"),
+            (IDS, {**good, "fencing": (0, '{"installed": true}')}, "WARNING", "stopped on n3"),
+            (IDS, {**good, "fencing": (0, '{"runs": true, "in_maintenance": true}')}, "WARNING",
+             "in maintenance"),
+            (IDS, {**good, "switch": (0, "")}, "WARNING", "A switch is not finished"),
             ((1, 2), answers(3, (3,), False), "WARNING", "n3 runs, but is outside"),
             ((1, 2), answers(3, (3,)), "CRITICAL", "A second partition has quorum")):
         shown = screen(*map(lines, (answers(1, members), answers(2, members), third)))
         assert shown.startswith(level) and text in shown, (text, shown)
+    assert screen(*[lines({"file": good["file"]})] * 3).startswith("UNKNOWN")
 
 
 def failures_check(rng: random.Random) -> None:

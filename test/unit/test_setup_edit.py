@@ -126,6 +126,14 @@ class Edits(unittest.TestCase):
                                  {**old.all, "totem.config_version": str(old.version + 2)})
                 self.assertEqual(comments(back.text), comments(text))
 
+    def test_a_comment_behind_a_value_stays(self) -> None:
+        text = PLAIN.replace("version: 7", "version: 7 # raise it\n\ttoken: 900\t# short")
+        self.assertEqual(Settings(Here(), text).assigned({"totem.token": "800"}).text,
+                         text.replace("900", "800").replace("n: 7", "n: 8"))
+        named = Settings(Here(), PLAIN.replace("name: shop", "name: shop #1"))
+        renamed = named.assigned({"totem.cluster_name": "a"})
+        self.assertEqual(renamed.keys["totem.cluster_name"], "a")
+
     def test_a_value_sets_no_other_key(self) -> None:
         for value in "a; token: 99", "a token: 99", "a }", "{":
             with self.subTest(value), self.assertRaises(Failure):

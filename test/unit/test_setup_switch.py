@@ -26,15 +26,17 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Failure, agent, carrier, debs, obstacles, store, switch  # noqa: E402
 from corosync_setup import switch_checks  # noqa: E402
 from corosync_setup.debs import OTHER, OURS, THEIRS  # noqa: E402
-from corosync_setup.host import Unreachable  # noqa: E402
+from corosync_setup.host import SURVEY_MARK, Unreachable  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
 
 VERSIONS = {OURS: "3.99+1-1", THEIRS: "3.1.7-1"}
 CONSTANTS = {
-    "switch_keys": "".join(f"nodelist.node.{n}.nodeid (u32) = {n}\n"
-                           f"nodelist.node.{n}.name (str) = n{n}\n" for n in (1, 2, 3)),
+    "switch_keys": "quorum.provider (str) = corosync_votequorum\n" + "".join(
+        f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n"
+        for n in (1, 2, 3)),
     "switch_clients": [["pacemaker.service"], []], "switch_test": "", "switch_draft": None,
+    "survey": None, "switch_silence": 5500,
     "switch_collect": None, "maintenance_managed": [], "pacemaker_state": "inactive"}
 
 
@@ -59,7 +61,9 @@ class Node:
         self.result = (CONSTANTS[request] if request in CONSTANTS
                        else getattr(self, request.removeprefix("switch_") + "_do")(*arguments))
 
-    def answer(self):
+    def answer(self, overhear=None):
+        for name in ("votes", "test", "fencing") if overhear else ():
+            overhear(SURVEY_MARK + json.dumps([name, 0, json.dumps(self.world.fencing)]).encode())
         return self.result
 
     def call(self, *words):
@@ -148,6 +152,7 @@ class Node:
 class World:
     def __init__(self, side, maintenance="false", broken=None):
         self.nodes = [Node(self, number, side) for number in (1, 2, 3)]
+        self.fencing = {}
         self.maintenance, self.broken, self.plans, self.now = maintenance, broken, [], 1.0
 
     def sleep(self, seconds):
@@ -241,6 +246,13 @@ class Steps(unittest.TestCase):
                 node.journal, node.is_stored = "".join(parts), True
             self.assertRegex(world.switch(THEIRS), "is damaged|All nodes run")
 
+    def test_times_of_sbd(self):
+        for watchdog_s, wait_ms, side in (15, 20000, THEIRS), (4, 9000, THEIRS), (5, 10000, OURS):
+            world = World(THEIRS)
+            world.fencing = {"runs": True, "watchdog_s": watchdog_s, "wait_ms": wait_ms}
+            world.switch(OURS)
+            self.assertTrue(world.is_on(side))
+
     def test_dry_run(self):
         world = World(THEIRS)
         self.assertNotIn("failed", world.switch(OURS, dry=True))
@@ -281,6 +293,12 @@ class Files(unittest.TestCase):
                          "<nvpair name='remote-node' value='far'/></meta_attributes></primitive>"):
             cib = f"<cib><configuration><resources>{resource}</resources></configuration></cib>"
             self.assertIn("far", "".join(obstacles.of_pacemaker(fromstring(cib), {"shop.service"})))
+
+    def test_granted_ticket(self):
+        cib = "<cib><status><tickets><ticket_state id='far' granted='%s'/></tickets></status></cib>"
+        for granted, count in ("true", 1), ("false", 0):
+            reasons = list(obstacles.of_pacemaker(fromstring(cib % granted), set()))
+            self.assertEqual(len(reasons), count)
 
     def test_single_file(self):
         (self.root / "program").write_bytes(carrier.program("7"))

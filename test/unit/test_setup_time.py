@@ -41,10 +41,10 @@ class Machine:
     def send(self, request, *arguments):
         self.answer_at = now + 0.05
         self.result = None
-        if request == "parse":
+        if request in ("parse", "remarks"):
             # The wait for a real process must not move the virtual clock.
             with patch("time.sleep", real_sleep):
-                self.result = Agent(PLACES, []).parse(*arguments)
+                self.result = getattr(Agent(PLACES, []), request)(*arguments)
         elif request in ("resolve", "is_own"):
             self.result = arguments
         elif request == "exchange":
@@ -54,7 +54,9 @@ class Machine:
         elif (request, *arguments) == ("service", "start"):
             self.quorate_at = now + 10
 
-    def answer(self):
+    def answer(self, overhear=len):
+        for name in "votes", "test", "fencing":
+            overhear(b'corosync-setup survey ["%s", 0, ""]' % name.encode())
         sleep(max(0, self.answer_at - now))
         return self.result
 

@@ -27,6 +27,10 @@ dist_setupmodules_DATA += tools/setup/corosync_setup/carrier.py \
 	tools/setup/corosync_setup/obstacles.py tools/setup/corosync_setup/store.py \
 	tools/setup/corosync_setup/switch.py tools/setup/corosync_setup/switch_checks.py \
 	tools/setup/corosync_setup/switch_node.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/fencing.py \
+	tools/setup/corosync_setup/judge.py tools/setup/corosync_setup/picture.py \
+	tools/setup/corosync_setup/remarks.py tools/setup/corosync_setup/service.py \
+	tools/setup/corosync_setup/upgrade.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

@@ -2,7 +2,7 @@
 # Copyright (c) 2026 The cluster executive authors
 """corosync-setup(8): makes and changes a cluster over ssh.
 
-The command starts itself as an agent on each host, and sends it requests as lines of JSON.  So no
+The command brings itself to each host as an agent, and sends it requests as lines of JSON.  So no
 name and no key is ever part of a command line of a shell.
 
     main       the command line
@@ -14,13 +14,18 @@ name and no key is ever part of a command line of a shell.
     status     the screen of status
     verdict    what status concludes
     census     the visits of all nodes, within a fixed time
-    survey     the program that such a visit brings along
+    survey     what the agent finds out, with fencing for Pacemaker and sbd
     findings   its answers
+    remarks    what the daemon says about a file
+    picture    the whole cluster as plain data
+    judge      what is dangerous in such a picture
     device     the steps of device add and device remove
     qdevice    corosync-qdevice and its certificates
     witness    the host of corosync-qnetd
     configure  set and link
     restart    the restart of one node after the other
+    service    stop and start
+    upgrade    new packages on one node after the other
     sync       the return of nodes that have missed a change
     ids        the highest node id that was ever used
     run        progress, and the way back after a failure
@@ -28,6 +33,7 @@ name and no key is ever part of a command line of a shell.
     settings   what the daemon reads from a file
     edit       changes in the text of a file
     host       the connection to an agent
+    carrier    this program as one file, which travels to the hosts
     agent      what is done on a host
     probe      the sockets of an agent
 
@@ -37,7 +43,6 @@ name and no key is ever part of a command line of a shell.
     obstacles      what would not survive a switch
     maintenance    Pacemaker's restart while resources run
     debs, store    the choice of packages, and the exchange of their files
-    carrier        this program as one file, which travels to the hosts
 """
 from typing import NamedTuple
 

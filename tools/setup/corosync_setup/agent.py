@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import fcntl
+import functools
 import inspect
 import json
 import os
 import re
+import shutil
 import signal
 import socket
 import stat
@@ -15,11 +17,11 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Callable, Iterable, Mapping
+from typing import Any, Callable, Iterable, Iterator, Mapping
 
-from . import Failure, Places, probe
+from . import Failure, Places, probe, remarks
 from .host import MARK, message_read
 
 LOCK_PATIENCE_S = 5
@@ -70,19 +72,42 @@ def file_write(path: Path, data: bytes | None, mode: int) -> None:
     os.close(directory)
 
 
+@contextmanager
+def _trial(text: str) -> Iterator[tuple[Path, Callable[..., subprocess.CompletedProcess[str]]]]:
+    """Gives a text to the daemon.  The host may not have the secret key yet, so it gets another."""
+    with tempfile.TemporaryDirectory() as directory:
+        file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
+        file.write_bytes(text.encode(errors="surrogateescape"))
+        key.write_bytes(os.urandom(256))
+        key.chmod(0o400)
+        yield file, functools.partial(command, COROSYNC_TOTEM_AUTHKEY_FILE=str(key))
+
+
 def text_read(path: Path) -> str | None:
     data = file_read(path)
     return None if data is None else data.decode(errors="surrogateescape")
 
 
+def _places_here(places: Places) -> Places:
+    """The host may have an installation with another prefix than the command's machine."""
+    if not os.path.exists(f"{places.programs}/corosync"):
+        with suppress(OSError):
+            script = Path(shutil.which("corosync-setup") or "").read_text(errors="replace")
+            if found := re.search(r'Places\("(.*)", "(.*?)"\)', script):
+                return Places(*found.groups())
+    return places
+
+
 class Agent:
     def __init__(self, places: Places, connection: list[str]) -> None:
+        os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/usr/local/sbin"
+        places = _places_here(places)
         self.directory = Path(places.configuration)
         self.file = self.directory / "corosync.conf"
         self.file_before = self.directory / "corosync.conf.old"
         self.connection = connection
         self.silence_s = 0      # if set, the agent ends when no line comes for so long
-        os.environ["PATH"] = f"{places.programs}:{os.environ.get('PATH', os.defpath)}"
+        os.environ["PATH"] = f"{places.programs}:{os.environ['PATH']}"
 
     def lock(self, patience_s: int = LOCK_PATIENCE_S) -> None:
         """The agent of an interrupted run may still be finishing its last request."""
@@ -97,8 +122,9 @@ class Agent:
         if os.path.isdir("/etc/pve"):
             raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
-        self.lock()
-        return self.look()
+        if self.directory.is_dir():
+            self.lock()
+        return {**self.look(), "lacks_package": not shutil.which("corosync-setup")}
 
     def look(self) -> dict[str, object]:
         def service(question: str, name: str) -> bool:
@@ -117,21 +143,22 @@ class Agent:
         return self.check(text)[0]
 
     def check(self, text: str, **environment: str) -> tuple[str, str]:
-        """Returns the keys and the remarks of the daemon.
-
-        The host may not have the secret key yet, so the daemon gets another one for this check.
-        """
-        with tempfile.TemporaryDirectory() as directory:
-            file, key = Path(directory, "corosync.conf"), Path(directory, "authkey")
-            file.write_bytes(text.encode(errors="surrogateescape"))
-            key.write_bytes(os.urandom(256))
-            key.chmod(0o400)
-            done = command("corosync", "--print", "-c", str(file),
-                           COROSYNC_TOTEM_AUTHKEY_FILE=str(key), **environment)
+        """Returns the keys, and the sentences that the commands of 0.2.0 read."""
+        with _trial(text) as (file, run):
+            done = run("corosync", "--print", "-c", str(file), **environment)
         if done.returncode != 0:
             raise Failure("The daemon does not accept the configuration:\n"
-                          + done.stderr.replace(directory + "/", "").strip())
+                          + done.stderr.replace(f"{file.parent}/", "").strip())
         return done.stdout, re.sub(re.escape(str(file)) + r"(:\d+)?: ", "", done.stderr)
+
+    def remarks(self, text: str) -> dict[str, Any]:
+        with _trial(text) as (file, run):
+            said: dict[str, Any] = json.loads(remarks.ask(run, str(file)))
+        for report in said["reports"]:
+            report["text"] = re.sub(re.escape(str(file)) + r"(:\d+)?: ", "", report["text"])
+        said["reports"] = [each for each in said["reports"]
+                           if f"{file.parent}/authkey" not in each["text"]]
+        return said
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
         for path, content in (self.file_before, before), (self.file, text):
@@ -141,6 +168,9 @@ class Agent:
     def key_read(self, path: str | None) -> str | None:
         data = file_read(self.directory / (path or "authkey"))
         return None if data is None else data.hex()
+
+    def key_time(self, path: str | None) -> float:
+        return (self.directory / (path or "authkey")).stat().st_mtime
 
     def key_write(self, path: str | None, key: str | None) -> None:
         file_write(self.directory / (path or "authkey"),
@@ -182,7 +212,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
     requests: dict[str, Callable[..., Any]] = {
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
-        "check": agent.check,
+        "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,

@@ -13,18 +13,16 @@ import time
 import zlib
 from base64 import b64decode
 from concurrent.futures import Future, wait
-from contextlib import ExitStack, suppress
-from pathlib import Path
+from contextlib import ExitStack
 from typing import Any, cast
 
-from . import Failure, Places, survey
+from . import Failure, carrier, survey
 from .agent import Agent
 from .findings import Findings
-from .host import DESTINATION, Host, is_local
+from .host import DESTINATION, Host, Unreachable, is_local
 from .options import Options
 from .reach import background
 from .settings import Node, Settings
-from .witness import as_root
 
 RECORDS_MAX = 8     # nodes; each sends some tens of megabytes
 TICK_S = 0.05
@@ -38,24 +36,23 @@ class Visit(Host):
         self.alias = alias
         super().__init__(name, options.user, options.places, asks=False)
 
-    def command_make(self, places: Places) -> list[str]:
+    def command_make(self) -> list[str]:
         if self.ssh:
             self.ssh[1:1] = "-o", "LogLevel=DEBUG"
         if self.ssh and DESTINATION.fullmatch(self.alias):
             self.ssh[1:1] = "-o", f"HostKeyAlias={self.alias}"
-        return as_root(self.ssh, "python3 -IS -")
+        return super().command_make()
 
     def log(self) -> str:
         return os.pread(self.errors.fileno(), 1 << 20, 0).decode(errors="replace")
 
-    def read(self, program: str, found: Findings) -> None:
-        assert self.process.stdin and self.process.stdout
-        with suppress(OSError), self.process.stdin as pipe:
-            pipe.write(program.encode())
-        for line in open(self.process.stdout.fileno(), "rb", closefd=False):
-            found.take(line)
-        errors = [text for text in self.log().splitlines() if not CHATTER.match(text)]
-        found.error = errors[-1] if errors else "The connection has ended."
+    def read(self, found: Findings, *arguments: object) -> None:
+        try:
+            self.send("survey", *arguments)
+            self.answer(found.take)
+        except Unreachable:
+            errors = [text for text in self.log().splitlines() if not CHATTER.match(text)]
+            found.error = errors[-1] if errors else "The connection has ended."
 
 
 class Reader(Agent):
@@ -81,6 +78,7 @@ class Census:
         self.explanations: list[Future[list[dict[str, Any]]]] = []
         self.options, self.deadline, self.salt = options, deadline, secrets.token_hex(16)
         self.reader = Reader(options.places, [])
+        carrier.first_line(options.places)
         self.parsed: dict[str, Future[Settings]] = {}
         self.nodes: dict[int, Node] = {}
         self.found: dict[int, Findings] = {}
@@ -89,11 +87,9 @@ class Census:
         self.work = [background(self._visit, socket.gethostname(), self.local, True)]
 
     def _visit(self, name: str, found: Findings, with_records: bool, alias: str = "") -> None:
-        arguments = (*self.options.places, self.salt, self.deadline - time.monotonic(),
-                     with_records)
         try:
             visit = self.visits[name] = Visit(name, alias, self.options)
-            visit.read(f"{Path(survey.__file__).read_text()}\nmain{arguments!a}\n", found)
+            visit.read(found, self.salt, self.deadline - time.monotonic(), with_records)
         except (Failure, OSError) as error:
             found.error = str(error)
 

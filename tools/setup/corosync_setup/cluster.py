@@ -5,15 +5,22 @@ from __future__ import annotations
 
 import difflib
 import re
+import secrets
 import socket
 from contextlib import suppress
+from typing import Mapping
 
 from . import Failure
+from .findings import Findings, best
 from .host import Host, Unreachable, call_all
+from .judge import Picture, weigh
 from .options import Options
+from .picture import picture_make
 from .reach import reach_all
 from .run import Run, say
 from .settings import Node, Settings
+
+SURVEY_S = 60
 
 
 class Cluster:
@@ -26,9 +33,9 @@ class Cluster:
             raise Failure("This machine is in no cluster. Run the command on a member, or begin "
                           "with 'corosync-setup init'.")
         self.own = own
-        if not own.nodes or "totem.nodeid" in own.keys or any("port" in n.keys for n in own.nodes):
+        if not own.nodes or any("port" in node.keys for node in own.nodes):
             raise Failure("corosync-setup needs a node list with one node for each machine, "
-                          "without the keys totem.nodeid and port.")
+                          "without the key port.")
         self.key_path = own.keys.get("totem.keyfile")
         if self.key_path and not self.key_path.startswith("/"):
             raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
@@ -36,6 +43,7 @@ class Cluster:
         self.absent: list[Node] = []
         self.errors: dict[int, Failure] = {}
         self.files: dict[Host, Settings] = {}
+        self.found: dict[int, Findings] = {}
 
     def nodes_before(self) -> list[Node]:
         """Returns the nodes of corosync.conf.old, if that is a file of this cluster."""
@@ -96,8 +104,13 @@ class Cluster:
         states = call_all(list(self.hosts.values()), "status")
         return max(states, key=lambda state: (state[1], len(state[0])), default=([], False))
 
+    def members(self) -> dict[int, Host]:
+        """Returns the hosts of that partition, which may be none."""
+        members = self.partition()[0]
+        return {number: host for number, host in self.hosts.items() if number in members}
+
     def running(self, needs_quorum: bool) -> dict[int, Host]:
-        """Returns the hosts of that partition."""
+        """Returns the same hosts, but refuses a cluster that does not run."""
         members, quorate = self.partition()
         if not members:
             raise Failure("corosync runs on none of the nodes. Start it first.")
@@ -105,6 +118,46 @@ class Cluster:
             raise Failure("The cluster has no quorum. Start the missing nodes first. If they run "
                           "but have missed a change, run 'corosync-setup sync'.")
         return {number: host for number, host in self.hosts.items() if number in members}
+
+    def picture(self, others: Mapping[int, Host] | None = None) -> Picture:
+        """The other hosts come or go, so their files and daemons may be of another cluster."""
+        hosts = {**self.hosts, **(others or {})}
+        self.found = survey(hosts)
+        for number, host in self.hosts.items():
+            self.found[number].file = self.files.get(host)
+        view = best([self.found[number].view() for number in self.hosts])
+        # While the device has not voted for a new ring, the quorum engine shows the old one.
+        members = self.partition()[0]
+        view.members = {n: view.members[n] for n in view.members if n in members}
+        source = max(self.hosts, default=0, key=lambda number: (
+            self.hosts[number] in self.files, number in view.members))
+        names = {**{number: host.name for number, host in hosts.items()},
+                 **{node.id: node.names[0] for node in self.own.nodes}}
+        return picture_make(names, self.found, view, source)
+
+    def judge(self, present: Picture, *steps: Picture) -> None:
+        dangers_check(present, list(steps), self.options.force)
+
+
+def survey(hosts: Mapping[int, Host]) -> dict[int, Findings]:
+    found, salt = {number: Findings() for number in hosts}, secrets.token_hex(16)
+    for host in hosts.values():
+        host.send("survey", salt, SURVEY_S, False)
+    for number, host in hosts.items():
+        host.answer(found[number].take)
+        if missing := {"votes", "test", "fencing"} - found[number].answers.keys():
+            raise Failure(f"{host.name} has not answered in time: {', '.join(sorted(missing))}.")
+    return found
+
+
+def dangers_check(present: Picture, steps: list[Picture], force: bool) -> None:
+    new, left = weigh(present, steps)
+    if new and not force:
+        raise Failure("\n".join(["The command would lead to this:", *(f"  {d.text}" for d in new),
+                                 "Nothing was changed. --force accepts that."]))
+    for danger in new + left:
+        if danger in new or steps[-1].members:
+            say(f"Warning: {danger.text}")
 
 
 def node_names(nodes: list[Node]) -> str:

@@ -7,33 +7,33 @@ run completes an interrupted one without a journal.
 """
 from __future__ import annotations
 
-import re
 import secrets
 import socket
 import time
-from contextlib import suppress
 from itertools import count
 
 from . import Failure, ids, network, pacemaker, probe, qdevice
 from . import options as kinds
-from .cluster import Cluster, changes_show, equal_check, node_names
-from .host import Host, Outdated, Unreachable, call_all
+from .cluster import Cluster, changes_show, dangers_check, equal_check, node_names, survey
+from .findings import View
+from .host import Host, Unreachable, call_all
 from .options import HOST_HELP, Commands, Options
+from .picture import picture_make, rules_of
 from .restart import harm_check
 from .run import Run, names, reason, say
 from .settings import Node, Settings
 
 KEY_BYTES = 256
+NEW_KEY = "new"     # for the judge
 GROW = "To add a machine to that cluster, run 'corosync-setup add HOST' on a member."
 CATCH_UP = "If it has only missed a change of this cluster, run 'corosync-setup sync'."
 
 
-def _changed(cluster: Cluster, node: Node, present: bool, run: Run) -> dict[Host, Settings]:
-    files = {host: file.changed(node, present, cluster.options.two_node)
-             for host, file in cluster.files.items()}
+def _changed(cluster: Cluster, node: Node, present: bool, two_node: bool, run: Run
+             ) -> dict[Host, Settings]:
+    files = {host: file.changed(node, present, two_node) for host, file in cluster.files.items()}
     host, first = next(iter(files.items()))
     equal_check(list(files.values()))
-    _two_nodes_check(first, cluster.options)
     changes_show(run, host.text, first.text)
     return files
 
@@ -110,6 +110,11 @@ def init(options: Options, run: Run) -> str:
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
         raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
+    if fresh:
+        numbers = {number: host.name for number, host in enumerate(hosts, 1)}
+        present = picture_make(numbers, survey(dict(enumerate(hosts, 1))), View(), 0)
+        dangers_check(present, [present.loaded(rules_of(file)).changed(numbers, is_member=True)],
+                      options.force)
     say("Step: check that the hosts reach each other.")
     network.ports_check(file, dict(enumerate(hosts, 1)), hosts)
     changes_show(run, None, file.text)
@@ -152,32 +157,41 @@ def _waits_for_vote(cluster: Cluster, node: Node, running: dict[int, Host]) -> b
         before = cluster.nodes_before() if own.has(node) else own.nodes
         return (node.keys.get("quorum_votes") == "0" and bool(before)
                 and all(node.id != old.id for old in before))
-    if len(running) == len(own.nodes) or own.changed(node, True, False).is_majority(running):
-        return False
-    if {"quorum.device.model", "quorum.last_man_standing"} & set(own.keys):
-        say(f"Note: Quorum is interrupted until {node.names[0]} has joined.")
-        return False
-    return True
+    return not (own.changed(node, True, False).is_majority(running)
+                or {"quorum.device.model", "quorum.last_man_standing"} & set(own.keys)
+                and len(own.nodes) > 1)
+
+
+def _voted(file: Settings, node: Node, two_node: bool) -> Settings:
+    changes: dict[str, str | None] = {f"nodelist.node.{file.nodes.index(node)}.quorum_votes": None}
+    if expected := int(file.keys.get("quorum.expected_votes", 0)):
+        changes["quorum.expected_votes"] = str(expected + 1)
+    if two_node:
+        changes["quorum.two_node"] = "1"
+    return file.assigned(changes)
 
 
 def _vote_give(cluster: Cluster, files: dict[Host, Settings], node: Node, run: Run) -> None:
     """While a node is absent, the vote of a new one counts only after the tolerated silence."""
     run.keep()
     hosts = list(files)
-    if run.step("wait until the new vote can count", hosts[-1:]):
-        remarks = cluster.local.call("check", files[hosts[0]].text)[1]
-        time.sleep(sum(map(int, re.findall(r"is excluded after (\d+) ms", remarks)[:1])) / 1000)
-    texts = {}
+    if len(files[hosts[0]].nodes) > 2 and run.step("wait until the new vote can count", hosts[-1:]):
+        time.sleep(files[hosts[0]].remarks.excluded_ms / 1000)
     for host, file in files.items():
         if host.text != file.text:
             host.text_before, host.text = host.text, file.text
-        changes: dict[str, str | None] = {
-            f"nodelist.node.{file.nodes.index(node)}.quorum_votes": None}
-        if expected := int(file.keys.get("quorum.expected_votes", 0)):
-            changes["quorum.expected_votes"] = str(expected + 1)
-        texts[host] = file.assigned(changes).text
-    run.texts_write(texts, hosts[0].mode)
+    run.texts_write({host: _voted(file, node, cluster.options.two_node).text
+                     for host, file in files.items()}, hosts[0].mode)
     run.reload(hosts[-1])
+
+
+def _addition_judge(cluster: Cluster, file: Settings, last: Settings, node: Node, host: Host
+                    ) -> None:
+    _two_nodes_check(last, cluster.options)
+    present = cluster.picture({node.id: host})
+    loaded = present.changed([node.id], is_unclean=False).loaded(rules_of(file))
+    joined = loaded.changed([node.id], is_member=True)
+    cluster.judge(present, loaded, joined, joined.loaded(rules_of(last)))
 
 
 def add(options: Options, run: Run) -> str:
@@ -193,7 +207,7 @@ def add(options: Options, run: Run) -> str:
     if votes_later := _waits_for_vote(cluster, node, running):
         say(f"Note: {host.name} gets its vote when it has joined, so that quorum lasts.")
         node.keys["quorum_votes"] = "0"
-    files = _changed(cluster, node, True, run)
+    files = _changed(cluster, node, True, options.two_node and not votes_later, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
     keys = set(call_all(list(files), "key_read", cluster.key_path)) if file.has_key_file else set()
@@ -202,13 +216,14 @@ def add(options: Options, run: Run) -> str:
     say(f"Step: check that {host.name} and the other nodes reach each other.")
     network.ports_check(file, {**cluster.hosts, node.id: host}, [host])
     qdevice.change_check(file, {**running, node.id: host} if listed else running, [host])
-    if len(file.nodes) == 2 and not listed:
-        say("Note: Quorum is interrupted until the second node has joined.")
+    _addition_judge(cluster, file, _voted(file, node, options.two_node) if votes_later else file,
+                    node, host)
+    own = Settings(host, network.text_for(file, host, node))
     run.service("stop", "start", fresh if host.active else [])
     for secret in keys:
         run.key_write([host], cluster.key_path, secret)
     run.texts_write({member: files[member].text for member in files})
-    run.texts_write({new: file.text for new in fresh}, file.host.mode)
+    run.texts_write({new: own.text for new in fresh}, file.host.mode)
     ids.store(run, [*files, host], file.nodes)
     # The new vote is expected from the reload on, so the start comes first.
     _start(run, [host], fresh)
@@ -221,7 +236,7 @@ def add(options: Options, run: Run) -> str:
         run.members_await(file, {**running, node.id: host})
         qdevice.follow(run, file, [*files, host], [*running.values(), host])
         if votes_later:
-            _vote_give(cluster, {**files, host: file}, node, run)
+            _vote_give(cluster, {**files, host: own}, node, run)
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
                       ) from None
@@ -268,8 +283,9 @@ def remove(options: Options, run: Run) -> str:
     leavers = _leaver_reach(cluster, node)
     cluster.leave_out(run, options.force)
     running = cluster.running(needs_quorum=not options.force)
-    files = _changed(cluster, node, False, run)
+    files = _changed(cluster, node, False, options.two_node, run)
     file = next(iter(files.values()))
+    _two_nodes_check(file, options)
     stopped = [other for other in file.nodes if other.id not in running]
     is_short = bool(stopped) and not file.is_majority(running)
     if is_short and not options.force:
@@ -281,9 +297,12 @@ def remove(options: Options, run: Run) -> str:
             raise Failure(f"The last node does without the device, so {node.names[0]} would get "
                           "its vote and a second quorum if it returned with its old file. Use "
                           "--force if that cannot happen.")
-    with suppress(Outdated):
-        for host in leavers:
-            harm_check(host)
+    for host in leavers:
+        harm_check(host)
+    present = cluster.picture({node.id: host for host in leavers})
+    vacated = present.changed({node.id} & present.machines.keys(), manages=False)
+    cluster.judge(present, vacated,
+                  vacated.loaded(rules_of(file), NEW_KEY if file.has_key_file else None))
     pacemaker.vacate(run, leavers)
     ids.store(run, list(files), [node, *file.nodes])
     # A reload that is interrupted may still end the daemon there.
@@ -331,21 +350,22 @@ def key(options: Options, run: Run) -> str:
     cluster.connect()
     cluster.leave_out(run)
     equal_check(list(cluster.files.values()))
-    _key_change(cluster, cluster.running(needs_quorum=False), run)
+    running, present = cluster.running(needs_quorum=False), cluster.picture()
+    cluster.judge(present, present.loaded(present.rules, NEW_KEY))
+    _key_change(cluster, running, run)
     return "The cluster uses a new key."
 
 
 def commands_add(commands: Commands) -> None:
     first = commands.add("init", init, "make an encrypted cluster, and start it")
     more = commands.add("add", add, "add a machine to the cluster of this one")
-    less = commands.add("remove", remove, "remove a node, and change the key")
+    less = commands.add("remove", remove, "remove a node, and change the key",
+                        "without quorum, or if ssh does not reach that member")
     commands.add("key", key, "give all nodes a new key")
     first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
     first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
     more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
     less.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help="its name or address")
-    less.add_argument("--force", action="store_true",
-                      help="also without quorum, or a member that ssh does not reach")
     for each in first, more:
         each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
                           metavar="NETWORK",

@@ -7,16 +7,16 @@ import argparse
 import ipaddress
 import re
 import secrets
-from contextlib import suppress
 from typing import Callable, Mapping
 
 from . import Failure, network, probe
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check
-from .commands import KEY_BYTES
-from .host import Host, Outdated, call_all
+from .commands import KEY_BYTES, NEW_KEY
+from .host import Host, call_all
 from .options import Commands, Options
-from .restart import STOP_ALL, pending
+from .picture import rules_of
+from .restart import STOP_ALL
 from .run import Run, say
 from .settings import LINKS_MAX, Node, Settings
 
@@ -46,13 +46,11 @@ def assignment(word: str) -> tuple[str, str | None]:
 
 def _warnings_check(cluster: Cluster, file: Settings) -> None:
     """The daemon starts with a misspelt key, but nobody wants to set one."""
-    before = cluster.local.call("check", cluster.own.text)[1].splitlines()
-    for line in cluster.local.call("check", file.text)[1].splitlines():
-        kind, _, text = line.partition(": ")
-        if kind in ("warning", "note") and line not in before:
-            if kind == "warning" and re.search("^unknown |has no effect", text):
-                raise Failure(f"The daemon would warn: {text}")
-            say(f"{kind.capitalize()}: {text}")
+    for report in file.remarks.reports:
+        if report["kind"] != "error" and report not in cluster.own.remarks.reports:
+            if report["kind"] == "warning" and re.search("^unknown |has no effect", report["text"]):
+                raise Failure(f"The daemon would warn: {report['text']}")
+            say(f"{report['kind'].capitalize()}: {report['text']}")
 
 
 def names_check(old: Settings, new: Settings) -> None:
@@ -77,15 +75,13 @@ def _files_make(cluster: Cluster, changes: Callable[[Settings], Mapping[str, str
 
 
 def _needs_check(cluster: Cluster, file: Settings, run: Run) -> None:
-    """An older agent cannot tell.  Then a reload that is refused takes the change back."""
-    with suppress(Outdated):
-        needs = pending(file)
-        if blocking := [key for key in needs if needs[key] != "restart"]:
-            raise Failure(f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
-                          "Run this command again, and start the services.")
-        if needs:
-            run.advice.append(f"The daemons keep their {', '.join(needs)} until you run: "
-                              + cluster.options.line("restart"))
+    needs = file.remarks.changes
+    if blocking := [key for key in needs if needs[key] in ("blocks", "together")]:
+        raise Failure(f"{', '.join(blocking)} cannot change in a running cluster. {STOP_ALL} "
+                      "Run this command again, and start the services.")
+    if waiting := [key for key in needs if needs[key] == "restart"]:
+        run.advice.append(f"The daemons keep their {', '.join(waiting)} until you run: "
+                          + cluster.options.line("restart"))
 
 
 def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
@@ -103,6 +99,9 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     path = file.keys.get("totem.keyfile")
     if path and not path.startswith("/"):
         raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
+    present = cluster.picture()
+    is_same_key = path == cluster.key_path and file.is_encrypted == cluster.own.is_encrypted
+    cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY))
     if file.has_key_file and set(call_all(list(files), "key_read", path)) == {None}:
         run.key_write(list(files), path, secrets.token_hex(KEY_BYTES))
     run.texts_write({host: files[host].text for host in files})

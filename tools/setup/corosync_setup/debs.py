@@ -3,6 +3,7 @@
 """Collects both sets of Debian packages on a node.  Nothing is installed here."""
 from __future__ import annotations
 
+import base64
 import re
 import shutil
 from pathlib import Path
@@ -39,6 +40,16 @@ def installed() -> dict[str, tuple[str, str]]:
             if row[0] in ("corosync", "cluster-executive") and row[1][1] not in "nc"}
 
 
+def directory_read(directory: Path) -> dict[str, str]:
+    """Returns the packages in base64, by the names of their files."""
+    try:
+        return {file.name: base64.b64encode(file.read_bytes()).decode()
+                for file in directory.iterdir()
+                if file.suffix == ".deb" and "-dbgsym_" not in file.name}
+    except OSError as error:
+        raise Failure(f"{error.filename} cannot be read: {error.strerror}.") from None
+
+
 class Sources:
     """Directories with packages, the preferred one first, and after them the sources of apt."""
 
@@ -49,6 +60,10 @@ class Sources:
     def _files(self, directory: Path, name: str) -> dict[str, Path]:
         return {identity(file)[1]: file for file in directory.rglob(f"{name}_*")
                 if file.name.endswith(self.endings) and file.parent.name != "partial"}
+
+    def given(self, name: str) -> list[str]:
+        """Returns the versions in the preferred directory."""
+        return list(self._files(self.directories[0], name))
 
     def newest(self, name: str, side: str) -> str:
         """Returns a version, or nothing if that side does not have the package."""

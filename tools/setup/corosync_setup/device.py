@@ -15,10 +15,12 @@ from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, node_names
 from .edit import Text
 from .host import Host, call_all
+from .judge import Picture, device_times_ms
 from .options import Commands, Options
+from .picture import rules_of
 from .restart import pending
 from .run import Run, reason, say
-from .settings import OFF, Settings
+from .settings import Settings
 from .witness import Witness
 
 NET = "quorum.device.net"
@@ -28,17 +30,20 @@ RENAME = "First run 'corosync-setup set totem.cluster_name=NAME', and 'corosync-
 WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
 
 
-def _is_on(file: Settings, key: str) -> bool:
-    return file.keys.get(f"quorum.{key}", "").lower() not in OFF
+def _times(present: Picture) -> dict[str, str]:
+    """sbd without a disk trusts only a device that decides within the time of the watchdog."""
+    least_s = [*present.watchdogs_s, 30][0]
+    times = device_times_ms(least_s) if least_s < 30 else None
+    return dict(zip(("quorum.device.timeout", "quorum.device.sync_timeout"), map(str, times or ())))
 
 
-def _with(file: Settings, net: dict[str, str]) -> Settings:
+def _with(file: Settings, net: dict[str, str], times: dict[str, str]) -> Settings:
     if file.has_device:
         return file
     result = file.assigned({"quorum.two_node": None, "quorum.device.model": "net",
                             "quorum.device.votes": "1" if net["algorithm"] == "ffsplit" else None,
-                            **{f"{NET}.{key}": value for key, value in net.items()}})
-    if _is_on(file, "two_node"):
+                            **times, **{f"{NET}.{key}": value for key, value in net.items()}})
+    if file.is_on("quorum.two_node"):
         newline = Text(result.text).newline
         result.text += newline * (not result.text.endswith(newline)) + WAS_TWO_NODE + newline
     return result
@@ -68,7 +73,7 @@ def _algorithm(file: Settings, wanted: str | None) -> str:
     if len(file.nodes) < 2:
         raise Failure("A single node has no use for a quorum device. Add another node first.")
     for key in EXCLUDED:
-        if _is_on(file, key):
+        if file.is_on(f"quorum.{key}"):
             raise Failure(f"A quorum device excludes {key}. First run 'corosync-setup set "
                           f"quorum.{key}=', and 'corosync-setup restart'.")
     if (file.keys.get("quorum.provider") != "corosync_votequorum"
@@ -151,15 +156,20 @@ def add(options: Options, run: Run) -> str:
         if waiting := WAITING & set(pending(cluster.files[host])):
             raise Failure(f"{host.name} does not use its new {min(waiting)} yet. First run: "
                           + options.line("restart"))
+    present = cluster.picture()
+    wanted = _with(cluster.own, net, times := _times(present))
     if not all(file.has_device for file in cluster.files.values()):
-        if not _with(cluster.own, net).is_majority(running, with_device=False):
+        if not wanted.is_majority(running, with_device=False):
             raise Failure("The cluster would have no quorum until the device votes. First start "
                           f"{_missing(cluster, running)}, or use 'corosync-setup remove'.")
         cluster.leave_out(run)
+    cluster.judge(present, present.loaded(rules_of(wanted)))
+    if times and not cluster.own.has_device:
+        say(f"Note: The device gets times that fit sbd's watchdog of {present.watchdogs_s[0]} s.")
     say(f"Step: connect to {options.host[0]}.")
     witness = Witness(options.host[0], options.user, options.places)
     net.update(_witness_use(cluster, witness, _address(cluster, witness, options.host[1]), run))
-    _apply(_files(cluster, lambda file: _with(file, net)), running, run)
+    _apply(_files(cluster, lambda file: _with(file, net, times)), running, run)
     qdevice.start(run, hosts, running.values())
     qdevice.votes_await(run, list(running.values()))
     return f"The quorum device on {witness.name} votes."
@@ -170,7 +180,7 @@ def _removal_check(cluster: Cluster, file: Settings, running: dict[int, Host]) -
         raise Failure(f"With the old file and the device, {node_names(cluster.absent)} could have "
                       "a second quorum. Start the missing machines first. Use --force only if "
                       "they or corosync-qnetd stay off until 'corosync-setup sync' can reach them.")
-    if cluster.partition()[1] and not file.is_majority(running) and not _is_on(file, "two_node"):
+    if cluster.partition()[1] and not (file.is_majority(running) or file.is_on("quorum.two_node")):
         raise Failure("Without the device, the cluster would lose quorum. First start "
                       f"{_missing(cluster, running)}. --force accepts the loss.")
 
@@ -181,17 +191,18 @@ def remove(options: Options, run: Run) -> str:
     if options.two_node and not is_pair:
         raise Failure(f"--two-node does not suit a cluster of {len(cluster.own.nodes)} nodes.")
     cluster.connect()
-    hosts, members = list(cluster.files), cluster.partition()[0]
-    running = {number: host for number, host in cluster.hosts.items() if number in members}
-    two_node = is_pair and (options.two_node or any(WAS_TWO_NODE in f"{h.text}" for h in hosts))
+    hosts, running, present = list(cluster.files), cluster.members(), cluster.picture()
+    was_two_node = any(WAS_TWO_NODE in f"{host.text}" for host in hosts)
+    two_node = is_pair and (options.two_node or (was_two_node and not present.watchdogs_s))
     files = _files(cluster, lambda file: _without(file, two_node))
     if any(file.text != file.host.text for file in files):
         if not options.force:
             _removal_check(cluster, files[0], running)
         cluster.leave_out(run, options.force or files[0].is_majority(cluster.hosts))
+    cluster.judge(present, present.loaded(rules_of(files[0])))
     if is_pair:
         say("Note: With two_node, one node goes on alone. That needs fencing."
-            if _is_on(files[0], "two_node") else "Note: Two nodes have quorum only while both "
+            if files[0].is_on("quorum.two_node") else "Note: Two nodes have quorum only while both "
             "run. With fencing, --two-node lets one go on alone.")
     # The witness would give its vote to nodes that do not take part in the reload.
     run.do(f"stop {qdevice.UNIT}",
@@ -218,7 +229,6 @@ def commands_add(commands: Commands) -> None:
     more.add_argument("host", type=kinds.host, metavar="HOST", help="[USER@]HOST[=ADDRESS]")
     more.add_argument("--algorithm", choices=("ffsplit", "lms"),
                       help="by default ffsplit for an even number of nodes, and otherwise lms")
-    less = group.add("remove", remove, "do without the device")
+    less = group.add("remove", remove, "do without the device", "or if missing nodes forbid it")
     less.add_argument("--two-node", action="store_true",
                       help="one of two nodes keeps quorum alone; this needs fencing")
-    less.add_argument("--force", action="store_true", help="also if missing nodes forbid it")

@@ -21,6 +21,7 @@ SECTION = re.compile(f"(?:{NAME}(?::{BLANK}*)?)?{{")
 KEY = re.compile(f"{NAME}(:{BLANK}*)?")
 # In a section on one line, a value ends before ";", "}" and the next key.
 INNER_END = re.compile(rf"#.*|(?=[;}}]|{BLANK}\w+:({BLANK}|$))|$")
+COMMENT = re.compile(f"{BLANK}*#.*")
 ENDS_SECTION = re.compile(f"[^{{]*[ \t;]}}+{BLANK}*$")
 # Sections that come several times, and the keys that tell them apart.  Nodes go by their position.
 LABELS = {"interface": ("linknumber", "ringnumber"), "logger_subsys": ("subsys",), "node": ()}
@@ -157,14 +158,15 @@ class Text:
             end += rest.index(";") + 1
         self._replace(start, end, "")
 
-    def assign(self, path: str, value: str | None) -> None:
-        """Sets a key, or deletes a key or a section if the value is None."""
+    def assign(self, path: str, value: str | None, has_comment: bool = False) -> None:
+        """Sets a key, or deletes a key or a section if the value is None.  A comment stays."""
         items = self.find(path)
         for item in reversed(items):
             if value is None:
                 self.delete(item)
             else:
-                self._replace(item.inside, item.end, value)
+                comment = COMMENT.search(self.text, item.inside, item.end) if has_comment else None
+                self._replace(item.inside, comment.start() if comment else item.end, value)
         if not items and value is not None:
             section, _, key = path.rpartition(".")
             self.append(section, [f"{key}: {value}"])

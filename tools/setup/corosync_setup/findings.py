@@ -9,8 +9,12 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from . import Failure
+from .edit import Text
+from .fencing import Fencing
+from .host import SURVEY_MARK
+from .remarks import Remarks
 from .settings import Settings
-from .survey import MARK
 
 ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
 LOSS_PERMILLE = 10
@@ -66,7 +70,7 @@ class Findings:
     def take(self, line: bytes) -> None:
         """Skips what the login prints, and a line that was cut short."""
         with suppress(ValueError, TypeError, RecursionError):
-            name, status, text = json.loads(line.partition(MARK.encode())[2])
+            name, status, text = json.loads(line.partition(SURVEY_MARK)[2])
             if isinstance(status, int) and isinstance(text, str):
                 self.answers[name] = status, text
 
@@ -111,7 +115,31 @@ class Findings:
                            (("sick", "holds up the ring"), ("ignored", "ignored")) if node.get(key)]
         return faults
 
+    def remarks(self) -> Remarks | None:
+        return Remarks.read(self.text("test"))
+
+    def fencing(self) -> Fencing | None:
+        return Fencing.read(self.text("fencing"))
+
     def pending(self) -> dict[str, str]:
         """Returns the keys of the file that the daemon does not use, and what each needs."""
-        return dict(re.findall(r"^  (\S+): .* \((reload|restart)[a-z, ]*\)$", self.output("test"),
-                               re.M))
+        said = self.remarks()
+        return said.changes if said else {}
+
+    def is_invalid(self) -> bool:
+        said = self.remarks()
+        return said is not None and not said.starts
+
+    def secret(self) -> str | None:
+        """Returns a key or its digest, which is empty if the file is missing."""
+        with suppress(Failure):
+            text = Text(self.text("file"))
+            if not text.find("totem.keyfile") and (items := text.find("totem.key")):
+                return text.value(items[-1])
+        return self.text("key") if "key" in self.answers else None
+
+
+def best(views: list[View]) -> View:
+    """Returns the partition with quorum, or else the one that most nodes report."""
+    return max(views, default=View(), key=lambda view: (
+        view.quorate, views.count(view), len(view.members)))

@@ -12,27 +12,26 @@ import select
 import shlex
 import socket
 import subprocess
-import sys
 import tempfile
+import threading
 import time
 from contextlib import suppress
-from typing import Any
+from typing import Any, Callable
 
-from . import Failure, Places, probe
+from . import Failure, Places, carrier, probe
 
 # ssh may pass the name to a shell, for example in a ProxyCommand.
 DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
 CONNECT_S = 6
 PATIENCE_S = 120
+# An agent may give up its lock after this silence, in case the command's machine has lost power.
+SILENCE_S = 30
 MARK = b"corosync-setup 1 "
+SURVEY_MARK = b"corosync-setup survey "
 
 
 class Unreachable(Failure):
     pass
-
-
-class Outdated(Failure):
-    """The agent is of a release that does not have the request."""
 
 
 def message_read(line: bytes) -> tuple[int, str | None, Any] | None:
@@ -47,6 +46,12 @@ def message_read(line: bytes) -> tuple[int, str | None, Any] | None:
 def is_local(name: str) -> bool:
     own = socket.gethostname()
     return name in (own, own.partition(".")[0]) or any(map(probe.is_own, probe.resolve(name)))
+
+
+def as_root(ssh: list[str], program: str) -> list[str]:
+    """Returns the command that runs a constant line of sh as root, here or through ssh."""
+    script = f'set -- {program}; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'
+    return [*ssh, "sh -c " + shlex.quote(script)] if ssh else ["sh", "-c", script]
 
 
 class Host:
@@ -66,24 +71,18 @@ class Host:
         self.ssh = [] if is_local(self.name) else [
             "ssh", "-T", "-o", f"ConnectTimeout={CONNECT_S}", "-o", "ServerAliveInterval=5",
             *([] if asks else ["-o", "BatchMode=yes"]), "--", destination]
-        self.command = self.command_make(places)
+        self.places, self.asks = places, asks
+        self.command = self.command_make()
         self.start()
 
-    def command_make(self, places: Places) -> list[str]:
-        if not self.ssh:
-            return ["sudo"] * (os.geteuid() != 0) + [os.path.abspath(sys.argv[0]), "agent"]
-        script = (f"PATH={shlex.quote(places.programs)}:$PATH:/usr/sbin:/usr/local/sbin; "
-                  'p=$(command -v corosync-setup) || { echo "It is not installed." >&2; exit; }; '
-                  'set -- "$p" agent $SSH_CONNECTION; '
-                  '[ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"')
-        return [*self.ssh, "sh -c " + shlex.quote(script)]
+    def command_make(self) -> list[str]:
+        if self.asks and not self.ssh:
+            return ["sudo"] * (os.geteuid() != 0) + carrier.AGENT
+        return as_root(self.ssh, shlex.join(carrier.AGENT) + " $SSH_CONNECTION" * bool(self.ssh))
 
     def begin(self, greeting: str = "begin") -> None:
         """The greeting "begin" locks the host, and "look" does not."""
-        try:
-            facts = self.call(greeting)
-        except Outdated:
-            facts = self.call(greeting := "begin")
+        facts = self.call(greeting)
         self.greeting = greeting
         try:
             self.hostname: str = facts["hostname"]
@@ -96,10 +95,12 @@ class Host:
             self.pacemaker: bool = facts["pacemaker"]
         except (KeyError, TypeError):
             raise self._damaged() from None
+        if self.ssh and facts.get("lacks_package"):
+            raise Unreachable(f"corosync-setup cannot run on {self.name}: It is not installed.")
 
     def start(self) -> None:
         self.errors = tempfile.TemporaryFile()
-        self.received, self.number = b"", 0
+        self.received, self.number, self.sending = bytearray(), 0, threading.Lock()
         # The connection must survive Ctrl-C, because the old files go back through it.
         self.process = subprocess.Popen(
             ["/bin/sh", "-c", 'trap "" INT HUP; exec "$@"', "sh", *self.command],
@@ -125,44 +126,62 @@ class Host:
 
     def _damaged(self) -> Failure:
         return Failure(f"{self.name} has sent an answer that cannot be read. A program of the "
-                       "login may print text, or corosync-setup may have another version there.")
+                       "login may print text.")
 
     def send(self, request: str, *arguments: object) -> None:
         self.number += 1
+        if self.number == 1:
+            self.write(carrier.first_line(self.places))
+            threading.Thread(target=self._beat, args=(self.process,), daemon=True).start()
         # The first newline ends a request that a signal has cut short.
         self.write(b"\n" + json.dumps([self.number, request, arguments]).encode() + b"\n")
 
     def write(self, data: bytes) -> None:
         assert self.process.stdin
         try:
-            while data:
-                data = data[os.write(self.process.stdin.fileno(), data):]
+            with self.sending:
+                while data:
+                    data = data[os.write(self.process.stdin.fileno(), data):]
         except OSError:
             raise self._lost() from None
 
-    def answer(self) -> Any:
-        """Skips what the login prints, and the answers to requests that were interrupted."""
+    def _beat(self, process: subprocess.Popen[bytes]) -> None:
+        assert process.stdin
+        with suppress(OSError):
+            while process.poll() is None:
+                time.sleep(SILENCE_S / 10)
+                with self.sending:
+                    os.write(process.stdin.fileno(), b"\n")
+
+    def _line(self) -> bytes:
         assert self.process.stdout
+        seen = 0
+        while (end := self.received.find(b"\n", seen)) < 0:
+            seen = len(self.received)
+            patience = max(0, min(PATIENCE_S, self.deadline - time.monotonic()))
+            if not select.select([self.process.stdout], [], [], patience)[0]:
+                self.close()
+                raise Unreachable(f"{self.name} has not answered in time.")
+            data = os.read(self.process.stdout.fileno(), 65536)
+            if not data:
+                raise self._lost()
+            self.received += data
+        line, self.received = self.received[:end], self.received[end + 1:]
+        return bytes(line)
+
+    def answer(self, overhear: Callable[[bytes], object] = len) -> Any:
+        """Skips the answers to interrupted requests.  Other lines are findings, or of the login."""
         while True:
-            while b"\n" not in self.received:
-                patience = max(0, min(PATIENCE_S, self.deadline - time.monotonic()))
-                if not select.select([self.process.stdout], [], [], patience)[0]:
-                    self.close()
-                    raise Unreachable(f"{self.name} has not answered in time.")
-                data = os.read(self.process.stdout.fileno(), 65536)
-                if not data:
-                    raise self._lost()
-                self.received += data
-            line, _, self.received = self.received.partition(b"\n")
-            if MARK not in line:
+            line = self._line()
+            if MARK not in line or SURVEY_MARK in line.partition(MARK)[0]:
+                overhear(line)
                 continue
             message = message_read(line.partition(MARK)[2])
             if message is None:
                 raise self._damaged()
             number, error, result = message
             if number == self.number and error:
-                kind = Outdated if "does not know the request" in error else Failure
-                raise kind(f"{self.name}: {error}")
+                raise Failure(f"{self.name}: {error}")
             if number == self.number:
                 return result
 

@@ -10,7 +10,7 @@ import sys
 from typing import Any
 
 from . import Failure, Places, agent, commands, pacemaker
-from . import configure, restart, sync
+from . import configure, restart, service, survey, sync, upgrade
 from . import device, qdevice, status
 from . import maintenance, switch, switch_node
 from .options import Commands, Options
@@ -19,11 +19,14 @@ from .run import SIGNALS, Run, reason, say
 # Each of these may have commands_add(Commands), and requests(Agent) for its work on a host.
 MODULES = (
     status,
+    survey,
     commands,
     device,
     qdevice,
     configure,
     restart,
+    service,
+    upgrade,
     sync,
     pacemaker,
     switch,

@@ -4,12 +4,14 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 import secrets
 from typing import NamedTuple, Union
 
 from . import Failure, probe
+from .edit import Text
 from .host import Host, call_all
-from .settings import Settings
+from .settings import Node, Settings
 
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 ROUNDS = 7
@@ -63,6 +65,22 @@ def resolved(host: Host, name: str) -> str:
         if is_usable(address) and host.call("is_own", address):
             return str(address)
     raise Failure(f"{host.name} does not have the address {name}, or other hosts cannot use it.")
+
+
+def text_for(file: Settings, host: Host, node: Node) -> str:
+    """Returns the file for another node, which gets its own id and its own address to bind to."""
+    changes = {"totem.nodeid": str(node.id)} if "totem.nodeid" in file.keys else {}
+    for key, value in file.keys.items():
+        if (found := re.fullmatch(r"totem\.interface\.(\d+)\.bindnetaddr", key)) and any(
+                is_usable(a) and file.host.call("is_own", a) for a in probe.resolve(value)):
+            address = node.addresses.get(int(found[1]), [*node.addresses.values()][0])
+            changes[key] = resolved(host, address)
+    if host is file.host or not changes:
+        return file.text
+    text = Text(file.text)
+    for key, value in changes.items():
+        text.assign(key, value, has_comment=True)
+    return text.text
 
 
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],

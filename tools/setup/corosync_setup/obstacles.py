@@ -9,7 +9,7 @@ from typing import Iterator
 from xml.etree.ElementTree import Element
 
 from .agent import command
-from .pacemaker import TRUE
+from .fencing import TRUE
 
 
 def read(path: Path) -> str:
@@ -61,6 +61,9 @@ def of_pacemaker(cib: Element, units: set[str]) -> Iterator[str]:
         yield (f"Pacemaker has remote nodes: {', '.join(remote)}. Their connections end with "
                "Pacemaker, which would then recover or fence them. Remove them first, or stop "
                "Pacemaker on all nodes.")
+    for each in cib.iterfind("status/tickets/ticket_state[@granted='true']"):
+        yield (f"The ticket {each.get('id')} is granted, and Pacemaker forgets that when it stops. "
+               "Move it to another site, or revoke it first.")
     for each in cib.iterfind("configuration/resources//primitive"):
         if each.get("class") != "ocf" and {each.get("type"), f"{each.get('type')}.service"} & units:
             yield (f"The resource {each.get('id')} uses corosync, and would be restarted with it. "

@@ -41,6 +41,7 @@ class Options(argparse.Namespace):
     greeting = "begin"
     deadline = math.inf
     host_class = Host
+    force = False
 
     def line(self, *words: str) -> str:
         """Returns another command for this user, ready for a shell."""
@@ -59,14 +60,20 @@ class Commands:
     def __init__(self, parser: argparse.ArgumentParser) -> None:
         self.choices = parser.add_subparsers(required=True, metavar="COMMAND")
 
-    def add(self, word: str, command: Callable[[Options, Run], str | int], text: str
-            ) -> argparse.ArgumentParser:
-        """The command returns its last line, or an exit status if it has printed everything."""
+    def add(self, word: str, command: Callable[[Options, Run], str | int], text: str,
+            force: str | None = "") -> argparse.ArgumentParser:
+        """The command returns its last line, or an exit status if it has printed everything.
+
+        `force` says what else --force allows.  None: the command changes nothing.
+        """
         parser: argparse.ArgumentParser = self.choices.add_parser(word, help=text)
         parser.set_defaults(command=command)
         parser.add_argument("-n", "--dry-run", action="store_true",
                             help="check everything, and only print the changes")
         parser.add_argument("-u", "--user", help="log in as this user, who may use sudo")
+        if force is not None:
+            parser.add_argument("--force", action="store_true", help="go on in spite of a danger"
+                                + f", {force}" * bool(force))
         return parser
 
     def group(self, word: str, text: str) -> Commands:

@@ -7,12 +7,12 @@ import os
 import re
 import shlex
 import shutil
-from contextlib import suppress
 from xml.etree import ElementTree
 
 from . import Failure
 from .agent import Agent, Requests, command, must
-from .host import Host, Outdated, call_all
+from .fencing import CIB_FILE, TRUE
+from .host import Host, call_all
 from .run import Run, names, until
 from .settings import Node
 
@@ -20,8 +20,6 @@ from .settings import Node
 STOP_PATIENCE_S = 1800
 PATIENCE_S = 300
 NOTICE_S = 5
-CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
-TRUE = {"true", "yes", "y", "on", "1"}
 
 
 def _controller() -> str:
@@ -129,21 +127,15 @@ def settle(run: Run, hosts: list[Host]) -> None:
 def vacate(run: Run, hosts: list[Host]) -> None:
     """Stops Pacemaker, so that the resources move to other nodes."""
     for host in running(hosts):
-        try:
-            left = host.call("pacemaker_unmanaged")
-        except Outdated:
-            raise Failure(f"Pacemaker runs on {host.name}, which has an older corosync-setup. "
-                          "First run there: systemctl disable --now pacemaker") from None
-        if left:
+        if left := host.call("pacemaker_unmanaged"):
             raise Failure(f"Pacemaker does not manage {', '.join(left)} on {host.name} now, and "
                           "would later start a second copy. End the maintenance first.")
     stop(run, running(hosts))
 
 
 def disable(run: Run, hosts: list[Host]) -> None:
-    with suppress(Outdated):
-        run.do("disable Pacemaker", [h for h in hosts if h.call("pacemaker_is", "enabled")],
-               ("pacemaker_service", "disable"))
+    run.do("disable Pacemaker", [h for h in hosts if h.call("pacemaker_is", "enabled")],
+           ("pacemaker_service", "disable"))
 
 
 def forget(run: Run, hosts: list[Host], node: Node) -> None:
@@ -152,12 +144,7 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
     A controller that remembers the node writes it back there.  With Pacemaker 2.1, crm_node makes
     the controllers forget only if it runs on another node than the DC, so all nodes try.
     """
-    known, old = {}, []
-    for host in hosts:
-        try:
-            known[host] = host.call("pacemaker_known", node.id)
-        except Outdated:
-            old.append(host)
+    known = dict(zip(hosts, call_all(hosts, "pacemaker_known", node.id)))
     knowing = run.step(f"remove {node.names[0]} from Pacemaker", [h for h in known if known[h]])
 
     def faults() -> list[str]:
@@ -169,16 +156,13 @@ def forget(run: Run, hosts: list[Host], node: Node) -> None:
         return found
 
     line = shlex.join(_forgetting(bool(running(hosts)), node.id, node.names[0]))
-    is_alone = len(running(list(known))) < 2
+    is_alone = len(running(hosts)) < 2
     try:
         until(NOTICE_S if is_alone else PATIENCE_S, f"Pacemaker has not forgotten {node.names[0]}",
               faults)
     except Failure:
         if not is_alone or not running(knowing):
             raise
-        if not running(old):
-            run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run "
-                              f"on {names(running(knowing))}, which restarts the resources: "
-                              f"systemctl restart pacemaker && sleep 30 && {line}")
-    if is_alone and (untold := running(old) if running(hosts) else old):
-        run.advice.append(f"If the cluster uses Pacemaker, run on each of {names(untold)}: {line}")
+        run.advice.append(f"Pacemaker still remembers {node.names[0]}, and may fence it. Run on "
+                          f"{names(running(knowing))}, which restarts the resources: "
+                          f"systemctl restart pacemaker && sleep 30 && {line}")

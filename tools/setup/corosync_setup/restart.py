@@ -10,12 +10,12 @@ from __future__ import annotations
 import json
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 from . import Failure, pacemaker
 from .agent import Agent, Requests, command, must
 from .cluster import Cluster, equal_check, node_names
-from .host import Host, Outdated, call_all
+from .host import Host, call_all
 from .options import Commands, Options
 from .run import Run, names, reason, say, until
 from .settings import Settings
@@ -43,6 +43,7 @@ def _votes() -> Any:
 
 def requests(agent: Agent) -> Requests:
     return {"restart": lambda: must("systemctl", "--no-block", "restart", "corosync"),
+            "start": lambda: must("systemctl", "--no-block", "start", "corosync"),
             "restart_check": lambda: must("corosync", "-t", "-c", str(agent.file)),
             "restart_units": _units, "restart_votes": _votes,
             "restart_lockspaces": lambda: [path.name for path in Path("/sys/kernel/dlm").glob("*")]}
@@ -50,8 +51,7 @@ def requests(agent: Agent) -> Requests:
 
 def pending(file: Settings) -> dict[str, str]:
     """Returns the keys that the daemon of the host cannot reload, each with what it needs."""
-    remarks = file.host.call("check", file.text)[1]
-    return dict(re.findall(r"^  (\S+): .* \((restart[a-z, ]*)\)$", remarks, re.M))
+    return {key: need for key, need in file.remarks.changes.items() if need != "reload"}
 
 
 def _active(host: Host) -> list[str]:
@@ -89,18 +89,22 @@ def harm_check(host: Host) -> None:
                       f"lockspaces {', '.join(lockspaces)}. Unmount GFS2 and stop lvmlockd there.")
 
 
-def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
-    """Refuses if a node would not come back."""
-    hosts = list(running.values())
+def files_check(cluster: Cluster, hosts: list[Host], chosen: list[Host]) -> None:
+    """Refuses unless the chosen hosts can start with their files, and join the others."""
     equal_check([cluster.files[host] for host in hosts])
     if cluster.own.has_key_file and len(set(call_all(hosts, "key_read", cluster.key_path))) > 1:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
+    call_all(chosen, "restart_check")
+
+
+def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
+    """Refuses if a node would not come back."""
+    files_check(cluster, list(running.values()), chosen)
     for host in chosen:
         if not host.active:
             raise Failure(f"The daemon of {host.name} is not an active service of systemd.")
-        host.call("restart_check")
         for key, need in pending(cluster.files[host]).items():
-            if "together" in need:
+            if need == "together":
                 raise Failure(f"With its new {key}, {host.name} could not join the others. "
                               f"{STOP_ALL} Then start the services.")
 
@@ -137,40 +141,49 @@ def _chosen(cluster: Cluster, running: dict[int, Host]) -> dict[int, Host]:
     return chosen or dict(running)
 
 
-def restart(options: Options, run: Run) -> str:
-    cluster = Cluster(options)
-    cluster.connect()
+def spare_await(cluster: Cluster, running: dict[int, Host], number: int) -> None:
+    """The quorum device of the node before may not vote yet, or another node has failed."""
+    until(VOTES_PATIENCE_S, f"The cluster could not spare {running[number].name}",
+          lambda: [] if cluster.options.force else quorum_faults(running, number))
+
+
+def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[[Host], object],
+         resumption: Callable[[list[str]], list[str]]) -> None:
+    """Restarts these members in turn.  `resumption` gives the words that do the named rest."""
+    options = cluster.options
     running = cluster.running(needs_quorum=not options.force)
-    chosen, quorate = _chosen(cluster, running), cluster.partition()[1]
-    hosts, managers = list(chosen.values()), pacemaker.running(list(running.values()))
+    managers, present = pacemaker.running(list(running.values())), cluster.picture()
     say("Step: check that each node can be spared, and can come back.")
-    try:
-        call_all(list(running.values()), "restart_votes")
-    except Outdated as error:
-        raise Failure(f"{error} An upgrade of the package also restarts the daemon.") from None
-    _return_check(cluster, running, hosts)
+    _return_check(cluster, running, list(chosen.values()))
     for number, host in chosen.items():
         harm_check(host)
         if not options.force:
             _cost_check(cluster, running, number)
-    left = [host.name for host in hosts]
+    cluster.judge(present, *(present.changed([n], is_member=False) for n in chosen), present)
+    left = [host.name for host in chosen.values()]
     try:
         for number, host in chosen.items():
+            prepare(host)
             pacemaker.settle(run, managers)
-            # The quorum device of the node before may not vote yet, or another node has failed.
-            until(VOTES_PATIENCE_S, f"The cluster could not spare {host.name}",
-                  lambda: [] if options.force else quorum_faults(running, number))
+            spare_await(cluster, running, number)
             _node_restart(host, run)
-            run.members_await(cluster.own, running, quorate)
+            run.members_await(cluster.own, running, present.has_quorum)
             left.pop(0)
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\nsystemd completes a restart that has begun. To go on, "
-                      f"run: {options.line('restart', *left)}") from None
+                      f"run: {options.line(*resumption(left))}") from None
     pacemaker.settle(run, managers)
-    return f"corosync was restarted on {names(hosts)}."
+
+
+def restart(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    cluster.connect()
+    chosen = _chosen(cluster, cluster.running(needs_quorum=not options.force))
+    roll(cluster, run, chosen, lambda host: None, lambda left: ["restart", *left])
+    return f"corosync was restarted on {names(list(chosen.values()))}."
 
 
 def commands_add(commands: Commands) -> None:
-    parser = commands.add("restart", restart, "restart one node after the other")
+    parser = commands.add("restart", restart, "restart one node after the other",
+                          "or of the loss of quorum")
     parser.add_argument("nodes", nargs="*", metavar="NODE", help="only these nodes")
-    parser.add_argument("--force", action="store_true", help="also if that costs quorum")

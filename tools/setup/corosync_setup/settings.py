@@ -3,16 +3,20 @@
 """The settings of a file, as `corosync --print` reports them, and changes of its node list."""
 from __future__ import annotations
 
+import functools
 import re
 from dataclasses import dataclass
 from typing import Container, Mapping
 
 from . import Failure
-from .edit import Text
+from .edit import COMMENT, Text
 from .host import Host
+from .remarks import Remarks
 
 LINKS_MAX = 8
 OFF = {"", "none", "off", "no", "0", "false"}
+# Each node may have its own value of these keys.
+OWN_KEYS = re.compile(r"totem\.(nodeid|interface\.\d+\.bindnetaddr)")
 FIRST_FILE = """\
 # This file is the same on all nodes.  corosync.conf(5) describes its keys.
 totem {{
@@ -98,8 +102,22 @@ class Settings:
         return result
 
     def flat(self) -> dict[str, str]:
-        return {**self.keys, **{f"{key} of node {node.id}": value for node in self.nodes
-                                for key, value in node.keys.items()}}
+        return {**{key: value for key, value in self.keys.items() if not OWN_KEYS.fullmatch(key)},
+                **{f"{key} of node {node.id}": value for node in self.nodes
+                   for key, value in node.keys.items()}}
+
+    @functools.cached_property
+    def remarks(self) -> Remarks:
+        """The changes are those against the daemon that runs on the host."""
+        said = self.host.call("remarks", self.text)
+        return Remarks(*(said[name] for name in Remarks._fields))
+
+    def is_on(self, key: str) -> bool:
+        return self.all.get(key, "").lower() not in OFF
+
+    def _put(self, text: Text, key: str, value: str | None) -> None:
+        """The daemon decides whether the sign # begins a comment behind the old value."""
+        text.assign(key, value, has_comment=key in self.all and "#" not in self.all[key])
 
     def difference(self, other: Settings) -> str | None:
         """Returns the name of a key that differs."""
@@ -175,12 +193,14 @@ class Settings:
         """
         text = Text(self.text)
         for key, value in changes.items():
-            text.assign(key, value)
-            if {text.value(item) for item in text.find(key)} != {value} - {None}:
+            self._put(text, key, value)
+            written = {text.value(item) for item in text.find(key)}
+            if {each if each == value else COMMENT.sub("", each) for each in written} != (
+                    {value} - {None}):
                 raise Failure(f"The value {value!r} cannot be written into corosync.conf as it is.")
         if text.text == self.text:
             return self
-        text.assign("totem.config_version", str(self.version + 1))
+        self._put(text, "totem.config_version", str(self.version + 1))
         result = Settings(self.host, text.text)
         meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
         wrong = [key for key, _ in self.all.items() ^ result.all.items()
@@ -210,10 +230,14 @@ class Settings:
             changes["quorum.two_node"] = "1" if two_node else None
         if expected := _number(self.keys, "quorum.expected_votes", "0"):
             votes = _number(node.keys, "quorum_votes", "1")
-            changes["quorum.expected_votes"] = str(expected + (votes if present else -votes))
+            # A number below the votes of the list would give quorum to two partitions.
+            is_low = (expected < sum(self.votes.values())
+                      and not self.is_on("quorum.allow_downscale"))
+            changes["quorum.expected_votes"] = None if is_low else str(
+                max(1, expected + (votes if present else -votes)))
         changes.update(self._device_changes(len(nodes)))
         for key, value in changes.items():
-            text.assign(key, value)
+            self._put(text, key, value)
         result = Settings(self.host, text.text)
         keys = {key: value for key, value in self.keys.items()
                 if not f"{key}.".startswith(tuple(f"{changed}." for changed in changes))}

@@ -50,10 +50,12 @@ def _report(options: Options) -> Report:
         raise Failure("Neither corosync.conf nor a daemon has named the nodes. Run: corosync -t")
     if not census.nodes or (census.local.file and census.local.file.is_example):
         raise Failure("This machine is in no cluster. Run the command on a member.")
+    report = Verdict(census.nodes, census.found).report()
+    if report["status"] == "unknown":
+        return report
     incidents = census.incidents()
     last = next((each for each in reversed(incidents or []) if not each.get("minor")), None)
-    return {**Verdict(census.nodes, census.found).report(), "records_read": incidents is not None,
-            "last_incident": last}
+    return {**report, "records_read": incidents is not None, "last_incident": last}
 
 
 def _table(nodes: list[Report]) -> list[str]:
@@ -109,7 +111,7 @@ def _incident(report: Report) -> str:
 def screen(report: Report) -> list[str]:
     head, problems = report["status"].upper(), report["problems"]
     if "nodes" not in report:
-        return [f"{head}: {problems[0]}"]
+        return [f"{head}: {problems[0]}", *(f"  {problem}" for problem in problems[1:])]
     nodes, quorum = report["nodes"], report["quorum"]
 
     def faults(found: list[Report]) -> str:
@@ -148,7 +150,7 @@ def commands_add(commands: Commands) -> None:
             raise ValueError(word)
         return float(word)
 
-    parser = commands.add("status", status, "show the state of the whole cluster")
+    parser = commands.add("status", status, "show the state of the whole cluster", None)
     parser.add_argument("--json", action="store_true", help="print it for programs")
     parser.add_argument("--wait", type=seconds, default=5, metavar="SECONDS",
                         help="end within this time instead of 5 s")

@@ -15,6 +15,7 @@ import os
 import shutil
 from contextlib import suppress
 from pathlib import Path
+from subprocess import CompletedProcess
 from typing import Any
 from urllib.parse import quote
 
@@ -76,12 +77,16 @@ class Store:
     def versions(self, side: str) -> dict[str, str]:
         return dict(map(debs.identity, (self.top / side).glob("*.deb")))
 
-    def daemon_ask(self, side: str, option: str) -> tuple[str, str]:
-        """Lets the daemon of a side read the configuration and the key, without installing it."""
+    def daemon_run(self, side: str, name: str, *words: str) -> CompletedProcess[str]:
+        """Runs a program of a side without installing it."""
         trees = [self.top / name / "files" for name in (side, "needed")]
         libraries = [str(path) for tree in trees for path in tree.glob("**/lib/*-linux-*")]
-        done = command(str(trees[0] / "usr/sbin/corosync"), option,
+        return command(str(trees[0] / "usr/sbin" / name), *words,
                        LD_LIBRARY_PATH=":".join(libraries))
+
+    def daemon_ask(self, side: str, option: str) -> tuple[str, str]:
+        """Lets the daemon of a side read the configuration and the key."""
+        done = self.daemon_run(side, "corosync", option)
         if done.returncode != 0:
             raise Failure(f"The daemon of the {side} does not accept the configuration:\n"
                           + (done.stderr or done.stdout).strip())

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""What status finds out on one host, as root.
+"""What the agent finds out about its host, for status and for the judge.
 
-This file is sent to the host, so that any version may be installed there.  It imports nothing of
-the package.  Each finding is a line of its own, so a program that hangs holds up no other one.
+Each finding is a line of its own, so a program that hangs holds up no other one.
 """
 from __future__ import annotations
 
@@ -17,37 +16,41 @@ import sys
 import time
 import zlib
 from contextlib import suppress
+from pathlib import Path
 from threading import Lock, Thread
+from typing import Any, Callable
 
-MARK = "corosync-setup survey "
+from . import fencing, remarks
+from .agent import Agent, Requests
+from .host import SURVEY_MARK
+from .store import HOME
+
 NO_NAME_SERVER = "attempts:0"
 QUESTIONS = {"votes": "corosync-quorumtool -s -p -i", "links": "corosync-cfgtool -s --json",
-             "test": "corosync -t -c corosync.conf", "device": "corosync-qdevice-tool -s",
-             "installed": "corosync -v"}
+             "device": "corosync-qdevice-tool -s", "installed": "corosync -v"}
 
 
 class Survey:
-    def __init__(self, seconds: float) -> None:
-        self.end, self.lock = time.monotonic() + seconds, Lock()
+    def __init__(self, directory: Path, seconds: float) -> None:
+        self.directory, self.end, self.lock = directory, time.monotonic() + seconds, Lock()
 
     def tell(self, name: str, status: int, text: str) -> None:
         with self.lock, suppress(OSError):
-            sys.stdout.write(MARK + json.dumps([name, status, text]) + "\n")
+            sys.stdout.write(SURVEY_MARK.decode() + json.dumps([name, status, text]) + "\n")
             sys.stdout.flush()
 
-    def run(self, line: str) -> subprocess.CompletedProcess[bytes]:
+    def run(self, *words: str, encoding: str | None = "utf-8") -> subprocess.CompletedProcess[Any]:
         try:
-            return subprocess.run(line.split(), stdin=subprocess.DEVNULL, capture_output=True,
-                                  timeout=self.end - time.monotonic())
+            return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True,
+                                  timeout=self.end - time.monotonic(), encoding=encoding,
+                                  errors=encoding and "replace",
+                                  cwd=self.directory if self.directory.is_dir() else None)
         except OSError:
-            return subprocess.CompletedProcess(line, 127, b"", b"")
+            return subprocess.CompletedProcess(words, 127, *["" if encoding else b""] * 2)
 
     def ask(self, name: str, line: str) -> str:
-        try:
-            done = self.run(line)
-        except subprocess.TimeoutExpired:
-            return ""
-        text = (done.stdout + done.stderr).decode(errors="replace")
+        done = self.run(*line.split())
+        text: str = done.stdout + done.stderr
         self.tell(name, done.returncode, text)
         return text
 
@@ -56,7 +59,13 @@ class Survey:
         if pid.isdecimal():
             self.ask("running", f"/proc/{pid}/exe -v")
 
-    def key(self, text: str, directory: str, salt: str) -> None:
+    def test(self) -> None:
+        self.tell("test", 0, remarks.ask(self.run, "corosync.conf"))
+
+    def fencing(self) -> None:
+        self.tell("fencing", 0, json.dumps(fencing.look(self.run)._asdict()))
+
+    def key(self, text: str, salt: str) -> None:
         """The digest serves only for the comparison within one run."""
         keys = self.ask("keys",
                         f"env RES_OPTIONS={NO_NAME_SERVER} corosync --print -c corosync.conf")
@@ -64,28 +73,39 @@ class Survey:
             return      # The path is not known.
         named = re.search(r"^totem\.keyfile \(str\) = (.*)$", keys, re.M)
         try:
-            with open(named[1] if named else f"{directory}/authkey", "rb") as file:
+            with open(self.directory / (named[1] if named else "authkey"), "rb") as file:
                 self.tell("key", 0, hashlib.sha256(salt.encode() + file.read(65536)).hexdigest())
         except OSError:
             self.tell("key", 1, "")
 
     def records(self) -> None:
-        with suppress(subprocess.TimeoutExpired):
-            done = self.run("corosync-fplay --export")
-            self.tell("records", done.returncode,
-                      binascii.b2a_base64(zlib.compress(done.stdout, 1)).decode())
+        done = self.run("corosync-fplay", "--export", encoding=None)
+        self.tell("records", done.returncode,
+                  binascii.b2a_base64(zlib.compress(done.stdout, 1)).decode())
 
 
-def main(programs: str, directory: str, salt: str, seconds: float, with_records: bool) -> None:
-    os.environ["PATH"] = ":".join([programs, *os.get_exec_path(), "/usr/sbin", "/usr/local/sbin"])
-    survey, text = Survey(seconds), ""
-    with suppress(OSError), open(f"{directory}/corosync.conf", "rb") as file:
-        os.chdir(directory)
-        text = file.read().decode(errors="surrogateescape")
+def _in_time(work: Callable[..., object], *arguments: str) -> None:
+    with suppress(subprocess.TimeoutExpired):
+        work(*arguments)
+
+
+def _take(agent: Agent, salt: str, seconds: float, with_records: bool) -> None:
+    survey, text = Survey(agent.directory, seconds), ""
+    with suppress(OSError):
+        text = agent.file.read_bytes().decode(errors="surrogateescape")
     survey.tell("file", 0 if text else 1, text)
-    for question in QUESTIONS.items():
-        Thread(target=survey.ask, args=question).start()
-    Thread(target=survey.daemon).start()
-    Thread(target=survey.key, args=(text, directory, salt)).start()
-    if with_records:
-        survey.records()
+    if os.path.exists(f"/{HOME}/journal"):
+        survey.tell("switch", 0, "")
+    parts: list[tuple[Any, ...]] = [
+        *((survey.ask, *question) for question in QUESTIONS.items()), (survey.test,),
+        (survey.daemon,), (survey.key, text, salt), (survey.fencing,),
+        *[(survey.records,)] * with_records]
+    threads = [Thread(target=_in_time, args=part) for part in parts]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+
+def requests(agent: Agent) -> Requests:
+    return {"survey": lambda salt, seconds, with_records: _take(agent, salt, seconds, with_records)}

@@ -15,6 +15,7 @@ from dataclasses import asdict
 
 from . import Failure, carrier, maintenance, pacemaker
 from .debs import OURS, THEIRS
+from .fencing import TRUE
 from .host import Host, Unreachable, call_all
 from .options import Commands, Options
 from .run import SIGNALS, Run, reason, say, until
@@ -141,7 +142,7 @@ class Switch:
             if host in self.pacemakers and node not in self.rebooted})
         if self.absent:
             raise Failure(f"{self.absent} cannot be reached. The other nodes run {TITLES[side]}.")
-        if (journal.maintenance or "").lower() in pacemaker.TRUE:
+        if (journal.maintenance or "").lower() in TRUE:
             run.advice.append("Pacemaker stays in maintenance, as it was before.")
         else:
             for host in run.step("end Pacemaker's maintenance", self.pacemakers[:1]):
@@ -185,7 +186,7 @@ def _answers(host: Host) -> bool:
 
 
 def switch(options: Options, run: Run) -> str:
-    options.greeting, options.host_class = "switch_begin", carrier.Carrier
+    options.greeting = "switch_begin"
     side = THEIRS if options.back else OURS
     program = base64.b64encode(carrier.program(options.version)).decode()
     lines = {OURS: f"/{HOME}/{options.line('switch')}",

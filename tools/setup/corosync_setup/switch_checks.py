@@ -3,20 +3,22 @@
 """Checks the cluster before a switch, and records its state for the checks afterwards."""
 from __future__ import annotations
 
-import base64
 import json
 import os
 import re
 import socket
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from . import Failure, maintenance, network, obstacles, pacemaker
-from .debs import OTHER, OURS, THEIRS, side_of
+from .cluster import dangers_check, survey
+from .debs import OTHER, OURS, THEIRS, directory_read, side_of
+from .findings import best
 from .host import Host, Unreachable, call_all
 from .options import Options
+from .picture import picture_make, rules_of
 from .reach import reach_all
 from .run import names, say
 from .settings import Settings
@@ -59,13 +61,7 @@ def _refuse(reasons: list[str]) -> None:
 
 
 def _given(options: Options) -> dict[str, str]:
-    directory = Path(options.packages or os.path.dirname(os.path.realpath(sys.argv[0])))
-    try:
-        return {file.name: base64.b64encode(file.read_bytes()).decode()
-                for file in directory.iterdir()
-                if file.suffix == ".deb" and "-dbgsym_" not in file.name}
-    except OSError as error:
-        raise Failure(f"{error.filename} cannot be read: {error.strerror}.") from None
+    return directory_read(Path(options.packages or os.path.dirname(os.path.realpath(sys.argv[0]))))
 
 
 class Survey:
@@ -152,6 +148,20 @@ class Survey:
                 "with a knet_ping_timeout in totem.interface shortens that.")
         say(f"Note: corosync {versions[self.goal]} replaces {versions[OTHER[self.goal]]}.")
 
+    def _dangers_check(self) -> None:
+        """Corosync 3 hides a stonith-watchdog-timeout that is too short, so that danger is new."""
+        found = survey(self.hosts)
+        present = replace(
+            picture_make({node: host.name for node, host in self.hosts.items()}, found,
+                         best([each.view() for each in found.values()]), 0),
+            rules=rules_of(self.own, 0))
+        ours = present.loaded(rules_of(self.own, self.local.call("switch_silence")))
+        dangers_check(replace(present, wait_ms=0), [ours], self.options.force)
+        if any(key.startswith("uidgid.") for key in self.own.all):
+            say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
+        if self.own.is_on("resources.watchdog_device"):
+            say("Note: The new daemon does not feed resources.watchdog_device.")
+
     def _cluster_note(self) -> Journal:
         side, views = OTHER[self.goal], call_all(self.all, "switch_view")
         _refuse([f"{host.name} does not run the installed daemon of the {side} with quorum and all "
@@ -180,6 +190,8 @@ class Survey:
         self._collect(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
         self._files_check()
+        if self.goal == OURS:
+            self._dangers_check()
         try:
             if len(self.all) > 1:
                 network.ports_check(self.own, self.hosts, self.all)

@@ -3,6 +3,8 @@
 """The agent's part of a switch: the daemon, and the services that use it."""
 from __future__ import annotations
 
+import functools
+import json
 import os
 import re
 import shutil
@@ -10,8 +12,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from . import Failure, carrier, debs, obstacles
+from . import Failure, debs, obstacles, remarks
 from .agent import Agent, Requests, command, must
+from .host import SILENCE_S
 from .obstacles import read, show
 from .store import Store
 
@@ -96,8 +99,8 @@ class Switcher:
         if not shutil.which("dpkg") or "corosync" not in debs.installed():
             raise Failure("The switch needs a corosync that was installed as a Debian package.")
         # The agent of an interrupted run may still be installing packages.
-        self.agent.lock(2 * carrier.SILENCE_S)
-        self.agent.silence_s = carrier.SILENCE_S
+        self.agent.lock(2 * SILENCE_S)
+        self.agent.silence_s = SILENCE_S
         return self.agent.look()
 
     def facts(self) -> dict[str, Any]:
@@ -161,6 +164,8 @@ def requests(agent: Agent) -> Requests:
         "draft": store.draft, "receive": store.receive, "collect": store.collect,
         "keep": store.keep, "journal": store.journal_write, "install": store.install,
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
+        "silence": lambda: json.loads(remarks.ask(
+            functools.partial(store.daemon_run, debs.OURS), str(agent.file)))["silence_ms"],
         "clients": _clients, "view": _view,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": lambda units: units and must("systemctl", "--no-block", "start", "--", *units)}

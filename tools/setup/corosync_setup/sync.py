@@ -3,12 +3,11 @@
 """The command sync, which brings the file and the key to nodes that have missed a change."""
 from __future__ import annotations
 
-from contextlib import suppress
-
-from . import Failure, ids, pacemaker, qdevice
+from . import Failure, ids, network, pacemaker, qdevice
 from .cluster import Cluster, changes_show, node_names
-from .host import Host, Outdated, Unreachable, call_all
+from .host import Host, Unreachable, call_all
 from .options import Commands, Options
+from .picture import rules_of
 from .restart import pending
 from .run import Run, names, say
 from .settings import Node, Settings
@@ -37,6 +36,16 @@ def _key(file: Settings) -> str | None:
     return file.host.call("key_read", file.keys.get("totem.keyfile")) if file.has_key_file else None
 
 
+def _newer_keys(cluster: Cluster, source: Settings) -> list[Host]:
+    """Returns the hosts whose keys were written after that of the source."""
+    def written(file: Settings) -> float:
+        return float(file.host.call("key_time", file.keys.get("totem.keyfile")))
+
+    key = _key(source)
+    return [host for host, file in cluster.files.items()
+            if key and _key(file) not in (None, key) and written(file) > written(source)]
+
+
 def _source(cluster: Cluster) -> Settings:
     """Returns the newest file.  Where that is in doubt, the administrator decides."""
     if name := cluster.options.source:
@@ -55,8 +64,10 @@ def _source(cluster: Cluster) -> Settings:
                  f"differ in {other.difference(newest[0])}.")
     elif len(set(map(_key, trusted)) - {None}) > 1:
         doubt = f"The keys of {names([file.host for file in trusted])} are not all the same."
+    elif newer := _newer_keys(cluster, source := next(filter(_key, trusted), trusted[0])):
+        doubt = f"The key of {names(newer)} is newer than that of {source.host.name}."
     else:
-        return next(filter(_key, trusted), trusted[0])
+        return source
     raise Failure(f"{doubt} Name the node whose files are right: "
                   + cluster.options.line("sync", "--from", "NODE"))
 
@@ -75,18 +86,18 @@ def _survey(cluster: Cluster) -> Settings:
     return source
 
 
-def _reload(cluster: Cluster, source: Settings, run: Run) -> dict[int, Host]:
+def _reload(cluster: Cluster, texts: dict[Host, str], run: Run) -> dict[int, Host]:
     """Reloads each partition, and returns the hosts that run a daemon."""
     running, reloaded = {}, set()
     for number, host in cluster.hosts.items():
         if members := host.call("status")[0]:
             running[number] = host
-            with suppress(Outdated):
-                if needs := pending(Settings(host, source.text)):
-                    run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
-                                      + cluster.options.line("restart", host.name))
+            if needs := pending(Settings(host, texts[host])):
+                run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
+                                  + cluster.options.line("restart", host.name))
         else:
-            run.advice.append(f"{host.name} has no daemon. Run there: systemctl start corosync")
+            run.advice.append(f"{host.name} has no daemon. Run: "
+                              + cluster.options.line("start", host.name))
         if members and number not in reloaded:
             run.reload(host)
             reloaded.update(members)
@@ -105,8 +116,14 @@ def sync(options: Options, run: Run) -> str:
         if running_yet := [gone[number] for number in members if number in gone]:
             raise Failure(f"The file of {source.host.name} lacks {node_names(running_yet)}, where "
                           "corosync runs. Use 'corosync-setup remove', or stop it there.")
-    for text in {host.text for host in behind}:
-        changes_show(run, text, source.text)
+    texts = {host: network.text_for(source, host, node) for node in source.nodes
+             if (host := cluster.hosts.get(node.id))}
+    for old, new in {(host.text, texts[host]) for host in behind}:
+        changes_show(run, old, new)
+    present = cluster.picture()
+    secret = next(present.machines[n].key for n in cluster.hosts if cluster.hosts[n] is source.host)
+    cluster.judge(present, present.loaded(rules_of(source), secret).changed(
+        [n for n in cluster.hosts if cluster.found[n].view().members], is_member=True))
     inside = [cluster.hosts.get(number) for number in cluster.partition()[0]]
     # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.
     paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
@@ -116,12 +133,12 @@ def sync(options: Options, run: Run) -> str:
         if not (key := _key(source)):
             raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
         run.key_write(hosts, source.keys.get("totem.keyfile"), key)
-    run.texts_write({host: source.text for host in behind}, source.host.mode)
+    run.texts_write({host: texts[host] for host in behind}, source.host.mode)
     ids.store(run, hosts, [*source.nodes, *gone.values()])
     if not any(host in inside for host in behind):
         # A node may join at any moment now, and its old files would be of no use to it.
         run.way_back = resumption[:]
-    running = _reload(cluster, source, run)
+    running = _reload(cluster, texts, run)
     run.way_back = resumption
     run.members_await(source, running, needs_quorum=False)
     qdevice.follow(run, source, hosts, running.values())

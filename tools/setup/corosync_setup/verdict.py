@@ -3,34 +3,23 @@
 """Judges the findings of all nodes.  The result is what status prints as JSON."""
 from __future__ import annotations
 
-import re
-from contextlib import suppress
 from typing import Any
 
-from . import Failure
-from .edit import Text
-from .findings import Findings, View
-from .settings import Node, Settings
+from . import judge
+from .findings import Findings, best
+from .picture import picture_make
+from .settings import OWN_KEYS, Node, Settings
+from .store import HOME
 
 Report = dict[str, Any]
-# These keys may differ between nodes, or are compared in another way.
-OWN_KEYS = re.compile(r"nodelist\..*|totem\.(nodeid|key|interface\.\d+\.bindnetaddr)")
 STATES = {"apart": "runs, but is outside the partition.",
-          "stopped": "has no daemon. Run there: systemctl start corosync",
+          "stopped": "has no daemon. Use 'corosync-setup start'.",
           "hung": "has a daemon that does not answer."}
 
 
 def _settings(file: Settings) -> dict[str, str]:
     return {key: value for key, value in {**file.all, **file.flat()}.items()
-            if not OWN_KEYS.fullmatch(key)}
-
-
-def _secret(found: Findings) -> str | None:
-    with suppress(Failure):
-        text = Text(found.text("file"))
-        if not text.find("totem.keyfile") and (items := text.find("totem.key")):
-            return text.value(items[-1])
-    return found.text("key") if "key" in found.answers else None
+            if not (OWN_KEYS.fullmatch(key) or key.startswith("nodelist.") or key == "totem.key")}
 
 
 def some(words: list[str]) -> str:
@@ -43,9 +32,7 @@ class Verdict:
         self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
         self.views = {number: view for number, each in self.found.items()
                       if (view := each.view()).members}
-        views = list(self.views.values())
-        self.view = max(views, default=View(), key=lambda view: (
-            view.quorate, views.count(view), len(view.members)))
+        self.view = best(list(self.views.values()))
         self.files = {number: each.file for number, each in self.found.items() if each.file}
         self.source = self._source()
         self.file = self.files.get(self.source)
@@ -95,7 +82,7 @@ class Verdict:
         elif state in STATES:
             self.problems.append(f"{name} {STATES[state]}")
         elif not ({"votes", "links", "test"} <= set(found.answers)
-                  and (is_compared or found.failed("test"))):
+                  and (is_compared or found.is_invalid())):
             self.problems.append(f"{name} has not given all answers in time.")
         if running and installed and running != installed:
             self.problems.append(f"{name} has {installed} installed, but still runs {running}.")
@@ -161,9 +148,10 @@ class Verdict:
             fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
                                          f"{some(keys)}. Use 'corosync-setup sync'.")
         elif keys := list(found.pending()):
-            cure = "setup restart" if "restart" in found.pending().values() else "cfgtool -R"
+            cure = "setup restart" if any(
+                need != "reload" for need in found.pending().values()) else "cfgtool -R"
             fault, problem = "not in use", f"has not loaded {some(keys)}. Run: corosync-{cure}"
-        elif found.failed("test"):
+        elif found.is_invalid():
             fault, problem = "invalid", "could not start with its files. Run there: corosync -t"
         elif found.file and self.file and found.file.text != self.file.text:
             fault, problem = "differs only in its text", ""
@@ -176,7 +164,7 @@ class Verdict:
         if not self.file or not self.file.is_encrypted:
             return None
         secrets = {number: secret for number in self.names
-                   if (secret := _secret(self.found[number])) is not None}
+                   if (secret := self.found[number].secret()) is not None}
         used = [secrets[number] for number in secrets if number in self.view.members]
         used = list(filter(None, used or secrets.values()))
         usual = max(used, key=used.count, default=None)
@@ -187,7 +175,30 @@ class Verdict:
                                  "that of the others. Use 'corosync-setup sync'.")
         return faults
 
+    def _pacemaker_check(self) -> None:
+        facts = {number: each for number in self.names if (each := self.found[number].fencing())}
+        is_used = any(each.runs for each in facts.values())
+        if stopped := [self.names[number] for number, each in facts.items()
+                       if number in self.view.members and each.installed and not each.runs
+                       and (is_used or each.enabled)]:
+            self.problems.append(f"Pacemaker is stopped on {some(stopped)}.")
+        if any(each.runs and each.in_maintenance for each in facts.values()):
+            self.problems.append("Pacemaker is in maintenance, and recovers no resource.")
+
+    def _dangers_check(self) -> None:
+        picture = picture_make(self.names, self.found, self.view, self.source)
+        self.problems += [each.text for each in judge.dangers(picture) if each.kind != "no quorum"]
+
     def report(self) -> Report:
+        if any("switch" in found.answers for found in self.found.values()):
+            self.problems.append("A switch is not finished. When all nodes are up, run "
+                                 f"'/{HOME}/corosync-setup switch', or the same with --back.")
+        silent = [name for number, name in self.names.items()
+                  if "votes" not in self.found[number].answers]
+        if silent and not self.views:
+            return {"status": "unknown", "problems": [
+                f"No daemon has told its members, and {some(silent)} did not answer in time. "
+                "--wait allows more.", *self.problems]}
         quorum, nodes = self._quorum(), [self._node(number) for number in self.names]
         if len({node["version"] for node in nodes} - {None}) > 1:
             self.problems.append("The nodes have different versions.")
@@ -195,6 +206,8 @@ class Verdict:
                  "quorum": quorum, "nodes": nodes, "bad_paths": self._paths(),
                  "device": self._device(), "files": list(filter(None, map(self._file, self.names))),
                  "keys": self._keys()}
+        self._pacemaker_check()
+        self._dangers_check()
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
                  "warning" if self.problems else "ok")
         return {"status": level, "problems": self.problems, **parts}

@@ -7,8 +7,8 @@ import re
 import shlex
 import subprocess
 
-from . import Failure, Places
-from .host import PATIENCE_S, Host, Unreachable
+from . import Failure
+from .host import PATIENCE_S, Host, Unreachable, as_root
 from .run import Run
 
 DATABASE = "/etc/corosync/qnetd/nssdb"
@@ -25,16 +25,10 @@ echo "enabled=$(systemctl is-enabled corosync-qnetd)"
 [ ! -e {DATABASE}/cert9.db ] && [ ! -e {DATABASE}/cert8.db ] || echo database=yes"""
 
 
-def as_root(ssh: list[str], program: str) -> list[str]:
-    """Returns the command that runs a constant line of sh as root, here or through ssh."""
-    script = f'set -- {program}; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'
-    return [*ssh, "sh -c " + shlex.quote(script)] if ssh else ["sh", "-c", script]
-
-
 class Witness(Host):
     """It may serve other clusters, so nothing there is ever stopped or replaced."""
 
-    def command_make(self, places: Places) -> list[str]:
+    def command_make(self) -> list[str]:
         return as_root(self.ssh, "sh -es $SSH_CONNECTION")
 
     def start(self) -> None:

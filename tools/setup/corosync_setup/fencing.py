@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The state and the times of Pacemaker and sbd on one host."""
+from __future__ import annotations
+
+import json
+import os
+import re
+from contextlib import suppress
+from pathlib import Path
+from subprocess import CompletedProcess
+from typing import Callable, NamedTuple
+from xml.etree import ElementTree
+
+CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
+SBD_FILES = "/etc/default/sbd", "/etc/sysconfig/sbd"
+SBD_USUAL_S = 5
+TRUE = {"true", "yes", "y", "on", "1"}
+UNITS_MS = {"ms": 1, "msec": 1, "m": 60000, "min": 60000, "h": 3600000, "hr": 3600000}
+
+
+class Fencing(NamedTuple):
+    installed: bool = False     # this and all but the last are about Pacemaker
+    enabled: bool = False
+    runs: bool = False
+    configured: bool = False
+    fences: bool = False
+    in_maintenance: bool = False
+    has_resources: bool = False
+    standby: tuple[str, ...] = ()       # the ids of nodes
+    unclean: tuple[str, ...] = ()
+    wait_ms: int = 0            # stonith-watchdog-timeout
+    watchdog_s: int = 0         # of an sbd without a disk that runs or is enabled
+
+    @classmethod
+    def read(cls, text: str) -> Fencing | None:
+        with suppress(ValueError, TypeError, AttributeError, RecursionError):
+            result = cls(**{name: tuple(value) if isinstance(value, list) else value
+                            for name, value in json.loads(text).items()})
+            if [*map(type, result)] == [*map(type, cls())]:
+                return result
+        return None
+
+
+def watchdog_s(settings: str) -> int:
+    """Reads the file of sbd.  With a disk, sbd does not depend on corosync, and the result is 0."""
+    values = {name: value.strip().strip("\"'") for name, value in
+              re.findall(r"^\s*(?:export\s+)?SBD_(\w+)=([^#\n]*)", settings, re.M)}
+    options = values.get("OPTS", "")
+    if values.get("DEVICE") or re.search(r"(^|\s)-d", options):
+        return 0
+    given = re.findall(r"(?:^|\s)-1\s*(\d+)", options) or re.findall(
+        r"^\d+", values.get("WATCHDOG_TIMEOUT", ""))
+    return int(given[-1]) if given else SBD_USUAL_S
+
+
+def _tree(text: str) -> ElementTree.Element:
+    try:
+        return ElementTree.fromstring(text)
+    except ElementTree.ParseError:
+        return ElementTree.Element("nothing")
+
+
+def with_options(facts: Fencing, section: str) -> Fencing:
+    """Pacemaker 3 also knows the options by names that begin with "fencing"."""
+    options = {pair.get("name", "").replace("fencing-", "stonith-"): pair.get("value", "").lower()
+               for pair in _tree(section).iter("nvpair")}
+    wait = re.match(r"\s*(-?\d+)\s*([a-z]*)", options.get("stonith-watchdog-timeout", ""))
+    return facts._replace(configured=bool(section),
+                          fences=options.get("stonith-enabled", "true") in TRUE,
+                          in_maintenance=options.get("maintenance-mode") in TRUE,
+                          wait_ms=int(wait[1]) * UNITS_MS.get(wait[2], 1000) if wait else 0)
+
+
+def _with_status(facts: Fencing, text: str) -> Fencing:
+    status = _tree(text)
+
+    def nodes(state: str) -> tuple[str, ...]:
+        return tuple(node.get("id", "") for node in status.iterfind(f"nodes/node[@{state}='true']"))
+
+    return facts._replace(standby=nodes("standby"), unclean=nodes("unclean"), has_resources=any(
+        not each.get("resource_agent", "").startswith("stonith:")
+        for each in status.iterfind(".//resource[@active='true']")))
+
+
+def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
+    def unit(name: str) -> tuple[bool, bool, bool]:
+        shown = run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "show",
+                    "--property=LoadState,UnitFileState,ActiveState", name).stdout.split()
+        return ("LoadState=loaded" in shown, "UnitFileState=enabled" in shown,
+                "ActiveState=active" in shown)
+
+    facts = Fencing(*unit("pacemaker"))
+    files = [Path(file) for file in SBD_FILES if os.path.isfile(file)]
+    if files and any(unit("sbd")[1:]):
+        facts = facts._replace(watchdog_s=watchdog_s(files[0].read_text(errors="replace")))
+    if facts.runs or (facts.installed and os.path.exists(CIB_FILE)):
+        stored = [] if facts.runs else ["env", f"CIB_file={CIB_FILE}"]
+        section = run(*stored, "cibadmin", "--query", "--scope=crm_config").stdout
+        facts = with_options(facts, section)
+    return _with_status(facts, run("crm_mon", "--output-as=xml").stdout) if facts.runs else facts

@@ -1,0 +1,208 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""Says what is dangerous in a picture of the cluster.  Nothing here has input or output.
+
+status judges the present.  A command that changes something judges the picture after each of its
+steps, and refuses a danger that the present does not have.
+"""
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import Any, Iterable, Iterator, Mapping, NamedTuple
+
+from .fencing import SBD_USUAL_S
+
+DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeats
+
+
+@dataclass(frozen=True)
+class Rules:
+    """What one corosync.conf means.  Without votes it has no provider of quorum."""
+
+    votes: Mapping[int, int] = field(default_factory=dict)
+    expected: int = 0
+    device: int = 0
+    options: frozenset[str] = frozenset()       # the keys of the section quorum that are on
+    tie_node: int = 0
+    sync_timeout_ms: int = 30000
+    silence_ms: int = 0
+    has_usual_times: bool = True
+    channel: Mapping[str, str] = field(default_factory=dict)    # what two nodes need to talk
+
+    @property
+    def total(self) -> int:
+        return sum(self.votes.values()) + self.device
+
+    @property
+    def is_pair(self) -> bool:
+        return ("two_node" in self.options and len(self.votes) == 2 and not self.device
+                and not self.tie_node)
+
+    @property
+    def needed(self) -> int:
+        is_floor = self.device or "allow_downscale" in self.options or not self.expected
+        return 1 if self.is_pair else max(self.expected, self.total * bool(is_floor)) // 2 + 1
+
+    def holds(self, nodes: Iterable[int], with_device: bool, needed: int = 0) -> bool:
+        ids = set(nodes)
+        votes = sum(self.votes.get(n, 0) for n in ids) + self.device * with_device
+        return bool(ids) and (not self.votes or votes >= (needed or self.needed)
+                              or (2 * votes == self.total and self.tie_node in ids))
+
+    def hears(self, other: Rules) -> bool:
+        """Whether a node with this file reaches the nodes with the other one, on all its links."""
+        return all(other.channel.get(key, value) == value for key, value in self.channel.items()
+                   if value)
+
+
+@dataclass(frozen=True)
+class Machine:
+    name: str
+    rules: Rules
+    key: str = ""
+    is_reached: bool = True
+    is_member: bool = True
+    device_votes: bool = False
+    manages: bool = False       # Pacemaker runs
+    is_standby: bool = False
+    is_unclean: bool = False    # Pacemaker does not know that it runs nothing
+    watchdog_s: int = 0         # of an sbd without a disk
+
+
+@dataclass(frozen=True)
+class Picture:
+    """The rules and the key are those of the members."""
+
+    rules: Rules = Rules()
+    key: str = ""
+    machines: Mapping[int, Machine] = field(default_factory=dict)
+    quorate: bool | None = None     # what the daemon has said, while nothing has changed
+    needed: int = 0                 # the same for the votes, while the voters stay
+    fences: bool = False
+    has_resources: bool = False
+    wait_ms: int = 0                # stonith-watchdog-timeout
+
+    @property
+    def members(self) -> list[int]:
+        return [number for number, machine in self.machines.items() if machine.is_member]
+
+    @property
+    def has_quorum(self) -> bool:
+        if self.quorate is None:
+            return self.rules.holds(self.members, any(
+                self.machines[number].device_votes for number in self.members), self.needed)
+        return self.quorate
+
+    @property
+    def watchdogs_s(self) -> list[int]:
+        return sorted(m.watchdog_s for m in self.machines.values() if m.watchdog_s)
+
+    def loaded(self, rules: Rules, key: str | None = None) -> Picture:
+        """All machines that are reached get the files.  A deleted node is declared to be off."""
+        key = self.key if key is None else key
+        machines = {number: replace(each, rules=rules, key=key) if each.is_reached else each
+                    for number, each in self.machines.items()
+                    if number in rules.votes or number not in self.rules.votes}
+        result = replace(self, rules=rules, key=key, machines=machines)
+        is_same = all(getattr(rules, name) == getattr(self.rules, name)
+                      for name in ("votes", "expected", "device", "options"))
+        return result if is_same else replace(result, quorate=None, needed=0)
+
+    def changed(self, numbers: Iterable[int], **facts: Any) -> Picture:
+        machines = {**self.machines, **{n: replace(self.machines[n], **facts) for n in numbers}}
+        result = replace(self, machines=machines)
+        if result.members == self.members:
+            return result
+        waits = ("wait_for_all" in self.rules.options and not self.has_quorum
+                 and set(result.members) < set(self.rules.votes))
+        return replace(result, quorate=False if waits else None)
+
+
+class Danger(NamedTuple):
+    """The kind tells it from the others.  A mild one is never refused."""
+
+    kind: str
+    text: str
+    is_mild: bool = False
+
+
+def device_times_ms(watchdog_s: int) -> tuple[int, int] | None:
+    """Returns timeout and sync_timeout for a quorum device that sbd trusts."""
+    sync_ms = min(30, watchdog_s) * 1000
+    return (sync_ms // 3, sync_ms) if sync_ms // 3 >= DEVICE_TIMEOUT_MIN_MS else None
+
+
+def _of_quorum(picture: Picture) -> Iterator[Danger]:
+    rules = picture.rules
+    if not picture.has_quorum:
+        harm = ("sbd resets the nodes" if picture.watchdogs_s else
+                "Pacemaker stops its resources" if picture.has_resources else "programs must wait")
+        yield Danger("no quorum", f"The running nodes have no quorum, so {harm}. Start the missing "
+                     "nodes" + ", and repair the quorum device" * bool(rules.device) + ".")
+    if 2 * rules.needed <= rules.total and not rules.is_pair:
+        yield Danger("expected votes", f"With {rules.expected} expected votes of {rules.total}, "
+                     "two partitions can have quorum. Run: corosync-setup set "
+                     "quorum.expected_votes=")
+
+
+def _of_absent(picture: Picture) -> Iterator[Danger]:
+    """A node that hears the members learns that it is outdated.  Others make a cluster."""
+    deaf = {number: machine for number, machine in picture.machines.items()
+            if not machine.is_member
+            and (machine.key != picture.key or not machine.rules.hears(picture.rules))}
+    if any(machine.rules.votes and machine.rules.holds(deaf, with_device=True)
+           and not (machine.rules.is_pair and "wait_for_all" in machine.rules.options)
+           for machine in deaf.values()):
+        names = ", ".join(machine.name for machine in deaf.values())
+        yield Danger("absent nodes", f"With other files, {names} cannot join, but can get quorum "
+                     "and fence the others. Bring that back first, and run 'corosync-setup sync'.")
+
+
+def _of_sbd(picture: Picture) -> Iterator[Danger]:
+    rules, least_s, most_s = picture.rules, picture.watchdogs_s[0], picture.watchdogs_s[-1]
+    if rules.device and rules.sync_timeout_ms > 1000 * least_s:
+        times = device_times_ms(least_s)
+        yield Danger("sbd and device", "sbd resets all nodes, because the device's sync_timeout "
+                     f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. " + (
+                         "Run: corosync-setup set quorum.device.timeout={} "
+                         "quorum.device.sync_timeout={}".format(*times) if times else
+                         "Raise that time."))
+    if "two_node" in rules.options:
+        yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
+                     "as the other one stops. Use a quorum device, or give sbd a disk.")
+    if rules.silence_ms >= 1000 * least_s:
+        yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
+                     f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
+                     "meanwhile. Raise that time, or set a shorter totem.silence_timeout.",
+                     least_s == SBD_USUAL_S and rules.has_usual_times)
+    # A negative time means twice that of the watchdog.
+    wait_ms = picture.wait_ms if picture.wait_ms >= 0 else 2000 * most_s
+    if 0 < wait_ms < 1000 * (safe_s := max(2 * most_s, most_s + 5)):
+        yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
+                     f"until sbd has reset a node. Run: crm_attribute --name "
+                     f"stonith-watchdog-timeout --update {safe_s}s")
+
+
+def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
+    managers = [m for m in picture.machines.values() if m.is_member and m.manages]
+    if picture.has_resources and all(machine.is_standby for machine in managers):
+        yield Danger("no place", "No node is left that may run Pacemaker's resources. Start "
+                     "Pacemaker on another node, or end its standby.")
+    fences = managers and picture.fences and picture.has_quorum
+    for machine in picture.machines.values() if fences else ():
+        if machine.is_reached and machine.is_unclean and not machine.is_member:
+            yield Danger(f"fence of {machine.name}", f"Pacemaker fences {machine.name}, which it "
+                         "has not seen since its start. Start that node together with the others.")
+
+
+def dangers(picture: Picture) -> list[Danger]:
+    return [*_of_quorum(picture), *_of_absent(picture),
+            *(_of_sbd(picture) if picture.watchdogs_s else ()), *_of_pacemaker(picture)]
+
+
+def weigh(present: Picture, steps: list[Picture]) -> tuple[list[Danger], list[Danger]]:
+    """Returns the dangers to refuse, and those that are only left at the end."""
+    known = {danger.kind for danger in dangers(present)}
+    new = {danger.kind: danger for picture in steps for danger in dangers(picture)
+           if danger.kind not in known and not danger.is_mild}
+    return [*new.values()], [each for each in dangers(steps[-1]) if each.kind not in new]

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+"""The commands stop and start, for the maintenance of nodes."""
+from __future__ import annotations
+
+from . import Failure, pacemaker, qdevice, restart
+from .cluster import Cluster
+from .host import Host, call_all
+from .options import Commands, Options
+from .run import Run, names, say, until
+
+
+def _named(cluster: Cluster) -> dict[int, Host]:
+    chosen = {}
+    for name in cluster.options.nodes:
+        node = cluster.own.node(name)
+        if not node:
+            raise Failure(f"The node list has no node {name!r}.")
+        if node.id not in cluster.hosts:
+            raise cluster.errors[node.id]
+        chosen[node.id] = cluster.hosts[node.id]
+    return chosen
+
+
+def stop(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    cluster.connect()
+    chosen, present, running = _named(cluster), cluster.picture(), cluster.members()
+    hosts = list(chosen.values())
+    say("Step: check that the others can go on.")
+    for host in hosts:
+        restart.harm_check(host)
+    vacated = present.changed(chosen, manages=False)
+    cluster.judge(present, vacated, vacated.changed(chosen, is_member=False))
+    pacemaker.vacate(run, hosts)
+    pacemaker.settle(run, pacemaker.running([h for h in running.values() if h not in hosts]))
+    for number, host in chosen.items():
+        if number in running and present.has_quorum:
+            restart.spare_await(cluster, running, number)
+        run.service("stop", "start", [host])
+        running.pop(number, None)
+    run.advice.append(f"To start them, reboot or run: {options.line('start', *options.nodes)}")
+    return f"The cluster's services are stopped on {names(hosts)}."
+
+
+def start(options: Options, run: Run) -> str:
+    cluster = Cluster(options)
+    cluster.connect()
+    chosen, present, running = _named(cluster), cluster.picture(), cluster.members()
+    hosts, everyone = list(chosen.values()), {**running, **chosen}
+    say("Step: check that the nodes can join.")
+    restart.files_check(cluster, list(everyone.values()), hosts)
+    is_used = bool(pacemaker.running(list(running.values())))
+    managers = {number: host for number, host in chosen.items()
+                if (facts := cluster.found[number].fencing()) and facts.installed
+                and (is_used or facts.configured or facts.enabled)}
+    joined = present.changed(chosen, is_member=True, device_votes=cluster.own.has_device)
+    cluster.judge(present, joined, joined.changed(managers, manages=True))
+    starting = [host for host in hosts if not host.active]
+    run.do("start corosync", starting, ("start",))
+    until(pacemaker.STOP_PATIENCE_S, "corosync has not started", lambda: [
+        f"It waits on {host.name}." for host, units in zip(starting, call_all(
+            starting, "restart_units")) if units["corosync"]["Job"]])
+    run.members_await(cluster.own, everyone, needs_quorum=False)
+    if cluster.own.has_device:
+        run.do(f"start {qdevice.UNIT}", hosts, ("device_service", "start"))
+    pacemaker.start(run, [host for host in managers.values() if not host.pacemaker])
+    if any(machine.device_votes for machine in present.machines.values()):
+        qdevice.votes_await(run, hosts)
+    if joined.has_quorum:
+        run.members_await(cluster.own, everyone)
+    pacemaker.settle(run, [host for number, host in everyone.items()
+                           if host.pacemaker or number in managers])
+    return f"The cluster's services run on {names(hosts)}."
+
+
+def commands_add(commands: Commands) -> None:
+    for word, command, text in (("stop", stop, "move the resources away, and stop the services"),
+                                ("start", start, "start the services of nodes")):
+        commands.add(word, command, text).add_argument("nodes", nargs="+", metavar="NODE")
