@@ -135,6 +135,7 @@ struct config {
 	char priority[CONFIG_TEXT_MAX];
 	char state_dir[CONFIG_TEXT_MAX], run_dir[CONFIG_TEXT_MAX];
 	uint64_t client_backlog_bytes, client_grace_ms, client_limit;
+	uint64_t list_latency;		/* corosync-cmapctl reads the key */
 	/* logging */
 	uint64_t timestamp, fileline, function_name;	/* timestamp: enum config_timestamp */
 	uint64_t blackbox, blackbox_bytes, blackbox_lives;

@@ -35,8 +35,8 @@ CONSTANTS = {
     "switch_keys": "quorum.provider (str) = corosync_votequorum\n" + "".join(
         f"nodelist.node.{n}.nodeid (u32) = {n}\nnodelist.node.{n}.name (str) = n{n}\n"
         for n in (1, 2, 3)),
-    "switch_clients": [["pacemaker.service"], []], "switch_test": "", "switch_draft": None,
-    "survey": None, "switch_silence": 5500,
+    "switch_test": "", "switch_draft": None,
+    "survey": None, "switch_has": None, "switch_silence": 5500,
     "switch_collect": None, "maintenance_managed": [], "pacemaker_state": "inactive"}
 
 
@@ -71,7 +71,8 @@ class Node:
         return self.result
 
     def peers(self):
-        return [node for node in self.world.nodes if node.is_up and node.running == self.running
+        return [node for node in self.world.nodes if node.is_up and node.running
+                and node.running == self.running
                 and self.world.broken != ("members", node.running)]
 
     def facts_do(self):
@@ -90,6 +91,9 @@ class Node:
         return [["crmd", node.id] for node in self.peers()
                 if node.manages and self.world.broken != ("groups", node.running)]
 
+    def clients_do(self, node):
+        return ["pacemaker.service"] * self.manages, []
+
     def state_do(self):
         return self.running, self.manages
 
@@ -101,7 +105,7 @@ class Node:
         self.journal = journal and json.dumps(journal)
 
     def install_do(self, side):
-        assert side == self.installed or any(
+        assert side == self.installed or not self.world.was_whole or any(
             node.view_do()["quorate"] for node in self.world.nodes), "Slow work needs quorum."
         self.is_diverted |= side != self.installed
         self.installed = side
@@ -111,7 +115,8 @@ class Node:
         self.is_diverted = True
 
     def restart_do(self, side, units):
-        assert self.journal and self.is_diverted and self.world.maintenance == "true"
+        assert self.journal and self.is_diverted
+        assert self.world.maintenance == "true" or not self.world.managers
         self.running = side
 
     def start_do(self, units):
@@ -126,7 +131,8 @@ class Node:
         self.manages = self.has_score = False
 
     def pacemaker_controller_do(self):
-        return "S_IDLE" if self is self.peers()[0] else "S_NOT_DC"
+        first = next((node for node in self.peers() if node.manages), self)
+        return "S_IDLE" if self is first else "S_NOT_DC"
 
     def pacemaker_cib_do(self):
         assert self.manages
@@ -145,14 +151,14 @@ class Node:
     def maintenance_set_do(self, value):
         assert value == "true" or all(
             node.manages and node.running == self.running
-            and (node.has_score or node.boot != "first") for node in self.world.nodes)
+            and (node.has_score or node.boot != "first") for node in self.world.managers)
         self.world.maintenance = value
 
 
 class World:
     def __init__(self, side, maintenance="false", broken=None):
         self.nodes = [Node(self, number, side) for number in (1, 2, 3)]
-        self.fencing = {}
+        self.fencing, self.was_whole, self.managers = {}, True, self.nodes[:]
         self.maintenance, self.broken, self.plans, self.now = maintenance, broken, [], 1.0
 
     def sleep(self, seconds):
@@ -164,6 +170,8 @@ class World:
 
     def switch(self, side, faults=(), dry=False):
         self.faults, self.count = dict(faults), itertools.count()
+        self.was_whole = self.was_whole if self.nodes[0].journal else all(
+            len(node.peers()) == 3 for node in self.nodes)
         options = Options(back=side == THEIRS, version="1", user=None,
                           connect=lambda name: self.nodes[0])
         with patch.multiple("time", sleep=self.sleep, monotonic=lambda: self.now), \
@@ -246,6 +254,22 @@ class Steps(unittest.TestCase):
                 node.journal, node.is_stored = "".join(parts), True
             self.assertRegex(world.switch(THEIRS), "is damaged|All nodes run")
 
+    def test_any_state(self):
+        for goal, *states in itertools.product(OTHER, *[("stopped", "other", "goal")] * 3):
+            world = World(OTHER[goal])
+            for node, state in zip(world.nodes, states):
+                if state == "goal":
+                    node.running = node.installed = goal
+                if state == "stopped":
+                    node.running, node.manages = None, False
+                    world.managers.remove(node)
+            with self.subTest(goal=goal, states=states):
+                self.assertIn("All nodes run", world.switch(goal))
+                self.assertEqual([(node.running, node.installed, node.manages, node.journal)
+                                  for node in world.nodes],
+                                 [(goal, goal, state != "stopped", None) for state in states])
+                self.assertEqual(world.maintenance, "false")
+
     def test_times_of_sbd(self):
         for watchdog_s, wait_ms, side in (15, 20000, THEIRS), (4, 9000, THEIRS), (5, 10000, OURS):
             world = World(THEIRS)
@@ -269,13 +293,21 @@ class Files(unittest.TestCase):
         (self.root / name).write_text(text)
 
     def test_obstacles_of_a_node(self):
+        shown = {("sbd", "MainPID"): ["0"], ("sbd", "UnitFileState"): ["enabled"]}
+
         def reasons(state="active"):
             with patch.object(obstacles, "show", lambda unit, *keys:
-                              ["0"] if unit == "sbd" else ["loaded", state]):
+                              shown.get((unit, *keys), ["loaded", state])):
                 return " ".join(obstacles.of_node(self.root))
 
         self.write("proc/mounts", "/dev/a /gfs2 ext4 rw 0 0\n")
         self.assertEqual(reasons(), "")
+        self.write("etc/default/sbd", "SBD_DELAY_START=71\n")
+        self.assertIn("delayed by SBD_DELAY_START", reasons())
+        self.write("etc/default/sbd", "SBD_DELAY_START=no\n")
+        shown["corosync", "ExecStartPre"] = "{ path=/bin/sleep ; argv[]=/bin/sleep 60".split()
+        self.assertIn("ExecStartPre of corosync.service", reasons())
+        shown["corosync", "ExecStartPre"] = []
         self.write("etc/pve/ha/resources.cfg", "vm: 100\n")
         self.assertIn("HA is armed", reasons())
         self.assertEqual(reasons("inactive"), "")

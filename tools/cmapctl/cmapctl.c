@@ -8,11 +8,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "tools/cmapctl/cmapctl.h"
 #include "tools/common/library.h"
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
+
+#define LATENCY_KEYS	"stats.latency."
 
 enum action { SHOW, GET, SET, DELETE, DELETE_PREFIX, LOAD, FOLLOW, FOLLOW_PREFIX, CLEAR };
 
@@ -105,8 +108,27 @@ show_key(cmap_handle_t cmap, struct print *print, const char *key, bool may_be_g
 	return EXIT_SUCCESS;
 }
 
+/* Whether system.list_latency allows these keys in the list of all statistics. */
+static bool
+lists_latency(void)
+{
+	static const char *const off[] = { "no", "off", "false", "0" };
+	cmap_handle_t settings;
+	char *value = NULL;
+	bool lists = true;
+
+	if (cmap_initialize(&settings) != CS_OK)
+		return true;
+	if (cmap_get_string(settings, "system.list_latency", &value) == CS_OK)
+		for (size_t i = 0; i < sizeof off / sizeof off[0]; i++)
+			lists &= strcasecmp(value, off[i]) != 0;
+	free(value);
+	(void) cmap_finalize(settings);
+	return lists;
+}
+
 static int
-show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix)
+show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix, bool with_latency)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_iter_handle_t iteration;
@@ -119,7 +141,8 @@ show_prefix(cmap_handle_t cmap, struct print *print, const char *prefix)
 	}
 	while (status == EXIT_SUCCESS
 	    && (error = cmap_iter_next(cmap, iteration, key, NULL, NULL)) == CS_OK)
-		status = show_key(cmap, print, key, /* may_be_gone= */ true);
+		if (with_latency || strncmp(key, LATENCY_KEYS, strlen(LATENCY_KEYS)) != 0)
+			status = show_key(cmap, print, key, /* may_be_gone= */ true);
 	(void) cmap_iter_finalize(cmap, iteration);
 	if (error != CS_OK && error != CS_ERR_NO_SECTIONS) {
 		fprintf(stderr, "Failed to go to the next key. Error %s\n", cs_strerror(error));
@@ -136,12 +159,13 @@ show(cmap_handle_t cmap, struct options *options)
 
 	print_begin(&options->print);
 	if (options->word_count == 0)
-		status = show_prefix(cmap, &options->print, "");
+		status = show_prefix(cmap, &options->print, "",
+		    options->map != CMAP_MAP_STATS || lists_latency());
 	for (int i = 0; i < options->word_count; i++) {
 		const char *word = options->word[i];
 		const int r = options->action == GET ?
 		    show_key(cmap, &options->print, word, /* may_be_gone= */ false) :
-		    show_prefix(cmap, &options->print, word);
+		    show_prefix(cmap, &options->print, word, /* with_latency= */ true);
 
 		if (r != EXIT_SUCCESS)
 			status = r;

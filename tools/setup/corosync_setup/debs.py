@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import re
 import shutil
 from pathlib import Path
@@ -48,6 +49,20 @@ def directory_read(directory: Path) -> dict[str, str]:
                 if file.suffix == ".deb" and "-dbgsym_" not in file.name}
     except OSError as error:
         raise Failure(f"{error.filename} cannot be read: {error.strerror}.") from None
+
+
+def needs(files: list[Path]) -> list[str]:
+    """Returns the names of the packages on which these depend."""
+    return sorted({name for file in files for name in re.findall(
+        r"(?:^|[,|])\s*([\w.+-]+)", must("dpkg-deb", "--field", str(file), "Depends"))})
+
+
+def index(directory: Path) -> str:
+    """Returns the file that makes the directory a source for apt."""
+    return "".join(f"{must('dpkg-deb', '--field', str(file))}Filename: ./{file.name}\n"
+                   f"Size: {file.stat().st_size}\n"
+                   f"SHA256: {hashlib.sha256(file.read_bytes()).hexdigest()}\n\n"
+                   for file in sorted(directory.glob("*.deb")))
 
 
 class Sources:
@@ -95,9 +110,9 @@ def _counterparts(sources: Sources, names: list[str], goal: str, to: Path) -> di
     for name in names:
         if version := sources.newest(name, goal):
             files[name] = sources.fetch(name, version, to)
-            needs = re.findall(r"([\w.+-]+) \(\S+ (\S+)\)",
-                               must("dpkg-deb", "--field", str(files[name]), "Depends"))
-            names += {need for need, least in needs if side_of(least) == OURS} - set(names)
+            wanted = re.findall(r"([\w.+-]+) \(\S+ (\S+)\)",
+                                must("dpkg-deb", "--field", str(files[name]), "Depends"))
+            names += {need for need, least in wanted if side_of(least) == OURS} - set(names)
     if "corosync" not in files:
         raise Failure("The packages for this machine are missing. " + (
             "Name the directory that 'make deb' has made with --packages." if goal == OURS else

@@ -42,10 +42,14 @@ class Fencing(NamedTuple):
         return None
 
 
+def sbd_values(settings: str) -> dict[str, str]:
+    return {name: value.strip().strip("\"'") for name, value in
+            re.findall(r"^\s*(?:export\s+)?SBD_(\w+)=([^#\n]*)", settings, re.M)}
+
+
 def watchdog_s(settings: str) -> int:
     """Reads the file of sbd.  With a disk, sbd does not depend on corosync, and the result is 0."""
-    values = {name: value.strip().strip("\"'") for name, value in
-              re.findall(r"^\s*(?:export\s+)?SBD_(\w+)=([^#\n]*)", settings, re.M)}
+    values = sbd_values(settings)
     options = values.get("OPTS", "")
     if values.get("DEVICE") or re.search(r"(^|\s)-d", options):
         return 0

@@ -48,6 +48,12 @@ def is_local(name: str) -> bool:
     return name in (own, own.partition(".")[0]) or any(map(probe.is_own, probe.resolve(name)))
 
 
+def _proxmox_options(name: str) -> list[str]:
+    """Proxmox keeps the host key of each node in a file of its own."""
+    file = f"/etc/pve/nodes/{name}/ssh_known_hosts"
+    return ["-o", f"UserKnownHostsFile={file}", "-o", f"HostKeyAlias={name}"] * os.path.exists(file)
+
+
 def as_root(ssh: list[str], program: str) -> list[str]:
     """Returns the command that runs a constant line of sh as root, here or through ssh."""
     script = f'set -- {program}; [ "$(id -u)" = 0 ] || set -- sudo -n "$@"; exec "$@"'
@@ -70,7 +76,8 @@ class Host:
             raise Unreachable(f"{destination!r} is not the name of a host.")
         self.ssh = [] if is_local(self.name) else [
             "ssh", "-T", "-o", f"ConnectTimeout={CONNECT_S}", "-o", "ServerAliveInterval=5",
-            *([] if asks else ["-o", "BatchMode=yes"]), "--", destination]
+            *([] if asks else ["-o", "BatchMode=yes"]), *_proxmox_options(self.name), "--",
+            destination]
         self.places, self.asks = places, asks
         self.command = self.command_make()
         self.start()

@@ -9,7 +9,7 @@ from typing import Iterator
 from xml.etree.ElementTree import Element
 
 from .agent import command
-from .fencing import TRUE
+from .fencing import SBD_FILES, TRUE, sbd_values
 
 
 def read(path: Path) -> str:
@@ -32,7 +32,20 @@ def _is_armed(root: Path) -> bool:
             for unit in ("pve-ha-lrm", "pve-ha-crm")))
 
 
+def _delays(root: Path) -> Iterator[str]:
+    values = sbd_values("".join(read(root / file[1:]) for file in SBD_FILES))
+    if (values.get("DELAY_START", "").lower() not in ("", "no", "n", "false", "off", "0")
+            and show("sbd", "UnitFileState") == ["enabled"]):
+        yield "SBD_DELAY_START"
+    for unit in "corosync", "sbd", "pacemaker":
+        if any(re.fullmatch(r"(.*[/=])?sleep", word) for word in show(unit, "ExecStartPre")):
+            yield f"the sleep in ExecStartPre of {unit}.service"
+
+
 def of_node(root: Path) -> Iterator[str]:
+    for delay in _delays(root):
+        yield (f"The start is delayed by {delay}, so nothing would watch the resources for long. "
+               "Remove that until the switch has ended.")
     if mounts := re.findall(r"^\S+ (\S+) gfs2 ", read(root / "proc/mounts"), re.M):
         yield (f"GFS2 is mounted on {', '.join(mounts)}, and its locks do not survive the end of "
                "the daemon. Unmount it and stop dlm on all nodes first.")

@@ -12,6 +12,7 @@ import atexit
 import base64
 import json
 import os
+import re
 import shutil
 from contextlib import suppress
 from pathlib import Path
@@ -23,6 +24,8 @@ from . import Failure, debs
 from .agent import command, file_write, must, text_read
 
 HOME = "var/lib/corosync-switch"
+SOURCE = "etc/apt/sources.list.d/corosync-switch.list"
+KEPT = "etc/apt/apt.conf.d/50corosync-switch"
 PROGRAMS = "lib", "usr/bin", "usr/lib", "usr/libexec", "usr/sbin"
 
 
@@ -51,7 +54,9 @@ class Store:
     def receive(self, name: str, data: str) -> None:
         (self.top / "given" / Path(name).name).write_bytes(base64.b64decode(data))
 
-    def collect(self, goal: str) -> None:
+    def collect(self) -> None:
+        """A node that is at the goal already needs the other side for a rollback."""
+        goal = debs.OTHER[debs.side_of(debs.installed()["corosync"][0])]
         directories = [self.top / "given", self.home, self.home.with_suffix(".old")]
         debs.collect(debs.Sources(directories), goal, self.top)
         shutil.rmtree(self.top / "given")
@@ -148,3 +153,33 @@ class Store:
         # apt refuses to work after an interrupted dpkg, even if only triggers were left.
         command("dpkg", "--triggers-only", "--pending")
         shutil.rmtree(self.home / "diverted", True)
+
+    def register(self, side: str) -> None:
+        """Keeps apt from cleaning up our packages, and what the distribution's would need."""
+        directory, source = self.home / debs.OURS, self.root / SOURCE
+        if side == debs.THEIRS:
+            (self.root / KEPT).unlink(missing_ok=True)
+            source.unlink(missing_ok=True)
+            return
+        needs = debs.needs(list((self.home / debs.THEIRS).glob("*.deb")))
+        file_write(self.root / KEPT, "".join(
+            ["// 'corosync-setup switch --back' needs these packages.\n",
+             *(f'APT::NeverAutoRemove:: "^{re.escape(name)}$";\n' for name in needs)]).encode(),
+            0o644)
+        file_write(directory / "Packages", debs.index(directory).encode(), 0o644)
+        file_write(source, f"deb [trusted=yes] file:{directory} ./\n".encode(), 0o644)
+        command("apt-get", "update", "--no-list-cleanup", f"--option=Dir::Etc::SourceList={source}",
+                "--option=Dir::Etc::SourceParts=-")
+
+    def upgraded(self, given: Path) -> None:
+        """The stored packages follow an upgrade, because a rollback needs the installed ones."""
+        if not self.home.is_dir():
+            return
+        directory = self.home / debs.OURS
+        for file in given.iterdir():
+            if (name := debs.identity(file)[0]) in debs.installed():
+                for old in directory.glob(f"{name}_*.deb"):
+                    old.unlink()
+                shutil.copy(file, directory)
+        if (self.root / SOURCE).exists():
+            self.register(debs.OURS)

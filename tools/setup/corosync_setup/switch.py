@@ -60,7 +60,7 @@ class Switch:
 
     def _quorum_patience_s(self, side: str) -> float:
         """Before a rollback, waiting for longer than daemons need only adds time without quorum."""
-        if side == self.journal.side or self.absent:
+        if side == self.journal.side or self.absent or not self.survey.is_whole:
             return math.inf
         if side == OURS:
             return QUORUM_S_PER_NODE * max(3, len(self.hosts))

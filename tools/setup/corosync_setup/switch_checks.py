@@ -15,6 +15,7 @@ from typing import Any
 from . import Failure, maintenance, network, obstacles, pacemaker
 from .cluster import dangers_check, survey
 from .debs import OTHER, OURS, THEIRS, directory_read, side_of
+from .fencing import Fencing
 from .findings import best
 from .host import Host, Unreachable, call_all
 from .options import Options
@@ -73,8 +74,11 @@ class Survey:
         self.local = local = options.connect(socket.gethostname())
         self.facts = {local: local.call("switch_facts")}
         self.collected: list[Host] = []
+        self.is_whole = True
         # Only our daemon can tell how it reads the node list, so its package is needed first.
-        if not self.facts[local]["journal"] and side_of(self.facts[local]["version"]) != goal:
+        facts = self.facts[local]
+        if not facts["journal"] and (side_of(facts["version"]) != goal
+                                     or (goal == THEIRS and facts["running"] != goal)):
             self._obstacles_refuse()
             self._collect([local])
         self.own = self._settings(local)
@@ -120,7 +124,7 @@ class Survey:
             call_all(hosts, "switch_draft")
             for name, data in _given(self.options).items():
                 call_all(hosts, "switch_receive", name, data)
-            call_all(hosts, "switch_collect", self.goal)
+            call_all(hosts, "switch_collect")
             self.collected += hosts
 
     def _files_check(self) -> None:
@@ -150,43 +154,66 @@ class Survey:
 
     def _dangers_check(self) -> None:
         """Corosync 3 hides a stonith-watchdog-timeout that is too short, so that danger is new."""
-        found = survey(self.hosts)
+        found = self.found
         present = replace(
             picture_make({node: host.name for node, host in self.hosts.items()}, found,
                          best([each.view() for each in found.values()]), 0),
             rules=rules_of(self.own, 0))
         ours = present.loaded(rules_of(self.own, self.local.call("switch_silence")))
-        dangers_check(replace(present, wait_ms=0), [ours], self.options.force)
+        dangers_check(replace(present, wait_ms=0), [replace(ours, quorate=True)],
+                      self.options.force)
         if any(key.startswith("uidgid.") for key in self.own.all):
             say("Note: Users of uidgid may connect, but need 'rights: change' to change anything.")
+        if any(call_all(self.all, "switch_has", "check_mk_agent")):
+            say("Note: Checkmk needs 'corosync-setup set system.list_latency=no' afterwards.")
         if self.own.is_on("resources.watchdog_device"):
             say("Note: The new daemon does not feed resources.watchdog_device.")
 
+    def _state_check(self) -> None:
+        """Says what follows from a cluster that is not whole."""
+        views = dict(zip(self.all, call_all(self.all, "switch_view")))
+        self.is_whole = all(view["quorate"] and view["members"] == sorted(self.hosts)
+                            for view in views.values())
+        if self.is_whole:
+            return
+        facts = {host: self.found[node].fencing() or Fencing() for node, host in self.hosts.items()}
+        if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
+            say(f"Note: Pacemaker stays stopped on {names(stopped)}.")
+        if outside := [host for host in pacemaker.running(self.all) if not views[host]["quorate"]]:
+            say(f"Note: Pacemaker has no quorum on {names(outside)}. It may start resources there "
+                "when the switch has ended.")
+        guarded = [host for host in stopped if not host.active and facts[host].watchdog_s]
+        if guarded and not self.options.force:
+            _refuse([f"sbd starts with corosync on {names(guarded)}, and resets a node on which "
+                     "Pacemaker does not follow. Disable sbd there first. --force accepts that."])
+
     def _cluster_note(self) -> Journal:
-        side, views = OTHER[self.goal], call_all(self.all, "switch_view")
-        _refuse([f"{host.name} does not run the installed daemon of the {side} with quorum and all "
-                 "nodes as members. Repair that first." for host, view in zip(self.all, views)
-                 if not view["quorate"] or view["members"] != sorted(self.hosts)
-                 or not self.facts[host]["running"] == side_of(self.facts[host]["version"]) == side
-                 ])
-        journal = Journal(1, side, min(view["votes"] for view in views),
-                          self.local.call("switch_groups"), None, {}, {}, {})
+        """Each node tells its own part, because the nodes may be in several partitions."""
+        views = dict(zip(self.all, call_all(self.all, "switch_view")))
+        journal = Journal(1, OTHER[self.goal], min(view["votes"] for view in views.values()),
+                          [], None, {}, {}, {})
         reasons = []
         for node, host in self.hosts.items():
             journal.boots[str(node)] = self.facts[host]["boot"]
+            journal.groups += [pair for pair in host.call("switch_groups") if pair[1] == node]
             journal.units[str(node)], lost = host.call("switch_clients", node)
             reasons += [f"{host.name}: {reason}" for reason in lost]
-        for host in pacemaker.running(self.all)[:1]:
-            cib = pacemaker.cib(host)
-            reasons += obstacles.of_pacemaker(cib, set().union(*journal.units.values()))
-            journal.maintenance = maintenance.setting(cib)
-            journal.attributes = {str(n): maintenance.attributes(cib, n) for n in self.hosts}
-        _refuse(reasons)
+        quorate = [host for host in self.all if views[host]["quorate"]]
+        # The setting of a partition with quorum comes last, and so it counts.
+        for node, host in sorted(self.hosts.items(), key=lambda pair: pair[1] in quorate):
+            if host.pacemaker:
+                cib = pacemaker.cib(host)
+                reasons += obstacles.of_pacemaker(cib, set().union(*journal.units.values()))
+                journal.maintenance = maintenance.setting(cib)
+                journal.attributes[str(node)] = maintenance.attributes(cib, node)
+        _refuse(list(dict.fromkeys(reasons)))
         return journal
 
     def check(self) -> Journal:
         say(f"Step: check the members and their programs on {names(self.all)}.")
+        self.found = survey(self.hosts)
         self._cluster_note()
+        self._state_check()
         self._collect(self.all)
         say(f"Step: check the files, keys and ports on {names(self.all)}.")
         self._files_check()

@@ -121,7 +121,8 @@ class Switcher:
     def keys(self) -> str:
         """A node that has reached the goal already has not collected any packages."""
         if self.store.top == self.store.home and not self.store.journal.exists():
-            return must("corosync", "--print") if _side() == debs.OURS else must("corosync-cmapctl")
+            is_ours = debs.side_of(debs.installed()["corosync"][0]) == debs.OURS
+            return must("corosync", "--print") if is_ours else must("corosync-cmapctl")
         return self.store.daemon_ask(debs.OURS, "--print")[0]
 
     def units_place(self, side: str) -> None:
@@ -151,6 +152,7 @@ class Switcher:
         self.units_place(side)
         must("ldconfig")
         self.store.release()
+        self.store.register(side)
         offered = re.findall(r"Candidate: (\S+)", command("apt-cache", "policy", "corosync").stdout)
         return any(debs.side_of(version) != side for version in offered)
 
@@ -166,7 +168,7 @@ def requests(agent: Agent) -> Requests:
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
         "silence": lambda: json.loads(remarks.ask(
             functools.partial(store.daemon_run, debs.OURS), str(agent.file)))["silence_ms"],
-        "clients": _clients, "view": _view,
+        "has": shutil.which, "clients": _clients, "view": _view,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": lambda units: units and must("systemctl", "--no-block", "start", "--", *units)}
     return {f"switch_{name}": work for name, work in table.items()}

@@ -20,7 +20,7 @@ from .cluster import Cluster, node_names
 from .host import Host
 from .options import Commands, Options
 from .run import Run, say
-from .store import HOME
+from .store import Store
 
 
 class Upgrader:
@@ -61,12 +61,9 @@ class Upgrader:
             os.path.exists(program) and os.readlink(program).endswith(" (deleted)"))
 
     def install(self) -> None:
-        """A later 'switch --back' needs these packages for its rollback."""
         self._apt()
         must("systemctl", "daemon-reload")
-        if os.path.isdir(f"/{HOME}"):
-            shutil.rmtree(f"/{HOME}/upgrade", True)
-            shutil.copytree(self.given, f"/{HOME}/upgrade")
+        Store(Path("/")).upgraded(self.given)
 
 
 def requests(agent: Agent) -> Requests:
