@@ -263,6 +263,7 @@ class Steps(unittest.TestCase):
                 if state == "stopped":
                     node.running, node.manages = None, False
                     world.managers.remove(node)
+            world.plans = ["Move shop"] * (states != ["other"] * 3)
             with self.subTest(goal=goal, states=states):
                 self.assertIn("All nodes run", world.switch(goal))
                 self.assertEqual([(node.running, node.installed, node.manages, node.journal)

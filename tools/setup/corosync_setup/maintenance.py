@@ -91,6 +91,8 @@ def restore(run: Run, hosts: dict[int, Host], saved: dict[int, Any]) -> None:
         until(pacemaker.PATIENCE_S, "Pacemaker has not taken the attributes", missing)
 
 
-def harmless_await(host: Host) -> None:
+def harmless_await(host: Host, may_move: bool) -> None:
+    """Resources may move to a node that the switch has brought back."""
     until(PATIENCE_S, "Pacemaker has not accepted the resources as they run",
-          lambda: [f"It plans: {action}" for action in host.call("maintenance_forecast")])
+          lambda: [f"It plans: {action}" for action in host.call("maintenance_forecast")
+                   if not (may_move and action.startswith(("Move", "Migrate")))])

@@ -35,6 +35,7 @@ class Switch:
         self.units = {host: journal.units.get(str(node), []) for node, host in self.hosts.items()}
         self.rebooted = [node for node, host in self.hosts.items()
                          if survey.facts[host]["boot"] != journal.boots.get(str(node))]
+        self.was_whole = journal.votes >= sum(survey.own.votes.values())
         self.is_maintained = False
         self.stopped_at: float | None = None
 
@@ -60,7 +61,7 @@ class Switch:
 
     def _quorum_patience_s(self, side: str) -> float:
         """Before a rollback, waiting for longer than daemons need only adds time without quorum."""
-        if side == self.journal.side or self.absent or not self.survey.is_whole:
+        if side == self.journal.side or self.absent or not self.was_whole:
             return math.inf
         if side == OURS:
             return QUORUM_S_PER_NODE * max(3, len(self.hosts))
@@ -148,7 +149,7 @@ class Switch:
             for host in run.step("end Pacemaker's maintenance", self.pacemakers[:1]):
                 # The resources of a node that has lost power do need recovery.
                 if not self.rebooted and pacemaker.in_maintenance(pacemaker.cib(host)):
-                    maintenance.harmless_await(host)
+                    maintenance.harmless_await(host, may_move=not self.was_whole)
                 host.call("maintenance_set", journal.maintenance)
         run.do("close the journal", self.all, ("switch_journal", None))
 

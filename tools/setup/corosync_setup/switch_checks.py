@@ -74,7 +74,6 @@ class Survey:
         self.local = local = options.connect(socket.gethostname())
         self.facts = {local: local.call("switch_facts")}
         self.collected: list[Host] = []
-        self.is_whole = True
         # Only our daemon can tell how it reads the node list, so its package is needed first.
         facts = self.facts[local]
         if not facts["journal"] and (side_of(facts["version"]) != goal
@@ -172,9 +171,7 @@ class Survey:
     def _state_check(self) -> None:
         """Says what follows from a cluster that is not whole."""
         views = dict(zip(self.all, call_all(self.all, "switch_view")))
-        self.is_whole = all(view["quorate"] and view["members"] == sorted(self.hosts)
-                            for view in views.values())
-        if self.is_whole:
+        if all(view["members"] == sorted(self.hosts) for view in views.values()):
             return
         facts = {host: self.found[node].fencing() or Fencing() for node, host in self.hosts.items()}
         if stopped := [host for host in self.all if facts[host].installed and not host.pacemaker]:
