@@ -76,10 +76,13 @@ class Faults(unittest.TestCase):
         self.assertEqual(self.reload(cluster(rules_of(file(2)), 15), two_node),
                          ["sbd and two_node"])
         self.assertEqual(self.reload(cluster(rules_of(file(2))), two_node), [])
+        pair = cluster(rules_of(two_node), 15)
+        self.assertEqual(refused(pair, pair.changed([2], is_member=False)), ["sbd alone"])
 
     def test_the_silence_must_fit_sbd(self):
-        self.assertEqual(self.reload(cluster(rules_of(file(3)), 15),
-                                     file(3, **{"totem.token": "30000"})), ["sbd and silence"])
+        for watchdog_s in 5, 15:
+            self.assertEqual(self.reload(cluster(rules_of(file(3)), watchdog_s),
+                                         file(3, **{"totem.token": "30000"})), ["sbd and silence"])
 
     def test_the_default_of_sbd_gives_a_warning(self):
         pair = cluster(rules_of(file(2)), 5)

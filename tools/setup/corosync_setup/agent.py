@@ -28,10 +28,15 @@ LOCK_PATIENCE_S = 5
 Requests = Mapping[str, Callable[..., Any]]
 
 
-def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, timeout=100,
+def command_within(seconds: float | None, *words: str, **environment: str
+                   ) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds,
                           encoding="utf-8", errors="surrogateescape",
                           env={**os.environ, **environment})
+
+
+def command(*words: str, **environment: str) -> subprocess.CompletedProcess[str]:
+    return command_within(100, *words, **environment)
 
 
 def must(*words: str) -> str:

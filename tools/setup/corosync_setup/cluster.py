@@ -122,7 +122,7 @@ class Cluster:
     def picture(self, others: Mapping[int, Host] | None = None) -> Picture:
         """The other hosts come or go, so their files and daemons may be of another cluster."""
         hosts = {**self.hosts, **(others or {})}
-        self.found = survey(hosts)
+        self.found = survey(hosts, self.options.force)
         for number, host in self.hosts.items():
             self.found[number].file = self.files.get(host)
         view = best([self.found[number].view() for number in self.hosts])
@@ -139,14 +139,15 @@ class Cluster:
         dangers_check(present, list(steps), self.options.force)
 
 
-def survey(hosts: Mapping[int, Host]) -> dict[int, Findings]:
+def survey(hosts: Mapping[int, Host], force: bool) -> dict[int, Findings]:
     found, salt = {number: Findings() for number in hosts}, secrets.token_hex(16)
     for host in hosts.values():
         host.send("survey", salt, SURVEY_S, False)
     for number, host in hosts.items():
         host.answer(found[number].take)
-        if missing := {"votes", "test", "fencing"} - found[number].answers.keys():
-            raise Failure(f"{host.name} has not answered in time: {', '.join(sorted(missing))}.")
+        if not force and {"votes", "test", "fencing"} - found[number].answers.keys():
+            raise Failure(f"corosync or Pacemaker on {host.name} has not answered in time, so the "
+                          "dangers are not known. --force accepts that.")
     return found
 
 

@@ -112,7 +112,7 @@ def init(options: Options, run: Run) -> str:
         raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
     if fresh:
         numbers = {number: host.name for number, host in enumerate(hosts, 1)}
-        present = picture_make(numbers, survey(dict(enumerate(hosts, 1))), View(), 0)
+        present = picture_make(numbers, survey(dict(enumerate(hosts, 1)), options.force), View(), 0)
         dangers_check(present, [present.loaded(rules_of(file)).changed(numbers, is_member=True)],
                       options.force)
     say("Step: check that the hosts reach each other.")

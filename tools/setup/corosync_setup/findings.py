@@ -18,6 +18,7 @@ from .settings import Settings
 
 ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
 LOSS_PERMILLE = 10
+TOO_SLOW = "It has not answered in time."
 
 
 class Member(NamedTuple):
@@ -64,7 +65,7 @@ def _link_fault(link: dict[str, Any]) -> str | None:
 class Findings:
     def __init__(self) -> None:
         self.answers: dict[str, tuple[int, str]] = {}
-        self.error = "It has not answered in time."
+        self.error = TOO_SLOW
         self.file: Settings | None = None
 
     def take(self, line: bytes) -> None:

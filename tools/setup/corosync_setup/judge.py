@@ -170,6 +170,8 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
                      "as the other one stops. Use a quorum device, or give sbd a disk.")
+    if "two_node" in rules.options and len(picture.members) == 1:
+        yield Danger("sbd alone", "sbd resets the node that is left alone with two_node.")
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
@@ -202,7 +204,7 @@ def dangers(picture: Picture) -> list[Danger]:
 
 def weigh(present: Picture, steps: list[Picture]) -> tuple[list[Danger], list[Danger]]:
     """Returns the dangers to refuse, and those that are only left at the end."""
-    known = {danger.kind for danger in dangers(present)}
+    known = {danger.kind for danger in dangers(present) if not danger.is_mild}
     new = {danger.kind: danger for picture in steps for danger in dangers(picture)
            if danger.kind not in known and not danger.is_mild}
     return [*new.values()], [each for each in dangers(steps[-1]) if each.kind not in new]

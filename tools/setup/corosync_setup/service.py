@@ -35,7 +35,8 @@ def stop(options: Options, run: Run) -> str:
     pacemaker.vacate(run, hosts)
     pacemaker.settle(run, pacemaker.running([h for h in running.values() if h not in hosts]))
     for number, host in chosen.items():
-        if number in running and present.has_quorum:
+        needs_device = not present.rules.holds(running.keys() - {number}, False, present.needed)
+        if number in running and present.has_quorum and needs_device:
             restart.spare_await(cluster, running, number)
         run.service("stop", "start", [host])
         running.pop(number, None)

@@ -154,6 +154,13 @@ class Store:
         command("dpkg", "--triggers-only", "--pending")
         shutil.rmtree(self.home / "diverted", True)
 
+    def _needs_keep(self) -> None:
+        needs = debs.needs(list((self.home / debs.THEIRS).glob("*.deb")))
+        file_write(self.root / KEPT, "".join(
+            ["// 'corosync-setup switch --back' needs these packages.\n",
+             *(f'APT::NeverAutoRemove:: "^{re.escape(name)}$";\n' for name in needs)]).encode(),
+            0o644)
+
     def register(self, side: str) -> None:
         """Keeps apt from cleaning up our packages, and what the distribution's would need."""
         directory, source = self.home / debs.OURS, self.root / SOURCE
@@ -161,11 +168,7 @@ class Store:
             (self.root / KEPT).unlink(missing_ok=True)
             source.unlink(missing_ok=True)
             return
-        needs = debs.needs(list((self.home / debs.THEIRS).glob("*.deb")))
-        file_write(self.root / KEPT, "".join(
-            ["// 'corosync-setup switch --back' needs these packages.\n",
-             *(f'APT::NeverAutoRemove:: "^{re.escape(name)}$";\n' for name in needs)]).encode(),
-            0o644)
+        self._needs_keep()
         file_write(directory / "Packages", debs.index(directory).encode(), 0o644)
         file_write(source, f"deb [trusted=yes] file:{directory} ./\n".encode(), 0o644)
         command("apt-get", "update", "--no-list-cleanup", f"--option=Dir::Etc::SourceList={source}",
@@ -181,5 +184,7 @@ class Store:
                 for old in directory.glob(f"{name}_*.deb"):
                     old.unlink()
                 shutil.copy(file, directory)
+        self._needs_keep()
+        # The stored command of 0.2.0 would not remove the source on the way back.
         if (self.root / SOURCE).exists():
             self.register(debs.OURS)

@@ -158,7 +158,8 @@ class Survey:
             picture_make({node: host.name for node, host in self.hosts.items()}, found,
                          best([each.view() for each in found.values()]), 0),
             rules=rules_of(self.own, 0))
-        ours = present.loaded(rules_of(self.own, self.local.call("switch_silence")))
+        ours = present.loaded(replace(rules_of(self.own, self.local.call("switch_silence")),
+                                      has_usual_times=True))
         dangers_check(replace(present, wait_ms=0), [replace(ours, quorate=True)],
                       self.options.force)
         if any(key.startswith("uidgid.") for key in self.own.all):
@@ -208,7 +209,7 @@ class Survey:
 
     def check(self) -> Journal:
         say(f"Step: check the members and their programs on {names(self.all)}.")
-        self.found = survey(self.hosts)
+        self.found = survey(self.hosts, self.options.force)
         self._cluster_note()
         self._state_check()
         self._collect(self.all)

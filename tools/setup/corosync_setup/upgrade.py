@@ -15,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 from . import Failure, debs, obstacles, restart
-from .agent import Agent, Requests, command, must
+from .agent import Agent, Requests, command_within, must
 from .cluster import Cluster, node_names
 from .host import Host
 from .options import Commands, Options
@@ -28,10 +28,10 @@ class Upgrader:
         self.words: list[str] = []
 
     def _apt(self, *options: str) -> None:
-        """The scripts of the packages cannot restart a service while systemctl is offline."""
-        done = command("apt-get", "--yes", "--no-remove", "--no-install-recommends", *options,
-                       "--option=Dpkg::Options::=--force-confold", *self.words,
-                       SYSTEMD_OFFLINE="1", DEBIAN_FRONTEND="noninteractive")
+        """dpkg is never cut short.  Its scripts restart nothing while systemctl is offline."""
+        done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
+                              *options, "--option=Dpkg::Options::=--force-confold", *self.words,
+                              SYSTEMD_OFFLINE="1", DEBIAN_FRONTEND="noninteractive")
         if done.returncode != 0:
             raise Failure("apt cannot install the packages:\n"
                           + (done.stdout + done.stderr).strip())
@@ -44,9 +44,10 @@ class Upgrader:
         self.given = Path(tempfile.mkdtemp())
         atexit.register(shutil.rmtree, self.given, True)
         self.given.chmod(0o755)
-        for name, data in files.items():
-            (self.given / Path(name).name).write_bytes(base64.b64decode(data))
         sources = debs.Sources([self.given])
+        for name, data in files.items():
+            if name.endswith(sources.endings):
+                (self.given / Path(name).name).write_bytes(base64.b64decode(data))
         offered = {name: versions for name in present if (versions := sources.given(name))}
         if len(offered.get("corosync", ())) != 1 or debs.side_of(
                 version := offered["corosync"][0]) != debs.OURS:

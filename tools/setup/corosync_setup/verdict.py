@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 from . import judge
-from .findings import Findings, best
+from .findings import TOO_SLOW, Findings, best
 from .picture import picture_make
 from .settings import OWN_KEYS, Node, Settings
 from .store import HOME
@@ -190,11 +190,12 @@ class Verdict:
         self.problems += [each.text for each in judge.dangers(picture) if each.kind != "no quorum"]
 
     def report(self) -> Report:
-        if any("switch" in found.answers for found in self.found.values()):
+        if any("switch" in each.answers for each in self.found.values()):
             self.problems.append("A switch is not finished. When all nodes are up, run "
                                  f"'/{HOME}/corosync-setup switch', or the same with --back.")
         silent = [name for number, name in self.names.items()
-                  if "votes" not in self.found[number].answers]
+                  if "votes" not in (found := self.found[number]).answers
+                  and (found.answers or found.error == TOO_SLOW)]
         if silent and not self.views:
             return {"status": "unknown", "problems": [
                 f"No daemon has told its members, and {some(silent)} did not answer in time. "
