@@ -143,8 +143,12 @@ inline ring_ask(ring)
 		if
 		:: HAS(ring, i) && !STALE(i) ->
 			target = (target == 0 || target == file[i] -> file[i] : 255);
+			/* A voter that lost its disk may have agreed to the file, and moved its tie. */
+			counted = ((ring & list[version[best]] & ~remembers) != 0 && (ring & remembers) != 0
+			    && (list[file[i]] & ~ring) != 0 -> ring & remembers : ring);
 			quorate = quorate && (file[i] == version[best]
-			    || QUORUM(ring, file[i], FILE_TIE(file[i]), with_device))
+			    || QUORUM(ring, file[i], 0, with_device)
+			    || QUORUM(counted, file[i], FILE_TIE(file[i]), with_device))
 		:: else
 		fi
 	}

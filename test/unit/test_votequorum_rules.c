@@ -63,7 +63,7 @@ view_new(const char *nodes, const char *text)
 static const struct vq_ring *
 ring_of(struct view *v, const char *text)
 {
-	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS;
+	const uint32_t usual = VQ_INFO_WAITED | VQ_INFO_REMEMBERS | VQ_INFO_RULES_4;
 	struct vq_ring *ring = &v->ring;
 	uint32_t flags = usual;
 
@@ -388,6 +388,20 @@ START_TEST(quorum_is_not_forced_by_accident)
 }
 END_TEST
 
+/* Nodes 2 to 4 have agreed to the new file without node 1, and have then moved its tie breaker to
+ * node 2, or reduced its voters.  Node 3 has lost its disk since, and meets node 1. */
+START_TEST(forgotten_agreement)
+{
+	static const char *const settings[] = { "tie=lowest", "last_man_standing=1" };
+	struct view v = view_new("123", "");
+
+	file_read(&v, "1234", settings[_i]);
+	ck_assert(quorate(&v, _i == 0 ? "13" : "13?4"));
+	ck_assert_int_eq(vq_decide(ring_of(&v, _i == 0 ? "1?3" : "1?3?4")).lack, VQ_LACK_MEMORY);
+	ck_assert(quorate(&v, "12?3?4"));
+}
+END_TEST
+
 /* One of two nodes is left, and the device does not run.  It counts again when it returns. */
 START_TEST(forced_without_device)
 {
@@ -566,6 +580,7 @@ main(void)
 	tcase_add_test(tcase, device_changes_nothing);
 	tcase_add_test(tcase, forced);
 	tcase_add_test(tcase, quorum_is_not_forced_by_accident);
+	tcase_add_loop_test(tcase, forgotten_agreement, 0, 2);
 	tcase_add_test(tcase, forced_without_device);
 	tcase_add_test(tcase, longer_node_list);
 	tcase_add_test(tcase, tie_breaker_changes);

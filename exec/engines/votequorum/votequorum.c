@@ -35,7 +35,7 @@ vq_own_flags(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
 
-	return VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | vq_name_flags(vq)
+	return VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4 | vq_name_flags(vq)
 	    | (vq->waited ? VQ_INFO_WAITED : 0)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
 	    | (vq->outdated || vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)

@@ -87,7 +87,7 @@ node_depart(struct vq *vq, struct vq_node *node)
 	node->state = node->leaving ? VOTEQUORUM_NODESTATE_LEAVING : VOTEQUORUM_NODESTATE_DEAD;
 	node->leaving = false;
 	/* It may return with another version. */
-	node->flags &= ~(VQ_INFO_RULES_3 | VQ_INFO_RUNS);
+	node->flags &= ~(VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4);
 }
 
 void

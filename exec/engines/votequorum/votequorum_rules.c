@@ -363,6 +363,24 @@ side_make(const struct vq_ring *ring, const bool *out, bool device)
 	return side;
 }
 
+/* A voter that has lost its disk may have agreed to a proposed file, and to changes after that.  A
+ * node that is new to the voters cannot have done so without one of them. */
+static bool
+is_doubted(struct side side, const struct vq_voters *file)
+{
+	const struct vq_ring *ring = side.ring;
+	bool has_forgetful = false;
+
+	for (size_t i = 0; i < ring->count; i++) {
+		if ((ring->member[i].flags & VQ_INFO_RULES_4) == 0)
+			return false;
+		has_forgetful |= (ring->member[i].flags & VQ_INFO_REMEMBERS) == 0
+		    && vq_voter_find(&ring->record.current, ring->member[i].node_id) != NULL;
+	}
+	side.doubted &= file->flags;
+	return has_forgetful && side.doubted != 0 && !has_quorum(&side, file);
+}
+
 static const struct vq_voters *
 file_lacking(const struct side *side, bool proposals)
 {
@@ -375,6 +393,9 @@ file_lacking(const struct side *side, bool proposals)
 			continue;
 		if (is_proposal(side->ring, file) == proposals && is_in_use(side->ring, file)
 		    && !has_file_quorum(*side, file))
+			return file;
+		if (proposals && is_proposal(side->ring, file) && is_in_use(side->ring, file)
+		    && is_doubted(*side, file))
 			return file;
 	}
 	return NULL;
@@ -525,11 +546,11 @@ lack_find(const struct side *side, const struct vq_voters *lacking)
 	if (lacking == NULL)
 		return waits_for_all(side) ? VQ_LACK_ALL_NODES
 		    : vq_holds(side->ring, NULL, true) ? VQ_LACK_NOTHING : VQ_LACK_FREEDOM;
-	if (lacking != &record->current && lacking != &record->next)
-		return VQ_LACK_FILE_VOTES;
 	trusting.doubted = 0;
 	if (set_lacking(&trusting) == NULL)
 		return VQ_LACK_MEMORY;
+	if (lacking != &record->current && lacking != &record->next)
+		return VQ_LACK_FILE_VOTES;
 	return is_proposal(side->ring, side->target) ? VQ_LACK_OLD_VOTES : VQ_LACK_VOTES;
 }
 
