@@ -11,6 +11,8 @@ SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --node
 SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
 
+# A node without votes is cut off with the device, and the others reload new votes.
+SIM_QUORUM=only "$vc" --seed 900105 --nodes 7 --seconds 15 --quiet
 # A node is cut off just before it would call a member lossy.
 SIM_QUORUM=progress "$vc" --seed 700415 --nodes 8 --quiet
 # The following seeds reach their cases without other modes, in a ring without the bypass.

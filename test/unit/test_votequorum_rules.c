@@ -347,6 +347,19 @@ START_TEST(device_changes_nothing)
 }
 END_TEST
 
+START_TEST(device_votes_for_a_node_without_votes)
+{
+	struct view v = view_new("12", "device.votes=3");
+
+	vq_voter_set(&v.ring.record.current, 2, 0);
+	v.ring.record.current.expected_votes = 4;
+	v.settings.file = v.ring.record.current;
+	ck_assert(quorate(&v, "d2"));
+	ck_assert(!vq_may_change(ring_of(&v, "1")));
+	ck_assert(vq_may_change(ring_of(&v, "12")));
+}
+END_TEST
+
 static void
 force(struct view *v, const char *members, uint32_t votes)
 {
@@ -578,6 +591,7 @@ main(void)
 	tcase_add_test(tcase, repeated_change);
 	tcase_add_test(tcase, device_without_list);
 	tcase_add_test(tcase, device_changes_nothing);
+	tcase_add_test(tcase, device_votes_for_a_node_without_votes);
 	tcase_add_test(tcase, forced);
 	tcase_add_test(tcase, quorum_is_not_forced_by_accident);
 	tcase_add_loop_test(tcase, forgotten_agreement, 0, 2);

@@ -41,6 +41,17 @@ vq_any_has(const struct vq_ring *ring, uint32_t flag)
 	return false;
 }
 
+/* All members must decide alike. */
+static bool
+has_rules_4(const struct vq_ring *ring)
+{
+	for (size_t i = 0; i < ring->count; i++) {
+		if ((ring->member[i].flags & VQ_INFO_RULES_4) == 0)
+			return false;
+	}
+	return true;
+}
+
 static uint32_t
 least(uint32_t a, uint32_t b)
 {
@@ -195,6 +206,7 @@ is_off(const struct side *side, uint32_t node_id, bool suffice)
 struct rest {
 	uint32_t absent;		/* their votes */
 	uint32_t votes;			/* without those that are off */
+	bool has_node;			/* that is not off, even one without votes */
 	bool has_lowest;		/* they have the lowest id of all that are not off */
 	bool have_left;			/* all in good order */
 	bool breaks_tie;
@@ -226,6 +238,7 @@ rest_make(const struct side *side, const struct vq_voters *voters, struct tally 
 		}
 		if (ours)
 			continue;
+		rest.has_node |= member == NULL && !off;
 		rest.absent += voter->votes;
 		rest.votes += off ? 0 : voter->votes;
 		rest.have_left &= voter->votes == 0 || (ended != NULL && ended->votes > 0);
@@ -285,7 +298,8 @@ outweighs(const struct side *side, const struct vq_voters *voters)
 
 	if (side->target == NULL && !side->changes && !downscales(side, voters, &rest))
 		return false;
-	if (rest.votes == 0)
+	/* A node without votes can have those of the device. */
+	if (rest.votes == 0 && !(theirs > 0 && rest.has_node && has_rules_4(side->ring)))
 		return true;
 	if (behind && (voters->flags & VQ_SHRINKS) != 0)
 		return false;
@@ -371,14 +385,11 @@ is_doubted(struct side side, const struct vq_voters *file)
 	const struct vq_ring *ring = side.ring;
 	bool has_forgetful = false;
 
-	for (size_t i = 0; i < ring->count; i++) {
-		if ((ring->member[i].flags & VQ_INFO_RULES_4) == 0)
-			return false;
+	for (size_t i = 0; i < ring->count; i++)
 		has_forgetful |= (ring->member[i].flags & VQ_INFO_REMEMBERS) == 0
 		    && vq_voter_find(&ring->record.current, ring->member[i].node_id) != NULL;
-	}
 	side.doubted &= file->flags;
-	return has_forgetful && side.doubted != 0 && !has_quorum(&side, file);
+	return has_forgetful && side.doubted != 0 && has_rules_4(ring) && !has_quorum(&side, file);
 }
 
 static const struct vq_voters *

@@ -20,7 +20,7 @@
 #define VQ_INFO_RULES_3		512u	/* it has the rules that `has_elder` switches off */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
-#define VQ_INFO_RULES_4		4096u	/* it doubts forgetful voters in proposed files, too */
+#define VQ_INFO_RULES_4		4096u	/* it has the rules that ask has_rules_4() */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */
