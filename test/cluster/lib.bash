@@ -46,6 +46,13 @@ skip_long()		# TEXT
 	skip "$1" "The case is too long for every run; the head of its test says how to run it."
 }
 
+# Skips a case whose daemons must carry a flood, unless they run as root.
+may_flood()		# TEXT
+{
+	[ -z "${IN_USER_NAMESPACE-}" ] ||
+		! skip "$1" "The case needs the socket buffers and the priority of root."
+}
+
 # Ends the test, because its further results would mean nothing.
 bail()			# REASON
 {
