@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <syslog.h>
 
+#include "exec/os/state_file.h"
 #include "exec/os/work.h"
 #include "exec/ring/holders_file.h"
 #include "exec/ring/promises.h"
@@ -86,6 +87,7 @@ number_write(void *job)
 	struct storage_write *w = job;
 
 	w->error = state_write(w->dir, w->values.ring_seq, true);
+	state_file_reserve(w->dir);
 }
 
 static void

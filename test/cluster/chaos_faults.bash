@@ -152,6 +152,8 @@ replica_pause_end() { [ -z "${replica_up[a]}" ] || kill -CONT "${worker_pid[a]}"
 # The nodes write to their disks when one of them starts.
 disk_begin()
 {
+	# Without the spare files, the writes fail.
+	rm -f "$work/n$a/disk"/state*/.spare.*
 	cat /dev/zero > "$work/n$a/disk/filler" 2> /dev/null
 	node_down KILL "$mortal"
 	node_up "$mortal"
