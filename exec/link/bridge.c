@@ -101,6 +101,7 @@ bridge_round_begin(struct routing *r, struct paths *paths, bool is_member, size_
 		b->via = b->told = b->misses = 0;
 	else
 		b->next_ns = r->now_ns + wait_ns(r, paths, SEC_NS);
+	paths_count(r, paths);
 	return (struct wire_path) { .nonce = paths->nonce, .round = ++b->round,
 	    .sent_us = (uint32_t) (r->now_ns / US_NS), .to = paths->node_id };
 }
@@ -167,6 +168,7 @@ bridge_on_answer(struct routing *r, struct paths *paths, const struct wire_path 
 		return;
 	}
 	cs_assert(b->via != 0 || (b->misses == 0 && b->told == 0));
+	paths_count(r, paths);
 	b->silent = 0;
 	b->next_ns = r->now_ns + wait_ns(r, paths, bridge_is_alone(b) ? SEC_NS : WATCH_NS);
 	bridge_content(r, paths);

@@ -62,6 +62,7 @@ struct path {
 	uint32_t batch_from;	/* the round with which the present measurement began; 0: none */
 	int32_t batch_lost;
 	bool told_down;
+	bool counted_down;	/* in `shown`, also for a bridge */
 	struct path_size size;
 	struct totem_path shown;
 };
@@ -235,6 +236,7 @@ void paths_on_answer(struct routing *r, struct paths *paths, const struct wire_p
 /* Whether the frame with this counter has come over another link. */
 bool path_is_copy(const struct routing *r, struct paths *paths, uint64_t counter);
 struct totem_path path_show(const struct routing *r, const struct paths *paths, uint32_t link);
+void paths_count(const struct routing *r, struct paths *paths);	/* their changes of state */
 void paths_forget(struct paths *paths, uint8_t links);	/* these were closed */
 
 /* route.c */

@@ -191,7 +191,6 @@ path_miss(const struct routing *r, struct paths *paths, uint32_t link, struct pa
 	}
 	if (!path->told_down && r->now_ns - path->missed_ns >= paced_ns(r, DOWN_NS)) {
 		path->told_down = true;
-		path->shown.down_count++;
 		news_add(news, PATH_DOWN, link, paths->usable);
 	}
 }
@@ -208,8 +207,24 @@ path_return(const struct routing *r, struct paths *paths, uint32_t link, struct 
 	if (!path->told_down)
 		return;
 	path->told_down = false;
-	path->shown.up_count++;
 	news_add(news, PATH_UP, link, 0);
+}
+
+void
+paths_count(const struct routing *r, struct paths *paths)
+{
+	const uint8_t links = route_links(r, paths);
+
+	for (uint32_t link = 0; links >> link != 0; link++) {
+		struct path *path = &paths->link[link];
+		const bool down = path->told_down || bridge_is_alone(&paths->bridge);
+
+		if (!links_has(links, link) || down == path->counted_down)
+			continue;
+		path->counted_down = down;
+		path->shown.down_count += down;
+		path->shown.up_count += !down;
+	}
 }
 
 void
@@ -236,6 +251,7 @@ paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *
 	paths->answered = seq_max(paths->answered, answer->round);
 	path_return(r, paths, answer->link, news);
 	cs_assert(paths->usable != 0);	/* P2 */
+	paths_count(r, paths);
 	news->heard = true;
 	news->paths_changed = paths->usable != usable || paths->lossy != lossy;
 }

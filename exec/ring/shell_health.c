@@ -51,6 +51,24 @@ verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 		    id);
 }
 
+/* Totem reports a dead link only beside one that works. */
+static void
+links_tell(struct shell *shell, struct shell_heard *heard, bool bridged)
+{
+	for (uint8_t link = 0; link < NET_LINKS_MAX; link++) {
+		const struct totem_path path = totem_path(shell->totem, heard->node_id, link);
+		const uint8_t bit = (uint8_t) (1u << link);
+
+		if (bridged == ((heard->bridged & bit) != 0) || (heard->down & bit) != 0
+		    || path.state != (bridged ? TOTEM_PATH_DOWN : TOTEM_PATH_UP))
+			continue;
+		heard->bridged ^= bit;
+		(void) shell_paths_notice(shell, &(struct totem_output) { .node = heard->node_id,
+		    .notice = bridged ? TOTEM_NOTICE_PATH_DOWN : TOTEM_NOTICE_PATH_UP,
+		    .link = link });
+	}
+}
+
 static void
 bridge_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 {
@@ -64,6 +82,8 @@ bridge_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 	record_event(&recorder_history, bridge != 0 ? SITE_BRIDGED : SITE_DIRECT, now_ns, id,
 	    now_ns - heard->bridge_ns, bridge);
 	heard->bridge_ns = now_ns;
+	if (heard->member)
+		links_tell(shell, heard, bridge != 0);
 	if (bridge != 0)
 		shell_log_named(shell, LOG_WARNING, "Packets from node %" PRIu32 " do not reach "
 		    "node %" PRIu32 ". Node %" PRIu32 " passes them on.", own, id, bridge);

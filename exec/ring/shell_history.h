@@ -28,6 +28,7 @@ struct shell_heard {
 	bool strange;			/* it is recorded that it has another key */
 	bool apart;			/* it is recorded that it is gone and not heard */
 	uint8_t down, answers;		/* links to it that are down, and answer all the same */
+	uint8_t bridged;		/* links that the log calls down because of a bridge */
 	uint64_t at_ns;			/* its last frame without data */
 	uint64_t silent_ns;		/* longest time without such a frame and without a token */
 	uint64_t silent_after_ns;	/* the flow_ns to which silent_ns belongs */

@@ -57,6 +57,22 @@ peer_at(const struct shell *shell, const struct net_address *source)
 	return 0;
 }
 
+/* A new source waits for a free limiter, so many sources cannot fill the log. */
+static void
+source_tell(struct shell *shell, const struct net_address *source, enum crypto_verdict why,
+    const char *text)
+{
+	const uint64_t key = (uint64_t) why << 32 | net_address_hash(source);
+	struct limiter *limiter = limiter_find(shell->sealing, SHELL_SEALING_MAX, key);
+	char address[INET6_ADDRSTRLEN];
+
+	if (!limiter_due(limiter, shell_now_ns(), PAUSE_NS))
+		return;
+	limiter->key = key;
+	shell_log(shell, "TOTEM", LOG_WARNING, "%s %s. Until then these nodes ignore each other.",
+	    net_address_text(source, address, sizeof address), text);
+}
+
 /* A frame in clear proves nothing, so it counts only from the address of a node. */
 void
 shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_address *source,
@@ -64,9 +80,6 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 {
 	struct shell *shell = argument;
 	uint64_t now_ns = shell_now_ns();
-	const uint64_t key = (uint64_t) why << 32 | net_address_hash(source);
-	struct limiter *limiter = limiter_find(shell->sealing, SHELL_SEALING_MAX, key);
-	char address[INET6_ADDRSTRLEN];
 	uint32_t node_id;
 
 	if (now_ns - shell->keys_ns < LATE_NS)
@@ -76,11 +89,18 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	node_id = shell_history_stranger_due(shell, now_ns) ? peer_at(shell, source) : 0;
 	if (node_id != 0)
 		shell_history_stranger(shell, node_id, why);
-	/* A new source waits for a free limiter, so many sources cannot fill the log. */
-	if (!limiter_due(limiter, now_ns, PAUSE_NS))
-		return;
-	limiter->key = key;
-	shell_log(shell, "TOTEM", LOG_WARNING, "%s %s. Until then these nodes ignore each other.",
-	    net_address_text(source, address, sizeof address),
-	    why_text(why));
+	source_tell(shell, source, why, why_text(why));
+}
+
+/* From a member, such a frame is only a damaged one. */
+void
+shell_sealing_unreadable(struct shell *shell, const struct net_address *source)
+{
+	const uint32_t id = shell_history_stranger_due(shell, shell_now_ns())
+	    ? peer_at(shell, source) : 0;
+	const struct shell_heard *heard = &shell->tally.history.heard[id % SHELL_HEARD_MAX];
+
+	if (id != 0 && !(heard->node_id == id && heard->member))
+		source_tell(shell, source, CRYPTO_CLEAR, "sends frames that this daemon cannot "
+		    "read. It may run Corosync 3. Use the same daemon on all nodes");
 }
