@@ -47,6 +47,8 @@ struct ipc_handlers {
 	/* The backlog of all clients has become so large that the ring should be slowed (true), or
 	 * small enough again (false). */
 	void (*congested)(void *host, bool on);
+	/* The log has named this process as too slow.  May be NULL. */
+	void (*lags)(void *host, pid_t pid, bool disconnected);
 	/* The server has handled calls, records and closings; messages that resulted from them can
 	 * be sent now.  May be NULL. */
 	void (*turned)(void *host);

@@ -137,6 +137,13 @@ ipc_server_laggard(const struct ipc_server *server)
 }
 
 static void
+lag_tell(const struct ipc_conn *conn, bool disconnected)
+{
+	if (conn->server->handlers.lags != NULL)
+		conn->server->handlers.lags(conn->server->host, conn->pid, disconnected);
+}
+
+static void
 slow_cut(struct ipc_conn *conn)
 {
 	struct ipc_server *server = conn->server;
@@ -148,6 +155,7 @@ slow_cut(struct ipc_conn *conn)
 	    (unsigned int) conn->uid,
 	    reads ? "reads its events too slowly" : "does not read its events",
 	    conn->backlog_bytes / 1024, server->config.backlog_bytes_max / 1024);
+	lag_tell(conn, true);
 	ipc_cut(conn, /* drain= */ true);
 }
 
@@ -266,6 +274,7 @@ reader_tell(struct ipc_server *server)
 	ipc_log(server, LOG_WARNING, "%s: client pid %d (uid %u) reads its events more slowly than"
 	    " they come: %zu KiB are queued for it; everybody's sending is slowed down for it",
 	    server->name, (int) conn->pid, (unsigned int) conn->uid, conn->backlog_bytes / 1024);
+	lag_tell(conn, false);
 }
 
 /* Checks how much the client has read.  The client writes the tail, so its value is checked too: it

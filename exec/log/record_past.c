@@ -4,6 +4,7 @@
  * The file is read and not mapped, because an error of the disk must not end the daemon.
  */
 #include <inttypes.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #define RINGS_MAX	32u
 #define RECORDS_MAX	(1u << 22)	/* in a ring of the largest file */
 #define BLOCK_RECORDS	256u
+#define HARM_NS		SEC_NS
 
 struct reader {
 	int fd;
@@ -76,6 +78,8 @@ last_take(struct reader *r, uint16_t site, const struct cs_record *event)
 		past->end_ns = event->time_ns;
 	if (site == SITE_QUORUM && event->u.value[0] != 0 && event->time_ns > r->quorate_ns)
 		r->quorate_ns = event->time_ns;
+	if (site == SITE_QUORUM && event->u.value[0] == 0 && event->time_ns > past->inquorate_ns)
+		past->inquorate_ns = event->time_ns;
 	if (event->time_ns < past->last[site].time_ns)
 		return;
 	past->last[site] = *event;
@@ -191,6 +195,26 @@ end_tell(const struct record_past *past, bool booted, struct text *text)
 		    "or with its machine");
 }
 
+/* A short pause is of no interest unless it may have led to a new ring. */
+static bool
+pause_matters(const struct record_past *past)
+{
+	return past->pause.sequence != 0 && (past->pause.u.value[0] >= HARM_NS
+	    || past->last[SITE_WATCHDOG].sequence != 0
+	    || past->last[SITE_CONFIGURATION].time_ns - past->pause.time_ns < HARM_NS);
+}
+
+/* A silence is over when the node has gone on with others, and has kept quorum. */
+static bool
+silence_matters(const struct record_past *past, const struct cs_record *silent)
+{
+	const struct cs_record *ring = &past->last[SITE_CONFIGURATION];
+
+	return is_recent(past, silent) && (past->inquorate_ns >= silent->time_ns
+	    || MAX(past->last[SITE_STALLED].time_ns, past->last[SITE_BYPASSED].time_ns)
+	    < silent->time_ns || (ring->time_ns >= silent->time_ns && ring->u.value[2] == 1));
+}
+
 void
 record_past_tell(const struct record_past *past, bool booted, struct text *text)
 {
@@ -198,16 +222,16 @@ record_past_tell(const struct record_past *past, bool booted, struct text *text)
 
 	text_add(text, "The daemon before this one, process %" PRIu32 ", ", past->head.pid);
 	end_tell(past, booted, text);
-	if (past->pause.sequence != 0) {
+	if (pause_matters(past)) {
 		time_tell(past, ".  At", past->pause.time_ns, text);
 		text_add(text, " it had paused for %" PRIu64 " ms, and the cause was ",
 		    past->pause.u.value[0] / MS_NS);
 		record_cause_tell(past->cause.u.value[0] == past->pause.u.value[0]
 		    ? past->cause.u.value[1] : PAUSE_UNKNOWN, text);
 	}
-	if (!is_recent(past, silent))
+	if (!silence_matters(past, silent))
 		silent = &past->last[SITE_QUIET];
-	if (is_recent(past, silent)) {
+	if (silence_matters(past, silent)) {
 		time_tell(past, ".  At", silent->time_ns, text);
 		text_add(text, " it got no answer from node %" PRIu32, silent->node);
 	}

@@ -15,6 +15,7 @@ struct record_past {
 	struct cs_record pause;			/* the longest of the last pauses */
 	struct cs_record cause;			/* of that pause */
 	uint64_t quorum_lost_ns;		/* 0: it had quorum at its end, or never */
+	uint64_t inquorate_ns;			/* the last time without quorum */
 	uint64_t end_ns;			/* its last sign of life */
 	char by[128], result[32];		/* texts of SITE_LEAVING and SITE_RESULT */
 };

@@ -176,4 +176,6 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "The watchdog of the service manager ends the daemon, which has not run for {time:t}"),
 	[SITE_RESULT] = EVENT("result", "MAIN", LOG_CRIT,
 	    "The service manager gives the result {result:s}"),
+	[SITE_LAGGARD] = EVENT("laggard", "IPC", LOG_NOTICE,
+	    "Process {pid:u} does not keep up with its events|{disconnected:u}"),
 };

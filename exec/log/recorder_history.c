@@ -8,15 +8,18 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "exec/log/record_past.h"
 #include "exec/log/recorder_internal.h"
 
 #define EVENT_RECORDS	1024u		/* also for the causes of pauses */
 #define HELPER_RECORDS	256u
 #define BLOCK_RECORDS	256u
+#define TRAFFIC_RECORDS	64u		/* they show when an earlier run ended */
 
 static bool intact;			/* the last sync has succeeded */
 static uint64_t written[RECORDER_RINGS];	/* the last record on disk */
@@ -152,4 +155,93 @@ history_sync(const struct recorder_config *config)
 	named = intact ? 0 : lives_sync(config);
 	intact = r == 0 && named == 0;
 	return r < 0 ? r : named;
+}
+
+/* --- earlier runs, whose files may be damaged --- */
+
+/* Returns the highest number in the ring.  The records up to `last` that fit go into `to`. */
+static uint64_t
+ring_walk(int fd, const struct cs_record_ring *ring, uint64_t last, struct cs_record *to,
+    uint32_t to_count)
+{
+	struct cs_record block[BLOCK_RECORDS];
+	uint64_t most = 0;
+
+	for (uint64_t k = 0; k < ring->record_count; k += BLOCK_RECORDS) {
+		const ssize_t n = pread(fd, block, MIN(ring->record_count - k, BLOCK_RECORDS)
+		    * sizeof *block, (off_t) (ring->records_at % INT32_MAX + k * sizeof *block));
+
+		for (size_t i = 0; n > 0 && i < (size_t) n / sizeof *block; i++) {
+			if (block[i].sequence % ring->record_count != k + i)
+				continue;
+			most = MAX(most, block[i].sequence);
+			if (last - block[i].sequence < to_count)
+				to[block[i].sequence % to_count] = block[i];
+		}
+		if (n <= 0)
+			break;
+	}
+	return most;
+}
+
+static int
+ring_extract(int from, int to, const struct cs_record_ring *old, const struct cs_record_ring *ring,
+    uint64_t last)
+{
+	struct cs_record *record = calloc(ring->record_count + 1, sizeof *record);
+	int r = -ENOMEM;
+
+	if (record != NULL) {
+		(void) ring_walk(from, old, last, record, ring->record_count);
+		r = bytes_write(to, record, ring->record_count * sizeof *record, ring->records_at);
+	}
+	free(record);
+	return r;
+}
+
+static int
+sites_extract(int from, int to, const struct cs_record_head *head)
+{
+	struct cs_record_site site;
+	int r = 0;
+
+	for (uint64_t at = head->sites_at; r == 0 && at < head->rings_at; at += sizeof site)
+		r = pread(from, &site, sizeof site, (off_t) at) != sizeof site ? -EBADMSG
+		    : bytes_write(to, &site, sizeof site, at);
+	return r;
+}
+
+int
+history_extract(int from, int to)
+{
+	struct cs_record_ring old[RECORDER_RINGS], ring[RECORDER_RINGS];
+	uint64_t last[RECORDER_RINGS];
+	struct cs_record_head head;
+	int r;
+
+	if (!record_head_read(from, &head) || head.ring_count != RECORDER_RINGS
+	    || head.rings_at > 2 * sizeof record_sites
+	    || pread(from, old, sizeof old, (off_t) head.rings_at) != sizeof old)
+		return -EBADMSG;
+	head.file_bytes = head.rings_at + sizeof ring;
+	for (unsigned int i = 0; i < RECORDER_RINGS; i++) {
+		ring[i] = old[i];
+		last[i] = ring_walk(from, &old[i], 0, NULL, 0);
+		ring[i].records_at = head.file_bytes;
+		ring[i].record_count = MIN(old[i].record_count,
+		    i == 0 ? TRAFFIC_RECORDS : records_max(i));
+		while (ring[i].record_count / 2 > last[i])
+			ring[i].record_count /= 2;
+		head.file_bytes += ring[i].record_count * sizeof(struct cs_record);
+	}
+	if ((off_t) head.file_bytes >= lseek(from, 0, SEEK_END))
+		return -EALREADY;
+	r = sites_extract(from, to, &head);
+	for (unsigned int i = 0; r == 0 && i < RECORDER_RINGS; i++)
+		r = ring_extract(from, to, &old[i], &ring[i], last[i]);
+	if (r == 0)
+		r = bytes_write(to, ring, sizeof ring, head.rings_at);
+	if (r == 0)
+		r = bytes_write(to, &head, sizeof head, 0);
+	return r == 0 && fdatasync(to) < 0 ? -errno : r;
 }

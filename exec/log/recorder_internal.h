@@ -32,6 +32,9 @@ int lives_sync(const struct recorder_config *config);
 
 /* recorder_history.c: brings the history on disk up to date.  0 or -errno. */
 int history_sync(const struct recorder_config *config);
+/* Copies the newest records of each ring of an earlier run.  0, -EALREADY if the copy would be no
+ * smaller, or -errno. */
+int history_extract(int from, int to);
 /* The number of the last record of a ring that has reached the number `known`. */
 uint64_t history_last(const struct cs_record *record, uint32_t count, uint64_t known);
 #endif

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <corosync/util/text.h>
@@ -22,6 +23,8 @@
 #include "exec/log/recorder_internal.h"
 
 #define LIVES_MAX	100u		/* as the key logging.blackbox_history allows */
+#define SMALL_BYTES	(8 << 20)	/* for all runs behind that number */
+#define SMALL_SECONDS	(30 * 86400)
 #define WAITING_NAME	CS_RECORD_WAITING_NAME
 #define WAITING_MAX	CS_RECORD_WAITING_MAX
 #define LINK_TARGET	"/dev/shm/corosync-flight-"
@@ -80,10 +83,12 @@ blocks_copy(int from, int to)
 	return 0;
 }
 
-int
-recorder_copy(const char *from_path, const char *to_path)
+/* An extract keeps the time of the file, which tells its age. */
+static int
+file_copy(const char *from_path, const char *to_path, int (*copy)(int from, int to))
 {
 	char path[PATH_MAX];
+	struct stat st;
 	int from, to, r;
 
 	if (snprintf(path, sizeof path, "%s.new", to_path) >= (int) sizeof path)
@@ -93,7 +98,9 @@ recorder_copy(const char *from_path, const char *to_path)
 		return -errno;
 	(void) unlink(path);
 	to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	r = to < 0 ? -errno : blocks_copy(from, to);
+	r = to < 0 ? -errno : copy(from, to);
+	if (r == 0 && copy != blocks_copy && fstat(from, &st) == 0)
+		(void) futimens(to, (const struct timespec []) { st.st_atim, st.st_mtim });
 	(void) close(from);
 	if (to >= 0)
 		(void) close(to);
@@ -102,6 +109,12 @@ recorder_copy(const char *from_path, const char *to_path)
 	if (r < 0)
 		(void) unlink(path);
 	return r;
+}
+
+int
+recorder_copy(const char *from_path, const char *to_path)
+{
+	return file_copy(from_path, to_path, blocks_copy);
 }
 
 const char *
@@ -146,7 +159,7 @@ lives_find(const struct recorder_config *config, const char *path)
 	const uint64_t start_ns = start_of(path);
 	char other[PATH_MAX];
 
-	for (unsigned int i = 0; start_ns != 0 && i <= config->lives; i++)
+	for (unsigned int i = 0; start_ns != 0 && config->lives > 0 && i <= LIVES_MAX; i++)
 		if (start_of(lives_path(config, i, other)) == start_ns)
 			return (int) i;
 	return -1;
@@ -163,6 +176,27 @@ lives_sync(const struct recorder_config *config)
 	return r;
 }
 
+/* Behind the whole records, only small histories stay, as far as their size and age allow. */
+static void
+lives_trim(const struct recorder_config *config)
+{
+	off_t room = config->lives == 0 ? -1 : SMALL_BYTES;
+	char path[PATH_MAX];
+	struct stat st;
+
+	for (unsigned int i = config->lives + (config->lives > 0); i <= LIVES_MAX; i++) {
+		if (stat(lives_path(config, i, path), &st) < 0)
+			continue;
+		if (st.st_mtime < time(NULL) - SMALL_SECONDS)
+			room = -1;
+		if (room >= 0 && st.st_size > 0 && file_copy(path, path, history_extract) == 0)
+			(void) stat(path, &st);
+		room -= st.st_size;
+		if (room < 0)
+			(void) unlink(path);
+	}
+}
+
 /* The files from this number up to the first free one move back, and the oldest may be lost. */
 static int
 life_insert(const struct recorder_config *config, const char *path, unsigned int number)
@@ -170,11 +204,14 @@ life_insert(const struct recorder_config *config, const char *path, unsigned int
 	char from[PATH_MAX], to[PATH_MAX];
 	unsigned int i = number;
 
-	while (i < config->lives && access(lives_path(config, i, to), F_OK) == 0)
+	while (i < LIVES_MAX && access(lives_path(config, i, to), F_OK) == 0)
 		i++;
 	for (; i > number; i--)
 		(void) rename(lives_path(config, i - 1, from), lives_path(config, i, to));
-	return rename(path, lives_path(config, number, to)) < 0 ? -errno : 0;
+	if (rename(path, lives_path(config, number, to)) < 0)
+		return -errno;
+	lives_trim(config);
+	return 0;
 }
 
 static bool
@@ -190,9 +227,8 @@ lives_advance(const struct recorder_config *config)
 {
 	char last[PATH_MAX], path[PATH_MAX];
 
-	/* These are left from when the setting blackbox_history was larger. */
-	for (unsigned int i = config->lives == 0 ? 0 : config->lives + 1; i <= LIVES_MAX; i++)
-		(void) unlink(lives_path(config, i, path));
+	if (config->lives == 0)
+		lives_trim(config);
 	if (access(lives_path(config, 0, last), F_OK) != 0)
 		return errno == ENOENT ? 0 : -errno;
 	/* One empty file stands for all runs in a row that could store nothing. */
@@ -216,7 +252,7 @@ life_store(const struct recorder_config *config, const char *waiting, unsigned i
 	for (unsigned int i = WAITING_MAX - 1; i > index; i--)
 		if (is_waiting(config, i, path) && (r = lives_find(config, path)) > 0)
 			number = (unsigned int) r + 1;
-	if (number > config->lives)
+	if (config->lives == 0 || number > LIVES_MAX)
 		return 0;
 	if (is_empty(lives_path(config, number, path)))
 		return recorder_copy(waiting, path);

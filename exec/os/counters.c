@@ -310,6 +310,24 @@ counters_own_wait_ns(void)
 	return number_after(text_of(kernel.fd[FILE_OWN]), " ");
 }
 
+/* Only x86 has a flag for it.  s390x names its hypervisor, and ARM's firmware the product. */
+static bool
+is_guest(void)
+{
+	static const char *const signs[][2] = {
+		{ "proc/cpuinfo", " hypervisor" }, { "proc/sysinfo", "VM00 " },
+		{ "sys/class/dmi/id/product_name", "Virtual Machine" },
+		{ "sys/class/dmi/id/sys_vendor", "QEMU" },
+		{ "sys/class/dmi/id/sys_vendor", "VMware" },
+		{ "proc/device-tree/compatible", "dummy-virt" },
+	};
+	bool found = false;
+
+	for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++)
+		found = strstr(text_at(kernel.root, signs[i][0]), signs[i][1]) != NULL;
+	return found;
+}
+
 struct circumstances
 counters_circumstances(void)
 {
@@ -319,7 +337,7 @@ counters_circumstances(void)
 	static int guest = -1;
 
 	if (guest < 0)
-		guest = strstr(text_at(kernel.root, "proc/cpuinfo"), " hypervisor") != NULL;
+		guest = is_guest();
 	return (struct circumstances) {
 		.guest = guest, .realtime = policy == SCHED_RR || policy == SCHED_FIFO,
 		.quotas_seen = kernel.quotas_seen,

@@ -155,6 +155,14 @@ on_congested(void *argument, bool on)
 }
 
 static void
+on_lags(void *argument, pid_t pid, bool disconnected)
+{
+	(void) argument;
+	record_event(&recorder_history, SITE_LAGGARD, shell_now_ns(), 0, (uint64_t) pid,
+	    disconnected);
+}
+
+static void
 on_turned(void *argument)
 {
 	const struct cs_host *host = argument;
@@ -183,6 +191,7 @@ host_serve(struct cs_host *host)
 		.record = on_record,
 		.taken = on_taken,
 		.congested = on_congested,
+		.lags = on_lags,
 		.turned = on_turned,
 		.log = on_log,
 	};

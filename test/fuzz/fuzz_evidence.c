@@ -157,7 +157,14 @@ history_check(void)
 	FUZZ_REQUIRE(recorder_attach(map, &config) == 0);
 	record_event(&recorder_history, SITE_PAUSED, now_ns, 0, 9 * SEC_NS);
 	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "paused for 9000 ms"));
+	/* The failure of another node is no part of the end of this one. */
 	now_ns += 2 * RECORD_RECENT_NS;
+	record_event(&recorder_history, SITE_SUSPECTED, now_ns, 3, 0);
+	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "no answer from node 3"));
+	record_event(&recorder_history, SITE_CONFIGURATION, ++now_ns, 1, 1, 1, 2);
+	record_event(&recorder_history, SITE_STALLED, ++now_ns, 0, SEC_NS);
+	record_event(&recorder_history, SITE_PAUSED, ++now_ns, 0, SEC_NS / 5);
+	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "fencing.  Its record ends"));
 	for (unsigned int count = 7; count < 5000; count *= 5) {
 		for (unsigned int i = 0; i < count; i++) {
 			record_event(&recorder_history, SITE_QUORUM, now_ns, 0, 1);
@@ -170,6 +177,17 @@ history_check(void)
 	record_event(&recorder_history, SITE_QUORUM, now_ns, 0, 0);
 	FUZZ_REQUIRE(history_sync(&config) == 0 && past_says(fd, "paging.  It had lost quorum"));
 	return fd;
+}
+
+/* Returns whether the extract of the history says the same. */
+static bool
+extract_agrees(int fd, const char *words)
+{
+	const int to = open("extract", O_RDWR | O_CREAT | O_TRUNC, 0600);
+	const bool agrees = history_extract(fd, to) == 0 && past_says(to, words);
+
+	FUZZ_REQUIRE(close(to) == 0);
+	return agrees;
 }
 
 /* Changes words of the head, of the table of rings, and anywhere. */
@@ -186,8 +204,8 @@ history_fuzz(int fd, struct prng *prng, unsigned int changes)
 	FUZZ_REQUIRE(pread(fd, &old, 4, at) == 4 && pwrite(fd, &word, 4, at) == 4);
 	if (changes > 0)
 		history_fuzz(fd, prng, changes - 1);
-	else
-		(void) past_says(fd, "");
+	else if (past_says(fd, "") && word % 8 == 0)
+		(void) extract_agrees(fd, "");
 	FUZZ_REQUIRE(pwrite(fd, &old, 4, at) == 4);
 }
 
@@ -210,6 +228,7 @@ main(int argc, char **argv)
 	counters_check();
 	verdicts_check();
 	fd = history_check();
+	FUZZ_REQUIRE(extract_agrees(fd, "paging.  It had lost quorum"));
 	for (uint64_t seed = first; seed < first + seeds; seed++) {
 		struct prng prng = { seed };
 

@@ -66,7 +66,7 @@ test_fuzz_replay_explain_SOURCES = test/fuzz/target_explain.c $(story_sources) \
 test_fuzz_replay_import_SOURCES = test/fuzz/target_import.c \
 	tools/fplay/fplay_file.c tools/fplay/fplay_find.c tools/fplay/fplay_merge.c \
 	tools/fplay/fplay_print.c tools/fplay/fplay_ring.c tools/common/json.c \
-	tools/fplay/fplay_config.c $(replay_common)
+	tools/fplay/fplay_config.c tools/fplay/fplay_fence.c $(replay_common)
 test_fuzz_replay_import_LDADD = $(syntax_objects)
 test_fuzz_replay_text_SOURCES = test/fuzz/target_text.c tools/common/json.c tools/common/lines.c \
 	exec/ring/shell_names.c exec/stats/stats_links.c exec/stats/stats_rows.c $(replay_common)

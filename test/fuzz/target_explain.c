@@ -115,7 +115,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	static struct story story;
 	struct fplay_file files[FILES];
 	struct fplay_source sources[FILES];
-	struct fplay_merge merge = { sources, 0 };
+	struct fplay_fence fence = { .target = "1 2", .action = "\n", .failed = len % 7 == 0 };
+	struct fplay_merge merge = { sources, 0, &fence, len % 2 };
 	struct input in = { data, len };
 	struct story_pauses pauses = { .count = 0 };
 
@@ -134,6 +135,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		file->events = (struct input) { in.at, bytes < in.left ? bytes : in.left };
 		in = (struct input) { in.at + file->events.left, in.left - file->events.left };
 	} while (++merge.count < FILES && in.left > 0);
+	fence.wall_ns = files[merge.count - 1].head.start_wall_ns % INT64_MAX / 2;
 	memset(&story, 0, sizeof story);
 	FUZZ_REQUIRE(story_make(&story, &merge) == 0);
 	for (const struct incident *one = story.incidents; one != NULL; one = one->next) {

@@ -7,6 +7,7 @@ Most files in explain/ hold the evidence that real daemons recorded.  Times are 
 
     record NODE START END END_VALUE     begins the record of one daemon; END may be "partial"
     TIME EVENT PEER VALUE... [| TEXT]   is an event; a value is a number or a name
+    <fence_event ...                    is a line of Pacemaker's history on that node
     explain NODE...                     is followed by the output for the records of these nodes
 """
 import difflib
@@ -74,7 +75,9 @@ def differences(case, folder):
         kind, *words = head.split()
         if kind == "record":
             path = folder / f"{len(files)}.record"
-            path.write_bytes(record_encode(words, lines))
+            fences = "".join(f"{line}\n" for line in lines if line[0] == "<").encode()
+            data = record_encode(words, [line for line in lines if line[0] != "<"])
+            path.write_bytes(b"record %d alive\n" % len(data) + data + fences if fences else data)
             files.append((words[0], path))
             continue
         said = subprocess.check_output(

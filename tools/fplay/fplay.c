@@ -10,12 +10,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
 #include <corosync/util/text.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_explain.h"
+#include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_merge.h"
 #include "tools/fplay/fplay_print.h"
@@ -320,6 +322,8 @@ files_add(struct fplay_merge *merge, const struct options *o)
 		return good > 0;
 	if ((o->explain || o->export) && o->life == 0)
 		fplay_lives_add(merge, o->instance);
+	if (o->explain && merge->count > 0)
+		fplay_fences_add(merge);
 	if (merge->count > 0)
 		return true;
 	if (!fplay_find(o->instance, o->life, path)) {
@@ -548,7 +552,12 @@ main(int argc, char **argv)
 	    .level = FPLAY_LEVEL_ALL }, .wait_s = WAIT_S };
 	static struct replay replay;
 	int r = options_take(&options, argc, argv);
+	struct rlimit files;
 
+	/* Each run of each node is an open file. */
+	if (getrlimit(RLIMIT_NOFILE, &files) == 0)
+		(void) setrlimit(RLIMIT_NOFILE,
+		    &(struct rlimit) { files.rlim_max, files.rlim_max });
 	replay.options = &options;
 	if (r != 0)
 		return r - 1;

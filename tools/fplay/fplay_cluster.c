@@ -22,6 +22,7 @@
 #include <corosync/util/clock.h>
 #include "tools/fplay/fplay_cluster.h"
 #include "tools/fplay/fplay_config.h"
+#include "tools/fplay/fplay_fence.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_print.h"
 
@@ -30,6 +31,7 @@
 #define HOST_BYTES	256u
 #define LOOK_MS		20
 #define SSH_FAILED	255
+#define KEYS_OPTION	"-oUserKnownHostsFile="
 /* ssh may pass a host to a shell, for example in a ProxyCommand. */
 #define HOST_LETTERS	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:%"
 /* The login shell may be of any kind, so it only starts sh. */
@@ -96,6 +98,7 @@ fplay_export(const struct fplay_merge *merge)
 		    fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE ? "alive" : "dead");
 		(void) fwrite(data, 1, len, stdout);
 	}
+	fplay_fences_write(stdout);
 	return fflush(stdout) == 0 && ferror(stdout) == 0;
 }
 
@@ -123,6 +126,7 @@ size_t
 fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
 {
 	char line[1024], state[8];
+	const size_t first = merge->count;
 	size_t good = 0, bytes;
 
 	rewind(answer);
@@ -130,6 +134,8 @@ fplay_import(struct fplay_merge *merge, FILE *answer, const char *host)
 		if (sscanf(line, "record %zu %7s", &bytes, state) == 2)
 			good += record_take(merge, answer, host, bytes,
 			    strcmp(state, "alive") == 0);
+		else
+			fplay_fence_take(merge, line, first);
 	return good;
 }
 
@@ -238,14 +244,24 @@ sender_start(struct node *node, const char *const argv[])
 static int
 ssh_start(const struct cluster *c, struct node *node)
 {
-	const char *argv[13] = { "ssh", "-T", "-C", "-o", "BatchMode=yes", "-o",
+	const char *argv[15] = { "ssh", "-T", "-C", "-o", "BatchMode=yes", "-o",
 	    "ConnectTimeout=5", "-l", c->user };
 	const char **rest = argv + (c->user != NULL ? 9 : 7), *host = "";
+	char keys[HOST_BYTES + 64], alias[HOST_BYTES + 16];
 
 	while (host[0] == '\0' || host[0] == '-' || host[strspn(host, HOST_LETTERS)] != '\0') {
 		if (node->next == HOSTS_MAX)
 			return -ENXIO;
 		host = node->host[node->next++];
+	}
+	/* Proxmox keeps the host key of each node in a file of its own. */
+	(void) snprintf(keys, sizeof keys, KEYS_OPTION "/etc/pve/nodes/%s/ssh_known_hosts",
+	    node->host[0]);
+	(void) snprintf(alias, sizeof alias, "-oHostKeyAlias=%s", node->host[0]);
+	if (node->host[0][strspn(node->host[0], HOST_LETTERS)] == '\0'
+	    && access(keys + strlen(KEYS_OPTION), F_OK) == 0) {
+		*rest++ = keys;
+		*rest++ = alias;
 	}
 	rest[0] = "--";
 	rest[1] = host;
@@ -377,10 +393,12 @@ fplay_cluster_add(struct fplay_merge *merge, const char *instance, const char *u
 		    instance);
 	(void) snprintf(c.command, sizeof c.command, REMOTE_COMMAND, c.instance_option);
 	c.user = user;
-	if (fplay_find(instance, 0, own) && access(own, R_OK) != 0 && errno == EACCES)
+	if (fplay_find(instance, 0, own) && access(own, R_OK) != 0 && errno == EACCES) {
 		own_fetch(merge, &c);
-	else
+	} else {
 		fplay_lives_add(merge, instance);
+		fplay_fences_add(merge);
+	}
 	nodes_fetch(merge, &c, seconds);
 	if (merge->count == 0)
 		(void) fprintf(stderr, "corosync-fplay: no node has sent a record\n");

@@ -27,6 +27,7 @@ fplay_merge_done(struct fplay_merge *merge)
 	for (size_t i = 0; i < merge->count; i++)
 		(void) fplay_file_close(merge->source[i].file);
 	free(merge->source);
+	free(merge->fence);
 	*merge = (struct fplay_merge) { 0 };
 }
 

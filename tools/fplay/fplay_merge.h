@@ -13,9 +13,20 @@ struct fplay_source {
 	bool has_event;
 };
 
+/* An entry of Pacemaker's history. */
+struct fplay_fence {
+	char target[72], action[16], delegate[72], origin[72], client[72];
+	uint64_t wall_ns;		/* when it ended, */
+	int64_t blur_ns;		/* or up to so much later */
+	bool failed;
+	size_t source;			/* a file of the node that has told it */
+};
+
 struct fplay_merge {		/* begins with zeros */
 	struct fplay_source *source;
 	size_t count;
+	struct fplay_fence *fence;
+	size_t fence_count;
 };
 
 /* The file belongs to `merge` now, also after an error.  0 or -errno. */

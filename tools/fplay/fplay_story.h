@@ -11,6 +11,7 @@
  *	story_judge.c	decides which stops of delivery belong to them
  *	story_cause.c	decides between the faults of the network
  *	story_sick.c	makes one incident of all that a sick member has caused
+ *	story_effects.c	gives the losses of quorum and the fences to their incidents
  *	story_words.c	makes the sentences, with story_say.c and story_ends.c
  *	story_summary.c	makes JSON, and the lines behind the paragraphs
  */
@@ -40,7 +41,8 @@ enum fact_kind {
 	FACT_APART,		/* the former member `peer` was not heard */
 	FACT_LAST_HEARD, FACT_HEARD_AGAIN,	/* the former member `peer` was heard at `from` */
 	FACT_PAUSE,		/* value: its least length, which identifies it */
-	FACT_QUORUM, FACT_NO_QUORUM,
+	FACT_QUORUM,
+	FACT_NO_QUORUM,		/* detail: it was lost; value: votes << 32 | needed votes */
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
@@ -99,6 +101,7 @@ struct life {
 	bool watchdog;			/* that of the service manager ended it */
 	int64_t from, to;		/* the time for which it has evidence */
 	int64_t start, end;		/* `end` is after `to` if others have noticed the end */
+	int64_t stopped_at;		/* when it began to leave, by its own clock; 0: never */
 	int64_t ran;			/* its last sign of life before the end */
 	const struct life *next;	/* of its node */
 	uint64_t previous;		/* the start_wall_ns of the run before it; 0: not known */
@@ -112,7 +115,7 @@ struct life {
 
 enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
 	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND,
-	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP };
+	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE };
 
 struct incident {
 	enum cause cause;
@@ -130,6 +133,8 @@ struct incident {
 	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
 	bool lossy;			/* a majority gave up `nodes` for their losses */
+	bool unaware;			/* `nodes` were silent, but have noticed nothing */
+	bool by_fence;			/* its node fell silent after it was fenced */
 	bool told;			/* the others learned that the process was gone */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
 	int64_t stopped;		/* the longest of its stalls */
@@ -151,6 +156,13 @@ struct story {		/* begins with zeros */
 	size_t life_count;
 	struct fact *fact;
 	size_t fact_count, fact_room;
+	struct story_fence {
+		const struct fplay_fence *told;
+		unsigned int node;	/* that was fenced */
+		int64_t at;
+		const struct incident *incident;	/* NULL: another node has told it already */
+	} *fence;
+	size_t fence_count;
 	struct incident *incidents;	/* in the order of their beginnings */
 	int64_t end;
 	bool failed;			/* for want of memory */

@@ -59,6 +59,19 @@ directions_find(struct hearing *h)
 		}
 }
 
+/* A node whose packets are lost misses the token.  One that noticed nothing may have been halted
+ * together with its clock, which then lags by that time. */
+static bool
+has_noticed(const struct story *story, const struct incident *one, struct nodes silent)
+{
+	FACTS_EACH(f, story)
+		if (f->kind == FACT_STALL && nodes_has(&silent, f->life->node)
+		    && f->to - f->from >= one->stopped / 4
+		    && is_near(one, f->from, f->to, one->stopped))
+			return true;
+	return false;
+}
+
 /* Heavy loss makes single nodes silent by chance.  But then many nodes give each other up although
  * they still hear each other, which no cut explains. */
 static bool
@@ -132,6 +145,8 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 		later_cuts_find(story, one, h);
 		directions_find(h);
 	}
+	one->unaware = nodes_count(h->senders) > 0 && nodes_count(h->both) == 0
+	    && nodes_count(one->gone) == 0 && !has_noticed(story, one, h->senders);
 }
 
 /* The incident of this kind that a node has measured at this time between such nodes. */
@@ -211,7 +226,7 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 		{ CAUSE_ONE_WAY,   0,            one_way || !cut },
 		{ CAUSE_LOSS,      FOUND_NS / 6, !one->silence },
 		{ CAUSE_PARTITION, UNMEASURED,   cut },
-		{ CAUSE_ONE_WAY,   UNMEASURED,   one_way },
+		{ CAUSE_ONE_WAY,   UNMEASURED,   one_way && !one->unaware },
 		{ CAUSE_SIZE,      UNMEASURED,   h->oversized },
 		{ CAUSE_LOSS,      UNMEASURED,   h->lossy },
 		{ CAUSE_COMMAND,   UNMEASURED,   h->by_command && !suspects },
@@ -242,6 +257,8 @@ subjects_find(const struct story *story, struct incident *one, struct hearing *h
 	one->receivers = one->cause == CAUSE_LOSS ? one->suspects : h->receivers;
 	if (one->cause == CAUSE_UNDECIDED && !nodes_within(one->suspects, h->recorded))
 		one->nodes = nodes_without(one->suspects, h->recorded);
+	else if (one->cause == CAUSE_UNDECIDED && one->unaware)
+		one->nodes = one->senders;
 	else if (nodes_count(one->senders) == 0)
 		one->nodes = minority(story, one);
 	else if (nodes_count(one->senders) == nodes_count(one->receivers))

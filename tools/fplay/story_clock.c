@@ -173,7 +173,8 @@ int
 story_make(struct story *story, const struct fplay_merge *merge)
 {
 	story->life = calloc(merge->count + 1, sizeof *story->life);
-	if (story->life == NULL)
+	story->fence = calloc(merge->fence_count + 1, sizeof *story->fence);
+	if (story->life == NULL || story->fence == NULL)
 		return -ENOMEM;
 	story->life_count = merge->count;
 	for (size_t i = 0; i < merge->count; i++)
@@ -183,6 +184,13 @@ story_make(struct story *story, const struct fplay_merge *merge)
 	for (size_t i = 0; i < merge->count; i++)
 		if (is_copy(merge, i))
 			story->life[i].node = STORY_NOBODY;
+	/* A fence has the time of the system clock of the node that has told it. */
+	for (const struct fplay_fence *f = merge->fence; story->fence_count < merge->fence_count;
+	    f++)
+		story->fence[story->fence_count++] = (struct story_fence) { .told = f,
+		    .at = life_time(&story->life[f->source], (int64_t) f->wall_ns
+		    - (int64_t) fplay_file_offset_ns(merge->source[f->source].file)
+		    % (INT64_C(1) << 62)) };
 	if (!story->failed)
 		story_judge(story);
 	return story->failed ? -ENOMEM : 0;
@@ -199,6 +207,7 @@ story_done(struct story *story)
 		free(story->fact[i].change);
 	for (size_t i = 0; i < story->life_count; i++)
 		free(story->life[i].anchor);
+	free(story->fence);
 	free(story->name);
 	free(story->fact);
 	free(story->life);

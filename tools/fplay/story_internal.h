@@ -19,6 +19,9 @@
 	    && each < (story)->fact + (story)->fact_count; each++)
 #define STALLS_EACH(stall, story, one) \
 	FACTS_EACH(stall, story) if (stall->kind == FACT_STALL && stall->incident == (one))
+#define FENCES_EACH(each, story) \
+	for (struct story_fence *each = (story)->fence; \
+	    each < (story)->fence + (story)->fence_count; each++)
 #define LIVES_EACH(one, story) \
 	for (struct life *one = (story)->life; one < (story)->life + (story)->life_count; one++)
 #define INCIDENTS_EACH(one, story) \
@@ -40,6 +43,8 @@ void story_judge(struct story *story);
 /* Finds the causes of undecided incidents: of those with suspects, or of the others. */
 void story_network(struct story *story, bool with_suspects);
 void story_sick(struct story *story);
+void story_quorum_losses(struct story *story);
+void story_fences(struct story *story);
 /* The life of that node whose record covers this time, or NULL. */
 const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
     int64_t to);

@@ -346,6 +346,8 @@ story_judge(struct story *story)
 			stall_give(fact->incident, fact, STORY_NOBODY);
 	story_network(story, false);
 	story_sick(story);
+	story_quorum_losses(story);
+	story_fences(story);
 	story_gaps(story);
 	incidents_sort(story);
 }

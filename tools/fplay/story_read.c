@@ -21,6 +21,7 @@ struct reader {
 	int64_t now, token_at, change_at, bypass_at;
 	int64_t quiet_at, quiet_until;	/* from the silence of `quiet` until their exclusion */
 	bool dying;
+	bool is_typed;			/* its version has a record for each fact */
 	unsigned int peer;
 	struct change change;		/* since the last delivery */
 	struct nodes members, moved, quiet;
@@ -304,17 +305,25 @@ on_paused(struct reader *r)
 	    50 * MS))->value = r->event->value[0];
 }
 
-static void
+static struct fact *
 quorum_set(struct reader *r, bool quorate)
 {
+	const bool had = lasting_find(r, FACT_QUORUM, 0) != NULL;
+	struct fact *fact;
+
 	lasting_end(r, quorate ? FACT_NO_QUORUM : FACT_QUORUM, 0, 0);
-	(void) lasting_begin(r, quorate ? FACT_QUORUM : FACT_NO_QUORUM, 0, 0);
+	fact = lasting_begin(r, quorate ? FACT_QUORUM : FACT_NO_QUORUM, 0, 0);
+	fact->detail |= had && !quorate;
+	return fact;
 }
 
 static void
 on_quorum(struct reader *r)
 {
-	quorum_set(r, value(r, 0) != 0);
+	struct fact *fact = quorum_set(r, value(r, 0) != 0);
+
+	if (fact->own == r->now)
+		fact->value = r->event->value[1] % UINT32_MAX << 32 | (uint32_t) value(r, 2);
 }
 
 static void
@@ -386,6 +395,30 @@ on_path_size(struct reader *r)
 	}
 }
 
+static void
+slow_add(struct reader *r, uint64_t pid, bool disconnected)
+{
+	struct fact *fact = fact_add(r, FACT_SLOW, 0);
+
+	fact->value = pid;
+	fact->detail = disconnected;
+}
+
+static void
+on_laggard(struct reader *r)
+{
+	slow_add(r, r->event->value[0], value(r, 1) != 0);
+}
+
+static void
+on_leaving(struct reader *r)
+{
+	r->life->stopped_at = r->now;
+	(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%s", r->event->text);
+}
+
+/* --- the log lines of 0.2.0 and earlier versions --------------------------------------------- */
+
 static const char *
 behind(const char *text, const char *head)
 {
@@ -397,15 +430,16 @@ on_log(struct reader *r)
 {
 	const char *line = fplay_log_line(r->event), *at = strstr(line, ": client pid ");
 
+	if (r->is_typed)
+		return;
 	if (at != NULL && strcmp(fplay_subsystem(r->event), "IPC") == 0
 	    && strstr(at, " KiB are queued for it") != NULL) {
-		struct fact *fact = fact_add(r, FACT_SLOW, 0);
-
-		fact->value = strtoul(at + strlen(": client pid "), NULL, 10);
-		fact->detail = strstr(at, "disconnecting it") != NULL;
+		slow_add(r, strtoul(at + strlen(": client pid "), NULL, 10),
+		    strstr(at, "disconnecting it") != NULL);
 	} else if ((at = behind(line, "Node was shut down by ")) != NULL) {
 		const char *end = strstr(at, ". It is leaving");
 
+		r->life->stopped_at = r->now;
 		(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%.*s",
 		    end == NULL ? 0 : (int) (end - at), at);
 	} else if (r->life->sums) {
@@ -413,7 +447,7 @@ on_log(struct reader *r)
 	} else if ((at = behind(line, "Process pause detected for ")) != NULL) {
 		(void) fact_add(r, FACT_PAUSE, (int64_t) (strtoull(at, NULL, 10) % INT32_MAX) * MS);
 	} else if ((at = behind(line, "This node is within the ")) != NULL) {
-		quorum_set(r, behind(at, "primary") != NULL);
+		(void) quorum_set(r, behind(at, "primary") != NULL);
 	} else if (strstr(line, " encrypts its frames with another key") != NULL) {
 		(void) fact_add(r, FACT_KEY, 0);
 	}
@@ -453,6 +487,7 @@ static const struct handler {
 	{ "losing_ended", MARK_END, FACT_LOSING, .ago = 1 },
 	{ "stranger", MARK_BEGIN, FACT_KEY, .value = 1 },
 	{ "slowed", MARK_WHOLE, FACT_SLOW, .ago = 1, .value = 2 },
+	{ "laggard", .take = on_laggard }, { "leaving", .take = on_leaving },
 	{ "quiet", .take = on_quiet }, { "last_heard", MARK_WHOLE, FACT_LAST_HEARD, .ago = 1 },
 	{ "heard_again", MARK_WHOLE, FACT_HEARD_AGAIN, .late = 0 },
 	{ "apart", MARK_WHOLE, FACT_APART, .ago = 1 },
@@ -561,6 +596,7 @@ story_read(struct story *story, struct life *life, struct fplay_file *file)
 	for (size_t i = 1; (site = fplay_file_site(file, i)) != NULL; i++) {
 		life->sums |= strcmp(site->name, "stalled") == 0;
 		life->saves |= strcmp(site->name, "saved") == 0;
+		r->is_typed |= strcmp(site->name, "laggard") == 0;
 	}
 	r->story = story;
 	r->life = life;

@@ -21,7 +21,9 @@ subjects(const struct fact *verdict)
 static bool
 explains(const struct incident *one, const struct fact *verdict)
 {
-	const int64_t common = overlap(verdict, one->from, later(one->to, one->excluded_at));
+	const int64_t slack = one->cause == CAUSE_SICK || nodes_count(one->gone) == 0 ? 0 : NEAR_NS;
+	const int64_t common = overlap(verdict, one->from - slack,
+	    later(one->to, one->excluded_at) + slack);
 
 	if (one->cause == CAUSE_START || !nodes_meet(one->nodes, subjects(verdict))
 	    || (one->cause == CAUSE_LOSS && !nodes_within(one->nodes, subjects(verdict))))

@@ -67,10 +67,12 @@ story_is_harmless(const struct story *story, const struct incident *one)
 	if (one->cause != CAUSE_PAUSE || one->open || one->inferred || one->life != NULL
 	    || nodes_count(one->gone) > 0)
 		return false;
+	FENCES_EACH(fence, story)
+		if (fence->incident == one)
+			return false;
 	/* Its record must show that the node went on as before. */
 	FACTS_EACH(fact, story)
-		if (fact->kind == FACT_NO_QUORUM && is_near(one, fact->from, fact->from, SLACK_NS)
-		    && fact->from > one->from && fact->from > fact->life->start + NEAR_NS)
+		if (fact->kind == FACT_NO_QUORUM && fact->incident == one)
 			return false;
 	if (one->fact->life->partial && one->fact->life->end < one->to + SLACK_NS
 	    && one->to - one->from >= SETTLE_NS)
@@ -112,6 +114,8 @@ story_pauses_text(const struct story *story, const struct story_pauses *pauses,
 static bool
 is_minor(const struct story *story, const struct incident *one)
 {
+	if (one->by_fence)
+		return false;
 	if (one->cause == CAUSE_GAP && !one->life->untold)
 		return true;
 	if (one->cause == CAUSE_GAP || one->cause == CAUSE_SILENCE)

@@ -93,6 +93,10 @@ say_undecided(struct words *w)
 	if (nodes_count(one->suspects) == 0) {
 		say(w, "No member was silent or left. The records do not decide why the ring was "
 		    "held up: packets may have been lost, or a machine was busy.");
+	} else if (one->unaware) {
+		say(w, "$N $(was|were) not heard for $T, but noticed nothing. The records do not "
+		    "decide between a fault of the network and a halt of the whole machine with "
+		    "its clock, as KVM makes it.");
 	} else if (nodes_count(unrecorded) == 0 && nodes_count(one->gone) == 0) {
 		say(w, "$n $(was|were) not heard for a moment. The records do not decide between "
 		    "lost packets and a busy machine.", one->suspects);
@@ -186,6 +190,19 @@ say_start(struct words *w)
 	say(w, w->one->inferred ? "$N joined the others." : "$N started.");
 }
 
+static void
+say_votes(struct words *w)
+{
+	const uint64_t votes = w->one->fact->value >> 32, needed = (uint32_t) w->one->fact->value;
+
+	say(w, "$N lost quorum although no member had left");
+	if (votes < needed)
+		say(w, ", with $u of the $u votes that were needed. A quorum device had stopped "
+		    "voting, or the votes were changed", votes, needed);
+	say(w, w->one->open || w->one->cut_short ? ". The records end before quorum is back."
+	    : ". Quorum was back after $T.");
+}
+
 /* Each cause has a function or a fixed sentence, in which $u is the link. */
 static const struct {
 	const char *name, *title;
@@ -210,6 +227,8 @@ static const struct {
 	[CAUSE_SICK] = { "sick", "Sick member", say_loss, NULL },
 	[CAUSE_SILENCE] = { "silence", "Fell silent", say_end, NULL },
 	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, NULL },
+	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, NULL },
+	[CAUSE_FENCE] = { "fence", "Fence", NULL, "" },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -240,17 +259,62 @@ quorums_find(const struct story *story, const struct incident *one)
 		    && (fact->kind == FACT_QUORUM || fact->kind == FACT_NO_QUORUM))
 			nodes_add(fact->kind == FACT_QUORUM ? &q.kept : &without, fact->life->node);
 	}
+	FACTS_EACH(fact, story)
+		if (fact->kind == FACT_NO_QUORUM && fact->incident == one)
+			q.kept = nodes_without(q.kept, nodes_of(fact->life->node));
 	q.kept = nodes_without(q.kept, without);
 	q.lost = nodes_and(without, had);
 	q.lacked = nodes_without(without, had);
 	return q;
 }
 
+/* The losses of quorum of other nodes than those that were named. */
 static void
-say_exclusion(struct words *w)
+say_losses(struct words *w, struct nodes named)
+{
+	struct nodes nodes = { { 0 } };
+	int64_t first = INT64_MAX, last = 0;
+	bool lasts = false;
+
+	FACTS_EACH(f, w->story) {
+		if (f->kind != FACT_NO_QUORUM || f->incident != w->one
+		    || nodes_has(&named, f->life->node))
+			continue;
+		nodes_add(&nodes, f->life->node);
+		first = earlier(first, f->from);
+		last = later(last, f->to);
+		lasts |= f->to >= f->life->to;
+	}
+	if (nodes_count(nodes) > 0)
+		say(w, lasts ? " $n lost quorum after $t." : " $n lost quorum after $t, and had it "
+		    "again $t later.", nodes, first - w->one->from, last - first);
+}
+
+static void
+say_fences(struct words *w)
 {
 	const struct incident *one = w->one;
-	const struct quorums q = quorums_find(w->story, one);
+
+	FENCES_EACH(fence, w->story) {
+		const struct fplay_fence *told = fence->told;
+
+		if (fence->incident != one)
+			continue;
+		say(w, told->failed ? "$sThe fencing of $s" : "$s$s was fenced",
+		    w->out->at == w->start ? "" : " ", told->target);
+		say(w, told->delegate[0] != '\0' ? " by $s" : "", told->delegate);
+		say(w, " ($s)$s at $d", told->action, told->failed ? " failed" : "", fence->at);
+		w->out->at -= 4;	/* Pacemaker may tell only seconds. */
+		if (one->excluded_at != 0 && fence->at > one->excluded_at)
+			say(w, ", after the exclusion");
+		say(w, ". The order came from $s on $s.", told->client, told->origin);
+	}
+}
+
+static void
+say_exclusion(struct words *w, struct quorums q)
+{
+	const struct incident *one = w->one;
 	const bool plain = !is_mutual(one) && nodes_within(one->gone, one->nodes)
 	    && one->cause != CAUSE_UNDECIDED
 	    && (one->fact != NULL || !nodes_meet(one->observers, one->nodes));
@@ -334,21 +398,26 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 	struct words w = { story, one, out, out->at };
 	const bool ended = is_ending(one) || one->life != NULL;
 	const bool away = nodes_count(one->gone) > 0;
+	const struct quorums q = away ? quorums_find(story, one) : (struct quorums) { 0 };
 
-	if (causes[one->cause].say != NULL)
+	if (one->by_fence)
+		say(&w, "$N fell silent because of a fence.");
+	else if (causes[one->cause].say != NULL)
 		causes[one->cause].say(&w);
 	else
 		say(&w, causes[one->cause].sentence, (uint64_t) (one->fact ? one->fact->link : 0));
 	if (away)
-		say_exclusion(&w);
+		say_exclusion(&w, q);
 	else if (one->cause == CAUSE_PAUSE && one->inferred)
 		say(&w, " The others went on without $(it|them).");
 	else if (one->cause == CAUSE_PAUSE && !one->open && !ended)
 		say(&w, " $(It|They) stayed in the ring.");
 	else if (!ended && one->cause != CAUSE_START && one->cause != CAUSE_KEY
-	    && one->cause != CAUSE_PAUSE)
+	    && one->cause != CAUSE_PAUSE && one->cause < CAUSE_QUORUM)
 		say(&w, one->fact != NULL ? " No member was excluded because of it."
 		    : " No member was excluded.");
+	if (one->cause != CAUSE_QUORUM)
+		say_losses(&w, q.lost);
 	say_delivery(&w);
 	if (one->back_at != 0)
 		say(&w, one->cause == CAUSE_SILENCE ? " After a new start, it was back after $t."
@@ -361,6 +430,13 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		say(&w, is_mutual(one) ? " The records end before the rings merge."
 		    : " The records end before $(it is|they are) back.");
 	say_reasons(&w);
+	say_fences(&w);
+}
+
+static enum cause
+cause_shown(const struct incident *one)
+{
+	return one->by_fence ? CAUSE_FENCE : one->cause;
 }
 
 void
@@ -368,13 +444,13 @@ story_title(const struct story *story, const struct incident *one, struct fplay_
 {
 	struct words w = { story, one, out, out->at };
 
-	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", causes[one->cause].title);
+	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", causes[cause_shown(one)].title);
 }
 
 const char *
 story_cause_name(const struct incident *one)
 {
-	return causes[one->cause].name;
+	return causes[cause_shown(one)].name;
 }
 
 int64_t

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include "config.h"
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include <corosync/util/units.h>
+#include "tools/fplay/fplay_fence.h"
+
+#define FENCES_MAX	500u		/* of each node; Pacemaker keeps as many */
+#define ELEMENT		"<fence_event "
+/* The fencer may wait for a daemon that hangs.  Older versions print local times. */
+#define QUESTION	"PATH=$PATH:/usr/sbin TZ=UTC timeout -s KILL 2 " \
+	"stonith_admin --history='*' --verbose --output-as=xml < /dev/null 2> /dev/null"
+
+void
+fplay_fences_write(FILE *to)
+{
+	FILE *answer = popen(QUESTION, "re");	/* NOLINT(cert-env33-c): The line is constant. */
+	char line[1024];
+
+	if (answer == NULL)
+		return;
+	for (unsigned int count = 0; fgets(line, sizeof line, answer) != NULL;)
+		if (strstr(line, ELEMENT) != NULL && count++ < FENCES_MAX)
+			(void) fprintf(to, "%.*s\n", (int) strcspn(line, "\n"), line);
+	(void) pclose(answer);
+}
+
+/* The text is empty if the line has no such attribute. */
+static char *
+attribute(const char *line, const char *name, char *text, size_t size)
+{
+	char start[32];
+	const int len = snprintf(start, sizeof start, " %s=\"", name);
+	const char *at = strstr(line, start);
+
+	at = at == NULL ? "" : at + len;
+	(void) snprintf(text, size, "%.*s", (int) strcspn(at, "\""), at);
+	return text;
+}
+
+/* Reads "2026-12-30 01:02:03.456789 +01:00", whose last two parts may be missing.  0: no time. */
+static uint64_t
+time_read(const char *text)
+{
+	struct tm tm = { .tm_isdst = 0 }, zone = { .tm_isdst = 0 };
+	char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
+	uint64_t ns = 0;
+
+	if (rest == NULL || tm.tm_year < 71 || tm.tm_year > 200)
+		return 0;
+	for (uint64_t unit = *rest == '.' ? SEC_NS / 10 : 0; unit > 0 && *++rest >= '0'
+	    && *rest <= '9'; unit /= 10)
+		ns += unit * (uint64_t) (*rest - '0');
+	(void) strptime(rest + strspn(rest, "0123456789"), " %z", &zone);
+	return (uint64_t) (timegm(&tm) - zone.tm_gmtoff) * SEC_NS + ns;
+}
+
+void
+fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
+{
+	struct fplay_fence f = { .source = source }, *more;
+	char text[64], *pid;
+
+	f.wall_ns = time_read(attribute(line, "completed", text, sizeof text));
+	f.blur_ns = strchr(text, '.') == NULL ? (int64_t) SEC_NS : 0;
+	f.failed = strcmp(attribute(line, "status", text, sizeof text), "success") != 0;
+	(void) attribute(line, "target", f.target, sizeof f.target);
+	(void) attribute(line, "delegate", f.delegate, sizeof f.delegate);
+	(void) attribute(line, "origin", f.origin, sizeof f.origin);
+	pid = strrchr(attribute(line, "client", f.client, sizeof f.client), '.');
+	if (pid != NULL)
+		*pid = '\0';
+	/* The action "on" lets a node reach its disks again. */
+	if (strstr(line, ELEMENT) == NULL || f.wall_ns == 0 || f.target[0] == '\0'
+	    || strcmp(attribute(line, "action", f.action, sizeof f.action), "on") == 0
+	    || source >= merge->count)
+		return;
+	more = realloc(merge->fence, (merge->fence_count + 1) * sizeof f);
+	if (more == NULL)
+		return;
+	merge->fence = more;
+	more[merge->fence_count++] = f;
+}
+
+void
+fplay_fences_add(struct fplay_merge *merge)
+{
+	FILE *lines = tmpfile();
+	char line[1025];
+
+	if (lines == NULL)
+		return;
+	fplay_fences_write(lines);
+	rewind(lines);
+	while (fgets(line, sizeof line, lines) != NULL)
+		fplay_fence_take(merge, line, 0);
+	(void) fclose(lines);
+}
