@@ -41,6 +41,7 @@ cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/clu
 cluster_tests += test/cluster/rekey.test
 cluster_tests += test/cluster/setup_device.test
 cluster_tests += test/cluster/setup.test test/cluster/setup_change.test
+cluster_tests += test/cluster/setup_files.test test/cluster/reports.test
 EXTRA_DIST += test/cluster/setup_pacemaker.test test/cluster/commands.test
 cluster_tests += test/cluster/python.test test/cluster/replicatool.test
 EXTRA_DIST += test/cluster/python.bash

@@ -159,15 +159,9 @@ class Edits(unittest.TestCase):
                 changes_show(Run(True), line, "keyfile: /etc/key")
                 self.assertEqual(output.getvalue(), "    + keyfile: /etc/key\n")
 
-    def test_utf_16_is_refused(self) -> None:
-        file = Settings(Here(), PLAIN.encode("utf-16").decode(errors="surrogateescape"))
-        with self.assertRaisesRegex(Failure, "UTF-16"):
-            file.changed(THIRD, True, False)
-
-    def test_a_value_that_is_no_number_is_named(self) -> None:
+    def test_a_value_that_the_daemon_ignores_stays(self) -> None:
         text = PLAIN.replace("votes: 2", "votes: two").replace("provider", "# provider")
-        with self.assertRaisesRegex(Failure, "expected_votes"):
-            Settings(Here(), text).changed(THIRD, True, False)
+        self.assertIn("votes: two", Settings(Here(), text).changed(THIRD, True, False).text)
 
     def test_a_name_that_the_file_cannot_hold_is_refused(self) -> None:
         with self.assertRaises(Failure):

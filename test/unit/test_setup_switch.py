@@ -87,6 +87,9 @@ class Node:
         ids = [node.id for node in self.peers()]
         return {"members": ids, "votes": len(ids), "quorate": len(ids) > 1}
 
+    def starting_do(self):
+        return []
+
     def groups_do(self):
         return [["crmd", node.id] for node in self.peers()
                 if node.manages and self.world.broken != ("groups", node.running)]
@@ -312,6 +315,10 @@ class Files(unittest.TestCase):
         self.write("etc/pve/ha/resources.cfg", "vm: 100\n")
         self.assertIn("HA is armed", reasons())
         self.assertEqual(reasons("inactive"), "")
+        for state in "disarming", "disarmed":
+            with patch.object(obstacles, "command") as pvesh:
+                pvesh.return_value.stdout = f'[{{"armed-state":"{state}","type":"fencing"}}]'
+                self.assertEqual(reasons() == "", state == "disarmed")
         self.write("run/watchdog-mux.active")
         self.assertIn("HA is armed", reasons("inactive"))
         self.write("sys/kernel/dlm/lvm_global/id")

@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterable, Iterator, Mapping
 
 from . import Failure, Places, probe, remarks
+from .edit import COMMENT, Text
 from .host import MARK, message_read
 
 LOCK_PATIENCE_S = 5
@@ -47,15 +48,19 @@ def must(*words: str) -> str:
 
 
 def file_read(path: Path) -> bytes | None:
-    if not os.path.lexists(path):
+    if not path.exists():
         return None
-    if not stat.S_ISREG(path.lstat().st_mode):
+    if not path.is_file():
         raise Failure(f"{path} is not an ordinary file, so something else may manage it.")
     return path.read_bytes()
 
 
 def file_write(path: Path, data: bytes | None, mode: int) -> None:
-    """Replaces or deletes a file in one step, which survives a power failure."""
+    """Replaces or deletes a file in one step, which survives a power failure.
+
+    A symbolic link stays when its file is replaced, and the file stays when the link is deleted.
+    """
+    path = path if data is None else Path(os.path.realpath(path))
     new = path.with_name(path.name + ".setup")
     new.unlink(missing_ok=True)
     if data is None:
@@ -88,9 +93,39 @@ def _trial(text: str) -> Iterator[tuple[Path, Callable[..., subprocess.Completed
         yield file, functools.partial(command, COROSYNC_TOTEM_AUTHKEY_FILE=str(key))
 
 
+def _key_file_taken(content: str) -> tuple[str, str] | None:
+    """Returns the text without totem.keyfile, and that path, if the host lacks the file."""
+    with suppress(Failure):
+        text = Text(content)
+        for item in text.find("totem.keyfile")[-1:]:
+            path = COMMENT.sub("", text.value(item)).strip("\"'")
+            if not os.path.exists(os.path.join("/", path)):
+                text.assign("totem.keyfile", None)
+                return text.text, path
+    return None
+
+
+def _utf_16(data: bytes) -> str | None:
+    """Returns the encoding if the daemon takes the file for UTF-16."""
+    if data[:2] == b"\xff\xfe" or (data[1:2] == b"\0" and data[0]):
+        return "utf-16-le"
+    return "utf-16-be" if data[:1] == b"\0" or data[:2] == b"\xfe\xff" else None
+
+
 def text_read(path: Path) -> str | None:
     data = file_read(path)
+    if data and (encoding := _utf_16(data)):
+        return data.decode(encoding, "replace")
     return None if data is None else data.decode(errors="surrogateescape")
+
+
+def _text_bytes(text: str, old: bytes) -> bytes:
+    """A file keeps its encoding, if the daemon can read the text in it."""
+    if encoding := _utf_16(old):
+        with suppress(UnicodeError):
+            if _utf_16(data := text.encode(encoding)) == encoding:
+                return data
+    return text.encode(errors="surrogateescape")
 
 
 def _places_here(places: Places) -> Places:
@@ -151,6 +186,9 @@ class Agent:
         """Returns the keys, and the sentences that the commands of 0.2.0 read."""
         with _trial(text) as (file, run):
             done = run("corosync", "--print", "-c", str(file), **environment)
+        if done.returncode != 0 and (named := _key_file_taken(text)):
+            keys, said = self.check(named[0], **environment)
+            return f"{keys}totem.keyfile (str) = {named[1]}\n", said
         if done.returncode != 0:
             raise Failure("The daemon does not accept the configuration:\n"
                           + done.stderr.replace(f"{file.parent}/", "").strip())
@@ -166,9 +204,9 @@ class Agent:
         return said
 
     def text_write(self, text: str | None, mode: int, before: str | None) -> None:
+        old = file_read(self.file) or file_read(self.file_before) or b""
         for path, content in (self.file_before, before), (self.file, text):
-            file_write(path, None if content is None else content.encode(errors="surrogateescape"),
-                       mode)
+            file_write(path, None if content is None else _text_bytes(content, old), mode)
 
     def key_read(self, path: str | None) -> str | None:
         data = file_read(self.directory / (path or "authkey"))
@@ -180,6 +218,12 @@ class Agent:
     def key_write(self, path: str | None, key: str | None) -> None:
         file_write(self.directory / (path or "authkey"),
                    None if key is None else bytes.fromhex(key), 0o400)
+
+    def members(self) -> list[tuple[int, list[str]]]:
+        """Returns each node that the daemon has met, with its addresses."""
+        keys = command("corosync-cmapctl", "runtime.members.").stdout
+        return [(int(number), re.findall(r"ip\((.*?)\)", addresses))
+                for number, addresses in re.findall(r"(\d+)\.ip \(str\) = (.*ip.*)", keys)]
 
     def status(self) -> tuple[list[int], bool]:
         """Returns the members, and whether they have quorum."""
@@ -213,11 +257,13 @@ def reply_make(requests: Requests, line: bytes) -> bytes:
 def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent], Requests]]
           ) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    os.chdir("/")       # as the service does, for relative paths in corosync.conf
     agent, probes = Agent(places, connection), probe.Probes()
     requests: dict[str, Callable[..., Any]] = {
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
         "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
+        "members": agent.members,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,

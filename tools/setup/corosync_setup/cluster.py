@@ -8,14 +8,14 @@ import re
 import secrets
 import socket
 from contextlib import suppress
-from typing import Mapping
+from typing import Iterable, Mapping
 
-from . import Failure
+from . import Failure, probe
 from .findings import Findings, best
 from .host import Host, Unreachable, call_all
 from .judge import Picture, weigh
 from .options import Options
-from .picture import picture_make
+from .picture import picture_make, rules_of
 from .reach import reach_all
 from .run import Run, say
 from .settings import Node, Settings
@@ -32,18 +32,16 @@ class Cluster:
         if self.local.text is None or (own := Settings(self.local, self.local.text)).is_example:
             raise Failure("This machine is in no cluster. Run the command on a member, or begin "
                           "with 'corosync-setup init'.")
-        self.own = own
-        if not own.nodes or any("port" in node.keys for node in own.nodes):
-            raise Failure("corosync-setup needs a node list with one node for each machine, "
-                          "without the key port.")
-        self.key_path = own.keys.get("totem.keyfile")
-        if self.key_path and not self.key_path.startswith("/"):
-            raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
+        self.own = own if own.has_list else Settings(self.local, own.text, members=_met(own))
+        machines_check(self.own)
         self.hosts: dict[int, Host] = {}
         self.absent: list[Node] = []
         self.errors: dict[int, Failure] = {}
         self.files: dict[Host, Settings] = {}
         self.found: dict[int, Findings] = {}
+
+    def read(self, host: Host, text: str) -> Settings:
+        return Settings(host, text, members=self.own.members)
 
     def nodes_before(self) -> list[Node]:
         """Returns the nodes of corosync.conf.old, if that is a file of this cluster."""
@@ -67,7 +65,7 @@ class Cluster:
         for host in self.hosts.values():
             if host.text is None:
                 raise Failure(f"{host.name} has no corosync.conf. Add it again, or remove it.")
-            self.files[host] = Settings(host, host.text)
+            self.files[host] = self.read(host, host.text)
         members = self.partition()[0] if self.absent else []
         for node in self.absent:
             if node.id in members:
@@ -88,9 +86,11 @@ class Cluster:
 
     def leave_out(self, run: Run, force: bool = False) -> None:
         """Only a minority may miss a change, so that it cannot make another one by itself."""
-        if not self.absent:
-            return
         down = node_names(self.absent)
+        if not self.own.has_list and rules_of(self.own, 0).expected > sum(self.own.votes.values()):
+            down += " and " * bool(down) + "the nodes that this daemon has not met"
+        if not down:
+            return
         rest = [node.id for node in self.own.nodes if node not in self.absent]
         if not force and not self.own.is_majority(rest, with_device=self.partition()[1]):
             raise Failure(f"Without {down}, the nodes are no majority. Start the missing machines. "
@@ -139,6 +139,32 @@ class Cluster:
         dangers_check(present, list(steps), self.options.force)
 
 
+def _met(own: Settings) -> list[Node]:
+    """Without a node list, only the daemon knows the nodes."""
+    nodes = [Node.make(probe.name_of(addresses[0]), number, dict(enumerate(addresses)))
+             for number, addresses in own.host.call("members")]
+    if not nodes:
+        raise Failure(f"The nodes find each other by {own.place('totem.interface.0')}, so only a "
+                      "running daemon knows them. Run the command on a member.")
+    return nodes
+
+
+def machines_check(file: Settings) -> None:
+    """A machine has one service and one corosync.conf, so it can be only one node."""
+    seen: set[str] = set()
+    for node in file.nodes:
+        own = {re.sub(r"^(127\..*|::1)$", "localhost", name) for name in node.addresses.values()}
+        if own & seen:
+            raise Failure(f"The node at {file.place(f'nodeid of node {node.id}')} shares its "
+                          "machine with another one, so it is unclear which service is meant.")
+        seen |= own
+
+
+def keys_read(files: Iterable[Settings]) -> list[str | None]:
+    return [file.host.call("key_read", file.key_path) if file.has_key_file else None
+            for file in files]
+
+
 def survey(hosts: Mapping[int, Host], force: bool) -> dict[int, Findings]:
     found, salt = {number: Findings() for number in hosts}, secrets.token_hex(16)
     for host in hosts.values():
@@ -169,8 +195,8 @@ def equal_check(files: list[Settings]) -> None:
     for file in files:
         if key := files[0].difference(file):
             raise Failure(f"The files of {files[0].host.name} and {file.host.name} differ in "
-                          f"{key}. Repeat the command that was interrupted, or run "
-                          "'corosync-setup sync'.")
+                          f"{key}; see {file.place(key)}. Repeat the command that was "
+                          "interrupted, or run 'corosync-setup sync'.")
 
 
 def changes_show(run: Run, old: str | None, new: str) -> None:

@@ -14,7 +14,8 @@ from itertools import count
 
 from . import Failure, ids, network, pacemaker, probe, qdevice
 from . import options as kinds
-from .cluster import Cluster, changes_show, dangers_check, equal_check, node_names, survey
+from .cluster import Cluster, changes_show, dangers_check, equal_check, keys_read
+from .cluster import node_names, survey
 from .findings import View
 from .host import Host, Unreachable, call_all
 from .options import HOST_HELP, Commands, Options
@@ -120,7 +121,7 @@ def init(options: Options, run: Run) -> str:
     changes_show(run, None, file.text)
     # In this order, a host that has the file also has the key, and no daemon with an older file.
     run.service("stop", "start", [host for host in fresh if host.active])
-    run.key_write(hosts, None, keys.pop() if keys else secrets.token_hex(KEY_BYTES))
+    run.key_write(dict.fromkeys(hosts, file), keys.pop() if keys else secrets.token_hex(KEY_BYTES))
     run.texts_write({host: file.text for host in fresh})
     ids.store(run, hosts, file.nodes)
     _start(run, hosts, fresh)
@@ -196,6 +197,7 @@ def _addition_judge(cluster: Cluster, file: Settings, last: Settings, node: Node
 
 def add(options: Options, run: Run) -> str:
     cluster = Cluster(options)
+    cluster.own.list_check()
     host = options.connect(options.hosts[0][0])
     cluster.connect(but=_listed(cluster.own, host))
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
@@ -210,7 +212,7 @@ def add(options: Options, run: Run) -> str:
     files = _changed(cluster, node, True, options.two_node and not votes_later, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
-    keys = set(call_all(list(files), "key_read", cluster.key_path)) if file.has_key_file else set()
+    keys = set(keys_read(files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     say(f"Step: check that {host.name} and the other nodes reach each other.")
@@ -221,7 +223,7 @@ def add(options: Options, run: Run) -> str:
     own = Settings(host, network.text_for(file, host, node))
     run.service("stop", "start", fresh if host.active else [])
     for secret in keys:
-        run.key_write([host], cluster.key_path, secret)
+        run.key_write({host: own}, secret)
     run.texts_write({member: files[member].text for member in files})
     run.texts_write({new: own.text for new in fresh}, file.host.mode)
     ids.store(run, [*files, host], file.nodes)
@@ -278,6 +280,7 @@ def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
 
 def remove(options: Options, run: Run) -> str:
     cluster = Cluster(options)
+    cluster.own.list_check()
     node = _leaver(cluster, options.hosts[0][0].rpartition("@")[2])
     cluster.connect(but=node)
     leavers = _leaver_reach(cluster, node)
@@ -323,7 +326,7 @@ def remove(options: Options, run: Run) -> str:
         if file.has_key_file:
             _key_change(cluster, running, run)
             run.keep()
-            run.key_write(leavers, cluster.key_path, None)
+            run.key_write({host: cluster.read(host, host.text or "") for host in leavers}, None)
             run.keep()
         elif file.is_encrypted:
             say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
@@ -337,7 +340,7 @@ def remove(options: Options, run: Run) -> str:
 
 
 def _key_change(cluster: Cluster, running: dict[int, Host], run: Run) -> None:
-    run.key_write(list(cluster.files), cluster.key_path, secrets.token_hex(KEY_BYTES))
+    run.key_write(cluster.files, secrets.token_hex(KEY_BYTES))
     run.reload(next(iter(running.values())))
 
 

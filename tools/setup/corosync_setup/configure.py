@@ -11,9 +11,9 @@ from typing import Callable, Mapping
 
 from . import Failure, network, probe
 from . import options as kinds
-from .cluster import Cluster, changes_show, equal_check
+from .cluster import Cluster, changes_show, equal_check, keys_read
 from .commands import KEY_BYTES, NEW_KEY
-from .host import Host, call_all
+from .host import Host
 from .options import Commands, Options
 from .picture import rules_of
 from .restart import STOP_ALL
@@ -96,14 +96,12 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     for host in asked:
         _needs_check(cluster, files[host], run)
     changes_show(run, cluster.own.text, file.text)
-    path = file.keys.get("totem.keyfile")
-    if path and not path.startswith("/"):
-        raise Failure("corosync-setup needs an absolute path in totem.keyfile.")
     present = cluster.picture()
-    is_same_key = path == cluster.key_path and file.is_encrypted == cluster.own.is_encrypted
+    is_same_key = (file.key_path, file.is_encrypted) == (cluster.own.key_path,
+                                                         cluster.own.is_encrypted)
     cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY))
-    if file.has_key_file and set(call_all(list(files), "key_read", path)) == {None}:
-        run.key_write(list(files), path, secrets.token_hex(KEY_BYTES))
+    if file.has_key_file and set(keys_read(files.values())) == {None}:
+        run.key_write(files, secrets.token_hex(KEY_BYTES))
     run.texts_write({host: files[host].text for host in files})
     for host in asked:
         run.reload(host)
@@ -173,6 +171,7 @@ def _links(nodes: list[Node]) -> set[int]:
 
 def link_add(options: Options, run: Run) -> str:
     cluster = _connected(options)
+    cluster.own.list_check()
     addresses = _addresses(cluster, options.where)
     # An interrupted run may have chosen the number.
     begun = [link for file in cluster.files.values() for link in _links(file.nodes)
@@ -196,6 +195,7 @@ def _link_find(nodes: list[Node], which: int | network.Network) -> set[int]:
 
 def link_remove(options: Options, run: Run) -> str:
     cluster = _connected(options)
+    cluster.own.list_check()
     found = (_link_find(cluster.own.nodes, options.link)
              or _link_find(cluster.nodes_before(), options.link) - _links(cluster.own.nodes))
     if len(found) != 1:

@@ -70,6 +70,7 @@ def _missing(cluster: Cluster, running: dict[int, Host]) -> str:
 
 def _algorithm(file: Settings, wanted: str | None) -> str:
     """Refuses a cluster that cannot have a device."""
+    file.list_check()
     if len(file.nodes) < 2:
         raise Failure("A single node has no use for a quorum device. Add another node first.")
     for key in EXCLUDED:

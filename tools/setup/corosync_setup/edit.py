@@ -23,6 +23,7 @@ KEY = re.compile(f"{NAME}(:{BLANK}*)?")
 INNER_END = re.compile(rf"#.*|(?=[;}}]|{BLANK}\w+:({BLANK}|$))|$")
 COMMENT = re.compile(f"{BLANK}*#.*")
 ENDS_SECTION = re.compile(f"[^{{]*[ \t;]}}+{BLANK}*$")
+ONE_PER_LINE = "Give each key and each brace a line of its own."
 # Sections that come several times, and the keys that tell them apart.  Nodes go by their position.
 LABELS = {"interface": ("linknumber", "ringnumber"), "logger_subsys": ("subsys",), "node": ()}
 
@@ -41,9 +42,6 @@ class Item:
 
 class Text:
     def __init__(self, text: str) -> None:
-        if "\0" in text:
-            raise Failure("The configuration is in UTF-16, which cannot be edited here. "
-                          "Convert it to UTF-8 with iconv.")
         self.text = text
         self.separator = "\n" if "\n" in text or "\r" not in text else "\r"
         self.newline = "\r\n" if "\r\n" in text else self.separator
@@ -73,10 +71,17 @@ class Text:
                 items.append(Item(found[1], at, found.end(), found.end() + len(value)))
                 at = items[-1].end
             else:
-                line = text.count(self.separator, 0, at) + 1
-                raise Failure(f"Line {line} of the configuration cannot be edited safely. "
-                              "Give each key and each brace a line of its own.")
+                raise Failure(f"Line {self._line(at)} of corosync.conf cannot be edited safely. "
+                              + ONE_PER_LINE)
             inner = True
+
+    def _line(self, at: int) -> int:
+        return self.text.count(self.separator, 0, at) + 1
+
+    def line(self, path: str) -> int:
+        """Returns the line of a key, or else that of the nearest section around it."""
+        items = self.find(path) if path else [Item("", 0)]
+        return self._line(items[-1].start) if items else self.line(path.rpartition(".")[0])
 
     def find(self, path: str) -> list[Item]:
         """Returns the items with a dotted name, in the order of the file."""
@@ -129,7 +134,7 @@ class Text:
             self._section_make(path)
         section = next((item for item in reversed(self.find(path)) if item.is_section), None)
         if section is None:
-            raise Failure(f"The configuration has no section {path} that can be edited.")
+            raise Failure(f"Line {self.line(path)} of corosync.conf has no section {path}.")
         outer = self._indentation(section.inside)
         line = self.text[self.text.rfind(self.separator, 0, section.inside) + 1:section.inside]
         if outer is None and "{" not in line and line.count(": ") == 1:

@@ -31,4 +31,5 @@ def highest(hosts: list[Host], nodes: list[Node]) -> int:
 
 
 def store(run: Run, hosts: list[Host], nodes: list[Node]) -> None:
-    run.file_write("note the highest node id", hosts, FILE, (b"%d\n" % highest(hosts, nodes)).hex())
+    run.file_write("note the highest node id", dict.fromkeys(hosts, FILE),
+                   (b"%d\n" % highest(hosts, nodes)).hex())

@@ -89,15 +89,17 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
     own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
                             for link, name in node.addresses.items() if only in (None, link)}
            for node in settings.nodes if node.id in hosts}
+    ports = {(hosts[node.id], link): settings.port(link, node) for node in settings.nodes
+             if node.id in hosts for link in node.addresses}
     paths = {f"corosync-setup {secrets.token_hex(8)}":
-             Path(link, sender, source, receiver, own[receiver][link], settings.port(link))
+             Path(link, sender, source, receiver, own[receiver][link], ports[receiver, link])
              for sender in own for receiver in own for link, source in own[sender].items()
              if sender is not receiver and link in own[receiver]
              and (sender in new or receiver in new)}
     for host, addresses in own.items():
         for link, address in addresses.items():
             senders = [path.source for path in paths.values() if path.target == address]
-            host.call("listen", address, settings.port(link), senders, host.active)
+            host.call("listen", address, ports[host, link], senders, host.active)
     for _ in range(ROUNDS):
         for host in own:
             host.send("exchange", [(path.source, path.target, path.port, word)

@@ -4,7 +4,9 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from pathlib import Path
+from subprocess import SubprocessError
 from typing import Iterator
 from xml.etree.ElementTree import Element
 
@@ -23,13 +25,21 @@ def show(unit: str, *keys: str) -> list[str]:
     return command("systemctl", "show", "--value", "-p", ",".join(keys), "--", unit).stdout.split()
 
 
+def _is_disarmed() -> bool:
+    """After disarm-ha, the services of Proxmox run on without their watchdogs."""
+    with suppress(OSError, SubprocessError):
+        said = command("pvesh", "get", "/cluster/ha/status/current", "--output-format", "json")
+        return bool(re.search(r'"armed[-_]state" *: *"disarmed"', said.stdout))
+    return False
+
+
 def _is_armed(root: Path) -> bool:
     """With resources, the services of Proxmox may open the watchdog at any moment."""
     return (root / "run/watchdog-mux.active").exists() or (
         bool(re.search(r"^\w+:", read(root / "etc/pve/ha/resources.cfg"), re.M))
         and any(set(show(unit, "LoadState", "ActiveState")) not in (
             {"loaded", "inactive"}, {"masked", "inactive"})
-            for unit in ("pve-ha-lrm", "pve-ha-crm")))
+            for unit in ("pve-ha-lrm", "pve-ha-crm")) and not _is_disarmed())
 
 
 def _delays(root: Path) -> Iterator[str]:
@@ -54,7 +64,8 @@ def of_node(root: Path) -> Iterator[str]:
                "daemon. Stop their users and dlm on all nodes first.")
     if _is_armed(root):
         yield ("Proxmox's HA is armed, and its watchdog would reset the node. First run "
-               "'systemctl stop pve-ha-lrm' on all nodes, and then 'systemctl stop pve-ha-crm'.")
+               "'systemctl stop pve-ha-lrm' on all nodes, and then 'systemctl stop pve-ha-crm'. "
+               "'ha-manager crm-command disarm-ha freeze' also does, if your version has it.")
     # sbd overwrites its environment, but Pacemaker has read the same file.
     if show("sbd", "MainPID") != ["0"] and (pid := show("pacemaker", "MainPID")[0]) != "0":
         variables = read(root / "proc" / pid / "environ").lower().split("\0")

@@ -38,7 +38,7 @@ def _channel(file: Settings) -> dict[str, str]:
     for node in file.nodes:
         for link in range(LINKS_MAX):
             address = node.addresses.get(link)
-            channel[f"{node.id} {link}"] = f"{address} {file.port(link)}" if address else ""
+            channel[f"{node.id} {link}"] = f"{address} {file.port(link, node)}" if address else ""
     return channel
 
 

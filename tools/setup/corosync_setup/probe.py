@@ -29,6 +29,12 @@ def resolve(name: str) -> list[str]:
     return sorted((str(entry[4][0]) for entry in found), key=lambda address: ":" in address)
 
 
+def name_of(address: str) -> str:
+    with suppress(OSError):
+        return socket.getnameinfo((address, 0), 0)[0]
+    return address
+
+
 def is_own(address: str) -> bool:
     """Binding proves nothing with ip_nonlocal_bind, so this asks for the route."""
     return ipaddress.ip_address(address).is_loopback or source(address) == address or (

@@ -14,9 +14,10 @@ from typing import Any, Callable
 
 from . import Failure, pacemaker
 from .agent import Agent, Requests, command, must
-from .cluster import Cluster, equal_check, node_names
+from .cluster import Cluster, equal_check, keys_read, node_names
 from .host import Host, call_all
 from .options import Commands, Options
+from .picture import rules_of
 from .run import Run, names, reason, say, until
 from .settings import Settings
 
@@ -59,7 +60,7 @@ def _active(host: Host) -> list[str]:
     return [name for name in units if units[name]["ActiveState"] == "active"]
 
 
-def quorum_faults(hosts: dict[int, Host], number: int) -> list[str]:
+def quorum_faults(file: Settings, hosts: dict[int, Host], number: int) -> list[str]:
     """Asks each other member whether it keeps quorum without that node."""
     others = [host for host in hosts.values() if host is not hosts[number]]
     faults = [] if others else [f"{hosts[number].name} is the only member."]
@@ -68,9 +69,11 @@ def quorum_faults(hosts: dict[int, Host], number: int) -> list[str]:
         left = sum(member.get("votes", 0) for member in rest)
         if any(member["local"] and member.get("device", {}).get("votes") for member in rest):
             left += votes["total_votes"] - sum(member["votes"] for member in votes["members"])
+        wins_tie = (2 * left == votes.get("expected_votes")
+                    and rules_of(file, 0).tie_node in [member["nodeid"] for member in rest])
         if not votes["quorate"]:
             faults.append(f"{host.name} has no quorum.")
-        elif left < votes.get("quorum", 0):
+        elif left < votes.get("quorum", 0) and not wins_tie:
             faults.append(f"{host.name} would have {left} of the {votes['quorum']} votes needed.")
     return faults
 
@@ -92,7 +95,7 @@ def harm_check(host: Host) -> None:
 def files_check(cluster: Cluster, hosts: list[Host], chosen: list[Host]) -> None:
     """Refuses unless the chosen hosts can start with their files, and join the others."""
     equal_check([cluster.files[host] for host in hosts])
-    if cluster.own.has_key_file and len(set(call_all(hosts, "key_read", cluster.key_path))) > 1:
+    if len(set(keys_read(cluster.files[host] for host in hosts))) > 1:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     call_all(chosen, "restart_check")
 
@@ -112,7 +115,7 @@ def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]
 def _cost_check(cluster: Cluster, running: dict[int, Host], number: int) -> None:
     host = running[number]
     missing = node_names([node for node in cluster.own.nodes if node.id not in running])
-    if faults := quorum_faults(running, number):
+    if faults := quorum_faults(cluster.own, running, number):
         raise Failure(f"The restart of {host.name} would cost quorum: {faults[0]} "
                       + f"Bring back {missing} first. " * bool(missing) + "--force accepts that.")
     if missing and pacemaker.running(list(running.values())) == [host]:
@@ -144,7 +147,7 @@ def _chosen(cluster: Cluster, running: dict[int, Host]) -> dict[int, Host]:
 def spare_await(cluster: Cluster, running: dict[int, Host], number: int) -> None:
     """The quorum device of the node before may not vote yet, or another node has failed."""
     until(VOTES_PATIENCE_S, f"The cluster could not spare {running[number].name}",
-          lambda: [] if cluster.options.force else quorum_faults(running, number))
+          lambda: [] if cluster.options.force else quorum_faults(cluster.own, running, number))
 
 
 def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[[Host], object],

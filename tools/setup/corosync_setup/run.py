@@ -7,7 +7,7 @@ import signal
 import sys
 import time
 from contextlib import suppress
-from typing import Any, Callable
+from typing import Any, Callable, Mapping
 
 from . import Failure
 from .host import Host, Unreachable, call_all
@@ -63,15 +63,19 @@ class Run:
     def service(self, action: str, opposite: str, hosts: list[Host]) -> None:
         self.do(f"{action} corosync", hosts, ("service", action), ("service", opposite))
 
-    def key_write(self, hosts: list[Host], path: str | None, key: str | None) -> None:
-        self.file_write("write the key" if key else "delete the key", hosts, path, key)
+    def key_write(self, files: Mapping[Host, Settings], key: str | None) -> None:
+        self.file_write("write the key" if key else "delete the key",
+                        {host: file.key_path for host, file in files.items()}, key)
 
-    def file_write(self, text: str, hosts: list[Host], path: str | None, data: str | None) -> None:
+    def file_write(self, text: str, paths: Mapping[Host, str | None], data: str | None) -> None:
         """The data are hexadecimal, and only root may read the file."""
-        old = dict(zip(hosts, call_all(hosts, "key_read", path)))
-        hosts = self.step(text, [host for host in hosts if old[host] != data])
-        self.way_back += [(host, "key_write", (path, old[host])) for host in hosts]
-        call_all(hosts, "key_write", path, data)
+        old = {host: host.call("key_read", path) for host, path in paths.items()}
+        hosts = self.step(text, [host for host in paths if old[host] != data])
+        self.way_back += [(host, "key_write", (paths[host], old[host])) for host in hosts]
+        for host in hosts:
+            host.send("key_write", paths[host], data)
+        for host in hosts:
+            host.answer()
 
     def texts_write(self, texts: dict[Host, str], mode: int | None = None) -> None:
         """No file is replaced until the daemons of all hosts have accepted theirs."""

@@ -4,19 +4,22 @@
 from __future__ import annotations
 
 import functools
+import os
 import re
 from dataclasses import dataclass
-from typing import Container, Mapping
+from typing import Container, Mapping, Sequence
 
-from . import Failure
-from .edit import COMMENT, Text
+from . import Failure, probe
+from .edit import COMMENT, ONE_PER_LINE, Text
 from .host import Host
 from .remarks import Remarks
 
 LINKS_MAX = 8
 OFF = {"", "none", "off", "no", "0", "false"}
-# Each node may have its own value of these keys.
-OWN_KEYS = re.compile(r"totem\.(nodeid|interface\.\d+\.bindnetaddr)")
+# Each node may have its own value of these keys.  The daemon also lets the next ones differ.
+OWN_KEYS = re.compile(r"totem\.(nodeid|keyfile|interface\.\d+\.bindnetaddr)")
+FREE_KEYS = re.compile(r"totem\.(netmtu|knet_mtu|link_mode|rrp_mode|bypass\w*|ip_dscp|udp_offload|"
+                       r"iba_service_level|socket_buffer|interface\.\d+\.knet_link_priority)")
 FIRST_FILE = """\
 # This file is the same on all nodes.  corosync.conf(5) describes its keys.
 totem {{
@@ -41,10 +44,11 @@ logging {{
 
 
 def _number(keys: dict[str, str], key: str, default: str = "") -> int:
-    value = keys.get(key, default)
-    if not value.isdecimal():
+    """The daemon accepts any value of a key that it does not use."""
+    value = keys.get(key, "")
+    if not (value.isdecimal() or default):
         raise Failure(f"The configuration needs a number in {key}, not {value!r}.")
-    return int(value)
+    return int(value if value.isdecimal() else default)
 
 
 @dataclass
@@ -76,10 +80,14 @@ class Node:
 
 
 class Settings:
-    """Holds a text that the daemon of a host accepts, and the keys that all nodes share."""
+    """Holds a text that the daemon of a host accepts, and the keys that all nodes share.
 
-    def __init__(self, host: Host, text: str, printed: str = "") -> None:
-        self.host, self.text = host, text
+    The members stand for the node list if the text has none.
+    """
+
+    def __init__(self, host: Host, text: str, printed: str = "", members: Sequence[Node] = ()
+                 ) -> None:
+        self.host, self.text, self.members = host, text, members
         self.keys: dict[str, str] = {}
         nodes: dict[int, Node] = {}
         self.all: dict[str, str] = dict(
@@ -89,7 +97,8 @@ class Settings:
                 nodes.setdefault(int(found[1]), Node({})).keys[found[2]] = value
             elif key.startswith(("totem.", "quorum.")):
                 self.keys[key] = value
-        self.nodes = [nodes[number] for number in sorted(nodes)]
+        self.nodes = [nodes[number] for number in sorted(nodes)] or [*members]
+        self.has_list = bool(nodes)
 
     @classmethod
     def first(cls, host: Host, name: str, nodes: list[Node], two_node: bool) -> Settings:
@@ -119,20 +128,36 @@ class Settings:
         """The daemon decides whether the sign # begins a comment behind the old value."""
         text.assign(key, value, has_comment=key in self.all and "#" not in self.all[key])
 
-    def difference(self, other: Settings) -> str | None:
-        """Returns the name of a key that differs."""
+    def difference(self, other: Settings, is_strict: bool = False) -> str | None:
+        """Returns the name of a key that differs.  Strictly, also one that may differ."""
         ours, theirs = self.flat(), other.flat()
-        return next((key for key in {**ours, **theirs} if ours.get(key) != theirs.get(key)), None)
+        return next((key for key in {**ours, **theirs} if ours.get(key) != theirs.get(key)
+                     and (is_strict or not FREE_KEYS.fullmatch(key))), None)
+
+    def place(self, key: str) -> str:
+        """Names the line of a key for a message.  The line itself could hold a secret."""
+        for position, node in enumerate(self.nodes):
+            key = re.sub(f"(.*) of node {node.keys.get('nodeid')}$",
+                         rf"nodelist.node.{position}.\1", key)
+        return f"line {Text(self.text).line(key)} of corosync.conf on {self.host.name}"
 
     def node(self, name: str) -> Node | None:
-        return next((node for node in self.nodes if name in node.names), None)
+        names = {name, *([] if self.has_list else probe.resolve(name))}
+        return next((node for node in self.nodes if names & set(node.names)), None)
+
+    def list_check(self) -> None:
+        if not self.has_list:
+            raise Failure(f"The nodes find each other by {self.place('totem.interface.0')}, so it "
+                          "is unclear where this change belongs. First write a node list.")
 
     def has(self, node: Node) -> bool:
         """Whether a node of another file is in this one, perhaps with other links."""
         return any(ours.id == node.id and set(ours.names) & set(node.names) for ours in self.nodes)
 
-    def port(self, link: int) -> int:
+    def port(self, link: int, node: Node) -> int:
         """Link 0 uses the section with the lowest number if it has none, as in the daemon."""
+        if node.keys.get("port", "").isdecimal():
+            return int(node.keys["port"])
         sections = [int(found[1]) for key in self.keys
                     if (found := re.match(r"totem\.interface\.(\d+)\.", key))]
         section = link or min(sections, default=0)
@@ -182,6 +207,12 @@ class Settings:
         return bool(set(named) - OFF) or (secauth and "" in named)
 
     @property
+    def key_path(self) -> str | None:
+        """The service runs in the root directory.  None stands for the usual file."""
+        named = self.keys.get("totem.keyfile")
+        return os.path.join("/", named) if named else None
+
+    @property
     def has_key_file(self) -> bool:
         return self.is_encrypted and ("totem.keyfile" in self.keys
                                       or not Text(self.text).find("totem.key"))
@@ -197,18 +228,19 @@ class Settings:
             written = {text.value(item) for item in text.find(key)}
             if {each if each == value else COMMENT.sub("", each) for each in written} != (
                     {value} - {None}):
-                raise Failure(f"The value {value!r} cannot be written into corosync.conf as it is.")
+                raise Failure(f"The value {value!r} cannot be written at {self.place(key)}. "
+                              + ONE_PER_LINE)
         if text.text == self.text:
             return self
         self._put(text, "totem.config_version", str(self.version + 1))
-        result = Settings(self.host, text.text)
+        result = Settings(self.host, text.text, members=self.members)
         meant = tuple(f"{key}." for key in [*changes, "totem.config_version"])
         wrong = [key for key, _ in self.all.items() ^ result.all.items()
                  if not f"{key}.".startswith(meant) and not key.endswith(".subsys")]
         wrong += [key for key, value in changes.items() if (key in result.all) == (value is None)]
         if wrong:
-            raise Failure(f"{self.host.name}: The daemon would not read {wrong[0]} as it is meant. "
-                          "Change the file by hand, and run 'corosync-setup sync'.")
+            raise Failure(f"The daemon would not read {wrong[0]} as it is meant. Change "
+                          f"{self.place(wrong[0])} by hand, and run 'corosync-setup sync'.")
         return result
 
     def changed(self, node: Node, present: bool, two_node: bool) -> Settings:
@@ -219,7 +251,8 @@ class Settings:
         text, nodes = Text(self.text), [other for other in self.nodes if other.id != node.id]
         sections = text.find("nodelist.node")
         if len(sections) != len(ids):
-            raise Failure(f"{self.host.name}: The nodes are not all in the section nodelist.")
+            raise Failure(f"The sections at {self.place('nodelist')} are not the nodes that the "
+                          "daemon reads. " + ONE_PER_LINE)
         if present:
             text.append("nodelist", node.lines())
             nodes.append(node)
@@ -243,6 +276,6 @@ class Settings:
                 if not f"{key}.".startswith(tuple(f"{changed}." for changed in changes))}
         keys.update((key, value) for key, value in changes.items() if value is not None)
         if result.keys != keys or result.nodes != nodes:
-            raise Failure(f"{self.host.name}: The configuration cannot be edited safely. "
-                          "Give each key and each brace a line of its own.")
+            wrong = min(dict(result.keys.items() ^ keys.items()), default="nodelist")
+            raise Failure(f"The edit at {self.place(wrong)} is not safe. {ONE_PER_LINE}")
         return result

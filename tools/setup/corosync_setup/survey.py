@@ -20,8 +20,8 @@ from pathlib import Path
 from threading import Lock, Thread
 from typing import Any, Callable
 
-from . import fencing, remarks
-from .agent import Agent, Requests
+from . import Failure, fencing, remarks
+from .agent import Agent, Requests, text_read
 from .host import SURVEY_MARK
 from .store import HOME
 
@@ -31,8 +31,8 @@ QUESTIONS = {"votes": "corosync-quorumtool -s -p -i", "links": "corosync-cfgtool
 
 
 class Survey:
-    def __init__(self, directory: Path, seconds: float) -> None:
-        self.directory, self.end, self.lock = directory, time.monotonic() + seconds, Lock()
+    def __init__(self, file: Path, seconds: float) -> None:
+        self.file, self.end, self.lock = file, time.monotonic() + seconds, Lock()
 
     def tell(self, name: str, status: int, text: str) -> None:
         with self.lock, suppress(OSError):
@@ -43,13 +43,12 @@ class Survey:
         try:
             return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True,
                                   timeout=self.end - time.monotonic(), encoding=encoding,
-                                  errors=encoding and "replace",
-                                  cwd=self.directory if self.directory.is_dir() else None)
+                                  errors=encoding and "replace")
         except OSError:
             return subprocess.CompletedProcess(words, 127, *["" if encoding else b""] * 2)
 
-    def ask(self, name: str, line: str) -> str:
-        done = self.run(*line.split())
+    def ask(self, name: str, line: str, *more: str) -> str:
+        done = self.run(*line.split(), *more)
         text: str = done.stdout + done.stderr
         self.tell(name, done.returncode, text)
         return text
@@ -60,20 +59,20 @@ class Survey:
             self.ask("running", f"/proc/{pid}/exe -v")
 
     def test(self) -> None:
-        self.tell("test", 0, remarks.ask(self.run, "corosync.conf"))
+        self.tell("test", 0, remarks.ask(self.run, str(self.file)))
 
     def fencing(self) -> None:
         self.tell("fencing", 0, json.dumps(fencing.look(self.run)._asdict()))
 
     def key(self, text: str, salt: str) -> None:
         """The digest serves only for the comparison within one run."""
-        keys = self.ask("keys",
-                        f"env RES_OPTIONS={NO_NAME_SERVER} corosync --print -c corosync.conf")
+        keys = self.ask("keys", f"env RES_OPTIONS={NO_NAME_SERVER} corosync --print -c",
+                        str(self.file))
         if not re.search(r"^totem\.", keys, re.M) and "keyfile" in text.lower():
             return      # The path is not known.
         named = re.search(r"^totem\.keyfile \(str\) = (.*)$", keys, re.M)
         try:
-            with open(self.directory / (named[1] if named else "authkey"), "rb") as file:
+            with open(named[1] if named else self.file.with_name("authkey"), "rb") as file:
                 self.tell("key", 0, hashlib.sha256(salt.encode() + file.read(65536)).hexdigest())
         except OSError:
             self.tell("key", 1, "")
@@ -90,9 +89,9 @@ def _in_time(work: Callable[..., object], *arguments: str) -> None:
 
 
 def _take(agent: Agent, salt: str, seconds: float, with_records: bool) -> None:
-    survey, text = Survey(agent.directory, seconds), ""
-    with suppress(OSError):
-        text = agent.file.read_bytes().decode(errors="surrogateescape")
+    survey, text = Survey(agent.file, seconds), ""
+    with suppress(OSError, Failure):
+        text = text_read(agent.file) or ""
     survey.tell("file", 0 if text else 1, text)
     if os.path.exists(f"/{HOME}/journal"):
         survey.tell("switch", 0, "")

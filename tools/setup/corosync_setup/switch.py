@@ -90,6 +90,10 @@ class Switch:
     def _groups_await(self) -> None:
         hosts = self.run.step("check the groups and votes", self.all)
 
+        def starts() -> list[str]:
+            return [f"{unit} is still starting on {host.name}." for host, units in
+                    zip(hosts, call_all(hosts, "switch_starting")) for unit in units]
+
         def faults() -> list[str]:
             found = {f"{self.hosts[node].name} is not in the group {group!r}."
                      for seen in call_all(hosts, "switch_groups")
@@ -101,6 +105,7 @@ class Switch:
                           if view["votes"] < self.journal.votes}
             return sorted(found)
 
+        until(pacemaker.PATIENCE_S, "The services have not started", starts)
         until(PATIENCE_S, "The groups and votes have not returned", faults)
 
     def reach(self, side: str) -> None:

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from . import Failure, maintenance, network, obstacles, pacemaker
-from .cluster import dangers_check, survey
+from .cluster import dangers_check, keys_read, survey
 from .debs import OTHER, OURS, THEIRS, directory_read, side_of
 from .fencing import Fencing
 from .findings import best
@@ -127,12 +127,13 @@ class Survey:
             self.collected += hosts
 
     def _files_check(self) -> None:
-        own = self.own
-        for host in self.all:
-            if key := own.difference(self._settings(host)):
-                _refuse([f"The files of {self.local.name} and {host.name} differ in {key}."])
+        own, files = self.own, [*map(self._settings, self.all)]
+        for file in files:
+            if key := own.difference(file):
+                _refuse([f"The files of {self.local.name} and {file.host.name} differ in {key}; "
+                         f"see {file.place(key)}."])
         if own.has_key_file:
-            keys = call_all(self.all, "key_read", own.keys.get("totem.keyfile"))
+            keys = keys_read(files)
             _refuse([f"The keys of {self.all[0].name} and {host.name} differ."
                      for host, key in zip(self.all, keys) if key != keys[0]])
         # A rollback needs the other daemon to start as well.

@@ -19,6 +19,9 @@ from .obstacles import read, show
 from .store import Store
 
 START_PATIENCE_S = 15
+DELAY_PATIENCE_S = 90
+TIMED_OUT = 124
+STARTING = ["start-pre"], ["start"]
 PACEMAKER = "pacemaker.service"
 
 
@@ -89,6 +92,22 @@ def _side() -> str | None:
     return None if not maps else debs.THEIRS if "/libknet." in maps else debs.OURS
 
 
+def _daemon_start() -> bool:
+    """Steps of the unit may delay the start, and their time does not count against the daemon."""
+    patience_s = START_PATIENCE_S
+    # Our unit starts a failed daemon again, and may have done so with the old files.
+    for action in ["restart"] + ["start"] * DELAY_PATIENCE_S:
+        status = command("timeout", "1", "systemctl", action, "corosync").returncode
+        patience_s -= status == TIMED_OUT and show("corosync", "MainPID") != ["0"]
+        if status != TIMED_OUT or patience_s == 0:
+            break
+    return status == 0
+
+
+def _starting() -> list[str]:
+    return [unit for unit in ("sbd", "pacemaker") if show(unit, "SubState") in STARTING]
+
+
 class Switcher:
     def __init__(self, agent: Agent) -> None:
         self.agent, self.store = agent, Store(Path("/"))
@@ -141,8 +160,7 @@ class Switcher:
         command("systemctl", "reset-failed", "--", "corosync", *units)
         must("systemctl", "stop", "corosync")
         self.store.place(side, paths)
-        # Our unit starts a failed daemon again, and may have done so with the old files.
-        if command("timeout", str(START_PATIENCE_S), "systemctl", "restart", "corosync").returncode:
+        if not _daemon_start():
             raise Failure("corosync does not start. 'journalctl -u corosync' shows the reason.")
         if units := [unit for unit in units if unit != PACEMAKER]:
             must("systemctl", "--no-block", "restart", "--", *units)
@@ -168,7 +186,7 @@ def requests(agent: Agent) -> Requests:
         "versions": store.versions, "test": lambda side: store.daemon_ask(side, "-t")[1],
         "silence": lambda: json.loads(remarks.ask(
             functools.partial(store.daemon_run, debs.OURS), str(agent.file)))["silence_ms"],
-        "has": shutil.which, "clients": _clients, "view": _view,
+        "starting": _starting, "has": shutil.which, "clients": _clients, "view": _view,
         "groups": lambda: sorted({(group, at) for group, _, at in _members()}),
         "start": lambda units: units and must("systemctl", "--no-block", "start", "--", *units)}
     return {f"switch_{name}": work for name, work in table.items()}

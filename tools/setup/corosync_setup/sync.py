@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from . import Failure, ids, network, pacemaker, qdevice
-from .cluster import Cluster, changes_show, node_names
+from .cluster import Cluster, changes_show, keys_read, node_names
 from .host import Host, Unreachable, call_all
 from .options import Commands, Options
 from .picture import rules_of
@@ -17,7 +17,7 @@ def _collect(cluster: Cluster, known: Settings, nodes: list[Node]) -> None:
     """A machine that has left for another cluster neither gives nor gets a file."""
     for number, host in cluster.gather(nodes).items():
         try:
-            file = None if host.text is None else Settings(host, host.text)
+            file = None if host.text is None else cluster.read(host, host.text)
         except Unreachable:
             raise
         except Failure as error:
@@ -33,13 +33,13 @@ def _collect(cluster: Cluster, known: Settings, nodes: list[Node]) -> None:
 
 
 def _key(file: Settings) -> str | None:
-    return file.host.call("key_read", file.keys.get("totem.keyfile")) if file.has_key_file else None
+    return keys_read([file])[0]
 
 
 def _newer_keys(cluster: Cluster, source: Settings) -> list[Host]:
     """Returns the hosts whose keys were written after that of the source."""
     def written(file: Settings) -> float:
-        return float(file.host.call("key_time", file.keys.get("totem.keyfile")))
+        return float(file.host.call("key_time", file.key_path))
 
     key = _key(source)
     return [host for host, file in cluster.files.items()
@@ -59,9 +59,9 @@ def _source(cluster: Cluster) -> Settings:
     trusted = [f for f in newest if not quorate or f.host in map(cluster.hosts.get, members)]
     if not trusted:
         doubt = "The newest file is on no member."
-    elif other := next((file for file in newest if file.difference(newest[0])), None):
+    elif other := next((file for file in newest if file.difference(newest[0], True)), None):
         doubt = (f"{newest[0].host.name} and {other.host.name} have the same config_version, but "
-                 f"differ in {other.difference(newest[0])}.")
+                 f"differ in {other.difference(newest[0], True)}.")
     elif len(set(map(_key, trusted)) - {None}) > 1:
         doubt = f"The keys of {names([file.host for file in trusted])} are not all the same."
     elif newer := _newer_keys(cluster, source := next(filter(_key, trusted), trusted[0])):
@@ -109,7 +109,7 @@ def sync(options: Options, run: Run) -> str:
     source = _survey(cluster)
     hosts = list(cluster.hosts.values())
     behind = [host for host in hosts if options.source or host not in cluster.files
-              or source.difference(cluster.files[host])]
+              or source.difference(cluster.files[host], is_strict=True)]
     gone = {node.id: node for file in cluster.files.values() for node in file.nodes
             if all(node.id != listed.id for listed in source.nodes)}
     for members, _ in call_all(hosts, "status"):
@@ -132,7 +132,8 @@ def sync(options: Options, run: Run) -> str:
     if source.has_key_file:
         if not (key := _key(source)):
             raise Failure(f"{source.host.name} has no key file. Run 'corosync-setup key'.")
-        run.key_write(hosts, source.keys.get("totem.keyfile"), key)
+        run.key_write({host: source if host in behind else cluster.files[host] for host in hosts},
+                      key)
     run.texts_write({host: texts[host] for host in behind}, source.host.mode)
     ids.store(run, hosts, [*source.nodes, *gone.values()])
     if not any(host in inside for host in behind):
