@@ -60,7 +60,10 @@ asan_units = $(filter $(unit_programs) %/test_daemon.sh test/fuzz/replay.sh,$(TE
 asan_sim = test/sim/scenario test/sim/scenarios.sh test/sim/groups.sh test/sim/shrink.sh
 ASAN_FIRST = 1
 ASAN_SEEDS = 40
-ASAN_CLUSTER = $(cluster_tests)
+# A small run takes only each ASAN_STRIDE-th cluster test.
+ASAN_STRIDE = 1
+ASAN_CLUSTER = $(shell printf '%s\n' $(cluster_tests) | \
+	awk '(NR + $(ASAN_FIRST)) % $(ASAN_STRIDE) == 0')
 # replay_totem has the sanitizers in each build.
 asan_unit_parts = corosync lastword $(addprefix corosync-,cfgtool cmapctl cpgtool objctl) \
 	examples/savings/savings $(engine_LTLIBRARIES) $(unit_programs) \
