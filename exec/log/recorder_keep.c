@@ -176,24 +176,33 @@ lives_sync(const struct recorder_config *config)
 	return r;
 }
 
+/* Makes a file small.  Returns its size, or -1 if it is too old or stays large. */
+static off_t
+life_shrink(const char *path)
+{
+	struct stat st;
+	int r;
+
+	if (stat(path, &st) < 0 || st.st_mtime < time(NULL) - SMALL_SECONDS)
+		return -1;
+	r = st.st_size == 0 ? 0 : file_copy(path, path, history_extract);
+	return (r == 0 || r == -EALREADY) && stat(path, &st) == 0 ? st.st_size : -1;
+}
+
 /* Behind the whole records, only small histories stay, as far as their size and age allow. */
 static void
 lives_trim(const struct recorder_config *config)
 {
-	off_t room = config->lives == 0 ? -1 : SMALL_BYTES;
+	off_t room = SMALL_BYTES;
 	char path[PATH_MAX];
-	struct stat st;
 
 	for (unsigned int i = config->lives + (config->lives > 0); i <= LIVES_MAX; i++) {
-		if (stat(lives_path(config, i, path), &st) < 0)
-			continue;
-		if (st.st_mtime < time(NULL) - SMALL_SECONDS)
-			room = -1;
-		if (room >= 0 && st.st_size > 0 && file_copy(path, path, history_extract) == 0)
-			(void) stat(path, &st);
-		room -= st.st_size;
-		if (room < 0)
-			(void) unlink(path);
+		const char *name = lives_path(config, i, path);
+		const off_t size = config->lives > 0 && room > 0 ? life_shrink(name) : -1;
+
+		room -= size > 0 ? size : 0;
+		if (size < 0 || room < 0)
+			(void) unlink(name);
 	}
 }
 

@@ -13,6 +13,7 @@
 #define SPARES			8u	/* for the files that are new, or are written at once */
 #define SPARE_BYTES		4096u
 #define SPARE_NAME_BYTES	24u
+#define SPARE_NEW		".spare.new"
 
 ssize_t
 state_file_read(const char *path, void *data, size_t size)
@@ -36,6 +37,7 @@ spare_name(unsigned int number, char name[SPARE_NAME_BYTES])
 	return name;
 }
 
+/* A spare gets its name last, because another thread may take it at once. */
 void
 state_file_reserve(const char *dir)
 {
@@ -43,13 +45,14 @@ state_file_reserve(const char *dir)
 	char name[SPARE_NAME_BYTES];
 
 	for (unsigned int i = 0; dir_fd >= 0 && i < SPARES; i++) {
-		const int fd = openat(dir_fd, spare_name(i, name),
-		    O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+		const int fd = faccessat(dir_fd, spare_name(i, name), F_OK, 0) == 0 ? -1
+		    : openat(dir_fd, SPARE_NEW, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 
 		if (fd < 0)
 			continue;
-		if (posix_fallocate(fd, 0, SPARE_BYTES) != 0)
-			(void) unlinkat(dir_fd, name, 0);
+		if (posix_fallocate(fd, 0, SPARE_BYTES) != 0
+		    || renameat(dir_fd, SPARE_NEW, dir_fd, name) < 0)
+			(void) unlinkat(dir_fd, SPARE_NEW, 0);
 		(void) close(fd);
 	}
 	if (dir_fd >= 0)

@@ -159,6 +159,10 @@ class Edits(unittest.TestCase):
                 changes_show(Run(True), line, "keyfile: /etc/key")
                 self.assertEqual(output.getvalue(), "    + keyfile: /etc/key\n")
 
+    def test_a_key_in_one_file_is_a_difference(self) -> None:
+        inline = Settings(Here(), PLAIN.replace("version: 2", "version: 2\nkey: " + "k" * 256))
+        self.assertEqual(Settings(Here(), PLAIN).difference(inline), "totem.key")
+
     def test_a_value_that_the_daemon_ignores_stays(self) -> None:
         text = PLAIN.replace("votes: 2", "votes: two").replace("provider", "# provider")
         self.assertIn("votes: two", Settings(Here(), text).changed(THIRD, True, False).text)

@@ -26,7 +26,7 @@ from corosync_setup.picture import rules_of  # noqa: E402
 from corosync_setup.settings import Node, Settings  # noqa: E402
 
 SAMPLES = "conf/corosync.conf.example*", "debian/corosync.conf", "test/unit/[cs]*/*.conf"
-REFUSED = re.compile(r"(find each other by|The node at) line \d+ of corosync.conf")
+REFUSED = re.compile(r"(no node list, and|which service is meant; see) line \d+ of corosync.conf")
 ENCODINGS = "utf-8", "utf-8", "utf-8-sig", "latin-1", "utf-16", "utf-16-le", "utf-16-be"
 os.environ["RES_OPTIONS"] = "attempts:0"
 

@@ -257,7 +257,7 @@ missing_why(const struct options *o)
 		return "";
 	if (o->life > 0)
 		return ".  There are fewer records of earlier lives; blackbox_history in "
-		    "corosync.conf(5) says how many are kept";
+		    "corosync.conf(5) says which are kept";
 	return ".  No daemon of this instance has run since the start of the machine, or it has "
 	    "another run directory.  Name a file, or use --instance";
 }
@@ -333,6 +333,8 @@ files_add(struct fplay_merge *merge, const struct options *o)
 	}
 	if (!file_add(merge, path, o))
 		return false;
+	if (o->explain)
+		fplay_fences_add(merge);
 	if (o->life == 0 && strstr(path, "/" CS_RECORD_NAME) == NULL)
 		(void) fprintf(stderr, "corosync-fplay: the present daemon has no record, or none "
 		    "has run since the start of the machine.  This is an earlier one: %s\n", path);

@@ -255,6 +255,7 @@ subjects_find(const struct story *story, struct incident *one, struct hearing *h
 		sides_find(h);
 	one->senders = one->cause == CAUSE_LOSS ? one->suspects : h->senders;
 	one->receivers = one->cause == CAUSE_LOSS ? one->suspects : h->receivers;
+	one->unaware &= nodes_within(one->suspects, h->recorded);
 	if (one->cause == CAUSE_UNDECIDED && !nodes_within(one->suspects, h->recorded))
 		one->nodes = nodes_without(one->suspects, h->recorded);
 	else if (one->cause == CAUSE_UNDECIDED && one->unaware)

@@ -102,9 +102,27 @@ fence_cause(const struct story *story, const struct story_fence *fence)
 	return found;
 }
 
+/* Pacemaker fences a silent node only after its exclusion, and nobody else reacts at once. */
+static bool
+is_cause(const struct story_fence *fence, const struct incident *one)
+{
+	return !fence->told->failed && nodes_within(one->nodes, nodes_of(fence->node))
+	    && (one->cause == CAUSE_SILENCE || one->cause == CAUSE_UNDECIDED)
+	    && fence->at + fence->told->blur_ns < earlier(one->excluded_at, one->from + NEAR_NS);
+}
+
+static int
+fence_compare(const void *a, const void *b)
+{
+	const struct story_fence *x = a, *y = b;
+
+	return (x->at > y->at) - (x->at < y->at);
+}
+
 void
 story_fences(struct story *story)
 {
+	qsort(story->fence, story->fence_count, sizeof *story->fence, fence_compare);
 	FENCES_EACH(fence, story) {
 		struct incident *one;
 
@@ -114,10 +132,8 @@ story_fences(struct story *story)
 		one = fence_cause(story, fence);
 		if (one == NULL)
 			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
-		/* Pacemaker fences a silent node only after its exclusion. */
-		else if (!fence->told->failed && fence->at + fence->told->blur_ns < one->excluded_at
-		    && (one->cause == CAUSE_SILENCE || one->cause == CAUSE_UNDECIDED))
-			one->by_fence = nodes_count(one->nodes) == 1;
+		else
+			one->by_fence |= is_cause(fence, one);
 		fence->incident = one;
 	}
 }

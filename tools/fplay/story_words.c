@@ -4,6 +4,8 @@
  * The sentences about an incident: what happened, what the ring did about it, who kept quorum, for
  * how long delivery stopped, and how it ended.
  */
+#include <stdlib.h>
+
 #include "tools/fplay/story_words.h"
 
 #define STOP_NS		(150 * MS)	/* a shorter wait for a bypass is not recorded */
@@ -95,8 +97,8 @@ say_undecided(struct words *w)
 		    "held up: packets may have been lost, or a machine was busy.");
 	} else if (one->unaware) {
 		say(w, "$N $(was|were) not heard for $T, but noticed nothing. The records do not "
-		    "decide between a fault of the network and a halt of the whole machine with "
-		    "its clock, as KVM makes it.");
+		    "decide between a fault of the network and a halt of the whole machine. KVM "
+		    "halts a guest together with its clock.");
 	} else if (nodes_count(unrecorded) == 0 && nodes_count(one->gone) == 0) {
 		say(w, "$n $(was|were) not heard for a moment. The records do not decide between "
 		    "lost packets and a busy machine.", one->suspects);
@@ -195,7 +197,7 @@ say_votes(struct words *w)
 {
 	const uint64_t votes = w->one->fact->value >> 32, needed = (uint32_t) w->one->fact->value;
 
-	say(w, "$N lost quorum although no member had left");
+	say(w, "$N lost quorum at a time when no member left");
 	if (votes < needed)
 		say(w, ", with $u of the $u votes that were needed. A quorum device had stopped "
 		    "voting, or the votes were changed", votes, needed);
@@ -268,47 +270,64 @@ quorums_find(const struct story *story, const struct incident *one)
 	return q;
 }
 
-/* The losses of quorum of other nodes than those that were named. */
+/* Is it a loss of quorum that the sentence about the exclusion, with these nodes, has not told? */
+static bool
+is_untold(const struct fact *f, const struct incident *one, const struct nodes *named)
+{
+	return f->kind == FACT_NO_QUORUM && f->incident == one
+	    && !(nodes_has(named, f->life->node) && f->from <= one->settled_at + SETTLE_NS);
+}
+
+/* Nodes that lose quorum together share a sentence. */
 static void
 say_losses(struct words *w, struct nodes named)
 {
-	struct nodes nodes = { { 0 } };
-	int64_t first = INT64_MAX, last = 0;
-	bool lasts = false;
+	const struct fact *said[STORY_NODES_MAX] = { NULL };	/* the last one of each node */
 
-	FACTS_EACH(f, w->story) {
-		if (f->kind != FACT_NO_QUORUM || f->incident != w->one
-		    || nodes_has(&named, f->life->node))
+	FACTS_EACH(loss, w->story) {
+		const bool lasts = loss->to >= loss->life->to;
+		struct nodes nodes = { { 0 } };
+
+		if (!is_untold(loss, w->one, &named)
+		    || (said[loss->life->node] != NULL && said[loss->life->node] >= loss))
 			continue;
-		nodes_add(&nodes, f->life->node);
-		first = earlier(first, f->from);
-		last = later(last, f->to);
-		lasts |= f->to >= f->life->to;
-	}
-	if (nodes_count(nodes) > 0)
+		FACTS_EACH(f, w->story)
+			if (f >= loss && is_untold(f, w->one, &named)
+			    && !nodes_has(&nodes, f->life->node) && f->from < loss->from + NEAR_NS
+			    && (f->to >= f->life->to) == lasts
+			    && (lasts || llabs(f->to - loss->to) < NEAR_NS)) {
+				nodes_add(&nodes, f->life->node);
+				said[f->life->node] = f;
+			}
 		say(w, lasts ? " $n lost quorum after $t." : " $n lost quorum after $t, and had it "
-		    "again $t later.", nodes, first - w->one->from, last - first);
+		    "again $t later.", nodes, loss->from - w->one->from, loss->to - loss->from);
+	}
 }
 
 static void
 say_fences(struct words *w)
 {
 	const struct incident *one = w->one;
+	uint64_t failures = 0;
 
 	FENCES_EACH(fence, w->story) {
 		const struct fplay_fence *told = fence->told;
 
-		if (fence->incident != one)
+		if (fence->incident != one || (told->failed && failures++ > 0))
 			continue;
 		say(w, told->failed ? "$sThe fencing of $s" : "$s$s was fenced",
 		    w->out->at == w->start ? "" : " ", told->target);
 		say(w, told->delegate[0] != '\0' ? " by $s" : "", told->delegate);
 		say(w, " ($s)$s at $d", told->action, told->failed ? " failed" : "", fence->at);
 		w->out->at -= 4;	/* Pacemaker may tell only seconds. */
-		if (one->excluded_at != 0 && fence->at > one->excluded_at)
-			say(w, ", after the exclusion");
+		if (one->excluded_at != 0)
+			say(w, fence->at > one->excluded_at ? ", after the exclusion"
+			    : fence->at + told->blur_ns < one->excluded_at
+			    ? ", before the exclusion" : "");
 		say(w, ". The order came from $s on $s.", told->client, told->origin);
 	}
+	if (failures > 1)
+		say(w, " $u attempts failed in all.", failures);
 }
 
 static void

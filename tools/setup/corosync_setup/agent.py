@@ -48,10 +48,10 @@ def must(*words: str) -> str:
 
 
 def file_read(path: Path) -> bytes | None:
-    if not path.exists():
+    if not os.path.lexists(path):
         return None
     if not path.is_file():
-        raise Failure(f"{path} is not an ordinary file, so something else may manage it.")
+        raise Failure(f"{path} does not lead to an ordinary file.")
     return path.read_bytes()
 
 

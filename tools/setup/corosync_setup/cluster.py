@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import difflib
+import json
 import re
 import secrets
 import socket
@@ -15,12 +16,13 @@ from .findings import Findings, best
 from .host import Host, Unreachable, call_all
 from .judge import Picture, weigh
 from .options import Options
-from .picture import picture_make, rules_of
+from .picture import picture_make
 from .reach import reach_all
 from .run import Run, say
 from .settings import Node, Settings
 
 SURVEY_S = 60
+MEMBERS_FILE = "last-members"
 
 
 class Cluster:
@@ -39,6 +41,12 @@ class Cluster:
         self.errors: dict[int, Failure] = {}
         self.files: dict[Host, Settings] = {}
         self.found: dict[int, Findings] = {}
+
+    def members_note(self, run: Run) -> None:
+        if not self.own.has_list:
+            members = [(node.id, [*node.addresses.values()]) for node in self.own.nodes]
+            run.file_write("note the members", dict.fromkeys(self.files, MEMBERS_FILE),
+                           json.dumps(members).encode().hex())
 
     def read(self, host: Host, text: str) -> Settings:
         return Settings(host, text, members=self.own.members)
@@ -87,7 +95,7 @@ class Cluster:
     def leave_out(self, run: Run, force: bool = False) -> None:
         """Only a minority may miss a change, so that it cannot make another one by itself."""
         down = node_names(self.absent)
-        if not self.own.has_list and rules_of(self.own, 0).expected > sum(self.own.votes.values()):
+        if not self.own.has_list and self.own.expected > sum(self.own.votes.values()):
             down += " and " * bool(down) + "the nodes that this daemon has not met"
         if not down:
             return
@@ -140,13 +148,14 @@ class Cluster:
 
 
 def _met(own: Settings) -> list[Node]:
-    """Without a node list, only the daemon knows the nodes."""
-    nodes = [Node.make(probe.name_of(addresses[0]), number, dict(enumerate(addresses)))
-             for number, addresses in own.host.call("members")]
-    if not nodes:
-        raise Failure(f"The nodes find each other by {own.place('totem.interface.0')}, so only a "
-                      "running daemon knows them. Run the command on a member.")
-    return nodes
+    """Without a node list, only the daemon knows the nodes.  The command stop notes them."""
+    with suppress(ValueError, TypeError, LookupError):
+        if members := own.host.call("members") or json.loads(
+                bytes.fromhex(own.host.call("key_read", MEMBERS_FILE))):
+            return [Node.make(probe.name_of(addresses[0]), number, dict(enumerate(addresses)))
+                    for number, addresses in members]
+    raise Failure(f"The cluster has no node list, and {own.place('totem.interface.0')} names only "
+                  "a network. Start corosync here, or run the command on a member.")
 
 
 def machines_check(file: Settings) -> None:
@@ -155,8 +164,8 @@ def machines_check(file: Settings) -> None:
     for node in file.nodes:
         own = {re.sub(r"^(127\..*|::1)$", "localhost", name) for name in node.addresses.values()}
         if own & seen:
-            raise Failure(f"The node at {file.place(f'nodeid of node {node.id}')} shares its "
-                          "machine with another one, so it is unclear which service is meant.")
+            raise Failure("Two nodes share a machine, so it is unclear which service is meant; "
+                          f"see {file.place(f'nodeid of node {node.id}')}.")
         seen |= own
 
 

@@ -100,7 +100,11 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     is_same_key = (file.key_path, file.is_encrypted) == (cluster.own.key_path,
                                                          cluster.own.is_encrypted)
     cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY))
-    if file.has_key_file and set(keys_read(files.values())) == {None}:
+    keys = set(keys_read(files.values()))
+    if len(keys) > 1 and not is_same_key:
+        raise Failure("The nodes would have different keys. Copy the new key file to all, or "
+                      "delete it on all.")
+    if file.has_key_file and keys == {None}:
         run.key_write(files, secrets.token_hex(KEY_BYTES))
     run.texts_write({host: files[host].text for host in files})
     for host in asked:

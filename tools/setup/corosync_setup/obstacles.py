@@ -65,7 +65,7 @@ def of_node(root: Path) -> Iterator[str]:
     if _is_armed(root):
         yield ("Proxmox's HA is armed, and its watchdog would reset the node. First run "
                "'systemctl stop pve-ha-lrm' on all nodes, and then 'systemctl stop pve-ha-crm'. "
-               "'ha-manager crm-command disarm-ha freeze' also does, if your version has it.")
+               "Newer versions also offer 'ha-manager crm-command disarm-ha freeze'.")
     # sbd overwrites its environment, but Pacemaker has read the same file.
     if show("sbd", "MainPID") != ["0"] and (pid := show("pacemaker", "MainPID")[0]) != "0":
         variables = read(root / "proc" / pid / "environ").lower().split("\0")

@@ -32,6 +32,7 @@ def stop(options: Options, run: Run) -> str:
         restart.harm_check(host)
     vacated = present.changed(chosen, manages=False)
     cluster.judge(present, vacated, vacated.changed(chosen, is_member=False))
+    cluster.members_note(run)
     pacemaker.vacate(run, hosts)
     pacemaker.settle(run, pacemaker.running([h for h in running.values() if h not in hosts]))
     for number, host in chosen.items():

@@ -112,6 +112,7 @@ class Settings:
 
     def flat(self) -> dict[str, str]:
         return {**{key: value for key, value in self.keys.items() if not OWN_KEYS.fullmatch(key)},
+                **({"totem.key": "here"} if self.is_encrypted and not self.has_key_file else {}),
                 **{f"{key} of node {node.id}": value for node in self.nodes
                    for key, value in node.keys.items()}}
 
@@ -147,8 +148,8 @@ class Settings:
 
     def list_check(self) -> None:
         if not self.has_list:
-            raise Failure(f"The nodes find each other by {self.place('totem.interface.0')}, so it "
-                          "is unclear where this change belongs. First write a node list.")
+            raise Failure(f"The cluster has no node list, and {self.place('totem.interface.0')} "
+                          "names only a network. First write a node list.")
 
     def has(self, node: Node) -> bool:
         """Whether a node of another file is in this one, perhaps with other links."""
@@ -173,8 +174,13 @@ class Settings:
 
     @property
     def votes(self) -> dict[int, int]:
-        usual = self.keys.get("quorum.votes", "1")
+        usual = str(_number(self.keys, "quorum.votes", "1"))
         return {node.id: _number(node.keys, "quorum_votes", usual) for node in self.nodes}
+
+    @property
+    def expected(self) -> int:
+        is_pair = self.is_on("quorum.two_node") and not self.has_list
+        return max(_number(self.keys, "quorum.expected_votes", "0"), 2 * is_pair)
 
     def device_removal(self) -> dict[str, str | None]:
         """Returns the changes for that.  expected_votes may include the votes of the device."""
@@ -191,7 +197,7 @@ class Settings:
         """Whether these nodes have more than half of all votes."""
         votes = self.votes
         device = self.has_device and _number(self.keys, "quorum.device.votes", str(len(votes) - 1))
-        total = max(sum(votes.values()) + device, _number(self.keys, "quorum.expected_votes", "0"))
+        total = max(sum(votes.values()) + device, self.expected)
         return 2 * (sum(votes[n] for n in votes if n in ids) + device * with_device) > total
 
     @property
@@ -212,7 +218,7 @@ class Settings:
         named = self.keys.get("totem.keyfile")
         return os.path.join("/", named) if named else None
 
-    @property
+    @functools.cached_property
     def has_key_file(self) -> bool:
         return self.is_encrypted and ("totem.keyfile" in self.keys
                                       or not Text(self.text).find("totem.key"))

@@ -81,8 +81,7 @@ class Survey:
             self._obstacles_refuse()
             self._collect([local])
         self.own = self._settings(local)
-        if not self.own.nodes:
-            raise Failure("The switch needs a node list in corosync.conf.")
+        self.own.list_check()
         say(f"Step: connect to {', '.join(node.names[0] for node in self.own.nodes)}.")
         self.hosts, self.errors = reach_all(options, local, self.own.nodes)
         self.all = list(self.hosts.values())

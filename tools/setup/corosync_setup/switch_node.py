@@ -96,8 +96,9 @@ def _daemon_start() -> bool:
     """Steps of the unit may delay the start, and their time does not count against the daemon."""
     patience_s = START_PATIENCE_S
     # Our unit starts a failed daemon again, and may have done so with the old files.
-    for action in ["restart"] + ["start"] * DELAY_PATIENCE_S:
-        status = command("timeout", "1", "systemctl", action, "corosync").returncode
+    must("systemctl", "--no-block", "restart", "corosync")
+    for _ in range(DELAY_PATIENCE_S):
+        status = command("timeout", "1", "systemctl", "start", "corosync").returncode
         patience_s -= status == TIMED_OUT and show("corosync", "MainPID") != ["0"]
         if status != TIMED_OUT or patience_s == 0:
             break
