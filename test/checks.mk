@@ -94,8 +94,8 @@ check-asan-cluster: asan-build
 	cd asan && $(MAKE) check TESTS='$(ASAN_CLUSTER)'
 
 # A test's child that valgrind has something to say about ends with 9, which libcheck reports.
-# ip(8), which the tests of the network call, and sed(1), which libtool's scripts call, leak at their
-# end and aren't ours.
+# ip(8) and nft(8), which the tests of the network call, and sed(1), which libtool's scripts call,
+# have findings that are not ours.
 # Left out: test_savings and test_ipc_hostile, which would take minutes; test_ipc_slow, which depends
 # on the speed of clients; and test_last_words, because valgrind 3.19 does not know pidfd_open(2).
 # Of test_libcpg the cases about large messages and pace are left out.
@@ -103,16 +103,18 @@ valgrind_not = %/test_ipc_hostile %/test_ipc_slow %/test_last_words %/test_savin
 valgrind_tests = $(filter-out $(valgrind_not),$(unit_programs))
 .PHONY: check-valgrind analyze
 check-valgrind: $(valgrind_tests)
-	for test in $(valgrind_tests); do \
+	failed=; for test in $(valgrind_tests); do \
 		case $$test in */test_libcpg) case=CK_RUN_CASE=libcpg ;; *) case= ;; esac; \
 		echo "valgrind: $$test $$case"; \
 		env $$case CK_TIMEOUT_MULTIPLIER=20 $(LIBTOOL) --mode=execute valgrind --quiet \
 		    --leak-check=full --errors-for-leak-kinds=definite --error-exitcode=9 \
-		    --trace-children=yes --trace-children-skip='*/ip,*/sed' $$test || exit 1; \
-	done
+		    --show-leak-kinds=definite --suppressions=$(abs_top_srcdir)/test/valgrind.known \
+		    --num-callers=30 --trace-children=yes --trace-children-skip='*/ip,*/nft,*/sed' \
+		    $$test || failed="$$failed $$test"; \
+	done; test -z "$$failed" || { echo "These tests have failed:$$failed"; false; }
 
 .PHONY: check-all-long
-EXTRA_DIST += test/long
+EXTRA_DIST += test/long test/valgrind.known
 check-all-long: all
 	$(MAKE) check TESTS=
 	MAKE='$(MAKE)' CC='$(CC)' $(top_srcdir)/test/long

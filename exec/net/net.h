@@ -53,7 +53,8 @@ struct net_peer {
 	struct net_address address;	/* with port */
 };
 
-/* A datagram from there was dropped, because its sender seals in another way, or not at all. */
+/* A datagram from there was dropped, because its sender seals in another way, or not at all,
+ * or because it is no frame. */
 typedef void (*net_strange_fn)(void *host, enum crypto_verdict why,
     const struct net_address *source, const uint8_t *data, size_t len);
 

@@ -117,7 +117,7 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 		return opened.len > 0 ? opened.data : NULL;
 	}
 	net->stats.rx_dropped[verdict]++;
-	if (strange && seal->strange != NULL)
+	if ((strange || verdict == CRYPTO_FOREIGN) && seal->strange != NULL)
 		seal->strange(seal->strange_host, verdict, source, data, *len);
 	return NULL;
 }

@@ -17,8 +17,8 @@ static const char *
 why_text(enum crypto_verdict why)
 {
 	if (why == CRYPTO_CLEAR)
-		return "sends its frames in clear, but this node encrypts them, or it runs "
-		    "Corosync 3. Use the same daemon and the same crypto_cipher on all nodes";
+		return "sends its frames in clear, but this node encrypts them. Set the same "
+		    "crypto_cipher on all nodes";
 	if (why == CRYPTO_OTHER_CIPHER)
 		return "encrypts its frames with another cipher. Set the same crypto_cipher on all "
 		    "nodes";
@@ -82,7 +82,9 @@ shell_sealing_strange(void *argument, enum crypto_verdict why, const struct net_
 	uint64_t now_ns = shell_now_ns();
 	uint32_t node_id;
 
-	if (now_ns - shell->keys_ns < LATE_NS)
+	if (why == CRYPTO_FOREIGN)
+		shell_sealing_unreadable(shell, source);
+	if (why == CRYPTO_FOREIGN || now_ns - shell->keys_ns < LATE_NS)
 		return;
 	if (shell->config.stranger != NULL && (why != CRYPTO_CLEAR || peer_at(shell, source) != 0))
 		shell->config.stranger(shell->config.host, data, len);
@@ -101,6 +103,6 @@ shell_sealing_unreadable(struct shell *shell, const struct net_address *source)
 	const struct shell_heard *heard = &shell->tally.history.heard[id % SHELL_HEARD_MAX];
 
 	if (id != 0 && !(heard->node_id == id && heard->member))
-		source_tell(shell, source, CRYPTO_CLEAR, "sends frames that this daemon cannot "
+		source_tell(shell, source, CRYPTO_FOREIGN, "sends frames that this daemon cannot "
 		    "read. It may run Corosync 3. Use the same daemon on all nodes");
 }

@@ -320,10 +320,6 @@ say_fences(struct words *w)
 		say(w, told->delegate[0] != '\0' ? " by $s" : "", told->delegate);
 		say(w, " ($s)$s at $d", told->action, told->failed ? " failed" : "", fence->at);
 		w->out->at -= 4;	/* Pacemaker may tell only seconds. */
-		if (one->excluded_at != 0)
-			say(w, fence->at > one->excluded_at ? ", after the exclusion"
-			    : fence->at + told->blur_ns < one->excluded_at
-			    ? ", before the exclusion" : "");
 		say(w, ". The order came from $s on $s.", told->client, told->origin);
 	}
 	if (failures > 1)

@@ -10,6 +10,7 @@ import re
 import shutil
 from contextlib import suppress
 from pathlib import Path
+from subprocess import DEVNULL, Popen, TimeoutExpired
 from typing import Any
 
 from . import Failure, debs, obstacles, remarks
@@ -20,7 +21,6 @@ from .store import Store
 
 START_PATIENCE_S = 15
 DELAY_PATIENCE_S = 90
-TIMED_OUT = 124
 STARTING = ["start-pre"], ["start"]
 PACEMAKER = "pacemaker.service"
 
@@ -96,13 +96,15 @@ def _daemon_start() -> bool:
     """Steps of the unit may delay the start, and their time does not count against the daemon."""
     patience_s = START_PATIENCE_S
     # Our unit starts a failed daemon again, and may have done so with the old files.
-    must("systemctl", "--no-block", "restart", "corosync")
-    for _ in range(DELAY_PATIENCE_S):
-        status = command("timeout", "1", "systemctl", "start", "corosync").returncode
-        patience_s -= status == TIMED_OUT and show("corosync", "MainPID") != ["0"]
-        if status != TIMED_OUT or patience_s == 0:
-            break
-    return status == 0
+    with Popen(["systemctl", "restart", "corosync"], stdin=DEVNULL, stdout=DEVNULL) as job:
+        for _ in range(DELAY_PATIENCE_S):
+            with suppress(TimeoutExpired):
+                return job.wait(1) == 0
+            patience_s -= show("corosync", "MainPID") != ["0"]
+            if patience_s == 0:
+                break
+        job.kill()
+    return False
 
 
 def _starting() -> list[str]:
