@@ -96,10 +96,12 @@ check-asan-cluster: asan-build
 # A test's child that valgrind has something to say about ends with 9, which libcheck reports.
 # ip(8) and nft(8), which the tests of the network call, and sed(1), which libtool's scripts call,
 # have findings that are not ours.
-# Left out: test_savings and test_ipc_hostile, which would take minutes; test_ipc_slow, which depends
-# on the speed of clients; and test_last_words, because valgrind 3.19 does not know pidfd_open(2).
+# Left out: test_savings, test_votequorum_cases and test_ipc_hostile, which would take minutes;
+# test_ipc_slow, which depends on the speed of clients; and test_last_words, because valgrind 3.19
+# does not know pidfd_open(2).
 # Of test_libcpg the cases about large messages and pace are left out.
-valgrind_not = %/test_ipc_hostile %/test_ipc_slow %/test_last_words %/test_savings
+valgrind_not = %/test_ipc_hostile %/test_ipc_slow %/test_last_words %/test_savings \
+	%/test_votequorum_cases
 valgrind_tests = $(filter-out $(valgrind_not),$(unit_programs))
 .PHONY: check-valgrind analyze
 check-valgrind: $(valgrind_tests)
