@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -135,7 +136,7 @@ START_TEST(program_with_foreign_library_is_named)
 	struct sockaddr_un address = foreign_address("cpg");
 	struct daemon daemon = { .loop = qb_loop_create() };
 	struct ipc_server *server;
-	char byte, wanted[64];
+	char byte, name[16], wanted[64];
 	int fd;
 
 	if (!namespace_own())
@@ -144,8 +145,10 @@ START_TEST(program_with_foreign_library_is_named)
 	fd = socket(AF_UNIX, SOCK_STREAM, 0);
 	ck_assert_int_eq(connect(fd, (const struct sockaddr *) &address, sizeof address), 0);
 	qb_loop_run(daemon.loop);
-	(void) snprintf(wanted, sizeof wanted, "process %d (test_foreign) uses the libcpg of ",
-	    (int) getpid());
+	/* valgrind gives the process its own name. */
+	ck_assert_int_eq(prctl(PR_GET_NAME, name), 0);
+	(void) snprintf(wanted, sizeof wanted, "process %d (%s) uses the libcpg of ",
+	    (int) getpid(), name);
 	ck_assert_ptr_nonnull(strstr(daemon.said, wanted));
 	/* The daemon has disconnected, so the program continues. */
 	ck_assert_int_eq(recv(fd, &byte, 1, 0), 0);
