@@ -90,8 +90,10 @@ check-asan-sim: asan-build
 	cd asan && $(MAKE) check TESTS='$(asan_sim)'
 check-asan-faults: asan-build
 	cd asan && test/fault/faults
-check-asan-cluster: asan-build
-	cd asan && $(MAKE) check TESTS='$(ASAN_CLUSTER)'
+# Python and Pacemaker have no sanitizers.  The machines get the libraries of the usual build.
+check-asan-cluster: all asan-build
+	cd asan && ASAN_OPTIONS=verify_asan_link_order=0 MACHINES_LIBS=$(abs_builddir)/.libs \
+	    $(MAKE) check TESTS='$(ASAN_CLUSTER)'
 
 # A test's child that valgrind has something to say about ends with 9, which libcheck reports.
 # ip(8) and nft(8), which the tests of the network call, and sed(1), which libtool's scripts call,
