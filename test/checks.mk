@@ -92,7 +92,7 @@ check-asan-faults: asan-build
 	cd asan && test/fault/faults
 # Python and Pacemaker have no sanitizers.  The machines get the libraries of the usual build.
 check-asan-cluster: all asan-build
-	cd asan && ASAN_OPTIONS=verify_asan_link_order=0 MACHINES_LIBS=$(abs_builddir)/.libs \
+	cd asan && ASAN_OPTIONS=verify_asan_link_order=0 PLAIN_BUILD=$(abs_builddir) \
 	    $(MAKE) check TESTS='$(ASAN_CLUSTER)'
 
 # A test's child that valgrind has something to say about ends with 9, which libcheck reports.

@@ -54,7 +54,7 @@ layer_ours()
 {
 	local conf file top=$work/ours
 	mkdir -p "$top/usr/sbin" "$top/usr/lib/$multiarch" "$top/etc"
-	for file in "${MACHINES_LIBS:-$BUILD/.libs}"/lib*.so.*; do
+	for file in "${PLAIN_BUILD:-$BUILD}"/.libs/lib*.so.*; do
 		ln -s "$file" "$top/usr/lib/$multiarch/"
 	done
 	for file in corosync corosync-cfgtool corosync-cmapctl corosync-cpgtool corosync-keygen \
