@@ -168,8 +168,9 @@ ring_walk(int fd, const struct cs_record_ring *ring, uint64_t last, struct cs_re
 	uint64_t most = 0;
 
 	for (uint64_t k = 0; k < ring->record_count; k += BLOCK_RECORDS) {
-		const ssize_t n = pread(fd, block, MIN(ring->record_count - k, BLOCK_RECORDS)
-		    * sizeof *block, (off_t) (ring->records_at % INT32_MAX + k * sizeof *block));
+		const size_t count = (size_t) MIN(ring->record_count - k, BLOCK_RECORDS);
+		const ssize_t n = pread(fd, block, count * sizeof *block,
+		    (off_t) (ring->records_at % INT32_MAX + k * sizeof *block));
 
 		for (size_t i = 0; n > 0 && i < (size_t) n / sizeof *block; i++) {
 			if (block[i].sequence % ring->record_count != k + i)
