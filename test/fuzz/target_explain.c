@@ -132,10 +132,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		file->head.wall_offset_ns = number_get(&in);
 		file->head.start_wall_ns = file->head.start_monotonic_ns
 		    + file->head.wall_offset_ns;
+		fence.wall_ns = file->head.start_wall_ns % INT64_MAX / 2;
 		file->events = (struct input) { in.at, bytes < in.left ? bytes : in.left };
 		in = (struct input) { in.at + file->events.left, in.left - file->events.left };
 	} while (++merge.count < FILES && in.left > 0);
-	fence.wall_ns = files[merge.count - 1].head.start_wall_ns % INT64_MAX / 2;
 	memset(&story, 0, sizeof story);
 	FUZZ_REQUIRE(story_make(&story, &merge) == 0);
 	for (const struct incident *one = story.incidents; one != NULL; one = one->next) {
