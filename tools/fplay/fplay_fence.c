@@ -2,23 +2,50 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include "config.h"
+#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <corosync/util/units.h>
 #include "tools/fplay/fplay_fence.h"
 
 #define FENCES_MAX	500u		/* of each node; Pacemaker keeps as many */
+#define PROGRAM		"/usr/sbin/stonith_admin"
 #define ELEMENT		"<fence_event "
-/* The fencer may wait for a daemon that hangs.  Older versions print local times. */
-#define QUESTION	"PATH=$PATH:/usr/sbin TZ=UTC timeout -s KILL 2 " \
-	"stonith_admin --history='*' --verbose --output-as=xml < /dev/null 2> /dev/null"
+
+extern char **environ;
+
+/* Returns the answer of the fencer, or NULL.  It may wait for a daemon that hangs.  Older versions
+ * print local times. */
+static FILE *
+history_ask(void)
+{
+	const char *const argv[] = { "env", "TZ=UTC", "timeout", "--signal=KILL", "2",
+	    access(PROGRAM, X_OK) == 0 ? PROGRAM : "stonith_admin", "--history=*", "--verbose",
+	    "--output-as=xml", NULL };
+	posix_spawn_file_actions_t actions;
+	FILE *answer = tmpfile();
+	pid_t pid;
+
+	if (answer == NULL || posix_spawn_file_actions_init(&actions) != 0)
+		return answer;
+	(void) posix_spawn_file_actions_adddup2(&actions, fileno(answer), STDOUT_FILENO);
+	(void) posix_spawn_file_actions_adddup2(&actions, fileno(answer), STDERR_FILENO);
+	if (posix_spawnp(&pid, "env", &actions, NULL, (char *const *) (uintptr_t) argv,
+	    environ) == 0)
+		(void) waitpid(pid, NULL, 0);
+	(void) posix_spawn_file_actions_destroy(&actions);
+	rewind(answer);
+	return answer;
+}
 
 void
 fplay_fences_write(FILE *to)
 {
-	FILE *answer = popen(QUESTION, "re");	/* NOLINT(cert-env33-c): The line is constant. */
+	FILE *answer = history_ask();
 	char line[1024];
 
 	if (answer == NULL)
@@ -26,7 +53,7 @@ fplay_fences_write(FILE *to)
 	for (unsigned int count = 0; fgets(line, sizeof line, answer) != NULL;)
 		if (strstr(line, ELEMENT) != NULL && count++ < FENCES_MAX)
 			(void) fprintf(to, "%.*s\n", (int) strcspn(line, "\n"), line);
-	(void) pclose(answer);
+	(void) fclose(answer);
 }
 
 /* The text is empty if the line has no such attribute. */
@@ -89,14 +116,12 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 void
 fplay_fences_add(struct fplay_merge *merge)
 {
-	FILE *lines = tmpfile();
-	char line[1025];
+	FILE *answer = history_ask();
+	char line[1024];
 
-	if (lines == NULL)
+	if (answer == NULL)
 		return;
-	fplay_fences_write(lines);
-	rewind(lines);
-	while (fgets(line, sizeof line, lines) != NULL)
+	while (fgets(line, sizeof line, answer) != NULL)
 		fplay_fence_take(merge, line, 0);
-	(void) fclose(lines);
+	(void) fclose(answer);
 }

@@ -14,6 +14,7 @@ corosync_fplay_SOURCES += tools/fplay/fplay_ring.c tools/fplay/fplay_ring.h
 corosync_fplay_SOURCES += tools/fplay/fplay_select.c tools/fplay/fplay_select.h
 story_sources = tools/fplay/fplay_story.h tools/fplay/story_cause.c
 story_sources += tools/fplay/story_clock.c tools/fplay/story_judge.c
+story_sources += tools/fplay/story_old.c
 story_sources += tools/fplay/story_effects.c tools/fplay/story_evidence.c tools/fplay/story_internal.h
 story_sources += tools/fplay/story_read.c tools/fplay/story_sick.c tools/fplay/story_words.c
 story_sources += tools/fplay/story_ends.c tools/fplay/story_runs.c tools/fplay/story_say.c

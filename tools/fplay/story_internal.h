@@ -27,6 +27,16 @@
 #define INCIDENTS_EACH(one, story) \
 	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
 
+struct old_line {
+	enum { OLD_NOTHING, OLD_LAGGARD, OLD_LEAVING, OLD_PAUSED, OLD_QUORUM, OLD_STRANGER } kind;
+	uint64_t value;			/* the process, or the milliseconds of the pause */
+	bool detail;			/* it was disconnected; the node has quorum */
+	char by[96];
+};
+
+/* `sums`: the version has records for the last three kinds. */
+struct old_line story_old_line(const struct fplay_event *event, bool sums);
+enum ending story_ending(const struct fplay_file *file);	/* as the file alone shows it */
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
 /* Puts the lives of each node in their order, and begins the incidents of their ends. */
 void story_runs(struct story *story);

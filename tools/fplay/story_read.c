@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/fplay_find.h"
 #include "tools/fplay/story_internal.h"
 
 #define TIME_MAX	(UINT64_C(1) << 60)	/* sums of damaged times must not overflow */
@@ -411,46 +410,34 @@ on_laggard(struct reader *r)
 }
 
 static void
-on_leaving(struct reader *r)
+leaving_set(struct reader *r, const char *by)
 {
 	r->life->stopped_at = r->now;
-	(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%s", r->event->text);
+	(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%s", by);
 }
 
-/* --- the log lines of 0.2.0 and earlier versions --------------------------------------------- */
-
-static const char *
-behind(const char *text, const char *head)
+static void
+on_leaving(struct reader *r)
 {
-	return strncmp(text, head, strlen(head)) == 0 ? text + strlen(head) : NULL;
+	leaving_set(r, r->event->text);
 }
 
 static void
 on_log(struct reader *r)
 {
-	const char *line = fplay_log_line(r->event), *at = strstr(line, ": client pid ");
+	const struct old_line old = r->is_typed ? (struct old_line) { .kind = OLD_NOTHING }
+	    : story_old_line(r->event, r->life->sums);
 
-	if (r->is_typed)
-		return;
-	if (at != NULL && strcmp(fplay_subsystem(r->event), "IPC") == 0
-	    && strstr(at, " KiB are queued for it") != NULL) {
-		slow_add(r, strtoul(at + strlen(": client pid "), NULL, 10),
-		    strstr(at, "disconnecting it") != NULL);
-	} else if ((at = behind(line, "Node was shut down by ")) != NULL) {
-		const char *end = strstr(at, ". It is leaving");
-
-		r->life->stopped_at = r->now;
-		(void) snprintf(r->life->stopped_by, sizeof r->life->stopped_by, "%.*s",
-		    end == NULL ? 0 : (int) (end - at), at);
-	} else if (r->life->sums) {
-		return;
-	} else if ((at = behind(line, "Process pause detected for ")) != NULL) {
-		(void) fact_add(r, FACT_PAUSE, (int64_t) (strtoull(at, NULL, 10) % INT32_MAX) * MS);
-	} else if ((at = behind(line, "This node is within the ")) != NULL) {
-		(void) quorum_set(r, behind(at, "primary") != NULL);
-	} else if (strstr(line, " encrypts its frames with another key") != NULL) {
+	if (old.kind == OLD_LAGGARD)
+		slow_add(r, old.value, old.detail);
+	else if (old.kind == OLD_LEAVING)
+		leaving_set(r, old.by);
+	else if (old.kind == OLD_PAUSED)
+		(void) fact_add(r, FACT_PAUSE, (int64_t) (old.value % INT32_MAX) * MS);
+	else if (old.kind == OLD_QUORUM)
+		(void) quorum_set(r, old.detail);
+	else if (old.kind == OLD_STRANGER)
 		(void) fact_add(r, FACT_KEY, 0);
-	}
 }
 
 /* --- the file -------------------------------------------------------------------------------- */
@@ -566,18 +553,6 @@ event_take(void *argument, const struct fplay_event *event)
 	}
 }
 
-static enum ending
-ending_of(const struct fplay_file *file)
-{
-	const uint32_t end = fplay_file_head(file)->end;
-
-	if (end != CS_RECORD_RUNNING)
-		return end == CS_RECORD_STOPPED ? ENDING_STOP : ENDING_CRASH;
-	if (fplay_file_origin(file) != FPLAY_ORIGIN_FILE)
-		return fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE ? ENDING_NONE : ENDING_KILL;
-	return fplay_is_alive(file) && fplay_is_written(file) ? ENDING_NONE : ENDING_UNKNOWN;
-}
-
 void
 story_read(struct story *story, struct life *life, struct fplay_file *file)
 {
@@ -587,7 +562,7 @@ story_read(struct story *story, struct life *life, struct fplay_file *file)
 	const struct cs_record_site *site;
 
 	*life = (struct life) { .file = file, .node = node_of(story, h->node_id),
-	    .ending = ending_of(file), .first = story->fact_count, .start = start, .ran = start,
+	    .ending = story_ending(file), .first = story->fact_count, .start = start, .ran = start,
 	    .partial = h->end == CS_RECORD_RUNNING && fplay_file_is_partial(file),
 	    .offset = (int64_t) fplay_file_offset_ns(file) % (int64_t) (4 * TIME_MAX) };
 	story->failed |= r == NULL;

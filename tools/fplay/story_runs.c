@@ -9,6 +9,7 @@
  */
 #include <stdlib.h>
 
+#include "tools/fplay/fplay_find.h"
 #include "tools/fplay/story_internal.h"
 
 #define HEARD_NS	(150 * MS)	/* a member that runs is heard within this time */
@@ -100,6 +101,18 @@ story_name(const struct story *story, unsigned int node, int64_t at)
 }
 
 /* --- ends that are recorded ------------------------------------------------------------------ */
+
+enum ending
+story_ending(const struct fplay_file *file)
+{
+	const uint32_t end = fplay_file_head(file)->end;
+
+	if (end != CS_RECORD_RUNNING)
+		return end == CS_RECORD_STOPPED ? ENDING_STOP : ENDING_CRASH;
+	if (fplay_file_origin(file) != FPLAY_ORIGIN_FILE)
+		return fplay_file_origin(file) == FPLAY_ORIGIN_ALIVE ? ENDING_NONE : ENDING_KILL;
+	return fplay_is_alive(file) && fplay_is_written(file) ? ENDING_NONE : ENDING_UNKNOWN;
+}
 
 /* A file without an end may be a copy from a living daemon.  It was killed if another life follows,
  * or if another node learned that its process was gone. */

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Reads the log lines of 0.2.0 and earlier versions, which lack some kinds of records.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/fplay/story_internal.h"
+
+static const char *
+behind(const char *text, const char *head)
+{
+	return strncmp(text, head, strlen(head)) == 0 ? text + strlen(head) : NULL;
+}
+
+struct old_line
+story_old_line(const struct fplay_event *event, bool sums)
+{
+	const char *line = fplay_log_line(event), *at = strstr(line, ": client pid ");
+	struct old_line old = { .kind = OLD_NOTHING };
+
+	if (at != NULL && strcmp(fplay_subsystem(event), "IPC") == 0
+	    && strstr(at, " KiB are queued for it") != NULL) {
+		old.kind = OLD_LAGGARD;
+		old.value = strtoul(at + strlen(": client pid "), NULL, 10);
+		old.detail = strstr(at, "disconnecting it") != NULL;
+	} else if ((at = behind(line, "Node was shut down by ")) != NULL) {
+		const char *end = strstr(at, ". It is leaving");
+
+		old.kind = OLD_LEAVING;
+		(void) snprintf(old.by, sizeof old.by, "%.*s", end == NULL ? 0 : (int) (end - at),
+		    at);
+	} else if (!sums && (at = behind(line, "Process pause detected for ")) != NULL) {
+		old.kind = OLD_PAUSED;
+		old.value = strtoull(at, NULL, 10);
+	} else if (!sums && (at = behind(line, "This node is within the ")) != NULL) {
+		old.kind = OLD_QUORUM;
+		old.detail = behind(at, "primary") != NULL;
+	} else if (!sums && strstr(line, " encrypts its frames with another key") != NULL) {
+		old.kind = OLD_STRANGER;
+	}
+	return old;
+}
