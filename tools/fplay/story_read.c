@@ -425,9 +425,10 @@ on_leaving(struct reader *r)
 static void
 on_log(struct reader *r)
 {
-	const struct old_line old = r->is_typed ? (struct old_line) { .kind = OLD_NOTHING }
-	    : story_old_line(r->event, r->life->sums);
+	const struct old_line old = story_old_line(r->event, r->life->sums);
 
+	if (r->is_typed)
+		return;
 	if (old.kind == OLD_LAGGARD)
 		slow_add(r, old.value, old.detail);
 	else if (old.kind == OLD_LEAVING)
