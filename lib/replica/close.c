@@ -15,15 +15,27 @@ core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns)
 	struct closing *close = &core->close;
 	const uint64_t time_ns = most(deadline_ns, now_ns) - now_ns;
 
-	if (close->begun)
+	if (close->state != CLOSE_NONE)
 		return;
-	close->begun = true;
+	close->state = CLOSE_BEGUN;
 	close->deadline_ns = deadline_ns;
 	close->hurry_ns = now_ns + time_ns / 2;
 	close->linger_ns = least(time_ns / SUCCESSOR_PART, SUCCESSOR_NS_MAX);
 	close->heard_ns = now_ns;
 	core_resign(core);
 	(void) close_tick(core, now_ns);
+}
+
+bool
+core_has_closed(const struct core *core)
+{
+	return core->close.state >= CLOSE_DONE;
+}
+
+bool
+close_is_leaving(const struct core *core)
+{
+	return core->close.state == CLOSE_LEAVING || core->close.state == CLOSE_LEFT;
 }
 
 static replica_closed_t
@@ -76,16 +88,16 @@ close_step(struct core *core, uint64_t now_ns)
 			return NEVER;
 		return close->parted_ns != 0 ? close->parted_ns + close->linger_ns : 0;
 	}
-	if (others_catch_up(core) && now_ns < close->hurry_ns && !close->leaving)
+	if (others_catch_up(core) && now_ns < close->hurry_ns && close->state == CLOSE_BEGUN)
 		return close->hurry_ns;
 	if (core->settings.durable)
 		return 0;
-	if (!view->modern || !voters_all_have(voters, TRAIT_MODERN)) {
+	if (!view->rules->wishes || !voters_all_have(voters, TRAIT_MODERN)) {
 		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))
 			close->result = REPLICA_CLOSED_KEPT;
 		return 0;
 	}
-	close->leaving = true;
+	close->state = CLOSE_LEAVING;
 	view_ask_round(core);
 	return NEVER;
 }
@@ -97,7 +109,7 @@ close_tick(struct core *core, uint64_t now_ns)
 	const struct view *view = &core->view;
 	uint64_t end_ns = close->deadline_ns;
 
-	if (!close->begun || close->done)
+	if (close->state == CLOSE_NONE || core_has_closed(core))
 		return NEVER;
 	close->result = result_find(core);
 	/* A silent daemon ends the wait only if nobody needs the vote or the state. */
@@ -111,6 +123,8 @@ close_tick(struct core *core, uint64_t now_ns)
 		view_ask_round(core);
 	else if (view->active && view->settled)
 		end_ns = least(end_ns, close_step(core, now_ns));
-	close->done = now_ns >= end_ns;
-	return close->done ? NEVER : end_ns;
+	if (now_ns < end_ns)
+		return end_ns;
+	close->state = close->state == CLOSE_LEAVING ? CLOSE_LEFT : CLOSE_DONE;
+	return NEVER;
 }

@@ -21,6 +21,7 @@ core_init(struct core *core, const struct core_settings *settings)
 	core->round.close_ns = core->requests.earliest_ns = NEVER;
 	core->why_absent = "The replica connects to the daemon.";
 	core->run_id = settings->id;
+	core->round.rules = core->view.rules = &editions[EDITION_NEWEST];
 	status_explain(core, &(struct verdict) { .lacks = LACKS_ANSWERS });
 	STAILQ_INIT(&core->requests.open);
 	STAILQ_INIT(&core->requests.ended);
@@ -94,7 +95,7 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 		core->close.parted_ns = now_ns;
 	core->lease.others_ns = most(core->lease.others_ns, now_ns + core->disk.owed_ns);
 	core->disk.owed_ns = 0;
-	core->round.old_member = false;
+	core->round.rules = &editions[EDITION_NEWEST];
 	core->member_count = member_count;
 	core->round_due = true;
 }
@@ -193,7 +194,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
     uint64_t now_ns)
 {
 	struct electorate *electorate = &core->view.electorate;
-	struct wire_transfer transfer;
+	struct transfer transfer;
 	struct wire_beat beat;
 
 	if (head->type == WIRE_COMMANDS) {
@@ -207,7 +208,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 	} else if (head->type == WIRE_ACK) {
 		check_deliver(core, head->sender, body, now_ns);
 	} else {
-		if (!wire_get(&body, &transfer, sizeof transfer)
+		if (!transfer_get(&body, head->type, &transfer)
 		    || (head->type == WIRE_ENTRIES && !entries_are_valid(body)))
 			return false;
 		core->view.newcomers |= head->type == WIRE_WANT
@@ -338,7 +339,7 @@ invariants_assert(const struct core *core)
 	    || (core->log.base <= core->disk.taken && core->disk.taken <= core->log.end));
 	assert(core->failed == 0 || core->failed == core->applied + 1);
 	assert(core->fetch.draft.data == NULL || core->fetch.snapshot.data == NULL);
-	assert(core->restoring || core->restore.data == NULL);
+	assert((core->restoring == RESTORE_DUE) == (core->restore.data != NULL));
 	assert(!view->active || (!core->round.open && core->round.term == core->promised));
 	assert(!view->synced || (view->active && core->log_term == core->promised));
 	assert(!view->synced || (core->origin == view->origin && view->start <= core->log.end));

@@ -50,12 +50,21 @@ struct hello {
 	struct electorate electorate;
 };
 
+/* What the replicas of one release and all later ones know.  A round chooses them for its view. */
+struct rules {
+	uint64_t flags;			/* of each HELLO */
+	bool quorums;			/* a quorum elects; otherwise that takes a majority */
+	bool wishes;			/* a replica can leave, decline the lead, or have failed */
+};
+enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_NEWEST = EDITION_MODERN };
+extern const struct rules editions[EDITION_NEWEST + 1];
+
 struct round {
 	uint64_t term, opener;		/* 0: none since the members changed */
 	bool open;
 	bool joined;			/* this replica has promised the term to this round */
 	bool refused;			/* all have answered, and no log is elected */
-	bool old_member;		/* one of the members is of the first release */
+	const struct rules *rules;	/* the oldest that a member has shown */
 	bool preface_due, hello_due, close_due;
 	uint64_t hello_ns, close_ns;
 	uint32_t hello_count, preface_count;
@@ -66,7 +75,7 @@ struct view {
 	bool active;
 	bool synced;			/* the log of this replica is that of the view */
 	bool votes;			/* and it is one of the new voters */
-	bool modern;			/* no replica of the first release takes part */
+	const struct rules *rules;
 	bool settled;			/* a quorum of both sets has adopted it */
 	bool counts_me;			/* it began with this replica in one of the sets */
 	bool deferred;			/* it only finishes an earlier change of the voters */
@@ -126,7 +135,7 @@ struct offer {				/* others catch up */
 	bool overdue;			/* the host should end the making, and report a failure */
 	bool outdated;			/* the state was replaced during the making */
 	uint32_t want_count;
-	struct wire_transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
+	struct transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
 };
 
 struct request {
@@ -162,8 +171,12 @@ struct durability {			/* what the host's store has of this replica */
 };
 
 struct closing {
-	bool begun, leaving;
-	bool done;			/* the host may leave the group */
+	/* From CLOSE_DONE on the host may leave the group. */
+	enum {
+		CLOSE_NONE, CLOSE_BEGUN,
+		CLOSE_LEAVING,		/* it gives up its vote */
+		CLOSE_DONE, CLOSE_LEFT	/* after CLOSE_BEGUN, and after CLOSE_LEAVING */
+	} state;
 	replica_closed_t result;	/* if it leaves now */
 	uint64_t hurry_ns, deadline_ns;
 	uint64_t linger_ns;		/* how long the last one waits after `parted_ns` */
@@ -216,9 +229,13 @@ struct core {
 	struct log log;
 	uint64_t commit, applied;
 	struct snapshot restore;	/* the program takes it before it applies more */
-	bool restoring;
+	enum {
+		RESTORE_NONE,
+		RESTORE_OWN,		/* a founder awaits its own snapshot, as the others do */
+		RESTORE_DUE,		/* `restore` has one */
+		RESTORE_RUNS
+	} restoring;
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
-	bool reloads;			/* a founder takes its own snapshot, as the others do */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
 	uint64_t backup_ns;		/* when it expires; 0: not set yet; NEVER: it has */
 	replica_start_t start;
@@ -303,8 +320,9 @@ cs_error_t core_replace(struct core *core, void *data, size_t len);
 /* Go on behind the command that has failed.  CS_ERR_NOT_EXIST: it has another index. */
 cs_error_t core_skip(struct core *core, uint64_t index);
 void core_resign(struct core *core);
-/* The host goes on as before, until `close.done`. */
+/* The host goes on as before, until core_has_closed(). */
 void core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns);
+bool core_has_closed(const struct core *core);
 void core_stop(struct core *core, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Jobs also arise when the time `requests.earliest_ns` has come. */
@@ -333,9 +351,9 @@ void core_synced(struct core *core, uint64_t serial, uint64_t end, uint64_t now_
 
 struct voter *voters_find(struct voters *voters, uint64_t id);
 bool voters_are_majority(const struct voters *voters, uint32_t count);
-/* Among more voters than places, the half with the first voter is one too.  The first release takes
- * only a majority for one. */
-bool voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first, bool modern);
+/* Among more voters than places, the half with the first voter is one too. */
+bool voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first,
+    const struct rules *rules);
 bool voters_all_have(const struct voters *voters, uint64_t trait);
 /* How many of them have adopted the view. */
 uint32_t voters_adopted(const struct voters *voters);
@@ -349,13 +367,13 @@ struct verdict {
 	const struct hello *source;	/* has the log of the view */
 	bool founds;			/* a new history begins */
 	bool replaces;			/* with the backup of the source */
-	bool modern;			/* by the rules that the first release does not know */
+	const struct rules *rules;
 	enum { LACKS_ANSWERS, LACKS_VOTERS, LACKS_DIRECTORY, LACKS_MAJORITY, LACKS_EACH_NODE,
 	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES } lacks;	/* without a source */
 	const struct hello *best;
 };
-/* `may_be_modern`: no replica of the first release takes this for the end of the round. */
-bool election_decide(const struct core *core, bool may_be_modern, struct verdict *verdict);
+/* Each replica that takes this for the end of the round knows `rules`. */
+bool election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
 /* False: an earlier change of the voters is still under way. */
 bool election_voters(const struct round *round, const struct verdict *verdict,
@@ -373,6 +391,8 @@ bool preface_read(struct hello *hello, struct reader *body);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 bool hello_read(struct hello *hello, struct reader body);
 
+/* The newest rules that the sender of these flags knows, but at most `rules`. */
+const struct rules *rules_lower(const struct rules *rules, uint64_t flags);
 const struct hello *round_hello(const struct round *round, uint64_t id);
 /* How many answers have one of the flags. */
 uint32_t round_count(const struct round *round, uint64_t flags);
@@ -395,6 +415,7 @@ uint64_t durable_ack(const struct core *core);
 void durable_promise(struct core *core);
 void durable_lease(struct core *core, uint64_t now_ns);
 
+bool close_is_leaving(const struct core *core);
 uint64_t close_tick(struct core *core, uint64_t now_ns);
 void status_explain(struct core *core, const struct verdict *verdict);
 bool status_warns(const struct core *core);	/* it is READY, and the reason has a warning */
@@ -419,12 +440,11 @@ void snapshot_drop(const struct core *core, struct snapshot *snapshot);
 void snapshot_install(struct core *core, struct snapshot *snapshot);
 void fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
-    const struct wire_transfer *transfer, struct reader data, uint64_t now_ns);
+    const struct transfer *transfer, struct reader data, uint64_t now_ns);
 uint64_t fetch_tick(struct core *core, uint64_t now_ns);
 uint8_t *fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 void offer_forget(struct core *core);
-void offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *want,
-    uint64_t now_ns);
+void offer_deliver(struct core *core, uint64_t asker, const struct transfer *want, uint64_t now_ns);
 uint64_t offer_tick(struct core *core, uint64_t now_ns);
 uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at);
 

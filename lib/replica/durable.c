@@ -35,7 +35,7 @@ core_state_read(struct core *core, struct reader state)
 	if (!wire_get(&state, &stored, sizeof stored) || !preface_read(&hello, &state)
 	    || !hello_read(&hello, state) || stored.term_max > INT64_MAX
 	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > core->log.base
-	    || (hello.says.origin != 0) != core->restoring)
+	    || (hello.says.origin != 0) != (core->restoring == RESTORE_DUE))
 		return false;
 	core->settings.id = stored.id;
 	core->promised = most(core->promised, stored.term_max);

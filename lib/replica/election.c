@@ -16,17 +16,19 @@ voters_find(struct voters *voters, uint64_t id)
 }
 
 bool
-voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first, bool modern)
+voters_are_quorum(const struct voters *voters, uint32_t count, bool with_first,
+    const struct rules *rules)
 {
-	if (modern && with_first && voters->count > voters->size && 2 * count == voters->count)
-		return true;
-	return 2 * count > most(modern ? 0 : voters->size, voters->count);
+	if (!rules->quorums)
+		return voters_are_majority(voters, count);
+	return 2 * count > voters->count
+	    || (with_first && voters->count > voters->size && 2 * count == voters->count);
 }
 
 bool
 voters_are_majority(const struct voters *voters, uint32_t count)
 {
-	return voters_are_quorum(voters, count, false, false);
+	return 2 * count > most(voters->size, voters->count);
 }
 
 static uint64_t
@@ -151,7 +153,7 @@ round_is_complete(const struct round *round, uint64_t origin)
  * another history since, so it counts only when all voters or all replicas are here. */
 static bool
 round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin,
-    bool modern)
+    const struct rules *rules)
 {
 	uint32_t count = 0, empty_count = 0;
 	bool with_first = false;
@@ -165,12 +167,12 @@ round_has_majority(const struct round *round, const struct voters *voters, uint6
 		}
 	if (count < voters->count && !round_is_complete(round, origin))
 		count -= empty_count;
-	return voters_are_quorum(voters, count, with_first, modern);
+	return voters_are_quorum(voters, count, with_first, rules);
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
 static bool
-hello_is_elected(const struct round *round, const struct hello *hello, bool modern)
+hello_is_elected(const struct round *round, const struct hello *hello, const struct rules *rules)
 {
 	const struct voters *set = hello->electorate.set;
 	const uint64_t origin = hello->says.origin;
@@ -179,8 +181,8 @@ hello_is_elected(const struct round *round, const struct hello *hello, bool mode
 		if (round->hello[i]->says.origin == origin
 		    && hello_is_better(round->hello[i], hello))
 			return false;
-	return origin != 0 && round_has_majority(round, &set[NEW], origin, modern)
-	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin, modern));
+	return origin != 0 && round_has_majority(round, &set[NEW], origin, rules)
+	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin, rules));
 }
 
 static uint32_t
@@ -239,7 +241,7 @@ replacement_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	if (!verdict->modern || round->hello_count < core->member_count
+	if (!verdict->rules->wishes || round->hello_count < core->member_count
 	    || 2 * round->hello_count <= round_size(round))
 		return false;
 	for (uint32_t i = 0; i < round->hello_count; i++)
@@ -250,17 +252,18 @@ replacement_decide(const struct core *core, struct verdict *verdict)
 }
 
 bool
-election_decide(const struct core *core, bool may_be_modern, struct verdict *verdict)
+election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
-	*verdict = (struct verdict) {
-	    .modern = may_be_modern && round_count(round, HELLO_MODERN) == round->hello_count };
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		rules = rules_lower(rules, round->hello[i]->says.flags);
+	*verdict = (struct verdict) { .rules = rules };
 	if (replacement_decide(core, verdict))
 		return true;
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		if ((verdict->source == NULL || hello_is_better(round->hello[i], verdict->source))
-		    && hello_is_elected(round, round->hello[i], verdict->modern))
+		    && hello_is_elected(round, round->hello[i], rules))
 			verdict->source = round->hello[i];
 	if (verdict->source == NULL && round->hello_count > 0)
 		founding_decide(core, verdict);
@@ -285,10 +288,10 @@ election_is_synced(const struct verdict *verdict, const struct hello *hello)
  * quorum. */
 static void
 voters_fill(struct voters *next, const struct voters *last, const struct round *round,
-    bool modern)
+    const struct rules *rules)
 {
 	const uint32_t present = next->count;
-	const uint64_t places = modern ? least(next->size, 2 * present - 1) : next->size;
+	const uint64_t places = rules->quorums ? least(next->size, 2 * present - 1) : next->size;
 
 	for (int pass = 0; pass < 2; pass++)
 		for (uint32_t i = 0; i < last->count && next->count < places; i++) {
@@ -298,7 +301,7 @@ voters_fill(struct voters *next, const struct voters *last, const struct round *
 			for (uint32_t k = 0; k < present; k++)
 				replaced |= next->voter[k].nodeid == voter->nodeid;
 			if ((pass == 1 || !replaced)
-			    && !(modern && round_hello(round, voter->id) != NULL))
+			    && !(rules->wishes && round_hello(round, voter->id) != NULL))
 				voters_add(next, voter->id, voter->nodeid, voter->traits);
 		}
 }
@@ -313,7 +316,7 @@ voters_admit(struct voters *next, const struct round *round, const struct verdic
 		const struct hello *hello = round->hello[i];
 		const bool voted = hello_votes_in(hello, &source->electorate.set[NEW],
 		    source->says.origin);
-		const bool barred = verdict->modern
+		const bool barred = verdict->rules->wishes
 		    && hello_has(hello, voted ? HELLO_LEAVING : HELLO_CLOSING | HELLO_RESTORING);
 
 		if (verdict->founds || (!barred && (voted || election_is_synced(verdict, hello))))
@@ -355,15 +358,15 @@ voters_change(const struct round *round, const struct verdict *verdict,
 	if (verdict->founds)
 		return;
 	/* A new node counts only when it has a replica. */
-	if (verdict->modern && round_count(round, HELLO_EACH_NODE) == round->hello_count)
+	if (verdict->rules->quorums && round_count(round, HELLO_EACH_NODE) == round->hello_count)
 		next->size = (uint32_t) least(next->size, most(last->size, next->count));
 	if (!voters_are_majority(next, next->count))
 		next->size = last->size;
 	/* A restart ends the wait for absent founders. */
 	if (round_count(round, HELLO_RESTART) == 0 || !electorate->founding)
-		voters_fill(next, last, round, verdict->modern);
+		voters_fill(next, last, round, verdict->rules);
 	voters_copy(&electorate->set[OLD], last);
-	if (verdict->modern && next->count > next->size)
+	if (verdict->rules->quorums && next->count > next->size)
 		voters_rank(next, &electorate->set[OLD]);
 }
 

@@ -50,8 +50,7 @@ snapshot_install(struct core *core, struct snapshot *snapshot)
 	snapshot_drop(core, &core->restore);
 	core->restore = *snapshot;
 	snapshot->data = NULL;
-	core->restoring = true;
-	core->reloads = false;
+	core->restoring = RESTORE_DUE;
 	core->disk.snapshot_due = core->settings.durable;
 	core->disk.state_serial = ++core->disk.serial;
 	core->commit = core->applied = core->restored = core->disk.taken = snapshot->index;
@@ -176,7 +175,7 @@ draft_resize(struct core *core, uint64_t total)
 
 /* The room is one byte below a power of two, which lets the host move whole huge pages. */
 static bool
-draft_take(struct core *core, const struct wire_transfer *piece, struct reader data)
+draft_take(struct core *core, const struct transfer *piece, struct reader data)
 {
 	struct snapshot *draft = &core->fetch.draft;
 	uint64_t room = 1;
@@ -212,7 +211,7 @@ draft_confirm(struct fetch *fetch, uint64_t len, struct reader data)
 }
 
 static void
-snapshot_begin(struct core *core, const struct wire_transfer *piece)
+snapshot_begin(struct core *core, const struct transfer *piece)
 {
 	struct fetch *fetch = &core->fetch;
 
@@ -222,14 +221,14 @@ snapshot_begin(struct core *core, const struct wire_transfer *piece)
 		return;
 	}
 	fetch->snapshot = (struct snapshot) { .data = fetch->draft.data, .serial = piece->serial,
-	    .index = piece->index, .total = piece->total, .failed = piece->empty != 0 };
+	    .index = piece->index, .total = piece->total, .failed = piece->after_failure };
 	fetch->drafted = fetch->draft.filled;
 	fetch->draft.data = NULL;
 	log_reset(&fetch->fill, piece->index);
 }
 
 static bool
-piece_take(struct core *core, const struct wire_transfer *piece, struct reader data)
+piece_take(struct core *core, const struct transfer *piece, struct reader data)
 {
 	struct snapshot *snapshot = &core->fetch.snapshot;
 
@@ -245,22 +244,22 @@ piece_take(struct core *core, const struct wire_transfer *piece, struct reader d
 		if (piece->index < fetch_common(core) || piece->index > core->fetch.live.end)
 			return false;
 		/* A start from a directory would apply the failed command a second time. */
-		if (piece->empty != 0 && core->settings.durable)
+		if (piece->after_failure && core->settings.durable)
 			return false;
 		snapshot_begin(core, piece);
 	}
 	if (snapshot->data == NULL || snapshot->serial != piece->serial
 	    || snapshot->filled != piece->offset || data.left > snapshot->total - snapshot->filled)
 		return false;
-	if (piece->offset > 0 && piece->empty != 0)
-		return draft_confirm(&core->fetch, piece->empty, data);
+	if (piece->summed != 0)
+		return draft_confirm(&core->fetch, piece->summed, data);
 	memcpy(snapshot->data + snapshot->filled, data.at, data.left);
 	snapshot->filled += data.left;
 	return true;
 }
 
 static bool
-entries_take(struct core *core, const struct wire_transfer *entries, struct reader data)
+entries_take(struct core *core, const struct transfer *entries, struct reader data)
 {
 	if (!fetch_has_state(core) || entries->index != core->fetch.fill.end)
 		return false;
@@ -271,7 +270,7 @@ entries_take(struct core *core, const struct wire_transfer *entries, struct read
 
 void
 fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
-    const struct wire_transfer *transfer, struct reader data, uint64_t now_ns)
+    const struct transfer *transfer, struct reader data, uint64_t now_ns)
 {
 	if (core->view.synced || head->sender != core->fetch.donor)
 		return;
@@ -314,18 +313,18 @@ uint8_t *
 fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct fetch *fetch = &core->fetch;
-	struct wire_transfer want = { .to = fetch->donor, .index = fetch->fill.end,
-	    .empty = !fetch_has_state(core), .offset = draft_length(fetch) };
+	struct transfer want = { .to = fetch->donor, .index = fetch->fill.end,
+	    .stateless = !fetch_has_state(core), .offset = draft_length(fetch) };
 
 	if (core->view.synced || now_ns < fetch->ask_ns)
 		return NULL;
-	if (fetch->snapshot.data != NULL && want.empty) {
+	if (fetch->snapshot.data != NULL && want.stateless) {
 		want.serial = fetch->snapshot.serial;
 		want.offset = fetch->snapshot.filled;
-		want.empty += fetch->drafted;
+		want.drafted = fetch->drafted;
 	}
 	want.total = want.offset + FETCH_PIECES * core->settings.piece_bytes;
 	fetch->ask_ns = now_ns + FETCH_REPEAT_NS;
 	head->type = WIRE_WANT;
-	return wire_put(at, &want, sizeof want);
+	return transfer_put(at, &want);
 }

@@ -14,7 +14,8 @@
 bool
 lease_is_declined(const struct core *core)
 {
-	return core->lease.resigns || core->lease.stalled || core->close.begun || core->failed != 0;
+	return core->lease.resigns || core->lease.stalled || core->close.state != CLOSE_NONE
+	    || core->failed != 0;
 }
 
 void
@@ -44,7 +45,7 @@ static bool
 hello_may_lead(const struct verdict *verdict, const struct hello *hello)
 {
 	return hello != NULL && election_is_synced(verdict, hello)
-	    && !(verdict->modern && hello_has(hello, HELLO_DECLINES));
+	    && !(verdict->rules->wishes && hello_has(hello, HELLO_DECLINES));
 }
 
 /* The leader stays if it has answered and has the log.  NULL: all decline. */
@@ -54,7 +55,7 @@ leader_choose(const struct round *round, const struct verdict *verdict)
 	const struct hello *hello = round_hello(round, verdict->source->says.holder);
 
 	/* A replica that has come back from its disk knows no leader. */
-	for (uint32_t i = 0; i < round->hello_count && verdict->modern && hello == NULL; i++)
+	for (uint32_t i = 0; i < round->hello_count && verdict->rules->wishes && hello == NULL; i++)
 		if (round->hello[i]->says.holder == round->hello[i]->id)
 			hello = round->hello[i];
 	if (!hello_may_lead(verdict, hello))
@@ -123,7 +124,7 @@ lease_renew(struct core *core, uint64_t now_ns)
 	    || lease_is_declined(core))
 		return;
 	if (lease->until_ns <= now_ns) {
-		if (now_ns < lease->others_ns || core->restoring
+		if (now_ns < lease->others_ns || core->restoring != RESTORE_NONE
 		    || core->applied < core->view.start + core->applying)
 			return;
 		lease->term = core->round.term;
@@ -149,7 +150,7 @@ leader_watch(struct core *core, uint64_t now_ns)
 		lease->until_ns = 0;
 	/* A new history needs no leader yet, and another round could undo a restore. */
 	if (!core->view.synced || core->view.electorate.founding || now_ns < lease->ask_ns
-	    || core->close.begun)
+	    || core->close.state != CLOSE_NONE)
 		return;
 	if (lease->vacant ? !lease_is_declined(core) || lease->resigns
 	    : lease->holder == core->settings.id && lease_is_declined(core)) {

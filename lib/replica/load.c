@@ -85,17 +85,18 @@ core_load(struct store *store, struct core *core)
 	const uint64_t new_id = core->settings.id;
 	struct loading loading = { 0 };
 	const int error = records_load(store, &loading, core);
+	const bool has_snapshot = core->restore.data != NULL;
 
-	core->restoring = core->restore.data != NULL;
-	if (error != 0 || (loading.last.kind == 0 && !core->restoring))
+	core->restoring = has_snapshot ? RESTORE_DUE : RESTORE_NONE;
+	if (error != 0 || (loading.last.kind == 0 && !has_snapshot))
 		return error;
 	core->commit = loading.last.commit;
 	core->applied = core->log.base;
 	core->disk.taken = core->log.end;
-	if ((core->restoring ? core->restore.filled != core->restore.total : core->log.end != 0)
+	if ((has_snapshot ? core->restore.filled != core->restore.total : core->log.end != 0)
 	    || !core_state_read(core, (struct reader) { loading.state, loading.state_len }))
 		return -EBADMSG;
-	store->has_snapshot = core->restoring;
+	store->has_snapshot = has_snapshot;
 	store->snapshot_index = core->log.base;
 	store->end = core->log.end;
 	store->nodeid = loading.last.nodeid;
@@ -111,7 +112,7 @@ damage_set_aside(struct store *store, struct core *core)
 
 	snapshot_drop(core, &core->restore);
 	log_reset(&core->log, 0);
-	core->restoring = false;
+	core->restoring = RESTORE_NONE;
 	core->commit = core->applied = core->disk.taken = store->base_bytes = 0;
 	return files->rename(files->context, STORE_FILE, STORE_DAMAGED_FILE);
 }

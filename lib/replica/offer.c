@@ -30,7 +30,7 @@ offer_forget(struct core *core)
 
 /* The group loses nothing within a view, so the pieces that are on their way are not sent again. */
 void
-offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *want, uint64_t now_ns)
+offer_deliver(struct core *core, uint64_t asker, const struct transfer *want, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
 	uint64_t offset = want->offset;
@@ -41,7 +41,8 @@ offer_deliver(struct core *core, uint64_t asker, const struct wire_transfer *wan
 	if (!core->view.synced || i == REPLICA_COUNT_MAX)
 		return;
 	if (i < offer->want_count && want->total != 0 && offer->want[i].serial == want->serial
-	    && offer->want[i].empty == want->empty)
+	    && offer->want[i].stateless == want->stateless
+	    && offer->want[i].drafted == want->drafted)
 		offset = most(offset, offer->want[i].offset);
 	offer->want_count += i == offer->want_count;
 	offer->want[i] = *want;
@@ -75,17 +76,19 @@ founder_reload(struct core *core)
 
 	core->restore = *snapshot;
 	core->restore.data = core->settings.snapshot_alloc((size_t) snapshot->total);
-	if (core->restore.data == NULL)
+	if (core->restore.data == NULL) {
 		core_stop(core, "There is no memory for the first state.");
-	else
-		memcpy(core->restore.data, snapshot->data, (size_t) snapshot->total);
-	core->reloads = false;
+		return;
+	}
+	memcpy(core->restore.data, snapshot->data, (size_t) snapshot->total);
+	core->restoring = RESTORE_DUE;
 }
 
 void
 core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
+	const bool reloads = core->restoring == RESTORE_OWN;
 
 	assert(offer->state == OFFER_MAKING);
 	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
@@ -96,11 +99,11 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 	offer->used_ns = now_ns;
 	if (offer->outdated)
 		offer_drop(core);
-	else if (core->reloads && data != NULL)
+	else if (reloads && data != NULL)
 		founder_reload(core);
-	else if (core->reloads && offer->overdue)
+	else if (reloads && offer->overdue)
 		offer->state = OFFER_WANTED;
-	else if (core->reloads)
+	else if (reloads)
 		core_stop(core, "The callback snapshot has failed.");
 	offer->overdue_count += offer->overdue;
 	offer->outdated = offer->overdue = false;
@@ -130,9 +133,9 @@ offer_tick(struct core *core, uint64_t now_ns)
 }
 
 static uint8_t *
-entries_write(const struct core *core, const struct wire_transfer *want, uint8_t *at)
+entries_write(const struct core *core, const struct transfer *want, uint8_t *at)
 {
-	const uint8_t *start = at = wire_put(at, want, sizeof *want);
+	const uint8_t *start = at = transfer_put(at, want);
 
 	assert(ENTRIES_PIECES * core->settings.piece_bytes <= REPLICA_COMMAND_MAX);
 	for (uint64_t i = want->index; i < core->view.start; i++) {
@@ -147,23 +150,24 @@ entries_write(const struct core *core, const struct wire_transfer *want, uint8_t
 }
 
 static uint8_t *
-draft_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
+draft_write(const struct core *core, struct transfer *want, uint8_t *at)
 {
-	const struct wire_transfer piece = { .to = want->to, .offset = want->offset };
+	const struct transfer piece = { .to = want->to, .offset = want->offset };
 	const size_t bytes = core->settings.piece_bytes;
+	uint8_t *data = transfer_put(at, &piece);
 
 	if (want->serial != 0 || want->offset >= want->total || core->settings.snapshot_peek == NULL
-	    || !core->settings.snapshot_peek(core, want->offset, at + sizeof piece, bytes))
+	    || !core->settings.snapshot_peek(core, want->offset, data, bytes))
 		return NULL;
 	want->offset += bytes;
-	return wire_put(at, &piece, sizeof piece) + bytes;
+	return data + bytes;
 }
 
 static uint8_t *
-piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
+piece_write(const struct core *core, struct transfer *want, uint8_t *at)
 {
 	const struct snapshot *snapshot = &core->offer.snapshot;
-	struct wire_transfer piece = { .to = want->to, .index = snapshot->index,
+	struct transfer piece = { .to = want->to, .index = snapshot->index,
 	    .serial = snapshot->serial, .total = snapshot->total,
 	    .offset = want->serial == snapshot->serial ? least(want->offset, snapshot->total) : 0 };
 	const size_t bytes = (size_t) least(piece.total - piece.offset, core->settings.piece_bytes);
@@ -174,12 +178,11 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 	else if (want->total != 0 && piece.offset >= least(want->total, piece.total))
 		return NULL;
 	want->offset = piece.offset + bytes;
-	if (piece.offset > 0 && want->offset < want->empty && bytes % WIRE_PIECE_UNIT == 0)
-		piece.empty = bytes;
-	if (piece.offset == 0)
-		piece.empty = snapshot->failed;
-	at = wire_put(at, &piece, sizeof piece);
-	if (piece.offset == 0 || piece.empty == 0)
+	if (piece.offset > 0 && want->offset <= want->drafted && bytes % WIRE_PIECE_UNIT == 0)
+		piece.summed = bytes;
+	piece.after_failure = piece.offset == 0 && snapshot->failed;
+	at = transfer_put(at, &piece);
+	if (piece.summed == 0)
 		return mempcpy(at, snapshot->data + piece.offset, bytes);
 	sum = wire_piece_sum(snapshot->data + piece.offset, bytes);
 	return wire_put(at, &sum, sizeof sum);
@@ -187,16 +190,16 @@ piece_write(const struct core *core, struct wire_transfer *want, uint8_t *at)
 
 /* NULL: the asker must wait for the snapshot. */
 static uint8_t *
-want_answer(struct core *core, struct wire_transfer *want, struct wire_head *head, uint8_t *at)
+want_answer(struct core *core, struct transfer *want, struct wire_head *head, uint8_t *at)
 {
 	struct offer *offer = &core->offer;
 
-	if (!want->empty && want->index >= most(core->log.base, core->skipped)) {
+	if (!want->stateless && want->index >= most(core->log.base, core->skipped)) {
 		head->type = WIRE_ENTRIES;
 		return entries_write(core, want, at);
 	}
 	/* An asker chooses a donor that has announced a failure only if all donors have one. */
-	if (core->failed != 0 && !(core->view.modern && (core->view.said & HELLO_FAILED) != 0))
+	if (core->failed != 0 && !(core->view.rules->wishes && (core->view.said & HELLO_FAILED)))
 		return NULL;
 	if (offer->state == OFFER_MADE || offer->state == OFFER_MAKING) {
 		head->type = WIRE_PIECE;
@@ -205,7 +208,7 @@ want_answer(struct core *core, struct wire_transfer *want, struct wire_head *hea
 	if (offer->state == OFFER_FAILED) {
 		offer->state = OFFER_NONE;
 		head->type = WIRE_REFUSE;
-		return wire_put(at, want, sizeof *want);
+		return transfer_put(at, want);
 	}
 	if (offer->state == OFFER_NONE)
 		offer->state = OFFER_WANTED;

@@ -231,7 +231,8 @@ handover_goes_on(struct replica *replica)
 	const bool silent = shell_now_ns(replica)
 	    > core->close.heard_ns + most(core->lease.length_ns / 4, SEC_NS);
 
-	return !core->close.done && !core->stopped && !(replica->mute && (last || asked || silent));
+	return !core_has_closed(core) && !core->stopped
+	    && !(replica->mute && (last || asked || silent));
 }
 
 static void

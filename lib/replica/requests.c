@@ -163,8 +163,8 @@ core_has_job(const struct core *core)
 		return true;
 	if (core->stopped || core->disk.snapshot_due)
 		return false;
-	return core->restore.data != NULL || core->offer.state == OFFER_WANTED
-	    || (core->failed == 0 && !core->reloads && !core->disk.replaced
+	return core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED
+	    || (core->failed == 0 && core->restoring != RESTORE_OWN && !core->disk.replaced
 	    && (core->applied < core->commit || digest_is_due(core)));
 }
 
@@ -184,12 +184,13 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 	} else if (core->status_changed) {
 		job->kind = JOB_CHANGED;
 		core->status_changed = false;
-	} else if (core->restore.data != NULL) {
+	} else if (core->restoring == RESTORE_DUE) {
 		job->kind = JOB_RESTORE;
 		job->snapshot = core->restore;
 		job->data = core->restore.data;
 		job->len = (size_t) core->restore.total;
 		core->restore.data = NULL;
+		core->restoring = RESTORE_RUNS;
 	} else if (core->offer.state == OFFER_WANTED) {
 		job->kind = JOB_SNAPSHOT;
 		core->offer.state = OFFER_MAKING;
@@ -214,14 +215,15 @@ core_job_end(struct core *core, struct job *job, bool failed)
 		assert(core->applying > 0);
 		core->applying--;
 		entry_put(job->entry);
-		if (failed && core->failed == 0 && !core->restoring) {
+		if (failed && core->failed == 0 && core->restoring == RESTORE_NONE) {
 			core->failed = job->position;
 			core->applied = job->position - 1;
 			requests_end(core, NEVER, true);
 		}
 	} else if (job->kind == JOB_RESTORE) {
 		snapshot_drop(core, &job->snapshot);
-		core->restoring = core->restore.data != NULL;
+		if (core->restoring == RESTORE_RUNS)
+			core->restoring = RESTORE_NONE;
 		if (failed)
 			core_stop(core, "The callback restore has failed.");
 	} else if (job->kind == JOB_SNAPSHOT && failed) {

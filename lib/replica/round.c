@@ -14,6 +14,19 @@
 #define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
 #define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
 
+const struct rules editions[] = {
+	[EDITION_FIRST] = { 0 },
+	[EDITION_MODERN] = { HELLO_MODERN, .quorums = true, .wishes = true },
+};
+
+const struct rules *
+rules_lower(const struct rules *rules, uint64_t flags)
+{
+	while ((rules->flags & flags) != rules->flags)
+		rules--;
+	return rules;
+}
+
 const struct hello *
 round_hello(const struct round *round, uint64_t id)
 {
@@ -68,8 +81,9 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	core->promised = most(core->promised, head->term);
 	durable_promise(core);
 	/* The first release keeps a leader that answers in time. */
-	round->hello_ns = round->old_member && core->lease.holder == core->settings.id
-	    && lease_is_declined(core) && !core->close.begun ? now_ns + ROUND_ABSTAIN_NS : 0;
+	round->hello_ns = !round->rules->wishes && core->lease.holder == core->settings.id
+	    && lease_is_declined(core) && core->close.state == CLOSE_NONE
+	    ? now_ns + ROUND_ABSTAIN_NS : 0;
 }
 
 /* The answer that a preface has begun, or a new one. */
@@ -113,11 +127,11 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 }
 
 static void
-round_conclude(struct core *core, bool may_be_modern, uint64_t now_ns)
+round_conclude(struct core *core, enum edition edition, uint64_t now_ns)
 {
 	struct verdict verdict;
 
-	if (!election_decide(core, may_be_modern, &verdict))
+	if (!election_decide(core, &editions[edition], &verdict))
 		return;
 	view_begin(core, &verdict, now_ns);
 	round_end(&core->round);
@@ -137,7 +151,7 @@ opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns
 	}
 	core->proposed = most(core->proposed, head->term);
 	if (round->open && head->ack == round->term && head->echo == round->opener)
-		round_conclude(core, true, now_ns);
+		round_conclude(core, EDITION_MODERN, now_ns);
 }
 
 /* A replica of the first release that answers such a ROUND needs a real one. */
@@ -147,10 +161,12 @@ old_member_notice(struct core *core, const struct wire_head *head, struct reader
 	struct round *round = &core->round;
 	struct wire_hello says;
 
-	if (!wire_get(&body, &says, sizeof says) || (says.flags & HELLO_MODERN) != 0)
+	if (!wire_get(&body, &says, sizeof says)
+	    || rules_lower(&editions[EDITION_NEWEST], says.flags) == &editions[EDITION_NEWEST])
 		return;
-	round->old_member = true;
-	core->lowest_version = 0;
+	round->rules = rules_lower(round->rules, says.flags);
+	if (!round->rules->wishes)
+		core->lowest_version = 0;
 	core->round_due |= head->term > round->term
 	    || (head->term == round->term && head->opener != round->opener);
 }
@@ -180,7 +196,8 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 	if (round_count(round, HELLO_REPLACES) > 0 && round->hello_count < core->member_count)
 		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
 	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
-		round_conclude(core, head->type == WIRE_HELLO, now_ns);
+		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST,
+		    now_ns);
 	return true;
 }
 
@@ -206,7 +223,7 @@ round_tick(struct core *core, uint64_t now_ns)
 	struct verdict verdict;
 
 	if (now_ns >= round->close_ns) {
-		round->close_due = election_decide(core, !round->old_member, &verdict);
+		round->close_due = election_decide(core, round->rules, &verdict);
 		round->refused = !round->close_due && round->hello_count >= core->member_count;
 		round->close_ns = NEVER;
 		if (!round->close_due)
@@ -250,7 +267,7 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		return NULL;
 	round->close_due = false;
 	head->type = WIRE_CLOSE;
-	if (round->old_member)
+	if (round->rules == &editions[EDITION_FIRST])
 		return at;
 	head->ack = round->term;
 	head->echo = round->opener;

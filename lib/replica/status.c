@@ -172,13 +172,13 @@ state_find(struct core *core, const char **why, uint64_t now_ns)
 	if (core->member_count == 0)
 		return REPLICA_CONNECTING;
 	*why = "The replica closes.";
-	if (core->close.leaving)
+	if (close_is_leaving(core))
 		return REPLICA_WAITING;
 	*why = core->fetch.refuser_nodeid != 0 ? why_refused
 	    : core->fetch.donor_failed ? "The replicas that have the state stand at a failed "
 	    "command. Use corosync-replicatool failed to see it, and skip to go on."
 	    : "The replica gets the state from another one.";
-	if (core->restoring || (view->active
+	if (core->restoring != RESTORE_NONE || (view->active
 	    && (!view->votes || core->applied < least(core->ready_index, core->commit)))) {
 		core->ready_ns = 0;
 		return REPLICA_CATCHING_UP;

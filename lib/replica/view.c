@@ -30,10 +30,10 @@ voters_adopted(const struct voters *voters)
 }
 
 static bool
-quorum_has_adopted(const struct voters *voters, bool modern)
+quorum_has_adopted(const struct voters *voters, const struct rules *rules)
 {
 	return voters_are_quorum(voters, voters_adopted(voters),
-	    voters->voter[0].seen[SEEN_ACK] != 0, modern);
+	    voters->voter[0].seen[SEEN_ACK] != 0, rules);
 }
 
 void
@@ -44,8 +44,8 @@ view_commit(struct core *core)
 	uint64_t reached;
 
 	electorate_note(&view->electorate, core->settings.id, SEEN_ACK, durable_ack(core));
-	view->settled = view->settled || (quorum_has_adopted(&set[NEW], view->modern)
-	    && (set[OLD].count == 0 || quorum_has_adopted(&set[OLD], view->modern)));
+	view->settled = view->settled || (quorum_has_adopted(&set[NEW], view->rules)
+	    && (set[OLD].count == 0 || quorum_has_adopted(&set[OLD], view->rules)));
 	if (!view->synced || !view->settled)
 		return;
 	/* A quorum of the old voters knows the new ones, so every later round finds these. */
@@ -78,10 +78,10 @@ view_tick(struct core *core)
 	struct voters *voters = &view->electorate.set[NEW];
 	const struct voter *own = voters_find(voters, core->settings.id);
 
-	if (durable_ack(core) == 0 || !view->settled || core->close.begun)
+	if (durable_ack(core) == 0 || !view->settled || core->close.state != CLOSE_NONE)
 		return;
-	if (own == NULL ? !core->restoring
-	    : view->modern && (view->deferred || own->traits != hello_traits(core)
+	if (own == NULL ? core->restoring == RESTORE_NONE
+	    : view->rules->wishes && (view->deferred || own->traits != hello_traits(core)
 	    || core->skip_untold
 	    || (view->electorate.durable_from == 0 && voters_all_have(voters, TRAIT_DISK))))
 		view_ask_round(core);
@@ -148,7 +148,7 @@ history_enter(struct core *core, const struct verdict *verdict)
 		core->disk.replaced = core->settings.durable;
 	} else if (gives && core->origin == 0
 	    && (round->hello_count > 1 || core->settings.durable)) {
-		core->reloads = core->restoring = true;
+		core->restoring = RESTORE_OWN;
 		core->offer.state = OFFER_WANTED;
 	}
 }
@@ -169,7 +169,7 @@ members_note(struct core *core, uint64_t now_ns)
 {
 	struct view *view = &core->view;
 	struct voters *voters = &view->electorate.set[NEW];
-	uint64_t version = core->round.old_member ? 0 : core->settings.version;
+	uint64_t version = core->round.rules->wishes ? core->settings.version : 0;
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		version = least(version, (uint32_t) voters->voter[i].traits);
@@ -203,7 +203,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 
 	if (!round->joined)
 		return;
-	*view = (struct view) { .modern = verdict->modern, .start = source->length, .ack_ns = NEVER,
+	*view = (struct view) { .rules = verdict->rules, .start = source->length, .ack_ns = NEVER,
 	    .origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin };
 	view->deferred = !election_voters(round, verdict, &view->electorate);
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL

@@ -95,15 +95,20 @@ struct wire_beat {
 	uint64_t term;			/* 0: the sender does not lead yet */
 };
 
-/* The serial 0 stands for a draft, which is what the program has written of a snapshot so far.
- * Afterwards a WANT adds the length of its draft to `empty`.  A PIECE within that length has its
- * size in `empty`, and only the sum of its bytes.  In the first PIECE, `empty` is 1 if the donor
- * made the snapshot after the failure of a command. */
+/* The serial 0 stands for a draft, which is what the program has written of a snapshot so far. */
 struct wire_transfer {
 	uint64_t to;
 	uint64_t index;			/* entries that the asker has, or that the snapshot holds */
-	uint64_t empty;			/* the asker has no state */
+	uint64_t detail;		/* see transfer_get() */
 	uint64_t serial, offset, total;	/* of the snapshot; a WANT asks for all before `total` */
+};
+
+struct transfer {			/* the same, decoded */
+	uint64_t to, index, serial, offset, total;
+	bool stateless;			/* WANT: the asker needs a snapshot */
+	uint64_t drafted;		/* WANT: it has so many bytes of that as a draft */
+	bool after_failure;		/* first PIECE: it was made after a failed command */
+	uint64_t summed;		/* later PIECE: it has only the sum of so many bytes */
 };
 
 struct reader {
@@ -180,6 +185,37 @@ wire_get(struct reader *reader, void *words, size_t bytes)
 	reader->at += bytes;
 	reader->left -= bytes;
 	return true;
+}
+
+static inline bool
+transfer_get(struct reader *reader, uint64_t type, struct transfer *transfer)
+{
+	struct wire_transfer wire;
+
+	if (!wire_get(reader, &wire, sizeof wire))
+		return false;
+	*transfer = (struct transfer) { .to = wire.to, .index = wire.index, .serial = wire.serial,
+	    .offset = wire.offset, .total = wire.total };
+	if (type != WIRE_PIECE) {
+		transfer->stateless = wire.detail != 0;
+		transfer->drafted = wire.detail - transfer->stateless;
+	} else if (wire.offset == 0) {
+		transfer->after_failure = wire.detail != 0;
+	} else {
+		transfer->summed = wire.detail;
+	}
+	return true;
+}
+
+/* The fields of the other kinds of message are 0. */
+static inline uint8_t *
+transfer_put(uint8_t *at, const struct transfer *transfer)
+{
+	const struct wire_transfer wire = { transfer->to, transfer->index,
+	    transfer->stateless + transfer->drafted + transfer->after_failure + transfer->summed,
+	    transfer->serial, transfer->offset, transfer->total };
+
+	return wire_put(at, &wire, sizeof wire);
 }
 
 static inline size_t

@@ -54,7 +54,7 @@ mutant "rounds do not hand promises on" "promises" lease \
 mutant "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
 mutant "each half of the voters is a quorum" "halves" election \
-    'modern && with_first && ' 'modern && '
+    '(with_first && ' '('
 mutant "a snapshot hides the failure of a command" "failed donors" requests \
     'core->offer.snapshot.failed = core->failed != 0;' ''
 

@@ -333,7 +333,7 @@ closes(int index, unsigned int ms, replica_closed_t result)
 
 	core_close(core, now_ns + 30 * SEC_NS, now_ns);
 	time_pass(ms, true);
-	return core->close.done && core->close.result == result;
+	return core_has_closed(core) && core->close.result == result;
 }
 
 static void

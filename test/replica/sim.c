@@ -104,6 +104,12 @@ snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
 	return offset <= STATE_COPIES * sizeof(struct object) && below(2) == 0;
 }
 
+static bool
+closes(const struct process *p)
+{
+	return p->core.close.state != CLOSE_NONE;
+}
+
 /* By its rules closed replicas are lost, so it needs a majority of others. */
 static bool
 old_one_may_start(void)
@@ -111,7 +117,7 @@ old_one_may_start(void)
 	EACH(p) {
 		const struct voters *voters = &p->core.electorate.set[NEW];
 
-		if (p->alive && (p->core.close.begun
+		if (p->alive && (closes(p)
 		    || (p->core.origin != 0 && !voters_are_majority(voters, voters->count))))
 			return false;
 	}
@@ -327,7 +333,7 @@ process_may_close(const struct process *p)
 static void
 close_observe(struct process *p)
 {
-	p->core.close.done = false;
+	p->core.close.state = close_is_leaving(&p->core) ? CLOSE_LEAVING : CLOSE_BEGUN;
 	p->wake_ns = 0;
 	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
 	    || (!run.founded && p->core.origin == 0
@@ -356,7 +362,7 @@ process_observe(struct process *p)
 			run.durable &= q->on_disk;
 	}
 	if (!core->stopped) {
-		if (core->close.done)
+		if (core_has_closed(core))
 			close_observe(p);
 		return;
 	}
@@ -428,7 +434,7 @@ voters_survive(struct voters *voters, const struct process *victim)
 	uint32_t count = 0;
 
 	EACH(p)
-		count += p != victim && p->alive && !p->core.close.begun
+		count += p != victim && p->alive && !closes(p)
 		    && voters_find(voters, p->core.settings.id) != NULL;
 	return voters->count == 0 || voters_are_majority(voters, count);
 }
@@ -441,7 +447,7 @@ process_may_end(const struct process *victim)
 	bool survive = true;
 
 	EACH(p) {
-		lost += p == victim || !p->alive || !p->has_voted || p->core.close.begun;
+		lost += p == victim || !p->alive || !p->has_voted || closes(p);
 		if (p->alive && p->core.origin != 0)
 			survive &= voters_survive(&p->core.electorate.set[NEW], victim)
 			    && voters_survive(&p->core.electorate.set[OLD], victim);
@@ -623,7 +629,7 @@ replicas_recover(void)
 			/* A process that starts again counts from 0. */
 			if (!p->alive)
 				wanted[p - processes] = 10;
-			all &= !p->core.close.begun;
+			all &= !closes(p);
 			all &= p->alive && p->acknowledged >= wanted[p - processes]
 			    && p->core.status.state == REPLICA_READY;
 			led |= p->led_ns != 0;
