@@ -110,7 +110,7 @@ function layers_define(    parts)
 	may["lib/confdb"] = may["lib/*"] " lib/cmap/cmap_calls.h"
 	may["tools/*"] = "system public tools/common"
 	may["tools/fplay"] = may["tools/*"] " exec/config/parse.h"
-	may["tools/replicatool"] = may["tools/*"] " corosync/ipc"
+	may["tools/replicatool"] = may["tools/*"] " corosync/ipc lib/replica"
 	may["examples"] = "system public corosync/engine"
 	may["include"] = "system public corosync/engine corosync/ipc"
 }

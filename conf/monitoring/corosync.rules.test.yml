@@ -121,6 +121,8 @@ tests:
       - {series: 'corosync_ring_attempts{instance="a"}', values: "0+1x80"}
       - {series: 'corosync_replicas_ready{group="down"}', values: "0x80"}
       - {series: 'corosync_replicas_ready{group="degraded"}', values: "2x80"}
+      - {series: 'corosync_replicas_lost{group="lost"}', values: "1x80"}
+      - {series: 'corosync_replicas_durable{group="lost"}', values: "1x80"}
       - {series: 'corosync_replicas_expected{group="down"}', values: "3x80"}
       - {series: 'corosync_replicas_expected{group="degraded"}', values: "3x80"}
       - {series: 'corosync_rings_total{instance="a"}', values: "0+1x80"}
@@ -145,6 +147,7 @@ tests:
           - {labels: '{alertname="CorosyncNoRing"}', value: 1}
           - {labels: '{alertname="CorosyncReplicasDegraded"}', value: 1}
           - {labels: '{alertname="CorosyncReplicasDown"}', value: 1}
+          - {labels: '{alertname="CorosyncReplicasLost"}', value: 1}
           - {labels: '{alertname="CorosyncRingUnstable"}', value: 1}
           - {labels: '{alertname="CorosyncSlowClient"}', value: 1}
           - {labels: '{alertname="CorosyncSlowed"}', value: 1}

@@ -133,6 +133,13 @@ groups:
           summary: "{{ $labels.instance }} reaches no ready replica of {{ $labels.group }}"
           description: "corosync-replicatool shows the reason and the remedy."
 
+      - alert: CorosyncReplicasLost
+        expr: corosync_replicas_lost == 1 and corosync_replicas_durable == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The replicas of {{ $labels.group }} began empty, although they have directories"
+          description: "Mount their volumes and start them again, or restore a backup."
+
       - alert: CorosyncReplicasDegraded
         expr: 0 < corosync_replicas_ready < corosync_replicas_expected
         for: 5m

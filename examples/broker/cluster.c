@@ -107,7 +107,8 @@ cluster_begin(bool is_alone, const char *directory)
 		.apply = on_apply, .snapshot = on_snapshot, .restore = on_restore,
 		.done = on_done, .changed = on_changed
 	};
-	struct replica_options options = { .directory = directory, .version = VERSION_EXPIRY };
+	struct replica_options options = { .directory = directory, .version = VERSION_EXPIRY,
+	    .wait_if_lost = directory != NULL };
 	cs_error_t error;
 	int fd;
 

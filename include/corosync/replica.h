@@ -61,7 +61,11 @@ typedef enum {
 	REPLICA_CAUSE_ACCESS = 1,	/* this user may not connect to the daemon */
 	REPLICA_CAUSE_COMMAND = 2,	/* apply() has failed; an operator can skip the command */
 	REPLICA_CAUSE_DIFFERS = 3,	/* its digest is not that of the majority */
-	REPLICA_CAUSE_DISK = 4		/* its directory cannot be used */
+	REPLICA_CAUSE_DISK = 4,		/* its directory cannot be used */
+	/* With the next two the replica has left the others, and its requests end at their
+	 * timeouts.  Go on dispatching, so that an operator can save the state. */
+	REPLICA_CAUSE_CONFLICT = 5,	/* it has commands that the history of the others lacks */
+	REPLICA_CAUSE_VANISHED = 6	/* its directory was deleted, moved or covered */
 } replica_cause_t;
 
 /* How the history began that the state belongs to. */
@@ -133,7 +137,12 @@ struct replica_options {
 	/* 1: as if replica_restart() were called before the replica meets another one.  This is for
 	 * one start by an operator, never for a program that is started again automatically. */
 	uint32_t restart;
-	uint32_t reserved[5];		/* must be zero */
+	__extension__ union {
+		uint32_t reserved[5];	/* must be zero behind the next member */
+		/* 1: when an earlier state is lost, do not begin empty, but wait for the
+		 * directories or for an operator.  Use this with a directory. */
+		uint32_t wait_if_lost;
+	};
 	/* The replica keeps its state in this directory, which the library creates.  Each replica
 	 * needs its own.  If it cannot be used, the replica stops with REPLICA_CAUSE_DISK. */
 	const char *directory;
@@ -169,7 +178,8 @@ cs_error_t replica_fd_get(replica_handle_t handle, int *fd);
  * callbacks even if more wait; the descriptor then stays readable.  A stopped replica ends all its
  * requests, calls changed(), and then returns CS_ERR_FAILED_OPERATION.  A program with a directory,
  * a digest or a version gets CS_OK after a failed command, and goes on when an operator has skipped
- * it.  CS_ERR_BUSY: called in a callback, or another thread dispatches. */
+ * it.  Each program gets CS_OK with REPLICA_CAUSE_CONFLICT.  CS_ERR_BUSY: called in a callback, or
+ * another thread dispatches. */
 cs_error_t replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags);
 
 /* Submit a command, which is copied.  Commands of one handle are applied in the order of the calls.

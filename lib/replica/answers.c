@@ -3,7 +3,12 @@
  *
  * A replica answers the requests of corosync-replicatool.
  */
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "lib/replica/operator.h"
+
+#define USER_TEXT_BYTES	sizeof "user 18446744073709551615"
 
 static cs_error_t
 status_answer(struct answers *answers, const struct core *core)
@@ -22,7 +27,16 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_LOWEST_VERSION] = status->lowest_version,
 		[REPORT_ON_DISK] = core->settings.durable, [REPORT_DURABLE] = status->durable,
 		[REPORT_SKIPPED] = core->skipped, [REPORT_DISPUTED] = core->check.disputed,
-		[REPORT_WARNS] = status_warns(core),
+		[REPORT_WARNS] = status_warns(core), [REPORT_SYNCED] = core->disk.synced_end,
+		[REPORT_LOST] = core->origin != 0 ? core->start == REPLICA_START_LOST
+		    : core->awaits_lost && core->round.open,
+		[REPORT_DOUBT] = core->doubt, [REPORT_USER] = answers->user + 1,
+		[REPORT_SETTLED] = !core->stopped && core->view.synced && core->view.settled
+		    && !core->electorate.founding && core->backup.data == NULL,
+		[REPORT_HOLDS] = core->holds,
+		[REPORT_RIVALLED] = core->awaits_choice && !core->stopped,
+		[REPORT_SNAPSHOT_HANGS] = core->offer.in_callback
+		    && (core->health.hangs & HEALTH_PROGRAM_HANGS) != 0,
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;
@@ -59,11 +73,11 @@ failed_answer(struct answers *answers, const struct core *core)
 }
 
 static cs_error_t
-restart_answer(struct core *core)
+restart_answer(struct core *core, bool chooses)
 {
 	if (core->view.active && core->status.state != REPLICA_WAITING)
 		return CS_ERR_EXIST;
-	core_restart(core);
+	(chooses ? core_choose : core_restart)(core);
 	return CS_OK;
 }
 
@@ -125,7 +139,7 @@ question_answer(struct answers *answers, struct core *core, const void *data, si
 		return status_answer(answers, core);
 	if (head->origin != core->origin)
 		return CS_ERR_NOT_EXIST;
-	if (core->stopped)
+	if (core->stopped && !(core->holds && head->type == OPERATOR_READ))
 		return CS_ERR_FAILED_OPERATION;
 	switch (head->type) {
 	case OPERATOR_FAILED:
@@ -133,7 +147,7 @@ question_answer(struct answers *answers, struct core *core, const void *data, si
 	case OPERATOR_SKIP:
 		return core_skip(core, head->position - 1);
 	case OPERATOR_RESTART:
-		return restart_answer(core);
+		return restart_answer(core, head->position != 0);
 	case OPERATOR_READ:
 		return read_answer(answers, core, now_ns);
 	case OPERATOR_WRITE:
@@ -141,6 +155,24 @@ question_answer(struct answers *answers, struct core *core, const void *data, si
 	default:	/* tidy: open set */
 		return CS_ERR_NOT_SUPPORTED;
 	}
+}
+
+void
+order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *message, size_t len)
+{
+	char user[USER_TEXT_BYTES] = "an unknown user";
+	struct operator_head head;
+
+	if (!operator_head_read(&head, message, len) || core->stopped
+	    || !(head.type == OPERATOR_SKIP || head.type == OPERATOR_RESTART
+	    || (head.type == OPERATOR_WRITE && head.offset + (len - sizeof head) == head.total)))
+		return;
+	if (head.error != 0)
+		(void) snprintf(user, sizeof user, "user %" PRIu64, head.error - 1);
+	core_note(core, "Process %u of %s on node %u orders a %s. This replica is at position %"
+	    PRIu64 " of the history %016" PRIx64 ".", pid, user, nodeid,
+	    head.type == OPERATOR_SKIP ? "skip" : head.type == OPERATOR_RESTART ? "restart"
+	    : "restore", core->commit, core->origin);
 }
 
 bool

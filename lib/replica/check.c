@@ -55,15 +55,12 @@ check_judge(struct core *core)
 
 /* A program that lags finishes its check, and misses the next ones. */
 void
-check_deliver(struct core *core, uint64_t sender, struct reader note, uint64_t now_ns)
+check_deliver(struct core *core, uint64_t sender, const struct wire_note *note, uint64_t now_ns)
 {
 	struct voters *voters = &core->view.electorate.set[NEW];
 	struct check *check = &core->check;
-	struct wire_digest digest;
 
-	if (!wire_get(&note, &digest, sizeof digest))
-		return;
-	if (digest.kind == NOTE_CHECK && digest.check == check->count + 1) {
+	if (note->kind == NOTE_CHECK && note->check == check->count + 1) {
 		check->count++;
 		check->next_ns = now_ns + CHECK_PAUSE_NS;
 		if (!core->settings.digests || !core->view.synced || check->state != CHECK_NONE)
@@ -74,12 +71,12 @@ check_deliver(struct core *core, uint64_t sender, struct reader note, uint64_t n
 		check->hash = 0;
 		for (uint32_t i = 0; i < voters->count; i++)
 			voters->voter[i].hash = 0;
-	} else if (digest.kind == NOTE_DIGEST && digest.check == check->number) {
+	} else if (note->kind == NOTE_DIGEST && note->check == check->number) {
 		struct voter *voter = voters_find(voters, sender);
 
 		check->next_ns = now_ns + CHECK_PAUSE_NS;
 		if (voter != NULL)
-			voter->hash = digest.hash;
+			voter->hash = note->value;
 		if (check->hash != 0)
 			check_judge(core);
 	}
@@ -95,13 +92,13 @@ uint8_t *
 check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct check *check = &core->check;
-	struct wire_digest note = { NOTE_DIGEST, check->number, check->hash };
+	struct wire_note note = { NOTE_DIGEST, check->number, check->hash };
 
 	if (check->state != CHECK_MADE) {
 		if (!core->settings.digests || check->state != CHECK_NONE || now_ns < check->next_ns
 		    || core->status.state != REPLICA_READY)
 			return NULL;
-		note = (struct wire_digest) { NOTE_CHECK, check->count + 1, 0 };
+		note = (struct wire_note) { NOTE_CHECK, check->count + 1, 0 };
 	}
 	check->state = CHECK_NONE;
 	check->next_ns = now_ns + CHECK_PAUSE_NS;

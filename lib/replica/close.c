@@ -45,6 +45,8 @@ result_find(struct core *core)
 	const bool votes = voters_find(&set[NEW], core->settings.id) != NULL;
 	bool alone = core->member_count == 1 && core->whole;
 
+	if (core->status.cause == REPLICA_CAUSE_VANISHED)
+		return REPLICA_CLOSED_UNKNOWN;
 	if (core->settings.durable || core->origin == 0)
 		return REPLICA_CLOSED_KEPT;
 	for (uint32_t i = 0; i < set[NEW].count; i++)

@@ -74,7 +74,7 @@ jobs_announce(struct replica *replica)
 	if (replica->closing && !replica->mute && core_has_job(core))
 		(void) pthread_cond_broadcast(&replica->ended);
 	if (replica->jobs_signalled || replica->in_jobs
-	    || !(core_has_job(core) || core->stopped || replica->closing))
+	    || !(core_has_job(core) || (core->stopped && !core->holds) || replica->closing))
 		return false;
 	replica->jobs_signalled = true;
 	return true;
@@ -87,10 +87,16 @@ shell_announce(struct replica *replica)
 		(void) eventfd_write(replica->jobs_fd, 1);
 }
 
+static bool
+replica_goes_on(const struct replica *replica)
+{
+	return !replica->closed && !replica->core.stopped && !replica->disk.has_moved;
+}
+
 void
 shell_settle(struct replica *replica)
 {
-	if (protocol_run(replica) < replica->wake_ns || replica->core.stopped || replica->closed) {
+	if (protocol_run(replica) < replica->wake_ns || !replica_goes_on(replica)) {
 		replica->wake_ns = 0;
 		shell_wake(replica);
 	}
@@ -172,7 +178,7 @@ events_wait(struct replica *replica, struct pollfd fds[FD_COUNT], uint64_t limit
 	eventfd_t count;
 
 	fds[FD_WAKE].fd = replica->wake_fd;
-	fds[FD_CHILD].fd = replica->making.child != 0 ? replica->making.pipe : -1;
+	fds[FD_CHILD].fd = replica->making.child != 0 ? replica->making.pipe.fd : -1;
 	for (int i = 0; i < FD_COUNT; i++)
 		fds[i] = (struct pollfd) { .fd = fds[i].fd, .events = POLLIN };
 	replica->wake_ns = now_ns + wait_ns;
@@ -324,12 +330,6 @@ error_explain(cs_error_t error)
 	return error == CS_ERR_TRY_AGAIN ? "The daemon is starting." : "No daemon runs.";
 }
 
-static bool
-replica_goes_on(const struct replica *replica)
-{
-	return !replica->closed && !replica->core.stopped;
-}
-
 /* Follows a reload, and sets the mark.  False: the connection has ended. */
 static bool
 keys_serve(struct replica *replica, struct joining *joining)
@@ -337,6 +337,7 @@ keys_serve(struct replica *replica, struct joining *joining)
 	bool marks = mark_is_due(&replica->core);
 	cs_error_t error;
 
+	shell_notes_write(replica, joining->cmap);
 	if (!marks && joining->fds[FD_CMAP].revents == 0)
 		return true;
 	shell_settle(replica);
@@ -393,6 +394,8 @@ connection_serve(struct replica *replica)
 	core_disconnected(&replica->core, replica->closed ? "The replica has left the group."
 	    : error_explain(error), shell_now_ns(replica));
 	shell_settle(replica);
+	if (error == CS_OK)
+		shell_notes_write(replica, joining.cmap);
 	(void) pthread_mutex_unlock(&replica->lock);
 	(void) cpg_finalize(joining.cpg);
 	(void) cmap_finalize(joining.cmap);
@@ -404,15 +407,23 @@ void *
 connection_run(void *argument)
 {
 	struct replica *replica = current = argument;
+	uint64_t again_ns = 0;
 
 	(void) pthread_mutex_lock(&replica->lock);
-	while (replica_goes_on(replica)) {
-		const uint64_t again_ns = shell_now_ns(replica) + RECONNECT_NS;
+	/* A replica that holds its state may need the thread for the child of a snapshot. */
+	while (!replica->closed && (!replica->core.stopped || replica->core.holds)) {
 		struct pollfd fds[FD_COUNT] = { { .fd = -1 }, { .fd = -1 }, { .fd = -1 } };
+		const uint64_t now_ns = shell_now_ns(replica);
 
-		connection_serve(replica);
-		while (replica_goes_on(replica) && shell_now_ns(replica) < again_ns)
-			events_wait(replica, fds, RECONNECT_NS);
+		if (replica->disk.has_moved && !replica->disk.runs && !replica->core.stopped
+		    && !replica->in_jobs) {
+			disk_reopen(replica);
+		} else if (replica_goes_on(replica) && now_ns >= again_ns) {
+			again_ns = now_ns + RECONNECT_NS;
+			connection_serve(replica);
+		} else {
+			events_wait(replica, fds, replica->core.holds ? WAIT_NS_MAX : RECONNECT_NS);
+		}
 	}
 	snapshot_collect(replica);
 	replica->thread_runs = false;

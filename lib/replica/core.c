@@ -39,12 +39,9 @@ core_free(struct core *core)
 		free(request);
 	}
 	log_reset(&core->log, 0);
-	log_reset(&core->fetch.fill, 0);
-	log_reset(&core->fetch.live, 0);
+	fetch_free(core);
 	snapshot_drop(core, &core->restore);
 	snapshot_drop(core, &core->backup);
-	snapshot_drop(core, &core->fetch.snapshot);
-	snapshot_drop(core, &core->fetch.draft);
 	snapshot_drop(core, &core->offer.snapshot);
 }
 
@@ -69,20 +66,58 @@ core_disconnected(struct core *core, const char *why, uint64_t now_ns)
 }
 
 void
+core_note(const struct core *core, const char *format, ...)
+{
+	char text[REASON_BYTES];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void) vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	if (core->settings.note != NULL)
+		core->settings.note(core, text);
+}
+
+/* `cause` is REPLICA_CAUSE_NONE unless the replica holds its state. */
+static void
+service_end(struct core *core, replica_cause_t cause, const char *format, va_list arguments)
+{
+	if (core->stopped && !core->holds)
+		return;
+	(void) vsnprintf(core->status.reason, sizeof core->status.reason, format, arguments);
+	core->stopped = core->status_changed = true;
+	core->holds = cause != REPLICA_CAUSE_NONE;
+	/* Many programs end when they see STOPPED, and then no directory would have the state. */
+	core->status.state = cause == REPLICA_CAUSE_VANISHED ? REPLICA_WAITING : REPLICA_STOPPED;
+	core->status.cause = cause;
+	core->status.leader_until_ns = core->status.leader_nodeid = 0;
+	requests_end(core, NEVER, true);
+	core_note(core, "%s", core->status.reason);
+}
+
+void
 core_stop(struct core *core, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	service_end(core, REPLICA_CAUSE_NONE, format, arguments);
+	va_end(arguments);
+}
+
+void
+core_hold(struct core *core, replica_cause_t cause, const char *format, ...)
 {
 	va_list arguments;
 
 	if (core->stopped)
 		return;
 	va_start(arguments, format);
-	(void) vsnprintf(core->status.reason, sizeof core->status.reason, format, arguments);
+	service_end(core, cause, format, arguments);
 	va_end(arguments);
-	core->stopped = core->status_changed = true;
-	core->status.state = REPLICA_STOPPED;
-	core->status.cause = REPLICA_CAUSE_NONE;
-	core->status.leader_until_ns = core->status.leader_nodeid = 0;
-	requests_end(core, NEVER, true);
+	core->disk.snapshot_due = core->disk.replaced = false;
+	core->offer.want_count = 0;
+	core->check.state = CHECK_NONE;
 }
 
 void
@@ -96,6 +131,7 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 	core->lease.others_ns = most(core->lease.others_ns, now_ns + core->disk.owed_ns);
 	core->disk.owed_ns = 0;
 	core->round.rules = &editions[EDITION_NEWEST];
+	core->round.patient = false;
 	core->member_count = member_count;
 	core->round_due = true;
 }
@@ -114,7 +150,16 @@ core_cluster(struct core *core, bool whole)
 void
 core_restart(struct core *core)
 {
-	core->restart = core->round_due = true;
+	if (core->restart == RESTART_NONE)
+		core->restart = RESTART_NEWEST;
+	core->round_due = true;
+}
+
+void
+core_choose(struct core *core)
+{
+	core->restart = RESTART_OWN;
+	core->round_due = true;
 }
 
 cs_error_t
@@ -179,13 +224,27 @@ commands_deliver(struct core *core, const struct wire_head *head, uint32_t nodei
 	if (!log_read(log, entries))
 		core_stop(core, "There is no memory for the commands of the other replicas.");
 	if (log->bytes > core->settings.log_bytes_max)
-		core_stop(core, "The program is too slow: %zu MiB of commands wait for it.",
+		core_stop(core, "The %s is too slow: %zu MiB of commands wait for it.",
+		    core->settings.durable && core->disk.taken < core->applied ? "disk" : "program",
 		    log->bytes >> 20);
 	view->flight_count -= own && view->flight_count > 0;
 	if (!core->settings.durable)
 		view->ack_ns = least(view->ack_ns, needed ? 0 : now_ns + LATE_ACK_NS);
 	else if (!own)
 		view->awaited_end = log->end;
+}
+
+static void
+note_deliver(struct core *core, uint64_t sender, struct reader body, uint64_t now_ns)
+{
+	struct wire_note note;
+
+	if (!wire_get(&body, &note, sizeof note))
+		return;
+	if (note.kind == NOTE_HEALTH)
+		health_deliver(core, sender, note.value);
+	else
+		check_deliver(core, sender, &note, now_ns);
 }
 
 /* False: the message is not valid. */
@@ -206,7 +265,7 @@ view_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid, s
 			return false;
 		lease_deliver(core, head->sender, nodeid, &beat, now_ns);
 	} else if (head->type == WIRE_ACK) {
-		check_deliver(core, head->sender, body, now_ns);
+		note_deliver(core, head->sender, body, now_ns);
 	} else {
 		if (!transfer_get(&body, head->type, &transfer)
 		    || (head->type == WIRE_ENTRIES && !entries_are_valid(body)))
@@ -269,8 +328,10 @@ core_deliver(struct core *core, uint32_t nodeid, uint32_t pid, const void *messa
 static uint8_t *
 view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
-	uint8_t *end = requests_output(core, head, at);
+	uint8_t *end = health_output(core, head, at);
 
+	if (end == NULL)
+		end = requests_output(core, head, at);
 	if (end == NULL)
 		end = lease_output(core, head, at, now_ns);
 	if (end == NULL)
@@ -282,7 +343,9 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 		end = at;
 	}
 	if (end == NULL)
-		end = offer_output(core, head, at);
+		end = offer_output(core, head, at, now_ns);
+	if (end == NULL)
+		end = health_output(core, head, at);	/* An offer may have claimed the turn. */
 	if (end != NULL && core->view.synced) {
 		head->ack = core->view.last_ack = durable_ack(core);
 		head->echo = core->lease.echo;
@@ -344,6 +407,8 @@ invariants_assert(const struct core *core)
 	assert(!view->synced || (view->active && core->log_term == core->promised));
 	assert(!view->synced || (core->origin == view->origin && view->start <= core->log.end));
 	assert(!view->votes || view->synced);
+	assert(!view->synced || core->lineage.run[core->lineage.count - 1].start == view->start
+	    || core->lineage.count == 1);
 	assert(core->lease.until_ns == 0 || core->lease.holder == core->settings.id);
 	assert(core->lease.until_ns <= core->lease.given_ns);
 }
@@ -355,14 +420,18 @@ core_tick(struct core *core, uint64_t now_ns)
 
 	if (!core->stopped)
 		skips_tick(core);
+	if (core->holds)
+		core->status.applied = core->applied;
 	if (core->stopped)
-		return close_tick(core, now_ns);
+		return least(close_tick(core, now_ns), core->holds ? offer_tick(core, now_ns)
+		    : NEVER);
 	invariants_assert(core);
 	log_trim(core);
 	view_tick(core);
 	next_ns = least(round_tick(core, now_ns), lease_tick(core, now_ns));
 	next_ns = least(next_ns, least(fetch_tick(core, now_ns), offer_tick(core, now_ns)));
 	next_ns = least(next_ns, least(close_tick(core, now_ns), check_tick(core, now_ns)));
+	next_ns = least(next_ns, health_tick(core, now_ns));
 	if (core->view.synced && core->view.ack_ns > now_ns)
 		next_ns = least(next_ns, core->view.ack_ns);
 	if (core->disk.rest_ns > now_ns)

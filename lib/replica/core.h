@@ -24,6 +24,7 @@ struct voter {
 	uint64_t id, nodeid, traits;
 	uint64_t seen[3];		/* in this view, by enum seen */
 	uint64_t hash;			/* of its digest in this check; 0: none */
+	uint64_t health, claim;		/* the rank of its claim to the turn; 0: none */
 	bool answered;			/* in the round of this view */
 };
 enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME };
@@ -43,10 +44,27 @@ struct electorate {
 	uint64_t durable_from;		/* 1 + the index since which all are on disk; 0: not all */
 };
 
+/* The last run ends with the log.  Gaps remain where runs were dropped for want of room. */
+struct lineage {
+	uint64_t restored;		/* the term in which a backup began the history; 0: none */
+	uint64_t replaced;		/* the history that this restore has dropped */
+	uint64_t met;			/* all voters have had the entries before it */
+	uint32_t count;
+	struct wire_run run[WIRE_RUNS];
+};
+
+struct overlap {			/* how many entries two logs share */
+	uint64_t proven;
+	uint64_t trusted;		/* with those that older replicas have passed on */
+	uint64_t possible;
+};
+
 struct hello {
 	uint64_t id, nodeid;
 	struct wire_hello says;
 	struct wire_preface preface;
+	struct wire_annex annex;
+	struct lineage lineage;
 	struct electorate electorate;
 };
 
@@ -55,8 +73,9 @@ struct rules {
 	uint64_t flags;			/* of each HELLO */
 	bool quorums;			/* a quorum elects; otherwise that takes a majority */
 	bool wishes;			/* a replica can leave, decline the lead, or have failed */
+	bool rivals;			/* lineages, swift restores, and turns for snapshots */
 };
-enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_NEWEST = EDITION_MODERN };
+enum edition { EDITION_FIRST, EDITION_MODERN, EDITION_NEWEST };
 extern const struct rules editions[EDITION_NEWEST + 1];
 
 struct round {
@@ -65,8 +84,9 @@ struct round {
 	bool joined;			/* this replica has promised the term to this round */
 	bool refused;			/* all have answered, and no log is elected */
 	const struct rules *rules;	/* the oldest that a member has shown */
+	bool patient;			/* a rival has been too late */
 	bool preface_due, hello_due, close_due;
-	uint64_t hello_ns, close_ns;
+	uint64_t open_ns, hello_ns, close_ns;
 	uint32_t hello_count, preface_count;
 	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
 };
@@ -86,6 +106,7 @@ struct view {
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;
 	uint64_t start;			/* the length of the log when the view began */
+	struct lineage lineage;
 	struct electorate electorate;
 	uint64_t ack_ns;		/* when an acknowledgement is due */
 	uint64_t last_ack;
@@ -120,6 +141,8 @@ struct fetch {				/* this replica catches up */
 	uint64_t ask_ns, heard_ns, progress_ns;
 	uint64_t refused_ns;		/* then it turns to another donor; 0: none has refused */
 	uint32_t refuser_nodeid;
+	struct lineage lineage;		/* of that view */
+	bool unproven;			/* the own state is too old to compare, so it is replaced */
 	bool donor_failed;		/* all possible donors have failed on a command */
 	struct snapshot snapshot;
 	struct snapshot draft;		/* before the snapshot begins; `total` is its room */
@@ -134,6 +157,9 @@ struct offer {				/* others catch up */
 	uint64_t begun_ns, asked_ns, overdue_count;
 	bool overdue;			/* the host should end the making, and report a failure */
 	bool outdated;			/* the state was replaced during the making */
+	bool awaits_turn;
+	bool has_failed;		/* the last making */
+	bool in_callback, forks;	/* the host sets them: the program stands, or has a child */
 	uint32_t want_count;
 	struct transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
 };
@@ -162,6 +188,12 @@ struct durability {			/* what the host's store has of this replica */
 	bool snapshot_due;		/* the store clears it when it has taken `restore` */
 	bool replaced;			/* by a backup or a skip, until the store has a snapshot */
 	bool damaged;			/* the store sets it when it has lost a state */
+	bool rotten;			/* and this while its file must be written anew */
+	bool is_stand_in;		/* it was empty, and has got all that it has from others */
+	bool is_copy;			/* until the replica has a vote again */
+	enum { COMPACTION_NONE, COMPACTION_WAITS, COMPACTION_RUNS } compaction;
+	int compaction_error;		/* an errno of the last one */
+	uint64_t write_ns;		/* since then the store waits for the disk; 0: not */
 	uint64_t rest_ns;		/* until then no sender awaits the entries behind `taken` */
 	uint64_t synced_serial, synced_end;
 	uint64_t hello_serial, ack_serial;	/* these messages wait until that is synced */
@@ -191,6 +223,13 @@ struct check {				/* the comparison of digests */
 	bool disputed;			/* digests differ, and none has a quorum */
 };
 
+struct health {
+	uint64_t hangs, told;		/* flags; the others know of the second ones */
+	uint64_t claim_count;
+	uint64_t look_ns, awake_ns;	/* the last tick, and the first one after a pause */
+	uint64_t view_ns, late_ns;	/* until the second one a late member may have the turn */
+};
+
 struct core;
 struct core_settings {
 	uint64_t id;			/* random; only core_state_read() brings one back */
@@ -200,7 +239,8 @@ struct core_settings {
 	size_t keep_bytes;		/* of applied commands, for replicas that return */
 	size_t log_bytes_max;
 	uint32_t version;
-	bool durable, digests;
+	bool durable, digests, waits_if_lost;
+	void (*note)(const struct core *core, const char *text);	/* for a log; may be NULL */
 	void *(*snapshot_alloc)(size_t bytes);
 	void (*snapshot_free)(void *data, size_t bytes);
 	/* Both may be NULL, and serve drafts.  The first one works like realloc().  The second one
@@ -212,7 +252,10 @@ struct core_settings {
 struct core {
 	struct core_settings settings;
 	uint32_t count, member_count;	/* member_count 0: not in the group */
-	bool each_node, whole, restart, stopped;
+	bool each_node, whole, stopped;
+	bool holds;			/* it has stopped, but the program still gives its state */
+	enum { RESTART_NONE, RESTART_NEWEST, RESTART_OWN } restart;
+	bool is_rival;			/* see HELLO_RIVAL */
 	bool round_due;
 	uint64_t promised, proposed;
 	uint64_t run_id;		/* the id that this process began with */
@@ -226,6 +269,7 @@ struct core {
 	/* The log, with the history and the view that it belongs to, and that view's voters. */
 	uint64_t origin, log_term;
 	struct electorate electorate;
+	struct lineage lineage;
 	struct log log;
 	uint64_t commit, applied;
 	struct snapshot restore;	/* the program takes it before it applies more */
@@ -245,6 +289,7 @@ struct core {
 	uint64_t failed;		/* the program applies nothing until it is skipped */
 	uint64_t skipped;		/* no state or entries before it may be handed on */
 	uint64_t restored;		/* the last one in the snapshot that the program took */
+	uint64_t doubt;			/* an earlier or other program may have applied it */
 	uint64_t skips[WIRE_SKIPS];	/* the last ones that any replica has skipped */
 	bool skip_untold;		/* no round has had the own answer since */
 
@@ -257,10 +302,13 @@ struct core {
 	struct durability disk;
 	struct closing close;
 	struct check check;
+	struct health health;
 
 	uint64_t ready_index, ready_ns;
 	const char *why, *why_absent;
+	uint64_t why_number;
 	char why_waiting[REASON_BYTES];
+	bool awaits_choice, awaits_lost;	/* two of the reasons for a wait */
 	struct replica_status status;
 	bool status_changed;
 };
@@ -314,6 +362,8 @@ cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64
 /* The node will remember that there has been a state. */
 void core_marked(struct core *core);
 void core_restart(struct core *core);
+/* A restart that goes on with the history of this replica, although others have rival ones. */
+void core_choose(struct core *core);
 /* Begin a new history with this state, also if there is one.  snapshot_free() gets `data`, also
  * after an error.  The request ends when a round refuses it, or a member stays silent. */
 cs_error_t core_replace(struct core *core, void *data, size_t len);
@@ -324,6 +374,11 @@ void core_resign(struct core *core);
 void core_close(struct core *core, uint64_t deadline_ns, uint64_t now_ns);
 bool core_has_closed(const struct core *core);
 void core_stop(struct core *core, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Like core_stop(), but jobs go on, so that core_snapshot_lend() gives what is committed. */
+void core_hold(struct core *core, replica_cause_t cause, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+void core_note(const struct core *core, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* Jobs also arise when the time `requests.earliest_ns` has come. */
 bool core_has_job(const struct core *core);
@@ -340,8 +395,12 @@ const struct snapshot *core_snapshot_lend(struct core *core, uint64_t index_min,
 
 /* A store keeps this state beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
 size_t core_state_write(const struct core *core, uint8_t *buffer);
+/* The annex to that state, which older readers must not see in it.  It has the same limit. */
+size_t core_annex_write(const struct core *core, uint8_t *buffer);
 /* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
-bool core_state_read(struct core *core, struct reader state);
+bool core_state_read(struct core *core, struct reader state, struct reader annex);
+/* Prepare a core without members or running jobs for another directory. */
+void core_unload(struct core *core, uint64_t id);
 /* The state is a copy, so it goes on under another id.  Call it before core_members(). */
 void core_renew(struct core *core, uint64_t id);
 /* The state `serial` is synced, with the log of that moment, which went up to `end`. */
@@ -365,16 +424,23 @@ void electorate_copy(struct electorate *to, const struct electorate *from);
 /* The result of a round. */
 struct verdict {
 	const struct hello *source;	/* has the log of the view */
+	const struct hello *elected;	/* has its last voters; NULL: there are none */
+	bool contested;			/* a member does not fit that log */
 	bool founds;			/* a new history begins */
 	bool replaces;			/* with the backup of the source */
 	const struct rules *rules;
 	enum { LACKS_ANSWERS, LACKS_VOTERS, LACKS_DIRECTORY, LACKS_MAJORITY, LACKS_EACH_NODE,
-	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES } lacks;	/* without a source */
+	    LACKS_REPLICAS, LACKS_MEMBER, LACKS_NODES, LACKS_STATE, LACKS_CHOICE
+	} lacks;			/* without a source */
 	const struct hello *best;
 };
 /* Each replica that takes this for the end of the round knows `rules`. */
 bool election_decide(const struct core *core, const struct rules *rules, struct verdict *verdict);
 bool election_is_synced(const struct verdict *verdict, const struct hello *hello);
+/* The answer whose voters the view continues, or would. */
+const struct hello *election_base(const struct verdict *verdict);
+/* The restore of this verdict needs no more than a majority to adopt it. */
+bool election_is_swift(const struct verdict *verdict);
 /* False: an earlier change of the voters is still under way. */
 bool election_voters(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate);
@@ -388,14 +454,40 @@ hello_has(const struct hello *hello, uint64_t flags)
 uint64_t hello_traits(const struct core *core);
 uint8_t *preface_write(const struct core *core, uint8_t *at);
 bool preface_read(struct hello *hello, struct reader *body);
+uint8_t *annex_write(const struct core *core, uint8_t *at, uint64_t now_ns);
+/* Older replicas write none, so `body` may be empty. */
+bool annex_read(struct hello *hello, struct reader body);
+/* What a HELLO of this replica would say of its log. */
+void hello_own(const struct core *core, struct hello *hello);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 bool hello_read(struct hello *hello, struct reader body);
+
+void lineage_end_at(struct lineage *lineage, uint64_t end);
+/* The view `id` appends the entries from `start` on. */
+void lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id);
+struct overlap lineage_compare(const struct lineage *a, const struct lineage *b);
+
+bool hello_is_better(const struct hello *a, const struct hello *b);
+bool hello_is_among(const struct hello *hello, const struct voters *voters);
+bool hello_is_void(const struct hello *hello);
+bool hello_precedes(const struct hello *hello, const struct hello *log);
+bool hello_fits(const struct hello *hello, const struct hello *log, bool answered);
+bool hello_follows(const struct hello *hello, const struct hello *log);
+/* Returns the answer that has this log and further committed entries, or else `log`. */
+const struct hello *rivals_extend(const struct round *round, const struct hello *log);
+const struct hello *rival_find(const struct round *round, const struct hello *log);
+/* The elected history has a majority, and no rival one has. */
+bool rivals_yield(const struct round *round, const struct verdict *verdict);
+void rivals_note(const struct core *core, const struct verdict *verdict);
+void rival_stop(struct core *core, const struct hello *own, const struct hello *log);
 
 /* The newest rules that the sender of these flags knows, but at most `rules`. */
 const struct rules *rules_lower(const struct rules *rules, uint64_t flags);
 const struct hello *round_hello(const struct round *round, uint64_t id);
 /* How many answers have one of the flags. */
 uint32_t round_count(const struct round *round, uint64_t flags);
+/* The highest count of replicas that an answer states. */
+uint32_t round_size(const struct round *round);
 void round_forget(struct core *core, uint64_t now_ns);
 bool round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     struct reader body, uint64_t now_ns);
@@ -422,11 +514,26 @@ bool status_warns(const struct core *core);	/* it is READY, and the reason has a
 uint64_t status_tick(struct core *core, uint64_t now_ns);
 
 void skips_gather(struct core *core, const struct verdict *verdict);
+/* The last position that a program may have applied without a failure. */
+uint64_t skips_doubt(const struct core *core);
 void skips_tick(struct core *core);
 void check_fail(struct core *core, const char *what);
-void check_deliver(struct core *core, uint64_t sender, struct reader note, uint64_t now_ns);
+void check_deliver(struct core *core, uint64_t sender, const struct wire_note *note,
+    uint64_t now_ns);
 uint64_t check_tick(const struct core *core, uint64_t now_ns);
 uint8_t *check_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
+
+uint64_t health_flags(const struct core *core);
+void health_begin(struct core *core, uint64_t now_ns);
+void health_deliver(struct core *core, uint64_t sender, uint64_t flags);
+uint64_t health_tick(struct core *core, uint64_t now_ns);
+uint8_t *health_output(struct core *core, struct wire_head *head, uint8_t *at);
+/* A voter with one of the flags, or NULL. */
+const struct voter *health_find(const struct core *core, uint64_t flags);
+/* A voter that cannot sync, if the others are no majority; otherwise NULL. */
+const struct voter *health_blocker(const struct core *core, uint64_t now_ns);
+/* For a snapshot that the caller has claimed.  One that `can_wait` lets the others go first. */
+bool health_has_turn(struct core *core, bool can_wait, uint64_t now_ns);
 
 bool lease_is_declined(const struct core *core);
 void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
@@ -443,10 +550,11 @@ void fetch_deliver(struct core *core, const struct wire_head *head, uint32_t nod
     const struct transfer *transfer, struct reader data, uint64_t now_ns);
 uint64_t fetch_tick(struct core *core, uint64_t now_ns);
 uint8_t *fetch_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
+void fetch_free(struct core *core);
 void offer_forget(struct core *core);
 void offer_deliver(struct core *core, uint64_t asker, const struct transfer *want, uint64_t now_ns);
 uint64_t offer_tick(struct core *core, uint64_t now_ns);
-uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at);
+uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 
 /* End the requests whose deadline is at most `now_ns`, and with `sent` all that were sent. */
 void requests_end(struct core *core, uint64_t now_ns, bool sent);

@@ -12,12 +12,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lib/replica/shell.h"
+#include "lib/replica/core.h"
+#include "lib/replica/directory.h"
 
 #define LOCK_TRIES	50
 #define LOCK_PAUSE_US	10000
 #define FLUSH_BYTES	(512u << 10)
 #define CACHED_BYTES	(32u << 20)
+#define TAIL_BYTES	(64u << 10)	/* the next writes need these pages */
+
+static unsigned int closer_count;	/* threads that free the room of removed files */
 
 static int
 outcome(int result)
@@ -48,7 +52,7 @@ file_fd(struct directory *directory, const char *name, int flags)
 	file = file_find(directory, NULL);
 	if (file == NULL)
 		return -EMFILE;
-	file->fd = outcome(openat(directory->fd, name, O_RDWR | O_CLOEXEC | flags, 0600));
+	file->fd = outcome(openat(directory->fd, name, directory->mode | O_CLOEXEC | flags, 0600));
 	file->name = file->fd >= 0 ? name : NULL;
 	return file->fd;
 }
@@ -57,6 +61,7 @@ static void *
 fd_close(void *fd)
 {
 	(void) close((int) (intptr_t) fd);
+	(void) __atomic_sub_fetch(&closer_count, 1, __ATOMIC_RELEASE);
 	return NULL;
 }
 
@@ -68,13 +73,26 @@ file_forget(struct directory *directory, const char *name)
 
 	if (file == NULL)
 		return;
-	if (!shell_thread_start(fd_close, (void *) (intptr_t) file->fd))
-		(void) close(file->fd);
+	(void) __atomic_add_fetch(&closer_count, 1, __ATOMIC_RELAXED);
+	if (!process_thread_start(fd_close, (void *) (intptr_t) file->fd))
+		(void) fd_close((void *) (intptr_t) file->fd);
 	file->name = NULL;
 }
 
-/* A large write starts for the disk at once, so that the next sync has little to wait for.  Only a
- * start reads the file, so the pages of earlier writes can serve the next ones. */
+static ssize_t
+room_write(int fd, const void *data, size_t len, uint64_t offset)
+{
+	for (;; (void) usleep(LOCK_PAUSE_US)) {
+		const bool room_comes = __atomic_load_n(&closer_count, __ATOMIC_ACQUIRE) > 0;
+		const ssize_t count = TEMP_FAILURE_RETRY(pwrite(fd, data, len, (off_t) offset));
+
+		if (count >= 0 || !room_comes || (errno != ENOSPC && errno != EDQUOT))
+			return count;
+	}
+}
+
+/* A large write starts for the disk at once, so that the next sync has little to wait for.  The
+ * file is seldom read, so the pages of earlier writes can serve the next ones. */
 static int
 file_write(void *context, const char *name, uint64_t offset, const void *data, size_t len)
 {
@@ -83,8 +101,8 @@ file_write(void *context, const char *name, uint64_t offset, const void *data, s
 	if (fd < 0)
 		return fd;
 	for (size_t at = 0; at < len;) {
-		const ssize_t count = TEMP_FAILURE_RETRY(pwrite(fd, (const uint8_t *) data + at,
-		    len - at, (off_t) (offset + at)));
+		const ssize_t count = room_write(fd, (const uint8_t *) data + at, len - at,
+		    offset + at);
 
 		if (count <= 0)
 			return count < 0 ? -errno : -ENOSPC;
@@ -163,6 +181,14 @@ file_remove(void *context, const char *name)
 	return error;
 }
 
+static void
+file_uncache(void *context, const char *name, uint64_t len)
+{
+	if (len > TAIL_BYTES)
+		(void) posix_fadvise(file_fd(context, name, 0), 0, (off_t) (len - TAIL_BYTES),
+		    POSIX_FADV_DONTNEED);
+}
+
 /* A new directory lasts only when its parent is synced.  Parents that cannot be read or synced were
  * not made here. */
 static int
@@ -194,46 +220,109 @@ path_make(const char *path)
 	return 0;
 }
 
-/* A process that was just killed may hold the lock for a moment.  Afterwards only a mapping keeps
- * the lock.  Unlike a descriptor, it does not pass to children, which may outlive the program. */
+/* A process that was just killed may hold the lock for a moment. */
 static int
-lock_take(struct directory *directory, int fd)
+lock_wait(int fd)
 {
-	struct statx status;
-
 	for (int tries = 0; flock(fd, LOCK_EX | LOCK_NB) != 0; tries++) {
 		if (errno != EWOULDBLOCK || tries == LOCK_TRIES)
 			return -errno;
 		(void) usleep(LOCK_PAUSE_US);
 	}
+	return 0;
+}
+
+/* Afterwards only a mapping keeps the lock.  Unlike a descriptor, it does not pass to children,
+ * which may outlive the program. */
+static int
+lock_keep(struct directory *directory, int fd)
+{
+	struct statx status;
+
 	if (statx(fd, "", AT_EMPTY_PATH, STATX_BTIME, &status) == 0
 	    && (status.stx_mask & STATX_BTIME) != 0)
 		directory->birth = (uint64_t) status.stx_btime.tv_sec * SEC_NS
 		    + status.stx_btime.tv_nsec;
+	if (directory->lock != MAP_FAILED)
+		(void) munmap(directory->lock, 1);
 	directory->lock = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
-	if (directory->lock == MAP_FAILED || madvise(directory->lock, 1, MADV_DONTFORK) != 0)
+	if (directory->lock == MAP_FAILED || madvise(directory->lock, 1, MADV_DONTFORK) != 0
+	    || fstat(fd, &directory->lock_status) != 0)
 		return -errno;
 	return outcome(fsync(fd));
 }
 
+static int
+lock_take(struct directory *directory)
+{
+	const int fd = openat(directory->fd, DIRECTORY_LOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC,
+	    0600);
+	int error;
+
+	if (fd < 0)
+		return -errno;
+	if ((error = lock_wait(fd)) == 0)
+		error = lock_keep(directory, fd);
+	(void) close(fd);
+	return error;
+}
+
+/* Other errors prove nothing.  For example, the program may have given up its rights. */
+static bool
+name_has_left(int at, const char *name, const struct stat *known)
+{
+	struct stat status;
+
+	if (fstatat(at, name, &status, 0) != 0)
+		return errno == ENOENT || errno == ENOTDIR || errno == ESTALE;
+	return status.st_dev != known->st_dev || status.st_ino != known->st_ino;
+}
+
+/* After a chroot() of the program the path says nothing. */
+static int
+file_check(void *context, const char *name)
+{
+	struct directory *directory = context;
+	const int fd = file_fd(directory, name, 0);
+	struct stat status;
+
+	if (fd == -ENOENT
+	    || (fstat(fd, &status) == 0 && name_has_left(directory->fd, name, &status)))
+		return -ESTALE;
+	if (fstat(directory->fd, &status) == 0 && name_has_left(AT_FDCWD, directory->path, &status)
+	    && !name_has_left(AT_FDCWD, "/", &directory->root_status))
+		return -ESTALE;
+	if (name_has_left(directory->fd, DIRECTORY_LOCK_FILE, &directory->lock_status)
+	    && lock_take(directory) == -EWOULDBLOCK)
+		return -EWOULDBLOCK;
+	return 0;
+}
+
+int
+directory_peek(struct directory *directory, const char *path)
+{
+	*directory = (struct directory) { .path = path, .mode = O_RDONLY | O_NONBLOCK,
+	    .locked.fd = -1, .lock = MAP_FAILED, .files = { directory, file_write, file_read,
+	    file_size, file_sync, file_rename, file_remove, file_check, file_uncache } };
+	directory->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	return directory->fd < 0 ? -errno : 0;
+}
+
+/* Some file systems cannot lock a directory, and there the file must do. */
 int
 directory_open(struct directory *directory, const char *path)
 {
-	int fd, error = path_make(path);
+	const int unmade = path_make(path), error = directory_peek(directory, path);
+	int fd;
 
-	*directory = (struct directory) { .fd = -1, .lock = MAP_FAILED, .files = { directory,
-	    file_write, file_read, file_size, file_sync, file_rename, file_remove } };
-	if (error != 0)
-		return error;
-	directory->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (directory->fd < 0)
+	if (unmade != 0 || error != 0)
+		return unmade != 0 ? unmade : error;
+	directory->mode = O_RDWR;
+	(void) stat("/", &directory->root_status);
+	if ((fd = openat(directory->fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
 		return -errno;
-	fd = openat(directory->fd, "replica.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	error = lock_take(directory, fd);
-	(void) close(fd);
-	return error;
+	private_fd_keep(&directory->locked, fd);
+	return lock_wait(fd) == -EWOULDBLOCK ? -EWOULDBLOCK : lock_take(directory);
 }
 
 void
@@ -246,4 +335,6 @@ directory_close(struct directory *directory)
 		(void) close(directory->fd);
 	if (directory->lock != MAP_FAILED)
 		(void) munmap(directory->lock, 1);
+	if (directory->locked.fd >= 0)
+		private_fd_close(&directory->locked);
 }

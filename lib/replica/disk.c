@@ -4,7 +4,10 @@
  * The thread that writes a replica's directory.  Beats and messages go on while it waits.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/random.h>
+#include <unistd.h>
 
 #include "lib/replica/shell.h"
 
@@ -35,6 +38,28 @@ disk_fail(struct replica *replica, int error)
 	replica->core.status.cause = REPLICA_CAUSE_DISK;
 }
 
+/* A program that waits for its volume may have been filled by those whose volumes came first. */
+static bool
+may_reopen(const struct replica *replica)
+{
+	const struct core *core = &replica->core;
+
+	return core->origin == 0 || (core->settings.waits_if_lost && core->disk.is_stand_in
+	    && replica->disk.finds_state);
+}
+
+static bool
+path_has_state(const char *path)
+{
+	struct directory directory;
+	uint64_t size;
+	const bool has = directory_peek(&directory, path) == 0
+	    && directory.files.size(&directory, STORE_USED_FILE, &size) == 0;
+
+	directory_close(&directory);
+	return has;
+}
+
 static bool
 disk_turn(struct replica *replica)
 {
@@ -44,10 +69,19 @@ disk_turn(struct replica *replica)
 		return false;
 	(void) pthread_mutex_unlock(&replica->lock);
 	store_write(store);
+	if (store->error == -ESTALE)
+		replica->disk.finds_state = path_has_state(replica->disk.directory.path);
 	(void) pthread_mutex_lock(&replica->lock);
 	store_done(store, &replica->core, shell_now_ns(replica));
-	if (store->error != 0)
+	if (store->error == -ESTALE && may_reopen(replica))
+		replica->disk.has_moved = true;
+	else if (store->error == -ESTALE)
+		store_vanish(&replica->core);
+	else if (store->error != 0)
 		disk_fail(replica, store->error);
+	/* The replica has forgotten nothing, although its lock file is a new one. */
+	replica->core.disk.serial += store->birth != replica->disk.directory.birth;
+	store->birth = replica->disk.directory.birth;
 	shell_settle(replica);
 	return true;
 }
@@ -61,8 +95,8 @@ disk_sleep(struct replica *replica)
 	/* The store may have asked for a snapshot. */
 	shell_announce(replica);
 	disk->sleeps = true;
-	shell_wait(replica, &disk->wake,
-	    least(disk->store.seal_ns > now_ns ? disk->store.seal_ns - now_ns : NEVER, SEC_NS));
+	shell_wait(replica, &disk->wake, least(most(disk->store.upkeep.look_ns, now_ns) - now_ns,
+	    disk->store.seal_ns > now_ns ? disk->store.seal_ns - now_ns : NEVER));
 	disk->sleeps = false;
 }
 
@@ -74,7 +108,7 @@ disk_run(void *argument)
 	struct writer *disk = &replica->disk;
 
 	(void) pthread_mutex_lock(&replica->lock);
-	while (!replica->closed && !replica->core.stopped)
+	while (!replica->closed && !replica->core.stopped && !disk->has_moved)
 		if (!disk_turn(replica))
 			disk_sleep(replica);
 	replica->core.disk.rest_ns = 0;
@@ -102,17 +136,31 @@ disk_wake(struct replica *replica, uint64_t now_ns)
 	}
 }
 
+/* The program may change its working directory later. */
+static const char *
+path_find(struct writer *disk, const char *path)
+{
+	char *here = disk->path == NULL && path[0] != '/' ? get_current_dir_name() : NULL;
+
+	if (here != NULL && asprintf(&disk->path, "%s/%s", here, path) < 0)
+		disk->path = NULL;
+	free(here);
+	return disk->path != NULL ? disk->path : path;
+}
+
 void
 disk_start(struct replica *replica)
 {
 	struct writer *disk = &replica->disk;
-	int error = directory_open(&disk->directory, replica->directory);
+	int error = directory_open(&disk->directory, path_find(disk, replica->directory));
 
+	disk->has_moved = disk->is_placed = false;
 	disk->new_id = replica->core.settings.id;
 	if (error == 0 && !store_open(&disk->store, &disk->directory.files, replica->name,
 	    disk->directory.birth, &replica->core))
 		error = disk->store.error;
-	disk->runs = error == 0 && shell_thread_start(disk_run, replica);
+	disk->nodeid = disk->store.nodeid;
+	disk->runs = error == 0 && process_thread_start(disk_run, replica);
 	if (disk->runs) {
 		(void) __atomic_add_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 		return;
@@ -121,13 +169,29 @@ disk_start(struct replica *replica)
 	disk_fail(replica, error != 0 ? error : -ENOMEM);
 }
 
+/* A volume may be mounted after the start of the program. */
+void
+disk_reopen(struct replica *replica)
+{
+	uint64_t id = replica->core.settings.id;
+
+	if (!may_reopen(replica)) {
+		store_vanish(&replica->core);
+		return;
+	}
+	(void) !getrandom(&id, sizeof id, 0);
+	core_note(&replica->core, "The path leads to another directory now, which is read.");
+	core_unload(&replica->core, id);
+	disk_start(replica);
+}
+
 /* A directory on another node is a copy too, for example in the clone of a virtual machine. */
 void
 disk_place(struct replica *replica, uint32_t nodeid)
 {
-	const struct writer *disk = &replica->disk;
+	struct writer *disk = &replica->disk;
 
-	if (replica->core.status.nodeid == 0 && disk->store.nodeid != 0
-	    && disk->store.nodeid != nodeid)
+	if (!disk->is_placed && disk->nodeid != 0 && disk->nodeid != nodeid)
 		core_renew(&replica->core, disk->new_id);
+	disk->is_placed = true;
 }

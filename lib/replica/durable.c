@@ -15,6 +15,8 @@ struct stored {				/* followed by a preface and a HELLO */
 static_assert(sizeof(struct stored) + sizeof(struct wire_preface) + sizeof(struct wire_hello)
     + REPLICA_COUNT_MAX * (sizeof(uint64_t) + 2 * sizeof(struct wire_voter))
     <= CORE_STATE_BYTES_MAX, "The state fits into its buffer.");
+static_assert(sizeof(struct wire_annex) + WIRE_RUNS * sizeof(struct wire_run)
+    <= CORE_STATE_BYTES_MAX, "So does its annex.");
 
 size_t
 core_state_write(const struct core *core, uint8_t *buffer)
@@ -26,13 +28,20 @@ core_state_write(const struct core *core, uint8_t *buffer)
 	return (size_t) (hello_write(core, at, NEVER) - buffer);
 }
 
+size_t
+core_annex_write(const struct core *core, uint8_t *buffer)
+{
+	return (size_t) (annex_write(core, buffer, 0) - buffer);
+}
+
 bool
-core_state_read(struct core *core, struct reader state)
+core_state_read(struct core *core, struct reader state, struct reader annex)
 {
 	struct hello hello = { 0 };
 	struct stored stored;
 
 	if (!wire_get(&state, &stored, sizeof stored) || !preface_read(&hello, &state)
+	    || !annex_read(&hello, annex)
 	    || !hello_read(&hello, state) || stored.term_max > INT64_MAX
 	    || stored.lease_ns > LEASE_MS_MAX * MS_NS || stored.skipped > core->log.base
 	    || (hello.says.origin != 0) != (core->restoring == RESTORE_DUE))
@@ -45,6 +54,11 @@ core_state_read(struct core *core, struct reader state)
 	core->log_term = hello.says.log_term;
 	core->start = (replica_start_t) hello.preface.start;
 	core->witness |= hello_has(&hello, HELLO_WITNESS);
+	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
+	core->lineage = hello.lineage;
+	lineage_end_at(&core->lineage, INT64_MAX);
+	/* Only a failure tells for certain where the last program stood. */
+	core->doubt = (hello.annex.health & HEALTH_FAILED) != 0 ? hello.annex.doubt : core->log.end;
 	core->skipped = stored.skipped;
 	core->restored = core->log.base;
 	core->ready_index = NEVER;
@@ -60,7 +74,25 @@ core_renew(struct core *core, uint64_t id)
 {
 	assert(core->member_count == 0);
 	core->settings.id = id;
+	core->disk.is_copy = core->origin != 0;
 	core->disk.hello_serial = ++core->disk.serial;
+}
+
+void
+core_unload(struct core *core, uint64_t id)
+{
+	assert(core->member_count == 0 && core->applying == 0);
+	fetch_free(core);
+	offer_forget(core);
+	requests_end(core, 0, true);
+	snapshot_drop(core, &core->restore);
+	log_reset(&core->log, 0);
+	core->settings.id = id;
+	core->restoring = RESTORE_NONE;
+	core->origin = core->log_term = core->commit = core->applied = core->failed = 0;
+	core->requests.spared = core->lineage.count = 0;
+	core->electorate = (struct electorate) { 0 };
+	core->disk = (struct durability) { 0 };
 }
 
 void

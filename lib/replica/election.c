@@ -101,38 +101,15 @@ electorate_copy(struct electorate *to, const struct electorate *from)
 
 /* --- the log of the next view -------------------------------------------------------------- */
 
-/* Of two equal logs, the one is better whose replica knows more about the voters. */
 static bool
-hello_is_better(const struct hello *a, const struct hello *b)
+hello_votes_in(const struct hello *hello, const struct voters *voters, const struct hello *log,
+    const struct rules *rules)
 {
-	if (a->says.log_term != b->says.log_term)
-		return a->says.log_term > b->says.log_term;
-	if (a->says.length != b->says.length)
-		return a->says.length > b->says.length;
-	if (a->electorate.set[OLD].count != b->electorate.set[OLD].count)
-		return a->electorate.set[OLD].count < b->electorate.set[OLD].count;
-	return !a->electorate.founding && b->electorate.founding;
-}
-
-static bool
-hello_votes_in(const struct hello *hello, const struct voters *voters, uint64_t origin)
-{
-	if (hello->says.origin != origin && hello->says.origin != 0)
+	if (!hello_is_among(hello, voters))
 		return false;
-	for (uint32_t i = 0; i < voters->count; i++)
-		if (voters->voter[i].id == hello->id)
-			return true;
-	return false;
-}
-
-static uint32_t
-round_size(const struct round *round)
-{
-	uint64_t size = 1;
-
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		size = most(size, round->hello[i]->says.count);
-	return (uint32_t) size;
+	if (!rules->rivals)
+		return hello->says.origin == log->says.origin || hello->says.origin == 0;
+	return hello->says.origin == 0 || hello_follows(hello, log) || hello_precedes(hello, log);
 }
 
 /* All nodes and all replicas are here, and none has another history. */
@@ -152,22 +129,32 @@ round_is_complete(const struct round *round, uint64_t origin)
 /* Only a first start or a restart makes an empty replica a voter.  It may have helped to begin
  * another history since, so it counts only when all voters or all replicas are here. */
 static bool
-round_has_majority(const struct round *round, const struct voters *voters, uint64_t origin,
+round_has_majority(const struct round *round, const struct voters *voters, const struct hello *log,
     const struct rules *rules)
 {
 	uint32_t count = 0, empty_count = 0;
 	bool with_first = false;
 
-	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_votes_in(round->hello[i], voters, origin)) {
-			count++;
-			empty_count += round->hello[i]->says.origin == 0;
-			with_first |= round->hello[i]->id == voters->voter[0].id
-			    && round->hello[i]->says.origin != 0;
-		}
-	if (count < voters->count && !round_is_complete(round, origin))
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		const struct hello *hello = round->hello[i];
+
+		if (!hello_votes_in(hello, voters, log, rules))
+			continue;
+		count++;
+		empty_count += hello->says.origin == 0
+		    && !(rules->rivals && hello_precedes(hello, log));
+		with_first |= hello->id == voters->voter[0].id && hello->says.origin != 0;
+	}
+	if (count < voters->count && !round_is_complete(round, log->says.origin))
 		count -= empty_count;
 	return voters_are_quorum(voters, count, with_first, rules);
+}
+
+static bool
+hello_outranks(const struct hello *a, const struct hello *b, const struct rules *rules)
+{
+	return a->says.origin == b->says.origin && hello_is_better(a, b)
+	    && (!rules->rivals || hello_fits(b, a, true) || hello_fits(a, b, true));
 }
 
 /* It has the best log of its history, and a majority of that log's voters has answered. */
@@ -175,14 +162,29 @@ static bool
 hello_is_elected(const struct round *round, const struct hello *hello, const struct rules *rules)
 {
 	const struct voters *set = hello->electorate.set;
-	const uint64_t origin = hello->says.origin;
 
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (round->hello[i]->says.origin == origin
-		    && hello_is_better(round->hello[i], hello))
+		if (hello_outranks(round->hello[i], hello, rules))
 			return false;
-	return origin != 0 && round_has_majority(round, &set[NEW], origin, rules)
-	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], origin, rules));
+	return hello->says.origin != 0 && round_has_majority(round, &set[NEW], hello, rules)
+	    && (set[OLD].count == 0 || round_has_majority(round, &set[OLD], hello, rules));
+}
+
+/* A log that all members fit comes before one that has rivals. */
+static void
+candidate_weigh(const struct round *round, const struct hello *hello, struct verdict *verdict)
+{
+	struct verdict next = { .rules = verdict->rules, .elected = hello, .source = hello };
+
+	if (verdict->rules->rivals) {
+		next.source = rivals_extend(round, hello);
+		next.contested = rival_find(round, next.source) != NULL;
+	}
+	if (next.contested && !rivals_yield(round, &next))
+		return;
+	if (verdict->source == NULL || (next.contested == verdict->contested
+	    ? hello_is_better(hello, verdict->elected) : verdict->contested))
+		*verdict = next;
 }
 
 static uint32_t
@@ -196,59 +198,99 @@ round_node_count(const struct round *round)
 	return nodes.count;
 }
 
-/* A majority of empty replicas may be what is left after a loss.  Only when all nodes and all
- * replicas are there, and these are empty, can no state exist elsewhere. */
-static void
-founding_decide(const struct core *core, struct verdict *verdict)
+static const struct hello *
+round_first(const struct round *round, uint64_t flags)
 {
-	const struct round *round = &core->round;
-	const struct hello *best = round->hello[0], *restarter = NULL;
-	uint64_t all = HELLO_WHOLE | HELLO_EACH_NODE;
-	uint32_t count = round->hello_count;
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (hello_has(round->hello[i], flags))
+			return round->hello[i];
+	return NULL;
+}
+
+/* The newest state, or the newest one that continues the choice of the operator. */
+static const struct hello *
+survivor_find(const struct round *round, const struct hello *chosen, const struct rules *rules)
+{
+	const struct hello *best = chosen != NULL ? chosen : round->hello[0];
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
 
-		all &= hello->says.flags;
-		if (hello_is_better(hello, best))
+		if (chosen != NULL && !hello_follows(chosen, hello))
+			continue;
+		if (rules->rivals && hello_is_void(hello) != hello_is_void(best)
+		    ? hello_is_void(best) : hello_is_better(hello, best))
 			best = hello;
-		if (restarter == NULL && (hello->says.flags & HELLO_RESTART) != 0)
-			restarter = hello;
 	}
-	if (restarter == NULL && (all & HELLO_EACH_NODE) != 0)
-		count = round_node_count(round);
-	if (restarter == NULL && best->says.origin != 0)
+	return rules->rivals ? rivals_extend(round, best) : best;
+}
+
+/* A majority of empty replicas may be what is left after a loss.  Only when all nodes and all
+ * replicas are there, and these are empty, can no state exist elsewhere. */
+static bool
+start_is_possible(const struct core *core, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	const bool each_node = round_count(round, HELLO_EACH_NODE) == round->hello_count;
+
+	if (verdict->best->says.origin != 0)
 		verdict->lacks = LACKS_VOTERS;
-	else if (restarter == NULL && round_count(round, HELLO_DAMAGED) > 0)
+	else if (round_count(round, HELLO_DAMAGED) > 0)
 		verdict->lacks = LACKS_DIRECTORY;
-	else if (restarter != NULL && 2 * count <= round_size(round))
-		verdict->lacks = LACKS_MAJORITY;
-	else if (restarter == NULL && count < round_size(round))
-		verdict->lacks = (all & HELLO_EACH_NODE) != 0 ? LACKS_EACH_NODE : LACKS_REPLICAS;
+	else if (round_count(round, HELLO_AWAITS) > 0)
+		verdict->lacks = LACKS_STATE;
+	else if ((each_node ? round_node_count(round) : round->hello_count) < round_size(round))
+		verdict->lacks = each_node ? LACKS_EACH_NODE : LACKS_REPLICAS;
 	else if (round->hello_count < core->member_count)
 		verdict->lacks = LACKS_MEMBER;
-	else if (restarter == NULL && (all & HELLO_WHOLE) == 0)
+	else if (round_count(round, HELLO_WHOLE) < round->hello_count)
 		verdict->lacks = LACKS_NODES;
-	else
+	return verdict->lacks == LACKS_ANSWERS;
+}
+
+static bool
+restart_is_possible(const struct core *core, struct verdict *verdict)
+{
+	if (2 * core->round.hello_count <= round_size(&core->round))
+		verdict->lacks = LACKS_MAJORITY;
+	else if (core->round.hello_count < core->member_count)
+		verdict->lacks = LACKS_MEMBER;
+	return verdict->lacks == LACKS_ANSWERS;
+}
+
+static void
+founding_decide(const struct core *core, struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	const struct hello *restarter = round_first(round, HELLO_RESTART);
+	const struct hello *chosen = verdict->rules->rivals ? round_first(round, HELLO_CHOSEN)
+	    : NULL;
+	const struct hello *best = survivor_find(round, chosen, verdict->rules);
+
+	verdict->best = best;
+	verdict->contested = verdict->rules->rivals && rival_find(round, best) != NULL;
+	if (verdict->contested && chosen == NULL)
+		verdict->lacks = LACKS_CHOICE;
+	else if ((restarter != NULL ? restart_is_possible : start_is_possible)(core, verdict))
 		verdict->source = best->says.origin == 0 && restarter != NULL ? restarter : best;
 	verdict->founds = verdict->source != NULL;
-	verdict->best = best;
 }
 
 /* A member that has not answered would be left with another history. */
-static bool
+static void
 replacement_decide(const struct core *core, struct verdict *verdict)
 {
 	const struct round *round = &core->round;
 
 	if (!verdict->rules->wishes || round->hello_count < core->member_count
 	    || 2 * round->hello_count <= round_size(round))
-		return false;
+		return;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if (hello_has(round->hello[i], HELLO_REPLACES))
+		if (hello_has(round->hello[i], HELLO_REPLACES)) {
 			verdict->source = round->hello[i];
-	verdict->founds = verdict->replaces = verdict->source != NULL;
-	return verdict->replaces;
+			verdict->founds = verdict->replaces = true;
+			verdict->contested = false;
+		}
 }
 
 bool
@@ -259,15 +301,27 @@ election_decide(const struct core *core, const struct rules *rules, struct verdi
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		rules = rules_lower(rules, round->hello[i]->says.flags);
 	*verdict = (struct verdict) { .rules = rules };
-	if (replacement_decide(core, verdict))
-		return true;
 	for (uint32_t i = 0; i < round->hello_count; i++)
-		if ((verdict->source == NULL || hello_is_better(round->hello[i], verdict->source))
-		    && hello_is_elected(round, round->hello[i], rules))
-			verdict->source = round->hello[i];
+		if (hello_is_elected(round, round->hello[i], rules))
+			candidate_weigh(round, round->hello[i], verdict);
+	replacement_decide(core, verdict);
 	if (verdict->source == NULL && round->hello_count > 0)
 		founding_decide(core, verdict);
 	return verdict->source != NULL;
+}
+
+const struct hello *
+election_base(const struct verdict *verdict)
+{
+	return verdict->elected != NULL ? verdict->elected : verdict->source;
+}
+
+/* The last voters then take part as the old ones, so they must not be changing themselves. */
+bool
+election_is_swift(const struct verdict *verdict)
+{
+	return verdict->replaces && verdict->rules->rivals
+	    && (verdict->elected == NULL || verdict->elected->electorate.set[OLD].count == 0);
 }
 
 /* Empty replicas all take the state of one, so that they cannot start with different ones. */
@@ -278,7 +332,9 @@ election_is_synced(const struct verdict *verdict, const struct hello *hello)
 
 	return hello->id == verdict->source->id
 	    || (!verdict->replaces && source->origin != 0 && hello->says.origin == source->origin
-	    && hello->says.log_term == source->log_term && hello->says.length == source->length);
+	    && hello->says.log_term == source->log_term && hello->says.length == source->length
+	    && (!verdict->rules->rivals || lineage_compare(&hello->lineage,
+	    &verdict->source->lineage).possible == source->length));
 }
 
 /* --- the voters of the next view ----------------------------------------------------------- */
@@ -310,16 +366,19 @@ voters_fill(struct voters *next, const struct voters *last, const struct round *
 static void
 voters_admit(struct voters *next, const struct round *round, const struct verdict *verdict)
 {
-	const struct hello *source = verdict->source, *heir = NULL;
+	const struct hello *elected = verdict->elected, *heir = NULL;
 
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		const struct hello *hello = round->hello[i];
-		const bool voted = hello_votes_in(hello, &source->electorate.set[NEW],
-		    source->says.origin);
+		const bool voted = !verdict->founds
+		    && hello_votes_in(hello, &elected->electorate.set[NEW], elected,
+		    verdict->rules);
 		const bool barred = verdict->rules->wishes
 		    && hello_has(hello, voted ? HELLO_LEAVING : HELLO_CLOSING | HELLO_RESTORING);
 
-		if (verdict->founds || (!barred && (voted || election_is_synced(verdict, hello))))
+		if (verdict->founds
+		    ? !verdict->contested || hello_fits(hello, verdict->source, true)
+		    : !barred && (voted || election_is_synced(verdict, hello)))
 			voters_add(next, hello->id, hello->nodeid, 0);
 		if (voted && (heir == NULL || hello_is_better(hello, heir)))
 			heir = hello;
@@ -345,16 +404,17 @@ voters_rank(struct voters *next, struct voters *last)
 }
 
 static void
-voters_change(const struct round *round, const struct verdict *verdict,
+voters_change(const struct round *round, const struct verdict *verdict, const struct voters *last,
     struct electorate *electorate)
 {
-	const struct voters *last = &verdict->source->electorate.set[NEW];
 	struct voters *next = &electorate->set[NEW];
 
 	next->count = electorate->set[OLD].count = 0;
 	next->size = round_size(round);
 	voters_admit(next, round, verdict);
 	electorate->founding |= verdict->founds;
+	if (election_is_swift(verdict) && verdict->elected != NULL)
+		voters_copy(&electorate->set[OLD], last);
 	if (verdict->founds)
 		return;
 	/* A new node counts only when it has a replica. */
@@ -384,12 +444,12 @@ bool
 election_voters(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate)
 {
-	const struct electorate *last = &verdict->source->electorate;
+	const struct electorate *last = &election_base(verdict)->electorate;
 	const bool changes = verdict->founds || last->set[OLD].count == 0;
 
 	electorate_copy(electorate, last);
 	if (changes)
-		voters_change(round, verdict, electorate);
+		voters_change(round, verdict, &last->set[NEW], electorate);
 	for (uint32_t i = 0; i < round->hello_count; i++) {
 		struct voter *voter = voters_find(&electorate->set[NEW], round->hello[i]->id);
 

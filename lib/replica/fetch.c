@@ -6,6 +6,8 @@
  * dropped some of them.  Its own log and state stay until everything is there, because a later
  * round may need them.  A snapshot holds only committed entries, so it outlasts views.
  */
+#include <inttypes.h>
+
 #include "lib/replica/core.h"
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
@@ -20,6 +22,15 @@ snapshot_drop(const struct core *core, struct snapshot *snapshot)
 	snapshot->data = NULL;
 }
 
+void
+fetch_free(struct core *core)
+{
+	snapshot_drop(core, &core->fetch.snapshot);
+	snapshot_drop(core, &core->fetch.draft);
+	log_reset(&core->fetch.fill, 0);
+	log_reset(&core->fetch.live, 0);
+}
+
 static bool
 snapshot_is_whole(const struct snapshot *snapshot)
 {
@@ -30,7 +41,7 @@ static bool
 fetch_has_state(const struct core *core)
 {
 	return core->fetch.snapshot.data != NULL ? snapshot_is_whole(&core->fetch.snapshot)
-	    : core->origin == core->view.origin;
+	    : core->origin == core->view.origin && !core->fetch.unproven;
 }
 
 /* How many of the own entries are surely those of the view. */
@@ -44,6 +55,10 @@ void
 snapshot_install(struct core *core, struct snapshot *snapshot)
 {
 	if (core->origin != 0 && core->origin != core->view.origin) {
+		core_note(core, "The history %016" PRIx64 " replaces the state that this replica "
+		    "had at position %" PRIu64 " of the history %016" PRIx64 ".", core->view.origin,
+		    core->commit, core->origin);
+		core->doubt = 0;
 		memset(core->skips, 0, sizeof core->skips);
 		core->skipped = core->requests.spared = 0;
 	}
@@ -123,12 +138,18 @@ fetch_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	struct fetch *fetch = &core->fetch;
 	const struct hello *giver = donor_choose(core, verdict);
 	const uint64_t donor = giver->id;
+	const struct lineage *lineage = &verdict->source->lineage;
+	const uint64_t valid = lineage_compare(&fetch->lineage, lineage).trusted;
 	const bool continues = fetch->origin == core->view.origin
-	    && fetch->term == verdict->source->says.log_term;
+	    && fetch->term == verdict->source->says.log_term && valid >= core->view.start;
 	uint64_t base;
 
 	fetch->donor_failed = hello_has(giver, HELLO_FAILED);
-	if (fetch->origin != core->view.origin || (fetch->snapshot.failed && !fetch->donor_failed)
+	fetch->unproven = core->lineage.count > 0
+	    && lineage_compare(&core->lineage, lineage).trusted < core->commit;
+	fetch->lineage = core->view.lineage;
+	if (fetch->origin != core->view.origin || fetch->snapshot.index > valid
+	    || (fetch->snapshot.failed && !fetch->donor_failed)
 	    || (donor != fetch->donor && !snapshot_is_whole(&fetch->snapshot)))
 		snapshot_drop(core, &fetch->snapshot);
 	if (donor != fetch->donor) {

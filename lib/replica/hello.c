@@ -42,14 +42,55 @@ preface_read(struct hello *hello, struct reader *body)
 	return true;
 }
 
-/* Without HELLO_WHOLE from a damaged replica, the first release begins no empty history either. */
+uint8_t *
+annex_write(const struct core *core, uint8_t *at, uint64_t now_ns)
+{
+	struct lineage lineage = core->lineage;
+
+	lineage_end_at(&lineage, core->log.end);
+	at = wire_put(at, &(struct wire_annex) { core->commit, skips_doubt(core),
+	    health_flags(core), core->run_id + now_ns, lineage.restored, lineage.replaced,
+	    lineage.met, lineage.count }, sizeof(struct wire_annex));
+	return wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);
+}
+
+bool
+annex_read(struct hello *hello, struct reader body)
+{
+	struct wire_annex *annex = &hello->annex;
+	struct lineage *lineage = &hello->lineage;
+
+	if (body.left == 0)
+		return true;
+	if (!wire_get(&body, annex, sizeof *annex) || annex->run_count > WIRE_RUNS)
+		return false;
+	*lineage = (struct lineage) { .restored = annex->restored, .replaced = annex->replaced,
+	    .met = annex->met, .count = (uint32_t) annex->run_count };
+	return wire_get(&body, lineage->run, lineage->count * sizeof *lineage->run);
+}
+
+void
+hello_own(const struct core *core, struct hello *hello)
+{
+	*hello = (struct hello) { .id = core->settings.id, .preface.start = core->start,
+	    .says = { .origin = core->origin, .log_term = core->log_term, .length = core->log.end },
+	    .annex.commit = core->commit, .lineage = core->lineage,
+	    .electorate.founding = core->electorate.founding };
+	lineage_end_at(&hello->lineage, core->log.end);
+}
+
+/* Without HELLO_WHOLE from a replica that misses a state, older ones begin no empty history. */
 static uint64_t
 hello_flags(const struct core *core, uint64_t now_ns)
 {
 	const bool damaged = core->disk.damaged && core->origin == 0;
+	const bool awaits = core->settings.waits_if_lost && core->witness && core->origin == 0;
 
-	return HELLO_MODERN | (core->restart ? HELLO_RESTART : 0u)
-	    | (damaged ? HELLO_DAMAGED : core->whole ? HELLO_WHOLE : 0u)
+	return editions[EDITION_NEWEST].flags | (core->restart != RESTART_NONE ? HELLO_RESTART : 0u)
+	    | (core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
+	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : core->whole ? HELLO_WHOLE : 0u)
+	    | (core->disk.is_copy ? HELLO_COPY : 0u)
+	    | (core->is_rival ? HELLO_RIVAL : 0u)
 	    | (core->each_node ? HELLO_EACH_NODE : 0u)
 	    | (core->electorate.founding ? HELLO_FOUNDING : 0u)
 	    | (core->close.state != CLOSE_NONE ? HELLO_CLOSING : 0u)
@@ -99,6 +140,7 @@ hello_read(struct hello *hello, struct reader body)
 	    || says->length > INT64_MAX
 	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
 		return false;
+	lineage_end_at(&hello->lineage, says->length);
 	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;
 	for (int set = NEW; set <= OLD; set++) {
 		struct voters *voters = &hello->electorate.set[set];

@@ -17,6 +17,7 @@ struct journal_head {
 	char name[REPLICA_NAME_MAX + 8];
 	struct mark { uint64_t sum, offset; } mark[2];
 };
+#define HEAD_SUMMED_BYTES	(offsetof(struct journal_head, mark) - sizeof(uint64_t))
 
 uint8_t *
 buffer_extend(struct buffer *buffer, size_t len)
@@ -41,13 +42,6 @@ buffer_free(struct buffer *buffer)
 {
 	free(buffer->data);
 	*buffer = (struct buffer) { 0 };
-}
-
-static uint64_t
-head_sum(const struct journal_head *head)
-{
-	return wire_sum(0, (const uint8_t *) head + sizeof head->sum,
-	    offsetof(struct journal_head, mark) - sizeof head->sum);
 }
 
 static struct mark
@@ -92,11 +86,22 @@ journal_create(struct journal *journal, const char *name, uint64_t salt)
 	if (error != 0 && error != -ENOENT)
 		return error;
 	memcpy(head.name, name, strnlen(name, REPLICA_NAME_MAX));
-	head.sum = htole64(head_sum(&head));
+	head.sum = htole64(wire_sum(0, (uint8_t *) &head + sizeof head.sum, HEAD_SUMMED_BYTES));
 	journal->salt = journal->sum = salt;
 	journal->end = sizeof head;
 	journal->synced = journal->size = 0;
 	return bytes_write(journal, 0, &head, sizeof head);
+}
+
+static bool
+sum_holds(struct journal *journal, uint64_t seed, void *data, size_t len, uint64_t *sum)
+{
+	if (wire_sum(seed, data, len) == *sum)
+		return true;
+	if (!journal_mend(seed, data, len, sum))
+		return false;
+	journal->mended++;
+	return true;
 }
 
 /* An earlier process may have ended before its sync, and nothing that is read may vanish later. */
@@ -104,20 +109,34 @@ int
 journal_open(struct journal *journal, const char *name)
 {
 	const struct files *files = journal->files;
-	struct journal_head head;
+	char owner[REPLICA_NAME_MAX + 1];
 	int error;
 
 	if ((error = files->size(files->context, journal->file, &journal->size)) != 0
 	    || (error = files->sync(files->context, journal->file)) != 0
 	    || (error = files->sync(files->context, NULL)) != 0
-	    || (error = bytes_read(journal, 0, &head, sizeof head)) != 0)
+	    || (error = journal_rewind(journal, owner)) != 0)
 		return error;
-	if (le64toh(head.sum) != head_sum(&head))
+	if (strcmp(owner, name) != 0)
+		return -EXDEV;
+	return journal->synced != 0 ? 0 : -EBADMSG;
+}
+
+int
+journal_rewind(struct journal *journal, char *name)
+{
+	struct journal_head head;
+	const int error = bytes_read(journal, 0, &head, sizeof head);
+
+	if (error != 0)
+		return error;
+	head.sum = le64toh(head.sum);
+	if (!sum_holds(journal, 0, (uint8_t *) &head + sizeof head.sum, HEAD_SUMMED_BYTES,
+	    &head.sum))
 		return -EBADMSG;
 	if (le64toh(head.format) != JOURNAL_FORMAT)
 		return -EPROTO;
-	if (strncmp(head.name, name, sizeof head.name) != 0)
-		return -EXDEV;
+	*(char *) mempcpy(name, head.name, REPLICA_NAME_MAX) = '\0';
 	journal->salt = journal->sum = le64toh(head.salt);
 	journal->end = sizeof head;
 	journal->synced = 0;
@@ -130,30 +149,49 @@ journal_open(struct journal *journal, const char *name)
 			journal->turn = i ^ 1;
 		}
 	}
-	return journal->synced != 0 ? 0 : -EBADMSG;
+	return 0;
 }
 
 static int
-record_read(struct journal *journal, struct buffer *body)
+body_read(const struct journal *journal, uint64_t len, struct buffer *body)
 {
-	uint64_t frame[2], len;
-	int error = bytes_read(journal, journal->end, frame, sizeof frame);
-
-	if (error != 0)
-		return error;
-	len = le64toh(frame[1]);
 	if (len == 0 || len % sizeof len != 0 || len > journal->size - journal->end)
 		return -EBADMSG;
 	body->len = 0;
 	if (len != (size_t) len || buffer_extend(body, (size_t) len) == NULL)
 		return -ENOMEM;
-	error = bytes_read(journal, journal->end + sizeof frame, body->data, body->len);
+	return bytes_read(journal, journal->end + JOURNAL_FRAME_BYTES, body->data, body->len);
+}
+
+/* The checksum does not cover the size, so each bit of that is tried. */
+static bool
+size_mend(struct journal *journal, const uint64_t frame[2], struct buffer *body)
+{
+	for (uint64_t bit = 1; bit != 0; bit <<= 1)
+		if (body_read(journal, frame[1] ^ bit, body) == 0
+		    && wire_sum(journal->sum, body->data, body->len) == frame[0]) {
+			journal->mended++;
+			return true;
+		}
+	return false;
+}
+
+static int
+record_read(struct journal *journal, struct buffer *body)
+{
+	uint64_t frame[2];
+	int error = bytes_read(journal, journal->end, frame, sizeof frame);
+
 	if (error != 0)
 		return error;
-	if (wire_sum(journal->sum, body->data, body->len) != le64toh(frame[0]))
-		return -EBADMSG;
-	journal->sum = le64toh(frame[0]);
-	journal->end += sizeof frame + len;
+	wire_copy(frame, frame, sizeof frame);
+	error = body_read(journal, frame[1], body);
+	if (error == 0 && !sum_holds(journal, journal->sum, body->data, body->len, &frame[0]))
+		error = -EBADMSG;
+	if (error != 0 && (error != -EBADMSG || !size_mend(journal, frame, body)))
+		return error;
+	journal->sum = frame[0];
+	journal->end += sizeof frame + body->len;
 	return 1;
 }
 

@@ -10,6 +10,7 @@
  *
  * Each sync also writes one of the marks, with the offset of the sync before it.  So a bad record
  * behind the marks is torn, and one before them is damaged, as is a file that ends before them.
+ * A single wrong bit in the head or in a record is mended while it is read.
  */
 #ifndef REPLICA_JOURNAL_H
 #define REPLICA_JOURNAL_H
@@ -29,6 +30,10 @@ struct files {
 	int (*sync)(void *context, const char *name);	/* NULL: the directory */
 	int (*rename)(void *context, const char *from, const char *to);
 	int (*remove)(void *context, const char *name);
+	/* -ESTALE: the next start would not find this file. */
+	int (*check)(void *context, const char *name);
+	/* The next reads of the first `len` bytes, which are synced, go to the disk. */
+	void (*uncache)(void *context, const char *name, uint64_t len);
 };
 
 struct buffer {
@@ -42,6 +47,7 @@ struct journal {
 	uint64_t salt, sum;
 	uint64_t end, synced, size;	/* of the records, of the synced ones, and of the file */
 	unsigned int turn;		/* the older mark */
+	unsigned int mended;		/* wrong bits that the file still has */
 };
 
 /* Returns the place of `len` more bytes; NULL: there is no memory. */
@@ -53,6 +59,8 @@ void buffer_free(struct buffer *buffer);
 int journal_create(struct journal *journal, const char *name, uint64_t salt);
 /* -EPROTO: the format is another one.  -EXDEV: the name is. */
 int journal_open(struct journal *journal, const char *name);
+/* Read the head, and go to the first record.  `name` gets REPLICA_NAME_MAX + 1 bytes. */
+int journal_rewind(struct journal *journal, char *name);
 /* 1: `body` has the next record.  0: there is none, and the journal can be continued. */
 int journal_next(struct journal *journal, struct buffer *body);
 /* `record` begins with room for the frame, and its length is a multiple of 8. */
@@ -60,4 +68,6 @@ int journal_append(struct journal *journal, const struct buffer *record);
 int journal_sync(struct journal *journal);
 /* Sync a new journal, and let it take the place of `file`. */
 int journal_publish(struct journal *journal, const char *file);
+/* False: no single bit of the data or of `sum` explains why wire_sum() gives another one. */
+bool journal_mend(uint64_t seed, uint8_t *data, size_t len, uint64_t *sum);
 #endif

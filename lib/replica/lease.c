@@ -140,7 +140,8 @@ leader_watch(struct core *core, uint64_t now_ns)
 {
 	struct lease *lease = &core->lease;
 
-	if (core->applying == 0 && core->applied == core->commit)
+	if (core->applying == 0 && (core->applied == core->commit || core->failed != 0)
+	    && !core->offer.in_callback && core->check.state != CHECK_MAKING)
 		lease->busy_ns = 0;
 	else if (lease->busy_ns == 0)
 		lease->busy_ns = now_ns;

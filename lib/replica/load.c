@@ -12,8 +12,10 @@
 
 struct loading {
 	struct store_batch last;	/* kind 0: no batch has come */
-	uint8_t state[CORE_STATE_BYTES_MAX];
-	size_t state_len;
+	uint8_t state[CORE_STATE_BYTES_MAX], annex[CORE_STATE_BYTES_MAX];
+	size_t state_len, annex_len;
+	bool is_cut;			/* the journal is damaged behind the last record */
+	bool takes_part;		/* of such a journal */
 };
 
 static int
@@ -41,6 +43,19 @@ piece_load(struct store *store, struct core *core, struct reader body)
 	return 0;
 }
 
+/* Older replicas write none. */
+static void
+annex_load(struct loading *loading, struct reader body)
+{
+	struct wire_entry entry = { 0 };
+
+	while (wire_entry_get(&body, &entry) != NULL)
+		continue;
+	loading->annex_len = entry.len == STORE_ANNEX_LEN && body.left <= sizeof loading->annex
+	    ? body.left : 0;
+	memcpy(loading->annex, body.at, loading->annex_len);
+}
+
 static int
 batch_load(struct loading *loading, struct core *core, struct reader body)
 {
@@ -55,6 +70,7 @@ batch_load(struct loading *loading, struct core *core, struct reader body)
 		memcpy(loading->state, body.at, loading->state_len);
 		body.at += loading->state_len;
 		body.left -= loading->state_len;
+		annex_load(loading, body);
 	}
 	log_truncate(&core->log, head->index);
 	if (!log_read(&core->log, body))
@@ -66,43 +82,79 @@ static int
 records_load(struct store *store, struct loading *loading, struct core *core)
 {
 	struct buffer record = { 0 };
-	int result = journal_open(&store->journal, store->name);
+	int result = 0, found = 0;
 
-	while (result == 0 && (result = journal_next(&store->journal, &record)) > 0) {
+	while (result == 0 && (found = journal_next(&store->journal, &record)) > 0) {
 		const struct reader body = { record.data, record.len };
 
 		result = loading->last.kind == 0 && record.data[0] == STORE_PIECE
 		    ? piece_load(store, core, body) : batch_load(loading, core, body);
 	}
 	buffer_free(&record);
-	return result;
+	loading->is_cut = result == 0 && found == -EBADMSG;
+	return result != 0 || loading->is_cut ? result : found;
 }
 
-/* A copy may be older than its original, and so may have forgotten promises. */
+/* Loads the records of an open journal up to the first bad one. */
 static int
-core_load(struct store *store, struct core *core)
+core_load(struct store *store, struct loading *loading, struct core *core)
 {
-	const uint64_t new_id = core->settings.id;
-	struct loading loading = { 0 };
-	const int error = records_load(store, &loading, core);
+	const int error = records_load(store, loading, core);
 	const bool has_snapshot = core->restore.data != NULL;
 
 	core->restoring = has_snapshot ? RESTORE_DUE : RESTORE_NONE;
-	if (error != 0 || (loading.last.kind == 0 && !has_snapshot))
+	if (error != 0 || (loading->last.kind == 0 && !has_snapshot))
 		return error;
-	core->commit = loading.last.commit;
+	core->commit = store->commit = loading->last.commit;
 	core->applied = core->log.base;
-	core->disk.taken = core->log.end;
+	core->disk.taken = core->disk.synced_end = core->log.end;
 	if ((has_snapshot ? core->restore.filled != core->restore.total : core->log.end != 0)
-	    || !core_state_read(core, (struct reader) { loading.state, loading.state_len }))
+	    || (loading->is_cut && !loading->takes_part)
+	    || !core_state_read(core, (struct reader) { loading->state, loading->state_len },
+	    (struct reader) { loading->annex, loading->annex_len }))
 		return -EBADMSG;
 	store->has_snapshot = has_snapshot;
 	store->snapshot_index = core->log.base;
 	store->end = core->log.end;
-	store->nodeid = loading.last.nodeid;
+	store->nodeid = loading->last.nodeid;
+	return 0;
+}
+
+/* A copy may be older than its original, and so may have forgotten promises. */
+static int
+store_load(struct store *store, struct core *core)
+{
+	const uint64_t new_id = core->settings.id;
+	struct loading loading = { 0 };
+	int error = journal_open(&store->journal, store->name);
+
+	if (error != 0 || (error = core_load(store, &loading, core)) != 0 || loading.is_cut)
+		return error != 0 ? error : -EBADMSG;
 	if (least(loading.last.birth, store->birth) != 0 && loading.last.birth != store->birth)
 		core_renew(core, new_id);
+	core->disk.rotten = store->journal.mended > 0 && store->has_snapshot;
+	/* The log has grown for as long as no compaction has worked. */
+	core->settings.log_bytes_max += (size_t) least(core->log.bytes,
+	    SIZE_MAX - core->settings.log_bytes_max);
 	return 0;
+}
+
+int
+store_salvage(struct store *store, const struct files *files, const char *file, char *name,
+    struct core *core, bool *ret_damaged)
+{
+	struct loading loading = { .takes_part = true };
+	bool has_marks = false;
+	int error;
+
+	*store = (struct store) { .journal = { .files = files, .file = file } };
+	if ((error = files->size(files->context, file, &store->journal.size)) == 0
+	    && (error = journal_rewind(&store->journal, name)) == 0) {
+		has_marks = store->journal.synced != 0;
+		error = core_load(store, &loading, core);
+	}
+	*ret_damaged = error == -EBADMSG || loading.is_cut || !has_marks;
+	return error;
 }
 
 static int
@@ -113,7 +165,10 @@ damage_set_aside(struct store *store, struct core *core)
 	snapshot_drop(core, &core->restore);
 	log_reset(&core->log, 0);
 	core->restoring = RESTORE_NONE;
-	core->commit = core->applied = core->disk.taken = store->base_bytes = 0;
+	core->commit = core->applied = core->disk.taken = core->disk.synced_end = 0;
+	store->commit = store->base_bytes = 0;
+	core_note(core, "The directory is damaged. Its file is kept as " STORE_DAMAGED_FILE
+	    ", which corosync-replicatool inspect and salvage can read.");
 	return files->rename(files->context, STORE_FILE, STORE_DAMAGED_FILE);
 }
 
@@ -137,13 +192,14 @@ store_open(struct store *store, const struct files *files, const char *name, uin
 	    .piece_bytes = PIECE_BYTES, .serial = NEVER, .seal_ns = NEVER, .compact_index = NEVER,
 	    .journal = { .files = files, .file = STORE_FILE },
 	    .next.journal = { .files = files, .file = STORE_NEXT_FILE } };
-	error = core_load(store, core);
+	error = store_load(store, core);
 	if (error == 0)
 		(void) files->remove(files->context, STORE_NEXT_FILE);
 	if (error == -ENOENT || (error == -EBADMSG && (error = damage_set_aside(store, core)) == 0))
 		error = journal_begin(store, core->settings.id);
 	store->used = files->size(files->context, STORE_USED_FILE, &size) == 0;
 	core->disk.damaged = store->used && !store->has_snapshot;
+	core->disk.is_stand_in = !store->used;
 	store->error = error;
 	return error == 0;
 }

@@ -92,6 +92,7 @@ core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns)
 
 	assert(offer->state == OFFER_MAKING);
 	offer->state = data != NULL ? OFFER_MADE : OFFER_FAILED;
+	offer->has_failed = data == NULL;
 	offer->snapshot.data = data;
 	offer->snapshot.total = len;
 	/* The serial numbers of two donors differ, because their ids are random. */
@@ -190,7 +191,8 @@ piece_write(const struct core *core, struct transfer *want, uint8_t *at)
 
 /* NULL: the asker must wait for the snapshot. */
 static uint8_t *
-want_answer(struct core *core, struct transfer *want, struct wire_head *head, uint8_t *at)
+want_answer(struct core *core, struct transfer *want, struct wire_head *head, uint8_t *at,
+    uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
 
@@ -210,18 +212,20 @@ want_answer(struct core *core, struct transfer *want, struct wire_head *head, ui
 		head->type = WIRE_REFUSE;
 		return transfer_put(at, want);
 	}
-	if (offer->state == OFFER_NONE)
+	if (offer->state == OFFER_NONE && health_has_turn(core, false, now_ns))
 		offer->state = OFFER_WANTED;
+	offer->awaits_turn = offer->state == OFFER_NONE;
 	return NULL;
 }
 
 uint8_t *
-offer_output(struct core *core, struct wire_head *head, uint8_t *at)
+offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns)
 {
 	struct offer *offer = &core->offer;
 
+	offer->awaits_turn = false;
 	for (uint32_t i = 0; i < offer->want_count; i++) {
-		uint8_t *end = want_answer(core, &offer->want[i], head, at);
+		uint8_t *end = want_answer(core, &offer->want[i], head, at, now_ns);
 
 		if (end == NULL)
 			continue;

@@ -78,6 +78,8 @@ on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint
 	if (replica == NULL)
 		return;
 	shell_settle(replica);
+	answers->user = geteuid();
+	order_note(&replica->core, nodeid, pid, message, len);
 	answered = answer_make(answers, &replica->core, message, len, shell_now_ns(replica));
 	shell_settle(replica);
 	replica_release(current);
@@ -163,7 +165,7 @@ operator_start(struct replica *replica)
 	memcpy(operator->group.value, OPERATOR_GROUP_PREFIX, sizeof OPERATOR_GROUP_PREFIX - 1);
 	operator->stop_fd = eventfd(0, EFD_CLOEXEC);
 	if (operator->stop_fd >= 0 && getrandom(&operator->answers.id, sizeof(uint64_t), 0) > 0
-	    && shell_thread_start(operator_run, operator))
+	    && process_thread_start(operator_run, operator))
 		return operator;
 	operator_free(operator);
 	return NULL;

@@ -11,6 +11,7 @@
 
 struct answers {
 	uint64_t id;			/* by which the tool addresses this replica */
+	uint64_t user;			/* of its program */
 	struct snapshot upload;		/* a backup that is arriving */
 	struct operator_head head;
 	size_t len;
@@ -20,6 +21,9 @@ struct answers {
 /* Carries out a question, and sets `head`, `len` and `data`.  False: no answer is due. */
 bool answer_make(struct answers *answers, struct core *core, const void *message, size_t len,
     uint64_t now_ns);
+/* Tells the log of a question that may drop a state, whichever replica it is for. */
+void order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *message,
+    size_t len);
 
 struct replica;
 struct operator;

@@ -4,7 +4,6 @@
  * The functions of <corosync/replica.h>.
  */
 #include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -53,18 +52,10 @@ shell_status(struct replica *replica)
 	return status;
 }
 
-bool
-shell_thread_start(void *(*run)(void *), void *argument)
+struct replica *
+shell_of(const struct core *core)
 {
-	sigset_t all, before;
-	pthread_t thread;
-	int error;
-
-	(void) sigfillset(&all);
-	(void) pthread_sigmask(SIG_SETMASK, &all, &before);
-	error = pthread_create(&thread, NULL, run, argument);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
-	return error == 0 && pthread_detach(thread) == 0;
+	return (void *) ((uintptr_t) core - offsetof(struct replica, core));
 }
 
 void
@@ -83,6 +74,7 @@ shell_put(struct replica *replica)
 	(void) pthread_mutex_destroy(&replica->lock);
 	(void) pthread_cond_destroy(&replica->disk.wake);
 	free(replica->directory);
+	free(replica->disk.path);
 	free(replica);
 }
 
@@ -126,10 +118,11 @@ replica_in_callback(const struct replica *replica)
 static bool
 options_are_valid(const struct replica_options *options)
 {
-	for (size_t i = 0; i < sizeof options->reserved / sizeof options->reserved[0]; i++)
+	for (size_t i = 1; i < sizeof options->reserved / sizeof options->reserved[0]; i++)
 		if (options->reserved[i] != 0)
 			return false;
 	return options->count <= REPLICA_COUNT_MAX && options->restart <= 1
+	    && options->wait_if_lost <= 1
 	    && (options->directory == NULL || options->directory[0] != '\0')
 	    && options->lease_ms <= LEASE_MS_MAX
 	    && (options->lease_ms == 0 || options->lease_ms >= LEASE_MS_MIN);
@@ -147,7 +140,8 @@ replica_open(struct replica *replica, const struct replica_options *options)
 		.snapshot_alloc = snapshot_alloc, .snapshot_free = snapshot_free,
 		.snapshot_resize = snapshot_resize, .snapshot_peek = snapshot_peek,
 		.version = options->version, .durable = options->directory != NULL,
-		.digests = options->digest != NULL,
+		.digests = options->digest != NULL, .waits_if_lost = options->wait_if_lost != 0,
+		.note = shell_note,
 	};
 	const bool has_id = getrandom(&settings.id, sizeof settings.id, 0) == sizeof settings.id;
 
@@ -212,7 +206,7 @@ replica_initialize(replica_handle_t *handle, const char *name,
 	(void) pthread_mutex_unlock(&replica->lock);
 	replica->thread_runs = true;
 	replica->operator = operator_start(replica);
-	if (replica->operator != NULL && shell_thread_start(connection_run, replica))
+	if (replica->operator != NULL && process_thread_start(connection_run, replica))
 		return CS_OK;
 	(void) __atomic_sub_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 	replica->thread_runs = false;
@@ -304,7 +298,8 @@ dispatch_fails(const struct core *core)
 	const struct core_settings *settings = &core->settings;
 	const bool stays = settings->durable || settings->digests || settings->version != 0;
 
-	return (core->stopped || (core->failed != 0 && !stays)) && !core_has_job(core);
+	return (core->stopped || (core->failed != 0 && !stays)) && !core->holds
+	    && !core_has_job(core);
 }
 
 static cs_error_t

@@ -19,7 +19,7 @@ core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline
 	const size_t bytes = wire_data_bytes(len);
 	struct request *request;
 
-	if (core->stopped || core->failed != 0)
+	if ((core->stopped && !core->holds) || core->failed != 0)
 		return CS_ERR_FAILED_OPERATION;
 	if (requests->bytes >= REQUESTS_BYTES_MAX)
 		return CS_ERR_TRY_AGAIN;
@@ -161,7 +161,7 @@ core_has_job(const struct core *core)
 {
 	if (core->status_changed || !STAILQ_EMPTY(&core->requests.ended))
 		return true;
-	if (core->stopped || core->disk.snapshot_due)
+	if ((core->stopped && !core->holds) || core->disk.snapshot_due)
 		return false;
 	return core->restoring == RESTORE_DUE || core->offer.state == OFFER_WANTED
 	    || (core->failed == 0 && core->restoring != RESTORE_OWN && !core->disk.replaced
@@ -218,6 +218,7 @@ core_job_end(struct core *core, struct job *job, bool failed)
 		if (failed && core->failed == 0 && core->restoring == RESTORE_NONE) {
 			core->failed = job->position;
 			core->applied = job->position - 1;
+			core->disk.serial++;
 			requests_end(core, NEVER, true);
 		}
 	} else if (job->kind == JOB_RESTORE) {

@@ -10,6 +10,7 @@
 #include "lib/replica/core.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
+#define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */
 #define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
 #define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
 #define ROUND_ABSTAIN_NS	(5 * ROUND_PATIENCE_NS)
@@ -17,6 +18,8 @@
 const struct rules editions[] = {
 	[EDITION_FIRST] = { 0 },
 	[EDITION_MODERN] = { HELLO_MODERN, .quorums = true, .wishes = true },
+	[EDITION_NEWEST] = { HELLO_MODERN | HELLO_LINEAGE, .quorums = true, .wishes = true,
+	    .rivals = true },
 };
 
 const struct rules *
@@ -44,6 +47,16 @@ round_count(const struct round *round, uint64_t flags)
 	for (uint32_t i = 0; i < round->hello_count; i++)
 		count += hello_has(round->hello[i], flags);
 	return count;
+}
+
+uint32_t
+round_size(const struct round *round)
+{
+	uint64_t size = 1;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		size = most(size, round->hello[i]->says.count);
+	return (uint32_t) size;
 }
 
 static void
@@ -74,6 +87,7 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->term = head->term;
 	round->opener = head->sender;
 	round->open = true;
+	round->open_ns = now_ns;
 	if (core->backup_ns == NEVER)
 		snapshot_drop(core, &core->backup);
 	round->joined = round->hello_due = round->preface_due = head->term > core->promised;
@@ -114,7 +128,8 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 	hello->id = head->sender;
 	hello->nodeid = nodeid;
 	if (round->hello_count + round->preface_count == REPLICA_COUNT_MAX
-	    || !(head->type == WIRE_HELLO ? hello_read(hello, body) : preface_read(hello, &body))) {
+	    || !(head->type == WIRE_HELLO ? hello_read(hello, body)
+	    : preface_read(hello, &body) && annex_read(hello, body))) {
 		free(hello);
 		return false;
 	}
@@ -134,41 +149,52 @@ round_conclude(struct core *core, enum edition edition, uint64_t now_ns)
 	if (!election_decide(core, &editions[edition], &verdict))
 		return;
 	view_begin(core, &verdict, now_ns);
+	core->round.patient &= round_count(&core->round, HELLO_RIVAL) == 0;
 	round_end(&core->round);
 }
 
-/* A silent member may be of the first release, and would end the round by other rules.  So modern
- * replicas end it with what that release takes for the next ROUND. */
+static uint64_t
+round_name(const struct round *round)
+{
+	return (round->opener + (round->term << 1)) | 1;
+}
+
+/* A silent member may be of an older release, and would end the round by other rules.  So each
+ * edition ends it with what the older ones take for the next ROUND. */
 static void
 opening_deliver(struct core *core, const struct wire_head *head, uint64_t now_ns)
 {
 	const struct round *round = &core->round;
 
-	if (head->ack == 0) {
+	if (head->ack == 0 && head->echo == 0) {
 		if (head->term > round->term)
 			round_open(core, head, now_ns);
 		return;
 	}
 	core->proposed = most(core->proposed, head->term);
-	if (round->open && head->ack == round->term && head->echo == round->opener)
+	if (round->open && head->ack == 0 && head->echo == round_name(round))
+		round_conclude(core, EDITION_NEWEST, now_ns);
+	else if (round->open && head->ack == round->term && head->echo == round->opener)
 		round_conclude(core, EDITION_MODERN, now_ns);
 }
 
-/* A replica of the first release that answers such a ROUND needs a real one. */
+/* An answer tells something also when it is late.  An older replica that answers such a ROUND needs
+ * a real one. */
 static void
-old_member_notice(struct core *core, const struct wire_head *head, struct reader body)
+member_notice(struct core *core, const struct wire_head *head, struct reader body)
 {
 	struct round *round = &core->round;
 	struct wire_hello says;
 
-	if (!wire_get(&body, &says, sizeof says)
-	    || rules_lower(&editions[EDITION_NEWEST], says.flags) == &editions[EDITION_NEWEST])
+	if (!wire_get(&body, &says, sizeof says))
 		return;
+	round->patient |= (says.flags & HELLO_RIVAL) != 0;
 	round->rules = rules_lower(round->rules, says.flags);
 	if (!round->rules->wishes)
 		core->lowest_version = 0;
-	core->round_due |= head->term > round->term
-	    || (head->term == round->term && head->opener != round->opener);
+	if ((says.flags & HELLO_LINEAGE) == 0)
+		core->round_due |= head->term > round->term
+		    || (head->term == round->term && head->opener != round->opener);
 }
 
 /* False: the message is not valid. */
@@ -185,7 +211,7 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		return true;
 	}
 	if (head->type == WIRE_HELLO)
-		old_member_notice(core, head, body);
+		member_notice(core, head, body);
 	if (!round->open || head->term != round->term || head->opener != round->opener)
 		return true;
 	if (head->type != WIRE_CLOSE && !answer_take(core, head, nodeid, body))
@@ -216,21 +242,34 @@ backup_tick(struct core *core, uint64_t now_ns)
 	return core->backup_ns;
 }
 
+/* The wait for further answers is over. */
+static void
+round_review(struct core *core, uint64_t now_ns)
+{
+	struct round *round = &core->round;
+	const bool complete = round->hello_count >= core->member_count;
+	struct verdict verdict;
+	const bool decided = election_decide(core, round->rules, &verdict);
+
+	round->close_ns = round->open_ns + RIVAL_PATIENCE_NS;
+	if ((verdict.contested || round->patient) && !complete && now_ns < round->close_ns)
+		return;
+	round->close_ns = NEVER;
+	round->close_due = decided;
+	round->refused = !decided && complete;
+	if (!decided)
+		status_explain(core, &verdict);
+	if (round->refused && round_count(round, HELLO_REPLACES) > 0)
+		snapshot_drop(core, &core->backup);
+}
+
 uint64_t
 round_tick(struct core *core, uint64_t now_ns)
 {
-	struct round *round = &core->round;
-	struct verdict verdict;
+	const struct round *round = &core->round;
 
-	if (now_ns >= round->close_ns) {
-		round->close_due = election_decide(core, round->rules, &verdict);
-		round->refused = !round->close_due && round->hello_count >= core->member_count;
-		round->close_ns = NEVER;
-		if (!round->close_due)
-			status_explain(core, &verdict);
-		if (round->refused && round_count(round, HELLO_REPLACES) > 0)
-			snapshot_drop(core, &core->backup);
-	}
+	if (now_ns >= round->close_ns)
+		round_review(core, now_ns);
 	return least(least(round->close_ns, backup_tick(core, now_ns)),
 	    round->hello_ns > now_ns ? round->hello_ns : NEVER);
 }
@@ -261,7 +300,8 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 		round->hello_due = round->preface_due;
 		round->preface_due = false;
 		head->type = round->hello_due ? WIRE_ACK : WIRE_HELLO;
-		return round->hello_due ? preface_write(core, at) : hello_write(core, at, now_ns);
+		return round->hello_due ? annex_write(core, preface_write(core, at), now_ns)
+		    : hello_write(core, at, now_ns);
 	}
 	if (!round->close_due)
 		return NULL;
@@ -269,7 +309,7 @@ round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 	head->type = WIRE_CLOSE;
 	if (round->rules == &editions[EDITION_FIRST])
 		return at;
-	head->ack = round->term;
-	head->echo = round->opener;
+	head->ack = round->rules->rivals ? 0 : round->term;
+	head->echo = round->rules->rivals ? round_name(round) : round->opener;
 	return opening_write(core, head, at);
 }

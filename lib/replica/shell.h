@@ -20,15 +20,27 @@
 
 struct making {			/* the program writes a snapshot */
 	pid_t child;		/* 0: no child process does */
-	int file, pipe;
+	int file;
+	struct private_fd pipe;
 };
 
 struct writer {
 	pthread_cond_t wake;
 	bool runs, sleeps;		/* other threads look at the store only while it sleeps */
-	uint64_t new_id;		/* in case the directory is a copy */
+	bool has_moved;			/* the path leads to another directory now */
+	bool finds_state;		/* in that one */
+	bool is_placed;
+	uint64_t new_id, nodeid;	/* in case the directory is a copy, as from another node */
+	char *path;			/* NULL: the program has given an absolute one */
 	struct directory directory;
 	struct store store;
+};
+
+#define NOTES_MAX	8
+
+struct notes {				/* wait for the log of the daemon */
+	unsigned int first, end;
+	char text[NOTES_MAX][REASON_BYTES];
 };
 
 struct nodes {
@@ -63,6 +75,7 @@ struct replica {
 	pthread_t dispatcher;
 	int batch_count;
 	struct making making;
+	struct notes notes;
 
 	int wake_fd;			/* of the thread */
 	uint64_t wake_ns;		/* when the thread wakes by itself */
@@ -75,8 +88,7 @@ struct replica {
 };
 
 uint64_t shell_now_ns(struct replica *replica);	/* with the lock */
-/* Start a detached thread that takes no signals. */
-bool shell_thread_start(void *(*run)(void *), void *argument);
+struct replica *shell_of(const struct core *core);
 void shell_put(struct replica *replica);
 
 /* These are called with the lock. */
@@ -96,9 +108,14 @@ bool snapshot_hangs(struct replica *replica);
 int jobs_run(struct replica *replica, bool once);
 /* Load the directory and start its thread, or stop the replica. */
 void disk_start(struct replica *replica);
+/* Without a connection or a job, and after the thread has ended with `has_moved`. */
+void disk_reopen(struct replica *replica);
 /* Before core_connected(). */
 void disk_place(struct replica *replica, uint32_t nodeid);
 void disk_wake(struct replica *replica, uint64_t now_ns);
+void shell_note(const struct core *core, const char *text);
+/* This one gives up the lock while it waits for the daemon. */
+void shell_notes_write(struct replica *replica, cmap_handle_t cmap);
 
 void *connection_run(void *argument);
 void *snapshot_alloc(size_t bytes);

@@ -4,6 +4,8 @@
  * Commands that have failed.  The program may have made half of the change.  So that all states
  * stay equal, a replica passes such a command only by failing on it too, or with a later snapshot.
  */
+#include <inttypes.h>
+
 #include "lib/replica/core.h"
 
 /* The latest positions stay. */
@@ -21,16 +23,43 @@ skips_add(struct core *core, uint64_t position)
 	*lowest = most(*lowest, position);
 }
 
+uint64_t
+skips_doubt(const struct core *core)
+{
+	return most(core->doubt, core->applied - least(core->applying, core->applied));
+}
+
+/* A voter that loses its place in its absence never tells what it has applied. */
+static bool
+voter_is_lost(struct core *core, const struct verdict *verdict)
+{
+	const struct voters *last = &election_base(verdict)->electorate.set[NEW];
+
+	for (const struct voter *v = last->voter; v < last->voter + last->count; v++)
+		if (round_hello(&core->round, v->id) == NULL
+		    && voters_find(&core->view.electorate.set[NEW], v->id) == NULL)
+			return true;
+	return false;
+}
+
 /* A restart may have shortened the log. */
 void
 skips_gather(struct core *core, const struct verdict *verdict)
 {
 	const struct wire_hello *source = &verdict->source->says;
 
-	for (uint32_t i = 0; i < core->round.hello_count; i++)
+	for (uint32_t i = 0; i < core->round.hello_count; i++) {
+		const struct hello *hello = core->round.hello[i];
+
+		if (hello->says.origin != source->origin
+		    || !hello_fits(hello, verdict->source, true))
+			continue;
+		core->doubt = most(core->doubt, hello->annex.doubt);
 		for (int k = 0; k < WIRE_SKIPS; k++)
-			if (core->round.hello[i]->says.origin == source->origin)
-				skips_add(core, core->round.hello[i]->preface.skips[k]);
+			skips_add(core, hello->preface.skips[k]);
+	}
+	if (core->doubt > source->length || voter_is_lost(core, verdict))
+		core->doubt = source->length;
 	for (int k = 0; k < WIRE_SKIPS; k++)
 		if (core->skips[k] > source->length)
 			core->skips[k] = 0;
@@ -40,6 +69,7 @@ static void
 skip_make(struct core *core)
 {
 	assert(core->failed == core->applied + 1 && core->failed <= core->commit);
+	core_note(core, "The command at position %" PRIu64 " is skipped.", core->failed);
 	core->applied = core->skipped = core->failed;
 	core->failed = 0;
 	core->round_due = true;		/* The others must learn that it works again. */

@@ -44,8 +44,7 @@ snapshot_resize(void *data, size_t bytes, size_t new_bytes)
 bool
 snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
 {
-	const struct replica *replica = (const void *) ((const char *) core
-	    - offsetof(struct replica, core));
+	const struct replica *replica = shell_of(core);
 	struct stat status;
 
 	return fstat(replica->making.file, &status) == 0
@@ -75,7 +74,7 @@ snapshot_free(void *data, size_t bytes)
 {
 	if (bytes > FREE_STEP_BYTES) {
 		*(size_t *) data = bytes + 1;
-		if (shell_thread_start(mapping_free, data))
+		if (process_thread_start(mapping_free, data))
 			return;
 	}
 	(void) munmap(data, bytes + 1);
@@ -115,10 +114,10 @@ snapshot_collect(struct replica *replica)
 
 	if (making->child == 0)
 		return;
-	if (read(making->pipe, &written, sizeof written) < 0)
+	if (read(making->pipe.fd, &written, sizeof written) < 0)
 		(void) kill(making->child, SIGKILL);
-	(void) close(making->pipe);
-	(void) shell_thread_start(child_collect, (void *) (intptr_t) making->child);
+	private_fd_close(&making->pipe);
+	(void) process_thread_start(child_collect, (void *) (intptr_t) making->child);
 	making->child = 0;
 	snapshot_end(replica, making->file, written);
 }
@@ -134,18 +133,30 @@ snapshot_hangs(struct replica *replica)
 	    || llabs(time(NULL) - status.st_mtime) > CHILD_IDLE_S);
 }
 
+/* When this process ends, the pipe has no reader, and the kernel signals its writer. */
+static void
+child_bind(pid_t child, int pipe)
+{
+	if (fcntl(pipe, F_SETOWN, child) == 0 && fcntl(pipe, F_SETSIG, SIGKILL) == 0)
+		(void) fcntl(pipe, F_SETFL, O_NONBLOCK | O_ASYNC);
+}
+
 void
 snapshot_make(struct replica *replica)
 {
+	struct offer *offer = &replica->core.offer;
 	const pid_t parent = getpid();
 	const int file = memfd_create("replica snapshot", MFD_CLOEXEC);
 	int ends[2], result;
+	bool is_child;
 
 	if (file < 0 || pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) {
 		snapshot_end(replica, file, false);
 		return;
 	}
 	replica->making.file = file;
+	private_fd_keep(&replica->making.pipe, ends[0]);
+	offer->in_callback = true;
 	shell_wake(replica);
 	(void) pthread_mutex_unlock(&replica->lock);
 	result = replica->callbacks.snapshot(replica->context, file);
@@ -155,14 +166,19 @@ snapshot_make(struct replica *replica)
 		_exit(write(ends[1], &written, sizeof written) < 0 ? 1 : 0);
 	}
 	(void) pthread_mutex_lock(&replica->lock);
-	(void) close(ends[1]);
+	offer->in_callback = false;
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
-	if (result > 0 && (waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
-	    WEXITED | WNOHANG | WNOWAIT) == 0 || (kill(result, 0) != 0 && errno == ESRCH))) {
-		replica->making = (struct making) { result, file, ends[0] };
+	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
+	    WEXITED | WNOHANG | WNOWAIT) == 0;
+	offer->forks = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
+	if (is_child)
+		child_bind(result, ends[1]);
+	(void) close(ends[1]);
+	if (offer->forks) {
+		replica->making.child = result;
 		shell_wake(replica);
 		return;
 	}
-	(void) close(ends[0]);
+	private_fd_close(&replica->making.pipe);
 	snapshot_end(replica, file, result == 0);
 }

@@ -12,8 +12,16 @@
 #define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")
 
 static const char why_ready[] = "The replica is ready.";
-static const char why_refused[] = "The snapshot of the replica on node";
-static const char why_failed[] = "The callback apply has failed.";
+static const char why_stalled[] = "The replica is ready, but commands wait for its program. A "
+    "callback may hang.";
+
+/* In the text, # stands for the number, and $ for the errno of that number. */
+struct why {
+	replica_state_t state;
+	const char *text;
+	uint64_t number;
+	bool alarms;			/* the log gets it */
+};
 
 struct missing {
 	uint32_t count;
@@ -72,9 +80,9 @@ voters_miss(struct missing *missing, const struct core *core, const struct voter
 }
 
 static void
-missing_print(char text[NODES_TEXT_BYTES], const struct missing *missing)
+missing_print(char text[NODES_TEXT_BYTES], const char *title, const struct missing *missing)
 {
-	size_t len = (size_t) snprintf(text, NODES_TEXT_BYTES, " Missing: node%s",
+	size_t len = (size_t) snprintf(text, NODES_TEXT_BYTES, " %s: node%s", title,
 	    missing->count > 1 ? "s" : "");
 	uint32_t i = 0;
 
@@ -94,7 +102,9 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 		return missing->count > 0 || core->member_count < core->count
 		    ? " Start the other replicas, or bring their nodes back." : "";
 	if (verdict->lacks == LACKS_DIRECTORY)
-		return " Start the others, or use corosync-replicatool restore.";
+		return " Start the others, or use corosync-replicatool salvage or restore.";
+	if (verdict->lacks == LACKS_STATE)
+		return " Use corosync-replicatool restore, or restart --force to begin empty.";
 	if (verdict->lacks != LACKS_VOTERS)
 		return "";
 	if (!core->whole)
@@ -107,9 +117,34 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 	    : " If they have ended, use corosync-replicatool restart.";
 }
 
-/* Prepares the reason for a wait after this round. */
-void
-status_explain(struct core *core, const struct verdict *verdict)
+static void
+choice_explain(char text[REASON_BYTES], const struct round *round, const struct hello *best)
+{
+	const struct hello *rival = rival_find(round, best);
+
+	(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no single "
+	    "majority decides. Start missing replicas, or choose one history: corosync-replicatool "
+	    "restart --node", (unsigned int) least(best->nodeid, rival->nodeid),
+	    (unsigned int) most(best->nodeid, rival->nodeid));
+}
+
+static void
+copies_explain(char text[REASON_BYTES], const struct round *round)
+{
+	struct missing copies = { 0 };
+	char nodes[NODES_TEXT_BYTES];
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (hello_has(round->hello[i], HELLO_COPY))
+			missing_add(&copies, round->hello[i]->nodeid);
+	missing_print(nodes, "These are copies", &copies);
+	(void) snprintf(text, REASON_BYTES, "No majority: a copied directory, or one without "
+	    "replica.lock, has no vote.%s If all others have ended, use corosync-replicatool "
+	    "restart.", nodes);
+}
+
+static void
+absence_explain(char text[REASON_BYTES], const struct core *core, const struct verdict *verdict)
 {
 	static const char *const texts[] = {
 		[LACKS_ANSWERS] = "The replica waits for answers from a majority.",
@@ -124,10 +159,12 @@ status_explain(struct core *core, const struct verdict *verdict)
 		[LACKS_MEMBER] = "A member of the group does not answer. It may have a state.",
 		[LACKS_NODES] = "No replica here has a state. The first start waits for all nodes "
 		    "of the cluster.",
+		[LACKS_STATE] = "An earlier state is LOST. The replicas wait for their "
+		    "directories.",
 	};
 	const struct hello *best = verdict->source != NULL ? verdict->source : verdict->best;
 	struct missing missing = { 0 };
-	char nodes[NODES_TEXT_BYTES], text[REASON_BYTES];
+	char nodes[NODES_TEXT_BYTES];
 
 	for (int set = NEW; set <= OLD && best != NULL; set++)
 		voters_miss(&missing, core, &best->electorate.set[set], verdict->source != NULL);
@@ -135,63 +172,143 @@ status_explain(struct core *core, const struct verdict *verdict)
 		for (uint32_t i = 0; i < least(core->node_count, REPLICA_COUNT_MAX); i++)
 			if (!node_has_answered(&core->round, core->nodes[i]))
 				missing_add(&missing, core->nodes[i]);
-	missing_print(nodes, &missing);
-	(void) snprintf(text, sizeof text, "%s%s%s", texts[verdict->lacks], nodes,
+	missing_print(nodes, "Missing", &missing);
+	(void) snprintf(text, REASON_BYTES, "%s%s%s", texts[verdict->lacks], nodes,
 	    remedy_find(core, verdict, &missing));
+}
+
+/* Prepares the reason for a wait after this round. */
+void
+status_explain(struct core *core, const struct verdict *verdict)
+{
+	char text[REASON_BYTES];
+
+	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
+	core->awaits_lost = verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_DIRECTORY;
+	if (core->awaits_choice)
+		choice_explain(text, &core->round, verdict->best);
+	else if (verdict->lacks == LACKS_VOTERS && round_count(&core->round, HELLO_COPY) > 0)
+		copies_explain(text, &core->round);
+	else
+		absence_explain(text, core, verdict);
 	if (core->why == core->why_waiting && strcmp(text, core->why_waiting) != 0)
 		core->why = NULL;
 	memcpy(core->why_waiting, text, strlen(text) + 1);
 }
 
-static const char *
+static struct why
 ready_explain(const struct core *core)
 {
+	struct why why = { REPLICA_READY, why_ready, (uint64_t) core->disk.compaction_error, true };
+
 	if (core->lease.stalled)
-		return "The replica is ready, but commands wait for its program. A callback may "
-		    "hang.";
-	if (core->check.disputed)
-		return "The replica is ready, but the digests differ, and none has a majority.";
-	if (core->disk.damaged && !core->restart_ignored)
-		return "The replica is ready. Its directory was damaged, and is filled again.";
-	return !core->restart_ignored ? why_ready : "The replica is ready. Its restart had no "
-	    "effect: it has taken the state of the others. Use corosync-replicatool restore to "
-	    "replace that.";
+		why.text = why_stalled;
+	else if (core->check.disputed)
+		why.text = "The replica is ready, but the digests differ, and none has a majority.";
+	else if (core->disk.compaction_error != 0)
+		why.text = "The replica is ready, but its directory cannot be compacted: $. It "
+		    "goes on until the disk is full.";
+	else if (core->offer.has_failed)
+		why.text = "The replica is ready, but the callback snapshot has failed. Backups, "
+		    "new replicas and the compaction of a directory need it.";
+	else if (core->disk.rotten)
+		why.text = "The replica is ready, but its directory is damaged. Keep it running "
+		    "until that is written anew.";
+	else if (core->restart_ignored)
+		why.text = "The replica is ready. Its restart had no effect: it has taken the "
+		    "state of the others. Use corosync-replicatool restore to replace that.";
+	else if (core->disk.damaged)
+		why.text = "The replica is ready. Its directory was damaged, and is filled again.";
+	why.alarms = why.text != why_ready && why.text != why_stalled;
+	return why;
 }
 
-static replica_state_t
-state_find(struct core *core, const char **why, uint64_t now_ns)
+static struct why
+failure_explain(const struct core *core)
+{
+	return (struct why) { REPLICA_STOPPED, core->failed > core->doubt
+	    ? "The callback apply has failed. The command has the position #. Use "
+	    "corosync-replicatool failed to see it, and skip to go on."
+	    : "The callback apply has failed. The command has the position #. Another program may "
+	    "have applied it, so deploy one that knows it. Use corosync-replicatool failed to see "
+	    "it.", core->failed, true };
+}
+
+static struct why
+fetch_explain(const struct core *core)
+{
+	const struct voter *stuck = health_find(core, HEALTH_PROGRAM_HANGS);
+	struct why why = { REPLICA_CATCHING_UP, "The replica gets the state from another one.",
+	    core->fetch.refuser_nodeid, false };
+
+	if (core->fetch.refuser_nodeid != 0) {
+		why.text = "The snapshot of the replica on node # has failed. This one asks again.";
+	} else if (core->fetch.donor_failed) {
+		why.text = "The replicas that have the state stand at a failed command. Use "
+		    "corosync-replicatool failed to see it, and skip to go on.";
+	} else if (stuck != NULL && (stuck->health & HEALTH_CLAIMS) != 0 && !core->view.synced) {
+		why.text = "The replica waits for the state. The callback snapshot hangs on node "
+		    "#, and the last working replica is not asked for one.";
+		why.number = stuck->nodeid;
+	}
+	return why;
+}
+
+/* What keeps the replica from serving, whatever the majority says.  Otherwise the text is NULL. */
+static struct why
+obstacle_find(const struct core *core, uint64_t now_ns)
 {
 	const struct view *view = &core->view;
-	const uint64_t heard_ns = view->synced
-	    ? electorate_reached(&view->electorate, SEEN_TIME) : 0;
+	const struct voter *blocker = health_blocker(core, now_ns);
+	struct why why = { REPLICA_WAITING, NULL, 0, true };
 
-	*why = why_failed;
-	if (core->failed != 0)
-		return REPLICA_STOPPED;
-	*why = core->why_absent;
-	if (core->member_count == 0)
-		return REPLICA_CONNECTING;
-	*why = "The replica closes.";
-	if (close_is_leaving(core))
-		return REPLICA_WAITING;
-	*why = core->fetch.refuser_nodeid != 0 ? why_refused
-	    : core->fetch.donor_failed ? "The replicas that have the state stand at a failed "
-	    "command. Use corosync-replicatool failed to see it, and skip to go on."
-	    : "The replica gets the state from another one.";
-	if (core->restoring != RESTORE_NONE || (view->active
-	    && (!view->votes || core->applied < least(core->ready_index, core->commit)))) {
-		core->ready_ns = 0;
-		return REPLICA_CATCHING_UP;
+	if ((core->health.hangs & HEALTH_DISK_HANGS) != 0) {
+		why.text = "The disk of this replica hangs. Its directory is synced up to position "
+		    "#.";
+		why.number = core->disk.synced_end;
+	} else if (core->restoring != RESTORE_NONE || (view->active && !view->votes)) {
+		why = fetch_explain(core);
+	} else if ((core->health.hangs & HEALTH_PROGRAM_HANGS) != 0) {
+		why.text = core->offer.in_callback ? "The callback snapshot of this replica hangs."
+		    : "The program of this replica hangs in a callback, or does not dispatch.";
+	} else if (view->active && core->applied < least(core->ready_index, core->commit)) {
+		why = fetch_explain(core);
+	} else if (blocker != NULL) {
+		why.text = (blocker->health & HEALTH_DISK_HANGS) != 0
+		    ? "No majority can sync commands, because the disk on node # hangs."
+		    : "No majority can sync commands, because node # gets no snapshot for its "
+		    "disk.";
+		why.number = blocker->nodeid;
+	} else if (view->active && view->electorate.founding) {
+		why.text = "The start waits until all replicas have the state.";
+		why.alarms = false;
 	}
-	*why = "The start waits until all replicas have the state.";
-	if (view->active && view->electorate.founding) {
+	return why;
+}
+
+static struct why
+state_find(struct core *core, uint64_t now_ns)
+{
+	const uint64_t heard_ns = core->view.synced
+	    ? electorate_reached(&core->view.electorate, SEEN_TIME) : 0;
+	const struct why obstacle = obstacle_find(core, now_ns);
+
+	if (core->failed != 0)
+		return failure_explain(core);
+	if (core->member_count == 0)
+		return (struct why) { REPLICA_CONNECTING, core->why_absent, 0, false };
+	if (close_is_leaving(core))
+		return (struct why) { REPLICA_WAITING, "The replica closes.", 0, false };
+	if (obstacle.text != NULL) {
 		core->ready_ns = 0;
-		return REPLICA_WAITING;
+		return obstacle;
 	}
 	if (heard_ns != 0)
 		core->ready_ns = heard_ns + core->lease.length_ns;
-	*why = now_ns < core->ready_ns ? ready_explain(core) : core->why_waiting;
-	return now_ns < core->ready_ns ? REPLICA_READY : REPLICA_WAITING;
+	if (now_ns < core->ready_ns)
+		return ready_explain(core);
+	return (struct why) { REPLICA_WAITING, core->why_waiting, 0,
+	    core->awaits_choice || core->awaits_lost };
 }
 
 bool
@@ -201,22 +318,23 @@ status_warns(const struct core *core)
 }
 
 static void
-reason_print(struct core *core)
+reason_print(struct core *core, const struct why *why)
 {
 	char *reason = core->status.reason;
+	const int len = (int) strcspn(why->text, "#$");
+	const char *rest = why->text + len;
 
-	if (core->why == why_failed)
-		(void) snprintf(reason, REASON_BYTES, "%s The command has the position %" PRIu64
-		    ". Use corosync-replicatool failed to see it, and skip to go on.", why_failed,
-		    core->failed);
-	else if (core->why == why_refused)
-		(void) snprintf(reason, REASON_BYTES, "%s %u has failed. This one asks again.",
-		    why_refused, core->fetch.refuser_nodeid);
-	else if (core->why == why_ready && core->status.leader_nodeid != 0)
+	if (*rest == '#')
+		(void) snprintf(reason, REASON_BYTES, "%.*s%" PRIu64 "%s", len, why->text,
+		    why->number, rest + 1);
+	else if (*rest == '$')
+		(void) snprintf(reason, REASON_BYTES, "%.*s%s%s", len, why->text,
+		    strerror((int) why->number), rest + 1);
+	else if (why->text == why_ready && core->status.leader_nodeid != 0)
 		(void) snprintf(reason, REASON_BYTES, "%s Node %u leads.", why_ready,
 		    core->status.leader_nodeid);
 	else
-		(void) snprintf(reason, REASON_BYTES, "%s", core->why);
+		(void) snprintf(reason, REASON_BYTES, "%s", why->text);
 }
 
 uint64_t
@@ -225,14 +343,15 @@ status_tick(struct core *core, uint64_t now_ns)
 	struct replica_status *status = &core->status;
 	const struct lease *lease = &core->lease;
 	const struct voters *voters = &core->electorate.set[NEW];
-	const char *why;
-	const replica_state_t state = state_find(core, &why, now_ns);
+	const struct why why = state_find(core, now_ns);
+	const replica_state_t state = why.state;
+	const bool is_new = why.text != core->why || why.number != core->why_number;
 	const bool leads = lease->until_ns > now_ns;
 	const bool follows = lease->holder != core->settings.id && state == REPLICA_READY;
 	const uint32_t leader_nodeid = leads ? status->nodeid : follows ? lease->leader_nodeid : 0;
 	const uint32_t count = core->origin != 0 ? (uint32_t) most(voters->size, voters->count)
 	    : core->count;
-	const bool changed = why != core->why || status->term != lease->term
+	const bool changed = is_new || status->term != lease->term
 	    || status->leader_nodeid != leader_nodeid || (status->leader_until_ns != 0) != leads
 	    || status->failed != core->failed || (status->durable != 0) != core->is_durable
 	    || status->lowest_version != core->lowest_version || status->count != count;
@@ -254,9 +373,12 @@ status_tick(struct core *core, uint64_t now_ns)
 	status->lowest_version = core->lowest_version;
 	if (changed) {
 		core->status_changed = true;
-		core->why = why;
-		reason_print(core);
+		core->why = why.text;
+		core->why_number = why.number;
+		reason_print(core, &why);
 	}
+	if (is_new && why.alarms)
+		core_note(core, "%s", status->reason);
 	return least(leads ? lease->until_ns : NEVER,
 	    state == REPLICA_READY ? core->ready_ns : NEVER);
 }

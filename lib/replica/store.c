@@ -10,6 +10,7 @@
 
 #define SEAL_NS			(100 * MS_NS)
 #define COMPACT_AGAIN_NS	SEC_NS		/* after a snapshot has failed */
+#define FAILURE_PAUSE_NS	(5 * SEC_NS)	/* after a failed write; it doubles 6 times */
 #define LOG_PART		4		/* of the core's limit, because a start loads it */
 #define KEPT_BYTES_MAX		(4u << 20)	/* of a buffer between two writes */
 
@@ -29,27 +30,47 @@ log_is_long(const struct store *store, const struct core *core)
 	    least(store->base_bytes, core->settings.log_bytes_max / LOG_PART));
 
 	return store->journal.end - store->base_bytes > limit
-	    && core->applied > store->snapshot_index && core->failed == 0;
+	    && core->applied > store->snapshot_index;
+}
+
+/* False: none is due, or another replica has the turn. */
+static bool
+compaction_runs(const struct store *store, struct core *core, uint64_t now_ns)
+{
+	struct durability *disk = &core->disk;
+
+	if (now_ns < store->compact_ns || core->failed != 0
+	    || !((disk->rotten && store->has_snapshot) || log_is_long(store, core)))
+		disk->compaction = COMPACTION_NONE;
+	else if (disk->compaction != COMPACTION_RUNS)
+		disk->compaction = health_has_turn(core, true, now_ns) ? COMPACTION_RUNS
+		    : COMPACTION_WAITS;
+	return disk->compaction == COMPACTION_RUNS;
 }
 
 /* The snapshot of the next journal.  One from a donor is written while it arrives. */
 static const struct snapshot *
 source_find(struct store *store, struct core *core, uint64_t now_ns)
 {
+	const bool needed = snapshot_is_needed(store, core);
+	const bool runs = compaction_runs(store, core, now_ns);
 	const struct snapshot *snapshot;
 
 	if (core->disk.snapshot_due)
 		return &core->restore;
 	assert(core->failed == 0 || store->snapshot_index >= core->skipped);
-	if (core->fetch.snapshot.data != NULL && !snapshot_is_needed(store, core))
+	if (now_ns < store->compact_ns && !(needed && store->failure_count > 0))
+		return NULL;
+	if (core->fetch.snapshot.data != NULL && !needed)
 		return &core->fetch.snapshot;
-	if (now_ns < store->compact_ns
-	    || !(snapshot_is_needed(store, core) || log_is_long(store, core)))
+	if (!needed && !runs)
 		return NULL;
 	store->compact_index = least(store->compact_index, core->applied);
 	snapshot = core_snapshot_lend(core, store->compact_index, now_ns);
-	if (core->offer.state == OFFER_FAILED)
+	if (core->offer.state == OFFER_FAILED) {
 		store->compact_ns = now_ns + COMPACT_AGAIN_NS;
+		store->failure_count = 0;
+	}
 	return snapshot != NULL && snapshot->index >= core->log.base ? snapshot : NULL;
 }
 
@@ -69,19 +90,22 @@ core_has_news(const struct store *store, const struct core *core)
 	    || core->log.end != store->end;
 }
 
+/* A replica that returns shows by its `commit` that others have lost acknowledged commands. */
 static bool
 batch_is_due(const struct store *store, const struct core *core, uint64_t now_ns)
 {
 	return !snapshot_is_needed(store, core)
 	    && (now_ns >= core->disk.rest_ns || core->disk.serial != store->serial)
-	    && (core_has_news(store, core) || now_ns >= store->seal_ns);
+	    && (core_has_news(store, core) || now_ns >= store->seal_ns
+	    || (core->commit > store->commit && now_ns >= store->written_ns + SEAL_NS));
 }
 
 bool
 store_is_due(struct store *store, struct core *core, uint64_t now_ns)
 {
 	return store->error == 0 && !core->stopped && (batch_is_due(store, core, now_ns)
-	    || next_is_due(store, core, source_find(store, core, now_ns)));
+	    || next_is_due(store, core, source_find(store, core, now_ns))
+	    || now_ns >= store->upkeep.look_ns);
 }
 
 /* --- records ------------------------------------------------------------------------------- */
@@ -109,7 +133,9 @@ static void
 batch_make(struct store *store, const struct core *core, struct buffer *record, uint64_t index,
     uint64_t end, bool with_state)
 {
-	uint8_t state[CORE_STATE_BYTES_MAX], *at;
+	static const struct wire_entry annex_mark = { .len = STORE_ANNEX_LEN };
+	uint8_t state[CORE_STATE_BYTES_MAX], annex[CORE_STATE_BYTES_MAX], *at;
+	const size_t annex_len = with_state ? core_annex_write(core, annex) : 0;
 	size_t len = with_state ? core_state_write(core, state) : 0;
 	const struct store_batch head = { STORE_BATCH, index, least(core->commit, end),
 	    store->birth, store->nodeid, len };
@@ -117,13 +143,16 @@ batch_make(struct store *store, const struct core *core, struct buffer *record, 
 	assert(core->log.base <= index && index <= end && end <= core->log.end);
 	for (uint64_t i = index; i < end; i++)
 		len += entry_size(core, i);
-	at = record_begin(store, record, &head, sizeof head, len);
+	at = record_begin(store, record, &head, sizeof head,
+	    len + (with_state ? sizeof annex_mark + annex_len : 0));
 	if (at == NULL)
 		return;
 	if (with_state)
 		at = mempcpy(at, state, (size_t) head.state_bytes);
 	for (uint64_t i = index; i < end; i++)
 		at = wire_entry_put(at, &log_at(&core->log, i)->head, log_at(&core->log, i)->data);
+	if (with_state)
+		memcpy(wire_put(at, &annex_mark, sizeof annex_mark), annex, annex_len);
 }
 
 static void
@@ -171,10 +200,15 @@ next_take(struct store *store, struct core *core, const struct snapshot *source)
 		tail_make(store, core, budget);
 	if (!store->work.publishes)
 		return;
+	/* The present journal stays complete, in case the next one fails. */
+	if (store->work.is_optional && store->work.batch.len == 0)
+		batch_make(store, core, &store->work.batch, core->disk.taken, core->log.end, true);
+	store->work.snapshot_index = source->index;
+	if (!store->work.is_optional)
+		store->snapshot_index = source->index;
 	store->has_snapshot = true;
-	store->snapshot_index = source->index;
 	store->compact_index = NEVER;
-	store->next.serial = store->work.batch.len = 0;
+	store->next.serial = 0;
 	core->disk.snapshot_due = core->disk.replaced = false;
 }
 
@@ -191,6 +225,7 @@ store_take(struct store *store, struct core *core, uint64_t now_ns)
 		batch_make(store, core, &store->work.batch, core->disk.taken, core->log.end,
 		    core->disk.serial != store->serial);
 	source = source_find(store, core, now_ns);
+	store->work.is_optional = !snapshot_is_needed(store, core);
 	store->work.drops = source == NULL && store->next.serial != 0;
 	if (source == NULL)
 		store->next.serial = 0;
@@ -200,7 +235,11 @@ store_take(struct store *store, struct core *core, uint64_t now_ns)
 		store->seal_ns = core_has_news(store, core) ? now_ns + SEAL_NS : NEVER;
 		store->serial = core->disk.serial;
 		store->end = core->disk.taken = core->log.end;
+		store->commit = core->commit;
+		store->written_ns = now_ns;
 	}
+	upkeep_take(store, now_ns);
+	core->disk.write_ns = now_ns;
 	return true;
 }
 
@@ -216,11 +255,32 @@ next_write(struct store *store)
 		error = journal_append(next, &store->work.piece);
 	if (error == 0 && store->work.tail.len > 0)
 		error = journal_append(next, &store->work.tail);
-	if (error != 0 || !store->work.publishes)
+	if (error == 0 && store->work.publishes)
+		error = journal_publish(next, STORE_FILE);
+	if (strcmp(next->file, STORE_FILE) == 0) {
+		store->journal = *next;
+		store->base_bytes = next->end;
+		next->file = STORE_NEXT_FILE;
+	} else if (store->work.is_optional) {
+		store->work.next_error = error;
+		error = 0;
+	}
+	return error;
+}
+
+/* On a full disk the commands take the room of the next journal. */
+static int
+batch_append(struct store *store)
+{
+	const struct journal before = store->journal;
+	const int error = journal_append(&store->journal, &store->work.batch);
+
+	if ((error != -ENOSPC && error != -EDQUOT)
+	    || before.files->remove(before.files->context, STORE_NEXT_FILE) != 0)
 		return error;
-	store->journal = *next;
-	store->base_bytes = next->end;
-	return journal_publish(&store->journal, STORE_FILE);
+	store->work.next_error = error;
+	store->journal = before;
+	return journal_append(&store->journal, &store->work.batch);
 }
 
 /* A sync that has failed is never repeated, because the next one would succeed without the data. */
@@ -228,21 +288,21 @@ void
 store_write(struct store *store)
 {
 	const struct files *files = store->journal.files;
-	int error = store->error;
+	int error = store->error != 0 ? store->error : upkeep_run(store);
 
-	if (error == 0 && store->work.batch.len > 0
-	    && (error = journal_append(&store->journal, &store->work.batch)) == 0)
+	if (error == 0 && store->work.batch.len > 0 && (error = batch_append(store)) == 0)
 		error = journal_sync(&store->journal);
-	if (error == 0)
+	if (error == 0 && store->work.next_error == 0)
 		error = next_write(store);
 	if (error == 0 && store->has_snapshot && !store->used) {
 		store->used = true;
 		if ((error = files->write(files->context, STORE_USED_FILE, 0, "", 0)) == 0)
 			error = files->sync(files->context, NULL);
 	}
-	if (error != 0 || store->work.drops)
+	if (error != 0 || store->work.drops || store->work.next_error != 0)
 		(void) files->remove(files->context, STORE_NEXT_FILE);
-	store->error = error;
+	store->error = error != 0 && files->check(files->context, STORE_FILE) == -ESTALE
+	    ? -ESTALE : error;
 }
 
 static void
@@ -253,15 +313,49 @@ record_clear(struct buffer *record, bool keep)
 		buffer_free(record);
 }
 
+static void
+next_done(struct store *store, struct core *core, uint64_t now_ns)
+{
+	if (store->work.next_error != 0) {
+		store->next.serial = 0;
+		store->compact_index = NEVER;
+		store->compact_ns = now_ns + (FAILURE_PAUSE_NS << least(store->failure_count++, 6));
+	} else if (store->work.publishes) {
+		if (core->disk.rotten)
+			core_note(core, "The directory was damaged, and is written anew.");
+		store->snapshot_index = store->work.snapshot_index;
+		store->failure_count = 0;
+		core->disk.rotten = false;
+	} else {
+		return;
+	}
+	core->disk.compaction_error = -store->work.next_error;
+	core->disk.compaction = COMPACTION_NONE;
+}
+
 void
 store_done(struct store *store, struct core *core, uint64_t now_ns)
 {
+	core->disk.write_ns = 0;
+	if (store->error == 0) {
+		upkeep_done(store, core, now_ns);
+		next_done(store, core, now_ns);
+	}
 	if (store->error == 0 && (store->work.batch.len > 0 || store->work.publishes))
 		core_synced(core, store->serial, store->end, now_ns);
 	record_clear(&store->work.batch, true);
 	record_clear(&store->work.piece, store->next.serial != 0);
 	record_clear(&store->work.tail, store->next.serial != 0);
 	store->work.begins = store->work.publishes = false;
+	store->work.next_error = 0;
+}
+
+void
+store_vanish(struct core *core)
+{
+	core_hold(core, REPLICA_CAUSE_VANISHED, "The directory was deleted, moved or covered, so "
+	    "this replica has left. Unless others have the state, keep it running, and save that: "
+	    "corosync-replicatool backup --node %u", core->status.nodeid);
 }
 
 void

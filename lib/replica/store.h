@@ -25,7 +25,10 @@ struct store_piece {			/* followed by bytes of the snapshot, padded to 8 */
 	uint64_t kind, index, total;
 };
 
-struct store_batch {			/* followed by the state, and entries as in messages */
+/* Older readers take an entry of this length for the end of a batch.  The annex follows it. */
+#define STORE_ANNEX_LEN		(WIRE_BARRIER - 1)
+
+struct store_batch {			/* followed by the state, entries, and the state's annex */
 	uint64_t kind, index, commit;
 	uint64_t birth, nodeid;		/* where it was written */
 	uint64_t state_bytes;
@@ -41,9 +44,17 @@ struct store {
 	bool has_snapshot, used;
 	uint64_t snapshot_index;
 	uint64_t base_bytes;		/* the size of the journal when it began */
-	uint64_t serial, end;		/* of the state and the log in the last batch */
+	uint64_t serial, end, commit;	/* of the state and the log in the last batch */
+	uint64_t written_ns;
 	uint64_t seal_ns;		/* then an empty batch lets the marks cover the last one */
 	uint64_t compact_index, compact_ns;	/* the least index, and the time of the next try */
+	unsigned int failure_count;	/* of the compactions since the last one that worked */
+
+	struct upkeep {
+		uint64_t look_ns, read_ns;
+		struct journal reader;	/* goes through `journal`; without files it rests */
+		uint64_t read_bytes;
+	} upkeep;
 
 	struct {
 		struct journal journal;
@@ -54,7 +65,10 @@ struct store {
 	struct {			/* what store_write() does */
 		struct buffer batch, piece, tail;
 		bool drops, begins, publishes;
-		uint64_t salt;
+		bool is_optional;	/* the present journal can go on without the next one */
+		int next_error;		/* and must */
+		bool looks, probes, reads, is_rotten;
+		uint64_t salt, snapshot_index;
 	} work;
 };
 
@@ -62,11 +76,23 @@ struct store {
  * damaged journal is set aside, and leaves the core empty.  False: see `error`. */
 bool store_open(struct store *store, const struct files *files, const char *name, uint64_t birth,
     struct core *core);
+/* Load what is sound in a journal, and write nothing.  `ret_damaged`: the rest is lost.  `name`
+ * gets that of the replicas.  Returns 0 or a negative errno, which is -EBADMSG if nothing is
+ * sound. */
+int store_salvage(struct store *store, const struct files *files, const char *file, char *name,
+    struct core *core, bool *ret_damaged);
 void store_close(struct store *store);
 /* Whether store_take() has work.  It may ask the core for a snapshot. */
 bool store_is_due(struct store *store, struct core *core, uint64_t now_ns);
 bool store_take(struct store *store, struct core *core, uint64_t now_ns);
 void store_write(struct store *store);
-/* After a failure this tells the core nothing, and the host must stop it. */
+/* After a failure this tells the core nothing, and the host must stop it.  After -ESTALE it calls
+ * store_vanish() instead, or opens the directory again for a core without a state. */
 void store_done(struct store *store, struct core *core, uint64_t now_ns);
+void store_vanish(struct core *core);
+
+/* The parts of these three steps that look after the directory. */
+void upkeep_take(struct store *store, uint64_t now_ns);
+int upkeep_run(struct store *store);
+void upkeep_done(struct store *store, struct core *core, uint64_t now_ns);
 #endif

@@ -5,6 +5,8 @@
  * is the best one of the round, followed by the commands in the order of the group.  An entry is
  * committed when a majority of the voters has said in this view that it has the entry.
  */
+#include <inttypes.h>
+
 #include "lib/replica/core.h"
 
 #define READY_GRACE_NS	(200 * MS_NS)	/* a program does not notice a round that is shorter */
@@ -14,6 +16,7 @@ view_end(struct core *core, uint64_t now_ns)
 {
 	core->view.active = core->view.synced = core->view.votes = false;
 	core->offer.want_count = 0;
+	core->offer.awaits_turn = false;
 	core->check.state = CHECK_NONE;
 	core->check.count = core->check.number = core->check.hash = 0;
 	core->ready_ns = least(core->ready_ns, now_ns + READY_GRACE_NS);
@@ -36,6 +39,15 @@ quorum_has_adopted(const struct voters *voters, const struct rules *rules)
 	    voters->voter[0].seen[SEEN_ACK] != 0, rules);
 }
 
+static bool
+founders_have_adopted(const struct view *view)
+{
+	const struct voters *voters = &view->electorate.set[NEW];
+
+	return voters_adopted(voters) == voters->count || (view->rules->rivals
+	    && view->lineage.restored != 0 && voters_are_majority(voters, voters_adopted(voters)));
+}
+
 void
 view_commit(struct core *core)
 {
@@ -52,7 +64,7 @@ view_commit(struct core *core)
 	core->disk.serial += set[OLD].count != 0;
 	set[OLD].count = core->electorate.set[OLD].count = 0;
 	if (view->electorate.founding) {
-		if (voters_adopted(&set[NEW]) < set[NEW].count)
+		if (!founders_have_adopted(view))
 			return;
 		view->electorate.founding = core->electorate.founding = false;
 		core->disk.serial++;
@@ -98,25 +110,68 @@ view_adopt(struct core *core)
 	core->disk.ack_serial = ++core->disk.serial;
 	core->is_durable &= core->view.electorate.durable_from != 0;
 	electorate_copy(&core->electorate, &core->view.electorate);
-	snapshot_drop(core, &core->fetch.snapshot);
-	snapshot_drop(core, &core->fetch.draft);
-	log_reset(&core->fetch.fill, 0);
-	log_reset(&core->fetch.live, 0);
+	core->lineage = core->view.lineage;
+	core->disk.is_copy &= !core->view.votes;
+	fetch_free(core);
 	requests_rewind(core);
 	view_commit(core);
 }
 
-/* A state gives way to another history only for a backup, or if the beginning of one of the two was
- * interrupted. */
+/* By the older rules a state gives way to another history only for a backup, or if the beginning of
+ * one of the two was interrupted. */
 static bool
 history_may_change(const struct core *core, const struct verdict *verdict)
 {
 	if (core->settings.durable && core->electorate.founding && core->log.end == 0)
 		return true;
-	if (verdict->founds)
-		return verdict->replaces;
-	return core->view.counts_me
+	return !verdict->founds && core->view.counts_me
 	    && (core->electorate.founding || core->view.electorate.founding);
+}
+
+/* False: this replica does not fit the log of the view.  It loses only in a round that has counted
+ * its answer. */
+static bool
+history_admits(struct core *core, const struct verdict *verdict, const struct hello *own)
+{
+	const struct hello *source = verdict->source;
+	const bool answered = round_hello(&core->round, own->id) != NULL;
+	const bool asks_again = !answered && (verdict->rules->rivals || !core->is_rival);
+
+	if (verdict->rules->rivals || core->origin == 0 || core->origin == source->says.origin)
+		core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
+	else
+		core->is_rival = !verdict->replaces && !history_may_change(core, verdict);
+	if (core->is_rival && asks_again)
+		core->round_due = true;
+	else if (core->is_rival)
+		rival_stop(core, own, source);
+	return !core->is_rival;
+}
+
+static void
+lineage_inherit(struct core *core, const struct verdict *verdict)
+{
+	const struct round *round = &core->round;
+	struct view *view = &core->view;
+	const struct voters *voters = &view->electorate.set[NEW];
+	const bool begins = verdict->replaces || verdict->source->says.origin == 0;
+	uint64_t id = round->opener + round->term, met = view->start;
+
+	for (uint32_t i = 0; i < round->hello_count; i++) {
+		id = (id ^ id >> 32 ^ round->hello[i]->annex.nonce) * WIRE_SUM_STEP;
+		met = least(met, round->hello[i]->annex.commit);
+	}
+	for (uint32_t i = 0; i < voters->count; i++)
+		met = voters->voter[i].answered ? met : 0;
+	if (!begins)
+		view->lineage = verdict->source->lineage;
+	if (verdict->founds) {
+		view->lineage.restored = election_is_swift(verdict) ? round->term : 0;
+		view->lineage.replaced = election_base(verdict)->says.origin;
+	}
+	if (voters->count >= voters->size)
+		view->lineage.met = most(view->lineage.met, met);
+	lineage_continue(&view->lineage, begins ? 0 : view->start, id | 1);
 }
 
 /* Notes how the history began, and takes the state that a new one begins with. */
@@ -130,8 +185,9 @@ history_enter(struct core *core, const struct verdict *verdict)
 		if (round->hello[i]->says.origin == core->view.origin
 		    && round->hello[i]->preface.start != REPLICA_START_NONE)
 			core->start = (replica_start_t) round->hello[i]->preface.start;
-	core->restart_ignored |= core->restart && core->origin == 0 && !verdict->founds;
-	core->restart = false;
+	core->restart_ignored |= core->restart != RESTART_NONE && core->origin == 0
+	    && !verdict->founds;
+	core->restart = RESTART_NONE;
 	if (!verdict->founds)
 		return;
 	core->start = round_count(round, HELLO_RESTART | HELLO_REPLACES) > 0
@@ -139,7 +195,13 @@ history_enter(struct core *core, const struct verdict *verdict)
 	    : round_count(round, HELLO_WITNESS) > 0 ? REPLICA_START_LOST
 	    : round_count(round, HELLO_SURE) < round->hello_count ? REPLICA_START_UNKNOWN
 	    : REPLICA_START_FIRST;
-	core->restart_ignored = false;
+	core->restart_ignored = core->disk.is_stand_in = false;
+	if (core->start == REPLICA_START_LOST)
+		core_note(core, "An earlier state is LOST, and the replicas begin empty.");
+	else if (core->start == REPLICA_START_OPERATOR && !verdict->replaces)
+		core_note(core, "A restart goes on from position %" PRIu64 " of node %" PRIu64 ". "
+		    "Commands that only absent replicas have are dropped.", core->view.start,
+		    verdict->source->nodeid);
 	if (gives && verdict->replaces) {
 		core->backup.index = core->log.end;
 		snapshot_install(core, &core->backup);
@@ -195,31 +257,31 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	const struct round *round = &core->round;
 	const struct wire_hello *source = &verdict->source->says;
 	struct view *view = &core->view;
-	const struct hello own = { .id = core->settings.id, .says = {
-	    .origin = core->origin, .log_term = core->log_term, .length = core->log.end } };
-	const bool synced = election_is_synced(verdict, &own);
 	const bool foreign = core->origin != 0
 	    && (core->origin != source->origin || verdict->replaces);
+	struct hello own;
+	bool synced;
 
 	if (!round->joined)
 		return;
+	hello_own(core, &own);
+	synced = election_is_synced(verdict, &own);
 	*view = (struct view) { .rules = verdict->rules, .start = source->length, .ack_ns = NEVER,
 	    .origin = verdict->founds ? (round->opener ^ round->term << 1) | 1 : source->origin };
 	view->deferred = !election_voters(round, verdict, &view->electorate);
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
 	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
-	if (foreign && !history_may_change(core, verdict)) {
-		core_stop(core, "The other replicas have started again without this one, so its "
-		    "state belongs to another history.%s", core->settings.durable
-		    ? " Move its directory away, and start it again." : "");
+	if (!history_admits(core, verdict, &own))
 		return;
-	}
 	if (synced && (source->length != core->log.end
 	    || (verdict->replaces && core->backup.data == NULL))) {
 		core_stop(core, "Another member of the group has answered in the name of this "
 		    "replica.");
 		return;
 	}
+	lineage_inherit(core, verdict);
+	rivals_note(core, verdict);
+	health_begin(core, now_ns);
 	members_note(core, now_ns);
 	view->heirs_failed = heirs_have_failed(round, verdict);
 	history_enter(core, verdict);

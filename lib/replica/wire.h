@@ -21,9 +21,11 @@
 #define WIRE_BATCH_BYTES	65536u
 #define WIRE_PIECE_UNIT		32u				/* of pieces that have a sum */
 #define WIRE_BARRIER		UINT64_MAX			/* as the length of an entry */
+#define WIRE_SUM_WORD		UINT64_C(0xd6e8feb86659fd93)	/* the factors of checksums */
+#define WIRE_SUM_STEP		UINT64_C(0x9e3779b97f4a7c15)
 
 enum wire_type {
-	WIRE_ROUND = 1,		/* opens a round; with `ack` it ends the one of that term */
+	WIRE_ROUND = 1,		/* opens a round; with `ack` or `echo` it ends one */
 	WIRE_HELLO,		/* wire_hello, and a wire_voter for each voter of both sets */
 	WIRE_CLOSE,		/* ends a round although some members have not answered */
 	WIRE_ACK,		/* only the head, or a note, which the first release ignores */
@@ -55,24 +57,51 @@ enum {
 	HELLO_DAMAGED = 1 << 12,	/* its directory has lost one */
 	HELLO_REPLACES = 1 << 13,	/* it has a backup, with which a new history begins */
 	HELLO_SURE = 1 << 14,		/* its node would know of an earlier state */
+	HELLO_LINEAGE = 1 << 15,	/* it knows the annex, the flags below, and rivals */
+	HELLO_COPY = 1 << 16,		/* it lost its vote because its directory is a copy */
+	HELLO_AWAITS = 1 << 17,		/* a state is lost, and it begins no empty history */
+	HELLO_CHOSEN = 1 << 18,		/* its restart is for its own history, among rivals */
+	HELLO_RIVAL = 1 << 19,		/* it came late for a log that it does not fit */
+};
+
+enum {
+	HEALTH_DISK_HANGS = 1, HEALTH_PROGRAM_HANGS = 2,
+	HEALTH_NO_SYNC = 4,		/* its store awaits a snapshot of the program that hangs */
+	HEALTH_FAILED = 8,		/* its program has failed on a command */
+	HEALTH_CLAIMS = 16,		/* it wants the turn for a snapshot, or has it */
+	HEALTH_HAS_TURN = 32,
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
-enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST };
+enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH };
 
 #define WIRE_SKIPS	16
+#define WIRE_RUNS	64u
 #define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
 #define TRAIT_MODERN	(UINT64_C(1) << 33)
 
-/* Goes before a HELLO, which cannot grow.  The traits of the new voters follow. */
+/* Goes before a HELLO, which cannot grow.  The traits of the new voters and an annex follow. */
 struct wire_preface {
 	uint64_t kind, traits, start, durable_from;
 	uint64_t skips[WIRE_SKIPS];
 	uint64_t voter_count;
 };
 
-struct wire_digest {
-	uint64_t kind, check, hash;
+struct wire_annex {			/* followed by the runs of the log */
+	uint64_t commit;
+	uint64_t doubt;			/* some program may have applied the commands up to here */
+	uint64_t health;
+	uint64_t nonce;			/* for the id of the view */
+	uint64_t restored, replaced, met, run_count;	/* see struct lineage */
+};
+
+struct wire_run {			/* the view `id` has appended these entries; 0: unknown */
+	uint64_t start, end, id;
+};
+
+struct wire_note {
+	uint64_t kind, check;
+	uint64_t value;			/* the hash of a digest, or the flags of health */
 };
 
 struct wire_hello {
@@ -136,8 +165,8 @@ wire_sum_step(uint64_t sum, const uint8_t *at)
 	uint64_t word;
 
 	wire_copy(&word, at, sizeof word);
-	word *= UINT64_C(0xd6e8feb86659fd93);
-	sum = (sum ^ word ^ word >> 29) * UINT64_C(0x9e3779b97f4a7c15);
+	word *= WIRE_SUM_WORD;
+	sum = (sum ^ word ^ word >> 29) * WIRE_SUM_STEP;
 	return sum << 31 | sum >> 33;
 }
 

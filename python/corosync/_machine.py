@@ -37,6 +37,7 @@ _NOT_APPLIED = 1
 _UNKNOWN = 2
 _INT_MAX = (1 << 31) - 1
 _NO_REMARK = re.compile(r"The replica is ready\.( Node \d+ leads\.)?")
+_ALARM = re.compile("LOST|hangs|rival|copies")
 
 Data: TypeAlias = bytes | bytearray | memoryview
 Directory: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
@@ -72,11 +73,18 @@ class ReplicaCause(IntEnum):
     """Its digest is not that of the majority."""
     DISK = 4
     """Its directory cannot be used."""
+    CONFLICT = 5
+    """It has commands that the history of the others lacks, and keeps them for a backup."""
+    VANISHED = 6
+    """Its directory was deleted, moved or covered.  It keeps its state for a backup."""
 
     @classmethod
     def _missing_(cls, value: object) -> ReplicaCause:
         """A later library may know more causes."""
         return cls.NONE
+
+
+_STAYS = (ReplicaCause.COMMAND, ReplicaCause.CONFLICT)      # An operator needs the program.
 
 
 class ReplicaStart(IntEnum):
@@ -184,6 +192,7 @@ class Program(NamedTuple):
     directory: Directory | None
     version: int
     digest: Callable[[], Data] | None
+    wait_if_lost: bool
 
 
 class Machine:
@@ -235,7 +244,8 @@ class Machine:
             digest = () if program.digest is None else (self._digest,)
             return _native.ReplicaOptions(
                 program.replicas or 0, round(program.lease * 1000), bool(program.restart),
-                directory=directory, version=program.version, digest=_native.ReplicaDigest(*digest))
+                bool(program.wait_if_lost), directory=directory, version=program.version,
+                digest=_native.ReplicaDigest(*digest))
         raise InvalidParameterError(self.what, CS_ERR_INVALID_PARAM, fault)
 
     def _initialize(self, name: bytes) -> int:
@@ -304,7 +314,7 @@ class Machine:
         status = self.status()
         if status.state == ReplicaState.READY:
             return status
-        if status.state == ReplicaState.STOPPED and (status.failed is None or time_is_over):
+        if status.state == ReplicaState.STOPPED and (status.cause not in _STAYS or time_is_over):
             raise self.stopped()
         if status.cause == ReplicaCause.ACCESS:
             raise AccessError(self.what, CS_ERR_ACCESS)
@@ -315,14 +325,13 @@ class Machine:
     def is_open(self) -> bool:
         """Return False after closing, and raise if the replica has stopped for good."""
         state, cause = self._seen
-        if not self.closed and state == ReplicaState.STOPPED and cause != ReplicaCause.COMMAND:
+        if not self.closed and state == ReplicaState.STOPPED and cause not in _STAYS:
             raise self.stopped()
         return not self.closed
 
     def state_check(self) -> None:
         """Raise if the state is wrong.  A failed callback may have left half of a change."""
-        if (self.failure is not None
-                or self._seen[1] in (ReplicaCause.COMMAND, ReplicaCause.DIFFERS)):
+        if self.failure is not None or self._seen[1] in (*_STAYS, ReplicaCause.DIFFERS):
             raise self.stopped()
 
     def leading_term(self) -> int | None:
@@ -476,10 +485,13 @@ class Machine:
                 log.error("%s has stopped: %s", self.what, self._reason(), exc_info=self.failure)
             elif status.cause == ReplicaCause.ACCESS:
                 log.error("%s: %s", self.what, AccessError.reason)
+            elif status.cause == ReplicaCause.VANISHED:
+                log.error("%s: %s", self.what, status.reason)
         if status.origin != self._origin and status.start == ReplicaStart.LOST:
             log.warning("%s: an earlier state was lost, and this one began empty", self.what)
-        if (status.state == ReplicaState.READY and status.reason != self._remark
-                and not _NO_REMARK.fullmatch(status.reason)):
+        if status.reason != self._remark and (
+                not _NO_REMARK.fullmatch(status.reason) if status.state == ReplicaState.READY
+                else status.state == ReplicaState.WAITING and _ALARM.search(status.reason)):
             self._remark = status.reason
             log.warning("%s: %s", self.what, status.reason)
         self._seen, self._origin = (status.state, status.cause), status.origin

@@ -125,8 +125,8 @@ class ReplicaOptions(Structure):
     """struct replica_options"""
 
     _fields_ = [("count", c_uint32), ("lease_ms", c_uint32), ("restart", c_uint32),
-                ("reserved", c_uint32 * 5), ("directory", c_char_p), ("digest", ReplicaDigest),
-                ("version", c_uint32)]
+                ("wait_if_lost", c_uint32), ("reserved", c_uint32 * 4), ("directory", c_char_p),
+                ("digest", ReplicaDigest), ("version", c_uint32)]
 
 
 ReplicaApply = ctypes.CFUNCTYPE(c_int, c_void_p, c_void_p, c_size_t, c_void_p)

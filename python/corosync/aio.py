@@ -230,10 +230,10 @@ class Replica(Generic[Result]):
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Callable[[], Data] | None = None) -> None:
+                 digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
         self._name = name
         self._program = Program(apply, snapshot, restore, changed, replicas, lease, fork, restart,
-                                directory, version, digest)
+                                directory, version, digest, wait_if_lost)
         self._turns = asyncio.Lock()      # Commands that wait for room keep their order.
         self._waiting = 0
 

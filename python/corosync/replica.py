@@ -37,9 +37,11 @@ class Replica(Generic[Result]):
     process makes the snapshot, so that commands go on meanwhile.  With `restart`, the replica
     begins as if `restart()` had been called.
 
-    With a `directory` the state is kept on disk.  `version` is that of the program, and the status
-    has the lowest one in the group.  `digest()` returns bytes that are equal for equal states, and
-    a replica that differs from the majority stops.
+    With a `directory` the state is kept on disk.  With `wait_if_lost` the replicas do not begin
+    empty when an earlier state is lost, but wait for their directories or for an operator.
+    `version` is that of the program, and the status has the lowest one in the group.  `digest()`
+    returns bytes that are equal for equal states, and a replica that differs from the majority
+    stops.
 
     The constructor does not wait, and the replica connects whenever a daemon runs.
     """
@@ -51,9 +53,10 @@ class Replica(Generic[Result]):
                  changed: Callable[[ReplicaStatus], object] | None = None,
                  replicas: int | None = None, lease: float = 1.0, fork: bool = False,
                  restart: bool = False, directory: Directory | None = None, version: int = 0,
-                 digest: Callable[[], Data] | None = None) -> None:
+                 digest: Callable[[], Data] | None = None, wait_if_lost: bool = False) -> None:
         self._machine = Machine(name, Program(apply, snapshot, restore, changed, replicas, lease,
-                                              fork, restart, directory, version, digest))
+                                              fork, restart, directory, version, digest,
+                                              wait_if_lost))
         self._reader: int | None = None     # the thread that is inside reading()
         self._dispatcher: int | None = 0    # the thread of the callbacks, until it ends
         self._close_time = CLOSE_TIME

@@ -2,16 +2,19 @@
 # Copyright (c) 2026 The cluster executive authors
 """A program of test/cluster/replicatool.test: a dictionary that answers each line with one line.
 
-    store.py NAME VERSION [DIRECTORY]
+    store.py NAME VERSION [DIRECTORY [OPTION...]]
 
-Only version 2 knows the command "double".  SIGTERM closes the replica.
+Only version 2 knows the command "double".  SIGTERM closes the replica.  The options are
+"wait_if_lost", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot() hangs.
 """
 
 from __future__ import annotations
 
 import json
+import os
 import signal
 import sys
+import time
 
 from corosync import CorosyncError, Replica
 
@@ -35,6 +38,8 @@ def apply(data: bytes) -> str:
 
 def snapshot() -> bytes:
     """Return the state, which also serves as its digest."""
+    while os.path.exists(os.environ.get("STORE_HANGS", "")):
+        time.sleep(0.05)
     return json.dumps(table, sort_keys=True).encode()
 
 
@@ -58,6 +63,10 @@ def answer(replica: Replica[str], line: str) -> object:
         case ["status", field]:
             value = getattr(replica.wait_ready(20), field)
             return getattr(value, "name", value)
+        case ["try", *command]:
+            return replica.submit(" ".join(command).encode(), 1)
+        case ["pad", size]:
+            return replica.submit(b"set pad " + b"x" * int(size), 20)
         case ["leads"]:
             return replica.leading_term is not None
         case ["resign"]:
@@ -71,8 +80,11 @@ def answer(replica: Replica[str], line: str) -> object:
 def main() -> None:
     """Answer until the input ends."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    with Replica(sys.argv[1], apply=apply, snapshot=snapshot, restore=restore, digest=snapshot,
-                 version=version, directory=sys.argv[3] if sys.argv[3:] else None) as replica:
+    options = sys.argv[4:]
+    with Replica(sys.argv[1], apply=apply, snapshot=snapshot, restore=restore, version=version,
+                 digest=None if "no_digest" in options else snapshot, fork="fork" in options,
+                 directory=sys.argv[3] if sys.argv[3:] else None,
+                 wait_if_lost="wait_if_lost" in options) as replica:
         for line in sys.stdin:
             try:
                 print(answer(replica, line))

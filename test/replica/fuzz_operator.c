@@ -73,6 +73,20 @@ core_run(void)
 }
 
 static void
+orders_try(struct group *group, struct member *member)
+{
+	const bool chosen = below(2) == 0, force = below(2) == 0;
+
+	member->says[below(REPORT_WORDS)] = number_pick();
+	(void) backup_refusal(group, member, chosen, force);
+	(void) restart_refusal(group, member, chosen, force);
+	(void) restore_refusal(group, &(struct backup) { .name = "name" }, force);
+	(void) restore_outcome(group, member);
+	if (failure_find(group) != NULL && skip_refusal(group, failure_find(group), false) == NULL)
+		FUZZ_REQUIRE(skip_refusal(group, failure_find(group), true) == NULL);
+}
+
+static void
 report_try(struct group *group)
 {
 	size_t len = answers.len;
@@ -83,6 +97,8 @@ report_try(struct group *group)
 	group_report_add(group, (uint32_t) below(4), (uint32_t) below(4), &answers.head, data, len);
 	FUZZ_REQUIRE(group->count <= 16 && group->voter_count <= REPLICA_COUNT_MAX);
 	FUZZ_REQUIRE((group_best(group) != NULL) == (group->count > 0));
+	if (group->count > 0)
+		orders_try(group, &group->member[below(group->count)]);
 	free(data);
 }
 
@@ -92,12 +108,14 @@ question_try(struct group *group)
 	const uint64_t type = below(OPERATOR_WRITE + 2);
 	struct operator_head head[2] = { { .format = OPERATOR_FORMAT, .type = type,
 	    .replica = below(8) > 0, .origin = core.origin, .position = number_pick(),
-	    .serial = below(2), .offset = number_pick(), .total = number_pick() } };
+	    .serial = below(2), .offset = number_pick(), .total = number_pick(),
+	    .error = number_pick() } };
 	size_t len = sizeof *head + (size_t) below(DATA_BYTES);
 	uint8_t *message;
 
 	operator_words_copy(head, head, sizeof head);
 	message = copy_cut(head, &len);
+	order_note(&core, 1, 1, message, len);
 	if (answer_make(&answers, &core, message, len, now_ns)) {
 		done_count[type] += answers.head.error == CS_OK;
 		FUZZ_REQUIRE(answers.upload.filled <= answers.upload.total);

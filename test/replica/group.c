@@ -63,6 +63,8 @@ ring_send(uint32_t ring, struct event event, uint64_t at_ns)
 	EACH(p)
 		event.whole &= p->ring == ring;
 	EACH(p)
+		event.whole |= p->ring == ring && p->alone;
+	EACH(p)
 		if (p->joined && p->ring == ring) {
 			event.at_ns = at_ns + below(run.delay_ns);
 			queue_add(&p->in, event);
@@ -113,11 +115,14 @@ ring_cut(uint32_t ring)
 
 /* Rings first split into those that stay together, and these parts then merge. */
 void
-network_set(const uint32_t side_of_node[])
+network_set(const uint32_t sides[])
 {
-	uint32_t before[PROCESSES_MAX] = { 0 };
+	uint32_t before[PROCESSES_MAX] = { 0 }, side_of_node[PROCESSES_MAX];
 	const uint32_t first = run.ring_serial + 1;
 
+	memmove(run.sides, sides, sizeof run.sides);
+	EACH(p)
+		side_of_node[p->node] = p->alone ? PROCESSES_MAX + p->node : sides[p->node];
 	EACH(p) {
 		before[p - processes] = p->ring;
 		p->ring = ++run.ring_serial;
@@ -169,24 +174,34 @@ group_leave(struct process *p)
 }
 
 size_t
-message_make_old(uint8_t *message, size_t len)
+message_make_old(uint8_t *message, size_t len, bool is_first)
 {
-	struct reader body = { message, len };
+	struct reader body = { message, len }, whole;
 	struct wire_transfer want;
+	struct wire_preface preface;
 	struct wire_hello says;
 	struct wire_head head;
 
 	if (!wire_get(&body, &head, sizeof head))
 		return len;
+	whole = body;
 	if (head.type == WIRE_ROUND) {
-		head.ack = head.echo = 0;
+		head.ack = is_first ? 0 : head.ack;
+		head.echo = head.ack != 0 ? head.echo : 0;
 		(void) wire_put(message, &head, sizeof head);
 	} else if (head.type == WIRE_HELLO && wire_get(&body, &says, sizeof says)) {
-		says.flags &= HELLO_MODERN - 1;
+		says.flags &= is_first ? HELLO_MODERN - 1 : 2 * HELLO_SURE - 1;
 		(void) wire_put(message + sizeof head, &says, sizeof says);
-	} else if (head.type == WIRE_WANT && wire_get(&body, &want, sizeof want)) {
+	} else if (head.type == WIRE_WANT && is_first && wire_get(&body, &want, sizeof want)) {
 		want.total = 0;
 		(void) wire_put(message + sizeof head, &want, sizeof want);
 	}
-	return head.type == WIRE_ACK ? sizeof head : len;
+	if (head.type != WIRE_ACK || !wire_get(&body, &preface.kind, sizeof preface.kind))
+		return len;
+	if (is_first || preface.kind > NOTE_DIGEST)
+		return sizeof head;
+	if (preface.kind == NOTE_PREFACE && wire_get(&whole, &preface, sizeof preface))
+		return sizeof head + sizeof preface + (size_t) preface.voter_count
+		    * sizeof(uint64_t);
+	return len;
 }

@@ -1,16 +1,25 @@
 # SPDX-License-Identifier: BSD-3-Clause
 check_PROGRAMS += test/replica/sim test/replica/judge test/replica/worker
-test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h \
-	test/replica/group.c test/replica/sim.h test/replica/simdisk.c test/replica/simdisk.h
-test_replica_sim_LDADD = libreplicaparts.la
+check_LTLIBRARIES += libreplicasim.la
+libreplicasim_la_SOURCES = test/replica/faults.c test/replica/group.c test/replica/process.c \
+	test/replica/sim.h test/replica/simdisk.c test/replica/simdisk.h
+test_replica_sim_SOURCES = test/replica/sim.c test/replica/history.c test/replica/history.h
+test_replica_sim_LDADD = libreplicasim.la libreplicaparts.la
+check_PROGRAMS += test/replica/mistakes
+test_replica_mistakes_SOURCES = test/replica/mistakes.c test/replica/mistakes.h \
+	test/replica/orders.c test/replica/watcher.c tools/replicatool/group.c \
+	tools/replicatool/refusals.c
+test_replica_mistakes_LDADD = libreplicasim.la libreplicaparts.la
+TESTS += test/replica/mistakes test/replica/released.sh
+EXTRA_DIST += test/replica/released.sh
 test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
 test_replica_worker_SOURCES = test/replica/worker.c
 test_replica_worker_LDADD = libcorosync_replica.la libcpg.la libcorosync_common.la
 check_PROGRAMS += test/replica/fuzz_operator
 TESTS += test/replica/fuzz_operator
 test_replica_fuzz_operator_SOURCES = test/replica/fuzz_operator.c \
-	tools/replicatool/backup_format.c tools/replicatool/group.c
-test_replica_fuzz_operator_LDADD = lib/replica/answers.lo libreplicaparts.la
+	tools/replicatool/backup_format.c tools/replicatool/group.c tools/replicatool/refusals.c
+test_replica_fuzz_operator_LDADD = libreplicaparts.la
 check_PROGRAMS += test/replica/scenes test/replica/test_calls
 test_replica_scenes_SOURCES = test/replica/scenes.c
 test_replica_scenes_LDADD = libreplicaparts.la
@@ -19,7 +28,6 @@ test_replica_test_calls_LDADD = libcorosync_replica.la
 TESTS += test/replica/test_calls test/replica/scenes test/replica/sim test/replica/mutants.sh
 EXTRA_DIST += test/replica/mutants.sh test/replica/bench test/replica/etcd_load.py
 check_PROGRAMS += test/replica/test_store
-test_replica_test_store_SOURCES = test/replica/test_store.c test/replica/simdisk.c \
-	test/replica/simdisk.h
-test_replica_test_store_LDADD = libreplicaparts.la
+test_replica_test_store_SOURCES = test/replica/test_store.c
+test_replica_test_store_LDADD = libreplicasim.la libreplicaparts.la
 TESTS += test/replica/test_store

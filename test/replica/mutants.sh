@@ -28,22 +28,27 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 		return
 	fi
 	mv "$work/$3.o" "$work/healthy"
-	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver.obj" "$work/mutant.obj" || exit 1
+	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver"/*.o "$work/mutant.obj" || exit 1
 	mv "$work/healthy" "$work/$3.o"
 	said=$("$work/run" 1 50000 2>&1 | grep -v '^ok ' | head -n 1)
 	echo "$said" > "$work/said"
 	ok "$1: ${said#not ok * - }" grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):" "$work/said"
 }
 
-for name in check close core durable election fetch hello journal lease load log offer requests \
-    round skip status store view; do
+for name in answers check close core durable election fetch health hello journal lease lineage \
+    load log mend offer requests rivals round skip status store upkeep view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
-compile "$top/test/replica/sim.c" "$work/sim.obj" || exit 1
-compile "$top/test/replica/scenes.c" "$work/scenes.obj" || exit 1
-for name in group history simdisk; do
-	compile "$top/test/replica/$name.c" "$work/$name.o" || exit 1
+mkdir "$work/scenes" "$work/sim" "$work/mistakes"
+for name in scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
+    mistakes/mistakes mistakes/orders mistakes/watcher; do
+	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
 done
+for name in group refusals; do
+	compile "$top/tools/replicatool/$name.c" "$work/mistakes/tool_$name.o" || exit 1
+done
+cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
+    "$work/mistakes"
 
 driver=scenes
 mutant "an empty voter always counts" "two histories" election \
@@ -57,18 +62,30 @@ mutant "each half of the voters is a quorum" "halves" election \
     '(with_first && ' '('
 mutant "a snapshot hides the failure of a command" "failed donors" requests \
     'core->offer.snapshot.failed = core->failed != 0;' ''
+mutant "a late rival stops at once" "rivals" view \
+    'core->is_rival && asks_again' 'false'
+mutant "the runs behind the last meeting are dropped" "a fork" lineage \
+    'run[0].end < lineage->met ? 0 : WIRE_RUNS / 2' '0'
+
+driver=mistakes
+mutant "logs of one history are not compared" "fork|silence|advice" lineage \
+    'known && x->id != y->id' 'false'
+mutant "the younger history wins" "majority" election \
+    'next.contested && !rivals_yield(round, &next)' 'false'
+mutant "a start forgets that commands may have been applied" "skip" durable \
+    '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
+mutant "a restore waits for all replicas" "restore" view \
+    '&& view->lineage.restored != 0 &&' '&& false &&'
 
 driver=sim
 export REPLICA_KIND=0
 lost="one order|once|sender's order"
 mutant "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
-mutant "half of the voters are a majority" "$lost|one leader|terms" election \
-    '2 * count > most(' '2 * count >= most('
+mutant "half of the voters are a quorum" "$lost|one leader|terms|progress" election \
+    'return 2 * count > voters->count' 'return 2 * count >= voters->count'
 mutant "a majority of empty replicas starts" "$lost" election \
-    'count < round_size(round))
-		verdict->lacks = (all' '2 * count <= round_size(round))
-		verdict->lacks = (all'
+    'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
 mutant "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
@@ -107,15 +124,16 @@ mutant "a restart forgets the promised term" "$lost|one leader|terms" durable \
 mutant "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
     durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
-mutant "the longest log wins, whatever its term" "$lost" election \
-    'if (a->says.log_term != b->says.log_term)' 'if (!a->says.log_term != !b->says.log_term)'
+mutant "the longest log wins, whatever its term" "$lost" rivals \
+    'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
 mutant "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
 mutant "the voters change without the old ones" "$lost|one leader|terms" election \
-    '	voters_copy(&electorate->set[OLD], last);' ''
+    '	voters_copy(&electorate->set[OLD], last);
+	if (verdict->rules->quorums && next' '	if (verdict->rules->quorums && next'
 mutant "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
 mutant "the first start does not wait for all nodes" "$lost|one leader|terms|progress" election \
-    '(all & HELLO_WHOLE) == 0' 'false'
+    'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
 echo "1..$test_count"
 checks_end

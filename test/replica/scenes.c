@@ -17,6 +17,7 @@ static struct node {
 	const char *group;		/* NULL: it is cut off, or has not started */
 	uint64_t misses;		/* a type of message that does not reach it; 0: none */
 	unsigned int acknowledged, restored;
+	unsigned int lag_ms;		/* it sends only so often */
 	uint64_t state;			/* counts the commands */
 	bool hangs, knows_bad;		/* the command "!" fails unless it is known */
 	enum { SNAPSHOT_WORKS, SNAPSHOT_FAILS, SNAPSHOT_HANGS } snapshots;
@@ -105,7 +106,8 @@ time_pass(unsigned int ms, bool with_jobs)
 			if (with_jobs)
 				jobs_run(node);
 			(void) core_tick(&node->core, now_ns);
-			messages_send(node);
+			if (node->lag_ms == 0 || now_ns / MS_NS % node->lag_ms == 0)
+				messages_send(node);
 			leaders += node->core.status.leader_until_ns > now_ns;
 		}
 		two_have_led |= leaders > 1;
@@ -423,6 +425,7 @@ hanging(void)
 	scene_begin("hanging", "");
 	time_pass(3000, true);
 	nodes[0].snapshots = nodes[1].snapshots = SNAPSHOT_HANGS;
+	nodes[0].core.offer.forks = nodes[1].core.offer.forks = true;
 	meet("013", true);
 	time_pass(31000, true);
 	check(nodes[0].core.offer.overdue != nodes[1].core.offer.overdue, "a snapshot is overdue");
@@ -583,6 +586,106 @@ halves(void)
 	check(acknowledges(0) && nodes[0].state == nodes[3].state, "all meet again");
 }
 
+static bool
+holds(int index)
+{
+	return nodes[index].core.holds && nodes[index].core.status.cause == REPLICA_CAUSE_CONFLICT;
+}
+
+/* The replicas of `alone` have begun a younger history, and then count as the others do. */
+static void
+rivals_begin(const char *alone, uint32_t node_count)
+{
+	scene_begin("rivals", "");
+	(void) acknowledges(0);
+	for (const char *digit = alone; *digit != '\0'; digit++) {
+		nodes[*digit - '0'].core.promised = 1000;
+		nodes[*digit - '0'].core.count = (uint32_t) strlen(alone);
+	}
+	meet(alone, true);
+	(void) acknowledges(alone[0] - '0');
+	nodes_count(node_count);
+}
+
+static void
+rivals(void)
+{
+	rivals_begin("3", 4);
+	meet("0123", true);
+	check(holds(3) && says(3, "positions 1 to 1") && acknowledges(0), "a newcomer yields");
+
+	rivals_begin("3", 4);
+	meet("013", true);
+	time_pass(300, true);
+	check(says(0, "rival") && says(3, "rival") && !acknowledges(3), "neither has a majority");
+	meet("0123", true);
+	check(holds(3) && acknowledges(0), "one gets it");
+
+	rivals_begin("345", 3);
+	meet("012345", true);
+	core_restart(&nodes[4].core);
+	check(!acknowledges(0) && !acknowledges(3) && !holds(0) && !holds(3), "both have one");
+	core_choose(&nodes[1].core);
+	time_pass(50, true);
+	meet("012", true);
+	check(holds(3) && holds(5) && acknowledges(0) && nodes[0].state >= 2, "an order decides");
+
+	rivals_begin("3", 4);
+	nodes[0].lag_ms = nodes[1].lag_ms = nodes[2].lag_ms = 100;
+	meet("0123", true);
+	time_pass(2000, true);
+	check(holds(3) && !holds(0) && !holds(1) && !holds(2), "a slow majority does not yield");
+}
+
+/* A machine is set back with its memory.  It must have applied all, and have no round open. */
+static void
+set_back(int index, const struct node *image)
+{
+	struct core *core = &nodes[index].core;
+
+	log_reset(&core->log, image->core.applied);
+	core->commit = core->applied = image->core.applied;
+	core->log_term = image->core.log_term;
+	core->promised = core->proposed = image->core.promised;
+	core->lineage = image->core.lineage;
+	core->view.active = core->view.synced = core->view.votes = false;
+	nodes[index].state = image->state;
+}
+
+/* Only replica 0 has the last command.  The others then have `view_count` views with a command. */
+static void
+fork_make(int view_count)
+{
+	static struct node image;
+
+	scene_begin("a fork", "");
+	(void) acknowledges(0);
+	image = nodes[1];
+	meet("01", false);
+	(void) acknowledges(0);
+	set_back(1, &image);
+	meet("12", false);
+	for (int i = 0; i < view_count; i++) {
+		(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
+		time_pass(10, true);
+		meet("12", false);
+	}
+	meet("012", true);
+}
+
+static void
+forks(void)
+{
+	fork_make(0);
+	check(acknowledges(1) && nodes[1].state == 3 && nodes[0].state == 3,
+	    "the forgotten command returns if no other has come");
+	fork_make(1);
+	check(holds(0) && says(0, "lost acknowledged") && says(0, "positions 2 to 2")
+	    && acknowledges(1), "otherwise its last holder stops");
+	fork_make(5 * WIRE_RUNS);
+	check(holds(0) && acknowledges(1), "it does so after many views, too");
+}
+
 int
 main(void)
 {
@@ -607,6 +710,8 @@ main(void)
 	damaged_directory();
 	backup();
 	halves();
+	rivals();
+	forks();
 	EACH(node)
 		core_free(&node->core);
 	printf("1..%d\n", count);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What the simulator of replicas shares with its model of a process group.
+ * What the two simulators of replicas share: the model of a process group, programs, and faults.
  */
 #ifndef TEST_REPLICA_SIM_H
 #define TEST_REPLICA_SIM_H
@@ -11,6 +11,17 @@
 
 #define PROCESSES_MAX	7
 #define QUEUE_MAX	16384
+#define STEP_NS		MS_NS
+#define LEASE_NS	(100 * MS_NS)
+#define STATE_COPIES	64		/* so that a snapshot has several pieces */
+#define REPAIR_STEPS	5000
+
+/* released.sh builds the simulator with the protocol of an older release. */
+#ifdef WIRE_RUNS
+#define NEW_OR_RELEASED(new, released)	(new)
+#else
+#define NEW_OR_RELEASED(new, released)	(released)
+#endif
 
 struct event {
 	uint64_t number, at_ns;		/* the number is its place in the order of the group */
@@ -36,7 +47,11 @@ struct process {
 	struct object object, snapshot;
 	struct job job;
 	struct core core;
-	bool old, on_disk, was_damaged;
+	bool old, lacks_lineage, on_disk, was_damaged;
+	bool alone;			/* its node is a cluster of its own */
+	bool is_marked;			/* its daemon knows that there has been a state */
+	bool knows_bad, disk_hangs;
+	uint64_t snapshot_ns;		/* not 0: a snapshot stops the program for so long */
 	enum { DISK_IDLE, DISK_TAKEN, DISK_WRITTEN } writing;
 	uint64_t disk_ns, birth;
 	struct store store;
@@ -44,7 +59,18 @@ struct process {
 	struct queue in, out;
 };
 
+/* Checks a run in the place of the history, which allows no mistakes. */
+struct watcher {
+	void (*start)(struct process *p);
+	void (*job)(struct process *p, bool works);	/* after its effect */
+	bool (*observe)(struct process *p);		/* false: it has dealt with a stop */
+};
+
 struct run {
+	const struct watcher *watcher;
+	uint32_t sides[PROCESSES_MAX];
+	uint64_t step_ns;
+	bool waits_if_lost;
 	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
 	uint32_t process_count, count, ring_serial, load;
 	enum { IN_MEMORY, WITH_OLD, TO_DISK, ON_DISK } kind;
@@ -58,6 +84,8 @@ struct run {
 
 extern struct process processes[PROCESSES_MAX];
 extern struct run run;
+extern struct fact facts[];
+extern uint64_t totals[], restore_count, close_count, blackout_count, damage_count, skip_count;
 
 #define EACH(p)	for (struct process *p = processes; p < processes + run.process_count; p++)
 
@@ -71,7 +99,24 @@ void ring_change(uint32_t ring, uint64_t at_ns);
 void network_set(const uint32_t side_of_node[]);
 void daemon_send(struct process *p);
 void group_leave(struct process *p);
-/* Take out of a message what the first release does not know.  Returns the new length. */
-size_t message_make_old(uint8_t *message, size_t len);
+/* Take out of a message what the first release with replicas does not know, or else the second one.
+ * Returns the new length. */
+size_t message_make_old(uint8_t *message, size_t len, bool is_first);
 void trace(const struct process *p, const char *text);
+
+void *arena_take(size_t bytes);
+uint64_t clock_of(const struct process *p);
+bool closes(const struct process *p);
+bool is_blocked(const struct process *p);
+bool process_may_close(const struct process *p);
+void process_end(struct process *p);
+void power_fail(struct process *p);
+void blackout(void);
+void step(void);
+bool replicas_recover(int step_count);
+
+bool process_may_end(const struct process *victim);
+void network_split(uint64_t side_count);
+bool voters_have_changed(void);
+void fault_make(void);
 #endif

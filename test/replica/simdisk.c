@@ -67,6 +67,17 @@ file_has_name(const struct simdisk *disk, const struct simfile *file)
 	return false;
 }
 
+static bool
+room_is_left(const struct simdisk *disk, const struct simfile *file, uint64_t end)
+{
+	uint64_t used = end;
+
+	for (int i = 0; i < SIMDISK_NAMES; i++)
+		if (disk->name[i].cached != NULL && disk->name[i].cached != file)
+			used += disk->name[i].cached->cached.len;
+	return used <= disk->room || (file != NULL && end <= file->cached.len);
+}
+
 static int
 sim_write(void *context, const char *text, uint64_t offset, const void *data, size_t len)
 {
@@ -76,6 +87,8 @@ sim_write(void *context, const char *text, uint64_t offset, const void *data, si
 
 	if (power_fails(disk))
 		return -EIO;
+	if (disk->room != 0 && !room_is_left(disk, file, offset + len))
+		return -ENOSPC;
 	if (file == NULL) {
 		for (file = disk->file; file_has_name(disk, file); file++)
 			continue;
@@ -92,7 +105,8 @@ sim_read(void *context, const char *text, uint64_t offset, void *data, size_t le
 {
 	const struct simfile *file = name_find(context, text)->cached;
 
-	assert(file != NULL && offset + len <= file->cached.len);
+	if (file == NULL || offset + len > file->cached.len)
+		return -EIO;
 	memcpy(data, file->cached.data + offset, len);
 	return 0;
 }
@@ -147,11 +161,32 @@ sim_remove(void *context, const char *text)
 	return sim_rename(context, text, NULL);
 }
 
+#ifdef STORE_ANNEX_LEN
+static int
+sim_check(void *context, const char *text)
+{
+	const struct simdisk *disk = context;
+
+	(void) text;
+	return disk->is_covered ? -ESTALE : 0;
+}
+
+static void
+sim_uncache(void *context, const char *text, uint64_t len)
+{
+	(void) context, (void) text, (void) len;
+}
+#endif
+
 void
 simdisk_init(struct simdisk *disk, uint64_t seed)
 {
 	*disk = (struct simdisk) { .random = seed * UINT64_C(0x9e3779b97f4a7c15), .files = { disk,
-	    sim_write, sim_read, sim_size, sim_sync, sim_rename, sim_remove } };
+	    sim_write, sim_read, sim_size, sim_sync, sim_rename, sim_remove,
+#ifdef STORE_ANNEX_LEN
+	    sim_check, sim_uncache
+#endif
+	} };
 }
 
 void
@@ -160,6 +195,21 @@ simdisk_free(struct simdisk *disk)
 	for (int i = 0; i < SIMDISK_FILES; i++) {
 		buffer_free(&disk->file[i].cached);
 		buffer_free(&disk->file[i].stored);
+	}
+}
+
+void
+simdisk_copy(struct simdisk *to, const struct simdisk *from)
+{
+	simdisk_free(to);
+	simdisk_init(to, from->random);
+	for (int i = 0; i < SIMDISK_NAMES; i++) {
+		to->name[i].text = from->name[i].text;
+		if (from->name[i].cached == NULL)
+			continue;
+		to->name[i].cached = to->name[i].stored = &to->file[i];
+		bytes_copy(&to->file[i].cached, &from->name[i].cached->cached);
+		bytes_copy(&to->file[i].stored, &from->name[i].cached->cached);
 	}
 }
 
@@ -218,6 +268,21 @@ simdisk_damage(struct simdisk *disk)
 	else if (kind == 1 || (at >= MARKS_AT && at < RECORDS_AT))
 		file->cached.len = at;
 	else
-		file->cached.data[at] ^= (uint8_t) (1 + simdisk_below(disk, 255));
+		file->cached.data[at] ^= (uint8_t) (0x81 | simdisk_below(disk, 256));
 	bytes_copy(&file->stored, &file->cached);
+}
+
+void
+simdisk_flip(struct simdisk *disk, uint64_t end, uint8_t bits)
+{
+	struct simfile *file = name_find(disk, STORE_FILE)->cached;
+	size_t at;
+
+	if (file == NULL || file->stored.len < RECORDS_AT)
+		return;
+	do
+		at = (size_t) simdisk_below(disk, least(end, file->stored.len));
+	while (at >= MARKS_AT && at < RECORDS_AT);
+	file->cached.data[at] ^= bits;
+	file->stored.data[at] ^= bits;
 }

@@ -14,6 +14,8 @@ struct simdisk {
 	struct files files;
 	long calls_left;		/* above 0: the writes and syncs until the power fails */
 	bool failed;			/* each call gives -EIO until simdisk_crash() */
+	bool is_covered;		/* the path of the directory leads elsewhere */
+	uint64_t room;			/* for all files; 0: there is no limit */
 	uint64_t random;
 	struct simfile {
 		struct buffer cached, stored;
@@ -30,5 +32,9 @@ void simdisk_free(struct simdisk *disk);
 void simdisk_crash(struct simdisk *disk);
 /* Change, cut or remove the file with the state, before the offset that its marks name. */
 void simdisk_damage(struct simdisk *disk);
+/* Change these bits in one byte before `end` of that file. */
+void simdisk_flip(struct simdisk *disk, uint64_t end, uint8_t bits);
+/* `to` gets the files as a program would read them now. */
+void simdisk_copy(struct simdisk *to, const struct simdisk *from);
 uint64_t simdisk_below(struct simdisk *disk, uint64_t limit);
 #endif

@@ -2,9 +2,11 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * test_store [SEEDS]: fuzzes the directory of a single replica that counts its commands.  Power
- * failures must lose nothing, damage must be noticed, and wrong records with right checksums must
- * not hurt the reader.
+ * failures and one wrong bit must lose nothing, other damage must be noticed, and wrong records
+ * with right checksums must not hurt the reader.  A disk that is too full for a compaction stops
+ * nothing.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -14,7 +16,8 @@
 static struct simdisk disk;
 static struct store store;
 static struct core core;
-static uint64_t seed, now_ns, count, acknowledged;
+static uint64_t seed, now_ns, count, acknowledged, full_count;
+static size_t ballast_bytes;
 
 static void
 require(bool holds, const char *text)
@@ -38,12 +41,18 @@ bytes_free(void *data, size_t bytes)
 	free(data);
 }
 
-static bool
-replica_begin(uint64_t birth)
+static void
+core_prepare(void)
 {
 	core_init(&core, &(struct core_settings) { .id = now_ns += SEC_NS, .lease_ns = SEC_NS,
 	    .piece_bytes = 64, .log_bytes_max = 1u << 20, .snapshot_alloc = bytes_alloc,
 	    .snapshot_free = bytes_free, .durable = true });
+}
+
+static bool
+replica_begin(uint64_t birth)
+{
+	core_prepare();
 	count = 0;
 	return store_open(&store, &disk.files, "test", birth, &core);
 }
@@ -58,7 +67,7 @@ replica_end(void)
 static void
 snapshot_make(void)
 {
-	const size_t len = sizeof count + (size_t) simdisk_below(&disk, 300);
+	const size_t len = sizeof count + ballast_bytes + (size_t) simdisk_below(&disk, 300);
 	void *data = bytes_alloc(len);
 
 	if (data != NULL)
@@ -92,7 +101,7 @@ replica_run(void)
 	size_t len;
 
 	store.compact_bytes = 1000;
-	store.piece_bytes = 64;
+	store.piece_bytes = 64 + ballast_bytes / 8;
 	core_connected(&core, 1, 1, true);
 	core_cluster(&core, true);
 	core_members(&core, 1, now_ns);
@@ -158,15 +167,78 @@ lives_run(void)
 	}
 }
 
+/* Returns the end of the sound log. */
+static uint64_t
+salvage_try(bool *ret_damaged)
+{
+	char name[REPLICA_NAME_MAX + 1];
+	uint64_t end = 0;
+	int error;
+
+	core_prepare();
+	error = store_salvage(&store, &disk.files, STORE_FILE, name, &core, ret_damaged);
+	require(error == 0 || error == -EBADMSG || error == -ENOENT || error == -EPROTO,
+	    "A salvage fails.");
+	if (error == 0) {
+		require(core.commit <= core.log.end && core.log.base <= core.commit,
+		    "A bad salvage.");
+		end = core.log.end;
+	}
+	replica_end();
+	return end;
+}
+
+/* Any bit may be wrong, also in the last write, which a power failure has left without a mark. */
+static void
+flip_try(void)
+{
+	bool damaged;
+	const uint64_t end = salvage_try(&damaged);
+
+	require(!damaged && end > 0, "A sound directory counts as damaged.");
+	simdisk_flip(&disk, store.journal.end, (uint8_t) (1u << simdisk_below(&disk, 8)));
+	require(replica_begin(1) && core.log.end == end && core.disk.rotten,
+	    "A bit is not mended.");
+	replica_run();
+	require(!core.disk.rotten, "The file is not written anew.");
+	replica_end();
+	require(replica_begin(1) && !core.disk.rotten, "The new file is not sound.");
+	replica_end();
+}
+
+/* The room is enough for all commands, but not for a second snapshot. */
+static void
+full_disk_try(void)
+{
+	const uint64_t before = acknowledged;
+
+	require(replica_begin(1), "The directory cannot be used.");
+	ballast_bytes = 30000;
+	disk.room = store.journal.size + 20000 + simdisk_below(&disk, 9000);
+	replica_run();
+	require(store.error == 0 && acknowledged > before + 30, "A compaction stops the replica.");
+	ballast_bytes = disk.room = 0;
+	full_count += strstr(core.status.reason, "compacted: No space") != NULL;
+	replica_end();
+	simdisk_crash(&disk);
+	require(replica_begin(1), "The directory cannot be used after that.");
+	replica_run();
+	replica_end();
+}
+
 int
 main(int argc, char **argv)
 {
 	const uint64_t seeds = argc > 1 ? strtoul(argv[1], NULL, 10) : 1000;
+	bool damaged;
 
 	for (seed = 1; seed <= seeds; seed++) {
 		simdisk_init(&disk, seed);
 		acknowledged = 0;
 		lives_run();
+		flip_try();
+		if (seed % 4 == 0)
+			full_disk_try();
 		require(replica_begin(2) && core.origin != 0 && core.settings.id == now_ns,
 		    "A copy does not keep its state under a new id.");
 		replica_end();
@@ -174,6 +246,9 @@ main(int argc, char **argv)
 			simdisk_damage(&disk);
 		else
 			records_mutate();
+		(void) salvage_try(&damaged);
+		require(seed % 2 != 0 || damaged || store.journal.size == 0,
+		    "A salvage misses damage.");
 		for (int start = 0; start < 2; start++) {
 			require(replica_begin(1), "A damaged directory cannot be used again.");
 			require(seed % 2 != 0 || (core.disk.damaged && core.origin == 0),
@@ -182,6 +257,7 @@ main(int argc, char **argv)
 		}
 		simdisk_free(&disk);
 	}
+	require(full_count >= seeds / 8, "A full disk is not reported.");
 	printf("ok 1 - %lu seeds\n1..1\n", (unsigned long) seeds);
 	return 0;
 }

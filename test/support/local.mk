@@ -37,8 +37,7 @@ libipctoy_la_SOURCES = test/support/ipc_ask.c test/support/ipc_ask.h test/suppor
 	test/support/ipc_raw.h test/support/ipc_toy.c test/support/ipc_toy.h
 
 # The objects of modules and shared libraries, for programs that contain them.
-check_LTLIBRARIES += libcfgparts.la libcmapparts.la libcpgparts.la libreplicaparts.la
+check_LTLIBRARIES += libcfgparts.la libcmapparts.la libcpgparts.la
 libcfgparts_la_SOURCES = $(cfg_la_SOURCES)
 libcmapparts_la_SOURCES = $(cmap_la_SOURCES)
 libcpgparts_la_SOURCES = $(cpg_la_SOURCES)
-libreplicaparts_la_SOURCES = $(replica_core_sources) $(replica_store_sources)

@@ -86,7 +86,7 @@ position_choose(const struct group *group, const struct member *donor)
 	uint64_t position = donor->says[REPORT_APPLIED];
 
 	MEMBERS_FOREACH(member, group)
-		if (member_is_ready(member))
+		if (member_is_ready(member) && member_is_ready(donor))
 			position = MAX(position, member->says[REPORT_LOGGED]);
 	return position;
 }
@@ -101,11 +101,7 @@ backup_run(struct group *group, const char *path)
 	struct iovec data = { 0 };
 	uint64_t sum;
 
-	if (backup.words.origin == 0)
-		fail("No replica of \"%s\" has a state.", group->name);
-	if (!member_is_ready(donor) && !options.force)
-		fail("No replica is READY, so a backup may lack acknowledged commands. With "
-		    "--force it gets what node %" PRIu32 " has applied.", donor->nodeid);
+	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
 	memcpy(backup.name, group->name, strlen(group->name));
 	backup.words.position = position_choose(group, donor);
 	old_file_protect(path, &backup);
@@ -129,35 +125,10 @@ backup_run(struct group *group, const char *path)
 	    " bytes.\n", donor->nodeid, first.position, first.total);
 }
 
-static void
-restore_check(const struct group *group, const struct backup *backup)
-{
-	group_require_majority(group);
-	MEMBERS_FOREACH(member, group) {
-		if (member->id == 0)
-			fail("All replicas must take part, also that on node %" PRIu32 ". %s",
-			    member->nodeid, member->reason);
-		if (!options.force && member->says[REPORT_VERSION] < backup->words.version)
-			fail("The backup has version %" PRIu64 ", and the program on node %" PRIu32
-			    " is older. Upgrade it, or use --force.", backup->words.version,
-			    member->nodeid);
-	}
-	if (!options.force && strcmp(backup->name, group->name) != 0)
-		fail("The backup is of another group. Use --force if that is intended.");
-	if (!options.force && group_highest(group, REPORT_LOGGED) > 0)
-		fail("The replicas have a state at position %" PRIu64 ", which would be lost. Use "
-		    "--force to replace it.", group_highest(group, REPORT_LOGGED));
-}
-
 static bool
-group_is_founded(const struct group *group, const struct member *taker)
+restore_has_ended(const struct group *group, const struct member *taker)
 {
-	MEMBERS_FOREACH(member, group)
-		if (member->id == taker->id && !member_has_ended(member))
-			return member_is_ready(member)
-			    && member->says[REPORT_ORIGIN] != taker->says[REPORT_ORIGIN];
-	group_fail(group, "The replica that got the backup has stopped or left. Its program may "
-	    "be unable to read this state.");
+	return restore_outcome(group, taker) != RESTORED_NOT_YET;
 }
 
 /* A program that refuses the backup stops, which would end the only copy of the present state.
@@ -198,12 +169,17 @@ restore_run(struct group *group, const char *path)
 	const uint64_t serial = clock_read_ns(CLOCK_REALTIME);
 	struct member taker;
 	const char *saved;
+	cs_error_t error;
 
 	if (fault != NULL)
 		fail("%s %s.", path, fault);
 	taker = *group_require(group);
-	restore_check(group, &backup);
+	right_require(group);
+	refusal_obey(restore_refusal(group, &backup, options.force));
 	saved = last_copy_save(group, &taker);
+	order_log(group, "a restore%s, which drops the state at position %" PRIu64
+	    " of the history %016" PRIx64 ".", options.force ? " with --force" : "",
+	    taker.says[REPORT_LOGGED], taker.says[REPORT_ORIGIN]);
 	do {
 		struct operator_head head = { .type = OPERATOR_WRITE, .serial = serial,
 		    .offset = offset, .total = backup.words.bytes };
@@ -211,9 +187,18 @@ restore_run(struct group *group, const char *path)
 		    (size_t) MIN(head.total - offset, OPERATOR_PIECE_BYTES) };
 
 		offset += data.iov_len;
-		order_require(&taker, channel_ask(&taker, &head, &data));
-	} while (offset < backup.words.bytes);
-	group_await(group, group_is_founded, &taker);
+		error = channel_ask(&taker, &head, &data);
+	} while (error == CS_OK && offset < backup.words.bytes);
+	if (error != CS_ERR_INTERRUPT)
+		order_require(&taker, error);
+	group_await(group, restore_has_ended, &taker);
+	if (restore_outcome(group, &taker) == RESTORED_NOTHING)
+		group_fail(group, "The backup is not restored, and the replicas go on with their "
+		    "old state. A replica has stopped or left. Its program may be unable to read "
+		    "the backup.");
+	if (restore_outcome(group, &taker) == RESTORED_UNKNOWN)
+		group_fail(group, "The replica that got the backup has stopped or left. Its "
+		    "program may be unable to read this state.");
 	if (saved != NULL)
 		(void) unlink(saved);
 	printf("The replicas go on with the state that was saved at position %" PRIu64 ".\n",

@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <sys/param.h>
 #include <sys/random.h>
+#include <unistd.h>
 
 #include "tools/common/patience.h"
 #include "tools/common/trouble.h"
@@ -149,10 +150,14 @@ cs_error_t
 channel_ask(const struct member *member, struct operator_head *head, struct iovec *data)
 {
 	head->replica = member->id;
+	head->error = (uint64_t) geteuid() + 1;
 	head->origin = member->says[REPORT_ORIGIN];
 	channel.awaited[0] = (struct cpg_address) { .nodeid = member->nodeid, .pid = member->pid };
 	channel.awaited_count = member_is_here(member->nodeid, member->pid);
 	channel_require(question_ask(head, data, options.timeout_ns));
+	/* The last piece of a backup may have had its effect. */
+	if (channel.answer.type == 0 && channel.awaited_count == 0 && head->type == OPERATOR_WRITE)
+		return CS_ERR_INTERRUPT;
 	if (channel.answer.type == 0)
 		fail("The replica on node %" PRIu32 " %s.", member->nodeid,
 		    channel.awaited_count > 0 ? "does not answer" : "has left");

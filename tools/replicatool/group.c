@@ -68,7 +68,8 @@ member_is_ready(const struct member *member)
 bool
 member_has_ended(const struct member *member)
 {
-	return member->says[REPORT_STATE] == REPLICA_STOPPED && member->says[REPORT_FAILED] == 0;
+	return member->says[REPORT_HOLDS] != 0
+	    || (member->says[REPORT_STATE] == REPLICA_STOPPED && member->says[REPORT_FAILED] == 0);
 }
 
 size_t
@@ -85,8 +86,9 @@ static int
 member_rank(const struct member *member)
 {
 	if (member_has_ended(member))
-		return 0;
-	return 1 + (member->says[REPORT_ORIGIN] != 0) + member_is_ready(member);
+		return member->says[REPORT_HOLDS] != 0;
+	return 2 + (member->says[REPORT_ORIGIN] != 0 && member->says[REPORT_SNAPSHOT_HANGS] == 0)
+	    + (member->says[REPORT_ORIGIN] != 0) + member_is_ready(member);
 }
 
 const struct member *

@@ -3,34 +3,119 @@
  *
  * The commands wait, restart, failed and skip.
  */
+#include <pwd.h>
+#include <stdarg.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <corosync/ipc/replica_note.h>
+#include "tools/common/patience.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
+
+#define PROC_PATH_BYTES	sizeof "/proc/4294967295"
 
 const struct member *
 group_require(struct group *group)
 {
+	const struct member *named = NULL;
+
 	channel_require(channel_survey(group));
 	if (group->count == 0)
 		fail("No replica of \"%s\" runs on a node that this one reaches.", group->name);
 	if (group_best(group) == NULL)
 		fail("No replica of \"%s\" answers. %s", group->name, group->member[0].reason);
-	return group_best(group);
+	if (options.nodeid == 0)
+		return group_best(group);
+	MEMBERS_FOREACH(member, group)
+		if (member->nodeid == options.nodeid && member->id != 0
+		    && (named == NULL || member->says[REPORT_HOLDS] > named->says[REPORT_HOLDS]))
+			named = member;
+	if (named == NULL)
+		fail("No replica of \"%s\" answers on node %" PRIu32 ".", group->name,
+		    options.nodeid);
+	return named;
 }
 
-/* An order that waited for more replicas would strike when nobody expects it any more. */
 void
-group_require_majority(const struct group *group)
+refusal_obey(const char *refusal)
 {
-	const uint64_t needed = group_highest(group, REPORT_CONFIGURED) / 2 + 1;
-	uint64_t count = 0;
+	if (refusal != NULL)
+		fail("%s", refusal);
+}
 
-	MEMBERS_FOREACH(member, group)
-		count += !member_has_ended(member);
-	if (count < needed)
-		fail("This needs %" PRIu64 " running replicas, and there are %" PRIu64 ". Start "
-		    "the program on more nodes first; it may be empty there.", needed, count);
+/* Older replicas do not name their user. */
+static bool
+member_is_own(const struct member *member)
+{
+	char path[PROC_PATH_BYTES];
+	struct stat status;
+
+	if (member->says[REPORT_USER] != 0)
+		return member->says[REPORT_USER] - 1 == geteuid();
+	(void) snprintf(path, sizeof path, "/proc/%" PRIu32, member->pid);
+	return member->nodeid == local_nodeid && stat(path, &status) == 0
+	    && status.st_uid == geteuid();
+}
+
+/* The same number may be another user on another node, so the replicas of this one decide. */
+static bool
+group_is_own(const struct group *group)
+{
+	bool is_here = false, own[2] = { false, false };
+
+	MEMBERS_FOREACH(member, group) {
+		is_here |= member->nodeid == local_nodeid;
+		own[member->nodeid == local_nodeid] |= member_is_own(member);
+	}
+	return own[is_here];
+}
+
+static cmap_handle_t
+cmap_connect(void)
+{
+	cmap_handle_t cmap;
+	cs_error_t error;
+
+	patience_begin(PROGRAM);
+	PATIENCE_RETRY(error, cmap_initialize(&cmap));
+	channel_require(error);
+	return cmap;
+}
+
+/* The daemon checks the right before it finds that there is no such key. */
+void
+right_require(const struct group *group)
+{
+	const cmap_handle_t cmap = cmap_connect();
+	const cs_error_t error = cmap_delete(cmap, CMAP_NOTE_KEY);
+
+	(void) cmap_finalize(cmap);
+	patience_end();
+	if (error == CS_ERR_ACCESS && !group_is_own(group))
+		fail("This order can drop acknowledged commands. Only root, the user of the "
+		    "replicas, and users with \"rights: change\" in uidgid of corosync.conf may "
+		    "give it.");
+	if (error != CS_ERR_ACCESS && error != CS_ERR_NOT_EXIST)
+		channel_require(error);
+}
+
+void
+order_log(const struct group *group, const char *format, ...)
+{
+	const struct passwd *user = getpwuid(geteuid());
+	const cmap_handle_t cmap = cmap_connect();
+	char text[CMAP_NOTE_BYTES / 2];
+	const int len = snprintf(text, sizeof text, "The user %.32s orders ",
+	    user != NULL ? user->pw_name : "of this process");
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void) vsnprintf(text + len, sizeof text - (size_t) len, format, arguments);
+	va_end(arguments);
+	replica_note_write(cmap, group->name, text);
+	(void) cmap_finalize(cmap);
+	patience_end();
 }
 
 void
@@ -101,10 +186,14 @@ wait_run(struct group *group, const char *unused)
 	group_await(group, group_is_ready, NULL);
 }
 
+/* The chosen side may be too few to serve before its rivals return without their states. */
 static bool
 group_goes_on(const struct group *group, const struct member *asked)
 {
-	(void) asked;
+	MEMBERS_FOREACH(member, group)
+		if (member->id == asked->id && asked->says[REPORT_RIVALLED] != 0
+		    && member->says[REPORT_SETTLED] != 0)
+			return true;
 	return group_ready_count(group) > 0;
 }
 
@@ -112,34 +201,29 @@ void
 restart_run(struct group *group, const char *unused)
 {
 	const struct member survivor = *group_require(group);
+	struct operator_head head = { .type = OPERATOR_RESTART, .position = options.nodeid != 0 };
 
 	(void) unused;
-	if (member_is_ready(&survivor))
-		fail("The replicas have a majority, so they need no restart.");
-	group_require_majority(group);
-	if (survivor.says[REPORT_ORIGIN] == 0 && !options.force)
-		fail("No replica that answers has a state. Restore a backup, or use --force to "
-		    "begin with the initial state of the program.");
-	order_require(&survivor, channel_ask(&survivor,
-	    &(struct operator_head) { .type = OPERATOR_RESTART }, &(struct iovec) { 0 }));
+	right_require(group);
+	refusal_obey(restart_refusal(group, &survivor, options.nodeid != 0, options.force));
+	order_log(group, "a restart%s. Node %" PRIu32 " is at position %" PRIu64 ".",
+	    options.force ? " with --force" : "", survivor.nodeid, survivor.says[REPORT_LOGGED]);
+	order_require(&survivor, channel_ask(&survivor, &head, &(struct iovec) { 0 }));
 	group_await(group, group_goes_on, &survivor);
-	puts("The replicas go on with the newest state among them.");
+	if (options.nodeid != 0 && survivor.says[REPORT_ORIGIN] != 0)
+		printf("The replicas go on with the history of node %" PRIu32 ".\n",
+		    options.nodeid);
+	else
+		puts("The replicas go on with the newest state among them.");
 }
 
-/* Returns the replica whose command has the lowest position. */
 static const struct member *
 failure_require(struct group *group)
 {
-	const struct member *first = NULL;
-
 	(void) group_require(group);
-	MEMBERS_FOREACH(member, group)
-		if (member->says[REPORT_FAILED] != 0
-		    && (first == NULL || member->says[REPORT_FAILED] < first->says[REPORT_FAILED]))
-			first = member;
-	if (first == NULL)
+	if (failure_find(group) == NULL)
 		fail("No running replica of \"%s\" has a failed command.", group->name);
-	return first;
+	return failure_find(group);
 }
 
 void
@@ -176,24 +260,10 @@ static bool
 group_has_skipped(const struct group *group, const struct member *asked)
 {
 	MEMBERS_FOREACH(member, group)
-		if (member->says[REPORT_FAILED] == asked->says[REPORT_FAILED])
+		if (member->says[REPORT_FAILED] == asked->says[REPORT_FAILED]
+		    && !member_has_ended(member))
 			return false;
 	return group_best(group) != NULL;
-}
-
-/* A command that one replica has applied may have been acknowledged. */
-static void
-skip_check(const struct member *member, uint64_t position)
-{
-	if (member->says[REPORT_SKIPPED] >= position || member_has_ended(member))
-		return;
-	if (member->says[REPORT_APPLIED] >= position)
-		fail("The replica on node %" PRIu32 " has applied this command, so the states "
-		    "would differ. Upgrade or restart the programs in which it has failed.",
-		    member->nodeid);
-	if (member->id == 0 || member_is_ready(member))
-		fail("It is not known yet whether the command also fails on node %" PRIu32 ". Try "
-		    "again, or stop that program.", member->nodeid);
 }
 
 void
@@ -207,8 +277,10 @@ skip_run(struct group *group, const char *position_text)
 	if (strtoull(position_text, &end, 10) != position || *end != '\0')
 		fail("The failed command has the position %" PRIu64 ", not \"%s\".", position,
 		    position_text);
-	MEMBERS_FOREACH(member, group)
-		skip_check(member, position);
+	right_require(group);
+	refusal_obey(skip_refusal(group, &first, options.force));
+	order_log(group, "a skip%s, which drops the command at position %" PRIu64 ".",
+	    options.force ? " with --force" : "", position);
 	order_require(&first, channel_ask(&first, &head, &(struct iovec) { 0 }));
 	group_await(group, group_has_skipped, &first);
 	printf("The command at position %" PRIu64 " is skipped.\n", position);

@@ -20,22 +20,29 @@ static const struct command {
 	int arguments_min, arguments_max;
 	const char *options;
 	void (*run)(struct group *group, const char *argument);
+	void (*run_offline)(char **paths);
 } commands[] = {
 	{ "status", "[NAME] [--json | --metrics[=FILE]]",
 	    "Show the replicas, their leader and positions, and why they wait.", 0, 1, "jm",
-	    status_run },
+	    status_run, NULL },
 	{ "wait", "NAME [--all | --any]",
 	    "Wait until the replica of this node is READY, or all replicas, or any.", 1, 1, "ay",
-	    wait_run },
-	{ "backup", "NAME FILE [--force]", "Save the state in a file.", 2, 2, "f", backup_run },
+	    wait_run, NULL },
+	{ "backup", "NAME FILE [--force] [--node ID]", "Save the state in a file.", 2, 2, "fn",
+	    backup_run, NULL },
 	{ "restore", "NAME FILE [--force]", "Replace the state of running replicas by a backup.",
-	    2, 2, "f", restore_run },
-	{ "restart", "NAME [--force]",
-	    "Go on from the newest survivor.  All absent replicas must have ended.", 1, 1, "f",
-	    restart_run },
+	    2, 2, "f", restore_run, NULL },
+	{ "restart", "NAME [--force] [--node ID]",
+	    "Go on from the newest survivor.  All absent replicas must have ended.", 1, 1, "fn",
+	    restart_run, NULL },
 	{ "failed", "NAME [--json | --raw]", "Show the command that has failed in apply().", 1, 1,
-	    "jr", failed_run },
-	{ "skip", "NAME POSITION", "Go on without that command.", 2, 2, "", skip_run },
+	    "jr", failed_run, NULL },
+	{ "skip", "NAME POSITION [--force]", "Go on without that command.", 2, 2, "f", skip_run,
+	    NULL },
+	{ "inspect", "DIRECTORY", "Check the directory of a replica, and show what it has.", 1, 1,
+	    "", NULL, inspect_run },
+	{ "salvage", "DIRECTORY NEW", "Save what is sound in a damaged directory as a new one.", 2,
+	    2, "", NULL, salvage_run },
 	{ 0 }
 };
 
@@ -76,8 +83,20 @@ timeout_parse(const char *text)
 	exit(EXIT_USAGE);
 }
 
-/* Besides --timeout, each command takes one option at most.  Returns its letter, 0 for none, and
- * '?' for several. */
+static uint32_t
+nodeid_parse(const char *text)
+{
+	char *end;
+	const unsigned long long nodeid = strtoull(text, &end, 10);
+
+	if (*end == '\0' && nodeid > 0 && nodeid <= UINT32_MAX)
+		return (uint32_t) nodeid;
+	fprintf(stderr, PROGRAM ": --node needs the id of a node, not \"%s\".\n", text);
+	exit(EXIT_USAGE);
+}
+
+/* Besides --timeout and --node, each command takes one option at most.  Returns its letter, 0 for
+ * none, and '?' for several. */
 static int
 options_parse(int argc, char **argv)
 {
@@ -86,7 +105,7 @@ options_parse(int argc, char **argv)
 		{ "force", no_argument, NULL, 'f' }, { "help", no_argument, NULL, 'h' },
 		{ "json", no_argument, NULL, 'j' }, { "metrics", optional_argument, NULL, 'm' },
 		{ "raw", no_argument, NULL, 'r' }, { "timeout", required_argument, NULL, 't' },
-		{ 0 }
+		{ "node", required_argument, NULL, 'n' }, { 0 }
 	};
 	int option, given = 0;
 
@@ -99,6 +118,8 @@ options_parse(int argc, char **argv)
 			options.metrics_path = optarg;
 		if (option == 't')
 			options.timeout_ns = timeout_parse(optarg);
+		else if (option == 'n')
+			options.nodeid = nodeid_parse(optarg);
 		else
 			given = given == 0 || given == option ? option : '?';
 	}
@@ -111,10 +132,22 @@ options_parse(int argc, char **argv)
 	return given;
 }
 
+static void
+group_run(const struct command *command, int count, char **arguments)
+{
+	static struct group group;
+
+	if (count > 0 && (arguments[0][0] == '\0' || strlen(arguments[0]) > REPLICA_NAME_MAX))
+		fail("A name has 1 to %u bytes.", REPLICA_NAME_MAX);
+	if (!library_check(PROGRAM, "libcpg.so.4"))
+		exit(EXIT_FAILURE);
+	(void) snprintf(group.name, sizeof group.name, "%s", count > 0 ? arguments[0] : "");
+	command->run(&group, count > 1 ? arguments[1] : NULL);
+}
+
 int
 main(int argc, char **argv)
 {
-	static struct group group;
 	const int given = options_parse(argc, argv);
 	const char *word = optind < argc ? argv[optind++] : "status";
 	const struct command *command = commands;
@@ -127,16 +160,15 @@ main(int argc, char **argv)
 		usage(stderr, EXIT_USAGE);
 	}
 	if (count < command->arguments_min || count > command->arguments_max
-	    || strchr(command->options, given) == NULL) {
+	    || strchr(command->options, given) == NULL
+	    || (options.nodeid != 0 && strchr(command->options, 'n') == NULL)) {
 		fprintf(stderr, "usage: " PROGRAM " %s %s\n", command->name, command->usage);
 		return EXIT_USAGE;
 	}
-	if (count > 0 && (argv[optind][0] == '\0' || strlen(argv[optind]) > REPLICA_NAME_MAX))
-		fail("A name has 1 to %u bytes.", REPLICA_NAME_MAX);
-	if (!library_check(PROGRAM, "libcpg.so.4"))
-		return EXIT_FAILURE;
-	(void) snprintf(group.name, sizeof group.name, "%s", count > 0 ? argv[optind] : "");
-	command->run(&group, count > 1 ? argv[optind + 1] : NULL);
+	if (command->run != NULL)
+		group_run(command, count, argv + optind);
+	else
+		command->run_offline(argv + optind);
 	if (fflush(stdout) != 0 || ferror(stdout))
 		fail("Cannot write: %s.", strerror(errno));
 	return EXIT_SUCCESS;

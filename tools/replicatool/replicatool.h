@@ -49,6 +49,7 @@ extern struct options {
 	bool all, any, force, json, metrics, raw;
 	const char *metrics_path;
 	uint64_t timeout_ns;
+	uint32_t nodeid;		/* 0: none is named */
 } options;
 void fail(const char *format, ...) __attribute__((noreturn, format(printf, 1, 2)));
 
@@ -60,7 +61,8 @@ struct group *channel_groups(size_t *ret_count);
 /* Asks the replicas of `group->name` for their status.  The next two calls are about this group. */
 cs_error_t channel_survey(struct group *group);
 void channel_pause(void);
-/* Replaces `head` and `data` by those of the answer, whose data is valid until the next call. */
+/* Replaces `head` and `data` by those of the answer, whose data is valid until the next call.
+ * CS_ERR_INTERRUPT: the replica has left during a restore. */
 cs_error_t channel_ask(const struct member *member, struct operator_head *head, struct iovec *data);
 
 /* group.c */
@@ -73,7 +75,7 @@ size_t group_ready_count(const struct group *group);
 /* The replica whose word counts most.  NULL: none has answered. */
 const struct member *group_best(const struct group *group);
 bool member_is_ready(const struct member *member);
-/* It has stopped for good, and not only at a failed command. */
+/* It has left the others for good, and does not only stand at a failed command. */
 bool member_has_ended(const struct member *member);
 
 /* backup_format.c */
@@ -91,9 +93,16 @@ void group_show(const struct group *group);
 void status_run(struct group *group, const char *unused);
 
 /* orders.c */
-/* Like channel_survey(), but fails unless a replica answers.  Returns the best one. */
+/* Like channel_survey(), but fails unless a replica answers.  Returns the best one, or that of the
+ * option --node. */
 const struct member *group_require(struct group *group);
-void group_require_majority(const struct group *group);
+/* Fails with the refusal, unless that is NULL. */
+void refusal_obey(const char *refusal);
+/* Fails unless this user may give orders to the group. */
+void right_require(const struct group *group);
+/* Tells the log of the daemon, which adds the user. */
+void order_log(const struct group *group, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 _Noreturn void group_fail(const struct group *group, const char *why);
 /* Fails if the test is not passed in time.  `asked` is NULL, or the replica that has got an order,
  * as it was before. */
@@ -104,6 +113,23 @@ void wait_run(struct group *group, const char *unused);
 void restart_run(struct group *group, const char *unused);
 void failed_run(struct group *group, const char *unused);
 void skip_run(struct group *group, const char *position_text);
+
+/* refusals.c: these return why the order is refused, or NULL. */
+const char *backup_refusal(const struct group *group, const struct member *donor, bool chosen,
+    bool force);
+const char *restart_refusal(const struct group *group, const struct member *survivor, bool chosen,
+    bool force);
+const char *restore_refusal(const struct group *group, const struct backup *backup, bool force);
+const char *skip_refusal(const struct group *group, const struct member *first, bool force);
+/* The replica whose failed command has the lowest position, or NULL. */
+const struct member *failure_find(const struct group *group);
+/* `taker` has got the backup, and is given as it was before. */
+enum restored { RESTORED_NOT_YET, RESTORED_BACKUP, RESTORED_NOTHING, RESTORED_UNKNOWN };
+enum restored restore_outcome(const struct group *group, const struct member *taker);
+
+/* offline.c */
+void inspect_run(char **paths);
+void salvage_run(char **paths);
 
 /* backup.c */
 void backup_run(struct group *group, const char *path);

@@ -23,9 +23,11 @@ static const struct field member_fields[REPORT_WORDS] = {
 	[REPORT_ON_DISK] = { "on_disk", true, "1: the replica has a directory." },
 	[REPORT_DISPUTED] = { "disputed", true, "1: digests differ, and none has a majority." },
 	[REPORT_WARNS] = { "warning", true, "1: the replica is READY, but its reason warns." },
+	[REPORT_SYNCED] = { "synced", false, "The position that its directory has on disk." },
+	[REPORT_HOLDS] = { "holding", true, "1: it has left, and keeps a state for a backup." },
 };
 
-enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, GROUP_FIELDS };
+enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, LOST, GROUP_FIELDS };
 static const struct field group_fields[GROUP_FIELDS] = {
 	{ "expected", false, "The replicas among which a majority is counted." },
 	{ "present", false, "The replicas that run on nodes in reach." },
@@ -34,6 +36,7 @@ static const struct field group_fields[GROUP_FIELDS] = {
 	{ "term", false, "The term of the last known leader." },
 	{ "lowest_version", false, "The lowest version of the programs." },
 	{ "durable", true, "1: acknowledged commands survive a power failure of all nodes." },
+	{ "lost", true, "1: an earlier state is lost. The replicas wait, or have begun empty." },
 };
 
 struct summary {
@@ -49,7 +52,7 @@ summary_make(const struct group *group)
 		[EXPECTED] = says[REPORT_COUNT], [PRESENT] = group->count,
 		[READY] = group_ready_count(group), [LEADER] = says[REPORT_LEADER],
 		[TERM] = says[REPORT_TERM], [LOWEST_VERSION] = says[REPORT_LOWEST_VERSION],
-		[DURABLE] = says[REPORT_DURABLE] } };
+		[DURABLE] = says[REPORT_DURABLE], [LOST] = says[REPORT_LOST] } };
 
 	return summary;
 }
@@ -84,7 +87,7 @@ missing_print(const struct group *group, const char *before)
 }
 
 static void
-member_show(const struct member *member)
+member_show(const struct member *member, uint64_t origin)
 {
 	const uint64_t *says = member->says;
 
@@ -95,6 +98,11 @@ member_show(const struct member *member)
 		    says[REPORT_LEADING] ? "leader" : says[REPORT_VOTES] ? "voter" : "-",
 		    says[REPORT_APPLIED], says[REPORT_COMMITTED], says[REPORT_LOGGED],
 		    says[REPORT_VERSION], says[REPORT_ON_DISK] ? "disk" : "memory");
+	if (says[REPORT_ON_DISK] && says[REPORT_USER] != 0)
+		printf(" %14" PRIu64, says[REPORT_SYNCED]);
+	if (says[REPORT_ORIGIN] != 0 && says[REPORT_ORIGIN] != origin)
+		printf("\n%17sIts history is %016" PRIx64 "%s.", "", says[REPORT_ORIGIN],
+		    says[REPORT_LOST] ? ", which began empty with the state LOST" : "");
 	if (!member_is_ready(member) || says[REPORT_WARNS]) {
 		printf("\n%17s", "");
 		text_show(member->reason);
@@ -119,10 +127,13 @@ group_show(const struct group *group)
 		printf(", %s, history %016" PRIx64, value[DURABLE] ? "durable" : "not durable",
 		    summary.origin);
 	missing_print(group, "\n  Missing nodes: ");
-	printf("\n%6s %8s  %-11s %-6s %11s %11s %11s %8s  %s\n", "node", "pid", "state", "role",
-	    "applied", "committed", "logged", "version", "kept in");
+	if (value[LOST] != 0)
+		printf("\n  An earlier state is LOST%s.",
+		    summary.origin != 0 ? ", and this one began empty" : "");
+	printf("\n%6s %8s  %-11s %-6s %11s %11s %11s %8s  %s %11s\n", "node", "pid", "state",
+	    "role", "applied", "committed", "logged", "version", "kept in", "synced");
 	MEMBERS_FOREACH(member, group)
-		member_show(member);
+		member_show(member, summary.origin);
 }
 
 static void

@@ -190,6 +190,7 @@ call_get(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *a
 	}
 	if (cmap_map_has(ask->head.map, ask->key))
 		r = cmap_begun_has(ask->key) ? cmap_begun_get(cmap, ask->key, &value)
+		    : strcmp(ask->key, CMAP_NOTE_KEY) == 0 ? cmap_note_get(&value)
 		    : cmap->store->get(cmap->host, ask->key, &value);
 	if (r == 0 && value.len > CMAP_WIRE_PIECE_MAX && ask->head.argument >= value.len)
 		r = large_keep(client, &value);
@@ -231,6 +232,8 @@ value_set(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 		return -EACCES;
 	if (cmap_begun_has(ask->key))
 		return cmap_begun_set(cmap, ask->key);
+	if (strcmp(ask->key, CMAP_NOTE_KEY) == 0)
+		return cmap_note_set(cmap, client->conn, &value);
 	if (ask->head.offset > 0) {
 		int r = prefix_find(cmap, ask, ask->head.offset);
 

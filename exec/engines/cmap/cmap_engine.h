@@ -58,6 +58,7 @@ struct cmap {
 	size_t hash_size, tracker_count;
 	struct cmap_trackers polled;
 	struct cmap_begun begun;
+	uint64_t notes_ns;		/* until then the notes so far have used up their lines */
 	union {				/* the reply being built */
 		struct cmap_wire_value value;
 		struct cmap_wire_page page;
@@ -86,6 +87,9 @@ bool cmap_begun_has(const char *key);
 int cmap_begun_get(struct cmap *cmap, const char *key, struct cs_value *ret_value);
 int cmap_begun_set(struct cmap *cmap, const char *key);
 void cmap_begun_retry(struct cmap *cmap);
+
+int cmap_note_get(struct cs_value *ret_value);
+int cmap_note_set(struct cmap *cmap, const struct cs_conn *conn, const struct cs_value *value);
 void cmap_kept(void *instance, const char *name, int error);
 
 int cmap_trackers_init(struct cmap *cmap);

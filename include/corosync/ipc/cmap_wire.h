@@ -20,6 +20,10 @@
  * disk.  A read gives one of these values, or CS_ERR_NOT_EXIST if the daemon cannot tell. */
 #define CMAP_BEGUN_PREFIX	"replica.begun."
 enum { CMAP_BEGUN_NO, CMAP_BEGUN_YES, CMAP_BEGUN_WRITING };
+/* Each client may set this key to a text, which goes to the log with the client's user.  A read
+ * succeeds if the daemon knows the key. */
+#define CMAP_NOTE_KEY		"replica.note"
+#define CMAP_NOTE_BYTES		400u
 
 enum cmap_wire_call {
 	/* `argument`: bytes of the value that the client has room for; `offset`: where they begin.

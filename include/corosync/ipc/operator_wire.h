@@ -29,7 +29,7 @@ enum operator_type {
 	OPERATOR_STATUS,
 	OPERATOR_FAILED,	/* the answer has the command at `position`, which has failed */
 	OPERATOR_SKIP,		/* the command at `position` */
-	OPERATOR_RESTART,
+	OPERATOR_RESTART,	/* a `position` of 1 chooses the history of this replica */
 	/* The answer has the piece at `offset` of a snapshot that reaches `position` or further,
 	 * with its `position`, `serial` and `total`.  CS_ERR_TRY_AGAIN: it is being made. */
 	OPERATOR_READ,
@@ -42,7 +42,7 @@ struct operator_head {
 	uint64_t format, type, ticket;
 	uint64_t replica;	/* that is asked or answers; 0 asks all for their status */
 	uint64_t origin;	/* the history that the question is about */
-	uint64_t error;
+	uint64_t error;		/* in a question: 1 + the id of its user; 0: unknown */
 	uint64_t position, serial, offset, total;
 };
 
@@ -51,7 +51,14 @@ enum report {
 	REPORT_STATE, REPORT_ORIGIN, REPORT_LEADING, REPORT_LEADER, REPORT_TERM, REPORT_COUNT,
 	REPORT_CONFIGURED, REPORT_VOTES, REPORT_APPLIED, REPORT_COMMITTED, REPORT_LOGGED,
 	REPORT_FAILED, REPORT_VERSION, REPORT_LOWEST_VERSION, REPORT_ON_DISK, REPORT_DURABLE,
-	REPORT_SKIPPED, REPORT_DISPUTED, REPORT_WARNS, REPORT_WORDS
+	REPORT_SKIPPED, REPORT_DISPUTED, REPORT_WARNS, REPORT_SYNCED,
+	REPORT_LOST,		/* an earlier state is lost: it has begun empty, or waits */
+	REPORT_DOUBT,		/* another program may have applied the commands up to here */
+	REPORT_USER,		/* 1 + the id of the program's user */
+	REPORT_SETTLED,		/* its history goes on, and no restore is under way */
+	REPORT_HOLDS,		/* it has left the others, and keeps its state for a backup */
+	REPORT_RIVALLED,	/* it waits for a choice between histories */
+	REPORT_SNAPSHOT_HANGS, REPORT_WORDS
 };
 
 /* Converts in both directions. */

@@ -1,0 +1,480 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * A simulated program with its replica and its disk.
+ */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "test/replica/sim.h"
+
+#define FACTS_MAX	200000
+#define ARENA_BYTES	(64u << 20)
+
+struct open_request {
+	struct command command;
+	bool reads;
+};
+
+struct fact facts[FACTS_MAX];
+static uint8_t arena[ARENA_BYTES];
+uint64_t totals[FACT_LEAD + 1], restore_count;
+uint64_t close_count, blackout_count, damage_count, skip_count;
+
+void *
+arena_take(size_t bytes)
+{
+	void *data = arena + run.arena_used;
+
+	run.arena_used += wire_padded(bytes);
+	if (run.arena_used > ARENA_BYTES - WIRE_BYTES_MAX)
+		abort();
+	return data;
+}
+
+static void
+fact_add(enum fact_kind kind, struct command command, uint64_t end_ns, struct object object)
+{
+	if (run.fact_count == FACTS_MAX)
+		abort();
+	facts[run.fact_count++] = (struct fact) { kind, command, end_ns, object };
+	totals[kind]++;
+}
+
+uint64_t
+clock_of(const struct process *p)
+{
+	return p->offset_ns + run.now_ns * p->rate / 1000;
+}
+
+static uint64_t
+real_time(const struct process *p, uint64_t ns)
+{
+	return ns == NEVER ? NEVER : (most(ns, p->offset_ns) - p->offset_ns) * 1000 / p->rate;
+}
+
+static void *
+memory_take(size_t bytes)
+{
+	return malloc(bytes);
+}
+
+static void
+memory_free(void *data, size_t bytes)
+{
+	(void) bytes;
+	free(data);
+}
+
+static void *
+memory_resize(void *data, size_t bytes, size_t new_bytes)
+{
+	(void) bytes;
+	return realloc(data, new_bytes);
+}
+
+/* Some programs write a part of their file again, or shorten it at the end. */
+static bool
+snapshot_peek(const struct core *core, uint64_t offset, void *data, size_t len)
+{
+	EACH(p)
+		for (size_t at = 0; &p->core == core && at < len; at += sizeof p->snapshot)
+			memcpy((uint8_t *) data + at, &p->snapshot, sizeof p->snapshot);
+	((uint8_t *) data)[below(len)] ^= below(4) == 0;
+	return offset <= STATE_COPIES * sizeof(struct object) && below(2) == 0;
+}
+
+bool
+closes(const struct process *p)
+{
+	return NEW_OR_RELEASED(p->core.close.state != CLOSE_NONE, p->core.close.begun);
+}
+
+/* By its rules closed replicas are lost, so it needs a majority of others. */
+static bool
+old_one_may_start(void)
+{
+	EACH(p) {
+		const struct voters *voters = &p->core.electorate.set[NEW];
+
+		if (p->alive && (closes(p)
+		    || (p->core.origin != 0 && !voters_are_majority(voters, voters->count))))
+			return false;
+	}
+	return true;
+}
+
+/* The power may fail again during the start. */
+static void
+directory_load(struct process *p, const struct core_settings *settings)
+{
+	while (!store_open(&p->store, &p->disk.files, "sim", p->birth, &p->core)) {
+		if (!p->disk.failed)
+			abort();
+		store_close(&p->store);
+		core_free(&p->core);
+		core_init(&p->core, settings);
+		simdisk_crash(&p->disk);
+		p->disk.calls_left = 0;
+	}
+	if (p->core.disk.damaged && !p->was_damaged)
+		run.failure = "damage: a power failure has damaged a directory";
+	p->store.compact_bytes = 2000u << below(5);
+	p->store.piece_bytes = 256u << below(4);
+	p->writing = DISK_IDLE;
+}
+
+static void
+process_start(struct process *p)
+{
+	const bool old = run.kind == WITH_OLD && below(3) == 0 && old_one_may_start();
+	const bool on_disk = p->on_disk || run.kind == ON_DISK
+	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
+	struct core_settings settings = { .id = 1 + below(NEVER), .lease_ns = LEASE_NS,
+	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0, .piece_bytes = 256u << below(5),
+	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
+	    .durable = on_disk, .digests = !old && run.watcher == NULL,
+	    .snapshot_resize = memory_resize, .snapshot_peek = snapshot_peek,
+	    .snapshot_alloc = memory_take, .snapshot_free = memory_free };
+
+	NEW_OR_RELEASED(settings.waits_if_lost = run.waits_if_lost, (void) 0);
+	core_init(&p->core, &settings);
+	p->old = old;
+	p->lacks_lineage = old || (run.kind == WITH_OLD && below(3) == 0);
+	p->on_disk = on_disk;
+	if (on_disk)
+		directory_load(p, &settings);
+	p->alive = true;
+	p->has_voted = p->in_job = p->making = false;
+	p->paused_ns = p->slow_ns = p->led_ns = p->acknowledged = p->open_count = 0;
+	p->offset_ns = below(1000000 * MS_NS);
+	p->rate = 995 + below(11);
+	p->id = ++run.serial << 32;
+	p->object = (struct object) { 0, 0 };
+	if (run.watcher != NULL)
+		run.watcher->start(p);
+}
+
+void
+process_end(struct process *p)
+{
+	if (p->in_job)
+		core_job_end(&p->core, &p->job, false);
+	core_free(&p->core);
+	store_close(&p->store);
+	p->alive = false;
+	group_leave(p);
+}
+
+void
+power_fail(struct process *p)
+{
+	trace(p, "The power fails.");
+	if (p->alive)
+		process_end(p);
+	simdisk_crash(&p->disk);
+	p->disk.calls_left = below(8) == 0 ? 1 + (long) below(6) : 0;
+}
+
+void
+blackout(void)
+{
+	blackout_count++;
+	EACH(p)
+		power_fail(p);
+}
+
+/* The protocol goes on between the three parts of a write. */
+static void
+disk_step(struct process *p)
+{
+	if (!p->alive || !p->on_disk || run.now_ns < most(p->disk_ns, p->paused_ns))
+		return;
+	if (p->writing == DISK_IDLE && store_take(&p->store, &p->core, clock_of(p))) {
+		p->writing = DISK_TAKEN;
+		p->wake_ns = p->disk_hangs ? 0 : p->wake_ns;
+	} else if (p->writing == DISK_TAKEN && !p->disk_hangs) {
+		store_write(&p->store);
+		p->writing = DISK_WRITTEN;
+	} else if (p->writing == DISK_WRITTEN) {
+		store_done(&p->store, &p->core, clock_of(p));
+		p->writing = DISK_IDLE;
+		p->wake_ns = 0;
+	}
+	if (p->store.error == -ESTALE && p->writing == DISK_IDLE && p->core.origin != 0)
+		NEW_OR_RELEASED(store_vanish(&p->core), (void) 0);
+	else if (p->store.error == -ESTALE && p->writing == DISK_IDLE)
+		process_end(p);
+	else if (p->disk.failed && below(2) == 0)
+		blackout();
+	else if (p->disk.failed)
+		power_fail(p);
+}
+
+/* A bad command fails after its change. */
+static bool
+job_fails(const struct process *p)
+{
+	return p->job.kind == JOB_APPLY && p->job.data != NULL && !p->knows_bad
+	    && (p->object.place == run.bad_places[0] || p->object.place == run.bad_places[1]);
+}
+
+static void
+job_begin(struct process *p)
+{
+	const struct job *job = &p->job;
+	const struct open_request *request = job->cookie;
+
+	if (job->kind == JOB_APPLY && job->data != NULL) {
+		const struct command *command = job->data;
+
+		object_apply(&p->object, command->id);
+		fact_add(FACT_APPLY, *command, 0, p->object);
+	} else if (job->kind == JOB_SNAPSHOT) {
+		p->snapshot = p->object;
+		p->making = true;
+		p->made_ns = p->snapshot_ns != 0 ? run.now_ns + p->snapshot_ns
+		    : below(2) == 0 ? some_time_ns() : 0;
+		NEW_OR_RELEASED(p->core.offer.in_callback = p->snapshot_ns != 0, (void) 0);
+	} else if (job->kind == JOB_RESTORE) {
+		memcpy(&p->object, job->data, sizeof p->object);
+		if (job->len != STATE_COPIES * sizeof p->object || memcmp(job->data,
+		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)
+			run.failure = "snapshot: its pieces do not belong together";
+		restore_count++;
+	} else if (job->kind == JOB_DIGEST) {
+		core_digest_made(&p->core, &p->object, sizeof p->object);
+	} else if (job->kind == JOB_CHANGED) {
+		trace(p, p->core.status.reason);
+	}
+	if (run.watcher != NULL)
+		run.watcher->job(p, !job_fails(p));
+	if (!job->requested)
+		return;
+	p->open_count--;
+	EACH(q)
+		if (job->outcome == REPLICA_APPLIED && q->alive && q->core.origin == 0
+		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL
+		    && !run.restarted && run.watcher == NULL)
+			run.failure = "founders: a command is acknowledged while a voter is empty";
+	run.founded |= job->outcome == REPLICA_APPLIED;
+	p->acknowledged += job->outcome == REPLICA_APPLIED;
+	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
+	    : job->outcome == REPLICA_NOT_APPLIED ? FACT_NOT_APPLIED
+	    : request->reads ? FACT_READ : FACT_WRITE, request->command, run.now_ns, p->object);
+}
+
+static void
+request_make(struct process *p)
+{
+	struct open_request *request = arena_take(sizeof *request);
+
+	*request = (struct open_request) { { ++p->id, run.now_ns }, below(4) == 0 };
+	if (core_submit(&p->core, &request->command,
+	    request->reads ? WIRE_BARRIER : sizeof request->command,
+	    below(2) == 0 ? NEVER : clock_of(p) + some_time_ns() - run.now_ns, request) == CS_OK)
+		p->open_count++;
+}
+
+bool
+is_blocked(const struct process *p)
+{
+	return p->making && p->snapshot_ns != 0;
+}
+
+/* True: it has done something.  Now and then a callback lasts into the next step. */
+static bool
+program_step(struct process *p)
+{
+	bool busy = p->in_job;
+
+	if (p->making && run.now_ns >= p->made_ns) {
+		struct object *copies = memory_take(STATE_COPIES * sizeof *copies);
+
+		for (int i = 0; i < STATE_COPIES; i++)
+			copies[i] = p->snapshot;
+		core_snapshot_made(&p->core, copies, STATE_COPIES * sizeof *copies, clock_of(p));
+		NEW_OR_RELEASED(p->core.offer.in_callback = false, (void) 0);
+		p->making = false;
+		busy = true;
+	}
+	if (run.now_ns < p->slow_ns || is_blocked(p))
+		return busy;
+	if (p->in_job)
+		core_job_end(&p->core, &p->job, job_fails(p));
+	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
+		job_begin(p);
+		busy = true;
+		if (below(8) == 0 && !is_blocked(p))
+			return true;
+		core_job_end(&p->core, &p->job, job_fails(p));
+		if (is_blocked(p)) {
+			p->in_job = false;
+			return true;
+		}
+	}
+	if (run.watcher == NULL && p->core.failed != 0
+	    && below(run.skips_late ? 10000 : 100) == 0) {
+		skip_count += core_skip(&p->core, p->core.failed - 1) == CS_OK;
+		busy = true;
+	}
+	for (; run.load > 0 && p->open_count < 8 && below(run.load) == 0; busy = true)
+		request_make(p);
+	return busy;
+}
+
+/* Beside old replicas a closed one counts as lost.  Spares might begin anew. */
+bool
+process_may_close(const struct process *p)
+{
+	return (run.kind != WITH_OLD && !run.loses_majority && run.process_count == run.count
+	    && run.count > 1) || process_may_end(p);
+}
+
+/* The program waits until it may leave without a loss, so no close may need an operator.  An empty
+ * founder that goes away unnoticed is lost for the first start. */
+static void
+close_observe(struct process *p)
+{
+	NEW_OR_RELEASED(p->core.close.state = close_is_leaving(&p->core) ? CLOSE_LEAVING
+	    : CLOSE_BEGUN, p->core.close.done = false);
+	p->wake_ns = 0;
+	if (p->core.close.result != REPLICA_CLOSED_KEPT || !process_may_close(p)
+	    || (!run.founded && p->core.origin == 0
+	    && (!p->core.view.active || p->core.view.counts_me)))
+		return;
+	trace(p, "The replica has closed.");
+	close_count++;
+	process_end(p);
+}
+
+static void
+process_observe(struct process *p)
+{
+	struct core *core = &p->core;
+	const uint64_t until_ns = core->status.leader_until_ns;
+
+	if (until_ns != 0 && until_ns != p->led_ns)
+		fact_add(FACT_LEAD, (struct command) { p->id >> 32, run.now_ns },
+		    real_time(p, until_ns), (struct object) { core->status.term, 0 });
+	p->led_ns = until_ns;
+	p->has_voted |= p->acknowledged > 0 && core->electorate.set[OLD].count == 0
+	    && voters_find(&core->electorate.set[NEW], core->settings.id) != NULL;
+	if (core->status.durable != 0 && !run.durable) {
+		run.durable = true;
+		EACH(q)
+			run.durable &= q->on_disk;
+	}
+	if (run.watcher != NULL && !run.watcher->observe(p))
+		return;
+	if (!core->stopped) {
+		if (NEW_OR_RELEASED(core_has_closed(core), core->close.done))
+			close_observe(p);
+		return;
+	}
+	/* Only a first start that was interrupted, or a restart, leaves another history. */
+	trace(p, core->status.reason);
+	if (core->status.cause == REPLICA_CAUSE_DIFFERS)
+		run.failure = "one order: the digests differ";
+	else if (p->object.place > 0 && !run.restarted)
+		run.failure = "one order: another history has displaced applied commands";
+	process_end(p);
+}
+
+static void
+message_deliver(struct process *p, const struct event *event)
+{
+	static uint8_t copy[WIRE_BYTES_MAX];
+
+	memcpy(copy, event->data, event->len);
+	core_deliver(&p->core, processes[event->sender].node + 1, event->sender, copy,
+	    p->lacks_lineage ? message_make_old(copy, event->len, p->old) : event->len,
+	    clock_of(p));
+}
+
+/* The protocol runs only when something has happened or when it has asked for that. */
+static void
+process_step(struct process *p)
+{
+	bool busy = run.now_ns >= p->wake_ns;
+	size_t len;
+
+	if (!p->joined && run.now_ns >= p->back_ns && !(p->alive && p->core.stopped)) {
+		if (!p->alive)
+			process_start(p);
+		p->joined = true;
+		p->taken = run.number;
+		p->core.witness |= p->is_marked;
+		core_connected(&p->core, p->node + 1, p->alone ? 1
+		    : run.count, run.watcher != NULL);
+		ring_change(p->ring, run.now_ns);
+	}
+	if (!p->alive || run.now_ns < p->paused_ns)
+		return;
+	while (p->in.first < p->in.end && run.now_ns >= p->frozen_ns
+	    && run.now_ns >= queue_at(&p->in, p->in.first)->at_ns && below(16) != 0) {
+		const struct event *event = queue_at(&p->in, p->in.first++);
+
+		p->taken = event->number;
+		busy = true;
+		if (event->member_count != 0)
+			core_members(&p->core, event->member_count, clock_of(p));
+		else
+			message_deliver(p, event);
+		core_cluster(&p->core, event->whole);
+	}
+	if (!program_step(p) && !busy)
+		return;
+	p->wake_ns = real_time(p, core_tick(&p->core, clock_of(p)));
+	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0) {
+		if (p->lacks_lineage)
+			len = message_make_old(arena + run.arena_used, len, p->old);
+		queue_add(&p->out, (struct event) { .sender = (uint32_t) (p - processes),
+		    .len = (uint32_t) len, .data = arena_take(len) });
+	}
+	process_observe(p);
+}
+
+void
+step(void)
+{
+	const uint32_t first = (uint32_t) below(run.process_count);
+
+	run.now_ns += run.step_ns;
+	for (uint32_t i = 0; i < run.process_count; i++) {
+		struct process *p = &processes[(first + i) % run.process_count];
+
+		process_step(p);
+		disk_step(p);
+		daemon_send(p);
+	}
+}
+
+/* Each replica gets new requests through, and one of them leads. */
+bool
+replicas_recover(int step_count)
+{
+	uint64_t wanted[PROCESSES_MAX] = { 0 };
+
+	EACH(p)
+		wanted[p - processes] = p->alive ? p->acknowledged + 10 : 10;
+	for (int i = 0; i < step_count && run.failure == NULL; i++) {
+		bool all = true, led = false;
+
+		step();
+		EACH(p) {
+			if (p->back_ns == NEVER)
+				continue;
+			/* A process that starts again counts from 0. */
+			if (!p->alive)
+				wanted[p - processes] = 10;
+			all &= !closes(p);
+			all &= p->alive && p->acknowledged >= wanted[p - processes]
+			    && p->core.status.state == REPLICA_READY;
+			led |= p->led_ns != 0;
+		}
+		if (all && led)
+			return true;
+	}
+	return false;
+}

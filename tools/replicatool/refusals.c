@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Decides from the reports of the replicas whether an order may be given, and what became of it.
+ */
+#include <stdarg.h>
+
+#include "tools/replicatool/replicatool.h"
+
+static __attribute__((format(printf, 1, 2))) const char *
+refusal(const char *format, ...)
+{
+	static char text[1024];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void) vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	return text;
+}
+
+static uint64_t
+running_count(const struct group *group)
+{
+	uint64_t count = 0;
+
+	MEMBERS_FOREACH(member, group)
+		count += !member_has_ended(member);
+	return count;
+}
+
+/* An order that waited for more replicas would strike when nobody expects it any more. */
+static const char *
+majority_refusal(const struct group *group)
+{
+	const uint64_t needed = group_highest(group, REPORT_CONFIGURED) / 2 + 1;
+
+	if (running_count(group) >= needed)
+		return NULL;
+	return refusal("This needs %" PRIu64 " running replicas, and there are %" PRIu64
+	    ". Start the program on more nodes first; it may be empty there.", needed,
+	    running_count(group));
+}
+
+const char *
+restart_refusal(const struct group *group, const struct member *survivor, bool chosen, bool force)
+{
+	if (group_ready_count(group) > 0)
+		return "The replicas have a majority, so they need no restart.";
+	if (majority_refusal(group) != NULL)
+		return majority_refusal(group);
+	if (group_highest(group, REPORT_RIVALLED) != 0
+	    && (!chosen || !survivor->says[REPORT_ORIGIN]))
+		return "The replicas have rival histories. Look at the status, and name a node "
+		    "that has the right one with --node. The others then stop, and keep theirs.";
+	if (group_best(group)->says[REPORT_ORIGIN] == 0 && !force)
+		return "No replica that answers has a state. Restore a backup, or use --force to "
+		    "begin with the initial state of the program.";
+	return NULL;
+}
+
+const char *
+restore_refusal(const struct group *group, const struct backup *backup, bool force)
+{
+	if (majority_refusal(group) != NULL)
+		return majority_refusal(group);
+	MEMBERS_FOREACH(member, group) {
+		if (member->id == 0)
+			return refusal("All replicas must take part, also that on node %" PRIu32
+			    ". %s", member->nodeid, member->reason);
+		if (!force && member->says[REPORT_VERSION] < backup->words.version)
+			return refusal("The backup has version %" PRIu64
+			    ", and the program on node %" PRIu32 " is older. Upgrade it, or use "
+			    "--force.", backup->words.version, member->nodeid);
+	}
+	if (!force && strcmp(backup->name, group->name) != 0)
+		return "The backup is of another group. Use --force if that is intended.";
+	if (!force && group_highest(group, REPORT_LOGGED) > 0)
+		return refusal("The replicas have a state at position %" PRIu64
+		    ", which would be lost. Use --force to replace it.",
+		    group_highest(group, REPORT_LOGGED));
+	return NULL;
+}
+
+/* While the replica with the backup runs, only that one knows whether the order is still open. */
+enum restored
+restore_outcome(const struct group *group, const struct member *taker)
+{
+	const struct member *now = NULL;
+	bool goes_on = false;
+
+	MEMBERS_FOREACH(member, group)
+		if (member->id == taker->id && !member_has_ended(member))
+			now = member;
+	MEMBERS_FOREACH(member, group) {
+		if (now != NULL && member != now)
+			continue;
+		if (member->says[REPORT_ORIGIN] == taker->says[REPORT_ORIGIN])
+			goes_on |= member->says[REPORT_SETTLED] != 0;
+		else if (member_is_ready(member))
+			return RESTORED_BACKUP;
+	}
+	if (goes_on)
+		return RESTORED_NOTHING;
+	return now == NULL && (majority_refusal(group) != NULL || taker->says[REPORT_USER] == 0
+	    || taker->says[REPORT_SETTLED] == 0) ? RESTORED_UNKNOWN : RESTORED_NOT_YET;
+}
+
+const struct member *
+failure_find(const struct group *group)
+{
+	const struct member *first = NULL;
+
+	MEMBERS_FOREACH(member, group)
+		if (member->says[REPORT_FAILED] != 0 && !member_has_ended(member)
+		    && (first == NULL || member->says[REPORT_FAILED] < first->says[REPORT_FAILED]))
+			first = member;
+	return first;
+}
+
+/* A command that any program has applied may have been acknowledged. */
+const char *
+skip_refusal(const struct group *group, const struct member *first, bool force)
+{
+	const uint64_t position = first->says[REPORT_FAILED];
+	uint64_t count = 0;
+	bool doubt = false;
+
+	MEMBERS_FOREACH(member, group) {
+		const bool is_kin = member->says[REPORT_ORIGIN] == first->says[REPORT_ORIGIN];
+
+		if (member_has_ended(member) || (member->id != 0 && !is_kin))
+			continue;
+		count += member->says[REPORT_VOTES] != 0;
+		if (member->says[REPORT_SKIPPED] >= position)
+			continue;
+		if (member->says[REPORT_APPLIED] >= position)
+			return refusal("The replica on node %" PRIu32 " has applied this command, "
+			    "so the states would differ. Upgrade or restart the programs in which "
+			    "it has failed.", member->nodeid);
+		if (member->id == 0 || member_is_ready(member)
+		    || (!force && member->says[REPORT_FAILED] != position))
+			return refusal("It is not known yet whether the command also fails on node "
+			    "%" PRIu32 ". Try again, or stop that program.", member->nodeid);
+		doubt |= member->says[REPORT_DOUBT] >= position;
+	}
+	if (doubt && !force)
+		return "An earlier program may have applied and acknowledged this command. Deploy "
+		    "a program that knows it. With --force the command is dropped.";
+	if (count < group_highest(group, REPORT_COUNT) && !force)
+		return "A replica that is absent may have applied and acknowledged this command. "
+		    "Start all replicas first. With --force the command is dropped.";
+	return NULL;
+}
+
+/* A snapshot() that hangs on one node is likely to hang on the next one. */
+const char *
+backup_refusal(const struct group *group, const struct member *donor, bool chosen, bool force)
+{
+	if (donor->says[REPORT_ORIGIN] == 0)
+		return chosen ? "That replica has no state."
+		    : refusal("No replica of \"%s\" has a state.", group->name);
+	if (force || chosen)
+		return NULL;
+	if (!member_is_ready(donor))
+		return refusal("No replica is READY, so a backup may lack acknowledged commands. "
+		    "With --force it gets what node %" PRIu32 " has applied.", donor->nodeid);
+	if (group_ready_count(group) == 1 && group_highest(group, REPORT_SNAPSHOT_HANGS) != 0)
+		return refusal("The callback snapshot hangs in another replica, and node %" PRIu32
+		    " has the last one that works. Use --force to risk that one.", donor->nodeid);
+	return NULL;
+}
