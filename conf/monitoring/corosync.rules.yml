@@ -134,7 +134,7 @@ groups:
           description: "corosync-replicatool shows the reason and the remedy."
 
       - alert: CorosyncReplicasLost
-        expr: corosync_replicas_lost == 1 and corosync_replicas_durable == 1
+        expr: corosync_replicas_lost == 1 and corosync_replicas_durable == 1 unless corosync_replicas_lost offset 1d == 1
         labels: {severity: critical}
         annotations:
           summary: "The replicas of {{ $labels.group }} began empty, although they have directories"

@@ -415,8 +415,7 @@ connection_run(void *argument)
 		struct pollfd fds[FD_COUNT] = { { .fd = -1 }, { .fd = -1 }, { .fd = -1 } };
 		const uint64_t now_ns = shell_now_ns(replica);
 
-		if (replica->disk.has_moved && !replica->disk.runs && !replica->core.stopped
-		    && !replica->in_jobs) {
+		if (replica->disk.has_moved && !replica->disk.runs && !replica->core.stopped) {
 			disk_reopen(replica);
 		} else if (replica_goes_on(replica) && now_ns >= again_ns) {
 			again_ns = now_ns + RECONNECT_NS;
@@ -426,6 +425,7 @@ connection_run(void *argument)
 		}
 	}
 	snapshot_collect(replica);
+	shell_notes_write(replica, 0);
 	replica->thread_runs = false;
 	(void) pthread_cond_broadcast(&replica->ended);
 	(void) pthread_mutex_unlock(&replica->lock);

@@ -420,8 +420,10 @@ core_tick(struct core *core, uint64_t now_ns)
 
 	if (!core->stopped)
 		skips_tick(core);
-	if (core->holds)
+	if (core->holds) {
 		core->status.applied = core->applied;
+		core->health.look_ns = now_ns;
+	}
 	if (core->stopped)
 		return least(close_tick(core, now_ns), core->holds ? offer_tick(core, now_ns)
 		    : NEVER);

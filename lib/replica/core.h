@@ -86,6 +86,7 @@ struct round {
 	const struct rules *rules;	/* the oldest that a member has shown */
 	bool patient;			/* a rival has been too late */
 	bool preface_due, hello_due, close_due;
+	uint64_t again_ns;		/* a rival that was late asks again; 0: it need not */
 	uint64_t open_ns, hello_ns, close_ns;
 	uint32_t hello_count, preface_count;
 	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
@@ -190,6 +191,7 @@ struct durability {			/* what the host's store has of this replica */
 	bool damaged;			/* the store sets it when it has lost a state */
 	bool rotten;			/* and this while its file must be written anew */
 	bool is_stand_in;		/* it was empty, and has got all that it has from others */
+	bool is_backed;			/* a majority of the voters has other directories */
 	bool is_copy;			/* until the replica has a vote again */
 	enum { COMPACTION_NONE, COMPACTION_WAITS, COMPACTION_RUNS } compaction;
 	int compaction_error;		/* an errno of the last one */
@@ -266,7 +268,8 @@ struct core {
 	bool is_durable;		/* a quorum has adopted `electorate.durable_from` */
 	uint32_t node_count, nodes[REPLICA_COUNT_MAX];	/* the host may set them, for reasons */
 
-	/* The log, with the history and the view that it belongs to, and that view's voters. */
+	/* The log, with the history and the view that it belongs to, and that view's voters.
+	 * core_reload() copies all members from here up to `round`. */
 	uint64_t origin, log_term;
 	struct electorate electorate;
 	struct lineage lineage;
@@ -399,8 +402,8 @@ size_t core_state_write(const struct core *core, uint8_t *buffer);
 size_t core_annex_write(const struct core *core, uint8_t *buffer);
 /* For a new core that has got its log.  False: the state is not valid, and nothing has changed. */
 bool core_state_read(struct core *core, struct reader state, struct reader annex);
-/* Prepare a core without members or running jobs for another directory. */
-void core_unload(struct core *core, uint64_t id);
+/* A core without members or running jobs takes over what a new one has loaded. */
+void core_reload(struct core *core, const struct core *loaded);
 /* The state is a copy, so it goes on under another id.  Call it before core_members(). */
 void core_renew(struct core *core, uint64_t id);
 /* The state `serial` is synced, with the log of that moment, which went up to `end`. */
@@ -462,9 +465,10 @@ void hello_own(const struct core *core, struct hello *hello);
 uint8_t *hello_write(const struct core *core, uint8_t *at, uint64_t now_ns);
 bool hello_read(struct hello *hello, struct reader body);
 
-void lineage_end_at(struct lineage *lineage, uint64_t end);
+/* A lineage without runs gets one of unknown views up to `term`. */
+void lineage_end_at(struct lineage *lineage, uint64_t end, uint64_t term);
 /* The view `id` appends the entries from `start` on. */
-void lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id);
+void lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id, uint64_t term);
 struct overlap lineage_compare(const struct lineage *a, const struct lineage *b);
 
 bool hello_is_better(const struct hello *a, const struct hello *b);

@@ -4,6 +4,7 @@
  * The thread that writes a replica's directory.  Beats and messages go on while it waits.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
@@ -12,6 +13,7 @@
 #include "lib/replica/shell.h"
 
 #define PATH_SHOWN_MAX	80u
+#define JOBS_LOOK_NS	(10 * MS_NS)
 
 static const char *
 error_explain(int error)
@@ -38,14 +40,15 @@ disk_fail(struct replica *replica, int error)
 	replica->core.status.cause = REPLICA_CAUSE_DISK;
 }
 
-/* A program that waits for its volume may have been filled by those whose volumes came first. */
+/* A program that waits for its volume may have been filled by those whose volumes came first.
+ * These then have all that it has. */
 static bool
 may_reopen(const struct replica *replica)
 {
 	const struct core *core = &replica->core;
 
 	return core->origin == 0 || (core->settings.waits_if_lost && core->disk.is_stand_in
-	    && replica->disk.finds_state);
+	    && core->disk.is_backed && replica->disk.finds_state);
 }
 
 static bool
@@ -148,18 +151,26 @@ path_find(struct writer *disk, const char *path)
 	return disk->path != NULL ? disk->path : path;
 }
 
-void
-disk_start(struct replica *replica)
+static int
+disk_load(struct replica *replica, struct core *core)
 {
 	struct writer *disk = &replica->disk;
-	int error = directory_open(&disk->directory, path_find(disk, replica->directory));
+	const int error = directory_open(&disk->directory, path_find(disk, replica->directory));
+
+	disk->new_id = core->settings.id;
+	if (error == 0 && !store_open(&disk->store, &disk->directory.files, replica->name,
+	    disk->directory.birth, core))
+		return disk->store.error;
+	disk->nodeid = disk->store.nodeid;
+	return error;
+}
+
+static void
+disk_begin(struct replica *replica, int error)
+{
+	struct writer *disk = &replica->disk;
 
 	disk->has_moved = disk->is_placed = false;
-	disk->new_id = replica->core.settings.id;
-	if (error == 0 && !store_open(&disk->store, &disk->directory.files, replica->name,
-	    disk->directory.birth, &replica->core))
-		error = disk->store.error;
-	disk->nodeid = disk->store.nodeid;
 	disk->runs = error == 0 && process_thread_start(disk_run, replica);
 	if (disk->runs) {
 		(void) __atomic_add_fetch(&replica->users, 1, __ATOMIC_RELAXED);
@@ -169,20 +180,37 @@ disk_start(struct replica *replica)
 	disk_fail(replica, error != 0 ? error : -ENOMEM);
 }
 
-/* A volume may be mounted after the start of the program. */
+void
+disk_start(struct replica *replica)
+{
+	disk_begin(replica, disk_load(replica, &replica->core));
+}
+
+/* The program goes on while the directory is read. */
 void
 disk_reopen(struct replica *replica)
 {
-	uint64_t id = replica->core.settings.id;
+	struct core_settings settings = replica->core.settings;
+	struct core *loaded = may_reopen(replica) ? malloc(sizeof *loaded) : NULL;
+	int error;
 
-	if (!may_reopen(replica)) {
+	if (loaded == NULL || getrandom(&settings.id, sizeof settings.id, 0) < 0) {
+		free(loaded);
 		store_vanish(&replica->core);
 		return;
 	}
-	(void) !getrandom(&id, sizeof id, 0);
-	core_note(&replica->core, "The path leads to another directory now, which is read.");
-	core_unload(&replica->core, id);
-	disk_start(replica);
+	core_note(&replica->core, "The path leads to another directory now, which is read. The "
+	    "earlier one stays at position %" PRIu64 ".", replica->core.commit);
+	settings.note = NULL;
+	core_init(loaded, &settings);
+	(void) pthread_mutex_unlock(&replica->lock);
+	error = disk_load(replica, loaded);
+	(void) pthread_mutex_lock(&replica->lock);
+	while (replica->in_jobs)
+		shell_wait(replica, &replica->ended, JOBS_LOOK_NS);
+	core_reload(&replica->core, loaded);
+	free(loaded);
+	disk_begin(replica, error);
 }
 
 /* A directory on another node is a copy too, for example in the clone of a virtual machine. */

@@ -56,7 +56,7 @@ core_state_read(struct core *core, struct reader state, struct reader annex)
 	core->witness |= hello_has(&hello, HELLO_WITNESS);
 	core->disk.is_copy = hello_has(&hello, HELLO_COPY);
 	core->lineage = hello.lineage;
-	lineage_end_at(&core->lineage, INT64_MAX);
+	lineage_end_at(&core->lineage, INT64_MAX, core->log_term);
 	/* Only a failure tells for certain where the last program stood. */
 	core->doubt = (hello.annex.health & HEALTH_FAILED) != 0 ? hello.annex.doubt : core->log.end;
 	core->skipped = stored.skipped;
@@ -79,20 +79,24 @@ core_renew(struct core *core, uint64_t id)
 }
 
 void
-core_unload(struct core *core, uint64_t id)
+core_reload(struct core *core, const struct core *loaded)
 {
 	assert(core->member_count == 0 && core->applying == 0);
 	fetch_free(core);
 	offer_forget(core);
 	requests_end(core, 0, true);
 	snapshot_drop(core, &core->restore);
+	snapshot_drop(core, &core->backup);
 	log_reset(&core->log, 0);
-	core->settings.id = id;
-	core->restoring = RESTORE_NONE;
-	core->origin = core->log_term = core->commit = core->applied = core->failed = 0;
-	core->requests.spared = core->lineage.count = 0;
-	core->electorate = (struct electorate) { 0 };
-	core->disk = (struct durability) { 0 };
+	core->requests.spared = 0;
+	core->settings.id = loaded->settings.id;
+	core->settings.log_bytes_max = loaded->settings.log_bytes_max;
+	core->promised = most(core->promised, loaded->promised);
+	core->is_durable = loaded->is_durable;
+	core->ready_index = loaded->ready_index;
+	core->disk = loaded->disk;
+	memcpy(&core->origin, &loaded->origin,
+	    offsetof(struct core, round) - offsetof(struct core, origin));
 }
 
 void

@@ -237,12 +237,12 @@ start_is_possible(const struct core *core, struct verdict *verdict)
 		verdict->lacks = LACKS_VOTERS;
 	else if (round_count(round, HELLO_DAMAGED) > 0)
 		verdict->lacks = LACKS_DIRECTORY;
-	else if (round_count(round, HELLO_AWAITS) > 0)
-		verdict->lacks = LACKS_STATE;
 	else if ((each_node ? round_node_count(round) : round->hello_count) < round_size(round))
 		verdict->lacks = each_node ? LACKS_EACH_NODE : LACKS_REPLICAS;
 	else if (round->hello_count < core->member_count)
 		verdict->lacks = LACKS_MEMBER;
+	else if (round_count(round, HELLO_AWAITS) > 0)
+		verdict->lacks = LACKS_STATE;
 	else if (round_count(round, HELLO_WHOLE) < round->hello_count)
 		verdict->lacks = LACKS_NODES;
 	return verdict->lacks == LACKS_ANSWERS;

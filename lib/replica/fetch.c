@@ -85,6 +85,9 @@ fetch_finish(struct core *core)
 	if (!fetch_has_state(core) || fetch->fill.end < fetch->live.base
 	    || (fails && fetch->snapshot.index >= fetch->live.end))
 		return;
+	if (fetch->unproven && core->origin == core->view.origin)
+		core_note(core, "The state at position %" PRIu64 " is too old for a comparison "
+		    "with the log of the others, and is replaced by theirs.", core->commit);
 	if (fetch->snapshot.data != NULL)
 		snapshot_install(core, &fetch->snapshot);
 	core->disk.taken = least(core->disk.taken, core->commit);

@@ -43,9 +43,11 @@ health_tick(struct core *core, uint64_t now_ns)
 	health->look_ns = now_ns;
 	health->hangs = has_lasted(health, core->disk.write_ns, DISK_HANG_NS) ? HEALTH_DISK_HANGS
 	    : 0;
-	/* After a skip or a restore, the store writes nothing until it has a snapshot. */
 	if (has_lasted(health, core->lease.busy_ns, PROGRAM_HANG_NS))
-		health->hangs |= HEALTH_PROGRAM_HANGS | (core->disk.replaced ? HEALTH_NO_SYNC : 0);
+		health->hangs |= HEALTH_PROGRAM_HANGS;
+	/* After a skip or a restore, the store writes nothing until it has a snapshot. */
+	if (core->disk.replaced && (core->offer.has_failed || health->hangs != 0))
+		health->hangs |= HEALTH_NO_SYNC;
 	return core->disk.write_ns != 0 || core->lease.busy_ns != 0 ? now_ns + LOOK_NS : NEVER;
 }
 

@@ -47,7 +47,7 @@ annex_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 {
 	struct lineage lineage = core->lineage;
 
-	lineage_end_at(&lineage, core->log.end);
+	lineage_end_at(&lineage, core->log.end, core->log_term);
 	at = wire_put(at, &(struct wire_annex) { core->commit, skips_doubt(core),
 	    health_flags(core), core->run_id + now_ns, lineage.restored, lineage.replaced,
 	    lineage.met, lineage.count }, sizeof(struct wire_annex));
@@ -76,7 +76,7 @@ hello_own(const struct core *core, struct hello *hello)
 	    .says = { .origin = core->origin, .log_term = core->log_term, .length = core->log.end },
 	    .annex.commit = core->commit, .lineage = core->lineage,
 	    .electorate.founding = core->electorate.founding };
-	lineage_end_at(&hello->lineage, core->log.end);
+	lineage_end_at(&hello->lineage, core->log.end, core->log_term);
 }
 
 /* Without HELLO_WHOLE from a replica that misses a state, older ones begin no empty history. */
@@ -90,6 +90,7 @@ hello_flags(const struct core *core, uint64_t now_ns)
 	    | (core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
 	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : core->whole ? HELLO_WHOLE : 0u)
 	    | (core->disk.is_copy ? HELLO_COPY : 0u)
+	    | (core->disk.is_stand_in ? HELLO_STAND_IN : 0u)
 	    | (core->is_rival ? HELLO_RIVAL : 0u)
 	    | (core->each_node ? HELLO_EACH_NODE : 0u)
 	    | (core->electorate.founding ? HELLO_FOUNDING : 0u)
@@ -140,7 +141,7 @@ hello_read(struct hello *hello, struct reader body)
 	    || says->length > INT64_MAX
 	    || most(says->holder_ns, says->others_ns) > LEASE_MS_MAX * MS_NS)
 		return false;
-	lineage_end_at(&hello->lineage, says->length);
+	lineage_end_at(&hello->lineage, says->length, says->log_term);
 	hello->electorate.founding = (says->flags & HELLO_FOUNDING) != 0;
 	for (int set = NEW; set <= OLD; set++) {
 		struct voters *voters = &hello->electorate.set[set];

@@ -7,16 +7,16 @@
 #include "lib/replica/core.h"
 
 void
-lineage_end_at(struct lineage *lineage, uint64_t end)
+lineage_end_at(struct lineage *lineage, uint64_t end, uint64_t term)
 {
 	if (lineage->count == 0)
-		lineage->run[lineage->count++] = (struct wire_run) { 0 };
+		lineage->run[lineage->count++] = (struct wire_run) { .term = term };
 	lineage->run[lineage->count - 1].end = end;
 }
 
 /* Logs part behind the place where all voters last met, so the runs that follow it are kept. */
 void
-lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id)
+lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id, uint64_t term)
 {
 	struct wire_run *run = lineage->run;
 
@@ -28,7 +28,16 @@ lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id)
 
 		memmove(run + drop, run + drop + 1, (--lineage->count - drop) * sizeof *run);
 	}
-	run[lineage->count++] = (struct wire_run) { start, INT64_MAX, id };
+	run[lineage->count++] = (struct wire_run) { start, INT64_MAX, id, term };
+}
+
+/* A log of an older replica has no entry from a view after its own last one. */
+static bool
+runs_differ(const struct wire_run *a, const struct wire_run *b)
+{
+	if (a->id != 0 && b->id != 0)
+		return a->id != b->id;
+	return a->id != 0 ? a->term > b->term : b->id != 0 && b->term > a->term;
 }
 
 struct overlap
@@ -44,7 +53,7 @@ lineage_compare(const struct lineage *a, const struct lineage *b)
 		const uint64_t from = most(x->start, y->start), to = least(x->end, y->end);
 		const bool known = x->id != 0 && y->id != 0;
 
-		if (from < to && known && x->id != y->id) {
+		if (from < to && runs_differ(x, y)) {
 			overlap.possible = from;
 			break;
 		}

@@ -23,12 +23,17 @@ shell_notes_write(struct replica *replica, cmap_handle_t cmap)
 {
 	struct notes *notes = &replica->notes;
 	char text[REASON_BYTES];
+	cmap_handle_t own = 0;
 
 	while (notes->first != notes->end) {
 		memcpy(text, notes->text[notes->first++ % NOTES_MAX], sizeof text);
 		shell_settle(replica);
 		(void) pthread_mutex_unlock(&replica->lock);
-		replica_note_write(cmap, replica->name, text);
+		if (cmap == 0 && cmap_initialize(&own) != CS_OK)
+			own = 0;
+		replica_note_write(cmap != 0 ? cmap : own, replica->name, text);
+		if (own != 0)
+			(void) cmap_finalize(own);
 		(void) pthread_mutex_lock(&replica->lock);
 	}
 }

@@ -23,6 +23,8 @@ core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline
 		return CS_ERR_FAILED_OPERATION;
 	if (requests->bytes >= REQUESTS_BYTES_MAX)
 		return CS_ERR_TRY_AGAIN;
+	if (core->holds && deadline_ns == NEVER)
+		deadline_ns = core->health.look_ns + core->settings.lease_ns;
 	request = malloc(sizeof *request + bytes);
 	if (request == NULL)
 		return CS_ERR_NO_MEMORY;

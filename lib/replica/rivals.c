@@ -172,8 +172,10 @@ rival_stop(struct core *core, const struct hello *own, const struct hello *log)
 		    "the others, who lack none of its commands. %s", core->settings.durable
 		    ? "Move its directory away, and start it again." : "Start it again.");
 	else
-		core_hold(core, REPLICA_CAUSE_CONFLICT, "%s Only this replica has the positions %"
-		    PRIu64 " to %" PRIu64 ". Keep it, and save them: corosync-replicatool backup "
-		    "--node %u", rivalry_explain(own, log), least(shared + 1, last), last,
-		    core->status.nodeid);
+		core_hold(core, REPLICA_CAUSE_CONFLICT, last > core->commit
+		    ? "%s Only this log has the positions %" PRIu64 " to %" PRIu64 ", which may be "
+		    "acknowledged. No backup of node %u has them. Keep it."
+		    : "%s Only this replica has the positions %" PRIu64 " to %" PRIu64 ". Keep it, "
+		    "and run corosync-replicatool backup NAME FILE --node %u",
+		    rivalry_explain(own, log), least(shared + 1, last), last, core->status.nodeid);
 }

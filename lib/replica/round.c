@@ -75,7 +75,7 @@ round_forget(struct core *core, uint64_t now_ns)
 {
 	view_end(core, now_ns);
 	round_end(&core->round);
-	core->round.term = core->round.opener = 0;
+	core->round.term = core->round.opener = core->round.again_ns = 0;
 }
 
 static void
@@ -266,10 +266,18 @@ round_review(struct core *core, uint64_t now_ns)
 uint64_t
 round_tick(struct core *core, uint64_t now_ns)
 {
-	const struct round *round = &core->round;
+	struct round *round = &core->round;
 
 	if (now_ns >= round->close_ns)
 		round_review(core, now_ns);
+	/* A rival that cannot answer yet would only hold the others up. */
+	if (round->again_ns != 0 && now_ns >= round->again_ns
+	    && durable_has(core, core->disk.hello_serial)) {
+		round->again_ns = 0;
+		core->round_due = true;
+	}
+	if (round->again_ns != 0)
+		return most(round->again_ns, now_ns + ROUND_PATIENCE_NS);
 	return least(least(round->close_ns, backup_tick(core, now_ns)),
 	    round->hello_ns > now_ns ? round->hello_ns : NEVER);
 }

@@ -108,13 +108,13 @@ bool snapshot_hangs(struct replica *replica);
 int jobs_run(struct replica *replica, bool once);
 /* Load the directory and start its thread, or stop the replica. */
 void disk_start(struct replica *replica);
-/* Without a connection or a job, and after the thread has ended with `has_moved`. */
+/* Without a connection, after the thread has ended with `has_moved`.  It gives up the lock. */
 void disk_reopen(struct replica *replica);
 /* Before core_connected(). */
 void disk_place(struct replica *replica, uint32_t nodeid);
 void disk_wake(struct replica *replica, uint64_t now_ns);
 void shell_note(const struct core *core, const char *text);
-/* This one gives up the lock while it waits for the daemon. */
+/* This one gives up the lock while it waits for the daemon.  `cmap` may be 0. */
 void shell_notes_write(struct replica *replica, cmap_handle_t cmap);
 
 void *connection_run(void *argument);

@@ -167,6 +167,7 @@ snapshot_make(struct replica *replica)
 	}
 	(void) pthread_mutex_lock(&replica->lock);
 	offer->in_callback = false;
+	replica->core.lease.busy_ns = 0;
 	/* The signal 0 and WNOWAIT change nothing.  They show whether the result is a child. */
 	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
 	    WEXITED | WNOHANG | WNOWAIT) == 0;

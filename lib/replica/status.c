@@ -112,6 +112,8 @@ remedy_find(const struct core *core, const struct verdict *verdict, const struct
 	if (round_count(&core->round, HELLO_DAMAGED) > 0)
 		return " A directory is damaged. If the others are lost, use "
 		    "corosync-replicatool restart.";
+	if (round_count(&core->round, HELLO_AWAITS) > 0)
+		return " Mount their volumes. If these are lost, use corosync-replicatool restart.";
 	return missing->on_disk ? " Start them. If their directories are lost, use "
 	    "corosync-replicatool restart."
 	    : " If they have ended, use corosync-replicatool restart.";
@@ -124,7 +126,7 @@ choice_explain(char text[REASON_BYTES], const struct round *round, const struct 
 
 	(void) snprintf(text, REASON_BYTES, "Nodes %u and %u have rival histories, and no single "
 	    "majority decides. Start missing replicas, or choose one history: corosync-replicatool "
-	    "restart --node", (unsigned int) least(best->nodeid, rival->nodeid),
+	    "restart NAME --node ID", (unsigned int) least(best->nodeid, rival->nodeid),
 	    (unsigned int) most(best->nodeid, rival->nodeid));
 }
 
@@ -184,7 +186,8 @@ status_explain(struct core *core, const struct verdict *verdict)
 	char text[REASON_BYTES];
 
 	core->awaits_choice = verdict->lacks == LACKS_CHOICE;
-	core->awaits_lost = verdict->lacks == LACKS_STATE || verdict->lacks == LACKS_DIRECTORY;
+	core->awaits_lost = verdict->lacks == LACKS_STATE || (verdict->lacks == LACKS_DIRECTORY
+	    && core->round.hello_count >= round_size(&core->round));
 	if (core->awaits_choice)
 		choice_explain(text, &core->round, verdict->best);
 	else if (verdict->lacks == LACKS_VOTERS && round_count(&core->round, HELLO_COPY) > 0)
@@ -266,6 +269,9 @@ obstacle_find(const struct core *core, uint64_t now_ns)
 		why.text = "The disk of this replica hangs. Its directory is synced up to position "
 		    "#.";
 		why.number = core->disk.synced_end;
+	} else if (core->disk.replaced && core->offer.has_failed) {
+		why.text = "The callback snapshot has failed. The directory needs one after a skip "
+		    "or a restore, and takes no commands until then.";
 	} else if (core->restoring != RESTORE_NONE || (view->active && !view->votes)) {
 		why = fetch_explain(core);
 	} else if ((core->health.hangs & HEALTH_PROGRAM_HANGS) != 0) {

@@ -354,8 +354,8 @@ void
 store_vanish(struct core *core)
 {
 	core_hold(core, REPLICA_CAUSE_VANISHED, "The directory was deleted, moved or covered, so "
-	    "this replica has left. Unless others have the state, keep it running, and save that: "
-	    "corosync-replicatool backup --node %u", core->status.nodeid);
+	    "this replica has left. Unless others have the state, keep it, and run "
+	    "corosync-replicatool backup NAME FILE --node %u", core->status.nodeid);
 }
 
 void

@@ -131,18 +131,20 @@ history_may_change(const struct core *core, const struct verdict *verdict)
 /* False: this replica does not fit the log of the view.  It loses only in a round that has counted
  * its answer. */
 static bool
-history_admits(struct core *core, const struct verdict *verdict, const struct hello *own)
+history_admits(struct core *core, const struct verdict *verdict, const struct hello *own,
+    uint64_t now_ns)
 {
 	const struct hello *source = verdict->source;
 	const bool answered = round_hello(&core->round, own->id) != NULL;
 	const bool asks_again = !answered && (verdict->rules->rivals || !core->is_rival);
+	const uint64_t pause_ns = core->is_rival ? core->lease.length_ns : 1;
 
 	if (verdict->rules->rivals || core->origin == 0 || core->origin == source->says.origin)
 		core->is_rival = !verdict->replaces && !hello_fits(own, source, answered);
 	else
 		core->is_rival = !verdict->replaces && !history_may_change(core, verdict);
 	if (core->is_rival && asks_again)
-		core->round_due = true;
+		core->round.again_ns = now_ns + pause_ns;
 	else if (core->is_rival)
 		rival_stop(core, own, source);
 	return !core->is_rival;
@@ -171,7 +173,7 @@ lineage_inherit(struct core *core, const struct verdict *verdict)
 	}
 	if (voters->count >= voters->size)
 		view->lineage.met = most(view->lineage.met, met);
-	lineage_continue(&view->lineage, begins ? 0 : view->start, id | 1);
+	lineage_continue(&view->lineage, begins ? 0 : view->start, id | 1, round->term);
 }
 
 /* Notes how the history began, and takes the state that a new one begins with. */
@@ -232,6 +234,7 @@ members_note(struct core *core, uint64_t now_ns)
 	struct view *view = &core->view;
 	struct voters *voters = &view->electorate.set[NEW];
 	uint64_t version = core->round.rules->wishes ? core->settings.version : 0;
+	uint32_t backer_count = 0;
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		version = least(version, (uint32_t) voters->voter[i].traits);
@@ -239,6 +242,8 @@ members_note(struct core *core, uint64_t now_ns)
 		const struct hello *hello = core->round.hello[i];
 
 		version = least(version, (uint32_t) hello->preface.traits);
+		backer_count += (hello->preface.traits & TRAIT_DISK) != 0
+		    && !hello_has(hello, HELLO_STAND_IN) && hello_is_among(hello, voters);
 		if (hello->id == core->settings.id)
 			view->said = hello->says.flags;
 		else if (hello_has(hello, HELLO_CLOSING))
@@ -246,6 +251,7 @@ members_note(struct core *core, uint64_t now_ns)
 		else
 			view->newcomers |= voters_find(voters, hello->id) == NULL;
 	}
+	core->disk.is_backed = voters_are_majority(voters, backer_count);
 	view->closer_count = round_count(&core->round, HELLO_CLOSING);
 	core->lowest_version = (uint32_t) version;
 }
@@ -271,7 +277,7 @@ view_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns)
 	view->deferred = !election_voters(round, verdict, &view->electorate);
 	view->counts_me = voters_find(&view->electorate.set[NEW], own.id) != NULL
 	    || voters_find(&view->electorate.set[OLD], own.id) != NULL;
-	if (!history_admits(core, verdict, &own))
+	if (!history_admits(core, verdict, &own, now_ns))
 		return;
 	if (synced && (source->length != core->log.end
 	    || (verdict->replaces && core->backup.data == NULL))) {

@@ -62,11 +62,12 @@ enum {
 	HELLO_AWAITS = 1 << 17,		/* a state is lost, and it begins no empty history */
 	HELLO_CHOSEN = 1 << 18,		/* its restart is for its own history, among rivals */
 	HELLO_RIVAL = 1 << 19,		/* it came late for a log that it does not fit */
+	HELLO_STAND_IN = 1 << 20,	/* its directory may be covered by a late volume */
 };
 
 enum {
 	HEALTH_DISK_HANGS = 1, HEALTH_PROGRAM_HANGS = 2,
-	HEALTH_NO_SYNC = 4,		/* its store awaits a snapshot of the program that hangs */
+	HEALTH_NO_SYNC = 4,		/* its store awaits a snapshot that hangs or fails */
 	HEALTH_FAILED = 8,		/* its program has failed on a command */
 	HEALTH_CLAIMS = 16,		/* it wants the turn for a snapshot, or has it */
 	HEALTH_HAS_TURN = 32,
@@ -97,6 +98,7 @@ struct wire_annex {			/* followed by the runs of the log */
 
 struct wire_run {			/* the view `id` has appended these entries; 0: unknown */
 	uint64_t start, end, id;
+	uint64_t term;			/* of that view; without an id, the highest possible one */
 };
 
 struct wire_note {

@@ -69,7 +69,7 @@ mutant "the runs behind the last meeting are dropped" "a fork" lineage \
 
 driver=mistakes
 mutant "logs of one history are not compared" "fork|silence|advice" lineage \
-    'known && x->id != y->id' 'false'
+    'return a->id != b->id;' 'return false;'
 mutant "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 mutant "a start forgets that commands may have been applied" "skip" durable \

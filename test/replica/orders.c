@@ -77,8 +77,8 @@ backup_order(const struct process *at, bool chosen, struct object *ret_saved)
 	if (donor == NULL || backup_refusal(&group, donor, chosen, false) != NULL)
 		return false;
 	p = &processes[donor->pid];
-	head.position = donor->says[chosen ? REPORT_COMMITTED : REPORT_APPLIED];
-	for (int i = 0; i < (chosen ? REPAIR_STEPS : 1) && p->alive; i++) {
+	head.position = backup_position(&group, donor);
+	for (int i = 0; i < (chosen ? REPAIR_STEPS : 10) && p->alive; i++) {
 		if (ask(p, head, NULL, 0)) {
 			memcpy(ret_saved, answers.data, sizeof *ret_saved);
 			backup_note(*ret_saved);

@@ -610,6 +610,8 @@ rivals_begin(const char *alone, uint32_t node_count)
 static void
 rivals(void)
 {
+	uint64_t term;
+
 	rivals_begin("3", 4);
 	meet("0123", true);
 	check(holds(3) && says(3, "positions 1 to 1") && acknowledges(0), "a newcomer yields");
@@ -635,6 +637,15 @@ rivals(void)
 	meet("0123", true);
 	time_pass(2000, true);
 	check(holds(3) && !holds(0) && !holds(1) && !holds(2), "a slow majority does not yield");
+
+	rivals_begin("3", 4);
+	nodes[3].core.settings.durable = true;
+	nodes[3].core.disk.taken = nodes[3].core.log.end;
+	meet("0123", true);
+	time_pass(100, true);
+	term = nodes[0].core.round.term;
+	check(acknowledges(0) && nodes[0].core.round.term == term,
+	    "a rival whose disk hangs does not disturb the others");
 }
 
 /* A machine is set back with its memory.  It must have applied all, and have no round open. */
@@ -654,7 +665,7 @@ set_back(int index, const struct node *image)
 
 /* Only replica 0 has the last command.  The others then have `view_count` views with a command. */
 static void
-fork_make(int view_count)
+fork_make(int view_count, bool is_upgrade)
 {
 	static struct node image;
 
@@ -664,6 +675,9 @@ fork_make(int view_count)
 	meet("01", false);
 	(void) acknowledges(0);
 	set_back(1, &image);
+	for (int i = 0; i < 3 && is_upgrade; i++)
+		nodes[i].core.lineage.count = 0;
+	nodes[1].core.promised += 1024;
 	meet("12", false);
 	for (int i = 0; i < view_count; i++) {
 		(void) core_submit(&nodes[1].core, "x", 1, NEVER, NULL);
@@ -676,13 +690,15 @@ fork_make(int view_count)
 static void
 forks(void)
 {
-	fork_make(0);
+	fork_make(0, false);
 	check(acknowledges(1) && nodes[1].state == 3 && nodes[0].state == 3,
 	    "the forgotten command returns if no other has come");
-	fork_make(1);
+	fork_make(1, false);
 	check(holds(0) && says(0, "lost acknowledged") && says(0, "positions 2 to 2")
 	    && acknowledges(1), "otherwise its last holder stops");
-	fork_make(5 * WIRE_RUNS);
+	fork_make(1, true);
+	check(holds(0) && acknowledges(1), "it does so with logs of an older release");
+	fork_make(5 * WIRE_RUNS, false);
 	check(holds(0) && acknowledges(1), "it does so after many views, too");
 }
 

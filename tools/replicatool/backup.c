@@ -79,18 +79,6 @@ bytes_write(uint64_t sum, const void *data, size_t len, const char *path)
 	return backup_sum(sum, data, len);
 }
 
-/* Each acknowledged command is in the logs of a majority, so the longest one has them all. */
-static uint64_t
-position_choose(const struct group *group, const struct member *donor)
-{
-	uint64_t position = donor->says[REPORT_APPLIED];
-
-	MEMBERS_FOREACH(member, group)
-		if (member_is_ready(member) && member_is_ready(donor))
-			position = MAX(position, member->says[REPORT_LOGGED]);
-	return position;
-}
-
 void
 backup_run(struct group *group, const char *path)
 {
@@ -103,7 +91,7 @@ backup_run(struct group *group, const char *path)
 
 	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
 	memcpy(backup.name, group->name, strlen(group->name));
-	backup.words.position = position_choose(group, donor);
+	backup.words.position = backup_position(group, donor);
 	old_file_protect(path, &backup);
 	output_begin(path, 0600);
 	first = piece_read(donor, backup.words.position, 0, &data);

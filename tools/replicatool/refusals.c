@@ -4,6 +4,7 @@
  * Decides from the reports of the replicas whether an order may be given, and what became of it.
  */
 #include <stdarg.h>
+#include <sys/param.h>
 
 #include "tools/replicatool/replicatool.h"
 
@@ -53,6 +54,10 @@ restart_refusal(const struct group *group, const struct member *survivor, bool c
 	    && (!chosen || !survivor->says[REPORT_ORIGIN]))
 		return "The replicas have rival histories. Look at the status, and name a node "
 		    "that has the right one with --node. The others then stop, and keep theirs.";
+	MEMBERS_FOREACH(member, group)
+		if (chosen && member->says[REPORT_USER] == 0)
+			return refusal("The replica on node %" PRIu32 " is too old for --node, or "
+			    "does not answer. Upgrade or stop its program.", member->nodeid);
 	if (group_best(group)->says[REPORT_ORIGIN] == 0 && !force)
 		return "No replica that answers has a state. Restore a backup, or use --force to "
 		    "begin with the initial state of the program.";
@@ -169,4 +174,18 @@ backup_refusal(const struct group *group, const struct member *donor, bool chose
 		return refusal("The callback snapshot hangs in another replica, and node %" PRIu32
 		    " has the last one that works. Use --force to risk that one.", donor->nodeid);
 	return NULL;
+}
+
+/* Each acknowledged command is in the logs of a majority, so the longest one has them all.  A
+ * replica that has left may still be reading its log. */
+uint64_t
+backup_position(const struct group *group, const struct member *donor)
+{
+	uint64_t position = donor->says[donor->says[REPORT_HOLDS] && !donor->says[REPORT_FAILED]
+	    ? REPORT_COMMITTED : REPORT_APPLIED];
+
+	MEMBERS_FOREACH(member, group)
+		if (member_is_ready(member) && member_is_ready(donor))
+			position = MAX(position, member->says[REPORT_LOGGED]);
+	return position;
 }

@@ -121,6 +121,8 @@ const char *restart_refusal(const struct group *group, const struct member *surv
     bool force);
 const char *restore_refusal(const struct group *group, const struct backup *backup, bool force);
 const char *skip_refusal(const struct group *group, const struct member *first, bool force);
+/* A backup from this replica must reach it. */
+uint64_t backup_position(const struct group *group, const struct member *donor);
 /* The replica whose failed command has the lowest position, or NULL. */
 const struct member *failure_find(const struct group *group);
 /* `taker` has got the backup, and is given as it was before. */
