@@ -675,8 +675,12 @@ fork_make(int view_count, bool is_upgrade)
 	meet("01", false);
 	(void) acknowledges(0);
 	set_back(1, &image);
-	for (int i = 0; i < 3 && is_upgrade; i++)
+	for (int i = 0; i < 3 && is_upgrade; i++) {
+		struct view *view = &nodes[i].core.view;
+
 		nodes[i].core.lineage.count = 0;
+		view->active = view->synced = view->votes = false;
+	}
 	nodes[1].core.promised += 1024;
 	meet("12", false);
 	for (int i = 0; i < view_count; i++) {
