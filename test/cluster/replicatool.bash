@@ -12,7 +12,7 @@ conf_extra="quorum {
 }"
 replicatool=$(program corosync-replicatool)
 group='störe "a\b"'
-version=1 on_disk= as=() store_options=()
+version=1 on_disk='' as=() store_options=()
 
 tool() { (client_exec "${at-1}" "${as[@]}" "$replicatool" "$@") > "$work/out" 2>&1; }
 output_show() { sed 's/^/# /' "$work/out" && false; }

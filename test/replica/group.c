@@ -117,7 +117,7 @@ ring_cut(uint32_t ring)
 void
 network_set(const uint32_t sides[])
 {
-	uint32_t before[PROCESSES_MAX] = { 0 }, side_of_node[PROCESSES_MAX];
+	uint32_t before[PROCESSES_MAX] = { 0 }, side_of_node[PROCESSES_MAX] = { 0 };
 	const uint32_t first = run.ring_serial + 1;
 
 	memmove(run.sides, sides, sizeof run.sides);

@@ -53,7 +53,8 @@ node_of(uint64_t hash)
 	while (node->generation == generation && node->hash != hash)
 		node = &nodes[(size_t) (node - nodes + 1) % NODES_MAX];
 	if (node->generation != generation) {
-		assert(++node_count < NODES_MAX);
+		node_count++;
+		assert(node_count < NODES_MAX);
 		*node = (struct node) { .generation = generation, .hash = hash };
 	}
 	return node;

@@ -103,11 +103,14 @@ right_require(const struct group *group)
 void
 order_log(const struct group *group, const char *format, ...)
 {
-	const struct passwd *user = getpwuid(geteuid());
+	struct passwd entry, *user = NULL;
+	char strings[4096];
+	const bool has_name = getpwuid_r(geteuid(), &entry, strings, sizeof strings, &user) == 0
+	    && user != NULL;
 	const cmap_handle_t cmap = cmap_connect();
 	char text[CMAP_NOTE_BYTES / 2];
 	const int len = snprintf(text, sizeof text, "The user %.32s orders ",
-	    user != NULL ? user->pw_name : "of this process");
+	    has_name ? user->pw_name : "of this process");
 	va_list arguments;
 
 	va_start(arguments, format);
