@@ -22,6 +22,8 @@ const char *const vq_key_names[VQ_KEY_COUNT] = {
 	[VQ_KEY_DEVICE_VOTES] = "quorum.device.votes",
 	[VQ_KEY_DEVICE_TIMEOUT] = "quorum.device.timeout",
 	[VQ_KEY_DEVICE_SYNC_TIMEOUT] = "quorum.device.sync_timeout",
+	[VQ_KEY_WITNESS_PREFERRED] = "quorum.witness_preferred",
+	[VQ_KEY_WITNESS_TIMEOUT] = "quorum.witness_timeout",
 };
 
 /* --- sets of voters --- */
@@ -197,6 +199,48 @@ device_read(const struct vq_keys *keys, struct vq_settings *s)
 		    s->nodes.count > 1 ? (uint32_t) s->nodes.count - 1 : 1);
 }
 
+static enum vq_witness_fault
+witness_judge(const struct vq_keys *keys, const struct vq_settings *s, struct witness_head *head)
+{
+	const size_t len = strlen(keys->witness_id);
+	bool votes_fit = s->least_votes == 0 || s->least_votes == s->nodes.count;
+
+	if (!keys->has_witness || len != 16
+	    || strspn(keys->witness_id, "0123456789abcdefABCDEF") != len)
+		return VQ_WITNESS_BAD_ID;
+	head->id = strtoull(keys->witness_id, NULL, 16);
+	for (; head->count < s->nodes.count && head->count < WITNESS_NODES_MAX; head->count++) {
+		head->node_id[head->count] = s->nodes.voter[head->count].node_id;
+		votes_fit &= s->nodes.voter[head->count].votes == 1;
+	}
+	if (head->count != s->nodes.count
+	    || witness_id_make(head->id, head->node_id, head->count) != head->id)
+		return VQ_WITNESS_OTHER_NODES;
+	if (head->count == 0 || head->count % 2 != 0)
+		return VQ_WITNESS_COUNT;
+	if (keys->has_device || is_on(keys, VQ_KEY_LAST_MAN) || is_on(keys, VQ_KEY_DOWNSCALE))
+		return VQ_WITNESS_SETTING;
+	return votes_fit ? VQ_WITNESS_FINE : VQ_WITNESS_VOTES;
+}
+
+/* A witness takes the place of two_node and of the tie breaker. */
+static void
+witness_read(const struct vq_keys *keys, struct vq_settings *s)
+{
+	struct witness_head head = { 0 };
+
+	s->witness_timeout_ns = MS_NS * number_or(keys->number[VQ_KEY_WITNESS_TIMEOUT], 3000);
+	if (!keys->has_witness && keys->witness_id[0] == '\0')
+		return;
+	s->witness_fault = witness_judge(keys, s, &head);
+	if (s->witness_fault != VQ_WITNESS_FINE)
+		return;
+	s->witness = head;
+	s->witness_preferred = number_or(keys->number[VQ_KEY_WITNESS_PREFERRED], head.node_id[0]);
+	s->file.flags |= VQ_WITNESSED;
+	s->tie = VQ_TIE_NONE;
+}
+
 static void
 expected_set(struct vq_settings *s)
 {
@@ -232,7 +276,7 @@ flags_set(const struct vq_keys *keys, struct vq_settings *s)
 	for (size_t i = 0; i < file->count; i++)
 		s->last_man_standing &= file->voter[i].votes == 1;
 	if (is_on(keys, VQ_KEY_TWO_NODE) && has_two_nodes(s) && file->device_votes == 0
-	    && s->tie == VQ_TIE_NONE)
+	    && s->tie == VQ_TIE_NONE && s->witness.id == 0)
 		file->flags |= VQ_TWO_NODE;
 	file->flags |= (s->tie != VQ_TIE_NONE ? VQ_TIE_MOVES : 0)
 	    | (s->last_man_standing ? VQ_SHRINKS : 0)
@@ -290,10 +334,14 @@ vq_settings_make(const struct vq_keys *keys, struct vq_settings *ret_settings)
 	s.file = s.nodes;
 	tie_read(keys, &s);
 	device_read(keys, &s);
+	witness_read(keys, &s);
 	expected_set(&s);
 	s.file.tie_node = vq_tie_node(&s, &s.file);
 	flags_set(keys, &s);
 	prints_set(&s.file);
+	if (s.witness.id != 0)
+		s.file.file = hash_add(hash_add(s.file.file, (uint32_t) s.witness.id),
+		    (uint32_t) (s.witness.id >> 32));
 	if ((s.file.flags & VQ_DOWNSCALES) != 0 && s.file.count < s.nodes.count)
 		downscale_list(&s);
 	*ret_settings = s;

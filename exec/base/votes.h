@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "exec/base/witness.h"
+
 #define VQ_NODES_MAX	128u
 /* Sums of all votes can be doubled without an overflow. */
 #define VQ_NODE_VOTES_MAX	(UINT32_MAX / (4u * VQ_NODES_MAX))
@@ -25,6 +27,7 @@ struct vq_voter {
 #define VQ_SHRINKS	4u	/* they remove voters that are gone, */
 #define VQ_DOWNSCALES	8u	/* also those that have just left in good order */
 #define VQ_FORCED	16u	/* an administrator forced these voters; they are never stored */
+#define VQ_WITNESSED	32u	/* a witness breaks ties; `file` also stands for its id */
 
 /* A set of voters, with all settings that decide who has quorum in it. */
 struct vq_voters {
@@ -43,11 +46,14 @@ struct vq_voters {
 enum vq_key {
 	VQ_KEY_EXPECTED, VQ_KEY_VOTES, VQ_KEY_TWO_NODE, VQ_KEY_WAIT_FOR_ALL, VQ_KEY_LAST_MAN,
 	VQ_KEY_LAST_MAN_WINDOW, VQ_KEY_TIE_BREAKER, VQ_KEY_DOWNSCALE, VQ_KEY_TRACKING,
-	VQ_KEY_DEVICE_VOTES, VQ_KEY_DEVICE_TIMEOUT, VQ_KEY_DEVICE_SYNC_TIMEOUT, VQ_KEY_COUNT
+	VQ_KEY_DEVICE_VOTES, VQ_KEY_DEVICE_TIMEOUT, VQ_KEY_DEVICE_SYNC_TIMEOUT,
+	VQ_KEY_WITNESS_PREFERRED, VQ_KEY_WITNESS_TIMEOUT, VQ_KEY_COUNT
 };
 extern const char *const vq_key_names[VQ_KEY_COUNT];
 #define VQ_KEY_TIE_NODES	"quorum.auto_tie_breaker_node"
 #define VQ_KEY_DEVICE_MODEL	"quorum.device.model"
+#define VQ_KEY_WITNESS		"quorum.witness"
+#define VQ_KEY_WITNESS_ID	"quorum.witness_id"
 
 /* The keys as they are written. */
 struct vq_keys {
@@ -56,7 +62,8 @@ struct vq_keys {
 		uint32_t value;
 	} number[VQ_KEY_COUNT];
 	char tie_nodes[1024];		/* "": not set */
-	bool has_device;
+	bool has_device, has_witness;
+	char witness_id[32];		/* 16 hexadecimal digits; "": not set */
 	struct {
 		uint32_t node_id;	/* 0: not known */
 		struct vq_number votes;
@@ -65,6 +72,16 @@ struct vq_keys {
 };
 
 enum vq_tie { VQ_TIE_NONE, VQ_TIE_LOWEST, VQ_TIE_HIGHEST, VQ_TIE_LIST };
+
+/* Why the witness of a file does not count. */
+enum vq_witness_fault {
+	VQ_WITNESS_FINE,		/* it does, or there is none */
+	VQ_WITNESS_BAD_ID,		/* the id is missing or malformed, or has no path */
+	VQ_WITNESS_OTHER_NODES,		/* the id was made for another node list */
+	VQ_WITNESS_COUNT,		/* the list has no even number of nodes up to 16 */
+	VQ_WITNESS_VOTES,		/* a node has not one vote, or not their sum is expected */
+	VQ_WITNESS_SETTING,		/* a device, last_man_standing or allow_downscale is set */
+};
 
 /* The settings that are in effect. */
 struct vq_settings {
@@ -79,6 +96,10 @@ struct vq_settings {
 	size_t tie_end;			/* the list in the text ends here */
 	enum vq_key excludes_device;	/* VQ_KEY_COUNT: no setting does */
 	uint64_t shrink_window_ns, device_timeout_ns, device_sync_timeout_ns;
+	struct witness_head witness;	/* the id 0: the file has none that counts */
+	enum vq_witness_fault witness_fault;
+	uint32_t witness_preferred;
+	uint64_t witness_timeout_ns;
 };
 
 /* False: there is neither a node list nor a number of expected votes. */

@@ -33,7 +33,7 @@
  * Editions.  Engines of edition 1 set `.abi = CS_ENGINE_ABI`, and end with the member `room`.  An
  * engine that uses a later member sets `.abi = CS_ENGINE_ABI_2, .size = sizeof (struct cs_engine)`.
  * The members of struct cs_host_ops behind conn_is_closing exist in daemons of edition 2 only; an
- * older daemon does not load an engine of edition 2.  Editions 3 and 4 have the same descriptor,
+ * older daemon does not load an engine of edition 2.  Editions 3 to 5 have the same descriptor,
  * and more members in struct cs_host_ops.
  */
 #ifndef COROSYNC_ENGINE_ENGINE_H
@@ -54,6 +54,7 @@ extern "C" {
 #define CS_ENGINE_ABI_2		2u
 #define CS_ENGINE_ABI_3		3u
 #define CS_ENGINE_ABI_4		4u
+#define CS_ENGINE_ABI_5		5u
 #define CS_ENGINE_SYMBOL	"cs_engine_descriptor"
 #define CS_ENGINE_MEMBERS_MAX	128u
 
@@ -177,6 +178,19 @@ enum cs_key_step {
 	CS_KEY_ACCEPT,	/* also accept the new key of the file; config_use() then sends with it */
 	CS_KEY_GREET,	/* all members accept it, so the sessions of that key can be proven */
 	CS_KEY_FORGET,	/* accept only the key in use */
+};
+
+#define CS_BLOCK_BYTES		4096u
+#define CS_BLOCK_DATA_BYTES	512u	/* of each block, which an engine reads and writes */
+#define CS_BLOCKS_MAX		512u
+
+/* A request to storage that the nodes share.  It passes by all caches. */
+struct cs_blocks {
+	const char *path;		/* is opened anew, and never created; NULL: as before */
+	uint32_t first, count;
+	const void *data;		/* for one block, whose rest becomes zero; NULL: read */
+	/* Is called once from the main loop.  `data` has what was read, and is lent for the call. */
+	void (*done)(void *instance, int error, const void *data);
 };
 
 /* Calls an engine may make.  None of them blocks or calls a hook of the engine. */
@@ -314,6 +328,15 @@ struct cs_host_ops {
 	 * `why` behind the word "because".  Copies. */
 	void (*spare_set)(struct cs_host *host, const uint32_t *node_ids, size_t count,
 	    const char *why);
+
+	/* ---- edition 5 ---- */
+
+	/* A child process carries the request out, however long that takes.  Copies.  0; -EBUSY:
+	 * the last one has not ended; or another -errno.  NULL ends the child, and its request gets
+	 * no result. */
+	int (*blocks)(struct cs_host *host, const struct cs_blocks *request);
+	/* Has the interface of any link a carrier? */
+	bool (*has_carrier)(const struct cs_host *host);
 };
 
 /* The first member of every struct cs_host. */
@@ -411,7 +434,8 @@ struct cs_engine {
 	void (*kept)(void *instance, const char *name, int error);
 	/* The daemon is about to leave the ring in good order.  0: go on; -EAGAIN: a message was
 	 * multicast that the others need, so leave after it was delivered here; the daemon waits
-	 * 10 ms at most for all engines together. */
+	 * 10 ms at most for all engines together.  From edition 5 on, -EINPROGRESS: call again
+	 * soon, for 1 s at most, while the daemon works as before. */
 	int (*leave)(void *instance);
 	/* What config_read() asked for; everything is lent for the call. */
 	void (*config_was_read)(void *instance, const struct cs_config_file *file);
