@@ -92,7 +92,8 @@ function layers_define(    parts)
 	may["exec/net"] = "system exec/base exec/crypto"
 	may["exec/ipc"] = "system qb exec/base corosync/ipc corosync/corotypes.h"
 	may["exec/config"] = "system exec/base exec/totem"
-	may["exec/vqsim"] = "system qb public corosync/engine corosync/ipc exec/config"
+	may["exec/vqsim"] = "system qb public corosync/engine corosync/ipc exec/config" \
+	    " exec/base/witness.h"
 	parts = "system qb public corosync/engine corosync/ipc exec/base exec/os"
 	may["exec/os"] = parts
 	may["exec/log"] = parts " exec/config"
@@ -111,6 +112,7 @@ function layers_define(    parts)
 	may["tools/*"] = "system public tools/common"
 	may["tools/fplay"] = may["tools/*"] " exec/config/parse.h"
 	may["tools/replicatool"] = may["tools/*"] " corosync/ipc lib/replica"
+	may["tools/witness"] = "system exec/base"
 	may["examples"] = "system public corosync/engine"
 	may["include"] = "system public corosync/engine corosync/ipc"
 }

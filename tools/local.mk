@@ -11,6 +11,7 @@ include tools/fplay/local.mk
 include tools/top/local.mk
 include tools/setup/local.mk
 include tools/replicatool/local.mk
+include tools/witness/local.mk
 
 # Users other than root run these, and their PATH may lack sbin.  On some systems the two
 # directories are the same.
