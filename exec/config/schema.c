@@ -193,6 +193,10 @@ const struct config_key config_keys[] = {
 	NO_EFFECT("quorum", "expected_votes_tracking",
 	    "changes of the voters are always kept on disk", LOCKED, CONFIG_U8),
 	SILENT("quorum", "cancel_wait_for_all", RELOAD | COMMON),
+	SILENT("quorum", "witness", RELOAD | COMMON | LOCKED),
+	SILENT("quorum", "witness_id", RELOAD | COMMON | LOCKED),
+	SILENT("quorum", "witness_preferred", RELOAD | COMMON | LOCKED, CONFIG_U32),
+	SILENT("quorum", "witness_timeout", RELOAD | COMMON | LOCKED, CONFIG_U32),
 
 	BOOL("logging", "fileline", ROOT(fileline), 0, RELOAD),
 	BOOL("logging", "function_name", ROOT(function_name), 0, RELOAD),

@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Names the settings of the section quorum that have no effect, or with which there is never
- * quorum.  exec/base/votes.c decides what is in effect.  The daemon starts with such settings, so
- * there are no errors here.
+ * quorum.  exec/base/votes.c decides what is in effect.  The daemon starts with such settings.
+ * Only those that a witness cannot work with are errors.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "exec/base/votes.h"
+#include "exec/base/witness_path.h"
 #include "exec/config/config.h"
 #include "exec/config/keys.h"
 #include "exec/config/schema.h"
@@ -25,6 +26,7 @@ struct votes {
 	struct vq_keys keys;
 	struct vq_settings settings;
 	bool device_begun;		/* the section quorum.device has a key */
+	const char *path_fault;		/* of the witness; or NULL */
 };
 
 /* A node whose id is made from a name gets one that stands for it. */
@@ -58,6 +60,12 @@ on_item(void *host, const struct config_item *item)
 	}
 	if (strcmp(item->key, VQ_KEY_TIE_NODES) == 0)
 		(void) snprintf(keys->tie_nodes, sizeof keys->tie_nodes, "%s", item->text);
+	if (strcmp(item->key, VQ_KEY_WITNESS_ID) == 0)
+		(void) snprintf(keys->witness_id, sizeof keys->witness_id, "%s", item->text);
+	if (strcmp(item->key, VQ_KEY_WITNESS) == 0) {
+		keys->has_witness = true;
+		votes->path_fault = witness_path_fault(item->text);
+	}
 	keys->has_device |= strcmp(item->key, VQ_KEY_DEVICE_MODEL) == 0;
 	votes->device_begun |= strncmp(item->key, "quorum.device.", 14) == 0;
 	if (strncmp(item->key, NODE_PREFIX, strlen(NODE_PREFIX)) == 0)
@@ -72,10 +80,70 @@ is_on(const struct votes *votes, enum vq_key key)
 }
 
 static void
+report(const struct votes *votes, enum config_report_kind kind, const char *key, const char *what)
+{
+	config_report(votes->reports, kind, votes->file,
+	    config_key_line(votes->config, "quorum", key + strlen("quorum.")), "%s %s", key, what);
+}
+
+static void
 warn(const struct votes *votes, const char *key, const char *what)
 {
-	config_report(votes->reports, CONFIG_WARNING, votes->file,
-	    config_key_line(votes->config, "quorum", key + strlen("quorum.")), "%s %s", key, what);
+	report(votes, CONFIG_WARNING, key, what);
+}
+
+static void
+witness_fault_report(const struct votes *votes)
+{
+	switch (votes->settings.witness_fault) {
+	case VQ_WITNESS_FINE:
+		break;
+	case VQ_WITNESS_BAD_ID:
+		if (votes->keys.has_witness)
+			report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, "needs a witness_id of 16 "
+			    "hexadecimal digits; \"corosync-setup witness PATH\" sets both keys");
+		else
+			report(votes, CONFIG_ERROR, VQ_KEY_WITNESS_ID, "needs a path in the key "
+			    "witness; \"corosync-setup witness PATH\" sets both keys");
+		break;
+	case VQ_WITNESS_OTHER_NODES:
+		if (config_ids_complete(votes->config))
+			warn(votes, VQ_KEY_WITNESS, "has no effect, because it was made for other "
+			    "nodes; \"corosync-setup witness PATH\" makes a new one");
+		break;
+	case VQ_WITNESS_COUNT:
+		report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, "needs an even number of nodes in the "
+		    "node list, up to 16");
+		break;
+	case VQ_WITNESS_VOTES:
+		report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, "needs one vote for each node, and "
+		    "expected_votes may only be their sum");
+		break;
+	case VQ_WITNESS_SETTING:
+		report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, votes->keys.has_device
+		    ? "cannot be used with a quorum device" : is_on(votes, VQ_KEY_LAST_MAN)
+		    ? "cannot be used with last_man_standing"
+		    : "cannot be used with allow_downscale");
+		break;
+	}
+}
+
+static void
+witness_check(const struct votes *votes)
+{
+	const struct vq_settings *s = &votes->settings;
+
+	if (votes->path_fault != NULL)
+		report(votes, CONFIG_ERROR, VQ_KEY_WITNESS, votes->path_fault);
+	witness_fault_report(votes);
+	if (s->witness.id != 0 && vq_voter_find(&s->nodes, s->witness_preferred) == NULL)
+		warn(votes, vq_key_names[VQ_KEY_WITNESS_PREFERRED], "names no node of the node "
+		    "list, so neither half is preferred, and each claims the witness later");
+	for (size_t key = VQ_KEY_WITNESS_PREFERRED; key <= VQ_KEY_WITNESS_TIMEOUT; key++) {
+		if (!votes->keys.has_witness && votes->keys.number[key].is_set)
+			report(votes, CONFIG_NOTE, vq_key_names[key], "has no effect without a "
+			    "witness");
+	}
 }
 
 static void
@@ -102,7 +170,7 @@ tie_nodes_check(const struct votes *votes)
 	const char *rest = votes->keys.tie_nodes + s->tie_end;
 	char what[160];
 
-	if (s->tie == VQ_TIE_NONE && votes->keys.tie_nodes[0] != '\0')
+	if (s->tie == VQ_TIE_NONE && s->witness.id == 0 && votes->keys.tie_nodes[0] != '\0')
 		warn(votes, VQ_KEY_TIE_NODES, "has no effect without auto_tie_breaker: 1");
 	for (size_t i = 0; i < s->tie_count; i++) {
 		if (s->nodes.count == 0 || !config_ids_complete(votes->config)
@@ -125,7 +193,8 @@ two_node_check(const struct votes *votes)
 	const struct vq_settings *s = &votes->settings;
 	char what[160];
 
-	if (!is_on(votes, VQ_KEY_TWO_NODE) || (s->file.flags & VQ_TWO_NODE) != 0)
+	/* Other tools add the key to each pair, and it counts again when the witness is gone. */
+	if (!is_on(votes, VQ_KEY_TWO_NODE) || (s->file.flags & (VQ_TWO_NODE | VQ_WITNESSED)) != 0)
 		return;
 	(void) snprintf(what, sizeof what, "has no effect: it is for two nodes, and here %" PRIu32
 	    " votes are expected", s->file.expected_votes);
@@ -228,6 +297,7 @@ config_check_votes(struct config *config, const char *file, const char *text, si
 	if (votes.settings.file.device_votes > 0)
 		config_timing_device(config, votes.settings.device_timeout_ns,
 		    votes.settings.device_sync_timeout_ns);
+	witness_check(&votes);
 	tie_nodes_check(&votes);
 	device_check(&votes);
 	numbers_check(&votes);

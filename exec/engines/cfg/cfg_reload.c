@@ -34,6 +34,7 @@
 #include "exec/base/assert.h"
 #include "exec/base/hash.h"
 #include "exec/base/text.h"
+#include "exec/base/votes.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
 /* A removed node stays for a moment, because its vote may be needed to change who votes.  The
@@ -213,11 +214,17 @@ cfg_reload_expire(struct cfg *cfg)
 
 /* --- the file was read ----------------------------------------------------------------------- */
 
+static bool
+is_kept_out(const struct cfg *cfg)
+{
+	return cfg->due_ns[CFG_TIMER_OUTDATED] != 0 && cfg->member_count == 1;
+}
+
 /* Is this a newer file that the daemon can use? */
 static bool
 look_finds(struct cfg *cfg, const struct cs_config_file *file)
 {
-	const bool outdated = cfg->due_ns[CFG_TIMER_OUTDATED] != 0 && cfg->member_count == 1;
+	const bool outdated = is_kept_out(cfg);
 	const uint64_t said = outdated && file->error < 0 ? hash_text(file->why) : 0;
 
 	if (said != 0 && said != cfg->reload.look_said)
@@ -288,6 +295,37 @@ late_holds(struct cfg *cfg, const char *list)
 	return true;
 }
 
+static bool
+is_member(const struct cfg *cfg, uint32_t node_id)
+{
+	for (size_t i = 0; i < cfg->member_count; i++)
+		if (cfg->member[i].node_id == node_id)
+			return true;
+	return false;
+}
+
+/* Only a ring with all nodes can be the first to claim a witness.  A node that is kept out only
+ * follows the others.  An older version votes against a witness, because its list lacks the keys.
+ */
+static bool
+witness_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
+{
+	const char *id = cfg_list_value(list, VQ_KEY_WITNESS_ID);
+	struct cfg_line line;
+
+	if (id[0] == '\0' || is_kept_out(cfg) || cfg_list_values_equal(id,
+	    cfg_list_value(cfg->ops->config_common(cfg->host), VQ_KEY_WITNESS_ID)))
+		return false;
+	while (cfg_list_next(&list, &line)) {
+		if (line.node_id == 0 || is_member(cfg, line.node_id))
+			continue;
+		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
+		    PRIu32 " is absent; start it first", line.node_id);
+		return true;
+	}
+	return false;
+}
+
 /* The arguments are those of file_vote(). */
 static void
 file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
@@ -299,7 +337,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	char *text;
 
 	if (list == NULL || cfg_judge_new_id(used, list, own_id, why)
-	    || cfg_key_is_refused(cfg, list, why)) {
+	    || cfg_key_is_refused(cfg, list, why) || witness_is_refused(cfg, list, why)) {
 		cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: node %" PRIu32
 		    ": %s", own_id, why);
 		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;
