@@ -35,12 +35,13 @@
 struct address_watch {
 	struct address_watch_config config;
 	int fd;
+	bool has_no_carrier[NET_LINKS_MAX];
 	struct machine *machine;	/* only if the host wants it */
 };
 
 /* A message of the thread.  NEWS_MACHINE is followed by `value` of struct machine_address. */
 struct news {
-	enum { NEWS_INTERFACE, NEWS_MTU, NEWS_MACHINE } kind;
+	enum { NEWS_INTERFACE, NEWS_MTU, NEWS_REACH, NEWS_MACHINE } kind;
 	uint32_t link, value;
 };
 
@@ -195,6 +196,8 @@ address_look(const struct follower *follower, struct followed *f)
 		f->reach = NO_ADDRESS;
 	else
 		f->reach = holder->running ? REACHED : NO_LINK;
+	if (f->reach != before)
+		news_send(follower, (struct news) { NEWS_REACH, f->link, f->reach });
 	if (f->reach != before || (f->reach != NO_ADDRESS && interface != f->interface)) {
 		f->change_ns = clock_now_ns();
 		f->said = false;
@@ -458,7 +461,7 @@ interface_take(const struct address_watch *w, const struct news *news)
 static int32_t
 on_news(int32_t fd, int32_t revents, void *data)
 {
-	const struct address_watch *w = data;
+	struct address_watch *w = data;
 	struct news news;
 	struct iovec parts[] = { { &news, sizeof news }, { NULL, 0 } };
 	struct msghdr message = { .msg_iov = parts, .msg_iovlen = 2 };
@@ -472,6 +475,8 @@ on_news(int32_t fd, int32_t revents, void *data)
 		interface_take(w, &news);
 	} else if (news.kind == NEWS_MTU) {
 		w->config.mtu(w->config.host, news.link, news.value);
+	} else if (news.kind == NEWS_REACH) {
+		w->has_no_carrier[news.link] = news.value != REACHED;
 	} else if (w->machine != NULL) {
 		w->machine->count = news.value;
 		w->config.machine(w->config.host, w->machine);
@@ -519,4 +524,14 @@ address_watch_free(struct address_watch *w)
 	free(w->machine);
 	free(w);
 	return NULL;
+}
+
+bool
+address_watch_has_carrier(const struct address_watch *w)
+{
+	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
+		if (w->config.local[link].len != 0 && !w->has_no_carrier[link])
+			return true;
+	}
+	return false;
 }

@@ -27,6 +27,8 @@ struct address_watch_config {
 
 /* 0 or -errno. */
 int address_watch_new(const struct address_watch_config *config, struct address_watch **ret_watch);
+/* Is any of the addresses on an interface that has a link? */
+bool address_watch_has_carrier(const struct address_watch *watch);
 /* Before the links are freed.  Accepts NULL; returns NULL. */
 struct address_watch *address_watch_free(struct address_watch *watch);
 #endif

@@ -30,6 +30,7 @@ struct daemon {
 	int ready_fd;			/* who started us waits there; -1: nobody does */
 	enum process_exit status;	/* why the loop ends */
 	bool stopping;
+	uint64_t leave_ns;		/* engines can delay the leave until then; 0: it stays */
 	char shutdown_by[320];		/* whose command it was; "": there was none */
 	bool port_told;			/* who waits knows that another program has the port */
 	qb_loop_t *loop;

@@ -8,12 +8,17 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/clock.h>
 #include "exec/address/local.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/notify.h"
 #include "exec/log/log.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell.h"
+#include "exec/services/engines.h"
+
+#define LEAVE_NS	SEC_NS		/* for engines that ask for time */
+#define LEAVE_AGAIN_NS	(5 * MS_NS)
 
 void
 daemon_stop(struct daemon *d, enum process_exit status)
@@ -63,16 +68,33 @@ daemon_on_engine_log(void *host, const char *subsystem, int priority, const char
 }
 
 /* The others first: they must not wait for our cleaning up. */
+static void
+leave_try(void *data)
+{
+	struct daemon *d = data;
+	const bool is_in_ring = d->shell != NULL && !d->stopping;
+	qb_loop_timer_handle timer;
+
+	if (is_in_ring && d->engines != NULL && clock_now_ns() < d->leave_ns
+	    && !engines_let_leave(d->engines)
+	    && qb_loop_timer_add(d->loop, QB_LOOP_HIGH, LEAVE_AGAIN_NS, d, leave_try, &timer) == 0)
+		return;
+	if (is_in_ring)
+		shell_leave(d->shell);
+	notify_stopping();
+	daemon_stop(d, PROCESS_EXIT_DONE);
+}
+
 void
 daemon_leave(struct daemon *d, const char *by)
 {
 	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by %s. It is leaving the ring.",
 	    by);
 	recorder_text(SITE_LEAVING, 0, (const uint64_t [CS_RECORD_VALUES]) { 0 }, by, strlen(by));
-	if (d->shell != NULL && !d->stopping)
-		shell_leave(d->shell);
-	notify_stopping();
-	daemon_stop(d, PROCESS_EXIT_DONE);
+	if (d->leave_ns != 0)
+		return;
+	d->leave_ns = clock_now_ns() + LEAVE_NS;
+	leave_try(d);
 }
 
 static void

@@ -13,6 +13,7 @@
 
 #include <corosync/util/units.h>
 #include "exec/address/start.h"
+#include "exec/address/address_watch.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/services/engines.h"
@@ -143,6 +144,14 @@ on_own_address(const void *host, uint32_t link)
 	return start_link_expected(d->start, link);
 }
 
+static bool
+on_has_carrier(const void *host)
+{
+	const struct daemon *d = host;
+
+	return d->address_watch == NULL || address_watch_has_carrier(d->address_watch);
+}
+
 /* --- beginning ------------------------------------------------------------------------------- */
 
 /* Without a ring, unless there is a shell.  0 or -errno. */
@@ -158,7 +167,7 @@ config_fill(struct daemon *d, struct engines_config *ret_config)
 		.state_dir = d->instance.state_dir,
 		.log = daemon_on_engine_log,
 		.wake = on_wake, .turned = on_turned, .fail = on_fail, .ready = on_ready,
-		.command = on_command,
+		.command = on_command, .has_carrier = on_has_carrier,
 		.config_read = on_config_read, .config_use = on_config_use,
 		.config_common = on_config_common, .config_key = on_config_key,
 		.host = d,

@@ -52,6 +52,7 @@ struct engines_config {
 	const char *(*config_common)(const void *host);
 	/* The address of this node on a link that is not open.  May be NULL. */
 	struct net_address (*own_address)(const void *host, uint32_t link);
+	bool (*has_carrier)(const void *host);	/* on any link; NULL: always */
 	/* Engines synchronised for the first time: the daemon provides service. */
 	void (*ready)(void *host);
 	void *host;
@@ -100,6 +101,8 @@ void engines_batch(struct engines *engines, bool on);
 /* To be called every few seconds.  True: many events have waited for slow clients, or frames for a
  * bypassed member, and none does any more.  So process_memory_trim() is worth its price. */
 bool engines_trim_due(struct engines *engines);
+/* This node wants to leave.  False: an engine asks for time, so call again soon. */
+bool engines_let_leave(struct engines *engines);
 /* This node is about to leave.  True: engines sent messages that the others need; wait a little
  * until engines_have_left(). */
 bool engines_leave(struct engines *engines);

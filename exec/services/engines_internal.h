@@ -21,6 +21,7 @@
 #define ENGINES_LINE_BYTES	1024u	/* of a log line */
 
 struct engines_change;
+struct host_child;
 struct stats;
 
 struct host_spare {			/* as the last spare_set() said */
@@ -46,12 +47,14 @@ struct cs_host {			/* one engine's view of the daemon */
 	uint32_t laggard;		/* the process that was furthest behind then */
 	bool is_late;			/* loaded during a ring: it waits for the next one */
 	uint64_t own_count;		/* of the delivered ones: sent by this node */
+	bool has_left;			/* leave() has given its last answer */
 	uint64_t farewell_count;	/* own messages that must come before we leave; 0: none */
 	uint64_t sent_count, delivered_count;	/* messages to and from the ring */
 	uint64_t expire_ns;		/* when its timer ends; 0: it has none */
 	struct limiter denied;		/* lines about users who were refused */
 	bool is_provider;		/* it decides about quorum */
 	struct host_spare spare;
+	struct host_child *child;	/* of blocks(); NULL: it has none */
 };
 
 struct engines_departure {
@@ -131,6 +134,9 @@ int engines_node_at(const void *engines, size_t index, uint32_t *ret_node_id);
 struct cs_link_info engines_link_info(const void *engines, uint32_t node_id, uint32_t link);
 /* Notes when the nodes left that a regular configuration lacks. */
 void engines_departures(struct engines *set, const struct totem_configuration *config);
+
+/* host_blocks.c */
+int host_blocks(struct cs_host *host, const struct cs_blocks *request);
 
 /* host_clients.c: the IPC server of an engine; 0 or -errno. */
 int host_serve(struct cs_host *host);

@@ -42,7 +42,7 @@ is_zero(const uint8_t *byte, size_t count)
 static bool
 has_size(const struct cs_engine *descriptor)
 {
-	return descriptor->abi >= CS_ENGINE_ABI_2 && descriptor->abi <= CS_ENGINE_ABI_4;
+	return descriptor->abi >= CS_ENGINE_ABI_2 && descriptor->abi <= CS_ENGINE_ABI_5;
 }
 
 /* Copy what the module has of its descriptor, by its edition; the rest is zero.  False: it was
@@ -273,6 +273,7 @@ discard(struct cs_host *host)
 	host->server = ipc_server_free(host->server);
 	kv_disown(set->config.store, &host->owner);
 	host_keep_forget(host);
+	(void) host_blocks(host, NULL);
 	take_out(set, host);
 	(void) dlclose(host->module);
 	free(host);

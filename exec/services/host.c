@@ -194,6 +194,14 @@ host_command(struct cs_host *host, enum cs_command command, const void *data, si
 	return config->command(config->host, command, data, len);
 }
 
+static bool
+has_carrier(const struct cs_host *host)
+{
+	const struct engines_config *config = &host->set->config;
+
+	return config->has_carrier == NULL || config->has_carrier(config->host);
+}
+
 const struct cs_host_ops host_ops = {
 	.node_id = host_node_id,
 	.now_ns = host_now_ns,
@@ -234,4 +242,6 @@ const struct cs_host_ops host_ops = {
 	.node_link = host_node_link,
 	.safe_ahead = host_safe_ahead,
 	.spare_set = host_spare_set,
+	.blocks = host_blocks,
+	.has_carrier = has_carrier,
 };

@@ -237,21 +237,38 @@ engines_quorum_look(struct engines *set)
 		quorum_tell(set, /* all= */ false);
 }
 
-/* The engine's last messages keep their order, because all earlier ones were sent before. */
+/* Returns false if the engine asks for time.  Its last messages keep their order, because all
+ * earlier ones were sent before. */
+static bool
+engine_leave(struct cs_host *host)
+{
+	const int r = host->has_left || host->engine.leave == NULL ? 0
+	    : host->engine.leave(host->instance);
+
+	if (r == -EAGAIN)
+		host->farewell_count = host->sent_count;
+	host->has_left = r != -EINPROGRESS;
+	return host->has_left;
+}
+
+/* Engines of older editions expect that the daemon ends at once, so they are not asked yet. */
+bool
+engines_let_leave(struct engines *set)
+{
+	bool all = true;
+
+	for (size_t i = 0; i < set->count; i++)
+		if (set->host[i]->engine.abi >= CS_ENGINE_ABI_5)
+			all = engine_leave(set->host[i]) && all;
+	return all;
+}
+
 bool
 engines_leave(struct engines *set)
 {
-	bool wait = false;
-
-	for (size_t i = 0; i < set->count; i++) {
-		struct cs_host *host = set->host[i];
-
-		if (host->engine.leave == NULL || host->engine.leave(host->instance) != -EAGAIN)
-			continue;
-		host->farewell_count = host->sent_count;
-		wait = true;
-	}
-	return wait;
+	for (size_t i = 0; i < set->count; i++)
+		(void) engine_leave(set->host[i]);
+	return !engines_have_left(set);
 }
 
 bool

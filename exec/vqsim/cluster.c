@@ -11,6 +11,7 @@
 #include <corosync/ipc/votequorum_wire.h>
 #include <corosync/util/units.h>
 
+#include "exec/base/witness.h"
 #include "exec/vqsim/cluster.h"
 
 #define DEVICE_TIMEOUT_MS	10000u
@@ -267,6 +268,12 @@ store_set(struct cs_host *host, const struct cs_conn *client, const char *name,
 }
 
 static int
+store_remove(struct cs_host *host, const struct cs_conn *client, const char *name)
+{
+	return store_set(host, client, name, NULL);
+}
+
+static int
 store_track(struct cs_host *host, const char *name, uint32_t events, uint64_t *ret_track_id)
 {
 	(void) host;
@@ -281,7 +288,7 @@ host_store(struct cs_host *host)
 {
 	static const struct cs_store_ops ops = {
 		.size = sizeof ops, .get = store_get, .set = store_set, .next = store_next,
-		.track = store_track,
+		.remove = store_remove, .track = store_track,
 	};
 
 	(void) host;
@@ -298,6 +305,31 @@ host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, con
 	(void) why;
 }
 
+static void
+host_record(const struct cs_host *host, const char *text, uint64_t a, uint64_t b)
+{
+	(void) host, (void) text, (void) a, (void) b;
+}
+
+static int
+host_blocks(struct cs_host *host, const struct cs_blocks *request)
+{
+	if (request != NULL && host->blocks.done != NULL)
+		return -EBUSY;
+	host->blocks = request != NULL ? *request : (struct cs_blocks) { .done = NULL };
+	if (host->blocks.data != NULL)
+		memcpy(host->cluster->witness[host->blocks.first], host->blocks.data,
+		    CS_BLOCK_DATA_BYTES);
+	return 0;
+}
+
+static bool
+host_has_carrier(const struct cs_host *host)
+{
+	(void) host;
+	return true;
+}
+
 static const struct cs_host_ops host_ops = {
 	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
 	.reply = host_reply, .event = host_event, .conn_private = conn_private,
@@ -306,6 +338,7 @@ static const struct cs_host_ops host_ops = {
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
 	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
 	.flowed_ns = host_now_ns, .peer_is_done = host_peer_is_done, .spare_set = host_spare_set,
+	.record = host_record, .blocks = host_blocks, .has_carrier = host_has_carrier,
 };
 
 /* --- the ring --- */
@@ -344,6 +377,32 @@ deliver_all(struct cluster *cluster)
 	}
 }
 
+void
+cluster_witness_make(struct cluster *cluster, uint64_t id)
+{
+	struct witness_head head = { .id = id };
+
+	for (; head.count < cluster->node_count && head.count < WITNESS_NODES_MAX; head.count++)
+		head.node_id[head.count] = cluster->node[head.count]->id;
+	witness_head_encode(&head, cluster->witness[0]);
+	for (uint32_t block = 1; block < WITNESS_BLOCKS(head.count); block++)
+		witness_entry_encode(id, block, &(struct witness_entry) { 0 },
+		    cluster->witness[block]);
+	cluster->has_witness = true;
+}
+
+/* Returns whether the node had an open request. */
+static bool
+blocks_answer(struct cs_host *node)
+{
+	const struct cs_blocks request = node->blocks;
+
+	node->blocks.done = NULL;
+	if (request.done != NULL)
+		request.done(node->instance, 0, node->cluster->witness[request.first]);
+	return request.done != NULL;
+}
+
 /* Disks write at once.  What follows from that is delivered, too. */
 static void
 run(struct cluster *cluster)
@@ -356,6 +415,7 @@ run(struct cluster *cluster)
 		for (size_t i = 0; i < cluster->node_count; i++) {
 			struct cs_host *node = cluster->node[i];
 
+			again |= blocks_answer(node);
 			if (!node->up || !node->storing)
 				continue;
 			node->storing = false;
@@ -510,6 +570,7 @@ cluster_down(struct cs_host *node, bool clean)
 	engine->exit(node->instance);
 	node->up = node->storing = false;
 	node->timer_ns = 0;
+	node->blocks.done = NULL;
 }
 
 bool

@@ -43,6 +43,7 @@ struct cs_host {			/* a node */
 	bool storing;
 	uint8_t disk[CS_ENGINE_KEEP_MAX];	/* survives a restart */
 	size_t disk_len;
+	struct cs_blocks blocks;	/* the open request to the witness; no `done`: none */
 	bool device;
 	struct cs_conn conn;
 	uint32_t error;			/* of the device's last call */
@@ -55,11 +56,15 @@ struct cluster {
 	size_t node_count;
 	struct message *first, *last;	/* on their way */
 	uint64_t now_ns, ring_seq;
+	bool has_witness;
+	uint8_t witness[CS_BLOCKS_MAX][CS_BLOCK_DATA_BYTES];	/* all nodes reach it */
 	bool verbose;			/* print what the engines log */
 };
 
 /* The node with this id; it is made if `wanted`.  NULL: there is none, or there are too many. */
 struct cs_host *cluster_node(struct cluster *cluster, uint32_t id, bool wanted);
+/* Gives the nodes that exist a new witness with that id. */
+void cluster_witness_make(struct cluster *cluster, uint64_t id);
 /* Start a node's daemon.  When the engine refuses the configuration, the node runs without a quorum
  * provider, as a real one does.  False: there is no memory. */
 bool cluster_up(struct cs_host *node);

@@ -21,6 +21,7 @@
 #include "exec/vqsim/cluster.h"
 
 #define WORDS_MAX	64u
+#define WITNESS_NS	(30 * SEC_NS)	/* Within this time a witness has decided. */
 #define LINE_BYTES	1024u
 
 struct session {
@@ -66,6 +67,15 @@ number_of(const struct cluster *cluster, const char *name, uint32_t otherwise)
 	return otherwise;
 }
 
+static void
+witness_make(struct cluster *cluster)
+{
+	for (size_t i = 0; i < cluster->key_count; i++) {
+		if (strcmp(cluster->keys[i].name, "quorum.witness_id") == 0)
+			cluster_witness_make(cluster, strtoull(cluster->keys[i].text, NULL, 16));
+	}
+}
+
 /* Read the file, and make its nodes.  What it says wrong is printed. */
 static bool
 configuration_read(struct session *session, const char *file)
@@ -95,6 +105,7 @@ configuration_read(struct session *session, const char *file)
 			(void) cluster_node(&session->cluster, (uint32_t) config.nodes[i].node_id,
 			    true);
 	}
+	witness_make(&session->cluster);
 	if (number_of(&session->cluster, "quorum.last_man_standing", 0) != 0)
 		session->window_ns = 1 + MS_NS * number_of(&session->cluster,
 		    "quorum.last_man_standing_window", 10000);
@@ -233,6 +244,8 @@ settle(struct session *session, const bool changed[CLUSTER_PARTITIONS_MAX])
 		if (changed[i])
 			cluster_settle(&session->cluster, i);
 	}
+	if (session->cluster.has_witness)
+		cluster_wait(&session->cluster, WITNESS_NS);
 }
 
 static void

@@ -155,6 +155,14 @@ spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const ch
 		host->needed &= ~(UINT64_C(1) << node_ids[i] % 64);
 }
 
+static bool has_carrier(const struct cs_host *host) { return true; }
+
+static int
+blocks(struct cs_host *host, const struct cs_blocks *request)
+{
+	return request == NULL ? 0 : -ENOTSUP;
+}
+
 /* --- the start --- */
 
 static ssize_t
@@ -175,7 +183,7 @@ static const struct cs_host_ops ops = {
 	.conn_private = conn_private, .conn_private_set = conn_private_set, .conn_pid = conn_pid,
 	.conn_uid = conn_uid, .conn_is_closing = conn_is_closing, .conn_may_change = may_change,
 	.disconnect = disconnect, .reply = reply, .event = event, .store = store,
-	.spare_set = spare_set,
+	.spare_set = spare_set, .blocks = blocks, .has_carrier = has_carrier,
 };
 
 void
