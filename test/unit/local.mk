@@ -32,6 +32,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_recorder test/unit/test_votequorum_engine test/unit/test_votequorum_rules \
 	test/unit/test_votequorum_cases
 unit_tests += test/unit/test_work
+unit_tests += test/unit/test_quorumtool_witness
 if HAVE_VERBS
 unit_tests += test/unit/test_verbs
 endif
@@ -79,6 +80,7 @@ test_unit_lists_print_LDADD = $(replay_libs)
 test_unit_test_core_LDADD = $(core_test_libs)
 test_unit_test_work_SOURCES = test/unit/test_work.c exec/ring/shell_storage.c
 test_unit_test_work_LDADD = libcore.la libbase.la $(CHECK_LIBS)
+test_unit_test_quorumtool_witness_LDADD = tools/quorumtool/quorumtool_witness.$(OBJEXT) $(CHECK_LIBS)
 test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
 test_unit_test_key_file_LDADD = exec/daemon/key_file.lo $(CHECK_LIBS)
 test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c

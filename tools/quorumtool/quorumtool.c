@@ -84,6 +84,21 @@ change(const struct daemon *daemon, const struct options *options)
 	    : votequorum_setvotes(daemon->votes, options->nodeid, options->votes);
 }
 
+/* Explains the refusal of a change.  Without quorum, the witness is not the cause. */
+static void
+witness_blame(const struct daemon *daemon)
+{
+	struct votequorum_info info;
+	struct witness_keys witness;
+
+	witness_keys_read(daemon->keys, &witness);
+	if (witness.in_effect && votequorum_getinfo(daemon->votes, 0, &info) == CS_OK
+	    && (info.flags & VOTEQUORUM_INFO_QUORATE) != 0)
+		(void) fprintf(stderr, PROGRAM ": A witness needs one vote for each node, and "
+		    "their sum as the expected votes. To change them, first run "
+		    "'corosync-setup witness remove'.\n");
+}
+
 static int
 do_change(const struct daemon *daemon, const struct options *options)
 {
@@ -105,6 +120,11 @@ do_change(const struct daemon *daemon, const struct options *options)
 		(void) fprintf(stderr, "Unable to set votes %u for nodeid: %u: %s\n",
 		    options->votes, options->nodeid != 0 ? options->nodeid : daemon->own_id,
 		    cs_strerror(error));
+	if (error == CS_ERR_INVALID_PARAM) {
+		patience_begin(PROGRAM);
+		witness_blame(daemon);
+		patience_end();
+	}
 	trouble_denied(PROGRAM, error);
 	return EXIT_FAILURE;
 }

@@ -12,10 +12,14 @@
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
+#include "tools/common/witness_keys.h"
+
 #define PROGRAM			"corosync-quorumtool"
 #define NODES_MAX		128u
 #define NAME_BYTES		256u
 #define PROVIDER_VOTES		"corosync_votequorum"
+
+_Static_assert(NODES_MAX <= WITNESS_IDS_MAX, "all nodes fit into a list of ids");
 
 enum order { ORDER_ADDRESS, ORDER_NAME, ORDER_ID };
 
@@ -42,6 +46,8 @@ struct status {
 	struct votequorum_info votes;	/* of this node and the partition */
 	size_t count;
 	struct member member[NODES_MAX];
+	struct witness_ids listed;	/* the node list */
+	struct witness_keys witness;
 };
 
 /* The connections to the daemon.  Every function that asks says itself what went wrong. */
@@ -49,6 +55,7 @@ struct daemon {
 	char provider[64];
 	uint32_t own_id;
 	uint64_t cfg;
+	cmap_handle_t keys;
 	quorum_handle_t quorum;
 	votequorum_handle_t votes;	/* 0: another provider or none */
 };
@@ -59,4 +66,5 @@ void daemon_disconnect(struct daemon *daemon);
 bool daemon_status(const struct daemon *daemon, bool names_are_addresses, struct status *status);
 
 void status_print(struct status *status, const struct look *look, bool members_only);
+void witness_print(const struct status *status, bool hex);
 #endif

@@ -30,19 +30,17 @@ complain(const char *words, cs_error_t error)
 }
 
 static cs_error_t
-provider_get(char *provider, size_t size)
+keys_connect(struct daemon *daemon)
 {
-	cmap_handle_t cmap;
 	cs_error_t error;
 	char *text = NULL;
 
-	PATIENCE_RETRY(error, cmap_initialize(&cmap));
+	PATIENCE_RETRY(error, cmap_initialize(&daemon->keys));
 	if (error != CS_OK)
 		return error;
-	if (cmap_get_string(cmap, "quorum.provider", &text) == CS_OK)
-		(void) snprintf(provider, size, "%s", text);
+	if (cmap_get_string(daemon->keys, "quorum.provider", &text) == CS_OK)
+		(void) snprintf(daemon->provider, sizeof daemon->provider, "%s", text);
 	free(text);
-	(void) cmap_finalize(cmap);
 	return CS_OK;
 }
 
@@ -82,7 +80,7 @@ daemon_connect(struct daemon *daemon)
 	cs_error_t error;
 
 	patience_begin(PROGRAM);
-	error = provider_get(daemon->provider, sizeof daemon->provider);
+	error = keys_connect(daemon);
 	if (error != CS_OK)
 		return complain("Cannot initialize CMAP service", error);
 	error = quorum_connect(&daemon->quorum);
@@ -105,6 +103,7 @@ daemon_connect(struct daemon *daemon)
 void
 daemon_disconnect(struct daemon *daemon)
 {
+	(void) cmap_finalize(daemon->keys);
 	(void) quorum_finalize(daemon->quorum);
 	(void) corosync_cfg_finalize(daemon->cfg);
 	if (daemon->votes != 0)
@@ -137,6 +136,8 @@ names_get(const struct daemon *daemon, bool addresses, struct status *status)
 	if (corosync_cfg_nodes_get(daemon->cfg, NULL, NODES_MAX, &count, node) != CS_OK)
 		return;
 	patience_end();		/* the system's names may take long */
+	for (size_t i = 0; i < count && i < NODES_MAX; i++)
+		status->listed.id[status->listed.count++] = node[i].nodeid;
 	for (size_t i = 0; i < status->count; i++) {
 		struct member *member = &status->member[i];
 		size_t at = 0;
@@ -185,8 +186,10 @@ daemon_status(const struct daemon *daemon, bool names_are_addresses, struct stat
 		return false;
 	}
 	patience_begin(PROGRAM);
-	if (status->has_votes)
+	if (status->has_votes) {
 		error = votes_get(daemon, status);
+		witness_keys_read(daemon->keys, &status->witness);
+	}
 	if (error != CS_OK)
 		(void) fprintf(stderr, "Unable to get node info: %s\n", cs_strerror(error));
 	else

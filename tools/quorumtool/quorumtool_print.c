@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The text is that of the 3.x generation to the byte, because many programs read it.
+ * The text is that of the 3.x generation to the byte, because many programs read it.  Only a
+ * witness adds lines, before the members, because programs take all lines after those as members.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -163,6 +164,11 @@ text_print(const struct status *status, const struct look *look)
 	(void) printf("Quorate:          %s\n", status->quorate ? "Yes" : "No");
 	if (status->has_votes)
 		votes_print(&status->votes);
+	if (status->witness.exists) {
+		(void) putchar('\n');
+		heading("Witness information");
+		witness_print(status, look->hex);
+	}
 	members_print(status, look);
 }
 
@@ -233,6 +239,7 @@ json_print(const struct status *status)
 	    status->ring.seq, json_bool(status->quorate));
 	if (status->has_votes)
 		json_votes(&status->votes);
+	witness_keys_json(&status->witness);
 	json_members(status);
 	(void) printf("}\n");
 }

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/common/json.h"
+#include "tools/common/witness_keys.h"
+
+#define PREFIX		"runtime.votequorum.witness."
+#define IDS_BYTES	(WITNESS_IDS_MAX * sizeof "4294967295")
+
+static bool
+string_get(cmap_handle_t keys, const char *key, char *text, size_t size)
+{
+	char *found = NULL;
+
+	if (cmap_get_string(keys, key, &found) != CS_OK)
+		return false;
+	(void) snprintf(text, size, "%s", found);
+	free(found);
+	return true;
+}
+
+static bool
+flag_get(cmap_handle_t keys, const char *key)
+{
+	uint8_t flag = 0;
+
+	return cmap_get_uint8(keys, key, &flag) == CS_OK && flag != 0;
+}
+
+static void
+ids_get(cmap_handle_t keys, const char *key, struct witness_ids *ids)
+{
+	char text[IDS_BYTES] = "", *end;
+
+	(void) string_get(keys, key, text, sizeof text);
+	for (const char *at = text; ids->count < WITNESS_IDS_MAX; at = end) {
+		const uint32_t id = (uint32_t) strtoul(at, &end, 10);
+
+		if (end == at)
+			return;
+		ids->id[ids->count++] = id;
+	}
+}
+
+void
+witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness)
+{
+	struct witness_keys *w = ret_witness;
+
+	memset(w, 0, sizeof *w);
+	w->exists = string_get(keys, PREFIX "state", w->state, sizeof w->state);
+	if (!w->exists)
+		return;
+	w->usable = strcmp(w->state, "ok") == 0;
+	(void) string_get(keys, PREFIX "reason", w->reason, sizeof w->reason);
+	(void) string_get(keys, "quorum.witness", w->path, sizeof w->path);
+	w->in_effect = flag_get(keys, PREFIX "in_effect");
+	w->has_vote = flag_get(keys, PREFIX "has_vote");
+	w->protects = flag_get(keys, PREFIX "protects");
+	ids_get(keys, PREFIX "heirs", &w->heirs);
+	ids_get(keys, PREFIX "able", &w->able);
+}
+
+static void
+ids_json(const char *name, const struct witness_ids *ids)
+{
+	(void) printf(", \"%s\": [", name);
+	for (size_t i = 0; i < ids->count; i++)
+		(void) printf("%s%" PRIu32, i > 0 ? ", " : "", ids->id[i]);
+	(void) putchar(']');
+}
+
+void
+witness_keys_json(const struct witness_keys *witness)
+{
+	if (!witness->exists)
+		return;
+	json_field("  \"witness\": {", "path", witness->path);
+	json_field(", ", "state", witness->state);
+	json_field(", ", "reason", witness->reason);
+	ids_json("heirs", &witness->heirs);
+	ids_json("able", &witness->able);
+	(void) printf(", \"in_effect\": %s, \"has_vote\": %s, \"protects\": %s},\n",
+	    json_bool(witness->in_effect), json_bool(witness->has_vote),
+	    json_bool(witness->protects));
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What votequorum publishes about its witness, for tools that show it.  cmap_keys(7) describes the
+ * keys.
+ */
+#ifndef TOOLS_COMMON_WITNESS_KEYS_H
+#define TOOLS_COMMON_WITNESS_KEYS_H
+#include <stdbool.h>
+
+#include <corosync/cmap.h>
+
+#define WITNESS_IDS_MAX		128u
+
+struct witness_ids {
+	size_t count;
+	uint32_t id[WITNESS_IDS_MAX];
+};
+
+struct witness_keys {
+	bool exists;			/* false: all other fields are zero */
+	bool usable;			/* the state is "ok" */
+	bool in_effect, has_vote, protects;
+	char path[1024];		/* "": the file of this node has none */
+	char state[16], reason[256];
+	struct witness_ids heirs, able;
+};
+
+void witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness);
+/* Prints the member "witness" of a JSON object as a line with a comma, if there is a witness. */
+void witness_keys_json(const struct witness_keys *witness);
+#endif
