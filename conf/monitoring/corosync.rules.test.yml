@@ -8,6 +8,8 @@ tests:
     input_series:
       - {series: 'corosync_up{instance="a"}', values: "1x80"}
       - {series: 'corosync_quorate{instance="a"}', values: "1x80"}
+      - {series: 'corosync_witness_protects{instance="a"}', values: "1x80"}
+      - {series: 'corosync_witness_usable{instance="a"}', values: "1x80"}
       - {series: 'corosync_ring_attempts{instance="a"}', values: "0x80"}
       - {series: 'corosync_rings_total{instance="a"}', values: "3x80"}
       - {series: 'corosync_node_member{instance="a",node="1",name="one"}', values: "1x80"}
@@ -59,6 +61,33 @@ tests:
             exp_annotations:
               summary: "Node 1 (one) of bank is not in the ring of all others"
               description: "Its daemon or its network is down.  corosync-cfgtool -s on both sides shows more."
+
+  - name: one node loses the witness, and the cluster gets one alert; a short fault raises none
+    interval: 15s
+    input_series:
+      - {series: 'corosync_cluster_info{instance="a",cluster="bank",node="1"}', values: "1x40"}
+      - {series: 'corosync_cluster_info{instance="b",cluster="bank",node="2"}', values: "1x40"}
+      - {series: 'corosync_witness_protects{instance="a"}', values: "1 0x4 1x4 0x29"}
+      - {series: 'corosync_witness_protects{instance="b"}', values: "1 0x4 1x4 0x29"}
+      - {series: 'corosync_witness_usable{instance="a"}', values: "1x40"}
+      - {series: 'corosync_witness_usable{instance="b"}', values: "1 0x4 1x4 0x29"}
+    alert_rule_test:
+      - {alertname: CorosyncUnprotected, eval_time: 1m15s, exp_alerts: []}
+      - {alertname: CorosyncWitnessUnusable, eval_time: 1m15s, exp_alerts: []}
+      - alertname: CorosyncUnprotected
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: bank}
+            exp_annotations:
+              summary: "The witness of bank does not let each half go on"
+              description: "corosync-quorumtool says which half could go on, and why not the other."
+      - alertname: CorosyncWitnessUnusable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: "b cannot use the witness"
+              description: "corosync-quorumtool on that node names the fault."
 
   - name: a link is down and one loses packets, but an absent or older node raises no such alert
     interval: 15s

@@ -28,6 +28,24 @@ groups:
           summary: "{{ $labels.instance }} has no quorum"
           description: "Programs that need quorum have stopped there.  corosync-quorumtool shows who is absent."
 
+      - alert: CorosyncUnprotected
+        expr: >-
+          min by (cluster) (corosync_witness_protects
+          * on (instance) group_left (cluster) corosync_cluster_info) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The witness of {{ $labels.cluster }} does not let each half go on"
+          description: "corosync-quorumtool says which half could go on, and why not the other."
+
+      - alert: CorosyncWitnessUnusable
+        expr: corosync_witness_usable == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the witness"
+          description: "corosync-quorumtool on that node names the fault."
+
       - alert: CorosyncNodeAbsent
         expr: >-
           min by (cluster, node, name) (corosync_node_member

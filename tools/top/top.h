@@ -25,6 +25,7 @@
 #include <corosync/quorum.h>
 
 #include "tools/common/health.h"
+#include "tools/common/witness_keys.h"
 
 #define PROGRAM			"corosync-top"
 #define VIEW_NODES_MAX		HEALTH_NODES_MAX
@@ -92,6 +93,7 @@ struct view {
 	uint64_t silence_us[VIEW_NODES_MAX];	/* the longest of each node; 0: not known */
 	uint64_t silence_limit_ms;
 	struct health health;
+	struct witness_keys witness;
 	bool known[COUNT_COUNT];	/* older daemons do not have all keys */
 	uint64_t count[COUNT_COUNT];
 	char limit[NAME_BYTES];		/* what limits the window now */

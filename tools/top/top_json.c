@@ -128,6 +128,7 @@ json_write(const struct view *view)
 	if (view->has_quorum)
 		(void) printf("  \"quorate\": %s,\n  \"ring\": {\"node\": %" PRIu32 ", \"seq\": %"
 		    PRIu64 "},\n", json_bool(view->quorate), view->ring.nodeid, view->ring.seq);
+	witness_keys_json(&view->witness);
 	json_field("  ", "window_limit", view->limit);
 	if (view->health.count > 0)
 		json_field(",\n  ", "bypass_off", view->health.bypass_off);

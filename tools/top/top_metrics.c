@@ -85,6 +85,23 @@ latency(FILE *to, const struct view *view)
 	    name, sum);
 }
 
+static void
+witness(FILE *to, const struct witness_keys *keys)
+{
+	static const char *const about[][2] = {
+		{ "witness_in_effect", "1: the voters in effect have a witness." },
+		{ "witness_usable", "1: this node can use the witness." },
+		{ "witness_protects", "1: each half of the nodes could go on now." },
+		{ "witness_has_vote", "1: this ring is a half, and has the vote of the witness." },
+	};
+	const bool value[] = { keys->in_effect, keys->usable, keys->protects, keys->has_vote };
+
+	for (size_t i = 0; keys->exists && i < sizeof about / sizeof about[0]; i++) {
+		head(to, about[i][0], "gauge", about[i][1]);
+		(void) fprintf(to, "corosync_%s %d\n", about[i][0], value[i]);
+	}
+}
+
 /* --- nodes, links and groups --- */
 
 static uint64_t
@@ -282,6 +299,7 @@ metrics_write(FILE *to, const struct view *view)
 		head(to, "quorate", "gauge", "1: this node has quorum.");
 		(void) fprintf(to, "corosync_quorate %d\n", view->quorate);
 	}
+	witness(to, &view->witness);
 	counts(to, view);
 	latency(to, view);
 	nodes(to, view);

@@ -166,6 +166,8 @@ ring(const struct page *page, const struct view *view)
 		row_add(&row, ", %s, ring %" PRIu32 ".%" PRIx64, !view->quorate ? "NO QUORUM"
 		    : view->has_provider ? "quorum" : "no quorum provider",
 		    view->ring.nodeid, view->ring.seq);
+	if (view->witness.exists)
+		row_add(&row, ", %s", view->witness.protects ? "witness" : "UNPROTECTED");
 	if (gathers)
 		row_add(&row, ", FORMING A NEW RING (attempt %" PRIu64 ")",
 		    view->count[COUNT_ATTEMPTS]);

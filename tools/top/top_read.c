@@ -334,6 +334,7 @@ view_fill(struct source *source, struct view *view)
 	latency_get(source->stats, view);
 	string_get(source->keys, "totem.cluster_name", view->cluster, sizeof view->cluster);
 	services_get(source->keys, view);
+	witness_keys_read(source->keys, &view->witness);
 	error = corosync_cfg_local_get(source->cfg, &view->own_id);
 	if (error == CS_OK)
 		error = corosync_cfg_nodes_get(source->cfg, NULL, VIEW_NODES_MAX, &view->node_count,
