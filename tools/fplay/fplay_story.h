@@ -12,6 +12,7 @@
  *	story_cause.c	decides between the faults of the network
  *	story_sick.c	makes one incident of all that a sick member has caused
  *	story_effects.c	gives the losses of quorum and the fences to their incidents
+ *	story_witness.c	adds the faults of a witness, and what became of each half
  *	story_words.c	makes the sentences, with story_say.c and story_ends.c
  *	story_summary.c	makes JSON, and the lines behind the paragraphs
  */
@@ -43,6 +44,7 @@ enum fact_kind {
 	FACT_PAUSE,		/* value: its least length, which identifies it */
 	FACT_QUORUM,
 	FACT_NO_QUORUM,		/* detail: it was lost; value: votes << 32 | needed votes */
+	FACT_WITNESS,		/* value and detail: the numbers of its event; change: `after` */
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
@@ -53,6 +55,11 @@ enum fact_kind {
 	FACT_LOSING,
 	FACT_SLOW,		/* value: the process; detail: it was disconnected */
 };
+
+/* From WITNESS_HANGS on, they are faults of the storage. */
+enum witness_event { WITNESS_NONE, WITNESS_HALF, WITNESS_WON, WITNESS_NO_HEIR, WITNESS_GAVE_UP,
+	WITNESS_DROPPED, WITNESS_WORKS, WITNESS_HANGS, WITNESS_FAILS, WITNESS_INVALID,
+	WITNESS_RESTORED };
 
 /* A change holds the events that a node saw between two deliveries. */
 struct change {
@@ -78,6 +85,7 @@ struct fact {
 	bool detail;
 	unsigned int peer, link;
 	unsigned int reason;		/* of a pause, as in the list pause_reason; 0: unknown */
+	enum witness_event witness;
 	uint64_t value;
 	struct change *change;		/* FACT_STALL; FACT_RING: `after` and `joined` */
 	struct incident *incident;	/* the first one that explains it */
@@ -115,7 +123,7 @@ struct life {
 
 enum cause { CAUSE_UNDECIDED, CAUSE_START, CAUSE_STOP, CAUSE_CRASH, CAUSE_PAUSE, CAUSE_PARTITION,
 	CAUSE_ONE_WAY, CAUSE_LOSS, CAUSE_SIZE, CAUSE_KEY, CAUSE_SLOW, CAUSE_LINK, CAUSE_COMMAND,
-	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE };
+	CAUSE_SICK, CAUSE_SILENCE, CAUSE_GAP, CAUSE_QUORUM, CAUSE_FENCE, CAUSE_WITNESS };
 
 struct incident {
 	enum cause cause;

@@ -19,6 +19,7 @@ story_sources += tools/fplay/story_effects.c tools/fplay/story_evidence.c tools/
 story_sources += tools/fplay/story_read.c tools/fplay/story_sick.c tools/fplay/story_words.c
 story_sources += tools/fplay/story_ends.c tools/fplay/story_runs.c tools/fplay/story_say.c
 story_sources += tools/fplay/story_halt.c tools/fplay/story_summary.c tools/fplay/story_words.h
+story_sources += tools/fplay/story_witness.c
 corosync_fplay_SOURCES += $(story_sources) tools/common/json.c tools/common/json.h
 syntax_objects = exec/config/parse.lo exec/config/text.lo exec/base/assert.lo
 corosync_fplay_SOURCES += tools/fplay/fplay_config.c tools/fplay/fplay_config.h

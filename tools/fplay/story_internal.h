@@ -40,6 +40,8 @@ enum ending story_ending(const struct fplay_file *file);	/* as the file alone sh
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
 /* Puts the lives of each node in their order, and begins the incidents of their ends. */
 void story_runs(struct story *story);
+void story_name_add(struct story *story, const struct life *life, int64_t at, unsigned int node,
+    const char *text);
 void story_halts(struct story *story);
 void story_gaps(struct story *story);
 /* Until when the records of that node have no gap, from this time on.  INT64_MAX: to their end. */
@@ -55,6 +57,12 @@ void story_network(struct story *story, bool with_suspects);
 void story_sick(struct story *story);
 void story_quorum_losses(struct story *story);
 void story_fences(struct story *story);
+enum witness_event story_witness_event(const struct fplay_event *event);
+void story_witness(struct story *story);
+/* From when on this stop of delivery only waited for the witness; otherwise its end. */
+int64_t story_claim_time(const struct story *story, const struct fact *stall);
+/* Has a half given up the vote of the witness in this incident? */
+bool story_vote_dropped(const struct story *story, const struct incident *one);
 /* The life of that node whose record covers this time, or NULL. */
 const struct life *story_life(const struct story *story, unsigned int node, int64_t from,
     int64_t to);

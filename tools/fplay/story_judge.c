@@ -69,7 +69,7 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 		return NULL;
 	/* A firewall can report a closed port, but then the node is still heard. */
 	if (nodes_has(&c->closed, node) && stall->life->sums && !nodes_has(&c->silent, node)
-	    && stall->to - stall->from > 2 * SLACK_NS)
+	    && story_claim_time(story, stall) - stall->from > 2 * SLACK_NS)
 		return NULL;
 	one = incident_add(story, nodes_has(&c->left, node) ? CAUSE_STOP : CAUSE_CRASH, stall->from,
 	    stall->from, node);
@@ -348,6 +348,7 @@ story_judge(struct story *story)
 	story_sick(story);
 	story_quorum_losses(story);
 	story_fences(story);
+	story_witness(story);
 	story_gaps(story);
 	incidents_sort(story);
 }

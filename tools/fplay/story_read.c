@@ -326,18 +326,23 @@ on_quorum(struct reader *r)
 }
 
 static void
+on_witness(struct reader *r)
+{
+	const enum witness_event event = story_witness_event(r->event);
+	struct fact *fact;
+
+	if (event == WITNESS_NONE)
+		return;
+	fact = change_add(r, FACT_WITNESS, 0, &(struct change) { .after = r->members });
+	fact->witness = event;
+	fact->value = r->event->value[1];
+	fact->detail = r->event->value[2] != 0;
+}
+
+static void
 on_node_name(struct reader *r)
 {
-	struct story *s = r->story;
-	struct story_name *name = realloc(s->name, (s->name_count + 1) * sizeof *name);
-
-	s->failed |= name == NULL;
-	if (name == NULL)
-		return;
-	s->name = name;
-	name += s->name_count++;
-	*name = (struct story_name) { r->life, (uint64_t) r->now, r->peer, "" };
-	(void) snprintf(name->text, sizeof name->text, "%s", r->event->text);
+	story_name_add(r->story, r->life, r->now, r->peer, r->event->text);
 }
 
 /* --- paths and clients ----------------------------------------------------------------------- */
@@ -453,7 +458,8 @@ static const struct handler {
 	int64_t late;
 	void (*take)(struct reader *r);		/* for all other events */
 } handlers[] = {
-	{ "token", .take = on_token }, { "log", .take = on_log },
+	{ "token", .take = on_token }, { "engine", .take = on_witness },
+	{ "key", .take = on_witness }, { "log", .take = on_log },
 	{ "sync_completed", .take = on_sync_completed },
 	/* The following ones are overwritten last. */
 	{ "state", .take = on_state }, { "suspected", .take = on_trouble },
@@ -546,7 +552,7 @@ event_take(void *argument, const struct fplay_event *event)
 	for (size_t i = 0; i < sizeof handlers / sizeof handlers[0]; i++) {
 		if (strcmp(handlers[i].event, event->site->name) != 0)
 			continue;
-		if (r->life->from == 0 && i >= (r->life->sums ? 3 : 1))
+		if (r->life->from == 0 && i >= (r->life->sums ? 5 : 3))
 			r->life->from = r->now;
 		r->peer = node_of(r->story, event->node);
 		handler_run(r, &handlers[i]);

@@ -76,6 +76,21 @@ story_horizon(const struct story *story, unsigned int node, int64_t from)
 	return INT64_MAX;
 }
 
+void
+story_name_add(struct story *story, const struct life *life, int64_t at, unsigned int node,
+    const char *text)
+{
+	struct story_name *name = realloc(story->name, (story->name_count + 1) * sizeof *name);
+
+	story->failed |= name == NULL;
+	if (name == NULL)
+		return;
+	story->name = name;
+	name += story->name_count++;
+	*name = (struct story_name) { life, (uint64_t) at, node, "" };
+	(void) snprintf(name->text, sizeof name->text, "%s", text);
+}
+
 /* The run that is nearest to that time decides.  Of several, that of the node itself does. */
 const char *
 story_name(const struct story *story, unsigned int node, int64_t at)

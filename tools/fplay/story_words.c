@@ -198,7 +198,7 @@ say_votes(struct words *w)
 	const uint64_t votes = w->one->fact->value >> 32, needed = (uint32_t) w->one->fact->value;
 
 	say(w, "$N lost quorum at a time when no member left");
-	if (votes < needed)
+	if (votes < needed && !story_vote_dropped(w->story, w->one))
 		say(w, ", with $u of the $u votes that were needed. A quorum device had stopped "
 		    "voting, or the votes were changed", votes, needed);
 	say(w, w->one->open || w->one->cut_short ? ". The records end before quorum is back."
@@ -231,6 +231,7 @@ static const struct {
 	[CAUSE_GAP] = { "gap", "Gap in the records", say_gap, NULL },
 	[CAUSE_QUORUM] = { "quorum", "Loss of quorum", say_votes, NULL },
 	[CAUSE_FENCE] = { "fence", "Fence", NULL, "" },
+	[CAUSE_WITNESS] = { "witness", "Failed witness", say_witness, NULL },
 };
 
 /* --- what came of it ------------------------------------------------------------------------- */
@@ -433,6 +434,7 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		    : " No member was excluded.");
 	if (one->cause != CAUSE_QUORUM)
 		say_losses(&w, q.lost);
+	say_halves(&w);
 	say_delivery(&w);
 	if (one->back_at != 0)
 		say(&w, one->cause == CAUSE_SILENCE ? " After a new start, it was back after $t."

@@ -23,6 +23,9 @@ void say(struct words *w, const char *format, ...);
 void say_end(struct words *w);
 void say_pause(struct words *w);
 void say_gap(struct words *w);
+void say_witness(struct words *w);
+/* Why each half of the incident got the vote of the witness, or did not. */
+void say_halves(struct words *w);
 /* What is known of a node that has no record of the incident. */
 void say_unrecorded(struct words *w, unsigned int node);
 /* Why the nodes of the incident paused. */
