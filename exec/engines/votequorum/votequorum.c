@@ -35,8 +35,8 @@ vq_own_flags(const struct vq *vq)
 {
 	const struct vq_device *device = &vq->device;
 
-	return VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4 | vq_name_flags(vq)
-	    | (vq->waited ? VQ_INFO_WAITED : 0)
+	return VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4 | VQ_INFO_WITNESS
+	    | vq_name_flags(vq) | (vq->waited ? VQ_INFO_WAITED : 0)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
 	    | (vq->outdated || vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
 	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
@@ -253,6 +253,9 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 	case VQ_MESSAGE_RAISE:
 		vq_deliver_raise(vq, node_id, message.expected_votes);
 		break;
+	case VQ_MESSAGE_STAND:
+		vq_deliver_stand(vq, node, &message);
+		break;
 	}
 }
 
@@ -261,10 +264,10 @@ vq_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *d
 static int
 vq_leave(void *instance)
 {
-	const struct vq *vq = instance;
+	struct vq *vq = instance;
 
 	if ((vq->settings.file.flags & VQ_DOWNSCALES) == 0)
-		return 0;
+		return vq_witness_leave(vq);
 	/* Safe: when it is delivered here, all others have it. */
 	return vq_send(vq, CS_SAFE, &(struct vq_message) { .type = VQ_MESSAGE_LEAVE }) == 0
 	    ? -EAGAIN : 0;
@@ -330,6 +333,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	vq->ops = cs_host_ops(host);
 	vq->store = vq->ops->store(host);
 	vq->own_id = vq->ops->node_id(host);
+	vq->witness.started_ns = vq_now_ns(vq);
 	LIST_INIT(&vq->clients);
 	r = vq_settings_begin(vq);
 	if (r < 0) {
@@ -345,6 +349,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 	    .expected_votes = vq->expected_told };
 	vq_told_publish(vq);
 	vq_keys_set(vq);		/* corosync-qdevice ends if it does not find them. */
+	vq_witness_report(vq);
 	*ret_instance = vq;
 	return 0;
 }
@@ -358,7 +363,7 @@ vq_exit(void *instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_4,
+	.abi = CS_ENGINE_ABI_5,
 	.service_id = 5,
 	.version = 2,
 	.name = "votequorum",

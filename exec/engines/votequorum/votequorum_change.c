@@ -281,6 +281,9 @@ vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *nex
 	if (next->epoch == vq_epoch_forced(record->current.epoch)) {
 		vq->ops->log(vq->host, LOG_WARNING, "By command of an administrator, absent nodes "
 		    "do not vote any more. If they still run, they may have quorum, too.");
+		if ((next->flags & VQ_WITNESSED) != 0)
+			vq->ops->log(vq->host, LOG_WARNING, "Until these members have written to "
+			    "the witness, absent nodes can start without them.");
 		vq_flag_all(vq, VQ_INFO_WAITED);
 		voters_replace(vq, *next);
 	} else if (vq_may_change(&vq->ring) && vq_next_set(record, next)) {

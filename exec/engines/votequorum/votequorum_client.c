@@ -136,7 +136,7 @@ info_flags(const struct vq *vq, const struct vq_node *node)
 	/* This node knows its own state before the others have heard of it. */
 	const uint32_t ours = node->flags | (node->node_id == vq->own_id ? vq_own_flags(vq) : 0);
 	uint32_t result = (vq_is_sure(vq) ? VOTEQUORUM_INFO_QUORATE : 0)
-	    | ((settings->file.flags & VQ_TWO_NODE) != 0 ? VOTEQUORUM_INFO_TWONODE : 0)
+	    | (vq_has_two_node(vq) ? VOTEQUORUM_INFO_TWONODE : 0)
 	    | (settings->wait_for_all ? VOTEQUORUM_INFO_WAIT_FOR_ALL : 0)
 	    | (settings->last_man_standing ? VOTEQUORUM_INFO_LAST_MAN_STANDING : 0)
 	    | (settings->tie != VQ_TIE_NONE ? VOTEQUORUM_INFO_AUTO_TIE_BREAKER : 0)

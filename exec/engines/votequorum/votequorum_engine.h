@@ -6,6 +6,7 @@
  *	votequorum.c		ordered messages, the result, timers
  *	votequorum_change.c	changes of the voters: proposing and confirming
  *	votequorum_check.c	the invariants
+ *	votequorum_claim.c	the requests to a witness
  *	votequorum_client.c	calls and events of libvotequorum
  *	votequorum_device.c	the quorum device of this node
  *	votequorum_lease.c	what this node may say now
@@ -18,6 +19,8 @@
  *	votequorum_settings.c	the configuration
  *	votequorum_store.c	the voters on disk
  *	votequorum_sync.c	changes of the ring
+ *	votequorum_witness.c	the ring and its witness
+ *	votequorum_witness_report.c	log lines and keys about it
  */
 #ifndef ENGINES_VOTEQUORUM_ENGINE_H
 #define ENGINES_VOTEQUORUM_ENGINE_H
@@ -30,6 +33,7 @@
 
 #include "exec/engines/votequorum/votequorum_message.h"
 #include "exec/engines/votequorum/votequorum_rules.h"
+#include "exec/engines/votequorum/votequorum_witness.h"
 
 #define VQ_KEY_PREFIX	"runtime.votequorum."
 
@@ -48,6 +52,8 @@ struct vq_node {			/* in the configuration, or seen since the start */
 	uint64_t incarnation;		/* with this start of its daemon, */
 	bool leaving;			/* which has said that it is about to leave */
 	uint64_t file_epoch;	/* of its stored voters if they come from its file, plus 1 */
+	uint32_t stand;			/* VQ_STAND_* in this ring, */
+	uint64_t stand_file;		/* about the witness of these voters */
 };
 
 struct vq_client {
@@ -89,6 +95,7 @@ enum vq_timer {
 	VQ_TIMER_STORE,			/* the next attempt */
 	VQ_TIMER_REQUEST,		/* the client stops waiting for its change */
 	VQ_TIMER_REPORT,		/* the latest time for a line in the log */
+	VQ_TIMER_WITNESS,
 	VQ_TIMER_COUNT
 };
 
@@ -96,7 +103,7 @@ struct vq_disk {
 	uint64_t cluster, uuid;		/* of this node's file */
 	uint8_t data[VQ_STORED_BYTES_MAX];	/* that is on the disk, or is being written */
 	size_t len;
-	bool writing;
+	bool writing;			/* this file, or that of the heirs */
 	bool failed;			/* and that was reported */
 };
 
@@ -123,7 +130,8 @@ struct vq {
 	struct vq_result result;	/* of that ring */
 	bool mixed;			/* one of its members has version 1 */
 	bool active;			/* it has not ended */
-	struct cs_ring_id ring_id;	/* of the newest ring */
+	struct cs_ring_id ring_id;	/* of the newest ring, */
+	bool ring_has_ended;		/* and the next one is not known yet */
 	struct vq_ring forming;		/* what the members of that one have announced so far */
 	bool forming_stored;		/* its record comes from a disk */
 	size_t sets_count;		/* messages SETS in it */
@@ -162,6 +170,8 @@ struct vq {
 	uint64_t vouched_ns;		/* the same for what this node says of its own device */
 	uint64_t lapsed_seq;		/* that one ran out in this ring, */
 	uint64_t renewed_seq;		/* and this one was ended for that reason */
+	struct vq_witness witness;
+	struct vq_claim claim;
 	LIST_HEAD(, vq_client) clients;
 };
 
@@ -169,6 +179,21 @@ static inline uint64_t
 vq_now_ns(const struct vq *vq)
 {
 	return vq->ops->now_ns(vq->host);
+}
+
+static inline bool
+vq_is_this_ring(const struct vq *vq, const struct cs_ring_id *ring)
+{
+	return ring->seq == vq->ring_id.seq && ring->rep == vq->ring_id.rep
+	    && ring->nonce == vq->ring_id.nonce;
+}
+
+/* A witness takes its place as long as it is in effect. */
+static inline bool
+vq_has_two_node(const struct vq *vq)
+{
+	return (vq->settings.file.flags & VQ_TWO_NODE) != 0
+	    && (vq->ring.record.current.flags & VQ_WITNESSED) == 0;
 }
 
 /* The earlier of two times, of which 0 means none. */

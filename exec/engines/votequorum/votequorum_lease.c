@@ -93,6 +93,25 @@ may_hold(const struct vq *vq, uint64_t now_ns, bool device)
 	return vq_holds(&ring, out, device);
 }
 
+/* Could those members be a half that gets the vote of the witness? */
+static bool
+half_may_hold(const struct vq *vq, uint64_t now_ns)
+{
+	struct vq_ring ring;
+	size_t count = 0;
+
+	if (!vq_witness_is_hoped(vq))
+		return false;
+	vq_ring_hoped(vq, /* device= */ false, &ring);
+	for (size_t i = 0; i < ring.count; i++) {
+		if (vq->ops->lease_ns(vq->host, ring.member[i].node_id) > now_ns)
+			ring.member[count++] = ring.member[i];
+	}
+	ring.count = count;
+	ring.witness_file = vq_witness_file(vq);
+	return vq_holds(&ring, NULL, /* device= */ false);
+}
+
 /* Once the device has voted for the new ring, only our own waits remain. */
 static bool
 doubt_lasts(const struct vq *vq, uint64_t now_ns)
@@ -103,7 +122,7 @@ doubt_lasts(const struct vq *vq, uint64_t now_ns)
 	const uint64_t before_ns = promise_ns
 	    + (vq->settings.file.device_votes > 0 ? vq->settings.device_sync_timeout_ns : 0);
 
-	if (now_ns < vq->grace_ns
+	if (now_ns < vq->grace_ns || half_may_hold(vq, now_ns)
 	    || (span_ns < before_ns + promise_ns && may_hold(vq, now_ns, /* device= */ false)))
 		return true;
 	return span_ns < vq->settings.device_sync_timeout_ns
@@ -182,6 +201,8 @@ doubt_tell(struct vq *vq, uint64_t now_ns)
 	if (vq->active && told->ring.seq != vq->ring_id.seq) {
 		tell(vq, told->quorate && now_ns < vq->grace_ns, vq->doubt_ns);
 	} else if (!told->quorate || !doubt_lasts(vq, now_ns)) {
+		if (told->quorate && vq_witness_is_undecided(vq))
+			vq->ops->record(vq->host, "witness: gave up", 0, 0);
 		tell(vq, false, vq->doubt_ns);
 	} else if (told->until_ns > now_ns) {
 		told->until_ns = now_ns;
@@ -211,6 +232,7 @@ vq_lease_look(struct vq *vq)
 		doubt_tell(vq, now_ns);
 		look_ns = now_ns + LOOK_NS;
 	}
+	vq_witness_look(vq);
 	vq_timer_set(vq, VQ_TIMER_LEASE, vq_sooner(look_ns, device_look_ns));
 	vq_check(vq);
 }

@@ -9,6 +9,7 @@
 
 #define MAGIC_1	UINT64_C(0x3130535245544f56)	/* "VOTERS01" in the file */
 #define MAGIC_2	UINT64_C(0x3230535245544f56)
+#define MAGIC_HEIRS	UINT64_C(0x3130305352494548)	/* "HEIRS001" */
 #define RUN_SHIFT	24u
 
 _Static_assert(VQ_NODE_VOTES_MAX >> RUN_SHIFT == 0 && VQ_NODES_MAX <= 256, "a run fits a byte");
@@ -98,6 +99,23 @@ get_ring(struct buf_reader *in, struct cs_ring_id *ring)
 	ring->nonce = buf_get_u64(in);
 }
 
+static void
+put_heirs(struct buf_writer *out, const struct vq_heirs *heirs)
+{
+	buf_put_u64(out, heirs->id);
+	buf_put_u64(out, heirs->number);
+	buf_put_u32(out, heirs->heirs);
+}
+
+static bool
+get_heirs(struct buf_reader *in, struct vq_heirs *heirs)
+{
+	heirs->id = buf_get_u64(in);
+	heirs->number = buf_get_u64(in);
+	heirs->heirs = buf_get_u32(in);
+	return heirs->heirs >> WITNESS_NODES_MAX == 0;
+}
+
 size_t
 vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTES_MAX])
 {
@@ -142,6 +160,12 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 		break;
 	case VQ_MESSAGE_RAISE:
 		buf_put_u32(&out, message->expected_votes);
+		break;
+	case VQ_MESSAGE_STAND:
+		put_ring(&out, &message->ring);
+		buf_put_u32(&out, message->flags);
+		buf_put_u64(&out, message->config);
+		put_heirs(&out, &message->heirs);
 		break;
 	}
 	cs_assert(buf_writer_ok(&out));
@@ -205,6 +229,12 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 	case VQ_MESSAGE_RAISE:
 		message.expected_votes = buf_get_u32(&in);
 		break;
+	case VQ_MESSAGE_STAND:
+		get_ring(&in, &message.ring);
+		message.flags = buf_get_u32(&in);
+		message.config = buf_get_u64(&in);
+		valid = get_heirs(&in, &message.heirs);
+		break;
 	default:	/* tidy: open set: a later version may have more */
 		return -EBADMSG;
 	}
@@ -249,5 +279,27 @@ vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored)
 	    || !get(&in, &stored.record.next) || !buf_done(&in))
 		return -EBADMSG;
 	*ret_stored = stored;
+	return 0;
+}
+
+void
+vq_heirs_encode(const struct vq_heirs *heirs, uint8_t data[VQ_HEIRS_BYTES])
+{
+	struct buf_writer out = buf_writer(data, VQ_HEIRS_BYTES);
+
+	buf_put_u64(&out, MAGIC_HEIRS);
+	put_heirs(&out, heirs);
+	cs_assert(buf_writer_ok(&out));
+}
+
+int
+vq_heirs_decode(const void *data, size_t len, struct vq_heirs *ret_heirs)
+{
+	struct buf_reader in = buf_reader(data, len);
+	struct vq_heirs heirs;
+
+	if (buf_get_u64(&in) != MAGIC_HEIRS || !get_heirs(&in, &heirs) || !buf_done(&in))
+		return -EBADMSG;
+	*ret_heirs = heirs;
 	return 0;
 }

@@ -23,6 +23,11 @@
  *   PROPOSE_SET  u8 8, set
  *   RAISE        u8 9, u32 raised votes
  *
+ * Only with a witness, at any time in a ring, and not to members that lack VQ_INFO_WITNESS:
+ *
+ *   heirs    u64 id of the witness, u64 number of its record, u32 heirs
+ *   STAND    u8 10, ring, u32 flags, u64 file, heirs
+ *
  * Among nodes with VQ_INFO_RUNS, the highest byte of the votes in INFO and SETS counts the next
  * voters that are left out, because they have the following ids and the same votes.
  *
@@ -45,6 +50,21 @@ enum vq_message_type {
 	VQ_MESSAGE_SETS = 7,
 	VQ_MESSAGE_PROPOSE_SET = 8,
 	VQ_MESSAGE_RAISE = 9,
+	VQ_MESSAGE_STAND = 10,
+};
+
+/* What a member says about the witness. */
+#define VQ_STAND_OPEN	1u	/* it counts no vote of other members any more */
+#define VQ_STAND_SERVES	2u	/* it had quorum to lose then */
+#define VQ_STAND_KEEPS	4u	/* its last vote was for the same members */
+#define VQ_STAND_SOUND	8u	/* it can use the storage */
+#define VQ_STAND_HOPES	16u	/* it has lately read that a member of this half is an heir */
+#define VQ_STAND_WON	32u	/* it has won a claim for this ring */
+#define VQ_STAND_DROPS	64u	/* it has read a newer record without any member */
+
+struct vq_heirs {			/* a record of a witness */
+	uint64_t id, number;
+	uint32_t heirs;			/* by their places in its head */
 };
 
 #define VQ_SET_BYTES_MAX	(50u + 8u * VQ_NODES_MAX)
@@ -52,17 +72,18 @@ enum vq_message_type {
 
 struct vq_message {
 	enum vq_message_type type;
-	struct cs_ring_id ring;		/* INFO, SETS */
+	struct cs_ring_id ring;		/* INFO, SETS, STAND */
 	uint32_t votes;			/* INFO */
 	uint32_t expected_votes;	/* INFO; SETS and RAISE: the raised votes */
-	uint32_t flags;			/* INFO, STATE */
-	uint64_t config;		/* INFO: of the sender's file */
+	uint32_t flags;			/* INFO, STATE, STAND */
+	uint64_t config;		/* INFO: of the sender's file; STAND: its `file` */
 	uint64_t epoch;			/* CONFIRM */
 	uint64_t ring_seq;		/* CONFIRM, STATE */
 	bool runs;			/* for the encoder: all members have VQ_INFO_RUNS */
 	bool stale;			/* SETS */
 	struct vq_record record;	/* INFO, SETS; proposals: only `next` */
 	struct vq_voters file, ended;	/* SETS */
+	struct vq_heirs heirs;		/* STAND */
 };
 
 /* Returns the length. */
@@ -85,4 +106,9 @@ struct vq_stored {
 #define VQ_STORED_BYTES_MAX	(32u + 2u * VQ_SET_BYTES_MAX)
 size_t vq_stored_encode(const struct vq_stored *stored, uint8_t data[VQ_STORED_BYTES_MAX]);
 int vq_stored_decode(const void *data, size_t len, struct vq_stored *ret_stored);
+
+/* In another file it keeps the newest record that it knows: "HEIRS001", heirs. */
+#define VQ_HEIRS_BYTES	28u
+void vq_heirs_encode(const struct vq_heirs *heirs, uint8_t data[VQ_HEIRS_BYTES]);
+int vq_heirs_decode(const void *data, size_t len, struct vq_heirs *ret_heirs);
 #endif

@@ -7,14 +7,14 @@
 
 #include "exec/engines/votequorum/votequorum_rules.h"
 
-/* Add the members that do not vote yet. */
+/* Add the members that do not vote yet.  A witness has no place for them. */
 static void
 members_add(const struct vq_ring *ring, struct vq_voters *next)
 {
 	for (size_t i = 0; i < ring->count && next->count < VQ_NODES_MAX; i++) {
 		const struct vq_member *member = &ring->member[i];
 
-		if (member->votes > 0 && !member->removed
+		if (member->votes > 0 && !member->removed && !vq_is_witnessed(next)
 		    && vq_voter_find(next, member->node_id) == NULL)
 			vq_voter_set(next, member->node_id, member->votes);
 	}
@@ -187,7 +187,7 @@ command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
 		*next = next_begin(ring, &ring->record.current);
 		if (next->count == 0)
 			members_add(ring, next);
-		return ring->record.next.epoch != 0 ? -EAGAIN : 0;
+		return ring->record.next.epoch != 0 ? -EAGAIN : vq_is_witnessed(next) ? -EINVAL : 0;
 	}
 	*next = next_begin(ring, settings->file.file != ring->record.current.file ? &settings->file
 	    : &ring->record.current);

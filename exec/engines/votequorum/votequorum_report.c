@@ -189,6 +189,9 @@ remedy_find(const struct vq *vq, uint32_t absent_votes, struct text *text)
 {
 	const char *why = reason_find(vq, absent_votes);
 
+	if ((why == NULL || vq->result.lack == VQ_LACK_NOTHING) && !vq->outdated
+	    && vq_witness_remedy(vq, text))
+		return;
 	if (why != NULL)
 		text_add(text, "%s", why);
 	else
@@ -301,7 +304,7 @@ vq_keys_set(struct vq *vq)
 	key_u32(vq, VQ_KEY_PREFIX "ev_barrier", vq->result.expected_votes);
 	if (vq->settings.tracks_expected || (vq->settings.file.flags & VQ_DOWNSCALES) != 0)
 		key_u32(vq, VQ_KEY_PREFIX "ev_tracking_barrier", vq->result.expected_votes);
-	key_u8(vq, VQ_KEY_PREFIX "two_node", (vq->settings.file.flags & VQ_TWO_NODE) != 0);
+	key_u8(vq, VQ_KEY_PREFIX "two_node", vq_has_two_node(vq));
 	if (vq->settings.wait_for_all)
 		key_u8(vq, VQ_KEY_PREFIX "wait_for_all_status", !vq->waited);
 	key_u32(vq, VQ_KEY_PREFIX "atb_type", vq->settings.tie);

@@ -146,6 +146,17 @@ master_wins(const struct side *side, const struct vq_voters *voters, struct tall
 	return false;
 }
 
+/* The witness may give its vote to any member that has left the ring, so the vote needs all. */
+static bool
+has_witness_vote(const struct side *side, const struct vq_voters *voters)
+{
+	bool has_vote = vq_is_witnessed(voters) && side->ring->witness_file == voters->file;
+
+	for (size_t i = 0; has_vote && side->out != NULL && i < side->ring->count; i++)
+		has_vote = !side->out[i];
+	return has_vote && !side->changes;
+}
+
 /* A majority stays one wherever the tie breaker has gone, but not when voters were removed. */
 static bool
 has_quorum(const struct side *side, const struct vq_voters *voters)
@@ -156,7 +167,7 @@ has_quorum(const struct side *side, const struct vq_voters *voters)
 	const struct tally sure = doubts(side, voters, VQ_TIE_MOVES)
 	    ? tally_make(side, voters, true) : all;
 
-	return is_majority(voters, all.ours + device, false)
+	return is_majority(voters, all.ours + device, has_witness_vote(side, voters))
 	    || is_majority(voters, sure.ours + device, sure.breaks_tie)
 	    || (vq_is_pair(voters) && all.ours > 0 && !side->changes)
 	    || master_wins(side, voters, all);
@@ -216,7 +227,7 @@ static struct rest
 rest_make(const struct side *side, const struct vq_voters *voters, struct tally tally, bool doubts)
 {
 	const struct vq_voters *target = side->target;
-	const bool suffice = survivors_suffice(side, voters);
+	const bool suffice = !vq_is_witnessed(voters) && survivors_suffice(side, voters);
 	struct rest rest = { .absent = tally.unnamed, .votes = tally.unnamed,
 	    .have_left = tally.unnamed == 0, .has_lowest = true };
 	bool first = true;
@@ -303,7 +314,8 @@ outweighs(const struct side *side, const struct vq_voters *voters)
 		return true;
 	if (behind && (voters->flags & VQ_SHRINKS) != 0)
 		return false;
-	if (ours != theirs)
+	/* The other half keeps the vote of a witness, also when that was deleted. */
+	if (ours != theirs || vq_is_witnessed(voters))
 		return ours > theirs;
 	return theirs == rest.votes && !(behind && voters->tie_node != 0)
 	    && wins_tie(side, voters, &rest);

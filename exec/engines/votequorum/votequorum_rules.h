@@ -21,6 +21,7 @@
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
 #define VQ_INFO_RULES_4		4096u	/* it has the rules that ask has_rules_4() */
+#define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */
@@ -52,6 +53,7 @@ struct vq_ring {
 	struct vq_voters ended;
 	uint32_t raised_votes;		/* an administrator expects so many; 0: none does */
 	uint32_t least_votes;		/* see struct vq_settings */
+	uint64_t witness_file;		/* it has the vote in the voters of this file; 0: in none */
 	bool wait_for_all;
 };
 
@@ -72,6 +74,13 @@ struct vq_result {
 	uint32_t total_votes;		/* of the members, with the device's */
 	uint32_t quorum_votes;		/* so many are needed */
 };
+
+/* Forced voters name the witness of their file, but do not count on it. */
+static inline bool
+vq_is_witnessed(const struct vq_voters *voters)
+{
+	return (voters->flags & (VQ_WITNESSED | VQ_FORCED)) == VQ_WITNESSED;
+}
 
 /* --- votequorum_rules.c --- */
 

@@ -85,6 +85,8 @@ keys_get(const struct vq *vq, struct vq_keys *keys)
 		keys->number[i] = number_get(vq, vq_key_names[i]);
 	(void) text_get(vq, VQ_KEY_TIE_NODES, keys->tie_nodes, sizeof keys->tie_nodes);
 	keys->has_device = text_get(vq, VQ_KEY_DEVICE_MODEL, key, sizeof key);
+	keys->has_witness = text_get(vq, VQ_KEY_WITNESS, key, sizeof key);
+	(void) text_get(vq, VQ_KEY_WITNESS_ID, keys->witness_id, sizeof keys->witness_id);
 	for (size_t at = 0; at < VQ_NODES_MAX; at = ++keys->node_count) {
 		(void) snprintf(key, sizeof key, NODE_PREFIX "%zu.", at);
 		if (vq->store->next(vq->host, key, "", &first, &value) < 0)
@@ -129,6 +131,9 @@ settings_read(struct vq *vq)
 		    "expected_votes.");
 		return -EINVAL;
 	}
+	(void) text_get(vq, VQ_KEY_WITNESS, vq->witness.path, sizeof vq->witness.path);
+	vq->witness.file_has_two_node = keys.number[VQ_KEY_TWO_NODE].value != 0;
+	vq->witness.hides_two_node = false;
 	vq->disk.cluster = text_hash(vq, "totem.cluster_name");
 	vq->disk.uuid = text_hash(vq, "totem.cluster_uuid");
 	if (settings->file.file == file && vq_file_votes(settings, vq->own_id) == votes)
@@ -226,6 +231,7 @@ reload_end(struct vq *vq)
 	if (had_device && vq->settings.file.device_votes == 0)
 		vq_device_remove(vq);
 	vq_compute(vq);
+	vq_witness_report(vq);
 	if (vq->active && !vq->news && !vq->told.quorate && vq->settings.file.file != file)
 		vq_report(vq);
 	vq_propose_due(vq);

@@ -11,6 +11,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define FILE_NAME	"votequorum"
+#define HEIRS_NAME	"votequorum.witness"
 #define NO_NAME		UINT64_MAX
 #define AGAIN_NS	SEC_NS
 
@@ -36,14 +37,30 @@ is_stored(struct vq *vq)
 	return false;
 }
 
+/* Nothing waits for this file.  If a write fails, the next record gets its turn. */
+static void
+heirs_store(struct vq *vq)
+{
+	uint8_t data[VQ_HEIRS_BYTES];
+
+	if (!vq->claim.unstored || vq->disk.writing)
+		return;
+	vq_heirs_encode(&vq->claim.known, data);
+	vq->disk.writing = vq->ops->keep(vq->host, HEIRS_NAME, data, sizeof data) == 0;
+	vq->claim.unstored = false;
+}
+
 void
 vq_store(struct vq *vq)
 {
-	if (vq->remembers && (vq->ring.record.current.flags & VQ_FORCED) == 0 && !is_stored(vq))
-		return;
-	if (vq->confirm_due)
+	const bool is_kept = !vq->remembers || (vq->ring.record.current.flags & VQ_FORCED) != 0
+	    || is_stored(vq);
+
+	if (is_kept && vq->confirm_due) {
 		vq_unsent_add(vq, VQ_UNSENT_CONFIRM);
-	vq->confirm_due = false;
+		vq->confirm_due = false;
+	}
+	heirs_store(vq);
 }
 
 void
@@ -52,13 +69,16 @@ vq_kept(void *instance, const char *name, int error)
 	struct vq *vq = instance;
 	struct vq_disk *disk = &vq->disk;
 
-	(void) name;
+	disk->writing = false;
+	if (strcmp(name, HEIRS_NAME) == 0) {
+		vq_store(vq);
+		return;
+	}
 	if (error < 0 && !disk->failed)
 		vq->ops->log(vq->host, LOG_WARNING, "Changes of votes wait, because this node "
 		    "cannot store them: %s", strerror(-error));
 	if (error == 0 && disk->failed)
 		vq->ops->log(vq->host, LOG_NOTICE, "This node can store changes of votes again.");
-	disk->writing = false;
 	disk->failed = error < 0;
 	if (disk->failed) {
 		disk->len = 0;
@@ -95,8 +115,8 @@ is_ours(const struct vq *vq, const struct vq_stored *stored)
 	    || stored->record.next.file == file || stored->stale_file == file;
 }
 
-void
-vq_restore(struct vq *vq)
+static void
+voters_restore(struct vq *vq)
 {
 	struct vq_disk *disk = &vq->disk;
 	const ssize_t len = vq->ops->kept_before(vq->host, FILE_NAME, disk->data,
@@ -138,4 +158,15 @@ vq_restore(struct vq *vq)
 	vq->stale_file = stored.stale_file;
 	vq->remembers = true;
 	disk->len = (size_t) len;
+}
+
+void
+vq_restore(struct vq *vq)
+{
+	uint8_t data[VQ_HEIRS_BYTES];
+	const ssize_t len = vq->ops->kept_before(vq->host, HEIRS_NAME, data, sizeof data);
+
+	if (len > 0)
+		(void) vq_heirs_decode(data, (size_t) len, &vq->claim.known);
+	voters_restore(vq);
 }

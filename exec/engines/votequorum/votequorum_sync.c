@@ -23,7 +23,9 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->active = false;
 	vq->timer[VQ_TIMER_REPORT] = vq->timer[VQ_TIMER_SHRINK] = 0;
 	vq_requester_end(vq, CS_ERR_TRY_AGAIN);
-	if (configuration->kind != CS_CONFIG_REGULAR) {
+	vq_witness_ring(vq);
+	vq->ring_has_ended = configuration->kind != CS_CONFIG_REGULAR;
+	if (vq->ring_has_ended) {
 		vq_lease_part(vq, configuration);
 		return;
 	}
@@ -46,7 +48,8 @@ static void
 ring_guess(const struct vq *vq, struct vq_ring *ring)
 {
 	*ring = (struct vq_ring) { .record = vq->ring.record, .ended = vq_nodes_ended(vq),
-	    .least_votes = vq->settings.least_votes, .raised_votes = vq->own_raised };
+	    .least_votes = vq->settings.least_votes, .raised_votes = vq->own_raised,
+	    .witness_file = vq->witness.vote };
 	vq_file_add(ring, &vq->settings.file);
 	for (size_t i = 0; i < vq->node_count; i++) {
 		const struct vq_node *node = &vq->node[i];
@@ -69,6 +72,8 @@ vq_ring_hoped(const struct vq *vq, bool device, struct vq_ring *ret_ring)
 		*ret_ring = vq->ring;
 	else
 		ring_guess(vq, ret_ring);
+	if (!vq->active && !vq_witness_has_vote(vq) && vq_witness_is_hoped(vq))
+		ret_ring->witness_file = vq_witness_file(vq);
 	for (size_t i = 0; i < ret_ring->count; i++) {
 		struct vq_member *member = &ret_ring->member[i];
 
@@ -164,7 +169,8 @@ must_wait(struct vq *vq, bool is_early)
 {
 	const uint64_t now_ns = vq_now_ns(vq), bound_ns = vq_bound_ns(vq);
 
-	if (vq_device_is_awaited(vq) && waiting_helps(vq, 0))
+	if ((vq_device_is_awaited(vq) || (vq->told.quorate && vq_witness_is_undecided(vq)))
+	    && waiting_helps(vq, 0))
 		return true;
 	if (bound_ns > now_ns && may_be_in_service(vq, is_early)
 	    && waiting_helps(vq, VQ_INFO_BOUND)) {
@@ -259,6 +265,8 @@ vq_sync_process(void *instance)
 	const bool is_early = early_look(vq, now_ns);
 	int r;
 
+	if (vq_witness_open(vq))
+		vq_lease_look(vq);
 	if (is_early && !has_all_leases(vq, now_ns))
 		return now_ns < vq->begin_ns + EARLY_LOOK_NS ? -EAGAIN : plea_send(vq);
 	if (!vq->info_sent) {
@@ -275,8 +283,7 @@ vq_sync_process(void *instance)
 static bool
 is_of_this_ring(const struct vq *vq, const struct vq_message *message)
 {
-	return !vq->active && message->ring.seq == vq->ring_id.seq
-	    && message->ring.rep == vq->ring_id.rep && message->ring.nonce == vq->ring_id.nonce;
+	return !vq->active && vq_is_this_ring(vq, &message->ring);
 }
 
 /* All members get these messages in the same order, so they choose the same one of two records that
@@ -393,6 +400,8 @@ vq_sync_activate(void *instance)
 		vq->own_raised = 0;
 	stale_find(vq);
 	vq->active = vq->news = true;
+	(void) vq_witness_open(vq);
+	vq->ring.witness_file = vq->witness.vote;
 	vq->doubt_ns = vq->vote_ns = 0;
 	memset(vq->parted_ns, 0, sizeof vq->parted_ns);
 	if (vq->settings.last_man_standing)

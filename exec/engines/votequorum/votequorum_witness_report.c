@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * What an administrator sees of the witness: log lines, keys, and events in the flight record.
+ */
+#include <inttypes.h>
+#include <string.h>
+#include <syslog.h>
+
+#include <corosync/util/text.h>
+
+#include "exec/base/hash.h"
+#include "exec/engines/votequorum/votequorum_engine.h"
+
+#define PREFIX		VQ_KEY_PREFIX "witness."
+#define LINE_BYTES	256u
+#define ADVICE		" Run 'corosync-setup witness' to make a new one."
+
+static const struct {
+	const char *state, *event, *reason, *advice;
+} healths[] = {
+	[VQ_HEALTH_UNKNOWN] = { "unknown", NULL, "it has not been read yet", "" },
+	[VQ_HEALTH_OK] = { "ok", "witness: works", "", "" },
+	[VQ_HEALTH_HANGS] = { "hangs", "witness: hangs", "it does not answer", "" },
+	[VQ_HEALTH_FAILS] = { "fails", "witness: fails", "it cannot be ", "" },
+	[VQ_HEALTH_INVALID] = { "invalid", "witness: invalid", "it is damaged, or belongs to "
+	    "another cluster or node list", ADVICE },
+	[VQ_HEALTH_RESTORED] = { "restored", "witness: restored", "it lacks a record that it has "
+	    "had, so it was restored, cloned or cached", ADVICE },
+	[VQ_HEALTH_UNUSED] = { "unused", NULL, "", "" },
+	[VQ_HEALTH_OLD_MEMBER] = { "unused", NULL, "a version without witnesses runs on node ",
+	    "" },
+};
+
+static const char *const faults[] = {
+	[VQ_WITNESS_FINE] = "the file of this node differs from the voters that are in effect",
+	[VQ_WITNESS_BAD_ID] = "the file lacks its path or a valid witness_id",
+	[VQ_WITNESS_OTHER_NODES] = "it was made for another node list",
+	[VQ_WITNESS_COUNT] = "the number of nodes is odd or above 16",
+	[VQ_WITNESS_VOTES] = "the nodes do not have one vote each",
+	[VQ_WITNESS_SETTING] = "a quorum device, last_man_standing or allow_downscale is set",
+};
+
+static enum vq_health
+health_of(const struct vq *vq)
+{
+	return vq->claim.head.id == 0 ? VQ_HEALTH_UNUSED
+	    : vq_witness_old_member(vq) != 0 ? VQ_HEALTH_OLD_MEMBER : vq->claim.health;
+}
+
+static int
+error_of(const struct vq_claim *claim)
+{
+	return -(claim->read_error < 0 ? claim->read_error : claim->write_error);
+}
+
+static void
+reason_add(const struct vq *vq, struct text *text)
+{
+	const enum vq_health health = health_of(vq);
+
+	text_add(text, "%s", health == VQ_HEALTH_UNUSED ? faults[vq->settings.witness_fault]
+	    : healths[health].reason);
+	if (health == VQ_HEALTH_FAILS)
+		text_add(text, "%s (%s)", vq->claim.read_error < 0 ? "read" : "written",
+		    strerror(error_of(&vq->claim)));
+	if (health == VQ_HEALTH_OLD_MEMBER)
+		text_add(text, "%" PRIu32, vq_witness_old_member(vq));
+}
+
+static void
+nodes_add(const struct vq *vq, uint32_t places, struct text *text)
+{
+	for (uint32_t i = 0; i < vq->claim.head.count; i++) {
+		if ((places >> i & 1) != 0)
+			text_add(text, "%s%" PRIu32, (places & ((1u << i) - 1)) != 0 ? " " : "",
+			    vq->claim.head.node_id[i]);
+	}
+}
+
+bool
+vq_witness_remedy(const struct vq *vq, struct text *text)
+{
+	if (vq_witness_file(vq) == 0 || vq_witness_lead(vq) != 0 || vq_witness_has_vote(vq))
+		return false;
+	if (health_of(vq) > VQ_HEALTH_OK) {
+		text_add(text, " The witness cannot give its vote, because ");
+		reason_add(vq, text);
+		text_add(text, ".");
+	} else if (!vq->witness.lost) {
+		text_add(text, " Quorum waits for the vote of the witness.");
+	} else if (vq->claim.known.heirs == 0) {
+		text_add(text, " The witness cannot give its vote, because all nodes have not been "
+		    "together since it was made.");
+	} else {
+		text_add(text, " The witness belongs to the nodes ");
+		nodes_add(vq, vq->claim.known.heirs, text);
+		text_add(text, ", which went on without these members or stopped later. If they "
+		    "are off, 'corosync-quorumtool -e' gives quorum, but the data here may be "
+		    "old.");
+	}
+	return true;
+}
+
+/* A change of the voters leaves the witness unused for a moment, so that gets no line. */
+static void
+health_log(struct vq *vq, enum vq_health health, const char *reason)
+{
+	const enum vq_health before = vq->witness.logged;
+
+	if (health == before || health == VQ_HEALTH_UNKNOWN)
+		return;
+	vq->witness.logged = health == VQ_HEALTH_UNUSED ? VQ_HEALTH_UNKNOWN : health;
+	if (health == VQ_HEALTH_UNUSED || (health == VQ_HEALTH_OK && before == VQ_HEALTH_UNKNOWN))
+		return;
+	if (healths[health].event != NULL)
+		vq->ops->record(vq->host, healths[health].event, (uint64_t) error_of(&vq->claim),
+		    0);
+	if (health == VQ_HEALTH_OK)
+		vq->ops->log(vq->host, LOG_NOTICE, "The witness %s works again.", vq->claim.path);
+	else
+		vq->ops->log(vq->host, LOG_WARNING, "The witness %s cannot give its vote to this "
+		    "node, because %s.%s", vq->claim.path, reason, healths[health].advice);
+}
+
+static void
+key_set(const struct vq *vq, const char *name, uint32_t type, const void *data, size_t len)
+{
+	const struct cs_value value = { type, data, type == CS_VALUE_STRING ? strlen(data) : len };
+
+	(void) vq->store->set(vq->host, NULL, name, &value);
+}
+
+static void
+flag_set(const struct vq *vq, const char *name, uint8_t flag)
+{
+	key_set(vq, name, CS_VALUE_UINT8, &flag, sizeof flag);
+}
+
+/* With two_node, sbd resets a node that has lost its disks and its peer, whatever quorum says. */
+static void
+two_node_publish(struct vq *vq, bool in_effect)
+{
+	const bool hides = in_effect && vq->witness.file_has_two_node;
+
+	if (hides != vq->witness.hides_two_node)
+		flag_set(vq, vq_key_names[VQ_KEY_TWO_NODE], !hides);
+	vq->witness.hides_two_node = hides;
+}
+
+struct facts {				/* all that the keys depend on; it has no padding */
+	uint64_t number;
+	uint32_t health, in_effect, has_vote, heirs, able, detail;
+};
+
+static void
+keys_set(struct vq *vq, const struct facts *facts)
+{
+	struct text reason = TEXT_NEW(LINE_BYTES), heirs = TEXT_NEW(LINE_BYTES);
+	struct text able = TEXT_NEW(LINE_BYTES);
+
+	reason_add(vq, &reason);
+	nodes_add(vq, facts->heirs, &heirs);
+	nodes_add(vq, facts->able, &able);
+	key_set(vq, PREFIX "state", CS_VALUE_STRING, healths[facts->health].state, 0);
+	key_set(vq, PREFIX "reason", CS_VALUE_STRING, reason.str, 0);
+	key_set(vq, PREFIX "heirs", CS_VALUE_STRING, heirs.str, 0);
+	key_set(vq, PREFIX "able", CS_VALUE_STRING, able.str, 0);
+	key_set(vq, PREFIX "number", CS_VALUE_UINT64, &facts->number, sizeof facts->number);
+	flag_set(vq, PREFIX "in_effect", facts->in_effect != 0);
+	flag_set(vq, PREFIX "has_vote", facts->has_vote != 0);
+	flag_set(vq, PREFIX "protects",
+	    2 * (uint32_t) __builtin_popcount(facts->able) > vq->claim.head.count);
+	health_log(vq, facts->health, reason.str);
+}
+
+static void
+keys_remove(struct vq *vq)
+{
+	struct cs_value value;
+	const char *key = "";
+
+	while (vq->store->next(vq->host, PREFIX, key, &key, &value) == 0)
+		(void) vq->store->remove(vq->host, NULL, key);
+	vq->witness.reported = 0;
+	vq->witness.logged = VQ_HEALTH_UNKNOWN;
+}
+
+void
+vq_witness_report(struct vq *vq)
+{
+	const struct vq_claim *claim = &vq->claim;
+	struct facts facts = { .in_effect = (vq->ring.record.current.flags & VQ_WITNESSED) != 0 };
+
+	two_node_publish(vq, facts.in_effect);
+	if (!facts.in_effect && vq->settings.witness.id == 0
+	    && vq->settings.witness_fault == VQ_WITNESS_FINE) {
+		if (vq->witness.reported != 0)
+			keys_remove(vq);
+		return;
+	}
+	facts.health = health_of(vq);
+	facts.detail = vq_witness_old_member(vq) + (uint32_t) error_of(claim)
+	    + vq->settings.witness_fault;
+	facts.has_vote = vq_witness_has_vote(vq) && vq_witness_lead(vq) == 0;
+	facts.number = claim->head.id != 0 ? claim->known.number : 0;
+	facts.heirs = claim->head.id != 0 ? claim->known.heirs : 0;
+	facts.able = facts.heirs & vq_witness_members(vq, VQ_STAND_SOUND);
+	if (vq->witness.reported != hash_bytes(&facts, sizeof facts))
+		keys_set(vq, &facts);
+	vq->witness.reported = hash_bytes(&facts, sizeof facts);
+}
