@@ -139,7 +139,7 @@ class Edits(unittest.TestCase):
             with self.subTest(value), self.assertRaises(Failure):
                 Settings(Here(), ONE_LINE).assigned({"totem.cluster_uuid": value})
 
-    def test_set_does_not_lead_to_a_second_witness(self) -> None:
+    def test_set_does_not_lead_to_a_second_qnetd(self) -> None:
         for word in "host=192.0.2.9", "HOST=", "port=5404", "algorithm=lms":
             with self.subTest(word), self.assertRaisesRegex(ArgumentTypeError, "device"):
                 assignment(f"quorum.device.net.{word}")

@@ -16,7 +16,7 @@ dist_setupmodules_DATA += tools/setup/corosync_setup/status.py \
 	tools/setup/corosync_setup/verdict.py tools/setup/corosync_setup/census.py \
 	tools/setup/corosync_setup/survey.py tools/setup/corosync_setup/findings.py \
 	tools/setup/corosync_setup/device.py tools/setup/corosync_setup/qdevice.py \
-	tools/setup/corosync_setup/witness.py
+	tools/setup/corosync_setup/qnetd.py
 dist_setupmodules_DATA += tools/setup/corosync_setup/cluster.py \
 	tools/setup/corosync_setup/options.py tools/setup/corosync_setup/pacemaker.py \
 	tools/setup/corosync_setup/reach.py tools/setup/corosync_setup/configure.py \

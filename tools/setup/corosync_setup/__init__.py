@@ -21,7 +21,7 @@ name and no key is ever part of a command line of a shell.
     judge      what is dangerous in such a picture
     device     the steps of device add and device remove
     qdevice    corosync-qdevice and its certificates
-    witness    the host of corosync-qnetd
+    qnetd      the host of corosync-qnetd
     configure  set and link
     restart    the restart of one node after the other
     service    stop and start

@@ -26,7 +26,7 @@ RESERVED = {
     r"totem\.nodeid|nodelist\.(?!node\.\d+\.(quorum_votes|ring\d_addr)$).*":
         "Use the commands add and remove.",
     r"quorum\.device(\.model|\.net)?": "Use 'corosync-setup device'.",
-    # Nodes that are down, or whose device has not restarted, would go on asking the old witness.
+    # Nodes that are down, or whose device has not restarted, would go on asking the old host.
     r"quorum\.device\.net\.(host|port|algorithm)":
         "Use 'corosync-setup device remove', and then 'corosync-setup device add'.",
     r"uidgid\..*": "Put a file into the directory uidgid.d, and reload.",

@@ -18,10 +18,10 @@ from .host import Host, call_all
 from .judge import Picture, device_times_ms
 from .options import Commands, Options
 from .picture import rules_of
+from .qnetd import Qnetd
 from .restart import pending
 from .run import Run, reason, say
 from .settings import Settings
-from .witness import Witness
 
 NET = "quorum.device.net"
 EXCLUDED = "last_man_standing", "auto_tie_breaker", "allow_downscale"
@@ -89,14 +89,14 @@ def _is_node(cluster: Cluster, address: str) -> bool:
         address in probe.resolve(name) for node in cluster.absent for name in node.names)
 
 
-def _address(cluster: Cluster, witness: Witness, given: list[str]) -> str:
+def _address(cluster: Cluster, qnetd: Qnetd, given: list[str]) -> str:
     """The file gets an address, so that the vote depends on no name server."""
-    known = [*given, *probe.resolve(witness.name), *filter(None, [witness.ssh_address])]
+    known = [*given, *probe.resolve(qnetd.name), *filter(None, [qnetd.ssh_address])]
     address = next(filter(network.is_usable, known), None)
-    if not witness.ssh or (address and _is_node(cluster, address)):
-        raise Failure(f"{witness.name} is a node. The device needs a machine outside the cluster.")
+    if not qnetd.ssh or (address and _is_node(cluster, address)):
+        raise Failure(f"{qnetd.name} is a node. The device needs a machine outside the cluster.")
     if not address or len(given) > 1:
-        raise Failure(f"{witness.name} needs one address. Give it as {witness.name}=ADDRESS.")
+        raise Failure(f"{qnetd.name} needs one address. Give it as {qnetd.name}=ADDRESS.")
     for file in cluster.files.values():
         had = file.keys.get(f"{NET}.host", "")
         is_same = cluster.options.algorithm in (None, file.keys.get(f"{NET}.algorithm", "ffsplit"))
@@ -106,7 +106,7 @@ def _address(cluster: Cluster, witness: Witness, given: list[str]) -> str:
     return address
 
 
-def _certify(cluster: Cluster, witness: Witness, authority: str, run: Run) -> None:
+def _certify(cluster: Cluster, qnetd: Qnetd, authority: str, run: Run) -> None:
     """Certificates from before the device was configured may be those of another name."""
     hosts, name = list(cluster.files), cluster.own.keys["totem.cluster_name"]
     # NSS puts such a name in quotes before it compares it with that of the cluster.
@@ -116,27 +116,27 @@ def _certify(cluster: Cluster, witness: Witness, authority: str, run: Run) -> No
             if cluster.files[host].has_device and qdevice.trusts(host, authority)]
     if not good:
         good = hosts[:1]
-        qdevice.certificate_make(run, good[0], witness, authority, name)
+        qdevice.certificate_make(run, good[0], qnetd, authority, name)
     qdevice.certificates_copy(run, good[0], [host for host in hosts if host not in good])
 
 
-def _witness_use(cluster: Cluster, witness: Witness, address: str, run: Run) -> dict[str, str]:
+def _qnetd_use(cluster: Cluster, qnetd: Qnetd, address: str, run: Run) -> dict[str, str]:
     """Prepares the connections, and returns their keys for the section net."""
-    if not witness.prepare(run):
-        _certify(cluster, witness, "", run)
+    if not qnetd.prepare(run):
+        _certify(cluster, qnetd, "", run)
         return {"host": address, "tls": "required"}
     name = cluster.own.keys["totem.cluster_name"]
-    port, authority, clients = witness.service(name)
+    port, authority, clients = qnetd.service(name)
     others = [client for client in clients if not _is_node(cluster, client)]
     if others and not cluster.own.has_device:
-        raise Failure(f"{witness.name} serves another cluster with the name {name!r}, at "
+        raise Failure(f"{qnetd.name} serves another cluster with the name {name!r}, at "
                       f"{', '.join(others)}, and would take both for one. {RENAME}")
-    say(f"Step: check that the nodes reach {witness.name}.")
+    say(f"Step: check that the nodes reach {qnetd.name}.")
     qdevice.port_check(list(cluster.files), address, port)
     if authority:
-        _certify(cluster, witness, authority, run)
+        _certify(cluster, qnetd, authority, run)
     else:
-        say(f"Note: corosync-qnetd on {witness.name} runs without TLS.")
+        say(f"Note: corosync-qnetd on {qnetd.name} runs without TLS.")
     return {"host": address, "port": port, "tls": "required" if authority else "off"}
 
 
@@ -168,12 +168,12 @@ def add(options: Options, run: Run) -> str:
     if times and not cluster.own.has_device:
         say(f"Note: The device gets times that fit sbd's watchdog of {present.watchdogs_s[0]} s.")
     say(f"Step: connect to {options.host[0]}.")
-    witness = Witness(options.host[0], options.user, options.places)
-    net.update(_witness_use(cluster, witness, _address(cluster, witness, options.host[1]), run))
+    qnetd = Qnetd(options.host[0], options.user, options.places)
+    net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
     _apply(_files(cluster, lambda file: _with(file, net, times)), running, run)
     qdevice.start(run, hosts, running.values())
     qdevice.votes_await(run, list(running.values()))
-    return f"The quorum device on {witness.name} votes."
+    return f"The quorum device on {qnetd.name} votes."
 
 
 def _removal_check(cluster: Cluster, file: Settings, running: dict[int, Host]) -> None:
@@ -205,7 +205,7 @@ def remove(options: Options, run: Run) -> str:
         say("Note: With two_node, one node goes on alone. That needs fencing."
             if files[0].is_on("quorum.two_node") else "Note: Two nodes have quorum only while both "
             "run. With fencing, --two-node lets one go on alone.")
-    # The witness would give its vote to nodes that do not take part in the reload.
+    # corosync-qnetd would give its vote to nodes that do not take part in the reload.
     run.do(f"stop {qdevice.UNIT}",
            [host for host in qdevice.having(hosts, "active") if host not in running.values()],
            ("device_service", "stop"), ("device_service", "start"))

@@ -19,9 +19,9 @@ from typing import Container
 from . import Failure
 from .agent import Agent, Requests, command, file_write, must
 from .host import CONNECT_S, Host, call_all
+from .qnetd import AUTHORITY, Qnetd
 from .run import Run, names, until
 from .settings import Settings
-from .witness import AUTHORITY, Witness
 
 UNIT = "corosync-qdevice"
 TOOL = "corosync-qdevice-net-certutil"
@@ -118,10 +118,10 @@ def port_check(hosts: list[Host], address: str, port: str) -> None:
         raise Failure("\n".join([*faults, "Check corosync-qnetd, the firewalls and the routes."]))
 
 
-def certificate_make(run: Run, host: Host, witness: Witness, authority: str, cluster: str) -> None:
-    if run.step(f"make a certificate, signed by {witness.name},", [host]):
+def certificate_make(run: Run, host: Host, qnetd: Qnetd, authority: str, cluster: str) -> None:
+    if run.step(f"make a certificate, signed by {qnetd.name},", [host]):
         run.way_back.append((host, "device_write", (host.call("device_read"),)))
-        host.call("device_accept", witness.sign(host.call("device_request", authority, cluster)))
+        host.call("device_accept", qnetd.sign(host.call("device_request", authority, cluster)))
 
 
 def trusts(host: Host, authority: str) -> bool:
@@ -142,7 +142,7 @@ def start(run: Run, hosts: list[Host], running: Container[Host]) -> None:
     idle = [host for host in having(hosts, "connected", False) if host in running]
     run.way_back += [(host, "device_service", ("stop",)) for host in having(idle, "active", False)
                      if not run.dry]
-    # With lms, a device that has lost its witness may still hold the vote.
+    # With lms, a device that has lost corosync-qnetd may still hold the vote.
     run.do(f"start {UNIT}", having(idle, "votes", False), ("device_service", "restart"))
 
 

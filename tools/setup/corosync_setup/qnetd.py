@@ -25,7 +25,7 @@ echo "enabled=$(systemctl is-enabled corosync-qnetd)"
 [ ! -e {DATABASE}/cert9.db ] && [ ! -e {DATABASE}/cert8.db ] || echo database=yes"""
 
 
-class Witness(Host):
+class Qnetd(Host):
     """It may serve other clusters, so nothing there is ever stopped or replaced."""
 
     def command_make(self) -> list[str]:
