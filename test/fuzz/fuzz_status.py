@@ -105,11 +105,14 @@ def damaged(rng: random.Random, text: str) -> str:
 def main(count: int = 300, seed: int = 1) -> None:
     cases_check()
     rng = random.Random(seed)
+    witness = {"witness": (0, "".join(f"runtime.votequorum.witness.{key} (str) = {value}\n" for
+                                      key, value in (("state", "ok"), ("heirs", "1 2"),
+                                                     ("able", "1"), ("protects", "0"))))}
     for _ in range(count):
         failures_check(rng)
         screen(*([damaged(rng, line) for line in lines({
             name: (int(rng.random() < 0.1), damaged(rng, text))
-            for name, (_, text) in answers(own).items()})] for own in IDS))
+            for name, (_, text) in {**answers(own), **witness}.items()})] for own in IDS))
     print(f"{count} executions")
 
 

@@ -31,6 +31,9 @@ dist_setupmodules_DATA += tools/setup/corosync_setup/fencing.py \
 	tools/setup/corosync_setup/judge.py tools/setup/corosync_setup/picture.py \
 	tools/setup/corosync_setup/remarks.py tools/setup/corosync_setup/service.py \
 	tools/setup/corosync_setup/upgrade.py
+dist_setupmodules_DATA += tools/setup/corosync_setup/witness.py \
+	tools/setup/corosync_setup/witness_advice.py tools/setup/corosync_setup/witness_node.py \
+	tools/setup/corosync_setup/witness_state.py
 
 completionsdir = $(datadir)/bash-completion/completions
 dist_completions_DATA = tools/setup/completion/corosync-setup

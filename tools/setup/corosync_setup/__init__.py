@@ -37,6 +37,11 @@ name and no key is ever part of a command line of a shell.
     agent      what is done on a host
     probe      the sockets of an agent
 
+    witness         the steps of witness, and of add and remove beside one
+    witness_node    the storage, as one node reaches it
+    witness_state   what a daemon says about it
+    witness_advice  the delays of Pacemaker's fencing
+
     switch         the steps of switch, in both directions
     switch_checks  what is checked and noted before them
     switch_node    the daemon and its services on a node

@@ -162,6 +162,10 @@ class Agent:
         if os.path.isdir("/etc/pve"):
             raise Failure("This is a node of Proxmox, where corosync.conf belongs to pmxcfs. "
                           "Use pvecm.")
+        return self.enter()
+
+    def enter(self) -> dict[str, object]:
+        """A command that greets so must leave the files of Proxmox alone."""
         if self.directory.is_dir():
             self.lock()
         return {**self.look(), "lacks_package": not shutil.which("corosync-setup")}
@@ -263,7 +267,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
         "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
-        "members": agent.members,
+        "members": agent.members, "enter": agent.enter,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,

@@ -51,6 +51,10 @@ class Cluster:
     def read(self, host: Host, text: str) -> Settings:
         return Settings(host, text, members=self.own.members)
 
+    def numbered(self) -> dict[int, Settings]:
+        """Returns the files by the ids of their nodes."""
+        return {number: self.files[host] for number, host in self.hosts.items()}
+
     def nodes_before(self) -> list[Node]:
         """Returns the nodes of corosync.conf.old, if that is a file of this cluster."""
         with suppress(Failure):

@@ -12,7 +12,7 @@ import socket
 import time
 from itertools import count
 
-from . import Failure, ids, network, pacemaker, probe, qdevice
+from . import Failure, ids, network, pacemaker, probe, qdevice, witness
 from . import options as kinds
 from .cluster import Cluster, changes_show, dangers_check, equal_check, keys_read
 from .cluster import node_names, survey
@@ -224,6 +224,7 @@ def add(options: Options, run: Run) -> str:
     run.service("stop", "start", fresh if host.active else [])
     for secret in keys:
         run.key_write({host: own}, secret)
+    witness.prepare(cluster, file, run)
     run.texts_write({member: files[member].text for member in files})
     run.texts_write({new: own.text for new in fresh}, file.host.mode)
     ids.store(run, [*files, host], file.nodes)
@@ -242,6 +243,7 @@ def add(options: Options, run: Run) -> str:
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\nRun the same command again to complete the addition."
                       ) from None
+    witness.follow(cluster, file, {**cluster.hosts, node.id: host}, {**running, node.id: host}, run)
     if managers and not host.pacemaker:
         run.advice.append(f"Pacemaker now expects {host.name}. Install it there, add the machine "
                           "to the fencing devices, and run there: systemctl enable --now pacemaker")
@@ -311,6 +313,7 @@ def remove(options: Options, run: Run) -> str:
     # A reload that is interrupted may still end the daemon there.
     run.way_back += [(host, "service", ("start",)) for host in leavers
                      if host.active and not run.dry]
+    witness.prepare(cluster, file, run)
     run.texts_write({member: files[member].text for member in files})
     run.reload(next(iter(running.values())))
     run.keep()
@@ -336,6 +339,7 @@ def remove(options: Options, run: Run) -> str:
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
                       "command again to complete the removal.") from None
+    witness.follow(cluster, file, cluster.hosts, running, run)
     return f"{node.names[0]} is no longer a node of the cluster."
 
 

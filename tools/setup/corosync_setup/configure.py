@@ -29,6 +29,7 @@ RESERVED = {
     # Nodes that are down, or whose device has not restarted, would go on asking the old host.
     r"quorum\.device\.net\.(host|port|algorithm)":
         "Use 'corosync-setup device remove', and then 'corosync-setup device add'.",
+    r"quorum\.witness(_id)?": "Use 'corosync-setup witness'.",
     r"uidgid\..*": "Put a file into the directory uidgid.d, and reload.",
 }
 

@@ -21,7 +21,7 @@ from .picture import rules_of
 from .qnetd import Qnetd
 from .restart import pending
 from .run import Run, reason, say
-from .settings import Settings
+from .settings import WITNESS, Settings
 
 NET = "quorum.device.net"
 EXCLUDED = "last_man_standing", "auto_tie_breaker", "allow_downscale"
@@ -73,6 +73,9 @@ def _algorithm(file: Settings, wanted: str | None) -> str:
     file.list_check()
     if len(file.nodes) < 2:
         raise Failure("A single node has no use for a quorum device. Add another node first.")
+    if WITNESS in file.keys:
+        raise Failure("A quorum device excludes a witness. First run 'corosync-setup witness "
+                      "remove'.")
     for key in EXCLUDED:
         if file.is_on(f"quorum.{key}"):
             raise Failure(f"A quorum device excludes {key}. First run 'corosync-setup set "

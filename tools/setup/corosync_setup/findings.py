@@ -15,6 +15,7 @@ from .fencing import Fencing
 from .host import SURVEY_MARK
 from .remarks import Remarks
 from .settings import Settings
+from .witness_state import WitnessState
 
 ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
 LOSS_PERMILLE = 10
@@ -36,6 +37,7 @@ class View:
     expected: int | None = None
     needed: int | None = None
     members: dict[int, Member] = field(default_factory=dict)
+    able: frozenset[int] = frozenset()      # a witness would give its vote to a half with one
 
     @property
     def device_votes(self) -> int:
@@ -43,7 +45,9 @@ class View:
 
     def _holds(self, rest: list[Member]) -> bool:
         device = self.device_votes * any(member.has_device_vote for member in rest)
-        return sum(member.votes for member in rest) + device >= (self.needed or 0)
+        is_witnessed = (2 * len(rest) == self.expected
+                        and len(self.able) > len(self.members) - len(rest))
+        return is_witnessed or sum(member.votes for member in rest) + device >= (self.needed or 0)
 
     def failures_borne(self) -> int:
         """The worst failures are those with the most votes, or those that end the device's."""
@@ -101,7 +105,10 @@ class Findings:
         return View(bool(self.match("votes", r"^Quorate: *(Yes)")), self.number("Total votes"),
                     self.number("Expected votes"), self.number("Quorum"),
                     {int(number): Member(int(votes or 0), flags.startswith("A,V"), address)
-                     for number, votes, flags, address in rows})
+                     for number, votes, flags, address in rows}, self.witness().able)
+
+    def witness(self) -> WitnessState:
+        return WitnessState.read(self.text("witness"))
 
     def paths(self) -> list[tuple[int, int | None, str]]:
         """Returns the node, the link and the fault of each bad path that begins here."""

@@ -7,12 +7,14 @@ steps, and refuses a danger that the present does not have.
 """
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, field, replace
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple
 
 from .fencing import SBD_USUAL_S
 
 DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeats
+PROXMOX_MS_MAX = 40000          # after a longer time, a node that is cut off can outlive its lock
 
 
 @dataclass(frozen=True)
@@ -28,6 +30,14 @@ class Rules:
     silence_ms: int = 0
     has_usual_times: bool = True
     channel: Mapping[str, str] = field(default_factory=dict)    # what two nodes need to talk
+    has_witness: bool = False
+    has_idle_witness: bool = False      # the file names one that does not count
+    witness_ms: int = 0                 # how long a half may wait for it
+
+    @property
+    def doubt_ms(self) -> int:
+        """How long a node that is cut off may take to tell that it has no quorum."""
+        return self.silence_ms + self.witness_ms
 
     @property
     def total(self) -> int:
@@ -44,10 +54,12 @@ class Rules:
         return 1 if self.is_pair else max(self.expected, self.total * bool(is_floor)) // 2 + 1
 
     def holds(self, nodes: Iterable[int], with_device: bool, needed: int = 0) -> bool:
+        """`with_device` also says whether a witness would give its vote to these nodes."""
         ids = set(nodes)
+        wins_tie = self.tie_node in ids or (self.has_witness and with_device)
         votes = sum(self.votes.get(n, 0) for n in ids) + self.device * with_device
         return bool(ids) and (not self.votes or votes >= (needed or self.needed)
-                              or (2 * votes == self.total and self.tie_node in ids))
+                              or (2 * votes == self.total and wins_tie))
 
     def hears(self, other: Rules) -> bool:
         """Whether a node with this file reaches the nodes with the other one, on all its links."""
@@ -67,6 +79,7 @@ class Machine:
     is_standby: bool = False
     is_unclean: bool = False    # Pacemaker does not know that it runs nothing
     watchdog_s: int = 0         # of an sbd without a disk
+    is_able: bool = False       # the witness would give its vote to a half with this node
 
 
 @dataclass(frozen=True)
@@ -81,6 +94,7 @@ class Picture:
     fences: bool = False
     has_resources: bool = False
     wait_ms: int = 0                # stonith-watchdog-timeout
+    is_proxmox: bool = False
 
     @property
     def members(self) -> list[int]:
@@ -90,7 +104,8 @@ class Picture:
     def has_quorum(self) -> bool:
         if self.quorate is None:
             return self.rules.holds(self.members, any(
-                self.machines[number].device_votes for number in self.members), self.needed)
+                self.machines[number].is_able if self.rules.has_witness
+                else self.machines[number].device_votes for number in self.members), self.needed)
         return self.quorate
 
     @property
@@ -105,7 +120,7 @@ class Picture:
                     if number in rules.votes or number not in self.rules.votes}
         result = replace(self, rules=rules, key=key, machines=machines)
         is_same = all(getattr(rules, name) == getattr(self.rules, name)
-                      for name in ("votes", "expected", "device", "options"))
+                      for name in ("votes", "expected", "device", "options", "has_witness"))
         return result if is_same else replace(result, quorate=None, needed=0)
 
     def changed(self, numbers: Iterable[int], **facts: Any) -> Picture:
@@ -138,11 +153,24 @@ def _of_quorum(picture: Picture) -> Iterator[Danger]:
         harm = ("sbd resets the nodes" if picture.watchdogs_s else
                 "Pacemaker stops its resources" if picture.has_resources else "programs must wait")
         yield Danger("no quorum", f"The running nodes have no quorum, so {harm}. Start the missing "
-                     "nodes" + ", and repair the quorum device" * bool(rules.device) + ".")
+                     "nodes" + ", and repair the quorum device" * bool(rules.device)
+                     + ", and check the witness" * rules.has_witness + ".")
     if 2 * rules.needed <= rules.total and not rules.is_pair:
         yield Danger("expected votes", f"With {rules.expected} expected votes of {rules.total}, "
                      "two partitions can have quorum. Run: corosync-setup set "
                      "quorum.expected_votes=")
+
+
+def _of_witness(picture: Picture) -> Iterator[Danger]:
+    rules = picture.rules
+    if rules.has_idle_witness:
+        yield Danger("idle witness", "The witness does not count, because it does not fit the "
+                     "nodes or their votes. Run 'corosync-setup witness' with its path, or with "
+                     "'remove'.")
+    if rules.has_witness and picture.is_proxmox and rules.doubt_ms > PROXMOX_MS_MAX:
+        yield Danger("proxmox and witness", "The tolerated silence and witness_timeout add up to "
+                     f"{rules.doubt_ms} ms, so with the HA of Proxmox a node can outlive its lock. "
+                     f"Shorten them to {PROXMOX_MS_MAX} ms.")
 
 
 def _of_absent(picture: Picture) -> Iterator[Danger]:
@@ -150,7 +178,9 @@ def _of_absent(picture: Picture) -> Iterator[Danger]:
     deaf = {number: machine for number, machine in picture.machines.items()
             if not machine.is_member
             and (machine.key != picture.key or not machine.rules.hears(picture.rules))}
-    if any(machine.rules.votes and machine.rules.holds(deaf, with_device=True)
+    # A witness remembers the members that have quorum, and gives no vote to others.
+    if any(machine.rules.votes
+           and machine.rules.holds(deaf, not (machine.rules.has_witness and picture.has_quorum))
            and not (machine.rules.is_pair and "wait_for_all" in machine.rules.options)
            for machine in deaf.values()):
         names = ", ".join(machine.name for machine in deaf.values())
@@ -177,9 +207,14 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
                      "meanwhile. Raise that time, or set a shorter totem.silence_timeout.",
                      least_s == SBD_USUAL_S and rules.has_usual_times)
+    if rules.has_witness and rules.doubt_ms >= 1000 * least_s:
+        yield Danger("sbd and witness", "The tolerated silence and witness_timeout add up to "
+                     f"{rules.doubt_ms} ms, but SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may "
+                     "reset the half that would go on. Raise that time, or shorten the others.")
     # A negative time means twice that of the watchdog.
     wait_ms = picture.wait_ms if picture.wait_ms >= 0 else 2000 * most_s
-    if 0 < wait_ms < 1000 * (safe_s := max(2 * most_s, most_s + 5)):
+    safe_s = max(2 * most_s, most_s + 5) + math.ceil(rules.witness_ms / 1000)
+    if 0 < wait_ms < 1000 * safe_s:
         yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
                      f"until sbd has reset a node. Run: crm_attribute --name "
                      f"stonith-watchdog-timeout --update {safe_s}s")
@@ -198,7 +233,7 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
 
 
 def dangers(picture: Picture) -> list[Danger]:
-    return [*_of_quorum(picture), *_of_absent(picture),
+    return [*_of_quorum(picture), *_of_witness(picture), *_of_absent(picture),
             *(_of_sbd(picture) if picture.watchdogs_s else ()), *_of_pacemaker(picture)]
 
 

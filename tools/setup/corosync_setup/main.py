@@ -11,7 +11,7 @@ from typing import Any
 
 from . import Failure, Places, agent, commands, pacemaker
 from . import configure, restart, service, survey, sync, upgrade
-from . import device, qdevice, status
+from . import device, qdevice, status, witness, witness_node
 from . import maintenance, switch, switch_node
 from .options import Commands, Options
 from .run import SIGNALS, Run, reason, say
@@ -23,6 +23,8 @@ MODULES = (
     commands,
     device,
     qdevice,
+    witness,
+    witness_node,
     configure,
     restart,
     service,

@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import Mapping
 
 from .fencing import Fencing
 from .findings import Findings, View
 from .judge import Machine, Picture, Rules
-from .settings import LINKS_MAX, OFF, Settings
+from .settings import LINKS_MAX, OFF, WITNESS, WITNESS_TIMEOUT, Settings
 
 OPTIONS = "two_node", "wait_for_all", "allow_downscale"
 TIMES = "totem.token", "totem.token_coefficient", "totem.silence_timeout"
@@ -42,7 +43,7 @@ def _channel(file: Settings) -> dict[str, str]:
     return channel
 
 
-def rules_of(file: Settings, silence_ms: int | None = None) -> Rules:
+def _unwitnessed(file: Settings, silence_ms: int | None) -> Rules:
     silence_ms = file.remarks.silence_ms if silence_ms is None else silence_ms
     if file.keys.get("quorum.provider") != "corosync_votequorum":
         return Rules(silence_ms=silence_ms)
@@ -55,6 +56,19 @@ def rules_of(file: Settings, silence_ms: int | None = None) -> Rules:
     return Rules(file.votes, expected, device, frozenset(options), _tie_node(file),
                  _number(file, "quorum.device.sync_timeout", 30000), silence_ms,
                  file.keys.keys().isdisjoint(TIMES), _channel(file))
+
+
+def witnessed(file: Settings, silence_ms: int | None = None) -> Rules:
+    """Returns what the file means with a witness, which replaces two_node and the tie breaker."""
+    return replace(_unwitnessed(file, silence_ms), tie_node=0, has_witness=True,
+                   options=frozenset(["wait_for_all"] * file.is_on("quorum.wait_for_all")),
+                   witness_ms=_number(file, WITNESS_TIMEOUT, 3000))
+
+
+def rules_of(file: Settings, silence_ms: int | None = None) -> Rules:
+    if file.has_witness:
+        return witnessed(file, silence_ms)
+    return replace(_unwitnessed(file, silence_ms), has_idle_witness=WITNESS in file.keys)
 
 
 def _files(found: Findings) -> tuple[Rules, str] | None:
@@ -83,6 +97,8 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
             number in view.members and view.members[number].has_device_vote,
             facts[number].runs or (shared.runs and not each.fencing()),
             str(number) in shared.standby,
-            str(number) in shared.unclean or not shared.runs, facts[number].watchdog_s)
+            str(number) in shared.unclean or not shared.runs, facts[number].watchdog_s,
+            number in view.able)
     return Picture(rules, key, machines, view.quorate, view.needed or 0, shared.fences,
-                   shared.has_resources, shared.wait_ms)
+                   shared.has_resources, shared.wait_ms,
+                   any("proxmox" in each.answers for each in found.values()))

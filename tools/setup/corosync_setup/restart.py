@@ -12,7 +12,7 @@ import re
 from pathlib import Path
 from typing import Any, Callable
 
-from . import Failure, pacemaker
+from . import Failure, pacemaker, witness_state
 from .agent import Agent, Requests, command, must
 from .cluster import Cluster, equal_check, keys_read, node_names
 from .host import Host, call_all
@@ -73,9 +73,13 @@ def quorum_faults(file: Settings, hosts: dict[int, Host], number: int) -> list[s
                     and rules_of(file, 0).tie_node in [member["nodeid"] for member in rest])
         if not votes["quorate"]:
             faults.append(f"{host.name} has no quorum.")
+        elif file.has_witness and 2 * left == len(file.nodes):
+            half = {n: hosts[n] for n in hosts if n in [member["nodeid"] for member in rest]}
+            unable = witness_state.faults(half)
+            faults += unable * (len(unable) == len(half))
         elif left < votes.get("quorum", 0) and not wins_tie:
             faults.append(f"{host.name} would have {left} of the {votes['quorum']} votes needed.")
-    return faults
+    return [*dict.fromkeys(faults)]
 
 
 def harm_check(host: Host) -> None:

@@ -3,11 +3,15 @@
 """The commands stop and start, for the maintenance of nodes."""
 from __future__ import annotations
 
+from contextlib import suppress
+
 from . import Failure, pacemaker, qdevice, restart
 from .cluster import Cluster
 from .host import Host, call_all
 from .options import Commands, Options
 from .run import Run, names, say, until
+from .settings import WITNESS
+from .witness_state import Content
 
 
 def _named(cluster: Cluster) -> dict[int, Host]:
@@ -45,6 +49,14 @@ def stop(options: Options, run: Run) -> str:
     return f"The cluster's services are stopped on {names(hosts)}."
 
 
+def _heirs(cluster: Cluster, host: Host) -> frozenset[int]:
+    """Returns the nodes to whose half a witness would give its vote."""
+    with suppress(Failure):
+        if cluster.own.has_witness:
+            return Content.fetch(host, cluster.own.keys[WITNESS]).heirs
+    return frozenset()
+
+
 def start(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     cluster.connect()
@@ -57,6 +69,8 @@ def start(options: Options, run: Run) -> str:
                 if (facts := cluster.found[number].fencing()) and facts.installed
                 and (is_used or facts.configured or facts.enabled)}
     joined = present.changed(chosen, is_member=True, device_votes=cluster.own.has_device)
+    if not joined.has_quorum:
+        joined = joined.changed(_heirs(cluster, hosts[0]) & chosen.keys(), is_able=True)
     cluster.judge(present, joined, joined.changed(managers, manages=True))
     starting = [host for host in hosts if not host.active]
     run.do("start corosync", starting, ("start",))

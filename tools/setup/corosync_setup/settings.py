@@ -20,6 +20,9 @@ OFF = {"", "none", "off", "no", "0", "false"}
 OWN_KEYS = re.compile(r"totem\.(nodeid|keyfile|interface\.\d+\.bindnetaddr)")
 FREE_KEYS = re.compile(r"totem\.(netmtu|knet_mtu|link_mode|rrp_mode|bypass\w*|ip_dscp|udp_offload|"
                        r"iba_service_level|socket_buffer|interface\.\d+\.knet_link_priority)")
+WITNESS, WITNESS_ID = "quorum.witness", "quorum.witness_id"
+WITNESS_PREFERRED, WITNESS_TIMEOUT = "quorum.witness_preferred", "quorum.witness_timeout"
+WITNESS_NODES_MAX = 16
 FIRST_FILE = """\
 # This file is the same on all nodes.  corosync.conf(5) describes its keys.
 totem {{
@@ -49,6 +52,14 @@ def _number(keys: dict[str, str], key: str, default: str = "") -> int:
     if not (value.isdecimal() or default):
         raise Failure(f"The configuration needs a number in {key}, not {value!r}.")
     return int(value if value.isdecimal() else default)
+
+
+def _witness_suffix(ids: list[int]) -> str:
+    """Returns the last digits in the id of a witness for these nodes, as witness_id_make() does."""
+    value = 0xcbf29ce484222325
+    for number in ids:
+        value = (value ^ number) * 0x100000001b3 % 2 ** 64
+    return f"{value % 0xffffff + 1:06x}"
 
 
 @dataclass
@@ -186,6 +197,34 @@ class Settings:
         """Returns the changes for that.  expected_votes may include the votes of the device."""
         return dict.fromkeys(["quorum.device", "quorum.expected_votes"] * self.has_device)
 
+    def witness_obstacle(self) -> str | None:
+        """Says why these nodes cannot have a witness."""
+        count = len(self.nodes)
+        if count % 2 or not 0 < count <= WITNESS_NODES_MAX:
+            return (f"A witness needs an even number of nodes up to {WITNESS_NODES_MAX}, and the "
+                    f"cluster has {count}.")
+        if self.has_device:
+            return "A witness excludes a quorum device. First run 'corosync-setup device remove'."
+        for key in "quorum.last_man_standing", "quorum.allow_downscale":
+            if self.is_on(key):
+                return (f"A witness excludes {key}. First run 'corosync-setup set {key}=', and "
+                        "'corosync-setup restart'.")
+        if (self.keys.get("quorum.provider") != "corosync_votequorum"
+                or set(self.votes.values()) != {1} or self.expected not in (0, count)):
+            return ("A witness needs the provider corosync_votequorum, one vote for each node, and "
+                    "no other expected_votes than their sum.")
+        return None
+
+    @property
+    def has_witness(self) -> bool:
+        """Whether the file has a witness that counts."""
+        return (WITNESS in self.keys and not self.witness_obstacle() and bool(re.fullmatch(
+            "[0-9a-f]{10}" + _witness_suffix(sorted(self.votes)),
+            self.keys.get(WITNESS_ID, "").lower())))
+
+    def witness_removal(self) -> dict[str, str | None]:
+        return dict.fromkeys(key for key in self.keys if key.startswith(WITNESS))
+
     def _device_changes(self, node_count: int) -> dict[str, str | None]:
         """A single node would only depend on a device.  The votes of lms follow the nodes."""
         if node_count == 1:
@@ -274,7 +313,7 @@ class Settings:
                       and not self.is_on("quorum.allow_downscale"))
             changes["quorum.expected_votes"] = None if is_low else str(
                 max(1, expected + (votes if present else -votes)))
-        changes.update(self._device_changes(len(nodes)))
+        changes.update({**self._device_changes(len(nodes)), **self.witness_removal()})
         for key, value in changes.items():
             self._put(text, key, value)
         result = Settings(self.host, text.text)

@@ -89,6 +89,14 @@ def _device(device: Report | None) -> str:
             + "; quorum depends on it" * bool(device["needed"]))
 
 
+def _witness(witness: Report) -> str:
+    return f"{witness['path'] or 'The one before'}; " + (
+        "this half has its vote, and quorum depends on that" if witness["has_vote"] else
+        "each half could go on" if witness["protects"] else
+        f"only a half with {some(witness['able']).replace(', ', ' or ')} could go on"
+        if witness["able"] else "no half could go on")
+
+
 def _paths(paths: list[Report]) -> str:
     groups: dict[str, list[str]] = {}
     for path in paths:
@@ -119,6 +127,7 @@ def screen(report: Report) -> list[str]:
             "the same on all nodes" + " that answered" * (not all(n["compared"] for n in nodes)))
 
     rows = {"Quorum": _quorum(quorum), "Device": _device(report["device"]),
+            **({"Witness": _witness(report["witness"])} if "witness" in report else {}),
             "Bad paths": _paths(report["bad_paths"]), "Files": faults(report["files"]),
             "Keys": "none in use" if report["keys"] is None else faults(report["keys"]),
             "Last incident": _incident(report)}

@@ -24,10 +24,12 @@ from . import Failure, fencing, remarks
 from .agent import Agent, Requests, text_read
 from .host import SURVEY_MARK
 from .store import HOME
+from .witness_node import KEYS
 
 NO_NAME_SERVER = "attempts:0"
 QUESTIONS = {"votes": "corosync-quorumtool -s -p -i", "links": "corosync-cfgtool -s --json",
-             "device": "corosync-qdevice-tool -s", "installed": "corosync -v"}
+             "device": "corosync-qdevice-tool -s", "installed": "corosync -v",
+             "witness": f"corosync-cmapctl {KEYS}"}
 
 
 class Survey:
@@ -95,6 +97,8 @@ def _take(agent: Agent, salt: str, seconds: float, with_records: bool) -> None:
     survey.tell("file", 0 if text else 1, text)
     if os.path.exists(f"/{HOME}/journal"):
         survey.tell("switch", 0, "")
+    if "pve" in os.listdir("/etc"):     # A look into that directory would hang with pmxcfs.
+        survey.tell("proxmox", 0, "")
     parts: list[tuple[Any, ...]] = [
         *((survey.ask, *question) for question in QUESTIONS.items()), (survey.test,),
         (survey.daemon,), (survey.key, text, salt), (survey.fencing,),

@@ -22,7 +22,7 @@ from .options import Options
 from .picture import picture_make, rules_of
 from .reach import reach_all
 from .run import names, say
-from .settings import Settings
+from .settings import WITNESS, Settings
 from .store import HOME
 
 
@@ -208,6 +208,9 @@ class Survey:
         return journal
 
     def check(self) -> Journal:
+        if self.goal == THEIRS and WITNESS in self.own.keys:
+            _refuse(["The distribution's daemon knows no witness. First run: "
+                     + self.options.line("witness", "remove")])
         say(f"Step: check the members and their programs on {names(self.all)}.")
         self.found = survey(self.hosts, self.options.force)
         self._cluster_note()

@@ -8,7 +8,7 @@ from typing import Any
 from . import judge
 from .findings import TOO_SLOW, Findings, best
 from .picture import picture_make
-from .settings import OWN_KEYS, Node, Settings
+from .settings import OWN_KEYS, WITNESS, Node, Settings
 from .store import HOME
 
 Report = dict[str, Any]
@@ -136,6 +136,25 @@ class Verdict:
                 "votes": view.device_votes, "nodes": states,
                 "needed": (view.votes or 0) - view.device_votes < (view.needed or 0)}
 
+    def _witness(self) -> Report | None:
+        """Nodes that are not members have a problem of their own already."""
+        states = {number: self.found[number].witness() for number in self.names
+                  if number in self.view.members and "witness" in self.found[number].answers}
+        path = self.file.keys.get(WITNESS) if self.file else None
+        if not path and not any(state.state for state in states.values()):
+            return None
+        faults: dict[str, list[str]] = {}
+        for number, state in states.items():
+            if why := state.obstacle(number):
+                faults.setdefault(why, []).append(self.names[number])
+        self.problems += [f"The witness cannot give its vote to {some(names)}, because {why}."
+                          for why, names in faults.items()]
+        return {"path": path, "has_vote": any(state.has_vote for state in states.values()),
+                "protects": bool(states) and all(state.protects for state in states.values()),
+                "able": [name for number, name in self.names.items() if number in self.view.able],
+                "nodes": {self.names[number]: state.state or None
+                          for number, state in states.items()}}
+
     def _file(self, number: int) -> Report | None:
         """Only the names of keys are told, because a value or an error could show a secret."""
         found, name, keys = self.found[number], self.names[number], []
@@ -207,6 +226,8 @@ class Verdict:
                  "quorum": quorum, "nodes": nodes, "bad_paths": self._paths(),
                  "device": self._device(), "files": list(filter(None, map(self._file, self.names))),
                  "keys": self._keys()}
+        if witness := self._witness():
+            parts["witness"] = witness
         self._pacemaker_check()
         self._dangers_check()
         level = ("critical" if quorum["split"] or not quorum["quorate"] else
