@@ -11,7 +11,6 @@
 #include <corosync/ipc/votequorum_wire.h>
 #include <corosync/util/units.h>
 
-#include "exec/base/witness.h"
 #include "exec/vqsim/cluster.h"
 
 #define DEVICE_TIMEOUT_MS	10000u
@@ -149,28 +148,42 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 	host->quorum = *quorum;
 }
 
+/* Returns the file of that name, or a free one, or NULL. */
+static struct kept_file *
+file_find(struct cs_host *host, const char *name)
+{
+	for (size_t i = 0; i < sizeof host->file / sizeof host->file[0]; i++) {
+		if (host->file[i].len == 0 || strcmp(host->file[i].name, name) == 0)
+			return &host->file[i];
+	}
+	return NULL;
+}
+
 static int
 host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 {
-	(void) name;
-	if (host->storing)
+	struct kept_file *file = file_find(host, name);
+
+	if (host->storing != NULL)
 		return -EBUSY;
-	if (len > sizeof host->disk)
+	if (file == NULL || len > sizeof file->data)
 		return -EINVAL;
-	memcpy(host->disk, data, len);
-	host->disk_len = len;
-	host->storing = true;
+	(void) snprintf(file->name, sizeof file->name, "%s", name);
+	memcpy(file->data, data, len);
+	file->len = len;
+	host->storing = file->name;
 	return 0;
 }
 
 static ssize_t
 host_kept_before(struct cs_host *host, const char *name, void *data, size_t size)
 {
-	(void) name;
-	if (host->disk_len == 0)
+	const struct kept_file *file = file_find(host, name);
+
+	if (file == NULL || file->len == 0)
 		return -ENOENT;
-	memcpy(data, host->disk, host->disk_len < size ? host->disk_len : size);
-	return (ssize_t) host->disk_len;
+	memcpy(data, file->data, file->len < size ? file->len : size);
+	return (ssize_t) file->len;
 }
 
 /* Rings change at once here, so no lease outlasts its ring. */
@@ -206,95 +219,6 @@ host_peer_is_done(const struct cs_host *host, uint32_t node_id)
 	return false;			/* all nodes run the engine, and it hears them */
 }
 
-/* --- the store: the configuration --- */
-
-static void
-value_of(const struct key *key, struct cs_value *ret_value)
-{
-	ret_value->type = key->type;
-	if (key->type == CS_VALUE_UINT8) {
-		ret_value->data = &key->byte;
-		ret_value->len = sizeof key->byte;
-	} else if (key->type == CS_VALUE_UINT32) {
-		ret_value->data = &key->number;
-		ret_value->len = sizeof key->number;
-	} else {
-		ret_value->data = key->text;
-		ret_value->len = strlen(key->text) + 1;
-	}
-}
-
-static int
-store_get(struct cs_host *host, const char *name, struct cs_value *ret_value)
-{
-	const struct cluster *cluster = host->cluster;
-
-	/* The last line of the file counts. */
-	for (size_t i = cluster->key_count; i > 0; i--) {
-		if (strcmp(cluster->keys[i - 1].name, name) == 0) {
-			value_of(&cluster->keys[i - 1], ret_value);
-			return 0;
-		}
-	}
-	return -ENOENT;
-}
-
-/* The engine only asks whether there is a key with this prefix. */
-static int
-store_next(struct cs_host *host, const char *prefix, const char *after, const char **ret_name,
-    struct cs_value *ret_value)
-{
-	const struct cluster *cluster = host->cluster;
-
-	for (size_t i = 0; i < cluster->key_count && after[0] == '\0'; i++) {
-		if (strncmp(cluster->keys[i].name, prefix, strlen(prefix)) == 0) {
-			*ret_name = cluster->keys[i].name;
-			value_of(&cluster->keys[i], ret_value);
-			return 0;
-		}
-	}
-	return -ENOENT;
-}
-
-static int
-store_set(struct cs_host *host, const struct cs_conn *client, const char *name,
-    const struct cs_value *value)
-{
-	(void) host;
-	(void) client;
-	(void) name;
-	(void) value;
-	return 0;
-}
-
-static int
-store_remove(struct cs_host *host, const struct cs_conn *client, const char *name)
-{
-	return store_set(host, client, name, NULL);
-}
-
-static int
-store_track(struct cs_host *host, const char *name, uint32_t events, uint64_t *ret_track_id)
-{
-	(void) host;
-	(void) name;
-	(void) events;
-	*ret_track_id = 1;
-	return 0;
-}
-
-static const struct cs_store_ops *
-host_store(struct cs_host *host)
-{
-	static const struct cs_store_ops ops = {
-		.size = sizeof ops, .get = store_get, .set = store_set, .next = store_next,
-		.remove = store_remove, .track = store_track,
-	};
-
-	(void) host;
-	return &ops;
-}
-
 /* No member of these rings is ever silent. */
 static void
 host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why)
@@ -311,34 +235,15 @@ host_record(const struct cs_host *host, const char *text, uint64_t a, uint64_t b
 	(void) host, (void) text, (void) a, (void) b;
 }
 
-static int
-host_blocks(struct cs_host *host, const struct cs_blocks *request)
-{
-	if (request != NULL && host->blocks.done != NULL)
-		return -EBUSY;
-	host->blocks = request != NULL ? *request : (struct cs_blocks) { .done = NULL };
-	if (host->blocks.data != NULL)
-		memcpy(host->cluster->witness[host->blocks.first], host->blocks.data,
-		    CS_BLOCK_DATA_BYTES);
-	return 0;
-}
-
-static bool
-host_has_carrier(const struct cs_host *host)
-{
-	(void) host;
-	return true;
-}
-
 static const struct cs_host_ops host_ops = {
 	.node_id = host_node_id, .now_ns = host_now_ns, .multicast = host_multicast,
 	.reply = host_reply, .event = host_event, .conn_private = conn_private,
 	.conn_private_set = conn_private_set, .node_info = host_node_info, .log = host_log,
-	.store = host_store, .timer = host_timer, .conn_may_change = conn_may_change,
+	.store = keys_store, .timer = host_timer, .conn_may_change = conn_may_change,
 	.quorum_set = host_quorum_set, .keep = host_keep, .kept_before = host_kept_before,
 	.lease_ns = host_lease_ns, .promised_ns = host_promised_ns, .has_ended = host_has_ended,
 	.flowed_ns = host_now_ns, .peer_is_done = host_peer_is_done, .spare_set = host_spare_set,
-	.record = host_record, .blocks = host_blocks, .has_carrier = host_has_carrier,
+	.record = host_record, .blocks = witness_blocks, .has_carrier = witness_has_carrier,
 };
 
 /* --- the ring --- */
@@ -377,32 +282,6 @@ deliver_all(struct cluster *cluster)
 	}
 }
 
-void
-cluster_witness_make(struct cluster *cluster, uint64_t id)
-{
-	struct witness_head head = { .id = id };
-
-	for (; head.count < cluster->node_count && head.count < WITNESS_NODES_MAX; head.count++)
-		head.node_id[head.count] = cluster->node[head.count]->id;
-	witness_head_encode(&head, cluster->witness[0]);
-	for (uint32_t block = 1; block < WITNESS_BLOCKS(head.count); block++)
-		witness_entry_encode(id, block, &(struct witness_entry) { 0 },
-		    cluster->witness[block]);
-	cluster->has_witness = true;
-}
-
-/* Returns whether the node had an open request. */
-static bool
-blocks_answer(struct cs_host *node)
-{
-	const struct cs_blocks request = node->blocks;
-
-	node->blocks.done = NULL;
-	if (request.done != NULL)
-		request.done(node->instance, 0, node->cluster->witness[request.first]);
-	return request.done != NULL;
-}
-
 /* Disks write at once.  What follows from that is delivered, too. */
 static void
 run(struct cluster *cluster)
@@ -414,12 +293,13 @@ run(struct cluster *cluster)
 		deliver_all(cluster);
 		for (size_t i = 0; i < cluster->node_count; i++) {
 			struct cs_host *node = cluster->node[i];
+			const char *name = node->storing;
 
-			again |= blocks_answer(node);
-			if (!node->up || !node->storing)
+			again |= witness_answer(node);
+			if (!node->up || name == NULL)
 				continue;
-			node->storing = false;
-			engine->kept(node->instance, "votequorum", 0);
+			node->storing = NULL;
+			engine->kept(node->instance, name, 0);
 			again = true;
 		}
 	}
@@ -454,6 +334,7 @@ configure(struct cluster *cluster, unsigned int partition, enum cs_config_kind k
 			continue;
 		if (kind == CS_CONFIG_REGULAR)
 			cluster->node[i]->ring = configuration.ring;
+		cluster->node[i]->synchronises = true;
 		engine->confchg(cluster->node[i]->instance, &configuration);
 	}
 }
@@ -465,13 +346,14 @@ device_wait(struct cs_host *node)
 	struct cs_value value;
 	uint32_t timeout_ms = DEVICE_TIMEOUT_MS;
 
-	if (store_get(node, "quorum.device.timeout", &value) == 0 && value.type == CS_VALUE_UINT32)
+	if (keys_store(node)->get(node, "quorum.device.timeout", &value) == 0
+	    && value.type == CS_VALUE_UINT32)
 		memcpy(&timeout_ms, value.data, sizeof timeout_ms);
 	cluster_wait(node->cluster, timeout_ms * MS_NS);
 }
 
 static void
-synchronise(struct cluster *cluster, unsigned int partition)
+devices_wait(struct cluster *cluster, unsigned int partition)
 {
 	for (size_t i = 0; i < cluster->node_count; i++) {
 		if (!is_member(cluster->node[i], partition) || !cluster->node[i]->device)
@@ -479,14 +361,46 @@ synchronise(struct cluster *cluster, unsigned int partition)
 		device_call(cluster->node[i], VQ_CALL_DEVICE_POLL);
 		device_wait(cluster->node[i]);
 	}
-	/* The engines have two steps. */
+}
+
+/* The engines have two steps.  Only a half that waits for its witness needs more. */
+static bool
+synchronise(struct cluster *cluster, unsigned int partition)
+{
+	bool all = true;
+
 	for (size_t i = 0; i < 2 * cluster->node_count; i++) {
-		if (is_member(cluster->node[i % cluster->node_count], partition))
-			(void) engine->sync_process(
-			    cluster->node[i % cluster->node_count]->instance);
+		struct cs_host *node = cluster->node[i % cluster->node_count];
+
+		if (is_member(node, partition) && node->synchronises)
+			node->synchronises = engine->sync_process(node->instance) != 0;
+		if (is_member(node, partition) && i >= cluster->node_count)
+			all &= !node->synchronises;
 		if ((i + 1) % cluster->node_count == 0)
 			deliver_all(cluster);
 	}
+	return all || !cluster->has_witness;
+}
+
+void
+cluster_activate(struct cluster *cluster, unsigned int partition)
+{
+	const struct cs_host *member = cluster_member(cluster, partition);
+
+	if (!cluster->forms[partition] || !synchronise(cluster, partition))
+		return;
+	cluster->forms[partition] = false;
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		if (is_member(cluster->node[i], partition))
+			engine->sync_activate(cluster->node[i]->instance);
+	}
+	for (size_t i = 0; i < cluster->node_count; i++) {
+		if (is_member(cluster->node[i], partition))
+			engine->room(cluster->node[i]->instance);
+	}
+	run(cluster);
+	if (cluster->verbose && member != NULL)
+		engine->quorum(member->instance, &member->quorum);
 }
 
 void
@@ -499,18 +413,9 @@ cluster_settle(struct cluster *cluster, unsigned int partition)
 	configure(cluster, partition, CS_CONFIG_TRANSITIONAL);
 	cluster->ring_seq++;
 	configure(cluster, partition, CS_CONFIG_REGULAR);
-	synchronise(cluster, partition);
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		if (is_member(cluster->node[i], partition))
-			engine->sync_activate(cluster->node[i]->instance);
-	}
-	for (size_t i = 0; i < cluster->node_count; i++) {
-		if (is_member(cluster->node[i], partition))
-			engine->room(cluster->node[i]->instance);
-	}
-	run(cluster);
-	if (cluster->verbose)
-		engine->quorum(member->instance, &member->quorum);
+	devices_wait(cluster, partition);
+	cluster->forms[partition] = true;
+	cluster_activate(cluster, partition);
 }
 
 /* --- nodes --- */
@@ -568,7 +473,8 @@ cluster_down(struct cs_host *node, bool clean)
 		run(node->cluster);
 	(void) cluster_device(node, false);
 	engine->exit(node->instance);
-	node->up = node->storing = false;
+	node->up = false;
+	node->storing = NULL;
 	node->timer_ns = 0;
 	node->blocks.done = NULL;
 }
@@ -581,7 +487,8 @@ cluster_device(struct cs_host *node, bool on)
 	if (node->device == on)
 		return true;
 	node->device = false;
-	if (node->instance == NULL || (on && store_get(node, "quorum.device.model", &model) < 0))
+	if (node->instance == NULL
+	    || (on && keys_store(node)->get(node, "quorum.device.model", &model) < 0))
 		return false;
 	if (on && engine->conn_open(node->instance, &node->conn) < 0)
 		return false;

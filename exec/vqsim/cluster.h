@@ -23,6 +23,12 @@ struct key {				/* of the configuration */
 	char *text;
 };
 
+struct kept_file {
+	char name[64];
+	uint8_t data[CS_ENGINE_KEEP_MAX];
+	size_t len;			/* 0: the entry is free */
+};
+
 struct message;
 
 struct cs_conn {			/* the quorum device's */
@@ -40,9 +46,9 @@ struct cs_host {			/* a node */
 	struct cs_ring_id ring;
 	uint64_t first_ring_seq;	/* since its start */
 	struct cs_quorum quorum;
-	bool storing;
-	uint8_t disk[CS_ENGINE_KEEP_MAX];	/* survives a restart */
-	size_t disk_len;
+	bool synchronises;		/* sync_process() has not returned 0 yet */
+	const char *storing;		/* the name of the file that is being written; or NULL */
+	struct kept_file file[2];	/* They survive a restart. */
 	struct cs_blocks blocks;	/* the open request to the witness; no `done`: none */
 	bool device;
 	struct cs_conn conn;
@@ -56,6 +62,7 @@ struct cluster {
 	size_t node_count;
 	struct message *first, *last;	/* on their way */
 	uint64_t now_ns, ring_seq;
+	bool forms[CLUSTER_PARTITIONS_MAX];	/* the ring is not active yet */
 	bool has_witness;
 	uint8_t witness[CS_BLOCKS_MAX][CS_BLOCK_DATA_BYTES];	/* all nodes reach it */
 	bool verbose;			/* print what the engines log */
@@ -63,8 +70,6 @@ struct cluster {
 
 /* The node with this id; it is made if `wanted`.  NULL: there is none, or there are too many. */
 struct cs_host *cluster_node(struct cluster *cluster, uint32_t id, bool wanted);
-/* Gives the nodes that exist a new witness with that id. */
-void cluster_witness_make(struct cluster *cluster, uint64_t id);
 /* Start a node's daemon.  When the engine refuses the configuration, the node runs without a quorum
  * provider, as a real one does.  False: there is no memory. */
 bool cluster_up(struct cs_host *node);
@@ -72,6 +77,8 @@ bool cluster_up(struct cs_host *node);
 void cluster_down(struct cs_host *node, bool clean);
 /* Form the ring of one partition. */
 void cluster_settle(struct cluster *cluster, unsigned int partition);
+/* Goes on with a ring that waits for the witness. */
+void cluster_activate(struct cluster *cluster, unsigned int partition);
 void cluster_wait(struct cluster *cluster, uint64_t ns);
 /* Connect a quorum device that votes for the node's partition, or end it.  False: the configuration
  * has none, or does not allow it. */
@@ -80,4 +87,17 @@ bool cluster_device(struct cs_host *node, bool on);
 uint32_t cluster_expect(struct cs_host *node, uint32_t expected_votes);
 /* Any node of the partition that is up, or NULL.  All are alike. */
 const struct cs_host *cluster_member(const struct cluster *cluster, unsigned int partition);
+
+/* keys.c */
+const struct cs_store_ops *keys_store(struct cs_host *host);
+
+/* witness.c: makes the witness of the configuration, if it has one. */
+void witness_make(struct cluster *cluster);
+/* Lets the time pass in which a witness decides. */
+void witness_wait(struct cluster *cluster);
+/* Ends the open request of a node.  False: it has none. */
+bool witness_answer(struct cs_host *node);
+/* For struct cs_host_ops. */
+int witness_blocks(struct cs_host *host, const struct cs_blocks *request);
+bool witness_has_carrier(const struct cs_host *host);
 #endif

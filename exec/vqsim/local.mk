@@ -3,7 +3,8 @@
 noinst_LTLIBRARIES += libvotequorumparts.la
 libvotequorumparts_la_SOURCES = $(votequorum_la_SOURCES)
 bin_PROGRAMS += corosync-vqsim
-corosync_vqsim_SOURCES = exec/vqsim/cluster.c exec/vqsim/cluster.h exec/vqsim/vqsim.c
+corosync_vqsim_SOURCES = exec/vqsim/cluster.c exec/vqsim/cluster.h exec/vqsim/keys.c \
+	exec/vqsim/vqsim.c exec/vqsim/witness.c
 corosync_vqsim_LDADD = libvotequorumparts.la libcore.la libtotem.la libbase.la $(QB_LIBS) -lpthread
 dist_man_MANS += man/corosync-vqsim.8
 TESTS += test/unit/test_vqsim.sh

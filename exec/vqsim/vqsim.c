@@ -21,7 +21,6 @@
 #include "exec/vqsim/cluster.h"
 
 #define WORDS_MAX	64u
-#define WITNESS_NS	(30 * SEC_NS)	/* Within this time a witness has decided. */
 #define LINE_BYTES	1024u
 
 struct session {
@@ -65,15 +64,6 @@ number_of(const struct cluster *cluster, const char *name, uint32_t otherwise)
 			return key->type == CS_VALUE_UINT8 ? key->byte : key->number;
 	}
 	return otherwise;
-}
-
-static void
-witness_make(struct cluster *cluster)
-{
-	for (size_t i = 0; i < cluster->key_count; i++) {
-		if (strcmp(cluster->keys[i].name, "quorum.witness_id") == 0)
-			cluster_witness_make(cluster, strtoull(cluster->keys[i].text, NULL, 16));
-	}
 }
 
 /* Read the file, and make its nodes.  What it says wrong is printed. */
@@ -244,8 +234,7 @@ settle(struct session *session, const bool changed[CLUSTER_PARTITIONS_MAX])
 		if (changed[i])
 			cluster_settle(&session->cluster, i);
 	}
-	if (session->cluster.has_witness)
-		cluster_wait(&session->cluster, WITNESS_NS);
+	witness_wait(&session->cluster);
 }
 
 static void
@@ -314,6 +303,7 @@ partitions_join(struct session *session, char **words, size_t count)
 	}
 	if (count > 1)
 		cluster_settle(cluster, (unsigned int) to);
+	witness_wait(cluster);
 }
 
 /* Nodes without quorum are switched off when others have it. */
@@ -502,6 +492,7 @@ main(int argc, char **argv)
 	for (size_t i = 0; i < session.cluster.node_count; i++)
 		(void) cluster_up(session.cluster.node[i]);
 	cluster_settle(&session.cluster, 0);
+	witness_wait(&session.cluster);
 	consequences(&session);
 	return session_run(&session);
 }

@@ -59,6 +59,20 @@ expect 'two nodes divided' 2 2 'two_node: 1' 'assert on\nsplit 1:2\nshow' <<'END
 2 partitions have quorum at the same time
 END
 
+witness='witness: /mnt/shared/witness\nwitness_id: c169db87a20ca00f\nwitness_preferred: 2'
+expect 'two nodes with a witness' 0 2 "two_node: 1\n$witness" \
+    'assert on\nsplit 1:2\njoin 0 1\ndown 2\ndown 1\nup 2\ndown 2\nup 1' <<'END'
+0: nodes 1 2; 2 of 2 votes, 2 needed: quorate
+0: nodes 1; 1 of 2 votes, 2 needed: NOT quorate
+1: nodes 2; 1 of 2 votes, 2 needed: quorate
+0: nodes 1 2; 2 of 2 votes, 2 needed: quorate
+0: nodes 1; 1 of 2 votes, 2 needed: quorate
+no node is up
+0: nodes 2; 1 of 2 votes, 2 needed: NOT quorate
+no node is up
+0: nodes 1; 1 of 2 votes, 2 needed: quorate
+END
+
 expect 'last man standing without delay' 0 3 \
     'last_man_standing: 1\nlast_man_standing_window: 0' 'down 3' <<'END'
 0: nodes 1 2 3; 3 of 3 votes, 2 needed: quorate
