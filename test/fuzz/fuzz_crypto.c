@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Random inputs for target_crypto.c, from a seed:  fuzz_crypto [COUNT [SEED]]
+ * Random inputs for target_crypto.c and target_witness.c, from a seed:
+ *
+ *	fuzz_crypto|fuzz_witness [COUNT [SEED]]
  */
 #include <stdint.h>
 #include <stdio.h>

@@ -107,7 +107,7 @@ check-fuzz:
 
 # fuzz.sh builds a target from the parts of its program above.  This prints three lines: the sources
 # of the program, those of our libraries, and the other libraries.
-fuzz_program = test_fuzz_$(if $(filter crypto,$(FUZZ_TARGET)),fuzz,replay)_$(FUZZ_TARGET)
+fuzz_program = test_fuzz_$(if $(filter crypto witness,$(FUZZ_TARGET)),fuzz,replay)_$(FUZZ_TARGET)
 fuzz-parts:
 	@echo $(filter-out %.h %/replay.c %/fuzz_crypto.c,$($(fuzz_program)_SOURCES)) \
 	    $(patsubst %.lo,%.c,$(filter %.lo,$($(fuzz_program)_LDADD)))
@@ -126,6 +126,14 @@ test_fuzz_fuzz_crypto_CFLAGS = $(AM_CFLAGS) $(NSS_CFLAGS) -O1 -fno-omit-frame-po
 	-fsanitize=address,undefined,bounds-strict -fno-sanitize-recover=all
 test_fuzz_fuzz_crypto_LDFLAGS = -fsanitize=address,undefined
 test_fuzz_fuzz_crypto_LDADD = $(NSS_LIBS)
+
+# The blocks of a witness and the pipes to the daemon's child, with the same main program.
+check_PROGRAMS += test/fuzz/fuzz_witness
+TESTS += test/fuzz/fuzz_witness
+test_fuzz_fuzz_witness_SOURCES = test/fuzz/fuzz_crypto.c test/fuzz/target_witness.c \
+	test/fuzz/input.h exec/base/assert.c exec/base/witness.c
+test_fuzz_fuzz_witness_CFLAGS = $(sanitized_flags)
+test_fuzz_fuzz_witness_LDFLAGS = -fsanitize=address,undefined
 
 check_PROGRAMS += test/fuzz/fuzz_packed
 test_fuzz_fuzz_packed_SOURCES = test/fuzz/fuzz_packed.c

@@ -12,6 +12,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_setup_witness.py \
 	test/unit/test_setup_time.py test/unit/test_setup_judge.py test/unit/test_setup_files.py
 unit_scripts += test/unit/test_explain.py
+unit_scripts += test/unit/test_witness_tool.sh
 EXTRA_DIST += test/unit/explain
 TESTS += $(unit_scripts)
 EXTRA_DIST += $(unit_scripts) test/unit/conf test/unit/stock test/unit/test_crypto_fips.sh \
