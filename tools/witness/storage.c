@@ -51,7 +51,9 @@ storage_open(const char *path, int flags)
 	if ((flags & O_CREAT) == 0 && !S_ISREG(status.st_mode) && !S_ISBLK(status.st_mode))
 		return S_ISDIR(status.st_mode) ? -EISDIR : -ENOTBLK;
 	r = open(path, flags | O_DIRECT | O_DSYNC | O_CLOEXEC, S_IRUSR | S_IWUSR);
-	return r < 0 ? -errno : r;
+	if (r < 0)
+		return -errno;
+	return r;
 }
 
 int
