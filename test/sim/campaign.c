@@ -159,8 +159,9 @@ static uint32_t
 campaign_nodes(const struct campaign *campaign, uint64_t seed)
 {
 	struct prng prng = { .state = seed };
+	const uint32_t count = (uint32_t) dice(&prng, campaign->nodes_min, campaign->nodes_max);
 
-	return (uint32_t) dice(&prng, campaign->nodes_min, campaign->nodes_max);
+	return getenv("SIM_WITNESS") != NULL ? count + count % 2 : count;
 }
 
 static void

@@ -10,6 +10,11 @@ SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --node
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
 SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-100}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
+# Both again with a witness on a disk.
+SIM_WITNESS=yes SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
+	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
+SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
+	--nodes-min 2 --nodes-max 4 --jobs 2 --quiet
 
 # A node without votes is cut off with the device, and the others reload new votes.
 SIM_QUORUM=only "$vc" --seed 900105 --nodes 7 --seconds 15 --quiet

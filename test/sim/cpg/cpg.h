@@ -14,6 +14,7 @@
  *     node.c                         connects all this with a host of test/sim/host.c
  *     guard.c, device.c, quorum.c    use and check libquorum, libvotequorum and their engines
  *     files.c                        changes the configuration files
+ *     blocks.c                       is the storage of witnesses
  *
  * watch.c observes for C12 what waits for slow processes.  trace.c records what the processes did
  * and saw, and test/sim/check_c*.c check that.
@@ -100,6 +101,9 @@ bool watch_slows(const struct cpg_node *node);	/* whether it slows the ring for 
 struct node_disk {			/* what an engine stores; it outlives the daemon */
 	uint8_t data[4096], written[4096];	/* stored, and being written */
 	size_t len, written_len;	/* 0: nothing */
+	uint8_t heirs[64];		/* the second file, which is lost with the first one */
+	size_t heirs_len;
+	bool writes_heirs;
 	uint64_t due_ns;		/* when the write ends; 0: there is none */
 	struct cs_host *engine;		/* the engine that waits for the end of the write */
 };
@@ -135,6 +139,7 @@ struct cpg_node {
 	uint32_t member_count, barrier_count;
 	uint32_t barrier_from[TOTEM_NODES_MAX];
 	bool was_active;
+	bool is_released;		/* its engines are those of SIM_RELEASED */
 	bool has_met;			/* two_node: it has been in a ring with the other node */
 	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
 	uint64_t formed_ns;		/* when it installed its ring */
@@ -167,6 +172,14 @@ extern struct cpg_node *cpg_now_acting;
 void keep_turn(struct cpg_node *node);
 /* The daemon has died: the write that was in progress is complete or lost. */
 void keep_end(struct cpg_node *node);
+/* blocks.c */
+bool blocks_are_wished(void);		/* SIM_WITNESS is set */
+/* Writes the keys of a witness of these hosts.  Each edition has its own storage. */
+void blocks_configure(const struct sim *sim, uint32_t hosts, uint32_t edition, struct kv *store);
+void blocks_turn(struct cpg_node *node);	/* ends its request if it is time */
+void blocks_end(struct cpg_node *node);
+void blocks_done(struct sim *sim);
+uint32_t blocks_heirs(const struct sim *sim);	/* the hosts in the newest record */
 /* files.c */
 void files_init(struct sim *sim);
 void files_run(struct sim *sim, uint64_t span_ns);	/* as sim_run_for() */
@@ -191,6 +204,7 @@ void quorum_configure(struct cpg_node *node, struct kv *store);
 #define DEVICE_TIMEOUT_MS	1000u	/* The votes of a device expire after this time. */
 bool quorum_has_device(const struct sim *sim);	/* whether the nodes have quorum devices */
 bool quorum_master_wins(const struct sim *sim);	/* and whether their votes are enough */
+bool quorum_may_force(const struct sim *sim);	/* whether an administrator forces quorum */
 bool quorum_waits_for_all(const struct sim *sim);	/* whether wait_for_all is set */
 /* Whether votes may change while the cluster runs.  Some promises need the configured ones. */
 bool quorum_may_change(const struct sim *sim);
@@ -422,6 +436,7 @@ enum cpg_count {
 	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
 	CPG_COUNT_NEWBORN, CPG_COUNT_DELETED, CPG_COUNT_PROMISE_LOST,
 	CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
+	CPG_COUNT_HALVES, CPG_COUNT_MISHAPS, CPG_COUNT_LATE_WRITES, CPG_COUNT_RELEASED,
 	CPG_COUNT_COUNT
 };
 _Static_assert(CPG_COUNT_COUNT <= SIM_APP_COUNTS, "they fit");
@@ -465,6 +480,7 @@ struct cpg_sim {
 	/* Writes the settings of quorum; NULL: the seed chooses them. */
 	void (*configure)(const struct file *file, struct kv *store);
 	struct witness witness;
+	struct shelf *shelf;		/* of blocks.c; NULL: no file has had a witness */
 	struct day *day;		/* NULL: the run is no everyday history */
 	bool bank, parts;		/* the run has a bank; it has messages in parts */
 	bool played;			/* the processes do the acts of the plan */

@@ -118,7 +118,7 @@ step_one_way(struct sim *sim, uint32_t host, uint32_t way)
 static void
 step_witness(struct sim *sim, uint32_t host, uint32_t cut)
 {
-	if (day_of(sim)->device_votes == 0)
+	if (day_of(sim)->device_votes == 0 && !day_of(sim)->has_blocks)
 		return;
 	record_note(sim, "%u %s the witness", host + 1, cut != 0 ? "loses" : "reaches");
 	day_of(sim)->node[host].witness_cut = cut != 0;
@@ -477,7 +477,8 @@ static void (*const events[])(struct sim *sim) = { event_reboot, event_absence, 
 
 #define EVENT_KINDS	(sizeof events / sizeof *events)
 
-/* The votes of a device depend on the number of nodes, so its list stays the same. */
+/* The votes of a device depend on the number of nodes, and so does a witness.  Their list
+ * stays the same. */
 static void
 event_begin(struct sim *sim, uint64_t kind)
 {
@@ -486,7 +487,7 @@ event_begin(struct sim *sim, uint64_t kind)
 	if ((sim->modes & MODE_ONE_WAY) != 0 && dice_ppm(&sim->chance, 333333))
 		event_one_way(sim);
 	else if ((sim->modes & MODE_LISTS) != 0 && sim->node_count > 2 && day->device_votes == 0
-	    && day->file_count < FILES_MAX && dice_ppm(&sim->chance, 333333))
+	    && !day->has_blocks && day->file_count < FILES_MAX && dice_ppm(&sim->chance, 333333))
 		event_list(sim);
 	else
 		events[kind](sim);

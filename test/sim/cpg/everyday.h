@@ -72,6 +72,7 @@ struct day {
 	uint32_t all;
 	uint32_t listed, listed_before;	/* These differ while the node list is being changed. */
 	bool two_node, wait_for_all, tie_breaker;
+	bool has_blocks;		/* a witness on a disk, which is a device without votes */
 	uint32_t device_votes;		/* 0: there is no device */
 	uint64_t device_ns, heuristics_ns;	/* its timeout, and the time of its heuristics */
 	struct day_node node[DAY_NODES_MAX];

@@ -29,8 +29,10 @@ lead_of(const struct day *day, uint32_t listed, uint32_t hosts, bool device)
 bool
 day_holds(const struct day *day, uint32_t hosts, bool device)
 {
-	return hosts != 0 && (day->two_node || (lead_of(day, day->listed, hosts, device) > 0
-	    && lead_of(day, day->listed_before, hosts, device) > 0));
+	const int least = day->has_blocks && device ? 0 : 1;
+
+	return hosts != 0 && (day->two_node || (lead_of(day, day->listed, hosts, device) >= least
+	    && lead_of(day, day->listed_before, hosts, device) >= least));
 }
 
 bool
@@ -43,7 +45,7 @@ day_is_tie(const struct day *day, uint32_t hosts)
 bool
 day_may_hold(const struct day *day, uint32_t hosts, bool device)
 {
-	const int least = day->tie_breaker ? 0 : 1;
+	const int least = day->tie_breaker || (day->has_blocks && device) ? 0 : 1;
 
 	return hosts != 0 && (day->two_node || lead_of(day, day->listed, hosts, device) >= least
 	    || lead_of(day, day->listed_before, hosts, device) >= least);
@@ -119,9 +121,10 @@ day_files_init(struct sim *sim)
 	static const uint64_t timeouts_s[] = { 2, 2, 2, 4, 4, 10, 10, 30 };
 	struct day *day = day_of(sim);
 	struct prng *prng = &sim->chance;
-	const bool tie = (sim->modes & MODE_TIE) != 0;
-	const bool device = !tie && dice_ppm(prng, sim->node_count == 2 ? 700000 : 250000);
-	const bool unequal = !device && dice_ppm(prng, 200000);
+	const bool blocks = blocks_are_wished(), tie = !blocks && (sim->modes & MODE_TIE) != 0;
+	const bool device = !blocks && !tie && dice_ppm(prng, sim->node_count == 2 ? 700000
+	    : 250000);
+	const bool unequal = !blocks && !device && dice_ppm(prng, 200000);
 	const uint32_t version = dice_ppm(prng, 500000);
 
 	if (device) {
@@ -132,7 +135,9 @@ day_files_init(struct sim *sim)
 		    PRIu64 " ms", day->device_votes, day->device_ns / MS_NS,
 		    day->heuristics_ns / MS_NS);
 	}
-	day->two_node = sim->node_count == 2 && !device && !unequal && !tie;
+	day->two_node = sim->node_count == 2 && !device && !unequal && !tie && !blocks;
+	day->has_blocks = blocks;
+	day->device_ns = blocks ? SEC_NS : day->device_ns;
 	day->tie_breaker = tie;
 	day->wait_for_all = day->two_node || dice_ppm(prng, 150000);
 	record_note(sim, "two_node %d, wait_for_all %d", day->two_node, day->wait_for_all);
@@ -168,6 +173,8 @@ day_file_take(struct cpg_node *node)
 		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", place++);
 		(void) kv_set_u32(store, key, day->node[i].votes);
 	}
+	if (day->has_blocks)
+		blocks_configure(sim, day->all, 0, store);
 	if (day->device_votes != 0) {
 		(void) kv_set_text(store, "quorum.device.model", "net");
 		(void) kv_set_u32(store, "quorum.device.votes", day->device_votes);

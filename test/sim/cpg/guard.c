@@ -212,7 +212,7 @@ expected_change(const struct guard *guard, uint32_t total_votes)
 	record_note(sim, "%u votes are expected", total_votes + more);
 }
 
-/* In a partition without quorum these commands would force it, and the promise would end. */
+/* In a partition without quorum these commands force it, and the promise ends for a while. */
 static void
 settings_change(const struct guard *guard)
 {
@@ -222,10 +222,10 @@ settings_change(const struct guard *guard)
 	if (!quorum_may_change(sim) || cpg_of(sim)->closing
 	    || prng_below(&sim->prng, VOTES_PERIOD) != 0
 	    || votequorum_getinfo(guard->device.votes, 0, &info) != CS_OK
-	    || (info.flags & VOTEQUORUM_INFO_QUORATE) == 0)
+	    || ((info.flags & VOTEQUORUM_INFO_QUORATE) == 0 && !quorum_may_force(sim)))
 		return;
 	cpg_node_of(sim, guard->client->host)->commands = true;
-	if (prng_below(&sim->prng, 3) == 0)
+	if (prng_below(&sim->prng, 3) == 0 || (info.flags & VOTEQUORUM_INFO_QUORATE) == 0)
 		expected_change(guard, info.total_votes);
 	else
 		votes_change(guard);

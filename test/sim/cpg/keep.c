@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The disk on which an engine keeps a few bytes: exec/services/host_keep.c without its thread.
- * Writes take up to 30 ms, or in one seed of three up to 2 s.  One engine keeps something, so a
- * node has one file.
+ * Writes take up to 30 ms, or in one seed of three up to 2 s.  Only votequorum keeps something:
+ * its voters, and the heirs of a witness.
  */
 #include <errno.h>
 #include <string.h>
@@ -11,6 +11,7 @@
 #include "exec/services/engines_internal.h"
 #include "test/sim/cpg/cpg.h"
 
+#define HEIRS_NAME	"votequorum.witness"
 #define WRITE_NS_MAX	(30 * MS_NS)
 #define SLOW_NS_MAX	(2 * SEC_NS)
 
@@ -25,13 +26,13 @@ host_keep(struct cs_host *host, const char *name, const void *data, size_t len)
 	uint64_t span_ns = 1 + trace_mix(node->sim->now_ns, node->host->node_id)
 	    % (slow ? SLOW_NS_MAX : WRITE_NS_MAX);
 
-	(void) name;
 	if (disk->due_ns != 0)
 		return -EBUSY;
 	if (len > sizeof disk->written)
 		return -EINVAL;
 	memcpy(disk->written, data, len);
 	disk->written_len = len;
+	disk->writes_heirs = strcmp(name, HEIRS_NAME) == 0;
 	disk->engine = host;
 	disk->due_ns = host_clock(node->sim, node->host) + span_ns;
 	host_later(node->sim, node->host, HAPPEN_APP, span_ns, 0);
@@ -47,20 +48,21 @@ ssize_t
 host_kept_before(struct cs_host *host, const char *name, void *data, size_t size)
 {
 	const struct node_disk *disk = &cpg_now_acting->disk;
+	const bool heirs = strcmp(name, HEIRS_NAME) == 0;
+	const size_t len = heirs ? disk->heirs_len : disk->len;
 
 	(void) host;
-	(void) name;
-	if (disk->len == 0)
+	if (disk->len == 0 || len == 0)
 		return -ENOENT;
-	memcpy(data, disk->data, disk->len < size ? disk->len : size);
-	return (ssize_t) disk->len;
+	memcpy(data, heirs ? disk->heirs : disk->data, len < size ? len : size);
+	return (ssize_t) len;
 }
 
 static void
 written(struct node_disk *disk)
 {
-	memcpy(disk->data, disk->written, disk->written_len);
-	disk->len = disk->written_len;
+	memcpy(disk->writes_heirs ? disk->heirs : disk->data, disk->written, disk->written_len);
+	*(disk->writes_heirs ? &disk->heirs_len : &disk->len) = disk->written_len;
 	disk->due_ns = 0;
 }
 
@@ -73,7 +75,8 @@ keep_turn(struct cpg_node *node)
 		return;
 	written(disk);
 	if (disk->engine != NULL)
-		disk->engine->engine.kept(disk->engine->instance, "votequorum", 0);
+		disk->engine->engine.kept(disk->engine->instance,
+		    disk->writes_heirs ? HEIRS_NAME : "votequorum", 0);
 	engines_report(node->engines);
 }
 

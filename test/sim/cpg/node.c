@@ -133,6 +133,8 @@ node_log(void *argument, const char *subsystem, int priority, const char *text)
 	struct cpg_node *node = argument;
 
 	excuse_log_check(node, text);
+	if (strstr(text, "has won the vote") != NULL)
+		cpg_counted(node->sim, CPG_COUNT_HALVES);
 	if (priority < LOG_INFO)
 		record_note(node->sim, "%u: %s: %s", node->host->node_id, subsystem, text);
 	if (priority <= LOG_ERR && strstr(text, "The configuration stays as it is") == NULL)
@@ -300,13 +302,25 @@ cpg_engines_directory(void)
 	return directory != NULL ? directory : CPG_ENGINES_DIR;
 }
 
+/* SIM_RELEASED names the engines of a release, which a third of the daemons then have. */
+static const char *
+node_engines_choose(struct cpg_node *node)
+{
+	const char *released = getenv("SIM_RELEASED");
+
+	node->is_released = released != NULL
+	    && trace_mix(node->sim->now_ns, node->host->node_id) % 3 == 0;
+	node->sim->result.app[CPG_COUNT_RELEASED] += node->is_released;
+	return node->is_released ? released : cpg_engines_directory();
+}
+
 static void
 node_start(struct sim *sim, struct host *host)
 {
 	struct cpg_node *node = cpg_node_of(sim, host->index);
 	struct engines_config config = {
 		.totem = host->totem, .config = node->config, .store = kv_new(0),
-		.directory = cpg_engines_directory(),
+		.directory = node_engines_choose(node),
 		.instance = "", .log = node_log,
 		.config_read = files_read, .config_use = files_use, .config_common = files_common,
 		.wake = node_quiet, .turned = node_quiet, .ready = node_quiet, .host = node,
@@ -335,6 +349,7 @@ node_end(struct sim *sim, struct host *host)
 	cpg_now_acting = node;
 	node->engines = engines_free(node->engines);
 	keep_end(node);
+	blocks_end(node);
 	node->store = kv_free(node->store);
 }
 
@@ -373,6 +388,7 @@ node_turn(struct sim *sim, struct host *host)
 		cpg_counted(sim, CPG_COUNT_ACTIVATED);
 	node->was_active = active;
 	keep_turn(node);
+	blocks_turn(node);
 	files_turn(node);
 	input = engines_turn(node->engines, host_clock(sim, host));
 	node_timer(sim, node);
@@ -531,6 +547,7 @@ node_done(struct sim *sim)
 	(void) hash_map_free(cpg->trace.prefixes);
 	cpg_mutation_done(sim);
 	day_done(sim);
+	blocks_done(sim);
 	free(cpg->node);
 	free(cpg->client);
 	free(cpg->scratch);

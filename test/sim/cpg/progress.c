@@ -23,6 +23,8 @@
 #define RENEW_NS	(500 * MS_NS)	/* Two outages with less time between them are one. */
 #define ANSWER_NS	(100 * MS_NS)	/* for a call that is answered at once */
 #define LINGER_NS	(250 * MS_NS)	/* A daemon that stops waits a little longer. */
+#define RECHECK_NS	(10 * SEC_NS)	/* A majority tries failed storage again after this time. */
+#define START_NS	(2 * SEC_NS)	/* A new daemon leaves the witness to the others. */
 #define REFUSAL_NS	(2 * SEC_NS)	/* An outdated node asks again after this time. */
 
 struct outage {
@@ -40,6 +42,7 @@ struct side {
 	uint64_t broken_ns;	/* when it last was not whole */
 	struct outage last, series;	/* its present outage, alone and with those just before */
 	uint64_t device_ns;	/* since when its device decides; 0: it does not */
+	bool has_vote;		/* of a witness on a disk: it has won, and has met nobody since */
 };
 
 struct member {
@@ -57,6 +60,8 @@ struct member {
 	uint64_t doubt_ns;	/* until when its pause may leave it in doubt */
 	uint64_t device_ns;	/* until when its device decides */
 	uint64_t outdated_ns;	/* until when it may be kept out */
+	uint64_t down_ns, cut_ns;	/* when it last had no daemon, and no witness on a disk */
+	uint64_t left_ns;	/* when another host last was heard, or may have been a member */
 	uint64_t sure_ns;	/* since when it must answer at once; 0: it need not */
 	bool paused, device_waits, refused;
 };
@@ -68,6 +73,7 @@ struct progress {
 	uint32_t running;
 	uint64_t look_ns, least_ns;
 	uint64_t stored_ns;	/* until when a change of the voters may wait for a disk */
+	uint32_t heirs;		/* of the witness on a disk */
 	bool is_checked;
 	bool has_tie;		/* The first host surely is the tie breaker. */
 };
@@ -219,12 +225,13 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 	struct member *m = &p->member[host];
 	/* Safety: they need these until their device has decided, and a daemon that ends cannot
 	 * wait for slow heuristics. */
-	const bool is_slow = day->device_votes != 0 && day->heuristics_ns > LINGER_NS
+	const bool is_slow = (day->has_blocks
+	    || (day->device_votes != 0 && day->heuristics_ns > LINGER_NS))
 	    && !day_holds(day, m->reach & ~(1u << host), /* device= */ false);
 
 	for (uint32_t i = 0; i < p->side_count; i++)
 		if ((p->side[i].hosts >> host & 1) != 0)
-			p->side[i].keeps = p->side[i].listens = false;
+			p->side[i].keeps = p->side[i].listens = p->side[i].has_vote = false;
 	/* Safety: the disk names a holder that has ended until a ring has formed without it. */
 	EACH_HOST(k, how == DAY_POWER_OFF ? m->ended & day->node[host].seen.members : 0) {
 		m->lease_ns[k] = sim->now_ns;
@@ -291,6 +298,10 @@ member_look(struct sim *sim, uint32_t host)
 	reach_look(sim, host);
 	givers_look(sim, host);
 	voters_look(sim, host);
+	m->down_ns = sim->host[host].totem == NULL ? sim->now_ns : m->down_ns;
+	m->left_ns = m->heard != m->reach || node->seen.members != m->reach ? sim->now_ns
+	    : m->left_ns;
+	m->cut_ns = node->witness_cut ? sim->now_ns : m->cut_ns;
 	/* Safety: after a pause, a node does not know whether the others went on without it. */
 	if (m->paused || sim->host[host].paused)
 		m->doubt_ns = sim->now_ns + m->most_ns + DAY_REPAIR_NS;
@@ -313,6 +324,26 @@ member_look(struct sim *sim, uint32_t host)
 }
 
 /* --- the rules --- */
+
+/* A majority names its members in the witness, so that each half of them could go on. */
+static void
+heirs_check(struct sim *sim, struct side *side)
+{
+	struct progress *p = day_of(sim)->progress;
+	bool can_write = false;
+
+	if (!day_of(sim)->has_blocks || p->member[__builtin_ctz(side->hosts)].reach != side->hosts)
+		return;
+	side->has_vote = side->needs_device;
+	EACH_HOST(i, side->hosts & (side->hosts == day_of(sim)->all ? side->hosts : p->heirs))
+		can_write |= p->member[i].cut_ns == 0
+		    || sim->now_ns > p->member[i].cut_ns + RECHECK_NS + DAY_REPAIR_NS;
+	EACH_HOST(i, side->hosts)
+		can_write &= sim->now_ns > p->member[i].left_ns + 3 * DAY_REPAIR_NS;
+	if (can_write && p->heirs != side->hosts && sim->now_ns > side->free_ns + 3 * DAY_REPAIR_NS)
+		judge_fail(sim, C17_PROGRESS, "the hosts %" PRIx32 " leave the heirs %" PRIx32
+		    " in the witness", side->hosts, p->heirs);
+}
 
 static void
 side_check(struct sim *sim, struct side *side)
@@ -340,6 +371,7 @@ side_check(struct sim *sim, struct side *side)
 	if (!side->keeps)
 		cpg_counted(sim, CPG_COUNT_SIDES);
 	side->keeps = side->listens = true;
+	heirs_check(sim, side);
 	if (side->hosts == day_of(sim)->listed && sim->now_ns > day_of(sim)->progress->stored_ns)
 		day_of(sim)->progress->has_tie = true;
 }
@@ -375,6 +407,32 @@ side_device_look(struct sim *sim, struct side *side)
 	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
 		side->keeps = false;
 	return true;
+}
+
+/* Returns whether the witness on a disk is on the side of this half.  Safety: it is the first
+ * half's that claims it, and a ring with further members may claim it for them. */
+static bool
+side_blocks_look(struct sim *sim, struct side *side)
+{
+	const struct progress *p = day_of(sim)->progress;
+	const uint32_t reach = p->member[__builtin_ctz(side->hosts)].reach;
+
+	EACH_HOST(i, side->hosts)
+		side->has_vote &= (p->member[i].heard & ~side->hosts) == 0;
+	EACH_HOST(i, side->has_vote ? 0 : side->hosts) {
+		const struct member *m = &p->member[i];
+
+		if (day_of(sim)->node[i].witness_cut)
+			return false;
+		if (!side->keeps)
+			side->free_ns = larger(side->free_ns, m->down_ns + m->most_ns + START_NS);
+	}
+	/* Safety: the vote needs the leases of the whole ring, and none of them may be bound. */
+	EACH_HOST(i, reach) {
+		if (p->member[i].leases_ns > p->look_ns || sim->host[i].mute)
+			side->free_ns = larger(side->free_ns, sim->now_ns);
+	}
+	return (p->heirs & side->hosts) != 0;
 }
 
 /* Any member may exclude another.  So the shortest tolerance of all files counts.  Safety: a node
@@ -419,7 +477,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 	if (waits)
 		side->stall_ns = sim->now_ns;
 	side->free_ns = larger(side->free_ns, side->stall_ns);
-	if (side->needs_tie ? !p->has_tie : side->needs_device && !side_device_look(sim, side))
+	if (side->needs_tie ? !p->has_tie : side->needs_device
+	    && !(day->has_blocks ? side_blocks_look(sim, side) : side_device_look(sim, side)))
 		whole = side->keeps = false;
 	if (!side->listens)	/* A new listener cannot join its group during a wait. */
 		side->whole_ns = side->free_ns;
@@ -464,6 +523,7 @@ progress_look(struct sim *sim)
 	p->running = 0;
 	p->least_ns = NEVER;
 	p->is_checked = true;
+	p->heirs = day->has_blocks ? blocks_heirs(sim) : 0;
 	EACH_HOST(i, day->all) {
 		p->running |= (uint32_t) (sim->host[i].totem != NULL && !sim->host[i].paused) << i;
 		tolerance_look(sim, &p->member[i], file_of(sim, i)->tolerance_ns);

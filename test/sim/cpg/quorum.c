@@ -63,13 +63,15 @@ has_two_node(const struct sim *sim)
 {
 	if (day_of(sim) != NULL)
 		return day_of(sim)->two_node;
-	return quorum_alone() && sim->node_count == 2 && choice(sim, 8, 2) == 0;
+	return quorum_alone() && !blocks_are_wished() && sim->node_count == 2
+	    && choice(sim, 8, 2) == 0;
 }
 
 bool
 quorum_has_device(const struct sim *sim)
 {
-	return quorum_alone() && !quorum_everyday() && !has_two_node(sim) && choice(sim, 9, 4) == 0;
+	return quorum_alone() && !quorum_everyday() && !has_two_node(sim) && !blocks_are_wished()
+	    && choice(sim, 9, 4) == 0;
 }
 
 bool
@@ -81,7 +83,7 @@ quorum_master_wins(const struct sim *sim)
 bool
 quorum_waits_for_all(const struct sim *sim)
 {
-	return !has_two_node(sim) && choice(sim, 5, 2) != 0;
+	return !has_two_node(sim) && choice(sim, 5, blocks_are_wished() ? 8 : 2) == 1;
 }
 
 bool
@@ -123,11 +125,25 @@ setting(const struct sim *sim, const struct file *file, uint64_t what, uint64_t 
 	return choice(sim, 1000 * file->settings + what, limit);
 }
 
-/* last_man_standing and two_node need equal votes. */
+static bool
+has_witness(const struct sim *sim, const struct file *file)
+{
+	return blocks_are_wished() && __builtin_popcount(file->nodes << (32 - sim->node_count)) % 2
+	    == 0 && (file->settings == 0 || setting(sim, file, 20, 3) != 0);
+}
+
+bool
+quorum_may_force(const struct sim *sim)
+{
+	return blocks_are_wished() && choice(sim, 21, 4) == 0;
+}
+
+/* last_man_standing, two_node and a witness need equal votes. */
 static bool
 votes_are_equal(const struct sim *sim, const struct file *file)
 {
-	return setting(sim, file, 1, 3) != 0 || has_two_node(sim);
+	return setting(sim, file, 1, 3) != 0 || has_two_node(sim) || has_witness(sim, file)
+	    || getenv("SIM_RELEASED") != NULL;
 }
 
 /* Returns 0 if the nodes have no devices. */
@@ -145,7 +161,8 @@ nodes_configure(const struct sim *sim, const struct file *file, struct kv *store
 	uint32_t count = 0;
 	char key[64];
 
-	if (votes_are_equal(sim, file) && choice(sim, 7, 4) == 0 && !quorum_has_files(sim)) {
+	if (votes_are_equal(sim, file) && choice(sim, 7, 4) == 0 && !quorum_has_files(sim)
+	    && !blocks_are_wished()) {
 		(void) kv_set_u32(store, "quorum.expected_votes",
 		    sim->node_count + device_votes(sim));
 		return;
@@ -195,6 +212,17 @@ changes_configure(const struct sim *sim, const struct file *file, struct kv *sto
 		(void) kv_set_u8(store, "quorum.allow_downscale", 1);
 }
 
+/* Tools add the other two keys by themselves.  A released engine would follow them, and give a
+ * half quorum by its own rules, which the manual names as an exception. */
+static void
+witness_configure(const struct sim *sim, const struct file *file, struct kv *store)
+{
+	blocks_configure(sim, file->nodes, file->settings, store);
+	if (getenv("SIM_RELEASED") == NULL && choice(sim, 22, 3) != 0)
+		(void) kv_set_u8(store, choice(sim, 22, 3) == 1 ? "quorum.two_node"
+		    : "quorum.auto_tie_breaker", 1);
+}
+
 void
 quorum_configure(struct cpg_node *node, struct kv *store)
 {
@@ -213,7 +241,9 @@ quorum_configure(struct cpg_node *node, struct kv *store)
 		(void) kv_set_u8(store, "quorum.two_node", 1);
 	else if (quorum_has_device(sim))
 		device_configure(sim, store);
-	else
+	else if (has_witness(sim, file))
+		witness_configure(sim, file, store);
+	else if (getenv("SIM_RELEASED") == NULL)
 		changes_configure(sim, file, store);
 	if (quorum_waits_for_all(sim))
 		(void) kv_set_u8(store, "quorum.wait_for_all", 1);

@@ -435,6 +435,10 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_SIDES] = "sides that had to go on",
 	[CPG_COUNT_DEVICE_TAKEN] = "votes taken from a living ring",
 	[CPG_COUNT_BYPASSES] = "tokens that bypassed a member",
+	[CPG_COUNT_HALVES] = "members of halves that won", [CPG_COUNT_MISHAPS] = "faults of "
+	    "witnesses",
+	[CPG_COUNT_LATE_WRITES] = "late writes to witnesses",
+	[CPG_COUNT_RELEASED] = "starts of released engines",
 };
 
 void

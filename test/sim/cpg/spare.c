@@ -55,7 +55,7 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 	const struct vq *vq;
 	uint32_t votes = 0;
 
-	if (!cpg_of(node->sim)->quorum || !node->engines->quorum.quorate)
+	if (!cpg_of(node->sim)->quorum || !node->engines->quorum.quorate || node->is_released)
 		return false;
 	if (day != NULL)
 		return !day_may_hold(day, node->members
