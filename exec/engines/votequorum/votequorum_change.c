@@ -88,6 +88,14 @@ raised_of(const struct vq *vq, uint32_t expected_votes)
 	return expected_votes > vq->ring.record.current.expected_votes ? expected_votes : 0;
 }
 
+/* More expected votes would leave each half without quorum, although it has a witness. */
+static bool
+may_raise(const struct vq *vq, uint32_t raised_votes)
+{
+	return raised_votes == 0 || (!vq->mixed && raised_votes <= VQ_EXPECTED_MAX
+	    && !vq_is_witnessed(&vq->ring.record.current));
+}
+
 static void
 raise_send(struct vq *vq, uint32_t raised_votes)
 {
@@ -104,7 +112,7 @@ key_expected_follow(struct vq *vq, struct vq_voters *ret_next)
 	const uint32_t raised = wanted == VQ_BACK_TO_FILE ? 0 : wanted / 2 >= total ? wanted
 	    : is_raise(vq, wanted) ? raised_of(vq, wanted) : 0;
 
-	if (raised != 0 && (vq->mixed || raised > VQ_EXPECTED_MAX))
+	if (!may_raise(vq, raised))
 		return -EINVAL;
 	if (raised != vq->ring.raised_votes) {
 		raise_send(vq, raised);
@@ -216,7 +224,7 @@ vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_v
 	struct vq_voters next;
 	const int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
 	    : !raises ? vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next)
-	    : raised < 2 * vq->result.total_votes ? 0 : -EINVAL;
+	    : raised < 2 * vq->result.total_votes && may_raise(vq, raised) ? 0 : -EINVAL;
 
 	if (!requester_begin(vq, client, r))
 		return;

@@ -278,7 +278,8 @@ vq_witness_is_hoped(const struct vq *vq)
 	    * SEC_NS))
 		return false;
 	if (!vq_witness_is_undecided(vq))
-		return vq->doubt_ns == 0 || now_ns < vq->doubt_ns + timeout_ns;
+		return vq->doubt_ns == 0 || now_ns < vq->doubt_ns + timeout_ns
+		    || now_ns < w->verdict_ns || (!vq->active && vq_witness_has_vote(vq));
 	return now_ns < w->open_ns + timeout_ns || now_ns < vq->grace_ns
 	    || vq_witness_members(vq, VQ_STAND_HOPES) != 0;
 }

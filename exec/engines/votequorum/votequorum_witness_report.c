@@ -83,10 +83,13 @@ vq_witness_remedy(const struct vq *vq, struct text *text)
 {
 	if (vq_witness_file(vq) == 0 || vq_witness_lead(vq) != 0 || vq_witness_has_vote(vq))
 		return false;
-	if (health_of(vq) > VQ_HEALTH_OK) {
+	if (health_of(vq) > VQ_HEALTH_OK && !vq->witness.lost) {
 		text_add(text, " The witness cannot give its vote, because ");
 		reason_add(vq, text);
 		text_add(text, ".");
+	} else if (!vq->witness.lost && !vq->remembers) {
+		text_add(text, " The witness cannot give its vote, because this node has no stored "
+		    "votes. If the absent nodes are off, 'corosync-quorumtool -e' gives quorum.");
 	} else if (!vq->witness.lost) {
 		text_add(text, " Quorum waits for the vote of the witness.");
 	} else if (vq->claim.known.heirs == 0) {
@@ -111,6 +114,8 @@ health_log(struct vq *vq, enum vq_health health, const char *reason)
 	if (health == before || health == VQ_HEALTH_UNKNOWN)
 		return;
 	vq->witness.logged = health == VQ_HEALTH_UNUSED ? VQ_HEALTH_UNKNOWN : health;
+	if (health == VQ_HEALTH_UNUSED && before > VQ_HEALTH_OK)
+		vq->ops->record(vq->host, healths[VQ_HEALTH_OK].event, 0, 0);
 	if (health == VQ_HEALTH_UNUSED || (health == VQ_HEALTH_OK && before == VQ_HEALTH_UNKNOWN))
 		return;
 	if (healths[health].event != NULL)
