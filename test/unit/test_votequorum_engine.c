@@ -11,6 +11,7 @@
 #include <corosync/corotypes.h>
 #include <corosync/ipc/votequorum_wire.h>
 
+#include "exec/base/witness.h"
 #include "exec/vqsim/cluster.h"
 #include "test/support/libcheck.h"
 
@@ -687,6 +688,86 @@ START_TEST(shrinking_needs_all_disks)
 }
 END_TEST
 
+/* --- a witness on a disk --- */
+
+/* A pair with two_node, whose last two keys are those of its witness.  Node 1 has won a split. */
+static struct world *
+split_pair_new(void)
+{
+	struct world *world = world_new("11", "quorum.two_node", 1);
+	char id[17];
+
+	(void) snprintf(id, sizeof id, "%016llx", (unsigned long long) witness_id_make(UINT64_MAX,
+	    (const uint32_t[]) { 1, 2 }, 2));
+	key_add(world, "quorum.witness", 0, "/witness");
+	key_add(world, "quorum.witness_id", 0, id);
+	witness_make(&world->cluster);
+	reload_without(world, 0);
+	witness_wait(&world->cluster);
+	ck_assert_int_eq(cluster_expect(node_of(world, 1), 3), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(votes_set(world, 1, 2), CS_ERR_INVALID_PARAM);
+	separate(world, "2", 1);
+	witness_wait(&world->cluster);
+	return world;
+}
+
+static void
+quorum_is_with(struct world *world, uint32_t id)
+{
+	witness_wait(&world->cluster);
+	ck_assert_int_eq(node_of(world, 1)->quorum.quorate, id == 1);
+	ck_assert_int_eq(node_of(world, 2)->quorum.quorate, id == 2);
+}
+
+START_TEST(witness_forced_half_keeps_vote)
+{
+	struct world *world = split_pair_new();
+
+	quorum_is_with(world, 1);
+	ck_assert_int_eq(cluster_expect(node_of(world, 2), 1), CS_OK);
+	quorum_is_with(world, 2);
+	reload_without(world, 0);
+	restart(world, 1);
+	quorum_is_with(world, 2);
+	restart(world, 2);
+	quorum_is_with(world, 2);
+	world_free(world);
+}
+END_TEST
+
+/* The copy names both nodes.  The loser has read the later record, also before a reboot. */
+START_TEST(witness_restored)
+{
+	struct world *world = split_pair_new();
+	static uint8_t copy[sizeof world->cluster.witness];
+
+	separate(world, "2", 0);
+	witness_wait(&world->cluster);
+	memcpy(copy, world->cluster.witness, sizeof copy);
+	separate(world, "2", 1);
+	quorum_is_with(world, 1);
+	memcpy(world->cluster.witness, copy, sizeof copy);
+	quorum_is_with(world, 1);
+	restart(world, 2);
+	quorum_is_with(world, 1);
+	world_free(world);
+}
+END_TEST
+
+/* The file has two_node again, but the winner keeps its vote. */
+START_TEST(witness_deleted_in_a_split)
+{
+	struct world *world = split_pair_new();
+
+	memset(world->cluster.witness, 0, sizeof world->cluster.witness);
+	reload_without(world, 2);
+	quorum_is_with(world, 1);
+	cluster_settle(&world->cluster, 0);
+	quorum_is_with(world, 1);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -720,6 +801,9 @@ main(void)
 	tcase_add_test(tcase, vote_lapses);
 	tcase_add_test(tcase, quorum_ends_with_the_leases);
 	tcase_add_loop_test(tcase, shrinking_needs_all_disks, 0, 2);
+	tcase_add_test(tcase, witness_forced_half_keeps_vote);
+	tcase_add_test(tcase, witness_restored);
+	tcase_add_test(tcase, witness_deleted_in_a_split);
 	suite_add_tcase(suite, tcase);
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);

@@ -144,7 +144,6 @@ pause_note(struct vq *vq, uint64_t now_ns)
 		return;
 	until_ns = now_ns + (pause_ns < vq->silence_ns ? pause_ns : vq->silence_ns + FORMING_NS)
 	    + (vq->doubt_ns == 0 ? GRACE_NS : 0);
-	vq->witness.verdict_ns = now_ns + vq->silence_ns + FORMING_NS;
 	if (until_ns > vq->grace_ns)
 		vq->grace_ns = until_ns;
 }

@@ -11,6 +11,7 @@
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define LOOK_NS		(10 * MS_NS)	/* for leases, promises and room to send */
+#define AGAIN_NS	(100 * MS_NS)	/* after a read that has led to no claim */
 #define APART_NS	(200 * MS_NS)	/* between the writers of a ring */
 #define HEAD_START_NS	(500 * MS_NS)	/* of the preferred half */
 #define NO_CARRIER_NS	SEC_NS
@@ -105,7 +106,7 @@ vq_witness_ring(struct vq *vq)
 
 	w->open = w->lost = w->won = false;
 	w->sent = 0;
-	w->vote = w->ready_ns = w->won_ns = w->heir_ns = vq->claim.again_ns = 0;
+	w->vote = w->ready_ns = w->won_ns = vq->claim.again_ns = 0;
 	vq->claim.abandoned = true;
 	for (size_t i = 0; i < vq->node_count; i++)
 		vq->node[i].stand = 0;
@@ -250,14 +251,26 @@ vq_witness_is_undecided(const struct vq *vq)
 	    && vq_witness_file(vq) != 0 && vq_witness_lead(vq) == 0;
 }
 
+static bool
+has_leased(const struct vq *vq, uint32_t places)
+{
+	for (uint32_t i = 0; i < vq->claim.head.count; i++) {
+		if ((places >> i & 1) != 0
+		    && vq->ops->lease_ns(vq->host, vq->claim.head.node_id[i]) > vq_now_ns(vq))
+			return true;
+	}
+	return false;
+}
+
 void
 vq_witness_seen(struct vq *vq, uint32_t heirs, uint64_t begun_ns)
 {
 	struct vq_witness *w = &vq->witness;
 
+	if (vq->claim.health == VQ_HEALTH_OK && has_leased(vq, vq_witness_members(vq, 0) & heirs))
+		w->hope_ns = begun_ns + vq->settings.witness_timeout_ns;
 	if (writers_of(vq, heirs) != 0) {
 		w->lost = false;
-		w->heir_ns = vq->claim.health == VQ_HEALTH_OK ? begun_ns : w->heir_ns;
 	} else if (vq_witness_is_undecided(vq)) {
 		w->lost = true;
 		vq->ops->record(vq->host, "witness: no heir", vq->claim.known.number, heirs);
@@ -266,22 +279,21 @@ vq_witness_seen(struct vq *vq, uint32_t heirs, uint64_t begun_ns)
 	}
 }
 
-/* W9.  Leases may end a moment before the half has formed. */
+/* W9.  The leases may end before the half has formed. */
 bool
 vq_witness_is_hoped(const struct vq *vq)
 {
 	const struct vq_witness *w = &vq->witness;
 	const uint64_t now_ns = vq_now_ns(vq), timeout_ns = vq->settings.witness_timeout_ns;
+	const uint64_t doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
 
 	if (vq_witness_file(vq) == 0 || w->lost || vq_witness_old_member(vq) != 0
-	    || (vq->doubt_ns != 0 && now_ns > vq->doubt_ns + timeout_ns + 2 * vq->silence_ns + 2
-	    * SEC_NS))
+	    || now_ns > doubt_ns + timeout_ns + 2 * vq->silence_ns + 2 * SEC_NS)
 		return false;
-	if (!vq_witness_is_undecided(vq))
-		return vq->doubt_ns == 0 || now_ns < vq->doubt_ns + timeout_ns
-		    || now_ns < w->verdict_ns || (!vq->active && vq_witness_has_vote(vq));
-	return now_ns < w->open_ns + timeout_ns || now_ns < vq->grace_ns
-	    || vq_witness_members(vq, VQ_STAND_HOPES) != 0;
+	return now_ns < (vq_witness_is_undecided(vq) ? w->open_ns : doubt_ns) + timeout_ns
+	    || now_ns < w->hope_ns || now_ns < vq->grace_ns
+	    || vq_witness_members(vq, VQ_STAND_HOPES) != 0
+	    || (!vq->active && vq_witness_has_vote(vq));
 }
 
 /* --- messages --- */
@@ -301,8 +313,7 @@ static uint32_t
 stand_of(const struct vq *vq)
 {
 	const struct vq_witness *w = &vq->witness;
-	const bool hopes = vq_witness_is_undecided(vq) && w->heir_ns != 0
-	    && vq_now_ns(vq) < w->heir_ns + vq->settings.witness_timeout_ns;
+	const bool hopes = vq_witness_is_undecided(vq) && vq_now_ns(vq) < w->hope_ns;
 
 	return VQ_STAND_OPEN | (w->serves ? VQ_STAND_SERVES : 0) | (w->won ? VQ_STAND_WON : 0)
 	    | (is_displaced(vq) ? VQ_STAND_DROPS : w->vote == 0
@@ -397,17 +408,19 @@ static uint64_t
 attempt_ns(struct vq *vq, uint64_t now_ns)
 {
 	struct vq_witness *w = &vq->witness;
-	const uint64_t check_ns = vq->claim.begun_ns + (vq_witness_is_undecided(vq) ? WATCH_NS
-	    : CHECK_NS);
+	const bool waits = vq_witness_is_undecided(vq) || (vq->doubt_ns != 0 && vq->told.quorate);
+	const uint64_t check_ns = vq->claim.begun_ns + (waits ? WATCH_NS : CHECK_NS);
 	const bool ready = is_ready(vq);
 	uint64_t claim_ns;
 
 	if (ready && w->ready_ns == 0)
 		w->ready_ns = now_ns;
-	if (w->read_due || vq->claim.begun_ns == 0)
+	if (w->read_due || vq->claim.health == VQ_HEALTH_UNKNOWN)
 		return now_ns;
 	claim_ns = vq->claim.health == VQ_HEALTH_OK ? vq_witness_claim_ns(vq) : 0;
-	return vq_sooner(check_ns, claim_ns == 0 || ready ? claim_ns : 0);
+	if (claim_ns != 0 && claim_ns <= vq->claim.begun_ns)
+		claim_ns = vq->claim.begun_ns + AGAIN_NS;
+	return vq_sooner(check_ns, ready ? claim_ns : 0);
 }
 
 /* The end of a promise and the arrival of a lease call no hook. */
