@@ -15,6 +15,9 @@ SIM_WITNESS=yes SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SE
 	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 4 --jobs 2 --quiet
+# The leases of a half end long before it has formed.
+SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed 266 --nodes 2 --quiet
+SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed 459 --nodes 4 --quiet
 
 # A node without votes is cut off with the device, and the others reload new votes.
 SIM_QUORUM=only "$vc" --seed 900105 --nodes 7 --seconds 15 --quiet

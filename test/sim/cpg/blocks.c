@@ -74,7 +74,7 @@ shelf_of(const struct sim *sim)
 	s = util_alloc(sizeof *s + sim->host_count * sizeof s->request[0]);
 	s->prng.state = trace_mix(79, sim->options.seed);
 	s->slow_ns = dice_scaled(&s->prng, 200 * US_NS, (day_of(sim) != NULL ? 10 : 200) * MS_NS);
-	s->mishap_ppm = day_of(sim) != NULL ? 0 : (uint32_t) dice_scaled(&s->prng, 2000, 150000);
+	s->mishap_ppm = day_of(sim) != NULL ? 0 : (uint32_t) dice_scaled(&s->prng, 10000, 200000);
 	return cpg_of(sim)->shelf = s;
 }
 
@@ -123,8 +123,10 @@ blocks_configure(const struct sim *sim, uint32_t hosts, uint32_t edition, struct
 	(void) kv_set_text(store, "quorum.witness", text);
 	(void) snprintf(text, sizeof text, "%016" PRIx64, head.id);
 	(void) kv_set_text(store, "quorum.witness_id", text);
-	(void) kv_set_u32(store, "quorum.witness_preferred",
-	    head.node_id[trace_mix(80, sim->options.seed) % head.count]);
+	/* Without a preferred half, both claim at the same time. */
+	(void) kv_set_u32(store, "quorum.witness_preferred", day_of(sim) == NULL
+	    && trace_mix(81, sim->options.seed) % 3 != 0 ? UINT32_MAX
+	    : head.node_id[trace_mix(80, sim->options.seed) % head.count]);
 }
 
 static void

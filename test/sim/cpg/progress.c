@@ -194,9 +194,10 @@ reach_look(struct sim *sim, uint32_t host)
 	}
 	if (reach == m->reach && heard == m->heard)
 		return;
-	/* Safety: a node that answers a probe does not know that the answer is lost. */
+	/* Safety: a node that answers a probe does not know that the answer is lost.  And one that
+	 * resumes answers the probes that arrived before it became deaf. */
 	silent = (m->reach | m->unsure | token_renews(sim, host, reach)
-	    | (m->heard & ~heard & holders_of(sim, host))) & ~reach & ~m->ended;
+	    | ((m->heard ^ heard) & holders_of(sim, host))) & ~reach & ~m->ended;
 	m->heard = heard;
 	EACH_HOST(k, silent)
 		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns + wait_ns + VERDICT_NS);

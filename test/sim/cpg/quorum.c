@@ -115,7 +115,8 @@ quorum_faults(struct sim *sim)
 		sim->fault_weight[kind] = weights[kind];
 	sim->steady_clocks = true;
 	sim->stops_islands = quorum_has_device(sim);
-	sim->fault_gap_ns = dice_scaled(&sim->chance, 100 * MS_NS, SEC_NS);
+	sim->fault_gap_ns = dice_scaled(&sim->chance, 100 * MS_NS,
+	    (blocks_are_wished() ? 3 : 1) * SEC_NS);
 }
 
 /* A choice that changes with the settings of a file. */
