@@ -76,6 +76,7 @@ cluster_tests += test/cluster/sealing.test
 cluster_tests += test/cluster/flood.test
 cluster_tests += test/cluster/reload.test test/cluster/reload_tools.test
 cluster_tests += test/cluster/nodes.test
+cluster_tests += test/cluster/witness_tools.test
 cluster_tests += test/cluster/record.test test/cluster/diagnosis.test test/cluster/explain.test
 cluster_tests += test/cluster/fence.test
 cluster_tests += test/cluster/naming.test
