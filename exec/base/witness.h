@@ -21,7 +21,7 @@
 #define WITNESS_BLOCK_BYTES	4096u
 #define WITNESS_DATA_BYTES	512u
 #define WITNESS_BLOCKS(nodes)	(1u + WITNESS_TURN * (nodes))
-#define WITNESS_ID_NODES	UINT64_C(0xffffff)	/* these bits of an id stand for its nodes */
+#define WITNESS_ID_NODES	UINT64_C(0xffffff)	/* the bits of an id for its nodes */
 
 struct witness_head {
 	uint64_t id;

@@ -124,7 +124,8 @@ test_unit_test_cpg_bypass_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_cpg_pid_LDADD = libcpgengine.la $(CHECK_LIBS)
 test_unit_test_reload_LDADD = libcfgparts.la libmockhost.la $(core_test_libs)
 test_unit_test_votequorum_engine_SOURCES = test/unit/test_votequorum_engine.c exec/vqsim/cluster.c \
-	exec/vqsim/cluster.h exec/vqsim/keys.c exec/vqsim/witness.c
+	exec/vqsim/cluster.h exec/vqsim/keys.c exec/vqsim/witness.c test/unit/votequorum_world.c \
+	test/unit/votequorum_world.h
 test_unit_test_votequorum_engine_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_cases_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)
 test_unit_test_votequorum_rules_LDADD = libvotequorumparts.la libbase.la $(CHECK_LIBS)

@@ -150,12 +150,11 @@ master_wins(const struct side *side, const struct vq_voters *voters, struct tall
 static bool
 has_witness_vote(const struct side *side, const struct vq_voters *voters)
 {
-	bool has_vote = vq_is_witnessed(voters) && voters->file != 0
-	    && side->ring->witness_file == voters->file;
+	bool has_vote = voters->file != 0 && side->ring->witness_file == voters->file;
 
 	for (size_t i = 0; has_vote && side->out != NULL && i < side->ring->count; i++)
 		has_vote = !side->out[i];
-	return has_vote && !side->changes;
+	return has_vote && vq_is_witnessed(voters) && !side->changes;
 }
 
 /* A majority stays one wherever the tie breaker has gone, but not when voters were removed. */

@@ -189,7 +189,7 @@ struct cs_blocks {
 	const char *path;		/* is opened anew, and never created; NULL: as before */
 	uint32_t first, count;
 	const void *data;		/* for one block, whose rest becomes zero; NULL: read */
-	/* Is called once from the main loop.  `data` has what was read, and is lent for the call. */
+	/* Is called once from the main loop.  `data` is what was read, lent for the call. */
 	void (*done)(void *instance, int error, const void *data);
 };
 
