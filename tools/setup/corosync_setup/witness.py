@@ -330,7 +330,7 @@ def _renew(cluster: Cluster, files: Files, run: Run) -> None:
     old = cluster.own.keys
     keys: dict[str, str | None] = {key: old[key] for key in (WITNESS_PREFERRED, WITNESS_TIMEOUT)
                                    if key in old}
-    if keys.get(WITNESS_PREFERRED) not in map(str, files):
+    if old.get(WITNESS_PREFERRED, "") not in map(str, files):
         keys[WITNESS_PREFERRED] = None
     _probe(files, old[WITNESS], None)
     _install(files, old[WITNESS], keys, run)
