@@ -39,7 +39,8 @@ class WitnessState(NamedTuple):
             return None
         if self.heirs and number not in self.heirs:
             return (f"it belongs to {'the nodes' if len(self.heirs) > 1 else 'node'} "
-                    + " ".join(map(str, sorted(self.heirs))) + ", which went on alone or stopped later")
+                    + " ".join(map(str, sorted(self.heirs)))
+                    + ", which went on alone or stopped later")
         return "it has not recorded the members yet"
 
 
