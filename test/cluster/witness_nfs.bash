@@ -11,9 +11,12 @@ if [ -z "${NFS_PROGRAMS-}" ]; then
 	guest_prepare nfs "crc32c_generic veth bridge nf_tables nfsd nfsv4" nfs-kernel-server \
 	    libevent-core-2.1-7 libsqlite3-0 libtirpc3 libwrap0
 	guest_run 1024 1500 env NFS_PROGRAMS="$guest_cache/root" WITNESS_PAIR=nfs WITNESS_FOUR= \
-	    HOLDER_SECONDS=1500 bash "$0"
+	    DAEMON_NICE=-10 HOLDER_SECONDS=1500 bash "$0"
 	exit
 fi
+
+# Programs that ask all the time would take both emulated processors from the child.
+hasten() { :; }
 
 nfs_program()		# NAME ARGUMENT...
 {
