@@ -13,6 +13,8 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")/../cluster" && pwd)
 
 patience=120
 
+must() { ok "$@" || { pacemaker_logs; finish; }; }
+
 # The file keeps two_node, as it does after `corosync-setup witness`.
 witness_begin()		# COUNT
 {
@@ -39,6 +41,11 @@ pair_start()		# NODE...
 		service_start "$i" pacemaker pacemakerd
 	done
 	must "both nodes are online" eventually eval 'online_are 1 "n1 n2" && online_are 2 "n1 n2"'
+	# A controller exits if it is elected before its attribute manager has started.
+	for i; do
+		must "n$i has its attribute manager" \
+		    eventually in_machine "$i" attrd_updater --private --name ready --update 1
+	done
 	must "the resource runs" eventually place_runs
 	[ ! -e "$work/witness" ] ||
 		must "each node could go on" eventually eval 'is_protected 1 && is_protected 2'
