@@ -96,7 +96,8 @@ vq_witness_remedy(const struct vq *vq, struct text *text)
 		text_add(text, " The witness cannot give its vote, because all nodes have not been "
 		    "together since it was made.");
 	} else {
-		text_add(text, " The witness belongs to the nodes ");
+		text_add(text, " The witness belongs to %s ",
+		    __builtin_popcount(vq->claim.known.heirs) == 1 ? "node" : "the nodes");
 		nodes_add(vq, vq->claim.known.heirs, text);
 		text_add(text, ", which went on without these members or stopped later. If they "
 		    "are off, 'corosync-quorumtool -e' gives quorum, but the data here may be "
