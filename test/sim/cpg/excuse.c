@@ -112,7 +112,8 @@ excuse_look(struct cpg_node *node, bool quorate)
 	const uint32_t all = (1u << sim->node_count) - 1;
 
 	if (node->commands && !node->engines->quorum.quorate) {
-		cpg_of(sim)->forced_seq = node->ring.seq;
+		if (node->ring.seq > cpg_of(sim)->forced_seq)
+			cpg_of(sim)->forced_seq = node->ring.seq;
 		separate(node, EXCUSE_FORCED, all);
 	}
 	if (quorate && is_newborn(node)) {
