@@ -81,8 +81,11 @@ kept_before(struct cs_host *host, const char *name, void *data, size_t size)
 	static const uint8_t file[148] = { 'V', 'O', 'T', 'E', 'R', 'S', '0', '2', [32] = 1,
 		[56] = 2, [64] = 2, [66] = 1, [70] = 1, [74] = 2, [78] = 1 };
 	size_t len = sizeof file;
-	uint8_t *changed = input_changed(&world.in, file, &len);
+	uint8_t *changed;
 
+	if (strcmp(name, "votequorum") != 0)
+		return -ENOENT;
+	changed = input_changed(&world.in, file, &len);
 	FUZZ_REQUIRE(len <= size);
 	memcpy(data, changed, len);
 	free(changed);
