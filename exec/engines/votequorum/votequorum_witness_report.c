@@ -132,7 +132,8 @@ health_log(struct vq *vq, enum vq_health health, const char *reason)
 static void
 key_set(const struct vq *vq, const char *name, uint32_t type, const void *data, size_t len)
 {
-	const struct cs_value value = { type, data, type == CS_VALUE_STRING ? strlen(data) : len };
+	const struct cs_value value = { type, data,
+	    type == CS_VALUE_STRING ? strlen(data) + 1 : len };
 
 	(void) vq->store->set(vq->host, NULL, name, &value);
 }
