@@ -18,6 +18,10 @@ SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORU
 # The leases of a half end long before it has formed.
 SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed 266 --nodes 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed 459 --nodes 4 --quiet
+# The survivor pauses during its claim; pauses twice; is bound by a promise from before a reload.
+for seed in 101922 105129 105380; do
+	SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 2 --quiet
+done
 
 # A node without votes is cut off with the device, and the others reload new votes.
 SIM_QUORUM=only "$vc" --seed 900105 --nodes 7 --seconds 15 --quiet

@@ -118,12 +118,19 @@ bool
 vq_witness_open(struct vq *vq)
 {
 	struct vq_witness *w = &vq->witness;
+	const uint64_t now_ns = vq_now_ns(vq);
 	const bool is_half = vq_witness_file(vq) != 0 && vq_witness_lead(vq) == 0;
 
+	/* A synchronisation calls often, so a gap is a pause of this node, which is no time of the
+	 * witness. */
+	if (w->open && now_ns > w->called_ns + WATCH_NS)
+		w->open_ns += now_ns - w->called_ns;
+	w->called_ns = now_ns;
 	if (w->open || !(vq->active || is_half))
 		return false;
 	w->open = w->read_due = true;
-	w->open_ns = vq_now_ns(vq);
+	w->open_ns = now_ns;
+	w->bound_ns = vq->ops->promised_ns(vq->host);
 	w->serves = vq->told.quorate;
 	if (w->kept.members != members_hash(vq))
 		w->kept.file = 0;
@@ -279,16 +286,19 @@ vq_witness_seen(struct vq *vq, uint32_t heirs, uint64_t begun_ns)
 	}
 }
 
-/* W9.  The leases may end before the half has formed. */
+/* W9.  The leases may end before the half has formed.  A pause of this node, or a promise from
+ * before a reload, may outlast the usual limit. */
 bool
 vq_witness_is_hoped(const struct vq *vq)
 {
 	const struct vq_witness *w = &vq->witness;
 	const uint64_t now_ns = vq_now_ns(vq), timeout_ns = vq->settings.witness_timeout_ns;
 	const uint64_t doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
+	const uint64_t held_ns = vq->grace_ns > w->bound_ns ? vq->grace_ns : w->bound_ns;
 
 	if (vq_witness_file(vq) == 0 || w->lost || vq_witness_old_member(vq) != 0
-	    || now_ns > doubt_ns + timeout_ns + 2 * vq->silence_ns + 2 * SEC_NS)
+	    || (now_ns > doubt_ns + timeout_ns + 2 * vq->silence_ns + 2 * SEC_NS
+	    && now_ns > held_ns + timeout_ns))
 		return false;
 	return now_ns < (vq_witness_is_undecided(vq) ? w->open_ns : doubt_ns) + timeout_ns
 	    || now_ns < w->hope_ns || now_ns < vq->grace_ns

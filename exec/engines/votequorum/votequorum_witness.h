@@ -44,6 +44,8 @@ struct vq_witness {			/* this node and the newest ring */
 	bool stopping;
 	uint32_t sent;			/* VQ_STAND_* */
 	uint64_t open_ns, ready_ns, won_ns;	/* 0: not yet */
+	uint64_t called_ns;		/* by a synchronisation, last */
+	uint64_t bound_ns;		/* it was bound until then when it opened the ring */
 	uint64_t hope_ns;		/* a read has extended the doubt until then */
 	uint64_t vote;			/* the ring has it in the voters of this file; 0: in none */
 	struct {
