@@ -53,7 +53,7 @@ enum vq_message_type {
 	VQ_MESSAGE_STAND = 10,
 };
 
-/* What a member says about the witness. */
+/* A member sets these flags in its message STAND. */
 #define VQ_STAND_OPEN	1u	/* it counts no vote of other members any more */
 #define VQ_STAND_SERVES	2u	/* it had quorum to lose then */
 #define VQ_STAND_KEEPS	4u	/* its last vote was for the same members */
