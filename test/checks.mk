@@ -3,7 +3,8 @@
 # static analysis.
 EXTRA_DIST += test/analyze.sh test/analyze.known test/summary test/summary.sh test/no_check.sh \
 	.ci/skips
-TESTS += test/summary.sh
+TESTS += test/summary.sh test/known.sh
+EXTRA_DIST += test/known.sh test/KNOWN-FAILURES.md
 if !HAVE_CHECK
 TESTS += test/no_check.sh
 endif

@@ -245,6 +245,8 @@ campaign_run(const struct campaign *campaign)
 		report_print(&sum);
 	if (!campaign->quiet && campaign->subject->app != NULL)
 		campaign->subject->app->report(&sum);
+	if (!campaign->quiet)
+		tally_print(stdout);
 	(void) printf("%" PRIu64 " passed, %" PRIu64 " failed\n", sum.runs > failed_count ?
 	    sum.runs - failed_count : 0, failed_count);
 	return failed_count;

@@ -16,7 +16,7 @@ libsim_la_SOURCES = \
 	test/sim/clock.c test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
 	test/sim/record.c test/sim/report.c test/sim/report.h test/sim/shrink.c test/sim/sim.c test/sim/sim.h \
 	test/sim/story.c test/sim/tale.c test/sim/trial.c test/sim/util.c test/sim/util.h \
-	test/sim/sick.c test/sim/sick.h test/sim/workload.c
+	test/sim/sick.c test/sim/sick.h test/sim/workload.c test/support/tally.c test/support/tally.h
 libsim_la_LIBADD = libtotem.la libbase.la
 
 check_PROGRAMS += test/sim/vs

@@ -41,6 +41,7 @@ sim_new(const struct sim_options *options)
 {
 	struct sim *sim = util_alloc(sizeof *sim);
 
+	tally_run_begin();
 	sim->options = *options;
 	if (sim->options.seconds == 0)
 		sim->options.seconds = 30;

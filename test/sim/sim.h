@@ -31,6 +31,7 @@
 #include "test/sim/plan.h"
 #include "test/sim/sick.h"
 #include "test/sim/util.h"
+#include "test/support/tally.h"
 
 #define SIM_HOSTS_MAX		(TOTEM_NODES_MAX + 2u)	/* the nodes, a double and a stranger */
 #define SIM_RECORDED_MAX	128u
