@@ -77,7 +77,7 @@ asan-build-unit:
 	test -e asan/config.status || { mkdir -p asan && cd asan && CONFIG_SHELL=/bin/sh \
 	    $(abs_top_srcdir)/configure --enable-silent-rules CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
-	cd asan && $(MAKE) $(asan_unit_parts)
+	cd asan && $(MAKE) LIBTOOL=$(abs_top_srcdir)/test/support/quick_libtool $(asan_unit_parts)
 asan-build: asan-build-unit
 	cd asan && $(MAKE) check TESTS=
 check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster

@@ -55,6 +55,8 @@ ends "a skip in another form counts" 0 "1 No D.|1 passed, 0 failed, 1 skipped" 0
 ends "a test that has not run has failed" 1 "1 passed, 1 failed" 0 good.log missing.log
 ends "a run that ends with an error has failed" 1 "1 passed, 1 failed" 2 good.log
 ends "a run without tests has failed" 1 "0 passed, 1 failed" 0
+test_make known 0 'ok - one\nKnown failures: 1\n'
+ends "the known failures are counted" 0 "Known failures: 1|1 passed, 0 failed" 0 known.log
 ends "listed skips are allowed" 0 "Allowed skips: 2|1 passed, 0 failed" \
     --allowed allowed 0 cases.log
 ends "a skip is allowed for one test and one whole reason" 1 "Allowed skips: 0|1 passed, 3 failed" \

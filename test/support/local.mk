@@ -2,7 +2,7 @@
 # The fixtures that several tests share.
 EXTRA_DIST += test/support/libcheck.h
 EXTRA_DIST += test/support/check.sh test/support/daemon.sh test/support/skip.h \
-	test/support/unit_command.sh test/support/tally.py
+	test/support/unit_command.sh test/support/tally.py test/support/quick_libtool
 
 test/support/%.lo test/unit/%.o test/daemon/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
 

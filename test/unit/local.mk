@@ -5,7 +5,7 @@ EXTRA_DIST += test/unit/abi
 unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_fplay.sh test/unit/test_headers.sh \
 	test/unit/test_install.sh test/unit/test_keygen.sh test/unit/test_man.sh \
-	test/unit/test_quickstart.sh test/unit/test_version.sh \
+	test/unit/test_quickstart.sh test/unit/test_version.sh test/unit/test_known.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
 	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py \
