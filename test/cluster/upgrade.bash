@@ -46,7 +46,8 @@ released_build()	# COMMIT TARGET...
 		git -C "$top" archive "$1" | tar -x && ./autogen.sh &&
 		./configure --enable-silent-rules --disable-dependency-tracking --disable-static \
 		    CFLAGS=-Og &&
-		make -j2 -f Makefile -f - "${@:2}" <<< "${released_rules-}" && echo "$*" > built
+		make -j2 -f Makefile -f - LIBTOOL="$top/test/support/quick_libtool" "${@:2}" \
+		    <<< "${released_rules-}" && echo "$*" > built
 )
 
 released_is_built() { [ "$(cat "${tree[old]}/built" 2> /dev/null)" = "$*" ]; }
