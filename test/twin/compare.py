@@ -8,6 +8,7 @@ import collections
 import itertools
 
 import safety
+from counters import tally
 from record import Record, latest
 
 TICKS = 10      # in a second
@@ -81,32 +82,65 @@ def is_other_choice(moment, theirs, side):
         worth(side[node]) >= worth(theirs) for node in moment.healthy))
 
 
-def lacks(history, moment, node, theirs, side):
-    at, gone, ours = moment.at, moment.gone[node], side[node]
-    if theirs.view(at).at < moment.started[node]:
-        return
-    if ours.view(at).at < moment.started[node]:
-        ours = Record([])
-    # Both daemons wait for a silent member.  That only ours has it is no loss.
-    has_more = any((node, member) not in moment.reach or moment.dead_paths
-                   for member in ours.view(at).members - theirs.view(at).members)
-    is_due = theirs.delivers(at) and not has_more
-    if is_due and not ours.delivers(at):
-        yield "delivery"
-    if is_other_choice(moment, theirs, side):
-        return
-    restarted = {n for n, since in moment.started.items() if since > theirs.view(at).at}
-    # A join ends forced quorum with both daemons, but a short visit may have reached only ours.
-    visitors = (restarted & gone) - theirs.view(at).members
-    is_forced = not is_majority(history, theirs.view(at).members) and any(
-        "-e" in step and step[0] < at for step in history.steps)
-    if has_quorum(history, theirs, at, gone | restarted) and not (visitors and is_forced):
+def wants(node, at, theirs, ours):
+    """Yields all that their node has and ours has not."""
+    if theirs.delivers(at):
+        tally.checked("delivery")
+        if not ours.delivers(at):
+            yield "delivery"
+    if theirs.quorate(at):
+        tally.checked("quorum")
         if not ours.quorate(at):
             yield "quorum"
-        elif is_due and ours.hesitates(at) and not theirs.hesitates(at):
-            yield "an answer"
-    for member in theirs.view(at).members - ours.view(at).members - gone - {node}:
-        yield f"member {member}"
+        elif theirs.delivers(at) and not theirs.hesitates(at):
+            tally.checked("an answer")
+            if ours.hesitates(at):
+                yield "an answer"
+    for member in theirs.view(at).members - {node}:
+        tally.checked("members")
+        if member not in ours.view(at).members:
+            yield f"member {member}"
+
+
+def quorum_is_excused(history, moment, node, theirs):
+    at, gone, view = moment.at, moment.gone[node], theirs.view(moment.at)
+    restarted = {n for n, since in moment.started.items() if since > view.at}
+    if not has_quorum(history, theirs, at, gone | restarted):
+        return tally.excused("their quorum rests on nodes that are gone")
+    # A join ends forced quorum with both daemons, but a short visit may have reached only ours.
+    visitors = (restarted & gone) - view.members
+    is_forced = not is_majority(history, view.members) and any(
+        "-e" in step and step[0] < at for step in history.steps)
+    if visitors and is_forced:
+        return tally.excused("a visit has ended forced quorum")
+    return False
+
+
+def is_excused(history, moment, node, what, theirs, ours, side):
+    # Both daemons wait for a silent member.  That only ours has it is no loss.
+    has_more = any((node, member) not in moment.reach or moment.dead_paths
+                   for member in ours.view(moment.at).members - theirs.view(moment.at).members)
+    if has_more and what in ("delivery", "an answer"):
+        return tally.excused("only our ring waits for a silent member")
+    if what == "delivery":
+        return False
+    if is_other_choice(moment, theirs, side):
+        return tally.excused("the other end of a dead path is left out")
+    if what in ("quorum", "an answer"):
+        return quorum_is_excused(history, moment, node, theirs)
+    if what in (f"member {member}" for member in moment.gone[node]):
+        return tally.excused("the member has ended or was silent for too long")
+    return False
+
+
+def lacks(history, moment, node, theirs, side):
+    at, ours = moment.at, side[node]
+    if theirs.view(at).at < moment.started[node]:
+        return []
+    if ours.view(at).at < moment.started[node]:
+        ours = Record([])
+    return [what for what in wants(node, at, theirs, ours)
+            if not is_excused(history, moment, node, what, theirs, ours, side)]
 
 
 def differences(history, theirs, ours):
@@ -119,8 +153,16 @@ def differences(history, theirs, ours):
                 if not spans or spans[-1][1] != tick:
                     spans.append([tick, tick])
                 spans[-1][1] += 1
-    return sorted(Finding(begin / TICKS, end / TICKS, *key) for key, spans in times.items()
-                  for begin, end in spans if end - begin > TOLERATED_S * TICKS)
+    found = []
+    for (node, what, reason), spans in times.items():
+        for begin, end in spans:
+            if end - begin <= TOLERATED_S * TICKS:
+                tally.excused("the lack lasts at most a second")
+                continue
+            if reason:
+                tally.excused(reason)
+            found.append(Finding(begin / TICKS, end / TICKS, node, what, reason))
+    return sorted(found)
 
 
 def overlaps(history, side):
@@ -128,12 +170,15 @@ def overlaps(history, side):
 
     Of the exceptions in quorum_overview(3), histories only have two_node.
     """
-    if history.kind == "two_node":
-        return []
     found = []
     for node, other in itertools.permutations(side, 2):
         for old, new in itertools.product(side[node].claims, side[other].claims):
             begin, end = max(old.begin, new.begin), min(old.end, new.end)
             if begin < end and node not in new.members and old.ring <= new.ring:
                 found.append(Finding(begin, end, node, f"node {other}"))
+    if history.kind != "two_node":
+        tally.checked("two sides")
+    elif found:
+        tally.excused("two_node allows two sides")
+        return []
     return found

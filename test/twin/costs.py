@@ -11,6 +11,7 @@ import statistics
 from typing import Iterator
 
 from compare import TICKS, TOLERATED_S, is_majority
+from counters import tally
 from record import Record
 from sickness import Sickness
 
@@ -38,6 +39,7 @@ def runs(history: Sickness, node: int, begin: float, end: float) -> bool:
 
 
 def crashes(history: Sickness, side: Side) -> list[str]:
+    tally.checked("crashes")
     return [f"{at:.1f} s: the daemon of node {node} has ended." for node in side
             for at in side[node].ends if runs(history, node, at, at + 0.1)]
 
@@ -78,27 +80,76 @@ def waits(history: Sickness, side: Side, node: int, begin: float, end: float) ->
     yield since, end
 
 
+def bound_s(history: Sickness) -> float:
+    return 1.5 * history.silence_s + 1
+
+
+def stretches(begin: float, end: float, marks: list[float]) -> Iterator[Span]:
+    """Divides a span at the marks that lie in it."""
+    times = sorted([begin, end, *(at for at in marks if begin < at < end)])
+    return zip(times, times[1:])
+
+
 def is_within_bound(history: Sickness, begin: float, end: float) -> bool:
-    marks = sorted([begin, end, *(at for at in history.faults if begin < at < end)])
-    return all(b - a <= 1.5 * history.silence_s + 1 for a, b in zip(marks, marks[1:]))
+    """A wait ends within the bound after the latest fault.
+
+    A change, such as a crash, begins the bound anew.  An outage or a pause only suspends it, until
+    a round trip and a second after its end.  Otherwise repeated outages would excuse any wait.
+    """
+    outages = {since: until + history.round_trip_s + TOLERATED_S
+               for since, until in history.silences if since > history.begin}
+    changes = [at for at in history.faults if at not in outages]
+
+    def calm_s(a: float, b: float) -> float:
+        return b - a - sum(max(0, min(b, until) - max(a, since))
+                           for since, until in outages.items())
+
+    return (all(b - a <= bound_s(history) for a, b in stretches(begin, end, history.faults))
+            and all(calm_s(a, b) <= bound_s(history) for a, b in stretches(begin, end, changes)))
+
+
+def spared_s(history: Sickness, found: list[Span]) -> float:
+    """Returns the length of the longest wait that is within the bound."""
+    length = max((end - begin for begin, end in found if is_within_bound(history, begin, end)),
+                 default=0)
+    if length > TOLERATED_S:
+        tally.excused("one wait is within the bound")
+    if length > bound_s(history):
+        tally.excused("a later fault prolongs the bound")
+    return length
 
 
 def is_quorum_due(history: Sickness, node: int, at: float) -> bool:
+    def suffices(nodes: set[int]) -> bool:
+        return node in nodes and (history.kind == "two_node" or is_majority(history, nodes))
+
     present = {n for n in history.nodes if runs(history, n, at, at)}
-    if is_rightly_out(history, at):
-        present.discard(history.sick)
-    return node in present and (history.kind == "two_node" or is_majority(history, present))
+    if not suffices(present):
+        return False
+    if is_rightly_out(history, at) and not suffices(present - {history.sick}):
+        return not tally.excused("the sick node was silent for too long")
+    return True
 
 
 def quorum_lost_s(history: Sickness, record: Record, node: int, span: Span,
                   unnoticed: list[Span]) -> float:
     """The time until a starting node first has quorum is a wait, and no loss."""
+    def is_starting(at: float) -> bool:
+        if record.view(at).at >= span[0] and record.quorate(at):
+            return False
+        return tally.excused("a starting node has no quorum yet")
+
+    def is_lost(at: float) -> bool:
+        if not record.quorate(at):
+            return True
+        if any(begin <= at < end for begin, end in unnoticed):
+            return tally.excused("they notice a loss of quorum late")
+        return False
+
     ticks = (tick / TICKS for tick in range(round(span[0] * TICKS), round(span[1] * TICKS)))
     if span[0] > history.begin:
-        ticks = itertools.dropwhile(
-            lambda at: record.view(at).at < span[0] or not record.quorate(at), ticks)
-    return sum(is_quorum_due(history, node, at) for at in ticks if not record.quorate(at)
-               or any(begin <= at < end for begin, end in unnoticed)) / TICKS
+        ticks = itertools.dropwhile(is_starting, ticks)
+    return sum(is_quorum_due(history, node, at) for at in ticks if is_lost(at)) / TICKS
 
 
 def node_costs(history: Sickness, side: Side, node: int, until: float,
@@ -108,8 +159,7 @@ def node_costs(history: Sickness, side: Side, node: int, until: float,
     found = [wait for span in spans for wait in waits(history, side, node, *span)]
     lengths = [0.0] + [end - begin for begin, end in found]
     if is_ours:
-        lengths.remove(max((end - begin for begin, end in found
-                            if is_within_bound(history, begin, end)), default=0))
+        lengths.remove(spared_s(history, found))
     # The distribution's daemon may notice only at the end of a wait that it has lost quorum.
     unnoticed = [wait for wait in found if not is_ours and not record.has_kept_quorum(*wait)]
     return {"longest wait": max(lengths),
@@ -136,8 +186,12 @@ def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
         if is_ours and history.sick in pair:
             if math.prod(1 - percent / 100 for percent in history.lost) < 0.5:
                 out_at = min([out_at, *times])
+            if any(is_rightly_out(history, at) for at in times):
+                tally.excused("the sick node was silent for too long")
             times = [at for at in times if not is_rightly_out(history, at)]
         cost_raise("exclusions", len(times), *pair)
+    if out_at < math.inf:
+        tally.excused("the sick node returns with a back-off")
     for node in side:
         until = out_at if node == history.sick else math.inf
         for name, value in node_costs(history, side, node, until, is_ours).items():
@@ -150,6 +204,13 @@ def differences(theirs: list[Costs], ours: list[Costs]) -> list[str]:
     def text(plays: list[Costs], key: tuple[str, str]) -> str:
         return ", ".join(f"{round(costs[key], 1):g}" for costs in plays)
 
-    return [f"{' of '.join(key)}: {text(ours, key)} against {text(theirs, key)}" for key in ours[0]
-            if statistics.median(costs[key] for costs in ours)
-            > max(costs[key] for costs in theirs) + TOLERATED_S * (key[0] != "exclusions")]
+    def is_higher(key: tuple[str, str]) -> bool:
+        median = statistics.median(costs[key] for costs in ours)
+        most = max(costs[key] for costs in theirs)
+        if key[0] != "exclusions" and most < median <= most + TOLERATED_S:
+            return not tally.excused("a cost is higher by at most a second")
+        return median > most
+
+    tally.checked("costs of a sickness")
+    return [f"{' of '.join(key)}: {text(ours, key)} against {text(theirs, key)}"
+            for key in ours[0] if is_higher(key)]
