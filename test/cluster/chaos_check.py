@@ -1,17 +1,30 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""chaos_check.py DIRECTORY MAJORITY: checks the files that witnesses (witness.c) write there.
+"""chaos_check.py DIRECTORY MAJORITY [TALLY]: checks the files that witness.c writes there.
 
 For each line of its input it reads what the files have gained, and prints "ok" with some counts,
 or the first violation.  The line has the time in ms from which all daemons have leases.  What was
 compared twice is forgotten, so the memory does not grow with the length of a run.  A ring of fewer
-than MAJORITY nodes must not have quorum.
+than MAJORITY nodes must not have quorum.  The file TALLY says how many lines of the input have
+reached each check and used each exemption.
 """
 import itertools
 import sys
 from dataclasses import dataclass, field
 from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+from tally import Tally  # noqa: E402
+
+tally = Tally(
+    ("rings", "members", "repeat", "gap", "one ring", "order", "agreement", "synchrony",
+     "two sides", "minority"),
+    ("a ring comes before the witness has joined", "a gap lies beside a change of its sender",
+     "a departure may begin a partition", "a witness has joined in this ring",
+     "the other witness was not a member all the time", "not all daemons have leases yet",
+     "a member learns late of a join"))
 
 
 class Violation(Exception):
@@ -87,7 +100,9 @@ class Witness:
 
     def ring(self, words: list[str], stays: list[Stay]) -> None:
         if not self.members:
+            tally.excused("a ring comes before the witness has joined")
             return
+        tally.checked("rings")
         ring, sequence = " ".join(words), int(words[0].split(".")[1])
         if self.unfinished:
             self.fail(f"members: {min(self.unfinished)} has left, and its last message is not SAFE")
@@ -105,6 +120,7 @@ class Witness:
         members = {word for word in words if word[0] not in "+-"}
         left = {word[1:] for word in words if word[0] == "-"}
         joined = {word[1:] for word in words if word[0] == "+"}
+        tally.checked("members")
         if self.name not in members or self.members and members != self.members - left | joined:
             self.fail(f"members: {line} does not follow from {sorted(self.members)}")
         self.members = members
@@ -115,10 +131,15 @@ class Witness:
 
     def message(self, line: str, sender: str, number: int) -> None:
         last = self.last.get(sender, -1)
+        tally.checked("repeat")
         if number <= last:
             self.fail(f"repeat: {line} comes after {last}")
-        if sender in self.unbroken and number != last + 1:
-            self.fail(f"gap: {line} comes after {last}")
+        if sender in self.unbroken:
+            tally.checked("gap")
+            if number != last + 1:
+                self.fail(f"gap: {line} comes after {last}")
+        elif sender in self.last and number != last + 1:
+            tally.excused("a gap lies beside a change of its sender")
         if sender in self.members:
             self.unbroken.add(sender)
         elif number % 3 != 0:
@@ -134,6 +155,8 @@ class Witness:
 
 
 def equal_check(rule: str, a: Stay, b: Stay, ours: list[str], theirs: list[str]) -> None:
+    if ours or theirs:
+        tally.checked(rule)
     for one, other in itertools.zip_longest(ours, theirs, fillvalue="nothing"):
         if one != other:
             raise Violation(f"{rule}: {a} has {one} where {b} has {other}")
@@ -145,7 +168,10 @@ def order_check(a: Stay, b: Stay) -> None:
     common = set(ours) & set(theirs)
     equal_check("order", a, b, [m for m in ours if m in common], [m for m in theirs if m in common])
     ours, theirs = a.undivided(), b.undivided()
+    if (ours, theirs) != (a.events, b.events):
+        tally.excused("a departure may begin a partition")
     if not (a.whole and b.whole):
+        tally.excused("a witness has joined in this ring")
         common = set(ours) & set(theirs)
         ours = list(itertools.dropwhile(lambda event: event not in common, ours))
         theirs = list(itertools.dropwhile(lambda event: event not in common, theirs))
@@ -155,10 +181,13 @@ def order_check(a: Stay, b: Stay) -> None:
 def synchrony_check(a: Stay, b: Stay) -> None:
     """If b comes into the next ring as a companion of a, both have seen the same."""
     if b.witness.name not in a.companions:
+        tally.excused("the other witness was not a member all the time")
         return
     if a.whole and b.whole and a.ring != b.ring:
         raise Violation(f"synchrony: {a} never saw the departure of {b}")
     count = min((len(stay.events) for stay in (a, b) if not stay.whole), default=None)
+    if count is not None:
+        tally.excused("a witness has joined in this ring")
     equal_check("synchrony", a, b, a.events[::-1][:count], b.events[::-1][:count])
 
 
@@ -166,6 +195,7 @@ def stays_check(stays: list[Stay]) -> None:
     ring_of: dict[str, str] = {}
     for stay in stays:
         for message in stay.messages():
+            tally.checked("one ring")
             if ring_of.setdefault(message, stay.ring) != stay.ring:
                 raise Violation(f"one ring: {stay} has {message} of ring {ring_of[message]}")
     for a, b in itertools.combinations(stays, 2):
@@ -178,7 +208,11 @@ def stays_check(stays: list[Stay]) -> None:
 
 def is_left_behind(a: Quorate, b: Quorate) -> bool:
     """The ring of b goes on without the node of a, and is not an earlier ring of a's side."""
-    return a.node not in b.nodes and (b.node not in a.nodes or b.sequence >= a.sequence)
+    if a.node in b.nodes:
+        return False
+    if b.node in a.nodes and b.sequence < a.sequence:
+        return not tally.excused("a member learns late of a join")
+    return True
 
 
 def quorum_check(answers: list[Quorate], majority: int) -> None:
@@ -186,8 +220,10 @@ def quorum_check(answers: list[Quorate], majority: int) -> None:
     for b in sorted(answers, key=lambda answer: answer.from_us):
         running = [a for a in running if a.until_us > b.from_us]
         for a in running:
+            tally.checked("two sides")
             if b.until_us > b.from_us and (is_left_behind(a, b) or is_left_behind(b, a)):
                 raise Violation(f"two sides: {a} and {b}")
+        tally.checked("minority")
         if len(b.nodes) < majority:
             raise Violation(f"minority: {b}")
         running.append(b)
@@ -199,6 +235,7 @@ def main() -> int:
     earlier: list[Quorate] = []
     rings: set[str] = set()
     for line in sys.stdin:
+        tally.run_begin()
         over = {id(stay) for stay in stays if stay.next_ring}
         answers: list[Quorate] = []
         try:
@@ -207,7 +244,10 @@ def main() -> int:
                 if not witness.read(stays, answers):
                     over.add(id(witness.stay))
             stays_check(stays)
-            answers = [answer for answer in answers if answer.from_us >= float(line) * 1000]
+            leases_us = float(line) * 1000
+            if any(answer.from_us < leases_us for answer in answers):
+                tally.excused("not all daemons have leases yet")
+            answers = [answer for answer in answers if answer.from_us >= leases_us]
             quorum_check(earlier + answers, int(sys.argv[2]))
         except Violation as violation:
             print(violation, flush=True)
@@ -215,6 +255,8 @@ def main() -> int:
         rings.update(stay.ring for stay in stays)
         stays = [stay for stay in stays if id(stay) not in over]
         earlier = answers
+        for name in sys.argv[3:]:
+            Path(name).write_text("".join(f"{row}\n" for row in tally.lines()))
         print(f"ok {sum(w.message_count for w in witnesses.values())} deliveries in "
               f"{len(rings)} rings", flush=True)
     return 0
