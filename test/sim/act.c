@@ -10,7 +10,8 @@
 #include "test/sim/sim.h"
 
 /* The arguments of an act, one letter for each: h host; o other host; e, n the same two as plain
- * numbers; p process; v number; w signed number; t milliseconds; s storage; g guarantee. */
+ * numbers; p process; v number; w signed number; t milliseconds; s storage; g guarantee;
+ * m set of hosts, such as 1,3 or none. */
 static const struct {
 	const char *name, *form;
 } words[ACT_COUNT] = {
@@ -60,9 +61,70 @@ static const struct {
 	[ACT_STOP_READING] = { "stop-reading", "hpt" },
 	[ACT_DIE] = { "die", "hpt" },
 	[ACT_FINALIZE] = { "finalize", "hp" },
+	[ACT_WITNESS_FAILS] = { "witness-fails", "" },
+	[ACT_FILE_WRITE] = { "write-file", "mv" },
+	[ACT_FILE_COPY] = { "copy-file", "m" },
+	[ACT_FILES_END] = { "files-end", "" },
+	[ACT_RETIRE] = { "retire", "h" },
+	[ACT_LOSE_DISK] = { "lose-disk", "h" },
+	[ACT_DAY_START] = { "start", "ms" },
+	[ACT_DAY_STOP] = { "stop", "m" },
+	[ACT_DAY_KILL] = { "kill", "m" },
+	[ACT_DAY_SHUTDOWN] = { "shutdown", "m" },
+	[ACT_DAY_POWER_OFF] = { "power-off", "m" },
+	[ACT_DAY_PAUSE] = { "pause", "m" },
+	[ACT_DAY_FREEZE] = { "freeze", "m" },
+	[ACT_DAY_RESUME] = { "resume", "m" },
+	[ACT_DAY_ISLAND] = { "island", "mv" },
+	[ACT_DAY_ISOLATE] = { "isolate", "m" },
+	[ACT_DAY_DEAF] = { "deaf", "m" },
+	[ACT_DAY_MUTE] = { "mute", "m" },
+	[ACT_DAY_TWO_WAY] = { "two-way", "m" },
+	[ACT_DAY_LOSE_WITNESS] = { "lose-witness", "m" },
+	[ACT_DAY_REACH_WITNESS] = { "reach-witness", "m" },
+	[ACT_DAY_TURN] = { "turn", "" },
+	[ACT_DAY_LOOK] = { "look", "" },
+	[ACT_DAY_SLEW] = { "slew", "hwn" },
+	[ACT_DAY_EDIT] = { "write-file", "v" },
+	[ACT_DAY_COPY] = { "copy-file", "m" },
+	[ACT_DAY_RELOAD] = { "reload", "h" },
+	[ACT_DAY_PATIENCE] = { "patience", "hv" },
+	[ACT_DAY_DELETE] = { "delete-node", "h" },
+	[ACT_DAY_ADD] = { "add-node", "h" },
+	[ACT_DAY_LIST_DONE] = { "list-done", "" },
+	[ACT_DAY_END] = { "end", "" },
 };
 
 static const char *const storages[] = { "intact", "stale", "corrupt", "missing" };
+
+static void
+hosts_write(uint32_t hosts, FILE *out)
+{
+	if (hosts == 0)
+		(void) fputs("none", out);
+	for (; hosts != 0; hosts &= hosts - 1)
+		(void) fprintf(out, "%d%s", __builtin_ctz(hosts) + 1,
+		    (hosts & (hosts - 1)) != 0 ? "," : "");
+}
+
+static bool
+hosts_read(const char *word, uint32_t *ret_hosts)
+{
+	char *end;
+
+	*ret_hosts = 0;
+	if (strcmp(word, "none") == 0)
+		return true;
+	do {
+		const uint64_t number = strtoull(word, &end, 10);
+
+		if (number == 0 || number > ACT_HOSTS_MAX)
+			return false;
+		*ret_hosts |= 1u << (number - 1);
+		word = end + 1;
+	} while (*end == ',');
+	return *end == '\0';
+}
 
 void
 act_write(const struct act *act, FILE *out)
@@ -72,6 +134,8 @@ act_write(const struct act *act, FILE *out)
 		(void) fputc(' ', out);
 		if (*c == 'h')
 			(void) fprintf(out, "%" PRIu32, act->host + 1);
+		else if (*c == 'm')
+			hosts_write(act->hosts, out);
 		else if (*c == 'o')
 			(void) fprintf(out, "%" PRIu32, act->other + 1);
 		else if (*c == 'e')
@@ -114,6 +178,8 @@ act_argument(struct act *act, char form, const char *word)
 		act->value = (uint64_t) strtoll(word, &end, 10);
 		return *end == '\0';
 	}
+	if (form == 'm')
+		return hosts_read(word, &act->hosts);
 	if (form == 't')
 		return util_milliseconds(word, &act->value);
 	number = strtoull(word, &end, 0);
@@ -131,9 +197,11 @@ act_argument(struct act *act, char form, const char *word)
 }
 
 bool
-act_read(struct act *ret_act, char **line, size_t count)
+act_read(struct act *ret_act, char **line, size_t count, bool everyday)
 {
-	for (int kind = 0; kind < ACT_COUNT; kind++) {
+	const int end = everyday ? ACT_COUNT : ACT_DAY_START;
+
+	for (int kind = everyday ? ACT_DAY_START : 0; kind < end; kind++) {
 		const char *form = words[kind].form;
 
 		if (count == 0 || strcmp(line[0], words[kind].name) != 0)
@@ -149,6 +217,18 @@ act_read(struct act *ret_act, char **line, size_t count)
 	return false;
 }
 
+uint64_t
+act_host_count(const struct act *act)
+{
+	const char *form = words[act->kind].form;
+	const uint64_t first = strchr(form, 'h') != NULL ? act->host + UINT64_C(1) : 0;
+	const uint64_t second = strchr(form, 'o') != NULL ? act->other + UINT64_C(1) : 0;
+
+	if (act->hosts != 0)
+		return ACT_HOSTS_MAX - (uint32_t) __builtin_clz(act->hosts);
+	return first > second ? first : second;
+}
+
 bool
 act_names(const struct act *act, uint32_t host)
 {
@@ -156,6 +236,7 @@ act_names(const struct act *act, uint32_t host)
 
 	return (strchr(form, 'h') != NULL && act->host == host)
 	    || (strchr(form, 'o') != NULL && act->other == host)
+	    || (host < ACT_HOSTS_MAX && act->hosts == 1u << host)
 	    || (act->when_state != 0 && act->when_host == host);
 }
 
@@ -170,12 +251,20 @@ act_renumber(struct act *act, uint32_t host)
 		act->other--;
 	if (act->when_state != 0 && act->when_host > host)
 		act->when_host--;
+	if (host < ACT_HOSTS_MAX)
+		act->hosts = (act->hosts & ((1u << host) - 1)) | act->hosts >> host >> 1 << host;
 }
 
 bool
 act_is_of_process(const struct act *act)
 {
 	return strchr(words[act->kind].form, 'p') != NULL;
+}
+
+bool
+act_is_of_app(const struct act *act)
+{
+	return act->kind >= ACT_WITNESS_FAILS;
 }
 
 bool
@@ -394,6 +483,16 @@ act_apply(struct sim *sim, const struct act *act)
 	case ACT_HEAL:
 		act_heal(sim);
 		break;
+	case ACT_WITNESS_FAILS: case ACT_FILE_WRITE: case ACT_FILE_COPY: case ACT_FILES_END:
+	case ACT_RETIRE: case ACT_LOSE_DISK: case ACT_DAY_START: case ACT_DAY_STOP:
+	case ACT_DAY_KILL: case ACT_DAY_SHUTDOWN: case ACT_DAY_POWER_OFF: case ACT_DAY_PAUSE:
+	case ACT_DAY_FREEZE: case ACT_DAY_RESUME: case ACT_DAY_ISLAND: case ACT_DAY_ISOLATE:
+	case ACT_DAY_DEAF: case ACT_DAY_MUTE: case ACT_DAY_TWO_WAY: case ACT_DAY_LOSE_WITNESS:
+	case ACT_DAY_REACH_WITNESS: case ACT_DAY_TURN: case ACT_DAY_LOOK: case ACT_DAY_SLEW:
+	case ACT_DAY_EDIT: case ACT_DAY_COPY: case ACT_DAY_RELOAD: case ACT_DAY_PATIENCE:
+	case ACT_DAY_DELETE: case ACT_DAY_ADD: case ACT_DAY_LIST_DONE: case ACT_DAY_END:
+		sim->options.app->act(sim, act);
+		break;
 	case ACT_JOIN:
 	case ACT_SAY:
 	case ACT_LEAVE_GROUP:
@@ -413,7 +512,7 @@ act_note(struct sim *sim, const struct act *act)
 	char text[96];
 	FILE *out;
 
-	if (sim->options.story == NULL || act_sends(act))
+	if (sim->options.story == NULL || act_sends(act) || act_is_of_app(act))
 		return;
 	out = fmemopen(text, sizeof text, "w");
 	if (out == NULL)

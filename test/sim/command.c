@@ -18,13 +18,14 @@ static const char usage[] =
     " [--quiet]\n"
     "          [--only PROPERTY] [--until-failed] | [--resume STATE_FILE]\n"
     "       %s --check-mutants [--seeds FROM COUNT]\n"
-    "       %s --scenario FILE [--trace] [--tell]\n"
+    "       %s --scenario FILE [--draw N] [--trace] [--tell]\n"
     "       %s --shrink (--seed N [--nodes K] | --scenario FILE) [--limit SECONDS]"
     " [--write FILE] [--trace]\n"
     "A seed stands for one run, which is the same every time.  --trace prints each event, and\n"
     "--tell prints a summary.  --shrink removes what a failure does not need.  --write FILE\n"
     "stores the run as a scenario, with all its acts.  --only PROPERTY (V9, C3, ...) checks no\n"
-    "other property.\n"
+    "other property.  --draw N gives the network of a scenario other random numbers, and the\n"
+    "run then need not reach what the scenario names.\n"
     "The exit status is 0 if no property was violated, 1 if one was, and 2 if the command line\n"
     "is wrong.\n";
 
@@ -36,7 +37,7 @@ struct arguments {
 	bool trace, quiet, tell, shrink;
 	const char *scenario, *write, *state_file;
 	struct plan plan;
-	uint64_t limit_seconds;
+	uint64_t limit_seconds, draw;
 };
 
 static int
@@ -165,6 +166,8 @@ argument_value(struct arguments *a, const char *name, const char *value)
 		return argument_number(value, &a->options.seconds);
 	if (strcmp(name, "--limit") == 0)
 		return argument_number(value, &a->limit_seconds);
+	if (strcmp(name, "--draw") == 0)
+		return argument_number(value, &a->draw);
 	if (strcmp(name, "--nodes") == 0)
 		return argument_u32(value, 1, TOTEM_NODES_MAX, &a->options.nodes);
 	if (strcmp(name, "--nodes-min") == 0)
@@ -206,6 +209,8 @@ arguments_read(struct arguments *a, int argc, char **argv)
 	}
 	if (a->state_file != NULL && a->campaign.only != 0)
 		return -EINVAL;		/* the file does not store which property was checked */
+	if (a->draw != 0 && a->scenario == NULL)
+		return -EINVAL;
 	if (a->trace)
 		a->options.story = stdout;
 	a->campaign.seconds = a->options.seconds == 0 ? 30 : a->options.seconds;
@@ -223,18 +228,36 @@ usage_print(const struct subject *subject)
 	(void) fprintf(stderr, usage, name, name, name, name, name);
 }
 
+/* Only the scenario's own random numbers must lead to the situations that it names. */
+static bool
+must_reach(const struct arguments *a)
+{
+	return a->plan.reaches_count > 0 && a->draw == 0 && a->options.seed == 0;
+}
+
 static int
 run_one(const struct arguments *a)
 {
-	struct sim *sim = sim_new(&a->options);
-	const struct sim_result *result = &sim->result;
+	struct sim_options options = a->options;
+	const struct sim_result *result;
+	const char *missed = NULL;
+	struct sim *sim;
 	uint32_t failed;
 
+	if (must_reach(a))
+		options.story = reach_begin(&a->plan, options.story);
+	sim = sim_new(&options);
+	result = &sim->result;
 	if (a->tell)
 		tale_begin(sim);
 	failed = sim_run(sim);
 	tale_end(sim);
-
+	if (must_reach(a)) {
+		missed = reach_end(options.story);
+		sim->options.story = a->options.story;
+	}
+	if (failed == 0 && missed != NULL)
+		(void) printf("%s: the run does not reach: %s\n", a->scenario, missed);
 	if (failed != 0)
 		(void) printf("[%9" PRIu64 ".%03" PRIu64 " ms] VIOLATED %s: %s\n",
 		    sim->check.failed_at_ns / MS_NS, sim->check.failed_at_ns % MS_NS / US_NS,
@@ -244,9 +267,10 @@ run_one(const struct arguments *a)
 		    " messages, %" PRIu64 " configurations, settled after %" PRIu64 " ms: %s\n",
 		    result->seed, result->nodes, result->simulated_ns / MS_NS,
 		    result->count[COUNT_APP], result->count[COUNT_REGULAR],
-		    result->converge_ns / MS_NS, failed == 0 ? "passed" : "failed");
+		    result->converge_ns / MS_NS,
+		    failed == 0 && missed == NULL ? "passed" : "failed");
 	sim = sim_free(sim);
-	return failed == 0 ? 0 : 1;
+	return failed == 0 && missed == NULL ? 0 : 1;
 }
 
 /* Refuses acts that only the other program knows: client processes send the messages in vc, and
@@ -254,6 +278,11 @@ run_one(const struct arguments *a)
 static int
 plan_fits(const struct arguments *a)
 {
+	if (a->subject->app == NULL && plan_is_of_quorum(&a->plan)) {
+		(void) fprintf(stderr, "%s: a run about quorum is not for vs but for vc\n",
+		    a->scenario);
+		return -EINVAL;
+	}
 	for (size_t i = 0; i < a->plan.count; i++) {
 		const struct act *act = &a->plan.act[i];
 
@@ -281,6 +310,8 @@ plan_load(struct arguments *a)
 	r = plan_read(&a->plan, in, a->scenario);
 	(void) fclose(in);
 	a->options.plan = &a->plan;
+	a->plan.world.draw += a->draw;
+	plan_to_environment(&a->plan);
 	return r < 0 ? r : plan_fits(a);
 }
 

@@ -592,7 +592,7 @@ fault_happening(struct sim *sim, const struct happening *happening)
 			    happening->other);
 		return;
 	}
-	if (!sim->faults_on)
+	if (!sim->faults_on || sim->options.plan != NULL)
 		return;
 	if (happening->kind == HAPPEN_AMBUSH && happening->value != 0) {
 		fault_part(sim, host, (enum totem_state) happening->value);

@@ -14,6 +14,7 @@ libsim_la_SOURCES = \
 	test/sim/quarantine.c \
 	test/sim/mutant.c test/sim/mutant.h test/sim/network.c test/sim/plan.c test/sim/plan.h \
 	test/sim/clock.c test/sim/play.c test/sim/profile.c test/sim/lanes.c test/sim/lanes.h test/sim/lists.c \
+	test/sim/reach.c \
 	test/sim/record.c test/sim/report.c test/sim/report.h test/sim/shrink.c test/sim/sim.c test/sim/sim.h \
 	test/sim/story.c test/sim/tale.c test/sim/trial.c test/sim/util.c test/sim/util.h \
 	test/sim/sick.c test/sim/sick.h test/sim/workload.c test/support/tally.c test/support/tally.h
@@ -54,7 +55,7 @@ test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event,--wrap=ipc_cut,--wrap=i
 test_sim_vc_LDADD = libvcparts.la libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
 EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c test/sim/cpg/excuse.c
-test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h \
+test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/cpg/everyday_acts.c \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \

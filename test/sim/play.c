@@ -22,8 +22,23 @@ play_start(struct sim *sim)
 
 	sim->play_armed = util_alloc(plan->count + 1);
 	for (size_t i = 0; i < plan->count; i++)
-		if (!act_is_of_process(&plan->act[i]))
+		if (!act_is_of_process(&plan->act[i]) && !plan_is_of_quorum(plan))
 			play_push(sim, i, plan->act[i].at_ns);
+}
+
+/* Many acts of runs about quorum meet a timer of a program, and their seeds do the act last. */
+void
+play_in_turn(struct sim *sim)
+{
+	const struct plan *plan = sim->options.plan;
+
+	for (size_t i = 0; i < plan->count; i++) {
+		if (plan->act[i].at_ns > sim->now_ns)
+			sim_run_for(sim, plan->act[i].at_ns - sim->now_ns);
+		if (sim->check.failed != 0)
+			return;
+		play_happening(sim, &(struct happening) { .value = i });
+	}
 }
 
 const struct act *

@@ -3,8 +3,9 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Plays the recorded scenarios.  Those in scenarios/ are runs of the ring that once failed, or that
-# fail with a mutant.  groups/ has the same for process groups, and quorum/ for quorum.  No property
-# may be violated.
+# fail with a mutant.  groups/ has the same for process groups, quorum/ for quorum alone, and
+# progress/ has everyday histories.  No property may be violated.  SIM_DRAWS=N also plays each of
+# them with N other draws of the network.
 # Those in trace/ are the typical events in the life of a ring.  Their summary must be the same as
 # in NAME.ok.  SIM_UPDATE=yes writes these files again.
 set -u
@@ -17,23 +18,22 @@ trap 'rm -f "$told"' EXIT
 play()				# PROGRAM SCENARIO
 {
 	count=$((count + 1))
-	"$1" --scenario "$2" --quiet && return
-	echo "$2 failed; to see each event: $1 --scenario $2 --trace"
-	failed=$((failed + 1))
+	for draw in $(seq 0 "${SIM_DRAWS:-0}"); do
+		"$1" --scenario "$2" --draw "$draw" --quiet && continue
+		echo "$2 failed; to see each event: $1 --scenario $2 --draw $draw --trace"
+		failed=$((failed + 1))
+		return
+	done
 }
 
 for scenario in "$here"/scenarios/*.scenario; do
 	play "$vs" "$scenario"
 done
-for scenario in "$here"/scenarios/groups/*.scenario; do
-	play "$vc" "$scenario"
+for kind in groups quorum progress; do
+	for scenario in "$here/scenarios/$kind"/*.scenario; do
+		play "$vc" "$scenario"
+	done
 done
-SIM_QUORUM=only
-export SIM_QUORUM
-for scenario in "$here"/scenarios/quorum/*.scenario; do
-	play "$vc" "$scenario"
-done
-unset SIM_QUORUM
 for scenario in "$here"/trace/*.scenario; do
 	count=$((count + 1))
 	golden=${scenario%.scenario}.ok

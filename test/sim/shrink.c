@@ -3,7 +3,8 @@
  *
  * Reduces a plan as long as it still fails in the same way: fewer nodes, acts and messages, less
  * time, simpler values.  Each omission changes the random numbers that the network uses afterwards.
- * So each candidate is tried with several seeds, and keeps the one with which it fails.
+ * So each candidate is tried with several seeds, and keeps the one with which it fails.  The seed
+ * of a run about quorum also chooses settings, so only its draw changes.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -20,6 +21,7 @@
 
 #define RUN_SECONDS_MAX		60u
 #define DICE_TRIES		4u
+#define DRAW_TRIES		2u
 #define GAP_NS			(300 * MS_NS)	/* gaps between acts are shortened to this */
 
 struct verdict {
@@ -116,9 +118,29 @@ verdict_of_plan(const struct plan *plan)
 	}, NULL);
 }
 
-static bool
-same(const struct verdict *a, const struct verdict *b)
+/* Skips numbers and masks of hosts. */
+static const char *
+next_letter(const char *text)
 {
+	return text + strspn(text, "0123456789abcdef");
+}
+
+static bool
+same_words(const char *a, const char *b)
+{
+	for (a = next_letter(a), b = next_letter(b); *a == *b && *a != '\0';) {
+		a = next_letter(a + 1);
+		b = next_letter(b + 1);
+	}
+	return *a == *b;
+}
+
+/* The properties of quorum have many checks, so the words of the report must be the same, too. */
+static bool
+same(const struct plan *plan, const struct verdict *a, const struct verdict *b)
+{
+	if (plan_is_of_quorum(plan) && !same_words(a->what, b->what))
+		return false;
 	return a->failed == b->failed
 	    && (a->failed != PROPERTY_END || strcmp(a->what, b->what) == 0);
 }
@@ -134,14 +156,19 @@ time_left(void)
 static bool
 take(struct plan *plan, struct plan *candidate, const struct verdict *want)
 {
-	uint64_t seed = candidate->world.seed;
+	const bool is_of_quorum = plan_is_of_quorum(plan);
+	const uint32_t tries = plan_problem(candidate) != NULL ? 0
+	    : is_of_quorum ? DRAW_TRIES : DICE_TRIES;
 
-	for (uint32_t i = 0; i < DICE_TRIES && time_left(); i++) {
+	for (uint32_t i = 0; i < tries && time_left(); i++) {
 		struct verdict verdict;
 
-		candidate->world.seed = i == 0 ? seed : i;
+		if (i > 0 && is_of_quorum)
+			candidate->world.draw++;
+		else if (i > 0)
+			candidate->world.seed = i;
 		verdict = verdict_of_plan(candidate);
-		if (!same(&verdict, want))
+		if (!same(plan, &verdict, want))
 			continue;
 		plan_done(plan);
 		*plan = *candidate;
@@ -165,9 +192,8 @@ without(struct plan *plan, bool sends, size_t at, size_t count, const struct ver
 	struct plan candidate;
 	size_t nth = 0, left = 0;
 
-	plan_init(&candidate, (uint32_t) plan->world.nodes);
-	candidate.world = plan->world;
-	memcpy(candidate.host, plan->host, (plan->world.nodes + 2) * sizeof *plan->host);
+	plan_copy(&candidate, plan);
+	candidate.count = 0;
 	for (size_t i = 0; i < plan->count; i++) {
 		bool sort = sort_of(&plan->act[i], sends);
 
@@ -219,8 +245,8 @@ fewer_nodes(struct plan *plan, const struct verdict *want)
 		uint32_t nodes = (uint32_t) plan->world.nodes - 1;
 		struct plan candidate;
 
-		plan_init(&candidate, nodes);
-		candidate.world = plan->world;
+		plan_copy(&candidate, plan);
+		candidate.count = 0;
 		candidate.world.nodes = nodes;
 		for (uint32_t i = 0; i < nodes + 2; i++)
 			candidate.host[i] = plan->host[i < gone ? i : i + 1];
@@ -240,6 +266,23 @@ fewer_nodes(struct plan *plan, const struct verdict *want)
 	return any;
 }
 
+static bool
+fewer_modes(struct plan *plan, const struct verdict *want)
+{
+	bool any = false;
+
+	for (uint64_t mode = 1; mode <= plan->world.modes && time_left(); mode *= 2) {
+		struct plan candidate;
+
+		if ((plan->world.modes & mode) == 0)
+			continue;
+		plan_copy(&candidate, plan);
+		candidate.world.modes &= ~mode;
+		any |= take(plan, &candidate, want);
+	}
+	return any;
+}
+
 /* Sets one value after the other to that of a calm cluster. */
 static bool
 simpler_world(struct plan *plan, const struct verdict *want)
@@ -254,7 +297,7 @@ simpler_world(struct plan *plan, const struct verdict *want)
 	for (size_t i = 0; i < sizeof usual.world / sizeof *calm && time_left(); i++) {
 		struct plan candidate;
 
-		if (mine[i] == calm[i] || &mine[i] == &plan->world.seed)
+		if (mine[i] == calm[i] || i < offsetof(struct plan_world, loss) / sizeof *calm)
 			continue;
 		plan_copy(&candidate, plan);
 		((uint64_t *) (void *) &candidate.world)[i] = calm[i];
@@ -329,9 +372,8 @@ cut_end(struct plan *plan, const struct verdict *want)
 
 	if (want->failed_at_ns == 0 || want->failed == V14_LIVENESS)
 		return;
-	plan_init(&candidate, (uint32_t) plan->world.nodes);
-	candidate.world = plan->world;
-	memcpy(candidate.host, plan->host, (plan->world.nodes + 2) * sizeof *plan->host);
+	plan_copy(&candidate, plan);
+	candidate.count = 0;
 	for (size_t i = 0; i < plan->count; i++)
 		if (plan->act[i].at_ns <= want->failed_at_ns)
 			plan_add(&candidate, &plan->act[i]);
@@ -350,6 +392,44 @@ less_afterwards(struct plan *plan, const struct verdict *want)
 	(void) take(plan, &candidate, want);
 }
 
+static void
+without_kind(struct plan *plan, enum act_kind kind, const struct verdict *want)
+{
+	struct plan candidate;
+
+	plan_copy(&candidate, plan);
+	candidate.count = 0;
+	for (size_t i = 0; i < plan->count; i++)
+		if (plan->act[i].kind != kind)
+			plan_add(&candidate, &plan->act[i]);
+	if (candidate.count < plan->count)
+		(void) take(plan, &candidate, want);
+	else
+		plan_done(&candidate);
+}
+
+/* Few failures of quorum need the details of hosts, network and clocks, so all go at once. */
+static void
+less_detail(struct plan *plan, const struct verdict *want)
+{
+	const size_t first = offsetof(struct plan_world, loss);
+	struct plan usual, candidate;
+
+	without_kind(plan, ACT_DAY_SLEW, want);
+	without_kind(plan, ACT_DAY_TURN, want);
+	without_kind(plan, ACT_DAY_LOOK, want);
+	plan_init(&usual, (uint32_t) plan->world.nodes);
+	plan_copy(&candidate, plan);
+	for (uint32_t i = 0; i < plan->world.nodes + 2; i++)
+		memcpy(&candidate.host[i], &usual.host[i], offsetof(struct plan_host, votes));
+	(void) take(plan, &candidate, want);
+	plan_copy(&candidate, plan);
+	memcpy((char *) &candidate.world + first, (char *) &usual.world + first,
+	    offsetof(struct plan_world, files) - first);
+	(void) take(plan, &candidate, want);
+	plan_done(&usual);
+}
+
 bool
 shrink_plan(struct plan *plan, const struct shrink *shrink)
 {
@@ -363,13 +443,17 @@ shrink_plan(struct plan *plan, const struct shrink *shrink)
 		return false;
 	shrink_say(shrink, plan, want.what);
 	cut_end(plan, &want);
-	less_afterwards(plan, &want);
+	if (plan_is_of_quorum(plan))
+		less_detail(plan, &want);
+	else
+		less_afterwards(plan, &want);
 	while (again && time_left()) {
 		again = fewer(plan, false, &want);
 		shrink_say(shrink, plan, "fewer acts");
 		again |= fewer(plan, true, &want);
 		shrink_say(shrink, plan, "fewer messages");
 		again |= fewer_nodes(plan, &want);
+		again |= fewer_modes(plan, &want);
 		again |= simpler_world(plan, &want);
 		again |= shorter(plan, &want);
 		again |= smaller_messages(plan, &want);

@@ -50,6 +50,8 @@ sim_new(const struct sim_options *options)
 		sim->options.nodes = (uint32_t) options->plan->world.nodes;
 	}
 	sim->prng.state = sim->options.seed * UINT64_C(0x9e3779b97f4a7c15) + 1;
+	if (options->plan != NULL)
+		sim->prng.state += options->plan->world.draw * UINT64_C(0xd1342543de82ef95);
 	sim->keep.state = sim->options.seed;
 	sim->chance.state = sim->options.seed * UINT64_C(0xbf58476d1ce4e5b9) + 2;
 	sim->node_count = sim->options.nodes != 0 ? sim->options.nodes :
@@ -447,7 +449,10 @@ sim_play(struct sim *sim)
 	for (size_t i = 0; i < sim->options.plan->count; i++)
 		healed = healed || sim->options.plan->act[i].kind == ACT_HEAL;
 	play_start(sim);
-	(void) sim_run_to(sim, plan_end_ns(sim->options.plan));
+	if (plan_is_of_quorum(sim->options.plan))
+		play_in_turn(sim);
+	if (!healed || !plan_is_of_quorum(sim->options.plan))
+		(void) sim_run_to(sim, plan_end_ns(sim->options.plan));
 	if (!healed)
 		act_do(sim, (struct act) { .kind = ACT_HEAL });
 }

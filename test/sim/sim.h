@@ -366,6 +366,7 @@ struct sim_app {
 	/* Called after the outputs were carried out.  Returns whether it gave the core an input. */
 	bool (*turn)(struct sim *sim, struct host *host);
 	void (*happening)(struct sim *sim, const struct happening *happening);
+	void (*act)(struct sim *sim, const struct act *act);	/* one of act_is_of_app() */
 	uint32_t (*run)(struct sim *sim);
 	const char *(*property_name)(uint32_t property);
 	uint32_t property_first, property_end;

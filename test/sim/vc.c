@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <malloc.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "test/sim/campaign.h"
@@ -34,14 +35,17 @@ engines_open(char paths[ENGINE_COUNT][PATH_MAX])
 }
 
 /* In runs about quorum alone, files.c changes the node list.  The waits that everyday histories
- * allow are those of sound links and of the present protocol level. */
+ * allow are those of sound links and of the present protocol level.  quorum_alone() keeps its
+ * first answer, so it must not be asked before a scenario has set the variable. */
 static uint32_t
 vc_modes(void)
 {
-	if (quorum_everyday())
+	const char *wish = getenv("SIM_QUORUM");
+	const bool is_alone = wish != NULL && strcmp(wish, "only") == 0;
+
+	if (wish != NULL && strcmp(wish, "progress") == 0)
 		return MODES_ANY_RUN | MODES_EVERYDAY | MODE_LISTS;
-	return MODES_ANY_RUN | MODE_LINKS | MODE_OLD | (quorum_alone() ? MODE_PATIENCE
-	    : MODE_LISTS);
+	return MODES_ANY_RUN | MODE_LINKS | MODE_OLD | (is_alone ? MODE_PATIENCE : MODE_LISTS);
 }
 
 int

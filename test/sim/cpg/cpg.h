@@ -109,7 +109,7 @@ struct node_disk {			/* what an engine stores; it outlives the daemon */
 	struct cs_host *engine;		/* the engine that waits for the end of the write */
 };
 
-#define FILES_MAX		32u
+#define FILES_MAX		(PLAN_EDITS_MAX + 1)
 #define FILES_TEXT_BYTES	2048u
 
 struct files {				/* the versions of the configuration */
@@ -186,6 +186,7 @@ uint32_t blocks_heirs(const struct sim *sim);	/* the hosts in the newest record 
 /* files.c */
 void files_init(struct sim *sim);
 void files_run(struct sim *sim, uint64_t span_ns);	/* as sim_run_for() */
+void files_act(struct sim *sim, const struct act *act);
 void files_take(struct cpg_node *node, uint32_t number);	/* the daemon uses this file */
 void files_turn(struct cpg_node *node);
 int files_read(void *node);		/* These three are those of struct engines_config. */
@@ -596,6 +597,7 @@ int times_main(void);
 
 /* run.c */
 uint32_t cpg_run(struct sim *sim);
+void cpg_act(struct sim *sim, const struct act *act);
 void cpg_report(const struct sim_result *sum);
 
 static inline void

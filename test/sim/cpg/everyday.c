@@ -19,119 +19,15 @@
 #include "exec/base/assert.h"
 #include "test/sim/cpg/everyday.h"
 
-#define LOOK_NS		(100 * MS_NS)
 #define EVENT_SECONDS	5u	/* --seconds gives one event for each of these */
 #define AIM_NS		(500 * US_NS)
 #define SLEW_PPM	490u
 
-/* --- steps of one host --- */
-
-static void
-programs_wake(struct sim *sim, uint32_t host)
-{
-	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++)
-		link_wake(day_client(sim, host, k));
-}
-
-static void
-step_start(struct sim *sim, uint32_t host, uint32_t storage)
-{
-	static void (*const lives[])(struct client *client) = { [DAY_LISTENER] = listener_life,
-	    [DAY_ASKER] = asker_life, [DAY_DEVICE] = qdevice_life, [DAY_ADMIN] = admin_life };
-
-	if (sim->host[host].totem != NULL || sim->host[host].off)
-		return;
-	sim->timing = day_of(sim)->file[cpg_node_of(sim, host)->file_on_disk].timing;
-	act_do(sim, (struct act) { .kind = ACT_START, .host = host, .value = storage });
-	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++) {
-		day_client(sim, host, k)->life = lives[k];
-		program_reborn(day_client(sim, host, k));
-		link_start(day_client(sim, host, k));
-	}
-}
-
-static void
-step_end(struct sim *sim, uint32_t host, uint32_t how)
-{
-	static const enum act_kind acts[] = { [DAY_STOP] = ACT_LEAVE, [DAY_KILL] = ACT_CRASH,
-	    [DAY_SHUTDOWN] = ACT_LEAVE, [DAY_POWER_OFF] = ACT_CRASH_HOST };
-	static const enum sim_fault faults[] = { [DAY_STOP] = FAULT_LEAVE, [DAY_KILL] = FAULT_CRASH,
-	    [DAY_SHUTDOWN] = FAULT_LEAVE, [DAY_POWER_OFF] = FAULT_CRASH_HOST };
-	struct day_node *node = &day_of(sim)->node[host];
-
-	if (sim->host[host].totem == NULL)
-		return;
-	if (sim->host[host].paused)
-		how = DAY_POWER_OFF;
-	progress_end(sim, host, how);
-	act_do(sim, (struct act) { .kind = acts[how], .host = host });
-	sim->result.fault[faults[how]]++;
-	if (how == DAY_SHUTDOWN) {
-		record_note(sim, "%u is shut down", host + 1);
-		sim->host[host].up = false;
-	}
-	for (uint32_t k = 0; k < DAY_CLIENT_COUNT; k++) {
-		link_kill(day_client(sim, host, k));
-		while (!day_client(sim, host, k)->ended)
-			link_resume(day_client(sim, host, k));
-	}
-	if (how != DAY_POWER_OFF && !node->witness_cut)
-		node->seat = (struct day_seat) { .connected = false };
-	node->seen = (struct day_seen) { .quorate = false };
-	node->frozen = node->device_waits = node->device_known = false;
-}
-
-static void
-step_pause(struct sim *sim, uint32_t host, uint32_t whole_machine)
-{
-	act_do(sim, (struct act) { .kind = ACT_PAUSE, .host = host });
-	sim->result.fault[FAULT_PAUSE]++;
-	day_of(sim)->node[host].frozen = sim->host[host].paused && whole_machine != 0;
-}
-
-static void
-step_resume(struct sim *sim, uint32_t host, uint32_t unused)
-{
-	(void) unused;
-	act_do(sim, (struct act) { .kind = ACT_RESUME, .host = host });
-	day_of(sim)->node[host].frozen = false;
-	programs_wake(sim, host);
-}
-
-/* NONE: the host is alone. */
-static void
-step_island(struct sim *sim, uint32_t host, uint32_t island)
-{
-	act_do(sim, (struct act) { .kind = ACT_ISLAND, .host = host,
-	    .value = island == NONE ? ++day_of(sim)->island_last : island });
-	sim->result.fault[FAULT_PARTITION] += island != 0;
-}
-
-enum { CUT_IN = 1, CUT_OUT };
-
-static void
-step_one_way(struct sim *sim, uint32_t host, uint32_t way)
-{
-	act_do(sim, (struct act) { .kind = ACT_DEAF, .host = host, .value = way == CUT_IN });
-	act_do(sim, (struct act) { .kind = ACT_MUTE, .host = host, .value = way == CUT_OUT });
-	sim->result.fault[FAULT_ISOLATE] += way != 0;
-}
-
-static void
-step_witness(struct sim *sim, uint32_t host, uint32_t cut)
-{
-	if (day_of(sim)->device_votes == 0 && !day_of(sim)->has_blocks)
-		return;
-	record_note(sim, "%u %s the witness", host + 1, cut != 0 ? "loses" : "reaches");
-	day_of(sim)->node[host].witness_cut = cut != 0;
-	programs_wake(sim, host);
-}
-
 /* --- time --- */
 
+/* A turn with a host begins a hiccup of that host. */
 static void
-later(struct sim *sim, uint64_t span_ns, void (*take)(struct sim *, uint32_t, uint32_t),
-    uint32_t hosts, uint32_t value)
+later(struct sim *sim, uint64_t span_ns, enum act_kind kind, uint32_t hosts, uint32_t value)
 {
 	struct day *day = day_of(sim);
 	uint32_t at = day->step_count++;
@@ -139,7 +35,7 @@ later(struct sim *sim, uint64_t span_ns, void (*take)(struct sim *, uint32_t, ui
 	cs_assert(at < DAY_STEPS_MAX);
 	for (; at > 0 && day->step[at - 1].at_ns <= sim->now_ns + span_ns; at--)
 		day->step[at] = day->step[at - 1];
-	day->step[at] = (struct day_step) { sim->now_ns + span_ns, take, hosts, value };
+	day->step[at] = (struct day_step) { sim->now_ns + span_ns, kind, hosts, value };
 }
 
 static uint64_t
@@ -150,14 +46,15 @@ tolerance_ns(const struct sim *sim)
 }
 
 static void
-step_hiccup(struct sim *sim, uint32_t host, uint32_t is_cut)
+hiccup_begin(struct sim *sim, uint32_t hosts, bool is_cut)
 {
+	const struct host *host = &sim->host[__builtin_ctz(hosts)];
 	const uint64_t span_ns = dice_scaled(&sim->chance, 200 * MS_NS, tolerance_ns(sim) * 9 / 10);
 
-	if (sim->host[host].paused || sim->host[host].island != 0)
+	if (host->paused || host->island != 0)
 		return;
-	later(sim, 0, is_cut ? step_island : step_pause, 1u << host, NONE);
-	later(sim, span_ns, is_cut ? step_island : step_resume, 1u << host, 0);
+	later(sim, 0, is_cut ? ACT_DAY_ISOLATE : ACT_DAY_FREEZE, hosts, 0);
+	later(sim, span_ns, is_cut ? ACT_DAY_ISLAND : ACT_DAY_RESUME, hosts, 0);
 }
 
 /* The result changes when a node enters another state or ring. */
@@ -192,8 +89,8 @@ hiccup_aim(struct sim *sim, uint64_t until_ns)
 		day->hiccups--;
 		delay_ns = dice_scaled(prng, 100 * US_NS, tolerance_ns(sim));
 		host = (uint32_t) prng_below(prng, sim->node_count);
-		later(sim, delay_ns, step_hiccup, 1u << host, dice_ppm(prng, 300000));
-		progress_look(sim);
+		later(sim, delay_ns, ACT_DAY_TURN, 1u << host, dice_ppm(prng, 300000));
+		day_act(sim, &(struct act) { .kind = ACT_DAY_LOOK });
 		return true;
 	}
 	return false;
@@ -206,8 +103,9 @@ play_for(struct sim *sim, uint64_t span_ns)
 	const uint64_t end_ns = sim->now_ns + span_ns;
 
 	while (sim->now_ns < end_ns && sim->check.failed == 0) {
-		struct day_step step = { .at_ns = end_ns - sim->now_ns < LOOK_NS ? end_ns
-		    : sim->now_ns + LOOK_NS };
+		struct day_step step = { .kind = ACT_DAY_TURN,
+		    .at_ns = end_ns - sim->now_ns < DAY_LOOK_NS ? end_ns
+		    : sim->now_ns + DAY_LOOK_NS };
 
 		if (day->step_count > 0 && day->step[day->step_count - 1].at_ns <= step.at_ns)
 			step = day->step[day->step_count - 1];
@@ -216,12 +114,10 @@ play_for(struct sim *sim, uint64_t span_ns)
 		if (day->step_count > 0 && day->step[day->step_count - 1].at_ns == step.at_ns)
 			day->step_count--;
 		sim_run_for(sim, step.at_ns - sim->now_ns);
-		progress_look(sim);
-		EACH_HOST(i, sim->check.failed == 0 ? step.hosts : 0) {
-			step.take(sim, i, step.value);
-			progress_look(sim);
-		}
-		witness_turn(sim);
+		day_act(sim, &(struct act) { .kind = step.kind, .hosts = step.hosts,
+		    .value = step.value });
+		if (step.kind == ACT_DAY_TURN && step.hosts != 0)
+			hiccup_begin(sim, step.hosts, /* is_cut= */ step.value != 0);
 	}
 }
 
@@ -232,8 +128,8 @@ play_out(struct sim *sim)
 	uint32_t looks = 0;
 
 	do {
-		play_for(sim, LOOK_NS);
-		if (++looks == 3600 * SEC_NS / LOOK_NS)
+		play_for(sim, DAY_LOOK_NS);
+		if (++looks == 3600 * SEC_NS / DAY_LOOK_NS)
 			judge_fail(sim, C17_PROGRESS, "the cluster does not come to rest");
 	} while (sim->check.failed == 0
 	    && (day_of(sim)->step_count > 0 || !progress_is_checked(sim)));
@@ -283,7 +179,9 @@ some_hosts(struct sim *sim)
 static void
 end_later(struct sim *sim, uint64_t span_ns, uint32_t hosts)
 {
-	later(sim, span_ns, step_end, hosts, (uint32_t) prng_below(&sim->chance, DAY_END_COUNT));
+	const uint32_t how = (uint32_t) prng_below(&sim->chance, DAY_END_COUNT);
+
+	later(sim, span_ns, ACT_DAY_STOP + how, hosts, 0);
 }
 
 static void
@@ -292,7 +190,7 @@ event_reboot(struct sim *sim)
 	const uint32_t host = one_host(sim);
 
 	end_later(sim, 0, host);
-	later(sim, span_choose(sim), step_start, host, HOST_INTACT);
+	later(sim, span_choose(sim), ACT_DAY_START, host, HOST_INTACT);
 }
 
 /* A node stays away, and one that was away may return. */
@@ -302,7 +200,7 @@ event_absence(struct sim *sim)
 	const uint32_t host = one_host(sim);
 
 	end_later(sim, 0, host);
-	later(sim, span_choose(sim), step_start, day_of(sim)->all & ~host, HOST_INTACT);
+	later(sim, span_choose(sim), ACT_DAY_START, day_of(sim)->all & ~host, HOST_INTACT);
 }
 
 static void
@@ -315,7 +213,7 @@ event_rolling(struct sim *sim)
 
 		end_later(sim, at_ns, host);
 		at_ns += dice_scaled(&sim->chance, 100 * MS_NS, SEC_NS);
-		later(sim, at_ns, step_start, host, HOST_INTACT);
+		later(sim, at_ns, ACT_DAY_START, host, HOST_INTACT);
 		at_ns += dice(&sim->chance, 0, 2 * DAY_REPAIR_NS);
 	}
 }
@@ -325,8 +223,8 @@ event_pause(struct sim *sim)
 {
 	const uint32_t host = one_host(sim);
 
-	later(sim, 0, step_pause, host, dice_ppm(&sim->chance, 500000));
-	later(sim, span_choose(sim), step_resume, host, 0);
+	later(sim, 0, dice_ppm(&sim->chance, 500000) ? ACT_DAY_FREEZE : ACT_DAY_PAUSE, host, 0);
+	later(sim, span_choose(sim), ACT_DAY_RESUME, host, 0);
 }
 
 static void
@@ -336,8 +234,8 @@ event_snapshot(struct sim *sim)
 	const uint64_t apart_ns = dice_scaled(&sim->chance, 50 * MS_NS, tolerance_ns(sim));
 
 	EACH_HOST(i, day_of(sim)->all) {
-		later(sim, dice(&sim->chance, 0, 100 * MS_NS), step_pause, 1u << i, true);
-		later(sim, span_ns + dice(&sim->chance, 0, apart_ns), step_resume, 1u << i, 0);
+		later(sim, dice(&sim->chance, 0, 100 * MS_NS), ACT_DAY_FREEZE, 1u << i, 0);
+		later(sim, span_ns + dice(&sim->chance, 0, apart_ns), ACT_DAY_RESUME, 1u << i, 0);
 	}
 }
 
@@ -346,12 +244,12 @@ cut(struct sim *sim, uint32_t hosts, uint32_t island)
 {
 	const uint64_t span_ns = span_choose(sim);
 
-	later(sim, 0, step_island, hosts, island);
-	later(sim, span_ns, step_island, hosts, 0);
+	later(sim, 0, island == NONE ? ACT_DAY_ISOLATE : ACT_DAY_ISLAND, hosts, island);
+	later(sim, span_ns, ACT_DAY_ISLAND, hosts, 0);
 	if (dice_ppm(&sim->chance, 600000))
 		return;
-	later(sim, 0, step_witness, hosts, true);
-	later(sim, span_ns, step_witness, hosts, false);
+	later(sim, 0, ACT_DAY_LOSE_WITNESS, hosts, 0);
+	later(sim, span_ns, ACT_DAY_REACH_WITNESS, hosts, 0);
 }
 
 static void
@@ -374,22 +272,23 @@ event_witness(struct sim *sim)
 	const uint32_t side = some_hosts(sim);
 	const uint64_t lost_ns = span_choose(sim), end_ns = lost_ns + 3 * day->device_ns;
 
-	later(sim, 0, step_island, side, ++day_of(sim)->island_last);
+	later(sim, 0, ACT_DAY_ISLAND, side, ++day_of(sim)->island_last);
 	if (dice_ppm(&sim->chance, 500000)) {
 		end_later(sim, lost_ns * 8 / 10, side);
-		later(sim, lost_ns * 9 / 10, step_start, side, HOST_INTACT);
+		later(sim, lost_ns * 9 / 10, ACT_DAY_START, side, HOST_INTACT);
 	}
-	later(sim, lost_ns, step_witness, day->all & ~side, true);
-	later(sim, end_ns, step_island, side, 0);
-	later(sim, end_ns + dice(&sim->chance, 0, day->device_ns), step_witness, day->all, false);
+	later(sim, lost_ns, ACT_DAY_LOSE_WITNESS, day->all & ~side, 0);
+	later(sim, end_ns, ACT_DAY_ISLAND, side, 0);
+	later(sim, end_ns + dice(&sim->chance, 0, day->device_ns), ACT_DAY_REACH_WITNESS,
+	    day->all, 0);
 }
 
 static void
-file_give(struct sim *sim, uint32_t hosts, uint32_t number)
+file_give(struct sim *sim, uint32_t hosts, bool is_new)
 {
-	record_note(sim, "the hosts %x get file %u", hosts, number);
-	EACH_HOST(i, hosts)
-		cpg_node_of(sim, i)->file_on_disk = number;
+	if (is_new)
+		day_file_edit(sim);
+	day_act(sim, &(struct act) { .kind = ACT_DAY_COPY, .hosts = hosts });
 }
 
 static void
@@ -397,37 +296,32 @@ event_unlike_file(struct sim *sim)
 {
 	const uint32_t host = one_host(sim);
 
-	file_give(sim, host, day_file_edit(sim));
-	later(sim, 0, step_end, host, DAY_STOP);
-	later(sim, dice(&sim->chance, 100 * MS_NS, SEC_NS), step_start, host, HOST_INTACT);
+	file_give(sim, host, /* is_new= */ true);
+	later(sim, 0, ACT_DAY_STOP, host, 0);
+	later(sim, dice(&sim->chance, 100 * MS_NS, SEC_NS), ACT_DAY_START, host, HOST_INTACT);
 }
 
 static void
 event_reload(struct sim *sim)
 {
-	struct day *day = day_of(sim);
 	const uint32_t host = (uint32_t) prng_below(&sim->chance, sim->node_count);
 
-	file_give(sim, day->all, dice_ppm(&sim->chance, 500000) ? day_file_edit(sim)
-	    : day->file_count - 1);
-	day->node[host].wants_reload = true;
-	programs_wake(sim, host);
-	later(sim, DAY_REPAIR_NS, NULL, 0, 0);
+	file_give(sim, day_of(sim)->all, /* is_new= */ dice_ppm(&sim->chance, 500000));
+	day_act(sim, &(struct act) { .kind = ACT_DAY_RELOAD, .host = host });
+	later(sim, DAY_REPAIR_NS, ACT_DAY_TURN, 0, 0);
 }
 
 /* The next event begins during the command, during patience, or around its end. */
 static void
 event_patience(struct sim *sim)
 {
-	struct day *day = day_of(sim);
 	struct prng *prng = &sim->chance;
 	const uint32_t host = (uint32_t) prng_below(prng, sim->node_count);
 	const uint64_t span_ns = dice_ppm(prng, 100000) ? 0
 	    : dice_scaled(prng, SEC_NS, 20 * SEC_NS);
 
-	day->node[host].wants_patience = sim->host[host].totem != NULL;
-	day->node[host].patience_s = (uint32_t) (span_ns / SEC_NS);
-	programs_wake(sim, host);
+	day_act(sim, &(struct act) { .kind = ACT_DAY_PATIENCE, .host = host,
+	    .value = span_ns / SEC_NS });
 	play_for(sim, dice_ppm(prng, 200000) ? dice_scaled(prng, 100 * US_NS, 500 * MS_NS)
 	    : dice(prng, 300 * MS_NS, span_ns + SEC_NS));
 }
@@ -437,27 +331,35 @@ event_one_way(struct sim *sim)
 {
 	const uint32_t host = one_host(sim);
 
-	later(sim, 0, step_one_way, host, (uint32_t) dice(&sim->chance, CUT_IN, CUT_OUT));
-	later(sim, span_choose(sim), step_one_way, host, 0);
+	later(sim, 0, (enum act_kind) dice(&sim->chance, ACT_DAY_DEAF, ACT_DAY_MUTE), host, 0);
+	later(sim, span_choose(sim), ACT_DAY_TWO_WAY, host, 0);
+}
+
+uint32_t
+day_hosts_behind(struct sim *sim)
+{
+	uint32_t behind = 0;
+
+	EACH_HOST(i, day_of(sim)->listed) {
+		if (cpg_node_of(sim, i)->file_used != day_of(sim)->file_count - 1)
+			behind |= 1u << i;
+	}
+	return behind;
 }
 
 /* The administrator repeats a reload that a fault has held up. */
-static void
-reload_complete(struct sim *sim)
+void
+day_reload_complete(struct sim *sim)
 {
 	struct day *day = day_of(sim);
+	const struct day_file *before = &day->file[day->file_count > 1 ? day->file_count - 2 : 0];
 	uint32_t behind = day->listed;
 
 	for (uint32_t tries = 0; tries < 3 && behind != 0; tries++) {
-		day->node[0].wants_reload = true;
-		programs_wake(sim, 0);
-		later(sim, DAY_REPAIR_NS + tries * day->file[day->file_count - 2].long_ns,
-		    NULL, 0, 0);
+		day_act(sim, &(struct act) { .kind = ACT_DAY_RELOAD, .host = 0 });
+		later(sim, DAY_REPAIR_NS + tries * before->long_ns, ACT_DAY_TURN, 0, 0);
 		play_out(sim);
-		EACH_HOST(i, day->listed) {
-			if (cpg_node_of(sim, i)->file_used == day->file_count - 1)
-				behind &= ~(1u << i);
-		}
+		behind &= day_hosts_behind(sim);
 	}
 	if (behind != 0)
 		judge_fail(sim, C17_PROGRESS, "the hosts %x do not take the new node list", behind);
@@ -474,21 +376,18 @@ event_list(struct sim *sim)
 	    : 1u << dice(&sim->chance, 1, sim->node_count - 1);
 
 	play_out(sim);
-	later(sim, 0, step_start, day->listed, HOST_INTACT);
+	later(sim, 0, ACT_DAY_START, day->listed, HOST_INTACT);
 	play_out(sim);
 	end_later(sim, 0, host);
 	play_out(sim);
-	day->listed ^= host;
-	sim->host[__builtin_ctz(host)].off = !adds;
-	sim->result.count[adds ? COUNT_ADDED : COUNT_REMOVED]++;
-	progress_sides_find(day->progress, day);
-	file_give(sim, day->listed, day_file_edit(sim));
-	later(sim, 0, step_start, host, HOST_INTACT);
+	day_act(sim, &(struct act) { .kind = adds ? ACT_DAY_ADD : ACT_DAY_DELETE,
+	    .host = (uint32_t) __builtin_ctz(host) });
+	file_give(sim, day->listed, /* is_new= */ true);
+	later(sim, 0, ACT_DAY_START, host, HOST_INTACT);
 	play_for(sim, dice(&sim->chance, MS_NS, SEC_NS));
-	reload_complete(sim);
-	day->listed_before = day->listed;
-	progress_sides_find(day->progress, day);
-	later(sim, LOOK_NS, NULL, 0, 0);
+	day_reload_complete(sim);
+	day_act(sim, &(struct act) { .kind = ACT_DAY_LIST_DONE });
+	later(sim, DAY_LOOK_NS, ACT_DAY_TURN, 0, 0);
 }
 
 static void (*const events[])(struct sim *sim) = { event_reboot, event_absence, event_rolling,
@@ -515,33 +414,74 @@ event_begin(struct sim *sim, uint64_t kind)
 
 /* --- a run --- */
 
-void
-day_init(struct sim *sim)
+static void
+network_choose(struct sim *sim)
 {
-	struct day *day = util_alloc(sizeof *day);
-
-	if (sim->node_count < 2 || sim->node_count > DAY_NODES_MAX || sim->options.plan != NULL) {
-		(void) fprintf(stderr, "SIM_QUORUM=progress needs a seed, and 2 to %u nodes.\n",
-		    DAY_NODES_MAX);
-		exit(2);
-	}
-	cpg_of(sim)->day = day;
-	cpg_of(sim)->ring_bytes = 1u << 20;	/* Such blocks are mapped, and not cleared. */
-	day->all = day->listed = day->listed_before = (1u << sim->node_count) - 1;
 	sim->network.loss = sim->network.corrupt = 0;
 	if ((sim->modes & MODE_LOSS) != 0)
 		sim->network.loss = dice_scaled(&sim->chance, 1000, 20000);
 	if (sim->network.delay_ns > MS_NS)
 		sim->network.delay_ns = sim->network.jitter_ns = MS_NS;
 	sim->usual = sim->network;
+	EACH_HOST(i, day_of(sim)->all)
+		sim->host[i].frame_bytes = 1472;
+}
+
+/* The record gets the acts of this history, and not the smaller ones of which they consist. */
+static void
+record_take_over(struct sim *sim)
+{
+	struct plan *record = sim->record;
+
+	day_of(sim)->record = record;
+	sim->record = NULL;
+	record->world.loss = sim->usual.loss;
+	record->world.delay_ns = sim->usual.delay_ns;
+	record->world.jitter_ns = sim->usual.jitter_ns;
+	record->world.corrupt = record->world.learn_peers = record->world.last_words = 0;
+	EACH_HOST(i, day_of(sim)->all) {
+		record->host[i].node_id = sim->host[i].node_id;
+		record->host[i].frame_bytes = sim->host[i].frame_bytes;
+	}
+}
+
+static void
+clock_choose(struct sim *sim, const struct host *host)
+{
+	const bool timers_slow = dice_ppm(&sim->chance, 200000);
+	const int64_t ppm = ((int64_t) dice(&sim->chance, 0, 2) - 1) * SLEW_PPM;
+
+	if (ppm != host->clock_ppm || timers_slow != host->timers_slow)
+		day_act(sim, &(struct act) { .kind = ACT_DAY_SLEW, .host = host->index,
+		    .value = (uint64_t) ppm, .other = timers_slow });
+}
+
+void
+day_init(struct sim *sim)
+{
+	struct day *day = util_alloc(sizeof *day);
+
+	if (sim->node_count < 2 || sim->node_count > DAY_NODES_MAX) {
+		(void) fprintf(stderr, "SIM_QUORUM=progress needs 2 to %u nodes.\n", DAY_NODES_MAX);
+		exit(2);
+	}
+	if (sim->options.plan != NULL && (sim->options.plan->world.setup & SETUP_PROGRESS) == 0) {
+		(void) fputs("The scenario lacks the line \"mode SIM_QUORUM=progress\".\n", stderr);
+		exit(2);
+	}
+	cpg_of(sim)->day = day;
+	cpg_of(sim)->ring_bytes = 1u << 20;	/* Such blocks are mapped, and not cleared. */
+	day->all = day->listed = day->listed_before = (1u << sim->node_count) - 1;
+	if (sim->options.plan == NULL)
+		network_choose(sim);
 	sim->learn_peers = sim->timing_default = false;
 	sim->last_words = true;
 	/* All links fail together here, so more of them would mostly add probes. */
 	sim->links.count = sim->links.count > 2 ? 2 : 1;
-	EACH_HOST(i, day->all) {
+	EACH_HOST(i, day->all)
 		sim->host[i].node_id = sim->node_ids[i] = i + 1;
-		sim->host[i].frame_bytes = 1472;
-	}
+	if (sim->record != NULL)
+		record_take_over(sim);
 	day_files_init(sim);
 	day->progress = progress_new(day);
 	if (dice_ppm(&sim->chance, 333333))
@@ -559,7 +499,7 @@ day_run(struct sim *sim)
 	const uint64_t kinds = dice(prng, 1, (1u << EVENT_KINDS) - 1);
 
 	EACH_HOST(i, day->all)
-		later(sim, dice(prng, 1, 500 * MS_NS), step_start, 1u << i, HOST_MISSING);
+		later(sim, dice(prng, 1, 500 * MS_NS), ACT_DAY_START, 1u << i, HOST_MISSING);
 	play_out(sim);
 	for (uint64_t s = 0; s < sim->options.seconds && sim->check.failed == 0;) {
 		const uint64_t kind = prng_below(prng, EVENT_KINDS);
@@ -568,8 +508,7 @@ day_run(struct sim *sim)
 			continue;
 		s += EVENT_SECONDS;
 		EACH_HOST(i, day->all)
-			host_slew(sim, &sim->host[i], ((int64_t) dice(prng, 0, 2) - 1) * SLEW_PPM,
-			    /* timers_slow= */ dice_ppm(prng, 200000));
+			clock_choose(sim, &sim->host[i]);
 		day_of(sim)->hiccups = (sim->modes & MODE_HICCUPS) != 0 ? 2 : 0;
 		if ((sim->modes & MODE_PATIENCE) != 0 && dice_ppm(prng, 600000))
 			event_patience(sim);
@@ -580,9 +519,17 @@ day_run(struct sim *sim)
 			play_out(sim);
 	}
 	play_out(sim);
-	later(sim, 0, step_start, day->all, HOST_INTACT);
+	later(sim, 0, ACT_DAY_START, day->all, HOST_INTACT);
+	day_finish(sim);
+	if (sim->check.failed == 0)
+		day_act(sim, &(struct act) { .kind = ACT_DAY_END });
+}
+
+void
+day_finish(struct sim *sim)
+{
 	play_out(sim);
-	play_for(sim, day->patience.left_ns);
+	play_for(sim, day_of(sim)->patience.left_ns);
 }
 
 void

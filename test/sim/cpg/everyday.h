@@ -4,6 +4,7 @@
  * Everyday histories (SIM_QUORUM=progress), in which healthy nodes must go on.
  *
  *     everyday.c         chooses and plays the events
+ *     everyday_acts.c    does, records and replays the acts of which they consist
  *     everyday_files.c   writes the configuration files
  *     qdevice.c          plays corosync-qdevice and its witness
  *     observer.c         plays programs that ask for quorum and send messages
@@ -18,6 +19,7 @@
 
 #define DAY_NODES_MAX	9u
 #define DAY_STEPS_MAX	128u
+#define DAY_LOOK_NS	(100 * MS_NS)
 #define DAY_REPAIR_NS	(1500 * MS_NS)	/* Healthy nodes need at most this time to go on. */
 
 #define EACH_HOST(i, set) \
@@ -66,7 +68,7 @@ struct day_node {
 
 struct day_step {
 	uint64_t at_ns;
-	void (*take)(struct sim *sim, uint32_t host, uint32_t value);
+	enum act_kind kind;
 	uint32_t hosts, value;
 };
 
@@ -97,6 +99,8 @@ struct day {
 	uint32_t hiccups;		/* that the present event may still have */
 	struct day_patience patience;
 	struct progress *progress;
+	struct plan *record;		/* gets the acts; NULL */
+	uint64_t act_ns, act_before_ns;	/* the times of the last two that it got */
 };
 
 static inline struct day *
@@ -114,12 +118,20 @@ day_client(const struct sim *sim, uint32_t host, enum day_client index)
 /* everyday.c */
 void day_init(struct sim *sim);
 void day_run(struct sim *sim);
+void day_finish(struct sim *sim);	/* goes on until no reason to wait is left */
 void day_done(struct sim *sim);
+uint32_t day_hosts_behind(struct sim *sim);	/* those that do not use the newest file */
+void day_reload_complete(struct sim *sim);
+
+/* everyday_acts.c */
+void day_act(struct sim *sim, const struct act *act);
+void day_play(struct sim *sim);
 
 /* everyday_files.c */
 void day_files_init(struct sim *sim);
-/* Returns the number of a new file, which may differ from the newest in version and token. */
-uint32_t day_file_edit(struct sim *sim);
+/* Chooses a new file, which may differ from the newest in version and token. */
+void day_file_edit(struct sim *sim);
+void day_file_add(struct sim *sim, uint32_t token_ms);
 void day_file_take(struct cpg_node *node);
 /* Whether the files give these hosts quorum, with or without the votes of the device. */
 bool day_holds(const struct day *day, uint32_t hosts, bool device);

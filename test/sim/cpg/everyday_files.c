@@ -81,7 +81,7 @@ timing_read(const struct sim *sim, struct day_file *file)
 	file->long_timing = config_timing_in_use(&config, /* is_patient= */ true);
 }
 
-static uint32_t
+static void
 file_add(struct sim *sim, uint32_t version, uint32_t token_ms)
 {
 	struct day *day = day_of(sim);
@@ -103,7 +103,7 @@ file_add(struct sim *sim, uint32_t version, uint32_t token_ms)
 	record_note(sim, "file %u has config_version %u, the token time %" PRIu64 " ms and "
 	    "silence_timeout %u", day->file_count, version, time_ms, file->silence_ms);
 	cpg_counted(sim, CPG_COUNT_FILES);
-	return day->file_count++;
+	day->file_count++;
 }
 
 /* Long times are rare, because an idle ring takes most of the processor time. */
@@ -116,50 +116,88 @@ token_choose(struct sim *sim)
 	    : lot < ((sim->modes & MODE_PATIENCE) != 0 ? 36 : 20) ? 0 : 1000;
 }
 
-uint32_t
+void
+day_file_add(struct sim *sim, uint32_t token_ms)
+{
+	const uint32_t version = day_of(sim)->file[day_of(sim)->file_count - 1].version;
+
+	file_add(sim, version + (version != 0), token_ms);
+}
+
+void
 day_file_edit(struct sim *sim)
 {
 	const struct day *day = day_of(sim);
 	const struct day_file *last = &day->file[day->file_count - 1];
 
-	if (day->file_count == FILES_MAX)
-		return FILES_MAX - 1;
-	return file_add(sim, last->version + (last->version != 0),
-	    dice_ppm(&sim->chance, 400000) ? token_choose(sim) : last->token_ms);
+	if (day->file_count < FILES_MAX)
+		day_act(sim, &(struct act) { .kind = ACT_DAY_EDIT,
+		    .value = dice_ppm(&sim->chance, 400000) ? token_choose(sim) : last->token_ms });
 }
 
-void
-day_files_init(struct sim *sim)
+static void
+settings_choose(struct sim *sim, struct plan *plan)
 {
 	static const uint64_t timeouts_s[] = { 2, 2, 2, 4, 4, 10, 10, 30 };
-	struct day *day = day_of(sim);
+	struct plan_world *w = &plan->world;
 	struct prng *prng = &sim->chance;
 	const bool blocks = blocks_are_wished(), tie = !blocks && (sim->modes & MODE_TIE) != 0;
 	const bool device = !blocks && !tie && dice_ppm(prng, sim->node_count == 2 ? 700000
 	    : 250000);
 	const bool unequal = !blocks && !device && dice_ppm(prng, 200000);
-	const uint32_t version = dice_ppm(prng, 500000);
 
+	w->config_version = dice_ppm(prng, 500000);
 	if (device) {
+		w->device_ms = timeouts_s[prng_below(prng, 8)] * 1000;
+		w->heuristics_ms = dice_ppm(prng, 250000) ? w->device_ms * 7 / 10 : 0;
+	}
+	w->two_node = sim->node_count == 2 && !device && !unequal && !tie && !blocks;
+	w->wait_for_all = w->two_node == 0 && dice_ppm(prng, 150000);
+	EACH_HOST(i, unequal ? day_of(sim)->all : 0)
+		plan->host[i].votes = dice(prng, 1, 3);
+	w->token_ms = token_choose(sim);
+}
+
+static void
+settings_take(struct sim *sim, const struct plan *plan)
+{
+	const struct plan_world *w = &plan->world;
+	struct day *day = day_of(sim);
+
+	day->has_blocks = blocks_are_wished();
+	day->device_ns = day->has_blocks ? SEC_NS : w->device_ms * MS_NS;
+	if (w->device_ms != 0) {
 		day->device_votes = sim->node_count % 2 == 0 ? 1 : sim->node_count - 1;
-		day->device_ns = timeouts_s[prng_below(prng, 8)] * SEC_NS;
-		day->heuristics_ns = dice_ppm(prng, 250000) ? day->device_ns * 7 / 10 : MS_NS;
+		day->heuristics_ns = (w->heuristics_ms != 0 ? w->heuristics_ms : 1) * MS_NS;
 		record_note(sim, "the device has %u votes, timeout %" PRIu64 " ms, heuristics %"
 		    PRIu64 " ms", day->device_votes, day->device_ns / MS_NS,
 		    day->heuristics_ns / MS_NS);
 	}
-	day->two_node = sim->node_count == 2 && !device && !unequal && !tie && !blocks;
-	day->has_blocks = blocks;
-	day->device_ns = blocks ? SEC_NS : day->device_ns;
-	day->tie_breaker = tie;
-	day->wait_for_all = day->two_node || dice_ppm(prng, 150000);
+	day->two_node = w->two_node != 0;
+	day->tie_breaker = !day->has_blocks && (sim->modes & MODE_TIE) != 0;
+	day->wait_for_all = day->two_node || w->wait_for_all != 0;
 	record_note(sim, "two_node %d, wait_for_all %d", day->two_node, day->wait_for_all);
 	EACH_HOST(i, day->all) {
-		day->node[i].votes = unequal ? (uint32_t) dice(prng, 1, 3) : 1;
-		if (unequal)
+		day->node[i].votes = plan->host[i].votes != 0 ? (uint32_t) plan->host[i].votes : 1;
+		if (plan->host[i].votes != 0)
 			record_note(sim, "%u has %u votes", i + 1, day->node[i].votes);
 	}
-	(void) file_add(sim, version, token_choose(sim));
+	file_add(sim, (uint32_t) w->config_version, (uint32_t) w->token_ms);
+}
+
+void
+day_files_init(struct sim *sim)
+{
+	struct plan unkept, *chosen = day_of(sim)->record != NULL ? day_of(sim)->record : &unkept;
+
+	if (sim->options.plan != NULL) {
+		settings_take(sim, sim->options.plan);
+		return;
+	}
+	plan_init(&unkept, sim->node_count);
+	settings_choose(sim, chosen);
+	settings_take(sim, chosen);
+	plan_done(&unkept);
 }
 
 void

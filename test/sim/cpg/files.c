@@ -136,6 +136,33 @@ files_common(const void *argument)
 
 /* --- the administrator --- */
 
+static void
+files_choose(struct sim *sim, struct files *files)
+{
+	struct plan *record = sim->record;
+
+	files->has_versions = dice_ppm(&sim->chance, 500000);
+	files->loses_disks = dice_ppm(&sim->chance, 500000);
+	files->file[0].nodes = some_nodes(sim) | some_nodes(sim) | 1;
+	if (record == NULL)
+		return;
+	record->world.files = 1;
+	record->world.config_version = files->has_versions;
+	record->world.loses_disks = files->loses_disks;
+	for (uint32_t i = 0; i < sim->node_count; i++)
+		record->host[i].unlisted = (files->file[0].nodes >> i & 1) == 0;
+}
+
+static void
+files_of_plan(const struct plan *plan, struct files *files)
+{
+	files->has_versions = plan->world.config_version != 0;
+	files->loses_disks = plan->world.loses_disks != 0;
+	files->file[0].nodes = 0;
+	for (uint32_t i = 0; i < plan->world.nodes; i++)
+		files->file[0].nodes |= (uint32_t) (plan->host[i].unlisted == 0) << i;
+}
+
 void
 files_init(struct sim *sim)
 {
@@ -145,15 +172,16 @@ files_init(struct sim *sim)
 	files->change = quorum_has_files(sim);
 	if (!files->change)
 		return;
-	files->has_versions = dice_ppm(&sim->chance, 500000);
-	files->loses_disks = dice_ppm(&sim->chance, 500000);
-	files->file[0].nodes = some_nodes(sim) | some_nodes(sim) | 1;
+	if (sim->options.plan != NULL)
+		files_of_plan(sim->options.plan, files);
+	else
+		files_choose(sim, files);
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		sim->host[i].off = (files->file[0].nodes >> i & 1) == 0;
 }
 
 static void
-file_copy(struct sim *sim, uint32_t nodes)
+copy_apply(struct sim *sim, uint32_t nodes)
 {
 	const struct files *files = &cpg_of(sim)->files;
 
@@ -162,6 +190,47 @@ file_copy(struct sim *sim, uint32_t nodes)
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		if (nodes >> i & 1)
 			cpg_node_of(sim, i)->file_on_disk = files->newest;
+}
+
+/* New nodes are new machines, which get the file first. */
+static void
+write_apply(struct sim *sim, struct file file)
+{
+	struct files *files = &cpg_of(sim)->files;
+	const uint32_t before = files->file[files->newest].nodes;
+
+	files->file[++files->newest] = file;
+	cpg_counted(sim, CPG_COUNT_FILES);
+	record_note(sim, "file %u has the hosts %x and the settings %u", files->newest, file.nodes,
+	    file.settings);
+	copy_apply(sim, ~before);
+	for (uint32_t i = 0; i < sim->node_count; i++)
+		sim->host[i].off = (file.nodes >> i & 1) == 0;
+}
+
+void
+files_act(struct sim *sim, const struct act *act)
+{
+	if (act->kind == ACT_FILE_WRITE) {
+		write_apply(sim, (struct file) { act->hosts, (uint32_t) act->value });
+	} else if (act->kind == ACT_FILE_COPY) {
+		copy_apply(sim, act->hosts);
+	} else if (act->kind == ACT_FILES_END) {
+		cpg_of(sim)->files.have_ended = true;
+	} else if (act->kind == ACT_RETIRE) {
+		sim->host[act->host].off = true;
+		cpg_node_of(sim, act->host)->disk.len = 0;
+	} else if (sim->host[act->host].totem == NULL) {
+		record_note(sim, "%u loses its disk", sim->host[act->host].node_id);
+		cpg_counted(sim, CPG_COUNT_DISKS_LOST);
+		cpg_node_of(sim, act->host)->disk.len = 0;
+	}
+}
+
+static void
+file_copy(struct sim *sim, uint32_t nodes)
+{
+	act_do(sim, (struct act) { .kind = ACT_FILE_COPY, .hosts = nodes });
 }
 
 static void
@@ -179,7 +248,6 @@ daemon_begin(struct sim *sim, uint32_t host)
 	act_do(sim, (struct act) { .kind = ACT_START, .host = host, .value = HOST_INTACT });
 }
 
-/* New nodes are new machines, which get the file first. */
 static void
 file_write(struct sim *sim, struct file file)
 {
@@ -189,22 +257,15 @@ file_write(struct sim *sim, struct file file)
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		if (((before & ~file.nodes) >> i & 1) == 0)
 			continue;
-		sim->host[i].off = true;
 		daemon_end(sim, i);
-		cpg_node_of(sim, i)->disk.len = 0;
+		act_do(sim, (struct act) { .kind = ACT_RETIRE, .host = i });
 	}
 	if ((before & ~file.nodes) != 0)
 		sim_run_for(sim, SEC_NS);
-	files->file[++files->newest] = file;
-	cpg_counted(sim, CPG_COUNT_FILES);
-	record_note(sim, "file %u has the hosts %x and the settings %u", files->newest, file.nodes,
-	    file.settings);
-	file_copy(sim, ~before);
-	for (uint32_t i = 0; i < sim->node_count; i++) {
-		sim->host[i].off = (file.nodes >> i & 1) == 0;
-		if ((before >> i & 1) == 0)
-			daemon_begin(sim, i);
-	}
+	act_do(sim, (struct act) { .kind = ACT_FILE_WRITE, .hosts = file.nodes,
+	    .value = file.settings });
+	EACH_HOST(i, all_nodes(sim) & ~before)
+		daemon_begin(sim, i);
 }
 
 static void
@@ -232,11 +293,8 @@ restart(struct sim *sim, uint32_t host, bool loses_disk)
 	if (sim->host[host].off)
 		return;
 	daemon_end(sim, host);
-	if (loses_disk) {
-		record_note(sim, "%u loses its disk", sim->host[host].node_id);
-		cpg_counted(sim, CPG_COUNT_DISKS_LOST);
-		cpg_node_of(sim, host)->disk.len = 0;
-	}
+	if (loses_disk)
+		act_do(sim, (struct act) { .kind = ACT_LOSE_DISK, .host = host });
 	daemon_begin(sim, host);
 }
 
@@ -274,5 +332,5 @@ files_run(struct sim *sim, uint64_t span_ns)
 	last.nodes = all_nodes(sim);
 	file_write(sim, last);
 	file_copy(sim, last.nodes);
-	files->have_ended = true;
+	act_do(sim, (struct act) { .kind = ACT_FILES_END });
 }

@@ -564,5 +564,5 @@ const struct sim_app cpg_app = {
 	.leave = node_leave, .deliver = node_deliver, .configuration = node_configuration,
 	.turn = node_turn, .happening = node_happening, .run = cpg_run, .property_name = judge_name,
 	.property_first = C1_ORDER, .property_end = CPG_PROPERTY_END,
-	.report = cpg_report,
+	.report = cpg_report, .act = cpg_act,
 };

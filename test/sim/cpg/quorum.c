@@ -89,8 +89,8 @@ quorum_waits_for_all(const struct sim *sim)
 bool
 quorum_has_files(const struct sim *sim)
 {
-	return quorum_alone() && !has_two_node(sim) && choice(sim, 13, 2) == 0
-	    && sim->options.plan == NULL;
+	return quorum_alone() && !has_two_node(sim) && (sim->options.plan != NULL
+	    ? sim->options.plan->world.files != 0 : choice(sim, 13, 2) == 0);
 }
 
 /* No file shows such a change, so a node that loses its disk cannot know that it has forgotten

@@ -357,6 +357,8 @@ run_seed(struct sim *sim)
 
 	sim_start_hosts(sim);
 	fault_start(sim);
+	if (blocks_are_wished())
+		act_do(sim, (struct act) { .kind = ACT_WITNESS_FAILS });
 	files_run(sim, sim->options.seconds * SEC_NS);
 	for (int kind = 0; kind < FAULT_COUNT; kind++)
 		faults += sim->result.fault[kind];
@@ -370,13 +372,27 @@ run_seed(struct sim *sim)
 	return faults;
 }
 
+void
+cpg_act(struct sim *sim, const struct act *act)
+{
+	if (day_of(sim) != NULL)
+		day_act(sim, act);
+	else if (act->kind == ACT_WITNESS_FAILS)
+		sim->faults_on = true;
+	else
+		files_act(sim, act);
+}
+
 uint32_t
 cpg_run(struct sim *sim)
 {
 	uint64_t faults = 0;
 
 	if (day_of(sim) != NULL) {
-		day_run(sim);
+		if (sim->options.plan != NULL)
+			day_play(sim);
+		else
+			day_run(sim);
 		sim_finish(sim);
 		return sim->result.failed;
 	}
