@@ -37,6 +37,8 @@ status_answer(struct answers *answers, const struct core *core)
 		[REPORT_RIVALLED] = core->awaits_choice && !core->stopped,
 		[REPORT_SNAPSHOT_HANGS] = core->offer.in_callback
 		    && (core->health.hangs & HEALTH_PROGRAM_HANGS) != 0,
+		[REPORT_MEMBERS_SERIAL] = core->members_serial,
+		[REPORT_NO_BACKUP] = core->backup.data == NULL && !core->backup_is_used,
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;
@@ -124,8 +126,15 @@ write_answer(struct answers *answers, struct core *core, const void *data, size_
 	upload->filled += len;
 	if (upload->filled < upload->total)
 		return CS_OK;
+	/* The tool has found no command, but it has asked other members. */
+	if (head->position != 0 && head->position != core->members_serial) {
+		snapshot_drop(core, upload);
+		return CS_ERR_NOT_EXIST;
+	}
 	error = core_replace(core, upload->data, (size_t) upload->total);
 	upload->data = NULL;
+	if (error == CS_OK)
+		core->backup_spares = head->position != 0;
 	return error;
 }
 
@@ -157,15 +166,23 @@ question_answer(struct answers *answers, struct core *core, const void *data, si
 	}
 }
 
+bool
+order_read(struct operator_head *head, const void *message, size_t len)
+{
+	if (!operator_head_read(head, message, len))
+		return false;
+	if (head->type == OPERATOR_WRITE)
+		return head->offset + (len - sizeof *head) == head->total;
+	return head->type == OPERATOR_SKIP || head->type == OPERATOR_RESTART;
+}
+
 void
 order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *message, size_t len)
 {
 	char user[USER_TEXT_BYTES] = "an unknown user";
 	struct operator_head head;
 
-	if (!operator_head_read(&head, message, len) || core->stopped
-	    || !(head.type == OPERATOR_SKIP || head.type == OPERATOR_RESTART
-	    || (head.type == OPERATOR_WRITE && head.offset + (len - sizeof head) == head.total)))
+	if (!order_read(&head, message, len) || core->stopped)
 		return;
 	if (head.error != 0)
 		(void) snprintf(user, sizeof user, "user %" PRIu64, head.error - 1);

@@ -133,7 +133,10 @@ core_members(struct core *core, uint32_t member_count, uint64_t now_ns)
 	core->round.rules = &editions[EDITION_NEWEST];
 	core->round.patient = false;
 	core->member_count = member_count;
+	core->members_serial++;
 	core->round_due = true;
+	/* The operator has looked at other members, and a new one may have a state. */
+	snapshot_drop(core, &core->backup);
 }
 
 void
@@ -152,6 +155,7 @@ core_restart(struct core *core)
 {
 	if (core->restart == RESTART_NONE)
 		core->restart = RESTART_NEWEST;
+	core->restart_serial = core->members_serial;
 	core->round_due = true;
 }
 
@@ -159,6 +163,16 @@ void
 core_choose(struct core *core)
 {
 	core->restart = RESTART_OWN;
+	core_restart(core);
+}
+
+void
+core_restart_withdraw(struct core *core)
+{
+	if (core->restart == RESTART_NONE)
+		return;
+	core_note(core, "The order to restart has lapsed.");
+	core->restart = RESTART_NONE;
 	core->round_due = true;
 }
 
@@ -174,8 +188,18 @@ core_replace(struct core *core, void *data, size_t len)
 	}
 	core->backup = backup;
 	core->backup_ns = 0;
+	core->backup_spares = core->backup_is_used = false;
 	core->round_due = true;
 	return CS_OK;
+}
+
+void
+core_replace_withdraw(struct core *core)
+{
+	if (core->backup.data == NULL)
+		return;
+	core->backup_ns = NEVER;
+	core->round_due = true;
 }
 
 /* --- messages ------------------------------------------------------------------------------ */

@@ -257,6 +257,9 @@ struct core {
 	bool each_node, whole, stopped;
 	bool holds;			/* it has stopped, but the program still gives its state */
 	enum { RESTART_NONE, RESTART_NEWEST, RESTART_OWN } restart;
+	uint64_t members_serial;	/* counts the changes of the members */
+	uint64_t restart_serial;	/* of the members that the restart is for; 0: for any */
+	uint64_t survivors;		/* the sum of the ids with a state in a round that stood */
 	bool is_rival;			/* see HELLO_RIVAL */
 	bool round_due;
 	uint64_t promised, proposed;
@@ -285,6 +288,8 @@ struct core {
 	uint32_t applying;		/* jobs that `applied` counts, and that have not ended */
 	struct snapshot backup;		/* waits for the round that begins a history with it */
 	uint64_t backup_ns;		/* when it expires; 0: not set yet; NEVER: it has */
+	bool backup_spares;		/* the host sets it if no command may be lost */
+	bool backup_is_used;		/* the last one has begun a history */
 	replica_start_t start;
 	uint32_t lowest_version;
 
@@ -364,12 +369,17 @@ cs_error_t core_submit(struct core *core, const void *data, uint64_t len, uint64
     void *cookie);
 /* The node will remember that there has been a state. */
 void core_marked(struct core *core);
+/* The request ends when a view begins, or when a replica with a state comes or goes. */
 void core_restart(struct core *core);
 /* A restart that goes on with the history of this replica, although others have rival ones. */
 void core_choose(struct core *core);
 /* Begin a new history with this state, also if there is one.  snapshot_free() gets `data`, also
- * after an error.  The request ends when a round refuses it, or a member stays silent. */
+ * after an error.  The request ends when a round refuses it, a member stays silent, or the
+ * members change. */
 cs_error_t core_replace(struct core *core, void *data, size_t len);
+/* Both end the request.  The open round may still carry it out, if that ends before the next. */
+void core_restart_withdraw(struct core *core);
+void core_replace_withdraw(struct core *core);
 /* Go on behind the command that has failed.  CS_ERR_NOT_EXIST: it has another index. */
 cs_error_t core_skip(struct core *core, uint64_t index);
 void core_resign(struct core *core);
@@ -447,6 +457,14 @@ bool election_is_swift(const struct verdict *verdict);
 /* False: an earlier change of the voters is still under way. */
 bool election_voters(const struct round *round, const struct verdict *verdict,
     struct electorate *electorate);
+
+/* The members have changed since the request, so it waits until a round has shown who they are. */
+static inline bool
+restart_is_suspended(const struct core *core)
+{
+	return core->restart != RESTART_NONE && core->restart_serial != 0
+	    && core->restart_serial != core->members_serial;
+}
 
 static inline bool
 hello_has(const struct hello *hello, uint64_t flags)

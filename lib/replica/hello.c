@@ -85,10 +85,13 @@ hello_flags(const struct core *core, uint64_t now_ns)
 {
 	const bool damaged = core->disk.damaged && core->origin == 0;
 	const bool awaits = core->settings.waits_if_lost && core->witness && core->origin == 0;
+	const bool restarts = core->restart != RESTART_NONE && !restart_is_suspended(core);
+	/* A first start must not overtake the restart, because it may take another state. */
+	const bool whole = core->whole && !restart_is_suspended(core);
 
-	return editions[EDITION_NEWEST].flags | (core->restart != RESTART_NONE ? HELLO_RESTART : 0u)
-	    | (core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
-	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : core->whole ? HELLO_WHOLE : 0u)
+	return editions[EDITION_NEWEST].flags | (restarts ? HELLO_RESTART : 0u)
+	    | (restarts && core->restart == RESTART_OWN && core->origin != 0 ? HELLO_CHOSEN : 0u)
+	    | (damaged ? HELLO_DAMAGED : awaits ? HELLO_AWAITS : whole ? HELLO_WHOLE : 0u)
 	    | (core->disk.is_copy ? HELLO_COPY : 0u)
 	    | (core->disk.is_stand_in ? HELLO_STAND_IN : 0u)
 	    | (core->is_rival ? HELLO_RIVAL : 0u)

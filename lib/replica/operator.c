@@ -21,7 +21,7 @@ struct operator {
 	struct replica *replica;	/* NULL: it has ended */
 	int stop_fd;
 	struct cpg_name group;
-	struct cpg_address uploader;
+	struct cpg_address uploader, restarter;	/* their orders end when these tools leave */
 	struct answers answers;
 };
 
@@ -65,17 +65,43 @@ upload_drop(struct snapshot *upload)
 	upload->data = NULL;
 }
 
+/* The node 0 stands for no tool. */
+static bool
+tool_is_among(const struct cpg_address *tool, const struct cpg_address *list, size_t count)
+{
+	for (size_t i = 0; i < count && tool->nodeid != 0; i++)
+		if (list[i].nodeid == tool->nodeid && list[i].pid == tool->pid)
+			return true;
+	return false;
+}
+
+/* A process that was frozen finds an order before it finds the departure of its tool. */
+static bool
+tool_has_left(cpg_handle_t cpg, const struct cpg_address *tool)
+{
+	struct cpg_address list[CPG_MEMBERS_MAX];
+	int count = CPG_MEMBERS_MAX;
+
+	return cpg_membership_get(cpg, &current->group, list, &count) == CS_OK
+	    && !tool_is_among(tool, list, (size_t) count);
+}
+
 static void
 on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint32_t pid,
     void *message, size_t len)
 {
 	struct answers *answers = &current->answers;
-	struct replica *replica = replica_hold(current);
+	const struct cpg_address tool = { .nodeid = nodeid, .pid = pid };
 	const uint64_t serial = answers->upload.serial;
+	struct operator_head order = { 0 };
+	struct replica *replica;
 	bool answered;
 
 	(void) group;
-	if (replica == NULL)
+	if (order_read(&order, message, len) && order.replica == answers->id
+	    && tool_has_left(cpg, &tool))
+		return;
+	if ((replica = replica_hold(current)) == NULL)
 		return;
 	shell_settle(replica);
 	answers->user = geteuid();
@@ -84,10 +110,30 @@ on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint
 	shell_settle(replica);
 	replica_release(current);
 	if (answers->upload.serial != serial)
-		current->uploader = (struct cpg_address) { .nodeid = nodeid, .pid = pid };
+		current->uploader = tool;
+	if (answered && order.type == OPERATOR_RESTART && answers->head.error == CS_OK)
+		current->restarter = tool;
 	while (answered && operator_send(cpg, &answers->head, answers->data, answers->len)
 	    == CS_ERR_TRY_AGAIN && operator_wait(current, -1, RESEND_MS))
 		continue;
+}
+
+/* The tool has given its answer, so nobody expects its order to act any more. */
+static void
+orders_withdraw(struct operator *operator, const struct cpg_address *left, size_t left_count)
+{
+	struct replica *replica = replica_hold(operator);
+
+	if (replica == NULL)
+		return;
+	if (tool_is_among(&operator->restarter, left, left_count)) {
+		operator->restarter = (struct cpg_address) { 0 };
+		core_restart_withdraw(&replica->core);
+	}
+	if (tool_is_among(&operator->uploader, left, left_count))
+		core_replace_withdraw(&replica->core);
+	shell_settle(replica);
+	replica_release(operator);
 }
 
 static void
@@ -95,12 +141,10 @@ on_members(cpg_handle_t cpg, const struct cpg_name *group, const struct cpg_addr
     size_t count, const struct cpg_address *left, size_t left_count,
     const struct cpg_address *joined, size_t joined_count)
 {
-	const struct cpg_address *uploader = &current->uploader;
-
 	(void) cpg, (void) group, (void) members, (void) count, (void) joined, (void) joined_count;
-	for (size_t i = 0; i < left_count; i++)
-		if (left[i].nodeid == uploader->nodeid && left[i].pid == uploader->pid)
-			upload_drop(&current->answers.upload);
+	orders_withdraw(current, left, left_count);
+	if (tool_is_among(&current->uploader, left, left_count))
+		upload_drop(&current->answers.upload);
 }
 
 /* The replica comes first, in case that the daemon has few places left for clients. */
@@ -129,6 +173,9 @@ operator_serve(struct operator *operator)
 		    && cpg_dispatch(cpg, CS_DISPATCH_ALL) == CS_OK)
 			continue;
 	(void) cpg_finalize(cpg);
+	/* Without the connection, the departure of a tool would go unnoticed. */
+	orders_withdraw(operator, (struct cpg_address[]) { operator->restarter,
+	    operator->uploader }, 2);
 	upload_drop(&operator->answers.upload);
 }
 

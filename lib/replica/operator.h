@@ -21,7 +21,9 @@ struct answers {
 /* Carries out a question, and sets `head`, `len` and `data`.  False: no answer is due. */
 bool answer_make(struct answers *answers, struct core *core, const void *message, size_t len,
     uint64_t now_ns);
-/* Tells the log of a question that may drop a state, whichever replica it is for. */
+/* False: the message is no order, which is a question that may drop a state. */
+bool order_read(struct operator_head *head, const void *message, size_t len);
+/* Tells the log of an order, whichever replica it is for. */
 void order_note(const struct core *core, uint32_t nodeid, uint32_t pid, const void *message,
     size_t len);
 

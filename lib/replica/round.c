@@ -90,6 +90,9 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->open_ns = now_ns;
 	if (core->backup_ns == NEVER)
 		snapshot_drop(core, &core->backup);
+	/* A command has come since the operator has seen an empty log. */
+	if (core->backup_spares && core->log.end > 0)
+		snapshot_drop(core, &core->backup);
 	round->joined = round->hello_due = round->preface_due = head->term > core->promised;
 	core->round_due = !round->joined;
 	core->promised = most(core->promised, head->term);
@@ -235,11 +238,28 @@ backup_tick(struct core *core, uint64_t now_ns)
 		return NEVER;
 	if (core->backup_ns == 0)
 		core->backup_ns = now_ns + BACKUP_LIFE_NS;
-	if (now_ns >= core->backup_ns) {
-		core->backup_ns = NEVER;
-		core->round_due = true;
-	}
+	if (now_ns >= core->backup_ns)
+		core_replace_withdraw(core);
 	return core->backup_ns;
+}
+
+/* A restart declares that the absent replicas have ended.  One that returns disproves that, and
+ * others may work with it.  A survivor that goes may have the state that the operator wants. */
+static void
+restart_review(struct core *core)
+{
+	const struct round *round = &core->round;
+	uint64_t survivors = 0;
+
+	for (uint32_t i = 0; i < round->hello_count; i++)
+		if (round->hello[i]->says.origin != 0)
+			survivors += round->hello[i]->id;
+	if (!restart_is_suspended(core))
+		core->survivors = survivors;
+	else if (round->refused && survivors == core->survivors)
+		core_restart(core);
+	else if (round->refused)
+		core_restart_withdraw(core);
 }
 
 /* The wait for further answers is over. */
@@ -259,6 +279,7 @@ round_review(struct core *core, uint64_t now_ns)
 	round->refused = !decided && complete;
 	if (!decided)
 		status_explain(core, &verdict);
+	restart_review(core);
 	if (round->refused && round_count(round, HELLO_REPLACES) > 0)
 		snapshot_drop(core, &core->backup);
 }

@@ -206,6 +206,7 @@ history_enter(struct core *core, const struct verdict *verdict)
 		    verdict->source->nodeid);
 	if (gives && verdict->replaces) {
 		core->backup.index = core->log.end;
+		core->backup_is_used = true;
 		snapshot_install(core, &core->backup);
 		/* The program may refuse the backup, so the store waits for its next snapshot. */
 		core->disk.snapshot_due = false;

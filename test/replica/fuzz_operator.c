@@ -72,6 +72,17 @@ core_run(void)
 	}
 }
 
+/* A replica that is late with its answer may still carry out the restore. */
+static void
+late_taker_try(const struct group *group, struct member *member)
+{
+	const struct member taker = *member;
+
+	*member = (struct member) { .nodeid = taker.nodeid, .pid = taker.pid };
+	FUZZ_REQUIRE(restore_outcome(group, &taker) == RESTORED_NOT_YET);
+	*member = taker;
+}
+
 static void
 orders_try(struct group *group, struct member *member)
 {
@@ -82,6 +93,7 @@ orders_try(struct group *group, struct member *member)
 	(void) restart_refusal(group, member, chosen, force);
 	(void) restore_refusal(group, &(struct backup) { .name = "name" }, force);
 	(void) restore_outcome(group, member);
+	late_taker_try(group, member);
 	if (failure_find(group) != NULL && skip_refusal(group, failure_find(group), false) == NULL)
 		FUZZ_REQUIRE(skip_refusal(group, failure_find(group), true) == NULL);
 }

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/operator.h"
 
 #define REPLICAS	6
 #define LEASE_MS	1000
@@ -190,8 +190,8 @@ empty_founder(void)
 	check(acknowledges(0), "it can be replaced");
 
 	scene_begin("an empty founder", "2");
-	core_restart(&nodes[1].core);
 	meet("01", false);
+	core_restart(&nodes[1].core);
 	check(acknowledges(0), "a restart does without it");
 
 	scene_begin("an empty founder", "2");
@@ -571,6 +571,61 @@ backup(void)
 }
 
 static void
+lapsed_restart(void)
+{
+	scene_begin("a lapsed restart", "");
+	meet("0", false);
+	core_restart(&nodes[0].core);
+	meet("123", false);
+	check(acknowledges(3), "the majority replaces the replica that is cut off");
+	meet("23", false);
+	meet("01", false);
+	check(acknowledges(2) && !acknowledges(0), "the return of an absent one ends the order");
+	meet("0123", true);
+	check(acknowledges(0) && nodes[0].state == nodes[2].state, "nothing is lost");
+
+	for (int withdraws = 0; withdraws < 2; withdraws++) {
+		scene_begin("a lapsed restart", "");
+		meet("0", false);
+		core_restart(&nodes[0].core);
+		if (withdraws)
+			core_restart_withdraw(&nodes[0].core);
+		meet("03", false);
+		check(acknowledges(0) == !withdraws, "an empty replica serves only an open order");
+	}
+}
+
+/* The tool orders a restore without --force.  It has seen no command among these members. */
+static bool
+restore_is_taken(struct core *core, uint64_t members_serial)
+{
+	static struct answers answers;
+	struct operator_head message[2] = { { .format = OPERATOR_FORMAT, .type = OPERATOR_WRITE,
+	    .total = 8, .origin = core->origin, .position = members_serial } };
+
+	operator_words_copy(message, message, sizeof *message);
+	return answer_make(&answers, core, message, sizeof *message + 8, now_ns)
+	    && answers.head.error == CS_OK;
+}
+
+static void
+lapsed_restore(void)
+{
+	struct core *empty = &nodes[3].core, *founder = &nodes[1].core;
+
+	scene_begin("a lapsed restore", "");
+	check(acknowledges(0) && restore_is_taken(founder, founder->members_serial)
+	    && acknowledges(0) && nodes[1].state == 2, "a command that has come ends the order");
+	meet("34", false);
+	meet("034", false);
+	check(!restore_is_taken(empty, 1), "so does a survivor that returns before the last piece");
+	meet("34", false);
+	check(restore_is_taken(empty, empty->members_serial), "empty replicas take the order");
+	meet("034", false);
+	check(nodes[0].state == 2 && !empty->backup_is_used, "a later survivor ends it, too");
+}
+
+static void
 halves(void)
 {
 	scene_begin("halves", "");
@@ -729,6 +784,8 @@ main(void)
 	last_sound_one();
 	damaged_directory();
 	backup();
+	lapsed_restart();
+	lapsed_restore();
 	halves();
 	rivals();
 	forks();

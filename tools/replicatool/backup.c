@@ -170,7 +170,8 @@ restore_run(struct group *group, const char *path)
 	    taker.says[REPORT_LOGGED], taker.says[REPORT_ORIGIN]);
 	do {
 		struct operator_head head = { .type = OPERATOR_WRITE, .serial = serial,
-		    .offset = offset, .total = backup.words.bytes };
+		    .offset = offset, .total = backup.words.bytes,
+		    .position = options.force ? 0 : taker.says[REPORT_MEMBERS_SERIAL] };
 		struct iovec data = { (void *) (uintptr_t) (file + sizeof backup + offset),
 		    (size_t) MIN(head.total - offset, OPERATOR_PIECE_BYTES) };
 
@@ -183,7 +184,8 @@ restore_run(struct group *group, const char *path)
 	if (restore_outcome(group, &taker) == RESTORED_NOTHING)
 		group_fail(group, "The backup is not restored, and the replicas go on with their "
 		    "old state. A replica has stopped or left. Its program may be unable to read "
-		    "the backup.");
+		    "the backup. A restore also ends when a replica joins or stays silent, and "
+		    "without --force when a command comes.");
 	if (restore_outcome(group, &taker) == RESTORED_UNKNOWN)
 		group_fail(group, "The replica that got the backup has stopped or left. Its "
 		    "program may be unable to read this state.");

@@ -143,6 +143,16 @@ group_fail(const struct group *group, const char *why)
 	fail("%s", why);
 }
 
+/* An older replica keeps an order when the tool leaves. */
+static const char *
+order_fate(const struct member *asked)
+{
+	if (asked->says[REPORT_MEMBERS_SERIAL] == 0)
+		return "The time is over. The replicas have the order, and may still carry it out.";
+	return "The time is over. The order lapses unless the replicas have begun to carry it out, "
+	    "so look at the status.";
+}
+
 /* The daemon may start or restart meanwhile. */
 void
 group_await(struct group *group, group_test *is_done, const struct member *asked)
@@ -153,8 +163,7 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 	while ((error = channel_survey(group)) != CS_OK || !is_done(group, asked)) {
 		if (error == CS_ERR_ACCESS || clock_now_ns() >= limit_ns) {
 			channel_require(error);
-			group_fail(group, asked != NULL ? "The time is over. The replicas have the "
-			    "order, and may still carry it out."
+			group_fail(group, asked != NULL ? order_fate(asked)
 			    : group->count == 0 ? "The time is over, and no such replica runs."
 			    : options.all ? "The time is over, and not all replicas are READY."
 			    : options.any ? "The time is over, and no replica is READY."

@@ -94,9 +94,17 @@ restore_outcome(const struct group *group, const struct member *taker)
 	const struct member *now = NULL;
 	bool goes_on = false;
 
-	MEMBERS_FOREACH(member, group)
+	MEMBERS_FOREACH(member, group) {
+		const bool is_taker = member->nodeid == taker->nodeid && member->pid == taker->pid;
+
+		/* It is only late, and will go on with the order. */
+		if (is_taker && member->id == 0)
+			return RESTORED_NOT_YET;
 		if (member->id == taker->id && !member_has_ended(member))
 			now = member;
+	}
+	if (now != NULL && now->says[REPORT_NO_BACKUP] != 0)
+		return RESTORED_NOTHING;
 	MEMBERS_FOREACH(member, group) {
 		if (now != NULL && member != now)
 			continue;

@@ -34,7 +34,8 @@ enum operator_type {
 	 * with its `position`, `serial` and `total`.  CS_ERR_TRY_AGAIN: it is being made. */
 	OPERATOR_READ,
 	/* The piece at `offset` of a state of `total` bytes.  All pieces have one `serial`, and
-	 * the last one replaces the state of the group. */
+	 * the last one replaces the state of the group.  A `position` other than 0 is the
+	 * REPORT_MEMBERS_SERIAL at which no replica had a command, and none may be lost. */
 	OPERATOR_WRITE,
 };
 
@@ -58,7 +59,10 @@ enum report {
 	REPORT_SETTLED,		/* its history goes on, and no restore is under way */
 	REPORT_HOLDS,		/* it has left the others, and keeps its state for a backup */
 	REPORT_RIVALLED,	/* it waits for a choice between histories */
-	REPORT_SNAPSHOT_HANGS, REPORT_WORDS
+	REPORT_SNAPSHOT_HANGS,
+	REPORT_MEMBERS_SERIAL,	/* grows with each change of the members; 0: an older replica */
+	REPORT_NO_BACKUP,	/* it has got none, or the last one has lapsed without effect */
+	REPORT_WORDS
 };
 
 /* Converts in both directions. */
