@@ -38,3 +38,24 @@ while_frozen()		# I COMMAND...
 	thaw "$1"
 	own_message_returns "$1" && return $status
 }
+
+# A member that is too slow for its turns makes the ring refuse any bypass for 20 s.  On a busy
+# machine that can precede the fault.  It is over when `flows` has waited in vain.
+bypass_begin()		# I [FAULT REMEDY]
+{
+	local try
+	for try in first second; do
+		own_message_returns "$1" && delivers 1 5 && "${2:-freeze}" "$1" && flows && return
+		note "The $try attempt to bypass node $1 has failed."
+		"${3:-thaw}" "$1"
+	done
+	return 1
+}
+
+while_bypassed()	# I [COMMAND...]
+{
+	local status=0
+	bypass_begin "$1" && "${@:2}" || status=1
+	thaw "$1"
+	own_message_returns "$1" && return $status
+}

@@ -16,13 +16,25 @@ version=1 on_disk='' as=() store_options=()
 
 tool() { (client_exec "${at-1}" "${as[@]}" "$replicatool" "$@") > "$work/out" 2>&1; }
 output_show() { sed 's/^/# /' "$work/out" && false; }
-succeeds() { tool "$@" || output_show; }
+succeeds() { ends_with 0 "$@" || output_show; }
 shows() { tool "${@:2}" && grep -Eq -e "$1" "$work/out"; }
 soon_shows() { until_true "${patience:-10}" shows "$@" || output_show; }
-refuses() { tool "${@:2}"; { [ $? = 1 ] && grep -Eq -e "$1" "$work/out"; } || output_show; }
+refuses() { { ends_with 1 "${@:2}" && grep -Eq -e "$1" "$work/out"; } || output_show; }
 all_ready() { succeeds wait "$group" --all --timeout 30; }
 all_say() { says s1 "$@" && says s2 "$@" && says s3 "$@"; }
 position() { sed -n 's/^Position: //p' "$work/out"; }
+
+# On a busy machine a replica may be late.  The tool then refuses before it has given any order.
+too_late='All replicas must take part|No replica of .* answers|No replica is READY, so'
+too_late+='|It is not known yet|.*its situation has changed'
+tool_decides()		# ARGUMENT...
+{
+	tool "$@"
+	tool_status=$?
+	! grep -Eq "^corosync-replicatool: ($too_late)" "$work/out"
+}
+
+ends_with() { until_true 10 tool_decides "${@:2}" && [ "$tool_status" = "$1" ]; }
 
 stores_start()		# NODE...
 {
