@@ -5,7 +5,7 @@
  */
 #include "test/replica/sim.h"
 
-static bool
+bool
 voters_survive(struct voters *voters, const struct process *victim)
 {
 	uint32_t count = 0;
@@ -17,19 +17,32 @@ voters_survive(struct voters *voters, const struct process *victim)
 }
 
 /* A replacement counts as lost until it has voted. */
-bool
-process_may_end(const struct process *victim)
+static uint32_t
+lost_count(const struct process *victim)
 {
 	uint32_t lost = 0;
+
+	EACH(p)
+		lost += p == victim || !p->alive || !p->has_voted || closes(p);
+	return lost;
+}
+
+static bool
+majority_survives(const struct process *victim)
+{
 	bool survive = true;
 
-	EACH(p) {
-		lost += p == victim || !p->alive || !p->has_voted || closes(p);
+	EACH(p)
 		if (p->alive && p->core.origin != 0)
 			survive &= voters_survive(&p->core.electorate.set[NEW], victim)
 			    && voters_survive(&p->core.electorate.set[OLD], victim);
-	}
-	return run.loses_majority ? lost < run.count : survive && 2 * lost < run.count;
+	return survive && 2 * lost_count(victim) < run.count;
+}
+
+bool
+process_may_end(const struct process *victim)
+{
+	return run.loses_majority ? lost_count(victim) < run.count : majority_survives(victim);
 }
 
 /* While all states are out of reach of the daemons, `count` empty replicas would begin anew. */
@@ -144,10 +157,13 @@ fault_make(void)
 	const uint64_t kind = below(run.kind >= TO_DISK ? 28 : 20);
 	const bool spares = run.process_count > run.count;
 
+	if (lost_count(NULL) == 0)
+		run.has_lost_majority = false;
 	if (kind < 7) {
 		network_split(1 + below(3));
 	} else if (kind < 11 && p->alive && process_may_end(p)) {
 		trace(p, "The process ends.");
+		run.has_lost_majority |= !majority_survives(p);
 		process_end(p);
 	} else if (kind == 11 && p->joined && empty_count() < run.count + !spares) {
 		trace(p, "The daemon ends.");

@@ -8,8 +8,8 @@
  *
  * A seed has three episodes.  In most of them mistakes and orders come at any moment, among the
  * faults of faults.c.  The others each check one promise of progress.  Afterwards the operator
- * follows the advice of the replicas until all work again.  watcher.c checks what must never
- * happen.  The variable REPLICA_MISTAKE names one mistake or episode for all seeds.
+ * follows the advice of the replicas until all work again.  watcher.c and losses.c check what must
+ * never happen.  The variable REPLICA_MISTAKE names one mistake or episode for all seeds.
  */
 #include "test/replica/mistakes.h"
 
@@ -23,6 +23,7 @@
 static const char *only;
 static struct simdisk images[PROCESSES_MAX], volumes[PROCESSES_MAX];
 static uint64_t image_births[PROCESSES_MAX], volume_births[PROCESSES_MAX];
+static bool volume_forgets[PROCESSES_MAX];	/* its return sets the machine back */
 static struct object backup;
 static uint64_t mistake_count;
 
@@ -56,6 +57,8 @@ directory_replace(struct process *p, const struct simdisk *with, uint64_t birth,
 	simdisk_copy(&p->disk, with);
 	p->birth = birth;
 	episode.advised &= ~(1u << p->node);
+	episode.set_back &= ~(1u << p->node);
+	episode.replaced |= 1u << p->node;
 }
 
 static void
@@ -81,6 +84,9 @@ set_back(struct process *p)
 	EACH(q)
 		q->was_damaged = true;
 	directory_replace(p, &images[p->node], image_births[p->node], "The machine is set back.");
+	episode.set_back |= 1u << p->node;
+	/* A volume that is away has the same vote as the image, and misses what that does. */
+	volume_forgets[p->node] = true;
 }
 
 static void
@@ -123,6 +129,7 @@ damaged(struct process *p)
 		return;
 	}
 	episode.forgets = true;
+	episode.set_back |= 1u << p->node;
 	simdisk_flip(&p->disk, p->store.journal.end + 1, 0x11);
 }
 
@@ -130,6 +137,7 @@ static void
 volume_return(struct process *p)
 {
 	directory_replace(p, &volumes[p->node], volume_births[p->node], "The volume is mounted.");
+	episode.set_back |= (unsigned int) volume_forgets[p->node] << p->node;
 	volume_births[p->node] = 0;
 }
 
@@ -144,6 +152,7 @@ missing(struct process *p)
 	program_end(p, "The program starts without its volume.");
 	simdisk_copy(&volumes[p->node], &p->disk);
 	volume_births[p->node] = p->birth;
+	volume_forgets[p->node] = (episode.set_back >> p->node & 1) != 0;
 	directory_empty(p, "Its directory is a new one.");
 }
 
@@ -167,7 +176,7 @@ newcomer(struct process *p)
 		return;
 	}
 	directory_empty(p, "The machine is installed anew, and runs alone.");
-	episode.has_outsider = p->alone = true;
+	p->alone = true;
 	p->is_marked = false;
 	network_set(run.sides);
 }
@@ -274,6 +283,7 @@ restore_episode(void)
 	enum restored outcome = RESTORED_NOT_YET;
 	struct member taker;
 
+	CHECKED("a restore outlasts the end of a program");
 	require(restore_order(witness, backup, true, &taker), "restore: healthy replicas refuse "
 	    "it");
 	steps_run(below(UINT64_C(4) << below(8)));
@@ -289,9 +299,12 @@ restore_episode(void)
 	    "state");
 	victim->back_ns = 0;
 	/* A replica that was killed before its answer has not taken part, and keeps its state. */
-	if (witness->core.origin == episode.origin
-	    || voters_find(&witness->core.electorate.set[NEW], victim->core.settings.id) != NULL)
-		require(replicas_recover(REPAIR_STEPS), "restore: the program cannot return");
+	if (witness->core.origin != episode.origin
+	    && voters_find(&witness->core.electorate.set[NEW], victim->core.settings.id) == NULL
+	    && EXCUSED("a replica has missed the restore"))
+		return;
+	CHECKED("a program that was killed in a restore returns");
+	require(replicas_recover(REPAIR_STEPS), "restore: the program cannot return");
 }
 
 static void
@@ -299,6 +312,7 @@ disks_episode(void)
 {
 	uint32_t sound_count = 0;
 
+	CHECKED("the status tells of disks that hang");
 	run.load = below(2) == 0 ? 0 : 256;
 	EACH(p) {
 		p->disk_hangs = below(3) == 0;
@@ -330,6 +344,7 @@ donors_episode(void)
 {
 	uint32_t working_count = 0;
 
+	CHECKED("snapshots that hang spare the last donor");
 	run.load = 1024;
 	time_pass(3 * SEC_NS);
 	EACH(p)
@@ -354,6 +369,7 @@ compaction_episode(void)
 {
 	unsigned int compacted = 0;
 
+	CHECKED("the replicas compact in turn");
 	EACH(p) {
 		p->snapshot_ns = p->making ? 0 : 3 * LEASE_NS;
 		p->store.compact_bytes = 4000;
@@ -381,6 +397,7 @@ rot_episode(void)
 {
 	const bool is_one_bit = below(2) == 0;
 
+	CHECKED("damage in all directories is mended");
 	run.load = is_one_bit ? run.load : 0;
 	time_pass(is_one_bit ? 0 : SEC_NS);
 	EACH(p) {
@@ -432,9 +449,13 @@ process_repair(struct process *p)
 {
 	struct object saved;
 
-	if (is_held(p) && p->core.failed == 0)
+	if (is_held(p) && p->core.failed == 0) {
+		CHECKED("a replica that has stopped gives its state");
 		require(backup_order(p, true, &saved) && backup_is_whole(p, saved),
 		    "backup: a replica that has stopped does not give its state");
+	} else if (is_held(p)) {
+		(void) EXCUSED("a replica that has stopped stands at a failed command");
+	}
 	if (is_held(p) || (episode.advised >> p->node & 1) != 0
 	    || (p->disk.is_covered && !p->alive)) {
 		directory_empty(p, "The operator moves the directory away.");
@@ -496,6 +517,7 @@ episode_end(void)
 		if (!replicas_recover(SETTLE_STEPS / 8) || tries > 1)
 			group_repair();
 	}
+	CHECKED("the advice leads to working replicas");
 	require(tries < REPAIRS_MAX, "progress: the advice does not lead to working replicas");
 	EACH(p)
 		p->knows_bad = true;
@@ -507,6 +529,7 @@ seed_run(uint64_t seed, bool tracing)
 {
 	static const uint32_t counts[] = { 2, 3, 3, 3, 3, 4, 5, 5 };
 
+	tally_run_begin();
 	run = (struct run) { .random = seed << 20, .watcher = &watcher, .step_ns = STEP_NS,
 	    .tracing = tracing };
 	run.process_count = run.count = counts[below(8)];
@@ -533,6 +556,8 @@ seed_run(uint64_t seed, bool tracing)
 		episode_run();
 		episode_end();
 	}
+	if (run.failure == NULL)
+		run.failure = losses_history_check();
 	EACH(p) {
 		program_end(p, "The run ends.");
 		simdisk_free(&p->disk);
@@ -561,5 +586,6 @@ main(int argc, char **argv)
 	    " orders, %" PRIu64 " skips, %" PRIu64 " choices, %" PRIu64 " replicas that have kept "
 	    "a state\n", count, totals[FACT_WRITE], mistake_count, order_count, skip_count,
 	    choice_count, hold_count);
+	tally_print(stdout);
 	return 0;
 }

@@ -11,18 +11,35 @@
 /* The mistakes since the replicas last agreed.  Each exemption of the checks ends with them. */
 extern struct episode {
 	bool forgets;		/* a directory is set back, or has lost its last write */
-	bool has_outsider;	/* a replica has had a cluster of its own */
 	bool is_ordered;	/* the replicas have got a restart or a restore */
-	bool begins_empty;	/* they have said that their state is LOST */
 	bool has_skipped;
 	uint64_t origin;	/* of the replicas when they agreed */
 	unsigned int outsiders;	/* a bit for each process that has had another history */
 	unsigned int advised;	/* and for each that should move its directory away */
+	unsigned int set_back;	/* whose directory has forgotten something, until it catches up */
+	unsigned int replaced;	/* that has got another directory since its last start */
 	struct object acknowledged;
 } episode;
 extern uint64_t hold_count, choice_count, order_count;
 
+#define SET_MAX	256
+
+struct set {
+	size_t count;
+	uint64_t origin[SET_MAX];
+};
+
 /* watcher.c */
+bool set_has(const struct set *set, uint64_t origin);
+void set_add(struct set *set, uint64_t origin);
+/* Whether `late` has all commands of `early`. */
+bool precedes(struct object early, struct object late);
+/* The number of commands that both states have. */
+uint64_t shared_length(struct object a, struct object b);
+/* The state that the whole log of this replica leads to, also its part that is not committed. */
+struct object log_state(const struct process *p);
+/* Writes a FACT_APPLY for each command of this state.  Returns their number. */
+size_t path_write(struct fact *path, struct object state);
 extern const struct watcher watcher;
 void watcher_reset(void);
 /* The replicas agree on this state. */
@@ -33,6 +50,15 @@ bool backup_is_whole(const struct process *p, struct object saved);
 void backup_note(struct object saved);
 /* Whether any program has applied the command that led to this state without a failure. */
 bool was_applied(struct object state);
+
+/* losses.c */
+void losses_reset(void);
+void losses_episode_begin(const struct process *p);
+void losses_start(const struct process *p);
+void losses_observe(const struct process *p);
+void losses_outcome(const struct process *p, const struct fact *fact);
+/* Returns the violated rule, or NULL. */
+const char *losses_history_check(void);
 
 /* orders.c: the tool runs on the node of `at`.  False: it has refused, or found no replica. */
 const struct group *survey(const struct process *at);

@@ -41,14 +41,15 @@ for name in answers check close core durable election fetch health hello journal
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
 for name in scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
-    mistakes/mistakes mistakes/orders mistakes/watcher; do
+    mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
 done
+compile "$top/test/support/tally.c" "$work/sim/tally.o" || exit 1
 for name in group refusals; do
 	compile "$top/tools/replicatool/$name.c" "$work/mistakes/tool_$name.o" || exit 1
 done
 cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
-    "$work/mistakes"
+    "$work"/sim/history.o "$work"/sim/tally.o "$work/mistakes"
 
 driver=scenes
 mutant "an empty voter always counts" "two histories" election \
@@ -72,13 +73,24 @@ mutant "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
 mutant "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
+export REPLICA_MISTAKE=deployed
 mutant "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
+unset REPLICA_MISTAKE
 mutant "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
+mutant "new directories begin as LOST without the last node" "loss" election \
+    '? round_node_count(round) :' \
+    '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
+mutant "a restart goes on from the first answer" "loss" election \
+    'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
+    'restarter != NULL ? round->hello[0] : best;'
 
 driver=sim
-export REPLICA_KIND=0
+export REPLICA_KIND=0 REPLICA_LOSES=yes
+mutant "the end of one replica makes a restart necessary" "progress" election \
+    'return voters_are_quorum(voters, count, with_first, rules);' 'return count == voters->count;'
+unset REPLICA_LOSES
 lost="one order|once|sender's order"
 mutant "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'

@@ -119,6 +119,17 @@ restart_order(const struct process *at, bool chosen, bool force)
 	    (struct operator_head) { .type = OPERATOR_RESTART, .position = chosen }, NULL, 0);
 }
 
+/* After each of these, the replicas may not know that a program has applied the command. */
+static bool
+skip_is_excused(void)
+{
+	if (episode.has_skipped)
+		return EXCUSED("a skip follows another one");
+	if (episode.is_ordered)
+		return EXCUSED("a skip follows an order");
+	return episode.forgets && EXCUSED("a skip follows a directory that was set back");
+}
+
 bool
 skip_order(const struct process *at, bool force)
 {
@@ -126,10 +137,11 @@ skip_order(const struct process *at, bool force)
 
 	if (first == NULL || skip_refusal(&group, first, force) != NULL)
 		return false;
-	if (!force && was_applied(processes[first->pid].object) && !episode.forgets
-	    && !episode.is_ordered && !episode.has_skipped)
+	if (!force)
+		CHECKED("a skip without --force drops no applied command");
+	if (!force && was_applied(processes[first->pid].object) && !skip_is_excused())
 		run.failure = "skip: an applied command is dropped without --force";
-	episode.has_skipped = true;
+	episode.has_skipped = run.has_skipped = true;
 	skip_count++;
 	return order(first, "The operator skips a command.", (struct operator_head) {
 	    .type = OPERATOR_SKIP, .position = first->says[REPORT_FAILED] }, NULL, 0);

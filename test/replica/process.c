@@ -117,7 +117,8 @@ directory_load(struct process *p, const struct core_settings *settings)
 		simdisk_crash(&p->disk);
 		p->disk.calls_left = 0;
 	}
-	if (p->core.disk.damaged && !p->was_damaged)
+	CHECKED("a power failure damages no directory");
+	if (p->core.disk.damaged && !(p->was_damaged && EXCUSED("damage has been injected")))
 		run.failure = "damage: a power failure has damaged a directory";
 	p->store.compact_bytes = 2000u << below(5);
 	p->store.piece_bytes = 256u << below(4);
@@ -220,6 +221,19 @@ job_fails(const struct process *p)
 }
 
 static void
+founders_check(struct process *p)
+{
+	CHECKED("no voter is empty at an acknowledgement");
+	EACH(q) {
+		const bool is_empty_voter = q->alive && q->core.origin == 0
+		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL;
+
+		if (is_empty_voter && !(run.restarted && EXCUSED("a restart has empty founders")))
+			run.failure = "founders: a command is acknowledged while a voter is empty";
+	}
+}
+
+static void
 job_begin(struct process *p)
 {
 	const struct job *job = &p->job;
@@ -238,6 +252,7 @@ job_begin(struct process *p)
 		NEW_OR_RELEASED(p->core.offer.in_callback = p->snapshot_ns != 0, (void) 0);
 	} else if (job->kind == JOB_RESTORE) {
 		memcpy(&p->object, job->data, sizeof p->object);
+		CHECKED("the pieces of a snapshot belong together");
 		if (job->len != STATE_COPIES * sizeof p->object || memcmp(job->data,
 		    (const struct object *) job->data + 1, job->len - sizeof p->object) != 0)
 			run.failure = "snapshot: its pieces do not belong together";
@@ -252,16 +267,15 @@ job_begin(struct process *p)
 	if (!job->requested)
 		return;
 	p->open_count--;
-	EACH(q)
-		if (job->outcome == REPLICA_APPLIED && q->alive && q->core.origin == 0
-		    && voters_find(&p->core.electorate.set[NEW], q->core.settings.id) != NULL
-		    && !run.restarted && run.watcher == NULL)
-			run.failure = "founders: a command is acknowledged while a voter is empty";
+	if (job->outcome == REPLICA_APPLIED && run.watcher == NULL)
+		founders_check(p);
 	run.founded |= job->outcome == REPLICA_APPLIED;
 	p->acknowledged += job->outcome == REPLICA_APPLIED;
 	fact_add(job->outcome == REPLICA_UNKNOWN ? FACT_UNKNOWN
 	    : job->outcome == REPLICA_NOT_APPLIED ? FACT_NOT_APPLIED
 	    : request->reads ? FACT_READ : FACT_WRITE, request->command, run.now_ns, p->object);
+	if (run.watcher != NULL && !job_fails(p))
+		run.watcher->outcome(p, &facts[run.fact_count - 1]);
 }
 
 static void
@@ -374,9 +388,10 @@ process_observe(struct process *p)
 	}
 	/* Only a first start that was interrupted, or a restart, leaves another history. */
 	trace(p, core->status.reason);
+	CHECKED("a replica that stops has applied no command");
 	if (core->status.cause == REPLICA_CAUSE_DIFFERS)
 		run.failure = "one order: the digests differ";
-	else if (p->object.place > 0 && !run.restarted)
+	else if (p->object.place > 0 && !(run.restarted && EXCUSED("a restart displaces a state")))
 		run.failure = "one order: another history has displaced applied commands";
 	process_end(p);
 }

@@ -19,11 +19,12 @@ for name in answers check close core durable election fetch hello journal lease 
     requests round skip status store view; do
 	set -- "$@" "$work/lib/replica/$name.c"
 done
-for name in faults group mistakes orders process simdisk watcher; do
+for name in faults group history losses mistakes orders process simdisk watcher; do
 	set -- "$@" "$top/test/replica/$name.c"
 done
 ${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$work" -I"$top" -I"$top/include" -o "$work/mistakes" "$@" \
-    "$top/tools/replicatool/group.c" "$top/tools/replicatool/refusals.c" || exit 1
+    "$top/tools/replicatool/group.c" "$top/tools/replicatool/refusals.c" \
+    "$top/test/support/tally.c" || exit 1
 
 # Other faults of that release may end a seed earlier.
 is_found()		# MISTAKE RULE

@@ -8,7 +8,8 @@
  *
  * Clocks differ in their time and by up to 1 % in rate.  Replicas close and resign.  Commands fail.
  * Processes, programs and daemons pause, and processes and daemons end.  In an eighth of the seeds
- * a majority may end, and the rest is restarted on purpose.  At the end all must work again.
+ * a majority may end.  Only if it has, the rest is restarted.  At the end all must work again.
+ * With REPLICA_LOSES a majority may end in each seed whose replicas stay in memory.
  *
  * The seed modulo 4 chooses replicas in memory, beside some that speak only the messages of the
  * first release, on their way to disk, or on disk.  REPLICA_KIND (0 to 3) chooses for all seeds.
@@ -46,6 +47,7 @@ replicas_agree(void)
 static bool
 majority_starts(void)
 {
+	CHECKED("a bare majority starts after a power failure");
 	run.load = 4;
 	if (!replicas_recover(REPAIR_STEPS))
 		return false;
@@ -57,6 +59,57 @@ majority_starts(void)
 	return replicas_recover(REPAIR_STEPS);
 }
 
+static bool
+log_is_newer(const struct core *a, const struct core *b)
+{
+	return a->log_term != b->log_term ? a->log_term > b->log_term : a->log.end > b->log.end;
+}
+
+static bool
+log_is_newest(const struct process *p)
+{
+	bool is_newest = p->alive && p->core.origin != 0;
+
+	EACH(q)
+		if (q->alive && q->core.origin == p->core.origin)
+			is_newest &= !log_is_newer(&q->core, &p->core);
+	return is_newest;
+}
+
+/* The faults must have ended too many replicas before these were replaced, and each survivor with
+ * the newest log must miss a majority of its voters. */
+static bool
+majority_is_lost(void)
+{
+	if (!run.loses_majority || !run.has_lost_majority)
+		return false;
+	EACH(p) {
+		struct voters *set = p->core.electorate.set;
+
+		if (log_is_newest(p) && voters_survive(&set[NEW], NULL)
+		    && voters_survive(&set[OLD], NULL))
+			return false;
+	}
+	return true;
+}
+
+/* A hang that test/KNOWN-FAILURES.md lists has a text of its own, so that it hides no other one. */
+static const char *
+hang_name(void)
+{
+	bool has_old = false, has_few_voters = false;
+
+	EACH(p) {
+		const struct voters *voters = &p->core.electorate.set[NEW];
+
+		has_old |= p->alive && p->old;
+		has_few_voters |= log_is_newest(p) && !voters_are_majority(voters, voters->count);
+	}
+	if (has_old && has_few_voters)
+		return "progress: a replica of the first release blocks the few remaining voters";
+	return "progress: the replicas do not work again";
+}
+
 /* The restart may lose commands, so the history ends before it. */
 static const char *
 run_finish(void)
@@ -64,9 +117,10 @@ run_finish(void)
 	bool works = replicas_recover(REPAIR_STEPS);
 	const char *violated = history_check(facts, run.fact_count);
 
+	CHECKED("the history of the faults is linearizable, and has one leader at a time");
 	if (violated != NULL || run.failure != NULL)
 		return violated != NULL ? violated : run.failure;
-	if (!works && run.loses_majority) {
+	if (!works && majority_is_lost() && EXCUSED("a lost majority needs a restart")) {
 		struct process *p = &processes[below(run.process_count)];
 
 		trace(p, "The operator restarts the replicas.");
@@ -76,16 +130,20 @@ run_finish(void)
 		p->wake_ns = 0;
 		works = replicas_recover(REPAIR_STEPS);
 	}
+	CHECKED("the replicas work again");
 	if (!works)
-		return run.failure != NULL ? run.failure
-		    : "progress: the replicas do not work again";
+		return run.failure != NULL ? run.failure : hang_name();
+	CHECKED("all requests end, and the states agree");
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
 	if (run.durable && !majority_starts() && run.failure == NULL)
 		return "progress: a majority does not start after a power failure";
 	if (run.failure != NULL)
 		return run.failure;
-	return run.restarted ? NULL : history_check(facts, run.fact_count);
+	if (run.restarted && EXCUSED("the history ends before a restart"))
+		return NULL;
+	CHECKED("the whole history is linearizable, and has one leader at a time");
+	return history_check(facts, run.fact_count);
 }
 
 static const char *
@@ -98,6 +156,7 @@ seed_run(uint64_t seed, bool tracing)
 	const char *failure;
 	bool shares_nodes;
 
+	tally_run_begin();
 	memset(&run, 0, sizeof run);
 	run.random = seed << 20;
 	run.process_count = run.count = counts[below(10)];
@@ -105,7 +164,7 @@ seed_run(uint64_t seed, bool tracing)
 	run.step_ns = STEP_NS;
 	run.kind = (kind != NULL ? strtoull(kind, NULL, 10) : seed) % 4;
 	run.durable = run.kind == ON_DISK;
-	run.loses_majority = run.kind < TO_DISK && below(4) == 0;
+	run.loses_majority = run.kind < TO_DISK && (below(4) == 0 || getenv("REPLICA_LOSES"));
 	run.closes = run.kind == TO_DISK || (!run.loses_majority && below(2) == 0);
 	for (int i = 0; i < 2 && run.kind != WITH_OLD && below(4) == 0; i++)
 		run.bad_places[i] = below(60);
@@ -167,5 +226,6 @@ main(int argc, char **argv)
 	    totals[FACT_UNKNOWN], restore_count, restart_count);
 	printf("%" PRIu64 " closes, %" PRIu64 " skips, %" PRIu64 " power failures of all, %" PRIu64
 	    " damaged directories\n", close_count, skip_count, blackout_count, damage_count);
+	tally_print(stdout);
 	return 0;
 }

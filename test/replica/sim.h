@@ -8,6 +8,7 @@
 #include "lib/replica/store.h"
 #include "test/replica/history.h"
 #include "test/replica/simdisk.h"
+#include "test/support/tally.h"
 
 #define PROCESSES_MAX	7
 #define QUEUE_MAX	16384
@@ -63,6 +64,7 @@ struct process {
 struct watcher {
 	void (*start)(struct process *p);
 	void (*job)(struct process *p, bool works);	/* after its effect */
+	void (*outcome)(struct process *p, const struct fact *fact);
 	bool (*observe)(struct process *p);		/* false: it has dealt with a stop */
 };
 
@@ -75,8 +77,10 @@ struct run {
 	uint32_t process_count, count, ring_serial, load;
 	enum { IN_MEMORY, WITH_OLD, TO_DISK, ON_DISK } kind;
 	bool loses_majority, founded, restarted, closes, tracing;
+	bool has_lost_majority;		/* too many have ended, and are not replaced yet */
 	bool durable;			/* all have a directory, and a status has said so */
 	uint64_t bad_places[2];		/* the commands at these places fail */
+	bool has_skipped;		/* the operator has ordered a skip in this seed */
 	bool skips_late;		/* so that replicas come and go meanwhile */
 	size_t fact_count, arena_used, keep_bytes;
 	const char *failure;
@@ -115,6 +119,8 @@ void blackout(void);
 void step(void);
 bool replicas_recover(int step_count);
 
+/* Whether the processes that run and do not close, without `victim`, are a majority. */
+bool voters_survive(struct voters *voters, const struct process *victim);
 bool process_may_end(const struct process *victim);
 void network_split(uint64_t side_count);
 bool voters_have_changed(void);

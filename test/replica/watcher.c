@@ -7,28 +7,25 @@
 #include "test/replica/mistakes.h"
 
 #define NODES_MAX	(1u << 16)
-#define SET_MAX		256
 
 struct episode episode;
 uint64_t hold_count;
 
 static struct node {
 	uint64_t generation, hash, parent;
+	struct command command;		/* the last one */
 	bool was_applied, is_backup;
 } nodes[NODES_MAX];
 static uint64_t generation, node_count;
 
-static struct set {
-	size_t count;
-	uint64_t origin[SET_MAX];
-} serving, dropped;			/* the histories that have acknowledged, or met a restore */
+static struct set serving, dropped;	/* the histories that have acknowledged, or met a restore */
 
 static struct knowledge {		/* the latest state that a process knows to be committed */
 	struct object state;
 	uint64_t origin;
 } known[PROCESSES_MAX];
 
-static bool
+bool
 set_has(const struct set *set, uint64_t origin)
 {
 	for (size_t i = 0; i < set->count; i++)
@@ -37,7 +34,7 @@ set_has(const struct set *set, uint64_t origin)
 	return false;
 }
 
-static void
+void
 set_add(struct set *set, uint64_t origin)
 {
 	assert(set->count < SET_MAX);
@@ -60,12 +57,37 @@ node_of(uint64_t hash)
 	return node;
 }
 
-static bool
+bool
 precedes(struct object early, struct object late)
 {
 	for (; late.place > early.place; late.place--)
 		late.hash = node_of(late.hash)->parent;
 	return late.hash == early.hash;
+}
+
+uint64_t
+shared_length(struct object a, struct object b)
+{
+	while (a.hash != b.hash) {
+		struct object *longer = a.place > b.place ? &a : &b;
+
+		*longer = (struct object) { longer->place - 1, node_of(longer->hash)->parent };
+	}
+	return a.place;
+}
+
+size_t
+path_write(struct fact *path, struct object state)
+{
+	const size_t count = (size_t) state.place;
+
+	for (; state.place > 0; state.place--) {
+		const struct node *node = node_of(state.hash);
+
+		*path++ = (struct fact) { FACT_APPLY, node->command, .object = state };
+		state.hash = node->parent;
+	}
+	return count;
 }
 
 static bool
@@ -78,10 +100,34 @@ static struct object
 state_after(struct object state, const void *command)
 {
 	const uint64_t parent = state.hash;
+	struct node *node;
 
 	object_apply(&state, ((const struct command *) command)->id);
-	node_of(state.hash)->parent = parent;
+	node = node_of(state.hash);
+	node->parent = parent;
+	node->command = *(const struct command *) command;
 	return state;
+}
+
+static struct object
+entries_apply(struct object state, const struct log *log, uint64_t first, uint64_t end)
+{
+	for (uint64_t i = first; i < end; i++)
+		if (log_at(log, i)->head.len != WIRE_BARRIER)
+			state = state_after(state, log_at(log, i)->data);
+	return state;
+}
+
+/* A command that has failed has made its change. */
+struct object
+log_state(const struct process *p)
+{
+	const struct core *core = &p->core;
+	struct object state = p->object;
+
+	if (core->restore.data != NULL)
+		memcpy(&state, core->restore.data, sizeof state);
+	return entries_apply(state, &core->log, most(core->applied, core->failed), core->log.end);
 }
 
 static struct object states[PROCESSES_MAX];	/* before the last job */
@@ -95,10 +141,9 @@ on_start(struct process *p)
 	states[p->node] = state;
 	if (core->restore.data != NULL)
 		memcpy(&state, core->restore.data, sizeof state);
-	for (uint64_t i = core->log.base; i < core->commit; i++)
-		if (log_at(&core->log, i)->head.len != WIRE_BARRIER)
-			state = state_after(state, log_at(&core->log, i)->data);
+	state = entries_apply(state, &core->log, core->log.base, core->commit);
 	known[p->node] = (struct knowledge) { state, core->origin };
+	losses_start(p);
 }
 
 /* Only a restore may take a state away.  One that is undone takes only the backup away. */
@@ -110,9 +155,11 @@ change_check(const struct process *p)
 	    && (set_has(&dropped, own->origin)
 	    || (node_of(own->state.hash)->is_backup && !set_has(&serving, own->origin)));
 
+	CHECKED("a replica keeps the commands that it knows to be committed");
 	if (!replaced && precedes(p->object, own->state))
 		return;
-	if (!replaced && !precedes(own->state, p->object))
+	if (!precedes(own->state, p->object)
+	    && !(replaced && EXCUSED("a restore replaces the state")))
 		trace(p, run.failure = "silence: a replica has lost committed commands without an "
 		    "order");
 	*own = (struct knowledge) { p->object, p->core.origin };
@@ -123,6 +170,7 @@ acknowledgement_check(const struct process *p)
 {
 	const struct core *core = &p->core;
 
+	CHECKED("replicas that serve together have one history");
 	EACH(q)
 		if (q->alive && core->view.synced && q->core.view.synced && !q->core.restoring
 		    && !core->restoring && q->core.round.term == core->round.term
@@ -130,15 +178,16 @@ acknowledgement_check(const struct process *p)
 		    && !are_related(p->object, q->object))
 			run.failure = "fork: replicas that serve together have different states";
 	set_add(&serving, core->origin);
-	if (p->alone)
-		return;
-	episode.begins_empty |= core->start == REPLICA_START_LOST && !run.waits_if_lost
-	    && core->origin != episode.origin;
-	if (precedes(episode.acknowledged, p->object))
+	if (!p->alone && precedes(episode.acknowledged, p->object))
 		episode.acknowledged = p->object;
-	else if (!precedes(p->object, episode.acknowledged) && !episode.forgets
-	    && !episode.has_outsider && !episode.is_ordered && !episode.begins_empty)
-		run.failure = "loss: an acknowledged command is gone";
+}
+
+static void
+on_outcome(struct process *p, const struct fact *fact)
+{
+	if (fact->kind == FACT_WRITE || fact->kind == FACT_READ)
+		acknowledgement_check(p);
+	losses_outcome(p, fact);
 }
 
 static void
@@ -152,8 +201,6 @@ on_job(struct process *p, bool works)
 	states[p->node] = p->object;
 	if (applies || job->kind == JOB_RESTORE)
 		change_check(p);
-	if (job->requested && job->outcome == REPLICA_APPLIED && works)
-		acknowledgement_check(p);
 }
 
 bool
@@ -162,21 +209,43 @@ is_held(const struct process *p)
 	return p->alive && NEW_OR_RELEASED(p->core.holds, false);
 }
 
+static bool
+yielding_is_excused(const struct process *p)
+{
+	if (p->disk.is_covered)
+		return EXCUSED("a replica stops because its directory is deleted");
+	if (2 * (uint32_t) __builtin_popcount(episode.outsiders) > run.count)
+		return EXCUSED("a history yields after a majority has had another one");
+	if (episode.is_ordered)
+		return EXCUSED("a history yields after an order");
+	return episode.forgets && EXCUSED("a history yields after a directory was set back");
+}
+
+static bool
+dropping_is_excused(void)
+{
+	if (episode.is_ordered)
+		return EXCUSED("a replica stops without its state after an order");
+	return episode.forgets
+	    && EXCUSED("a replica stops without its state after a directory was set back");
+}
+
 /* An empty state is no loss, and a restart can keep all of another one. */
 static void
 stop_check(const struct process *p)
 {
 	const struct core *core = &p->core;
 
+	CHECKED("a replica stops only with a cause, and keeps its state");
 	if (core->status.cause == REPLICA_CAUSE_DIFFERS) {
-		if (skip_count == 0 || strstr(core->status.reason, "skipped") == NULL)
+		const bool is_skipped = run.has_skipped
+		    && strstr(core->status.reason, "skipped") != NULL;
+
+		if (!(is_skipped && EXCUSED("a replica has applied a command that was skipped")))
 			run.failure = "fork: a replica differs";
-	} else if (core->origin == episode.origin && !episode.forgets && !episode.is_ordered
-	    && !p->disk.is_covered
-	    && 2 * (uint32_t) __builtin_popcount(episode.outsiders) <= run.count) {
+	} else if (core->origin == episode.origin && !yielding_is_excused(p)) {
 		run.failure = "majority: a history with a majority has yielded to one without";
-	} else if (!is_held(p) && known[p->node].state.place > 0 && !episode.is_ordered
-	    && !episode.forgets) {
+	} else if (!is_held(p) && known[p->node].state.place > 0 && !dropping_is_excused()) {
 		run.failure = "advice: a replica with commands of its own does not keep them";
 	}
 }
@@ -186,6 +255,7 @@ on_observe(struct process *p)
 {
 	const struct core *core = &p->core;
 
+	losses_observe(p);
 	p->is_marked |= core->origin != 0;
 	if (core->origin != 0 && core->origin != episode.origin)
 		episode.outsiders |= 1u << p->node;
@@ -210,7 +280,7 @@ on_observe(struct process *p)
 	return false;
 }
 
-const struct watcher watcher = { on_start, on_job, on_observe };
+const struct watcher watcher = { on_start, on_job, on_outcome, on_observe };
 
 void
 watcher_reset(void)
@@ -218,11 +288,13 @@ watcher_reset(void)
 	generation++;
 	node_count = serving.count = dropped.count = 0;
 	episode = (struct episode) { 0 };
+	losses_reset();
 }
 
 void
 episode_begin(const struct process *p)
 {
+	losses_episode_begin(p);
 	episode = (struct episode) { .origin = p->core.origin, .acknowledged = p->object };
 }
 
