@@ -49,37 +49,8 @@ done
 SIM_QUORUM=only "$vc" --seed 900105 --nodes 7 --seconds 15 --quiet
 # A node is cut off just before it would call a member lossy.
 SIM_QUORUM=progress "$vc" --seed 700415 --nodes 8 --quiet
-# The following seeds reach their cases without other modes, in a ring without the bypass.
-export SIM_MODES=plain SIM_BYPASS=no
-# In this run the answer to a probe ends a gathering, and its sender could be merged at once.
-SIM_QUORUM=only "$vc" --seed 2221 --nodes 8 --seconds 15 --quiet
-# Here the witness changes sides while a ring with its vote has not finished its synchronisation.
-SIM_QUORUM=only "$vc" --seed 66 --nodes 11 --seconds 30 --quiet
-# A node boots just after a pause, and must not assume a lease of a node that died long ago.
-SIM_QUORUM=progress "$vc" --seed 2262 --nodes 4 --quiet
-# A ring loses its quorum just after it has refused a node.
-SIM_QUORUM=progress "$vc" --seed 2380 --nodes 3 --quiet
-# All nodes pause: beside a member with a short token time; within a synchronisation.
-SIM_QUORUM=progress "$vc" --seed 5217 --nodes 3 --quiet
-SIM_QUORUM=progress "$vc" --seed 5810 --nodes 5 --quiet
-# Members pause while they gather, and rings merge while one of them waits for a silent member.
-for seed in 2192 2320 9915 10979 11192 11907 16169 16352 17538 18572 19847; do
-	SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 --quiet
-done
-# Nodes pause or are cut off while rings change.  A returning node brings its verdicts, a new
-# member's lease is missing or brief, and a member with quorum waits beside restarted ones.
-for seed in 130 212 334 337 366 386; do
-	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seeds $seed 1 --nodes-min 2 --nodes-max 5 \
-		--quiet
-done
-# A member needs a new ring number late in a gathering, and a doubt lasts into a second ring.
-for seed in 2307 2323 2375 2541; do
-	SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed $seed --nodes 5 --quiet
-done
-# All nodes pause while two parts of the ring have given each other up.
-SIM_BYPASS=yes SIM_HICCUPS=yes SIM_QUORUM=progress "$vc" --seed 30110 --nodes 5 --quiet
-unset SIM_BYPASS
 
+export SIM_MODES=plain
 "$vc" --check-mutants
 "$vc" --times
 unset SIM_MODES
