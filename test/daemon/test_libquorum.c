@@ -134,6 +134,51 @@ START_TEST(changes_are_reported_in_order)
 }
 END_TEST
 
+static void *
+doubt_end(void *unused)
+{
+	(void) poll(NULL, 0, 100);
+	step(0, NULL, 0, true);
+	return unused;
+}
+
+/* The program could join a group next, and get a message of this ring. */
+START_TEST(a_start_in_doubt_returns_with_its_first_event)
+{
+	const struct quorum_step doubt = { .ring_seq = 4, .members = { 1, 2 }, .has_provider = true,
+	    .quorate = true, .in_doubt = true };
+	quorum_handle_t handle = open_v1();
+	pthread_t thread;
+
+	quorum_daemon_step(&doubt);
+	ck_assert_int_eq(pthread_create(&thread, NULL, doubt_end, NULL), 0);
+	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_OK);
+	expect(handle, "nodes ring 1.4 members 1 2 joined left\nquorum 1 ring 1.4 members 1 2\n");
+	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
+}
+END_TEST
+
+START_TEST(a_start_in_doubt_does_not_wait_for_a_new_ring)
+{
+	struct quorum_step doubt = { .ring_seq = 8, .members = { 1 }, .aborted = true,
+	    .has_provider = true, .quorate = true, .in_doubt = true };
+	quorum_handle_t handle = open_v1();
+
+	STEP(4, true, 1, 2);
+	quorum_daemon_step(&doubt);
+	ck_assert_int_eq(quorum_trackstart(handle, CS_TRACK_CHANGES), CS_OK);
+	expect(handle, "nodes ring 1.4 members 1 2 joined left\n");
+	doubt.ring_seq = 12;
+	doubt.aborted = false;
+	quorum_daemon_step(&doubt);
+	expect(handle, "nodes ring 1.12 members 1 joined left 2\nquorum 0 ring 1.12 members 1\n");
+	step(0, NULL, 0, true);
+	expect(handle, "quorum 1 ring 1.12 members 1\n");
+	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
+}
+END_TEST
+
 START_TEST(an_aborted_ring_leaves_no_gap)
 {
 	const struct quorum_step aborted = { .ring_seq = 8, .members = { 1, 4 }, .aborted = true,
@@ -340,6 +385,8 @@ main(void)
 	tcase_add_checked_fixture(tests, quorum_daemon_start, quorum_daemon_stop);
 	tcase_set_timeout(tests, 60);
 	tcase_add_test(tests, changes_are_reported_in_order);
+	tcase_add_test(tests, a_start_in_doubt_returns_with_its_first_event);
+	tcase_add_test(tests, a_start_in_doubt_does_not_wait_for_a_new_ring);
 	tcase_add_test(tests, an_aborted_ring_leaves_no_gap);
 	tcase_add_test(tests, flags_of_tracking);
 	tcase_add_test(tests, model_0_and_no_provider);

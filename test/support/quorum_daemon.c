@@ -34,6 +34,7 @@ on_step(int32_t fd, int32_t events, void *data)
 {
 	struct cs_host *host = data;
 	struct quorum_step step;
+	struct cs_quorum result;
 
 	(void) events;
 	if (read(fd, &step, sizeof step) != (ssize_t) sizeof step)
@@ -42,12 +43,14 @@ on_step(int32_t fd, int32_t events, void *data)
 		.size = sizeof host->quorum, .provider = step.has_provider ? "test" : NULL,
 		.quorate = step.quorate, .total_votes = step.total_votes,
 	};
+	result = host->quorum;
+	host->quorum.quorate = step.quorate && !step.in_doubt;
 	host->active = false;
 	if (step.ring_seq != 0)
 		ring_change(host, &step);
 	host->active = !step.aborted;
 	if (!step.aborted)
-		cs_engine_descriptor.quorum(host->engine, &host->quorum);
+		cs_engine_descriptor.quorum(host->engine, &result);
 	(void) !write(fd, "+", 1);
 	return 0;
 }

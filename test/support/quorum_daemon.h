@@ -18,6 +18,7 @@ struct quorum_step {
 	bool aborted;			/* the ring breaks before the engines are active */
 	bool has_provider;
 	bool quorate;
+	bool in_doubt;			/* the leases behind that quorum have expired */
 	uint32_t total_votes;
 };
 

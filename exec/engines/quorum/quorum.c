@@ -38,6 +38,7 @@ struct client {
 	bool changes;			/* it wants to know them, not only the present state */
 	bool has_asked;			/* for the state */
 	bool awaits_reply, awaits_event;	/* with the present state */
+	bool starts;			/* its call that starts the tracking has no reply yet */
 };
 
 struct quorum {
@@ -91,17 +92,16 @@ event_nodes(struct quorum *quorum, const struct client *client, const struct nod
 }
 
 static void
-event_quorum(struct quorum *quorum, struct client *client)
+event_quorum(struct quorum *quorum, const struct client *client, bool quorate)
 {
 	const struct quorum_wire_quorum head = {
 		.ring_seq = quorum->ring.seq,
 		.ring_rep = quorum->ring.rep,
-		.quorate = quorum->quorate,
+		.quorate = quorate,
 		.member_count = (uint32_t) quorum->members.count,
 	};
 	const struct iovec iov[2] = { part(&head, sizeof head), part_nodes(&quorum->members) };
 
-	client->awaits_event = false;
 	(void) quorum->ops->event(quorum->host, client->conn, QUORUM_EVENT_QUORUM, iov, 2);
 }
 
@@ -127,6 +127,27 @@ reply_state(const struct quorum *quorum, struct client *client, bool quorate)
 	quorum->ops->reply(quorum->host, client->conn, &state, sizeof state);
 }
 
+static void
+reply(const struct quorum *quorum, struct cs_conn *conn, cs_error_t error)
+{
+	const struct quorum_wire_reply answer = { .error = (uint32_t) error };
+
+	quorum->ops->reply(quorum->host, conn, &answer, sizeof answer);
+}
+
+/* An active ring may deliver messages during a doubt, so a program must not go on before its first
+ * event.  A ring that changes delivers none, and there a doubt can be long. */
+static void
+start_end(const struct quorum *quorum, struct client *client)
+{
+	const bool must_wait = client->awaits_event && quorum->ops->is_active(quorum->host);
+
+	if (!client->starts || must_wait)
+		return;
+	client->starts = false;
+	reply(quorum, client->conn, CS_OK);
+}
+
 /* A doubt that ends well during a synchronisation calls no hook, so a timer looks for that. */
 static void
 client_serve(struct quorum *quorum, struct client *client)
@@ -135,10 +156,13 @@ client_serve(struct quorum *quorum, struct client *client)
 		return;
 	if (quorum->quorate && !is_sure(quorum)) {
 		quorum->ops->timer(quorum->host, quorum->ops->now_ns(quorum->host) + LOOK_NS);
+		start_end(quorum, client);
 		return;
 	}
 	if (client->awaits_event)
-		event_quorum(quorum, client);
+		event_quorum(quorum, client, quorum->quorate);
+	client->awaits_event = false;
+	start_end(quorum, client);
 	if (client->awaits_reply)
 		reply_state(quorum, client, quorum->quorate);
 }
@@ -220,8 +244,12 @@ quorum_quorum(void *instance, const struct cs_quorum *result)
 	changed = result_take(quorum, result) || new_ring;
 	LIST_FOREACH(client, &quorum->clients, link) {
 		if (client->changes && changed && !client->awaits_event)
-			event_quorum(quorum, client);
+			event_quorum(quorum, client, quorum->quorate);
 		client_serve(quorum, client);
+		/* The doubt outlasts the change, and messages of the new ring follow now.  Only
+		 * "no quorum" is safe to say, and the result comes as a further event. */
+		if (client->changes && new_ring && client->awaits_event)
+			event_quorum(quorum, client, false);
 	}
 }
 
@@ -259,14 +287,6 @@ quorum_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const voi
 /* --- calls --- */
 
 static void
-reply(const struct quorum *quorum, struct cs_conn *conn, cs_error_t error)
-{
-	const struct quorum_wire_reply answer = { .error = (uint32_t) error };
-
-	quorum->ops->reply(quorum->host, conn, &answer, sizeof answer);
-}
-
-static void
 call_state(struct quorum *quorum, struct client *client, const struct cs_request *request)
 {
 	client->awaits_reply = client->has_asked || request->len > 0;
@@ -301,7 +321,9 @@ call_track(struct quorum *quorum, struct cs_conn *conn, const struct cs_request 
 		return;
 	}
 	memcpy(&ask, request->data, sizeof ask);
-	reply(quorum, conn, client->changes ? CS_ERR_EXIST : CS_OK);
+	client->starts = !client->changes && (ask.flags & CS_TRACK_CHANGES) != 0;
+	if (!client->starts)
+		reply(quorum, conn, client->changes ? CS_ERR_EXIST : CS_OK);
 	client->changes |= (ask.flags & changes) != 0;
 	if ((ask.flags & (CS_TRACK_CURRENT | CS_TRACK_CHANGES)) != 0)
 		event_present(quorum, client);
