@@ -427,6 +427,25 @@ START_TEST(raised_votes_in_memory)
 }
 END_TEST
 
+/* Node 3 misses the change that ends the raised votes, and then meets nodes without quorum. */
+START_TEST(raised_votes_end_unseen)
+{
+	struct world *world = world_new("511", "quorum.expected_votes", 0);
+
+	ck_assert_int_eq(cluster_expect(node_of(world, 3), 9), CS_OK);
+	separate(world, "3", 1);
+	ck_assert_int_eq(votes_set(world, 1, 1), CS_OK);
+	separate(world, "2", 2);
+	ck_assert(!node_of(world, 1)->quorum.quorate);
+	separate(world, "23", 0);
+	for (uint32_t id = 1; id <= 3; id++) {
+		ck_assert_uint_eq(node_of(world, id)->quorum.expected_votes, 3);
+		ck_assert(node_of(world, id)->quorum.quorate);
+	}
+	world_free(world);
+}
+END_TEST
+
 START_TEST(file_for_both_sides)
 {
 	struct world *world = world_new("11", "quorum.expected_votes", 1);
@@ -661,6 +680,7 @@ main(void)
 	tcase_add_test(tcase, half_leaves_and_fails);
 	tcase_add_test(tcase, all_leave);
 	tcase_add_test(tcase, raised_votes_in_memory);
+	tcase_add_test(tcase, raised_votes_end_unseen);
 	tcase_add_test(tcase, file_for_both_sides);
 	tcase_add_loop_test(tcase, two_node_with_other_votes, 0, 6);
 	tcase_add_test(tcase, new_vote_waits);

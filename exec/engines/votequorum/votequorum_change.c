@@ -257,6 +257,15 @@ keeps_raised(const struct vq_ring *ring, const struct vq_voters *next)
 	    && next->expected_votes >= current->expected_votes && !vq_voters_equal(next, current);
 }
 
+void
+vq_raised_follow(struct vq *vq, const struct vq_voters *newest)
+{
+	const bool has_missed_change = newest->epoch > vq->ring.record.current.epoch;
+
+	if (has_missed_change && !keeps_raised(&vq->ring, newest))
+		vq->own_raised = 0;
+}
+
 static void
 voters_replace(struct vq *vq, struct vq_voters voters)
 {

@@ -260,6 +260,8 @@ void vq_propose_due(struct vq *vq);
 /* The commands of a client, which gets the reply. */
 void vq_command_votes(struct vq *vq, struct vq_client *client, uint32_t node_id, uint32_t votes);
 void vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes);
+/* Forget the raised votes if a change that this node has missed has ended them. */
+void vq_raised_follow(struct vq *vq, const struct vq_voters *newest);
 void vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes);
 void vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *next);
 void vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch,

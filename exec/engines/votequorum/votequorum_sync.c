@@ -283,7 +283,10 @@ vq_sync_process(void *instance)
 			return r;
 		vq->info_sent = true;
 	}
-	return all_are_heard(vq) ? sets_send(vq) : -EAGAIN;
+	if (!all_are_heard(vq))
+		return -EAGAIN;
+	vq_raised_follow(vq, &vq->forming.record.current);
+	return sets_send(vq);
 }
 
 /* --- collecting --- */
