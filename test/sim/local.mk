@@ -60,6 +60,15 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
 	test/sim/cpg/patience.c
+# With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
+test_sim_vc_SOURCES += test/sim/mixed/calls.h test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
+	test/sim/mixed/table.h
+mixed_calls = totem_new totem_free \
+	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.h)
+test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
+TESTS += test/sim/mixed.sh
+EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c
+DISTCLEANFILES += test/sim/released/*
 check_LTLIBRARIES += libvcparts.la
 libvcparts_la_SOURCES = exec/ipc/aside.c exec/ipc/backlog.c exec/ipc/conn.c exec/ipc/life.c \
 	exec/ipc/poll.c exec/ipc/queue.c exec/ipc/slow.c lib/cfg/cfg.c lib/cfg/cfg_orders.c \

@@ -12,6 +12,7 @@
 
 #include "test/sim/campaign.h"
 #include "test/sim/cpg/cpg.h"
+#include "test/sim/mixed/mixed.h"
 
 #define ENGINE_COUNT	4u
 #define MAPPED_BYTES	1000000	/* larger blocks are mapped */
@@ -24,12 +25,12 @@ vc_lie(size_t index)
 
 /* Opens the engines once.  Otherwise each simulated daemon would map and link them again. */
 static void
-engines_open(char paths[ENGINE_COUNT][PATH_MAX])
+engines_open(const char *directory, char paths[ENGINE_COUNT][PATH_MAX])
 {
 	static const char *const names[ENGINE_COUNT] = { "cfg", "cpg", "quorum", "votequorum" };
 
 	for (size_t i = 0; i < ENGINE_COUNT; i++) {
-		(void) snprintf(paths[i], PATH_MAX, "%s/%s.so", cpg_engines_directory(), names[i]);
+		(void) snprintf(paths[i], PATH_MAX, "%s/%s.so", directory, names[i]);
 		(void) dlopen(paths[i], RTLD_NOW | RTLD_LOCAL);
 	}
 }
@@ -59,7 +60,9 @@ main(int argc, char **argv)
 	/* A connection has megabytes of memory, of which most is never used.  The kernel clears
 	 * pages only when they are touched, but a reused block would be cleared as a whole. */
 	(void) mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES);
-	engines_open(paths);
+	if (mixed_directory() != NULL)
+		engines_open(mixed_directory(), paths);
+	engines_open(cpg_engines_directory(), paths);
 	if (argc == 2 && strcmp(argv[1], "--times") == 0)
 		return times_main();
 	return command_main(argc, argv, &subject);

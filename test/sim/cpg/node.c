@@ -17,6 +17,7 @@
 #include "exec/ring/shell.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/everyday.h"
+#include "test/sim/mixed/mixed.h"
 
 #define BARRIER_SERVICE	0xffffu		/* the number that the daemon uses on the ring */
 #define CROWD_SERVICE	0xfffeu		/* belongs to an engine that no other node has */
@@ -213,6 +214,9 @@ node_deliver(struct sim *sim, struct host *host, const struct totem_output *outp
 	if (!was_active && engines_active(node->engines) && node->engines->quorum_is_new)
 		judge_fail(sim, C16_QUORUM_ORDER, "node %u is active, and has not reported quorum",
 		    host->node_id);
+	/* The next ring may follow before the daemon's next turn. */
+	if (node->tag.synchronised && node->member_count == 2)
+		node->has_met = true;
 	quorum_files_note(node, /* begins= */ false);
 	if (node->engines->quorum.ring.seq == node->ring.seq) {
 		node->told_members = node->members;
@@ -308,6 +312,8 @@ node_engines_choose(struct cpg_node *node)
 {
 	const char *released = getenv("SIM_RELEASED");
 
+	if (mixed_is_released(node->host->totem))
+		return mixed_directory();
 	node->is_released = released != NULL
 	    && trace_mix(node->sim->now_ns, node->host->node_id) % 3 == 0;
 	node->sim->result.app[CPG_COUNT_RELEASED] += node->is_released;
@@ -329,6 +335,8 @@ node_start(struct sim *sim, struct host *host)
 	cpg_now_acting = node;
 	node->store = config.store;
 	node->config->node_id = host->node_id;
+	if (mixed_is_released(host->totem))
+		record_note(sim, "%u runs the release", host->node_id);
 	node->config->client_backlog_bytes = cpg_of(sim)->backlog_bytes;
 	node->config->client_grace_ms = cpg_of(sim)->grace_ns / MS_NS;
 	node->tag = (struct tag) { 0 };
@@ -385,8 +393,10 @@ node_turn(struct sim *sim, struct host *host)
 	bool active = engines_active(node->engines), input;
 
 	cpg_now_acting = node;
-	if (active && !node->was_active)
+	if (active && !node->was_active) {
 		cpg_counted(sim, CPG_COUNT_ACTIVATED);
+		mixed_ring_note(sim, host);
+	}
 	node->was_active = active;
 	keep_turn(node);
 	blocks_turn(node);

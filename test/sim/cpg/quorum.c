@@ -15,6 +15,7 @@
 #include "exec/services/engines_internal.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/everyday.h"
+#include "test/support/tally.h"
 
 static uint64_t
 choice(const struct sim *sim, uint64_t what, uint64_t limit)
@@ -294,7 +295,8 @@ counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b
 	const struct host *original = network_find(sim, a->host->node_id);
 
 	return original != NULL && a->host->index == sim->node_count && a->member_count == 1
-	    && ring_id_equal(&cpg_node_of(sim, original->index)->ring, &b->ring);
+	    && ring_id_equal(&cpg_node_of(sim, original->index)->ring, &b->ring)
+	    && EXCUSED("a double has quorum with the votes of its original");
 }
 
 /* With two_node, a node may go on alone after it has met the other one.  Before that it must not,
@@ -302,6 +304,7 @@ counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b
 static void
 two_node_check(const struct cpg_node *node)
 {
+	CHECKED("two_node gives quorum only after a meeting");
 	if (!node->has_met)
 		judge_fail(node->sim, C15_QUORUM, "node %" PRIu32 " has quorum and has not met the "
 		    "other node", node->host->node_id);
@@ -330,14 +333,22 @@ quorum_files_note(struct cpg_node *node, bool begins)
 	}
 }
 
+static bool
+is_joining(const struct cpg_node *node, const struct cpg_node *other)
+{
+	return (other->told_members >> node->host->index & 1) != 0
+	    && other->engines->quorum.ring.seq > node->engines->quorum.ring.seq
+	    && EXCUSED("a node with quorum is joining the newer ring with quorum");
+}
+
 /* The other node is not in our ring.  That is harmless only if we are about to join its ring. */
 static void
 sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node *other)
 {
-	if ((node->told_members >> other->host->index & 1) != 0 || !answers_quorate(other)
-	    || ((other->told_members >> node->host->index & 1) != 0
-	    && other->engines->quorum.ring.seq > node->engines->quorum.ring.seq)
-	    || excuse_applies(node, other))
+	if ((node->told_members >> other->host->index & 1) != 0)
+		return;
+	CHECKED("no node outside a ring with quorum says that it has quorum");
+	if (!answers_quorate(other) || is_joining(node, other) || excuse_applies(node, other))
 		return;
 	judge_fail(sim, C15_QUORUM, "node %" PRIu32 " with the hosts %" PRIx32 " and node %" PRIu32
 	    " with the hosts %" PRIx32 " both say that they have quorum", node->host->node_id,
@@ -347,7 +358,9 @@ sides_check(struct sim *sim, const struct cpg_node *node, const struct cpg_node 
 static void
 moment_check(struct sim *sim, struct cpg_node *node)
 {
-	if (!answers_quorate(node) || has_two_node(sim))
+	if (!answers_quorate(node))
+		return;
+	if (has_two_node(sim) && EXCUSED("two_node lets both sides have quorum"))
 		return;
 	for (uint32_t i = 0; i < sim->node_count; i++) {
 		sides_check(sim, node, cpg_node_of(sim, i));
@@ -377,8 +390,6 @@ quorum_check(struct cpg_node *node)
 
 	if (quorum_everyday() && !answer_is_new(node))
 		return;
-	if (has_result(node) && node->member_count == 2)
-		node->has_met = true;
 	if (quorum_alone() && has_result(node))
 		excuse_look(node, answers_quorate(node));
 	if (quorum_alone())
@@ -396,6 +407,7 @@ quorum_check(struct cpg_node *node)
 	for (uint32_t i = 0; i < sim->host_count && !quorum_alone(); i++) {
 		const struct cpg_node *other = cpg_node_of(sim, i);
 
+		CHECKED("no two whole rings have quorum");
 		if (has_result(other) && other->engines->quorum.quorate
 		    && !ring_id_equal(&other->ring, &node->ring) && ring_is_whole(sim, other)
 		    && !counts_twice(sim, node, other) && !counts_twice(sim, other, node))
@@ -410,13 +422,18 @@ quorum_check(struct cpg_node *node)
 static void
 quorum_final(struct sim *sim)
 {
-	if (!cpg_of(sim)->quorum || quorum_has_device(sim))
+	if (!cpg_of(sim)->quorum)
 		return;
 	for (uint32_t i = 0; i < sim->host_count; i++) {
 		const struct cpg_node *node = cpg_node_of(sim, i);
 
-		if (has_result(node) && node->member_count == sim->node_count
-		    && !answers_quorate(node))
+		if (!has_result(node) || node->member_count != sim->node_count)
+			continue;
+		if (quorum_has_device(sim) && !answers_quorate(node)
+		    && EXCUSED("a device may still wait at the end"))
+			continue;
+		CHECKED("all nodes together have quorum at the end");
+		if (!answers_quorate(node))
 			judge_fail(sim, C15_QUORUM, "all nodes are there, and node %" PRIu32
 			    " has no quorum", node->host->node_id);
 	}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * With SIM_MIXED=DIRECTORY, half of the daemons start with the core and the engines of a release.
+ */
+#ifndef SIM_MIXED_MIXED_H
+#define SIM_MIXED_MIXED_H
+#include "test/sim/sim.h"
+
+const char *mixed_directory(void);	/* NULL: all daemons have the present code */
+bool mixed_is_released(const struct totem *totem);
+/* Counts a ring that has synchronised, if it has members of both versions. */
+void mixed_ring_note(struct sim *sim, const struct host *host);
+#endif
