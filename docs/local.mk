@@ -10,6 +10,6 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/python.md docs/record.md docs/timeline.png \
 	docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md \
 	docs/quorum-and-fencing.md docs/troubleshooting.md docs/witness.md \
-	docs/short-failover.md \
+	docs/short-failover.md docs/requirements.md docs/proxmox.md \
 	examples/savings/README.md exec/totem/PROTOCOL.md lib/replica/PROTOCOL.md test/README.md \
-	exec/engines/votequorum/PROTOCOL.md examples/broker/README.md
+	exec/engines/votequorum/PROTOCOL.md examples/broker/README.md test/KNOWN-FAILURES.md
