@@ -2,8 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The file of the flight recorder, format 1.  The daemon maps this file and writes each event into
- * it as one record of fixed size, so the file is complete even after SIGKILL.  docs/record.md
- * describes it for readers in other languages.
+ * it as one record of fixed size, so the file is complete even after SIGKILL.
+ * docs/developers/record.md describes it for readers in other languages.
  *
  *     head     struct cs_record_head, at offset 0
  *     sites    what the records mean: struct cs_record_site[site_count], at sites_at

@@ -3,7 +3,7 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Package managers upgrade only to a higher version.  So that of configure.ac must be above all
-# releases in docs/formats.md, and all files that repeat it must agree.
+# releases in docs/developers/formats.md, and all files that repeat it must agree.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
@@ -19,7 +19,8 @@ agrees packaging/corosync.spec '\* .* - 3\.99+\(.*\)-[0-9]*'
 agrees python/pyproject.toml 'version = "\(.*\)"'
 agrees NEWS.md '# Upgrading to \(.*\)'
 
-releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | \([0-9a-f]\{7,\}\) |.*/\2:\1/p' docs/formats.md)
+releases=$(sed -n 's/^| [a-z ]*\([0-9.]*\) | \([0-9a-f]\{7,\}\) |.*/\2:\1/p' \
+    docs/developers/formats.md)
 ok "exactly the listed releases have upgrade tests" test \
     "$(echo "$releases" | sed 's,\(.*\):.*,test/cluster/upgrade_\1.test,' | sort)" = \
     "$(printf '%s\n' test/cluster/upgrade_*.test | sort)"
