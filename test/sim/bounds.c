@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Searches for bad days that break the bounds 1 to 4 of exec/totem/PROTOCOL.md.  Each node sends
- * one message after the other, and all checkers of the order run, too.  What a day may cost follows
+ * Plays a bad day, and checks the bounds 1 to 4 of exec/totem/PROTOCOL.md.  Each node sends one
+ * message after the other, and all checkers of the order run, too.  What a day may cost follows
  * from its faults alone.
- *
- *   bounds [FIRST COUNT]    runs these seeds, and prints those that fail
- *   bounds SEED             prints each event of one seed
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,40 +11,29 @@
 #include "exec/base/ns.h"
 #include "test/sim/bounds.h"
 
-#define SEEDS		300u
 #define TICK_NS		(5 * MS_NS)
 #define PROBES_NS	(100 * MS_NS)	/* between two of them */
 #define CHANGE_TRIPS	20u	/* round trips of a change, and of the message behind it */
 #define WAITS_MAX	4096u
-#define SUM_NS		(25 * SEC_NS)
+#define RESUME_NS	(500 * MS_NS)	/* that a ring may need after an outage */
 #define HARM_NS		(2 * SEC_NS)
 
 #define FAIL(run, ...)	check_fail(&(run)->sim->check, V14_LIVENESS, __VA_ARGS__)
 
-/* The default run also has these days, because few seeds draw their like. */
-static const uint64_t rare[] = {
-	202817, 213448, 214916, 217654,		/* A lossy member pauses. */
-	110233, 202172, 39640010,		/* It answers a series of probes by chance. */
-	212456, 18910010,			/* A new daemon must follow the verdict on it. */
-	505762, 613856,				/* Searches for a bridge flood a slow node. */
-	36690026,				/* It calls a healthy member silent. */
-	203035, 216049, 216694, 303261,		/* A long delay begins beside other senders. */
-	308987 + (UINT64_C(4) << 32),		/* A slow member brings a backlog into a change. */
-	212052,					/* Outages follow each other behind a delay. */
-};
-
 struct client {
 	uint64_t sent_ns;	/* of the message for which it waits; 0: there is none */
 	uint64_t next_ns, sum_ns;
+	uint64_t outage_ns;	/* when the latest outage began that restarts its limit */
+	uint64_t spared_ns;	/* the part of its wait since the latest change without an outage */
 	size_t periods;		/* its rings that were checked */
 };
 
 struct run {
 	const struct bad_day *day;
 	struct sim *sim;
-	uint64_t begun_ns, fault_ns;	/* when the first and the latest fault began */
+	uint64_t begun_ns, change_ns;	/* the beginning of the sickness; the latest change */
 	bool may_exclude;
-	bool is_out, has_changed, has_returned, is_excluded;
+	bool is_out, has_had_outage, has_changed, has_returned, is_excluded;
 	struct client client[BAD_NODES_MAX];
 	size_t wait_count;
 	uint64_t wait_ns[WAITS_MAX];	/* of the sick node */
@@ -92,11 +78,35 @@ may_be_excluded(const struct bad_day *day)
 
 /* Under loss, each round trip has to be repeated. */
 static uint64_t
+change_trips_ns(const struct bad_day *day)
+{
+	return CHANGE_TRIPS * trip_ns(day) * MILLION / ns_later(answered_ppm(day), MILLION / 3);
+}
+
+static uint64_t
+plain_limit_ns(const struct bad_day *day)
+{
+	return day->silence_ns * 3 / 2 + SEC_NS;
+}
+
+static uint64_t
 wait_limit_ns(const struct bad_day *day)
 {
-	const uint64_t answered = ns_later(answered_ppm(day), MILLION / 3);
+	return plain_limit_ns(day) + change_trips_ns(day);
+}
 
-	return day->silence_ns * 3 / 2 + SEC_NS + CHANGE_TRIPS * trip_ns(day) * MILLION / answered;
+/* Returns what the outages and the change may add to the sum of the waits.  A node that returns
+ * after a loss of power may meet a second verdict. */
+static uint64_t
+further_waits_ns(const struct bad_day *day)
+{
+	const uint64_t outage_ns = may_be_silent(day) ? wait_limit_ns(day)
+	    : day->outage_ns + RESUME_NS + change_trips_ns(day);
+	uint64_t changes = day->change != CHANGE_NONE;
+
+	if (day->change == CHANGE_POWER && day->down_ns != 0)
+		changes++;
+	return day->outages * outage_ns + changes * wait_limit_ns(day);
 }
 
 /* Nodes without a majority also go on, if they need only a slow member for that. */
@@ -111,6 +121,16 @@ is_wait_limited(const struct run *run)
 
 /* --- the checks --- */
 
+static bool
+sick_is_excused(const struct run *run)
+{
+	if (!run->may_exclude)
+		return false;
+	if (may_be_silent(run->day))
+		return EXCUSED("the sick node may be silent for too long");
+	return EXCUSED("the sick node loses most round trips");
+}
+
 /* Bounds 1 and 2: no daemon that runs may be missing from the next ring. */
 static void
 rings_check(struct run *run, uint32_t index)
@@ -118,6 +138,9 @@ rings_check(struct run *run, uint32_t index)
 	const struct history *h = &run->sim->history;
 	const struct proc *proc = &h->proc[run->sim->host[index].proc];
 
+	CHECKED("bound 2: no healthy node is excluded");
+	if (!run->may_exclude)
+		CHECKED("bound 1: the sick node stays a member");
 	for (size_t *at = &run->client[index].periods; *at < proc->period_count; ++*at) {
 		const struct ring *ring = &h->ring[proc->period[*at].ring];
 		const struct ring *old = &h->ring[proc->period[*at - (*at > 0)].ring];
@@ -131,24 +154,35 @@ rings_check(struct run *run, uint32_t index)
 			    || procs_have(ring->member, ring->member_count, old->member[i]))
 				continue;
 			run->is_excluded = true;
-			if (!is_sick || !run->may_exclude)
+			if (!is_sick || !sick_is_excused(run))
 				FAIL(run, "bound %d: node %u goes on without node %u",
 				    is_sick ? 1 : 2, index + 1, lost->node);
 		}
 	}
 }
 
+static bool
+lease_is_excused(const struct run *run, uint32_t holder, uint32_t giver)
+{
+	const struct bad_day *day = run->day;
+	const bool has_stopped = day->change == CHANGE_START
+	    || (run->has_changed && day->change != CHANGE_RELOAD);
+
+	if (has_stopped && (holder == day->other || giver == day->other))
+		return EXCUSED("a node that has stopped lacks leases");
+	if (holder == day->sick || giver == day->sick)
+		return sick_is_excused(run);
+	return false;
+}
+
 /* A node keeps the leases that give it quorum while no voter is missing. */
 static void
 leases_check(struct run *run, const struct host *host)
 {
-	const struct bad_day *day = run->day;
-	const bool changes = day->change != CHANGE_NONE && day->change != CHANGE_RELOAD;
-
-	for (uint32_t i = 0; i < day->nodes; i++)
-		if (!(changes && (i == day->other || host->index == day->other))
-		    && totem_lease_ns(host->totem, i + 1) <= host_clock(run->sim, host)
-		    && !((i == day->sick || host->index == day->sick) && run->may_exclude))
+	CHECKED("bound 1: leases last");
+	for (uint32_t i = 0; i < run->day->nodes; i++)
+		if (totem_lease_ns(host->totem, i + 1) <= host_clock(run->sim, host)
+		    && !lease_is_excused(run, host->index, i))
 			FAIL(run, "bound 1: node %u has no lease from node %u", host->node_id,
 			    i + 1);
 }
@@ -180,11 +214,47 @@ wait_end(struct run *run, uint32_t index)
 
 	if (client->sent_ns == 0)
 		return;
-	client->sum_ns += wait_ns > SEC_NS ? wait_ns : 0;
+	if (wait_ns > SEC_NS + change_trips_ns(run->day))
+		client->sum_ns += wait_ns;
+	else if (wait_ns > SEC_NS && index != run->day->sick)
+		(void) EXCUSED("a wait that a delay explains is not added to the sum");
 	client->sent_ns = 0;
 	client->next_ns = run->sim->now_ns + dice(&run->sim->chance, 0, 2 * run->day->gap_ns);
 	if (index == run->day->sick && run->wait_count < WAITS_MAX)
 		run->wait_ns[run->wait_count++] = wait_ns;
+}
+
+static bool
+wait_is_excused(const struct run *run, const struct client *client)
+{
+	const struct bad_day *day = run->day;
+	const uint64_t now_ns = run->sim->now_ns;
+
+	if (now_ns <= ns_later(client->sent_ns, run->begun_ns) + wait_limit_ns(day))
+		return EXCUSED("a delay prolongs a wait");
+	if (now_ns <= run->change_ns + wait_limit_ns(day))
+		return EXCUSED("a change restarts the limit");
+	if (now_ns <= client->outage_ns + wait_limit_ns(day))
+		return EXCUSED("an outage restarts the limit before the ring could resume");
+	if (!is_wait_limited(run))
+		return EXCUSED("nodes without a majority wait");
+	return false;
+}
+
+/* Bound 2, for a healthy node whose message has not come back yet. */
+static void
+wait_check(struct run *run, const struct host *host)
+{
+	struct client *client = &run->client[host->index];
+	const uint64_t wait_ns = run->sim->now_ns - client->sent_ns;
+
+	if (!run->is_out)
+		client->spared_ns += TICK_NS;
+	if (wait_ns > SEC_NS)
+		REACHED("a healthy node waits for a second");
+	if (wait_ns > plain_limit_ns(run->day) && !wait_is_excused(run, client))
+		FAIL(run, "bound 2: node %u has waited since %" PRIu64 " ms", host->node_id,
+		    client->sent_ns / MS_NS);
 }
 
 static void
@@ -197,35 +267,70 @@ client_step(struct run *run, struct host *host)
 	if (client->sent_ns == 0) {
 		if (sim->now_ns < client->next_ns || (day->is_quiet && host->index == day->sick))
 			return;
+		if (host->index != day->sick && is_wait_limited(run))
+			CHECKED("bound 2: a wait ends in time");
 		client->sent_ns = sim->now_ns;
+		client->spared_ns = 0;
 		workload_want(sim, host, day->bulk_bytes != 0
 		    && host->index == day->bulk ? day->bulk_bytes : 64, false);
 		host_flush(sim, host);
 	} else if (is_served(run, host)) {
 		wait_end(run, host->index);
-	} else if (host->index != day->sick && is_wait_limited(run)
-	    && sim->now_ns > ns_later(client->sent_ns, run->fault_ns) + wait_limit_ns(day)) {
-		FAIL(run, "bound 2: node %u has waited since %" PRIu64 " ms", host->node_id,
-		    client->sent_ns / MS_NS);
+	} else if (host->index != day->sick) {
+		wait_check(run, host);
 	}
 }
 
-/* Bound 3 is about a loss beside an orderly change. */
+static bool
+sum_is_excused(const struct run *run, uint64_t sum_ns)
+{
+	const struct bad_day *day = run->day;
+
+	if (sum_ns <= wait_limit_ns(day))
+		return EXCUSED("a delay prolongs a wait");
+	if (sum_ns <= wait_limit_ns(day) + further_waits_ns(day))
+		return EXCUSED("outages and a change add to the sum of the waits");
+	if (!is_wait_limited(run))
+		return EXCUSED("nodes without a majority wait");
+	return false;
+}
+
+/* Bound 3 limits the sum of all waits of over a second. */
 static void
 sums_check(struct run *run)
 {
 	const struct bad_day *day = run->day;
 
+	if (is_wait_limited(run))
+		CHECKED("bound 3: the sum of the waits is limited");
+	if (is_wait_limited(run) && answered_ppm(day) < MILLION)
+		CHECKED("bound 3: a loss is paid for once");
 	for (uint32_t i = 0; i < day->nodes; i++) {
+		const struct client *client = &run->client[i];
+
 		wait_end(run, i);
-		if (i != day->sick && run->client[i].sum_ns > SUM_NS && day->nodes == 5
-		    && day->outages == 0 && trip_ns(day) == 0 && day->change != CHANGE_POWER)
+		if (i == day->sick || client->sum_ns <= plain_limit_ns(day))
+			continue;
+		if (!sum_is_excused(run, client->sum_ns))
 			FAIL(run, "bound 3: node %u has waited for %" PRIu64 " ms in all", i + 1,
-			    run->client[i].sum_ns / MS_NS);
+			    client->sum_ns / MS_NS);
 	}
 }
 
 /* --- the faults --- */
+
+/* A ring must resume between the outages.  So a node that has waited through enough time without
+ * one gets no new limit. */
+static void
+limits_restart(struct run *run)
+{
+	const uint64_t resume_ns = RESUME_NS + change_trips_ns(run->day);
+
+	for (struct client *client = run->client; client < run->client + run->day->nodes; client++)
+		if (!run->has_had_outage || client->spared_ns < resume_ns)
+			client->outage_ns = run->sim->now_ns;
+	run->has_had_outage = true;
+}
 
 static void
 outage_set(struct run *run, bool on)
@@ -236,7 +341,8 @@ outage_set(struct run *run, bool on)
 		return;
 	record_note(run->sim, "the outage %s", on ? "begins" : "ends");
 	run->is_out = on;
-	run->fault_ns = on ? run->sim->now_ns : run->fault_ns;
+	if (on)
+		limits_restart(run);
 	host->deaf = on && (run->day->outage & OUTAGE_IN) != 0;
 	host->mute = on && (run->day->outage & OUTAGE_OUT) != 0;
 	if (run->day->outage == OUTAGE_PAUSE)
@@ -250,7 +356,9 @@ change_do(struct run *run, enum change change)
 	struct host *host = &sim->host[run->day->other];
 
 	run->has_changed = true;
-	run->fault_ns = sim->now_ns;
+	run->change_ns = sim->now_ns;
+	for (uint32_t i = 0; i < run->day->nodes; i++)
+		run->client[i].spared_ns = 0;
 	if (change != CHANGE_RELOAD)
 		run->client[host->index] = (struct client) { .periods = 0 };
 	if (change == CHANGE_STOP) {
@@ -299,7 +407,7 @@ sickness_begin(struct run *run)
 			continue;
 	}
 	record_note(sim, "the sickness begins");
-	run->begun_ns = run->fault_ns = sim->now_ns;
+	run->begun_ns = sim->now_ns;
 	host->in = day->in;
 	host->out = day->out;
 	host->cost_ns += day->cost_ns;
@@ -315,8 +423,12 @@ sickness_end(struct run *run)
 	outage_set(run, false);
 	host->in = host->out = (struct cable) { .loss_ppm = 0 };
 	host->cost_ns -= run->day->cost_ns;
-	if (!sim_run_until(run->sim, sim_settled, wait_limit_ns(run->day)
-	    + (run->may_exclude ? run->day->span_ns : 0)))
+	CHECKED("the cluster recovers");
+	if (sim_run_until(run->sim, sim_settled, wait_limit_ns(run->day)))
+		return;
+	if (run->may_exclude && sim_run_until(run->sim, sim_settled, run->day->span_ns))
+		(void) EXCUSED("an excluded node returns after its back-off");
+	else
 		FAIL(run, "the cluster does not recover");
 }
 
@@ -330,6 +442,7 @@ cluster_start(struct run *run, FILE *story)
 	struct sim *sim = run->sim = sim_new(&(struct sim_options) { .seed = day->seed,
 	    .nodes = day->nodes, .calm = true, .story = story });
 
+	sim->prng.state += day->draw * UINT64_C(0xd1342543de82ef95);
 	sim->sick.bypass = day->bypass;
 	sim->links.count = day->links;
 	sim->network.delay_ns = day->delay_ns;
@@ -347,10 +460,25 @@ cluster_start(struct run *run, FILE *story)
 	sim_run_for(sim, dice(&sim->chance, SEC_NS, 2 * SEC_NS));
 }
 
+/* A script can demand these situations. */
+static void
+cases_note(const struct run *run, const struct host *host)
+{
+	const struct host *sick = &run->sim->host[run->day->sick];
+
+	if (host == sick)
+		return;
+	if (run->is_excluded)
+		REACHED("the sick node is excluded");
+	if (run->is_out && run->client[host->index].sent_ns != 0)
+		REACHED("a healthy node waits in an outage");
+}
+
 static bool
-day_passes(struct run *run, const struct bad_day *day, FILE *story)
+run_passes(struct run *run, const struct bad_day *day, FILE *story, struct verdict *verdict)
 {
 	struct sim *sim;
+	uint64_t failed_ns;
 	bool passes;
 
 	*run = (struct run) { .day = day, .may_exclude = may_be_excluded(day) };
@@ -365,18 +493,19 @@ day_passes(struct run *run, const struct bad_day *day, FILE *story)
 			rings_check(run, host->index);
 			leases_check(run, host);
 			client_step(run, host);
+			cases_note(run, host);
 		}
 		sim_run_for(sim, TICK_NS);
 	}
 	sums_check(run);
-	sickness_end(run);
+	if (sim->check.failed == 0)
+		sickness_end(run);
+	failed_ns = sim->now_ns;
 	sim_finish(sim);
 	passes = sim->check.failed == 0;
-	if (!passes) {
-		printf("seed %" PRIu64 " at %" PRIu64 " ms: %s\n", day->seed, sim->now_ns / MS_NS,
-		    sim->check.what);
-		bad_day_print(day);
-	}
+	if (!passes)
+		(void) snprintf(verdict->what, sizeof verdict->what, "%s, at %" PRIu64 " ms%s",
+		    sim->check.what, failed_ns / MS_NS, day->bypass ? "" : " without the bypass");
 	run->sim = sim_free(sim);
 	return passes;
 }
@@ -392,52 +521,70 @@ by_length(const void *a, const void *b)
 static uint64_t
 own_wait_ns(struct run *run)
 {
+	if (run->wait_count == 0)
+		return 0;
 	qsort(run->wait_ns, run->wait_count, sizeof run->wait_ns[0], by_length);
 	return run->wait_ns[(run->wait_count - 1) / (answered_ppm(run->day) < MILLION ? 2 : 1)];
 }
 
-/* Bound 4 compares a steady fault with the same one in a ring without the bypass.  The vote at
- * the onset of a delay and the acknowledgement cost a round trip each. */
+/* Bound 4 is about the small messages of a member with a steady fault. */
 static bool
-seed_passes(uint64_t seed, FILE *story)
+harm_is_limited(const struct bad_day *day)
 {
-	static struct run with, without;
-	struct bad_day day = bad_day_draw((uint32_t) seed), plain;
+	if (!day->bypass || day->nodes < 3 || day->is_quiet)
+		return false;
+	if (day->outages > 0)
+		return !EXCUSED("outages are no steady fault for bound 4");
+	if (day->bulk == day->sick && day->bulk_bytes != 0)
+		return !EXCUSED("the sick node sends no small messages for bound 4");
+	return true;
+}
 
-	day.seed = seed;	/* The upper half gives other runs of the same day. */
-	plain = day;
-	plain.bypass = false;
-	if (!day_passes(&with, &day, story))
-		return false;
-	if (!day.bypass || day.nodes < 3 || day.is_quiet || day.outages > 0
-	    || day.change != CHANGE_NONE || (day.bulk == day.sick && day.bulk_bytes != 0))
-		return true;
-	if (!day_passes(&without, &plain, NULL))
-		return false;
-	if (without.is_excluded || own_wait_ns(&with) <= own_wait_ns(&without)
-	    + ns_later(HARM_NS, 2 * (day.in.delay_ns + day.in.shared_ns + day.out.delay_ns
-	    + day.out.shared_ns)))
-		return true;
-	printf("seed %" PRIu64 ": bound 4: the sick node waits %" PRIu64 " ms, and %" PRIu64
-	    " ms without the bypass\n", seed, own_wait_ns(&with) / MS_NS,
-	    own_wait_ns(&without) / MS_NS);
-	bad_day_print(&day);
+/* The vote at the onset of a delay and the acknowledgement cost a round trip each. */
+static bool
+harm_is_excused(const struct run *without, uint64_t harm_ns)
+{
+	const struct bad_day *day = without->day;
+
+	if (harm_ns <= 2 * (day->in.delay_ns + day->in.shared_ns + day->out.delay_ns
+	    + day->out.shared_ns))
+		return EXCUSED("the bypass costs a far node two round trips");
+	if (without->is_excluded)
+		return EXCUSED("the sick node is excluded without the bypass");
 	return false;
 }
 
-int
-main(int argc, char **argv)
+/* Bound 4 compares the day with the same one in a ring without the bypass. */
+bool
+bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verdict)
 {
-	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : SEEDS;
-	const size_t rare_count = argc > 1 ? 0 : sizeof rare / sizeof rare[0];
-	uint64_t failed = 0;
+	static struct run with, without;
+	static struct bad_day plain;
+	uint64_t with_ns, without_ns;
+	bool is_compared;
 
-	(void) setvbuf(stdout, NULL, _IOLBF, 0);
-	for (uint64_t seed = first; seed < first + count; seed++)
-		failed += !seed_passes(seed, argc == 2 ? stdout : NULL);
-	for (size_t i = 0; i < rare_count; i++)
-		failed += !seed_passes(rare[i], NULL);
-	printf("%" PRIu64 " of %" PRIu64 " seeds failed\n", failed, count + rare_count);
-	return failed > 0 || count == 0;
+	if (!run_passes(&with, day, story, verdict))
+		return false;
+	is_compared = harm_is_limited(day);
+	if (is_compared)
+		CHECKED("bound 4: the bypass does no harm");
+	/* The second run begins a new tally. */
+	for (size_t i = 0; i < day->case_count; i++)
+		verdict->is_counted[i] = tally_run_has(day->reaches[i]);
+	if (!is_compared)
+		return true;
+	with_ns = own_wait_ns(&with);
+	/* Such a short wait passes whatever the other ring does. */
+	if (day->change != CHANGE_NONE && with_ns <= HARM_NS)
+		return true;
+	plain = *day;
+	plain.bypass = false;
+	if (!run_passes(&without, &plain, NULL, verdict))
+		return false;
+	without_ns = own_wait_ns(&without);
+	if (with_ns <= without_ns + HARM_NS || harm_is_excused(&without, with_ns - without_ns))
+		return true;
+	(void) snprintf(verdict->what, sizeof verdict->what, "bound 4: the sick node waits %" PRIu64
+	    " ms, and %" PRIu64 " ms without the bypass", with_ns / MS_NS, without_ns / MS_NS);
+	return false;
 }

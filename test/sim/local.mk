@@ -146,9 +146,11 @@ TESTS += test/sim/health
 
 # The bounds for a cluster with one sick member.
 check_PROGRAMS += test/sim/bounds
-test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_draw.c
+test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_command.c \
+	test/sim/bounds_draw.c test/sim/bounds_script.c test/sim/bounds_shrink.c
 test_sim_bounds_LDADD = libsim.la
 TESTS += test/sim/bounds
+EXTRA_DIST += test/sim/known
 
 # What a large ring sends at rest, on shared processors.
 check_PROGRAMS += test/sim/rest

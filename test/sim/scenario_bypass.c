@@ -76,13 +76,14 @@ START_TEST(pause_is_bypassed)
 END_TEST
 
 /* The token neither confirms the bypassed member, nor renews leases from it or for it.  So the
- * next ring can have quorum at the same time, and the member stays exactly until then. */
+ * next ring can have quorum at the same time, and the member stays exactly until then.  Each timer
+ * may be a millisecond late, so two runs agree only within a few of them. */
 START_TEST(exclusion_keeps_its_time)
 {
 	uint64_t gone_ns[2], free_ns[2];
 
 	for (size_t bypass = 0; bypass < 2; bypass++) {
-		struct sim *sim = ready(4, 2 * SEC_NS, 3, bypass != 0);
+		struct sim *sim = ready(4, 2 * SEC_NS, 1 + (uint64_t) _i, bypass != 0);
 		const struct totem *totem = sim->host[0].totem;
 		uint64_t from_ns;
 
@@ -96,11 +97,12 @@ START_TEST(exclusion_keeps_its_time)
 			ck_assert(sim_step(sim) && sim->now_ns < from_ns + 3 * SEC_NS);
 		gone_ns[bypass] = sim->now_ns - from_ns;
 		free_ns[bypass] = totem_promised_ns(totem) - from_ns;
+		ck_assert_uint_ge(gone_ns[bypass], free_ns[bypass]);
+		ck_assert_uint_le(gone_ns[bypass], free_ns[bypass] + 10 * MS_NS);
 		islands(sim, UINT32_MAX);
 		all_is_well(sim);
 	}
-	ck_assert_int_le(llabs((int64_t) (gone_ns[0] - gone_ns[1])), MS_NS);
-	ck_assert_int_le(llabs((int64_t) (free_ns[0] - gone_ns[1])), 10 * MS_NS);
+	ck_assert_int_le(llabs((int64_t) (gone_ns[0] - gone_ns[1])), 10 * MS_NS);
 	ck_assert_int_le(llabs((int64_t) (free_ns[0] - free_ns[1])), 10 * MS_NS);
 }
 END_TEST
@@ -161,22 +163,34 @@ START_TEST(full_backlog_stops_senders)
 }
 END_TEST
 
-/* A majority waits for a backlog in a recovery twice as long as for a silent member.  Two of four
- * nodes need that member, and one that has half of the backlog by then stays too. */
+/* A majority waits for a backlog in a recovery twice as long as for a silent member, and gives the
+ * member up at the next token.  Two of four nodes need that member, so they wait to the end.  A
+ * member that has half of the backlog in time stays too. */
 START_TEST(slow_recovery_ends)
 {
-	const uint32_t slow = _i == 1 ? 2 : 3;
+	static const struct {
+		uint32_t slow, members;
+		uint64_t cost_us, least_ms, most_ms;
+	} cases[] = {
+		{ .slow = 3, .members = 3, .cost_us = 2000, .least_ms = 10000, .most_ms = 12000 },
+		{ .slow = 2, .members = 3, .cost_us = 1500, .least_ms = 22000, .most_ms = 32000 },
+		{ .slow = 3, .members = 4, .cost_us = 800, .least_ms = 12000, .most_ms = 20000 },
+	};
+	const uint32_t slow = cases[_i].slow;
 	struct sim *sim = ready(slow + 2, 5 * SEC_NS, 6, true);
+	uint64_t from_ns;
 
 	host_pause(sim, &sim->host[slow]);
 	for (uint32_t i = 0; i < 20; i++)
 		ck_assert(returns(sim, 0, 1048576, false, 200));
 	host_leave(sim, &sim->host[slow + 1]);
 	sim_run_for(sim, 10 * MS_NS);
-	sim->host[slow].cost_ns = _i == 0 ? 2 * MS_NS : MS_NS;
+	sim->host[slow].cost_ns = cases[_i].cost_us * US_NS;
 	host_resume(sim, &sim->host[slow]);
-	ck_assert(returns(sim, 0, 64, false, _i == 0 ? 11000 : _i == 1 ? 30000 : 21000));
-	ck_assert(in_one_ring(sim, 0, _i == 2 ? 4 : 3));
+	from_ns = sim->now_ns;
+	ck_assert(returns(sim, 0, 64, false, cases[_i].most_ms));
+	ck_assert_uint_ge(sim->now_ns - from_ns, cases[_i].least_ms * MS_NS);
+	ck_assert(in_one_ring(sim, 0, cases[_i].members));
 	sim->host[slow].cost_ns = US_NS;
 	sim_run_for(sim, sim_apart_ns(sim));
 	all_is_well(sim);
@@ -350,7 +364,7 @@ scenario_bypass(void)
 
 	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, pause_is_bypassed, 0, 12);
-	tcase_add_test(tc, exclusion_keeps_its_time);
+	tcase_add_loop_test(tc, exclusion_keeps_its_time, 0, 16);
 	tcase_add_loop_test(tc, refusal_stalls, 0, 6);
 	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
 	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);

@@ -197,6 +197,46 @@ START_TEST(large_frames_lost_for_long)
 }
 END_TEST
 
+static uint32_t
+mtu_of_first(const struct sim *sim)
+{
+	return totem_path(sim->host[0].totem, sim->node_ids[1], 0).mtu;
+}
+
+static bool
+search_has_risen(struct sim *sim)
+{
+	return mtu_of_first(sim) > 1000 && mtu_of_first(sim) < 1500;
+}
+
+/* The limit of two paths falls, and falls again below the size that the search has just confirmed.
+ * The search tests only larger sizes, so the lost frames must interrupt it. */
+START_TEST(limit_falls_during_search)
+{
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 360 + (uint64_t) _i, .nodes = 3,
+	    .calm = true });
+
+	for (uint32_t i = 0; i < 3; i++) {
+		sim->host[i].frame_bytes = 8972;
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	}
+	sim_run_for(sim, 3 * SEC_NS);
+	ck_assert_uint_eq(mtu_of_first(sim), 9000);
+	sim->links.narrow_bytes = 1450;
+	for (uint32_t to = 1; to < 3; to++)
+		network_link(sim, 0, to)->lane[0].fault = LANE_NARROW;
+	load(sim, 0, 1, 20000);
+	ck_assert(sim_run_until(sim, search_has_risen, SEC_NS));
+	ck_assert_msg(mtu_of_first(sim) < sim->links.narrow_bytes, "the search has ended already");
+	sim->links.narrow_bytes = 700;
+	load(sim, 0, 1, 20000);
+	ck_assert_msg(!sim_run_until(sim, sim_settled, 20 * MS_NS), "no frame was too large");
+	ck_assert(sim_run_until(sim, sim_settled, 500 * MS_NS));
+	ck_assert_uint_eq(sim->result.count[COUNT_SHRUNK], 0);
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_receive(void)
 {
@@ -209,5 +249,6 @@ scenario_receive(void)
 	tcase_add_loop_test(tc, data_lost_to_one_and_a_cut, 0, 48);
 	tcase_add_loop_test(tc, large_frames_lost_between_sites, 0, 8);
 	tcase_add_test(tc, large_frames_lost_for_long);
+	tcase_add_loop_test(tc, limit_falls_during_search, 0, 4);
 	return tc;
 }

@@ -607,6 +607,66 @@ START_TEST(common_loss_excludes_nobody)
 }
 END_TEST
 
+static struct {
+	bool is_everywhere;
+	uint32_t answers[3][3][2];	/* to the probes of the detector, and of paths */
+	uint64_t token_ns;	/* when the last token reached the third host */
+} common_loss;
+
+/* The third host loses three of four answers and gets a token only once a second.  The others may
+ * lose every third answer. */
+static enum sim_verdict
+third_loses_most(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+	uint32_t count;
+
+	if (wire_open_sealed(data, len, &header) != TOTEM_ACCEPTED)
+		return FRAME_PASS;
+	if (header.type == WIRE_TOKEN && to == 2) {
+		if (sim->now_ns < common_loss.token_ns + SEC_NS)
+			return FRAME_DROP;
+		common_loss.token_ns = sim->now_ns;
+	}
+	if (header.type != WIRE_PROBE_ACK)
+		return FRAME_PASS;
+	count = common_loss.answers[from][to][(header.flags & WIRE_FLAG_PATH) != 0]++;
+	if (from == 2 || to == 2)
+		return count % 4 != 0 ? FRAME_DROP : FRAME_PASS;
+	return common_loss.is_everywhere && count % 3 == 1 ? FRAME_DROP : FRAME_PASS;
+}
+
+/* A member holds up the ring, but loses less than three times as many answers as the others.  So it
+ * stays.  The same member is excluded where the others lose nothing. */
+START_TEST(worst_of_a_common_loss_stays)
+{
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 810 + (uint64_t) _i, .nodes = 3,
+	    .calm = true });
+	size_t rings;
+
+	sim->timing_default = false;
+	sim->timing.silence_ns = 10 * SEC_NS;
+	sim->no_bridges = true;
+	for (uint32_t i = 0; i < 3; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	sim_run_for(sim, SEC_NS);
+	rings = rings_of(sim, 0);
+	memset(&common_loss, 0, sizeof common_loss);
+	common_loss.is_everywhere = _i % 2 == 0;
+	sim->filter = third_loses_most;
+	for (uint32_t second = 0; second < 40; second++) {
+		load(sim, 0, 1, 64);
+		sim_run_for(sim, SEC_NS);
+	}
+	ck_assert_uint_eq(sim->check.failed, 0);
+	if (common_loss.is_everywhere)
+		ck_assert(in_one_ring(sim, 0, 3) && rings_of(sim, 0) == rings);
+	else
+		ck_assert_uint_gt(sim->result.count[COUNT_SHRUNK], 0);
+	sim = sim_free(sim);
+}
+END_TEST
+
 /* Only a ring that is a majority by itself waits for the end of its promises to a dead host.  One
  * that needs a new node must have it before the lease ends.  The token timeout comes later. */
 START_TEST(dead_host_costs_no_quorum)
@@ -663,6 +723,7 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
 	tcase_add_test(tc, table_of_waits);
 	tcase_add_loop_test(tc, common_loss_excludes_nobody, 0, 12);
+	tcase_add_loop_test(tc, worst_of_a_common_loss_stays, 0, 4);
 	tcase_add_loop_test(tc, dead_host_costs_no_quorum, 0, 8);
 	tcase_add_loop_test(tc, lossy_member_needs_a_majority, 0, 4);
 	return tc;

@@ -10,6 +10,4 @@ vs=${SIM_VS:-test/sim/vs}
 "$vs" --seeds "${SIM_FIRST:-1}" "${SIM_SEEDS_LARGEST:-1}" --nodes-min 64 --nodes-max 64 --jobs 2 \
 	--quiet
 export SIM_MODES=plain
-# In this seed the limit of a path falls again while its size is searched.
-SIM_LINKS=only "$vs" --seed 1491 --nodes 9 --seconds 10 --quiet
 "$vs" --check-mutants

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Searches for bad days that break a bound, and plays those that are kept as scripts.
+ */
+#include <glob.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "test/sim/bounds.h"
+
+#define SEEDS		300u
+#define SCRIPTS		"test/sim/scenarios/bounds/*.day"
+#define EXIT_USAGE	2
+
+static const char usage[] =
+    "bounds                         runs the first seeds, and plays all scripts\n"
+    "bounds FIRST COUNT             runs these seeds, and prints those that fail\n"
+    "bounds SEED                    prints each event of one seed\n"
+    "bounds --write SEED            prints the day of this seed as a script\n"
+    "bounds --shrink FILE           prints a smaller script that fails in the same way\n"
+    "bounds --play FILE [--draw N]  plays a script, or does so with other draws of the network\n"
+    "bounds --story FILE [--draw N] also prints each event\n"
+    "bounds --draws COUNT           plays all scripts with the draws from 1 to COUNT\n";
+
+static uint64_t
+number_of(const char *text)
+{
+	char *end;
+	const uint64_t number = strtoull(text, &end, 10);
+
+	if (*text < '0' || *text > '9' || *end != '\0') {
+		(void) fputs(usage, stderr);
+		exit(EXIT_USAGE);
+	}
+	return number;
+}
+
+static struct bad_day
+script_of(const char *path)
+{
+	struct bad_day day;
+
+	if (!bad_script_read(path, &day))
+		exit(EXIT_USAGE);
+	return day;
+}
+
+/* Returns the number of seeds that fail. */
+static uint64_t
+seeds_run(uint64_t first, uint64_t count, FILE *story)
+{
+	uint64_t failed = 0;
+
+	for (uint64_t seed = first; seed < first + count; seed++) {
+		const struct bad_day day = bad_day_draw(seed);
+		struct verdict verdict;
+
+		if (bad_day_passes(&day, story, &verdict))
+			continue;
+		printf("seed %" PRIu64 ": %s\n", seed, verdict.what);
+		bad_day_print(&day);
+		failed++;
+	}
+	tally_print(stdout);
+	printf("%" PRIu64 " of %" PRIu64 " seeds failed\n", failed, count);
+	return failed;
+}
+
+static bool
+cases_are_reached(const struct bad_day *day, const char *story, struct verdict *verdict)
+{
+	for (size_t i = 0; i < day->case_count; i++) {
+		const char *text = day->reaches[i];
+
+		if (verdict->is_counted[i] || strstr(story, text) != NULL)
+			continue;
+		(void) snprintf(verdict->what, sizeof verdict->what,
+		    "the script does not reach \"%s\"", text);
+		return false;
+	}
+	return true;
+}
+
+/* Only the script's own draw, which is 0, must reach its cases. */
+static bool
+script_passes(const char *path, uint64_t draw, bool prints_story)
+{
+	struct bad_day day = script_of(path);
+	struct verdict verdict;
+	char *story = NULL;
+	size_t len;
+	FILE *out = open_memstream(&story, &len);
+	bool passes;
+
+	if (out == NULL)
+		abort();
+	day.draw = draw;
+	passes = bad_day_passes(&day, out, &verdict);
+	if (fclose(out) != 0)
+		abort();
+	if (passes && draw == 0)
+		passes = cases_are_reached(&day, story, &verdict);
+	if (prints_story)
+		(void) fputs(story, stdout);
+	if (!passes)
+		printf("%s, draw %" PRIu64 ": VIOLATED %s\n", path, draw, verdict.what);
+	free(story);
+	return passes;
+}
+
+/* Returns the number of runs that fail. */
+static uint64_t
+scripts_run(uint64_t first_draw, uint64_t last_draw)
+{
+	const char *top = getenv("srcdir");
+	char pattern[PATH_MAX];
+	glob_t found;
+	uint64_t failed = 0;
+
+	(void) snprintf(pattern, sizeof pattern, "%s/" SCRIPTS, top != NULL ? top : "..");
+	if (glob(pattern, 0, NULL, &found) != 0) {
+		(void) fprintf(stderr, "No script matches %s.  Set srcdir.\n", pattern);
+		exit(EXIT_USAGE);
+	}
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		for (uint64_t draw = first_draw; draw <= last_draw; draw++)
+			failed += !script_passes(found.gl_pathv[i], draw, false);
+	printf("%" PRIu64 " runs of %zu scripts failed\n", failed, found.gl_pathc);
+	globfree(&found);
+	return failed;
+}
+
+static int
+script_shrink(const char *path)
+{
+	struct bad_day day = script_of(path);
+	struct verdict verdict = { .what = "" };
+
+	if (!bad_day_shrink(&day, &verdict)) {
+		(void) fprintf(stderr, "%s passes, so there is nothing to shrink.\n", path);
+		return EXIT_FAILURE;
+	}
+	printf("# %s\n", verdict.what);
+	bad_day_write(&day, stdout);
+	return EXIT_SUCCESS;
+}
+
+static int
+option_run(const char *option, const char *value)
+{
+	if (strcmp(option, "--write") == 0) {
+		const struct bad_day day = bad_day_draw(number_of(value));
+
+		bad_day_write(&day, stdout);
+		return EXIT_SUCCESS;
+	}
+	if (strcmp(option, "--shrink") == 0)
+		return script_shrink(value);
+	if (strcmp(option, "--draws") == 0)
+		return scripts_run(1, number_of(value)) > 0 || number_of(value) == 0;
+	return seeds_run(number_of(option), number_of(value), NULL) > 0 || number_of(value) == 0;
+}
+
+int
+main(int argc, char **argv)
+{
+	const bool prints_story = argc > 1 && strcmp(argv[1], "--story") == 0;
+	const bool plays = prints_story || (argc > 1 && strcmp(argv[1], "--play") == 0);
+
+	(void) setvbuf(stdout, NULL, _IOLBF, 0);
+	if (argc == 1) {
+		const uint64_t failed = seeds_run(1, SEEDS, NULL);
+
+		return failed + scripts_run(0, 0) > 0;
+	}
+	if (argc == 2 && strcmp(argv[1], "--help") == 0)
+		return fputs(usage, stdout) < 0;
+	if (argc == 2)
+		return seeds_run(number_of(argv[1]), 1, stdout) > 0;
+	if (argc == 3 && plays)
+		return !script_passes(argv[2], 0, prints_story);
+	if (argc == 3)
+		return option_run(argv[1], argv[2]);
+	if (argc == 5 && plays && strcmp(argv[3], "--draw") == 0)
+		return !script_passes(argv[2], number_of(argv[4]), prints_story);
+	(void) fputs(usage, stderr);
+	return EXIT_USAGE;
+}

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Writes a bad day as text, and reads it.  Each line has a key and a value, and a missing key means
+ * zero.  Times are in milliseconds, and nodes count from 1.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "test/sim/bounds.h"
+
+#define TIME_MAX_NS	(3600 * SEC_NS)
+
+enum unit { UNIT_NUMBER, UNIT_TIME, UNIT_NODE, UNIT_WORD };
+
+struct field {
+	const char *key;
+	size_t offset, size;
+	enum unit unit;
+	const char *const *words;	/* for each value, and then NULL */
+};
+
+#define FIELD(key, member, unit, words) \
+	{ key, offsetof(struct bad_day, member), sizeof ((struct bad_day *) NULL)->member, \
+	  unit, words }
+#define NUMBER(key, member)		FIELD(key, member, UNIT_NUMBER, NULL)
+#define TIME(key, member)		FIELD(key, member, UNIT_TIME, NULL)
+#define NODE(key, member)		FIELD(key, member, UNIT_NODE, NULL)
+#define WORD(key, member, words)	FIELD(key, member, UNIT_WORD, words)
+
+static const char *const flags[] = { "no", "yes", NULL };
+static const char *const outages[] = { "none", "deaf", "mute", "cut", "pause", NULL };
+static const char *const changes[] = { "none", "stop", "kill", "power", "start", "reload", NULL };
+static const char *const states[TOTEM_STATE_COUNT + 1] = {
+	[TOTEM_IDLE] = "none", [TOTEM_GATHER] = "GATHER", [TOTEM_COMMIT] = "COMMIT",
+	[TOTEM_RECOVERY] = "RECOVERY", [TOTEM_OPERATIONAL] = "OPERATIONAL",
+};
+
+static const struct field fields[] = {
+	NUMBER("seed", seed), NUMBER("nodes", nodes), NUMBER("links", links),
+	WORD("bypass", bypass, flags), TIME("silence", silence_ns), TIME("span", span_ns),
+	TIME("delay", delay_ns), TIME("gap", gap_ns),
+	NODE("bulk-node", bulk), NUMBER("bulk-bytes", bulk_bytes),
+	NODE("sick", sick), WORD("quiet", is_quiet, flags), TIME("frame-cost", cost_ns),
+	NUMBER("in-loss-ppm", in.loss_ppm), TIME("in-delay", in.delay_ns),
+	NUMBER("in-bytes-per-ms", in.bytes_per_ms), TIME("in-queue", in.queue_ns),
+	TIME("in-shared-queue", in.shared_ns),
+	NUMBER("out-loss-ppm", out.loss_ppm), TIME("out-delay", out.delay_ns),
+	NUMBER("out-bytes-per-ms", out.bytes_per_ms), TIME("out-queue", out.queue_ns),
+	TIME("out-shared-queue", out.shared_ns),
+	WORD("outage", outage, outages), NUMBER("outages", outages),
+	TIME("outage-at", outage_at_ns), TIME("outage-for", outage_ns),
+	TIME("outage-between", between_ns),
+	WORD("change", change, changes), NODE("change-node", other),
+	TIME("change-at", change_at_ns), TIME("down-for", down_ns), WORD("ambush", ambush, states),
+};
+#define FIELDS_END	(fields + sizeof fields / sizeof fields[0])
+
+union value {
+	bool flag;
+	uint32_t small;
+	uint64_t large;
+};
+
+static uint64_t
+field_get(const struct field *field, const struct bad_day *day)
+{
+	union value value = { .large = 0 };
+
+	memcpy(&value, (const char *) day + field->offset, field->size);
+	if (field->size == sizeof value.flag)
+		return value.flag;
+	return field->size == sizeof value.small ? value.small : value.large;
+}
+
+/* Returns false if the number does not fit. */
+static bool
+field_set(const struct field *field, struct bad_day *day, uint64_t number)
+{
+	union value value = { .large = number };
+
+	if (field->size == sizeof value.flag)
+		value.flag = number != 0;
+	else if (field->size == sizeof value.small)
+		value.small = (uint32_t) number;
+	memcpy((char *) day + field->offset, &value, field->size);
+	return field_get(field, day) == number;
+}
+
+static void
+time_write(uint64_t ns, FILE *out)
+{
+	(void) fprintf(out, "%" PRIu64, ns / MS_NS);
+	if (ns % MS_NS != 0)
+		(void) fprintf(out, ".%06" PRIu64, ns % MS_NS);
+}
+
+/* The first node has the index 0, and is named all the same where it has a part. */
+static bool
+is_needed(const struct field *field, const struct bad_day *day)
+{
+	if (field->offset == offsetof(struct bad_day, bulk))
+		return day->bulk_bytes != 0;
+	if (field->offset == offsetof(struct bad_day, other))
+		return day->change != CHANGE_NONE;
+	return field->unit == UNIT_NODE || field_get(field, day) != 0;
+}
+
+void
+bad_day_write(const struct bad_day *day, FILE *out)
+{
+	for (const struct field *field = fields; field < FIELDS_END; field++) {
+		const uint64_t value = field_get(field, day);
+
+		if (!is_needed(field, day))
+			continue;
+		(void) fprintf(out, "%s ", field->key);
+		if (field->unit == UNIT_WORD)
+			(void) fputs(field->words[value], out);
+		else if (field->unit == UNIT_TIME)
+			time_write(value, out);
+		else
+			(void) fprintf(out, "%" PRIu64, value + (field->unit == UNIT_NODE));
+		(void) fputc('\n', out);
+	}
+}
+
+static bool
+value_read(const struct field *field, const char *text, uint64_t *ret_value)
+{
+	char *end;
+
+	if (field->unit == UNIT_TIME)
+		return util_milliseconds(text, ret_value) && *ret_value <= TIME_MAX_NS;
+	if (field->unit == UNIT_WORD) {
+		for (*ret_value = 0; field->words[*ret_value] != NULL; ++*ret_value)
+			if (strcmp(field->words[*ret_value], text) == 0)
+				return true;
+		return false;
+	}
+	*ret_value = strtoull(text, &end, 10) - (field->unit == UNIT_NODE);
+	return *text >= '0' && *text <= '9' && *end == '\0';
+}
+
+static bool
+line_read(char *line, struct bad_day *day)
+{
+	char *text = strchr(line, ' ');
+	uint64_t value;
+
+	if (*line == '#' || *line == '\0')
+		return true;
+	if (text == NULL)
+		return false;
+	*text++ = '\0';
+	if (strcmp(line, "reaches") == 0 && day->case_count < BAD_CASES_MAX) {
+		(void) snprintf(day->reaches[day->case_count++], BAD_LINE_BYTES, "%s", text);
+		return *text != '\0';
+	}
+	for (const struct field *field = fields; field < FIELDS_END; field++)
+		if (strcmp(field->key, line) == 0)
+			return value_read(field, text, &value)
+			    && field_set(field, day, value);
+	return false;
+}
+
+bool
+bad_day_is_possible(const struct bad_day *day)
+{
+	if (day->nodes < 2 || day->nodes > BAD_NODES_MAX)
+		return false;
+	if (day->links < 1 || day->links > SIM_LINKS_MAX)
+		return false;
+	if (day->sick >= day->nodes || day->other >= day->nodes || day->bulk >= day->nodes)
+		return false;
+	if (day->in.loss_ppm > MILLION || day->out.loss_ppm > MILLION)
+		return false;
+	if (day->bulk_bytes != 0 && (day->bulk_bytes < 64 || day->bulk_bytes > MILLION))
+		return false;
+	if (day->outages > 0 && (day->outage == OUTAGE_NONE || day->outage_ns == 0))
+		return false;
+	if (day->change == CHANGE_NONE && day->ambush != TOTEM_IDLE)
+		return false;
+	if (day->change != CHANGE_NONE && (day->other == day->sick || day->nodes < 3))
+		return false;
+	if (day->down_ns != 0 && (day->change == CHANGE_NONE || day->change > CHANGE_POWER))
+		return false;
+	return day->silence_ns >= SEC_NS && day->span_ns > 0;
+}
+
+bool
+bad_script_read(const char *path, struct bad_day *ret_day)
+{
+	FILE *in = fopen(path, "r");
+	char line[BAD_LINE_BYTES];
+	unsigned int number = 0;
+	bool is_valid = true;
+
+	if (in == NULL) {
+		perror(path);
+		return false;
+	}
+	*ret_day = (struct bad_day) { .case_count = 0 };
+	for (; is_valid && fgets(line, sizeof line, in) != NULL; number++) {
+		line[strcspn(line, "\n")] = '\0';
+		is_valid = line_read(line, ret_day);
+	}
+	(void) fclose(in);
+	if (!is_valid) {
+		(void) fprintf(stderr, "%s:%u: This line is not valid.\n", path, number);
+		return false;
+	}
+	if (!bad_day_is_possible(ret_day)) {
+		(void) fprintf(stderr, "%s: No cluster can have this day.\n", path);
+		return false;
+	}
+	return true;
+}
