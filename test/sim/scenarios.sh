@@ -5,7 +5,7 @@
 # Plays the recorded scenarios.  Those in scenarios/ are runs of the ring that once failed, or that
 # fail with a mutant.  groups/ has the same for process groups, quorum/ for quorum alone, and
 # progress/ has everyday histories.  No property may be violated.  SIM_DRAWS=N also plays each of
-# them with N other draws of the network.
+# them with N other draws of the network, except those that test/known.sh plays.
 # Those in trace/ are the typical events in the life of a ring.  Their summary must be the same as
 # in NAME.ok.  SIM_UPDATE=yes writes these files again.
 set -u
@@ -19,6 +19,7 @@ play()				# PROGRAM SCENARIO
 {
 	count=$((count + 1))
 	for draw in $(seq 0 "${SIM_DRAWS:-0}"); do
+		grep -qF "${2#"$here"} --draw $draw\`" "$here/../KNOWN-FAILURES.md" && continue
 		"$1" --scenario "$2" --draw "$draw" --quiet && continue
 		echo "$2 failed; to see each event: $1 --scenario $2 --draw $draw --trace"
 		failed=$((failed + 1))

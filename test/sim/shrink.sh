@@ -24,21 +24,21 @@ events() { grep -Ev ' -  +(delay [0-9]+ us|frames of|ambush:)'; }
 
 same_as_seed()			# SEED NODES VARIABLE=VALUE...
 {
-	seed=$1 nodes=$2
+	first=$1 nodes=$2
 	shift 2
-	env "$@" "$vc" --seed "$seed" --nodes "$nodes" --seconds 10 --trace | events >"$dir/run"
-	env "$@" "$vc" --seed "$seed" --nodes "$nodes" --seconds 10 --write "$dir/kept" --quiet &&
+	env "$@" "$vc" --seed "$first" --nodes "$nodes" --seconds 10 --trace | events >"$dir/run"
+	env "$@" "$vc" --seed "$first" --nodes "$nodes" --seconds 10 --write "$dir/kept" --quiet &&
 	    "$vc" --scenario "$dir/kept" --trace | events | cmp - "$dir/run"
 }
 
 # STATUS TEXT LINE [OPTION...]: plays a short everyday history with one more line.
 says()
 {
-	status=$1 text=$2
+	wanted=$1 text=$2
 	printf '%s\n' 'nodes 2' 'mode SIM_QUORUM=progress' '1 start 1,2 missing' "$3" >"$dir/short"
 	shift 3
 	"$vc" --scenario "$dir/short" "$@" >"$dir/said" 2>&1
-	[ $? -eq "$status" ] && grep -q "$text" "$dir/said"
+	[ $? -eq "$wanted" ] && grep -q "$text" "$dir/said"
 }
 
 other_draw()
@@ -64,13 +64,13 @@ acts() { grep -c '^[0-9]' "$1"; }
 made_small()
 {
 	seed=0 status=0
-	while [ $status -eq 0 ] && [ $seed -lt 20 ]; do
+	while [ "$status" -eq 0 ] && [ "$seed" -lt 20 ]; do
 		seed=$((seed + 1))
-		"$1" --seed $seed --mutant "$2" --write "$dir/large" --quiet >"$dir/run"
+		"$1" --seed "$seed" --mutant "$2" --write "$dir/large" --quiet >"$dir/run"
 		status=$?
 	done
-	[ $status -eq 1 ] || return 1
-	"$1" --shrink --seed $seed --mutant "$2" --limit $((40 * patience)) \
+	[ "$status" -eq 1 ] || return 1
+	"$1" --shrink --seed "$seed" --mutant "$2" --limit $((40 * patience)) \
 	    --write "$dir/small" --quiet >"$dir/shrunk"
 	[ $? -eq 1 ] || return 1
 	"$1" --scenario "$dir/small" --mutant "$2" --quiet >"$dir/played"

@@ -188,7 +188,8 @@ settings_take(struct sim *sim, const struct plan *plan)
 void
 day_files_init(struct sim *sim)
 {
-	struct plan unkept, *chosen = day_of(sim)->record != NULL ? day_of(sim)->record : &unkept;
+	struct plan unkept = { 0 };
+	struct plan *chosen = day_of(sim)->record != NULL ? day_of(sim)->record : &unkept;
 
 	if (sim->options.plan != NULL) {
 		settings_take(sim, sim->options.plan);
