@@ -32,7 +32,6 @@ enum property {
 
 struct check {
 	bool needs_old;		/* V5: the next ring must have an old member */
-	uint64_t old_count;	/* of these cases */
 	struct history *history;
 	uint32_t only;			/* the only property to check, as for mutants; 0: all */
 	enum property failed;		/* the violated property; 0: none */

@@ -33,8 +33,11 @@ c01_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	s = &trace->session[event->session];
 	/* Engines that are not synchronised know different parts of a group. */
-	known = event->kind == CPG_CONFCHG && !event->tag.synchronised ? 0 :
-	    hash_map_get(trace->places, trace_place_key(event));
+	known = hash_map_get(trace->places, trace_place_key(event));
+	if (event->kind == CPG_CONFCHG && !event->tag.synchronised && known != 0
+	    && known != trace_content(event) && EXCUSED("C1 views differ before synchronisation"))
+		known = 0;
+	CHECKED("C1 one event at each place");
 	if (event->tag.place == 0)
 		judge_fail(sim, C1_ORDER, "%s has a callback that is at no place of the order",
 		    judge_session(sim, event->session));
@@ -46,6 +49,7 @@ c01_event(struct sim *sim, const struct cpg_event *event)
 	if (event->kind != CPG_CONFCHG || s->view_place == 0)
 		return;
 	other = trace_closed(trace, s, event);
+	CHECKED("C1 the same messages between two changes");
 	if (other != NULL && other->change != trace_change(event))
 		judge_fail(sim, C1_ORDER, "%s and %s go through the same change and get"
 		    " different lists of who left or joined, or why",
@@ -135,6 +139,7 @@ c01_final(struct sim *sim)
 
 	for (size_t i = 0; i < trace->session_count; i++)
 		c01_steps(&graph, &trace->session[i]);
+	CHECKED("C1 one order of all callbacks");
 	left = c01_circles(&graph);
 	if (left > 0)
 		judge_fail(sim, C1_ORDER, "there is no one order of all callbacks: %zu places are"

@@ -56,6 +56,7 @@ c02_event(struct sim *sim, const struct cpg_event *event)
 	if (event->kind != CPG_CONFCHG || event->session == NONE)
 		return;
 	s = &cpg_of(sim)->trace.session[event->session];
+	CHECKED("C2 arithmetic of views");
 	if (c02_twice(event->members, event->member_count)
 	    || c02_twice(event->left, event->left_count)
 	    || c02_twice(event->joined, event->joined_count))

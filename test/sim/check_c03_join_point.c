@@ -35,6 +35,7 @@ c03_event(struct sim *sim, const struct cpg_event *event)
 			    judge_message(sim, event->message));
 		return;
 	}
+	CHECKED("C3 point of joining");
 	if (s->view_place == 0) {
 		if (!c03_in(event->joined, event->joined_count, s)
 		    || !c03_in(event->members, event->member_count, s) || event->group != s->group)

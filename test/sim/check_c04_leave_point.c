@@ -74,6 +74,7 @@ c04_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	}
 	s = &cpg_of(sim)->trace.session[event->session];
+	CHECKED("C4 no callback after a leave");
 	if (s->seen_leave)
 		judge_fail(sim, C4_LEAVE_POINT, "%s gets a callback after it has left",
 		    judge_session(sim, event->session));
@@ -81,6 +82,7 @@ c04_event(struct sim *sim, const struct cpg_event *event)
 		const struct place *left = &event->left[i];
 		bool gone = left->reason == CPG_REASON_NODEDOWN;
 
+		CHECKED("C4 the reason of a leave");
 		if (gone ? !c04_node_gone(sim, event, s, left->node) : event->tag.boundary
 		    || !c04_true(sim, event, left))
 			judge_fail(sim, C4_LEAVE_POINT, "%s is told that %" PRIu32 ":%" PRIu32
@@ -100,7 +102,7 @@ c04_final(struct sim *sim)
 		const struct session *s = &trace->session[i];
 
 		if (s->end == SESSION_LIVE && s->leave_ok && !s->seen_leave
-		    && !cpg_of(sim)->client[s->host * CPG_CLIENTS_MAX + s->client].stuck)
+		    && !judge_is_stuck(sim, s))
 			judge_fail(sim, C4_LEAVE_POINT, "%s has left and never saw that change",
 			    judge_session(sim, i));
 	}

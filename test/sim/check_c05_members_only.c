@@ -44,8 +44,10 @@ c05_event(struct sim *sim, const struct cpg_event *event)
 	if (event->kind != CPG_DELIVER || event->session == NONE)
 		return;
 	s = &cpg_of(sim)->trace.session[event->session];
-	if (s->view_place == 0 || trace_view_has(s, event->node, event->pid)
-	    || c05_just_gone(sim, event, s))
+	CHECKED("C5 members only");
+	if (s->view_place == 0 || trace_view_has(s, event->node, event->pid))
+		return;
+	if (c05_just_gone(sim, event, s) && EXCUSED("C5 SAFE messages of a node that has gone"))
 		return;
 	judge_fail(sim, C5_MEMBERS_ONLY, "%s gets %s from %" PRIu32 ":%" PRIu32 ", no member",
 	    judge_session(sim, event->session), judge_message(sim, event->message), event->node,

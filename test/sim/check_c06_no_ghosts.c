@@ -28,6 +28,7 @@ c06_compare(struct sim *sim, const char *who, uint32_t host, uint32_t group,
 			judge_fail(sim, C6_NO_GHOSTS, "%s does not know member %s", who,
 			    judge_session(sim, i));
 	}
+	CHECKED("C6 no ghosts");
 	if (present != count)
 		judge_fail(sim, C6_NO_GHOSTS, "%s knows %zu members of g%" PRIu32 ", %zu live:"
 		    " a ghost", who, count, group, present);
@@ -54,7 +55,7 @@ c06_final(struct sim *sim)
 		const struct session *s = &trace->session[i];
 
 		if (trace_present(sim, s, s->host, s->group)
-		    && !cpg_of(sim)->client[s->host * CPG_CLIENTS_MAX + s->client].stuck)
+		    && !judge_is_stuck(sim, s))
 			c06_compare(sim, judge_session(sim, i), s->host, s->group, s->view,
 			    s->view_count);
 	}

@@ -17,6 +17,7 @@ c07_event(struct sim *sim, const struct cpg_event *event)
 	if (event->message == NONE)
 		return;
 	m = &cpg_of(sim)->trace.message[event->message];
+	CHECKED("C7 a refused message is not delivered");
 	if (event->kind == CPG_DELIVER && m->sent == SENT_NOT)
 		judge_fail(sim, C7_SELF_DELIVERY, "%s gets %s, which was refused",
 		    judge_session(sim, event->session), judge_message(sim, event->message));
@@ -32,6 +33,7 @@ c07_complete(struct sim *sim, uint32_t session, const char *when)
 	const struct trace *trace = &cpg_of(sim)->trace;
 	const struct session *s = &trace->session[session];
 
+	CHECKED("C7 self-delivery");
 	for (size_t i = 0; i < s->sent_count; i++)
 		if (trace->message[s->sent[i]].sent == SENT_OK && !trace_has(s, s->sent[i]))
 			judge_fail(sim, C7_SELF_DELIVERY, "%s: %s, taken at %" PRIu64 " ms, did"
@@ -51,7 +53,7 @@ c07_final(struct sim *sim)
 		if (s->seen_leave)
 			c07_complete(sim, i, "it left");
 		else if (s->end == SESSION_LIVE && s->join_ok
-		    && !cpg_of(sim)->client[s->host * CPG_CLIENTS_MAX + s->client].stuck)
+		    && !judge_is_stuck(sim, s))
 			c07_complete(sim, i, "all is at rest");
 	}
 }

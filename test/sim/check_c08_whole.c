@@ -22,6 +22,7 @@ c08_event(struct sim *sim, const struct cpg_event *event)
 	if (event->kind != CPG_DELIVER || event->session == NONE)
 		return;
 	s = &trace->session[event->session];
+	CHECKED("C8 whole and once");
 	if (event->message == NONE) {
 		judge_fail(sim, C8_WHOLE, "%s gets %zu bytes from %" PRIu32 ":%" PRIu32
 		    " that were never sent", judge_session(sim, event->session), event->len,

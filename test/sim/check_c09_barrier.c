@@ -19,6 +19,7 @@ c09_event(struct sim *sim, const struct cpg_event *event)
 		return;
 	s = &cpg_of(sim)->trace.session[event->session];
 	m = &cpg_of(sim)->trace.message[event->message];
+	CHECKED("C9 barrier");
 	if (!event->tag.transitional && !event->tag.synchronised)
 		judge_fail(sim, C9_BARRIER, "%s gets %s before the engines of its ring were"
 		    " synchronised", judge_session(sim, event->session),

@@ -22,7 +22,7 @@ c11_lingers(const struct sim *sim, const struct session *s)
 		if (old->node == s->node && old->pid == s->pid && old->group == s->group
 		    && old->daemon == s->daemon
 		    && (old->end == SESSION_DIED || old->end == SESSION_CUT))
-			return true;
+			return EXCUSED("C11 a dead process with that pid may linger");
 	}
 	return false;
 }
@@ -44,6 +44,7 @@ c11_event(struct sim *sim, const struct cpg_event *event)
 	s = &cpg_of(sim)->trace.session[event->session];
 	if (event->value == CS_ERR_EXIST && c11_lingers(sim, s))
 		return;
+	CHECKED("C11 the result of a join");
 	if (event->value != CS_OK && event->value != CS_ERR_TRY_AGAIN
 	    && event->value != CS_ERR_LIBRARY)
 		judge_fail(sim, C11_REJOIN, "%s is no member and joins with result %" PRIu32,
@@ -62,7 +63,7 @@ c11_final(struct sim *sim)
 		const struct session *s = &trace->session[i];
 
 		if (s->end == SESSION_LIVE && s->join_ok && !s->seen_join
-		    && !cpg_of(sim)->client[s->host * CPG_CLIENTS_MAX + s->client].stuck)
+		    && !judge_is_stuck(sim, s))
 			judge_fail(sim, C11_REJOIN, "the join of %s was granted at %" PRIu64
 			    " ms and never seen", judge_session(sim, i), s->join_ns / MS_NS);
 	}

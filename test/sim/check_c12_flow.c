@@ -39,6 +39,7 @@ c12_flow(struct sim *sim, const struct cpg_event *event)
 
 	if (limit < c12_event_bytes_max(cpg))
 		limit = c12_event_bytes_max(cpg);
+	CHECKED("C12 the limits of the backlog");
 	if (flow->counted_bytes > limit)
 		judge_fail(sim, C12_FLOW, "%" PRIu64 " bytes wait for processes of node %" PRIu32
 		    ", %zu is the limit", flow->counted_bytes, event->node,
@@ -66,6 +67,7 @@ c12_cut(struct sim *sim, const struct cpg_event *event)
 	bool reads = cut->read_bytes >= cpg->grace_ns * READS_BYTES_SECOND / SEC_NS;
 	const char *who = judge_session(sim, event->session);
 
+	CHECKED("C12 the right process is cut off");
 	if (!cut->for_room && reads)
 		judge_fail(sim, C12_FLOW, "%s is cut off although it reads: %" PRIu64
 		    " bytes lately", who, cut->read_bytes);

@@ -42,6 +42,7 @@ prefix_deliver(struct sim *sim, const struct cpg_event *event)
 	const uint32_t *sent = trace->session[m->session].sent;
 	uint64_t *start = prefix_start(sim, event->session, event->node, event->pid);
 
+	CHECKED("C18 prefix");
 	for (uint32_t i = m->number; i-- > 0 && sent[i] >= *start;)
 		if (trace->message[sent[i]].sent == SENT_OK)
 			judge_fail(sim, C18_PREFIX, "%s gets %s without the earlier %s",

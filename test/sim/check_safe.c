@@ -23,7 +23,7 @@ safe_session(const struct trace *trace, const struct place *member, uint32_t gro
 		if (s->node != member->node || s->pid != member->pid || s->group != group
 		    || s->end == SESSION_NEVER)
 			continue;
-		if (found != NONE)
+		if (found != NONE && EXCUSED("C14 a process has joined several times"))
 			return NONE;
 		found = i;
 	}
@@ -38,7 +38,9 @@ safe_event(struct sim *sim, const struct cpg_event *event)
 	size_t word = event->message / 64;
 
 	if (event->kind != CPG_DELIVER || event->session == NONE || event->message == NONE
-	    || !trace->message[event->message].safe || event->tag.transitional)
+	    || !trace->message[event->message].safe)
+		return;
+	if (event->tag.transitional && EXCUSED("C14 delivery in a transitional configuration"))
 		return;
 	s = &trace->session[event->session];
 	for (size_t i = 0; i < s->view_count; i++) {
@@ -65,7 +67,7 @@ safe_past(struct sim *sim, const struct session *s, uint64_t ring)
 		if (s->ring[i] == ring)
 			return true;
 	return s->end == SESSION_LIVE && s->join_ok && !s->leave_called
-	    && !cpg_of(sim)->client[s->host * CPG_CLIENTS_MAX + s->client].stuck;
+	    && !judge_is_stuck(sim, s);
 }
 
 static void
@@ -79,6 +81,7 @@ safe_final(struct sim *sim)
 
 		if (s->owed_words == 0 || safe_session(trace, &self, s->group) != i)
 			continue;
+		CHECKED("C14 SAFE messages reach all members");
 		for (uint32_t m = 0; m < s->owed_words * 64; m++)
 			if ((s->owed[m / 64] >> (m % 64) & 1) != 0 && !trace_has(s, m)
 			    && safe_past(sim, s, trace->message[m].ring))

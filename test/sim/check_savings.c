@@ -44,6 +44,7 @@ savings_held(const struct sim *sim, const struct ledger_replica *here,
 		    && ledger->replica[i].members > 0
 		    && (order->holders[i / 64] >> (i % 64) & 1) != 0)
 			return true;
+	(void) EXCUSED("C13 all holders of a transaction are gone");
 	return false;
 }
 
@@ -82,6 +83,7 @@ savings_replica(struct sim *sim, const struct ledger_replica *replica)
 
 	for (size_t i = 0; i < ledger->order_count; i++)
 		savings_order(sim, replica, &ledger->order[i], &known);
+	CHECKED("C13 the books hold the orders");
 	if (known != replica->entry_count)
 		judge_fail(sim, C13_SAVINGS, "%zu of %zu transactions of replica %" PRIu32 ":%"
 		    PRIu32 " were never asked for", replica->entry_count - known,
@@ -95,6 +97,8 @@ savings_replica(struct sim *sim, const struct ledger_replica *replica)
 			    PRId64, replica->node, replica->pid, replica->balance[i], i, sum[i]);
 		if (sum[i] < 0)
 			cpg_counted(sim, CPG_COUNT_OVERDRAWN);
+		if (sum[i] < 0 && ledger->merged != 0)
+			(void) EXCUSED("C13 a merge overdraws an account");
 		if (sum[i] < 0 && ledger->merged == 0)
 			judge_fail(sim, C13_SAVINGS, "account %" PRIu32 " is overdrawn, and books"
 			    " never differed", i);
@@ -113,8 +117,9 @@ savings_final(struct sim *sim)
 		if (!replica->alive || replica->members == 0)
 			continue;
 		savings_replica(sim, replica);
-		if (sim->forever)
-			continue;	/* not all replicas are together */
+		if (sim->forever && EXCUSED("C13 a permanent cut separates replicas"))
+			continue;
+		CHECKED("C13 replicas have equal books");
 		if (first != NULL && replica->digest != first->digest)
 			judge_fail(sim, C13_SAVINGS, "replicas %" PRIu32 ":%" PRIu32 " and %"
 			    PRIu32 ":%" PRIu32 " have different books", first->node, first->pid,

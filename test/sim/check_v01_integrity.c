@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v01_deliver(struct check *check, const struct event *event)
@@ -15,6 +16,7 @@ v01_deliver(struct check *check, const struct event *event)
 	const struct history *h = check->history;
 	const struct message *m;
 
+	CHECKED("V1 a delivered message was sent");
 	if (event->message == NONE) {
 		check_fail(check, V1_INTEGRITY, "%s delivers %zu bytes of node %" PRIu32
 		    " at seq %" PRIu32 " that nobody sent",

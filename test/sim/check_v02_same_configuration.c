@@ -6,6 +6,7 @@
  * application's message gets its place only after C was synchronised at its sender.
  */
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v02_originate(struct check *check, const struct event *event)
@@ -17,6 +18,7 @@ v02_originate(struct check *check, const struct event *event)
 	if (event->message == NONE)
 		return;
 	m = &h->message[event->message];
+	CHECKED("V2 a message is ordered once");
 	if (m->ring != NONE)
 		check_fail(check, V2_SAME_CONFIGURATION, "%s is ordered twice, in %s and in %s",
 		    check_message(h, event->message), check_ring(h, m->ring),
@@ -42,6 +44,7 @@ v02_event(struct check *check, const struct event *event)
 		return;
 	period = history_period(h, event->proc);
 	m = &h->message[event->message];
+	CHECKED("V2 a message is delivered in its ring");
 	if (period == NULL || m->ring != period->ring)
 		check_fail(check, V2_SAME_CONFIGURATION, "%s delivers %s of %s in %s",
 		    check_proc(h, event->proc), check_message(h, event->message),

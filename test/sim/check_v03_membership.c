@@ -7,6 +7,7 @@
 #include <inttypes.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v03_configuration(struct check *check, const struct event *event)
@@ -15,6 +16,7 @@ v03_configuration(struct check *check, const struct event *event)
 	uint32_t procs[TOTEM_NODES_MAX];
 	const char *kind = event->kind == EVENT_REGULAR ? "regular" : "transitional";
 
+	CHECKED("V3 the members of a configuration");
 	if (event->member_count == 0 || event->member_count > TOTEM_NODES_MAX) {
 		check_fail(check, V3_MEMBERSHIP, "%s installs a %s configuration of %zu members",
 		    check_proc(h, event->proc), kind, event->member_count);
@@ -49,6 +51,7 @@ v03_deliver(struct check *check, const struct event *event)
 	}
 	ring = &h->ring[period->ring];
 	origin = history_proc_find(h, event->origin, event->origin_incarnation);
+	CHECKED("V3 a sender is a member");
 	if (!procs_have(ring->member, ring->member_count, origin))
 		check_fail(check, V3_MEMBERSHIP, "%s delivers in %s from node %" PRIu32
 		    " (%s), no member", check_proc(h, event->proc), check_ring(h, period->ring),

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v04_event(struct check *check, const struct event *event)
@@ -19,6 +20,7 @@ v04_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	p = &h->proc[event->proc];
+	CHECKED("V4 ring numbers grow");
 	if (event->ring.seq <= p->ring_seq_max
 	    || (uint32_t) event->ring.seq <= (uint32_t) p->ring_seq_max) {
 		check_fail(check, V4_IDS, "%s installs %s after one of sequence %" PRIx64,
@@ -31,6 +33,7 @@ v04_event(struct check *check, const struct event *event)
 	ring = history_ring_find(h, &event->ring);
 	if (ring == NONE || !h->ring[ring].known || event->member_count > TOTEM_NODES_MAX)
 		return;
+	CHECKED("V4 an id has one set of members");
 	if (history_members(h, event, procs) < 0
 	    || !procs_equal(procs, event->member_count, h->ring[ring].member,
 	    h->ring[ring].member_count))

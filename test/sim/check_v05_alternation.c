@@ -12,6 +12,7 @@
 
 #include "exec/base/seq.h"
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v05_transitional(struct check *check, const struct event *event)
@@ -41,6 +42,7 @@ v05_transitional(struct check *check, const struct event *event)
 	if (move == NONE || h->move[move].first == NONE)
 		return;
 	other = history_period_in(h, h->move[move].first, period->ring);
+	CHECKED("V5 the transitional has one place");
 	if (other != NULL && (other->regular_sum != period->sum
 	    || other->regular_count != period->count))
 		check_fail(check, V5_ALTERNATION, "%s places the transitional of %s after %" PRIu32
@@ -81,12 +83,12 @@ v05_old_check(struct check *check, const struct event *event)
 	const struct history *h = check->history;
 
 	check->needs_old = false;
-	check->old_count++;
 	for (size_t i = 0; i < event->member_count; i++) {
 		const uint32_t proc = history_proc_find(h, event->members[i].node_id,
 		    event->members[i].incarnation);
 
-		if (proc != NONE && h->proc[proc].is_old)
+		if (proc != NONE && h->proc[proc].is_old
+		    && EXCUSED("V5 an early transitional beside an earlier level"))
 			return;
 	}
 	check_fail(check, V5_ALTERNATION, "%s got the transitional before %s too soon",
@@ -103,6 +105,7 @@ v05_regular(struct check *check, const struct event *event)
 		return;
 	if (check->needs_old)
 		v05_old_check(check, event);
+	CHECKED("V5 a transitional comes between two rings");
 	if (period->move == NONE)
 		check_fail(check, V5_ALTERNATION, "%s installs %s after %s without a transitional",
 		    check_proc(h, event->proc), check_ring_id(&event->ring),
@@ -126,7 +129,11 @@ v05_deliver(struct check *check, const struct event *event)
 	    || event->guarantee == TOTEM_SAFE)
 		return;
 	last = h->message[p->delivery[p->delivery_count - 1]].seq;
-	if (seq_diff(event->seq, last) > 1 || v05_may_be_cut(h, &h->move[period->move]))
+	CHECKED("V5 the transitional comes as late as possible");
+	if (seq_diff(event->seq, last) > 1)
+		return;
+	if (v05_may_be_cut(h, &h->move[period->move])
+	    && EXCUSED("V5 an early transitional after a possible bypass"))
 		return;
 	check->needs_old = v05_may_meet_old(h, &h->ring[period->ring]);
 	if (!check->needs_old)

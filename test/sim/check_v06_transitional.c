@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v06_transitional(struct check *check, const struct event *event)
@@ -37,6 +38,7 @@ v06_transitional(struct check *check, const struct event *event)
 			    check_ring(h, to));
 	}
 	move = to == NONE ? NONE : history_move_find(h, period->ring, to);
+	CHECKED("V6 processes agree on the transitional");
 	if (move != NONE && !procs_equal(procs, count, h->move[move].member,
 	    h->move[move].member_count))
 		check_fail(check, V6_TRANSITIONAL, "%s: another transitional from %s to %s than at"
@@ -67,6 +69,7 @@ v06_regular(struct check *check, const struct event *event)
 	if (period == NULL || period->move == NONE)
 		return;
 	move = &h->move[period->move];
+	CHECKED("V6 the transitional has those that move");
 	if (!procs_have(move->member, move->member_count, event->proc))
 		check_fail(check, V6_TRANSITIONAL, "%s moves from %s to %s, but is not in the"
 		    " transitional", check_proc(h, event->proc), check_ring(h, move->from),

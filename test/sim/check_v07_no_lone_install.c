@@ -6,6 +6,7 @@
  * has installed a later configuration.
  */
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v07_period(struct check *check, uint32_t proc, const struct period *period)
@@ -19,6 +20,7 @@ v07_period(struct check *check, uint32_t proc, const struct period *period)
 
 		if (history_period_in(h, q, period->ring) != NULL)
 			continue;
+		CHECKED("V7 a member never installed its ring");
 		if (move == NULL && h->proc[proc].alive)
 			check_fail(check, V7_NO_LONE_INSTALL, "%s stays in %s, which %s never"
 			    " installed", check_proc(h, proc), check_ring(h, period->ring),

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v08_event(struct check *check, const struct event *event)
@@ -17,6 +18,7 @@ v08_event(struct check *check, const struct event *event)
 	if (event->kind != EVENT_REGULAR)
 		return;
 	period = history_period(h, event->proc);
+	CHECKED("V8 self-delivery");
 	if (period != NULL && period->own_open > 0)
 		check_fail(check, V8_SELF_DELIVERY, "%s leaves %s with %" PRIu32 " messages of its"
 		    " own undelivered, the last %s", check_proc(h, event->proc),

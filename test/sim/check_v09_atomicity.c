@@ -7,6 +7,7 @@
 #include <inttypes.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 /* Returns the first message of this ring that only one of the two processes has delivered. */
 static uint32_t
@@ -36,6 +37,7 @@ v09_event(struct check *check, const struct event *event)
 	if (move->first == NONE)
 		return;
 	other = history_period_in(h, move->first, period->ring);
+	CHECKED("V9 failure atomicity");
 	if (other == NULL || (other->sum == period->sum && other->count == period->count))
 		return;
 	check_fail(check, V9_ATOMICITY, "%s (%" PRIu32 " messages) and %s (%" PRIu32 ") go from %s"

@@ -5,6 +5,7 @@
  * that the sender had sent or delivered before it.
  */
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 /* Checks the messages that the origin had delivered in the ring before it sent `m`.  It remembers
  * how far it came, because the origin's next message needs the same ones and a few more. */
@@ -46,6 +47,7 @@ v10_event(struct check *check, const struct event *event)
 	m = &h->message[event->message];
 	if (period == NULL || m->ring != period->ring)
 		return;
+	CHECKED("V10 causal order");
 	if (m->previous != NONE && !history_delivered(h, event->proc, m->previous)) {
 		check_fail(check, V10_CAUSAL, "%s delivers %s before %s of the same sender",
 		    check_proc(h, event->proc), check_message(h, event->message),

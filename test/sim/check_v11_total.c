@@ -16,6 +16,7 @@
 
 #include "exec/base/seq.h"
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 static void
 v11_originate(struct check *check, const struct event *event)
@@ -34,6 +35,7 @@ v11_originate(struct check *check, const struct event *event)
 	if (last == NULL)
 		return;
 	step = seq_diff(event->seq, last->seq);
+	CHECKED("V11 places grow");
 	if (step < 0 || (step == 0 && last->origin != event->proc))
 		check_fail(check, V11_TOTAL, "%s takes place %" PRIu32 " in %s after %s took %"
 		    PRIu32, check_message(h, event->message), event->seq,
@@ -48,6 +50,7 @@ v11_term(struct check *check, const struct event *event)
 	const struct period *period = history_period(h, event->proc);
 	const struct ring *ring = &h->ring[period->ring];
 
+	CHECKED("V11 a term has one cut");
 	if (period->term < ring->cut_count && ring->cut[period->term] != event->seq)
 		check_fail(check, V11_TOTAL, "%s has another cut", check_proc(h, event->proc));
 	for (size_t i = ring->order_count; i-- > 0;) {
@@ -73,7 +76,7 @@ v11_owed(const struct history *h, const struct move *move, uint32_t ring, uint32
 	for (size_t i = 0; i < move->member_count; i++) {
 		period = history_period_in(h, move->member[i], ring);
 		if (period != NULL && period->recoveries > 1)
-			return true;
+			return EXCUSED("V11 messages are owed from an earlier recovery");
 	}
 	return false;
 }
@@ -92,6 +95,7 @@ v11_skips(struct check *check, uint32_t proc, const struct period *period, uint3
 
 		if (m == NULL)
 			continue;
+		CHECKED("V11 a message is left out");
 		if (move == NULL)
 			check_fail(check, V11_TOTAL, "%s leaves out %s in the regular %s",
 			    check_proc(h, proc), check_message(h, ring->order[i]),
@@ -120,6 +124,7 @@ v11_deliver(struct check *check, const struct event *event)
 	    && history_placed(h, m->ring, m->order, h->ring[m->ring].cut_count) == NULL))
 		check_fail(check, V11_TOTAL, "%s delivers %s, which has no place in its term",
 		    check_proc(h, event->proc), check_message(h, event->message));
+	CHECKED("V11 total order");
 	if (m->order < period->order_next) {
 		check_fail(check, V11_TOTAL, "%s delivers %s too late: the order of %s is past it",
 		    check_proc(h, event->proc), check_message(h, event->message),

@@ -6,6 +6,7 @@
  * configuration, this holds for the members of that one.
  */
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 /* The process `q` has left `ring`, or the run is over.  It must have delivered all messages that
  * others delivered as safe there. */
@@ -52,6 +53,7 @@ v12_deliver(struct check *check, const struct event *event)
 	if (m->ring != period->ring || (period->move == NONE && m->safe_in_ring)
 	    || (period->move != NONE && m->safe_in_move == period->move))
 		return;
+	CHECKED("V12 safe delivery");
 	member = period->move == NONE ? h->ring[period->ring].member :
 	    h->move[period->move].member;
 	count = period->move == NONE ? h->ring[period->ring].member_count :

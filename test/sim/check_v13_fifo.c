@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "test/sim/check.h"
+#include "test/support/tally.h"
 
 /* What one process got from one sender, by queue. */
 struct v13_pair {
@@ -59,6 +60,7 @@ v13_deliver(struct check *check, const struct event *event)
 	struct v13_pair *pair = v13_pair(check, event->proc, m->origin);
 	uint32_t expected = pair->next[m->queue];
 
+	CHECKED("V13 FIFO");
 	if (pair->seen[m->queue] && m->place < expected) {
 		check_fail(check, V13_FIFO, "%s delivers %s after a later one of that sender",
 		    check_proc(h, event->proc), check_message(h, event->message));

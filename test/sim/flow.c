@@ -79,6 +79,7 @@ flow_rotation(struct sim *sim, const struct host *host, const struct wire_token 
 	uint32_t all = flow_window(sim);
 	uint32_t most = all + members * (all / (4 * members) + 1) + KEPT_FRAMES;
 
+	CHECKED("flow: the window of a rotation");
 	if (numbered > most)
 		flow_fail(sim, host, "frames numbered in a rotation", numbered, most);
 	if (token->fcc > numbered)
@@ -104,6 +105,7 @@ flow_braked(struct sim *sim, const struct host *host, const struct wire_token *t
 
 	if (before->brake == 0)
 		return;
+	CHECKED("flow: a braked token");
 	if (numbered > most)
 		flow_fail(sim, host, "frames numbered at a visit of a braked token", numbered,
 		    most);
@@ -124,6 +126,7 @@ flow_asked(struct sim *sim, const struct host *host, const struct wire_token *to
 		return;		/* the daemons ask by themselves */
 	for (uint32_t i = 0; i < sim->host_count; i++)
 		nobody = nobody && !sim->host[i].brake && sim->host[i].brake_ns < last_ns;
+	CHECKED("flow: the token counts the brakes");
 	if (host->brake && host->brake_ns < last_ns && token->brake == 0)
 		flow_fail(sim, host, "members that ask to slow down, as this one does", 0, 1);
 	if (nobody && token->brake > 0)
@@ -148,10 +151,12 @@ flow_repeated(struct sim *sim, struct host *host)
 		least_ns = longest_ns;
 
 	/* A sick member has its turn with several copies at once. */
-	if (span_ns == 0 && totem_stats(host->totem)->terms > 1)
+	if (span_ns == 0 && totem_stats(host->totem)->terms > 1
+	    && EXCUSED("flow: a sick member gets copies of the token"))
 		return;
 	if (span_ns == 0 && flow->repeat_ns > REPEAT_NS && ++flow->copies < REPEAT_COPIES)
 		return;
+	CHECKED("flow: the pause before a token is repeated");
 	flow->copies = 0;
 	/* A token with the mark HOLD is repeated when the holder before repeats it. */
 	if ((flow->flags & WIRE_TOKEN_HOLD) == 0 && span_ns < least_ns)

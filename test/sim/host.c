@@ -76,7 +76,10 @@ host_commit_failed(struct sim *sim, const struct host *host)
 			calm_ns = sim->host[i].storage.written_ns;
 	if (sim->ghost_ns > calm_ns)
 		calm_ns = sim->ghost_ns;
-	if (sim->healed_ns == 0 || sim->forever || sim->now_ns < calm_ns + COMMIT_CALM_NS)
+	if (sim->healed_ns == 0 || sim->forever || sim->now_ns < sim->healed_ns + COMMIT_CALM_NS)
+		return;
+	if (sim->now_ns < calm_ns + COMMIT_CALM_NS
+	    && EXCUSED("V14 a slow disk or a late frame delays a commit"))
 		return;
 	check_fail(&sim->check, V14_LIVENESS, "%s: COMMIT timed out although nothing was wrong for"
 	    " %" PRIu64 " ms", check_proc(&sim->history, host->proc),
@@ -321,15 +324,6 @@ host_reserve(struct sim *sim, struct host *host, uint64_t ring_seq)
 }
 
 static void
-host_notice(struct sim *sim, struct host *host, const struct totem_output *output)
-{
-	if (output->notice == TOTEM_NOTICE_FAILED_TO_RECEIVE
-	    || output->notice == TOTEM_NOTICE_NOT_RECEIVED || output->notice == TOTEM_NOTICE_LOSSY
-	    || output->notice == TOTEM_NOTICE_PARTED || output->notice == TOTEM_NOTICE_UNANSWERED)
-		quarantine_begin(sim, host, output->node, output->value);
-}
-
-static void
 host_carry_out(struct sim *sim, struct host *host)
 {
 	struct totem_output output;
@@ -354,7 +348,7 @@ host_carry_out(struct sim *sim, struct host *host)
 			host_configuration(sim, host, &output.config);
 			break;
 		case TOTEM_NOTICE:
-			host_notice(sim, host, &output);
+			quarantine_notice(sim, host, &output);
 			break;
 		}
 	}

@@ -227,14 +227,23 @@ void
 lanes_delivered(struct sim *sim, const struct host *host, uint32_t message)
 {
 	const uint64_t submitted_ns = sim->history.message[message].submitted_ns;
-	const uint64_t most_ns = submitted_ns < sim->links.narrow_ns ? NARROW_NS : DELIVERY_NS;
+	const uint64_t took_ns = sim->now_ns - submitted_ns;
 
-	if (!sim->links.only || submitted_ns < sim->links.excused_ns
-	    || sim->now_ns - submitted_ns <= most_ns || !sim->load_on)
+	if (!sim->links.only || !sim->load_on)
+		return;
+	if (submitted_ns >= sim->links.excused_ns)
+		CHECKED("links: a message is delivered in time");
+	if (took_ns <= DELIVERY_NS)
+		return;
+	if (sim->links.excused_ns == NEVER && EXCUSED("links: one link is slow"))
+		return;
+	if (submitted_ns < sim->links.excused_ns && EXCUSED("links: a node pauses"))
+		return;
+	if (submitted_ns < sim->links.narrow_ns && took_ns <= NARROW_NS
+	    && EXCUSED("links: the size of packets falls on all links"))
 		return;
 	check_fail(&sim->check, V14_LIVENESS, "%s: a message took %" PRIu64 " ms although each "
-	    "pair had a sound path", check_proc(&sim->history, host->proc),
-	    (sim->now_ns - submitted_ns) / MS_NS);
+	    "pair had a sound path", check_proc(&sim->history, host->proc), took_ns / MS_NS);
 	sim->check.failed_at_ns = sim->now_ns;
 }
 
@@ -277,6 +286,7 @@ pause_run(struct sim *sim, struct host *host)
 	sim_run_for(sim, PAUSE_NS);
 	host_resume(sim, host);
 	load_run(sim, SEC_NS);
+	CHECKED("links: a pause fails no path");
 	if (paths_down(sim) != before)
 		check_fail(&sim->check, V14_LIVENESS, "the pause of a node has failed a path");
 }
@@ -289,6 +299,7 @@ widening_run(struct sim *sim)
 
 	lanes_mend(sim);
 	load_run(sim, 2 * SEC_NS + count * SEC_NS / 2);
+	CHECKED("links: a sound path regains its size");
 	for (uint32_t i = 0; i < count * count * sim->links.count && sim->check.failed == 0; i++) {
 		const struct host *from = &sim->host[i % count];
 		const struct totem_path path = totem_path(from->totem,
@@ -328,6 +339,7 @@ lanes_run(struct sim *sim)
 			lanes_break(sim);
 		}
 		load_run(sim, dice_scaled(prng, 200 * MS_NS, 3 * SEC_NS));
+		CHECKED("links: no member leaves");
 		if (sim->result.count[COUNT_SHRUNK] != shrunk)
 			check_fail(&sim->check, V14_LIVENESS, "a member has left although each "
 			    "pair had a sound path");

@@ -53,7 +53,8 @@ test_sim_vc_SOURCES = test/sim/campaign.c test/sim/campaign.h test/sim/campaign_
 test/sim/cpg/%.o: AM_CPPFLAGS += -DCPG_ENGINES_DIR='"$(abs_top_builddir)/.libs"'
 test_sim_vc_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ipc_event,--wrap=ipc_cut,--wrap=ipc_congestion_check
 test_sim_vc_LDADD = libvcparts.la libsim.la libcore.la libtotem.la libbase.la $(QB_LIBS) -ldl -lpthread
-EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cpg.la quorum.la votequorum.la
+# A simulated daemon loads all engines of the directory, and each of them changes what a seed plays.
+EXTRA_test_sim_vc_DEPENDENCIES = cfg.la cmap.la cpg.la quorum.la sam.la testquorum.la votequorum.la
 test_sim_vc_SOURCES += test/sim/cpg/keep.c test/sim/cpg/quorum.c test/sim/cpg/files.c test/sim/cpg/excuse.c
 test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/cpg/everyday_acts.c \
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \

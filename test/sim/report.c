@@ -45,8 +45,6 @@ static const char *const count_names[COUNT_COUNT] = {
 	[COUNT_COLLECTED] = "commits by a collector",
 	[COUNT_WIDENED] = "nodes that gave a collector up",
 	[COUNT_CONVOYS] = "bundles with the token",
-	[COUNT_QUARANTINES] = "excused: justified quarantines",
-	[COUNT_EARLY] = "excused: early transitionals",
 };
 
 static void

@@ -130,6 +130,7 @@ sender_step(struct sim *sim, struct host *host, uint64_t *sent_ns, uint64_t gap_
 static void
 members_check(struct sim *sim, const struct ailment *ailment, size_t first_ring, uint32_t proc)
 {
+	CHECKED("sick: no healthy member is excluded");
 	for (size_t i = first_ring; i < sim->history.ring_count; i++) {
 		const struct ring *ring = &sim->history.ring[i];
 		const size_t healthy = ring->member_count
@@ -138,6 +139,8 @@ members_check(struct sim *sim, const struct ailment *ailment, size_t first_ring,
 		if (ailment->kind != CUT || (healthy != 0 && healthy + 1 != sim->node_count))
 			check_fail(&sim->check, V14_LIVENESS, "%s leads to a ring of %zu members",
 			    ailment->name, ring->member_count);
+		else
+			(void) EXCUSED("sick: a member that is cut off leaves");
 	}
 }
 
@@ -155,6 +158,7 @@ lasting_run(struct sim *sim)
 	size_t rings;
 
 	cluster_start(sim);
+	CHECKED("sick: no healthy member waits long");
 	rings = sim->history.ring_count;
 	record_note(sim, "%u has %s, ways %" PRIu64, sim->node_ids[sick], ailment->name, ways);
 	for (uint32_t ms = 0; ms < LASTING_NS / MS_NS && sim->check.failed == 0; ms++) {

@@ -119,6 +119,7 @@ sim_free(struct sim *sim)
 	free(sim->link);
 	free(sim->scratch);
 	free(sim->play_armed);
+	free(sim->quarantines);
 	free(sim);
 	return NULL;
 }
@@ -225,7 +226,7 @@ sim_settled_apart(struct sim *sim)
 bool
 sim_settled(struct sim *sim)
 {
-	if (sim->forever)
+	if (sim->forever && EXCUSED("V14 a permanent cut allows several rings"))
 		return sim_settled_apart(sim);
 	return sim_nothing_pending(sim) && check_v14_unsettled(&sim->history, false) == NULL
 	    && check_v14_undelivered(&sim->history) == NULL;
@@ -339,10 +340,11 @@ sim_converge(struct sim *sim)
 	    sim->timing.token_ns : sim->timing.consensus_ns;
 	uint64_t healed_ns, backlog_ns = sim_backlog_ns(sim), rest_ns;
 
-	sim_run_for(sim, sim_apart_ns(sim));
+	quarantine_wait(sim);
 	healed_ns = sim->now_ns;
 	/* The nodes notice a fault of the last moment only now, and a permanent cut even later. */
 	sim_run_for(sim, sim->forever ? longest_ns : NOTICE_NS);
+	CHECKED("V14 one ring after the faults");
 	if (!sim_run_until(sim, sim_one_ring_again, healed_ns + 5 * longest_ns - sim->now_ns)
 	    || !sim_run_until(sim, sim_settled, healed_ns + backlog_ns + 5 * longest_ns -
 	    sim->now_ns)) {
@@ -352,6 +354,7 @@ sim_converge(struct sim *sim)
 	if (sim->last_change_ns > healed_ns)
 		sim->result.converge_ns = sim->last_change_ns - healed_ns;
 	rest_ns = sim->last_change_ns;
+	CHECKED("V14 later messages are delivered, and the ring stays");
 	sim_load_last(sim);
 	if (!sim_run_until(sim, sim_settled, sim_backlog_ns(sim) + 5 * longest_ns))
 		sim_unsettled(sim, "messages after the last fault are not delivered in time");
@@ -383,7 +386,6 @@ sim_finish(struct sim *sim)
 	sim->result.failed = sim->check.failed;
 	(void) snprintf(sim->result.what, sizeof sim->result.what, "%s", sim->check.what);
 	sim->result.simulated_ns = sim->now_ns;
-	sim->result.count[COUNT_EARLY] = sim->check.old_count;
 	sim->result.runs = 1;
 	sim->result.forever_runs = sim->forever;
 	sim->result.wrap_runs = sim->seq_first != 1;

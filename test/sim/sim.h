@@ -173,8 +173,6 @@ enum sim_count {
 	COUNT_COLLECTED,
 	COUNT_WIDENED,
 	COUNT_CONVOYS,
-	COUNT_QUARANTINES,
-	COUNT_EARLY,
 	COUNT_COUNT
 };
 
@@ -288,9 +286,6 @@ struct host {
 	int64_t wall_offset_ns;
 	uint64_t busy_until_ns, timer_at_ns;
 	uint64_t apart_until_ns;	/* until then it is kept apart from a node */
-	uint64_t kept_out_ns;		/* until then another node keeps it out */
-	uint64_t hit_until_ns;		/* until then a fault justifies a quarantine */
-	uint8_t doublings[TOTEM_NODES_MAX];	/* of its next quarantine for each host, at most */
 	uint64_t cost_ns;		/* processing time of one datagram */
 	/* network */
 	uint32_t island;
@@ -404,6 +399,7 @@ struct sim {
 	uint64_t steps;
 	uint32_t modes;			/* enum sim_mode */
 	uint64_t look_ns;		/* when quarantine_look() is due */
+	struct quarantines *quarantines;	/* one for each node; NULL before the first look */
 	struct prng prng;		/* for the network and the hosts */
 	struct prng keep;		/* chooses the frames that are kept for a replay */
 	struct prng chance;		/* chooses what happens to them: profile, faults, load */
@@ -513,8 +509,9 @@ void host_later(struct sim *sim, struct host *host, enum sim_happening kind, uin
     uint64_t value);
 
 /* quarantine.c */
-void quarantine_look(struct sim *sim);	/* notes which hosts a fault hits now */
-void quarantine_begin(struct sim *sim, struct host *host, uint32_t node_id, uint64_t span_ns);
+void quarantine_look(struct sim *sim);	/* notes which faults hit each host now */
+void quarantine_notice(struct sim *sim, struct host *host, const struct totem_output *output);
+void quarantine_wait(struct sim *sim);	/* runs until no node keeps another one out */
 
 /* holders.c */
 void kept_start(struct sim *sim, struct host *host, enum host_storage storage,

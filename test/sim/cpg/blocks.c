@@ -158,6 +158,8 @@ late_land(struct sim *sim, struct shelf *s)
 		    * WITNESS_DATA_BYTES) <= writes_of(write, write->data)) {
 			land(write);
 			cpg_counted(sim, CPG_COUNT_LATE_WRITES);
+		} else {
+			(void) EXCUSED("two quorums: a very late write is dropped");
 		}
 		s->late[i - 1] = s->late[--s->late_count];
 	}

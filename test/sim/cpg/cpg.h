@@ -442,8 +442,7 @@ enum cpg_count {
 	CPG_COUNT_UNKNOWN, CPG_COUNT_ROUNDS, CPG_COUNT_MERGED, CPG_COUNT_OVERDRAWN,
 	CPG_COUNT_QUORATE, CPG_COUNT_ORDERED, CPG_COUNT_MERGES,
 	CPG_COUNT_VOTES_CHANGED, CPG_COUNT_EXPECTED_CHANGED, CPG_COUNT_DEVICE_VOTES,
-	CPG_COUNT_FORCED, CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
-	CPG_COUNT_NEWBORN, CPG_COUNT_DELETED, CPG_COUNT_PROMISE_LOST,
+	CPG_COUNT_FILES, CPG_COUNT_RELOADS, CPG_COUNT_DISKS_LOST,
 	CPG_COUNT_SIDES, CPG_COUNT_DEVICE_TAKEN, CPG_COUNT_BYPASSES,
 	CPG_COUNT_HALVES, CPG_COUNT_MISHAPS, CPG_COUNT_LATE_WRITES, CPG_COUNT_RELEASED,
 	CPG_COUNT_PATIENCE, CPG_COUNT_PATIENT_SIDES,
@@ -564,6 +563,8 @@ struct cpg_checker {
 /* judge.c */
 void judge_event(struct sim *sim, const struct cpg_event *event);
 void judge_final(struct sim *sim);
+/* Whether the process has stopped reading for ever, and so misses the last events. */
+bool judge_is_stuck(const struct sim *sim, const struct session *session);
 const char *judge_name(uint32_t property);
 void judge_fail(struct sim *sim, enum cpg_property property, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

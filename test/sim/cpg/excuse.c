@@ -47,8 +47,10 @@ is_separated(const struct cpg_node *a, const struct cpg_node *b, enum excuse exc
 void
 excuse_log_check(const struct cpg_node *node, const char *line)
 {
-	if (node->ring.seq > cpg_of(node->sim)->forced_seq
-	    && strstr(line, "By command of an administrator") != NULL)
+	if (strstr(line, "By command of an administrator") == NULL)
+		return;
+	CHECKED("C15 a command forces quorum only where there was none");
+	if (node->ring.seq > cpg_of(node->sim)->forced_seq)
 		judge_fail(node->sim, C15_QUORUM, "a command forces quorum on node %" PRIu32
 		    ", whose partition had quorum", node->host->node_id);
 }
@@ -142,13 +144,6 @@ excuse_look(struct cpg_node *node, bool quorate)
 	}
 }
 
-static bool
-is_counted(struct sim *sim, enum cpg_count count, bool applies)
-{
-	sim->result.app[count] |= applies;
-	return applies;
-}
-
 bool
 excuse_applies(const struct cpg_node *a, const struct cpg_node *b)
 {
@@ -156,10 +151,13 @@ excuse_applies(const struct cpg_node *a, const struct cpg_node *b)
 		separate(a, EXCUSE_DELETED, b->told_members);
 		separate(b, EXCUSE_DELETED, a->told_members);
 	}
-	return is_counted(a->sim, CPG_COUNT_FORCED, is_separated(a, b, EXCUSE_FORCED))
-	    || is_counted(a->sim, CPG_COUNT_NEWBORN,
-	    is_separated(a, b, EXCUSE_NEWBORN) && !have_common_voters(a, b))
-	    || is_counted(a->sim, CPG_COUNT_DELETED, is_separated(a, b, EXCUSE_DELETED))
-	    || is_counted(a->sim, CPG_COUNT_PROMISE_LOST,
-	    has_lost_promise(a, b) || has_lost_promise(b, a));
+	if (is_separated(a, b, EXCUSE_FORCED))
+		return EXCUSED("two quorums: forced quorum");
+	if (is_separated(a, b, EXCUSE_NEWBORN) && !have_common_voters(a, b))
+		return EXCUSED("two quorums: no stored voters");
+	if (is_separated(a, b, EXCUSE_DELETED))
+		return EXCUSED("two quorums: deleted node runs");
+	if (has_lost_promise(a, b) || has_lost_promise(b, a))
+		return EXCUSED("two quorums: lost promise");
+	return false;
 }

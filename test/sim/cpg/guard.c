@@ -111,6 +111,7 @@ on_message(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uin
 	if (!quorum_read(guard))
 		return;
 	cpg_counted(guard->client->sim, CPG_COUNT_ORDERED);
+	CHECKED("C16 quorum comes before the messages of its ring");
 	if (guard->quorum_seq < guard->group_seq || (guard->quorum_seq == guard->group_seq
 	    && guard->quorum_tag.number > number))
 		guard_fail(guard, "a message before the quorum notification of its ring");
@@ -133,6 +134,7 @@ on_view(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_addr
 	if (joined_count == 0 || joined[0].reason != CPG_REASON_NODEUP || !quorum_read(guard))
 		return;
 	cpg_counted(guard->client->sim, CPG_COUNT_MERGES);
+	CHECKED("C16 a merge comes before its quorum");
 	if (guard->quorum_tag.ring == tag.ring && guard->quorum_tag.number < tag.number)
 		guard_fail(guard, "a configuration change after the quorum notification");
 }
@@ -144,6 +146,7 @@ guard_read(const struct guard *guard)
 	if (!quorum_read(guard) || cpg_dispatch(guard->group, CS_DISPATCH_ALL) != CS_OK
 	    || guard->client->killed || link_lost(guard->client))
 		return false;
+	CHECKED("C16 a ring comes before its quorum");
 	if (guard->group_seq != 0 && guard->group_seq < guard->quorum_seq)
 		guard_fail(guard, "a quorum notification before the ring callback");
 	return true;

@@ -43,6 +43,13 @@ judge_final(struct sim *sim)
 			checkers[i]->final(sim);
 }
 
+bool
+judge_is_stuck(const struct sim *sim, const struct session *session)
+{
+	return cpg_of(sim)->client[session->host * CPG_CLIENTS_MAX + session->client].stuck
+	    && EXCUSED("groups: a process has stopped reading");
+}
+
 const char *
 judge_name(uint32_t property)
 {

@@ -75,6 +75,8 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 		progress_denied(client->sim, client->host, "an event", /* at_once= */ false);
 	for (size_t i = 0; ring_denies && i < ring->member_count; i++)
 		hosts |= 1u << h->proc[ring->member[i]].host;
+	if (ring_denies && is_early && day_holds(day_of(client->sim), hosts, /* device= */ false))
+		(void) EXCUSED("progress: leases end before the first ones of a new ring");
 	/* The event of a ring with too few votes may arrive after the next ring. */
 	if (ring_denies && !is_early)
 		progress_ring_denied(client->sim, client->host,

@@ -85,6 +85,20 @@ patience_ask(struct sim *sim, uint32_t host, uint32_t seconds)
 	return error == CS_OK;
 }
 
+/* Returns whether a request that was made at that time may fail. */
+static bool
+may_be_refused(const struct day_patience *p, uint64_t asked_ns, uint32_t seconds)
+{
+	if (p->rough_ns + DAY_REPAIR_NS >= asked_ns)
+		return EXCUSED("patience: the nodes are not calm");
+	if (p->cancels != (seconds == 0) || p->asked_ns >= asked_ns)
+		return EXCUSED("patience: two requests meet");
+	if (seconds == 1)
+		return EXCUSED("patience: one second may end before the answer");
+	CHECKED("patience: calm nodes grant it");
+	return false;
+}
+
 void
 patience_day_ask(struct sim *sim, uint32_t host, uint32_t seconds)
 {
@@ -98,8 +112,7 @@ patience_day_ask(struct sim *sim, uint32_t host, uint32_t seconds)
 	p->cancels += seconds == 0;
 	p->until_ns = seconds == 0 ? 0 : p->until_ns;
 	is_granted = patience_ask(sim, host, seconds);
-	if (!is_granted && p->rough_ns + DAY_REPAIR_NS < asked_ns && p->cancels == (seconds == 0)
-	    && p->asked_ns < asked_ns && seconds != 1 && !link_running()->killed)
+	if (!link_running()->killed && !may_be_refused(p, asked_ns, seconds) && !is_granted)
 		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " gets no patience", host + 1);
 	p->asked_ns = sim->now_ns;
 	/* A request for 0 that has failed may still be on its way. */
@@ -161,7 +174,11 @@ patience_look(struct sim *sim, uint64_t span_ns)
 
 		if (node->file_used != day_of(sim)->file_count - 1)
 			p->rough_ns = sim->now_ns;
-		if (calm && p->left_ns == 0 && node->patience == CS_PATIENCE_ON)
+		if (!calm || p->left_ns != 0)
+			continue;
+		if (p->asked_ns != 0)
+			CHECKED("patience: it ends in time");
+		if (node->patience == CS_PATIENCE_ON)
 			judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " stays patient", i + 1);
 	}
 }

@@ -10,7 +10,7 @@
  *
  *  1. A side that has been whole for DAY_REPAIR_NS says that it has quorum, and delivers each
  *     message within that time.  The time does not run while safety demands a wait.  The comments
- *     that begin with "Safety" give all reasons.
+ *     that begin with "Safety" give all reasons, and EXCUSED() counts each under its name.
  *  2. From then on the side *keeps* quorum: no event and no answer says otherwise.  That lasts
  *     through pauses and outages that its files or patience tolerate, and through any pause of all
  *     nodes.
@@ -76,6 +76,7 @@ struct progress {
 	uint32_t side_count;
 	uint32_t running;
 	uint64_t look_ns, least_ns;
+	uint64_t pause_ns;	/* the length of the latest pause of all nodes */
 	uint64_t stored_ns;	/* until when a change of the voters may wait for a disk */
 	uint32_t heirs;		/* of the witness on a disk */
 	bool is_checked;
@@ -101,6 +102,8 @@ progress_sides_find(struct progress *p, const struct day *day)
 		    && (tie || day_holds(day, hosts, /* device= */ true));
 		side->needs_tie = tie;
 		side->needs_device = !tie && !day_holds(day, hosts, /* device= */ false);
+		if (!side->holds && day->listed != day->listed_before)
+			(void) EXCUSED("progress: a side needs quorum in both node lists");
 		if (!side->holds)
 			*side = (struct side) { .hosts = hosts };
 	}
@@ -170,6 +173,7 @@ tolerance_look(struct sim *sim, uint32_t host)
 	node->was_patient = node->patience == CS_PATIENCE_ON && sim->host[host].totem != NULL;
 	/* Safety: a request that a fault has overtaken lengthens the wait for that fault. */
 	EACH_HOST(k, is_patient && tolerance_ns > m->tolerance_ns ? holders_of(sim, host) : 0) {
+		(void) EXCUSED("progress: a fault overtakes a request for patience");
 		m->lease_ns[k] += tolerance_ns - m->tolerance_ns;
 		m->leases_ns = larger(m->leases_ns, (m->reach >> k & 1) == 0 ? m->lease_ns[k] : 0);
 	}
@@ -198,6 +202,27 @@ token_renews(const struct sim *sim, uint32_t host, uint32_t reach)
 	return 0;
 }
 
+/* Returns the hosts whose leases from this one begin now, because it reaches and hears these. */
+static uint32_t
+silent_find(const struct sim *sim, uint32_t host, uint32_t reach, uint32_t heard)
+{
+	const struct member *m = &day_of(sim)->progress->member[host];
+	const uint32_t absent = ~reach & ~m->ended, earlier = absent & ~m->reach;
+	const uint32_t unsure = m->unsure & earlier;
+	const uint32_t renewed = token_renews(sim, host, reach) & earlier;
+	/* Safety: a node that answers a probe does not know that the answer is lost.  And one that
+	 * resumes answers the probes that arrived before it became deaf. */
+	const uint32_t answered = (m->heard ^ heard) & holders_of(sim, host) & earlier;
+
+	if (unsure != 0)
+		(void) EXCUSED("progress: leases begin again after a pause or a start");
+	if (renewed != 0)
+		(void) EXCUSED("progress: a returning token renews leases");
+	if ((answered & ~unsure) != 0)
+		(void) EXCUSED("progress: a lost answer renews a lease");
+	return (m->reach & absent) | unsure | renewed | answered;
+}
+
 /* Safety: a node that has gone silent may run, and have quorum by its leases.  No member of the
  * ring may exclude it sooner than its own file allows. */
 static void
@@ -217,10 +242,11 @@ reach_look(struct sim *sim, uint32_t host)
 	}
 	if (reach == m->reach && heard == m->heard)
 		return;
-	/* Safety: a node that answers a probe does not know that the answer is lost.  And one that
-	 * resumes answers the probes that arrived before it became deaf. */
-	silent = (m->reach | m->unsure | token_renews(sim, host, reach)
-	    | ((m->heard ^ heard) & holders_of(sim, host))) & ~reach & ~m->ended;
+	silent = silent_find(sim, host, reach, heard);
+	if (silent != 0 && m->most_ns > m->tolerance_ns)
+		(void) EXCUSED("progress: earlier leases keep their length");
+	if (silent != 0 && wait_ns > m->most_ns)
+		(void) EXCUSED("progress: another member tolerates a longer silence");
 	m->heard = heard;
 	EACH_HOST(k, silent)
 		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns + wait_ns + VERDICT_NS);
@@ -260,29 +286,36 @@ progress_end(struct sim *sim, uint32_t host, enum day_end how)
 	EACH_HOST(k, m->ended & ~(1u << host)) {
 		if (m->ended_ns[k] != sim->now_ns)
 			continue;
+		(void) EXCUSED("progress: two daemons end at the same moment");
 		m->ended &= ~(1u << k);
 		m->unsure |= 1u << k;
 	}
 	/* Safety: the disk names a holder that is gone until a ring has formed without it. */
 	EACH_HOST(k, how == DAY_POWER_OFF ? (m->ended | (m->reach != 0 ? ~m->reach : 0))
 	    & day->node[host].seen.members : 0) {
+		(void) EXCUSED("progress: the disk names a holder that is gone");
 		m->lease_ns[k] = larger(m->lease_ns[k], sim->now_ns);
 		m->unsure |= 1u << k;
 	}
 	if (how == DAY_POWER_OFF)
 		m->ended = 0;
 	EACH_HOST(k, how == DAY_POWER_OFF ? 0 : m->reach & day->node[host].seen.members) {
-		if (sim->now_ns < m->met_ns[k] + DAY_REPAIR_NS)
+		if (sim->now_ns < m->met_ns[k] + DAY_REPAIR_NS
+		    && EXCUSED("progress: last words miss a new member"))
 			continue;
 		p->member[k].ended |= 1u << host;
 		p->member[k].ended_ns[host] = sim->now_ns;
 		p->member[k].lease_ns[host] = 0;
-		if (how != DAY_KILL && p->is_checked && !is_slow) {
-			m->ended |= 1u << k;
-			m->givers |= 1u << k & ~(1u << host);
-			m->linger_ns = sim->now_ns + LINGER_NS;
-			m->lease_ns[k] = 0;
-		}
+		if (how == DAY_KILL)
+			continue;
+		if (is_slow && EXCUSED("progress: leases stay until the device has decided"))
+			continue;
+		if (!p->is_checked && EXCUSED("progress: leases stay while the ring changes"))
+			continue;
+		m->ended |= 1u << k;
+		m->givers |= 1u << k & ~(1u << host);
+		m->linger_ns = sim->now_ns + LINGER_NS;
+		m->lease_ns[k] = 0;
 	}
 }
 
@@ -297,6 +330,7 @@ givers_look(const struct sim *sim, uint32_t host)
 	EACH_HOST(k, m->givers) {
 		if (all[k].reach != 0 && are_connected(sim, host, k))
 			continue;
+		(void) EXCUSED("progress: a fault delays the return of leases");
 		m->ended &= ~m->givers;
 		m->unsure |= m->givers;
 	}
@@ -314,7 +348,8 @@ voters_look(struct sim *sim, uint32_t host)
 		p->has_tie = false;
 	if (cpg_node_of(sim, host)->disk.due_ns != 0)
 		p->stored_ns = sim->now_ns + RENEW_NS;
-	if (day->listed != day->listed_before && p->stored_ns > sim->now_ns)
+	if (day->listed != day->listed_before && p->stored_ns > sim->now_ns
+	    && EXCUSED("progress: a new node list is being stored"))
 		p->is_checked = false;
 }
 
@@ -347,8 +382,6 @@ member_look(struct sim *sim, uint32_t host)
 	m->refused = refused || (m->refused && node->device_waits);
 	m->paused = sim->host[host].paused;
 	m->device_waits = node->device_waits;
-	/* A member that has held up the ring for too long stays out, which quarantine.c checks. */
-	m->outdated_ns = larger(m->outdated_ns, sim->host[host].kept_out_ns);
 	/* Safety: a quorum with a newer file keeps out a node that starts with an older one. */
 	EACH_HOST(k, node->seen.had_company ? 0 : m->reach)
 		near |= 1u << k | holders_of(sim, k);
@@ -375,7 +408,12 @@ heirs_check(struct sim *sim, struct side *side)
 		    || sim->now_ns > p->member[i].cut_ns + RECHECK_NS + DAY_REPAIR_NS;
 	EACH_HOST(i, side->hosts)
 		can_write &= sim->now_ns > p->member[i].left_ns + 3 * DAY_REPAIR_NS;
-	if (can_write && p->heirs != side->hosts && sim->now_ns > side->free_ns + 3 * DAY_REPAIR_NS)
+	if (sim->now_ns <= side->free_ns + 3 * DAY_REPAIR_NS)
+		return;
+	if (!can_write && EXCUSED("progress: the heirs cannot be written yet"))
+		return;
+	CHECKED("progress: a majority names its heirs");
+	if (p->heirs != side->hosts)
 		judge_fail(sim, C17_PROGRESS, "the hosts %" PRIx32 " leave the heirs %" PRIx32
 		    " in the witness", side->hosts, p->heirs);
 }
@@ -383,12 +421,16 @@ heirs_check(struct sim *sim, struct side *side)
 static void
 side_check(struct sim *sim, struct side *side)
 {
+	CHECKED("progress: a whole side has quorum");
+	if (side->needs_device)
+		CHECKED("progress: a side goes on with its witness");
 	EACH_HOST(i, side->hosts) {
 		const struct day_seen *seen = &day_of(sim)->node[i].seen;
 		const char *lack = NULL;
 
 		/* Each listener sends at least one message in each DAY_REPAIR_NS. */
 		EACH_HOST(k, sim->now_ns >= side->whole_ns + 2 * DAY_REPAIR_NS ? side->hosts : 0) {
+			CHECKED("progress: a whole side delivers messages");
 			if (seen->sent_ns[k] + 2 * DAY_REPAIR_NS < sim->now_ns)
 				lack = "gets no messages";
 		}
@@ -411,6 +453,30 @@ side_check(struct sim *sim, struct side *side)
 		day_of(sim)->progress->has_tie = true;
 }
 
+/* The side cannot count on its witness before that time.  Returns whether that prolongs a wait of
+ * nodes that reach each other. */
+static bool
+side_wait(struct side *side, uint64_t until_ns)
+{
+	if (until_ns <= side->free_ns)
+		return false;
+	side->free_ns = until_ns;
+	return side->whole;
+}
+
+/* Returns whether a member of the side's ring may have given a lease to a node outside. */
+static bool
+ring_is_bound(const struct sim *sim, const struct side *side)
+{
+	const struct progress *p = day_of(sim)->progress;
+
+	EACH_HOST(i, p->member[__builtin_ctz(side->hosts)].reach) {
+		if (p->member[i].leases_ns > p->look_ns || sim->host[i].mute)
+			return true;
+	}
+	return false;
+}
+
 /* Returns whether the witness is on this side. */
 static bool
 side_device_look(struct sim *sim, struct side *side)
@@ -427,19 +493,19 @@ side_device_look(struct sim *sim, struct side *side)
 	/* Safety: a node counts the vote while it has leases from its whole ring.  So a lease from
 	 * any of our members may stand for the vote on another side.  A node that cannot send
 	 * keeps giving leases, because it does not know that its answers are lost. */
-	EACH_HOST(i, day->progress->member[__builtin_ctz(side->hosts)].reach) {
-		if (day->progress->member[i].leases_ns > day->progress->look_ns
-		    || sim->host[i].mute)
-			side->free_ns = larger(side->free_ns, sim->now_ns);
-	}
-	side->free_ns = larger(side->free_ns, until_ns);
+	if (ring_is_bound(sim, side) && side_wait(side, sim->now_ns))
+		(void) EXCUSED("progress: a lease may stand for the vote of the device");
+	if (side_wait(side, until_ns))
+		(void) EXCUSED("progress: the device decides");
 	if (side->free_ns + RENEW_NS < sim->now_ns)
 		side->device_ns = 0;
 	else if (side->device_ns == 0 && (until_ns >= sim->now_ns
 	    || sim->now_ns - side->flow_ns >= least_of(sim, side)))
 		side->device_ns = sim->now_ns;
 	/* Safety: a loser must know within sync_timeout, and this side may yet be the loser. */
-	if (side->device_ns != 0 && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns)
+	if (side->keeps && side->device_ns != 0
+	    && sim->now_ns + VERDICT_NS > side->device_ns + 3 * day->device_ns
+	    && EXCUSED("progress: the device decides later than sync_timeout"))
 		side->keeps = false;
 	return true;
 }
@@ -450,7 +516,7 @@ static bool
 side_blocks_look(struct sim *sim, struct side *side)
 {
 	const struct progress *p = day_of(sim)->progress;
-	const uint32_t reach = p->member[__builtin_ctz(side->hosts)].reach;
+	const bool is_heir = (p->heirs & side->hosts) != 0;
 
 	EACH_HOST(i, side->hosts)
 		side->has_vote &= (p->member[i].heard & ~side->hosts) == 0;
@@ -459,21 +525,36 @@ side_blocks_look(struct sim *sim, struct side *side)
 
 		if (day_of(sim)->node[i].witness_cut)
 			return false;
-		if (!side->keeps)
-			side->free_ns = larger(side->free_ns, m->down_ns + m->most_ns + START_NS);
+		if (!side->keeps && side_wait(side, m->down_ns + m->most_ns + START_NS))
+			(void) EXCUSED("progress: a new daemon leaves the witness to others");
 	}
 	/* Safety: the vote needs the leases of the whole ring, and none of them may be bound. */
-	EACH_HOST(i, reach) {
-		if (p->member[i].leases_ns > p->look_ns || sim->host[i].mute)
-			side->free_ns = larger(side->free_ns, sim->now_ns);
-	}
-	return (p->heirs & side->hosts) != 0;
+	if (ring_is_bound(sim, side) && side_wait(side, sim->now_ns))
+		(void) EXCUSED("progress: a bound member delays the claim of the witness");
+	if (!is_heir)
+		(void) EXCUSED("progress: the witness names no heir in this half");
+	return is_heir;
+}
+
+/* Returns whether the side has the tie breaker or the witness, if it needs one. */
+static bool
+side_vote_look(struct sim *sim, struct side *side)
+{
+	const struct day *day = day_of(sim);
+
+	if (side->needs_tie && !day->progress->has_tie && side->keeps)
+		(void) EXCUSED("progress: the tie breaker may have changed");
+	if (side->needs_tie)
+		return day->progress->has_tie;
+	if (!side->needs_device)
+		return true;
+	return day->has_blocks ? side_blocks_look(sim, side) : side_device_look(sim, side);
 }
 
 /* Any member may exclude another.  So the shortest tolerance of all files counts.  Safety: a node
  * whose leases have ended must tell its programs, and a pause delays that only by its own
- * length. */
-static void
+ * length.  Returns whether this outage has just ended the side's claim to keep quorum. */
+static bool
 outage_look(const struct sim *sim, struct side *side, struct outage *o, bool frozen, bool is_over)
 {
 	const uint64_t least_ns = least_of(sim, side);
@@ -481,9 +562,28 @@ outage_look(const struct sim *sim, struct side *side, struct outage *o, bool fro
 	*(frozen ? &o->frozen_ns : &o->running_ns) += sim->now_ns - day_of(sim)->progress->look_ns;
 	if (is_over)
 		o->running_ns = o->frozen_ns = 0;
-	if (!side->whole && o->running_ns + o->frozen_ns >= least_ns
-	    && (o->running_ns >= o->frozen_ns || o->running_ns >= least_ns))
-		side->keeps = false;
+	if (side->whole || !side->keeps || o->running_ns + o->frozen_ns < least_ns)
+		return false;
+	side->keeps = o->running_ns < o->frozen_ns && o->running_ns < least_ns;
+	return !side->keeps;
+}
+
+static void
+outages_look(const struct sim *sim, struct side *side, bool frozen)
+{
+	const bool is_renewed = sim->now_ns >= side->broken_ns + RENEW_NS;
+	/* A daemon cannot tell a pause of up to a third of the silence from a busy machine. */
+	const bool was_pause = side->tail.frozen_ns > side->tail.running_ns
+	    && day_of(sim)->progress->pause_ns > least_of(sim, side) / 3;
+
+	if (outage_look(sim, side, &side->last, frozen, side->whole))
+		(void) EXCUSED("progress: an outage outlasts the leases");
+	/* Safety: leases are renewed only by the next probes after an outage. */
+	if (outage_look(sim, side, &side->series, frozen, is_renewed))
+		(void) EXCUSED("progress: outages add up");
+	/* Safety: a long pause makes no room for a fault that follows it. */
+	if (outage_look(sim, side, &side->tail, frozen, is_renewed || was_pause))
+		(void) EXCUSED("progress: an outage follows a pause of all nodes");
 }
 
 /* `frozen`: no node has run since the last look. */
@@ -492,6 +592,8 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 {
 	const struct day *day = day_of(sim);
 	struct progress *p = day->progress;
+	const bool is_connected
+	    = (side->hosts & ~p->member[__builtin_ctz(side->hosts)].reach) == 0;
 	/* Safety: wait_for_all is the administrator's order to wait. */
 	bool whole = !day->wait_for_all || side->hosts == day->listed, waits = false, out = false;
 
@@ -503,12 +605,7 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 		side->whole_ns = side->free_ns = side->stall_ns = side->broken_ns = sim->now_ns;
 	if (sim->now_ns >= side->stall_ns + RENEW_NS)
 		side->flow_ns = sim->now_ns;
-	/* Safety: leases are renewed only by the next probes after an outage. */
-	outage_look(sim, side, &side->series, frozen, sim->now_ns >= side->broken_ns + RENEW_NS);
-	/* Safety: a long pause makes no room for a fault that follows it. */
-	outage_look(sim, side, &side->tail, frozen, sim->now_ns >= side->broken_ns + RENEW_NS
-	    || side->tail.frozen_ns > side->tail.running_ns);
-	outage_look(sim, side, &side->last, frozen, side->whole);
+	outages_look(sim, side, frozen);
 	EACH_HOST(i, side->hosts) {
 		const struct member *m = &p->member[i];
 
@@ -516,16 +613,20 @@ side_look(struct sim *sim, struct side *side, bool frozen)
 		waits = waits || m->leases_ns > p->look_ns;
 		out = out || m->outdated_ns > sim->now_ns;
 	}
+	if (is_connected && !whole)
+		(void) EXCUSED("progress: wait_for_all");
+	if (is_connected && waits)
+		(void) EXCUSED("progress: a silent node may have a lease");
+	if (is_connected && out && !side->keeps)
+		(void) EXCUSED("progress: a node with an older file is kept out");
 	if (waits)
 		side->stall_ns = sim->now_ns;
 	side->free_ns = larger(side->free_ns, side->stall_ns);
-	if (side->needs_tie ? !p->has_tie : side->needs_device
-	    && !(day->has_blocks ? side_blocks_look(sim, side) : side_device_look(sim, side)))
+	if (!side_vote_look(sim, side))
 		whole = side->keeps = false;
 	if (!side->listens)	/* A new listener cannot join its group during a wait. */
 		side->whole_ns = side->free_ns;
-	side->whole = whole && (!out || side->keeps)
-	    && (side->hosts & ~p->member[__builtin_ctz(side->hosts)].reach) == 0;
+	side->whole = whole && (!out || side->keeps) && is_connected;
 	if (side->whole && sim->now_ns >= side->free_ns + DAY_REPAIR_NS)
 		side_check(sim, side);
 	if (side->whole && sim->now_ns < larger(side->free_ns, side->whole_ns + DAY_REPAIR_NS)
@@ -539,7 +640,7 @@ waits_after_patience(struct sim *sim, const struct side *side)
 {
 	EACH_HOST(i, sim->now_ns < side->free_ns + DAY_REPAIR_NS ? side->hosts : 0) {
 		if (cpg_node_of(sim, i)->patience == CS_PATIENCE_FADING)
-			return true;
+			return EXCUSED("progress: doubt after patience");
 	}
 	return false;
 }
@@ -551,10 +652,14 @@ answers_check(struct sim *sim, uint32_t host, bool is_sure)
 	const struct day_seen *seen = &day_of(sim)->node[host].seen;
 	struct member *m = &day_of(sim)->progress->member[host];
 
-	if (!is_sure || sim->now_ns <= m->doubt_ns)
+	if (!is_sure || (sim->now_ns <= m->doubt_ns && EXCUSED("progress: doubt after a pause")))
 		m->sure_ns = 0;
 	else if (m->sure_ns == 0)
 		m->sure_ns = sim->now_ns;
+	if (m->sure_ns != 0)
+		CHECKED("progress: no doubt without a reason");
+	if (m->reach != 0)
+		CHECKED("progress: votequorum_getinfo() does not wait");
 	if (m->sure_ns != 0 && seen->asked_ns != 0
 	    && larger(m->sure_ns, seen->asked_ns) + ANSWER_NS < sim->now_ns)
 		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " is in doubt without a reason",
@@ -583,6 +688,10 @@ progress_look(struct sim *sim)
 		if (p->member[i].least_ns < p->least_ns)
 			p->least_ns = p->member[i].least_ns;
 	}
+	if (frozen)
+		p->pause_ns += sim->now_ns - p->look_ns;
+	else if (p->running == 0)
+		p->pause_ns = 0;
 	EACH_HOST(i, day->all)
 		member_look(sim, i);
 	for (struct side *side = p->side; side < p->side + p->side_count; side++) {
@@ -606,18 +715,24 @@ void
 progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once)
 {
 	const struct progress *p = day_of(sim)->progress;
+	bool may_deny;
 
 	if (link_running()->killed)
 		return;
 	progress_look(sim);
 	/* Safety: a node in doubt must not say "quorate", and this call cannot wait. */
-	if (at_once && p->member[host].sure_ns == 0)
-		return;
-	for (const struct side *side = p->side; side < p->side + p->side_count; side++)
-		if (side->keeps && (side->hosts >> host & 1) != 0)
-			judge_fail(sim, C17_PROGRESS, "%s denies quorum on node %" PRIu32
-			    ", although the hosts %" PRIx32 " keep it%s", what, host + 1,
-			    side->hosts, side->needs_device ? " with the device" : "");
+	may_deny = at_once && p->member[host].sure_ns == 0;
+	if (!may_deny)
+		CHECKED("progress: no side that keeps quorum is denied it");
+	for (const struct side *side = p->side; side < p->side + p->side_count; side++) {
+		if (!side->keeps || (side->hosts >> host & 1) == 0)
+			continue;
+		if (may_deny && EXCUSED("progress: a call that cannot wait meets a doubt"))
+			return;
+		judge_fail(sim, C17_PROGRESS, "%s denies quorum on node %" PRIu32
+		    ", although the hosts %" PRIx32 " keep it%s", what, host + 1,
+		    side->hosts, side->needs_device ? " with the device" : "");
+	}
 }
 
 /* Safety: an outage can delay the event of a majority until its leases have ended.  It must not
@@ -628,8 +743,9 @@ progress_ring_late(struct sim *sim, uint32_t host, uint32_t members)
 	struct progress *p = day_of(sim)->progress;
 
 	for (struct side *side = p->side; side < p->side + p->side_count; side++)
-		if (side->needs_device && (side->hosts >> host & 1) != 0
-		    && day_holds(day_of(sim), members, /* device= */ false))
+		if (side->keeps && side->needs_device && (side->hosts >> host & 1) != 0
+		    && day_holds(day_of(sim), members, /* device= */ false)
+		    && EXCUSED("progress: the event of a majority comes late"))
 			side->keeps = false;
 }
 
@@ -638,10 +754,15 @@ progress_ring_denied(struct sim *sim, uint32_t host, uint32_t members)
 {
 	const struct member *m = &day_of(sim)->progress->member[host];
 
-	if (!link_running()->killed && sim->now_ns > m->doubt_ns && (members & ~m->reach) == 0
-	    && day_holds(day_of(sim), members, /* device= */ false))
-		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " loses quorum with the new ring of "
-		    "the hosts %" PRIx32, host + 1, members);
+	if (link_running()->killed || (members & ~m->reach) != 0)
+		return;
+	CHECKED("progress: a new ring with enough votes keeps quorum");
+	if (!day_holds(day_of(sim), members, /* device= */ false))
+		return;
+	if (sim->now_ns <= m->doubt_ns && EXCUSED("progress: doubt after a pause"))
+		return;
+	judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " loses quorum with the new ring of the "
+	    "hosts %" PRIx32, host + 1, members);
 }
 
 bool

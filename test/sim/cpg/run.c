@@ -317,9 +317,10 @@ run_converge(struct sim *sim)
 	    sim->timing.token_ns : sim->timing.consensus_ns;
 	uint64_t healed_ns;
 
-	sim_run_for(sim, sim_apart_ns(sim));
+	quarantine_wait(sim);
 	healed_ns = sim->now_ns;
 	sim_run_for(sim, sim->forever ? longest_ns : 2 * SEC_NS);
+	CHECKED("V14 one ring after the faults");
 	if (!sim_run_until(sim, run_ring_settled, healed_ns + 5 * longest_ns - sim->now_ns))
 		run_not_settled(sim, "no ring in time after the last fault");
 	if (sim->last_change_ns > healed_ns)
@@ -328,6 +329,7 @@ run_converge(struct sim *sim)
 		cpg_of(sim)->closing = true;
 	else
 		run_epilogue(sim);
+	CHECKED("V14 the groups come to rest");
 	if (!sim_run_until(sim, run_settled, 5 * longest_ns + 10 * SEC_NS))
 		run_not_settled(sim, "not at rest in time after the last act");
 	/* This is long enough for the daemons to cut off the processes that do not read. */
@@ -443,11 +445,8 @@ static const char *const count_names[CPG_COUNT_COUNT] = {
 	[CPG_COUNT_VOTES_CHANGED] = "votes changed",
 	[CPG_COUNT_EXPECTED_CHANGED] = "expected votes changed",
 	[CPG_COUNT_DEVICE_VOTES] = "rings with votes of devices",
-	[CPG_COUNT_FORCED] = "runs excused: forced quorum", [CPG_COUNT_FILES] = "files written",
+	[CPG_COUNT_FILES] = "files written",
 	[CPG_COUNT_RELOADS] = "files reloaded", [CPG_COUNT_DISKS_LOST] = "disks lost",
-	[CPG_COUNT_NEWBORN] = "runs excused: no stored voters",
-	[CPG_COUNT_DELETED] = "runs excused: deleted node runs",
-	[CPG_COUNT_PROMISE_LOST] = "runs excused: lost promise",
 	[CPG_COUNT_SIDES] = "sides that had to go on",
 	[CPG_COUNT_DEVICE_TAKEN] = "votes taken from a living ring",
 	[CPG_COUNT_BYPASSES] = "tokens that bypassed a member",

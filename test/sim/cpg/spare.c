@@ -55,7 +55,9 @@ quorum_needs(const struct cpg_node *node, uint32_t node_id)
 	const struct vq *vq;
 	uint32_t votes = 0;
 
-	if (!cpg_of(node->sim)->quorum || !node->engines->quorum.quorate || node->is_released)
+	if (!cpg_of(node->sim)->quorum || !node->engines->quorum.quorate)
+		return false;
+	if (node->is_released && EXCUSED("C19 the votes of a released engine are unknown"))
 		return false;
 	if (day != NULL)
 		return !day_may_hold(day, node->members
@@ -87,10 +89,13 @@ spare_check(struct cpg_node *node)
 		return;
 	}
 	cpg_counted(node->sim, CPG_COUNT_BYPASSES);
+	CHECKED("C19 a bypass is allowed");
 	why = !node->sim->sick.bypass ? "the key forbids that"
 	    : group_forbids(node) ? "a group forbids that"
 	    : quorum_needs(node, out) ? "quorum needs it" : NULL;
 	node->spare.visits = why == NULL ? 0 : node->spare.visits + 1;
+	if (node->spare.visits > 0 && node->spare.visits <= VISITS_MAX)
+		(void) EXCUSED("C19 a forbidden bypass finishes its rotations");
 	if (node->spare.visits > VISITS_MAX)
 		judge_fail(node->sim, C19_SPARE, "node %" PRIu32 " goes on without node %" PRIu32
 		    ", although %s", node->host->node_id, out, why);
