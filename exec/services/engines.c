@@ -18,7 +18,10 @@
 #include "exec/stats/stats.h"
 
 #define TRIM_BACKLOG_BYTES	(TOTEM_BACKLOG_BYTES / 16)
-#define TRIM_BACKLOG_LOOKS	5u	/* An idle ring needs seconds to free a full backlog. */
+/* An idle ring needs seconds to free a full backlog, and frees nothing while it stands still.  So
+ * the memory is trimmed several times. */
+#define TRIM_APART_LOOKS	5u
+#define TRIM_BACKLOG_LOOKS	(6 * TRIM_APART_LOOKS)
 
 void
 engines_log(struct engines *set, const char *subsystem, int priority, const char *format, ...)
@@ -412,7 +415,9 @@ rings_trim(struct engines *set, uint64_t now_ns)
 bool
 engines_trim_due(struct engines *set)
 {
-	return set->trim_looks > 0 && set->congested_count == 0 && --set->trim_looks == 0;
+	if (set->trim_looks == 0 || set->congested_count > 0)
+		return false;
+	return --set->trim_looks % TRIM_APART_LOOKS == 0;
 }
 
 void

@@ -79,7 +79,7 @@ struct engines {
 	unsigned int congested_count;
 	bool brake_wanted, brake_set;
 	uint64_t rings_trim_ns;		/* when the rings of clients are trimmed next */
-	unsigned int trim_looks;	/* until engines_trim_due() is true; 0: it is not */
+	unsigned int trim_looks;	/* until the last trim; 0: none is due */
 	struct cs_member transitional[TOTEM_NODES_MAX], regular[TOTEM_NODES_MAX];
 	struct cs_configuration transitional_config, regular_config;
 	struct engines_departure departure[TOTEM_NODES_MAX];	/* the last one of each node */

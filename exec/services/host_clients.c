@@ -150,7 +150,8 @@ on_congested(void *argument, bool on)
 	congestion_record(host);
 	set->congested_count += on ? 1u : -1u;
 	set->brake_wanted = set->congested_count > 0;
-	set->trim_looks = 2;
+	if (set->trim_looks < 2)
+		set->trim_looks = 2;
 	set->config.wake(set->config.host);
 }
 
