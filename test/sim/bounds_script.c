@@ -203,7 +203,7 @@ bad_script_read(const char *path, struct bad_day *ret_day)
 	}
 	*ret_day = (struct bad_day) { .case_count = 0 };
 	for (; is_valid && fgets(line, sizeof line, in) != NULL; number++) {
-		line[strcspn(line, "\n")] = '\0';
+		line[strcspn(line, "\r\n")] = '\0';
 		is_valid = line_read(line, ret_day);
 	}
 	(void) fclose(in);

@@ -495,8 +495,8 @@ plan_read(struct plan *plan, FILE *in, const char *name)
 	memset(plan, 0, sizeof *plan);
 	while (fgets(line, sizeof line, in) != NULL) {
 		number++;
+		line[strcspn(line, "\r\n")] = '\0';
 		memcpy(copy, line, sizeof copy);
-		copy[strcspn(copy, "\n")] = '\0';
 		problem = strlen(copy) == sizeof copy - 1 ? "the line is too long"
 		    : read_line(plan, line);
 		if (problem == NULL)

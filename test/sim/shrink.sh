@@ -98,6 +98,7 @@ check "a run about quorum is that of its seed" same_as_seed 3 4 SIM_QUORUM=only 
 check "a scenario reaches a line of its trace" says 0 passed 'reaches quorum with the hosts 3'
 check "a scenario fails if it does not" says 1 'does not reach: pause 2' 'reaches pause 2'
 check "with another draw it need not" says 0 passed 'reaches pause 2' --draw 1
+check "a line may end as on Windows" says 0 passed "$(printf 'two_node 1\r')"
 check "another draw is another run" other_draw
 check "an act may wait for a state" says 0 'pause 2' '2 when 1 COMMIT 0 pause 2' --trace
 check "a wrong host is refused" says 2 'short:4: there is no such host' '5 pause 1,3'

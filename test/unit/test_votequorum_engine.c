@@ -446,6 +446,22 @@ START_TEST(raised_votes_end_unseen)
 }
 END_TEST
 
+/* A known failure.  Node 3 pauses, so it forms no ring of its own, and returns with quorum. */
+START_TEST(raised_votes_end_in_a_pause)
+{
+	struct world *world = world_new("111", "quorum.expected_votes", 0);
+
+	ck_assert_int_eq(cluster_expect(node_of(world, 1), 5), CS_OK);
+	node_of(world, 3)->partition = 1;
+	cluster_settle(&world->cluster, 0);
+	ck_assert_int_eq(cluster_expect(node_of(world, 1), 3), CS_OK);
+	ck_assert_uint_eq(node_of(world, 1)->quorum.expected_votes, 3);
+	separate(world, "3", 0);
+	ck_assert_msg(node_of(world, 1)->quorum.expected_votes == 3, "the raised votes are back");
+	world_free(world);
+}
+END_TEST
+
 START_TEST(file_for_both_sides)
 {
 	struct world *world = world_new("11", "quorum.expected_votes", 1);
@@ -691,6 +707,11 @@ main(void)
 	tcase_add_test(tcase, witness_restored);
 	tcase_add_test(tcase, witness_deleted_in_a_split);
 	suite_add_tcase(suite, tcase);
+	if (getenv("KNOWN_FAILURES") != NULL) {
+		tcase = tcase_create("known");
+		tcase_add_test(tcase, raised_votes_end_in_a_pause);
+		suite_add_tcase(suite, tcase);
+	}
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
