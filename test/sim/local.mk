@@ -62,10 +62,10 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
 	test/sim/cpg/patience.c
 # With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
-test_sim_vc_SOURCES += test/sim/mixed/calls.h test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
+test_sim_vc_SOURCES += test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
 	test/sim/mixed/table.h
 mixed_calls = totem_new totem_free \
-	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.h)
+	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.inc)
 test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
 TESTS += test/sim/mixed.sh
 EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c

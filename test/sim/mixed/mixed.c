@@ -5,7 +5,7 @@
  * here, so the hosts and the engine loader need not know which core they have.
  *
  * The handle of a released core is the complement of its address.  A function that is missing in
- * calls.h therefore crashes, instead of running the present code on the data of the release.
+ * calls.inc therefore crashes, instead of running the present code on the data of the release.
  */
 #include <dlfcn.h>
 #include <limits.h>
@@ -119,4 +119,4 @@ __wrap_totem_free(struct totem *totem)
 		t = COMPLEMENT(t); \
 		return released->name arguments; \
 	}
-#include "test/sim/mixed/calls.h"
+#include "test/sim/mixed/calls.inc"

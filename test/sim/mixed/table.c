@@ -9,5 +9,5 @@
 __attribute__((visibility("default"))) const struct core_table core_table = {
 	.shape = CORE_SHAPE, .totem_new = totem_new, .totem_free = totem_free,
 #define CALL(type, name, parameters, arguments)	.name = name,
-#include "test/sim/mixed/calls.h"
+#include "test/sim/mixed/calls.inc"
 };
