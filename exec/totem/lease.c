@@ -237,18 +237,36 @@ lease_promise_ns(uint64_t length)
 	return length == 0 ? 0 : length + length / DRIFT_PART + TELL_NS + RENEW_NS;
 }
 
+/* An old frame can make us take an earlier incarnation for the peer.  The later one may still live,
+ * and its return would look like a restart that ends the promise.  So it stays the holder until its
+ * own promise has run out. */
+static uint64_t
+holder_choose(struct totem *t, uint32_t slot)
+{
+	const struct totem_promise *entry = &t->promises->entry[slot];
+	struct peer *peer = &t->peer[slot];
+
+	if (entry->incarnation > peer->incarnation && peer->lease.later_ns == 0)
+		peer->lease.later_ns = entry->until_ns;
+	if (entry->incarnation > peer->incarnation && t->now_ns < peer->lease.later_ns)
+		return entry->incarnation;
+	peer->lease.later_ns = 0;
+	return peer->incarnation;
+}
+
 static void
 promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
 {
 	struct totem_promise *entry = &t->promises->entry[slot];
 	const uint64_t length = t->peer[slot].lease.promised_ns;
 	const uint64_t until_ns = t->now_ns + lease_promise_ns(length);
+	const uint64_t holder = holder_choose(t, slot);
 
 	cs_assert(length > 0 && length <= LEASE_NS_MAX && !t->peer[slot].ended);
 	entry->node_id = t->peer[slot].node_id;
-	if (ring_seq > entry->ring_seq || entry->incarnation != t->peer[slot].incarnation)
+	if (ring_seq > entry->ring_seq || entry->incarnation != holder)
 		entry->ring_seq = ring_seq;
-	entry->incarnation = t->peer[slot].incarnation;
+	entry->incarnation = holder;
 	entry->until_ns = ns_later(entry->until_ns, until_ns);
 	t->peer[slot].lease.given_ns = ns_later(t->peer[slot].lease.given_ns, until_ns);
 	t->promises->changes++;

@@ -24,6 +24,7 @@ struct lease {
 	/* to that node */
 	uint64_t promised_ns;	/* the length */
 	uint64_t given_ns;	/* the end of the promises that this daemon has given */
+	uint64_t later_ns;	/* our promise to a later incarnation than the known one ends */
 	uint64_t promised_to;	/* the highest incarnation that has had a grant */
 	uint64_t request_ns;	/* the time in the probe that named it */
 	uint64_t due_ns;	/* the length that it gets when the disk has it */
