@@ -279,3 +279,9 @@ totem_votes_set(struct totem *t, uint32_t expected_votes, const uint32_t *node_i
 		if (peer_slot(t, node_ids[i]) != NO_SLOT)
 			t->peer[peer_slot(t, node_ids[i])].votes = votes[i];
 }
+
+void
+totem_tie_set(struct totem *t, uint32_t node_id)
+{
+	t->stall.tie_node = node_id;
+}

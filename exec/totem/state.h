@@ -283,6 +283,7 @@ struct stall {
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
 	bool blames;			/* we withhold our promise from a lossy member */
 	uint32_t expected_votes;	/* 0: one for each known node */
+	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };
 
 struct pace {

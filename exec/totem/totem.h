@@ -537,6 +537,8 @@ void totem_standing(struct totem *totem, uint64_t version, enum totem_quorum quo
  * without a sum all known nodes are expected.  May be called at any time. */
 void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_t *node_ids,
     const uint32_t *votes, size_t count);
+/* Names the node whose half of those votes could get quorum now, or 0 if no half could. */
+void totem_tie_set(struct totem *totem, uint32_t node_id);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
 
