@@ -1,42 +1,65 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * A bad day: one member is sick, and meanwhile another one may change.  Times count from the
- * beginning of the sickness.
+ * A bad day: some members are sick, and meanwhile another one may change.  Times count from the
+ * beginning of the day.
  */
 #ifndef SIM_BOUNDS_H
 #define SIM_BOUNDS_H
 #include "test/sim/sim.h"
 
 #define BAD_NODES_MAX	20u
+#define BAD_SICK_MAX	4u
 #define BAD_CASES_MAX	8u
 #define BAD_LINE_BYTES	128u
 
 enum outage { OUTAGE_NONE, OUTAGE_IN, OUTAGE_OUT, OUTAGE_BOTH, OUTAGE_PAUSE };
 enum change { CHANGE_NONE, CHANGE_STOP, CHANGE_KILL, CHANGE_POWER, CHANGE_START, CHANGE_RELOAD };
 
+enum bad_quorum {
+	BAD_MAJORITY,
+	BAD_TWO_NODE,
+	BAD_TIE_BREAKER,
+	BAD_DEVICE,		/* a device that votes, or a witness that is readable */
+	BAD_LOST_DEVICE,	/* its vote is expected, and is not cast */
+};
+
+struct sickness {
+	uint32_t node;
+	uint64_t at_ns;			/* It lasts from then to the end of the day. */
+	struct cable in, out;
+	uint64_t cost_ns;		/* processor time for each frame */
+	enum outage outage;
+	uint64_t outage_at_ns;		/* after `at_ns` */
+	uint64_t outage_ns, between_ns, outages;
+	bool is_quiet;			/* the node sends no messages */
+};
+
 struct bad_day {
 	uint64_t seed;
 	uint64_t draw;			/* changes only the random numbers of the network */
-	uint32_t nodes, links, sick, other;
+	uint32_t nodes, links;
 	bool bypass;
 	uint64_t silence_ns, span_ns;
-	uint64_t delay_ns;		/* between all hosts */
+	uint64_t delay_ns, loss_ppm;	/* between all hosts */
 
-	struct cable in, out;		/* of the sick host, all the time */
-	uint64_t cost_ns;		/* its processor time for each frame */
-	enum outage outage;
-	uint64_t outage_at_ns, outage_ns, between_ns, outages;
+	enum bad_quorum quorum;
+	uint32_t breaker;		/* the tie breaker */
+	uint32_t heavy, extra_votes;	/* that node has so many votes more than one */
+
+	uint32_t sick_count;
+	struct sickness sick[BAD_SICK_MAX];
 
 	enum change change;
+	uint32_t other;			/* the node that changes */
+	uint32_t listener_id;		/* only this node hears its LEAVE or last words; 0: all */
 	uint64_t change_at_ns;
 	uint64_t down_ns;		/* until the other node starts again; 0: it does not */
-	/* The sickness begins only when its node enters this state, unless that is TOTEM_IDLE. */
+	/* Unless it is TOTEM_IDLE, the day begins when the first sick node enters this state. */
 	enum totem_state ambush;
 
 	uint64_t gap_ns;		/* between the small messages of each node */
 	uint32_t bulk, bulk_bytes;	/* that node sends messages of this size, unless it is 0 */
-	bool is_quiet;			/* the sick node sends no messages */
 
 	size_t case_count;
 	char reaches[BAD_CASES_MAX][BAD_LINE_BYTES];	/* names of the tally, or parts of events */
@@ -50,12 +73,15 @@ struct verdict {
 /* bounds.c.  Each event is printed to `story`, unless that is NULL. */
 bool bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verdict);
 
+/* bounds_faults.c.  Returns NULL if that node stays healthy. */
+const struct sickness *bad_day_sickness(const struct bad_day *day, uint32_t node);
+
 /* bounds_draw.c */
 struct bad_day bad_day_draw(uint64_t seed);
-void bad_day_print(const struct bad_day *day);
 
 /* bounds_script.c */
-void bad_day_write(const struct bad_day *day, FILE *out);
+/* Each line ends with `end`. */
+void bad_day_write(const struct bad_day *day, const char *end, FILE *out);
 /* Prints the reason if it returns false. */
 bool bad_script_read(const char *path, struct bad_day *ret_day);
 bool bad_day_is_possible(const struct bad_day *day);

@@ -60,8 +60,9 @@ seeds_run(uint64_t first, uint64_t count, FILE *story)
 
 		if (bad_day_passes(&day, story, &verdict))
 			continue;
-		printf("seed %" PRIu64 ": %s\n", seed, verdict.what);
-		bad_day_print(&day);
+		printf("seed %" PRIu64 ": %s\n  ", seed, verdict.what);
+		bad_day_write(&day, "; ", stdout);
+		printf("\n");
 		failed++;
 	}
 	tally_print(stdout);
@@ -144,7 +145,7 @@ script_shrink(const char *path)
 		return EXIT_FAILURE;
 	}
 	printf("# %s\n", verdict.what);
-	bad_day_write(&day, stdout);
+	bad_day_write(&day, "\n", stdout);
 	return EXIT_SUCCESS;
 }
 
@@ -154,7 +155,7 @@ option_run(const char *option, const char *value)
 	if (strcmp(option, "--write") == 0) {
 		const struct bad_day day = bad_day_draw(number_of(value));
 
-		bad_day_write(&day, stdout);
+		bad_day_write(&day, "\n", stdout);
 		return EXIT_SUCCESS;
 	}
 	if (strcmp(option, "--shrink") == 0)

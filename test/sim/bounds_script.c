@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Writes a bad day as text, and reads it.  Each line has a key and a value, and a missing key means
- * zero.  Times are in milliseconds, and nodes count from 1.
+ * zero.  Times are in milliseconds, and nodes count from 1.  Each line `sick` begins the keys of
+ * another sick node.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -32,6 +33,9 @@ struct field {
 static const char *const flags[] = { "no", "yes", NULL };
 static const char *const outages[] = { "none", "deaf", "mute", "cut", "pause", NULL };
 static const char *const changes[] = { "none", "stop", "kill", "power", "start", "reload", NULL };
+static const char *const quorums[] = {
+	"majority", "two-node", "tie-breaker", "device", "lost-device", NULL
+};
 static const char *const states[TOTEM_STATE_COUNT + 1] = {
 	[TOTEM_IDLE] = "none", [TOTEM_GATHER] = "GATHER", [TOTEM_COMMIT] = "COMMIT",
 	[TOTEM_RECOVERY] = "RECOVERY", [TOTEM_OPERATIONAL] = "OPERATIONAL",
@@ -40,22 +44,39 @@ static const char *const states[TOTEM_STATE_COUNT + 1] = {
 static const struct field fields[] = {
 	NUMBER("seed", seed), NUMBER("nodes", nodes), NUMBER("links", links),
 	WORD("bypass", bypass, flags), TIME("silence", silence_ns), TIME("span", span_ns),
-	TIME("delay", delay_ns), TIME("gap", gap_ns),
+	TIME("delay", delay_ns), NUMBER("loss-ppm", loss_ppm), TIME("gap", gap_ns),
+	WORD("quorum", quorum, quorums), NODE("tie-breaker", breaker),
+	NODE("heavy-node", heavy), NUMBER("extra-votes", extra_votes),
 	NODE("bulk-node", bulk), NUMBER("bulk-bytes", bulk_bytes),
-	NODE("sick", sick), WORD("quiet", is_quiet, flags), TIME("frame-cost", cost_ns),
-	NUMBER("in-loss-ppm", in.loss_ppm), TIME("in-delay", in.delay_ns),
-	NUMBER("in-bytes-per-ms", in.bytes_per_ms), TIME("in-queue", in.queue_ns),
-	TIME("in-shared-queue", in.shared_ns),
-	NUMBER("out-loss-ppm", out.loss_ppm), TIME("out-delay", out.delay_ns),
-	NUMBER("out-bytes-per-ms", out.bytes_per_ms), TIME("out-queue", out.queue_ns),
-	TIME("out-shared-queue", out.shared_ns),
-	WORD("outage", outage, outages), NUMBER("outages", outages),
-	TIME("outage-at", outage_at_ns), TIME("outage-for", outage_ns),
-	TIME("outage-between", between_ns),
 	WORD("change", change, changes), NODE("change-node", other),
+	NUMBER("heard-only-by", listener_id),
 	TIME("change-at", change_at_ns), TIME("down-for", down_ns), WORD("ambush", ambush, states),
 };
-#define FIELDS_END	(fields + sizeof fields / sizeof fields[0])
+
+/* These are the fields of the first sick node. */
+static const struct field sick_fields[] = {
+	NODE("sick", sick[0].node), TIME("sick-at", sick[0].at_ns),
+	WORD("quiet", sick[0].is_quiet, flags), TIME("frame-cost", sick[0].cost_ns),
+	NUMBER("in-loss-ppm", sick[0].in.loss_ppm), TIME("in-delay", sick[0].in.delay_ns),
+	NUMBER("in-bytes-per-ms", sick[0].in.bytes_per_ms), TIME("in-queue", sick[0].in.queue_ns),
+	TIME("in-shared-queue", sick[0].in.shared_ns),
+	NUMBER("out-loss-ppm", sick[0].out.loss_ppm), TIME("out-delay", sick[0].out.delay_ns),
+	NUMBER("out-bytes-per-ms", sick[0].out.bytes_per_ms),
+	TIME("out-queue", sick[0].out.queue_ns), TIME("out-shared-queue", sick[0].out.shared_ns),
+	WORD("outage", sick[0].outage, outages), NUMBER("outages", sick[0].outages),
+	TIME("outage-at", sick[0].outage_at_ns), TIME("outage-for", sick[0].outage_ns),
+	TIME("outage-between", sick[0].between_ns),
+};
+#define END(array)	((array) + sizeof (array) / sizeof (array)[0])
+
+static struct field
+field_of_sick(const struct field *first, uint32_t index)
+{
+	struct field field = *first;
+
+	field.offset += index * sizeof (struct sickness);
+	return field;
+}
 
 union value {
 	bool flag;
@@ -104,26 +125,38 @@ is_needed(const struct field *field, const struct bad_day *day)
 		return day->bulk_bytes != 0;
 	if (field->offset == offsetof(struct bad_day, other))
 		return day->change != CHANGE_NONE;
+	if (field->offset == offsetof(struct bad_day, breaker))
+		return day->quorum == BAD_TIE_BREAKER;
+	if (field->offset == offsetof(struct bad_day, heavy))
+		return day->extra_votes != 0;
 	return field->unit == UNIT_NODE || field_get(field, day) != 0;
 }
 
-void
-bad_day_write(const struct bad_day *day, FILE *out)
+static void
+field_write(struct field field, const struct bad_day *day, const char *end, FILE *out)
 {
-	for (const struct field *field = fields; field < FIELDS_END; field++) {
-		const uint64_t value = field_get(field, day);
+	const uint64_t value = field_get(&field, day);
 
-		if (!is_needed(field, day))
-			continue;
-		(void) fprintf(out, "%s ", field->key);
-		if (field->unit == UNIT_WORD)
-			(void) fputs(field->words[value], out);
-		else if (field->unit == UNIT_TIME)
-			time_write(value, out);
-		else
-			(void) fprintf(out, "%" PRIu64, value + (field->unit == UNIT_NODE));
-		(void) fputc('\n', out);
-	}
+	if (!is_needed(&field, day))
+		return;
+	(void) fprintf(out, "%s ", field.key);
+	if (field.unit == UNIT_WORD)
+		(void) fputs(field.words[value], out);
+	else if (field.unit == UNIT_TIME)
+		time_write(value, out);
+	else
+		(void) fprintf(out, "%" PRIu64, value + (field.unit == UNIT_NODE));
+	(void) fputs(end, out);
+}
+
+void
+bad_day_write(const struct bad_day *day, const char *end, FILE *out)
+{
+	for (const struct field *field = fields; field < END(fields); field++)
+		field_write(*field, day, end, out);
+	for (uint32_t i = 0; i < day->sick_count; i++)
+		for (const struct field *field = sick_fields; field < END(sick_fields); field++)
+			field_write(field_of_sick(field, i), day, end, out);
 }
 
 static bool
@@ -144,10 +177,17 @@ value_read(const struct field *field, const char *text, uint64_t *ret_value)
 }
 
 static bool
+field_read(struct field field, const char *text, struct bad_day *day)
+{
+	uint64_t value;
+
+	return value_read(&field, text, &value) && field_set(&field, day, value);
+}
+
+static bool
 line_read(char *line, struct bad_day *day)
 {
 	char *text = strchr(line, ' ');
-	uint64_t value;
 
 	if (*line == '#' || *line == '\0')
 		return true;
@@ -158,35 +198,63 @@ line_read(char *line, struct bad_day *day)
 		(void) snprintf(day->reaches[day->case_count++], BAD_LINE_BYTES, "%s", text);
 		return *text != '\0';
 	}
-	for (const struct field *field = fields; field < FIELDS_END; field++)
+	for (const struct field *field = fields; field < END(fields); field++)
 		if (strcmp(field->key, line) == 0)
-			return value_read(field, text, &value)
-			    && field_set(field, day, value);
+			return field_read(*field, text, day);
+	day->sick_count += strcmp(line, "sick") == 0;
+	if (day->sick_count == 0 || day->sick_count > BAD_SICK_MAX)
+		return false;
+	for (const struct field *field = sick_fields; field < END(sick_fields); field++)
+		if (strcmp(field->key, line) == 0)
+			return field_read(field_of_sick(field, day->sick_count - 1), text, day);
 	return false;
+}
+
+static bool
+sickness_is_possible(const struct bad_day *day, const struct sickness *sick)
+{
+	if (sick->node >= day->nodes || bad_day_sickness(day, sick->node) != sick)
+		return false;
+	if (sick->in.loss_ppm > MILLION || sick->out.loss_ppm > MILLION)
+		return false;
+	return sick->outages == 0 || (sick->outage != OUTAGE_NONE && sick->outage_ns != 0);
+}
+
+static bool
+change_is_possible(const struct bad_day *day)
+{
+	if (day->change == CHANGE_NONE)
+		return day->ambush == TOTEM_IDLE && day->down_ns == 0 && day->listener_id == 0;
+	if (day->other >= day->nodes || bad_day_sickness(day, day->other) != NULL)
+		return false;
+	if (day->listener_id > day->nodes || day->listener_id == day->other + 1)
+		return false;
+	if (day->ambush != TOTEM_IDLE && day->sick_count == 0)
+		return false;
+	if (day->down_ns != 0 && day->change > CHANGE_POWER)
+		return false;
+	return day->nodes > day->sick_count + 1;
 }
 
 bool
 bad_day_is_possible(const struct bad_day *day)
 {
-	if (day->nodes < 2 || day->nodes > BAD_NODES_MAX)
+	if (day->nodes < 2 || day->nodes > BAD_NODES_MAX || 2 * day->sick_count > day->nodes)
 		return false;
-	if (day->links < 1 || day->links > SIM_LINKS_MAX)
+	if (day->links < 1 || day->links > SIM_LINKS_MAX || day->loss_ppm > MILLION / 2)
 		return false;
-	if (day->sick >= day->nodes || day->other >= day->nodes || day->bulk >= day->nodes)
+	if (day->bulk >= day->nodes || day->breaker >= day->nodes || day->heavy >= day->nodes)
 		return false;
-	if (day->in.loss_ppm > MILLION || day->out.loss_ppm > MILLION)
+	if (day->extra_votes != 0 && day->extra_votes + UINT64_C(3) > day->nodes)
+		return false;
+	if (day->quorum == BAD_TWO_NODE && day->nodes != 2)
 		return false;
 	if (day->bulk_bytes != 0 && (day->bulk_bytes < 64 || day->bulk_bytes > MILLION))
 		return false;
-	if (day->outages > 0 && (day->outage == OUTAGE_NONE || day->outage_ns == 0))
-		return false;
-	if (day->change == CHANGE_NONE && day->ambush != TOTEM_IDLE)
-		return false;
-	if (day->change != CHANGE_NONE && (day->other == day->sick || day->nodes < 3))
-		return false;
-	if (day->down_ns != 0 && (day->change == CHANGE_NONE || day->change > CHANGE_POWER))
-		return false;
-	return day->silence_ns >= SEC_NS && day->span_ns > 0;
+	for (uint32_t i = 0; i < day->sick_count; i++)
+		if (!sickness_is_possible(day, &day->sick[i]))
+			return false;
+	return change_is_possible(day) && day->silence_ns >= SEC_NS && day->span_ns > 0;
 }
 
 bool

@@ -13,10 +13,12 @@
 #define BOUND_BYTES	(sizeof "bound 1" - 1)
 
 enum step {
-	STEP_SPAN_HALF, STEP_SPAN_PART, STEP_CHANGE, STEP_RETURN, STEP_AMBUSH, STEP_OUTAGES,
-	STEP_OUTAGE, STEP_IN, STEP_OUT, STEP_COST, STEP_BULK, STEP_LINKS, STEP_BYPASS, STEP_NODE,
+	STEP_SPAN_HALF, STEP_SPAN_PART, STEP_CHANGE, STEP_RETURN, STEP_AMBUSH, STEP_LISTENER,
+	STEP_LOSS, STEP_QUORUM, STEP_VOTES, STEP_BULK, STEP_LINKS, STEP_BYPASS, STEP_NODE,
 	STEP_COUNT
 };
+
+enum cure { CURE_ALL, CURE_OUTAGES, CURE_OUTAGE, CURE_IN, CURE_OUT, CURE_COST, CURE_COUNT };
 
 struct shrinker {
 	struct bad_day *day;
@@ -67,7 +69,8 @@ static bool
 node_remove(struct bad_day *day)
 {
 	day->nodes--;
-	day->sick -= day->sick == day->nodes;
+	for (uint32_t i = 0; i < day->sick_count; i++)
+		day->sick[i].node -= day->sick[i].node == day->nodes;
 	day->other -= day->other == day->nodes;
 	day->bulk -= day->bulk == day->nodes;
 	return true;
@@ -89,7 +92,7 @@ step_take(struct bad_day *day, enum step step)
 	case STEP_CHANGE:
 		day->change = CHANGE_NONE;
 		day->ambush = TOTEM_IDLE;
-		day->change_at_ns = day->down_ns = 0;
+		day->change_at_ns = day->down_ns = day->listener_id = 0;
 		return old.change != CHANGE_NONE;
 	case STEP_RETURN:
 		day->down_ns = 0;
@@ -97,20 +100,19 @@ step_take(struct bad_day *day, enum step step)
 	case STEP_AMBUSH:
 		day->ambush = TOTEM_IDLE;
 		return old.ambush != TOTEM_IDLE;
-	case STEP_OUTAGES:
-		day->outage = OUTAGE_NONE;
-		day->outages = day->outage_at_ns = day->outage_ns = day->between_ns = 0;
-		return old.outages != 0;
-	case STEP_OUTAGE:
-		day->outages--;
-		return old.outages > 1;
-	case STEP_IN:
-		return cable_mend(&day->in);
-	case STEP_OUT:
-		return cable_mend(&day->out);
-	case STEP_COST:
-		day->cost_ns = 0;
-		return old.cost_ns != 0;
+	case STEP_LISTENER:
+		day->listener_id = 0;
+		return old.listener_id != 0;
+	case STEP_LOSS:
+		day->loss_ppm = 0;
+		return old.loss_ppm != 0;
+	case STEP_QUORUM:
+		day->quorum = BAD_MAJORITY;
+		day->breaker = 0;
+		return old.quorum != BAD_MAJORITY;
+	case STEP_VOTES:
+		day->heavy = day->extra_votes = 0;
+		return old.extra_votes != 0;
 	case STEP_BULK:
 		day->bulk_bytes = 0;
 		return old.bulk_bytes != 0;
@@ -128,47 +130,110 @@ step_take(struct bad_day *day, enum step step)
 	return false;
 }
 
-/* Rounds each time down to two digits, if the failure allows it. */
+/* Returns false if that sick node has nothing that this cure removes. */
+static bool
+cure_take(struct bad_day *day, uint32_t index, enum cure cure)
+{
+	struct sickness *sick = &day->sick[index];
+	const struct sickness old = *sick;
+
+	if (index >= day->sick_count)
+		return false;
+	switch (cure) {
+	case CURE_ALL:
+		day->sick_count--;
+		memmove(sick, sick + 1, (day->sick_count - index) * sizeof *sick);
+		return true;
+	case CURE_OUTAGES:
+		sick->outage = OUTAGE_NONE;
+		sick->outages = sick->outage_at_ns = sick->outage_ns = sick->between_ns = 0;
+		return old.outages != 0;
+	case CURE_OUTAGE:
+		sick->outages = sick->outages * 3 / 4;
+		return old.outages > 1;
+	case CURE_IN:
+		return cable_mend(&sick->in);
+	case CURE_OUT:
+		return cable_mend(&sick->out);
+	case CURE_COST:
+		sick->cost_ns = 0;
+		return old.cost_ns != 0;
+	case CURE_COUNT:
+		break;
+	}
+	return false;
+}
+
+/* Rounds a time of the shrinker's day down to two digits, if the failure allows it. */
+static void
+time_round(const struct shrinker *shrinker, uint64_t *time_ns)
+{
+	const uint64_t old_ns = *time_ns;
+	uint64_t unit = 1;
+	struct bad_day rounded;
+
+	while (old_ns / unit >= 100)
+		unit *= 10;
+	if (old_ns % unit == 0)
+		return;
+	*time_ns -= old_ns % unit;
+	rounded = *shrinker->day;
+	*time_ns = old_ns;
+	(void) is_kept(shrinker, &rounded);
+}
+
 static void
 times_round(const struct shrinker *shrinker)
 {
-	struct bad_day day = *shrinker->day;
-	uint64_t *const times[] = {
-		&day.delay_ns, &day.cost_ns, &day.in.delay_ns, &day.in.queue_ns, &day.in.shared_ns,
-		&day.out.delay_ns, &day.out.queue_ns, &day.out.shared_ns, &day.outage_at_ns,
-		&day.outage_ns, &day.between_ns, &day.change_at_ns, &day.down_ns,
-	};
+	struct bad_day *day = shrinker->day;
 
-	for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
-		uint64_t unit = 1;
+	time_round(shrinker, &day->delay_ns);
+	time_round(shrinker, &day->change_at_ns);
+	time_round(shrinker, &day->down_ns);
+	for (struct sickness *sick = day->sick; sick < day->sick + day->sick_count; sick++) {
+		uint64_t *const times[] = {
+			&sick->at_ns, &sick->cost_ns, &sick->in.delay_ns, &sick->in.queue_ns,
+			&sick->in.shared_ns, &sick->out.delay_ns, &sick->out.queue_ns,
+			&sick->out.shared_ns, &sick->outage_at_ns, &sick->outage_ns,
+			&sick->between_ns,
+		};
 
-		day = *shrinker->day;
-		while (*times[i] / unit >= 100)
-			unit *= 10;
-		if (*times[i] % unit == 0)
-			continue;
-		*times[i] -= *times[i] % unit;
-		(void) is_kept(shrinker, &day);
+		for (size_t i = 0; i < sizeof times / sizeof times[0]; i++)
+			time_round(shrinker, times[i]);
 	}
+}
+
+/* Returns whether the day has become smaller. */
+static bool
+round_take(const struct shrinker *shrinker)
+{
+	bool has_shrunk = false;
+
+	for (enum step step = 0; step < STEP_COUNT; step++) {
+		struct bad_day smaller = *shrinker->day;
+
+		while (step_take(&smaller, step) && is_kept(shrinker, &smaller))
+			has_shrunk = true;
+	}
+	for (enum cure cure = 0; cure < CURE_COUNT; cure++)
+		for (uint32_t i = 0; i < shrinker->day->sick_count; i++) {
+			struct bad_day smaller = *shrinker->day;
+
+			while (cure_take(&smaller, i, cure) && is_kept(shrinker, &smaller))
+				has_shrunk = true;
+		}
+	return has_shrunk;
 }
 
 bool
 bad_day_shrink(struct bad_day *day, struct verdict *verdict)
 {
 	const struct shrinker shrinker = { day, verdict };
-	bool has_shrunk = true;
 
 	if (bad_day_passes(day, NULL, verdict))
 		return false;
-	for (unsigned int round = 0; round < ROUNDS && has_shrunk; round++) {
-		has_shrunk = false;
-		for (enum step step = 0; step < STEP_COUNT; step++) {
-			struct bad_day smaller = *day;
-
-			while (step_take(&smaller, step) && is_kept(&shrinker, &smaller))
-				has_shrunk = true;
-		}
-	}
+	for (unsigned int round = 0; round < ROUNDS && round_take(&shrinker); round++)
+		continue;
 	times_round(&shrinker);
 	return true;
 }

@@ -145,10 +145,12 @@ test_sim_health_SOURCES = test/sim/health.c
 test_sim_health_LDADD = libsim.la
 TESTS += test/sim/health
 
-# The bounds for a cluster with one sick member.
+# The bounds for a cluster with sick members.
 check_PROGRAMS += test/sim/bounds
 test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_command.c \
-	test/sim/bounds_draw.c test/sim/bounds_script.c test/sim/bounds_shrink.c
+	test/sim/bounds_draw.c test/sim/bounds_faults.c test/sim/bounds_members.c \
+	test/sim/bounds_run.h test/sim/bounds_script.c test/sim/bounds_shrink.c \
+	test/sim/bounds_waits.c
 test_sim_bounds_LDADD = libsim.la
 TESTS += test/sim/bounds
 EXTRA_DIST += test/sim/known

@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Checks on a bad day that a node loses its membership or a lease only where a bound allows it, and
+ * that no promise is cut short.
+ */
+#include "test/sim/bounds_run.h"
+
+#define PROVEN_NS	(3 * SEC_NS)	/* after which a loss has shown what it costs */
+#define CHANGES_PPM	200000u		/* with fewer round trips, a change may miss the deadline */
+
+#define EACH_PATIENT(run, p) \
+	(p) = (run)->patient; (p) < (run)->patient + (run)->day->sick_count; (p)++
+
+/* Returns NULL if that node is not sick yet. */
+static struct patient *
+patient_of(struct run *run, uint32_t node)
+{
+	const struct sickness *sick = bad_day_sickness(run->day, node);
+
+	if (sick == NULL || !run->patient[sick - run->day->sick].has_begun)
+		return NULL;
+	return &run->patient[sick - run->day->sick];
+}
+
+/* In a pair, each node takes the other for the sick one. */
+static bool
+is_dispensable(const struct run *run, const struct patient *patient)
+{
+	const uint32_t own = 1u << patient->sickness->node;
+
+	if (run->day->nodes == 2 && day_has_quorum(run->day, own))
+		return true;
+	return day_has_quorum(run->day, run_running(run) & ~own);
+}
+
+static bool
+stall_has_lasted(const struct run *run, uint64_t span_ns)
+{
+	return run->stall_ns != NEVER && run->sim->now_ns >= run->stall_ns + span_ns;
+}
+
+/* A ring must run between two outages, unless the gap is short or another fault is in the way. */
+static bool
+gap_may_stall(const struct run *run, const struct sickness *sick)
+{
+	if (run->day->sick_count > 1 || run->changed_ns != 0)
+		return true;
+	if (run->day->loss_ppm != 0 || sickness_answered_ppm(sick) < MILLION)
+		return true;
+	return sick->between_ns < RESUME_NS + sickness_change_ns(sick);
+}
+
+static bool
+relapses(const struct run *run, const struct patient *patient)
+{
+	const struct sickness *sick = patient->sickness;
+
+	if (patient->outages < 2 || !gap_may_stall(run, sick))
+		return false;
+	return run->stall_ns <= run_outage_ns(run, sick, patient->outages - 2) + sick->outage_ns
+	    && stall_has_lasted(run, run->day->silence_ns);
+}
+
+/* Only a member that answers everything has the time of bound 2. */
+static bool
+holds_up(const struct run *run, const struct patient *patient)
+{
+	const struct sickness *sick = patient->sickness;
+
+	if (sickness_trip_ns(sick) == 0)
+		return false;
+	if (patient->dropped_ns >= run->stall_ns || sickness_answered_ppm(sick) < MILLION)
+		return stall_has_lasted(run, run->day->silence_ns);
+	return stall_has_lasted(run, SLOW_NS);
+}
+
+/* Notes what the present stall allows. */
+static void
+patient_look(const struct run *run, struct patient *patient)
+{
+	const bool ring_runs = !stall_has_lasted(run, SEC_NS);
+
+	if (ring_runs && !patient->lacks_lease && !patient->is_out)
+		patient->has_relapsed = patient->has_held_up = false;
+	if (run->stall_ns > ns_later(run->outage_ns, run->fault_ns)
+	    && run->sim->now_ns > ns_later(run->outage_ns, run->fault_ns) + SEC_NS)
+		patient->is_harmless = false;
+	patient->lacks_lease = false;
+	if (!patient->has_begun || !is_dispensable(run, patient))
+		return;
+	patient->has_relapsed |= relapses(run, patient);
+	patient->has_held_up |= holds_up(run, patient);
+}
+
+/* Whether the others only have short outages, and the one change. */
+static bool
+is_only_loser(const struct run *run, const struct patient *patient)
+{
+	const struct patient *other;
+
+	for (EACH_PATIENT(run, other)) {
+		const struct sickness *sick = other->sickness;
+
+		if (sickness_trip_ns(sick) != 0)
+			return false;
+		if (other != patient && (other->may_be_silent || sickness_is_lossy(run->day, sick)))
+			return false;
+	}
+	return run->day->loss_ppm == 0 && run->day->change != CHANGE_POWER;
+}
+
+/* Bound 5.  A bypass hides what a loss costs, and so does a ring that never has to change. */
+void
+members_on_fault(struct run *run, uint32_t node)
+{
+	const bool needs_more = run->day->bypass || patient_of(run, node) == NULL;
+	struct patient *patient;
+
+	for (EACH_PATIENT(run, patient)) {
+		const struct sickness *sick = patient->sickness;
+
+		if (!sickness_is_lossy(run->day, sick) || patient->may_be_silent)
+			continue;
+		if (sick->outages > 0 || !is_only_loser(run, patient))
+			continue;
+		if (run->has_long_wait || run->is_excluded
+		    || run->sim->now_ns < run->begun_ns + sick->at_ns + PROVEN_NS)
+			continue;
+		if (needs_more && sickness_answered_ppm(sick) < CHANGES_PPM
+		    && EXCUSED("the deadline goes first where four of five round trips are lost"))
+			continue;
+		CHECKED("bound 5: no node pays for another one's fault");
+		patient->is_harmless = true;
+	}
+}
+
+static bool
+loss_may_exclude(const struct run *run, const struct patient *patient)
+{
+	if (!sickness_is_lossy(run->day, patient->sickness) || patient->is_harmless)
+		return false;
+	return run->day->nodes > 2 || is_dispensable(run, patient);
+}
+
+static bool
+is_excused(const struct run *run, const struct patient *patient)
+{
+	if (patient == NULL)
+		return false;
+	if (patient->may_be_silent)
+		return EXCUSED("a sick node may be silent for too long");
+	if (loss_may_exclude(run, patient))
+		return EXCUSED("a sick node loses most round trips");
+	if (patient->has_relapsed)
+		return EXCUSED("a sick node relapses in one stall");
+	if (patient->has_held_up)
+		return EXCUSED("a slow node has held up the ring for too long");
+	return false;
+}
+
+bool
+members_may_be_apart(const struct run *run)
+{
+	const struct patient *patient;
+
+	for (EACH_PATIENT(run, patient))
+		if (is_excused(run, patient))
+			return true;
+	return false;
+}
+
+/* Returns the number of the bound that keeps these two nodes together. */
+static int
+bound_of(struct run *run, uint32_t node, uint32_t other)
+{
+	const struct patient *patient = patient_of(run, other);
+
+	if (patient == NULL)
+		patient = patient_of(run, node);
+	if (patient == NULL)
+		return run->day->loss_ppm != 0 ? 4 : 3;
+	if (patient->sickness->outages > 0)
+		return 1;
+	return sickness_trip_ns(patient->sickness) != 0 ? 2 : 5;
+}
+
+static bool
+pair_is_excused(struct run *run, uint32_t node, uint32_t other)
+{
+	return is_excused(run, patient_of(run, node)) || is_excused(run, patient_of(run, other));
+}
+
+/* No daemon that runs may be missing from the next ring. */
+static void
+rings_check(struct run *run, uint32_t index)
+{
+	const struct history *h = &run->sim->history;
+	const struct proc *proc = &h->proc[run->sim->host[index].proc];
+
+	for (size_t *at = &run->client[index].periods; *at < proc->period_count; ++*at) {
+		const struct ring *ring = &h->ring[proc->period[*at].ring];
+		const struct ring *old = &h->ring[proc->period[*at - (*at > 0)].ring];
+
+		for (size_t i = 0; i < old->member_count; i++) {
+			const struct proc *lost = &h->proc[old->member[i]];
+
+			if (!lost->alive
+			    || procs_have(ring->member, ring->member_count, old->member[i]))
+				continue;
+			run->is_excluded = true;
+			REACHED("a sick node is excluded");
+			if (!pair_is_excused(run, index, lost->host))
+				FAIL(run, "bound %d: node %u goes on without node %u",
+				    bound_of(run, index, lost->host), index + 1, lost->node);
+		}
+	}
+}
+
+/* The holder counts a lease from before it asked, so it ends a round trip before the promise. */
+static bool
+lease_ends_first(const struct run *run, const struct patient *patient)
+{
+	if (patient == NULL || sickness_trip_ns(patient->sickness) == 0)
+		return false;
+	return is_dispensable(run, patient) && stall_has_lasted(run,
+	    SLOW_NS - ns_sooner(SLOW_NS, sickness_trip_ns(patient->sickness)));
+}
+
+static bool
+lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
+{
+	const struct bad_day *day = run->day;
+	const bool has_stopped = day->change == CHANGE_START
+	    || (run->changed_ns != 0 && day->change != CHANGE_RELOAD);
+	struct patient *first = patient_of(run, holder), *second = patient_of(run, giver);
+
+	if (has_stopped && (holder == day->other || giver == day->other))
+		return EXCUSED("a node that has stopped lacks leases");
+	if (first != NULL && second != NULL)
+		return EXCUSED("two sick nodes lack leases from each other");
+	if (second != NULL)
+		first = second;
+	if (first == NULL)
+		return false;
+	first->lacks_lease = true;
+	if (is_excused(run, first))
+		return true;
+	return lease_ends_first(run, first) && EXCUSED("a slow node's lease ends before its time");
+}
+
+/* A node keeps the leases that give it quorum while no voter is missing. */
+static void
+leases_check(struct run *run, const struct host *host)
+{
+	const uint64_t now_ns = host_clock(run->sim, host);
+
+	for (uint32_t i = 0; i < run->day->nodes; i++)
+		if (totem_lease_ns(host->totem, i + 1) <= now_ns
+		    && !lease_is_excused(run, host->index, i))
+			FAIL(run, "bound %d: node %u has no lease from node %u",
+			    bound_of(run, host->index, i), host->node_id, i + 1);
+}
+
+/* Bound 7.  A node that is free of promises has given no lease that lasts outside its ring. */
+static void
+promises_check(struct run *run, const struct host *giver)
+{
+	size_t count;
+	const struct totem_member *member = totem_members(giver->totem, &count);
+	uint32_t outside;
+
+	if (count == run->day->nodes
+	    || totem_promised_ns(giver->totem) > host_clock(run->sim, giver))
+		return;
+	outside = run_running(run) & ~(1u << giver->index);
+	for (size_t i = 0; i < count; i++)
+		outside &= ~(1u << (member[i].node_id - 1));
+	for (const struct host *holder = run->sim->host; outside != 0; holder++, outside >>= 1) {
+		if ((outside & 1) == 0)
+			continue;
+		CHECKED("bound 7: no promise is cut short");
+		if (totem_lease_ns(holder->totem, giver->node_id) > host_clock(run->sim, holder))
+			FAIL(run, "bound 7: node %u has cut its promise to node %u short",
+			    giver->node_id, holder->node_id);
+	}
+}
+
+static void
+checks_count(const struct run *run, const struct patient *patient)
+{
+	if (patient->may_be_silent || sickness_is_lossy(run->day, patient->sickness))
+		return;
+	if (patient->is_out)
+		CHECKED("bound 1: a short fault costs no membership");
+	if (patient->has_begun && sickness_trip_ns(patient->sickness) != 0)
+		CHECKED("bound 2: a slow member stays");
+}
+
+void
+members_check(struct run *run)
+{
+	struct patient *patient;
+
+	CHECKED("bound 3: no healthy node is excluded");
+	if (run->day->loss_ppm != 0)
+		CHECKED("bound 4: a loss on the whole network excludes nobody");
+	for (EACH_PATIENT(run, patient)) {
+		patient_look(run, patient);
+		checks_count(run, patient);
+	}
+	for (uint32_t i = 0; i < run->day->nodes; i++) {
+		const struct host *host = &run->sim->host[i];
+
+		if (host->totem == NULL || host->paused)
+			continue;
+		rings_check(run, i);
+		leases_check(run, host);
+		promises_check(run, host);
+	}
+}

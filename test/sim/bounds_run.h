@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * One run of a bad day, as its player and its checkers see it.  Times are those of the simulator,
+ * and a set of nodes has one bit for each index.
+ */
+#ifndef SIM_BOUNDS_RUN_H
+#define SIM_BOUNDS_RUN_H
+#include "exec/base/ns.h"
+#include "test/sim/bounds.h"
+
+#define TICK_NS		(5 * MS_NS)
+#define RESUME_NS	(500 * MS_NS)	/* that a ring may need after an outage */
+#define SLOW_NS		(25 * SEC_NS)	/* for which a slow member may hold up the ring */
+#define WAITS_MAX	4096u
+
+#define FAIL(run, ...)	check_fail(&(run)->sim->check, V14_LIVENESS, __VA_ARGS__)
+
+struct probes {			/* to and from a node behind a slow line */
+	uint64_t sent, dropped;
+};
+
+struct client {
+	uint64_t sent_ns;	/* of the message for which it waits; 0: there is none */
+	uint64_t served_ns;	/* when the one before came back */
+	uint64_t next_ns, sum_ns;
+	struct probes probes[BAD_SICK_MAX];	/* at `sent_ns` */
+	size_t periods;		/* its rings that were checked */
+};
+
+struct patient {		/* a node with a sickness */
+	const struct sickness *sickness;
+	bool may_be_silent;
+	bool has_begun, is_out;
+	uint64_t outages;	/* that have begun */
+	struct probes probes;
+	uint64_t dropped_ns;	/* when its line last dropped a probe */
+	bool has_relapsed, has_held_up;	/* These last until it is a full member again. */
+	bool lacks_lease;	/* in this tick, as the holder or the giver */
+	bool is_harmless;	/* its loss had cost no second when another node's fault began */
+};
+
+struct run {
+	const struct bad_day *day;
+	struct sim *sim;
+	uint64_t begun_ns;
+	uint64_t changed_ns, returned_ns;	/* of the other node; 0: not yet */
+	uint64_t fault_ns;	/* when a fault last began, or a node changed */
+	uint64_t outage_ns;	/* when a node was last in an outage */
+	uint64_t stall_ns;	/* since then a healthy node has waited in vain; NEVER */
+	uint64_t inquorate_ns;	/* when the healthy nodes last could not have quorum */
+	uint64_t minority_ns;	/* when they last had no strict majority */
+	bool has_long_wait;	/* a node has waited for over a second */
+	bool is_excluded;	/* a sick node has been */
+	struct patient patient[BAD_SICK_MAX];
+	struct client client[BAD_NODES_MAX];
+	size_t wait_count;
+	uint64_t wait_ns[WAITS_MAX];	/* of the first sick node */
+};
+
+/* bounds_faults.c: what follows from the faults alone */
+uint64_t sickness_answered_ppm(const struct sickness *sick);	/* the share of its round trips */
+uint64_t sickness_trip_ns(const struct sickness *sick);
+bool sickness_is_lossy(const struct bad_day *day, const struct sickness *sick);
+bool sickness_may_be_silent(const struct bad_day *day, const struct sickness *sick);
+uint64_t sickness_change_ns(const struct sickness *sick);	/* what it may add to a change */
+uint64_t day_change_ns(const struct bad_day *day);		/* the same for all sick nodes */
+uint64_t day_deadline_ns(const struct bad_day *day);
+uint32_t day_votes(const struct bad_day *day, uint32_t node);
+uint32_t day_expected_votes(const struct bad_day *day);
+bool day_has_majority(const struct bad_day *day, uint32_t nodes);
+bool day_has_quorum(const struct bad_day *day, uint32_t nodes);
+uint64_t run_outage_ns(const struct run *run, const struct sickness *sick, uint64_t number);
+uint32_t run_running(const struct run *run);
+uint32_t run_healthy(const struct run *run);	/* those that run, and are not sick yet */
+
+/* bounds_members.c: who may be excluded */
+void members_on_fault(struct run *run, uint32_t node);	/* a short fault or a change begins */
+void members_check(struct run *run);
+bool members_may_be_apart(const struct run *run);
+
+/* bounds_waits.c: how long programs may wait */
+void waits_check(struct run *run);
+void waits_sum_check(struct run *run);
+#endif
