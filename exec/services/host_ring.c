@@ -147,14 +147,36 @@ is_unsure(const struct cs_quorum *quorum)
 	return quorum->quorate && quorum->until_ns != 0 && quorum->until_ns <= shell_now_ns();
 }
 
-/* Has only the time moved forward, before any program could see it pass? */
 static bool
-is_renewal(const struct cs_quorum *before, const struct cs_quorum *now)
+has_same_result(const struct cs_quorum *before, const struct cs_quorum *now)
 {
-	return now->until_ns != before->until_ns && !is_unsure(before)
-	    && now->quorate == before->quorate && now->ring.seq == before->ring.seq
+	return now->quorate == before->quorate && now->ring.seq == before->ring.seq
 	    && now->expected_votes == before->expected_votes
 	    && now->total_votes == before->total_votes && now->quorum_votes == before->quorum_votes;
+}
+
+static bool
+is_news(const struct cs_quorum *before, const struct cs_quorum *now)
+{
+	if (!has_same_result(before, now))
+		return true;
+	/* Only the time has moved forward, which matters if a program could see it pass. */
+	if (now->until_ns != before->until_ns)
+		return is_unsure(before);
+	/* A change of the tie concerns only the ring. */
+	return now->tie_node == before->tie_node && now->contested_votes == before->contested_votes;
+}
+
+/* Tells the ring which nodes could have quorum without the others. */
+static void
+votes_tell(struct totem *totem, const struct cs_quorum *quorum)
+{
+	const uint32_t expected_votes = quorum->contested_votes != 0 ? quorum->contested_votes
+	    : quorum->expected_votes;
+
+	totem_votes_set(totem, expected_votes, quorum->voter_id, quorum->voter_votes,
+	    quorum->voter_count);
+	totem_tie_set(totem, quorum->tie_node);
 }
 
 /* The name is copied, because the engine that owns the text may be unloaded later. */
@@ -174,8 +196,7 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		set->quorum.provider = set->quorum_provider;
 	}
 	if (!engines_have_no_ring(set) && set->quorum.voter_count <= CS_ENGINE_MEMBERS_MAX)
-		totem_votes_set(set->config.totem, set->quorum.expected_votes, set->quorum.voter_id,
-		    set->quorum.voter_votes, set->quorum.voter_count);
+		votes_tell(set->config.totem, &set->quorum);
 	if (host->is_provider != (quorum->provider != NULL)) {
 		host->is_provider = !host->is_provider;
 		engines_spare_tell(set);
@@ -186,7 +207,7 @@ host_quorum_set(struct cs_host *host, const struct cs_quorum *quorum)
 		    set->quorum.total_votes, set->quorum.quorum_votes);
 	set->quorum_unsure = set->quorum;
 	set->quorum_unsure.quorate = false;
-	set->quorum_is_new |= !is_renewal(&before, &set->quorum);
+	set->quorum_is_new |= is_news(&before, &set->quorum);
 	set->quorum_ended |= before.quorate && before.until_ns != 0 && !set->quorum.quorate;
 }
 

@@ -669,6 +669,72 @@ START_TEST(witness_deleted_in_a_split)
 }
 END_TEST
 
+/* --- which half could get quorum --- */
+
+static void
+tie_is(struct world *world, uint32_t id, uint32_t tie_node, uint32_t contested_votes)
+{
+	ck_assert_uint_eq(node_of(world, id)->quorum.tie_node, tie_node);
+	ck_assert_uint_eq(node_of(world, id)->quorum.contested_votes, contested_votes);
+}
+
+START_TEST(tie_by_settings)
+{
+	struct world *plain = world_new("11", "quorum.two_node", 0);
+	struct world *pair = world_new("11", "quorum.two_node", 1);
+	struct world *four = world_new("1111", "quorum.auto_tie_breaker", 1);
+
+	tie_is(plain, 1, 0, 0);
+	tie_is(pair, 2, 2, 0);
+	ck_assert_int_eq(cluster_expect(node_of(pair, 1), 3), CS_OK);
+	tie_is(pair, 2, 2, 2);
+	separate(pair, "2", 1);
+	restart(pair, 2);
+	tie_is(pair, 2, 0, 0);		/* It waits for all nodes. */
+	tie_is(four, 4, 1, 0);
+	separate(four, "1", 1);
+	tie_is(four, 4, 2, 0);
+	world_free(plain);
+	world_free(pair);
+	world_free(four);
+}
+END_TEST
+
+/* The device has two votes of five. */
+START_TEST(tie_with_device)
+{
+	struct world *world = world_new("111", "quorum.device.timeout", 10000);
+
+	tie_is(world, 1, 0, 0);
+	ck_assert(cluster_device(node_of(world, 1), true));
+	tie_is(world, 1, 1, 3);
+	tie_is(world, 3, 0, 0);
+	ck_assert(cluster_device(node_of(world, 2), true));
+	tie_is(world, 3, 0, 3);
+	ck_assert(cluster_device(node_of(world, 1), false));
+	tie_is(world, 1, 0, 0);
+	world_free(world);
+}
+END_TEST
+
+/* The witness replaces two_node. */
+START_TEST(tie_with_witness)
+{
+	struct world *world = split_pair_new();
+
+	tie_is(world, 1, 1, 0);
+	tie_is(world, 2, 0, 0);
+	separate(world, "2", 0);
+	witness_wait(&world->cluster);
+	tie_is(world, 2, 2, 0);
+	memset(world->cluster.witness, 0, sizeof world->cluster.witness);
+	separate(world, "2", 0);
+	witness_wait(&world->cluster);
+	tie_is(world, 1, 0, 0);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -706,6 +772,9 @@ main(void)
 	tcase_add_test(tcase, witness_forced_half_keeps_vote);
 	tcase_add_test(tcase, witness_restored);
 	tcase_add_test(tcase, witness_deleted_in_a_split);
+	tcase_add_test(tcase, tie_by_settings);
+	tcase_add_test(tcase, tie_with_device);
+	tcase_add_test(tcase, tie_with_witness);
 	suite_add_tcase(suite, tcase);
 	if (getenv("KNOWN_FAILURES") != NULL) {
 		tcase = tcase_create("known");

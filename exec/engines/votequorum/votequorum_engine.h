@@ -19,6 +19,7 @@
  *	votequorum_settings.c	the configuration
  *	votequorum_store.c	the voters on disk
  *	votequorum_sync.c	changes of the ring
+ *	votequorum_tie.c	which half could get quorum
  *	votequorum_witness.c	the ring and its witness
  *	votequorum_witness_report.c	log lines and keys about it
  */
@@ -248,6 +249,10 @@ void vq_lease_look(struct vq *vq);
 void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
 /* Has this node quorum at this moment? */
 bool vq_is_sure(const struct vq *vq);
+
+/* votequorum_tie.c */
+/* Tell the daemon which part of the nodes could get quorum, if that has changed. */
+void vq_tie_look(struct vq *vq);
 
 /* votequorum_change.c */
 /* 0 or -errno. */

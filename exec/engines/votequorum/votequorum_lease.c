@@ -234,6 +234,7 @@ vq_lease_look(struct vq *vq)
 		look_ns = now_ns + LOOK_NS;
 	}
 	vq_witness_look(vq);
+	vq_tie_look(vq);
 	vq_timer_set(vq, VQ_TIMER_LEASE, vq_sooner(look_ns, device_look_ns));
 	vq_check(vq);
 }

@@ -163,6 +163,12 @@ struct cs_quorum {
 	 * this list each node has one vote. */
 	uint32_t voter_count;
 	uint32_t voter_id[CS_ENGINE_MEMBERS_MAX], voter_votes[CS_ENGINE_MEMBERS_MAX];
+	uint32_t unused;		/* The size of an earlier writer includes this padding. */
+	/* If it is not 0, this replaces `expected_votes` in that rule, as while a device votes. */
+	uint32_t contested_votes;
+	/* Exactly half of those votes could get quorum now, if this node is among them; 0: no half
+	 * could.  A change of only these two members causes no call of the hook quorum(). */
+	uint32_t tie_node;
 };
 
 /* While the other nodes keep this one out because of its file: the config_version that they
