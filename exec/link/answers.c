@@ -13,6 +13,10 @@
 #define FEW_LEAD		10u
 #define WORSE_LEAD		8
 #define STANDING_FACTOR		3u
+#define SLOW_NS			(100 * MS_NS)
+#define SHAKY_QUESTIONS		0xffffffu	/* the last 24 */
+#define SHAKY_LOST		8
+#define SHAKY_GAPS		3
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
@@ -148,15 +152,26 @@ answers_are_few(const struct answers *a)
 	return lost >= answered + FEW_LEAD;
 }
 
-/* Another node has found some peer lossy.  It is this one if we lose most of its answers, too. */
-void
-answers_second(struct answers *a, uint64_t since_ns)
+/* One outage loses many questions too, but in a row. */
+static bool
+is_shaky(uint64_t lost)
 {
-	if (a->is_lossy || answers_lost(a, 0xffff) < 8
-	    || !(answers_are_few(a) || answers_lack(a, ANSWERS_KEPT / 2 + 1)))
-		return;
-	answers_distrust(a);
-	a->sound_ns = ns_sooner(a->sound_ns, since_ns);
+	return __builtin_popcountll(lost) >= SHAKY_LOST
+	    && __builtin_popcountll(lost & ~(lost >> 1)) >= SHAKY_GAPS;
+}
+
+enum grade
+answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue)
+{
+	const uint64_t lost = a->missed & (a->missed + 1) & SHAKY_QUESTIONS;
+
+	if (a->is_lossy)
+		return GRADE_LOSSY;
+	if (is_overdue)
+		return a->points > 0 ? GRADE_LOSSY : GRADE_SILENT;
+	if (lost != 0 && is_shaky(lost & answers_since(a, since_ns)))
+		return GRADE_SHAKY;
+	return a->steady_ns >= SLOW_NS ? GRADE_SLOW : GRADE_PROMPT;
 }
 
 bool
@@ -171,10 +186,12 @@ answers_are_worse(const struct answers *a, const struct answers *than)
 	return __builtin_popcountll(a->missed) >= __builtin_popcountll(than->missed) + WORSE_LEAD;
 }
 
-/* Where the whole network loses packets, only a peer that loses far more is to blame. */
+/* Where the whole network loses or delays packets, only a peer that is far worse is to blame. */
 bool
-answers_stand_out(const struct answers *a, const struct answers *beside)
+answers_stand_out(const struct answers *a, const struct answers *beside, bool by_delay)
 {
+	if (by_delay)
+		return a->steady_ns >= STANDING_FACTOR * beside->steady_ns;
 	return !answers_lack(beside, 1) || (uint32_t) __builtin_popcountll(a->missed)
 	    >= STANDING_FACTOR * answers_lost(beside, UINT64_MAX);
 }

@@ -95,6 +95,14 @@ struct bridge {			/* the path through a third node; an id or time of 0 is none *
 	uint64_t copies_until_ns;	/* the peer's frames may come twice */
 };
 
+enum grade {			/* what the answers of a peer show; the first three are *sound* */
+	GRADE_PROMPT,
+	GRADE_SLOW,		/* it answers everything, but late */
+	GRADE_SHAKY,		/* it keeps losing some answers */
+	GRADE_SILENT,		/* it has stopped answering */
+	GRADE_LOSSY		/* it loses most answers */
+};
+
 struct answers {		/* of one peer; a set of questions has the last one in bit 0 */
 	uint32_t count, sent_us[ANSWERS_KEPT];
 	uint64_t missed;	/* the set of those without an answer */
@@ -201,11 +209,12 @@ route_links(const struct routing *r, const struct paths *paths)
 void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
 void answers_restart(const struct routing *r, struct answers *a);
 void answers_distrust(struct answers *a);	/* the peer is lossy until it proves otherwise */
-void answers_second(struct answers *a, uint64_t since_ns);
+/* Losses before `since_ns` make no peer shaky.  `is_overdue`: a sound answer should have come. */
+enum grade answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue);
 /* Whether so many of the kept questions were lost, and not just in a few outages. */
 bool answers_lack(const struct answers *a, uint32_t count);
 bool answers_are_few(const struct answers *a);
-bool answers_stand_out(const struct answers *a, const struct answers *beside);
+bool answers_stand_out(const struct answers *a, const struct answers *beside, bool by_delay);
 bool answers_are_worse(const struct answers *a, const struct answers *than);
 bool answers_are_scarce(const struct answers *a);
 void answers_ask(const struct routing *r, struct answers *a);

@@ -167,7 +167,7 @@ notice_pause_ns(enum totem_notice notice)
 	    || notice == TOTEM_NOTICE_DUPLICATE_ID || notice == TOTEM_NOTICE_DUPLICATE_SEEN
 	    || notice == TOTEM_NOTICE_REFUSED_DUPLICATE || notice == TOTEM_NOTICE_FAR
 	    || notice == TOTEM_NOTICE_REFUSED_UNLISTED || notice == TOTEM_NOTICE_OUTDATED
-	    || notice == TOTEM_NOTICE_LOSSY
+	    || notice == TOTEM_NOTICE_LOSSY || notice == TOTEM_NOTICE_HELD_UP
 	    || notice == TOTEM_NOTICE_REFUSED_OUTDATED ? MISTAKE_PAUSE_NS : NOTICE_PAUSE_NS;
 }
 
@@ -385,6 +385,10 @@ slow_text(const struct totem_output *output, struct text *line)
 		text_add(line, "Node %" PRIu32 " loses most packets, which holds up the ring. It"
 		    " stays outside until it answers reliably. Check its cable, its port of the"
 		    " switch and its firewall.", output->node);
+	else if (output->notice == TOTEM_NOTICE_HELD_UP)
+		text_add(line, "Node %" PRIu32 " has held up the ring for too long, because it"
+		    " answers late or fails again and again. It stays outside for a while. Check"
+		    " its network, and whether its machine pauses.", output->node);
 	else if (output->notice == TOTEM_NOTICE_PARTIAL)
 		text_add(line, "Node %" PRIu32 " is heard, but it and a member of this ring do not"
 		    " hear each other. It stays outside until they do.", output->node);
@@ -464,6 +468,7 @@ notice_text(const struct shell *shell, const struct totem_output *output, const 
 		break;
 	case TOTEM_NOTICE_PARTIAL:
 	case TOTEM_NOTICE_LOSSY:
+	case TOTEM_NOTICE_HELD_UP:
 	case TOTEM_NOTICE_UNANSWERED:
 	case TOTEM_NOTICE_FAR:
 	case TOTEM_NOTICE_PACE:

@@ -136,7 +136,8 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 	}
 	t->peer[slot].level = (header->flags & WIRE_FLAG_LINKS) == 0 ? TOTEM_LEVEL_FIRST
 	    : (header->flags & WIRE_FLAG_COLLECT) == 0 ? TOTEM_LEVEL_LINKS
-	    : (header->flags & WIRE_FLAG_BOUNDS) == 0 ? TOTEM_LEVEL_BYPASS : TOTEM_LEVEL_BOUNDS;
+	    : (header->flags & WIRE_FLAG_BOUNDS) == 0 ? TOTEM_LEVEL_BYPASS
+	    : (header->flags & WIRE_FLAG_DEADLINE) == 0 ? TOTEM_LEVEL_BOUNDS : TOTEM_LEVEL_DEADLINE;
 	t->peer[slot].paths.is_old = t->peer[slot].level < TOTEM_LEVEL_LINKS;
 	*ret_slot = slot;
 	return TOTEM_ACCEPTED;

@@ -95,17 +95,18 @@ version_hear(struct totem *t, uint32_t slot, const struct wire_probe *probe, boo
 		gather_evaluate(t);
 }
 
-/* A probe that gets no promise is answered again as soon as its sender is sound. */
+/* A probe that gets no full promise is answered again as soon as it can get one. */
 static void
 probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 {
 	struct wire_probe answer = { .stamp = probe.stamp, .sent_ns = probe.sent_ns };
 
 	if (probe.lease_ns != 0) {
-		const bool withholds = stall_withholds(t, slot);
+		const uint64_t most_ns = stall_promise_ns(t, slot, probe.lease_ns);
 
-		answer.lease_ns = withholds ? 0 : lease_grant(t, slot, &probe);
-		t->peer[slot].withheld = withholds ? probe : (struct wire_probe) { .lease_ns = 0 };
+		answer.lease_ns = lease_grant(t, slot, &probe, most_ns);
+		t->peer[slot].withheld = most_ns < probe.lease_ns ? probe
+		    : (struct wire_probe) { .lease_ns = 0 };
 	}
 	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
 }
@@ -116,8 +117,6 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	t->peer[slot].has_leases |= probe->complete;
 	lease_on_wish(t, slot, probe);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
-	if (probe->blames)
-		stall_on_blame(t, slot);
 	version_hear(t, slot, probe, /* is_answer= */ false);
 	probe_answer(t, slot, *probe);
 	t->stats.probe_rx++;
@@ -144,8 +143,6 @@ answer_count(struct totem *t, uint32_t slot, uint64_t number, uint64_t sent_ns)
 	for (uint64_t paid = 0; paid < answers->points && (returns || number == answers->asked);
 	    paid += ANSWER_POINTS)
 		detector_ask(t, slot);
-	if (peer->withheld.lease_ns != 0 && !stall_withholds(t, slot))
-		probe_answer(t, slot, peer->withheld);
 }
 
 void
@@ -298,6 +295,13 @@ blamed_condemn(struct totem *t, uint32_t slot)
 		detector_condemn(t, slot, TOTEM_CAUSE_SILENT);
 		return;
 	}
+	if (!answers->is_lossy && !answers_lack(answers, ANSWERS_KEPT / 4)
+	    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE) {
+		totem_notify(t, TOTEM_NOTICE_HELD_UP, t->peer[slot].node_id,
+		    peer_quarantine(t, slot));
+		detector_condemn(t, slot, TOTEM_CAUSE_HELD_UP);
+		return;
+	}
 	totem_notify(t, TOTEM_NOTICE_LOSSY, t->peer[slot].node_id, peer_quarantine(t, slot));
 	answers_distrust(answers);
 	detector_condemn(t, slot, TOTEM_CAUSE_LOSSY);
@@ -312,6 +316,7 @@ member_watch(struct totem *t, uint32_t slot)
 	    + peer->paths.distance.round_trip_ns;
 	const bool is_urgent = lease_is_new(t, slot) || peer->paths.answers.points > 0
 	    || peer->heard_ns > peer->confirmed_ns + t->timing.silence_ns / 8 + overdue_ns(t);
+	const uint64_t withheld_ns = peer->withheld.lease_ns;
 	uint64_t due_ns = peer->asked_ns + ask_pause_ns(peer, paced_ask_ns(t), is_urgent);
 
 	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
@@ -326,6 +331,8 @@ member_watch(struct totem *t, uint32_t slot)
 		blamed_condemn(t, slot);
 		return NEVER;
 	}
+	if (withheld_ns != 0 && stall_promise_ns(t, slot, withheld_ns) == withheld_ns)
+		probe_answer(t, slot, peer->withheld);
 	if (!is_urgent)
 		due_ns = ns_later(due_ns, ns_sooner(peer->lease.renewed_ns + overdue_ns(t),
 		    stalled_ns(t)));
@@ -405,24 +412,37 @@ detector_watch(struct totem *t)
 	totem_timer_set(t, TIMER_WATCH, next_ns);
 }
 
-/* The token has come.  The whole circuit has had it since we passed it on at `passed_ns`, and will
- * take its return for our confirmation. */
-void
-detector_on_token(struct totem *t, uint64_t passed_ns)
+/* The whole circuit has had the token since we passed it on at `passed_ns`. */
+static void
+circuit_confirm(struct totem *t, uint64_t passed_ns)
 {
 	const struct ring *ring = totem_current(t);
 
-	if (t->order.renewed_ns != 0 && t->now_ns < t->order.renewed_ns + RENEW_NS)
-		return;
 	t->order.renewed_ns = t->now_ns;
+	t->order.withholds = t->stall.limits && ring->level >= TOTEM_LEVEL_DEADLINE;
 	for (size_t i = 0; i < ring->member_count; i++) {
 		if (ring->slot[i] == SELF || i == ring->out)
 			continue;
 		detector_confirm(t, ring->slot[i], passed_ns);
-		lease_on_token(t, ring->slot[i], passed_ns);
+		lease_on_token(t, ring->slot[i], t->order.token.unpromised == 0 ? passed_ns : 0);
 	}
 	if (t->state == TOTEM_OPERATIONAL)
 		detector_watch(t);
+}
+
+/* The token has come.  The others will take its return for our confirmation, and for our promise
+ * unless it tells each of them that we have given none. */
+void
+detector_on_token(struct totem *t, uint64_t passed_ns)
+{
+	struct order *order = &t->order;
+
+	if (order->renewed_ns == 0 || t->now_ns >= order->renewed_ns + RENEW_NS)
+		circuit_confirm(t, passed_ns);
+	if (order->withholds)
+		order->token.unpromised = (uint8_t) totem_current(t)->member_count;
+	else if (order->token.unpromised > 0)
+		order->token.unpromised--;
 }
 
 /* --- other evidence --- */
@@ -496,7 +516,7 @@ detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_
 void
 detector_forgive_all(struct totem *t)
 {
-	t->stall.since_ns = t->now_ns;
+	stall_restart(t);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		detector_begin(t, slot);
 		if (t->peer[slot].heard_ns != 0)

@@ -200,11 +200,19 @@ void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
 void detector_clear(struct totem *t, uint32_t slot);
 
 /* stall.c */
+static inline bool
+cause_is_blame(enum totem_cause cause)
+{
+	return cause == TOTEM_CAUSE_LOSSY || cause == TOTEM_CAUSE_HELD_UP;
+}
+
 void stall_look(struct totem *t);
-void stall_end(struct totem *t);
+void stall_restart(struct totem *t);	/* what has happened so far is nobody's fault */
+/* A rotation has delivered its frames.  `serves`: the programs could send in it. */
+void stall_on_rotation(struct totem *t, bool serves, bool is_idle);
 void stall_on_knock(struct totem *t, uint32_t slot);
-void stall_on_blame(struct totem *t, uint32_t from);
-bool stall_withholds(const struct totem *t, uint32_t slot);	/* it gets no promise now */
+/* Returns the part of that length which we may promise now. */
+uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length);
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);

@@ -255,10 +255,9 @@ holder_choose(struct totem *t, uint32_t slot)
 }
 
 static void
-promise(struct totem *t, uint32_t slot, uint64_t ring_seq)
+promise(struct totem *t, uint32_t slot, uint64_t ring_seq, uint64_t length)
 {
 	struct totem_promise *entry = &t->promises->entry[slot];
-	const uint64_t length = t->peer[slot].lease.promised_ns;
 	const uint64_t until_ns = t->now_ns + lease_promise_ns(length);
 	const uint64_t holder = holder_choose(t, slot);
 
@@ -291,7 +290,7 @@ may_hold(const struct totem *t, uint32_t slot)
 /* The token renews the lease by any length that the holder was granted for its present request.  So
  * only a newer request for less shortens the promise. */
 uint64_t
-lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
+lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe, uint64_t most_ns)
 {
 	struct lease *lease = &t->peer[slot].lease;
 	uint64_t length = probe->lease_ns;
@@ -304,7 +303,7 @@ lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 	lease->due_ns = length;
 	if (length > lease->listed_ns)
 		holders_look(t);
-	length = ns_sooner(length, holders_cover_ns(t, slot));
+	length = ns_sooner(ns_sooner(length, most_ns), holders_cover_ns(t, slot));
 	if (length == 0 || (probe->wish_ns == 0 && length != probe->lease_ns))
 		return 0;
 	if (probe->sent_ns > lease->request_ns) {
@@ -313,7 +312,7 @@ lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 	}
 	lease->promised_ns = ns_later(lease->promised_ns, length);
 	lease->promised_to = ns_later(lease->promised_to, t->peer[slot].incarnation);
-	promise(t, slot, probe->ring_seq);
+	promise(t, slot, probe->ring_seq, length);
 	cs_assert(t->promises->entry[slot].until_ns > t->now_ns + length);
 	return length;
 }
@@ -324,9 +323,9 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 {
 	struct lease *lease = &t->peer[slot].lease;
 
-	if (lease->promised_ns != 0 && !t->peer[slot].ended
+	if (lease->promised_ns != 0 && !t->peer[slot].ended && !t->order.withholds
 	    && t->peer[slot].incarnation <= lease->promised_to)
-		promise(t, slot, totem_current(t)->id.seq);
+		promise(t, slot, totem_current(t)->id.seq, lease->promised_ns);
 	if (lease->granted_ns != 0 && passed_ns != 0
 	    && nodebits_has(&totem_installed(t)->set, slot))
 		renew(t, lease, passed_ns, /* stayed= */ false);

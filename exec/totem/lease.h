@@ -46,8 +46,9 @@ void lease_begin(struct totem *t, uint32_t slot);	/* the node is a new member */
 bool lease_is_new(const struct totem *t, uint32_t slot);
 bool lease_is_ending(const struct totem *t, uint32_t slot);
 uint64_t lease_ask(struct totem *t, uint32_t slot);	/* returns the length for a probe */
-/* Returns the length for the answer. */
-uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+/* Returns the length for the answer, which is at most `most_ns`. */
+uint64_t lease_grant(struct totem *t, uint32_t slot, const struct wire_probe *probe,
+    uint64_t most_ns);
 void lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
 void lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer);
 void lease_on_release(struct totem *t, uint32_t slot, const struct wire_probe *probe,

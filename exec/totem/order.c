@@ -435,8 +435,8 @@ flow_note(struct totem *t)
 	cs_assert(order->flow_ns >= t->stats.flowed_ns);
 	if (order->flow_is_whole)
 		t->stats.flowed_ns = order->flow_ns;
-	if (t->app_open)
-		stall_end(t);
+	stall_on_rotation(t, /* serves= */ t->app_open,
+	    /* is_idle= */ order->flow_is_whole && order->token.seq == order->seq_last);
 	order->flow_ns = 0;
 }
 

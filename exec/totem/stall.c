@@ -1,65 +1,201 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Finds the member that holds up the ring.
+ * Ends a stall by its deadline, whatever its causes are.  PROTOCOL.md section 10 has the rules.
  *
- * The ring *stalls* from the end of one quick rotation that has delivered
- * its messages to the end of the next one, through all states and attempts.  The detector probes
- * all members meanwhile.  A member *blocks* a ring that stalls, from its last sound answer on.
- * Only nodes whose sound peers have most of the votes act on that:
- *
- *   after S / 3 in one stall   They renew no promise to that member, so it ends in time.
- *   after 1.2 S in all         They give it up, and do not hear it while it loses most probes.
- *
- * A sound answer ends both, so a slow member stays, and outages do not add up.
+ *   D1  The ring *stalls* until it has run again, through all states and attempts.
+ *   D2  A member that falls sick stays marked for the whole stall.  Only the first time counts.
+ *   D3  The stall has one deadline, which counts from the latest mark.
+ *   D4  Promises to a marked member end at the deadline.  While it is sound, it gets brief ones.
+ *   D5  At the deadline, each marked member that still loses or owes answers is given up.
+ *   D6  The stalls of a lasting loss add up.
+ *   D7  A node acts only if it and its sound peers could have quorum without that member.
  */
 #include "exec/totem/internal.h"
 
-#define BRIEF_NS	(400 * MS_NS)	/* shorter stalls do not add up */
+#define BRIEF_NS	(400 * MS_NS)	/* a quick rotation, and a brief promise */
+#define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
+#define IDLE_NS		SEC_NS
+#define SLOW_LIMIT_NS	(25 * SEC_NS)
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
-struct witnesses {		/* what a sound peer needs, so that its votes count */
-	bool are_members, are_better;
-	uint64_t since_ns;	/* It has answered since then. */
+/* --- grades --- */
+
+/* Five probes fit into this time, unless the ring is large and tolerates little silence. */
+static uint64_t
+probing_ns(const struct totem *t)
+{
+	return ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + BRIEF_NS);
+}
+
+/* A ring that runs stands for the sound answers of all its members. */
+static uint64_t
+sound_ns(const struct totem *t, uint32_t slot)
+{
+	return ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
+}
+
+static uint64_t
+answer_due_ns(const struct totem *t, uint32_t slot)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+
+	return sound_ns(t, slot) + probing_ns(t) / 4 * 3
+	    + ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
+}
+
+static enum grade
+grade_of(const struct totem *t, uint32_t slot)
+{
+	return answers_grade(&t->peer[slot].paths.answers, t->stall.since_ns,
+	    /* is_overdue= */ t->now_ns >= answer_due_ns(t, slot));
+}
+
+bool
+peer_is_sound(const struct totem *t, uint32_t slot)
+{
+	const struct answers *answers = &t->peer[slot].paths.answers;
+
+	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || answers->is_lossy)
+		return false;
+	if (peer_is_member(t, slot))
+		return t->now_ns < answer_due_ns(t, slot);
+	return answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
+}
+
+/* --- D7: who may act --- */
+
+struct side {			/* this node and the sound peers that count against `without` */
+	uint32_t without;
+	bool only_members, only_better;
+	bool may_be_half;
+	uint64_t since_ns;	/* They have answered since then. */
 };
 
-static uint64_t
-blocked_ns(const struct totem *t, uint32_t slot)
+uint64_t
+peers_votes(const struct totem *t, struct nodebits set)
 {
-	return t->now_ns - ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
+	uint64_t votes = 0;
+
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
+		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
+	return votes;
 }
 
-/* While most votes do not answer, the fault may be ours.  A member needs some round trips to show
- * that it is sound. */
-static uint64_t
-blamed_ns(const struct totem *t, uint32_t slot)
+static bool
+is_on_side(const struct totem *t, uint32_t slot, struct side side)
 {
-	const uint64_t span_ns = ns_sooner(blocked_ns(t, slot), t->now_ns - t->stall.minority_ns);
+	const struct answers *answers = &t->peer[slot].paths.answers;
 
-	return span_ns - ns_sooner(span_ns, 4 * t->peer[slot].paths.answers.steady_ns);
+	if (slot == side.without || !peer_is_sound(t, slot) || sound_ns(t, slot) < side.since_ns)
+		return false;
+	/* A node that loses many answers of all is the sick one, although some seem sound. */
+	if (answers_lack(answers, ANSWERS_KEPT * 3 / 8))
+		return false;
+	if (side.only_members && !peer_is_member(t, slot))
+		return false;
+	if (!side.only_better)
+		return true;
+	return answers_stand_out(&t->peer[side.without].paths.answers, answers,
+	    /* by_delay= */ grade_of(t, side.without) == GRADE_SLOW);
 }
 
-static uint64_t
-patience_ns(const struct totem *t)
+static bool
+could_have_quorum(const struct totem *t, struct side side)
 {
-	return ns_later(t->timing.silence_ns / 3,
-	    ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + BRIEF_NS));
+	const uint64_t expected = t->stall.expected_votes != 0 ? t->stall.expected_votes
+	    : t->peer_count;
+	uint64_t votes = t->peer[SELF].votes;
+	bool breaks_tie = t->stall.tie_node == t->config.node_id;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!is_on_side(t, slot, side))
+			continue;
+		votes += t->peer[slot].votes;
+		breaks_tie |= t->stall.tie_node == t->peer[slot].node_id;
+	}
+	/* The sick node may have most votes itself, so it needs a peer where there can be one. */
+	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
+		return false;
+	if (2 * votes == expected)
+		return side.may_be_half && breaks_tie && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
+	return 2 * votes > expected;
+}
+
+bool
+peers_outvote(const struct totem *t, uint32_t other)
+{
+	return could_have_quorum(t, (struct side) { .without = other });
+}
+
+bool
+members_outvote(const struct totem *t, uint32_t other)
+{
+	return could_have_quorum(t, (struct side) { .without = other, .only_members = true });
+}
+
+static bool
+may_act(const struct totem *t, struct side side)
+{
+	side.only_better = true;
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && could_have_quorum(t, side);
+}
+
+/* --- D1 to D3: the stall, its marks and its deadline --- */
+
+static void
+marks_clear(struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++)
+		t->peer[slot].is_marked = false;
+	t->stall.has_marks = t->stall.limits = false;
+	t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
 }
 
 void
-stall_end(struct totem *t)
+stall_restart(struct totem *t)
+{
+	t->stall.since_ns = t->now_ns;
+	marks_clear(t);
+}
+
+static bool
+all_answer_everything(const struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (peer_is_member(t, slot)
+		    && (grade_of(t, slot) > GRADE_SLOW || t->peer[slot].paths.answers.points > 0))
+			return false;
+	return true;
+}
+
+/* D6.  The part of this stall that is charged to the members that lose answers. */
+static uint64_t
+charge_ns(const struct totem *t)
+{
+	return t->now_ns >= t->stall.excused_ns + FELT_NS ? t->now_ns - t->stall.excused_ns : 0;
+}
+
+void
+stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 {
 	const uint64_t took_ns = t->now_ns - t->stall.rotated_ns;
+	const bool is_quick = took_ns <= ns_later(BRIEF_NS, 2 * paced_ask_ns(t));
+	const bool runs = is_quick || all_answer_everything(t);
 
 	t->stall.rotated_ns = t->now_ns;
-	if (t->now_ns < t->stall.knocked_until_ns
-	    || (took_ns > BRIEF_NS && took_ns > 2 * paced_ask_ns(t)))
+	if (!runs || !is_idle)
+		t->stall.busy_ns = t->now_ns;
+	if (!runs || t->now_ns < t->stall.knocked_until_ns)
 		return;
-	for (uint32_t slot = 1; t->now_ns > t->stall.since_ns + BRIEF_NS && slot < t->peer_count;
-	    slot++)
+	/* The programs wait, but the ring has long had nothing to carry.  So they wait for a device
+	 * or a promise, and for no member. */
+	if (!serves && t->now_ns < t->stall.busy_ns + IDLE_NS + 3 * took_ns)
+		return;
+	for (uint32_t slot = 1; slot < t->peer_count && serves && charge_ns(t) > 0; slot++)
 		if (t->peer[slot].paths.answers.points > 0 && peer_is_member(t, slot))
-			t->peer[slot].paths.answers.cost_ns += blamed_ns(t, slot);
-	t->stall.since_ns = t->now_ns;
+			t->peer[slot].paths.answers.cost_ns += charge_ns(t);
+	stall_restart(t);
 }
 
 /* A node that cannot join for a sick member waits too, although the ring may run. */
@@ -74,165 +210,150 @@ stall_on_knock(struct totem *t, uint32_t slot)
 			t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
-bool
-peer_is_sound(const struct totem *t, uint32_t slot)
+static void
+member_look(struct totem *t, uint32_t slot)
 {
-	const struct answers *answers = &t->peer[slot].paths.answers;
+	struct peer *peer = &t->peer[slot];
+	const enum grade grade = grade_of(t, slot);
 
-	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || answers->is_lossy)
-		return false;
-	return peer_is_member(t, slot) ? blocked_ns(t, slot) < patience_ns(t) / 4 * 3
-	    : answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
+	/* A member that answers nothing blocks the ring by itself, so no loss is charged. */
+	if (grade == GRADE_SILENT)
+		t->stall.excused_ns = t->now_ns;
+	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
+	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT) {
+		peer->is_marked = false;
+		return;
+	}
+	if (grade <= GRADE_SLOW || peer->is_marked)
+		return;
+	peer->is_marked = t->stall.has_marks = true;
+	t->stall.marked_ns = ns_later(t->stall.marked_ns, sound_ns(t, slot));
 }
 
-uint64_t
-peers_votes(const struct totem *t, struct nodebits set)
+/* The time from a mark to the deadline.  After a fault that lasts for the whole silence, the ring
+ * has a third of that to run again. */
+static uint64_t
+span_ns(const struct totem *t)
 {
-	uint64_t votes = 0;
-
-	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
-		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
-	return votes;
+	return ns_later(totem_verdict_ns(&t->timing)
+	    + ns_later(t->timing.silence_ns / 3, probing_ns(t)), paced_ns(t, SEC_NS));
 }
 
-/* A node that loses many answers of all is the sick one, although some seem sound by chance. */
-static bool
-is_witness(const struct totem *t, uint32_t slot, uint32_t other, struct witnesses which)
+static uint64_t
+deadline_ns(const struct totem *t, uint32_t slot)
 {
-	const struct answers *answers = &t->peer[slot].paths.answers;
-
-	return slot != other && peer_is_sound(t, slot)
-	    && !answers_lack(answers, ANSWERS_KEPT * 3 / 8)
-	    && t->now_ns - blocked_ns(t, slot) >= which.since_ns
-	    && (!which.are_members || peer_is_member(t, slot))
-	    && (!which.are_better || answers_stand_out(&t->peer[other].paths.answers, answers));
+	if (grade_of(t, slot) == GRADE_SLOW && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE)
+		return t->stall.marked_ns + ns_later(SLOW_LIMIT_NS,
+		    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
+	return t->peer[slot].is_marked ? t->stall.marked_ns + span_ns(t) : NEVER;
 }
 
-/* The sick node may have most votes itself, so it needs a witness where there can be one. */
-static bool
-outvote(const struct totem *t, uint32_t other, struct witnesses which)
-{
-	uint64_t votes = t->peer[SELF].votes;
-
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (is_witness(t, slot, other, which))
-			votes += t->peer[slot].votes;
-	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
-		return false;
-	return 2 * votes > (t->stall.expected_votes != 0 ? t->stall.expected_votes : t->peer_count);
-}
-
-bool
-peers_outvote(const struct totem *t, uint32_t other)
-{
-	return outvote(t, other, (struct witnesses) { 0 });
-}
-
-bool
-members_outvote(const struct totem *t, uint32_t other)
-{
-	return outvote(t, other, (struct witnesses) { .are_members = true });
-}
-
-/* No token tells a node that is bypassed that the ring runs. */
 void
 stall_look(struct totem *t)
 {
 	const struct ring *ring = totem_installed(t);
 
+	/* No token tells a node that is bypassed that the ring runs. */
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
-		stall_end(t);
-	t->stall.blames = false;
-	if (t->now_ns <= t->stall.since_ns + patience_ns(t) / 2)
+		stall_on_rotation(t, /* serves= */ true, /* is_idle= */ false);
+	t->stall.limits = t->stall.blames = false;
+	if (t->now_ns <= t->stall.since_ns + probing_ns(t) / 2)
 		return;
-	if (!peers_outvote(t, NO_SLOT))
-		t->stall.minority_ns = t->now_ns;
+	/* While too few peers answer, the fault may be ours. */
+	if (!could_have_quorum(t, (struct side) { .without = NO_SLOT, .may_be_half = true })) {
+		marks_clear(t);
+		return;
+	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		t->stall.blames |= (t->peer[slot].paths.answers.is_lossy
-		    || answers_are_few(&t->peer[slot].paths.answers))
-		    && peer_is_member(t, slot) && stall_withholds(t, slot);
+		if (peer_is_member(t, slot) && t->peer[slot].given_up == TOTEM_CAUSE_NONE)
+			member_look(t, slot);
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!peer_is_member(t, slot) || circuit_lacks(totem_current(t), slot)
+		    || stall_promise_ns(t, slot, t->peer[slot].lease.promised_ns)
+		    == t->peer[slot].lease.promised_ns)
+			continue;
+		t->stall.limits = true;
+		t->stall.blames |= t->peer[slot].paths.answers.is_lossy;
+	}
 }
 
-/* The promises of all members must end together, also when a loss is just at the limit. */
-void
-stall_on_blame(struct totem *t, uint32_t from)
+/* --- D4: promises --- */
+
+uint64_t
+stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 {
-	for (uint32_t slot = 1; slot < t->peer_count && peer_is_sound(t, from); slot++)
-		if (slot != from && peer_is_member(t, slot))
-			answers_second(&t->peer[slot].paths.answers, t->stall.since_ns);
+	uint64_t until_ns = ns_later(deadline_ns(t, slot), t->now_ns);
+
+	if (cause_is_blame(t->peer[slot].given_up))
+		return 0;
+	/* The member has recovered, and may stay if the ring runs again before it relapses. */
+	if (grade_of(t, slot) == GRADE_PROMPT)
+		until_ns = ns_later(until_ns, t->now_ns + probing_ns(t));
+	if (until_ns - t->now_ns >= length)
+		return length;
+	if (!may_act(t, (struct side) { .without = slot, .may_be_half = true }))
+		return length;
+	cs_assert(until_ns != NEVER);
+	return until_ns - t->now_ns;
 }
 
-static bool
-may_act(const struct totem *t, uint32_t slot, uint64_t since_ns)
-{
-	const struct witnesses which = { .are_better = true, .since_ns = since_ns };
-
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && outvote(t, slot, which);
-}
-
-bool
-stall_withholds(const struct totem *t, uint32_t slot)
-{
-	return t->peer[slot].given_up == TOTEM_CAUSE_LOSSY
-	    || (blamed_ns(t, slot) >= patience_ns(t) && may_act(t, slot, 0));
-}
-
-/* The token would renew the promises to its whole circuit. */
+/* Version 0.3.0 takes each token for a promise of its whole circuit. */
 bool
 stall_keeps_token(struct totem *t)
 {
-	const struct ring *ring = totem_current(t);
-
-	for (size_t i = 0; t->now_ns >= t->stall.since_ns + patience_ns(t)
-	    && i < ring->member_count; i++)
-		if (i != ring->my_index && stall_withholds(t, ring->slot[i])
-		    && (i != ring->out || (t->order.token.flags & WIRE_TOKEN_BYPASS) == 0))
-			return true;
-	return false;
+	return t->stall.limits && totem_current(t)->level < TOTEM_LEVEL_DEADLINE;
 }
 
-/* Verdicts on several nodes point to the network, and would spread if others followed them. */
-static bool
-is_only_one_called_lossy(const struct totem *t, uint32_t slot)
-{
-	for (uint32_t i = 1; t->peer[slot].left_how == TOTEM_CAUSE_LOSSY && i < t->peer_count; i++)
-		if (i != slot && t->peer[i].left_how == TOTEM_CAUSE_LOSSY)
-			return false;
-	return t->peer[slot].left_how == TOTEM_CAUSE_LOSSY;
-}
+/* --- D5 and D6: the verdict --- */
 
-/* All members must go on without the same node.  So the verdict of one is enough for the others of
- * that gathering, if they have lost probes too. */
+/* All members must go on without the same nodes.  So the verdict of one is enough for the others of
+ * that gathering, if they have found that node sick too. */
 static bool
 is_accused(const struct totem *t, uint32_t slot)
 {
-	const struct answers *answers = &t->peer[slot].paths.answers;
+	const struct peer *peer = &t->peer[slot];
+	bool is_named = false;
 
-	if (t->state != TOTEM_GATHER || !is_only_one_called_lossy(t, slot))
+	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++)
+		is_named |= peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.blamed, slot);
+	if (!is_named)
 		return false;
-	for (uint32_t i = 1; i < t->peer_count; i++)
-		if (peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.given_up, slot))
-			return answers_are_scarce(answers) || (!peer_is_sound(t, slot)
-			    && answers->asked - answers->answered > ANSWER_POINTS);
-	return false;
+	return peer->is_marked || grade_of(t, slot) == GRADE_SLOW
+	    || answers_are_scarce(&peer->paths.answers);
 }
 
-/* A member that returns from a silence needs a moment to answer.  The majority must answer after
- * the limit is reached, because this node may have been cut off just before. */
+/* Our side must answer after the time is up, because this node may have been cut off just then. */
 bool
 stall_is_blamed_on(const struct totem *t, uint32_t slot)
 {
-	const struct answers *answers = &t->peer[slot].paths.answers;
-	const uint64_t limit_ns = ns_later(totem_verdict_ns(&t->timing) + patience_ns(t) / 2,
-	    paced_ns(t, SEC_NS));
-	const uint64_t cost_ns = answers->cost_ns + blamed_ns(t, slot);
+	const struct peer *peer = &t->peer[slot];
+	const uint64_t cost_ns = peer->paths.answers.cost_ns + charge_ns(t);
+	struct side side = { .without = slot, .may_be_half = true };
+	enum grade grade;
 
+	/* A member that returns from a silence needs a moment to answer. */
 	if (!nodebits_has(&t->ring[t->installed].set, slot)
-	    || t->now_ns < t->peer[slot].cleared_ns + BRIEF_NS)
+	    || t->now_ns < peer->cleared_ns + BRIEF_NS)
 		return false;
-	return is_accused(t, slot) ? may_act(t, slot, 0) : cost_ns >= limit_ns
-	    && may_act(t, slot, t->now_ns - ns_sooner(t->now_ns, cost_ns - limit_ns));
+	if (is_accused(t, slot))
+		return may_act(t, side);
+	if (t->now_ns < t->stall.since_ns + FELT_NS)
+		return false;
+	grade = grade_of(t, slot);
+	if (grade == GRADE_PROMPT)
+		return false;
+	side.since_ns = deadline_ns(t, slot);
+	if (grade == GRADE_SILENT)
+		side.since_ns = ns_later(side.since_ns, answer_due_ns(t, slot));
+	if (t->now_ns >= side.since_ns)
+		return may_act(t, side);
+	if (peer->paths.answers.cost_ns == 0 || charge_ns(t) == 0 || cost_ns < span_ns(t))
+		return false;
+	return may_act(t, (struct side) { .without = slot,
+	    .since_ns = t->now_ns - ns_sooner(cost_ns - span_ns(t), charge_ns(t) - FELT_NS) });
 }
+
+/* --- nodes outside the ring --- */
 
 /* We take such a ring as it is, because we cannot join it without that node. */
 bool
@@ -251,21 +372,24 @@ peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
 }
 
-/* A node outside the ring must be sound, unless a majority needs it. */
+/* A node outside the ring must be sound, unless it is needed for quorum.  A half keeps out only a
+ * node that it has given up, so that a pair forms on a bad network. */
 bool
 peer_is_ignored(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 	const struct answers *answers = &peer->paths.answers;
 	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
+	const bool is_blamed = cause_is_blame(peer->given_up);
+	const bool keeps_losing = answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
+	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS);
 
-	if (nodebits_has(&t->ring[t->installed].set, slot)
-	    || (is_apart && peer->given_up != TOTEM_CAUSE_LOSSY))
+	if (nodebits_has(&t->ring[t->installed].set, slot) || (is_apart && !is_blamed))
 		return is_apart;
-	return (is_apart || answers->is_lossy || is_accused(t, slot)
-	    || (answers->points > ANSWERS_GAP_POINTS
-	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS))
-	    && may_act(t, slot, 0) && !peer_has_stronger_ring(t, slot);
+	if (!is_apart && !keeps_losing && !is_accused(t, slot))
+		return false;
+	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed })
+	    && !peer_has_stronger_ring(t, slot);
 }
 
 void

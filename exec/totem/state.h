@@ -90,6 +90,7 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 	struct totem_ring_id ring;
 	struct nodebits hears, mutual, proposed, given_up, ring_members, expected;
 	struct nodebits accused;	/* given up because messages do not reach them */
+	struct nodebits blamed;		/* given up in this gathering for a stall */
 	bool proposes_unknown, ring_unknown;	/* names a node that is not in our node list */
 	bool unready;		/* it starts, and can't be a member yet */
 	bool collects;		/* it sends its JOINs to a collector */
@@ -108,7 +109,8 @@ struct peer {
 	uint64_t confirmed_ns;	/* it is known to have lived and heard us then */
 	uint64_t asked_ns;	/* of our last probe */
 	uint64_t probe_stamp;	/* a probe adds its number to this */
-	struct wire_probe withheld;	/* its last probe, if that got no promise */
+	struct wire_probe withheld;	/* its last probe, if that got no full promise */
+	bool is_marked;		/* it has fallen sick in this stall */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint64_t cleared_ns;	/* when a verdict on it was last withdrawn */
 	uint32_t probes_sent;	/* since it is suspected */
@@ -197,6 +199,7 @@ struct order {			/* the token's rotation on the current ring */
 	struct window window;
 	uint64_t passed_ns;	/* when we passed the token on; 0: not yet */
 	uint64_t renewed_ns;	/* when the token last confirmed the members */
+	bool withholds;		/* it got no promise then */
 	uint64_t flow_ns;	/* becomes flowed_ns when flow_seq is delivered; 0: none */
 	uint32_t flow_seq;
 	bool flow_is_whole;	/* that rotation has bypassed nobody */
@@ -279,9 +282,13 @@ struct recovery {
 
 struct stall {
 	uint64_t since_ns, rotated_ns;
-	uint64_t minority_ns;		/* when our sound peers last had no majority */
+	uint64_t marked_ns;		/* when the latest marked member fell sick */
+	uint64_t excused_ns;		/* no loss is charged for the time before */
+	uint64_t busy_ns;		/* the last rotation that was not idle */
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
-	bool blames;			/* we withhold our promise from a lossy member */
+	bool has_marks;
+	bool limits;			/* a member of the circuit gets no full promise */
+	bool blames;			/* it is lossy; members of 0.3.0 want to know that */
 	uint32_t expected_votes;	/* 0: one for each known node */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
 };

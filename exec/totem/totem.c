@@ -158,7 +158,7 @@ totem_start(struct totem *t, uint64_t now_ns)
 {
 	cs_assert(t->state == TOTEM_IDLE);
 	totem_time_set(t, now_ns);
-	t->stall.since_ns = now_ns;
+	stall_restart(t);
 	commit_reserve_ahead(t);
 	promises_inherit(t);
 	totem_timer_set(t, TIMER_WATCH, now_ns + t->timing.heartbeat_ns);

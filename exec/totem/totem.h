@@ -71,6 +71,7 @@ enum totem_cause {
 	TOTEM_CAUSE_COMMAND,		/* totem_gather() was called */
 	TOTEM_CAUSE_FRAME_SIZE,		/* a frame that has its number no longer fits a path */
 	TOTEM_CAUSE_LOSSY,		/* it lost most probes while the ring stood still */
+	TOTEM_CAUSE_HELD_UP,		/* it was slow, or relapsed, until the deadline of a stall */
 	TOTEM_CAUSE_COUNT
 };
 
@@ -81,7 +82,8 @@ enum totem_level {
 	TOTEM_LEVEL_LINKS,	/* 0.2.0 has several links, and leases */
 	TOTEM_LEVEL_BYPASS,	/* 331babee has the bypass, bridges and large rings */
 	TOTEM_LEVEL_BOUNDS,	/* 0.3.0 excludes a member whose losses hold up the ring */
-	TOTEM_LEVEL_OWN = TOTEM_LEVEL_BOUNDS
+	TOTEM_LEVEL_DEADLINE,	/* 0.4.0 ends each stall by its deadline */
+	TOTEM_LEVEL_OWN = TOTEM_LEVEL_DEADLINE
 };
 
 enum totem_guarantee {
@@ -337,6 +339,7 @@ enum totem_notice {
 	/* value: its MTU, which is below that of the link, or was so in the last such notice */
 	TOTEM_NOTICE_PATH_MTU,
 	TOTEM_NOTICE_LOSSY,	/* node: holds up the ring; value: least time that it is kept out */
+	TOTEM_NOTICE_HELD_UP,	/* the same, for a node that is slow or keeps relapsing */
 	TOTEM_NOTICE_COUNT
 };
 

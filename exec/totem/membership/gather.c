@@ -292,7 +292,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&judged, slot) && (t->peer[slot].left_how == TOTEM_CAUSE_SILENT
 		    || t->peer[slot].given_up == TOTEM_CAUSE_SILENT
-		    || t->peer[slot].left_how == TOTEM_CAUSE_LOSSY))
+		    || cause_is_blame(t->peer[slot].left_how)))
 			nodebits_remove(&given_up, slot);
 	/* A ring that has not synchronised may be a half that will lose. */
 	if (wait_yields(t) || !t->app_open)

@@ -302,7 +302,7 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 	for (uint32_t slot = 1; slot < t->peer_count && patience_ends; slot++) {
 		detector_begin(t, slot);
 		t->peer[slot].paths.answers.cost_ns = 0;
-		t->stall.since_ns = t->now_ns;
+		stall_restart(t);
 	}
 	if (peers == NULL || (!t->list_changed && is_same_list(t, peers, count)))
 		return 0;

@@ -6,17 +6,27 @@
  */
 #include "exec/totem/internal.h"
 
-/* Another node has noticed first why this one left; the log names that cause.  We may follow the
- * verdict "lossy", so that one must come from a present gathering. */
+/* Another node has given this one up.  If it has noticed first, the log names its cause.  We may
+ * follow a verdict on a stall, so that one must come from a present gathering. */
 static void
-hearsay(struct totem *t, uint32_t slot, uint8_t cause)
+verdict_note(struct totem *t, struct row *row, uint32_t slot, enum totem_cause cause)
 {
 	struct peer *peer = &t->peer[slot];
 
+	nodebits_add(&row->given_up, slot);
+	if (cause == TOTEM_CAUSE_FAILED_TO_RECEIVE)
+		nodebits_add(&row->accused, slot);
+	if (cause_is_blame(cause) && slot == SELF)
+		totem_notify(t, cause == TOTEM_CAUSE_LOSSY ? TOTEM_NOTICE_LOSSY
+		    : TOTEM_NOTICE_HELD_UP, t->config.node_id, 0);
+	if (cause_is_blame(cause) && row->state == TOTEM_GATHER)
+		nodebits_add(&row->blamed, slot);
+	if (cause_is_blame(cause) && (row->state != TOTEM_GATHER || t->state != TOTEM_GATHER))
+		return;
 	if (t->state == TOTEM_IDLE || slot == SELF || peer->left_how != TOTEM_CAUSE_NONE
 	    || cause == TOTEM_CAUSE_NONE || cause >= TOTEM_CAUSE_COUNT)
 		return;
-	peer->left_how = (enum totem_cause) cause;
+	peer->left_how = cause;
 	peer->left_silent_ns = peer->heard_ns == 0 ? 0 : t->now_ns - peer->heard_ns;
 }
 
@@ -50,16 +60,8 @@ row_fill(struct totem *t, struct row *row, const struct wire_header *header,
 			nodebits_add(&row->mutual, slot);
 		if ((flags & WIRE_PROPOSED) != 0)
 			nodebits_add(&row->proposed, slot);
-		if ((flags & WIRE_GIVEN_UP) != 0) {
-			nodebits_add(&row->given_up, slot);
-			if (status->entry[i].cause == TOTEM_CAUSE_FAILED_TO_RECEIVE)
-				nodebits_add(&row->accused, slot);
-			if (status->entry[i].cause == TOTEM_CAUSE_LOSSY && slot == SELF)
-				totem_notify(t, TOTEM_NOTICE_LOSSY, t->config.node_id, 0);
-			if (status->entry[i].cause != TOTEM_CAUSE_LOSSY
-			    || (row->state == TOTEM_GATHER && t->state == TOTEM_GATHER))
-				hearsay(t, slot, status->entry[i].cause);
-		}
+		if ((flags & WIRE_GIVEN_UP) != 0)
+			verdict_note(t, row, slot, status->entry[i].cause);
 		if ((flags & WIRE_RING) != 0)
 			nodebits_add(&row->ring_members, slot);
 		if ((flags & WIRE_EXPECTED) != 0)

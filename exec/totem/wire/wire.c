@@ -185,8 +185,10 @@ wire_token_put(struct buf_writer *out, const struct wire_token *token)
 	buf_put_u32(out, token->fcc);
 	buf_put_u16(out, token->quiet);
 	buf_put_u16(out, token->brake);
-	buf_put_u8(out, token->flags);
+	buf_put_u8(out, token->flags | (token->unpromised > 0 ? WIRE_TOKEN_UNPROMISED : 0));
 	buf_put_u8(out, token->range_count);
+	if (token->unpromised > 0)
+		buf_put_u8(out, token->unpromised);
 	for (size_t i = 0; i < token->range_count; i++) {
 		buf_put_u32(out, token->range[i].first);
 		buf_put_u32(out, token->range[i].count);
@@ -216,6 +218,9 @@ wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token)
 	token.brake = buf_get_u16(&in);
 	token.flags = buf_get_u8(&in);
 	token.range_count = buf_get_u8(&in);
+	if ((token.flags & WIRE_TOKEN_UNPROMISED) != 0)
+		token.unpromised = buf_get_u8(&in);
+	token.flags &= (uint8_t) ~WIRE_TOKEN_UNPROMISED;
 	if (!buf_reader_ok(&in) || token.range_count > TOTEM_RTR_RANGES_MAX)
 		return false;
 	for (size_t i = 0; i < token.range_count; i++) {

@@ -71,6 +71,7 @@ enum wire_flag {		/* nodes of 0.1.0 write 0, and ignore them */
 	WIRE_FLAG_COLLECT = 1024,	/* the sender has TOTEM_LEVEL_BYPASS */
 	WIRE_FLAG_COLLECTED = 2048,	/* this JOIN does not go to all (collect.c) */
 	WIRE_FLAG_BOUNDS = 4096,	/* the sender has TOTEM_LEVEL_BOUNDS */
+	WIRE_FLAG_DEADLINE = 8192,	/* the sender has TOTEM_LEVEL_DEADLINE */
 };
 
 /* Reasons of a NOTICE beside enum totem_notice.  The sender's node list has the receiver, whose
@@ -117,7 +118,8 @@ enum wire_token_flag {
 	WIRE_TOKEN_INSTALL = 4,		/* all members know that all have them */
 	WIRE_TOKEN_DIRECT = 8,		/* a member cannot forward frames */
 	WIRE_TOKEN_TERMS = 16,		/* it has the fields for a bypass */
-	WIRE_TOKEN_BYPASS = 32		/* the member that this term left out has not returned */
+	WIRE_TOKEN_BYPASS = 32,		/* the member that this term left out has not returned */
+	WIRE_TOKEN_UNPROMISED = 64	/* only on the wire: it has the field `unpromised` */
 };
 
 struct wire_token {
@@ -137,6 +139,7 @@ struct wire_token {
 	uint32_t trail;			/* the line of the bypassed member */
 	uint16_t quota;			/* frames that each member may number in a visit */
 	uint8_t ready;			/* holders in a row that allow a bypass */
+	uint8_t unpromised;		/* so many next holders must renew no lease by it */
 };
 
 struct wire_run {
