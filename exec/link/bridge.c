@@ -23,7 +23,7 @@ wait_ns(const struct routing *r, const struct paths *paths, uint64_t least_ns)
 {
 	const uint32_t link = (uint32_t) __builtin_ctz(r->open | 1u << (TOTEM_LINKS_MAX - 1));
 
-	return trip_wait_ns(r, budget_wait_ns(r, least_ns), (paths->bridge.via != 0 ? 3 : 2)
+	return ns_later(paced_ns(r, budget_wait_ns(r, least_ns)), (paths->bridge.via != 0 ? 3 : 2)
 	    * ns_later(trip_estimate_ns(r, paths), paths->link[link].round_trip_ns));
 }
 

@@ -275,8 +275,6 @@ void size_doubt(const struct routing *r, struct paths *paths);	/* one frame is l
 
 /* trip.c */
 uint64_t trip_estimate_ns(const struct routing *r, const struct paths *paths);
-/* Returns `least_ns` at the present pace, or the time of some round trips if that is longer. */
-uint64_t trip_wait_ns(const struct routing *r, uint64_t least_ns, uint64_t trips_ns);
 void trip_count(const struct routing *r, struct totem_round_trips *trips, uint64_t round_trip_ns);
 /* Returns whether the caller must send a probe now. */
 bool distance_ask(const struct routing *r, struct distance *distance);

@@ -174,7 +174,7 @@ static void
 path_miss(const struct routing *r, struct paths *paths, uint32_t link, struct path_news *news)
 {
 	struct path *path = &paths->link[link];
-	const uint64_t patience_ns = 2 * trip_wait_ns(r, DOUBT_NS, path->round_trip_ns);
+	const uint64_t patience_ns = 2 * ns_later(paced_ns(r, DOUBT_NS), path->round_trip_ns);
 
 	if (path->misses++ == 0)
 		path->missed_ns = r->now_ns;

@@ -34,12 +34,6 @@ trip_estimate_ns(const struct routing *r, const struct paths *paths)
 	return longest_ns;
 }
 
-uint64_t
-trip_wait_ns(const struct routing *r, uint64_t least_ns, uint64_t trips_ns)
-{
-	return ns_later(paced_ns(r, least_ns), trips_ns);
-}
-
 void
 trip_count(const struct routing *r, struct totem_round_trips *trips, uint64_t round_trip_ns)
 {

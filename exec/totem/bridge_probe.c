@@ -21,6 +21,13 @@ may_search(const struct totem *t, uint32_t slot)
 	    || peer->paths.bridge.told != 0);
 }
 
+static void
+bridge_look(struct totem *t, const struct bridge *b)
+{
+	t->relay.is_used |= b->via != 0;
+	t->timer[TIMER_BRIDGE] = ns_sooner(t->timer[TIMER_BRIDGE], bridge_due_ns(&t->routing, b));
+}
+
 /* Sets the timer, and returns the peer whose round is due and has waited longest, or NO_SLOT. */
 static uint32_t
 bridges_look(struct totem *t)
@@ -31,22 +38,13 @@ bridges_look(struct totem *t)
 	t->relay.is_used = false;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const struct bridge *b = &t->peer[slot].paths.bridge;
-		const uint64_t due_ns = bridge_due_ns(&t->routing, b);
 
-		t->relay.is_used |= b->via != 0;
-		t->timer[TIMER_BRIDGE] = ns_sooner(t->timer[TIMER_BRIDGE], due_ns);
-		if (due_ns <= t->now_ns && (next == NO_SLOT
+		bridge_look(t, b);
+		if (bridge_due_ns(&t->routing, b) <= t->now_ns && (next == NO_SLOT
 		    || b->round_ns < t->peer[next].paths.bridge.round_ns))
 			next = slot;
 	}
 	return next;
-}
-
-static void
-bridge_look(struct totem *t, const struct bridge *b)
-{
-	t->relay.is_used |= b->via != 0;
-	t->timer[TIMER_BRIDGE] = ns_sooner(t->timer[TIMER_BRIDGE], bridge_due_ns(&t->routing, b));
 }
 
 void

@@ -26,39 +26,26 @@ convoy_takes(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t co
 	return true;
 }
 
-static void
-bundle_pass(struct totem *t, const struct ring *ring, const struct control *bundle)
-{
-	const size_t len = TOTEM_HEADER_BYTES + buf_written(&bundle->body);
-
-	if (bundle->frame == NULL)
-		return;
-	cs_assert(buf_writer_ok(&bundle->body));
-	send_seal(t, bundle->frame, len, WIRE_BUNDLE, WIRE_FLAG_FORWARD);
-	(void) send_onward(t, ring, bundle->frame, len);
-}
-
 void
 convoy_send(struct totem *t, const struct ring *ring)
 {
 	struct control bundle = { .frame = NULL };
 
 	for (uint32_t i = 0; i < t->order.convoy_count; i++) {
-		struct store_frame frame;
-		const uint8_t *bytes = store_get(&ring->store, t->order.convoy[i], &frame);
+		const struct store_frame frame = store_get(&ring->store, t->order.convoy[i]);
 		size_t len;
 
-		if (bytes == NULL || frame.origin == ring->member[ring_next(ring)].node_id
+		if (frame.bytes == NULL || frame.origin == ring->member[ring_next(ring)].node_id
 		    || frame.len + 2u > ring->pack_bytes)
 			continue;
 		len = frame.len - TOTEM_HEADER_BYTES;
 		if (bundle.body.left < len + 2) {
-			bundle_pass(t, ring, &bundle);
+			send_bundle(t, &bundle, ring_next(ring), WIRE_FLAG_FORWARD);
 			bundle = send_begin(t, WIRE_BUNDLE, ring->pack_bytes - TOTEM_HEADER_BYTES);
 		}
 		buf_put_u16(&bundle.body, (uint16_t) len);
-		buf_put_bytes(&bundle.body, bytes + TOTEM_HEADER_BYTES, len);
+		buf_put_bytes(&bundle.body, frame.bytes + TOTEM_HEADER_BYTES, len);
 	}
-	bundle_pass(t, ring, &bundle);
+	send_bundle(t, &bundle, ring_next(ring), WIRE_FLAG_FORWARD);
 	t->order.convoy_count = 0;
 }

@@ -122,16 +122,14 @@ run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_
 	t->told_parts[0] = (struct totem_part) { first->data, first->len };
 	while ((chunk.flags & WIRE_CHUNK_LAST) == 0) {
 		struct store_frame frame;
-		const uint8_t *bytes;
 
 		if (count == count_max)
 			return RUN_BROKEN;
 		if (seq++ == ring->line)
 			return RUN_OPEN;
-		bytes = store_get(&ring->store, seq, &frame);
+		frame = store_get(&ring->store, seq);
 		offset = 0;
-		if (frame.origin != origin || !wire_chunk_next(bytes + WIRE_DATA_BYTES,
-		    frame.len - WIRE_DATA_BYTES, &offset, &chunk)
+		if (frame.origin != origin || !frame_chunk_next(&frame, &offset, &chunk)
 		    || (chunk.flags & ~WIRE_CHUNK_LAST) != (first->flags & ~WIRE_CHUNK_FIRST)
 		    || ((chunk.flags & WIRE_CHUNK_LAST) == 0
 		    && WIRE_DATA_BYTES + offset != frame.len))
@@ -169,17 +167,14 @@ totem_join(struct totem *t, struct totem_output *output)
 static bool
 message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_output *ret)
 {
-	struct store_frame frame;
-
 	while (seq_le(ring->read_seq, last_readable(ring, mode))) {
-		const uint8_t *bytes = store_get(&ring->store, ring->read_seq, &frame);
+		const struct store_frame frame = store_get(&ring->store, ring->read_seq);
 		struct wire_chunk chunk;
 		size_t offset = ring->read_offset;
 		enum run run = RUN_BROKEN;
 		uint32_t slot;
 
-		if (bytes == NULL || !wire_chunk_next(bytes + WIRE_DATA_BYTES,
-		    frame.len - WIRE_DATA_BYTES, &offset, &chunk)) {
+		if (!frame_chunk_next(&frame, &offset, &chunk)) {
 			ring->read_seq++;
 			ring->read_offset = 0;
 			continue;
@@ -229,15 +224,10 @@ totem_safe_ahead(struct totem *t, uint32_t origin,
 		return;
 	last = nodebits_has(&whole, slot) ? old->store.high : old->line;
 	for (uint32_t seq = old->read_seq; seq_le(seq, last); seq++, offset = 0) {
-		struct store_frame frame;
+		const struct store_frame frame = store_get(&old->store, seq);
 		struct wire_chunk chunk;
-		const uint8_t *bytes;
 
-		if (!store_has(&old->store, seq))
-			continue;
-		bytes = store_get(&old->store, seq, &frame) + WIRE_DATA_BYTES;
-		while (frame.origin == origin
-		    && wire_chunk_next(bytes, frame.len - WIRE_DATA_BYTES, &offset, &chunk)) {
+		while (frame.origin == origin && frame_chunk_next(&frame, &offset, &chunk)) {
 			if ((chunk.flags & WIRE_CHUNK_SAFE) == 0)
 				continue;
 			if ((chunk.flags & WIRE_CHUNK_FIRST) != 0)
@@ -350,18 +340,17 @@ void
 deliver_recovered(struct totem *t)
 {
 	struct ring *ring = totem_forming(t);
-	struct store_frame frame;
 
 	cs_assert(t->state == TOTEM_RECOVERY);
 	while (seq_le(ring->read_seq, ring->store.aru)) {
-		const uint8_t *bytes = store_get(&ring->store, ring->read_seq, &frame), *data;
+		const struct store_frame frame = store_get(&ring->store, ring->read_seq);
+		const uint8_t *data;
 		size_t offset = ring->read_offset, len;
 		struct wire_chunk chunk;
 		uint32_t slot = peer_slot(t, frame.origin);
 
-		cs_assert(bytes != NULL && slot != NO_SLOT);
-		if (!wire_chunk_next(bytes + WIRE_DATA_BYTES, frame.len - WIRE_DATA_BYTES, &offset,
-		    &chunk)) {
+		cs_assert(frame.bytes != NULL && slot != NO_SLOT);
+		if (!frame_chunk_next(&frame, &offset, &chunk)) {
 			ring->read_seq++;
 			ring->read_offset = 0;
 			continue;

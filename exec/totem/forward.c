@@ -96,14 +96,13 @@ forward_flush(struct totem *t)
 	struct ring *ring = totem_current(t);
 
 	for (uint32_t i = 0; totem_is_running(t) && i < forward->count; i++) {
-		struct store_frame frame;
-		uint8_t *bytes = store_get(&ring->store, forward->seq[i], &frame);
+		const struct store_frame frame = store_get(&ring->store, forward->seq[i]);
 
-		if (bytes == NULL || frame.len > ring->pack_bytes)
+		if (frame.bytes == NULL || frame.len > ring->pack_bytes)
 			continue;
 		cs_assert(frame.origin != t->config.node_id);
-		send_seal(t, bytes, frame.len, WIRE_DATA, WIRE_FLAG_FORWARD);
-		(void) send_onward(t, ring, bytes, frame.len);
+		send_seal(t, frame.bytes, frame.len, WIRE_DATA, WIRE_FLAG_FORWARD);
+		(void) send_onward(t, ring, frame.bytes, frame.len);
 		t->stats.data_forward_tx++;
 	}
 	forward->count = 0;

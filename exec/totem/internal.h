@@ -25,6 +25,13 @@ frame_room(uint32_t frame_bytes_max)
 	return (frame_bytes_max + 63u) & ~63u;
 }
 
+static inline bool
+frame_chunk_next(const struct store_frame *frame, size_t *offset, struct wire_chunk *ret)
+{
+	return frame->bytes != NULL && wire_chunk_next(frame->bytes + WIRE_DATA_BYTES,
+	    frame->len - WIRE_DATA_BYTES, offset, ret);
+}
+
 /* Whether a token goes round. */
 static inline bool
 totem_is_running(const struct totem *t)
@@ -108,6 +115,7 @@ struct totem_output *send_onward(struct totem *t, const struct ring *ring, const
     size_t len);
 struct totem_output *send_routed(struct totem *t, const struct ring *ring, size_t index,
     const uint8_t *frame, size_t len);
+void send_bundle(struct totem *t, struct control *bundle, size_t index, uint16_t flags);
 struct wire_header send_header(const struct totem *t, enum wire_type type, uint64_t counter);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
 /* A stored frame gets our header and the present term. */
@@ -165,6 +173,7 @@ uint32_t peer_slot(const struct totem *t, uint32_t node_id);	/* NO_SLOT: the nod
 uint32_t peer_add(struct totem *t, uint32_t node_id, bool configured);
 /* Whether it is in the installed ring, or in the one that is being formed. */
 bool peer_is_member(const struct totem *t, uint32_t slot);
+uint32_t peers_lowest(const struct totem *t, const struct nodebits *set);	/* by node id */
 enum totem_level peers_level(const struct totem *t, const struct nodebits *set);	/* lowest */
 uint64_t peer_quarantine(struct totem *t, uint32_t slot);	/* returns for how long */
 /* Allocates the memory for the messages of all nodes in the set.  Returns 0 or -ENOMEM. */

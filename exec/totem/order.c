@@ -127,8 +127,8 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 
 		for (uint32_t k = 0; k < range.count; k++) {
 			uint32_t seq = range.first + k;
-			struct store_frame frame;
-			uint8_t *bytes = store_get(&ring->store, seq, &frame);
+			const struct store_frame frame = store_get(&ring->store, seq);
+			uint8_t *bytes = frame.bytes;
 			const bool answers = bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX
 			    && (own < own_max || frame.origin != t->config.node_id);
 			const bool hands_over = answers && frame.origin == t->config.node_id

@@ -103,6 +103,17 @@ peer_is_member(const struct totem *t, uint32_t slot)
 	    || (forming && nodebits_has(&t->ring[1 - t->installed].set, slot));
 }
 
+uint32_t
+peers_lowest(const struct totem *t, const struct nodebits *set)
+{
+	size_t i = 0;
+
+	cs_assert(nodebits_has(set, SELF));
+	while (!nodebits_has(set, t->sorted[i]))
+		i++;
+	return t->sorted[i];
+}
+
 enum totem_level
 peers_level(const struct totem *t, const struct nodebits *set)
 {

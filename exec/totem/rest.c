@@ -54,12 +54,6 @@ rest_alone(const struct totem *t)
 	    && !t->order.hold_cancelled;
 }
 
-static uint32_t
-count_up(uint32_t count)
-{
-	return count < UINT32_MAX ? count + 1 : count;
-}
-
 /* Decides at the end of a visit whether the token rests here.  `fresh` says that the token has just
  * arrived and was not resting here, and `alone` is the result of rest_alone() at that time.  In
  * this visit the node sent `resent` old frames again and `count` new ones. */
@@ -79,11 +73,11 @@ rest_decide(struct totem *t, bool fresh, bool alone, uint32_t resent, uint32_t c
 	if (!alone)
 		order->alone_rounds = 0;
 	else if (fresh)
-		order->alone_rounds = count_up(order->alone_rounds);
+		order->alone_rounds++;
 	if (!alone || busy || token->aru != token->seq || order->aru_last != token->seq)
 		order->idle_rounds = 0;
 	else if (fresh)
-		order->idle_rounds = count_up(order->idle_rounds);
+		order->idle_rounds++;
 	if (busy || token->keeper == t->config.node_id)
 		token->flags &= (uint8_t) ~WIRE_TOKEN_HOLD;
 	if (order->alone_rounds >= ALONE_ROUNDS)

@@ -86,10 +86,9 @@ size_offer(const struct totem *t, const struct ring *ring)
 bool
 size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t seq)
 {
-	struct store_frame frame;
+	const struct store_frame frame = store_get(&ring->store, seq);
 
-	return size_offer(t, ring) < ring->frame_bytes
-	    || (store_get(&ring->store, seq, &frame) != NULL && frame.origin == t->config.node_id
+	return size_offer(t, ring) < ring->frame_bytes || (frame.origin == t->config.node_id
 	    && frame.len > frame_bytes(t, ring, /* confirmed= */ false));
 }
 

@@ -146,6 +146,19 @@ send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size
 	return send_routed(t, ring, ring_next(ring), frame, len);
 }
 
+void
+send_bundle(struct totem *t, struct control *bundle, size_t index, uint16_t flags)
+{
+	const size_t len = TOTEM_HEADER_BYTES + buf_written(&bundle->body);
+
+	if (bundle->frame == NULL)
+		return;
+	cs_assert(buf_writer_ok(&bundle->body));
+	send_seal(t, bundle->frame, len, WIRE_BUNDLE, flags);
+	(void) send_routed(t, totem_installed(t), index, bundle->frame, len);
+	*bundle = (struct control) { .frame = NULL };
+}
+
 struct totem_output *
 send_to(struct totem *t, struct control *control, const uint32_t *ids, size_t count)
 {

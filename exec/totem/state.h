@@ -186,8 +186,8 @@ struct order {			/* the token's rotation on the current ring */
 	bool aru_taken;		/* from another owner, since the token came */
 	uint32_t held;		/* the members of the circuit have all frames up to here */
 	uint32_t sent_last;	/* frames that we sent in the last visit */
-	uint32_t alone_rounds;	/* keeper: rotations in which no other member sent */
-	uint32_t idle_rounds;	/* keeper: rotations in which no member sent */
+	uint64_t alone_rounds;	/* keeper: rotations in which no other member sent */
+	uint64_t idle_rounds;	/* keeper: rotations in which no member sent */
 	uint32_t kept_frames;	/* frames that were numbered since the token came */
 	uint64_t kept_until_ns;	/* how long the token may stay here for them */
 	bool hold_flag;		/* the token that we passed on may rest at its keeper */

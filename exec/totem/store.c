@@ -230,13 +230,10 @@ store_set_len(struct store *store, uint32_t seq, size_t len)
 	return frame->bytes;
 }
 
-uint8_t *
-store_get(const struct store *store, uint32_t seq, struct store_frame *ret_frame)
+struct store_frame
+store_get(const struct store *store, uint32_t seq)
 {
-	if (!store_has(store, seq))
-		return NULL;
-	*ret_frame = *slot_of(store, seq);
-	return ret_frame->bytes;
+	return store_has(store, seq) ? *slot_of(store, seq) : (struct store_frame) { 0 };
 }
 
 void

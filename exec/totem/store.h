@@ -74,8 +74,8 @@ bool store_has(const struct store *store, uint32_t seq);
 uint8_t *store_add(struct store *store, uint32_t seq, uint32_t origin, size_t len);
 /* Shortens the frame that was just added.  Returns it, because it may have moved. */
 uint8_t *store_set_len(struct store *store, uint32_t seq, size_t len);
-/* Returns the frame, or NULL when the store does not have it. */
-uint8_t *store_get(const struct store *store, uint32_t seq, struct store_frame *ret_frame);
+/* A frame that the store does not have has neither bytes nor an origin. */
+struct store_frame store_get(const struct store *store, uint32_t seq);
 /* Releases all frames up to `seq`, but none above `high`. */
 void store_release(struct store *store, uint32_t seq);
 void store_cut(struct store *store, uint32_t seq);	/* drops the frames above */

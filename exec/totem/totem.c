@@ -374,66 +374,41 @@ totem_holders_stored(struct totem *t, uint64_t now_ns, bool stored)
 	input_end(t);
 }
 
+/* A bypassed member leaves it to the members of the circuit to watch the token. */
 static void
-fire(struct totem *t, enum timer timer)
+token_loss_timer(struct totem *t)
 {
-	switch (timer) {
-	case TIMER_NODES:
-		nodes_timer(t);
-		break;
-	case TIMER_TOKEN_LOSS:
-		if (t->state == TOTEM_OPERATIONAL && circuit_lacks(totem_installed(t), SELF))
-			break;		/* The members of the circuit watch the token. */
-		t->stats.token_lost[t->state]++;
-		totem_notify(t, TOTEM_NOTICE_TOKEN_LOST, 0, t->timing.token_ns);
-		gather_begin(t, TOTEM_CAUSE_TOKEN_LOST, 0);
-		break;
-	case TIMER_TOKEN_RETRANSMIT:
-		retransmit_timer(t);
-		break;
-	case TIMER_HOLD:
-		rest_hold_timer(t);
-		break;
-	case TIMER_HOLD_CANCEL:
-		rest_hold_cancel_timer(t);
-		break;
-	case TIMER_JOIN:
-		gather_join_timer(t);
-		break;
-	case TIMER_COMMIT:
-		commit_timer(t);
-		break;
-	case TIMER_COMMIT_LIMIT:
-		gather_begin(t, TOTEM_CAUSE_COMMIT_FAILED, 0);
-		break;
-	case TIMER_WATCH:
-		detector_watch(t);
-		break;
-	case TIMER_BEACON:
-		merge_beacon_timer(t);
-		break;
-	case TIMER_PATHS:
-		path_probes_send(t);
-		break;
-	case TIMER_SUSPECT:
-		suspect_timer(t);
-		break;
-	case TIMER_VOTE:
-		vote_timer(t);
-		break;
-	case TIMER_FETCH:
-		fetch_timer(t);
-		break;
-	case TIMER_BRIDGE:
-		bridges_timer(t);
-		break;
-	case TIMER_HEALTH:
-		health_timer(t);
-		break;
-	case TIMER_COUNT:
-		break;
-	}
+	if (t->state == TOTEM_OPERATIONAL && circuit_lacks(totem_installed(t), SELF))
+		return;
+	t->stats.token_lost[t->state]++;
+	totem_notify(t, TOTEM_NOTICE_TOKEN_LOST, 0, t->timing.token_ns);
+	gather_begin(t, TOTEM_CAUSE_TOKEN_LOST, 0);
 }
+
+static void
+commit_limit_timer(struct totem *t)
+{
+	gather_begin(t, TOTEM_CAUSE_COMMIT_FAILED, 0);
+}
+
+static void (*const on_timer[TIMER_COUNT])(struct totem *) = {
+	[TIMER_NODES] = nodes_timer,
+	[TIMER_TOKEN_LOSS] = token_loss_timer,
+	[TIMER_TOKEN_RETRANSMIT] = retransmit_timer,
+	[TIMER_HOLD] = rest_hold_timer,
+	[TIMER_HOLD_CANCEL] = rest_hold_cancel_timer,
+	[TIMER_JOIN] = gather_join_timer,
+	[TIMER_COMMIT] = commit_timer,
+	[TIMER_COMMIT_LIMIT] = commit_limit_timer,
+	[TIMER_WATCH] = detector_watch,
+	[TIMER_BEACON] = merge_beacon_timer,
+	[TIMER_PATHS] = path_probes_send,
+	[TIMER_SUSPECT] = suspect_timer,
+	[TIMER_VOTE] = vote_timer,
+	[TIMER_FETCH] = fetch_timer,
+	[TIMER_BRIDGE] = bridges_timer,
+	[TIMER_HEALTH] = health_timer,
+};
 
 void
 totem_expire(struct totem *t, uint64_t now_ns)
@@ -448,7 +423,7 @@ totem_expire(struct totem *t, uint64_t now_ns)
 			break;	/* a ring was installed, and the host must take its outputs first */
 		t->timer[i] = NEVER;
 		totem_trace(t, TOTEM_TRACE_EXPIRE, 0, i, 0, 0);
-		fire(t, (enum timer) i);
+		on_timer[i](t);
 	}
 	input_end(t);
 }

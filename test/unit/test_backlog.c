@@ -120,7 +120,6 @@ frames_add(uint32_t first, uint32_t last)
 START_TEST(backlog_outgrows_the_window)
 {
 	const uint32_t first = store_begin(_i), last = first + LIMIT;
-	struct store_frame frame = { 0 };
 
 	frames_add(first + 2, last);
 	ck_assert(store.aru == first && !store_fits(&store, last + 1));
@@ -128,7 +127,9 @@ START_TEST(backlog_outgrows_the_window)
 	ck_assert(store.aru == last && store.bytes == LIMIT * sizeof last);
 	ck_assert_uint_eq(pool.free_count, store.packs ? 2 * WINDOW : WINDOW);
 	for (uint32_t seq = first + 1; seq_le(seq, last); seq++) {
-		ck_assert_ptr_nonnull(store_get(&store, seq, &frame));
+		const struct store_frame frame = store_get(&store, seq);
+
+		ck_assert_ptr_nonnull(frame.bytes);
 		store_release(&store, seq);
 		/* An output may still point to the frame. */
 		ck_assert_mem_eq(frame.bytes, &seq, sizeof seq);

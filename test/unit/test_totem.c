@@ -159,7 +159,6 @@ START_TEST(store_slides_over_the_wrap)
 {
 	struct frame_pool pool;
 	struct store store;
-	struct store_frame got;
 	uint32_t first = 0xfffffff8u;
 
 	ck_assert_int_eq(frame_pool_init(&pool, 64, 32), 0);
@@ -176,7 +175,7 @@ START_TEST(store_slides_over_the_wrap)
 	store_release(&store, first + 100);
 	ck_assert_uint_eq(store.base, first + 16);
 	ck_assert_uint_eq(pool.free_count, 32);
-	ck_assert_ptr_null(store_get(&store, first + 3, &got));
+	ck_assert_ptr_null(store_get(&store, first + 3).bytes);
 	ck_assert(store_fits(&store, first + 17));
 	store_done(&store);
 	frame_pool_done(&pool);

@@ -108,7 +108,6 @@ uint64_t circuit_wait_ns(const struct totem *t, uint64_t least_ns, uint32_t rota
 void circuit_expect(struct totem *t, uint64_t rest_ns);	/* the token may rest so long */
 
 /* line.c */
-void line_advance(struct totem *t, struct ring *ring);
 bool line_has_room(const struct totem *t);	/* for more frames of this node */
 void line_on_numbered(struct totem *t, struct ring *ring, uint32_t first, uint32_t count);
 void line_on_ack(struct totem *t, uint32_t aru);
@@ -141,8 +140,8 @@ bool vote_on_report(struct totem *t, size_t from, const struct wire_report *repo
 
 /* supply.c */
 #define FETCH_BUDGET_MAX	256u	/* datagrams for one request */
-void supply_ahead(struct totem *t, size_t to, uint32_t first, uint32_t budget);
-void supply_on_request(struct totem *t, size_t to, const struct wire_report *request);
+void supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t count,
+    uint32_t budget);
 
 /* fetch.c */
 void fetch_timer(struct totem *t);

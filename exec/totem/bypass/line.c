@@ -18,14 +18,12 @@ static void
 chunks_walk(struct totem *t, struct wire_run run, void (*step)(struct queue *, size_t, bool))
 {
 	for (uint32_t i = 0; i < run.count; i++) {
-		struct store_frame frame;
-		const uint8_t *bytes = store_get(&totem_installed(t)->store, run.first + i, &frame);
+		struct store_frame frame = store_get(&totem_installed(t)->store, run.first + i);
 		struct wire_chunk chunk;
 		size_t offset = 0;
 
-		cs_assert(bytes != NULL && frame.origin == t->config.node_id);
-		while (wire_chunk_next(bytes + WIRE_DATA_BYTES, frame.len - WIRE_DATA_BYTES,
-		    &offset, &chunk))
+		cs_assert(frame.origin == t->config.node_id);
+		while (frame_chunk_next(&frame, &offset, &chunk))
 			step(&t->queue[chunk.flags >> WIRE_CHUNK_CLASS_SHIFT], chunk.len,
 			    (chunk.flags & WIRE_CHUNK_LAST) != 0);
 	}
@@ -62,7 +60,7 @@ runs_confirm(struct totem *t, uint32_t line)
 	}
 }
 
-void
+static void
 line_advance(struct totem *t, struct ring *ring)
 {
 	struct own *own = &t->bypass.own;

@@ -116,7 +116,11 @@ report_handle(struct totem *t, size_t from, const struct wire_report *report)
 	    && ring->out != ring->my_index)
 		circuit_set(t, WIRE_NOBODY);
 	if (report->kind == WIRE_FETCH) {
-		supply_on_request(t, from, report);
+		const struct wire_report answer = report_of(t, WIRE_FETCHED, report->number);
+
+		supply_send(t, from, report->run, report->run_count,
+		    least(report->amount, FETCH_BUDGET_MAX));
+		(void) report_send(t, &answer, from);
 		if (from == ring->out && turn_on_request(t, report))
 			rest_wake(t);
 	} else if (report->kind == WIRE_FETCHED) {

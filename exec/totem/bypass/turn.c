@@ -207,9 +207,13 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 			token->flags &= (uint8_t) ~WIRE_TOKEN_HOLD;
 	}
 	if (is_due(t) || token->ready < ring->member_count) {
+		/* The frames of this visit are not packed yet, and will go to all members. */
+		const uint32_t line = seq_min(t->bypass.trail.line, t->order.promised);
+		const struct wire_run backlog = { line + 1, t->order.promised - line };
+
 		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
 			t->bypass.offered_ns = t->now_ns;
-		supply_ahead(t, ring->out, t->bypass.trail.line + 1, lead_frames(t));
+		supply_send(t, ring->out, &backlog, 1, lead_frames(t));
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);
 	}

@@ -89,17 +89,6 @@ collect_is_complete(const struct totem *t)
 	return true;
 }
 
-static uint32_t
-lowest(const struct totem *t, const struct nodebits *set)
-{
-	size_t i = 0;
-
-	cs_assert(nodebits_has(set, SELF));
-	while (!nodebits_has(set, t->sorted[i]))
-		i++;
-	return t->sorted[i];
-}
-
 /* The lowest member that stays calls those that do not agree yet.  A newcomer with a lower id gets
  * all JOINs by C3.  Each frame has one recipient, because several would mean a multicast. */
 void
@@ -109,7 +98,7 @@ collect_send(struct totem *t, struct control *join)
 	const struct nodebits staying = nodebits_and(*ring, t->gather.proposal);
 	const struct nodebits moving = nodebits_minus(nodebits_or(*ring, t->gather.proposal),
 	    staying);
-	const uint32_t collector = lowest(t, &staying);
+	const uint32_t collector = peers_lowest(t, &staying);
 	const size_t len = TOTEM_HEADER_BYTES + buf_written(&join->body);
 
 	if (join->frame == NULL)

@@ -175,10 +175,8 @@ info_make(struct totem *t)
 		const struct wire_ack *ack = &commit->ack[i];
 		struct wire_commit_member *m = &info->member[i];
 
-		if (ack->frame_bytes < info->frame_bytes)
-			info->frame_bytes = ack->frame_bytes;
-		if (ack->window < info->window)
-			info->window = ack->window;
+		info->frame_bytes = least(info->frame_bytes, ack->frame_bytes);
+		info->window = least(info->window, ack->window);
 		m->group = group_of(info, ack);
 		m->aru = ack->aru;
 		m->high = ack->high;
@@ -206,15 +204,6 @@ advance(struct totem *t)
 	}
 }
 
-static struct totem_ring_id
-ring_id_draw(struct totem *t)
-{
-	struct totem_ring_id id = { .rep = t->config.node_id, .seq = t->ring_seq_max + 1 };
-
-	id.nonce = prng_u64(&t->prng) ^ t->config.incarnation;
-	return id;
-}
-
 void
 commit_begin(struct totem *t)
 {
@@ -229,7 +218,8 @@ commit_begin(struct totem *t)
 	if (peers_assemblies(t, &t->gather.proposal) < 0)
 		return;		/* there is no memory; the next JOIN tries again */
 	memset(ask, 0, sizeof *ask);
-	ask->ring = ring_id_draw(t);
+	ask->ring = (struct totem_ring_id) { .rep = t->config.node_id, .seq = t->ring_seq_max + 1,
+	    .nonce = prng_u64(&t->prng) ^ t->config.incarnation };
 	for (size_t i = 0; i < t->peer_count; i++) {
 		uint32_t slot = t->sorted[i];
 		struct peer *peer = &t->peer[slot];
@@ -549,9 +539,7 @@ commit_on_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 	    || !nodebits_has(&commit->waiting, slot) || !wire_ack_get(body, len, &ack)
 	    || !wire_ring_id_equal(&ack.ring, &ring->id))
 		return;
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->slot[i] == slot)
-			commit->ack[i] = ack;
+	commit->ack[circuit_index(ring, slot)] = ack;
 	t->peer[slot].unanswered_ns = 0;
 	nodebits_remove(&commit->waiting, slot);
 	advance(t);

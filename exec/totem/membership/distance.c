@@ -72,5 +72,5 @@ distance_wait_ns(const struct totem *t, const struct nodebits *set, uint64_t rou
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(set, slot))
 			trip_ns = ns_later(trip_ns, trip_estimate_ns(r, &t->peer[slot].paths));
-	return trip_wait_ns(r, least_ns, round_trips * trip_ns);
+	return ns_later(paced_ns(t, least_ns), round_trips * trip_ns);
 }

@@ -212,9 +212,7 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	for (enum timer timer = 0; timer < TIMER_COUNT; timer++)
 		if (!timer_stays(timer))
 			totem_timer_stop(t, timer);
-	t->order.holding = false;
-	t->order.hold_flag = false;
-	t->token_pending = false;
+	order_stop(t);
 	collect_begin(t, cause, node);
 	totem_enter(t, TOTEM_GATHER, cause, node);
 	t->epoch++;
@@ -302,16 +300,6 @@ consensus(struct totem *t, const struct nodebits *proposal)
 	return nodebits_empty(&waiting) && !t->gather.settles;
 }
 
-/* The member with the lowest node id forms the ring. */
-static bool
-is_representative(const struct totem *t, const struct nodebits *proposal)
-{
-	for (size_t i = 0; i < t->peer_count; i++)
-		if (nodebits_has(proposal, t->sorted[i]))
-			return t->sorted[i] == SELF;
-	return true;
-}
-
 void
 gather_evaluate(struct totem *t)
 {
@@ -328,7 +316,8 @@ gather_evaluate(struct totem *t)
 		join_soon(t);
 		return;
 	}
-	if (!is_representative(t, &proposal)
+	/* The member with the lowest node id is the representative, and forms the ring. */
+	if (peers_lowest(t, &proposal) != SELF
 	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, &proposal)))
 		return;
 	if (t->now_ns >= t->gather.commit_from_ns)

@@ -16,12 +16,10 @@ went_elsewhere(struct totem *t, uint32_t slot)
 {
 	const struct ring *forming = totem_forming(t);
 	const struct row *row = &t->peer[slot].row;
+	const uint8_t i = circuit_index(forming, slot);
 
-	for (size_t i = 0; i < forming->member_count; i++)
-		if (forming->slot[i] == slot)
-			return row->state == TOTEM_OPERATIONAL && row->epoch >= forming->epoch[i]
-			    && !wire_ring_id_equal(&row->ring, &forming->id);
-	return false;
+	return i != WIRE_NOBODY && row->state == TOTEM_OPERATIONAL
+	    && row->epoch >= forming->epoch[i] && !wire_ring_id_equal(&row->ring, &forming->id);
 }
 
 /* This node, the representative, has waited long enough for an answer of this member, and the

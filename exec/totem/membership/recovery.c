@@ -49,12 +49,9 @@ static void
 group_fill(struct totem *t, const struct wire_commit *info)
 {
 	struct recovery *recovery = &t->recovery;
-	uint8_t mine = 0xff;
+	const uint8_t mine = info->member[totem_forming(t)->my_index].group;
 	bool first = true;
 
-	for (size_t i = 0; i < info->member_count; i++)
-		if (info->member[i].node_id == t->config.node_id)
-			mine = info->member[i].group;
 	recovery->has_group = mine != 0xff && !wire_ring_id_none(&totem_installed(t)->id);
 	if (!recovery->has_group)
 		return;
@@ -169,20 +166,19 @@ recovery_fill_queue(struct totem *t)
 	const struct totem_ring_id id = circuit_id(old);
 	const uint32_t shared_max = recovery->shared + (queue_empty(&t->queue[CLASS_RECOVERED])
 	    ? 2 * recovery->shared + SHARED_FRAMES : 0);
-	struct store_frame frame;
 
 	while (recovery->has_group && seq_le(recovery->cursor, recovery->high)) {
 		const bool is_shared = seq_lt(recovery->max_aru, recovery->cursor);
 		uint8_t head[WIRE_RECOVERED_BYTES];
 		struct buf_writer out = buf_writer(head, sizeof head);
 		struct totem_part parts[2];
-		const uint8_t *bytes;
 
 		if (responsible(t, recovery->cursor)) {
-			bytes = store_get(&old->store, recovery->cursor, &frame);
+			const struct store_frame frame = store_get(&old->store, recovery->cursor);
+
 			wire_data_head_put(&out, &id, frame.origin, recovery->cursor);
 			parts[0] = (struct totem_part) { head, sizeof head };
-			parts[1] = (struct totem_part) { bytes + WIRE_DATA_BYTES,
+			parts[1] = (struct totem_part) { frame.bytes + WIRE_DATA_BYTES,
 				frame.len - WIRE_DATA_BYTES };
 			if (recovery->shared + is_shared > shared_max
 			    || !queue_put(&t->queue[CLASS_RECOVERED], false, 0, parts, 2))

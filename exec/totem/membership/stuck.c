@@ -108,7 +108,6 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 {
 	struct order *order = &t->order;
 	uint32_t slot = peer_slot(t, token->aru_owner);
-	struct store_frame frame;
 	bool own;
 
 	cs_assert(totem_is_running(t));
@@ -135,10 +134,9 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 		gather_begin(t, TOTEM_CAUSE_FRAME_SIZE, token->aru_owner);
 		return;
 	}
-	if (!is_held_up_by(t, ring, slot)
-	    || store_get(&ring->store, token->aru + 1, &frame) == NULL)
+	if (!is_held_up_by(t, ring, slot) || order->stuck_lacks)
 		return;
-	own = frame.origin == t->config.node_id;
+	own = store_get(&ring->store, token->aru + 1).origin == t->config.node_id;
 	if (own && !waited(t, HALVES_OWN))
 		return;
 	order->stuck_rounds = 0;

@@ -434,10 +434,8 @@ bool
 wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_ack ack;
+	struct wire_ack ack = { .ring = wire_ring_id_get(&in) };
 
-	memset(&ack, 0, sizeof ack);
-	ack.ring = wire_ring_id_get(&in);
 	ack.old = wire_ring_id_get(&in);
 	ack.aru = buf_get_u32(&in);
 	ack.high = buf_get_u32(&in);
