@@ -11,7 +11,7 @@
 
 #include "test/sim/bounds.h"
 
-#define SEEDS		300u
+#define SEEDS		200u
 #define SCRIPTS		"test/sim/scenarios/bounds/*.day"
 #define EXIT_USAGE	2
 

@@ -177,13 +177,15 @@ span_draw(struct prng *prng, const struct bad_day *day)
 
 	for (const struct sickness *sick = day->sick; sick < day->sick + day->sick_count; sick++) {
 		last_ns = ns_later(last_ns, sick->at_ns + sick->outage_at_ns
-		    + sick->outages * (sick->outage_ns + sick->between_ns));
+		    + sick->outages * (sick->outage_ns + sick->between_ns) - sick->between_ns);
 		has_loss |= sickness_answered_ppm(sick) < MILLION;
 	}
-	if (has_loss && day->bulk_bytes == 0 && dice_ppm(prng, 600000 / day->nodes))
+	if (has_loss && day->bulk_bytes == 0 && dice_ppm(prng, 400000 / day->nodes))
 		return LONG_NS;
-	return ns_sooner(LONG_NS, last_ns + 2 * day_deadline_ns(day)
-	    + ns_sooner(day_change_ns(day), SLOW_NS));
+	if (has_loss)
+		last_ns += day->silence_ns;
+	return ns_sooner(LONG_NS, last_ns + 2 * SEC_NS
+	    + ns_sooner(day_deadline_ns(day) + day_change_ns(day), SLOW_NS + SEC_NS));
 }
 
 static void
@@ -210,10 +212,48 @@ faults_draw(struct prng *prng, struct bad_day *day)
 	    : (uint32_t) prng_below(prng, day->nodes);
 }
 
+/* Bound 5 needs a loss that has cost little for some seconds when another node's fault begins. */
+static void
+bystander_draw(struct prng *prng, struct bad_day *day)
+{
+	const uint64_t at_ns = dice(prng, 3 * SEC_NS, 8 * SEC_NS);
+	struct sickness sick = { .node = healthy_draw(prng, day) };
+
+	sick.in.loss_ppm = dice(prng, 30, 60) * 10000;
+	sick.out.loss_ppm = dice(prng, 30, 60) * 10000;
+	day->sick[day->sick_count++] = sick;
+	if (day->nodes < 4 || dice_ppm(prng, 400000)) {
+		change_draw(prng, day);
+		day->ambush = TOTEM_IDLE;
+		day->change_at_ns = at_ns;
+		return;
+	}
+	sick = (struct sickness) { .node = healthy_draw(prng, day), .at_ns = at_ns };
+	outages_draw(prng, day, &sick);
+	sick.outages = 1;
+	day->sick[day->sick_count++] = sick;
+}
+
+/* Bound 6 needs a short outage just when another node ends. */
+static void
+farewell_draw(struct prng *prng, struct bad_day *day)
+{
+	struct sickness sick = { .node = healthy_draw(prng, day), .outages = 1 };
+
+	sick.outage = (enum outage) dice(prng, OUTAGE_IN, OUTAGE_PAUSE);
+	sick.outage_ns = dice_scaled(prng, 50 * MS_NS, day->silence_ns / 2);
+	day->sick[day->sick_count++] = sick;
+	day->change = (enum change) dice(prng, CHANGE_STOP, CHANGE_KILL);
+	day->other = healthy_draw(prng, day);
+	day->change_at_ns = dice(prng, 0, sick.outage_ns);
+}
+
 struct bad_day
 bad_day_draw(uint64_t seed)
 {
-	static const uint32_t nodes[] = { 2, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9 };
+	static const uint32_t nodes[] = {
+		2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 4, 4, 5, 5, 5, 5, 5, 5, 6, 7, 8, 9
+	};
 	struct prng prng = { seed * UINT64_C(0xa0761d6478bd642f) };
 	struct bad_day day = { .nodes = nodes[prng_below(&prng, sizeof nodes / sizeof nodes[0])] };
 	const bool is_known = seed - 1 < sizeof known / sizeof known[0];
@@ -235,7 +275,12 @@ bad_day_draw(uint64_t seed)
 	}
 	day.bypass = dice_ppm(&prng, 600000);
 	quorum_draw(&prng, &day);
-	faults_draw(&prng, &day);
+	if (day.nodes > 2 && dice_ppm(&prng, 70000))
+		bystander_draw(&prng, &day);
+	else if (day.nodes > 2 && dice_ppm(&prng, 50000))
+		farewell_draw(&prng, &day);
+	else
+		faults_draw(&prng, &day);
 	day.span_ns = span_draw(&prng, &day);
 	return day;
 }
