@@ -28,7 +28,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
 	peer->unanswered_ns = peer->withheld.lease_ns = 0;
 	answers_restart(&t->routing, &peer->paths.answers);
-	peer->has_leases = peer->ended = false;
+	peer->has_leases = peer->ended = peer->is_said_ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;
 	peer->lease.earlier_ns = peer->lease.until_ns;
@@ -121,8 +121,9 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 	if (nodes_has_gone(t, slot, header->incarnation))
 		return unknown;
 	/* A LEAVE of another incarnation says nothing about the one that we know.  It may also come
-	 * late. */
-	if (header->type == WIRE_LEAVE && header->incarnation != t->peer[slot].incarnation)
+	 * late.  After our own restart we may know a node only as the holder of a promise. */
+	if (header->type == WIRE_LEAVE && header->incarnation != (t->peer[slot].incarnation != 0
+	    ? t->peer[slot].incarnation : t->promises->entry[slot].incarnation))
 		return TOTEM_DROP_STALE;
 	if (t->peer[slot].incarnation == 0) {
 		t->peer[slot].incarnation = header->incarnation;

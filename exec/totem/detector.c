@@ -360,6 +360,8 @@ outsider_watch(struct totem *t, uint32_t slot)
 
 	if (!holds)	/* Its next ring with us begins without a length. */
 		t->peer[slot].lease.promised_ns = 0;
+	else if (promise->incarnation != 0)
+		relay_leave_ask(t, slot);
 	if (!holds && peer->lease.releases == 0 && (t->now_ns < stalled_ns(t) || peer->ended
 	    || peer->heard_ns == 0 || t->now_ns > peer->heard_ns + t->timing.silence_ns))
 		return NEVER;

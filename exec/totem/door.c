@@ -219,6 +219,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 		if (!wire_status_get(body, len, &t->scratch_status))
 			return TOTEM_DROP_MALFORMED;
 		gather_on_status(t, slot, header, &t->scratch_status);
+		if (header->type == WIRE_JOIN)
+			relay_on_join(t, slot);
 		break;
 	case WIRE_HEARTBEAT:
 		t->stats.heartbeat_rx++;
@@ -237,7 +239,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 			detector_on_probe_ack(t, slot, &probe);
 		break;
 	case WIRE_LEAVE:
-		relay_last_words(t, header, slot, body, len);
+		relay_leave_keep(t, slot, header, body, len);
 		detector_on_leave(t, slot, header->counter, body, len);
 		break;
 	case WIRE_HOLD_CANCEL:

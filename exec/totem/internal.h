@@ -152,8 +152,10 @@ void bridges_timer(struct totem *t);
 bool relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret);
 enum totem_drop relay_pass(struct totem *t, const struct wire_header *header, uint32_t from,
     const uint8_t *body, size_t len);
-void relay_last_words(struct totem *t, const struct wire_header *header, uint32_t from,
+void relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header,
     const uint8_t *body, size_t len);
+void relay_leave_ask(struct totem *t, uint32_t slot);	/* Our promise to it still lasts. */
+void relay_on_join(struct totem *t, uint32_t from);
 
 /* row.c */
 bool row_is_overdue(const struct totem *t, const struct row *row);

@@ -6,10 +6,9 @@
  *
  *   R1  A frame is passed on once: both hops take links, and never a bridge.
  *   R2  The bridge acts on nothing in the frame, so answers and leases stay end to end.
+ *   R3  A node keeps the LEAVE of a peer, and passes it on to each node that still counts on it.
  */
 #include "exec/totem/internal.h"
-
-#define SERVED_NS	(3 * SEC_NS)	/* a bridge that is in use gets a probe each second */
 
 /* A hop may have to take all links, because nobody here would notice the loss of a token. */
 static uint8_t
@@ -95,6 +94,64 @@ pass_on(struct totem *t, const struct wire_header *header, uint32_t to, const ui
 		output->links = hop_links(t, to, header->type);
 }
 
+/* A daemon that has been in no ring with us must not displace the LEAVE of the last one that has,
+ * because another member may still be bound to that one. */
+void
+relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header,
+    const uint8_t *body, size_t len)
+{
+	struct leave *leave = &t->peer[slot].leave[t->peer[slot].committed_epoch == 0];
+
+	leave->header = *header;
+	leave->header.flags &= (uint16_t) ~WIRE_FLAG_BRIDGED;
+	leave->len = least(len, sizeof leave->body);
+	memcpy(leave->body, body, leave->len);
+}
+
+/* R3.  The receiver drops a LEAVE of another incarnation than the one that it knows. */
+static void
+leaves_pass_on(struct totem *t, uint32_t slot, uint32_t to)
+{
+	const struct peer *peer = &t->peer[slot];
+
+	for (size_t i = 0; peer->ended && i < LEAVES_KEPT; i++)
+		if (peer->leave[i].header.type == WIRE_LEAVE)
+			pass_on(t, &peer->leave[i].header, to, peer->leave[i].body,
+			    peer->leave[i].len);
+}
+
+void
+relay_on_join(struct totem *t, uint32_t from)
+{
+	const struct row *row = &t->peer[from].row;
+	const struct nodebits counted_on = nodebits_minus(row->ring_members, row->given_up);
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (slot != from && nodebits_has(&counted_on, slot))
+			leaves_pass_on(t, slot, from);
+}
+
+/* The ring may have formed before the LEAVE reached us, and a verdict ends no promise.  So we send
+ * the holder heartbeats through the members in turn, until one of them answers with its LEAVE. */
+void
+relay_leave_ask(struct totem *t, uint32_t slot)
+{
+	const struct ring *ring = totem_installed(t);
+	struct peer *peer = &t->peer[slot];
+	struct control control;
+
+	if (!peer->is_said_ended || !t->config.stores_holders || ring->to_count == 0
+	    || ring->level < TOTEM_LEVEL_BYPASS || t->now_ns < peer->leave_asked_ns + RATE_LIMIT_NS)
+		return;
+	peer->leave_asked_ns = t->now_ns;
+	control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
+	control.flags = WIRE_FLAG_RELAY;
+	control.third = peer->node_id;
+	wire_ring_id_put(&control.body, &ring->id);
+	(void) send_to_one(t, &control,
+	    ring->to[(ring->my_index + peer->leave_asks++) % ring->to_count]);
+}
+
 /* The copies of one frame for different nodes have the same counter. */
 enum totem_drop
 relay_pass(struct totem *t, const struct wire_header *header, uint32_t from, const uint8_t *body,
@@ -106,21 +163,10 @@ relay_pass(struct totem *t, const struct wire_header *header, uint32_t from, con
 		return TOTEM_DROP_MALFORMED;
 	if (to == NO_SLOT)
 		return TOTEM_DROP_STATE;
-	t->peer[from].served_until_ns = t->now_ns + paced_ns(t, SERVED_NS);
-	if (!path_is_copy(&t->routing, &t->peer[from].paths, header->counter ^ (uint64_t) to << 56))
-		pass_on(t, header, to, body, len);
+	if (path_is_copy(&t->routing, &t->peer[from].paths, header->counter ^ (uint64_t) to << 56))
+		return TOTEM_ACCEPTED;
+	pass_on(t, header, to, body, len);
+	if (header->type == WIRE_HEARTBEAT || header->type == WIRE_PROBE)
+		leaves_pass_on(t, to, from);
 	return TOTEM_ACCEPTED;
-}
-
-/* The process that sends last words knows no bridges. */
-void
-relay_last_words(struct totem *t, const struct wire_header *header, uint32_t from,
-    const uint8_t *body, size_t len)
-{
-	if (header->third != 0 || len <= WIRE_RING_ID_BYTES
-	    || t->now_ns >= t->peer[from].served_until_ns)
-		return;
-	for (uint32_t to = 1; to < t->peer_count; to++)
-		if (to != from && peer_is_member(t, to))
-			pass_on(t, header, to, body, len);
 }

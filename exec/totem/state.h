@@ -44,6 +44,7 @@
 #define ARENA_BYTES		(256u * 1024u)
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
 #define NEIGHBOURS		2u	/* a node of 0.1.0 watches so many members before it */
+#define LEAVES_KEPT		2u	/* of a daemon from a ring with us, and of another one */
 #define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
 #define RATE_LIMIT_NS		(10 * MS_NS)	/* between two answers to the BEACONs of one peer */
 
@@ -97,6 +98,12 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 	uint16_t mutual_count;
 };
 
+struct leave {	/* a LEAVE frame as it came */
+	struct wire_header header;
+	uint8_t body[WIRE_RING_ID_BYTES + 1];
+	size_t len;
+};
+
 struct peer {
 	uint32_t node_id;
 	uint64_t incarnation;	/* 0: the node was never heard */
@@ -133,7 +140,9 @@ struct peer {
 	enum totem_level level;
 	uint64_t listing_incarnation;	/* this one has said that it lists us; 0: none has */
 	struct paths paths;
-	uint64_t served_until_ns;	/* we count as its bridge */
+	struct leave leave[LEAVES_KEPT];
+	bool is_said_ended;		/* another node has given it up as stopped or dead */
+	uint64_t leave_asked_ns, leave_asks;
 	/* for gathering and merging */
 	struct row row;
 	uint64_t awaited_ns;		/* the wait for it counts from then on */

@@ -3,7 +3,10 @@
  *
  * The promised times of repairs.  They are virtual here, so the limits have no margin.
  */
+#include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
+
+#define LONG_SILENCE_NS	(10 * SEC_NS)
 
 /* A daemon that starts is a member within 200 ms.  This also holds when the three nodes decide at
  * different moments, and one asks the others after they have formed a ring without it. */
@@ -61,6 +64,89 @@ START_TEST(end_needs_no_timeout)
 	ck_assert(in_one_ring(sim, 0, 2));
 	for (const struct host *host = sim->host; host < sim->host + 2; host++)
 		ck_assert_uint_le(totem_promised_ns(host->totem), host_clock(sim, host));
+	all_is_well(sim);
+}
+END_TEST
+
+enum miss { MISS_DEAF, MISS_PAUSED, MISS_LOST, MISS_TWO_ENDS, MISS_RESTARTED, MISS_KINDS };
+
+static struct host *ender;
+static bool loses_leaves;
+
+static enum sim_verdict
+leaves_lost(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	(void) from, (void) to, (void) len;
+	return data[FRAME_TYPE_AT] == WIRE_LEAVE && (loses_leaves || dice_ppm(&sim->chance, 300000))
+	    ? FRAME_DROP : FRAME_PASS;
+}
+
+static bool
+is_end_paid(struct sim *sim)
+{
+	for (const struct host *host = sim->host; host < sim->host + sim->node_count; host++)
+		if (host != ender && (host->barrier.members != sim->node_count - 1
+		    || totem_promised_ns(host->totem) > host_clock(sim, host)))
+			return false;
+	return true;
+}
+
+/* Only `hearer` gets the LEAVE or the last words. */
+static void
+end_beside(struct sim *sim, const struct host *hearer, bool is_killed)
+{
+	for (struct host *host = sim->host; host < sim->host + sim->node_count; host++)
+		for (uint32_t link = 0; host != hearer && link < sim->links.count; link++)
+			network_link(sim, ender->index, host->index)->lane[link].fault = LANE_CUT;
+	if (is_killed) {
+		host_last_words(sim, ender);
+		host_kill(sim, ender);
+	} else {
+		host_leave(sim, ender);
+	}
+	sim_run_for(sim, MS_NS);
+}
+
+/* One survivor hears of a stop or crash.  Another one is away for less than the tolerated silence,
+ * or all LEAVEs are lost until the next ring runs.  Afterwards 30 % of them are still lost. */
+START_TEST(one_hearer_is_enough)
+{
+	static const uint32_t sizes[] = { 3, 3, 5, 17 };
+	const uint32_t i = (uint32_t) _i, count = sizes[i / MISS_KINDS / 2 % 4];
+	const enum miss miss = (enum miss) (i % MISS_KINDS);
+	struct sim *sim = sim_new(&(struct sim_options) { .seed = 1200 + i, .nodes = count,
+	    .calm = true });
+	const uint32_t first = (uint32_t) dice(&sim->chance, 0, count - 1), step = 1 + i / 20 % 2;
+	struct host *hearer = &sim->host[(first + step) % count];
+	struct host *absent = &sim->host[(first + 2 * step) % count];
+
+	ender = &sim->host[first];
+	sim->timing.silence_ns = LONG_SILENCE_NS;
+	sim->timing_default = false;
+	sim->icmp_filtered = true;
+	for (uint32_t k = 0; k < count; k++)
+		host_start(sim, &sim->host[k], HOST_MISSING);
+	sim_run_for(sim, 2 * SEC_NS);
+	absent->deaf = miss == MISS_DEAF || miss == MISS_TWO_ENDS;
+	if (miss == MISS_PAUSED)
+		host_pause(sim, absent);
+	if (miss == MISS_RESTARTED)
+		host_kill(sim, absent);
+	end_beside(sim, hearer, /* is_killed= */ i / MISS_KINDS % 2 != 0);
+	sim->filter = miss == MISS_TWO_ENDS ? NULL : leaves_lost;
+	loses_leaves = miss == MISS_LOST;
+	if (miss == MISS_TWO_ENDS) {
+		host_start(sim, ender, HOST_INTACT);
+		sim_run_for(sim, 100 * MS_NS);
+		end_beside(sim, hearer, /* is_killed= */ false);
+	}
+	sim_run_for(sim, dice(&sim->chance, 100 * MS_NS, LONG_SILENCE_NS * 2 / 3));
+	absent->deaf = loses_leaves = false;
+	if (miss == MISS_PAUSED)
+		host_resume(sim, absent);
+	if (miss == MISS_RESTARTED)
+		host_start(sim, absent, HOST_INTACT);
+	ck_assert_msg(sim_run_until(sim, is_end_paid, SEC_NS), "the end costs more than 1 s");
 	all_is_well(sim);
 }
 END_TEST
@@ -140,6 +226,7 @@ scenario_quick(void)
 	tcase_add_loop_test(tc, start_is_quick, 1, 100);
 	tcase_add_loop_test(tc, crash_is_noticed, 0, 6);
 	tcase_add_loop_test(tc, end_needs_no_timeout, 0, 24);
+	tcase_add_loop_test(tc, one_hearer_is_enough, 0, 40);
 	tcase_add_loop_test(tc, absence_is_repaired, 0, 24);
 	tcase_add_loop_test(tc, silence_is_noticed, 0, 4);
 	tcase_add_loop_test(tc, leave_is_quick, 0, 3);

@@ -13,6 +13,7 @@ verdict_note(struct totem *t, struct row *row, uint32_t slot, enum totem_cause c
 {
 	struct peer *peer = &t->peer[slot];
 
+	peer->is_said_ended |= cause == TOTEM_CAUSE_LEFT || cause == TOTEM_CAUSE_PORT_CLOSED;
 	nodebits_add(&row->given_up, slot);
 	if (cause == TOTEM_CAUSE_FAILED_TO_RECEIVE)
 		nodebits_add(&row->accused, slot);
