@@ -43,7 +43,7 @@ release_refuse(const char *path, const char *reason)
 static void
 release_load(void)
 {
-	static const size_t shape[] = CORE_SHAPE;
+	static const size_t shape[] = CORE_SHAPE(0);
 	char path[PATH_MAX];
 	void *object;
 

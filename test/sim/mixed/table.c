@@ -4,7 +4,12 @@
  * The only symbol of the shared object that mixed.sh links from the core of a release.  When the
  * present totem.h differs from that of the release, the functions that translate belong here.
  */
+#include <stddef.h>
+#include <string.h>
+
 #include "exec/totem/totem.h"
+
+#define LATER_CAUSES	1u	/* that the present version has appended to enum totem_cause */
 
 /* In the release only a strict majority acts. */
 static void
@@ -16,8 +21,23 @@ totem_tie_set(struct totem *totem, uint32_t node_id)
 
 #include "test/sim/mixed/table.h"
 
+/* Each later cause has a counter in the middle.  The result is valid until the next call. */
+static const struct totem_stats *
+stats_translate(const struct totem *totem)
+{
+	static uint64_t words[sizeof(struct totem_stats) / sizeof(uint64_t) + LATER_CAUSES + 1];
+	const size_t head = offsetof(struct totem_stats, token_lost);
+	const char *stats = (const char *) totem_stats(totem);
+
+	memcpy(words, stats, head);
+	memcpy(&words[head / sizeof words[0] + LATER_CAUSES], stats + head,
+	    sizeof(struct totem_stats) - head);
+	return (const struct totem_stats *) words;
+}
+
 __attribute__((visibility("default"))) const struct core_table core_table = {
-	.shape = CORE_SHAPE, .totem_new = totem_new, .totem_free = totem_free,
+	.shape = CORE_SHAPE(LATER_CAUSES), .totem_new = totem_new, .totem_free = totem_free,
 #define CALL(type, name, parameters, arguments)	.name = name,
 #include "test/sim/mixed/calls.inc"
+	.totem_stats = stats_translate,		/* This replaces the entry from the list. */
 };
