@@ -112,9 +112,14 @@ level_choose(struct sim *sim, struct host *host)
 	struct prng prng = { sim->options.seed << 24 ^ host->generation << 8 ^ host->index };
 
 	host->flags_unknown = 0;
-	if ((sim->modes & MODE_OLD) == 0 || !dice_ppm(&prng, 300000))
+	if ((sim->modes & MODE_OLD) == 0)
 		return;
-	host->flags_unknown = lacks[prng_below(&prng, count)];
+	if (dice_ppm(&prng, 300000))
+		host->flags_unknown = lacks[prng_below(&prng, count)];
+	else if (dice_ppm(&prng, 300000))
+		host->flags_unknown = (uint16_t) ~(2 * WIRE_FLAG_BOUNDS - 1);	/* version 0.3.0 */
+	else
+		return;
 	record_note(sim, "%u does not know the flags %x", host->node_id, host->flags_unknown);
 }
 
