@@ -23,7 +23,7 @@ line_loss()		# I OUT IN, in percent
 	local some="ether type ip numgen random mod 100 offset 1 <=" rules=
 	[ "$2" = 0 ] || rules+="iifname sw$1 $some $2 drop;"
 	[ "$3" = 0 ] || rules+="oifname sw$1 $some $3 drop;"
-	in_switch nft "table bridge loss; delete table bridge loss; table bridge loss {
+	in_switch nft "table bridge loss$1; delete table bridge loss$1; table bridge loss$1 {
 		chain line { type filter hook forward priority 0; $rules }; }"
 }
 
@@ -44,3 +44,23 @@ line_fill()		# FROM TO SECONDS
 	pids+=("$stream")
 	disown "$stream"
 }
+
+# Leads a cable through a line that can delay packets.  Its end takes over the name of the port.
+line_detour()		# I OUT_MS IN_MS
+{
+	in_switch ip link set "sw$1" down && in_switch ip link set "sw$1" name "cable$1" || return
+	"$(program test/cluster/slow_line)" "$2,$3" "$switch" "far$1" "$switch" "sw$1" \
+	    > "$work/line$1" &
+	detour[$1]=$!
+	pids+=($!)
+	disown $!
+	until_true 5 test -s "$work/line$1" && line_delay_end "$1" || return
+	in_switch ip -batch - <<- END
+		link add br$1 up type bridge forward_delay 0 stp_state 0 mcast_snooping 0
+		link set sw$1 master br0 up
+		link set far$1 master br$1 up
+		link set cable$1 master br$1 up
+	END
+}
+line_delay() { kill -USR2 "${detour[$1]}"; }
+line_delay_end() { kill -USR1 "${detour[$1]}"; }
