@@ -10,7 +10,9 @@ import math
 import statistics
 from typing import Iterator
 
-from compare import TICKS, TOLERATED_S, is_majority
+from bounds import (Side, Span, could_have_quorum, deadline_s, exclusions, is_within_bound, lives,
+                    runs)
+from compare import TICKS, TOLERATED_S
 from counters import tally
 from record import Record
 from sickness import Sickness
@@ -18,24 +20,7 @@ from sickness import Sickness
 EVENT_S = 0.2   # The event of a change may come so long after the messages that it has released.
 RETURN_S = 2    # A node that was rightly excluded may need so long to return, and ten round trips.
 
-Span = tuple[float, float]
-Side = dict[int, Record]
 Costs = dict[tuple[str, str], float]    # by the name of the figure, and whose it is
-
-
-def lives(history: Sickness, node: int) -> Iterator[Span]:
-    """Yields the spans in which a daemon should run."""
-    since = None
-    for at, step, *words in history.steps:
-        if step == "start" and words == [node]:
-            since = at
-        elif since is not None and step in ("stop", "kill", "off", "end") and words in ([node], []):
-            yield since, at
-            since = None
-
-
-def runs(history: Sickness, node: int, begin: float, end: float) -> bool:
-    return any(since <= begin and end < until for since, until in lives(history, node))
 
 
 def crashes(history: Sickness, side: Side) -> list[str]:
@@ -44,21 +29,14 @@ def crashes(history: Sickness, side: Side) -> list[str]:
             for at in side[node].ends if runs(history, node, at, at + 0.1)]
 
 
-def is_rightly_out(history: Sickness, at: float) -> bool:
-    """The sick node has been silent for too long.  A delay lengthens each silence."""
-    limit_s = history.silence_s - history.round_trip_s
+def is_rightly_out(history: Sickness, node: int, at: float) -> bool:
+    """The node has been silent for too long.  A delay lengthens each silence."""
+    if not (ill := history.sick.get(node)):
+        return False
+    limit_s = history.silence_s - ill.round_trip_s
     return any(end - begin > limit_s
-               and begin + limit_s - 0.5 <= at <= end + RETURN_S + 10 * history.round_trip_s
-               for begin, end in history.silences)
-
-
-def exclusions(history: Sickness, side: Side, node: int, other: int) -> Iterator[float]:
-    """Yields when a node has lost another from its ring, although both ran."""
-    rings = [next(views) for _, views in itertools.groupby(side[node].views, lambda v: v.ring)]
-    for old, new in zip(rings, rings[1:]):
-        if other in old.members - new.members and new.at > history.begin and all(
-                runs(history, n, old.at, new.at + 0.1) for n in (node, other)):
-            yield new.at
+               and begin + limit_s - 0.5 <= at <= end + RETURN_S + 10 * ill.round_trip_s
+               for begin, end in ill.silences)
 
 
 def is_in_service(history: Sickness, side: Side, node: int, at: float) -> bool:
@@ -80,53 +58,25 @@ def waits(history: Sickness, side: Side, node: int, begin: float, end: float) ->
     yield since, end
 
 
-def bound_s(history: Sickness) -> float:
-    return 1.5 * history.silence_s + 1
-
-
-def stretches(begin: float, end: float, marks: list[float]) -> Iterator[Span]:
-    """Divides a span at the marks that lie in it."""
-    times = sorted([begin, end, *(at for at in marks if begin < at < end)])
-    return zip(times, times[1:])
-
-
-def is_within_bound(history: Sickness, begin: float, end: float) -> bool:
-    """A wait ends within the bound after the latest fault.
-
-    A change, such as a crash, begins the bound anew.  An outage or a pause only suspends it, until
-    a round trip and a second after its end.  Otherwise repeated outages would excuse any wait.
-    """
-    outages = {since: until + history.round_trip_s + TOLERATED_S
-               for since, until in history.silences if since > history.begin}
-    changes = [at for at in history.faults if at not in outages]
-
-    def calm_s(a: float, b: float) -> float:
-        return b - a - sum(max(0, min(b, until) - max(a, since))
-                           for since, until in outages.items())
-
-    return (all(b - a <= bound_s(history) for a, b in stretches(begin, end, history.faults))
-            and all(calm_s(a, b) <= bound_s(history) for a, b in stretches(begin, end, changes)))
-
-
-def spared_s(history: Sickness, found: list[Span]) -> float:
-    """Returns the length of the longest wait that is within the bound."""
-    length = max((end - begin for begin, end in found if is_within_bound(history, begin, end)),
-                 default=0)
-    if length > TOLERATED_S:
-        tally.excused("one wait is within the bound")
-    if length > bound_s(history):
-        tally.excused("a later fault prolongs the bound")
-    return length
+def spared(history: Sickness, found: list[Span]) -> list[float]:
+    """Returns the lengths of the longest waits within the bounds, one for each sick node."""
+    lengths = sorted(end - begin for begin, end in found if is_within_bound(history, begin, end))
+    for length in (lengths := lengths[-len(history.sick):]):
+        if length > TOLERATED_S:
+            tally.excused("one wait for each sick node is within the bound")
+        if length > deadline_s(history):
+            tally.excused("a slow member, a device or a later fault prolongs the deadline")
+    return lengths
 
 
 def is_quorum_due(history: Sickness, node: int, at: float) -> bool:
     def suffices(nodes: set[int]) -> bool:
-        return node in nodes and (history.kind == "two_node" or is_majority(history, nodes))
+        return node in nodes and could_have_quorum(history, nodes)
 
     present = {n for n in history.nodes if runs(history, n, at, at)}
     if not suffices(present):
         return False
-    if is_rightly_out(history, at) and not suffices(present - {history.sick}):
+    if not suffices({n for n in present if not is_rightly_out(history, n, at)}):
         return not tally.excused("the sick node was silent for too long")
     return True
 
@@ -158,8 +108,8 @@ def node_costs(history: Sickness, side: Side, node: int, until: float,
     spans = [(max(begin, history.begin), min(end, until)) for begin, end in lives(history, node)]
     found = [wait for span in spans for wait in waits(history, side, node, *span)]
     lengths = [0.0] + [end - begin for begin, end in found]
-    if is_ours:
-        lengths.remove(spared_s(history, found))
+    for length in spared(history, found) if is_ours else []:
+        lengths.remove(length)
     # The distribution's daemon may notice only at the end of a wait that it has lost quorum.
     unnoticed = [wait for wait in found if not is_ours and not record.has_kept_quorum(*wait)]
     return {"longest wait": max(lengths),
@@ -169,7 +119,7 @@ def node_costs(history: Sickness, side: Side, node: int, until: float,
 
 
 def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
-    """Our side is spared one wait within the bound, and exclusions after too long a silence.
+    """Our side is spared some waits within the bound, and exclusions after too long a silence.
 
     A node that loses most probes returns with a back-off.  So on our side its first exclusion
     counts, but the time that it spends outside does not.
@@ -177,26 +127,38 @@ def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
     costs: Costs = collections.defaultdict(float)
 
     def cost_raise(name: str, value: float, *nodes: int) -> None:
-        key = name, "the sick node" if history.sick in nodes else "healthy nodes"
+        key = name, "the sick node" if history.sick.keys() & nodes else "healthy nodes"
         costs[key] = max(costs[key], value)
 
-    out_at = math.inf
+    def is_silent(pair: tuple[int, ...], at: float) -> bool:
+        return any(is_rightly_out(history, node, at) for node in pair)
+
+    lossy = {node for node, ill in history.sick.items()
+             if math.prod(1 - percent / 100 for percent in ill.lost) < 0.5}
+    out_at = dict.fromkeys(side, math.inf)
     for pair in itertools.permutations(side, 2):
         times = list(exclusions(history, side, *pair))
-        if is_ours and history.sick in pair:
-            if math.prod(1 - percent / 100 for percent in history.lost) < 0.5:
-                out_at = min([out_at, *times])
-            if any(is_rightly_out(history, at) for at in times):
+        if is_ours:
+            for node in lossy.intersection(pair):
+                if not history.sick.keys() >= set(pair):
+                    out_at[node] = min([out_at[node], *times])
+            if any(is_silent(pair, at) for at in times):
                 tally.excused("the sick node was silent for too long")
-            times = [at for at in times if not is_rightly_out(history, at)]
+            times = [at for at in times if not is_silent(pair, at)]
         cost_raise("exclusions", len(times), *pair)
-    if out_at < math.inf:
+    if min(out_at.values()) < math.inf:
         tally.excused("the sick node returns with a back-off")
     for node in side:
-        until = out_at if node == history.sick else math.inf
-        for name, value in node_costs(history, side, node, until, is_ours).items():
+        for name, value in node_costs(history, side, node, out_at[node], is_ours).items():
             cost_raise(name, value, node)
     return costs
+
+
+def is_better(history: Sickness, theirs: Side, ours: Side) -> bool:
+    """The healthy nodes have waited less by more than a second, and our side is spared nothing."""
+    their_s, our_s = (side_costs(history, side, False)["sum of waits", "healthy nodes"]
+                      for side in (theirs, ours))
+    return our_s + TOLERATED_S < their_s
 
 
 def differences(theirs: list[Costs], ours: list[Costs]) -> list[str]:

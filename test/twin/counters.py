@@ -8,7 +8,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from tally import Tally  # noqa: E402
 
 CHECKS = ("delivery", "quorum", "an answer", "members", "two sides", "crashes",
-          "costs of a sickness")
+          "costs of a sickness", "the bounds", "a lasting loss is paid for once")
 EXEMPTIONS = (
     # compare.py
     "only our ring waits for a silent member",
@@ -22,9 +22,11 @@ EXEMPTIONS = (
     "the device has just begun to vote",
     "a member has just booted",
     "a node was added without quorum",
+    # bounds.py
+    "the healthy nodes could not have quorum",
+    "a slow member, a device or a later fault prolongs the deadline",
     # costs.py
-    "one wait is within the bound",
-    "a later fault prolongs the bound",
+    "one wait for each sick node is within the bound",
     "the sick node was silent for too long",
     "the sick node returns with a back-off",
     "a starting node has no quorum yet",
@@ -37,6 +39,7 @@ EXEMPTIONS = (
     # twin
     "their ring is not whole before the sickness",
     "they never had quorum",
+    "the repeats do not confirm a broken bound",
     "the repeats do not confirm a higher cost")
 
 tally = Tally(CHECKS, EXEMPTIONS)

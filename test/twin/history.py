@@ -21,12 +21,13 @@ class History:
     """`steps` has tuples of a time, a step of the script `side`, and its arguments."""
 
     kinds, sizes, totem = KINDS, (2, 3, 3, 3, 4, 5), ()
+    sizes_of = SIZES
 
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.pick = pick = self.random.choice
         self.kind = kind = self.kinds[seed % len(self.kinds)]
-        self.nodes = list(range(1, pick(SIZES.get(kind, self.sizes)) + 1))
+        self.nodes = list(range(1, pick(self.sizes_of.get(kind, self.sizes)) + 1))
         self.title = f"seed {seed}, {len(self.nodes)} nodes, {kind}"
         self.witness = len(self.nodes) + 1 if kind in ("ffsplit", "lms") else None
         self.machines = self.nodes + ([self.witness] if self.witness else [])

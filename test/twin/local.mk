@@ -4,7 +4,7 @@ test_twin_observer_SOURCES = test/twin/observer.c
 test_twin_observer_LDADD = libquorum.la libcpg.la -lpthread
 EXTRA_DIST += test/twin/twin test/twin/side test/twin/history.py test/twin/record.py \
 	test/twin/compare.py test/twin/safety.py test/twin/compare.test test/twin/sickness.py \
-	test/twin/costs.py test/twin/counters.py test/twin/stalls.py
+	test/twin/costs.py test/twin/counters.py test/twin/stalls.py test/twin/bounds.py
 cluster_tests += test/cluster/twin.test
 TESTS += test/twin/compare.test
 
