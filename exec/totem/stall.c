@@ -148,7 +148,7 @@ marks_clear(struct totem *t)
 {
 	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++)
 		t->peer[slot].is_marked = false;
-	t->stall.has_marks = t->stall.limits = false;
+	t->stall.has_marks = t->stall.limits = t->stall.blocks = false;
 	t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
 }
 
@@ -211,11 +211,18 @@ stall_on_knock(struct totem *t, uint32_t slot)
 }
 
 static void
-member_look(struct totem *t, uint32_t slot)
+peer_look(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 	const enum grade grade = grade_of(t, slot);
 
+	/* A daemon that has just started also gives promises to nodes that are no members yet. */
+	if (!peer_is_member(t, slot) && peer->lease.given_ns <= t->now_ns) {
+		peer->is_marked = false;
+		return;
+	}
+	if (peer->given_up != TOTEM_CAUSE_NONE)
+		return;
 	/* A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
 		t->stall.excused_ns = t->now_ns;
@@ -256,7 +263,7 @@ stall_look(struct totem *t)
 	/* No token tells a node that is bypassed that the ring runs. */
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_on_rotation(t, /* serves= */ true, /* is_idle= */ false);
-	t->stall.limits = t->stall.blames = false;
+	t->stall.limits = t->stall.blocks = t->stall.blames = false;
 	if (t->now_ns <= t->stall.since_ns + probing_ns(t) / 2)
 		return;
 	/* While too few peers answer, the fault may be ours. */
@@ -265,14 +272,14 @@ stall_look(struct totem *t)
 		return;
 	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (peer_is_member(t, slot) && t->peer[slot].given_up == TOTEM_CAUSE_NONE)
-			member_look(t, slot);
+		peer_look(t, slot);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!peer_is_member(t, slot) || circuit_lacks(totem_current(t), slot)
 		    || stall_promise_ns(t, slot, t->peer[slot].lease.promised_ns)
 		    == t->peer[slot].lease.promised_ns)
 			continue;
 		t->stall.limits = true;
+		t->stall.blocks |= !peer_is_sound(t, slot);
 		t->stall.blames |= t->peer[slot].paths.answers.is_lossy;
 	}
 }
@@ -301,7 +308,7 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 bool
 stall_keeps_token(struct totem *t)
 {
-	return t->stall.limits && totem_current(t)->level < TOTEM_LEVEL_DEADLINE;
+	return t->stall.blocks && totem_current(t)->level < TOTEM_LEVEL_DEADLINE;
 }
 
 /* --- D5 and D6: the verdict --- */

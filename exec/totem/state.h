@@ -297,6 +297,7 @@ struct stall {
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
 	bool has_marks;
 	bool limits;			/* a member of the circuit gets no full promise */
+	bool blocks;			/* it is not sound */
 	bool blames;			/* it is lossy; members of 0.3.0 want to know that */
 	uint32_t expected_votes;	/* 0: one for each known node */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
