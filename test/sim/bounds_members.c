@@ -221,10 +221,22 @@ rings_check(struct run *run, uint32_t index)
 static bool
 lease_ends_first(const struct run *run, const struct patient *patient)
 {
-	if (patient == NULL || sickness_trip_ns(patient->sickness) == 0)
+	if (sickness_trip_ns(patient->sickness) == 0)
 		return false;
 	return is_dispensable(run, patient) && stall_has_lasted(run,
 	    SLOW_NS - ns_sooner(SLOW_NS, sickness_trip_ns(patient->sickness)));
+}
+
+/* Until its first answer arrives, a slow node looks silent, and its promises end at the deadline.
+ * A longer one reaches it only a round trip after that. */
+static bool
+delay_is_new(const struct run *run, const struct patient *patient)
+{
+	const struct sickness *sick = patient->sickness;
+	const uint64_t trip_ns = sickness_trip_ns(sick);
+
+	return 2 * trip_ns > run->day->silence_ns && is_dispensable(run, patient)
+	    && run->sim->now_ns < run->begun_ns + sick->at_ns + 2 * trip_ns + RESUME_NS;
 }
 
 static bool
@@ -246,6 +258,8 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 	first->lacks_lease = true;
 	if (is_excused(run, first))
 		return true;
+	if (delay_is_new(run, first))
+		return EXCUSED("a long delay looks like silence at first");
 	return lease_ends_first(run, first) && EXCUSED("a slow node's lease ends before its time");
 }
 
