@@ -20,7 +20,6 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 {
 	struct peer *peer = &t->peer[slot];
 
-	peer->former_incarnation = peer->incarnation;
 	peer->incarnation = incarnation;
 	memset(&peer->row, 0, sizeof peer->row);
 	peer->committed_epoch = 0;
@@ -54,7 +53,8 @@ known_is_silent(const struct totem *t, const struct peer *peer)
  * answers, the node was restarted.  If the known one goes on talking, there are two nodes, and the
  * one that we knew first stays.  If neither is heard, the known one is gone. */
 static enum totem_drop
-other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *header)
+other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *header,
+    struct buf_reader body)
 {
 	struct peer *peer = &t->peer[slot];
 	/* A member that is not our neighbour sends us nothing while all is well. */
@@ -67,9 +67,11 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 	/* The known one has answered our last probe, and too late for a frame of a dead node. */
 	bool settled = peer->heard_ns >= peer->other_unanswered_ns
 	    && peer->heard_ns >= peer->other_since_ns + OTHER_LATE_NS;
-	/* An answer may only be late, from an earlier life of the node. */
+	struct wire_probe answer;
+	/* The answer to an earlier probe may only be late, from an earlier life of the node. */
 	bool answers = header->type == WIRE_PROBE_ACK && !settled
-	    && header->incarnation != peer->former_incarnation;
+	    && (header->flags & WIRE_FLAG_PATH) == 0 && wire_probe_get(body.at, body.left, &answer)
+	    && answer.sent_ns >= peer->other_since_ns && answer.sent_ns <= t->now_ns;
 
 	if (peer->heard_ns >= peer->other_unanswered_ns)
 		/* the known one answered, or sent something anyway */
@@ -96,7 +98,8 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 }
 
 enum totem_drop
-peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot)
+peer_admit(struct totem *t, const struct wire_header *header, struct buf_reader body,
+    uint32_t *ret_slot)
 {
 	uint32_t slot = peer_slot(t, header->sender);
 	/* a node that was removed says twice that it leaves */
@@ -130,7 +133,7 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 		t->peer[slot].paths.answers.answered = t->peer[slot].paths.answers.asked;
 	}
 	if (t->peer[slot].incarnation != header->incarnation) {
-		enum totem_drop drop = other_incarnation(t, slot, header);
+		enum totem_drop drop = other_incarnation(t, slot, header, body);
 
 		if (drop != TOTEM_ACCEPTED)
 			return drop;

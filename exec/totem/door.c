@@ -40,9 +40,8 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 }
 
 static enum totem_drop
-on_notice(struct totem *t, const struct wire_header *header, const uint8_t *body, size_t len)
+on_notice(struct totem *t, const struct wire_header *header, struct buf_reader in)
 {
-	struct buf_reader in = buf_reader(body, len);
 	uint8_t reason = buf_get_u8(&in);
 	uint64_t value = buf_get_u64(&in);
 
@@ -91,16 +90,14 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 
 /* The bridge has accepted the sender, so it vouches for another name.  A NOTICE would reach the
  * wrong node, and a report to the host would name the wrong address. */
-static enum totem_drop
-bridged_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot)
+static bool
+bridge_vouches(const struct totem *t, const struct wire_header *header)
 {
 	const uint32_t via = peer_slot(t, header->third), slot = peer_slot(t, header->sender);
 
-	if (via == NO_SLOT || t->peer[via].level < TOTEM_LEVEL_BYPASS || slot == SELF || slot == via
-	    || (slot == NO_SLOT && !t->config.learn_peers)
-	    || (header->cluster != t->cluster && !identity_is_listed(t, via)))
-		return TOTEM_DROP_STATE;
-	return peer_admit(t, header, ret_slot);
+	return via != NO_SLOT && t->peer[via].level >= TOTEM_LEVEL_BYPASS && slot != SELF
+	    && slot != via && (slot != NO_SLOT || t->config.learn_peers)
+	    && (header->cluster == t->cluster || identity_is_listed(t, via));
 }
 
 /* Decides what the frame's header alone can decide. */
@@ -110,6 +107,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 {
 	enum totem_drop drop = frame_open(t, data, len, header);
 	enum identity identity = IDENTITY_OURS;
+	struct buf_reader body;
 
 	if (drop == TOTEM_DROP_VERSION) {
 		totem_notify(t, TOTEM_NOTICE_VERSION, 0, header->version);
@@ -117,10 +115,12 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 	}
 	if (drop != TOTEM_ACCEPTED)
 		return drop;
+	body = buf_reader(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
 	if (header->type == WIRE_NOTICE)
-		return on_notice(t, header, data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
+		return on_notice(t, header, body);
 	if ((header->flags & WIRE_FLAG_BRIDGED) != 0)
-		return bridged_admit(t, header, ret_slot);
+		return bridge_vouches(t, header) ? peer_admit(t, header, body, ret_slot)
+		    : TOTEM_DROP_STATE;
 	if (header->cluster != t->cluster || t->cluster != (uint32_t) t->config.cluster_hash)
 		identity = identity_judge(t, header);
 	if (identity == IDENTITY_ASKED)
@@ -130,7 +130,7 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 		(void) notice_reply(t, header->sender, TOTEM_NOTICE_CLUSTER, 0);
 		return TOTEM_DROP_CLUSTER;
 	}
-	drop = peer_admit(t, header, ret_slot);
+	drop = peer_admit(t, header, body, ret_slot);
 	if (drop == TOTEM_DROP_DUPLICATE_ID)
 		notice_duplicate(t, header->sender);
 	if (drop == TOTEM_DROP_UNKNOWN_NODE && !t->config.learn_peers

@@ -75,7 +75,8 @@ void identity_on_listed(struct totem *t, const struct wire_header *header, uint8
 /* admit.c */
 /* Whether the frame's sender can be who it claims to be.  Returns TOTEM_ACCEPTED or the reason
  * against it. */
-enum totem_drop peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot);
+enum totem_drop peer_admit(struct totem *t, const struct wire_header *header,
+    struct buf_reader body, uint32_t *ret_slot);
 
 /* door.c: frames that arrive */
 /* Decides what the header alone can decide.  `*ret_slot` stays NO_SLOT when there is nothing more
@@ -224,6 +225,7 @@ void stall_on_rotation(struct totem *t, bool serves, bool is_idle);
 void stall_on_knock(struct totem *t, uint32_t slot);
 /* Returns the part of that length which we may promise now. */
 uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length);
+uint64_t stall_slow_deadline_ns(const struct totem *t);
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);

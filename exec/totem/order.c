@@ -20,6 +20,7 @@
 #include "exec/totem/internal.h"
 
 #define REQUESTS_MIN	8u	/* frames in a visit */
+#define LOSSY_HOPS	3u
 
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
@@ -195,6 +196,9 @@ request_missing(struct totem *t, struct ring *ring, struct wire_token *token)
 	t->order.received_count = t->stats.data_rx;
 	if (t->order.asked_rounds > 2)
 		hops = (uint8_t) least(t->order.asked_rounds / 2, ring->member_count);
+	/* This node may be the one that loses most packets, so each frame must come many times. */
+	if (t->peer[ring->slot[ring_next(ring)]].paths.answers.is_lossy)
+		hops = (uint8_t) most(hops, LOSSY_HOPS);
 	for (uint32_t seq = ring->store.aru + 1; seq_le(seq, last) && room > 0; seq++) {
 		if (store_has(&ring->store, seq))
 			continue;

@@ -39,8 +39,10 @@ static uint64_t
 answer_due_ns(const struct totem *t, uint32_t slot)
 {
 	const struct paths *paths = &t->peer[slot].paths;
+	/* In a recovery, a probe may wait behind the old frames of a whole rotation. */
+	const uint64_t queued_ns = t->state == TOTEM_RECOVERY ? t->stats.rotation_ns : 0;
 
-	return sound_ns(t, slot) + probing_ns(t) / 4 * 3
+	return sound_ns(t, slot) + probing_ns(t) / 4 * 3 + queued_ns
 	    + ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
 }
 
@@ -246,12 +248,18 @@ span_ns(const struct totem *t)
 	    + ns_later(t->timing.silence_ns / 3, probing_ns(t)), paced_ns(t, SEC_NS));
 }
 
+uint64_t
+stall_slow_deadline_ns(const struct totem *t)
+{
+	return t->stall.marked_ns + ns_later(SLOW_LIMIT_NS,
+	    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
+}
+
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
 	if (grade_of(t, slot) == GRADE_SLOW && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE)
-		return t->stall.marked_ns + ns_later(SLOW_LIMIT_NS,
-		    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
+		return stall_slow_deadline_ns(t);
 	return t->peer[slot].is_marked ? t->stall.marked_ns + span_ns(t) : NEVER;
 }
 

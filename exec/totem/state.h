@@ -152,7 +152,6 @@ struct peer {
 	uint64_t unanswered_ns;		/* how long we waited in vain for its answers in COMMIT */
 	uint64_t unanswered_at_ns;	/* when that wait ended */
 	/* Does another node have this id? */
-	uint64_t former_incarnation;
 	uint64_t other_incarnation, other_since_ns, other_probe_ns;
 	/* time of the first probe since the known incarnation was heard; 0: none */
 	uint64_t other_unanswered_ns;
@@ -272,7 +271,6 @@ enum install_phase {
 struct recovery {
 	uint32_t cursor;		/* next old frame that may have to be sent again */
 	uint32_t low, high, max_aru;	/* of the members that come from our old ring */
-	uint32_t carried;		/* old frames that the new ring has brought */
 	uint32_t shared;		/* frames above max_aru that we have queued */
 	uint32_t safe_max;
 	bool has_group;			/* we had an old ring */

@@ -388,7 +388,7 @@ keep_answers(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, s
 	return FRAME_PASS;
 }
 
-/* Answers to probes from the last life of a node arrive when its next life is a member. */
+/* Answers to probes from a life of a node arrive when one of its next lives is a member. */
 START_TEST(late_answers)
 {
 	struct sim *sim = world(3, 1, 250);
@@ -399,9 +399,11 @@ START_TEST(late_answers)
 	sim_run_for(sim, 3 * SEC_NS);
 	sim->filter = NULL;
 	ck_assert_uint_eq(kept_count, 2);
-	host_kill(sim, &sim->host[2]);
-	host_start(sim, &sim->host[2], HOST_INTACT);
-	sim_run_for(sim, 3 * SEC_NS);
+	for (int life = 0; life <= _i; life++) {
+		host_kill(sim, &sim->host[2]);
+		host_start(sim, &sim->host[2], HOST_INTACT);
+		sim_run_for(sim, 3 * SEC_NS);
+	}
 	changed_ns = sim->last_change_ns;
 	for (size_t i = 0; i < kept_count; i++)
 		heap_push(&sim->heap, (struct happening) {
@@ -663,7 +665,7 @@ scenario_suite(void)
 	tcase_add_loop_test(bugs, much_to_recover, 0, 6);
 	tcase_add_loop_test(bugs, holes_in_recovery, 0, 20);
 	tcase_add_loop_test(bugs, late_frames, 0, 40);
-	tcase_add_test(bugs, late_answers);
+	tcase_add_loop_test(bugs, late_answers, 0, 2);
 	tcase_add_loop_test(bugs, obligations_are_kept, 0, 80);
 	tcase_add_loop_test(bugs, sequence_wraps, 0, 2);
 	tcase_add_loop_test(bugs, no_ring_of_a_few, 0, 4);

@@ -141,6 +141,63 @@ START_TEST(lossy_member_gets_turns)
 }
 END_TEST
 
+/* Until the bypass can help it, a member that loses most packets depends on repeated frames. */
+START_TEST(lossy_member_gets_many_repeats)
+{
+	struct sim *sim = ready(5, LONG_NS, 1 + (uint64_t) _i, false);
+	const struct totem_stats *stats = totem_stats(sim->host[1].totem);
+	uint64_t visits;
+
+	sim->host[1].in.loss_ppm = 850000;
+	(void) stream(sim, 5 * SEC_NS, 20000);
+	visits = stats->token_rx;
+	for (uint32_t i = 0; i < 20; i++) {
+		ck_assert(returns(sim, 0, 5000, false, 20000));
+		ck_assert(returns(sim, 1, 64, false, 20000));
+	}
+	/* With one repeat in each rotation, they would be about 150. */
+	ck_assert_uint_le(stats->token_rx - visits, 115);
+	sim->host[1].in.loss_ppm = 0;
+	all_is_well(sim);
+}
+END_TEST
+
+static bool has_returned;
+
+static enum sim_verdict
+mute_at_return(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	(void) to;
+	(void) len;
+	has_returned |= from == 1 && data[FRAME_TYPE_AT] == WIRE_DATA
+	    && totem_stats(sim->host[1].totem)->terms > 0;
+	return from == 1 && has_returned ? FRAME_DROP : FRAME_PASS;
+}
+
+/* B10: a member returns with a message, and all that it sends from then on is lost.  A far member
+ * has delivered that message, so only a near one can be bypassed again. */
+START_TEST(returning_member_falls_silent)
+{
+	const bool is_far = _i % 2 != 0;
+	struct sim *sim = ready(3 + (uint32_t) _i / 2, LONG_NS, 14, true);
+
+	has_returned = false;
+	sim->filter = mute_at_return;
+	sim->host[1].in.delay_ns = is_far ? 700 * MS_NS : 0;
+	sim->host[1].deaf = !is_far;
+	ck_assert(returns(sim, 0, 64, false, 200));
+	ck_assert(!returns(sim, 1, 64, false, 200));
+	sim->host[1].deaf = false;
+	ck_assert(returns(sim, 1, 64, false, 2000) == is_far);
+	sim_run_for(sim, 10 * MS_NS);
+	ck_assert(has_returned);
+	ck_assert(returns(sim, 0, 64, false, 5000) == !is_far);
+	sim->filter = NULL;
+	sim->host[1].in.delay_ns = 0;
+	all_is_well(sim);
+}
+END_TEST
+
 /* The member then catches up in the same ring, or in a recovery. */
 START_TEST(full_backlog_stops_senders)
 {
@@ -163,18 +220,17 @@ START_TEST(full_backlog_stops_senders)
 }
 END_TEST
 
-/* A majority waits for a backlog in a recovery twice as long as for a silent member, and gives the
- * member up at the next token.  Two of four nodes need that member, so they wait to the end.  A
- * member that has half of the backlog in time stays too. */
+/* A majority waits for a backlog in a recovery as long as for a slow member, and gives the member
+ * up at the next token.  Two of four nodes need that member, so they wait to the end. */
 START_TEST(slow_recovery_ends)
 {
 	static const struct {
 		uint32_t slow, members;
 		uint64_t cost_us, least_ms, most_ms;
 	} cases[] = {
-		{ .slow = 3, .members = 3, .cost_us = 2000, .least_ms = 10000, .most_ms = 12000 },
-		{ .slow = 2, .members = 3, .cost_us = 1500, .least_ms = 22000, .most_ms = 32000 },
-		{ .slow = 3, .members = 4, .cost_us = 800, .least_ms = 12000, .most_ms = 20000 },
+		{ .slow = 3, .members = 3, .cost_us = 2000, .least_ms = 24900, .most_ms = 26000 },
+		{ .slow = 2, .members = 3, .cost_us = 1600, .least_ms = 27000, .most_ms = 40000 },
+		{ .slow = 3, .members = 4, .cost_us = 1000, .least_ms = 15000, .most_ms = 25000 },
 	};
 	const uint32_t slow = cases[_i].slow;
 	struct sim *sim = ready(slow + 2, 5 * SEC_NS, 6, true);
@@ -367,6 +423,8 @@ scenario_bypass(void)
 	tcase_add_loop_test(tc, exclusion_keeps_its_time, 0, 16);
 	tcase_add_loop_test(tc, refusal_stalls, 0, 6);
 	tcase_add_loop_test(tc, lossy_member_gets_turns, 0, 12);
+	tcase_add_loop_test(tc, lossy_member_gets_many_repeats, 0, 3);
+	tcase_add_loop_test(tc, returning_member_falls_silent, 0, 4);
 	tcase_add_loop_test(tc, full_backlog_stops_senders, 0, 2);
 	tcase_add_loop_test(tc, slow_recovery_ends, 0, 3);
 	tcase_add_test(tc, backlog_follows_the_line);

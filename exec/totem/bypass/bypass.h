@@ -114,6 +114,7 @@ void line_on_ack(struct totem *t, uint32_t aru);
 void line_on_frame(struct totem *t, struct ring *ring, const struct wire_data *data);
 void line_ack_send(struct totem *t);
 void line_cut(struct totem *t, uint32_t cut);
+void line_on_return(struct totem *t, const struct wire_token *token);
 void line_token_fill(struct totem *t, struct wire_token *token);
 
 /* report.c */

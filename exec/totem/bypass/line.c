@@ -192,6 +192,17 @@ fetch_is_vain(const struct totem *t)
 	return fetch->vain_count >= VAIN_COUNT && fetch->aru == t->ring[t->installed].store.aru;
 }
 
+/* B10.  Our predecessor has sent a count that lacks a member.  It allows no bypass until a token
+ * has counted us again, so we need not follow B1 in this visit. */
+void
+line_on_return(struct totem *t, const struct wire_token *token)
+{
+	if (token->ready >= totem_installed(t)->member_count)
+		return;
+	t->bypass.own.care = CARE_OFF;
+	t->bypass.consents = false;
+}
+
 void
 line_token_fill(struct totem *t, struct wire_token *token)
 {

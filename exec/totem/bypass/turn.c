@@ -21,6 +21,7 @@
 #define LOADED_NS	(5 * MS_NS)	/* A longer rotation with more frames shows a limit. */
 #define RATE_KEPT_NS	(2 * SEC_NS)
 #define SERVED_VISITS	8u
+#define FAR_NS		(500 * MS_NS)	/* two such round trips are a noticeable wait */
 #define STUCK_NS	SEC_NS
 #define CLOSE_FRAMES	64u
 #define LEAD_FRAME_NS	(500 * US_NS)	/* of its round trip, for each datagram */
@@ -184,6 +185,8 @@ turn_token_take(struct totem *t, struct wire_token *token)
 		b->offered_ns = 0;
 	b->polls.late_ns = NEVER;
 	totem_timer_stop(t, TIMER_SUSPECT);
+	if (ring->out == ring->my_index)
+		line_on_return(t, token);
 	if (ring->out != WIRE_NOBODY && (token->flags & WIRE_TOKEN_BYPASS) == 0)
 		circuit_set(t, WIRE_NOBODY);
 	if (t->order.passed_ns != 0 && nodebits_count(&b->knowing) < ring->member_count)
@@ -213,6 +216,9 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 
 		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
 			t->bypass.offered_ns = t->now_ns;
+		/* A far member has waited for the vote, so we spare it the round trip of B1. */
+		if (t->bypass.trail.wants && answers_of(t, ring->out)->delay_ns >= FAR_NS)
+			token->ready = t->bypass.consents = false;
 		supply_send(t, ring->out, &backlog, 1, lead_frames(t));
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);

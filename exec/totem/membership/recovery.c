@@ -214,7 +214,6 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 	if (slot == NO_SLOT || !nodebits_has(&old->set, slot)
 	    || seq_lt(t->recovery.high, old_frame.seq))
 		return;
-	t->recovery.carried++;
 	if (seq_lt(t->recovery.low, old_frame.seq))
 		seen_mark(&t->recovery, old_frame.seq);
 	if (seq_le(old_frame.seq, old->store.base) || store_has(&old->store, old_frame.seq))

@@ -90,16 +90,13 @@ is_held_up_by(const struct totem *t, const struct ring *ring, uint32_t slot)
 	return waited(t, HALVES);
 }
 
-/* A backlog takes about as long as its member was away, unless the line has become slower since.
- * Then it could stop all for minutes.  A member that has half of it gets the time for the rest. */
+/* A long backlog can hold up a recovery although its member answers promptly.  That member then has
+ * the time of a slow one. */
 static bool
 is_recovery_too_long(const struct totem *t)
 {
-	const bool is_half_done = t->recovery.carried > (t->recovery.max_aru - t->recovery.low) / 2;
-
 	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
-	    && t->recovery.laggard != t->config.node_id && t->now_ns > t->recovery.since_ns
-	    + ns_later(t->timing.token_ns, 2 * t->timing.silence_ns) * (is_half_done ? 2 : 1)
+	    && t->recovery.laggard != t->config.node_id && t->now_ns >= stall_slow_deadline_ns(t)
 	    && peers_outvote(t, peer_slot(t, t->recovery.laggard));
 }
 
