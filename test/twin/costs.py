@@ -8,7 +8,7 @@ import collections
 import itertools
 import math
 import statistics
-from typing import Iterator
+from typing import Iterator, Optional
 
 from bounds import (Side, Span, could_have_quorum, deadline_s, exclusions, is_within_bound, lives,
                     runs)
@@ -69,6 +69,22 @@ def spared(history: Sickness, found: list[Span]) -> list[float]:
     return lengths
 
 
+def is_price_of_keeping(history: Sickness, theirs: Record, begin: float, end: float) -> bool:
+    """The bounds keep a member through a short fault, and a slow one while the ring runs.  The
+    distribution has no such waits after it has excluded that member.
+    """
+    for ill in history.sick.values():
+        if ill.node in theirs.view(begin).members or not ill.begin <= begin < history.end:
+            continue
+        more_s = ill.round_trip_s + TOLERATED_S
+        if end - begin <= more_s:
+            return True
+        if any(until - since < history.silence_s and since - more_s <= begin
+               and end <= until + more_s for since, until in ill.silences):
+            return True
+    return False
+
+
 def is_quorum_due(history: Sickness, node: int, at: float) -> bool:
     def suffices(nodes: set[int]) -> bool:
         return node in nodes and could_have_quorum(history, nodes)
@@ -103,10 +119,18 @@ def quorum_lost_s(history: Sickness, record: Record, node: int, span: Span,
 
 
 def node_costs(history: Sickness, side: Side, node: int, until: float,
-               is_ours: bool) -> dict[str, float]:
-    record = side[node]
+               theirs: Optional[Side]) -> dict[str, float]:
+    def is_excused(begin: float, end: float) -> bool:
+        if theirs is None or end - begin <= 1:
+            return False
+        peer = node if node not in history.sick else min(side.keys() - history.sick.keys())
+        return is_price_of_keeping(history, theirs[peer], begin, end) and tally.excused(
+            "the bounds keep a member that they have excluded")
+
+    record, is_ours = side[node], theirs is not None
     spans = [(max(begin, history.begin), min(end, until)) for begin, end in lives(history, node)]
-    found = [wait for span in spans for wait in waits(history, side, node, *span)]
+    found = [wait for span in spans for wait in waits(history, side, node, *span)
+             if not is_excused(*wait)]
     lengths = [0.0] + [end - begin for begin, end in found]
     for length in spared(history, found) if is_ours else []:
         lengths.remove(length)
@@ -118,8 +142,9 @@ def node_costs(history: Sickness, side: Side, node: int, until: float,
                                        for span in spans)}
 
 
-def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
-    """Our side is spared some waits within the bound, and exclusions after too long a silence.
+def side_costs(history: Sickness, side: Side, theirs: Optional[Side] = None) -> Costs:
+    """Our side comes with `theirs`.  It is spared some waits within the bounds, and exclusions
+    after too long a silence.
 
     A node that loses most probes returns with a back-off.  So on our side its first exclusion
     counts, but the time that it spends outside does not.
@@ -138,7 +163,7 @@ def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
     out_at = dict.fromkeys(side, math.inf)
     for pair in itertools.permutations(side, 2):
         times = list(exclusions(history, side, *pair))
-        if is_ours:
+        if theirs is not None:
             for node in lossy.intersection(pair):
                 if not history.sick.keys() >= set(pair):
                     out_at[node] = min([out_at[node], *times])
@@ -149,14 +174,14 @@ def side_costs(history: Sickness, side: Side, is_ours: bool) -> Costs:
     if min(out_at.values()) < math.inf:
         tally.excused("the sick node returns with a back-off")
     for node in side:
-        for name, value in node_costs(history, side, node, out_at[node], is_ours).items():
+        for name, value in node_costs(history, side, node, out_at[node], theirs).items():
             cost_raise(name, value, node)
     return costs
 
 
 def is_better(history: Sickness, theirs: Side, ours: Side) -> bool:
     """The healthy nodes have waited less by more than a second, and our side is spared nothing."""
-    their_s, our_s = (side_costs(history, side, False)["sum of waits", "healthy nodes"]
+    their_s, our_s = (side_costs(history, side)["sum of waits", "healthy nodes"]
                       for side in (theirs, ours))
     return our_s + TOLERATED_S < their_s
 

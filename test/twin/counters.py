@@ -27,6 +27,7 @@ EXEMPTIONS = (
     "a slow member, a device or a later fault prolongs the deadline",
     # costs.py
     "one wait for each sick node is within the bound",
+    "the bounds keep a member that they have excluded",
     "the sick node was silent for too long",
     "the sick node returns with a back-off",
     "a starting node has no quorum yet",
