@@ -287,7 +287,8 @@ stall_look(struct totem *t)
 		    == t->peer[slot].lease.promised_ns)
 			continue;
 		t->stall.limits = true;
-		t->stall.blocks |= !peer_is_sound(t, slot);
+		if (nodebits_has(&totem_current(t)->set, slot))
+			t->stall.blocks |= !peer_is_sound(t, slot);
 		t->stall.blames |= t->peer[slot].paths.answers.is_lossy;
 	}
 }
