@@ -34,10 +34,29 @@ is_dispensable(const struct run *run, const struct patient *patient)
 	return day_has_quorum(run->day, run_running(run) & ~own);
 }
 
+/* Only a quick rotation ends a stall.  So beside slow members it may be one rotation older than the
+ * last message that has come back. */
+static uint64_t
+stall_begun_ns(const struct run *run)
+{
+	uint64_t rotation_ns = 0, slow_ns = NEVER;
+	const struct patient *patient;
+
+	for (EACH_PATIENT(run, patient)) {
+		if (!patient->has_begun || sickness_trip_ns(patient->sickness) == 0)
+			continue;
+		rotation_ns += sickness_trip_ns(patient->sickness);
+		slow_ns = ns_sooner(slow_ns, run->begun_ns + patient->sickness->at_ns);
+	}
+	if (run->stall_ns == NEVER || run->stall_ns <= slow_ns)
+		return run->stall_ns;
+	return run->stall_ns - ns_sooner(rotation_ns, run->stall_ns - slow_ns);
+}
+
 static bool
 stall_has_lasted(const struct run *run, uint64_t span_ns)
 {
-	return run->stall_ns != NEVER && run->sim->now_ns >= run->stall_ns + span_ns;
+	return run->stall_ns != NEVER && run->sim->now_ns >= stall_begun_ns(run) + span_ns;
 }
 
 /* A ring must run between two outages, unless the gap is short or another fault is in the way. */
@@ -58,8 +77,8 @@ relapses(const struct run *run, const struct patient *patient)
 
 	if (patient->outages < 2 || !gap_may_stall(run, sick))
 		return false;
-	return run->stall_ns <= run_outage_ns(run, sick, patient->outages - 2) + sick->outage_ns
-	    && stall_has_lasted(run, run->day->silence_ns);
+	return stall_has_lasted(run, run->day->silence_ns) && stall_begun_ns(run)
+	    <= run_outage_ns(run, sick, patient->outages - 2) + sick->outage_ns;
 }
 
 /* Only a member that answers everything has the time of bound 2. */
@@ -70,9 +89,30 @@ holds_up(const struct run *run, const struct patient *patient)
 
 	if (sickness_trip_ns(sick) == 0)
 		return false;
-	if (patient->dropped_ns >= run->stall_ns || sickness_answered_ppm(sick) < MILLION)
+	if (patient->dropped_ns >= stall_begun_ns(run) || sickness_answered_ppm(sick) < MILLION)
 		return stall_has_lasted(run, run->day->silence_ns);
 	return stall_has_lasted(run, SLOW_NS);
+}
+
+/* Bound 5 shields a loss from a short fault of another node, but not from a lasting one. */
+static bool
+loses_beside_other(const struct run *run, const struct patient *patient)
+{
+	const struct patient *other;
+
+	if (sickness_answered_ppm(patient->sickness) == MILLION
+	    || !stall_has_lasted(run, run->day->silence_ns))
+		return false;
+	for (EACH_PATIENT(run, other)) {
+		if (other == patient || !other->has_begun)
+			continue;
+		if (other->may_be_silent || other->has_relapsed)
+			return true;
+		if (sickness_is_lossy(run->day, other->sickness)
+		    || sickness_trip_ns(other->sickness) != 0)
+			return true;
+	}
+	return false;
 }
 
 /* Notes what the present stall allows. */
@@ -82,7 +122,7 @@ patient_look(const struct run *run, struct patient *patient)
 	const bool ring_runs = !stall_has_lasted(run, SEC_NS);
 
 	if (ring_runs && !patient->lacks_lease && !patient->is_out)
-		patient->has_relapsed = patient->has_held_up = false;
+		patient->has_relapsed = patient->has_held_up = patient->has_lost = false;
 	if (run->stall_ns > ns_later(run->outage_ns, run->fault_ns)
 	    && run->sim->now_ns > ns_later(run->outage_ns, run->fault_ns) + SEC_NS)
 		patient->is_harmless = false;
@@ -91,6 +131,7 @@ patient_look(const struct run *run, struct patient *patient)
 		return;
 	patient->has_relapsed |= relapses(run, patient);
 	patient->has_held_up |= holds_up(run, patient);
+	patient->has_lost |= loses_beside_other(run, patient);
 }
 
 /* Whether the others only have short outages, and the one change. */
@@ -156,6 +197,8 @@ is_excused(const struct run *run, const struct patient *patient)
 		return EXCUSED("a sick node relapses in one stall");
 	if (patient->has_held_up)
 		return EXCUSED("a slow node has held up the ring for too long");
+	if (patient->has_lost)
+		return EXCUSED("a node loses packets beside another one's lasting fault");
 	return false;
 }
 
