@@ -276,10 +276,10 @@ static bool
 delay_is_new(const struct run *run, const struct patient *patient)
 {
 	const struct sickness *sick = patient->sickness;
-	const uint64_t trip_ns = sickness_trip_ns(sick);
+	const uint64_t trips_ns = 2 * sickness_trip_ns(sick);
 
-	return 2 * trip_ns > run->day->silence_ns && is_dispensable(run, patient)
-	    && run->sim->now_ns < run->begun_ns + sick->at_ns + 2 * trip_ns + RESUME_NS;
+	return trips_ns + RESUME_NS > run->day->silence_ns * 4 / 3 && is_dispensable(run, patient)
+	    && run->sim->now_ns < run->begun_ns + sick->at_ns + trips_ns + SEC_NS;
 }
 
 static bool
@@ -301,7 +301,7 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 	first->lacks_lease = true;
 	if (is_excused(run, first))
 		return true;
-	if (delay_is_new(run, first))
+	if (first != second && delay_is_new(run, first))
 		return EXCUSED("a long delay looks like silence at first");
 	return lease_ends_first(run, first) && EXCUSED("a slow node's lease ends before its time");
 }
