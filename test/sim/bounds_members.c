@@ -7,6 +7,7 @@
 #include "test/sim/bounds_run.h"
 
 #define PROVEN_NS	(3 * SEC_NS)	/* after which a loss has shown what it costs */
+#define QUICK_NS	(400 * MS_NS)	/* the longest quick rotation */
 #define CHANGES_PPM	200000u		/* with fewer round trips, a change may miss the deadline */
 
 #define EACH_PATIENT(run, p) \
@@ -34,8 +35,20 @@ is_dispensable(const struct run *run, const struct patient *patient)
 	return day_has_quorum(run->day, run_running(run) & ~own);
 }
 
-/* Only a quick rotation ends a stall.  So beside slow members it may be one rotation older than the
- * last message that has come back. */
+static bool
+has_lost_packets(const struct run *run)
+{
+	const struct patient *patient;
+
+	for (EACH_PATIENT(run, patient))
+		if (patient->outages > 0 || patient->dropped_ns != 0
+		    || (patient->has_begun && sickness_answered_ppm(patient->sickness) < MILLION))
+			return true;
+	return run->day->loss_ppm != 0;
+}
+
+/* Beside slow members a stall may be one rotation older than the last message that has come back.
+ * Where packets are lost as well, only a quick rotation ends it. */
 static uint64_t
 stall_begun_ns(const struct run *run)
 {
@@ -48,9 +61,12 @@ stall_begun_ns(const struct run *run)
 		rotation_ns += sickness_trip_ns(patient->sickness);
 		slow_ns = ns_sooner(slow_ns, run->begun_ns + patient->sickness->at_ns);
 	}
-	if (run->stall_ns == NEVER || run->stall_ns <= slow_ns)
+	if (run->stall_ns == NEVER || slow_ns == NEVER || run->stall_ns + RESUME_NS <= slow_ns)
 		return run->stall_ns;
-	return run->stall_ns - ns_sooner(rotation_ns, run->stall_ns - slow_ns);
+	slow_ns -= RESUME_NS;
+	if (rotation_ns > QUICK_NS && has_lost_packets(run))
+		return slow_ns;
+	return run->stall_ns - ns_sooner(rotation_ns + RESUME_NS, run->stall_ns - slow_ns);
 }
 
 static bool
@@ -119,7 +135,7 @@ loses_beside_other(const struct run *run, const struct patient *patient)
 static void
 patient_look(const struct run *run, struct patient *patient)
 {
-	const bool ring_runs = !stall_has_lasted(run, SEC_NS);
+	const bool ring_runs = run->stall_ns >= run->sim->now_ns - SEC_NS;
 
 	if (ring_runs && !patient->lacks_lease && !patient->is_out)
 		patient->has_relapsed = patient->has_held_up = patient->has_lost = false;
