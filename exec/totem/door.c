@@ -61,13 +61,6 @@ on_notice(struct totem *t, const struct wire_header *header, struct buf_reader i
 	return TOTEM_ACCEPTED;
 }
 
-static enum totem_drop
-frame_open(const struct totem *t, const uint8_t *data, size_t len, struct wire_header *header)
-{
-	return t->config.sealed ? wire_open_sealed(data, len, header)
-	    : wire_open(data, len, header);
-}
-
 void
 door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 {
@@ -75,7 +68,7 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 	struct wire_probe probe;
 	uint32_t slot;
 
-	if (frame_open(t, data, len, &header) != TOTEM_ACCEPTED
+	if (wire_open(data, len, t->config.sealed, &header) != TOTEM_ACCEPTED
 	    || (header.flags & WIRE_FLAG_RELAY) != 0)
 		return;
 	slot = peer_slot(t, header.sender);
@@ -105,7 +98,7 @@ enum totem_drop
 door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header *header,
     uint32_t *ret_slot)
 {
-	enum totem_drop drop = frame_open(t, data, len, header);
+	enum totem_drop drop = wire_open(data, len, t->config.sealed, header);
 	enum identity identity = IDENTITY_OURS;
 	struct buf_reader body;
 

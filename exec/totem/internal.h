@@ -303,7 +303,6 @@ void gather_status_fill(struct totem *t, struct wire_status *status);
 bool gather_joined(const struct totem *t, uint32_t slot);
 
 /* collect.c */
-bool collect_is_for(const struct totem *t, const struct ring *ring);
 bool collect_is_plain(enum totem_cause cause);	/* such a verdict needs no JOINs to all */
 void collect_begin(struct totem *t, enum totem_cause cause, uint32_t node);	/* if it may */
 bool collect_propose(struct totem *t);		/* false: all must tell all */

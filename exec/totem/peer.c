@@ -39,7 +39,7 @@ peer_add(struct totem *t, uint32_t node_id, bool configured)
 	sorted_insert(t, slot);
 	t->peer_count++;
 	if (slot != SELF)
-		t->peer_ids[t->peer_ids_count++] = node_id;
+		t->peer_ids[slot - 1] = node_id;
 	return slot;
 }
 
@@ -57,6 +57,7 @@ peer_table_init(struct totem *t)
 		if (node_id == 0 || peer_slot(t, node_id) != NO_SLOT
 		    || peer_add(t, node_id, true) == NO_SLOT)
 			return -EINVAL;
+		t->listed[t->listed_count++] = node_id;
 	}
 	return 0;
 }

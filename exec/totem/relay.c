@@ -35,12 +35,12 @@ bool
 relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret)
 {
 	const uint32_t *to = output->to != NULL ? output->to : t->peer_ids;
-	const size_t count = output->to != NULL ? output->to_count : t->peer_ids_count;
+	const size_t count = output->to != NULL ? output->to_count : t->peer_count - 1;
 	struct relay *relay = &t->relay;
 	struct wire_header header;
 
 	if (output->kind != TOTEM_SEND
-	    || wire_open_sealed(output->data, output->len, &header) != TOTEM_ACCEPTED
+	    || wire_open(output->data, output->len, /* sealed= */ true, &header) != TOTEM_ACCEPTED
 	    || header.third != 0 || header.type == WIRE_NOTICE
 	    || (header.type == WIRE_PROBE && (header.flags & WIRE_FLAG_PATH) != 0))
 		return false;

@@ -188,7 +188,7 @@ send_to_all(struct totem *t, struct control *control)
 	if (t->config.learn_peers)
 		(void) send_to(t, control, NULL, 0);
 	else
-		(void) send_to(t, control, t->peer_ids, t->peer_ids_count);
+		(void) send_to(t, control, t->peer_ids, t->peer_count - 1);
 }
 
 const uint32_t *

@@ -45,6 +45,7 @@
 #define RECOVERY_QUEUE_BYTES	(256u * 1024u)
 #define NEIGHBOURS		2u	/* a node of 0.1.0 watches so many members before it */
 #define LEAVES_KEPT		2u	/* of a daemon from a ring with us, and of another one */
+#define ROW_SETS		7u
 #define RENEW_NS		(5 * MS_NS)	/* a quicker token does not confirm more often */
 #define RATE_LIMIT_NS		(10 * MS_NS)	/* between two answers to the BEACONs of one peer */
 
@@ -89,9 +90,15 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 	uint64_t epoch;
 	enum totem_state state;
 	struct totem_ring_id ring;
-	struct nodebits hears, mutual, proposed, given_up, ring_members, expected;
-	struct nodebits accused;	/* given up because messages do not reach them */
-	struct nodebits blamed;		/* given up in this gathering for a stall */
+	struct nodebits ring_members;
+	union {
+		struct {
+			struct nodebits hears, mutual, proposed, given_up, expected;
+			struct nodebits accused;	/* given up because frames do not arrive */
+			struct nodebits blamed;		/* given up in this gathering for a stall */
+		};
+		struct nodebits sets[ROW_SETS];
+	};
 	bool proposes_unknown, ring_unknown;	/* names a node that is not in our node list */
 	bool unready;		/* it starts, and can't be a member yet */
 	bool collects;		/* it sends its JOINs to a collector */
@@ -284,7 +291,7 @@ struct recovery {
 	uint32_t laggard;		/* the node that needs a backlog; 0: none does */
 	uint64_t since_ns;
 	/* frames that a member sent again, from low + 1 */
-	uint64_t seen[TOTEM_STORE_FRAMES_MAX / 64];
+	bool seen[TOTEM_STORE_FRAMES_MAX];
 };
 
 struct stall {
@@ -353,12 +360,11 @@ struct totem {
 	struct peer *peer;
 	size_t peer_count;
 	struct nodebits removed;	/* nodes that were removed from the node list */
-	uint32_t listed[TOTEM_NODES_MAX];	/* the new node list */
+	uint32_t listed[TOTEM_NODES_MAX];	/* the latest node list */
 	size_t listed_count;
 	bool list_changed;	/* some nodes of `listed` have no slot yet */
 	uint32_t sorted[TOTEM_NODES_MAX];	/* slots in ascending order of node ids */
 	uint32_t peer_ids[TOTEM_NODES_MAX];	/* all node ids but ours, for frames to all */
-	size_t peer_ids_count;
 
 	struct frame_pool pool;
 	struct ring ring[2];

@@ -28,22 +28,16 @@ memory_init(struct totem *t)
 {
 	const uint32_t frame_bytes = frame_room(t->config.frame_bytes_max);
 	const uint32_t window = store_frames(&t->config);
-	int r;
 
-	r = frame_pool_init(&t->pool, frame_bytes, 2 * window);
-	for (size_t i = 0; r == 0 && i < 2; i++)
-		r = store_init(&t->ring[i].store, &t->pool, window);
-	if (r == 0)
-		r = queue_init(&t->queue[CLASS_RECOVERED], RECOVERY_QUEUE_BYTES);
-	if (r == 0)
-		r = queue_init(&t->queue[CLASS_SYNC], TOTEM_SYNC_QUEUE_BYTES);
-	if (r == 0)
-		r = queue_init(&t->queue[CLASS_APP], TOTEM_APP_QUEUE_BYTES);
-	if (r == 0)
-		r = peer_table_init(t);
-	if (r == 0 && (t->arena = malloc(ARENA_BYTES)) == NULL)
-		r = -ENOMEM;
-	return r;
+	if (frame_pool_init(&t->pool, frame_bytes, 2 * window) < 0
+	    || store_init(&t->ring[0].store, &t->pool, window) < 0
+	    || store_init(&t->ring[1].store, &t->pool, window) < 0
+	    || queue_init(&t->queue[CLASS_RECOVERED], RECOVERY_QUEUE_BYTES) < 0
+	    || queue_init(&t->queue[CLASS_SYNC], TOTEM_SYNC_QUEUE_BYTES) < 0
+	    || queue_init(&t->queue[CLASS_APP], TOTEM_APP_QUEUE_BYTES) < 0)
+		return -ENOMEM;
+	t->arena = malloc(ARENA_BYTES);
+	return t->arena == NULL ? -ENOMEM : peer_table_init(t);
 }
 
 int

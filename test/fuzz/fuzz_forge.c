@@ -50,7 +50,7 @@ fuzz_take_flying(struct fuzz_cluster *cluster, uint8_t type, struct fuzz_forged 
 	memcpy(forged->data, found->data, found->len);
 	forged->len = found->len;
 	forged->target = found->node;
-	return wire_open(forged->data, forged->len, &forged->header) == TOTEM_ACCEPTED;
+	return wire_open(forged->data, forged->len, false, &forged->header) == TOTEM_ACCEPTED;
 }
 
 static void
@@ -458,7 +458,7 @@ fuzz_forge_endless(struct fuzz_cluster *cluster)
 		    &cluster->packet[(cluster->packet_head + i) % FUZZ_PACKETS_MAX];
 		struct wire_header header;
 
-		if (wire_open(packet->data, packet->len, &header) != TOTEM_ACCEPTED
+		if (wire_open(packet->data, packet->len, false, &header) != TOTEM_ACCEPTED
 		    || header.type != WIRE_DATA || packet->len < WIRE_DATA_BYTES)
 			continue;
 		chunks_unend(&cluster->prng, packet->data + WIRE_DATA_BYTES,

@@ -217,7 +217,8 @@ forge(struct fuzz_cluster *cluster, size_t target)
 		if (way > 0 || !fuzz_take_flying(cluster, 0, &forged)) {
 			if (!take_kept(cluster))
 				return;
-			FUZZ_CHECK(wire_open(frame, frame_len, &forged.header) == TOTEM_ACCEPTED);
+			FUZZ_CHECK(wire_open(frame, frame_len, false, &forged.header)
+			    == TOTEM_ACCEPTED);
 		}
 		for (uint64_t n = 1 + prng_below(prng, 2); n > 0; n--)
 			mutate_once(cluster, TOTEM_HEADER_BYTES);

@@ -143,7 +143,7 @@ forged_feed(struct totem *totem, uint64_t now_ns, const struct event *event, str
 
 		buf_put_u32(&length, (uint32_t) len);
 	}
-	if (wire_open_sealed(frame, len, &header) == TOTEM_ACCEPTED) {
+	if (wire_open(frame, len, true, &header) == TOTEM_ACCEPTED) {
 		uint32_t step;
 
 		header.sealed = false;

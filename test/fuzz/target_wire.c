@@ -87,13 +87,13 @@ header_check(const uint8_t *bytes, size_t len)
 	struct wire_header header = { 0 }, again;
 	uint8_t *copy;
 
-	if (wire_open(bytes, len, &header) != TOTEM_ACCEPTED)
+	if (wire_open(bytes, len, false, &header) != TOTEM_ACCEPTED)
 		return;
 	copy = malloc(len);
 	FUZZ_REQUIRE(copy != NULL);
 	memcpy(copy, bytes, len);
 	wire_seal(copy, len, &header);
-	FUZZ_REQUIRE(wire_open(copy, len, &again) == TOTEM_ACCEPTED);
+	FUZZ_REQUIRE(wire_open(copy, len, false, &again) == TOTEM_ACCEPTED);
 	FUZZ_REQUIRE(again.sender == header.sender && again.counter == header.counter);
 	free(copy);
 }
@@ -111,11 +111,11 @@ header_sealed(struct input *in, uint8_t *bytes, size_t len)
 	if (len < TOTEM_HEADER_BYTES)
 		return;
 	wire_seal(bytes, len, &header);
-	if (wire_open(bytes, len, &opened) == TOTEM_ACCEPTED)
+	if (wire_open(bytes, len, false, &opened) == TOTEM_ACCEPTED)
 		FUZZ_REQUIRE(opened.type == header.type && opened.sender == header.sender
 		    && opened.counter == header.counter);
 	bytes[len - 1] ^= 1;
-	FUZZ_REQUIRE(wire_open(bytes, len, &opened) != TOTEM_ACCEPTED);
+	FUZZ_REQUIRE(wire_open(bytes, len, false, &opened) != TOTEM_ACCEPTED);
 }
 
 static void
@@ -196,10 +196,10 @@ wide_check(uint8_t *frame, size_t len)
 	bit = (uint32_t) (frame[0] | frame[1] << 8);
 	header.flags = (uint16_t) (frame[2] | WIRE_FLAG_WIDE_SUM);
 	wire_seal(frame, len, &header);
-	FUZZ_REQUIRE(wire_open(frame, len, &header) == TOTEM_ACCEPTED);
+	FUZZ_REQUIRE(wire_open(frame, len, false, &header) == TOTEM_ACCEPTED);
 	frame[len - 1 - bit / 8 % (len - TOTEM_HEADER_BYTES)] ^= (uint8_t) (1 << bit % 8);
-	FUZZ_REQUIRE(wire_open(frame, len, &header) == TOTEM_DROP_CHECKSUM);
-	FUZZ_REQUIRE(wire_open_sealed(frame, len, &header) == TOTEM_ACCEPTED);
+	FUZZ_REQUIRE(wire_open(frame, len, false, &header) == TOTEM_DROP_CHECKSUM);
+	FUZZ_REQUIRE(wire_open(frame, len, true, &header) == TOTEM_ACCEPTED);
 }
 
 static void

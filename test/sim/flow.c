@@ -172,7 +172,7 @@ flow_large(struct sim *sim, struct host *host, const uint8_t *data, size_t len)
 	const bool collected = host->flow.collecting == host->incarnation;
 	struct wire_header header;
 
-	if (wire_open_sealed(data, len, &header) != TOTEM_ACCEPTED)
+	if (wire_open(data, len, true, &header) != TOTEM_ACCEPTED)
 		return;
 	if (header.type == WIRE_BUNDLE) {
 		sim->result.count[COUNT_CONVOYS] += (header.flags & WIRE_FLAG_FORWARD) != 0;

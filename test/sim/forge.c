@@ -179,7 +179,7 @@ forge_frame(const struct frame *frame, struct prng *prng, uint8_t *data)
 	uint64_t value;
 
 	if (len < TOTEM_HEADER_BYTES + 1 || len > TOTEM_FRAME_BYTES_MAX
-	    || wire_open(frame->data, len, &header) != TOTEM_ACCEPTED)
+	    || wire_open(frame->data, len, false, &header) != TOTEM_ACCEPTED)
 		return 0;
 	memcpy(data, frame->data, len);
 	if (dice_ppm(prng, 30000)) {

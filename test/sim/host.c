@@ -158,7 +158,7 @@ host_send(struct sim *sim, struct host *host, const struct totem_output *output)
 	struct wire_header header;
 
 	/* A frame on a bridge is a copy, and perhaps that of another host. */
-	cs_assert(wire_open_sealed(output->data, output->len, &header) == TOTEM_ACCEPTED);
+	cs_assert(wire_open(output->data, output->len, true, &header) == TOTEM_ACCEPTED);
 	if (header.third == 0) {
 		sick_sent(sim, host, output->data, output->len);
 		flow_sent(sim, host, output->data, output->len);

@@ -53,7 +53,7 @@ frame_count(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 	struct wire_header header;
 
 	(void) sim;
-	if (wire_open_sealed(data, len, &header) == TOTEM_ACCEPTED)
+	if (wire_open(data, len, true, &header) == TOTEM_ACCEPTED)
 		counts.of_type[header.type]++;
 	counts.of_host[from]++;
 	counts.of_host[to]++;

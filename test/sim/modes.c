@@ -133,7 +133,7 @@ level_limit(struct host *host, struct frame *frame, bool sends)
 	struct frame *copy;
 
 	if (host->flags_unknown == 0
-	    || wire_open(frame->data, frame->len, &header) != TOTEM_ACCEPTED)
+	    || wire_open(frame->data, frame->len, false, &header) != TOTEM_ACCEPTED)
 		return frame;
 	copy = frame_new(frame->data, frame->len);
 	frame_put(frame);

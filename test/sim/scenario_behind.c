@@ -160,7 +160,7 @@ token_leap(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, siz
 	(void) from;
 	if (to != 0 || data[FRAME_TYPE_AT] != WIRE_TOKEN)
 		return FRAME_PASS;
-	ck_assert(wire_open(data, len, &header) == TOTEM_ACCEPTED
+	ck_assert(wire_open(data, len, false, &header) == TOTEM_ACCEPTED
 	    && wire_token_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &token));
 	token.seq += 0x7fff0000u;
 	wire_token_put(&out, &token);

@@ -217,7 +217,7 @@ bridge_frames_count(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *
 	struct wire_header header;
 
 	(void) sim, (void) from, (void) to;
-	bridge_frames += wire_open_sealed(data, len, &header) == TOTEM_ACCEPTED
+	bridge_frames += wire_open(data, len, true, &header) == TOTEM_ACCEPTED
 	    && (header.third != 0 || (header.flags & WIRE_FLAG_BRIDGE_PROBE) != 0);
 	return FRAME_PASS;
 }
@@ -246,7 +246,7 @@ two_are_old(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 {
 	struct wire_header header;
 
-	if (from >= 3 && wire_open(data, len, &header) == TOTEM_ACCEPTED) {
+	if (from >= 3 && wire_open(data, len, false, &header) == TOTEM_ACCEPTED) {
 		header.flags &= (uint16_t) ~(WIRE_FLAG_BYPASS | WIRE_FLAG_COLLECT);
 		wire_seal((uint8_t *) (uintptr_t) data, len, &header);
 	}

@@ -44,7 +44,7 @@ joins_lost(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, siz
 	struct wire_header header;
 
 	(void) sim, (void) from, (void) to;
-	ck_assert_int_eq(wire_open(data, len, &header), TOTEM_ACCEPTED);
+	ck_assert_int_eq(wire_open(data, len, false, &header), TOTEM_ACCEPTED);
 	return (header.flags & WIRE_FLAG_COLLECTED) != 0 ? FRAME_DROP : FRAME_PASS;
 }
 

@@ -395,7 +395,7 @@ ask_changed(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, si
 	sent_count[data[FRAME_TYPE_AT]]++;
 	if (data[FRAME_TYPE_AT] != WIRE_COMMIT_ASK)
 		return FRAME_PASS;
-	ck_assert_int_eq(wire_open(data, len, &header), TOTEM_ACCEPTED);
+	ck_assert_int_eq(wire_open(data, len, false, &header), TOTEM_ACCEPTED);
 	buf_put_u32(&out, sim->host[2].node_id);
 	buf_put_u64(&out, sim->host[2].incarnation);
 	frame = frame_new(data, len);

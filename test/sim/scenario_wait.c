@@ -549,7 +549,7 @@ first_is_older(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data,
 	struct wire_header header;
 
 	(void) sim;
-	if ((from == 0 || to == 0) && wire_open(data, len, &header) == TOTEM_ACCEPTED) {
+	if ((from == 0 || to == 0) && wire_open(data, len, false, &header) == TOTEM_ACCEPTED) {
 		header.flags &= (uint16_t) ~WIRE_FLAG_BOUNDS;
 		wire_seal((uint8_t *) (uintptr_t) data, len, &header);
 	}
@@ -621,7 +621,7 @@ third_loses_most(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *dat
 	struct wire_header header;
 	uint32_t count;
 
-	if (wire_open_sealed(data, len, &header) != TOTEM_ACCEPTED)
+	if (wire_open(data, len, true, &header) != TOTEM_ACCEPTED)
 		return FRAME_PASS;
 	if (header.type == WIRE_TOKEN && to == 2) {
 		if (sim->now_ns < common_loss.token_ns + SEC_NS)

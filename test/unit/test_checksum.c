@@ -56,10 +56,10 @@ START_TEST(each_bit_of_a_frame_counts)
 		size_t missed = 0;
 
 		wire_seal(frame, lengths[i], &header);
-		ck_assert_int_eq(wire_open(frame, lengths[i], &opened), TOTEM_ACCEPTED);
+		ck_assert_int_eq(wire_open(frame, lengths[i], false, &opened), TOTEM_ACCEPTED);
 		for (size_t bit = 0; bit < 8 * lengths[i]; bit++) {
 			flip(bit);
-			missed += wire_open(frame, lengths[i], &opened) == TOTEM_ACCEPTED;
+			missed += wire_open(frame, lengths[i], false, &opened) == TOTEM_ACCEPTED;
 			flip(bit);
 		}
 		ck_assert_uint_eq(missed, 0);

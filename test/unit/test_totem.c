@@ -28,16 +28,16 @@ START_TEST(damage_is_found)
 	for (size_t i = TOTEM_HEADER_BYTES; i < len; i++)
 		frame[i] = (uint8_t) (i * 31);
 	wire_seal(frame, len, &header);
-	ck_assert_int_eq(wire_open(frame, len, &got), TOTEM_ACCEPTED);
+	ck_assert_int_eq(wire_open(frame, len, false, &got), TOTEM_ACCEPTED);
 	ck_assert_uint_eq(got.sender, 3);
 	ck_assert_uint_eq(got.counter, 5);
 	for (size_t bit = 0; bit < len * 8; bit++) {
 		frame[bit / 8] ^= (uint8_t) (1u << bit % 8);
-		ck_assert_int_ne(wire_open(frame, len, &got), TOTEM_ACCEPTED);
+		ck_assert_int_ne(wire_open(frame, len, false, &got), TOTEM_ACCEPTED);
 		frame[bit / 8] ^= (uint8_t) (1u << bit % 8);
 	}
 	for (size_t cut = 0; cut < len; cut++)
-		ck_assert_int_ne(wire_open(frame, cut, &got), TOTEM_ACCEPTED);
+		ck_assert_int_ne(wire_open(frame, cut, false, &got), TOTEM_ACCEPTED);
 }
 END_TEST
 

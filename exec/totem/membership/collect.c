@@ -12,16 +12,8 @@
  */
 #include "exec/totem/internal.h"
 
-#define LARGE_MEMBERS	16u
 #define WAIT_NODE_NS	(10 * MS_NS)	/* for each member */
 #define WAIT_ROUND_TRIPS 4u
-
-bool
-collect_is_for(const struct totem *t, const struct ring *ring)
-{
-	return ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count
-	    >= (t->config.large_members != 0 ? t->config.large_members : LARGE_MEMBERS);
-}
 
 bool
 collect_is_plain(enum totem_cause cause)

@@ -22,6 +22,7 @@
 #define UNANSWERED_NS		(700 * MS_NS)	/* in all; silence counts for as long */
 #define UNANSWERED_ROUND_TRIPS	3u
 #define UNANSWERED_FORGOTTEN_NS	(2000 * MS_NS)	/* since the last attempt */
+#define LARGE_MEMBERS		16u
 #define RESEND_FIRST_NS		(4 * MS_NS)
 #define RESEND_MAX_NS		(50 * MS_NS)
 
@@ -51,7 +52,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 
 	ring->id = ask->ring;
 	ring->member_count = ask->member_count;
-	ring->to_count = 0;
+	ring->to_count = ring->member_count - 1;
 	memset(&ring->set, 0, sizeof ring->set);
 	memset(&ring->obliged, 0, sizeof ring->obliged);
 	for (size_t i = 0; i < ask->member_count; i++) {
@@ -70,12 +71,11 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		}
 		if (slot == SELF)
 			ring->my_index = i;
-		else
-			ring->to[ring->to_count++] = m->node_id;
 	}
 	ring->level = peers_level(t, &ring->set);
 	ring->has_terms = ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count >= 3;
-	ring->is_large = collect_is_for(t, ring);
+	ring->is_large = ring->level >= TOTEM_LEVEL_BYPASS && ring->member_count
+	    >= (t->config.large_members != 0 ? t->config.large_members : LARGE_MEMBERS);
 	ring->term = 0;
 	ring->out = WIRE_NOBODY;
 	cs_assert(nodebits_has(&ring->set, SELF));
@@ -137,9 +137,7 @@ group_of(struct wire_commit *info, const struct wire_ack *ack)
 		if (wire_ring_id_equal(&info->group[i].ring, &ack->old))
 			return (uint8_t) i;
 	group = &info->group[info->group_count];
-	memset(group, 0, sizeof *group);
-	group->ring = ack->old;
-	group->safe = ack->safe;
+	*group = (struct wire_commit_group) { .ring = ack->old, .safe = ack->safe };
 	return (uint8_t) info->group_count++;
 }
 

@@ -92,14 +92,8 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 static bool
 status_differs(const struct wire_status *a, const struct wire_status *b)
 {
-	if (a->entry_count != b->entry_count || a->ring_seq_max != b->ring_seq_max)
-		return true;
-	for (size_t i = 0; i < a->entry_count; i++)
-		if (a->entry[i].node_id != b->entry[i].node_id
-		    || a->entry[i].flags != b->entry[i].flags
-		    || a->entry[i].cause != b->entry[i].cause)
-			return true;
-	return false;
+	return a->entry_count != b->entry_count || a->ring_seq_max != b->ring_seq_max
+	    || memcmp(a->entry, b->entry, a->entry_count * sizeof a->entry[0]) != 0;
 }
 
 static void

@@ -30,18 +30,6 @@ bit_move(struct nodebits *set, uint32_t from, uint32_t to)
 }
 
 static void
-row_bits_move(struct row *row, uint32_t from, uint32_t to)
-{
-	bit_move(&row->hears, from, to);
-	bit_move(&row->mutual, from, to);
-	bit_move(&row->proposed, from, to);
-	bit_move(&row->given_up, from, to);
-	bit_move(&row->ring_members, from, to);
-	bit_move(&row->expected, from, to);
-	bit_move(&row->accused, from, to);
-}
-
-static void
 ring_bits_move(struct ring *ring, uint32_t from, uint32_t to)
 {
 	bit_move(&ring->set, from, to);
@@ -55,8 +43,11 @@ ring_bits_move(struct ring *ring, uint32_t from, uint32_t to)
 static void
 bits_move(struct totem *t, uint32_t from, uint32_t to)
 {
-	for (size_t i = 0; i < t->peer_count; i++)
-		row_bits_move(&t->peer[i].row, from, to);
+	for (size_t i = 0; i < t->peer_count; i++) {
+		bit_move(&t->peer[i].row.ring_members, from, to);
+		for (size_t k = 0; k < ROW_SETS; k++)
+			bit_move(&t->peer[i].row.sets[k], from, to);
+	}
 	ring_bits_move(&t->ring[0], from, to);
 	ring_bits_move(&t->ring[1], from, to);
 	bit_move(&t->gather.proposal, from, to);
@@ -94,9 +85,7 @@ peer_forget(struct totem *t, uint32_t slot)
 			t->sorted[count++] = t->sorted[i] == last ? slot : t->sorted[i];
 	while (t->peer_ids[at] != node_id)
 		at++;
-	t->peer_ids_count--;
-	memmove(&t->peer_ids[at], &t->peer_ids[at + 1],
-	    (t->peer_ids_count - at) * sizeof t->peer_ids[0]);
+	memmove(&t->peer_ids[at], &t->peer_ids[at + 1], (last - 1 - at) * sizeof t->peer_ids[0]);
 	t->peer[slot] = t->peer[last];
 	memset(&t->peer[last], 0, sizeof t->peer[last]);
 	/* The next node gets the buffers, because new ones would make the heap grow. */
@@ -106,7 +95,7 @@ peer_forget(struct totem *t, uint32_t slot)
 	t->promises->entry[last] = (struct totem_promise) { .until_ns = 0 };
 	t->peer_count--;
 	totem_members_route(t);
-	cs_assert(count == t->peer_count && t->peer_ids_count + 1 == t->peer_count);
+	cs_assert(count == t->peer_count);
 }
 
 bool
@@ -257,23 +246,6 @@ nodes_on_unlisted(struct totem *t, uint32_t node_id)
 		gather_soon(t);
 }
 
-/* Whether the list names exactly the configured peers. */
-static bool
-is_same_list(const struct totem *t, const uint32_t *peers, size_t count)
-{
-	size_t configured = 0;
-
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		configured += t->peer[slot].configured;
-	for (size_t i = 0; i < count; i++) {
-		uint32_t slot = peer_slot(t, peers[i]);
-
-		if (slot == NO_SLOT || !t->peer[slot].configured)
-			return false;
-	}
-	return configured == count;
-}
-
 int
 totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *timing,
     const uint32_t *peers, size_t count)
@@ -304,7 +276,8 @@ totem_reconfigure(struct totem *t, uint64_t now_ns, const struct totem_timing *t
 		t->peer[slot].paths.answers.cost_ns = 0;
 		stall_restart(t);
 	}
-	if (peers == NULL || (!t->list_changed && is_same_list(t, peers, count)))
+	if (peers == NULL || (!t->list_changed && count == t->listed_count
+	    && memcmp(t->listed, peers, count * sizeof peers[0]) == 0))
 		return 0;
 	memcpy(t->listed, peers, count * sizeof peers[0]);
 	t->listed_count = count;

@@ -121,31 +121,16 @@ recovery_begin(struct totem *t, const struct wire_commit *info)
 	totem_timer_set(t, TIMER_TOKEN_LOSS, t->now_ns + recovery_token_wait_ns(t));
 }
 
-static bool
-seen_by_all(const struct recovery *recovery, uint32_t seq)
-{
-	uint32_t at = seq - recovery->low - 1;
-
-	return at < TOTEM_STORE_FRAMES_MAX && (recovery->seen[at / 64] >> (at % 64) & 1) != 0;
-}
-
-static void
-seen_mark(struct recovery *recovery, uint32_t seq)
-{
-	uint32_t at = seq - recovery->low - 1;
-
-	if (at < TOTEM_STORE_FRAMES_MAX)
-		recovery->seen[at / 64] |= UINT64_C(1) << (at % 64);
-}
-
 /* Whether it is this node's task to send that old frame again. */
 static bool
 responsible(struct totem *t, uint32_t seq)
 {
 	const struct recovery *recovery = &t->recovery;
 	const struct ring *ring = totem_forming(t);
+	const uint32_t at = seq - recovery->low - 1;
 
-	if (!store_has(&totem_installed(t)->store, seq) || seen_by_all(recovery, seq))
+	if (!store_has(&totem_installed(t)->store, seq)
+	    || (at < TOTEM_STORE_FRAMES_MAX && recovery->seen[at]))
 		return false;
 	if (seq_lt(recovery->max_aru, seq))
 		return true;	/* we do not know who else has it */
@@ -214,8 +199,8 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 	if (slot == NO_SLOT || !nodebits_has(&old->set, slot)
 	    || seq_lt(t->recovery.high, old_frame.seq))
 		return;
-	if (seq_lt(t->recovery.low, old_frame.seq))
-		seen_mark(&t->recovery, old_frame.seq);
+	if (old_frame.seq - t->recovery.low - 1 < TOTEM_STORE_FRAMES_MAX)
+		t->recovery.seen[old_frame.seq - t->recovery.low - 1] = true;
 	if (seq_le(old_frame.seq, old->store.base) || store_has(&old->store, old_frame.seq))
 		return;
 	if (!store_fits(&old->store, old_frame.seq)

@@ -75,12 +75,7 @@ row_news(const struct row *before, const struct row *row)
 {
 	return before->received_ns <= 1 || before->epoch != row->epoch
 	    || before->state != row->state || before->mutual_count != row->mutual_count
-	    || !nodebits_equal(&before->hears, &row->hears)
-	    || !nodebits_equal(&before->mutual, &row->mutual)
-	    || !nodebits_equal(&before->proposed, &row->proposed)
-	    || !nodebits_equal(&before->given_up, &row->given_up)
-	    || !nodebits_equal(&before->accused, &row->accused)
-	    || !nodebits_equal(&before->expected, &row->expected);
+	    || memcmp(before->sets, row->sets, sizeof row->sets) != 0;
 }
 
 /* A node that gathers would have sent its next JOIN by now. */

@@ -48,8 +48,8 @@ wire_seal(uint8_t *frame, size_t len, const struct wire_header *header)
 		buf_put_u32(&sum, frame_checksum(frame, len, header->flags));
 }
 
-static enum totem_drop
-header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *ret_header)
+enum totem_drop
+wire_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *ret_header)
 {
 	struct buf_reader in = buf_reader(frame, len);
 	struct wire_header header = { .sealed = sealed };
@@ -87,18 +87,6 @@ header_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *r
 		return TOTEM_DROP_MALFORMED;
 	*ret_header = header;
 	return TOTEM_ACCEPTED;
-}
-
-enum totem_drop
-wire_open(const uint8_t *frame, size_t len, struct wire_header *ret_header)
-{
-	return header_open(frame, len, /* sealed= */ false, ret_header);
-}
-
-enum totem_drop
-wire_open_sealed(const uint8_t *frame, size_t len, struct wire_header *ret_header)
-{
-	return header_open(frame, len, /* sealed= */ true, ret_header);
 }
 
 void
@@ -157,20 +145,17 @@ chunks_valid(const uint8_t *chunks, size_t len)
 }
 
 bool
-wire_data_get(const uint8_t *body, size_t len, struct wire_data *ret_data)
+wire_data_get(const uint8_t *body, size_t len, struct wire_data *data)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_data data = { .ring = wire_ring_id_get(&in) };
 
-	data.origin = buf_get_u32(&in);
-	data.seq = buf_get_u32(&in);
-	data.chunks = in.at;
-	data.chunks_len = in.left;
-	if (!buf_reader_ok(&in) || data.origin == 0 || data.chunks_len == 0
-	    || !chunks_valid(data.chunks, data.chunks_len))
-		return false;
-	*ret_data = data;
-	return true;
+	*data = (struct wire_data) { .ring = wire_ring_id_get(&in) };
+	data->origin = buf_get_u32(&in);
+	data->seq = buf_get_u32(&in);
+	data->chunks = in.at;
+	data->chunks_len = in.left;
+	return buf_reader_ok(&in) && data->origin != 0 && data->chunks_len != 0
+	    && chunks_valid(data->chunks, data->chunks_len);
 }
 
 void
@@ -258,29 +243,26 @@ wire_status_put(struct buf_writer *out, const struct wire_status *status)
 }
 
 bool
-wire_status_get(const uint8_t *body, size_t len, struct wire_status *ret_status)
+wire_status_get(const uint8_t *body, size_t len, struct wire_status *status)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_status status = { .epoch = buf_get_u64(&in) };
 
-	status.state = buf_get_u8(&in);
-	status.ring_seq_max = buf_get_u64(&in);
-	status.ring = wire_ring_id_get(&in);
-	status.entry_count = buf_get_u16(&in);
-	if (status.state >= TOTEM_STATE_COUNT || status.ring_seq_max > WIRE_RING_SEQ_MAX
-	    || status.entry_count > TOTEM_NODES_MAX)
+	*status = (struct wire_status) { .epoch = buf_get_u64(&in) };
+	status->state = buf_get_u8(&in);
+	status->ring_seq_max = buf_get_u64(&in);
+	status->ring = wire_ring_id_get(&in);
+	status->entry_count = buf_get_u16(&in);
+	if (status->state >= TOTEM_STATE_COUNT || status->ring_seq_max > WIRE_RING_SEQ_MAX
+	    || status->entry_count > TOTEM_NODES_MAX)
 		return false;
-	for (size_t i = 0; i < status.entry_count; i++) {
-		status.entry[i].node_id = buf_get_u32(&in);
-		status.entry[i].flags = buf_get_u8(&in);
-		status.entry[i].cause = buf_get_u8(&in);
-		if (status.entry[i].node_id <= (i == 0 ? 0 : status.entry[i - 1].node_id))
+	for (size_t i = 0; i < status->entry_count; i++) {
+		status->entry[i].node_id = buf_get_u32(&in);
+		status->entry[i].flags = buf_get_u8(&in);
+		status->entry[i].cause = buf_get_u8(&in);
+		if (status->entry[i].node_id <= (i == 0 ? 0 : status->entry[i - 1].node_id))
 			return false;	/* ascending node ids, so no node comes twice */
 	}
-	if (!buf_done(&in))
-		return false;
-	*ret_status = status;
-	return true;
+	return buf_done(&in);
 }
 
 static void
@@ -293,15 +275,13 @@ ids_put(struct buf_writer *out, const uint32_t *ids, uint16_t count)
 
 /* Returns false when there are more than fit. */
 static bool
-ids_get(struct buf_reader *in, uint32_t ids[TOTEM_NODES_MAX], uint16_t *ret_count)
+ids_get(struct buf_reader *in, uint32_t ids[TOTEM_NODES_MAX], uint16_t *count)
 {
-	uint16_t count = buf_get_u16(in);
-
-	if (count > TOTEM_NODES_MAX)
+	*count = buf_get_u16(in);
+	if (*count > TOTEM_NODES_MAX)
 		return false;
-	for (size_t i = 0; i < count; i++)
+	for (size_t i = 0; i < *count; i++)
 		ids[i] = buf_get_u32(in);
-	*ret_count = count;
 	return buf_reader_ok(in);
 }
 
@@ -346,13 +326,12 @@ wire_commit_put(struct buf_writer *out, const struct wire_commit *commit)
 static bool
 commit_members_get(struct buf_reader *in, struct wire_commit *commit)
 {
-	uint32_t previous = 0;
-
 	for (size_t i = 0; i < commit->member_count; i++) {
 		struct wire_commit_member *m = &commit->member[i];
+		const struct wire_commit_member *before = i == 0 ? &no_member : m - 1;
 
 		if (commit->packed) {
-			*m = wire_packed_get(in, i == 0 ? &no_member : m - 1);
+			*m = wire_packed_get(in, before);
 		} else {
 			m->node_id = buf_get_u32(in);
 			m->incarnation = buf_get_u64(in);
@@ -361,9 +340,8 @@ commit_members_get(struct buf_reader *in, struct wire_commit *commit)
 			m->aru = buf_get_u32(in);
 			m->high = buf_get_u32(in);
 		}
-		if (m->node_id <= previous)
+		if (m->node_id <= before->node_id)
 			return false;
-		previous = m->node_id;
 		if (commit->info && m->group != 0xff && m->group >= commit->group_count)
 			return false;
 	}
@@ -371,11 +349,9 @@ commit_members_get(struct buf_reader *in, struct wire_commit *commit)
 }
 
 bool
-wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit)
+wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *commit)
 {
 	struct buf_reader in = buf_reader(data, len);
-	/* the caller lends this memory; it is always complete */
-	struct wire_commit *commit = ret_commit;
 	uint8_t kind;
 
 	memset(commit, 0, sizeof *commit);
@@ -431,24 +407,22 @@ wire_ack_put(struct buf_writer *out, const struct wire_ack *ack)
 }
 
 bool
-wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack)
+wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ack)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_ack ack = { .ring = wire_ring_id_get(&in) };
 
-	ack.old = wire_ring_id_get(&in);
-	ack.aru = buf_get_u32(&in);
-	ack.high = buf_get_u32(&in);
-	ack.safe = buf_get_u32(&in);
-	ack.frame_bytes = buf_get_u32(&in);
-	ack.window = buf_get_u32(&in);
-	if (!ids_get(&in, ack.obliged, &ack.obliged_count)
-	    || (in.left > 0 && (ack.vetoes = buf_get_u8(&in)) == 0) || !buf_done(&in)
-	    || ack.frame_bytes < TOTEM_FRAME_BYTES_MIN || ack.window < TOTEM_WINDOW_MIN
-	    || ack.high - ack.aru > TOTEM_BACKLOG_FRAMES)
+	*ack = (struct wire_ack) { .ring = wire_ring_id_get(&in) };
+	ack->old = wire_ring_id_get(&in);
+	ack->aru = buf_get_u32(&in);
+	ack->high = buf_get_u32(&in);
+	ack->safe = buf_get_u32(&in);
+	ack->frame_bytes = buf_get_u32(&in);
+	ack->window = buf_get_u32(&in);
+	if (!ids_get(&in, ack->obliged, &ack->obliged_count)
+	    || (in.left > 0 && (ack->vetoes = buf_get_u8(&in)) == 0))
 		return false;
-	*ret_ack = ack;
-	return true;
+	return buf_done(&in) && ack->frame_bytes >= TOTEM_FRAME_BYTES_MIN
+	    && ack->window >= TOTEM_WINDOW_MIN && ack->high - ack->aru <= TOTEM_BACKLOG_FRAMES;
 }
 
 void
@@ -469,35 +443,32 @@ wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
 
 /* Later versions may append more. */
 bool
-wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe)
+wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_probe probe = { .complete = len >= WIRE_PROBE_LEASE_BYTES };
 	uint8_t flags;
 
-	probe.stamp = buf_get_u64(&in);
-	probe.sent_ns = buf_get_u64(&in);
-	if (probe.complete) {
-		probe.lease_ns = buf_get_u64(&in);
-		probe.ring_seq = buf_get_u64(&in);
-		probe.version = buf_get_u64(&in);
-		probe.newer_version = buf_get_u64(&in);
-		probe.weight = buf_get_u16(&in);
+	*probe = (struct wire_probe) { .complete = len >= WIRE_PROBE_LEASE_BYTES };
+	probe->stamp = buf_get_u64(&in);
+	probe->sent_ns = buf_get_u64(&in);
+	if (probe->complete) {
+		probe->lease_ns = buf_get_u64(&in);
+		probe->ring_seq = buf_get_u64(&in);
+		probe->version = buf_get_u64(&in);
+		probe->newer_version = buf_get_u64(&in);
+		probe->weight = buf_get_u16(&in);
 		flags = buf_get_u8(&in);
-		probe.released = (flags & 1) != 0;
-		probe.blames = (flags & 2) != 0;
-		probe.patient = (flags & 4) != 0;
-		probe.settled = (flags & 8) != 0;
-		probe.had_company = (flags & 0x80) != 0;
+		probe->released = (flags & 1) != 0;
+		probe->blames = (flags & 2) != 0;
+		probe->patient = (flags & 4) != 0;
+		probe->settled = (flags & 8) != 0;
+		probe->had_company = (flags & 0x80) != 0;
 	}
 	if (len >= WIRE_PROBE_BYTES) {
-		probe.list_hash = buf_get_u64(&in);
-		probe.wish_ns = buf_get_u64(&in);
+		probe->list_hash = buf_get_u64(&in);
+		probe->wish_ns = buf_get_u64(&in);
 	}
-	if (!buf_reader_ok(&in))
-		return false;
-	*ret_probe = probe;
-	return true;
+	return buf_reader_ok(&in);
 }
 
 void
@@ -514,28 +485,25 @@ wire_path_put(struct buf_writer *out, const struct wire_path *probe)
 }
 
 bool
-wire_path_get(const uint8_t *body, size_t len, struct wire_path *ret_probe)
+wire_path_get(const uint8_t *body, size_t len, struct wire_path *probe)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_path probe = { .nonce = buf_get_u32(&in) };
 	uint8_t kind;
 
-	probe.round = buf_get_u32(&in);
-	probe.sent_us = buf_get_u32(&in);
-	probe.size = buf_get_u16(&in);
-	probe.link = buf_get_u8(&in);
+	*probe = (struct wire_path) { .nonce = buf_get_u32(&in) };
+	probe->round = buf_get_u32(&in);
+	probe->sent_us = buf_get_u32(&in);
+	probe->size = buf_get_u16(&in);
+	probe->link = buf_get_u8(&in);
 	kind = buf_get_u8(&in);
-	probe.large = (kind & 1) != 0;
-	probe.paired = (kind & 2) != 0;
-	probe.by_group = (kind & 4) != 0;
+	probe->large = (kind & 1) != 0;
+	probe->paired = (kind & 2) != 0;
+	probe->by_group = (kind & 4) != 0;
 	if (len >= WIRE_PATH_BYTES) {
-		probe.to = buf_get_u32(&in);
-		probe.count = buf_get_u32(&in);
+		probe->to = buf_get_u32(&in);
+		probe->count = buf_get_u32(&in);
 	}
-	if (!buf_reader_ok(&in) || probe.link >= TOTEM_LINKS_MAX)
-		return false;
-	*ret_probe = probe;
-	return true;
+	return buf_reader_ok(&in) && probe->link < TOTEM_LINKS_MAX;
 }
 
 void
@@ -548,17 +516,14 @@ wire_segment_put(struct buf_writer *out, const struct wire_segment *segment)
 }
 
 bool
-wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *ret_segment)
+wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *segment)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_segment segment = { .ring = wire_ring_id_get(&in) };
 
-	segment.index = buf_get_u8(&in);
-	segment.count = buf_get_u8(&in);
-	segment.data = in.at;
-	segment.len = in.left;
-	if (!buf_reader_ok(&in) || segment.index >= segment.count || segment.len == 0)
-		return false;
-	*ret_segment = segment;
-	return true;
+	*segment = (struct wire_segment) { .ring = wire_ring_id_get(&in) };
+	segment->index = buf_get_u8(&in);
+	segment->count = buf_get_u8(&in);
+	segment->data = in.at;
+	segment->len = in.left;
+	return buf_reader_ok(&in) && segment->index < segment->count && segment->len != 0;
 }

@@ -3,7 +3,8 @@
  *
  * Encodes and decodes the ring's frames.  PROTOCOL.md section 4 shows them.  All numbers are
  * little-endian, and every length is checked before it is used.  A decoder returns false for an
- * impossible frame, and then does not change the caller's struct.
+ * impossible frame, and may then have filled the caller's struct in part, unless its name begins
+ * with `ret_`.
  */
 #ifndef TOTEM_WIRE_H
 #define TOTEM_WIRE_H
@@ -195,6 +196,7 @@ struct wire_status_entry {
 	uint32_t node_id;
 	uint8_t flags;
 	uint8_t cause;		/* WIRE_GIVEN_UP: the reason (enum totem_cause), for the log */
+	uint16_t zero;		/* Without padding, entries can be compared as bytes. */
 };
 
 struct wire_status {		/* the content of a JOIN or BEACON */
@@ -274,10 +276,9 @@ struct wire_segment {		/* a piece of a wire_commit */
 /* Writes the header of a frame of `len` bytes whose body is complete, and then its checksum. */
 void wire_seal(uint8_t *frame, size_t len, const struct wire_header *header);
 /* Reads the header.  Returns TOTEM_ACCEPTED, or SHORT, MAGIC, VERSION, CHECKSUM or TYPE of enum
- * totem_drop.  For VERSION only ret->version is set. */
-enum totem_drop wire_open(const uint8_t *frame, size_t len, struct wire_header *ret_header);
-/* The same for a frame that the host has authenticated: its checksum is not looked at. */
-enum totem_drop wire_open_sealed(const uint8_t *frame, size_t len, struct wire_header *ret_header);
+ * totem_drop.  For VERSION only ret->version is set.  A `sealed` frame needs no checksum. */
+enum totem_drop wire_open(const uint8_t *frame, size_t len, bool sealed,
+    struct wire_header *ret_header);
 
 void wire_ring_id_put(struct buf_writer *out, const struct totem_ring_id *id);
 struct totem_ring_id wire_ring_id_get(struct buf_reader *in);
@@ -287,27 +288,27 @@ bool wire_ring_id_none(const struct totem_ring_id *id);
 /* A body is everything after the header. */
 void wire_data_head_put(struct buf_writer *out, const struct totem_ring_id *ring, uint32_t origin,
     uint32_t seq);
-bool wire_data_get(const uint8_t *body, size_t len, struct wire_data *ret_data);
+bool wire_data_get(const uint8_t *body, size_t len, struct wire_data *data);
 void wire_token_put(struct buf_writer *out, const struct wire_token *token);
 bool wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token);
 void wire_status_put(struct buf_writer *out, const struct wire_status *status);
-bool wire_status_get(const uint8_t *body, size_t len, struct wire_status *ret_status);
+bool wire_status_get(const uint8_t *body, size_t len, struct wire_status *status);
 void wire_commit_put(struct buf_writer *out, const struct wire_commit *commit);
-bool wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *ret_commit);
+bool wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *commit);
 void wire_packed_put(struct buf_writer *out, const struct wire_commit_member *m,
     const struct wire_commit_member *before);
 struct wire_commit_member wire_packed_get(struct buf_reader *in,
     const struct wire_commit_member *before);
 void wire_ack_put(struct buf_writer *out, const struct wire_ack *ack);
-bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ret_ack);
+bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ack);
 void wire_probe_put(struct buf_writer *out, const struct wire_probe *probe);
-bool wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *ret_probe);
+bool wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe);
 void wire_path_put(struct buf_writer *out, const struct wire_path *probe);
-bool wire_path_get(const uint8_t *body, size_t len, struct wire_path *ret_probe);
+bool wire_path_get(const uint8_t *body, size_t len, struct wire_path *probe);
 void wire_report_put(struct buf_writer *out, const struct wire_report *report);
-bool wire_report_get(const uint8_t *body, size_t len, struct wire_report *ret_report);
+bool wire_report_get(const uint8_t *body, size_t len, struct wire_report *report);
 void wire_segment_put(struct buf_writer *out, const struct wire_segment *segment);
-bool wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *ret_segment);
+bool wire_segment_get(const uint8_t *body, size_t len, struct wire_segment *segment);
 
 /* Reads the next chunk of a data frame.  Every frame that wire_data_get() accepted can be read to
  * its end. */

@@ -54,35 +54,32 @@ wire_report_put(struct buf_writer *out, const struct wire_report *report)
 
 /* Later versions may append more. */
 bool
-wire_report_get(const uint8_t *body, size_t len, struct wire_report *ret_report)
+wire_report_get(const uint8_t *body, size_t len, struct wire_report *report)
 {
 	struct buf_reader in = buf_reader(body, len);
-	struct wire_report report = { .ring = wire_ring_id_get(&in) };
 
-	report.term = buf_get_u32(&in);
-	report.last = cut_get(&in);
-	report.kind = buf_get_u8(&in);
-	report.flags = buf_get_u8(&in);
-	report.aru = buf_get_u32(&in);
-	report.line = buf_get_u32(&in);
-	report.safe = buf_get_u32(&in);
-	report.number = buf_get_u32(&in);
-	report.promised = buf_get_u32(&in);
-	report.amount = buf_get_u32(&in);
-	report.value = cut_get(&in);
-	report.spare.word[0] = buf_get_u64(&in);
-	report.spare.word[1] = buf_get_u64(&in);
-	report.run_count = buf_get_u8(&in);
-	if (report.run_count > WIRE_RUNS_MAX || report.promised > INT32_MAX)
+	*report = (struct wire_report) { .ring = wire_ring_id_get(&in) };
+	report->term = buf_get_u32(&in);
+	report->last = cut_get(&in);
+	report->kind = buf_get_u8(&in);
+	report->flags = buf_get_u8(&in);
+	report->aru = buf_get_u32(&in);
+	report->line = buf_get_u32(&in);
+	report->safe = buf_get_u32(&in);
+	report->number = buf_get_u32(&in);
+	report->promised = buf_get_u32(&in);
+	report->amount = buf_get_u32(&in);
+	report->value = cut_get(&in);
+	report->spare.word[0] = buf_get_u64(&in);
+	report->spare.word[1] = buf_get_u64(&in);
+	report->run_count = buf_get_u8(&in);
+	if (report->run_count > WIRE_RUNS_MAX || report->promised > INT32_MAX)
 		return false;
-	for (size_t i = 0; i < report.run_count; i++) {
-		report.run[i].first = buf_get_u32(&in);
-		report.run[i].count = buf_get_u32(&in);
-		if (report.run[i].count > TOTEM_STORE_FRAMES_MAX)
+	for (size_t i = 0; i < report->run_count; i++) {
+		report->run[i].first = buf_get_u32(&in);
+		report->run[i].count = buf_get_u32(&in);
+		if (report->run[i].count > TOTEM_STORE_FRAMES_MAX)
 			return false;
 	}
-	if (!buf_reader_ok(&in))
-		return false;
-	*ret_report = report;
-	return true;
+	return buf_reader_ok(&in);
 }
