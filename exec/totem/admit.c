@@ -33,6 +33,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->lease.earlier_ns = peer->lease.until_ns;
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
+	peer->standing = STANDING_GOOD;
 	paths_restart(&peer->paths);
 	if (nodebits_has(&totem_installed(t)->set, slot)
 	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&totem_forming(t)->set, slot)))

@@ -466,7 +466,6 @@ void
 detector_clear(struct totem *t, uint32_t slot)
 {
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
-	t->peer[slot].is_marked &= peer_is_member(t, slot);
 	t->peer[slot].refused = false;
 	t->peer[slot].cleared_ns = t->now_ns;
 	detector_begin(t, slot);

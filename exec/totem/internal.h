@@ -225,7 +225,7 @@ void stall_on_rotation(struct totem *t, bool serves, bool is_idle);
 void stall_on_knock(struct totem *t, uint32_t slot);
 /* Returns the part of that length which we may promise now. */
 uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length);
-uint64_t stall_slow_deadline_ns(const struct totem *t);
+uint64_t stall_slow_deadline_ns(const struct totem *t, uint32_t slot);
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);

@@ -149,9 +149,9 @@ static void
 marks_clear(struct totem *t)
 {
 	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++)
-		t->peer[slot].is_marked = false;
+		t->peer[slot].standing = STANDING_GOOD;
 	t->stall.has_marks = t->stall.limits = t->stall.blocks = false;
-	t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
+	t->stall.cleared_ns = t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
 }
 
 void
@@ -183,12 +183,12 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 {
 	const uint64_t took_ns = t->now_ns - t->stall.rotated_ns;
 	const bool is_quick = took_ns <= ns_later(BRIEF_NS, 2 * paced_ask_ns(t));
-	const bool runs = is_quick || all_answer_everything(t);
 
 	t->stall.rotated_ns = t->now_ns;
-	if (!runs || !is_idle)
+	t->stall.runs = is_quick || (took_ns < t->timing.silence_ns / 2 && all_answer_everything(t));
+	if (!t->stall.runs || !is_idle)
 		t->stall.busy_ns = t->now_ns;
-	if (!runs || t->now_ns < t->stall.knocked_until_ns)
+	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns)
 		return;
 	/* The programs wait, but the ring has long had nothing to carry.  So they wait for a device
 	 * or a promise, and for no member. */
@@ -212,6 +212,23 @@ stall_on_knock(struct totem *t, uint32_t slot)
 			t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
+/* D2 and D3. */
+static void
+standing_lower(struct totem *t, uint32_t slot, enum standing standing)
+{
+	struct peer *peer = &t->peer[slot];
+
+	if (standing <= peer->standing)
+		return;
+	if (peer->standing == STANDING_GOOD)
+		peer->sick_ns = ns_later(t->stall.cleared_ns, sound_ns(t, slot));
+	if (standing == STANDING_SICK)
+		t->stall.marked_ns = ns_later(t->stall.marked_ns, sound_ns(t, slot));
+	peer->standing = standing;
+	t->stall.has_marks = true;
+	cs_assert(t->stall.since_ns <= t->stall.marked_ns && t->stall.marked_ns <= t->now_ns);
+}
+
 static void
 peer_look(struct totem *t, uint32_t slot)
 {
@@ -219,24 +236,18 @@ peer_look(struct totem *t, uint32_t slot)
 	const enum grade grade = grade_of(t, slot);
 
 	/* A daemon that has just started also gives promises to nodes that are no members yet. */
-	if (!peer_is_member(t, slot) && peer->lease.given_ns <= t->now_ns) {
-		peer->is_marked = false;
+	if (!peer_is_member(t, slot) && peer->lease.given_ns <= t->now_ns)
 		return;
-	}
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return;
 	/* A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
 		t->stall.excused_ns = t->now_ns;
 	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
-	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT) {
-		peer->is_marked = false;
-		return;
-	}
-	if (grade <= GRADE_SLOW || peer->is_marked)
-		return;
-	peer->is_marked = t->stall.has_marks = true;
-	t->stall.marked_ns = ns_later(t->stall.marked_ns, sound_ns(t, slot));
+	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT)
+		peer->standing = STANDING_GOOD;
+	else if (grade != GRADE_PROMPT)
+		standing_lower(t, slot, grade == GRADE_SLOW ? STANDING_SLOW : STANDING_SICK);
 }
 
 /* The time from a mark to the deadline.  After a fault that lasts for the whole silence, the ring
@@ -249,18 +260,30 @@ span_ns(const struct totem *t)
 }
 
 uint64_t
-stall_slow_deadline_ns(const struct totem *t)
+stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 {
-	return t->stall.marked_ns + ns_later(SLOW_LIMIT_NS,
-	    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
+	const struct peer *peer = &t->peer[slot];
+
+	return (peer->standing == STANDING_GOOD ? t->stall.cleared_ns : peer->sick_ns)
+	    + ns_later(SLOW_LIMIT_NS, ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
 }
 
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
-	if (grade_of(t, slot) == GRADE_SLOW && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE)
-		return stall_slow_deadline_ns(t);
-	return t->peer[slot].is_marked ? t->stall.marked_ns + span_ns(t) : NEVER;
+	const uint64_t rotation_end_ns = t->stall.rotated_ns + t->timing.silence_ns / 2;
+
+	if (t->peer[slot].standing == STANDING_GOOD)
+		return NEVER;
+	if (grade_of(t, slot) != GRADE_SLOW)
+		return t->peer[slot].standing == STANDING_SICK ? t->stall.marked_ns + span_ns(t)
+		    : NEVER;
+	/* The programs are served again.  Other members may have seen the stall end already, and
+	 * their new promises would outlast a verdict. */
+	if (t->state == TOTEM_OPERATIONAL && t->app_open && t->stall.runs
+	    && t->now_ns < rotation_end_ns)
+		return NEVER;
+	return stall_slow_deadline_ns(t, slot);
 }
 
 void
@@ -334,8 +357,7 @@ is_accused(const struct totem *t, uint32_t slot)
 		is_named |= peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.blamed, slot);
 	if (!is_named)
 		return false;
-	return peer->is_marked || grade_of(t, slot) == GRADE_SLOW
-	    || answers_are_scarce(&peer->paths.answers);
+	return peer->standing != STANDING_GOOD || answers_are_scarce(&peer->paths.answers);
 }
 
 /* Our side must answer after the time is up, because this node may have been cut off just then. */
@@ -399,10 +421,13 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	const bool is_blamed = cause_is_blame(peer->given_up);
 	const bool keeps_losing = answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
 	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS);
+	const bool stays_slow = is_blamed && answers->trip_ns > BRIEF_NS;
+	const bool may_relapse = peer->given_up != TOTEM_CAUSE_NONE
+	    && peer->standing == STANDING_SICK;	/* in the stall that it has caused */
 
 	if (nodebits_has(&t->ring[t->installed].set, slot) || (is_apart && !is_blamed))
 		return is_apart;
-	if (!is_apart && !keeps_losing && !is_accused(t, slot))
+	if (!is_apart && !keeps_losing && !stays_slow && !may_relapse && !is_accused(t, slot))
 		return false;
 	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed })
 	    && !peer_has_stronger_ring(t, slot);

@@ -111,6 +111,12 @@ struct leave {	/* a LEAVE frame as it came */
 	size_t len;
 };
 
+enum standing {			/* of a peer in this stall; it only gets worse (stall.c) */
+	STANDING_GOOD,
+	STANDING_SLOW,		/* it has answered late */
+	STANDING_SICK		/* it has lost answers, or has been silent */
+};
+
 struct peer {
 	uint32_t node_id;
 	uint64_t incarnation;	/* 0: the node was never heard */
@@ -124,7 +130,8 @@ struct peer {
 	uint64_t asked_ns;	/* of our last probe */
 	uint64_t probe_stamp;	/* a probe adds its number to this */
 	struct wire_probe withheld;	/* its last probe, if that got no full promise */
-	bool is_marked;		/* it has fallen sick in this stall */
+	enum standing standing;
+	uint64_t sick_ns;	/* when its standing ceased to be good */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint64_t cleared_ns;	/* when a verdict on it was last withdrawn */
 	uint32_t probes_sent;	/* since it is suspected */
@@ -296,11 +303,13 @@ struct recovery {
 
 struct stall {
 	uint64_t since_ns, rotated_ns;
-	uint64_t marked_ns;		/* when the latest marked member fell sick */
+	uint64_t cleared_ns;		/* when all standings were last good */
+	uint64_t marked_ns;		/* when the last sick member fell sick */
 	uint64_t excused_ns;		/* no loss is charged for the time before */
 	uint64_t busy_ns;		/* the last rotation that was not idle */
 	uint64_t knocked_until_ns;	/* a node outside waits for a sick member */
-	bool has_marks;
+	bool has_marks;			/* some standing is not good */
+	bool runs;			/* the last rotation was good enough to end a stall */
 	bool limits;			/* a member of the circuit gets no full promise */
 	bool blocks;			/* it is not sound */
 	bool blames;			/* it is lossy; members of 0.3.0 want to know that */

@@ -95,9 +95,11 @@ is_held_up_by(const struct totem *t, const struct ring *ring, uint32_t slot)
 static bool
 is_recovery_too_long(const struct totem *t)
 {
-	return t->state == TOTEM_RECOVERY && t->recovery.laggard != 0
-	    && t->recovery.laggard != t->config.node_id && t->now_ns >= stall_slow_deadline_ns(t)
-	    && peers_outvote(t, peer_slot(t, t->recovery.laggard));
+	const uint32_t slot = peer_slot(t, t->recovery.laggard);
+
+	if (t->state != TOTEM_RECOVERY || slot == NO_SLOT || slot == SELF)
+		return false;
+	return t->now_ns >= stall_slow_deadline_ns(t, slot) && peers_outvote(t, slot);
 }
 
 void
