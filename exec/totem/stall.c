@@ -212,18 +212,20 @@ stall_on_knock(struct totem *t, uint32_t slot)
 			t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
-/* D2 and D3. */
+/* D2 and D3.  What a node has missed before it could hold up this one does not count. */
 static void
 standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 {
 	struct peer *peer = &t->peer[slot];
+	const uint64_t from_ns = ns_later(sound_ns(t, slot), t->now_ns - ns_sooner(t->now_ns,
+	    probing_ns(t)));
 
 	if (standing <= peer->standing)
 		return;
 	if (peer->standing == STANDING_GOOD)
-		peer->sick_ns = ns_later(t->stall.cleared_ns, sound_ns(t, slot));
+		peer->sick_ns = ns_later(t->stall.cleared_ns, from_ns);
 	if (standing == STANDING_SICK)
-		t->stall.marked_ns = ns_later(t->stall.marked_ns, sound_ns(t, slot));
+		t->stall.marked_ns = ns_later(t->stall.marked_ns, from_ns);
 	peer->standing = standing;
 	t->stall.has_marks = true;
 	cs_assert(t->stall.since_ns <= t->stall.marked_ns && t->stall.marked_ns <= t->now_ns);
