@@ -43,7 +43,7 @@ class Sickness(History):
             self.step("witness", self.witness)
         self.now = 2
         self.start(*self.nodes)
-        self.begin = round(self.now + 8 + self.token_s(max), 1)
+        self.begin = round(self.now + 8 + self.token_s(max) + self.retries_s(), 1)
         self.end = self.begin + self.length_draw()
         self.sick: dict[int, Illness] = {}
         self.changes: list[float] = []
@@ -60,6 +60,9 @@ class Sickness(History):
 
     def patients_draw(self) -> list[int]:
         return [self.pick([1] + self.nodes)]
+
+    def retries_s(self) -> float:
+        return 0
 
     def length_draw(self) -> int:
         return 40
@@ -173,6 +176,10 @@ class Outbreak(Sickness):
     def patients_draw(self) -> list[int]:
         most = len(self.nodes) // 2
         return self.random.sample(self.nodes, self.pick((most, self.random.randint(1, most))))
+
+    def retries_s(self) -> float:
+        """The distribution's daemon may need several attempts to form a larger ring."""
+        return 7 + 3 * self.token_s(max)
 
     def length_draw(self) -> int:
         return self.pick((40, 40, 70, 100))
