@@ -317,7 +317,8 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 	first->lacks_lease = true;
 	if (is_excused(run, first))
 		return true;
-	if (first != second && delay_is_new(run, first))
+	/* In a pair, each node takes the other for the slow one. */
+	if ((first != second || day->nodes == 2) && delay_is_new(run, first))
 		return EXCUSED("a long delay looks like silence at first");
 	return lease_ends_first(run, first) && EXCUSED("a slow node's lease ends before its time");
 }
