@@ -110,6 +110,15 @@ holds_up(const struct run *run, const struct patient *patient)
 	return stall_has_lasted(run, SLOW_NS);
 }
 
+/* The holder counts a lease from before it asked, so it ends a round trip before the promise. */
+static bool
+lease_ends_first(const struct run *run, const struct patient *patient)
+{
+	const uint64_t trip_ns = sickness_trip_ns(patient->sickness);
+
+	return trip_ns != 0 && stall_has_lasted(run, SLOW_NS - ns_sooner(SLOW_NS, trip_ns));
+}
+
 /* Bound 5 shields a loss from a short fault of another node, but not from a lasting one. */
 static bool
 loses_beside_other(const struct run *run, const struct patient *patient)
@@ -137,8 +146,10 @@ patient_look(const struct run *run, struct patient *patient)
 {
 	const bool ring_runs = run->stall_ns >= run->sim->now_ns - SEC_NS;
 
-	if (ring_runs && !patient->lacks_lease && !patient->is_out)
+	if (ring_runs && !patient->lacks_lease && !patient->is_out) {
 		patient->has_relapsed = patient->has_held_up = patient->has_lost = false;
+		patient->is_near_limit = false;
+	}
 	if (run->stall_ns > ns_later(run->outage_ns, run->fault_ns)
 	    && run->sim->now_ns > ns_later(run->outage_ns, run->fault_ns) + SEC_NS)
 		patient->is_harmless = false;
@@ -147,6 +158,7 @@ patient_look(const struct run *run, struct patient *patient)
 		return;
 	patient->has_relapsed |= relapses(run, patient);
 	patient->has_held_up |= holds_up(run, patient);
+	patient->is_near_limit |= lease_ends_first(run, patient);
 	patient->has_lost |= loses_beside_other(run, patient);
 }
 
@@ -276,16 +288,6 @@ rings_check(struct run *run, uint32_t index)
 	}
 }
 
-/* The holder counts a lease from before it asked, so it ends a round trip before the promise. */
-static bool
-lease_ends_first(const struct run *run, const struct patient *patient)
-{
-	if (sickness_trip_ns(patient->sickness) == 0)
-		return false;
-	return is_dispensable(run, patient) && stall_has_lasted(run,
-	    SLOW_NS - ns_sooner(SLOW_NS, sickness_trip_ns(patient->sickness)));
-}
-
 /* Until its first answer arrives, a slow node looks silent, and its promises end at the deadline.
  * A longer one reaches it only a round trip after that. */
 static bool
@@ -320,7 +322,7 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 	/* In a pair, each node takes the other for the slow one. */
 	if ((first != second || day->nodes == 2) && delay_is_new(run, first))
 		return EXCUSED("a long delay looks like silence at first");
-	return lease_ends_first(run, first) && EXCUSED("a slow node's lease ends before its time");
+	return first->is_near_limit && EXCUSED("a slow node's lease ends before its time");
 }
 
 /* A node keeps the leases that give it quorum while no voter is missing. */
