@@ -48,7 +48,7 @@ has_lost_packets(const struct run *run)
 }
 
 /* Beside slow members a stall may be one rotation older than the last message that has come back.
- * Where packets are lost as well, only a quick rotation ends it. */
+ * A rotation of about S / 2 does not end it, and where packets are lost only a quick one does. */
 static uint64_t
 stall_begun_ns(const struct run *run)
 {
@@ -61,9 +61,13 @@ stall_begun_ns(const struct run *run)
 		rotation_ns += sickness_trip_ns(patient->sickness);
 		slow_ns = ns_sooner(slow_ns, run->begun_ns + patient->sickness->at_ns);
 	}
-	if (run->stall_ns == NEVER || slow_ns == NEVER || run->stall_ns + RESUME_NS <= slow_ns)
+	if (slow_ns == NEVER || run->stall_ns <= slow_ns - RESUME_NS)
 		return run->stall_ns;
 	slow_ns -= RESUME_NS;
+	if (rotation_ns + QUICK_NS > run->day->silence_ns / 2)
+		return slow_ns;
+	if (run->stall_ns == NEVER)
+		return NEVER;
 	if (rotation_ns > QUICK_NS && has_lost_packets(run))
 		return slow_ns;
 	return run->stall_ns - ns_sooner(rotation_ns + RESUME_NS, run->stall_ns - slow_ns);
@@ -72,7 +76,7 @@ stall_begun_ns(const struct run *run)
 static bool
 stall_has_lasted(const struct run *run, uint64_t span_ns)
 {
-	return run->stall_ns != NEVER && run->sim->now_ns >= stall_begun_ns(run) + span_ns;
+	return run->sim->now_ns >= span_ns && stall_begun_ns(run) <= run->sim->now_ns - span_ns;
 }
 
 /* A ring must run between two outages, unless the gap is short or another fault is in the way. */
