@@ -15,7 +15,7 @@
 #define STANDING_FACTOR		3u
 #define SLOW_NS			(100 * MS_NS)
 #define SHAKY_QUESTIONS		0xffffffu	/* the last 24 */
-#define SHAKY_LOST		8
+#define SHAKY_LOST		12
 #define SHAKY_GAPS		3
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u

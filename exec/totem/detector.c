@@ -57,7 +57,7 @@ probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_prob
 {
 	struct control control = send_begin(t, type, WIRE_PROBE_BYTES);
 
-	probe->blames = t->stall.blames && peer_is_sound(t, slot);
+	stall_tell(t, slot, probe);
 	lease_tell(t, slot, probe);
 	outdated_tell(t, slot, probe);
 	wire_probe_put(&control.body, probe);
@@ -117,6 +117,7 @@ detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	t->peer[slot].has_leases |= probe->complete;
 	lease_on_wish(t, slot, probe);
 	lease_on_release(t, slot, probe, /* is_answer= */ false);
+	stall_on_probe(t, slot, probe);
 	version_hear(t, slot, probe, /* is_answer= */ false);
 	probe_answer(t, slot, *probe);
 	t->stats.probe_rx++;
@@ -465,6 +466,8 @@ detector_refused(struct totem *t, uint32_t slot)
 void
 detector_clear(struct totem *t, uint32_t slot)
 {
+	if (cause_is_blame(t->peer[slot].given_up))	/* It has paid for its sickness. */
+		t->peer[slot].standing = STANDING_GOOD;
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
 	t->peer[slot].refused = false;
 	t->peer[slot].cleared_ns = t->now_ns;

@@ -162,12 +162,14 @@ stall_restart(struct totem *t)
 }
 
 static bool
-all_answer_everything(const struct totem *t)
+members_are_at_worst(const struct totem *t, enum grade grade)
 {
-	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (peer_is_member(t, slot)
-		    && (grade_of(t, slot) > GRADE_SLOW || t->peer[slot].paths.answers.points > 0))
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!peer_is_member(t, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
+			continue;
+		if (grade_of(t, slot) > grade || t->peer[slot].paths.answers.points > 0)
 			return false;
+	}
 	return true;
 }
 
@@ -185,7 +187,8 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 	const bool is_quick = took_ns <= ns_later(BRIEF_NS, 2 * paced_ask_ns(t));
 
 	t->stall.rotated_ns = t->now_ns;
-	t->stall.runs = is_quick || (took_ns < t->timing.silence_ns / 2 && all_answer_everything(t));
+	t->stall.runs = is_quick
+	    || (took_ns < t->timing.silence_ns / 2 && members_are_at_worst(t, GRADE_SLOW));
 	if (!t->stall.runs || !is_idle)
 		t->stall.busy_ns = t->now_ns;
 	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns)
@@ -222,8 +225,10 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 
 	if (standing <= peer->standing)
 		return;
-	if (peer->standing == STANDING_GOOD)
+	if (peer->standing == STANDING_GOOD) {
 		peer->sick_ns = ns_later(t->stall.cleared_ns, from_ns);
+		peer->slow_told_ns = 0;
+	}
 	if (standing == STANDING_SICK)
 		t->stall.marked_ns = ns_later(t->stall.marked_ns, from_ns);
 	peer->standing = standing;
@@ -265,9 +270,12 @@ uint64_t
 stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const uint64_t limit_ns = ns_later(SLOW_LIMIT_NS,
+	    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
 
-	return (peer->standing == STANDING_GOOD ? t->stall.cleared_ns : peer->sick_ns)
-	    + ns_later(SLOW_LIMIT_NS, ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
+	if (peer->standing == STANDING_GOOD)
+		return t->stall.cleared_ns + limit_ns;
+	return peer->sick_ns + limit_ns - ns_sooner(limit_ns, peer->slow_told_ns);
 }
 
 static uint64_t
@@ -293,7 +301,9 @@ stall_look(struct totem *t)
 {
 	const struct ring *ring = totem_installed(t);
 
-	/* No token tells a node that is bypassed that the ring runs. */
+	/* No token tells a node that is bypassed or alone that the ring runs. */
+	if (t->state == TOTEM_OPERATIONAL && ring->member_count == 1)
+		marks_clear(t);
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_on_rotation(t, /* serves= */ true, /* is_idle= */ false);
 	t->stall.limits = t->stall.blocks = t->stall.blames = false;
@@ -318,6 +328,35 @@ stall_look(struct totem *t)
 	}
 }
 
+/* A daemon that has started meanwhile must end its promises when the others do.  Each probe names
+ * one slow member, and only with the time that its sender has seen itself. */
+void
+stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
+{
+	const uint32_t slot = (uint32_t) (t->peer[to].paths.answers.asked % t->peer_count);
+	const struct peer *peer = &t->peer[slot];
+
+	probe->blames = t->stall.blames && peer_is_sound(t, to);
+	if (peer->standing == STANDING_GOOD || grade_of(t, slot) != GRADE_SLOW)
+		return;
+	probe->slow_node = peer->node_id;
+	probe->slow_ms = (uint32_t) ((t->now_ns - peer->sick_ns) / MS_NS);
+}
+
+/* The slow node itself finds all others slow, so only a prompt peer is believed. */
+void
+stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
+{
+	const uint32_t slot = peer_slot(t, probe->slow_node);
+	const uint64_t told_ns = probe->slow_ms * MS_NS;
+
+	if (slot == NO_SLOT || t->peer[slot].standing == STANDING_GOOD)
+		return;
+	if (grade_of(t, from) == GRADE_PROMPT && t->now_ns < t->peer[slot].sick_ns + told_ns)
+		t->peer[slot].slow_told_ns = ns_later(t->peer[slot].slow_told_ns,
+		    t->peer[slot].sick_ns + told_ns - t->now_ns);
+}
+
 /* --- D4: promises --- */
 
 uint64_t
@@ -325,7 +364,7 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 {
 	uint64_t until_ns = ns_later(deadline_ns(t, slot), t->now_ns);
 
-	if (cause_is_blame(t->peer[slot].given_up))
+	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE)
 		return 0;
 	/* The member has recovered, and may stay if the ring runs again before it relapses. */
 	if (grade_of(t, slot) == GRADE_PROMPT)
@@ -359,7 +398,8 @@ is_accused(const struct totem *t, uint32_t slot)
 		is_named |= peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.blamed, slot);
 	if (!is_named)
 		return false;
-	return peer->standing != STANDING_GOOD || answers_are_scarce(&peer->paths.answers);
+	return peer->standing != STANDING_GOOD || peer->paths.answers.steady_ns > BRIEF_NS
+	    || answers_are_scarce(&peer->paths.answers);
 }
 
 /* Our side must answer after the time is up, because this node may have been cut off just then. */
@@ -424,8 +464,9 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	const bool keeps_losing = answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
 	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS);
 	const bool stays_slow = is_blamed && answers->trip_ns > BRIEF_NS;
+	/* Another member prolongs the stall in which it was given up. */
 	const bool may_relapse = peer->given_up != TOTEM_CAUSE_NONE
-	    && peer->standing == STANDING_SICK;	/* in the stall that it has caused */
+	    && peer->standing == STANDING_SICK && !members_are_at_worst(t, GRADE_PROMPT);
 
 	if (nodebits_has(&t->ring[t->installed].set, slot) || (is_apart && !is_blamed))
 		return is_apart;

@@ -439,6 +439,10 @@ wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
 	    | probe->patient << 2 | probe->settled << 3 | probe->had_company << 7));
 	buf_put_u64(out, probe->list_hash);
 	buf_put_u64(out, probe->wish_ns);
+	if (probe->slow_node == 0)
+		return;
+	buf_put_u32(out, probe->slow_node);
+	buf_put_u32(out, probe->slow_ms);
 }
 
 /* Later versions may append more. */
@@ -464,9 +468,13 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe)
 		probe->settled = (flags & 8) != 0;
 		probe->had_company = (flags & 0x80) != 0;
 	}
-	if (len >= WIRE_PROBE_BYTES) {
+	if (len >= WIRE_PROBE_WISH_BYTES) {
 		probe->list_hash = buf_get_u64(&in);
 		probe->wish_ns = buf_get_u64(&in);
+	}
+	if (len >= WIRE_PROBE_BYTES) {
+		probe->slow_node = buf_get_u32(&in);
+		probe->slow_ms = buf_get_u32(&in);
 	}
 	return buf_reader_ok(&in);
 }

@@ -26,7 +26,8 @@
 /* follows the ring id of a LEAVE that another process sent for a dead one */
 #define WIRE_LEAVE_DIED		1u
 #define WIRE_PROBE_LEASE_BYTES	51u	/* where the release f4ec21d5 ends */
-#define WIRE_PROBE_BYTES	67u
+#define WIRE_PROBE_WISH_BYTES	67u
+#define WIRE_PROBE_BYTES	75u
 #define WIRE_PATH_BYTES		24u
 #define WIRE_RANGES_MADE	40u	/* a member adds no more to a token */
 #define WIRE_INFO_BYTES_MAX	24576u	/* the commit information of 128 members */
@@ -264,6 +265,7 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint16_t weight;		/* of the sender's ring */
 	bool had_company;		/* the sender has had a fellow member or quorum */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */
+	uint32_t slow_node, slow_ms;	/* it has been slow for so long in the sender's stall */
 };
 
 struct wire_segment {		/* a piece of a wire_commit */
