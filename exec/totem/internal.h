@@ -224,6 +224,7 @@ void stall_restart(struct totem *t);	/* what has happened so far is nobody's fau
 void stall_on_rotation(struct totem *t, bool serves, bool is_idle);
 void stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe);
 void stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe);
+void stall_on_join(struct totem *t, uint32_t slot);
 void stall_on_knock(struct totem *t, uint32_t slot);
 /* Returns the part of that length which we may promise now. */
 uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length);

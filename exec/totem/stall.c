@@ -120,7 +120,8 @@ could_have_quorum(const struct totem *t, struct side side)
 	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
 		return false;
 	if (2 * votes == expected)
-		return side.may_be_half && breaks_tie && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
+		return side.may_be_half && breaks_tie
+		    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
 	return 2 * votes > expected;
 }
 
@@ -201,6 +202,14 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 		if (t->peer[slot].paths.answers.points > 0 && peer_is_member(t, slot))
 			t->peer[slot].paths.answers.cost_ns += charge_ns(t);
 	stall_restart(t);
+}
+
+/* The next sickness of a new member is its first one.  If it is slow, that clock goes on. */
+void
+stall_on_join(struct totem *t, uint32_t slot)
+{
+	if (t->peer[slot].standing == STANDING_SICK)
+		t->peer[slot].standing = STANDING_SLOW;
 }
 
 /* A node that cannot join for a sick member waits too, although the ring may run. */

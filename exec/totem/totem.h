@@ -71,7 +71,7 @@ enum totem_cause {
 	TOTEM_CAUSE_COMMAND,		/* totem_gather() was called */
 	TOTEM_CAUSE_FRAME_SIZE,		/* a frame that has its number no longer fits a path */
 	TOTEM_CAUSE_LOSSY,		/* it lost most probes while the ring stood still */
-	TOTEM_CAUSE_HELD_UP,		/* it was slow, or relapsed, until the deadline of a stall */
+	TOTEM_CAUSE_HELD_UP,		/* it was slow, or relapsed, until the deadline */
 	TOTEM_CAUSE_COUNT
 };
 

@@ -314,7 +314,9 @@ gather_evaluate(struct totem *t)
 	if (peers_lowest(t, &proposal) != SELF
 	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, &proposal)))
 		return;
-	if (t->now_ns >= t->gather.commit_from_ns)
+	/* The pause between attempts may follow the round trip of a node that has gone since. */
+	if (t->now_ns >= t->gather.commit_from_ns
+	    || !nodebits_within(&totem_forming(t)->set, &proposal))
 		commit_begin(t);
 	else if (t->timer[TIMER_JOIN] > t->gather.commit_from_ns)
 		totem_timer_set(t, TIMER_JOIN, t->gather.commit_from_ns);

@@ -261,7 +261,7 @@ recovery_install(struct totem *t)
 		t->peer[slot].unanswered_ns = 0;
 		detector_begin(t, slot);
 		if (!nodebits_has(&recovery->transitional, slot)) {
-			t->peer[slot].standing = STANDING_GOOD;
+			stall_on_join(t, slot);
 			lease_begin(t, slot);
 			detector_ask(t, slot);
 		}
