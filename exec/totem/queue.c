@@ -15,12 +15,8 @@ int
 queue_init(struct queue *queue, size_t size)
 {
 	cs_assert(size > 0 && (size & (size - 1)) == 0);
-	memset(queue, 0, sizeof *queue);
-	queue->memory = malloc(size);
-	if (queue->memory == NULL)
-		return -ENOMEM;
-	queue->size = size;
-	return 0;
+	*queue = (struct queue) { .memory = malloc(size), .size = size };
+	return queue->memory == NULL ? -ENOMEM : 0;
 }
 
 void

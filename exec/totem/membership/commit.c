@@ -388,12 +388,12 @@ asks_anew(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 	    && ask->member[0].epoch > forming->epoch[0];
 }
 
-/* The representative repeats an ASK that this node has answered already. */
+/* This node has answered the ASK about the ring of this message, and waits for INFO. */
 static bool
-is_repeated_ask(struct totem *t, const struct wire_commit *ask)
+has_answered(struct totem *t, const struct wire_commit *message)
 {
 	return t->state == TOTEM_COMMIT && t->commit.asked
-	    && wire_ring_id_equal(&ask->ring, &totem_forming(t)->id);
+	    && wire_ring_id_equal(&message->ring, &totem_forming(t)->id);
 }
 
 /* The representative begins a new ring with the same members, while this node waits for INFO.
@@ -421,7 +421,7 @@ on_ask(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 {
 	struct nodebits set;
 
-	if (is_repeated_ask(t, ask)) {
+	if (has_answered(t, ask)) {
 		ack_send(t);
 		return;
 	}
@@ -463,14 +463,6 @@ info_ack_send(struct totem *t, uint32_t slot, const struct totem_ring_id *ring)
 	t->stats.commit_tx++;
 }
 
-/* This node has answered an ASK, and this is the INFO about the same ring. */
-static bool
-is_awaited_info(struct totem *t, const struct wire_commit *info)
-{
-	return t->state == TOTEM_COMMIT && t->commit.asked && info->info
-	    && wire_ring_id_equal(&info->ring, &totem_forming(t)->id);
-}
-
 /* Does the INFO name the members to which this node has agreed, and limits that it can keep? */
 static bool
 info_fits(struct totem *t, const struct wire_commit *info)
@@ -495,7 +487,7 @@ on_info(struct totem *t, uint32_t slot, const struct wire_commit *info)
 		info_ack_send(t, slot, &info->ring);	/* the first one was lost */
 		return;
 	}
-	if (!is_awaited_info(t, info) || !info_fits(t, info))
+	if (!has_answered(t, info) || !info->info || !info_fits(t, info))
 		return;
 	t->commit.info = true;
 	info_ack_send(t, slot, &info->ring);
