@@ -16,9 +16,20 @@ line_share()		# I
 
 backup_has_begun() { [ "$(wc -l < "$work/backup")" -ge 5 ]; }
 
+# Answers to ARP requests wait behind the backup.  With the short timer of node_new(), the other
+# kernels would give up after 0.3 s, and send nothing to that node.  So they get the default again.
+arp_timers_restore()
+{
+	local i
+	for ((i = 1; i <= node_count; i++)); do
+		in_node "$i" sh -c 'echo 1000 > /proc/sys/net/ipv4/neigh/eth0/retrans_time_ms'
+	done 2> /dev/null
+}
+
 # Returns when the queue has filled.
 backup_start()		# tcp|udp FROM TO
 {
+	arp_timers_restore
 	: > "$work/backup"
 	in_node_exec "$2" "$(program test/cluster/backup)" "$1" 120 "/proc/${ns[$3]}/ns/net" \
 	    "10.77.0.$3" >> "$work/backup" &
