@@ -32,6 +32,12 @@ node_move()		# MILLISECONDS
 	END
 }
 
+# The line to the far node drops what exceeds so many packets in a burst.
+far_queue_set()		# PACKETS
+{
+	in_switch ip link set near txqueuelen "$1" && in_switch ip link set far txqueuelen "$1"
+}
+
 # Called before the daemons start.
 network_prepare()
 {
@@ -42,6 +48,7 @@ network_prepare()
 		plain) offload_end ;;
 		tcp | udp) line_share 1 ;;
 		loss[1-9] | loss[1-9][0-9]) loss "${part#loss}0" ;;
+		queue[1-9]*) far_queue_set "${part#queue}" ;;
 		*bit) lines_limit "$part" ;;
 		*ms) node_move "${part%ms}" ;;
 		*) false ;;
