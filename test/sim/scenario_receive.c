@@ -4,6 +4,7 @@
  * Scenarios with members that get tokens but no messages, or no large ones, and with a member whose
  * messages reach no other node.
  */
+#include "exec/link/link.h"
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
@@ -237,6 +238,26 @@ START_TEST(limit_falls_during_search)
 }
 END_TEST
 
+/* One answer pays for three lost probes.  A member that answers exactly every fourth one must
+ * count as lossy all the same. */
+START_TEST(few_answers_are_lossy)
+{
+	static struct routing routing;
+	struct answers answers = { .asked = 0 };
+
+	for (answers.asked = 1; answers.asked <= 200; answers.asked++) {
+		routing.now_ns = answers.asked * 100 * MS_NS;
+		answers_ask(&routing, &answers);
+		if (answers.asked % 4 != 0)
+			continue;
+		answers_take(&routing, &answers, (uint32_t) (routing.now_ns / US_NS));
+		answers_score(&routing, &answers, answers.asked, routing.now_ns);
+	}
+	routing.last = NULL;
+	ck_assert(answers.is_lossy);
+}
+END_TEST
+
 TCase *
 scenario_receive(void)
 {
@@ -250,5 +271,6 @@ scenario_receive(void)
 	tcase_add_loop_test(tc, large_frames_lost_between_sites, 0, 8);
 	tcase_add_test(tc, large_frames_lost_for_long);
 	tcase_add_loop_test(tc, limit_falls_during_search, 0, 4);
+	tcase_add_test(tc, few_answers_are_lossy);
 	return tc;
 }

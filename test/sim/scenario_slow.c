@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 
+#include "exec/link/link.h"
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
@@ -225,6 +226,71 @@ START_TEST(slow_recovery_ends)
 }
 END_TEST
 
+/* The first answer takes 3 s in both runs.  After a pause the others arrive with it, and behind a
+ * delay each takes as long. */
+START_TEST(pause_is_no_delay)
+{
+	static struct routing routing;
+	struct answers answers = { .asked = 30 };
+	const bool has_paused = _i == 0;
+
+	for (uint64_t number = 1; number <= 20; number++) {
+		const uint64_t sent_ns = 10 * SEC_NS + number * 100 * MS_NS;
+
+		routing.now_ns = has_paused ? 13100 * MS_NS : sent_ns + 3 * SEC_NS;
+		answers_score(&routing, &answers, number, sent_ns);
+	}
+	ck_assert_int_eq(answers_grade(&answers, 0, /* is_overdue= */ false),
+	    has_paused ? GRADE_PROMPT : GRADE_SLOW);
+}
+END_TEST
+
+static struct {
+	uint64_t at_ns;
+	uint32_t count, most;
+} volley;			/* probes of the detector that the first host sends at once */
+
+static enum sim_verdict
+volley_count(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
+{
+	struct wire_header header;
+
+	if (from != 0 || to != 2 || wire_open(data, len, false, &header) != TOTEM_ACCEPTED)
+		return FRAME_PASS;
+	if (header.type != WIRE_PROBE || (header.flags & WIRE_FLAG_PATH) != 0)
+		return FRAME_PASS;
+	volley.count = volley.at_ns == sim->now_ns ? volley.count + 1 : 1;
+	volley.at_ns = sim->now_ns;
+	if (volley.count > volley.most)
+		volley.most = volley.count;
+	return FRAME_PASS;
+}
+
+/* A far member must be sound one round trip after its outage.  Its first answer leaves points for
+ * three more, so these probes must not wait for each other. */
+START_TEST(outage_ends_in_one_trip)
+{
+	struct sim *sim = slow_world(3, 2, 50 * MS_NS, 900);
+
+	sim->timing_default = false;
+	sim->timing.silence_ns = 6 * SEC_NS;
+	for (uint32_t i = 0; i < 3; i++)
+		host_start(sim, &sim->host[i], HOST_MISSING);
+	ck_assert(sim_run_until(sim, sim_settled, 10 * SEC_NS));
+	sim_run_for(sim, 5 * SEC_NS);
+	sim->host[2].deaf = sim->host[2].mute = true;
+	load(sim, 0, 1, 100);
+	sim_run_for(sim, 3 * SEC_NS);
+	sim->host[2].deaf = sim->host[2].mute = false;
+	volley.most = 0;
+	sim->filter = volley_count;
+	sim_run_for(sim, SEC_NS);
+	ck_assert_uint_ge(volley.most, 3);
+	sim->filter = NULL;
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_slow(void)
 {
@@ -239,5 +305,7 @@ scenario_slow(void)
 	tcase_add_loop_test(tc, three_far_nodes, 0, 4);
 	tcase_add_loop_test(tc, overload_ends, 0, 2);
 	tcase_add_loop_test(tc, slow_recovery_ends, 0, 3);
+	tcase_add_loop_test(tc, pause_is_no_delay, 0, 2);
+	tcase_add_test(tc, outage_ends_in_one_trip);
 	return tc;
 }
