@@ -16,6 +16,7 @@
 #define BRIEF_NS	(400 * MS_NS)	/* a quick rotation, and a brief promise */
 #define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
+#define SLOW_ROTATION_NS (1500 * MS_NS)
 #define SLOW_LIMIT_NS	(25 * SEC_NS)
 #define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
 
@@ -181,6 +182,13 @@ charge_ns(const struct totem *t)
 	return t->now_ns >= t->stall.excused_ns + FELT_NS ? t->now_ns - t->stall.excused_ns : 0;
 }
 
+/* Beside members that answer everything, a rotation may take this long and still end a stall. */
+static uint64_t
+slow_rotation_ns(const struct totem *t)
+{
+	return ns_later(t->timing.silence_ns / 2, SLOW_ROTATION_NS);
+}
+
 void
 stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 {
@@ -189,7 +197,7 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 
 	t->stall.rotated_ns = t->now_ns;
 	t->stall.runs = is_quick
-	    || (took_ns < t->timing.silence_ns / 2 && members_are_at_worst(t, GRADE_SLOW));
+	    || (took_ns < slow_rotation_ns(t) && members_are_at_worst(t, GRADE_SLOW));
 	if (!t->stall.runs || !is_idle)
 		t->stall.busy_ns = t->now_ns;
 	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns)
@@ -290,7 +298,7 @@ stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
-	const uint64_t rotation_end_ns = t->stall.rotated_ns + t->timing.silence_ns / 2;
+	const uint64_t rotation_end_ns = t->stall.rotated_ns + slow_rotation_ns(t);
 
 	if (t->peer[slot].standing == STANDING_GOOD)
 		return NEVER;
