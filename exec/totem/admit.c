@@ -34,6 +34,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
 	peer->standing = STANDING_GOOD;
+	peer->told_until_ns = 0;
 	paths_restart(&peer->paths);
 	if (nodebits_has(&totem_installed(t)->set, slot)
 	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&totem_forming(t)->set, slot)))

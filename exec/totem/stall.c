@@ -242,10 +242,8 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 
 	if (standing <= peer->standing)
 		return;
-	if (peer->standing == STANDING_GOOD) {
+	if (peer->standing == STANDING_GOOD)
 		peer->sick_ns = ns_later(t->stall.cleared_ns, from_ns);
-		peer->slow_told_ns = 0;
-	}
 	if (standing == STANDING_SICK)
 		t->stall.marked_ns = ns_later(t->stall.marked_ns, from_ns);
 	peer->standing = standing;
@@ -287,12 +285,9 @@ uint64_t
 stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
-	const uint64_t limit_ns = ns_later(SLOW_LIMIT_NS,
-	    ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
 
-	if (peer->standing == STANDING_GOOD)
-		return t->stall.cleared_ns + limit_ns;
-	return peer->sick_ns + limit_ns - ns_sooner(limit_ns, peer->slow_told_ns);
+	return (peer->standing == STANDING_GOOD ? t->stall.cleared_ns : peer->sick_ns)
+	    + ns_later(SLOW_LIMIT_NS, ns_later(span_ns(t), t->timing.silence_ns / 2 * 3));
 }
 
 static uint64_t
@@ -345,43 +340,49 @@ stall_look(struct totem *t)
 	}
 }
 
-/* A daemon that has started meanwhile must end its promises when the others do.  Each probe names
- * one slow member, and only with the time that its sender has seen itself. */
+/* --- D4: promises --- */
+
+/* A node that has come later must end its promises when the others do.  So each probe names one
+ * member whose deadline is near. */
 void
 stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
 {
-	const uint32_t slot = (uint32_t) (t->peer[to].paths.answers.asked % t->peer_count);
-	const struct peer *peer = &t->peer[slot];
-
 	probe->blames = t->stall.blames && peer_is_sound(t, to);
-	if (peer->standing == STANDING_GOOD || grade_of(t, slot) != GRADE_SLOW)
-		return;
-	probe->slow_node = peer->node_id;
-	probe->slow_ms = (uint32_t) ((t->now_ns - peer->sick_ns) / MS_NS);
+	for (size_t i = 0; i < t->peer_count && t->stall.limits && probe->sick_node == 0; i++) {
+		const uint32_t slot = (uint32_t) ((t->peer[to].paths.answers.asked + i)
+		    % t->peer_count);
+		const uint64_t rest_ns = ns_later(deadline_ns(t, slot), t->now_ns) - t->now_ns;
+
+		if (slot == SELF || !peer_is_member(t, slot) || rest_ns > lease_length_ns(t, slot))
+			continue;
+		probe->sick_node = t->peer[slot].node_id;
+		probe->sick_ms = (uint32_t) (rest_ns / MS_NS);
+	}
 }
 
-/* The slow node itself finds all others slow, so only a prompt peer is believed. */
+/* A sick node finds all others sick, so only a prompt peer is believed. */
 void
 stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
 {
-	const uint32_t slot = peer_slot(t, probe->slow_node);
-	const uint64_t told_ns = probe->slow_ms * MS_NS;
+	const uint32_t slot = peer_slot(t, probe->sick_node);
+	const uint64_t told_ns = t->now_ns + probe->sick_ms * MS_NS;
 
-	if (slot == NO_SLOT || t->peer[slot].standing == STANDING_GOOD)
+	if (slot == NO_SLOT || slot == SELF || grade_of(t, from) != GRADE_PROMPT)
 		return;
-	if (grade_of(t, from) == GRADE_PROMPT && t->now_ns < t->peer[slot].sick_ns + told_ns)
-		t->peer[slot].slow_told_ns = ns_later(t->peer[slot].slow_told_ns,
-		    t->peer[slot].sick_ns + told_ns - t->now_ns);
+	if (t->now_ns < t->peer[slot].told_until_ns && told_ns > t->peer[slot].told_ns + BRIEF_NS)
+		return;
+	t->peer[slot].told_ns = told_ns;
+	t->peer[slot].told_until_ns = t->now_ns + probing_ns(t);
 }
-
-/* --- D4: promises --- */
 
 uint64_t
 stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 {
-	uint64_t until_ns = ns_later(deadline_ns(t, slot), t->now_ns);
+	const struct peer *peer = &t->peer[slot];
+	const uint64_t told_ns = t->now_ns < peer->told_until_ns ? peer->told_ns : NEVER;
+	uint64_t until_ns = ns_later(ns_sooner(deadline_ns(t, slot), told_ns), t->now_ns);
 
-	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE)
+	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return 0;
 	/* The member has recovered, and may stay if the ring runs again before it relapses. */
 	if (grade_of(t, slot) == GRADE_PROMPT)

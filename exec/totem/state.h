@@ -132,7 +132,7 @@ struct peer {
 	struct wire_probe withheld;	/* its last probe, if that got no full promise */
 	enum standing standing;
 	uint64_t sick_ns;	/* when its standing ceased to be good */
-	uint64_t slow_told_ns;	/* for so long before that, others have found it slow */
+	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
 	uint64_t cleared_ns;	/* when a verdict on it was last withdrawn */
 	uint32_t probes_sent;	/* since it is suspected */

@@ -439,10 +439,10 @@ wire_probe_put(struct buf_writer *out, const struct wire_probe *probe)
 	    | probe->patient << 2 | probe->settled << 3 | probe->had_company << 7));
 	buf_put_u64(out, probe->list_hash);
 	buf_put_u64(out, probe->wish_ns);
-	if (probe->slow_node == 0)
+	if (probe->sick_node == 0)
 		return;
-	buf_put_u32(out, probe->slow_node);
-	buf_put_u32(out, probe->slow_ms);
+	buf_put_u32(out, probe->sick_node);
+	buf_put_u32(out, probe->sick_ms);
 }
 
 /* Later versions may append more. */
@@ -473,8 +473,8 @@ wire_probe_get(const uint8_t *body, size_t len, struct wire_probe *probe)
 		probe->wish_ns = buf_get_u64(&in);
 	}
 	if (len >= WIRE_PROBE_BYTES) {
-		probe->slow_node = buf_get_u32(&in);
-		probe->slow_ms = buf_get_u32(&in);
+		probe->sick_node = buf_get_u32(&in);
+		probe->sick_ms = buf_get_u32(&in);
 	}
 	return buf_reader_ok(&in);
 }

@@ -265,7 +265,7 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint16_t weight;		/* of the sender's ring */
 	bool had_company;		/* the sender has had a fellow member or quorum */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */
-	uint32_t slow_node, slow_ms;	/* it has been slow for so long in the sender's stall */
+	uint32_t sick_node, sick_ms;	/* the sender's deadline for that node comes then */
 };
 
 struct wire_segment {		/* a piece of a wire_commit */
