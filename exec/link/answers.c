@@ -14,9 +14,8 @@
 #define WORSE_LEAD		8
 #define STANDING_FACTOR		3u
 #define SLOW_NS			(100 * MS_NS)
-#define SHAKY_QUESTIONS		0xffffffu	/* the last 24 */
-#define SHAKY_LOST		12
-#define SHAKY_GAPS		3
+#define SHARE_ANSWERS		16u	/* over which gap_share is smoothed */
+#define SHAKY_SHARE		400u
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
@@ -106,7 +105,11 @@ void
 answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns)
 {
 	cs_assert(number <= a->asked && sent_ns <= r->now_ns);
+	if (number > a->answered + 1)
+		a->gap_ns = r->now_ns;
 	if (number > a->answered) {
+		a->gap_share += (number > a->answered + 1 ? 1000 / SHARE_ANSWERS : 0)
+		    - a->gap_share / SHARE_ANSWERS;
 		a->points += ns_sooner(number - a->answered - 1, ANSWERS_GAP_POINTS)
 		    * loss_points(a);
 		a->answered = number;
@@ -152,24 +155,14 @@ answers_are_few(const struct answers *a)
 	return lost >= answered + FEW_LEAD;
 }
 
-/* One outage loses many questions too, but in a row. */
-static bool
-is_shaky(uint64_t lost)
-{
-	return __builtin_popcountll(lost) >= SHAKY_LOST
-	    && __builtin_popcountll(lost & ~(lost >> 1)) >= SHAKY_GAPS;
-}
-
 enum grade
 answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue)
 {
-	const uint64_t lost = a->missed & (a->missed + 1) & SHAKY_QUESTIONS;
-
 	if (a->is_lossy)
 		return GRADE_LOSSY;
 	if (is_overdue)
 		return a->points > 0 ? GRADE_LOSSY : GRADE_SILENT;
-	if (lost != 0 && is_shaky(lost & answers_since(a, since_ns)))
+	if (a->gap_share >= SHAKY_SHARE && a->gap_ns > since_ns)
 		return GRADE_SHAKY;
 	return a->steady_ns >= SLOW_NS ? GRADE_SLOW : GRADE_PROMPT;
 }

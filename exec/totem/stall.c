@@ -379,7 +379,9 @@ uint64_t
 stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 {
 	const struct peer *peer = &t->peer[slot];
-	const uint64_t told_ns = t->now_ns < peer->told_until_ns ? peer->told_ns : NEVER;
+	const bool is_prompt = grade_of(t, slot) == GRADE_PROMPT && peer->paths.answers.points == 0;
+	const uint64_t told_ns = !is_prompt && t->now_ns < peer->told_until_ns ? peer->told_ns
+	    : NEVER;
 	uint64_t until_ns = ns_later(ns_sooner(deadline_ns(t, slot), told_ns), t->now_ns);
 
 	if (peer->given_up != TOTEM_CAUSE_NONE)
