@@ -212,11 +212,11 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 	stall_restart(t);
 }
 
-/* The next sickness of a new member is its first one.  If it is slow, that clock goes on. */
+/* A node that joins in good health may fall sick once more.  If it is slow, that clock goes on. */
 void
 stall_on_join(struct totem *t, uint32_t slot)
 {
-	if (t->peer[slot].standing == STANDING_SICK)
+	if (t->peer[slot].standing == STANDING_SICK && grade_of(t, slot) <= GRADE_SLOW)
 		t->peer[slot].standing = STANDING_SLOW;
 }
 
