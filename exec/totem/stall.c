@@ -40,8 +40,8 @@ static uint64_t
 answer_due_ns(const struct totem *t, uint32_t slot)
 {
 	const struct paths *paths = &t->peer[slot].paths;
-	/* In a recovery, a probe may wait behind the old frames of a whole rotation. */
-	const uint64_t queued_ns = t->state == TOTEM_RECOVERY ? t->stats.rotation_ns : 0;
+	/* In a change, a probe may wait behind the old frames of a whole rotation. */
+	const uint64_t queued_ns = t->state != TOTEM_OPERATIONAL ? t->stats.rotation_ns : 0;
 
 	return sound_ns(t, slot) + probing_ns(t) / 4 * 3 + queued_ns
 	    + ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
@@ -150,8 +150,11 @@ may_act(const struct totem *t, struct side side)
 static void
 marks_clear(struct totem *t)
 {
-	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++)
+	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++) {
 		t->peer[slot].standing = STANDING_GOOD;
+		if (peer_is_member(t, slot))
+			t->peer[slot].told_until_ns = 0;
+	}
 	t->stall.has_marks = t->stall.limits = t->stall.blocks = false;
 	t->stall.cleared_ns = t->stall.marked_ns = t->stall.excused_ns = t->now_ns;
 }
@@ -369,8 +372,12 @@ stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
 
 	if (slot == NO_SLOT || slot == SELF || grade_of(t, from) != GRADE_PROMPT)
 		return;
+	/* The ring has just run with that member, and the sender is about to see that too. */
+	if (peer_is_member(t, slot) && t->now_ns < t->stall.since_ns + BRIEF_NS)
+		return;
 	if (t->now_ns < t->peer[slot].told_until_ns && told_ns > t->peer[slot].told_ns + BRIEF_NS)
 		return;
+	t->stall.has_marks = true;
 	t->peer[slot].told_ns = told_ns;
 	t->peer[slot].told_until_ns = t->now_ns + probing_ns(t);
 }
@@ -379,9 +386,7 @@ uint64_t
 stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 {
 	const struct peer *peer = &t->peer[slot];
-	const bool is_prompt = grade_of(t, slot) == GRADE_PROMPT && peer->paths.answers.points == 0;
-	const uint64_t told_ns = !is_prompt && t->now_ns < peer->told_until_ns ? peer->told_ns
-	    : NEVER;
+	const uint64_t told_ns = t->now_ns < peer->told_until_ns ? peer->told_ns : NEVER;
 	uint64_t until_ns = ns_later(ns_sooner(deadline_ns(t, slot), told_ns), t->now_ns);
 
 	if (peer->given_up != TOTEM_CAUSE_NONE)
@@ -488,7 +493,7 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	const bool may_relapse = peer->given_up != TOTEM_CAUSE_NONE
 	    && peer->standing == STANDING_SICK && !members_are_at_worst(t, GRADE_PROMPT);
 
-	if (nodebits_has(&t->ring[t->installed].set, slot) || (is_apart && !is_blamed))
+	if (!is_blamed && (is_apart || nodebits_has(&t->ring[t->installed].set, slot)))
 		return is_apart;
 	if (!is_apart && !keeps_losing && !stays_slow && !may_relapse && !is_accused(t, slot))
 		return false;
