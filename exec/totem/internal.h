@@ -211,6 +211,29 @@ void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
 void detector_clear(struct totem *t, uint32_t slot);
 
+/* side.c */
+#define QUICK_NS	(400 * MS_NS)	/* a quick rotation */
+#define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
+
+struct side {			/* this node and the sound peers that count against `without` */
+	uint32_t without;
+	bool only_members, only_better;
+	bool may_be_half;
+	uint64_t since_ns;	/* They have answered since then. */
+};
+
+uint64_t probing_ns(const struct totem *t);
+uint64_t peer_sound_ns(const struct totem *t, uint32_t slot);	/* when it last was sound */
+uint64_t peer_due_ns(const struct totem *t, uint32_t slot);	/* its next sound answer */
+enum grade peer_grade(const struct totem *t, uint32_t slot);
+bool peer_is_sound(const struct totem *t, uint32_t slot);
+bool could_have_quorum(const struct totem *t, struct side side);
+bool may_act(const struct totem *t, struct side side);	/* against `side.without` */
+uint64_t peers_votes(const struct totem *t, struct nodebits set);
+/* Whether we and our sound peers have a strict majority of the votes without that one. */
+bool members_outvote(const struct totem *t, uint32_t other);
+bool peers_outvote(const struct totem *t, uint32_t other);
+
 /* stall.c */
 static inline bool
 cause_is_blame(enum totem_cause cause)
@@ -231,13 +254,8 @@ uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 uint64_t stall_slow_deadline_ns(const struct totem *t, uint32_t slot);
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
-bool peer_is_sound(const struct totem *t, uint32_t slot);
 bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
-uint64_t peers_votes(const struct totem *t, struct nodebits set);
-/* Whether we and our sound peers have a strict majority of the votes without that one. */
-bool members_outvote(const struct totem *t, uint32_t other);
-bool peers_outvote(const struct totem *t, uint32_t other);
 
 /* info.c */
 void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */

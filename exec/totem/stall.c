@@ -13,137 +13,10 @@
  */
 #include "exec/totem/internal.h"
 
-#define BRIEF_NS	(400 * MS_NS)	/* a quick rotation, and a brief promise */
 #define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
 #define SLOW_ROTATION_NS (1500 * MS_NS)
 #define SLOW_LIMIT_NS	(25 * SEC_NS)
-#define OUTSIDE_NS	SEC_NS		/* nodes outside the ring are probed twice in this time */
-
-/* --- grades --- */
-
-/* Five probes fit into this time, unless the ring is large and tolerates little silence. */
-static uint64_t
-probing_ns(const struct totem *t)
-{
-	return ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + BRIEF_NS);
-}
-
-/* A ring that runs stands for the sound answers of all its members. */
-static uint64_t
-sound_ns(const struct totem *t, uint32_t slot)
-{
-	return ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
-}
-
-static uint64_t
-answer_due_ns(const struct totem *t, uint32_t slot)
-{
-	const struct paths *paths = &t->peer[slot].paths;
-	/* In a change, a probe may wait behind the old frames of a whole rotation. */
-	const uint64_t queued_ns = t->state != TOTEM_OPERATIONAL ? t->stats.rotation_ns : 0;
-
-	return sound_ns(t, slot) + probing_ns(t) / 4 * 3 + queued_ns
-	    + ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
-}
-
-static enum grade
-grade_of(const struct totem *t, uint32_t slot)
-{
-	return answers_grade(&t->peer[slot].paths.answers, t->stall.since_ns,
-	    /* is_overdue= */ t->now_ns >= answer_due_ns(t, slot));
-}
-
-bool
-peer_is_sound(const struct totem *t, uint32_t slot)
-{
-	const struct answers *answers = &t->peer[slot].paths.answers;
-
-	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || answers->is_lossy)
-		return false;
-	if (peer_is_member(t, slot))
-		return t->now_ns < answer_due_ns(t, slot);
-	return answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
-}
-
-/* --- D7: who may act --- */
-
-struct side {			/* this node and the sound peers that count against `without` */
-	uint32_t without;
-	bool only_members, only_better;
-	bool may_be_half;
-	uint64_t since_ns;	/* They have answered since then. */
-};
-
-uint64_t
-peers_votes(const struct totem *t, struct nodebits set)
-{
-	uint64_t votes = 0;
-
-	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
-		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
-	return votes;
-}
-
-static bool
-is_on_side(const struct totem *t, uint32_t slot, struct side side)
-{
-	const struct answers *answers = &t->peer[slot].paths.answers;
-
-	if (slot == side.without || !peer_is_sound(t, slot) || sound_ns(t, slot) < side.since_ns)
-		return false;
-	/* A node that loses many answers of all is the sick one, although some seem sound. */
-	if (answers_lack(answers, ANSWERS_KEPT * 3 / 8))
-		return false;
-	if (side.only_members && !peer_is_member(t, slot))
-		return false;
-	if (!side.only_better)
-		return true;
-	return answers_stand_out(&t->peer[side.without].paths.answers, answers,
-	    /* by_delay= */ grade_of(t, side.without) == GRADE_SLOW);
-}
-
-static bool
-could_have_quorum(const struct totem *t, struct side side)
-{
-	const uint64_t expected = t->stall.expected_votes != 0 ? t->stall.expected_votes
-	    : t->peer_count;
-	uint64_t votes = t->peer[SELF].votes;
-	bool breaks_tie = t->stall.tie_node == t->config.node_id;
-
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		if (!is_on_side(t, slot, side))
-			continue;
-		votes += t->peer[slot].votes;
-		breaks_tie |= t->stall.tie_node == t->peer[slot].node_id;
-	}
-	/* The sick node may have most votes itself, so it needs a peer where there can be one. */
-	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
-		return false;
-	if (2 * votes == expected)
-		return side.may_be_half && breaks_tie
-		    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
-	return 2 * votes > expected;
-}
-
-bool
-peers_outvote(const struct totem *t, uint32_t other)
-{
-	return could_have_quorum(t, (struct side) { .without = other });
-}
-
-bool
-members_outvote(const struct totem *t, uint32_t other)
-{
-	return could_have_quorum(t, (struct side) { .without = other, .only_members = true });
-}
-
-static bool
-may_act(const struct totem *t, struct side side)
-{
-	side.only_better = true;
-	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && could_have_quorum(t, side);
-}
 
 /* --- D1 to D3: the stall, its marks and its deadline --- */
 
@@ -172,7 +45,7 @@ members_are_at_worst(const struct totem *t, enum grade grade)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!peer_is_member(t, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
 			continue;
-		if (grade_of(t, slot) > grade || t->peer[slot].paths.answers.points > 0)
+		if (peer_grade(t, slot) > grade || t->peer[slot].paths.answers.points > 0)
 			return false;
 	}
 	return true;
@@ -196,7 +69,7 @@ void
 stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 {
 	const uint64_t took_ns = t->now_ns - t->stall.rotated_ns;
-	const bool is_quick = took_ns <= ns_later(BRIEF_NS, 2 * paced_ask_ns(t));
+	const bool is_quick = took_ns <= ns_later(QUICK_NS, 2 * paced_ask_ns(t));
 
 	t->stall.rotated_ns = t->now_ns;
 	t->stall.runs = is_quick
@@ -219,7 +92,7 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 void
 stall_on_join(struct totem *t, uint32_t slot)
 {
-	if (t->peer[slot].standing == STANDING_SICK && grade_of(t, slot) <= GRADE_SLOW)
+	if (t->peer[slot].standing == STANDING_SICK && peer_grade(t, slot) <= GRADE_SLOW)
 		t->peer[slot].standing = STANDING_SLOW;
 }
 
@@ -240,7 +113,7 @@ static void
 standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 {
 	struct peer *peer = &t->peer[slot];
-	const uint64_t from_ns = ns_later(sound_ns(t, slot), t->now_ns - ns_sooner(t->now_ns,
+	const uint64_t from_ns = ns_later(peer_sound_ns(t, slot), t->now_ns - ns_sooner(t->now_ns,
 	    probing_ns(t)));
 
 	if (standing <= peer->standing)
@@ -258,7 +131,7 @@ static void
 peer_look(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
-	const enum grade grade = grade_of(t, slot);
+	const enum grade grade = peer_grade(t, slot);
 
 	/* A daemon that has just started also gives promises to nodes that are no members yet. */
 	if (!peer_is_member(t, slot) && peer->lease.given_ns <= t->now_ns)
@@ -300,7 +173,7 @@ deadline_ns(const struct totem *t, uint32_t slot)
 
 	if (t->peer[slot].standing == STANDING_GOOD)
 		return NEVER;
-	if (grade_of(t, slot) != GRADE_SLOW)
+	if (peer_grade(t, slot) != GRADE_SLOW)
 		return t->peer[slot].standing == STANDING_SICK ? t->stall.marked_ns + span_ns(t)
 		    : NEVER;
 	/* The programs are served again.  Other members may have seen the stall end already, and
@@ -370,12 +243,12 @@ stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
 	const uint32_t slot = peer_slot(t, probe->sick_node);
 	const uint64_t told_ns = t->now_ns + probe->sick_ms * MS_NS;
 
-	if (slot == NO_SLOT || slot == SELF || grade_of(t, from) != GRADE_PROMPT)
+	if (slot == NO_SLOT || slot == SELF || peer_grade(t, from) != GRADE_PROMPT)
 		return;
 	/* The ring has just run with that member, and the sender is about to see that too. */
-	if (peer_is_member(t, slot) && t->now_ns < t->stall.since_ns + BRIEF_NS)
+	if (peer_is_member(t, slot) && t->now_ns < t->stall.since_ns + QUICK_NS)
 		return;
-	if (t->now_ns < t->peer[slot].told_until_ns && told_ns > t->peer[slot].told_ns + BRIEF_NS)
+	if (t->now_ns < t->peer[slot].told_until_ns && told_ns > t->peer[slot].told_ns + QUICK_NS)
 		return;
 	t->stall.has_marks = true;
 	t->peer[slot].told_ns = told_ns;
@@ -392,7 +265,7 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return 0;
 	/* The member has recovered, and may stay if the ring runs again before it relapses. */
-	if (grade_of(t, slot) == GRADE_PROMPT)
+	if (peer_grade(t, slot) == GRADE_PROMPT)
 		until_ns = ns_later(until_ns, t->now_ns + probing_ns(t));
 	if (until_ns - t->now_ns >= length)
 		return length;
@@ -423,7 +296,7 @@ is_accused(const struct totem *t, uint32_t slot)
 		is_named |= peer_row_fresh(t, i) && nodebits_has(&t->peer[i].row.blamed, slot);
 	if (!is_named)
 		return false;
-	return peer->standing != STANDING_GOOD || peer->paths.answers.steady_ns > BRIEF_NS
+	return peer->standing != STANDING_GOOD || peer->paths.answers.steady_ns > QUICK_NS
 	    || answers_are_scarce(&peer->paths.answers);
 }
 
@@ -438,18 +311,18 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 
 	/* A member that returns from a silence needs a moment to answer. */
 	if (!nodebits_has(&t->ring[t->installed].set, slot)
-	    || t->now_ns < peer->cleared_ns + BRIEF_NS)
+	    || t->now_ns < peer->cleared_ns + QUICK_NS)
 		return false;
 	if (is_accused(t, slot))
 		return may_act(t, side);
 	if (t->now_ns < t->stall.since_ns + FELT_NS)
 		return false;
-	grade = grade_of(t, slot);
+	grade = peer_grade(t, slot);
 	if (grade == GRADE_PROMPT)
 		return false;
 	side.since_ns = deadline_ns(t, slot);
 	if (grade == GRADE_SILENT)
-		side.since_ns = ns_later(side.since_ns, answer_due_ns(t, slot));
+		side.since_ns = ns_later(side.since_ns, peer_due_ns(t, slot));
 	if (t->now_ns >= side.since_ns)
 		return may_act(t, side);
 	if (peer->paths.answers.cost_ns == 0 || charge_ns(t) == 0 || cost_ns < span_ns(t))
@@ -488,7 +361,7 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	const bool is_blamed = cause_is_blame(peer->given_up);
 	const bool keeps_losing = answers->is_lossy || (answers->points > ANSWERS_GAP_POINTS
 	    && t->now_ns >= answers->sound_ns + OUTSIDE_NS);
-	const bool stays_slow = is_blamed && answers->trip_ns > BRIEF_NS;
+	const bool stays_slow = is_blamed && answers->trip_ns > QUICK_NS;
 	/* Another member prolongs the stall in which it was given up. */
 	const bool may_relapse = peer->given_up != TOTEM_CAUSE_NONE
 	    && peer->standing == STANDING_SICK && !members_are_at_worst(t, GRADE_PROMPT);
@@ -499,22 +372,4 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 		return false;
 	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed })
 	    && !peer_has_stronger_ring(t, slot);
-}
-
-void
-totem_votes_set(struct totem *t, uint32_t expected_votes, const uint32_t *node_ids,
-    const uint32_t *votes, size_t count)
-{
-	t->stall.expected_votes = expected_votes;
-	for (size_t slot = 0; slot < t->peer_count && !t->config.learn_peers; slot++)
-		t->peer[slot].votes = count == 0;
-	for (size_t i = 0; i < count; i++)
-		if (peer_slot(t, node_ids[i]) != NO_SLOT)
-			t->peer[peer_slot(t, node_ids[i])].votes = votes[i];
-}
-
-void
-totem_tie_set(struct totem *t, uint32_t node_id)
-{
-	t->stall.tie_node = node_id;
 }

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Grades the peers by their answers, and finds whether this node and its sound peers could have
+ * quorum without another node (D7 of stall.c).  A sick node has no sound peers, so it never acts.
+ */
+#include "exec/totem/internal.h"
+
+/* --- grades --- */
+
+/* Five probes fit into this time, unless the ring is large and tolerates little silence. */
+uint64_t
+probing_ns(const struct totem *t)
+{
+	return ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + QUICK_NS);
+}
+
+/* A ring that runs stands for the sound answers of all its members. */
+uint64_t
+peer_sound_ns(const struct totem *t, uint32_t slot)
+{
+	return ns_later(t->stall.since_ns, t->peer[slot].paths.answers.sound_ns);
+}
+
+uint64_t
+peer_due_ns(const struct totem *t, uint32_t slot)
+{
+	const struct paths *paths = &t->peer[slot].paths;
+	/* In a change, a probe may wait behind the old frames of a whole rotation. */
+	const uint64_t queued_ns = t->state != TOTEM_OPERATIONAL ? t->stats.rotation_ns : 0;
+
+	return peer_sound_ns(t, slot) + probing_ns(t) / 4 * 3 + queued_ns
+	    + ns_later(paths->answers.steady_ns, paths->distance.round_trip_ns);
+}
+
+enum grade
+peer_grade(const struct totem *t, uint32_t slot)
+{
+	return answers_grade(&t->peer[slot].paths.answers, t->stall.since_ns,
+	    /* is_overdue= */ t->now_ns >= peer_due_ns(t, slot));
+}
+
+bool
+peer_is_sound(const struct totem *t, uint32_t slot)
+{
+	const struct answers *answers = &t->peer[slot].paths.answers;
+
+	if (t->peer[slot].given_up != TOTEM_CAUSE_NONE || answers->is_lossy)
+		return false;
+	if (peer_is_member(t, slot))
+		return t->now_ns < peer_due_ns(t, slot);
+	return answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
+}
+
+/* --- sides --- */
+
+uint64_t
+peers_votes(const struct totem *t, struct nodebits set)
+{
+	uint64_t votes = 0;
+
+	for (uint32_t slot = SELF; slot < t->peer_count; slot++)
+		votes += nodebits_has(&set, slot) ? t->peer[slot].votes : 0;
+	return votes;
+}
+
+static bool
+is_on_side(const struct totem *t, uint32_t slot, struct side side)
+{
+	const struct answers *answers = &t->peer[slot].paths.answers;
+
+	if (slot == side.without || !peer_is_sound(t, slot))
+		return false;
+	if (peer_sound_ns(t, slot) < side.since_ns)
+		return false;
+	/* A node that loses many answers of all is the sick one, although some seem sound. */
+	if (answers_lack(answers, ANSWERS_KEPT * 3 / 8))
+		return false;
+	if (side.only_members && !peer_is_member(t, slot))
+		return false;
+	if (!side.only_better)
+		return true;
+	return answers_stand_out(&t->peer[side.without].paths.answers, answers,
+	    /* by_delay= */ peer_grade(t, side.without) == GRADE_SLOW);
+}
+
+bool
+could_have_quorum(const struct totem *t, struct side side)
+{
+	const uint64_t expected = t->stall.expected_votes != 0 ? t->stall.expected_votes
+	    : t->peer_count;
+	uint64_t votes = t->peer[SELF].votes;
+	bool breaks_tie = t->stall.tie_node == t->config.node_id;
+
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!is_on_side(t, slot, side))
+			continue;
+		votes += t->peer[slot].votes;
+		breaks_tie |= t->stall.tie_node == t->peer[slot].node_id;
+	}
+	/* The sick node may have most votes itself, so it needs a peer where there can be one. */
+	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
+		return false;
+	if (2 * votes == expected)
+		return side.may_be_half && breaks_tie
+		    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE;
+	return 2 * votes > expected;
+}
+
+bool
+peers_outvote(const struct totem *t, uint32_t other)
+{
+	return could_have_quorum(t, (struct side) { .without = other });
+}
+
+bool
+members_outvote(const struct totem *t, uint32_t other)
+{
+	return could_have_quorum(t, (struct side) { .without = other, .only_members = true });
+}
+
+bool
+may_act(const struct totem *t, struct side side)
+{
+	side.only_better = true;
+	return totem_ring_level(t) >= TOTEM_LEVEL_BOUNDS && could_have_quorum(t, side);
+}
+
+void
+totem_votes_set(struct totem *t, uint32_t expected_votes, const uint32_t *node_ids,
+    const uint32_t *votes, size_t count)
+{
+	t->stall.expected_votes = expected_votes;
+	for (size_t slot = 0; slot < t->peer_count && !t->config.learn_peers; slot++)
+		t->peer[slot].votes = count == 0;
+	for (size_t i = 0; i < count; i++)
+		if (peer_slot(t, node_ids[i]) != NO_SLOT)
+			t->peer[peer_slot(t, node_ids[i])].votes = votes[i];
+}
+
+void
+totem_tie_set(struct totem *t, uint32_t node_id)
+{
+	t->stall.tie_node = node_id;
+}
