@@ -366,6 +366,26 @@ promises_check(struct run *run, const struct host *giver)
 	}
 }
 
+/* A promise outlasts its lease at each moment, and not only when the holder is excluded. */
+static void
+promises_cover_check(struct run *run, const struct host *giver)
+{
+	const uint64_t now_ns = host_clock(run->sim, giver);
+
+	for (uint32_t slot = 1; slot < run->day->nodes; slot++) {
+		const struct totem_promise *promise = &giver->kept.promises.entry[slot];
+		const struct host *holder = network_find(run->sim, promise->node_id);
+
+		if (holder == NULL || holder->totem == NULL)
+			continue;
+		CHECKED("bound 7: a promise outlasts its lease");
+		if (totem_lease_ns(holder->totem, giver->node_id) > host_clock(run->sim, holder)
+		    + (ns_later(promise->until_ns, now_ns) - now_ns))
+			FAIL(run, "bound 7: the lease of node %u outlasts the promise of node %u",
+			    holder->node_id, giver->node_id);
+	}
+}
+
 static void
 checks_count(const struct run *run, const struct patient *patient)
 {
@@ -397,5 +417,6 @@ members_check(struct run *run)
 		rings_check(run, i);
 		leases_check(run, host);
 		promises_check(run, host);
+		promises_cover_check(run, host);
 	}
 }
