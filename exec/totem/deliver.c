@@ -17,15 +17,12 @@
  */
 #include "exec/totem/internal.h"
 
-enum mode { MODE_NORMAL, MODE_OLD_REGULAR, MODE_OLD_TRANSITIONAL };
-
 static bool
-safe_blocks(const struct totem *t, const struct ring *ring, enum mode mode, uint8_t flags,
-    uint32_t seq)
+safe_blocks(const struct totem *t, const struct ring *ring, uint8_t flags, uint32_t seq)
 {
-	if ((flags & WIRE_CHUNK_SAFE) == 0 || mode == MODE_OLD_TRANSITIONAL)
+	if ((flags & WIRE_CHUNK_SAFE) == 0 || t->recovery.phase == INSTALL_OLD_TRANSITIONAL)
 		return false;
-	if (mode == MODE_OLD_REGULAR && seq_le(seq, t->recovery.safe_max))
+	if (t->recovery.phase == INSTALL_OLD_REGULAR && seq_le(seq, t->recovery.safe_max))
 		return false;
 	return seq_lt(ring->safe, seq);
 }
@@ -47,57 +44,45 @@ assemble(struct assembly *assembly, const struct wire_chunk *chunk, const uint8_
 	}
 	if (first) {
 		assembly->active = true;
-		assembly->overflow = false;
 		assembly->len = 0;
 	}
-	if (!assembly->active)
-		return false;	/* the beginning of the message was lost with an earlier ring */
+	/* No correct member sends a message that long, and all nodes drop it alike. */
 	if (chunk->len > assembly->size - assembly->len)
-		/* no correct member sends a message that long, and all nodes drop it alike */
-		assembly->overflow = true;
-	if (!assembly->overflow) {
-		memcpy(assembly->memory + assembly->len, chunk->data, chunk->len);
-		assembly->len += chunk->len;
-	}
-	if (!last)
-		return false;
-	assembly->active = false;
+		assembly->active = false;
+	if (!assembly->active)
+		return false;	/* The beginning may also have been lost with an earlier ring. */
+	memcpy(assembly->memory + assembly->len, chunk->data, chunk->len);
+	assembly->len += chunk->len;
+	assembly->active = !last;
 	*ret_data = assembly->memory;
 	*ret_len = assembly->len;
-	return !assembly->overflow;
-}
-
-static uint64_t
-incarnation_of(const struct ring *ring, uint32_t node_id)
-{
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->member[i].node_id == node_id)
-			return ring->member[i].incarnation;
-	return 0;
+	return last;
 }
 
 /* Only the transitional configuration reads on behind a missing frame. */
 static uint32_t
-last_readable(const struct ring *ring, enum mode mode)
+last_readable(const struct totem *t, const struct ring *ring)
 {
-	return mode == MODE_OLD_TRANSITIONAL ? ring->store.high : ring->line;
+	return t->recovery.phase == INSTALL_OLD_TRANSITIONAL ? ring->store.high : ring->line;
 }
 
+/* Whether this frame of that member is dropped, because an earlier frame is lost. */
 static bool
-behind_gap(struct totem *t, struct ring *ring, enum mode mode, uint32_t slot)
+behind_gap(const struct totem *t, const struct ring *ring, uint32_t seq, uint32_t slot)
 {
-	return mode == MODE_OLD_TRANSITIONAL && seq_lt(ring->line, ring->read_seq)
-	    && !nodebits_has(&t->recovery.transitional, slot)
+	return seq_lt(ring->line, seq) && !nodebits_has(&t->recovery.transitional, slot)
 	    && !nodebits_has(&ring->obliged, slot);
 }
 
 static void
-message_output(struct totem *t, struct ring *ring, const struct store_frame *frame, bool safe,
+message_output(struct totem *t, struct ring *ring, uint32_t slot, bool safe,
     struct totem_output *ret)
 {
+	const struct totem_member *origin = &ring->member[circuit_index(ring, slot)];
+
 	ret->kind = TOTEM_DELIVER;
-	ret->origin = frame->origin;
-	ret->origin_incarnation = incarnation_of(ring, frame->origin);
+	ret->origin = origin->node_id;
+	ret->origin_incarnation = origin->incarnation;
 	ret->guarantee = safe ? TOTEM_SAFE : TOTEM_AGREED;
 	ret->seq = ring->read_seq;
 	t->stats.message_rx++;
@@ -139,7 +124,7 @@ run_take(struct totem *t, struct ring *ring, uint32_t origin, const struct wire_
 	}
 	if (len > TOTEM_MESSAGE_BYTES_MAX)
 		return RUN_BROKEN;
-	if (safe_blocks(t, ring, MODE_NORMAL, chunk.flags, seq))
+	if (safe_blocks(t, ring, chunk.flags, seq))
 		return RUN_OPEN;
 	ring->read_seq = seq;
 	ring->read_offset = offset;
@@ -165,9 +150,9 @@ totem_join(struct totem *t, struct totem_output *output)
 
 /* Reads the ring's frames up to the end of the next message that may be delivered. */
 static bool
-message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_output *ret)
+message_next(struct totem *t, struct ring *ring, struct totem_output *ret)
 {
-	while (seq_le(ring->read_seq, last_readable(ring, mode))) {
+	while (seq_le(ring->read_seq, last_readable(t, ring))) {
 		const struct store_frame frame = store_get(&ring->store, ring->read_seq);
 		struct wire_chunk chunk;
 		size_t offset = ring->read_offset;
@@ -180,11 +165,11 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 			continue;
 		}
 		if ((chunk.flags & WIRE_CHUNK_LAST) != 0
-		    && safe_blocks(t, ring, mode, chunk.flags, ring->read_seq))
+		    && safe_blocks(t, ring, chunk.flags, ring->read_seq))
 			return false;
 		slot = peer_slot(t, frame.origin);
 		cs_assert(slot != NO_SLOT);
-		if (mode == MODE_NORMAL && WIRE_DATA_BYTES + offset == frame.len
+		if (t->recovery.phase == INSTALL_NONE && WIRE_DATA_BYTES + offset == frame.len
 		    && (chunk.flags & (WIRE_CHUNK_FIRST | WIRE_CHUNK_LAST)) == WIRE_CHUNK_FIRST
 		    && chunk.flags >> WIRE_CHUNK_CLASS_SHIFT != CLASS_RECOVERED)
 			run = run_take(t, ring, frame.origin, &chunk, ret);
@@ -192,17 +177,17 @@ message_next(struct totem *t, struct ring *ring, enum mode mode, struct totem_ou
 			return false;
 		if (run == RUN_WHOLE) {
 			t->peer[slot].assembly.active = false;
-			message_output(t, ring, &frame, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
+			message_output(t, ring, slot, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
 			return true;
 		}
 		ring->read_offset = offset;
 		if (chunk.flags >> WIRE_CHUNK_CLASS_SHIFT == CLASS_RECOVERED)
 			continue;	/* deliver_recovered() took these in RECOVERY */
-		if (behind_gap(t, ring, mode, slot))
+		if (behind_gap(t, ring, ring->read_seq, slot))
 			continue;
 		if (assemble(&t->peer[slot].assembly, &chunk, &ret->data, &ret->len)) {
 			ret->part_count = 0;
-			message_output(t, ring, &frame, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
+			message_output(t, ring, slot, (chunk.flags & WIRE_CHUNK_SAFE) != 0, ret);
 			return true;
 		}
 	}
@@ -215,15 +200,13 @@ totem_safe_ahead(struct totem *t, uint32_t origin,
 {
 	const struct ring *old = totem_forming(t);
 	const uint32_t slot = peer_slot(t, origin);
-	const struct nodebits whole = nodebits_or(old->obliged, t->recovery.transitional);
 	size_t offset = old->read_offset, len = 0;
 	uint8_t head[TOTEM_AHEAD_BYTES];
-	uint32_t last;
 
 	if (t->recovery.phase != INSTALL_OLD_TRANSITIONAL || slot == NO_SLOT)
 		return;
-	last = nodebits_has(&whole, slot) ? old->store.high : old->line;
-	for (uint32_t seq = old->read_seq; seq_le(seq, last); seq++, offset = 0) {
+	for (uint32_t seq = old->read_seq; seq_le(seq, old->store.high)
+	    && !behind_gap(t, old, seq, slot); seq++, offset = 0) {
 		const struct store_frame frame = store_get(&old->store, seq);
 		struct wire_chunk chunk;
 
@@ -248,8 +231,7 @@ transitional_output(struct totem *t, struct ring *old, struct totem_output *ret)
 	for (size_t i = 0; i < old->member_count; i++)
 		if (nodebits_has(&t->recovery.transitional, old->slot[i]))
 			t->told_members[count++] = old->member[i];
-	memset(ret, 0, sizeof *ret);
-	ret->kind = TOTEM_CONFIGURATION;
+	*ret = (struct totem_output) { .kind = TOTEM_CONFIGURATION };
 	ret->config.kind = TOTEM_TRANSITIONAL;
 	ret->config.ring = old->id;
 	ret->config.next = totem_installed(t)->id;
@@ -264,8 +246,9 @@ departures(struct totem *t, const struct ring *old, const struct ring *ring)
 
 	for (size_t i = 0; i < old->member_count; i++) {
 		const struct peer *peer = &t->peer[old->slot[i]];
+		const uint8_t at = circuit_index(ring, old->slot[i]);
 
-		if (incarnation_of(ring, old->member[i].node_id) == old->member[i].incarnation)
+		if (at != WIRE_NOBODY && ring->member[at].incarnation == old->member[i].incarnation)
 			continue;
 		t->told_left[count++] = (struct totem_departure) {
 			.node_id = old->member[i].node_id,
@@ -282,8 +265,7 @@ regular_output(struct totem *t, struct ring *old, struct totem_output *ret)
 {
 	struct ring *ring = totem_installed(t);
 
-	memset(ret, 0, sizeof *ret);
-	ret->kind = TOTEM_CONFIGURATION;
+	*ret = (struct totem_output) { .kind = TOTEM_CONFIGURATION };
 	ret->config.kind = TOTEM_REGULAR;
 	ret->config.ring = ring->id;
 	ret->config.members = ring->member;
@@ -301,37 +283,25 @@ regular_output(struct totem *t, struct ring *old, struct totem_output *ret)
 	nodes_installed(t);
 }
 
-/* Takes the next step of a ring change. */
-static bool
-install_next(struct totem *t, struct totem_output *ret)
+bool
+deliver_next(struct totem *t, struct totem_output *ret)
 {
 	struct recovery *recovery = &t->recovery;
 	/* the installation has already swapped the two indices */
 	struct ring *old = totem_forming(t);
 
+	if (recovery->phase == INSTALL_NONE)
+		return t->state == TOTEM_OPERATIONAL && message_next(t, totem_installed(t), ret);
+	if (recovery->has_group && message_next(t, old, ret))
+		return true;
 	if (recovery->phase == INSTALL_OLD_REGULAR) {
-		if (message_next(t, old, MODE_OLD_REGULAR, ret))
-			return true;
 		recovery->phase = INSTALL_OLD_TRANSITIONAL;
 		transitional_output(t, old, ret);
-		return true;
+	} else {
+		recovery->phase = INSTALL_NONE;
+		regular_output(t, old, ret);
 	}
-	if (recovery->phase == INSTALL_OLD_TRANSITIONAL
-	    && message_next(t, old, MODE_OLD_TRANSITIONAL, ret))
-		return true;
-	recovery->phase = INSTALL_NONE;
-	regular_output(t, old, ret);
 	return true;
-}
-
-bool
-deliver_next(struct totem *t, struct totem_output *ret)
-{
-	if (t->recovery.phase != INSTALL_NONE)
-		return install_next(t, ret);
-	if (t->state != TOTEM_OPERATIONAL)
-		return false;
-	return message_next(t, totem_installed(t), MODE_NORMAL, ret);
 }
 
 /* Until all members have finished RECOVERY, only frames of old rings are taken from the new ring.

@@ -81,7 +81,7 @@ enum send_class {
 struct assembly {		/* a message that comes in several frames, for each origin */
 	uint8_t *memory;	/* its pages are touched only when they are used */
 	size_t size, len;
-	bool active, overflow;
+	bool active;
 };
 
 struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slots */
