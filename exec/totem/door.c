@@ -93,7 +93,6 @@ bridge_vouches(const struct totem *t, const struct wire_header *header)
 	    && (header->cluster == t->cluster || identity_is_listed(t, via));
 }
 
-/* Decides what the frame's header alone can decide. */
 enum totem_drop
 door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header *header,
     uint32_t *ret_slot)

@@ -39,12 +39,6 @@ totem_is_running(const struct totem *t)
 	return t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY;
 }
 
-static inline size_t
-ring_next(const struct ring *ring)
-{
-	return circuit_next(ring, ring->my_index);
-}
-
 /* state.c */
 void totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uint32_t node);
 void totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,
@@ -257,6 +251,12 @@ bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
 bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
 
+/* health.c */
+void health_begin(struct totem *t);	/* a ring was installed */
+void health_doubt(struct totem *t, uint32_t slot);	/* a frame to it or from it is overdue */
+void health_timer(struct totem *t);
+void health_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
+
 /* info.c */
 void totem_timing_fill(struct totem_timing *timing, size_t node_count);	/* defaults for zeros */
 
@@ -336,6 +336,15 @@ bool convoy_takes(struct totem *t, const struct ring *ring, uint32_t seq, uint32
 void convoy_note(struct totem *t, uint32_t seq);
 void convoy_send(struct totem *t, const struct ring *ring);
 
+/* outdated.c: nodes with an older configuration */
+bool outdated_keeps_apart(const struct totem *t, uint32_t slot);
+void outdated_installed(struct totem *t);
+bool outdated_needs_probe(const struct totem *t, uint32_t slot);
+void outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe);
+/* Returns whether the sender keeps this node out. */
+bool outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe,
+    bool is_answer);
+
 /* propose.c */
 struct nodebits propose_set(struct totem *t);
 
@@ -367,7 +376,6 @@ bool segment_add(struct commit *commit, const struct wire_header *header,
 
 /* recovery.c */
 void recovery_begin(struct totem *t, const struct wire_commit *info);
-/* after so long without a token RECOVERY goes back to GATHER */
 uint64_t recovery_token_wait_ns(struct totem *t);
 void recovery_abandoned(struct totem *t);
 void recovery_fill_queue(struct totem *t);

@@ -28,9 +28,7 @@
 #include "exec/base/seq.h"
 #include "exec/totem/bypass/bypass.h"
 #include "exec/totem/flow.h"
-#include "exec/totem/health.h"
 #include "exec/totem/lease.h"
-#include "exec/totem/membership/outdated.h"
 #include "exec/totem/membership/wait.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
@@ -115,6 +113,14 @@ enum standing {			/* of a peer in this stall; it only gets worse (stall.c) */
 	STANDING_GOOD,
 	STANDING_SLOW,		/* it has answered late */
 	STANDING_SICK		/* it has lost answers, or has been silent */
+};
+
+struct score {			/* of one member (health.c) */
+	uint32_t points;
+	uint64_t doubted_ns;		/* it gets a probe if the next round comes sooner */
+	uint64_t witness_ns;		/* when it last was the witness */
+	uint64_t seconded_ns;		/* until then a third member is known to doubt it */
+	struct totem_health shown;
 };
 
 struct peer {
@@ -316,6 +322,13 @@ struct stall {
 	bool blames;			/* it is lossy; members of 0.3.0 want to know that */
 	uint32_t expected_votes;	/* 0: one for each known node */
 	uint32_t tie_node;		/* a half with this node could get quorum; 0: none */
+};
+
+struct health {			/* members are named by their index in the installed ring */
+	bool on;
+	uint64_t due_ns, asked_ns;
+	uint64_t judged_ns;		/* earlier questions have been judged */
+	size_t witness, turn;
 };
 
 struct pace {

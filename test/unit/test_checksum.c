@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "exec/base/prng.h"
-#include "exec/totem/wire/checksum.h"
 #include "exec/totem/wire/wire.h"
 #include "test/support/libcheck.h"
 

@@ -97,7 +97,7 @@ struct bypass {
 void circuit_begin(struct totem *t);	/* a ring was installed */
 void circuit_spare_look(struct totem *t);
 void circuit_set(struct totem *t, uint8_t out);
-size_t circuit_next(const struct ring *ring, size_t index);
+size_t ring_next(const struct ring *ring);	/* the index of our successor in the circuit */
 size_t circuit_before(const struct ring *ring, size_t index);
 uint8_t circuit_index(const struct ring *ring, uint32_t slot);	/* WIRE_NOBODY: no member */
 struct answers *answers_of(const struct totem *t, size_t index);

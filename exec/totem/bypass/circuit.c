@@ -66,8 +66,10 @@ circuit_set(struct totem *t, uint8_t out)
 }
 
 size_t
-circuit_next(const struct ring *ring, size_t index)
+ring_next(const struct ring *ring)
 {
+	size_t index = ring->my_index;
+
 	do
 		index = index + 1 < ring->member_count ? index + 1 : 0;
 	while (ring->has_terms && index == ring->out);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include "exec/base/buf.h"
-#include "exec/totem/wire/checksum.h"
+#include "exec/totem/wire/wire.h"
 
 #define KEY		UINT64_C(0x9fb21c651e98df25)
 #define BLOCK_BYTES	64u

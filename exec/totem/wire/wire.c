@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include "exec/totem/wire/checksum.h"
 #include "exec/totem/wire/wire.h"
 
 _Static_assert(TOTEM_HEADER_BYTES == 40, "wire_seal() writes 40 bytes");

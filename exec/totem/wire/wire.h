@@ -275,6 +275,11 @@ struct wire_segment {		/* a piece of a wire_commit */
 	size_t len;
 };
 
+/* The checksums find damage, not forgery, and both are formats.  All versions know this one. */
+uint32_t checksum_plain(const uint8_t *data, size_t len);
+/* This one is several times as fast for a full frame.  Nodes of 0.1.0 do not know it. */
+uint32_t checksum_wide(const uint8_t *data, size_t len);
+
 /* Writes the header of a frame of `len` bytes whose body is complete, and then its checksum. */
 void wire_seal(uint8_t *frame, size_t len, const struct wire_header *header);
 /* Reads the header.  Returns TOTEM_ACCEPTED, or SHORT, MAGIC, VERSION, CHECKSUM or TYPE of enum
