@@ -39,7 +39,7 @@ link_best(const struct routing *r, uint8_t links)
 static uint8_t
 link_in_turn(uint64_t turn, uint8_t links)
 {
-	for (uint64_t i = turn % (uint64_t) __builtin_popcount(links); i > 0; i--)
+	for (uint64_t i = turn % links_count(links); i > 0; i--)
 		links &= (uint8_t) (links - 1);
 	return (uint8_t) (links & ~(links - 1));
 }

@@ -44,8 +44,7 @@ trip_count(const struct routing *r, struct totem_round_trips *trips, uint64_t ro
 	trips->sum_ns += round_trip_ns;
 	if (trips->count == 0 || round_trip_ns < trips->least_ns)
 		trips->least_ns = round_trip_ns;
-	if (round_trip_ns > trips->most_ns)
-		trips->most_ns = round_trip_ns;
+	trips->most_ns = ns_later(trips->most_ns, round_trip_ns);
 	trips->count++;
 }
 

@@ -3,8 +3,6 @@
  *
  * Answers the host's questions about the ring, names the enumerations, and sets the default timing.
  */
-#include <errno.h>
-
 #include "exec/base/hash.h"
 #include "exec/totem/internal.h"
 
@@ -103,8 +101,7 @@ totem_hears(const struct totem *t, uint64_t now_ns, uint32_t node_id)
 
 	if (slot == NO_SLOT || t->peer[slot].heard_ns == 0)
 		return slot == SELF;
-	return now_ns < t->peer[slot].heard_ns
-	    || now_ns - t->peer[slot].heard_ns < HEARD_LATELY_NS;
+	return now_ns < t->peer[slot].heard_ns + HEARD_LATELY_NS;
 }
 
 bool

@@ -25,18 +25,14 @@
 void
 order_reset(struct totem *t, struct ring *ring, uint32_t first)
 {
-	bool brake = t->order.brake;
-
 	store_reset(&ring->store, first);
 	ring->read_seq = first + 1;
 	ring->read_offset = 0;
 	ring->safe = ring->line = first;
 	if (ring->has_terms)
 		ring->store.limit = TOTEM_BACKLOG_FRAMES;
-	memset(&t->order, 0, sizeof t->order);
-	t->order.brake = brake;
-	t->order.promised = first;
-	t->order.seq_last = t->order.aru_last = t->order.held = first;
+	t->order = (struct order) { .promised = first, .seq_last = first, .aru_last = first,
+	    .held = first, .brake = t->order.brake };
 	window_reset(t);
 	t->forward.count = 0;
 	t->token_pending = false;
@@ -130,10 +126,10 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			uint32_t seq = range.first + k;
 			const struct store_frame frame = store_get(&ring->store, seq);
 			uint8_t *bytes = frame.bytes;
+			const bool is_own = frame.origin == t->config.node_id;
 			const bool answers = bytes != NULL && sent < TOTEM_SEND_FRAMES_MAX
-			    && (own < own_max || frame.origin != t->config.node_id);
-			const bool hands_over = answers && frame.origin == t->config.node_id
-			    && forward_repeats(t, ring);
+			    && (own < own_max || !is_own);
+			const bool hands_over = answers && is_own && forward_repeats(t, ring);
 
 			if (answers) {
 				send_seal_again(t, ring, bytes, frame.len);
@@ -143,7 +139,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 					send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
 				sent++;
-				own += frame.origin == t->config.node_id;
+				own += is_own;
 			}
 			if (stays_asked_for(ring, token, seq, answers && !hands_over, range.hops)) {
 				if (rest.count == 0)
@@ -487,12 +483,10 @@ order_first_token(struct totem *t)
 	struct wire_token *token = &t->order.token;
 
 	cs_assert(t->state == TOTEM_RECOVERY);
-	memset(token, 0, sizeof *token);
-	token->ring = ring->id;
+	*token = (struct wire_token) { .ring = ring->id, .keeper = t->config.node_id };
 	token->seq = token->aru = token->received = ring->store.base;
 	token->flags = ring->has_terms ? WIRE_TOKEN_TERMS : 0;
 	token->quota = WIRE_NO_QUOTA;
-	token->keeper = t->config.node_id;
 	retransmit_end(t, token);
 	order_visit(t, true);
 }

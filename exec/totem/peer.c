@@ -70,7 +70,6 @@ peer_table_done(struct totem *t)
 		free(t->peer[i].recovered.memory);
 	}
 	free(t->peer);
-	t->peer = NULL;
 }
 
 uint32_t

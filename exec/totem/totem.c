@@ -106,7 +106,7 @@ totem_free(struct totem *t)
 static void
 pause_check(struct totem *t, uint64_t now_ns)
 {
-	uint64_t wanted = t->deadline_told_ns > t->now_ns ? t->deadline_told_ns : t->now_ns;
+	uint64_t wanted = ns_later(t->deadline_told_ns, t->now_ns);
 	uint64_t late;
 
 	if (wanted == NEVER || now_ns <= wanted || t->state == TOTEM_IDLE)
@@ -324,8 +324,7 @@ totem_brake(struct totem *t, uint64_t now_ns, bool on)
 {
 	input_begin(t, now_ns);
 	t->order.brake = on;
-	if (t->state == TOTEM_OPERATIONAL)
-		rest_wake(t);
+	rest_wake(t);
 	input_end(t);
 }
 
@@ -345,10 +344,9 @@ totem_refused(struct totem *t, uint64_t now_ns, uint32_t node_id, uint32_t link)
 void
 totem_reserved(struct totem *t, uint64_t now_ns, uint64_t ring_seq)
 {
-	bool was_ready;
+	const bool was_ready = commit_ready(t);
 
 	input_begin(t, now_ns);
-	was_ready = commit_ready(t);
 	if (ring_seq > t->ring_seq_reserved)
 		t->ring_seq_reserved = ring_seq;
 	if (!was_ready && commit_ready(t))
@@ -448,7 +446,5 @@ totem_output(struct totem *t, struct totem_output *ret_output)
 		t->out_count--;
 		return true;
 	}
-	if (t->state == TOTEM_IDLE)
-		return false;
-	return deliver_next(t, ret_output);
+	return t->state != TOTEM_IDLE && deliver_next(t, ret_output);
 }

@@ -26,13 +26,6 @@
 #define RESEND_FIRST_NS		(4 * MS_NS)
 #define RESEND_MAX_NS		(50 * MS_NS)
 
-static void
-limit_set(struct totem *t)
-{
-	totem_timer_set(t, TIMER_COMMIT_LIMIT, t->now_ns + distance_wait_ns(t,
-	    &totem_forming(t)->set, COMMIT_ROUND_TRIPS, COMMIT_LIMIT_NS));
-}
-
 /* Hashes the incarnations that we know of these nodes. */
 static uint64_t
 incarnations_hash(const struct totem *t, const struct nodebits *set)
@@ -81,14 +74,28 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 	cs_assert(nodebits_has(&ring->set, SELF));
 }
 
+/* Begins to form the ring of this ASK, which is ours or that of another representative. */
+static void
+attempt_begin(struct totem *t, const struct wire_commit *ask)
+{
+	ring_fill(t, ask);
+	t->commit.asked = ask->ring.rep != t->config.node_id;
+	t->commit.info = false;
+	memset(&t->commit.waiting, 0, sizeof t->commit.waiting);
+	if (t->state == TOTEM_GATHER) {
+		totem_timer_stop(t, TIMER_JOIN);
+		totem_enter(t, TOTEM_COMMIT, TOTEM_CAUSE_CONSENSUS, ask->ring.rep);
+	}
+	totem_timer_set(t, TIMER_COMMIT_LIMIT, t->now_ns + distance_wait_ns(t,
+	    &totem_forming(t)->set, COMMIT_ROUND_TRIPS, COMMIT_LIMIT_NS));
+}
+
 static void
 ack_fill(struct totem *t, struct wire_ack *ack)
 {
 	struct ring *old = totem_installed(t);
 
-	memset(ack, 0, sizeof *ack);
-	ack->ring = totem_forming(t)->id;
-	ack->old = circuit_id(old);
+	*ack = (struct wire_ack) { .ring = totem_forming(t)->id, .old = circuit_id(old) };
 	ack->aru = old->has_terms ? old->line : old->store.aru;
 	ack->high = old->store.high;
 	ack->safe = old->safe;
@@ -129,15 +136,13 @@ message_send(struct totem *t, uint64_t wait_ns)
 static uint8_t
 group_of(struct wire_commit *info, const struct wire_ack *ack)
 {
-	struct wire_commit_group *group;
-
 	if (wire_ring_id_none(&ack->old))
 		return 0xff;
 	for (size_t i = 0; i < info->group_count; i++)
 		if (wire_ring_id_equal(&info->group[i].ring, &ack->old))
 			return (uint8_t) i;
-	group = &info->group[info->group_count];
-	*group = (struct wire_commit_group) { .ring = ack->old, .safe = ack->safe };
+	info->group[info->group_count] = (struct wire_commit_group) { .ring = ack->old,
+	    .safe = ack->safe };
 	return (uint8_t) info->group_count++;
 }
 
@@ -228,19 +233,14 @@ commit_begin(struct totem *t)
 				.epoch = slot == SELF ? t->epoch : peer->row.epoch };
 	}
 	t->ring_seq_max = ask->ring.seq;
-	ring_fill(t, ask);
+	attempt_begin(t, ask);
 	ask->packed = totem_forming(t)->is_large;
 	ask->incarnations = incarnations_hash(t, &t->gather.proposal);
-	totem_timer_stop(t, TIMER_JOIN);
-	totem_enter(t, TOTEM_COMMIT, TOTEM_CAUSE_CONSENSUS, t->config.node_id);
 	commit->since_ns = commit->looked_ns = t->now_ns;
-	commit->asked = false;
-	commit->info = false;
 	memset(&commit->blob_ring, 0, sizeof commit->blob_ring);
 	commit->waiting = totem_forming(t)->set;
 	nodebits_remove(&commit->waiting, SELF);
 	ack_fill(t, &commit->ack[totem_forming(t)->my_index]);
-	limit_set(t);
 	message_send(t, paced_ns(t, RESEND_FIRST_NS));
 	advance(t);
 }
@@ -441,15 +441,7 @@ on_ask(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 	if (ask->ring.seq > t->ring_seq_reserved || peers_assemblies(t, &set) < 0
 	    || !report_term_is_common(t, &set))
 		return;		/* the ASK is repeated in some milliseconds */
-	ring_fill(t, ask);
-	t->commit.asked = true;
-	t->commit.info = false;
-	memset(&t->commit.waiting, 0, sizeof t->commit.waiting);
-	if (t->state == TOTEM_GATHER) {
-		totem_timer_stop(t, TIMER_JOIN);
-		totem_enter(t, TOTEM_COMMIT, TOTEM_CAUSE_CONSENSUS, ask->ring.rep);
-	}
-	limit_set(t);
+	attempt_begin(t, ask);
 	ack_send(t);
 }
 

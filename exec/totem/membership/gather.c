@@ -65,10 +65,9 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 		struct peer *peer = &t->peer[slot];
 		uint8_t flags = 0;
 
-		if (slot != SELF && peer->given_up == TOTEM_CAUSE_NONE
-		    && peer_hears(t, slot))
+		if (slot != SELF && peer->given_up == TOTEM_CAUSE_NONE && peer_hears(t, slot))
 			flags |= WIRE_HEARS;
-		if (slot != SELF && (flags & WIRE_HEARS) != 0 && peer_mutual(t, slot))
+		if ((flags & WIRE_HEARS) != 0 && peer_mutual(t, slot))
 			flags |= WIRE_MUTUAL;
 		if (t->state == TOTEM_GATHER && nodebits_has(&t->gather.proposal, slot))
 			flags |= WIRE_PROPOSED;
@@ -297,13 +296,12 @@ consensus(struct totem *t, const struct nodebits *proposal)
 void
 gather_evaluate(struct totem *t)
 {
-	struct nodebits proposal;
+	const struct nodebits *proposal = &t->gather.proposal;
 	struct wire_status status;
 
 	if (t->state != TOTEM_GATHER)
 		return;
 	proposal_choose(t);
-	proposal = t->gather.proposal;
 	gather_status_fill(t, &status);
 	/* The others must know what this node knows, or they might propose another set. */
 	if (status_differs(&status, &t->gather.told)) {
@@ -311,12 +309,12 @@ gather_evaluate(struct totem *t)
 		return;
 	}
 	/* The member with the lowest node id is the representative, and forms the ring. */
-	if (peers_lowest(t, &proposal) != SELF
-	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, &proposal)))
+	if (peers_lowest(t, proposal) != SELF
+	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, proposal)))
 		return;
 	/* The pause between attempts may follow the round trip of a node that has gone since. */
 	if (t->now_ns >= t->gather.commit_from_ns
-	    || !nodebits_within(&totem_forming(t)->set, &proposal))
+	    || !nodebits_within(&totem_forming(t)->set, proposal))
 		commit_begin(t);
 	else if (t->timer[TIMER_JOIN] > t->gather.commit_from_ns)
 		totem_timer_set(t, TIMER_JOIN, t->gather.commit_from_ns);

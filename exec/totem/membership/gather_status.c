@@ -42,17 +42,15 @@ gathers_again(struct totem *t, uint32_t slot)
 {
 	const struct ring *forming = totem_forming(t);
 	const struct row *row = &t->peer[slot].row;
+	const uint8_t i = circuit_index(forming, slot);
 
 	if (row->state != TOTEM_GATHER)
 		return false;
 	if (t->state == TOTEM_OPERATIONAL)
 		return nodebits_has(&totem_installed(t)->set, slot)
 		    && row->epoch > t->peer[slot].committed_epoch;
-	for (size_t i = 0; i < forming->member_count; i++)
-		if (forming->slot[i] == slot)
-			return row->epoch > forming->epoch[i]
-			    || (row->epoch == forming->epoch[i] && has_changed_its_mind(t, slot));
-	return false;
+	return i != WIRE_NOBODY && (row->epoch > forming->epoch[i]
+	    || (row->epoch == forming->epoch[i] && has_changed_its_mind(t, slot)));
 }
 
 /* Is a member of this ring in a later ring without this node? */

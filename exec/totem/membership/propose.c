@@ -37,21 +37,20 @@ clique(struct totem *t, const uint32_t *order, size_t count, bool self_first)
 struct nodebits
 propose_set(struct totem *t)
 {
-	uint32_t order[TOTEM_NODES_MAX], degree[TOTEM_NODES_MAX];
+	uint32_t order[TOTEM_NODES_MAX], degree[TOTEM_NODES_MAX] = { 0 };
 	struct nodebits set;
 	size_t count = 0;
 
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		degree[SELF] += peer_mutual(t, slot);
+		degree[slot] = t->peer[slot].row.mutual_count;
+	}
 	for (size_t i = 0; i < t->peer_count; i++) {
-		uint32_t slot = t->sorted[i], mine = 0;
+		const uint32_t slot = t->sorted[i];
 		size_t at = count;
 
 		if (slot != SELF && !gather_joined(t, slot))
 			continue;
-		if (slot == SELF) {
-			for (uint32_t k = 1; k < t->peer_count; k++)
-				mine += peer_mutual(t, k);
-		}
-		degree[slot] = slot == SELF ? mine : t->peer[slot].row.mutual_count;
 		/* The best connected come first; equals keep the order of their node ids. */
 		while (at > 0 && degree[order[at - 1]] < degree[slot]) {
 			order[at] = order[at - 1];

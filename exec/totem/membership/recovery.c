@@ -13,8 +13,7 @@
  */
 #include "exec/totem/internal.h"
 
-/* after so long without a token RECOVERY goes back to GATHER */
-#define RECOVERY_TOKEN_NS	SEC_NS
+#define RECOVERY_TOKEN_NS	SEC_NS	/* after so long without a token it goes back to GATHER */
 #define FIRST_HOP_NS		(500 * US_NS)
 #define SHARED_FRAMES		16u
 #define LAG_FRAMES		512u
@@ -40,7 +39,6 @@ void
 recovery_abandoned(struct totem *t)
 {
 	store_reset(&totem_forming(t)->store, 0);
-	queue_clear(&t->queue[CLASS_RECOVERED]);
 	if (t->now_ns - t->recovery.since_ns >= RECOVERY_TOKEN_NS / 2)
 		t->gather.slow_recoveries++;
 }
@@ -50,13 +48,13 @@ group_fill(struct totem *t, const struct wire_commit *info)
 {
 	struct recovery *recovery = &t->recovery;
 	const uint8_t mine = info->member[totem_forming(t)->my_index].group;
-	bool first = true;
 
 	recovery->has_group = mine != 0xff && !wire_ring_id_none(&totem_installed(t)->id);
 	if (!recovery->has_group)
 		return;
 	for (size_t i = 0; i < info->member_count; i++) {
 		const struct wire_commit_member *m = &info->member[i];
+		const bool first = nodebits_empty(&recovery->transitional);
 
 		if (m->group != mine)
 			continue;
@@ -69,7 +67,6 @@ group_fill(struct totem *t, const struct wire_commit *info)
 			recovery->high = m->high;
 		if (first || seq_lt(recovery->max_aru, m->aru))
 			recovery->max_aru = m->aru;
-		first = false;
 	}
 	/* The members' positions lie within one backlog.  This limit protects the loops below from
 	 * a member that claims something else. */

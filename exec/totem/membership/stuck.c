@@ -35,6 +35,7 @@
 static void
 give_up(struct totem *t, uint32_t slot)
 {
+	nodebits_add(&t->gather.accused, slot);
 	totem_notify(t, TOTEM_NOTICE_FAILED_TO_RECEIVE, t->peer[slot].node_id,
 	    peer_quarantine(t, slot));
 	detector_condemn(t, slot, TOTEM_CAUSE_FAILED_TO_RECEIVE);
@@ -43,7 +44,6 @@ give_up(struct totem *t, uint32_t slot)
 static void
 accuse(struct totem *t, uint32_t slot)
 {
-	nodebits_add(&t->gather.accused, slot);
 	give_up(t, slot);
 	/* detector_condemn() does not gather when the node was given up before. */
 	if (t->state != TOTEM_GATHER)
@@ -178,7 +178,6 @@ stuck_adopt(struct totem *t, uint32_t from)
 			if (t->now_ns >= t->peer[from].quarantine_until_ns)
 				part(t, from);
 		} else if (!nodebits_has(&t->gather.accused, slot)) {
-			nodebits_add(&t->gather.accused, slot);
 			give_up(t, slot);
 		}
 	}
