@@ -76,8 +76,13 @@ stall_on_rotation(struct totem *t, bool serves, bool is_idle)
 	    || (took_ns < slow_rotation_ns(t) && members_are_at_worst(t, GRADE_SLOW));
 	if (!t->stall.runs || !is_idle)
 		t->stall.busy_ns = t->now_ns;
-	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns)
+	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns) {
+		/* The programs were served, so the next fault of a prompt member is new. */
+		for (uint32_t slot = 1; slot < t->peer_count && serves && !t->stall.runs; slot++)
+			if (peer_is_member(t, slot) && peer_grade(t, slot) == GRADE_PROMPT)
+				t->peer[slot].standing = STANDING_GOOD;
 		return;
+	}
 	/* The programs wait, but the ring has long had nothing to carry.  So they wait for a device
 	 * or a promise, and for no member. */
 	if (!serves && t->now_ns < t->stall.busy_ns + IDLE_NS + 3 * took_ns)
