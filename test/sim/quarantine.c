@@ -33,9 +33,10 @@ enum hit {			/* what a fault does to a host */
 	HIT_LIST = 1 << 7,	/* Its node list lacks a node. */
 	HIT_DEAF = 1 << 8,	/* It is heard, and hears nothing. */
 	HIT_ANY = 1 << 9,	/* Forged frames, a double or a trial's filter may do anything. */
+	HIT_AWAY = 1 << 10,	/* It pauses, is not heard, or is cut off from some node. */
 };
 
-#define HIT_COUNT	10u
+#define HIT_COUNT	11u
 
 /* The faults that can cause one kind of quarantine. */
 struct causes {
@@ -98,12 +99,13 @@ host_hits(struct sim *sim, const struct host *host)
 	    | hit_if(host->queue_bytes_max <= 100000, HIT_LOSS)
 	    | hit_if(host->cost_ns >= 50 * US_NS, HIT_SLOW)
 	    | hit_if(host->storage.written_ns > sim->now_ns + LOOK_NS, HIT_DISK)
-	    | hit_if(host->deaf, HIT_DEAF);
+	    | hit_if(host->deaf, HIT_DEAF) | hit_if(host->paused || host->mute, HIT_AWAY);
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		hits |= link_hits(sim, network_link(sim, host->index, i))
 		    | link_hits(sim, network_link(sim, i, host->index))
-		    | hit_if(!nodebits_has(&host->list, i), HIT_LIST);
+		    | hit_if(!nodebits_has(&host->list, i), HIT_LIST)
+		    | hit_if(sim->host[i].island != host->island, HIT_AWAY);
 	return hits;
 }
 
@@ -161,11 +163,16 @@ causes_of(const struct sim *sim, enum totem_notice notice)
 {
 	const uint32_t probes = HIT_CONTROL | HIT_PATH | HIT_LOSS | HIT_SLOW | HIT_ANY;
 	const uint32_t frames = HIT_DATA | HIT_LARGE | HIT_PATH | HIT_LOSS | HIT_SLOW | HIT_ANY;
+	const uint32_t stalls = probes | HIT_DEAF | HIT_AWAY;
 	uint32_t commits = HIT_CONTROL | HIT_LARGE | HIT_PATH | HIT_LIST | HIT_ANY;
 
 	/* A majority calls a node lossy, so a fault of the keeper alone is no cause. */
 	if (notice == TOTEM_NOTICE_LOSSY)
 		return (struct causes) { "lossy", .at_other = probes };
+	/* Repeated outages count as well.  In a pair, the keeper may be the sick node. */
+	if (notice == TOTEM_NOTICE_HELD_UP)
+		return (struct causes) { "held up", .at_other = stalls,
+		    .at_keeper = sim->node_count == 2 ? stalls : 0 };
 	if (notice == TOTEM_NOTICE_FAILED_TO_RECEIVE || notice == TOTEM_NOTICE_NOT_RECEIVED)
 		return (struct causes) { "missing frames", .at_other = frames };
 	/* The keeper leaves an accuser, because it lacks the same frame as the accused. */

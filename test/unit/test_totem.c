@@ -749,6 +749,18 @@ START_TEST(lost_marked_token_comes_back)
 }
 END_TEST
 
+/* Old frames name an earlier daemon of the peer, so the living one then looks like a restart. */
+START_TEST(promise_outlives_old_frames)
+{
+	pair_setup(0);
+	pair[0]->peer[1].incarnation--;
+	lease_on_token(pair[0], 1, 0);
+	lease_holder_end(pair[0], 1, pair[0]->peer[1].incarnation++);
+	ck_assert_uint_gt(pair[0]->promises->entry[1].until_ns, clock_ns);
+	pair_teardown();
+}
+END_TEST
+
 int
 main(void)
 {
@@ -779,6 +791,7 @@ main(void)
 	tcase_add_test(tcase, idle_token_rests);
 	tcase_add_test(tcase, resting_token_is_asked_for);
 	tcase_add_test(tcase, lost_marked_token_comes_back);
+	tcase_add_test(tcase, promise_outlives_old_frames);
 	suite_add_tcase(suite, tcase);
 	srunner_run_all(runner, CK_NORMAL);
 	failed = srunner_ntests_failed(runner);

@@ -462,6 +462,15 @@ START_TEST(raised_votes_end_in_a_pause)
 }
 END_TEST
 
+START_TEST(votes_fall_while_more_are_expected)
+{
+	struct world *world = world_new("31", "quorum.wait_for_all", 0);
+
+	ck_assert_msg(votes_set_beside(world, 1, 5), "the whole pair lacks quorum");
+	world_free(world);
+}
+END_TEST
+
 START_TEST(file_for_both_sides)
 {
 	struct world *world = world_new("11", "quorum.expected_votes", 1);
@@ -779,6 +788,7 @@ main(void)
 	if (getenv("KNOWN_FAILURES") != NULL) {
 		tcase = tcase_create("known");
 		tcase_add_test(tcase, raised_votes_end_in_a_pause);
+		tcase_add_test(tcase, votes_fall_while_more_are_expected);
 		suite_add_tcase(suite, tcase);
 	}
 	runner = srunner_create(suite);

@@ -127,3 +127,24 @@ votes_set(struct world *world, uint32_t id, uint32_t votes)
 	cs_engine_descriptor.conn_close(node->instance, &conn);
 	return (cs_error_t) node->error;
 }
+
+bool
+votes_set_beside(struct world *world, uint32_t votes, uint32_t expected)
+{
+	struct cs_host *node = node_of(world, 2);
+	const struct vq_wire_number ask = { .number = expected };
+	const struct cs_request request = { VQ_CALL_EXPECTED, &ask, sizeof ask };
+	struct cs_conn conn = { NULL };
+	struct message *late;
+
+	ck_assert_int_eq(cs_engine_descriptor.conn_open(node->instance, &conn), 0);
+	cs_engine_descriptor.request(node->instance, &conn, &request);
+	late = world->cluster.first;
+	ck_assert(late != NULL && late == world->cluster.last);
+	world->cluster.first = world->cluster.last = NULL;
+	ck_assert_int_eq(votes_set(world, 1, votes), CS_OK);
+	world->cluster.first = world->cluster.last = late;
+	messages_deliver(world);
+	cs_engine_descriptor.conn_close(node->instance, &conn);
+	return node->quorum.quorate;
+}

@@ -35,4 +35,6 @@ cs_error_t device_call(struct cs_host *node, struct cs_conn *conn, uint32_t func
 /* All nodes apply a file without the last `count` keys. */
 void reload_without(struct world *world, size_t count);
 cs_error_t votes_set(struct world *world, uint32_t id, uint32_t votes);
+/* Node 1 sets its votes just when node 2 sets the expected ones.  Returns whether quorum stays. */
+bool votes_set_beside(struct world *world, uint32_t votes, uint32_t expected);
 #endif
