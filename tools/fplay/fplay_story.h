@@ -140,6 +140,7 @@ struct incident {
 	struct nodes suspects;		/* silent or gone, and no record explains that */
 	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
+	bool parted;			/* a sick member has left in another incident meanwhile */
 	bool lossy;			/* a majority gave up `nodes` for their losses */
 	bool unaware;			/* `nodes` were silent, but have noticed nothing */
 	bool by_fence;			/* its node fell silent after it was fenced */

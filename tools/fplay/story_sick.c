@@ -114,6 +114,16 @@ exclusion_complete(struct story *story, struct incident *into)
 	}
 }
 
+static bool
+has_left_meanwhile(const struct story *story, const struct incident *sick)
+{
+	INCIDENTS_EACH(one, story)
+		if (nodes_meet(one->gone, sick->nodes)
+		    && is_near(one, sick->from, sick->to, SLACK_NS))
+			return true;
+	return false;
+}
+
 void
 story_sick(struct story *story)
 {
@@ -126,4 +136,6 @@ story_sick(struct story *story)
 	INCIDENTS_EACH(one, story)
 		if (one->lossy)
 			exclusion_complete(story, one);
+	INCIDENTS_EACH(one, story)
+		one->parted = one->cause == CAUSE_SICK && has_left_meanwhile(story, one);
 }

@@ -424,6 +424,8 @@ story_text(const struct story *story, const struct incident *one, struct fplay_o
 		say(&w, causes[one->cause].sentence, (uint64_t) (one->fact ? one->fact->link : 0));
 	if (away)
 		say_exclusion(&w, q);
+	else if (one->parted)
+		say(&w, " The ring went on without $(it|them) meanwhile.");
 	else if (one->cause == CAUSE_PAUSE && one->inferred)
 		say(&w, " The others went on without $(it|them).");
 	else if (one->cause == CAUSE_PAUSE && !one->open && !ended)
