@@ -296,7 +296,7 @@ blamed_condemn(struct totem *t, uint32_t slot)
 		detector_condemn(t, slot, TOTEM_CAUSE_SILENT);
 		return;
 	}
-	if (!answers->is_lossy && !answers_lack(answers, ANSWERS_KEPT / 4)
+	if (!answers->is_lossy && !answers_lack(answers, ANSWERS_KEPT / 2 + 1)
 	    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE) {
 		totem_notify(t, TOTEM_NOTICE_HELD_UP, t->peer[slot].node_id,
 		    peer_quarantine(t, slot));

@@ -127,10 +127,12 @@ probes_check(const uint8_t *bytes, size_t len)
 	struct wire_path path;
 
 	if (wire_probe_get(bytes, len, &probe)) {
+		const size_t size = probe.sick_node != 0 ? WIRE_PROBE_BYTES : WIRE_PROBE_WISH_BYTES;
+
 		wire_probe_put(&out, &probe);
 		FUZZ_REQUIRE(memcmp(copy, bytes,
 		    probe.complete ? WIRE_PROBE_LEASE_BYTES - 1 : 16) == 0);
-		for (size_t i = WIRE_PROBE_LEASE_BYTES; len >= sizeof copy && i < sizeof copy; i++)
+		for (size_t i = WIRE_PROBE_LEASE_BYTES; len >= size && i < size; i++)
 			FUZZ_REQUIRE(copy[i] == bytes[i]);
 	}
 	out = buf_writer(copy, sizeof copy);

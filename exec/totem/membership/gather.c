@@ -293,6 +293,17 @@ consensus(struct totem *t, const struct nodebits *proposal)
 	return nodebits_empty(&waiting) && !t->gather.settles;
 }
 
+/* The pause between attempts follows the longest round trip, which may have been that of a node
+ * that is left out now. */
+static bool
+has_lost_slow_node(struct totem *t)
+{
+	const struct nodebits *proposal = &t->gather.proposal;
+	const struct nodebits gone = nodebits_minus(totem_forming(t)->set, *proposal);
+
+	return distance_wait_ns(t, &gone, 1, 0) > distance_wait_ns(t, proposal, 1, 0) + QUICK_NS;
+}
+
 void
 gather_evaluate(struct totem *t)
 {
@@ -312,9 +323,7 @@ gather_evaluate(struct totem *t)
 	if (peers_lowest(t, proposal) != SELF
 	    || !(t->gather.collects ? collect_is_complete(t) : consensus(t, proposal)))
 		return;
-	/* The pause between attempts may follow the round trip of a node that has gone since. */
-	if (t->now_ns >= t->gather.commit_from_ns
-	    || !nodebits_within(&totem_forming(t)->set, proposal))
+	if (t->now_ns >= t->gather.commit_from_ns || has_lost_slow_node(t))
 		commit_begin(t);
 	else if (t->timer[TIMER_JOIN] > t->gather.commit_from_ns)
 		totem_timer_set(t, TIMER_JOIN, t->gather.commit_from_ns);

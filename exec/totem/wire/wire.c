@@ -204,6 +204,8 @@ wire_token_get(const uint8_t *body, size_t len, struct wire_token *ret_token)
 	token.range_count = buf_get_u8(&in);
 	if ((token.flags & WIRE_TOKEN_UNPROMISED) != 0)
 		token.unpromised = buf_get_u8(&in);
+	if ((token.flags & WIRE_TOKEN_UNPROMISED) != 0 && token.unpromised == 0)
+		return false;
 	token.flags &= (uint8_t) ~WIRE_TOKEN_UNPROMISED;
 	if (!buf_reader_ok(&in) || token.range_count > TOTEM_RTR_RANGES_MAX)
 		return false;
