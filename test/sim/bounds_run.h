@@ -35,7 +35,7 @@ struct patient {		/* a node with a sickness */
 	uint64_t outages;	/* that have begun */
 	struct probes probes;
 	uint64_t dropped_ns;	/* when its line last dropped a probe */
-	/* What it has done in a long stall.  That counts until it is a full member again. */
+	/* These faults in a long stall count until the node is a full member again. */
 	bool has_relapsed, has_held_up, has_lost, is_near_limit;
 	bool lacks_lease;	/* in this tick, as the holder or the giver */
 	bool is_harmless;	/* its loss had cost no second when another node's fault began */
