@@ -178,4 +178,11 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "The service manager gives the result {result:s}"),
 	[SITE_LAGGARD] = EVENT("laggard", "IPC", LOG_NOTICE,
 	    "Process {pid:u} does not keep up with its events|{disconnected:u}"),
+	[SITE_STANDING_NAME] = NAMES("standing_name", "good|slow|sick"),
+	[SITE_GRADE] = NAMES("grade", "prompt|slow|shaky|silent|lossy"),
+	[SITE_STANDING_REASON] = NAMES("standing_reason", "its answers show it|the stall has ended|"
+	    "the programs were served|it has joined|its delay is new|the fault may be ours|"
+	    "a member has an earlier version|it has restarted|it returns from an exclusion"),
+	[SITE_STANDING] = EVENT("standing", "TOTEM", LOG_DEBUG, "The standing of node {node} is "
+	    "{standing:standing_name} with the grade {grade:grade}: {reason:standing_reason}"),
 };

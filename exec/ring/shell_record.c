@@ -124,6 +124,9 @@ shell_record_trace(void *tally_argument, const struct totem_trace *trace)
 	case TOTEM_TRACE_SILENCE:
 		shell_silences_ended(&tally->silences, node, trace->a, trace->b);
 		break;
+	case TOTEM_TRACE_STANDING:
+		record_event(traffic, SITE_STANDING, now_ns, node, trace->a, trace->b, trace->c);
+		break;
 	case TOTEM_TRACE_COUNT:
 		break;
 	}

@@ -33,7 +33,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->lease.earlier_ns = peer->lease.until_ns;
 	lease_holder_end(t, slot, incarnation - 1);
 	lease_begin(t, slot);
-	peer->standing = STANDING_GOOD;
+	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	peer->told_until_ns = 0;
 	paths_restart(&peer->paths);
 	if (nodebits_has(&totem_installed(t)->set, slot)

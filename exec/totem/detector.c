@@ -471,7 +471,7 @@ void
 detector_clear(struct totem *t, uint32_t slot)
 {
 	if (cause_is_blame(t->peer[slot].given_up))	/* It has paid for its sickness. */
-		t->peer[slot].standing = STANDING_GOOD;
+		standing_set(t, slot, STANDING_GOOD, BY_RETURN);
 	t->peer[slot].given_up = TOTEM_CAUSE_NONE;
 	t->peer[slot].refused = false;
 	t->peer[slot].cleared_ns = t->now_ns;

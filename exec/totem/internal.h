@@ -244,10 +244,12 @@ struct side {			/* this node and the sound peers that count against `without` */
 };
 
 uint64_t probing_ns(const struct totem *t);
+uint64_t slow_rotation_ns(const struct totem *t);
 uint64_t peer_sound_ns(const struct totem *t, uint32_t slot);	/* when it last was sound */
 uint64_t peer_due_ns(const struct totem *t, uint32_t slot);	/* its next sound answer */
 enum grade peer_grade(const struct totem *t, uint32_t slot);
 bool peer_is_sound(const struct totem *t, uint32_t slot);
+bool members_are_at_worst(const struct totem *t, enum grade grade);
 bool could_have_quorum(const struct totem *t, struct side side);
 bool may_act(const struct totem *t, struct side side);	/* against `side.without` */
 uint64_t peers_votes(const struct totem *t, struct nodebits set);
@@ -259,6 +261,8 @@ cause_is_blame(enum totem_cause cause)
 	return cause == TOTEM_CAUSE_LOSSY || cause == TOTEM_CAUSE_HELD_UP;
 }
 
+void standing_set(struct totem *t, uint32_t slot, enum standing standing,
+    enum standing_reason reason);
 void stall_look(struct totem *t);
 void stall_restart(struct totem *t);	/* what has happened so far is nobody's fault */
 /* A rotation has delivered its frames.  `serves`: the programs could send in it. */
@@ -272,6 +276,9 @@ uint64_t stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 uint64_t stall_slow_deadline_ns(const struct totem *t, uint32_t slot);
 bool stall_keeps_token(struct totem *t);
 bool stall_is_blamed_on(const struct totem *t, uint32_t slot);
+bool stall_is_over_for(const struct totem *t, uint32_t slot);
+
+/* outsider.c */
 bool peer_has_stronger_ring(const struct totem *t, uint32_t slot);
 bool peer_is_ignored(const struct totem *t, uint32_t slot);
 

@@ -6,6 +6,8 @@
  */
 #include "exec/totem/internal.h"
 
+#define SLOW_ROTATION_NS (1500 * MS_NS)
+
 /* --- grades --- */
 
 /* Five probes fit into this time, unless the ring is large and tolerates little silence. */
@@ -13,6 +15,13 @@ uint64_t
 probing_ns(const struct totem *t)
 {
 	return ns_sooner(5 * paced_ask_ns(t), t->timing.silence_ns / 2 + QUICK_NS);
+}
+
+/* Beside members that answer everything, a rotation may take this long and still end a stall. */
+uint64_t
+slow_rotation_ns(const struct totem *t)
+{
+	return ns_later(t->timing.silence_ns / 2, SLOW_ROTATION_NS);
 }
 
 /* A ring that runs stands for the sound answers of all its members. */
@@ -50,6 +59,18 @@ peer_is_sound(const struct totem *t, uint32_t slot)
 	if (peer_is_member(t, slot))
 		return t->now_ns < peer_due_ns(t, slot);
 	return answers->sound_ns != 0 && t->now_ns < answers->sound_ns + OUTSIDE_NS;
+}
+
+bool
+members_are_at_worst(const struct totem *t, enum grade grade)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
+		if (!peer_is_member(t, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
+			continue;
+		if (peer_grade(t, slot) > grade || t->peer[slot].paths.answers.points > 0)
+			return false;
+	}
+	return true;
 }
 
 /* --- sides --- */

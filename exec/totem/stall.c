@@ -15,10 +15,25 @@
 
 #define FELT_NS		(900 * MS_NS)	/* shorter stalls do not add up */
 #define IDLE_NS		SEC_NS
-#define SLOW_ROTATION_NS (1500 * MS_NS)
 #define SLOW_LIMIT_NS	(25 * SEC_NS)
 
+/* D7.  This node and all its sound peers but that one, even if they are only a half. */
+static struct side
+side_without(uint32_t slot)
+{
+	return (struct side) { .without = slot, .may_be_half = true };
+}
+
 /* --- D1 to D3: the stall, its marks and its deadline --- */
+
+void
+standing_set(struct totem *t, uint32_t slot, enum standing standing, enum standing_reason reason)
+{
+	if (standing != t->peer[slot].standing)
+		totem_trace(t, TOTEM_TRACE_STANDING, t->peer[slot].node_id, standing,
+		    peer_grade(t, slot), reason);
+	t->peer[slot].standing = standing;
+}
 
 /* Beside a lossy or slow member, one node may see the stall end while it goes on for another. */
 static bool
@@ -28,12 +43,12 @@ is_believed_well(const struct totem *t, uint32_t slot)
 }
 
 static void
-marks_clear(struct totem *t)
+marks_clear(struct totem *t, enum standing_reason reason)
 {
 	bool is_told = false;
 
 	for (uint32_t slot = 1; slot < t->peer_count && t->stall.has_marks; slot++) {
-		t->peer[slot].standing = STANDING_GOOD;
+		standing_set(t, slot, STANDING_GOOD, reason);
 		if (is_believed_well(t, slot))
 			t->peer[slot].told_until_ns = 0;
 		is_told |= t->now_ns < t->peer[slot].told_until_ns;
@@ -48,19 +63,7 @@ void
 stall_restart(struct totem *t)
 {
 	t->stall.since_ns = t->now_ns;
-	marks_clear(t);
-}
-
-static bool
-members_are_at_worst(const struct totem *t, enum grade grade)
-{
-	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
-		if (!peer_is_member(t, slot) || t->peer[slot].given_up != TOTEM_CAUSE_NONE)
-			continue;
-		if (peer_grade(t, slot) > grade || t->peer[slot].paths.answers.points > 0)
-			return false;
-	}
-	return true;
+	marks_clear(t, BY_END_OF_STALL);
 }
 
 /* D6.  The part of this stall that is charged to the members that lose answers. */
@@ -70,14 +73,7 @@ charge_ns(const struct totem *t)
 	return t->now_ns >= t->stall.excused_ns + FELT_NS ? t->now_ns - t->stall.excused_ns : 0;
 }
 
-/* Beside members that answer everything, a rotation may take this long and still end a stall. */
-static uint64_t
-slow_rotation_ns(const struct totem *t)
-{
-	return ns_later(t->timing.silence_ns / 2, SLOW_ROTATION_NS);
-}
-
-/* Whether a rotation of that length can end a stall.  Beside a loss, only a delay excuses it. */
+/* D1.  Whether a rotation of that length ends a stall.  Beside a loss, only a delay excuses it. */
 static bool
 rotation_is_good(const struct totem *t, uint64_t took_ns)
 {
@@ -95,13 +91,24 @@ rotation_is_good(const struct totem *t, uint64_t took_ns)
 
 /* D2.  The next fault of this member is a new one, but the clock of a slow member goes on. */
 static void
-standing_raise(struct totem *t, uint32_t slot, enum standing best)
+standing_raise(struct totem *t, uint32_t slot, enum standing best, enum standing_reason reason)
 {
 	const enum grade grade = peer_grade(t, slot);
 	const enum standing standing = grade == GRADE_PROMPT ? best : STANDING_SLOW;
 
-	if (grade <= GRADE_SLOW && peer_is_member(t, slot) && standing < t->peer[slot].standing)
-		t->peer[slot].standing = standing;
+	if (grade > GRADE_SLOW || !peer_is_member(t, slot))
+		return;
+	if (standing < t->peer[slot].standing)
+		standing_set(t, slot, standing, reason);
+}
+
+/* D6.  The stall has ended, and the members that lose answers at this time pay for it. */
+static void
+losers_charge(struct totem *t)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (t->peer[slot].paths.answers.points > 0 && peer_is_member(t, slot))
+			t->peer[slot].paths.answers.cost_ns += charge_ns(t);
 }
 
 void
@@ -119,21 +126,25 @@ stall_on_rotation(struct totem *t, uint64_t passed_ns, bool is_open, bool is_idl
 	t->stall.runs = rotation_is_good(t, took_ns) || (serves && !could_have_quorum(t, prompt));
 	if (!t->stall.runs || !is_idle)
 		t->stall.busy_ns = t->now_ns;
-	for (uint32_t slot = 1; slot < t->peer_count && serves && !t->stall.runs; slot++)
-		standing_raise(t, slot, STANDING_GOOD);
-	if (!t->stall.runs || t->now_ns < t->stall.knocked_until_ns)
+	/* D2.  The stall goes on, but the programs were served between two faults of a member. */
+	if (!t->stall.runs) {
+		for (uint32_t slot = 1; slot < t->peer_count && serves; slot++)
+			standing_raise(t, slot, STANDING_GOOD, BY_ROTATION);
 		return;
-	/* The programs wait, but the ring has long had nothing to carry.  So they wait for a device
-	 * or a promise, and for no member. */
+	}
+	/* D1.  The ring runs, but a healthy node still waits outside. */
+	if (t->now_ns < t->stall.knocked_until_ns)
+		return;
+	/* D1.  The programs wait.  Only if the ring has long had nothing to carry, they wait for a
+	 * device or a promise, and for no member. */
 	if (!serves && t->now_ns < t->stall.busy_ns + IDLE_NS + 3 * took_ns)
 		return;
-	for (uint32_t slot = 1; slot < t->peer_count && serves && charge_ns(t) > 0; slot++)
-		if (t->peer[slot].paths.answers.points > 0 && peer_is_member(t, slot))
-			t->peer[slot].paths.answers.cost_ns += charge_ns(t);
+	if (serves)
+		losers_charge(t);
 	stall_restart(t);
 }
 
-/* A node that joins in good health may fall sick once more.  If it is slow, that clock goes on. */
+/* D2.  A node that joins in good health may fall sick once more.  Its slow clock goes on. */
 void
 stall_on_install(struct totem *t)
 {
@@ -141,10 +152,10 @@ stall_on_install(struct totem *t)
 	t->stall.knocked_until_ns = 0;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (!nodebits_has(&t->recovery.transitional, slot))
-			standing_raise(t, slot, STANDING_SLOW);
+			standing_raise(t, slot, STANDING_SLOW, BY_JOINING);
 }
 
-/* A node that cannot join for a sick member waits too, although the ring may run. */
+/* D1.  A node that cannot join for a sick member waits too, although the ring may run. */
 void
 stall_on_knock(struct totem *t, uint32_t slot)
 {
@@ -176,7 +187,7 @@ standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 		peer->sick_ns = ns_later(t->stall.cleared_ns, is_guest ? 0 : from_ns);
 	if (standing == STANDING_SICK && !has_long_lost)
 		t->stall.marked_ns = ns_later(t->stall.marked_ns, from_ns);
-	peer->standing = standing;
+	standing_set(t, slot, standing, BY_ANSWERS);
 	t->stall.has_marks = true;
 	cs_assert(t->stall.since_ns <= t->stall.marked_ns && t->stall.marked_ns <= t->now_ns);
 }
@@ -192,21 +203,21 @@ peer_look(struct totem *t, uint32_t slot)
 		return;
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return;
-	/* A member that answers nothing blocks the ring by itself, so no loss is charged. */
+	/* D6.  A member that answers nothing blocks the ring by itself, so no loss is charged. */
 	if (grade == GRADE_SILENT)
 		t->stall.excused_ns = t->now_ns;
-	/* The member seemed silent only because its first late answers were on their way. */
+	/* D2.  The member seemed silent only because its first late answers were on their way. */
 	if (answers_delay_is_new(&peer->paths.answers))
-		standing_raise(t, slot, STANDING_SLOW);
+		standing_raise(t, slot, STANDING_SLOW, BY_NEW_DELAY);
 	/* Version 0.3.0 forgets a sickness at the next sound answer, and all must judge alike. */
 	if (totem_ring_level(t) < TOTEM_LEVEL_DEADLINE && grade < GRADE_SILENT)
-		peer->standing = STANDING_GOOD;
+		standing_set(t, slot, STANDING_GOOD, BY_OLD_VERSION);
 	else if (grade != GRADE_PROMPT)
 		standing_lower(t, slot, grade == GRADE_SLOW ? STANDING_SLOW : STANDING_SICK);
 }
 
-/* The time from a mark to the deadline.  After a fault that lasts for the whole silence, the ring
- * has a third of that to run again. */
+/* D3.  The time from a mark to the deadline.  After a fault that lasts for the whole silence, the
+ * ring has a third of that to run again. */
 static uint64_t
 span_ns(const struct totem *t)
 {
@@ -226,17 +237,17 @@ stall_slow_deadline_ns(const struct totem *t, uint32_t slot)
 static uint64_t
 deadline_ns(const struct totem *t, uint32_t slot)
 {
-	const uint64_t rotation_end_ns = t->stall.rotated_ns + slow_rotation_ns(t);
+	const bool is_open = t->state == TOTEM_OPERATIONAL && t->app_open;
+	const bool runs = t->stall.runs && t->now_ns < t->stall.rotated_ns + slow_rotation_ns(t);
 
 	if (t->peer[slot].standing == STANDING_GOOD)
 		return NEVER;
 	if (peer_grade(t, slot) != GRADE_SLOW)
 		return t->peer[slot].standing == STANDING_SICK ? t->stall.marked_ns + span_ns(t)
 		    : NEVER;
-	/* The programs are served again.  Other members may have seen the stall end already, and
-	 * their new promises would outlast a verdict. */
-	if (t->state == TOTEM_OPERATIONAL && t->app_open && t->stall.runs
-	    && t->now_ns < rotation_end_ns)
+	/* D3.  The programs are served again.  Other members may have seen the stall end already,
+	 * and their new promises would outlast a verdict. */
+	if (is_open && runs)
 		return NEVER;
 	return stall_slow_deadline_ns(t, slot);
 }
@@ -245,21 +256,21 @@ void
 stall_look(struct totem *t)
 {
 	const struct ring *ring = totem_installed(t);
+	const bool is_overloaded = t->pace.doublings > 0;
 
 	if (!t->app_open)
 		t->stall.closed_ns = t->now_ns;
-	/* No token tells a node that is bypassed or alone that the ring runs. */
+	/* D1.  No token tells a node that is bypassed or alone that the ring runs. */
 	if (t->state == TOTEM_OPERATIONAL && ring->member_count == 1)
-		marks_clear(t);
+		marks_clear(t, BY_END_OF_STALL);
 	if (t->state == TOTEM_OPERATIONAL && ring->out == ring->my_index)
 		stall_on_rotation(t, 0, /* is_open= */ true, /* is_idle= */ false);
 	t->stall.limits = t->stall.blocks = t->stall.blames = false;
 	if (!t->stall.has_marks && t->now_ns <= t->stall.since_ns + probing_ns(t) / 2)
 		return;
-	/* While too few peers answer, or this node is overloaded, the fault may be ours. */
-	if (t->pace.doublings > 0
-	    || !could_have_quorum(t, (struct side) { .without = NO_SLOT, .may_be_half = true })) {
-		marks_clear(t);
+	/* D7.  While too few peers answer, or this node is overloaded, the fault may be ours. */
+	if (is_overloaded || !could_have_quorum(t, side_without(NO_SLOT))) {
+		marks_clear(t, BY_OWN_FAULT);
 		return;
 	}
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
@@ -281,8 +292,8 @@ stall_look(struct totem *t)
 
 /* --- D4: promises --- */
 
-/* A node that has come later must end its promises when the others do.  So each probe names the
- * deadline of one marked member. */
+/* D3.  A node that has come later must end its promises when the others do.  So each probe names
+ * the deadline of one marked member. */
 void
 stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
 {
@@ -295,7 +306,7 @@ stall_tell(const struct totem *t, uint32_t to, struct wire_probe *probe)
 	if (count == 0)
 		return;
 	slot = marked[t->peer[to].paths.answers.asked % count];
-	if (!may_act(t, (struct side) { .without = slot, .may_be_half = true }))
+	if (!may_act(t, side_without(slot)))
 		return;
 	probe->sick_node = t->peer[slot].node_id;
 	probe->sick_ms = (uint32_t) ((ns_later(deadline_ns(t, slot), t->now_ns) - t->now_ns)
@@ -308,7 +319,7 @@ told_deadline_ns(const struct totem *t, uint32_t slot)
 	return t->now_ns < t->peer[slot].told_until_ns ? t->peer[slot].told_ns : NEVER;
 }
 
-/* A sick node finds all others sick, so only a prompt peer in good standing is believed. */
+/* D3.  A sick node finds all others sick, so only a prompt peer in good standing is believed. */
 void
 stall_on_probe(struct totem *t, uint32_t from, const struct wire_probe *probe)
 {
@@ -340,12 +351,13 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 
 	if (peer->given_up != TOTEM_CAUSE_NONE)
 		return 0;
-	/* The member has recovered, and may stay if the ring runs again before it relapses. */
+	/* D4.  The member has recovered, and may stay if the ring runs again before it relapses. */
 	if (peer_grade(t, slot) == GRADE_PROMPT)
 		until_ns = ns_later(until_ns, t->now_ns + probing_ns(t));
 	if (until_ns - t->now_ns >= length)
 		return length;
-	if (!may_act(t, (struct side) { .without = slot, .may_be_half = true }))
+	/* D7.  The member may be needed for quorum, so it keeps its full promises. */
+	if (!may_act(t, side_without(slot)))
 		return length;
 	cs_assert(until_ns != NEVER);
 	return until_ns - t->now_ns;
@@ -360,12 +372,14 @@ stall_keeps_token(struct totem *t)
 
 /* --- D5 and D6: the verdict --- */
 
-/* All members must go on without the same nodes.  So the verdict of one is enough for the others of
- * that gathering, if they have found that node sick too. */
+/* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
+ * others of that gathering, if they have found that node sick too. */
 static bool
 is_accused(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
+	const bool has_served = peer->quarantine_until_ns > t->stall.since_ns
+	    && peer->quarantine_until_ns <= t->now_ns;
 	bool is_named = false;
 
 	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++)
@@ -373,8 +387,7 @@ is_accused(const struct totem *t, uint32_t slot)
 	if (!is_named)
 		return false;
 	/* It has served its time here, and the accuser's quarantine only ends later. */
-	if (peer->quarantine_until_ns > t->stall.since_ns && peer->quarantine_until_ns <= t->now_ns
-	    && peer_grade(t, slot) == GRADE_PROMPT)
+	if (has_served && peer_grade(t, slot) == GRADE_PROMPT)
 		return false;
 	return peer->standing != STANDING_GOOD || peer->paths.answers.steady_ns > QUICK_NS
 	    || answers_are_scarce(&peer->paths.answers);
@@ -386,7 +399,8 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 {
 	const struct peer *peer = &t->peer[slot];
 	const uint64_t cost_ns = peer->paths.answers.cost_ns + charge_ns(t);
-	struct side side = { .without = slot, .may_be_half = true };
+	const bool pays_again = peer->paths.answers.cost_ns > 0 && charge_ns(t) > 0;
+	struct side side = side_without(slot);
 	enum grade grade;
 
 	/* A member that returns from a silence needs a moment to answer. */
@@ -410,87 +424,27 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 		side.since_ns = ns_sooner(side.since_ns, told_deadline_ns(t, slot));
 	if (grade == GRADE_SILENT)
 		side.since_ns = ns_later(side.since_ns, peer_due_ns(t, slot));
+	/* D5.  The deadline has come, and the member is still not prompt. */
 	if (t->now_ns >= side.since_ns)
 		return may_act(t, side);
-	if (peer->paths.answers.cost_ns == 0 || charge_ns(t) == 0 || cost_ns < span_ns(t))
+	/* D6.  Before the deadline, only a member that has paid for earlier stalls is given up. */
+	if (!pays_again || cost_ns < span_ns(t))
 		return false;
 	return may_act(t, (struct side) { .without = slot,
 	    .since_ns = t->now_ns - ns_sooner(cost_ns - span_ns(t), charge_ns(t) - FELT_NS) });
 }
 
-/* --- nodes outside the ring --- */
-
-/* We take such a ring as it is, because we cannot join it without that node. */
-bool
-peer_has_stronger_ring(const struct totem *t, uint32_t slot)
-{
-	const struct row *its = &t->peer[slot].row;
-	struct nodebits ours = t->ring[t->installed].set, theirs = { { 0, 0 } };
-
-	nodebits_add(&ours, SELF);
-	for (uint32_t i = 1; i < t->peer_count; i++) {
-		const struct row *row = &t->peer[i].row;
-
-		if (!nodebits_has(&its->ring_members, i) || !nodebits_has(&row->ring_members, slot)
-		    || t->now_ns >= t->peer[i].heard_ns + OUTSIDE_NS)
-			continue;
-		if (nodebits_has(&row->blamed, slot))
-			nodebits_add(&ours, i);
-		else if (!nodebits_has(&row->given_up, slot))
-			nodebits_add(&theirs, i);
-	}
-	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
-}
-
 /* D5 also applies to a node that holds up a gathering although it is no member yet. */
-static bool
-comes_too_late(const struct totem *t, uint32_t slot)
+bool
+stall_is_over_for(const struct totem *t, uint32_t slot)
 {
 	const enum grade grade = peer_grade(t, slot);
 
+	if (is_accused(t, slot))
+		return true;
 	if (grade == GRADE_SLOW)
 		return t->now_ns >= stall_slow_deadline_ns(t, slot);
 	if (grade == GRADE_PROMPT || grade == GRADE_SILENT)
 		return false;
 	return t->now_ns >= t->stall.marked_ns + span_ns(t);
-}
-
-/* Whether the ring would stall again if it took this node in. */
-static bool
-is_still_sick(const struct totem *t, uint32_t slot)
-{
-	const struct peer *peer = &t->peer[slot];
-	const struct answers *answers = &peer->paths.answers;
-
-	if (answers->is_lossy)
-		return true;
-	if (answers->points > ANSWERS_GAP_POINTS && t->now_ns >= answers->sound_ns + OUTSIDE_NS)
-		return true;
-	/* No rotation with this node could end a stall of our ring. */
-	if (answers->steady_ns >= slow_rotation_ns(t) && t->ring[t->installed].member_count > 1)
-		return true;
-	if (cause_is_blame(peer->given_up) && answers->trip_ns > QUICK_NS)
-		return true;
-	/* Another member prolongs the stall in which it was given up. */
-	return peer->given_up != TOTEM_CAUSE_NONE && peer->standing == STANDING_SICK
-	    && !members_are_at_worst(t, GRADE_PROMPT);
-}
-
-/* A node outside the ring must be sound, unless it is needed for quorum.  A half keeps out only a
- * node that has had its deadline, so that a pair forms on a bad network. */
-bool
-peer_is_ignored(const struct totem *t, uint32_t slot)
-{
-	const struct peer *peer = &t->peer[slot];
-	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
-	const bool is_blamed = cause_is_blame(peer->given_up);
-	bool is_late;
-
-	if (!is_blamed && (is_apart || nodebits_has(&t->ring[t->installed].set, slot)))
-		return is_apart;
-	is_late = is_accused(t, slot) || comes_too_late(t, slot);
-	if (!is_apart && !is_late && !is_still_sick(t, slot))
-		return false;
-	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed || is_late })
-	    && !peer_has_stronger_ring(t, slot);
 }

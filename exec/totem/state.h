@@ -107,10 +107,15 @@ struct leave {	/* a LEAVE frame as it came */
 	size_t len;
 };
 
-enum standing {			/* of a peer in this stall; it only gets worse (stall.c) */
+enum standing {			/* of a peer in this stall; D2 of stall.c */
 	STANDING_GOOD,
 	STANDING_SLOW,		/* it has answered late */
 	STANDING_SICK		/* it has lost answers, or has been silent */
+};
+
+enum standing_reason {		/* exec/log/record_sites.c has their words */
+	BY_ANSWERS, BY_END_OF_STALL, BY_ROTATION, BY_JOINING, BY_NEW_DELAY, BY_OWN_FAULT,
+	BY_OLD_VERSION, BY_RESTART, BY_RETURN
 };
 
 struct score {			/* of one member (health.c) */
@@ -166,7 +171,7 @@ struct peer {
 	uint64_t asked_ns;	/* of our last probe */
 	uint64_t probe_stamp;	/* a probe adds its number to this */
 	struct wire_probe withheld;	/* its last probe, if that got no full promise */
-	enum standing standing;
+	enum standing standing;	/* only standing_set() changes it */
 	uint64_t sick_ns;	/* when its standing ceased to be good */
 	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint32_t teller;		/* the slot of that peer */

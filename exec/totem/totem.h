@@ -162,6 +162,7 @@ enum totem_trace_kind {
 	TOTEM_TRACE_RETURN,		/* node: gets the token again; a: after so many ns */
 	/* node: a member is confirmed at the time b, after a ns, which is above two heartbeats */
 	TOTEM_TRACE_SILENCE,
+	TOTEM_TRACE_STANDING,		/* node: a peer; a: its new standing, b: grade, c: reason */
 	TOTEM_TRACE_COUNT
 };
 

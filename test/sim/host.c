@@ -145,6 +145,7 @@ host_trace(void *context, const struct totem_trace *trace)
 	case TOTEM_TRACE_DATA:
 	case TOTEM_TRACE_RELEASE:
 	case TOTEM_TRACE_EXPIRE: case TOTEM_TRACE_SILENCE:
+	case TOTEM_TRACE_STANDING:
 	case TOTEM_TRACE_COUNT:
 		break;
 	}

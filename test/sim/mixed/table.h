@@ -9,14 +9,14 @@
 #include "exec/totem/totem.h"
 
 /* These numbers show most changes of the types that both sides exchange.  The release lacks the
- * last `causes` causes, which table.c translates.  Later notices may be appended freely. */
+ * last `causes` causes, which table.c translates.  Later notices and traces may be appended. */
 #define CORE_SHAPE(causes) { \
 	sizeof(struct totem_config), sizeof(struct totem_output), \
 	sizeof(struct totem_stats) + (causes) * sizeof(uint64_t), TOTEM_CAUSE_COUNT + (causes), \
 	sizeof(struct totem_trace), sizeof(struct totem_promises), sizeof(struct totem_holders), \
 	sizeof(struct totem_member), sizeof(struct totem_departure), sizeof(struct totem_bypass), \
 	sizeof(struct totem_health), sizeof(struct totem_path), sizeof(struct totem_round_trips), \
-	sizeof(struct totem_peer), TOTEM_TRACE_COUNT, TOTEM_CAUSE_LOSSY, TOTEM_NOTICE_LOSSY }
+	sizeof(struct totem_peer), TOTEM_TRACE_SILENCE + 1, TOTEM_CAUSE_LOSSY, TOTEM_NOTICE_LOSSY }
 
 struct core_table {
 	size_t shape[sizeof (size_t[]) CORE_SHAPE(0) / sizeof(size_t)];

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Decides which nodes outside the ring are ignored, because they would make it stall (D8).
+ */
+#include "exec/totem/internal.h"
+
+/* We take such a ring as it is, because we cannot join it without that node. */
+bool
+peer_has_stronger_ring(const struct totem *t, uint32_t slot)
+{
+	const struct row *its = &t->peer[slot].row;
+	struct nodebits ours = t->ring[t->installed].set, theirs = { { 0, 0 } };
+
+	nodebits_add(&ours, SELF);
+	for (uint32_t i = 1; i < t->peer_count; i++) {
+		const struct row *row = &t->peer[i].row;
+
+		if (!nodebits_has(&its->ring_members, i) || !nodebits_has(&row->ring_members, slot)
+		    || t->now_ns >= t->peer[i].heard_ns + OUTSIDE_NS)
+			continue;
+		if (nodebits_has(&row->blamed, slot))
+			nodebits_add(&ours, i);
+		else if (!nodebits_has(&row->given_up, slot))
+			nodebits_add(&theirs, i);
+	}
+	return nodebits_count(&theirs) > 1 && peers_votes(t, theirs) > peers_votes(t, ours);
+}
+
+/* Whether the ring would stall again if it took this node in. */
+static bool
+is_still_sick(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const struct answers *answers = &peer->paths.answers;
+
+	if (answers->is_lossy)
+		return true;
+	if (answers->points > ANSWERS_GAP_POINTS && t->now_ns >= answers->sound_ns + OUTSIDE_NS)
+		return true;
+	/* No rotation with this node could end a stall of our ring. */
+	if (answers->steady_ns >= slow_rotation_ns(t) && t->ring[t->installed].member_count > 1)
+		return true;
+	if (cause_is_blame(peer->given_up) && answers->trip_ns > QUICK_NS)
+		return true;
+	/* Another member prolongs the stall in which it was given up. */
+	return peer->given_up != TOTEM_CAUSE_NONE && peer->standing == STANDING_SICK
+	    && !members_are_at_worst(t, GRADE_PROMPT);
+}
+
+/* A node outside the ring must be sound, unless it is needed for quorum.  A half keeps out only a
+ * node that has had its deadline, so that a pair forms on a bad network. */
+bool
+peer_is_ignored(const struct totem *t, uint32_t slot)
+{
+	const struct peer *peer = &t->peer[slot];
+	const bool is_apart = t->now_ns < peer->quarantine_until_ns;
+	const bool is_blamed = cause_is_blame(peer->given_up);
+	bool is_late;
+
+	/* A quarantine for another cause than a stall holds whatever the votes are. */
+	if (is_apart && !is_blamed)
+		return true;
+	if (nodebits_has(&t->ring[t->installed].set, slot) && !is_blamed)
+		return false;
+	is_late = stall_is_over_for(t, slot);
+	if (!is_apart && !is_late && !is_still_sick(t, slot))
+		return false;
+	return may_act(t, (struct side) { .without = slot, .may_be_half = is_blamed || is_late })
+	    && !peer_has_stronger_ring(t, slot);
+}
