@@ -9,7 +9,7 @@ nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md 
 	docs/performance.md docs/throughput.svg docs/availability.svg \
 	docs/python.md docs/timeline.png \
 	docs/replicas-in-operation.md docs/replicated-program.md docs/service-engine.md \
-	docs/quorum-and-fencing.md docs/troubleshooting.md docs/witness.md \
+	docs/quorum.md docs/fencing.md docs/leaving.md docs/troubleshooting.md docs/witness.md \
 	docs/short-failover.md docs/requirements.md docs/proxmox.md \
 	docs/developers/formats.md docs/developers/record.md \
 	docs/developers/debugging-an-engine.md \

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Recognises the waits that prevent two sides with quorum, as docs/quorum-and-fencing.md lists
+"""Recognises the waits that prevent two sides with quorum, as docs/quorum.md lists
 them.  A wait counts only with its cause, within its time, and if the log has explained it.
 """
 from record import latest

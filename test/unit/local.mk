@@ -9,7 +9,7 @@ unit_scripts = test/unit/test_abi.sh test/unit/test_conf.sh \
 	test/unit/test_sam_example.sh test/unit/test_savings_readme.sh test/unit/test_tidy.sh \
 	test/unit/test_timeline.sh test/unit/test_unit_file.sh test/unit/test_left_out.sh \
 	test/unit/test_configure.sh test/unit/test_lint.sh test/unit/test_setup_edit.py \
-	test/unit/test_setup_witness.py \
+	test/unit/test_pages.sh test/unit/test_setup_witness.py \
 	test/unit/test_setup_time.py test/unit/test_setup_judge.py test/unit/test_setup_files.py
 unit_scripts += test/unit/test_explain.py
 unit_scripts += test/unit/test_setup_failover.py

@@ -331,7 +331,7 @@ START_TEST(the_order_decides_who_gets_the_money)
 }
 END_TEST
 
-/* The example in docs/replicated-program.md: the result has the transactions of both sides, the
+/* Both sides pay out of one account: the result has the transactions of both sides, the
  * account may be overdrawn, and then nothing more is paid out. */
 START_TEST(a_merge_keeps_both_sides)
 {

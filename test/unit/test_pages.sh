@@ -1,0 +1,48 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# The guides stay short, are all listed and installed, and their links lead somewhere.  Only NEWS.md
+# speaks of the versions before 0.3.0.
+# shellcheck source=test/support/check.sh
+. "$(dirname "$0")/../support/check.sh"
+cd "$(dirname "$0")/../.." || exit 99
+words_max=28000
+
+is_silent() { ! "$@" | sed 's/^/# /' | grep .; }
+
+unlisted()		# FILE
+{
+	for page in docs/*.md; do
+		grep -q -F "$page" "$1" || echo "$page"
+	done
+}
+
+anchors()		# PAGE
+{
+	sed -n 's/^##* //p' "$1" | tr 'A-Z ' 'a-z-' | tr -c -d 'a-z0-9_\n-'
+}
+
+dead_links()
+{
+	grep -o '\]([^):]*)' README.md NEWS.md docs/*.md | sed 's/:](/ /; s/)$//' |
+		while read -r page link; do
+			file=${link%%#*} target=$page
+			[ -z "$file" ] || target=$(dirname "$page")/$file
+			if [ ! -e "$target" ]; then
+				echo "$page: $link"
+			elif [ "$file" != "$link" ]; then
+				anchors "$target" | grep -q -x -F -e "${link#*#}" ||
+					echo "$page: $link"
+			fi
+		done
+}
+
+words=$(cat docs/*.md | wc -w)
+ok "the guides have $words words, and may have $words_max" test "$words" -le "$words_max"
+ok "the README lists each guide" is_silent unlisted README.md
+ok "each guide is installed" is_silent unlisted docs/local.mk
+ok "each link leads to a file and a heading" is_silent dead_links
+ok "no page for users names an old version" is_silent \
+    grep -E '(^|[^0-9.])0\.[12]\.0' README.md docs/*.md man/*.[0-9]
+checks_end
