@@ -20,7 +20,7 @@ reports() { until_true "$patience" key_is "$1" "runtime.votequorum.witness.$2" "
 witness_write()
 {
 	files_write "$all" "$all" "" "$more
-	witness: $work/shared/witness
+	witness: ${witness_file:-$work/shared/witness}
 	witness_id: $id
 	${1:-witness_timeout: 20000}"
 }

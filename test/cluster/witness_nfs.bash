@@ -9,7 +9,7 @@
 if [ -z "${NFS_PROGRAMS-}" ]; then
 	. "$here/../guest/guest.bash"
 	guest_prepare nfs \
-	    "crc32c_generic veth bridge nf_tables nft_reject_inet nfsd nfsv4 autofs4" \
+	    "crc32c_generic veth bridge nf_tables nft_reject_inet nfsd nfsv4 autofs4 loop ext4" \
 	    nfs-kernel-server libevent-core-2.1-7 libsqlite3-0 libtirpc3 libwrap0
 	guest_run 1024 1500 env NFS_PROGRAMS="$guest_cache/root" WITNESS_PAIR=nfs WITNESS_FOUR= \
 	    STORAGE=nfs DAEMON_NICE=-10 HOLDER_SECONDS=1500 bash "$0"
@@ -54,6 +54,13 @@ nfs_attach()		# I
 export SYSTEMD_IGNORE_CHROOT=1
 nfs_systemctl() { at "$1" env XDG_RUNTIME_DIR="$work/n$1/xdg" systemctl --user "${@:2}"; }
 nfs_is_managed() { nfs_systemctl "$1" show -P Version > /dev/null 2>&1; }
+
+# The root of the guest is in tmpfs, which has no O_DIRECT.
+nfs_local_mount()
+{
+	truncate -s 16M "$work/disk" && mkfs.ext4 -q "$work/disk" &&
+		mount -o loop "$work/disk" "$work/local"
+}
 
 # The kernel needs addr=, which mount.nfs would add.
 nfs_units_write()	# I SERVER VERSION
