@@ -81,6 +81,7 @@ static const struct {
 	[ACT_DAY_MUTE] = { "mute", "m" },
 	[ACT_DAY_TWO_WAY] = { "two-way", "m" },
 	[ACT_DAY_LOSE_WITNESS] = { "lose-witness", "m" },
+	[ACT_DAY_SLOW_WITNESS] = { "slow-witness", "mv" },
 	[ACT_DAY_REACH_WITNESS] = { "reach-witness", "m" },
 	[ACT_DAY_TURN] = { "turn", "" },
 	[ACT_DAY_LOOK] = { "look", "" },
@@ -491,6 +492,7 @@ act_apply(struct sim *sim, const struct act *act)
 	case ACT_DAY_REACH_WITNESS: case ACT_DAY_TURN: case ACT_DAY_LOOK: case ACT_DAY_SLEW:
 	case ACT_DAY_EDIT: case ACT_DAY_COPY: case ACT_DAY_RELOAD: case ACT_DAY_PATIENCE:
 	case ACT_DAY_DELETE: case ACT_DAY_ADD: case ACT_DAY_LIST_DONE: case ACT_DAY_END:
+	case ACT_DAY_SLOW_WITNESS:
 		sim->options.app->act(sim, act);
 		break;
 	case ACT_JOIN:

@@ -60,7 +60,7 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
-	test/sim/cpg/patience.c
+	test/sim/cpg/patience.c test/sim/cpg/forecast.c
 # With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
 test_sim_vc_SOURCES += test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
 	test/sim/mixed/table.h

@@ -96,6 +96,7 @@ enum act_kind {
 	ACT_DAY_MUTE,
 	ACT_DAY_TWO_WAY,
 	ACT_DAY_LOSE_WITNESS,
+	ACT_DAY_SLOW_WITNESS,	/* value: the milliseconds that each request takes */
 	ACT_DAY_REACH_WITNESS,
 	ACT_DAY_TURN,
 	ACT_DAY_LOOK,

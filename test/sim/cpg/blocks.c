@@ -5,7 +5,7 @@
  * each block as it was at its beginning or at its end.  Among random faults, requests are slow,
  * hang, fail or return garbage.  A write may land after its error, after the end of its daemon, or
  * twice.  In everyday histories the storage is quick, except for the nodes that are cut off from
- * it.
+ * it or have a delay to it.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -192,6 +192,14 @@ request_delay(struct cpg_node *node, struct request *request, uint64_t span_ns)
 	host_later(node->sim, node->host, HAPPEN_APP, span_ns, 0);
 }
 
+static uint64_t
+delay_ns(const struct cpg_node *node)
+{
+	const struct day *day = day_of(node->sim);
+
+	return day != NULL ? day->node[node->host->index].witness_ms * MS_NS : 0;
+}
+
 int
 host_blocks(struct cs_host *host, const struct cs_blocks *blocks)
 {
@@ -218,7 +226,7 @@ host_blocks(struct cs_host *host, const struct cs_blocks *blocks)
 	else
 		memcpy(request->before, request->write.disk->blocks,
 		    DISK_BYTES(request->write.disk->head.count));
-	request_delay(node, request, dice(&s->prng, 1, s->slow_ns));
+	request_delay(node, request, dice(&s->prng, 1, s->slow_ns) + delay_ns(node));
 	return 0;
 }
 
@@ -227,7 +235,7 @@ mishap_choose(const struct cpg_node *node, struct shelf *s)
 {
 	const struct day *day = day_of(node->sim);
 
-	if (day != NULL && day->node[node->host->index].witness_cut)
+	if (day != NULL && day->node[node->host->index].witness_cut && delay_ns(node) == 0)
 		return trace_mix(day->island_last, node->sim->options.seed) % MISHAP_NONE;
 	return node->sim->faults_on && dice_ppm(&s->prng, s->mishap_ppm)
 	    ? (enum mishap) prng_below(&s->prng, MISHAP_NONE) : MISHAP_NONE;

@@ -412,6 +412,26 @@ event_begin(struct sim *sim, uint64_t kind)
 		events[kind](sim);
 }
 
+/* The storage becomes slow for some nodes, the daemons get time to notice that, and a half ends.
+ * The last release does not measure its storage. */
+static void
+forecast_try(struct sim *sim)
+{
+	struct prng *prng = &sim->chance;
+	const uint32_t all = day_of(sim)->all;
+	const uint32_t slow = dice_ppm(prng, 500000) ? all : (uint32_t) dice(prng, 0, all);
+	uint32_t half = 0;
+
+	if (getenv("SIM_MIXED") == NULL && getenv("SIM_RELEASED") == NULL)
+		later(sim, 0, ACT_DAY_SLOW_WITNESS, slow, (uint32_t) dice_scaled(prng, 100, 1500));
+	play_for(sim, dice(prng, 14 * SEC_NS, 20 * SEC_NS));
+	while (2 * (uint32_t) __builtin_popcount(half) < sim->node_count)
+		half |= 1u << prng_below(prng, sim->node_count);
+	end_later(sim, 0, half);
+	play_for(sim, tolerance_ns(sim) + 10 * SEC_NS);
+	play_out(sim);
+}
+
 /* --- a run --- */
 
 static void
@@ -484,6 +504,7 @@ day_init(struct sim *sim)
 		record_take_over(sim);
 	day_files_init(sim);
 	day->progress = progress_new(day);
+	day->forecast = forecast_new();
 	if (dice_ppm(&sim->chance, 333333))
 		while (!day_holds(day, day->spared, /* device= */ true))
 			day->spared |= one_host(sim);
@@ -521,6 +542,8 @@ day_run(struct sim *sim)
 	play_out(sim);
 	later(sim, 0, ACT_DAY_START, day->all, HOST_INTACT);
 	day_finish(sim);
+	if (day->has_blocks)
+		forecast_try(sim);
 	if (sim->check.failed == 0)
 		day_act(sim, &(struct act) { .kind = ACT_DAY_END });
 }
@@ -535,7 +558,9 @@ day_finish(struct sim *sim)
 void
 day_done(struct sim *sim)
 {
-	if (day_of(sim) != NULL)
+	if (day_of(sim) != NULL) {
 		free(day_of(sim)->progress);
+		free(day_of(sim)->forecast);
+	}
 	free(day_of(sim));
 }

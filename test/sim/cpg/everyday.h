@@ -9,6 +9,7 @@
  *     qdevice.c          plays corosync-qdevice and its witness
  *     observer.c         plays programs that ask for quorum and send messages
  *     patience.c         finds out what requests for patience have promised
+ *     forecast.c         compares what the tools say about a witness with what happens
  *     progress.c         compares what these programs see with the events
  *
  * A set of hosts is a mask with one bit for each.
@@ -60,6 +61,7 @@ struct day_node {
 	bool frozen;			/* Its programs are paused with the daemon. */
 	bool witness_cut, wants_reload, wants_patience;
 	uint32_t patience_s;
+	uint32_t witness_ms;		/* With witness_cut, requests succeed after this time. */
 	bool device_known;		/* The device of this daemon has reached the witness. */
 	bool device_waits;		/* for its heuristics or for the witness */
 	struct day_seat seat;
@@ -99,6 +101,7 @@ struct day {
 	uint32_t hiccups;		/* that the present event may still have */
 	struct day_patience patience;
 	struct progress *progress;
+	struct forecast *forecast;
 	struct plan *record;		/* gets the acts; NULL */
 	uint64_t act_ns, act_before_ns;	/* the times of the last two that it got */
 };
@@ -157,6 +160,13 @@ void patience_day_ask(struct sim *sim, uint32_t host, uint32_t seconds);	/* in a
 void patience_look(struct sim *sim, uint64_t span_ns);	/* since the last look */
 /* The silence that holds for an outage that begins now; 0: there is no such promise. */
 uint64_t patience_promised_ns(const struct sim *sim);
+
+/* forecast.c */
+struct forecast *forecast_new(void);
+void forecast_look(struct sim *sim);		/* with each look of progress.c */
+void forecast_end(struct sim *sim, uint32_t host);	/* before a daemon ends */
+void forecast_storage(struct sim *sim, uint32_t host);	/* after its storage has changed */
+void forecast_denied(struct sim *sim, uint32_t host, const char *what);
 
 /* progress.c */
 struct progress *progress_new(const struct day *day);

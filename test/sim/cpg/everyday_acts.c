@@ -49,6 +49,7 @@ step_end(struct sim *sim, uint32_t host, uint32_t how)
 	if (sim->host[host].paused)
 		how = DAY_POWER_OFF;
 	progress_end(sim, host, how);
+	forecast_end(sim, host);
 	act_do(sim, (struct act) { .kind = acts[how], .host = host });
 	sim->result.fault[faults[how]]++;
 	if (how == DAY_SHUTDOWN) {
@@ -99,12 +100,15 @@ step_one_way(struct sim *sim, uint32_t host, enum act_kind way)
 }
 
 static void
-step_witness(struct sim *sim, uint32_t host, uint32_t cut)
+step_witness(struct sim *sim, uint32_t host, uint32_t cut, uint32_t request_ms)
 {
 	if (day_of(sim)->device_votes == 0 && !day_of(sim)->has_blocks)
 		return;
-	record_note(sim, "%u %s the witness", host + 1, cut != 0 ? "loses" : "reaches");
+	record_note(sim, "%u %s the witness", host + 1, request_ms != 0 ? "has a delay to"
+	    : cut != 0 ? "loses" : "reaches");
 	day_of(sim)->node[host].witness_cut = cut != 0;
+	day_of(sim)->node[host].witness_ms = request_ms;
+	forecast_storage(sim, host);
 	programs_wake(sim, host);
 }
 
@@ -128,7 +132,7 @@ step_take(struct sim *sim, uint32_t host, const struct act *act)
 	else if (kind <= ACT_DAY_TWO_WAY)
 		step_one_way(sim, host, kind);
 	else if (kind <= ACT_DAY_REACH_WITNESS)
-		step_witness(sim, host, kind == ACT_DAY_LOSE_WITNESS);
+		step_witness(sim, host, kind != ACT_DAY_REACH_WITNESS, (uint32_t) act->value);
 }
 
 /* --- orders --- */

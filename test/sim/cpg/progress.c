@@ -708,6 +708,7 @@ progress_look(struct sim *sim)
 			p->is_checked = false;
 	}
 	patience_look(sim, sim->now_ns - p->look_ns);
+	forecast_look(sim);
 	p->look_ns = sim->now_ns;
 }
 
@@ -722,6 +723,8 @@ progress_denied(struct sim *sim, uint32_t host, const char *what, bool at_once)
 	progress_look(sim);
 	/* Safety: a node in doubt must not say "quorate", and this call cannot wait. */
 	may_deny = at_once && p->member[host].sure_ns == 0;
+	if (!at_once)
+		forecast_denied(sim, host, what);
 	if (!may_deny)
 		CHECKED("progress: no side that keeps quorum is denied it");
 	for (const struct side *side = p->side; side < p->side + p->side_count; side++) {
