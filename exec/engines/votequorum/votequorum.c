@@ -12,7 +12,6 @@
 
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define BOUND_LOOK_NS	(10 * MS_NS)	/* a lease may be given back at any time */
 #define STICKY		(VQ_INFO_WAITED | VQ_INFO_REMEMBERS)	/* set on all members at once */
 
 /* --- the flags of the members --- */
@@ -48,14 +47,8 @@ vq_own_flags(const struct vq *vq)
 void
 vq_state_look(struct vq *vq)
 {
-	const uint32_t flags = vq_own_flags(vq);
-
-	if (!vq->active)
-		return;
-	if (((flags ^ vq->announced) & ~STICKY) != 0)
+	if (vq->active && ((vq_own_flags(vq) ^ vq->announced) & ~STICKY) != 0)
 		vq_unsent_add(vq, VQ_UNSENT_STATE);
-	if ((flags & VQ_INFO_BOUND) != 0 && !vq->outdated)
-		vq_timer_set(vq, VQ_TIMER_LOOK, vq_now_ns(vq) + BOUND_LOOK_NS);
 }
 
 void
@@ -171,6 +164,7 @@ vq_room(void *instance)
 	vq_state_look(vq);
 	vq_propose_due(vq);
 	vq_flush(vq);
+	vq_lease_look(vq);
 }
 
 /* --- ordered messages --- */
@@ -284,7 +278,7 @@ vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns)
 {
 	uint64_t first_ns = vq->device.expire_ns;
 
-	vq->timer[timer] = timer == VQ_TIMER_LOOK ? vq_sooner(vq->timer[timer], at_ns) : at_ns;
+	vq->timer[timer] = at_ns;
 	for (size_t i = 0; i < VQ_TIMER_COUNT; i++)
 		first_ns = vq_sooner(first_ns, vq->timer[i]);
 	vq->ops->timer(vq->host, first_ns);
@@ -316,7 +310,7 @@ vq_expire(void *instance)
 		vq->shrink_due = true;
 		vq_propose_due(vq);
 	}
-	(void) is_due(vq, VQ_TIMER_LOOK, now_ns);
+	vq_pause_look(vq, now_ns);
 	vq_device_expire(vq, now_ns);
 	vq_state_look(vq);
 	vq_flush(vq);
@@ -358,12 +352,6 @@ vq_init(struct cs_host *host, void **ret_instance)
 	return 0;
 }
 
-static void
-vq_exit(void *instance)
-{
-	free(instance);
-}
-
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
@@ -374,7 +362,7 @@ __attribute__((visibility("default"))) const struct cs_engine cs_engine_descript
 	.description = "corosync vote quorum service v1.0",
 	.subsystem = "VOTEQ",
 	.init = vq_init,
-	.exit = vq_exit,
+	.exit = free,
 	.conn_open = vq_conn_open,
 	.conn_close = vq_conn_close,
 	.request = vq_request,

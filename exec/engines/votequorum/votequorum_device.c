@@ -50,10 +50,6 @@ device_register(struct vq *vq, struct vq_client *client, const char *name)
 		return CS_ERR_EXIST;
 	client->was_device = true;
 	client->was_removed = false;
-	if (device->client != NULL) {
-		device->client = client;
-		return CS_OK;
-	}
 	device->client = client;
 	(void) snprintf(device->name, sizeof device->name, "%s", name);
 	state_changed(vq);
@@ -126,7 +122,7 @@ vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
 void
 vq_device_close(struct vq *vq, const struct vq_client *client)
 {
-	if (vq->device.client != client || client == NULL)
+	if (vq->device.client != client)
 		return;
 	vq->ops->log(vq->host, LOG_WARNING, "The quorum device %s has ended, so its votes do not "
 	    "count any more.", vq->device.name);
@@ -291,8 +287,6 @@ lapse_note(struct vq *vq, uint64_t now_ns)
 	if (device->alive && !has_lapsed(vq)
 	    && device->expire_ns < now_ns + vq->settings.device_timeout_ns)
 		device->expire_ns = now_ns + vq->settings.device_timeout_ns;
-	if (now_ns - vq->vouched_ns > vq->settings.device_timeout_ns)
-		device->resumed_ns = now_ns + vq_device_wait_ns(vq);
 	vq->lapsed_seq = vq->ring_id.seq;
 	vq->vouched_ns = 0;
 }

@@ -1,28 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Shared by the files of the votequorum engine:
- *
- *	votequorum.c		ordered messages, the result, timers
- *	votequorum_change.c	changes of the voters: proposing and confirming
- *	votequorum_check.c	the invariants
- *	votequorum_claim.c	the requests to a witness
- *	votequorum_client.c	calls and events of libvotequorum
- *	votequorum_device.c	the quorum device of this node
- *	votequorum_lease.c	what this node may say now
- *	votequorum_message.c	messages between the nodes
- *	votequorum_nodes.c	the nodes that programs see
- *	votequorum_propose.c	the next set of voters
- *	votequorum_record.c	the voters on which the nodes agree
- *	votequorum_report.c	log lines and keys
- *	votequorum_rules.c	which ring has quorum
- *	votequorum_settings.c	the configuration
- *	votequorum_store.c	the voters on disk
- *	votequorum_sync.c	changes of the ring
- *	votequorum_tie.c	which half could get quorum
- *	votequorum_wait.c	the reasons to wait
- *	votequorum_witness.c	the ring and its witness
- *	votequorum_witness_report.c	log lines and keys about it
+ * Shared by the files of the votequorum engine.
  */
 #ifndef ENGINES_VOTEQUORUM_ENGINE_H
 #define ENGINES_VOTEQUORUM_ENGINE_H
@@ -38,6 +17,7 @@
 #include "exec/engines/votequorum/votequorum_witness.h"
 
 #define VQ_KEY_PREFIX	"runtime.votequorum."
+#define VQ_POLL_NS	(5 * MS_NS)	/* while the engine waits for leases or promises */
 #define VQ_GRACE_NS	(100 * MS_NS)	/* for the leases to return after a pause or a new ring */
 #define VQ_FORMING_NS	SEC_NS		/* by which a promise outlasts the silence */
 
@@ -92,13 +72,11 @@ struct vq_device {
 #define VQ_BACK_TO_FILE		UINT32_MAX	/* instead of a number of expected votes */
 
 enum vq_timer {
-	VQ_TIMER_LEASE,			/* quorum may end, or return */
-	VQ_TIMER_LOOK,			/* something that the synchronisation or a flag waits for */
+	VQ_TIMER_LOOK,			/* at the leases, the waits, the device and the witness */
 	VQ_TIMER_SHRINK,		/* last_man_standing */
 	VQ_TIMER_STORE,			/* the next attempt */
 	VQ_TIMER_REQUEST,		/* the client stops waiting for its change */
 	VQ_TIMER_REPORT,		/* the latest time for a line in the log */
-	VQ_TIMER_WITNESS,
 	VQ_TIMER_COUNT
 };
 
@@ -109,8 +87,7 @@ enum vq_reason {
 
 struct vq_waits {
 	uint64_t end_ns[VQ_WAIT_COUNT];	/* of each reason, at the latest; 0: it does not apply */
-	bool doubt;			/* one of them keeps this node in doubt */
-	enum vq_reason sync;		/* the first one that holds up the synchronisation */
+	enum vq_reason last;		/* the one that ends last */
 };
 
 struct vq_disk {
@@ -151,6 +128,7 @@ struct vq {
 	size_t sets_count;		/* messages SETS in it */
 	bool info_sent;			/* by this node in it */
 	uint32_t plea_sent;		/* the same; its flags */
+	bool holds_up;			/* this node has a reason to wait in its synchronisation */
 	uint64_t held_ns;		/* until then a member has said that it is bound */
 	uint64_t formed_ns;		/* when it was installed */
 	uint64_t begin_ns;		/* of its synchronisation, or of its last standstill */
@@ -221,7 +199,7 @@ vq_sooner(uint64_t a_ns, uint64_t b_ns)
 	return a_ns == 0 || (b_ns != 0 && b_ns < a_ns) ? b_ns : a_ns;
 }
 
-/* votequorum.c */
+/* votequorum.c: ordered messages, the result, timers */
 /* Until when this node does not count because of its promises. */
 uint64_t vq_bound_ns(const struct vq *vq);
 /* What this node announces about itself. */
@@ -234,10 +212,10 @@ void vq_flag_all(struct vq *vq, uint32_t flag);
 void vq_compute(struct vq *vq);
 void vq_timer_set(struct vq *vq, enum vq_timer timer, uint64_t at_ns);
 
-/* votequorum_check.c */
+/* votequorum_check.c: the invariants */
 void vq_check(const struct vq *vq);
 
-/* votequorum_nodes.c */
+/* votequorum_nodes.c: the nodes that programs see */
 struct vq_node *vq_node_find(struct vq *vq, uint32_t node_id);
 /* The same, or a new entry, which can move the others. */
 struct vq_node *vq_node_obtain(struct vq *vq, uint32_t node_id);
@@ -247,20 +225,24 @@ struct vq_voters vq_nodes_ended(const struct vq *vq);
 /* The votes that count for this node. */
 uint32_t vq_votes_of(const struct vq *vq, const struct vq_node *node);
 
-/* votequorum_sync.c */
+/* votequorum_sync.c: changes of the ring */
 void vq_confchg(void *instance, const struct cs_configuration *configuration);
 int vq_sync_process(void *instance);
 void vq_sync_activate(void *instance);
 void vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message);
 void vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *message);
 
-/* votequorum_wait.c */
+/* votequorum_wait.c: the reasons to wait */
 /* The newest ring at its best: no member is bound, and this node's device or the witness votes. */
 void vq_ring_hoped(const struct vq *vq, bool device, bool witness, struct vq_ring *ret_ring);
-struct vq_waits vq_waits_find(const struct vq *vq, uint64_t now_ns);
+/* These add the reasons that keep this node in doubt, and those that hold up the new ring. */
+void vq_waits_of_doubt(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits);
+void vq_waits_of_sync(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits);
 
-/* votequorum_lease.c */
+/* votequorum_lease.c: what this node may say now */
 void vq_told_publish(struct vq *vq);	/* gives `told` and the voters to the daemon */
+/* Has this node been paused since it last asked?  The waits that are under way then get longer. */
+void vq_pause_look(struct vq *vq, uint64_t now_ns);
 /* Tell the daemon the result, as far as the leases back it. */
 void vq_lease_look(struct vq *vq);
 /* Only these members go on from the old ring together with this node. */
@@ -268,11 +250,11 @@ void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
 /* Has this node quorum at this moment? */
 bool vq_is_sure(const struct vq *vq);
 
-/* votequorum_tie.c */
+/* votequorum_tie.c: which half could get quorum */
 /* Tell the daemon which part of the nodes could get quorum, if that has changed. */
 void vq_tie_look(struct vq *vq);
 
-/* votequorum_change.c */
+/* votequorum_change.c: changes of the voters: proposing and confirming */
 /* 0 or -errno. */
 int vq_send(const struct vq *vq, enum cs_guarantee guarantee, const struct vq_message *message);
 /* Send what multicast() did not accept before. */
@@ -292,7 +274,7 @@ void vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch
 /* The change that a client waits for was made, or was not. */
 void vq_requester_end(struct vq *vq, cs_error_t error);
 
-/* votequorum_store.c */
+/* votequorum_store.c: the voters on disk */
 /* Store the record if it has changed, and confirm a change when that is done. */
 void vq_store(struct vq *vq);
 void vq_kept(void *instance, const char *name, int error);
@@ -301,7 +283,7 @@ void vq_file_judge(struct vq *vq, const struct vq_voters *voters);
 /* Read what an earlier life of this daemon has stored. */
 void vq_restore(struct vq *vq);
 
-/* votequorum_client.c */
+/* votequorum_client.c: calls and events of libvotequorum */
 int vq_conn_open(void *instance, struct cs_conn *conn);
 void vq_conn_close(void *instance, struct cs_conn *conn);
 void vq_request(void *instance, struct cs_conn *conn, const struct cs_request *request);
@@ -311,7 +293,7 @@ void vq_event_nodes(struct vq *vq, struct vq_client *client);	/* NULL: to all th
 void vq_event_quorum(struct vq *vq, bool is_news);
 void vq_event_expected(struct vq *vq);
 
-/* votequorum_device.c */
+/* votequorum_device.c: the quorum device of this node */
 void vq_device_request(struct vq *vq, struct vq_client *client, uint32_t function,
     const struct vq_wire_device *ask, const char *new_name);
 void vq_device_close(struct vq *vq, const struct vq_client *client);
@@ -335,7 +317,7 @@ uint64_t vq_device_wait_ns(const struct vq *vq);
 uint64_t vq_device_lease(struct vq *vq, uint64_t now_ns);
 void vq_device_expire(struct vq *vq, uint64_t now_ns);
 
-/* votequorum_report.c */
+/* votequorum_report.c: log lines and keys */
 /* Log the result, as soon as the voters have followed the change of the ring. */
 void vq_report(struct vq *vq);
 void vq_report_now(struct vq *vq);
@@ -343,7 +325,7 @@ void vq_report_now(struct vq *vq);
 void vq_waits_report(struct vq *vq, uint64_t now_ns);
 void vq_keys_set(struct vq *vq);
 
-/* votequorum_settings.c */
+/* votequorum_settings.c: the configuration */
 /* 0; -ENOTSUP: votequorum is not configured; -EINVAL: the settings contradict each other. */
 int vq_settings_begin(struct vq *vq);
 void vq_changed(void *instance, const struct cs_store_change *change);

@@ -9,7 +9,6 @@
  */
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define LOOK_NS		(5 * MS_NS)	/* while the leases do not suffice */
 #define LATE_NS		(50 * MS_NS)	/* a timer that is later shows a pause of this node */
 
 static uint64_t
@@ -68,21 +67,28 @@ until_find(const struct vq *vq, uint64_t now_ns)
 	return all_ns > good_ns && holds_at(vq, all_ns, /* device= */ true) ? all_ns : good_ns;
 }
 
-/* The other nodes may have been stopped, too.  They get as long again to resume.  After a pause
- * that has ended the leases, the ring must also have time to exclude a node that does not. */
-static void
-pause_note(struct vq *vq, uint64_t now_ns)
+/* The timer runs whenever a pause matters, so its delay is the engine's only sign of one. */
+void
+vq_pause_look(struct vq *vq, uint64_t now_ns)
 {
-	const uint64_t due_ns = vq->timer[VQ_TIMER_LEASE];
+	const uint64_t due_ns = vq->timer[VQ_TIMER_LOOK];
 	const uint64_t pause_ns = now_ns - vq->looked_ns;
 	uint64_t until_ns;
 
 	vq->looked_ns = now_ns;
 	if (due_ns == 0 || now_ns <= due_ns + LATE_NS)
 		return;
+	vq->timer[VQ_TIMER_LOOK] = now_ns;
+	/* The other nodes may have been stopped, too.  They get as long again to resume.  After a
+	 * pause that has ended the leases, the ring must also have time to exclude one of them. */
 	until_ns = now_ns + (pause_ns < vq->silence_ns ? pause_ns : vq->silence_ns + VQ_FORMING_NS)
 	    + (vq->doubt_ns == 0 ? VQ_GRACE_NS : 0);
 	vq->grace_ns = ns_later(vq->grace_ns, until_ns);
+	/* W9.  The storage could not be asked meanwhile, so it keeps its time to answer. */
+	vq->witness.open_ns = ns_sooner(vq->witness.open_ns + pause_ns, now_ns);
+	/* The device's witness may have voted for others, which ends the run of votes (rule 4). */
+	if (vq->device.alive && pause_ns > vq->settings.device_timeout_ns)
+		vq->device.resumed_ns = now_ns + vq_device_wait_ns(vq);
 }
 
 /* Without a node list, the members have announced their votes. */
@@ -133,11 +139,14 @@ static void
 doubt_tell(struct vq *vq, uint64_t now_ns)
 {
 	struct cs_quorum *told = &vq->told;
+	struct vq_waits waits = { .last = VQ_WAIT_NONE };
 
 	vq->doubt_ns = vq->doubt_ns != 0 ? vq->doubt_ns : now_ns;
+	if (told->quorate)
+		vq_waits_of_doubt(vq, now_ns, &waits);
 	if (vq->active && told->ring.seq != vq->ring_id.seq) {
 		tell(vq, told->quorate && now_ns < vq->grace_ns, vq->doubt_ns);
-	} else if (!vq_waits_find(vq, now_ns).doubt) {
+	} else if (waits.last == VQ_WAIT_NONE) {
 		if (told->quorate && vq_witness_is_undecided(vq))
 			vq->ops->record(vq->host, "witness: gave up", 0, 0);
 		tell(vq, false, vq->doubt_ns);
@@ -147,32 +156,39 @@ doubt_tell(struct vq *vq, uint64_t now_ns)
 	}
 }
 
+/* The arrival of a lease and the end of a promise call no hook. */
+static bool
+polls(const struct vq *vq)
+{
+	const bool is_bound = vq->active && (vq->announced & VQ_INFO_BOUND) != 0 && !vq->outdated;
+
+	return is_bound || vq->doubt_ns != 0 || vq->holds_up;
+}
+
 void
 vq_lease_look(struct vq *vq)
 {
-	const uint64_t now_ns = vq_now_ns(vq), device_look_ns = vq_device_lease(vq, now_ns);
+	const uint64_t now_ns = vq_now_ns(vq);
 	const bool granted = vq->result.lack == VQ_LACK_NOTHING && !vq->outdated;
-	const uint64_t until_ns = granted ? until_find(vq, now_ns) : 0;
-	uint64_t look_ns = 0;
+	uint64_t look_ns, until_ns;
 
-	pause_note(vq, now_ns);
-	if (!granted) {
-		vq->doubt_ns = 0;
-		tell(vq, false, 0);
-	} else if (until_ns > now_ns) {
-		vq->doubt_ns = 0;
-		tell(vq, true, until_ns);
-		/* The leases are renewed meanwhile, so the time in the answer never comes. */
-		look_ns = until_ns == UINT64_MAX ? 0 : until_ns - now_ns > LOOK_NS
-		    ? now_ns + (until_ns - now_ns) / 4 : until_ns;
-	} else {
+	vq_pause_look(vq, now_ns);
+	look_ns = vq_device_lease(vq, now_ns);
+	until_ns = granted ? until_find(vq, now_ns) : 0;
+	if (granted && until_ns <= now_ns) {
 		doubt_tell(vq, now_ns);
-		look_ns = now_ns + LOOK_NS;
+	} else {
+		vq->doubt_ns = 0;
+		tell(vq, granted, until_ns);
 	}
-	vq_witness_look(vq);
+	/* The leases are renewed meanwhile, so the time in the answer never comes. */
+	if (until_ns > now_ns && until_ns != UINT64_MAX)
+		look_ns = vq_sooner(look_ns, until_ns - now_ns > VQ_POLL_NS
+		    ? now_ns + (until_ns - now_ns) / 4 : until_ns);
+	look_ns = vq_sooner(look_ns, vq_witness_look(vq));
 	vq_tie_look(vq);
 	vq_waits_report(vq, now_ns);
-	vq_timer_set(vq, VQ_TIMER_LEASE, vq_sooner(look_ns, device_look_ns));
+	vq_timer_set(vq, VQ_TIMER_LOOK, vq_sooner(look_ns, polls(vq) ? now_ns + VQ_POLL_NS : 0));
 	vq_check(vq);
 }
 

@@ -172,29 +172,6 @@ vq_message_encode(const struct vq_message *message, uint8_t data[VQ_MESSAGE_BYTE
 	return buf_written(&out);
 }
 
-static bool
-decode_info(struct buf_reader *in, struct vq_message *message)
-{
-	get_ring(in, &message->ring);
-	message->votes = buf_get_u32(in);
-	message->expected_votes = buf_get_u32(in);
-	message->flags = buf_get_u32(in);
-	message->config = buf_get_u64(in);
-	return message->votes <= VQ_NODE_VOTES_MAX
-	    && get_voters(in, &message->record.current)
-	    && get_voters(in, &message->record.next);
-}
-
-static bool
-decode_sets(struct buf_reader *in, struct vq_message *message)
-{
-	get_ring(in, &message->ring);
-	message->expected_votes = buf_get_u32(in);
-	message->stale = buf_get_u8(in) != 0;
-	return get_set(in, &message->file) && get_set(in, &message->record.current)
-	    && get_set(in, &message->record.next) && get_voters(in, &message->ended);
-}
-
 int
 vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 {
@@ -204,7 +181,14 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 
 	switch ((uint32_t) message.type) {
 	case VQ_MESSAGE_INFO:
-		valid = decode_info(&in, &message);
+		get_ring(&in, &message.ring);
+		message.votes = buf_get_u32(&in);
+		message.expected_votes = buf_get_u32(&in);
+		message.flags = buf_get_u32(&in);
+		message.config = buf_get_u64(&in);
+		valid = message.votes <= VQ_NODE_VOTES_MAX
+		    && get_voters(&in, &message.record.current)
+		    && get_voters(&in, &message.record.next);
 		break;
 	case VQ_MESSAGE_PROPOSE:
 		valid = get_voters(&in, &message.record.next) && message.record.next.epoch > 0;
@@ -221,7 +205,11 @@ vq_message_decode(const void *data, size_t len, struct vq_message *ret_message)
 	case VQ_MESSAGE_LEAVE:
 		break;
 	case VQ_MESSAGE_SETS:
-		valid = decode_sets(&in, &message);
+		get_ring(&in, &message.ring);
+		message.expected_votes = buf_get_u32(&in);
+		message.stale = buf_get_u8(&in) != 0;
+		valid = get_set(&in, &message.file) && get_set(&in, &message.record.current)
+		    && get_set(&in, &message.record.next) && get_voters(&in, &message.ended);
 		break;
 	case VQ_MESSAGE_PROPOSE_SET:
 		valid = get_set(&in, &message.record.next) && message.record.next.epoch > 0;

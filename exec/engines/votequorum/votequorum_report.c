@@ -336,10 +336,8 @@ seconds_until(uint64_t end_ns, uint64_t now_ns)
 static void
 wait_keys_set(struct vq *vq, const struct vq_waits *waits, uint64_t now_ns)
 {
-	size_t last = VQ_WAIT_NONE;
+	const enum vq_reason last = waits->last;
 
-	for (size_t i = 0; i < VQ_WAIT_COUNT; i++)
-		last = waits->end_ns[i] > waits->end_ns[last] ? i : last;
 	if (last != VQ_WAIT_NONE) {
 		const struct cs_value words = { CS_VALUE_STRING, awaited[last],
 		    strlen(awaited[last]) + 1 };
@@ -358,11 +356,15 @@ wait_keys_set(struct vq *vq, const struct vq_waits *waits, uint64_t now_ns)
 void
 vq_waits_report(struct vq *vq, uint64_t now_ns)
 {
-	const struct vq_waits waits = vq_waits_find(vq, now_ns);
-	const uint64_t since_ns = waits.doubt ? vq->doubt_ns : vq->formed_ns;
+	const bool doubts = vq->doubt_ns != 0 && vq->told.quorate;
+	struct vq_waits waits = { .last = VQ_WAIT_NONE };
 
-	if (!vq->has_wait_keys && now_ns < since_ns + QUIET_NS)
+	if (!vq->has_wait_keys && now_ns < (doubts ? vq->doubt_ns : vq->formed_ns) + QUIET_NS)
 		return;
+	if (doubts)
+		vq_waits_of_doubt(vq, now_ns, &waits);
+	if (vq->holds_up)
+		vq_waits_of_sync(vq, now_ns, &waits);
 	for (size_t i = 0; i < VQ_WAIT_COUNT; i++) {
 		const uint32_t seconds = seconds_until(waits.end_ns[i], now_ns);
 

@@ -41,12 +41,11 @@ vq_any_has(const struct vq_ring *ring, uint32_t flag)
 	return false;
 }
 
-/* All members must decide alike. */
-static bool
-has_rules_4(const struct vq_ring *ring)
+bool
+vq_all_have(const struct vq_ring *ring, uint32_t flag)
 {
 	for (size_t i = 0; i < ring->count; i++) {
-		if ((ring->member[i].flags & VQ_INFO_RULES_4) == 0)
+		if ((ring->member[i].flags & flag) == 0)
 			return false;
 	}
 	return true;
@@ -310,7 +309,8 @@ outweighs(const struct side *side, const struct vq_voters *voters)
 	if (side->target == NULL && !side->changes && !downscales(side, voters, &rest))
 		return false;
 	/* A node without votes can have those of the device. */
-	if (rest.votes == 0 && !(theirs > 0 && rest.has_node && has_rules_4(side->ring)))
+	if (rest.votes == 0
+	    && !(theirs > 0 && rest.has_node && vq_all_have(side->ring, VQ_INFO_RULES_4)))
 		return true;
 	if (behind && (voters->flags & VQ_SHRINKS) != 0)
 		return false;
@@ -401,7 +401,8 @@ is_doubted(struct side side, const struct vq_voters *file)
 		has_forgetful |= (ring->member[i].flags & VQ_INFO_REMEMBERS) == 0
 		    && vq_voter_find(&ring->record.current, ring->member[i].node_id) != NULL;
 	side.doubted &= file->flags;
-	return has_forgetful && side.doubted != 0 && has_rules_4(ring) && !has_quorum(&side, file);
+	return has_forgetful && side.doubted != 0 && vq_all_have(ring, VQ_INFO_RULES_4)
+	    && !has_quorum(&side, file);
 }
 
 static const struct vq_voters *

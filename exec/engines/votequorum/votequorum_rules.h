@@ -20,7 +20,7 @@
 #define VQ_INFO_RULES_3		512u	/* it has the rules that `has_elder` switches off */
 #define VQ_INFO_SERVES		1024u	/* in a synchronisation: it has quorum to lose */
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
-#define VQ_INFO_RULES_4		4096u	/* it has the rules that ask has_rules_4() */
+#define VQ_INFO_RULES_4		4096u	/* it has the rules that all members must have */
 #define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
@@ -86,6 +86,7 @@ vq_is_witnessed(const struct vq_voters *voters)
 
 const struct vq_member *vq_member_find(const struct vq_ring *ring, uint32_t node_id);
 bool vq_any_has(const struct vq_ring *ring, uint32_t flag);
+bool vq_all_have(const struct vq_ring *ring, uint32_t flag);
 struct vq_result vq_decide(const struct vq_ring *ring);
 /* Would the ring have quorum without the members that are `out`, by their places?  The device's
  * votes count only with `device`. */

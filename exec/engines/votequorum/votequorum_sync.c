@@ -10,7 +10,7 @@
 #include "exec/base/assert.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define EARLY_LOOK_NS	(50 * MS_NS)
+#define USUAL_NS	(50 * MS_NS)	/* A lease or a message may take so long in a sound ring. */
 
 void
 vq_confchg(void *instance, const struct cs_configuration *configuration)
@@ -18,7 +18,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	struct vq *vq = instance;
 
 	/* A change that is not complete stays in the record, but no client waits for it. */
-	vq->active = false;
+	vq->active = vq->holds_up = false;
 	vq->timer[VQ_TIMER_REPORT] = vq->timer[VQ_TIMER_SHRINK] = 0;
 	vq_requester_end(vq, CS_ERR_TRY_AGAIN);
 	vq_witness_ring(vq);
@@ -101,16 +101,6 @@ all_are_heard(const struct vq *vq)
 	return true;
 }
 
-static bool
-is_mixed(const struct vq_ring *ring)
-{
-	for (size_t i = 0; i < ring->count; i++) {
-		if ((ring->member[i].flags & VQ_INFO_SETS) == 0)
-			return true;
-	}
-	return false;
-}
-
 static int
 sets_send(const struct vq *vq)
 {
@@ -121,7 +111,7 @@ sets_send(const struct vq *vq)
 		.runs = all_read_runs(vq),
 	};
 
-	return is_mixed(&vq->forming) ? 0 : vq_send(vq, CS_AGREED, &message);
+	return vq_all_have(&vq->forming, VQ_INFO_SETS) ? vq_send(vq, CS_AGREED, &message) : 0;
 }
 
 int
@@ -129,25 +119,28 @@ vq_sync_process(void *instance)
 {
 	struct vq *vq = instance;
 	const uint64_t now_ns = vq_now_ns(vq);
-	struct vq_waits waits;
-	int r;
+	struct vq_waits waits = { .last = VQ_WAIT_NONE };
 
+	vq_pause_look(vq, now_ns);
 	/* Nothing arrives while a member pauses or is cut off, so the early time begins again.  An
 	 * idle ring shows only in each heartbeat that it delivers. */
-	if (vq->ops->flowed_ns(vq->host) + 3 * vq->heartbeat_ns + EARLY_LOOK_NS < now_ns)
+	if (vq->ops->flowed_ns(vq->host) + 3 * vq->heartbeat_ns + USUAL_NS < now_ns)
 		vq->begin_ns = now_ns;
-	vq_timer_set(vq, VQ_TIMER_LOOK, now_ns + EARLY_LOOK_NS);
 	if (vq_witness_open(vq))
 		vq_lease_look(vq);
-	waits = vq_waits_find(vq, now_ns);
-	if (waits.sync == VQ_WAIT_LEASES)
-		return now_ns < vq->begin_ns + EARLY_LOOK_NS ? -EAGAIN : plea_send(vq);
-	if (waits.sync == VQ_WAIT_BOUND)
-		vq_timer_set(vq, VQ_TIMER_LOOK, vq_bound_ns(vq));
-	if (waits.sync != VQ_WAIT_NONE)
-		return plea_send(vq);
+	vq_waits_of_sync(vq, now_ns, &waits);
+	vq->holds_up = waits.last != VQ_WAIT_NONE;
+	if (vq->holds_up) {
+		const bool is_usual = waits.end_ns[VQ_WAIT_LEASES] != 0
+		    && now_ns < vq->begin_ns + USUAL_NS;
+
+		vq_timer_set(vq, VQ_TIMER_LOOK,
+		    vq_sooner(vq->timer[VQ_TIMER_LOOK], now_ns + VQ_POLL_NS));
+		return is_usual ? -EAGAIN : plea_send(vq);
+	}
 	if (!vq->info_sent) {
-		r = info_send(vq);
+		const int r = info_send(vq);
+
 		if (r < 0)
 			return r;
 		vq->info_sent = true;
@@ -159,12 +152,6 @@ vq_sync_process(void *instance)
 }
 
 /* --- collecting --- */
-
-static bool
-is_of_this_ring(const struct vq *vq, const struct vq_message *message)
-{
-	return !vq->active && vq_is_this_ring(vq, &message->ring);
-}
 
 /* All members get these messages in the same order, so they choose the same one of two records that
  * are equally new. */
@@ -183,7 +170,7 @@ vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *message)
 	const struct vq_voters *file = &vq->settings.file;
 	struct vq_ring *ring = &vq->forming;
 
-	if (!is_of_this_ring(vq, message) || node->heard || !node->present)
+	if (vq->active || !vq_is_this_ring(vq, &message->ring) || node->heard || !node->present)
 		return;
 	node->heard = true;
 	node->votes = message->votes;
@@ -223,7 +210,7 @@ vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *me
 	const bool remembers = (node->flags & VQ_INFO_REMEMBERS) != 0;
 	struct vq_ring *ring = &vq->forming;
 
-	if (!is_of_this_ring(vq, message) || !node->heard)
+	if (vq->active || !vq_is_this_ring(vq, &message->ring) || !node->heard)
 		return;
 	record_offer(vq, &message->record, remembers, vq->sets_count == 0);
 	if (vq->sets_count++ == 0)
@@ -267,7 +254,7 @@ vq_sync_activate(void *instance)
 	struct vq *vq = instance;
 
 	cs_assert(vq_member_find(&vq->forming, vq->own_id) != NULL);
-	vq->mixed = is_mixed(&vq->forming);
+	vq->mixed = !vq_all_have(&vq->forming, VQ_INFO_SETS);
 	if (vq->mixed) {
 		vq_file_add(&vq->forming, &vq->settings.file);
 		vq->forming.ended = vq_nodes_ended(vq);
@@ -280,6 +267,7 @@ vq_sync_activate(void *instance)
 		vq->own_raised = 0;
 	stale_find(vq);
 	vq->active = vq->news = true;
+	vq->holds_up = false;
 	(void) vq_witness_open(vq);
 	vq->ring.witness_file = vq->witness.vote;
 	vq->doubt_ns = vq->vote_ns = 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Could this side still get quorum, and until when?  vq_waits_find() lists the reasons to wait, and
+ * Could this side still get quorum, and until when?  This file lists the reasons to wait, and
  * changes nothing.  A reason delays an answer or an announcement, and never gives quorum.
  */
 #include "exec/engines/votequorum/votequorum_engine.h"
@@ -76,6 +76,14 @@ witness_end_ns(const struct vq *vq, uint64_t now_ns)
 	return !vq->active && vq_witness_has_vote(vq) ? end_ns : 0;
 }
 
+static void
+wait_add(struct vq_waits *waits, enum vq_reason reason, uint64_t end_ns)
+{
+	waits->end_ns[reason] = ns_later(waits->end_ns[reason], end_ns);
+	if (waits->last == VQ_WAIT_NONE || end_ns > waits->end_ns[waits->last])
+		waits->last = reason;
+}
+
 /* --- doubt (section 5 of PROTOCOL.md) --- */
 
 /* Could the members of the newest ring from which this node has leases still get quorum?  A
@@ -129,16 +137,9 @@ device_end_ns(const struct vq *vq, uint64_t now_ns)
 	return now_ns < (has_won ? end_ns : answer_ns) ? end_ns : 0;
 }
 
-static void
-doubt_add(struct vq_waits *waits, enum vq_reason reason, uint64_t end_ns)
-{
-	waits->end_ns[reason] = ns_later(waits->end_ns[reason], end_ns);
-	waits->doubt = true;
-}
-
 /* Members that have the votes by themselves wait only for promises, whichever limit lasts. */
-static void
-doubt_find(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
+void
+vq_waits_of_doubt(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
 {
 	const uint64_t witness_ns = witness_end_ns(vq, now_ns);
 	const uint64_t device_ns = device_end_ns(vq, now_ns);
@@ -150,13 +151,13 @@ doubt_find(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
 	const bool has_votes = holds && !vq_witness_is_undecided(vq);
 
 	if (now_ns < vq->grace_ns)
-		doubt_add(waits, VQ_WAIT_PAUSED, vq->grace_ns);
+		wait_add(waits, VQ_WAIT_PAUSED, vq->grace_ns);
 	if (now_ns < bound_ns && holds)
-		doubt_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_WITNESS, bound_ns);
+		wait_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_WITNESS, bound_ns);
 	if (witness_ns != 0 && half_may_hold(vq, now_ns))
-		doubt_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_WITNESS, witness_ns);
+		wait_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_WITNESS, witness_ns);
 	if (device_ns != 0 && may_hold(vq, now_ns, /* device= */ true))
-		doubt_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_DEVICE, device_ns);
+		wait_add(waits, has_votes ? VQ_WAIT_BOUND : VQ_WAIT_DEVICE, device_ns);
 }
 
 /* --- the synchronisation (section 3) --- */
@@ -225,19 +226,11 @@ has_all_leases(const struct vq *vq, uint64_t now_ns)
 	return !any || !vq->told.quorate || vq_holds(&ring, brief, /* device= */ false);
 }
 
-static void
-sync_add(struct vq_waits *waits, enum vq_reason reason, uint64_t end_ns)
-{
-	waits->end_ns[reason] = ns_later(waits->end_ns[reason], end_ns);
-	if (waits->sync == VQ_WAIT_NONE)
-		waits->sync = reason;
-}
-
 /* The ring would be safe without waiting, but it would lack quorum at first, and programs would
  * stop their work.  So a member whose vote does not count yet holds the ring up, but only until the
  * others have announced enough votes.  A ring that has no quorum anyway does not wait. */
-static void
-sync_find(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
+void
+vq_waits_of_sync(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
 {
 	const struct vq_device *device = &vq->device;
 	const uint64_t early_ns = vq->begin_ns + EARLY_NS, bound_ns = vq_bound_ns(vq);
@@ -245,27 +238,15 @@ sync_find(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits)
 	    : device->expire_ns + vq_device_wait_ns(vq);
 
 	if (now_ns < early_ns && !has_all_leases(vq, now_ns))
-		sync_add(waits, VQ_WAIT_LEASES, early_ns);
+		wait_add(waits, VQ_WAIT_LEASES, early_ns);
 	if (vq->info_sent)
 		return;
 	if (vq_device_is_awaited(vq) && waiting_helps(vq, now_ns, 0))
-		sync_add(waits, VQ_WAIT_DEVICE, vote_ns);
+		wait_add(waits, VQ_WAIT_DEVICE, vote_ns);
 	/* W9.  Only a half with quorum to lose waits for the witness. */
 	if (vq->told.quorate && vq_witness_is_undecided(vq) && waiting_helps(vq, now_ns, 0))
-		sync_add(waits, VQ_WAIT_WITNESS, witness_end_ns(vq, now_ns));
+		wait_add(waits, VQ_WAIT_WITNESS, witness_end_ns(vq, now_ns));
 	if (now_ns < bound_ns && may_be_in_service(vq, now_ns < early_ns)
 	    && waiting_helps(vq, now_ns, VQ_INFO_BOUND))
-		sync_add(waits, VQ_WAIT_BOUND, bound_ns);
-}
-
-struct vq_waits
-vq_waits_find(const struct vq *vq, uint64_t now_ns)
-{
-	struct vq_waits waits = { .sync = VQ_WAIT_NONE };
-
-	if (vq->doubt_ns != 0 && vq->told.quorate)
-		doubt_find(vq, now_ns, &waits);
-	if (vq->formed_ns != 0 && !vq->active && !vq->ring_has_ended)
-		sync_find(vq, now_ns, &waits);
-	return waits;
+		wait_add(waits, VQ_WAIT_BOUND, bound_ns);
 }

@@ -10,7 +10,6 @@
 #include "exec/base/hash.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
-#define LOOK_NS		(10 * MS_NS)	/* for leases, promises and room to send */
 #define AGAIN_NS	(100 * MS_NS)	/* after a read that has led to no claim */
 #define APART_NS	(200 * MS_NS)	/* between the writers of a ring */
 #define HEAD_START_NS	(450 * MS_NS)	/* of the preferred half; a lease ends at S + 0.5 s */
@@ -118,18 +117,12 @@ bool
 vq_witness_open(struct vq *vq)
 {
 	struct vq_witness *w = &vq->witness;
-	const uint64_t now_ns = vq_now_ns(vq);
 	const bool is_half = vq_witness_file(vq) != 0 && vq_witness_lead(vq) == 0;
 
-	/* A synchronisation calls often, so a gap is a pause of this node, which is no time of the
-	 * witness. */
-	if (w->open && now_ns > w->called_ns + WATCH_NS)
-		w->open_ns += now_ns - w->called_ns;
-	w->called_ns = now_ns;
 	if (w->open || !(vq->active || is_half))
 		return false;
 	w->open = w->read_due = true;
-	w->open_ns = now_ns;
+	w->open_ns = vq_now_ns(vq);
 	w->bound_ns = vq->ops->promised_ns(vq->host);
 	w->serves = vq->told.quorate;
 	if (w->kept.members != members_hash(vq))
@@ -312,20 +305,17 @@ stand_of(const struct vq *vq)
 	    | (vq_forecast_is_slow(vq) ? VQ_STAND_SLOW : 0);
 }
 
-/* False: there is no room. */
-static bool
+static void
 stand_send(struct vq *vq)
 {
 	const uint32_t stand = vq->witness.open && vq_witness_file(vq) != 0 ? stand_of(vq) : 0;
 
 	if (stand == 0 || stand == vq->witness.sent || vq_witness_old_member(vq) != 0)
-		return true;
+		return;
 	if (vq_send(vq, CS_AGREED, &(struct vq_message) { .type = VQ_MESSAGE_STAND,
 	    .ring = vq->ring_id, .flags = stand, .config = vq_witness_file(vq),
-	    .heirs = vq->claim.known }) < 0)
-		return false;
-	vq->witness.sent = stand;
-	return true;
+	    .heirs = vq->claim.known }) == 0)
+		vq->witness.sent = stand;
 }
 
 static bool
@@ -431,7 +421,7 @@ storage_look(struct vq *vq, uint64_t now_ns)
 	uint64_t hangs_ns;
 
 	if (claim->step == VQ_STEP_IDLE && due_ns > now_ns)
-		return vq_sooner(due_ns, awaits_readiness(vq) ? now_ns + LOOK_NS : 0);
+		return vq_sooner(due_ns, awaits_readiness(vq) ? now_ns + VQ_POLL_NS : 0);
 	if (claim->step == VQ_STEP_IDLE) {
 		vq->witness.read_due = false;
 		vq_claim_begin(vq);
@@ -447,7 +437,7 @@ storage_look(struct vq *vq, uint64_t now_ns)
 	return claim->health == VQ_HEALTH_HANGS ? 0 : vq->grace_ns;
 }
 
-void
+uint64_t
 vq_witness_look(struct vq *vq)
 {
 	const uint64_t now_ns = vq_now_ns(vq), file = vq_witness_file(vq);
@@ -457,12 +447,9 @@ vq_witness_look(struct vq *vq)
 	    && vq_voter_find(&vq->settings.file, vq->own_id) != NULL);
 	if (vq->claim.head.id != 0)
 		look_ns = storage_look(vq, now_ns);
-	if (!stand_send(vq))
-		look_ns = vq_sooner(look_ns, now_ns + LOOK_NS);
-	if ((vq->witness.sent & VQ_STAND_HOPES) != 0)
-		look_ns = vq_sooner(look_ns, now_ns + WATCH_NS);
-	vq->timer[VQ_TIMER_WITNESS] = look_ns;
+	stand_send(vq);
 	vq_witness_report(vq);
+	return vq_sooner(look_ns, vq->witness.hope_ns > now_ns ? vq->witness.hope_ns : 0);
 }
 
 /* W10 */

@@ -52,7 +52,6 @@ struct vq_witness {			/* this node and the newest ring */
 	bool stopping;
 	uint32_t sent;			/* VQ_STAND_* */
 	uint64_t open_ns, ready_ns, won_ns;	/* 0: not yet */
-	uint64_t called_ns;		/* by a synchronisation, last */
 	uint64_t bound_ns;		/* it was bound until then when it opened the ring */
 	uint64_t hope_ns;		/* a read has extended the doubt until then */
 	uint64_t vote;			/* the ring has it in the voters of this file; 0: in none */
@@ -70,14 +69,14 @@ struct vq;
 struct vq_node;
 struct text;
 
-/* votequorum_claim.c */
+/* votequorum_claim.c: the requests to a witness */
 /* Use the witness of this node's file, or none. */
 void vq_claim_use(struct vq *vq, bool uses);
 /* Read the witness, and go on to claim it if that is due. */
 void vq_claim_begin(struct vq *vq);
 void vq_claim_learn(struct vq *vq, uint64_t number, uint32_t heirs);
 
-/* votequorum_witness.c */
+/* votequorum_witness.c: the ring and its witness */
 /* Stands for the voters whose witness the ring claims; 0: there are none. */
 uint64_t vq_witness_file(const struct vq *vq);
 /* Positive if the newest ring is a majority of these voters, and 0 for a half. */
@@ -90,8 +89,8 @@ bool vq_witness_has_vote(const struct vq *vq);
 void vq_witness_ring(struct vq *vq);		/* the ring has ended */
 /* W3.  True: this node has just stopped counting an earlier vote. */
 bool vq_witness_open(struct vq *vq);
-/* Does what is due, and sets the timer. */
-void vq_witness_look(struct vq *vq);
+/* Does what is due.  Returns when the next step is, or 0. */
+uint64_t vq_witness_look(struct vq *vq);
 /* May this node write now, if the newest record has these heirs? */
 bool vq_witness_may_write(const struct vq *vq, uint32_t heirs);
 /* When it should begin to; 0: it should not. */
@@ -104,7 +103,7 @@ void vq_deliver_stand(struct vq *vq, struct vq_node *node, const struct vq_messa
 /* 0, or -EINPROGRESS: the daemon should not leave yet. */
 int vq_witness_leave(struct vq *vq);
 
-/* votequorum_forecast.c */
+/* votequorum_forecast.c: whether a half would get the vote in time */
 void vq_forecast_measure(struct vq *vq, bool is_write);	/* The request has succeeded. */
 /* A majority claims the witness again without the usual wait, which tests the writes. */
 void vq_forecast_renew(struct vq *vq);
@@ -114,7 +113,7 @@ bool vq_forecast_is_slow(const struct vq *vq);
 uint32_t vq_forecast_able(const struct vq *vq);
 bool vq_forecast_protects(const struct vq *vq);		/* Could each half go on now? */
 
-/* votequorum_witness_report.c */
+/* votequorum_witness_report.c: log lines and keys about it */
 void vq_witness_report(struct vq *vq);
 /* Adds the sentences that say why a half lacks the vote.  False: that is not the matter. */
 bool vq_witness_remedy(const struct vq *vq, struct text *text);
