@@ -8,7 +8,7 @@ vc=${SIM_VC:-test/sim/vc}
 "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-max 9 --jobs 2
 SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
-# Seed 88 is a known failure, which test/known.sh runs.
+# Seed 88 has the history of a known failure, which test/known.sh plays.
 SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-87}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
 SIM_QUORUM=progress "$vc" --seeds 89 12 --nodes-min 2 --nodes-max 7 --jobs 2 --quiet

@@ -11,6 +11,7 @@
 #include <corosync/corotypes.h>
 #include <corosync/ipc/votequorum_wire.h>
 
+#include "exec/base/ns.h"
 #include "exec/base/witness.h"
 #include "test/support/libcheck.h"
 #include "test/unit/votequorum_world.h"
@@ -446,7 +447,7 @@ START_TEST(raised_votes_end_unseen)
 }
 END_TEST
 
-/* A known failure.  Node 3 pauses, so it forms no ring of its own, and returns with quorum. */
+/* Node 3 pauses, so it forms no ring of its own, and returns with quorum. */
 START_TEST(raised_votes_end_in_a_pause)
 {
 	struct world *world = world_new("111", "quorum.expected_votes", 0);
@@ -458,15 +459,6 @@ START_TEST(raised_votes_end_in_a_pause)
 	ck_assert_uint_eq(node_of(world, 1)->quorum.expected_votes, 3);
 	separate(world, "3", 0);
 	ck_assert_msg(node_of(world, 1)->quorum.expected_votes == 3, "the raised votes are back");
-	world_free(world);
-}
-END_TEST
-
-START_TEST(votes_fall_while_more_are_expected)
-{
-	struct world *world = world_new("31", "quorum.wait_for_all", 0);
-
-	ck_assert_msg(votes_set_beside(world, 1, 5), "the whole pair lacks quorum");
 	world_free(world);
 }
 END_TEST
@@ -535,36 +527,32 @@ START_TEST(vote_lapses)
 }
 END_TEST
 
-/* Starts a node again with a copy of the host's calls, which the test may then change. */
-static struct cs_host_ops *
-ops_own(struct world *world, uint32_t id)
-{
-	static struct cs_host_ops ops;
-	struct cs_host *node = node_of(world, id);
-
-	cluster_down(node, /* clean= */ false);
-	ops = *node->head.ops;
-	node->head.ops = &ops;
-	ck_assert(cluster_up(node));
-	cluster_settle(&world->cluster, 0);
-	return &ops;
-}
-
 static uint64_t
 lease_by_id(const struct cs_host *host, uint32_t id)
 {
 	return id == host->id ? UINT64_MAX : 10 * SEC_NS + id;
 }
 
-/* Node 1 needs two of the three others, so its quorum ends with the second longest lease. */
+/* Node 1 needs two of the three others, so its quorum ends with the second longest lease.  A ring
+ * that forms just before gets a moment for new leases. */
 START_TEST(quorum_ends_with_the_leases)
 {
+	static const struct cs_member members[] = { { 1, 1 }, { 2, 1 }, { 3, 1 }, { 4, 1 } };
 	struct world *world = world_new("1111", "quorum.wait_for_all", 0);
+	struct cs_host *node = node_of(world, 1);
 
 	ops_own(world, 1)->lease_ns = lease_by_id;
 	cluster_settle(&world->cluster, 0);
-	ck_assert(node_of(world, 1)->quorum.quorate);
-	ck_assert_uint_eq(node_of(world, 1)->quorum.until_ns, 10 * SEC_NS + 3);
+	ck_assert(node->quorum.quorate);
+	ck_assert_uint_eq(node->quorum.until_ns, 10 * SEC_NS + 3);
+	cluster_wait(&world->cluster, 9960 * MS_NS - world->cluster.now_ns);
+	node->ring.seq++;
+	cs_engine_descriptor.confchg(node->instance, &(struct cs_configuration) {
+	    CS_CONFIG_REGULAR, node->ring, members, 4 });
+	cluster_wait(&world->cluster, 90 * MS_NS);
+	ck_assert(node->quorum.quorate && node->quorum.until_ns <= world->cluster.now_ns);
+	cluster_wait(&world->cluster, 20 * MS_NS);
+	ck_assert(!node->quorum.quorate);
 	world_free(world);
 }
 END_TEST
@@ -594,6 +582,19 @@ START_TEST(shrinking_needs_all_disks)
 	ck_assert(node_of(world, 1)->quorum.quorate);
 	separate(world, "3", 1);
 	ck_assert(node_of(world, 1)->quorum.quorate == !hangs);
+	world_free(world);
+}
+END_TEST
+
+/* A command that comes late is taken back, and one that meets a change is refused. */
+START_TEST(votes_fall_while_more_are_expected)
+{
+	struct world *world = world_new("31", "quorum.wait_for_all", 0);
+
+	ck_assert_msg(votes_set_beside(world, 1, 5), "the whole pair lacks quorum");
+	ops_own(world, 2)->keep = keep_hangs;
+	(void) votes_set(world, 1, 2);
+	ck_assert_int_eq(cluster_expect(node_of(world, 1), 3), CS_ERR_TRY_AGAIN);
 	world_free(world);
 }
 END_TEST
@@ -772,6 +773,8 @@ main(void)
 	tcase_add_test(tcase, all_leave);
 	tcase_add_test(tcase, raised_votes_in_memory);
 	tcase_add_test(tcase, raised_votes_end_unseen);
+	tcase_add_test(tcase, raised_votes_end_in_a_pause);
+	tcase_add_test(tcase, votes_fall_while_more_are_expected);
 	tcase_add_test(tcase, file_for_both_sides);
 	tcase_add_loop_test(tcase, two_node_with_other_votes, 0, 6);
 	tcase_add_test(tcase, new_vote_waits);
@@ -785,12 +788,6 @@ main(void)
 	tcase_add_test(tcase, tie_with_device);
 	tcase_add_test(tcase, tie_with_witness);
 	suite_add_tcase(suite, tcase);
-	if (getenv("KNOWN_FAILURES") != NULL) {
-		tcase = tcase_create("known");
-		tcase_add_test(tcase, raised_votes_end_in_a_pause);
-		tcase_add_test(tcase, votes_fall_while_more_are_expected);
-		suite_add_tcase(suite, tcase);
-	}
 	runner = srunner_create(suite);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);

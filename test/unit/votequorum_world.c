@@ -148,3 +148,17 @@ votes_set_beside(struct world *world, uint32_t votes, uint32_t expected)
 	cs_engine_descriptor.conn_close(node->instance, &conn);
 	return node->quorum.quorate;
 }
+
+struct cs_host_ops *
+ops_own(struct world *world, uint32_t id)
+{
+	static struct cs_host_ops ops;
+	struct cs_host *node = node_of(world, id);
+
+	cluster_down(node, /* clean= */ false);
+	ops = *node->head.ops;
+	node->head.ops = &ops;
+	ck_assert(cluster_up(node));
+	cluster_settle(&world->cluster, 0);
+	return &ops;
+}

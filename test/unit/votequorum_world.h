@@ -37,4 +37,6 @@ void reload_without(struct world *world, size_t count);
 cs_error_t votes_set(struct world *world, uint32_t id, uint32_t votes);
 /* Node 1 sets its votes just when node 2 sets the expected ones.  Returns whether quorum stays. */
 bool votes_set_beside(struct world *world, uint32_t votes, uint32_t expected);
+/* Starts a node again with a copy of the host's calls, which the test may then change. */
+struct cs_host_ops *ops_own(struct world *world, uint32_t id);
 #endif

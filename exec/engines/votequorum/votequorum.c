@@ -177,6 +177,8 @@ deliver_state(struct vq *vq, struct vq_node *node, const struct vq_message *mess
 	node->pleads |= (message->flags & VQ_INFO_SERVES) != 0;
 	if (message->ring_seq == 0 && message->flags >> 16 != 0 && held_ns > vq->held_ns)
 		vq->held_ns = held_ns;
+	if ((message->flags & VQ_INFO_LOWERED) != 0 && message->ring_seq > vq->told.ring.seq)
+		vq->own_raised = 0;
 	if (message->ring_seq != vq->ring_id.seq)
 		return;			/* a vote for an earlier ring */
 	node->flags = message->flags;

@@ -96,6 +96,13 @@ may_raise(const struct vq *vq, uint32_t raised_votes)
 	    && !vq_is_witnessed(&vq->ring.record.current));
 }
 
+/* A command must leave quorum to the members. */
+static bool
+may_command(const struct vq *vq, uint32_t raised_votes)
+{
+	return raised_votes < 2 * vq->result.total_votes && may_raise(vq, raised_votes);
+}
+
 static void
 raise_send(struct vq *vq, uint32_t raised_votes)
 {
@@ -222,12 +229,19 @@ vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_v
 	const uint32_t raised = raised_of(vq, expected_votes);
 	const bool raises = is_raise(vq, expected_votes);
 	struct vq_voters next;
-	const int r = expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX ? -EINVAL
-	    : !raises ? vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next)
-	    : raised < 2 * vq->result.total_votes && may_raise(vq, raised) ? 0 : -EINVAL;
+	int r = 0;
 
+	if (expected_votes == 0 || expected_votes > VQ_EXPECTED_MAX)
+		r = -EINVAL;
+	else if (!raises)
+		r = vq_propose_expected(&vq->settings, &vq->ring, expected_votes, &next);
+	else if (!may_command(vq, raised))
+		r = -EINVAL;
+	else if (raised != 0 && vq->ring.record.next.epoch != 0)
+		r = -EAGAIN;	/* The votes may have fallen when the message arrives. */
 	if (!requester_begin(vq, client, r))
 		return;
+	vq->raise_asked = raises ? raised : 0;
 	if (raises)
 		raise_send(vq, raised);
 	else
@@ -237,12 +251,29 @@ vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_v
 /* --- ordered messages --- */
 
 void
+vq_raised_set(struct vq *vq, uint32_t raised_votes)
+{
+	if (raised_votes < vq->ring.raised_votes)
+		vq->lowered_seq = vq->told.ring.seq;
+	vq->ring.raised_votes = vq->own_raised = raised_votes;
+}
+
+/* The message can wait for a later ring with fewer votes.  Earlier versions obey it in any case, so
+ * its sender takes a command back that does not fit any more. */
+void
 vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes)
 {
-	vq->ring.raised_votes = vq->own_raised = raised_votes;
+	const bool is_command = node_id == vq->own_id && raised_votes == vq->raise_asked;
+	const bool fits = !is_command || raised_votes == 0 || may_command(vq, raised_votes);
+
+	if (is_command)
+		vq->raise_asked = 0;
+	if (!fits)
+		raise_send(vq, vq->ring.raised_votes);
+	vq_raised_set(vq, raised_votes);
 	vq_compute(vq);
 	if (node_id == vq->own_id && !vq->proposing)
-		vq_requester_end(vq, CS_OK);
+		vq_requester_end(vq, fits ? CS_OK : CS_ERR_INVALID_PARAM);
 	vq_propose_due(vq);
 }
 

@@ -108,6 +108,7 @@ struct vq {
 	uint32_t own_id;
 	uint32_t own_votes;		/* by the file, or as an administrator has changed them */
 	uint32_t own_raised;		/* the raised votes whose command this daemon has seen */
+	uint64_t lowered_seq;		/* it has last seen them fall in this ring; 0: never */
 	bool reloading;			/* the keys of the configuration change */
 	bool waited;			/* this node has been in a ring with quorum */
 	bool remembers;			/* it stores the voters */
@@ -153,6 +154,7 @@ struct vq {
 	bool shrink_due;		/* the window of last_man_standing has ended */
 	uint32_t unsent;		/* VQ_UNSENT_* */
 	uint32_t raise_wanted;		/* for VQ_UNSENT_RAISE */
+	uint32_t raise_asked;		/* by a command that has not been delivered; 0: none */
 	struct vq_client *requester;	/* waits for the change that it proposed; or NULL */
 	/* What an administrator has set in keys, until it is in effect. */
 	uint32_t key_expected;
@@ -267,6 +269,7 @@ void vq_command_votes(struct vq *vq, struct vq_client *client, uint32_t node_id,
 void vq_command_expected(struct vq *vq, struct vq_client *client, uint32_t expected_votes);
 /* Forget the raised votes if a change that this node has missed has ended them. */
 void vq_raised_follow(struct vq *vq, const struct vq_voters *newest);
+void vq_raised_set(struct vq *vq, uint32_t raised_votes);
 void vq_deliver_raise(struct vq *vq, uint32_t node_id, uint32_t raised_votes);
 void vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *next);
 void vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch,

@@ -400,9 +400,8 @@ is_doubted(struct side side, const struct vq_voters *file)
 	for (size_t i = 0; i < ring->count; i++)
 		has_forgetful |= (ring->member[i].flags & VQ_INFO_REMEMBERS) == 0
 		    && vq_voter_find(&ring->record.current, ring->member[i].node_id) != NULL;
-	side.doubted &= file->flags;
-	return has_forgetful && side.doubted != 0 && vq_all_have(ring, VQ_INFO_RULES_4)
-	    && !has_quorum(&side, file);
+	side.doubted &= has_forgetful ? file->flags : 0;
+	return side.doubted != 0 && vq_all_have(ring, VQ_INFO_RULES_4) && !has_quorum(&side, file);
 }
 
 static const struct vq_voters *

@@ -22,6 +22,7 @@
 #define VQ_INFO_RUNS		2048u	/* it reads runs of voters */
 #define VQ_INFO_RULES_4		4096u	/* it has the rules that all members must have */
 #define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
+#define VQ_INFO_LOWERED		16384u	/* STATE: raised votes have fallen in that earlier ring */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */

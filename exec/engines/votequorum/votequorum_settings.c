@@ -208,7 +208,8 @@ ring_reload(struct vq *vq)
 			    .votes = node->votes, .flags = member->flags,
 			    .file = settings->file.file, .removed = node->removed };
 	}
-	ring->file_count = ring->raised_votes = vq->own_raised = 0;
+	vq_raised_set(vq, 0);
+	ring->file_count = 0;
 	ring->too_many_files = false;
 	vq_file_add(ring, &settings->file);
 	ring->wait_for_all = settings->wait_for_all;

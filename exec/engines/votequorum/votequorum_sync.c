@@ -53,6 +53,8 @@ all_read_runs(const struct vq *vq)
 	return true;
 }
 
+/* A member that has paused returns with quorum, and would bring its raised votes back.  So it first
+ * learns of the ring that has lowered them. */
 static int
 info_send(struct vq *vq)
 {
@@ -63,7 +65,11 @@ info_send(struct vq *vq)
 		.config = vq->settings.file.config, .record = vq->ring.record,
 		.runs = all_read_runs(vq),
 	};
+	const struct vq_message lowered = { .type = VQ_MESSAGE_STATE, .flags = VQ_INFO_LOWERED,
+	    .ring_seq = vq->lowered_seq };
 
+	if (vq->lowered_seq != 0 && vq->told.quorate && vq_send(vq, CS_AGREED, &lowered) < 0)
+		return -EAGAIN;
 	vq->announced = message.flags & ~VQ_INFO_SERVES;
 	return vq_send(vq, CS_AGREED, &message);
 }

@@ -87,11 +87,11 @@ wait_add(struct vq_waits *waits, enum vq_reason reason, uint64_t end_ns)
 /* --- doubt (section 5 of PROTOCOL.md) --- */
 
 /* Could the members of the newest ring from which this node has leases still get quorum?  A
- * doubt that is older than that ring does not end only because its first leases are on the way. */
+ * doubt does not end only because the first leases of that ring are on the way. */
 static bool
 may_hold(const struct vq *vq, uint64_t now_ns, bool device)
 {
-	const bool is_new = vq->doubt_ns < vq->formed_ns && now_ns < vq->formed_ns + VQ_GRACE_NS;
+	const bool is_new = now_ns < vq->formed_ns + VQ_GRACE_NS;
 	struct vq_ring ring;
 	bool out[VQ_NODES_MAX];
 
