@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Decides whether the sender of a frame is the node that we know.  A node that restarts gets
- * another incarnation.  When two nodes have the same id, frames of two incarnations go on arriving.
+ * Decides whether the sender of a frame is of this cluster, and is the node that we know.
+ *
+ * Two nodes belong together when their clusters have the same name, or when each has the other one
+ * in its node list, with its id and its address.  So a cluster stays whole while its nodes restart
+ * with a new name (PROTOCOL.md section 4).  A node that restarts gets another incarnation.  When
+ * two nodes have the same id, frames of two incarnations go on arriving.
  */
 #include "exec/totem/internal.h"
 
@@ -13,6 +17,70 @@
 #define OTHER_SILENT_NS		(60 * MS_NS)
 #define OTHER_PROBE_NS		(4 * MS_NS)
 #define OTHER_LATE_NS		(150 * MS_NS)	/* how long its frames may have been on the way */
+
+bool
+identity_is_listed(const struct totem *t, uint32_t slot)
+{
+	return slot != NO_SLOT && slot != SELF && t->peer[slot].configured
+	    && t->config.comes_from != NULL
+	    && t->config.comes_from(t->config.comes_from_host, t->peer[slot].node_id);
+}
+
+void
+identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t reason,
+    uint64_t incarnation)
+{
+	const uint32_t slot = peer_slot(t, header->sender);
+
+	if (incarnation != t->config.incarnation || !identity_is_listed(t, slot))
+		return;
+	t->peer[slot].listing_incarnation = header->incarnation;
+	if (reason == WIRE_NOTICE_LISTED)
+		send_notice(t, TO_SOURCE, WIRE_NOTICE_LISTED_TOO, header->incarnation);
+}
+
+static bool
+name_is_needed(const struct totem *t, uint32_t except)
+{
+	for (uint32_t slot = 1; slot < t->peer_count; slot++)
+		if (slot != except && t->peer[slot].level < TOTEM_LEVEL_BYPASS
+		    && (peer_is_member(t, slot) || peer_hears(t, slot)))
+			return true;
+	return false;
+}
+
+/* Versions up to 0.2.0 accept only their own name, so this node sends with it.  They cannot be
+ * asked for their list, but without multicast they send only to the addresses in it. */
+static bool
+name_follow(struct totem *t, const struct wire_header *header, uint32_t slot, bool is_known)
+{
+	if (!is_known && (t->routing.links.multicast || !identity_is_listed(t, slot)))
+		return false;
+	if (header->cluster != t->cluster && header->type != WIRE_LEAVE && !name_is_needed(t, slot))
+		t->cluster = header->cluster;
+	return header->cluster == t->cluster;
+}
+
+enum totem_drop
+identity_judge(struct totem *t, const struct wire_header *header)
+{
+	const uint32_t slot = peer_slot(t, header->sender);
+	bool is_known = header->cluster == (uint32_t) t->config.cluster_hash;
+
+	if (slot == NO_SLOT || slot == SELF)
+		return is_known ? TOTEM_ACCEPTED : TOTEM_DROP_CLUSTER;
+	is_known |= header->incarnation == t->peer[slot].incarnation
+	    || header->incarnation == t->peer[slot].listing_incarnation;
+	if ((header->flags & WIRE_FLAG_ANY_NAME) == 0)
+		return name_follow(t, header, slot, is_known) ? TOTEM_ACCEPTED : TOTEM_DROP_CLUSTER;
+	if (is_known)
+		return TOTEM_ACCEPTED;
+	if (!identity_is_listed(t, slot))
+		return TOTEM_DROP_CLUSTER;
+	if (header->type != WIRE_DATA)
+		send_notice(t, TO_SOURCE, WIRE_NOTICE_LISTED, header->incarnation);
+	return TOTEM_DROP_STATE;
+}
 
 /* The node was started again, so everything that its earlier incarnation said is void. */
 static void
@@ -36,8 +104,8 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	peer->told_until_ns = 0;
 	paths_restart(&peer->paths);
-	if (nodebits_has(&totem_installed(t)->set, slot)
-	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&totem_forming(t)->set, slot)))
+	if (nodebits_has(&t->ours->set, slot)
+	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&t->forming->set, slot)))
 		detector_condemn(t, slot, TOTEM_CAUSE_RESTARTED);
 	detector_clear(t, slot);
 }
@@ -55,12 +123,11 @@ known_is_silent(const struct totem *t, const struct peer *peer)
  * answers, the node was restarted.  If the known one goes on talking, there are two nodes, and the
  * one that we knew first stays.  If neither is heard, the known one is gone. */
 static enum totem_drop
-other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *header,
-    struct buf_reader body)
+other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
 	struct peer *peer = &t->peer[slot];
 	/* A member that is not our neighbour sends us nothing while all is well. */
-	bool member = nodebits_has(&totem_installed(t)->set, slot);
+	bool member = nodebits_has(&t->ours->set, slot);
 	bool alive = (member || (peer->heard_ns != 0
 	    && t->now_ns - peer->heard_ns < OTHER_ALIVE_NS))
 	    && peer->given_up == TOTEM_CAUSE_NONE && !peer->refused;
@@ -72,7 +139,8 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 	struct wire_probe answer;
 	/* The answer to an earlier probe may only be late, from an earlier life of the node. */
 	bool answers = header->type == WIRE_PROBE_ACK && !settled
-	    && (header->flags & WIRE_FLAG_PATH) == 0 && wire_probe_get(body.at, body.left, &answer)
+	    && (header->flags & WIRE_FLAG_PATH) == 0
+	    && wire_probe_get(header->body, header->len, &answer)
 	    && answer.sent_ns >= peer->other_since_ns && answer.sent_ns <= t->now_ns;
 
 	if (peer->heard_ns >= peer->other_unanswered_ns)
@@ -100,8 +168,7 @@ other_incarnation(struct totem *t, uint32_t slot, const struct wire_header *head
 }
 
 enum totem_drop
-peer_admit(struct totem *t, const struct wire_header *header, struct buf_reader body,
-    uint32_t *ret_slot)
+peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot)
 {
 	uint32_t slot = peer_slot(t, header->sender);
 	/* a node that was removed says twice that it leaves */
@@ -135,7 +202,7 @@ peer_admit(struct totem *t, const struct wire_header *header, struct buf_reader 
 		t->peer[slot].paths.answers.answered = t->peer[slot].paths.answers.asked;
 	}
 	if (t->peer[slot].incarnation != header->incarnation) {
-		enum totem_drop drop = other_incarnation(t, slot, header, body);
+		enum totem_drop drop = other_incarnation(t, slot, header);
 
 		if (drop != TOTEM_ACCEPTED)
 			return drop;

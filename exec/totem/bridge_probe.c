@@ -192,14 +192,13 @@ bridges_timer(struct totem *t)
 }
 
 enum totem_drop
-bridges_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len)
+bridges_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
 	struct paths *paths = &t->peer[slot].paths;
 	const bool carried = paths->bridge.misses > 0;
 	struct wire_path probe;
 
-	if (!wire_path_get(body, len, &probe) || probe.via == t->config.node_id)
+	if (!wire_path_get(header->body, header->len, &probe) || probe.via == t->config.node_id)
 		return TOTEM_DROP_MALFORMED;
 	if (header->type == WIRE_PROBE && probe.to == t->config.node_id) {
 		probe_send(t, WIRE_PROBE_ACK, &probe, paths->node_id, 0);

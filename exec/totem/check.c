@@ -30,22 +30,20 @@ check_ring(const struct totem *t, const struct ring *ring)
 void
 totem_check(const struct totem *t)
 {
-	const struct ring *installed = &t->ring[t->installed];
-	const struct ring *forming = &t->ring[1 - t->installed];
-	const struct ring *current = t->state == TOTEM_RECOVERY ? forming : installed;
+	const struct ring *current = t->current;
 
 	cs_assert(t->state < TOTEM_STATE_COUNT);
 	cs_assert(t->out_head + t->out_count <= TOTEM_OUTPUT_MAX);
 	cs_assert(t->pool.free_count <= t->pool.frame_count);
 	if (t->state == TOTEM_IDLE)
 		return;
-	check_store(&installed->store);
-	check_store(&forming->store);
-	if (!wire_ring_id_none(&installed->id))
-		check_ring(t, installed);
+	check_store(&t->ours->store);
+	check_store(&t->forming->store);
+	if (!wire_ring_id_none(&t->ours->id))
+		check_ring(t, t->ours);
 	if (t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY) {
-		check_ring(t, forming);
-		cs_assert(forming->id.seq > installed->id.seq);
+		check_ring(t, t->forming);
+		cs_assert(t->forming->id.seq > t->ours->id.seq);
 	}
 	cs_assert(seq_le(current->store.base, current->safe));		/* I4 */
 	cs_assert(seq_lt(current->store.base, current->read_seq)
@@ -59,6 +57,5 @@ totem_check(const struct totem *t)
 	cs_assert(!t->bypass.consents || t->bypass.own.care != CARE_OFF);	/* B10 */
 	cs_assert(totem_is_running(t) || !t->token_pending);
 	cs_assert(t->state != TOTEM_GATHER || t->timer[TIMER_JOIN] != UINT64_MAX);
-	cs_assert(!nodebits_has(&installed->obliged, SELF)
-	    || !wire_ring_id_none(&installed->id));
+	cs_assert(!nodebits_has(&t->ours->obliged, SELF) || !wire_ring_id_none(&t->ours->id));
 }

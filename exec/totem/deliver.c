@@ -198,7 +198,7 @@ void
 totem_safe_ahead(struct totem *t, uint32_t origin,
     void (*show)(void *argument, const void *head, size_t len), void *argument)
 {
-	const struct ring *old = totem_forming(t);
+	const struct ring *old = t->forming;
 	const uint32_t slot = peer_slot(t, origin);
 	size_t offset = old->read_offset, len = 0;
 	uint8_t head[TOTEM_AHEAD_BYTES];
@@ -234,7 +234,7 @@ transitional_output(struct totem *t, struct ring *old, struct totem_output *ret)
 	*ret = (struct totem_output) { .kind = TOTEM_CONFIGURATION };
 	ret->config.kind = TOTEM_TRANSITIONAL;
 	ret->config.ring = old->id;
-	ret->config.next = totem_installed(t)->id;
+	ret->config.next = t->ours->id;
 	ret->config.members = t->told_members;
 	ret->config.member_count = count;
 }
@@ -263,15 +263,13 @@ departures(struct totem *t, const struct ring *old, const struct ring *ring)
 static void
 regular_output(struct totem *t, struct ring *old, struct totem_output *ret)
 {
-	struct ring *ring = totem_installed(t);
-
 	*ret = (struct totem_output) { .kind = TOTEM_CONFIGURATION };
 	ret->config.kind = TOTEM_REGULAR;
-	ret->config.ring = ring->id;
-	ret->config.members = ring->member;
-	ret->config.member_count = ring->member_count;
+	ret->config.ring = t->ours->id;
+	ret->config.members = t->ours->member;
+	ret->config.member_count = t->ours->member_count;
 	ret->config.left = t->told_left;
-	ret->config.left_count = departures(t, old, ring);
+	ret->config.left_count = departures(t, old, t->ours);
 	ret->config.cause = t->gather.cause;
 	ret->config.change_ns = t->now_ns - t->gather.change_since_ns;
 	for (size_t i = 0; i < t->peer_count; i++) {
@@ -287,11 +285,11 @@ bool
 deliver_next(struct totem *t, struct totem_output *ret)
 {
 	struct recovery *recovery = &t->recovery;
-	/* the installation has already swapped the two indices */
-	struct ring *old = totem_forming(t);
+	/* the installation has already swapped the two rings */
+	struct ring *old = t->forming;
 
 	if (recovery->phase == INSTALL_NONE)
-		return t->state == TOTEM_OPERATIONAL && message_next(t, totem_installed(t), ret);
+		return t->state == TOTEM_OPERATIONAL && message_next(t, t->ours, ret);
 	if (recovery->has_group && message_next(t, old, ret))
 		return true;
 	if (recovery->phase == INSTALL_OLD_REGULAR) {
@@ -309,7 +307,7 @@ deliver_next(struct totem *t, struct totem_output *ret)
 void
 deliver_recovered(struct totem *t)
 {
-	struct ring *ring = totem_forming(t);
+	struct ring *ring = t->forming;
 
 	cs_assert(t->state == TOTEM_RECOVERY);
 	while (seq_le(ring->read_seq, ring->store.aru)) {
@@ -336,10 +334,9 @@ deliver_recovered(struct totem *t)
 void
 deliver_release(struct totem *t)
 {
-	struct ring *ring = totem_current(t);
-	uint32_t seq = seq_min(ring->safe, ring->read_seq - 1);
+	uint32_t seq = seq_min(t->current->safe, t->current->read_seq - 1);
 
-	if (seq_lt(ring->store.base, seq))
+	if (seq_lt(t->current->store.base, seq))
 		totem_trace(t, TOTEM_TRACE_RELEASE, 0, seq, 0, 0);
-	store_release(&ring->store, seq);
+	store_release(&t->current->store, seq);
 }

@@ -52,12 +52,11 @@ detector_token_wait_ns(const struct totem *t)
 
 /* --- probes --- */
 
-static void
-probe_send(struct totem *t, uint32_t slot, enum wire_type type, struct wire_probe *probe)
+void
+probe_put(struct totem *t, uint32_t slot, enum wire_type type, struct wire_probe *probe)
 {
 	struct control control = send_begin(t, type, WIRE_PROBE_BYTES);
 
-	stall_tell(t, slot, probe);
 	lease_tell(t, slot, probe);
 	outdated_tell(t, slot, probe);
 	wire_probe_put(&control.body, probe);
@@ -76,7 +75,8 @@ detector_ask(struct totem *t, uint32_t slot)
 		peer->probe_stamp = prng_u64(&t->prng);
 	probe.stamp = peer->probe_stamp + ++peer->paths.answers.asked;
 	peer->asked_ns = t->now_ns;
-	probe_send(t, slot, WIRE_PROBE, &probe);
+	stall_tell(t, slot, &probe);
+	probe_put(t, slot, WIRE_PROBE, &probe);
 	answers_ask(&t->routing, &peer->paths.answers);
 	budget_spend(&t->routing, t->routing.open, RANK_ROUTINE);
 	t->stats.probe_tx++;
@@ -89,7 +89,7 @@ static void
 version_hear(struct totem *t, uint32_t slot, const struct wire_probe *probe, bool is_answer)
 {
 	if (outdated_on_probe(t, slot, probe, is_answer) && t->state != TOTEM_GATHER
-	    && (t->state != TOTEM_OPERATIONAL || totem_installed(t)->member_count > 1))
+	    && (t->state != TOTEM_OPERATIONAL || t->ours->member_count > 1))
 		gather_begin(t, TOTEM_CAUSE_EXCLUDED, t->peer[slot].node_id);
 	if (t->peer[SELF].version != 0)
 		gather_evaluate(t);
@@ -108,7 +108,8 @@ probe_answer(struct totem *t, uint32_t slot, struct wire_probe probe)
 		t->peer[slot].withheld = most_ns < probe.lease_ns ? probe
 		    : (struct wire_probe) { .lease_ns = 0 };
 	}
-	probe_send(t, slot, WIRE_PROBE_ACK, &answer);
+	stall_tell(t, slot, &answer);
+	probe_put(t, slot, WIRE_PROBE_ACK, &answer);
 }
 
 void
@@ -154,7 +155,7 @@ detector_confirm(struct totem *t, uint32_t slot, uint64_t at_ns)
 
 	if (at_ns <= peer->confirmed_ns)
 		return;
-	if (nodebits_has(&totem_installed(t)->set, slot) && peer->given_up == TOTEM_CAUSE_NONE) {
+	if (nodebits_has(&t->ours->set, slot) && peer->given_up == TOTEM_CAUSE_NONE) {
 		const uint64_t silent_ns = at_ns - peer->confirmed_ns;
 
 		if (!t->timing.announced)
@@ -194,7 +195,7 @@ detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *a
 	t->timer[TIMER_WATCH] = ns_sooner(t->timer[TIMER_WATCH],
 	    ns_later(t->now_ns, lease_short_due_ns(t, slot, paced_ask_ns(t))));
 	version_hear(t, slot, answer, /* is_answer= */ true);
-	if (nodebits_has(&totem_installed(t)->set, slot))
+	if (nodebits_has(&t->ours->set, slot))
 		return;
 	distance_on_answer(t, slot, answer->sent_ns);
 	/* The version in the answer may have let this node install a ring just now. */
@@ -220,7 +221,7 @@ detector_begin(struct totem *t, uint32_t slot)
 static uint64_t
 reprieve_ns(const struct totem *t, uint32_t slot)
 {
-	const bool is_bypassed = circuit_lacks(&t->ring[t->installed], slot);
+	const bool is_bypassed = circuit_lacks(t->ours, slot);
 	const uint64_t rest_ns = !is_bypassed && t->order.hold_flag ? t->timing.heartbeat_ns / 2
 	    : 0;
 
@@ -258,7 +259,7 @@ suspect_watch(struct totem *t, uint32_t slot)
 static uint64_t
 closed_due_ns(const struct totem *t, const struct peer *peer)
 {
-	const uint64_t token_ns = circuit_lacks(&t->ring[t->installed], (uint32_t) (peer - t->peer))
+	const uint64_t token_ns = circuit_lacks(t->ours, (uint32_t) (peer - t->peer))
 	    ? t->bypass.token_ns : t->stats.token_last_ns;
 
 	if (t->timing.ignores_closed_port || peer->closed_ns == 0)
@@ -324,7 +325,7 @@ member_watch(struct totem *t, uint32_t slot)
 	const uint64_t withheld_ns = peer->withheld.lease_ns;
 	uint64_t due_ns = peer->asked_ns + ask_pause_ns(peer, paced_ask_ns(t), is_urgent);
 
-	if (owes_answer(t, peer) || circuit_lacks(totem_installed(t), slot))
+	if (owes_answer(t, peer) || circuit_lacks(t->ours, slot))
 		health_doubt(t, slot);
 	if (closed_due_ns(t, peer) <= t->now_ns) {
 		detector_condemn(t, slot, TOTEM_CAUSE_PORT_CLOSED);
@@ -380,7 +381,7 @@ static uint64_t
 heartbeats_send(struct totem *t)
 {
 	const struct ring *ring = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY
-	    ? totem_forming(t) : totem_installed(t);
+	    ? t->forming : t->ours;
 	const bool due = t->beat_ns <= t->now_ns;
 	bool wanted = ring->member_count <= 1;	/* A node that is alone still notices its pauses. */
 
@@ -395,7 +396,7 @@ heartbeats_send(struct totem *t)
 		if (peer->has_leases || !due || t->state == TOTEM_GATHER)
 			continue;
 		control = send_begin(t, WIRE_HEARTBEAT, WIRE_RING_ID_BYTES);
-		wire_ring_id_put(&control.body, &totem_installed(t)->id);
+		wire_ring_id_put(&control.body, &t->ours->id);
 		(void) send_to_one(t, &control, peer->node_id);
 		t->stats.heartbeat_tx++;
 	}
@@ -423,7 +424,7 @@ detector_watch(struct totem *t)
 static void
 circuit_confirm(struct totem *t, uint64_t passed_ns)
 {
-	const struct ring *ring = totem_current(t);
+	const struct ring *ring = t->current;
 
 	t->order.renewed_ns = t->now_ns;
 	t->order.withholds = t->stall.limits && ring->level >= TOTEM_LEVEL_DEADLINE;
@@ -447,7 +448,7 @@ detector_on_token(struct totem *t, uint64_t passed_ns)
 	if (order->renewed_ns == 0 || t->now_ns >= order->renewed_ns + RENEW_NS)
 		circuit_confirm(t, passed_ns);
 	if (order->withholds)
-		order->token.unpromised = (uint8_t) totem_current(t)->member_count;
+		order->token.unpromised = (uint8_t) t->current->member_count;
 	else if (order->token.unpromised > 0)
 		order->token.unpromised--;
 }
@@ -499,7 +500,7 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 		totem_notify(t, TOTEM_NOTICE_CONDEMNED, peer->node_id, cause);
 	if (t->state == TOTEM_GATHER)
 		gather_soon(t);
-	else if (forming ? nodebits_has(&totem_forming(t)->set, slot)
+	else if (forming ? nodebits_has(&t->forming->set, slot)
 	    : member && t->state == TOTEM_OPERATIONAL)
 		gather_begin(t, cause, peer->node_id);
 	if (member && t->state == TOTEM_GATHER)
@@ -508,14 +509,15 @@ detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause)
 
 /* Handles a LEAVE.  When the process died, another process sent its last words for it. */
 void
-detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_t *body, size_t len)
+detector_on_leave(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
-	bool died = len > WIRE_RING_ID_BYTES && body[WIRE_RING_ID_BYTES] == WIRE_LEAVE_DIED;
+	const bool died = header->len > WIRE_RING_ID_BYTES
+	    && header->body[WIRE_RING_ID_BYTES] == WIRE_LEAVE_DIED;
 	struct row *row = &t->peer[slot].row;
 
 	memset(row, 0, sizeof *row);
 	row->received_ns = 1;	/* the node is known, but its last status is old */
-	row->counter = counter;	/* JOINs from before the LEAVE are void */
+	row->counter = header->counter;	/* JOINs from before the LEAVE are void */
 	lease_holder_end(t, slot, t->peer[slot].incarnation);
 	t->peer[slot].ended = true;
 	detector_condemn(t, slot, died ? TOTEM_CAUSE_PORT_CLOSED : TOTEM_CAUSE_LEFT);

@@ -35,8 +35,9 @@ notice_duplicate(struct totem *t, uint32_t node_id)
 }
 
 static enum totem_drop
-on_notice(struct totem *t, const struct wire_header *header, struct buf_reader in)
+on_notice(struct totem *t, const struct wire_header *header)
 {
+	struct buf_reader in = buf_reader(header->body, header->len);
 	uint8_t reason = buf_get_u8(&in);
 	uint64_t value = buf_get_u64(&in);
 
@@ -72,7 +73,7 @@ door_after_leave(struct totem *t, const uint8_t *data, size_t len)
 	if (header.type == WIRE_LEAVE)
 		lease_holder_end(t, slot, header.incarnation);
 	else if (header.type == WIRE_PROBE && (header.flags & WIRE_FLAG_PATH) == 0
-	    && wire_probe_get(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES, &probe))
+	    && wire_probe_get(header.body, header.len, &probe))
 		lease_on_release(t, slot, &probe, /* is_answer= */ false);
 }
 
@@ -93,7 +94,6 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
     uint32_t *ret_slot)
 {
 	enum totem_drop drop = wire_open(data, len, t->config.sealed, header);
-	struct buf_reader body;
 
 	if (drop == TOTEM_DROP_VERSION) {
 		totem_notify(t, TOTEM_NOTICE_VERSION, 0, header->version);
@@ -101,16 +101,15 @@ door_admit(struct totem *t, const uint8_t *data, size_t len, struct wire_header 
 	}
 	if (drop != TOTEM_ACCEPTED)
 		return drop;
-	body = buf_reader(data + TOTEM_HEADER_BYTES, len - TOTEM_HEADER_BYTES);
 	if (header->type == WIRE_NOTICE)
-		return on_notice(t, header, body);
+		return on_notice(t, header);
 	if ((header->flags & WIRE_FLAG_BRIDGED) != 0)
-		return bridge_vouches(t, header) ? peer_admit(t, header, body, ret_slot)
+		return bridge_vouches(t, header) ? peer_admit(t, header, ret_slot)
 		    : TOTEM_DROP_STATE;
 	if (header->cluster != t->cluster || t->cluster != (uint32_t) t->config.cluster_hash)
 		drop = identity_judge(t, header);
 	if (drop == TOTEM_ACCEPTED)
-		drop = peer_admit(t, header, body, ret_slot);
+		drop = peer_admit(t, header, ret_slot);
 	if (drop == TOTEM_DROP_CLUSTER) {
 		totem_notify(t, TOTEM_NOTICE_CLUSTER, header->sender, header->cluster);
 		(void) notice_reply(t, header->sender, TOTEM_NOTICE_CLUSTER, 0);
@@ -141,7 +140,7 @@ takes_its_way(const struct ring *ring, uint32_t slot, const struct wire_token *t
 static enum totem_drop
 on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 {
-	struct ring *ring = totem_current(t);
+	struct ring *ring = t->current;
 	const struct totem_ring_id id = circuit_id(ring);
 	struct wire_token token;
 	uint32_t keeper;
@@ -171,15 +170,14 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 }
 
 enum totem_drop
-door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
-    const uint8_t *frame, size_t frame_len)
+door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 {
-	const uint8_t *body = frame + TOTEM_HEADER_BYTES;
-	size_t len = frame_len - TOTEM_HEADER_BYTES;
+	const uint8_t *body = header->body;
+	const size_t len = header->len;
 	struct wire_probe probe;
 
 	if ((header->flags & WIRE_FLAG_RELAY) != 0)
-		return relay_pass(t, header, slot, body, len);
+		return relay_pass(t, header, slot);
 	if (header->third != 0)
 		bridges_on_frame(t, slot, header);
 	/* The store knows copies of data. */
@@ -193,7 +191,7 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	case WIRE_REPORT:
 		return term_on_report(t, slot, body, len);
 	case WIRE_BUNDLE:
-		return fetch_on_bundle(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
+		return bundle_take(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_DATA:
 		return order_on_data(t, body, len, (header->flags & WIRE_FLAG_FORWARD) != 0);
 	case WIRE_TOKEN:
@@ -212,8 +210,8 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 	case WIRE_PROBE:
 	case WIRE_PROBE_ACK:
 		if ((header->flags & WIRE_FLAG_BRIDGE_PROBE) != 0)
-			return bridges_probe_take(t, slot, header, body, len);
-		if (path_probe_take(t, slot, header, body, len))
+			return bridges_probe_take(t, slot, header);
+		if (path_probe_take(t, slot, header))
 			break;
 		if (!wire_probe_get(body, len, &probe))
 			return TOTEM_DROP_MALFORMED;
@@ -223,15 +221,15 @@ door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
 			detector_on_probe_ack(t, slot, &probe);
 		break;
 	case WIRE_LEAVE:
-		relay_leave_keep(t, slot, header, body, len);
-		detector_on_leave(t, slot, header->counter, body, len);
+		relay_leave_keep(t, slot, header);
+		detector_on_leave(t, slot, header);
 		break;
 	case WIRE_HOLD_CANCEL:
 		rest_on_hold_cancel(t, body, len);
 		break;
 	case WIRE_COMMIT_ASK:
 	case WIRE_COMMIT_INFO:
-		commit_on_segment(t, slot, header, body, len);
+		commit_on_segment(t, slot, header);
 		break;
 	case WIRE_COMMIT_ACK:
 		commit_on_ack(t, slot, body, len);

@@ -51,7 +51,7 @@ forward_choose(struct totem *t)
 		f->rival = busy ? 0 : rate + 1;
 	}
 	if (f->rival != 0)
-		window_divide(t, (uint32_t) totem_current(t)->member_count / 2);
+		window_divide(t, (uint32_t) t->current->member_count / 2);
 	f->since_ns = t->now_ns;
 	f->until_ns = t->now_ns + span_ns;
 	f->since_frames = t->stats.data_tx;
@@ -93,16 +93,15 @@ void
 forward_flush(struct totem *t)
 {
 	struct forward *forward = &t->forward;
-	struct ring *ring = totem_current(t);
 
 	for (uint32_t i = 0; totem_is_running(t) && i < forward->count; i++) {
-		const struct store_frame frame = store_get(&ring->store, forward->seq[i]);
+		const struct store_frame frame = store_get(&t->current->store, forward->seq[i]);
 
-		if (frame.bytes == NULL || frame.len > ring->pack_bytes)
+		if (frame.bytes == NULL || frame.len > t->current->pack_bytes)
 			continue;
 		cs_assert(frame.origin != t->config.node_id);
 		send_seal(t, frame.bytes, frame.len, WIRE_DATA, WIRE_FLAG_FORWARD);
-		(void) send_onward(t, ring, frame.bytes, frame.len);
+		(void) send_routed(t, t->current, ring_next(t->current), frame.bytes, frame.len);
 		t->stats.data_forward_tx++;
 	}
 	forward->count = 0;

@@ -28,7 +28,7 @@
 static struct score *
 score_of(struct totem *t, size_t index)
 {
-	return &t->peer[totem_installed(t)->slot[index]].score;
+	return &t->peer[t->ours->slot[index]].score;
 }
 
 /* --- the verdict --- */
@@ -60,7 +60,7 @@ score_count(struct score *score, uint64_t at_ns, bool missed)
 static void
 round_judge(struct totem *t, uint64_t until_ns)
 {
-	const size_t count = totem_installed(t)->member_count;
+	const size_t count = t->ours->member_count;
 	size_t missing = 0, witness = count;	/* one that has missed */
 	bool is_witnessed = false;
 
@@ -114,19 +114,14 @@ patience_ns(const struct totem *t)
 static void
 probe_send(struct totem *t, size_t index, uint64_t stamp)
 {
-	const uint32_t slot = totem_installed(t)->slot[index];
+	const uint32_t slot = t->ours->slot[index];
 	struct wire_probe probe = { .stamp = stamp, .sent_ns = t->now_ns };
-	struct control control;
 
 	cs_assert(slot != SELF);
 	t->health.asked_ns = t->now_ns;
 	if (answers_are_queued(&t->routing, answers_of(t, index)))
 		return;		/* More probes would take a slow line from the data. */
-	control = send_begin(t, WIRE_PROBE, WIRE_PROBE_BYTES);
-	lease_tell(t, slot, &probe);
-	outdated_tell(t, slot, &probe);
-	wire_probe_put(&control.body, &probe);
-	(void) send_to_one(t, &control, t->peer[slot].node_id);
+	probe_put(t, slot, WIRE_PROBE, &probe);
 	answers_ask(&t->routing, answers_of(t, index));
 	budget_spend(&t->routing, t->routing.open, RANK_HEALTH);
 	t->stats.probe_tx++;
@@ -144,16 +139,15 @@ other(const struct ring *ring, size_t distance)
 static void
 round_send(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	struct health *h = &t->health;
-	const size_t others = ring->member_count - 1, told = other(ring, ++h->turn);
+	const size_t others = t->ours->member_count - 1, told = other(t->ours, ++h->turn);
 	size_t worst = told;
 	uint32_t points = 0, sure_count = 0;
 
-	if (h->witness == ring->my_index)
+	if (h->witness == t->ours->my_index)
 		h->witness = told;
 	for (size_t i = 0; i < others; i++) {
-		const size_t index = other(ring, h->turn + i);
+		const size_t index = other(t->ours, h->turn + i);
 		const uint32_t its = score_of(t, index)->points;
 
 		if (its < score_of(t, h->witness)->points)
@@ -169,7 +163,7 @@ round_send(struct totem *t)
 
 		if (points > 0 && i == told)
 			probe_send(t, i, STAMP | (points >= SURE ? STAMP_SURE : 0)
-			    | ring->member[worst].node_id);
+			    | t->ours->member[worst].node_id);
 		else if (t->now_ns < score->doubted_ns || score->points > 0
 		    || (points > 0 && i == h->witness))
 			probe_send(t, i, STAMP);
@@ -181,7 +175,7 @@ round_send(struct totem *t)
 void
 health_timer(struct totem *t)
 {
-	const size_t count = totem_installed(t)->member_count;
+	const size_t count = t->ours->member_count;
 	const uint64_t until_ns = t->now_ns - ns_sooner(t->now_ns, patience_ns(t));
 	const bool may_ask = budget_due_ns(&t->routing, RANK_HEALTH) <= t->now_ns;
 	struct health *h = &t->health;
@@ -213,7 +207,7 @@ void
 health_begin(struct totem *t)
 {
 	t->health.judged_ns = t->now_ns;
-	t->health.witness = totem_installed(t)->my_index;
+	t->health.witness = t->ours->my_index;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (!nodebits_has(&t->recovery.transitional, slot))
 			t->peer[slot].score = (struct score) { .points = 0 };

@@ -84,14 +84,14 @@ totem_stats(const struct totem *t)
 struct totem_ring_id
 totem_ring(const struct totem *t)
 {
-	return t->ring[t->installed].id;
+	return t->ours->id;
 }
 
 const struct totem_member *
 totem_members(const struct totem *t, size_t *ret_count)
 {
-	*ret_count = t->ring[t->installed].member_count;
-	return t->ring[t->installed].member;
+	*ret_count = t->ours->member_count;
+	return t->ours->member;
 }
 
 bool
@@ -124,9 +124,7 @@ totem_peer(const struct totem *t, uint32_t node_id)
 enum totem_level
 totem_ring_level(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
-
-	return ring->member_count > 0 ? ring->level : TOTEM_LEVEL_OWN;
+	return t->ours->member_count > 0 ? t->ours->level : TOTEM_LEVEL_OWN;
 }
 
 void

@@ -50,24 +50,20 @@ struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);	
 struct totem_output *totem_notify(struct totem *t, enum totem_notice notice, uint32_t node,
     uint64_t value);
 struct ring *totem_installed(struct totem *t);
-struct ring *totem_forming(struct totem *t);
 /* Returns the ring whose token we handle now: in RECOVERY the one that is being formed, otherwise
  * the installed one. */
 struct ring *totem_current(struct totem *t);
 
-/* identity.c */
+/* admit.c */
 /* Whether the current datagram comes from that node's address in the list. */
 bool identity_is_listed(const struct totem *t, uint32_t slot);
 /* Returns TOTEM_ACCEPTED, TOTEM_DROP_CLUSTER, or TOTEM_DROP_STATE while the sender is asked. */
 enum totem_drop identity_judge(struct totem *t, const struct wire_header *header);
 void identity_on_listed(struct totem *t, const struct wire_header *header, uint8_t reason,
     uint64_t incarnation);
-
-/* admit.c */
 /* Whether the frame's sender can be who it claims to be.  Returns TOTEM_ACCEPTED or the reason
  * against it. */
-enum totem_drop peer_admit(struct totem *t, const struct wire_header *header,
-    struct buf_reader body, uint32_t *ret_slot);
+enum totem_drop peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot);
 
 /* door.c: frames that arrive */
 /* Decides what the header alone can decide.  `*ret_slot` stays NO_SLOT when there is nothing more
@@ -76,8 +72,7 @@ enum totem_drop door_admit(struct totem *t, const uint8_t *data, size_t len,
     struct wire_header *header, uint32_t *ret_slot);
 /* After this node has left: a holder may give its lease back. */
 void door_after_leave(struct totem *t, const uint8_t *data, size_t len);
-enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot,
-    const uint8_t *frame, size_t frame_len);
+enum totem_drop door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot);
 
 /* send.c: frames that are sent */
 struct control {		/* a control frame that is being written into the arena */
@@ -101,11 +96,8 @@ void send_notice(struct totem *t, uint32_t node_id, uint8_t reason, uint64_t val
 /* These frames follow the routes, and must stay valid until the host has taken the outputs. */
 void send_data(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len,
     bool again);
-struct totem_output *send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame,
-    size_t len);
 struct totem_output *send_routed(struct totem *t, const struct ring *ring, size_t index,
     const uint8_t *frame, size_t len);
-void send_bundle(struct totem *t, struct control *bundle, size_t index);
 struct wire_header send_header(const struct totem *t, enum wire_type type, uint64_t counter);
 void send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint16_t flags);
 /* A stored frame gets our header and the present term. */
@@ -124,8 +116,7 @@ bool size_needs_ring(const struct totem *t, const struct ring *ring, uint32_t se
 /* path_probe.c */
 void path_probes_send(struct totem *t);		/* begins the rounds that are due */
 /* Returns false if this PROBE or PROBE_ACK is the failure detector's. */
-bool path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len);
+bool path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header);
 
 /* bridge_probe.c */
 void bridges_doubt(struct totem *t, uint32_t slot, uint64_t patience_ns);	/* it must answer */
@@ -133,17 +124,15 @@ void bridges_content(struct totem *t, uint32_t slot);	/* it has answered */
 void bridges_on_status(struct totem *t, uint32_t from);
 /* A bridge has passed this frame on. */
 void bridges_on_frame(struct totem *t, uint32_t slot, const struct wire_header *header);
-enum totem_drop bridges_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len);
+enum totem_drop bridges_probe_take(struct totem *t, uint32_t slot,
+    const struct wire_header *header);
 void bridges_timer(struct totem *t);
 
 /* relay.c */
 /* Makes the next copy of this output for a bridge.  Returns false when there is no more. */
 bool relay_output(struct totem *t, const struct totem_output *output, struct totem_output *ret);
-enum totem_drop relay_pass(struct totem *t, const struct wire_header *header, uint32_t from,
-    const uint8_t *body, size_t len);
-void relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len);
+enum totem_drop relay_pass(struct totem *t, const struct wire_header *header, uint32_t from);
+void relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header);
 void relay_leave_ask(struct totem *t, uint32_t slot);	/* Our promise to it still lasts. */
 void relay_on_join(struct totem *t, uint32_t from);
 
@@ -190,11 +179,11 @@ uint64_t detector_token_wait_ns(const struct totem *t);
 void detector_refused(struct totem *t, uint32_t slot);
 void detector_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe);
 void detector_on_probe_ack(struct totem *t, uint32_t slot, const struct wire_probe *answer);
-void detector_on_leave(struct totem *t, uint32_t slot, uint64_t counter, const uint8_t *body,
-    size_t len);
+void detector_on_leave(struct totem *t, uint32_t slot, const struct wire_header *header);
 void detector_condemn(struct totem *t, uint32_t slot, enum totem_cause cause);
 void detector_forgive_all(struct totem *t);
 void detector_ask(struct totem *t, uint32_t slot);	/* sends a probe */
+void probe_put(struct totem *t, uint32_t slot, enum wire_type type, struct wire_probe *probe);
 void detector_clear(struct totem *t, uint32_t slot);
 
 /* lease.c */
@@ -322,15 +311,13 @@ void order_update_aru(struct totem *t, struct ring *ring, struct wire_token *tok
 void retransmit_begin(struct totem *t, const struct wire_token *token);	/* passes it on */
 void retransmit_end(struct totem *t, const struct wire_token *token);	/* this one is newer */
 void retransmit_timer(struct totem *t);
-void retransmit_on_failover(struct totem *t);	/* the path of the token has failed */
 /* Returns false if the token is new. */
 bool retransmit_take_copy(struct totem *t, const struct wire_token *token);
 
-/* pack.c: makes frames of messages.  Fills `t->packed`, and returns the number of frames.  The
- * first one gets the number seq + 1. */
+/* pack.c: the new frames begin with the number seq + 1.  pack_frames() returns their count. */
 uint32_t pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max,
     bool forward);
-void pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to);
+void pack_send(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count);
 bool pack_ready(const struct totem *t);
 
 /* window.c */
@@ -395,6 +382,39 @@ void gather_status_fill(struct totem *t, struct wire_status *status);
 /* Whether that node gathers, hears us, is heard by us, and speaks of this gathering. */
 bool gather_joined(const struct totem *t, uint32_t slot);
 
+/* wait.c: for whom a gathering node waits */
+enum wait_fact {		/* about a node outside our proposal */
+	FACT_MATE = 1,		/* it is in our ring, and that ring has something to lose */
+	FACT_INVITED = 2,	/* it may belong to the next ring */
+	FACT_JOINED = 4,	/* it gathers, and we hear each other */
+	FACT_SOUND = 8,		/* it answers our probes */
+	FACT_PARTED = 16,	/* a sound member of the proposal has found it silent */
+	FACT_GONE = 32		/* it was given up, or we do not hear it on purpose */
+};
+
+enum wait_reason {
+	WAIT_NONE,
+	WAIT_SETTLING,		/* JOINs that are on their way may change the proposal */
+	WAIT_INVITED,
+	WAIT_UNFIT,		/* a path may be cut for less than the tolerated silence */
+	WAIT_VERDICT		/* the detector decides */
+};
+
+struct wait_spans {
+	uint64_t settling_ns, invited_ns, unfit_ns;
+};
+
+struct wait {
+	enum wait_reason reason;
+	uint64_t until_ns;
+};
+
+struct wait wait_decide(unsigned int facts, uint64_t since_ns, const struct wait_spans *spans);
+uint64_t wait_round_ns(const struct totem *t);		/* of JOINs from all to all */
+void wait_renew(struct totem *t, struct nodebits set);	/* their waits count from now on */
+bool wait_yields(const struct totem *t);
+void waits_look(struct totem *t);	/* sets `expected`, `settles` and `due_ns` of `gather` */
+
 /* collect.c */
 bool collect_is_plain(enum totem_cause cause);	/* such a verdict needs no JOINs to all */
 void collect_begin(struct totem *t, enum totem_cause cause, uint32_t node);	/* if it may */
@@ -402,10 +422,12 @@ bool collect_propose(struct totem *t);		/* false: all must tell all */
 bool collect_is_complete(const struct totem *t);
 void collect_send(struct totem *t, struct control *join);
 
-/* convoy.c */
+/* bundle.c */
+enum totem_drop bundle_take(struct totem *t, const uint8_t *body, size_t len, bool convoy);
+void supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t count,
+    uint32_t budget);
 /* Whether the new frames of this visit, which begin with `seq`, go with the token. */
 bool convoy_takes(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count);
-void convoy_note(struct totem *t, uint32_t seq);
 void convoy_send(struct totem *t, const struct ring *ring);
 
 /* outdated.c: nodes with an older configuration */
@@ -434,8 +456,7 @@ void commit_timer(struct totem *t);
 void commit_abandoned(struct totem *t);
 void commit_number_heard(struct totem *t, uint64_t ring_seq);
 bool commit_ready(const struct totem *t);	/* a ring sequence above all others is reserved */
-void commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len);
+void commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header);
 void commit_on_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
 void commit_on_info_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len);
 void commit_reserve_ahead(struct totem *t);

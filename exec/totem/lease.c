@@ -97,7 +97,6 @@ lease_longest_ns(const struct totem *t, uint32_t slot)
 uint64_t
 lease_silence_ns(const struct totem *t, uint32_t slot)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	const uint64_t length = common_ns(t, slot);
 	uint64_t silence_ns;
 	size_t silent = 0;
@@ -106,10 +105,10 @@ lease_silence_ns(const struct totem *t, uint32_t slot)
 		return t->timing.silence_ns;
 	silence_ns = length - ns_sooner(length / 2,
 	    t->timing.probe_count * t->timing.probe_ns + spare_ns(t, length));
-	for (size_t i = 0; i < ring->member_count; i++)
-		silent += ring->slot[i] != SELF
-		    && t->peer[ring->slot[i]].confirmed_ns + silence_ns / 2 <= t->now_ns;
-	return ns_sooner(2 * silent >= ring->member_count ? silence_ns : NEVER,
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		silent += t->ours->slot[i] != SELF
+		    && t->peer[t->ours->slot[i]].confirmed_ns + silence_ns / 2 <= t->now_ns;
+	return ns_sooner(2 * silent >= t->ours->member_count ? silence_ns : NEVER,
 	    t->timing.silence_ns);
 }
 
@@ -130,7 +129,7 @@ lease_is_new(const struct totem *t, uint32_t slot)
 	const struct lease *lease = &t->peer[slot].lease;
 	const uint64_t patience_ns = lease->granted_ns == 0 ? t->timing.silence_ns : SEC_NS;
 
-	return nodebits_has(&t->ring[t->installed].set, slot)
+	return nodebits_has(&t->ours->set, slot)
 	    && (lease->asked_ns != lease_length_ns(t, slot) || (lease->granted_ns != lease->asked_ns
 	    && !lease->denied && t->now_ns < lease->since_ns + patience_ns));
 }
@@ -166,7 +165,7 @@ lease_ask(struct totem *t, uint32_t slot)
 {
 	struct lease *lease = &t->peer[slot].lease;
 
-	if (!nodebits_has(&totem_installed(t)->set, slot))
+	if (!nodebits_has(&t->ours->set, slot))
 		return 0;
 	if (lease->asked_ns != lease_length_ns(t, slot))
 		lease_begin(t, slot);
@@ -194,34 +193,31 @@ lease_on_grant(struct totem *t, uint32_t slot, const struct wire_probe *answer)
 {
 	struct lease *lease = &t->peer[slot].lease;
 
-	if (!nodebits_has(&totem_installed(t)->set, slot) || answer->sent_ns < lease->since_ns)
+	if (!nodebits_has(&t->ours->set, slot) || answer->sent_ns < lease->since_ns)
 		return;
 	lease->denied = answer->complete && (answer->wish_ns != 0 ? answer->lease_ns == 0
 	    : answer->lease_ns != lease->asked_ns);
 	if (lease->denied)
 		return;
 	lease->granted_ns = ns_sooner(lease->asked_ns, answer->complete ? answer->lease_ns : NEVER);
-	renew(t, lease, answer->sent_ns,
-	    answer->complete && answer->ring_seq == totem_installed(t)->id.seq);
+	renew(t, lease, answer->sent_ns, answer->complete && answer->ring_seq == t->ours->id.seq);
 }
 
 void
 lease_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 {
-	const struct ring *ring = &t->ring[t->installed];
-
 	probe->wish_ns = wish_ns(t);
 	probe->patient = t->timing.announced;
 	probe->settled = t->peer[slot].lease.earlier_ns <= t->now_ns;
-	probe->ring_seq = ring->id.seq;
-	probe->released = !nodebits_has(&ring->set, slot)
+	probe->ring_seq = t->ours->id.seq;
+	probe->released = !nodebits_has(&t->ours->set, slot)
 	    && t->peer[slot].lease.until_ns <= t->now_ns;
 }
 
 bool
 lease_release(struct totem *t, uint32_t slot)
 {
-	if (nodebits_has(&totem_installed(t)->set, slot) || t->peer[slot].lease.until_ns == 0)
+	if (nodebits_has(&t->ours->set, slot) || t->peer[slot].lease.until_ns == 0)
 		return false;
 	t->peer[slot].lease.until_ns = 0;
 	t->peer[slot].lease.releases = t->peer[slot].ended ? 0 : RELEASE_PROBES;
@@ -283,7 +279,7 @@ promise_end(struct totem *t, uint32_t slot)
 static bool
 may_hold(const struct totem *t, uint32_t slot)
 {
-	return peer_is_member(t, slot) || (wire_ring_id_none(&t->ring[t->installed].id)
+	return peer_is_member(t, slot) || (wire_ring_id_none(&t->ours->id)
 	    && t->state == TOTEM_GATHER && nodebits_has(&t->gather.proposal, slot));
 }
 
@@ -325,9 +321,8 @@ lease_on_token(struct totem *t, uint32_t slot, uint64_t passed_ns)
 
 	if (lease->promised_ns != 0 && !t->peer[slot].ended && !t->order.withholds
 	    && t->peer[slot].incarnation <= lease->promised_to)
-		promise(t, slot, totem_current(t)->id.seq, lease->promised_ns);
-	if (lease->granted_ns != 0 && passed_ns != 0
-	    && nodebits_has(&totem_installed(t)->set, slot))
+		promise(t, slot, t->current->id.seq, lease->promised_ns);
+	if (lease->granted_ns != 0 && passed_ns != 0 && nodebits_has(&t->ours->set, slot))
 		renew(t, lease, passed_ns, /* stayed= */ false);
 }
 
@@ -347,7 +342,7 @@ lease_holder_end(struct totem *t, uint32_t slot, uint64_t incarnation)
 static void
 assumption_end(struct totem *t, uint32_t slot, const struct wire_probe *probe)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct totem_promise *entry = &t->promises->entry[slot];
 
 	if (!probe->settled || probe->ring_seq != ring->id.seq || !nodebits_has(&ring->set, slot)
@@ -417,7 +412,7 @@ totem_promised_ns(const struct totem *t)
 	uint64_t until_ns = t->promises->entry[SELF].until_ns;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if ((t->state == TOTEM_IDLE || !nodebits_has(&t->ring[t->installed].set, slot))
+		if ((t->state == TOTEM_IDLE || !nodebits_has(&t->ours->set, slot))
 		    && t->promises->entry[slot].until_ns > until_ns)
 			until_ns = t->promises->entry[slot].until_ns;
 	return until_ns;

@@ -50,7 +50,7 @@ order_stop(struct totem *t)
 void
 order_restart(struct totem *t, uint32_t cut)
 {
-	const uint32_t safe = totem_installed(t)->safe;
+	const uint32_t safe = t->ours->safe;
 
 	order_stop(t);
 	t->order = (struct order) { .promised = cut, .seq_last = cut, .aru_last = safe,
@@ -63,7 +63,7 @@ order_on_data(struct totem *t, const uint8_t *body, size_t body_len, bool forwar
 {
 	const size_t len = TOTEM_HEADER_BYTES + body_len;
 	struct wire_data data;
-	struct ring *ring = totem_current(t);
+	struct ring *ring = t->current;
 	const struct totem_ring_id id = circuit_id(ring);
 	uint32_t slot;
 	uint8_t *to;
@@ -114,6 +114,7 @@ static uint32_t
 serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 {
 	const uint32_t own_max = window_repeats(t);
+	const size_t next = ring_next(ring);
 	uint32_t sent = 0, own = 0;
 	uint8_t left_count = 0;
 
@@ -132,7 +133,7 @@ serve_requests(struct totem *t, struct ring *ring, struct wire_token *token)
 			if (answers) {
 				send_seal_again(t, ring, bytes, frame.len);
 				if (hands_over)
-					(void) send_onward(t, ring, bytes, frame.len);
+					(void) send_routed(t, ring, next, bytes, frame.len);
 				else
 					send_data(t, ring, bytes, frame.len, /* again= */ true);
 				totem_trace(t, TOTEM_TRACE_RETRANSMIT, frame.origin, seq, 0, 0);
@@ -226,7 +227,7 @@ send_new(struct totem *t, struct ring *ring, struct wire_token *token, uint32_t 
 	if (convoy_takes(t, ring, token->seq + 1, count))
 		*ret_before = count;
 	else
-		pack_send(t, ring, 0, *ret_before);
+		pack_send(t, ring, token->seq, *ret_before);
 	token->seq += count;
 	token->fcc = others + count;
 	t->order.sent_last = count;
@@ -347,7 +348,7 @@ must_brake(const struct totem *t, const struct ring *ring, bool fresh, bool inst
 void
 order_visit(struct totem *t, bool fresh)
 {
-	struct ring *ring = totem_current(t);
+	struct ring *ring = t->current;
 	struct order *order = &t->order;
 	struct wire_token *token = &order->token;
 	uint32_t received_seq = token->seq, before = 0, resent, count;
@@ -378,7 +379,7 @@ order_visit(struct totem *t, bool fresh)
 	/* The next token follows these frames on their link. */
 	if (fresh && t->routing.links.mode == TOTEM_ROUND_ROBIN)
 		routing_choose(t);
-	pack_send(t, ring, before, count);
+	pack_send(t, ring, received_seq + before, count - before);
 	if (install)
 		recovery_install(t);
 	else if (fresh)		/* a token that rests counts as one rotation */
@@ -429,7 +430,7 @@ flow_note(struct totem *t)
 		order->flow_ns = order->passed_ns;
 		order->flow_seq = order->token.seq;
 	}
-	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, totem_current(t)->read_seq))
+	if (order->flow_ns == 0 || !seq_lt(order->flow_seq, t->current->read_seq))
 		return;
 	cs_assert(order->flow_ns >= t->stats.flowed_ns);
 	if (order->flow_is_whole)
@@ -460,7 +461,7 @@ order_settle(struct totem *t)
 	t->timer[TIMER_HOLD_CANCEL] = NEVER;
 	t->timer[TIMER_TOKEN_LOSS] = t->now_ns + (t->state == TOTEM_RECOVERY
 	    ? recovery_token_wait_ns(t) : detector_token_wait_ns(t));
-	if (t->state == TOTEM_OPERATIONAL && totem_installed(t)->has_terms)
+	if (t->state == TOTEM_OPERATIONAL && t->ours->has_terms)
 		turn_token_take(t, &order->token);
 	if (t->state == TOTEM_OPERATIONAL)
 		flow_note(t);
@@ -478,13 +479,12 @@ order_settle(struct totem *t)
 void
 order_first_token(struct totem *t)
 {
-	struct ring *ring = totem_forming(t);
 	struct wire_token *token = &t->order.token;
 
 	cs_assert(t->state == TOTEM_RECOVERY);
-	*token = (struct wire_token) { .ring = ring->id, .keeper = t->config.node_id };
-	token->seq = token->aru = token->received = ring->store.base;
-	token->flags = ring->has_terms ? WIRE_TOKEN_TERMS : 0;
+	*token = (struct wire_token) { .ring = t->forming->id, .keeper = t->config.node_id };
+	token->seq = token->aru = token->received = t->forming->store.base;
+	token->flags = t->forming->has_terms ? WIRE_TOKEN_TERMS : 0;
 	token->quota = WIRE_NO_QUOTA;
 	retransmit_end(t, token);
 	order_visit(t, true);

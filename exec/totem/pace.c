@@ -27,7 +27,7 @@ paced_ns(const struct totem *t, uint64_t span_ns)
 uint64_t
 paced_ask_ns(const struct totem *t)
 {
-	const uint64_t large_ns = ns_later(ASK_NODE_NS * t->ring[t->installed].member_count,
+	const uint64_t large_ns = ns_later(ASK_NODE_NS * t->ours->member_count,
 	    2 * budget_sweep_ns(&t->routing));
 
 	return ns_later(ns_sooner(large_ns, t->timing.silence_ns / 4), t->timing.heartbeat_ns);
@@ -61,8 +61,7 @@ pace_apply(struct totem *t)
 static bool
 may_be_own_load(const struct totem *t, uint64_t late_ns)
 {
-	return t->state != TOTEM_OPERATIONAL
-	    || (t->ring[t->installed].is_large && late_ns < t->timing.silence_ns
+	return t->state != TOTEM_OPERATIONAL || (t->ours->is_large && late_ns < t->timing.silence_ns
 	    && t->config.timing.silence_ns < 8 * budget_sweep_ns(&t->routing));
 }
 

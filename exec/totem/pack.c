@@ -77,6 +77,7 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 		enum send_class class = next_class(t);
 		struct buf_writer out;
 		uint8_t *frame;
+		size_t len;
 
 		if (class == CLASS_COUNT || !store_fits(&ring->store, seq + 1)
 		    || store_has(&ring->store, seq + 1))
@@ -93,11 +94,9 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 		}
 		while (out.left > 0 && out.left <= WIRE_CHUNK_BYTES)
 			buf_put_u8(&out, WIRE_CHUNK_PAD);
-		t->packed[count].len = TOTEM_HEADER_BYTES + buf_written(&out);
-		frame = store_set_len(&ring->store, seq, t->packed[count].len);
-		t->packed[count].frame = frame;
-		send_seal(t, frame, t->packed[count].len, WIRE_DATA,
-		    forward ? WIRE_FLAG_FORWARD : 0);
+		len = TOTEM_HEADER_BYTES + buf_written(&out);
+		frame = store_set_len(&ring->store, seq, len);
+		send_seal(t, frame, len, WIRE_DATA, forward ? WIRE_FLAG_FORWARD : 0);
 		count++;
 	}
 	t->stats.data_tx += count;
@@ -106,13 +105,15 @@ pack_frames(struct totem *t, struct ring *ring, uint32_t seq, uint32_t count_max
 }
 
 void
-pack_send(struct totem *t, const struct ring *ring, uint32_t from, uint32_t to)
+pack_send(struct totem *t, const struct ring *ring, uint32_t seq, uint32_t count)
 {
-	for (const struct packed *at = t->packed + from; at < t->packed + to; at++) {
-		cs_assert(at->len <= ring->pack_bytes);	/* P3 */
+	for (uint32_t i = 1; i <= count; i++) {
+		const struct store_frame frame = store_get(&ring->store, seq + i);
+
+		cs_assert(frame.bytes != NULL && frame.len <= ring->pack_bytes);	/* P3 */
 		if (t->packed_forward)
-			(void) send_onward(t, ring, at->frame, at->len);
+			(void) send_routed(t, ring, ring_next(ring), frame.bytes, frame.len);
 		else
-			send_data(t, ring, at->frame, at->len, /* again= */ false);
+			send_data(t, ring, frame.bytes, frame.len, /* again= */ false);
 	}
 }

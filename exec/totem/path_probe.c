@@ -109,15 +109,14 @@ news_take(struct totem *t, const struct paths *paths, const struct path_news *ne
 }
 
 bool
-path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len)
+path_probe_take(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
 	const bool flagged = (header->flags & WIRE_FLAG_PATH) != 0;
 	struct paths *paths = &t->peer[slot].paths;
 	struct path_news news = { .count = 0 };
 	struct wire_path probe;
 
-	if ((!flagged && !paths->is_old) || !wire_path_get(body, len, &probe))
+	if ((!flagged && !paths->is_old) || !wire_path_get(header->body, header->len, &probe))
 		return flagged;
 	if (header->type == WIRE_PROBE_ACK && probe.nonce != 0 && probe.nonce == paths->nonce)
 		paths_on_answer(&t->routing, paths, &probe, &news);

@@ -70,8 +70,8 @@ peer_is_member(const struct totem *t, uint32_t slot)
 {
 	bool forming = t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY;
 
-	return nodebits_has(&t->ring[t->installed].set, slot)
-	    || (forming && nodebits_has(&t->ring[1 - t->installed].set, slot));
+	return nodebits_has(&t->ours->set, slot)
+	    || (forming && nodebits_has(&t->forming->set, slot));
 }
 
 uint32_t

@@ -7,10 +7,6 @@
  */
 #ifndef TOTEM_QUEUE_H
 #define TOTEM_QUEUE_H
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
 #include "exec/totem/totem.h"
 
 struct queue {

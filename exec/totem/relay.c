@@ -94,15 +94,15 @@ pass_on(struct totem *t, const struct wire_header *header, uint32_t to, const ui
 /* A daemon that has been in no ring with us must not displace the LEAVE of the last one that has,
  * because another member may still be bound to that one. */
 void
-relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len)
+relay_leave_keep(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
 	struct leave *leave = &t->peer[slot].leave[t->peer[slot].committed_epoch == 0];
 
 	leave->header = *header;
 	leave->header.flags &= (uint16_t) ~WIRE_FLAG_BRIDGED;
-	leave->len = least(len, sizeof leave->body);
-	memcpy(leave->body, body, leave->len);
+	leave->header.body = NULL;
+	leave->len = least(header->len, sizeof leave->body);
+	memcpy(leave->body, header->body, leave->len);
 }
 
 /* R3.  The receiver drops a LEAVE of another incarnation than the one that it knows. */
@@ -133,7 +133,7 @@ relay_on_join(struct totem *t, uint32_t from)
 void
 relay_leave_ask(struct totem *t, uint32_t slot)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct peer *peer = &t->peer[slot];
 	struct control control;
 
@@ -151,8 +151,7 @@ relay_leave_ask(struct totem *t, uint32_t slot)
 
 /* The copies of one frame for different nodes have the same counter. */
 enum totem_drop
-relay_pass(struct totem *t, const struct wire_header *header, uint32_t from, const uint8_t *body,
-    size_t len)
+relay_pass(struct totem *t, const struct wire_header *header, uint32_t from)
 {
 	const uint32_t to = peer_slot(t, header->third);
 
@@ -162,7 +161,7 @@ relay_pass(struct totem *t, const struct wire_header *header, uint32_t from, con
 		return TOTEM_DROP_STATE;
 	if (path_is_copy(&t->routing, &t->peer[from].paths, header->counter ^ (uint64_t) to << 56))
 		return TOTEM_ACCEPTED;
-	pass_on(t, header, to, body, len);
+	pass_on(t, header, to, header->body, header->len);
 	if (header->type == WIRE_HEARTBEAT || header->type == WIRE_PROBE)
 		leaves_pass_on(t, to, from);
 	return TOTEM_ACCEPTED;

@@ -35,10 +35,9 @@ static bool
 is_complete(const struct totem *t)
 {
 	const struct wire_token *token = &t->order.token;
-	const struct ring *ring = &t->ring[t->installed];
 
-	return token->aru == token->seq || (ring->has_terms && token->aru_owner == token->keeper
-	    && ring->store.aru == token->seq);
+	return token->aru == token->seq || (t->ours->has_terms && token->aru_owner == token->keeper
+	    && t->ours->store.aru == token->seq);
 }
 
 /* Whether only this node sends: no other member has sent or requested anything since this node
@@ -137,7 +136,7 @@ kept_send(struct totem *t, struct ring *ring)
 	if (order->kept_frames == 0)
 		order->kept_until_ns = t->now_ns + KEPT_NS;
 	count = pack_frames(t, ring, token->seq, KEPT_BURST_MAX, /* forward= */ false);
-	pack_send(t, ring, 0, count);
+	pack_send(t, ring, token->seq, count);
 	token->seq += count;
 	token->fcc += count;
 	order->sent_last += count;
@@ -152,11 +151,9 @@ kept_send(struct totem *t, struct ring *ring)
 uint64_t
 totem_kept_until_ns(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
-
 	/* The keeper waits for the acknowledgements of its successor. */
 	if (t->bypass.own.care != CARE_OFF && t->order.token.keeper
-	    == ring->member[circuit_before(ring, ring->my_index)].node_id)
+	    == t->ours->member[circuit_before(t->ours, t->ours->my_index)].node_id)
 		return 0;
 	return t->order.hold_flag && !pack_ready(t) ? t->order.passed_ns + KEPT_NS : 0;
 }
@@ -164,15 +161,13 @@ totem_kept_until_ns(const struct totem *t)
 void
 rest_hold_timer(struct totem *t)
 {
-	struct ring *ring = totem_current(t);
-
 	if (!t->order.holding || !totem_is_running(t))
 		return;
-	if (!t->order.braked && pack_ready(t) && kept_send(t, ring)) {
+	if (!t->order.braked && pack_ready(t) && kept_send(t, t->current)) {
 		t->timer[TIMER_HOLD] = t->order.kept_until_ns;
 		return;
 	}
-	if (ring->member_count > 1)
+	if (t->current->member_count > 1)
 		t->timer[TIMER_TOKEN_LOSS] = t->now_ns + detector_token_wait_ns(t);
 	order_visit(t, false);
 }
@@ -183,15 +178,14 @@ rest_hold_timer(struct totem *t)
 static void
 hold_cancel_send(struct totem *t, bool again)
 {
-	struct ring *ring = totem_installed(t);
 	struct control control = send_begin(t, WIRE_HOLD_CANCEL, WIRE_RING_ID_BYTES);
 	uint64_t wait_ns = t->stats.rotation_ns / HOLD_CANCEL_PART;
 	const uint64_t overdue_ns = t->order.passed_ns + t->timing.heartbeat_ns;
 	const uint32_t keeper = peer_slot(t, t->order.token.keeper);
 
-	wire_ring_id_put(&control.body, &ring->id);
+	wire_ring_id_put(&control.body, &t->ours->id);
 	if (again || keeper == SELF) {
-		(void) send_to(t, &control, ring->to, ring->to_count);
+		(void) send_to(t, &control, t->ours->to, t->ours->to_count);
 		routing_doubt(t, keeper, /* of_size= */ false);
 	} else {
 		send_to_one(t, &control, t->order.token.keeper)->links
@@ -236,7 +230,7 @@ rest_on_hold_cancel(struct totem *t, const uint8_t *body, size_t len)
 
 	t->stats.hold_cancel_rx++;
 	if (t->state != TOTEM_OPERATIONAL || !buf_done(&in)
-	    || !wire_ring_id_equal(&id, &totem_installed(t)->id))
+	    || !wire_ring_id_equal(&id, &t->ours->id))
 		return;
 	t->order.hold_cancelled = true;
 	if (t->order.hold_flag)

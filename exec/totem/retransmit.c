@@ -24,23 +24,22 @@
 static bool
 is_lost_often(struct totem *t)
 {
-	const struct ring *ring = totem_current(t);
-
-	return answers_are_scarce(&t->peer[ring->slot[ring_next(ring)]].paths.answers);
+	return answers_are_scarce(&t->peer[t->current->slot[ring_next(t->current)]].paths.answers);
 }
 
 static void
 transmit(struct totem *t, bool again)
 {
 	struct retransmit *sent = &t->order.retransmit;
-	const struct ring *ring = totem_current(t);
-	const uint32_t next = ring->slot[ring_next(ring)];
+	const struct ring *ring = t->current;
+	const size_t index = ring_next(ring);
+	const uint32_t next = ring->slot[index];
 
 	sent->at_ns = t->now_ns;
 	send_seal(t, sent->frame, sent->len, WIRE_TOKEN, 0);
 	for (uint32_t copies = again && is_lost_often(t) ? LOSSY_COPIES : turn_token_copies(t);
 	    copies > 0; copies--) {
-		struct totem_output *output = send_onward(t, ring, sent->frame, sent->len);
+		struct totem_output *output = send_routed(t, ring, index, sent->frame, sent->len);
 
 		output->urgent = true;
 		output->again = again;
@@ -59,13 +58,11 @@ transmit(struct totem *t, bool again)
 static void
 wait_begin(struct totem *t, uint64_t wait_ns)
 {
-	const struct ring *ring = totem_current(t);
-
 	/* Losses make a rotation seem longer than the round trips explain. */
 	if (wait_ns > 2 * t->timing.heartbeat_ns)
 		wait_ns = ns_sooner(wait_ns, (t->order.hold_flag ? RESTING_WAITS : 1)
-		    * (2 * paced_ask_ns(t) + distance_wait_ns(t, &ring->set,
-		    is_lost_often(t) ? 0 : ring->member_count, 0)));
+		    * (2 * paced_ask_ns(t) + distance_wait_ns(t, &t->current->set,
+		    is_lost_often(t) ? 0 : t->current->member_count, 0)));
 	t->order.retransmit.wait_ns = ns_sooner(wait_ns, t->timing.token_retransmit_ns);
 	t->timer[TIMER_TOKEN_RETRANSMIT] = t->now_ns + t->order.retransmit.wait_ns;
 }
@@ -75,8 +72,7 @@ wait_begin(struct totem *t, uint64_t wait_ns)
 static uint64_t
 expected_ns(struct totem *t, const struct wire_token *token)
 {
-	const struct ring *ring = totem_current(t);
-	const struct peer *next = &t->peer[ring->slot[ring_next(ring)]];
+	const struct peer *next = &t->peer[t->current->slot[ring_next(t->current)]];
 	const bool loses = answers_lost(&next->paths.answers, UINT64_MAX) > 0;
 
 	if (token->aru_owner != next->node_id || !loses)
@@ -123,13 +119,6 @@ retransmit_timer(struct totem *t)
 	transmit(t, /* again= */ true);
 	/* The ring must go on soon after an outage has ended. */
 	wait_begin(t, wait_ns < t->timing.heartbeat_ns ? 2 * wait_ns : wait_ns);
-}
-
-void
-retransmit_on_failover(struct totem *t)
-{
-	if (t->timer[TIMER_TOKEN_RETRANSMIT] != NEVER)
-		t->timer[TIMER_TOKEN_RETRANSMIT] = t->now_ns;
 }
 
 /* Only its keeper soon repeats a token that may rest.  So a copy of the one that we have passed on

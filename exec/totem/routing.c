@@ -21,7 +21,7 @@ routing_doubt(struct totem *t, uint32_t slot, bool of_size)
 void
 routing_doubt_data(struct totem *t)
 {
-	const struct ring *ring = totem_current(t);
+	const struct ring *ring = t->current;
 
 	if (t->now_ns - t->doubt_ns < paced_ns(t, DOUBT_DATA_NS))
 		return;
@@ -61,15 +61,16 @@ frame_bytes(const struct totem *t, const struct ring *ring, bool confirmed)
 void
 routing_choose(struct totem *t)
 {
-	struct ring *ring = totem_current(t);
-	const struct paths *next = &t->peer[ring->slot[ring_next(ring)]].paths;
+	const struct paths *next = &t->peer[t->current->slot[ring_next(t->current)]].paths;
+	const bool has_failed = (next->route & ~route_usable(&t->routing, next)) != 0;
 
-	cs_assert(t->routing.member_count == ring->to_count);
-	if ((next->route & ~route_usable(&t->routing, next)) != 0)
-		retransmit_on_failover(t);
+	cs_assert(t->routing.member_count == t->current->to_count);
+	/* The path of the token has failed, so it is repeated at once. */
+	if (has_failed && t->timer[TIMER_TOKEN_RETRANSMIT] != NEVER)
+		t->timer[TIMER_TOKEN_RETRANSMIT] = t->now_ns;
 	routes_choose(&t->routing, t->stats.token_rx);
-	ring->pack_bytes = least(frame_bytes(t, ring, /* confirmed= */ true),
-	    ring->frame_bytes - TOTEM_TAG_BYTES);
+	t->current->pack_bytes = least(frame_bytes(t, t->current, /* confirmed= */ true),
+	    t->current->frame_bytes - TOTEM_TAG_BYTES);
 }
 
 /* Version 0.1.0 fills its frames to the size that the members have agreed on. */
@@ -123,7 +124,7 @@ totem_path(const struct totem *t, uint32_t node_id, uint32_t link)
 		return (struct totem_path) { .state = TOTEM_PATH_NONE };
 	if (slot == SELF)
 		return (struct totem_path) { .mtu = t->routing.links.link[link].mtu };
-	if (!links_has(t->routing.open, link) || !nodebits_has(&t->ring[t->installed].set, slot))
+	if (!links_has(t->routing.open, link) || !nodebits_has(&t->ours->set, slot))
 		return t->peer[slot].paths.link[link].shown;
 	return path_show(&t->routing, &t->peer[slot].paths, link);
 }

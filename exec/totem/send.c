@@ -64,7 +64,7 @@ send_seal(struct totem *t, uint8_t *frame, size_t len, enum wire_type type, uint
 
 	header.flags |= flags;
 	/* Only data is long enough for the wide checksum to pay, and only members read it. */
-	if (type == WIRE_DATA && t->checksums && totem_current(t)->level >= TOTEM_LEVEL_LINKS)
+	if (type == WIRE_DATA && t->checksums && t->current->level >= TOTEM_LEVEL_LINKS)
 		header.flags |= WIRE_FLAG_WIDE_SUM;
 	wire_seal(frame, len, &header);
 }
@@ -122,12 +122,6 @@ send_routed(struct totem *t, const struct ring *ring, size_t index, const uint8_
 }
 
 struct totem_output *
-send_onward(struct totem *t, const struct ring *ring, const uint8_t *frame, size_t len)
-{
-	return send_routed(t, ring, ring_next(ring), frame, len);
-}
-
-struct totem_output *
 send_control(struct totem *t, const uint8_t *frame, size_t len, const uint32_t *ids, size_t count)
 {
 	uint32_t *to = arena_take(t, count * sizeof *to);
@@ -181,17 +175,6 @@ send_to_one(struct totem *t, struct control *control, uint32_t node_id)
 	if (slot != NO_SLOT)
 		output->links = route_links(&t->routing, &t->peer[slot].paths);
 	return output;
-}
-
-void
-send_bundle(struct totem *t, struct control *bundle, size_t index)
-{
-	const struct peer *peer = &t->peer[totem_installed(t)->slot[index]];
-	struct totem_output *output = send_to(t, bundle, &peer->node_id, 1);
-
-	output->urgent = false;
-	output->links = peer->paths.route;
-	*bundle = (struct control) { .frame = NULL };
 }
 
 void

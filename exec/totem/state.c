@@ -9,19 +9,13 @@
 struct ring *
 totem_installed(struct totem *t)
 {
-	return &t->ring[t->installed];
-}
-
-struct ring *
-totem_forming(struct totem *t)
-{
-	return &t->ring[1 - t->installed];
+	return t->ours;
 }
 
 struct ring *
 totem_current(struct totem *t)
 {
-	return t->state == TOTEM_RECOVERY ? totem_forming(t) : totem_installed(t);
+	return t->current;
 }
 
 void
@@ -80,7 +74,7 @@ totem_notify(struct totem *t, enum totem_notice notice, uint32_t node, uint64_t 
 void
 totem_members_route(struct totem *t)
 {
-	struct ring *ring = totem_current(t);
+	struct ring *ring = t->current;
 	struct routing *r = &t->routing;
 
 	r->member_count = 0;
@@ -105,5 +99,6 @@ totem_enter(struct totem *t, enum totem_state state, enum totem_cause cause, uin
 	t->stats.entered[state]++;
 	t->stats.entered_for[cause]++;
 	t->state = state;
+	t->current = state == TOTEM_RECOVERY ? t->forming : t->ours;
 	totem_members_route(t);
 }

@@ -27,7 +27,6 @@
 #include "exec/base/prng.h"
 #include "exec/base/seq.h"
 #include "exec/totem/bypass/bypass.h"
-#include "exec/totem/membership/wait.h"
 #include "exec/totem/queue.h"
 #include "exec/totem/store.h"
 #include "exec/totem/totem.h"
@@ -230,7 +229,7 @@ struct ring {
 	uint32_t pack_bytes;				/* the size of our new frames */
 	uint32_t window;	/* number of frames that all members can keep */
 	struct store store;
-	bool is_large;			/* the rules of collect.c and convoy.c apply */
+	bool is_large;			/* the rules of collect.c and bundle.c apply */
 	bool has_terms;			/* the rules of the bypass apply */
 	uint8_t out;			/* index of the bypassed member, or WIRE_NOBODY */
 	uint32_t term;
@@ -268,11 +267,6 @@ struct forward {
 	uint64_t refused_until_ns;	/* a frame was too large for our paths; 0: none */
 	uint32_t count;
 	uint32_t seq[TOTEM_FORWARD_FRAMES_MAX];	/* frames that wait to be passed on */
-};
-
-struct packed {			/* a frame that was made in this visit */
-	const uint8_t *frame;
-	size_t len;
 };
 
 struct retransmit {
@@ -469,7 +463,9 @@ struct totem {
 
 	struct frame_pool pool;
 	struct ring ring[2];
-	unsigned int installed;	/* index of the installed ring; the other one is being formed */
+	struct ring *ours, *forming;	/* these two: the installed one, and the next or last one */
+	struct ring *current;	/* whose token we handle: `forming` in RECOVERY, otherwise `ours` */
+	unsigned int installed;		/* the index of `ours` */
 	struct queue queue[CLASS_COUNT];
 	struct order order;
 	struct forward forward;
@@ -489,8 +485,7 @@ struct totem {
 	struct totem_part told_parts[TOTEM_PARTS_MAX];
 	struct totem_member told_members[TOTEM_NODES_MAX];
 	struct totem_departure told_left[TOTEM_NODES_MAX];
-	struct packed packed[TOTEM_SEND_FRAMES_MAX];
-	bool packed_safe;		/* a SAFE message has a part in these frames */
+	bool packed_safe;		/* a SAFE message has a part in the frames of this visit */
 	bool packed_forward;		/* they travel along the ring */
 	struct wire_status scratch_status;
 	struct wire_commit scratch_commit;

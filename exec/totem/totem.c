@@ -63,7 +63,9 @@ totem_new(const struct totem_config *config, struct totem **ret_totem)
 	t->promises = &t->own_promises;
 	t->ring_seq_max = t->ring_seq_reserved = t->ring_seq_asked = config->ring_seq_floor;
 	t->deadline_told_ns = NEVER;
-	t->ring[0].out = t->ring[1].out = WIRE_NOBODY;
+	t->ours = t->current = &t->ring[0];
+	t->forming = &t->ring[1];
+	t->ours->out = t->forming->out = WIRE_NOBODY;
 	for (size_t i = 0; i < TIMER_COUNT; i++)
 		t->timer[i] = NEVER;
 	r = memory_init(t);
@@ -173,7 +175,7 @@ totem_leave(struct totem *t, uint64_t now_ns)
 		for (int copies = 0; copies < 2; copies++) {
 			struct control control = send_begin(t, WIRE_LEAVE, WIRE_RING_ID_BYTES);
 
-			wire_ring_id_put(&control.body, &totem_installed(t)->id);
+			wire_ring_id_put(&control.body, &t->ours->id);
 			send_to_all(t, &control);
 		}
 		totem_enter(t, TOTEM_IDLE, TOTEM_CAUSE_LEFT, t->config.node_id);
@@ -188,15 +190,14 @@ totem_leave(struct totem *t, uint64_t now_ns)
 size_t
 totem_last_words(const struct totem *t, uint8_t frame[TOTEM_LAST_WORDS_BYTES])
 {
-	const struct ring *ring = &t->ring[t->installed];
 	struct buf_writer body = buf_writer(frame + TOTEM_HEADER_BYTES,
 	    TOTEM_LAST_WORDS_BYTES - TOTEM_HEADER_BYTES);
 	const struct wire_header header = send_header(t, WIRE_LEAVE, t->counter + LAST_WORDS_AHEAD);
 	size_t len;
 
-	if (t->state == TOTEM_IDLE || ring->member_count <= 1)
+	if (t->state == TOTEM_IDLE || t->ours->member_count <= 1)
 		return 0;
-	wire_ring_id_put(&body, &ring->id);
+	wire_ring_id_put(&body, &t->ours->id);
 	buf_put_u8(&body, WIRE_LEAVE_DIED);
 	cs_assert(buf_writer_ok(&body));
 	len = TOTEM_HEADER_BYTES + buf_written(&body);
@@ -228,7 +229,7 @@ totem_datagram(struct totem *t, uint64_t now_ns, const uint8_t *data, size_t len
 			t->peer[slot].heard_ns = t->now_ns;
 			t->peer[slot].refused = false;
 		}
-		drop = door_dispatch(t, &header, slot, data, len);
+		drop = door_dispatch(t, &header, slot);
 		if (ret_sender != NULL && header.type != WIRE_LEAVE)
 			*ret_sender = header.sender;
 	}
@@ -364,7 +365,7 @@ totem_holders_stored(struct totem *t, uint64_t now_ns, bool stored)
 static void
 token_loss_timer(struct totem *t)
 {
-	if (t->state == TOTEM_OPERATIONAL && circuit_lacks(totem_installed(t), SELF))
+	if (t->state == TOTEM_OPERATIONAL && circuit_lacks(t->ours, SELF))
 		return;
 	t->stats.token_lost[t->state]++;
 	totem_notify(t, TOTEM_NOTICE_TOKEN_LOST, 0, t->timing.token_ns);

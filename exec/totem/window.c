@@ -103,7 +103,6 @@ yielded(uint32_t others)
 void
 window_on_rotation(struct totem *t, uint64_t rotation_ns)
 {
-	const struct ring *ring = totem_current(t);
 	struct window *w = &t->order.window;
 	const uint32_t fcc = least(t->order.token.fcc, TOTEM_STORE_FRAMES_MAX);
 	const uint32_t own = least(t->order.sent_last, fcc), frames = own + yielded(fcc - own);
@@ -115,7 +114,7 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 
 	if (t->order.token.range_count == 0 || quick_ns < ns_later(w->base_ns, SLOW_NS))
 		base_learn(w, more, quick_ns, slow_ns);	/* Repeats are a load, too. */
-	goal_ns = rotation_goal_ns(t, ring);
+	goal_ns = rotation_goal_ns(t, t->current);
 	w->found = w->ring > RING_MIN && (w->found || (quick_ns > goal_ns && fewer > w->ring / 2));
 	if (quick_ns > goal_ns)
 		w->ring = least(w->ring, most(least(more * goal_ns / quick_ns, more), RING_MIN));
@@ -125,7 +124,7 @@ window_on_rotation(struct totem *t, uint64_t rotation_ns)
 		w->ring = most(w->ring, 2 * frames);
 	else
 		w->ring = most(w->ring, least(fewer * goal_ns / slow_ns, 2 * fewer));
-	w->ring = least(w->ring, most(rotation_frames(t, ring), RING_MIN));
+	w->ring = least(w->ring, most(rotation_frames(t, t->current), RING_MIN));
 	w->last_frames = frames;
 	w->last_ns = rotation_ns;
 }
@@ -255,8 +254,7 @@ void
 window_on_sent(struct totem *t, uint32_t count)
 {
 	struct window *w = &t->order.window;
-	const uint32_t percent = least(NOISE_PERCENT * totem_current(t)->to_count,
-	    NOISE_PERCENT_MAX);
+	const uint32_t percent = least(NOISE_PERCENT * t->current->to_count, NOISE_PERCENT_MAX);
 
 	if (w->congested == 0 && count >= w->own - w->own / 4)
 		w->own = least(w->own + most(OWN_STEP, w->own / 16), TOTEM_SEND_FRAMES_MAX);
@@ -274,7 +272,7 @@ totem_app_room(const struct totem *t)
 size_t
 totem_app_wanted(const struct totem *t)
 {
-	const uint32_t frame_bytes = most(t->ring[t->installed].pack_bytes, WIRE_DATA_BYTES);
+	const uint32_t frame_bytes = most(t->ours->pack_bytes, WIRE_DATA_BYTES);
 	const size_t bytes = (size_t) t->order.window.planned * (frame_bytes - WIRE_DATA_BYTES);
 	const size_t used = t->queue[CLASS_APP].used;
 

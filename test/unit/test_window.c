@@ -28,7 +28,8 @@ START_TEST(rotation_has_time_for_work)
 
 	t->state = TOTEM_OPERATIONAL;
 	t->config.window_frames_max = 2048;
-	totem_current(t)->member_count = 3;
+	t->current = &t->ring[0];
+	t->current->member_count = 3;
 	window_reset(t);
 	if (row->line_is_busy)
 		totem_line_busy(t);

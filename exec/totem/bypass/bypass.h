@@ -14,6 +14,7 @@
 #include "exec/totem/wire/wire.h"
 
 #define REPEAT_NS	(2 * MS_NS)	/* at least so long before a frame counts as lost */
+#define FETCH_BUDGET_MAX 256u		/* datagrams for one request */
 
 struct answers;
 struct ring;
@@ -114,7 +115,6 @@ void line_on_ack(struct totem *t, uint32_t aru);
 void line_on_frame(struct totem *t, struct ring *ring, const struct wire_data *data);
 void line_ack_send(struct totem *t);
 void line_cut(struct totem *t, uint32_t cut);
-void line_on_return(struct totem *t, const struct wire_token *token);
 void line_token_fill(struct totem *t, struct wire_token *token);
 
 /* report.c */
@@ -139,15 +139,9 @@ void vote_timer(struct totem *t);
 /* Returns whether `vote.proposal` is decided. */
 bool vote_on_report(struct totem *t, size_t from, const struct wire_report *report);
 
-/* supply.c */
-#define FETCH_BUDGET_MAX	256u	/* datagrams for one request */
-void supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t count,
-    uint32_t budget);
-
 /* fetch.c */
 void fetch_timer(struct totem *t);
 void fetch_on_answer(struct totem *t, const struct wire_report *report);
-enum totem_drop fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len, bool convoy);
 
 /* turn.c */
 void turn_begin(struct totem *t, uint8_t out);	/* a term begins */

@@ -8,27 +8,24 @@
 void
 circuit_begin(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 
 	memset(b, 0, sizeof *b);
-	b->own.acked = b->owed = b->told = ring->line;
+	b->own.acked = b->owed = b->told = t->ours->line;
 	b->last.out = WIRE_NOBODY;
 	b->polls.late_ns = NEVER;
-	for (size_t i = 0; i < ring->member_count; i++)
+	for (size_t i = 0; i < t->ours->member_count; i++)
 		nodebits_add(&b->knowing, i);
-	t->queue[CLASS_SYNC].keeps = t->queue[CLASS_APP].keeps = ring->has_terms;
+	t->queue[CLASS_SYNC].keeps = t->queue[CLASS_APP].keeps = t->ours->has_terms;
 }
 
 /* The engines synchronise with all members in the circuit. */
 void
 circuit_spare_look(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
-
 	memset(&t->bypass.spare, 0, sizeof t->bypass.spare);
-	for (size_t i = 0; i < ring->member_count && ring->has_terms && t->app_open; i++)
-		if (t->peer[ring->slot[i]].is_spare)
+	for (size_t i = 0; i < t->ours->member_count && t->ours->has_terms && t->app_open; i++)
+		if (t->peer[t->ours->slot[i]].is_spare)
 			nodebits_add(&t->bypass.spare, i);
 }
 
@@ -46,18 +43,16 @@ totem_spare_set(struct totem *t, const uint32_t *node_ids, size_t count)
 void
 circuit_set(struct totem *t, uint8_t out)
 {
-	struct ring *ring = totem_installed(t);
-
-	cs_assert(ring->has_terms && (out == WIRE_NOBODY || out < ring->member_count));
-	if (ring->out != WIRE_NOBODY) {
-		struct peer *peer = &t->peer[ring->slot[ring->out]];
+	cs_assert(t->ours->has_terms && (out == WIRE_NOBODY || out < t->ours->member_count));
+	if (t->ours->out != WIRE_NOBODY) {
+		struct peer *peer = &t->peer[t->ours->slot[t->ours->out]];
 
 		t->bypass.back_ns = t->now_ns;
 		totem_trace(t, TOTEM_TRACE_RETURN, peer->node_id, t->now_ns - t->bypass.term_ns, 0,
 		    0);
 	}
-	ring->out = out;
-	ring->store.packs = out != WIRE_NOBODY;
+	t->ours->out = out;
+	t->ours->store.packs = out != WIRE_NOBODY;
 	t->order.renewed_ns = 0;	/* The next token renews other leases. */
 	if (out == WIRE_NOBODY)
 		return;		/* Waiting outputs rely on the order of `ring->to`. */
@@ -97,7 +92,7 @@ circuit_index(const struct ring *ring, uint32_t slot)
 struct answers *
 answers_of(const struct totem *t, size_t index)
 {
-	return &t->peer[t->ring[t->installed].slot[index]].paths.answers;
+	return &t->peer[t->ours->slot[index]].paths.answers;
 }
 
 bool
@@ -110,12 +105,11 @@ circuit_lacks(const struct ring *ring, uint32_t slot)
 bool
 circuit_is_waiting(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	uint64_t heard_ns;
 
-	if (ring->out == WIRE_NOBODY || ring->out == ring->my_index)
+	if (t->ours->out == WIRE_NOBODY || t->ours->out == t->ours->my_index)
 		return false;
-	heard_ns = t->peer[ring->slot[ring->out]].heard_ns;
+	heard_ns = t->peer[t->ours->slot[t->ours->out]].heard_ns;
 	return heard_ns < t->bypass.term_ns || heard_ns + t->timing.heartbeat_ns < t->now_ns;
 }
 
@@ -149,21 +143,20 @@ circuit_expect(struct totem *t, uint64_t rest_ns)
 struct totem_bypass
 totem_bypass(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	struct totem_bypass shown = { .state = TOTEM_BYPASS_READY };
 
-	if (ring->member_count < 3)
+	if (t->ours->member_count < 3)
 		shown.state = TOTEM_BYPASS_FEW;
-	else if (!ring->has_terms)
+	else if (!t->ours->has_terms)
 		shown.state = TOTEM_BYPASS_OLD;
 	else if (t->app_open && nodebits_empty(&t->bypass.spare))
 		shown.state = TOTEM_BYPASS_REFUSED;
 	else if (!t->bypass.consents || t->state != TOTEM_OPERATIONAL)
 		shown.state = TOTEM_BYPASS_WAITING;
-	if (ring->out != WIRE_NOBODY) {
-		shown.node_id = ring->member[ring->out].node_id;
+	if (t->ours->out != WIRE_NOBODY) {
+		shown.node_id = t->ours->member[t->ours->out].node_id;
 		shown.since_ns = t->bypass.term_ns;
-		shown.backlog_bytes = ring->store.bytes;
+		shown.backlog_bytes = t->ours->store.bytes;
 		shown.served_ns = t->bypass.fetch.heard_ns;
 	}
 	return shown;

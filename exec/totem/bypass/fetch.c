@@ -66,13 +66,12 @@ awaits_quorum(const struct totem *t, const struct ring *ring)
 void
 fetch_timer(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	struct fetch *fetch = &t->bypass.fetch;
 	struct wire_report request = report_of(t, WIRE_FETCH, stamp_of(t));
 
-	if (ring->out != ring->my_index || t->bypass.vote.promised != 0)
+	if (t->ours->out != t->ours->my_index || t->bypass.vote.promised != 0)
 		return;
-	if (awaits_quorum(t, ring)) {
+	if (awaits_quorum(t, t->ours)) {
 		t->timer[TIMER_FETCH] = t->now_ns + NOTICE_NS;
 		return;
 	}
@@ -81,8 +80,8 @@ fetch_timer(struct totem *t)
 	fetch->stamp = request.number;
 	request.amount = fetch->budget;
 	request.flags |= pack_ready(t) ? WIRE_REPORT_WANTS : 0;
-	missing_list(&ring->store, &request);
-	(void) report_send(t, &request, circuit_before(ring, ring->my_index));
+	missing_list(&t->ours->store, &request);
+	(void) report_send(t, &request, circuit_before(t->ours, t->ours->my_index));
 	t->timer[TIMER_FETCH] = t->now_ns + pause_ns(t, fetch->heard_ns)
 	    + 2 * (fetch->trip_ns != 0 ? fetch->trip_ns : t->stats.rotation_ns);
 }
@@ -104,7 +103,7 @@ budget_adapt(struct fetch *fetch, uint64_t trip_ns, bool is_behind)
 void
 fetch_on_answer(struct totem *t, const struct wire_report *report)
 {
-	struct ring *ring = totem_installed(t);
+	struct ring *ring = t->ours;
 	struct fetch *fetch = &t->bypass.fetch;
 	const bool is_behind = seq_lt(ring->store.aru, report->aru);
 
@@ -124,25 +123,4 @@ fetch_on_answer(struct totem *t, const struct wire_report *report)
 		t->timer[TIMER_FETCH] = t->now_ns + (t->order.brake ? BRAKED_NS
 		    : is_behind && fetch->moved_ns == t->now_ns ? 0
 		    : pause_ns(t, fetch->moved_ns));
-}
-
-enum totem_drop
-fetch_on_bundle(struct totem *t, const uint8_t *body, size_t len, bool convoy)
-{
-	struct buf_reader in = buf_reader(body, len);
-
-	if (!convoy)
-		t->bypass.fetch.heard_ns = t->now_ns;
-	while (in.left > 0) {
-		const size_t data_len = buf_get_u16(&in);
-		const uint8_t *data = buf_get_bytes(&in, data_len);
-		struct wire_data frame;
-
-		if (!buf_reader_ok(&in))
-			return TOTEM_DROP_MALFORMED;
-		if (order_on_data(t, data, data_len, /* forward= */ false) == TOTEM_ACCEPTED
-		    && convoy && wire_data_get(data, data_len, &frame))
-			convoy_note(t, frame.seq);
-	}
-	return TOTEM_ACCEPTED;
 }

@@ -18,7 +18,7 @@ static void
 chunks_walk(struct totem *t, struct wire_run run, void (*step)(struct queue *, size_t, bool))
 {
 	for (uint32_t i = 0; i < run.count; i++) {
-		struct store_frame frame = store_get(&totem_installed(t)->store, run.first + i);
+		struct store_frame frame = store_get(&t->ours->store, run.first + i);
 		struct wire_chunk chunk;
 		size_t offset = 0;
 
@@ -66,7 +66,7 @@ line_advance(struct totem *t, struct ring *ring)
 	struct own *own = &t->bypass.own;
 	uint32_t line = ring->store.aru;
 
-	if (!ring->has_terms || ring != totem_installed(t)) {
+	if (!ring->has_terms || ring != t->ours) {
 		ring->line = line;
 		return;
 	}
@@ -114,7 +114,7 @@ line_on_numbered(struct totem *t, struct ring *ring, uint32_t first, uint32_t co
 void
 line_on_ack(struct totem *t, uint32_t aru)
 {
-	struct ring *ring = totem_installed(t);
+	struct ring *ring = t->ours;
 
 	cs_assert(t->state == TOTEM_OPERATIONAL);
 	if (store_fits(&ring->store, aru))
@@ -141,7 +141,7 @@ line_on_frame(struct totem *t, struct ring *ring, const struct wire_data *data)
 void
 line_ack_send(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct bypass *b = &t->bypass;
 	struct wire_report report;
 	size_t to;
@@ -160,11 +160,10 @@ line_ack_send(struct totem *t)
 void
 line_cut(struct totem *t, uint32_t cut)
 {
-	struct ring *ring = totem_installed(t);
 	struct own *own = &t->bypass.own;
 	uint32_t kept = 0;
 
-	cs_assert(seq_le(ring->line, cut));
+	cs_assert(seq_le(t->ours->line, cut));
 	queue_rewind(&t->queue[CLASS_SYNC]);
 	queue_rewind(&t->queue[CLASS_APP]);
 	for (; kept < own->run_count && seq_le(own->run[kept].first, cut); kept++) {
@@ -176,7 +175,7 @@ line_cut(struct totem *t, uint32_t cut)
 	if (own->care == CARE_ENDING)
 		own->care = CARE_ON;	/* That token may not have come round. */
 	t->bypass.told = t->bypass.owed;
-	store_cut(&ring->store, cut);
+	store_cut(&t->ours->store, cut);
 }
 
 /* A bypass cannot help a member that gets answers but never a certain frame.  It must stay in
@@ -186,24 +185,13 @@ fetch_is_vain(const struct totem *t)
 {
 	const struct fetch *fetch = &t->bypass.fetch;
 
-	return fetch->vain_count >= VAIN_COUNT && fetch->aru == t->ring[t->installed].store.aru;
-}
-
-/* B10.  Our predecessor has sent a count that lacks a member.  It allows no bypass until a token
- * has counted us again, so we need not follow B1 in this visit. */
-void
-line_on_return(struct totem *t, const struct wire_token *token)
-{
-	if (token->ready >= totem_installed(t)->member_count)
-		return;
-	t->bypass.own.care = CARE_OFF;
-	t->bypass.consents = false;
+	return fetch->vain_count >= VAIN_COUNT && fetch->aru == t->ours->store.aru;
 }
 
 void
 line_token_fill(struct totem *t, struct wire_token *token)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct bypass *b = &t->bypass;
 	struct own *own = &b->own;
 	const bool allowed = t->now_ns >= b->refuses_ns && (ring->out != WIRE_NOBODY

@@ -9,16 +9,15 @@
 struct wire_report
 report_of(const struct totem *t, enum wire_report_kind kind, uint32_t number)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	const struct bypass *b = &t->bypass;
 
 	return (struct wire_report) {
-		.ring = ring->id, .term = ring->term, .last = b->last, .kind = (uint8_t) kind,
+		.ring = t->ours->id, .term = t->ours->term, .last = b->last, .kind = (uint8_t) kind,
 		.flags = (uint8_t) ((t->state == TOTEM_OPERATIONAL ? WIRE_REPORT_RUNNING : 0)
 		    | (b->fixed ? WIRE_REPORT_FIXED : 0)
-		    | (nodebits_count(&b->knowing) == ring->member_count ? WIRE_REPORT_KNOWN : 0)
-		    | (ring->out == WIRE_NOBODY ? WIRE_REPORT_WHOLE : 0)),
-		.aru = ring->store.aru, .line = ring->line, .safe = ring->safe,
+		    | (nodebits_count(&b->knowing) == t->ours->member_count ? WIRE_REPORT_KNOWN : 0)
+		    | (t->ours->out == WIRE_NOBODY ? WIRE_REPORT_WHOLE : 0)),
+		.aru = t->ours->store.aru, .line = t->ours->line, .safe = t->ours->safe,
 		.number = number, .promised = b->vote.promised, .value.out = WIRE_NOBODY,
 	};
 }
@@ -35,19 +34,18 @@ report_send_to(struct totem *t, const struct wire_report *report, const uint32_t
 struct totem_output *
 report_send(struct totem *t, const struct wire_report *report, size_t to)
 {
-	return report_send_to(t, report, &totem_installed(t)->member[to].node_id, 1);
+	return report_send_to(t, report, &t->ours->member[to].node_id, 1);
 }
 
 void
 report_send_all(struct totem *t, const struct wire_report *report, struct nodebits but)
 {
-	const struct ring *ring = totem_installed(t);
 	uint32_t ids[TOTEM_NODES_MAX] = { 0 };
 	size_t count = 0;
 
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (i != ring->my_index && !nodebits_has(&but, i))
-			ids[count++] = ring->member[i].node_id;
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		if (i != t->ours->my_index && !nodebits_has(&but, i))
+			ids[count++] = t->ours->member[i].node_id;
 	(void) report_send_to(t, report, ids, count);
 }
 
@@ -55,8 +53,7 @@ report_send_all(struct totem *t, const struct wire_report *report, struct nodebi
 static uint8_t
 lacking(const struct totem *t, uint32_t slot)
 {
-	const struct ring *ring = &t->ring[t->installed];
-	const uint8_t index = ring->term == 0 ? WIRE_NOBODY : circuit_index(ring, slot);
+	const uint8_t index = t->ours->term == 0 ? WIRE_NOBODY : circuit_index(t->ours, slot);
 
 	return index == WIRE_NOBODY || nodebits_has(&t->bypass.knowing, index) ? WIRE_NOBODY
 	    : index;
@@ -80,8 +77,8 @@ static bool
 is_from_our_ring(const struct totem *t, uint32_t slot)
 {
 	if (t->gather.collects && !totem_is_running(t))
-		return nodebits_has(&t->ring[t->installed].set, slot);
-	return wire_ring_id_equal(&t->peer[slot].row.ring, &t->ring[t->installed].id);
+		return nodebits_has(&t->ours->set, slot);
+	return wire_ring_id_equal(&t->peer[slot].row.ring, &t->ours->id);
 }
 
 bool

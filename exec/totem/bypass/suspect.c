@@ -34,7 +34,7 @@ is_lossy(const struct totem *t, size_t index)
 	const bool is_urgent = t->now_ns >= t->bypass.polls.late_ns
 	    + circuit_wait_ns(t, SILENT_NS, 2);
 
-	for (size_t i = 0; i < t->ring[t->installed].member_count; i++)
+	for (size_t i = 0; i < t->ours->member_count; i++)
 		if (i != index && lost < LOSSY_COUNT
 		    * (uint32_t) __builtin_popcountll(answers_of(t, i)->missed >> 1))
 			return false;
@@ -47,14 +47,13 @@ is_lossy(const struct totem *t, size_t index)
 static struct nodebits
 unheard_find(const struct totem *t, uint64_t since_ns, uint64_t *ret_delay_ns)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	struct nodebits unheard = { { 0, 0 } };
 
 	*ret_delay_ns = 0;
-	for (size_t i = 0; i < ring->member_count; i++)
+	for (size_t i = 0; i < t->ours->member_count; i++)
 		if (answers_of(t, i)->heard_ns >= since_ns)
 			*ret_delay_ns = ns_later(*ret_delay_ns, answers_of(t, i)->delay_ns);
-		else if (i != ring->my_index)
+		else if (i != t->ours->my_index)
 			nodebits_add(&unheard, i);
 	return unheard;
 }
@@ -64,21 +63,20 @@ unheard_find(const struct totem *t, uint64_t since_ns, uint64_t *ret_delay_ns)
 static struct nodebits
 judge(struct totem *t, size_t suspect, size_t witness, uint64_t next_ns)
 {
-	const struct ring *ring = totem_installed(t);
 	const struct bypass *b = &t->bypass;
 	const bool stopped = b->vote.promised != 0;
 	uint64_t delay_ns, from_ns;
 	const struct nodebits none = { { 0, 0 } }, unheard = unheard_find(t,
 	    stopped ? b->vote.until_ns : b->polls.late_ns, &delay_ns);
 
-	for (size_t i = 0; i < ring->member_count && stopped; i++)
+	for (size_t i = 0; i < t->ours->member_count && stopped; i++)
 		if (nodebits_has(&unheard, i))
 			suspect = i;
 	from_ns = silent_from_ns(t, answers_of(t, suspect));
 	if (stopped ? t->now_ns < b->vote.until_ns
 	    : !b->consents || !nodebits_has(&b->spare, suspect))
 		return none;
-	if ((stopped || nodebits_count(&b->knowing) == ring->member_count)	/* B6 */
+	if ((stopped || nodebits_count(&b->knowing) == t->ours->member_count)	/* B6 */
 	    && (is_lossy(t, suspect) || (from_ns != NEVER && t->now_ns >= from_ns + 2 * delay_ns
 	    && nodebits_count(&unheard) == nodebits_has(&unheard, suspect))))
 		vote_begin(t, (uint8_t) suspect);
@@ -87,41 +85,36 @@ judge(struct totem *t, size_t suspect, size_t witness, uint64_t next_ns)
 	return stopped || (from_ns <= next_ns && !nodebits_has(&unheard, witness)) ? unheard : none;
 }
 
-static void
-poll_send(struct totem *t, size_t to)
-{
-	const struct wire_report poll = report_of(t, WIRE_POLL, (uint32_t) (t->now_ns / US_NS));
-
-	answers_ask(&t->routing, answers_of(t, to));
-	budget_spend(&t->routing, t->routing.open, RANK_POLL);
-	(void) report_send(t, &poll, to);
-}
-
 /* A loss needs many polls to be measured.  In a stall that no bypass can end, and beside a slow
  * member, they become rare. */
 void
 suspect_timer(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	struct polls *polls = &t->bypass.polls;
+	struct wire_report poll;
 	struct nodebits needed;
 	size_t next, before;
 	uint64_t wait_ns;
 
 	if (t->state != TOTEM_OPERATIONAL || t->now_ns < polls->late_ns)
 		return;
-	next = ring_next(ring);
-	before = (ring->my_index + ring->member_count - 1) % ring->member_count;
+	next = ring_next(t->ours);
+	before = (t->ours->my_index + t->ours->member_count - 1) % t->ours->member_count;
 	wait_ns = ns_later(circuit_wait_ns(t, answers_lost(answers_of(t, next), LATELY) > 0
 	    ? POLL_NS / 4 : POLL_NS, 1), (t->now_ns - polls->late_ns) / 8)
 	    + ns_sooner(answers_of(t, next)->delay_ns, SEC_NS) / 4;
-	if (polls->high != ring->store.high)
+	if (polls->high != t->ours->store.high)
 		polls->moved_ns = t->now_ns;
-	polls->high = ring->store.high;
+	polls->high = t->ours->store.high;
 	needed = judge(t, next, before, t->now_ns + wait_ns);
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (i == next || i == before || nodebits_has(&needed, i))
-			poll_send(t, i);
+	poll = report_of(t, WIRE_POLL, (uint32_t) (t->now_ns / US_NS));
+	for (size_t i = 0; i < t->ours->member_count; i++) {
+		if (i != next && i != before && !nodebits_has(&needed, i))
+			continue;
+		answers_ask(&t->routing, answers_of(t, i));
+		budget_spend(&t->routing, t->routing.open, RANK_POLL);
+		(void) report_send(t, &poll, i);
+	}
 	t->timer[TIMER_SUSPECT] = ns_later(t->now_ns + wait_ns,
 	    budget_due_ns(&t->routing, RANK_POLL));
 }
@@ -133,7 +126,7 @@ suspect_on_report(struct totem *t, size_t from, const struct wire_report *report
 
 	if (report->kind == WIRE_POLLED)
 		answers_take(&t->routing, answers_of(t, from), report->number);
-	if (from == ring_next(totem_installed(t)) && report->aru != polls->next_aru) {
+	if (from == ring_next(t->ours) && report->aru != polls->next_aru) {
 		polls->next_aru = report->aru;
 		polls->moved_ns = t->now_ns;
 	}

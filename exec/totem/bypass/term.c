@@ -34,11 +34,10 @@ token_make(struct totem *t, const struct ring *ring, const struct wire_cut *cut)
 static void
 term_begin(struct totem *t, struct wire_cut cut)
 {
-	struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 
 	cs_assert(!b->fixed && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_GATHER));
-	ring->term++;
+	t->ours->term++;
 	line_cut(t, cut.seq);
 	order_restart(t, cut.seq);
 	circuit_set(t, cut.out);
@@ -47,17 +46,17 @@ term_begin(struct totem *t, struct wire_cut cut)
 	b->term_ns = t->now_ns;
 	b->token_ns = t->stats.token_last_ns;
 	b->knowing = nobody;
-	nodebits_add(&b->knowing, ring->my_index);
+	nodebits_add(&b->knowing, t->ours->my_index);
 	memset(&b->vote, 0, sizeof b->vote);
 	b->fetch = (struct fetch) { .aru = b->fetch.aru, .vain_count = b->fetch.vain_count };
 	b->polls.late_ns = NEVER;
 	t->stats.terms++;
-	totem_trace(t, TOTEM_TRACE_TERM, totem_bypass(t).node_id, ring->term, cut.seq, 0);
+	totem_trace(t, TOTEM_TRACE_TERM, totem_bypass(t).node_id, t->ours->term, cut.seq, 0);
 	if (t->state != TOTEM_OPERATIONAL)
 		return;
-	if (cut.starter == ring->my_index)
-		token_make(t, ring, &cut);
-	else if (cut.out == ring->my_index)
+	if (cut.starter == t->ours->my_index)
+		token_make(t, t->ours, &cut);
+	else if (cut.out == t->ours->my_index)
 		t->timer[TIMER_FETCH] = t->now_ns;
 	else
 		circuit_expect(t, 0);
@@ -67,10 +66,8 @@ term_begin(struct totem *t, struct wire_cut cut)
 static void
 term_learn(struct totem *t, uint32_t slot, const struct wire_report *report)
 {
-	const struct ring *ring = totem_installed(t);
-
-	if (report->term != ring->term + 1 || t->bypass.fixed
-	    || !cut_is_possible(ring, &report->last))
+	if (report->term != t->ours->term + 1 || t->bypass.fixed
+	    || !cut_is_possible(t->ours, &report->last))
 		return;
 	if (t->state == TOTEM_COMMIT)
 		gather_begin(t, TOTEM_CAUSE_JOIN, t->peer[slot].node_id);
@@ -80,14 +77,13 @@ term_learn(struct totem *t, uint32_t slot, const struct wire_report *report)
 static void
 knowledge_take(struct totem *t, size_t from, const struct wire_report *report)
 {
-	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 
-	if (report->term + 1 == ring->term && (report->flags & WIRE_REPORT_FIXED) != 0)
+	if (report->term + 1 == t->ours->term && (report->flags & WIRE_REPORT_FIXED) != 0)
 		nodebits_add(&b->apart, from);
-	if (report->term != ring->term || nodebits_count(&b->knowing) == ring->member_count)
+	if (report->term != t->ours->term || nodebits_count(&b->knowing) == t->ours->member_count)
 		return;
-	for (size_t i = 0; i < ring->member_count; i++)
+	for (size_t i = 0; i < t->ours->member_count; i++)
 		if (i == from || (report->flags & WIRE_REPORT_KNOWN) != 0)
 			nodebits_add(&b->knowing, i);
 }
@@ -97,7 +93,7 @@ decide(struct totem *t)
 {
 	struct wire_report report;
 
-	if (!cut_is_possible(totem_installed(t), &t->bypass.vote.proposal))
+	if (!cut_is_possible(t->ours, &t->bypass.vote.proposal))
 		return;
 	term_begin(t, t->bypass.vote.proposal);
 	report = report_of(t, WIRE_PLAIN, 0);
@@ -109,11 +105,9 @@ decide(struct totem *t)
 static void
 report_handle(struct totem *t, size_t from, const struct wire_report *report)
 {
-	struct ring *ring = totem_installed(t);
-
 	line_on_ack(t, report->aru);
-	if ((report->flags & WIRE_REPORT_WHOLE) != 0 && ring->out != WIRE_NOBODY
-	    && ring->out != ring->my_index)
+	if ((report->flags & WIRE_REPORT_WHOLE) != 0 && t->ours->out != WIRE_NOBODY
+	    && t->ours->out != t->ours->my_index)
 		circuit_set(t, WIRE_NOBODY);
 	if (report->kind == WIRE_FETCH) {
 		const struct wire_report answer = report_of(t, WIRE_FETCHED, report->number);
@@ -121,7 +115,7 @@ report_handle(struct totem *t, size_t from, const struct wire_report *report)
 		supply_send(t, from, report->run, report->run_count,
 		    least(report->amount, FETCH_BUDGET_MAX));
 		(void) report_send(t, &answer, from);
-		if (from == ring->out && turn_on_request(t, report))
+		if (from == t->ours->out && turn_on_request(t, report))
 			rest_wake(t);
 	} else if (report->kind == WIRE_FETCHED) {
 		fetch_on_answer(t, report);
@@ -133,7 +127,7 @@ report_handle(struct totem *t, size_t from, const struct wire_report *report)
 enum totem_drop
 term_on_report(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	const uint8_t from = circuit_index(ring, slot);
 	struct wire_report report, answer;
 

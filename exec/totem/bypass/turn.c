@@ -31,14 +31,13 @@
 void
 turn_begin(struct totem *t, uint8_t out)
 {
-	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 
 	if (out == b->last.out && t->now_ns < b->back_ns + circuit_wait_ns(t, RELAPSE_NS, 30))
 		b->wait_ns = ns_sooner(ns_later(2 * b->wait_ns, WAIT_FIRST_NS), WAIT_MAX_NS);
 	else
 		b->wait_ns = b->reach = 0;
-	b->trail = (struct trail) { .line = ring->safe, .seq = ring->store.high };
+	b->trail = (struct trail) { .line = t->ours->safe, .seq = t->ours->store.high };
 }
 
 static uint64_t
@@ -63,7 +62,7 @@ is_due(const struct totem *t)
 static uint32_t
 lead_frames(const struct totem *t)
 {
-	const uint64_t delay_ns = answers_of(t, t->ring[t->installed].out)->delay_ns;
+	const uint64_t delay_ns = answers_of(t, t->ours->out)->delay_ns;
 
 	return delay_ns >= 2 * FRESH_NS ? least(delay_ns / LEAD_FRAME_NS, LEAD_FRAMES) : 0;
 }
@@ -72,21 +71,20 @@ lead_frames(const struct totem *t)
 bool
 turn_on_request(struct totem *t, const struct wire_report *request)
 {
-	const struct ring *ring = totem_installed(t);
 	struct bypass *b = &t->bypass;
 	struct trail *trail = &b->trail;
 	const uint64_t gap_ns = t->now_ns - ns_later(trail->heard_ns, b->term_ns);
 	const uint32_t gain = seq_lt(trail->line, request->line)
-	    && store_fits(&ring->store, request->line) ? request->line - trail->line : 0;
+	    && store_fits(&t->ours->store, request->line) ? request->line - trail->line : 0;
 
 	trail->wants = (request->flags & WIRE_REPORT_WANTS) != 0;
 	/* For a far member the token follows the frames of this answer, to save a round trip. */
-	trail->is_close = seq_le(ring->store.aru, request->aru + CLOSE_FRAMES
+	trail->is_close = seq_le(t->ours->store.aru, request->aru + CLOSE_FRAMES
 	    + (trail->wants ? lead_frames(t) : 0)
-	    + least(request->amount, answers_of(t, ring->out)->delay_ns / MS_NS));
+	    + least(request->amount, answers_of(t, t->ours->out)->delay_ns / MS_NS));
 	/* Behind a queue that others fill, it may never catch up by fetching. */
 	if (!trail->wants || trail->heard_ns == 0 || gap_ns > STUCK_NS
-	    || answers_of(t, ring->out)->delay_ns < 2 * FRESH_NS)
+	    || answers_of(t, t->ours->out)->delay_ns < 2 * FRESH_NS)
 		trail->content_ns = t->now_ns;
 	trail->is_close |= t->now_ns > trail->content_ns + LAG_NS;
 	if (gain > 0 || trail->is_close || trail->heard_ns == 0 || gap_ns > STUCK_NS)
@@ -99,7 +97,7 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 		b->offered_ns = 0;
 	if (b->offered_ns != 0 && t->now_ns >= b->offered_ns + STARVED_NS && is_due(t))
 		b->refuses_ns = t->now_ns + REFUSE_NS;
-	return is_due(t) || (gain > 0 && seq_le(ring->read_seq, trail->line));
+	return is_due(t) || (gain > 0 && seq_le(t->ours->read_seq, trail->line));
 }
 
 /* A frame that is not full has emptied its origin's queue.  Behind a full one the token does not
@@ -107,7 +105,7 @@ turn_on_request(struct totem *t, const struct wire_report *request)
 void
 turn_on_frame(struct totem *t, const struct wire_data *data)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	const bool is_full = 2 * data->chunks_len > ring->pack_bytes;
 
 	if (is_full && t->order.hold_flag)
@@ -124,7 +122,7 @@ turn_on_frame(struct totem *t, const struct wire_data *data)
 uint16_t
 turn_quota(struct totem *t, uint32_t seq)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct bypass *b = &t->bypass;
 	struct trail *trail = &b->trail;
 	const uint64_t room = ring->pack_bytes * (b->carried + 1)
@@ -172,7 +170,7 @@ rate_measure(struct bypass *b, uint64_t now_ns, uint32_t frames, uint64_t rotati
 void
 turn_token_take(struct totem *t, struct wire_token *token)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	struct answers *next = answers_of(t, ring_next(ring));
 	struct bypass *b = &t->bypass;
 
@@ -186,7 +184,12 @@ turn_token_take(struct totem *t, struct wire_token *token)
 	b->polls.late_ns = NEVER;
 	t->timer[TIMER_SUSPECT] = NEVER;
 	if (ring->out == ring->my_index) {
-		line_on_return(t, token);
+		/* B10.  Our predecessor has sent a count that lacks a member.  It allows no bypass
+		 * until a token has counted us again, so we need not follow B1 in this visit. */
+		if (token->ready < ring->member_count) {
+			b->own.care = CARE_OFF;
+			b->consents = false;
+		}
 		/* The backlog of a far member has come ahead, so the rest of it is lost. */
 		if (answers_of(t, circuit_before(ring, ring->out))->delay_ns >= FAR_NS)
 			t->order.promised = token->seq;
@@ -204,16 +207,14 @@ turn_token_take(struct totem *t, struct wire_token *token)
 void
 turn_token_fill(struct totem *t, struct wire_token *token)
 {
-	const struct ring *ring = totem_installed(t);
-
-	if (!is_predecessor(ring))
+	if (!is_predecessor(t->ours))
 		return;
 	if (seq_lt(token->trail, t->bypass.trail.line)) {
 		token->trail = t->bypass.trail.line;
-		if (seq_le(ring->read_seq, token->trail))
+		if (seq_le(t->ours->read_seq, token->trail))
 			token->flags &= (uint8_t) ~WIRE_TOKEN_HOLD;
 	}
-	if (is_due(t) || token->ready < ring->member_count) {
+	if (is_due(t) || token->ready < t->ours->member_count) {
 		/* The frames of this visit are not packed yet, and will go to all members. */
 		const uint32_t line = seq_min(t->bypass.trail.line, t->order.promised);
 		const struct wire_run backlog = { line + 1, t->order.promised - line };
@@ -221,9 +222,9 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 		if (t->bypass.trail.wants && t->bypass.offered_ns == 0)
 			t->bypass.offered_ns = t->now_ns;
 		/* A far member has waited for the vote, so we spare it the round trip of B1. */
-		if (t->bypass.trail.wants && answers_of(t, ring->out)->delay_ns >= FAR_NS)
+		if (t->bypass.trail.wants && answers_of(t, t->ours->out)->delay_ns >= FAR_NS)
 			token->ready = t->bypass.consents = false;
-		supply_send(t, ring->out, &backlog, 1, lead_frames(t));
+		supply_send(t, t->ours->out, &backlog, 1, lead_frames(t));
 		circuit_set(t, WIRE_NOBODY);
 		token->flags &= (uint8_t) ~(WIRE_TOKEN_BYPASS | WIRE_TOKEN_HOLD);
 	}
@@ -234,7 +235,7 @@ turn_token_fill(struct totem *t, struct wire_token *token)
 uint32_t
 turn_token_copies(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
+	const struct ring *ring = t->ours;
 	const struct bypass *b = &t->bypass;
 
 	return b->wait_ns != 0 && t->now_ns < b->back_ns + circuit_wait_ns(t, FRESH_NS, 4)

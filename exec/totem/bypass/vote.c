@@ -83,9 +83,8 @@ union_end(const struct totem *t)
 static bool
 proposal_find(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
 	struct vote *vote = &t->bypass.vote;
-	const size_t missing = ring->member_count - nodebits_count(&vote->answers);
+	const size_t missing = t->ours->member_count - nodebits_count(&vote->answers);
 	const bool spares = vote->suspect != WIRE_NOBODY
 	    && nodebits_has(&vote->spare, vote->suspect);
 
@@ -95,7 +94,7 @@ proposal_find(struct totem *t)
 		return false;
 	vote->proposal = (struct wire_cut) {
 		.seq = spares ? union_end(t) : seq_max(union_end(t), vote->suspect_aru),
-		.out = spares ? vote->suspect : WIRE_NOBODY, .starter = (uint8_t) ring->my_index,
+		.out = spares ? vote->suspect : WIRE_NOBODY, .starter = (uint8_t) t->ours->my_index,
 		.ready = !nodebits_empty(&vote->spare),
 	};
 	return true;
@@ -118,21 +117,20 @@ vote_timer(struct totem *t)
 void
 vote_begin(struct totem *t, uint8_t suspect)
 {
-	const struct ring *ring = totem_installed(t);
 	struct vote *vote = &t->bypass.vote;
 	const uint32_t round = most(vote->promised, vote->highest) / TOTEM_NODES_MAX + 1;
 	struct wire_report own;
 
-	cs_assert(suspect != ring->my_index);
+	cs_assert(suspect != t->ours->my_index);
 	*vote = (struct vote) {
 		.promised = vote->promised, .accepted = vote->accepted, .value = vote->value,
-		.ballot = round * TOTEM_NODES_MAX + (uint32_t) ring->my_index,
+		.ballot = round * TOTEM_NODES_MAX + (uint32_t) t->ours->my_index,
 		.suspect = suspect, .spare = t->bypass.spare,
-		.aru = ring->store.aru, .suspect_aru = ring->store.aru,
+		.aru = t->ours->store.aru, .suspect_aru = t->ours->store.aru,
 	};
 	stop(t, vote->ballot);
 	own = stopped_of(t);
-	answer_add(t, ring->my_index, &own);
+	answer_add(t, t->ours->my_index, &own);
 	vote_timer(t);
 }
 

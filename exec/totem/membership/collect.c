@@ -26,7 +26,7 @@ collect_is_plain(enum totem_cause cause)
 void
 collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	const uint32_t slot = peer_slot(t, node);
 
 	t->gather.collects = t->state == TOTEM_OPERATIONAL && ring->is_large
@@ -41,10 +41,9 @@ collect_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 bool
 collect_propose(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
-	struct nodebits set = nodebits_or(ring->set, t->gather.foreign);
+	struct nodebits set = nodebits_or(t->ours->set, t->gather.foreign);
 
-	cs_assert(t->state == TOTEM_GATHER && ring->is_large);
+	cs_assert(t->state == TOTEM_GATHER && t->ours->is_large);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		const struct peer *peer = &t->peer[slot];
 
@@ -60,7 +59,7 @@ collect_propose(struct totem *t)
 	t->gather.proposal = set;
 	return t->now_ns < t->gather.collect_until_ns && commit_ready(t)
 	    && nodebits_count(&t->gather.foreign) <= 1
-	    && 2 * nodebits_count(&set) > ring->member_count;
+	    && 2 * nodebits_count(&set) > t->ours->member_count;
 }
 
 static bool
@@ -86,7 +85,7 @@ collect_is_complete(const struct totem *t)
 void
 collect_send(struct totem *t, struct control *join)
 {
-	const struct nodebits *ring = &totem_installed(t)->set;
+	const struct nodebits *ring = &t->ours->set;
 	const struct nodebits staying = nodebits_and(*ring, t->gather.proposal);
 	const struct nodebits moving = nodebits_minus(nodebits_or(*ring, t->gather.proposal),
 	    staying);

@@ -41,7 +41,7 @@ incarnations_hash(const struct totem *t, const struct nodebits *set)
 static void
 ring_fill(struct totem *t, const struct wire_commit *ask)
 {
-	struct ring *ring = totem_forming(t);
+	struct ring *ring = t->forming;
 
 	ring->id = ask->ring;
 	ring->member_count = ask->member_count;
@@ -57,7 +57,7 @@ ring_fill(struct totem *t, const struct wire_commit *ask)
 		ring->epoch[i] = m->epoch;
 		ring->slot[i] = slot;
 		nodebits_add(&ring->set, slot);
-		if (!nodebits_has(&totem_installed(t)->set, slot)) {
+		if (!nodebits_has(&t->ours->set, slot)) {
 			detector_begin(t, slot);
 			paths_begin(&t->peer[slot].paths);
 			t->peer[slot].lease.renewed_ns = t->now_ns;
@@ -86,23 +86,23 @@ attempt_begin(struct totem *t, const struct wire_commit *ask)
 		totem_enter(t, TOTEM_COMMIT, TOTEM_CAUSE_CONSENSUS, ask->ring.rep);
 	}
 	t->timer[TIMER_COMMIT_LIMIT] = t->now_ns + distance_wait_ns(t,
-	    &totem_forming(t)->set, COMMIT_ROUND_TRIPS, COMMIT_LIMIT_NS);
+	    &t->forming->set, COMMIT_ROUND_TRIPS, COMMIT_LIMIT_NS);
 }
 
 static void
 ack_fill(struct totem *t, struct wire_ack *ack)
 {
-	struct ring *old = totem_installed(t);
+	struct ring *old = t->ours;
 
-	*ack = (struct wire_ack) { .ring = totem_forming(t)->id, .old = circuit_id(old) };
+	*ack = (struct wire_ack) { .ring = t->forming->id, .old = circuit_id(old) };
 	ack->aru = old->has_terms ? old->line : old->store.aru;
 	ack->high = old->store.high;
 	ack->safe = old->safe;
-	ack->frame_bytes = size_offer(t, totem_forming(t));
+	ack->frame_bytes = size_offer(t, t->forming);
 	ack->window = old->store.window;
 	/* B9: a later term needs all members but one to stop, and that one to follow B1. */
 	if (old->has_terms && t->bypass.vote.promised == 0
-	    && totem_forming(t)->level >= TOTEM_LEVEL_BYPASS)
+	    && t->forming->level >= TOTEM_LEVEL_BYPASS)
 		ack->vetoes = t->bypass.own.care == CARE_OFF ? WIRE_VETOES : 1;
 	for (size_t i = 0; i < t->peer_count; i++)
 		if (nodebits_has(&old->obliged, t->sorted[i]))
@@ -114,15 +114,14 @@ static void
 message_send(struct totem *t, uint64_t wait_ns)
 {
 	struct commit *commit = &t->commit;
-	struct ring *ring = totem_forming(t);
 	enum wire_type type = commit->message.info ? WIRE_COMMIT_INFO : WIRE_COMMIT_ASK;
 	struct buf_writer out = buf_writer(commit->blob, sizeof commit->blob);
 	size_t count = 0;
 	uint32_t ids[TOTEM_NODES_MAX];
 
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (nodebits_has(&commit->waiting, ring->slot[i]))
-			ids[count++] = ring->member[i].node_id;
+	for (size_t i = 0; i < t->forming->member_count; i++)
+		if (nodebits_has(&commit->waiting, t->forming->slot[i]))
+			ids[count++] = t->forming->member[i].node_id;
 	wire_commit_put(&out, &commit->message);
 	if (buf_writer_ok(&out) && count > 0)
 		segments_send(t, type, buf_written(&out), ids, count);
@@ -164,12 +163,11 @@ info_make(struct totem *t)
 {
 	struct commit *commit = &t->commit;
 	struct wire_commit *info = &commit->message;
-	struct ring *ring = totem_forming(t);
 
 	info->info = true;
 	info->group_count = 0;
 	info->frame_bytes = t->config.frame_bytes_max;
-	info->window = ring->store.window;
+	info->window = t->forming->store.window;
 	info->seq_first = t->config.seq_first;
 	for (size_t i = 0; i < info->member_count; i++) {
 		const struct wire_ack *ack = &commit->ack[i];
@@ -183,7 +181,7 @@ info_make(struct totem *t)
 		if (m->group != 0xff)
 			group_add(&info->group[m->group], ack);
 	}
-	commit->waiting = ring->set;
+	commit->waiting = t->forming->set;
 	nodebits_remove(&commit->waiting, SELF);
 	message_send(t, paced_ns(t, RESEND_FIRST_NS));
 }
@@ -230,13 +228,13 @@ commit_begin(struct totem *t)
 	}
 	t->ring_seq_max = ask->ring.seq;
 	attempt_begin(t, ask);
-	ask->packed = totem_forming(t)->is_large;
+	ask->packed = t->forming->is_large;
 	ask->incarnations = incarnations_hash(t, &t->gather.proposal);
 	commit->since_ns = commit->looked_ns = t->now_ns;
 	memset(&commit->blob_ring, 0, sizeof commit->blob_ring);
-	commit->waiting = totem_forming(t)->set;
+	commit->waiting = t->forming->set;
 	nodebits_remove(&commit->waiting, SELF);
-	ack_fill(t, &commit->ack[totem_forming(t)->my_index]);
+	ack_fill(t, &commit->ack[t->forming->my_index]);
 	message_send(t, paced_ns(t, RESEND_FIRST_NS));
 	advance(t);
 }
@@ -260,7 +258,7 @@ has_no_excuse(const struct totem *t, uint32_t slot)
 
 	if (totem_ring_level(t) < TOTEM_LEVEL_BOUNDS)
 		return true;
-	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ring[t->installed].set, slot))
+	if (answers->trip_until_ns == 0 && !nodebits_has(&t->ours->set, slot))
 		return peer_mutual(t, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)
 		if (peer_is_member(t, other) && !t->peer[other].ended
@@ -312,7 +310,7 @@ again_later(struct totem *t)
 	if (++gather->abandoned <= ABANDONED_FEW)
 		return;
 	doublings = least(gather->abandoned - ABANDONED_FEW - 1, ABANDONED_DOUBLINGS);
-	wait_ns = distance_wait_ns(t, &totem_forming(t)->set, 1, ABANDONED_WAIT_NS << doublings);
+	wait_ns = distance_wait_ns(t, &t->forming->set, 1, ABANDONED_WAIT_NS << doublings);
 	gather->commit_from_ns += wait_ns + prng_below(&t->prng, wait_ns);
 }
 
@@ -321,7 +319,7 @@ again_later(struct totem *t)
 void
 commit_abandoned(struct totem *t)
 {
-	uint64_t limit_ns = distance_wait_ns(t, &totem_forming(t)->set, UNANSWERED_ROUND_TRIPS,
+	uint64_t limit_ns = distance_wait_ns(t, &t->forming->set, UNANSWERED_ROUND_TRIPS,
 	    UNANSWERED_NS);
 
 	if (t->commit.asked)
@@ -346,7 +344,7 @@ ack_send(struct totem *t)
 
 	ack_fill(t, &ack);
 	wire_ack_put(&control.body, &ack);
-	(void) send_to_one(t, &control, totem_forming(t)->id.rep);
+	(void) send_to_one(t, &control, t->forming->id.rep);
 	t->stats.commit_tx++;
 }
 
@@ -375,13 +373,11 @@ members_match(struct totem *t, const struct wire_commit *ask, struct nodebits *r
 static bool
 asks_anew(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 {
-	const struct ring *forming = totem_forming(t);
-
 	if ((t->state != TOTEM_COMMIT && t->state != TOTEM_RECOVERY)
-	    || ask->ring.rep != forming->id.rep || ask->ring.rep != t->peer[slot].node_id)
+	    || ask->ring.rep != t->forming->id.rep || ask->ring.rep != t->peer[slot].node_id)
 		return false;
-	return ask->member[0].node_id == forming->member[0].node_id
-	    && ask->member[0].epoch > forming->epoch[0];
+	return ask->member[0].node_id == t->forming->member[0].node_id
+	    && ask->member[0].epoch > t->forming->epoch[0];
 }
 
 /* This node has answered the ASK about the ring of this message, and waits for INFO. */
@@ -389,7 +385,7 @@ static bool
 has_answered(struct totem *t, const struct wire_commit *message)
 {
 	return t->state == TOTEM_COMMIT && t->commit.asked
-	    && wire_ring_id_equal(&message->ring, &totem_forming(t)->id);
+	    && wire_ring_id_equal(&message->ring, &t->forming->id);
 }
 
 /* The representative begins a new ring with the same members, while this node waits for INFO.
@@ -397,10 +393,8 @@ has_answered(struct totem *t, const struct wire_commit *message)
 static bool
 is_new_attempt(struct totem *t, const struct wire_commit *ask, const struct nodebits *set)
 {
-	const struct ring *forming = totem_forming(t);
-
-	return t->commit.asked && ask->ring.rep == forming->id.rep
-	    && ask->ring.seq > forming->id.seq && nodebits_equal(set, &forming->set);
+	return t->commit.asked && ask->ring.rep == t->forming->id.rep
+	    && ask->ring.seq > t->forming->id.seq && nodebits_equal(set, &t->forming->set);
 }
 
 /* May this node join the ring for which it is asked? */
@@ -423,10 +417,10 @@ on_ask(struct totem *t, uint32_t slot, const struct wire_commit *ask)
 	}
 	/* The beacon says that this node is in a ring, so the representative need not wait for
 	 * it. */
-	if (t->state == TOTEM_OPERATIONAL && !nodebits_has(&totem_installed(t)->set, slot))
+	if (t->state == TOTEM_OPERATIONAL && !nodebits_has(&t->ours->set, slot))
 		merge_beacon_to(t, slot);
 	if (!members_match(t, ask, &set) || ask->ring.rep != t->peer[slot].node_id
-	    || ask->ring.seq <= totem_installed(t)->id.seq)
+	    || ask->ring.seq <= t->ours->id.seq)
 		return;
 	if (!may_join(t, ask, &set)) {
 		if (asks_anew(t, slot, ask))
@@ -455,14 +449,12 @@ info_ack_send(struct totem *t, uint32_t slot, const struct totem_ring_id *ring)
 static bool
 info_fits(struct totem *t, const struct wire_commit *info)
 {
-	const struct ring *ring = totem_forming(t);
-
-	if (info->member_count != ring->member_count
+	if (info->member_count != t->forming->member_count
 	    || info->frame_bytes > t->config.frame_bytes_max
-	    || info->window > ring->store.window)
+	    || info->window > t->forming->store.window)
 		return false;
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (info->member[i].node_id != ring->member[i].node_id
+	for (size_t i = 0; i < t->forming->member_count; i++)
+		if (info->member[i].node_id != t->forming->member[i].node_id
 		    || info->member[i].high - info->member[i].aru > TOTEM_BACKLOG_FRAMES)
 			return false;
 	return true;
@@ -471,7 +463,7 @@ info_fits(struct totem *t, const struct wire_commit *info)
 static void
 on_info(struct totem *t, uint32_t slot, const struct wire_commit *info)
 {
-	if (totem_is_running(t) && wire_ring_id_equal(&info->ring, &totem_current(t)->id)) {
+	if (totem_is_running(t) && wire_ring_id_equal(&info->ring, &t->current->id)) {
 		info_ack_send(t, slot, &info->ring);	/* the first one was lost */
 		return;
 	}
@@ -482,14 +474,14 @@ on_info(struct totem *t, uint32_t slot, const struct wire_commit *info)
 }
 
 void
-commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header,
-    const uint8_t *body, size_t len)
+commit_on_segment(struct totem *t, uint32_t slot, const struct wire_header *header)
 {
 	struct commit *commit = &t->commit;
 	struct wire_segment segment;
 
 	t->stats.commit_rx++;
-	if (!wire_segment_get(body, len, &segment) || segment.ring.rep != t->peer[slot].node_id)
+	if (!wire_segment_get(header->body, header->len, &segment)
+	    || segment.ring.rep != t->peer[slot].node_id)
 		return;
 	if (t->state == TOTEM_COMMIT && !commit->asked)
 		return;		/* this node is a representative and uses the buffer itself */
@@ -508,15 +500,14 @@ void
 commit_on_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 {
 	struct commit *commit = &t->commit;
-	struct ring *ring = totem_forming(t);
 	struct wire_ack ack;
 
 	t->stats.commit_rx++;
 	if (t->state != TOTEM_COMMIT || commit->asked || commit->message.info
 	    || !nodebits_has(&commit->waiting, slot) || !wire_ack_get(body, len, &ack)
-	    || !wire_ring_id_equal(&ack.ring, &ring->id))
+	    || !wire_ring_id_equal(&ack.ring, &t->forming->id))
 		return;
-	commit->ack[circuit_index(ring, slot)] = ack;
+	commit->ack[circuit_index(t->forming, slot)] = ack;
 	t->peer[slot].unanswered_ns = 0;
 	nodebits_remove(&commit->waiting, slot);
 	advance(t);
@@ -530,7 +521,7 @@ commit_on_info_ack(struct totem *t, uint32_t slot, const uint8_t *body, size_t l
 
 	t->stats.commit_rx++;
 	if (t->state != TOTEM_COMMIT || t->commit.asked || !t->commit.message.info
-	    || !buf_done(&in) || !wire_ring_id_equal(&id, &totem_forming(t)->id))
+	    || !buf_done(&in) || !wire_ring_id_equal(&id, &t->forming->id))
 		return;
 	nodebits_remove(&t->commit.waiting, slot);
 	advance(t);

@@ -23,12 +23,11 @@ is_outside(const struct totem *t, uint32_t slot)
 {
 	uint64_t round_trip_ns = t->peer[slot].paths.distance.round_trip_ns;
 
-	if (!distance_is_far(&t->routing, &t->peer[slot].paths.distance)
-	    || peer_is_member(t, slot)
-	    || 2 * distance_wait_ns(t, &t->ring[t->installed].set, 1, 0) > round_trip_ns)
+	if (!distance_is_far(&t->routing, &t->peer[slot].paths.distance) || peer_is_member(t, slot)
+	    || 2 * distance_wait_ns(t, &t->ours->set, 1, 0) > round_trip_ns)
 		return false;
 	return TOKEN_ROUND_TRIPS * round_trip_ns > t->timing.token_ns
-	    || (t->ring[t->installed].member_count > 1 && t->stats.rotation_ns < round_trip_ns / 2);
+	    || (t->ours->member_count > 1 && t->stats.rotation_ns < round_trip_ns / 2);
 }
 
 /* Whether we have been alone for only a short time while a node that may be near has not appeared
@@ -36,7 +35,7 @@ is_outside(const struct totem *t, uint32_t slot)
 static bool
 near_node_may_come(const struct totem *t, uint32_t far_slot)
 {
-	if (t->ring[t->installed].member_count > 1 || t->now_ns - t->company_ns >= COMPANY_WAIT_NS)
+	if (t->ours->member_count > 1 || t->now_ns - t->company_ns >= COMPANY_WAIT_NS)
 		return false;
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (slot != far_slot && t->peer[slot].configured

@@ -43,7 +43,7 @@ is_mute(const struct totem *t)
 {
 	if (commit_ready(t))
 		return false;
-	if (t->state == TOTEM_GATHER && !wire_ring_id_none(&t->ring[t->installed].id))
+	if (t->state == TOTEM_GATHER && !wire_ring_id_none(&t->ours->id))
 		return is_disk_late(t);
 	return true;
 }
@@ -51,13 +51,11 @@ is_mute(const struct totem *t)
 void
 gather_status_fill(struct totem *t, struct wire_status *status)
 {
-	struct ring *ring = totem_installed(t);
-
 	memset(status, 0, sizeof *status);
 	status->epoch = t->epoch;
 	status->state = (uint8_t) t->state;
 	status->ring_seq_max = t->ring_seq_max;
-	status->ring = ring->id;
+	status->ring = t->ours->id;
 	if (is_mute(t))
 		return;
 	for (size_t i = 0; i < t->peer_count; i++) {
@@ -76,7 +74,7 @@ gather_status_fill(struct totem *t, struct wire_status *status)
 			flags |= WIRE_HEARS | WIRE_MUTUAL;
 		if (slot != SELF && peer->given_up != TOTEM_CAUSE_NONE)
 			flags |= WIRE_GIVEN_UP;
-		if (nodebits_has(&ring->set, slot))
+		if (nodebits_has(&t->ours->set, slot))
 			flags |= WIRE_RING;
 		if (t->state == TOTEM_GATHER && nodebits_has(&t->gather.expected, slot))
 			flags |= WIRE_EXPECTED;
@@ -147,7 +145,7 @@ gather_ready(struct totem *t)
 	if (t->state != TOTEM_GATHER)
 		return;
 	/* The others have not heard this node so far. */
-	if (wire_ring_id_none(&totem_installed(t)->id) || is_disk_late(t))
+	if (wire_ring_id_none(&t->ours->id) || is_disk_late(t))
 		wait_renew(t, ALL_SLOTS);
 	gather_soon(t);
 }
@@ -180,10 +178,10 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	bool committing = t->state == TOTEM_COMMIT;
 
 	cs_assert(t->state != TOTEM_GATHER);
-	gather->mates = totem_installed(t)->set;
+	gather->mates = t->ours->set;
 	if (t->state == TOTEM_COMMIT || t->state == TOTEM_RECOVERY)
-		gather->mates = nodebits_or(gather->mates, totem_forming(t)->set);
-	if (totem_installed(t)->member_count != 1)
+		gather->mates = nodebits_or(gather->mates, t->forming->set);
+	if (t->ours->member_count != 1)
 		t->company_ns = t->now_ns;
 	if (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_IDLE) {
 		gather->cause = cause;
@@ -194,7 +192,7 @@ gather_begin(struct totem *t, enum totem_cause cause, uint32_t node)
 	if (t->state == TOTEM_RECOVERY)
 		recovery_abandoned(t);
 	if (cause != TOTEM_CAUSE_MERGE)
-		gather->foreign = nodebits_minus(gather->mates, totem_installed(t)->set);
+		gather->foreign = nodebits_minus(gather->mates, t->ours->set);
 	for (enum timer timer = 0; timer < TIMER_COUNT; timer++)
 		if (!timer_stays(timer))
 			t->timer[timer] = NEVER;
@@ -264,7 +262,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 			return false;
 		/* A member of our ring may have moved to another ring already.  Its verdicts count
 		 * all the same. */
-		if (nodebits_has(&totem_installed(t)->set, slot))
+		if (nodebits_has(&t->ours->set, slot))
 			given_up = nodebits_or(given_up, row->given_up);
 		waiting = nodebits_or(waiting, row->expected);
 		if (t->peer[slot].level >= TOTEM_LEVEL_BYPASS
@@ -278,7 +276,7 @@ consensus(struct totem *t, const struct nodebits *proposal)
 			nodebits_remove(&given_up, slot);
 	/* A ring that has not synchronised may be a half that will lose. */
 	if (wait_yields(t) || !t->app_open)
-		given_up = nodebits_and(given_up, totem_installed(t)->set);
+		given_up = nodebits_and(given_up, t->ours->set);
 	nodebits_remove(&waiting, SELF);
 	waiting = nodebits_minus(nodebits_minus(waiting, given_up), *proposal);
 	return nodebits_empty(&waiting) && !t->gather.settles;
@@ -290,7 +288,7 @@ static bool
 has_lost_slow_node(struct totem *t)
 {
 	const struct nodebits *proposal = &t->gather.proposal;
-	const struct nodebits gone = nodebits_minus(totem_forming(t)->set, *proposal);
+	const struct nodebits gone = nodebits_minus(t->forming->set, *proposal);
 
 	return distance_wait_ns(t, &gone, 1, 0) > distance_wait_ns(t, proposal, 1, 0) + QUICK_NS;
 }

@@ -14,7 +14,7 @@
 static bool
 went_elsewhere(struct totem *t, uint32_t slot)
 {
-	const struct ring *forming = totem_forming(t);
+	const struct ring *forming = t->forming;
 	const struct row *row = &t->peer[slot].row;
 	const uint8_t i = circuit_index(forming, slot);
 
@@ -27,30 +27,27 @@ went_elsewhere(struct totem *t, uint32_t slot)
 static bool
 has_changed_its_mind(struct totem *t, uint32_t slot)
 {
-	const struct ring *forming = totem_forming(t);
-
 	return t->state == TOTEM_COMMIT
-	    && t->now_ns - t->commit.since_ns > distance_wait_ns(t, &forming->set,
+	    && t->now_ns - t->commit.since_ns > distance_wait_ns(t, &t->forming->set,
 	    CHANGED_MIND_ROUND_TRIPS, CHANGED_MIND_NS)
 	    && nodebits_has(&t->commit.waiting, slot) && !t->commit.message.info
-	    && !nodebits_equal(&t->peer[slot].row.proposed, &forming->set);
+	    && !nodebits_equal(&t->peer[slot].row.proposed, &t->forming->set);
 }
 
 /* When a member of the ring, or of the forming ring, gathers again, this node must gather, too. */
 static bool
 gathers_again(struct totem *t, uint32_t slot)
 {
-	const struct ring *forming = totem_forming(t);
 	const struct row *row = &t->peer[slot].row;
-	const uint8_t i = circuit_index(forming, slot);
+	const uint8_t i = circuit_index(t->forming, slot);
 
 	if (row->state != TOTEM_GATHER)
 		return false;
 	if (t->state == TOTEM_OPERATIONAL)
-		return nodebits_has(&totem_installed(t)->set, slot)
+		return nodebits_has(&t->ours->set, slot)
 		    && row->epoch > t->peer[slot].committed_epoch;
-	return i != WIRE_NOBODY && (row->epoch > forming->epoch[i]
-	    || (row->epoch == forming->epoch[i] && has_changed_its_mind(t, slot)));
+	return i != WIRE_NOBODY && (row->epoch > t->forming->epoch[i]
+	    || (row->epoch == t->forming->epoch[i] && has_changed_its_mind(t, slot)));
 }
 
 /* Is a member of this ring in a later ring without this node? */
@@ -59,9 +56,8 @@ excluded(struct totem *t, uint32_t slot)
 {
 	const struct row *row = &t->peer[slot].row;
 
-	return row->state == TOTEM_OPERATIONAL && nodebits_has(&totem_installed(t)->set, slot)
-	    && row->ring.seq > totem_installed(t)->id.seq
-	    && !nodebits_has(&row->ring_members, SELF);
+	return row->state == TOTEM_OPERATIONAL && nodebits_has(&t->ours->set, slot)
+	    && row->ring.seq > t->ours->id.seq && !nodebits_has(&row->ring_members, SELF);
 }
 
 /* A node that was given up has sent a JOIN or BEACON, so it lives.  A member of the ring counts
@@ -78,7 +74,7 @@ shows_life(const struct totem *t, uint32_t slot)
 
 	return !peer_is_ignored(t, slot) && !nodebits_has(&t->removed, slot)
 	    && ((peer->row.epoch > peer->committed_epoch && hears)
-	    || !nodebits_has(&t->ring[t->installed].set, slot));
+	    || !nodebits_has(&t->ours->set, slot));
 }
 
 /* Takes over the verdicts and the newcomer of a member that collects.  Returns false if they are
@@ -111,17 +107,16 @@ change_adopt(struct totem *t, const struct wire_status *status)
 static bool
 collect_on_status(struct totem *t, uint32_t slot, const struct wire_status *status)
 {
-	const struct ring *ring = totem_installed(t);
 	const struct row *row = &t->peer[slot].row;
 
-	if (!nodebits_has(&ring->set, slot))
+	if (!nodebits_has(&t->ours->set, slot))
 		return row->state != TOTEM_GATHER || row->unready
 		    || nodebits_has(&t->gather.foreign, slot);
 	if (row->epoch <= t->peer[slot].committed_epoch
 	    || (!row->collects && nodebits_has(&t->removed, slot)))
 		return true;
 	return row->collects && t->peer[slot].given_up == TOTEM_CAUSE_NONE
-	    && wire_ring_id_equal(&row->ring, &ring->id) && change_adopt(t, status);
+	    && wire_ring_id_equal(&row->ring, &t->ours->id) && change_adopt(t, status);
 }
 
 /* A changed JOIN of ours is about to be sent.  Among many nodes it saves much time to look at all
@@ -160,13 +155,13 @@ gather_on_status(struct totem *t, uint32_t slot, const struct wire_header *heade
 	if (gathered) {
 		stuck_adopt(t, slot);
 		/* A member that comes late does not know yet who hears it. */
-		if (before.epoch != peer->row.epoch && nodebits_has(&totem_installed(t)->set, slot))
+		if (before.epoch != peer->row.epoch && nodebits_has(&t->ours->set, slot))
 			peer->awaited_ns = t->now_ns;
 	} else if (gathers_again(t, slot) || (!operational && went_elsewhere(t, slot))) {
 		gather_begin(t, TOTEM_CAUSE_JOIN, peer->node_id);
 	} else if (operational && excluded(t, slot)) {
 		gather_begin(t, TOTEM_CAUSE_EXCLUDED, peer->node_id);
-	} else if (operational && !nodebits_has(&totem_installed(t)->set, slot)) {
+	} else if (operational && !nodebits_has(&t->ours->set, slot)) {
 		merge_consider(t, slot);
 	}
 	if (t->state == TOTEM_GATHER && t->gather.collects && !collect_on_status(t, slot, status))

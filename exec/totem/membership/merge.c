@@ -63,7 +63,7 @@ merge_beacon_timer(struct totem *t)
 	if (t->config.learn_peers)
 		beacon_send(t, NULL);
 	for (uint32_t slot = 1; slot < t->peer_count && !t->config.learn_peers; slot++) {
-		if (nodebits_has(&totem_installed(t)->set, slot))
+		if (nodebits_has(&t->ours->set, slot))
 			continue;
 		outside = true;
 		if (beacon_due(t, slot))
@@ -86,13 +86,13 @@ fits(struct totem *t, uint32_t slot, struct nodebits others)
 struct nodebits
 merge_candidates(struct totem *t)
 {
-	struct nodebits living = totem_installed(t)->set, fitting = { { 0, 0 } }, set = fitting;
+	struct nodebits living = t->ours->set, fitting = { { 0, 0 } }, set = fitting;
 
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (t->peer[slot].given_up != TOTEM_CAUSE_NONE)
 			nodebits_remove(&living, slot);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
-		if (!nodebits_has(&totem_installed(t)->set, slot) && fits(t, slot, living))
+		if (!nodebits_has(&t->ours->set, slot) && fits(t, slot, living))
 			nodebits_add(&fitting, slot);
 	for (uint32_t slot = 1; slot < t->peer_count; slot++)
 		if (nodebits_has(&fitting, slot)
@@ -134,11 +134,11 @@ merge_consider(struct totem *t, uint32_t slot)
 	if (row->state == TOTEM_OPERATIONAL) {
 		if (row->ring_unknown)
 			return;
-		foreign = nodebits_minus(row->ring_members, totem_installed(t)->set);
+		foreign = nodebits_minus(row->ring_members, t->ours->set);
 	}
 	nodebits_add(&foreign, slot);
 	for (uint32_t other = 1; other < t->peer_count; other++)
-		if (nodebits_has(&foreign, other) && !fits(t, other, totem_installed(t)->set))
+		if (nodebits_has(&foreign, other) && !fits(t, other, t->ours->set))
 			return;
 	t->gather.foreign = foreign;
 	gather_begin(t, TOTEM_CAUSE_MERGE, t->peer[slot].node_id);

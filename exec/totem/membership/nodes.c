@@ -29,16 +29,6 @@ bit_move(struct nodebits *set, uint32_t from, uint32_t to)
 		nodebits_add(set, to);
 }
 
-static void
-ring_bits_move(struct ring *ring, uint32_t from, uint32_t to)
-{
-	bit_move(&ring->set, from, to);
-	bit_move(&ring->obliged, from, to);
-	for (size_t i = 0; i < ring->member_count; i++)
-		if (ring->slot[i] == from)
-			ring->slot[i] = to;
-}
-
 /* Every set of slots in `struct totem` must be here. */
 static void
 bits_move(struct totem *t, uint32_t from, uint32_t to)
@@ -46,8 +36,13 @@ bits_move(struct totem *t, uint32_t from, uint32_t to)
 	for (size_t i = 0; i < t->peer_count; i++)
 		for (size_t k = 0; k < ROW_SETS; k++)
 			bit_move(&t->peer[i].row.sets[k], from, to);
-	ring_bits_move(&t->ring[0], from, to);
-	ring_bits_move(&t->ring[1], from, to);
+	for (struct ring *ring = t->ring; ring < t->ring + 2; ring++) {
+		bit_move(&ring->set, from, to);
+		bit_move(&ring->obliged, from, to);
+		for (size_t i = 0; i < ring->member_count; i++)
+			if (ring->slot[i] == from)
+				ring->slot[i] = to;
+	}
 	bit_move(&t->gather.proposal, from, to);
 	bit_move(&t->gather.expected, from, to);
 	bit_move(&t->gather.mates, from, to);
@@ -171,7 +166,7 @@ nodes_add(struct totem *t)
 static void
 nodes_expel(struct totem *t)
 {
-	const struct nodebits members = totem_installed(t)->set;
+	const struct nodebits members = t->ours->set;
 
 	if (t->state != TOTEM_OPERATIONAL)
 		return;		/* the next installation arms the timer again */

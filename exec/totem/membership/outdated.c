@@ -22,7 +22,7 @@
 static uint64_t
 ring_version(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
+	const struct ring *ring = t->ours;
 	uint64_t version = t->peer[SELF].version;
 
 	for (size_t i = 0; i < ring->member_count && version != 0; i++)
@@ -35,11 +35,10 @@ ring_version(const struct totem *t)
 static uint16_t
 weight(const struct totem *t)
 {
-	const struct ring *ring = &t->ring[t->installed];
 	uint32_t sum = (t->quorum == TOTEM_QUORATE ? WEIGHT_QUORATE : 0) + t->had_company;
 
-	for (size_t i = 0; i < ring->member_count; i++)
-		sum += t->peer[ring->slot[i]].lease.until_ns > t->now_ns ? 2 : 0;
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		sum += t->peer[t->ours->slot[i]].lease.until_ns > t->now_ns ? 2 : 0;
 	return totem_newer_version(t) != 0 ? 0 : (uint16_t) sum;
 }
 
@@ -158,11 +157,9 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 void
 outdated_installed(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
-
-	t->had_company |= ring->member_count > 1;
-	for (size_t i = 0; i < ring->member_count; i++)
-		t->peer[ring->slot[i]].mate_version = t->peer[ring->slot[i]].version;
+	t->had_company |= t->ours->member_count > 1;
+	for (size_t i = 0; i < t->ours->member_count; i++)
+		t->peer[t->ours->slot[i]].mate_version = t->peer[t->ours->slot[i]].version;
 }
 
 void

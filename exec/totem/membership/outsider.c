@@ -10,7 +10,7 @@ bool
 peer_has_stronger_ring(const struct totem *t, uint32_t slot)
 {
 	const struct row *its = &t->peer[slot].row;
-	struct nodebits ours = t->ring[t->installed].set, theirs = { { 0, 0 } };
+	struct nodebits ours = t->ours->set, theirs = { { 0, 0 } };
 
 	nodebits_add(&ours, SELF);
 	for (uint32_t i = 1; i < t->peer_count; i++) {
@@ -39,7 +39,7 @@ is_still_sick(const struct totem *t, uint32_t slot)
 	if (answers->points > ANSWERS_GAP_POINTS && t->now_ns >= answers->sound_ns + OUTSIDE_NS)
 		return true;
 	/* No rotation with this node could end a stall of our ring. */
-	if (answers->steady_ns >= slow_rotation_ns(t) && t->ring[t->installed].member_count > 1)
+	if (answers->steady_ns >= slow_rotation_ns(t) && t->ours->member_count > 1)
 		return true;
 	if (cause_is_blame(peer->given_up) && answers->trip_ns > QUICK_NS)
 		return true;
@@ -61,7 +61,7 @@ peer_is_ignored(const struct totem *t, uint32_t slot)
 	/* A quarantine for another cause than a stall holds whatever the votes are. */
 	if (is_apart && !is_blamed)
 		return true;
-	if (nodebits_has(&t->ring[t->installed].set, slot) && !is_blamed)
+	if (nodebits_has(&t->ours->set, slot) && !is_blamed)
 		return false;
 	is_late = stall_is_over_for(t, slot);
 	if (!is_apart && !is_late && !is_still_sick(t, slot))

@@ -24,9 +24,8 @@
 uint64_t
 recovery_token_wait_ns(struct totem *t)
 {
-	const struct ring *ring = totem_forming(t);
 	const uint64_t most_ns = ns_later(t->timing.token_ns, t->timing.silence_ns);
-	uint64_t wait_ns = distance_wait_ns(t, &ring->set, ring->member_count / 2 + 2,
+	uint64_t wait_ns = distance_wait_ns(t, &t->forming->set, t->forming->member_count / 2 + 2,
 	    RECOVERY_TOKEN_NS);
 
 	for (uint32_t i = 1; i < t->gather.slow_recoveries && wait_ns < most_ns; i++)
@@ -38,7 +37,7 @@ recovery_token_wait_ns(struct totem *t)
 void
 recovery_abandoned(struct totem *t)
 {
-	store_reset(&totem_forming(t)->store, 0);
+	store_reset(&t->forming->store, 0);
 	if (t->now_ns - t->recovery.since_ns >= RECOVERY_TOKEN_NS / 2)
 		t->gather.slow_recoveries++;
 }
@@ -47,9 +46,9 @@ static void
 group_fill(struct totem *t, const struct wire_commit *info)
 {
 	struct recovery *recovery = &t->recovery;
-	const uint8_t mine = info->member[totem_forming(t)->my_index].group;
+	const uint8_t mine = info->member[t->forming->my_index].group;
 
-	recovery->has_group = mine != 0xff && !wire_ring_id_none(&totem_installed(t)->id);
+	recovery->has_group = mine != 0xff && !wire_ring_id_none(&t->ours->id);
 	if (!recovery->has_group)
 		return;
 	for (size_t i = 0; i < info->member_count; i++) {
@@ -58,7 +57,7 @@ group_fill(struct totem *t, const struct wire_commit *info)
 
 		if (m->group != mine)
 			continue;
-		nodebits_add(&recovery->transitional, totem_forming(t)->slot[i]);
+		nodebits_add(&recovery->transitional, t->forming->slot[i]);
 		if (first || seq_lt(m->aru, recovery->low)) {
 			recovery->low = m->aru;
 			recovery->laggard = m->node_id;
@@ -72,10 +71,9 @@ group_fill(struct totem *t, const struct wire_commit *info)
 	 * a member that claims something else. */
 	if (recovery->high - recovery->low > TOTEM_BACKLOG_FRAMES)
 		recovery->high = recovery->low + TOTEM_BACKLOG_FRAMES;
-	if (recovery->max_aru - recovery->low < LAG_FRAMES || totem_installed(t)->term == 0)
+	if (recovery->max_aru - recovery->low < LAG_FRAMES || t->ours->term == 0)
 		recovery->laggard = 0;
-	recovery->is_last_term = !totem_installed(t)->has_terms
-	    || info->group[mine].vetoes == WIRE_VETOES;
+	recovery->is_last_term = !t->ours->has_terms || info->group[mine].vetoes == WIRE_VETOES;
 	recovery->safe_max = info->group[mine].safe;
 	for (size_t i = 0; i < info->group[mine].obliged_count; i++) {
 		uint32_t slot = peer_slot(t, info->group[mine].obliged[i]);
@@ -89,7 +87,7 @@ void
 recovery_begin(struct totem *t, const struct wire_commit *info)
 {
 	struct recovery *recovery = &t->recovery;
-	struct ring *ring = totem_forming(t);
+	struct ring *ring = t->forming;
 
 	memset(recovery, 0, sizeof *recovery);
 	recovery->info = *info;
@@ -123,18 +121,16 @@ static bool
 responsible(struct totem *t, uint32_t seq)
 {
 	const struct recovery *recovery = &t->recovery;
-	const struct ring *ring = totem_forming(t);
 	const uint32_t at = seq - recovery->low - 1;
 
-	if (!store_has(&totem_installed(t)->store, seq)
-	    || (at < TOTEM_STORE_FRAMES_MAX && recovery->seen[at]))
+	if (!store_has(&t->ours->store, seq) || (at < TOTEM_STORE_FRAMES_MAX && recovery->seen[at]))
 		return false;
 	if (seq_lt(recovery->max_aru, seq))
 		return true;	/* we do not know who else has it */
 	for (size_t i = 0; i < recovery->info.member_count; i++)
-		if (nodebits_has(&recovery->transitional, ring->slot[i])
+		if (nodebits_has(&recovery->transitional, t->forming->slot[i])
 		    && seq_le(seq, recovery->info.member[i].aru))
-			return ring->slot[i] == SELF;
+			return t->forming->slot[i] == SELF;
 	return false;
 }
 
@@ -144,7 +140,7 @@ void
 recovery_fill_queue(struct totem *t)
 {
 	struct recovery *recovery = &t->recovery;
-	const struct ring *old = totem_installed(t);
+	const struct ring *old = t->ours;
 	const struct totem_ring_id id = circuit_id(old);
 	const uint32_t shared_max = recovery->shared + (queue_empty(&t->queue[CLASS_RECOVERED])
 	    ? 2 * recovery->shared + SHARED_FRAMES : 0);
@@ -183,7 +179,7 @@ recovery_done_here(struct totem *t)
 void
 recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 {
-	struct ring *old = totem_installed(t);
+	struct ring *old = t->ours;
 	const struct totem_ring_id id = circuit_id(old);
 	const size_t frame_len = TOTEM_HEADER_BYTES + len;
 	struct wire_data old_frame;
@@ -218,7 +214,7 @@ recovery_on_message(struct totem *t, const uint8_t *data, size_t len)
 void
 recovery_oblige(struct totem *t)
 {
-	struct ring *old = totem_installed(t);
+	struct ring *old = t->ours;
 
 	if (!t->recovery.has_group)
 		return;
@@ -229,7 +225,7 @@ recovery_oblige(struct totem *t)
 		old->line = t->recovery.max_aru;
 	/* The group's earlier obligations become ours as well, because only now do we have the
 	 * frames that they need. */
-	totem_installed(t)->obliged = nodebits_or(totem_installed(t)->obliged,
+	t->ours->obliged = nodebits_or(t->ours->obliged,
 	    nodebits_or(t->recovery.transitional, t->recovery.obliged));
 }
 
@@ -237,11 +233,14 @@ void
 recovery_install(struct totem *t)
 {
 	struct recovery *recovery = &t->recovery;
+	struct ring *next = t->forming;
 
 	cs_assert(t->state == TOTEM_RECOVERY && recovery->phase == INSTALL_NONE);
 	recovery->phase = recovery->has_group ? INSTALL_OLD_REGULAR : INSTALL_REGULAR;
 	t->installed = 1 - t->installed;
-	totem_enter(t, TOTEM_OPERATIONAL, TOTEM_CAUSE_RECOVERED, totem_installed(t)->id.rep);
+	t->forming = t->ours;
+	t->ours = next;
+	totem_enter(t, TOTEM_OPERATIONAL, TOTEM_CAUSE_RECOVERED, t->ours->id.rep);
 	t->app_open = false;
 	memset(&t->gather.accused, 0, sizeof t->gather.accused);
 	queue_restart(&t->queue[CLASS_SYNC]);
@@ -250,7 +249,7 @@ recovery_install(struct totem *t)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		/* Nodes outside the ring keep their entry, because a ring without them may be one
 		 * of many attempts. */
-		if (!nodebits_has(&totem_installed(t)->set, slot))
+		if (!nodebits_has(&t->ours->set, slot))
 			continue;
 		t->peer[slot].unanswered_ns = 0;
 		detector_begin(t, slot);
@@ -262,7 +261,7 @@ recovery_install(struct totem *t)
 	stall_on_install(t);
 	outdated_installed(t);
 	health_begin(t);
-	if (totem_installed(t)->member_count > 1)
+	if (t->ours->member_count > 1)
 		t->timer[TIMER_TOKEN_LOSS] = t->now_ns + detector_token_wait_ns(t);
 	else
 		t->timer[TIMER_TOKEN_LOSS] = NEVER;

@@ -22,7 +22,7 @@ segments_send(struct totem *t, enum wire_type type, size_t len, const uint32_t *
 
 	for (uint8_t i = 0; i < segments; i++) {
 		const size_t at = i * full;
-		const struct wire_segment segment = { totem_forming(t)->id, i, segments,
+		const struct wire_segment segment = { t->forming->id, i, segments,
 			t->commit.blob + at, len - at < full ? len - at : full };
 		struct control control = send_begin(t, type, HEAD_BYTES + full);
 

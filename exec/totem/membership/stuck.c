@@ -147,15 +147,6 @@ stuck_watch(struct totem *t, const struct ring *ring, const struct wire_token *t
 	cs_assert(t->state == TOTEM_GATHER);
 }
 
-/* Leave the accuser, because its frames do not reach this node either. */
-static void
-part(struct totem *t, uint32_t accuser)
-{
-	totem_notify(t, TOTEM_NOTICE_PARTED, t->peer[accuser].node_id,
-	    peer_quarantine(t, accuser));
-	gather_soon(t);
-}
-
 /* A member of the old ring says in its JOIN which members it accuses.  It noticed first and ended
  * the ring.  This node gives these members up too, once for each of them, because the JOIN may
  * still be repeated when their quarantine has ended.  If the frame did not reach this node either,
@@ -175,11 +166,13 @@ stuck_adopt(struct totem *t, uint32_t from)
 	for (uint32_t slot = 1; slot < t->peer_count; slot++) {
 		if (!nodebits_has(&row->accused, slot) || !nodebits_has(mates, slot))
 			continue;
-		if (t->order.stuck_lacks) {
-			if (t->now_ns >= t->peer[from].quarantine_until_ns)
-				part(t, from);
-		} else if (!nodebits_has(&t->gather.accused, slot)) {
-			give_up(t, slot);
+		if (!t->order.stuck_lacks) {
+			if (!nodebits_has(&t->gather.accused, slot))
+				give_up(t, slot);
+		} else if (t->now_ns >= t->peer[from].quarantine_until_ns) {
+			totem_notify(t, TOTEM_NOTICE_PARTED, t->peer[from].node_id,
+			    peer_quarantine(t, from));
+			gather_soon(t);
 		}
 	}
 }

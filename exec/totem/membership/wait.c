@@ -67,7 +67,7 @@ wait_renew(struct totem *t, struct nodebits set)
 static bool
 is_most_of_ring(const struct totem *t, struct nodebits set)
 {
-	const struct nodebits ring = t->ring[t->installed].set;
+	const struct nodebits ring = t->ours->set;
 
 	return 2 * peers_votes(t, nodebits_and(set, ring)) > peers_votes(t, ring);
 }
@@ -75,8 +75,7 @@ is_most_of_ring(const struct totem *t, struct nodebits set)
 static bool
 is_in_later_ring(const struct totem *t, const struct row *row)
 {
-	return row->ring.seq > t->ring[t->installed].id.seq
-	    && !nodebits_has(&row->ring_members, SELF);
+	return row->ring.seq > t->ours->id.seq && !nodebits_has(&row->ring_members, SELF);
 }
 
 /* A ring has nothing to lose if it has no quorum, or if most of it has restarted or gone on without
@@ -90,7 +89,7 @@ wait_yields(const struct totem *t)
 		const struct row *row = &t->peer[slot].row;
 
 		if (!nodebits_has(&t->gather.proposal, slot)
-		    || wire_ring_id_equal(&row->ring, &t->ring[t->installed].id))
+		    || wire_ring_id_equal(&row->ring, &t->ours->id))
 			continue;
 		if (t->quorum == TOTEM_INQUORATE)
 			return true;
@@ -117,7 +116,7 @@ verdicts_weigh(const struct totem *t, uint32_t slot)
 		const struct row *row = &t->peer[i].row;
 
 		if (!nodebits_has(&t->gather.proposal, i) || !nodebits_has(&row->given_up, slot)
-		    || !nodebits_has(&t->ring[t->installed].set, i))
+		    || !nodebits_has(&t->ours->set, i))
 			continue;
 		nodebits_add(&judges, i);
 		if (peer_is_sound(t, i) && !answers_are_worse(&t->peer[i].paths.answers,
@@ -138,7 +137,7 @@ facts_of(const struct totem *t, uint32_t slot, bool yields)
 
 	if (peer->given_up != TOTEM_CAUSE_NONE || peer_is_ignored(t, slot))
 		return FACT_GONE;
-	if (!nodebits_has(&t->ring[t->installed].set, slot) || peer->row.unready)
+	if (!nodebits_has(&t->ours->set, slot) || peer->row.unready)
 		return peer->refused ? FACT_GONE
 		    : joined | (nodebits_has(&t->gather.foreign, slot) ? FACT_INVITED : 0);
 	if (yields || outdated_keeps_apart(t, slot) || report_keeps_apart(t, slot)

@@ -98,6 +98,8 @@ wire_open(const uint8_t *frame, size_t len, bool sealed, struct wire_header *ret
 	if (header.sender == 0 || header.incarnation == 0 || (hop != 0 && (length == 0
 	    || hop == (WIRE_FLAG_RELAY | WIRE_FLAG_BRIDGED) || header.type == WIRE_NOTICE)))
 		return TOTEM_DROP_MALFORMED;
+	header.body = in.at;
+	header.len = in.left;
 	*ret_header = header;
 	return TOTEM_ACCEPTED;
 }
@@ -316,12 +318,10 @@ commit_pass(struct pass p, struct wire_commit *commit)
 	for (size_t i = 0; i < commit->member_count && i < TOTEM_NODES_MAX; i++) {
 		struct wire_commit_member *m = &commit->member[i];
 
-		if (!commit->packed)
-			member_pass(p, m);
-		else if (p.out != NULL)
-			wire_packed_put(p.out, m, i == 0 ? &no_member : m - 1);
+		if (commit->packed)
+			wire_packed_pass(p.out, p.in, m, i == 0 ? &no_member : m - 1);
 		else
-			*m = wire_packed_get(p.in, i == 0 ? &no_member : m - 1);
+			member_pass(p, m);
 	}
 	for (size_t i = 0; i < commit->group_count && i < TOTEM_NODES_MAX; i++) {
 		ring_id_pass(p, &commit->group[i].ring);

@@ -91,6 +91,8 @@ struct wire_header {
 	uint64_t incarnation;
 	uint64_t counter;
 	bool sealed;		/* the host authenticates whole frames: there is no checksum */
+	const uint8_t *body;	/* wire_open() sets these two */
+	size_t len;
 };
 
 enum wire_chunk_flag {
@@ -302,9 +304,8 @@ void wire_status_put(struct buf_writer *out, const struct wire_status *status);
 bool wire_status_get(const uint8_t *body, size_t len, struct wire_status *status);
 void wire_commit_put(struct buf_writer *out, struct wire_commit *commit);	/* unchanged */
 bool wire_commit_get(const uint8_t *data, size_t len, struct wire_commit *commit);
-void wire_packed_put(struct buf_writer *out, const struct wire_commit_member *m,
-    const struct wire_commit_member *before);
-struct wire_commit_member wire_packed_get(struct buf_reader *in,
+/* Encodes the member if `in` is NULL, and decodes it if `out` is. */
+void wire_packed_pass(struct buf_writer *out, struct buf_reader *in, struct wire_commit_member *m,
     const struct wire_commit_member *before);
 void wire_ack_put(struct buf_writer *out, const struct wire_ack *ack);
 bool wire_ack_get(const uint8_t *body, size_t len, struct wire_ack *ack);

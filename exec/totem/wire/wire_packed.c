@@ -32,35 +32,28 @@ step_get(struct buf_reader *in)
 }
 
 void
-wire_packed_put(struct buf_writer *out, const struct wire_commit_member *m,
+wire_packed_pass(struct buf_writer *out, struct buf_reader *in, struct wire_commit_member *m,
     const struct wire_commit_member *before)
 {
-	const uint64_t step[FIELD_COUNT] = { (uint64_t) m->node_id - before->node_id - 1,
+	uint64_t step[FIELD_COUNT] = { (uint64_t) m->node_id - before->node_id - 1,
 		m->epoch - before->epoch, (uint64_t) m->group - before->group,
 		(uint64_t) m->aru - before->aru, (uint64_t) m->high - before->high };
-	uint8_t mask = 0;
+	uint8_t mask = in != NULL ? buf_get_u8(in) : 0;
 
-	for (enum field i = 0; i < FIELD_COUNT; i++)
+	for (enum field i = 0; i < FIELD_COUNT && out != NULL; i++)
 		mask |= (uint8_t) ((step[i] != 0) << i);
-	buf_put_u8(out, mask);
+	if (out != NULL)
+		buf_put_u8(out, mask);
 	for (enum field i = 0; i < FIELD_COUNT; i++)
-		if (step[i] != 0)
+		if ((mask >> i & 1) == 0)
+			step[i] = 0;
+		else if (out != NULL)
 			step_put(out, step[i]);
-}
-
-struct wire_commit_member
-wire_packed_get(struct buf_reader *in, const struct wire_commit_member *before)
-{
-	const uint8_t mask = buf_get_u8(in);
-	uint64_t step[FIELD_COUNT];
-
-	for (enum field i = 0; i < FIELD_COUNT; i++)
-		step[i] = (mask >> i & 1) != 0 ? step_get(in) : 0;
-	return (struct wire_commit_member) {
-		.node_id = (uint32_t) (before->node_id + step[NODE_ID] + 1),
-		.epoch = before->epoch + step[EPOCH],
-		.group = (uint8_t) (before->group + step[GROUP]),
-		.aru = (uint32_t) (before->aru + step[ARU]),
-		.high = (uint32_t) (before->high + step[HIGH]),
-	};
+		else
+			step[i] = step_get(in);
+	m->node_id = (uint32_t) (before->node_id + step[NODE_ID] + 1);
+	m->epoch = before->epoch + step[EPOCH];
+	m->group = (uint8_t) (before->group + step[GROUP]);
+	m->aru = (uint32_t) (before->aru + step[ARU]);
+	m->high = (uint32_t) (before->high + step[HIGH]);
 }
