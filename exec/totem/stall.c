@@ -422,7 +422,10 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	if (t->now_ns >= peer->asked_ns + probing_ns(t) / 2 && grade == GRADE_SILENT)
 		return false;
 	side.since_ns = deadline_ns(t, slot);
-	if (grade != GRADE_SLOW)
+	/* D5.  The next ring would wait for our promise, while this one still delivers slowly. */
+	if (grade == GRADE_SLOW)
+		side.since_ns = ns_later(side.since_ns, peer->lease.given_ns);
+	else
 		side.since_ns = ns_sooner(side.since_ns, told_deadline_ns(t, slot));
 	if (grade == GRADE_SILENT)
 		side.since_ns = ns_later(side.since_ns, peer_due_ns(t, slot));
