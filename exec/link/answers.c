@@ -24,6 +24,8 @@
 #define LOSSY_GAPS		4
 #define LOSSY_POINTS		48u
 #define LOSSY_ANSWERS		24u	/* in a row that leave points */
+#define ALONE_COUNT		8u	/* of 64, and so many times more than any other */
+#define QUEUED_NS		(10 * MS_NS)
 
 void
 answers_ask(const struct routing *r, struct answers *a)
@@ -163,15 +165,6 @@ answers_score(const struct routing *r, struct answers *a, uint64_t number, uint6
 	}
 }
 
-/* What an earlier daemon has not answered does not count, but its network may still be bad. */
-void
-answers_restart(const struct routing *r, struct answers *a)
-{
-	a->answered = a->asked;
-	a->sound_ns = r->now_ns;
-	a->cost_ns = a->trip_until_ns = 0;
-}
-
 /* How many of ANSWERS_KEPT questions the peer loses, unless it only had a few outages.  Those to a
  * far peer may all be under way, and then only the gaps between its answers tell. */
 static uint32_t
@@ -223,6 +216,31 @@ bool
 answers_are_scarce(const struct answers *a)
 {
 	return a->points > 0 || answers_lost(a, 0xffff) >= 6 || answers_lack(a, ANSWERS_KEPT / 4);
+}
+
+/* A node that was given up is not probed for a while, so its record may be old. */
+bool
+answers_stay_lossy(const struct routing *r, const struct answers *a)
+{
+	const uint64_t recent = answers_since(a, r->now_ns - ns_sooner(r->now_ns, 2 * SEC_NS));
+
+	return a->is_lossy && answers_lack(a, ANSWERS_KEPT / 2 + 1)
+	    && answers_lost(a, recent) > 1 + (uint32_t) __builtin_popcountll(recent) / 3;
+}
+
+/* For the bypass, which cannot wait for a grade.  It does not help against a full queue, which
+ * shows in late answers. */
+bool
+answers_lose_alone(const struct routing *r, const struct answers *a, bool is_urgent)
+{
+	const uint32_t lost = answers_lost(a, UINT64_MAX);
+
+	for (size_t i = 0; i < r->member_count; i++)
+		if (&r->member[i]->answers != a && lost < ALONE_COUNT
+		    * (uint32_t) __builtin_popcountll(r->member[i]->answers.missed >> 1))
+			return false;
+	return a->delay_ns <= QUEUED_NS + 2 * r->common_ns && answers_lost(a, LAST_ASKED) > 0
+	    && lost >= ALONE_COUNT >> is_urgent;
 }
 
 bool

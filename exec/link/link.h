@@ -23,6 +23,7 @@
 #define ANSWER_POINTS		3u	/* that an answer removes */
 #define ANSWERS_GAP_POINTS 12u	/* for one outage at most */
 #define ANSWERS_KEPT	64u
+#define LAST_ASKED	0xffu	/* the questions that show whether a loss goes on */
 
 struct wire_path {		/* the answer repeats the probe, without its padding */
 	uint32_t nonce, round, sent_us;
@@ -210,7 +211,6 @@ route_links(const struct routing *r, const struct paths *paths)
 
 /* answers.c */
 void answers_score(const struct routing *r, struct answers *a, uint64_t number, uint64_t sent_ns);
-void answers_restart(const struct routing *r, struct answers *a);
 void answers_distrust(struct answers *a);	/* the peer is lossy until it proves otherwise */
 /* Losses before `since_ns` make no peer shaky.  `is_overdue`: a sound answer should have come. */
 enum grade answers_grade(const struct answers *a, uint64_t since_ns, bool is_overdue);
@@ -222,6 +222,8 @@ bool answers_are_few(const struct answers *a);
 bool answers_stand_out(const struct answers *a, const struct answers *beside, enum grade grade);
 bool answers_are_worse(const struct answers *a, const struct answers *than);
 bool answers_are_scarce(const struct answers *a);
+bool answers_stay_lossy(const struct routing *r, const struct answers *a);
+bool answers_lose_alone(const struct routing *r, const struct answers *a, bool is_urgent);
 void answers_ask(const struct routing *r, struct answers *a);
 void answers_take(struct routing *r, struct answers *a, uint32_t sent_us);
 uint64_t answers_since(const struct answers *a, uint64_t from_ns);	/* a set of questions */
@@ -241,7 +243,7 @@ bool paths_doubt(const struct routing *r, struct paths *paths, bool of_size);
 
 /* path.c */
 void paths_begin(struct paths *paths);		/* the peer is a new member */
-void paths_restart(struct paths *paths);	/* it has a new incarnation */
+void paths_restart(const struct routing *r, struct paths *paths);	/* a new incarnation */
 /* Turns the probe into its answer.  Returns false if it gets none. */
 bool paths_on_probe(const struct routing *r, struct paths *paths, struct wire_path *probe,
     struct path_news *news);

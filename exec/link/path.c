@@ -42,9 +42,13 @@ paths_begin(struct paths *paths)
 	paths->closed = 0;
 }
 
+/* What an earlier daemon has not answered does not count, but its network may still be bad. */
 void
-paths_restart(struct paths *paths)
+paths_restart(const struct routing *r, struct paths *paths)
 {
+	paths->answers.answered = paths->answers.asked;
+	paths->answers.sound_ns = r->now_ns;
+	paths->answers.cost_ns = paths->answers.trip_until_ns = 0;
 	memset(&paths->distance, 0, sizeof paths->distance);
 	memset(paths->arrived, 0, sizeof paths->arrived);
 	memset(paths->copy, 0, sizeof paths->copy);

@@ -94,7 +94,7 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	peer->other_incarnation = 0;
 	peer->quarantine_until_ns = peer->quarantine_ns = 0;
 	peer->unanswered_ns = peer->withheld.lease_ns = 0;
-	answers_restart(&t->routing, &peer->paths.answers);
+	paths_restart(&t->routing, &peer->paths);
 	peer->has_leases = peer->ended = peer->is_said_ended = false;
 	peer->version = peer->version_ns = peer->mate_version = 0;
 	peer->lease.wish_ns = peer->lease.due_ns = 0;
@@ -103,7 +103,6 @@ adopt_incarnation(struct totem *t, uint32_t slot, uint64_t incarnation)
 	lease_begin(t, slot);
 	standing_set(t, slot, STANDING_GOOD, BY_RESTART);
 	peer->told_until_ns = 0;
-	paths_restart(&peer->paths);
 	if (nodebits_has(&t->ours->set, slot)
 	    || (t->state != TOTEM_OPERATIONAL && nodebits_has(&t->forming->set, slot)))
 		detector_condemn(t, slot, TOTEM_CAUSE_RESTARTED);

@@ -49,10 +49,6 @@ void totem_members_route(struct totem *t);	/* the current ring or its slots have
 struct totem_output *send_output(struct totem *t, enum totem_output_kind kind);	/* or `lost` */
 struct totem_output *totem_notify(struct totem *t, enum totem_notice notice, uint32_t node,
     uint64_t value);
-struct ring *totem_installed(struct totem *t);
-/* Returns the ring whose token we handle now: in RECOVERY the one that is being formed, otherwise
- * the installed one. */
-struct ring *totem_current(struct totem *t);
 
 /* admit.c */
 /* Whether the current datagram comes from that node's address in the list. */

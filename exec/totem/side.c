@@ -122,7 +122,7 @@ could_have_quorum(const struct totem *t, struct side side)
 		breaks_tie |= t->stall.tie_node == t->peer[slot].node_id;
 	}
 	/* The sick node may have most votes itself, so it needs a peer where there can be one. */
-	if (votes == t->peer[SELF].votes && t->ring[t->installed].member_count > 2)
+	if (votes == t->peer[SELF].votes && t->ours->member_count > 2)
 		return false;
 	if (2 * votes == expected)
 		return side.may_be_half && breaks_tie

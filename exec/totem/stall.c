@@ -159,11 +159,9 @@ stall_on_install(struct totem *t)
 void
 stall_on_knock(struct totem *t, uint32_t slot)
 {
-	const struct ring *ring = totem_installed(t);
-
 	if (!peer_is_sound(t, slot))
 		return;
-	if (ring->out != WIRE_NOBODY || !members_are_at_worst(t, GRADE_SHAKY))
+	if (t->ours->out != WIRE_NOBODY || !members_are_at_worst(t, GRADE_SHAKY))
 		t->stall.knocked_until_ns = t->now_ns + 2 * t->timing.merge_ns;
 }
 
@@ -171,8 +169,7 @@ stall_on_knock(struct totem *t, uint32_t slot)
 static void
 standing_lower(struct totem *t, uint32_t slot, enum standing standing)
 {
-	const struct ring *ring = totem_installed(t);
-	const bool is_guest = ring->member_count > 1 && !nodebits_has(&ring->set, slot);
+	const bool is_guest = t->ours->member_count > 1 && !nodebits_has(&t->ours->set, slot);
 	struct peer *peer = &t->peer[slot];
 	const uint64_t from_ns = ns_later(peer_sound_ns(t, slot), t->now_ns - ns_sooner(t->now_ns,
 	    probing_ns(t)));
@@ -255,7 +252,7 @@ deadline_ns(const struct totem *t, uint32_t slot)
 void
 stall_look(struct totem *t)
 {
-	const struct ring *ring = totem_installed(t);
+	const struct ring *ring = t->ours;
 	const bool is_overloaded = t->pace.doublings > 0;
 
 	if (!t->app_open)
@@ -284,7 +281,7 @@ stall_look(struct totem *t)
 		if (!peer_is_member(t, slot) || stall_promise_ns(t, slot, length) == length)
 			continue;
 		t->stall.limits = true;
-		if (nodebits_has(&totem_current(t)->set, slot))
+		if (nodebits_has(&t->current->set, slot))
 			t->stall.blocks |= !peer_is_sound(t, slot);
 		t->stall.blames |= t->peer[slot].paths.answers.is_lossy;
 	}
@@ -367,7 +364,7 @@ stall_promise_ns(const struct totem *t, uint32_t slot, uint64_t length)
 bool
 stall_keeps_token(struct totem *t)
 {
-	return t->stall.blocks && totem_current(t)->level < TOTEM_LEVEL_DEADLINE;
+	return t->stall.blocks && t->current->level < TOTEM_LEVEL_DEADLINE;
 }
 
 /* --- D5 and D6: the verdict --- */
@@ -413,7 +410,7 @@ stall_is_blamed_on(const struct totem *t, uint32_t slot)
 	if (t->now_ns < t->stall.since_ns + FELT_NS)
 		return false;
 	/* A node that is about to join a ring does not judge its members. */
-	if (!nodebits_has(&t->ring[t->installed].set, slot) && peer_has_stronger_ring(t, slot))
+	if (!nodebits_has(&t->ours->set, slot) && peer_has_stronger_ring(t, slot))
 		return false;
 	grade = peer_grade(t, slot);
 	if (grade == GRADE_PROMPT)

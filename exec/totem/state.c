@@ -1,22 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The lowest layer: the state, the two rings, the timers, and what goes to the host.  All other
- * files may call this one, and it calls none of them.
+ * The lowest layer: the state, the time, and what goes to the host.  All other files may call this
+ * one, and it calls none of them.
  */
 #include "exec/totem/internal.h"
-
-struct ring *
-totem_installed(struct totem *t)
-{
-	return t->ours;
-}
-
-struct ring *
-totem_current(struct totem *t)
-{
-	return t->current;
-}
 
 void
 totem_trace(struct totem *t, enum totem_trace_kind kind, uint32_t node, uint64_t a, uint64_t b,

@@ -465,7 +465,6 @@ struct totem {
 	struct ring ring[2];
 	struct ring *ours, *forming;	/* these two: the installed one, and the next or last one */
 	struct ring *current;	/* whose token we handle: `forming` in RECOVERY, otherwise `ours` */
-	unsigned int installed;		/* the index of `ours` */
 	struct queue queue[CLASS_COUNT];
 	struct order order;
 	struct forward forward;

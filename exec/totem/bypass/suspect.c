@@ -11,8 +11,6 @@
 #define POLL_NS		(4 * MS_NS)
 #define SILENT_NS	(25 * MS_NS)
 #define TURN_NS		(10 * MS_NS)	/* a member that has returned may lose polls so long */
-#define LATELY		0xffu		/* the questions that show whether a loss goes on */
-#define LOSSY_COUNT	8u		/* of 64, and so many times more than any other */
 
 /* A member that answers late is not silent, and neither is one whose line still carries frames. */
 static uint64_t
@@ -25,22 +23,13 @@ silent_from_ns(const struct totem *t, const struct answers *its)
 	    + (moved_ns - polls->late_ns) / 2 + circuit_wait_ns(t, SILENT_NS, 2);
 }
 
-/* Late answers show that a full queue causes the losses.  A bypass does not help against that. */
 static bool
 is_lossy(const struct totem *t, size_t index)
 {
-	const struct answers *its = answers_of(t, index);
-	const uint32_t lost = answers_lost(its, UINT64_MAX);
-	const bool is_urgent = t->now_ns >= t->bypass.polls.late_ns
-	    + circuit_wait_ns(t, SILENT_NS, 2);
+	const uint64_t urgent_ns = t->bypass.polls.late_ns + circuit_wait_ns(t, SILENT_NS, 2);
 
-	for (size_t i = 0; i < t->ours->member_count; i++)
-		if (i != index && lost < LOSSY_COUNT
-		    * (uint32_t) __builtin_popcountll(answers_of(t, i)->missed >> 1))
-			return false;
 	return t->now_ns >= t->bypass.back_ns + circuit_wait_ns(t, TURN_NS, 4)
-	    && its->delay_ns <= TURN_NS + 2 * t->routing.common_ns
-	    && answers_lost(its, LATELY) > 0 && lost >= LOSSY_COUNT >> is_urgent;
+	    && answers_lose_alone(&t->routing, answers_of(t, index), t->now_ns >= urgent_ns);
 }
 
 /* Returns the members that have not answered since then, and the longest delay of the others. */
@@ -100,7 +89,7 @@ suspect_timer(struct totem *t)
 		return;
 	next = ring_next(t->ours);
 	before = (t->ours->my_index + t->ours->member_count - 1) % t->ours->member_count;
-	wait_ns = ns_later(circuit_wait_ns(t, answers_lost(answers_of(t, next), LATELY) > 0
+	wait_ns = ns_later(circuit_wait_ns(t, answers_lost(answers_of(t, next), LAST_ASKED) > 0
 	    ? POLL_NS / 4 : POLL_NS, 1), (t->now_ns - polls->late_ns) / 8)
 	    + ns_sooner(answers_of(t, next)->delay_ns, SEC_NS) / 4;
 	if (polls->high != t->ours->store.high)

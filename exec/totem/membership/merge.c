@@ -101,17 +101,6 @@ merge_candidates(struct totem *t)
 	return set;
 }
 
-/* A node that was given up is not probed for a while, so its record may be old. */
-static bool
-still_loses(const struct totem *t, const struct answers *answers)
-{
-	const uint64_t recent = answers_since(answers,
-	    t->now_ns - ns_sooner(t->now_ns, 2 * SEC_NS));
-
-	return answers->is_lossy && answers_lack(answers, ANSWERS_KEPT / 2 + 1)
-	    && answers_lost(answers, recent) > 1 + (uint32_t) __builtin_popcountll(recent) / 3;
-}
-
 void
 merge_consider(struct totem *t, uint32_t slot)
 {
@@ -126,7 +115,8 @@ merge_consider(struct totem *t, uint32_t slot)
 		merge_beacon_to(t, slot);	/* tells the node that we hear it */
 	if (peer_mutual(t, slot))
 		stall_on_knock(t, slot);
-	else if (still_loses(t, &t->peer[slot].paths.answers) && peer_is_ignored(t, slot))
+	else if (answers_stay_lossy(&t->routing, &t->peer[slot].paths.answers)
+	    && peer_is_ignored(t, slot))
 		totem_notify(t, TOTEM_NOTICE_LOSSY, t->peer[slot].node_id, 0);
 	if (row->state == TOTEM_COMMIT || row->state == TOTEM_RECOVERY
 	    || row->state == TOTEM_IDLE || !commit_ready(t) || circuit_is_waiting(t))

@@ -237,7 +237,6 @@ recovery_install(struct totem *t)
 
 	cs_assert(t->state == TOTEM_RECOVERY && recovery->phase == INSTALL_NONE);
 	recovery->phase = recovery->has_group ? INSTALL_OLD_REGULAR : INSTALL_REGULAR;
-	t->installed = 1 - t->installed;
 	t->forming = t->ours;
 	t->ours = next;
 	totem_enter(t, TOTEM_OPERATIONAL, TOTEM_CAUSE_RECOVERED, t->ours->id.rep);
