@@ -88,7 +88,7 @@ has_key(struct daemon *d, const char *key)
 }
 
 /* Returns for how long a node that is cut off may keep quorum after its fencing has begun.  The
- * defaults of both programs are accepted together.  corosync-setup has the same rule. */
+ * judge of corosync-setup has the same rule, and says why the default silence does not count. */
 static uint64_t
 outlives_ms(struct daemon *d)
 {
@@ -101,8 +101,8 @@ outlives_ms(struct daemon *d)
 	    || has_key(d, "totem.silence_timeout"))
 		ms = d->patience == CS_PATIENCE_ON ? long_ms : d->config.survived_ms;
 	if (!has_key(d, "quorum.witness"))
-		return ms;
-	if (kv_get(d->store, "quorum.witness_timeout", &value) == 0
+		witness_ms = 0;
+	else if (kv_get(d->store, "quorum.witness_timeout", &value) == 0
 	    && value.type == CS_VALUE_UINT32)
 		memcpy(&witness_ms, value.data, sizeof witness_ms);
 	return ms > witness_ms + SBD_LOOK_MS ? ms : witness_ms + SBD_LOOK_MS;

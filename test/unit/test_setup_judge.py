@@ -116,6 +116,11 @@ class Faults(unittest.TestCase):
         self.assertEqual(kinds((5, 10), **{"totem.token": "30000"}), ["sbd disk and silence"])
         self.assertEqual(kinds((60, 120), **{"totem.token": "30000"}), [])
 
+    def test_msgwait_must_exceed_the_watchdog_also_with_default_times(self):
+        for disk, expected in ((5, 5), ["sbd disk and watchdog"]), ((5, 6), []):
+            found = dangers(cluster(rules_of(file(3))).changed([1], disk_s=disk))
+            self.assertEqual([danger.kind for danger in found], expected)
+
     def test_patience_and_unknown_times_of_a_disk_only_warn(self):
         three = cluster(rules_of(file(3)))
         known = three.changed([1], disk_s=(5, 10))

@@ -235,8 +235,9 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
 def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     """A node that has lost the disk resets itself only a watchdog's time after its quorum ends.
 
-    The others take it for off when msgwait has passed.  They begin that wait when they have the
-    vote of a witness, or before the silence if Pacemaker fences a member.
+    If it is cut off at the time 0, it is off at silence + witness_timeout + 1 s + watchdog.  The
+    others fence it from the end of the silence on, and take it for off after msgwait.  So the
+    silence cancels out.  It counts only if a member is cut off while it is being fenced.
     """
     rules, machines = picture.rules, picture.machines.values()
     if unknown := [each.name for each in machines if each.disk_s == DISK_UNKNOWN]:
@@ -246,10 +247,11 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     if not known:
         return
     watchdog_s, msgwait_s = max(known)[0], min(each[1] for each in known)
-    # The defaults of both programs are accepted together.
+    # No msgwait covers each such second fault, so only a chosen silence must leave room for one.
     silence_ms = 0 if rules.has_usual_times else rules.silence_ms
     patience_ms = picture.patience_ms if picture.patience_ms > rules.silence_ms else 0
     for kind, cause, ms in (
+            ("watchdog", "the watchdog of sbd", SBD_LOOK_MS),
             ("witness", "witness_timeout", rules.has_witness * (rules.witness_ms + SBD_LOOK_MS)),
             ("silence", "the tolerated silence", silence_ms),
             ("patience", "the long silence of patience", patience_ms)):
