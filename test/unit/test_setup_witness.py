@@ -259,6 +259,7 @@ class Status(Case):
                 ((1, 2), "Yes", [keys(able="1"), hangs], "WARNING", "bears 0",
                  "vote to n2, because it hangs.", "only a half with n1 could"),
                 ((2,), "Yes", [keys(heirs="2", able="2", has_vote=1)], "WARNING", "has its vote"),
+                ((2,), "Yes", [keys(heirs="2", able="2", has_vote=1)], "WARNING", "replicas need"),
                 ((1,), "No", [keys(heirs="2", able="")], "CRITICAL", "belongs to node 2,",
                  "no half of these members could go on")):
             shown = self.screen(file, members, quorate, *texts)

@@ -96,7 +96,8 @@ def _device(device: Report | None) -> str:
 
 def _witness(witness: Report, has_absent: bool) -> str:
     return f"{witness['path'] or 'The one before'}; " + (
-        "this half has its vote, and quorum depends on that" if witness["has_vote"] else
+        "this half has its vote, and quorum depends on that; replicas need their own majority"
+        if witness["has_vote"] else
         "each half could go on" if witness["protects"] else
         f"only a {'complete ' * has_absent}half with "
         f"{some(witness['able']).replace(', ', ' or ')} could go on"

@@ -276,6 +276,7 @@ def _make(options: Options, run: Run) -> str:
     cluster.judge(present, present.loaded(witnessed(cluster.own)).changed(files, is_able=True))
     if managers := pacemaker.running(_hosts(files)):
         run.advice += witness_advice.with_witness(pacemaker.cib(managers[0]))
+    run.advice.append("A witness does not help replicas, which need their own majority.")
     if _works(files, path):
         return _keep(files, path, keys, present.is_proxmox, run)
     if present.is_proxmox and _named(files):
