@@ -66,6 +66,7 @@ test_sim_vc_SOURCES += test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/
 	test/sim/mixed/table.h
 mixed_calls = totem_new totem_free \
 	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.inc)
+test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info
 test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
 TESTS += test/sim/mixed.sh
 EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c

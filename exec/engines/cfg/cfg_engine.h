@@ -197,6 +197,9 @@ void cfg_reload_leave(struct cfg *cfg);
 void cfg_outdated_changed(void *instance, const struct cs_store_change *change);
 void cfg_outdated_look(struct cfg *cfg);
 
+/* cfg_witness.c */
+bool cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
+
 /* cfg_key.c */
 /* Whether the list changes the secret key, and that is not possible with these members. */
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);

@@ -34,7 +34,6 @@
 #include "exec/base/assert.h"
 #include "exec/base/hash.h"
 #include "exec/base/text.h"
-#include "exec/base/votes.h"
 #include "exec/engines/cfg/cfg_engine.h"
 
 /* A removed node stays for a moment, because its vote may be needed to change who votes.  The
@@ -295,56 +294,6 @@ late_holds(struct cfg *cfg, const char *list)
 	return true;
 }
 
-static bool
-is_member(const struct cfg *cfg, uint32_t node_id)
-{
-	for (size_t i = 0; i < cfg->member_count; i++)
-		if (cfg->member[i].node_id == node_id)
-			return true;
-	return false;
-}
-
-/* Was the witness of this list made for its nodes? */
-static bool
-witness_fits(const char *list)
-{
-	const uint64_t id = strtoull(cfg_list_value(list, VQ_KEY_WITNESS_ID), NULL, 16);
-	struct vq_voters nodes = { .count = 0 };
-	uint32_t node_id[VQ_NODES_MAX];
-	struct cfg_line line;
-
-	while (cfg_list_next(&list, &line))
-		if (line.node_id != 0 && nodes.count < VQ_NODES_MAX)
-			vq_voter_set(&nodes, line.node_id, 1);
-	for (size_t i = 0; i < nodes.count; i++)
-		node_id[i] = nodes.voter[i].node_id;
-	return witness_id_make(id, node_id, nodes.count) == id;
-}
-
-/* Only a ring with all nodes can be the first to claim a witness.  A node that is kept out only
- * follows the others.  An older version votes against a witness, because its list lacks the keys.
- */
-static bool
-witness_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
-{
-	const char *id = cfg_list_value(list, VQ_KEY_WITNESS_ID);
-	const char *used = cfg->ops->config_common(cfg->host);
-	struct cfg_line line;
-
-	if (id[0] == '\0' || is_kept_out(cfg)
-	    || (cfg_list_values_equal(id, cfg_list_value(used, VQ_KEY_WITNESS_ID))
-	    && (witness_fits(used) || !witness_fits(list))))
-		return false;
-	while (cfg_list_next(&list, &line)) {
-		if (line.node_id == 0 || is_member(cfg, line.node_id))
-			continue;
-		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
-		    PRIu32 " is absent; start it first", line.node_id);
-		return true;
-	}
-	return false;
-}
-
 /* The arguments are those of file_vote(). */
 static void
 file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
@@ -356,7 +305,8 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	char *text;
 
 	if (list == NULL || cfg_judge_new_id(used, list, own_id, why)
-	    || cfg_key_is_refused(cfg, list, why) || witness_is_refused(cfg, list, why)) {
+	    || cfg_key_is_refused(cfg, list, why)
+	    || (!is_kept_out(cfg) && cfg_witness_refuses(cfg, list, why))) {
 		cfg->ops->log(cfg->host, LOG_ERR, "The configuration stays as it is: node %" PRIu32
 		    ": %s", own_id, why);
 		cfg->reload.heard_from_ns = cfg->ops->now_ns(cfg->host) + REFUSED_NS;

@@ -8,11 +8,13 @@
  *
  * A node that is deleted from the list is switched off for a while first, as the manual demands.
  */
+#include <errno.h>
 #include <inttypes.h>
+#include <string.h>
 
 #include "exec/base/assert.h"
 #include "exec/config/config.h"
-#include "exec/services/engines.h"
+#include "exec/services/engines_internal.h"
 #include "exec/store/store.h"
 #include "test/sim/cpg/everyday.h"
 
@@ -132,6 +134,33 @@ const char *
 files_common(const void *argument)
 {
 	return ((const struct cpg_node *) argument)->common;
+}
+
+int __real_host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info);
+int __wrap_host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info);
+
+/* A simulated daemon has no links, so this tells a reload which nodes of its file are heard. */
+int
+__wrap_host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
+{
+	const struct cpg_node *node = cpg_now_acting;
+	const struct sim *sim = node->sim;
+	const struct files *files = &cpg_of(sim)->files;
+
+	if (!files->change || strcmp(host->engine.name, "cfg") != 0)
+		return __real_host_node_info(host, index, ret_info);
+	EACH_HOST(i, files->file[node->file_used].nodes & all_nodes(sim)) {
+		const uint32_t node_id = sim->host[i].node_id;
+
+		if (index-- > 0)
+			continue;
+		*ret_info = (struct cs_node_info) { .node_id = node_id,
+		    .member = (node->members >> i & 1) != 0 };
+		if (totem_hears(node->host->totem, host_clock(sim, node->host), node_id))
+			ret_info->link = CS_LINK_UP;
+		return 0;
+	}
+	return -ENOENT;
 }
 
 /* --- the administrator --- */
