@@ -131,12 +131,13 @@ verdict_find(const struct story *story, const struct incident *one, const struct
 	const struct change *c = stall->change;
 	const struct nodes blamed = nodes_or(c->lossy, c->held_up);
 	struct nodes gone = nodes_and(c->gone, one->suspects);
+	const int64_t gone_at = story_gone_time(story, stall, gone);
 
 	if (nodes_count(gone) == 0
 	    || !nodes_within(gone, nodes_or(blamed, named_find(story, stall))))
 		return;
-	if (h->condemned_at == 0 || c->ring_at < h->condemned_at) {
-		h->condemned_at = c->ring_at;
+	if (h->condemned_at == 0 || gone_at < h->condemned_at) {
+		h->condemned_at = gone_at;
 		h->settled_at = stall->to;
 	}
 	h->majority = nodes_or(h->majority, c->after);

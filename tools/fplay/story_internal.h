@@ -53,6 +53,8 @@ void story_evidence(struct story *story);
 /* The losses that remain when the other incidents are known. */
 void story_losses(struct story *story);
 void story_judge(struct story *story);
+/* When the first of these nodes was gone in this stop of delivery. */
+int64_t story_gone_time(const struct story *story, const struct fact *stall, struct nodes nodes);
 /* Finds the causes of undecided incidents: of those with suspects, or of the others. */
 void story_network(struct story *story, bool with_suspects);
 void story_sick(struct story *story);

@@ -13,17 +13,39 @@
 
 /* --- stops of delivery ----------------------------------------------------------------------- */
 
+/* One stop may span several rings, and each of them may lack other members. */
+int64_t
+story_gone_time(const struct story *story, const struct fact *stall, struct nodes nodes)
+{
+	const struct nodes gone = nodes_and(nodes, stall->change->gone);
+
+	FACTS_EACH(ring, story) {
+		/* The axis may jump between two rings, so the clock of that node decides. */
+		const int64_t at = stall->to - (stall->own - ring->own);
+
+		if (ring->kind != FACT_RING || ring->life != stall->life)
+			continue;
+		if (at < stall->change->ring_at || at > stall->to)
+			continue;
+		if (!nodes_within(gone, nodes_without(ring->change->after, ring->change->joined)))
+			return at;
+	}
+	return stall->change->ring_at;
+}
+
 static void
-stall_give(struct incident *one, struct fact *stall, unsigned int peer)
+stall_give(const struct story *story, struct incident *one, struct fact *stall, unsigned int peer)
 {
 	const struct change *c = stall->change;
 
 	if (nodes_has(&c->gone, peer)) {
+		const int64_t gone_at = story_gone_time(story, stall, nodes_of(peer));
+
 		nodes_add(&one->observers, stall->life->node);
 		nodes_add(&one->gone, peer);
 		one->told |= nodes_has(&c->closed, peer) || nodes_has(&c->restarted, peer);
-		one->excluded_at = one->excluded_at == 0 ? c->ring_at
-		    : earlier(one->excluded_at, c->ring_at);
+		one->excluded_at = one->excluded_at == 0 ? gone_at
+		    : earlier(one->excluded_at, gone_at);
 		one->settled_at = one->settled_at == 0 || stall->from < one->settled_at
 		    ? later(one->settled_at, stall->to) : one->settled_at;
 	}
@@ -61,6 +83,18 @@ pause_find(const struct story *story, const struct fact *stall, unsigned int nod
 	return NULL;
 }
 
+/* A far node notices an end late.  Until its next ring, it has the run that has ended. */
+static bool
+can_follow(const struct story *story, const struct fact *stall, const struct incident *end)
+{
+	if (end->from >= stall->from - SLACK_NS)
+		return true;
+	FACTS_EACH(ring, story)
+		if (ring->kind == FACT_RING && ring->life == stall->life && ring->to > end->from)
+			return ring->to > stall->from && stall->life->from <= end->from;
+	return false;
+}
+
 /* The end of that daemon: by its own record, or else by what it or its machine told the others. */
 static struct incident *
 end_find(struct story *story, const struct fact *stall, unsigned int node)
@@ -70,7 +104,7 @@ end_find(struct story *story, const struct fact *stall, unsigned int node)
 
 	INCIDENTS_EACH(each, story)
 		if (is_ending(each) && nodes_has(&each->nodes, node)
-		    && each->from >= stall->from - SLACK_NS
+		    && can_follow(story, stall, each)
 		    && (each->life == NULL || each->life->from <= stall->from)
 		    && (each->cause != CAUSE_SILENCE || each->from < stall->to - SLACK_NS)
 		    && each->from <= stall->to + (nodes_has(&c->left, node) ? STARTS_NS : 0))
@@ -183,7 +217,7 @@ suspects_judge(struct story *story, struct fact *stall)
 			one->silence |= nodes_has(&stall->change->silent, node)
 			    || !stall->life->sums;
 		}
-		stall_give(one, stall, node);
+		stall_give(story, one, stall, node);
 	}
 }
 
@@ -357,7 +391,9 @@ rest_judge(struct story *story, struct fact *stall)
 		best->inferred = true;
 		best->nodes = stall->change->joined;
 	}
-	stall_give(best != NULL ? best : unexplained_find(story, stall), stall, STORY_NOBODY);
+	if (best == NULL)
+		best = unexplained_find(story, stall);
+	stall_give(story, best, stall, STORY_NOBODY);
 }
 
 /* --- all together ---------------------------------------------------------------------------- */
@@ -413,7 +449,7 @@ story_judge(struct story *story)
 	/* The stop of a paused node counts only if there is no other. */
 	FACTS_EACH(fact, story)
 		if (fact->kind == FACT_STALL && fact->incident->stopped == 0)
-			stall_give(fact->incident, fact, STORY_NOBODY);
+			stall_give(story, fact->incident, fact, STORY_NOBODY);
 	story_network(story, false);
 	story_sick(story);
 	story_quorum_losses(story);

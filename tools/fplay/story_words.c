@@ -21,14 +21,16 @@ say_rings(struct words *w)
 
 	for (size_t i = w->story->fact_count; i-- > 0;) {
 		const struct fact *stall = &w->story->fact[i];
+		int64_t gone_at;
 		bool is_other_time;
 
 		if (stall->kind != FACT_STALL || stall->incident != w->one
 		    || nodes_count(stall->change->gone) == 0 || nodes_has(&said, stall->life->node))
 			continue;
-		is_other_time = llabs(stall->change->ring_at - at) > NEAR_NS;
+		gone_at = story_gone_time(w->story, stall, w->one->gone);
+		is_other_time = llabs(gone_at - at) > NEAR_NS;
 		if (is_other_time)
-			at = stall->change->ring_at;
+			at = gone_at;
 		say(w, nodes_count(said) == 0 ? " After $t," : is_other_time ? "; after $t," : ";",
 		    at - w->one->from);
 		say(w, nodes_count(stall->change->after) == 1 ? " $n went on alone"
