@@ -12,6 +12,7 @@
 
 #define LOOK_NS		(200 * MS_NS)
 #define STEADY_NS	(500 * MS_NS)	/* of a bridge */
+#define PROOF_NS	(3 * SEC_NS)	/* of delivery, until a member counts as cured */
 #define BURST		8u		/* beginnings that are told at once */
 #define REFILL_NS	(120 * SEC_NS)	/* until one more is */
 
@@ -33,7 +34,11 @@ verdict_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
 {
 	const uint32_t id = heard->node_id;
 	const struct totem_health health = totem_peer(shell->totem, id).health;
+	const bool has_just_changed = now_ns < shell->tally.history.changing_ns + PROOF_NS;
 
+	/* No answers are judged during a change, so a verdict may lapse in a long one. */
+	if (health.verdict == TOTEM_SOUND && heard->member && has_just_changed)
+		return;
 	if (!is_due(&heard->verdict, health.verdict, now_ns))
 		return;
 	if (health.verdict != TOTEM_SOUND) {
@@ -98,6 +103,8 @@ shell_health_turn(struct shell *shell, uint64_t now_ns)
 	struct shell_heard *heard = shell->tally.history.heard;
 
 	shell->health_ns = now_ns + LOOK_NS;
+	if (!shell->tally.history.flows)
+		shell->tally.history.changing_ns = now_ns;
 	for (size_t i = 0; i < SHELL_HEARD_MAX; i++) {
 		if (heard[i].node_id == 0)
 			continue;

@@ -47,6 +47,7 @@ struct shell_history {
 	bool flows;			/* there is a ring, and its engines are active */
 	size_t member_count;
 	uint64_t flow_ns;		/* a frame was delivered, or none was waiting */
+	uint64_t changing_ns;		/* `flows` was last seen to be false */
 	uint64_t token_ns;
 	uint64_t calm_ns;		/* the token has gone round since then */
 	uint64_t stall_ns;		/* a longer time after flow_ns is recorded */

@@ -426,11 +426,27 @@ verdict_lines(enum totem_verdict verdict, unsigned int seconds)
 	return log_text;
 }
 
+static const char begins[] = "Node 3 holds up the ring: its answers are lost or late. Look "
+    "at its load and at the network.\n", ends[] = "Node 3 no longer holds up the ring.\n";
+
+START_TEST(a_change_of_the_ring_cures_no_member)
+{
+	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .member = true };
+	ck_assert_str_eq(verdict_lines(TOTEM_SICK, 1), begins);
+	for (int i = 0; i < 2; i++) {
+		shell.tally.history.flows = false;
+		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 10), "");
+		shell.tally.history.flows = true;
+		ck_assert_str_eq(verdict_lines(TOTEM_SOUND, 2), "");
+		ck_assert_str_eq(verdict_lines(i == 0 ? TOTEM_SICK : TOTEM_SOUND, 2),
+		    i == 0 ? "" : ends);
+	}
+}
+END_TEST
+
 START_TEST(a_fault_that_comes_and_goes_is_logged_seldom)
 {
-	static const char begins[] = "Node 3 holds up the ring: its answers are lost or late. Look "
-	    "at its load and at the network.\n", ends[] = "Node 3 no longer holds up the ring.\n";
-
+	shell.tally.history.flows = true;
 	shell.tally.history.heard[3] = (struct shell_heard) { .node_id = 3, .member = true };
 	for (int i = 0; i < 14; i++) {
 		ck_assert_str_eq(verdict_lines(TOTEM_SICK, 4), i < 8 ? begins : "");
@@ -460,6 +476,7 @@ main(void)
 	tcase_add_test(tc, duplicate_ids_of_others_are_logged);
 	tcase_add_test(tc, every_change_of_a_path_is_logged);
 	tcase_add_test(tc, a_fault_that_comes_and_goes_is_logged_seldom);
+	tcase_add_test(tc, a_change_of_the_ring_cures_no_member);
 	tcase_add_test(tc, own_address_is_logged_once);
 	tcase_add_loop_test(tc, versions_are_reported_after_several_frames, 0, 2);
 	srunner_run_all(runner, CK_NORMAL);
