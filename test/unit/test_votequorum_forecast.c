@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * What votequorum forecasts about its witness, compared with what happens when a half dies.
+ * What votequorum forecasts about its witness, compared with what happens when a half dies.  The
+ * last test is about the forecast of a wait.
  */
+#include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "exec/engines/votequorum/votequorum_engine.h"
 #include "test/support/libcheck.h"
@@ -115,6 +118,60 @@ START_TEST(a_half_with_an_absent_node_is_not_protected)
 }
 END_TEST
 
+static char wait_lines[1024];
+
+static void __attribute__((format(printf, 3, 4)))
+wait_line_add(const struct cs_host *host, int priority, const char *format, ...)
+{
+	const size_t used = strlen(wait_lines);
+	va_list arguments;
+
+	(void) host;
+	(void) priority;
+	if (strstr(format, "Quorum waits for") != format)
+		return;
+	va_start(arguments, format);
+	(void) vsnprintf(wait_lines + used, sizeof wait_lines - used, format, arguments);
+	va_end(arguments);
+}
+
+static uint64_t
+no_lease_ns(const struct cs_host *host, uint32_t node_id)
+{
+	return host->id == node_id ? UINT64_MAX : 0;
+}
+
+static uint64_t
+never_flowed_ns(const struct cs_host *host)
+{
+	(void) host;
+	return 0;
+}
+
+/* A far member keeps a new ring from delivering anything, so the wait begins again and again. */
+START_TEST(a_wait_without_a_limit_names_none)
+{
+	struct world *world = witnessed_new(2);
+	struct vq *vq = node_of(world, 1)->instance;
+	struct cs_host_ops ops = *vq->ops;
+
+	ops.log = wait_line_add;
+	ops.lease_ns = no_lease_ns;
+	ops.flowed_ns = never_flowed_ns;
+	(void) time_pass(world, 5000, 1);
+	vq->ops = &ops;
+	cluster_settle(&world->cluster, 0);
+	for (int i = 0; i < 150; i++) {
+		(void) time_pass(world, STEP_MS, 1);
+		ck_assert_int_lt(vq_sync_process(vq), 0);
+		vq_lease_look(vq);
+	}
+	ck_assert_ptr_nonnull(strstr(wait_lines, "the first leases of the members."));
+	ck_assert_ptr_null(strstr(strstr(wait_lines, "first leases") + 1, "first leases"));
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -129,6 +186,7 @@ main(void)
 	tcase_add_test(tcase, slow_storage_recovers);
 	tcase_add_test(tcase, a_renewal_tests_the_writes);
 	tcase_add_test(tcase, a_half_with_an_absent_node_is_not_protected);
+	tcase_add_test(tcase, a_wait_without_a_limit_names_none);
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
 	srunner_free(runner);

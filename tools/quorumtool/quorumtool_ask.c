@@ -55,18 +55,19 @@ static void
 wait_say(const struct daemon *daemon)
 {
 	static char said[NAME_BYTES];
-	char *reason = NULL;
+	char *reason = NULL, limit[32] = "";
 	uint32_t seconds = 0;
 
 	if (daemon->is_quiet)
 		return;
-	if (cmap_get_uint32(daemon->keys, WAIT_PREFIX "seconds", &seconds) != CS_OK
-	    || cmap_get_string(daemon->keys, WAIT_PREFIX "reason", &reason) != CS_OK) {
+	if (cmap_get_string(daemon->keys, WAIT_PREFIX "reason", &reason) != CS_OK) {
 		said[0] = '\0';
 		return;
 	}
+	if (cmap_get_uint32(daemon->keys, WAIT_PREFIX "seconds", &seconds) == CS_OK)
+		(void) snprintf(limit, sizeof limit, ", for at most %u s", seconds);
 	if (strcmp(reason, said) != 0)
-		(void) fprintf(stderr, "Quorum waits for %s, for at most %u s.\n", reason, seconds);
+		(void) fprintf(stderr, "Quorum waits for %s%s.\n", reason, limit);
 	(void) snprintf(said, sizeof said, "%s", reason);
 	free(reason);
 }

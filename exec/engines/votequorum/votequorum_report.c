@@ -332,6 +332,13 @@ seconds_until(uint64_t end_ns, uint64_t now_ns)
 	return (uint32_t) ((ns_later(end_ns, now_ns + 1) - now_ns + SEC_NS - 1) / SEC_NS);
 }
 
+/* The wait for the first leases begins again and again while the ring delivers nothing. */
+static bool
+has_limit(size_t reason)
+{
+	return reason != VQ_WAIT_LEASES;
+}
+
 /* The keys name the reason that ends last. */
 static void
 wait_keys_set(struct vq *vq, const struct vq_waits *waits, uint64_t now_ns)
@@ -341,8 +348,12 @@ wait_keys_set(struct vq *vq, const struct vq_waits *waits, uint64_t now_ns)
 	if (last != VQ_WAIT_NONE) {
 		const struct cs_value words = { CS_VALUE_STRING, awaited[last],
 		    strlen(awaited[last]) + 1 };
+		const uint32_t seconds = seconds_until(waits->end_ns[last], now_ns);
 
-		key_u32(vq, WAIT_PREFIX "seconds", seconds_until(waits->end_ns[last], now_ns));
+		if (has_limit(last))
+			key_u32(vq, WAIT_PREFIX "seconds", seconds);
+		else
+			(void) vq->store->remove(vq->host, NULL, WAIT_PREFIX "seconds");
 		(void) vq->store->set(vq->host, NULL, WAIT_PREFIX "reason", &words);
 	} else if (vq->has_wait_keys) {
 		(void) vq->store->remove(vq->host, NULL, WAIT_PREFIX "reason");
@@ -370,9 +381,12 @@ vq_waits_report(struct vq *vq, uint64_t now_ns)
 
 		if (waits.end_ns[i] <= vq->said_ns[i])
 			continue;
-		vq->said_ns[i] = now_ns + seconds * SEC_NS;
-		vq->ops->log(vq->host, LOG_NOTICE, "Quorum waits for %s, for at most %" PRIu32
-		    " s.", awaited[i], seconds);
+		vq->said_ns[i] = has_limit(i) ? now_ns + seconds * SEC_NS : UINT64_MAX;
+		if (has_limit(i))
+			vq->ops->log(vq->host, LOG_NOTICE, "Quorum waits for %s, for at most %"
+			    PRIu32 " s.", awaited[i], seconds);
+		else
+			vq->ops->log(vq->host, LOG_NOTICE, "Quorum waits for %s.", awaited[i]);
 	}
 	wait_keys_set(vq, &waits, now_ns);
 }
