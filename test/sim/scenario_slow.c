@@ -145,6 +145,29 @@ START_TEST(far_node_stops_nobody)
 }
 END_TEST
 
+/* The third node is too far for a ring that has a majority.  It comes in when it is needed. */
+START_TEST(needed_node_comes_in)
+{
+	struct sim *sim = slow_world(3, 2, 750 * MS_NS, 770 + (uint64_t) _i);
+
+	sim->timing_default = false;
+	sim->timing.token_ns = 3650 * MS_NS;
+	sim->timing.silence_ns = 5475 * MS_NS;
+	for (uint32_t i = 0; i < 3; i++) {
+		host_start(sim, &sim->host[i], HOST_MISSING);
+		totem_votes_set(sim->host[i].totem, 3, NULL, NULL, 0);
+	}
+	sim_run_for(sim, SEC_NS);
+	ck_assert_uint_le(longest_stop_ns(sim, 2, 20 * SEC_NS), 100 * MS_NS);
+	ck_assert(in_one_ring(sim, 0, 2));
+	host_kill(sim, &sim->host[_i]);
+	sim->host[_i].up = false;
+	ck_assert_msg(sim_run_until(sim, sim_settled, 30 * SEC_NS), "it stays outside: %s",
+	    check_v14_unsettled(&sim->history, false));
+	sim = sim_free(sim);
+}
+END_TEST
+
 /* A line of 225 ms in each direction keeps no node out, whatever the timeout for silence is. */
 START_TEST(distant_node_comes_in)
 {
@@ -301,6 +324,7 @@ scenario_slow(void)
 	tcase_add_loop_test(tc, distance_is_forgotten, 0, 2);
 	tcase_add_loop_test(tc, far_node_comes_back, 0, 12);
 	tcase_add_loop_test(tc, far_node_stops_nobody, 0, 12);
+	tcase_add_loop_test(tc, needed_node_comes_in, 0, 2);
 	tcase_add_loop_test(tc, distant_node_comes_in, 0, 6);
 	tcase_add_loop_test(tc, three_far_nodes, 0, 4);
 	tcase_add_loop_test(tc, overload_ends, 0, 2);
