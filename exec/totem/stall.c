@@ -370,8 +370,8 @@ stall_keeps_token(struct totem *t)
 /* --- D5 and D6: the verdict --- */
 
 /* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
- * others of that gathering, if they have found that node sick too.  A node that we have given up
- * finds all others sick, so its verdict does not count. */
+ * others of that gathering, if they have found that node sick too.  A sick node finds all others sick,
+ * so its verdict does not count. */
 static bool
 is_accused(const struct totem *t, uint32_t slot)
 {
@@ -381,7 +381,7 @@ is_accused(const struct totem *t, uint32_t slot)
 	bool is_named = false;
 
 	for (uint32_t i = 1; i < t->peer_count && t->state == TOTEM_GATHER; i++)
-		if (t->peer[i].given_up == TOTEM_CAUSE_NONE && peer_row_fresh(t, i))
+		if (t->peer[i].standing != STANDING_SICK && peer_row_fresh(t, i))
 			is_named |= nodebits_has(&t->peer[i].row.blamed, slot);
 	if (!is_named)
 		return false;

@@ -14,6 +14,7 @@
 #include "exec/totem/internal.h"
 
 #define RECOVERY_TOKEN_NS	SEC_NS	/* after so long without a token it goes back to GATHER */
+#define FIRST_TOKEN_ROUND_TRIPS	3u	/* the end of COMMIT, one rotation, and a reserve */
 #define FIRST_HOP_NS		(500 * US_NS)
 #define SHARED_FRAMES		16u
 #define LAG_FRAMES		512u
@@ -24,7 +25,8 @@
 uint64_t
 recovery_token_wait_ns(struct totem *t)
 {
-	const uint64_t most_ns = ns_later(t->timing.token_ns, t->timing.silence_ns);
+	const uint64_t most_ns = ns_later(ns_later(t->timing.token_ns, t->timing.silence_ns),
+	    distance_wait_ns(t, &t->forming->set, FIRST_TOKEN_ROUND_TRIPS, 0));
 	uint64_t wait_ns = distance_wait_ns(t, &t->forming->set, t->forming->member_count / 2 + 2,
 	    RECOVERY_TOKEN_NS);
 
