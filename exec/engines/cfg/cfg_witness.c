@@ -80,40 +80,53 @@ new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 	return false;
 }
 
+/* Do the members have quorum by the votes of this list? */
+static bool
+members_suffice(const struct cfg *cfg, const char *list)
+{
+	const uint64_t expected = number_of(list, "quorum.expected_votes");
+	const struct vq_voters nodes = nodes_of(list);
+	uint64_t ours = 0;
+
+	for (const struct vq_voter *node = nodes.voter; node < nodes.voter + nodes.count; node++)
+		ours += is_member(cfg, node->node_id) ? node->votes : 0;
+	if (number_of(list, "quorum.two_node") != 0 && nodes.count == 2 && expected <= 2)
+		return ours > 0;
+	return 2 * ours > vq_votes_sum(&nodes) && 2 * ours > expected;
+}
+
 /* Returns whether a half keeps quorum by this list without a change of the voters.  A new node
  * would end the vote of the witness by joining, and would never count. */
 static bool
 half_suffices(const struct cfg *cfg, const char *list)
 {
 	const char *used = cfg->ops->config_common(cfg->host);
-	const uint64_t expected = number_of(list, "quorum.expected_votes");
-	const struct vq_voters nodes = nodes_of(list);
-	uint64_t ours = 0;
+	const bool has_witness = cfg_list_value(list, VQ_KEY_WITNESS_ID)[0] != '\0';
+	struct cfg_line line;
 
-	for (const struct vq_voter *node = nodes.voter; node < nodes.voter + nodes.count; node++) {
-		if (cfg_list_lacks_node(used, node->node_id))
+	for (const char *at = list; cfg_list_next(&at, &line);)
+		if (line.node_id != 0 && cfg_list_lacks_node(used, line.node_id))
 			return false;
-		ours += is_member(cfg, node->node_id) ? node->votes : 0;
-	}
-	if (cfg_list_value(list, VQ_KEY_WITNESS_ID)[0] != '\0' && witness_fits(list))
-		return true;
-	if (number_of(list, "quorum.two_node") != 0 && nodes.count == 2 && expected <= 2)
-		return ours > 0;
-	return 2 * ours > vq_votes_sum(&nodes) && 2 * ours > expected;
+	return (has_witness && witness_fits(list)) || members_suffice(cfg, list);
 }
 
-/* Only a majority of the nodes that stay listed can change the voters.  A node that is heard
- * counts, because it may be unable to join until this one has the longer list of its ring. */
+/* Only a majority of the nodes that stay listed can change the voters, and it needs quorum in the
+ * new list before a new node can join.  A node that is heard counts, because it may be unable to
+ * join until this one has the longer list of its ring. */
 static bool
 may_change_voters(const struct cfg *cfg, const char *list)
 {
 	struct cs_node_info info;
+	bool hears_absent = false;
 	int lead = 0;
 
-	for (size_t i = 0; cfg->ops->node_info(cfg->host, i, &info) == 0; i++)
-		if (!cfg_list_lacks_node(list, info.node_id))
-			lead += info.member || info.link != CS_LINK_DOWN ? 1 : -1;
-	return lead > 0;
+	for (size_t i = 0; cfg->ops->node_info(cfg->host, i, &info) == 0; i++) {
+		if (cfg_list_lacks_node(list, info.node_id))
+			continue;
+		hears_absent |= !info.member && info.link != CS_LINK_DOWN;
+		lead += info.member || info.link != CS_LINK_DOWN ? 1 : -1;
+	}
+	return lead > 0 && (hears_absent || members_suffice(cfg, list));
 }
 
 bool
@@ -128,6 +141,6 @@ cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_TEXT_M
 	if (!has_vote || half_suffices(cfg, list) || may_change_voters(cfg, list))
 		return false;
 	(void) snprintf(why, CFG_TEXT_MAX, "this half has quorum by the witness, and would lose "
-	    "it; first start an absent node, or delete those that are off from the node list");
+	    "it; first start an absent node, or delete those that are off without adding one");
 	return true;
 }
