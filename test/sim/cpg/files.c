@@ -32,20 +32,33 @@ some_nodes(struct sim *sim)
 
 /* --- a daemon and its file --- */
 
-static void
-common_write(const struct sim *sim, uint32_t number, char text[FILES_TEXT_BYTES])
+static uint32_t
+nodes_listed(const struct sim *sim, uint32_t number)
 {
+	return day_of(sim) != NULL ? day_of(sim)->file[number].listed
+	    : cpg_of(sim)->files.file[number].nodes;
+}
+
+static void
+common_write(const struct cpg_node *node, uint32_t number, char text[FILES_TEXT_BYTES])
+{
+	const struct sim *sim = node->sim;
 	const struct files *files = &cpg_of(sim)->files;
 	const struct day *day = day_of(sim);
 	const uint32_t version = day != NULL ? day->file[number].version
 	    : files->has_versions ? number + 1 : 0;
-	const uint32_t nodes = day != NULL ? day->file[number].listed : files->file[number].nodes;
+	const uint32_t nodes = nodes_listed(sim, number);
+	struct cs_value id;
 	size_t len = 0;
 
 	for (uint32_t i = 0; i < sim->node_count; i++)
 		if ((nodes >> i & 1) != 0)
 			len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
 			    "nodelist.node:%" PRIu32 ".port 1\n", sim->host[i].node_id);
+	/* All files of an everyday history have the same witness. */
+	if (day != NULL && kv_get(node->store, "quorum.witness_id", &id) == 0)
+		len += (size_t) snprintf(text + len, FILES_TEXT_BYTES - len,
+		    "quorum.witness_id %s\n", (const char *) id.data);
 	(void) snprintf(text + len, FILES_TEXT_BYTES - len, "totem.cluster_name %" PRIu32
 	    "\ntotem.config_version %" PRIu32 "\n", number, version);
 }
@@ -76,14 +89,14 @@ files_take(struct cpg_node *node, uint32_t number)
 	keys_remove(node->store, "nodelist.");
 	keys_remove(node->store, "quorum.");
 	if (day_of(sim) != NULL) {
-		common_write(sim, number, node->common);
 		day_file_take(node);
+		common_write(node, number, node->common);
 		return;
 	}
 	quorum_configure(node, node->store);
 	if (!files->change)
 		return;
-	common_write(sim, number, node->common);
+	common_write(node, number, node->common);
 	node->config->config_version = files->has_versions ? number + 1 : 0;
 	host->list = (struct nodebits) { 0 };
 	for (uint32_t i = 0; i < sim->node_count; i++)
@@ -113,7 +126,7 @@ files_turn(struct cpg_node *node)
 		return;
 	node->read_ns = 0;
 	node->file_read = node->file_on_disk;
-	common_write(node->sim, node->file_read, text);
+	common_write(node, node->file_read, text);
 	engines_config_was_read(node->engines,
 	    &(struct cs_config_file) { .size = sizeof(struct cs_config_file), .common = text });
 }
@@ -145,11 +158,11 @@ __wrap_host_node_info(const struct cs_host *host, size_t index, struct cs_node_i
 {
 	const struct cpg_node *node = cpg_now_acting;
 	const struct sim *sim = node->sim;
-	const struct files *files = &cpg_of(sim)->files;
+	const bool has_files = cpg_of(sim)->files.change || day_of(sim) != NULL;
 
-	if (!files->change || strcmp(host->engine.name, "cfg") != 0)
+	if (!has_files || strcmp(host->engine.name, "cfg") != 0)
 		return __real_host_node_info(host, index, ret_info);
-	EACH_HOST(i, files->file[node->file_used].nodes & all_nodes(sim)) {
+	EACH_HOST(i, nodes_listed(sim, node->file_used) & all_nodes(sim)) {
 		const uint32_t node_id = sim->host[i].node_id;
 
 		if (index-- > 0)

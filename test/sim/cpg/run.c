@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "exec/base/assert.h"
+#include "exec/store/store.h"
 #include "test/sim/cpg/everyday.h"
 #include "test/sim/mutant.h"
 
@@ -310,18 +311,60 @@ run_judgement(struct sim *sim)
 	judge_final(sim);
 }
 
+/* A half that has the vote of a witness refuses a new file that would cost its quorum. */
+static bool
+run_half_refuses_file(struct sim *sim)
+{
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		const struct cpg_node *node = cpg_node_of(sim, i);
+		struct cs_value value;
+
+		if (sim->host[i].totem == NULL || node->file_used == node->file_on_disk)
+			continue;
+		if (kv_get(node->store, "runtime.votequorum.witness.has_vote", &value) == 0
+		    && *(const uint8_t *) value.data != 0)
+			return true;
+	}
+	return false;
+}
+
+/* The administrator starts the absent nodes, as that refusal says.  False: there is no refusal, or
+ * no node was left dead. */
+static bool
+run_refusal_follow(struct sim *sim)
+{
+	bool has_started = false;
+
+	if (!run_half_refuses_file(sim))
+		return false;
+	for (uint32_t i = 0; i < sim->node_count; i++) {
+		if (sim->host[i].totem != NULL || sim->host[i].off)
+			continue;
+		record_note(sim, "the refusal asks for the absent node %u", sim->host[i].node_id);
+		act_do(sim, (struct act) { .kind = ACT_START, .host = i, .value = HOST_INTACT });
+		has_started = true;
+	}
+	return has_started && EXCUSED("V14 a half refuses the last file");
+}
+
 static void
 run_converge(struct sim *sim)
 {
 	uint64_t longest_ns = sim->timing.token_ns > sim->timing.consensus_ns ?
 	    sim->timing.token_ns : sim->timing.consensus_ns;
 	uint64_t healed_ns;
+	bool is_settled;
 
 	quarantine_wait(sim);
 	healed_ns = sim->now_ns;
 	sim_run_for(sim, sim->forever ? longest_ns : 2 * SEC_NS);
 	CHECKED("V14 one ring after the faults");
-	if (!sim_run_until(sim, run_ring_settled, healed_ns + 5 * longest_ns - sim->now_ns))
+	is_settled = sim_run_until(sim, run_ring_settled, healed_ns + 5 * longest_ns - sim->now_ns);
+	if (!is_settled && run_refusal_follow(sim)) {
+		healed_ns = sim->now_ns;
+		is_settled = sim_run_until(sim, run_ring_settled, 5 * longest_ns);
+	}
+	if (!is_settled)
 		run_not_settled(sim, "no ring in time after the last fault");
 	if (sim->last_change_ns > healed_ns)
 		sim->result.converge_ns = sim->last_change_ns - healed_ns;
