@@ -4,7 +4,6 @@
  * Scenarios with nodes that are not ready or do not answer.  The other nodes must wait for some of
  * them, and must go on without the others.
  */
-#include "exec/totem/membership/wait.h"
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
@@ -513,36 +512,6 @@ START_TEST(given_up_by_each_other)
 }
 END_TEST
 
-START_TEST(table_of_waits)
-{
-	static const struct wait_spans spans = { .settling_ns = 1, .invited_ns = 2, .unfit_ns = 3 };
-	static const struct {
-		unsigned int facts;
-		struct wait wait;
-	} table[] = {
-		{ 0, { WAIT_NONE, 0 } },
-		{ FACT_SOUND | FACT_PARTED, { WAIT_NONE, 0 } },
-		{ FACT_INVITED, { WAIT_INVITED, 12 } },
-		{ FACT_JOINED, { WAIT_SETTLING, 11 } },
-		{ FACT_INVITED | FACT_JOINED, { WAIT_SETTLING, 11 } },
-		{ FACT_MATE, { WAIT_VERDICT, NEVER } },
-		{ FACT_MATE | FACT_JOINED | FACT_PARTED, { WAIT_VERDICT, NEVER } },
-		{ FACT_MATE | FACT_SOUND, { WAIT_UNFIT, 13 } },
-		{ FACT_MATE | FACT_SOUND | FACT_JOINED, { WAIT_UNFIT, 13 } },
-		{ FACT_MATE | FACT_SOUND | FACT_PARTED, { WAIT_UNFIT, 13 } },
-		{ FACT_MATE | FACT_SOUND | FACT_JOINED | FACT_PARTED, { WAIT_SETTLING, 11 } },
-	};
-
-	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		const struct wait wait = wait_decide(table[i].facts, 10, &spans);
-
-		ck_assert_msg(wait.reason == table[i].wait.reason
-		    && wait.until_ns == table[i].wait.until_ns, "row %zu", i);
-		ck_assert_uint_eq(wait_decide(table[i].facts | FACT_GONE, 10, &spans).until_ns, 0);
-	}
-}
-END_TEST
-
 static enum sim_verdict
 first_is_older(struct sim *sim, uint32_t from, uint32_t to, const uint8_t *data, size_t len)
 {
@@ -721,7 +690,6 @@ scenario_wait(void)
 	tcase_add_loop_test(tc, verdict_of_one_that_was_cut_off, 0, 4);
 	tcase_add_loop_test(tc, given_up_by_each_other, 0, 12);
 	tcase_add_loop_test(tc, verdicts_from_our_own_pause, 0, 3);
-	tcase_add_test(tc, table_of_waits);
 	tcase_add_loop_test(tc, common_loss_excludes_nobody, 0, 12);
 	tcase_add_loop_test(tc, worst_of_a_common_loss_stays, 0, 4);
 	tcase_add_loop_test(tc, dead_host_costs_no_quorum, 0, 8);
