@@ -38,6 +38,7 @@ struct member {
 };
 
 struct status {
+	bool is_told;			/* the callback of quorum has come */
 	char provider[64];		/* "": there is none */
 	bool has_votes;			/* the provider is PROVIDER_VOTES */
 	uint32_t own_id;

@@ -72,17 +72,20 @@ wait_say(const struct daemon *daemon)
 	free(reason);
 }
 
+/* The descriptor can be readable without an event, so only the callback ends the wait. */
 static cs_error_t
-event_await(const struct daemon *daemon)
+event_await(const struct daemon *daemon, const struct status *status)
 {
 	struct pollfd event = { .events = POLLIN };
-	const cs_error_t error = quorum_fd_get(daemon->quorum, &event.fd);
+	cs_error_t error = quorum_fd_get(daemon->quorum, &event.fd);
 
-	if (error != CS_OK)
-		return error;
-	while (poll(&event, 1, WAIT_LOOK_MS) == 0)
-		wait_say(daemon);
-	return quorum_dispatch(daemon->quorum, CS_DISPATCH_ONE);
+	while (error == CS_OK && !status->is_told) {
+		if (poll(&event, 1, WAIT_LOOK_MS) == 0)
+			wait_say(daemon);
+		else
+			error = quorum_dispatch(daemon->quorum, CS_DISPATCH_ONE);
+	}
+	return error;
 }
 
 static void
@@ -94,6 +97,7 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring, 
 
 	(void) quorum_context_get(handle, &context);
 	to.context = context;
+	to.status->is_told = true;
 	to.status->quorate = quorate != 0;
 	to.status->ring = ring;
 	to.status->count = count < NODES_MAX ? count : NODES_MAX;
@@ -219,7 +223,7 @@ daemon_status(const struct daemon *daemon, bool names_are_addresses, struct stat
 	memcpy(status->provider, daemon->provider, sizeof status->provider);
 	error = quorum_context_set(daemon->quorum, status);
 	if (error == CS_OK)
-		error = event_await(daemon);
+		error = event_await(daemon, status);
 	if (error != CS_OK) {
 		(void) fprintf(stderr, "Unable to dispatch quorum status: %s\n",
 		    cs_strerror(error));
