@@ -58,6 +58,9 @@ struct path {
 	uint64_t sound_ns;	/* it has lost no probe since then */
 	uint64_t failed_ns;
 	uint64_t hold_ns;	/* it must be sound for so long to be used again */
+	uint32_t owed;		/* a round that another path has answered first; 0: none */
+	uint64_t owed_ns, late_until_ns;
+	bool is_late;		/* it has lately answered long after another path */
 	bool counts;		/* `lost` is valid */
 	uint32_t lost;		/* rounds whose probe did not arrive, from any beginning */
 	uint32_t batch_from;	/* the round with which the present measurement began; 0: none */

@@ -5,7 +5,7 @@
  * whichever link it returns, and says how many probes have arrived there.  So losses are known for
  * each direction.
  *
- * A route changes within milliseconds.  A path that was only slow is taken back with its first late
+ * A route changes within milliseconds.  A path that was only slow is usable with its first late
  * answer.  The administrator is told only when a path stays silent, or loses many probes.
  */
 #include <string.h>
@@ -14,6 +14,7 @@
 
 #define HOLD_NS		SEC_NS
 #define HOLD_MAX_NS	(60 * SEC_NS)
+#define LATE_NS		(250 * MS_NS)	/* behind another path, in one direction */
 #define BATCH_ROUNDS	200u
 #define LOSSY_COUNT	6	/* in a batch */
 
@@ -161,6 +162,9 @@ path_hear(const struct routing *r, struct paths *paths, const struct wire_path *
 	/* A single outage is no measure of loss.  The time to return deals with it. */
 	const bool outage = path->hold_ns == HOLD_NS && path->sound_ns < path->failed_ns
 	    && path->misses >= MISSES;
+	const bool was_late = path->is_late, is_owed = answer->round == path->owed;
+	const bool lags = is_owed ? r->now_ns - path->owed_ns > paced_ns(r, LATE_NS)
+	    : was_late && seq_le(answer->round, paths->answered);
 
 	if (!counts || more > 0)
 		path->sound_ns = r->now_ns;
@@ -168,6 +172,13 @@ path_hear(const struct routing *r, struct paths *paths, const struct wire_path *
 	path->lost = lost;
 	path->counts = true;
 	path->misses = 0;
+	/* A pause between two answers makes a path late once, so only the second time lasts. */
+	if (lags && was_late && is_owed)
+		path->late_until_ns = r->now_ns + HOLD_MAX_NS / 2;
+	path->is_late = lags || r->now_ns < path->late_until_ns;
+	if (seq_le(path->owed, answer->round))
+		path->owed = 0;
+	news->paths_changed = path->is_late != was_late;
 	paths->closed &= (uint8_t) ~(1u << answer->link);
 	if (counts && !outage && !path->told_down && !paths->is_old)
 		loss_count(paths, answer->link, more, news);
@@ -180,6 +191,10 @@ path_miss(const struct routing *r, struct paths *paths, uint32_t link, struct pa
 	struct path *path = &paths->link[link];
 	const uint64_t patience_ns = 2 * ns_later(paced_ns(r, DOUBT_NS), path->round_trip_ns);
 
+	if (path->owed == 0) {
+		path->owed = paths->answered + 1;
+		path->owed_ns = r->now_ns;
+	}
 	if (path->misses++ == 0)
 		path->missed_ns = r->now_ns;
 	if (path->misses == MISSES - 1 && links_has(paths->usable, link))
@@ -257,7 +272,7 @@ paths_on_answer(struct routing *r, struct paths *paths, const struct wire_path *
 	cs_assert(paths->usable != 0);	/* P2 */
 	paths_count(r, paths);
 	news->heard = true;
-	news->paths_changed = paths->usable != usable || paths->lossy != lossy;
+	news->paths_changed |= paths->usable != usable || paths->lossy != lossy;
 }
 
 struct totem_path

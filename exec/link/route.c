@@ -54,16 +54,18 @@ static uint8_t
 route_of(const struct routing *r, const struct paths *paths, uint64_t turn)
 {
 	const uint8_t usable = route_usable(r, paths);
-	uint8_t blocked = 0, sound;
+	uint8_t blocked = 0, late = 0, sound;
 
 	/* One multicast is cheaper than a frame for each of the others. */
 	if (bridge_is_alone(&paths->bridge) && !r->links.multicast)
 		return 0;
 	if ((usable & paths->usable) == 0 || r->links.mode == TOTEM_ACTIVE)
 		return usable;
-	for (uint32_t link = 0; usable >> link != 0; link++)
+	for (uint32_t link = 0; usable >> link != 0; link++) {
 		blocked |= (uint8_t) (size_is_blocked(r, &paths->link[link].size, link) << link);
-	sound = links_avoid(links_avoid(usable, blocked), paths->lossy);
+		late |= (uint8_t) (paths->link[link].is_late << link);
+	}
+	sound = links_avoid(links_avoid(links_avoid(usable, blocked), paths->lossy), late);
 	return r->links.mode == TOTEM_PASSIVE ? link_best(r, sound) : link_in_turn(turn, sound);
 }
 

@@ -71,7 +71,8 @@ trip_on_answer(const struct routing *r, struct paths *paths, const struct wire_p
 		paths->link[link].missed_ns = r->now_ns;
 	if (path->round_trip_ns == 0 || took_ns < path->round_trip_ns)
 		path->round_trip_ns = ns_sooner(took_ns, r->heartbeat_ns);
-	else if (answer->round == paths->round || !links_has(paths->usable, answer->link))
+	else if (answer->round == paths->round || !links_has(paths->usable, answer->link)
+	    || path->is_late)
 		path->round_trip_ns += ns_sooner(took_ns - path->round_trip_ns,
 		    path->round_trip_ns + MS_NS) / 4;
 	/* The line may have been congested at the merge, which must not delay all later repairs. */

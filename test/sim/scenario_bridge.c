@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Dead paths, which a third node bridges.  The limits hold with and without the bypass.
+ * Dead paths, which a third node bridges, and late ones, which another link replaces.  The limits
+ * hold with and without the bypass.
  */
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
@@ -285,6 +286,68 @@ START_TEST(idle_paths_are_found)
 }
 END_TEST
 
+/* Two links, of which the preferred one suddenly takes so long in each direction. */
+static struct sim *
+cluster_delayed(uint32_t seed, enum totem_link_mode mode, uint64_t delay_ns)
+{
+	struct sim *sim = cluster(3, 2 * seed + 1);
+
+	sim->links.local.mode = mode;
+	start(sim)->links.extra_ns[0] = delay_ns;
+	load_all(sim, 2, 4000);
+	sim_run_for(sim, 3 * SEC_NS);
+	return sim;
+}
+
+static void
+first_link_stays(struct sim *sim, bool in_use, uint64_t span_ns)
+{
+	for (uint64_t end_ns = sim->now_ns + span_ns; sim->now_ns < end_ns;) {
+		for (uint32_t i = 0; i < 3; i++)
+			ck_assert_int_eq(totem_path(sim->host[i].totem,
+			    sim->host[(i + 1) % 3].node_id, 0).in_use, in_use);
+		sim_run_for(sim, 50 * MS_NS);
+	}
+}
+
+/* The late link is still a reserve, and gets its priority back when it has recovered. */
+START_TEST(late_link_is_avoided)
+{
+	const enum totem_link_mode mode = _i < 6 ? TOTEM_PASSIVE : TOTEM_ROUND_ROBIN;
+	struct sim *sim = cluster_delayed((uint32_t) _i, mode, 500 * MS_NS << _i % 3);
+	const uint64_t change_ns = sim->last_change_ns;
+
+	stays_whole(sim, 10 * SEC_NS);
+	if (mode == TOTEM_PASSIVE)
+		first_link_stays(sim, /* in_use= */ false, 35 * SEC_NS);
+	if (_i % 3 == 0) {
+		network_link(sim, 0, 1)->lane[1].fault = LANE_CUT;
+		sim_run_for(sim, 4 * SEC_NS);
+		ck_assert(totem_path(sim->host[0].totem, sim->host[1].node_id, 0).in_use);
+		network_link(sim, 0, 1)->lane[1].fault = LANE_SOUND;
+	}
+	sim->links.extra_ns[0] = 0;
+	sim_run_for(sim, 35 * SEC_NS);
+	first_link_stays(sim, /* in_use= */ true, SEC_NS);
+	ck_assert_uint_eq(sim->last_change_ns, change_ns);
+	all_is_well(sim);
+}
+END_TEST
+
+START_TEST(further_link_keeps_its_priority)
+{
+	struct sim *sim = cluster_delayed((uint32_t) _i, TOTEM_PASSIVE, 25 * MS_NS << _i);
+
+	first_link_stays(sim, /* in_use= */ true, 10 * SEC_NS);
+	host_pause(sim, &sim->host[1]);
+	sim_run_for(sim, SEC_NS);
+	host_resume(sim, &sim->host[1]);
+	sim_run_for(sim, 2 * SEC_NS);
+	first_link_stays(sim, /* in_use= */ true, 5 * SEC_NS);
+	all_is_well(sim);
+}
+END_TEST
+
 TCase *
 scenario_bridge(void)
 {
@@ -300,5 +363,7 @@ scenario_bridge(void)
 	tcase_add_loop_test(tc, bridges_cost_little, 0, 2);
 	tcase_add_test(tc, no_bridge_beside_a_release);
 	tcase_add_test(tc, idle_paths_are_found);
+	tcase_add_loop_test(tc, late_link_is_avoided, 0, 9);
+	tcase_add_loop_test(tc, further_link_keeps_its_priority, 0, 4);
 	return tc;
 }
