@@ -87,6 +87,8 @@ vq_kept(void *instance, const char *name, int error)
 	vq_store(vq);
 }
 
+/* Other voters of the same epoch come from nodes that got quorum apart from this one.  Its file is
+ * older than they are too, so it must not declare their nodes to be off. */
 void
 vq_file_judge(struct vq *vq, const struct vq_voters *voters)
 {
@@ -95,7 +97,7 @@ vq_file_judge(struct vq *vq, const struct vq_voters *voters)
 
 	if (voters->file == file || vq->stale_file != file)
 		vq->stale_file = 0;
-	if (voters->file != file && current->file == file && voters->epoch > current->epoch
+	if (voters->file != file && current->file == file && voters->epoch >= current->epoch
 	    && vq->remembers && (voters->flags & VQ_FORCED) == 0)
 		vq->stale_file = file;
 }
