@@ -43,6 +43,13 @@ while IFS= read -r row; do
 		complain "This row needs a command, a text and a sentence: $row"
 	fi
 done < <(tr -d '\r' < "$list" | sed -n 's/ *$//; /^|/p' | tail -n +3)
+seeds=$(dirname "$list")/sim/known/bounds.seeds
+if [ -e "$seeds" ]; then
+	while read -r seed text; do
+		count=$((count + 1))
+		failure_run "test/sim/bounds $seed 1" "$text"
+	done < <(grep '^[0-9]' "$seeds")
+fi
 for script in "$(dirname "$list")"/sim/known/*; do
 	[ ! -e "$script" ] || grep -q -F "known/${script##*/}" "$list" ||
 		complain "The list does not name $script."

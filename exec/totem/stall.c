@@ -370,8 +370,8 @@ stall_keeps_token(struct totem *t)
 /* --- D5 and D6: the verdict --- */
 
 /* D5.  All members must go on without the same nodes.  So the verdict of one is enough for the
- * others of that gathering, if they have found that node sick too.  A sick node finds all others sick,
- * so its verdict does not count. */
+ * others of that gathering, if they have found that node sick too.  A sick node finds all others
+ * sick, so its verdict does not count. */
 static bool
 is_accused(const struct totem *t, uint32_t slot)
 {
