@@ -22,12 +22,14 @@ static bool
 is_outside(const struct totem *t, uint32_t slot)
 {
 	uint64_t round_trip_ns = t->peer[slot].paths.distance.round_trip_ns;
+	const struct side others = { .without = slot, .may_be_half = true };
 
 	if (!distance_is_far(&t->routing, &t->peer[slot].paths.distance) || peer_is_member(t, slot)
 	    || 2 * distance_wait_ns(t, &t->ours->set, 1, 0) > round_trip_ns)
 		return false;
-	/* A slow ring is better than one without a majority. */
-	if (2 * peers_votes(t, t->ours->set) <= t->stall.expected_votes)
+	/* A slow ring is better than one without quorum.  The sound peers count and not our ring,
+	 * because nodes that come from different rings must decide alike. */
+	if (t->stall.expected_votes != 0 && !could_have_quorum(t, others))
 		return 2 * round_trip_ns > t->timing.token_ns;
 	return TOKEN_ROUND_TRIPS * round_trip_ns > t->timing.token_ns
 	    || (t->ours->member_count > 1 && t->stats.rotation_ns < round_trip_ns / 2);
