@@ -199,6 +199,8 @@ peer_admit(struct totem *t, const struct wire_header *header, uint32_t *ret_slot
 	if (t->peer[slot].incarnation == 0) {
 		t->peer[slot].incarnation = header->incarnation;
 		t->peer[slot].paths.answers.answered = t->peer[slot].paths.answers.asked;
+		/* The deadline that others name may be that of its earlier daemon. */
+		t->peer[slot].cleared_ns = t->now_ns;
 	}
 	if (t->peer[slot].incarnation != header->incarnation) {
 		enum totem_drop drop = other_incarnation(t, slot, header);

@@ -294,6 +294,9 @@ blamed_condemn(struct totem *t, uint32_t slot)
 {
 	struct peer *peer = &t->peer[slot];
 	struct answers *answers = &peer->paths.answers;
+	/* Version 0.3.0 knows no other blame. */
+	const bool is_lossy = answers->is_lossy || answers_lack(answers, ANSWERS_KEPT / 2 + 1)
+	    || totem_ring_level(t) < TOTEM_LEVEL_DEADLINE;
 
 	if (answers->owed_ns != 0 && t->now_ns >= answers->owed_ns + totem_verdict_ns(&t->timing)) {
 		detector_condemn(t, slot, TOTEM_CAUSE_SILENT);
@@ -301,16 +304,11 @@ blamed_condemn(struct totem *t, uint32_t slot)
 	}
 	/* A node that was needed for quorum meanwhile is not punished twice. */
 	if (t->now_ns >= peer->quarantine_until_ns)
-		(void) peer_quarantine(t, slot);
-	if (!answers->is_lossy && !answers_lack(answers, ANSWERS_KEPT / 2 + 1)
-	    && totem_ring_level(t) >= TOTEM_LEVEL_DEADLINE) {
-		totem_notify(t, TOTEM_NOTICE_HELD_UP, peer->node_id, peer->quarantine_ns);
-		detector_condemn(t, slot, TOTEM_CAUSE_HELD_UP);
-		return;
-	}
-	totem_notify(t, TOTEM_NOTICE_LOSSY, peer->node_id, peer->quarantine_ns);
-	answers_distrust(answers);
-	detector_condemn(t, slot, TOTEM_CAUSE_LOSSY);
+		totem_notify(t, is_lossy ? TOTEM_NOTICE_LOSSY : TOTEM_NOTICE_HELD_UP, peer->node_id,
+		    peer_quarantine(t, slot));
+	if (is_lossy)
+		answers_distrust(answers);
+	detector_condemn(t, slot, is_lossy ? TOTEM_CAUSE_LOSSY : TOTEM_CAUSE_HELD_UP);
 }
 
 /* Returns when this member must be looked at again. */

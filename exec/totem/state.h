@@ -175,7 +175,7 @@ struct peer {
 	uint64_t told_ns, told_until_ns;	/* another node's deadline for it, valid so long */
 	uint32_t teller;		/* the slot of that peer */
 	uint64_t closed_ns;	/* its port was reported closed then, and no answer came since */
-	uint64_t cleared_ns;	/* when a verdict on it was last withdrawn */
+	uint64_t cleared_ns;	/* when it was first heard, or a verdict on it was withdrawn */
 	uint32_t probes_sent;	/* since it is suspected */
 	bool has_leases;	/* a probe has shown that, so it needs no heartbeats */
 	bool ended;		/* this incarnation has left or died */

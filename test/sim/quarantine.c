@@ -231,6 +231,10 @@ quarantine_check(struct sim *sim, const struct host *keeper, const struct host *
 		most_ns = MAX(span_ns, most_ns);
 	}
 	CHECKED("V14 a quarantine has a cause, and its length");
+	/* A crash can be the relapse in a stall, and the next daemon has a clean record. */
+	if (hits == 0 && output->notice == TOTEM_NOTICE_HELD_UP && other->totem == NULL
+	    && EXCUSED("V14 a dead node has held up the ring"))
+		return;
 	if (hits == 0)
 		quarantine_fail(sim, keeper, output, "and no fault can cause that");
 	if (output->value > most_ns)
