@@ -66,7 +66,7 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 	struct quorum *quorum;
 	cs_error_t error;
 
-	if (handle == NULL || quorum_type == NULL)
+	if (handle == NULL)
 		return CS_ERR_INVALID_PARAM;
 	quorum = calloc(1, sizeof *quorum);
 	if (quorum == NULL)
@@ -86,7 +86,8 @@ quorum_model_initialize(quorum_handle_t *handle, quorum_model_t model,
 		(void) session_end(&handles, *handle);
 		return error;
 	}
-	*quorum_type = state.type;
+	if (quorum_type != NULL)
+		*quorum_type = state.type;
 	return CS_OK;
 }
 

@@ -282,7 +282,8 @@ def main():
     for which in (0, 1):
         calls.keys_note(1, which)
     for part in (calls.handles, calls.dispatching, calls.groups, calls.orders, calls.keys,
-                 calls.tracking, calls.supervision, changes, device, options, merge, addresses):
+                 calls.nulls, calls.tracking, calls.supervision, changes, device, options, merge,
+                 addresses):
         part()
     note("record", "complete", True)
 

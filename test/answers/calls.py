@@ -2,10 +2,12 @@
 # Copyright (c) 2026 The cluster executive authors
 """The calls of each library, with right and wrong arguments, in a cluster that does not change.
 
-Null pointers are passed only where the distribution's libraries do not crash.
+Only nulls() passes null pointers where the distribution's libraries crash.
 """
 import ctypes
+import faulthandler
 import os
+import resource
 import select
 import signal
 import struct
@@ -112,6 +114,49 @@ def handles():
         client.close()
         client.how, client.out = call, Out("opaque:Q")
         forked(lambda: (os.setgroups([]), os.setgid(65534), os.setuid(65534), client.connect()))
+
+
+def null_try(prefix, name, arguments):
+    """Runs in a process of its own, because the call may crash."""
+    faulthandler.disable()
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    if not name.endswith(("initialize", "initialize_map")) or name.startswith("iteration"):
+        client = next(kind for kind in KINDS if kind.prefix == prefix)(1, quiet)
+        arguments = [client, *arguments]
+    result = quiet(f"{prefix}_{name}", *arguments)
+    os._exit(result)
+
+
+def nulls():
+    """Passes NULL for each pointer in turn.  Numbers are the only arguments that are none."""
+    scene_begin("nulls")
+    out, name, key, device = Out("room:9000s"), group(b"null"), b"totem.cluster_name", b"device"
+    zeros = Named("zeros", ctypes.create_string_buffer(64))
+    common = dict(fd_get=[out], context_get=[out], context_set=[out])
+    for prefix, table in dict(
+            cpg=dict(common, initialize=[out, zeros], model_initialize=[out, 1, zeros, out],
+                     join=[name], leave=[name], mcast_joined=[AGREED, vector(b"x"), 1],
+                     local_get=[out], max_atomic_msgsize_get=[out], flow_control_state_get=[out],
+                     membership_get=[name, out, Out("count:i", 128)], zcb_alloc=[100, out],
+                     iteration_initialize=[2, name, out]),
+            corosync_cfg=dict(initialize=[out, zeros], fd_get=[out], local_get=[out],
+                              ring_status_get=[out, out, out], node_status_get=[1, 1, out],
+                              get_node_addrs=[1, 3, Out("count:i"), out], kill_node=[9, b"why"]),
+            cmap=dict(common, initialize=[out], initialize_map=[out, 0], get_string=[key, out],
+                      get=[key, out, Out("length:N", 99), Out("type:I")], iter_init=[key, out],
+                      track_add=[b"null.key", 7, zeros, zeros, out],
+                      **{f"get_{number}": [b"t." + number.encode(), out] for number in NUMBERS}),
+            quorum=dict(common, initialize=[out, zeros, Out("type:I")], getquorate=[out],
+                        model_initialize=[out, 1, zeros, Out("type:I"), out]),
+            votequorum=dict(common, initialize=[out, zeros], getinfo=[1, out],
+                            qdevice_update=[device, device], qdevice_unregister=[device],
+                            qdevice_master_wins=[device, 0])).items():
+        for function, arguments in table.items():
+            for i in (i for i, each in enumerate(arguments) if not isinstance(each, int)):
+                given = [*arguments[:i], None, *arguments[i + 1:]]
+                status = forked(lambda: null_try(prefix, function, given))
+                note(f"{prefix}_{function}(NULL as {i})", "result",
+                     status if status >= 0 else "crash")
 
 
 def dispatching():

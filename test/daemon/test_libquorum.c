@@ -331,7 +331,8 @@ START_TEST(wrong_arguments)
 	int number;
 
 	ck_assert_int_eq(quorum_initialize(NULL, NULL, &type), CS_ERR_INVALID_PARAM);
-	ck_assert_int_eq(quorum_initialize(&handle, NULL, NULL), CS_ERR_INVALID_PARAM);
+	ck_assert_int_eq(quorum_initialize(&handle, NULL, NULL), CS_OK);
+	ck_assert_int_eq(quorum_finalize(handle), CS_OK);
 	ck_assert_int_eq(quorum_model_initialize(&handle, (quorum_model_t) 2, NULL, &type, NULL),
 	    CS_ERR_INVALID_PARAM);
 	ck_assert_int_eq(quorum_initialize(&handle, NULL, &type), CS_OK);
