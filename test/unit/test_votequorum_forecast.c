@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * What votequorum forecasts about its witness, compared with what happens when a half dies.  The
- * last test is about the forecast of a wait.
+ * last tests are about waits: their forecast, and those for stored voters.
  */
 #include <stdarg.h>
 #include <stdio.h>
@@ -172,6 +172,67 @@ START_TEST(a_wait_without_a_limit_names_none)
 }
 END_TEST
 
+/* The nodes have empty disks, and are off. */
+static struct world *
+world_named(const char *votes, const char *name)
+{
+	struct world *world = world_new(votes, "unused", 0);
+
+	key_add(world, "totem.cluster_name", 0, name);
+	for (size_t i = 0; i < world->cluster.node_count; i++) {
+		cluster_down(world->cluster.node[i], /* clean= */ false);
+		memset(world->cluster.node[i]->file, 0, sizeof world->cluster.node[i]->file);
+	}
+	return world;
+}
+
+static void
+nodes_start(struct world *world, const char *ids, unsigned int partition)
+{
+	for (const char *id = ids; *id != '\0'; id++)
+		ck_assert(cluster_up(node_of(world, (uint32_t) (*id - '0'))));
+	separate(world, ids, partition);
+	cluster_wait(&world->cluster, 60 * SEC_NS);
+}
+
+/* The cluster whose voters are on the disks.  The first one is the example of Debian's package. */
+static const struct {
+	const char *name, *votes, *ids;
+	bool shrinks;			/* to node 1 */
+} pasts[] = {
+	{ "debian", "1", "1", false }, { "other", "1", "1", false }, { "debian", "2", "1", false },
+	{ "debian", "11", "12", false }, { "debian", "11", "12", true },
+};
+
+START_TEST(only_the_voters_of_the_example_are_disregarded)
+{
+	struct world *past = world_named(pasts[_i].votes, pasts[_i].name);
+	struct world *world = world_named("111", pasts[_i].name);
+
+	nodes_start(past, pasts[_i].ids, 0);
+	if (pasts[_i].shrinks) {
+		/* The keys of node 2 become the last ones. */
+		const struct key name = past->key[6];
+
+		past->key[6] = past->key[3];
+		past->key[3] = name;
+		reload_without(past, 3);
+		cluster_down(node_of(past, 2), /* clean= */ true);
+		separate(past, "1", 0);
+		cluster_wait(&past->cluster, 60 * SEC_NS);
+	}
+	ck_assert(node_of(past, 1)->quorum.quorate);
+	for (uint32_t id = 1; id <= 3; id++)
+		memcpy(node_of(world, id)->file, node_of(past, 1)->file, sizeof(struct kept_file));
+	nodes_start(world, "23", 1);
+	ck_assert_int_eq(node_of(world, 2)->quorum.quorate, _i == 0);
+	nodes_start(world, "1", 2);
+	ck_assert(!node_of(world, 1)->quorum.quorate);
+	world_free(past);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -187,6 +248,8 @@ main(void)
 	tcase_add_test(tcase, a_renewal_tests_the_writes);
 	tcase_add_test(tcase, a_half_with_an_absent_node_is_not_protected);
 	tcase_add_test(tcase, a_wait_without_a_limit_names_none);
+	tcase_add_loop_test(tcase, only_the_voters_of_the_example_are_disregarded, 0,
+	    (int) (sizeof pasts / sizeof pasts[0]));
 	srunner_run_all(runner, CK_ENV);
 	failed = srunner_ntests_failed(runner);
 	srunner_free(runner);

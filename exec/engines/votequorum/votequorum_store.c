@@ -8,6 +8,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "exec/base/hash.h"
 #include "exec/engines/votequorum/votequorum_engine.h"
 
 #define FILE_NAME	"votequorum"
@@ -102,6 +103,22 @@ vq_file_judge(struct vq *vq, const struct vq_voters *voters)
 		vq->stale_file = file;
 }
 
+/* Debian's packages start the daemon as the only node of the cluster "debian", with the id 1.
+ * Under another id this machine would wait for its former self.  A list that has shrunk to that
+ * node has a later epoch. */
+static bool
+is_of_example(const struct vq *vq, const struct vq_stored *stored)
+{
+	const struct vq_voters *voters = &stored->record.current;
+	const bool has_its_name = stored->cluster == hash_text("debian") && stored->uuid == 0;
+	const bool has_its_node = voters->count == 1 && voters->voter[0].node_id == 1
+	    && voters->expected_votes == 1;
+	const bool is_unchanged = voters->epoch == 0 && stored->record.next.epoch == 0
+	    && stored->stale_file == 0;
+
+	return has_its_name && has_its_node && is_unchanged && vq->own_id != 1;
+}
+
 /* Format 1 has no identity of the cluster, so it counts only with the same votes in the file.  The
  * same tells a renamed cluster from another one, where there is no cluster_uuid. */
 static bool
@@ -111,6 +128,8 @@ is_ours(const struct vq *vq, const struct vq_stored *stored)
 
 	if (!stored->has_settings)
 		return stored->config == vq->settings.file.config;
+	if (is_of_example(vq, stored))
+		return false;
 	if (stored->uuid != 0 && vq->disk.uuid != 0)
 		return stored->uuid == vq->disk.uuid;
 	return stored->cluster == vq->disk.cluster || stored->record.current.file == file
