@@ -47,6 +47,7 @@ and supervision.
 Summary:        Headers and manual pages for the libraries of the cluster executive
 Requires:       corosynclib%{?_isa} = %{version}-%{release}
 Requires:       pkgconfig(libqb)
+Provides:       corosync-devel = %{version}-%{release}
 
 %description -n corosynclib-devel
 This package contains what is needed to build programs that use the

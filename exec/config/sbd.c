@@ -15,8 +15,8 @@ static void
 value_find(const char *text, const char *name, char value[SBD_VALUE_BYTES])
 {
 	value[0] = '\0';
-	for (const char *at = text; *at != '\0'; at += strcspn(at, "\n")) {
-		at += strspn(at, " \t\n");
+	for (const char *at = text; *at != '\0'; at += strcspn(at, "\r\n")) {
+		at += strspn(at, " \t\r\n");
 		at += strncmp(at, "export ", 7) == 0 ? 6 + strspn(at + 6, " ") : 0;
 		if (strncmp(at, name, strlen(name)) != 0)
 			continue;

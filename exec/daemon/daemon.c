@@ -214,6 +214,8 @@ on_work(int32_t fd, int32_t revents, void *data)
 static void
 take_down(struct daemon *d)
 {
+	/* Pacemaker's cluster test suite waits for this line. */
+	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Unloading all Corosync service engines.");
 	d->start = start_free(d->start);
 	d->address_watch = address_watch_free(d->address_watch);
 	if (d->shell != NULL)

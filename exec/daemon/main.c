@@ -347,6 +347,8 @@ life(struct daemon *d)
 	config_reports_done(&d->reports);
 	config_timing_text(&d->config, timing);
 	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "%s", timing);
+	/* Pacemaker's cluster test suite waits for this line. */
+	log_line(LOG_SUBSYS_TOTEM, LOG_NOTICE, "Initializing transport.");
 	status = daemon_run(d);
 	log_line(LOG_SUBSYS_MAIN, status == PROCESS_EXIT_DONE ? LOG_NOTICE : LOG_ERR,
 	    "Corosync Cluster Engine exiting with status %d%s.", (int) status,

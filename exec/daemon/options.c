@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "exec/config/config.h"
 #include "exec/config/value.h"
@@ -167,6 +168,9 @@ options_parse(int argc, char **argv, struct options *ret_options)
 		if (r < 0)
 			return r;
 	}
+	/* Scripts run "corosync start", because Corosync 3 ignores its arguments. */
+	if (optind < argc && strcmp(argv[optind], "start") == 0)
+		optind++;
 	if (optind < argc) {
 		fprintf(stderr, "corosync: unexpected argument '%s'\n", argv[optind]);
 		options_help(stderr);

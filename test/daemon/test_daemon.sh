@@ -93,7 +93,8 @@ for line in "Built-in features" "Available crypto models" "Available compression
 done
 check "help" status 0 --help
 check "unknown option" status 1 --frobnicate
-check "argument that is not an option" status 1 start
+check "argument that is not an option" status 1 stop
+check "the argument start is accepted" status 0 -v start
 check "invalid instance name" status 1 -i ../x
 check "invalid node id" status 1 --nodeid 0
 # The samples ask for encryption, so they need a key.

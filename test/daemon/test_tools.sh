@@ -115,6 +115,10 @@ check "--force alone" run 1 corosync-cfgtool -s --force
 check "--force alone: message" complained '^--force goes with -H$'
 check "an unknown option" run 1 corosync-cfgtool --statistics
 check "an unknown option is named" complained "unrecognized option '--statistics'"
+for words in "-s 0" "-n -s"; do
+	check "$words is accepted" run 0 corosync-cfgtool $words
+	check "$words shows the links" grep -q '^LINK ID 0' "$dir/out"
+done
 check "two actions" run 1 corosync-cfgtool -s -L
 check "two actions: message" complained '^Only one of '
 check "an unknown node" run 1 corosync-cfgtool -a 9

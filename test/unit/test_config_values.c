@@ -249,6 +249,7 @@ START_TEST(time_of_sbd)
 	ck_assert_uint_eq(sbd_watchdog_ms("SBD_OPTS=\"-1 7 -v\"\nSBD_WATCHDOG_TIMEOUT=60"), 7000);
 	ck_assert_uint_eq(sbd_watchdog_ms("SBD_DEVICE=\"/dev/a;/dev/b\"\n"), 0);
 	ck_assert_uint_eq(sbd_watchdog_ms("SBD_OPTS=-d /dev/a\n"), 0);
+	ck_assert_uint_eq(sbd_watchdog_ms("# sbd\rSBD_OPTS=\rSBD_WATCHDOG_TIMEOUT=20\r"), 20000);
 	ck_assert_uint_eq(sbd_watchdog_ms("SBD_WATCHDOG_TIMEOUT=99999999999"), UINT32_MAX);
 	/* Whatever comes before, the last lines count. */
 	for (int i = 0; i < 2000; i++) {

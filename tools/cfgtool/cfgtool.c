@@ -434,7 +434,10 @@ option_take(int code)
 	arguments[row - rows] = row->argument != NULL ? optarg : "";
 	if (row->act == NULL)
 		return true;
-	if (action != NULL && action != row) {
+	/* Of -s and -n the last one counts, as in the 3.x generation. */
+	if (action != NULL && action != row && action->act == do_status && row->act == do_status)
+		arguments[action - rows] = NULL;
+	else if (action != NULL && action != row) {
 		(void) fprintf(stderr, "Only one of %s and %s at a time\n", action->name,
 		    row->name);
 		return false;
@@ -495,7 +498,8 @@ main(int argc, char **argv)
 		if (!option_take(code))
 			return 1;
 	}
-	if (optind < argc) {
+	/* Scripts write "-s 0", and the 3.x generation ignores that word. */
+	if (optind < argc && given("-s") == NULL) {
 		(void) fprintf(stderr, "Unknown argument %s\nTry corosync-cfgtool -h\n",
 		    argv[optind]);
 		return 1;
