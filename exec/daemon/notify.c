@@ -19,6 +19,7 @@
 #include <corosync/util/clock.h>
 #include "exec/base/text.h"
 #include "exec/config/value.h"
+#include "exec/lastword/last_words.h"
 #include "exec/log/log.h"
 #include "exec/log/pause_watch.h"
 #include "exec/daemon/notify.h"
@@ -32,6 +33,7 @@ static struct {
 	struct sockaddr_un address;
 	socklen_t address_len;		/* 0: no manager listens */
 	int fd;
+	int watch_fd;			/* to the process that watches us; or -1 */
 	uint64_t watchdog_usec;		/* 0: the manager does not watch us */
 	uint64_t pause_usec;		/* the ring keeps a node that pauses for so long */
 	uint64_t reported_ns, allowed_ns;	/* the last report, and its time limit */
@@ -40,7 +42,7 @@ static struct {
 	pthread_cond_t wake;
 	bool starting;			/* the thread runs */
 	char ready[512];		/* what the thread is to send as its last message */
-} notify = { .fd = -1 };
+} notify = { .fd = -1, .watch_fd = -1 };
 
 /* A path, or an abstract name behind '@'. */
 static void
@@ -188,7 +190,7 @@ notify_ready(const char *status)
 void
 notify_status(const char *status)
 {
-	char line[400], text[512];
+	char line[700], text[720];
 
 	/* A line break would begin another variable. */
 	(void) text_escape(TEXT_LINE, status, strlen(status), line, sizeof line);
@@ -196,9 +198,18 @@ notify_status(const char *status)
 	(void) message_send(text, MSG_DONTWAIT);
 }
 
+static void
+watch_end(void)
+{
+	if (notify.watch_fd >= 0)
+		(void) close(notify.watch_fd);
+	notify.watch_fd = -1;
+}
+
 void
 notify_stopping(void)
 {
+	watch_end();
 	(void) message_send("STOPPING=1\nSTATUS=leaving the ring", MSG_DONTWAIT);
 }
 
@@ -216,6 +227,42 @@ watchdog_is_overdue(void)
 	    && clock_now_ns() - notify.reported_ns >= notify.watchdog_usec * 1000;
 }
 
+/* After a pause of the whole machine, the manager's timer may run before this daemon does.  So a
+ * process that pauses with us keeps the time, if the unit says that the manager listens to it. */
+static void
+watch_begin(void)
+{
+	const char *wish = secure_getenv("COROSYNC_HANG_WATCH");
+	int pair[2], manager_fd;
+
+	if (wish == NULL || strcmp(wish, "yes") != 0
+	    || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
+		return;
+	notify.watch_fd = pair[0];
+	manager_fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (manager_fd >= 0) {
+		if (connect(manager_fd, (struct sockaddr *) &notify.address,
+		    notify.address_len) == 0)
+			(void) last_words_watch_start(pair[1], manager_fd);
+		(void) close(manager_fd);
+	}
+	(void) close(pair[1]);
+}
+
+/* Returns false if there is no such process, or if it does not read. */
+static bool
+watch_report(uint64_t usec)
+{
+	if (notify.watch_fd < 0)
+		return false;
+	if (send(notify.watch_fd, &usec, sizeof usec, MSG_DONTWAIT | MSG_NOSIGNAL) > 0)
+		return true;
+	log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "The process that watches this daemon does not run.  "
+	    "The service manager takes over, and may end the daemon after a pause of the machine.");
+	watch_end();
+	return false;
+}
+
 /* A pause may begin just before a report is due, and the manager must wait for its end.  A second
  * interval is the margin.  Each report has the time, because any of them may get lost. */
 static void
@@ -230,7 +277,9 @@ watchdog_report(void)
 		notify.belated_ns = clock_now_ns();
 	notify.reported_ns = clock_now_ns();
 	notify.allowed_ns = needed_usec * 1000;
-	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64, needed_usec);
+	/* A time of 0 stops the manager's timer. */
+	(void) snprintf(text, sizeof text, "WATCHDOG=1\nWATCHDOG_USEC=%" PRIu64,
+	    watch_report(needed_usec) ? 0 : needed_usec);
 	(void) message_send(text, MSG_DONTWAIT);
 }
 
@@ -277,6 +326,7 @@ notify_watchdog_begin(qb_loop_t *loop)
 
 	if (every_ns == 0)
 		return;
+	watch_begin();
 	/* A timer of libqb would need memory each time. */
 	fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (fd >= 0 && timerfd_settime(fd, 0, &timer, NULL) == 0

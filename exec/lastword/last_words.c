@@ -54,9 +54,9 @@ program_find(char path[PATH_MAX])
 /* Executes the program with only its three descriptors.  It blocks all signals, because those to
  * the daemon's process group or service are not meant for it. */
 static int
-program_execute(const int fds[LASTWORD_FD_COUNT], pid_t *ret_pid)
+program_execute(char *argument, const int fds[LASTWORD_FD_COUNT], pid_t *ret_pid)
 {
-	char path[PATH_MAX], name[] = LASTWORD_NAME, argument[] = LASTWORD_ARGUMENT;
+	char path[PATH_MAX], name[] = LASTWORD_NAME;
 	char *const argv[] = { name, argument, NULL }, *const environment[] = { NULL };
 	posix_spawn_file_actions_t actions;
 	posix_spawnattr_t attributes;
@@ -96,7 +96,7 @@ program_start(struct last_words *words, int daemon_fd, int bell_read_fd)
 			r = -errno;
 	}
 	if (r == 0)
-		r = program_execute(copies, &words->pid);
+		r = program_execute((char []) { LASTWORD_ARGUMENT }, copies, &words->pid);
 	for (int i = 0; i < LASTWORD_FD_COUNT; i++)
 		if (copies[i] >= 0)
 			(void) close(copies[i]);
@@ -195,6 +195,15 @@ last_words_new(struct last_words **ret_words)
 	}
 	*ret_words = words;
 	return 0;
+}
+
+int
+last_words_watch_start(int reports_fd, int manager_fd)
+{
+	const int fds[LASTWORD_FD_COUNT] = { reports_fd, manager_fd, manager_fd };
+	pid_t pid;
+
+	return program_execute((char []) { LASTWORD_WATCH_ARGUMENT }, fds, &pid);
 }
 
 int

@@ -52,4 +52,7 @@ void last_words_now(void);
 void last_words_silence(struct last_words *words);
 /* Calls last_words_silence() and frees the memory.  Accepts NULL; returns NULL. */
 struct last_words *last_words_free(struct last_words *words);
+/* Starts a process that triggers the watchdog of the service manager when the reports of the daemon
+ * stop.  It ends when the other end of `reports_fd` is closed. */
+int last_words_watch_start(int reports_fd, int manager_fd);
 #endif

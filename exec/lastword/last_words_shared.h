@@ -14,6 +14,9 @@
 
 #define LASTWORD_NAME		"lastword"
 #define LASTWORD_ARGUMENT	"--started-by-the-daemon"
+/* With this argument the program watches for a hang, and has these descriptors. */
+#define LASTWORD_WATCH_ARGUMENT	"--watch"
+enum { LASTWORD_FD_REPORTS, LASTWORD_FD_MANAGER };
 /* Of struct last_words_page.  An upgrade can replace the program while the daemon runs. */
 #define LASTWORD_FORMAT		2u
 

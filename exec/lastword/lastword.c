@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The program `lastword`.  The daemon starts it, and it sleeps until the daemon dies.  Then it
- * sends the other nodes the message that the daemon has prepared, and ends.
+ * sends the other nodes the message that the daemon has prepared, and ends.  A second process
+ * of it tells the service manager when the daemon hangs.
  */
 #include <errno.h>
 #include <poll.h>
@@ -22,6 +23,7 @@
 
 #define COPIES		2	/* The network may lose one. */
 #define PAUSE_NS	1000000
+#define WATCH_STEPS	30u
 
 static int released_fd = -1;	/* an eventfd, readable when the daemon has released the mutex */
 
@@ -174,12 +176,42 @@ priority_take(const struct last_words_head *page)
 	(void) mlockall(MCL_CURRENT);
 }
 
+/* Each report of the daemon has the microseconds within which the next one must come.  They are
+ * counted in steps and not by a clock, so a pause of the whole machine is only one step. */
+static int
+hang_watch(void)
+{
+	static const char trigger[] = "WATCHDOG=trigger";
+	struct pollfd reports = { .fd = LASTWORD_FD_REPORTS, .events = POLLIN };
+	unsigned int steps = 0;
+	int step_ms = -1;
+	uint64_t usec;
+
+	(void) mlockall(MCL_CURRENT);
+	for (;;) {
+		const int r = poll(&reports, 1, step_ms);
+
+		if (r < 0 && errno != EINTR)
+			return 1;
+		if (r == 0 && ++steps % WATCH_STEPS == 0)
+			(void) send(LASTWORD_FD_MANAGER, trigger, sizeof trigger - 1, 0);
+		if (r <= 0)
+			continue;
+		if (read(reports.fd, &usec, sizeof usec) != sizeof usec)
+			return 0;
+		step_ms = (int) (usec / 1000 / WATCH_STEPS) + 1;
+		steps = 0;
+	}
+}
+
 int
 main(int argc, char **argv)
 {
 	struct last_words_head *page;
 	pthread_t thread;
 
+	if (argc == 2 && strcmp(argv[1], LASTWORD_WATCH_ARGUMENT) == 0)
+		return hang_watch();
 	if (argc != 2 || strcmp(argv[1], LASTWORD_ARGUMENT) != 0) {
 		(void) fprintf(stderr, "%s: The daemon corosync starts this program, which informs "
 		    "the other nodes when the daemon dies.\n", LASTWORD_NAME);
