@@ -13,19 +13,20 @@
 #include "tools/fplay/fplay_fence.h"
 
 #define FENCES_MAX	500u		/* of each node; Pacemaker keeps as many */
+#define REQUESTS_MAX	300u		/* a reader takes 1000 lines */
 #define PROGRAM		"/usr/sbin/stonith_admin"
 #define ELEMENT		"<fence_event "
+#define REQUEST		"<fence_request "
 
 extern char **environ;
 
-/* Returns the answer of the fencer, or NULL.  It may wait for a daemon that hangs.  Older versions
- * print local times. */
+/* Returns the output of the program, or NULL.  It may wait for a daemon that hangs.  Older versions
+ * of Pacemaker print local times. */
 static FILE *
-history_ask(void)
+program_ask(const char *program, const char *first, const char *second, const char *third)
 {
-	const char *const argv[] = { "env", "TZ=UTC", "timeout", "--signal=KILL", "2",
-	    access(PROGRAM, X_OK) == 0 ? PROGRAM : "stonith_admin", "--history=*", "--verbose",
-	    "--output-as=xml", NULL };
+	const char *const argv[] = { "env", "TZ=UTC", "timeout", "--signal=KILL", "2", program,
+	    first, second, third, NULL };
 	posix_spawn_file_actions_t actions;
 	FILE *answer = tmpfile();
 	pid_t pid;
@@ -42,18 +43,46 @@ history_ask(void)
 	return answer;
 }
 
+/* The history has only the end of a fence.  The fencer logs its request, in the journal of the node
+ * that has given the order.  A duplicate only waits for an earlier request. */
+static void
+requests_write(FILE *to)
+{
+	FILE *answer = program_ask("journalctl", "--identifier=pacemaker-fenced", "--reverse",
+	    "--output=short-iso-precise");
+	char line[1024], action[16], target[72];
+
+	if (answer == NULL)
+		return;
+	for (unsigned int count = 0; count < REQUESTS_MAX && fgets(line, sizeof line, answer);) {
+		const char *at = strstr(line, "Requesting peer fencing (");
+
+		if (at == NULL || strstr(at, "(duplicate)") != NULL
+		    || sscanf(at, "%*[^(](%15[a-z]) targeting %71s", action, target) != 2)
+			continue;
+		(void) fprintf(to, REQUEST "action=\"%s\" target=\"%s\" time=\"%.10s %.15s\"/>\n",
+		    action, target, line, line + strlen("2026-12-30T"));
+		count++;
+	}
+	(void) fclose(answer);
+}
+
 void
 fplay_fences_write(FILE *to)
 {
-	FILE *answer = history_ask();
+	FILE *answer = program_ask(access(PROGRAM, X_OK) == 0 ? PROGRAM : "stonith_admin",
+	    "--history=*", "--verbose", "--output-as=xml");
+	unsigned int count = 0;
 	char line[1024];
 
 	if (answer == NULL)
 		return;
-	for (unsigned int count = 0; fgets(line, sizeof line, answer) != NULL;)
+	while (fgets(line, sizeof line, answer) != NULL)
 		if (strstr(line, ELEMENT) != NULL && count++ < FENCES_MAX)
 			(void) fprintf(to, "%.*s\n", (int) strcspn(line, "\n"), line);
 	(void) fclose(answer);
+	if (count > 0)
+		requests_write(to);
 }
 
 /* The text is empty if the line has no such attribute. */
@@ -92,7 +121,11 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 	struct fplay_fence f = { .source = source }, *more;
 	char text[64], *pid;
 
-	f.wall_ns = time_read(attribute(line, "completed", text, sizeof text));
+	f.is_request = strstr(line, REQUEST) != NULL;
+	if (!f.is_request && strstr(line, ELEMENT) == NULL)
+		return;
+	f.wall_ns = time_read(attribute(line, f.is_request ? "time" : "completed", text,
+	    sizeof text));
 	f.blur_ns = strchr(text, '.') == NULL ? (int64_t) SEC_NS : 0;
 	f.failed = strcmp(attribute(line, "status", text, sizeof text), "success") != 0;
 	(void) attribute(line, "target", f.target, sizeof f.target);
@@ -102,7 +135,7 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 	if (pid != NULL)
 		*pid = '\0';
 	/* The action "on" lets a node reach its disks again. */
-	if (strstr(line, ELEMENT) == NULL || f.wall_ns == 0 || f.target[0] == '\0'
+	if (f.wall_ns == 0 || f.target[0] == '\0'
 	    || strcmp(attribute(line, "action", f.action, sizeof f.action), "on") == 0
 	    || source >= merge->count)
 		return;
@@ -116,11 +149,13 @@ fplay_fence_take(struct fplay_merge *merge, const char *line, size_t source)
 void
 fplay_fences_add(struct fplay_merge *merge)
 {
-	FILE *answer = history_ask();
+	FILE *answer = tmpfile();
 	char line[1024];
 
 	if (answer == NULL)
 		return;
+	fplay_fences_write(answer);
+	rewind(answer);
 	while (fgets(line, sizeof line, answer) != NULL)
 		fplay_fence_take(merge, line, 0);
 	(void) fclose(answer);

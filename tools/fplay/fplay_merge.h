@@ -19,6 +19,7 @@ struct fplay_fence {
 	uint64_t wall_ns;		/* when it ended, */
 	int64_t blur_ns;		/* or up to so much later */
 	bool failed;
+	bool is_request;		/* only the order, with its time */
 	size_t source;			/* a file of the node that has told it */
 };
 

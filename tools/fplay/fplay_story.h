@@ -145,6 +145,7 @@ struct incident {
 	bool blamed;			/* the others gave up `nodes` for lost or late answers */
 	bool unaware;			/* `nodes` were silent, but have noticed nothing */
 	bool by_fence;			/* its node fell silent after it was fenced */
+	bool maybe_fence;		/* a fence ended later, and its beginning is not known */
 	bool told;			/* the others learned that the process was gone */
 	int64_t excluded_at, settled_at, back_at;	/* 0: never */
 	int64_t stopped;		/* the longest of its stalls */
@@ -169,8 +170,8 @@ struct story {		/* begins with zeros */
 	struct story_fence {
 		const struct fplay_fence *told;
 		unsigned int node;	/* that was fenced */
-		int64_t at;
-		const struct incident *incident;	/* NULL: another node has told it already */
+		int64_t at, ordered_at;	/* the second is 0 if it is not known */
+		const struct incident *incident;	/* NULL: a request, or told already */
 	} *fence;
 	size_t fence_count;
 	struct incident *incidents;	/* in the order of their beginnings */

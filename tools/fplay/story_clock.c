@@ -53,6 +53,34 @@ is_shared(const struct fact *fact)
 	return fact->kind == FACT_RING && nodes_count(fact->change->after) > 1;
 }
 
+/* The time from a ring until delivery went on, or 0.  The facts are still in their first order. */
+static int64_t
+resumption_time(const struct story *story, const struct fact *ring)
+{
+	const struct fact *end = &story->fact[ring->life->first + ring->life->count], *f = ring;
+
+	while (f < end && f->kind != FACT_STALL)
+		f++;
+	return f < end && f->to - f->from >= f->own - ring->own ? f->own - ring->own : 0;
+}
+
+/* Members install a ring when its token reaches them, which takes long beside a far node.  Delivery
+ * then resumes at least as slowly.  An anchor that is so blurred only confirms what is known. */
+static int64_t
+offset_find(const struct story *story, const struct fact *ring, const struct fact *known)
+{
+	const struct life *life = ring->life;
+	const int64_t offset = known->to - ring->to;
+	const int64_t blur = earlier(later(resumption_time(story, ring),
+	    resumption_time(story, known)), NEAR_NS);
+	const int64_t last = life->anchor_count == 0 ? life->offset
+	    : life->anchor[life->anchor_count - 1].offset;
+
+	if (llabs(offset - life->offset) < AGREE_NS)
+		return life->offset;
+	return llabs(offset - last) < blur ? last : offset;
+}
+
 /* `rings` has the rings of the lives that are placed. */
 static bool
 anchors_find(struct story *story, struct life *life, void **rings)
@@ -69,9 +97,8 @@ anchors_find(struct story *story, struct life *life, void **rings)
 		story->failed |= life->anchor == NULL;
 		if (life->anchor == NULL)
 			return false;
-		offset = (*known)->to - fact->to;
-		life->anchor[life->anchor_count++] = (struct anchor) { fact->to,
-		    llabs(offset - life->offset) < AGREE_NS ? life->offset : offset };
+		offset = offset_find(story, fact, *known);
+		life->anchor[life->anchor_count++] = (struct anchor) { fact->to, offset };
 	}
 	return life->anchor_count > 0;
 }

@@ -9,19 +9,48 @@
 
 #include "tools/fplay/story_internal.h"
 
-#define DEVICE_NS	(35000 * MS)	/* a quorum device usually decides within this time */
+#define WITNESS_NS	(35000 * MS)	/* a witness usually decides within this time */
+#define FENCE_NS	(900000 * MS)	/* an older request is not that of a fence */
 
 /* --- quorum ---------------------------------------------------------------------------------- */
 
-/* The incident that has last taken members from that node, or else one that lasted at the time. */
+static bool
+has_witness(const struct story *story, const struct life *life)
+{
+	FACTS_EACH(f, story)
+		if (f->kind == FACT_WITNESS && f->life == life)
+			return true;
+	return false;
+}
+
+/* The lease of a device ends before its votes are taken away, so the record still counts them.  It
+ * also ends in a stop of delivery, which is recorded only afterwards. */
+bool
+story_device_lapsed(const struct story *story, const struct fact *loss)
+{
+	const uint64_t votes = loss->value >> 32, needed = (uint32_t) loss->value;
+	unsigned int members = 0;
+
+	FACTS_EACH(f, story)
+		if (f->kind == FACT_RING && f->life == loss->life && f->own <= loss->own)
+			members = nodes_count(f->change->after);
+	if (members == 0 || has_witness(story, loss->life))
+		return false;
+	return members < needed && needed <= votes
+	    && (members == 1 || loss->life->to > loss->from + NEAR_NS);
+}
+
+/* The incident that has last taken members from that node, or else one that lasted at the time.
+ * Delivery waits for the answer of a quorum device, so a later loss has a cause of its own. */
 static struct incident *
 loss_cause(const struct story *story, const struct fact *loss)
 {
+	const int64_t wait = has_witness(story, loss->life) ? WITNESS_NS : NEAR_NS;
 	struct incident *found = NULL;
 
 	FACTS_EACH(f, story)
 		if (f->kind == FACT_STALL && f->life == loss->life && f->from <= loss->from
-		    && loss->from <= f->to + DEVICE_NS && nodes_count(f->change->gone) > 0
+		    && loss->from <= f->to + wait && nodes_count(f->change->gone) > 0
 		    && (f->incident->back_at == 0 || loss->from <= f->incident->back_at + SLACK_NS))
 			found = f->incident;
 	INCIDENTS_EACH(one, story)
@@ -87,28 +116,74 @@ is_known(const struct story *story, const struct story_fence *fence)
 	return false;
 }
 
-/* The last incident that has taken the node out of the ring, unless it was back for long. */
+/* The time of the last request for that node, unless another fence has answered it; or 0. */
+static int64_t
+order_find(const struct story *story, const struct story_fence *fence)
+{
+	int64_t at = 0;
+
+	FENCES_EACH(other, story) {
+		if (strcmp(other->told->target, fence->told->target) != 0
+		    || other->at > fence->at + fence->told->blur_ns)
+			continue;
+		if (other->told->is_request)
+			at = other->at;
+		else if (other->incident != NULL && other->ordered_at == at)
+			at = 0;
+	}
+	return at > fence->at - FENCE_NS ? at : 0;
+}
+
+/* The last incident that has taken the node out of the ring until `to`, unless it was back before
+ * `from`. */
 static struct incident *
-fence_cause(const struct story *story, const struct story_fence *fence)
+absence_find(const struct story *story, unsigned int node, int64_t from, int64_t to)
 {
 	struct incident *found = NULL;
 
 	INCIDENTS_EACH(one, story)
-		if (nodes_has(&one->gone, fence->node)
-		    && one->from <= fence->at + fence->told->blur_ns + SLACK_NS
-		    && (one->back_at == 0 || fence->at <= one->back_at + STARTS_NS)
+		if (nodes_has(&one->gone, node) && one->from <= to
+		    && (one->back_at == 0 || from <= one->back_at)
 		    && (found == NULL || one->from > found->from))
 			found = one;
 	return found;
 }
 
-/* Pacemaker fences a silent node only after its exclusion, and nobody else reacts at once. */
-static bool
-is_cause(const struct story_fence *fence, const struct incident *one)
+/* A slow device may confirm a fence when the node has run again, and has even left again.  So the
+ * absence at the time of the order counts, or else the first one after it. */
+static struct incident *
+fence_cause(const struct story *story, const struct story_fence *fence)
 {
-	return !fence->told->failed && nodes_within(one->nodes, nodes_of(fence->node))
-	    && (one->cause == CAUSE_SILENCE || one->cause == CAUSE_UNDECIDED)
-	    && fence->at + fence->told->blur_ns < earlier(one->excluded_at, one->from + NEAR_NS);
+	const int64_t order = fence->ordered_at, end = fence->at + fence->told->blur_ns + SLACK_NS;
+	struct incident *found;
+
+	if (order == 0)
+		return absence_find(story, fence->node, fence->at - STARTS_NS, end);
+	found = absence_find(story, fence->node, order, order);
+	if (found != NULL && found->gap_at == 0)
+		return found;
+	found = NULL;
+	INCIDENTS_EACH(one, story)
+		if (nodes_has(&one->gone, fence->node) && one->from > order && one->from <= end
+		    && (found == NULL || one->from < found->from))
+			found = one;
+	return found != NULL ? found : absence_find(story, fence->node, order - STARTS_NS, order);
+}
+
+/* Pacemaker fences a silent node only after its exclusion, and nobody else reacts at once. */
+static void
+silence_judge(const struct story_fence *fence, struct incident *one)
+{
+	if (fence->told->failed || !nodes_within(one->nodes, nodes_of(fence->node))
+	    || (one->cause != CAUSE_SILENCE && one->cause != CAUSE_UNDECIDED))
+		return;
+	if (fence->ordered_at != 0)
+		one->by_fence |= fence->ordered_at < earlier(one->excluded_at,
+		    one->from + SLACK_NS);
+	else if (fence->at + fence->told->blur_ns < earlier(one->excluded_at, one->from + NEAR_NS))
+		one->by_fence = true;
+	else
+		one->maybe_fence = true;
 }
 
 static int
@@ -126,14 +201,15 @@ story_fences(struct story *story)
 	FENCES_EACH(fence, story) {
 		struct incident *one;
 
-		if (is_known(story, fence))
+		if (fence->told->is_request || is_known(story, fence))
 			continue;
+		fence->ordered_at = order_find(story, fence);
 		fence->node = node_named(story, fence->told->target, fence->at);
 		one = fence_cause(story, fence);
 		if (one == NULL)
 			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
 		else
-			one->by_fence |= is_cause(fence, one);
+			silence_judge(fence, one);
 		fence->incident = one;
 	}
 }

@@ -33,9 +33,11 @@ say_end(struct words *w)
 		    : "$N was restarted without announcing its leave");
 		say(w, ". Its record of that time is missing, so the reason is not known.");
 	} else if (one->cause == CAUSE_SILENCE) {
-		say(w, "$N fell silent at this time and never ran again, as far as its disk and "
-		    "the other nodes show. A power failure or a reset looks like this. So does a "
-		    "pause or a cut, if the machine went down before it could write that to disk.");
+		say(w, "$N fell silent at this time and $s, as far as its disk and the other nodes "
+		    "show. A power failure or a reset looks like this. So does a pause or a cut, "
+		    "if the machine went down before it could write that to disk.",
+		    life->next == NULL && one->back_at == 0 ? "never ran again"
+		    : "did not run until its next start");
 	} else if (strcmp(life->result, "oom-kill") == 0) {
 		say(w, "$N was killed for want of memory.");
 	} else if (life->partial) {

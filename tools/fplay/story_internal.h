@@ -59,6 +59,8 @@ int64_t story_gone_time(const struct story *story, const struct fact *stall, str
 void story_network(struct story *story, bool with_suspects);
 void story_sick(struct story *story);
 void story_quorum_losses(struct story *story);
+/* Did this loss of quorum come from the end of the vote of a quorum device? */
+bool story_device_lapsed(const struct story *story, const struct fact *loss);
 void story_fences(struct story *story);
 enum witness_event story_witness_event(const struct fplay_event *event);
 void story_witness(struct story *story);

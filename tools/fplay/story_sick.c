@@ -118,6 +118,14 @@ is_part(const struct incident *one, const struct incident *exclusion)
 	return nodes_meet(one->nodes, exclusion->nodes) && nodes_count(one->nodes) <= 2;
 }
 
+/* After the return of a member, the probes of its paths still show the old loss for a while. */
+static bool
+is_echo(const struct incident *one, const struct incident *exclusion)
+{
+	return one->fact != NULL && one->fact->kind == FACT_LOSSY && exclusion->back_at != 0
+	    && one->to < exclusion->back_at + 2 * MEASURE_NS;
+}
+
 static void
 exclusion_complete(struct story *story, struct incident *into)
 {
@@ -126,8 +134,8 @@ exclusion_complete(struct story *story, struct incident *into)
 			at = &one->next;
 			continue;
 		}
-		incident_widen(into, one->from, one->to);
-		into->open |= one->open;
+		incident_widen(into, one->from, is_echo(one, into) ? one->from : one->to);
+		into->open |= one->open && !is_echo(one, into);
 		*at = one->next;
 		part_fold(story, one, into);
 	}

@@ -166,7 +166,10 @@ say_loss(struct words *w)
 			pause = later(pause, fact->to - fact->from);
 		}
 	}
-	if (one->cause == CAUSE_LOSS)
+	/* Nobody measures the paths to a node that is excluded, and it returns only later. */
+	if (one->cause == CAUSE_LOSS && one->blamed)
+		say(w, "Packets were lost $P for $t or more.", one->excluded_at - one->from);
+	else if (one->cause == CAUSE_LOSS)
 		say(w, "Packets were lost $P for about $T.");
 	else
 		say_held_up(w);
@@ -230,7 +233,10 @@ say_votes(struct words *w)
 	const uint64_t votes = w->one->fact->value >> 32, needed = (uint32_t) w->one->fact->value;
 
 	say(w, "$N lost quorum at a time when no member left");
-	if (votes < needed && !story_vote_dropped(w->story, w->one))
+	if (story_device_lapsed(w->story, w->one->fact))
+		say(w, ", because its quorum device had stopped voting for it. corosync-qdevice "
+		    "logs why, for example that it has lost corosync-qnetd");
+	else if (votes < needed && !story_vote_dropped(w->story, w->one))
 		say(w, ", with $u of the $u votes that were needed. A quorum device had stopped "
 		    "voting, or the votes were changed", votes, needed);
 	say(w, w->one->open || w->one->cut_short ? ". The records end before quorum is back."
@@ -351,10 +357,21 @@ say_fences(struct words *w)
 		say(w, told->failed ? "$sThe fencing of $s" : "$s$s was fenced",
 		    w->out->at == w->start ? "" : " ", told->target);
 		say(w, told->delegate[0] != '\0' ? " by $s" : "", told->delegate);
-		say(w, " ($s)$s at $d", told->action, told->failed ? " failed" : "", fence->at);
-		w->out->at -= 4;	/* Pacemaker may tell only seconds. */
+		say(w, " ($s)$s", told->action, told->failed ? " failed" : "");
+		if (fence->ordered_at != 0) {
+			say(w, ". The order came from $s on $s at $d, and the result at $d",
+			    told->client, told->origin, fence->ordered_at, fence->at);
+			w->out->at -= 4;	/* Pacemaker may tell only seconds. */
+			say(w, ".");
+			continue;
+		}
+		say(w, " at $d", fence->at);
+		w->out->at -= 4;
 		say(w, ". The order came from $s on $s.", told->client, told->origin);
 	}
+	if (one->maybe_fence && !one->by_fence)
+		say(w, " No journal has the time of the order, so the fence may also have caused "
+		    "the silence.");
 	if (failures > 1)
 		say(w, " $u attempts failed in all.", failures);
 }
