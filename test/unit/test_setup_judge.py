@@ -101,6 +101,25 @@ class Faults(unittest.TestCase):
                                              (3, 7000, False), (3, -1, False), (5, -1, True)):
             self.assertEqual(not dangers(cluster(rules, watchdog_s, wait_ms=wait_ms)), is_safe)
 
+    def test_the_advice_for_sbd_lets_a_fence_end(self):
+        for word, watchdog_s, wait_s in itertools.product(("stonith", "fencing"), (15, 30, 47),
+                                                          (20, 200)):
+            options = {"stonith-watchdog-timeout": "1", "stonith-timeout": "60",
+                       f"{word}-watchdog-timeout": str(wait_s), f"{word}-timeout": "60"}
+
+            def found():
+                facts = fencing.with_options(fencing.Fencing(), "<a>%s</a>" % "".join(
+                    f'<nvpair name="{name}" value="{options[name]}"/>' for name in sorted(options)))
+                return facts, dangers(cluster(Rules({1: 1, 2: 1, 3: 1}), watchdog_s, **{
+                    name: getattr(facts, name) for name in ("wait_ms", "limit_ms", "renamed")}))
+
+            [danger] = found()[1]
+            options.update(re.findall(r"crm_attribute --name (\S+) --update (\w+)", danger.text))
+            facts, left = found()
+            self.assertEqual(left, [])
+            self.assertLessEqual(2000 * watchdog_s, facts.wait_ms)
+            self.assertLessEqual(facts.wait_ms, facts.limit_ms)
+
     def test_a_node_must_be_off_when_msgwait_ends(self):
         def kinds(disk, make=rules_of, **keys):
             present = cluster(rules_of(file(2))).changed([1, 2], disk_s=disk, is_able=True)
@@ -203,6 +222,23 @@ class Readers(unittest.TestCase):
             section = f'<crm_config><nvpair name="{name}-watchdog-timeout" value="{value}"/>'
             self.assertEqual(fencing.with_options(fencing.Fencing(), section + "</crm_config>")
                              .wait_ms, ms)
+
+    def test_examples_of_the_manual(self):
+        """The parser of Proxmox takes only one word as a value."""
+        top, whole, count = Path(__file__).resolve().parents[2], file(2).text, 0
+        for page in *top.glob("docs/*.md"), *top.glob("man/*.[0-9]"):
+            for found in re.finditer(r"^( *)\w+ \{\n(?:\1(?:\s.*|\w+ \{|\})\n|\n)*\1\}$",
+                                     page.read_text(), re.M):
+                with self.subTest(page=page.name, example=found[0]):
+                    text = found[0].replace("\\-", "-") + "\n"
+                    if "nodelist {" not in text:    # A part completes a whole file.
+                        text += re.sub(r"quorum \{.*?\}", "", whole, flags=re.S)
+                    keys = Settings(Here(), text).all
+                    for name, value in re.findall(r"^\s*(\w+): *(.*)$", found[0], re.M):
+                        self.assertRegex(value, r"^\S+$")
+                        self.assertTrue(any(key.endswith(f".{name}") for key in keys), name)
+                count += 1
+        self.assertGreaterEqual(count, 8)
 
     def test_sentences_say_the_same_as_json(self):
         def older(*words):

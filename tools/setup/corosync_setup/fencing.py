@@ -38,6 +38,8 @@ class Fencing(NamedTuple):
     standby: tuple[str, ...] = ()       # the ids of nodes
     unclean: tuple[str, ...] = ()
     wait_ms: int = 0            # stonith-watchdog-timeout
+    limit_ms: int = 0           # stonith-timeout, if it is set
+    renamed: tuple[str, ...] = ()       # the options whose names begin with "fencing"
     watchdog_s: int = 0         # of an sbd without a disk that runs or is enabled
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of one with a disk
 
@@ -110,14 +112,22 @@ def _tree(text: str) -> ElementTree.Element:
 
 
 def with_options(facts: Fencing, section: str) -> Fencing:
-    """Pacemaker 3 also knows the options by names that begin with "fencing"."""
-    options = {pair.get("name", "").replace("fencing-", "stonith-"): pair.get("value", "").lower()
-               for pair in _tree(section).iter("nvpair")}
-    wait = re.match(r"\s*(-?\d+)\s*([a-z]*)", options.get("stonith-watchdog-timeout", ""))
+    """Pacemaker 3 also knows the options by names that begin with "fencing", and prefers these."""
+    given = {pair.get("name", ""): pair.get("value", "").lower()
+             for pair in _tree(section).iter("nvpair")}
+    renamed = {name.replace("fencing-", "stonith-"): value for name, value in given.items()
+               if name.startswith("fencing-")}
+    options = {**given, **renamed}
+
+    def ms(name: str) -> int:
+        found = re.match(r"\s*(-?\d+)\s*([a-z]*)", options.get(name, ""))
+        return int(found[1]) * UNITS_MS.get(found[2], 1000) if found else 0
+
     return facts._replace(configured=bool(section),
                           fences=options.get("stonith-enabled", "true") in TRUE,
                           in_maintenance=options.get("maintenance-mode") in TRUE,
-                          wait_ms=int(wait[1]) * UNITS_MS.get(wait[2], 1000) if wait else 0)
+                          wait_ms=ms("stonith-watchdog-timeout"), limit_ms=ms("stonith-timeout"),
+                          renamed=tuple(renamed))
 
 
 def _with_status(facts: Fencing, text: str) -> Fencing:

@@ -15,6 +15,7 @@ from .fencing import DISK_UNKNOWN, SBD_USUAL_S
 
 DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeats
 PROXMOX_MS_MAX = 40000          # after a longer time, a node that is cut off can outlive its lock
+FENCE_LIMIT_MS = 60000          # the default of stonith-timeout
 SBD_LOOK_MS = 1000              # sbd learns so late that quorum has ended
 
 
@@ -107,6 +108,8 @@ class Picture:
     wait_ms: int = 0                # stonith-watchdog-timeout
     is_proxmox: bool = False
     patience_ms: int = 0            # the long silence, while patience lasts
+    limit_ms: int = 0               # stonith-timeout, if it is set
+    renamed: tuple[str, ...] = ()   # the options of Pacemaker that have their new names
 
     @property
     def members(self) -> list[int]:
@@ -200,6 +203,11 @@ def _of_absent(picture: Picture) -> Iterator[Danger]:
                      "and fence the others. Bring that back first, and run 'corosync-setup sync'.")
 
 
+def _option_line(picture: Picture, name: str, seconds: int) -> str:
+    name = name.replace("stonith-", "fencing-") if name in picture.renamed else name
+    return f"crm_attribute --name {name} --update {seconds}s"
+
+
 def _of_sbd(picture: Picture) -> Iterator[Danger]:
     rules, least_s, most_s = picture.rules, picture.watchdogs_s[0], picture.watchdogs_s[-1]
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
@@ -226,10 +234,19 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
     # A negative time means twice that of the watchdog.
     wait_ms = picture.wait_ms if picture.wait_ms >= 0 else 2000 * most_s
     safe_s = max(2 * most_s, most_s + 5) + math.ceil(rules.witness_ms / 1000)
-    if 0 < wait_ms < 1000 * safe_s:
+    is_short = 0 < wait_ms < 1000 * safe_s
+    # Before 2.1.8, Pacemaker gives a fence up after 1.2 times stonith-timeout, also while it waits.
+    wait_s = safe_s if is_short else math.ceil(wait_ms / 1000)
+    longer = [_option_line(picture, "stonith-timeout", math.ceil(1.2 * wait_s))] * (
+        1000 * wait_s > (picture.limit_ms or FENCE_LIMIT_MS))
+    if is_short:
         yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
-                     f"until sbd has reset a node. Run: crm_attribute --name "
-                     f"stonith-watchdog-timeout --update {safe_s}s")
+                     "until sbd has reset a node. Run: " + " && ".join(
+                         [*longer, _option_line(picture, "stonith-watchdog-timeout", safe_s)]))
+    elif longer:
+        yield Danger("fence timeout", "Pacemaker before 2.1.8 may give each fence up, because it "
+                     f"waits {wait_s} s for sbd, which is longer than stonith-timeout. Run: "
+                     + longer[0], True)
 
 
 def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:

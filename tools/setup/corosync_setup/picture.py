@@ -92,4 +92,5 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
     return Picture(rules, key, machines, view.quorate, view.needed or 0, shared.fences,
                    shared.has_resources, shared.wait_ms,
                    any("proxmox" in each.answers for each in found.values()),
-                   max((each.patience_ms() for each in found.values()), default=0))
+                   max((each.patience_ms() for each in found.values()), default=0),
+                   limit_ms=shared.limit_ms, renamed=shared.renamed)
