@@ -7,19 +7,21 @@ import argparse
 import ipaddress
 import re
 import secrets
+import time
 from typing import Callable, Mapping
 
 from . import Failure, network, probe
 from . import options as kinds
 from .cluster import Cluster, changes_show, equal_check, keys_read
 from .commands import KEY_BYTES, NEW_KEY
-from .host import Host
+from .host import Host, call_all
 from .options import Commands, Options
 from .picture import rules_of
 from .restart import STOP_ALL
 from .run import Run, say
 from .settings import LINKS_MAX, Node, Settings
 
+PATH_KEYS = re.compile(r"nodelist\..*\.(ring\d_addr|port)|totem\.interface\.\d+\.mcastport")
 RESERVED = {
     r"totem\.key": "A secret does not belong on a command line. Use 'corosync-setup key'.",
     r"totem\.config_version": "Each change raises it.",
@@ -85,6 +87,23 @@ def _needs_check(cluster: Cluster, file: Settings, run: Run) -> None:
                           + cluster.options.line("restart"))
 
 
+def _paths_move(cluster: Cluster, file: Settings, silence_ms: int, run: Run) -> None:
+    """Wrong paths divide the cluster, so each partition is reloaded, also on the way back."""
+    states = dict(zip(cluster.hosts, call_all(list(cluster.hosts.values()), "status")))
+    running = {number: host for number, host in cluster.hosts.items() if states[number][0]}
+    reloaded: set[int] = set()
+    for number, host in running.items():
+        if number not in reloaded:
+            run.reload(host)
+            reloaded.update(states[number][0])
+        elif not run.dry:
+            run.way_back.insert(0, (host, "reload", ()))
+    # A node that is cut off stays a member until the others have excluded it.
+    if run.step("wait until a failed path would show", list(running.values())):
+        time.sleep(1.5 * silence_ms / 1000 + 1)
+    run.members_await(file, running, any(quorate for _, quorate in states.values()))
+
+
 def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     file = files[cluster.local]
     members, quorate = cluster.partition()
@@ -101,6 +120,11 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     is_same_key = (file.key_path, file.is_encrypted) == (cluster.own.key_path,
                                                          cluster.own.is_encrypted)
     cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY))
+    moves = network.changes_check(cluster.files.values(), file, cluster.hosts,
+                                  cluster.options.force)
+    # An interrupted command may have written all files, but reloaded only some daemons.
+    moves |= all(host.text == files[host].text for host in files) and any(
+        PATH_KEYS.fullmatch(key) for each in files.values() for key in each.remarks.changes)
     keys = set(keys_read(files.values()))
     if len(keys) > 1 and not is_same_key:
         raise Failure("The nodes would have different keys. Copy the new key file to all, or "
@@ -108,6 +132,9 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     if file.has_key_file and keys == {None}:
         run.key_write(files, secrets.token_hex(KEY_BYTES))
     run.texts_write({host: files[host].text for host in files})
+    if moves:
+        _paths_move(cluster, file, max(present.rules.silence_ms, file.remarks.silence_ms), run)
+        return
     for host in asked:
         run.reload(host)
     if quorate:
@@ -185,8 +212,6 @@ def link_add(options: Options, run: Run) -> str:
     if not free:
         raise Failure(f"The cluster has {LINKS_MAX} links already.")
     files = _files_make(cluster, lambda file: _link_changes(file, free[0], addresses))
-    say(f"Step: check that the nodes reach each other on link {free[0]}.")
-    network.ports_check(files[cluster.local], cluster.hosts, list(files), free[0])
     _apply(cluster, files, run)
     return f"Link {free[0]} connects {', '.join(addresses.values())}."
 

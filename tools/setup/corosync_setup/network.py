@@ -6,11 +6,12 @@ from __future__ import annotations
 import ipaddress
 import re
 import secrets
-from typing import NamedTuple, Union
+from typing import Iterable, NamedTuple, Union
 
 from . import Failure, probe
 from .edit import Text
 from .host import Host, call_all
+from .run import say
 from .settings import Node, Settings
 
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
@@ -115,3 +116,38 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
             f"{path.sender.name} ({path.source}) does not reach {path.receiver.name} "
             f"({path.target}) on UDP port {path.port} of link {path.link}."
             for path in paths.values()) + "\nCheck the firewalls and the routes.")
+
+
+def ends(file: Settings) -> dict[tuple[int, int], tuple[str, int]]:
+    """Returns the address and the port for each node and link."""
+    return {(node.id, link): (address, file.port(link, node))
+            for node in file.nodes for link, address in node.addresses.items()}
+
+
+def changes_check(olds: Iterable[Settings], new: Settings, hosts: dict[int, Host], force: bool
+                  ) -> bool:
+    """Tests the paths that one of the old files lacks.  Returns whether they replace others."""
+    wanted, changed, replaces = ends(new), set(), False
+    for old in olds:
+        had = ends(old)
+        own = {end for end in wanted if end[0] in old.votes and had.get(end) != wanted[end]}
+        changed |= own
+        replaces |= bool(own & had.keys())
+        if keys := [key for key, _ in old.keys.items() ^ new.keys.items() if not new.has_list
+                    and re.search(r"\.(bindnetaddr|mcastaddr)$", key) and old.host is new.host]:
+            say(f"Warning: The paths for {keys[0]} cannot be tested without a node list.")
+            replaces = True
+    if len(new.nodes) < 2:
+        return False
+    if changed and (absent := [node.names[0] for node in new.nodes if node.id not in hosts]):
+        say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
+    for link in sorted({link for _, link in changed}):
+        say(f"Step: check that the nodes reach each other on link {link}.")
+        try:
+            ports_check(new, hosts, [hosts[n] for n in hosts if (n, link) in changed], link)
+        except Failure as error:
+            call_all(list(hosts.values()), "close")
+            if not force:
+                raise Failure(f"{error}\nNothing was changed. --force accepts that.") from None
+            say(f"Warning: {error}")
+    return replaces

@@ -124,6 +124,7 @@ def sync(options: Options, run: Run) -> str:
     secret = next(present.machines[n].key for n in cluster.hosts if cluster.hosts[n] is source.host)
     cluster.judge(present, present.loaded(rules_of(source), secret).changed(
         [n for n in cluster.hosts if cluster.found[n].view().members], is_member=True))
+    network.changes_check(cluster.files.values(), source, cluster.hosts, options.force)
     inside = [cluster.hosts.get(number) for number in cluster.partition()[0]]
     # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.
     paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
