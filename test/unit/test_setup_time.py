@@ -47,6 +47,8 @@ class Machine:
                 self.result = getattr(Agent(PLACES, []), request)(*arguments)
         elif request in ("resolve", "is_own"):
             self.result = arguments
+        elif request == "past_set_aside":
+            self.result = []
         elif request == "exchange":
             self.result = arguments[1]
         elif request == "status":

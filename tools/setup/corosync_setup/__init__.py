@@ -11,6 +11,8 @@ name and no key is ever part of a command line of a shell.
     reach      connecting to all nodes at the same time
     pacemaker  what is asked of Pacemaker
     commands   the steps of init, add, remove and key
+    dissolve   the steps of remove --dissolve
+    past       what a machine keeps from an earlier cluster
     status     the screen of status
     verdict    what status concludes
     census     the visits of all nodes, within a fixed time

@@ -6,6 +6,7 @@ from __future__ import annotations
 import fcntl
 import functools
 import inspect
+import ipaddress
 import json
 import os
 import re
@@ -23,7 +24,7 @@ from typing import Any, Callable, Iterable, Iterator, Mapping
 
 from . import Failure, Places, probe, remarks
 from .edit import COMMENT, Text
-from .host import MARK, message_read
+from .host import MARK, SILENCE_S, message_read
 
 LOCK_PATIENCE_S = 5
 Requests = Mapping[str, Callable[..., Any]]
@@ -105,6 +106,28 @@ def _key_file_taken(content: str) -> tuple[str, str] | None:
     return None
 
 
+def _ids_of_names(keys: str) -> str:
+    """Returns the lines for the ids that the daemon makes from host names only when it runs."""
+    values: dict[str, str] = dict(re.findall(r"^(\S+) \(\w+\) = (.*)$", keys, re.M))
+    names = {node: values.get(f"{node}.ring0_addr", "") or values.get(f"{node}.name", "")
+             for node in re.findall(r"^nodelist\.node\.\d+", keys, re.M)}
+    lacking = [node for node in names if f"{node}.nodeid" not in values]
+    found = {node: [ipaddress.IPv4Address(each) for each in probe.resolve(name) if ":" not in each]
+             for node, name in names.items() if lacking}
+    usable = {node: [each for each in found[node] if not each.is_loopback] for node in found}
+    other = next((str(addresses[0]) for addresses in usable.values() if addresses), None)
+    clears = values.get("totem.clear_node_high_bit", "").lower() in ("yes", "on", "true", "1")
+    lines = []
+    for node in lacking:
+        # Debian gives a machine's own name a loopback address.
+        if found[node] and not usable[node] and other and (own := probe.source(other)):
+            usable[node] = [ipaddress.IPv4Address(own)]
+        if usable[node]:
+            number = int(min(usable[node])) % 2 ** (31 if clears else 32)
+            lines.append(f"{node}.nodeid (u32) = {number}\n")
+    return "".join(lines)
+
+
 def _utf_16(data: bytes) -> str | None:
     """Returns the encoding if the daemon takes the file for UTF-16."""
     if data[:2] == b"\xff\xfe" or (data[1:2] == b"\0" and data[0]):
@@ -156,7 +179,16 @@ class Agent:
             with suppress(BlockingIOError):
                 return fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
             time.sleep(0.05)
-        raise Failure("Another corosync-setup is at work here, or two names mean this machine.")
+        holders = re.findall(rf"FLOCK +\w+ +WRITE +(\d+) \w+:\w+:{os.fstat(directory).st_ino} ",
+                             Path("/proc/locks").read_text())
+        raise Failure("Another corosync-setup is at work here"
+                      + "".join(f" as process {pid}" for pid in holders[:1])
+                      + ", or two names mean this machine. If the machine of that command has "
+                      f"failed, try again in {SILENCE_S} s.")
+
+    def beats_expect(self, silence_s: int) -> None:
+        """The command asks for this, because one of an older version sends no heartbeats."""
+        self.silence_s = silence_s
 
     def begin(self) -> dict[str, object]:
         if os.path.isdir("/etc/pve"):
@@ -184,7 +216,8 @@ class Agent:
                 "pacemaker": service("is-active", "pacemaker")}
 
     def parse(self, text: str) -> str:
-        return self.check(text)[0]
+        keys = self.check(text)[0]
+        return keys + _ids_of_names(keys)
 
     def check(self, text: str, **environment: str) -> tuple[str, str]:
         """Returns the keys, and the sentences that the commands of 0.2.0 read."""
@@ -267,7 +300,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
         "begin": agent.begin, "look": agent.look, "parse": agent.parse, "status": agent.status,
         "text_write": agent.text_write, "key_read": agent.key_read, "key_write": agent.key_write,
         "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
-        "members": agent.members, "enter": agent.enter,
+        "members": agent.members, "enter": agent.enter, "beats_expect": agent.beats_expect,
         "service": lambda action: must("systemctl", action, "corosync"),
         "reload": lambda: must("corosync-cfgtool", "-R"),
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,

@@ -34,7 +34,7 @@ class Visit(Host):
 
     def __init__(self, name: str, alias: str, options: Options) -> None:
         self.alias = alias
-        super().__init__(name, options.user, options.places, asks=False)
+        super().__init__(name, options.user, options.places, asks=False, alias=alias)
 
     def command_make(self) -> list[str]:
         if self.ssh:

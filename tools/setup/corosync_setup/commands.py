@@ -12,7 +12,7 @@ import socket
 import time
 from itertools import count
 
-from . import Failure, failover, ids, network, pacemaker, probe, qdevice, witness
+from . import Failure, dissolve, failover, ids, network, pacemaker, past, probe, qdevice, witness
 from . import options as kinds
 from .cluster import Cluster, changes_show, dangers_check, equal_check, keys_read
 from .cluster import node_names, survey
@@ -86,7 +86,8 @@ def _first_file(options: Options, hosts: list[Host], given: list[list[str]]) -> 
     lists = [network.addresses_given(host, words, options.links)
              or [*filter(None, [network.address_by_name(host)])]
              for host, words in zip(hosts, given)]
-    known = next((addresses[0] for addresses in lists if addresses), None)
+    # If no name has a usable address, the default route decides.  Nothing is sent there.
+    known = next((addresses[0] for addresses in lists if addresses), network.FAR_AWAY)
     nodes = [_node_make(host, number, dict(enumerate(
              addresses or [network.address_towards(host, 0, known)])))
              for number, host, addresses in zip(count(1), hosts, lists)]
@@ -112,6 +113,7 @@ def init(options: Options, run: Run) -> str:
     if len(keys) > 1:
         raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
     if fresh:
+        past.check(file, fresh, [host for host in hosts if host not in fresh], options.force)
         numbers = {number: host.name for number, host in enumerate(hosts, 1)}
         present = picture_make(numbers, survey(dict(enumerate(hosts, 1)), options.force), View(), 0)
         dangers_check(present, [present.loaded(rules_of(file)).changed(numbers, is_member=True)],
@@ -121,6 +123,7 @@ def init(options: Options, run: Run) -> str:
     changes_show(run, None, file.text)
     # In this order, a host that has the file also has the key, and no daemon with an older file.
     run.service("stop", "start", [host for host in fresh if host.active])
+    past.set_aside(run, file, fresh)
     run.key_write(dict.fromkeys(hosts, file), keys.pop() if keys else secrets.token_hex(KEY_BYTES))
     run.texts_write({host: file.text for host in fresh})
     ids.store(run, hosts, file.nodes)
@@ -225,6 +228,7 @@ def add(options: Options, run: Run) -> str:
     files = _changed(cluster, node, True, options.two_node and not votes_later, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
+    past.check(file, [host] * (not host.pacemaker), list(files), options.force)
     keys = set(keys_read(files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
@@ -235,6 +239,7 @@ def add(options: Options, run: Run) -> str:
                     node, host)
     own = Settings(host, network.text_for(file, host, node))
     run.service("stop", "start", fresh if host.active else [])
+    past.set_aside(run, file, fresh)
     for secret in keys:
         run.key_write({host: own}, secret)
     witness.prepare(cluster, file, run)
@@ -271,12 +276,13 @@ def _leaver(cluster: Cluster, name: str) -> Node:
     if not node:
         raise Failure(f"The node list has no node {name!r}.")
     if cluster.own.nodes == [node]:
-        raise Failure("The last node cannot be removed. Stop corosync there instead.")
+        raise Failure("The last node cannot be removed. To end the cluster, run: "
+                      + cluster.options.line("remove", "--dissolve"))
     return node
 
 
-def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
-    """Returns the host, unless it cannot be reached or has joined another cluster since."""
+def _leaver_reach(cluster: Cluster, node: Node, run: Run) -> list[Settings]:
+    """Returns its file, unless the host cannot be reached or has joined another cluster since."""
     try:
         host = cluster.reach(node)
     except Unreachable as error:
@@ -284,21 +290,29 @@ def _leaver_reach(cluster: Cluster, node: Node) -> list[Host]:
         if not cluster.options.force and any(node.id in members for members, _ in states):
             raise Failure(f"{error}\n{node.names[0]} is still a member. --force removes it without "
                           "a look at what runs there.") from None
-        say(f"Note: {error}\nNote: If {node.names[0]} returns, delete its corosync.conf and its "
-            "key, and run there: systemctl disable --now corosync; systemctl disable pacemaker")
+        say(f"Note: {error}")
+        run.advice.append(f"{node.names[0]} keeps the cluster's configuration, with any fence "
+                          f"devices. If it returns, run there: {past.BY_HAND}")
         return []
-    if host.text is None or not any(other.addresses == ours.addresses for ours in cluster.own.nodes
-                                    for other in Settings(host, host.text).nodes if ours != node):
-        return []
-    return [host]
+    file = dissolve.last_file(cluster, host)
+    if file and any(other.addresses == ours.addresses for ours in cluster.own.nodes
+                    for other in file.nodes if ours != node):
+        return [file]
+    say(f"Note: {host.name} has no corosync.conf of this cluster, so nothing is changed there.")
+    return []
 
 
 def remove(options: Options, run: Run) -> str:
+    if options.dissolve:
+        return dissolve.dissolve(options, run)
+    if not options.host:
+        raise Failure("Name the node that shall be removed.")
     cluster = Cluster(options)
     cluster.own.list_check()
-    node = _leaver(cluster, options.hosts[0][0].rpartition("@")[2])
+    node = _leaver(cluster, options.host[0].rpartition("@")[2])
     cluster.connect(but=node)
-    leavers = _leaver_reach(cluster, node)
+    last_files = _leaver_reach(cluster, node, run)
+    leavers = [file.host for file in last_files]
     cluster.leave_out(run, options.force)
     running = cluster.running(needs_quorum=not options.force)
     files = _changed(cluster, node, False, options.two_node, run)
@@ -331,10 +345,7 @@ def remove(options: Options, run: Run) -> str:
     run.reload(next(iter(running.values())))
     run.keep()
     try:
-        run.service("disable", "enable", [host for host in leavers if host.enabled])
-        run.service("stop", "start", leavers)
-        run.keep()
-        pacemaker.disable(run, leavers)
+        dissolve.services_end(run, leavers)
         if cluster.own.has_device:
             qdevice.retire(run, leavers if file.has_device else [*leavers, *files])
         run.members_await(file, running, not is_short)
@@ -342,13 +353,9 @@ def remove(options: Options, run: Run) -> str:
         if file.has_key_file:
             _key_change(cluster, running, run)
             run.keep()
-            run.key_write({host: cluster.read(host, host.text or "") for host in leavers}, None)
-            run.keep()
         elif file.is_encrypted:
             say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
-        for host in run.step("rename corosync.conf to corosync.conf.old", leavers):
-            host.call("key_write", ids.FILE, None)
-            host.call("text_write", None, host.mode, host.text)
+        past.leave(run, last_files)
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
                       "command again to complete the removal.") from None
@@ -385,7 +392,10 @@ def commands_add(commands: Commands) -> None:
     first.add_argument("hosts", nargs="*", type=kinds.host, metavar="HOST", help=HOST_HELP)
     first.add_argument("--name", type=kinds.name, default="cluster", help="the name of the cluster")
     more.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help=HOST_HELP)
-    less.add_argument("hosts", nargs=1, type=kinds.host, metavar="HOST", help="its name or address")
+    less.add_argument("host", nargs="?", type=kinds.host, metavar="HOST",
+                      help="its name or address")
+    less.add_argument("--dissolve", action="store_true",
+                      help="remove all nodes, which stops the resources and ends the cluster")
     for each in first, more:
         each.add_argument("--link", type=kinds.network, action="append", default=[], dest="links",
                           metavar="NETWORK",

@@ -24,7 +24,7 @@ from . import Failure, Places, carrier, probe
 DESTINATION = re.compile(r"(\w[\w.-]*@)?[\w:][\w.:-]*", re.ASCII)
 CONNECT_S = 6
 PATIENCE_S = 120
-# An agent may give up its lock after this silence, in case the command's machine has lost power.
+# An agent gives up its lock after this silence, in case the command's machine has lost power.
 SILENCE_S = 30
 MARK = b"corosync-setup 1 "
 SURVEY_MARK = b"corosync-setup survey "
@@ -65,10 +65,11 @@ class Host:
 
     The constructor only starts the agent, and `begin` fetches the facts.  ssh may put questions to
     the user only with `asks`.  No answer is awaited after `deadline`, a value of time.monotonic().
+    `alias` is the name of the node, if the destination may be one of its addresses.
     """
 
     def __init__(self, destination: str, user: str | None, places: Places, asks: bool = True,
-                 deadline: float = math.inf) -> None:
+                 deadline: float = math.inf, alias: str = "") -> None:
         self.name, self.deadline = destination.rpartition("@")[2], deadline
         if user and "@" not in destination:
             destination = f"{user}@{destination}"
@@ -76,8 +77,8 @@ class Host:
             raise Unreachable(f"{destination!r} is not the name of a host.")
         self.ssh = [] if is_local(self.name) else [
             "ssh", "-T", "-o", f"ConnectTimeout={CONNECT_S}", "-o", "ServerAliveInterval=5",
-            *([] if asks else ["-o", "BatchMode=yes"]), *_proxmox_options(self.name), "--",
-            destination]
+            *([] if asks else ["-o", "BatchMode=yes"]), *_proxmox_options(alias or self.name),
+            "--", destination]
         self.places, self.asks = places, asks
         self.command = self.command_make()
         self.start()
@@ -89,7 +90,7 @@ class Host:
 
     def begin(self, greeting: str = "begin") -> None:
         """The greeting "begin" locks the host, and "look" does not."""
-        facts = self.call(greeting)
+        facts = self._greet(greeting)
         self.greeting = greeting
         try:
             self.hostname: str = facts["hostname"]
@@ -105,6 +106,10 @@ class Host:
         if self.ssh and facts.get("lacks_package"):
             raise Unreachable(f"corosync-setup cannot run on {self.name}: It is not installed.")
 
+    def _greet(self, greeting: str) -> Any:
+        self.send("beats_expect", SILENCE_S)
+        return self.call(greeting)
+
     def start(self) -> None:
         self.errors = tempfile.TemporaryFile()
         self.received, self.number, self.sending = bytearray(), 0, threading.Lock()
@@ -117,7 +122,7 @@ class Host:
     def connect(self) -> None:
         """Replaces a connection that was lost.  The facts stay those of the start."""
         self.start()
-        self.call(self.greeting)
+        self._greet(self.greeting)
 
     def close(self) -> None:
         """The agent finishes its request, and ends with its input."""

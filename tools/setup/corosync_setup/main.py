@@ -9,7 +9,7 @@ import signal
 import sys
 from typing import Any
 
-from . import Failure, Places, agent, commands, pacemaker
+from . import Failure, Places, agent, commands, pacemaker, past
 from . import configure, restart, service, survey, sync, upgrade
 from . import device, qdevice, status, witness, witness_node
 from . import maintenance, switch, switch_node
@@ -31,6 +31,7 @@ MODULES = (
     upgrade,
     sync,
     pacemaker,
+    past,
     switch,
     switch_node,
     maintenance,

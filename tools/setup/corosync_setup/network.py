@@ -16,6 +16,7 @@ from .settings import Node, Settings
 
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 ROUNDS = 7
+FAR_AWAY = "203.0.113.1"    # reserved for documentation, so only a default route leads there
 
 
 class Path(NamedTuple):

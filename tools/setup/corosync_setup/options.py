@@ -48,8 +48,8 @@ class Options(argparse.Namespace):
         """Returns another command for this user, ready for a shell."""
         return shlex.join(["corosync-setup", *words, *(["--user", self.user] if self.user else [])])
 
-    def start(self, destination: str, asks: bool) -> Host:
-        return self.host_class(destination, self.user, self.places, asks, self.deadline)
+    def start(self, destination: str, asks: bool, alias: str = "") -> Host:
+        return self.host_class(destination, self.user, self.places, asks, self.deadline, alias)
 
     def connect(self, destination: str) -> Host:
         result = self.start(destination, True)

@@ -40,6 +40,12 @@ def _is(state: str) -> bool:
     return command("systemctl", f"is-{state}", "pacemaker").returncode == 0
 
 
+def _has_ended() -> bool:
+    """Whether Pacemaker neither runs nor is about to be started."""
+    shown = command("systemctl", "show", "--property=ActiveState,Job", "pacemaker").stdout.split()
+    return "Job=" in shown and ("ActiveState=failed" in shown or "ActiveState=inactive" in shown)
+
+
 def _unmanaged() -> list[str]:
     """Returns the resources that would go on running here after Pacemaker's stop."""
     own = must("crm_node", "--name").strip()
@@ -73,7 +79,7 @@ def requests(agent: Agent) -> Requests:
         "pacemaker_is": _is, "pacemaker_unmanaged": _unmanaged, "pacemaker_known": _known,
         "pacemaker_forget": lambda number, name: must(*_forgetting(_is("active"), number, name)),
         "pacemaker_cib": lambda: must("cibadmin", "--query"),
-        "pacemaker_controller": _controller,
+        "pacemaker_controller": _controller, "pacemaker_has_ended": _has_ended,
         "pacemaker_service": lambda action: must("systemctl", "--no-block", action, "pacemaker"),
         "pacemaker_state": lambda: command("systemctl", "is-active", "pacemaker").stdout.strip(),
         "pacemaker_maintenance": lambda on: must(
@@ -119,6 +125,10 @@ def settle(run: Run, hosts: list[Host]) -> None:
         states = call_all(hosts, "pacemaker_controller")
         if not hosts or [state for state in states if state != "S_NOT_DC"] == ["S_IDLE"]:
             return []
+        if ended := [host for host, state in zip(hosts, states)
+                     if not state and host.call("pacemaker_has_ended")]:
+            raise Failure(f"Pacemaker has ended on {names(ended)}. 'journalctl -u pacemaker' there "
+                          "shows the reason.")
         return [f"{host.name} is in {state or 'no state'}." for host, state in zip(hosts, states)]
 
     until(PATIENCE_S, "Pacemaker has not come to rest", faults)

@@ -38,7 +38,7 @@ def _addresses(node: Node) -> list[str]:
 
 
 def _attempt(options: Options, node: Node, name: str, asks: bool) -> Host:
-    host = options.start(name, asks)
+    host = options.start(name, asks, node.names[0])
     if not any(host.call("is_own", address) for address in _addresses(node)):
         raise Failure(f"The host {name} has none of the addresses of node {node.id}.")
     return host

@@ -46,6 +46,7 @@ class Run:
         self.dry = dry
         self.advice: list[str] = []     # what is left to the administrator after a success
         self.way_back: list[tuple[Host, str, tuple[object, ...]]] = []
+        self.has_kept = False
 
     def step(self, text: str, hosts: list[Host]) -> list[Host]:
         """Returns the hosts on which the step is really to be done."""
@@ -111,6 +112,7 @@ class Run:
 
     def keep(self) -> None:
         """What has been done so far stays, also after a later failure."""
+        self.has_kept |= bool(self.way_back)
         self.way_back.clear()
 
     def take_back(self) -> None:
@@ -126,9 +128,12 @@ class Run:
                 say(f"corosync-setup: {error}", error=True)
                 lost += [host] * isinstance(error, Unreachable)
                 complete = False
-        if self.way_back:
-            say("The old files are back." if complete else "Not everything could be taken back. "
-                "Run the same command again to complete the change.", error=True)
+        if not complete:
+            say("Not everything could be taken back. Run the same command again to complete the "
+                "change.", error=True)
+        elif self.way_back:
+            say("Only the unfinished part was taken back." if self.has_kept
+                else "The old files are back.", error=True)
 
 
 def _call_anew(host: Host, request: str, arguments: tuple[object, ...]) -> None:

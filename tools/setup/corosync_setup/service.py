@@ -34,9 +34,13 @@ def stop(options: Options, run: Run) -> str:
     say("Step: check that the others can go on.")
     for host in hosts:
         restart.harm_check(host)
-    vacated = present.changed(chosen, manages=False)
-    cluster.judge(present, vacated, vacated.changed(chosen, is_member=False))
     staying = {number: host for number, host in running.items() if number not in chosen}
+    if staying or not present.has_quorum:
+        vacated = present.changed(chosen, manages=False)
+        cluster.judge(present, vacated, vacated.changed(chosen, is_member=False))
+    elif not options.force:
+        raise Failure("This would stop the whole cluster, with all its resources. Nothing was "
+                      "changed. --force does that.")
     needs_witness = (present.rules.has_witness and present.has_quorum and staying != running
                      and not present.rules.holds(staying, False))
     if needs_witness and not options.force and (faults := trial(cluster.own, staying)):

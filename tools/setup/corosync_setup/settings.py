@@ -74,6 +74,8 @@ class Node:
 
     @property
     def id(self) -> int:
+        if "nodeid" not in self.keys:
+            raise Failure(f"{self.names[0]} has no nodeid, and no IPv4 address to make one from.")
         return _number(self.keys, "nodeid")
 
     @property

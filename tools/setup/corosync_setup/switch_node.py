@@ -122,7 +122,6 @@ class Switcher:
             raise Failure("The switch needs a corosync that was installed as a Debian package.")
         # The agent of an interrupted run may still be installing packages.
         self.agent.lock(2 * SILENCE_S)
-        self.agent.silence_s = SILENCE_S
         return self.agent.look()
 
     def facts(self) -> dict[str, Any]:
