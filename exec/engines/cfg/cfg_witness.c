@@ -74,7 +74,8 @@ new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 		if (line.node_id == 0 || is_member(cfg, line.node_id))
 			continue;
 		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
-		    PRIu32 " is absent; start it first", line.node_id);
+		    PRIu32 " is absent; %s", line.node_id, cfg_list_lacks_node(used, line.node_id)
+		    ? "first add it without a witness" : "start it first");
 		return true;
 	}
 	return false;
