@@ -101,11 +101,6 @@ class Faults(unittest.TestCase):
                                              (3, 7000, False), (3, -1, False), (5, -1, True)):
             self.assertEqual(not dangers(cluster(rules, watchdog_s, wait_ms=wait_ms)), is_safe)
 
-    def test_a_released_command_gets_only_its_fields(self):
-        self.assertEqual(list(fencing.Fencing().released()), [
-            "installed", "enabled", "runs", "configured", "fences", "in_maintenance",
-            "has_resources", "standby", "unclean", "wait_ms", "watchdog_s"])
-
     def test_the_advice_for_sbd_lets_a_fence_end(self):
         for word, watchdog_s, wait_s in itertools.product(("stonith", "fencing"), (15, 30, 47),
                                                           (20, 200)):

@@ -43,11 +43,6 @@ class Fencing(NamedTuple):
     watchdog_s: int = 0         # of an sbd without a disk that runs or is enabled
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of one with a disk
 
-    def released(self) -> dict[str, object]:
-        """Returns the fields that a command of 0.3.0 knows, because it rejects any other."""
-        return {name: value for name, value in self._asdict().items()
-                if name not in ("limit_ms", "renamed", "disk_s")}
-
     @classmethod
     def read(cls, text: str) -> Fencing | None:
         with suppress(ValueError, TypeError, AttributeError, RecursionError):

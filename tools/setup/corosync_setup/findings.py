@@ -141,7 +141,7 @@ class Findings:
         return Remarks.read(self.text("test"))
 
     def fencing(self) -> Fencing | None:
-        return Fencing.read(self.text("fencing_all") or self.text("fencing"))
+        return Fencing.read(self.text("fencing"))
 
     def pending(self) -> dict[str, str]:
         """Returns the keys of the file that the daemon does not use, and what each needs."""

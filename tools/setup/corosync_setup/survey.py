@@ -67,9 +67,7 @@ class Survey:
         self.tell("test", 0, remarks.ask(self.run, str(self.file)))
 
     def fencing(self) -> None:
-        facts = fencing.look(self.run)
-        self.tell("fencing_all", 0, json.dumps(facts._asdict()))
-        self.tell("fencing", 0, json.dumps(facts.released()))
+        self.tell("fencing", 0, json.dumps(fencing.look(self.run)._asdict()))
 
     def delays(self) -> None:
         found = fence_delays.look(self.run)
