@@ -388,8 +388,8 @@ END_TEST
 START_TEST(cfgtool_errors)
 {
 	static const char *const wrong[] = {
-		"", "-q", "-b", "-a", "-a x", "-a 1,2", "-a 0", "-a 4294967296", "-a 4711", "-s -n",
-		"-s extra", "-i 0", "-a 1 --json", "-s -b --json", "-s -i 3", "--ignore",
+		"", "-q", "-b", "-a", "-a x", "-a 1,2", "-a 0", "-a 4294967296", "-a 4711", "-s -L",
+		"-n extra", "-i 0", "-a 1 --json", "-s -b --json", "-s -i 3", "--ignore",
 		"--ignore 1,", "--ignore 7", "--ignore 4711", "--ignore -1",
 	};
 	char out[4096];
