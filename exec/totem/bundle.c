@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Sends and takes BUNDLE frames, which carry several small data frames.  They have two uses:
+ * Sends BUNDLE frames, which carry several small data frames.  They have two uses:
  *
  *   supply  The predecessor sends the bypassed member the frames that it lacks.
  *   convoy  In a new ring each member sends a small frame to all, for the synchronisation.  Without
@@ -63,7 +63,7 @@ supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t coun
 	send_bundle(t, &bundle, to);
 }
 
-static void
+void
 convoy_note(struct totem *t, uint32_t seq)
 {
 	if (t->order.convoy_count < TOTEM_NODES_MAX)
@@ -104,25 +104,4 @@ convoy_send(struct totem *t, const struct ring *ring)
 	}
 	send_bundle(t, &bundle, ring_next(ring));
 	t->order.convoy_count = 0;
-}
-
-enum totem_drop
-bundle_take(struct totem *t, const uint8_t *body, size_t len, bool convoy)
-{
-	struct buf_reader in = buf_reader(body, len);
-
-	if (!convoy)
-		t->bypass.fetch.heard_ns = t->now_ns;
-	while (in.left > 0) {
-		const size_t data_len = buf_get_u16(&in);
-		const uint8_t *data = buf_get_bytes(&in, data_len);
-		struct wire_data frame;
-
-		if (!buf_reader_ok(&in))
-			return TOTEM_DROP_MALFORMED;
-		if (order_on_data(t, data, data_len, /* forward= */ false) == TOTEM_ACCEPTED
-		    && convoy && wire_data_get(data, data_len, &frame))
-			convoy_note(t, frame.seq);
-	}
-	return TOTEM_ACCEPTED;
 }

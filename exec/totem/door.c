@@ -169,6 +169,27 @@ on_token(struct totem *t, uint32_t slot, const uint8_t *body, size_t len)
 	return TOTEM_ACCEPTED;
 }
 
+static enum totem_drop
+bundle_take(struct totem *t, const uint8_t *body, size_t len, bool convoy)
+{
+	struct buf_reader in = buf_reader(body, len);
+
+	if (!convoy)
+		t->bypass.fetch.heard_ns = t->now_ns;
+	while (in.left > 0) {
+		const size_t data_len = buf_get_u16(&in);
+		const uint8_t *data = buf_get_bytes(&in, data_len);
+		struct wire_data frame;
+
+		if (!buf_reader_ok(&in))
+			return TOTEM_DROP_MALFORMED;
+		if (order_on_data(t, data, data_len, /* forward= */ false) == TOTEM_ACCEPTED
+		    && convoy && wire_data_get(data, data_len, &frame))
+			convoy_note(t, frame.seq);
+	}
+	return TOTEM_ACCEPTED;
+}
+
 enum totem_drop
 door_dispatch(struct totem *t, const struct wire_header *header, uint32_t slot)
 {

@@ -419,7 +419,7 @@ bool collect_is_complete(const struct totem *t);
 void collect_send(struct totem *t, struct control *join);
 
 /* bundle.c */
-enum totem_drop bundle_take(struct totem *t, const uint8_t *body, size_t len, bool convoy);
+void convoy_note(struct totem *t, uint32_t seq);
 void supply_send(struct totem *t, size_t to, const struct wire_run *runs, size_t count,
     uint32_t budget);
 /* Whether the new frames of this visit, which begin with `seq`, go with the token. */
