@@ -166,7 +166,7 @@ say_loss(struct words *w)
 			pause = later(pause, fact->to - fact->from);
 		}
 	}
-	/* Nobody measures the paths to a node that is excluded, and it returns only later. */
+	/* The members do not measure the paths to an excluded node, and it returns later. */
 	if (one->cause == CAUSE_LOSS && one->blamed)
 		say(w, "Packets were lost $P for $t or more.", one->excluded_at - one->from);
 	else if (one->cause == CAUSE_LOSS)
