@@ -4,7 +4,7 @@
  * Finds a replica whose state differs.  A note in the order of the group names a place in the log.
  * Each replica sends a hash of its digest at that place, and judges only itself.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define CHECK_PAUSE_NS	(3 * SEC_NS)	/* after the last note of a check */
 

@@ -4,7 +4,7 @@
  * The orderly end of a replica.  It gives up the lead, and serves those that catch up.  Without a
  * directory it then gives up its vote, and leaves when a view does without it.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define SUCCESSOR_PART		3	/* of the time, for a program that starts again */
 #define SUCCESSOR_NS_MAX	(60 * SEC_NS)

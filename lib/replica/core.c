@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define TRIM_COUNT_MAX		16384	/* in one turn, so that no command waits for long */
 

@@ -4,7 +4,7 @@
  * A replica with a directory syncs its state before it sends certain messages.  It stores
  * bounds for its promises, so that most rounds and all beats need none.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define TERMS_AHEAD	1024
 

@@ -4,7 +4,7 @@
  * Majorities, and what a round comes to.  The result depends only on the messages of the round, so
  * all members that see its end get the same one.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 struct voter *
 voters_find(struct voters *voters, uint64_t id)

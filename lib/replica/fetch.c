@@ -8,7 +8,7 @@
  */
 #include <inttypes.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define FETCH_REPEAT_NS		(250 * MS_NS)
 #define FETCH_REFUSED_NS	SEC_NS

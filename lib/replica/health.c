@@ -4,7 +4,7 @@
  * Disks and programs that hang, and the turns for snapshots.  Each replica tells the others of its
  * health.  A claim to the turn is part of that, and the order of the group ranks the claims.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define LOOK_NS		SEC_NS
 #define DISK_HANG_NS	(5 * SEC_NS)

@@ -3,7 +3,7 @@
  *
  * A replica describes itself in each round.  Its directory stores the same fields.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 uint64_t
 hello_traits(const struct core *core)

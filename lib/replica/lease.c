@@ -5,7 +5,7 @@
  * other replica lead for the length of the lease, and echoes the time.  So the leader may lead for
  * that length from the time that a majority has echoed.  Rounds hand the promises on.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define BEATS_PER_LEASE	8
 #define DRIFT_SHARE	64	/* the leader stops earlier by this part, because clocks differ */

@@ -4,7 +4,7 @@
  * Says which view has appended which entries of a log.  All members of a view get the same commands
  * behind the same beginning.  So two logs are equal up to an entry that one view gave to both.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 void
 lineage_end_at(struct lineage *lineage, uint64_t end, uint64_t term)

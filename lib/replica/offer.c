@@ -4,7 +4,7 @@
  * The donor's side of catching up.  It keeps one snapshot for all askers, and the entries behind
  * it, until nobody has asked for a while.
  */
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define OFFER_IDLE_NS	(2000 * MS_NS)
 #define DRAFT_LOOK_NS	(4 * MS_NS)

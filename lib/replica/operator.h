@@ -5,7 +5,7 @@
  */
 #ifndef REPLICA_OPERATOR_H
 #define REPLICA_OPERATOR_H
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #include <corosync/ipc/operator_wire.h>
 

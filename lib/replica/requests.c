@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define REQUESTS_BYTES_MAX	(32u << 20)
 #define FLIGHT_COUNT		2u	/* more commands wait, and then travel together */

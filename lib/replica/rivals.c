@@ -7,7 +7,7 @@
  */
 #include <inttypes.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 static bool
 log_is_better(const struct wire_hello *a, const struct wire_hello *b)

@@ -7,7 +7,7 @@
  */
 #include <stdlib.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
 #define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */

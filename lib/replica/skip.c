@@ -6,7 +6,7 @@
  */
 #include <inttypes.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 /* The latest positions stay. */
 static void

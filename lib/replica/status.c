@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define NODES_TEXT_BYTES	52
 #define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")

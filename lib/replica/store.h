@@ -11,8 +11,8 @@
  */
 #ifndef REPLICA_STORE_H
 #define REPLICA_STORE_H
-#include "lib/replica/core.h"
 #include "lib/replica/journal.h"
+#include "lib/replica/parts.h"
 
 #define STORE_FILE		"replica.state"
 #define STORE_NEXT_FILE		"replica.next"

@@ -7,7 +7,7 @@
  */
 #include <inttypes.h>
 
-#include "lib/replica/core.h"
+#include "lib/replica/parts.h"
 
 #define READY_GRACE_NS	(200 * MS_NS)	/* a program does not notice a round that is shorter */
 
