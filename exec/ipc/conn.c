@@ -77,6 +77,7 @@ ipc_conn_map(struct ipc_conn *conn, const struct ipc_hello *hello, int memory_fd
 	/* A child process would keep the memory of a client that has ended. */
 	(void) madvise(map, size, MADV_DONTFORK);
 	conn->page = (struct ipc_page *) (void *) map;
+	__atomic_store_n(&conn->page->knows_armed_at, 1, __ATOMIC_RELAXED);
 	conn->map_bytes = size;
 	conn->reply = map + IPC_PAGE_BYTES;
 	conn->to_daemon = (struct ipc_ring) {
@@ -127,13 +128,15 @@ static void
 conn_bell(struct ipc_conn *conn)
 {
 	uint32_t *wish = &conn->page->to_client.consumer_wish;
+	uint32_t armed;
 
 	ipc_ring_publish(&conn->to_client);
 	conn_wear(conn);
 	/* The socket is not full, because there is at most one doorbell at a time. */
-	if (conn->fd >= 0 && conn->bell_tries == 0
-	    && __atomic_load_n(wish, __ATOMIC_SEQ_CST) == IPC_ARMED
-	    && ipc_ring_used(&conn->to_client) > 0 && ipc_wish_change(wish, IPC_ARMED, IPC_RUNG))
+	if (conn->fd < 0 || conn->bell_tries > 0)
+		return;
+	armed = __atomic_load_n(wish, __ATOMIC_SEQ_CST);
+	if (ipc_client_must_wake(&conn->to_client, armed) && ipc_wish_change(wish, armed, IPC_RUNG))
 		ipc_conn_ring(conn);
 }
 

@@ -118,6 +118,41 @@ client_arm(struct client *client)
 		__atomic_store_n(wish, IPC_ARMED, __ATOMIC_SEQ_CST);
 }
 
+/* A record may have come before the client was armed.  The daemon is then asked to ring for it. */
+static void
+bell_ask(struct client *client)
+{
+	const uint32_t *wish = &client->page->to_client.consumer_wish;
+
+	if (!ipc_ring_empty(&client->to_client)
+	    && __atomic_load_n(wish, __ATOMIC_SEQ_CST) != IPC_RUNG)
+		client_ring_bell(client);
+}
+
+/* A callback is about to run.  If its event is the last one, the descriptor becomes quiet. */
+static void
+client_quieten(struct client *client)
+{
+	uint32_t *wish = &client->page->to_client.consumer_wish;
+	const uint32_t armed = ipc_armed_at(client->to_client.at);
+	uint32_t before;
+
+	if (!__atomic_load_n(&client->fd_given, __ATOMIC_RELAXED) || client_is_dead(client))
+		return;
+	if (client->ahead != NULL || !ipc_ring_empty(&client->to_client))
+		return;
+	if (__atomic_load_n(&client->page->knows_armed_at, __ATOMIC_RELAXED) == 0)
+		return;
+	/* If the daemon rings at this moment, the change fails, and its byte is taken. */
+	before = __atomic_load_n(wish, __ATOMIC_SEQ_CST);
+	if (before == IPC_RUNG || !ipc_wish_change(wish, before, armed)) {
+		if (!client_bell_take(client))
+			return;
+		__atomic_store_n(wish, armed, __ATOMIC_SEQ_CST);
+	}
+	bell_ask(client);
+}
+
 /* Copy the record and go to the next one.  NULL: there is no memory, and nothing has changed. */
 static struct copy *
 copy_take(struct client *client, const struct ipc_ring_record *record)
@@ -212,9 +247,7 @@ client_release(struct client *client)
 		client_ring_bell(client);
 	if (ipc_ring_empty(ring) && client->ahead == NULL)
 		client_arm(client);
-	if (!ipc_ring_empty(ring)
-	    && __atomic_load_n(&ring->shared->consumer_wish, __ATOMIC_SEQ_CST) == IPC_ARMED)
-		client_ring_bell(client);	/* a record came before IPC_ARMED was set */
+	bell_ask(client);
 }
 
 /* Is more than half of the ring in use? */
@@ -345,7 +378,7 @@ client_wait(struct client *client, int timeout_ms, int64_t deadline_ms)
 }
 
 /* The ring is looked at first, which saves a system call for most events.  In a callback the
- * descriptor tells nothing, because it stays readable for the event of that callback. */
+ * descriptor tells nothing, because an older daemon keeps it readable for that event. */
 bool
 client_fd_is_ready(struct client *client)
 {
@@ -374,6 +407,8 @@ client_next(struct client *client, int timeout_ms, struct client_record *ret_rec
 		(void) pthread_mutex_lock(&client->dispatch_lock);
 		(void) pthread_mutex_lock(&client->ring_lock);
 		error = client_take(client, ret_record);
+		if (error == CS_OK)
+			client_quieten(client);
 		(void) pthread_mutex_unlock(&client->ring_lock);
 		if (error == CS_OK) {
 			callbacks++;

@@ -438,12 +438,52 @@ START_TEST(event_at_the_moment_of_arming)
 	ck_assert_int_eq(client_fd(client, &poller.fd), CS_OK);
 	for (int i = 0; i < 20; i++) {
 		ask_call(client, TOY_CALL_BURST, &burst, sizeof burst);
-		ck_assert_int_eq(client_next(client, 1000, &record), CS_OK);
+		ck_assert_int_eq(poll(&poller, 1, 3000), 1);
 		late_client = client;
+		ck_assert_int_eq(client_next(client, 1000, &record), CS_OK);
 		client_done(client);
 		ck_assert_ptr_null(late_client);
 		ck_assert_int_eq(poll(&poller, 1, 3000), 1);
 		ck_assert_int_eq(client_next(client, 0, &record), CS_OK);
+		client_done(client);
+		ck_assert_int_eq(poll(&poller, 1, 0), 0);
+	}
+	client = client_close(client);
+	toy_kill(pid, SIGTERM);
+}
+END_TEST
+
+/* The call makes the server look at the ring, in which the event of the callback still lies. */
+START_TEST(callback_of_last_event_finds_descriptor_quiet)
+{
+	pid_t pid = toy_start(TOY_DOOR_OPEN);
+	struct client *client = ask_open();
+	struct pollfd poller = { .events = POLLIN };
+	struct client_record record, inner;
+	uint32_t number;
+
+	ck_assert_int_eq(client_fd(client, &poller.fd), CS_OK);
+	for (uint32_t round = 0; round < 600; round++) {
+		struct toy_burst burst = { .count = 1 + round % 3, .bytes = 8 + round * 40 };
+
+		ask_call(client, TOY_CALL_BURST, &burst, sizeof burst);
+		for (uint32_t i = 1; i < burst.count; i++) {
+			ck_assert_int_eq(client_next(client, 3000, &record), CS_OK);
+			ck_assert_int_eq(poll(&poller, 1, 3000), 1);
+			client_done(client);
+		}
+		ck_assert_int_eq(client_next(client, 3000, &record), CS_OK);
+		ask_call(client, TOY_CALL_NOTHING, NULL, 0);
+		ck_assert_int_eq(poll(&poller, 1, 0), 0);
+		if (round % 2 == 0) {
+			ask_call(client, TOY_CALL_BURST, &(struct toy_burst) { 1, 8 }, sizeof burst);
+			ck_assert_int_eq(poll(&poller, 1, 3000), 1);
+			ck_assert_int_eq(client_next(client, 0, &inner), CS_OK);
+			ck_assert_int_eq(poll(&poller, 1, 0), 0);
+			client_done(client);
+		}
+		memcpy(&number, record.data, sizeof number);
+		ck_assert_uint_eq(number, burst.count - 1);
 		client_done(client);
 		ck_assert_int_eq(poll(&poller, 1, 0), 0);
 	}
@@ -721,6 +761,7 @@ ipc_suite(void)
 	tcase_add_test(tc, full_ring_returns_try_again);
 	tcase_add_test(tc, select_and_one_at_a_time);
 	tcase_add_test(tc, event_at_the_moment_of_arming);
+	tcase_add_test(tc, callback_of_last_event_finds_descriptor_quiet);
 	tcase_add_test(tc, doorbells_go_to_sleepers_only);
 	tcase_add_test(tc, dispatching_nests);
 	tcase_add_test(tc, interrupt_wakes_a_waiting_thread);

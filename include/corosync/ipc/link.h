@@ -30,6 +30,10 @@
  * and looks at the ring again.  Therefore the descriptor is readable whenever there are events, and
  * a program that dispatches one event at a time neither hangs nor spins.  If the client finds an
  * event at that last look, it rings the daemon, which rings back if the word is still IPC_ARMED.
+ *
+ * Some programs act only in a callback that finds the descriptor quiet.  So the client reads the
+ * byte before the callback of its last event.  That event is still in the ring, so the client arms
+ * with its reading position (ipc_armed_at()), and the daemon rings only for what lies behind it.
  */
 #ifndef COROSYNC_IPC_LINK_H
 #define COROSYNC_IPC_LINK_H
@@ -58,7 +62,7 @@
 #define IPC_RING_LARGE_BYTES	4194304u
 #define IPC_FUNCTION_CALL	0x80000000u
 
-enum ipc_client_wish { IPC_ARMED = 1, IPC_RUNG = 2 };
+enum ipc_client_wish { IPC_ARMED = 1, IPC_RUNG = 2, IPC_ARMED_AT = 4 };
 
 /* How the client waits for the reply: asleep, so that the daemon must wake it, or looking at
  * reply_sequence. */
@@ -85,10 +89,27 @@ struct ipc_page {		/* the beginning of the memory */
 	uint32_t reply_len;
 	uint32_t reply_wish;		/* enum ipc_reply_wish */
 	uint32_t send_lock;		/* enum ipc_lock */
+	uint32_t knows_armed_at;	/* older daemons leave it at 0 */
 };
 _Static_assert(sizeof(struct ipc_page) <= IPC_PAGE_BYTES, "the page holds it");
-_Static_assert(sizeof(struct ipc_page) == 272, "same layout for 32 and 64 bits");
+_Static_assert(sizeof(struct ipc_page) == 276, "same layout for 32 and 64 bits");
 _Static_assert(IPC_CALL_RESERVE_BYTES <= IPC_RING_SMALL_BYTES / 2, "a call always fits");
+
+/* Positions are multiples of 8, so the word has room for both. */
+static inline uint32_t
+ipc_armed_at(uint32_t position)
+{
+	return position | IPC_ARMED_AT;
+}
+
+/* For the daemon: the client has this wish, and waits for a doorbell that is due. */
+static inline bool
+ipc_client_must_wake(const struct ipc_ring *to_client, uint32_t wish)
+{
+	if (wish % 8u == IPC_ARMED_AT)
+		return wish != ipc_armed_at(to_client->at);
+	return wish == IPC_ARMED && ipc_ring_used(to_client) > 0;
+}
 
 static inline size_t
 ipc_map_bytes(uint32_t to_daemon_bytes, uint32_t to_client_bytes)
