@@ -50,6 +50,16 @@ rings_broken(const void *of, size_t at)
 	return totem_count(of, at) + ((const struct stats *) of)->failures;
 }
 
+/* Corosync 3 looks for other rings at all times, and programs wait for this key to change.  We send
+ * nothing while no node is absent, so each second counts too. */
+static uint64_t
+merge_looks(const void *of, size_t at)
+{
+	const struct stats *stats = of;
+
+	return totem_count(of, at) + (shell_now_ns() - stats->totem_base_ns) / SEC_NS;
+}
+
 /* Returns words that follow "because", or "".  A refusal for a single member counts when that one
  * is sick. */
 static uint64_t
@@ -199,7 +209,8 @@ static const struct stats_row ring_rows[] = {
 	TOTEM("memb_join_rx", join_rx),
 	TOTEM("memb_join_tx", join_tx),
 	TOTEM("memb_merge_detect_rx", beacon_rx),
-	TOTEM("memb_merge_detect_tx", beacon_tx),
+	{ "memb_merge_detect_tx", CS_VALUE_UINT64, merge_looks,
+	    offsetof(struct totem_stats, beacon_tx) },
 	TOTEM("message_rx", message_rx),
 	TOTEM("message_tx", message_tx),
 	DERIVED("mtt_rx_token", CS_VALUE_UINT32, rotation_ms),
@@ -326,6 +337,7 @@ clear(void *instance, const char *key, const struct cs_value *value)
 		return -ENOTSUP;
 	if (all || strcmp(what, "totem") == 0) {
 		stats->totem_base = *stats_of_ring(stats);
+		stats->totem_base_ns = shell_now_ns();
 		stats->failures = 0;
 		stats_latency_clear(stats);
 	}
@@ -365,6 +377,7 @@ stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 	if (stats == NULL)
 		return -ENOMEM;
 	stats->from = *sources;
+	stats->totem_base_ns = shell_now_ns();
 	r = stats_provide(stats, "stats.srp.", ROWS(ring_rows));
 	if (r == 0)
 		r = stats_provide(stats, "runtime.totem.pg.mrp.srp.", ROWS(ring_rows));

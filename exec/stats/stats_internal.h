@@ -58,6 +58,7 @@ struct stats {
 	struct stats_range ranges[STATS_RANGES_MAX];
 	size_t range_count;
 	struct totem_stats totem_base;	/* the counters when they were last cleared */
+	uint64_t totem_base_ns;		/* that time */
 	uint64_t failures;		/* rings that a failed member has ended */
 	struct latency latency_base;
 	uint64_t closed_base;
