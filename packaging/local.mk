@@ -64,7 +64,7 @@ EXTRA_DIST += test/unit/test_long.sh test/long.skips
 EXTRA_DIST += test/package/install.test test/package/packages.test test/package/tree.bash \
 	test/systemd/demo test/systemd/scenario test/systemd/scenario.service \
 	test/systemd/systemd.test test/cluster/conversion.test test/package/release \
-	test/package/upgrade.test
+	test/package/upgrade.test test/package/rpm.test
 .PHONY: check-archive check-packages check-systemd
 check-packages: deb check-archive all test/cluster/cpgload test/cluster/fault
 	$(srcdir)/test/package/packages.test deb

@@ -132,6 +132,7 @@ def nulls():
     scene_begin("nulls")
     out, name, key, device = Out("room:9000s"), group(b"null"), b"totem.cluster_name", b"device"
     zeros = Named("zeros", ctypes.create_string_buffer(64))
+    own = b"null.own"
     common = dict(fd_get=[out], context_get=[out], context_set=[out])
     for prefix, table in dict(
             cpg=dict(common, initialize=[out, zeros], model_initialize=[out, 1, zeros, out],
@@ -144,13 +145,15 @@ def nulls():
                               get_node_addrs=[1, 3, Out("count:i"), out], kill_node=[9, b"why"]),
             cmap=dict(common, initialize=[out], initialize_map=[out, 0], get_string=[key, out],
                       get=[key, out, Out("length:N", 99), Out("type:I")], iter_init=[key, out],
-                      track_add=[b"null.key", 7, zeros, zeros, out],
+                      track_add=[b"null.key", 7, zeros, zeros, out], set=[own, zeros, 4, 6],
+                      set_string=[own, b"text"], inc=[own], dec=[own], delete=[own],
+                      **{f"set_{number}": [own, 1] for number in NUMBERS if "int" in number},
                       **{f"get_{number}": [b"t." + number.encode(), out] for number in NUMBERS}),
             quorum=dict(common, initialize=[out, zeros, Out("type:I")], getquorate=[out],
                         model_initialize=[out, 1, zeros, Out("type:I"), out]),
             votequorum=dict(common, initialize=[out, zeros], getinfo=[1, out],
                             qdevice_update=[device, device], qdevice_unregister=[device],
-                            qdevice_master_wins=[device, 0])).items():
+                            qdevice_register=[device], qdevice_master_wins=[device, 0])).items():
         for function, arguments in table.items():
             for i in (i for i, each in enumerate(arguments) if not isinstance(each, int)):
                 given = [*arguments[:i], None, *arguments[i + 1:]]
@@ -478,6 +481,7 @@ def sam_life(policy):
     sam_use()
     instance = Out("instance:I")
     call("sam_register", instance)
+    call("sam_register", None)
     call("sam_register", Out("instance:I"))
     call("sam_data_restore", Out("data:8s"), 8)
     sam_use()
