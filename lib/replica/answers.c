@@ -39,6 +39,8 @@ status_answer(struct answers *answers, const struct core *core)
 		    && (core->health.hangs & HEALTH_PROGRAM_HANGS) != 0,
 		[REPORT_MEMBERS_SERIAL] = core->members_serial,
 		[REPORT_NO_BACKUP] = core->backup.data == NULL && !core->backup_is_used,
+		[REPORT_LAGGING] = core->backlog.lag.lasts,
+		[REPORT_BEHIND] = core->backlog.behind.lasts,
 	};
 	/* Closed replicas are no voters, so the node list may know better who is missing. */
 	const bool by_list = core->node_count == status->count && voters->count < status->count;

@@ -10,7 +10,7 @@
 #include "lib/replica/shell.h"
 
 #define JOBS_MAX		4096		/* in one turn of a dispatch */
-#define BATCH_MAX		128
+#define TURN_NS			(10 * MS_NS)	/* then no further callback begins in it */
 #define JOBS_NS_MAX		MS_NS		/* between two runs of the protocol */
 
 static bool
@@ -58,31 +58,60 @@ job_call(struct replica *replica, const struct job *job, const struct replica_st
 
 /* Commands are taken in batches, so that this thread and the library's seldom meet at the lock.  A
  * batch may end with one job of another kind. */
-static int
-batch_run(struct replica *replica, int count_max, uint64_t now_ns)
+static void
+batch_take(struct replica *replica, int count_max, uint64_t now_ns)
 {
-	struct job jobs[BATCH_MAX];
-	struct replica_status status;
-	int count = 0, good = 0, called = 0;
+	struct batch *batch = &replica->batch;
 
-	while (count < count_max && (count == 0 || jobs[count - 1].kind == JOB_APPLY)
-	    && core_job(&replica->core, &jobs[count], now_ns))
-		count++;
-	if (count == 0)
-		return 0;
-	status = jobs[count - 1].kind == JOB_CHANGED ? shell_status(replica)
-	    : replica->core.status;
+	batch->next = batch->count = 0;
+	while (batch->count < count_max
+	    && (batch->count == 0 || batch->job[batch->count - 1].kind == JOB_APPLY)
+	    && core_job(&replica->core, &batch->job[batch->count], now_ns))
+		batch->count++;
+}
+
+/* Slow commands may follow quick ones, so a part of the batch may be left for the next call.  That
+ * does not happen after a failure. */
+static int
+batch_run(struct replica *replica, int count_max, uint64_t *now_ns)
+{
+	struct job *jobs = replica->batch.job + replica->batch.next;
+	const int left = replica->batch.count - replica->batch.next;
+	const struct replica_status status = jobs[left - 1].kind == JOB_CHANGED
+	    ? shell_status(replica) : replica->core.status;
+	const uint64_t begin_ns = *now_ns, tick_ns = clock_read_ns(CLOCK_MONOTONIC_COARSE);
+	int count, good = 0, called = 0;
+	uint64_t command_count = 0;
+	bool pauses = false;
+
 	(void) pthread_mutex_unlock(&replica->lock);
-	for (; called < count && !flag_read(&replica->mute); called++)
+	for (; called < left && !pauses && !flag_read(&replica->mute); called++) {
 		good += job_call(replica, &jobs[called], &status, good == called);
+		command_count += jobs[called].kind == JOB_APPLY && jobs[called].data != NULL;
+		pauses = good > called && called + 1 < left && (called + 1 == count_max
+		    || jobs[called + 1].kind != JOB_APPLY
+		    || clock_read_ns(CLOCK_MONOTONIC_COARSE) != tick_ns);
+	}
 	(void) pthread_mutex_lock(&replica->lock);
+	*now_ns = shell_now_ns(replica);
+	count = pauses ? called : left;
+	replica->batch.next += count;
 	for (int i = 0; i < count; i++)
 		core_job_end(&replica->core, &jobs[i], i >= good && good < called);
+	core_worked(&replica->core, command_count, *now_ns - begin_ns);
 	if (jobs[count - 1].kind == JOB_SNAPSHOT && good == count && !replica->mute)
 		snapshot_make(replica);
 	else if (jobs[count - 1].kind == JOB_SNAPSHOT)
-		core_snapshot_made(&replica->core, NULL, 0, now_ns);
+		core_snapshot_made(&replica->core, NULL, 0, *now_ns);
+	if (jobs[count - 1].kind == JOB_SNAPSHOT)
+		*now_ns = shell_now_ns(replica);
 	return count;
+}
+
+static bool
+batch_is_open(const struct replica *replica)
+{
+	return replica->batch.next < replica->batch.count;
 }
 
 /* Commands that the callbacks submit are sent together, at least once a millisecond. */
@@ -90,6 +119,7 @@ int
 jobs_run(struct replica *replica, bool once)
 {
 	uint64_t now_ns = shell_now_ns(replica), settled_ns = now_ns;
+	const uint64_t limit_ns = now_ns + TURN_NS;
 	eventfd_t value;
 	int count = 0;
 
@@ -98,26 +128,24 @@ jobs_run(struct replica *replica, bool once)
 		(void) timerfd_settime(replica->timer_fd, 0, &(struct itimerspec) { 0 }, NULL);
 		replica->timer_ns = NEVER;
 	}
-	while (count < (once ? 1 : JOBS_MAX) && !replica->mute) {
+	do {
 		const uint64_t begin_ns = now_ns;
-		const int size = once ? 1 : replica->batch_count;
-		const int done = batch_run(replica, size, now_ns);
 
-		if (done == 0)
+		if (!batch_is_open(replica) && !replica->mute)
+			batch_take(replica, once ? 1 : replica->batch_count, now_ns);
+		if (!batch_is_open(replica))
 			break;
-		count += done;
-		now_ns = shell_now_ns(replica);
+		count += batch_run(replica, once ? 1 : BATCH_MAX, &now_ns);
 		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
 		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
-		    : (int) least(2 * (uint64_t) done, BATCH_MAX);
+		    : (int) least(2 * (uint64_t) replica->batch.count, BATCH_MAX);
 		if (now_ns - settled_ns >= JOBS_NS_MAX) {
 			shell_settle(replica);
 			settled_ns = now_ns;
 		}
-		/* The caller must look at its deadline. */
-		if (replica->closing)
-			break;
-	}
+	/* One who closes must look at its deadline. */
+	} while (replica->closing ? batch_is_open(replica)
+	    : !once && count < JOBS_MAX && now_ns < limit_ns);
 	/* A timer that has come early is set again. */
 	if (count == 0 && replica->timer_ns != NEVER
 	    && read(replica->timer_fd, &value, sizeof value) > 0)
@@ -126,7 +154,9 @@ jobs_run(struct replica *replica, bool once)
 	/* The thread writes without the lock, so its write may come after this read. */
 	if (replica->jobs_signalled || count == 0)
 		(void) eventfd_read(replica->jobs_fd, &value);
-	replica->in_jobs = replica->jobs_signalled = false;
+	replica->in_jobs = replica->jobs_signalled = batch_is_open(replica);
+	if (replica->in_jobs)
+		(void) eventfd_write(replica->jobs_fd, 1);
 	shell_announce(replica);
 	return count;
 }

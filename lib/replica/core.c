@@ -267,6 +267,8 @@ note_deliver(struct core *core, uint64_t sender, struct reader body, uint64_t no
 		return;
 	if (note.kind == NOTE_HEALTH)
 		health_deliver(core, sender, note.value);
+	else if (note.kind == NOTE_PROGRESS)
+		backlog_deliver(core, sender, &note);
 	else
 		check_deliver(core, sender, &note, now_ns);
 }
@@ -355,6 +357,8 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 	uint8_t *end = health_output(core, head, at);
 
 	if (end == NULL)
+		end = backlog_output(core, head, at, now_ns, now_ns);
+	if (end == NULL)
 		end = requests_output(core, head, at);
 	if (end == NULL)
 		end = lease_output(core, head, at, now_ns);
@@ -364,7 +368,8 @@ view_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now
 		end = check_output(core, head, at, now_ns);
 	if (end == NULL && core->view.synced && now_ns >= core->view.ack_ns) {
 		head->type = WIRE_ACK;
-		end = at;
+		end = backlog_output(core, head, at, NEVER - 1, now_ns);
+		end = end != NULL ? end : at;
 	}
 	if (end == NULL)
 		end = offer_output(core, head, at, now_ns);
@@ -410,7 +415,10 @@ log_trim(struct core *core)
 	if ((offer->state == OFFER_MAKING || offer->state == OFFER_MADE)
 	    && core->log.bytes < core->settings.log_bytes_max / 2)
 		end = least(end, offer->snapshot.index);
-	while (core->log.base < end && core->log.bytes > core->settings.keep_bytes)
+	if (core->backlog.ahead > 0 && core->log.bytes < core->settings.log_bytes_max / 2)
+		end = least(end, core->backlog.passed);
+	while (core->log.base < end && (core->log.bytes > core->settings.keep_bytes
+	    || core->log.base < core->backlog.stale))
 		log_drop_first(&core->log);
 }
 
@@ -454,7 +462,8 @@ core_tick(struct core *core, uint64_t now_ns)
 	invariants_assert(core);
 	log_trim(core);
 	view_tick(core);
-	next_ns = least(round_tick(core, now_ns), lease_tick(core, now_ns));
+	next_ns = backlog_tick(core, now_ns);
+	next_ns = least(next_ns, least(round_tick(core, now_ns), lease_tick(core, now_ns)));
 	next_ns = least(next_ns, least(fetch_tick(core, now_ns), offer_tick(core, now_ns)));
 	next_ns = least(next_ns, least(close_tick(core, now_ns), check_tick(core, now_ns)));
 	next_ns = least(next_ns, health_tick(core, now_ns));

@@ -22,12 +22,12 @@
 
 struct voter {
 	uint64_t id, nodeid, traits;
-	uint64_t seen[3];		/* in this view, by enum seen */
+	uint64_t seen[5];		/* in this view, by enum seen */
 	uint64_t hash;			/* of its digest in this check; 0: none */
 	uint64_t health, claim;		/* the rank of its claim to the turn; 0: none */
 	bool answered;			/* in the round of this view */
 };
-enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME };
+enum seen { SEEN_ACK, SEEN_ECHO, SEEN_TIME, SEEN_TOLD, SEEN_APPLIED };
 
 /* A majority is more than half of `size`, and more than half of `count`.  Commands and leases need
  * one.  A quorum is more than half of `count`.  It elects a log and changes the voters. */
@@ -232,6 +232,32 @@ struct health {
 	uint64_t view_ns, late_ns;	/* until the second one a late member may have the turn */
 };
 
+struct recent {
+	uint64_t count, before, end_ns;	/* of this period and the last one */
+};
+
+struct lag {
+	uint64_t index, mark_ns;	/* the position that is awaited, and since when; 0: none */
+	uint64_t since_ns;		/* no such wait has been short since then */
+	bool lasts;
+};
+
+struct backlog {
+	uint64_t passed, ahead;		/* a majority's position, and the own commands behind it */
+	uint64_t window, earned;	/* limit `ahead` */
+	uint64_t held_ns;		/* since then commands wait unsent; 0: none do */
+	uint64_t told, told_ns;		/* 1 + the position in the last note of this view */
+	uint64_t told_count, untold_count;	/* of the commands lately before it, and since */
+	struct recent own, all;		/* commands that have passed, and those in the notes */
+	struct lag lag, behind;		/* behind the committed commands, and behind a majority */
+	bool holds_back, yields, declines;	/* it yields the lead by not renewing its lease */
+
+	uint64_t command_ns, snapshot_ns;	/* what each takes */
+	uint64_t work_ns;		/* of all commands; the next ones are earlier values */
+	uint64_t snapshot_work_ns, stored_work_ns, aging_work_ns;
+	uint64_t stored_index, aging, stale;
+};
+
 struct core;
 struct core_settings {
 	uint64_t id;			/* random; only core_state_read() brings one back */
@@ -311,6 +337,7 @@ struct core {
 	struct closing close;
 	struct check check;
 	struct health health;
+	struct backlog backlog;
 
 	uint64_t ready_index, ready_ns;
 	const char *why, *why_absent;
@@ -399,6 +426,8 @@ bool core_has_job(const struct core *core);
  * job before that. */
 bool core_job(struct core *core, struct job *job, uint64_t now_ns);
 void core_job_end(struct core *core, struct job *job, bool failed);
+/* So long has the program taken for the commands of some jobs.  Barriers do not count. */
+void core_worked(struct core *core, uint64_t command_count, uint64_t took_ns);
 /* The result of JOB_SNAPSHOT, at any later time.  snapshot_free() gets `data`; NULL: failure. */
 void core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_ns);
 /* The result of JOB_DIGEST, before core_job_end().  Without this call there is none. */

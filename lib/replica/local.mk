@@ -9,7 +9,8 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/offer.c lib/replica/process.c lib/replica/process.h lib/replica/requests.c \
 	lib/replica/rivals.c lib/replica/round.c lib/replica/skip.c lib/replica/status.c \
 	lib/replica/store.c lib/replica/store.h lib/replica/upkeep.c lib/replica/view.c \
-	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h
+	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h \
+	lib/replica/backlog.c
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \

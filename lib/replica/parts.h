@@ -143,6 +143,18 @@ const struct voter *health_blocker(const struct core *core, uint64_t now_ns);
 /* For a snapshot that the caller has claimed.  One that `can_wait` lets the others go first. */
 bool health_has_turn(struct core *core, bool can_wait, uint64_t now_ns);
 
+void backlog_begin(struct core *core);
+/* True: the request may be sent, and counts as sent. */
+bool backlog_admits(struct core *core, const struct request *request);
+void backlog_deliver(struct core *core, uint64_t sender, const struct wire_note *note);
+uint64_t backlog_tick(struct core *core, uint64_t now_ns);
+/* Makes the note if that is due by `due_ns`. */
+uint8_t *backlog_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t due_ns,
+    uint64_t now_ns);
+void backlog_snapshot_note(struct core *core, size_t bytes, uint64_t took_ns);
+/* A start from the stored snapshot, which has this index, would take too long. */
+bool backlog_replay_is_long(struct core *core, uint64_t snapshot_index);
+
 bool lease_is_declined(const struct core *core);
 void lease_begin(struct core *core, const struct verdict *verdict, uint64_t now_ns);
 void lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid,
@@ -164,8 +176,9 @@ void offer_deliver(struct core *core, uint64_t asker, const struct transfer *wan
 uint64_t offer_tick(struct core *core, uint64_t now_ns);
 uint8_t *offer_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 
-/* End the requests whose deadline is at most `now_ns`, and with `sent` all that were sent. */
-void requests_end(struct core *core, uint64_t now_ns, bool sent);
+/* End the requests whose deadline is at most `now_ns`, and with `sent` all that were sent.
+ * Returns how many stay open. */
+size_t requests_end(struct core *core, uint64_t now_ns, bool sent);
 void requests_rewind(struct core *core);
 uint8_t *requests_output(struct core *core, struct wire_head *head, uint8_t *at);
 #endif

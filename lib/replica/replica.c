@@ -232,6 +232,8 @@ handover_goes_on(struct replica *replica)
 static void
 handover_run(struct replica *replica, uint64_t deadline_ns)
 {
+	if (replica->in_jobs && !replica->dispatching)
+		(void) jobs_run(replica, false);
 	core_close(&replica->core, deadline_ns, shell_now_ns(replica));
 	shell_settle(replica);
 	while (handover_goes_on(replica) && shell_now_ns(replica) < deadline_ns) {
@@ -314,7 +316,7 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags)
 
 		if (replica->closing)
 			return CS_OK;
-		if (dispatch_fails(&replica->core))
+		if (dispatch_fails(&replica->core) && !replica->in_jobs)
 			return CS_ERR_FAILED_OPERATION;
 		if (flags == CS_DISPATCH_ALL || readable || (once && count > 0))
 			return CS_OK;

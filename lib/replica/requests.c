@@ -11,6 +11,7 @@
 #define REQUESTS_BYTES_MAX	(32u << 20)
 #define FLIGHT_COUNT		2u	/* more commands wait, and then travel together */
 #define FLIGHT_COUNT_FULL	8u
+#define REQUEST_LOOK_NS		UINT64_C(200)	/* for each one, between two looks for timeouts */
 
 cs_error_t
 core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline_ns, void *cookie)
@@ -40,11 +41,12 @@ core_submit(struct core *core, const void *data, uint64_t len, uint64_t deadline
 	return CS_OK;
 }
 
-void
+size_t
 requests_end(struct core *core, uint64_t now_ns, bool sent)
 {
 	struct requests *requests = &core->requests;
 	struct request *request = STAILQ_FIRST(&requests->open), *next;
+	size_t count = 0;
 
 	STAILQ_INIT(&requests->open);
 	requests->earliest_ns = NEVER;
@@ -53,12 +55,14 @@ requests_end(struct core *core, uint64_t now_ns, bool sent)
 		if (request->deadline_ns > now_ns && !(sent && request->sent)) {
 			STAILQ_INSERT_TAIL(&requests->open, request, link);
 			requests->earliest_ns = least(requests->earliest_ns, request->deadline_ns);
+			count++;
 			continue;
 		}
 		if (requests->unsent == request)
 			requests->unsent = next;
 		STAILQ_INSERT_TAIL(&requests->ended, request, link);
 	}
+	return count;
 }
 
 void
@@ -73,6 +77,7 @@ requests_rewind(struct core *core)
 	while (request != NULL && request->head.seq <= seq)
 		request = STAILQ_NEXT(request, link);
 	core->requests.unsent = request;
+	backlog_begin(core);
 }
 
 /* Only voters send, so after its first acknowledgement a replacement counts in full. */
@@ -83,19 +88,22 @@ requests_output(struct core *core, struct wire_head *head, uint8_t *at)
 	struct request *request = core->requests.unsent;
 	const struct voters *voters = &view->electorate.set[NEW];
 	const uint8_t *start = at;
+	bool fits;
 
 	if (!view->votes || view->electorate.founding || request == NULL
 	    || !voters_are_majority(voters, voters->count)
-	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT))
+	    || view->flight_count >= (view->batch_was_full ? FLIGHT_COUNT_FULL : FLIGHT_COUNT)
+	    || !backlog_admits(core, request))
 		return NULL;
 	do {
 		at = wire_entry_put(at, &request->head, request->data);
 		request->sent = true;
 		request = STAILQ_NEXT(request, link);
-	} while (request != NULL
-	    && (size_t) (at - start) + wire_padded(request->head.len) < WIRE_BATCH_BYTES);
+		fits = request == NULL
+		    || (size_t) (at - start) + wire_padded(request->head.len) < WIRE_BATCH_BYTES;
+	} while (request != NULL && fits && backlog_admits(core, request));
 	core->requests.unsent = request;
-	view->batch_was_full = request != NULL;
+	view->batch_was_full = !fits;
 	view->flight_count++;
 	head->type = WIRE_COMMANDS;
 	return at;
@@ -135,7 +143,8 @@ job_apply(struct core *core, struct job *job)
 		request_finish(core, &core->requests.open, job);
 }
 
-/* A committed command only waits for the program, so its outcome is known. */
+/* A committed command only waits for the program, so its outcome is known.  The caller of a
+ * barrier needs no outcome, but an answer in time. */
 static void
 requests_spare(struct core *core)
 {
@@ -148,7 +157,8 @@ requests_spare(struct core *core)
 			seq = log_at(&core->log, i)->head.seq;
 	requests->spared = core->commit;
 	for (; request != NULL && request->head.seq <= seq; request = STAILQ_NEXT(request, link))
-		request->deadline_ns = NEVER;
+		if (request->head.len != WIRE_BARRIER)
+			request->deadline_ns = NEVER;
 }
 
 static bool
@@ -174,9 +184,12 @@ bool
 core_job(struct core *core, struct job *job, uint64_t now_ns)
 {
 	if (now_ns >= core->requests.earliest_ns) {
+		uint64_t rest_ns;
+
 		if (!core->stopped)
 			requests_spare(core);
-		requests_end(core, now_ns, false);
+		rest_ns = requests_end(core, now_ns, false) * REQUEST_LOOK_NS;
+		core->requests.earliest_ns = most(core->requests.earliest_ns, now_ns + rest_ns);
 	}
 	if (!core_has_job(core))
 		return false;
@@ -193,12 +206,17 @@ core_job(struct core *core, struct job *job, uint64_t now_ns)
 		job->len = (size_t) core->restore.total;
 		core->restore.data = NULL;
 		core->restoring = RESTORE_RUNS;
+		core->backlog.stale = core->backlog.aging = 0;
+		core->backlog.stored_work_ns = core->backlog.work_ns;
+		core->backlog.snapshot_work_ns = core->backlog.work_ns;
+		backlog_snapshot_note(core, job->len, 0);
 	} else if (core->offer.state == OFFER_WANTED) {
 		job->kind = JOB_SNAPSHOT;
 		core->offer.state = OFFER_MAKING;
 		core->offer.snapshot.index = core->applied;
 		core->offer.snapshot.failed = core->failed != 0;
 		core->offer.begun_ns = now_ns;
+		core->backlog.snapshot_work_ns = core->backlog.work_ns;
 	} else if (digest_is_due(core)) {
 		job->kind = JOB_DIGEST;
 		core->check.state = CHECK_MAKING;

@@ -48,6 +48,13 @@ struct nodes {
 	uint32_t id_count, id[REPLICA_COUNT_MAX];
 };
 
+#define BATCH_MAX	128
+
+struct batch {				/* jobs that the core has given out */
+	int next, count;		/* those before `next` have ended */
+	struct job job[BATCH_MAX];
+};
+
 struct replica {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;		/* a thread or a dispatch has ended */
@@ -74,6 +81,7 @@ struct replica {
 	bool dispatching, in_jobs;
 	pthread_t dispatcher;
 	int batch_count;
+	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;
 	struct notes notes;
 

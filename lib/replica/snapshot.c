@@ -92,6 +92,9 @@ snapshot_end(struct replica *replica, int file, bool written)
 	if (file >= 0)
 		(void) close(file);
 	replica->making.file = -1;
+	if (data != MAP_FAILED)
+		backlog_snapshot_note(&replica->core, (size_t) status.st_size,
+		    shell_now_ns(replica) - replica->core.offer.begun_ns);
 	core_snapshot_made(&replica->core, data == MAP_FAILED ? NULL : data,
 	    (size_t) status.st_size, shell_now_ns(replica));
 }

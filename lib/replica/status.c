@@ -217,6 +217,15 @@ ready_explain(const struct core *core)
 	else if (core->disk.rotten)
 		why.text = "The replica is ready, but its directory is damaged. Keep it running "
 		    "until that is written anew.";
+	else if (core->backlog.behind.lasts)
+		why.text = "The replica is ready, but its program lags behind a majority. Its "
+		    "reads are late, and it leaves the lead to others.";
+	else if (core->backlog.holds_back)
+		why.text = "The replica is ready, but overloaded. Its commands wait unsent until a "
+		    "majority has applied the earlier ones.";
+	else if (core->backlog.lag.lasts)
+		why.text = "The replica is ready, but its program lags behind the committed "
+		    "commands.";
 	else if (core->restart_ignored)
 		why.text = "The replica is ready. Its restart had no effect: it has taken the "
 		    "state of the others. Use corosync-replicatool restore to replace that.";
@@ -243,8 +252,15 @@ fetch_explain(const struct core *core)
 	const struct voter *stuck = health_find(core, HEALTH_PROGRAM_HANGS);
 	struct why why = { REPLICA_CATCHING_UP, "The replica gets the state from another one.",
 	    core->fetch.refuser_nodeid, false };
+	const bool fetches = core->view.active && !core->view.synced;
+	/* A snapshot from a directory has no serial. */
+	const bool loads = core->restoring >= RESTORE_DUE && core->restore.serial == 0;
 
-	if (core->fetch.refuser_nodeid != 0) {
+	if (!fetches && loads) {
+		why.text = "The replica restores the snapshot of its directory.";
+	} else if (!fetches && core->restoring == RESTORE_NONE && core->applied < core->commit) {
+		why.text = "The replica replays the commands of its log.";
+	} else if (core->fetch.refuser_nodeid != 0) {
 		why.text = "The snapshot of the replica on node # has failed. This one asks again.";
 	} else if (core->fetch.donor_failed) {
 		why.text = "The replicas that have the state stand at a failed command. Use "

@@ -74,7 +74,7 @@ enum {
 };
 
 /* The first word of a note.  Other kinds, and further bytes, are ignored. */
-enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH };
+enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS };
 
 #define WIRE_SKIPS	16
 #define WIRE_RUNS	64u
@@ -101,6 +101,8 @@ struct wire_run {			/* the view `id` has appended these entries; 0: unknown */
 	uint64_t term;			/* of that view; without an id, the highest possible one */
 };
 
+/* In NOTE_PROGRESS, `check` counts the commands since the last one, and `value` is 1 + the
+ * position that the program has reached. */
 struct wire_note {
 	uint64_t kind, check;
 	uint64_t value;			/* the hash of a digest, or the flags of health */

@@ -35,7 +35,8 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 	ok "$1: ${said#not ok * - }" grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):" "$work/said"
 }
 
-for name in answers check close core durable election fetch health hello journal lease lineage \
+for name in backlog \
+    answers check close core durable election fetch health hello journal lease lineage \
     load log mend offer requests rivals round skip status store upkeep view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done

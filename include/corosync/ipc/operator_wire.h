@@ -62,6 +62,8 @@ enum report {
 	REPORT_SNAPSHOT_HANGS,
 	REPORT_MEMBERS_SERIAL,	/* grows with each change of the members; 0: an older replica */
 	REPORT_NO_BACKUP,	/* it has got none, or the last one has lapsed without effect */
+	REPORT_LAGGING,		/* committed commands keep waiting for its program */
+	REPORT_BEHIND,		/* and a majority has applied them long before */
 	REPORT_WORDS
 };
 
