@@ -15,7 +15,7 @@ bool
 lease_is_declined(const struct core *core)
 {
 	return core->lease.resigns || core->lease.stalled || core->close.state != CLOSE_NONE
-	    || core->failed != 0;
+	    || core->failed != 0 || core->backlog.declines;
 }
 
 void
@@ -121,7 +121,7 @@ lease_renew(struct core *core, uint64_t now_ns)
 	const uint64_t until_ns = echo + length_ns - length_ns / DRIFT_SHARE;
 
 	if (echo == 0 || until_ns <= now_ns || core->view.electorate.founding
-	    || lease_is_declined(core))
+	    || lease_is_declined(core) || core->backlog.yields)
 		return;
 	if (lease->until_ns <= now_ns) {
 		if (now_ns < lease->others_ns || core->restoring != RESTORE_NONE
