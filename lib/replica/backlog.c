@@ -9,6 +9,7 @@
 #define RECENT_NS	(200 * MS_NS)	/* a window has the commands of twice this time */
 #define FLOOR_NS	(100 * MS_NS)	/* of work that all idle senders may add at once */
 #define FLOOR_MAX	16u
+#define COMMIT_NS	(250 * MS_NS)
 #define TELL_NS		(50 * MS_NS)
 #define LAG_NS		RECENT_NS	/* behind the committed commands */
 #define BEHIND_NS	SEC_NS		/* behind a majority */
@@ -35,7 +36,7 @@ own_position(const struct core *core)
 }
 
 /* An older replica tells nothing, and one that has failed or hangs would stop all senders.  They
- * count as being as quick as this one. */
+ * count as being as quick as this one.  A silent one does not count. */
 static uint64_t
 majority_position(struct core *core)
 {
@@ -47,6 +48,8 @@ majority_position(struct core *core)
 		    && (v->health & (HEALTH_FAILED | HEALTH_PROGRAM_HANGS)) == 0;
 
 		v->seen[SEEN_APPLIED] = tells ? v->seen[SEEN_TOLD] : least(v->seen[SEEN_ACK], own);
+		if (tells && core->health.look_ns > v->seen[SEEN_TIME] + core->lease.length_ns)
+			v->seen[SEEN_APPLIED] = 0;
 	}
 	return least(most(electorate_reached(&core->view.electorate, SEEN_APPLIED), 1) - 1,
 	    core->commit);
@@ -92,9 +95,10 @@ window_move(struct core *core, uint64_t now_ns)
 	    1 + FLOOR_NS / most(backlog->command_ns * core->view.electorate.set[NEW].count, 1));
 }
 
-/* While the majority works off an older backlog, all senders together get half of its pace. */
+/* While the majority works off an older backlog, all senders together get half of its pace.  In a
+ * lasting overload each command is sent just before its timeout, and needs time for its outcome. */
 bool
-backlog_admits(struct core *core, const struct request *request)
+backlog_admits(struct core *core, struct request *request)
 {
 	struct backlog *backlog = &core->backlog;
 	const uint64_t price = 2 * (uint64_t) core->view.electorate.set[NEW].count;
@@ -107,6 +111,8 @@ backlog_admits(struct core *core, const struct request *request)
 		backlog->earned -= price;
 	}
 	backlog->ahead++;
+	if (backlog->held_ns != 0)
+		request->deadline_ns = most(request->deadline_ns, core->health.look_ns + COMMIT_NS);
 	return true;
 }
 

@@ -145,7 +145,7 @@ bool health_has_turn(struct core *core, bool can_wait, uint64_t now_ns);
 
 void backlog_begin(struct core *core);
 /* True: the request may be sent, and counts as sent. */
-bool backlog_admits(struct core *core, const struct request *request);
+bool backlog_admits(struct core *core, struct request *request);
 void backlog_deliver(struct core *core, uint64_t sender, const struct wire_note *note);
 uint64_t backlog_tick(struct core *core, uint64_t now_ns);
 /* Makes the note if that is due by `due_ns`. */
