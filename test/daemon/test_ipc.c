@@ -459,6 +459,7 @@ START_TEST(callback_of_last_event_finds_descriptor_quiet)
 	pid_t pid = toy_start(TOY_DOOR_OPEN);
 	struct client *client = ask_open();
 	struct pollfd poller = { .events = POLLIN };
+	struct toy_burst one = { .count = 1, .bytes = 8 };
 	struct client_record record, inner;
 	uint32_t number;
 
@@ -476,7 +477,7 @@ START_TEST(callback_of_last_event_finds_descriptor_quiet)
 		ask_call(client, TOY_CALL_NOTHING, NULL, 0);
 		ck_assert_int_eq(poll(&poller, 1, 0), 0);
 		if (round % 2 == 0) {
-			ask_call(client, TOY_CALL_BURST, &(struct toy_burst) { 1, 8 }, sizeof burst);
+			ask_call(client, TOY_CALL_BURST, &one, sizeof one);
 			ck_assert_int_eq(poll(&poller, 1, 3000), 1);
 			ck_assert_int_eq(client_next(client, 0, &inner), CS_OK);
 			ck_assert_int_eq(poll(&poller, 1, 0), 0);
