@@ -38,9 +38,10 @@ static bool
 compaction_runs(const struct store *store, struct core *core, uint64_t now_ns)
 {
 	struct durability *disk = &core->disk;
+	const bool is_slow = backlog_replay_is_long(core, store->snapshot_index);
 
 	if (now_ns < store->compact_ns || core->failed != 0
-	    || !((disk->rotten && store->has_snapshot) || log_is_long(store, core)))
+	    || !(((disk->rotten || is_slow) && store->has_snapshot) || log_is_long(store, core)))
 		disk->compaction = COMPACTION_NONE;
 	else if (disk->compaction != COMPACTION_RUNS)
 		disk->compaction = health_has_turn(core, true, now_ns) ? COMPACTION_RUNS

@@ -153,6 +153,16 @@ order_fate(const struct member *asked)
 	    "so look at the status.";
 }
 
+static bool
+group_lags(const struct group *group)
+{
+	MEMBERS_FOREACH(member, group)
+		if (member_is_ready(member) && member->says[REPORT_BEHIND] != 0
+		    && (options.all || member->nodeid == local_nodeid))
+			return true;
+	return false;
+}
+
 /* The daemon may start or restart meanwhile. */
 void
 group_await(struct group *group, group_test *is_done, const struct member *asked)
@@ -165,6 +175,8 @@ group_await(struct group *group, group_test *is_done, const struct member *asked
 			channel_require(error);
 			group_fail(group, asked != NULL ? order_fate(asked)
 			    : group->count == 0 ? "The time is over, and no such replica runs."
+			    : !options.any && group_lags(group) ? "The time is over, and a replica "
+			    "lags behind a majority."
 			    : options.all ? "The time is over, and not all replicas are READY."
 			    : options.any ? "The time is over, and no replica is READY."
 			    : "The time is over, and this node has no READY replica.");
@@ -184,7 +196,7 @@ group_is_ready(const struct group *group, const struct member *unused)
 	MEMBERS_FOREACH(member, group) {
 		if (!options.all && member->nodeid != local_nodeid)
 			continue;
-		if (!member_is_ready(member))
+		if (!member_is_ready(member) || member->says[REPORT_BEHIND] != 0)
 			return false;
 		count++;
 	}

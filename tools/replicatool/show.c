@@ -25,6 +25,8 @@ static const struct field member_fields[REPORT_WORDS] = {
 	[REPORT_WARNS] = { "warning", true, "1: the replica is READY, but its reason warns." },
 	[REPORT_SYNCED] = { "synced", false, "The position that its directory has on disk." },
 	[REPORT_HOLDS] = { "holding", true, "1: it has left, and keeps a state for a backup." },
+	[REPORT_LAGGING] = { "lagging", true, "1: committed commands wait long for the program." },
+	[REPORT_BEHIND] = { "behind", true, "1: the program lags behind a majority." },
 };
 
 enum { EXPECTED, PRESENT, READY, LEADER, TERM, LOWEST_VERSION, DURABLE, LOST, GROUP_FIELDS };
