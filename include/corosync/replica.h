@@ -174,8 +174,8 @@ cs_error_t replica_finalize(replica_handle_t handle);
  * when the daemon restarts.  Do not read from it or close it. */
 cs_error_t replica_fd_get(replica_handle_t handle, int *fd);
 
-/* Run callbacks, with the flags of cpg_dispatch().  CS_DISPATCH_ALL returns after some thousand
- * callbacks even if more wait; the descriptor then stays readable.  A stopped replica ends all its
+/* Run callbacks, with the flags of cpg_dispatch().  CS_DISPATCH_ALL returns after 10 ms or some
+ * thousand callbacks; if more wait, the descriptor stays readable.  A stopped replica ends all its
  * requests, calls changed(), and then returns CS_ERR_FAILED_OPERATION.  A program with a directory,
  * a digest or a version gets CS_OK after a failed command, and goes on when an operator has skipped
  * it.  Each program gets CS_OK with REPLICA_CAUSE_CONFLICT.  CS_ERR_BUSY: called in a callback, or
@@ -186,7 +186,8 @@ cs_error_t replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags);
  * In every state the command waits for a majority, at most for `timeout_ms` (-1: without limit),
  * and then done() gets `request` and the outcome.  After an error it is not applied, and done() is
  * not called.  CS_ERR_TOO_BIG: more than REPLICA_COMMAND_MAX bytes.  CS_ERR_TRY_AGAIN: 32 MiB of
- * requests are open; repeat the call after a done(). */
+ * requests are open; repeat the call after a done().  While a majority applies commands more slowly
+ * than they come, they wait unsent. */
 cs_error_t replica_submit(replica_handle_t handle, const void *data, size_t len, int timeout_ms,
     void *request);
 
