@@ -41,7 +41,8 @@ for name in backlog \
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
-for name in scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
+for name in sim/overload \
+    scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
 done
@@ -122,7 +123,27 @@ mutant "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
+export REPLICA_SLOW=yes
+mutant "only bytes limit the backlog" "backlog" backlog \
+    'if (backlog->ahead >= backlog->window) {' 'if (false) {'
+mutant "a slow sender waits for its own program" "service" backlog \
+    'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
+mutant "a slow majority counts as behind" "harm" backlog \
+    'majority = majority_position(core);' 'majority = core->commit + 200;'
+mutant "a replica behind the majority keeps the lead" "report" backlog \
+    'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
+mutant "a slow leader gives up its lease at once" "harm" backlog \
+    ' && core->lease.until_ns <= now_ns' ''
+mutant "an old backlog stops all commands" "service" backlog \
+    'if (backlog->earned < price)' 'if (true)'
+mutant "a committed barrier has no timeout" "timeout" requests \
+    'if (request->head.len != WIRE_BARRIER)' ''
+mutant "a donor keeps the entries of a long replay" "replay" backlog \
+    'backlog->stale = backlog->aging;' ''
 REPLICA_KIND=3
+mutant "only bytes cause a compaction" "replay" backlog \
+    'return core->applied > snapshot_index' 'return false'
+unset REPLICA_SLOW
 mutant "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
 mutant "a replica acknowledges before the sync" "$lost" durable \

@@ -278,16 +278,31 @@ job_begin(struct process *p)
 		run.watcher->outcome(p, &facts[run.fact_count - 1]);
 }
 
-static void
-request_make(struct process *p)
+void
+request_submit(struct process *p, bool reads, uint64_t timeout_ns)
 {
 	struct open_request *request = arena_take(sizeof *request);
 
-	*request = (struct open_request) { { ++p->id, run.now_ns }, below(4) == 0 };
+	*request = (struct open_request) { { ++p->id, run.now_ns }, reads };
 	if (core_submit(&p->core, &request->command,
 	    request->reads ? WIRE_BARRIER : sizeof request->command,
-	    below(2) == 0 ? NEVER : clock_of(p) + some_time_ns() - run.now_ns, request) == CS_OK)
+	    timeout_ns == NEVER ? NEVER : clock_of(p) + timeout_ns, request) == CS_OK)
 		p->open_count++;
+	p->wake_ns = 0;
+}
+
+static void
+request_make(struct process *p)
+{
+	const bool reads = below(4) == 0;
+
+	request_submit(p, reads, below(2) == 0 ? NEVER : some_time_ns() - run.now_ns);
+}
+
+static bool
+job_is_slow(const struct process *p)
+{
+	return p->apply_ns != 0 && p->job.kind == JOB_APPLY && p->job.data != NULL;
 }
 
 bool
@@ -314,12 +329,16 @@ program_step(struct process *p)
 	}
 	if (run.now_ns < p->slow_ns || is_blocked(p))
 		return busy;
+	if (p->in_job && job_is_slow(p))
+		NEW_OR_RELEASED(core_worked(&p->core, 1, p->apply_ns), (void) 0);
 	if (p->in_job)
 		core_job_end(&p->core, &p->job, job_fails(p));
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
 		job_begin(p);
 		busy = true;
-		if (below(8) == 0 && !is_blocked(p))
+		if (job_is_slow(p))
+			p->slow_ns = run.now_ns + p->apply_ns;
+		if (job_is_slow(p) || (below(8) == 0 && !is_blocked(p)))
 			return true;
 		core_job_end(&p->core, &p->job, job_fails(p));
 		if (is_blocked(p)) {

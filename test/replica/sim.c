@@ -15,6 +15,9 @@
  * first release, on their way to disk, or on disk.  REPLICA_KIND (0 to 3) chooses for all seeds.
  * The real store writes to simulated disks.  The power fails at any write, for one or for all, and
  * directories are damaged and copied.  After a last power failure a bare majority must start.
+ *
+ * In one of 16 seeds, or in all with REPLICA_SLOW, apply() is slow in some programs during the
+ * faults, and the flood of overload.c follows.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,6 +26,7 @@
 #include "test/replica/sim.h"
 
 #define FAULT_STEPS	2000
+#define REST_STEPS	600
 
 static uint64_t restart_count;
 
@@ -41,6 +45,21 @@ replicas_agree(void)
 			return true;
 	}
 	return false;
+}
+
+/* The checks of a flood hold for voters of this release.  Old warnings would hide new ones. */
+static bool
+replicas_rest(void)
+{
+	bool all = run.kind != WITH_OLD;
+
+	for (int i = 0; i < REST_STEPS; i++)
+		step();
+	EACH(p) {
+		p->core.disk.damaged = p->core.restart_ignored = false;
+		all &= p->alive && p->core.view.votes;
+	}
+	return all;
 }
 
 /* The power fails under load, and a minority stays off. */
@@ -112,7 +131,7 @@ hang_name(void)
 
 /* The restart may lose commands, so the history ends before it. */
 static const char *
-run_finish(void)
+run_finish(bool floods)
 {
 	bool works = replicas_recover(REPAIR_STEPS);
 	const char *violated = history_check(facts, run.fact_count);
@@ -136,6 +155,11 @@ run_finish(void)
 	CHECKED("all requests end, and the states agree");
 	if (!replicas_agree())
 		return "progress: a request stays open, or the states differ";
+	if (floods && replicas_rest()) {
+		overload_run();
+		if (run.failure == NULL && !replicas_agree())
+			return "progress: a request stays open after a flood, or the states differ";
+	}
 	if (run.durable && !majority_starts() && run.failure == NULL)
 		return "progress: a majority does not start after a power failure";
 	if (run.failure != NULL)
@@ -152,6 +176,7 @@ seed_run(uint64_t seed, bool tracing)
 	const char *kind = getenv("REPLICA_KIND");
 	static const uint32_t counts[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
 	static const uint32_t whole[PROCESSES_MAX];
+	const bool is_slow = seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != NULL;
 	uint64_t fault_ns = 0;
 	const char *failure;
 	bool shares_nodes;
@@ -183,6 +208,7 @@ seed_run(uint64_t seed, bool tracing)
 		p->birth = 1;
 		simdisk_init(&p->disk, below(NEVER));
 		p->back_ns = below(20 * MS_NS);
+		p->apply_ns = is_slow && below(2) == 0 ? MS_NS << below(6) : 0;
 	}
 	for (int i = 0; i < FAULT_STEPS && run.failure == NULL; i++) {
 		step();
@@ -195,9 +221,11 @@ seed_run(uint64_t seed, bool tracing)
 	}
 	network_set(whole);
 	run.skips_late = false;
-	EACH(p)
+	EACH(p) {
 		p->disk.calls_left = 0;
-	failure = run_finish();
+		p->apply_ns = 0;
+	}
+	failure = run_finish(is_slow);
 	EACH(p) {
 		if (p->alive)
 			process_end(p);

@@ -52,6 +52,7 @@ struct process {
 	bool alone;			/* its node is a cluster of its own */
 	bool is_marked;			/* its daemon knows that there has been a state */
 	bool knows_bad, disk_hangs;
+	uint64_t apply_ns;		/* each command takes so long */
 	uint64_t snapshot_ns;		/* not 0: a snapshot stops the program for so long */
 	enum { DISK_IDLE, DISK_TAKEN, DISK_WRITTEN } writing;
 	uint64_t disk_ns, birth;
@@ -116,6 +117,7 @@ bool process_may_close(const struct process *p);
 void process_end(struct process *p);
 void power_fail(struct process *p);
 void blackout(void);
+void request_submit(struct process *p, bool reads, uint64_t timeout_ns);
 void step(void);
 bool replicas_recover(int step_count);
 
@@ -125,4 +127,6 @@ bool process_may_end(const struct process *victim);
 void network_split(uint64_t side_count);
 bool voters_have_changed(void);
 void fault_make(void);
+/* The replicas must be at rest, and all must be READY. */
+void overload_run(void);
 #endif
