@@ -41,8 +41,8 @@ job_call(struct replica *replica, const struct job *job, const struct replica_st
 
 	if (ok && job->kind == JOB_RESTORE)
 		ok = calls->restore(replica->context, job->data, job->len) == 0;
-	if (ok && job->kind == JOB_APPLY && job->data != NULL)
-		ok = calls->apply(replica->context, job->data, job->len,
+	if (ok && job->kind == JOB_APPLY)
+		ok = crash_watch(replica, job,
 		    flag_read(&replica->closing) ? NULL : job->cookie) == 0;
 	if (flag_read(&replica->closing))
 		return ok;

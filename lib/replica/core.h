@@ -64,6 +64,7 @@ struct hello {
 	struct wire_hello says;
 	struct wire_preface preface;
 	struct wire_annex annex;
+	struct wire_suspect recorded;
 	struct lineage lineage;
 	struct electorate electorate;
 };
@@ -326,6 +327,8 @@ struct core {
 	uint64_t doubt;			/* an earlier or other program may have applied it */
 	uint64_t skips[WIRE_SKIPS];	/* the last ones that any replica has skipped */
 	bool skip_untold;		/* no round has had the own answer since */
+	struct wire_suspect crash, recorded;	/* from the two files of suspect.h */
+	bool recorded_is_committed;
 
 	struct round round;
 	struct view view;

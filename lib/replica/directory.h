@@ -11,7 +11,7 @@
 #include "lib/replica/process.h"
 
 #define DIRECTORY_LOCK_FILE	"replica.lock"
-#define DIRECTORY_FILES_MAX	4
+#define DIRECTORY_FILES_MAX	6
 
 struct directory {
 	struct files files;

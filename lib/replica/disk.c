@@ -173,6 +173,7 @@ disk_begin(struct replica *replica, int error)
 	disk->has_moved = disk->is_placed = false;
 	disk->runs = error == 0 && process_thread_start(disk_run, replica);
 	if (disk->runs) {
+		crash_prepare(replica);
 		(void) __atomic_add_fetch(&replica->users, 1, __ATOMIC_RELAXED);
 		return;
 	}

@@ -16,7 +16,7 @@ static_assert(sizeof(struct stored) + sizeof(struct wire_preface) + sizeof(struc
     + REPLICA_COUNT_MAX * (sizeof(uint64_t) + 2 * sizeof(struct wire_voter))
     <= CORE_STATE_BYTES_MAX, "The state fits into its buffer.");
 static_assert(sizeof(struct wire_annex) + WIRE_RUNS * sizeof(struct wire_run)
-    <= CORE_STATE_BYTES_MAX, "So does its annex.");
+    + sizeof(struct wire_suspect) <= CORE_STATE_BYTES_MAX, "So does its annex.");
 
 size_t
 core_state_write(const struct core *core, uint8_t *buffer)

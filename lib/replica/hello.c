@@ -4,11 +4,13 @@
  * A replica describes itself in each round.  Its directory stores the same fields.
  */
 #include "lib/replica/parts.h"
+#include "lib/replica/suspect.h"
 
 uint64_t
 hello_traits(const struct core *core)
 {
-	return core->settings.version | TRAIT_MODERN | (core->settings.durable ? TRAIT_DISK : 0);
+	return core->settings.version | TRAIT_MODERN | TRAIT_SUSPECTS
+	    | (core->settings.durable ? TRAIT_DISK : 0);
 }
 
 uint8_t *
@@ -51,7 +53,10 @@ annex_write(const struct core *core, uint8_t *at, uint64_t now_ns)
 	at = wire_put(at, &(struct wire_annex) { core->commit, skips_doubt(core),
 	    health_flags(core), core->run_id + now_ns, lineage.restored, lineage.replaced,
 	    lineage.met, lineage.count }, sizeof(struct wire_annex));
-	return wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);
+	at = wire_put(at, lineage.run, lineage.count * sizeof *lineage.run);
+	if (core->recorded_is_committed && suspect_waits(core))
+		at = wire_put(at, &core->recorded, sizeof core->recorded);
+	return at;
 }
 
 bool
@@ -66,7 +71,10 @@ annex_read(struct hello *hello, struct reader body)
 		return false;
 	*lineage = (struct lineage) { .restored = annex->restored, .replaced = annex->replaced,
 	    .met = annex->met, .count = (uint32_t) annex->run_count };
-	return wire_get(&body, lineage->run, lineage->count * sizeof *lineage->run);
+	if (!wire_get(&body, lineage->run, lineage->count * sizeof *lineage->run))
+		return false;
+	(void) wire_get(&body, &hello->recorded, sizeof hello->recorded);
+	return true;
 }
 
 void

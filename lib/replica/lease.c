@@ -6,6 +6,7 @@
  * that length from the time that a majority has echoed.  Rounds hand the promises on.
  */
 #include "lib/replica/parts.h"
+#include "lib/replica/suspect.h"
 
 #define BEATS_PER_LEASE	8
 #define DRIFT_SHARE	64	/* the leader stops earlier by this part, because clocks differ */
@@ -15,7 +16,7 @@ bool
 lease_is_declined(const struct core *core)
 {
 	return core->lease.resigns || core->lease.stalled || core->close.state != CLOSE_NONE
-	    || core->failed != 0 || core->backlog.declines;
+	    || core->failed != 0 || core->backlog.declines || suspect_waits(core);
 }
 
 void

@@ -31,6 +31,26 @@ lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id, uint64_t 
 	run[lineage->count++] = (struct wire_run) { start, INT64_MAX, id, term };
 }
 
+void
+lineage_skip(struct lineage *lineage, uint64_t index, uint64_t id, uint64_t term)
+{
+	while (lineage->count > 0 && lineage->run[lineage->count - 1].start >= index)
+		lineage->count--;
+	for (uint32_t i = 0; i < lineage->count; i++)
+		lineage->run[i].end = least(lineage->run[i].end, index);
+	lineage->met = least(lineage->met, index);
+	lineage_continue(lineage, index, id << 2 | 2, term);
+}
+
+uint64_t
+lineage_skipped(const struct lineage *lineage, uint64_t term)
+{
+	for (const struct wire_run *run = lineage->run; run < lineage->run + lineage->count; run++)
+		if (run->id != 0 && run->id % 2 == 0 && run->term > term)
+			return run->start + 1;
+	return NEVER;
+}
+
 /* A log of an older replica has no entry from a view after its own last one. */
 static bool
 runs_differ(const struct wire_run *a, const struct wire_run *b)

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "lib/replica/store.h"
+#include "lib/replica/suspect.h"
 
 #define COMPACT_BYTES	(8u << 20)
 #define PIECE_BYTES	(1u << 20)
@@ -132,6 +133,7 @@ store_load(struct store *store, struct core *core)
 		return error != 0 ? error : -EBADMSG;
 	if (least(loading.last.birth, store->birth) != 0 && loading.last.birth != store->birth)
 		core_renew(core, new_id);
+	suspects_load(store->journal.files, core);
 	core->disk.rotten = store->journal.mended > 0 && store->has_snapshot;
 	/* The log has grown for as long as no compaction has worked. */
 	core->settings.log_bytes_max += (size_t) least(core->log.bytes,

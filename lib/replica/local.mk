@@ -10,9 +10,10 @@ libreplicaparts_la_SOURCES = lib/replica/check.c lib/replica/close.c lib/replica
 	lib/replica/rivals.c lib/replica/round.c lib/replica/skip.c lib/replica/status.c \
 	lib/replica/store.c lib/replica/store.h lib/replica/upkeep.c lib/replica/view.c \
 	lib/replica/wire.h lib/replica/answers.c lib/replica/operator.h lib/replica/parts.h \
-	lib/replica/backlog.c
+	lib/replica/backlog.c lib/replica/suspect.c lib/replica/suspect.h
 lib_LTLIBRARIES += libcorosync_replica.la
 libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.c \
+	lib/replica/crash.c \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
 	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
 # Threads of the library may outlive a handle, so it is never unloaded.

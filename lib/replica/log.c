@@ -86,6 +86,13 @@ log_release(struct log *log, uint64_t index)
 }
 
 void
+log_blank(struct log *log, uint64_t index)
+{
+	log->bytes -= wire_data_bytes(log_at(log, index)->head.len);
+	log_at(log, index)->head = (struct wire_entry) { .len = WIRE_BARRIER };
+}
+
+void
 log_drop_first(struct log *log)
 {
 	log_release(log, log->base++);

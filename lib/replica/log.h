@@ -31,6 +31,8 @@ void entry_put(struct entry *entry);
 bool log_read(struct log *log, struct reader reader);
 /* Append those entries of `from` that lie behind the end of `log`.  False: there is no memory. */
 bool log_extend(struct log *log, const struct log *from);
+/* The entry becomes a barrier that nobody has sent. */
+void log_blank(struct log *log, uint64_t index);
 void log_drop_first(struct log *log);
 void log_truncate(struct log *log, uint64_t end);
 /* Free everything.  The next entry gets the number `base`. */

@@ -73,6 +73,10 @@ bool hello_read(struct hello *hello, struct reader body);
 void lineage_end_at(struct lineage *lineage, uint64_t end, uint64_t term);
 /* The view `id` appends the entries from `start` on. */
 void lineage_continue(struct lineage *lineage, uint64_t start, uint64_t id, uint64_t term);
+/* A skip has changed the entry `index`, so a run with an even id begins there. */
+void lineage_skip(struct lineage *lineage, uint64_t index, uint64_t id, uint64_t term);
+/* The position of the first such entry from a round after `term`, or NEVER. */
+uint64_t lineage_skipped(const struct lineage *lineage, uint64_t term);
 struct overlap lineage_compare(const struct lineage *a, const struct lineage *b);
 
 bool hello_is_better(const struct hello *a, const struct hello *b);

@@ -61,7 +61,8 @@ shell_of(const struct core *core)
 void
 shell_put(struct replica *replica)
 {
-	const int fds[] = { replica->fd, replica->jobs_fd, replica->timer_fd, replica->wake_fd };
+	const int fds[] = { replica->fd, replica->jobs_fd, replica->timer_fd, replica->wake_fd,
+	    replica->crash_fd };
 
 	if (__atomic_sub_fetch(&replica->users, 1, __ATOMIC_ACQ_REL) > 0)
 		return;
@@ -154,7 +155,7 @@ replica_open(struct replica *replica, const struct replica_options *options)
 	replica->digest = options->digest;
 	replica->directory = settings.durable ? strdup(options->directory) : NULL;
 	replica->users = 1;
-	replica->making.file = -1;
+	replica->making.file = replica->crash_fd = -1;
 	replica->batch_count = 1;
 	replica->count = replica->core.count = options->count;
 	replica->timer_ns = NEVER;

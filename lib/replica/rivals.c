@@ -152,7 +152,9 @@ static const char *
 rivalry_explain(const struct hello *own, const struct hello *log)
 {
 	if (own->says.origin == log->says.origin)
-		return "The others have lost acknowledged commands.";
+		return lineage_skipped(&log->lineage, own->says.log_term) <= own->annex.commit
+		    ? "The others have skipped a command of this state."
+		    : "The others have lost acknowledged commands.";
 	if (log->preface.start == REPLICA_START_LOST)
 		return "The others began another history with the state LOST.";
 	return log->preface.start == REPLICA_START_OPERATOR

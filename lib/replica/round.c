@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "lib/replica/parts.h"
+#include "lib/replica/suspect.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
 #define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */
@@ -151,6 +152,7 @@ round_conclude(struct core *core, enum edition edition, uint64_t now_ns)
 
 	if (!election_decide(core, &editions[edition], &verdict))
 		return;
+	suspect_decide(core, &verdict, now_ns);
 	view_begin(core, &verdict, now_ns);
 	core->round.patient &= round_count(&core->round, HELLO_RIVAL) == 0;
 	round_end(&core->round);

@@ -83,6 +83,8 @@ struct replica {
 	int batch_count;
 	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;
+	int crash_fd;			/* the directory, which may outlast its thread; -1: none */
+	uint64_t crash_position, skip_position;	/* of the files of suspect.h; 0: none */
 	struct notes notes;
 
 	int wake_fd;			/* of the thread */
@@ -121,6 +123,11 @@ void disk_reopen(struct replica *replica);
 /* Before core_connected(). */
 void disk_place(struct replica *replica, uint32_t nodeid);
 void disk_wake(struct replica *replica, uint64_t now_ns);
+/* Without the lock.  Returns the result of apply(), and leaves a note in the directory if the
+ * program crashes in it. */
+int crash_watch(struct replica *replica, const struct job *job, void *cookie);
+/* After the directory was loaded. */
+void crash_prepare(struct replica *replica);
 void shell_note(const struct core *core, const char *text);
 /* This one gives up the lock while it waits for the daemon.  `cmap` may be 0. */
 void shell_notes_write(struct replica *replica, cmap_handle_t cmap);

@@ -42,12 +42,20 @@ voter_is_lost(struct core *core, const struct verdict *verdict)
 	return false;
 }
 
-/* A restart may have shortened the log. */
+/* A restart may have shortened the log.  Behind a recorded skip the commands meet another state,
+ * so earlier skips end there.  The skipped command may be an own one, unless this process has
+ * started with its record. */
 void
 skips_gather(struct core *core, const struct verdict *verdict)
 {
 	const struct wire_hello *source = &verdict->source->says;
+	const uint64_t changed = lineage_skipped(&verdict->source->lineage, core->log_term);
 
+	if (changed != NEVER && changed != core->recorded.position)
+		requests_end(core, 0, true);
+	for (int k = 0; k < WIRE_SKIPS; k++)
+		if (core->skips[k] >= changed)
+			core->skips[k] = 0;
 	for (uint32_t i = 0; i < core->round.hello_count; i++) {
 		const struct hello *hello = core->round.hello[i];
 
@@ -56,7 +64,9 @@ skips_gather(struct core *core, const struct verdict *verdict)
 			continue;
 		core->doubt = most(core->doubt, hello->annex.doubt);
 		for (int k = 0; k < WIRE_SKIPS; k++)
-			skips_add(core, hello->preface.skips[k]);
+			if (hello->preface.skips[k]
+			    < lineage_skipped(&verdict->source->lineage, hello->says.log_term))
+				skips_add(core, hello->preface.skips[k]);
 	}
 	if (core->doubt > source->length || voter_is_lost(core, verdict))
 		core->doubt = source->length;

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "lib/replica/parts.h"
+#include "lib/replica/suspect.h"
 
 #define NODES_TEXT_BYTES	52
 #define NODE_TEXT_BYTES		(sizeof ", 4294967295 and more.")
@@ -288,6 +289,11 @@ obstacle_find(const struct core *core, uint64_t now_ns)
 	} else if (core->disk.replaced && core->offer.has_failed) {
 		why.text = "The callback snapshot has failed. The directory needs one after a skip "
 		    "or a restore, and takes no commands until then.";
+	} else if (view->votes && suspect_waits(core)) {
+		why.text = "The skip of position # waits until a majority has recorded it, and all "
+		    "replicas are upgraded. To apply the command, remove " SUSPECT_SKIP_FILE
+		    " and start again.";
+		why.number = core->recorded.position;
 	} else if (core->restoring != RESTORE_NONE || (view->active && !view->votes)) {
 		why = fetch_explain(core);
 	} else if ((core->health.hangs & HEALTH_PROGRAM_HANGS) != 0) {

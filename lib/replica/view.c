@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "lib/replica/parts.h"
+#include "lib/replica/suspect.h"
 
 #define READY_GRACE_NS	(200 * MS_NS)	/* a program does not notice a round that is shorter */
 
@@ -72,7 +73,8 @@ view_commit(struct core *core)
 	core->is_durable = view->electorate.durable_from != 0;
 	reached = electorate_reached(&view->electorate, SEEN_ACK);
 	if (reached != 0)
-		core->commit = most(core->commit, least(reached - 1, core->log.end));
+		core->commit = most(core->commit,
+		    suspect_commit(core, least(reached - 1, core->log.end)));
 }
 
 void

@@ -80,6 +80,7 @@ enum { NOTE_PREFACE = 1, NOTE_CHECK, NOTE_DIGEST, NOTE_HEALTH, NOTE_PROGRESS };
 #define WIRE_RUNS	64u
 #define TRAIT_DISK	(UINT64_C(1) << 32)	/* the bits below it are the program's version */
 #define TRAIT_MODERN	(UINT64_C(1) << 33)
+#define TRAIT_SUSPECTS	(UINT64_C(1) << 34)	/* it knows recorded skips */
 
 /* Goes before a HELLO, which cannot grow.  The traits of the new voters and an annex follow. */
 struct wire_preface {
@@ -99,6 +100,11 @@ struct wire_annex {			/* followed by the runs of the log */
 struct wire_run {			/* the view `id` has appended these entries; 0: unknown */
 	uint64_t start, end, id;
 	uint64_t term;			/* of that view; without an id, the highest possible one */
+};
+
+/* Names a command.  It follows the runs while the sender waits for the skip of that command. */
+struct wire_suspect {
+	uint64_t origin, position, sum;
 };
 
 /* In NOTE_PROGRESS, `check` counts the commands since the last one, and `value` is 1 + the

@@ -4,12 +4,14 @@
 
     store.py NAME VERSION [DIRECTORY [OPTION...]]
 
-Only version 2 knows the command "double".  SIGTERM closes the replica.  The options are
-"wait_if_lost", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot() hangs.
+Only version 2 knows the command "double", and survives "crash".  SIGTERM closes the replica.  The
+options are "wait_if_lost", "fork" and "no_digest".  While the file STORE_HANGS exists, snapshot()
+hangs.
 """
 
 from __future__ import annotations
 
+import ctypes
 import json
 import os
 import signal
@@ -31,6 +33,10 @@ def apply(data: bytes) -> str:
             table["filling"] = "x" * int(size)
         case ["double", key] if version >= 2:
             table[key] *= 2
+        case ["crash", key] if version >= 2:
+            table[key] = "crashed"
+        case ["crash", _]:
+            ctypes.string_at(1)
         case _:
             raise ValueError(data)
     return "done"

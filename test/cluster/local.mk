@@ -57,6 +57,7 @@ cluster_tests += test/cluster/replica_deploy.test test/cluster/replica_disk.test
 cluster_tests += test/cluster/replica_mistakes.test test/cluster/replica_health.test
 cluster_tests += test/cluster/replica_load.test
 EXTRA_DIST += python/tests/flood.py
+cluster_tests += test/cluster/replica_crash.test
 EXTRA_DIST += test/cluster/replica.bash test/cluster/replicatool.bash
 EXTRA_DIST += test/cluster/quorum.bash
 cluster_tests += test/cluster/witness.test

@@ -10,13 +10,14 @@ test_replica_sim_LDADD = libreplicasim.la libreplicaparts.la
 check_PROGRAMS += test/replica/mistakes
 test_replica_mistakes_SOURCES = test/replica/mistakes.c test/replica/mistakes.h \
 	test/replica/history.c test/replica/losses.c test/replica/orders.c test/replica/watcher.c \
+	test/replica/crashes.c \
 	tools/replicatool/group.c tools/replicatool/refusals.c
 test_replica_mistakes_LDADD = libreplicasim.la libreplicaparts.la
 TESTS += test/replica/mistakes test/replica/released.sh
 EXTRA_DIST += test/replica/released.sh test/replica/README.md
 test_replica_judge_SOURCES = test/replica/judge.c test/replica/history.c test/replica/history.h
 test_replica_worker_SOURCES = test/replica/worker.c
-test_replica_worker_LDADD = libcorosync_replica.la libcpg.la libcorosync_common.la
+test_replica_worker_LDADD = libcorosync_replica.la libsam.la libcpg.la libcorosync_common.la
 check_PROGRAMS += test/replica/fuzz_operator
 TESTS += test/replica/fuzz_operator
 test_replica_fuzz_operator_SOURCES = test/replica/fuzz_operator.c \

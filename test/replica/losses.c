@@ -209,7 +209,12 @@ static bool
 loss_is_excused(const struct acknowledgement *lost, const struct acknowledgement *heir)
 {
 	const uint64_t begin_ns = lost->fact.command.begin_ns;
+	const bool is_skipped = episode.skipped != 0 && episode.dropped.place != 0
+	    && precedes(episode.dropped, lost->fact.object)
+	    && !precedes(episode.dropped, heir->fact.object);
 
+	if (is_skipped)
+		return EXCUSED("the state of the request has the command of a recorded skip");
 	for (size_t i = census_count; i > 0 && censuses[i - 1].at_ns >= begin_ns; i--)
 		if (census_explains(&censuses[i - 1], lost, heir))
 			return true;

@@ -33,7 +33,7 @@ some_process(void)
 	return &processes[below(run.process_count)];
 }
 
-static void
+void
 steps_run(uint64_t count)
 {
 	for (; count > 0 && run.failure == NULL; count--) {
@@ -42,7 +42,7 @@ steps_run(uint64_t count)
 	}
 }
 
-static void
+void
 program_end(struct process *p, const char *text)
 {
 	trace(p, text);
@@ -261,7 +261,7 @@ time_pass(uint64_t time_ns)
 	run.step_ns = STEP_NS;
 }
 
-static void
+void
 require(bool holds, const char *failure)
 {
 	if (!holds && run.failure == NULL)
@@ -422,6 +422,7 @@ static const struct promise {
 	{ "restore", restore_episode, false }, { "restore", restore_episode, false },
 	{ "disks", disks_episode, true }, { "donors", donors_episode, false },
 	{ "compaction", compaction_episode, true }, { "rot", rot_episode, true },
+	{ "crash", NEW_OR_RELEASED(crash_episode, rot_episode), true },
 };
 #define PROMISE_KINDS	(sizeof promises / sizeof promises[0])
 

@@ -13,6 +13,8 @@ extern struct episode {
 	bool forgets;		/* a directory is set back, or has lost its last write */
 	bool is_ordered;	/* the replicas have got a restart or a restore */
 	bool has_skipped;
+	uint64_t skipped;	/* the position of a recorded skip; 0: there is none */
+	struct object dropped;	/* the state behind its command, if a program has applied that */
 	uint64_t origin;	/* of the replicas when they agreed */
 	unsigned int outsiders;	/* a bit for each process that has had another history */
 	unsigned int advised;	/* and for each that should move its directory away */
@@ -28,6 +30,14 @@ struct set {
 	size_t count;
 	uint64_t origin[SET_MAX];
 };
+
+/* mistakes.c */
+void steps_run(uint64_t count);
+void program_end(struct process *p, const char *text);
+void require(bool holds, const char *failure);
+
+/* crashes.c */
+void crash_episode(void);
 
 /* watcher.c */
 bool set_has(const struct set *set, uint64_t origin);

@@ -37,13 +37,13 @@ mutant()		# TITLE RULE FILE TEXT REPLACEMENT
 
 for name in backlog \
     answers check close core durable election fetch health hello journal lease lineage \
-    load log mend offer requests rivals round skip status store upkeep view; do
+    load log mend offer requests rivals round skip status store suspect upkeep view; do
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
 for name in sim/overload \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
-    mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses; do
+    mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
 done
 compile "$top/test/support/tally.c" "$work/sim/tally.o" || exit 1
@@ -78,6 +78,13 @@ mutant "the younger history wins" "majority" election \
 export REPLICA_MISTAKE=deployed
 mutant "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
+REPLICA_MISTAKE=crash
+mutant "one record skips a command" "record" suspect \
+    'return voters_are_majority(voters, count);' 'return count > 0;'
+mutant "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
+    'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
+mutant "the directory keeps the command of a recorded skip" "fork|silence|loss|record" suspect \
+    'core->disk.taken = least(core->disk.taken, core->commit);' ''
 unset REPLICA_MISTAKE
 mutant "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'

@@ -334,6 +334,10 @@ program_step(struct process *p)
 	if (p->in_job)
 		core_job_end(&p->core, &p->job, job_fails(p));
 	while ((p->in_job = core_job(&p->core, &p->job, clock_of(p)))) {
+		if (run.crashes != NULL && run.crashes(p)) {
+			process_end(p);
+			return false;
+		}
 		job_begin(p);
 		busy = true;
 		if (job_is_slow(p))
@@ -457,7 +461,7 @@ process_step(struct process *p)
 			message_deliver(p, event);
 		core_cluster(&p->core, event->whole);
 	}
-	if (!program_step(p) && !busy)
+	if ((!program_step(p) && !busy) || !p->alive)
 		return;
 	p->wake_ns = real_time(p, core_tick(&p->core, clock_of(p)));
 	while ((len = core_output(&p->core, arena + run.arena_used, clock_of(p))) > 0) {

@@ -71,6 +71,7 @@ struct watcher {
 
 struct run {
 	const struct watcher *watcher;
+	bool (*crashes)(struct process *p);	/* whether its job ends the program; may be NULL */
 	uint32_t sides[PROCESSES_MAX];
 	uint64_t step_ns;
 	bool waits_if_lost;

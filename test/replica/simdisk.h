@@ -7,7 +7,7 @@
 #define TEST_SIMDISK_H
 #include "lib/replica/journal.h"
 
-#define SIMDISK_NAMES	4
+#define SIMDISK_NAMES	6
 #define SIMDISK_FILES	(2 * SIMDISK_NAMES + 1)
 
 struct simdisk {

@@ -214,6 +214,9 @@ yielding_is_excused(const struct process *p)
 {
 	if (p->disk.is_covered)
 		return EXCUSED("a replica stops because its directory is deleted");
+	if (episode.skipped != 0 && p->core.commit >= episode.skipped
+	    && strstr(p->core.status.reason, "have skipped") != NULL)
+		return EXCUSED("a replica has committed the command of a recorded skip");
 	if (2 * (uint32_t) __builtin_popcount(episode.outsiders) > run.count)
 		return EXCUSED("a history yields after a majority has had another one");
 	if (episode.is_ordered)

@@ -17,6 +17,8 @@
  *	-f CALLBACK	this callback fails; with `child`, the first child of -m with a state hangs
  *	-u FAULT	at SIGUSR2: apply() will `hang`, the state will `differ`, a `bad` command is
  *			submitted, or the replica will `resign`
+ *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, or `hang`
+ *	-S		SAM restarts the program
  *	-x		is no replica, but sends something else to their group
  *
  * SIGUSR1 calls replica_restart(), and SIGTERM replica_close().
@@ -33,6 +35,7 @@
 
 #include <corosync/cpg.h>
 #include <corosync/replica.h>
+#include <corosync/sam.h>
 
 #include "test/replica/history.h"
 
@@ -45,7 +48,7 @@ struct slot {
 	bool reads;
 };
 
-static const char *name = "test", *failing = "", *fault = "";
+static const char *name = "test", *failing = "", *fault = "", *crash = "";
 static size_t window, command_bytes = 64, ballast_bytes, free_count;
 static int history = -1, timeout_ms = -1;
 static uint64_t pause_ns, measure_ns, next_ns, id, acknowledged, longest_ns, measured;
@@ -55,7 +58,7 @@ static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX], bad_slot;
 static uint32_t waits[WAIT_US_MAX + 1];
 static replica_handle_t handle;
 static volatile sig_atomic_t signalled[NSIG];
-static bool hangs;
+static bool hangs, supervised;
 
 static void
 fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
@@ -75,12 +78,34 @@ ballast_add(uint64_t place, uint64_t amount)
 	*word = htole64(le64toh(*word) + amount);
 }
 
+/* Each frame stays, because the sum needs it after the call. */
+static size_t
+stack_fill(size_t depth)
+{
+	volatile size_t room[128] = { depth };
+
+	return depth == SIZE_MAX ? 0 : stack_fill(depth + 1) + room[depth % 128];
+}
+
+static void
+crash_make(void)
+{
+	printf("0 crash %d begins\n", (int) getpid());
+	if (crash[0] == 'o')
+		(void) stack_fill(0);
+	if (crash[0] == 'h')
+		(void) sleep(300);
+	abort();
+}
+
 static int
 apply(void *context, const void *data, size_t len, void *request)
 {
 	struct command command;
 
 	(void) context, (void) request;
+	if (len < sizeof command && crash[0] != '\0')
+		crash_make();
 	if (len < sizeof command || failing[0] == 'a')
 		return -1;
 	if (hangs)
@@ -356,7 +381,7 @@ main(int argc, char **argv)
 	struct replica_options options = { 0 };
 	int option;
 
-	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:")) != -1) {
+	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:S")) != -1) {
 		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
@@ -377,10 +402,15 @@ main(int argc, char **argv)
 		case 'm': ballast_bytes = (size_t) number << 20; break;
 		case 'P': object.place = number; break;
 		case 'f': failing = optarg; break;
+		case 'k': crash = optarg; break;
+		case 'S': supervised = true; break;
 		case 'x': return stranger_run();
 		default: return 2;	/* tidy: open set: the result of getopt */
 		}
 	}
+	if (supervised && (sam_initialize(0, SAM_RECOVERY_POLICY_RESTART) != CS_OK
+	    || sam_register(NULL) != CS_OK || sam_start() != CS_OK))
+		return 1;
 	if (ballast_bytes > 0 && (ballast = malloc(ballast_bytes)) == NULL)
 		return 1;
 	for (size_t i = 0; i < ballast_bytes / sizeof *ballast; i++)

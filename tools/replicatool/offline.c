@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The commands inspect and salvage.  They read a directory without a daemon, and never change it.
+ * The commands that work on a directory, without a daemon.  None of them changes its journal.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -10,8 +10,11 @@
 
 #include "lib/replica/directory.h"
 #include "lib/replica/store.h"
+#include "lib/replica/suspect.h"
 #include "tools/common/text.h"
 #include "tools/replicatool/replicatool.h"
+
+#define NUMBER_BYTES	sizeof "18446744073709551615"
 
 struct finding {
 	const char *file;
@@ -20,6 +23,7 @@ struct finding {
 	bool damaged;
 	struct store store;
 	struct core core;
+	struct entry *crashed;		/* the command of `core.crash`; NULL: there is none */
 };
 
 static void *
@@ -46,6 +50,30 @@ core_prepare(struct core *core)
 	core_init(core, &settings);
 }
 
+/* The note of a crash is outdated if the journal shows that the replica has got past it. */
+static void
+suspects_find(const struct files *files, struct finding *finding)
+{
+	struct core *core = &finding->core;
+	const struct wire_suspect crash = core->crash = suspect_read(files, SUSPECT_CRASH_FILE);
+	static uint64_t room[(sizeof(struct entry) + REPLICA_COMMAND_MAX) / sizeof(uint64_t) + 1];
+	struct entry *entry = (void *) room;
+	struct wire_entry *head = &entry->head;
+
+	core->recorded = suspect_read(files, SUSPECT_SKIP_FILE);
+	if (crash.position == 0 || crash.origin != core->origin)
+		return;
+	if (crash.position <= core->commit && !suspect_is_logged(core, &crash))
+		return;
+	if (files->read(files->context, SUSPECT_CRASH_FILE, SUSPECT_BYTES, head, sizeof *head) != 0)
+		return;
+	wire_copy(head, head, sizeof *head);
+	if (head->len <= REPLICA_COMMAND_MAX && files->read(files->context, SUSPECT_CRASH_FILE,
+	    SUSPECT_BYTES + sizeof *head, entry->data, (size_t) head->len) == 0
+	    && suspect_sum(head, entry->data) == crash.sum)
+		finding->crashed = entry;
+}
+
 /* Returns the findings for the present file and for the one that a start has set aside. */
 static struct finding *
 findings_make(const char *path, struct stat *ret_status)
@@ -65,6 +93,7 @@ findings_make(const char *path, struct stat *ret_status)
 			fail("Cannot read %s/%s: %s.", path, one->file, one->error == -EPROTO
 			    ? "A later version has written it" : strerror(-one->error));
 	}
+	suspects_find(&directory.files, findings);
 	directory_close(&directory);
 	if (findings[0].error == -ENOENT && findings[1].error == -ENOENT)
 		fail("%s is no directory of a replica, because it has no %s.", path, STORE_FILE);
@@ -105,6 +134,11 @@ finding_show(const struct finding *finding)
 	    finding->store.nodeid, core->origin,
 	    core->start == REPLICA_START_LOST ? ", which began empty with the state LOST" : "",
 	    core->log.base, core->restore.total, core->commit, core->log.end);
+	if (finding->crashed != NULL)
+		printf("Crashed:   at position %" PRIu64 "\n",
+		    core->crash.position);
+	if (suspect_is_logged(core, &core->recorded))
+		printf("Skip:      recorded for position %" PRIu64 "\n", core->recorded.position);
 }
 
 void
@@ -152,11 +186,11 @@ static void
 owner_copy(const struct directory *directory, const struct stat *status)
 {
 	static const char *const names[] = { ".", STORE_FILE, STORE_USED_FILE,
-	    DIRECTORY_LOCK_FILE };
+	    DIRECTORY_LOCK_FILE, SUSPECT_SKIP_FILE };
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0] && geteuid() == 0; i++)
 		if (fchownat(directory->fd, names[i], status->st_uid, status->st_gid,
-		    AT_SYMLINK_NOFOLLOW) != 0)
+		    AT_SYMLINK_NOFOLLOW) != 0 && errno != ENOENT)
 			fail("Cannot give %s to its user: %s.", directory->path, strerror(errno));
 }
 
@@ -182,4 +216,92 @@ salvage_run(char **paths)
 	    "copy, which has no vote until others admit it, or until a restart.\n",
 	    finding->core.log.end, finding->file, finding->damaged
 	    ? " Later commands may be missing." : "");
+}
+
+/* A name of replicas may have a slash too. */
+bool
+path_is_store(const char *path)
+{
+	struct stat status;
+
+	return strchr(path, '/') != NULL && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+}
+
+void
+crashed_run(char **paths)
+{
+	struct stat status;
+	const struct finding *finding = findings_make(paths[0], &status);
+	char node[NUMBER_BYTES];
+
+	if (finding->crashed == NULL)
+		fail("No command has crashed the program of %s. A kill does not count.", paths[0]);
+	(void) snprintf(node, sizeof node, "%" PRIu64, finding->store.nodeid);
+	failure_show(finding->core.crash.position, node,
+	    (struct iovec) { finding->crashed->data, (size_t) finding->crashed->head.len });
+}
+
+/* A replica may have crashed on a command before it has stored it, or not have got so far. */
+static struct wire_suspect
+suspect_require(const struct finding *finding, const char *text)
+{
+	const struct core *core = &finding->core;
+	char *end;
+	const uint64_t position = strtoull(text, &end, 10);
+	const struct entry *entry;
+
+	if (!has_state(finding) || finding->damaged)
+		fail("The directory is damaged or has no state, so it has no vote on a skip.");
+	if (*end != '\0' || position <= core->log.base)
+		fail("The position must be a number above %" PRIu64 ", because the snapshot has "
+		    "the commands up to there.", core->log.base);
+	if (finding->crashed != NULL && position == core->crash.position)
+		return core->crash;
+	entry = position <= core->log.end ? log_at(&core->log, position - 1) : NULL;
+	if (entry == NULL || entry->head.len == WIRE_BARRIER)
+		fail("The directory has no command at position %" PRIu64 ".", position);
+	if (finding->crashed != NULL)
+		fail("The program has crashed at position %" PRIu64 ", not at %" PRIu64 ".",
+		    core->crash.position, position);
+	return (struct wire_suspect) { core->origin, position,
+	    suspect_sum(&entry->head, entry->data) };
+}
+
+/* The user of the directory may have put a link there, which root must not follow. */
+static bool
+record_write(int directory_fd, const struct wire_suspect *suspect)
+{
+	uint8_t record[SUSPECT_BYTES];
+	int fd;
+
+	(void) suspect_put(record, suspect);
+	(void) unlinkat(directory_fd, SUSPECT_SKIP_FILE, 0);
+	fd = openat(directory_fd, SUSPECT_SKIP_FILE, O_WRONLY | O_CREAT | O_EXCL, 0600);
+	return fd >= 0 && write(fd, record, sizeof record) == sizeof record && fsync(fd) == 0
+	    && close(fd) == 0 && fsync(directory_fd) == 0;
+}
+
+/* The record names its command in full, so it does no harm if the journal changes meanwhile. */
+void
+record_run(char **arguments)
+{
+	struct stat status;
+	const struct wire_suspect suspect = suspect_require(findings_make(arguments[0], &status),
+	    arguments[1]);
+	struct directory directory;
+	int error;
+
+	if (!options.force)
+		fail("Another replica may have applied and acknowledged this command. Deploy a "
+		    "program that knows it. With --force the command is dropped.");
+	if ((error = directory_open(&directory, arguments[0])) != 0)
+		fail("Cannot use %s: %s.", arguments[0], error == -EWOULDBLOCK
+		    ? "Its replica runs, so stop it first" : strerror(-error));
+	if (!record_write(directory.fd, &suspect))
+		fail("Cannot write %s: %s.", arguments[0], strerror(errno));
+	owner_copy(&directory, &status);
+	directory_close(&directory);
+	printf("Recorded the skip of position %" PRIu64 " in the history %016" PRIx64 ", with the "
+	    "checksum %016" PRIx64 ".\nIt takes effect when a majority of the replicas runs with "
+	    "this record.\n", suspect.position, suspect.origin, suspect.sum);
 }

@@ -14,6 +14,7 @@
 #include "tools/replicatool/replicatool.h"
 
 #define PROC_PATH_BYTES	sizeof "/proc/4294967295"
+#define NODES_BYTES	(MEMBERS_MAX * sizeof ", 4294967295")
 
 const struct member *
 group_require(struct group *group)
@@ -244,10 +245,31 @@ restart_run(struct group *group, const char *unused)
 static const struct member *
 failure_require(struct group *group)
 {
-	(void) group_require(group);
+	channel_require(channel_survey(group));
+	if (group->count > 0 && failure_find(group) == NULL)
+		(void) group_require(group);
 	if (failure_find(group) == NULL)
-		fail("No running replica of \"%s\" has a failed command.", group->name);
+		fail("No running replica of \"%s\" has a failed command. If the program crashes, "
+		    "give the path of its directory in place of the name.", group->name);
 	return failure_find(group);
+}
+
+void
+failure_show(uint64_t position, const char *nodes, struct iovec command)
+{
+	if (options.raw) {
+		(void) fwrite(command.iov_base, 1, command.iov_len, stdout);
+		return;
+	}
+	printf(options.json
+	    ? "{\"position\": %" PRIu64 ", \"bytes\": %zu, \"nodes\": [%s], \"command\": "
+	    : "Position: %" PRIu64 "\nBytes:    %zu\nNodes:    %s\nCommand:  ", position,
+	    command.iov_len, nodes);
+	if (options.json)
+		json_text(command.iov_base, command.iov_len);
+	else
+		text_write(command.iov_base, command.iov_len, /* ascii= */ false);
+	puts(options.json ? "}" : "");
 }
 
 void
@@ -257,27 +279,16 @@ failed_run(struct group *group, const char *unused)
 	const uint64_t position = first->says[REPORT_FAILED];
 	struct operator_head head = { .type = OPERATOR_FAILED, .position = position };
 	struct iovec data = { 0 };
-	const char *comma = "";
+	char nodes[NODES_BYTES] = "";
+	size_t len = 0;
 
 	(void) unused;
 	order_require(first, channel_ask(first, &head, &data));
-	if (options.raw) {
-		(void) fwrite(data.iov_base, 1, data.iov_len, stdout);
-		return;
-	}
-	printf(options.json ? "{\"position\": %" PRIu64 ", \"bytes\": %zu, \"nodes\": ["
-	    : "Position: %" PRIu64 "\nBytes:    %zu\nNodes:    ", position, data.iov_len);
 	MEMBERS_FOREACH(member, group)
-		if (member->says[REPORT_FAILED] == position) {
-			printf("%s%" PRIu32, comma, member->nodeid);
-			comma = ", ";
-		}
-	fputs(options.json ? "], \"command\": " : "\nCommand:  ", stdout);
-	if (options.json)
-		json_text(data.iov_base, data.iov_len);
-	else
-		text_write(data.iov_base, data.iov_len, /* ascii= */ false);
-	puts(options.json ? "}" : "");
+		if (member->says[REPORT_FAILED] == position)
+			len += (size_t) snprintf(nodes + len, sizeof nodes - len, "%s%" PRIu32,
+			    len > 0 ? ", " : "", member->nodeid);
+	failure_show(position, nodes, data);
 }
 
 static bool

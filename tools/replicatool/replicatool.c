@@ -35,10 +35,11 @@ static const struct command {
 	{ "restart", "NAME [--force] [--node ID]",
 	    "Go on from the newest survivor.  All absent replicas must have ended.", 1, 1, "fn",
 	    restart_run, NULL },
-	{ "failed", "NAME [--json | --raw]", "Show the command that has failed in apply().", 1, 1,
-	    "jr", failed_run, NULL },
-	{ "skip", "NAME POSITION [--force]", "Go on without that command.", 2, 2, "f", skip_run,
-	    NULL },
+	{ "failed", "NAME|DIRECTORY [--json | --raw]",
+	    "Show the command that has failed in apply(), or has crashed the program.", 1, 1, "jr",
+	    failed_run, crashed_run },
+	{ "skip", "NAME|DIRECTORY POSITION [--force]", "Go on without that command.", 2, 2, "f",
+	    skip_run, record_run },
 	{ "inspect", "DIRECTORY", "Check the directory of a replica, and show what it has.", 1, 1,
 	    "", NULL, inspect_run },
 	{ "salvage", "DIRECTORY NEW", "Save what is sound in a damaged directory as a new one.", 2,
@@ -165,7 +166,7 @@ main(int argc, char **argv)
 		fprintf(stderr, "usage: " PROGRAM " %s %s\n", command->name, command->usage);
 		return EXIT_USAGE;
 	}
-	if (command->run != NULL)
+	if (command->run_offline == NULL || (command->run != NULL && !path_is_store(argv[optind])))
 		group_run(command, count, argv + optind);
 	else
 		command->run_offline(argv + optind);

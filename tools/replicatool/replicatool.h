@@ -111,6 +111,8 @@ void group_await(struct group *group, group_test *is_done, const struct member *
 void order_require(const struct member *member, cs_error_t error);
 void wait_run(struct group *group, const char *unused);
 void restart_run(struct group *group, const char *unused);
+/* `nodes` is a list with commas. */
+void failure_show(uint64_t position, const char *nodes, struct iovec command);
 void failed_run(struct group *group, const char *unused);
 void skip_run(struct group *group, const char *position_text);
 
@@ -132,6 +134,10 @@ enum restored restore_outcome(const struct group *group, const struct member *ta
 /* offline.c */
 void inspect_run(char **paths);
 void salvage_run(char **paths);
+/* The argument of failed or skip is no name of replicas, but the path of a directory. */
+bool path_is_store(const char *path);
+void crashed_run(char **paths);
+void record_run(char **arguments);
 
 /* backup.c */
 void backup_run(struct group *group, const char *path);

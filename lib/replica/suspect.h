@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Commands that crash the program.  A directory may name one in each of two files.  The library
+ * writes the first one during a crash, and corosync-replicatool records a skip in the second one.
+ * Such a file has SUSPECT_FORMAT and a wire_suspect.  After a crash the entry follows, because the
+ * journal may lack it.  A file has no effect unless the log has the entry that it names.
+ */
+#ifndef REPLICA_SUSPECT_H
+#define REPLICA_SUSPECT_H
+#include "lib/replica/journal.h"
+#include "lib/replica/parts.h"
+
+#define SUSPECT_FORMAT		UINT64_C(0x017375736c706572)	/* "replsus" and the number 1 */
+#define SUSPECT_BYTES		(sizeof(uint64_t) + sizeof(struct wire_suspect))
+#define SUSPECT_CRASH_FILE	"replica.crash"
+#define SUSPECT_SKIP_FILE	"replica.skip"
+
+uint64_t suspect_sum(const struct wire_entry *head, const uint8_t *data);
+uint8_t *suspect_put(uint8_t *at, const struct wire_suspect *suspect);
+bool suspect_is_logged(const struct core *core, const struct wire_suspect *suspect);
+/* The position is 0 if the file is missing or not valid. */
+struct wire_suspect suspect_read(const struct files *files, const char *file);
+/* For a new core that has got its log. */
+void suspects_load(const struct files *files, struct core *core);
+/* The replica stands before a command whose skip is recorded. */
+bool suspect_waits(const struct core *core);
+/* A majority has the log up to `end`.  Returns how much of it this replica takes as committed. */
+uint64_t suspect_commit(struct core *core, uint64_t end);
+/* Before view_begin().  It may take a command out of the log of the verdict. */
+void suspect_decide(struct core *core, struct verdict *verdict, uint64_t now_ns);
+#endif
