@@ -307,6 +307,24 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
             with self.assertRaises(ReplicaStoppedError):
                 await replica.barrier()
 
+    async def test_the_loop_turns_between_slow_commands(self) -> None:
+        """They follow quick ones, which the library takes in batches."""
+        def before_apply(data: bytes) -> None:
+            if data == b"s":
+                events.append("apply")
+                asyncio.get_running_loop().call_soon(events.append, "turn")
+                time.sleep(0.02)
+
+        events: list[str] = []
+        state = Text()
+        state.before_apply = before_apply
+        replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
+        async with asyncio.timeout(PATIENCE), replica:
+            commands = ([b"q"] * 200 + [b"s"] * 4) * 2
+            await asyncio.gather(*[await replica.begin(command) for command in commands])
+        self.assertEqual(state.text, b"".join(commands))
+        self.assertEqual(events, ["apply", "turn"] * 8)
+
     async def test_without_a_majority(self) -> None:
         replica: aio.Replica[int] = aio.Replica(self.id(), **Text().arguments(2))
         async with asyncio.timeout(PATIENCE), replica:
