@@ -267,8 +267,8 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 		why_add(why, "; '%.40s' is a loopback address: write one that the other nodes can "
 		    "reach", config->nodes[loopback].address[look->link]);
 	else
-		why_add(why, "; correct this node's ring%" PRIu32 "_addr or bring its interface up",
-		    look->link);
+		why_add(why, "; correct this node's ring%" PRIu32 "_addr and restart, or bring its "
+		    "interface up", look->link);
 	return -EAGAIN;
 }
 
@@ -340,8 +340,8 @@ address_missing(const struct look *look, size_t index, char why[LOCAL_WHY_MAX])
 	    id);
 	why_hosts(why, answer);
 	why_ours(why, look->machine);
-	why_add(why, "; correct nodeid or the node's ring%" PRIu32 "_addr, or bring the interface "
-	    "up", look->link);
+	why_add(why, "; correct nodeid or the node's ring%" PRIu32 "_addr and restart, or bring "
+	    "the interface up", look->link);
 	return -EAGAIN;
 }
 

@@ -124,8 +124,8 @@ START_TEST(not_in_the_list)
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_str_eq(why, "no interface that is up has the address of a node of the node list, "
 	    "and not all of its names resolve; looked for: 10.1.0.4 (node 1), a-name = ? (node 2); "
-	    "this machine has: 10.1.0.5, 127.0.0.1, ::1; correct this node's ring0_addr or bring "
-	    "its interface up");
+	    "this machine has: 10.1.0.5, 127.0.0.1, ::1; correct this node's ring0_addr and "
+	    "restart, or bring its interface up");
 	node_add(3, "127.0.0.1", 5405, NULL);
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, "; '127.0.0.1' is a loopback address: write one that the "
@@ -140,8 +140,8 @@ START_TEST(not_in_the_list)
 		ours_add("eth1", "fd00:1111:2222:3333:4444:5555:6666:7777", 64);
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, " more; this machine has: "));
-	ck_assert_ptr_nonnull(strstr(why, " more; correct this node's ring0_addr or bring its "
-	    "interface up"));
+	ck_assert_ptr_nonnull(strstr(why, " more; correct this node's ring0_addr and restart, or "
+	    "bring its interface up"));
 }
 END_TEST
 
@@ -181,7 +181,7 @@ START_TEST(named_but_elsewhere)
 	config.node_id = 2;
 	ck_assert_int_eq(find(), -EAGAIN);
 	ck_assert_ptr_nonnull(strstr(why, "(node 2); this machine has: 10.1.0.5, 127.0.0.1, ::1; "
-	    "correct nodeid or the node's ring0_addr, or bring the interface up"));
+	    "correct nodeid or the node's ring0_addr and restart, or bring the interface up"));
 }
 END_TEST
 
