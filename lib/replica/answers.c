@@ -89,19 +89,22 @@ static cs_error_t
 read_answer(struct answers *answers, struct core *core, uint64_t now_ns)
 {
 	struct operator_head *head = &answers->head;
-	const struct snapshot *snapshot = core_snapshot_lend(core, head->position, now_ns);
+	const cs_error_t error = head->offset > 0 ? CS_OK
+	    : core_loan_begin(core, answers->tool, head->position, now_ns);
+	const struct snapshot *snapshot = core_loan_use(core, answers->tool, now_ns);
 
-	if (snapshot == NULL && core->offer.state == OFFER_FAILED)
-		return CS_ERR_FAILED_OPERATION;
-	if (snapshot == NULL)
-		return CS_ERR_TRY_AGAIN;
-	if (head->offset > snapshot->total)
+	head->total = error == CS_ERR_BUSY;
+	if (snapshot == NULL && head->offset == 0)
+		return error == CS_ERR_FAILED_OPERATION ? error : CS_ERR_TRY_AGAIN;
+	if (snapshot == NULL || head->offset > snapshot->total)
 		return CS_ERR_NOT_EXIST;
 	head->position = snapshot->index;
 	head->serial = snapshot->serial;
 	head->total = snapshot->total;
 	answers->len = (size_t) least(head->total - head->offset, OPERATOR_PIECE_BYTES);
 	memcpy(answers->data, snapshot->data + head->offset, answers->len);
+	if (head->offset + answers->len == head->total)
+		core_loan_end(core, answers->tool);
 	return CS_OK;
 }
 

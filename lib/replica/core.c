@@ -42,6 +42,7 @@ core_free(struct core *core)
 	fetch_free(core);
 	snapshot_drop(core, &core->restore);
 	snapshot_drop(core, &core->backup);
+	core_loan_end(core, LOANS_ALL);
 	snapshot_drop(core, &core->offer.snapshot);
 }
 

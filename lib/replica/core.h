@@ -152,6 +152,13 @@ struct fetch {				/* this replica catches up */
 	struct log fill, live;		/* the entries from the donor, and those behind them */
 };
 
+#define LOANS_MAX	2
+#define LOANS_ALL	UINT64_MAX	/* in place of a tool */
+struct loan {				/* a tool saves this snapshot as a backup */
+	struct snapshot snapshot;	/* other loans and the offer may have the same `data` */
+	uint64_t tool, kept_ns;		/* no other tool takes its place before that time */
+};
+
 struct offer {				/* others catch up */
 	enum { OFFER_NONE, OFFER_WANTED, OFFER_MAKING, OFFER_MADE, OFFER_FAILED } state;
 	struct snapshot snapshot;
@@ -164,6 +171,7 @@ struct offer {				/* others catch up */
 	bool in_callback, forks;	/* the host sets them: the program stands, or has a child */
 	uint32_t want_count;
 	struct transfer want[REPLICA_COUNT_MAX];	/* `to` is the asker */
+	struct loan loan[LOANS_MAX];
 };
 
 struct request {
@@ -437,6 +445,11 @@ void core_snapshot_made(struct core *core, void *data, size_t len, uint64_t now_
 void core_digest_made(struct core *core, const void *digest, size_t len);
 /* A snapshot with at least this index; NULL: ask again.  Each call keeps it for a while. */
 const struct snapshot *core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns);
+/* Lends such a snapshot until core_loan_end(), if it is ready.  CS_ERR_BUSY: others go first. */
+cs_error_t core_loan_begin(struct core *core, uint64_t tool, uint64_t index_min, uint64_t now_ns);
+/* NULL: the tool has no loan. */
+const struct snapshot *core_loan_use(struct core *core, uint64_t tool, uint64_t now_ns);
+void core_loan_end(struct core *core, uint64_t tool);
 
 /* A store keeps this state beside the snapshot and the log, in at most CORE_STATE_BYTES_MAX. */
 size_t core_state_write(const struct core *core, uint8_t *buffer);

@@ -2,18 +2,34 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The donor's side of catching up.  It keeps one snapshot for all askers, and the entries behind
- * it, until nobody has asked for a while.
+ * it, until nobody has asked for a while.  A backup borrows that snapshot, and may keep it longer.
  */
 #include "lib/replica/parts.h"
 
 #define OFFER_IDLE_NS	(2000 * MS_NS)
 #define DRAFT_LOOK_NS	(4 * MS_NS)
 #define ENTRIES_PIECES	3	/* in one answer, because only one is on its way at a time */
+#define LOAN_IDLE_NS	(10 * SEC_NS)
+
+/* The last user frees the memory. */
+static void
+share_drop(struct core *core, struct snapshot *share)
+{
+	struct snapshot last = *share;
+	bool is_shared;
+
+	share->data = NULL;
+	is_shared = core->offer.snapshot.data == last.data;
+	for (int i = 0; i < LOANS_MAX; i++)
+		is_shared |= core->offer.loan[i].snapshot.data == last.data;
+	if (!is_shared)
+		snapshot_drop(core, &last);
+}
 
 static void
 offer_drop(struct core *core)
 {
-	snapshot_drop(core, &core->offer.snapshot);
+	share_drop(core, &core->offer.snapshot);
 	core->offer.state = OFFER_NONE;
 	core->offer.want_count = 0;
 }
@@ -66,6 +82,45 @@ core_snapshot_lend(struct core *core, uint64_t index_min, uint64_t now_ns)
 	if (offer->state == OFFER_NONE && core->origin != 0 && core->applied >= index_min)
 		offer->state = OFFER_WANTED;
 	return NULL;
+}
+
+/* While all loans are taken no snapshot is made, but a tool that stands still loses its loan. */
+cs_error_t
+core_loan_begin(struct core *core, uint64_t tool, uint64_t index_min, uint64_t now_ns)
+{
+	struct loan *loan = core->offer.loan;
+
+	core_loan_end(core, tool);
+	for (int i = 1; i < LOANS_MAX; i++)
+		if (core->offer.loan[i].kept_ns < loan->kept_ns)
+			loan = &core->offer.loan[i];
+	if (now_ns < loan->kept_ns)
+		return CS_ERR_BUSY;
+	core_loan_end(core, loan->tool);
+	if (core_snapshot_lend(core, index_min, now_ns) != NULL)
+		*loan = (struct loan) { core->offer.snapshot, tool, now_ns + LOAN_IDLE_NS };
+	return core->offer.state == OFFER_FAILED ? CS_ERR_FAILED_OPERATION : CS_OK;
+}
+
+const struct snapshot *
+core_loan_use(struct core *core, uint64_t tool, uint64_t now_ns)
+{
+	for (struct loan *loan = core->offer.loan; loan < core->offer.loan + LOANS_MAX; loan++)
+		if (loan->snapshot.data != NULL && loan->tool == tool) {
+			loan->kept_ns = now_ns + LOAN_IDLE_NS;
+			return &loan->snapshot;
+		}
+	return NULL;
+}
+
+void
+core_loan_end(struct core *core, uint64_t tool)
+{
+	for (struct loan *loan = core->offer.loan; loan < core->offer.loan + LOANS_MAX; loan++)
+		if (tool == LOANS_ALL || loan->tool == tool) {
+			share_drop(core, &loan->snapshot);
+			loan->kept_ns = 0;
+		}
 }
 
 /* A state may change on its way through snapshot() and restore(), so the founder's goes it too. */

@@ -15,6 +15,7 @@
 
 #define RECONNECT_MS	100
 #define RESEND_MS	2
+#define ALL_TOOLS	{ .nodeid = UINT32_MAX, .pid = UINT32_MAX }	/* LOANS_ALL */
 
 struct operator {
 	pthread_mutex_t lock;		/* for `replica`; it is taken before the lock of that */
@@ -65,6 +66,12 @@ upload_drop(struct snapshot *upload)
 	upload->data = NULL;
 }
 
+static uint64_t
+tool_number(const struct cpg_address *tool)
+{
+	return (uint64_t) tool->nodeid << 32 | tool->pid;
+}
+
 /* The node 0 stands for no tool. */
 static bool
 tool_is_among(const struct cpg_address *tool, const struct cpg_address *list, size_t count)
@@ -105,6 +112,7 @@ on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t nodeid, uint
 		return;
 	shell_settle(replica);
 	answers->user = geteuid();
+	answers->tool = tool_number(&tool);
 	order_note(&replica->core, nodeid, pid, message, len);
 	answered = answer_make(answers, &replica->core, message, len, shell_now_ns(replica));
 	shell_settle(replica);
@@ -132,6 +140,8 @@ orders_withdraw(struct operator *operator, const struct cpg_address *left, size_
 	}
 	if (tool_is_among(&operator->uploader, left, left_count))
 		core_replace_withdraw(&replica->core);
+	for (size_t i = 0; i < left_count; i++)
+		core_loan_end(&replica->core, tool_number(&left[i]));
 	shell_settle(replica);
 	replica_release(operator);
 }
@@ -175,7 +185,7 @@ operator_serve(struct operator *operator)
 	(void) cpg_finalize(cpg);
 	/* Without the connection, the departure of a tool would go unnoticed. */
 	orders_withdraw(operator, (struct cpg_address[]) { operator->restarter,
-	    operator->uploader }, 2);
+	    operator->uploader, ALL_TOOLS }, 3);
 	upload_drop(&operator->answers.upload);
 }
 

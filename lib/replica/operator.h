@@ -12,6 +12,7 @@
 struct answers {
 	uint64_t id;			/* by which the tool addresses this replica */
 	uint64_t user;			/* of its program */
+	uint64_t tool;			/* that asks */
 	struct snapshot upload;		/* a backup that is arriving */
 	struct operator_head head;
 	size_t len;

@@ -5,6 +5,7 @@ daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 	test/daemon/test_tools.sh test/daemon/test_top.sh test/daemon/test_version_1.sh \
 	test/daemon/test_scripts.sh
 daemon_scripts += test/daemon/test_names.sh test/daemon/test_refusals.sh
+daemon_scripts += test/daemon/test_backups.sh
 TESTS += $(daemon_scripts)
 EXTRA_DIST += $(daemon_scripts)
 

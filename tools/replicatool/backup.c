@@ -12,6 +12,8 @@
 
 #include "tools/replicatool/replicatool.h"
 
+#define ATTEMPTS_MAX	5
+
 static const uint8_t *
 file_map(const char *path, size_t *ret_len)
 {
@@ -48,10 +50,12 @@ old_file_protect(const char *path, const struct backup *new)
 		    "replace it with --force.", path);
 }
 
+/* The time in which other backups go first does not count.  A later piece of a snapshot that was
+ * dropped has another serial number, or none. */
 static struct operator_head
 piece_read(const struct member *donor, uint64_t position, uint64_t offset, struct iovec *data)
 {
-	const uint64_t limit_ns = clock_now_ns() + options.timeout_ns;
+	uint64_t limit_ns = clock_now_ns() + options.timeout_ns;
 
 	for (;;) {
 		struct operator_head head = { .type = OPERATOR_READ, .position = position,
@@ -60,11 +64,15 @@ piece_read(const struct member *donor, uint64_t position, uint64_t offset, struc
 
 		data->iov_len = 0;
 		error = channel_ask(donor, &head, data);
+		if (offset > 0 && (error == CS_ERR_NOT_EXIST || error == CS_ERR_TRY_AGAIN))
+			return (struct operator_head) { 0 };
 		if (error != CS_ERR_TRY_AGAIN) {
 			order_require(donor, error);
 			return head;
 		}
-		if (clock_now_ns() >= limit_ns)
+		if (head.total != 0)
+			limit_ns = clock_now_ns() + options.timeout_ns;
+		else if (clock_now_ns() >= limit_ns)
 			fail("The program on node %" PRIu32 " has made no snapshot in time. A "
 			    "large state needs a longer --timeout.", donor->nodeid);
 		channel_pause();
@@ -79,38 +87,52 @@ bytes_write(uint64_t sum, const void *data, size_t len, const char *path)
 	return backup_sum(sum, data, len);
 }
 
-void
-backup_run(struct group *group, const char *path)
+/* Writes the file from its beginning.  False: the replica has dropped the snapshot meanwhile. */
+static bool
+state_save(const struct member *donor, struct backup *backup, const char *path)
 {
-	const struct member *donor = group_require(group);
-	struct backup backup = { .words = { .format = BACKUP_FORMAT,
-	    .origin = donor->says[REPORT_ORIGIN], .version = donor->says[REPORT_LOWEST_VERSION] } };
-	struct operator_head first;
 	struct iovec data = { 0 };
+	const struct operator_head first = piece_read(donor, backup->words.position, 0, &data);
+	struct backup head;
 	uint64_t sum;
 
-	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
-	memcpy(backup.name, group->name, strlen(group->name));
-	backup.words.position = backup_position(group, donor);
-	old_file_protect(path, &backup);
-	output_begin(path, 0600);
-	first = piece_read(donor, backup.words.position, 0, &data);
-	backup.words.position = first.position;
-	backup.words.bytes = first.total;
-	operator_words_copy(&backup.words, &backup.words, sizeof backup.words);
-	sum = bytes_write(0, &backup, sizeof backup, path);
+	if (fseek(stdout, 0, SEEK_SET) != 0 || ftruncate(STDOUT_FILENO, 0) != 0)
+		fail("Cannot write %s: %s.", path, strerror(errno));
+	backup->words.position = first.position;
+	backup->words.bytes = first.total;
+	head = *backup;
+	operator_words_copy(&head.words, &head.words, sizeof head.words);
+	sum = bytes_write(0, &head, sizeof head, path);
 	for (uint64_t offset = 0; offset < first.total; offset += data.iov_len) {
 		if (offset > 0 && piece_read(donor, 0, offset, &data).serial != first.serial)
-			fail("The replica has dropped its snapshot meanwhile. Try again.");
+			return false;
 		if (data.iov_len == 0 || data.iov_len > first.total - offset)
 			order_require(donor, CS_ERR_MESSAGE_ERROR);
 		sum = bytes_write(sum, data.iov_base, data.iov_len, path);
 	}
 	sum = htole64(sum);
 	(void) bytes_write(0, &sum, sizeof sum, path);
+	return true;
+}
+
+void
+backup_run(struct group *group, const char *path)
+{
+	const struct member *donor = group_require(group);
+	struct backup backup = { .words = { .format = BACKUP_FORMAT,
+	    .origin = donor->says[REPORT_ORIGIN], .version = donor->says[REPORT_LOWEST_VERSION] } };
+
+	refusal_obey(backup_refusal(group, donor, options.nodeid != 0, options.force));
+	memcpy(backup.name, group->name, strlen(group->name));
+	backup.words.position = backup_position(group, donor);
+	old_file_protect(path, &backup);
+	output_begin(path, 0600);
+	for (int attempt = 1; !state_save(donor, &backup, path); attempt++)
+		if (attempt == ATTEMPTS_MAX)
+			fail("The replica has dropped its snapshot meanwhile. Try again.");
 	output_end();
 	printf("Saved the state of node %" PRIu32 " at position %" PRIu64 ", with %" PRIu64
-	    " bytes.\n", donor->nodeid, first.position, first.total);
+	    " bytes.\n", donor->nodeid, backup.words.position, backup.words.bytes);
 }
 
 static bool

@@ -146,26 +146,6 @@ question_ask(const struct operator_head *head, const struct iovec *data, uint64_
 	return error == CS_OK && !channel.delivered ? CS_ERR_TIMEOUT : error;
 }
 
-cs_error_t
-channel_ask(const struct member *member, struct operator_head *head, struct iovec *data)
-{
-	head->replica = member->id;
-	head->error = (uint64_t) geteuid() + 1;
-	head->origin = member->says[REPORT_ORIGIN];
-	channel.awaited[0] = (struct cpg_address) { .nodeid = member->nodeid, .pid = member->pid };
-	channel.awaited_count = member_is_here(member->nodeid, member->pid);
-	channel_require(question_ask(head, data, options.timeout_ns));
-	/* The last piece of a backup may have had its effect. */
-	if (channel.answer.type == 0 && channel.awaited_count == 0 && head->type == OPERATOR_WRITE)
-		return CS_ERR_INTERRUPT;
-	if (channel.answer.type == 0)
-		fail("The replica on node %" PRIu32 " %s.", member->nodeid,
-		    channel.awaited_count > 0 ? "does not answer" : "has left");
-	*head = channel.answer;
-	*data = (struct iovec) { channel.data, channel.len };
-	return (cs_error_t) head->error;
-}
-
 static struct cpg_name
 name_make(const char *prefix, const struct group *group)
 {
@@ -199,6 +179,34 @@ channel_open(struct group *group)
 	patience_end();
 	channel.group = group;
 	return error;
+}
+
+cs_error_t
+channel_ask(const struct member *member, struct operator_head *head, struct iovec *data)
+{
+	cs_error_t error;
+
+	head->replica = member->id;
+	head->error = (uint64_t) geteuid() + 1;
+	head->origin = member->says[REPORT_ORIGIN];
+	channel.awaited[0] = (struct cpg_address) { .nodeid = member->nodeid, .pid = member->pid };
+	channel.awaited_count = member_is_here(member->nodeid, member->pid);
+	error = question_ask(head, data, options.timeout_ns);
+	/* While this tool stood still, the pieces for other ones may have filled its backlog. */
+	if (error == CS_ERR_LIBRARY && head->type == OPERATOR_READ) {
+		channel_require(channel_open(channel.group));
+		return CS_ERR_TRY_AGAIN;
+	}
+	channel_require(error);
+	/* The last piece of a backup may have had its effect. */
+	if (channel.answer.type == 0 && channel.awaited_count == 0 && head->type == OPERATOR_WRITE)
+		return CS_ERR_INTERRUPT;
+	if (channel.answer.type == 0)
+		fail("The replica on node %" PRIu32 " %s.", member->nodeid,
+		    channel.awaited_count > 0 ? "does not answer" : "has left");
+	*head = channel.answer;
+	*data = (struct iovec) { channel.data, channel.len };
+	return (cs_error_t) head->error;
 }
 
 static cs_error_t
