@@ -8,6 +8,7 @@ the call, and the program waits for that thread.
 
 from __future__ import annotations
 
+import ctypes
 import queue
 import signal
 import sys
@@ -18,6 +19,8 @@ from typing import Any, Generic, TypeVar
 Result = TypeVar("Result")
 
 _SIGNALS = signal.valid_signals() - {signal.SIGSEGV, signal.SIGBUS, signal.SIGABRT}
+_libc = ctypes.PyDLL(None)
+_SignalSet = ctypes.c_uint64 * 16
 
 
 def lock_timeout(timeout: float | None) -> float:
@@ -34,6 +37,28 @@ def thread_start(function: Callable[[], object]) -> threading.Thread:
     finally:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
     return thread
+
+
+class ProgramSignals:
+    """The signal mask of the creating thread.  Callbacks need it, because children inherit it."""
+
+    def __init__(self) -> None:
+        self._mask = _SignalSet()
+        _libc.pthread_sigmask(signal.SIG_BLOCK, None, self._mask)
+
+    def call(self, function: Callable[[], Result]) -> Result:
+        """Call the function with that mask.  The module `signal` is too slow for each dispatch.
+
+        A pending signal stays blocked, because the program wants to take it itself.
+        """
+        mask, before = _SignalSet(), _SignalSet()
+        _libc.sigpending(mask)
+        _libc.sigorset(mask, mask, self._mask)
+        _libc.pthread_sigmask(signal.SIG_SETMASK, mask, before)
+        try:
+            return function()
+        finally:
+            _libc.pthread_sigmask(signal.SIG_SETMASK, before, None)
 
 
 class Job(Generic[Result]):

@@ -17,7 +17,7 @@ from typing import Any, Generic, Self
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
 from ._source import ANSWER_TIME, FIRST_PAUSE, LONGEST_PAUSE, deadline_from, time_left
-from ._worker import Result, lock_timeout, thread_start
+from ._worker import ProgramSignals, Result, lock_timeout, thread_start
 from .errors import BadOperationError
 
 CALLBACK_TIME = 1.0     # that close() waits for a callback after its timeout
@@ -63,6 +63,7 @@ class Replica(Generic[Result]):
         self._first_close = threading.Lock()
         self._leaver: int | None = None     # the thread of the callbacks during close()
         self._left = threading.Event()
+        self._signals = ProgramSignals()
         try:
             self._stop = os.pipe()
             thread_start(self._run)
@@ -209,7 +210,7 @@ class Replica(Generic[Result]):
         os.write(self._stop[1], b"x")
         if threading.get_ident() != self._dispatcher:
             with contextlib.suppress(RuntimeError):     # None starts while the interpreter ends.
-                thread_start(leave)
+                thread_start(lambda: self._signals.call(leave))
                 return
         leave()
 
@@ -241,7 +242,7 @@ class Replica(Generic[Result]):
         poll = select.poll()
         poll.register(self._machine.descriptor, select.POLLIN)
         poll.register(self._stop[0], select.POLLIN)
-        while self._machine.dispatch():
+        while self._signals.call(self._machine.dispatch):
             if self._machine.awaits_skip:
                 time.sleep(WATCH_PAUSE)
             else:

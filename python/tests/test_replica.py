@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -34,6 +35,16 @@ with corosync.Replica(sys.argv[1], apply=state.extend, snapshot=lambda: state, r
     with replica.reading(60):
         print(state.decode(), flush=True)
     sys.stdin.read()
+"""
+
+BLOCKS_LATER = """
+import os, signal
+from corosync._worker import ProgramSignals, thread_start
+signals = ProgramSignals()
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+os.kill(os.getpid(), signal.SIGUSR1)
+thread_start(lambda: signals.call(list)).join()
+signal.sigwait([signal.SIGUSR1])
 """
 
 
@@ -89,6 +100,35 @@ class ReplicaTest(unittest.TestCase):
         while not condition():
             self.assertLess(time.monotonic(), end)
             time.sleep(0.005)
+
+    def test_children_of_callbacks_take_signals(self) -> None:
+        children: dict[str, subprocess.Popen[bytes]] = {}
+
+        def spawn(name: str) -> bytes:
+            if name not in children:
+                children[name] = self.enterContext(subprocess.Popen(["sleep", "100"]))
+                self.addCleanup(children[name].kill)
+            return b""
+
+        replica = Replica(self.id(), apply=lambda _: spawn("apply"), replicas=1,
+                          snapshot=lambda: spawn("snapshot"), restore=lambda _: spawn("restore"),
+                          changed=lambda _: spawn("changed"), digest=lambda: spawn("digest"),
+                          directory=self.enterContext(tempfile.TemporaryDirectory()))
+        self.addCleanup(replica.close, 0)
+        replica.submit(b"a", PATIENCE)
+        self.until(lambda: {"apply", "snapshot", "changed"} <= set(children))
+        replica.close(PATIENCE)
+        # The thread of close() ends the requests that are open.
+        lonely = Replica(self.id() + "2", **Text().arguments(2))
+        lonely.begin(b"a").add_done_callback(lambda _: spawn("close"))
+        lonely.close(0)
+        self.until(lambda: "close" in children)
+        for name, child in children.items():
+            child.terminate()
+            self.assertEqual(child.wait(PATIENCE), -signal.SIGTERM, name)
+
+    def test_a_blocked_signal_waits_for_the_program(self) -> None:
+        subprocess.run([sys.executable, "-c", BLOCKS_LATER], check=True, timeout=PATIENCE)
 
     def test_commands_and_leader(self) -> None:
         seen: list[corosync.ReplicaStatus] = []
