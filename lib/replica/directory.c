@@ -16,6 +16,7 @@
 #include "lib/replica/directory.h"
 
 #define LOCK_TRIES	50
+#define LOCK_ROUNDS	1200		/* of so many tries, while the holder is ending */
 #define LOCK_PAUSE_US	10000
 #define FLUSH_BYTES	(512u << 10)
 #define CACHED_BYTES	(32u << 20)
@@ -220,13 +221,18 @@ path_make(const char *path)
 	return 0;
 }
 
-/* A process that was just killed may hold the lock for a moment. */
+/* A process that ends holds its locks until the kernel has written its core file and freed its
+ * memory.  The last try follows the look at the holder, which may just have gone. */
 static int
 lock_wait(int fd)
 {
-	for (int tries = 0; flock(fd, LOCK_EX | LOCK_NB) != 0; tries++) {
-		if (errno != EWOULDBLOCK || tries == LOCK_TRIES)
+	bool is_last = false;
+
+	for (int tries = 1; flock(fd, LOCK_EX | LOCK_NB) != 0; tries++) {
+		if (errno != EWOULDBLOCK || is_last)
 			return -errno;
+		if (tries % LOCK_TRIES == 0)
+			is_last = tries == LOCK_ROUNDS * LOCK_TRIES || !lock_holder_is_ending(fd);
 		(void) usleep(LOCK_PAUSE_US);
 	}
 	return 0;

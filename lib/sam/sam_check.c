@@ -20,6 +20,7 @@ static struct {
 	pthread_cond_t changed;
 	pthread_t thread;
 	const struct sam *sam;
+	sigset_t signals;		/* the mask of the thread that has called sam_start() */
 	unsigned int round;
 	bool on;
 } check = { .lock = PTHREAD_MUTEX_INITIALIZER };
@@ -53,17 +54,34 @@ quarter_wait(unsigned int round, uint64_t end_ns)
 	return on;
 }
 
+/* Children inherit the mask, so the callback gets that of the program.  A pending signal stays
+ * blocked, because the program has blocked it since, and wants to take it itself. */
+static int
+callback_run(sam_hc_callback_t callback, const sigset_t *signals)
+{
+	sigset_t mask = *signals, before;
+	int result;
+
+	(void) sigpending(&mask);
+	(void) sigorset(&mask, &mask, signals);
+	(void) pthread_sigmask(SIG_SETMASK, &mask, &before);
+	result = callback();
+	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	return result;
+}
+
 static void *
 check_run(void *argument)
 {
 	const struct sam *sam = check.sam;
 	const sam_hc_callback_t callback = sam->callback;
+	const sigset_t signals = check.signals;
 	const unsigned int round = (unsigned int) (uintptr_t) argument;
 	const uint64_t quarter_ns = sam->interval_ms * MS_NS / CHECKS_PER_INTERVAL;
 	unsigned int count = 0;
 
 	do {
-		if (count++ % CHECKS_PER_INTERVAL == 0 && callback() != 0) {
+		if (count++ % CHECKS_PER_INTERVAL == 0 && callback_run(callback, &signals) != 0) {
 			const struct sam_message message = { .what = SAM_TELL_UNWELL };
 
 			(void) sam_message_send(&sam->channel, &message, -1, /* wait= */ true);
@@ -90,7 +108,6 @@ int
 sam_check_begin(const struct sam *sam)
 {
 	pthread_condattr_t monotonic;
-	sigset_t before;
 	int r;
 
 	(void) pthread_mutex_lock(&check.lock);
@@ -103,9 +120,9 @@ sam_check_begin(const struct sam *sam)
 	check.sam = sam;
 	check.on = true;
 	check.round++;
-	sam_signals_block(&before);		/* the program's own threads get them */
+	sam_signals_block(&check.signals);	/* the program's own threads get them */
 	r = pthread_create(&check.thread, NULL, check_run, (void *) (uintptr_t) check.round);
-	(void) pthread_sigmask(SIG_SETMASK, &before, NULL);
+	(void) pthread_sigmask(SIG_SETMASK, &check.signals, NULL);
 	check.on = r == 0;
 	(void) pthread_mutex_unlock(&check.lock);
 	return -r;

@@ -56,17 +56,24 @@ is_lingering(int fd)
 	    && linger.l_linger != 0;
 }
 
+/* Other threads may still write there, so the replica keeps its lock until the process ends. */
+static bool
+is_directory_of_replica(int fd)
+{
+	return faccessat(fd, "replica.lock", F_OK, 0) == 0;
+}
+
 /* Release all files and sockets except the standard streams and `keep_fd`.  False: some are still
  * held, for example because the process has no free descriptor for this work.
  *
  * Other threads still run.  So each number stays taken, by a descriptor that can neither be read
- * nor written: they can damage no file that was opened meanwhile, and acknowledge nothing that was
- * not written. */
+ * nor written, and is no directory: they can damage no file that was opened meanwhile, create none,
+ * and acknowledge nothing that was not written. */
 static bool
 descriptors_give_back(int keep_fd)
 {
 	_Alignas(struct entry) char buffer[4096];
-	const int nothing = open("/", O_PATH | O_CLOEXEC);
+	const int nothing = open("/proc/self/stat", O_PATH | O_CLOEXEC);
 	const int list = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	bool released = true;
 	long len = -1;
@@ -78,7 +85,8 @@ descriptors_give_back(int keep_fd)
 			int fd = number_parse(entry->name);
 
 			if (fd >= FIRST_FD && fd != keep_fd && fd != list && fd != nothing
-			    && (is_lingering(fd) || dup3(nothing, fd, O_CLOEXEC) < 0))
+			    && (is_lingering(fd) || is_directory_of_replica(fd)
+			    || dup3(nothing, fd, O_CLOEXEC) < 0))
 				released = false;
 			at += entry->len;
 		}
@@ -95,12 +103,13 @@ has_children(void)
 	return waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
-/* The next instance starts when the supervisor gets this message. */
+/* The next instance starts when the supervisor gets this message, or after SAM_TELL_ENDING when
+ * this process has ended. */
 static void
-crash_report(int number)
+crash_report(int number, bool released)
 {
 	const struct sam_message message = {
-		.value = (uint64_t) number, .what = SAM_TELL_CRASH,
+		.value = (uint64_t) number, .what = released ? SAM_TELL_CRASH : SAM_TELL_ENDING,
 	};
 
 	/* The core file is written even if the supervisor ends meanwhile. */
@@ -121,12 +130,12 @@ on_crash(int number, siginfo_t *info, void *context)
 		if (__atomic_exchange_n(&crashing, true, __ATOMIC_SEQ_CST))
 			for (;;)
 				(void) pause();
-		/* Without a report, the supervisor learns of the crash from the kernel. */
-		if (!has_children() && descriptors_give_back(crash_sam->channel.fd))
-			crash_report(number);
+		crash_report(number,
+		    !has_children() && descriptors_give_back(crash_sam->channel.fd));
 	}
-	/* The signal has its default action again.  A fault is repeated when this returns. */
-	if (info->si_code <= 0)
+	/* The signal has its default action again.  A fault is repeated when this returns, but a
+	 * trap or a forbidden system call is not. */
+	if (info->si_code <= 0 || number == SIGTRAP || number == SIGSYS)
 		(void) raise(number);
 }
 

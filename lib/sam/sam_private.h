@@ -99,6 +99,7 @@ enum sam_ask {				/* from the process */
 	SAM_TELL_UNWELL,		/* the callback said so */
 	SAM_TELL_CRASH,			/* value: the signal; the process is about to end by it */
 	SAM_TELL_CHECK,			/* a health check, after `check_wanted` */
+	SAM_TELL_ENDING,		/* like SAM_TELL_CRASH, but it still holds files or ports */
 };
 
 struct sam_message {

@@ -242,17 +242,20 @@ answer(struct supervisor *s, const struct sam_message *message, int fd)
 	case SAM_TELL_UNWELL:
 	case SAM_TELL_CRASH:
 	case SAM_TELL_CHECK:
+	case SAM_TELL_ENDING:
 		break;
 	}
 	return CS_ERR_NOT_SUPPORTED;
 }
 
-/* The process has released its files and ports.  The next instance starts while it is ending. */
+/* If the process has released its files and ports, the next instance starts while it is ending.  It
+ * is watched no longer in either case, because SIGKILL would cut its core file short. */
 static void
-crash(struct supervisor *s, int number)
+crash(struct supervisor *s, int number, bool released)
 {
 	if (!is_replaced(s) || !gone_add(s, s->now.pid))
 		return;
+	s->holder_pid = released ? 0 : s->now.pid;
 	s->status = number & 0x7f;
 	instance_ended(s);
 }
@@ -265,8 +268,8 @@ messages_read(struct supervisor *s)
 
 	while (s->now.pid != 0
 	    && (r = sam_message_receive(&s->now.channel, &message, &fd, /* wait= */ false)) == 1) {
-		if (message.what == SAM_TELL_CRASH) {
-			crash(s, (int) message.value);
+		if (message.what == SAM_TELL_CRASH || message.what == SAM_TELL_ENDING) {
+			crash(s, (int) message.value, message.what == SAM_TELL_CRASH);
 		} else if (message.what == SAM_TELL_UNWELL) {
 			if (s->state == SAM_STATE_RUNNING) {
 				sam_watch_doom(&s->watch, clock_now_ns());
@@ -329,6 +332,8 @@ children_look(struct supervisor *s)
 	for (size_t i = 0; i < GONE_MAX; i++)
 		if (s->gone[i] != 0 && waitpid(s->gone[i], NULL, WNOHANG) != 0)
 			s->gone[i] = 0;
+	if (s->holder_pid != 0 && !is_known_child(s, s->holder_pid))
+		s->holder_pid = 0;
 	if (s->dropped_pid != 0 && waitpid(s->dropped_pid, NULL, WNOHANG) != 0)
 		s->dropped_pid = 0;
 	if (s->spare.pid != 0 && waitpid(s->spare.pid, NULL, WNOHANG) != 0) {
@@ -339,6 +344,7 @@ children_look(struct supervisor *s)
 	if (s->now.pid == 0 || waitpid(s->now.pid, &status, WNOHANG) != s->now.pid)
 		return;
 	messages_read(s);		/* its last message counts, for example sam_stop() */
+	s->holder_pid = 0;
 	if (s->now.pid == 0)
 		return;
 	s->status = status;
@@ -435,6 +441,12 @@ instance_next(struct supervisor *s)
 
 /* --- the loop --- */
 
+static bool
+instance_lives(const struct supervisor *s)
+{
+	return s->now.pid != 0 || s->holder_pid != 0;
+}
+
 static void
 sleep_until_event(struct supervisor *s)
 {
@@ -446,7 +458,7 @@ sleep_until_event(struct supervisor *s)
 	uint64_t deadline_ns = sam_daemon_deadline(&s->daemon), now_ns, report_ns;
 	struct timespec timeout;
 
-	if (s->now.pid == 0 && s->next_ns < deadline_ns)
+	if (!instance_lives(s) && s->next_ns < deadline_ns)
 		deadline_ns = s->next_ns;
 	if (spare_is_wanted(s) && s->spare_ns < deadline_ns)
 		deadline_ns = s->spare_ns;
@@ -470,7 +482,7 @@ supervise_instance(struct supervisor *s)
 	uint64_t checked_ns, now_ns;
 	int r = 1;
 
-	while (r != 0 && (s->now.pid != 0 || clock_now_ns() < s->next_ns)) {
+	while (r != 0 && (instance_lives(s) || clock_now_ns() < s->next_ns)) {
 		sleep_until_event(s);
 		/* The times are read before the signals.  If the job is stopped between here and
 		 * health_look(), SIGCONT is then seen before that time counts. */

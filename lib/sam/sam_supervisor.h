@@ -133,6 +133,7 @@ struct supervisor {
 	uint64_t next_ns;		/* when the next instance starts */
 	unsigned int quick_count;
 	pid_t gone[GONE_MAX];		/* 0: free */
+	pid_t holder_pid;		/* the one that the next instance waits for; 0: none */
 	struct sam_daemon daemon;
 	uint64_t told_ns;		/* when the daemon was last told of the process */
 	uint64_t told_check_ns;		/* the health check that it was told */

@@ -4,14 +4,16 @@
 mutants_programs = test/sim/vs test/sim/vc test/sim/scenario test/unit/test_cpg \
 	test/unit/test_votequorum_forecast \
 	test/unit/test_votequorum_engine test/unit/test_votequorum_rules test/sim/bounds \
-	test/unit/test_totem test/sim/lines
-mutants_linked = $(subst /,_,$(mutants_programs)) cfg_la cpg_la votequorum_la libcpg_la
+	test/unit/test_totem test/sim/lines test/unit/test_loans
+mutants_linked = $(subst /,_,$(mutants_programs)) cfg_la cpg_la votequorum_la libcpg_la \
+	libsam_la libcorosync_replica_la
 mutants_environment = MUTANT_SOURCES='$(top_srcdir)' \
 	MUTANT_COMPILE='$(COMPILE)' MUTANT_LINK='$(CC) $(CFLAGS) $(LDFLAGS)' \
 	$(foreach name,$(mutants_linked),MUTANT_PARTS_$(name)='$($(name)_OBJECTS) \
 	$($(name)_LDADD) $($(name)_LIBADD) $(filter -Wl%,$($(name)_LDFLAGS))')
 
-check-mutants: $(mutants_programs) test/daemon/test_libcpg $(sbin_PROGRAMS)
+check-mutants: $(mutants_programs) test/daemon/test_libcpg test/unit/test_sam_replica \
+    $(sbin_PROGRAMS)
 	$(mutants_environment) $(top_srcdir)/test/mutants/run $(MUTANTS)
 
 check-mutants-sample: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT)

@@ -30,6 +30,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_libcpg_parts test/unit/test_local test/unit/test_log test/unit/test_net \
 	test/unit/test_nodes test/unit/test_process test/unit/test_reload test/unit/test_ring \
 	test/unit/test_sam test/unit/test_sam_daemon test/unit/test_sam_endings \
+	test/unit/test_sam_replica test/unit/test_loans \
 	test/unit/test_savings test/unit/test_shell_lists test/unit/test_shell_log \
 	test/unit/test_shell_nodes test/unit/test_store test/unit/test_sync test/unit/test_totem \
 	test/unit/test_backlog test/unit/test_window test/unit/test_wait \
@@ -148,6 +149,8 @@ test_unit_test_ring_LDADD = $(CHECK_LIBS) -lpthread
 test_unit_test_sam_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
 test_unit_test_sam_daemon_LDADD = lib/sam/sam_daemon.lo $(CHECK_LIBS)
 test_unit_test_sam_endings_LDADD = libsam.la libcorosync_common.la $(CHECK_LIBS)
+test_unit_test_sam_replica_LDADD = libsam.la libcorosync_replica.la $(CHECK_LIBS)
+test_unit_test_loans_LDADD = libreplicaparts.la $(CHECK_LIBS)
 
 # corosync-fplay, and two programs that write records for it.
 check_PROGRAMS += test/unit/recordmake test/unit/timeline_records
