@@ -338,6 +338,8 @@ core_deliver(struct core *core, uint32_t nodeid, uint32_t pid, const void *messa
 
 	if (core->stopped || core->member_count == 0)
 		return;
+	if (valid)
+		round_late_notice(core, &head, now_ns);
 	if (valid && (head.type <= WIRE_CLOSE || message_is_preface(&head, body)))
 		valid = round_deliver(core, &head, nodeid, body, now_ns);
 	else if (valid && core->view.active && head.term == core->round.term

@@ -89,6 +89,10 @@ struct round {
 	bool preface_due, hello_due, close_due;
 	uint64_t again_ns;		/* a rival that was late asks again; 0: it need not */
 	uint64_t open_ns, hello_ns, close_ns;
+	uint64_t patience_ns;		/* how long it waits for the next answer */
+	uint64_t late_ns;		/* when a member last turned out to have been slow */
+	uint32_t prompt_count;		/* 0: the round has ended with all, or one was slow */
+	uint64_t prompt[REPLICA_COUNT_MAX];	/* the ids that have answered in time */
 	uint32_t hello_count, preface_count;
 	struct hello *hello[REPLICA_COUNT_MAX], *preface[REPLICA_COUNT_MAX];
 };

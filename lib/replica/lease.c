@@ -8,7 +8,8 @@
 #include "lib/replica/parts.h"
 #include "lib/replica/suspect.h"
 
-#define BEATS_PER_LEASE	8
+#define BEATS_PER_LEASE	4
+#define BEAT_RARE_NS	(SEC_NS / 2)	/* from this interval on, up to twice as many are sent */
 #define DRIFT_SHARE	64	/* the leader stops earlier by this part, because clocks differ */
 #define STALL_LEASES	2	/* so long may commands wait without the end of a job */
 
@@ -108,8 +109,24 @@ lease_deliver(struct core *core, uint64_t sender, uint32_t nodeid, const struct 
 	lease->echo = beat->time_ns;
 	lease->leader_nodeid = beat->term != 0 ? nodeid : 0;
 	lease->term = most(lease->term, beat->term);
-	core->view.ack_ns = 0;
 	durable_lease(core, now_ns);
+	/* Only the leader counts echoes, so it need not send its own. */
+	if (sender == core->settings.id && durable_ack(core) != 0)
+		electorate_note(&core->view.electorate, sender, SEEN_ECHO, lease->echo);
+	else
+		core->view.ack_ns = 0;
+}
+
+/* Beats are due at multiples of their interval.  So the leaders of one node send at the same
+ * moment, and the token of the ring rests in between.  A replica that closes takes a quarter of a
+ * long lease without a message for a frozen daemon. */
+static uint64_t
+beat_next_ns(const struct core *core, uint64_t now_ns)
+{
+	const uint64_t usual_ns = core->settings.lease_ns / BEATS_PER_LEASE;
+	const uint64_t interval_ns = least(usual_ns, most(usual_ns / 2, BEAT_RARE_NS));
+
+	return now_ns - now_ns % interval_ns + interval_ns;
 }
 
 /* A new leader has applied all commands of earlier views.  Its term lasts as long as its lease. */
@@ -171,8 +188,7 @@ lease_tick(struct core *core, uint64_t now_ns)
 		return NEVER;
 	if (lease->holder == core->settings.id) {
 		lease_renew(core, now_ns);
-		return least(lease->beat_ns > now_ns ? lease->beat_ns
-		    : now_ns + core->settings.lease_ns / BEATS_PER_LEASE,
+		return least(lease->beat_ns > now_ns ? lease->beat_ns : beat_next_ns(core, now_ns),
 		    lease->others_ns > now_ns ? lease->others_ns : NEVER);
 	}
 	if (now_ns >= lease->silent_ns) {
@@ -192,7 +208,7 @@ lease_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t no
 
 	if (lease->holder != core->settings.id || now_ns < lease->beat_ns)
 		return NULL;
-	lease->beat_ns = now_ns + beat.lease_ns / BEATS_PER_LEASE;
+	lease->beat_ns = beat_next_ns(core, now_ns);
 	head->type = WIRE_BEAT;
 	return wire_put(at, &beat, sizeof beat);
 }

@@ -103,6 +103,7 @@ uint32_t round_size(const struct round *round);
 void round_forget(struct core *core, uint64_t now_ns);
 bool round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
     struct reader body, uint64_t now_ns);
+void round_late_notice(struct core *core, const struct wire_head *head, uint64_t now_ns);
 uint64_t round_tick(struct core *core, uint64_t now_ns);
 uint8_t *round_output(struct core *core, struct wire_head *head, uint8_t *at, uint64_t now_ns);
 

@@ -11,6 +11,9 @@
 #include "lib/replica/suspect.h"
 
 #define ROUND_PATIENCE_NS	(20 * MS_NS)	/* for members that are paused, or strangers */
+#define SLOW_FACTOR		4		/* by which a late answer lengthens that */
+#define SLOW_PATIENCE_NS_MAX	SEC_NS
+#define SLOW_MEMORY_NS		SEC_NS		/* for rounds that open so soon afterwards */
 #define RIVAL_PATIENCE_NS	SEC_NS		/* a late answer may change the majority */
 #define BACKUP_PATIENCE_NS	(5 * SEC_NS)	/* a backup needs all answers */
 #define BACKUP_LIFE_NS		(3 * BACKUP_PATIENCE_NS)
@@ -77,6 +80,7 @@ round_forget(struct core *core, uint64_t now_ns)
 	view_end(core, now_ns);
 	round_end(&core->round);
 	core->round.term = core->round.opener = core->round.again_ns = 0;
+	core->round.prompt_count = 0;
 }
 
 static void
@@ -89,6 +93,8 @@ round_open(struct core *core, const struct wire_head *head, uint64_t now_ns)
 	round->opener = head->sender;
 	round->open = true;
 	round->open_ns = now_ns;
+	if (round->late_ns == 0 || now_ns >= round->late_ns + SLOW_MEMORY_NS)
+		round->patience_ns = ROUND_PATIENCE_NS;
 	if (core->backup_ns == NEVER)
 		snapshot_drop(core, &core->backup);
 	/* A command has come since the operator has seen an empty log. */
@@ -148,14 +154,40 @@ answer_take(struct core *core, const struct wire_head *head, uint32_t nodeid, st
 static void
 round_conclude(struct core *core, enum edition edition, uint64_t now_ns)
 {
+	struct round *round = &core->round;
 	struct verdict verdict;
 
 	if (!election_decide(core, &editions[edition], &verdict))
 		return;
 	suspect_decide(core, &verdict, now_ns);
 	view_begin(core, &verdict, now_ns);
-	core->round.patient &= round_count(&core->round, HELLO_RIVAL) == 0;
-	round_end(&core->round);
+	round->patient &= round_count(round, HELLO_RIVAL) == 0;
+	round->prompt_count = round->hello_count < core->member_count ? round->hello_count : 0;
+	for (uint32_t i = 0; i < round->prompt_count; i++)
+		round->prompt[i] = round->hello[i]->id;
+	round_end(round);
+}
+
+/* A member that speaks after the round has ended without it was only slow.  It may have lost its
+ * vote, and then asks for another round, for which others are too slow.  So that one waits longer.
+ * A frozen member says nothing, and lengthens no wait. */
+void
+round_late_notice(struct core *core, const struct wire_head *head, uint64_t now_ns)
+{
+	struct round *round = &core->round;
+
+	if (round->prompt_count == 0 || head->term != round->term || head->opener != round->opener)
+		return;
+	assert(!round->open && round->patience_ns >= ROUND_PATIENCE_NS);
+	/* The sender of a ROUND is a process, and no id. */
+	if (head->type == WIRE_ROUND)
+		return;
+	for (uint32_t i = 0; i < round->prompt_count; i++)
+		if (round->prompt[i] == head->sender)
+			return;
+	round->prompt_count = 0;
+	round->late_ns = now_ns;
+	round->patience_ns = least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX);
 }
 
 static uint64_t
@@ -223,9 +255,12 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		return false;
 	if (head->type == WIRE_ACK)
 		return true;
-	round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
-	if (round_count(round, HELLO_REPLACES) > 0 && round->hello_count < core->member_count)
+	if (round->hello_count >= core->member_count)
+		round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
+	else if (round_count(round, HELLO_REPLACES) > 0)
 		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
+	else
+		round->close_ns = now_ns + round->patience_ns;
 	if (head->type == WIRE_CLOSE || round->hello_count >= core->member_count)
 		round_conclude(core, head->type == WIRE_HELLO ? EDITION_NEWEST : EDITION_FIRST,
 		    now_ns);

@@ -71,9 +71,9 @@ stranger_send(const struct process *p)
 void
 network_split(uint64_t side_count)
 {
-	uint32_t sides[PROCESSES_MAX];
+	uint32_t sides[PROCESSES_MAX] = { 0 };
 
-	for (int i = 0; i < PROCESSES_MAX; i++)
+	for (uint32_t i = 0; i < most(run.process_count, PROCESSES_FEW); i++)
 		sides[i] = (uint32_t) below(side_count);
 	network_set(sides);
 }

@@ -66,7 +66,7 @@ ring_send(uint32_t ring, struct event event, uint64_t at_ns)
 		event.whole |= p->ring == ring && p->alone;
 	EACH(p)
 		if (p->joined && p->ring == ring) {
-			event.at_ns = at_ns + below(run.delay_ns);
+			event.at_ns = at_ns + p->lag_ns + below(run.delay_ns);
 			queue_add(&p->in, event);
 		}
 }

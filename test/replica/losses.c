@@ -30,7 +30,7 @@ static struct census {
 		struct object state;
 		uint64_t origin;
 		bool was_set_back;
-	} holding[PROCESSES_MAX];
+	} holding[PROCESSES_FEW];
 } censuses[CENSUSES_MAX];
 static size_t census_count;
 
@@ -40,7 +40,7 @@ static struct order {
 	uint64_t at_ns;
 	bool has_begun;
 	unsigned int naming;		/* a bit for each process that has named a state */
-	struct object state[PROCESSES_MAX];	/* that one, or else the state of the replica */
+	struct object state[PROCESSES_FEW];	/* that one, or else the state of the replica */
 } orders[ORDERS_MAX];
 static size_t ordered_count;
 

@@ -96,7 +96,7 @@ mutant "a restart goes on from the first answer" "loss" election \
     'restarter != NULL ? round->hello[0] : best;'
 
 driver=sim
-export REPLICA_KIND=0 REPLICA_LOSES=yes
+export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
 mutant "the end of one replica makes a restart necessary" "progress" election \
     'return voters_are_quorum(voters, count, with_first, rules);' 'return count == voters->count;'
 unset REPLICA_LOSES
@@ -130,6 +130,14 @@ mutant "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
 mutant "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
+REPLICA_LARGE=yes
+mutant "a late answer does not lengthen the next round" "rest|progress" round \
+    'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
+mutant "each leader beats at times of its own" "rest" lease \
+    'now_ns - now_ns % interval_ns' 'now_ns'
+mutant "the leader sends its own echo" "rest" lease \
+    'sender == core->settings.id && durable_ack(core) != 0' 'false'
+REPLICA_LARGE=no
 export REPLICA_SLOW=yes
 mutant "only bytes limit the backlog" "backlog" backlog \
     'if (backlog->ahead >= backlog->window) {' 'if (false) {'

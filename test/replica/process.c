@@ -131,7 +131,8 @@ process_start(struct process *p)
 	const bool old = run.kind == WITH_OLD && below(3) == 0 && old_one_may_start();
 	const bool on_disk = p->on_disk || run.kind == ON_DISK
 	    || (run.kind == TO_DISK && (p->id != 0 || below(2) == 0));
-	struct core_settings settings = { .id = 1 + below(NEVER), .lease_ns = LEASE_NS,
+	struct core_settings settings = { .id = 1 + below(NEVER),
+	    .lease_ns = run.is_large ? LARGE_LEASE_NS : LEASE_NS,
 	    .first_term = below(4) == 0 ? run.now_ns / STEP_NS : 0, .piece_bytes = 256u << below(5),
 	    .keep_bytes = run.keep_bytes, .log_bytes_max = 1 << 30,
 	    .durable = on_disk, .digests = !old && run.watcher == NULL,

@@ -18,6 +18,9 @@
  *
  * In one of 16 seeds, or in all with REPLICA_SLOW, apply() is slow in some programs during the
  * faults, and the flood of overload.c follows.
+ *
+ * Every 101st seed has 8 to 32 replicas.  REPLICA_LARGE (yes or no) chooses for all seeds.  Events
+ * reach some up to 128 ms late.  All must get a vote, and then send no more than the leases need.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -27,6 +30,9 @@
 
 #define FAULT_STEPS	2000
 #define REST_STEPS	600
+#define LARGE_EVERY	101		/* seeds; it is odd, so that all kinds occur */
+#define BEAT_NS		(LARGE_LEASE_NS / 4)
+#define REST_BEATS	12
 
 static uint64_t restart_count;
 
@@ -60,6 +66,47 @@ replicas_rest(void)
 		all &= p->alive && p->core.view.votes;
 	}
 	return all;
+}
+
+/* True: one view has lasted for so long, and all have had a vote in it. */
+static bool
+view_lasts(uint64_t length_ns)
+{
+	const uint64_t term = processes->core.round.term, end_ns = run.now_ns + length_ns;
+	bool lasts = true;
+
+	while (lasts && run.now_ns < end_ns) {
+		step();
+		EACH(p) {
+			lasts &= p->alive && p->core.round.term == term && p->core.view.votes;
+			p->core.check.next_ns = NEVER;
+		}
+	}
+	return lasts;
+}
+
+/* Without requests, faults and digests, each replica sends one message for each beat. */
+static const char *
+rest_check(void)
+{
+	const uint64_t end_ns = run.now_ns + (uint64_t) REPAIR_STEPS * STEP_NS;
+	const uint64_t count_max = (REST_BEATS + 1) * (uint64_t) run.process_count;
+	uint64_t number;
+
+	CHECKED("the rounds of a large group end, and all have a vote");
+	while (!view_lasts(LARGE_LEASE_NS))
+		if (run.now_ns >= end_ns)
+			return "rest: the rounds do not end";
+	number = run.number;
+	if (!view_lasts(REST_BEATS * BEAT_NS))
+		return "rest: an idle group begins a round";
+	CHECKED("an idle group sends few messages, at the times that all groups share");
+	/* Directories may still take their turns for a compaction. */
+	if (run.kind < TO_DISK && run.number - number > count_max)
+		return "rest: an idle group sends too many messages";
+	if (processes->core.lease.echo % BEAT_NS > 3 * STEP_NS)
+		return "rest: a beat leaves at another time than those of other groups";
+	return NULL;
 }
 
 /* The power fails under load, and a minority stays off. */
@@ -160,6 +207,8 @@ run_finish(bool floods)
 		if (run.failure == NULL && !replicas_agree())
 			return "progress: a request stays open after a flood, or the states differ";
 	}
+	if (run.is_large && (violated = rest_check()) != NULL)
+		return violated;
 	if (run.durable && !majority_starts() && run.failure == NULL)
 		return "progress: a majority does not start after a power failure";
 	if (run.failure != NULL)
@@ -170,13 +219,26 @@ run_finish(bool floods)
 	return history_check(facts, run.fact_count);
 }
 
+/* Those in memory may be more than their count, so that a late answer costs the vote. */
+static void
+large_draw(void)
+{
+	run.is_large = true;
+	run.process_count = below(2) == 0 ? PROCESSES_MAX
+	    : PROCESSES_FEW + 1 + (uint32_t) below(PROCESSES_MAX - PROCESSES_FEW);
+	run.count = run.kind < TO_DISK && !run.loses_majority && below(4) != 0 ? 3
+	    : run.process_count;
+	run.load = 4 * run.process_count;
+}
+
 static const char *
 seed_run(uint64_t seed, bool tracing)
 {
-	const char *kind = getenv("REPLICA_KIND");
+	const char *kind = getenv("REPLICA_KIND"), *large = getenv("REPLICA_LARGE");
 	static const uint32_t counts[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
 	static const uint32_t whole[PROCESSES_MAX];
-	const bool is_slow = seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != NULL;
+	const bool is_large = large != NULL ? large[0] == 'y' : seed % LARGE_EVERY == 0;
+	const bool is_slow = !is_large && (seed / 4 % 16 == 15 || getenv("REPLICA_SLOW") != NULL);
 	uint64_t fault_ns = 0;
 	const char *failure;
 	bool shares_nodes;
@@ -199,10 +261,13 @@ seed_run(uint64_t seed, bool tracing)
 	run.load = 4u << below(4);
 	shares_nodes = below(4) == 0;
 	if (run.kind < TO_DISK && !run.loses_majority && run.count == 3 && below(2) == 0)
-		run.process_count += (uint32_t) below(PROCESSES_MAX - 2);
+		run.process_count += (uint32_t) below(PROCESSES_FEW - 2);
+	if (is_large)
+		large_draw();
 	EACH(p) {
 		p->node = (uint32_t) (shares_nodes ? below(run.count) : (uint64_t) (p - processes));
 		p->ring = 0;
+		p->lag_ns = run.is_large ? below(MS_NS << below(8)) : 0;
 		p->alive = p->joined = p->on_disk = p->was_damaged = false;
 		p->frozen_ns = p->wake_ns = p->disk_ns = p->id = 0;
 		p->birth = 1;

@@ -10,12 +10,14 @@
 #include "test/replica/simdisk.h"
 #include "test/support/tally.h"
 
-#define PROCESSES_MAX	7
+#define PROCESSES_MAX	32
+#define PROCESSES_FEW	7		/* at most so many run unless the group is large */
 #define QUEUE_MAX	16384
 #define STEP_NS		MS_NS
 #define LEASE_NS	(100 * MS_NS)
+#define LARGE_LEASE_NS	SEC_NS
 #define STATE_COPIES	64		/* so that a snapshot has several pieces */
-#define REPAIR_STEPS	5000
+#define REPAIR_STEPS	(run.is_large ? 15000 : 5000)	/* its lease and its pauses are longer */
 
 /* released.sh builds the simulator with the protocol of an older release. */
 #ifdef WIRE_RUNS
@@ -42,6 +44,7 @@ struct process {
 	bool alive, joined, has_voted, in_job, making;
 	uint64_t back_ns, paused_ns, slow_ns, frozen_ns, wake_ns, made_ns;
 	uint64_t offset_ns, rate;	/* of its clock; the rate in thousandths */
+	uint64_t lag_ns;		/* each event reaches it so much later */
 	uint64_t taken;			/* the number of its last event */
 	uint64_t id, led_ns, acknowledged;
 	size_t open_count;
@@ -75,6 +78,7 @@ struct run {
 	uint32_t sides[PROCESSES_MAX];
 	uint64_t step_ns;
 	bool waits_if_lost;
+	bool is_large;			/* many replicas, some of which are slow */
 	uint64_t random, now_ns, number, serial, delay_ns, term, voters;
 	uint32_t process_count, count, ring_serial, load;
 	enum { IN_MEMORY, WITH_OLD, TO_DISK, ON_DISK } kind;
