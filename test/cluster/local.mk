@@ -58,6 +58,7 @@ cluster_tests += test/cluster/replica_mistakes.test test/cluster/replica_health.
 cluster_tests += test/cluster/replica_load.test
 EXTRA_DIST += python/tests/flood.py
 cluster_tests += test/cluster/replica_crash.test
+cluster_tests += test/cluster/replica_many.test
 EXTRA_DIST += test/cluster/replica.bash test/cluster/replicatool.bash
 EXTRA_DIST += test/cluster/quorum.bash
 cluster_tests += test/cluster/witness.test

@@ -126,6 +126,34 @@ workers_roll()		# ROUNDS
 	done
 }
 
+# Starts idle workers in turn on the nodes.  Their numbers begin at 1.  `libraries` may name the
+# directory with those of another build.
+groups_start()		# GROUPS SIZE
+{
+	local w
+	for ((w = 0; w < $1 * $2; w++)); do
+		LD_LIBRARY_PATH=${libraries:-$LD_LIBRARY_PATH} \
+		    worker_start $((w + 1)) $((w % node_count + 1)) -q -n "group$((w / $2))"
+	done
+}
+
+# Whether all workers are ready and know a leader.
+groups_are_up()		# GROUPS SIZE
+{
+	awk -v groups="$1" -v size="$2" '$2 == "status" { last[FILENAME] = $3 " " $4 } END {
+		for (w in last) count[last[w]]++
+		exit count["ready leads"] != groups || count["ready follows"] != groups * (size - 1)
+	}' "$work"/w[0-9]*
+}
+
+groups_end()
+{
+	kill -KILL "${worker_pid[@]}"
+	workers_end "${!worker_pid[@]}"
+	worker_pid=()
+	rm "$work"/w[0-9]*
+}
+
 # Like ok, but a failure shows what the workers have said, and ends the test.
 need()			# TEXT COMMAND...
 {

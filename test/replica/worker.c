@@ -19,6 +19,7 @@
  *			submitted, or the replica will `resign`
  *	-k CRASH	the `bad` command makes apply() `abort`, `overflow` its stack, or `hang`
  *	-S		SAM restarts the program
+ *	-q		reports no progress, and sleeps until the library has a callback
  *	-x		is no replica, but sends something else to their group
  *
  * SIGUSR1 calls replica_restart(), and SIGTERM replica_close().
@@ -58,7 +59,7 @@ static struct slot slots[WINDOW_MAX], *free_slots[WINDOW_MAX], bad_slot;
 static uint32_t waits[WAIT_US_MAX + 1];
 static replica_handle_t handle;
 static volatile sig_atomic_t signalled[NSIG];
-static bool hangs, supervised;
+static bool hangs, supervised, is_quiet;
 
 static void
 fact_write(enum fact_kind kind, struct command command, uint64_t end_ns, struct object result)
@@ -361,6 +362,10 @@ replica_run(void)
 			return 0;
 		requests_make(now_ns);
 		lead_note();
+		if (is_quiet) {
+			(void) poll(&fd, 1, -1);
+			continue;
+		}
 		if (now_ns >= report_ns) {
 			if (progress_print(now_ns))
 				return replica_finalize(handle) != CS_OK;
@@ -381,7 +386,7 @@ main(int argc, char **argv)
 	struct replica_options options = { 0 };
 	int option;
 
-	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:S")) != -1) {
+	while ((option = getopt(argc, argv, "n:c:l:rw:p:t:b:s:h:m:P:f:xd:v:gu:k:Sq")) != -1) {
 		const uint32_t number = optarg != NULL ? (uint32_t) strtoul(optarg, NULL, 10) : 0;
 
 		switch (option) {
@@ -404,6 +409,7 @@ main(int argc, char **argv)
 		case 'f': failing = optarg; break;
 		case 'k': crash = optarg; break;
 		case 'S': supervised = true; break;
+		case 'q': is_quiet = true; break;
 		case 'x': return stranger_run();
 		default: return 2;	/* tidy: open set: the result of getopt */
 		}
