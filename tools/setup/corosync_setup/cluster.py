@@ -8,10 +8,11 @@ import json
 import re
 import secrets
 import socket
+import time
 from contextlib import suppress
 from typing import Iterable, Mapping
 
-from . import Failure, probe
+from . import Failure, network, probe
 from .findings import Findings, best
 from .host import Host, Unreachable, call_all
 from .judge import Picture, weigh
@@ -147,8 +148,35 @@ class Cluster:
                  **{node.id: node.names[0] for node in self.own.nodes}}
         return picture_make(names, self.found, view, source)
 
-    def judge(self, present: Picture, *steps: Picture) -> None:
+    def judge(self, present: Picture, *steps: Picture, loads_untested: bool = True) -> None:
+        """A reload or a restart would also apply the paths that were left in the files."""
+        for number, host in self.hosts.items():
+            waiting = network.unloaded(self.found[number].pending())
+            if waiting and loads_untested and not self.options.force:
+                raise Failure(f"{host.name} does not use its new {waiting[0][0]} yet, and this "
+                              "command would load it without a test. First run: "
+                              + self.options.line("sync"))
         dangers_check(present, list(steps), self.options.force)
+
+    def reload(self, run: Run) -> dict[int, Host]:
+        """Reloads each partition, also on the way back.  Returns the hosts that run a daemon."""
+        states = dict(zip(self.hosts, call_all(list(self.hosts.values()), "status")))
+        running = {number: host for number, host in self.hosts.items() if states[number][0]}
+        reloaded: set[int] = set()
+        for number, host in running.items():
+            if number not in reloaded:
+                run.reload(host)
+                reloaded.update(states[number][0])
+            elif not run.dry:
+                run.way_back.insert(0, (host, "reload", ()))
+        return running
+
+
+def silence_await(run: Run, hosts: Mapping[int, Host], file: Settings, present: Picture) -> None:
+    """A node that new paths have cut off stays a member until the others have excluded it."""
+    if run.step("wait until a failed path would show", list(hosts.values())):
+        silence_ms = max(present.rules.silence_ms, file.remarks.silence_ms, present.patience_ms)
+        time.sleep(1.5 * silence_ms / 1000 + 1)
 
 
 def _met(own: Settings) -> list[Node]:

@@ -64,10 +64,13 @@ def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:
                           f"({file.keys.get('totem.cluster_name', 'without a name')}). {advice}\n"
                           "If that configuration is no longer needed, stop corosync there and "
                           "delete corosync.conf.")
-    if host.pacemaker:
-        raise Failure(f"Pacemaker runs on {host.name}, and would lose corosync. First run there: "
-                      "systemctl stop pacemaker")
     return True
+
+
+def _managers_check(fresh: list[Host]) -> None:
+    if managers := pacemaker.running(fresh):
+        raise Failure(f"Pacemaker runs on {names(managers)}, and would lose corosync. Start it "
+                      "again after this command, but first run there: systemctl stop pacemaker")
 
 
 def _node_make(host: Host, number: int, addresses: dict[int, str]) -> Node:
@@ -109,6 +112,7 @@ def init(options: Options, run: Run) -> str:
         raise
     _two_nodes_check(file, options)
     fresh = [host for host in hosts if _is_fresh(host, file, GROW)]
+    _managers_check(fresh)
     keys = set(call_all([host for host in hosts if host not in fresh], "key_read", None)) - {None}
     if len(keys) > 1:
         raise Failure("The hosts have different keys. Run 'corosync-setup sync'.")
@@ -228,6 +232,7 @@ def add(options: Options, run: Run) -> str:
     files = _changed(cluster, node, True, options.two_node and not votes_later, run)
     file = next(iter(files.values()))
     fresh = [host] * _is_fresh(host, file, CATCH_UP)
+    _managers_check(fresh)
     past.check(file, [host] * (not host.pacemaker), list(files), options.force)
     keys = set(keys_read(files.values())) if file.has_key_file else set()
     if len(keys) > 1 or None in keys:
@@ -349,13 +354,14 @@ def remove(options: Options, run: Run) -> str:
         if cluster.own.has_device:
             qdevice.retire(run, leavers if file.has_device else [*leavers, *files])
         run.members_await(file, running, not is_short)
-        pacemaker.forget(run, list(files), node)
         if file.has_key_file:
             _key_change(cluster, running, run)
             run.keep()
         elif file.is_encrypted:
             say(f"Note: {node.names[0]} still knows totem.key. Change it in all files, and reload.")
         past.leave(run, last_files)
+        # A busy controller can miss each request, which must not leave the machine its key and CIB.
+        pacemaker.forget(run, list(files), node)
     except (Failure, KeyboardInterrupt) as error:
         raise Failure(f"{reason(error)}\n{node.names[0]} has left the cluster. Run the same "
                       "command again to complete the removal.") from None

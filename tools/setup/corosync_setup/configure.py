@@ -7,21 +7,19 @@ import argparse
 import ipaddress
 import re
 import secrets
-import time
 from typing import Callable, Mapping
 
 from . import Failure, network, probe
 from . import options as kinds
-from .cluster import Cluster, changes_show, equal_check, keys_read
+from .cluster import Cluster, changes_show, equal_check, keys_read, silence_await
 from .commands import KEY_BYTES, NEW_KEY
-from .host import Host, call_all
+from .host import Host
 from .options import Commands, Options
 from .picture import rules_of
 from .restart import STOP_ALL
 from .run import Run, say
 from .settings import LINKS_MAX, Node, Settings
 
-PATH_KEYS = re.compile(r"nodelist\..*\.(ring\d_addr|port)|totem\.interface\.\d+\.mcastport")
 RESERVED = {
     r"totem\.key": "A secret does not belong on a command line. Use 'corosync-setup key'.",
     r"totem\.config_version": "Each change raises it.",
@@ -87,23 +85,6 @@ def _needs_check(cluster: Cluster, file: Settings, run: Run) -> None:
                           + cluster.options.line("restart"))
 
 
-def _paths_move(cluster: Cluster, file: Settings, silence_ms: int, run: Run) -> None:
-    """Wrong paths divide the cluster, so each partition is reloaded, also on the way back."""
-    states = dict(zip(cluster.hosts, call_all(list(cluster.hosts.values()), "status")))
-    running = {number: host for number, host in cluster.hosts.items() if states[number][0]}
-    reloaded: set[int] = set()
-    for number, host in running.items():
-        if number not in reloaded:
-            run.reload(host)
-            reloaded.update(states[number][0])
-        elif not run.dry:
-            run.way_back.insert(0, (host, "reload", ()))
-    # A node that is cut off stays a member until the others have excluded it.
-    if run.step("wait until a failed path would show", list(running.values())):
-        time.sleep(1.5 * silence_ms / 1000 + 1)
-    run.members_await(file, running, any(quorate for _, quorate in states.values()))
-
-
 def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     file = files[cluster.local]
     members, quorate = cluster.partition()
@@ -119,12 +100,10 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
     present = cluster.picture()
     is_same_key = (file.key_path, file.is_encrypted) == (cluster.own.key_path,
                                                          cluster.own.is_encrypted)
-    cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY))
+    cluster.judge(present, present.loaded(rules_of(file), None if is_same_key else NEW_KEY),
+                  loads_untested=False)
     moves = network.changes_check(cluster.files.values(), file, cluster.hosts,
                                   cluster.options.force)
-    # An interrupted command may have written all files, but reloaded only some daemons.
-    moves |= all(host.text == files[host].text for host in files) and any(
-        PATH_KEYS.fullmatch(key) for each in files.values() for key in each.remarks.changes)
     keys = set(keys_read(files.values()))
     if len(keys) > 1 and not is_same_key:
         raise Failure("The nodes would have different keys. Copy the new key file to all, or "
@@ -133,7 +112,9 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
         run.key_write(files, secrets.token_hex(KEY_BYTES))
     run.texts_write({host: files[host].text for host in files})
     if moves:
-        _paths_move(cluster, file, max(present.rules.silence_ms, file.remarks.silence_ms), run)
+        running = cluster.reload(run)
+        silence_await(run, running, file, present)
+        run.members_await(file, running, quorate)
         return
     for host in asked:
         run.reload(host)
@@ -141,8 +122,12 @@ def _apply(cluster: Cluster, files: dict[Host, Settings], run: Run) -> None:
         run.members_await(file, running)
 
 
-def _connected(options: Options) -> Cluster:
+def _connected(options: Options, changes: Mapping[str, str | None] | None = None) -> Cluster:
     cluster = Cluster(options)
+    options.next_addresses = {
+        node.id: value for position, node in enumerate(cluster.own.nodes)
+        for key, value in (changes or {}).items()
+        if value and key.startswith(f"nodelist.node.{position}.ring")}
     cluster.connect()
     if cluster.local not in cluster.files:
         raise Failure("This machine has no address of the node list. Run the command on a member.")
@@ -150,7 +135,8 @@ def _connected(options: Options) -> Cluster:
 
 
 def keys_set(options: Options, run: Run) -> str:
-    cluster, changes = _connected(options), dict(options.assignments)
+    changes = dict(options.assignments)
+    cluster = _connected(options, changes)
     if "totem.cluster_name" in changes and "quorum.device.model" in cluster.own.keys:
         raise Failure("The quorum device knows the cluster by its name. Run 'corosync-setup "
                       "device remove' first, and add the device again after the restart.")
@@ -158,6 +144,9 @@ def keys_set(options: Options, run: Run) -> str:
         if value is None and not any(f"{had}.".startswith(f"{key}.") for had in cluster.own.all):
             say(f"Note: The file of this node has no {key}.")
     _apply(cluster, _files_make(cluster, lambda file: changes), run)
+    run.advice += [f"If corosync waits on {host.name} for the old address, run there: systemctl "
+                   "restart corosync" for number, host in cluster.hosts.items()
+                   if number in options.next_addresses and not host.active]
     if any(key.startswith("quorum.device.") for key in changes):
         run.advice.append("corosync-qdevice reads its keys when it starts. Run on all nodes, while "
                           "all are members: systemctl restart corosync-qdevice")

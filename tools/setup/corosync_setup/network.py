@@ -6,7 +6,7 @@ from __future__ import annotations
 import ipaddress
 import re
 import secrets
-from typing import Iterable, NamedTuple, Union
+from typing import Iterable, Mapping, NamedTuple, Union
 
 from . import Failure, probe
 from .edit import Text
@@ -17,6 +17,7 @@ from .settings import Node, Settings
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 ROUNDS = 7
 FAR_AWAY = "203.0.113.1"    # reserved for documentation, so only a default route leads there
+PATH_KEY = re.compile(r"nodelist\..*\.(?:ring(\d)_addr|port)|totem\.interface\.(\d+)\.mcastport")
 
 
 class Path(NamedTuple):
@@ -88,6 +89,8 @@ def text_for(file: Settings, host: Host, node: Node) -> str:
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
                 only: int | None = None) -> None:
     """Tests each link, or only one, in both directions between the new hosts and all others."""
+    if absent := [node.names[0] for node in settings.nodes if node.id not in hosts]:
+        say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
     own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
                             for link, name in node.addresses.items() if only in (None, link)}
            for node in settings.nodes if node.id in hosts}
@@ -125,23 +128,35 @@ def ends(file: Settings) -> dict[tuple[int, int], tuple[str, int]]:
             for node in file.nodes for link, address in node.addresses.items()}
 
 
+def unloaded(changes: Mapping[str, str]) -> list[re.Match[str]]:
+    """Returns the addresses and ports among the changes that a running daemon does not have yet.
+
+    Another node list moves the nodes to other positions, which changes no path.
+    """
+    has_other_nodes = any(re.fullmatch(r"nodelist\..*\.(nodeid|name)", key) for key in changes)
+    return [found for key, need in changes.items() if (found := PATH_KEY.fullmatch(key))
+            and need == "reload" and not (has_other_nodes and key.startswith("nodelist."))]
+
+
 def changes_check(olds: Iterable[Settings], new: Settings, hosts: dict[int, Host], force: bool
                   ) -> bool:
-    """Tests the paths that one of the old files lacks.  Returns whether they replace others."""
+    """Tests the paths that an old file or its daemon lacks.  Returns whether any may be lost."""
     wanted, changed, replaces = ends(new), set(), False
     for old in olds:
         had = ends(old)
         own = {end for end in wanted if end[0] in old.votes and had.get(end) != wanted[end]}
         changed |= own
         replaces |= bool(own & had.keys())
+        # An editor or an interrupted command may have changed the file without a reload.
+        for found in unloaded(old.remarks.changes):
+            changed |= {end for end in wanted if (found[1] or found[2]) in (None, str(end[1]))}
+            replaces = True
         if keys := [key for key, _ in old.keys.items() ^ new.keys.items() if not new.has_list
                     and re.search(r"\.(bindnetaddr|mcastaddr)$", key) and old.host is new.host]:
             say(f"Warning: The paths for {keys[0]} cannot be tested without a node list.")
             replaces = True
     if len(new.nodes) < 2:
         return False
-    if changed and (absent := [node.names[0] for node in new.nodes if node.id not in hosts]):
-        say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
     for link in sorted({link for _, link in changed}):
         say(f"Step: check that the nodes reach each other on link {link}.")
         try:

@@ -43,6 +43,7 @@ class Options(argparse.Namespace):
     host_class = Host
     force = False
     failover = False
+    next_addresses: dict[int, str] = {}     # by the id; the machine may have only that one by now
 
     def line(self, *words: str) -> str:
         """Returns another command for this user, ready for a shell."""

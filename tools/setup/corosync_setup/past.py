@@ -29,7 +29,8 @@ CIB = Path(CIB_FILE).parent
 CIB_REMEDY = (f"mv -T --backup=numbered {CIB} {CIB}.old && "
               f"install -d -o hacluster -g haclient -m 750 {CIB}")
 BY_HAND = ("systemctl disable --now pacemaker; systemctl disable --now corosync; "
-           f"mv /etc/corosync/corosync.conf /etc/corosync/corosync.conf.old; {CIB_REMEDY}")
+           "mv /etc/corosync/corosync.conf /etc/corosync/corosync.conf.old; rm -f /etc/corosync/"
+           f"authkey /etc/corosync/{NOTE_FILE} /var/lib/corosync/votequorum*; {CIB_REMEDY}")
 
 
 class Cib(NamedTuple):

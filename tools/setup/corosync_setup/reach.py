@@ -33,20 +33,26 @@ def background(work: Callable[..., T], *arguments: object) -> Future[T]:
     return future
 
 
-def _addresses(node: Node) -> list[str]:
-    return [address for name in node.addresses.values() for address in probe.resolve(name)]
+def _places(options: Options, node: Node) -> list[str]:
+    return [*node.addresses.values(), *filter(None, [options.next_addresses.get(node.id)])]
+
+
+def _addresses(options: Options, node: Node) -> list[str]:
+    return [address for name in _places(options, node) for address in probe.resolve(name)]
 
 
 def _attempt(options: Options, node: Node, name: str, asks: bool) -> Host:
     host = options.start(name, asks, node.names[0])
-    if not any(host.call("is_own", address) for address in _addresses(node)):
-        raise Failure(f"The host {name} has none of the addresses of node {node.id}.")
+    if not any(host.call("is_own", address) for address in _addresses(options, node)):
+        raise Failure(f"The host {name} has none of the addresses of node {node.id}. If one has "
+                      "changed, run 'corosync-setup set nodelist.node.N.ring0_addr=ADDRESS', where "
+                      "N counts the nodes of the list from 0.")
     return host
 
 
 def _first(options: Options, node: Node, asks: bool) -> Host:
     """Tries the name of the node, and a little later each address, because a link may be down."""
-    names = list(dict.fromkeys(node.names))
+    names = list(dict.fromkeys([*node.names, *_places(options, node)]))
     attempts: list[Future[Host]] = []
     pending: set[Future[Host]] = set()
     while names or pending:
@@ -62,7 +68,8 @@ def _first(options: Options, node: Node, asks: bool) -> Host:
 
 def _reach(options: Options, local: Host, node: Node, asks: bool) -> Host | Failure:
     try:
-        host = local if any(map(probe.is_own, _addresses(node))) else _first(options, node, asks)
+        is_here = any(map(probe.is_own, _addresses(options, node)))
+        host = local if is_here else _first(options, node, asks)
         host.name = node.names[0]
         if host is not local:
             host.begin(options.greeting)

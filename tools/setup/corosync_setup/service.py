@@ -37,7 +37,8 @@ def stop(options: Options, run: Run) -> str:
     staying = {number: host for number, host in running.items() if number not in chosen}
     if staying or not present.has_quorum:
         vacated = present.changed(chosen, manages=False)
-        cluster.judge(present, vacated, vacated.changed(chosen, is_member=False))
+        cluster.judge(present, vacated, vacated.changed(chosen, is_member=False),
+                      loads_untested=False)
     elif not options.force:
         raise Failure("This would stop the whole cluster, with all its resources. Nothing was "
                       "changed. --force does that.")
@@ -80,7 +81,7 @@ def start(options: Options, run: Run) -> str:
     joined = present.changed(chosen, is_member=True, device_votes=cluster.own.has_device)
     if not joined.has_quorum:
         joined = joined.changed(_heirs(cluster, hosts[0]) & chosen.keys(), is_able=True)
-    cluster.judge(present, joined, joined.changed(managers, manages=True))
+    cluster.judge(present, joined, joined.changed(managers, manages=True), loads_untested=False)
     starting = [host for host in hosts if not host.active]
     run.do("start corosync", starting, ("start",))
     until(pacemaker.STOP_PATIENCE_S, "corosync has not started", lambda: [

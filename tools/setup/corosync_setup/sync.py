@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from . import Failure, ids, network, pacemaker, qdevice
-from .cluster import Cluster, changes_show, keys_read, node_names
+from .cluster import Cluster, changes_show, keys_read, node_names, silence_await
 from .host import Host, Unreachable, call_all
 from .options import Commands, Options
 from .picture import rules_of
@@ -86,22 +86,14 @@ def _survey(cluster: Cluster) -> Settings:
     return source
 
 
-def _reload(cluster: Cluster, texts: dict[Host, str], run: Run) -> dict[int, Host]:
-    """Reloads each partition, and returns the hosts that run a daemon."""
-    running, reloaded = {}, set()
-    for number, host in cluster.hosts.items():
-        if members := host.call("status")[0]:
-            running[number] = host
-            if needs := pending(Settings(host, texts[host])):
-                run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
-                                  + cluster.options.line("restart", host.name))
-        else:
+def _advise(cluster: Cluster, texts: dict[Host, str], running: list[Host], run: Run) -> None:
+    for host in cluster.hosts.values():
+        if host not in running:
             run.advice.append(f"{host.name} has no daemon. Run: "
                               + cluster.options.line("start", host.name))
-        if members and number not in reloaded:
-            run.reload(host)
-            reloaded.update(members)
-    return running
+        elif needs := pending(Settings(host, texts[host])):
+            run.advice.append(f"{host.name} keeps its {', '.join(needs)} until you run: "
+                              + cluster.options.line("restart", host.name))
 
 
 def sync(options: Options, run: Run) -> str:
@@ -123,8 +115,9 @@ def sync(options: Options, run: Run) -> str:
     present = cluster.picture()
     secret = next(present.machines[n].key for n in cluster.hosts if cluster.hosts[n] is source.host)
     cluster.judge(present, present.loaded(rules_of(source), secret).changed(
-        [n for n in cluster.hosts if cluster.found[n].view().members], is_member=True))
-    network.changes_check(cluster.files.values(), source, cluster.hosts, options.force)
+        [n for n in cluster.hosts if cluster.found[n].view().members], is_member=True),
+        loads_untested=False)
+    moves = network.changes_check(cluster.files.values(), source, cluster.hosts, options.force)
     inside = [cluster.hosts.get(number) for number in cluster.partition()[0]]
     # A Pacemaker that was outside would bring the removed nodes back, and have them fenced.
     paused = [host for host in pacemaker.running(behind) if gone and host not in inside]
@@ -140,8 +133,11 @@ def sync(options: Options, run: Run) -> str:
     if not any(host in inside for host in behind):
         # A node may join at any moment now, and its old files would be of no use to it.
         run.way_back = resumption[:]
-    running = _reload(cluster, texts, run)
+    running = cluster.reload(run)
     run.way_back = resumption
+    _advise(cluster, texts, list(running.values()), run)
+    if moves:
+        silence_await(run, running, source, present)
     run.members_await(source, running, needs_quorum=False)
     qdevice.follow(run, source, hosts, running.values())
     qdevice.retire(run, [host for host in hosts if host in cluster.files
