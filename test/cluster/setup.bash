@@ -34,7 +34,7 @@ succeeds() { setup "$@" || show; }
 said() { grep -q -F -e "$1" "$work/out" || show; }
 refuses() { { ! setup "${@:2}" || show; } && said "$1"; }
 file() { echo "$work/n$1/disk/corosync/${2:-corosync.conf}"; }
-files() { (cd "$work" && md5sum n?/disk/corosync/* && echo n?/disk/"$wanted"/*); }
+files() (cd "$work" || exit; md5sum n?/disk/corosync/* 2> /dev/null; echo n?/disk/"$wanted"/*)
 remember() { before=$(files); }
 unchanged() { diff <(echo "$before") <(files); }
 key_sum() { md5sum < "$(file "$1" authkey)"; }
@@ -54,15 +54,17 @@ cluster_is()		# I...
 	done
 }
 
-# The command gets the signal at the moment when it announces the step.
+# The command gets the signal at the moment when it announces the step.  With HOLD it waits there.
 interrupt()		# SIGNAL STEP ARGUMENT...
 {
 	in_machine "${at:-1}" python3 -IB - "$@" > "$work/out" 2>&1 <<- 'END'
-		import builtins, runpy, signal, sys
+		import builtins, runpy, signal, sys, time
 		name, step, *arguments = sys.argv[1:]
 		def print(text: str, **options: object) -> None:
 		    real_print(text, **options)
 		    if text.startswith(f"Step: {step}"):
+		        if name == "HOLD":
+		            time.sleep(600)
 		        signal.raise_signal(signal.Signals["SIG" + name])
 		real_print, builtins.print = builtins.print, print
 		sys.argv[1:] = arguments
