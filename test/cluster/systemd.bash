@@ -101,7 +101,8 @@ package_make()
 	grep '^usr/bin/' "$top/debian/corosync.install" | while read -r file; do
 		ln -s "../sbin/${file##*/}" "$system/$file"
 	done
-	cp -r --no-preserve=mode "$top/tools/setup/corosync_setup" "$system/usr/share/"
+	cp -r --no-preserve=mode "${SETUP_MUTANT:-$top/tools/setup}/corosync_setup" \
+	    "$system/usr/share/"
 	# Compiled modules make the tests shorter.
 	[ ! -x /usr/bin/python3 ] || /usr/bin/python3 -m compileall -q "$system/usr/share"
 	printf '%s\n' "COROSYNC_OPTIONS=$(corosync_options)" \
