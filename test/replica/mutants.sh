@@ -83,7 +83,7 @@ mutant "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
 mutant "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
-mutant "the directory keeps the command of a recorded skip" "fork|silence|loss|record" suspect \
+mutant "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 unset REPLICA_MISTAKE
 mutant "a restore waits for all replicas" "restore" view \

@@ -252,17 +252,17 @@ suspect_require(const struct finding *finding, const char *text)
 
 	if (!has_state(finding) || finding->damaged)
 		fail("The directory is damaged or has no state, so it has no vote on a skip.");
+	if (finding->crashed != NULL && (*end != '\0' || position != core->crash.position))
+		fail("The program has crashed at position %" PRIu64 ", not at \"%s\".",
+		    core->crash.position, text);
+	if (finding->crashed != NULL)
+		return core->crash;
 	if (*end != '\0' || position <= core->log.base)
 		fail("The position must be a number above %" PRIu64 ", because the snapshot has "
 		    "the commands up to there.", core->log.base);
-	if (finding->crashed != NULL && position == core->crash.position)
-		return core->crash;
 	entry = position <= core->log.end ? log_at(&core->log, position - 1) : NULL;
 	if (entry == NULL || entry->head.len == WIRE_BARRIER)
 		fail("The directory has no command at position %" PRIu64 ".", position);
-	if (finding->crashed != NULL)
-		fail("The program has crashed at position %" PRIu64 ", not at %" PRIu64 ".",
-		    core->crash.position, position);
 	return (struct wire_suspect) { core->origin, position,
 	    suspect_sum(&entry->head, entry->data) };
 }
