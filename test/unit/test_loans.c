@@ -45,9 +45,12 @@ time_pass(unsigned int ms)
 		if (!core_job(&core, &job, now_ns))
 			continue;
 		core_job_end(&core, &job, false);
-		if (job.kind == JOB_SNAPSHOT)
-			core_snapshot_made(&core, memset(counted_alloc(STATE_BYTES),
-			    (int) core.applied, STATE_BYTES), STATE_BYTES, now_ns);
+		if (job.kind == JOB_SNAPSHOT) {
+			void *data = counted_alloc(STATE_BYTES);
+
+			memset(data, (int) core.applied, STATE_BYTES);
+			core_snapshot_made(&core, data, STATE_BYTES, now_ns);
+		}
 	}
 }
 

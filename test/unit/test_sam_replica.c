@@ -17,6 +17,7 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -26,6 +27,7 @@
 #include "test/support/libcheck.h"
 
 #define ENDING_MS	1200
+#define DIRECTORY_FD	50
 #define PATIENCE_MS	60000
 
 static volatile struct board {
@@ -230,6 +232,46 @@ START_TEST(frozen_holder_keeps_the_directory)
 }
 END_TEST
 
+/* Unlike a fault, the breakpoint is not repeated after a handler. */
+static int
+program_traps(void)
+{
+	unsigned int instance;
+
+	if (sam_initialize(0, SAM_RECOVERY_POLICY_RESTART) != CS_OK
+	    || sam_register(&instance) != CS_OK || sam_start() != CS_OK)
+		return 92;
+	if (instance > 1)
+		return sam_stop() == CS_OK ? 0 : 93;
+	(void) dup2(open(".", O_RDONLY | O_DIRECTORY), DIRECTORY_FD);
+	board->holder = getpid();
+	for (int i = 0; i < PATIENCE_MS && !board->may_crash; i++)
+		pause_ms(1);
+#ifdef __x86_64__
+	__asm__ volatile ("int3");
+#else
+	(void) raise(SIGTRAP);
+#endif
+	return ++board->calls;
+}
+
+/* Other threads could create files through a descriptor that leads to some directory. */
+START_TEST(crashed_instance_can_do_nothing)
+{
+	const pid_t pid = program_start(program_traps);
+	struct stat status;
+	char path[64];
+
+	if (holder_crash()) {
+		(void) snprintf(path, sizeof path, "/proc/%d/fd/%d", board->holder, DIRECTORY_FD);
+		ck_assert(stat(path, &status) != 0 || !S_ISDIR(status.st_mode));
+		holder_release();
+	}
+	ck_assert_int_eq(program_wait(pid), 0);
+	ck_assert_int_eq(board->calls, 0);
+}
+END_TEST
+
 /* --- the callback of SAM --- */
 
 static int
@@ -296,6 +338,7 @@ main(void)
 	tcase_add_test(lock, next_instance_follows_the_end);
 	tcase_add_test(lock, start_waits_for_an_ending_holder);
 	tcase_add_test(lock, frozen_holder_keeps_the_directory);
+	tcase_add_test(lock, crashed_instance_can_do_nothing);
 	suite_add_tcase(suite, lock);
 	tcase_add_checked_fixture(signals, setup, teardown);
 	tcase_set_timeout(signals, 90);
