@@ -185,6 +185,17 @@ newcomer(struct process *p)
 static void
 deployed(struct process *p)
 {
+	const bool is_applied = run.bad_places[0] != 0
+	    && run.bad_places[0] <= episode.acknowledged.place;
+
+	/* Only their directories then know of the command.  A mix of mistakes seldom gets there. */
+	if (only != NULL && run.durable && is_applied && below(2) == 0) {
+		EACH(q) {
+			q->knows_bad = false;
+			program_end(q, "All programs are rolled back at once.");
+		}
+		return;
+	}
 	if (run.bad_places[0] < episode.acknowledged.place && !episode.has_skipped)
 		run.bad_places[0] = episode.acknowledged.place + 1 + below(8);
 	if (p->on_disk || process_may_end(p)) {
