@@ -148,8 +148,11 @@ groups_are_up()		# GROUPS SIZE
 
 groups_end()
 {
+	local pid
 	kill -KILL "${worker_pid[@]}"
-	workers_end "${!worker_pid[@]}"
+	for pid in "${worker_pid[@]}"; do
+		until_true 10 process_gone "$pid"
+	done
 	worker_pid=()
 	rm "$work"/w[0-9]*
 }
