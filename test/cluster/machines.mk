@@ -24,3 +24,8 @@ test_cluster_told_LDADD = libquorum.la libvotequorum.la -lpthread
 check_LTLIBRARIES += test/cluster/netlink_done.la
 test_cluster_netlink_done_la_SOURCES = test/cluster/netlink_done.c
 test_cluster_netlink_done_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere
+
+EXTRA_DIST += test/cluster/advice.test
+check_LTLIBRARIES += test/cluster/file_disk.la
+test_cluster_file_disk_la_SOURCES = test/cluster/file_disk.c
+test_cluster_file_disk_la_LDFLAGS = -module -avoid-version -shared -rpath /nowhere

@@ -37,12 +37,13 @@ resource_agent()
 {
 	cat << END
 #!/bin/sh
-# Runs wherever /run/place exists.
+# Runs wherever /run/place exists.  Its stop hangs while /run/stuck exists.
 event() { echo "\$($fault now) \$(uname -n) \$1" >> $work/events; }
 case \$1 in
 start)
 	[ -e /run/place ] || { touch /run/place && event start; } ;;
 stop)
+	while [ -e /run/stuck ]; do sleep 1; done
 	[ ! -e /run/place ] || { rm /run/place && event stop; } ;;
 monitor)
 	[ -e /run/place ] || exit 7 ;;

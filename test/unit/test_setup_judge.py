@@ -5,6 +5,7 @@
 
 Run it in the build tree, because the daemon reads the files.
 """
+import ast
 import itertools
 import os
 import random
@@ -119,6 +120,34 @@ class Faults(unittest.TestCase):
             self.assertEqual(left, [])
             self.assertLessEqual(2000 * watchdog_s, facts.wait_ms)
             self.assertLessEqual(facts.wait_ms, facts.limit_ms)
+
+    def test_each_danger_about_fencing_has_a_scene(self):
+        """advice.test follows the remedies.  Two dangers have none, and one needs Proxmox."""
+        top, kinds = Path(__file__).resolve().parents[2], set()
+        for path in top.glob("tools/setup/corosync_setup/*.py"):
+            for call in ast.walk(ast.parse(path.read_text())):
+                is_danger = isinstance(call, ast.Call) and ast.unparse(call.func) == "Danger"
+                if is_danger and re.search("fenc|stonith|sbd|watchdog|twice|lock",
+                                           ast.unparse(call)):
+                    kinds.add(re.sub(r"^f?'|( \{machine.name\})?'$", "", ast.unparse(call.args[0])))
+        worst = cluster(Rules({1: 1}, silence_ms=9000, has_usual_times=False, has_witness=True),
+                        patience_ms=20000).changed([1], disk_s=(5, 5))
+        kinds = kinds - {"sbd disk and {kind}"} | {
+            each.kind for each in dangers(worst) if each.kind.startswith("sbd")}
+        rows = re.findall(r"^\w+\t\d (.*?):", (top / "test/cluster/advice.test").read_text(), re.M)
+        self.assertEqual(kinds, {*rows, "sbd alone", "sbd disk unknown", "proxmox and witness"})
+
+    def test_pacemaker_waits_longer_before_the_watchdog_grows(self):
+        """Pacemaker ends, and sbd resets the node, if the wait is shorter than the watchdog."""
+        [danger] = dangers(cluster(Rules({1: 1}, silence_ms=40000), 5, wait_ms=10000))
+        self.assertRegex(danger.text, "SBD_WATCHDOG_TIMEOUT=43 .* stonith-timeout --update 104s && "
+                         ".* stonith-watchdog-timeout --update 86s && corosync-setup restart$")
+
+    def test_msgwait_must_fit_stonith_timeout(self):
+        for limit_ms, expected in (0, ["disk fence timeout"]), (144000, []):
+            picture = cluster(Rules({1: 1}), fences=True, limit_ms=limit_ms)
+            found = dangers(picture.changed([1], disk_s=(60, 120)))
+            self.assertEqual([danger.kind for danger in found], expected)
 
     def test_a_node_must_be_off_when_msgwait_ends(self):
         def kinds(disk, make=rules_of, **keys):

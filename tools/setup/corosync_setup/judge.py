@@ -17,6 +17,7 @@ DEVICE_TIMEOUT_MIN_MS = 1250    # corosync-qnetd refuses more frequent heartbeat
 PROXMOX_MS_MAX = 40000          # after a longer time, a node that is cut off can outlive its lock
 FENCE_LIMIT_MS = 60000          # the default of stonith-timeout
 SBD_LOOK_MS = 1000              # sbd learns so late that quorum has ended
+ROOM_S = 3                      # advice keeps this distance from a limit, and from a time of 0
 
 
 @dataclass(frozen=True)
@@ -208,45 +209,69 @@ def _option_line(picture: Picture, name: str, seconds: int) -> str:
     return f"crm_attribute --name {name} --update {seconds}s"
 
 
+def _limit_lines(picture: Picture, fence_s: int) -> list[str]:
+    """Before 2.1.8, Pacemaker gives even a watchdog's fence up after 1.2 times this limit."""
+    return [_option_line(picture, "stonith-timeout", math.ceil(1.2 * fence_s))] * (
+        1000 * fence_s > (picture.limit_ms or FENCE_LIMIT_MS))
+
+
+def _wait_lines(picture: Picture, watchdog_s: int) -> tuple[list[str], list[str]]:
+    """Returns the commands for the limit and the wait.  A negative wait is twice the watchdog."""
+    wait_s = picture.wait_ms / 1000 if picture.wait_ms >= 0 else 2 * watchdog_s
+    safe_s = max(2 * watchdog_s, watchdog_s + 5) + math.ceil(picture.rules.witness_ms / 1000)
+    is_short = 0 < wait_s < safe_s
+    return (_limit_lines(picture, safe_s if is_short else math.ceil(wait_s)),
+            [_option_line(picture, "stonith-watchdog-timeout", safe_s)] * is_short)
+
+
+def _longer_watchdog(picture: Picture) -> str:
+    """Pacemaker's times come first, because it ends when it would wait less than the watchdog."""
+    rules = picture.rules
+    needed_s = max(math.ceil(rules.doubt_ms / 1000) + ROOM_S, picture.watchdogs_s[-1],
+                   math.ceil(rules.sync_timeout_ms / 1000) * bool(rules.device))
+    limit, wait = _wait_lines(picture, needed_s)
+    return (f"Write SBD_WATCHDOG_TIMEOUT={needed_s} into sbd's file on each node, and run: "
+            + " && ".join([*limit, *wait, "corosync-setup restart"]))
+
+
+def _shorter_or(key: str, most_ms: int, other: str) -> str:
+    """Offers to shorten a time if enough of it would remain, and the other remedy."""
+    ms = most_ms - 1000 * ROOM_S
+    return (f"Run 'corosync-setup set {key}={ms}'. Or {other[0].lower()}{other[1:]}"
+            if key and ms >= 1000 * ROOM_S else other)
+
+
 def _of_sbd(picture: Picture) -> Iterator[Danger]:
-    rules, least_s, most_s = picture.rules, picture.watchdogs_s[0], picture.watchdogs_s[-1]
+    rules, least_s, longer = picture.rules, picture.watchdogs_s[0], _longer_watchdog(picture)
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
         times = device_times_ms(least_s)
         yield Danger("sbd and device", "sbd resets all nodes, because the device's sync_timeout "
                      f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. " + (
-                         "Run: corosync-setup set quorum.device.timeout={} "
-                         "quorum.device.sync_timeout={}".format(*times) if times else
-                         "Raise that time."))
+                         "Run 'corosync-setup set quorum.device.timeout={} quorum.device."
+                         "sync_timeout={}', and restart corosync-qdevice on each node."
+                         .format(*times) if times else longer))
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
-                     "as the other one stops. Use a quorum device, or give sbd a disk.")
+                     "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
+                     "'corosync-setup witness PATH'.")
     if "two_node" in rules.options and len(picture.members) == 1:
         yield Danger("sbd alone", "sbd resets the node that is left alone with two_node.")
+    remedy = _shorter_or("totem.silence_timeout", 1000 * least_s - rules.witness_ms, longer)
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
                      f"SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may reset healthy nodes "
-                     "meanwhile. Raise that time, or set a shorter totem.silence_timeout.",
-                     least_s == SBD_USUAL_S and rules.has_usual_times)
+                     f"meanwhile. {remedy}", least_s == SBD_USUAL_S and rules.has_usual_times)
     if rules.has_witness and rules.doubt_ms >= 1000 * least_s:
         yield Danger("sbd and witness", "The tolerated silence and witness_timeout add up to "
                      f"{rules.doubt_ms} ms, but SBD_WATCHDOG_TIMEOUT is {least_s} s, so sbd may "
-                     "reset the half that would go on. Raise that time, or shorten the others.")
-    # A negative time means twice that of the watchdog.
-    wait_ms = picture.wait_ms if picture.wait_ms >= 0 else 2000 * most_s
-    safe_s = max(2 * most_s, most_s + 5) + math.ceil(rules.witness_ms / 1000)
-    is_short = 0 < wait_ms < 1000 * safe_s
-    # Before 2.1.8, Pacemaker gives a fence up after 1.2 times stonith-timeout, also while it waits.
-    wait_s = safe_s if is_short else math.ceil(wait_ms / 1000)
-    longer = [_option_line(picture, "stonith-timeout", math.ceil(1.2 * wait_s))] * (
-        1000 * wait_s > (picture.limit_ms or FENCE_LIMIT_MS))
-    if is_short:
+                     f"reset the half that would go on. {remedy}")
+    limit, wait = _wait_lines(picture, picture.watchdogs_s[-1])
+    if wait:
         yield Danger("watchdog fence", "A resource can run twice, because Pacemaker does not wait "
-                     "until sbd has reset a node. Run: " + " && ".join(
-                         [*longer, _option_line(picture, "stonith-watchdog-timeout", safe_s)]))
-    elif longer:
+                     "until sbd has reset a node. Run: " + " && ".join([*limit, *wait]))
+    elif limit:
         yield Danger("fence timeout", "Pacemaker before 2.1.8 may give each fence up, because it "
-                     f"waits {wait_s} s for sbd, which is longer than stonith-timeout. Run: "
-                     + longer[0], True)
+                     f"waits longer for sbd than stonith-timeout. Run: {limit[0]}", True)
 
 
 def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
@@ -267,17 +292,24 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     # No msgwait covers each such second fault, so only a chosen silence must leave room for one.
     silence_ms = 0 if rules.has_usual_times else rules.silence_ms
     patience_ms = picture.patience_ms if picture.patience_ms > rules.silence_ms else 0
-    for kind, cause, ms in (
-            ("watchdog", "the watchdog of sbd", SBD_LOOK_MS),
-            ("witness", "witness_timeout", rules.has_witness * (rules.witness_ms + SBD_LOOK_MS)),
-            ("silence", "the tolerated silence", silence_ms),
-            ("patience", "the long silence of patience", patience_ms)):
-        safe_s = watchdog_s + math.ceil(ms / 1000)
-        if ms > 0 and msgwait_s < safe_s:
-            yield Danger(f"sbd disk and {kind}", "A resource can run twice, because a node that "
-                         f"loses the network and sbd's disk outlives msgwait of {msgwait_s} s. "
-                         f"Shorten {cause}, or give the disk a msgwait of {safe_s} s.",
-                         kind == "patience")
+    spare_ms = 1000 * (msgwait_s - watchdog_s)
+    for kind, cause, ms, key, most_ms in (
+            ("watchdog", "the watchdog of sbd", SBD_LOOK_MS, "", 0),
+            ("witness", "witness_timeout", rules.has_witness * (rules.witness_ms + SBD_LOOK_MS),
+             "quorum.witness_timeout", spare_ms - SBD_LOOK_MS),
+            ("silence", "the tolerated silence", silence_ms, "totem.silence_timeout", spare_ms),
+            ("patience", "the long silence of patience", patience_ms, "", 0)):
+        if ms > max(0, spare_ms):
+            safe_s = max(2 * watchdog_s, watchdog_s + math.ceil(ms / 1000) + ROOM_S)
+            limit = _limit_lines(picture, safe_s + ROOM_S)
+            longer = f"Give the disk a msgwait of {safe_s} s" + (
+                f", and run: {limit[0]}" if limit else ".")
+            yield Danger(f"sbd disk and {kind}", f"A resource can run twice, because with {cause} "
+                         "a node that loses the network and sbd's disk outlives msgwait of "
+                         f"{msgwait_s} s. " + _shorter_or(key, most_ms, longer), kind == "patience")
+    if picture.fences and (limit := _limit_lines(picture, msgwait_s + ROOM_S)):
+        yield Danger("disk fence timeout", "Pacemaker may give each fence up, because msgwait of "
+                     f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}", True)
 
 
 def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
