@@ -46,6 +46,8 @@ static size_t ordered_count;
 
 /* The histories that a mistake has brought into the cluster. */
 static struct set imported;
+/* The histories that an order has declared lost, while a quorum of their voters ran elsewhere. */
+static struct set left_out;
 
 /* --- causes -------------------------------------------------------------------------------- */
 
@@ -113,6 +115,25 @@ round_observe(const struct process *p)
 	}
 }
 
+/* Voters that have closed give up their votes, so the quorum can be a single replica. */
+static void
+left_out_note(const struct process *orderer)
+{
+	EACH(p) {
+		struct voters *voters = &p->core.electorate.set[NEW];
+		uint32_t count = 0;
+
+		if (!p->alive || p->core.origin == 0 || p->core.origin == orderer->core.origin)
+			continue;
+		EACH(q)
+			count += q->alive && q->ring != orderer->ring
+			    && q->core.origin == p->core.origin
+			    && voters_find(voters, q->core.settings.id) != NULL;
+		if (2 * count > voters->count)
+			set_add(&left_out, p->core.origin);
+	}
+}
+
 void
 losses_observe(const struct process *p)
 {
@@ -126,8 +147,10 @@ losses_observe(const struct process *p)
 	if (core->round.open)
 		round_observe(p);
 	order = order_find(core->origin);
-	if (order != NULL && !p->alone)
-		order->has_begun = true;
+	if (order == NULL || p->alone || order->has_begun)
+		return;
+	order->has_begun = true;
+	left_out_note(p);
 }
 
 /* --- exemptions ---------------------------------------------------------------------------- */
@@ -170,6 +193,9 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 	/* A history from elsewhere can admit the empty replicas, and then has the majority. */
 	if (is_imported && is_majority(foreign_count))
 		return EXCUSED("a majority is empty, or has brought another history");
+	/* So can the last voters of a history that an order has left out. */
+	if (set_has(&left_out, heir->origin) && is_majority(foreign_count))
+		return EXCUSED("an order has left out the last voters, and a majority is empty");
 	return false;
 }
 
@@ -325,7 +351,7 @@ losses_episode_begin(const struct process *p)
 
 	if (run.failure == NULL)
 		ledger_add(&p->core, &agreed);
-	census_count = ordered_count = imported.count = 0;
+	census_count = ordered_count = imported.count = left_out.count = 0;
 }
 
 const char *
@@ -344,6 +370,7 @@ losses_history_check(void)
 void
 losses_reset(void)
 {
-	ledger_count = refusal_count = census_count = ordered_count = imported.count = 0;
+	ledger_count = refusal_count = census_count = 0;
+	ordered_count = imported.count = left_out.count = 0;
 	newest = (struct acknowledgement) { 0 };
 }
