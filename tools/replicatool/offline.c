@@ -135,8 +135,7 @@ finding_show(const struct finding *finding)
 	    core->start == REPLICA_START_LOST ? ", which began empty with the state LOST" : "",
 	    core->log.base, core->restore.total, core->commit, core->log.end);
 	if (finding->crashed != NULL)
-		printf("Crashed:   at position %" PRIu64 "\n",
-		    core->crash.position);
+		printf("Crashed:   at position %" PRIu64 "\n", core->crash.position);
 	if (suspect_is_logged(core, &core->recorded))
 		printf("Skip:      recorded for position %" PRIu64 "\n", core->recorded.position);
 }
@@ -235,7 +234,8 @@ crashed_run(char **paths)
 	char node[NUMBER_BYTES];
 
 	if (finding->crashed == NULL)
-		fail("No command has crashed the program of %s. A kill does not count.", paths[0]);
+		fail("No command has crashed the program of %s. A kill or an exit does not count. "
+		    "If apply() has failed, start the programs, and give their name.", paths[0]);
 	(void) snprintf(node, sizeof node, "%" PRIu64, finding->store.nodeid);
 	failure_show(finding->core.crash.position, node,
 	    (struct iovec) { finding->crashed->data, (size_t) finding->crashed->head.len });
@@ -253,8 +253,8 @@ suspect_require(const struct finding *finding, const char *text)
 	if (!has_state(finding) || finding->damaged)
 		fail("The directory is damaged or has no state, so it has no vote on a skip.");
 	if (finding->crashed != NULL && (*end != '\0' || position != core->crash.position))
-		fail("The program has crashed at position %" PRIu64 ", not at \"%s\".",
-		    core->crash.position, text);
+		fail("The program has crashed at position %" PRIu64 ", not at \"%s\". Record one "
+		    "skip for each start, on a majority.", core->crash.position, text);
 	if (finding->crashed != NULL)
 		return core->crash;
 	if (*end != '\0' || position <= core->log.base)
@@ -262,7 +262,8 @@ suspect_require(const struct finding *finding, const char *text)
 		    "the commands up to there.", core->log.base);
 	entry = position <= core->log.end ? log_at(&core->log, position - 1) : NULL;
 	if (entry == NULL || entry->head.len == WIRE_BARRIER)
-		fail("The directory has no command at position %" PRIu64 ".", position);
+		fail("The directory has no command at position %" PRIu64 ". It has not arrived, "
+		    "or is skipped already.", position);
 	return (struct wire_suspect) { core->origin, position,
 	    suspect_sum(&entry->head, entry->data) };
 }
