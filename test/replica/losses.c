@@ -26,6 +26,7 @@ static size_t ledger_count, refusal_count;
 static struct census {
 	uint64_t at_ns;
 	uint32_t count;
+	bool is_marked;			/* a daemon has noted that there was a state */
 	struct holding {
 		struct object state;
 		uint64_t origin;
@@ -62,6 +63,8 @@ losses_start(const struct process *p)
 		set_add(&imported, p->core.origin);
 	episode.replaced &= ~(1u << p->node);
 	*census = (struct census) { .at_ns = run.now_ns };
+	EACH(q)
+		census->is_marked |= q->is_marked;
 	EACH(q)
 		if (q->alive)
 			census->holding[census->count++] = (struct holding) { log_state(q),
@@ -190,6 +193,8 @@ census_explains(const struct census *census, const struct acknowledgement *lost,
 	/* No replica has a state, and the programs have not asked to wait for their directories. */
 	if (empty_count == run.count && !run.waits_if_lost)
 		return EXCUSED("all replicas have started empty");
+	if (empty_count == run.count && !census->is_marked)
+		return EXCUSED("all machines have been installed anew");
 	/* A history from elsewhere can admit the empty replicas, and then has the majority. */
 	if (is_imported && is_majority(foreign_count))
 		return EXCUSED("a majority is empty, or has brought another history");
