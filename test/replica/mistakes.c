@@ -491,8 +491,13 @@ group_repair(void)
 			program_end(q, "The program is upgraded.");
 			busy = q->knows_bad = true;
 		}
-	if (!busy && !restart_order(p, false, true))
-		(void) restart_order(p, true, true);
+	if (busy || restart_order(p, false, true))
+		return;
+	/* The advice is to choose a node that has a history. */
+	EACH(q)
+		if (p->core.origin == 0 && q->alive)
+			p = q;
+	(void) restart_order(p, true, true);
 }
 
 static bool
