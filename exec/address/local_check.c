@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include <corosync/util/clock.h>
-#include "exec/base/assert.h"
 #include "exec/address/local.h"
 #include "exec/address/local_check.h"
 #include "exec/address/local_self.h"

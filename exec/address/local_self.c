@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "exec/address/local_self.h"
-#include "exec/address/local_why.h"
 #include "exec/os/state_file.h"
 
 #define NOBODY		SIZE_MAX

@@ -21,16 +21,6 @@ witness_id_make(uint64_t random, const uint32_t *node_ids, size_t count)
 	return (random & ~WITNESS_ID_NODES) | (hash % WITNESS_ID_NODES + 1);
 }
 
-static uint64_t
-sum_of(const uint8_t *data)
-{
-	uint64_t hash = HASH_START;
-
-	for (size_t i = 0; i < SUMMED_BYTES; i++)
-		hash = hash_add(hash, data[i]);
-	return hash;
-}
-
 static struct buf_writer
 block_begin(uint8_t *data, uint64_t id, uint32_t block)
 {
@@ -48,7 +38,7 @@ block_end(uint8_t *data)
 {
 	struct buf_writer out = buf_writer(data + SUMMED_BYTES, sizeof(uint64_t));
 
-	buf_put_u64(&out, sum_of(data));
+	buf_put_u64(&out, hash_bytes(data, SUMMED_BYTES));
 }
 
 static bool
@@ -60,7 +50,8 @@ block_open(const uint8_t *data, uint32_t block, struct buf_reader *ret_in, uint6
 	*ret_in = buf_reader(data, SUMMED_BYTES);
 	has_magic = buf_get_u64(ret_in) == MAGIC;
 	*ret_id = buf_get_u64(ret_in);
-	return has_magic && buf_get_u32(ret_in) == block && buf_get_u64(&sum) == sum_of(data);
+	return has_magic && buf_get_u32(ret_in) == block
+	    && buf_get_u64(&sum) == hash_bytes(data, SUMMED_BYTES);
 }
 
 void

@@ -11,7 +11,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "exec/base/assert.h"
 #include "exec/config/value.h"
 
 struct target {

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include <corosync/ipc/memory.h>
-#include "exec/ipc/closer.h"
 #include "exec/ipc/internal.h"
 #include "exec/ipc/rights.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <stdio.h>
 #include <syslog.h>
 
 #include <corosync/util/clock.h>

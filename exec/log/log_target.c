@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
-#include "exec/base/assert.h"
 #include "exec/log/log.h"
 #include "exec/log/log_target.h"
 #include "exec/os/thread.h"

@@ -9,7 +9,6 @@
 #include "exec/net/net_internal.h"
 
 #include <errno.h>
-#include <time.h>
 #include <linux/errqueue.h>	/* needs struct timespec */
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>

@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/timerfd.h>
 
 #define LOOK_NS		(5 * MS_NS)

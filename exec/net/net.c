@@ -230,9 +230,7 @@ net_send_again(struct net *net, const uint32_t *node_ids, size_t count, const ui
     size_t len)
 {
 	net->batch.alone = true;
-	data = seal_frame(net, data, &len);
-	if (data != NULL)
-		net->transport->send(net, node_ids, count, data, len);
+	net_send(net, node_ids, count, data, len);
 	net->batch.alone = false;
 }
 

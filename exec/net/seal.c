@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 int
 seal_init(struct net *net, const struct net_config *config)

@@ -10,7 +10,6 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/udp.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 int

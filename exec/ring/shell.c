@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/timerfd.h>
 #include <syslog.h>
 #include <time.h>

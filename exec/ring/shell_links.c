@@ -5,7 +5,6 @@
  * while a datagram of that link is being handled, so it is made at the end of the turn.  Frames to
  * an old address are lost, and are repeated to the new one.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <syslog.h>

@@ -131,15 +131,6 @@ shell_lists_other_link(struct shell *shell, struct shell_listed *sender)
 
 /* --- looks at the node list --- */
 
-static bool
-is_in(const struct totem_configuration *config, uint32_t node_id)
-{
-	for (size_t i = 0; i < config->member_count; i++)
-		if (config->members[i].node_id == node_id)
-			return true;
-	return false;
-}
-
 void
 shell_lists_configuration(struct shell *shell, const struct totem_configuration *config)
 {
@@ -148,9 +139,9 @@ shell_lists_configuration(struct shell *shell, const struct totem_configuration 
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		struct shell_listed *one = &shell->listed[i];
 
-		if (one->member || is_in(config, one->node_id))
+		if (one->member || shell_has_member(config, one->node_id))
 			one->proven = one->links;
-		one->member = is_in(config, one->node_id);
+		one->member = shell_has_member(config, one->node_id);
 		if (!one->member)
 			continue;
 		shell->listed_heard = true;

@@ -6,7 +6,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include <syslog.h>
 
 #include "exec/ring/shell_internal.h"

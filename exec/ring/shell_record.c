@@ -4,8 +4,6 @@
  * Records what the ring does, for the flight recorder and the statistics.  This may take only a few
  * nanoseconds for each message, so messages are counted, and a record is written for each frame.
  */
-#include <string.h>
-
 #include "exec/log/pause_watch.h"
 #include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"

@@ -5,7 +5,6 @@
  * nodes cannot read each other's frames, so each logs what it sees.  Anybody can send such frames,
  * because they are not authenticated.  So there are few lines.
  */
-#include <inttypes.h>
 #include <syslog.h>
 
 #include "exec/ring/shell_internal.h"

@@ -141,15 +141,6 @@ shell_silences_given_up(struct shell_silences *s, uint32_t node_id, uint64_t now
 	enter(s, SILENCE_EXCLUDED, (struct silence) { .node_id = node_id }, length_ns, 0);
 }
 
-static bool
-has_member(const struct totem_configuration *config, uint32_t node_id)
-{
-	for (size_t i = 0; i < config->member_count; i++)
-		if (config->members[i].node_id == node_id)
-			return true;
-	return false;
-}
-
 static void
 member_note(struct shell_silences *s, const struct totem_member *member, uint64_t now_ns)
 {
@@ -176,7 +167,7 @@ shell_silences_configuration(struct shell_silences *s, const struct totem_config
 		return;
 	}
 	for (struct shell_silent *each = s->node; each < s->node + TOTEM_NODES_MAX; each++)
-		each->member = each->node_id != 0 && has_member(config, each->node_id);
+		each->member = each->node_id != 0 && shell_has_member(config, each->node_id);
 	for (size_t i = 0; i < config->member_count; i++)
 		if (config->members[i].node_id != s->own_id)
 			member_note(s, &config->members[i], now_ns);

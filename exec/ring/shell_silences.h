@@ -50,4 +50,13 @@ void shell_silences_paused(struct shell_silences *s, uint64_t length_ns, uint64_
 void shell_silences_look(struct shell_silences *s, bool flows, uint64_t now_ns);
 /* The daemon ends, so nothing waits any longer. */
 void shell_silences_end(struct shell_silences *s, uint64_t now_ns);
+
+static inline bool
+shell_has_member(const struct totem_configuration *config, uint32_t node_id)
+{
+	for (size_t i = 0; i < config->member_count; i++)
+		if (config->members[i].node_id == node_id)
+			return true;
+	return false;
+}
 #endif

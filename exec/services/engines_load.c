@@ -13,7 +13,6 @@
 
 #include <corosync/ipc/link.h>
 
-#include "exec/base/assert.h"
 #include "exec/services/engines_internal.h"
 #include "exec/stats/stats.h"
 

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "exec/base/assert.h"
 #include "exec/base/buf.h"
 #include "exec/config/config.h"
 #include "exec/config/schema.h"

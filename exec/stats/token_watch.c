@@ -7,7 +7,8 @@
 #include "exec/log/log.h"
 #include "exec/stats/token_watch.h"
 
-uint64_t
+/* Returns how late the token is, or 0 when that need not be reported. */
+static uint64_t
 token_watch_late_ns(struct token_watch *watch, uint64_t now_ns)
 {
 	uint64_t last_ns = totem_stats(watch->totem)->token_last_ns;

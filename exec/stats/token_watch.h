@@ -23,8 +23,6 @@ struct token_watch {
 	uint64_t work_ns, waiting_bytes;
 };
 
-/* Returns how late the token is, or 0 when that need not be reported. */
-uint64_t token_watch_late_ns(struct token_watch *watch, uint64_t now_ns);
 /* Call it whenever the main loop has run and handled all input.  Heartbeats make that happen often
  * enough. */
 void token_watch_look(struct token_watch *watch, uint64_t now_ns);

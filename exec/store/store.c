@@ -55,7 +55,7 @@ begins(const char *key, const char *prefix)
 
 /* ---- values ---- */
 
-struct kv_value *
+static struct kv_value *
 kv_value_use(struct kv_value *value)
 {
 	if (value != NULL)

@@ -50,7 +50,6 @@ struct kv_tracks {
 };
 
 /* store.c */
-struct kv_value *kv_value_use(struct kv_value *value);	/* accepts NULL */
 void kv_value_release(struct kv_value *value);			/* accepts NULL */
 
 /* store_track.c */

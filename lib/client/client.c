@@ -5,7 +5,6 @@
  * daemon.  <corosync/ipc/link.h> and <corosync/ipc/ring.h> describe the shared memory.
  */
 #include "config.h"
-#include <limits.h>
 #include <linux/futex.h>
 #include <poll.h>
 #include <pthread.h>

@@ -8,7 +8,6 @@
 #include "config.h"
 #include <poll.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 

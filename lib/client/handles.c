@@ -6,7 +6,6 @@
  * instructions only, and during fork(), so that the child finds consistent tables.
  */
 #include "config.h"
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -44,10 +44,10 @@ call(const struct cmap_calls *calls, uint32_t function, struct cmap_wire_ask ask
 
 /* Makes a call whose reply is only an error code. */
 static cs_error_t
-call_short(const struct cmap_calls *calls, uint32_t function, uint32_t argument, const char *key,
-    const void *rest, size_t rest_len)
+call_short(const struct cmap_calls *calls, uint32_t function, uint32_t argument, uint32_t offset,
+    const char *key, const void *rest, size_t rest_len)
 {
-	const struct cmap_wire_ask ask = { .argument = argument };
+	const struct cmap_wire_ask ask = { .argument = argument, .offset = offset };
 	struct cmap_wire_reply reply;
 	size_t len;
 
@@ -131,51 +131,36 @@ cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_valu
 }
 
 cs_error_t
-cmap_call_set(const struct cmap_calls *calls, const char *key, const void *value, size_t len,
-    uint32_t type)
-{
-	return cmap_call_set_in(calls, key, /* prefix_len= */ 0, value, len, type);
-}
-
-cs_error_t
-cmap_call_set_in(const struct cmap_calls *calls, const char *key, size_t prefix_len,
+cmap_call_set(const struct cmap_calls *calls, const char *key, size_t prefix_len,
     const void *value, size_t len, uint32_t type)
 {
-	const struct cmap_wire_ask ask = { .argument = type, .offset = (uint32_t) prefix_len };
-	struct cmap_wire_reply reply;
-	size_t reply_len;
-
 	if (len > CMAP_WIRE_VALUE_MAX)
 		return CS_ERR_INVALID_PARAM;
-	return call(calls, CMAP_CALL_SET, ask, key, value, len, &reply, sizeof reply, &reply_len);
+	return call_short(calls, CMAP_CALL_SET, type, (uint32_t) prefix_len, key, value, len);
 }
 
 cs_error_t
 cmap_call_delete(const struct cmap_calls *calls, const char *key)
 {
-	return call_short(calls, CMAP_CALL_DELETE, 0, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_DELETE, 0, 0, key, NULL, 0);
 }
 
 cs_error_t
 cmap_call_delete_all(const struct cmap_calls *calls, const char *prefix)
 {
-	return call_short(calls, CMAP_CALL_DELETE_ALL, 0, prefix, NULL, 0);
+	return call_short(calls, CMAP_CALL_DELETE_ALL, 0, 0, prefix, NULL, 0);
 }
 
 cs_error_t
 cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_len)
 {
-	return call_short(calls, CMAP_CALL_CREATE, (uint32_t) prefix_len, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_CREATE, (uint32_t) prefix_len, 0, key, NULL, 0);
 }
 
 cs_error_t
 cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term, bool untyped_too)
 {
-	const struct cmap_wire_ask ask = { .argument = (uint32_t) term, .offset = untyped_too };
-	struct cmap_wire_reply reply;
-	size_t len;
-
-	return call(calls, CMAP_CALL_ADD, ask, key, NULL, 0, &reply, sizeof reply, &len);
+	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, untyped_too, key, NULL, 0);
 }
 
 cs_error_t
@@ -200,7 +185,7 @@ cmap_call_track(const struct cmap_calls *calls, const char *key, uint32_t events
 cs_error_t
 cmap_call_untrack(const struct cmap_calls *calls, uint64_t id)
 {
-	return call_short(calls, CMAP_CALL_UNTRACK, 0, "", &id, sizeof id);
+	return call_short(calls, CMAP_CALL_UNTRACK, 0, 0, "", &id, sizeof id);
 }
 
 /* --- iteration --- */

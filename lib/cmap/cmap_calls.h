@@ -20,11 +20,9 @@ cs_error_t cmap_call_get(const struct cmap_calls *calls, const char *key, void *
 /* Reads a value of any size, and appends a zero byte.  The caller frees `*ret_value`. */
 cs_error_t cmap_call_fetch(const struct cmap_calls *calls, const char *key, char **ret_value,
     size_t *ret_len, uint32_t *ret_type);
-cs_error_t cmap_call_set(const struct cmap_calls *calls, const char *key, const void *value,
-    size_t len, uint32_t type);
 /* Sets the key only if there are keys that begin with its first `prefix_len` characters; otherwise
- * CS_ERR_NOT_EXIST.  An older daemon always sets it. */
-cs_error_t cmap_call_set_in(const struct cmap_calls *calls, const char *key, size_t prefix_len,
+ * CS_ERR_NOT_EXIST.  With 0, and in an older daemon, it is always set. */
+cs_error_t cmap_call_set(const struct cmap_calls *calls, const char *key, size_t prefix_len,
     const void *value, size_t len, uint32_t type);
 cs_error_t cmap_call_delete(const struct cmap_calls *calls, const char *key);
 /* Deletes all keys with this prefix or none of them.  CS_ERR_TOO_BIG: they are too many for that.

@@ -34,7 +34,8 @@ cmap_set(cmap_handle_t handle, const char *key_name, const void *value, size_t v
 		return CS_ERR_INVALID_PARAM;
 	if (cmap == NULL)
 		return CS_ERR_BAD_HANDLE;
-	return changed(cmap_call_set(&cmap->calls, key_name, value, value_len, type));
+	return changed(cmap_call_set(&cmap->calls, key_name, /* prefix_len= */ 0, value, value_len,
+	    type));
 }
 
 cs_error_t

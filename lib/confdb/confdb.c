@@ -3,9 +3,7 @@
  *
  * libconfdb: connections.  <corosync/confdb.h> says what the functions do.
  */
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lib/confdb/confdb_private.h"
 

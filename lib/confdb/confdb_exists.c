@@ -83,7 +83,8 @@ cs_error_t
 confdb_key_check(const struct confdb *confdb, const char *key)
 {
 	/* The daemon checks that first, and then refuses a value without a type. */
-	const cs_error_t error = cmap_call_set(&confdb->calls, key, "", 0, /* type= */ 0);
+	const cs_error_t error = cmap_call_set(&confdb->calls, key, /* prefix_len= */ 0, "", 0,
+	    /* type= */ 0);
 
 	return error == CS_ERR_INVALID_PARAM ? CS_OK : error;
 }
@@ -116,7 +117,7 @@ confdb_object_mark(const struct confdb *confdb, const char *prefix, bool is_new)
 	if (is_new)
 		error = cmap_call_create(&confdb->calls, mark, len);
 	return error != CS_ERR_NOT_SUPPORTED ? error :
-	    cmap_call_set(&confdb->calls, mark, "", 0, CMAP_VALUETYPE_BINARY);
+	    cmap_call_set(&confdb->calls, mark, /* prefix_len= */ 0, "", 0, CMAP_VALUETYPE_BINARY);
 }
 
 void

@@ -176,13 +176,16 @@ get(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 
 /* Copies the value to the caller's memory, which has room for CONFDB_VALUE_MAX + 1 bytes. */
 static cs_error_t
-value_hand_over(struct confdb_value *value, void *data, size_t *ret_len)
+value_hand_over(struct confdb_value *value, void *data, size_t *ret_len,
+    confdb_value_types_t *ret_type)
 {
 	cs_error_t error = CS_ERR_TOO_BIG;
 
 	if (value->len <= CONFDB_VALUE_MAX) {
 		memcpy(data, value->data, value->len + 1);
 		*ret_len = value->len;
+		if (ret_type != NULL)
+			*ret_type = value->type;
 		error = CS_OK;
 	}
 	free(value->data);
@@ -199,7 +202,7 @@ confdb_key_get(confdb_handle_t handle, hdb_handle_t parent_object_handle, const 
 	if (value == NULL || value_len == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, parent_object_handle, key_name, key_name_len, &found);
-	return error == CS_OK ? value_hand_over(&found, value, value_len) : error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, NULL) : error;
 }
 
 cs_error_t
@@ -212,11 +215,7 @@ confdb_key_get_typed(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	if (key_name == NULL || value == NULL || value_len == NULL || type == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = get(handle, parent_object_handle, key_name, strlen(key_name), &found);
-	if (error == CS_OK)
-		error = value_hand_over(&found, value, value_len);
-	if (error == CS_OK)
-		*type = found.type;
-	return error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, type) : error;
 }
 
 cs_error_t
@@ -300,7 +299,7 @@ confdb_key_iter(confdb_handle_t handle, hdb_handle_t parent_object_handle, void 
 	if (key_name_len == NULL || value == NULL || value_len == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = iterate(handle, parent_object_handle, key_name, key_name_len, &found);
-	return error == CS_OK ? value_hand_over(&found, value, value_len) : error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, NULL) : error;
 }
 
 cs_error_t
@@ -314,11 +313,7 @@ confdb_key_iter_typed(confdb_handle_t handle, hdb_handle_t parent_object_handle,
 	if (value == NULL || value_len == NULL || type == NULL)
 		return CS_ERR_INVALID_PARAM;
 	error = iterate(handle, parent_object_handle, key_name, &name_len, &found);
-	if (error == CS_OK)
-		error = value_hand_over(&found, value, value_len);
-	if (error == CS_OK)
-		*type = found.type;
-	return error;
+	return error == CS_OK ? value_hand_over(&found, value, value_len, type) : error;
 }
 
 cs_error_t

@@ -133,7 +133,7 @@ value_store(const struct confdb *confdb, const char *key, const void *data, size
 	const char *dot = strrchr(key, '.');
 	const size_t prefix_len = dot != NULL ? (size_t) (dot + 1 - key) : 0;
 
-	return cmap_call_set_in(&confdb->calls, key, prefix_len, data, len, type);
+	return cmap_call_set(&confdb->calls, key, prefix_len, data, len, type);
 }
 
 /* A key with an integer keeps its type, even when the new value is text or has another size. */

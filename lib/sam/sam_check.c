@@ -5,7 +5,6 @@
  * an interval.
  */
 #include "config.h"
-#include <errno.h>
 #include <signal.h>
 #include <unistd.h>
 

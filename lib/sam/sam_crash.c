@@ -7,7 +7,6 @@
  * default are handled, and the core file is the same as without this.
  */
 #include "config.h"
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>

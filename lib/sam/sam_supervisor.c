@@ -6,7 +6,6 @@
  * begins with a copy of its memory.
  */
 #include "config.h"
-#include <errno.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>

@@ -8,8 +8,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <getopt.h>
-#include <inttypes.h>
-#include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +27,6 @@
 #pragma weak corosync_cfg_nodes_get
 #pragma weak corosync_cfg_ignore
 
-#define TRIES		100	/* a daemon that starts says: try again */
 #define LONG_ONLY	256	/* plus its row: what getopt_long() returns without a letter */
 
 /* An option is an action, or modifies one. */
@@ -59,11 +56,7 @@ connect_daemon(corosync_cfg_handle_t *ret_handle)
 	cs_error_t error;
 
 	patience_begin("corosync-cfgtool");
-	error = corosync_cfg_initialize(ret_handle, NULL);
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		patience_pause();
-		error = corosync_cfg_initialize(ret_handle, NULL);
-	}
+	PATIENCE_RETRY(error, corosync_cfg_initialize(ret_handle, NULL));
 	if (error == CS_OK)
 		return true;
 	trouble_say(error, "Could not initialize corosync configuration API error %d", (int) error);
@@ -226,18 +219,6 @@ order_end(cs_error_t error, const char *failure, const char *missing)
 	return error == CS_OK ? 0 : 1;
 }
 
-/* Prints what will happen before it begins, because a shutdown may take seconds. */
-static void __attribute__((format(printf, 1, 2)))
-announce(const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	(void) vprintf(format, args);
-	va_end(args);
-	(void) fflush(stdout);
-}
-
 static int
 do_reopen(corosync_cfg_handle_t handle)
 {
@@ -254,12 +235,9 @@ do_kill(corosync_cfg_handle_t handle)
 	char failure[128];
 	cs_error_t error;
 
-	announce("Killing node %u\n", nodeid);
-	error = corosync_cfg_kill_node(handle, nodeid, reason);
-	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
-		patience_pause();	/* the ring changes */
-		error = corosync_cfg_kill_node(handle, nodeid, reason);
-	}
+	(void) printf("Killing node %u\n", nodeid);
+	(void) fflush(stdout);
+	PATIENCE_RETRY(error, corosync_cfg_kill_node(handle, nodeid, reason));
 	/* Scripts know the beginning of this line from the 3.x generation. */
 	(void) snprintf(failure, sizeof failure, "Could not kill node (error = %s)%s",
 	    cs_strerror(error),
@@ -276,7 +254,8 @@ do_shutdown(corosync_cfg_handle_t handle)
 
 	/* Programs may take long to answer. */
 	patience_end();
-	announce("Shutting down corosync\n");
+	(void) printf("Shutting down corosync\n");
+	(void) fflush(stdout);	/* a shutdown may take seconds */
 	error = corosync_cfg_try_shutdown(handle, given("--force") != NULL
 	    ? COROSYNC_CFG_SHUTDOWN_FLAG_REGARDLESS : COROSYNC_CFG_SHUTDOWN_FLAG_REQUEST);
 	if (error == CS_ERR_LIBRARY)

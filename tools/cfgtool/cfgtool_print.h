@@ -33,7 +33,9 @@ struct cluster {
 
 /* cfgtool_reload.c: returns the exit status. */
 int cfgtool_reload(corosync_cfg_handle_t handle);
-/* cfgtool_service.c: the same.  `version` may be NULL. */
+/* The daemon leaves reasons in its database.  The caller frees the text.  NULL: there is none. */
+char *reason_get(const char *key);
+/* cfgtool_service.c: returns the exit status.  `version` may be NULL. */
 int cfgtool_service(corosync_cfg_handle_t handle, bool to_load, const char *service,
     const char *version);
 /* cfgtool_patience.c: the same.  `text` has the seconds. */

@@ -17,8 +17,7 @@
 #define WHY_KEY	"config.reload_error_message"
 #define KEPT_KEY	"config.reload_restart_needed"
 
-/* The daemon leaves the reason in its database.  NULL: there is none. */
-static char *
+char *
 reason_get(const char *key)
 {
 	cmap_handle_t handle;

@@ -46,16 +46,10 @@ order(cs_error_t (*what)(corosync_cfg_handle_t, const char *, unsigned int),
 static char *
 state_get(const char *service)
 {
-	char key[CMAP_KEYNAME_MAXLEN + 1], *state = NULL;
-	cmap_handle_t handle;
+	char key[CMAP_KEYNAME_MAXLEN + 1];
 
 	(void) snprintf(key, sizeof key, "runtime.services.%s.state", service);
-	if (cmap_initialize(&handle) != CS_OK)
-		return NULL;
-	if (cmap_get_string(handle, key, &state) != CS_OK)
-		state = NULL;
-	(void) cmap_finalize(handle);
-	return state;
+	return reason_get(key);
 }
 
 static int

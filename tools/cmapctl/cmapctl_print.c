@@ -19,7 +19,7 @@ static const char *const type_names[] = {
 };
 #define TYPE_COUNT	(sizeof type_names / sizeof type_names[0])
 
-const char *
+static const char *
 type_name(cmap_value_types_t type)
 {
 	return type < TYPE_COUNT && type_names[type] != NULL ? type_names[type] : "unknown";

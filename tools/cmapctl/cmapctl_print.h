@@ -17,8 +17,6 @@ struct print {
 	size_t count;			/* keys printed so far */
 };
 
-/* "u8", "str", ... */
-const char *type_name(cmap_value_types_t type);
 /* False: there is no type of that name. */
 bool type_parse(const char *name, cmap_value_types_t *ret_type);
 

@@ -12,8 +12,8 @@
 #define PREFIX		"runtime.votequorum.witness."
 #define IDS_BYTES	(WITNESS_IDS_MAX * sizeof "4294967295")
 
-static bool
-string_get(cmap_handle_t keys, const char *key, char *text, size_t size)
+bool
+key_text_get(cmap_handle_t keys, const char *key, char *text, size_t size)
 {
 	char *found = NULL;
 
@@ -37,7 +37,7 @@ ids_get(cmap_handle_t keys, const char *key, struct witness_ids *ids)
 {
 	char text[IDS_BYTES] = "", *end;
 
-	(void) string_get(keys, key, text, sizeof text);
+	(void) key_text_get(keys, key, text, sizeof text);
 	for (const char *at = text; ids->count < WITNESS_IDS_MAX; at = end) {
 		const uint32_t id = (uint32_t) strtoul(at, &end, 10);
 
@@ -53,12 +53,12 @@ witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness)
 	struct witness_keys *w = ret_witness;
 
 	memset(w, 0, sizeof *w);
-	w->exists = string_get(keys, PREFIX "state", w->state, sizeof w->state);
+	w->exists = key_text_get(keys, PREFIX "state", w->state, sizeof w->state);
 	if (!w->exists)
 		return;
 	w->usable = strcmp(w->state, "ok") == 0;
-	(void) string_get(keys, PREFIX "reason", w->reason, sizeof w->reason);
-	(void) string_get(keys, "quorum.witness", w->path, sizeof w->path);
+	(void) key_text_get(keys, PREFIX "reason", w->reason, sizeof w->reason);
+	(void) key_text_get(keys, "quorum.witness", w->path, sizeof w->path);
 	w->in_effect = flag_get(keys, PREFIX "in_effect");
 	w->has_vote = flag_get(keys, PREFIX "has_vote");
 	w->protects = flag_get(keys, PREFIX "protects");

@@ -26,6 +26,8 @@ struct witness_keys {
 	struct witness_ids heirs, able;
 };
 
+/* Copies the value of any string key, cut to `size`.  False: `text` is unchanged. */
+bool key_text_get(cmap_handle_t keys, const char *key, char *text, size_t size);
 void witness_keys_read(cmap_handle_t keys, struct witness_keys *ret_witness);
 /* Prints the member "witness" of a JSON object as a line with a comma, if there is a witness. */
 void witness_keys_json(const struct witness_keys *witness);

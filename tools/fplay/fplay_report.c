@@ -5,7 +5,6 @@
  * contains no messages, and of the database only what the daemon itself says is asked for.
  */
 #include "config.h"
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>

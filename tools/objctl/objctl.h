@@ -29,11 +29,7 @@ struct entries {
 	bool found;			/* there is such a key or object, perhaps an empty one */
 };
 
-/* Takes `data` over, which malloc() gave.  Ends the program when there is no memory. */
-void entries_add(struct entries *entries, const char *object, const char *key,
-    confdb_value_types_t type, unsigned char *data, size_t len);
-
-/* A copy of one. */
+/* Adds a copy of an entry.  Ends the program when there is no memory. */
 void entries_copy(struct entries *entries, const struct entry *entry);
 void entries_free(struct entries *entries);
 

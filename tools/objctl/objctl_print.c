@@ -7,7 +7,6 @@
 #include <ctype.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <corosync/cmap.h>
@@ -84,13 +83,6 @@ value_print(confdb_value_types_t type, const void *data, size_t len, bool binary
 	text_write(bytes, len, /* ascii= */ type == CONFDB_VALUETYPE_ANY);
 }
 
-static void
-json_value(const struct entry *entry)
-{
-	if (!number_print(cmap_type(entry->type), entry->data, entry->len, /* json= */ true))
-		json_text(entry->data, entry->len);
-}
-
 /* An array, as several keys may have one name.  Bytes that are no text are "hex", not "value". */
 static void
 json_print(const struct entries *entries)
@@ -106,7 +98,9 @@ json_print(const struct entries *entries)
 			json_bytes(entry->data, entry->len);
 		} else {
 			(void) printf(", \"value\": ");
-			json_value(entry);
+			if (!number_print(cmap_type(entry->type), entry->data, entry->len,
+			    /* json= */ true))
+				json_text(entry->data, entry->len);
 		}
 		(void) putchar('}');
 	}

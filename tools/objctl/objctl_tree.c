@@ -28,7 +28,8 @@ must(void *memory)
 	return memory;
 }
 
-void
+/* Takes `data` over, which malloc() gave.  Ends the program when there is no memory. */
+static void
 entries_add(struct entries *entries, const char *object, const char *key,
     confdb_value_types_t type, unsigned char *data, size_t len)
 {

@@ -207,29 +207,7 @@ order_parse(const char *text, enum order *ret_order)
 	return true;
 }
 
-static bool
-look_take(int option, struct look *look)
-{
-	switch (option) {
-	case 'H':
-		look->hex = true;
-		return true;
-	case 'i':
-		look->addresses = true;
-		return true;
-	case 'p':
-		look->devices = true;
-		return true;
-	case 'o':
-		return order_parse(optarg, &look->order);
-	case OPTION_JSON:
-		look->json = true;
-		return true;
-	default:	/* tidy: open set: -a, because a node has one address */
-		return true;
-	}
-}
-
+/* False after a message.  tidy: flat switch */
 static bool
 option_take(int option, struct options *options)
 {
@@ -257,8 +235,22 @@ option_take(int option, struct options *options)
 	case 'n':
 		return number_parse(optarg, 1, UINT_MAX, "The nodeid was not valid, try a positive "
 		    "number", &options->nodeid);
-	default:	/* tidy: open set: the others say how the output looks */
-		return look_take(option, &options->look);
+	case 'H':
+		options->look.hex = true;
+		return true;
+	case 'i':
+		options->look.addresses = true;
+		return true;
+	case 'p':
+		options->look.devices = true;
+		return true;
+	case 'o':
+		return order_parse(optarg, &options->look.order);
+	case OPTION_JSON:
+		options->look.json = true;
+		return true;
+	default:	/* tidy: open set: -a, because a node has one address */
+		return true;
 	}
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <arpa/inet.h>
 #include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
@@ -37,14 +36,12 @@ static cs_error_t
 keys_connect(struct daemon *daemon)
 {
 	cs_error_t error;
-	char *text = NULL;
 
 	PATIENCE_RETRY(error, cmap_initialize(&daemon->keys));
 	if (error != CS_OK)
 		return error;
-	if (cmap_get_string(daemon->keys, "quorum.provider", &text) == CS_OK)
-		(void) snprintf(daemon->provider, sizeof daemon->provider, "%s", text);
-	free(text);
+	(void) key_text_get(daemon->keys, "quorum.provider", daemon->provider,
+	    sizeof daemon->provider);
 	return CS_OK;
 }
 

@@ -2,7 +2,6 @@
  * Copyright (c) 2026 The cluster executive authors
  */
 #include <inttypes.h>
-#include <string.h>
 
 #include "tools/common/json.h"
 #include "tools/top/top.h"

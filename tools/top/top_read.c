@@ -103,16 +103,6 @@ number_get(cmap_handle_t map, const char *key, uint64_t *ret_number)
 }
 
 static void
-string_get(cmap_handle_t map, const char *key, char *text, size_t size)
-{
-	char *found = NULL;
-
-	if (cmap_get_string(map, key, &found) == CS_OK)
-		(void) snprintf(text, size, "%s", found);
-	free(found);
-}
-
-static void
 latency_get(cmap_handle_t stats, struct view *view)
 {
 	char key[64];
@@ -175,7 +165,7 @@ client_get(cmap_handle_t stats, char *key, struct client *client)
 	    || sscanf(key, CLIENTS "%" SCNu32 ".%" SCNu32 ".%" SCNx64 ".", &client->service,
 	    &client->pid, &client->connection) != 3)
 		return false;
-	string_get(stats, key, client->name, sizeof client->name);
+	(void) key_text_get(stats, key, client->name, sizeof client->name);
 	key[len - strlen(last)] = '\0';
 	client->requests = client_number(stats, key, "requests");
 	client->events = client_number(stats, key, "dispatched");
@@ -330,9 +320,11 @@ view_fill(struct source *source, struct view *view)
 	view->time_ns = clock_now_ns();
 	for (enum count i = 0; i < COUNT_COUNT; i++)
 		view->known[i] = number_get(source->stats, count_info[i].key, &view->count[i]);
-	string_get(source->stats, "stats.srp.window_limit", view->limit, sizeof view->limit);
+	(void) key_text_get(source->stats, "stats.srp.window_limit", view->limit,
+	    sizeof view->limit);
 	latency_get(source->stats, view);
-	string_get(source->keys, "totem.cluster_name", view->cluster, sizeof view->cluster);
+	(void) key_text_get(source->keys, "totem.cluster_name", view->cluster,
+	    sizeof view->cluster);
 	services_get(source->keys, view);
 	witness_keys_read(source->keys, &view->witness);
 	error = corosync_cfg_local_get(source->cfg, &view->own_id);

@@ -7,7 +7,6 @@
  *
  *	u8 1, u32 node id, u64 incarnation, the reason without a zero byte
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

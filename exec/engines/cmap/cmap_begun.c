@@ -10,6 +10,7 @@
 #include <syslog.h>
 
 #include <corosync/util/units.h>
+#include "exec/base/hash.h"
 #include "exec/engines/cmap/cmap_engine.h"
 
 #define BEGUN_FILE	"cmap.replicas"
@@ -22,11 +23,7 @@ enum { WORD_SUM, WORD_FORMAT, WORD_HAS_GAPS, WORD_KEYS };
 static uint64_t
 bytes_hash(const void *data, size_t len)
 {
-	uint64_t hash = UINT64_C(0xcbf29ce484222325);	/* FNV-1a */
-
-	for (size_t i = 0; i < len; i++)
-		hash = (hash ^ ((const uint8_t *) data)[i]) * UINT64_C(0x100000001b3);
-	return htole64(hash);
+	return htole64(hash_bytes(data, len));
 }
 
 static uint64_t

@@ -6,7 +6,6 @@
  */
 #include <errno.h>
 #include <stdlib.h>
-#include <syslog.h>
 
 #include "exec/engines/cpg/cpg_engine.h"
 

@@ -13,7 +13,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
 static int __attribute__((format(printf, 3, 4)))
 refuse(char why[VERBS_WHY_MAX], int error, const char *format, ...)

@@ -6,7 +6,6 @@
  */
 #include "exec/net/verbs/port.h"
 
-#include <errno.h>
 #include <string.h>
 
 #define EVENTS_UNACKNOWLEDGED_MAX	1000u	/* acknowledging takes a lock */
