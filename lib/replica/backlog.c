@@ -237,8 +237,11 @@ backlog_tick(struct core *core, uint64_t now_ns)
 	else if (backlog->held_ns == 0 && backlog->ahead >= backlog->window)
 		backlog->held_ns = now_ns;
 	backlog->holds_back = backlog->held_ns != 0 && now_ns >= backlog->held_ns + LASTS_NS;
-	if (is_told && own_position(core) < core->commit)
+	if (is_told && own_position(core) < core->commit) {
 		majority = majority_position(core);
+		/* When a quick replica has left, this one is no nearer to where a majority was. */
+		majority = backlog->reached = least(most(backlog->reached, majority), core->commit);
+	}
 	lag_watch(core, &backlog->lag, core->commit, LAG_NS, now_ns);
 	lag_watch(core, &backlog->behind, majority, BEHIND_NS, now_ns);
 	backlog->yields = backlog->behind.lasts && core->view.rules->wishes;

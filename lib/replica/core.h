@@ -263,6 +263,7 @@ struct backlog {
 	uint64_t told_count, untold_count;	/* of the commands lately before it, and since */
 	struct recent own, all;		/* commands that have passed, and those in the notes */
 	struct lag lag, behind;		/* behind the committed commands, and behind a majority */
+	uint64_t reached;		/* the highest position that a majority has applied */
 	bool holds_back, yields, declines;	/* it yields the lead by not renewing its lease */
 
 	uint64_t command_ns, snapshot_ns;	/* what each takes */

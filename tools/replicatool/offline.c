@@ -226,19 +226,25 @@ path_is_store(const char *path)
 	return strchr(path, '/') != NULL && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
+static void
+command_show(const struct finding *finding, uint64_t position, struct entry *entry)
+{
+	char node[NUMBER_BYTES];
+
+	(void) snprintf(node, sizeof node, "%" PRIu64, finding->store.nodeid);
+	failure_show(position, node, (struct iovec) { entry->data, (size_t) entry->head.len });
+}
+
 void
 crashed_run(char **paths)
 {
 	struct stat status;
 	const struct finding *finding = findings_make(paths[0], &status);
-	char node[NUMBER_BYTES];
 
 	if (finding->crashed == NULL)
 		fail("No command has crashed the program of %s. A kill or an exit does not count. "
 		    "If apply() has failed, start the programs, and give their name.", paths[0]);
-	(void) snprintf(node, sizeof node, "%" PRIu64, finding->store.nodeid);
-	failure_show(finding->core.crash.position, node,
-	    (struct iovec) { finding->crashed->data, (size_t) finding->crashed->head.len });
+	command_show(finding, finding->core.crash.position, finding->crashed);
 }
 
 /* A replica may have crashed on a command before it has stored it, or not have got so far. */
@@ -248,7 +254,7 @@ suspect_require(const struct finding *finding, const char *text)
 	const struct core *core = &finding->core;
 	char *end;
 	const uint64_t position = strtoull(text, &end, 10);
-	const struct entry *entry;
+	struct entry *entry;
 
 	if (!has_state(finding) || finding->damaged)
 		fail("The directory is damaged or has no state, so it has no vote on a skip.");
@@ -264,6 +270,8 @@ suspect_require(const struct finding *finding, const char *text)
 	if (entry == NULL || entry->head.len == WIRE_BARRIER)
 		fail("The directory has no command at position %" PRIu64 ". It has not arrived, "
 		    "or is skipped already.", position);
+	puts("No crash in this directory accuses the command, so check that it is the right one.");
+	command_show(finding, position, entry);
 	return (struct wire_suspect) { core->origin, position,
 	    suspect_sum(&entry->head, entry->data) };
 }
