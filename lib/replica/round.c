@@ -234,6 +234,14 @@ member_notice(struct core *core, const struct wire_head *head, struct reader bod
 		    || (head->term == round->term && head->opener != round->opener);
 }
 
+/* Until the others have the state of a backup, a round without its replica would undo a restore. */
+static bool
+restore_is_open(const struct core *core)
+{
+	return round_count(&core->round, HELLO_REPLACES) > 0
+	    || (core->view.electorate.founding && core->view.lineage.restored != 0);
+}
+
 /* False: the message is not valid. */
 bool
 round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
@@ -257,7 +265,7 @@ round_deliver(struct core *core, const struct wire_head *head, uint32_t nodeid,
 		return true;
 	if (round->hello_count >= core->member_count)
 		round->close_ns = least(round->close_ns, now_ns + ROUND_PATIENCE_NS);
-	else if (round_count(round, HELLO_REPLACES) > 0)
+	else if (restore_is_open(core))
 		round->close_ns = now_ns + BACKUP_PATIENCE_NS;
 	else
 		round->close_ns = now_ns + round->patience_ns;

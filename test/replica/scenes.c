@@ -570,6 +570,22 @@ backup(void)
 	check(acknowledges(2) && nodes[2].state == 84, "nor if no majority has answered");
 }
 
+/* The others miss its beats, and begin a round before they have the new state. */
+static void
+slow_founder(void)
+{
+	scene_begin("a slow founder", "");
+	nodes[1].hangs = true;
+	(void) core_replace(&nodes[1].core, state_copy(70), sizeof(uint64_t));
+	time_pass(50, true);
+	nodes[1].lag_ms = 2 * LEASE_MS;
+	time_pass(4 * LEASE_MS, true);
+	nodes[1].lag_ms = 0;
+	nodes[1].hangs = false;
+	time_pass(LEASE_MS, true);
+	check(acknowledges(0) && nodes[0].state == 71, "its pause does not undo the restore");
+}
+
 static void
 lapsed_restart(void)
 {
@@ -784,6 +800,7 @@ main(void)
 	last_sound_one();
 	damaged_directory();
 	backup();
+	slow_founder();
 	lapsed_restart();
 	lapsed_restore();
 	halves();
