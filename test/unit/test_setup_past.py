@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
-"""Which CIB a new host may bring along, and how lost Pacemakers and host keys are found."""
+"""Which CIB a new host may bring, and how lost Pacemakers, programs and host keys are found."""
 import sys
 import unittest
 from pathlib import Path
@@ -9,7 +9,7 @@ from unittest.mock import Mock, patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Failure, Places, host, pacemaker, reach  # noqa: E402
+from corosync_setup import Failure, Places, agent, host, pacemaker, reach  # noqa: E402
 from corosync_setup.options import Options  # noqa: E402
 from corosync_setup.past import Cib, harm  # noqa: E402
 from corosync_setup.run import Run  # noqa: E402
@@ -53,6 +53,16 @@ class Past(unittest.TestCase):
         dead.name = "n1"
         with patch.object(pacemaker, "PATIENCE_S", 0), self.assertRaisesRegex(Failure, "ended on"):
             pacemaker.settle(Run(False), [dead])
+
+    def test_a_missing_program_is_named(self):
+        reply = agent.reply_make({"run": agent.must}, b'[1, "run", ["crm_absent"]]')
+        self.assertIn(b"The program crm_absent is missing. Install it.", reply)
+
+    @patch.object(host, "is_local", lambda name: True)
+    @patch.object(host.Host, "command_make", lambda self: ["python_absent"])
+    def test_a_missing_program_of_the_login_is_named(self):
+        with self.assertRaisesRegex(Failure, "python_absent: not found. Install that program."):
+            host.Host("n1", None, Places("", "")).begin()
 
     @patch.object(host, "is_local", lambda name: False)
     @patch.object(host.Host, "start", Mock())

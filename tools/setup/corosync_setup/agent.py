@@ -32,6 +32,8 @@ Requests = Mapping[str, Callable[..., Any]]
 
 def command_within(seconds: float | None, *words: str, **environment: str
                    ) -> subprocess.CompletedProcess[str]:
+    if not shutil.which(words[0]):
+        raise FileNotFoundError(f"The program {words[0]} is missing. Install it.")
     return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds,
                           encoding="utf-8", errors="surrogateescape",
                           env={**os.environ, **environment})

@@ -134,7 +134,8 @@ class Host:
             self.process.wait(2)
         self.errors.seek(0)
         reason = self.errors.read().decode(errors="replace").strip() or "The connection has ended."
-        return Unreachable(f"corosync-setup cannot run on {self.name}: {reason}")
+        remedy = ". Install that program." * reason.endswith("not found")
+        return Unreachable(f"corosync-setup cannot run on {self.name}: {reason}{remedy}")
 
     def _damaged(self) -> Failure:
         return Failure(f"{self.name} has sent an answer that cannot be read. A program of the "
