@@ -160,6 +160,9 @@ keys_take(struct reload *reload, struct kv *next)
 
 	if (!hides)
 		(void) kv_remove(store, KV_DAEMON, VQ_KEY_FILE_TWO_NODE);
+	/* A running sbd misses the deletion of two_node, and would reset the node left alone. */
+	if (r == 0 && is_on(store, two_node) && !is_on(next, two_node))
+		r = kv_set_u8(store, two_node, 0);
 	keys_remove(store, reload->keys, "", next);
 	for (size_t i = 0; i < sizeof of_file / sizeof of_file[0]; i++)
 		keys_remove(store, store, of_file[i], next);
@@ -175,14 +178,6 @@ progress_set(struct kv *store, uint8_t on)
 	int r = kv_set_u8(store, "config.totemconfig_reload_in_progress", on);
 
 	return r == 0 ? kv_set_u8(store, "config.reload_in_progress", on) : r;
-}
-
-static void
-warnings_log(const struct config_reports *reports)
-{
-	for (size_t i = 0; i < reports->count; i++)
-		if (reports->report[i].kind == CONFIG_WARNING)
-			log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "%s", reports->report[i].text);
 }
 
 int
@@ -215,7 +210,9 @@ reload_use(struct reload *reload)
 		r = progress_set(store, 0);
 	if (r == 0)
 		r = reload_follow_begin(reload);
-	warnings_log(&next->reports);
+	for (size_t i = 0; i < next->reports.count; i++)
+		if (next->reports.report[i].kind == CONFIG_WARNING)
+			log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "%s", next->reports.report[i].text);
 	if (next->fixed.kept[0] != '\0')
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "These keys keep their running values until "
 		    "corosync is restarted on this node: %s", next->fixed.kept);

@@ -252,8 +252,8 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
                          .format(*times) if times else longer))
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
-                     "as the other one stops. Run 'corosync-setup device add HOST', and run "
-                     "'corosync-setup restart'. Or run 'corosync-setup witness PATH'.")
+                     "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
+                     "'corosync-setup witness PATH'.")
     if "two_node" in rules.options and len(picture.members) == 1:
         yield Danger("sbd alone", "sbd resets the node that is left alone with two_node.")
     remedy = _shorter_or("totem.silence_timeout", 1000 * least_s - rules.witness_ms, longer)
