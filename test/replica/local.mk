@@ -24,7 +24,7 @@ test_replica_fuzz_operator_SOURCES = test/replica/fuzz_operator.c \
 	tools/replicatool/backup_format.c tools/replicatool/group.c tools/replicatool/refusals.c
 test_replica_fuzz_operator_LDADD = libreplicaparts.la
 check_PROGRAMS += test/replica/scenes test/replica/test_calls
-test_replica_scenes_SOURCES = test/replica/scenes.c
+test_replica_scenes_SOURCES = test/replica/scenes.c test/replica/stage.c test/replica/stage.h
 test_replica_scenes_LDADD = libreplicaparts.la
 test_replica_test_calls_SOURCES = test/replica/test_calls.c
 test_replica_test_calls_LDADD = libcorosync_replica.la

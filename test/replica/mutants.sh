@@ -41,7 +41,7 @@ for name in backlog \
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
-for name in sim/overload \
+for name in sim/overload scenes/stage \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
