@@ -54,6 +54,8 @@ cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/si
     "$work"/sim/history.o "$work"/sim/tally.o "$work/mistakes"
 
 driver=scenes
+mutant "a round does not wait for the replica with the backup" "a slow founder" round \
+    'core->view.electorate.founding && core->view.lineage.restored != 0' 'false'
 mutant "an empty voter always counts" "two histories" election \
     'count -= empty_count;' ';'
 mutant "rounds do not hand promises on" "promises" lease \
@@ -144,7 +146,7 @@ mutant "only bytes limit the backlog" "backlog" backlog \
 mutant "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
 mutant "a slow majority counts as behind" "harm" backlog \
-    'majority = majority_position(core);' 'majority = core->commit + 200;'
+    'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
 mutant "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
 mutant "a slow leader gives up its lease at once" "harm" backlog \
