@@ -189,7 +189,7 @@ device_read(const struct vq_keys *keys, struct vq_settings *s)
 {
 	s->device_timeout_ns = MS_NS * number_or(keys->number[VQ_KEY_DEVICE_TIMEOUT], 10000);
 	s->device_sync_timeout_ns = MS_NS
-	    * number_or(keys->number[VQ_KEY_DEVICE_SYNC_TIMEOUT], 30000);
+	    * number_or(keys->number[VQ_KEY_DEVICE_SYNC_TIMEOUT], VQ_DEVICE_SYNC_TIMEOUT_MS);
 	s->excludes_device = !keys->has_device ? VQ_KEY_COUNT
 	    : is_on(keys, VQ_KEY_LAST_MAN) ? VQ_KEY_LAST_MAN
 	    : is_on(keys, VQ_KEY_TIE_BREAKER) ? VQ_KEY_TIE_BREAKER

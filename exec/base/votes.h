@@ -52,6 +52,7 @@ enum vq_key {
 extern const char *const vq_key_names[VQ_KEY_COUNT];
 #define VQ_KEY_TIE_NODES	"quorum.auto_tie_breaker_node"
 #define VQ_KEY_DEVICE_MODEL	"quorum.device.model"
+#define VQ_DEVICE_SYNC_TIMEOUT_MS 30000u
 #define VQ_KEY_WITNESS		"quorum.witness"
 #define VQ_KEY_WITNESS_ID	"quorum.witness_id"
 #define VQ_KEY_IN_EFFECT	"runtime.votequorum.witness.in_effect"

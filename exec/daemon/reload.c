@@ -147,6 +147,30 @@ is_on(struct kv *store, const char *key)
 	    && *(const uint8_t *) value.data != 0;
 }
 
+static bool
+is_dropped(struct kv *store, struct kv *next, const char *key)
+{
+	struct cs_value value;
+
+	return kv_get(store, key, &value) == 0 && kv_get(next, key, &value) < 0;
+}
+
+/* A running sbd follows the values of these keys, but misses their deletion, and would then reset
+ * healthy nodes.  So each first gets the value that its absence means. */
+static int
+absences_tell(struct kv *store, struct kv *next)
+{
+	const char *two_node = vq_key_names[VQ_KEY_TWO_NODE];
+	const char *sync_timeout = vq_key_names[VQ_KEY_DEVICE_SYNC_TIMEOUT];
+	int r = is_dropped(store, next, two_node) ? kv_set_u8(store, two_node, 0) : 0;
+
+	if (r == 0 && is_dropped(store, next, VQ_KEY_DEVICE_MODEL))
+		r = kv_set_text(store, VQ_KEY_DEVICE_MODEL, "");
+	if (r == 0 && is_dropped(store, next, sync_timeout))
+		r = kv_set_u32(store, sync_timeout, VQ_DEVICE_SYNC_TIMEOUT_MS);
+	return r;
+}
+
 /* Setting a key to the value that it has is no change, and is not reported.  sbd must never see
  * two_node beside a witness, so votequorum then gets that setting by another key. */
 static int
@@ -160,9 +184,8 @@ keys_take(struct reload *reload, struct kv *next)
 
 	if (!hides)
 		(void) kv_remove(store, KV_DAEMON, VQ_KEY_FILE_TWO_NODE);
-	/* A running sbd misses the deletion of two_node, and would reset the node left alone. */
-	if (r == 0 && is_on(store, two_node) && !is_on(next, two_node))
-		r = kv_set_u8(store, two_node, 0);
+	if (r == 0)
+		r = absences_tell(store, next);
 	keys_remove(store, reload->keys, "", next);
 	for (size_t i = 0; i < sizeof of_file / sizeof of_file[0]; i++)
 		keys_remove(store, store, of_file[i], next);
