@@ -78,6 +78,13 @@ class Faults(unittest.TestCase):
                                          file(2, **DEVICE, **dict(keys))), [])
         self.assertIsNone(device_times_ms(3))
 
+    def test_a_device_must_fit_the_disk_of_sbd(self):
+        for sync_ms, expected in ("10001", ["sbd disk and device"]), ("10000", []):
+            rules = rules_of(file(2, **DEVICE, **{"quorum.device.sync_timeout": sync_ms}))
+            picture = cluster(rules).changed([1], disk_s=(10, 20)).changed([2], disk_s=(0, 0))
+            self.assertEqual(picture.least_watchdog_s, 10)
+            self.assertEqual([each.kind for each in dangers(picture)][1:], expected)
+
     def test_two_node_is_refused_only_beside_sbd(self):
         two_node = file(2, **{"quorum.two_node": "1"})
         self.assertEqual(self.reload(cluster(rules_of(file(2)), 15), two_node),

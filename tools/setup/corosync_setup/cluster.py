@@ -19,7 +19,7 @@ from .judge import Picture, weigh
 from .options import Options
 from .picture import picture_make
 from .reach import reach_all
-from .run import Run, say
+from .run import Run, names, say
 from .settings import Node, Settings
 
 SURVEY_S = 60
@@ -126,7 +126,8 @@ class Cluster:
         """Returns the same hosts, but refuses a cluster that does not run."""
         members, quorate = self.partition()
         if not members:
-            raise Failure("corosync runs on none of the nodes. Start it first.")
+            hosts = list(self.hosts.values())
+            raise Failure(f"corosync does not run on {names(hosts)}. Start it first.")
         if needs_quorum and not quorate:
             raise Failure("The cluster has no quorum. Start the missing nodes first. If they run "
                           "but have missed a change, run 'corosync-setup sync'.")
@@ -230,6 +231,13 @@ def dangers_check(present: Picture, steps: list[Picture], force: bool) -> None:
 
 def node_names(nodes: list[Node]) -> str:
     return ", ".join(node.names[0] for node in nodes)
+
+
+def pair_note(file: Settings) -> None:
+    say("Note: With two_node, one node goes on alone. That needs fencing."
+        if file.is_on("quorum.two_node") else "Note: Two nodes have quorum only while both run. A "
+        "witness or a quorum device lets one go on alone. So does --two-node, which needs a power "
+        "switch or sbd with a disk.")
 
 
 def equal_check(files: list[Settings]) -> None:

@@ -15,14 +15,14 @@ from itertools import count
 from . import Failure, dissolve, failover, ids, network, pacemaker, past, probe, qdevice, witness
 from . import options as kinds
 from .cluster import Cluster, changes_show, dangers_check, equal_check, keys_read
-from .cluster import node_names, survey
+from .cluster import node_names, pair_note, survey
 from .findings import View
 from .host import Host, Unreachable, call_all
 from .options import HOST_HELP, Commands, Options
 from .picture import picture_make, rules_of
 from .restart import harm_check
 from .run import Run, names, reason, say
-from .settings import Node, Settings
+from .settings import WITNESS, Node, Settings
 
 KEY_BYTES = 256
 NEW_KEY = "new"     # for the judge
@@ -48,9 +48,8 @@ def _two_nodes_check(file: Settings, options: Options) -> None:
         if len(file.nodes) % 2 and file.keys.get("quorum.device.net.algorithm") != "lms":
             say("Note: With an odd number of nodes, the device's algorithm ffsplit bears no more "
                 "failures than the nodes alone. 'device remove' and 'device add' change it to lms.")
-    elif len(file.nodes) == 2 and file.keys.get("quorum.two_node", "0") == "0":
-        say("Note: Two nodes have quorum only while both run. With fencing, --two-node lets one "
-            "go on alone.")
+    elif len(file.nodes) == 2 and WITNESS not in file.keys and not file.is_on("quorum.two_node"):
+        pair_note(file)
 
 
 def _is_fresh(host: Host, wanted: Settings, advice: str) -> bool:

@@ -12,7 +12,7 @@ from typing import Callable
 
 from . import Failure, network, probe, qdevice
 from . import options as kinds
-from .cluster import Cluster, changes_show, equal_check, node_names
+from .cluster import Cluster, changes_show, equal_check, node_names, pair_note
 from .edit import Text
 from .host import Host, call_all
 from .judge import Picture, device_times_ms
@@ -31,8 +31,8 @@ WAS_TWO_NODE = "# 'corosync-setup device remove' brings two_node back."
 
 
 def _times(present: Picture) -> dict[str, str]:
-    """sbd without a disk trusts only a device that decides within the time of the watchdog."""
-    least_s = [*present.watchdogs_s, 30][0]
+    """sbd trusts only a device that decides within the time of the watchdog."""
+    least_s = present.least_watchdog_s or 30
     times = device_times_ms(least_s) if least_s < 30 else None
     return dict(zip(("quorum.device.timeout", "quorum.device.sync_timeout"), map(str, times or ())))
 
@@ -205,9 +205,7 @@ def remove(options: Options, run: Run) -> str:
         cluster.leave_out(run, options.force or files[0].is_majority(cluster.hosts))
     cluster.judge(present, present.loaded(rules_of(files[0])))
     if is_pair:
-        say("Note: With two_node, one node goes on alone. That needs fencing."
-            if files[0].is_on("quorum.two_node") else "Note: Two nodes have quorum only while both "
-            "run. With fencing, --two-node lets one go on alone.")
+        pair_note(files[0])
     # corosync-qnetd would give its vote to nodes that do not take part in the reload.
     run.do(f"stop {qdevice.UNIT}",
            [host for host in qdevice.having(hosts, "active") if host not in running.values()],

@@ -19,9 +19,12 @@ def last_file(cluster: Cluster, host: Host) -> Settings | None:
 
 
 def services_end(run: Run, hosts: list[Host]) -> None:
-    """Pacemaker has stopped.  A node that has left must not start again, so nothing is undone."""
-    run.do("disable corosync", [host for host in hosts if host.enabled], ("service", "disable"))
+    """Pacemaker has stopped.  A node that has left must not start again, so nothing is undone.
+
+    The stop comes first, because sbd resets a machine on which it outlives the daemon.
+    """
     run.do("stop corosync", hosts, ("service", "stop"))
+    run.do("disable corosync", [host for host in hosts if host.enabled], ("service", "disable"))
     pacemaker.disable(run, hosts)
 
 

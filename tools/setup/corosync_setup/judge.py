@@ -128,6 +128,12 @@ class Picture:
     def watchdogs_s(self) -> list[int]:
         return sorted(m.watchdog_s for m in self.machines.values() if m.watchdog_s)
 
+    @property
+    def least_watchdog_s(self) -> int:
+        """The shortest watchdog of an sbd, with or without a disk, or else 0."""
+        times = [each.watchdog_s or [*each.disk_s, 0][0] for each in self.machines.values()]
+        return min(filter(None, times), default=0)
+
     def loaded(self, rules: Rules, key: str | None = None) -> Picture:
         """All machines that are reached get the files.  A deleted node is declared to be off."""
         key = self.key if key is None else key
@@ -241,15 +247,18 @@ def _shorter_or(key: str, most_ms: int, other: str) -> str:
             if key and ms >= 1000 * ROOM_S else other)
 
 
+def _shorter_device_or(watchdog_s: int, other: str) -> str:
+    times = device_times_ms(watchdog_s)
+    return ("Run 'corosync-setup set quorum.device.timeout={} quorum.device.sync_timeout={}', and "
+            "restart corosync-qdevice on each node.".format(*times) if times else other)
+
+
 def _of_sbd(picture: Picture) -> Iterator[Danger]:
     rules, least_s, longer = picture.rules, picture.watchdogs_s[0], _longer_watchdog(picture)
     if rules.device and rules.sync_timeout_ms > 1000 * least_s:
-        times = device_times_ms(least_s)
         yield Danger("sbd and device", "sbd resets all nodes, because the device's sync_timeout "
-                     f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. " + (
-                         "Run 'corosync-setup set quorum.device.timeout={} quorum.device."
-                         "sync_timeout={}', and restart corosync-qdevice on each node."
-                         .format(*times) if times else longer))
+                     f"exceeds SBD_WATCHDOG_TIMEOUT of {least_s} s. "
+                     + _shorter_device_or(least_s, longer))
     if "two_node" in rules.options:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
                      "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
@@ -289,6 +298,11 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
     if not known:
         return
     watchdog_s, msgwait_s = max(known)[0], min(each[1] for each in known)
+    least_s = picture.least_watchdog_s
+    if rules.device and rules.sync_timeout_ms > 1000 * least_s:
+        yield Danger("sbd disk and device", "sbd resets each node that loses its disk, because the "
+                     f"device's sync_timeout exceeds the disk's watchdog of {least_s} s. "
+                     + _shorter_device_or(least_s, "Give the disk a longer watchdog."), True)
     # No msgwait covers each such second fault, so only a chosen silence must leave room for one.
     silence_ms = 0 if rules.has_usual_times else rules.silence_ms
     patience_ms = picture.patience_ms if picture.patience_ms > rules.silence_ms else 0

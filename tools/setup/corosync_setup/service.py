@@ -97,7 +97,8 @@ def start(options: Options, run: Run) -> str:
         run.members_await(cluster.own, everyone)
     pacemaker.settle(run, [host for number, host in everyone.items()
                            if host.pacemaker or number in managers])
-    return f"The cluster's services run on {names(hosts)}."
+    return f"The cluster's services run on {names(hosts)}." + (
+        " They wait for quorum." * (not joined.has_quorum))
 
 
 def commands_add(commands: Commands) -> None:

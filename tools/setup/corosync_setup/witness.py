@@ -9,7 +9,7 @@ from __future__ import annotations
 import argparse
 
 from . import Failure, pacemaker, witness_advice, witness_kinds
-from .cluster import Cluster, changes_show, equal_check, node_names
+from .cluster import Cluster, changes_show, equal_check, node_names, pair_note
 from .host import Host, Unreachable, call_all
 from .judge import Picture
 from .options import Commands, Options
@@ -314,9 +314,7 @@ def _remove(options: Options, run: Run) -> str:
     file = next(iter(new.values()))
     cluster.judge(present, present.loaded(rules_of(file)))
     if len(file.nodes) == 2:
-        say("Note: With two_node, one node goes on alone. That needs fencing."
-            if file.is_on("quorum.two_node") else "Note: Two nodes have quorum only while both "
-            "run. With fencing, --two-node lets one go on alone.")
+        pair_note(file)
     _race_warn(file, list(running.values()))
     if not present.is_proxmox:
         cluster.leave_out(run)
