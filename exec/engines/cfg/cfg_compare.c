@@ -213,6 +213,6 @@ cfg_difference_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		return;
 	cfg->ops->log(cfg->host, LOG_WARNING, "Node %" PRIu32 " has another configuration than "
 	    "node %" PRIu32 ": %s.  Make corosync.conf equal on all nodes, then use "
-	    "'corosync-cfgtool -R'.  If it is equal, restart the node with the old value.",
-	    from, other, text);
+	    "'corosync-cfgtool -R'.  If that is refused, restart the node with the old "
+	    "value.", from, other, text);
 }

@@ -41,6 +41,7 @@
 #define LEAVE_NS	(150 * MS_NS)
 #define READ_NS		(10 * SEC_NS)	/* for the file and the names in it */
 #define LATE_NS		(5 * SEC_NS)	/* for a late file */
+#define SERIES_NS	(1 * SEC_NS)	/* between requests that share that wait */
 #define PAUSE_NS	(200 * MS_NS)	/* between two readings of it */
 #define LOOK_NS		(500 * MS_NS)	/* between two readings of an outdated file */
 #define REFUSED_NS	(10 * SEC_NS)	/* until frames with another key are a reason again */
@@ -74,6 +75,8 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 	free(reload->theirs);
 	reload->theirs = NULL;
 	reload->late.until_ns = 0;
+	if (error == CS_OK)
+		reload->late.shared_ns = 0;
 	cfg_remarks_clear(cfg);
 	cfg_key_settle(cfg);
 	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
@@ -127,18 +130,21 @@ file_read(struct cfg *cfg)
 		    "the name of a user or group");
 }
 
-/* Has a late file read again soon.  False: the time is over. */
+/* Has a late file read again soon.  False: the time is over.  Proxmox asks on all nodes at once,
+ * and these requests displace or follow each other.  So they share one wait. */
 static bool
 file_await(struct cfg *cfg)
 {
 	struct cfg_late *late = &cfg->reload.late;
 	const uint64_t now_ns = cfg->ops->now_ns(cfg->host);
 
-	if (late->until_ns == 0) {
-		late->until_ns = now_ns + LATE_NS;
+	if (late->until_ns == 0 && now_ns >= late->shared_ns) {
+		late->series_until_ns = now_ns + LATE_NS;
 		cfg->ops->log(cfg->host, LOG_NOTICE, "Another node has a newer file, so the reload "
 		    "waits up to 5 s for it to arrive here.");
 	}
+	late->until_ns = late->series_until_ns;
+	late->shared_ns = now_ns + SERIES_NS;
 	if (now_ns >= late->until_ns)
 		return false;
 	state_enter(cfg, CFG_RELOAD_PAUSED);

@@ -75,7 +75,7 @@ new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 			continue;
 		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
 		    PRIu32 " is absent; %s", line.node_id, cfg_list_lacks_node(used, line.node_id)
-		    ? "first add it without a witness" : "start it first");
+		    ? "first add it without the keys witness and witness_id" : "start it first");
 		return true;
 	}
 	return false;
