@@ -74,10 +74,30 @@ fault_text(const struct config_reports *reports, uint16_t fault)
 	    : "a link cannot be used; 'corosync -t' shows why";
 }
 
+/* Whether link 0 has the section of another link that is in use. */
+static bool
+section_is_shared(const struct config *config)
+{
+	const unsigned int line = config->link[0].line;
+
+	for (uint32_t link = 1; link < CONFIG_LINKS_MAX; link++)
+		if (config_has_link(config, link) && config->link[link].line == line)
+			return line != 0;
+	return false;
+}
+
 const char *
 config_link_fault_new(const struct config *now, const struct config *next,
     const struct config_reports *reports)
 {
+	const bool moves = config_has_link(now, 0) && config_has_link(next, 0)
+	    && now->link[0].port != next->link[0].port;
+	const bool is_meant = !section_is_shared(next)
+	    && (next->link[0].line != 0 || !section_is_shared(now));
+
+	if (moves && !is_meant)
+		return "link 0 has no section interface, so its port would change with that of "
+		    "another link; add a section with linknumber: 0 and its mcastport";
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		if (next->link[link].fault != 0 && now->link[link].fault == 0)
 			return fault_text(reports, next->link[link].fault);
