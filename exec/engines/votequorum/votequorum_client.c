@@ -149,6 +149,29 @@ info_flags(const struct vq *vq, const struct vq_node *node)
 	return result;
 }
 
+/* The members also need a majority of each newer file that one of them has started with.  Tools
+ * derive from the quorum how many votes may go, so it shows the smallest of these margins. */
+static uint32_t
+quorum_shown(const struct vq *vq)
+{
+	const struct vq_ring *ring = &vq->ring;
+	const bool device_votes = vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
+	uint32_t shown = vq->result.quorum_votes;
+
+	for (size_t i = 0; i < ring->file_count && vq->result.lack == VQ_LACK_NOTHING; i++) {
+		const struct vq_voters *file = &ring->file[i];
+		const uint32_t votes = vq_members_votes(ring, file)
+		    + (device_votes ? file->device_votes : 0);
+		const uint32_t needed = vq_is_pair(file) ? 1 : file->expected_votes / 2 + 1;
+		const bool binds = file->file != ring->record.current.file
+		    && vq_is_in_use(ring, file);
+
+		if (binds && vq->result.total_votes + needed > shown + votes)
+			shown = vq->result.total_votes + needed - votes;
+	}
+	return shown;
+}
+
 static void
 call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_node *ask)
 {
@@ -166,7 +189,7 @@ call_info(struct vq *vq, const struct vq_client *client, const struct vq_wire_no
 	info.node_expected_votes = node->expected_votes;
 	info.highest_expected = vq->result.expected_votes;
 	info.total_votes = vq->result.total_votes;
-	info.quorum = vq->result.quorum_votes;
+	info.quorum = quorum_shown(vq);
 	info.flags = info_flags(vq, node);
 	info.device_votes = vq->settings.file.device_votes;
 	(void) snprintf(info.device_name, sizeof info.device_name, "%s", vq->device.name);

@@ -329,8 +329,8 @@ satisfies(const struct side *side, const struct vq_voters *voters)
 
 /* --- all sets --- */
 
-static bool
-is_in_use(const struct vq_ring *ring, const struct vq_voters *file)
+bool
+vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file)
 {
 	for (size_t i = 0; i < ring->count; i++) {
 		if (ring->member[i].file == file->file && !ring->member[i].stale)
@@ -344,7 +344,7 @@ static const struct vq_voters *
 file_common(const struct vq_ring *ring)
 {
 	for (size_t i = 0; i < ring->file_count; i++) {
-		bool common = is_in_use(ring, &ring->file[i]);
+		bool common = vq_is_in_use(ring, &ring->file[i]);
 
 		for (size_t k = 0; k < ring->count; k++)
 			common &= ring->member[k].stale
@@ -414,10 +414,10 @@ file_lacking(const struct side *side, bool proposals)
 		 * taken. */
 		if (!proposals && file->count == 0 && 2 * side->ring->count > file->expected_votes)
 			continue;
-		if (is_proposal(side->ring, file) == proposals && is_in_use(side->ring, file)
+		if (is_proposal(side->ring, file) == proposals && vq_is_in_use(side->ring, file)
 		    && !has_file_quorum(*side, file))
 			return file;
-		if (proposals && is_proposal(side->ring, file) && is_in_use(side->ring, file)
+		if (proposals && is_proposal(side->ring, file) && vq_is_in_use(side->ring, file)
 		    && is_doubted(*side, file))
 			return file;
 	}

@@ -104,6 +104,8 @@ const struct vq_voters *vq_file_due(const struct vq_ring *ring);
 bool vq_has_quorum(const struct vq_ring *ring, const struct vq_voters *voters);
 /* The votes of the members in this set, without the device's. */
 uint32_t vq_members_votes(const struct vq_ring *ring, const struct vq_voters *voters);
+/* Whether a member has this file, and it is not outdated. */
+bool vq_is_in_use(const struct vq_ring *ring, const struct vq_voters *file);
 
 /* --- votequorum_propose.c --- */
 
