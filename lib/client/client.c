@@ -143,6 +143,7 @@ client_died(struct client *client)
 void
 client_look(struct client *client)
 {
+	CANCEL_DEFER;
 	struct pollfd poller = { .fd = client->fd };
 
 	if (poll(&poller, 1, 0) > 0)
@@ -164,6 +165,7 @@ client_look_sometimes(struct client *client)
 void
 client_ring_bell(struct client *client)
 {
+	CANCEL_DEFER;
 	ssize_t n;
 
 	do {
@@ -248,6 +250,7 @@ locks_init(struct client *client)
 
 	(void) pthread_mutexattr_init(&recursive);
 	(void) pthread_mutexattr_settype(&recursive, PTHREAD_MUTEX_RECURSIVE);
+	(void) pthread_mutexattr_setrobust(&recursive, PTHREAD_MUTEX_ROBUST);
 	(void) pthread_mutex_init(&client->send_lock, NULL);
 	(void) pthread_mutex_init(&client->call_lock, NULL);
 	(void) pthread_mutex_init(&client->dispatch_lock, &recursive);
@@ -336,6 +339,7 @@ client_open_end(struct client *client)
 cs_error_t
 client_open(const char *service, bool data_rings, struct client **ret_client)
 {
+	CANCEL_DEFER;
 	struct client *client = NULL;
 	cs_error_t error = client_open_begin(service, data_rings, &client);
 
@@ -354,6 +358,8 @@ client_open(const char *service, bool data_rings, struct client **ret_client)
 struct client *
 client_close(struct client *client)
 {
+	CANCEL_DEFER;
+
 	if (client == NULL)
 		return NULL;
 	if (client_is_ours(client)) {

@@ -126,6 +126,24 @@ cs_error_t client_handle_close(struct client_handles *handles, uint64_t handle);
 /* Was the handle closed since client_handle_get()?  Dispatching asks this between callbacks. */
 bool client_handle_closed(struct client_handles *handles, uint64_t handle);
 
+static inline int
+cancel_state_set(int state)
+{
+	(void) pthread_setcancelstate(state, &state);
+	return state;
+}
+
+static inline void
+cancel_state_restore(const int *state)
+{
+	(void) cancel_state_set(*state);
+}
+
+/* pthread_cancel() must not end a thread that holds one of our locks.  After this declaration it
+ * takes effect only behind the enclosing block. */
+#define CANCEL_DEFER const int cancel_state __attribute__((cleanup(cancel_state_restore), unused)) \
+	= cancel_state_set(PTHREAD_CANCEL_DISABLE)
+
 /* Handles one event.  CS_OK: it counts as a callback; CS_ERR_TRY_AGAIN: it needs none; another
  * error ends the dispatch. */
 typedef cs_error_t (*client_event_fn)(void *object, uint64_t handle,

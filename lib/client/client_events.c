@@ -83,6 +83,7 @@ client_events_end(struct client *client)
 static bool
 client_bell_take(struct client *client)
 {
+	CANCEL_DEFER;
 	struct pollfd poller = { .fd = client->fd, .events = POLLIN };
 	ssize_t n;
 	char byte;
@@ -392,6 +393,20 @@ client_fd_is_ready(struct client *client)
 	return events || (!nested && client_wait(client, 0, 0));
 }
 
+/* A thread may have been canceled in a callback, or in several nested ones.  They have ended. */
+static void
+dispatch_lock_take(struct client *client)
+{
+	if (pthread_mutex_lock(&client->dispatch_lock) != EOWNERDEAD)
+		return;
+	(void) pthread_mutex_consistent(&client->dispatch_lock);
+	while (client->lent > 0) {
+		(void) pthread_mutex_lock(&client->dispatch_lock);
+		callbacks++;
+		client_done(client);
+	}
+}
+
 cs_error_t
 client_next(struct client *client, int timeout_ms, struct client_record *ret_record)
 {
@@ -403,7 +418,7 @@ client_next(struct client *client, int timeout_ms, struct client_record *ret_rec
 		return CS_ERR_BAD_HANDLE;
 	for (;;) {
 		dead = client_is_dead(client);	/* first, so that the last events are not lost */
-		(void) pthread_mutex_lock(&client->dispatch_lock);
+		dispatch_lock_take(client);
 		(void) pthread_mutex_lock(&client->ring_lock);
 		error = client_take(client, ret_record);
 		if (error == CS_OK)

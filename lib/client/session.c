@@ -41,8 +41,10 @@ session_get(struct client_handles *handles, uint64_t handle)
 void *
 session_use(struct client_handles *handles, uint64_t handle)
 {
-	struct session *session = session_get(handles, handle);
+	struct session *session;
 
+	pthread_testcancel();		/* A call may have no other cancellation point. */
+	session = session_get(handles, handle);
 	if (session != NULL)
 		client_resume(session->client, handles->restore, session);
 	return session;

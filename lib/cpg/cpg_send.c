@@ -153,6 +153,7 @@ static cs_error_t
 send_large(struct cpg *cpg, uint32_t guarantee, const struct iovec *iov, unsigned int iov_len,
     size_t total)
 {
+	CANCEL_DEFER;
 	struct cpg_own *own = own_new(iov, iov_len, total);
 	cs_error_t error = CS_ERR_TRY_AGAIN;
 

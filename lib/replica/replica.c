@@ -172,6 +172,7 @@ cs_error_t
 replica_initialize(replica_handle_t *handle, const char *name,
     const replica_callbacks_t *callbacks, const struct replica_options *options, void *context)
 {
+	CANCEL_DEFER;
 	static const struct replica_options defaults;
 	struct replica *replica;
 	cs_error_t error;
@@ -262,6 +263,7 @@ threads_end(struct replica *replica, uint64_t deadline_ns)
 static cs_error_t
 replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t *closed)
 {
+	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
 	uint64_t deadline_ns;
 
@@ -306,7 +308,35 @@ dispatch_fails(const struct core *core)
 }
 
 static cs_error_t
-dispatch_run(struct replica *replica, cs_dispatch_flags_t flags)
+dispatch_end(struct replica *replica, cs_error_t error)
+{
+	replica->dispatching = false;
+	(void) pthread_cond_broadcast(&replica->ended);
+	return replica_leave(replica->dispatched_handle, replica, error);
+}
+
+static void
+dispatch_cancel(void *object)
+{
+	(void) pthread_mutex_lock(&((struct replica *) object)->lock);
+	(void) dispatch_end(object, CS_OK);
+}
+
+/* Only here may the thread be canceled, because half of a callback would damage the state. */
+static void
+dispatch_wait(struct replica *replica, int cancel_state)
+{
+	(void) pthread_mutex_unlock(&replica->lock);
+	pthread_cleanup_push(dispatch_cancel, replica);
+	(void) cancel_state_set(cancel_state);
+	(void) poll(&(struct pollfd) { .fd = replica->fd, .events = POLLIN }, 1, -1);
+	(void) cancel_state_set(PTHREAD_CANCEL_DISABLE);
+	pthread_cleanup_pop(0);
+	(void) pthread_mutex_lock(&replica->lock);
+}
+
+static cs_error_t
+dispatch_run(struct replica *replica, cs_dispatch_flags_t flags, int cancel_state)
 {
 	const bool once = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_ONE_NONBLOCKING;
 	struct pollfd fd = { .fd = replica->fd, .events = POLLIN };
@@ -323,17 +353,15 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags)
 			return CS_OK;
 		if (flags == CS_DISPATCH_ONE_NONBLOCKING)
 			return CS_ERR_TRY_AGAIN;
-		(void) pthread_mutex_unlock(&replica->lock);
-		(void) poll(&fd, 1, -1);
-		(void) pthread_mutex_lock(&replica->lock);
+		dispatch_wait(replica, cancel_state);
 	}
 }
 
 cs_error_t
 replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 {
+	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
-	cs_error_t error;
 
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
@@ -345,10 +373,8 @@ replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 		return replica_leave(handle, replica, CS_ERR_BUSY);
 	replica->dispatching = true;
 	replica->dispatcher = pthread_self();
-	error = dispatch_run(replica, flags);
-	replica->dispatching = false;
-	(void) pthread_cond_broadcast(&replica->ended);
-	return replica_leave(handle, replica, error);
+	replica->dispatched_handle = handle;
+	return dispatch_end(replica, dispatch_run(replica, flags, cancel_state));
 }
 
 cs_error_t
@@ -369,6 +395,7 @@ replica_fd_get(replica_handle_t handle, int *fd)
 static cs_error_t
 request_make(replica_handle_t handle, const void *data, uint64_t len, int timeout_ms, void *request)
 {
+	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
 	cs_error_t error;
 	uint64_t deadline_ns;
@@ -407,6 +434,7 @@ replica_barrier(replica_handle_t handle, int timeout_ms, void *request)
 cs_error_t
 replica_status_get(replica_handle_t handle, struct replica_status *status)
 {
+	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
 
 	if (replica == NULL)

@@ -80,6 +80,7 @@ struct replica {
 	uint64_t timer_ns;
 	bool dispatching, in_jobs;
 	pthread_t dispatcher;
+	replica_handle_t dispatched_handle;
 	int batch_count;
 	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;

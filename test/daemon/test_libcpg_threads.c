@@ -171,10 +171,78 @@ START_TEST(another_thread_finalizes)
 }
 END_TEST
 
+static void *
+sender_thread(void *argument)
+{
+	for (unsigned int i = 0; i < 100000000; i++)
+		(void) send_text(*(cpg_handle_t *) argument, "hello");
+	return NULL;
+}
+
+static void
+thread_cancel(pthread_t thread)
+{
+	void *result;
+
+	ck_assert_int_eq(pthread_cancel(thread), 0);
+	ck_assert_int_eq(pthread_join(thread, &result), 0);
+	ck_assert_ptr_eq(result, PTHREAD_CANCELED);
+}
+
+START_TEST(a_sender_is_canceled)
+{
+	for (unsigned int i = 0; i < 10; i++) {
+		struct seen seen;
+		cpg_handle_t h = open_joined(&seen, "canceled sender");
+		pthread_t thread;
+
+		ck_assert_int_eq(pthread_create(&thread, NULL, sender_thread, &h), 0);
+		(void) usleep(100 * i);
+		thread_cancel(thread);
+		ck_assert_int_ne(send_text(h, "after"), CS_ERR_LIBRARY);
+		ck_assert_int_eq(cpg_finalize(h), CS_OK);
+	}
+}
+END_TEST
+
+static unsigned int delivered_count;	/* atomic */
+
+static void
+on_first_sleep(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
+    void *data, size_t len)
+{
+	(void) handle, (void) group, (void) node_id, (void) pid, (void) data, (void) len;
+	if (__atomic_fetch_add(&delivered_count, 1, __ATOMIC_RELEASE) == 0)
+		(void) sleep(60);
+}
+
+START_TEST(a_callback_is_canceled)
+{
+	const struct cpg_name group = name_of("canceled callback");
+	cpg_handle_t h;
+	pthread_t thread;
+
+	ck_assert_int_eq(cpg_initialize(&h, &(cpg_callbacks_t) { on_first_sleep, NULL }), CS_OK);
+	ck_assert_int_eq(cpg_join(h, &group), CS_OK);
+	ck_assert_int_eq(send_text(h, "first"), CS_OK);
+	ck_assert_int_eq(send_text(h, "second"), CS_OK);
+	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+	while (count_of(&delivered_count) == 0)
+		(void) usleep(1000);
+	thread_cancel(thread);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
+	ck_assert_uint_eq(count_of(&delivered_count), 2);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);
+	ck_assert_int_eq(cpg_finalize(h), CS_OK);
+}
+END_TEST
+
 void
 threads_tests(TCase *tc)
 {
 	tcase_add_test(tc, callback_of_a_join_may_send);
 	tcase_add_test(tc, callback_of_a_join_may_finalize);
 	tcase_add_test(tc, another_thread_finalizes);
+	tcase_add_test(tc, a_sender_is_canceled);
+	tcase_add_test(tc, a_callback_is_canceled);
 }

@@ -5,6 +5,7 @@
  * end of a handle.
  */
 #include <poll.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -85,6 +86,26 @@ arguments_check(void)
 	CHECK(replica_dispatch(handle, 0) == CS_ERR_INVALID_PARAM);
 }
 
+static void *
+dispatcher_run(void *unused)
+{
+	(void) replica_dispatch(handle, CS_DISPATCH_BLOCKING);
+	return unused;
+}
+
+static void
+cancel_check(void)
+{
+	pthread_t thread;
+	void *result = NULL;
+
+	CHECK(start("canceled", (struct replica_options) { 0 }) == CS_OK);
+	CHECK(pthread_create(&thread, NULL, dispatcher_run, NULL) == 0);
+	CHECK(pthread_cancel(thread) == 0 && pthread_join(thread, &result) == 0);
+	CHECK(result == PTHREAD_CANCELED && replica_dispatch(handle, CS_DISPATCH_ALL) == CS_OK);
+	CHECK(replica_close(handle, 100, NULL) == CS_OK);
+}
+
 int
 main(void)
 {
@@ -115,6 +136,7 @@ main(void)
 	CHECK(accepted == 34 && replica_barrier(handle, 0, NULL) == CS_ERR_TRY_AGAIN);
 	CHECK(replica_dispatch(handle, CS_DISPATCH_BLOCKING) == CS_OK && done_count == 2);
 	CHECK(replica_finalize(handle) == CS_ERR_BAD_HANDLE);
+	cancel_check();
 	printf("1..%d\n", count);
 	return failed;
 }
