@@ -8,11 +8,13 @@ import asyncio
 import concurrent.futures
 import ctypes
 import hashlib
+import inspect
 import itertools
 import logging
 import math
 import os
 import re
+import signal
 import threading
 import time
 from collections.abc import Callable
@@ -204,6 +206,9 @@ class Machine:
         if not 0 < len(raw) <= NAME_BYTES_MAX or b"\0" in raw:
             raise NameTooLongError(self.what, 13, f"a name has 1 to {NAME_BYTES_MAX} bytes, and "
                                    "none of them is zero")
+        callbacks = program.apply, program.snapshot, program.restore
+        if any(map(inspect.iscoroutinefunction, callbacks)):
+            raise TypeError("apply(), snapshot() and restore() must not be defined with async")
         self.lock = threading.RLock()
         """It is held while a callback uses the state."""
         self.closed = False
@@ -442,6 +447,10 @@ class Machine:
             with self.lock:
                 if self.program.fork and (child := os.fork()) != 0:
                     return child
+                # A signal to the whole service must not run the program's handlers in the child.
+                for number in signal.valid_signals() if self.program.fork else set():
+                    if callable(signal.getsignal(number)):
+                        signal.signal(number, signal.SIG_IGN)
                 state = to_bytes(self.program.snapshot(), "the result of snapshot()")
             with open(descriptor, "wb", closefd=False) as file:
                 file.write(state)

@@ -20,7 +20,7 @@ from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from . import _native
-from ._worker import Job, Result, Worker, lock_timeout
+from ._worker import Job, Result, Worker, lock_timeout, with_callbacks
 from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NoDaemonError, TimedOutError, TryAgainError, check, error_from
 
@@ -184,11 +184,15 @@ class Inbox(Generic[Event]):
         self.events: deque[Event] = deque()
         self.failure: BaseException | None = None
 
+    def _fail(self, failure: BaseException) -> None:
+        self.failure = failure
+
     def fetch(self, library: _native.Library, handle: ctypes.c_uint64, what: str) -> None:
         """Let the library call one callback, if an event is there."""
         wanted = len(self.events) + 1
         while len(self.events) < wanted:
-            code = library.dispatch(handle, _native.DISPATCH_ONE_NONBLOCKING)
+            code = with_callbacks(lambda: library.dispatch(handle, _native.DISPATCH_ONE_NONBLOCKING),
+                                  self._fail)
             if self.failure is not None:
                 failure, self.failure = self.failure, None
                 raise failure

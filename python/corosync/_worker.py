@@ -8,12 +8,14 @@ the call, and the program waits for that thread.
 
 from __future__ import annotations
 
+import _signal      # type: ignore[import]  # The wrappers of `signal` are too slow for a dispatch.
 import ctypes
 import queue
 import signal
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any, Generic, TypeVar
 
 Result = TypeVar("Result")
@@ -37,6 +39,54 @@ def thread_start(function: Callable[[], object]) -> threading.Thread:
     finally:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
     return thread
+
+
+def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseException], None]
+                   ) -> Result:
+    """Call a function of a C library that calls Python.
+
+    A signal handler can raise an exception before a callback has reached its `try`.  ctypes would
+    only print it, so `escaped` gets it.  Handlers run only in the main thread.
+    """
+    def unraisable(event: Any) -> None:
+        if "ctypes callback" in (event.err_msg or ""):
+            escaped(event.exc_value)
+        else:
+            before(event)
+
+    if threading.current_thread() is not threading.main_thread():
+        return dispatch()
+    before = sys.unraisablehook
+    try:
+        sys.unraisablehook = unraisable
+        return dispatch()
+    finally:
+        sys.unraisablehook = before
+
+
+@contextmanager
+def stop_deferred() -> Iterator[None]:
+    """Run the program's handlers of SIGINT and SIGTERM after the block, or at a second signal."""
+    is_main = threading.current_thread() is threading.main_thread()
+    handlers = {number: handler for number in (signal.SIGINT, signal.SIGTERM)
+                if is_main and callable(handler := _signal.getsignal(number))}
+    waiting: list[Any] = []
+
+    def defer(number: Any, frame: Any) -> None:
+        waiting.append(number)
+        if len(waiting) > 1:
+            handlers[waiting.pop()](number, frame)
+
+    try:
+        for number in handlers:
+            _signal.signal(number, defer)
+        yield
+    finally:
+        for number, handler in handlers.items():
+            if _signal.getsignal(number) is defer:
+                _signal.signal(number, handler)
+        for number in waiting:
+            handlers[number](number, None)
 
 
 class ProgramSignals:

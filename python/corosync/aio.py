@@ -8,7 +8,6 @@ No call blocks the event loop, and `asyncio.timeout()` limits each, also when th
 from __future__ import annotations
 
 import asyncio
-import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -19,7 +18,7 @@ from . import database, group, quorum
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
 from ._machine import ReplicaStatus, to_bytes
 from ._source import FIRST_PAUSE, LONGEST_PAUSE, Source, deadline_from, time_left
-from ._worker import Result, thread_start
+from ._worker import Result, stop_deferred, thread_start, with_callbacks
 from .errors import BadHandleError
 
 Event = TypeVar("Event")
@@ -359,26 +358,15 @@ class Replica(Generic[Result]):
         return future
 
     def _dispatch(self, machine: Machine) -> None:
-        """Run the callbacks.
-
-        A signal handler can raise an exception before a callback has reached its `try`.  ctypes
-        would only print it, and the replica would go on without that command.
-        """
+        """Run the callbacks.  A handler that ended the program in one would cost the state."""
         escaped: list[BaseException] = []
-        before = sys.unraisablehook
 
-        def unraisable(event: Any) -> None:
-            if "ctypes callback" not in (event.err_msg or ""):
-                before(event)
-                return
-            escaped.append(event.exc_value)
-            self._abort(machine)
+        def abort(failure: BaseException) -> None:
+            escaped.append(failure)
+            self._abort(machine)    # The replica must not go on without that command.
 
-        sys.unraisablehook = unraisable
-        try:
-            goes_on = machine.dispatch()
-        finally:
-            sys.unraisablehook = before
+        with stop_deferred():
+            goes_on = with_callbacks(machine.dispatch, abort)
         if (not goes_on or machine.awaits_skip) and not machine.closed:
             asyncio.get_running_loop().remove_reader(machine.descriptor)
             if goes_on:

@@ -42,6 +42,21 @@ def message(group: Group) -> Message:
             return event
 
 
+class InterruptTest(unittest.TestCase):
+    def test_an_exception_before_the_first_line_of_a_callback(self) -> None:
+        def tracer(frame, event, argument):
+            if frame.f_code.co_name in ("deliver", "change"):
+                raise KeyboardInterrupt
+
+        with Group(self.id()) as group:
+            group.send(b"first")
+            for _ in "change", "deliver":
+                with self.assertRaises(KeyboardInterrupt):
+                    sys.settrace(tracer)
+                    self.addCleanup(sys.settrace, None)
+                    group.receive(PATIENCE)
+
+
 class GroupTest(unittest.TestCase):
     """One process, or two."""
 

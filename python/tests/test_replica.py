@@ -300,6 +300,27 @@ class ReplicaTest(unittest.TestCase):
         self.assertEqual(self.transfer("well", fork=True), ("kept\n", ""))
         self.assertTrue(forks)
 
+    def test_the_child_runs_no_handler_of_the_program(self) -> None:
+        def snapshot() -> bytes:
+            signal.raise_signal(signal.SIGUSR1)
+            return b"whole"
+
+        self.addCleanup(signal.signal, signal.SIGUSR1,
+                        signal.signal(signal.SIGUSR1, lambda *_: sys.exit()))
+        arguments = {**Text().arguments(), "snapshot": snapshot}
+        replica = Replica(self.id(), **arguments, fork=True)
+        self.addCleanup(replica.close, 0)
+        replica.wait_ready(PATIENCE)
+        self.assertEqual(self.second().communicate(timeout=PATIENCE), ("whole\n", ""))
+
+    def test_async_callbacks_are_refused(self) -> None:
+        async def callback(*_: object) -> None:
+            pass
+
+        for name in "apply", "snapshot", "restore":
+            with self.assertRaisesRegex(TypeError, "async"):
+                Replica(self.id(), **{**Text().arguments(), name: callback})
+
     def test_start_from_a_saved_snapshot(self) -> None:
         saved = Text()
         saved.restore(b"saved")
@@ -346,6 +367,16 @@ class AioReplicaTest(unittest.IsolatedAsyncioTestCase):
                 await asyncio.sleep(0.1)
             with self.assertRaises(ReplicaStoppedError):
                 await replica.barrier()
+
+    async def test_a_handler_waits_for_the_end_of_apply(self) -> None:
+        state, seen = Text(), []
+        self.addCleanup(signal.signal, signal.SIGTERM,
+                        signal.signal(signal.SIGTERM, lambda *_: seen.append(state.text)))
+        state.before_apply = lambda _: signal.raise_signal(signal.SIGTERM)
+        replica: aio.Replica[int] = aio.Replica(self.id(), **state.arguments())
+        async with asyncio.timeout(PATIENCE), replica:
+            await replica.submit(b"whole")
+        self.assertEqual(seen, [b"whole"])
 
     async def test_the_loop_turns_between_slow_commands(self) -> None:
         """They follow quick ones, which the library takes in batches."""
