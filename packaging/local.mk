@@ -52,7 +52,7 @@ rpm: packages-version dist
 clean-local: packages-clean
 .PHONY: packages-clean
 packages-clean:
-	rm -rf deb deb-released rpm rpm.log
+	rm -rf deb deb-released rpm rpm.log qualify qualify.*
 
 TESTS += test/unit/test_from_distribution.sh
 EXTRA_DIST += test/unit/test_from_distribution.sh

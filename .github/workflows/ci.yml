@@ -48,7 +48,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [packages, programs, clusters, builds, simulators]
+        group: [packages, programs, lives, clusters, builds, simulators]
     env:
       LONG_STEPS: ${{ matrix.group }}
     container:

@@ -3,7 +3,8 @@ check_PROGRAMS += test/cluster/witness
 test_cluster_witness_SOURCES = test/cluster/witness.c
 test_cluster_witness_LDADD = libquorum.la libcpg.la libcorosync_common.la
 cluster_tests += test/cluster/chaos.test test/cluster/chaos_check.test
-EXTRA_DIST += test/cluster/chaos_faults.bash test/cluster/chaos_check.py test/cluster/tally.bash
+EXTRA_DIST += test/cluster/chaos_faults.bash test/cluster/chaos_check.py test/cluster/tally.bash \
+	test/cluster/chaos.bash
 
 chaos_programs = test/cluster/counter test/cluster/cpgload test/cluster/fault \
 	test/cluster/quorumclient test/cluster/samproc test/cluster/witness test/replica/judge \

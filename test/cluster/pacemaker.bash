@@ -78,9 +78,10 @@ while read -r line; do
 done
 case \${action:-\$1} in
 off|reboot)
-	mkfifo $work/answer.\$port.\$\$
-	echo "\$port $work/answer.\$port.\$\$" > $work/switch
-	read -r answer < $work/answer.\$port.\$\$
+	pipe=\$(mktemp -u $work/answer.XXXXXXXX)
+	mkfifo \$pipe
+	echo "\$port \$pipe \$(uname -n)" > $work/switch
+	read -r answer < \$pipe
 	[ "\$answer" = off ] ;;
 on|monitor|status|list) ;;
 metadata)
@@ -108,7 +109,7 @@ switch_run()
 {
 	local name answer pid
 	exec 7<> "$work/switch"
-	while read -r name answer <&7; do
+	while read -r name answer _ <&7; do
 		sleep "$(cat "$work/switch_delay")"
 		pid=$(cat "$work/$name/boot")
 		kill -KILL "$pid" 2> /dev/null
@@ -165,7 +166,7 @@ cib_switch()
 	cat << 'END'
 <primitive id="switch" class="stonith" type="fence_switch">
 <instance_attributes id="switch-a">
-<nvpair id="switch-a1" name="pcmk_host_list" value="n1 n2 n3 n4"/>
+<nvpair id="switch-a1" name="pcmk_host_list" value="n1 n2 n3 n4 n5"/>
 <nvpair id="switch-a2" name="pcmk_host_check" value="static-list"/>
 </instance_attributes>
 </primitive>

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * witness FIRST: sends messages with numbers from FIRST on, asks for quorum all the time, and
- * prints all that it is told, for chaos_check.py.  It ends with its daemon.  MEMBER is NODE:PID,
- * and times are CLOCK_MONOTONIC in us.
+ * witness FIRST [MS]: sends messages with numbers from FIRST on, asks for quorum all the time, and
+ * prints all that it is told, for chaos_check.py.  With MS it asks at least so often, and sends
+ * after ten times that.  It ends with its daemon.  MEMBER is NODE:PID, and times are
+ * CLOCK_MONOTONIC in us.
  *
  *	self MEMBER
  *	message MEMBER NUMBER
@@ -26,7 +27,6 @@
 #include "exec/base/prng.h"
 
 #define ASK_MS		5
-#define SEND_US		50000
 #define REPORT_US	500000
 #define WORDS_MAX	2048
 #define NODES_MAX	128
@@ -201,8 +201,9 @@ main(int argc, char **argv)
 {
 	uint64_t number, send_us = 0, words[WORDS_MAX] = { 0 };
 	struct pollfd fd = { .events = POLLIN };
+	const int ask_ms = argc > 2 ? (int) strtol(argv[2], NULL, 10) : ASK_MS;
 
-	if (argc != 2)
+	if (argc < 2)
 		return 2;
 	number = strtoull(argv[1], NULL, 10);
 	for (int tries = 0; !daemon_connect(); tries++)
@@ -217,9 +218,9 @@ main(int argc, char **argv)
 
 			number += cpg_mcast_joined(cpg, number % 3 == 0 ? CPG_TYPE_SAFE
 			    : CPG_TYPE_AGREED, &iov, 1) == CS_OK;
-			send_us = now_us() + SEND_US;
+			send_us = now_us() + (uint64_t) ask_ms * 10000;
 		}
-		(void) poll(&fd, 1, ASK_MS);
+		(void) poll(&fd, 1, ask_ms);
 	}
 	yes_end();
 	return 0;

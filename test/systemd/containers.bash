@@ -47,7 +47,7 @@ container_furnish()	# I
 	local i key=/etc/ssh/ssh_host_ed25519_key
 	echo "n$1" > /etc/hostname
 	printf '%032d\n' "$1" > /etc/machine-id
-	for i in 1 2 3 4; do echo "10.77.0.$i n$i"; done > /etc/hosts
+	for i in 1 2 3 4 5 6; do echo "10.77.0.$i n$i"; done > /etc/hosts
 	: > /etc/resolv.conf
 	echo "* $(cat $key.pub)" > /etc/ssh/ssh_known_hosts
 	install -D -m 600 $key /etc/skel/.ssh/id_ed25519
@@ -62,9 +62,10 @@ container_furnish()	# I
 }
 
 # The first process of a machine.  The devices and kernel settings of this machine are out of reach.
+# The lines of DIRECTORY/mounts name further directories, and where the machine sees them.
 container_init()	# I DIRECTORY BASE COMMAND-PREFIX...
 {
-	local file pid
+	local file pid source
 	read -r pid _ < /proc/self/stat
 	mount -t overlay -o "lowerdir=$3,upperdir=$2/upper,workdir=$2/work" none "$2/root"
 	cd "$2/root" || exit
@@ -81,11 +82,14 @@ container_init()	# I DIRECTORY BASE COMMAND-PREFIX...
 		mount --bind /dev/$file dev/$file
 	done
 	mount --bind ../../share srv
+	[ ! -e ../mounts ] || while read -r source file; do
+		mount --bind -o X-mount.mkdir "$source" ".$file"
+	done < ../mounts
 	[ -e etc/skel/.ssh ] || "${@:4}" chroot . bash -c "$(declare -f container_furnish)
 		container_furnish $1"
 	echo "$pid" > ../pid
 	eventually ip link set eth0 up
-	ip address add "10.77.0.$1/24" dev eth0
+	ip address replace "10.77.0.$1/24" dev eth0
 	pivot_root . media
 	umount -l media
 	exec "${@:4}" /lib/systemd/systemd

@@ -1,0 +1,265 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Copyright (c) 2026 The cluster executive authors
+#
+# The checks of life.test.  What may happen follows from the faults that the test has injected, and
+# never from what the cluster says about them.  After a failed check the life goes on if it can.
+# shellcheck shell=bash disable=SC2034,SC2154,SC2317
+
+tally_declare checked "the victims are fenced" "the repair is in time" "no needless fence" \
+    "a fence is true" "the true cause" "one copy of the resource" "no needless stop" \
+    "order and quorum" "the history of commands" "replicas acknowledge" "no crash" \
+    "commands end" "the same command repairs" "status is content" "bounded processes" \
+    "flat processes" "bounded files" "a removed machine is cleared"
+tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
+    "a replica is started after its disk was full" "a fault gets more time to show" \
+    "a victim could not write its record"
+declare -A reported
+
+ledger() { echo "$*" >> "${QUALIFY_LEDGER:-$work/ledger}"; }
+ms() { local time; time=$(now); echo "${time%.*}"; }
+node_id() { awk -v name="n$1" '$1 == "name:" { found = $2 == name } $1 == "nodeid:" { id = $2 }
+	$1 == "}" && found { print id; exit }' "$work/conf"; }
+
+evidence_keep()
+{
+	local i directory=$work/evidence.$round
+	mkdir -p "$directory"
+	for i in $(nodes_in up); do
+		grep -q -s -x 0 "$cgroup/n$i/cgroup.freeze" || continue
+		on "$i" 'set +e; timeout 20 crm_mon -1rf; timeout 20 corosync-quorumtool -s
+			timeout 20 corosync-replicatool; timeout 20 corosync-fplay --explain
+			systemctl list-jobs; cat /etc/corosync/corosync.conf
+			timeout 20 corosync-fplay --time --since -5m --event log' \
+		    &> "$directory/n$i"
+	done
+}
+
+grave()			# TEXT
+{
+	fail "round $round: $1"
+	ledger "grave round $round: $1"
+	sed -n "/ round $round:/,\$s/^/# /p" "$work/schedule"
+	[ -e "$work/evidence.$round" ] || evidence_keep
+}
+
+violation() { grave "$1"; finish; }
+
+# The command prints a line for each violation since the life began.
+holds()			# CHECK COMMAND...
+{
+	local found
+	checked "$1"
+	found=$("${@:2}")
+	[ "$found" != "${reported[$1]-}" ] || return 0
+	grave "$1: $(tail -n 1 <<< "$found" | cut -c -200)"
+	reported[$1]=$found
+}
+
+# --- fences ---------------------------------------------------------------------------------------
+
+# The present fault costs the nodes of one of these sides their lives, for one of these causes.
+doom()			# CAUSES SIDE...
+{
+	last_blow_ms=$(ms)
+	doomed_ms[id]=$last_blow_ms causes[id]=$1 sides[id]=$(printf '%s\n' "${@:2}")
+	[ "$#" -gt 2 ] && has "two_node: 1" && ! has witness_id && two_sides_allowed=yes
+}
+
+# Sets `losers`.
+side_is_off()
+{
+	local i
+	while read -r -a losers; do
+		for i in "${losers[@]}"; do
+			! machine_on "$i" || continue 2
+		done
+		return 0
+	done <<< "${sides[id]}"
+	return 1
+}
+
+# Prints the time at which a node first had quorum in a ring without that one.
+repaired_ms()		# I
+{
+	find "$work/share/seen" -type f -mmin -10 -exec cat {} + |
+		awk -v node="$(node_id "$1")" -v since="${doomed_ms[id]}" '
+			$1 != "quorate" || $3 / 1000 < since { next }
+			{ for (i = 5; i <= NF; i++) if ($i == node) next }
+			first == "" || $3 < first { first = $3 }
+			END { if (first != "") printf "%.0f\n", first / 1000 }'
+}
+
+# docs/failure-detection.md allows 1.5 times the silence and a second, and then the wait for the
+# arbiter.  The long silence covers patience.  The client asks on a busy machine, so it gets 2 s.
+repair_limit_ms()
+{
+	local silence_ms=$(((3000 + 650 * (size - 1)) * 3 / 2)) arbiter_ms=0
+	! grep -q witness_id "$work/conf" || arbiter_ms=$((3000 + 2 * silence_ms + 2000))
+	! grep -q "model: net" "$work/conf" || arbiter_ms=30000
+	echo $((silence_ms * 3 / 2 + 1000 + arbiter_ms + 2000))
+}
+
+# The journals and the events have the same clock.
+was_off_first()		# I
+{
+	local off_ms
+	off_ms=$(awk -v name="n$1" '$2 == name && $3 == "off" { at = $1 } END { print at }' \
+	    "$work/events")
+	grep -h "Operation .* targeting n$1 .*: OK" "$work"/n?/daemon.log |
+		awk -F '[][]' -v since="${doomed_ms[id]}" -v off="$off_ms" \
+		    '1000 * $2 >= since + 0 && 1000 * $2 < off + 0 { exit 1 }'
+}
+
+# The fault is still in effect, and so are others.
+fence_await()
+{
+	local i losers repaired
+	checked "the victims are fenced"
+	await "the victim of fault $id is switched off" or_wait side_is_off
+	for i in "${losers[@]}"; do
+		state[i]=off
+		victims[i]=$id
+	done
+	for i in "${losers[@]}"; do
+		await "Pacemaker knows that n$i is off" or_wait is_fenced "$i"
+		checked "a fence is true"
+		was_off_first "$i" || grave "n$i is off before Pacemaker takes it for off"
+		checked "the repair is in time"
+		repaired=$(repaired_ms "$i")
+		((${repaired:-1 << 60} <= last_blow_ms + $(repair_limit_ms))) ||
+			grave "the others have quorum without n$i in time"
+		ledger "repair $kind $((${repaired:-0} - doomed_ms[id]))"
+	done
+	await "the resource runs without the victims" or_wait place_runs
+}
+
+fences_check()
+{
+	local time name why i blow
+	checked "no needless fence"
+	while read -r time name _ why; do
+		i=${name#n}
+		[[ $why != @(power|reboot) ]] || continue
+		blow=${victims[i]-}
+		[ -n "$blow" ] && ((${time%.*} >= doomed_ms[blow])) && continue
+		grave "$name was switched off by $why without need"
+	done < <(awk -v since="$round_ms" '$3 == "off" && $1 >= since' "$work/events")
+}
+
+causes_check()
+{
+	local i blow cause
+	[ ${#victims[@]} -gt 0 ] || return 0
+	checked "the true cause"
+	on "$at" corosync-fplay --cluster --explain --json \
+	    --since "-$((($(ms) - round_ms) / 1000 + 2))s" &> "$work/explained.$round"
+	for i in "${!victims[@]}"; do
+		blow=${victims[i]}
+		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
+			cut -d '"' -f 4 | xargs)
+		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
+		if [ "$cause" = silence ] && [ "$i" = "$unwritable" ]; then
+			excused "a victim could not write its record"
+			continue
+		fi
+		[[ $cause =~ ^(${causes[blow]})$ ]] ||
+			grave "the fence of n$i has the cause ${causes[blow]}, and not '$cause'"
+	done
+}
+
+# --- programs -------------------------------------------------------------------------------------
+
+crashes_print()
+{
+	grep -h -E 'Traceback|code=dumped|status=(4|6|7|11)/[A-Z]|was ended by signal' \
+	    "$work"/n?/daemon.log "$work/commands"
+	grep -H 'worker.service: Failed' "$work"/n?/daemon.log | grep -v -F -f "$work/starved"
+}
+
+# Each replica has had three commands acknowledged since the mark.
+replicas_acknowledge()
+{
+	local i
+	for i in $(nodes_in up); do
+		awk '$2 == "progress" { if (!n++ || $5 < first) first = $5; last = $5 }
+			END { exit last < first + 3 }' "$work/share/n$i.progress" || return 1
+	done
+}
+
+clients_check()
+{
+	local i verdict since=0
+	for i in $(nodes_in up); do
+		grep -a -v ' progress ' "$work/share/n$i.progress" >> "$work/n$i/worker.log"
+		: > "$work/share/n$i.progress"
+	done
+	checked "replicas acknowledge"
+	await "each replica gets acknowledgements" or_wait replicas_acknowledge
+	if [ -n "$two_sides_allowed" ]; then
+		excused "both halves of two_node have quorum"
+		since=$(ms)
+	fi
+	checked "order and quorum"
+	echo "$since" >&"${checker[1]}"
+	read -r -t 600 verdict <&"${checker[0]}"
+	[[ ${verdict-} == ok* ]] || violation "${verdict:-the checker answers}"
+	checked "the history of commands"
+	"$judge" < "$work/share/history" > "$work/judged" || violation "$(cut -c 3- "$work/judged")"
+	note "round $round, $SECONDS s: ${verdict#ok }; $(cut -c 3- "$work/judged")"
+}
+
+# --- memory, descriptors and files ----------------------------------------------------------------
+
+# Prints the directories of the node that have more than so many files or KiB.
+# shellcheck disable=SC2016 # The machine expands these.
+files_excess()		# I
+{
+	on "$1" 'while read -r directory count_max kib_max; do
+		count=$(find "$directory" | wc -l) kib=$(du -s -k "$directory" | cut -f 1)
+		echo "$directory $count $kib" >&2
+		((count <= count_max && kib <= kib_max)) ||
+			echo "$directory: $count files, $kib KiB"
+	done <<- END
+		/etc/corosync 40 1024
+		/run/corosync 40 65536
+		/var/lib/corosync 60 65536
+		/var/lib/worker 20 131072
+	END' 2>> "$work/n$1/files"
+}
+
+usages_note()
+{
+	local i name pid excess
+	checked "bounded files"
+	for i in $(nodes_in up); do
+		for name in corosync witness worker; do
+			for pid in $(processes_of "$i" "$name"); do
+				usage_note "$name-n$i-$pid" "$pid" 2> /dev/null &
+				echo $!
+			done
+		done > "$work/measuring"
+		# shellcheck disable=SC2046 # These are numbers.
+		wait $(cat "$work/measuring")
+		excess=$(files_excess "$i")
+		[ -z "$excess" ] || grave "n$i has too much in $excess"
+	done
+}
+
+# Buffers fill in the first minutes, so only a process with a long life must be flat.  A link, a
+# witness or a quorum device adds some descriptors, and its client some shared memory.
+usages_check()
+{
+	local file name seconds
+	for file in "$work"/usage-*; do
+		name=${file##*/usage-}
+		seconds=$(awk 'NR == 1 { first = $1 } END { print $1 - first }' "$file")
+		checked "bounded processes"
+		awk '$2 > 262144 || $3 > 100 { exit 1 }' "$file" ||
+			grave "$name stays below 256 MiB and 100 descriptors"
+		((seconds >= 2400)) || continue
+		checked "flat processes"
+		ledger "process ${name%%-*} $seconds $(growth "$name" 2) $(growth "$name" 3)"
+		(($(growth "$name" 2) <= 8192)) || grave "$name grows by at most 8 MiB"
+		(($(growth "$name" 3) <= 8)) || grave "$name gains at most 8 descriptors"
+	done
+}
