@@ -28,16 +28,8 @@
 bool
 resolve_allows(enum config_ip_version version, int family)
 {
-	switch (version) {
-	case CONFIG_IP_4:
-		return family == AF_INET;
-	case CONFIG_IP_6:
-		return family == AF_INET6;
-	case CONFIG_IP_46:
-	case CONFIG_IP_64:
-		return family == AF_INET || family == AF_INET6;
-	}
-	return false;
+	return (family == AF_INET && version != CONFIG_IP_6)
+	    || (family == AF_INET6 && version != CONFIG_IP_4);
 }
 
 bool

@@ -354,32 +354,23 @@ config_read_text(struct config *config, const char *file, const char *text, size
 }
 
 static int
-file_read(int dir_fd, const char *path, char **ret_text, size_t *ret_len)
+file_read(const char *path, char **ret_text, size_t *ret_len)
 {
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
 	char *text;
 	size_t len = 0;
 	ssize_t n;
-	int fd, r = 0;
+	int r;
 
-	fd = openat(dir_fd, path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
 	if (fd < 0)
 		return -errno;
 	text = malloc(CONFIG_FILE_BYTES_MAX + 1);
-	if (text == NULL) {
-		(void) close(fd);
-		return -ENOMEM;
-	}
-	while (len <= CONFIG_FILE_BYTES_MAX) {
-		n = read(fd, text + len, CONFIG_FILE_BYTES_MAX + 1 - len);
-		if (n < 0)
-			r = -errno;
-		if (n <= 0)
-			break;
-		len += (size_t) n;
+	r = text == NULL ? -ENOMEM : 0;
+	while (r == 0 && (n = read(fd, text + len, CONFIG_FILE_BYTES_MAX + 1 - len)) != 0) {
+		len += n > 0 ? (size_t) n : 0;
+		r = n < 0 ? -errno : len > CONFIG_FILE_BYTES_MAX ? -EFBIG : 0;
 	}
 	(void) close(fd);
-	if (r == 0 && len > CONFIG_FILE_BYTES_MAX)
-		r = -EFBIG;
 	if (r < 0) {
 		free(text);
 		return r;
@@ -433,7 +424,7 @@ uidgid_load(struct config *config, const char *file, struct config_reports *repo
 		(void) snprintf(path, sizeof path, "%s/%s", dir_path, entry->d_name);
 		if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 			continue;	/* a pipe would wait for its writer */
-		r = file_read(AT_FDCWD, path, &text, &len);
+		r = file_read(path, &text, &len);
 		if (r < 0) {
 			config_report(reports, CONFIG_WARNING, path, 0, "the file is ignored: %s",
 			    strerror(-r));
@@ -454,7 +445,7 @@ config_load_text(struct config *config, const char *file, struct config_reports 
 
 	config_init(config);
 	*ret_text = NULL;
-	r = file_read(AT_FDCWD, file, ret_text, ret_len);
+	r = file_read(file, ret_text, ret_len);
 	if (r < 0) {
 		config_report(reports, CONFIG_ERROR, file, 0, "cannot be read: %s%s", strerror(-r),
 		    r == -EFBIG ? " (1 MiB at most)" : "");
@@ -472,15 +463,4 @@ config_load_text(struct config *config, const char *file, struct config_reports 
 	config_finish(config, file, reports);
 	config_check_votes(config, file, *ret_text, *ret_len, reports);
 	return reports->error_count > 0 ? -EBADMSG : 0;
-}
-
-int
-config_load(struct config *config, const char *file, struct config_reports *reports)
-{
-	size_t len;
-	char *text;
-	int r = config_load_text(config, file, reports, &text, &len);
-
-	free(text);
-	return r;
 }

@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * The daemon's configuration: what corosync.conf says, checked and typed.  Pure but for
- * config_load(), which reads the file and the directory uidgid.d beside it.  Nothing here logs:
+ * config_load_text(), which reads the file and the directory uidgid.d beside it.  Nothing logs:
  * what the administrator should read is collected as reports, one line each.
  */
 #ifndef CORE_CONFIG_H
@@ -201,9 +201,8 @@ int config_read_text(struct config *config, const char *file, const char *text, 
 /* After all text: check values against each other and derive what follows from them. */
 void config_finish(struct config *config, const char *file, struct config_reports *reports);
 /* The file, uidgid.d beside it, and config_finish().  0; -EBADMSG: there were errors; or the -errno
- * of opening and reading it, reported too. */
-int config_load(struct config *config, const char *file, struct config_reports *reports);
-/* The same.  The caller frees the file's text; it is NULL if the file could not be read. */
+ * of opening and reading it, reported too.  The caller frees the file's text; it is NULL if the
+ * file could not be read. */
 int config_load_text(struct config *config, const char *file, struct config_reports *reports,
     char **ret_text, size_t *ret_len);
 /* Settings of the section quorum that contradict each other; `text` is the file's. */

@@ -150,21 +150,13 @@ distance_max(const char *name)
 const char *
 config_key_near(const char *section, const char *key)
 {
-	const char *best = NULL;
-	size_t best_distance = distance_max(key) + 1;
+	const char *names[CONFIG_KEYS_MAX] = { NULL };
+	size_t count = 0;
 
-	for (size_t i = 0; i < config_key_count; i++) {
-		size_t d;
-
-		if (strcmp(config_keys[i].section, section) != 0)
-			continue;
-		d = distance(key, config_keys[i].key);
-		if (d < best_distance) {
-			best_distance = d;
-			best = config_keys[i].key;
-		}
-	}
-	return best;
+	for (size_t i = 0; i < config_key_count; i++)
+		if (strcmp(config_keys[i].section, section) == 0)
+			names[count++] = config_keys[i].key;
+	return config_name_near(key, names, count);
 }
 
 const char *

@@ -74,7 +74,9 @@ is_surrogate(uint32_t unit, uint32_t first)
 static size_t
 utf_16_character(struct config_text *text, char to[CHARACTER_BYTES_MAX])
 {
+	static const uint8_t lead[] = { [1] = 0, [2] = 0xc0, [3] = 0xe0, [4] = 0xf0 };
 	uint32_t code = utf_16_unit(text), low;
+	size_t count;
 
 	if (is_surrogate(code, 0xd800) && text->at < text->end) {
 		low = utf_16_unit(text);
@@ -83,26 +85,11 @@ utf_16_character(struct config_text *text, char to[CHARACTER_BYTES_MAX])
 	} else if (is_surrogate(code, 0xd800) || is_surrogate(code, 0xdc00)) {
 		code = REPLACEMENT;
 	}
-	if (code < 0x80) {
-		to[0] = (char) code;
-		return 1;
-	}
-	if (code < 0x800) {
-		to[0] = (char) (0xc0 | code >> 6);
-		to[1] = (char) (0x80 | (code & 0x3f));
-		return 2;
-	}
-	if (code < 0x10000) {
-		to[0] = (char) (0xe0 | code >> 12);
-		to[1] = (char) (0x80 | (code >> 6 & 0x3f));
-		to[2] = (char) (0x80 | (code & 0x3f));
-		return 3;
-	}
-	to[0] = (char) (0xf0 | code >> 18);
-	to[1] = (char) (0x80 | (code >> 12 & 0x3f));
-	to[2] = (char) (0x80 | (code >> 6 & 0x3f));
-	to[3] = (char) (0x80 | (code & 0x3f));
-	return 4;
+	count = code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+	for (size_t i = count - 1; i > 0; i--, code >>= 6)
+		to[i] = (char) (0x80 | (code & 0x3f));
+	to[0] = (char) (lead[count] | code);
+	return count;
 }
 
 int

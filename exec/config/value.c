@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include <ctype.h>
 #include <errno.h>
 #include <grp.h>
 #include <inttypes.h>
@@ -24,29 +23,17 @@ struct target {
 int
 config_number(const char *text, uint64_t *ret_number)
 {
-	uint64_t number = 0, base = 10;
+	const bool is_hex = text[0] == '0' && (text[1] == 'x' || text[1] == 'X');
+	const char *digits = text + (is_hex ? 2 : text[0] == '+');
+	const size_t len = strspn(digits, is_hex ? "0123456789abcdefABCDEF" : "0123456789");
+	uint64_t number;
 
-	if (text[0] == '0' && (text[1] == 'x' || text[1] == 'X')) {
-		base = 16;
-		text += 2;
-	} else if (text[0] == '+') {
-		text++;
-	}
-	if (*text == '\0')
+	if (len == 0 || digits[len] != '\0')
 		return -EINVAL;
-	for (; *text != '\0'; text++) {
-		uint64_t digit;
-
-		if (*text >= '0' && *text <= '9')
-			digit = (uint64_t) (*text - '0');
-		else if (base == 16 && isxdigit((unsigned char) *text))
-			digit = (uint64_t) (tolower((unsigned char) *text) - 'a') + 10;
-		else
-			return -EINVAL;
-		if (number > (UINT64_MAX - digit) / base)
-			return -ERANGE;
-		number = number * base + digit;
-	}
+	errno = 0;
+	number = strtoull(digits, NULL, is_hex ? 16 : 10);
+	if (errno != 0)
+		return -ERANGE;
 	*ret_number = number;
 	return 0;
 }
@@ -216,14 +203,7 @@ choice_set(const struct target *t, uint64_t *at, const char *choices)
 static bool
 looks_commented(const char *value)
 {
-	const char *mark = value;
-
-	while ((mark = strchr(mark, '#')) != NULL) {
-		if (mark == value || mark[-1] == ' ' || mark[-1] == '\t')
-			return true;
-		mark++;
-	}
-	return false;
+	return value[0] == '#' || strstr(value, " #") != NULL || strstr(value, "\t#") != NULL;
 }
 
 static void

@@ -592,16 +592,27 @@ file_write(const char *path, const char *text)
 	ck_assert_int_eq(fclose(file), 0);
 }
 
+static int
+file_load(const char *path)
+{
+	size_t len;
+	char *text;
+	int r = config_load_text(&config, path, &reports, &text, &len);
+
+	free(text);
+	return r;
+}
+
 START_TEST(files_and_uidgid)
 {
 	char dir[] = "/tmp/test_config.XXXXXX", path[64], command[128];
 
 	ck_assert_ptr_nonnull(mkdtemp(dir));
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
-	ck_assert_int_eq(config_load(&config, path, &reports), -ENOENT);
+	ck_assert_int_eq(file_load(path), -ENOENT);
 	expect(CONFIG_ERROR, "cannot be read: No such file");
 	file_write(path, "");
-	ck_assert_int_eq(config_load(&config, path, &reports), -EBADMSG);
+	ck_assert_int_eq(file_load(path), -EBADMSG);
 	expect(CONFIG_ERROR, "the file is empty");
 	file_write(path, "totem {\nversion: 2\n}\n" LIST "uidgid {\nuid: 12\ngid: 0\n}\n");
 	(void) snprintf(command, sizeof command, "mkdir %s/uidgid.d", dir);
@@ -611,7 +622,7 @@ START_TEST(files_and_uidgid)
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
 	config_reports_done(&reports);
 	ck_assert_int_eq(config_reports_init(&reports), 0);
-	ck_assert_int_eq(config_load(&config, path, &reports), 0);
+	ck_assert_int_eq(file_load(path), 0);
 	ck_assert_uint_eq(config.users.count, 2);
 	ck_assert_uint_eq(config.users.id[0], 12);
 	ck_assert_uint_eq(config.users.id[1], 0);
@@ -622,7 +633,7 @@ START_TEST(files_and_uidgid)
 	(void) snprintf(path, sizeof path, "%s/uidgid.d/y~", dir);
 	file_write(path, "totem {\ntoken: 99\ninterface {\nttl: 1\n}\n}\nuidgid {\nuid: 13\n}\n");
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
-	ck_assert_int_eq(config_load(&config, path, &reports), 0);
+	ck_assert_int_eq(file_load(path), 0);
 	ck_assert_uint_eq(config.users.count, 3);
 	ck_assert_uint_eq(config.token_ms, 99);
 	expect(CONFIG_WARNING, "uidgid.d/y~:1: section totem belongs into corosync.conf");
@@ -630,7 +641,7 @@ START_TEST(files_and_uidgid)
 	(void) snprintf(path, sizeof path, "%s/uidgid.d/x", dir);
 	file_write(path, "uidgid {\nuid: no-such-user-here\n}\n");
 	(void) snprintf(path, sizeof path, "%s/c.conf", dir);
-	ck_assert_int_eq(config_load(&config, path, &reports), -EBADMSG);
+	ck_assert_int_eq(file_load(path), -EBADMSG);
 	expect(CONFIG_ERROR, "uidgid.d/x:2: uidgid.uid: this machine has no "
 	    "user 'no-such-user-here'");
 	(void) snprintf(command, sizeof command, "rm -r %s", dir);
@@ -638,7 +649,7 @@ START_TEST(files_and_uidgid)
 }
 END_TEST
 
-/* Returns the result of config_load() for a log file with this path. */
+/* Returns the result of config_load_text() for a log file with this path. */
 static int
 load_with_logfile(const char *dir, const char *logfile)
 {
@@ -650,7 +661,7 @@ load_with_logfile(const char *dir, const char *logfile)
 	file_write(path, text);
 	config_reports_done(&reports);
 	ck_assert_int_eq(config_reports_init(&reports), 0);
-	ck_assert_int_eq(config_load(&config, path, &reports), 0);
+	ck_assert_int_eq(file_load(path), 0);
 	config_check_logfile(&config, path, &reports);
 	return (int) reports.count;
 }
