@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include <corosync/util/integer.h>
 #include <corosync/util/units.h>
 
 #include "exec/address/start.h"
@@ -31,33 +32,19 @@ static const char *const commands[] = {
 };
 
 static int
-item_store(void *host, const struct config_item *item)
+item_store(void *store, const struct config_item *item)
 {
-	struct kv *store = host;
-	int32_t signed_number = (int32_t) item->number;
-	const struct cs_value value = { CS_VALUE_INT32, &signed_number, sizeof signed_number };
-	int r = 0;
+	static const uint32_t types[] = { [CONFIG_U8] = CS_VALUE_UINT8,
+	    [CONFIG_U16] = CS_VALUE_UINT16, [CONFIG_U32] = CS_VALUE_UINT32,
+	    [CONFIG_U64] = CS_VALUE_UINT64, [CONFIG_I32] = CS_VALUE_INT32 };
+	const uint32_t type = types[item->width];
+	uint64_t number;
+	int r;
 
-	switch (item->width) {
-	case CONFIG_STRING:
-		r = kv_set_text(store, item->key, item->text);
-		break;
-	case CONFIG_U8:
-		r = kv_set_u8(store, item->key, (uint8_t) item->number);
-		break;
-	case CONFIG_U16:
-		r = kv_set_u16(store, item->key, (uint16_t) item->number);
-		break;
-	case CONFIG_U32:
-		r = kv_set_u32(store, item->key, (uint32_t) item->number);
-		break;
-	case CONFIG_U64:
-		r = kv_set_u64(store, item->key, item->number);
-		break;
-	case CONFIG_I32:
-		r = kv_set(store, KV_DAEMON, item->key, &value);
-		break;
-	}
+	(void) integer_store(type, item->number, &number);
+	r = item->width == CONFIG_STRING ? kv_set_text(store, item->key, item->text)
+	    : kv_set(store, KV_DAEMON, item->key,
+	    &(struct cs_value) { type, &number, integer_size(type) });
 	if (r == -ENAMETOOLONG) {
 		log_line(LOG_SUBSYS_MAIN, LOG_NOTICE, "Programs do not see the key '%s' of the "
 		    "configuration: a key has 3 to 255 letters, digits and . _ - / :", item->key);

@@ -319,8 +319,7 @@ void
 notify_watchdog_begin(qb_loop_t *loop)
 {
 	uint64_t every_ns = watchdog_interval_usec() * 1000;
-	const struct timespec every = { .tv_sec = (time_t) (every_ns / 1000000000),
-	    .tv_nsec = (long) (every_ns % 1000000000) };
+	const struct timespec every = clock_timespec(every_ns);
 	const struct itimerspec timer = { .it_interval = every, .it_value = every };
 	int fd;
 

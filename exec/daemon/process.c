@@ -98,30 +98,23 @@ process_background(int *ret_ready_fd, enum process_exit *ret_exit)
 	return true;
 }
 
-static bool
+static void
 stdio_to_null(void)
 {
 	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-	bool ok = fd >= 0;
 
-	for (int to = STDIN_FILENO; ok && to <= STDERR_FILENO; to++)
-		ok = dup2(fd, to) >= 0;
+	for (int to = STDIN_FILENO; fd >= 0 && to <= STDERR_FILENO; to++)
+		(void) dup2(fd, to);
 	if (fd > STDERR_FILENO)
 		(void) close(fd);
-	return ok;
 }
 
 void
 process_ready(int *ready_fd)
 {
-	uint8_t done = PROCESS_EXIT_DONE;
-
-	if (*ready_fd < 0)
-		return;
-	(void) stdio_to_null();
-	(void) !write(*ready_fd, &done, sizeof done);
-	(void) close(*ready_fd);
-	*ready_fd = -1;
+	if (*ready_fd >= 0)
+		stdio_to_null();
+	process_failed(ready_fd, PROCESS_EXIT_DONE);
 }
 
 void

@@ -68,49 +68,41 @@ engine_keys_stopped(struct engines *set, const char *name, const char *why)
 
 static const char *const counters[] = { "rx", "tx" };
 
-/* The first such key behind `after`, or that key itself; NULL: there is none. */
-static const uint64_t *
-counter_find(const struct engines *set, const char *after, bool equal,
-    char ret_key[CS_STORE_KEY_MAX + 1])
+/* Puts the first such key behind `after`, or that key itself, into `counter_key`.  0 or -ENOENT. */
+static int
+counter_find(struct engines *set, const char *after, bool equal, struct cs_value *ret_value)
 {
 	const uint64_t *found = NULL;
-	char key[CS_STORE_KEY_MAX + 1];
+	char key[CS_STORE_KEY_MAX + 1], *best = set->counter_key;
 
 	for (size_t i = 0; i < 2 * set->count; i++) {
 		const struct cs_host *host = set->host[i / 2];
 		int order = strcmp(service_key(host->engine.name, counters[i % 2], key), after);
 
-		if (equal ? order != 0 : order <= 0 || (found != NULL && strcmp(key, ret_key) > 0))
+		if (equal ? order != 0 : order <= 0 || (found != NULL && strcmp(key, best) > 0))
 			continue;
 		found = i % 2 == 0 ? &host->delivered_count : &host->sent_count;
-		memcpy(ret_key, key, sizeof key);
+		memcpy(best, key, sizeof key);
+		*ret_value = (struct cs_value) { CS_VALUE_UINT64, found, sizeof *found };
 	}
-	return found;
+	return found == NULL ? -ENOENT : 0;
 }
 
 static int
 counter_get(void *instance, const char *key, struct cs_value *ret_value)
 {
-	struct engines *set = instance;
-	const uint64_t *count = counter_find(set, key, /* equal= */ true, set->counter_key);
-
-	if (count == NULL)
-		return -ENOENT;
-	*ret_value = (struct cs_value) { CS_VALUE_UINT64, count, sizeof *count };
-	return 0;
+	return counter_find(instance, key, /* equal= */ true, ret_value);
 }
 
 static int
 counter_next(void *instance, const char *after, const char **ret_key, struct cs_value *ret_value)
 {
 	struct engines *set = instance;
-	const uint64_t *count = counter_find(set, after, /* equal= */ false, set->counter_key);
+	const int r = counter_find(set, after, /* equal= */ false, ret_value);
 
-	if (count == NULL)
-		return -ENOENT;
-	*ret_key = set->counter_key;
-	*ret_value = (struct cs_value) { CS_VALUE_UINT64, count, sizeof *count };
-	return 0;
+	if (r == 0)
+		*ret_key = set->counter_key;
+	return r;
 }
 
 /* An administrator wants a new ring: "runtime.force_gather" is not "no" any more. */

@@ -208,12 +208,6 @@ load(struct engines *set, const char *path)
 }
 
 static int
-by_name(const struct dirent **a, const struct dirent **b)
-{
-	return strcmp((*a)->d_name, (*b)->d_name);
-}
-
-static int
 is_module(const struct dirent *entry)
 {
 	size_t len = strlen(entry->d_name);
@@ -227,7 +221,7 @@ static int
 load_directory(struct engines *set)
 {
 	struct dirent **entry;
-	int count = scandir(set->config.directory, &entry, is_module, by_name);
+	int count = scandir(set->config.directory, &entry, is_module, alphasort);
 
 	if (count < 0) {
 		count = -errno;

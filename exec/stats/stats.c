@@ -366,31 +366,26 @@ stats_provide(struct stats *stats, const char *prefix, const struct stats_row *r
 	    rows == clear_rows ? &clearing : &reading);
 }
 
-#define ROWS(rows)	rows, sizeof rows / sizeof rows[0]
+#define RANGE(name, all)	{ .prefix = name, .rows = all, .count = sizeof all / sizeof all[0] }
 
 int
 stats_new(const struct stats_sources *sources, struct stats **ret_stats)
 {
+	static const struct stats_range ranges[] = {
+		RANGE("stats.srp.", ring_rows), RANGE("runtime.totem.pg.mrp.srp.", ring_rows),
+		RANGE("stats.pg.msg_", queue_rows), RANGE("runtime.totem.pg.msg_", queue_rows),
+		RANGE("stats.net.", net_rows), RANGE("stats.schedmiss.", pause_rows),
+		RANGE("stats.clear.", clear_rows),
+	};
 	struct stats *stats = calloc(1, sizeof *stats);
-	int r;
+	int r = 0;
 
 	if (stats == NULL)
 		return -ENOMEM;
 	stats->from = *sources;
 	stats->totem_base_ns = shell_now_ns();
-	r = stats_provide(stats, "stats.srp.", ROWS(ring_rows));
-	if (r == 0)
-		r = stats_provide(stats, "runtime.totem.pg.mrp.srp.", ROWS(ring_rows));
-	if (r == 0)
-		r = stats_provide(stats, "stats.pg.msg_", ROWS(queue_rows));
-	if (r == 0)
-		r = stats_provide(stats, "runtime.totem.pg.msg_", ROWS(queue_rows));
-	if (r == 0)
-		r = stats_provide(stats, "stats.net.", ROWS(net_rows));
-	if (r == 0)
-		r = stats_provide(stats, "stats.schedmiss.", ROWS(pause_rows));
-	if (r == 0)
-		r = stats_provide(stats, "stats.clear.", ROWS(clear_rows));
+	for (size_t i = 0; r == 0 && i < sizeof ranges / sizeof ranges[0]; i++)
+		r = stats_provide(stats, ranges[i].prefix, ranges[i].rows, ranges[i].count);
 	if (r == 0)
 		r = stats_latency_provide(stats);
 	if (r == 0)

@@ -121,10 +121,11 @@ value_is_equal(const struct kv_value *a, const struct kv_value *b)
 	return a->type == b->type && a->len == b->len && memcmp(a->data, b->data, a->len) == 0;
 }
 
-static struct cs_value
-value_lend(const struct kv_value *value)
+struct cs_value
+kv_value_lend(const struct kv_value *value)
 {
-	return (struct cs_value) { value->type, value->data, value->len };
+	return value == NULL ? (struct cs_value) { CS_VALUE_NONE, "", 0 }
+	    : (struct cs_value) { value->type, value->data, value->len };
 }
 
 /* ---- who may write what ---- */
@@ -199,7 +200,7 @@ entry_charge(struct kv *store, struct kv_entry *entry, size_t client_bytes)
 	entry->client_bytes = client_bytes;
 }
 
-/* Owns the value from now on.  Returns 0 or -ENOMEM. */
+/* Returns 0 or -ENOMEM. */
 static int
 entry_add(struct kv *store, const char *key, struct kv_value *value, size_t client_bytes)
 {
@@ -207,13 +208,10 @@ entry_add(struct kv *store, const char *key, struct kv_value *value, size_t clie
 	struct kv_entry *entry = malloc(sizeof *entry + size);
 	int r;
 
-	if (entry == NULL) {
-		kv_value_release(value);
+	if (entry == NULL)
 		return -ENOMEM;
-	}
-	*entry = (struct kv_entry) { .value = value };
+	*entry = (struct kv_entry) { .entry.key = entry->key };
 	memcpy(entry->key, key, size);
-	entry->entry.key = entry->key;
 	r = map_add(&store->map, &entry->entry);
 	if (r == 0) {
 		r = change_queue(store, key, CS_STORE_ADD, NULL, value);
@@ -221,32 +219,28 @@ entry_add(struct kv *store, const char *key, struct kv_value *value, size_t clie
 			map_remove(&store->map, &entry->entry);
 	}
 	if (r < 0) {
-		kv_value_release(value);
 		free(entry);
 		return r;
 	}
+	entry->value = kv_value_use(value);
 	entry_charge(store, entry, client_bytes);
 	return 0;
 }
 
-/* Owns the value from now on.  Returns 0 or -ENOMEM. */
+/* Returns 0 or -ENOMEM. */
 static int
 entry_replace(struct kv *store, struct kv_entry *entry, struct kv_value *value,
     size_t client_bytes)
 {
 	int r;
 
-	if (value_is_equal(entry->value, value)) {
-		kv_value_release(value);
+	if (value_is_equal(entry->value, value))
 		return 0;
-	}
 	r = change_queue(store, entry->key, CS_STORE_MODIFY, entry->value, value);
-	if (r < 0) {
-		kv_value_release(value);
+	if (r < 0)
 		return r;
-	}
 	kv_value_release(entry->value);
-	entry->value = value;
+	entry->value = kv_value_use(value);
 	entry_charge(store, entry, client_bytes);
 	return 0;
 }
@@ -309,8 +303,10 @@ kv_set(struct kv *store, enum kv_writer writer, const char *key,
 			return -ENOSPC;
 		}
 	}
-	return present == NULL ? entry_add(store, key, value, client_bytes)
+	r = present == NULL ? entry_add(store, key, value, client_bytes)
 	    : entry_replace(store, entry_of(present), value, client_bytes);
+	kv_value_release(value);
+	return r;
 }
 
 int
@@ -358,7 +354,7 @@ kv_get(struct kv *store, const char *key, struct cs_value *ret_value)
 	struct map_entry *entry = map_find(&store->map, key);
 
 	if (entry != NULL) {
-		*ret_value = value_lend(entry_of(entry)->value);
+		*ret_value = kv_value_lend(entry_of(entry)->value);
 		return 0;
 	}
 	range = range_find(store, key);
@@ -416,7 +412,7 @@ kv_next(struct kv *store, const char *prefix, const char *after, const char **re
 
 	if (entry != NULL && begins(entry->key, prefix)) {
 		key = entry->key;
-		*ret_value = value_lend(entry_of(entry)->value);
+		*ret_value = kv_value_lend(entry_of(entry)->value);
 	}
 	for (size_t i = 0; i < store->range_count; i++)
 		if (range_next(&store->ranges[i], prefix, after, key, &key, ret_value))

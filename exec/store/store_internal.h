@@ -51,6 +51,7 @@ struct kv_tracks {
 
 /* store.c */
 void kv_value_release(struct kv_value *value);			/* accepts NULL */
+struct cs_value kv_value_lend(const struct kv_value *value);	/* NULL has no type */
 
 /* store_track.c */
 void tracks_init(struct kv_tracks *tracks);

@@ -150,19 +150,12 @@ report_length(const struct kv_pending *pending, size_t len, struct kv_bucket *bu
 		}
 }
 
-static struct cs_value
-value_lent(const struct kv_value *value)
-{
-	return value == NULL ? (struct cs_value) { CS_VALUE_NONE, "", 0 }
-	    : (struct cs_value) { value->type, value->data, value->len };
-}
-
 static void
 report_change(struct kv_tracks *tracks, const struct kv_pending *pending)
 {
 	struct cs_store_change change = { .size = sizeof change, .event = pending->event,
-	    .key = pending->key, .old_value = value_lent(pending->old_value),
-	    .new_value = value_lent(pending->new_value) };
+	    .key = pending->key, .old_value = kv_value_lend(pending->old_value),
+	    .new_value = kv_value_lend(pending->new_value) };
 	uint32_t hash = HASH32_START;
 
 	for (size_t len = 0;; len++) {

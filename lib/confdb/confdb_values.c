@@ -15,21 +15,6 @@
 
 #define NUMBER_TEXT_SIZE	32u
 
-/* Types of cmap by those of confdb. */
-static const uint32_t store_types[] = {
-	[CONFDB_VALUETYPE_INT16] = CMAP_VALUETYPE_INT16,
-	[CONFDB_VALUETYPE_UINT16] = CMAP_VALUETYPE_UINT16,
-	[CONFDB_VALUETYPE_INT32] = CMAP_VALUETYPE_INT32,
-	[CONFDB_VALUETYPE_UINT32] = CMAP_VALUETYPE_UINT32,
-	[CONFDB_VALUETYPE_INT64] = CMAP_VALUETYPE_INT64,
-	[CONFDB_VALUETYPE_UINT64] = CMAP_VALUETYPE_UINT64,
-	[CONFDB_VALUETYPE_FLOAT] = CMAP_VALUETYPE_FLOAT,
-	[CONFDB_VALUETYPE_DOUBLE] = CMAP_VALUETYPE_DOUBLE,
-	[CONFDB_VALUETYPE_STRING] = CMAP_VALUETYPE_STRING,
-	[CONFDB_VALUETYPE_ANY] = CMAP_VALUETYPE_BINARY,
-};
-#define TYPE_COUNT	(sizeof store_types / sizeof store_types[0])
-
 unsigned int
 confdb_value_unsigned(uint32_t type, const void *data)
 {
@@ -166,9 +151,9 @@ confdb_value_set(const struct confdb *confdb, const char *key, const void *data,
 	size_t present_len;
 	cs_error_t error;
 
-	if ((data == NULL && len > 0) || type >= TYPE_COUNT)
+	if ((data == NULL && len > 0) || type > CONFDB_VALUETYPE_ANY)
 		return CS_ERR_INVALID_PARAM;
-	wanted = store_types[type];
+	wanted = (uint32_t) type + CMAP_VALUETYPE_INT16;	/* Both have the same order. */
 	error = cmap_call_get(&confdb->calls, key, &none, 0, &present_len, &present);
 	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
 		return error;
