@@ -5,9 +5,9 @@
  * Options and output are those of the 3.x generation, some of the 1.x generation, and some of our
  * own.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <getopt.h>
+#include <netdb.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -162,13 +162,7 @@ static int
 do_addresses(corosync_cfg_handle_t handle)
 {
 	corosync_cfg_node_address_t addresses[CFG_MAX_LINKS];
-	union {
-		struct sockaddr base;
-		struct sockaddr_in v4;
-		struct sockaddr_in6 v6;
-	} address;
 	char text[INET6_ADDRSTRLEN];
-	const void *bytes;
 	int count = 0;
 	cs_error_t error;
 
@@ -179,16 +173,10 @@ do_addresses(corosync_cfg_handle_t handle)
 		    error == CS_ERR_NOT_EXIST ? ": no node has this id" : "");
 		return 1;
 	}
-	for (int i = 0; i < count; i++) {
-		memset(&address, 0, sizeof address);
-		memcpy(&address, addresses[i].address, sizeof addresses[i].address);
-		if (address.base.sa_family == AF_INET6)
-			bytes = &address.v6.sin6_addr;
-		else
-			bytes = &address.v4.sin_addr;
-		if (inet_ntop(address.base.sa_family, bytes, text, sizeof text) != NULL)
+	for (int i = 0; i < count; i++)
+		if (getnameinfo((const void *) addresses[i].address, sizeof addresses[i].address,
+		    text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0)
 			(void) printf("%s%s", i > 0 ? " " : "", text);
-	}
 	(void) putchar('\n');
 	return 0;
 }

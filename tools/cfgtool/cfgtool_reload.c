@@ -25,8 +25,7 @@ reason_get(const char *key)
 
 	if (cmap_initialize(&handle) != CS_OK)
 		return NULL;
-	if (cmap_get_string(handle, key, &reason) != CS_OK)
-		reason = NULL;
+	(void) cmap_get_string(handle, key, &reason);
 	(void) cmap_finalize(handle);
 	return reason;
 }

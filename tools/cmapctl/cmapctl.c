@@ -252,6 +252,14 @@ clear_is_known(const char *which)
 static const char *
 option_take(struct options *options, int option)
 {
+	static const char letters[] = { [GET] = 'g', [SET] = 's', [DELETE] = 'd',
+	    [DELETE_PREFIX] = 'D', [FOLLOW] = 't', [FOLLOW_PREFIX] = 'T' };
+
+	for (size_t i = 0; i < sizeof letters; i++)
+		if (letters[i] == option) {
+			options->action = (enum action) i;
+			return NULL;
+		}
 	switch (option) {
 	case 'b':
 		options->print.binary = true;
@@ -265,24 +273,6 @@ option_take(struct options *options, int option)
 	case 'm':
 		return map_parse(optarg, &options->map) ? NULL :
 		    "invalid map name, must be 'default', 'icmap' or 'stats'";
-	case 'g':
-		options->action = GET;
-		return NULL;
-	case 's':
-		options->action = SET;
-		return NULL;
-	case 'd':
-		options->action = DELETE;
-		return NULL;
-	case 'D':
-		options->action = DELETE_PREFIX;
-		return NULL;
-	case 't':
-		options->action = FOLLOW;
-		return NULL;
-	case 'T':
-		options->action = FOLLOW_PREFIX;
-		return NULL;
 	case 'p':
 		options->action = LOAD;
 		options->file = optarg;

@@ -38,27 +38,20 @@ type_parse(const char *name, cmap_value_types_t *ret_type)
 
 /* --- values --- */
 
+/* JSON has numbers as numbers, and binary values as hexadecimal text. */
 static void
-value_print(cmap_value_types_t type, const uint8_t *data, size_t len)
+value_print(cmap_value_types_t type, const uint8_t *data, size_t len, bool json)
 {
-	if (number_print(type, data, len, /* json= */ false))
-		return;
-	if (type == CMAP_VALUETYPE_STRING)
-		text_write(data, strnlen((const char *) data, len), /* ascii= */ false);
-	else
-		text_write(data, len, /* ascii= */ true);
-}
+	const bool is_string = type == CMAP_VALUETYPE_STRING;
 
-/* Numbers as numbers, binary values as hexadecimal text. */
-static void
-json_value(cmap_value_types_t type, const uint8_t *data, size_t len)
-{
-	if (number_print(type, data, len, /* json= */ true))
+	if (number_print(type, data, len, json))
 		return;
-	if (type == CMAP_VALUETYPE_STRING)
-		json_text(data, strnlen((const char *) data, len));
+	if (is_string)
+		len = strnlen((const char *) data, len);
+	if (json)
+		(is_string ? json_text : json_bytes)(data, len);
 	else
-		json_bytes(data, len);
+		text_write(data, len, /* ascii= */ !is_string);
 }
 
 /* --- keys --- */
@@ -86,7 +79,7 @@ line_print(const struct print *print, const char *key, cmap_value_types_t type, 
 	if (!print->quiet)
 		(void) printf("%s (%s)%s", key, type_name(type), shown ? " = " : "");
 	if (shown)
-		value_print(type, data, len);
+		value_print(type, data, len, /* json= */ false);
 	(void) putchar('\n');
 }
 
@@ -98,7 +91,7 @@ print_key(struct print *print, const char *key, cmap_value_types_t type, const v
 		(void) printf("%s\n  ", print->count > 0 ? "," : "");
 		json_text(key, strlen(key));
 		(void) printf(": {\"type\": \"%s\", \"value\": ", type_name(type));
-		json_value(type, data, len);
+		value_print(type, data, len, /* json= */ true);
 		(void) putchar('}');
 	} else {
 		line_print(print, key, type, data, len);
@@ -114,7 +107,7 @@ print_change(const struct print *print, const char *what, const char *key,
 		(void) printf("{\"event\": \"%s\", \"key\": ", what);
 		json_text(key, strlen(key));
 		(void) printf(", \"type\": \"%s\", \"value\": ", type_name(value->type));
-		json_value(value->type, value->data, value->len);
+		value_print(value->type, value->data, value->len, /* json= */ true);
 		(void) printf("}\n");
 	} else {
 		(void) printf("%s> ", what);

@@ -28,11 +28,10 @@ patience_begin(const char *program)
 {
 	struct sigaction action = { .sa_handler = on_alarm };
 	sigset_t alarms;
-	int len;
 
-	len = snprintf(words, sizeof words, "%s: the daemon runs, but does not answer within %u s: "
-	    "it is stopped or the machine is overloaded\n", program, PATIENCE_SECONDS);
-	words_len = len > 0 && (size_t) len < sizeof words ? (size_t) len : strlen(words);
+	(void) snprintf(words, sizeof words, "%s: the daemon runs, but does not answer within "
+	    "%u s: it is stopped or the machine is overloaded\n", program, PATIENCE_SECONDS);
+	words_len = strlen(words);
 	(void) sigemptyset(&action.sa_mask);
 	(void) sigaction(SIGALRM, &action, NULL);
 	/* The parent process may have blocked this signal. */

@@ -3,10 +3,10 @@
  *
  * corosync-cpgtool: lists process groups and their members on all nodes.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
+#include <netdb.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,18 +90,10 @@ print_addresses(corosync_cfg_handle_t cfg, unsigned int node_id)
 	patience_end();
 	if (error != CS_OK)
 		return;
-	for (int i = 0; i < count && i < ADDRESSES_MAX; i++) {
-		struct sockaddr_in6 in6;
-		struct sockaddr_in in4;
-		const void *from = &in6.sin6_addr;
-
-		memcpy(&in6, addresses[i].address, sizeof in6);
-		memcpy(&in4, addresses[i].address, sizeof in4);
-		if (in4.sin_family == AF_INET)
-			from = &in4.sin_addr;
-		if (inet_ntop(in4.sin_family, from, text, sizeof text) != NULL)
+	for (int i = 0; i < count && i < ADDRESSES_MAX; i++)
+		if (getnameinfo((const void *) addresses[i].address, sizeof addresses[i].address,
+		    text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0)
 			printf("%s%s", i == 0 ? " (" : " ", text);
-	}
 	if (count > 0)
 		putchar(')');
 }

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -372,8 +373,7 @@ fplay_file_close(struct fplay_file *file)
 {
 	if (file == NULL)
 		return NULL;
-	if (file->fd >= 0)
-		(void) close(file->fd);
+	(void) close(file->fd);
 	free(file->site);
 	free(file->ring);
 	free(file->data);
@@ -439,13 +439,10 @@ fplay_file_scan(struct fplay_file *file, void (*take)(void *, const struct fplay
 uint64_t
 fplay_file_last_ns(const struct fplay_file *file)
 {
-	uint64_t last_ns = 0, time_ns;
+	uint64_t last_ns = 0;
 
-	for (size_t i = 0; i < file->ring_count; i++) {
-		time_ns = fplay_ring_last_ns(&file->ring[i]);
-		if (time_ns > last_ns)
-			last_ns = time_ns;
-	}
+	for (size_t i = 0; i < file->ring_count; i++)
+		last_ns = MAX(last_ns, fplay_ring_last_ns(&file->ring[i]));
 	return last_ns == 0 ? 0 : last_ns + file->last_offset_ns;
 }
 

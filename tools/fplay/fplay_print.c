@@ -395,6 +395,13 @@ put_key(struct fplay_out *out, const char *key)
 }
 
 static void
+put_named(struct fplay_out *out, const char *key, const char *text)
+{
+	put_key(out, key);
+	fplay_put_string(out, text, strlen(text));
+}
+
+static void
 put_seconds(struct fplay_out *out, uint64_t ns)
 {
 	fplay_put_number(out, ns / SEC_NS, 10);
@@ -425,23 +432,16 @@ put_values(struct fplay_out *out, const struct fplay_event *event)
 void
 fplay_json(struct fplay_out *out, const struct fplay_event *event, uint64_t number)
 {
-	const char *subsystem = fplay_subsystem(event);
-
 	fplay_put_text(out, "{\"record\":");
 	fplay_put_number(out, number, 10);
 	put_key(out, "node");
 	fplay_put_number(out, fplay_file_head(event->file)->node_id, 10);
 	put_key(out, "time");
 	put_seconds(out, event->wall_ns);
-	put_key(out, "event");
-	fplay_put_string(out, event->site->name, strlen(event->site->name));
-	put_key(out, "subsystem");
-	fplay_put_string(out, subsystem, strlen(subsystem));
-	put_key(out, "level");
-	fplay_put_string(out, fplay_level_name(fplay_level(event)),
-	    strlen(fplay_level_name(fplay_level(event))));
-	put_key(out, "thread");
-	fplay_put_string(out, event->thread, strlen(event->thread));
+	put_named(out, "event", event->site->name);
+	put_named(out, "subsystem", fplay_subsystem(event));
+	put_named(out, "level", fplay_level_name(fplay_level(event)));
+	put_named(out, "thread", event->thread);
 	if (event->node != 0) {
 		put_key(out, "peer");
 		fplay_put_number(out, event->node, 10);
@@ -461,26 +461,21 @@ fplay_json_file(struct fplay_out *out, const struct fplay_file *file)
 	static const char *const ends[] = { "running", "stopped", "crashed" };
 	const struct cs_record_head *h = fplay_file_head(file);
 	const char *path = fplay_file_path(file);
-	const char *end = h->end < 3 ? ends[h->end] : "?";
 
 	fplay_put_text(out, "{\"file\":");
 	fplay_put_string(out, path, strlen(path));
 	put_key(out, "node");
 	fplay_put_number(out, h->node_id, 10);
-	put_key(out, "host");
-	fplay_put_string(out, h->host, strlen(h->host));
-	put_key(out, "instance");
-	fplay_put_string(out, h->instance, strlen(h->instance));
-	put_key(out, "release");
-	fplay_put_string(out, h->release, strlen(h->release));
+	put_named(out, "host", h->host);
+	put_named(out, "instance", h->instance);
+	put_named(out, "release", h->release);
 	put_key(out, "pid");
 	fplay_put_number(out, h->pid, 10);
 	put_key(out, "start");
 	put_seconds(out, h->start_wall_ns);
 	put_key(out, "start_monotonic");
 	put_seconds(out, h->start_monotonic_ns);
-	put_key(out, "end");
-	fplay_put_string(out, end, strlen(end));
+	put_named(out, "end", h->end < 3 ? ends[h->end] : "?");
 	put_key(out, "end_value");
 	fplay_put_number(out, h->end_value, 10);
 	fplay_put(out, "}\n", 2);

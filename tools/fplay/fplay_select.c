@@ -40,8 +40,7 @@ ago_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 
 	if (end == text || !(count >= 0) || count > 1e9)
 		return false;
-	while (*end == ' ')
-		end++;
+	end += strspn(end, " ");
 	for (size_t i = 0; i < sizeof units / sizeof units[0]; i++)
 		if (strcmp(end, units[i].name) == 0) {
 			double ns = count * units[i].ns;
@@ -71,8 +70,7 @@ fplay_time_read(const char *text, uint64_t now_ns, uint64_t *ret_ns)
 	time_t now = (time_t) (now_ns / SEC_NS);
 	char *end;
 
-	while (*text == ' ')
-		text++;
+	text += strspn(text, " ");
 	if (*text == '-')
 		return ago_read(text + 1, now_ns, ret_ns);
 	if (*text == '@') {

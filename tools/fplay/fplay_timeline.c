@@ -130,18 +130,6 @@ site_find(struct timeline *t, const struct fplay_event *event, uint32_t *ret_ind
 	return 0;
 }
 
-static void
-sites_drop(struct timeline *t)
-{
-	while (t->first != NULL) {
-		struct site *site = t->first;
-
-		t->first = site->next;
-		(void) tdelete(site, &t->tree, site_compare);
-		free(site);
-	}
-}
-
 /* --- records --------------------------------------------------------------------------------- */
 
 static uint32_t
@@ -398,7 +386,7 @@ fplay_timeline_write(const char *path, struct fplay_merge *merge, const struct s
 	if (fclose(t->to) != 0 && r == 0)
 		r = -errno;
 	*ret_count = t->count;
-	sites_drop(t);
+	tdestroy(t->tree, free);
 	free(t);
 	return r;
 }

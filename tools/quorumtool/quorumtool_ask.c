@@ -32,19 +32,6 @@ complain(const char *words, cs_error_t error)
 	return false;
 }
 
-static cs_error_t
-keys_connect(struct daemon *daemon)
-{
-	cs_error_t error;
-
-	PATIENCE_RETRY(error, cmap_initialize(&daemon->keys));
-	if (error != CS_OK)
-		return error;
-	(void) key_text_get(daemon->keys, "quorum.provider", daemon->provider,
-	    sizeof daemon->provider);
-	return CS_OK;
-}
-
 /* --- events --- */
 
 /* The answers wait while quorum does.  Each reason is said once. */
@@ -120,9 +107,11 @@ daemon_connect(struct daemon *daemon)
 	cs_error_t error;
 
 	patience_begin(PROGRAM);
-	error = keys_connect(daemon);
+	PATIENCE_RETRY(error, cmap_initialize(&daemon->keys));
 	if (error != CS_OK)
 		return complain("Cannot initialize CMAP service", error);
+	(void) key_text_get(daemon->keys, "quorum.provider", daemon->provider,
+	    sizeof daemon->provider);
 	wait_say(daemon);
 	error = quorum_connect(&daemon->quorum);
 	if (error != CS_OK)

@@ -177,7 +177,7 @@ text_print(const struct status *status, const struct look *look)
 static void
 json_device(uint32_t flags)
 {
-	(void) printf("\"alive\": %s, \"votes\": %s, \"master_wins\": %s",
+	(void) printf(", \"device\": {\"alive\": %s, \"votes\": %s, \"master_wins\": %s}",
 	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_ALIVE) != 0),
 	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0),
 	    json_bool((flags & VOTEQUORUM_INFO_QDEVICE_MASTER_WINS) != 0));
@@ -195,11 +195,8 @@ json_members(const struct status *status)
 		(void) printf(", \"local\": %s", json_bool(member->id == status->own_id));
 		if (status->has_votes)
 			(void) printf(", \"votes\": %" PRIu32, member->votes);
-		if (has_device(member->flags)) {
-			(void) printf(", \"device\": {");
+		if (has_device(member->flags))
 			json_device(member->flags);
-			(void) putchar('}');
-		}
 		(void) putchar('}');
 	}
 	(void) printf("\n  ]\n");

@@ -128,6 +128,7 @@ const char *view_service(const struct view *view, uint32_t id, char text[NAME_BY
 /* Returns how many members the group of the member `first` has.  They follow each other. */
 size_t view_group(const struct view *view, size_t first);
 const corosync_cfg_node_t *view_node(const struct view *view, uint32_t node_id);
+int client_order(const void *a, const void *b);		/* of the clients in a view */
 
 /* top_text.c: writes users' text with its letters.  A backslash is doubled, and all other bytes
  * become \xNN, so different names stay different.  `utf8`: UTF-8 whatever the terminal shows;

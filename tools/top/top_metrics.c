@@ -104,40 +104,26 @@ witness(FILE *to, const struct witness_keys *keys)
 
 /* --- nodes, links and groups --- */
 
-static uint64_t
-node_is_member(const corosync_cfg_node_t *node)
-{
-	return node->member || node->local;
-}
-
-static uint64_t
-node_is_heard(const corosync_cfg_node_t *node)
-{
-	return node->connected || node->local;
-}
-
-static void
-nodes_flag(FILE *to, const struct view *view, const char *name, const char *help,
-    uint64_t (*value)(const corosync_cfg_node_t *node))
-{
-	head(to, name, "gauge", help);
-	for (size_t i = 0; i < view->node_count; i++) {
-		const corosync_cfg_node_t *node = &view->node[i];
-
-		(void) fprintf(to, "corosync_%s{node=\"%u\",", name, node->nodeid);
-		label(to, "name", node->name, strlen(node->name));
-		(void) fprintf(to, "} %" PRIu64 "\n", value(node));
-	}
-}
-
 static void
 nodes(FILE *to, const struct view *view)
 {
 	static const char name[] = "node_round_trip_seconds";
+	static const char *const about[][2] = {
+		{ "node_member", "1: the node is in the ring of this one." },
+		{ "node_heard", "1: frames of the node arrive." },
+	};
 
-	nodes_flag(to, view, "node_member", "1: the node is in the ring of this one.",
-	    node_is_member);
-	nodes_flag(to, view, "node_heard", "1: frames of the node arrive.", node_is_heard);
+	for (size_t i = 0; i < sizeof about / sizeof about[0]; i++) {
+		head(to, about[i][0], "gauge", about[i][1]);
+		for (size_t k = 0; k < view->node_count; k++) {
+			const corosync_cfg_node_t *node = &view->node[k];
+			const bool value[] = { node->member, node->connected };
+
+			(void) fprintf(to, "corosync_%s{node=\"%u\",", about[i][0], node->nodeid);
+			label(to, "name", node->name, strlen(node->name));
+			(void) fprintf(to, "} %d\n", value[i] || node->local);
+		}
+	}
 	head(to, name, "gauge", "Round trip to the node, when it is known.");
 	for (size_t i = 0; i < view->node_count; i++) {
 		const corosync_cfg_node_t *node = &view->node[i];
@@ -314,34 +300,22 @@ metrics_write(FILE *to, const struct view *view)
 int
 metrics_file(const char *path, const struct view *view)
 {
-	size_t size = strlen(path) + sizeof ".XXXXXX";
-	char *name = malloc(size);
-	FILE *to = NULL;
-	int fd = -1, error;
+	char *name;
+	FILE *to;
+	int fd, error;
 
-	if (name == NULL)
+	if (asprintf(&name, "%s.XXXXXX", path) < 0)
 		return -ENOMEM;
-	(void) snprintf(name, size, "%s.XXXXXX", path);
-	errno = 0;
 	fd = mkstemp(name);
-	if (fd >= 0)
-		to = fdopen(fd, "w");
-	if (to == NULL) {
-		error = errno != 0 ? errno : EIO;
-		if (fd >= 0) {
-			(void) close(fd);
-			(void) unlink(name);
-		}
-		free(name);
-		return -error;
-	}
-	metrics_write(to, view);
-	error = fflush(to) != 0 || ferror(to) || fchmod(fd, 0644) != 0 ? errno : 0;
-	if (fclose(to) != 0 && error == 0)
+	to = fd < 0 ? NULL : fdopen(fd, "w");
+	if (to != NULL)
+		metrics_write(to, view);
+	error = to == NULL || fflush(to) != 0 || ferror(to) || fchmod(fd, 0644) != 0 ? errno : 0;
+	if (fd >= 0 && (to != NULL ? fclose(to) : close(fd)) != 0 && error == 0)
 		error = errno;
 	if (error == 0 && rename(name, path) != 0)
 		error = errno;
-	if (error != 0)
+	if (error != 0 && fd >= 0)
 		(void) unlink(name);
 	free(name);
 	return -error;

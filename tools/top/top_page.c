@@ -471,19 +471,10 @@ groups(const struct page *page, const struct span *span, size_t shown)
 static const struct client *
 client_before(const struct view *before, const struct client *client)
 {
-	size_t low = 0, high = before == NULL ? 0 : before->client_count;
+	const struct client *found = before == NULL || before->client_count == 0 ? NULL
+	    : bsearch(client, before->client, before->client_count, sizeof *client, client_order);
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (before->client[middle].connection < client->connection)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return before != NULL && low < before->client_count
-	    && before->client[low].connection == client->connection
-	    && before->client[low].pid == client->pid ? &before->client[low] : NULL;
+	return found != NULL && found->pid == client->pid ? found : NULL;
 }
 
 struct ranked {

@@ -74,16 +74,12 @@ source_open(struct source *source)
 void
 source_close(struct source *source)
 {
-	if (source->keys != 0)
-		(void) cmap_finalize(source->keys);
-	if (source->stats != 0)
-		(void) cmap_finalize(source->stats);
-	if (source->cfg != 0)
-		(void) corosync_cfg_finalize(source->cfg);
-	if (source->cpg != 0)
-		(void) cpg_finalize(source->cpg);
-	if (source->quorum != 0)
-		(void) quorum_finalize(source->quorum);
+	/* The libraries refuse the handle 0. */
+	(void) cmap_finalize(source->keys);
+	(void) cmap_finalize(source->stats);
+	(void) corosync_cfg_finalize(source->cfg);
+	(void) cpg_finalize(source->cpg);
+	(void) quorum_finalize(source->quorum);
 	memset(source, 0, sizeof *source);
 }
 
@@ -183,7 +179,7 @@ grow(void *array, size_t count, size_t size)
 	    ? realloc(array, (count == 0 ? 1 : 2 * count) * size) : array;
 }
 
-static int
+int
 client_order(const void *a, const void *b)
 {
 	const struct client *x = a, *y = b;

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <wchar.h>
 
+#include <corosync/util/text.h>
+
 #include "tools/common/text.h"
 #include "tools/top/top.h"
 
@@ -31,26 +33,19 @@ letter(const uint8_t *text, size_t len, bool utf8)
 void
 text_plain(const void *text, size_t len, bool utf8, char *to, size_t size)
 {
+	struct text plain = text_begin(to, size);
 	const uint8_t *at = text;
 
-	while (len > 0 && size > ESCAPE_BYTES) {
-		size_t bytes = letter(at, len, utf8), used;
+	while (len > 0 && size - plain.len > ESCAPE_BYTES) {
+		const size_t bytes = letter(at, len, utf8);
 
-		if (bytes > 0) {
-			memcpy(to, at, bytes);
-			used = bytes;
-		} else if (at[0] == '\\') {
-			memcpy(to, "\\\\", 2);
-			used = 2;
-		} else {
-			used = (size_t) snprintf(to, size, "\\x%02X", at[0]);
-		}
-		to += used;
-		size -= used;
+		if (bytes > 0)
+			text_add(&plain, "%.*s", (int) bytes, (const char *) at);
+		else
+			text_add(&plain, at[0] == '\\' ? "\\\\" : "\\x%02X", at[0]);
 		at += bytes == 0 ? 1 : bytes;
 		len -= bytes == 0 ? 1 : bytes;
 	}
-	*to = '\0';
 }
 
 int

@@ -9,8 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/xattr.h>
-#include <time.h>
 #include <unistd.h>
+
+#include <corosync/util/clock.h>
 
 #include "tools/witness/storage.h"
 
@@ -32,33 +33,24 @@ storage_directory(const char *path, char directory[PATH_MAX])
 	    path);
 }
 
-static time_t
-now_s(void)
-{
-	struct timespec now = { 0 };
-
-	(void) clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec;
-}
-
 /* Each use of an automount that is down starts a mount, and systemd gives up for good at the sixth
  * start within 10 s.  So the error of a directory is repeated for a while, without a new try. */
 static int
 directory_open(const char *path)
 {
-	static time_t again_s;
+	static uint64_t again_s;
 	static int error;
 	char directory[PATH_MAX];
 	int fd;
 
-	if (now_s() < again_s)
+	if (clock_now_ns() / SEC_NS < again_s)
 		return -error;
 	storage_directory(path, directory);
 	fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd >= 0)
 		return fd;
 	error = errno;
-	again_s = now_s() + MOUNT_PAUSE_S;
+	again_s = clock_now_ns() / SEC_NS + MOUNT_PAUSE_S;
 	return -error;
 }
 
