@@ -89,7 +89,8 @@ class Reader(Generic[Event]):
         self._room = bytes_max
         self._events: deque[Event | QuorumState] = deque()
         self._failure: BaseException | None = None
-        self._changed = threading.Condition()
+        self._lock = threading.RLock()      # A signal can leave `with` a Condition locked.
+        self._changed = threading.Condition(self._lock)
         self._stopped = False
         self._thread: threading.Thread | None = None
         self.descriptor, self._bell = os.pipe()
@@ -102,7 +103,7 @@ class Reader(Generic[Event]):
             try:
                 self._read(group, next_event, quorum, next_state)
             except BaseException as failure:
-                with self._changed:
+                with self._lock:
                     self._failure = failure
                     os.write(self._bell, b"x")
 
@@ -110,14 +111,14 @@ class Reader(Generic[Event]):
 
     def take(self) -> Event | QuorumState | None:
         """Return the next event, if there is one."""
-        with self._changed:
+        with self._lock:
             if not self._events:
                 if self._failure is not None:
                     raise self._failure.with_traceback(None)
                 return None
             event = self._events.popleft()
             if not self._events and self._failure is None:
-                os.read(self.descriptor, 1)
+                os.read(self.descriptor, 64)    # An interrupted call may have left a byte.
             self._room += self._size_of(event)
             self._changed.notify()
             return event
@@ -126,7 +127,7 @@ class Reader(Generic[Event]):
         """End the thread."""
         if sys.is_finalizing():
             return
-        with self._changed:
+        with self._lock:
             self._stopped = True
             self._changed.notify()
         os.write(self._stop[1], b"x")
@@ -136,7 +137,7 @@ class Reader(Generic[Event]):
             os.close(descriptor)
 
     def _keep(self, event: Event | QuorumState) -> None:
-        with self._changed:
+        with self._lock:
             if not self._events:
                 os.write(self._bell, b"x")
             self._events.append(event)

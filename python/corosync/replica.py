@@ -122,17 +122,23 @@ class Replica(Generic[Result]):
         deadline = deadline_from(timeout)
         if barrier:
             self.barrier(timeout)
-        if not machine.lock.acquire(timeout=lock_timeout(time_left(deadline))):
-            raise machine.error(applied_nowhere=True, reason="the state is in use")
-        outer, self._reader = self._reader, threading.get_ident()
+        reader = threading.get_ident()
+        outer = reader if self._reader == reader else None
+        held: list[bool] = []
         try:
+            # A signal handler can raise after each call, but not inside this one.
+            held.extend(map(machine.lock.acquire, [True], [lock_timeout(time_left(deadline))]))
+            if held != [True]:
+                raise machine.error(applied_nowhere=True, reason="the state is in use")
+            self._reader = reader
             machine.state_check()
             yield
         finally:
-            self._reader = outer
-            machine.lock.release()
-            if machine.closed:
-                self.close(self._close_time)
+            if held == [True]:
+                self._reader = outer
+                machine.lock.release()
+                if machine.closed:
+                    self.close(self._close_time)
 
     @property
     def status(self) -> ReplicaStatus:

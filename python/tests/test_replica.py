@@ -313,6 +313,26 @@ class ReplicaTest(unittest.TestCase):
         replica.wait_ready(PATIENCE)
         self.assertEqual(self.second().communicate(timeout=PATIENCE), ("whole\n", ""))
 
+    def test_an_exception_in_reading_leaves_the_state_free(self) -> None:
+        """The profiler raises where a signal handler can: after a call of a C function."""
+        def interrupt(frame: Any, event: str, _argument: object) -> None:
+            is_inside = event == "c_return" and frame.f_code.co_name == "reading"
+            if is_inside and next(calls) == wanted:
+                raise KeyboardInterrupt
+
+        replica = self.start()
+        replica.wait_ready(PATIENCE)
+        for wanted in range(6):
+            calls = iter(range(100))
+            try:
+                sys.setprofile(interrupt)
+                with replica.reading(barrier=False):
+                    pass
+            except KeyboardInterrupt:
+                pass
+            sys.setprofile(None)
+            self.assertEqual(replica.submit(b"a", PATIENCE), wanted + 1)
+
     def test_async_callbacks_are_refused(self) -> None:
         async def callback(*_: object) -> None:
             pass
