@@ -169,7 +169,7 @@ def add(options: Options, run: Run) -> str:
         cluster.leave_out(run)
     cluster.judge(present, present.loaded(rules_of(wanted)))
     if times and not cluster.own.has_device:
-        say(f"Note: The device gets times that fit sbd's watchdog of {present.watchdogs_s[0]} s.")
+        say(f"Note: The device gets times that fit sbd's watchdog of {present.least_watchdog_s} s.")
     say(f"Step: connect to {options.host[0]}.")
     qnetd = Qnetd(options.host[0], options.user, options.places)
     net.update(_qnetd_use(cluster, qnetd, _address(cluster, qnetd, options.host[1]), run))
