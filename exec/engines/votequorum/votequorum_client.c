@@ -149,25 +149,34 @@ info_flags(const struct vq *vq, const struct vq_node *node)
 	return result;
 }
 
-/* The members also need a majority of each newer file that one of them has started with.  Tools
- * derive from the quorum how many votes may go, so it shows the smallest of these margins. */
+/* The quorum that leaves as many votes to spare as that set does. */
+static uint32_t
+quorum_by(const struct vq *vq, const struct vq_voters *voters)
+{
+	const uint32_t total = vq->result.total_votes, votes = vq_members_votes(&vq->ring, voters)
+	    + (vq_any_has(&vq->ring, VQ_INFO_DEVICE_VOTES) ? voters->device_votes : 0);
+	const uint32_t needed = vq_is_pair(voters) ? 1 : voters->expected_votes / 2 + 1;
+	const uint32_t spare = votes > needed ? votes - needed : 0;
+
+	return total > spare ? total - spare : 0;
+}
+
+/* The members also need a majority of the stored voters, and of each newer file that one of them
+ * has started with.  Tools derive from the quorum how many votes may go, so it shows the least. */
 static uint32_t
 quorum_shown(const struct vq *vq)
 {
 	const struct vq_ring *ring = &vq->ring;
-	const bool device_votes = vq_any_has(ring, VQ_INFO_DEVICE_VOTES);
+	const struct vq_voters *current = &ring->record.current;
 	uint32_t shown = vq->result.quorum_votes;
 
-	for (size_t i = 0; i < ring->file_count && vq->result.lack == VQ_LACK_NOTHING; i++) {
-		const struct vq_voters *file = &ring->file[i];
-		const uint32_t votes = vq_members_votes(ring, file)
-		    + (device_votes ? file->device_votes : 0);
-		const uint32_t needed = vq_is_pair(file) ? 1 : file->expected_votes / 2 + 1;
-		const bool binds = file->file != ring->record.current.file
-		    && vq_is_in_use(ring, file);
+	for (size_t i = 0; i <= ring->file_count && vq->result.lack == VQ_LACK_NOTHING; i++) {
+		const struct vq_voters *set = i < ring->file_count ? &ring->file[i] : current;
+		const bool binds = set == current
+		    || (set->file != current->file && vq_is_in_use(ring, set));
 
-		if (binds && vq->result.total_votes + needed > shown + votes)
-			shown = vq->result.total_votes + needed - votes;
+		if (binds && quorum_by(vq, set) > shown)
+			shown = quorum_by(vq, set);
 	}
 	return shown;
 }
