@@ -15,7 +15,7 @@ tally_declare excused "a command fails during faults" "both halves of two_node h
     "a victim could not write its record"
 declare -A reported
 
-ledger() { echo "$*" >> "${QUALIFY_LEDGER:-$work/ledger}"; }
+ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
 ms() { local time; time=$(now); echo "${time%.*}"; }
 node_id() { awk -v name="n$1" '$1 == "name:" { found = $2 == name } $1 == "nodeid:" { id = $2 }
 	$1 == "}" && found { print id; exit }' "$work/conf"; }
