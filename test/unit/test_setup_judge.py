@@ -85,6 +85,19 @@ class Faults(unittest.TestCase):
             self.assertEqual(picture.least_watchdog_s, 10)
             self.assertEqual([each.kind for each in dangers(picture)][1:], expected)
 
+    def test_times_do_not_change_beside_an_outdated_sbd(self):
+        pair = cluster(rules_of(file(2)), 35).changed([2], sbd="outdated")
+        self.assertEqual(self.reload(pair, file(2, **{"logging.debug": "on"})), [])
+        for keys in DEVICE, {"totem.token": "9000"}:
+            [kind] = self.reload(pair, file(2, **keys))
+            self.assertRegex(kind, "^sbd outdated")
+
+    def test_each_node_needs_the_sbd_that_pacemaker_waits_for(self):
+        for wait_ms, expected in (0, []), (40000, ["sbd absent"]):
+            three = cluster(rules_of(file(3)), 15, fences=True, wait_ms=wait_ms)
+            found = dangers(three.changed([2], sbd="absent", watchdog_s=0, manages=True))
+            self.assertEqual([danger.kind for danger in found], expected)
+
     def test_two_node_is_refused_only_beside_sbd(self):
         two_node = file(2, **{"quorum.two_node": "1"})
         self.assertEqual(self.reload(cluster(rules_of(file(2)), 15), two_node),
@@ -139,7 +152,7 @@ class Faults(unittest.TestCase):
                     kinds.add(re.sub(r"^f?'|( \{machine.name\})?'$", "", ast.unparse(call.args[0])))
         worst = cluster(Rules({1: 1}, silence_ms=9000, has_usual_times=False, has_witness=True),
                         patience_ms=20000).changed([1], disk_s=(5, 5))
-        kinds = kinds - {"sbd disk and {kind}"} | {
+        kinds = kinds - {"sbd disk and {kind}", "sbd outdated {times_ms}"} | {"sbd outdated"} | {
             each.kind for each in dangers(worst) if each.kind.startswith("sbd")}
         rows = re.findall(r"^\w+\t\d (.*?):", (top / "test/cluster/advice.test").read_text(), re.M)
         self.assertEqual(kinds, {*rows, "sbd alone", "sbd disk unknown", "proxmox and witness"})

@@ -18,6 +18,7 @@ from xml.etree import ElementTree
 
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
 SBD_FILES = "/etc/default/sbd", "/etc/sysconfig/sbd"
+SBD_PID_FILE = "/run/sbd.pid"
 SBD_USUAL_S = 5
 # The header of a disk: a mark, 8 other bytes, and the times watchdog, allocate, loop and msgwait.
 DISK_HEADER, DISK_MARK = struct.Struct(">8s8xI8xI"), b"SBD_SBD_"
@@ -28,7 +29,7 @@ UNITS_MS = {"ms": 1, "msec": 1, "m": 60000, "min": 60000, "h": 3600000, "hr": 36
 
 
 class Fencing(NamedTuple):
-    installed: bool = False     # this and all but the last two are about Pacemaker
+    installed: bool = False     # this and all but the last three are about Pacemaker
     enabled: bool = False
     runs: bool = False
     configured: bool = False
@@ -42,6 +43,7 @@ class Fencing(NamedTuple):
     renamed: tuple[str, ...] = ()       # the options whose names begin with "fencing"
     watchdog_s: int = 0         # of an sbd without a disk that runs or is enabled
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of one with a disk
+    sbd: str = ""               # "absent", or "outdated" if its file has changed since its start
 
     @classmethod
     def read(cls, text: str) -> Fencing | None:
@@ -153,6 +155,11 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
     if files and any(unit("sbd")[1:]):
         settings = files[0].read_text(errors="replace")
         facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=disk_s(settings))
+        with suppress(OSError):
+            if files[0].stat().st_mtime > os.stat(SBD_PID_FILE).st_mtime:
+                facts = facts._replace(sbd="outdated")
+    elif not os.path.exists(SBD_PID_FILE):
+        facts = facts._replace(sbd="absent")
     if facts.runs or (facts.installed and os.path.exists(CIB_FILE)):
         stored = [] if facts.runs else ["env", f"CIB_file={CIB_FILE}"]
         section = run(*stored, "cibadmin", "--query", "--scope=crm_config").stdout

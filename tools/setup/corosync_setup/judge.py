@@ -93,6 +93,7 @@ class Machine:
     watchdog_s: int = 0         # of an sbd without a disk
     is_able: bool = False       # the witness would give its vote to a half with this node
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of an sbd with a disk
+    sbd: str = ""               # as in Fencing
 
 
 @dataclass(frozen=True)
@@ -326,6 +327,20 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
                      f"{msgwait_s} s does not fit into stonith-timeout. Run: {limit[0]}", True)
 
 
+def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
+    """The kind of the first danger has the times, so that each change of them is a new danger."""
+    rules, machines = picture.rules, picture.machines.values()
+    times_ms = rules.doubt_ms, rules.sync_timeout_ms * bool(rules.device)
+    if outdated := ", ".join(each.name for each in machines if each.sbd == "outdated"):
+        yield Danger(f"sbd outdated {times_ms}", f"The file of sbd has changed on {outdated} since "
+                     "sbd started, so its times cannot be checked. Run: corosync-setup restart")
+    for each in machines if picture.fences and picture.wait_ms else ():
+        if each.manages and each.sbd == "absent":
+            yield Danger("sbd absent", "A resource can run twice, because Pacemaker relies on sbd, "
+                         f"which {each.name} lacks. Run: ssh {each.name} systemctl enable sbd && "
+                         f"corosync-setup restart {each.name}", True)
+
+
 def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
     managers = [m for m in picture.machines.values() if m.is_member and m.manages]
     if picture.has_resources and all(machine.is_standby for machine in managers):
@@ -341,7 +356,7 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
 def dangers(picture: Picture) -> list[Danger]:
     return [*_of_quorum(picture), *_of_witness(picture), *_of_absent(picture),
             *(_of_sbd(picture) if picture.watchdogs_s else ()), *_of_sbd_disk(picture),
-            *_of_pacemaker(picture)]
+            *_of_sbd_state(picture), *_of_pacemaker(picture)]
 
 
 def weigh(present: Picture, steps: list[Picture]) -> tuple[list[Danger], list[Danger]]:
