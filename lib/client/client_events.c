@@ -393,18 +393,23 @@ client_fd_is_ready(struct client *client)
 	return events || (!nested && client_wait(client, 0, 0));
 }
 
-/* A thread may have been canceled in a callback, or in several nested ones.  They have ended. */
-static void
-dispatch_lock_take(struct client *client)
+/* False: another thread is in a callback, and this one must not wait.  If that thread was canceled,
+ * its callbacks have ended. */
+static bool
+dispatch_lock_take(struct client *client, bool waits)
 {
-	if (pthread_mutex_lock(&client->dispatch_lock) != EOWNERDEAD)
-		return;
+	const int r = waits ? pthread_mutex_lock(&client->dispatch_lock)
+	    : pthread_mutex_trylock(&client->dispatch_lock);
+
+	if (r != EOWNERDEAD)
+		return r == 0;
 	(void) pthread_mutex_consistent(&client->dispatch_lock);
 	while (client->lent > 0) {
 		(void) pthread_mutex_lock(&client->dispatch_lock);
 		callbacks++;
 		client_done(client);
 	}
+	return true;
 }
 
 cs_error_t
@@ -418,7 +423,8 @@ client_next(struct client *client, int timeout_ms, struct client_record *ret_rec
 		return CS_ERR_BAD_HANDLE;
 	for (;;) {
 		dead = client_is_dead(client);	/* first, so that the last events are not lost */
-		dispatch_lock_take(client);
+		if (!dispatch_lock_take(client, timeout_ms != 0))
+			return CS_ERR_TRY_AGAIN;
 		(void) pthread_mutex_lock(&client->ring_lock);
 		error = client_take(client, ret_record);
 		if (error == CS_OK)

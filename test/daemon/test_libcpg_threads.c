@@ -229,6 +229,8 @@ START_TEST(a_callback_is_canceled)
 	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
 	while (count_of(&delivered_count) == 0)
 		(void) usleep(1000);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);
+	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_OK);
 	thread_cancel(thread);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 	ck_assert_uint_eq(count_of(&delivered_count), 2);
