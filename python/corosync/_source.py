@@ -20,7 +20,7 @@ from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from . import _native
-from ._worker import Job, Result, Worker, lock_timeout, with_callbacks
+from ._worker import Job, Result, Worker, lock_timeout, with_callbacks, without_signals
 from .errors import CS_ERR_LIBRARY, CS_ERR_TIMEOUT, CS_ERR_TRY_AGAIN, CS_OK
 from .errors import BadHandleError, NoDaemonError, TimedOutError, TryAgainError, check, error_from
 
@@ -189,10 +189,13 @@ class Inbox(Generic[Event]):
 
     def fetch(self, library: _native.Library, handle: ctypes.c_uint64, what: str) -> None:
         """Let the library call one callback, if an event is there."""
+        def dispatch() -> int:
+            return int(library.dispatch(handle, _native.DISPATCH_ONE_NONBLOCKING))
+
         wanted = len(self.events) + 1
         while len(self.events) < wanted:
-            code = with_callbacks(lambda: library.dispatch(handle, _native.DISPATCH_ONE_NONBLOCKING),
-                                  self._fail)
+            # A handler that raised in the callback would cost its event.
+            code = without_signals(lambda: with_callbacks(dispatch, self._fail))
             if self.failure is not None:
                 failure, self.failure = self.failure, None
                 raise failure
@@ -245,7 +248,7 @@ class Source(Connection, Generic[Event]):
         Raises `TryAgainError`, which is a `TimeoutError`, if there is none within `timeout`
         seconds, `NoDaemonError` when the daemon has ended, and `EOFError` after the last event.
         """
-        deadline = deadline_from(timeout)
+        deadline, event = deadline_from(timeout), None
         if not self._lock.acquire(timeout=lock_timeout(timeout)):
             raise TryAgainError(self._what, CS_ERR_TRY_AGAIN, "no event came in time")
         try:
@@ -259,7 +262,11 @@ class Source(Connection, Generic[Event]):
                 # Python handles a signal that comes just before the call only after it.
                 self._poll.poll(1000 if left is None else min(left, 1) * 1000)
         finally:
-            self._lock.release()
+            try:
+                self._lock.release()
+            except BaseException:       # A signal handler has raised after the release.
+                self._inbox.events.extendleft([] if event is None else [event])
+                raise
 
     def __iter__(self) -> Self:
         return self
@@ -286,10 +293,11 @@ class Source(Connection, Generic[Event]):
             self._fetch()
             if not inbox.events:
                 return None
-        event = inbox.events.popleft()
-        if not inbox.events:
+        event = inbox.events[0]
+        if len(inbox.events) == 1:
             self._kept_show(False)
         self._seen(event)
+        del inbox.events[0]     # This comes last, because a handler can raise after each call.
         return event
 
     def _kept_show(self, kept: bool) -> None:

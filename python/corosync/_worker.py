@@ -23,6 +23,9 @@ Result = TypeVar("Result")
 _SIGNALS = signal.valid_signals() - {signal.SIGSEGV, signal.SIGBUS, signal.SIGABRT}
 _libc = ctypes.PyDLL(None)
 _SignalSet = ctypes.c_uint64 * 16
+_BLOCKED = _SignalSet()
+for _number in _SIGNALS:
+    _libc.sigaddset(_BLOCKED, _number)
 
 
 def lock_timeout(timeout: float | None) -> float:
@@ -62,6 +65,17 @@ def with_callbacks(dispatch: Callable[[], Result], escaped: Callable[[BaseExcept
         return dispatch()
     finally:
         sys.unraisablehook = before
+
+
+def without_signals(function: Callable[[], Result]) -> Result:
+    """Call the function while the signals of this thread wait."""
+    before = _SignalSet()
+    _libc.pthread_sigmask(signal.SIG_BLOCK, None, before)
+    try:
+        _libc.pthread_sigmask(signal.SIG_BLOCK, _BLOCKED, None)
+        return function()
+    finally:
+        _libc.pthread_sigmask(signal.SIG_SETMASK, before, None)
 
 
 @contextmanager

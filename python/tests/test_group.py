@@ -56,6 +56,22 @@ class InterruptTest(unittest.TestCase):
                     self.addCleanup(sys.settrace, None)
                     group.receive(PATIENCE)
 
+    def test_a_signal_in_a_callback_costs_no_event(self) -> None:
+        def tracer(frame, event, argument):
+            if frame.f_code.co_name == "deliver":
+                signal.raise_signal(signal.SIGINT)
+
+        self.addCleanup(signal.signal, signal.SIGINT,
+                        signal.signal(signal.SIGINT, signal.default_int_handler))
+        with Group(self.id()) as group:
+            group.send(b"first")
+            self.addCleanup(sys.settrace, None)
+            with self.assertRaises(KeyboardInterrupt):
+                sys.settrace(tracer)
+                message(group)
+            sys.settrace(None)
+            self.assertEqual(message(group).data, b"first")
+
 
 class GroupTest(unittest.TestCase):
     """One process, or two."""
