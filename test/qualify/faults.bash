@@ -220,7 +220,8 @@ reboot_shows() { :; }
 reboot_end()
 {
 	stuck_end
-	await "n$a shuts down" or_wait eval "! machine_on $a"
+	await "n$a shuts down" or_wait has_halted "$a"
+	machine_off "$a" reboot
 	machine_boot "$a"
 }
 

@@ -152,6 +152,10 @@ traffic_stop()		# I TABLE
 
 machine_on() { [ -e "$work/n$1/pid" ]; }
 
+# systemd stops all processes for a moment before it ends.  nsenter then stops too, and its child
+# can keep the machine from ending.
+has_halted() { [ ! -e "/proc/$(cat "$work/n$1/pid" 2> /dev/null || echo none)/ns/mnt" ]; }
+
 # The shell waits for the end of the machine, whatever ends it.
 machine_run()		# I
 {
@@ -216,6 +220,7 @@ orders_obey()
 	while read -r name answer sender <&7; do
 		machine_on "${sender#n}" || continue
 		echo "$(now) $name by $sender" >> "$work/orders"
+		sleep "$switch_seconds"
 		machine_off "${name#n}" switch
 		echo off | timeout 5 tee "$work/share/${answer##*/}" > /dev/null
 		rm -f "$work/share/${answer##*/}"
