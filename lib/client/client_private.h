@@ -13,7 +13,8 @@
  *
  * Order: call_lock before send_lock; dispatch_lock, or the lock of all connections (private.h),
  * before ring_lock.  send_lock and ring_lock are held for a moment only, ring_lock up to 0.1 s when
- * a doorbell's byte is late.
+ * a doorbell's byte is late.  Only dispatch_lock may be held where a thread can be canceled, so it
+ * is robust.
  */
 #ifndef LIB_CLIENT_PRIVATE_H
 #define LIB_CLIENT_PRIVATE_H
