@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "test/daemon/test_libcpg.h"
+#include "test/support/cancel.h"
 
 #define TURNS	300u
 
@@ -179,26 +180,16 @@ sender_thread(void *argument)
 	return NULL;
 }
 
-static void
-thread_cancel(pthread_t thread)
-{
-	void *result;
-
-	ck_assert_int_eq(pthread_cancel(thread), 0);
-	ck_assert_int_eq(pthread_join(thread, &result), 0);
-	ck_assert_ptr_eq(result, PTHREAD_CANCELED);
-}
-
 START_TEST(a_sender_is_canceled)
 {
 	for (unsigned int i = 0; i < 10; i++) {
 		struct seen seen;
 		cpg_handle_t h = open_joined(&seen, "canceled sender");
-		pthread_t thread;
+		struct cancelable thread = { .run = sender_thread, .argument = &h };
 
-		ck_assert_int_eq(pthread_create(&thread, NULL, sender_thread, &h), 0);
+		ck_assert(cancelable_start(&thread));
 		(void) usleep(100 * i);
-		thread_cancel(thread);
+		ck_assert(cancelable_end(&thread));
 		ck_assert_int_ne(send_text(h, "after"), CS_ERR_LIBRARY);
 		ck_assert_int_eq(cpg_finalize(h), CS_OK);
 	}
@@ -220,18 +211,18 @@ START_TEST(a_callback_is_canceled)
 {
 	const struct cpg_name group = name_of("canceled callback");
 	cpg_handle_t h;
-	pthread_t thread;
+	struct cancelable thread = { .run = dispatcher_thread, .argument = &h };
 
 	ck_assert_int_eq(cpg_initialize(&h, &(cpg_callbacks_t) { on_first_sleep, NULL }), CS_OK);
 	ck_assert_int_eq(cpg_join(h, &group), CS_OK);
 	ck_assert_int_eq(send_text(h, "first"), CS_OK);
 	ck_assert_int_eq(send_text(h, "second"), CS_OK);
-	ck_assert_int_eq(pthread_create(&thread, NULL, dispatcher_thread, &h), 0);
+	ck_assert(cancelable_start(&thread));
 	while (count_of(&delivered_count) == 0)
 		(void) usleep(1000);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ALL), CS_OK);
-	thread_cancel(thread);
+	ck_assert(cancelable_end(&thread));
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE), CS_OK);
 	ck_assert_uint_eq(count_of(&delivered_count), 2);
 	ck_assert_int_eq(cpg_dispatch(h, CS_DISPATCH_ONE_NONBLOCKING), CS_ERR_TRY_AGAIN);

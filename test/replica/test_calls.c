@@ -5,7 +5,6 @@
  * end of a handle.
  */
 #include <poll.h>
-#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +13,8 @@
 #include <unistd.h>
 
 #include <corosync/replica.h>
+
+#include "test/support/cancel.h"
 
 #define CHECK(condition)	check(condition, #condition)
 
@@ -96,13 +97,11 @@ dispatcher_run(void *unused)
 static void
 cancel_check(void)
 {
-	pthread_t thread;
-	void *result = NULL;
+	struct cancelable thread = { .run = dispatcher_run };
 
 	CHECK(start("canceled", (struct replica_options) { 0 }) == CS_OK);
-	CHECK(pthread_create(&thread, NULL, dispatcher_run, NULL) == 0);
-	CHECK(pthread_cancel(thread) == 0 && pthread_join(thread, &result) == 0);
-	CHECK(result == PTHREAD_CANCELED && replica_dispatch(handle, CS_DISPATCH_ALL) == CS_OK);
+	CHECK(cancelable_start(&thread) && cancelable_end(&thread));
+	CHECK(replica_dispatch(handle, CS_DISPATCH_ALL) == CS_OK);
 	CHECK(replica_close(handle, 100, NULL) == CS_OK);
 }
 
