@@ -12,7 +12,7 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
     "flat processes" "bounded files" "a removed machine is cleared"
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
-    "a victim could not write its record"
+    "a victim could not write its record" "a victim had left Pacemaker's cluster in order"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -78,6 +78,36 @@ side_is_off()
 	return 1
 }
 
+# The command of this round has stopped Pacemaker there.  Until the node has joined again, it runs
+# no resource and needs no fence.  The journals and the events have the same clock.
+was_stopped()		# I
+{
+	[[ $step == @(restart|upgrade|remove) ]] &&
+		grep "Stopped pacemaker.service" "$work/n$1/daemon.log" |
+		awk -F '[][]' -v since="$round_ms" '1000 * $2 >= since + 0 { found = 1 }
+			END { exit !found }'
+}
+
+# After a minute, the operator switches off the victims that have needed no fence.
+side_is_gone()
+{
+	local i
+	! side_is_off || return 0
+	(($(ms) > last_blow_ms + 60000)) || return 1
+	for i in ${sides[id]}; do
+		! was_stopped "$i" || ! is_fenced "$i" || machine_off "$i" power
+	done
+	side_is_off
+}
+
+# Prints the times at which Pacemaker has reported the node as fenced since that fault began.
+fences_ms()		# I FAULT
+{
+	grep -h "Operation .* targeting n$1 .*: OK" "$work"/n?/daemon.log |
+		awk -F '[][]' -v since="${doomed_ms[$2]}" \
+		    '1000 * $2 >= since + 0 { printf "%.0f\n", 1000 * $2 }'
+}
+
 # Prints the time at which a node first had quorum in a ring without that one.
 repaired_ms()		# I
 {
@@ -99,15 +129,12 @@ repair_limit_ms()
 	echo $((silence_ms * 3 / 2 + 1000 + arbiter_ms + 2000))
 }
 
-# The journals and the events have the same clock.
 was_off_first()		# I
 {
 	local off_ms
 	off_ms=$(awk -v name="n$1" '$2 == name && $3 == "off" { at = $1 } END { print at }' \
 	    "$work/events")
-	grep -h "Operation .* targeting n$1 .*: OK" "$work"/n?/daemon.log |
-		awk -F '[][]' -v since="${doomed_ms[id]}" -v off="$off_ms" \
-		    '1000 * $2 >= since + 0 && 1000 * $2 < off + 0 { exit 1 }'
+	fences_ms "$1" "$id" | awk -v off="$off_ms" '$1 < off + 0 { exit 1 }'
 }
 
 # The fault is still in effect, and so are others.
@@ -115,7 +142,7 @@ fence_await()
 {
 	local i losers repaired
 	checked "the victims are fenced"
-	await "the victim of fault $id is switched off" or_wait side_is_off
+	await "the victim of fault $id is switched off" or_wait side_is_gone
 	for i in "${losers[@]}"; do
 		state[i]=off
 		victims[i]=$id
@@ -155,6 +182,10 @@ causes_check()
 	    --since "-$((($(ms) - round_ms) / 1000 + 2))s" &> "$work/explained.$round"
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}
+		if was_stopped "$i" && [ -z "$(fences_ms "$i" "$blow")" ]; then
+			excused "a victim had left Pacemaker's cluster in order"
+			continue
+		fi
 		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
 			cut -d '"' -f 4 | xargs)
 		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
