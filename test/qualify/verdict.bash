@@ -178,8 +178,8 @@ causes_check()
 	local i blow cause
 	[ ${#victims[@]} -gt 0 ] || return 0
 	checked "the true cause"
-	on "$at" corosync-fplay --cluster --explain --json \
-	    --since "-$((($(ms) - round_ms) / 1000 + 2))s" &> "$work/explained.$round"
+	on "$at" corosync-fplay --cluster --explain --json --since "@$round_date" \
+	    &> "$work/explained.$round"
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}
 		if was_stopped "$i" && [ -z "$(fences_ms "$i" "$blow")" ]; then
