@@ -114,6 +114,21 @@ batch_is_open(const struct replica *replica)
 	return replica->batch.next < replica->batch.count;
 }
 
+/* The callback may have made half of its change, so no other one may follow. */
+static void
+batch_abandon(void *object)
+{
+	struct replica *replica = object;
+
+	(void) pthread_mutex_lock(&replica->lock);
+	core_stop(&replica->core, "A callback has ended with an exception.");
+	__atomic_store_n(&replica->mute, true, __ATOMIC_RELAXED);
+	if (replica->core.offer.in_callback)
+		snapshot_end_here(replica, false);
+	shell_settle(replica);
+	(void) pthread_mutex_unlock(&replica->lock);
+}
+
 /* Commands that the callbacks submit are sent together, at least once a millisecond. */
 int
 jobs_run(struct replica *replica, bool once)
@@ -135,7 +150,9 @@ jobs_run(struct replica *replica, bool once)
 			batch_take(replica, once ? 1 : replica->batch_count, now_ns);
 		if (!batch_is_open(replica))
 			break;
+		pthread_cleanup_push(batch_abandon, replica);
 		count += batch_run(replica, once ? 1 : BATCH_MAX, &now_ns);
+		pthread_cleanup_pop(0);
 		/* Slow callbacks get batches of one, because timeouts wait for a batch. */
 		replica->batch_count = now_ns - begin_ns >= JOBS_NS_MAX ? 1
 		    : (int) least(2 * (uint64_t) replica->batch.count, BATCH_MAX);

@@ -62,6 +62,16 @@ lacks_heir(const struct core *core)
 	return core->view.heirs_failed && core->failed == 0 && !core->settings.durable;
 }
 
+/* The others fill all places, but might be no quorum beside an absent voter. */
+static bool
+is_surplus(const struct core *core)
+{
+	const struct voters *voters = &core->view.electorate.set[NEW];
+
+	return close_is_leaving(core)
+	    || voters_adopted(voters) >= voters->size + core->view.closer_count;
+}
+
 static bool
 others_catch_up(const struct core *core)
 {
@@ -92,7 +102,7 @@ close_step(struct core *core, uint64_t now_ns)
 	}
 	if (others_catch_up(core) && now_ns < close->hurry_ns && close->state == CLOSE_BEGUN)
 		return close->hurry_ns;
-	if (core->settings.durable)
+	if (core->settings.durable && !is_surplus(core))
 		return 0;
 	if (!view->rules->wishes || !voters_all_have(voters, TRAIT_MODERN)) {
 		if (voters_are_majority(voters, voters_adopted(voters) - view->votes))

@@ -129,10 +129,19 @@ file_outdate(struct replica *replica, const char *file, uint64_t *position, cons
 	*position = 0;
 }
 
+/* This also runs when apply() throws an exception that the program catches. */
+static void
+watch_end(struct watch **watch)
+{
+	if (*watch != NULL)
+		(*watch)->job = NULL;
+}
+
 int
 crash_watch(struct replica *replica, const struct job *job, void *cookie)
 {
-	struct watch *watch = replica->crash_fd >= 0 && job->data != NULL ? watch_get() : NULL;
+	struct watch *watch __attribute__((cleanup(watch_end)))
+	    = replica->crash_fd >= 0 && job->data != NULL ? watch_get() : NULL;
 	int result = 0;
 
 	if (watch != NULL) {
@@ -141,8 +150,6 @@ crash_watch(struct replica *replica, const struct job *job, void *cookie)
 	}
 	if (job->data != NULL)
 		result = replica->callbacks.apply(replica->context, job->data, job->len, cookie);
-	if (watch != NULL)
-		watch->job = NULL;
 	file_outdate(replica, SUSPECT_CRASH_FILE, &replica->crash_position, job);
 	file_outdate(replica, SUSPECT_SKIP_FILE, &replica->skip_position, job);
 	return result;

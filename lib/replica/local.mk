@@ -16,6 +16,8 @@ libcorosync_replica_la_SOURCES = lib/replica/callbacks.c lib/replica/connection.
 	lib/replica/crash.c \
 	lib/replica/disk.c lib/replica/nodes.c lib/replica/notes.c lib/replica/older.c \
 	lib/replica/operator.c lib/replica/replica.c lib/replica/shell.h lib/replica/snapshot.c
+# The cleanup handlers must also run when a callback throws an exception of C++.
+libcorosync_replica_la_CFLAGS = $(AM_CFLAGS) -fexceptions
 # Threads of the library may outlive a handle, so it is never unloaded.
 libcorosync_replica_la_LDFLAGS = -version-info 2:0:1 -no-undefined -Wl,-z,nodelete \
 	-Wl,--version-script=$(top_srcdir)/lib/replica/libcorosync_replica.versions

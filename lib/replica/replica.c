@@ -200,6 +200,7 @@ replica_initialize(replica_handle_t *handle, const char *name,
 		shell_put(replica);
 		return error;
 	}
+	replica->handle = *handle;
 	replica->users++;
 	(void) pthread_mutex_lock(&replica->lock);
 	if (replica->directory != NULL)
@@ -260,6 +261,17 @@ threads_end(struct replica *replica, uint64_t deadline_ns)
 		shell_wait(replica, &replica->ended, LEAVE_WAIT_NS);
 }
 
+/* A callback has thrown an exception. */
+static void
+close_abandon(void *object)
+{
+	struct replica *replica = object;
+
+	(void) pthread_mutex_lock(&replica->lock);
+	threads_end(replica, replica->core.close.deadline_ns);
+	(void) replica_leave(replica->handle, replica, CS_OK);
+}
+
 static cs_error_t
 replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t *closed)
 {
@@ -274,7 +286,9 @@ replica_end(replica_handle_t handle, int timeout_ms, bool mute, replica_closed_t
 	deadline_ns = shell_now_ns(replica) + (uint64_t) timeout_ms * MS_NS;
 	__atomic_store_n(&replica->mute, mute || replica_in_callback(replica), __ATOMIC_RELAXED);
 	__atomic_store_n(&replica->closing, true, __ATOMIC_RELAXED);
+	pthread_cleanup_push(close_abandon, replica);
 	handover_run(replica, deadline_ns);
+	pthread_cleanup_pop(0);
 	if (closed != NULL)
 		*closed = replica->core.close.result;
 	threads_end(replica, deadline_ns);
@@ -312,11 +326,12 @@ dispatch_end(struct replica *replica, cs_error_t error)
 {
 	replica->dispatching = false;
 	(void) pthread_cond_broadcast(&replica->ended);
-	return replica_leave(replica->dispatched_handle, replica, error);
+	return replica_leave(replica->handle, replica, error);
 }
 
+/* The thread is canceled, or a callback has thrown an exception. */
 static void
-dispatch_cancel(void *object)
+dispatch_abandon(void *object)
 {
 	(void) pthread_mutex_lock(&((struct replica *) object)->lock);
 	(void) dispatch_end(object, CS_OK);
@@ -327,11 +342,9 @@ static void
 dispatch_wait(struct replica *replica, int cancel_state)
 {
 	(void) pthread_mutex_unlock(&replica->lock);
-	pthread_cleanup_push(dispatch_cancel, replica);
 	(void) cancel_state_set(cancel_state);
 	(void) poll(&(struct pollfd) { .fd = replica->fd, .events = POLLIN }, 1, -1);
 	(void) cancel_state_set(PTHREAD_CANCEL_DISABLE);
-	pthread_cleanup_pop(0);
 	(void) pthread_mutex_lock(&replica->lock);
 }
 
@@ -347,7 +360,7 @@ dispatch_run(struct replica *replica, cs_dispatch_flags_t flags, int cancel_stat
 
 		if (replica->closing)
 			return CS_OK;
-		if (dispatch_fails(&replica->core) && !replica->in_jobs)
+		if (replica->mute || (dispatch_fails(&replica->core) && !replica->in_jobs))
 			return CS_ERR_FAILED_OPERATION;
 		if (flags == CS_DISPATCH_ALL || readable || (once && count > 0))
 			return CS_OK;
@@ -362,6 +375,7 @@ replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 {
 	CANCEL_DEFER;
 	struct replica *replica = replica_enter(handle);
+	cs_error_t error;
 
 	if (replica == NULL)
 		return CS_ERR_BAD_HANDLE;
@@ -373,8 +387,10 @@ replica_dispatch(replica_handle_t handle, cs_dispatch_flags_t flags)
 		return replica_leave(handle, replica, CS_ERR_BUSY);
 	replica->dispatching = true;
 	replica->dispatcher = pthread_self();
-	replica->dispatched_handle = handle;
-	return dispatch_end(replica, dispatch_run(replica, flags, cancel_state));
+	pthread_cleanup_push(dispatch_abandon, replica);
+	error = dispatch_run(replica, flags, cancel_state);
+	pthread_cleanup_pop(0);
+	return dispatch_end(replica, error);
 }
 
 cs_error_t

@@ -20,7 +20,7 @@
 
 struct making {			/* the program writes a snapshot */
 	pid_t child;		/* 0: no child process does */
-	int file;
+	int file, child_end;	/* the second one belongs to the pipe */
 	struct private_fd pipe;
 };
 
@@ -58,6 +58,7 @@ struct batch {				/* jobs that the core has given out */
 struct replica {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;		/* a thread or a dispatch has ended */
+	replica_handle_t handle;
 	unsigned int users;		/* the handle and the threads */
 	bool closing;			/* the program hears no more of requests and the status */
 	bool mute;			/* no callback begins at all */
@@ -80,7 +81,6 @@ struct replica {
 	uint64_t timer_ns;
 	bool dispatching, in_jobs;
 	pthread_t dispatcher;
-	replica_handle_t dispatched_handle;
 	int batch_count;
 	struct batch batch;		/* `in_jobs` lasts until it has ended */
 	struct making making;
@@ -112,6 +112,8 @@ void shell_announce(struct replica *replica);
 void shell_settle(struct replica *replica);
 /* Carry out JOB_SNAPSHOT. */
 void snapshot_make(struct replica *replica);
+/* Its callback has ended without a child. */
+void snapshot_end_here(struct replica *replica, bool written);
 /* The pipe of the child is readable, or the replica ends. */
 void snapshot_collect(struct replica *replica);
 bool snapshot_hangs(struct replica *replica);

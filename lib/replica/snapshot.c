@@ -145,6 +145,14 @@ child_bind(pid_t child, int pipe)
 }
 
 void
+snapshot_end_here(struct replica *replica, bool written)
+{
+	(void) close(replica->making.child_end);
+	private_fd_close(&replica->making.pipe);
+	snapshot_end(replica, replica->making.file, written);
+}
+
+void
 snapshot_make(struct replica *replica)
 {
 	struct offer *offer = &replica->core.offer;
@@ -158,6 +166,7 @@ snapshot_make(struct replica *replica)
 		return;
 	}
 	replica->making.file = file;
+	replica->making.child_end = ends[1];
 	private_fd_keep(&replica->making.pipe, ends[0]);
 	offer->in_callback = true;
 	shell_wake(replica);
@@ -175,14 +184,13 @@ snapshot_make(struct replica *replica)
 	is_child = result > 0 && waitid(P_PID, (id_t) result, &(siginfo_t) { 0 },
 	    WEXITED | WNOHANG | WNOWAIT) == 0;
 	offer->forks = is_child || (result > 0 && kill(result, 0) != 0 && errno == ESRCH);
+	if (!offer->forks) {
+		snapshot_end_here(replica, result == 0);
+		return;
+	}
 	if (is_child)
 		child_bind(result, ends[1]);
 	(void) close(ends[1]);
-	if (offer->forks) {
-		replica->making.child = result;
-		shell_wake(replica);
-		return;
-	}
-	private_fd_close(&replica->making.pipe);
-	snapshot_end(replica, file, result == 0);
+	replica->making.child = result;
+	shell_wake(replica);
 }

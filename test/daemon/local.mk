@@ -5,9 +5,9 @@ daemon_scripts = test/daemon/test_cmap_tools.sh test/daemon/test_daemon.sh \
 	test/daemon/test_tools.sh test/daemon/test_top.sh test/daemon/test_version_1.sh \
 	test/daemon/test_scripts.sh
 daemon_scripts += test/daemon/test_names.sh test/daemon/test_refusals.sh
-daemon_scripts += test/daemon/test_backups.sh
+daemon_scripts += test/daemon/test_backups.sh test/daemon/test_replica_ends.sh
 TESTS += $(daemon_scripts)
-EXTRA_DIST += $(daemon_scripts)
+EXTRA_DIST += $(daemon_scripts) test/daemon/throw.cc
 
 daemon_tests = test/daemon/test_cfg test/daemon/test_cfg_shutdown test/daemon/test_confdb \
 	test/daemon/test_engine_client test/daemon/test_foreign test/daemon/test_ipc \
