@@ -109,19 +109,22 @@ class Reader(Generic[Event]):
 
         self._thread = thread_start(run)
 
-    def take(self) -> Event | QuorumState | None:
-        """Return the next event, if there is one."""
+    def take(self, into: deque[Event | QuorumState]) -> None:
+        """Move the next event, if there is one.  A signal handler can raise after each call."""
         with self._lock:
             if not self._events:
                 if self._failure is not None:
                     raise self._failure.with_traceback(None)
-                return None
-            event = self._events.popleft()
-            if not self._events and self._failure is None:
-                os.read(self.descriptor, 64)    # An interrupted call may have left a byte.
-            self._room += self._size_of(event)
+                return
+            event, size = self._events[0], self._size_of(self._events[0])
             self._changed.notify()
-            return event
+            self._room += size
+            del self._events[0]
+            try:
+                into.append(event)
+            finally:
+                if not self._events and self._failure is None:
+                    os.read(self.descriptor, 64)
 
     def close(self) -> None:
         """End the thread."""

@@ -183,6 +183,7 @@ class Inbox(Generic[Event]):
     def __init__(self) -> None:
         self.events: deque[Event] = deque()
         self.failure: BaseException | None = None
+        self._has_gap = False
 
     def _fail(self, failure: BaseException) -> None:
         self.failure = failure
@@ -194,9 +195,12 @@ class Inbox(Generic[Event]):
 
         wanted = len(self.events) + 1
         while len(self.events) < wanted:
+            if self._has_gap:
+                raise NoDaemonError(what, CS_ERR_LIBRARY, "an exception has cost an event")
             # A handler that raised in the callback would cost its event.
             code = without_signals(lambda: with_callbacks(dispatch, self._fail))
             if self.failure is not None:
+                self._has_gap = len(self.events) < wanted   # Another thread took the signal.
                 failure, self.failure = self.failure, None
                 raise failure
             if code == CS_ERR_TRY_AGAIN:

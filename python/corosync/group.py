@@ -367,8 +367,8 @@ class QuorumGroup(BaseGroup[GroupEvent | QuorumState]):
     def _fetch(self) -> None:
         if os.getpid() != self._process:
             raise BadHandleError(self._what, 9)
-        if self._reader is not None and (event := self._reader.take()) is not None:
-            self._inbox.events.append(event)
+        if self._reader is not None:
+            self._reader.take(self._inbox.events)
 
     def _disconnect(self) -> None:
         if self._reader is not None:

@@ -45,16 +45,38 @@ def message(group: Group) -> Message:
 class InterruptTest(unittest.TestCase):
     def test_an_exception_before_the_first_line_of_a_callback(self) -> None:
         def tracer(frame, event, argument):
-            if frame.f_code.co_name in ("deliver", "change"):
+            if frame.f_code.co_name == callback:
                 raise KeyboardInterrupt
 
-        with Group(self.id()) as group:
-            group.send(b"first")
-            for _ in "change", "deliver":
+        self.addCleanup(sys.settrace, None)
+        for callback in "change", "deliver":
+            with Group(self.id() + callback) as group:
+                group.send(b"first")
+                group.send(b"second")
                 with self.assertRaises(KeyboardInterrupt):
                     sys.settrace(tracer)
-                    self.addCleanup(sys.settrace, None)
-                    group.receive(PATIENCE)
+                    message(group)
+                for _ in range(2):
+                    with self.assertRaisesRegex(corosync.NoDaemonError, "cost an event"):
+                        group.receive(PATIENCE)
+
+    def test_an_exception_after_any_call_costs_a_quorum_group_no_event(self) -> None:
+        def profiler(frame, event, argument):
+            is_taking = frame.f_code.co_name == "take" and event == "c_return"
+            if is_taking and argument.__name__ == function:
+                raise KeyboardInterrupt
+
+        self.addCleanup(sys.setprofile, None)
+        with corosync.QuorumGroup(self.id()) as group:
+            group.send(b"first")
+            message(group)
+            for function in "append", "read":
+                group.send(function.encode())
+                with self.assertRaises(KeyboardInterrupt):
+                    sys.setprofile(profiler)
+                    while True:
+                        group.receive(PATIENCE)
+                self.assertEqual(message(group).data, function.encode())
 
     def test_a_signal_in_a_callback_costs_no_event(self) -> None:
         def tracer(frame, event, argument):
