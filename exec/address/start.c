@@ -384,6 +384,9 @@ tick(void *data)
 void
 start_names_follow(struct start *s)
 {
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		for (size_t i = 0; s->link[link].now != NULL && i < s->config->node_count; i++)
+			s->link[link].now->name[i].is_stale = true;
 	(void) start_names_ask(s);
 	if (!s->ticking && has_names(s))
 		timer_set(s);

@@ -66,4 +66,6 @@ int start_nodes_check(struct start *start, struct config *next,
 /* `config`, which start_new() got, changes to the nodes and links of `next`, and new names are
  * asked for.  A new link is missing at first. */
 void start_nodes_change(struct start *start, const struct config *next);
+/* Looks all names up again after a reload. */
+void start_names_follow(struct start *start);
 #endif

@@ -15,6 +15,7 @@ struct start_names {
 	struct start_name {
 		bool fixed;			/* numeric or missing, so nobody is asked */
 		bool asked;			/* an answer is to come */
+		bool is_stale;			/* a reload has come since the last question */
 		bool answered;			/* there was one, perhaps an error */
 		unsigned int fail_count;	/* unusable answers since the last usable one */
 	} name[CONFIG_NODES_MAX];
@@ -54,8 +55,6 @@ struct start {
 /* start.c */
 /* A name has got its answer. */
 void start_answered(struct start *s);
-/* Asks for the names that are due, and goes on doing so. */
-void start_names_follow(struct start *s);
 
 /* start_names.c */
 int start_names_ask(struct start *s);

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "exec/address/local_address.h"
 #include "exec/address/local_why.h"
 #include "exec/log/log.h"
 #include "exec/address/start_internal.h"
@@ -97,6 +98,26 @@ resolved_say(const struct start *s, uint32_t link, size_t index)
 		    net_address_text(&names->answer[index].address[0], text, sizeof text));
 }
 
+/* To follow its name would cut this node off from all whose hosts files differ. */
+static void
+own_say(const struct start *s, uint32_t link, const struct resolve_answer *answer)
+{
+	const struct net_address *own = start_link(s, link);
+	const struct net_address *other = local_address_lowest(answer, own->sa.any.sa_family,
+	    REACH_OTHERS, NULL);
+	const unsigned int bits = own->sa.any.sa_family == AF_INET ? 32 : 128;
+	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < answer->count; i++)
+		if (machine_same_network(&answer->address[i], own, bits))
+			return;
+	if (other != NULL)
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "The name '%s' now resolves to %s, but this "
+		    "node stays at %s. Restart corosync before you remove that address.",
+		    answer->name, net_address_text(other, now, sizeof now),
+		    net_address_text(own, before, sizeof before));
+}
+
 /* --- answers --------------------------------------------------------------------------------- */
 
 static bool
@@ -114,6 +135,10 @@ answer_take(struct start *s, uint32_t link, size_t index, const struct resolve_a
 
 	name->asked = false;
 	name->answered = true;
+	if (index == s->index && is_open(s, link)) {
+		own_say(s, link, answer);
+		return;
+	}
 	/* A name server that fails does not make a known address wrong. */
 	if (answer->count == 0 && names->answer[index].count > 0)
 		return;
@@ -127,8 +152,6 @@ answer_take(struct start *s, uint32_t link, size_t index, const struct resolve_a
 		name->fail_count = 0;
 		return;
 	}
-	if (index == s->index)
-		return;
 	start_peer_fill(s, link, index, &peer);
 	if (peer.address.len > 0) {
 		resolved_say(s, link, index);
@@ -185,6 +208,7 @@ name_ask(struct start *s, uint32_t link, size_t index)
 	    ? CONFIG_IP_64 : local_ip_version(s->config, link), on_answer, s);
 
 	s->link[link].now->name[index].asked = r == 0;
+	s->link[link].now->name[index].is_stale &= r != 0;
 	return r == -EBUSY ? 0 : r;
 }
 
@@ -198,7 +222,7 @@ is_due(const struct start *s, uint32_t link, size_t index)
 
 	if (names->name[index].fixed || names->name[index].asked)
 		return false;
-	if (!s->begun)
+	if (!s->begun || names->name[index].is_stale)
 		return true;
 	if (!is_open(s, link))
 		return index == s->index || names->answer[index].count == 0;

@@ -437,5 +437,4 @@ start_nodes_change(struct start *s, const struct config *next)
 	memcpy(s->config->link, next->link, sizeof next->link);
 	s->config->links = next->links;
 	s->machine_old = true;
-	start_names_follow(s);
 }

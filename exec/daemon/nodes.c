@@ -204,5 +204,6 @@ nodes_change(struct daemon *d, const struct config *next)
 			    "completely: %s. Restart corosync here.", strerror(-r));
 		engines_nodes_changed(d->engines);
 	}
+	start_names_follow(d->start);
 	(void) daemon_keys_effective(d);	/* without memory, readers see old values */
 }
