@@ -25,6 +25,7 @@ nodes_take()		# I...
 	done
 	spare=$((spare - $#))
 	taken+=("$@")
+	round_losses=$((${#taken[@]} + absent_count))
 }
 
 others_than()		# I...

@@ -12,7 +12,7 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
     "flat processes" "bounded files" "a removed machine is cleared"
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
-    "a victim could not write its record" "a victim had left Pacemaker's cluster in order"
+    "a victim could not write its record" "Pacemaker takes a victim for stopped"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -88,6 +88,15 @@ was_stopped()		# I
 			END { exit !found }'
 }
 
+# Only the DC learns that a fenced node has joined again.  If both are lost together, the next DC of
+# Pacemaker 2.1.5 takes that node for stopped, and fences it only if it had a resource.
+may_be_forgotten()	# I
+{
+	((round_losses > 1)) && [ -n "${was_fenced[$1]-}" ]
+}
+
+needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
+
 # After a minute, the operator switches off the victims that have needed no fence.
 side_is_gone()
 {
@@ -95,7 +104,7 @@ side_is_gone()
 	! side_is_off || return 0
 	(($(ms) > last_blow_ms + 60000)) || return 1
 	for i in ${sides[id]}; do
-		! was_stopped "$i" || ! is_fenced "$i" || machine_off "$i" power
+		! needs_no_fence "$i" || ! is_fenced "$i" || machine_off "$i" power
 	done
 	side_is_off
 }
@@ -182,10 +191,11 @@ causes_check()
 	    &> "$work/explained.$round"
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}
-		if was_stopped "$i" && [ -z "$(fences_ms "$i" "$blow")" ]; then
-			excused "a victim had left Pacemaker's cluster in order"
+		if needs_no_fence "$i" && [ -z "$(fences_ms "$i" "$blow")" ]; then
+			excused "Pacemaker takes a victim for stopped"
 			continue
 		fi
+		was_fenced[i]=yes
 		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
 			cut -d '"' -f 4 | xargs)
 		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
