@@ -26,8 +26,8 @@ struct start_handlers {
 	void (*found)(void *host);
 	/* After begin: a peer's name resolved, perhaps to the address that it had. */
 	void (*resolved)(void *host, uint32_t link, const struct net_peer *peer);
-	/* After begin: is this node in no ring with us?  Then its name may have a new address. */
-	bool (*absent)(void *host, uint32_t node_id);
+	/* After begin: is there no direct path to it?  Then its name may have a new address. */
+	bool (*unreached)(void *host, uint32_t link, uint32_t node_id);
 	/* Something must be waited for; called once. */
 	void (*waiting)(void *host, const char *why);
 	/* It can never be: -EINVAL is the configuration's fault, else begin's answer.

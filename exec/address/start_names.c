@@ -14,7 +14,7 @@
 #include "exec/log/log.h"
 #include "exec/address/start_internal.h"
 
-#define LOOK_AGAIN_TICKS	100u	/* whether an absent node has moved: every ten seconds */
+#define LOOK_AGAIN_TICKS	100u	/* whether a node has moved: every ten seconds */
 #define SAY_AGAIN_COUNT		30u	/* a name that does not resolve: once a minute */
 #define SAY_WRONG_COUNT		900u	/* one that resolves to what cannot be: twice an hour */
 #define PLACE_BYTES		48u
@@ -230,7 +230,7 @@ is_due(const struct start *s, uint32_t link, size_t index)
 		return false;
 	start_peer_fill(s, link, index, &peer);
 	return peer.address.len == 0 || (s->tick_count % LOOK_AGAIN_TICKS == 0
-	    && s->handlers->absent(s->host, peer.node_id));
+	    && s->handlers->unreached(s->host, link, peer.node_id));
 }
 
 /* The nodes take turns, so that names that never resolve cannot fill the resolver for ever. */

@@ -154,17 +154,11 @@ on_begin(void *host, uint32_t node_id)
 }
 
 static bool
-on_absent(void *host, uint32_t node_id)
+on_unreached(void *host, uint32_t link, uint32_t node_id)
 {
 	const struct daemon *d = host;
-	size_t count;
-	const struct totem_member *member = totem_members(shell_totem(d->shell), &count);
 
-	for (size_t i = 0; i < count; i++) {
-		if (member[i].node_id == node_id)
-			return false;
-	}
-	return true;
+	return totem_path(shell_totem(d->shell), node_id, link).state != TOTEM_PATH_UP;
 }
 
 /* A person who started us need not wait for a cable: we listen to signals and go on by ourselves.
@@ -243,7 +237,7 @@ daemon_run(struct daemon *d)
 {
 	static const struct start_handlers handlers = {
 		.begin = on_begin, .found = daemon_on_found, .resolved = daemon_on_resolved,
-		.absent = on_absent, .waiting = on_waiting, .failed = on_failed,
+		.unreached = on_unreached, .waiting = on_waiting, .failed = on_failed,
 	};
 	char why[KEY_FILE_WHY_MAX];
 	int r;
