@@ -297,6 +297,18 @@ vq_raised_follow(struct vq *vq, const struct vq_voters *newest)
 		vq->own_raised = 0;
 }
 
+/* A half has given itself a majority, which the other half could do as well. */
+static void
+half_warn(const struct vq *vq, const struct vq_voters *next)
+{
+	const struct vq_voters *current = &vq->ring.record.current;
+	const bool has_absent = vq_members_votes(&vq->ring, next) < vq_votes_sum(next);
+
+	if (has_absent && !vq_has_quorum(&vq->ring, current) && next->file != current->file)
+		vq->ops->log(vq->host, LOG_WARNING, "The new votes give quorum to a partition that "
+		    "had none. If the absent nodes get such a file, too, both sides have quorum.");
+}
+
 static void
 voters_replace(struct vq *vq, struct vq_voters voters)
 {
@@ -361,5 +373,6 @@ vq_deliver_confirmation(struct vq *vq, struct vq_node *node, uint64_t epoch, uin
 			return;
 	}
 	cs_assert(!vq->confirm_due);	/* Q8 */
+	half_warn(vq, next);
 	voters_replace(vq, *next);
 }

@@ -244,6 +244,8 @@ vq_report_now(struct vq *vq)
 	}
 	if (!quorate)
 		remedy_find(vq, absent_votes, &remedy);
+	else if (result->total_votes < result->quorum_votes && result->voters->tie_node != 0)
+		text_add(&remedy, " This partition has the node that breaks ties.");
 	if (result->lack == VQ_LACK_VOTES)
 		newcomers_find(vq, &remedy);
 	vq->ops->log(vq->host, vq->was_quorate && !quorate ? LOG_WARNING : LOG_NOTICE, "%s %" PRIu32
