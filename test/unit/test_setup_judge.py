@@ -7,6 +7,7 @@ Run it in the build tree, because the daemon reads the files.
 """
 import ast
 import itertools
+import json
 import os
 import random
 import re
@@ -25,6 +26,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
 from corosync_setup import Places, fencing, remarks  # noqa: E402
 from corosync_setup.agent import Agent, command  # noqa: E402
 from corosync_setup.commands import promises_s  # noqa: E402
+from corosync_setup.findings import Findings  # noqa: E402
 from corosync_setup.judge import (Machine, Picture, Rules, dangers, device_times_ms,  # noqa: E402
                                   weigh)
 from corosync_setup.picture import rules_of, witnessed  # noqa: E402
@@ -97,6 +99,33 @@ class Faults(unittest.TestCase):
             three = cluster(rules_of(file(3)), 15, fences=True, wait_ms=wait_ms)
             found = dangers(three.changed([2], sbd="absent", watchdog_s=0, manages=True))
             self.assertEqual([danger.kind for danger in found], expected)
+
+    def test_a_disk_does_not_go_with_a_wait_for_the_watchdog(self):
+        for wait_ms, expected in (0, []), (40000, ["sbd disk and wait"]):
+            three = cluster(rules_of(file(3)), fences=True, wait_ms=wait_ms)
+            found = dangers(three.changed([2], disk_s=(10, 20)))
+            self.assertEqual([danger.kind for danger in found], expected)
+
+    def test_the_last_node_of_two_node_needs_the_disk_of_sbd(self):
+        pair = cluster(rules_of(file(2, **{"quorum.two_node": "1"})), quorate=True)
+        pair = pair.changed([1], disk_s=fencing.DISK_UNKNOWN).changed([2], disk_s=(10, 20))
+        for stopped, expected in (1, []), (2, ["sbd alone"]):
+            self.assertEqual(refused(pair, pair.changed([stopped], is_member=False)), expected)
+
+    def test_a_relay_is_not_stopped(self):
+        def link(is_up):
+            return {"link": 0, "enabled": True, "connected": is_up, "tx_connected": is_up}
+
+        found = Findings()
+        found.answers["links"] = 0, json.dumps({"nodes": [
+            {"nodeid": number, "local": number == 1, "links": [*map(link, states)]}
+            for number, states in ((1, [False]), (2, [False, True]), (3, [False, False]))]})
+        self.assertEqual(found.unreached(), {3})
+        for size, stopped, expected in ((3, 2, ["no relay"]), (3, 1, []), (3, 3, []), (4, 2, [])):
+            present = cluster(rules_of(file(size))).changed([1], unreached=found.unreached())
+            self.assertEqual(dangers(present), [])
+            self.assertEqual(refused(present, present.changed([stopped], is_member=False)),
+                             expected)
 
     def test_two_node_is_refused_only_beside_sbd(self):
         two_node = file(2, **{"quorum.two_node": "1"})

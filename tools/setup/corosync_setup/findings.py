@@ -137,6 +137,15 @@ class Findings:
                            (("sick", "holds up the ring"), ("ignored", "ignored")) if node.get(key)]
         return faults
 
+    def unreached(self) -> frozenset[int]:
+        """Returns the nodes to which no link works."""
+        with suppress(ValueError, TypeError, LookupError, AttributeError, RecursionError):
+            return frozenset(
+                node["nodeid"] for node in json.loads(self.text("links"))["nodes"]
+                if not node["local"] and {_link_fault(link) for link in node["links"] if
+                                          link["enabled"] and not link.get("unused")} == {"down"})
+        return frozenset()
+
     def remarks(self) -> Remarks | None:
         return Remarks.read(self.text("test"))
 

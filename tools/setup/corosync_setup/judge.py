@@ -94,6 +94,7 @@ class Machine:
     is_able: bool = False       # the witness would give its vote to a half with this node
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of an sbd with a disk
     sbd: str = ""               # as in Fencing
+    unreached: frozenset[int] = frozenset()     # members that it reaches only through another one
 
 
 @dataclass(frozen=True)
@@ -184,6 +185,16 @@ def _of_quorum(picture: Picture) -> Iterator[Danger]:
                      "quorum.expected_votes=")
 
 
+def _of_paths(picture: Picture) -> Iterator[Danger]:
+    members = {number: picture.machines[number] for number in picture.members}
+    for number, machine in members.items():
+        for far in machine.unreached & members.keys():
+            relays = members.keys() - machine.unreached - {number}
+            if all(far in members[relay].unreached for relay in relays):
+                yield Danger("no relay", f"{machine.name} does not reach {members[far].name}, and "
+                             "no member passes the packets on. Repair the network between them.")
+
+
 def _of_witness(picture: Picture) -> Iterator[Danger]:
     rules = picture.rules
     if rules.has_idle_witness:
@@ -264,8 +275,6 @@ def _of_sbd(picture: Picture) -> Iterator[Danger]:
         yield Danger("sbd and two_node", "With two_node, sbd without a disk resets a node as soon "
                      "as the other one stops. Run 'corosync-setup device add HOST'. Or run "
                      "'corosync-setup witness PATH'.")
-    if "two_node" in rules.options and len(picture.members) == 1:
-        yield Danger("sbd alone", "sbd resets the node that is left alone with two_node.")
     remedy = _shorter_or("totem.silence_timeout", 1000 * least_s - rules.witness_ms, longer)
     if rules.silence_ms >= 1000 * least_s:
         yield Danger("sbd and silence", f"A node may be silent for {rules.silence_ms} ms, but "
@@ -334,7 +343,16 @@ def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
     if outdated := ", ".join(each.name for each in machines if each.sbd == "outdated"):
         yield Danger(f"sbd outdated {times_ms}", f"The file of sbd has changed on {outdated} since "
                      "sbd started, so its times cannot be checked. Run: corosync-setup restart")
-    for each in machines if picture.fences and picture.wait_ms else ():
+    last = picture.machines[picture.members[0]] if len(picture.members) == 1 else None
+    if "two_node" in rules.options and last and (last.watchdog_s or last.disk_s == DISK_UNKNOWN):
+        yield Danger("sbd alone", "With two_node, sbd resets a node that is left alone and has no "
+                     "disk that it can read.")
+    relies_on_watchdog = picture.fences and picture.wait_ms
+    if relies_on_watchdog and any(each.disk_s for each in machines):
+        yield Danger("sbd disk and wait", "A resource can run twice, because sbd with a disk needs "
+                     "the device fence_sbd, and Pacemaker may only wait for its watchdog. Run: "
+                     + _option_line(picture, "stonith-watchdog-timeout", 0), True)
+    for each in machines if relies_on_watchdog else ():
         if each.manages and each.sbd == "absent":
             yield Danger("sbd absent", "A resource can run twice, because Pacemaker relies on sbd, "
                          f"which {each.name} lacks. Run: ssh {each.name} systemctl enable sbd && "
@@ -354,7 +372,7 @@ def _of_pacemaker(picture: Picture) -> Iterator[Danger]:
 
 
 def dangers(picture: Picture) -> list[Danger]:
-    return [*_of_quorum(picture), *_of_witness(picture), *_of_absent(picture),
+    return [*_of_quorum(picture), *_of_paths(picture), *_of_witness(picture), *_of_absent(picture),
             *(_of_sbd(picture) if picture.watchdogs_s else ()), *_of_sbd_disk(picture),
             *_of_sbd_state(picture), *_of_pacemaker(picture)]
 

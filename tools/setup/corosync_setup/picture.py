@@ -88,7 +88,8 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
             facts[number].runs or (shared.runs and not each.fencing()),
             str(number) in shared.standby,
             str(number) in shared.unclean or not shared.runs, facts[number].watchdog_s,
-            number in view.able, facts[number].disk_s, facts[number].sbd)
+            number in view.able, facts[number].disk_s, facts[number].sbd,
+            each.unreached().intersection(view.members if number in view.members else ()))
     return Picture(rules, key, machines, view.quorate, view.needed or 0, shared.fences,
                    shared.has_resources, shared.wait_ms,
                    any("proxmox" in each.answers for each in found.values()),

@@ -16,6 +16,7 @@ from typing import Any, Callable
 from . import Failure, pacemaker, witness_state
 from .agent import Agent, Requests, command, must
 from .cluster import Cluster, equal_check, keys_read, node_names
+from .fencing import DISK_UNKNOWN, Fencing
 from .findings import Member, View
 from .host import Host, call_all
 from .options import Commands, Options
@@ -117,6 +118,9 @@ def files_check(cluster: Cluster, hosts: list[Host], chosen: list[Host]) -> None
 def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
     """Refuses if a node would not come back."""
     files_check(cluster, list(running.values()), chosen)
+    for number, host in running.items():
+        if host in chosen and (cluster.found[number].fencing() or Fencing()).disk_s == DISK_UNKNOWN:
+            raise Failure(f"{host.name} cannot read the disk of sbd, so sbd would not start again.")
     for host in chosen:
         if not host.active:
             raise Failure(f"The daemon of {host.name} is not an active service of systemd.")

@@ -98,13 +98,14 @@ class Verdict:
                   if other.quorate and not set(other.members) & set(view.members)]
         hung = sum(self._state(number) == "hung" for number in self.names if number in view.members)
         borne = view.failures_borne(self.file.tie_node if self.file else 0)
+        has_relay = any(self.found[n].unreached() & view.members.keys() for n in self.views)
         if rivals:
             self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
         if not view.quorate:
             self.problems.append("No node that has answered has quorum.")
         return {"quorate": view.quorate, "split": bool(rivals), "members": sorted(view.members),
                 "votes": view.votes, "expected": view.expected, "needed": view.needed,
-                "failures_borne": max(0, borne - hung)}
+                "failures_borne": max(0, borne - hung - has_relay)}
 
     def _paths(self) -> list[Report]:
         """The paths to a node that is down say nothing new."""
