@@ -22,16 +22,18 @@ from .options import Commands, Options
 from .run import Run, say
 from .store import Store
 
+# dpkg is never cut short.  Its scripts restart nothing while systemctl is offline.
+QUIET = {"SYSTEMD_OFFLINE": "1", "DEBIAN_FRONTEND": "noninteractive"}
+
 
 class Upgrader:
     def __init__(self) -> None:
         self.words: list[str] = []
 
     def _apt(self, *options: str) -> None:
-        """dpkg is never cut short.  Its scripts restart nothing while systemctl is offline."""
         done = command_within(None, "apt-get", "--yes", "--no-remove", "--no-install-recommends",
                               *options, "--option=Dpkg::Options::=--force-confold", *self.words,
-                              SYSTEMD_OFFLINE="1", DEBIAN_FRONTEND="noninteractive")
+                              **QUIET)
         if done.returncode != 0:
             raise Failure("apt cannot install the packages:\n"
                           + (done.stdout + done.stderr).strip())
@@ -62,6 +64,9 @@ class Upgrader:
             os.path.exists(program) and os.readlink(program).endswith(" (deleted)"))
 
     def install(self) -> None:
+        """After a power failure within dpkg, apt demands that dpkg first completes what it can."""
+        if any(Path("/var/lib/dpkg/updates").glob("[0-9]*")):
+            command_within(None, "dpkg", "--force-confold", "--configure", "--pending", **QUIET)
         self._apt()
         must("systemctl", "daemon-reload")
         Store(Path("/")).upgraded(self.given)
