@@ -6,13 +6,13 @@
  * which must be able to show who has the connections, and to raise the limit.
  */
 #include "config.h"
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/proc.h>
 #include "exec/ipc/internal.h"
 
 #define TOOLS_CONNECTIONS	64u	/* a tool has up to four */
@@ -25,19 +25,12 @@
 static bool
 is_tool(const struct ucred *peer)
 {
-	char path[32], name[16] = "";
-	ssize_t len;
-	int fd;
+	char name[16];
 
 	if (peer->uid != 0 && peer->uid != geteuid())
 		return false;
-	(void) snprintf(path, sizeof path, "/proc/%d/comm", (int) peer->pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return true;
-	len = read(fd, name, sizeof name - 1);
-	(void) close(fd);
-	return len <= 0 || strstr(name, TOOLS_PREFIX) != NULL;
+	proc_read(peer->pid, "comm", name, sizeof name);
+	return name[0] == '\0' || strstr(name, TOOLS_PREFIX) != NULL;
 }
 
 static size_t

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/proc.h>
 #include "exec/ipc/internal.h"
 
 #define SIGNPOST_BACKLOG	16
@@ -24,16 +25,9 @@
 static void
 program_tell(struct ipc_server *server, pid_t pid)
 {
-	char path[32], program[17] = "";	/* the kernel's limit is 15 characters */
-	FILE *file;
+	char program[17];	/* the kernel's limit is 15 characters */
 
-	(void) snprintf(path, sizeof path, "/proc/%d/comm", (int) pid);
-	file = fopen(path, "re");
-	if (file != NULL) {
-		if (fgets(program, sizeof program, file) == NULL)
-			program[0] = '\0';
-		(void) fclose(file);
-	}
+	proc_read(pid, "comm", program, sizeof program);
 	for (char *p = program; *p != '\0'; p++)
 		if (*p < ' ' || *p == 0x7f)
 			*p = *p == '\n' ? '\0' : '?';

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/proc.h>
 #include "exec/lastword/last_words.h"
 #include "exec/lastword/last_words_shared.h"
 
@@ -34,23 +35,6 @@ struct last_words {
 static int bell_fd = -1;
 static bool sent;			/* atomic */
 
-/* In the build tree the program is beside the daemon. */
-static void
-program_find(char path[PATH_MAX])
-{
-	ssize_t len = readlink("/proc/self/exe", path, PATH_MAX - sizeof "/" LASTWORD_NAME);
-	char *slash;
-
-	path[len > 0 ? len : 0] = '\0';
-	slash = strrchr(path, '/');
-	if (slash != NULL) {
-		memcpy(slash + 1, LASTWORD_NAME, sizeof LASTWORD_NAME);
-		if (access(path, X_OK) == 0)
-			return;
-	}
-	(void) snprintf(path, PATH_MAX, "%s/%s", CS_PROGRAMDIR, LASTWORD_NAME);
-}
-
 /* Executes the program with only its three descriptors.  It blocks all signals, because those to
  * the daemon's process group or service are not meant for it. */
 static int
@@ -64,7 +48,9 @@ program_execute(char *argument, const int fds[LASTWORD_FD_COUNT], pid_t *ret_pid
 	int r;
 
 	(void) sigfillset(&all);
-	program_find(path);
+	/* In the build tree the program is beside the daemon. */
+	if (!proc_path_beside(LASTWORD_NAME, path, sizeof path) || access(path, X_OK) != 0)
+		(void) snprintf(path, sizeof path, "%s/%s", CS_PROGRAMDIR, LASTWORD_NAME);
 	r = posix_spawn_file_actions_init(&actions);
 	if (r != 0)
 		return -r;

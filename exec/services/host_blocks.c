@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <corosync/util/proc.h>
 #include "exec/base/witness_child.h"
 #include "exec/os/thread.h"
 #include "exec/services/engines_internal.h"
@@ -47,19 +48,6 @@ struct child_ends {
 	char lock_variable[PATH_MAX];	/* for its environment */
 };
 
-/* The program is beside the daemon, in the build tree and wherever both are installed. */
-static void
-program_find(char path[PATH_MAX])
-{
-	const ssize_t len = readlink("/proc/self/exe", path, PATH_MAX - sizeof WITNESS_PROGRAM);
-	char *slash = memrchr(path, '/', len > 0 ? (size_t) len : 0);
-
-	if (slash != NULL)
-		memcpy(slash + 1, WITNESS_PROGRAM, sizeof WITNESS_PROGRAM);
-	else
-		path[0] = '\0';
-}
-
 /* The child gets only its pipes.  Like this thread, it has no real-time priority and blocks all
  * signals.  Returns 0 or an errno. */
 static int
@@ -73,7 +61,9 @@ program_execute(struct child_ends *ends, pid_t *ret_pid)
 
 	if (r != 0)
 		return r;
-	program_find(path);
+	/* The program is beside the daemon, in the build tree and wherever both are installed. */
+	if (!proc_path_beside(WITNESS_PROGRAM, path, sizeof path))
+		path[0] = '\0';
 	r = posix_spawn_file_actions_adddup2(&actions, ends->request_fd, STDIN_FILENO);
 	if (r == 0)
 		r = posix_spawn_file_actions_adddup2(&actions, ends->answer_fd, STDOUT_FILENO);

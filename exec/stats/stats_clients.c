@@ -5,13 +5,12 @@
  * "runtime.connections.PROGRAM:PID:N.KEY".  N is the number of the connection.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include <corosync/util/proc.h>
 #include "exec/base/assert.h"
 #include "exec/stats/stats_internal.h"
 
@@ -282,23 +281,6 @@ client_tell(struct stats *stats, const struct client *client, bool gone)
 	}
 }
 
-static void
-name_read(pid_t pid, char name[NAME_BYTES])
-{
-	char path[64];
-	ssize_t len = 0;
-	int fd;
-
-	(void) snprintf(path, sizeof path, "/proc/%ld/comm", (long) pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0) {
-		len = read(fd, name, NAME_BYTES - 1);
-		(void) close(fd);
-	}
-	name[len > 0 ? len : 0] = '\0';
-	name[strcspn(name, "\n")] = '\0';
-}
-
 /* Replaces characters of a program's name that a key must not contain. */
 static void
 prefixes_make(struct client *client, uint64_t number)
@@ -327,7 +309,8 @@ stats_client_add(struct stats *stats, uint16_t service_id, struct ipc_conn *conn
 		return -ENOMEM;
 	client->service_id = service_id;
 	client->conn = conn;
-	name_read(ipc_conn_pid(conn), client->name);
+	proc_read(ipc_conn_pid(conn), "comm", client->name, NAME_BYTES);
+	client->name[strcspn(client->name, "\n")] = '\0';
 	prefixes_make(client, ++stats->client_last);
 	client->entry[STATS_3].key = client->prefix[STATS_3];
 	client->entry[STATS_1].key = client->prefix[STATS_1];

@@ -15,6 +15,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <corosync/util/proc.h>
 #include "lib/client/inherit.h"
 #include "lib/sam/sam_private.h"
 #include "lib/sam/sam_supervisor.h"
@@ -68,18 +69,10 @@ bool
 sam_signal_is_ignored(pid_t pid, int number)
 {
 	static const char label[] = "\nSigIgn:";
-	char path[32], text[4096];
+	char text[4096];
 	const char *mask;
-	ssize_t len;
-	int fd;
 
-	(void) snprintf(path, sizeof path, "/proc/%d/status", (int) pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return false;
-	len = read(fd, text, sizeof text - 1);
-	(void) close(fd);
-	text[len > 0 ? len : 0] = '\0';
+	proc_read(pid, "status", text, sizeof text);
 	mask = strstr(text, label);
 	return mask != NULL
 	    && (strtoull(mask + sizeof label - 1, NULL, 16) >> (number - 1) & 1) != 0;

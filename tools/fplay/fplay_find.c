@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <corosync/util/proc.h>
 #include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 
@@ -97,19 +98,13 @@ place_path(const char *run, const char *state, unsigned int place, char ret_path
 static bool
 daemon_runs(const struct cs_record_head *h)
 {
-	char path[64], line[64] = "", host[sizeof h->host], *end;
-	FILE *status;
+	char line[64], host[sizeof h->host], *end;
 
 	if (h->end != CS_RECORD_RUNNING || h->pid == 0
 	    || gethostname(host, sizeof host) != 0 || strncmp(host, h->host, sizeof host - 1) != 0)
 		return false;
-	(void) snprintf(path, sizeof path, "/proc/%u/stat", (unsigned int) h->pid);
-	status = fopen(path, "re");
-	if (status == NULL)
-		return false;
-	if (fgets(line, sizeof line, status) == NULL)
-		line[0] = '\0';
-	(void) fclose(status);
+	proc_read((pid_t) h->pid, "stat", line, sizeof line);
+	line[strcspn(line, "\n")] = '\0';
 	/* "4711 (corosync) S ...".  A dead process that nobody has waited for has the state Z. */
 	end = strrchr(line, ')');
 	return strstr(line, "corosync") != NULL && end != NULL && strncmp(end, ") Z", 3) != 0;

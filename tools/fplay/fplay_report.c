@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include <corosync/util/clock.h>
+#include <corosync/util/proc.h>
 #include "tools/fplay/fplay_config.h"
 #include "tools/fplay/fplay_find.h"
 #include "tools/fplay/fplay_report.h"
@@ -73,23 +74,6 @@ program_wait(pid_t pid, int patience_ms)
 	return -1;
 }
 
-/* Our own programs are beside this one, also in the build tree. */
-static void
-program_find(const char *name, char ret_path[PATH_MAX])
-{
-	ssize_t len = readlink("/proc/self/exe", ret_path, PATH_MAX - 64);
-	char *slash;
-
-	ret_path[len > 0 ? len : 0] = '\0';
-	slash = strrchr(ret_path, '/');
-	if (slash != NULL && strncmp(name, "corosync", 8) == 0) {
-		(void) snprintf(slash + 1, 63, "%s", name);
-		if (access(ret_path, X_OK) == 0)
-			return;
-	}
-	(void) snprintf(ret_path, PATH_MAX, "%s", name);
-}
-
 /* Runs a program.  What it prints is added to the file; NULL: it is not wanted. */
 static int
 program_run(const struct work *work, const char *file, int patience_ms, const char *const argv[])
@@ -99,7 +83,10 @@ program_run(const struct work *work, const char *file, int patience_ms, const ch
 	pid_t pid;
 	int r;
 
-	program_find(argv[0], path);
+	/* Our own programs are beside this one, also in the build tree. */
+	if (strncmp(argv[0], "corosync", 8) != 0 || !proc_path_beside(argv[0], path, sizeof path)
+	    || access(path, X_OK) != 0)
+		(void) snprintf(path, sizeof path, "%s", argv[0]);
 	if (file != NULL && !path_of(work, file, output))
 		return -1;
 	if (posix_spawn_file_actions_init(&actions) != 0)

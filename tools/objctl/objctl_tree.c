@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <corosync/util/proc.h>
 #include "tools/objctl/objctl.h"
 #include "tools/common/patience.h"
 
@@ -227,19 +228,6 @@ line_take(char *line, struct entries *entries)
 	entries->entry[entries->count - 1].one_name = one_name;
 }
 
-/* The daemon beside this program, whose directory may not be in PATH; otherwise the one in PATH. */
-static const char *
-daemon_path(char *path, size_t size)
-{
-	ssize_t len = readlink("/proc/self/exe", path, size);
-	char *slash = len > 0 && (size_t) len < size ? memrchr(path, '/', (size_t) len) : NULL;
-
-	if (slash == NULL || size - (size_t) (slash - path) < sizeof "/corosync")
-		return "corosync";
-	memcpy(slash, "/corosync", sizeof "/corosync");
-	return access(path, X_OK) == 0 ? path : "corosync";
-}
-
 /* Starts "corosync --test --print", whose output can be read from `*ret_fd`.  Its messages go to
  * the file `messages`; NULL: to our stderr. */
 static int
@@ -259,7 +247,10 @@ daemon_ask(FILE *messages, pid_t *ret_pid, int *ret_fd)
 		(void) posix_spawn_file_actions_adddup2(&actions, fileno(messages), STDERR_FILENO);
 	(void) posix_spawn_file_actions_addclose(&actions, ends[0]);
 	(void) posix_spawn_file_actions_addclose(&actions, ends[1]);
-	r = posix_spawnp(ret_pid, daemon_path(path, sizeof path), &actions, NULL, argv, environ);
+	/* Prefer the daemon beside this program, whose directory may not be in PATH. */
+	if (!proc_path_beside(program, path, sizeof path) || access(path, X_OK) != 0)
+		memcpy(path, program, sizeof program);
+	r = posix_spawnp(ret_pid, path, &actions, NULL, argv, environ);
 	(void) posix_spawn_file_actions_destroy(&actions);
 	(void) close(ends[1]);
 	*ret_fd = ends[0];
