@@ -44,21 +44,14 @@ foreign_close(int fd)
 static void
 unread_close(int fd)
 {
-	union rights_control control;
 	int fds[RIGHTS_MAX];
 	char bytes[4096];
-	struct iovec iov = { .iov_base = bytes, .iov_len = sizeof bytes };
+	size_t count;
+	bool lost;
 
 	for (unsigned int i = 0; i < MESSAGES_MAX; i++) {
-		struct msghdr message = {
-			.msg_iov = &iov, .msg_iovlen = 1,
-			.msg_control = control.bytes, .msg_controllen = sizeof control.bytes,
-		};
-		size_t count;
-
-		if (recvmsg(fd, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) <= 0)
+		if (ipc_socket_receive(fd, bytes, sizeof bytes, fds, &count, &lost) <= 0)
 			return;
-		count = rights_take(&message, fds);
 		while (count > 0)
 			foreign_close(fds[--count]);
 	}

@@ -258,10 +258,6 @@ void ipc_signpost_open(struct ipc_server *server);
 void ipc_foreign_close(struct ipc_server *server, int fd);
 /* The same for a client's socket.  The client sees the end of the connection at once. */
 void ipc_socket_close(struct ipc_server *server, int fd);
-/* Read from a client's socket, with up to RIGHTS_MAX descriptors.  Returns bytes or -errno.
- * `ret_lost`: some descriptors were lost, because this process has too many. */
-ssize_t ipc_socket_receive(int fd, void *data, size_t len, int *ret_fds, size_t *ret_count,
-    bool *ret_lost);
 
 /* aside.c */
 /* A call came from that processor, counted from 1; 0: it is not known. */

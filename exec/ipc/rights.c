@@ -18,7 +18,13 @@
 #define SO_PASSRIGHTS		83
 #endif
 
-size_t
+union rights_control {		/* room for all descriptors that a message may bring */
+	struct cmsghdr align;
+	char bytes[CMSG_SPACE(RIGHTS_MAX * sizeof(int))];
+};
+
+/* Get the descriptors of a message, at most RIGHTS_MAX.  The caller closes them. */
+static size_t
 rights_take(struct msghdr *message, int *ret_fds)
 {
 	size_t count = 0;

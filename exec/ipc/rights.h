@@ -7,18 +7,16 @@
  */
 #ifndef IPC_RIGHTS_H
 #define IPC_RIGHTS_H
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
 
 #define RIGHTS_MAX	253u	/* in a message: the kernel's SCM_MAX_FD */
 
-union rights_control {		/* room for all descriptors that a message may bring */
-	struct cmsghdr align;
-	char bytes[CMSG_SPACE(RIGHTS_MAX * sizeof(int))];
-};
-
-/* Get the descriptors of a message, at most RIGHTS_MAX.  The caller closes them. */
-size_t rights_take(struct msghdr *message, int *ret_fds);
+/* Read from a client's socket, with up to RIGHTS_MAX descriptors.  Returns bytes or -errno.
+ * `ret_lost`: some descriptors were lost, because this process has too many. */
+ssize_t ipc_socket_receive(int fd, void *data, size_t len, int *ret_fds, size_t *ret_count,
+    bool *ret_lost);
 /* Refuse descriptors on this socket from now on.  Those that were sent before still arrive, and
  * kernels before 6.16 ignore this. */
 void rights_refuse(int fd);

@@ -45,7 +45,7 @@ welcome_send(int fd, int error, int memory_fd)
 {
 	struct ipc_welcome welcome = { .magic = IPC_MAGIC, .error = error };
 
-	return ipc_memory_send(fd, &welcome, sizeof welcome, memory_fd);
+	return ipc_memory_send(fd, &welcome, sizeof welcome, memory_fd, MSG_DONTWAIT);
 }
 
 static void

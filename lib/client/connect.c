@@ -42,7 +42,7 @@ hello_send(int fd, const struct ipc_hello *hello, int memory_fd)
 
 	memcpy(bytes, hello, sizeof *hello);
 	bytes[sizeof *hello] = IPC_ASK_MEMORY;
-	r = ipc_memory_send(fd, bytes, sizeof bytes, memory_fd);
+	r = ipc_memory_send(fd, bytes, sizeof bytes, memory_fd, MSG_DONTWAIT);
 	/* EPIPE, ECONNRESET, or since Linux 6.16 EPERM, because the daemon takes no descriptor any
 	 * more: it has refused us, and its reason can still be read. */
 	return r == -EPIPE || r == -ECONNRESET || r == -EPERM ? 0 : r;

@@ -75,30 +75,11 @@ int
 sam_message_send(const struct sam_channel *channel, const struct sam_message *message, int fd,
     bool wait)
 {
-	union ipc_memory_control control;
 	struct sam_message copy = *message;
-	struct iovec iov = { .iov_base = &copy, .iov_len = sizeof copy };
-	struct msghdr head = { .msg_iov = &iov, .msg_iovlen = 1 };
-	ssize_t n;
 
 	if (!end_is_ours(channel))
 		return -EBADF;
-	if (fd >= 0) {
-		struct cmsghdr *cmsg;
-
-		memset(&control, 0, sizeof control);
-		head.msg_control = control.bytes;
-		head.msg_controllen = sizeof control.bytes;
-		cmsg = CMSG_FIRSTHDR(&head);
-		cmsg->cmsg_level = SOL_SOCKET;
-		cmsg->cmsg_type = SCM_RIGHTS;
-		cmsg->cmsg_len = CMSG_LEN(sizeof fd);
-		memcpy(CMSG_DATA(cmsg), &fd, sizeof fd);
-	}
-	do {
-		n = sendmsg(channel->fd, &head, MSG_NOSIGNAL | (wait ? 0 : MSG_DONTWAIT));
-	} while (n < 0 && errno == EINTR);
-	return n < 0 ? -errno : 0;
+	return ipc_memory_send(channel->fd, &copy, sizeof copy, fd, wait ? 0 : MSG_DONTWAIT);
 }
 
 static int

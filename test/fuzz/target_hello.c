@@ -27,7 +27,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_REQUIRE(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends) == 0);
 	conn.fd = ends[0];
 	memcpy(rest, in.at, len);
-	FUZZ_REQUIRE(ipc_memory_send(ends[1], rest, len, offers ? STDERR_FILENO : -1) == 0);
+	FUZZ_REQUIRE(ipc_memory_send(ends[1], rest, len, offers ? STDERR_FILENO : -1,
+	    MSG_DONTWAIT) == 0);
 	r = hello_receive(&conn, &hello);
 	FUZZ_REQUIRE(hello.asks == (len > words && rest[words] == IPC_ASK_MEMORY));
 	FUZZ_REQUIRE((r == 0) == (len >= words && (offers || hello.asks)));

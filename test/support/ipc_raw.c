@@ -25,7 +25,8 @@ raw_connect(const struct ipc_hello *hello, int memory_fd, int *ret_fd)
 	len = ipc_address(&address, name);
 	*ret_fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	ck_assert_int_eq(connect(*ret_fd, (struct sockaddr *) &address, len), 0);
-	ck_assert_int_eq(ipc_memory_send(*ret_fd, &words, sizeof words, memory_fd), 0);
+	ck_assert_int_eq(ipc_memory_send(*ret_fd, &words, sizeof words, memory_fd,
+	    MSG_DONTWAIT), 0);
 	ck_assert_int_eq(connect_wait(*ret_fd, 10 * CS_TIME_NS_IN_SEC), 0);
 	r = connect_end(*ret_fd, &other_fd);
 	ck_assert_int_eq(other_fd, -1);

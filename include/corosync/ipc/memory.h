@@ -41,7 +41,7 @@ ipc_memory_new(size_t size)
 
 /* Sends the data, and with it `memory_fd` unless that is negative.  0 or -errno. */
 static inline int
-ipc_memory_send(int fd, void *data, size_t len, int memory_fd)
+ipc_memory_send(int fd, void *data, size_t len, int memory_fd, int flags)
 {
 	union ipc_memory_control control = { .bytes = { 0 } };
 	struct iovec iov = { .iov_base = data, .iov_len = len };
@@ -57,7 +57,7 @@ ipc_memory_send(int fd, void *data, size_t len, int memory_fd)
 		memcpy(control.bytes + CMSG_LEN(0), &memory_fd, sizeof memory_fd);
 	}
 	do {
-		n = sendmsg(fd, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+		n = sendmsg(fd, &message, flags | MSG_NOSIGNAL);
 	} while (n < 0 && errno == EINTR);
 	return n < 0 ? -errno : 0;
 }
