@@ -109,20 +109,6 @@ subsys_configure(struct subsys *s)
 	s->to_syslog = own_or(own.to_syslog, all->to_syslog) ? system : -1;
 }
 
-static bool
-subsys_uses(size_t offset)
-{
-	for (unsigned int i = 0; i < log_state.subsys_count; i++) {
-		const char *at = (const char *) &log_state.subsys[i] + offset;
-		int least;
-
-		memcpy(&least, at, sizeof least);
-		if (least >= 0)
-			return true;
-	}
-	return false;
-}
-
 /* --- beginning and end ----------------------------------------------------------------------- */
 
 /* libqb asks once for each place of its own that logs. */
@@ -228,14 +214,17 @@ targets_fill(const char *ident, struct log_targets_config *targets)
 		.path = config->log.logfile,
 	};
 	log_state.facility = targets->facility;
-	for (unsigned int i = 0; i < log_state.subsys_count; i++)
-		subsys_configure(&log_state.subsys[i]);
+	for (unsigned int i = 0; i < log_state.subsys_count; i++) {
+		struct subsys *s = &log_state.subsys[i];
+
+		subsys_configure(s);
+		targets->wanted[LOG_TARGET_STDERR] |= s->to_stderr >= 0;
+		targets->wanted[LOG_TARGET_FILE] |= s->to_logfile >= 0;
+		targets->wanted[LOG_TARGET_SYSLOG] |= s->to_syslog >= 0;
+	}
 	if (gethostname(targets->style.host, sizeof targets->style.host - 1) < 0)
 		(void) snprintf(targets->style.host, sizeof targets->style.host, "localhost");
 	(void) snprintf(targets->style.ident, sizeof targets->style.ident, "%s", ident);
-	targets->wanted[LOG_TARGET_STDERR] = subsys_uses(offsetof(struct subsys, to_stderr));
-	targets->wanted[LOG_TARGET_FILE] = subsys_uses(offsetof(struct subsys, to_logfile));
-	targets->wanted[LOG_TARGET_SYSLOG] = subsys_uses(offsetof(struct subsys, to_syslog));
 	if (targets->wanted[LOG_TARGET_SYSLOG] && log_state.crash_syslog_fd < 0)
 		log_state.crash_syslog_fd = syslog_socket();
 }
@@ -282,12 +271,6 @@ log_end(uint64_t patience_ns)
 		return;
 	log_targets_end(patience_ns);
 	log_state.begun = false;
-}
-
-void
-log_reopen(void)
-{
-	log_target_reopen();
 }
 
 /* --- lines ----------------------------------------------------------------------------------- */

@@ -57,14 +57,6 @@ static struct {
 	int facility;
 } settings;
 
-static void
-target_wake(const struct target *t)
-{
-	const uint64_t one = 1;
-
-	(void) !write(t->wake_fd, &one, sizeof one);
-}
-
 /* --- the log file ---------------------------------------------------------------------------- */
 
 /* A descriptor or -errno.  -ENXIO: a pipe that nobody reads; -EOPNOTSUPP: a disk. */
@@ -292,7 +284,7 @@ lines_take(struct target *t)
 		log_queue_drop(&t->queue);
 		(void) __atomic_add_fetch(&t->written_count, 1, __ATOMIC_RELAXED);
 	}
-	target_wake(t);		/* there may be more */
+	(void) eventfd_write(t->wake_fd, 1);		/* there may be more */
 }
 
 static void
@@ -376,7 +368,7 @@ log_targets_change(const struct log_targets_config *config)
 		}
 	}
 	if (targets[LOG_TARGET_FILE].wanted)
-		target_wake(&targets[LOG_TARGET_FILE]);
+		(void) eventfd_write(targets[LOG_TARGET_FILE].wake_fd, 1);
 	return r;
 }
 
@@ -405,18 +397,18 @@ log_target_put(enum log_target target, const struct log_record *record)
 	struct target *t = &targets[target];
 
 	if (__atomic_load_n(&t->wanted, __ATOMIC_ACQUIRE) && log_queue_put(&t->queue, record))
-		target_wake(t);
+		(void) eventfd_write(t->wake_fd, 1);
 }
 
 void
-log_target_reopen(void)
+log_reopen(void)
 {
 	const struct target *t = &targets[LOG_TARGET_FILE];
 
 	if (!t->wanted)
 		return;
 	__atomic_store_n(&log_file.open_wanted, true, __ATOMIC_RELEASE);
-	target_wake(t);
+	(void) eventfd_write(t->wake_fd, 1);
 }
 
 int
@@ -452,7 +444,7 @@ log_targets_end(uint64_t patience_ns)
 		if (!targets[i].wanted)
 			continue;
 		__atomic_store_n(&targets[i].ending, true, __ATOMIC_RELEASE);
-		target_wake(&targets[i]);
+		(void) eventfd_write(targets[i].wake_fd, 1);
 	}
 	for (unsigned int i = 0; i < LOG_TARGET_COUNT; i++) {
 		struct target *t = &targets[i];

@@ -23,8 +23,6 @@ int log_targets_begin(const struct log_targets_config *config);
 int log_targets_change(const struct log_targets_config *config);
 /* Gives a line to the target without waiting.  Does nothing when the target is not in use. */
 void log_target_put(enum log_target target, const struct log_record *record);
-/* Lets the thread open the log file again soon. */
-void log_target_reopen(void);
 /* Returns the log file's descriptor, or -1 when it is not open yet.  It keeps its number when the
  * file is opened again. */
 int log_target_file_fd(void);
