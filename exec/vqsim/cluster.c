@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include <corosync/corotypes.h>
+#include <corosync/ipc/ring.h>
 #include <corosync/ipc/votequorum_wire.h>
 #include <corosync/util/units.h>
 
@@ -47,12 +48,9 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 {
 	struct cluster *cluster = host->cluster;
 	struct message *message;
-	size_t len = 0;
 
 	(void) guarantee;
-	for (size_t i = 0; i < iov_count; i++)
-		len += iov[i].iov_len;
-	message = malloc(sizeof *message + len);
+	message = malloc(sizeof *message + ipc_iov_len(iov, iov_count));
 	if (message == NULL)
 		return -EAGAIN;
 	*message = (struct message) { .sender = host->id, .partition = host->partition };

@@ -55,7 +55,7 @@ corosync_cfg_kill_node(corosync_cfg_handle_t cfg_handle, unsigned int nodeid, co
 	const struct cfg_wire_kill head = { .node_id = nodeid };
 	const char *text = reason != NULL ? reason : "";
 	const size_t len = reason != NULL ? strnlen(reason, CFG_WIRE_REASON_MAX) : 0;
-	const struct iovec iov[2] = { client_iov(&head, sizeof head), client_iov(text, len) };
+	const struct iovec iov[2] = { ipc_iov(&head, sizeof head), ipc_iov(text, len) };
 
 	return order(cfg_handle, CFG_CALL_KILL, iov, 2);
 }
@@ -138,7 +138,7 @@ corosync_cfg_patience(corosync_cfg_handle_t cfg_handle, unsigned int seconds,
     char why[CFG_PATIENCE_WHY_LEN])
 {
 	const struct cfg_wire_flags head = { .flags = seconds };
-	const struct iovec iov = client_iov(&head, sizeof head);
+	const struct iovec iov = ipc_iov(&head, sizeof head);
 	struct cfg_wire_patience reply = { .error = CS_OK };
 	const cs_error_t error = session_call(&cfg_handles, cfg_handle, CFG_CALL_PATIENCE, &iov, 1,
 	    &reply, sizeof reply);

@@ -17,6 +17,7 @@
 #include <sys/uio.h>
 
 #include <corosync/corotypes.h>
+#include <corosync/ipc/ring.h>
 
 struct client;
 
@@ -25,13 +26,6 @@ struct client_record {		/* an event from the daemon */
 	const void *data;	/* valid until client_done(); 8-byte aligned */
 	size_t len;
 };
-
-/* struct iovec serves reading and writing; this one is only read. */
-static inline struct iovec
-client_iov(const void *data, size_t len)
-{
-	return (struct iovec) { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
-}
 
 /* Connect to the engine `service`, such as "cpg".  The environment variable COROSYNC_INSTANCE names
  * the daemon's instance; programs with set-user-id ignore it.  Returns CS_OK, CS_ERR_TRY_AGAIN (the

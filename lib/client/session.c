@@ -139,7 +139,7 @@ cs_error_t
 session_order(struct client_handles *handles, uint64_t handle, uint32_t function, const void *ask,
     size_t ask_len)
 {
-	const struct iovec iov = client_iov(ask, ask_len);
+	const struct iovec iov = ipc_iov(ask, ask_len);
 	uint32_t reply[2];
 
 	return session_call(handles, handle, function, &iov, ask_len > 0 ? 1 : 0, reply,

@@ -31,8 +31,8 @@ call(const struct cmap_calls *calls, uint32_t function, struct cmap_wire_ask ask
 		return CS_ERR_NAME_TOO_LONG;
 	ask.map = calls->map;
 	ask.key_len = (uint32_t) key_len;
-	iov[1] = client_iov(key, key_len);
-	iov[2] = client_iov(rest, rest_len);
+	iov[1] = ipc_iov(key, key_len);
+	iov[2] = ipc_iov(rest, rest_len);
 	error = client_call(calls->session.client, function, iov, 3, reply, reply_size, ret_len);
 	if (error != CS_OK)
 		return error;

@@ -55,7 +55,7 @@ cs_error_t
 cpg_call(struct cpg *cpg, uint32_t function, const void *data, size_t len, void *reply,
     size_t reply_size)
 {
-	struct iovec iov = client_iov(data, len);
+	struct iovec iov = ipc_iov(data, len);
 	struct cpg_wire_reply head;
 	cs_error_t error;
 	size_t got = 0;

@@ -73,7 +73,7 @@ corosync_client_call(corosync_client_handle_t handle, uint32_t function, const v
     size_t len, void *reply, size_t reply_size, size_t *reply_len)
 {
 	SESSION_USE(const struct session *session, &handles, handle);
-	const struct iovec iov = client_iov(data, len);
+	const struct iovec iov = ipc_iov(data, len);
 	size_t got = 0;
 	cs_error_t error;
 
@@ -92,7 +92,7 @@ corosync_client_send(corosync_client_handle_t handle, uint32_t function, const v
     size_t len)
 {
 	SESSION_USE(const struct session *session, &handles, handle);
-	const struct iovec iov = client_iov(data, len);
+	const struct iovec iov = ipc_iov(data, len);
 
 	if (data == NULL && len > 0)
 		return CS_ERR_INVALID_PARAM;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/ipc/ring.h>
 #include <corosync/util/units.h>
 #include "exec/engines/cmap/cmap_engine.h"
 
@@ -110,13 +111,8 @@ change_send(struct cmap *cmap, const struct cmap_tracker *tracker, uint32_t even
 	size_t count = 0;
 
 	for (size_t i = 0; i < sizeof len / sizeof len[0]; i++) {
-		iov[count++] = (struct iovec) {
-			.iov_base = (void *) (uintptr_t) part[i], .iov_len = len[i],
-		};
-		iov[count++] = (struct iovec) {
-			.iov_base = (void *) (uintptr_t) zeros,
-			.iov_len = cmap_wire_fill(len[i], sizeof zeros) - len[i],
-		};
+		iov[count++] = ipc_iov(part[i], len[i]);
+		iov[count++] = ipc_iov(zeros, cmap_wire_fill(len[i], sizeof zeros) - len[i]);
 	}
 	return cmap->ops->event(cmap->host, tracker->client->conn, CMAP_EVENT_CHANGE, iov, count);
 }

@@ -35,10 +35,8 @@ cpg_send(struct cpg_engine *engine, const struct cpg_message *message, const voi
 	/* Until activation the ring's queue for us is that of synchronisation. */
 	if (!engine->ops->is_active(engine->host) || !cpg_state_stable(engine->state))
 		return -EAGAIN;
-	iov[0].iov_base = head;
-	iov[0].iov_len = cpg_message_encode(message, head, sizeof head);
-	iov[1].iov_base = (void *) (uintptr_t) payload;
-	iov[1].iov_len = payload_len;
+	iov[0] = ipc_iov(head, cpg_message_encode(message, head, sizeof head));
+	iov[1] = ipc_iov(payload, payload_len);
 	return engine->ops->multicast(engine->host, safe ? CS_SAFE : CS_AGREED, iov,
 	    payload_len > 0 ? 2 : 1);
 }

@@ -41,6 +41,7 @@
 #include <corosync/corotypes.h>
 #include <corosync/cpg.h>
 #include <corosync/ipc/cpg_wire.h>
+#include <corosync/ipc/ring.h>
 
 #include "exec/base/assert.h"
 #include "exec/engines/cpg/cpg_group.h"

@@ -15,24 +15,15 @@ static void
 event(struct cpg_engine *engine, struct cpg_client *client, enum cpg_wire_event function,
     const struct iovec *iov, size_t iov_count)
 {
-	size_t bytes = 0;
 	char why[96];
 
 	if (client == NULL || engine->ops->event(engine->host, client->conn, function, iov,
 	    iov_count) != -EMSGSIZE)
 		return;
-	for (size_t i = 0; i < iov_count; i++)
-		bytes += iov[i].iov_len;
 	(void) snprintf(why, sizeof why, "%s of %zu bytes is more than its ring takes",
-	    function == CPG_EVENT_CONFCHG ? "a configuration" : "an event", bytes);
+	    function == CPG_EVENT_CONFCHG ? "a configuration" : "an event",
+	    ipc_iov_len(iov, iov_count));
 	engine->ops->disconnect(engine->host, client->conn, why);
-}
-
-/* An iovec for data that is only read. */
-static struct iovec
-lend(const void *data, size_t len)
-{
-	return (struct iovec) { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
 }
 
 static struct cpg_wire_address *
@@ -65,8 +56,8 @@ tell_change(struct cpg_engine *engine, const struct cpg_change *change)
 	at = put_addresses(at, change->left, change->left_count);
 	at = put_addresses(at, change->joined, change->joined_count);
 	cs_assert(at == list + count);
-	iov[0] = lend(&head, sizeof head);
-	iov[1] = lend(list, count * sizeof *list);
+	iov[0] = ipc_iov(&head, sizeof head);
+	iov[1] = ipc_iov(list, count * sizeof *list);
 	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next)
 		event(engine, local->client, CPG_EVENT_CONFCHG, iov, 2);
 	free(list);
@@ -140,8 +131,8 @@ cpg_event_totem(struct cpg_engine *engine, struct cpg_client *client)
 		ids[i] = nodes[i].node_id;
 	head = (struct cpg_wire_totem) { .ring_seq = ring->seq, .ring_rep = ring->rep,
 	    .member_count = (uint32_t) count };
-	iov[0] = lend(&head, sizeof head);
-	iov[1] = lend(ids, count * sizeof ids[0]);
+	iov[0] = ipc_iov(&head, sizeof head);
+	iov[1] = ipc_iov(ids, count * sizeof ids[0]);
 	event(engine, client, CPG_EVENT_TOTEM, iov, 2);
 }
 
@@ -184,12 +175,12 @@ cpg_event_deliver(struct cpg_engine *engine, const struct cpg_group *group,
 
 	if (message->type == CPG_MESSAGE_PART) {
 		function = CPG_EVENT_PART;
-		iov[0] = lend(&part, sizeof part);
+		iov[0] = ipc_iov(&part, sizeof part);
 	} else {
 		function = CPG_EVENT_DELIVER;
-		iov[0] = lend(&head, sizeof head);
+		iov[0] = ipc_iov(&head, sizeof head);
 	}
-	iov[1] = lend(message->payload, message->payload_len);
+	iov[1] = ipc_iov(message->payload, message->payload_len);
 	for (size_t i = 0; i < rest_count; i++)
 		iov[2 + i] = rest[i];
 	for (struct cpg_local *local = group->locals; local != NULL; local = local->group_next) {

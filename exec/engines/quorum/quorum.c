@@ -22,6 +22,7 @@
 #include <corosync/corotypes.h>
 #include <corosync/engine/engine.h>
 #include <corosync/ipc/quorum_wire.h>
+#include <corosync/ipc/ring.h>
 #include <corosync/quorum.h>
 
 #define NODES_MAX	128u	/* members of a ring */
@@ -57,18 +58,9 @@ struct quorum {
 /* --- events --- */
 
 static struct iovec
-part(const void *data, size_t len)
-{
-	/* struct iovec serves reading and writing; this is only read. */
-	union { const void *data; void *base; } from = { data };
-
-	return (struct iovec) { .iov_base = from.base, .iov_len = len };
-}
-
-static struct iovec
 part_nodes(const struct nodes *nodes)
 {
-	return part(nodes->id, nodes->count * sizeof nodes->id[0]);
+	return ipc_iov(nodes->id, nodes->count * sizeof nodes->id[0]);
 }
 
 /* `joined` and `left` are relative to the last ring that clients know. */
@@ -84,7 +76,7 @@ event_nodes(struct quorum *quorum, const struct client *client, const struct nod
 		.left_count = (uint32_t) left->count,
 	};
 	const struct iovec iov[4] = {
-		part(&head, sizeof head), part_nodes(&quorum->members),
+		ipc_iov(&head, sizeof head), part_nodes(&quorum->members),
 		part_nodes(joined), part_nodes(left),
 	};
 
@@ -100,7 +92,7 @@ event_quorum(struct quorum *quorum, const struct client *client, bool quorate)
 		.quorate = quorate,
 		.member_count = (uint32_t) quorum->members.count,
 	};
-	const struct iovec iov[2] = { part(&head, sizeof head), part_nodes(&quorum->members) };
+	const struct iovec iov[2] = { ipc_iov(&head, sizeof head), part_nodes(&quorum->members) };
 
 	(void) quorum->ops->event(quorum->host, client->conn, QUORUM_EVENT_QUORUM, iov, 2);
 }

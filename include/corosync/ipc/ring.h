@@ -128,6 +128,13 @@ ipc_ring_read(const struct ipc_ring *ring, const struct ipc_ring_record *record,
 		memcpy((uint8_t *) to + first, ring->data, len - first);
 }
 
+/* struct iovec serves reading and writing; this one is only read. */
+static inline struct iovec
+ipc_iov(const void *data, size_t len)
+{
+	return (struct iovec) { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
+}
+
 /* Bytes of all parts, or SIZE_MAX when that overflows. */
 static inline size_t
 ipc_iov_len(const struct iovec *iov, size_t count)
