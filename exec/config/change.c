@@ -5,13 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "exec/config/change.h"
-
-static bool
-begins(const char *key, const char *prefix)
-{
-	return strncmp(key, prefix, strlen(prefix)) == 0;
-}
 
 const struct config_key *
 config_change_row(const char *key)
@@ -24,12 +19,13 @@ config_change_row(const char *key)
 
 	if (dot == NULL)
 		return NULL;
-	if (begins(key, "uidgid.config."))	/* "uidgid.config.uid.1000" */
-		return config_key_find("uidgid", begins(key, "uidgid.config.gid.") ? "gid" : "uid");
-	if (begins(key, "totem.interface.") && strstr(key, ".member.") != NULL)
+	if (text_starts(key, "uidgid.config."))	/* "uidgid.config.uid.1000" */
+		return config_key_find("uidgid",
+		    text_starts(key, "uidgid.config.gid.") ? "gid" : "uid");
+	if (text_starts(key, "totem.interface.") && strstr(key, ".member.") != NULL)
 		return config_key_find("totem.interface.member", "memberaddr");
 	for (size_t i = 0; i < sizeof numbered / sizeof numbered[0]; i++)
-		if (begins(key, numbered[i]))
+		if (text_starts(key, numbered[i]))
 			section_end = key + strlen(numbered[i]) - 1;
 	(void) snprintf(section, sizeof section, "%.*s", (int) (section_end - key), key);
 	return config_key_find(section, dot + 1);
@@ -121,7 +117,7 @@ config_change_needs(const struct config_change *change, const struct config *now
 	const struct config_key *row = config_change_row(change->key);
 
 	/* Multicast and a node list are different kinds of rings. */
-	if (begins(change->key, "nodelist.node.")
+	if (text_starts(change->key, "nodelist.node.")
 	    && (now->node_count == 0) != (next->node_count == 0))
 		return CONFIG_NEEDS_STOP;
 	if (row == NULL || !restarts(row, change, now, next))
@@ -139,8 +135,8 @@ config_change_is_common(const char *key)
 {
 	const struct config_key *row = config_change_row(key);
 
-	if (begins(key, "quorum.device."))
-		return !begins(key, "quorum.device.heuristics.");
+	if (text_starts(key, "quorum.device."))
+		return !text_starts(key, "quorum.device.heuristics.");
 	return row != NULL && (row->is & CONFIG_COMMON) != 0;
 }
 

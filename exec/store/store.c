@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include <corosync/util/integer.h>
+#include <corosync/util/text.h>
 #include "exec/base/assert.h"
 #include "exec/log/recorder.h"
 #include "exec/store/store_internal.h"
@@ -45,12 +46,6 @@ static struct kv_entry *
 entry_of(struct map_entry *entry)
 {
 	return (struct kv_entry *) (void *) entry;	/* its first member */
-}
-
-static bool
-begins(const char *key, const char *prefix)
-{
-	return strncmp(key, prefix, strlen(prefix)) == 0;
 }
 
 /* ---- values ---- */
@@ -143,12 +138,12 @@ static bool
 is_protected(const struct kv *store, const char *key, bool removing)
 {
 	/* Of the node list, the quorum provider follows the votes. */
-	if (begins(key, "nodelist.node.") && strcmp(strrchr(key, '.'), ".quorum_votes") == 0)
+	if (text_starts(key, "nodelist.node.") && strcmp(strrchr(key, '.'), ".quorum_votes") == 0)
 		return false;
 	for (size_t i = 0; i < store->protected_count; i++) {
 		const struct kv_protection *p = &store->protected[i];
 
-		if (p->kind == KV_PREFIX ? begins(key, p->key)
+		if (p->kind == KV_PREFIX ? text_starts(key, p->key)
 		    : (p->kind == KV_KEY || removing) && strcmp(key, p->key) == 0)
 			return true;
 	}
@@ -159,7 +154,7 @@ static const struct kv_range *
 range_find(const struct kv *store, const char *key)
 {
 	for (size_t i = 0; i < store->range_count; i++)
-		if (begins(key, store->ranges[i].prefix))
+		if (text_starts(key, store->ranges[i].prefix))
 			return &store->ranges[i];
 	return NULL;
 }
@@ -336,7 +331,7 @@ kv_remove_all(struct kv *store, const char *prefix)
 {
 	struct map_entry *entry = map_after(&store->map, prefix, /* equal= */ true);
 
-	while (entry != NULL && begins(entry->key, prefix)) {
+	while (entry != NULL && text_starts(entry->key, prefix)) {
 		char key[CS_STORE_KEY_MAX + 1];
 
 		memcpy(key, entry->key, strlen(entry->key) + 1);
@@ -386,16 +381,17 @@ range_next(const struct kv_range *range, const char *prefix, const char *after,
 	struct cs_value value;
 	const char *key;
 
-	if (range->owner->starting || !begins(narrow, prefix) || !begins(narrow, range->prefix)
+	if (range->owner->starting || !text_starts(narrow, prefix)
+	    || !text_starts(narrow, range->prefix)
 	    || (limit != NULL && strcmp(limit, narrow) < 0)
-	    || (strcmp(after, narrow) > 0 && !begins(after, narrow)))
+	    || (strcmp(after, narrow) > 0 && !text_starts(after, narrow)))
 		return false;
 	if (strcmp(after, narrow) < 0) {
 		just_before(narrow, start);
 		after = start;
 	}
 	if (range->provider->next(range->owner->instance, after, &key, &value) < 0
-	    || !begins(key, prefix) || (limit != NULL && strcmp(limit, key) < 0))
+	    || !text_starts(key, prefix) || (limit != NULL && strcmp(limit, key) < 0))
 		return false;
 	*ret_key = key;
 	*ret_value = value;
@@ -410,7 +406,7 @@ kv_next(struct kv *store, const char *prefix, const char *after, const char **re
 	struct map_entry *entry = map_after(&store->map, begun ? after : prefix, !begun);
 	const char *key = NULL;
 
-	if (entry != NULL && begins(entry->key, prefix)) {
+	if (entry != NULL && text_starts(entry->key, prefix)) {
 		key = entry->key;
 		*ret_value = kv_value_lend(entry_of(entry)->value);
 	}
@@ -467,11 +463,11 @@ kv_provide(struct kv *store, struct kv_owner *owner, const char *prefix,
 
 	if (strlen(prefix) > CS_STORE_KEY_MAX || prefix[0] == '\0')
 		return -EINVAL;
-	if (entry != NULL && begins(entry->key, prefix))
+	if (entry != NULL && text_starts(entry->key, prefix))
 		return -EEXIST;
 	for (size_t i = 0; i < store->range_count; i++)
-		if (begins(store->ranges[i].prefix, prefix)
-		    || begins(prefix, store->ranges[i].prefix))
+		if (text_starts(store->ranges[i].prefix, prefix)
+		    || text_starts(prefix, store->ranges[i].prefix))
 			return -EEXIST;
 	if (store->range_count == KV_PROVIDERS_MAX)
 		return -ENOSPC;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <corosync/util/text.h>
 #include "lib/confdb/confdb_names.h"
 
 /* The configuration can contain several of these sections.  The next part of the key tells them
@@ -17,12 +18,6 @@ static const struct {
 	{ "logging.logger_subsys.", false },
 };
 
-static bool
-begins(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 /* Returns the length of the part that tells the objects of such a list apart, with its dot, or 0
  * for other names. */
 static size_t
@@ -34,7 +29,7 @@ list_entry_len(const char *key, size_t prefix_len)
 	if (len == 0 || entry[len] != '.')
 		return 0;
 	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
-		if (strlen(lists[i].prefix) == prefix_len && begins(key, lists[i].prefix)
+		if (strlen(lists[i].prefix) == prefix_len && text_starts(key, lists[i].prefix)
 		    && (!lists[i].numbered || strspn(entry, "0123456789") == len))
 			return len + 1;
 	return 0;
@@ -63,7 +58,7 @@ confdb_child(const char *parent, const char *key, struct confdb_object *ret_chil
 	const char *name = key + parent_len;
 	size_t len, prefix_len;
 
-	if (!begins(key, parent) || strlen(key) >= CONFDB_PATH_SIZE)
+	if (!text_starts(key, parent) || strlen(key) >= CONFDB_PATH_SIZE)
 		return false;
 	len = strcspn(name, ".");
 	if (name[len] != '.')
@@ -141,7 +136,7 @@ confdb_object_is_named(const struct confdb_object *object, const char *parent, c
 
 	if (strchr(name, '.') == NULL)
 		return strcmp(object->name, name) == 0;
-	return begins(path, name) && strcmp(path + len, ".") == 0;
+	return text_starts(path, name) && strcmp(path + len, ".") == 0;
 }
 
 bool
@@ -151,7 +146,7 @@ confdb_is_from_file(const char *prefix)
 		"uidgid.", "system.", "service.", "aisexec." };
 
 	for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++)
-		if (begins(prefix, sections[i]))
+		if (text_starts(prefix, sections[i]))
 			return true;
 	return false;
 }

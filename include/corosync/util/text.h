@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Builds a string in a buffer of fixed size.  What does not fit is cut off.
+ * Builds a string in a buffer of fixed size.  What does not fit is cut off.  Also tests the
+ * beginning of a string.
  */
 #ifndef COROSYNC_UTIL_TEXT_H
 #define COROSYNC_UTIL_TEXT_H
@@ -54,5 +55,11 @@ text_add(struct text *text, const char *format, ...)
 	va_start(arguments, format);
 	text_addv(text, format, arguments);
 	va_end(arguments);
+}
+
+static inline bool
+text_starts(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 #endif
