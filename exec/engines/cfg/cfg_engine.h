@@ -245,6 +245,7 @@ int cfg_shutdown_leave(void *instance);
 void cfg_shutdown_close(struct cfg *cfg, struct cfg_client *client);
 
 /* cfg_kill.c */
+const struct cs_member *cfg_member_find(const struct cfg *cfg, uint32_t node_id);
 void cfg_request_kill(struct cfg *cfg, struct cfg_client *client,
     const struct cs_request *request);
 void cfg_kill_take(const struct cfg *cfg, uint32_t from, struct buf_reader *in);

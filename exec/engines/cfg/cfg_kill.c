@@ -16,8 +16,8 @@
 
 #define MESSAGE_BYTES_MAX	(13u + CFG_WIRE_REASON_MAX)
 
-static const struct cs_member *
-member_find(const struct cfg *cfg, uint32_t node_id)
+const struct cs_member *
+cfg_member_find(const struct cfg *cfg, uint32_t node_id)
 {
 	for (size_t i = 0; i < cfg->member_count; i++)
 		if (cfg->member[i].node_id == node_id)
@@ -28,7 +28,7 @@ member_find(const struct cfg *cfg, uint32_t node_id)
 static cs_error_t
 kill_send(const struct cfg *cfg, uint32_t node_id, const void *reason, size_t reason_len)
 {
-	const struct cs_member *member = member_find(cfg, node_id);
+	const struct cs_member *member = cfg_member_find(cfg, node_id);
 	uint8_t message[MESSAGE_BYTES_MAX];
 	struct buf_writer out = buf_writer(message, sizeof message);
 	struct iovec iov = { .iov_base = message };
@@ -75,7 +75,7 @@ cfg_kill_take(const struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	char reason[CFG_WIRE_REASON_MAX + 1], why[CFG_WIRE_REASON_MAX + 32];
 	uint32_t node_id = buf_get_u32(in);
 	uint64_t incarnation = buf_get_u64(in);
-	const struct cs_member *member = member_find(cfg, node_id);
+	const struct cs_member *member = cfg_member_find(cfg, node_id);
 	const char *mark = in->left > 0 ? ": " : "";
 
 	if (!buf_reader_ok(in) || member == NULL || member->incarnation != incarnation)

@@ -13,15 +13,6 @@
 
 #define HAS_VOTE_KEY	"runtime.votequorum.witness.has_vote"
 
-static bool
-is_member(const struct cfg *cfg, uint32_t node_id)
-{
-	for (size_t i = 0; i < cfg->member_count; i++)
-		if (cfg->member[i].node_id == node_id)
-			return true;
-	return false;
-}
-
 static uint64_t
 number_of(const char *list, const char *name)
 {
@@ -71,7 +62,7 @@ new_one_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MA
 	    && (witness_fits(used) || !witness_fits(list))))
 		return false;
 	while (cfg_list_next(&list, &line)) {
-		if (line.node_id == 0 || is_member(cfg, line.node_id))
+		if (line.node_id == 0 || cfg_member_find(cfg, line.node_id) != NULL)
 			continue;
 		(void) snprintf(why, CFG_TEXT_MAX, "a new witness needs all nodes, but node %"
 		    PRIu32 " is absent; %s", line.node_id, cfg_list_lacks_node(used, line.node_id)
@@ -90,7 +81,7 @@ members_suffice(const struct cfg *cfg, const char *list)
 	uint64_t ours = 0;
 
 	for (const struct vq_voter *node = nodes.voter; node < nodes.voter + nodes.count; node++)
-		ours += is_member(cfg, node->node_id) ? node->votes : 0;
+		ours += cfg_member_find(cfg, node->node_id) != NULL ? node->votes : 0;
 	if (number_of(list, "quorum.two_node") != 0 && nodes.count == 2 && expected <= 2)
 		return ours > 0;
 	return 2 * ours > vq_votes_sum(&nodes) && 2 * ours > expected;

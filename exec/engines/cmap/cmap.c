@@ -90,8 +90,10 @@ cmap_init(struct cs_host *host, void **ret_instance)
 static void
 cmap_exit(void *instance)
 {
-	cmap_trackers_exit(instance);
-	free(instance);
+	struct cmap *cmap = instance;
+
+	free(cmap->hash);
+	free(cmap);
 }
 
 static int

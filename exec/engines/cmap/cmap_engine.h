@@ -93,7 +93,6 @@ int cmap_note_set(struct cmap *cmap, const struct cs_conn *conn, const struct cs
 void cmap_kept(void *instance, const char *name, int error);
 
 int cmap_trackers_init(struct cmap *cmap);
-void cmap_trackers_exit(struct cmap *cmap);
 void cmap_request_track(struct cmap *cmap, struct cmap_client *client, const struct cmap_ask *ask);
 void cmap_request_untrack(struct cmap *cmap, struct cmap_client *client,
     const struct cmap_ask *ask);

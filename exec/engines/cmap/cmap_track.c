@@ -32,12 +32,6 @@ cmap_trackers_init(struct cmap *cmap)
 	return 0;
 }
 
-void
-cmap_trackers_exit(struct cmap *cmap)
-{
-	free(cmap->hash);
-}
-
 static void
 hash_grow(struct cmap *cmap)
 {

@@ -9,12 +9,6 @@
 
 #include "exec/engines/cpg/cpg_engine.h"
 
-static struct cpg_client *
-client_of(struct cpg_engine *engine, struct cs_conn *conn)
-{
-	return engine->ops->conn_private(conn);
-}
-
 void
 cpg_reply(struct cpg_engine *engine, struct cpg_client *client, cs_error_t error)
 {
@@ -213,7 +207,7 @@ void
 cpg_conn_close(void *instance, struct cs_conn *conn)
 {
 	struct cpg_engine *engine = instance;
-	struct cpg_client *client = client_of(engine, conn);
+	struct cpg_client *client = engine->ops->conn_private(conn);
 
 	LIST_REMOVE(client, link);
 	if (client->lane != NULL)
@@ -427,7 +421,7 @@ void
 cpg_request(void *instance, struct cs_conn *conn, const struct cs_request *request)
 {
 	struct cpg_engine *engine = instance;
-	struct cpg_client *client = client_of(engine, conn);
+	struct cpg_client *client = engine->ops->conn_private(conn);
 	union {
 		struct cpg_wire_open open;
 		struct cpg_wire_name name;
@@ -540,7 +534,7 @@ int
 cpg_conn_data(void *instance, struct cs_conn *conn, const struct cs_request *record)
 {
 	struct cpg_engine *engine = instance;
-	struct cpg_client *client = client_of(engine, conn);
+	struct cpg_client *client = engine->ops->conn_private(conn);
 	struct cpg_message message;
 	uint32_t guarantee;
 	int r;

@@ -380,12 +380,6 @@ quorum_init(struct cs_host *host, void **ret_instance)
 }
 
 static void
-quorum_exit(void *instance)
-{
-	free(instance);
-}
-
-static void
 quorum_dump(void *instance)
 {
 	const struct quorum *quorum = instance;
@@ -406,7 +400,7 @@ const struct cs_engine cs_engine_descriptor = {
 	.description = "corosync cluster quorum service v0.1",
 	.subsystem = "QUORUM",
 	.init = quorum_init,
-	.exit = quorum_exit,
+	.exit = free,
 	.conn_open = quorum_conn_open,
 	.conn_close = quorum_conn_close,
 	.request = quorum_request,

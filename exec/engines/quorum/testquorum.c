@@ -90,12 +90,6 @@ test_init(struct cs_host *host, void **ret_instance)
 }
 
 static void
-test_exit(void *instance)
-{
-	free(instance);
-}
-
-static void
 test_changed(void *instance, const struct cs_store_change *change)
 {
 	struct testquorum *test = instance;
@@ -162,7 +156,7 @@ const struct cs_engine cs_engine_descriptor = {
 	.description = "quorum provider for tests",
 	.subsystem = "TEST",
 	.init = test_init,
-	.exit = test_exit,
+	.exit = free,
 	.conn_open = test_conn_open,
 	.conn_close = test_conn_close,
 	.request = test_request,
