@@ -13,8 +13,6 @@
 #include "exec/os/thread.h"
 #include "exec/totem/totem.h"
 
-#define HEADERS_IPV4_BYTES	28u	/* IP and UDP */
-#define HEADERS_IPV6_BYTES	48u
 #define VERBS_MODULE		"libcorosync_verbs.so"
 #define PATH_BYTES		(INSTANCE_PATH_MAX + 32u)
 
@@ -25,7 +23,7 @@ datagram_bytes(const struct daemon *d)
 {
 	bool v6 = d->config.verbs && daemon_links_address(d)->sa.any.sa_family != AF_INET;
 	uint32_t bytes = config_mtu_most(&d->config)
-	    - (v6 ? HEADERS_IPV6_BYTES : HEADERS_IPV4_BYTES);
+	    - (v6 ? NET_HEADERS_IPV6_BYTES : NET_HEADERS_IPV4_BYTES);
 
 	return bytes < TOTEM_FRAME_BYTES_MAX ? bytes : TOTEM_FRAME_BYTES_MAX;
 }

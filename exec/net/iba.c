@@ -423,7 +423,6 @@ iba_moved(struct net *net)
 }
 
 const struct net_transport iba_transport = {
-	.name = "iba",
 	.open = iba_open,
 	.close = iba_close,
 	.fds = iba_fds,

@@ -33,6 +33,8 @@
 #define NET_FDS_MAX	4u
 #define NET_PRIORITY	6	/* of sockets: the highest that needs no capability */
 #define NET_SEAL_BYTES	CRYPTO_OVERHEAD_BYTES	/* that a frame grows when it is sealed */
+#define NET_HEADERS_IPV4_BYTES	28u	/* IP and UDP */
+#define NET_HEADERS_IPV6_BYTES	48u
 
 struct net;
 

@@ -161,7 +161,6 @@ struct rx {
 /* A transport: what it opens, and how frames are sent and received.  The functions without a
  * comment are those of net.h. */
 struct net_transport {
-	const char *name;
 	int (*open)(struct net *net, const struct net_config *config);
 	void (*close)(struct net *net);		/* NULL: there are only sockets */
 	size_t (*fds)(const struct net *net, int fds[NET_FDS_MAX]);

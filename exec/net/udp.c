@@ -37,44 +37,34 @@ group_send_options(const struct net *net, unsigned int index)
 }
 
 static int
-group_join(int fd, const struct net_address *group, unsigned int index)
+group_member_set(int fd, const struct net_address *group, unsigned int index, bool member)
 {
-	if (group->sa.any.sa_family == AF_INET) {
-		struct ip_mreqn request = {
-			.imr_multiaddr = group->sa.v4.sin_addr, .imr_ifindex = (int) index,
-		};
-
-		/* Else what others on this host join would come here too. */
-		(void) socket_option(fd, IPPROTO_IP, IP_MULTICAST_ALL, 0);
-		if (setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof request) < 0)
-			return -errno;
-	} else {
-		struct ipv6_mreq request = {
-			.ipv6mr_multiaddr = group->sa.v6.sin6_addr, .ipv6mr_interface = index,
-		};
-
-		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_ALL, 0);
-		if (setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &request, sizeof request) < 0)
-			return -errno;
-	}
-	return 0;
-}
-
-/* Works for an interface that is gone, too; its memberships would count against the limit. */
-static void
-group_leave(int fd, const struct net_address *group, unsigned int index)
-{
-	struct ip_mreqn v4 = {
+	const struct ip_mreqn v4 = {
 		.imr_multiaddr = group->sa.v4.sin_addr, .imr_ifindex = (int) index,
 	};
-	struct ipv6_mreq v6 = {
+	const struct ipv6_mreq v6 = {
 		.ipv6mr_multiaddr = group->sa.v6.sin6_addr, .ipv6mr_interface = index,
 	};
+	int r;
 
 	if (group->sa.any.sa_family == AF_INET)
-		(void) setsockopt(fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &v4, sizeof v4);
+		r = setsockopt(fd, IPPROTO_IP, member ? IP_ADD_MEMBERSHIP : IP_DROP_MEMBERSHIP, &v4,
+		    sizeof v4);
 	else
-		(void) setsockopt(fd, IPPROTO_IPV6, IPV6_LEAVE_GROUP, &v6, sizeof v6);
+		r = setsockopt(fd, IPPROTO_IPV6, member ? IPV6_JOIN_GROUP : IPV6_LEAVE_GROUP, &v6,
+		    sizeof v6);
+	return r < 0 ? -errno : 0;
+}
+
+static int
+group_join(int fd, const struct net_address *group, unsigned int index)
+{
+	/* Else what others on this host join would come here too. */
+	if (group->sa.any.sa_family == AF_INET)
+		(void) socket_option(fd, IPPROTO_IP, IP_MULTICAST_ALL, 0);
+	else
+		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MULTICAST_ALL, 0);
+	return group_member_set(fd, group, index, /* member= */ true);
 }
 
 int
@@ -82,7 +72,8 @@ net_join(const struct net_join *join)
 {
 	int r;
 
-	group_leave(join->fd, &join->group, join->from);
+	/* Works for an interface that is gone, too; its memberships count against the limit. */
+	(void) group_member_set(join->fd, &join->group, join->from, /* member= */ false);
 	r = group_join(join->fd, &join->group, join->to);
 	(void) close(join->fd);
 	return r;
@@ -179,7 +170,6 @@ udp_send_as_data(struct net *net, const uint32_t *node_ids, size_t count, const 
 }
 
 const struct net_transport udp_transport = {
-	.name = "udp",
 	.open = udp_open,
 	.fds = sockets_fds,
 	.receive = sockets_receive,

@@ -41,7 +41,6 @@ udpu_send(struct net *net, const uint32_t *node_ids, size_t count, const uint8_t
 }
 
 const struct net_transport udpu_transport = {
-	.name = "udpu",
 	.open = udpu_open,
 	.fds = sockets_fds,
 	.receive = sockets_receive,

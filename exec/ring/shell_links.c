@@ -12,8 +12,6 @@
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
-#define HEADERS_IPV4_BYTES	28u	/* IP and UDP */
-#define HEADERS_IPV6_BYTES	48u
 #define LINE_LOOK_NS		UINT64_C(5000000)
 #define LINE_LOOK_FRAMES	8u
 #define RETRY_NS		SEC_NS
@@ -34,8 +32,8 @@ links_describe(const struct shell *shell)
 
 		if (net == NULL)
 			continue;
-		headers = net_local(net)->sa.any.sa_family == AF_INET ? HEADERS_IPV4_BYTES
-		    : HEADERS_IPV6_BYTES;
+		headers = net_local(net)->sa.any.sa_family == AF_INET ? NET_HEADERS_IPV4_BYTES
+		    : NET_HEADERS_IPV6_BYTES;
 		links.link[i] = (struct totem_link) {
 			.mtu = shell->fixed_size ? link->net.frame_bytes_max + headers : mtu,
 			.overhead = headers + (shell->config.totem.sealed ? NET_SEAL_BYTES : 0),

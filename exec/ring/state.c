@@ -15,13 +15,6 @@
 #define STATE_MAGIC	UINT64_C(0x31305453474e4952)	/* "RINGST01" in the file */
 #define RINGID_BYTES	8	/* of a ringid_* file of the distribution's corosync */
 
-/* FNV-1a finds damaged files.  It need not resist forgery, as only root writes here. */
-static uint64_t
-checksum(const uint8_t *data, size_t len)
-{
-	return hash_bytes(data, len);
-}
-
 void
 state_encode(uint64_t ring_seq, uint8_t data[STATE_FILE_BYTES])
 {
@@ -30,7 +23,8 @@ state_encode(uint64_t ring_seq, uint8_t data[STATE_FILE_BYTES])
 	buf_put_u64(&out, STATE_MAGIC);
 	buf_put_u64(&out, ring_seq);
 	buf_put_u64(&out, 0);		/* reserved */
-	buf_put_u64(&out, checksum(data, STATE_FILE_BYTES - 8));
+	/* FNV-1a finds damaged files.  It need not resist forgery, as only root writes here. */
+	buf_put_u64(&out, hash_bytes(data, STATE_FILE_BYTES - 8));
 	cs_assert(buf_writer_ok(&out) && buf_written(&out) == STATE_FILE_BYTES);
 }
 
@@ -42,7 +36,7 @@ state_decode(const uint8_t *data, size_t len, uint64_t *ret_ring_seq)
 
 	(void) buf_get_u64(&in);
 	sum = buf_get_u64(&in);
-	if (!buf_done(&in) || magic != STATE_MAGIC || sum != checksum(data, STATE_FILE_BYTES - 8))
+	if (!buf_done(&in) || magic != STATE_MAGIC || sum != hash_bytes(data, STATE_FILE_BYTES - 8))
 		return -EBADMSG;
 	*ret_ring_seq = ring_seq;
 	return 0;

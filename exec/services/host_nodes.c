@@ -76,13 +76,6 @@ engines_node_at(const void *engines, size_t index, uint32_t *ret_node_id)
 	return 0;
 }
 
-static uint16_t
-port_of(const struct net_address *address)
-{
-	return address->sa.any.sa_family == AF_INET6 ? ntohs(address->sa.v6.sin6_port)
-	    : ntohs(address->sa.v4.sin_port);
-}
-
 void
 engines_departures(struct engines *set, const struct totem_configuration *config)
 {
@@ -173,7 +166,7 @@ address_fill(const struct engines *set, const struct config_node *node, uint32_t
 		address.len = 0;
 	if (address.len != 0) {
 		(void) net_address_text(&address, text, 64);
-		return port_of(&address);
+		return resolve_port(&address);
 	}
 	if (node == NULL || !resolve_numeric(node->address[link], CONFIG_IP_64, &address))
 		return 0;
