@@ -112,7 +112,7 @@ start_wait(void)
 	int r = 0;
 
 	while (notify.ready[0] == '\0' && r != ETIMEDOUT)
-		r = pthread_cond_timedwait(&notify.wake, &notify.lock, &until);
+		r = pthread_cond_clockwait(&notify.wake, &notify.lock, CLOCK_MONOTONIC, &until);
 	return notify.ready[0] != '\0';
 }
 
@@ -135,7 +135,6 @@ start_thread(void *argument)
 void
 notify_starting(bool moved)
 {
-	pthread_condattr_t attr;
 	pthread_t thread;
 	char text[64];
 	int r;
@@ -154,10 +153,7 @@ notify_starting(bool moved)
 	}
 	(void) message_send("STATUS=starting\nEXTEND_TIMEOUT_USEC=" EXTEND_USEC, MSG_DONTWAIT);
 	thread_lock_init(&notify.lock);
-	(void) pthread_condattr_init(&attr);
-	(void) pthread_condattr_setclock(&attr, CLOCK_MONOTONIC);
-	(void) pthread_cond_init(&notify.wake, &attr);
-	(void) pthread_condattr_destroy(&attr);
+	(void) pthread_cond_init(&notify.wake, NULL);
 	r = thread_start(&thread, start_thread, NULL);
 	if (r < 0) {
 		log_line(LOG_SUBSYS_MAIN, LOG_WARNING, "The service manager may end a start that "

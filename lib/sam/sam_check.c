@@ -22,7 +22,7 @@ static struct {
 	sigset_t signals;		/* the mask of the thread that has called sam_start() */
 	unsigned int round;
 	bool on;
-} check = { .lock = PTHREAD_MUTEX_INITIALIZER };
+} check = { .lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER };
 
 void
 sam_check_send(const struct sam *sam)
@@ -46,7 +46,7 @@ quarter_wait(unsigned int round, uint64_t end_ns)
 
 	(void) pthread_mutex_lock(&check.lock);
 	while (check.on && check.round == round
-	    && pthread_cond_timedwait(&check.changed, &check.lock, &end) == 0)
+	    && pthread_cond_clockwait(&check.changed, &check.lock, CLOCK_MONOTONIC, &end) == 0)
 		;
 	on = check.on && check.round == round;
 	(void) pthread_mutex_unlock(&check.lock);
@@ -106,16 +106,9 @@ sam_signals_block(sigset_t *ret_before)
 int
 sam_check_begin(const struct sam *sam)
 {
-	pthread_condattr_t monotonic;
 	int r;
 
 	(void) pthread_mutex_lock(&check.lock);
-	if (check.sam == NULL) {
-		(void) pthread_condattr_init(&monotonic);
-		(void) pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-		(void) pthread_cond_init(&check.changed, &monotonic);
-		(void) pthread_condattr_destroy(&monotonic);
-	}
 	check.sam = sam;
 	check.on = true;
 	check.round++;
