@@ -470,12 +470,6 @@ client_is_behind(struct client *client)
 	return behind;
 }
 
-size_t
-client_send_max(const struct client *client)
-{
-	return ipc_ring_record_max(&client->to_daemon);
-}
-
 unsigned int
 client_send_fill(struct client *client)
 {

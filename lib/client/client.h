@@ -62,7 +62,7 @@ cs_error_t client_call(struct client *client, uint32_t function, const struct io
     size_t count, void *reply, size_t reply_size, size_t *ret_len);
 /* Append one record to the ring to the daemon; `function` is below 2^31.  Returns CS_OK (the daemon
  * will handle the record even if this process exits now), CS_ERR_TRY_AGAIN (the ring is full, and
- * nothing was written), CS_ERR_TOO_BIG (more than client_send_max()) or CS_ERR_LIBRARY. */
+ * nothing was written), CS_ERR_TOO_BIG (more than ipc_ring_record_max()) or CS_ERR_LIBRARY. */
 cs_error_t client_send(struct client *client, uint32_t function, const struct iovec *iov,
     size_t count);
 /* Returns true when so many events were read ahead that the caller should dispatch before it sends.
@@ -73,7 +73,6 @@ bool client_is_behind(struct client *client);
 uint32_t client_own_pid(void);
 /* The caller was told to try again later.  When that lasts long, events are read ahead. */
 void client_refused(struct client *client);
-size_t client_send_max(const struct client *client);
 /* How much of the ring to the daemon is in use, in percent.  Flow control shows this. */
 unsigned int client_send_fill(struct client *client);
 

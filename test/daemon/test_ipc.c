@@ -299,7 +299,7 @@ START_TEST(large_records_and_too_large_ones)
 		ck_assert_mem_eq(record.data, bytes, BIG_BYTES);
 		client_done(client);
 	}
-	iov.iov_len = client_send_max(client) + 1;
+	iov.iov_len = ipc_ring_record_max(&client->to_daemon) + 1;
 	ck_assert_int_eq(client_send(client, TOY_RECORD_ECHO, &iov, 1), CS_ERR_TOO_BIG);
 	iov.iov_len = IPC_CALL_BYTES_MAX + 1;
 	ck_assert_int_eq(client_call(client, TOY_CALL_STATE, &iov, 1, bytes, 4096, NULL),

@@ -384,12 +384,6 @@ client_send(struct client *client, uint32_t function, const struct iovec *iov, s
 	return link_put(link_of(client), function, iov, count, IPC_CALL_RESERVE_BYTES);
 }
 
-size_t
-client_send_max(const struct client *client)
-{
-	return ipc_ring_record_max(&link_of(client)->to_daemon);
-}
-
 unsigned int
 client_send_fill(struct client *client)
 {
