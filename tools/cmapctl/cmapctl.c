@@ -3,7 +3,6 @@
  *
  * corosync-cmapctl: shows, changes and follows the keys of the daemon on this node.
  */
-#include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -377,9 +376,5 @@ main(int argc, char **argv)
 	status = run(cmap, &options);
 	(void) cmap_finalize(cmap);
 	free(options.word);
-	if (fflush(stdout) != 0 || ferror(stdout)) {
-		fprintf(stderr, "%s: cannot write: %s\n", PROGRAM, strerror(errno));
-		return EXIT_FAILURE;
-	}
-	return status;
+	return trouble_flush(PROGRAM, status);
 }

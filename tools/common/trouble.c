@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "tools/common/trouble.h"
@@ -52,4 +55,13 @@ trouble_denied(const char *program, cs_error_t error)
 	/* Root has all rights, so something else is wrong. */
 	if (error == CS_ERR_ACCESS && geteuid() != 0)
 		(void) fprintf(stderr, "%s: %s\n", program, trouble_advice(error));
+}
+
+int
+trouble_flush(const char *program, int status)
+{
+	if (fflush(stdout) == 0 && !ferror(stdout))
+		return status;
+	(void) fprintf(stderr, "%s: cannot write: %s\n", program, strerror(errno));
+	return EXIT_FAILURE;
 }

@@ -13,4 +13,6 @@ const char *trouble_advice(cs_error_t error);
 void trouble_say(cs_error_t error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* For a line that scripts know as a whole: adds one with the advice if the user has no rights. */
 void trouble_denied(const char *program, cs_error_t error);
+/* Flushes standard output.  Returns `status`, or says why not and returns EXIT_FAILURE. */
+int trouble_flush(const char *program, int status);
 #endif

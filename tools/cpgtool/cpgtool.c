@@ -220,9 +220,5 @@ main(int argc, char **argv)
 	if (cfg != 0)
 		(void) corosync_cfg_finalize(cfg);
 	(void) cpg_finalize(cpg);
-	if (fflush(stdout) != 0 || ferror(stdout)) {
-		fprintf(stderr, "corosync-cpgtool: cannot write: %s\n", strerror(errno));
-		return EXIT_FAILURE;
-	}
-	return error == CS_OK ? EXIT_SUCCESS : EXIT_FAILURE;
+	return trouble_flush("corosync-cpgtool", error == CS_OK ? EXIT_SUCCESS : EXIT_FAILURE);
 }

@@ -39,8 +39,6 @@
 	"set -- \"$(command -v corosync-fplay || echo corosync-fplay)\" --export %s; " \
 	"\"$@\" || { test $(id -u) -ne 0 && sudo -n \"$@\"; }'"
 
-extern char **environ;
-
 struct node {
 	unsigned long id;
 	char host[HOSTS_MAX][HOST_BYTES];	/* "": there is none */

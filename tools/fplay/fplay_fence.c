@@ -18,8 +18,6 @@
 #define ELEMENT		"<fence_event "
 #define REQUEST		"<fence_request "
 
-extern char **environ;
-
 /* Returns the output of the program, or NULL.  It may wait for a daemon that hangs.  Older versions
  * of Pacemaker print local times. */
 static FILE *

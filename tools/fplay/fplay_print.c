@@ -394,8 +394,8 @@ put_key(struct fplay_out *out, const char *key)
 	fplay_put(out, "\":", 2);
 }
 
-static void
-put_named(struct fplay_out *out, const char *key, const char *text)
+void
+fplay_put_named(struct fplay_out *out, const char *key, const char *text)
 {
 	put_key(out, key);
 	fplay_put_string(out, text, strlen(text));
@@ -438,10 +438,10 @@ fplay_json(struct fplay_out *out, const struct fplay_event *event, uint64_t numb
 	fplay_put_number(out, fplay_file_head(event->file)->node_id, 10);
 	put_key(out, "time");
 	put_seconds(out, event->wall_ns);
-	put_named(out, "event", event->site->name);
-	put_named(out, "subsystem", fplay_subsystem(event));
-	put_named(out, "level", fplay_level_name(fplay_level(event)));
-	put_named(out, "thread", event->thread);
+	fplay_put_named(out, "event", event->site->name);
+	fplay_put_named(out, "subsystem", fplay_subsystem(event));
+	fplay_put_named(out, "level", fplay_level_name(fplay_level(event)));
+	fplay_put_named(out, "thread", event->thread);
 	if (event->node != 0) {
 		put_key(out, "peer");
 		fplay_put_number(out, event->node, 10);
@@ -466,16 +466,16 @@ fplay_json_file(struct fplay_out *out, const struct fplay_file *file)
 	fplay_put_string(out, path, strlen(path));
 	put_key(out, "node");
 	fplay_put_number(out, h->node_id, 10);
-	put_named(out, "host", h->host);
-	put_named(out, "instance", h->instance);
-	put_named(out, "release", h->release);
+	fplay_put_named(out, "host", h->host);
+	fplay_put_named(out, "instance", h->instance);
+	fplay_put_named(out, "release", h->release);
 	put_key(out, "pid");
 	fplay_put_number(out, h->pid, 10);
 	put_key(out, "start");
 	put_seconds(out, h->start_wall_ns);
 	put_key(out, "start_monotonic");
 	put_seconds(out, h->start_monotonic_ns);
-	put_named(out, "end", h->end < 3 ? ends[h->end] : "?");
+	fplay_put_named(out, "end", h->end < 3 ? ends[h->end] : "?");
 	put_key(out, "end_value");
 	fplay_put_number(out, h->end_value, 10);
 	fplay_put(out, "}\n", 2);

@@ -46,4 +46,6 @@ void fplay_put_plain(struct fplay_out *out, const char *text);
 void fplay_put_time(struct fplay_out *out, uint64_t wall_ns);
 /* A string of JSON. */
 void fplay_put_string(struct fplay_out *out, const char *text, size_t len);
+/* A further member of an object of JSON, whose value is a string. */
+void fplay_put_named(struct fplay_out *out, const char *key, const char *text);
 #endif

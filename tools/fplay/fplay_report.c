@@ -30,8 +30,6 @@
 #define LOOK_MS		10
 #define PACK_MS		60000
 
-extern char **environ;
-
 struct work {
 	char dir[64];			/* where the files are collected */
 	char name[160];			/* of the directory in the archive */

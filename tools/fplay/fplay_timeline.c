@@ -240,13 +240,10 @@ site_write(struct timeline *t, const struct site *site)
 
 	fplay_put_text(&out, site == t->first ? "{\"event\":" : ",{\"event\":");
 	fplay_put_string(&out, site->site->name, strlen(site->site->name));
-	fplay_put_text(&out, ",\"subsystem\":");
-	fplay_put_string(&out, site->subsystem, strlen(site->subsystem));
+	fplay_put_named(&out, "subsystem", site->subsystem);
 	fplay_put_text(&out, ",\"level\":");
 	fplay_put_number(&out, site->level, 10);
-	fplay_put_text(&out, ",\"text\":");
-	fplay_put_string(&out, is_log ? "{line:s}" : site->site->text,
-	    is_log ? 8 : strlen(site->site->text));
+	fplay_put_named(&out, "text", is_log ? "{line:s}" : site->site->text);
 	names_put(&out, site);
 	fplay_put_text(&out, "}");
 	json_write(t, buffer, out.at);
@@ -309,10 +306,7 @@ story_write(struct timeline *t)
 static void
 life_put(struct fplay_out *out, const struct story *story, const struct life *life)
 {
-	const char *name = story_name(story, life->node, life->to);
-
-	fplay_put_text(out, ",\"name\":");
-	fplay_put_string(out, name, strlen(name));
+	fplay_put_named(out, "name", story_name(story, life->node, life->to));
 	fplay_put_text(out, life->ending == ENDING_KILL ? ",\"killed\":true}" : "}");
 }
 

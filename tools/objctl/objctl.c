@@ -5,7 +5,6 @@
  * the options and the text of the 1.x generation.
  */
 #include "config.h"
-#include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -230,9 +229,5 @@ main(int argc, char **argv)
 		status = run(confdb, argv + optind, argc - optind, &options);
 		(void) confdb_finalize(confdb);
 	}
-	if (fflush(stdout) != 0 || ferror(stdout)) {
-		fprintf(stderr, "%s: cannot write: %s\n", PROGRAM, strerror(errno));
-		return EXIT_FAILURE;
-	}
-	return status;
+	return trouble_flush(PROGRAM, status);
 }

@@ -17,8 +17,6 @@
 
 #define PATH_SIZE	1024u		/* of an object's full name */
 
-extern char **environ;
-
 static void *
 must(void *memory)
 {

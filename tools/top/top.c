@@ -150,11 +150,7 @@ once(const struct options *options, struct source *source, cs_error_t *last)
 	*last = error;
 	r = output_write(options, view);
 	(void) view_free(view);
-	if (fflush(stdout) != 0 || ferror(stdout)) {
-		(void) fprintf(stderr, PROGRAM ": cannot write: %s\n", strerror(errno));
-		return EXIT_FAILURE;
-	}
-	return error == CS_OK && r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	return trouble_flush(PROGRAM, error == CS_OK && r == 0 ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
 static int
