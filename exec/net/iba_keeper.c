@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 #include <unistd.h>
 
@@ -117,9 +118,7 @@ port_open(struct iba_keeper *keeper)
 			memcpy(keeper->said, of.why, sizeof keeper->said);
 		}
 		keeper->open_at_ns = clock_now_ns() + keeper->open_wait_ns;
-		keeper->open_wait_ns *= 2;
-		if (keeper->open_wait_ns > OPEN_AGAIN_NS_MAX)
-			keeper->open_wait_ns = OPEN_AGAIN_NS_MAX;
+		keeper->open_wait_ns = MIN(2 * keeper->open_wait_ns, OPEN_AGAIN_NS_MAX);
 		return;
 	}
 	keeper->said[0] = '\0';
@@ -151,9 +150,7 @@ port_close(struct iba_keeper *keeper)
 		return;
 	}
 	keeper->open_at_ns += keeper->failed_wait_ns;
-	keeper->failed_wait_ns *= 2;
-	if (keeper->failed_wait_ns > FAILED_AGAIN_NS_MAX)
-		keeper->failed_wait_ns = FAILED_AGAIN_NS_MAX;
+	keeper->failed_wait_ns = MIN(2 * keeper->failed_wait_ns, FAILED_AGAIN_NS_MAX);
 }
 
 static void

@@ -9,6 +9,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/timerfd.h>
 
 #define LOOK_NS		(5 * MS_NS)
@@ -77,15 +78,11 @@ largest_frame(const struct net *net, uint16_t slot, enum iba_way way)
 	uint32_t most = way == IBA_WAY_GROUP ? iba->group_bytes_max
 	    : iba->peer[slot].frame_bytes_max;
 
-	if (most > iba->info.frame_bytes_max)
-		most = iba->info.frame_bytes_max;
-	if (most > net->frame_bytes_max)
-		most = net->frame_bytes_max;
-	if (most > IBA_FRAME_BYTES_MAX)
-		most = IBA_FRAME_BYTES_MAX;
+	most = MIN(most, iba->info.frame_bytes_max);
+	most = MIN(most, net->frame_bytes_max);
+	most = MIN(most, IBA_FRAME_BYTES_MAX);
 	/* Each port takes a greeting, but a peer may have reported a smaller size. */
-	return most < IBA_GREETING_BYTES + NET_SEAL_BYTES ? IBA_GREETING_BYTES + NET_SEAL_BYTES
-	    : most;
+	return MAX(most, IBA_GREETING_BYTES + NET_SEAL_BYTES);
 }
 
 /* This greeting is as long as the largest frame, because it asks whether such frames arrive. */

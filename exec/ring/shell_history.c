@@ -167,9 +167,8 @@ departure_note(const struct shell_history *h, struct shell_heard *heard,
 {
 	const uint64_t alive_ns = alive_update(h, heard), now_ns = shell_now_ns();
 
-	for (size_t i = 0; i < config->member_count; i++)
-		if (config->members[i].node_id == heard->node_id)
-			return;
+	if (shell_has_member(config, heard->node_id))
+		return;
 	note(SITE_LAST_HEARD, heard->node_id, now_ns - MIN(alive_ns, now_ns), heard->incarnation);
 	heard->missed = now_ns >= alive_ns + h->quiet_ns;
 }

@@ -23,6 +23,16 @@ cpg_name_compare(const struct cpg_group_name *a, const struct cpg_group_name *b)
 	return r != 0 ? r : (a->len > b->len) - (a->len < b->len);
 }
 
+uint32_t
+cpg_name_hash(const struct cpg_group_name *name)
+{
+	uint32_t hash = HASH32_START;
+
+	for (size_t i = 0; i < name->len; i++)
+		hash = hash32_add(hash, name->value[i]);
+	return hash;
+}
+
 int
 cpg_member_compare(const struct cpg_member *a, const struct cpg_member *b)
 {
@@ -101,16 +111,6 @@ cpg_state_free(struct cpg_state *state)
 /* --- tables -------------------------------------------------------------------------------- */
 
 static size_t
-name_bucket(const struct cpg_group_name *name)
-{
-	uint32_t hash = HASH32_START;
-
-	for (size_t i = 0; i < name->len; i++)
-		hash = hash32_add(hash, name->value[i]);
-	return hash % CPG_GROUP_BUCKETS;
-}
-
-static size_t
 process_bucket(uint32_t node_id, uint32_t id)
 {
 	return (node_id * 2654435761u + id) % CPG_PROCESS_BUCKETS;
@@ -119,7 +119,7 @@ process_bucket(uint32_t node_id, uint32_t id)
 struct cpg_group *
 cpg_state_group(const struct cpg_state *state, const struct cpg_group_name *name)
 {
-	struct cpg_group *group = state->groups[name_bucket(name)];
+	struct cpg_group *group = state->groups[cpg_name_hash(name) % CPG_GROUP_BUCKETS];
 
 	while (group != NULL && cpg_name_compare(&group->name, name) != 0)
 		group = group->next;
@@ -147,7 +147,7 @@ struct cpg_group *
 cpg_group_obtain(struct cpg_state *state, const struct cpg_group_name *name)
 {
 	struct cpg_group *group = cpg_state_group(state, name);
-	size_t bucket = name_bucket(name), at;
+	size_t bucket = cpg_name_hash(name) % CPG_GROUP_BUCKETS, at;
 
 	if (group != NULL)
 		return group;
@@ -171,7 +171,7 @@ cpg_group_obtain(struct cpg_state *state, const struct cpg_group_name *name)
 void
 cpg_group_drop_if_empty(struct cpg_state *state, struct cpg_group *group)
 {
-	struct cpg_group **link = &state->groups[name_bucket(&group->name)];
+	struct cpg_group **link = &state->groups[cpg_name_hash(&group->name) % CPG_GROUP_BUCKETS];
 	size_t behind;
 
 	if (group->member_count > 0)

@@ -97,6 +97,7 @@ struct cpg_state *cpg_state_new(uint32_t node_id, struct cpg_sink *sink);
 struct cpg_state *cpg_state_free(struct cpg_state *state);
 
 int cpg_name_compare(const struct cpg_group_name *a, const struct cpg_group_name *b);
+uint32_t cpg_name_hash(const struct cpg_group_name *name);
 
 /* Apply an ordered JOIN.  0; -ENODEV: its node is not in the ring; -EEXIST: the process is a member
  * already; -ENOSPC: that node has too many processes; -ESTALE: synchronisation is running. */

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <syslog.h>
 
-#include "exec/base/hash.h"
 #include "exec/engines/cpg/cpg_engine.h"
 
 #define LARGE_MEMBERS	64u	/* a change weighs 1 + (members / this) squared */
@@ -16,11 +15,7 @@
 static size_t
 name_bucket(uint32_t pid, const struct cpg_group_name *name)
 {
-	uint32_t hash = HASH32_START;
-
-	for (size_t i = 0; i < name->len; i++)
-		hash = hash32_add(hash, name->value[i]);
-	return (hash + pid) % CPG_LOCAL_BUCKETS;
+	return (cpg_name_hash(name) + pid) % CPG_LOCAL_BUCKETS;
 }
 
 struct cpg_local *
