@@ -13,7 +13,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "exec/config/schema.h"
 #include "exec/config/value.h"
 
 struct checking {

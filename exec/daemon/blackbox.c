@@ -5,7 +5,6 @@
  * record.  One of runtime.blackbox.dump_flight_data copies the flight record to the file "fdata" in
  * the state directory, where programs that collect data for a bug report look for it.
  */
-#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,7 +6,6 @@
 #include <config.h>
 
 #include <errno.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +15,6 @@
 
 #include <corosync/util/clock.h>
 #include "exec/base/assert.h"
-#include "exec/config/schema.h"
 #include "exec/address/address_watch.h"
 #include "exec/daemon/blackbox.h"
 #include "exec/daemon/daemon.h"
@@ -34,7 +32,6 @@
 #include "exec/address/start.h"
 #include "exec/os/work.h"
 #include "exec/store/store.h"
-#include "exec/os/thread.h"
 #include "exec/ipc/ipc.h"
 
 /* --- beginning ------------------------------------------------------------------------------- */

@@ -3,7 +3,6 @@
  *
  * Keeps the links of the shell as the configuration and the addresses of this machine say.
  */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

@@ -20,7 +20,6 @@
 #include "exec/log/pause_watch.h"
 #include "exec/log/recorder.h"
 #include "exec/daemon/reload.h"
-#include "exec/ring/state.h"
 #include "exec/os/thread.h"
 
 #define LOG_END_NS	(2 * SEC_NS)	/* a log that hangs is given up then */

@@ -6,7 +6,6 @@
  * from which the keys that need a restart have their values.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

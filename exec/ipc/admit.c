@@ -6,7 +6,6 @@
  * which must be able to show who has the connections, and to raise the limit.
  */
 #include "config.h"
-#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>

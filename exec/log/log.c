@@ -4,7 +4,6 @@
  * Decides which line goes where.  Each target writes in a thread of its own (log_target.c), so
  * whoever logs never waits.  libqb's own lines come in through a target of libqb's log.
  */
-#include <fcntl.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>

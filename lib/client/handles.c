@@ -7,7 +7,6 @@
  */
 #include "config.h"
 #include <stdlib.h>
-#include <string.h>
 
 #include <corosync/util/clock.h>
 #include "lib/client/private.h"

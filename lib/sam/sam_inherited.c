@@ -10,7 +10,6 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include <corosync/ipc/link.h>
 #include "lib/sam/sam_supervisor.h"
 
 static bool

@@ -6,7 +6,6 @@
  * checks are reported without confirmation, and two reports are a moment apart.
  */
 #include "config.h"
-#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <unistd.h>
