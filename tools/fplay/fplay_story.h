@@ -186,6 +186,7 @@ void story_done(struct story *story);
 uint64_t story_time(const struct story *story, size_t file, uint64_t monotonic_ns);
 /* The name that the node had at that time, or "". */
 const char *story_name(const struct story *story, unsigned int node, int64_t at);
+unsigned int story_node_named(const struct story *story, const char *name, int64_t at);
 /* Is it a pause that excluded nobody, and hardly stopped delivery? */
 bool story_is_harmless(const struct story *story, const struct incident *one);
 /* Sums up such pauses, and makes one line of them. */

@@ -89,10 +89,26 @@ story_quorum_losses(struct story *story)
 
 /* --- fences ---------------------------------------------------------------------------------- */
 
-/* Without a name in corosync.conf, Pacemaker takes that of the host. */
-static unsigned int
-node_named(const struct story *story, const char *name, int64_t at)
+/* A machine that is added again has a new id, so the latest record of a name counts.  Without a
+ * name in corosync.conf, Pacemaker takes that of the host. */
+unsigned int
+story_node_named(const struct story *story, const char *name, int64_t at)
 {
+	unsigned int newest = STORY_NOBODY;
+	uint64_t newest_ns = 0;
+
+	for (size_t i = 0; i < story->name_count; i++) {
+		const struct story_name *n = &story->name[i];
+		const uint64_t ns = story_time(story, (size_t) (n->life - story->life),
+		    n->monotonic_ns);
+
+		if (ns <= newest_ns || ns > (uint64_t) at || strcmp(n->text, name) != 0)
+			continue;
+		newest = n->node;
+		newest_ns = ns;
+	}
+	if (newest != STORY_NOBODY)
+		return newest;
 	for (unsigned int node = 0; node < story->node_count; node++)
 		if (strcmp(story_name(story, node, at), name) == 0)
 			return node;
@@ -204,7 +220,7 @@ story_fences(struct story *story)
 		if (fence->told->is_request || is_known(story, fence))
 			continue;
 		fence->ordered_at = order_find(story, fence);
-		fence->node = node_named(story, fence->told->target, fence->at);
+		fence->node = story_node_named(story, fence->told->target, fence->at);
 		one = fence_cause(story, fence);
 		if (one == NULL)
 			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);

@@ -193,8 +193,13 @@ story_remarks(const struct story *story, struct fplay_out *out)
 			say(&w, "A record of $n covers only its last $t. Earlier events are "
 			    "overwritten.\n", node, life->to - life->from);
 	}
-	for (unsigned int node = 0; node < story->node_count; node++)
-		nodes_add(&missing, nodes_has(&seen, node) ? STORY_NOBODY : node);
+	for (unsigned int node = 0; node < story->node_count; node++) {
+		const char *name = story_name(story, node, story->end);
+		const bool is_former = name[0] != '\0'
+		    && story_node_named(story, name, story->end) != node;
+
+		nodes_add(&missing, nodes_has(&seen, node) || is_former ? STORY_NOBODY : node);
+	}
 	if (nodes_count(missing) > 0)
 		say(&w, "There is no record of $n.\n", missing);
 	if (nodes_count(seen) > 1 && !nodes_within(seen, aligned))
