@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <corosync/votequorum.h>
 
@@ -161,23 +162,22 @@ quorum_by(const struct vq *vq, const struct vq_voters *voters)
 	return total > spare ? total - spare : 0;
 }
 
-/* The members also need a majority of the stored voters, and of each newer file that one of them
- * has started with.  Tools derive from the quorum how many votes may go, so it shows the least. */
+/* The members also need a majority of the stored voters, of an open change, and of each newer file
+ * that one of them has.  Tools derive from the quorum how many votes may go, so it shows the
+ * least. */
 static uint32_t
 quorum_shown(const struct vq *vq)
 {
 	const struct vq_ring *ring = &vq->ring;
-	const struct vq_voters *current = &ring->record.current;
+	const struct vq_voters *current = &ring->record.current, *next = &ring->record.next;
 	uint32_t shown = vq->result.quorum_votes;
 
-	for (size_t i = 0; i <= ring->file_count && vq->result.lack == VQ_LACK_NOTHING; i++) {
-		const struct vq_voters *set = i < ring->file_count ? &ring->file[i] : current;
-		const bool binds = set == current
-		    || (set->file != current->file && vq_is_in_use(ring, set));
-
-		if (binds && quorum_by(vq, set) > shown)
-			shown = quorum_by(vq, set);
-	}
+	if (vq->result.lack != VQ_LACK_NOTHING)
+		return shown;
+	shown = MAX(shown, MAX(quorum_by(vq, current), next->epoch != 0 ? quorum_by(vq, next) : 0));
+	for (size_t i = 0; i < ring->file_count; i++)
+		if (ring->file[i].file != current->file && vq_is_in_use(ring, &ring->file[i]))
+			shown = MAX(shown, quorum_by(vq, &ring->file[i]));
 	return shown;
 }
 
