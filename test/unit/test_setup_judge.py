@@ -271,6 +271,16 @@ class Faults(unittest.TestCase):
 
 
 class Readers(unittest.TestCase):
+    def test_an_enabled_sbd_must_run_beside_pacemaker(self):
+        def run(*words):
+            is_active = words[-1] in active
+            return CompletedProcess(words, 0, "UnitFileState=enabled ActiveState="
+                                    + ("active" if is_active else "inactive"))
+
+        with patch.multiple(fencing, SBD_FILES=["/etc/passwd"], SBD_PID_FILE="/nonexistent"):
+            for active, expected in (["pacemaker"], "absent"), ([], ""), (["pacemaker", "sbd"], ""):
+                self.assertEqual(fencing.look(run).sbd, expected)
+
     def test_file_of_sbd(self):
         for text, seconds in (("", 5), ("#SBD_DEVICE=/dev/a\nSBD_WATCHDOG_TIMEOUT=15", 15),
                               ('SBD_DEVICE=""\r\nSBD_WATCHDOG_TIMEOUT="20" # long\r\n', 20),

@@ -152,13 +152,14 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
 
     facts = Fencing(*unit("pacemaker"))
     files = [Path(file) for file in SBD_FILES if os.path.isfile(file)]
-    if files and any(unit("sbd")[1:]):
+    _, is_enabled, is_active = unit("sbd") if files else (False, False, False)
+    if is_used := is_enabled or is_active:
         settings = files[0].read_text(errors="replace")
         facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=disk_s(settings))
         with suppress(OSError):
             if files[0].stat().st_mtime > os.stat(SBD_PID_FILE).st_mtime:
                 facts = facts._replace(sbd="outdated")
-    elif not os.path.exists(SBD_PID_FILE):
+    if (facts.runs or not is_used) and not (is_active or os.path.exists(SBD_PID_FILE)):
         facts = facts._replace(sbd="absent")
     if facts.runs or (facts.installed and os.path.exists(CIB_FILE)):
         stored = [] if facts.runs else ["env", f"CIB_file={CIB_FILE}"]

@@ -70,17 +70,19 @@ def _view(votes: Any) -> View:
                 votes.get("quorum"), members)
 
 
-def quorum_faults(file: Settings, hosts: dict[int, Host], number: int) -> list[str]:
-    """Asks each other member whether it keeps quorum without that node."""
-    others = {n: host for n, host in hosts.items() if n != number}
-    faults = [] if others else [f"{hosts[number].name} is the only member."]
+def quorum_faults(file: Settings, hosts: dict[int, Host], *numbers: int) -> list[str]:
+    """Asks each other member whether it keeps quorum without these nodes."""
+    others = {n: host for n, host in hosts.items() if n not in numbers}
+    faults = [] if others else [f"{hosts[numbers[0]].name} is the only member."]
     tried: dict[frozenset[int], list[str]] = {}
     for host, view in zip(others.values(), map(_view, call_all([*others.values()],
                                                                "restart_votes"))):
-        rest = frozenset(view.members.keys() - {number})
+        rest = frozenset(view.members.keys() - numbers)
+        has_old_tie = file.tie_node and any(
+            "tie_breaker" in key for key in pending(Settings(host, file.text)))
         if not view.quorate:
             faults.append(f"{host.name} has no quorum.")
-        elif view.holds(rest, file.tie_node):
+        elif view.holds(rest, 0 if has_old_tie else file.tie_node):
             continue
         elif file.has_witness and replace(view, able=rest).holds(rest):
             if rest not in tried:

@@ -3,6 +3,7 @@
 """The commands stop and start, for the maintenance of nodes."""
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 
 from . import Failure, pacemaker, qdevice, restart
@@ -11,7 +12,7 @@ from .host import Host, call_all
 from .options import Commands, Options
 from .run import Run, names, say, until
 from .settings import WITNESS
-from .witness_state import Content, trial
+from .witness_state import Content
 
 
 def _named(cluster: Cluster) -> dict[int, Host]:
@@ -44,7 +45,12 @@ def stop(options: Options, run: Run) -> str:
                       "changed. --force does that.")
     needs_witness = (present.rules.has_witness and present.has_quorum and staying != running
                      and not present.rules.holds(staying, False))
-    if needs_witness and not options.force and (faults := trial(cluster.own, staying)):
+    # The picture has the files, but the daemons may use other votes.
+    is_unloaded = any(re.search("quorum|nodelist", key) for number in running
+                      for key in cluster.found[number].pending())
+    must_ask = needs_witness or (is_unloaded and present.has_quorum and staying != running)
+    if must_ask and not options.force and (
+            faults := restart.quorum_faults(cluster.own, running, *running.keys() & chosen)):
         raise Failure(f"The stop would cost quorum: {faults[0]} --force accepts that.")
     cluster.members_note(run)
     pacemaker.vacate(run, hosts)
