@@ -32,6 +32,8 @@ class Verdict:
         self.found = {number: self._identified(number, found[number], nodes) for number in nodes}
         self.views = {number: view for number, each in self.found.items()
                       if (view := each.view()).members}
+        is_proxmox = any("proxmox" in each.answers for each in found.values())
+        self.cure = "Copy the right file by hand." if is_proxmox else "Use 'corosync-setup sync'."
         self.view = best(list(self.views.values()))
         self.files = {number: each.file for number, each in self.found.items() if each.file}
         self.source = self._source()
@@ -169,7 +171,7 @@ class Verdict:
         elif found.file and self.file and (keys := sorted(
                 dict(_settings(self.file).items() ^ _settings(found.file).items()))):
             fault, problem = "differs", (f"differs from {self.names.get(self.source)} in "
-                                         f"{some(keys)}. Use 'corosync-setup sync'.")
+                                         f"{some(keys)}. {self.cure}")
         elif keys := list(found.pending()):
             cure = "setup restart" if any(
                 need != "reload" for need in found.pending().values()) else "cfgtool -R"
@@ -195,7 +197,7 @@ class Verdict:
                   for number, secret in secrets.items() if secret != usual]
         if faults:
             self.problems.append(f"The key of {some([fault['node'] for fault in faults])} is not "
-                                 "that of the others. Use 'corosync-setup sync'.")
+                                 f"that of the others. {self.cure}")
         return faults
 
     def _pacemaker_check(self) -> None:
