@@ -66,10 +66,8 @@ lacks_heir(const struct core *core)
 static bool
 is_surplus(const struct core *core)
 {
-	const struct voters *voters = &core->view.electorate.set[NEW];
-
 	return close_is_leaving(core)
-	    || voters_adopted(voters) >= voters->size + core->view.closer_count;
+	    || core->view.stayer_count >= core->view.electorate.set[NEW].size;
 }
 
 static bool

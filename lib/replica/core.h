@@ -108,6 +108,7 @@ struct view {
 	bool newcomers;			/* a member is on its way to a vote */
 	bool heirs_failed;		/* some have failed on a command, and all others close */
 	uint32_t closer_count;		/* of the members that have said that they close */
+	uint32_t stayer_count;		/* of the new voters that have answered, and do not */
 	bool asked;			/* this replica has asked for the next round */
 	uint64_t said;			/* the flags of its HELLO; 0: that came too late */
 	uint64_t origin;

@@ -237,7 +237,7 @@ members_note(struct core *core, uint64_t now_ns)
 	struct view *view = &core->view;
 	struct voters *voters = &view->electorate.set[NEW];
 	uint64_t version = core->round.rules->wishes ? core->settings.version : 0;
-	uint32_t backer_count = 0;
+	uint32_t backer_count = 0, stayer_count = 0;
 
 	for (uint32_t i = 0; i < voters->count; i++)
 		version = least(version, (uint32_t) voters->voter[i].traits);
@@ -247,6 +247,8 @@ members_note(struct core *core, uint64_t now_ns)
 		version = least(version, (uint32_t) hello->preface.traits);
 		backer_count += (hello->preface.traits & TRAIT_DISK) != 0
 		    && !hello_has(hello, HELLO_STAND_IN) && hello_is_among(hello, voters);
+		stayer_count += !hello_has(hello, HELLO_CLOSING)
+		    && voters_find(voters, hello->id) != NULL;
 		if (hello->id == core->settings.id)
 			view->said = hello->says.flags;
 		else if (hello_has(hello, HELLO_CLOSING))
@@ -256,6 +258,7 @@ members_note(struct core *core, uint64_t now_ns)
 	}
 	core->disk.is_backed = voters_are_majority(voters, backer_count);
 	view->closer_count = round_count(&core->round, HELLO_CLOSING);
+	view->stayer_count = stayer_count;
 	core->lowest_version = (uint32_t) version;
 }
 

@@ -37,16 +37,20 @@ worker_start()		# NAME
 
 acknowledged() { awk '$2 == "progress" { last = $5 } END { print last + 0 }' "$dir/$1"; }
 has_more() { [ "$(acknowledged "$1")" -gt "$2" ]; }
-both_are_ready() { ./corosync-replicatool | grep -q '2 of 2 ready'; }
+are_ready() { ./corosync-replicatool | grep -q "$1 of $1 ready"; }
 
-# Of two voters with one place, the newer one decides a tie.
+# With more voters than places, the newest one decides a tie.
 worker_start old
-for turn in 1 2; do
-	worker_start new
-	wait_for both_are_ready || fail "the second replica does not vote"
-	kill "$worker"
-	wait "$worker"
+for count in 1 2 2 3 3 1; do
+	closers=
+	for number in $(seq "$count"); do
+		worker_start "new$number"
+		closers="$closers $worker"
+	done
+	wait_for are_ready $((count + 1)) || fail "the further replicas do not vote"
+	# shellcheck disable=SC2086 # These are numbers.
+	kill $closers && wait $closers
 	wait_for has_more old $(($(acknowledged old) + 20)) ||
-		fail "the first replica stops working when the second one closes in turn $turn"
+		fail "the first replica stops working when $count others close"
 done
 checks_end
