@@ -22,6 +22,7 @@ SBD_PID_FILE = "/run/sbd.pid"
 SBD_USUAL_S = 5
 # The header of a disk: a mark, 8 other bytes, and the times watchdog, allocate, loop and msgwait.
 DISK_HEADER, DISK_MARK = struct.Struct(">8s8xI8xI"), b"SBD_SBD_"
+HEADER_CHANGED = "changed since start-up"   # sbd logs that, and keeps its old watchdog
 DISK_UNKNOWN = 0, 0
 DISK_PATIENCE_S = 1.5
 TRUE = {"true", "yes", "y", "on", "1"}
@@ -43,7 +44,7 @@ class Fencing(NamedTuple):
     renamed: tuple[str, ...] = ()       # the options whose names begin with "fencing"
     watchdog_s: int = 0         # of an sbd without a disk that runs or is enabled
     disk_s: tuple[int, ...] = ()        # the watchdog and msgwait of one with a disk
-    sbd: str = ""               # "absent", or "outdated" if its file has changed since its start
+    sbd: str = ""               # "absent", or "outdated" if its file or disk is newer than it
 
     @classmethod
     def read(cls, text: str) -> Fencing | None:
@@ -157,7 +158,10 @@ def look(run: Callable[..., CompletedProcess[str]]) -> Fencing:
         settings = files[0].read_text(errors="replace")
         facts = facts._replace(watchdog_s=watchdog_s(settings), disk_s=disk_s(settings))
         with suppress(OSError):
-            if files[0].stat().st_mtime > os.stat(SBD_PID_FILE).st_mtime:
+            started = os.stat(SBD_PID_FILE).st_mtime
+            has_new_disk = facts.disk_s and HEADER_CHANGED in run(
+                "journalctl", "--unit=sbd", "--priority=warning", f"--since=@{started:.0f}").stdout
+            if has_new_disk or files[0].stat().st_mtime > started:
                 facts = facts._replace(sbd="outdated")
     if (facts.runs or not is_used) and not (is_active or os.path.exists(SBD_PID_FILE)):
         facts = facts._replace(sbd="absent")

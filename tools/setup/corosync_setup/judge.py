@@ -326,8 +326,8 @@ def _of_sbd_disk(picture: Picture) -> Iterator[Danger]:
         if ms > max(0, spare_ms):
             safe_s = max(2 * watchdog_s, watchdog_s + math.ceil(ms / 1000) + ROOM_S)
             limit = _limit_lines(picture, safe_s + ROOM_S)
-            longer = f"Give the disk a msgwait of {safe_s} s" + (
-                f", and run: {limit[0]}" if limit else ".")
+            longer = (f"Give the disk a msgwait of {safe_s} s, and run: "
+                      + " && ".join([*limit, "corosync-setup restart"]))
             yield Danger(f"sbd disk and {kind}", f"A resource can run twice, because with {cause} "
                          "a node that loses the network and sbd's disk outlives msgwait of "
                          f"{msgwait_s} s. " + _shorter_or(key, most_ms, longer), kind == "patience")
@@ -341,8 +341,9 @@ def _of_sbd_state(picture: Picture) -> Iterator[Danger]:
     rules, machines = picture.rules, picture.machines.values()
     times_ms = rules.doubt_ms, rules.sync_timeout_ms * bool(rules.device)
     if outdated := ", ".join(each.name for each in machines if each.sbd == "outdated"):
-        yield Danger(f"sbd outdated {times_ms}", f"The file of sbd has changed on {outdated} since "
-                     "sbd started, so its times cannot be checked. Run: corosync-setup restart")
+        yield Danger(f"sbd outdated {times_ms}", "The file or the disk of sbd has changed on "
+                     f"{outdated} since sbd started, so its times cannot be checked. Run: "
+                     "corosync-setup restart")
     last = picture.machines[picture.members[0]] if len(picture.members) == 1 else None
     if "two_node" in rules.options and last and (last.watchdog_s or last.disk_s == DISK_UNKNOWN):
         yield Danger("sbd alone", "With two_node, sbd resets a node that is left alone and has no "
