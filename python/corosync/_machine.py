@@ -209,7 +209,7 @@ class Machine:
         callbacks = program.apply, program.snapshot, program.restore
         if any(map(inspect.iscoroutinefunction, callbacks)):
             raise TypeError("apply(), snapshot() and restore() must not be defined with async")
-        self.lock = threading.RLock()
+        self.lock = threading.Lock()
         """It is held while a callback uses the state."""
         self.closed = False
         self.outcome = ReplicaClosed.UNKNOWN

@@ -58,6 +58,7 @@ class Replica(Generic[Result]):
                                               fork, restart, directory, version, digest,
                                               wait_if_lost))
         self._reader: int | None = None     # the thread that is inside reading()
+        self._nested = 0                    # its blocks beyond the first one
         self._dispatcher: int | None = 0    # the thread of the callbacks, until it ends
         self._close_time = CLOSE_TIME
         self._first_close = threading.Lock()
@@ -116,26 +117,35 @@ class Replica(Generic[Result]):
     def reading(self, timeout: float | None = None, *, barrier: bool = True) -> Iterator[None]:
         """Pass a barrier, and keep the callbacks from changing the state during a `with` block.
 
-        Without the barrier no majority is needed, but the state may be out of date.
+        Without the barrier no majority is needed, but the state may be out of date.  The block
+        may end in another thread, but until then its first thread cannot wait for the replica.
         """
         machine = self._machine
         deadline = deadline_from(timeout)
         if barrier:
             self.barrier(timeout)
         reader = threading.get_ident()
-        outer = reader if self._reader == reader else None
+        is_calling_back = reader in (self._dispatcher, self._leaver)
+        if is_calling_back and self._reader is None and machine.lock.locked():
+            machine.state_check()       # The callback has the lock.
+            yield
+            return
         held: list[bool] = []
         try:
-            # A signal handler can raise after each call, but not inside this one.
-            held.extend(map(machine.lock.acquire, [True], [lock_timeout(time_left(deadline))]))
+            if self._reader == reader:
+                held, self._nested = [True], self._nested + 1
+            else:       # A signal handler can raise after each call, but not inside this one.
+                held.extend(map(machine.lock.acquire, [True], [lock_timeout(time_left(deadline))]))
             if held != [True]:
                 raise machine.error(applied_nowhere=True, reason="the state is in use")
             self._reader = reader
             machine.state_check()
             yield
-        finally:
-            if held == [True]:
-                self._reader = outer
+        finally:        # A generator may end the block in another thread.
+            if held == [True] and self._nested > 0:
+                self._nested -= 1
+            elif held == [True]:
+                self._reader = None
                 machine.lock.release()
                 if machine.closed:
                     self.close(self._close_time)

@@ -216,6 +216,34 @@ class ReplicaTest(unittest.TestCase):
         with replica.reading(PATIENCE):
             self.assertEqual(self.state.text, b"a")
 
+    def test_reading_may_end_in_another_thread(self) -> None:
+        def block():
+            with replica.reading(barrier=False):
+                yield
+
+        replica = self.start()
+        replica.wait_ready(PATIENCE)
+        first, second = block(), block()
+        next(first), next(second)
+        future = replica.begin(b"a")
+        for generator in first, second:
+            time.sleep(0.1)
+            self.assertEqual(self.state.text, b"")
+            thread = threading.Thread(target=list, args=[generator])
+            thread.start()
+            thread.join()
+        self.assertEqual(future.result(PATIENCE), 1)
+        self.assertEqual(replica.submit(b"b", PATIENCE), 2)
+
+    def test_a_callback_may_read(self) -> None:
+        def read(_data):
+            with replica.reading(PATIENCE, barrier=False):
+                pass
+
+        replica = self.start()
+        self.state.before_apply = read
+        self.assertEqual(replica.submit(b"a", PATIENCE), 1)
+
     def test_reading_holds_the_state_still(self) -> None:
         replica = self.start()
         with replica.reading(PATIENCE):
