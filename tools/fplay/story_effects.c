@@ -186,6 +186,21 @@ fence_cause(const struct story *story, const struct story_fence *fence)
 	return found != NULL ? found : absence_find(story, fence->node, order - STARTS_NS, order);
 }
 
+/* Pacemaker also fences a node that has just returned.  Returns that absence, or else NULL. */
+static struct incident *
+return_find(const struct story *story, const struct story_fence *fence)
+{
+	const int64_t order = fence->ordered_at;
+	struct incident *found = absence_find(story, fence->node, order - STARTS_NS, order);
+
+	if (order == 0 || strcmp(fence->told->client, "pacemaker-controld") != 0)
+		return NULL;
+	FENCES_EACH(other, story)
+		if (other->incident == found)
+			return NULL;
+	return found != NULL && found->cause != CAUSE_STOP && found->gap_at == 0 ? found : NULL;
+}
+
 /* Pacemaker fences a silent node only after its exclusion, and nobody else reacts at once. */
 static void
 silence_judge(const struct story_fence *fence, struct incident *one)
@@ -215,17 +230,18 @@ story_fences(struct story *story)
 {
 	qsort(story->fence, story->fence_count, sizeof *story->fence, fence_compare);
 	FENCES_EACH(fence, story) {
-		struct incident *one;
+		struct incident *one, *returned;
 
 		if (fence->told->is_request || is_known(story, fence))
 			continue;
 		fence->ordered_at = order_find(story, fence);
 		fence->node = story_node_named(story, fence->told->target, fence->at);
 		one = fence_cause(story, fence);
-		if (one == NULL)
-			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
-		else
+		returned = return_find(story, fence);
+		if (one != NULL)
 			silence_judge(fence, one);
-		fence->incident = one;
+		else if (returned == NULL)
+			one = incident_add(story, CAUSE_FENCE, fence->at, fence->at, fence->node);
+		fence->incident = returned != NULL ? returned : one;
 	}
 }
