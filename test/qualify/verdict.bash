@@ -12,7 +12,8 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
     "flat processes" "bounded files" "a removed machine is cleared"
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
-    "a victim could not write its record" "Pacemaker takes a victim for stopped"
+    "a victim could not write its record" "Pacemaker takes a victim for stopped" \
+    "a crashed or lossy node may stay"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -42,7 +43,7 @@ grave()			# TEXT
 	[ -e "$work/evidence.$round" ] || evidence_keep
 }
 
-violation() { grave "$1"; finish; }
+violation() { grave "$1"; ledger "seconds $SECONDS"; finish; }
 
 # The command prints a line for each violation since the life began.
 holds()			# CHECK COMMAND...
@@ -97,6 +98,19 @@ may_be_forgotten()	# I
 
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
+# A crashed daemon may be back before Pacemaker has ordered the fence.  A lossy one stays as long
+# as the others need not wait for it.
+may_stay() { [[ ${choices[$1]%% *} == @(crash|sick) ]]; }		# FAULT
+
+has_stayed()
+{
+	may_stay "$id" && (($(ms) > last_blow_ms + 60000)) &&
+		status_has "$(others_than "${taken[@]}" | cut -d ' ' -f 1)" node "name=n$a" \
+		    online=true unclean=false
+}
+
+is_decided() { side_is_gone || has_stayed; }
+
 # After a minute, the operator switches off the victims that have needed no fence.
 side_is_gone()
 {
@@ -128,6 +142,21 @@ repaired_ms()		# I
 			END { if (first != "") printf "%.0f\n", first / 1000 }'
 }
 
+# Prints how long the luckiest client has waited for a message with quorum since the last blow.
+longest_wait_ms()
+{
+	local file
+	find "$work/share/seen" -type f -mmin -10 | while read -r file; do
+		awk -v last="$last_blow_ms" -v now="$(ms)" '
+			function wait_until(time) { if (time - last > most) most = time - last }
+			$1 == "message" { has_message = 1 }
+			$1 == "quorate" && has_message && $3 / 1000 > last {
+				wait_until($3 / 1000); last = $3 / 1000 }
+			$1 == "quorate" { has_message = 0 }
+			END { wait_until(now); printf "%.0f\n", most }' "$file"
+	done | sort -n | head -n 1
+}
+
 # docs/failure-detection.md allows 1.5 times the silence and a second, and then the wait for the
 # arbiter.  The long silence covers patience.  The client asks on a busy machine, so it gets 2 s.
 repair_limit_ms()
@@ -146,12 +175,34 @@ was_off_first()		# I
 	fences_ms "$1" "$id" | awk -v off="$off_ms" '$1 < off + 0 { exit 1 }'
 }
 
+# Beside a node that may stay, the bound is for each wait and not for its exclusion.
+repair_check()		# I
+{
+	local repaired took
+	checked "the repair is in time"
+	if may_stay "$id"; then
+		took=$(longest_wait_ms)
+		repaired=$((last_blow_ms + took))
+	else
+		repaired=$(repaired_ms "$1")
+		took=$((${repaired:-0} - doomed_ms[id]))
+	fi
+	((${repaired:-1 << 60} <= last_blow_ms + $(repair_limit_ms))) ||
+		grave "the others go on without waiting for n$1 in time"
+	ledger "repair $kind $took"
+}
+
 # The fault is still in effect, and so are others.
 fence_await()
 {
-	local i losers repaired
+	local i losers
 	checked "the victims are fenced"
-	await "the victim of fault $id is switched off" or_wait side_is_gone
+	await "the victim of fault $id is switched off" or_wait is_decided
+	if ! side_is_off; then
+		victims[a]=$id
+		repair_check "$a"
+		return
+	fi
 	for i in "${losers[@]}"; do
 		state[i]=off
 		victims[i]=$id
@@ -160,11 +211,7 @@ fence_await()
 		await "Pacemaker knows that n$i is off" or_wait is_fenced "$i"
 		checked "a fence is true"
 		was_off_first "$i" || grave "n$i is off before Pacemaker takes it for off"
-		checked "the repair is in time"
-		repaired=$(repaired_ms "$i")
-		((${repaired:-1 << 60} <= last_blow_ms + $(repair_limit_ms))) ||
-			grave "the others have quorum without n$i in time"
-		ledger "repair $kind $((${repaired:-0} - doomed_ms[id]))"
+		repair_check "$i"
 	done
 	await "the resource runs without the victims" or_wait place_runs
 }
@@ -182,6 +229,16 @@ fences_check()
 	done < <(awk -v since="$round_ms" '$3 == "off" && $1 >= since' "$work/events")
 }
 
+is_excused()		# I FAULT
+{
+	[ -z "$(fences_ms "$@")" ] || return 1
+	if needs_no_fence "$1"; then
+		excused "Pacemaker takes a victim for stopped"
+	else
+		may_stay "$2" && excused "a crashed or lossy node may stay"
+	fi
+}
+
 causes_check()
 {
 	local i blow cause
@@ -191,10 +248,7 @@ causes_check()
 	    &> "$work/explained.$round"
 	for i in "${!victims[@]}"; do
 		blow=${victims[i]}
-		if needs_no_fence "$i" && [ -z "$(fences_ms "$i" "$blow")" ]; then
-			excused "Pacemaker takes a victim for stopped"
-			continue
-		fi
+		! is_excused "$i" "$blow" || continue
 		was_fenced[i]=yes
 		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
 			cut -d '"' -f 4 | xargs)
