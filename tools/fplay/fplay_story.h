@@ -139,6 +139,7 @@ struct incident {
 	struct fact halt;		/* a pause that its node could not measure */
 	struct nodes observers, gone;	/* the first went on without the second */
 	struct nodes suspects;		/* silent or gone, and no record explains that */
+	struct nodes unheard;		/* silent during the stops of another incident */
 	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
 	bool parted;			/* a sick member has left in another incident meanwhile */

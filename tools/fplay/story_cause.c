@@ -339,3 +339,33 @@ story_network(struct story *story, bool with_suspects)
 		}
 	}
 }
+
+/* A silent node that has no record and was in no ring afterwards may have died during the cut. */
+void
+story_unrecorded(struct story *story, struct incident *cut)
+{
+	struct nodes lost = nodes_without(cut->gone, nodes_or(cut->senders, cut->receivers));
+	struct nodes silent = { { 0 } };
+	struct incident *one;
+
+	STALLS_EACH(stall, story, cut) {
+		silent = nodes_or(silent, stall->change->silent);
+		if (!stall->change->unfinished)
+			lost = nodes_without(lost, stall->change->after);
+	}
+	lost = nodes_and(lost, silent);
+	NODES_EACH(node, &cut->gone)
+		if (story_life(story, node, cut->from, cut->from) != NULL)
+			lost = nodes_without(lost, nodes_of(node));
+	if (nodes_count(lost) == 0 || nodes_within(cut->gone, lost))
+		return;
+	one = incident_add(story, CAUSE_UNDECIDED, cut->from, cut->to, STORY_NOBODY);
+	one->nodes = one->gone = one->suspects = one->unheard = lost;
+	one->observers = cut->observers;
+	one->excluded_at = cut->excluded_at;
+	one->settled_at = cut->settled_at;
+	one->stopped = cut->stopped;
+	one->silence = true;
+	cut->gone = nodes_without(cut->gone, lost);
+	cut->suspects = nodes_without(cut->suspects, lost);
+}

@@ -57,6 +57,7 @@ void story_judge(struct story *story);
 int64_t story_gone_time(const struct story *story, const struct fact *stall, struct nodes nodes);
 /* Finds the causes of undecided incidents: of those with suspects, or of the others. */
 void story_network(struct story *story, bool with_suspects);
+void story_unrecorded(struct story *story, struct incident *cut);
 void story_sick(struct story *story);
 void story_quorum_losses(struct story *story);
 /* Did this loss of quorum come from the end of the vote of a quorum device? */

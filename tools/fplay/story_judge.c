@@ -440,6 +440,9 @@ story_judge(struct story *story)
 	story_losses(story);
 	story_network(story, true);
 	INCIDENTS_EACH(one, story)
+		if (one->cause == CAUSE_ONE_WAY || one->cause == CAUSE_PARTITION)
+			story_unrecorded(story, one);
+	INCIDENTS_EACH(one, story)
 		return_judge(story, one);
 	LIVES_EACH(life, story)
 		if (life->whole && life->node != STORY_NOBODY)

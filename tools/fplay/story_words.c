@@ -105,7 +105,7 @@ static void
 say_undecided(struct words *w)
 {
 	const struct incident *one = w->one;
-	struct nodes unrecorded = { { 0 } }, silent = { { 0 } };
+	struct nodes unrecorded = { { 0 } }, silent = one->unheard;
 	bool sums = true;
 
 	STALLS_EACH(stall, w->story, one) {
