@@ -20,7 +20,8 @@ check_LTLIBRARIES =
 TESTS =
 engine_LTLIBRARIES =
 dist_man_MANS =
-EXTRA_DIST = LICENSE NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md README.md autogen.sh quickstart .ci/run
+EXTRA_DIST = LICENSE NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md HACKING.md README.md \
+	autogen.sh quickstart .ci/run
 CLEANFILES =
 DISTCLEANFILES = directories
 BUILT_SOURCES =

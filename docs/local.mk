@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Pages for looking things up; the README lists them.  They are installed with their folders, so
 # that the links between them work.
-nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md ARCHITECTURE.md HACKING.md \
+nobase_dist_doc_DATA = README.md NEWS.md SECURITY.md TESTED.md ARCHITECTURE.md HACKING.md \
 	docs/concepts.md docs/tutorial.md docs/operations.md docs/first-program.md \
 	docs/changing-a-cluster.md docs/diagnosis.md docs/failure-detection.md \
 	docs/from-the-distribution.md docs/from-version-1.md \

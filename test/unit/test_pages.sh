@@ -25,7 +25,7 @@ anchors()		# PAGE
 
 dead_links()
 {
-	grep -o '\]([^):]*)' README.md NEWS.md docs/*.md | sed 's/:](/ /; s/)$//' |
+	grep -o '\]([^):]*)' README.md NEWS.md TESTED.md docs/*.md | sed 's/:](/ /; s/)$//' |
 		while read -r page link; do
 			file=${link%%#*} target=$page
 			[ -z "$file" ] || target=$(dirname "$page")/$file
