@@ -17,14 +17,16 @@ static struct resolve_answer own[CONFIG_LINKS_MAX];
 static struct net_peer peers[CONFIG_NODES_MAX];
 static char why[LOCAL_WHY_MAX];
 static uint8_t kept;
-static unsigned int line, asked_count;
+static unsigned int line;
 
-/* This function of start.c needs the main loop. */
-void
-start_names_follow(struct start *s)
+static unsigned int
+unanswered_count(const struct start *s)
 {
+	unsigned int count = 0;
+
 	for (size_t i = 0; i < s->config->node_count; i++)
-		asked_count += !s->link[0].now->name[i].fixed && !s->link[0].now->name[i].answered;
+		count += !s->link[0].now->name[i].fixed && !s->link[0].now->name[i].answered;
+	return count;
 }
 
 static void
@@ -72,7 +74,6 @@ setup(void)
 	start.link[0].local = (struct local_found) { .node_id = 2, .index = 1,
 	    .address = start.link[0].now->answer[1].address[0], .prefix_bits = 24 };
 	resolve_port_set(&start.link[0].local.address, 5405);
-	asked_count = 0;
 }
 
 static int
@@ -109,7 +110,7 @@ START_TEST(nodes_come_and_go)
 	ck_assert_uint_eq(peers[1].address.len, 0);
 	ck_assert_uint_eq(peers[2].node_id, 0xcb007103u);
 	ck_assert_uint_gt(peers[2].address.len, 0);
-	ck_assert_uint_eq(asked_count, 1);	/* only for the new name */
+	ck_assert_uint_eq(unanswered_count(&start), 1);	/* only the new name */
 	ck_assert_uint_eq(start.index, 1);
 	ck_assert_uint_eq(now.node_count, 4);
 }
