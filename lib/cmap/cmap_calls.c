@@ -158,9 +158,28 @@ cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_
 }
 
 cs_error_t
-cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term, bool untyped_too)
+cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term)
 {
-	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, untyped_too, key, NULL, 0);
+	return call_short(calls, CMAP_CALL_ADD, (uint32_t) term, 0, key, NULL, 0);
+}
+
+cs_error_t
+cmap_call_sum(const struct cmap_calls *calls, const char *key, int32_t term,
+    uint8_t ret_sum[sizeof(uint64_t)], uint32_t *ret_type)
+{
+	const struct cmap_wire_ask ask = { .argument = (uint32_t) term, .offset = 1 };
+	struct { struct cmap_wire_value head; uint8_t sum[sizeof(uint64_t)]; } reply = { 0 };
+	size_t len;
+	cs_error_t error = call(calls, CMAP_CALL_ADD, ask, key, "", 1, &reply, sizeof reply, &len);
+
+	if (error != CS_OK)
+		return error;
+	/* An older daemon does not send the sum, so another client may change it meanwhile. */
+	if (len < sizeof reply.head)
+		return cmap_call_get(calls, key, ret_sum, sizeof reply.sum, &len, ret_type);
+	memcpy(ret_sum, reply.sum, sizeof reply.sum);
+	*ret_type = reply.head.type;
+	return CS_OK;
 }
 
 cs_error_t

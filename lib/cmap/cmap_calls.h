@@ -31,9 +31,10 @@ cs_error_t cmap_call_delete_all(const struct cmap_calls *calls, const char *pref
 /* Creates an empty key, unless there are keys that begin with its first `prefix_len` characters:
  * CS_ERR_EXIST.  CS_ERR_NOT_SUPPORTED: the daemon is older than this call. */
 cs_error_t cmap_call_create(const struct cmap_calls *calls, const char *key, size_t prefix_len);
-/* With `untyped_too`, a binary value of four bytes counts as an integer. */
-cs_error_t cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term,
-    bool untyped_too);
+cs_error_t cmap_call_add(const struct cmap_calls *calls, const char *key, int32_t term);
+/* Also fetches the sum, and takes a binary value of four bytes for an integer. */
+cs_error_t cmap_call_sum(const struct cmap_calls *calls, const char *key, int32_t term,
+    uint8_t ret_sum[sizeof(uint64_t)], uint32_t *ret_type);
 /* Each event contains `cookie`. */
 cs_error_t cmap_call_track(const struct cmap_calls *calls, const char *key, uint32_t events,
     uint64_t cookie, uint64_t *ret_id);

@@ -67,7 +67,7 @@ add(cmap_handle_t handle, const char *key_name, int32_t term)
 		return CS_ERR_INVALID_PARAM;
 	if (cmap == NULL)
 		return CS_ERR_BAD_HANDLE;
-	return changed(cmap_call_add(&cmap->calls, key_name, term, /* untyped_too= */ false));
+	return changed(cmap_call_add(&cmap->calls, key_name, term));
 }
 
 cs_error_t

@@ -126,7 +126,6 @@ add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 	uint8_t number[sizeof(uint64_t)] = { 0 };
 	struct place place;
 	uint32_t type;
-	size_t len;
 	cs_error_t error;
 
 	if (ret_value == NULL)
@@ -134,12 +133,9 @@ add(confdb_handle_t handle, hdb_handle_t object, const void *name, size_t name_l
 	error = place_find(confdb, object, name, name_len, &place);
 	if (error != CS_OK)
 		return error;
-	error = cmap_call_add(&confdb->calls, place.key, term, /* untyped_too= */ true);
+	error = cmap_call_sum(&confdb->calls, place.key, term, number, &type);
 	if (error == CS_ERR_INVALID_PARAM)
 		error = CS_ERR_ACCESS;	/* it is no integer */
-	if (error == CS_OK)
-		error = cmap_call_get(&confdb->calls, place.key, number, sizeof number, &len,
-		    &type);
 	if (error == CS_OK)
 		*ret_value = confdb_value_unsigned(type, number);
 	return confdb_error(error);

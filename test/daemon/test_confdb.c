@@ -6,6 +6,7 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -261,6 +262,43 @@ START_TEST(create_at_the_same_time)
 		for (size_t i = 0; i < 2 * LINES; i++)
 			ck_assert_int_eq(confdb_object_destroy(confdb, line[i]), CS_OK);
 	}
+}
+END_TEST
+
+#define STEPS	5000
+
+/* Counts, and marks each number that it gets. */
+static void *
+numbers_draw(void *data)
+{
+	bool *is_drawn = data;
+	confdb_handle_t handle = 0;
+	hdb_handle_t object = 0;
+	unsigned int number = 0;
+
+	ck_assert_int_eq(confdb_initialize(&handle, NULL), CS_OK);
+	ck_assert_int_eq(confdb_object_find_start(handle, ROOT), CS_OK);
+	ck_assert_int_eq(confdb_object_find(handle, ROOT, "queue", 5, &object), CS_OK);
+	for (size_t i = 0; i < STEPS; i++) {
+		if (confdb_key_increment(handle, object, "n", 1, &number) == CS_OK
+		    && number <= 2 * STEPS)
+			is_drawn[number] = true;
+	}
+	ck_assert_int_eq(confdb_finalize(handle), CS_OK);
+	return NULL;
+}
+
+START_TEST(count_at_the_same_time)
+{
+	static bool is_drawn[2][2 * STEPS + 1];
+	pthread_t thread;
+
+	ck_assert_int_eq(cmap_set_uint32(cmap, "queue.n", 0), CS_OK);
+	ck_assert_int_eq(pthread_create(&thread, NULL, numbers_draw, is_drawn[0]), 0);
+	(void) numbers_draw(is_drawn[1]);
+	ck_assert_int_eq(pthread_join(thread, NULL), 0);
+	for (size_t number = 1; number <= 2 * STEPS; number++)
+		ck_assert_int_eq(is_drawn[0][number] + is_drawn[1][number], 1);
 }
 END_TEST
 
@@ -692,6 +730,7 @@ main(void)
 	tcase_add_test(tc, iterations);
 	tcase_add_test(tc, create_and_destroy);
 	tcase_add_test(tc, create_at_the_same_time);
+	tcase_add_test(tc, count_at_the_same_time);
 	tcase_add_test(tc, destroy_all_or_nothing);
 	tcase_add_test(tc, destroy_in_one_step);
 	tcase_add_test(tc, a_new_key_does_not_bring_an_object_back);

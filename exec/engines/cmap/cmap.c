@@ -347,6 +347,21 @@ value_add(struct cmap *cmap, const struct cmap_client *client, const struct cmap
 	return cmap->store->set(cmap->host, client->conn, ask->key, &value);
 }
 
+static void
+call_add(struct cmap *cmap, struct cmap_client *client, struct cmap_ask *ask)
+{
+	const int r = value_add(cmap, client, ask);
+	const bool wants_sum = ask->rest_len > 0;
+
+	if (r < 0 || !wants_sum) {
+		cmap_reply_error(cmap, client->conn, cmap_error(r));
+		return;
+	}
+	ask->head.argument = sizeof(uint64_t);
+	ask->head.offset = 0;
+	call_get(cmap, client, ask);
+}
+
 /* --- iteration --- */
 
 /* Returns the first key after `after` that the map shows. */
@@ -456,7 +471,7 @@ cmap_request(void *instance, struct cs_conn *conn, const struct cs_request *requ
 		cmap_reply_error(cmap, conn, cmap_error(value_delete_all(cmap, client, &ask)));
 		return;
 	case CMAP_CALL_ADD:
-		cmap_reply_error(cmap, conn, cmap_error(value_add(cmap, client, &ask)));
+		call_add(cmap, client, &ask);
 		return;
 	case CMAP_CALL_ITERATE:
 		call_iterate(cmap, client, &ask);

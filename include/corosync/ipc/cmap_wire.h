@@ -35,7 +35,8 @@ enum cmap_wire_call {
 	CMAP_CALL_SET = 2,
 	CMAP_CALL_DELETE = 3,	/* -> cmap_wire_reply */
 	/* `argument`: what is added, as a signed number -> cmap_wire_reply.  `offset` 1: a binary
-	 * value of four bytes counts as a number, too.  Older daemons ignore it. */
+	 * value of four bytes counts as a number, too.  A byte behind the key asks for the sum
+	 * -> cmap_wire_value, bytes.  Older daemons ignore both. */
 	CMAP_CALL_ADD = 4,
 	/* The key is the prefix.  `argument`: entries wanted; then the last key that the client
 	 * has, or nothing -> cmap_wire_page, then cmap_wire_entry and its key each */
