@@ -19,11 +19,11 @@ import unittest
 from dataclasses import replace
 from pathlib import Path
 from subprocess import CompletedProcess
-from unittest.mock import patch
+from unittest.mock import MagicMock, patch
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools/setup"))
-from corosync_setup import Places, fencing, remarks  # noqa: E402
+from corosync_setup import Failure, Places, fencing, remarks, restart  # noqa: E402
 from corosync_setup.agent import Agent, command  # noqa: E402
 from corosync_setup.commands import promises_s  # noqa: E402
 from corosync_setup.findings import Findings  # noqa: E402
@@ -111,6 +111,18 @@ class Faults(unittest.TestCase):
         pair = pair.changed([1], disk_s=fencing.DISK_UNKNOWN).changed([2], disk_s=(10, 20))
         for stopped, expected in (1, []), (2, ["sbd alone"]):
             self.assertEqual(refused(pair, pair.changed([stopped], is_member=False)), expected)
+
+    def test_a_node_without_the_disk_of_sbd_is_restarted_only_by_force(self):
+        running, whole = {1: MagicMock(), 2: MagicMock()}, MagicMock()
+        whole.found = {1: MagicMock(fencing=lambda: fencing.Fencing(disk_s=fencing.DISK_UNKNOWN)),
+                       2: MagicMock(fencing=lambda: fencing.Fencing(disk_s=(10, 20)))}
+        with patch.object(restart, "files_check"), patch.object(restart, "pending", lambda _: {}):
+            whole.options.force = False
+            with self.assertRaisesRegex(Failure, "cannot read the disk of sbd.*--force"):
+                restart._return_check(whole, running, [running[1]])
+            restart._return_check(whole, running, [running[2]])
+            whole.options.force = True
+            restart._return_check(whole, running, [running[1]])
 
     def test_a_relay_is_not_stopped(self):
         def link(is_up):

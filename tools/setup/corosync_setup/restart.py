@@ -121,8 +121,10 @@ def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]
     """Refuses if a node would not come back."""
     files_check(cluster, list(running.values()), chosen)
     for number, host in running.items():
-        if host in chosen and (cluster.found[number].fencing() or Fencing()).disk_s == DISK_UNKNOWN:
-            raise Failure(f"{host.name} cannot read the disk of sbd, so sbd would not start again.")
+        lacks_disk = (cluster.found[number].fencing() or Fencing()).disk_s == DISK_UNKNOWN
+        if host in chosen and lacks_disk and not cluster.options.force:
+            raise Failure(f"{host.name} cannot read the disk of sbd, so sbd would not start again. "
+                          "--force accepts that.")
     for host in chosen:
         if not host.active:
             raise Failure(f"The daemon of {host.name} is not an active service of systemd.")
