@@ -98,9 +98,9 @@ may_be_forgotten()	# I
 
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
-# A crashed daemon may be back before Pacemaker has ordered the fence.  A lossy one stays as long
-# as the others need not wait for it.
-may_stay() { [[ ${choices[$1]%% *} == @(crash|sick) ]]; }		# FAULT
+# A crashed daemon may be back before Pacemaker has ordered the fence, but not beside sbd.  A lossy
+# one stays as long as the others need not wait for it.
+may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|sick:*) ]]; }		# FAULT
 
 has_stayed()
 {
