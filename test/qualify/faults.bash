@@ -153,10 +153,21 @@ outage()		# MS BEGIN END
 	sleep 2
 }
 
+# An outage of a node that is cut off in one direction also cuts the other one.
+cuts_complete()
+{
+	local blow
+	for blow in "${active[@]}"; do
+		[[ ${causes[blow]-} == one-way && ${sides[blow]} == *$a* ]] || continue
+		causes[blow]='one-way|partition'
+	done
+}
+
 blink_fits() { :; }
 blink_begin()
 {
 	local first="ip link set sw$a" second="ip link set sw$a-1"
+	cuts_complete
 	outage $((silence_least_ms / 3)) "in_switch sh -c '$first nomaster; $second nomaster'" \
 	    "in_switch sh -c '$first master br0; $second master br1'"
 }
