@@ -27,10 +27,36 @@ struct hearing {
 	bool oversized, by_command, lossy;
 };
 
-/* A cut may reach its directions one after the other, and the ring breaks at the first. */
+/* The incident of this kind that a node has measured at this time between such nodes. */
+static struct incident *
+measured(const struct story *story, const struct incident *one, enum cause cause, int64_t slack)
+{
+	const struct nodes involved = nodes_or(one->suspects, one->observers);
+
+	INCIDENTS_EACH(other, story)
+		if (other->cause == cause && other->fact != NULL
+		    && is_near(other, one->from, one->to, slack) && (nodes_count(involved) == 0
+		    || nodes_meet(involved, nodes_or(other->senders, other->receivers))))
+			return other;
+	return NULL;
+}
+
+/* A reload waits for a failing member, so the key may change just after its exclusion. */
+static bool
+is_key_late(const struct story *story, const struct incident *one)
+{
+	const struct incident *key = measured(story, one, CAUSE_KEY, FOUND_NS / 6);
+
+	return key != NULL && one->excluded_at != 0 && key->from > one->excluded_at;
+}
+
+/* A cut may reach its directions one after the other, and the ring breaks at the first.  A new key
+ * only seems to cut the second. */
 static void
 later_cuts_find(const struct story *story, const struct incident *one, struct hearing *h)
 {
+	if (is_key_late(story, one))
+		return;
 	FACTS_EACH(fact, story) {
 		bool paused = false;
 
@@ -183,20 +209,6 @@ hearing_find(const struct story *story, struct incident *one, struct hearing *h)
 	    && nodes_count(one->gone) == 0 && !has_noticed(story, one, h->senders);
 }
 
-/* The incident of this kind that a node has measured at this time between such nodes. */
-static struct incident *
-measured(const struct story *story, const struct incident *one, enum cause cause, int64_t slack)
-{
-	const struct nodes involved = nodes_or(one->suspects, one->observers);
-
-	INCIDENTS_EACH(other, story)
-		if (other->cause == cause && other->fact != NULL
-		    && is_near(other, one->from, one->to, slack) && (nodes_count(involved) == 0
-		    || nodes_meet(involved, nodes_or(other->senders, other->receivers))))
-			return other;
-	return NULL;
-}
-
 static void
 incident_fold(struct story *story, struct incident *one, struct incident *into)
 {
@@ -263,7 +275,7 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 	const bool suspects = nodes_count(one->suspects) > 0;
 	const bool cut = nodes_count(h->both) > 0, one_way = nodes_count(h->senders) > 0;
 	const struct { enum cause cause; int64_t slack; bool holds; } rows[] = {
-		{ CAUSE_KEY,       FOUND_NS / 6, suspects },
+		{ CAUSE_KEY,       FOUND_NS / 6, suspects && !is_key_late(story, one) },
 		{ CAUSE_SIZE,      FOUND_NS,     h->oversized || nodes_count(h->unreceived) > 0 },
 		{ CAUSE_SICK,      UNMEASURED,   !nodes_within(h->condemned, h->as_lossy) },
 		{ CAUSE_LOSS,      UNMEASURED,   nodes_count(h->condemned) > 0 },
