@@ -19,6 +19,19 @@ say_doing(struct words *w, const struct life *life)
 	say(w, ".");
 }
 
+/* The others then wait for the node as for a dead one, and Pacemaker may fence it. */
+static void
+say_lost_leave(struct words *w)
+{
+	const struct incident *one = w->one;
+	const bool has_left = one->cause == CAUSE_STOP && one->life->stopped_at != 0;
+	const bool was_awaited = !one->told && one->excluded_at > one->from + SLACK_NS;
+
+	if (has_left && was_awaited)
+		say(w, " Its leave did not reach $n, so the network had a fault too.",
+		    one->observers);
+}
+
 void
 say_end(struct words *w)
 {
@@ -59,6 +72,8 @@ say_end(struct words *w)
 		say(w, "$n stopped running, and ended without notice. The records do not decide "
 		    "whether it was killed at once or hung first.", one->nodes);
 	}
+	if (life != NULL)
+		say_lost_leave(w);
 }
 
 void

@@ -43,7 +43,8 @@ stall_give(const struct story *story, struct incident *one, struct fact *stall, 
 
 		nodes_add(&one->observers, stall->life->node);
 		nodes_add(&one->gone, peer);
-		one->told |= nodes_has(&c->closed, peer) || nodes_has(&c->restarted, peer);
+		one->told |= nodes_has(&c->closed, peer) || nodes_has(&c->restarted, peer)
+		    || nodes_has(&c->left, peer);
 		one->excluded_at = one->excluded_at == 0 ? gone_at
 		    : earlier(one->excluded_at, gone_at);
 		one->settled_at = one->settled_at == 0 || stall->from < one->settled_at
