@@ -13,7 +13,7 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
     "a victim could not write its record" "Pacemaker takes a victim for stopped" \
-    "a crashed or lossy node may stay"
+    "a crashed or lossy node may stay" "a victim was stopped during its fault"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -239,6 +239,13 @@ is_excused()		# I FAULT
 	fi
 }
 
+# The command has stopped the daemon before its exclusion, and the text must still name the network.
+is_stop_in_cut()	# I FAULT
+{
+	[[ ${causes[$2]} == *@(partition|one-way)* ]] && was_stopped "$1" &&
+		grep -q "leave did not reach.*n$1 was fenced" "$work/explained.$round"
+}
+
 causes_check()
 {
 	local i blow cause
@@ -255,6 +262,10 @@ causes_check()
 		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
 		if [ "$cause" = silence ] && [ "$i" = "$unwritable" ]; then
 			excused "a victim could not write its record"
+			continue
+		fi
+		if [ "$cause" = stop ] && is_stop_in_cut "$i" "$blow"; then
+			excused "a victim was stopped during its fault"
 			continue
 		fi
 		[[ $cause =~ ^(${causes[blow]})$ ]] ||
