@@ -65,6 +65,8 @@ shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *p
 	    || !links_peer_address_on(shell->links, link, peer->node_id, &known)
 	    || known.len != peer->address.len || net_address_equal(&known, &peer->address)) {
 		listed->spare[link].len = 0;
+		/* After a reload with a new name, the member goes on at its first address. */
+		listed->proven |= (uint8_t) (listed->member << link);
 		return shell_peer_set(shell, link, peer);
 	}
 	if (net_address_equal(&listed->spare[link], &peer->address))
