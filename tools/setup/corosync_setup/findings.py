@@ -50,6 +50,12 @@ class View:
                      self.expected or 0, self.device_votes, tie_node=tie_node,
                      has_witness=bool(self.able))
 
+    def with_rules(self, rules: Rules) -> View:
+        members = {number: member._replace(votes=rules.votes.get(number, 0))
+                   for number, member in self.members.items()}
+        votes = sum(member.votes for member in members.values()) + self.device_votes
+        return View(self.quorate, votes, rules.expected_votes, rules.needed, members, self.able)
+
     def holds(self, rest: Collection[int], tie_node: int = 0) -> bool:
         """Whether these members would keep quorum without the others."""
         has_help = any(n in self.able or self.members[n].has_device_vote for n in rest)
@@ -156,6 +162,9 @@ class Findings:
         """Returns the keys of the file that the daemon does not use, and what each needs."""
         said = self.remarks()
         return said.changes if said else {}
+
+    def has_unloaded_votes(self) -> bool:
+        return any(re.search("quorum|nodelist", key) for key in self.pending())
 
     def is_invalid(self) -> bool:
         said = self.remarks()

@@ -90,7 +90,10 @@ def picture_make(names: Mapping[int, str], found: Mapping[int, Findings], view: 
             str(number) in shared.unclean or not shared.runs, facts[number].watchdog_s,
             number in view.able, facts[number].disk_s, facts[number].sbd,
             each.unreached().intersection(view.members if number in view.members else ()))
-    return Picture(rules, key, machines, view.quorate, view.needed or 0, shared.fences,
+    # As soon as one member starts with an edited file, the ring needs quorum in that file too.
+    is_unloaded = any(found[n].has_unloaded_votes() for n in view.members if n in found)
+    needed = 0 if is_unloaded else view.needed or 0
+    return Picture(rules, key, machines, view.quorate, needed, shared.fences,
                    shared.has_resources, shared.wait_ms,
                    any("proxmox" in each.answers for each in found.values()),
                    max((each.patience_ms() for each in found.values()), default=0),

@@ -3,7 +3,6 @@
 """The commands stop and start, for the maintenance of nodes."""
 from __future__ import annotations
 
-import re
 from contextlib import suppress
 
 from . import Failure, pacemaker, qdevice, restart
@@ -46,8 +45,7 @@ def stop(options: Options, run: Run) -> str:
     needs_witness = (present.rules.has_witness and present.has_quorum and staying != running
                      and not present.rules.holds(staying, False))
     # The picture has the files, but the daemons may use other votes.
-    is_unloaded = any(re.search("quorum|nodelist", key) for number in running
-                      for key in cluster.found[number].pending())
+    is_unloaded = any(cluster.found[number].has_unloaded_votes() for number in running)
     must_ask = needs_witness or (is_unloaded and present.has_quorum and staying != running)
     if must_ask and not options.force and (
             faults := restart.quorum_faults(cluster.own, running, *running.keys() & chosen)):

@@ -7,7 +7,7 @@ from typing import Any
 
 from . import judge
 from .findings import TOO_SLOW, Findings, best
-from .picture import picture_make
+from .picture import picture_make, rules_of
 from .settings import OWN_KEYS, WITNESS, Node, Settings
 from .store import HOME
 
@@ -100,6 +100,9 @@ class Verdict:
                   if other.quorate and not set(other.members) & set(view.members)]
         hung = sum(self._state(number) == "hung" for number in self.names if number in view.members)
         borne = view.failures_borne(self.file.tie_node if self.file else 0)
+        if self.file and any(self.found[n].has_unloaded_votes() for n in self.views):
+            edited = view.with_rules(rules_of(self.file, silence_ms=0))
+            borne = min(borne, edited.failures_borne(self.file.tie_node))
         has_relay = any(self.found[n].unreached() & view.members.keys() for n in self.views)
         if rivals:
             self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
