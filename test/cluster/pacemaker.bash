@@ -78,7 +78,7 @@ while read -r line; do
 done
 case \${action:-\$1} in
 off|reboot)
-	pipe=\$(mktemp -u $work/answer.XXXXXXXX)
+	pipe=\$(mktemp -u $work/answer.\$port.XXXXXXXX)
 	mkfifo \$pipe
 	echo "\$port \$pipe \$(uname -n)" > $work/switch
 	read -r answer < \$pipe
