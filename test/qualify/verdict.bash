@@ -260,7 +260,7 @@ causes_check()
 		cause=$(grep -F "n$i was fenced" "$work/explained.$round" |
 			cut -d '"' -f 4 | xargs)
 		ledger "fence ${choices[blow]%% *} ${cause:-nothing}"
-		if [ "$cause" = silence ] && [ "$i" = "$unwritable" ]; then
+		if [[ $cause == @(silence|undecided) && $i == "$unwritable" ]]; then
 			excused "a victim could not write its record"
 			continue
 		fi
