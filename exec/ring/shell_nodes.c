@@ -58,19 +58,23 @@ shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *p
 	struct shell_listed *listed = shell_lists_find(shell, peer->node_id);
 	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
 	struct net_address known;
+	bool is_new;
 
 	if (listed == NULL)
 		return shell_peer_set(shell, link, peer);
-	if ((listed->proven >> link & 1) == 0
+	is_new = (listed->proven >> link & 1) == 0;
+	listed->proven |= (uint8_t) (listed->member << link);
+	if ((is_new && !listed->member)
 	    || !links_peer_address_on(shell->links, link, peer->node_id, &known)
 	    || known.len != peer->address.len || net_address_equal(&known, &peer->address)) {
 		listed->spare[link].len = 0;
-		/* After a reload with a new name, the member goes on at its first address. */
-		listed->proven |= (uint8_t) (listed->member << link);
 		return shell_peer_set(shell, link, peer);
 	}
 	if (net_address_equal(&listed->spare[link], &peer->address))
 		return 0;
+	/* A new name may announce a move, or may be wrong.  The member's next frames decide. */
+	if (is_new)
+		shell->moving_until_ns = shell_now_ns() + MOVE_NS;
 	listed->spare[link] = peer->address;
 	shell->has_spares = true;
 	shell_log(shell, "TOTEM", LOG_WARNING, "The name of node %" PRIu32 " now resolves to %s,"
@@ -78,6 +82,12 @@ shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *p
 	    net_address_text(&peer->address, now, sizeof now), net_address_text(&known, before,
 	    sizeof before));
 	return 0;
+}
+
+static bool
+stays(const struct shell *shell, const struct shell_listed *listed)
+{
+	return listed->member && shell_now_ns() >= shell->moving_until_ns;
 }
 
 void
@@ -89,7 +99,7 @@ shell_nodes_seek(struct shell *shell, const struct links_frame *frame)
 		const struct shell_listed *one = frame->to_count > 0
 		    ? shell_lists_find(shell, frame->to[i]) : &shell->listed[i];
 
-		if (one == NULL || one->member || links_ignores(shell->links, one->node_id))
+		if (one == NULL || stays(shell, one) || links_ignores(shell->links, one->node_id))
 			continue;
 		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 			struct net *net = links_net(shell->links, link);
@@ -108,7 +118,7 @@ has_moved(const struct shell *shell, const struct shell_listed *sender)
 	const struct net *net = links_net(shell->links, shell->source_link);
 
 	return net_address_equal(&sender->spare[shell->source_link], shell->source)
-	    && (!sender->member
+	    && (!stays(shell, sender)
 	    || shell_now_ns() > net_peer_counts(net, sender->node_id).heard_ns + MOVE_NS);
 }
 
