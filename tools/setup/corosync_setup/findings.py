@@ -19,6 +19,7 @@ from .settings import Settings
 from .witness_state import WitnessState
 
 ROW = re.compile(r"^ *([1-9]\d{0,9}) +(?:(\d{1,9}) +(NR|N?A,N?V,N?MW) +)?([^\s,]+)", re.M)
+VOTES_KEY = re.compile(r"nodeid|votes|two_node|tie_breaker|witness(_id)?$|device\.model")
 LOSS_PERMILLE = 10
 TOO_SLOW = "It has not answered in time."
 
@@ -49,12 +50,6 @@ class View:
         return Rules({number: member.votes for number, member in self.members.items()},
                      self.expected or 0, self.device_votes, tie_node=tie_node,
                      has_witness=bool(self.able))
-
-    def with_rules(self, rules: Rules) -> View:
-        members = {number: member._replace(votes=rules.votes.get(number, 0))
-                   for number, member in self.members.items()}
-        votes = sum(member.votes for member in members.values()) + self.device_votes
-        return View(self.quorate, votes, rules.expected_votes, rules.needed, members, self.able)
 
     def holds(self, rest: Collection[int], tie_node: int = 0) -> bool:
         """Whether these members would keep quorum without the others."""
@@ -177,6 +172,14 @@ class Findings:
             if not text.find("totem.keyfile") and (items := text.find("totem.key")):
                 return text.value(items[-1])
         return self.text("key") if "key" in self.answers else None
+
+
+def has_open_votes(members: Collection[Findings]) -> bool:
+    """A ring needs quorum in each file that a member has loaded, and no tool shows these."""
+    written = {frozenset(item for item in each.file.flat().items() if VOTES_KEY.search(item[0]))
+               for each in members if each.file}
+    return len(written) > 1 or any(VOTES_KEY.search(key) and need == "reload"
+                                   for each in members for key, need in each.pending().items())
 
 
 def best(views: list[View]) -> View:

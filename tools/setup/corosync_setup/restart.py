@@ -17,7 +17,7 @@ from . import Failure, pacemaker, witness_state
 from .agent import Agent, Requests, command, must
 from .cluster import Cluster, equal_check, keys_read, node_names
 from .fencing import DISK_UNKNOWN, Fencing
-from .findings import Member, View
+from .findings import Member, View, has_open_votes
 from .host import Host, call_all
 from .options import Commands, Options
 from .run import Run, names, reason, say, until
@@ -93,6 +93,12 @@ def quorum_faults(file: Settings, hosts: dict[int, Host], *numbers: int) -> list
                 view.members[n].has_device_vote for n in rest)
             faults.append(f"{host.name} would have {left} of the {view.needed} votes needed.")
     return [*dict.fromkeys(faults)]
+
+
+def votes_check(cluster: Cluster, running: dict[int, Host]) -> None:
+    if has_open_votes([cluster.found[n] for n in running]) and not cluster.options.force:
+        raise Failure("The members have not all loaded the same votes from their files, so this "
+                      "could cost quorum. Run 'corosync-setup sync' first. --force accepts that.")
 
 
 def harm_check(host: Host) -> None:
@@ -180,6 +186,7 @@ def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[
     managers, present = pacemaker.running(list(running.values())), cluster.picture()
     say("Step: check that each node can be spared, and can come back.")
     _return_check(cluster, running, list(chosen.values()))
+    votes_check(cluster, running)
     for number, host in chosen.items():
         harm_check(host)
         if not options.force:

@@ -35,6 +35,8 @@ def stop(options: Options, run: Run) -> str:
     for host in hosts:
         restart.harm_check(host)
     staying = {number: host for number, host in running.items() if number not in chosen}
+    if staying and present.has_quorum:
+        restart.votes_check(cluster, running)
     if staying or not present.has_quorum:
         vacated = present.changed(chosen, manages=False)
         cluster.judge(present, vacated, vacated.changed(chosen, is_member=False),

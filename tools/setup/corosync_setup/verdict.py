@@ -6,8 +6,8 @@ from __future__ import annotations
 from typing import Any
 
 from . import judge
-from .findings import TOO_SLOW, Findings, best
-from .picture import picture_make, rules_of
+from .findings import TOO_SLOW, Findings, best, has_open_votes
+from .picture import picture_make
 from .settings import OWN_KEYS, WITNESS, Node, Settings
 from .store import HOME
 
@@ -100,9 +100,8 @@ class Verdict:
                   if other.quorate and not set(other.members) & set(view.members)]
         hung = sum(self._state(number) == "hung" for number in self.names if number in view.members)
         borne = view.failures_borne(self.file.tie_node if self.file else 0)
-        if self.file and any(self.found[n].has_unloaded_votes() for n in self.views):
-            edited = view.with_rules(rules_of(self.file, silence_ms=0))
-            borne = min(borne, edited.failures_borne(self.file.tie_node))
+        if has_open_votes([self.found[n] for n in self.views if n in view.members]):
+            borne = 0
         has_relay = any(self.found[n].unreached() & view.members.keys() for n in self.views)
         if rivals:
             self.problems.append(f"A second partition has quorum, with {some(rivals)}.")
