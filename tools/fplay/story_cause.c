@@ -27,11 +27,28 @@ struct hearing {
 	bool oversized, by_command, lossy;
 };
 
-/* The incident of this kind that a node has measured at this time between such nodes. */
+/* The nodes outside the largest ring that came of it, or all suspects if no ring is the largest. */
+static struct nodes
+minority(const struct story *story, const struct incident *one)
+{
+	struct nodes largest = { { 0 } }, rest;
+
+	STALLS_EACH(stall, story, one)
+		if (nodes_count(stall->change->after) > nodes_count(largest)
+		    && !stall->change->unfinished)
+			largest = stall->change->after;
+	rest = nodes_without(one->suspects, largest);
+	return nodes_count(rest) > 0 && nodes_count(rest) < nodes_count(largest) ? rest
+	    : one->suspects;
+}
+
+/* The incident of this kind that a node has measured at this time between such nodes.  One that
+ * concerns only nodes that stayed together explains no exclusion. */
 static struct incident *
 measured(const struct story *story, const struct incident *one, enum cause cause, int64_t slack)
 {
-	const struct nodes involved = nodes_or(one->suspects, one->observers);
+	const struct nodes involved = nodes_count(one->gone) > 0 ? minority(story, one)
+	    : nodes_or(one->suspects, one->observers);
 
 	INCIDENTS_EACH(other, story)
 		if (other->cause == cause && other->fact != NULL
@@ -224,21 +241,6 @@ incident_fold(struct story *story, struct incident *one, struct incident *into)
 	}
 	into->stopped = later(into->stopped, one->stopped);
 	free(one);
-}
-
-/* The nodes outside the largest ring that came of it, or all suspects if no ring is the largest. */
-static struct nodes
-minority(const struct story *story, const struct incident *one)
-{
-	struct nodes largest = { { 0 } }, rest;
-
-	STALLS_EACH(stall, story, one)
-		if (nodes_count(stall->change->after) > nodes_count(largest)
-		    && !stall->change->unfinished)
-			largest = stall->change->after;
-	rest = nodes_without(one->suspects, largest);
-	return nodes_count(rest) > 0 && nodes_count(rest) < nodes_count(largest) ? rest
-	    : one->suspects;
 }
 
 /* A cut may show between only some members of the largest ring and the nodes outside it. */
