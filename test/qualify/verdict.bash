@@ -32,6 +32,8 @@ evidence_keep()
 			systemctl list-jobs; cat /etc/corosync/corosync.conf
 			timeout 20 corosync-fplay --time --since -5m --event log' \
 		    &> "$directory/n$i"
+		on "$i" "timeout 20 corosync-fplay --report=/srv/records.tar.gz" &> /dev/null &&
+			mv "$work/share/records.tar.gz" "$directory/n$i.tar.gz"
 	done
 }
 
