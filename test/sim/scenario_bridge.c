@@ -4,6 +4,7 @@
  * Dead paths, which a third node bridges, and late ones, which another link replaces.  The limits
  * hold with and without the bypass.
  */
+#include "exec/link/link.h"
 #include "exec/totem/wire/wire.h"
 #include "test/sim/scenario.h"
 
@@ -348,6 +349,25 @@ START_TEST(further_link_keeps_its_priority)
 }
 END_TEST
 
+/* A probe through a bridge begins our own search at once.  After many rounds without an answer it
+ * only asks for one round in each heartbeat, or both ends would flood a slow path. */
+START_TEST(late_probes_restart_no_search)
+{
+	const struct routing routing = { .now_ns = 10 * SEC_NS, .heartbeat_ns = 100 * MS_NS,
+	    .member_count = 3 };
+	struct paths fresh = { .bridge = { .round = 4, .silent = 4, .round_ns = routing.now_ns } };
+	struct paths weary = { .bridge = { .round = 40, .silent = 8, .round_ns = routing.now_ns } };
+
+	bridge_offer(&routing, &fresh, 3, /* is_probe= */ true);
+	ck_assert_uint_eq(fresh.bridge.silent, 0);
+	ck_assert_uint_eq(fresh.bridge.next_ns, routing.now_ns);
+	bridge_offer(&routing, &weary, 3, /* is_probe= */ true);
+	ck_assert_uint_eq(weary.bridge.via, 3);
+	ck_assert_uint_eq(weary.bridge.silent, 8);
+	ck_assert_uint_eq(weary.bridge.next_ns, routing.now_ns + routing.heartbeat_ns);
+}
+END_TEST
+
 TCase *
 scenario_bridge(void)
 {
@@ -362,6 +382,7 @@ scenario_bridge(void)
 	tcase_add_loop_test(tc, bridge_is_narrow, 0, KINDS);
 	tcase_add_loop_test(tc, bridges_cost_little, 0, 2);
 	tcase_add_test(tc, no_bridge_beside_a_release);
+	tcase_add_test(tc, late_probes_restart_no_search);
 	tcase_add_test(tc, idle_paths_are_found);
 	tcase_add_loop_test(tc, late_link_is_avoided, 0, 9);
 	tcase_add_loop_test(tc, further_link_keeps_its_priority, 0, 4);

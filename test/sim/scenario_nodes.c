@@ -76,6 +76,28 @@ START_TEST(node_is_removed)
 }
 END_TEST
 
+/* When a node is removed, the last one takes its slot.  That one does not count as removed, so its
+ * restart costs one change. */
+START_TEST(slot_passes_to_another_node)
+{
+	struct sim *sim = world(4, 1, 940 + (uint64_t) _i);
+	struct host *heir = &sim->host[3];
+	size_t rings;
+
+	act_do(sim, (struct act) { .kind = ACT_REMOVE_NODE, .host = 2, .value = 1 });
+	ck_assert(sim_run_until(sim, all_have_the_list, SEC_NS));
+	host_leave(sim, &sim->host[2]);
+	sim_run_for(sim, 50 * MS_NS);
+	rings = rings_of(sim, 0);
+	host_kill(sim, heir);
+	host_start(sim, heir, HOST_INTACT);
+	ck_assert_msg(sim_run_until(sim, sim_settled, 100 * MS_NS), "it is not taken back: %s",
+	    check_v14_unsettled(&sim->history, false));
+	ck_assert_uint_eq(rings_of(sim, 0), rings + 1);
+	all_is_well(sim);
+}
+END_TEST
+
 /* One machine gets 1,000 node ids, one after the other.  That fills no table, whether the other
  * nodes have a node list or learn who is there. */
 START_TEST(thousand_node_ids)
@@ -142,6 +164,7 @@ scenario_nodes(void)
 
 	tcase_set_timeout(tc, SCENARIO_TIMEOUT_S);
 	tcase_add_loop_test(tc, node_is_removed, 0, 10);
+	tcase_add_loop_test(tc, slot_passes_to_another_node, 0, 2);
 	tcase_add_loop_test(tc, thousand_node_ids, 0, 2);
 	tcase_add_loop_test(tc, promise_to_a_deleted_node, 0, 2);
 	return tc;

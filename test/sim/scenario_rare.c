@@ -450,7 +450,7 @@ END_TEST
 /* The sequence numbers wrap between what one member has and what another one has. */
 START_TEST(recovery_across_the_wrap)
 {
-	struct sim *sim = world(3, UINT32_MAX - 30, 813);
+	struct sim *sim = world(3, UINT32_MAX - 30 - 10 * (uint32_t) _i, 813);
 
 	lose(sim, 1, WIRE_DATA, MILLION);
 	load(sim, 0, 60, 1400);
@@ -533,7 +533,7 @@ scenario_rare(void)
 	tcase_add_test(tc, answer_to_an_earlier_attempt);
 	tcase_add_loop_test(tc, ask_for_another_incarnation, 0, 2);
 	tcase_add_test(tc, rings_of_equal_number);
-	tcase_add_test(tc, recovery_across_the_wrap);
+	tcase_add_loop_test(tc, recovery_across_the_wrap, 0, 8);
 	tcase_add_loop_test(tc, obligations_are_inherited, 0, 8);
 	return tc;
 }

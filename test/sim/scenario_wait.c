@@ -204,17 +204,22 @@ START_TEST(stopped_in_commit)
 }
 END_TEST
 
-/* Each pause ends before the last probe.  The probes of earlier pauses do not count. */
+/* Each pause ends before the last probe.  The probes of earlier pauses do not count, so the later
+ * pauses cost no ring. */
 START_TEST(stopped_again_and_again)
 {
 	struct sim *sim = world(3, 1, 77);
+	size_t rings = 0;
 
 	for (uint32_t i = 0; i < 10; i++) {
 		host_pause(sim, &sim->host[1]);
 		sim_run_for(sim, sim->timing.silence_ns + sim->timing.probe_ns);
 		host_resume(sim, &sim->host[1]);
 		sim_run_for(sim, SEC_NS);
+		if (i == 0)
+			rings = sim->history.proc[sim->host[0].proc].period_count;
 	}
+	ck_assert_uint_eq(sim->history.proc[sim->host[0].proc].period_count, rings);
 	ck_assert_uint_eq(sim->result.count[COUNT_SHRUNK], 0);
 	all_is_well(sim);
 }

@@ -680,6 +680,34 @@ START_TEST(parts_must_be_the_whole)
 }
 END_TEST
 
+/* A process joins between two parts, and would get only the end.  So the sender must try again. */
+START_TEST(join_between_parts_cancels)
+{
+	struct world *world = world_new(2, 1);
+	struct world_conn *sender, *late;
+	struct cpg_wire_reply reply;
+
+	world_rings(world, one_ring, true);
+	world_settle(world);
+	sender = world_open(world, 0, 10);
+	late = world_open(world, 1, 20);
+	ck_assert_int_eq(join(world, sender, "g"), CS_OK);
+	ck_assert_int_eq(part(world, sender, CPG_WIRE_PART_FIRST, 4, "it"), 0);
+	world_settle(world);
+	ck_assert_int_eq(join(world, late, "g"), CS_OK);
+	world_settle(world);
+	world_events_drop(sender);
+	ck_assert_int_eq(part(world, sender, 0, 4, "is"), 0);
+	ck_assert_int_eq(large_end(world, sender), 0);
+	world_settle(world);
+	ck_assert(sender->answered);
+	memcpy(&reply, sender->reply, sizeof reply);
+	ck_assert_int_eq(reply.error, CS_ERR_TRY_AGAIN);
+	ck_assert_str_eq(events_text(sender), "");
+	world_free(world);
+}
+END_TEST
+
 /* If the ring has no room for a part, the client sends it again, and the part counts only once. */
 START_TEST(refused_parts_count_once)
 {
@@ -774,6 +802,7 @@ main(void)
 	tcase_add_test(tc, garbage_of_clients_is_refused);
 	tcase_add_test(tc, client_without_room_is_disconnected);
 	tcase_add_test(tc, parts_must_be_the_whole);
+	tcase_add_test(tc, join_between_parts_cancels);
 	tcase_add_test(tc, refused_parts_count_once);
 	tcase_add_test(tc, iteration_pages);
 	tcase_set_timeout(tc, 60);
