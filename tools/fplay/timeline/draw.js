@@ -171,25 +171,14 @@ for (const lane of lanes) {
 for (const item of document.querySelectorAll("#legend .link"))
 	item.hidden = linkNumbers.length === 0;
 
-function stallsDraw(c, lane, top, x) {
-	c.fillStyle = colours.error;
-	for (const stall of seen(lane.stall, "from", "to")) {
-		const left = Math.max(GUTTER, x(stall.from));
-		const width = Math.max(2, x(Math.min(stall.to, view.to)) - left);
-		c.fillRect(left, top + ROWS.sync, width, 5);
-		spots.push({ x: left, y: top + ROWS.sync - 1, width, height: 7, index: -1,
-			text: `Delivery stopped for ${seconds(stall.to - stall.from)}` });
-	}
-}
-
-function syncDraw(c, lane, top, x) {
-	c.fillStyle = colours.sync;
-	for (const sync of seen(lane.syncs, "from", "to")) {
-		const left = Math.max(GUTTER, x(sync.from));
-		const width = Math.max(2, x(Math.min(sync.to, view.to)) - left);
+function barsDraw(c, periods, top, x, colour, describe) {
+	c.fillStyle = colour;
+	for (const period of seen(periods, "from", "to")) {
+		const left = Math.max(GUTTER, x(period.from));
+		const width = Math.max(2, x(Math.min(period.to, view.to)) - left);
 		c.fillRect(left, top + ROWS.sync, width, 5);
 		spots.push({ x: left - 1, y: top + ROWS.sync - 1, width: width + 2, height: 7,
-			index: sync.index, text: `Synchronisation for ${duration(sync.to - sync.from)}` });
+			index: "index" in period ? period.index : -1, text: describe(period.to - period.from) });
 	}
 }
 
@@ -370,8 +359,8 @@ function laneDraw(c, lane, top, x, width) {
 	c.clip();
 	tokensDraw(c, lane, top, x, width);
 	ringDraw(c, lane, top, x);
-	stallsDraw(c, lane, top, x);
-	syncDraw(c, lane, top, x);
+	barsDraw(c, lane.stall, top, x, colours.error, (t) => `Delivery stopped for ${seconds(t)}`);
+	barsDraw(c, lane.syncs, top, x, colours.sync, (t) => `Synchronisation for ${duration(t)}`);
 	linksDraw(c, lane, top, x);
 	marksDraw(c, lane, top, x);
 	c.restore();
