@@ -112,6 +112,16 @@ class Cluster:
         run.advice.append(f"{down} missed this change, and may stay outside without it. After "
                           f"the return, run: {self.options.line('sync')}")
 
+    def named(self) -> dict[int, Host]:
+        chosen = {}
+        for name in self.options.nodes:
+            if not (node := self.own.node(name)):
+                raise Failure(f"The node list has no node {name!r}.")
+            if node.id not in self.hosts:
+                raise self.errors[node.id]
+            chosen[node.id] = self.hosts[node.id]
+        return chosen
+
     def partition(self) -> tuple[list[int], bool]:
         """Returns the members of the partition with quorum, or else those of the largest one."""
         states = call_all(list(self.hosts.values()), "status")

@@ -86,11 +86,25 @@ def text_for(file: Settings, host: Host, node: Node) -> str:
     return text.text
 
 
+def resolution_check(settings: Settings, hosts: dict[int, Host]) -> None:
+    """Refuses unless the hosts have the same address for each name that one of them goes by."""
+    for (number, _), (name, _) in ends(settings).items():
+        if number not in hosts or probe.resolve(name) == [name]:
+            continue
+        found = dict(zip(hosts.values(), call_all(list(hosts.values()), "resolve", name)))
+        # Debian gives a machine's own name a loopback address, which the daemon passes over.
+        views = [set(each) for each in found.values() if not each or any(map(is_usable, each))]
+        if views and not set.intersection(*views):
+            raise Failure(f"The name {name} must have the same address on all nodes. " + " ".join(
+                f"On {host.name} it has {', '.join(found[host]) or 'none'}." for host in found))
+
+
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
                 only: int | None = None) -> None:
     """Tests each link, or only one, in both directions between the new hosts and all others."""
     if absent := [node.names[0] for node in settings.nodes if node.id not in hosts]:
         say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
+    resolution_check(settings, hosts)
     own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
                             for link, name in node.addresses.items() if only in (None, link)}
            for node in settings.nodes if node.id in hosts}

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Callable
 
-from . import Failure, pacemaker, witness_state
+from . import Failure, network, pacemaker, witness_state
 from .agent import Agent, Requests, command, must
 from .cluster import Cluster, equal_check, keys_read, node_names
 from .fencing import DISK_UNKNOWN, Fencing
@@ -126,6 +126,8 @@ def files_check(cluster: Cluster, hosts: list[Host], chosen: list[Host]) -> None
 def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
     """Refuses if a node would not come back."""
     files_check(cluster, list(running.values()), chosen)
+    if not cluster.options.force:
+        network.resolution_check(cluster.own, running)
     for number, host in running.items():
         lacks_disk = (cluster.found[number].fencing() or Fencing()).disk_s == DISK_UNKNOWN
         if host in chosen and lacks_disk and not cluster.options.force:
@@ -160,16 +162,6 @@ def _node_restart(host: Host, run: Run) -> None:
     until(VOTES_PATIENCE_S, f"{host.name} has not come back", lambda: [
         f"'journalctl -u {name}' there shows why that service does not run."
         for name in set(active) - set(_active(host))])
-
-
-def _chosen(cluster: Cluster, running: dict[int, Host]) -> dict[int, Host]:
-    chosen = {}
-    for name in cluster.options.nodes:
-        node = cluster.own.node(name)
-        if not node or node.id not in running:
-            raise Failure(f"The cluster has no member {name!r}.")
-        chosen[node.id] = running[node.id]
-    return chosen or dict(running)
 
 
 def spare_await(cluster: Cluster, running: dict[int, Host], number: int) -> None:
@@ -210,7 +202,10 @@ def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[
 def restart(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     cluster.connect()
-    chosen = _chosen(cluster, cluster.running(needs_quorum=not options.force))
+    running = cluster.running(needs_quorum=not options.force)
+    chosen = cluster.named() or running
+    if outside := [chosen[number].name for number in chosen if number not in running]:
+        raise Failure(f"The cluster has no member {outside[0]!r}.")
     roll(cluster, run, chosen, lambda host: None, lambda left: ["restart", *left])
     return f"corosync was restarted on {names(list(chosen.values()))}."
 

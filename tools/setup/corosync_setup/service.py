@@ -14,22 +14,10 @@ from .settings import WITNESS
 from .witness_state import Content
 
 
-def _named(cluster: Cluster) -> dict[int, Host]:
-    chosen = {}
-    for name in cluster.options.nodes:
-        node = cluster.own.node(name)
-        if not node:
-            raise Failure(f"The node list has no node {name!r}.")
-        if node.id not in cluster.hosts:
-            raise cluster.errors[node.id]
-        chosen[node.id] = cluster.hosts[node.id]
-    return chosen
-
-
 def stop(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     cluster.connect()
-    chosen, present, running = _named(cluster), cluster.picture(), cluster.members()
+    chosen, present, running = cluster.named(), cluster.picture(), cluster.members()
     hosts = list(chosen.values())
     say("Step: check that the others can go on.")
     for host in hosts:
@@ -76,7 +64,7 @@ def _heirs(cluster: Cluster, host: Host) -> frozenset[int]:
 def start(options: Options, run: Run) -> str:
     cluster = Cluster(options)
     cluster.connect()
-    chosen, present, running = _named(cluster), cluster.picture(), cluster.members()
+    chosen, present, running = cluster.named(), cluster.picture(), cluster.members()
     hosts, everyone = list(chosen.values()), {**running, **chosen}
     say("Step: check that the nodes can join.")
     restart.files_check(cluster, list(everyone.values()), hosts)
