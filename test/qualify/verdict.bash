@@ -9,11 +9,12 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
     "a fence is true" "the true cause" "one copy of the resource" "no needless stop" \
     "order and quorum" "the history of commands" "replicas acknowledge" "no crash" \
     "commands end" "the same command repairs" "status is content" "bounded processes" \
-    "flat processes" "bounded files" "a removed machine is cleared"
+    "flat processes" "bounded files" "a removed machine is cleared" "no needless exclusion"
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
     "a victim could not write its record" "Pacemaker takes a victim for stopped" \
-    "a crashed or lossy node may stay" "a victim was stopped during its fault"
+    "a crashed or lossy node may stay" "a victim was stopped during its fault" \
+    "the leave of a stopped daemon is lost"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -229,6 +230,28 @@ fences_check()
 		[ -n "$blow" ] && ((${time%.*} >= doomed_ms[blow])) && continue
 		grave "$name was switched off by $why without need"
 	done < <(awk -v since="$round_ms" '$3 == "off" && $1 >= since' "$work/events")
+}
+
+round_log()		# FILE...
+{
+	awk -F '[][]' -v since="$round_ms" '1000 * $2 >= since + 0' "$@"
+}
+
+# Pacemaker may not fence a node that is back at once, so a round of harmless faults must not
+# exclude one either.
+exclusions_check()
+{
+	local name
+	((${last_blow_ms:-0} < round_ms)) || return 0
+	checked "no needless exclusion"
+	for name in $(round_log "$work"/n?/daemon.log |
+		grep -a -o -P 'Node \d+ \(\Kn\d(?=\) is gone)' | sort -u); do
+		if round_log "$work/$name/daemon.log" | grep -a -q "Stopping corosync.service"; then
+			excused "the leave of a stopped daemon is lost"
+		else
+			grave "$name was excluded without need"
+		fi
+	done
 }
 
 is_excused()		# I FAULT
