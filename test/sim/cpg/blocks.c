@@ -215,6 +215,9 @@ host_blocks(struct cs_host *host, const struct cs_blocks *blocks)
 	s = shelf_of(node->sim);
 	request = &s->request[node->host->index];
 	cs_assert(request->engine == NULL);
+	/* W3.  The first write after a read must not come from a node that is still bound. */
+	cs_assert(blocks->data == NULL || request->write.block != 0
+	    || totem_promised_ns(node->host->totem) <= host_clock(node->sim, node->host));
 	request->engine = host;
 	request->done = blocks->done;
 	if (blocks->path != NULL)
