@@ -291,7 +291,12 @@ START_TEST(the_reader_takes_exactly_what_the_writer_writes)
 		data[i] = again[i];
 	}
 	ck_assert(!silences_decode(data, sizeof data, &table));
-	ck_assert_mem_eq(&table, &before, sizeof before);
+	/* The padding of the structures has no defined value, so their encodings are compared. */
+	silences_encode(&table, data);
+	silences_encode(&before, again);
+	ck_assert_mem_eq(data, again, sizeof again);
+	ck_assert_uint_eq(table.unsaved_ms, before.unsaved_ms);
+	ck_assert(table.is_urgent == before.is_urgent);
 }
 END_TEST
 
