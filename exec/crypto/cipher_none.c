@@ -8,6 +8,8 @@
 
 #include "exec/crypto/cipher.h"
 
+#pragma GCC diagnostic ignored "-Wunused-parameter"	/* Each function only refuses. */
+
 bool
 crypto_supported(void)
 {
@@ -17,8 +19,6 @@ crypto_supported(void)
 int
 cipher_new(const uint8_t *secret, size_t len, struct cipher **ret_cipher)
 {
-	(void) secret;
-	(void) len;
 	*ret_cipher = NULL;
 	return -EOPNOTSUPP;
 }
@@ -26,7 +26,6 @@ cipher_new(const uint8_t *secret, size_t len, struct cipher **ret_cipher)
 struct cipher *
 cipher_free(struct cipher *cipher)
 {
-	(void) cipher;
 	return NULL;
 }
 
@@ -34,11 +33,6 @@ int
 cipher_derive(struct cipher *cipher, const uint8_t *info, size_t info_len, uint8_t *to,
     size_t len)
 {
-	(void) cipher;
-	(void) info;
-	(void) info_len;
-	(void) to;
-	(void) len;
 	return -EOPNOTSUPP;
 }
 
@@ -46,11 +40,6 @@ int
 cipher_key_new(struct cipher *cipher, enum crypto_cipher kind, enum cipher_use use,
     const uint8_t *info, size_t info_len, struct cipher_key **ret_key)
 {
-	(void) cipher;
-	(void) kind;
-	(void) use;
-	(void) info;
-	(void) info_len;
 	*ret_key = NULL;
 	return -EOPNOTSUPP;
 }
@@ -58,7 +47,6 @@ cipher_key_new(struct cipher *cipher, enum crypto_cipher kind, enum cipher_use u
 struct cipher_key *
 cipher_key_free(struct cipher_key *key)
 {
-	(void) key;
 	return NULL;
 }
 
@@ -66,13 +54,6 @@ bool
 cipher_seal(struct cipher_key *key, const uint8_t nonce[CIPHER_NONCE_BYTES],
     const uint8_t *header, size_t header_len, const uint8_t *data, size_t len, uint8_t *to)
 {
-	(void) key;
-	(void) nonce;
-	(void) header;
-	(void) header_len;
-	(void) data;
-	(void) len;
-	(void) to;
 	return false;
 }
 
@@ -80,11 +61,5 @@ bool
 cipher_open(struct cipher_key *key, const uint8_t nonce[CIPHER_NONCE_BYTES],
     const uint8_t *header, size_t header_len, uint8_t *data, size_t len)
 {
-	(void) key;
-	(void) nonce;
-	(void) header;
-	(void) header_len;
-	(void) data;
-	(void) len;
 	return false;
 }

@@ -135,19 +135,6 @@ crypto_print(const struct crypto *c)
 	return c->print;
 }
 
-void
-crypto_bytes_set(struct crypto *c, uint64_t bytes)
-{
-	c->bytes = bytes;
-}
-
-void
-crypto_counter_set(struct crypto *c, uint32_t counter)
-{
-	cs_assert(counter > c->counter && counter < SENDERS_WORDS);
-	c->counter = counter - 1;
-}
-
 static void
 nonce_fill(uint8_t nonce[CIPHER_NONCE_BYTES], uint64_t salt, uint32_t counter)
 {

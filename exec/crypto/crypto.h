@@ -134,9 +134,4 @@ bool crypto_is_sealed(const uint8_t *datagram, size_t len);
 bool crypto_recognises(const struct crypto *crypto, const uint8_t *datagram, size_t len);
 /* Tells keys and ciphers apart, and nothing about the key. */
 const uint8_t *crypto_print(const struct crypto *crypto);
-
-/* For tests: the next frame gets this counter. */
-void crypto_counter_set(struct crypto *crypto, uint32_t counter);
-/* For tests: the session has sealed so many bytes. */
-void crypto_bytes_set(struct crypto *crypto, uint64_t bytes);
 #endif

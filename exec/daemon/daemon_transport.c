@@ -11,7 +11,6 @@
 #include "exec/address/start.h"
 #include "exec/log/log.h"
 #include "exec/os/thread.h"
-#include "exec/totem/totem.h"
 
 #define VERBS_MODULE		"libcorosync_verbs.so"
 #define PATH_BYTES		(INSTANCE_PATH_MAX + 32u)

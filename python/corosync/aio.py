@@ -11,7 +11,6 @@ import asyncio
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
-from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from . import database, group, quorum
@@ -127,8 +126,7 @@ class AsyncSource(Generic[Event]):
     async def __aenter__(self) -> Self:
         return await self.open()
 
-    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                        trace: TracebackType | None) -> None:
+    async def __aexit__(self, *cause: object) -> None:
         await self.close()
 
     def __aiter__(self) -> Self:
@@ -315,8 +313,7 @@ class Replica(Generic[Result]):
     async def __aenter__(self) -> Self:
         return await self.open()
 
-    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                        trace: TracebackType | None) -> None:
+    async def __aexit__(self, *cause: object) -> None:
         await self.close()
 
     def _opened(self) -> Machine:

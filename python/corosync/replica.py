@@ -11,7 +11,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from types import TracebackType
 from typing import Any, Generic, Self
 
 from ._machine import CLOSE_TIME, WATCH_PAUSE, Data, Directory, Machine, Program, ReplicaClosed
@@ -196,8 +195,7 @@ class Replica(Generic[Result]):
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                 trace: TracebackType | None) -> None:
+    def __exit__(self, *cause: object) -> None:
         self.close()
 
     def __del__(self) -> None:

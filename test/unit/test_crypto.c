@@ -7,8 +7,7 @@
 #include <string.h>
 
 #include "exec/base/prng.h"
-#include "exec/crypto/senders.h"
-#include "exec/crypto/siphash.h"
+#include "exec/crypto/crypto.c"
 #include "test/support/libcheck.h"
 
 #define FRAME_BYTES_MAX	2000u
@@ -20,6 +19,14 @@ struct wire {
 	uint8_t data[ROOM];
 	size_t len;
 };
+
+/* The next frame gets this counter. */
+static void
+counter_set(struct crypto *c, uint32_t counter)
+{
+	ck_assert(counter > c->counter && counter < SENDERS_WORDS);
+	c->counter = counter - 1;
+}
 
 static struct crypto *
 node_new(uint32_t node_id, uint8_t key_byte, enum crypto_cipher cipher)
@@ -363,7 +370,7 @@ START_TEST(last_words)
 		words[i].len = crypto_seal_words(a, (const uint8_t *) "dead", 4, words[i].data);
 	/* They are sent long after they were sealed. */
 	for (uint32_t i = 1; i <= 4; i++) {
-		crypto_counter_set(a, i * CRYPTO_WINDOW / 2);
+		counter_set(a, i * CRYPTO_WINDOW / 2);
 		ck_assert_int_eq(opened(b, sealed(a, "text"), &result), CRYPTO_OPENED);
 	}
 	ck_assert_int_eq(opened(b, words[1], &result), CRYPTO_OPENED);
@@ -384,9 +391,9 @@ START_TEST(counters_never_wrap)
 
 	meet(a, b);
 	if (_i == 0)
-		crypto_counter_set(a, UINT32_MAX / 2);
+		counter_set(a, UINT32_MAX / 2);
 	else
-		crypto_bytes_set(a, (UINT64_C(1) << 38) - strlen("last"));
+		a->bytes = (UINT64_C(1) << 38) - strlen("last");
 	ck_assert_int_eq(opened(b, sealed(a, "last"), &result), CRYPTO_OPENED);
 	ck_assert_uint_eq(crypto_session_number(a), number);
 	ck_assert_int_eq(opened(b, sealed(a, "new"), &result), CRYPTO_UNPROVEN);
