@@ -116,7 +116,7 @@ class Faults(unittest.TestCase):
         running, whole = {1: MagicMock(), 2: MagicMock()}, MagicMock()
         whole.found = {1: MagicMock(fencing=lambda: fencing.Fencing(disk_s=fencing.DISK_UNKNOWN)),
                        2: MagicMock(fencing=lambda: fencing.Fencing(disk_s=(10, 20)))}
-        with patch.object(restart, "files_check"), patch.object(restart, "pending", lambda _: {}):
+        with patch.object(restart, "pending", lambda _: {}):
             whole.options.force = False
             with self.assertRaisesRegex(Failure, "cannot read the disk of sbd.*--force"):
                 restart._return_check(whole, running, [running[1]])

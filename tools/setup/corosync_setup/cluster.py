@@ -71,7 +71,7 @@ class Cluster:
             raise errors[node.id]
         return hosts[node.id]
 
-    def connect(self, but: Node | None = None) -> None:
+    def connect(self, but: Node | None = None) -> Cluster:
         """Nodes that are down become `absent`.  A command that changes files calls leave_out."""
         nodes = [node for node in self.own.nodes if node != but]
         self.hosts = self.gather(nodes)
@@ -84,6 +84,7 @@ class Cluster:
             if node.id in members:
                 raise Failure(f"{self.errors[node.id]}\n{node.names[0]} is a member, so the "
                               "command must reach it. Repair ssh, or stop corosync there.")
+        return self
 
     def gather(self, nodes: list[Node]) -> dict[int, Host]:
         say(f"Step: connect to {node_names(nodes)}.")

@@ -141,8 +141,8 @@ def _newcomer(cluster: Cluster, host: Host) -> Node:
     options = cluster.options
     model = next(node for node in cluster.own.nodes if node.id in cluster.hosts)
     addresses = network.addresses_given(host, options.hosts[0][1], options.links) or [
-        network.address_towards(host, link, network.resolved(cluster.hosts[model.id], name))
-        for link, name in model.addresses.items()]
+        network.address_towards(host, link, target) for link, target in
+        network.own_addresses(cluster.own, cluster.hosts)[cluster.hosts[model.id]].items()]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
     number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
@@ -238,6 +238,8 @@ def add(options: Options, run: Run) -> str:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
     say(f"Step: check that {host.name} and the other nodes reach each other.")
     network.ports_check(file, {**cluster.hosts, node.id: host}, [host])
+    with network.forcible(options.force):
+        network.start_check(file, running, {node.id: host})
     qdevice.change_check(file, {**running, node.id: host} if listed else running, [host])
     _addition_judge(cluster, file, _voted(file, node, options.two_node) if votes_later else file,
                     node, host)

@@ -3,10 +3,12 @@
 """The choice of addresses, and the check that hosts reach each other."""
 from __future__ import annotations
 
-import ipaddress
 import re
 import secrets
-from typing import Iterable, Mapping, NamedTuple, Union
+from contextlib import contextmanager
+from ipaddress import IPv4Network, IPv6Network, ip_address
+from itertools import product
+from typing import Iterable, Iterator, Mapping, NamedTuple, Union
 
 from . import Failure, probe
 from .edit import Text
@@ -14,8 +16,10 @@ from .host import Host, call_all
 from .run import say
 from .settings import Node, Settings
 
-Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
+Network = Union[IPv4Network, IPv6Network]
+End = tuple[int, int]       # a node and a link
 ROUNDS = 7
+NUMERIC = re.compile(r"[\d.]+|.*:.*")
 FAR_AWAY = "203.0.113.1"    # reserved for documentation, so only a default route leads there
 PATH_KEY = re.compile(r"nodelist\..*\.(?:ring(\d)_addr|port)|totem\.interface\.(\d+)\.mcastport")
 
@@ -30,7 +34,7 @@ class Path(NamedTuple):
 
 
 def is_usable(address: str) -> bool:
-    parsed = ipaddress.ip_address(address)
+    parsed = ip_address(address)
     return not parsed.is_loopback and not parsed.is_link_local
 
 
@@ -56,15 +60,15 @@ def addresses_given(host: Host, words: list[str], networks: list[Network]) -> li
     found = []
     for network in [] if words else networks:
         address = host.call("source", str(network[min(1, network.num_addresses - 1)]))
-        if not address or ipaddress.ip_address(address) not in network:
+        if not address or ip_address(address) not in network:
             raise Failure(f"{host.name} has no address in {network}.")
         found.append(address)
     return words or found
 
 
-def resolved(host: Host, name: str) -> str:
+def resolved(host: Host, name: str, preferred: Iterable[str] = ()) -> str:
     """Returns the address of the host that a ringN_addr stands for."""
-    for address in [*host.call("resolve", name), *probe.resolve(name)]:
+    for address in [*preferred, *host.call("resolve", name), *probe.resolve(name)]:
         if is_usable(address) and host.call("is_own", address):
             return str(address)
     raise Failure(f"{host.name} does not have the address {name}, or other hosts cannot use it.")
@@ -86,17 +90,70 @@ def text_for(file: Settings, host: Host, node: Node) -> str:
     return text.text
 
 
-def resolution_check(settings: Settings, hosts: dict[int, Host]) -> None:
+def _lookup(settings: Settings, host: Host) -> dict[End, list[str]]:
+    """Returns the addresses among which a daemon that starts on the host would choose."""
+    found = {end: probe.resolve(name) if NUMERIC.fullmatch(name) else host.call("resolve", name)
+             for end, (name, _) in ends(settings).items()}
+    default = "ipv4-6" if settings.keys.get("totem.transport") == "udp" else "ipv6-4"
+    order = [*map(int, re.findall("[46]", settings.keys.get("totem.ip_version", default)))]
+    for link in {link for _, link in found}:
+        offers = {end: {ip_address(a).version for a in found[end] if is_usable(a)}
+                  for end in found if end[1] == link}
+        family = next((v for v in order if all(v in has for has in offers.values() if has)), 0)
+        found.update({end: [a for a in found[end] if ip_address(a).version == family]
+                      for end in offers if family and offers[end]})
+    return found
+
+
+def _views(settings: Settings, hosts: dict[int, Host]) -> dict[int, dict[End, list[str]]]:
     """Refuses unless the hosts have the same address for each name that one of them goes by."""
-    for (number, _), (name, _) in ends(settings).items():
-        if number not in hosts or probe.resolve(name) == [name]:
-            continue
-        found = dict(zip(hosts.values(), call_all(list(hosts.values()), "resolve", name)))
+    views = {number: _lookup(settings, host) for number, host in hosts.items()}
+    for end, (name, _) in ends(settings).items():
+        found = {hosts[number].name: view[end] for number, view in views.items()}
         # Debian gives a machine's own name a loopback address, which the daemon passes over.
-        views = [set(each) for each in found.values() if not each or any(map(is_usable, each))]
-        if views and not set.intersection(*views):
-            raise Failure(f"The name {name} must have the same address on all nodes. " + " ".join(
-                f"On {host.name} it has {', '.join(found[host]) or 'none'}." for host in found))
+        sets = [set(each) for each in found.values() if not each or any(map(is_usable, each))]
+        is_checked = end[0] in hosts and not NUMERIC.fullmatch(name)
+        if is_checked and sets and not set.intersection(*sets):
+            raise Failure(f"All nodes must resolve {name} to the same address. " + " ".join(
+                f"On {host} it has {', '.join(found[host]) or 'none'}." for host in found))
+    return views
+
+
+def own_addresses(settings: Settings, hosts: dict[int, Host], only: int | None = None
+                  ) -> dict[Host, dict[int, str]]:
+    """Returns the address of each host on each link, or only on one."""
+    views = _views(settings, hosts).values()
+    return {hosts[node.id]: {
+        link: resolved(hosts[node.id], name, [a for view in views for a in view[node.id, link]])
+        for link, name in node.addresses.items() if only in (None, link)}
+        for node in settings.nodes if node.id in hosts}
+
+
+@contextmanager
+def forcible(force: bool) -> Iterator[None]:
+    """With --force, a refusal becomes a warning."""
+    try:
+        yield
+    except Failure as error:
+        if not force:
+            raise Failure(f"{error}\nNothing was changed. --force accepts that.") from None
+        say(f"Warning: {error}")
+
+
+def start_check(settings: Settings, running: dict[int, Host], starting: dict[int, Host]) -> None:
+    """A daemon that starts looks the names up, and must find the addresses that the others use."""
+    views = _views(settings, {**running, **starting})
+    links = sorted({link for _, link in ends(settings)})
+    used = {(number, link): address for number, host in running.items() for link, address in
+            zip(links, dict(host.call("members")).get(number, [])) if address}
+    for number, (end, (name, _)) in product(starting, ends(settings).items()):
+        found = [*filter(is_usable, views[number][end])]
+        is_checked = end in used and end[0] != number and not NUMERIC.fullmatch(name)
+        if is_checked and found and used[end] not in found:
+            raise Failure(f"{starting[number].name} would look for {name} at {', '.join(found)}, "
+                          f"but that node uses {used[end]}. If no other name has moved, first "
+                          "restart only that node. Otherwise put the addresses in use into the "
+                          "node list with 'corosync-setup set'.")
 
 
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
@@ -104,10 +161,7 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
     """Tests each link, or only one, in both directions between the new hosts and all others."""
     if absent := [node.names[0] for node in settings.nodes if node.id not in hosts]:
         say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
-    resolution_check(settings, hosts)
-    own = {hosts[node.id]: {link: resolved(hosts[node.id], name)
-                            for link, name in node.addresses.items() if only in (None, link)}
-           for node in settings.nodes if node.id in hosts}
+    own = own_addresses(settings, hosts, only)
     ports = {(hosts[node.id], link): settings.port(link, node) for node in settings.nodes
              if node.id in hosts for link in node.addresses}
     paths = {f"corosync-setup {secrets.token_hex(8)}":
@@ -136,7 +190,7 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
             for path in paths.values()) + "\nCheck the firewalls and the routes.")
 
 
-def ends(file: Settings) -> dict[tuple[int, int], tuple[str, int]]:
+def ends(file: Settings) -> dict[End, tuple[str, int]]:
     """Returns the address and the port for each node and link."""
     return {(node.id, link): (address, file.port(link, node))
             for node in file.nodes for link, address in node.addresses.items()}
@@ -173,11 +227,7 @@ def changes_check(olds: Iterable[Settings], new: Settings, hosts: dict[int, Host
         return False
     for link in sorted({link for _, link in changed}):
         say(f"Step: check that the nodes reach each other on link {link}.")
-        try:
+        with forcible(force):
             ports_check(new, hosts, [hosts[n] for n in hosts if (n, link) in changed], link)
-        except Failure as error:
-            call_all(list(hosts.values()), "close")
-            if not force:
-                raise Failure(f"{error}\nNothing was changed. --force accepts that.") from None
-            say(f"Warning: {error}")
+        call_all(list(hosts.values()), "close")
     return replaces

@@ -43,7 +43,8 @@ def _addresses(options: Options, node: Node) -> list[str]:
 
 def _attempt(options: Options, node: Node, name: str, asks: bool) -> Host:
     host = options.start(name, asks, node.names[0])
-    if not any(host.call("is_own", address) for address in _addresses(options, node)):
+    addresses = _addresses(options, node) or host.call("resolve", _places(options, node)[0])
+    if not any(host.call("is_own", address) for address in addresses):
         raise Failure(f"The host {name} has none of the addresses of node {node.id}. If one has "
                       "changed, run 'corosync-setup set nodelist.node.N.ring0_addr=ADDRESS', where "
                       "N counts the nodes of the list from 0.")

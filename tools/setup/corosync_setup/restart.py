@@ -115,19 +115,18 @@ def harm_check(host: Host) -> None:
                       f"lockspaces {', '.join(lockspaces)}. Unmount GFS2 and stop lvmlockd there.")
 
 
-def files_check(cluster: Cluster, hosts: list[Host], chosen: list[Host]) -> None:
+def start_check(cluster: Cluster, hosts: dict[int, Host], chosen: dict[int, Host]) -> None:
     """Refuses unless the chosen hosts can start with their files, and join the others."""
-    equal_check([cluster.files[host] for host in hosts])
-    if len(set(keys_read(cluster.files[host] for host in hosts))) > 1:
+    equal_check([cluster.files[host] for host in hosts.values()])
+    if len(set(keys_read(cluster.files[host] for host in hosts.values()))) > 1:
         raise Failure("The nodes do not all have the same key file. Run 'corosync-setup sync'.")
-    call_all(chosen, "restart_check")
+    call_all(list(chosen.values()), "restart_check")
+    with network.forcible(cluster.options.force):
+        network.start_check(cluster.own, hosts, chosen)
 
 
 def _return_check(cluster: Cluster, running: dict[int, Host], chosen: list[Host]) -> None:
     """Refuses if a node would not come back."""
-    files_check(cluster, list(running.values()), chosen)
-    if not cluster.options.force:
-        network.resolution_check(cluster.own, running)
     for number, host in running.items():
         lacks_disk = (cluster.found[number].fencing() or Fencing()).disk_s == DISK_UNKNOWN
         if host in chosen and lacks_disk and not cluster.options.force:
@@ -177,6 +176,7 @@ def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[
     running = cluster.running(needs_quorum=not options.force)
     managers, present = pacemaker.running(list(running.values())), cluster.picture()
     say("Step: check that each node can be spared, and can come back.")
+    start_check(cluster, running, chosen)
     _return_check(cluster, running, list(chosen.values()))
     votes_check(cluster, running)
     for number, host in chosen.items():
@@ -200,8 +200,7 @@ def roll(cluster: Cluster, run: Run, chosen: dict[int, Host], prepare: Callable[
 
 
 def restart(options: Options, run: Run) -> str:
-    cluster = Cluster(options)
-    cluster.connect()
+    cluster = Cluster(options).connect()
     running = cluster.running(needs_quorum=not options.force)
     chosen = cluster.named() or running
     if outside := [chosen[number].name for number in chosen if number not in running]:

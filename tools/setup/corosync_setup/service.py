@@ -15,8 +15,7 @@ from .witness_state import Content
 
 
 def stop(options: Options, run: Run) -> str:
-    cluster = Cluster(options)
-    cluster.connect()
+    cluster = Cluster(options).connect()
     chosen, present, running = cluster.named(), cluster.picture(), cluster.members()
     hosts = list(chosen.values())
     say("Step: check that the others can go on.")
@@ -62,12 +61,11 @@ def _heirs(cluster: Cluster, host: Host) -> frozenset[int]:
 
 
 def start(options: Options, run: Run) -> str:
-    cluster = Cluster(options)
-    cluster.connect()
+    cluster = Cluster(options).connect()
     chosen, present, running = cluster.named(), cluster.picture(), cluster.members()
     hosts, everyone = list(chosen.values()), {**running, **chosen}
     say("Step: check that the nodes can join.")
-    restart.files_check(cluster, list(everyone.values()), hosts)
+    restart.start_check(cluster, everyone, {n: chosen[n] for n in chosen if not chosen[n].active})
     is_used = bool(pacemaker.running(list(running.values())))
     managers = {number: host for number, host in chosen.items()
                 if (facts := cluster.found[number].fencing()) and facts.installed

@@ -83,8 +83,7 @@ def upgrade(options: Options, run: Run) -> str:
         host.call("restart_check")
 
     files = debs.directory_read(Path(options.directory))
-    cluster = Cluster(options)
-    cluster.connect()
+    cluster = Cluster(options).connect()
     say("Step: check the packages.")
     plans = {number: host.call("upgrade_plan", files) for number, host in cluster.hosts.items()}
     behind = {number: cluster.hosts[number] for number in plans if plans[number][1]}
