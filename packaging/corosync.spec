@@ -143,7 +143,7 @@ touch .%{_sysconfdir}/corosync/corosync.conf .%{_sysconfdir}/sysconfig/corosync
 %{_mandir}/man8/corosync-vqsim.8*
 
 %changelog
-* Wed Dec 30 2026 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.4.0-1
+* Fri Jan 01 2027 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.4.0-1
 - Packages of version 0.4.0
 
 * Tue Dec 29 2026 The cluster executive authors <maintainers@cluster-executive.invalid> - 3.99+0.3.0-1
