@@ -172,8 +172,10 @@ nothing_kept(struct cs_host *host, const char *name, void *data, size_t size)
 	return -ENOENT;
 }
 
+static void record(const struct cs_host *host, const char *text, uint64_t a, uint64_t b) { }
+
 static const struct cs_host_ops ops = {
-	.kept_before = nothing_kept,
+	.kept_before = nothing_kept, .record = record,
 	.node_id = node_id, .now_ns = now, .flowed_ns = now, .timer = timer, .is_active = is_active,
 	.multicast_room = room, .command = command, .config_read = config_read,
 	.config_use = config_use, .config_key = config_key, .keep = keep, .log = log_line,
