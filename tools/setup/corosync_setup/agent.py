@@ -264,6 +264,11 @@ class Agent:
         return [(int(number), re.findall(r"ip\((.*?)\)", addresses))
                 for number, addresses in re.findall(r"(\d+)\.ip \(str\) = (.*ip.*)", keys)]
 
+    def addresses(self) -> dict[str, str]:
+        """Returns the addresses that the daemon uses, by the numbers of their links."""
+        text = command("corosync-cfgtool", "-s").stdout
+        return dict(re.findall(r"LINK ID (\d).*\s+addr\s+= ([\da-f]*[.:]\S+)", text))
+
     def status(self) -> tuple[list[int], bool]:
         """Returns the members, and whether they have quorum."""
         keys = command("corosync-cmapctl", "runtime.members.").stdout
@@ -304,7 +309,7 @@ def serve(places: Places, connection: list[str], more: Iterable[Callable[[Agent]
         "check": agent.check, "remarks": agent.remarks, "key_time": agent.key_time,
         "members": agent.members, "enter": agent.enter, "beats_expect": agent.beats_expect,
         "service": lambda action: must("systemctl", action, "corosync"),
-        "reload": lambda: must("corosync-cfgtool", "-R"),
+        "reload": lambda: must("corosync-cfgtool", "-R"), "addresses": agent.addresses,
         "resolve": probe.resolve, "is_own": probe.is_own, "source": probe.source,
         "listen": probes.listen, "exchange": probes.exchange, "close": probes.close}
     for requests_make in more:

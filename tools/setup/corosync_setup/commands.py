@@ -137,12 +137,11 @@ def init(options: Options, run: Run) -> str:
     return f"The cluster runs with quorum on {names(hosts)}."
 
 
-def _newcomer(cluster: Cluster, host: Host) -> Node:
-    options = cluster.options
-    model = next(node for node in cluster.own.nodes if node.id in cluster.hosts)
+def _newcomer(cluster: Cluster, host: Host, running: dict[int, Host]) -> Node:
+    model = next(node for node in cluster.own.nodes if node.id in running)
+    options, used = cluster.options, running[model.id].call("addresses")
     addresses = network.addresses_given(host, options.hosts[0][1], options.links) or [
-        network.address_towards(host, link, target) for link, target in
-        network.own_addresses(cluster.own, cluster.hosts)[cluster.hosts[model.id]].items()]
+        network.address_towards(host, link, used.get(str(link))) for link in model.addresses]
     if len(addresses) != len(model.addresses):
         raise Failure(f"{host.name} needs one address for each of {len(model.addresses)} links.")
     number = ids.highest(list(cluster.files), cluster.own.nodes + cluster.nodes_before()) + 1
@@ -222,7 +221,7 @@ def add(options: Options, run: Run) -> str:
     listed = next(filter(None, (_listed(file, host) for file in cluster.files.values())), None)
     cluster.leave_out(run, force=listed is not None)
     running = cluster.running(needs_quorum=listed is None)
-    node = listed or _newcomer(cluster, host)
+    node = listed or _newcomer(cluster, host, running)
     if not listed and cluster.own.node(node.names[0]):
         raise Failure(f"Another node has the name {node.names[0]} already.")
     if votes_later := _waits_for_vote(cluster, node, running):

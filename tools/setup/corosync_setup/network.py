@@ -7,7 +7,6 @@ import re
 import secrets
 from contextlib import contextmanager
 from ipaddress import IPv4Network, IPv6Network, ip_address
-from itertools import product
 from typing import Iterable, Iterator, Mapping, NamedTuple, Union
 
 from . import Failure, probe
@@ -106,27 +105,28 @@ def _lookup(settings: Settings, host: Host) -> dict[End, list[str]]:
 
 
 def _views(settings: Settings, hosts: dict[int, Host]) -> dict[int, dict[End, list[str]]]:
-    """Refuses unless the hosts have the same address for each name that one of them goes by."""
+    """Refuses unless the hosts have the same address for each name, in the family in use."""
     views = {number: _lookup(settings, host) for number, host in hosts.items()}
-    for end, (name, _) in ends(settings).items():
+    for end, name in _names(settings, hosts).items():
         found = {hosts[number].name: view[end] for number, view in views.items()}
+        used = hosts[end[0]].call("addresses").get(str(end[1]))
+        for host, addresses in found.items():
+            if used and any(is_usable(a) and (":" in a) != (":" in used) for a in addresses):
+                raise Failure(f"With its names, {host} would begin link {end[1]} in another family "
+                              f"than that of {used}, which is in use; see ip_version in "
+                              "corosync.conf(5). Correct the names, or put the addresses in use "
+                              "into the node list with 'corosync-setup set'.")
         # Debian gives a machine's own name a loopback address, which the daemon passes over.
         sets = [set(each) for each in found.values() if not each or any(map(is_usable, each))]
-        is_checked = end[0] in hosts and not NUMERIC.fullmatch(name)
-        if is_checked and sets and not set.intersection(*sets):
+        if sets and not set.intersection(*sets):
             raise Failure(f"All nodes must resolve {name} to the same address. " + " ".join(
                 f"On {host} it has {', '.join(found[host]) or 'none'}." for host in found))
     return views
 
 
-def own_addresses(settings: Settings, hosts: dict[int, Host], only: int | None = None
-                  ) -> dict[Host, dict[int, str]]:
-    """Returns the address of each host on each link, or only on one."""
-    views = _views(settings, hosts).values()
-    return {hosts[node.id]: {
-        link: resolved(hosts[node.id], name, [a for view in views for a in view[node.id, link]])
-        for link, name in node.addresses.items() if only in (None, link)}
-        for node in settings.nodes if node.id in hosts}
+def _names(settings: Settings, hosts: dict[int, Host]) -> dict[End, str]:
+    return {end: name for end, (name, _) in ends(settings).items()
+            if end[0] in hosts and not NUMERIC.fullmatch(name)}
 
 
 @contextmanager
@@ -143,17 +143,14 @@ def forcible(force: bool) -> Iterator[None]:
 def start_check(settings: Settings, running: dict[int, Host], starting: dict[int, Host]) -> None:
     """A daemon that starts looks the names up, and must find the addresses that the others use."""
     views = _views(settings, {**running, **starting})
-    links = sorted({link for _, link in ends(settings)})
-    used = {(number, link): address for number, host in running.items() for link, address in
-            zip(links, dict(host.call("members")).get(number, [])) if address}
-    for number, (end, (name, _)) in product(starting, ends(settings).items()):
-        found = [*filter(is_usable, views[number][end])]
-        is_checked = end in used and end[0] != number and not NUMERIC.fullmatch(name)
-        if is_checked and found and used[end] not in found:
-            raise Failure(f"{starting[number].name} would look for {name} at {', '.join(found)}, "
-                          f"but that node uses {used[end]}. If no other name has moved, first "
-                          "restart only that node. Otherwise put the addresses in use into the "
-                          "node list with 'corosync-setup set'.")
+    for (node, link), name in _names(settings, running).items():
+        used = running[node].call("addresses").get(str(link))
+        for number in starting.keys() - {node}:
+            found = [*filter(is_usable, views[number][node, link])]
+            if used and found and used not in found:
+                raise Failure(f"{starting[number].name} would look for {name} at {found[0]}, but "
+                              f"that node uses {used}. If no other name has moved, first restart "
+                              "only that node. Otherwise move all with 'corosync-setup set'.")
 
 
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
@@ -161,7 +158,11 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
     """Tests each link, or only one, in both directions between the new hosts and all others."""
     if absent := [node.names[0] for node in settings.nodes if node.id not in hosts]:
         say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
-    own = own_addresses(settings, hosts, only)
+    views = _views(settings, hosts).values()
+    own = {hosts[node.id]: {
+        link: resolved(hosts[node.id], name, [a for view in views for a in view[node.id, link]])
+        for link, name in node.addresses.items() if only in (None, link)}
+        for node in settings.nodes if node.id in hosts}
     ports = {(hosts[node.id], link): settings.port(link, node) for node in settings.nodes
              if node.id in hosts for link in node.addresses}
     paths = {f"corosync-setup {secrets.token_hex(8)}":

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from . import Failure, pacemaker, qdevice, restart
+from . import Failure, network, pacemaker, qdevice, restart
 from .cluster import Cluster
 from .host import Host, call_all
 from .options import Commands, Options
@@ -39,6 +39,8 @@ def stop(options: Options, run: Run) -> str:
     if must_ask and not options.force and (
             faults := restart.quorum_faults(cluster.own, running, *running.keys() & chosen)):
         raise Failure(f"The stop would cost quorum: {faults[0]} --force accepts that.")
+    with network.forcible(True):
+        network.start_check(cluster.own, staying, chosen)
     cluster.members_note(run)
     pacemaker.vacate(run, hosts)
     pacemaker.settle(run, pacemaker.running([h for h in running.values() if h not in hosts]))
