@@ -11,6 +11,7 @@
 #include <corosync/ipc/cfg_wire.h>
 #include <corosync/ipc/votequorum_wire.h>
 
+#include "exec/engines/votequorum/votequorum_message.h"
 #include "test/fuzz/input.h"
 #include "test/support/mock_host.h"
 
@@ -249,12 +250,19 @@ time_pass(uint64_t at_ns)
 	engine->expire(mock.engine);
 }
 
-/* The engine sends nothing until its quorum device has voted, or has been silent for too long. */
+/* While votequorum waits, it may send its state ahead of its announcement. */
+static bool
+has_announced(void)
+{
+	return world.sent_count > world.delivered_count
+	    && (is_cfg() || world.sent[world.sent_count - 1].data[0] != VQ_MESSAGE_STATE);
+}
+
+/* The engine waits until its quorum device has voted, or has been silent for too long. */
 static void
 sync_begin(void)
 {
-	for (size_t i = 0; engine->sync_process(mock.engine) != 0
-	    && world.sent_count == world.delivered_count; i++) {
+	for (size_t i = 0; engine->sync_process(mock.engine) != 0 && !has_announced(); i++) {
 		FUZZ_REQUIRE(i < 4);
 		if (i == 0)
 			client_step(input_number(&world.in, 1));
