@@ -72,11 +72,9 @@ cs_error_t
 confdb_object_prefix(const struct confdb *confdb, hdb_handle_t object,
     char ret_prefix[CONFDB_PATH_SIZE])
 {
-	cs_error_t error = confdb_handle_prefix(confdb, object, ret_prefix);
+	const cs_error_t error = confdb_handle_prefix(confdb, object, ret_prefix);
 
-	if (error == CS_OK)
-		error = confdb_prefix_check(confdb, ret_prefix);
-	return error;
+	return error == CS_OK ? confdb_prefix_check(confdb, ret_prefix) : error;
 }
 
 cs_error_t

@@ -152,9 +152,7 @@ object_next(confdb_handle_t handle, hdb_handle_t parent, enum confdb_walk_kind k
 	if (error == CS_ERR_ACCESS && walk != NULL)
 		confdb_walk_drop(walk);	/* programs of the 1.x generation may rely on it */
 	(void) pthread_mutex_unlock(&confdb->lock);
-	if (error == CS_OK)
-		error = handle_give(ret_object->prefix, ret_handle);
-	return error;
+	return error == CS_OK ? handle_give(ret_object->prefix, ret_handle) : error;
 }
 
 /* Starts or ends an iteration over what is in an object. */

@@ -17,6 +17,7 @@ from .settings import Node, Settings
 
 Network = Union[IPv4Network, IPv6Network]
 End = tuple[int, int]       # a node and a link
+View = dict[End, list[str]]
 ROUNDS = 7
 NUMERIC = re.compile(r"[\d.]+|.*:.*")
 FAR_AWAY = "203.0.113.1"    # reserved for documentation, so only a default route leads there
@@ -89,7 +90,7 @@ def text_for(file: Settings, host: Host, node: Node) -> str:
     return text.text
 
 
-def _lookup(settings: Settings, host: Host) -> dict[End, list[str]]:
+def _lookup(settings: Settings, host: Host) -> View:
     """Returns the addresses among which a daemon that starts on the host would choose."""
     found = {end: probe.resolve(name) if NUMERIC.fullmatch(name) else host.call("resolve", name)
              for end, (name, _) in ends(settings).items()}
@@ -104,9 +105,9 @@ def _lookup(settings: Settings, host: Host) -> dict[End, list[str]]:
     return found
 
 
-def _views(settings: Settings, hosts: dict[int, Host]) -> dict[int, dict[End, list[str]]]:
-    """Refuses unless the hosts have the same address for each name, in the family in use."""
-    views = {number: _lookup(settings, host) for number, host in hosts.items()}
+def _views(settings: Settings, hosts: dict[int, Host], asked: Iterable[int]) -> dict[int, View]:
+    """Refuses unless the asked hosts have the same address for each name, in the family in use."""
+    views = {number: _lookup(settings, hosts[number]) for number in asked}
     for end, name in _names(settings, hosts).items():
         found = {hosts[number].name: view[end] for number, view in views.items()}
         used = hosts[end[0]].call("addresses").get(str(end[1]))
@@ -142,7 +143,9 @@ def forcible(force: bool) -> Iterator[None]:
 
 def start_check(settings: Settings, running: dict[int, Host], starting: dict[int, Host]) -> None:
     """A daemon that starts looks the names up, and must find the addresses that the others use."""
-    views = _views(settings, {**running, **starting})
+    hosts, are_down = {**running, **starting}, not any(host.active for host in starting.values())
+    # The members keep the addresses that they have, so their lookups must keep no node down.
+    views = _views(settings, hosts, starting if are_down else hosts)
     for (node, link), name in _names(settings, running).items():
         used = running[node].call("addresses").get(str(link))
         for number in starting.keys() - {node}:
@@ -158,7 +161,7 @@ def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
     """Tests each link, or only one, in both directions between the new hosts and all others."""
     if absent := [node.names[0] for node in settings.nodes if node.id not in hosts]:
         say(f"Warning: The new paths to {', '.join(absent)} cannot be tested now.")
-    views = _views(settings, hosts).values()
+    views = _views(settings, hosts, hosts).values()
     own = {hosts[node.id]: {
         link: resolved(hosts[node.id], name, [a for view in views for a in view[node.id, link]])
         for link, name in node.addresses.items() if only in (None, link)}
