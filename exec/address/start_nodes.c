@@ -233,13 +233,13 @@ is_ours(const struct place *place)
 	return place->unchanged;
 }
 
-/* The hosts file of many machines gives their own name a loopback address only.  It says nothing,
- * so this node stays where it is, as it does not use such an address when it starts. */
+/* The hosts file of many machines gives their own name a loopback address.  That must not take a
+ * node off the network.  A daemon that has started alone may have members elsewhere by now. */
 static bool
 is_only_loopback(const struct place *place)
 {
 	bool loopback = place->answer->count > 0 && !place->fixed
-	    && !place->link->local.one_machine;
+	    && !machine_is_loopback(&place->link->local.address);
 
 	for (size_t i = 0; i < place->answer->count; i++)
 		loopback = loopback && machine_is_loopback(&place->answer->address[i]);
@@ -278,7 +278,7 @@ address_find(const struct place *place, int family, struct net_address *ret_addr
 		*ret_address = place->answer->address[i];
 		if ((family != AF_UNSPEC && ret_address->sa.any.sa_family != family)
 		    || (machine_is_loopback(ret_address) && !place->fixed && now->address.len > 0
-		    && !now->one_machine))
+		    && !machine_is_loopback(&now->address)))
 			continue;
 		if (machine_needs_scope(ret_address) && ret_address->sa.v6.sin6_scope_id == 0
 		    && machine_same_network(ret_address, &now->address, 128))

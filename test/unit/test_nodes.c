@@ -190,6 +190,40 @@ START_TEST(own_address_becomes_name)
 }
 END_TEST
 
+/* The daemon has started alone, and other machines have joined since.  Its new name has a loopback
+ * address, at first beside one that this machine lacks. */
+START_TEST(grown_cluster_avoids_loopback)
+{
+	start.link[0].local.one_machine = true;
+	node_add(&next, 1, "203.0.113.1", 5405);
+	node_add(&next, 2, "beta", 5405);
+	own[0] = (struct resolve_answer) { .name = "beta", .count = 2 };
+	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
+	ck_assert(resolve_numeric("203.0.113.7", CONFIG_IP_64, &own[0].address[1]));
+	refused(2, "this machine does not have it");
+	own[0].count = 1;
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(change(), 1);
+	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), 0xcb007102u);
+	own[0].count = 0;
+}
+END_TEST
+
+/* A daemon on the loopback interface follows a new name there. */
+START_TEST(loopback_node_follows_name)
+{
+	ck_assert(resolve_numeric("127.0.0.1", CONFIG_IP_64, &start.link[0].local.address));
+	start.link[0].local.one_machine = true;
+	node_add(&next, 2, "beta", 0);
+	own[0] = (struct resolve_answer) { .name = "beta", .count = 1 };
+	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(change(), 0);
+	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), 0x7f000101u);
+	own[0].count = 0;
+}
+END_TEST
+
 /* Gives the last node of the new list an address on link 1, whose port is any free one. */
 static void
 further_add(const char *address)
@@ -270,6 +304,8 @@ main(void)
 	tcase_add_test(tc, impossible_changes);
 	tcase_add_test(tc, own_address_changes);
 	tcase_add_test(tc, own_address_becomes_name);
+	tcase_add_test(tc, grown_cluster_avoids_loopback);
+	tcase_add_test(tc, loopback_node_follows_name);
 	tcase_add_test(tc, link_is_added);
 	tcase_add_test(tc, missing_link_stays);
 	tcase_add_test(tc, first_link_is_removed);

@@ -114,9 +114,9 @@ def _views(settings: Settings, hosts: dict[int, Host], asked: Iterable[int]) -> 
         for host, addresses in found.items():
             if used and any(is_usable(a) and (":" in a) != (":" in used) for a in addresses):
                 raise Failure(f"With its names, {host} would begin link {end[1]} in another family "
-                              f"than that of {used}, which is in use; see ip_version in "
-                              "corosync.conf(5). Correct the names, or put the addresses in use "
-                              "into the node list with 'corosync-setup set'.")
+                              f"than that of {used}, which is in use. Correct the names. Or stop "
+                              "each daemon that runs outside the cluster, and put the addresses in "
+                              "use into the node list with 'corosync-setup set'.")
         # Debian gives a machine's own name a loopback address, which the daemon passes over.
         sets = [set(each) for each in found.values() if not each or any(map(is_usable, each))]
         if sets and not set.intersection(*sets):
@@ -152,8 +152,9 @@ def start_check(settings: Settings, running: dict[int, Host], starting: dict[int
             found = [*filter(is_usable, views[number][node, link])]
             if used and found and used not in found:
                 raise Failure(f"{starting[number].name} would look for {name} at {found[0]}, but "
-                              f"that node uses {used}. If no other name has moved, first restart "
-                              "only that node. Otherwise move all with 'corosync-setup set'.")
+                              f"that node uses {used}. Put the right addresses into the node list "
+                              "with 'corosync-setup set'. If just that name has moved, a restart "
+                              "of that node alone also helps.")
 
 
 def ports_check(settings: Settings, hosts: dict[int, Host], new: list[Host],
