@@ -16,6 +16,7 @@
 
 #define DEVICE_TIMEOUT_MS	10000u
 #define TIMERS_MAX	100000u		/* in one wait */
+#define UNUSED		__attribute__((unused))
 
 struct message {
 	struct message *next;
@@ -43,13 +44,12 @@ host_now_ns(const struct cs_host *host)
 }
 
 static int
-host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct iovec *iov,
+host_multicast(struct cs_host *host, enum cs_guarantee guarantee UNUSED, const struct iovec *iov,
     size_t iov_count)
 {
 	struct cluster *cluster = host->cluster;
 	struct message *message;
 
-	(void) guarantee;
 	message = malloc(sizeof *message + ipc_iov_len(iov, iov_count));
 	if (message == NULL)
 		return -EAGAIN;
@@ -67,25 +67,19 @@ host_multicast(struct cs_host *host, enum cs_guarantee guarantee, const struct i
 }
 
 static void
-host_reply(struct cs_host *host, struct cs_conn *conn, const void *data, size_t len)
+host_reply(struct cs_host *host, struct cs_conn *conn UNUSED, const void *data, size_t len)
 {
 	struct vq_wire_reply reply = { .error = CS_ERR_LIBRARY };
 
-	(void) conn;
 	if (len >= sizeof reply)
 		memcpy(&reply, data, sizeof reply);
 	host->error = reply.error;
 }
 
 static int
-host_event(struct cs_host *host, struct cs_conn *conn, uint32_t function, const struct iovec *iov,
-    size_t iov_count)
+host_event(struct cs_host *host UNUSED, struct cs_conn *conn UNUSED, uint32_t function UNUSED,
+    const struct iovec *iov UNUSED, size_t iov_count UNUSED)
 {
-	(void) host;
-	(void) conn;
-	(void) function;
-	(void) iov;
-	(void) iov_count;
 	return 0;
 }
 
@@ -102,29 +96,24 @@ conn_private_set(struct cs_conn *conn, void *value)
 }
 
 static bool
-conn_may_change(const struct cs_host *host, const struct cs_conn *conn)
+conn_may_change(const struct cs_host *host UNUSED, const struct cs_conn *conn UNUSED)
 {
-	(void) host;
-	(void) conn;
 	return true;
 }
 
 /* The keys of the configuration have all node ids. */
 static int
-host_node_info(const struct cs_host *host, size_t index, struct cs_node_info *ret_info)
+host_node_info(const struct cs_host *host UNUSED, size_t index UNUSED,
+    struct cs_node_info *ret_info UNUSED)
 {
-	(void) host;
-	(void) index;
-	(void) ret_info;
 	return -ENOENT;
 }
 
 static void __attribute__((format(printf, 3, 4)))
-host_log(const struct cs_host *host, int priority, const char *format, ...)
+host_log(const struct cs_host *host, int priority UNUSED, const char *format, ...)
 {
 	va_list arguments;
 
-	(void) priority;
 	if (!host->cluster->verbose)
 		return;
 	printf("    node %u: ", host->id);
@@ -186,17 +175,14 @@ host_kept_before(struct cs_host *host, const char *name, void *data, size_t size
 
 /* Rings change at once here, so no lease outlasts its ring. */
 static uint64_t
-host_lease_ns(const struct cs_host *host, uint32_t node_id)
+host_lease_ns(const struct cs_host *host UNUSED, uint32_t node_id UNUSED)
 {
-	(void) host;
-	(void) node_id;
 	return UINT64_MAX;
 }
 
 static uint64_t
-host_promised_ns(const struct cs_host *host)
+host_promised_ns(const struct cs_host *host UNUSED)
 {
-	(void) host;
 	return 0;
 }
 
@@ -210,21 +196,16 @@ host_has_ended(const struct cs_host *host, uint32_t node_id)
 }
 
 static bool
-host_peer_is_done(const struct cs_host *host, uint32_t node_id)
+host_peer_is_done(const struct cs_host *host UNUSED, uint32_t node_id UNUSED)
 {
-	(void) host;
-	(void) node_id;
 	return false;			/* all nodes run the engine, and it hears them */
 }
 
 /* No member of these rings is ever silent. */
 static void
-host_spare_set(struct cs_host *host, const uint32_t *node_ids, size_t count, const char *why)
+host_spare_set(struct cs_host *host UNUSED, const uint32_t *node_ids UNUSED, size_t count UNUSED,
+    const char *why UNUSED)
 {
-	(void) host;
-	(void) node_ids;
-	(void) count;
-	(void) why;
 }
 
 static void

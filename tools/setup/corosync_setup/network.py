@@ -105,6 +105,22 @@ def _lookup(settings: Settings, host: Host) -> View:
     return found
 
 
+def _loopback_check(host: Host, view: View, end: End, used: str | None, wanted: set[str]) -> None:
+    """Refuses if a daemon whose own name has only a loopback address would miss the wanted one.
+
+    At a reload it keeps its address, and at a start it takes one in the network of the others.
+    """
+    if not view[end] or any(map(is_usable, view[end])):
+        return
+    taken = {host.call("source", address) for other in view if other[1] == end[1]
+             for address in view[other] if is_usable(address)}
+    for choices in ({used} - {None}, taken - {None}):
+        if choices and wanted.isdisjoint(choices):
+            raise Failure(f"{host.name} has only {view[end][0]} for its name on link {end[1]}. It "
+                          f"would use {choices.pop()}, but the others look for it at {min(wanted)}."
+                          " Correct its /etc/hosts, or write an address with 'corosync-setup set'.")
+
+
 def _views(settings: Settings, hosts: dict[int, Host], asked: Iterable[int]) -> dict[int, View]:
     """Refuses unless the asked hosts have the same address for each name, in the family in use."""
     views = {number: _lookup(settings, hosts[number]) for number in asked}
@@ -122,6 +138,8 @@ def _views(settings: Settings, hosts: dict[int, Host], asked: Iterable[int]) -> 
         if sets and not set.intersection(*sets):
             raise Failure(f"All nodes must resolve {name} to the same address. " + " ".join(
                 f"On {host} it has {', '.join(found[host]) or 'none'}." for host in found))
+        if sets and end[0] in views:
+            _loopback_check(hosts[end[0]], views[end[0]], end, used, set.intersection(*sets))
     return views
 
 
