@@ -175,8 +175,15 @@ static bool
 live_on(cpg_handle_t handle)
 {
 	struct cpg_name name = { .length = 4, .value = "life" };
+	cs_error_t error;
+	int tries = 0;
 
-	if (!done("cpg_join", cpg_join(handle, &name)))
+	/* After a fault, the previous handle of this process may still be leaving the group. */
+	do
+		error = cpg_join(handle, &name);
+	while (error == CS_ERR_TRY_AGAIN && fault_own->fired > 0 && ++tries < TRIES_MAX
+	    && poll(NULL, 0, 1) == 0);
+	if (!done("cpg_join", error))
 		return false;
 	for (int i = 0; i < 3; i++)
 		if (!send_parts(handle, 1, 300))

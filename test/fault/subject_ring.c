@@ -181,6 +181,18 @@ die_and_come(void)
 	burst();
 }
 
+/* A daemon that ends closes its connections before its process is gone, so the search in the log
+ * is followed by another look at the process. */
+static void
+disconnection_judge(void)
+{
+	if (!daemon_runs(1) || lives(1) || daemon_says(1, "disconnecting client"))
+		return;
+	first_look();
+	if (daemon_runs(1))
+		fault_fail("the program at node 1 was disconnected, but the log gives no reason");
+}
+
 static enum outcome
 run(const struct fault *fault)
 {
@@ -202,9 +214,8 @@ run(const struct fault *fault)
 		fault_fail("the program at a node without faults was disconnected");
 	if (lives(1))
 		program_compare(member[1], member[2]);
+	disconnection_judge();
 	ended = !daemon_runs(1);
-	if (!ended && !lives(1) && !daemon_says(1, "disconnecting client"))
-		fault_fail("the program at node 1 was disconnected, but the log gives no reason");
 	told |= !lives(1);
 	settle();
 	return ended ? OUTCOME_ENDED : told ? OUTCOME_TOLD : OUTCOME_UNSEEN;
@@ -257,10 +268,10 @@ join_run(const struct fault *fault)
 	program_compare(member[2], member[3]);
 	if (lives(1))
 		program_compare(member[1], member[2]);
+	if (came)
+		disconnection_judge();
 	came = came && daemon_runs(1);
 	told = came && !lives(1);
-	if (told && !daemon_says(1, "disconnecting client"))
-		fault_fail("the program at node 1 was disconnected, but the log gives no reason");
 	member[1] = program_end(member[1]);
 	daemon_stop(1);
 	until("members", agreed_members);
