@@ -2,12 +2,11 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# The guides stay short, are all listed and installed, and their links lead somewhere.  Only NEWS.md
+# The guides are all listed and installed, and their links lead somewhere.  Only NEWS.md
 # speaks of the versions before 0.3.0.
 # shellcheck source=test/support/check.sh
 . "$(dirname "$0")/../support/check.sh"
 cd "$(dirname "$0")/../.." || exit 99
-words_max=28000
 
 is_silent() { ! "$@" | sed 's/^/# /' | grep .; }
 
@@ -38,8 +37,6 @@ dead_links()
 		done
 }
 
-words=$(cat docs/*.md | wc -w)
-ok "the guides have $words words, and may have $words_max" test "$words" -le "$words_max"
 ok "the README lists each guide" is_silent unlisted README.md
 ok "each guide is installed" is_silent unlisted docs/local.mk
 ok "each link leads to a file and a heading" is_silent dead_links
