@@ -10,7 +10,7 @@ test_replica_sim_LDADD = libreplicasim.la libreplicaparts.la
 check_PROGRAMS += test/replica/mistakes
 test_replica_mistakes_SOURCES = test/replica/mistakes.c test/replica/mistakes.h \
 	test/replica/history.c test/replica/losses.c test/replica/orders.c test/replica/watcher.c \
-	test/replica/crashes.c \
+	test/replica/crashes.c test/replica/scripts.c test/replica/sweep.c \
 	tools/replicatool/group.c tools/replicatool/refusals.c
 test_replica_mistakes_LDADD = libreplicasim.la libreplicaparts.la
 TESTS += test/replica/mistakes test/replica/released.sh

@@ -3,13 +3,10 @@
  *
  * Replicas on simulated time, with an operator who makes mistakes.
  *
- *	mistakes FIRST COUNT	runs these seeds, and stops at the first that fails
- *	mistakes SEED		prints the mistakes, the faults and each change of a status
- *
  * A seed has three episodes.  In most of them mistakes and orders come at any moment, among the
  * faults of faults.c.  The others each check one promise of progress.  Afterwards the operator
  * follows the advice of the replicas until all work again.  watcher.c and losses.c check what must
- * never happen.  The variable REPLICA_MISTAKE names one mistake or episode for all seeds.
+ * never happen.  sweep.c has the command line.
  */
 #include "test/replica/mistakes.h"
 
@@ -25,7 +22,7 @@ static struct simdisk images[PROCESSES_MAX], volumes[PROCESSES_MAX];
 static uint64_t image_births[PROCESSES_MAX], volume_births[PROCESSES_MAX];
 static bool volume_forgets[PROCESSES_MAX];	/* its return sets the machine back */
 static struct object backup;
-static uint64_t mistake_count;
+uint64_t mistake_count;
 
 static struct process *
 some_process(void)
@@ -541,16 +538,18 @@ episode_end(void)
 	episode_begin(processes);
 }
 
-static const char *
-seed_run(uint64_t seed, bool tracing)
+const char *
+seed_run(const char *name, uint64_t seed, bool tracing)
 {
 	static const uint32_t counts[] = { 2, 3, 3, 3, 3, 4, 5, 5 };
+	const struct script *script = name != NULL ? script_find(name) : NULL;
 
+	only = name;
 	tally_run_begin();
 	run = (struct run) { .random = seed << 20, .watcher = &watcher, .step_ns = STEP_NS,
 	    .tracing = tracing };
-	run.process_count = run.count = counts[below(8)];
-	run.durable = below(4) != 0;
+	run.process_count = run.count = script != NULL ? SCRIPT_REPLICAS : counts[below(8)];
+	run.durable = script != NULL ? script->durable : below(4) != 0;
 	run.kind = run.durable ? ON_DISK : IN_MEMORY;
 	run.waits_if_lost = run.durable && below(2) == 0;
 	run.closes = below(2) == 0;
@@ -570,7 +569,10 @@ seed_run(uint64_t seed, bool tracing)
 	EACH(p)
 		image_take(p);
 	for (int i = 0; i < EPISODES && run.failure == NULL; i++) {
-		episode_run();
+		if (script != NULL)
+			script->run();
+		else
+			episode_run();
 		episode_end();
 	}
 	if (run.failure == NULL)
@@ -582,27 +584,4 @@ seed_run(uint64_t seed, bool tracing)
 		simdisk_free(&volumes[p->node]);
 	}
 	return run.failure;
-}
-
-int
-main(int argc, char **argv)
-{
-	const uint64_t first = argc > 1 ? strtoull(argv[1], NULL, 10) : 1;
-	const uint64_t count = argc > 2 ? strtoull(argv[2], NULL, 10) : argc > 1 ? 1 : 300;
-
-	only = getenv("REPLICA_MISTAKE");
-	for (uint64_t seed = first; seed < first + count; seed++) {
-		const char *failure = seed_run(seed, argc == 2);
-
-		if (failure != NULL) {
-			printf("seed %" PRIu64 ": %s\n", seed, failure);
-			return 1;
-		}
-	}
-	printf("%" PRIu64 " seeds: %" PRIu64 " writes, %" PRIu64 " mistakes, %" PRIu64
-	    " orders, %" PRIu64 " skips, %" PRIu64 " choices, %" PRIu64 " replicas that have kept "
-	    "a state\n", count, totals[FACT_WRITE], mistake_count, order_count, skip_count,
-	    choice_count, hold_count);
-	tally_print(stdout);
-	return 0;
 }

@@ -22,7 +22,7 @@ extern struct episode {
 	unsigned int replaced;	/* that has got another directory since its last start */
 	struct object acknowledged;
 } episode;
-extern uint64_t hold_count, choice_count, order_count;
+extern uint64_t mistake_count, hold_count, choice_count, order_count;
 
 #define SET_MAX	256
 
@@ -32,12 +32,26 @@ struct set {
 };
 
 /* mistakes.c */
+/* `name` chooses a mistake, an episode or a script, or is NULL.  Returns the failure, or NULL. */
+const char *seed_run(const char *name, uint64_t seed, bool tracing);
 void steps_run(uint64_t count);
 void program_end(struct process *p, const char *text);
 void require(bool holds, const char *failure);
 
 /* crashes.c */
 void crash_episode(void);
+
+/* scripts.c */
+#define SCRIPT_REPLICAS	3
+
+struct script {
+	const char *name;
+	void (*run)(void);
+	bool durable;
+};
+
+/* NULL: no script has this name. */
+const struct script *script_find(const char *name);
 
 /* watcher.c */
 bool set_has(const struct set *set, uint64_t origin);
@@ -69,6 +83,8 @@ void losses_observe(const struct process *p);
 void losses_outcome(const struct process *p, const struct fact *fact);
 /* Returns the violated rule, or NULL. */
 const char *losses_history_check(void);
+/* Whether this run has lost requests by the bug that test/KNOWN-FAILURES.md lists. */
+bool losses_have_known_bug(void);
 
 /* orders.c: the tool runs on the node of `at`.  False: it has refused, or found no replica. */
 const struct group *survey(const struct process *at);

@@ -3,8 +3,13 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Puts deliberate faults into the protocol of replicas.  The simulator must report each of them as
-# the violation of the given rule, or the scenario of that name must fail.  Faults that few seeds
-# find run only with REPLICA_MUTANTS=all.
+# the violation of the given rule, or the scenario of that name must fail.  Each mutant has its
+# finder: the seed that shows it, or "-" among the scenarios, which need none.  A change of the
+# protocol can make a finder stale.  REPLICA_MUTANTS chooses what happens then:
+#
+#	unset	searches for another seed, and skips the mutants that few seeds find
+#	all	runs all mutants, and fails on a stale finder
+#	search	runs all mutants, and prints the seed to record for each stale finder
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d) || exit 99
@@ -17,22 +22,48 @@ compile()		# SOURCE OBJECT
 	${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$top" -I"$top/include" -c -o "$2" "$1"
 }
 
-mutant()		# TITLE RULE FILE TEXT REPLACEMENT
+# Sets `said` to the first failure, apart from the known bug of sweep.c.
+is_found()		# PROGRAM RULE FIRST COUNT
 {
-	printf -- '--- replace\n%s\n--- with\n%s\n--- end\n' "$4" "$5" > "$work/mutant"
-	awk -f "$top/test/mutants/mutate.awk" "$work/mutant" "$top/lib/replica/$3.c" \
+	said=$("$1" "$3" "$4" 2>&1 | grep -Ev '^(ok |seed [0-9]+: old history:)' | head -n 1)
+	echo "$said" | grep -Eq "^(seed [0-9]+:|not ok [0-9 ]*-) ($2):"
+}
+
+# A seed that also fails without the mutant shows nothing.
+finder_works()		# SEED RULE
+{
+	is_found "$work/run" "$2" "$1" "${seed_count:-1}" || return 1
+	[ "$1" = - ] || "$work/$driver/healthy" "$1" "${seed_count:-1}" > /dev/null
+}
+
+mutant_is_found()	# SEED RULE
+{
+	finder_works "$1" "$2" && return
+	note "The finder $1 of the next mutant is stale.  REPLICA_MUTANTS=search prints a new one."
+	[ "${REPLICA_MUTANTS-}" != all ] && is_found "$work/run" "$2" 1 50000
+}
+
+mutant()		# SEED TITLE RULE FILE TEXT REPLACEMENT
+{
+	case $4 in
+	refusals) source=tools/replicatool/$4.c object=$work/mistakes/tool_$4.o ;;
+	crashes) source=test/replica/$4.c object=$work/mistakes/$4.o ;;
+	*) source=lib/replica/$4.c object=$work/$4.o ;;
+	esac
+	printf -- '--- replace\n%s\n--- with\n%s\n--- end\n' "$5" "$6" > "$work/mutant"
+	awk -f "$top/test/mutants/mutate.awk" "$work/mutant" "$top/$source" \
 	    > "$work/mutant.c" && compile "$work/mutant.c" "$work/mutant.obj" || exit 1
-	if [ -n "${rare-}" ] && [ "${REPLICA_MUTANTS-}" != all ]; then
-		skip "$1" \
+	if [ -n "${rare-}" ] && [ -z "${REPLICA_MUTANTS-}" ]; then
+		skip "$2" \
 		    "The case is too long for every run; the head of its test says how to run it."
 		return
 	fi
-	mv "$work/$3.o" "$work/healthy"
+	mv "$object" "$work/healthy"
 	${CC:-cc} -o "$work/run" "$work"/*.o "$work/$driver"/*.o "$work/mutant.obj" || exit 1
-	mv "$work/healthy" "$work/$3.o"
-	said=$("$work/run" 1 50000 2>&1 | grep -v '^ok ' | head -n 1)
-	echo "$said" > "$work/said"
-	ok "$1: ${said#not ok * - }" grep -Eq "^(seed [0-9]+:|not ok [0-9]+ -) ($2):" "$work/said"
+	mv "$work/healthy" "$object"
+	mutant_is_found "$1" "$3"
+	status=$?
+	ok "$2: ${said#not ok*- }" test "$status" = 0
 }
 
 for name in backlog \
@@ -41,7 +72,7 @@ for name in backlog \
 	compile "$top/lib/replica/$name.c" "$work/$name.o" || exit 1
 done
 mkdir "$work/scenes" "$work/sim" "$work/mistakes"
-for name in sim/overload scenes/stage \
+for name in sim/overload scenes/stage mistakes/scripts mistakes/sweep \
     scenes/scenes sim/sim sim/history sim/faults sim/group sim/process sim/simdisk \
     mistakes/mistakes mistakes/orders mistakes/watcher mistakes/losses mistakes/crashes; do
 	compile "$top/test/replica/${name#*/}.c" "$work/$name.o" || exit 1
@@ -52,69 +83,81 @@ for name in group refusals; do
 done
 cp "$work"/sim/faults.o "$work"/sim/group.o "$work"/sim/process.o "$work"/sim/simdisk.o \
     "$work"/sim/history.o "$work"/sim/tally.o "$work/mistakes"
+for driver in sim mistakes; do
+	${CC:-cc} -o "$work/$driver/healthy" "$work"/*.o "$work/$driver"/*.o || exit 1
+done
 
 driver=scenes
-mutant "a round does not wait for the replica with the backup" "a slow founder" round \
+mutant - "a round does not wait for the replica with the backup" "a slow founder" round \
     'core->view.electorate.founding && core->view.lineage.restored != 0' 'false'
-mutant "an empty voter always counts" "two histories" election \
+mutant - "an empty voter always counts" "two histories" election \
     'count -= empty_count;' ';'
-mutant "rounds do not hand promises on" "promises" lease \
+mutant - "rounds do not hand promises on" "promises" lease \
     'lease_inherit(core, says->holder, now_ns + says->holder_ns);
 		lease->others_ns = most(lease->others_ns, now_ns + says->others_ns);' ''
-mutant "the start does not wait for an empty founder" "an empty founder" election \
+mutant - "the start does not wait for an empty founder" "an empty founder" election \
     'electorate->founding |= verdict->founds;' ''
-mutant "each half of the voters is a quorum" "halves" election \
+mutant - "each half of the voters is a quorum" "halves" election \
     '(with_first && ' '('
-mutant "a snapshot hides the failure of a command" "failed donors" requests \
+mutant - "a snapshot hides the failure of a command" "failed donors" requests \
     'core->offer.snapshot.failed = core->failed != 0;' ''
-mutant "a late rival stops at once" "rivals" view \
+mutant - "a late rival stops at once" "rivals" view \
     'core->is_rival && asks_again' 'false'
-mutant "the runs behind the last meeting are dropped" "a fork" lineage \
+mutant - "the runs behind the last meeting are dropped" "a fork" lineage \
     'run[0].end < lineage->met ? 0 : WIRE_RUNS / 2' '0'
 
 driver=mistakes
-mutant "logs of one history are not compared" "fork|silence|advice" lineage \
+mutant 11 "logs of one history are not compared" "fork|silence|advice" lineage \
     'return a->id != b->id;' 'return false;'
-mutant "the younger history wins" "majority" election \
+mutant 1 "the younger history wins" "majority" election \
     'next.contested && !rivals_yield(round, &next)' 'false'
 export REPLICA_MISTAKE=deployed
-mutant "a start forgets that commands may have been applied" "skip" durable \
+mutant 8 "a start forgets that commands may have been applied" "skip" durable \
     '? hello.annex.doubt : core->log.end' '? hello.annex.doubt : 0'
+REPLICA_MISTAKE=skip-rolled-back
+mutant 1 "a skip ignores what an earlier program may have applied" "skip" refusals \
+    'doubt && !force' 'false'
+REPLICA_MISTAKE=skip-partitioned
+mutant 1 "a skip ignores absent replicas" "skip" refusals \
+    'count < group_highest(group, REPORT_COUNT) && !force' 'false'
+REPLICA_MISTAKE=skip-unapplied
+mutant 1 "each skip needs --force" "refusal" refusals \
+    'doubt && !force' '!force'
 REPLICA_MISTAKE=crash
-mutant "one record skips a command" "record" suspect \
+mutant 1 "one record skips a command" "record" suspect \
     'return voters_are_majority(voters, count);' 'return count > 0;'
-mutant "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
+mutant 1 "a recorded skip keeps the lineage" "fork|silence|loss|record" suspect \
     'lineage_skip(&lineage, index, round->opener ^ backer->annex.nonce, round->term);' ''
-mutant "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
+mutant 4 "the directory keeps the command of a recorded skip" "fork|majority|loss|record" suspect \
     'core->disk.taken = least(core->disk.taken, core->commit);' ''
 unset REPLICA_MISTAKE
-mutant "a restore waits for all replicas" "restore" view \
+mutant 15 "a restore waits for all replicas" "restore" view \
     '&& view->lineage.restored != 0 &&' '&& false &&'
-mutant "new directories begin as LOST without the last node" "loss" election \
+mutant 19 "new directories begin as LOST without the last node" "loss" election \
     '? round_node_count(round) :' \
     '? round_node_count(round) + (round_count(round, HELLO_STAND_IN) > 0) :'
-mutant "a restart goes on from the first answer" "loss" election \
+mutant 6 "a restart goes on from the first answer" "loss" election \
     'best->says.origin == 0 && restarter != NULL ? restarter : best;' \
     'restarter != NULL ? round->hello[0] : best;'
 
 driver=sim
 export REPLICA_KIND=0 REPLICA_LOSES=yes REPLICA_LARGE=no
-mutant "the end of one replica makes a restart necessary" "progress" election \
+mutant 33 "the end of one replica makes a restart necessary" "progress" election \
     'return voters_are_quorum(voters, count, with_first, rules);' 'return count == voters->count;'
 unset REPLICA_LOSES
 lost="one order|once|sender's order"
-mutant "a delivered command counts as committed" "$lost" view \
+mutant 36 "a delivered command counts as committed" "$lost" view \
     'least(reached - 1, core->log.end)' 'core->log.end'
-mutant "half of the voters are a quorum" "$lost|one leader|terms|progress" election \
+mutant 81 "half of the voters are a quorum" "$lost|one leader|terms|progress" election \
     'return 2 * count > voters->count' 'return 2 * count >= voters->count'
-mutant "a majority of empty replicas starts" "$lost" election \
+mutant 11 "a majority of empty replicas starts" "$lost" election \
     'round->hello_count) < round_size(round))' 'round->hello_count) <= round_size(round) / 2)'
-mutant "a replica that returns keeps the commands that only it has" "$lost" fetch \
+mutant 37 "a replica that returns keeps the commands that only it has" "$lost" fetch \
     'log_truncate(&core->log, core->commit);' \
     'log_truncate(&core->log, most(core->commit, fetch->fill.end));'
-mutant "a command that was sent is reported as not applied" "outcome" requests \
+mutant 1 "a command that was sent is reported as not applied" "outcome" requests \
     'request->sent ? REPLICA_UNKNOWN : REPLICA_NOT_APPLIED' 'REPLICA_NOT_APPLIED'
-mutant "a barrier ends before the commands in front of it" "real time" requests \
+mutant 1 "a barrier ends before the commands in front of it" "real time" requests \
     '	} else if (core->status_changed) {' '	} else if (core->requests.unsent != NULL
 	    && core->requests.unsent == STAILQ_FIRST(&core->requests.open)
 	    && core->requests.unsent->head.len == WIRE_BARRIER) {
@@ -122,69 +165,72 @@ mutant "a barrier ends before the commands in front of it" "real time" requests 
 		request_finish(core, &core->requests.open, job);
 		job->outcome = REPLICA_APPLIED;
 	} else if (core->status_changed) {'
-mutant "a snapshot claims the commands that were not applied yet" "$lost" requests \
+mutant 3 "a snapshot claims the commands that were not applied yet" "$lost" requests \
     'snapshot.index = core->applied' 'snapshot.index = core->commit'
-mutant "a draft counts without its sums" "snapshot" fetch \
+mutant 3 "a draft counts without its sums" "snapshot" fetch \
     'if (sum == ' 'if (true || '
-mutant "a new leader does not wait for the last one" "one leader" lease \
+mutant 2 "a new leader does not wait for the last one" "one leader" lease \
     'now_ns < lease->others_ns || ' ''
-mutant "the lease counts from the arrival of the echoes" "one leader" lease \
+mutant 10 "the lease counts from the arrival of the echoes" "one leader" lease \
     'until_ns = echo + length_ns' 'until_ns = now_ns + length_ns'
-mutant "a new leader keeps the term" "terms" lease \
+mutant 1 "a new leader keeps the term" "terms" lease \
     'lease->term = core->round.term;' 'lease->term = most(lease->term, 1);'
 REPLICA_LARGE=yes
-mutant "a late answer does not lengthen the next round" "rest|progress" round \
+mutant 2 "a late answer does not lengthen the next round" "rest|progress" round \
     'least(SLOW_FACTOR * round->patience_ns, SLOW_PATIENCE_NS_MAX)' 'ROUND_PATIENCE_NS'
-mutant "each leader beats at times of its own" "rest" lease \
+mutant 1 "each leader beats at times of its own" "rest" lease \
     'now_ns - now_ns % interval_ns' 'now_ns'
-mutant "the leader sends its own echo" "rest" lease \
+mutant 1 "the leader sends its own echo" "rest" lease \
     'sender == core->settings.id && durable_ack(core) != 0' 'false'
 REPLICA_LARGE=no
 export REPLICA_SLOW=yes
-mutant "only bytes limit the backlog" "backlog" backlog \
+mutant 1 "only bytes limit the backlog" "backlog" backlog \
     'if (backlog->ahead >= backlog->window) {' 'if (false) {'
-mutant "a slow sender waits for its own program" "service" backlog \
+mutant 2 "a slow sender waits for its own program" "service" backlog \
     'backlog->ahead > 0 ? majority_position(core)' 'backlog->ahead > 0 ? own_position(core)'
-mutant "a slow majority counts as behind" "harm" backlog \
+mutant 1 "a slow majority counts as behind" "harm" backlog \
     'least(most(backlog->reached, majority), core->commit)' 'core->commit + 200'
-mutant "a replica behind the majority keeps the lead" "report" backlog \
+mutant 2 "a replica behind the majority keeps the lead" "report" backlog \
     'backlog->yields = backlog->behind.lasts &&' 'backlog->yields = false &&'
-mutant "a slow leader gives up its lease at once" "harm" backlog \
+mutant 2 "a slow leader gives up its lease at once" "harm" backlog \
     ' && core->lease.until_ns <= now_ns' ''
-mutant "an old backlog stops all commands" "service" backlog \
+mutant 2 "an old backlog stops all commands" "service" backlog \
     'if (backlog->earned < price)' 'if (true)'
-mutant "a committed barrier has no timeout" "timeout" requests \
+mutant 3 "a committed barrier has no timeout" "timeout" requests \
     'if (request->head.len != WIRE_BARRIER)' ''
-mutant "a donor keeps the entries of a long replay" "replay" backlog \
+mutant 1 "a donor keeps the entries of a long replay" "replay" backlog \
     'backlog->stale = backlog->aging;' ''
 REPLICA_KIND=3
-mutant "only bytes cause a compaction" "replay" backlog \
+mutant 1 "only bytes cause a compaction" "replay" backlog \
     'return core->applied > snapshot_index' 'return false'
 unset REPLICA_SLOW
-mutant "a batch is not synced" "$lost|terms|damage" store \
+mutant 1 "a batch is not synced" "$lost|terms|damage" store \
     'error = journal_sync(&store->journal);' ';'
-mutant "a replica acknowledges before the sync" "$lost" durable \
+mutant 2 "a replica acknowledges before the sync" "$lost" durable \
     'core->settings.durable ? core->disk.synced_end : core->log.end' 'core->log.end'
-mutant "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
+mutant 8 "the name of a new journal is not synced" "$lost|terms|damage|progress" journal \
     'return files->sync(files->context, NULL);' 'return 0;'
-mutant "a restart forgets the promises to the leader" "one leader" durable \
+mutant 1 "a restart forgets the promises to the leader" "one leader" durable \
     'core->disk.owed_ns = ' ''
 rare=yes
-mutant "a restart forgets the promised term" "$lost|one leader|terms" durable \
+mutant 1 "a restart forgets the promised term" "$lost|one leader|terms" durable \
     'most(core->promised, stored.term_max)' '0'
-mutant "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
+mutant 1 "an entry of the last process completes a request" "$lost|real time|outcome|progress" \
     durable 'core->settings.id = stored.id;' 'core->run_id = core->settings.id = stored.id;'
 REPLICA_KIND=0
-mutant "the longest log wins, whatever its term" "$lost" rivals \
+mutant 803 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
-mutant "a term is promised twice" "$lost|terms" round \
+mutant 1 "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
-mutant "the voters change without the old ones" "$lost|one leader|terms" election \
+mutant 81 "the voters change without the old ones" "$lost|one leader|terms" election \
     '	voters_copy(&electorate->set[OLD], last);
 	if (verdict->rules->quorums && next' '	if (verdict->rules->quorums && next'
-mutant "the leader leads a little longer than its lease" "one leader" lease \
+mutant 10 "the leader leads a little longer than its lease" "one leader" lease \
     ' - length_ns / DRIFT_SHARE' ' + length_ns / 16'
-mutant "the first start does not wait for all nodes" "$lost|one leader|terms|progress" election \
-    'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
+mutant 368 "the first start does not wait for all nodes" "$lost|one leader|terms|progress" \
+    election 'round_count(round, HELLO_WHOLE) < round->hello_count' 'false'
+driver=mistakes seed_count=100
+mutant 1 "the simulator never makes a program immune" "coverage" crashes \
+    '? &processes[first] : NULL' '? NULL : NULL'
 echo "1..$test_count"
 checks_end

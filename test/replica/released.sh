@@ -19,7 +19,7 @@ for name in answers check close core durable election fetch hello journal lease 
     requests round skip status store view; do
 	set -- "$@" "$work/lib/replica/$name.c"
 done
-for name in faults group history losses mistakes orders process simdisk watcher; do
+for name in faults group history losses mistakes orders process scripts simdisk sweep watcher; do
 	set -- "$@" "$top/test/replica/$name.c"
 done
 ${CC:-cc} -w -DNDEBUG -D_GNU_SOURCE -I"$work" -I"$top" -I"$top/include" -o "$work/mistakes" "$@" \

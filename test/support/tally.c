@@ -114,3 +114,29 @@ tally_print(FILE *out)
 		    verbs[rows[i].place->kind], sums->runs_of_row[i], sums->runs,
 		    rows[i].place->name);
 }
+
+static bool
+name_is_listed(const char *name, const char *const list[])
+{
+	for (size_t i = 0; list[i] != NULL; i++)
+		if (strcmp(list[i], name) == 0)
+			return true;
+	return false;
+}
+
+size_t
+tally_print_missed(FILE *out, const char *const unreachable[])
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < row_count; i++) {
+		const struct tally_place *place = rows[i].place;
+		const bool is_missed = place->kind == TALLY_CHECK && sums->runs_of_row[i] == 0;
+
+		if (!is_missed || name_is_listed(place->name, unreachable))
+			continue;
+		(void) fprintf(out, "not ok - coverage: no run has checked that %s\n", place->name);
+		count++;
+	}
+	return count;
+}

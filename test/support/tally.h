@@ -49,4 +49,7 @@ bool tally_run_has(const char *name);
 bool tally_is_known(const char *name);
 /* Prints a line for each name, with the number of runs that have counted it. */
 void tally_print(FILE *out);
+/* Prints each check that no run has reached, and returns their number.  `unreachable` names those
+ * that belong to another program, and ends with NULL. */
+size_t tally_print_missed(FILE *out, const char *const unreachable[]);
 #endif

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Scripted episodes for cases that random mistakes seldom reach.  The seed chooses the timing.
+ */
+#include "test/replica/mistakes.h"
+
+#define PHASE_STEPS	1000
+
+static struct process *const first = &processes[0];
+static struct process *const second = &processes[1];
+static struct process *const third = &processes[2];
+
+static void
+node_isolate(const struct process *p)
+{
+	uint32_t sides[PROCESSES_MAX] = { 0 };
+
+	sides[p->node] = 1;
+	network_set(sides);
+}
+
+/* --- a skip without --force ---------------------------------------------------------------- */
+
+/* No compaction follows, so a program that starts again gets the command again. */
+static void
+bad_command_submit(void)
+{
+	EACH(p) {
+		run.bad_places[0] = most(run.bad_places[0], log_state(p).place + 10);
+		p->store.compact_bytes = 1u << 30;
+	}
+	steps_run(PHASE_STEPS);
+}
+
+/* skip_order() checks that no applied command is dropped. */
+static bool
+skip_is_accepted(void)
+{
+	require(first->core.failed != 0, "script: the command does not fail");
+	return skip_order(first, false);
+}
+
+static void
+skip_unapplied(void)
+{
+	EACH(p)
+		p->knows_bad = false;
+	bad_command_submit();
+	require(skip_is_accepted(), "refusal: a command that fails everywhere needs --force");
+	require(replicas_recover(REPAIR_STEPS), "progress: the replicas wait after a skip");
+}
+
+static void
+skip_rolled_back(void)
+{
+	bad_command_submit();
+	EACH(p) {
+		p->knows_bad = false;
+		program_end(p, "All programs are rolled back at once.");
+	}
+	steps_run(2 * PHASE_STEPS);
+	require(!skip_is_accepted(), "refusal: a skip after a rollback needs no --force");
+}
+
+/* The only program that knows the command applies it when the others can no longer hear of that. */
+static void
+skip_partitioned(void)
+{
+	first->knows_bad = second->knows_bad = false;
+	third->slow_ns = NEVER;
+	bad_command_submit();
+	node_isolate(third);
+	third->slow_ns = 0;
+	steps_run(PHASE_STEPS);
+	require(was_applied(first->object), "script: no program applies the command");
+	require(!skip_is_accepted(), "refusal: a skip during a partition needs no --force");
+}
+
+/* --- a restore that leaves out the last voter ---------------------------------------------- */
+
+static void
+program_close(struct process *p)
+{
+	trace(p, "The program closes.");
+	core_close(&p->core, NEVER, clock_of(p));
+	p->core.close.hurry_ns = clock_of(p);
+	p->wake_ns = 0;
+	for (int i = 0; i < REPAIR_STEPS && p->alive; i++)
+		steps_run(1);
+	require(!p->alive, "script: the replica does not close");
+	p->back_ns = NEVER;
+}
+
+/* losses.c checks that the commands since the restore stay. */
+static void
+old_history(void)
+{
+	struct object saved = { 0 };
+	struct member taker;
+
+	require(backup_order(first, true, &saved), "script: the backup fails");
+	program_close(first);
+	program_close(second);
+	node_isolate(third);
+	first->back_ns = second->back_ns = 0;
+	steps_run(PHASE_STEPS);
+	require(restore_order(first, saved, false, &taker), "script: the restore is refused");
+	steps_run(PHASE_STEPS);
+	require(first->acknowledged > 0, "script: the restored replicas acknowledge nothing");
+	program_end(second, "The program is restarted.");
+	node_isolate(first);
+	steps_run(2 * PHASE_STEPS);
+}
+
+const struct script *
+script_find(const char *name)
+{
+	static const struct script scripts[] = {
+		{ "skip-unapplied", skip_unapplied, true },
+		{ "skip-rolled-back", skip_rolled_back, true },
+		{ "skip-partitioned", skip_partitioned, true },
+		{ "old-history", old_history, false },
+	};
+
+	for (size_t i = 0; i < sizeof scripts / sizeof scripts[0]; i++)
+		if (strcmp(scripts[i].name, name) == 0)
+			return &scripts[i];
+	return NULL;
+}
