@@ -3,7 +3,8 @@
 EXTRA_DIST += test/qualify/qualify test/qualify/life.test test/qualify/machines.bash \
 	test/qualify/faults.bash test/qualify/verdict.bash test/qualify/mutants \
 	test/qualify/crash-is-stop.mutant test/qualify/quorum-for-a-third.mutant \
-	test/qualify/sbd-serves-again.mutant test/qualify/short-silence.mutant
+	test/qualify/sbd-serves-again.mutant test/qualify/short-silence.mutant \
+	test/qualify/schedule.bash
 
 # A directory of packages to test instead of new ones.
 QUALIFY_PACKAGES =
