@@ -6,8 +6,9 @@
 For each line of its input it reads what the files have gained, and prints "ok" with some counts,
 or the first violation.  The line has the time in ms from which all daemons have leases.  What was
 compared twice is forgotten, so the memory does not grow with the length of a run.  A ring of fewer
-than MAJORITY nodes must not have quorum.  The file TALLY says how many lines of the input have
-reached each check and used each exemption.
+than MAJORITY nodes must not have quorum; a second number in the line replaces MAJORITY for what
+is new.  The file TALLY says how many lines of the input have reached each check and used each
+exemption.
 """
 import itertools
 import sys
@@ -215,7 +216,7 @@ def is_left_behind(a: Quorate, b: Quorate) -> bool:
     return True
 
 
-def quorum_check(answers: list[Quorate], majority: int) -> None:
+def sides_check(answers: list[Quorate]) -> None:
     running: list[Quorate] = []
     for b in sorted(answers, key=lambda answer: answer.from_us):
         running = [a for a in running if a.until_us > b.from_us]
@@ -223,10 +224,14 @@ def quorum_check(answers: list[Quorate], majority: int) -> None:
             tally.checked("two sides")
             if b.until_us > b.from_us and (is_left_behind(a, b) or is_left_behind(b, a)):
                 raise Violation(f"two sides: {a} and {b}")
-        tally.checked("minority")
-        if len(b.nodes) < majority:
-            raise Violation(f"minority: {b}")
         running.append(b)
+
+
+def minority_check(answers: list[Quorate], majority: int) -> None:
+    for answer in answers:
+        tally.checked("minority")
+        if len(answer.nodes) < majority:
+            raise Violation(f"minority: {answer}")
 
 
 def main() -> int:
@@ -244,11 +249,13 @@ def main() -> int:
                 if not witness.read(stays, answers):
                     over.add(id(witness.stay))
             stays_check(stays)
-            leases_us = float(line) * 1000
+            leases_ms, _, majority = line.strip().partition(" ")
+            leases_us = float(leases_ms) * 1000
             if any(answer.from_us < leases_us for answer in answers):
                 tally.excused("not all daemons have leases yet")
             answers = [answer for answer in answers if answer.from_us >= leases_us]
-            quorum_check(earlier + answers, int(sys.argv[2]))
+            sides_check(earlier + answers)
+            minority_check(answers, int(majority or sys.argv[2]))
         except Violation as violation:
             print(violation, flush=True)
             return 1

@@ -5,13 +5,13 @@
 # same three functions and the same variables.  KIND_fits says whether the round can still bear the
 # fault, takes its cost from `spare`, and may narrow `dice`.
 #
-# A fatal fault calls doom().  It lasts until the cluster has fenced its victims.  No other fault
-# may cost a node its life.
+# A fatal fault calls doom().  Unless it is a timed pause or outage, it lasts until the cluster has
+# fenced its victims.  No other fault may get a node excluded or fenced.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
 
 harmless_kinds=(loss link limit mtu blink hiccup patience full stuck replica_crash replica_stop
-    bridge reboot arbiter)
-fatal_kinds=(power wipe crash hang freeze partition cable cut sick)
+    bridge reboot arbiter pause_under outage_under)
+fatal_kinds=(power wipe crash hang freeze partition cable cut sick pause_over outage_over)
 
 # --- costs ----------------------------------------------------------------------------------------
 
@@ -49,13 +49,21 @@ has_two_links() { has ring1_addr && [ "$step" != link ]; }
 
 # --- fatal faults ---------------------------------------------------------------------------------
 
+# The machine is silent long before its last process has ended.
+power_cut()
+{
+	traffic_stop "$a" power
+	injected_ms[id]=$(ms)
+	machine_off "$a" power
+}
+
 power_fits() { nodes_take "$a"; }
-power_begin() { doom silence "$a"; machine_off "$a" power; }
+power_begin() { doom silence "$a"; power_cut; }
 power_end() { :; }
 
 # The machine returns with a new disk for the daemon, so no record says why it was silent.
 wipe_fits() { nodes_take "$a"; }
-wipe_begin() { doom undecided "$a"; machine_off "$a" power; }
+wipe_begin() { doom undecided "$a"; power_cut; }
 wipe_end() { find "$work/n$a/volume/corosync" -mindepth 1 -delete; }
 
 daemon_signal() { on "$a" systemctl kill --kill-whom=main --signal="$1" corosync; }
@@ -145,13 +153,21 @@ bridge_begin() { deafen "$a" "$b"; }
 bridge_shows() { has_dropped; }
 bridge_end() { drops_end; }
 
-# Outages add up unless messages are delivered between them.
-outage()		# MS BEGIN END
+# --- pauses and outages ---------------------------------------------------------------------------
+
+# The schedule gets the real length, which a stall of this machine can make longer than planned.
+interruption_run()	# MS BEGIN END
 {
-	sleep 2
-	promptly eval "$2; sleep ${1}e-3; $3"
-	sleep 2
+	local from
+	from=$(ms)
+	eval "$2"
+	ms
+	sleep "${1}e-3"
+	eval "$3"
+	say "fault $id: $1 ms planned, at most $(($(ms) - from)) ms measured"
 }
+
+interruption() { injected_ms[id]=$(promptly interruption_run "$@"); }	# MS BEGIN END
 
 # An outage of a node that is cut off in one direction also cuts the other one.
 cuts_complete()
@@ -163,38 +179,95 @@ cuts_complete()
 	done
 }
 
-blink_fits() { :; }
-blink_begin()
+machine_unplug()	# MS
 {
 	local first="ip link set sw$a" second="ip link set sw$a-1"
 	cuts_complete
-	outage $((silence_least_ms / 3)) "in_switch sh -c '$first nomaster; $second nomaster'" \
+	interruption "$1" "in_switch sh -c '$first nomaster; $second nomaster'" \
 	    "in_switch sh -c '$first master br0; $second master br1'"
 }
+
+# The machine may be fenced meanwhile.
+machine_pause()		# MS
+{
+	local freezer=$cgroup/n$a/cgroup.freeze
+	interruption "$1" "echo 1 > $freezer" "echo 0 2> /dev/null > $freezer"
+}
+
+# Outages add up unless messages are delivered between them.
+spaced()		# COMMAND...
+{
+	sleep 2
+	"$@"
+	sleep 2
+	ended_ms[id]=$(ms)
+}
+
+short_ms() { echo $((timeout_min_ms < 3000 ? timeout_min_ms / 3 : 1000)); }
+
+blink_fits() { :; }
+blink_begin() { spaced machine_unplug "$(short_ms)"; }
 blink_shows() { machine_on "$a"; }
 blink_end() { :; }
 
-machine_pause()		# MS
-{
-	outage "$1" "echo 1 > $cgroup/n$a/cgroup.freeze" "echo 0 > $cgroup/n$a/cgroup.freeze"
-}
-
 hiccup_fits() { is_untouched "$a"; }
-hiccup_begin() { machine_pause $((silence_least_ms / 3)); }
+hiccup_begin() { spaced machine_pause "$(short_ms)"; }
 hiccup_shows() { :; }
 hiccup_end() { :; }
 
-# The pause exceeds the usual silence, and follows only if the request has succeeded.
+was_injected() { [ -n "${injected_ms[id]-}" ]; }
+
+# The pause exceeds the failure timeout, and follows only if the request has succeeded.  A request
+# that fails stays in effect too, and the long leases outlast it.
 patience_fits() { ((with_patience)) && is_untouched "$a"; }
 patience_begin()
 {
-	was_patient=
-	on "$a" corosync-cfgtool --patience 10 &>> "$work/schedule" || return 0
-	machine_pause $((silence_least_ms * 4 / 3))
-	was_patient=yes
+	local status=0
+	on "$a" corosync-cfgtool --patience 10 &>> "$work/schedule" || status=$?
+	patient_until_ms=$(($(ms) + 10000 + extended_timeout_ms))
+	((status != 0)) || spaced machine_pause $((timeout_min_ms * 4 / 3))
 }
-patience_shows() { [ -n "$was_patient" ]; }
+patience_shows() { was_injected; }
 patience_end() { :; }
+
+delivered_count() { client_lines "$a" | grep -c '^message'; }
+has_delivered() { (($(delivered_count) >= $1)); }		# COUNT
+
+# A few messages may still arrive after a stall has begun.
+deliveries_await() { try_for 20 or_wait has_delivered $(($(delivered_count) + 2 * size)); }
+
+# So close to the timeout, nothing may add to the fault.  It is left out if the ring does not run.
+under_timeout()		# FUNCTION
+{
+	if deliveries_await; then
+		"$1" $((timeout_min_ms - 150 - dice % 250))
+		deliveries_await
+	fi
+	ended_ms[id]=$(ms)
+}
+
+# A quorum device has timeouts of its own, after which the node lacks its vote.
+pause_under_fits() { if round_has_device; then nodes_take "$a"; else is_untouched "$a"; fi; }
+pause_under_begin() { under_timeout machine_pause; }
+pause_under_shows() { was_injected; }
+pause_under_end() { :; }
+
+outage_under_fits() { pause_under_fits; }
+outage_under_begin() { under_timeout machine_unplug; }
+outage_under_shows() { was_injected; }
+outage_under_end() { :; }
+
+# The node returns just before, during or just after its exclusion.
+over_timeout() { "$1" $((timeout_max_ms + 100 + dice % 1000)); }	# FUNCTION
+
+# sbd without a disk cannot safely fence a node that returns; see docs/fencing.md.
+pause_over_fits() { [ "$fencing" != sbd ] && crash_fits; }
+pause_over_begin() { doom_side 'pause|silence' "$a"; over_timeout machine_pause; }
+pause_over_end() { :; }
+
+outage_over_fits() { pause_over_fits; }
+outage_over_begin() { doom_side partition "$a"; over_timeout machine_unplug; }
+outage_over_end() { :; }
 
 # --- faults of disks and programs that must cost nothing ------------------------------------------
 

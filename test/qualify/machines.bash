@@ -106,6 +106,8 @@ machines_make()		# DIRECTORY-OF-PACKAGES
 	volume_make "$work/storage"
 	for i in 1 2 3 4 5 6; do
 		disks_make "$i" "$installed"
+		# As on link 0, ARP must not prolong an outage.
+		in_node "$i" sh -c 'echo 100 > /proc/sys/net/ipv4/neigh/eth1/retrans_time_ms'
 	done
 	touch "$work/share/events"
 	ln -s share/events "$work/events"

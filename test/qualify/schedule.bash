@@ -1,8 +1,18 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Draws the faults of one round of life.test, and overlaps them with its command.
+# Draws the faults of one round of life.test, and overlaps them with its command.  These arrays
+# describe the faults of the round to the checks, by their numbers:
+#	choices			the kind, the two nodes and the dice
+#	begun_ms, ended_ms	times before the fault began and after it ended
+#	injected_ms		for a fault that may stall the ring, when it was fully in effect
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317
+
+faults_forget()
+{
+	choices=() begun_ms=() injected_ms=() ended_ms=() doomed_ms=() causes=() sides=()
+	victims=() starved=() two_sides_allowed='' unwritable='' round_losses=0
+}
 
 is_fatal() { [[ " ${fatal_kinds[*]} " == *" $1 "* ]]; }
 
@@ -40,8 +50,10 @@ fault_begin()
 	active+=("$id")
 	say "begin $id ${choices[id]}"
 	mark_set 2> /dev/null
+	begun_ms[id]=$(ms)
 	! declare -F "${kind}_doom" > /dev/null || "${kind}_doom"
 	"${kind}_begin"
+	! is_fatal "$kind" || injected_ms[id]=${injected_ms[id]-$(ms)}
 }
 
 fault_end()
@@ -59,6 +71,15 @@ fault_end()
 	ledger "fault $kind $effect"
 	say "end $id $kind"
 	"${kind}_end"
+	ended_ms[id]=${ended_ms[id]-$(ms)}
+}
+
+command_run()		# ARGUMENT...
+{
+	local from
+	from=$(ms)
+	setup "$@" || echo "$from $(ms)" > "$work/failed"
+	say "the command has ended"
 }
 
 # Nobody types on a machine that has failed, or on the one that is to be removed.
@@ -70,7 +91,7 @@ command_begin()		# ARGUMENT...
 	done
 	say "command on n$at"
 	: > "$work/out"
-	{ setup "$@" || touch "$work/failed"; say "the command has ended"; } 2> /dev/null &
+	command_run "$@" 2> /dev/null &
 }
 
 command_has_reached()	# STEP PID
@@ -85,6 +106,7 @@ storm()			# ARGUMENT...
 	command_turn=$((1 + RANDOM % left))
 	say "round $((++round)): $size nodes, $spare to spare: $*"
 	rm -f "$work/failed"
+	timeouts_set "$@"
 	while ((left + ${#active[@]} > 0)); do
 		if ((left > 0 && RANDOM % 4 >= ${#active[@]} - 1)); then
 			if ((left-- == command_turn && $# > 0)); then

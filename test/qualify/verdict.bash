@@ -9,12 +9,13 @@ tally_declare checked "the victims are fenced" "the repair is in time" "no needl
     "a fence is true" "the true cause" "one copy of the resource" "no needless stop" \
     "order and quorum" "the history of commands" "replicas acknowledge" "no crash" \
     "commands end" "the same command repairs" "status is content" "bounded processes" \
-    "flat processes" "bounded files" "a removed machine is cleared" "no needless exclusion"
+    "flat processes" "bounded files" "a removed machine is cleared" "no needless exclusion" \
+    "a command fails only by a fault"
 tally_declare excused "a command fails during faults" "both halves of two_node have quorum" \
     "a replica is started after its disk was full" "a fault gets more time to show" \
     "a victim could not write its record" "Pacemaker takes a victim for stopped" \
-    "a crashed or lossy node may stay" "a victim was stopped during its fault" \
-    "the leave of a stopped daemon is lost"
+    "a victim that runs again may stay" "a victim was stopped during its fault" \
+    "the leave of a stopped daemon is lost" "a survivor is stopped during a repair"
 declare -A reported
 
 ledger() { echo "$*" >> "${QUALIFY_LEDGER:-/dev/null}"; }
@@ -101,9 +102,9 @@ may_be_forgotten()	# I
 
 needs_no_fence() { was_stopped "$1" || may_be_forgotten "$1"; }
 
-# A crashed daemon may be back before Pacemaker has ordered the fence, but not beside sbd.  A lossy
-# one stays as long as the others need not wait for it.
-may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|sick:*) ]]; }		# FAULT
+# A node may be back from a crash, a pause or an outage before Pacemaker has ordered the fence, but
+# not with sbd.  A lossy one stays as long as the others need not wait for it.
+may_stay() { [[ ${choices[$1]%% *}:$fencing == @(crash:switch|*_over:switch|sick:*) ]]; } # FAULT
 
 has_stayed()
 {
@@ -134,65 +135,12 @@ fences_ms()		# I FAULT
 		    '1000 * $2 >= since + 0 { printf "%.0f\n", 1000 * $2 }'
 }
 
-# Prints the time at which a node first had quorum in a ring without that one.
-repaired_ms()		# I
-{
-	find "$work/share/seen" -type f -mmin -10 -exec cat {} + |
-		awk -v node="$(node_id "$1")" -v since="${doomed_ms[id]}" '
-			$1 != "quorate" || $3 / 1000 < since { next }
-			{ for (i = 5; i <= NF; i++) if ($i == node) next }
-			first == "" || $3 < first { first = $3 }
-			END { if (first != "") printf "%.0f\n", first / 1000 }'
-}
-
-# Prints how long the luckiest client has waited for a message with quorum since the last blow.
-longest_wait_ms()
-{
-	local file
-	find "$work/share/seen" -type f -mmin -10 | while read -r file; do
-		awk -v last="$last_blow_ms" -v now="$(ms)" '
-			function wait_until(time) { if (time - last > most) most = time - last }
-			$1 == "message" { has_message = 1 }
-			$1 == "quorate" && has_message && $3 / 1000 > last {
-				wait_until($3 / 1000); last = $3 / 1000 }
-			$1 == "quorate" { has_message = 0 }
-			END { wait_until(now); printf "%.0f\n", most }' "$file"
-	done | sort -n | head -n 1
-}
-
-# docs/failure-detection.md allows 1.5 times the silence and a second, and then the wait for the
-# arbiter.  The long silence covers patience.  The client asks on a busy machine, so it gets 2 s.
-repair_limit_ms()
-{
-	local silence_ms=$(((3000 + 650 * (size - 1)) * 3 / 2)) arbiter_ms=0
-	! grep -q witness_id "$work/conf" || arbiter_ms=$((3000 + 2 * silence_ms + 2000))
-	! grep -q "model: net" "$work/conf" || arbiter_ms=30000
-	echo $((silence_ms * 3 / 2 + 1000 + arbiter_ms + 2000))
-}
-
 was_off_first()		# I
 {
 	local off_ms
 	off_ms=$(awk -v name="n$1" '$2 == name && $3 == "off" { at = $1 } END { print at }' \
 	    "$work/events")
 	fences_ms "$1" "$id" | awk -v off="$off_ms" '$1 < off + 0 { exit 1 }'
-}
-
-# Beside a node that may stay, the bound is for each wait and not for its exclusion.
-repair_check()		# I
-{
-	local repaired took
-	checked "the repair is in time"
-	if may_stay "$id"; then
-		took=$(longest_wait_ms)
-		repaired=$((last_blow_ms + took))
-	else
-		repaired=$(repaired_ms "$1")
-		took=$((${repaired:-0} - doomed_ms[id]))
-	fi
-	((${repaired:-1 << 60} <= last_blow_ms + $(repair_limit_ms))) ||
-		grave "the others go on without waiting for n$1 in time"
-	ledger "repair $kind $took"
 }
 
 # The fault is still in effect, and so are others.
@@ -203,7 +151,6 @@ fence_await()
 	await "the victim of fault $id is switched off" or_wait is_decided
 	if ! side_is_off; then
 		victims[a]=$id
-		repair_check "$a"
 		return
 	fi
 	for i in "${losers[@]}"; do
@@ -214,7 +161,6 @@ fence_await()
 		await "Pacemaker knows that n$i is off" or_wait is_fenced "$i"
 		checked "a fence is true"
 		was_off_first "$i" || grave "n$i is off before Pacemaker takes it for off"
-		repair_check "$i"
 	done
 	await "the resource runs without the victims" or_wait place_runs
 }
@@ -232,35 +178,13 @@ fences_check()
 	done < <(awk -v since="$round_ms" '$3 == "off" && $1 >= since' "$work/events")
 }
 
-round_log()		# FILE...
-{
-	awk -F '[][]' -v since="$round_ms" '1000 * $2 >= since + 0' "$@"
-}
-
-# Pacemaker may not fence a node that is back at once, so a round of harmless faults must not
-# exclude one either.
-exclusions_check()
-{
-	local name
-	((${last_blow_ms:-0} < round_ms)) || return 0
-	checked "no needless exclusion"
-	for name in $(round_log "$work"/n?/daemon.log |
-		grep -a -o -P 'Node \d+ \(\Kn\d(?=\) is gone)' | sort -u); do
-		if round_log "$work/$name/daemon.log" | grep -a -q "Stopping corosync.service"; then
-			excused "the leave of a stopped daemon is lost"
-		else
-			grave "$name was excluded without need"
-		fi
-	done
-}
-
 is_excused()		# I FAULT
 {
 	[ -z "$(fences_ms "$@")" ] || return 1
 	if needs_no_fence "$1"; then
 		excused "Pacemaker takes a victim for stopped"
 	else
-		may_stay "$2" && excused "a crashed or lossy node may stay"
+		may_stay "$2" && excused "a victim that runs again may stay"
 	fi
 }
 
@@ -298,6 +222,220 @@ causes_check()
 	done
 }
 
+# --- exclusions -----------------------------------------------------------------------------------
+
+was_rebooted()		# I UNTIL
+{
+	local fault
+	for fault in "${!choices[@]}"; do
+		[[ ${choices[fault]} == "reboot $1 "* ]] || continue
+		((begun_ms[fault] > $2)) || return 0
+	done
+	return 1
+}
+
+# Prints when the command of this round last stopped that daemon, and fails if it has not.
+daemon_stop_ms()	# I UNTIL
+{
+	[[ $step == @(restart|upgrade|remove|add) ]] || return 1
+	grep -a "Stopping corosync.service" "$work/n$1/daemon.log" |
+		awk -F '[][]' -v since="$round_ms" -v until="$2" '
+			1000 * $2 >= since + 0 && 1000 * $2 <= until + 0 { last = 1000 * $2 }
+			END { if (last == "") exit 1; printf "%.0f\n", last }'
+}
+
+is_victim_at()		# I TIME
+{
+	local fault=${victims[$1]-}
+	[ -n "$fault" ] || return 1
+	(($2 >= doomed_ms[fault] && $2 <= $(deadline_ms $((ended_ms[fault] + stall_bound_ms)))))
+}
+
+# Prints TIME OBSERVER NODE for each exclusion that a daemon has logged in this round.
+exclusions_print()
+{
+	local i
+	for i in "${all[@]}"; do
+		grep -a ' is gone' "$work/n$i/daemon.log" |
+			awk -F '[][]' -v since="$round_ms" -v observer="$i" '
+				{ time = 1000 * $2 }
+				time < since + 0 { next }
+				{ while (match($0, /\(n[0-9]\) is gone/)) {
+					node = substr($0, RSTART + 2, 1)
+					printf "%.0f %d %d\n", time, observer, node
+					$0 = substr($0, RSTART + RLENGTH)
+				} }'
+	done
+}
+
+# Pacemaker may not fence a node that is back at once, so fences_check would miss its exclusion.
+exclusions_check()
+{
+	local time observer i needless=()
+	checked "no needless exclusion"
+	while read -r time observer i; do
+		! is_victim_at "$i" "$time" || continue
+		# A victim that is cut off loses all others.
+		! is_victim_at "$observer" "$time" || continue
+		if was_rebooted "$i" "$time" || daemon_stop_ms "$i" "$time" > /dev/null; then
+			excused "the leave of a stopped daemon is lost"
+		else
+			needless[i]="by n$observer at $time"
+		fi
+	done < <(exclusions_print)
+	for i in "${!needless[@]}"; do
+		grave "n$i was excluded without need ${needless[i]}"
+	done
+}
+
+# --- repair times ---------------------------------------------------------------------------------
+
+# Prints the output of the node's clients that ran in this round, the oldest first.
+client_lines()		# I
+{
+	find "$work/share/seen" -name "*-n$1" -newer "$work/conf" | sort | xargs -r -d '\n' cat
+}
+
+# Whether a reboot or the command took the daemon away for a part of that time.
+was_down()		# I FROM UNTIL
+{
+	local stop_ms
+	! was_rebooted "$1" "$3" || return 0
+	stop_ms=$(daemon_stop_ms "$1" "$3") || return 1
+	client_lines "$1" | awk -v stop="$stop_ms" -v from="$2" '
+		$1 == "self" { is_new = 1 }
+		$1 == "quorate" && is_new {
+			is_back += $3 / 1000 > stop && $3 / 1000 < from
+			is_new = 0
+		}
+		END { exit is_back > 0 }'
+}
+
+# Whether the node need not serve its clients in that time.
+is_absent()		# I FROM UNTIL
+{
+	local fault=${victims[$1]-}
+	[ -n "$fault" ] && ((doomed_ms[fault] <= $3)) && return 0
+	was_down "$@" && excused "a survivor is stopped during a repair"
+}
+
+# Prints when the node first had quorum without the victim.  If a new daemon may have replaced the
+# victim by then, any new ring counts.
+repaired_ms()		# I VICTIM
+{
+	local fault=${victims[$2]} may_return=0
+	! may_stay "$fault" || may_return=1
+	client_lines "$1" | awk -v victim="$(node_id "$2")" -v since="${doomed_ms[fault]}" \
+	    -v may_return=$may_return '
+		function has_victim(i) { for (i = 5; i <= NF; i++) if ($i == victim) return 1 }
+		$1 != "quorate" || found { next }
+		$3 / 1000 < since { ring = $2; next }
+		!has_victim() || may_return && $2 > ring { found = 1; printf "%.0f\n", $3 / 1000 }'
+}
+
+# Each survivor must have quorum in a new ring by the deadline.
+new_ring_check()	# VICTIM
+{
+	local i repaired deadline fault=${victims[$1]} judged_count=0
+	local since=${doomed_ms[fault]}
+	deadline=$(deadline_ms "$(stall_end_ms "$fault")")
+	for i in "${members[@]}"; do
+		[ "${victims[i]-}" != "$fault" ] || continue
+		repaired=$(repaired_ms "$i" "$1")
+		if ((${repaired:-deadline + 1} > deadline)); then
+			! is_absent "$i" "$since" "$deadline" || continue
+			grave "n$i has quorum without n$1 at ${repaired:-no time}, not by $deadline"
+		fi
+		judged_count=$((judged_count + 1))
+		[ -z "$repaired" ] || ledger "repair ${choices[fault]%% *} $((repaired - since))"
+	done
+	((judged_count > 0)) || grave "no node has quorum without n$1 by $deadline"
+}
+
+# Prints FROM UNTIL for each time of over a second in which the node delivered no message with
+# quorum, if it began during the fault.  A message has no time, but lies within the next line about
+# quorum.  Such a line covers half a second, or more if the question itself had to wait.
+waits_print()		# I FAULT
+{
+	client_lines "$1" | awk -v last="${doomed_ms[$2]}" -v end="${ended_ms[$2]}" -v now="$(ms)" '
+		function wait_until(time) {
+			if (last < end && time - last > 1000) printf "%.0f %.0f\n", last, time
+		}
+		$1 == "message" { has_message = 1 }
+		$1 == "quorate" && has_message && $4 / 1000 > last {
+			wait_until($4 - $3 > 500000 ? $4 / 1000 - 500 : $3 / 1000)
+			last = $4 / 1000
+		}
+		$1 == "quorate" { has_message = 0 }
+		END { wait_until(now) }'
+}
+
+# If the victim may stay a member, the bound holds for each wait of each survivor.
+waits_check()		# FAULT
+{
+	local i from until deadline
+	for i in "${members[@]}"; do
+		while read -r from until; do
+			deadline=$(deadline_ms $((from + stall_bound_ms)))
+			! is_absent "$i" "$from" "$deadline" || continue
+			ledger "repair ${choices[$1]%% *} $((until - from))"
+			((until <= deadline)) ||
+				grave "n$i waits for messages from $from to $until, past $deadline"
+		done < <(waits_print "$i" "$1")
+	done
+}
+
+repairs_check()
+{
+	local victim
+	for victim in "${!victims[@]}"; do
+		checked "the repair is in time"
+		kind_is "${victims[victim]}" 'sick|.*_over' || new_ring_check "$victim"
+		! may_stay "${victims[victim]}" || waits_check "${victims[victim]}"
+	done
+}
+
+# --- commands -------------------------------------------------------------------------------------
+
+command_probes_ports() { [[ $step == @(add|link|port) ]]; }
+command_needs_state() { [[ $step == @(add|remove|restart|upgrade|device|witness) ]]; }
+
+# Each command logs in to all nodes over link 0.  None uses the replicas, and the arbiter fails only
+# during commands that do not use it.
+hits_command()		# FAULT FROM UNTIL
+{
+	local kind dice
+	read -r kind _ _ dice <<< "${choices[$1]}"
+	# Such a host may be missing for the rest of the round.
+	if is_fatal "$kind" || [ "$kind" = reboot ]; then
+		((begun_ms[$1] <= $3))
+		return
+	fi
+	was_active "$@" || return 1
+	case $kind in
+	blink | hiccup | patience | *_under) ;;
+	link | mtu) ((dice % 2 == 0)) || command_probes_ports ;;
+	loss | limit | bridge) command_probes_ports ;;
+	full | stuck) command_needs_state ;;
+	*) return 1 ;;
+	esac
+}
+
+# $work/failed has the times at which the command began and failed.
+command_failure_check()	# ARGUMENT...
+{
+	local fault from until
+	checked "a command fails only by a fault"
+	read -r from until < "$work/failed"
+	for fault in "${!choices[@]}"; do
+		hits_command "$fault" "$from" "$until" || continue
+		excused "a command fails during faults"
+		return
+	done
+	grave "the command fails without a fault on its hosts or paths: $*"
+	sed 's/^/# /' "$work/out"
+}
+
 # --- programs -------------------------------------------------------------------------------------
 
 crashes_print()
@@ -317,23 +455,30 @@ replicas_acknowledge()
 	done
 }
 
+# Sets `verdict`.
+order_and_quorum_check()
+{
+	local since=0
+	if [ -n "$two_sides_allowed" ]; then
+		excused "both halves of two_node have quorum"
+		since=$(ms)
+	fi
+	checked "order and quorum"
+	echo "$since $(quorum_size "$work/conf" "$(file "$at")")" >&"${checker[1]}"
+	read -r -t 600 verdict <&"${checker[0]}"
+	[[ ${verdict-} == ok* ]] || violation "${verdict:-the checker answers}"
+}
+
 clients_check()
 {
-	local i verdict since=0
+	local i verdict
 	for i in $(nodes_in up); do
 		grep -a -v ' progress ' "$work/share/n$i.progress" >> "$work/n$i/worker.log"
 		: > "$work/share/n$i.progress"
 	done
 	checked "replicas acknowledge"
 	await "each replica gets acknowledgements" or_wait replicas_acknowledge
-	if [ -n "$two_sides_allowed" ]; then
-		excused "both halves of two_node have quorum"
-		since=$(ms)
-	fi
-	checked "order and quorum"
-	echo "$since" >&"${checker[1]}"
-	read -r -t 600 verdict <&"${checker[0]}"
-	[[ ${verdict-} == ok* ]] || violation "${verdict:-the checker answers}"
+	order_and_quorum_check
 	checked "the history of commands"
 	"$judge" < "$work/share/history" > "$work/judged" || violation "$(cut -c 3- "$work/judged")"
 	note "round $round, $SECONDS s: ${verdict#ok }; $(cut -c 3- "$work/judged")"
