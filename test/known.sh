@@ -5,10 +5,12 @@
 # usage: known.sh [LIST]
 #
 # Runs the known failures, in the build directory.  Each must still fail, and in the listed way.
+# A history of test/sim/bounds must show exactly its lines of sim/known/bounds.violations.
 # test/summary repeats the last line, which has their number.
 set -u
 export srcdir=${srcdir:-..}
 list=${1:-$srcdir/test/KNOWN-FAILURES.md}
+violations=$(dirname "$list")/sim/known/bounds.violations
 # shellcheck disable=SC2016 # The backquotes are those of Markdown.
 row_pattern='^\| `([^`]+)` \| `([^`]+)` \| [^|]*[^ |] \|$'
 count=0 wrong=0
@@ -33,6 +35,32 @@ failure_run()		# COMMAND TEXT
 	fi
 }
 
+bounds_play()		# "seed N" | "SCRIPT, draw N"
+{
+	case $1 in
+	"seed "*) test/sim/bounds "${1#seed }" 1 ;;
+	*) test/sim/bounds --play "$srcdir/test/sim/scenarios/bounds/${1%%,*}" --draw "${1##* }" ;;
+	esac
+}
+
+bounds_run()		# HISTORY
+{
+	local output listed shown status=0
+	output=$(bounds_play "$1" 2>&1 < /dev/null) || status=$?
+	listed=$(awk -F : -v history="$1" '$1 == history' "$violations")
+	shown=$(sed -n "s/^.*: VIOLATED /$1: /p" <<< "$output" | sed 's/ (.*//')
+	if [ "$status" = 0 ]; then
+		complain "This passes now, so move it from the list to the regressions: bounds, $1"
+	elif [ "$status" != 1 ]; then
+		tail -n 5 <<< "$output"
+		complain "This ends with status $status, and should end with 1: bounds, $1"
+	elif diff <(echo "$listed") <(echo "$shown"); then
+		echo "ok - This still fails: bounds, $1"
+	else
+		complain "The violations (>) differ from the listed ones (<): bounds, $1"
+	fi
+}
+
 [ -r "$list" ] || { echo "The list $list cannot be read."; exit 2; }
 # The first two rows are the head of the table.
 while IFS= read -r row; do
@@ -43,12 +71,11 @@ while IFS= read -r row; do
 		complain "This row needs a command, a text and a sentence: $row"
 	fi
 done < <(tr -d '\r' < "$list" | sed -n 's/ *$//; /^|/p' | tail -n +3)
-seeds=$(dirname "$list")/sim/known/bounds.seeds
-if [ -e "$seeds" ]; then
-	while read -r seed text; do
+if [ -e "$violations" ]; then
+	while IFS= read -r history; do
 		count=$((count + 1))
-		failure_run "test/sim/bounds $seed 1" "$text"
-	done < <(grep '^[0-9]' "$seeds")
+		bounds_run "$history"
+	done < <(awk -F : '/^[^#]/ && !seen[$1]++ { print $1 }' "$violations")
 fi
 for script in "$(dirname "$list")"/sim/known/*; do
 	[ ! -e "$script" ] || grep -q -F "known/${script##*/}" "$list" ||

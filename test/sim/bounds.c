@@ -14,8 +14,6 @@
 #define HARM_DRAWS	5u
 #define FRAME_TYPE_AT	5u
 
-enum harm { HARM_NONE, HARM_FOUND, HARM_UNKNOWN /* a run has broken another bound */ };
-
 /* --- the faults --- */
 
 static void
@@ -186,6 +184,7 @@ static void
 day_end(struct run *run)
 {
 	const struct bad_day *day = run->day;
+	bool may_be_apart;
 
 	record_note(run->sim, "the day ends");
 	run->sim->network.loss = 0;
@@ -200,10 +199,13 @@ day_end(struct run *run)
 	CHECKED("the cluster recovers");
 	if (sim_run_until(run->sim, sim_settled, day_deadline_ns(day) + day_change_ns(day)))
 		return;
-	if (members_may_be_apart(run) && sim_run_until(run->sim, sim_settled, day->span_ns))
+	may_be_apart = members_may_be_apart(run);
+	if (!sim_run_until(run->sim, sim_settled, day->span_ns))
+		check_fail(&run->sim->check, V14_LIVENESS, "the cluster does not recover");
+	else if (may_be_apart)
 		(void) EXCUSED("an excluded node returns after its back-off");
 	else
-		FAIL(run, "the cluster does not recover");
+		violation_note(run, VIOLATION_RECOVERY, 0, 0, "the cluster recovers");
 }
 
 /* --- a day --- */
@@ -232,14 +234,16 @@ cluster_start(struct run *run, FILE *story)
 	sim_run_for(sim, dice(&sim->chance, SEC_NS, 2 * SEC_NS));
 }
 
+/* Adds the violations of one run to the verdict.  Returns false if the run was aborted. */
 static bool
-run_passes(struct run *run, const struct bad_day *day, FILE *story, struct verdict *verdict)
+run_play(struct run *run, const struct bad_day *day, uint32_t variant, FILE *story,
+    struct verdict *verdict)
 {
 	struct sim *sim;
-	uint64_t failed_ns;
-	bool passes;
+	bool is_complete;
 
-	*run = (struct run) { .day = day, .stall_ns = NEVER };
+	*run = (struct run) { .day = day, .verdict = verdict, .variant = variant,
+	    .stall_ns = NEVER };
 	cluster_start(run, story);
 	sim = run->sim;
 	day_begin(run);
@@ -252,14 +256,13 @@ run_passes(struct run *run, const struct bad_day *day, FILE *story, struct verdi
 	waits_sum_check(run);
 	if (sim->check.failed == 0)
 		day_end(run);
-	failed_ns = sim->now_ns;
 	sim_finish(sim);
-	passes = sim->check.failed == 0;
-	if (!passes)
-		(void) snprintf(verdict->what, sizeof verdict->what, "%s, at %" PRIu64 " ms%s",
-		    sim->check.what, failed_ns / MS_NS, day->bypass ? "" : " without the bypass");
+	is_complete = sim->check.failed == 0;
+	if (!is_complete)
+		violation_note(run, VIOLATION_PROPERTY, 0, 0, "V%u: %s", sim->check.failed,
+		    sim->check.what);
 	run->sim = sim_free(sim);
-	return passes;
+	return is_complete;
 }
 
 static int
@@ -310,9 +313,9 @@ harm_is_excused(const struct run *without, uint64_t harm_ns)
 	return false;
 }
 
-/* Compares a run with one of the same day without the bypass. */
-static enum harm
-harm_find(struct run *with, struct verdict *verdict)
+/* Returns how much longer the sick node waits than without the bypass, or 0 if that is allowed. */
+static uint64_t
+harm_find_ns(struct run *with)
 {
 	static struct run without;
 	static struct bad_day plain;
@@ -321,17 +324,15 @@ harm_find(struct run *with, struct verdict *verdict)
 
 	/* Such a short wait passes whatever the other ring does. */
 	if (with->day->change != CHANGE_NONE && with_ns <= HARM_NS)
-		return HARM_NONE;
+		return 0;
 	plain = *with->day;
 	plain.bypass = false;
-	if (!run_passes(&without, &plain, NULL, verdict))
-		return HARM_UNKNOWN;
+	if (!run_play(&without, &plain, with->variant | VARIANT_NO_BYPASS, NULL, with->verdict))
+		return 0;
 	without_ns = own_wait_ns(&without);
 	if (with_ns <= without_ns + HARM_NS || harm_is_excused(&without, with_ns - without_ns))
-		return HARM_NONE;
-	(void) snprintf(verdict->what, sizeof verdict->what, "bound 7: the sick node waits %" PRIu64
-	    " ms, and %" PRIu64 " ms without the bypass", with_ns / MS_NS, without_ns / MS_NS);
-	return HARM_FOUND;
+		return 0;
+	return with_ns - without_ns;
 }
 
 /* Under loss a few waits decide the median, and a change may need a further attempt by chance.  So
@@ -346,24 +347,35 @@ harm_is_chance(const struct bad_day *day, struct verdict *verdict)
 	if (sickness_answered_ppm(day->sick) == MILLION && day->change == CHANGE_NONE)
 		return false;
 	for (again = *day, again.draw++; again.draw < day->draw + HARM_DRAWS; again.draw++) {
-		const enum harm harm = run_passes(&with, &again, NULL, verdict)
-		    ? harm_find(&with, verdict) : HARM_UNKNOWN;
-
-		if (harm == HARM_UNKNOWN)
+		if (!run_play(&with, &again, VARIANT_LATER_DRAW, NULL, verdict))
 			return false;
-		count += harm == HARM_FOUND;
+		count += harm_find_ns(&with) != 0;
 	}
 	return 2 * count < HARM_DRAWS && EXCUSED("few draws show harm from the bypass");
+}
+
+static void
+harm_check(struct run *with)
+{
+	const uint64_t with_ns = own_wait_ns(with), harm_ns = harm_find_ns(with);
+	struct violation *v;
+
+	if (harm_ns == 0 || harm_is_chance(with->day, with->verdict))
+		return;
+	v = violation_note(with, VIOLATION_BYPASS, 7, 1u << with->day->sick->node,
+	    "it waits %" PRIu64 " ms, and %" PRIu64 " ms without the bypass", with_ns / MS_NS,
+	    (with_ns - harm_ns) / MS_NS);
+	v->excess_ns = harm_ns - HARM_NS;
 }
 
 bool
 bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verdict)
 {
 	static struct run with;
-	enum harm harm;
 	bool is_compared;
 
-	if (!run_passes(&with, day, story, verdict))
+	verdict->count = 0;
+	if (!run_play(&with, day, 0, story, verdict))
 		return false;
 	is_compared = harm_is_limited(day);
 	if (is_compared)
@@ -371,6 +383,7 @@ bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verdict)
 	/* The second run begins a new tally. */
 	for (size_t i = 0; i < day->case_count; i++)
 		verdict->is_counted[i] = tally_run_has(day->reaches[i]);
-	harm = is_compared ? harm_find(&with, verdict) : HARM_NONE;
-	return harm == HARM_NONE || (harm == HARM_FOUND && harm_is_chance(day, verdict));
+	if (is_compared)
+		harm_check(&with);
+	return verdict->count == 0;
 }

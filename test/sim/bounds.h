@@ -12,6 +12,7 @@
 #define BAD_SICK_MAX	4u
 #define BAD_CASES_MAX	8u
 #define BAD_LINE_BYTES	128u
+#define VIOLATIONS_MAX	128u	/* more than there are kinds with their bounds and variants */
 
 enum outage { OUTAGE_NONE, OUTAGE_IN, OUTAGE_OUT, OUTAGE_BOTH, OUTAGE_PAUSE };
 enum change { CHANGE_NONE, CHANGE_STOP, CHANGE_KILL, CHANGE_POWER, CHANGE_START, CHANGE_RELOAD };
@@ -65,8 +66,38 @@ struct bad_day {
 	char reaches[BAD_CASES_MAX][BAD_LINE_BYTES];	/* names of the tally, or parts of events */
 };
 
+enum violation_kind {		/* the most severe first */
+	VIOLATION_PROPERTY,	/* one of V1 to V14, after which the run cannot continue */
+	VIOLATION_PROMISE,
+	VIOLATION_HEALTHY_EXCLUDED,
+	VIOLATION_SICK_EXCLUDED,
+	VIOLATION_HEALTHY_LEASE,
+	VIOLATION_LEASE_FROM_SICK,
+	VIOLATION_LEASE_FOR_SICK,
+	VIOLATION_RECOVERY,
+	VIOLATION_WAIT,
+	VIOLATION_WAIT_SUM,
+	VIOLATION_BYPASS,
+	VIOLATION_KINDS
+};
+
+/* How the further runs for bound 7 differ from the day itself. */
+enum { VARIANT_NO_BYPASS = 1, VARIANT_LATER_DRAW = 2 };
+
+struct violation {
+	enum violation_kind kind;
+	int bound;		/* 0: it belongs to no numbered bound */
+	uint32_t variant;
+	uint32_t nodes;		/* one bit for the index of each affected node */
+	uint64_t excess_ns;	/* how long the bound was violated in all, or by how much */
+	uint64_t tick_ns;	/* the last tick that `excess_ns` includes */
+	uint64_t first_ns;	/* 0: it was found after the run */
+	char first[512];	/* describes the first occurrence */
+};
+
 struct verdict {
-	char what[640];
+	size_t count;
+	struct violation list[VIOLATIONS_MAX];
 	bool is_counted[BAD_CASES_MAX];	/* by the tally, for each case of the day */
 };
 
@@ -75,6 +106,10 @@ bool bad_day_passes(const struct bad_day *day, FILE *story, struct verdict *verd
 
 /* bounds_faults.c.  Returns NULL if that node stays healthy. */
 const struct sickness *bad_day_sickness(const struct bad_day *day, uint32_t node);
+
+/* bounds_verdict.c */
+const struct violation *verdict_worst(const struct verdict *verdict);	/* of a failed day */
+void verdict_print(const struct verdict *verdict, const char *prefix);
 
 /* bounds_draw.c */
 struct bad_day bad_day_draw(uint64_t seed);
@@ -86,6 +121,7 @@ void bad_day_write(const struct bad_day *day, const char *end, FILE *out);
 bool bad_script_read(const char *path, struct bad_day *ret_day);
 bool bad_day_is_possible(const struct bad_day *day);
 
-/* bounds_shrink.c.  Simplifies a day while it fails alike.  Returns false if it passes. */
+/* bounds_shrink.c.  Simplifies a day while its worst violation stays.  Returns false if the day
+ * passes. */
 bool bad_day_shrink(struct bad_day *day, struct verdict *verdict);
 #endif

@@ -17,10 +17,10 @@
 
 static const char usage[] =
     "bounds                         runs the first seeds, and plays all scripts\n"
-    "bounds FIRST COUNT             runs these seeds, and prints those that fail\n"
+    "bounds FIRST COUNT             runs these seeds, and prints all their violations\n"
     "bounds SEED                    prints each event of one seed\n"
     "bounds --write SEED            prints the day of this seed as a script\n"
-    "bounds --shrink FILE           prints a smaller script that fails in the same way\n"
+    "bounds --shrink FILE           prints a smaller script with the same worst violation\n"
     "bounds --play FILE [--draw N]  plays a script, or does so with other draws of the network\n"
     "bounds --story FILE [--draw N] also prints each event\n"
     "bounds --draws COUNT           plays all scripts with the draws from 1 to COUNT\n";
@@ -57,10 +57,13 @@ seeds_run(uint64_t first, uint64_t count, FILE *story)
 	for (uint64_t seed = first; seed < first + count; seed++) {
 		const struct bad_day day = bad_day_draw(seed);
 		struct verdict verdict;
+		char prefix[32];
 
 		if (bad_day_passes(&day, story, &verdict))
 			continue;
-		printf("seed %" PRIu64 ": %s\n  ", seed, verdict.what);
+		(void) snprintf(prefix, sizeof prefix, "seed %" PRIu64 ":", seed);
+		verdict_print(&verdict, prefix);
+		printf("  ");
 		bad_day_write(&day, "; ", stdout);
 		printf("\n");
 		failed++;
@@ -71,15 +74,15 @@ seeds_run(uint64_t first, uint64_t count, FILE *story)
 }
 
 static bool
-cases_are_reached(const struct bad_day *day, const char *story, struct verdict *verdict)
+cases_are_reached(const struct bad_day *day, const char *story, const struct verdict *verdict,
+    const char *prefix)
 {
 	for (size_t i = 0; i < day->case_count; i++) {
 		const char *text = day->reaches[i];
 
 		if (verdict->is_counted[i] || strstr(story, text) != NULL)
 			continue;
-		(void) snprintf(verdict->what, sizeof verdict->what,
-		    "the script does not reach \"%s\"", text);
+		printf("%s VIOLATED the script does not reach \"%s\"\n", prefix, text);
 		return false;
 	}
 	return true;
@@ -91,6 +94,7 @@ script_passes(const char *path, uint64_t draw, bool prints_story)
 {
 	struct bad_day day = script_of(path);
 	struct verdict verdict;
+	char prefix[PATH_MAX + 32];
 	char *story = NULL;
 	size_t len;
 	FILE *out = open_memstream(&story, &len);
@@ -102,12 +106,12 @@ script_passes(const char *path, uint64_t draw, bool prints_story)
 	passes = bad_day_passes(&day, out, &verdict);
 	if (fclose(out) != 0)
 		abort();
-	if (passes && draw == 0)
-		passes = cases_are_reached(&day, story, &verdict);
 	if (prints_story)
 		(void) fputs(story, stdout);
-	if (!passes)
-		printf("%s, draw %" PRIu64 ": VIOLATED %s\n", path, draw, verdict.what);
+	(void) snprintf(prefix, sizeof prefix, "%s, draw %" PRIu64 ":", path, draw);
+	verdict_print(&verdict, prefix);
+	if (passes && draw == 0)
+		passes = cases_are_reached(&day, story, &verdict, prefix);
 	free(story);
 	return passes;
 }
@@ -138,13 +142,14 @@ static int
 script_shrink(const char *path)
 {
 	struct bad_day day = script_of(path);
-	struct verdict verdict = { .what = "" };
+	struct verdict verdict = { .count = 0 };
 
 	if (!bad_day_shrink(&day, &verdict)) {
 		(void) fprintf(stderr, "%s passes, so there is nothing to shrink.\n", path);
 		return EXIT_FAILURE;
 	}
-	printf("# %s\n", verdict.what);
+	/* The comment must fit into a line of a script. */
+	printf("# %.*s\n", (int) (BAD_LINE_BYTES - sizeof "# \n"), verdict_worst(&verdict)->first);
 	bad_day_write(&day, "\n", stdout);
 	return EXIT_SUCCESS;
 }

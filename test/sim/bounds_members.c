@@ -308,6 +308,33 @@ pair_is_excused(struct run *run, uint32_t node, uint32_t other)
 	return is_excused(run, patient_of(run, node)) || is_excused(run, patient_of(run, other));
 }
 
+static bool
+ring_has_quorum(const struct run *run, const struct ring *ring)
+{
+	uint32_t nodes = 0;
+
+	for (size_t i = 0; i < ring->member_count; i++)
+		nodes |= 1u << run->sim->history.proc[ring->member[i]].host;
+	return day_has_quorum(run->day, nodes);
+}
+
+/* An excluded sick node also forms a ring without the others, but that ring has no quorum. */
+static void
+exclusion_fail(struct run *run, uint32_t node, const struct ring *ring, uint32_t lost)
+{
+	const bool is_outside = patient_of(run, node) != NULL && !ring_has_quorum(run, ring);
+	const uint32_t excluded = is_outside ? node : lost, other = is_outside ? lost : node;
+	enum violation_kind kind = VIOLATION_HEALTHY_EXCLUDED;
+	int bound = run->day->loss_ppm != 0 ? 4 : 3;
+
+	if (patient_of(run, excluded) != NULL) {
+		kind = VIOLATION_SICK_EXCLUDED;
+		bound = bound_of(run, other, excluded);
+	}
+	violation_note(run, kind, bound, 1u << excluded, "node %u goes on without node %u",
+	    node + 1, lost + 1);
+}
+
 /* No daemon that runs may be missing from the next ring. */
 static void
 rings_check(struct run *run, uint32_t index)
@@ -328,8 +355,7 @@ rings_check(struct run *run, uint32_t index)
 			run->is_excluded = true;
 			REACHED("a sick node is excluded");
 			if (!pair_is_excused(run, index, lost->host))
-				FAIL(run, "bound %d: node %u goes on without node %u",
-				    bound_of(run, index, lost->host), index + 1, lost->node);
+				exclusion_fail(run, index, ring, lost->host);
 		}
 	}
 }
@@ -370,6 +396,22 @@ lease_is_excused(struct run *run, uint32_t holder, uint32_t giver)
 	return first->is_near_limit && EXCUSED("a slow node's lease ends before its time");
 }
 
+static void
+lease_fail(struct run *run, uint32_t holder, uint32_t giver)
+{
+	enum violation_kind kind = VIOLATION_HEALTHY_LEASE;
+	uint32_t node = holder;
+
+	if (patient_of(run, holder) != NULL) {
+		kind = VIOLATION_LEASE_FOR_SICK;
+	} else if (patient_of(run, giver) != NULL) {
+		kind = VIOLATION_LEASE_FROM_SICK;
+		node = giver;
+	}
+	violation_tick(run, violation_note(run, kind, bound_of(run, holder, giver), 1u << node,
+	    "node %u has no lease from node %u", holder + 1, giver + 1));
+}
+
 /* A node keeps the leases that give it quorum while no voter is missing. */
 static void
 leases_check(struct run *run, const struct host *host)
@@ -379,8 +421,7 @@ leases_check(struct run *run, const struct host *host)
 	for (uint32_t i = 0; i < run->day->nodes; i++)
 		if (totem_lease_ns(host->totem, i + 1) <= now_ns
 		    && !lease_is_excused(run, host->index, i))
-			FAIL(run, "bound %d: node %u has no lease from node %u",
-			    bound_of(run, host->index, i), host->node_id, i + 1);
+			lease_fail(run, host->index, i);
 }
 
 /* Bound 7.  A node that is free of promises has given no lease that lasts outside its ring. */
@@ -402,7 +443,8 @@ promises_check(struct run *run, const struct host *giver)
 			continue;
 		CHECKED("bound 7: no promise is cut short");
 		if (totem_lease_ns(holder->totem, giver->node_id) > host_clock(run->sim, holder))
-			FAIL(run, "bound 7: node %u has cut its promise to node %u short",
+			violation_note(run, VIOLATION_PROMISE, 7, 1u << giver->index,
+			    "node %u has cut its promise to node %u short",
 			    giver->node_id, holder->node_id);
 	}
 }
@@ -422,7 +464,8 @@ promises_cover_check(struct run *run, const struct host *giver)
 		CHECKED("bound 7: a promise outlasts its lease");
 		if (totem_lease_ns(holder->totem, giver->node_id) > host_clock(run->sim, holder)
 		    + (ns_later(promise->until_ns, now_ns) - now_ns))
-			FAIL(run, "bound 7: the lease of node %u outlasts the promise of node %u",
+			violation_note(run, VIOLATION_PROMISE, 7, 1u << giver->index,
+			    "the lease of node %u outlasts the promise of node %u",
 			    holder->node_id, giver->node_id);
 	}
 }

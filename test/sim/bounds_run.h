@@ -14,8 +14,6 @@
 #define SLOW_NS		(25 * SEC_NS)	/* for which a slow member may hold up the ring */
 #define WAITS_MAX	4096u
 
-#define FAIL(run, ...)	check_fail(&(run)->sim->check, V14_LIVENESS, __VA_ARGS__)
-
 struct probes {			/* to and from a node behind a slow line */
 	uint64_t sent, dropped;
 };
@@ -49,7 +47,9 @@ struct patient {		/* a node with a sickness */
 
 struct run {
 	const struct bad_day *day;
-	struct sim *sim;
+	struct sim *sim;	/* NULL after the run */
+	struct verdict *verdict;	/* shared by all runs of the day */
+	uint32_t variant;
 	uint64_t begun_ns;
 	uint64_t changed_ns, returned_ns;	/* of the other node; 0: not yet */
 	uint64_t fault_ns;	/* when a fault last began, or a node changed */
@@ -80,6 +80,11 @@ bool day_has_quorum(const struct bad_day *day, uint32_t nodes);
 uint64_t run_outage_ns(const struct run *run, const struct sickness *sick, uint64_t number);
 uint32_t run_running(const struct run *run);
 uint32_t run_healthy(const struct run *run);	/* those that run, and are not sick yet */
+
+/* bounds_verdict.c.  The run continues after a violation. */
+struct violation *violation_note(const struct run *run, enum violation_kind kind, int bound,
+    uint32_t nodes, const char *format, ...) __attribute__((format(printf, 5, 6)));
+void violation_tick(const struct run *run, struct violation *v);	/* it lasts in this tick */
 
 /* bounds_members.c: who may be excluded */
 void members_on_fault(struct run *run, uint32_t node);	/* a short fault or a change begins */

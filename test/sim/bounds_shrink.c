@@ -2,7 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Shrinks a bad day that fails.  It removes faults and nodes, and then rounds the numbers.  A step
- * is kept if the day still fails in the same way.
+ * is kept if the day still shows its worst violation.
  */
 #include <ctype.h>
 #include <string.h>
@@ -10,7 +10,6 @@
 #include "test/sim/bounds.h"
 
 #define ROUNDS		3u
-#define BOUND_BYTES	(sizeof "bound 1" - 1)
 
 enum step {
 	STEP_SPAN_HALF, STEP_SPAN_PART, STEP_CHANGE, STEP_RETURN, STEP_AMBUSH, STEP_LISTENER,
@@ -25,12 +24,10 @@ struct shrinker {
 	struct verdict *verdict;
 };
 
-/* Compares the sentences up to the first comma.  Of their numbers only that of the bound counts. */
+/* Compares the sentences up to the first comma.  Their numbers do not count. */
 static bool
-is_same_failure(const char *a, const char *b)
+is_same_text(const char *a, const char *b)
 {
-	if (strncmp(a, b, BOUND_BYTES) != 0)
-		return false;
 	while (*a != '\0' && *a != ',') {
 		if (isdigit((unsigned char) *a))
 			a++;
@@ -43,13 +40,21 @@ is_same_failure(const char *a, const char *b)
 }
 
 static bool
+is_same_failure(const struct violation *a, const struct violation *b)
+{
+	if (a->kind != b->kind || a->bound != b->bound)
+		return false;
+	return is_same_text(a->first, b->first);
+}
+
+static bool
 is_kept(const struct shrinker *shrinker, const struct bad_day *smaller)
 {
 	struct verdict verdict;
 
 	if (!bad_day_is_possible(smaller) || bad_day_passes(smaller, NULL, &verdict))
 		return false;
-	if (!is_same_failure(shrinker->verdict->what, verdict.what))
+	if (!is_same_failure(verdict_worst(shrinker->verdict), verdict_worst(&verdict)))
 		return false;
 	*shrinker->day = *smaller;
 	*shrinker->verdict = verdict;

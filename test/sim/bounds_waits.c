@@ -151,6 +151,14 @@ ring_stall_ns(const struct run *run, const struct host *host)
 	return sent_ns + SEC_NS < run->sim->now_ns ? sent_ns : 0;
 }
 
+static void
+wait_fail(const struct run *run, const struct host *host, int bound)
+{
+	violation_tick(run, violation_note(run, VIOLATION_WAIT, bound, 1u << host->index,
+	    "node %u has waited since %" PRIu64 " ms", host->node_id,
+	    run->client[host->index].sent_ns / MS_NS));
+}
+
 /* Bounds 2 and 3, for nodes that could have quorum without the sick ones. */
 static void
 deadline_check(struct run *run, const struct host *host)
@@ -180,8 +188,7 @@ deadline_check(struct run *run, const struct host *host)
 	if (promise_may_last(run, client->sent_ns)
 	    && EXCUSED("a promise from after the first outage lasts"))
 		return;
-	FAIL(run, "bound %d: node %u has waited since %" PRIu64 " ms", is_slow ? 2 : 3,
-	    host->node_id, client->sent_ns / MS_NS);
+	wait_fail(run, host, is_slow ? 2 : 3);
 }
 
 /* Nodes that need a sick member for their quorum go on when it lets them. */
@@ -197,8 +204,7 @@ needy_check(struct run *run, const struct host *host)
 	if (run->sim->now_ns <= since_ns + day_deadline_ns(day) + day_change_ns(day))
 		return;
 	if (is_simple && day_has_quorum(day, run_running(run)))
-		FAIL(run, "bound 1: node %u has waited since %" PRIu64 " ms", host->node_id,
-		    sent_ns / MS_NS);
+		wait_fail(run, host, 1);
 	else
 		(void) EXCUSED("nodes that could not have quorum wait");
 }
@@ -223,8 +229,7 @@ stop_check(struct run *run, const struct host *host)
 	}
 	CHECKED("bound 6: a stop that one survivor has heard of costs a second");
 	if (run->sim->now_ns > since_ns + SEC_NS + day_change_ns(day))
-		FAIL(run, "bound 6: node %u has waited since %" PRIu64 " ms", host->node_id,
-		    sent_ns / MS_NS);
+		wait_fail(run, host, 6);
 }
 
 /* The message of this healthy node has not come back yet. */
@@ -343,6 +348,16 @@ further_waits_ns(const struct run *run)
 	return sum_ns;
 }
 
+static void
+waits_sum_fail(const struct run *run, uint32_t node, uint64_t limit_ns)
+{
+	const uint64_t sum_ns = run->client[node].sum_ns;
+	struct violation *v = violation_note(run, VIOLATION_WAIT_SUM, 4, 1u << node,
+	    "node %u has waited for %" PRIu64 " ms in all", node + 1, sum_ns / MS_NS);
+
+	v->excess_ns = ns_later(v->excess_ns, sum_ns - limit_ns);
+}
+
 /* Bound 4 limits the sum of all waits of over a second beside a healthy strict majority. */
 void
 waits_sum_check(struct run *run)
@@ -365,7 +380,6 @@ waits_sum_check(struct run *run)
 		if (sum_ns <= limit_ns + further_waits_ns(run))
 			(void) EXCUSED("outages and a change add to the sum of the waits");
 		else
-			FAIL(run, "bound 4: node %u has waited for %" PRIu64 " ms in all", i + 1,
-			    sum_ns / MS_NS);
+			waits_sum_fail(run, i, limit_ns + further_waits_ns(run));
 	}
 }

@@ -147,14 +147,18 @@ test_sim_health_LDADD = libsim.la
 TESTS += test/sim/health
 
 # The bounds for a cluster with sick members.
-check_PROGRAMS += test/sim/bounds
-test_sim_bounds_SOURCES = test/sim/bounds.c test/sim/bounds.h test/sim/bounds_command.c \
+check_PROGRAMS += test/sim/bounds test/sim/bounds_selftest
+bounds_sources = test/sim/bounds.c test/sim/bounds.h \
 	test/sim/bounds_draw.c test/sim/bounds_faults.c test/sim/bounds_members.c \
 	test/sim/bounds_run.h test/sim/bounds_script.c test/sim/bounds_shrink.c \
-	test/sim/bounds_waits.c
+	test/sim/bounds_verdict.c test/sim/bounds_waits.c
+test_sim_bounds_SOURCES = $(bounds_sources) test/sim/bounds_command.c
 test_sim_bounds_LDADD = libsim.la
-TESTS += test/sim/bounds
-EXTRA_DIST += test/sim/known
+test_sim_bounds_selftest_SOURCES = $(bounds_sources) test/sim/bounds_selftest.c
+test_sim_bounds_selftest_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=waits_check
+test_sim_bounds_selftest_LDADD = libsim.la
+TESTS += test/sim/bounds test/sim/bounds_selftest
+EXTRA_DIST += test/sim/known test/sim/sweep.py
 
 # What a large ring sends at rest, on shared processors.
 check_PROGRAMS += test/sim/rest
