@@ -220,7 +220,7 @@ mutant 1 "an entry of the last process completes a request" "$lost|real time|out
 REPLICA_KIND=0
 mutant 803 "the longest log wins, whatever its term" "$lost" rivals \
     'return a->log_term != b->log_term ?' 'return !a->log_term != !b->log_term ?'
-mutant 1 "a term is promised twice" "$lost|terms" round \
+mutant 11961 "a term is promised twice" "$lost|terms" round \
     'head->term > core->promised;' 'head->term >= core->promised;'
 mutant 81 "the voters change without the old ones" "$lost|one leader|terms" election \
     '	voters_copy(&electorate->set[OLD], last);
