@@ -125,7 +125,7 @@ released_rules='
 test/cluster/counter.so:
 	$(CC) -O1 -Iinclude -shared -fPIC -o $@ examples/engine/engine.c'
 
-# Several tests share one build of this release, so they must name the same targets.
+# Several tests share the builds of these releases, so they must name the same targets.
 upgrade_544c6014_begin()	# N
 {
 	# This release also lacks a rule for the client of that example.
@@ -136,6 +136,12 @@ test/cluster/counter: libcorosync_client.la libcorosync_common.la
 	    -lcorosync_common'
 
 	upgrade_checks_begin "$1" 544c6014
+}
+
+upgrade_8eabeb20_begin()	# N
+{
+	upgrade_checks_begin "$1" 8eabeb20 \
+	    "corosync-replicatool corosync-witness test/replica/worker"
 }
 
 # --- programs -------------------------------------------------------------------------------------

@@ -70,7 +70,7 @@ test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info
 test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
 TESTS += test/sim/mixed.sh
 EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c
-DISTCLEANFILES += test/sim/released/*
+DISTCLEANFILES += test/sim/released/*/*
 check_LTLIBRARIES += libvcparts.la
 libvcparts_la_SOURCES = exec/ipc/aside.c exec/ipc/backlog.c exec/ipc/conn.c exec/ipc/life.c \
 	exec/ipc/poll.c exec/ipc/queue.c exec/ipc/slow.c lib/cfg/cfg.c lib/cfg/cfg_orders.c \

@@ -3,16 +3,17 @@
 # Copyright (c) 2026 The cluster executive authors
 #
 # Simulates clusters in which half of the daemons have the core and the engines of the last release.
-# It takes them from the build of the upgrade test, and puts them into test/sim/released.
+# It takes them from the build of the upgrade test, and puts them into test/sim/released/COMMIT.
+# RELEASE names the commit of another release.
 #
 #	mixed.sh			plays a few seeds of each kind
 #	mixed.sh --build		only fills that directory, for SIM_MIXED
 #	mixed.sh COMMAND...		runs the command with SIM_MIXED set
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
-commit=875ddae3
+commit=${RELEASE:-$("$top/test/support/releases" | tail -n 1)}
 release=${RELEASED:-test/cluster/released}/$commit
-export SIM_MIXED="$PWD/test/sim/released"
+export SIM_MIXED="$PWD/test/sim/released/$commit"
 
 # The headers of the release come first, so only the list of calls is taken from this tree.
 release_take()
