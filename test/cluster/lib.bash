@@ -345,6 +345,20 @@ link_prefix=()
 # With this line in the section totem, no wait of a test lasts until a silent node is excluded.
 long_silence=$'\tsilence_timeout: 60000\n'
 
+# With the daemon's default of 0.7 s, a busy machine would exclude nodes.  So a file that sets no
+# failure timeout gets that of three nodes with votequorum.  Benchmarks keep the default, and so do
+# the tests that clear this variable because timing is their subject.
+quorum_silence=$'\tsilence_timeout: 5500\n'
+fallback_silence=
+[[ $0 != *.test ]] || fallback_silence=$quorum_silence
+
+fallback_silence_print()
+{
+	local sets_timeout='(^|[[:space:]])(silence_timeout|token|provider):'
+	[ "$flavour" = ours ] || return 0
+	[[ "${totem_extra-} ${conf_extra-}" =~ $sets_timeout ]] || printf '%s' "$fallback_silence"
+}
+
 transport_name()
 {
 	case $flavour in
@@ -364,6 +378,7 @@ conf_write()
 		echo "	version: 2"
 		echo "	cluster_name: ${cluster_name:-test}"
 		echo "	transport: $(transport_name)"
+		fallback_silence_print
 		printf '%s' "${totem_extra-}"
 		echo "}"
 		echo "nodelist {"
@@ -519,13 +534,22 @@ try_for()
 	done
 }
 
+# Sets `limit_s` to the time limit for something that an idle machine does within SECONDS.  The
+# limit only ends a test that has failed, so it is generous, and grows with the load.
+limit_choose()		# SECONDS
+{
+	local average runnable
+	read -r average _ _ runnable _ < /proc/loadavg
+	average=${average%.*} runnable=${runnable%/*}
+	limit_s=$(($1 + 15 + 3 * (average > runnable ? average : runnable)))
+}
+
 # until_true SECONDS COMMAND...: waits for an outcome that an idle machine reaches within SECONDS.
-# The limit only ends a test that has failed, so it is generous, and grows with the load.
 until_true()
 {
-	local machine_load
-	read -r machine_load _ < /proc/loadavg
-	try_for $(($1 + 15 + 3 * ${machine_load%.*})) "${@:2}"
+	local limit_s
+	limit_choose "$1"
+	try_for "$limit_s" "${@:2}"
 }
 
 # The files of a process stay open until its last thread has ended.

@@ -8,6 +8,8 @@
 # node I.  Which link uses which network is a matter of link_prefix (lib.bash).
 #
 # shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck source=test/cluster/deliveries.bash
+. "$here/deliveries.bash"
 
 network_count=1
 link_load=(--sizes 64-8192 --rate 300)	# options of each node's cpgload
@@ -149,9 +151,9 @@ load_end()
 # first event of each kind is no change.
 load_changes()
 {
-	awk -v t0="$load_since" -v allowed="${rings_allowed-}" '
+	awk -v t0="$load_since" '
 		FNR == 1 { rings = changes = 0 }
-		$2 == "ring" && rings++ && $1 + 0 >= t0 + 0 && !allowed { changes++ }
+		$2 == "ring" && rings++ && $1 + 0 >= t0 + 0 { changes++ }
 		$1 == "total" && $9 - 1 > changes { changes = $9 - 1 }
 		changes > most { most = changes }
 		END { print most + 0 }' "$work"/n[123]/client
@@ -169,14 +171,12 @@ load_lost()
 		}' "$work"/n[123]/client
 }
 
-# Ends the load, and tells whether it went on without a change and without a loss, in one order.  A
-# new ring of the same members is a change, unless rings_allowed is set.
-load_was_whole()
+# Ends the load and checks it.  A new ring of the same members fails, unless rings_allowed is set.
+load_check()		# TEXT
 {
 	load_end
-	[ "$(load_changes) $(load_lost)" = "0 0" ] && return
-	grep -H -v ' progress ' "$work"/n[123]/client{,.err} | sed "s,^$work/,# ,"
-	return 1
+	deliveries_check "$1" "$work"/n[123]/client
+	[ -n "${rings_allowed-}" ] || ok "$1: no new ring was formed" test "$(load_changes)" = 0
 }
 
 daemons_end()
@@ -211,7 +211,7 @@ soon() { check "$1" until_true 10 "${@:2}"; }
 
 case_end()
 {
-	check "the clients saw no change, and all messages in one order" load_was_whole
+	load_check "$case_name"
 	[ "$test_failed" = "$failed_before" ] || log_show
 	daemons_end
 	links_heal

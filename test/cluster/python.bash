@@ -27,7 +27,7 @@ start()			# NAME ARGUMENT...: the last character of NAME is the node
 }
 
 tell() { echo "$2" >&"${input[$1]}"; }
-hear() { said=; read -r -t 30 said <&"${output[$1]}"; }
+hear() { local limit_s; limit_choose 30; said=; read -r -t "$limit_s" said <&"${output[$1]}"; }
 ask() { tell "$@" && hear "$1"; }
 
 heard()			# NAME PATTERN

@@ -99,11 +99,19 @@ has_kept()
 		/ end|answer 0/ || (/view/ && $0 !~ "view [0-9]+ 1 .*" nodes) {
 			printf "# after %.1f s: %s\n", $1 - began / 1000, $0
 			exit 1
-		}' "$work/n$1/seen" && client_well "$1"
+		}' "$work/n$1/seen"
 }
 
 all_kept() { local i; for i; do has_kept "$i" "$@" || return; done; }
-stay() { ok "nodes $* keep each other and quorum, and lose no message" all_kept "$@"; }
+
+stay()			# NODE...
+{
+	local i
+	ok "nodes $* keep each other and quorum" all_kept "$@"
+	for i; do
+		ok "node $i loses no message" client_well "$i"
+	done
+}
 
 go_on()			# NODE...
 {

@@ -241,23 +241,19 @@ tool_lists_members()	# I VERSION
 		[ "$(grep -c -E 'nodeid: *[123]:.(connected|localhost)$' "$work/said")" -eq 3 ]
 }
 
-# Whether all clients receive the same messages: the totals and the hash over all content are equal.
-totals_equal()
+# A client on each node sends messages of all sizes for a second.
+totals_check()		# TEXT
 {
 	local i pid=()
 	for i in 1 2 3; do
 		spawn "$work/total$i" "$i" "${client_version[i]}" test/cluster/cpgload \
-		    --group totals --members 3 --seconds 1 --sizes 24-1048576
+		    --events --group totals --members 3 --seconds 1 --sizes 24-1048576
 		pid+=("$spawned")
 	done
 	for i in "${pid[@]}"; do
-		until_true 30 process_gone "$i" || return 1
+		until_true 30 process_gone "$i"
 	done
-	sed -n -e '/ ready$/d' -e 's/^total sent [0-9]* //' -e p "$work"/total[123] |
-		sort -u > "$work/totals"
-	sed 's/^/# /' "$work/totals"
-	[ "$(cat "$work"/total[123] | grep -c '^total.* received [1-9]')" -eq 3 ] &&
-		[ "$(wc -l < "$work/totals")" -eq 1 ]
+	deliveries_check "$1" "$work"/total[123]
 }
 
 # Starts the released daemon on nodes 1 and 3, and the new one on node 2.
@@ -269,7 +265,7 @@ ring_start()
 	node_start 2 new old
 	node_start 3 old old
 	ok "old and new daemons form one ring" until_true 20 all_members_are 3 || finish
-	ok "old and new clients receive the messages in the same order" totals_equal
+	totals_check "old and new clients"
 	ok "the old corosync-cfgtool shows all members at the new daemon" tool_lists_members 2 old
 	ok "the new corosync-cfgtool shows all members at an old daemon" tool_lists_members 1 new
 }
@@ -295,7 +291,7 @@ ring_upgrade()
 	ok "two new nodes continue after a daemon was killed" until_true 10 all_members_are 2 2 3
 	node_start 1 new old
 	ok "the last node joins after its upgrade" until_true 10 all_members_are 3
-	ok "clients receive the same order with released engines on one node" totals_equal
+	totals_check "released engines on one node"
 	node_stop KILL 2
 	node_start 2 old new
 	ok "a node joins after its return to the released version" until_true 10 all_members_are 3
@@ -319,7 +315,7 @@ links_start()
 # links_check COMMAND: the command runs in a ring with two links.
 links_check()
 {
-	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$totem_extra$'\tlink_mode: passive\n'
+	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$quorum_silence$'\tlink_mode: passive\n'
 	note "two links"
 	networks_make 2
 	trains_split
@@ -330,7 +326,7 @@ links_check()
 	"$@"
 	link_rule 2 0 "ip saddr 10.77.0.3 drop"
 	ok_soon "link 1 takes over between the new nodes" path_has 3 2 1 in_use 1
-	ok "the clients saw no change, and all messages in one order" load_was_whole
+	load_check "two links"
 	node_stop KILL 1 2 3
 	links_heal
 }
@@ -338,14 +334,14 @@ links_check()
 # The released node fills its frames up to the size on which the ring has agreed.
 narrow_check()
 {
-	local i
+	local i totem_extra=$quorum_silence
 	note "a path that becomes narrow"
 	links_start
 	for i in 1 2 3; do
 		link_rule "$i" 0 "meta length > 1400 drop"
 	done
 	ok_soon "a new node finds the limit" path_has 2 1 0 mtu '1(3[6-9].|400)'
-	rings_allowed=yes ok "no member has left, and no message is lost" load_was_whole
+	rings_allowed=yes load_check "a narrow path"
 	node_stop KILL 1 2 3
 	links_heal
 }

@@ -18,7 +18,7 @@ undisturbed()		# VERSION COMMAND
 	ok_soon "their clients meet" all_members_are 3
 	load_since=$(now)
 	"$2"
-	ok "the clients saw no change, and all messages in one order" load_was_whole
+	load_check "two $1 nodes"
 	node_stop KILL 1 2 3
 }
 

@@ -162,7 +162,7 @@ keys_changed()		# COUNT
 
 case_links()
 {
-	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$totem_extra
+	local link_prefix=(10.77.0. 10.77.1.) totem_extra=$quorum_silence
 	note "two links, and changes of the key"
 	totem_extra+=$'\tcrypto_cipher: aes256\n\tcrypto_hash: sha256\n\tkeyfile: '$work/key$'\n'
 	key_renew old
@@ -178,7 +178,7 @@ case_links()
 	key_renew old
 	ok_said "a new node reloads a key" run 2 old corosync-cfgtool -R
 	ok_soon "all use that one" keys_changed 2
-	ok "the clients saw no change, and all messages in one order" load_was_whole
+	load_check "links and keys"
 	node_stop KILL 1 2 3
 	links_heal
 }
