@@ -50,6 +50,7 @@ released_build()	# COMMIT TARGET...
 		    <<< "${released_rules-}" && echo "$*" > built
 )
 
+released_tree() { realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$1"; }
 released_is_built() { [ "$(cat "${tree[old]}/built" 2> /dev/null)" = "$*" ]; }
 
 # Unlike program() this never takes an installed program, whose version would be unknown.
@@ -89,7 +90,7 @@ upgrade_begin()
 	local reason version programs targets
 	read -r -d "" -a programs <<< "$3"
 	read -r -d "" -a targets <<< "$3 $4"
-	tree[old]=$(realpath -m "${RELEASED:-$BUILD/test/cluster/released}/$2")
+	tree[old]=$(released_tree "$2")
 	tree[new]=$(realpath "$BUILD")
 	released_is_built "$2" "${targets[@]}" || ! reason=$(history_missing "$2") ||
 		skip_all "The history of the source tree lacks a released version." \

@@ -15,13 +15,22 @@ both_have() { witness_has 1 "$@" && witness_has 2 "$@"; }
 pair_is_whole() { told_last 1 2 1 2 && both_have heirs "1 2" && both_have able "1 2"; }
 stays_without_quorum() { ! try_for 17 told_last 1 1 "$1" && told_last 0 1 "$1"; }
 
-# Returns 1 if the file system cannot hold a witness.  A busy disk must not end the wait for it.
+# A busy disk must not end the wait for the witness.
+pair_configure()	# ID
+{
+	cluster_new 2 "witness: $work/witness" "witness_id: $1" "witness_timeout: 20000"
+}
+
+# Skips the case and returns 1 if the file system cannot hold a witness.
 pair_new()		# VERSION_OF_TOOL
 {
 	rm -f "$work/witness"
-	run 1 "$1" corosync-witness create "$work/witness" 1,2 || return
-	cluster_new 2 "witness: $work/witness" "witness_id: $(cat "$work/said")" \
-	    "witness_timeout: 20000"
+	if ! run 1 "$1" corosync-witness create "$work/witness" 1,2; then
+		said O_DIRECT || bail "The witness cannot be made: $(cat "$work/said")"
+		skip "a witness" "The file system has no direct input and output."
+		return 1
+	fi
+	pair_configure "$(cat "$work/said")"
 }
 
 # The node goes on alone with the vote of the witness, and the other one returns in this version.
@@ -60,11 +69,7 @@ heir_check()		# WRITER READER
 case_witness()
 {
 	note "a witness"
-	if ! pair_new old; then
-		said O_DIRECT || bail "The witness cannot be made: $(cat "$work/said")"
-		skip "a witness" "The file system has no direct input and output."
-		return
-	fi
+	pair_new old || return 0
 	nodes_start old old
 	ok_in_time "two old nodes are heirs" pair_is_whole || finish
 	survivor_check 1 new
