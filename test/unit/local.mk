@@ -93,6 +93,7 @@ test_unit_test_thread_LDADD = libcore.la $(CHECK_LIBS)
 test_unit_test_key_file_LDADD = exec/daemon/key_file.lo $(CHECK_LIBS)
 test_unit_test_last_words_SOURCES = test/unit/test_last_words.c exec/lastword/last_words.c
 test_unit_test_last_words_CFLAGS = $(AM_CFLAGS) -UCS_PROGRAMDIR -DCS_PROGRAMDIR='"."'
+test_unit_test_last_words_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_gettime
 test_unit_test_last_words_LDADD = libbase.la $(CHECK_LIBS)
 test_unit_test_address_times_SOURCES = test/unit/test_address_times.c \
 	exec/address/start_names.c exec/address/start_nodes.c

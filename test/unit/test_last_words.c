@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "exec/lastword/last_words_shared.h"
@@ -25,6 +26,21 @@
 
 static int node[NODES];
 static struct net_address address[NODES], local;
+/* The clock of a daemon, so that the age of its watcher does not depend on the load.  It is 0 in
+ * all other processes, which have the real clock. */
+static time_t daemon_seconds;
+
+int __real_clock_gettime(clockid_t clock, struct timespec *now);
+int __wrap_clock_gettime(clockid_t clock, struct timespec *now);
+
+int
+__wrap_clock_gettime(clockid_t clock, struct timespec *now)
+{
+	if (daemon_seconds == 0)
+		return __real_clock_gettime(clock, now);
+	*now = (struct timespec) { .tv_sec = daemon_seconds };
+	return 0;
+}
 
 static struct net_address
 loopback(void)
@@ -78,6 +94,7 @@ daemon_start(void (*prepare)(struct last_words *words), int closed_fd)
 	if (pid == 0) {
 		struct last_words *words;
 
+		daemon_seconds = 1;
 		if (last_words_new(&words) < 0)
 			_exit(1);
 		prepare(words);
@@ -365,7 +382,7 @@ static void
 replaces_old_watcher(struct last_words *words)
 {
 	leave(words, "by the second", NODES);
-	(void) sleep(3);
+	daemon_seconds += 3;
 	if (kill_and_renew(words) != 1)
 		_exit(1);
 }
@@ -382,7 +399,7 @@ static void
 replaces_reaped_watcher(struct last_words *words)
 {
 	leave(words, "though reaped by another", NODES);
-	(void) sleep(3);
+	daemon_seconds += 3;
 	if (kill(own_child(), SIGKILL) < 0 || wait(NULL) <= 0 || last_words_renew(words) != 1)
 		_exit(1);
 }
@@ -399,7 +416,7 @@ static void
 continues_after_sending(struct last_words *words)
 {
 	leave(words, "said", NODES);
-	(void) sleep(3);
+	daemon_seconds += 3;
 	last_words_now();
 	for (int i = 0; i < SILENCE_MS; i++) {
 		(void) poll(NULL, 0, 1);
