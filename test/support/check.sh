@@ -5,6 +5,8 @@
 #
 #	failure_shows	files that are printed when a check fails
 #	failure_mark	a file that each failure creates, so that those of subshells also count
+#
+# With LAST_CHECK=TEXT in the environment, the script ends after the `ok` with that text.
 # shellcheck shell=sh
 test_count=0
 test_failed=0
@@ -43,7 +45,13 @@ check_run()		# TEXT COMMAND...
 
 # Both take TEXT COMMAND...  `check` prints only a failure, and `ok` prints each result.
 check() { check_run "$@"; }
-ok() { check_run "$@" && printf 'ok %s - %s\n' "$test_count" "$1"; }
+ok()
+{
+	check_run "$@" && printf 'ok %s - %s\n' "$test_count" "$1"
+	set -- "$1" $?
+	[ -z "${LAST_CHECK-}" ] || [ "$1" != "$LAST_CHECK" ] || checks_end
+	return "$2"
+}
 
 # Repeats the failures, and exits.
 checks_end()
