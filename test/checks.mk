@@ -18,18 +18,24 @@ check-TESTS: $(check_PROGRAMS) $(check_LTLIBRARIES)
 	@set -- $(TESTS); test $$# = 0 || exec $(srcdir)/test/queue "$$@"
 
 # ./quickstart check builds what a tier needs, and passes these names to test/queue.
-.PHONY: test-build-user test-build-ci test-names-user test-names-ci
+.PHONY: test-build-user test-build-ci test-build-all test-names
+# The tests of the tier user, and the programs that its scripts call.
+user_parts = $(filter $(shell $(srcdir)/test/queue --list --tier user $(TESTS)),$(check_PROGRAMS)) \
+	$(filter test/unit/% test/cluster/%,$(filter-out $(TESTS),$(check_PROGRAMS))) \
+	test/bench/cpgbench test/replica/judge test/replica/worker test/sim/vc test/sim/vs
+quick_libtool = LIBTOOL=$(abs_top_srcdir)/test/support/quick_libtool
 test-build-user: all
-	$(MAKE) test/bench/cpgbench \
-	    $(filter-out test/fuzz/% test/bench/% test/model/%,$(check_PROGRAMS) $(check_LTLIBRARIES))
+	$(MAKE) $(quick_libtool) $(user_parts) $(filter test/cluster/%,$(check_LTLIBRARIES))
 	$(MAKE) installation.cache/output
-test-build-ci: all
-	$(MAKE) $(check_PROGRAMS) $(check_LTLIBRARIES)
+test-build-ci test-build-all: all
+	$(MAKE) $(quick_libtool) $(check_PROGRAMS) $(check_LTLIBRARIES)
 	$(MAKE) installation.cache/output
-test-names-user:
-	@echo $(TESTS)
-test-names-ci:
+test-names:
 	@echo $(TESTS) $(addprefix asan/,$(asan_units))
+
+# Optimizing these tests takes longer than running them.  The product's objects keep their flags.
+test/unit/%.o test/daemon/%.o: CFLAGS += -O0
+test/unit/test_votequorum_cases.o: CFLAGS += -O1
 
 # Tests copy this installation.  It is made before any of them runs, because "make install" links
 # libraries again in the build tree.  Some machines have this umask for root.
@@ -77,7 +83,7 @@ asan-build-unit:
 	test -e asan/config.status || { mkdir -p asan && cd asan && CONFIG_SHELL=/bin/sh \
 	    $(abs_top_srcdir)/configure --enable-silent-rules CFLAGS='$(asan_flags)' \
 	    LDFLAGS='-fsanitize=address,undefined' >configure.log; }
-	cd asan && $(MAKE) LIBTOOL=$(abs_top_srcdir)/test/support/quick_libtool $(asan_unit_parts)
+	cd asan && $(MAKE) $(quick_libtool) $(asan_unit_parts)
 asan-build: asan-build-unit
 	cd asan && $(MAKE) check TESTS=
 check-asan: check-asan-unit check-asan-sim check-asan-faults check-asan-cluster

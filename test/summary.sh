@@ -66,11 +66,17 @@ test_make other 0 ''
 echo ':times: waits 100 110 3' >> good.trs
 echo ':times: waits 105 125 4' >> other.trs
 printf 'budget %s\n' 'ci waits 30 6' 'user waits 30 8' > budgets
-class="25 s       7 s  waits, 2 tests"
-rest="elapsed processor  longest tests|20 s       4 s  other|10 s       3 s  good"
+class="25 s       7 s  waits, 2 steps"
+rest="elapsed processor  slowest steps|20 s       4 s  other|10 s       3 s  good"
 rest+="|2 passed, 0 failed"
 ends "times that overlap count once" 0 "$class, within the budget of 30 s and 8 s|$rest" \
     --budgets budgets user 0 good.log other.log
 ends "an exceeded budget is no failure" 0 "$class, OVER the budget of 30 s and 6 s|$rest" \
     --budgets budgets ci 0 good.log other.log
+echo 'build:times: prepares 40 100 90' > steps
+rest="The tier user took 85 s.|elapsed processor  class|60 s      90 s  prepares, 1 steps"
+rest+="|$class, within the budget of 30 s and 8 s|elapsed processor  slowest steps"
+rest+="|60 s      90 s  build|20 s       4 s  other|10 s       3 s  good|2 passed, 0 failed"
+TIMED_STEPS=steps ends "the duration includes the build" 0 "$rest" \
+    --budgets budgets user 0 good.log other.log
 exit $failed

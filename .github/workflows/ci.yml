@@ -41,6 +41,26 @@ jobs:
         with:
           name: logs-debian-${{ matrix.debian }}
           path: build*/**/*.log
+  all:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run --all
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-all
+          path: build*/**/*.log
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -60,7 +80,7 @@ jobs:
       - run: >-
           apt-get -q update && apt-get -q install --yes --no-install-recommends ca-certificates git
           check clang libclang-rt-14-dev libqpid-proton11-dev python3 nftables iproute2 procps
-          build-essential debhelper dh-python debootstrap gpg gpg-agent systemd e2fsprogs
+          build-essential debhelper dh-python debootstrap gpg gpg-agent systemd e2fsprogs rpm
           qemu-system-x86 qemu-user busybox-static valgrind spin cppcheck
           python3-qpid-proton xz-utils zstd ibverbs-providers openssh-client libwrap0
           gcc-i686-linux-gnu gcc-s390x-linux-gnu gcc-aarch64-linux-gnu

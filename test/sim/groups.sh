@@ -4,18 +4,20 @@
 # histories.  It also checks that all deliberate false reports are noticed.  SIM_GROUPS_SEEDS,
 # SIM_QUORUM_SEEDS and SIM_PROGRESS_SEEDS are the numbers of seeds, and SIM_FIRST is the first one.
 set -eu
+. "$(dirname "$0")/half.sh"
 vc=${SIM_VC:-test/sim/vc}
-"$vc" --seeds "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-max 9 --jobs 2
-SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
+sweep "$vc" "${SIM_FIRST:-1}" "${SIM_GROUPS_SEEDS:-60}" --nodes-min 3 --nodes-max 9 --jobs 2
+SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" --nodes-min 2 \
 	--nodes-max 12 --seconds 15 --jobs 2 --quiet
 # Seed 88 has the history of a known failure, which test/known.sh plays.
-SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-87}" --nodes-min 2 \
+SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_PROGRESS_SEEDS:-87}" --nodes-min 2 \
 	--nodes-max 7 --jobs 2 --quiet
-SIM_QUORUM=progress "$vc" --seeds 89 12 --nodes-min 2 --nodes-max 7 --jobs 2 --quiet
-SIM_WITNESS=yes SIM_QUORUM=only "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
+SIM_QUORUM=progress sweep "$vc" 89 12 --nodes-min 2 --nodes-max 7 --jobs 2 --quiet
+SIM_WITNESS=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
-SIM_WITNESS=yes SIM_QUORUM=progress "$vc" --seeds "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
+SIM_WITNESS=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 4 --jobs 2 --quiet
+[ "${SIM_HALF-}" != second ] || exit 0
 
 export SIM_MODES=plain
 "$vc" --check-mutants

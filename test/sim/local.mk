@@ -127,7 +127,7 @@ coverage-sim: test/sim/vs$(EXEEXT) test/sim/vc$(EXEEXT) test/sim/scenario$(EXEEX
 .PHONY: update-traces check-long check-long-groups coverage-sim
 DISTCLEANFILES += test/sim/long.state test/sim/long-groups.state
 TESTS += test/sim/groups.sh test/sim/sample.sh test/sim/shrink.sh
-EXTRA_DIST += test/sim/groups.sh test/sim/sample.sh test/sim/shrink.sh
+EXTRA_DIST += test/sim/half.sh test/sim/groups.sh test/sim/sample.sh test/sim/shrink.sh
 
 # The quality of failure detection.  The test compares some values; detect-table prints all of them.
 check_PROGRAMS += test/sim/detect

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Copyright (c) 2026 The cluster executive authors
 #
-# Tests scripts/lint in a small tree without git: each linter finds a fault in a new file, exempt
+# Tests scripts/lint in a small tree: each linter finds a fault in a new file, exempt
 # files are left out, and a missing linter or the finding of another version is a skip.
 top=$(cd "$(dirname "$0")/../.." && pwd) || exit 99
 . "$top/test/support/check.sh"
@@ -69,6 +69,18 @@ END
 finds mypy python/corosync/new.py no-untyped-def << 'END'
 def f(x): return x
 END
+
+if case_needs git "changed files" && case_needs cppcheck "changed files"; then
+	echo 'int f(void) { int a[2] = { 0 }; return a[2]; }' > test/old.c
+	git init -q . 2> /dev/null && git add . && LINT_SINCE=$(git write-tree) || exit 99
+	export LINT_SINCE
+	lints "an unchanged file is left out" cppcheck 0 '^ok 1 - cppcheck$'
+	cp test/old.c test/new.c
+	lints "a new one is read" cppcheck 1 'new.c:1'
+	echo >> test/old.c
+	lints "so is a changed one" cppcheck 1 'old.c:1'
+	unset LINT_SINCE
+fi
 
 mkdir "$work/other"
 cat > "$work/other/cppcheck" << 'END'
