@@ -37,7 +37,9 @@ BUILD=$(cd "${BUILD:-.}" && pwd)
 flavour=ours
 STOCK=${STOCK:-/usr/sbin/corosync}
 STOCK_LIB=${STOCK_LIB:-/usr/lib/$(uname -m)-linux-gnu}
-holder_seconds=${HOLDER_SECONDS:-900}	# lifetime of the namespaces
+# The namespaces of a killed test end after this time.  A running one must not reach it, although a
+# busy machine can make it 50 times slower.
+holder_seconds=${HOLDER_SECONDS:-20000}
 
 pids=()			# the processes to kill at the end, in the order of their start
 
