@@ -57,22 +57,27 @@ def restore(data: bytes) -> None:
     table.update(json.loads(data))
 
 
+def limit_s() -> float:
+    """Return the timeout of a call that should succeed.  It grows with the machine's load."""
+    return 20 + 3 * os.getloadavg()[0]
+
+
 def answer(replica: Replica[str], line: str) -> object:
     """Carry out one line."""
     match line.split():
         case ["get", key]:
-            with replica.reading(20):
+            with replica.reading(limit_s()):
                 return table.get(key)
         case ["spoil", key]:
-            with replica.reading(20):
+            with replica.reading(limit_s()):
                 return table.pop(key)
         case ["status", field]:
-            value = getattr(replica.wait_ready(20), field)
+            value = getattr(replica.wait_ready(limit_s()), field)
             return getattr(value, "name", value)
         case ["try", *command]:
             return replica.submit(" ".join(command).encode(), 1)
         case ["pad", size]:
-            return replica.submit(b"set pad " + b"x" * int(size), 20)
+            return replica.submit(b"set pad " + b"x" * int(size), limit_s())
         case ["leads"]:
             return replica.leading_term is not None
         case ["resign"]:
@@ -80,7 +85,7 @@ def answer(replica: Replica[str], line: str) -> object:
             return "done"
         case ["close"]:
             return replica.close().name
-    return replica.submit(line.strip().encode(), 20)
+    return replica.submit(line.strip().encode(), limit_s())
 
 
 def main() -> None:
