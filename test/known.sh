@@ -62,7 +62,7 @@ bounds_run()		# HISTORY
 }
 
 [ -r "$list" ] || { echo "The list $list cannot be read."; exit 2; }
-# The first two rows are the head of the table.
+# The table stands before the first section, and its first two rows are its head.
 while IFS= read -r row; do
 	count=$((count + 1))
 	if [[ $row =~ $row_pattern ]]; then
@@ -70,7 +70,7 @@ while IFS= read -r row; do
 	else
 		complain "This row needs a command, a text and a sentence: $row"
 	fi
-done < <(tr -d '\r' < "$list" | sed -n 's/ *$//; /^|/p' | tail -n +3)
+done < <(tr -d '\r' < "$list" | sed -n '/^## /q; s/ *$//; /^|/p' | tail -n +3)
 if [ -e "$violations" ]; then
 	while IFS= read -r history; do
 		count=$((count + 1))
