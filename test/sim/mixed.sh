@@ -24,7 +24,7 @@ release_take()
 	    -exec ln -sf -t "$SIM_MIXED" {} +
 	${CC:-cc} -shared -fPIC -Werror=incompatible-pointer-types -Wl,-z,defs -I"$release" \
 	    -I"$release/include" -I"$top" -o "$SIM_MIXED/core.$$" "$top/test/sim/mixed/table.c" \
-	    "$release/.libs/libtotem.a" "$release/.libs/libbase.a"
+	    "-DRELEASE_$commit" "$release/.libs/libtotem.a" "$release/.libs/libbase.a"
 	mv "$SIM_MIXED/core.$$" "$SIM_MIXED/core"
 }
 

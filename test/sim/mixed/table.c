@@ -9,6 +9,7 @@
 
 #include "exec/totem/totem.h"
 
+#ifdef RELEASE_875ddae3
 #define LATER_CAUSES	1u	/* that the present version has appended to enum totem_cause */
 
 /* In the release only a strict majority acts. */
@@ -39,6 +40,9 @@ totem_peer(const struct totem *totem, uint32_t node_id)
 		.health = totem_health(totem, node_id),
 	};
 }
+#else
+#define LATER_CAUSES	0u
+#endif
 
 #include "test/sim/mixed/table.h"
 
