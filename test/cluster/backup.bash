@@ -16,20 +16,27 @@ line_share()		# I
 
 backup_has_begun() { [ "$(wc -l < "$work/backup")" -ge 5 ]; }
 
-# Answers to ARP requests wait behind the backup.  With the short timer of node_new(), the other
-# kernels would give up after 0.3 s, and send nothing to that node.  So they get the default again.
-arp_timers_restore()
+# A full queue drops answers to ARP requests too.  After three of them, the other kernels would send
+# nothing to node I.  So the hardware addresses to and from it are static.
+neighbours_pin()	# I
 {
 	local i
 	for ((i = 1; i <= node_count; i++)); do
-		in_node "$i" sh -c 'echo 1000 > /proc/sys/net/ipv4/neigh/eth0/retrans_time_ms'
-	done 2> /dev/null
+		[ "$i" != "$1" ] || continue
+		neighbour_pin "$i" "$1" && neighbour_pin "$1" "$i" || return
+	done
+}
+
+neighbour_pin()		# I NEIGHBOUR
+{
+	in_node "$1" ip neighbour replace "10.77.0.$2" dev eth0 nud permanent \
+	    lladdr "$(in_node "$2" ip -brief link show eth0 | awk '{ print $3 }')"
 }
 
 # Returns when the queue has filled.
 backup_start()		# tcp|udp FROM TO
 {
-	arp_timers_restore
+	neighbours_pin "$2" || bail "no static neighbours"
 	: > "$work/backup"
 	in_node_exec "$2" "$(program test/cluster/backup)" "$1" 120 "/proc/${ns[$3]}/ns/net" \
 	    "10.77.0.$3" >> "$work/backup" &
