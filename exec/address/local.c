@@ -276,19 +276,19 @@ index_find(const struct look *look, size_t *ret_index, char why[LOCAL_WHY_MAX])
 
 /* This machine's address in the network of another node.  NULL: there is none. */
 static const struct net_address *
-address_beside_others(const struct look *look, size_t index)
+address_beside_others(const struct look *look, size_t index, int family)
 {
 	const struct machine_address *best = NULL;
 
 	for (size_t m = 0; m < look->machine->count; m++) {
 		const struct machine_address *ours = &look->machine->address[m];
 
-		if (ours->loopback || ours->address.sa.any.sa_family != look->family
+		if (ours->loopback || ours->address.sa.any.sa_family != family
 		    || ours->idle || machine_is_link_local(&ours->address))
 			continue;
 		for (size_t i = 0; i < look->config->node_count; i++) {
 			const struct net_address *other = local_address_lowest(&look->answers[i],
-			    look->family, REACH_OTHERS, NULL);
+			    family, REACH_OTHERS, NULL);
 
 			if (i != index && other != NULL
 			    && machine_same_network(other, &ours->address, ours->prefix_bits)
@@ -355,7 +355,11 @@ address_find(const struct look *look, struct local_found *found, char why[LOCAL_
 
 	if (a == NULL && look->answers[index].count > 0
 	    && !has_address(look, index, REACH_OTHERS, NULL)) {
-		a = address_beside_others(look, index);
+		const int second = look->family == AF_INET ? AF_INET6 : AF_INET;
+
+		a = address_beside_others(look, index, look->family);
+		if (a == NULL && resolve_allows(look->version, second))
+			a = address_beside_others(look, index, second);
 		if (a != NULL) {
 			why_add(why, "The name '%s' of this node has only a loopback address here",
 			    node->address[look->link]);

@@ -2,7 +2,8 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Which node of the list this daemon is, the address it binds to, and the addresses of the others.
- * Pure: what the machine is and what the names resolve to are arguments.
+ * Pure: what the machine is and what the names resolve to are arguments.  These are steps of
+ * plan_make(), and their result is the one that nodes of 0.4.0 expect.
  *
  * The other nodes cannot reach a loopback address.  But the hosts file often gives one to the
  * machine's own name (Debian: 127.0.1.1), and the hosts file of a copied machine to another node's

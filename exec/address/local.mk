@@ -8,3 +8,5 @@ libcore_la_SOURCES += exec/address/local.c exec/address/local.h exec/address/loc
 corosync_SOURCES += exec/address/address_watch.c exec/address/address_watch.h exec/address/start.c \
 	exec/address/start.h exec/address/start_internal.h \
 	exec/address/start_names.c exec/address/start_nodes.c
+libcore_la_SOURCES += exec/address/plan.c exec/address/plan.h exec/address/plan_link.c
+libcore_la_SOURCES += exec/address/plan_file.c exec/address/plan_file.h

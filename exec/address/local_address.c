@@ -50,9 +50,8 @@ local_address_lowest(const struct resolve_answer *answer, int family, enum local
 	return best;
 }
 
-/* How many other nodes have an address in that network? */
-static size_t
-count_near(const struct resolve_answer *answers, size_t count, size_t index,
+size_t
+local_address_peers(const struct resolve_answer *answers, size_t count, size_t index,
     const struct net_address *ours, unsigned int prefix_bits)
 {
 	size_t near = 0;
@@ -84,7 +83,7 @@ local_address_shared(const struct resolve_answer *answers, size_t count, size_t 
 			continue;
 		/* All machines have link-local addresses of one network, which says nothing. */
 		near = machine_is_link_local(a) ? 0
-		    : count_near(answers, count, index, a, ours->prefix_bits);
+		    : local_address_peers(answers, count, index, a, ours->prefix_bits);
 		if (best != NULL && (near < best_near
 		    || (near == best_near && local_address_compare(a, best) > 0)))
 			continue;

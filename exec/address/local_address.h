@@ -18,6 +18,9 @@ int local_address_compare(const struct net_address *a, const struct net_address 
 /* Both are addresses of this machine that a network or interface stands for.  Is `a` the better one
  * to be known by?  Never for IPv4, where the first one counts. */
 bool local_address_steadier(const struct machine_address *a, const struct machine_address *b);
+/* How many nodes other than `index` have an address in that network? */
+size_t local_address_peers(const struct resolve_answer *answers, size_t count, size_t index,
+    const struct net_address *ours, unsigned int prefix_bits);
 /* The functions return NULL if there is none.  This one: of that family and reach; of this machine,
  * if `machine` is given. */
 const struct net_address *local_address_lowest(const struct resolve_answer *answer, int family,

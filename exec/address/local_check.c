@@ -8,17 +8,20 @@
 #include <string.h>
 
 #include <corosync/util/clock.h>
-#include "exec/address/local.h"
 #include "exec/address/local_check.h"
 #include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
+#include "exec/address/plan_file.h"
+#include "exec/os/state_file.h"
 
-struct checking {
+struct local_check {
 	const struct config *config;
 	const char *file;
 	struct config_reports *reports;
 	struct machine machine;
 	struct resolve_answer answers[CONFIG_LINKS_MAX][CONFIG_NODES_MAX];
+	struct plan plan;
+	bool has_plan;
 };
 
 static void
@@ -38,7 +41,7 @@ answers_wait(const struct work_queue *queue)
 }
 
 static void
-names_resolve(struct checking *c, uint32_t link)
+names_resolve(struct local_check *c, uint32_t link)
 {
 	const struct config *config = c->config;
 	struct resolve_answer *answers = c->answers[link];
@@ -67,7 +70,7 @@ names_resolve(struct checking *c, uint32_t link)
 }
 
 static void
-peers_check(const struct checking *c, const struct local_found *found)
+peers_check(const struct local_check *c, const struct local_found *found)
 {
 	const struct config *config = c->config;
 	char why[LOCAL_WHY_MAX];
@@ -94,16 +97,15 @@ group_fails(const struct config *config, const struct local_found *found, char w
 
 /* One link of the node that was found.  Only the first link can end the daemon. */
 static int
-link_check(const struct checking *c, const struct local_found *self, uint32_t link)
+link_check(const struct local_check *c, uint32_t link)
 {
 	const struct config *config = c->config;
-	struct local_found found = *self;
+	const struct plan *self = &c->plan;
+	const struct local_found found = self->link[link].local[0];
+	const int r = self->link[link].count > 0 ? 0 : -EAGAIN;
 	char why[LOCAL_WHY_MAX];
-	int r = 0;
 
-	found.link = link;
-	if (link != self->link)
-		r = local_link_find(config, &c->machine, c->answers[link], &found, why);
+	memcpy(why, self->link[link].why, sizeof why);
 	if (r == 0)
 		peers_check(c, &found);
 	if (r == 0 && !group_fails(config, &found, why))
@@ -119,25 +121,43 @@ link_check(const struct checking *c, const struct local_found *self, uint32_t li
 	return 0;
 }
 
+static struct plan_input
+input_make(const struct local_check *c)
+{
+	struct plan_input input = { .config = c->config, .machine = &c->machine,
+	    .answered = c->config->links };
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		input.answers[link] = c->answers[link];
+	return input;
+}
+
+static bool
+has_address(const struct plan *plan)
+{
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		if (plan->link[link].count > 0)
+			return true;
+	return false;
+}
+
 static int
-links_check(struct checking *c)
+links_check(struct local_check *c)
 {
 	const struct config *config = c->config;
-	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
+	const struct plan_input input = input_make(c);
 	unsigned int line = config->node_count > 0 ? 0 : config->link[0].line;
 	const char *key = config->node_count > 0 ? "nodelist" : "totem.interface.bindnetaddr";
-	struct local_found found;
 	char why[LOCAL_WHY_MAX];
 	int r;
 
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 		names_resolve(c, link);
-		answers[link] = c->answers[link];
-	}
-	r = local_find(config, &c->machine, answers, config->links, &found, why);
-	if (r == -EAGAIN && local_self_find(config, &c->machine, answers, &found, why)) {
+	r = plan_make(&input, &c->plan, why);
+	c->has_plan = r == 0;
+	if (r == 0 && !has_address(&c->plan)) {
 		config_report(c->reports, CONFIG_WARNING, c->file, line, "%s: the daemon would "
-		    "run alone on this machine now, as node %" PRIu32 ": %s", key, found.node_id,
+		    "run alone on this machine now, as node %" PRIu32 ": %s", key, c->plan.node_id,
 		    why);
 		return 0;
 	}
@@ -148,20 +168,21 @@ links_check(struct checking *c)
 		config_report(c->reports, r < 0 ? CONFIG_ERROR : CONFIG_WARNING, c->file, line,
 		    "%s: %s", key, why);
 	for (uint32_t link = 0; r == 0 && link < CONFIG_LINKS_MAX; link++) {
-		if (local_has_link(config, found.index, link))
-			r = link_check(c, &found, link);
+		if (local_has_link(config, c->plan.index, link))
+			r = link_check(c, link);
 	}
 	return r;
 }
 
 int
 local_check(const struct config *config, const char *file, const char *state_dir,
-    struct config_reports *reports)
+    struct config_reports *reports, struct local_check **ret_check)
 {
-	struct checking *c = calloc(1, sizeof *c);
+	struct local_check *c = calloc(1, sizeof *c);
 	char why[LOCAL_WHY_MAX];
 	int r;
 
+	*ret_check = c;
 	if (c == NULL) {
 		config_report(reports, CONFIG_WARNING, file, 0, "this machine's addresses were not "
 		    "looked at: %s", strerror(ENOMEM));
@@ -177,7 +198,56 @@ local_check(const struct config *config, const char *file, const char *state_dir
 		    "machine now: %s", why);
 	}
 	local_self_recall(state_dir, &c->machine);
-	r = r < 0 ? -EAGAIN : links_check(c);
-	free(c);
-	return r;
+	return r < 0 ? -EAGAIN : links_check(c);
+}
+
+bool
+local_check_start(const struct local_check *c, struct plan_view *ret_view)
+{
+	*ret_view = (struct plan_view) { .config = c->config, .plan = &c->plan };
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		ret_view->answers[link] = c->answers[link];
+	return c->has_plan;
+}
+
+/* A reload does not look up the names that the daemon knows. */
+static bool
+reload_plan(struct local_check *c, const struct plan_file *used)
+{
+	struct plan_input input = input_make(c);
+	char why[LOCAL_WHY_MAX];
+
+	if ((c->config->node_count == 0) != (used->config.node_count == 0))
+		return false;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		for (size_t i = 0; i < c->config->node_count; i++) {
+			const char *text = c->config->nodes[i].address[link];
+			const int at = plan_entry_find(&used->config, link, text);
+
+			if (at >= 0)
+				c->answers[link][i] = used->answers[link][at];
+		}
+	}
+	input.used_config = &used->config;
+	input.used = &used->plan;
+	input.is_alone = used->config.node_count == 1;
+	return plan_make(&input, &c->plan, why) == 0 && !c->plan.is_removed;
+}
+
+bool
+local_check_reload(struct local_check *c, const char *run_dir, struct plan_view *ret_view)
+{
+	struct plan_file *used;
+	char path[STATE_PATH_MAX];
+	FILE *from;
+
+	(void) snprintf(path, sizeof path, "%s/" PLAN_FILE_NAME, run_dir);
+	from = fopen(path, "re");
+	if (from == NULL)
+		return false;
+	used = calloc(1, sizeof *used);
+	c->has_plan = used != NULL && plan_file_read(from, used) && reload_plan(c, used);
+	free(used);
+	(void) fclose(from);
+	return local_check_start(c, ret_view);
 }

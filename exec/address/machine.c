@@ -84,6 +84,30 @@ machine_has(const struct machine *machine, const struct net_address *address)
 	return best;
 }
 
+/* The kernel lists the IPv4 addresses of an interface from the oldest one, and the IPv6 addresses
+ * from the newest one. */
+bool
+machine_is_floating(const struct machine *machine, const struct machine_address *ours)
+{
+	const int family = ours->address.sa.any.sa_family;
+	const bool is_single = ours->prefix_bits == (family == AF_INET ? 32u : 128u);
+
+	for (size_t i = 0; i < machine->count; i++) {
+		const struct machine_address *other = &machine->address[i];
+		const bool is_older = family == AF_INET ? other < ours : other > ours;
+		const bool could_be_primary = other->address.sa.any.sa_family == family
+		    && other->stay <= ours->stay && !machine_is_link_local(&other->address)
+		    && !machine_is_loopback(&other->address);
+
+		if (!is_older || !could_be_primary || strcmp(other->interface, ours->interface) != 0)
+			continue;
+		if (is_single
+		    || machine_same_network(&ours->address, &other->address, other->prefix_bits))
+			return true;
+	}
+	return ours->stay == MACHINE_PASSING;
+}
+
 bool
 machine_needs_scope(const struct net_address *address)
 {

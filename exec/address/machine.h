@@ -52,6 +52,8 @@ bool machine_address_is(const struct machine_address *ours, const struct net_add
 /* The first entry that covers `address`, if possible one with a link; or NULL. */
 const struct machine_address *machine_has(const struct machine *machine,
     const struct net_address *address);
+/* Does it look like a service address, which a cluster manager has added to an interface? */
+bool machine_is_floating(const struct machine *machine, const struct machine_address *ours);
 /* The first `bits` bits and the family are the same. */
 bool machine_same_network(const struct net_address *a, const struct net_address *b,
     unsigned int bits);

@@ -182,25 +182,12 @@ name_lookup(enum config_ip_version version, struct resolve_answer *answer)
 	hosts_line_find(answer, loopback);
 }
 
-static void
-scope_find(struct net_address *address)
-{
-	struct machine *machine = malloc(sizeof *machine);
-
-	if (machine != NULL && machine_read(machine) == 0 && machine_has(machine, address) != NULL)
-		*address = machine_has(machine, address)->address;
-	free(machine);
-}
-
 void
 resolve_wait(const char *name, enum config_ip_version version, struct resolve_answer *ret_answer)
 {
 	*ret_answer = (struct resolve_answer) { .count = 0 };
 	(void) snprintf(ret_answer->name, sizeof ret_answer->name, "%s", name);
 	name_lookup(version, ret_answer);
-	for (size_t i = 0; i < ret_answer->count; i++)
-		if (machine_needs_scope(&ret_answer->address[i]))
-			scope_find(&ret_answer->address[i]);
 }
 
 static void

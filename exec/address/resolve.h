@@ -43,8 +43,7 @@ uint16_t resolve_port(const struct net_address *address);
 unsigned int resolve_hosts_line(const char *text, const char *name, bool loopback, char *ret_line,
     size_t size);
 
-/* Resolves a name of this machine for a helper thread, which waits for the answer.  Link-local
- * addresses get the interface that has them. */
+/* For a helper thread, which waits for the answer. */
 void resolve_wait(const char *name, enum config_ip_version version,
     struct resolve_answer *ret_answer);
 

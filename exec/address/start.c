@@ -11,6 +11,7 @@
 #include <corosync/util/units.h>
 #include "exec/address/local_self.h"
 #include "exec/address/local_why.h"
+#include "exec/base/assert.h"
 #include "exec/log/log.h"
 #include "exec/address/resolve.h"
 #include "exec/address/start_internal.h"
@@ -50,35 +51,30 @@ timer_set(struct start *s)
 static bool
 is_missing(const struct start *s, uint32_t link)
 {
-	return local_has_link(s->config, s->index, link) && s->link[link].local.address.len == 0;
+	return local_has_link(s->config, s->plan.index, link) && s->plan.link[link].count == 0;
 }
 
-/* Returns whether the address of this node on a missing link was found. */
-static bool
-link_find(struct start *s, uint32_t number)
+/* `before` is the address that the link had. */
+static void
+link_say(struct start *s, uint32_t number, const struct net_address *before)
 {
+	const char *why = s->plan.link[number].why;
 	struct start_link *link = &s->link[number];
-	struct local_found found = { .node_id = s->node_id, .index = s->index, .link = number };
-	char why[LOCAL_WHY_MAX], note[LOCAL_WHY_MAX];
-	int r = local_link_find(s->config, &s->machine, link->now->answer, &found, why);
 
-	if (r == 0 && machine_has(&s->machine, &found.address)->tentative) {
-		(void) snprintf(why, sizeof why, "the kernel looks for another machine with it");
-		r = -EAGAIN;
+	if (is_missing(s, number)) {
+		if (why[0] != '\0' && !link->missing_said)
+			log_line(LOG_SUBSYS_NET, LOG_WARNING, "Link %" PRIu32 " of node %" PRIu32
+			    " is down until its address can be used: %s.", number, s->plan.node_id,
+			    why);
+		link->missing_said |= why[0] != '\0';
+		return;
 	}
-	memcpy(note, why, sizeof note);
-	if (r == 0 && !why_group(why, s->config, &found)) {
-		if (note[0] != '\0')
-			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", note);
-		link->local = found;
-		link->missing_said = s->presumed = false;
-		return true;
-	}
-	if (s->begun && !link->missing_said)
-		log_line(LOG_SUBSYS_NET, LOG_WARNING, "Link %" PRIu32 " of node %" PRIu32 " is "
-		    "down until its address can be used: %s.", number, s->node_id, why);
-	link->missing_said = s->begun;
-	return false;
+	if (start_link(s, number)->len == 0 || net_address_equal(before, start_link(s, number)))
+		return;
+	link->missing_said = s->presumed = false;
+	if (why[0] != '\0')
+		log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", why);
+	start_peers_say(s, number);
 }
 
 /* A socket with a link-local address is bound to one interface.  Returns whether that is another
@@ -86,8 +82,8 @@ link_find(struct start *s, uint32_t number)
 static bool
 link_follow(struct start *s, uint32_t link)
 {
-	struct net_address *local = &s->link[link].local.address, anywhere = *local;
-	const char *name = strchr(s->config->nodes[s->index].address[link], '%');
+	struct net_address *local = &s->plan.link[link].local[0].address, anywhere = *local;
+	const char *name = strchr(s->config->nodes[s->plan.index].address[link], '%');
 	char *home = s->link[link].home;
 	const struct machine_address *holder;
 
@@ -108,52 +104,86 @@ link_follow(struct start *s, uint32_t link)
 	return true;
 }
 
-static void
-answers_list(const struct start *s, const struct resolve_answer *answers[CONFIG_LINKS_MAX])
-{
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		answers[link] = s->link[link].now != NULL ? s->link[link].now->answer : NULL;
-}
-
 /* A daemon keeps its id, so it must end if that was wrong.  It has sent nothing yet. */
 static void
 presumption_check(struct start *s)
 {
-	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
+	const struct plan_view view = start_view(s);
 	char why[LOCAL_WHY_MAX];
 
-	answers_list(s, answers);
-	if (local_self_is_refuted(s->config, &s->machine, answers, s->index, why))
+	if (local_self_is_refuted(s->config, &s->machine, view.answers, s->plan.index, why))
 		fail(s, -ENOTUNIQ, why);
 }
 
-static void
-links_find(struct start *s)
+static bool
+locals_equal(const struct plan_link *a, const struct plan_link *b)
 {
-	bool found = false;
+	for (size_t i = 0; i < a->count; i++)
+		if (!net_address_equal(&a->local[i].address, &b->local[i].address))
+			return false;
+	return a->count == b->count;
+}
 
-	if (s->presumed && !s->machine_old && !s->ended)
+/* Makes the plan anew.  `has_changed`: the host must be told even if the addresses stay. */
+static void
+plan_renew(struct start *s, bool has_changed)
+{
+	const struct plan_view view = start_view(s);
+	struct plan_input input = start_input(s, &view);
+	char why[LOCAL_WHY_MAX];
+	struct plan before;
+	int r;
+
+	if (s->presumed && !s->ended)
 		presumption_check(s);
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX && !s->machine_old && !s->ended; link++) {
-		found |= s->begun && s->config->node_count > 0 && link_follow(s, link);
-		if (!is_missing(s, link) || start_name_awaited(s, link) != NULL
-		    || !link_find(s, link) || !s->begun)
-			continue;
-		start_peers_say(s, link);
-		found = true;
+	if (s->ended)
+		return;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		has_changed |= s->config->node_count > 0 && link_follow(s, link);
+		if (config_has_link(s->config, link) && start_name_awaited(s, link) != NULL)
+			input.answered &= (uint8_t) ~(1u << link);
 	}
-	if (found)
+	before = s->plan;
+	input.used = &before;
+	r = plan_make(&input, &s->plan, why);
+	cs_assert(r == 0 && s->plan.index == before.index);		/* the file is the same */
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		link_say(s, link, &before.link[link].local[0].address);
+		has_changed |= !locals_equal(&before.link[link], &s->plan.link[link]);
+	}
+	if (has_changed)
 		s->handlers->found(s->host);
+}
+
+void
+start_link_prefer(struct start *s, uint32_t number, const struct net_address *local)
+{
+	struct plan_link *link = &s->plan.link[number];
+	char text[INET6_ADDRSTRLEN];
+
+	for (size_t i = 1; s->begun && i < link->count; i++) {
+		if (!net_address_equal(&link->local[i].address, local))
+			continue;
+		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The other nodes know this one at %s, port %u, "
+		    "so link %" PRIu32 " uses that.", net_address_text(local, text, sizeof text),
+		    resolve_port(local), number);
+		link->local[0] = link->local[i];
+		plan_renew(s, /* has_changed= */ true);
+		return;
+	}
 }
 
 bool
 start_needs_machine(const struct start *s)
 {
-	bool needs = false;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		const bool is_name = s->config->node_count > 0 && config_has_link(s->config, link)
+		    && !s->link[link].now->name[s->plan.index].fixed;
 
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		needs = needs || is_missing(s, link) || machine_needs_scope(start_link(s, link));
-	return needs;
+		if (is_name || is_missing(s, link) || machine_needs_scope(start_link(s, link)))
+			return true;
+	}
+	return false;
 }
 
 void
@@ -161,8 +191,7 @@ start_machine_set(struct start *s, const struct machine *machine)
 {
 	memcpy(s->machine.address, machine->address, machine->count * sizeof machine->address[0]);
 	s->machine.count = machine->count;
-	s->machine_old = false;
-	links_find(s);
+	plan_renew(s, /* has_changed= */ false);
 }
 
 /* --- finding out who we are ------------------------------------------------------------------ */
@@ -201,57 +230,6 @@ links_answered(struct start *s)
 	return links;
 }
 
-static void
-swap(void *a, void *b, size_t size)
-{
-	uint8_t *x = a, *y = b, byte;
-
-	for (size_t i = 0; i < size; i++) {
-		byte = x[i];
-		x[i] = y[i];
-		y[i] = byte;
-	}
-}
-
-static void
-nodes_swap(struct start *s, size_t a, size_t b)
-{
-	swap(&s->config->nodes[a], &s->config->nodes[b], sizeof s->config->nodes[0]);
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-		struct start_names *names = s->link[link].now;
-
-		if (names == NULL)
-			continue;
-		swap(&names->answer[a], &names->answer[b], sizeof names->answer[0]);
-		swap(&names->name[a], &names->name[b], sizeof names->name[0]);
-	}
-}
-
-/* The ids that are made from names' addresses go into the configuration, whose nodes are ordered by
- * their ids. */
-static void
-ids_take(struct start *s, struct local_found *local)
-{
-	struct config_node *node = s->config->nodes;
-	size_t count = s->config->node_count;
-	uint32_t node_id;
-
-	for (size_t i = 0; i < count; i++) {
-		if (local_node_id(s->config, s->link[0].now->answer, i, local, &node_id))
-			node[i].node_id = node_id;
-	}
-	for (size_t i = 1; i < count; i++) {
-		for (size_t j = i; j > 0 && node[j - 1].node_id > node[j].node_id; j--)
-			nodes_swap(s, j - 1, j);
-	}
-	for (size_t i = 0; i < count; i++) {
-		if (node[i].node_id == local->node_id)
-			local->index = i;
-	}
-	s->node_id = local->node_id;
-	s->index = local->index;
-}
-
 /* Programs often hold a port for a moment only, for example while they end.  Returns false when it
  * took too long. */
 static bool
@@ -267,30 +245,24 @@ port_wait(struct start *s, const char *why)
 
 /* 0, or -errno and the reason. */
 static int
-begin(struct start *s, struct local_found *local, char why[LOCAL_WHY_MAX])
+begin(struct start *s, char why[LOCAL_WHY_MAX])
 {
+	const struct local_found *local = &s->plan.link[s->plan.proof.link].local[0];
 	char text[INET6_ADDRSTRLEN];
 	int r;
 
 	why[0] = '\0';
-	s->presumed = local->address.len == 0;
-	if (!s->presumed && why_group(why, s->config, local))
+	if (local->address.len != 0 && why_group(why, s->config, local))
 		return -EINVAL;
-	ids_take(s, local);
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
-		s->link[link].local = link == local->link ? *local : (struct local_found) { 0 };
-	links_find(s);
-	r = s->handlers->begin(s->host, local->node_id);
+	start_ids_take(s, s->config, &s->plan);
+	r = s->handlers->begin(s->host, s->plan.node_id);
 	if (r == 0) {
-		s->begun = true;
+		s->begun = s->presumed = true;
+		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+			link_say(s, link, &(struct net_address) { .len = 0 });
 		if (s->presumed)
 			log_line(LOG_SUBSYS_NET, LOG_WARNING, "This node runs alone until one of "
 			    "its addresses can be used.");
-		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-			if (s->link[link].local.address.len > 0)
-				start_peers_say(s, link);
-		}
-		links_find(s);		/* now it says why the others are missing */
 		return 0;
 	}
 	(void) net_address_text(&local->address, text, sizeof text);
@@ -306,13 +278,14 @@ begin(struct start *s, struct local_found *local, char why[LOCAL_WHY_MAX])
 static void
 attempt(struct start *s)
 {
-	const struct resolve_answer *answers[CONFIG_LINKS_MAX];
-	uint8_t links = links_answered(s);
-	struct local_found local;
+	const struct plan_view view = start_view(s);
+	const struct local_found *proof = &s->plan.proof;
+	struct plan_input input = start_input(s, &view);
 	char why[LOCAL_WHY_MAX];
 	int r;
 
-	if (links == 0)
+	input.answered = links_answered(s);
+	if (input.answered == 0)
 		return;
 	r = machine_read(&s->machine);
 	if (r < 0) {
@@ -320,18 +293,18 @@ attempt(struct start *s)
 		wait_say(s, why);
 		return;
 	}
-	answers_list(s, answers);
 	local_self_recall(s->state_dir, &s->machine);
-	r = local_find(s->config, &s->machine, answers, links, &local, why);
-	if (r == 0 && !local.one_machine)
-		local_self_remember(s->state_dir, s->config, &s->machine, local.index);
-	if (r == 0 || (r == -EAGAIN && links == s->config->links
-	    && local_self_find(s->config, &s->machine, answers, &local, why))) {
-		if (r == 0 && why[0] != '\0')
+	r = plan_make(&input, &s->plan, why);
+	if (r == 0 && proof->address.len != 0) {
+		if (!proof->one_machine)
+			local_self_remember(s->state_dir, s->config, &s->machine, proof->index);
+		if (why[0] != '\0')
 			log_line(LOG_SUBSYS_NET, LOG_WARNING, "%s", why);
-		r = begin(s, &local, why);
+	}
+	if (r == 0) {
+		r = begin(s, why);
 		/* Only a fault of the first link ends the daemon. */
-		if (r == -EADDRNOTAVAIL || (r < 0 && local.link != config_first_link(s->config)))
+		if (r == -EADDRNOTAVAIL || (r < 0 && proof->link != config_first_link(s->config)))
 			r = -EAGAIN;
 	}
 	if (r == -EAGAIN)
@@ -343,12 +316,12 @@ attempt(struct start *s)
 /* --- time ------------------------------------------------------------------------------------ */
 
 void
-start_answered(struct start *s)
+start_answered(struct start *s, bool is_new)
 {
 	if (s->ended)
 		return;
 	if (s->begun)
-		links_find(s);
+		plan_renew(s, is_new);
 	else
 		attempt(s);
 }

@@ -12,20 +12,27 @@
 #include <qb/qbloop.h>
 
 #include "exec/config/config.h"
-#include "exec/address/local.h"
+#include "exec/address/plan.h"
 #include "exec/net/net.h"
 
 struct start;
+
+/* What a helper thread has found out for a reload. */
+struct start_lookups {
+	struct machine *machine;	/* NULL: it was not read */
+	struct resolve_answer *answers;	/* for new names */
+	size_t answer_count;
+};
 
 struct start_handlers {
 	/* We know who we are: open the links that start_link() has.  0; -EADDRNOTAVAIL: not yet,
 	 * try again soon; -EADDRINUSE: try again for some seconds; any other -errno ends the
 	 * attempts. */
 	int (*begin)(void *host, uint32_t node_id);
-	/* After begin: start_link() has more links, or one is on another interface. */
+	/* After begin: the plan has other addresses or paths. */
 	void (*found)(void *host);
-	/* After begin: a peer's name resolved, perhaps to the address that it had. */
-	void (*resolved)(void *host, uint32_t link, const struct net_peer *peer);
+	/* After begin: is no other node a member? */
+	bool (*is_alone)(void *host);
 	/* After begin: is there no direct path to it?  Then its name may have a new address. */
 	bool (*unreached)(void *host, uint32_t link, uint32_t node_id);
 	/* Something must be waited for; called once. */
@@ -47,24 +54,23 @@ struct start *start_free(struct start *start);
 const struct net_address *start_link(const struct start *start, uint32_t link);
 /* The same, or else the address that the node list promises. */
 struct net_address start_link_expected(const struct start *start, uint32_t link);
-/* The other nodes on a link; those without an address have len 0.  Returns their number. */
-size_t start_peers(const struct start *start, uint32_t link,
-    struct net_peer peers[CONFIG_NODES_MAX]);
-/* Does a link wait for its address, or depend on an interface?  Then the caller tells each change
- * of this machine's addresses, and their state after start_nodes_change().
- * The main thread must not ask the kernel for them. */
+/* It is valid until the main loop continues. */
+struct plan_view start_view(const struct start *start);
+/* All members know this node by that address.  If it is a fallback, it becomes that of the link. */
+void start_link_prefer(struct start *start, uint32_t link, const struct net_address *local);
+/* Does a link wait for its address, or depend on a name or an interface?  Then the caller tells
+ * each change of this machine's addresses.  The main thread must not ask the kernel for them. */
 bool start_needs_machine(const struct start *start);
 void start_machine_set(struct start *start, const struct machine *machine);
 
 /* start_nodes.c: the node list and the links change after begin. */
-/* Completes the ids of `next` from what is known of its names.  `own` has the answers for new names
- * of this node.  `*ret_kept` gets the links that stay open, perhaps with new addresses.  0, -ENOMEM
- * or -EINVAL; then `why` and the line say what is wrong. */
+/* Makes the plan for `next`, and completes its ids.  0, -ENOMEM or -EINVAL; then `why` and the line
+ * say what is wrong. */
 int start_nodes_check(struct start *start, struct config *next,
-    const struct resolve_answer own[CONFIG_LINKS_MAX], uint8_t *ret_kept, unsigned int *ret_line,
-    char why[LOCAL_WHY_MAX]);
-/* `config`, which start_new() got, changes to the nodes and links of `next`, and new names are
- * asked for.  A new link is missing at first. */
+    const struct start_lookups *lookups, unsigned int *ret_line, char why[LOCAL_WHY_MAX]);
+/* The next two are for the file that was checked last. */
+struct plan_view start_view_next(const struct start *start, const struct config *next);
+/* `config`, which start_new() got, changes to the nodes and links of `next`. */
 void start_nodes_change(struct start *start, const struct config *next);
 /* Looks all names up again after a reload. */
 void start_names_follow(struct start *start);

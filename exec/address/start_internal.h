@@ -25,9 +25,6 @@ struct start_link {
 	/* Of config->nodes, and of a list that is about to replace it.  NULL: there never was such
 	 * a link.  Link 0 always has them, because ids are made from its addresses. */
 	struct start_names *now, *next;
-	struct resolve_answer next_own;		/* for a new name of this node */
-	struct net_address next_address;	/* of this node, if the link is in `next_kept` */
-	struct local_found local;		/* address.len 0: not found */
 	char home[IF_NAMESIZE];		/* the interface on which its address worked first */
 	bool missing_said;
 };
@@ -40,21 +37,18 @@ struct start {
 	const char *state_dir;
 	qb_loop_timer_handle timer;
 	struct machine machine;
-	bool machine_old;		/* nobody has told its changes since it was read */
 	struct start_link link[CONFIG_LINKS_MAX];
-	uint8_t next_kept;		/* what start_nodes_check() returned last */
+	struct plan plan, next_plan;
 	uint64_t tick_count;
 	unsigned int wait_count;	/* attempts that found something missing */
 	uint64_t port_until;		/* tick when a port that is held is given up; 0: none is */
 	bool begun, ended, ticking;
 	bool presumed;			/* no address has confirmed yet which node this is */
-	uint32_t node_id;		/* of this node, once it is found */
-	size_t index;
 };
 
 /* start.c */
-/* A name has got its answer. */
-void start_answered(struct start *s);
+/* A name has got its answer, which may be another one than before. */
+void start_answered(struct start *s, bool is_new);
 
 /* start_names.c */
 int start_names_ask(struct start *s);
@@ -68,5 +62,8 @@ void start_peers_say(struct start *s, uint32_t link);
 int start_room(struct start *s, const struct config *config);
 /* Nothing is known yet of this text of the file. */
 void start_name_init(struct start_names *names, size_t index, const char *text);
-void start_peer_fill(const struct start *s, uint32_t link, size_t index, struct net_peer *ret_peer);
+/* For plan_make(), with all links answered. */
+struct plan_input start_input(const struct start *s, const struct plan_view *view);
+/* Gives the nodes the ids of the plan, and sorts them and what is known of their names. */
+void start_ids_take(struct start *s, struct config *config, struct plan *plan);
 #endif

@@ -55,7 +55,7 @@ peer_say(struct start *s, uint32_t link, size_t index)
 
 	if (!name->answered && !name->fixed)
 		return;
-	if (!why_peer(why, s->config, names->answer, &s->link[link].local, index)) {
+	if (!why_peer(why, s->config, names->answer, &s->plan.link[link].local[0], index)) {
 		if (names->answer[index].count > 0)
 			name->fail_count = 0;
 		return;
@@ -69,7 +69,7 @@ void
 start_peers_say(struct start *s, uint32_t link)
 {
 	for (size_t i = 0; i < s->config->node_count; i++) {
-		if (i != s->index)
+		if (i != s->plan.index)
 			peer_say(s, link, i);
 	}
 }
@@ -123,64 +123,74 @@ own_say(const struct start *s, uint32_t link, const struct resolve_answer *answe
 static bool
 is_open(const struct start *s, uint32_t link)
 {
-	return s->begun && s->link[link].local.address.len > 0;
+	return s->begun && s->plan.link[link].count > 0;
 }
 
-static void
+static bool
+has_path(const struct start *s, uint32_t link, size_t index)
+{
+	struct net_path paths[NET_PATHS_MAX];
+
+	return plan_paths(s->config, s->link[link].now->answer, &s->plan.link[link], index, paths)
+	    > 0;
+}
+
+/* Name servers rotate the order. */
+static bool
+answers_equal(const struct resolve_answer *a, const struct resolve_answer *b)
+{
+	size_t common = 0;
+
+	for (size_t i = 0; i < a->count; i++)
+		for (size_t k = 0; k < b->count; k++)
+			common += net_address_equal(&a->address[i], &b->address[k]);
+	return common == a->count && common == b->count;
+}
+
+/* Returns whether the name has other addresses than before. */
+static bool
 answer_take(struct start *s, uint32_t link, size_t index, const struct resolve_answer *answer)
 {
 	struct start_names *names = s->link[link].now;
 	struct start_name *name = &names->name[index];
-	struct net_peer peer;
+	const bool is_new = !answers_equal(answer, &names->answer[index]);
 
 	name->asked = false;
 	name->answered = true;
-	if (index == s->index && is_open(s, link)) {
-		own_say(s, link, answer);
-		return;
-	}
 	/* A name server that fails does not make a known address wrong. */
 	if (answer->count == 0 && names->answer[index].count > 0)
-		return;
+		return false;
 	names->answer[index] = *answer;
 	if (answer->count == 0) {
 		unresolved_say(s, link, index);
-		return;
-	}
-	if (!is_open(s, link)) {
+	} else if (!is_open(s, link)) {
 		resolved_say(s, link, index);
 		name->fail_count = 0;
-		return;
+	} else if (index != s->plan.index) {
+		if (has_path(s, link, index))
+			resolved_say(s, link, index);
+		peer_say(s, link, index);
+	} else if (is_new) {
+		own_say(s, link, answer);
 	}
-	start_peer_fill(s, link, index, &peer);
-	if (peer.address.len > 0) {
-		resolved_say(s, link, index);
-		s->handlers->resolved(s->host, link, &peer);
-	}
-	peer_say(s, link, index);
+	return is_new;
 }
 
 /* By name: the node list may have been ordered anew since the question. */
 static void
-answer_spread(struct start *s, const struct resolve_answer *answer)
-{
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-		for (size_t i = 0; i < s->config->node_count; i++) {
-			if (strcmp(s->config->nodes[i].address[link], answer->name) == 0)
-				answer_take(s, link, i, answer);
-		}
-	}
-}
-
-static void
 on_answer(void *owner, void *job)
 {
-	const struct resolve_question *question = job;
+	const struct resolve_answer *answer = &((const struct resolve_question *) job)->answer;
 	struct start *s = owner;
+	bool is_new = false;
 
-	if (!s->ended)
-		answer_spread(s, &question->answer);
-	start_answered(s);
+	for (uint32_t link = 0; !s->ended && link < CONFIG_LINKS_MAX; link++) {
+		for (size_t i = 0; i < s->config->node_count; i++) {
+			if (strcmp(s->config->nodes[i].address[link], answer->name) == 0)
+				is_new |= answer_take(s, link, i, answer);
+		}
+	}
+	start_answered(s, is_new);
 }
 
 const char *
@@ -212,25 +222,35 @@ name_ask(struct start *s, uint32_t link, size_t index)
 	return r == -EBUSY ? 0 : r;
 }
 
+/* For this node: does it miss any other one?  That one may look for it at a new address. */
+static bool
+is_unreached(const struct start *s, uint32_t link, size_t index)
+{
+	for (size_t i = 0; i < s->config->node_count; i++) {
+		const bool counts = index == s->plan.index ? i != index : i == index;
+
+		if (counts && s->handlers->unreached(s->host, link, s->plan.ids[i]))
+			return true;
+	}
+	return false;
+}
+
 /* Until we know who we are, every answer may change, say because somebody corrects the hosts file.
  * Then it is those of nodes that we cannot reach, and our own on a link that is missing. */
 static bool
 is_due(const struct start *s, uint32_t link, size_t index)
 {
 	const struct start_names *names = s->link[link].now;
-	struct net_peer peer;
 
 	if (names->name[index].fixed || names->name[index].asked)
 		return false;
 	if (!s->begun || names->name[index].is_stale)
 		return true;
 	if (!is_open(s, link))
-		return index == s->index || names->answer[index].count == 0;
-	if (index == s->index)
-		return false;
-	start_peer_fill(s, link, index, &peer);
-	return peer.address.len == 0 || (s->tick_count % LOOK_AGAIN_TICKS == 0
-	    && s->handlers->unreached(s->host, link, peer.node_id));
+		return index == s->plan.index || names->answer[index].count == 0;
+	if (index != s->plan.index && !has_path(s, link, index))
+		return true;
+	return s->tick_count % LOOK_AGAIN_TICKS == 0 && is_unreached(s, link, index);
 }
 
 /* The nodes take turns, so that names that never resolve cannot fill the resolver for ever. */

@@ -162,6 +162,7 @@ struct config {
 	unsigned int cipher_line;	/* that asks for it */
 	uint8_t links;			/* bit N: link N is configured */
 	struct config_link link[CONFIG_LINKS_MAX];	/* by number, with defaults */
+	uint16_t inherited_port;	/* see config_node_fallback_port(); 0: there is none */
 	bool token_written, coefficient_written;	/* the file has lines for them */
 	uint64_t device_late_ns;	/* by which a quorum device may miss its sync_timeout */
 	uint64_t survived_ms;		/* the longest pause or outage that excludes no node */
@@ -260,6 +261,10 @@ const char *config_node_text(const struct config_node *node, char text[CONFIG_TE
 bool config_has_link(const struct config *config, uint32_t link);
 uint32_t config_first_link(const struct config *config);
 uint16_t config_node_port(const struct config *config, const struct config_node *node,
+    uint32_t link);
+/* Up to 0.4.0, link 0 without a section used the port of another link's section.  Such clusters may
+ * have no other port open.  In all other cases this is config_node_port(). */
+uint16_t config_node_fallback_port(const struct config *config, const struct config_node *node,
     uint32_t link);
 enum totem_link_mode config_link_mode(const struct config *config);
 /* The warning about a link or an address that `next` leaves down, unless `now` does so too; or

@@ -41,6 +41,15 @@ config_node_port(const struct config *config, const struct config_node *node, ui
 	return (uint16_t) (link == 0 || node->own_port ? node->port : config->link[link].port);
 }
 
+uint16_t
+config_node_fallback_port(const struct config *config, const struct config_node *node,
+    uint32_t link)
+{
+	const bool inherits = link == 0 && !node->own_port && config->inherited_port != 0;
+
+	return inherits ? config->inherited_port : config_node_port(config, node, link);
+}
+
 enum totem_link_mode
 config_link_mode(const struct config *config)
 {
@@ -73,30 +82,10 @@ fault_text(const struct config_reports *reports, uint16_t fault)
 	    : "a link cannot be used; 'corosync -t' shows why";
 }
 
-/* Whether link 0 has the section of another link that is in use. */
-static bool
-section_is_shared(const struct config *config)
-{
-	const unsigned int line = config->link[0].line;
-
-	for (uint32_t link = 1; link < CONFIG_LINKS_MAX; link++)
-		if (config_has_link(config, link) && config->link[link].line == line)
-			return line != 0;
-	return false;
-}
-
 const char *
 config_link_fault_new(const struct config *now, const struct config *next,
     const struct config_reports *reports)
 {
-	const bool moves = config_has_link(now, 0) && config_has_link(next, 0)
-	    && now->link[0].port != next->link[0].port;
-	const bool is_meant = !section_is_shared(next)
-	    && (next->link[0].line != 0 || !section_is_shared(now));
-
-	if (moves && !is_meant)
-		return "link 0 has no section interface, so its port would change with that of "
-		    "another link; add a section with linknumber: 0 and its mcastport";
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		if (next->link[link].fault != 0 && now->link[link].fault == 0)
 			return fault_text(reports, next->link[link].fault);
@@ -313,10 +302,28 @@ section_check(const struct checking *c, uint32_t number)
 		multicast_keys_note(c, link);
 	if (config->node_count == 0)
 		bind_check(c, number);
-	if (number == 0 && link->number != 0 && link->port != CONFIG_UNSET && has_node_list(config))
-		config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface: link "
-		    "0 has no section, so it uses port %" PRIu64 " too; a section with "
-		    "linknumber: 0 gives it its own port", link->port);
+}
+
+/* The port of a section whose link has addresses is meant for that link alone, as in Corosync 3.
+ * Multicast and InfiniBand cannot use two ports, so there link 0 keeps the inherited one. */
+static void
+first_port_choose(const struct checking *c)
+{
+	struct config *config = c->config;
+	struct config_link *link = &config->link[0];
+	const bool inherits = link->number != 0 && link->port != CONFIG_UNSET
+	    && has_node_list(config) && config_has_link(config, 0);
+	const bool has_two_ports = config->transport == CONFIG_TRANSPORT_UDPU && !config->verbs;
+
+	if (!inherits)
+		return;
+	config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface: link 0 has no "
+	    "section, so it uses port %" PRIu64 " too; a section with linknumber: 0 gives it its own "
+	    "port", link->port);
+	if (!has_two_ports || !config_has_link(config, (uint32_t) link->number))
+		return;
+	config->inherited_port = (uint16_t) link->port;
+	link->port = CONFIG_PORT_DEFAULT;
 }
 
 void
@@ -327,6 +334,7 @@ config_finish_links(struct config *config, const char *file, struct config_repor
 	sections_place(&c);
 	members_join(&c);
 	config->links = links_named(config);
+	first_port_choose(&c);
 	for (uint32_t number = 0; number < CONFIG_LINKS_MAX; number++) {
 		struct config_link *link = &config->link[number];
 

@@ -89,25 +89,25 @@ on_begin(void *host, uint32_t node_id)
 		.late_warning_ns = d->config.timing.token_ns * 8 / 10,
 		.token_late_ns = d->config.timing.token_ns / 100
 		    * d->config.token_warning_percent,
-		.host = d,
+		.moved = daemon_on_moved, .host = d,
 	};
-	struct shell_node nodes[CONFIG_NODES_MAX];
+	const struct plan_view view = start_view(d->start);
+	struct shell_plan plan;
 	uint32_t ids[CONFIG_NODES_MAX];
-	size_t count = daemon_links_nodes(d, nodes);
 	char why[LOCAL_WHY_MAX];
 	int r;
 
 	cs_assert(d->shell == NULL);
-	for (size_t i = 0; i < count; i++)
-		ids[i] = nodes[i].node_id;
+	daemon_links_plan(d, &view, &plan);
+	for (size_t i = 0; i < plan.node_count; i++)
+		ids[i] = plan.node[i].node_id;
 	if (daemon_transport_begin(d, why, sizeof why) < 0) {
 		daemon_refuse(d, PROCESS_EXIT_CONFIG, "%s", why);
 		return 0;
 	}
 	daemon_links_fill(d, &config);
 	config.promises = &d->promises;
-	config.nodes = nodes;
-	config.node_count = count;
+	config.plan = &plan;
 	/* The ring leaves room for the tag. */
 	totem_config_fill(d, node_id, d->datagram_bytes_max
 	    - (d->keys.own == NULL ? 0 : CRYPTO_HEADER_BYTES), &config.totem);
@@ -116,7 +116,7 @@ on_begin(void *host, uint32_t node_id)
 	d->window_default = totem_window_default(d->config.netmtu == CONFIG_UNSET
 	    && !d->config.verbs ? TOTEM_MTU_USUAL : config.totem.frame_bytes_max);
 	config.totem.peers = ids;
-	config.totem.peer_count = count;
+	config.totem.peer_count = plan.node_count;
 	r = shell_new(&config, &d->shell);
 	if (r == -EADDRINUSE && d->ready_fd >= 0 && !d->port_told)
 		fprintf(stderr, "corosync: another program has the port; trying again\n");
@@ -148,6 +148,17 @@ on_begin(void *host, uint32_t node_id)
 	shell_start(d->shell);
 	d->ring_has_run = true;
 	return 0;
+}
+
+static bool
+on_is_alone(void *host)
+{
+	const struct daemon *d = host;
+	size_t count = 0;
+
+	if (d->shell != NULL)
+		(void) totem_members(shell_totem(d->shell), &count);
+	return count <= 1;
 }
 
 static bool
@@ -233,7 +244,7 @@ enum process_exit
 daemon_run(struct daemon *d)
 {
 	static const struct start_handlers handlers = {
-		.begin = on_begin, .found = daemon_on_found, .resolved = daemon_on_resolved,
+		.begin = on_begin, .found = daemon_on_found, .is_alone = on_is_alone,
 		.unreached = on_unreached, .waiting = on_waiting, .failed = on_failed,
 	};
 	char why[KEY_FILE_WHY_MAX];

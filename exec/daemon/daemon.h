@@ -9,6 +9,7 @@
 #include <qb/qbloop.h>
 
 #include <corosync/engine/engine.h>
+#include "exec/address/start.h"
 #include "exec/config/change.h"
 #include "exec/config/config.h"
 #include "exec/daemon/instance.h"
@@ -49,6 +50,7 @@ struct daemon {
 	bool ring_has_run;
 	uint32_t window_default;	/* see totem_window_default() */
 	struct start *start;
+	struct local_check *check;	/* of `corosync -t`, or NULL */
 	struct last_words *words;	/* NULL: could not be made */
 	struct kv *store;
 	struct ipc_shared *clients;
@@ -98,21 +100,24 @@ int daemon_signals_begin(struct daemon *daemon);
 int daemon_state_begin(struct daemon *daemon);
 /* daemon_links.c: the links and the link mode for a new shell. */
 void daemon_links_fill(struct daemon *daemon, struct shell_config *config);
-/* The other nodes with their addresses.  Returns their number. */
-size_t daemon_links_nodes(const struct daemon *daemon, struct shell_node nodes[CONFIG_NODES_MAX]);
+/* The result refers to `view`.  Its nodes have moved if they differ from the file in use. */
+void daemon_links_plan(const struct daemon *daemon, const struct plan_view *view,
+    struct shell_plan *ret_plan);
 /* NULL: the node list does not have this node. */
 const char *daemon_node_name(void *daemon, uint32_t node_id);
 /* The address of this node on the lowest link that has one. */
 const struct net_address *daemon_links_address(const struct daemon *daemon);
-/* Tells the shell what has changed in the addresses of this node and the settings of its links. */
-void daemon_links_apply(struct daemon *daemon);
+/* Tells the shell what has changed in the addresses of this node and the settings of its links.
+ * Returns false if nothing has. */
+bool daemon_links_apply(struct daemon *daemon);
 /* Watches the interfaces that have these addresses, and waits for those that are missing. */
 void daemon_links_follow(struct daemon *daemon);
 /* Logs who and where this node is. */
 void daemon_links_say(const struct daemon *daemon);
 /* See struct start_handlers. */
 void daemon_on_found(void *daemon);
-void daemon_on_resolved(void *daemon, uint32_t link, const struct net_peer *peer);
+/* See struct shell_config. */
+void daemon_on_moved(void *daemon);
 /* daemon_transport.c: sets `verbs` and `datagram_bytes_max`.  0, or -1 and then `why` says what is
  * missing. */
 int daemon_transport_begin(struct daemon *daemon, char *why, size_t size);

@@ -29,18 +29,18 @@ static bool
 link_leaves_machine(const struct daemon *d, uint32_t link)
 {
 	const struct net_address *own = start_link(d->start, link);
-	char ours[INET6_ADDRSTRLEN], theirs[INET6_ADDRSTRLEN];
-	struct net_peer peers[CONFIG_NODES_MAX];
-	size_t count;
+	const struct plan_view view = start_view(d->start);
+	struct net_path paths[NET_PATHS_MAX];
 
 	if (own->len == 0 || machine_is_loopback(own))
 		return false;
-	(void) net_address_text(own, ours, sizeof ours);
-	count = start_peers(d->start, link, peers);
-	for (size_t i = 0; i < count; i++)
-		if (peers[i].address.len == 0 || strcmp(ours,
-		    net_address_text(&peers[i].address, theirs, sizeof theirs)) != 0)
+	for (size_t i = 0; i < d->config.node_count; i++) {
+		if (i == view.plan->index)
+			continue;
+		if (plan_paths(view.config, view.answers[link], &view.plan->link[link], i, paths) == 0
+		    || !net_address_same_host(own, &paths[0].remote))
 			return true;
+	}
 	return d->config.node_count == 0;
 }
 

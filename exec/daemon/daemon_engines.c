@@ -96,6 +96,8 @@ on_command(void *host, enum cs_command command, const void *data, size_t len)
 		return daemon_leave_soon(d, data, len);
 	case CS_COMMAND_PATIENCE:
 		return daemon_patience_command(d, data, len);
+	case CS_COMMAND_PATHS:
+		return d->reload == NULL ? -EAGAIN : reload_paths(d->reload, data, len);
 	case CS_COMMAND_LOAD:
 	case CS_COMMAND_UNLOAD:
 		return engines_command(d->engines, command, data, len);

@@ -9,6 +9,7 @@
 
 #include <corosync/util/units.h>
 #include <corosync/util/utf8.h>
+#include "exec/address/local_check.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/reload.h"
 
@@ -43,6 +44,74 @@ daemon_json_change(bool is_first, const char *key, enum config_need need)
 	(void) printf(": \"%s\"", needs[need]);
 }
 
+static void
+address_print(const char *before, const struct net_address *address)
+{
+	char text[INET6_ADDRSTRLEN];
+
+	(void) printf("%s{\"address\": \"%s\", \"port\": %u}", before,
+	    net_address_text(address, text, sizeof text), resolve_port(address));
+}
+
+static void
+link_print(const struct plan_view *view, uint32_t number)
+{
+	const struct plan_link *link = &view->plan->link[number];
+	struct net_path paths[NET_PATHS_MAX];
+	size_t printed = 0;
+
+	(void) printf("{\"link\": %" PRIu32 ", \"local\": [", number);
+	for (size_t i = 0; i < link->count; i++)
+		address_print(i > 0 ? ", " : "", &link->local[i].address);
+	(void) fputs("], \"paths\": [", stdout);
+	for (size_t i = 0; i < view->config->node_count; i++) {
+		const size_t count = i == view->plan->index ? 0
+		    : plan_paths(view->config, view->answers[number], link, i, paths);
+
+		for (size_t k = 0; k < count; k++) {
+			(void) printf("%s{\"nodeid\": %" PRIu32, printed++ > 0 ? ", " : "",
+			    view->plan->ids[i]);
+			address_print(", \"from\": ", &paths[k].local);
+			address_print(", \"to\": ", &paths[k].remote);
+			(void) putchar('}');
+		}
+	}
+	(void) fputs("]}", stdout);
+}
+
+static void
+plan_print(bool has_plan, const struct plan_view *view)
+{
+	size_t printed = 0;
+
+	if (!has_plan) {
+		(void) fputs("null", stdout);
+		return;
+	}
+	(void) printf("{\"nodeid\": %" PRIu32 ", \"links\": [", view->plan->node_id);
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		if (!local_has_link(view->config, view->plan->index, link))
+			continue;
+		(void) fputs(printed++ > 0 ? ", " : "", stdout);
+		link_print(view, link);
+	}
+	(void) fputs("]}", stdout);
+}
+
+static void
+plans_print(const struct daemon *d, bool starts, bool compares)
+{
+	const bool has_start = starts && d->check != NULL;
+	const bool has_reload = has_start && compares && instance_is_running(&d->instance);
+	struct plan_view view;
+
+	(void) fputs("{\"start\": ", stdout);
+	plan_print(has_start && local_check_start(d->check, &view), &view);
+	(void) fputs(", \"reload\": ", stdout);
+	plan_print(has_reload && local_check_reload(d->check, d->instance.run_dir, &view), &view);
+	(void) putchar('}');
+}
+
 void
 daemon_json_print(struct daemon *d, bool starts, bool compares)
 {
@@ -58,7 +127,9 @@ daemon_json_print(struct daemon *d, bool starts, bool compares)
 		string_print(d->reports.report[i].text);
 		(void) putchar('}');
 	}
-	(void) fputs("], \"changes\": {", stdout);
+	(void) fputs("], \"addresses\": ", stdout);
+	plans_print(d, starts, compares);
+	(void) fputs(", \"changes\": {", stdout);
 	if (compares)
 		reload_compare_print(d);
 	(void) puts("}}");

@@ -13,6 +13,7 @@
 #include "exec/config/schema.h"
 #include "exec/daemon/daemon.h"
 #include "exec/daemon/daemon_keys.h"
+#include "exec/daemon/reload.h"
 #include "exec/log/log.h"
 #include "exec/services/engines.h"
 
@@ -54,27 +55,36 @@ daemon_links_fill(struct daemon *d, struct shell_config *config)
 	config->link_mode = config_link_mode(&d->config);
 }
 
-size_t
-daemon_links_nodes(const struct daemon *d, struct shell_node nodes[CONFIG_NODES_MAX])
+static size_t
+paths_list(const void *source, uint32_t node_id, uint32_t link, struct net_path paths[NET_PATHS_MAX])
 {
-	struct net_peer peers[CONFIG_NODES_MAX];
-	size_t count = 0;
+	const struct plan_view *view = source;
 
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-		count = start_peers(d->start, link, peers);
-		for (size_t i = 0; i < count; i++) {
-			size_t at = (size_t) config_node_index(&d->config, peers[i].node_id);
-			struct net_address numeric;
+	return plan_paths(view->config, view->answers[link], &view->plan->link[link],
+	    (size_t) config_node_index(view->config, node_id), paths);
+}
 
-			if (link == 0)
-				nodes[i] = (struct shell_node) { .node_id = peers[i].node_id };
-			nodes[i].links |= (uint8_t) (local_has_link(&d->config, at, link) << link);
-			nodes[i].named |= (uint8_t) (!resolve_numeric(
-			    d->config.nodes[at].address[link], CONFIG_IP_64, &numeric) << link);
-			nodes[i].address[link] = peers[i].address;
-		}
+void
+daemon_links_plan(const struct daemon *d, const struct plan_view *view, struct shell_plan *plan)
+{
+	const struct config *config = view->config;
+	const uint8_t own_moves = plan_moves(&d->config, config, view->plan->node_id);
+
+	memset(plan, 0, sizeof *plan);
+	plan->paths = paths_list;
+	plan->source = view;
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+		for (size_t i = 0; i < view->plan->link[link].count; i++)
+			plan->local[link][i] = view->plan->link[link].local[i].address;
+	for (size_t i = 0; i < config->node_count; i++) {
+		struct shell_node node = { .node_id = view->plan->ids[i] };
+
+		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
+			node.links |= (uint8_t) (local_has_link(config, i, link) << link);
+		node.moved = node.links & (own_moves | plan_moves(&d->config, config, node.node_id));
+		if (i != view->plan->index)
+			plan->node[plan->node_count++] = node;
 	}
-	return count;
 }
 
 const char *
@@ -96,9 +106,11 @@ daemon_links_address(const struct daemon *d)
 	return start_link(d->start, link);
 }
 
-void
+bool
 daemon_links_apply(struct daemon *d)
 {
+	bool has_changed = false;
+
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
 		struct shell_link wanted;
 
@@ -107,38 +119,46 @@ daemon_links_apply(struct daemon *d)
 			continue;
 		memcpy(&d->link[link], &wanted, sizeof wanted);
 		shell_link_set(d->shell, link, &wanted);
+		has_changed = true;
 	}
 	shell_link_mode_set(d->shell, config_link_mode(&d->config));
-}
-
-void
-daemon_on_resolved(void *host, uint32_t link, const struct net_peer *peer)
-{
-	const struct daemon *d = host;
-	int r = shell_peer_resolved(d->shell, link, peer);
-
-	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_ERR, "The address of node %" PRIu32 " on link %" PRIu32
-		    " cannot be used: %s", peer->node_id, link, strerror(-r));
+	return has_changed;
 }
 
 void
 daemon_on_found(void *host)
 {
 	struct daemon *d = host;
-	struct net_peer peers[CONFIG_NODES_MAX];
+	const struct plan_view view = start_view(d->start);
+	const bool has_other_links = daemon_links_apply(d);
+	struct shell_plan plan;
+	int r;
 
-	daemon_links_apply(d);
-	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
-		size_t count = start_peers(d->start, link, peers);
-
-		for (size_t i = 0; links_net(shell_links(d->shell), link) == NULL && i < count; i++)
-			if (peers[i].address.len > 0)
-				daemon_on_resolved(d, link, &peers[i]);
-	}
-	engines_nodes_changed(d->engines);
+	daemon_links_plan(d, &view, &plan);
+	r = shell_nodes_set(d->shell, &plan);
+	if (r < 0)
+		log_line(LOG_SUBSYS_NET, LOG_ERR, "The addresses of the other nodes cannot be used: "
+		    "%s", strerror(-r));
+	reload_plan_write(d);
+	if (!has_other_links)
+		return;
 	(void) daemon_keys_local(d, d->store, &d->config);
 	daemon_links_follow(d);
+}
+
+void
+daemon_on_moved(void *host)
+{
+	struct daemon *d = host;
+
+	if (d->start == NULL)
+		return;		/* the daemon is ending */
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		const struct net_address local = shell_nodes_local(d->shell, link);
+
+		start_link_prefer(d->start, link, &local);
+	}
+	engines_nodes_changed(d->engines);
 }
 
 /* --- the interfaces -------------------------------------------------------------------------- */

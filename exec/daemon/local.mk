@@ -18,5 +18,6 @@ corosync_SOURCES = exec/daemon/blackbox.c exec/daemon/blackbox.h exec/daemon/dae
 	exec/daemon/reload_read.c
 corosync_SOURCES += exec/daemon/daemon_control.c exec/daemon/daemon_links.c exec/daemon/daemon_patience.c
 corosync_SOURCES += exec/daemon/daemon_clear.c exec/daemon/reload_fixed.c exec/daemon/daemon_json.c
+corosync_SOURCES += exec/daemon/nodes_check.c
 corosync_LDADD = libcore.la libtotem.la libnet.la libipc.la libbase.la $(QB_LIBS) \
 	-ldl -lpthread

@@ -133,7 +133,8 @@ machine_check(struct daemon *d, int result)
 	config_check_priority(&d->config, o->config_file, &d->reports);
 	config_check_proxmox(&d->config, o->config_file, &d->reports);
 	if (result == 0)
-		result = local_check(&d->config, o->config_file, instance.state_dir, &d->reports);
+		result = local_check(&d->config, o->config_file, instance.state_dir, &d->reports,
+		    &d->check);
 	daemon_sealing_check(d);
 	daemon_transport_check(d);
 	return d->reports.error_count > 0 ? -EBADMSG : result;

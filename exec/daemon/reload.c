@@ -70,7 +70,7 @@ file_check(const struct daemon *d, struct reload_file *file, struct text *why)
 		return refuse(d, r, 0, "the path of a file is too long", why);
 	if (file->key_result < 0)
 		return refuse(d, file->key_result, 0, file->key_why, why);
-	r = nodes_check(d, &file->config, file->own, &line, reason);
+	r = nodes_check(d, &file->config, &file->lookups, &line, reason);
 	/* A cluster that runs need not take a file that leaves a link down.  A node that is alone
 	 * does, as at its start, because the others may have that file. */
 	fault = config_link_fault_new(&d->config, &file->config, reports);
@@ -119,6 +119,15 @@ reload_read(struct reload *reload)
 {
 	reload->next = reload_file_free(reload->next);
 	return reading_begin(reload);
+}
+
+int
+reload_paths(struct reload *reload, const void *request, size_t len)
+{
+	if (len != sizeof(struct cs_paths))
+		return -EINVAL;
+	return nodes_probe(reload->daemon, reload->next == NULL ? NULL : &reload->next->config,
+	    request);
 }
 
 /* --- applying it ----------------------------------------------------------------------------- */
@@ -278,6 +287,7 @@ reload_new(struct daemon *d, struct reload **ret_reload)
 	}
 	reload_copy_write(d, RELOAD_COPY_STARTED, d->config_text, d->config_len);
 	reload_copy_write(d, RELOAD_COPY_USED, d->config_text, d->config_len);
+	reload_plan_write(d);
 	*ret_reload = reload;
 	return 0;
 }

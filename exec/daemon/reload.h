@@ -21,7 +21,11 @@ int reload_read(struct reload *reload);
 int reload_key_step(struct reload *reload, enum cs_key_step step);
 int reload_use(struct reload *reload);
 const char *reload_common(const struct reload *reload);
+/* CS_COMMAND_PATHS */
+int reload_paths(struct reload *reload, const void *request, size_t len);
 
+/* Stores the addresses in use for `corosync -t`. */
+void reload_plan_write(const struct daemon *daemon);
 /* For `corosync -t`: prints for each key that the running daemon has in another form whether a
  * reload applies the new value.  Prints nothing when no daemon runs. */
 void reload_compare_print(struct daemon *daemon);

@@ -46,6 +46,12 @@ choice_text(const char *choices, uint64_t number, char *text, size_t size)
 	(void) snprintf(text, size, "%.*s", (int) strcspn(choices, " |"), choices);
 }
 
+static bool
+is_inherited_port(const struct config *config, const struct config_key *row)
+{
+	return config->inherited_port != 0 && strcmp(row->key, "mcastport") == 0;
+}
+
 /* The value as all nodes write it.  False: it equals the default. */
 static bool
 value_make(const struct config *config, bool all_links, const char *key,
@@ -64,6 +70,8 @@ value_make(const struct config *config, bool all_links, const char *key,
 	if (row->scope == CONFIG_SCOPE_LINK)
 		base = &config->link[all_links ? config_change_link(key) : 0];
 	number = config_key_number(row, base);
+	if (base == &config->link[0] && is_inherited_port(config, row))
+		number = config->inherited_port;
 	if (row->type == CONFIG_CHOICE)
 		choice_text(row->choices, number, text, size);
 	else

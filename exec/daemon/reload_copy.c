@@ -3,7 +3,7 @@
  *
  * The run directory has a copy of the configuration in use.  `corosync -t` compares the file with
  * it, and says what a reload or a restart would change.  A second copy is the file of the start,
- * from which the keys that need a restart have their values.
+ * from which the keys that need a restart have their values.  A third file has the addresses.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "exec/address/plan_file.h"
 #include "exec/daemon/daemon_keys.h"
 #include "exec/log/log.h"
 #include "exec/daemon/reload_internal.h"
@@ -21,7 +22,8 @@
 
 #define COPY_PATH_MAX	(INSTANCE_PATH_MAX + 32u)
 
-static const char *const copy_name[] = { "corosync.conf.used", "corosync.conf.started" };
+static const char *const copy_name[] = { "corosync.conf.used", "corosync.conf.started",
+    PLAN_FILE_NAME };
 
 struct copy {
 	struct work_job job;
@@ -32,7 +34,8 @@ struct copy {
 };
 
 /* Each kind has a queue, which owns its jobs.  A newer copy cancels those that wait. */
-static struct work_queue queues[RELOAD_COPIES] = { { .threads_max = 1 }, { .threads_max = 1 } };
+static struct work_queue queues[RELOAD_COPIES] = { { .threads_max = 1 }, { .threads_max = 1 },
+    { .threads_max = 1 } };
 
 static void
 copy_free(void *job)
@@ -70,6 +73,22 @@ ids_print(FILE *to, const char *key, const struct config_ids *ids)
 		    ids->id[i], ids->rights[i] == CONFIG_MAY_CHANGE ? "change" : "connect");
 }
 
+/* Without a text, it is the plan. */
+static void
+content_print(FILE *to, const struct daemon *d, const char *text, size_t len)
+{
+	const struct plan_view view = start_view(d->start);
+
+	if (text == NULL) {
+		plan_file_print(to, &view);
+		return;
+	}
+	(void) fwrite(text, 1, len, to);
+	(void) fputc('\n', to);
+	ids_print(to, "uid", &d->config.users);
+	ids_print(to, "gid", &d->config.groups);
+}
+
 void
 reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *text, size_t len)
 {
@@ -78,10 +97,7 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 	int r = -ENOMEM;
 
 	if (to != NULL) {
-		(void) fwrite(text, 1, len, to);
-		(void) fputc('\n', to);
-		ids_print(to, "uid", &d->config.users);
-		ids_print(to, "gid", &d->config.groups);
+		content_print(to, d, text, len);
 		r = fclose(to) == 0 ? 0 : -ENOMEM;
 		copy->job = (struct work_job) { .run = copy_write, .done = copy_done,
 		    .release = copy_free, .owner = &queues[kind] };
@@ -96,6 +112,12 @@ reload_copy_write(const struct daemon *d, enum reload_copy kind, const char *tex
 	if (r < 0)
 		log_line(LOG_SUBSYS_MAIN, LOG_INFO, "There is no copy of the configuration for "
 		    "'corosync -t': %s", strerror(-r));
+}
+
+void
+reload_plan_write(const struct daemon *d)
+{
+	reload_copy_write(d, RELOAD_COPY_PLAN, NULL, 0);
 }
 
 void

@@ -49,7 +49,7 @@ struct reload_file {
 	struct reload_lists common;
 	int result;			/* of reading it */
 	struct reload_fixed fixed;
-	struct resolve_answer own[CONFIG_LINKS_MAX];	/* for new names of this node */
+	struct start_lookups lookups;
 	struct crypto *key;		/* NULL: none, or reload_key_accept() has taken it */
 	bool key_is_new;
 	int key_result;			/* 0 or -errno of loading it, and the reason */
@@ -98,7 +98,7 @@ void reload_key_tell(const struct daemon *daemon, struct reload_file *file,
 int reload_key_use(struct daemon *daemon, const struct reload_file *file);
 
 /* reload_copy.c */
-enum reload_copy { RELOAD_COPY_USED, RELOAD_COPY_STARTED, RELOAD_COPIES };
+enum reload_copy { RELOAD_COPY_USED, RELOAD_COPY_STARTED, RELOAD_COPY_PLAN, RELOAD_COPIES };
 void reload_copy_write(const struct daemon *daemon, enum reload_copy kind, const char *text,
     size_t len);
 void reload_copy_remove(const struct daemon *daemon);

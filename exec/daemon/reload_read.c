@@ -21,9 +21,9 @@
 struct reading {
 	struct work_job job;
 	char path[INSTANCE_PATH_MAX], start_dir[INSTANCE_PATH_MAX];
-	uint32_t node_id;
-	struct config_node own;		/* this node in the file in use */
 	struct reload_file *file;
+	size_t member_count;
+	struct config_node member[];	/* in the file in use; this node comes first */
 };
 
 struct reload_file *
@@ -36,6 +36,8 @@ reload_file_free(struct reload_file *file)
 	file->key = crypto_free(file->key);
 	free(file->common.one_link);
 	free(file->common.all_links);
+	free(file->lookups.machine);
+	free(file->lookups.answers);
 	free(file->text);
 	free(file);
 	return NULL;
@@ -72,36 +74,78 @@ reload_file_load(struct reload_file *file, const char *path, const char *start_d
 	file->result = r;
 }
 
-/* The names of other nodes can be resolved later, but this node must have its address before. */
-static void
-own_resolve(const struct reading *reading)
+/* The entry of that member in the new file, or NULL. */
+static const struct config_node *
+entry_find(const struct reading *reading, size_t index)
 {
-	struct reload_file *file = reading->file;
-	int at = file->result < 0 ? -1 : config_node_index(&file->config, reading->node_id);
-	struct net_address numeric;
+	const struct config *config = &reading->file->config;
+	const struct config_node *member = &reading->member[index];
+	int at = config_node_index(config, (uint32_t) member->node_id);
 
-	for (uint32_t link = 0; at >= 0 && link < CONFIG_LINKS_MAX; link++) {
-		const char *name = file->config.nodes[at].address[link];
-
-		if (name[0] != '\0' && strcmp(name, reading->own.address[link]) != 0
-		    && (!resolve_numeric(name, CONFIG_IP_64, &numeric)
-		    || machine_needs_scope(&numeric)))
-			resolve_wait(name, local_ip_version(&file->config, link), &file->own[link]);
-	}
+	/* An id that is derived from a name is not known yet. */
+	if (at < 0)
+		at = plan_entry_find(config, 0, member->address[0]);
+	return at < 0 ? NULL : &config->nodes[at];
 }
 
-/* A link is removed only if the others work now.  The ring is probing them meanwhile. */
+static int
+name_resolve(struct reload_file *file, uint32_t link, const char *text)
+{
+	struct start_lookups *lookups = &file->lookups;
+	struct resolve_answer *answers;
+	struct net_address numeric;
+
+	if (resolve_numeric(text, CONFIG_IP_64, &numeric))
+		return 0;
+	answers = reallocarray(lookups->answers, lookups->answer_count + 1, sizeof *answers);
+	if (answers == NULL)
+		return -ENOMEM;
+	lookups->answers = answers;
+	resolve_wait(text, local_ip_version(&file->config, link), &answers[lookups->answer_count++]);
+	return 0;
+}
+
+/* The probes need the new names of the members.  No other name may hold up the reload. */
+static int
+lookups_make(const struct reading *reading)
+{
+	struct reload_file *file = reading->file;
+	bool has_news = reading->member_count == 1;	/* it may have to leave loopback */
+	int r = 0;
+
+	for (size_t i = 0; i < reading->member_count; i++) {
+		const struct config_node *next = entry_find(reading, i);
+
+		for (uint32_t link = 0; r == 0 && next != NULL && link < CONFIG_LINKS_MAX; link++) {
+			const char *text = next->address[link];
+
+			if (text[0] == '\0' || strcmp(text, reading->member[i].address[link]) == 0)
+				continue;
+			has_news = true;
+			r = name_resolve(file, link, text);
+		}
+	}
+	if (r < 0 || !has_news)
+		return r;
+	file->lookups.machine = malloc(sizeof *file->lookups.machine);
+	return file->lookups.machine == NULL ? -ENOMEM : machine_read(file->lookups.machine);
+}
+
+/* A link may close only if the others work now.  The ring is probing them meanwhile. */
 static void
 paths_wait(const struct reading *reading)
 {
-	const struct reload_file *file = reading->file;
-	int at = file->result < 0 ? -1 : config_node_index(&file->config, reading->node_id);
-	bool removes = false;
+	const struct config_node *now = &reading->member[0], *next = entry_find(reading, 0);
+	unsigned int link_count = 0;
+	bool changes = false;
 
-	for (uint32_t link = 0; at >= 0 && link < CONFIG_LINKS_MAX; link++)
-		removes |= reading->own.address[link][0] != '\0'
-		    && file->config.nodes[at].address[link][0] == '\0';
-	if (removes)
+	for (uint32_t link = 0; next != NULL && link < CONFIG_LINKS_MAX; link++) {
+		if (now->address[link][0] == '\0')
+			continue;
+		link_count++;
+		changes |= strcmp(now->address[link], next->address[link]) != 0;
+	}
+	if (changes && link_count > 1)
 		(void) poll(NULL, 0, PATHS_MS);
 }
 
@@ -111,7 +155,9 @@ reading_run(void *argument)
 	struct reading *reading = argument;
 
 	reload_file_load(reading->file, reading->path, reading->start_dir);
-	own_resolve(reading);
+	if (reading->file->result < 0 || reading->member_count == 0)
+		return;
+	reading->file->result = lookups_make(reading);
 	paths_wait(reading);
 }
 
@@ -137,6 +183,15 @@ reading_end(struct reload *reload)
 	work_abandon(reload);
 }
 
+static void
+member_add(struct reading *reading, const struct config *config, uint32_t node_id)
+{
+	const int at = config_node_index(config, node_id);
+
+	if (at >= 0)
+		reading->member[reading->member_count++] = config->nodes[at];
+}
+
 int
 reading_begin(struct reload *reload)
 {
@@ -144,8 +199,10 @@ reading_begin(struct reload *reload)
 	    .jobs_max = RELOAD_HANGING_MAX };
 	/* The thread may outlive the daemon's parts. */
 	const struct config *config = &reload->daemon->config;
-	int at = config_node_index(config, (uint32_t) config->node_id), r;
-	struct reading *reading = calloc(1, sizeof *reading);
+	size_t count;
+	const struct totem_member *member = totem_members(shell_totem(reload->daemon->shell), &count);
+	struct reading *reading = calloc(1, sizeof *reading + (count + 1) * sizeof config->nodes[0]);
+	int r;
 
 	reading_end(reload);
 	if (reading == NULL || (reading->file = calloc(1, sizeof *reading->file)) == NULL) {
@@ -154,9 +211,10 @@ reading_begin(struct reload *reload)
 	}
 	reading->job = (struct work_job) { .run = reading_run, .done = reading_done,
 	    .release = reading_free, .owner = reload };
-	reading->node_id = (uint32_t) config->node_id;
-	if (at >= 0)
-		reading->own = config->nodes[at];
+	member_add(reading, config, (uint32_t) config->node_id);
+	for (size_t i = 0; i < count; i++)
+		if (member[i].node_id != config->node_id)
+			member_add(reading, config, member[i].node_id);
 	memcpy(reading->path, reload->daemon->config_file, sizeof reading->path);
 	memcpy(reading->start_dir, reload->daemon->start_dir, sizeof reading->start_dir);
 	r = work_add(&queue, &reading->job);

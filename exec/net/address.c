@@ -49,6 +49,24 @@ net_address_equal(const struct net_address *a, const struct net_address *b)
 	    && scope_equal(a->sa.v6.sin6_scope_id, b->sa.v6.sin6_scope_id);
 }
 
+bool
+net_address_same_host(const struct net_address *a, const struct net_address *b)
+{
+	struct net_address at_port = *a;
+
+	if (a->sa.any.sa_family == AF_INET)
+		at_port.sa.v4.sin_port = b->sa.v4.sin_port;
+	else
+		at_port.sa.v6.sin6_port = b->sa.v6.sin6_port;
+	return net_address_equal(&at_port, b);
+}
+
+bool
+net_path_equal(const struct net_path *a, const struct net_path *b)
+{
+	return net_address_equal(&a->local, &b->local) && net_address_equal(&a->remote, &b->remote);
+}
+
 /* Equal addresses must have equal hashes, so the interface is left out.  The low byte is well
  * mixed. */
 uint32_t

@@ -93,6 +93,12 @@ destination(struct net *net, uint16_t slot)
 	return slot == NET_SLOT_GROUP ? &net->group : &net->peers.slot[slot].peer.address;
 }
 
+static const struct net_socket *
+via_of(const struct net *net, uint16_t slot)
+{
+	return slot < NET_PEERS_MAX ? net->peers.slot[slot].via : NULL;
+}
+
 static void
 message_init(struct mmsghdr *message, struct net_address *to, struct iovec *iov, size_t iov_count)
 {
@@ -161,7 +167,7 @@ train_build(struct net *net, uint16_t slot, size_t index, size_t *iov_used)
 		message_set_segment(&batch->message[index], &batch->control[index], segment_bytes);
 	batch->train[index] = (struct batch_train) {
 		.slot = slot, .segment_count = count, .bytes = bytes,
-		.segment_bytes = segment_bytes,
+		.segment_bytes = segment_bytes, .via = via_of(net, slot),
 	};
 	*iov_used += count;
 	cs_assert(*iov_used <= batch->entry_count);
@@ -192,9 +198,9 @@ batch_build(struct net *net)
 
 /* Waits a little for a full kernel.  Returns false when this flush has waited long enough. */
 static bool
-wait_for_room(struct net *net, bool socket_full)
+wait_for_room(struct net *net, const struct net_socket *via, bool socket_full)
 {
-	struct pollfd poll_fd = { .fd = net->fd[0], .events = POLLOUT };
+	struct pollfd poll_fd = { .fd = net_fd(net, via), .events = POLLOUT };
 	uint64_t now_ns = clock_now_ns(), wait_ns;
 	struct timespec timeout = { 0 };
 
@@ -216,7 +222,7 @@ wait_for_room(struct net *net, bool socket_full)
 	(void) ppoll(&poll_fd, socket_full ? 1 : 0, &timeout, NULL);
 	/* An unread error would end every poll at once.  Reading it lets the next poll wait. */
 	if ((poll_fd.revents & POLLERR) != 0)
-		(void) evidence_read(net);
+		(void) evidence_read(net, via);
 	return true;
 }
 
@@ -280,9 +286,9 @@ fragments_send(struct net *net, struct mmsghdr *message, const struct batch_trai
 
 	if (train->bytes > net->fragment_bytes_max || net->batch.tests_size)
 		return false;
-	socket_oversize_set(net, OVERSIZE_FRAGMENT);
-	sent = sendmmsg(net->fd[0], message, 1, MSG_NOSIGNAL) == 1;
-	socket_oversize_set(net, OVERSIZE_REFUSE);
+	socket_oversize_set(net, train->via, OVERSIZE_FRAGMENT);
+	sent = sendmmsg(net_fd(net, train->via), message, 1, MSG_NOSIGNAL) == 1;
+	socket_oversize_set(net, train->via, OVERSIZE_REFUSE);
 	net->stats.tx_calls++;
 	if (sent)
 		messages_count_sent(net, train, 1);
@@ -297,7 +303,7 @@ send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *
     unsigned int *tries)
 {
 	if (error == EAGAIN || error == ENOBUFS) {
-		if (wait_for_room(net, error == EAGAIN))
+		if (wait_for_room(net, train->via, error == EAGAIN))
 			return SEND_AGAIN;
 		message_count_lost(net, train, /* kernel_full= */ true);
 		return SEND_SKIP;
@@ -306,7 +312,7 @@ send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *
 		/* An ICMP message about another peer ("fragmentation needed") gives the same
 		 * errors. */
 		if (error != EPERM && ++*tries < NET_TRAIN_TRIES_MAX)
-			(void) evidence_read(net);
+			(void) evidence_read(net, train->via);
 		else
 			*plain_until_ns(net, train->slot) = clock_now_ns() + NET_PLAIN_NS;
 		return SEND_AGAIN;
@@ -315,7 +321,7 @@ send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *
 	 * caller.  Reading the error queue clears it.  EPERM and EINVAL come from a firewall or the
 	 * routes of this host, never from ICMP. */
 	if (error != EPERM && error != EINVAL && ++*tries < NET_SEND_TRIES_MAX) {
-		bool too_large = evidence_read(net);
+		bool too_large = evidence_read(net, train->via);
 
 		if (!too_large || error != EMSGSIZE)
 			return SEND_AGAIN;
@@ -327,13 +333,13 @@ send_failed(struct net *net, struct mmsghdr *message, const struct batch_train *
 }
 
 /* Returns how many messages can go as they are, before the first train to a destination that gets
- * no trains any more. */
+ * no trains any more, or the first message for another socket. */
 static size_t
 run_length(struct net *net, const struct batch_train *train, size_t count)
 {
 	size_t n = 0;
 
-	while (n < count
+	while (n < count && train[n].via == train[0].via
 	    && (train[n].segment_count == 1 || *plain_until_ns(net, train[n].slot) == 0))
 		n++;
 	return n;
@@ -348,7 +354,8 @@ messages_send(struct net *net, struct mmsghdr *message, const struct batch_train
 	size_t at = 0, run;
 
 	while ((run = run_length(net, &train[at], count - at)) > 0) {
-		int sent = sendmmsg(net->fd[0], &message[at], (unsigned int) run, MSG_NOSIGNAL);
+		int sent = sendmmsg(net_fd(net, train[at].via), &message[at], (unsigned int) run,
+		    MSG_NOSIGNAL);
 
 		net->stats.tx_calls++;
 		if (sent > 0) {
@@ -389,6 +396,7 @@ train_send_plain(struct net *net, const struct mmsghdr *message, const struct ba
 		message_init(&batch->plain[i], destination(net, train->slot), &iov[i], 1);
 		batch->plain_train[i] = (struct batch_train) {
 			.slot = train->slot, .segment_count = 1, .bytes = (uint32_t) iov[i].iov_len,
+			.via = train->via,
 		};
 	}
 	batch->too_large = false;
@@ -428,11 +436,18 @@ batch_flush(struct net *net)
 void
 batch_send_now(struct net *net, const struct net_address *to, const uint8_t *data, size_t len)
 {
+	batch_send_via(net, via_of(net, peers_find_address(&net->peers, to)), to, data, len);
+}
+
+void
+batch_send_via(struct net *net, const struct net_socket *via, const struct net_address *to,
+    const uint8_t *data, size_t len)
+{
 	struct net_address address = *to;
 	struct iovec iov = { .iov_base = (void *) (uintptr_t) data, .iov_len = len };
 	struct batch_train train = {
 		.slot = peers_find_address(&net->peers, to), .segment_count = 1,
-		.bytes = (uint32_t) len,
+		.bytes = (uint32_t) len, .via = via,
 	};
 	struct mmsghdr message;
 

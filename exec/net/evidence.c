@@ -54,19 +54,23 @@ is_port_closed(const struct sock_extended_err *error)
 }
 
 static void
-evidence_take(struct net *net, const struct sock_extended_err *error, const struct net_address *to)
+evidence_take(struct net *net, const struct net_socket *via, const struct sock_extended_err *error,
+    const struct net_address *to)
 {
 	uint16_t slot;
 
 	if (error->ee_origin == SO_EE_ORIGIN_ICMP && error->ee_errno == EMSGSIZE && !net->narrow
 	    && error->ee_info < net->fragment_bytes_max + IPV4_HEADERS_BYTES) {
 		net->narrow = true;
-		socket_oversize_set(net, OVERSIZE_REFUSE);
+		socket_oversize_set(net, via, OVERSIZE_REFUSE);
 	}
 	if (!is_port_closed(error) || !address_valid(to))
 		return;
 	slot = peers_find_address(&net->peers, to);
 	if (slot == NET_SLOT_NONE || net->peers.slot[slot].ignored)
+		return;
+	/* A firewall may reject only what comes from another socket. */
+	if (net->peers.slot[slot].via != via)
 		return;
 	net->stats.refused++;
 	net->peers.slot[slot].refused = net->refusals_waiting = true;
@@ -74,14 +78,14 @@ evidence_take(struct net *net, const struct sock_extended_err *error, const stru
 
 /* Reads all errors of the queue.  The last read also clears the socket's pending error. */
 bool
-evidence_read(struct net *net)
+evidence_read(struct net *net, const struct net_socket *via)
 {
 	struct evidence evidence[READ_MESSAGES];
 	struct mmsghdr message[READ_MESSAGES];
 	int got = (int) READ_MESSAGES;
 	bool too_large = false;
 
-	net->errors_waiting = false;
+	net->errors_waiting &= via != NULL;
 	for (size_t n = 0; n < NET_EVIDENCE_READ_MAX && got == (int) READ_MESSAGES;
 	    n += READ_MESSAGES) {
 		for (size_t i = 0; i < READ_MESSAGES; i++) {
@@ -94,13 +98,13 @@ evidence_read(struct net *net)
 				},
 			};
 		}
-		got = recvmmsg(net->fd[0], message, READ_MESSAGES, MSG_ERRQUEUE | MSG_DONTWAIT,
-		    NULL);
+		got = recvmmsg(net_fd(net, via), message, READ_MESSAGES,
+		    MSG_ERRQUEUE | MSG_DONTWAIT, NULL);
 		for (int i = 0; i < got; i++) {
 			const struct sock_extended_err error = error_find(&message[i].msg_hdr);
 
 			evidence[i].to.len = message[i].msg_hdr.msg_namelen;
-			evidence_take(net, &error, &evidence[i].to);
+			evidence_take(net, via, &error, &evidence[i].to);
 			too_large |= error.ee_origin == SO_EE_ORIGIN_LOCAL
 			    && error.ee_errno == EMSGSIZE;
 		}
@@ -116,7 +120,7 @@ evidence_report(struct net *net, net_refused_fn refused, void *host)
 	if (net->reporting || refused == NULL)
 		return;
 	if (net->errors_waiting)
-		(void) evidence_read(net);
+		(void) evidence_read(net, NULL);
 	if (!net->refusals_waiting)
 		return;
 	net->refusals_waiting = false;

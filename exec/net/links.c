@@ -1,35 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  */
-#include "exec/net/net_internal.h"
+#include "exec/net/links_internal.h"
 
 #include <errno.h>
 #include <linux/sockios.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
-
-#include "exec/net/links.h"
+#include <unistd.h>
 
 #define BACKLOG_BYTES	8192	/* as the kernel counts them: about four frames */
 #define BUSY_LOOKS	40u
-
-struct link {
-	struct net *net;		/* NULL: not open */
-	struct net_config config;	/* of `net` */
-	uint8_t priority;
-	struct peers peers;		/* All links have the same nodes, in the same slots. */
-};
-
-struct links {
-	uint8_t order[NET_LINKS_MAX];	/* the open links, the best one first */
-	size_t open_count;
-	uint8_t pending;		/* links that need a flush */
-	uint8_t carrier;		/* the only link of the last new data, as a mask, or 0 */
-	const struct net *iba;		/* the link with that transport, or NULL */
-	struct net_stats closed, sum;
-	uint64_t closed_overflows;
-	struct link link[NET_LINKS_MAX];
-};
 
 int
 links_new(struct links **ret_links)
@@ -49,6 +30,9 @@ links_free(struct links *links)
 {
 	for (size_t i = 0; links != NULL && i < NET_LINKS_MAX; i++)
 		(void) net_free(links->link[i].net);
+	for (size_t i = 0; links != NULL && i < NET_STANDBY_MAX; i++)
+		if (links->standby[i].local.len != 0)
+			(void) close(links->standby[i].fd);
 	free(links);
 	return NULL;
 }
@@ -122,33 +106,64 @@ links_overflows(const struct links *links)
 
 /* --- peers --- */
 
+/* L5 */
 static int
-peer_give(struct net *net, struct net_peer peer)
+peer_give(const struct links *links, const struct link *link, size_t slot)
 {
-	if (peer.address.sa.any.sa_family != net->local.sa.any.sa_family)
+	const struct net_address *from = &link->from[slot], *own = &link->net->local;
+	const struct net_socket *via = net_address_equal(from, own) ? NULL
+	    : standby_find(links, from);
+	struct net_peer peer = link->peers.slot[slot].peer;
+
+	if (via == NULL && peer.address.sa.any.sa_family != own->sa.any.sa_family)
 		peer.address.len = 0;
-	return net_peer_set(net, &peer);
+	return net_peer_set_via(link->net, via, &peer);
+}
+
+void
+links_peers_renew(struct links *links)
+{
+	for (size_t i = 0; i < links->open_count; i++) {
+		const struct link *link = &links->link[links->order[i]];
+
+		for (size_t slot = 0; slot < NET_PEERS_MAX; slot++)
+			if (link->peers.slot[slot].used)
+				(void) peer_give(links, link, slot);
+	}
 }
 
 static int
-peer_set(struct link *link, const struct net_peer *peer)
+path_set(const struct links *links, struct link *link, uint32_t node_id,
+    const struct net_path *path)
 {
-	int r = peers_set(&link->peers, peer);
+	const int r = peers_set(&link->peers, &(struct net_peer) { node_id, path->remote });
+	const uint16_t slot = peers_find(&link->peers, node_id);
 
-	return r < 0 || link->net == NULL ? r : peer_give(link->net, *peer);
+	if (r < 0)
+		return r;
+	link->from[slot] = path->local;
+	return link->net == NULL ? 0 : peer_give(links, link, slot);
 }
 
 /* A link with multicast reaches a peer whose address it has not learned, if it knows of it. */
 int
-links_peer_set(struct links *links, uint32_t link, const struct net_peer *peer)
+links_path_set(struct links *links, uint32_t link, uint32_t node_id, const struct net_path *path)
 {
-	const struct net_peer without_address = { .node_id = peer->node_id };
-	bool is_new = peers_find(&links->link[0].peers, peer->node_id) == NET_SLOT_NONE;
+	static const struct net_path none;
+	bool is_new = peers_find(&links->link[0].peers, node_id) == NET_SLOT_NONE;
 	int r = 0;
 
 	for (size_t i = 0; is_new && r == 0 && i < NET_LINKS_MAX; i++)
-		r = peer_set(&links->link[i], &without_address);
-	return r < 0 ? r : peer_set(&links->link[link], peer);
+		r = path_set(links, &links->link[i], node_id, &none);
+	return r < 0 ? r : path_set(links, &links->link[link], node_id, path);
+}
+
+int
+links_peer_set(struct links *links, uint32_t link, const struct net_peer *peer)
+{
+	const struct net_path path = { .remote = peer->address };
+
+	return links_path_set(links, link, peer->node_id, &path);
 }
 
 void
@@ -402,9 +417,6 @@ link_open(struct links *links, struct link *link, const struct net_config *confi
 	link->net->seal.spread = hello_spread;
 	link->net->seal.spread_host = links;
 	net_ignore(link->net, link->peers.ignored_ids, link->peers.ignored_count);
-	for (size_t i = 0; i < NET_PEERS_MAX; i++)
-		if (link->peers.slot[i].used)
-			(void) peer_give(link->net, link->peers.slot[i].peer);
 	return 0;
 }
 
@@ -431,20 +443,23 @@ int
 links_set(struct links *links, uint32_t link, const struct net_config *config)
 {
 	struct link *one = &links->link[link];
+	struct net_config with_socket = *config;
 	int r = 0;
 
+	with_socket.bound = standby_find(links, &config->local);
 	if (one->net != NULL && is_alike(&one->config, config)) {
-		r = link_change(one, config);
+		r = link_change(one, &with_socket);
 		/* Two links may exchange their addresses, so one must let go first. */
 		if (r == -EADDRINUSE && links->open_count > 1)
 			link_close(links, link);
 	} else {
 		link_close(links, link);
 		if (config->local.len != 0)
-			r = link_open(links, one, config);
+			r = link_open(links, one, &with_socket);
 	}
 	if (r == 0)
 		one->config = *config;
 	links_arrange(links);
+	links_peers_renew(links);
 	return r;
 }

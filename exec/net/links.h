@@ -13,12 +13,15 @@
  *     on another one.
  * L4  Where a link with multicast has no address for a recipient, data and frames `as_data` go to
  *     the group.  Other frames for one node do not, because another one would act on them.
+ * L5  A path to a peer may begin at a standby socket, which is bound to another address or port
+ *     than the link.  Without that socket, the one of the link takes its place.
  */
 #ifndef NET_LINKS_H
 #define NET_LINKS_H
 #include "exec/net/net.h"
 
 #define NET_LINKS_MAX	8u
+#define NET_STANDBY_MAX	64u
 
 struct links;
 
@@ -61,6 +64,9 @@ bool links_are_busy(struct links *links, uint64_t span_ns);
 /* Sets a peer's address on one link; len 0: it has none.  An address of another family than the
  * link's is kept for the time when the link has that family.  0 or -ENOSPC. */
 int links_peer_set(struct links *links, uint32_t link, const struct net_peer *peer);
+/* The same with the local end (L5). */
+int links_path_set(struct links *links, uint32_t link, uint32_t node_id,
+    const struct net_path *path);
 void links_peer_remove(struct links *links, uint32_t node_id);
 /* Returns their number. */
 size_t links_peer_ids(const struct links *links, uint32_t ret_ids[NET_PEERS_MAX]);
@@ -76,4 +82,21 @@ bool links_ignores(const struct links *links, uint32_t node_id);
  * least of the open links.  Buffer sizes and offloads are those of the lowest open link. */
 const struct net_stats *links_stats(struct links *links);
 uint64_t links_overflows(const struct links *links);
+
+/* standby.c.  Could a socket be bound to this address, or is one already?  0 or -errno. */
+int links_bind_try(const struct links *links, const struct net_address *local);
+/* Opens a standby socket, unless there is one.  If a link has that address, its socket outlasts
+ * links_set(), and a link that gets the address takes the socket over.  Returns its number, or
+ * -errno. */
+int links_standby_open(struct links *links, const struct net_address *local);
+/* Closes those whose bit is not set.  Not to be called while datagrams are received. */
+void links_standby_keep(struct links *links, uint64_t numbers);
+/* The descriptor to poll, or -1 if a link reads that socket. */
+int links_standby_fd(const struct links *links, size_t number);
+/* As net_receive() on `link`, which must be open. */
+size_t links_standby_receive(struct links *links, size_t number, uint32_t link, size_t budget,
+    net_receive_fn receive, net_refused_fn refused, void *host);
+/* Sends one frame at once, if a socket is bound to the local end. */
+void links_path_send(struct links *links, const struct net_path *path, const uint8_t *data,
+    size_t len);
 #endif

@@ -197,6 +197,13 @@ net_rest(struct net *net)
 void
 net_reply(struct net *net, const struct net_address *to, const uint8_t *data, size_t len)
 {
+	net_reply_via(net, net->rx.via, to, data, len);
+}
+
+void
+net_reply_via(struct net *net, const struct net_socket *via, const struct net_address *to,
+    const uint8_t *data, size_t len)
+{
 	uint16_t slot = peers_find_address(&net->peers, to);
 
 	cs_assert(len > 0 && len <= net->frame_bytes_max);
@@ -205,7 +212,7 @@ net_reply(struct net *net, const struct net_address *to, const uint8_t *data, si
 		return;
 	data = seal_frame(net, data, &len);
 	if (data != NULL)
-		batch_send_now(net, to, data, len);
+		batch_send_via(net, via, to, data, len);
 }
 
 void
@@ -267,18 +274,31 @@ peer_forget(struct net *net, uint32_t node_id)
 /* What waits for a peer has its old address: it goes before that changes.  A learning host says the
  * same again with each datagram; that must cost nothing. */
 int
-net_peer_set(struct net *net, const struct net_peer *peer)
+net_peer_set_via(struct net *net, const struct net_socket *via, const struct net_peer *peer)
 {
-	struct net_address old;
+	const struct net_address *local = via != NULL ? &via->local : &net->local;
+	const uint16_t slot = peers_find(&net->peers, peer->node_id);
+	const bool is_same = slot != NET_SLOT_NONE && net->peers.slot[slot].via == via
+	    && net_address_equal(&net->peers.slot[slot].peer.address, &peer->address);
+	int r;
 
-	if (net_peer_address(net, peer->node_id, &old) && net_address_equal(&old, &peer->address))
+	if (is_same)
 		return 0;
 	if (peer->address.len != 0 && (!address_valid(&peer->address)
-	    || peer->address.sa.any.sa_family != net->local.sa.any.sa_family))
+	    || peer->address.sa.any.sa_family != local->sa.any.sa_family))
 		return -EAFNOSUPPORT;
 	batch_flush(net);
 	peer_forget(net, peer->node_id);
-	return peers_set(&net->peers, peer);
+	r = peers_set(&net->peers, peer);
+	if (r == 0)
+		net->peers.slot[peers_find(&net->peers, peer->node_id)].via = via;
+	return r;
+}
+
+int
+net_peer_set(struct net *net, const struct net_peer *peer)
+{
+	return net_peer_set_via(net, NULL, peer);
 }
 
 void

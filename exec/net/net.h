@@ -31,12 +31,15 @@
 
 #define NET_PEERS_MAX	128u
 #define NET_FDS_MAX	4u
+#define NET_LOCALS_MAX	8u	/* addresses and ports that a file offers this node on one link */
+#define NET_PATHS_MAX	16u	/* paths that it offers to one peer on one link */
 #define NET_PRIORITY	6	/* of sockets: the highest that needs no capability */
 #define NET_SEAL_BYTES	CRYPTO_OVERHEAD_BYTES	/* that a frame grows when it is sealed */
 #define NET_HEADERS_IPV4_BYTES	28u	/* IP and UDP */
 #define NET_HEADERS_IPV6_BYTES	48u
 
 struct net;
+struct net_socket;
 
 enum net_kind { NET_UDPU, NET_UDP };
 struct verbs_module;		/* exec/net/verbs.h */
@@ -48,6 +51,11 @@ struct net_address {
 		struct sockaddr_in6 v6;
 	} sa;
 	socklen_t len;		/* 0: not known (yet) */
+};
+
+/* The two ends between which datagrams travel, with ports. */
+struct net_path {
+	struct net_address local, remote;
 };
 
 struct net_peer {
@@ -79,6 +87,7 @@ typedef int (*net_thread_start_fn)(pthread_t *ret_thread, void *(*run)(void *), 
 struct net_config {
 	enum net_kind kind;
 	struct net_address local;	/* to bind to, with port (0: any); an interface's address */
+	const struct net_socket *bound;	/* is bound to `local` already; only links.c sets it */
 	struct net_address multicast;	/* NET_UDP: group and port (or the broadcast address) */
 	bool broadcast;			/* NET_UDP: `multicast` is a broadcast address */
 	uint8_t ttl;			/* NET_UDP; 1..255 */
@@ -233,5 +242,7 @@ uint64_t net_overflows(const struct net *net);
 const char *net_address_text(const struct net_address *address, char *text, size_t size);
 /* With port. */
 bool net_address_equal(const struct net_address *a, const struct net_address *b);
+bool net_address_same_host(const struct net_address *a, const struct net_address *b);
+bool net_path_equal(const struct net_path *a, const struct net_path *b);
 uint32_t net_address_hash(const struct net_address *address);
 #endif

@@ -52,8 +52,15 @@ _Static_assert((NET_HASH_SLOTS & (NET_HASH_SLOTS - 1)) == 0, "hashes are masked"
 _Static_assert(NET_BATCH_MAX >= NET_TRAIN_SEGMENTS_MAX, "one train fits in a batch");
 _Static_assert(NET_SOCKETS_MAX <= NET_FDS_MAX, "all can be polled");
 
+/* A standby socket (standby.c).  Where one is expected, NULL stands for fd[0] of the link. */
+struct net_socket {
+	struct net_address local;	/* len 0: there is no socket */
+	int fd;
+};
+
 struct net_peer_slot {
 	struct net_peer peer;
+	const struct net_socket *via;	/* sends to this peer */
 	bool used;
 	bool ignored;
 	bool refused;		/* evidence not reported yet */
@@ -84,6 +91,7 @@ struct batch_queue {
 
 /* One message to the kernel: a datagram or a train of them. */
 struct batch_train {
+	const struct net_socket *via;
 	uint16_t slot;
 	uint16_t segment_count;
 	uint32_t bytes;
@@ -148,6 +156,7 @@ struct seal {
 
 struct rx {
 	uint8_t *buffer;			/* NET_RX_SLOTS * NET_RX_SLOT_BYTES */
+	const struct net_socket *via;		/* is being read */
 	bool had_trains;			/* in the last batch */
 	uint64_t behind_ns;	/* since when each read of fd[0] was full, or 0 */
 	struct mmsghdr message[NET_RX_SLOTS];
@@ -214,6 +223,17 @@ struct net {
 	void *notice_host;
 };
 
+static inline int
+net_fd(const struct net *net, const struct net_socket *via)
+{
+	return via != NULL ? via->fd : net->fd[0];
+}
+
+/* net.c: net_peer_set() and net_reply() for any socket. */
+int net_peer_set_via(struct net *net, const struct net_socket *via, const struct net_peer *peer);
+void net_reply_via(struct net *net, const struct net_socket *via, const struct net_address *to,
+    const uint8_t *data, size_t len);
+
 /* address.c */
 bool address_valid(const struct net_address *address);
 bool address_is_group(const struct net_address *address);
@@ -232,11 +252,15 @@ bool peers_ignores(const struct peers *peers, uint32_t node_id);
 /* socket.c: 0 or -errno; an opened one is added to net->fd. */
 int socket_open(struct net *net, const struct net_config *config, const struct net_address *local,
     bool shared, int *ret_fd);
+/* A socket that stays the caller's, or -errno. */
+int socket_bind(struct net *net, const struct net_config *config, const struct net_address *local,
+    bool shared);
 int socket_option(int fd, int level, int option, int value);
 /* Also sets NET_PRIORITY. */
 int socket_dscp_set(int fd, int family, uint8_t dscp);
-/* For the packets that fd[0] sends from now on. */
-void socket_oversize_set(const struct net *net, enum oversize oversize);
+/* For the packets that this socket sends from now on. */
+void socket_oversize_set(const struct net *net, const struct net_socket *via,
+    enum oversize oversize);
 int socket_interface_find(const struct net_address *local, unsigned int *ret_index,
     unsigned int *ret_flags);
 
@@ -246,6 +270,8 @@ void batch_add(struct net *net, uint16_t slot, const uint8_t *data, size_t len);
 void batch_flush(struct net *net);
 void batch_send_now(struct net *net, const struct net_address *to, const uint8_t *data,
     size_t len);
+void batch_send_via(struct net *net, const struct net_socket *via, const struct net_address *to,
+    const uint8_t *data, size_t len);
 
 /* priority.c: so many bytes are about to be sent. */
 void priority_choose(struct net *net, size_t bytes);
@@ -269,9 +295,10 @@ void rx_hand_out(struct net *net, uint16_t slot, uint8_t *data, size_t left, siz
     const struct net_address *source, net_receive_fn receive, void *host);
 size_t sockets_fds(const struct net *net, int fds[NET_FDS_MAX]);
 size_t sockets_receive(struct net *net, size_t budget, net_receive_fn receive, void *host);
+size_t socket_receive(struct net *net, int fd, size_t budget, net_receive_fn receive, void *host);
 
 /* evidence.c */
 /* Returns true if the kernel has refused a datagram of this socket as too large. */
-bool evidence_read(struct net *net);
+bool evidence_read(struct net *net, const struct net_socket *via);
 void evidence_report(struct net *net, net_refused_fn refused, void *host);
 #endif

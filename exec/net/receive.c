@@ -135,8 +135,8 @@ rx_take(struct net *net, size_t index, net_receive_fn receive, void *host)
 	return count;
 }
 
-static size_t
-receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, void *host)
+size_t
+socket_receive(struct net *net, int fd, size_t budget, net_receive_fn receive, void *host)
 {
 	uint64_t before = net->stats.rx_datagrams;
 	unsigned int errors = 0;
@@ -157,7 +157,7 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 			if (errno == EAGAIN || ++errors > NET_RX_ERRORS_MAX)
 				break;
 			/* A pending error, told instead of the data behind it. */
-			(void) evidence_read(net);
+			(void) evidence_read(net, net->rx.via);
 			continue;
 		}
 		for (size_t i = 0; i < (size_t) got; i++)
@@ -169,7 +169,7 @@ receive_socket(struct net *net, int fd, size_t budget, net_receive_fn receive, v
 		if (fd == net->fd[0] && net->rx.behind_ns == 0)
 			net->rx.behind_ns = net->received_ns;
 	}
-	if (fd != net->fd[0])
+	if (fd != net_fd(net, net->rx.via))
 		net->stats.rx_group += net->stats.rx_datagrams - before;
 	return taken;
 }
@@ -198,7 +198,7 @@ sockets_receive(struct net *net, size_t budget, net_receive_fn receive, void *ho
 	for (size_t i = 0; i < net->fd_count; i++) {
 		size_t left = budget > taken ? budget - taken : 0, sockets = net->fd_count - i;
 
-		taken += receive_socket(net, net->fd[i], (left + sockets - 1) / sockets, receive,
+		taken += socket_receive(net, net->fd[i], (left + sockets - 1) / sockets, receive,
 		    host);
 	}
 	return taken;

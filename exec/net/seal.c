@@ -105,7 +105,7 @@ seal_open(struct net *net, uint8_t *data, size_t *len, const struct net_address 
 	strange = verdict == CRYPTO_CLEAR || verdict == CRYPTO_OTHER_KEY
 	    || verdict == CRYPTO_OTHER_CIPHER;
 	if (opened.reply_len > 0) {
-		batch_send_now(net, source, opened.reply, opened.reply_len);
+		batch_send_via(net, net->rx.via, source, opened.reply, opened.reply_len);
 		if (seal->spread != NULL)
 			seal->spread(seal->spread_host, net, source, opened.reply,
 			    opened.reply_len);

@@ -7,6 +7,7 @@
 #include "exec/net/net_internal.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/udp.h>
@@ -59,7 +60,7 @@ socket_dscp_set(int fd, int family, uint8_t dscp)
  * for minutes, also when the path has grown again.  So that counts only where it is needed to make
  * fragments. */
 static void
-oversize_set(const struct net *net, int fd, enum oversize oversize)
+oversize_set(const struct net *net, int fd, int family, enum oversize oversize)
 {
 	int mode = net->narrow ? IP_PMTUDISC_DO : IP_PMTUDISC_PROBE;
 
@@ -67,16 +68,18 @@ oversize_set(const struct net *net, int fd, enum oversize oversize)
 	    && IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "both families have the same modes");
 	if (oversize == OVERSIZE_FRAGMENT || net->fragment_bytes_max >= net->frame_bytes_max)
 		mode = IP_PMTUDISC_WANT;
-	if (net->local.sa.any.sa_family == AF_INET)
+	if (family == AF_INET)
 		(void) socket_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, mode);
 	else
 		(void) socket_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, mode);
 }
 
 void
-socket_oversize_set(const struct net *net, enum oversize oversize)
+socket_oversize_set(const struct net *net, const struct net_socket *via, enum oversize oversize)
 {
-	oversize_set(net, net->fd[0], oversize);
+	const struct net_address *local = via != NULL ? &via->local : &net->local;
+
+	oversize_set(net, net_fd(net, via), local->sa.any.sa_family, oversize);
 }
 
 /* Turns on segmentation and receive offload if the kernel has them.  Without them the network is
@@ -92,41 +95,75 @@ socket_offload(struct net *net, const struct net_config *config, int fd)
 	net->stats.gro = config->gro && socket_option(fd, IPPROTO_UDP, UDP_GRO, 1) == 0;
 }
 
+static int
+socket_prepare(struct net *net, const struct net_config *config, int fd, int family)
+{
+	int r = socket_errors_on(fd, family);
+
+	if (r == 0)
+		r = socket_dscp_set(fd, family, config->dscp);
+	if (r < 0)
+		return r;
+	oversize_set(net, fd, family, OVERSIZE_REFUSE);
+	net->stats.rcvbuf_bytes = buffer_set(fd, SO_RCVBUFFORCE, SO_RCVBUF, config->rcvbuf_bytes);
+	net->stats.sndbuf_bytes = buffer_set(fd, SO_SNDBUFFORCE, SO_SNDBUF, config->sndbuf_bytes);
+	socket_offload(net, config, fd);
+	return 0;
+}
+
+int
+socket_bind(struct net *net, const struct net_config *config, const struct net_address *local,
+    bool shared)
+{
+	const int family = local->sa.any.sa_family;
+	const int fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_UDP);
+	int r = 0;
+
+	if (fd < 0)
+		return -errno;
+	if (family == AF_INET6)
+		r = socket_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+	if (r == 0 && shared)
+		r = socket_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+	if (r == 0)
+		r = socket_prepare(net, config, fd, family);
+	if (r == 0 && bind(fd, &local->sa.any, local->len) < 0)
+		r = -errno;
+	if (r == 0)
+		return fd;
+	(void) close(fd);
+	return r;
+}
+
+/* The port is never closed in between, and waiting datagrams stay. */
+static int
+socket_take_over(struct net *net, const struct net_config *config)
+{
+	const struct net_socket *bound = config->bound;
+	const int r = socket_prepare(net, config, bound->fd, bound->local.sa.any.sa_family);
+	int fd;
+
+	if (r < 0)
+		return r;
+	fd = fcntl(bound->fd, F_DUPFD_CLOEXEC, 3);
+	return fd < 0 ? -errno : fd;
+}
+
 int
 socket_open(struct net *net, const struct net_config *config, const struct net_address *local,
     bool shared, int *ret_fd)
 {
-	int family = local->sa.any.sa_family, fd, r;
+	const bool is_bound = config->bound != NULL && !shared;
+	int fd;
 
 	cs_assert(net->fd_count < NET_SOCKETS_MAX);
 
-	fd = socket(family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_UDP);
+	fd = is_bound ? socket_take_over(net, config) : socket_bind(net, config, local, shared);
 	if (fd < 0)
-		return -errno;
-	if (family == AF_INET6 && (r = socket_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1)) < 0)
-		goto fail;
-	if (shared && (r = socket_option(fd, SOL_SOCKET, SO_REUSEADDR, 1)) < 0)
-		goto fail;
-	r = socket_errors_on(fd, family);
-	if (r == 0)
-		r = socket_dscp_set(fd, family, config->dscp);
-	if (r < 0)
-		goto fail;
-	oversize_set(net, fd, OVERSIZE_REFUSE);
-	net->stats.rcvbuf_bytes = buffer_set(fd, SO_RCVBUFFORCE, SO_RCVBUF, config->rcvbuf_bytes);
-	net->stats.sndbuf_bytes = buffer_set(fd, SO_SNDBUFFORCE, SO_SNDBUF, config->sndbuf_bytes);
-	socket_offload(net, config, fd);
-	if (bind(fd, &local->sa.any, local->len) < 0) {
-		r = -errno;
-		goto fail;
-	}
-
+		return fd;
 	net->fd[net->fd_count++] = fd;
 	*ret_fd = fd;
 	return 0;
-fail:
-	(void) close(fd);
-	return r;
 }
 
 /* Linux accepts all of 127.0.0.0/8 as its own addresses, although the interface lists only one. */

@@ -33,7 +33,7 @@ on_refused(void *argument, uint32_t node_id)
 	const struct shell_socket *socket = argument;
 	struct shell *shell = socket->shell;
 
-	if (shell_now_ns() < shell->moving_until_ns)
+	if (shell_follow_doubts(shell, node_id, socket->link))
 		return;
 	/* The core accepts no input while its outputs are being carried out, so keep it for
 	 * later. */
@@ -64,11 +64,11 @@ frame_send(struct shell *shell, const struct totem_output *output)
 	};
 
 	links_frame_send(shell->links, &frame);
-	if (shell->has_spares && frame.control)
-		shell_nodes_seek(shell, &frame);
 	shell->unflushed++;
 	if (output->flush || (output->urgent && !links_are_mapped(shell->links)))
 		flush(shell);
+	if (shell->has_choices && frame.control)
+		shell_follow_seek(shell, &frame);
 }
 
 static void
@@ -124,6 +124,7 @@ carry_out(struct shell *shell, struct totem_output *output)
 		shell_record_configuration(&output->config);
 		if (output->config.kind == TOTEM_REGULAR) {
 			latency_ring_changed(&shell->tally.latency);
+			shell->has_moved |= shell->has_choices;
 			shell_words_leave(shell);
 			shell_history_configuration(shell, &output->config);
 		}
@@ -185,6 +186,8 @@ arm(struct shell *shell)
 		deadline_ns = engines_deadline(shell->engines);
 	if (shell->links_due_ns < deadline_ns)
 		deadline_ns = shell->links_due_ns;
+	if (shell->probing.due_ns != 0 && shell->probing.due_ns < deadline_ns)
+		deadline_ns = shell->probing.due_ns;
 	if (deadline_ns >= shell->armed_ns && deadline_ns - shell->armed_ns < ARM_SLACK_NS)
 		return;
 	shell->armed_ns = deadline_ns;
@@ -228,6 +231,12 @@ run(struct shell *shell)
 		shell_links_apply(shell);
 		shell_drain(shell);
 	}
+	if (shell->probing.due_ns != 0 && end_ns >= shell->probing.due_ns)
+		shell_probes_send(shell);
+	if (shell->has_moved) {
+		shell->has_moved = false;
+		shell->config.moved(shell->config.host);
+	}
 	if (shell->words_old || (shell->keys.own != NULL
 	    && shell->words_session != crypto_session_number(shell->keys.own)))
 		shell_words_leave(shell);
@@ -238,6 +247,7 @@ run(struct shell *shell)
 		shell->look_ns = end_ns + SHELL_LOOK_NS;
 		recorder_clock(end_ns);
 		shell_lists_turn(shell);
+		shell_nodes_settle(shell);
 		if (shell->engines != NULL && engines_trim_due(shell->engines))
 			process_memory_trim();
 	}
@@ -255,19 +265,21 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	const struct totem_stats *stats = totem_stats(shell->totem);
 	const uint64_t data_before = stats->data_rx;
 	const uint64_t now_ns = net_received_ns(links_net(shell->links, socket->link));
-	struct net_address known;
 	uint32_t sender = 0;
 	enum totem_drop drop;
 
 	shell->source = source;
 	shell->source_link = socket->link;
+	if (len == SHELL_PROBE_BYTES && shell_probes_take(shell, data, len)) {
+		shell->source = NULL;
+		return;
+	}
 	drop = totem_datagram(shell->totem, now_ns, data, len, &sender);
-	if (drop == TOTEM_ACCEPTED && sender != 0
-	    && !(links_peer_address_on(shell->links, socket->link, sender, &known)
-	    && net_address_equal(&known, source)))
-		shell_nodes_learn(shell, sender);
-	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED)
+	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED) {
+		if (sender != 0)
+			shell_follow_heard(shell, sender, now_ns);
 		shell_history_heard(&shell->tally.history, sender, now_ns);
+	}
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
 	shell_log_heard(shell, drop);
@@ -354,6 +366,39 @@ on_readable(int32_t fd, int32_t revents, void *argument)
 	return 0;
 }
 
+/* Reads the standby socket with this descriptor, or all if it is -1. */
+static void
+standby_receive(struct shell *shell, int fd)
+{
+	for (size_t i = 0; i < NET_STANDBY_MAX; i++) {
+		const struct shell_standby *one = &shell->standby[i];
+		const bool is_meant = fd < 0 || one->fd == fd;
+
+		if ((shell->standby_polled >> i & 1) == 0 || !is_meant)
+			continue;
+		shell->source_standby = one;
+		(void) links_standby_receive(shell->links, i, one->link, RECEIVE_BUDGET,
+		    on_datagram, on_refused, &shell->socket[one->link]);
+		shell->source_standby = NULL;
+	}
+}
+
+static int32_t
+on_standby_readable(int32_t fd, int32_t revents, void *shell)
+{
+	(void) revents;
+	standby_receive(shell, fd);
+	turn(shell, NULL, 0);
+	return 0;
+}
+
+int
+shell_poll_standby(struct shell *shell, int fd)
+{
+	return qb_loop_poll_add(shell->config.loop, QB_LOOP_HIGH, fd, POLLIN, shell,
+	    on_standby_readable);
+}
+
 void
 shell_turn_alone(struct shell *shell, int wait_ms)
 {
@@ -373,6 +418,7 @@ shell_turn_alone(struct shell *shell, int wait_ms)
 		}
 	}
 	(void) poll(look, count, wait_ms);
+	standby_receive(shell, -1);
 	turn(shell, lowest, UINT8_MAX);
 }
 
@@ -444,11 +490,11 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	shell->tally.silences.own_id = config->totem.node_id;
 	shell->config.totem.trace = shell_record_trace;
 	shell->config.totem.trace_host = &shell->tally;
-	shell->config.totem.comes_from = shell_nodes_is_source;
+	shell->config.totem.comes_from = shell_follow_is_source;
 	shell->config.totem.comes_from_host = shell;
 	r = links_new(&shell->links);
 	if (r == 0)
-		r = shell_nodes_set(shell, config->nodes, config->node_count);
+		r = shell_nodes_set(shell, config->plan);
 	if (r == 0)
 		r = shell_links_open(shell);
 	if (r == 0)
@@ -458,7 +504,7 @@ shell_new(const struct shell_config *config, struct shell **ret_shell)
 	if (r == 0)
 		r = descriptors_add(shell);
 	/* The caller's lists, which end with this call, have been copied. */
-	shell->config.nodes = NULL;
+	shell->config.plan = NULL;
 	shell->config.totem.peers = NULL;
 	if (r < 0) {
 		(void) shell_free(shell);
@@ -483,6 +529,7 @@ shell_free(struct shell *shell)
 	}
 	shell->totem = totem_free(shell->totem);
 	shell_links_close(shell);
+	shell_nodes_end(shell);
 	free(shell);
 	return NULL;
 }

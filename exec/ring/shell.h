@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <qb/qbloop.h>
 
+#include <corosync/util/text.h>
 #include <corosync/util/units.h>
 #include "exec/net/links.h"
 #include "exec/os/clock.h"
@@ -38,8 +39,25 @@ struct shell_link {
 struct shell_node {
 	uint32_t node_id;
 	uint8_t links;		/* bit N: the list has an address or a name for it on link N */
-	uint8_t named;		/* bit N: that is a name */
-	struct net_address address[NET_LINKS_MAX];	/* len 0: none, or not resolved yet */
+	uint8_t moved;		/* bit N: the reload changes the address or port of either end */
+};
+
+/* The other nodes of a file, and the paths to them. */
+struct shell_plan {
+	struct shell_node node[TOTEM_NODES_MAX];
+	size_t node_count;
+	/* Where this node listens: the address of the link, then its fallbacks, then len 0. */
+	struct net_address local[NET_LINKS_MAX][NET_LOCALS_MAX];
+	/* Returns the number of paths.  The preferred one comes first. */
+	size_t (*paths)(const void *source, uint32_t node_id, uint32_t link,
+	    struct net_path ret_paths[NET_PATHS_MAX]);
+	const void *source;
+};
+
+enum shell_probes {
+	SHELL_PROBES_ARRIVED,
+	SHELL_PROBES_SUFFICE,	/* some are missing, but each member keeps a working path */
+	SHELL_PROBES_MISSING,
 };
 
 struct shell_config {
@@ -47,8 +65,7 @@ struct shell_config {
 	struct totem_config totem;	/* complete but for `links`; its peers are copied */
 	struct shell_link link[NET_LINKS_MAX];
 	enum totem_link_mode link_mode;
-	const struct shell_node *nodes;	/* those of totem.peers; copied */
-	size_t node_count;
+	const struct shell_plan *plan;	/* of totem.peers; used only by shell_new() */
 	struct promises *promises;	/* has totem.promises; belongs to the caller */
 	struct silences *silences;	/* of silences_file_open() */
 	struct last_words *words;	/* or NULL; belongs to the caller */
@@ -62,6 +79,8 @@ struct shell_config {
 	void (*storage)(void *host, int error);
 	/* A node uses another key or cipher, or none.  The datagram may be forged. */
 	void (*stranger)(void *host, const uint8_t *data, size_t len);
+	/* A link or a peer has another address in use.  Called at the end of a turn. */
+	void (*moved)(void *host);
 	void *host;
 };
 
@@ -99,17 +118,26 @@ void shell_text_named(const struct shell *shell, const char *text, size_t head,
     char line[SHELL_LINE_BYTES]);
 /* Log all counters. */
 void shell_dump(struct shell *shell);
-/* The node list changes to these nodes, without this one.  A node keeps its old address on a link
- * while its name there is not resolved.  May be called while a message is being delivered.  0 or
+/* A reload changes the node list.  May be called while a message is being delivered.  0 or
  * -errno. */
 int shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
-    const struct shell_node *nodes, size_t count);
-/* Sets a peer's address on this link.  The link need not be open.  0,
- * -ENOSPC, or -EAFNOSUPPORT: it is not of the family that shell_link_set() last gave the link. */
-int shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer);
-/* The same for the answer to its name.  An address that has worked stays in use beside the new one,
- * until the peer is heard only at the new one. */
-int shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *peer);
+    const struct shell_plan *plan);
+/* The same nodes have other paths, because names or the addresses of this machine have changed.  A
+ * path that has worked stays in use, until the peer is heard only on another one.  0 or -errno. */
+int shell_nodes_set(struct shell *shell, const struct shell_plan *plan);
+/* The local address at which all members are heard on this link; len 0: there is none. */
+struct net_address shell_nodes_local(const struct shell *shell, uint32_t link);
+/* The links that work now, from this node to a member and back. */
+uint8_t shell_links_to(const struct shell *shell, uint32_t node_id);
+uint8_t shell_links_from(const struct shell *shell, uint32_t node_id);
+
+/* This node also listens on the paths of a file that is not applied yet.  It probes those that have
+ * moved, unless `round` is 0.  All members must give the same round.  0 or -ENOMEM. */
+int shell_probes_begin(struct shell *shell, const struct shell_plan *plan, uint64_t round);
+/* Describes the missing probes that the result is about. */
+enum shell_probes shell_probes_result(const struct shell *shell, struct text *missing);
+/* `keeps_paths`: other nodes may use that file, so this one goes on listening for them. */
+void shell_probes_end(struct shell *shell, bool keeps_paths);
 
 /* These three take effect at the end of the turn, or in a turn of their own, so they may be called
  * while a message is being delivered.  A link opens, gets another address or other settings, or

@@ -7,6 +7,7 @@
 #include <corosync/util/text.h>
 #include "exec/base/limiter.h"
 #include "exec/stats/latency.h"
+#include "exec/ring/pathset.h"
 #include "exec/ring/shell.h"
 #include "exec/ring/shell_history.h"
 #include "exec/ring/shell_silences.h"
@@ -17,6 +18,7 @@
 #define SHELL_STRANGER_COUNT	5u	/* frames after which a source is believed */
 #define SHELL_UNLISTED_MAX	16u
 #define SHELL_SEALING_MAX	16u
+#define SHELL_PROBE_BYTES	23u	/* less than any frame of totem */
 /* Between two looks at the node list.  totem_hears() covers a longer time, so no frame is
  * missed. */
 #define SHELL_LOOK_NS		(2 * SEC_NS)
@@ -37,8 +39,11 @@ struct shell_listed {
 	uint8_t links;		/* as in struct shell_node */
 	uint8_t links_said;	/* the log says that it sends on these other links */
 	bool member;		/* of the last ring */
-	uint8_t proven;		/* links with whose address it has been a member */
-	struct net_address spare[NET_LINKS_MAX];	/* where its name points instead */
+	struct pathset *paths[NET_LINKS_MAX];	/* NULL: there are none */
+	struct shell_probed {	/* sets of links, for the file that is not applied yet */
+		uint8_t working;	/* from that node to this one, when the probes began */
+		uint8_t kept, moved, arrived;
+	} probed;
 	uint32_t outside_count;	/* looks in a row at which it was heard but was no member */
 };
 
@@ -63,6 +68,18 @@ struct shell_socket {
 	uint64_t busy_until_ns;	/* data came over it a moment ago */
 };
 
+struct shell_standby {
+	struct net_address local;
+	uint32_t link;		/* to which its frames count */
+	int fd;
+};
+
+struct shell_probing {
+	uint64_t round;		/* 0: no probes are sent or answered */
+	uint64_t due_ns;	/* of the next ones; 0: never */
+	struct net_address local[NET_LINKS_MAX][NET_LOCALS_MAX];	/* of that file */
+};
+
 struct shell_trickle {		/* single frames of the token's keeper (shell_pause.c) */
 	uint64_t frames, tokens, at_ns;	/* received until the last turn, and its time */
 	bool paused;			/* a full pause followed that turn */
@@ -80,6 +97,11 @@ struct shell {
 	struct links *links;
 	struct shell_socket socket[NET_LINKS_MAX];
 	void *socket_of[NET_LINKS_MAX];	/* pointers to them, for links_flush() */
+	struct net_address local[NET_LINKS_MAX][NET_LOCALS_MAX];	/* of the file in use */
+	struct shell_standby standby[NET_STANDBY_MAX];
+	uint64_t standby_polled;	/* a set of those */
+	struct shell_probing probing;
+	bool has_moved;			/* config.moved() is due */
 	uint8_t busy_links;		/* those whose busy_until_ns may not have passed */
 	uint64_t links_due_ns;		/* of shell_links_apply(); UINT64_MAX: never */
 	bool fixed_size;		/* the transport is iba */
@@ -100,6 +122,7 @@ struct shell {
 	size_t refused_count;
 	const struct net_address *source;	/* of the datagram being handled */
 	uint32_t source_link;
+	const struct shell_standby *source_standby;	/* NULL: it came to the link's socket */
 	/* For the log: */
 	struct totem_member previous[TOTEM_NODES_MAX];	/* of the last regular configuration */
 	size_t previous_count;
@@ -117,9 +140,9 @@ struct shell {
 	uint64_t words_session;		/* that seals the last words */
 	bool words_silent;		/* this node has left the ring in order */
 	bool words_old;			/* the address of a node may have changed since then */
-	bool has_spares;	/* a listed node has had a spare address */
+	bool has_choices;	/* a listed node may have several paths on one link */
 	bool sweeps;		/* net has addresses of nodes that were removed */
-	uint64_t moving_until_ns;	/* a member moves, so its port may be closed for a moment */
+	uint64_t moving_until_ns;	/* a member may still send as the last file said */
 	struct limiter unlisted[SHELL_UNLISTED_MAX];	/* sources that are not in the list */
 	struct shell_listed listed[TOTEM_NODES_MAX];	/* without this node */
 	size_t listed_count;
@@ -144,6 +167,7 @@ shell_net_config(const struct shell *shell)
 
 /* shell.c: lets the main loop watch a descriptor of that link. */
 int shell_poll(struct shell_socket *socket, int fd);
+int shell_poll_standby(struct shell *shell, int fd);
 /* Has shell_links_apply() called at the end of this turn, or in one that begins at once. */
 void shell_links_soon(struct shell *shell);
 /* Carries out all outputs of the core. */
@@ -198,13 +222,32 @@ void shell_sealing_strange(void *shell, enum crypto_verdict why, const struct ne
 /* shell_nodes.c */
 /* Forgets the addresses of nodes that were removed. */
 void shell_nodes_sweep(struct shell *shell);
-/* Takes the addresses of these nodes, and their list.  0 or -errno. */
-int shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t count);
-/* A valid frame of `sender` came from shell->source, which is not its known address. */
-void shell_nodes_learn(struct shell *shell, uint32_t sender);
-/* Also sends the frame to the spare addresses of recipients that are no members. */
-void shell_nodes_seek(struct shell *shell, const struct links_frame *frame);
-bool shell_nodes_is_source(void *argument, uint32_t node_id);
+void shell_nodes_end(struct shell *shell);
+/* Makes the set if there is none.  NULL: there is no memory. */
+struct pathset *shell_nodes_paths(struct shell_listed *node, uint32_t link);
+/* Frames for this node take that path from now on.  0 or -ENOSPC. */
+int shell_nodes_route(struct shell *shell, uint32_t node_id, uint32_t link, struct net_path path);
+/* To be called each SHELL_LOOK_NS: drops the old paths that all nodes have left. */
+void shell_nodes_settle(struct shell *shell);
+/* shell_follow.c */
+/* The path of the datagram being handled. */
+struct net_path shell_follow_source(const struct shell *shell);
+/* That datagram was a valid frame of `sender`. */
+void shell_follow_heard(struct shell *shell, uint32_t sender, uint64_t now_ns);
+/* Sends the copies of a control frame that pathset.h asks for. */
+void shell_follow_seek(struct shell *shell, const struct links_frame *frame);
+bool shell_follow_is_source(void *argument, uint32_t node_id);
+/* Could the node run, although its port was reported as closed? */
+bool shell_follow_doubts(struct shell *shell, uint32_t node_id, uint32_t link);
+/* shell_probes.c.  False: the datagram is no probe. */
+bool shell_probes_take(struct shell *shell, const uint8_t *data, size_t len);
+void shell_probes_send(struct shell *shell);
+/* shell_standby.c: the first is called before the links change, and the second afterwards. */
+void shell_standby_hold(struct shell *shell);
+void shell_standby_apply(struct shell *shell);
+void shell_standby_unpoll(struct shell *shell);
+bool shell_locals_have(const struct net_address locals[NET_LOCALS_MAX],
+    const struct net_address *address);
 /* shell_links.c.  0 if a link has opened, or -errno. */
 int shell_links_open(struct shell *shell);
 void shell_links_tell(struct shell *shell);	/* totem gets their present state */

@@ -2,8 +2,7 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Links open, get another address and close while the daemon runs.  A change is often asked for
- * while a datagram of that link is being handled, so it is made at the end of the turn.  Frames to
- * an old address are lost, and are repeated to the new one.
+ * while a datagram of that link is being handled, so it is made at the end of the turn.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -15,6 +14,8 @@
 #define LINE_LOOK_NS		UINT64_C(5000000)
 #define LINE_LOOK_FRAMES	8u
 #define RETRY_NS		SEC_NS
+#define HEARD_NS		(10 * SEC_NS)	/* each member sends more often */
+#define HEARD_RELAYED_NS	(2 * SEC_NS)	/* and answers the probes of a relay */
 
 _Static_assert(NET_LINKS_MAX == TOTEM_LINKS_MAX, "totem and the network number links alike");
 
@@ -162,6 +163,7 @@ shell_lines_look(struct shell *shell)
 void
 shell_links_apply(struct shell *shell)
 {
+	shell_standby_hold(shell);
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++) {
 		struct shell_socket *socket = &shell->socket[i];
 		const struct net_address before = local_of(shell, i);
@@ -170,7 +172,9 @@ shell_links_apply(struct shell *shell)
 			continue;
 		socket->changed = false;
 		link_say(shell, i, &before, link_apply(shell, i));
+		shell->has_moved |= shell->socket[i].error == 0;
 	}
+	shell_standby_apply(shell);
 	shell->links_due_ns = UINT64_MAX;
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
 		if (shell->socket[i].error < 0)
@@ -200,6 +204,7 @@ shell_links_open(struct shell *shell)
 		shell->links_due_ns = 0;
 		error = error != 0 ? error : r;
 	}
+	shell_standby_apply(shell);
 	shell->config.totem.links = links_describe(shell);
 	return open ? 0 : error;
 }
@@ -209,6 +214,7 @@ shell_links_close(struct shell *shell)
 {
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
 		link_unpoll(shell, i);
+	shell_standby_unpoll(shell);
 	shell->links = links_free(shell->links);
 }
 
@@ -240,4 +246,43 @@ struct links *
 shell_links(struct shell *shell)
 {
 	return shell->links;
+}
+
+uint8_t
+shell_links_to(const struct shell *shell, uint32_t node_id)
+{
+	uint8_t links = 0;
+
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const struct totem_path path = totem_path(shell->totem, node_id, link);
+
+		if (path.state == TOTEM_PATH_UP && path.answers)
+			links |= (uint8_t) (1u << link);
+	}
+	return links;
+}
+
+/* Totem only compares the links with each other.  All may be dead if a third node relays. */
+uint8_t
+shell_links_from(const struct shell *shell, uint32_t node_id)
+{
+	const bool is_relayed = totem_peer(shell->totem, node_id).bridge != 0;
+	const uint64_t span_ns = is_relayed ? HEARD_RELAYED_NS : HEARD_NS;
+	size_t member_count;
+	uint8_t links = 0;
+
+	(void) totem_members(shell->totem, &member_count);
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const struct totem_path path = totem_path(shell->totem, node_id, link);
+		const struct net *net = links_net(shell->links, link);
+		const uint64_t heard_ns = net == NULL ? 0 : net_peer_counts(net, node_id).heard_ns;
+		/* Frames from behind NAT may never count for their sender. */
+		const bool can_tell = heard_ns != 0 || is_relayed;
+		const bool is_silent = member_count > 2 && can_tell
+		    && heard_ns + span_ns < shell_now_ns();
+
+		if (path.state >= TOTEM_PATH_DOWN && path.incoming && !is_silent)
+			links |= (uint8_t) (1u << link);
+	}
+	return links;
 }

@@ -139,8 +139,6 @@ shell_lists_configuration(struct shell *shell, const struct totem_configuration 
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		struct shell_listed *one = &shell->listed[i];
 
-		if (one->member || shell_has_member(config, one->node_id))
-			one->proven = one->links;
 		one->member = shell_has_member(config, one->node_id);
 		if (!one->member)
 			continue;

@@ -5,12 +5,14 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 #include <syslog.h>
 
 #include "exec/base/assert.h"
 #include "exec/ring/shell_internal.h"
 
-#define MOVE_NS		SEC_NS	/* by then a member listens at its new address */
+#define MOVE_NS		SEC_NS	/* by then each member has applied the file */
 
 /* A removed node keeps its address as long as it is a member, because the token goes through it.
  * Learned addresses are kept as long as totem knows the node. */
@@ -30,202 +32,264 @@ shell_nodes_sweep(struct shell *shell)
 	}
 }
 
-static int
-peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer)
+int
+shell_nodes_route(struct shell *shell, uint32_t node_id, uint32_t link, struct net_path path)
 {
-	int r = links_peer_set(shell->links, link, peer);
+	int r;
 
-	shell->words_old = true;
+	/* With multicast, the others know this node by one source. */
+	if (shell_net_config(shell)->kind == NET_UDP)
+		path.local.len = 0;
+	r = links_path_set(shell->links, link, node_id, &path);
+	shell->words_old = shell->has_moved = true;
 	if (r != -ENOSPC)
 		return r;
 	shell_nodes_sweep(shell);
-	return links_peer_set(shell->links, link, peer);
+	return links_path_set(shell->links, link, node_id, &path);
 }
 
-int
-shell_peer_set(struct shell *shell, uint32_t link, const struct net_peer *peer)
+struct pathset *
+shell_nodes_paths(struct shell_listed *node, uint32_t link)
 {
-	const struct net_address *local = &shell->config.link[link].net.local;
-
-	if (local->len != 0 && peer->address.len != 0 && peer->address.len != local->len)
-		return -EAFNOSUPPORT;
-	return peer_set(shell, link, peer);
+	if (node->paths[link] == NULL)
+		node->paths[link] = calloc(1, sizeof *node->paths[link]);
+	return node->paths[link];
 }
 
-int
-shell_peer_resolved(struct shell *shell, uint32_t link, const struct net_peer *peer)
+static void
+paths_free(struct shell_listed *node, uint8_t links)
 {
-	struct shell_listed *listed = shell_lists_find(shell, peer->node_id);
-	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
-	struct net_address known;
-	bool is_new;
-
-	if (listed == NULL)
-		return shell_peer_set(shell, link, peer);
-	is_new = (listed->proven >> link & 1) == 0;
-	listed->proven |= (uint8_t) (listed->member << link);
-	if ((is_new && !listed->member)
-	    || !links_peer_address_on(shell->links, link, peer->node_id, &known)
-	    || known.len != peer->address.len || net_address_equal(&known, &peer->address)) {
-		listed->spare[link].len = 0;
-		return shell_peer_set(shell, link, peer);
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		if ((links >> link & 1) == 0)
+			continue;
+		free(node->paths[link]);
+		node->paths[link] = NULL;
 	}
-	if (net_address_equal(&listed->spare[link], &peer->address))
-		return 0;
-	/* A new name may announce a move, or may be wrong.  The member's next frames decide. */
-	if (is_new)
-		shell->moving_until_ns = shell_now_ns() + MOVE_NS;
-	listed->spare[link] = peer->address;
-	shell->has_spares = true;
+}
+
+void
+shell_nodes_end(struct shell *shell)
+{
+	for (size_t i = 0; i < shell->listed_count; i++)
+		paths_free(&shell->listed[i], UINT8_MAX);
+}
+
+/* --- a new plan ------------------------------------------------------------------------------ */
+
+static void
+elsewhere_say(const struct shell *shell, uint32_t node_id, const struct pathset *set,
+    const struct net_address *planned_before)
+{
+	const struct net_address *planned = &set->entry[0].path.remote;
+	const struct pathset_entry *used = &set->entry[set->used];
+	const bool is_elsewhere = used->role != PATHSET_PLANNED
+	    && !net_address_same_host(planned, &used->path.remote);
+	char now[INET6_ADDRSTRLEN], before[INET6_ADDRSTRLEN];
+
+	if (!is_elsewhere || net_address_same_host(planned, planned_before))
+		return;
 	shell_log(shell, "TOTEM", LOG_WARNING, "The name of node %" PRIu32 " now resolves to %s,"
-	    " but it was a member at %s. This node tries both addresses.", peer->node_id,
-	    net_address_text(&peer->address, now, sizeof now), net_address_text(&known, before,
-	    sizeof before));
+	    " but it was a member at %s. This node tries both addresses.", node_id,
+	    net_address_text(planned, now, sizeof now),
+	    net_address_text(&used->path.remote, before, sizeof before));
+}
+
+static int
+paths_plan(struct shell *shell, const struct shell_plan *plan, size_t index, uint32_t link)
+{
+	struct shell_listed *node = &shell->listed[index];
+	const bool has_old_socket = shell_net_config(shell)->kind == NET_UDPU && !shell->fixed_size;
+	struct net_path paths[NET_PATHS_MAX];
+	const size_t count = plan->paths(plan->source, node->node_id, link, paths);
+	struct net_address planned_before;
+	struct pathset *set;
+
+	if (count == 0 && node->paths[link] == NULL)
+		return 0;
+	set = shell_nodes_paths(node, link);
+	if (set == NULL)
+		return -ENOMEM;
+	planned_before = set->entry[0].path.remote;
+	if ((plan->node[index].moved >> link & 1) != 0) {
+		pathset_move(set, paths, count, node->member && has_old_socket, shell_now_ns());
+		shell->moving_until_ns = shell_now_ns() + MOVE_NS;
+	} else {
+		pathset_plan(set, paths, count);
+		elsewhere_say(shell, node->node_id, set, &planned_before);
+	}
 	return 0;
 }
 
-static bool
-stays(const struct shell *shell, const struct shell_listed *listed)
+/* A member has another link that works.  An absent node may know only this one, so its paths stay
+ * as old paths of a link that remains. */
+static void
+link_remove(struct shell *shell, struct shell_listed *node, uint32_t link, uint8_t remaining)
 {
-	return listed->member && shell_now_ns() >= shell->moving_until_ns;
+	const struct pathset *set = node->paths[link];
+	struct pathset *heir = node->member || remaining == 0 ? NULL
+	    : shell_nodes_paths(node, (uint32_t) __builtin_ctz(remaining));
+
+	for (size_t i = 0; heir != NULL && i < set->count; i++)
+		(void) pathset_add(heir, &set->entry[i].path, PATHSET_OLD);
+	paths_free(node, (uint8_t) (1u << link));
+	(void) shell_nodes_route(shell, node->node_id, link, (struct net_path) { .local.len = 0 });
+	shell->moving_until_ns = shell_now_ns() + MOVE_NS;
 }
 
-void
-shell_nodes_seek(struct shell *shell, const struct links_frame *frame)
+static void
+removals_apply(struct shell *shell, const struct shell_plan *plan, struct shell_listed *node)
 {
-	const size_t count = frame->to_count > 0 ? frame->to_count : shell->listed_count;
+	const struct shell_node *next = NULL;
+	uint8_t before = 0, after = 0;
 
-	for (size_t i = 0; i < count; i++) {
-		const struct shell_listed *one = frame->to_count > 0
-		    ? shell_lists_find(shell, frame->to[i]) : &shell->listed[i];
-
-		if (one == NULL || stays(shell, one) || links_ignores(shell->links, one->node_id))
-			continue;
-		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
-			struct net *net = links_net(shell->links, link);
-
-			if (net != NULL && one->spare[link].len == net_local(net)->len)
-				net_reply(net, &one->spare[link], frame->data, frame->len);
-		}
-	}
-}
-
-/* The sender is at its spare address.  A machine there must not take the place of a member that
- * is still heard at the old one. */
-static bool
-has_moved(const struct shell *shell, const struct shell_listed *sender)
-{
-	const struct net *net = links_net(shell->links, shell->source_link);
-
-	return net_address_equal(&sender->spare[shell->source_link], shell->source)
-	    && (!stays(shell, sender)
-	    || shell_now_ns() > net_peer_counts(net, sender->node_id).heard_ns + MOVE_NS);
-}
-
-/* With multicast, the addresses of peers are learned.  With unicast they are learned only where the
- * list has none, or has a name that does not resolve to a usable one, for example because of a
- * wrong line in /etc/hosts. */
-void
-shell_nodes_learn(struct shell *shell, uint32_t sender)
-{
-	const uint32_t link = shell->source_link;
-	const struct net_peer peer = { sender, *shell->source };
-	struct shell_listed *listed = shell_lists_find(shell, sender);
-	bool unicast = shell_net_config(shell)->kind == NET_UDPU;
-	bool settled = shell_now_ns() >= shell->moving_until_ns;
-	struct net_address known;
-
-	if (listed != NULL && has_moved(shell, listed)) {
-		(void) links_peer_address_on(shell->links, link, sender, &listed->spare[link]);
-	} else if (unicast && listed != NULL && (listed->links >> link & 1) == 0) {
-		if (!settled)
-			return;
-		shell_lists_other_link(shell, listed);
-	} else if (unicast && links_peer_address_on(shell->links, link, sender, &known)
-	    && known.len == peer.address.len) {
-		if (settled)
-			shell_lists_elsewhere(shell, sender, &known);
+	for (size_t i = 0; i < plan->node_count; i++)
+		if (plan->node[i].node_id == node->node_id)
+			next = &plan->node[i];
+	if (next == NULL) {
+		paths_free(node, UINT8_MAX);
 		return;
 	}
-	(void) shell_peer_set(shell, link, &peer);
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		before |= (uint8_t) ((shell->local[link][0].len != 0) << link);
+		after |= (uint8_t) ((plan->local[link][0].len != 0) << link);
+	}
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const int removed = (before & ~after) | (node->links & ~next->links);
+
+		if ((removed >> link & 1) != 0 && node->paths[link] != NULL)
+			link_remove(shell, node, link, after & next->links);
+	}
 }
 
-/* The port does not count, because NAT may change it.  Where the name of a listed node gives no
- * address, its own list must suffice. */
-bool
-shell_nodes_is_source(void *argument, uint32_t node_id)
+/* Has the file given this address to another node?  That one would act on the frames. */
+static bool
+is_reassigned(const struct shell *shell, const struct shell_listed *node, uint32_t link,
+    const struct net_address *address)
 {
-	struct shell *shell = argument;
-	const struct shell_listed *listed = shell_lists_find(shell, node_id);
-	struct net_address known;
+	for (size_t i = 0; i < shell->listed_count; i++) {
+		const struct pathset *set = shell->listed[i].paths[link];
 
-	if (listed != NULL && has_moved(shell, listed))
-		return true;
-	if (!links_peer_address_on(shell->links, shell->source_link, node_id, &known))
-		return listed != NULL && (listed->links >> shell->source_link & 1) != 0
-		    && shell_net_config(shell)->kind == NET_UDPU;
-	if (known.sa.any.sa_family == AF_INET)
-		known.sa.v4.sin_port = shell->source->sa.v4.sin_port;
-	else
-		known.sa.v6.sin6_port = shell->source->sa.v6.sin6_port;
-	return net_address_equal(&known, shell->source);
+		if (&shell->listed[i] == node || set == NULL)
+			continue;
+		if (pathset_is_planned(set) && net_address_equal(&set->entry[0].path.remote, address))
+			return true;
+	}
+	return shell_locals_have(shell->local[link], address);
 }
 
-/* The member changes its link when the same message reaches it.  Until then the kernel may report
- * that its new port is closed, and it still sends from the old address. */
 static int
-address_change(struct shell *shell, const struct shell_node *node, uint32_t link)
+paths_use(struct shell *shell, const struct shell_listed *node, uint32_t link)
 {
-	struct net_peer peer = { node->node_id, node->address[link] };
-	struct shell_listed *listed = shell_lists_find(shell, node->node_id);
-	bool removed = listed != NULL && ((listed->links & ~node->links) >> link & 1) != 0;
-	struct net_address known;
+	struct pathset *set = node->paths[link];
 
-	/* Only a name that the old list had is resolved already.  Its node stays where it is. */
-	if (listed != NULL && (node->named >> link & 1) != 0 && peer.address.len != 0) {
-		if (listed->spare[link].len == peer.address.len
-		    && links_peer_address_on(shell->links, link, node->node_id, &peer.address))
-			peer.address.sa.v4.sin_port = node->address[link].sa.v4.sin_port;
-	} else if (listed != NULL) {
-		listed->spare[link].len = 0;
-		listed->proven &= (uint8_t) ~(1u << link);
-	}
-	if (peer.address.len == 0 && !removed)
+	if (set == NULL)
 		return 0;
-	if (links_peer_address_on(shell->links, link, node->node_id, &known)) {
-		if (net_address_equal(&known, &peer.address))
-			return 0;
-		shell->moving_until_ns = shell_now_ns() + MOVE_NS;
+	for (size_t i = set->count; i-- > 0;) {
+		const bool carries = node->member && i == set->used;
+		const bool is_spare = set->entry[i].role == PATHSET_OLD && !carries;
+
+		if (is_spare && is_reassigned(shell, node, link, &set->entry[i].path.remote))
+			pathset_remove(set, i);
 	}
-	return peer_set(shell, link, &peer);
+	shell->has_choices |= set->count > 1;
+	return shell_nodes_route(shell, node->node_id, link, pathset_used(set));
 }
 
 int
-shell_nodes_set(struct shell *shell, const struct shell_node *nodes, size_t count)
+shell_nodes_set(struct shell *shell, const struct shell_plan *plan)
 {
+	const size_t count = plan->node_count * NET_LINKS_MAX;
 	int r = 0;
 
+	for (size_t i = 0; i < shell->listed_count; i++)
+		removals_apply(shell, plan, &shell->listed[i]);
+	shell_lists_set(shell, plan->node, plan->node_count);
+	memcpy(shell->local, plan->local, sizeof shell->local);
 	for (size_t i = 0; r == 0 && i < count; i++)
-		for (uint32_t link = 0; r == 0 && link < NET_LINKS_MAX; link++)
-			r = address_change(shell, &nodes[i], link);
-	shell_lists_set(shell, nodes, count);
+		r = paths_plan(shell, plan, i / NET_LINKS_MAX, i % NET_LINKS_MAX);
+	for (size_t i = 0; r == 0 && i < count; i++)
+		r = paths_use(shell, &shell->listed[i / NET_LINKS_MAX], i % NET_LINKS_MAX);
+	if (shell->totem != NULL)
+		shell_links_soon(shell);
 	return r;
 }
 
 int
 shell_nodes_change(struct shell *shell, const struct totem_timing *timing,
-    const struct shell_node *nodes, size_t count)
+    const struct shell_plan *plan)
 {
 	uint32_t ids[TOTEM_NODES_MAX];
 	int r;
 
-	cs_assert(count < TOTEM_NODES_MAX);
-	for (size_t i = 0; i < count; i++)
-		ids[i] = nodes[i].node_id;
-	r = totem_reconfigure(shell->totem, shell_now_ns(), timing, ids, count);
+	cs_assert(plan->node_count < TOTEM_NODES_MAX);
+	for (size_t i = 0; i < plan->node_count; i++)
+		ids[i] = plan->node[i].node_id;
+	r = totem_reconfigure(shell->totem, shell_now_ns(), timing, ids, plan->node_count);
 	if (r < 0)
 		return r;
-	r = shell_nodes_set(shell, nodes, count);
+	r = shell_nodes_set(shell, plan);
 	shell->sweeps = true;
 	return r;
+}
+
+/* --- afterwards ------------------------------------------------------------------------------ */
+
+static bool
+is_settled(const struct shell *shell, uint32_t link)
+{
+	const uint64_t now_ns = shell_now_ns();
+
+	for (size_t i = 0; i < shell->listed_count; i++) {
+		const struct pathset *set = shell->listed[i].paths[link];
+
+		if (set != NULL && !pathset_is_settled(set, now_ns))
+			return false;
+	}
+	return now_ns >= shell->moving_until_ns;
+}
+
+void
+shell_nodes_settle(struct shell *shell)
+{
+	if (!shell->has_choices)
+		return;
+	shell->has_choices = false;
+	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+		const bool settles = is_settled(shell, link);
+		bool has_dropped = false;
+
+		for (size_t i = 0; i < shell->listed_count; i++) {
+			struct pathset *set = shell->listed[i].paths[link];
+
+			if (set == NULL)
+				continue;
+			if (settles)
+				has_dropped |= pathset_settle(set);
+			shell->has_choices |= set->count > 1;
+		}
+		if (!has_dropped)
+			continue;
+		shell_log(shell, "TOTEM", LOG_NOTICE, "All nodes have been heard on the new paths of"
+		    " link %" PRIu32 ", so this node no longer uses the old ones.", link);
+		shell_links_soon(shell);
+	}
+}
+
+struct net_address
+shell_nodes_local(const struct shell *shell, uint32_t link)
+{
+	struct net_address local = { .len = 0 };
+
+	for (size_t i = 0; i < shell->listed_count; i++) {
+		const struct pathset *set = shell->listed[i].paths[link];
+		const bool has_path = shell->listed[i].member && set != NULL && set->count > 0;
+
+		if (!has_path)
+			continue;
+		if (local.len == 0)
+			local = set->entry[set->used].path.local;
+		else if (!net_address_equal(&local, &set->entry[set->used].path.local))
+			return (struct net_address) { .len = 0 };
+	}
+	return local;
 }

@@ -207,6 +207,8 @@ cs_error_t corosync_cfg_replyto_shutdown(corosync_cfg_handle_t cfg_handle,
  * changed meanwhile, or another reload is under way; CS_ERR_NOT_SUPPORTED: some node has an older
  * version; CS_ERR_TIMEOUT, CS_ERR_ACCESS. */
 cs_error_t corosync_cfg_reload_config(corosync_cfg_handle_t handle);
+/* The same without probing the paths that the files change.  It can cost members. */
+cs_error_t corosync_cfg_reload_config_force(corosync_cfg_handle_t handle);
 /* Make this node's daemon close its log file and open it again, as after its rotation.  The daemon
  * does it soon after this call, and its log says so when the file cannot be opened.
  * CS_ERR_ACCESS. */

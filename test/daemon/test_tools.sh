@@ -112,7 +112,7 @@ check "-v alone: message" complained '^-v goes with -l or -u$'
 check "-k without a number" run 1 corosync-cfgtool -k x
 check "-k without a number: message" complained '^-k x: a node id is a number'
 check "--force alone" run 1 corosync-cfgtool -s --force
-check "--force alone: message" complained '^--force goes with -H$'
+check "--force alone: message" complained '^--force goes with -H or -R$'
 check "an unknown option" run 1 corosync-cfgtool --statistics
 check "an unknown option is named" complained "unrecognized option '--statistics'"
 for words in "-s 0" "-n -s"; do

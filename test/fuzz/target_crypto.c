@@ -154,6 +154,14 @@ batch_send_now(struct net *link, const struct net_address *to, const uint8_t *da
 	FUZZ_REQUIRE(crypto_is_sealed(data, len));
 }
 
+void
+batch_send_via(struct net *link, const struct net_socket *via, const struct net_address *to,
+    const uint8_t *data, size_t len)
+{
+	(void) via;
+	batch_send_now(link, to, data, len);
+}
+
 /* A node with two keys opens exactly the unchanged frames of these keys.  If one of them is no key,
  * it also passes on what is not sealed. */
 static void

@@ -285,6 +285,12 @@ do_nothing(corosync_cfg_handle_t handle)
 	return 1;
 }
 
+static int
+do_reload(corosync_cfg_handle_t handle)
+{
+	return cfgtool_reload(handle, given("--force") != NULL);
+}
+
 /* --- options --- */
 
 static const struct row rows[] = {
@@ -298,14 +304,14 @@ static const struct row rows[] = {
 	{ "--json", "json", NULL, "for programs", .with = "-s or -n" },
 	{ "-L", "reopen", NULL, "open the log files again, after they were rotated",
 	    .act = do_reopen },
-	{ "-R", "reload", NULL, "read corosync.conf again on all nodes", .act = cfgtool_reload },
+	{ "-R", "reload", NULL, "read corosync.conf again on all nodes", .act = do_reload },
 	{ "--patience", "patience", "SECONDS", "all members tolerate long pauses for this time",
 	    .act = do_patience },
 	{ "-k", "kill", "NODEID", "stop the daemon of a node, so that it leaves the cluster",
 	    .act = do_kill, .nodeids_max = 1 },
 	{ "-H", "shutdown", NULL, "stop the daemon of this machine, if no program objects",
 	    .act = do_shutdown },
-	{ "--force", "force", NULL, "even if programs object", .with = "-H" },
+	{ "--force", "force", NULL, "ignore objections, or skip the probes", .with = "-H or -R" },
 	{ "-l", "load", "SERVICE", "load a service engine into the daemon of this machine",
 	    .act = do_service },
 	{ "-u", "unload", "SERVICE", "unload it", .act = do_service },

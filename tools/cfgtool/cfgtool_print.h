@@ -32,7 +32,7 @@ struct cluster {
 };
 
 /* cfgtool_reload.c: returns the exit status. */
-int cfgtool_reload(corosync_cfg_handle_t handle);
+int cfgtool_reload(corosync_cfg_handle_t handle, bool is_forced);
 /* The daemon leaves reasons in its database.  The caller frees the text.  NULL: there is none. */
 char *reason_get(const char *key);
 /* cfgtool_service.c: returns the exit status.  `version` may be NULL. */

@@ -17,6 +17,9 @@
 #define WHY_KEY	"config.reload_error_message"
 #define KEPT_KEY	"config.reload_restart_needed"
 
+/* Earlier libraries lack it. */
+#pragma weak corosync_cfg_reload_config_force
+
 char *
 reason_get(const char *key)
 {
@@ -41,8 +44,16 @@ remark_print(const char *key, const char *heading)
 	free(text);
 }
 
+static cs_error_t
+request(corosync_cfg_handle_t handle, bool is_forced)
+{
+	if (is_forced && corosync_cfg_reload_config_force != NULL)
+		return corosync_cfg_reload_config_force(handle);
+	return corosync_cfg_reload_config(handle);
+}
+
 int
-cfgtool_reload(corosync_cfg_handle_t handle)
+cfgtool_reload(corosync_cfg_handle_t handle, bool is_forced)
 {
 	cs_error_t error;
 	char *reason;
@@ -51,10 +62,10 @@ cfgtool_reload(corosync_cfg_handle_t handle)
 	patience_end();
 	(void) printf("Reloading corosync.conf...\n");
 	(void) fflush(stdout);
-	error = corosync_cfg_reload_config(handle);
+	error = request(handle, is_forced);
 	for (int i = 0; error == CS_ERR_TRY_AGAIN && i < TRIES; i++) {
 		patience_pause();
-		error = corosync_cfg_reload_config(handle);
+		error = request(handle, is_forced);
 	}
 	if (error == CS_OK) {
 		remark_print(WHY_KEY, "");

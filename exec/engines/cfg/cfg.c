@@ -270,6 +270,7 @@ static const struct call {
 	[CFG_CALL_LOAD] = { call_service, ADMIN, 0, SIZE_MAX },
 	[CFG_CALL_UNLOAD] = { call_service, ADMIN, 0, SIZE_MAX },
 	[CFG_CALL_RELOAD] = { cfg_request_reload, ADMIN, 0, SIZE_MAX },
+	[CFG_CALL_RELOAD_FORCED] = { cfg_request_reload, ADMIN, 0, 0 },
 	[CFG_CALL_PATIENCE] = { cfg_request_patience, ADMIN, sizeof(struct cfg_wire_flags), 0 },
 };
 
@@ -324,6 +325,8 @@ cfg_deliver(void *instance, uint32_t node_id, uint64_t incarnation, const void *
 		cfg_wish_take(cfg, node_id, &in);
 	else if (type == CFG_MESSAGE_ANSWER)
 		cfg_answer_take(cfg, node_id, &in);
+	else if (type == CFG_MESSAGE_PROBING || type == CFG_MESSAGE_WARNINGS)
+		cfg_paths_take(cfg, type, node_id, &in);
 	else
 		cfg_difference_take(cfg, node_id, &in);
 }
@@ -379,7 +382,7 @@ cfg_expire(void *instance)
 const struct cs_engine cs_engine_descriptor = {
 	.abi = CS_ENGINE_ABI_3,
 	.service_id = 1,
-	.version = CFG_VERSION_PATIENCE,
+	.version = CFG_VERSION_PROBES,
 	.name = "cfg",
 	.description = "corosync configuration service",
 	.subsystem = "CFG",

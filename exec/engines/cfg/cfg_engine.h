@@ -34,6 +34,8 @@ enum cfg_message {
 	CFG_MESSAGE_SWITCHED = 7,	/* this node sends with the new key */
 	CFG_MESSAGE_WISH = 8,		/* for patience: u32 remaining ms, u8 flags */
 	CFG_MESSAGE_ANSWER = 9,		/* u32 number of wishes in this ring, u8 flags */
+	CFG_MESSAGE_PROBING = 10,	/* has its file, and probes: u32 asking node, u64 number */
+	CFG_MESSAGE_WARNINGS = 11,	/* the same numbers, and a line for each warning */
 	CFG_MESSAGE_COUNT
 };
 
@@ -41,12 +43,14 @@ enum cfg_message {
 #define CFG_VERSION_RELOAD	3u	/* and those up to CFG_MESSAGE_DIFFERENCE */
 #define CFG_VERSION_KEY		4u	/* the secret key can change */
 #define CFG_VERSION_PATIENCE	5u
+#define CFG_VERSION_PROBES	6u
 
 struct cfg_client {
 	LIST_ENTRY(cfg_client) link;
 	struct cs_conn *conn;
 	bool tracks;			/* it wants to be asked before a shutdown */
 	bool asked;			/* it was asked and has not answered yet */
+	bool was_deferred;		/* its last reload had to wait for another one */
 };
 
 enum cfg_timer {
@@ -65,6 +69,7 @@ enum cfg_reload_state {
 	CFG_RELOAD_READING,	/* reads the file, to vote if a round is open and else to ask */
 	CFG_RELOAD_PAUSED,	/* the file is late, and is read again soon */
 	CFG_RELOAD_ASKED,	/* waits for its own request in the order of messages */
+	CFG_RELOAD_PROBING,	/* agrees with the file, and waits for the probes of the others */
 	CFG_RELOAD_COLLECTING,	/* has asked, and votes after all others */
 	CFG_RELOAD_VOTED,
 	CFG_RELOAD_SWITCHED,	/* other members may still send with the old key */
@@ -75,6 +80,7 @@ enum cfg_vote {
 	CFG_VOTE_NO = 0,		/* the text says why */
 	CFG_VOTE_YES = 1,		/* the text is that of cfg_remarks.c */
 	CFG_VOTE_NEWER = 2,		/* no, because the file of the asking node is late */
+	CFG_VOTE_UNREACHED = 3,		/* no, because probes are missing */
 };
 
 struct cfg_late {			/* this node waits for its file */
@@ -93,12 +99,27 @@ struct cfg_remarks {
 	char mistake[CFG_TEXT_MAX];	/* how another vote differs from that */
 };
 
+#define CFG_PATHS_LOOK_NS	(10 * MS_NS)
+
+struct cfg_paths {
+	bool has_begun;			/* the daemon has prepared the paths of a file */
+	bool is_probing[CS_ENGINE_MEMBERS_MAX];	/* in the order of cfg_round.member */
+	unsigned int look_count;	/* since all members have had their files */
+	char own[CFG_TEXT_MAX];		/* this node's warnings, which are not sent yet */
+	char warnings[2 * CFG_TEXT_MAX];	/* of all members, for the tool */
+	uint64_t list_hash;		/* of the file that this node has probed last */
+	uint64_t failed_ns;		/* when those probes failed; 0: they have not */
+	char failure[CFG_TEXT_MAX + 32];
+};
+
 struct cfg_reload {
 	struct cfg_late late;
 	enum cfg_reload_state state;
 	struct cfg_round round;
 	struct cfg_client *caller;	/* it waits for the result; NULL: none does */
 	uint64_t number;		/* of this node's last request */
+	bool is_forced;			/* that request skips the probes */
+	uint64_t list_hash;		/* of the file that was read last */
 	char *theirs;			/* the list of another node that has asked; or NULL */
 	bool leaves;			/* this node is not in the new node list */
 	uint64_t look_said;		/* hash of the last error that a look has logged */
@@ -150,6 +171,7 @@ struct cfg {
 	uint32_t shutdown_ms;		/* time that the clients have for their answers */
 	uint64_t due_ns[CFG_TIMERS];	/* 0: the timer does not run */
 	struct cfg_reload reload;
+	struct cfg_paths paths;
 	struct cfg_remarks remarks;
 	struct cfg_compare compare;
 	struct cfg_patience patience;
@@ -207,6 +229,17 @@ bool cfg_witness_refuses(const struct cfg *cfg, const char *list, char why[CFG_T
 bool cfg_key_is_refused(const struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX]);
 bool cfg_key_accept(struct cfg *cfg);	/* false: the file's new key cannot be used */
 void cfg_key_settle(struct cfg *cfg);	/* forgets the second key, if it is time */
+
+/* cfg_paths.c: these two return CFG_WAIT, CFG_APPLY to agree, or CFG_REFUSE and the reason. */
+enum cfg_verdict cfg_paths_begin(struct cfg *cfg, bool is_forced, char why[CFG_TEXT_MAX]);
+enum cfg_verdict cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX]);
+void cfg_paths_open(struct cfg *cfg);	/* a new round */
+void cfg_paths_end(struct cfg *cfg, enum cs_paths_step step);
+void cfg_paths_take(struct cfg *cfg, uint8_t type, uint32_t from, struct buf_reader *in);
+void cfg_paths_warn(const struct cfg *cfg);	/* logs the warnings of all members */
+void cfg_paths_fail(struct cfg *cfg, const char *why);
+/* The refusal that the caller's request would repeat, or NULL. */
+const char *cfg_paths_failure(const struct cfg *cfg);
 
 /* cfg_remarks.c */
 void cfg_remarks_make(struct cfg *cfg, const struct cs_config_file *file);

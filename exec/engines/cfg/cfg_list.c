@@ -97,3 +97,16 @@ cfg_list_addresses(const char *head, const char *list, uint32_t node_id, const c
 	free(text);
 	return NULL;
 }
+
+char *
+cfg_list_ask(const char *list, const char *used, bool is_forced)
+{
+	char *text = cfg_list_addresses(list, used, 0, CFG_LIST_WAS), *forced;
+
+	if (text == NULL || !is_forced)
+		return text;
+	if (asprintf(&forced, "%s" CFG_LIST_FORCED, text) < 0)
+		forced = NULL;
+	free(text);
+	return forced;
+}

@@ -13,6 +13,7 @@
 #define CFG_TEXT_MAX	900u		/* bytes of a difference or refusal, with zero byte */
 #define CFG_LIST_NODE	"nodelist.node:"	/* and the id, a dot and the key */
 #define CFG_LIST_WAS	"was:"		/* the same for an address in use, behind the list of ASK */
+#define CFG_LIST_FORCED	"\nforced 1\n"	/* the last line of an ASK that skips the probes */
 
 struct cfg_line {
 	char name[300];
@@ -45,6 +46,8 @@ bool cfg_list_lacks_node(const char *list, uint32_t node_id);
 /* `head`, a new line, and the addresses of one node or of all (0) with that prefix.  The caller
  * frees it.  NULL: there is no memory. */
 char *cfg_list_addresses(const char *head, const char *list, uint32_t node_id, const char *prefix);
+/* The text of ASK, in the same way. */
+char *cfg_list_ask(const char *list, const char *used, bool is_forced);
 
 /* cfg_judge.c: writes how our list differs from theirs.  False: it does not. */
 bool cfg_judge_differs(const struct cfg_pair *pair, char why[CFG_TEXT_MAX]);

@@ -142,7 +142,9 @@ cfg_unsent_drop(struct cfg *cfg)
 bool
 cfg_unsent_send(struct cfg *cfg)
 {
-	for (size_t i = 0; i < CFG_MESSAGE_COUNT; i++) {
+	/* Warnings count only before their vote. */
+	for (size_t n = 0; n < CFG_MESSAGE_COUNT; n++) {
+		const size_t i = (CFG_MESSAGE_WARNINGS + n) % CFG_MESSAGE_COUNT;
 		struct cfg_unsent *unsent = &cfg->unsent[i];
 		const struct iovec iov = { unsent->data, unsent->len };
 

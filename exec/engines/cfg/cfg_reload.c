@@ -14,6 +14,7 @@
  *	asking node	IDLE -> READING or LOOKING -> ASKED -> COLLECTING -> VOTED -> IDLE
  *	other member	IDLE -> READING -> VOTED -> IDLE
  *
+ * If the file moves paths, PROBING comes before COLLECTING or VOTED (cfg_paths.c).
  * With a new secret key, SWITCHED comes before the end (cfg_key.c).  Only state_enter() changes the
  * state, and each state has at most one deadline.  A node has three reasons to read its file again:
  *
@@ -54,10 +55,10 @@ state_enter(struct cfg *cfg, enum cfg_reload_state state)
 {
 	const bool reads = state == CFG_RELOAD_READING || state == CFG_RELOAD_LOOKING;
 
-	cs_assert(cfg->reload.round.open
-	    || (state != CFG_RELOAD_COLLECTING && state != CFG_RELOAD_VOTED));
+	cs_assert(cfg->reload.round.open || state < CFG_RELOAD_PROBING || state > CFG_RELOAD_VOTED);
 	cfg->reload.state = state;
 	cfg_timer_set(cfg, CFG_TIMER_STATE, reads ? READ_NS
+	    : state == CFG_RELOAD_PROBING ? CFG_PATHS_LOOK_NS
 	    : state == CFG_RELOAD_PAUSED ? PAUSE_NS : CFG_NEVER);
 }
 
@@ -66,7 +67,7 @@ static void
 request_end(struct cfg *cfg, cs_error_t error, const char *why)
 {
 	struct cfg_reload *reload = &cfg->reload;
-	const struct cfg_client *caller = reload->caller;
+	struct cfg_client *caller = reload->caller;
 	const int32_t status = (int32_t) error;
 	const struct cs_value number = { CS_VALUE_INT32, &status, sizeof status };
 
@@ -81,8 +82,11 @@ request_end(struct cfg *cfg, cs_error_t error, const char *why)
 	cfg_key_settle(cfg);
 	(void) cfg->ops->store(cfg->host)->set(cfg->host, NULL, "config.reload_status", &number);
 	cfg_text_store(cfg, "config.reload_error_message", why);
-	if (caller != NULL)
-		cfg_reply(cfg, caller->conn, error);
+	reload->is_forced = false;
+	if (caller == NULL)
+		return;
+	caller->was_deferred = error == CS_ERR_TRY_AGAIN;
+	cfg_reply(cfg, caller->conn, error);
 }
 
 /* An empty text agrees.  Otherwise the vote is `refusal`. */
@@ -102,6 +106,40 @@ vote_send(struct cfg *cfg, enum cfg_vote refusal, const char *why)
 	buf_put_u8(&out, (uint8_t) (why[0] == '\0' ? CFG_VOTE_YES : refusal));
 	cfg_send(cfg, CFG_MESSAGE_VOTE, body, sizeof body,
 	    why[0] == '\0' && cfg->remarks.own != NULL ? cfg->remarks.own : why);
+}
+
+static void
+vote_last(struct cfg *cfg)
+{
+	if (cfg->reload.round.agreed_count + 1 != cfg->reload.round.member_count)
+		return;
+	if (cfg->reload.key_is_new)
+		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
+	if (cfg->reload.state == CFG_RELOAD_COLLECTING)
+		vote_send(cfg, CFG_VOTE_NO, cfg->remarks.mistake);
+}
+
+static void
+paths_decide(struct cfg *cfg, enum cfg_verdict verdict, const char *why)
+{
+	if (verdict == CFG_WAIT) {
+		state_enter(cfg, CFG_RELOAD_PROBING);
+	} else if (verdict == CFG_REFUSE) {
+		vote_send(cfg, CFG_VOTE_UNREACHED, why);
+	} else if (cfg->reload.round.asker != cfg->ops->node_id(cfg->host)) {
+		vote_send(cfg, CFG_VOTE_NO, "");
+	} else {
+		state_enter(cfg, CFG_RELOAD_COLLECTING);
+		vote_last(cfg);
+	}
+}
+
+static void
+paths_begin(struct cfg *cfg, bool is_forced)
+{
+	char why[CFG_TEXT_MAX] = "";
+
+	paths_decide(cfg, cfg_paths_begin(cfg, is_forced, why), why);
 }
 
 /* This node cannot go on: it votes against the open round, or ends its own request. */
@@ -160,13 +198,14 @@ cfg_request_reload(struct cfg *cfg, struct cfg_client *client, const struct cs_r
 	char why[CFG_TEXT_MAX];
 	uint32_t older;
 
-	(void) request;
 	if ((reload->state != CFG_RELOAD_IDLE && reload->state != CFG_RELOAD_LOOKING)
 	    || !cfg_ring_runs(cfg)) {
+		client->was_deferred = true;
 		cfg_reply(cfg, client->conn, CS_ERR_TRY_AGAIN);
 		return;
 	}
 	reload->caller = client;
+	reload->is_forced = request->function == CFG_CALL_RELOAD_FORCED;
 	older = cfg_older_member(cfg, CFG_VERSION_RELOAD);
 	if (older == 0) {
 		file_read(cfg);
@@ -210,8 +249,12 @@ cfg_outdated_look(struct cfg *cfg)
 void
 cfg_reload_expire(struct cfg *cfg)
 {
+	char why[CFG_TEXT_MAX] = "";
+
 	if (cfg->reload.state == CFG_RELOAD_PAUSED)
 		file_read(cfg);
+	else if (cfg->reload.state == CFG_RELOAD_PROBING)
+		paths_decide(cfg, cfg_paths_look(cfg, why), why);
 	else
 		request_fail(cfg, CS_ERR_TIMEOUT, "the configuration file, or the name of a user "
 		    "or group in it, could not be read within 10 s");
@@ -275,7 +318,10 @@ file_vote(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 	if (why[0] != '\0' && (age < 0 || (age == 0 && reload->late.until_ns != 0))
 	    && file_await(cfg))
 		return;
-	vote_send(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
+	if (why[0] == '\0')
+		paths_begin(cfg, strstr(reload->theirs, CFG_LIST_FORCED) != NULL);
+	else
+		vote_send(cfg, age > 0 ? CFG_VOTE_NEWER : CFG_VOTE_NO, why);
 }
 
 /* True: the asking node waits on, or has ended its request.  A late file counts when it was the
@@ -306,6 +352,7 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 {
 	const char *used = cfg->ops->config_common(cfg->host);
 	const uint32_t own_id = cfg->ops->node_id(cfg->host);
+	const char *failure = cfg_paths_failure(cfg);
 	uint8_t body[8];
 	struct buf_writer out = buf_writer(body, sizeof body);
 	char *text;
@@ -319,10 +366,14 @@ file_ask(struct cfg *cfg, const char *list, char why[CFG_TEXT_MAX])
 		request_fail(cfg, CS_ERR_INVALID_PARAM, why);
 		return;
 	}
+	if (failure != NULL) {
+		request_end(cfg, CS_ERR_INVALID_PARAM, failure);
+		return;
+	}
 	state_enter(cfg, CFG_RELOAD_ASKED);
 	cfg->reload.leaves = cfg_list_lacks_node(list, own_id);
 	buf_put_u64(&out, ++cfg->reload.number);
-	text = cfg_list_addresses(list, used, 0, CFG_LIST_WAS);
+	text = cfg_list_ask(list, used, cfg->reload.is_forced);
 	cfg_send(cfg, CFG_MESSAGE_ASK, body, sizeof body, text != NULL ? text : list);
 	free(text);
 }
@@ -338,6 +389,7 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 	if (reload->state != CFG_RELOAD_READING && reload->state != CFG_RELOAD_LOOKING)
 		return;			/* nobody waits for it any more */
 	reload->key_is_new = file->key_is_new;
+	reload->list_hash = hash_text(file->common);
 	if (list == NULL)
 		(void) snprintf(why, sizeof why, "%s", file->why);
 	else
@@ -351,17 +403,6 @@ cfg_config_was_read(void *instance, const struct cs_config_file *file)
 }
 
 /* --- ordered messages ------------------------------------------------------------------------ */
-
-static void
-vote_last(struct cfg *cfg)
-{
-	if (cfg->reload.round.agreed_count + 1 != cfg->reload.round.member_count)
-		return;
-	if (cfg->reload.key_is_new)
-		(void) cfg->ops->config_key(cfg->host, CS_KEY_GREET);
-	if (cfg->reload.state == CFG_RELOAD_COLLECTING)
-		vote_send(cfg, CFG_VOTE_NO, cfg->remarks.mistake);
-}
 
 /* The file of the asking node was read before.  The other nodes read theirs now. */
 static void
@@ -399,6 +440,7 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	if (!cfg_round_begin(&reload->round, from, number, cfg->member, cfg->member_count))
 		return;			/* its client was told when the other request came */
 	cfg->ops->log(cfg->host, LOG_NOTICE, "Config reload requested by node %" PRIu32, from);
+	cfg_paths_open(cfg);
 	if (from != cfg->ops->node_id(cfg->host)) {
 		if (reload->state != CFG_RELOAD_IDLE)
 			request_end(cfg, CS_ERR_TRY_AGAIN, "another node asked for a reload at the "
@@ -406,8 +448,7 @@ cfg_ask_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 		ask_examine(cfg, in);
 	} else if (reload->state == CFG_RELOAD_ASKED && number == reload->number
 	    && cfg_key_accept(cfg)) {
-		state_enter(cfg, CFG_RELOAD_COLLECTING);
-		vote_last(cfg);
+		paths_begin(cfg, reload->is_forced);
 	} else {
 		/* Another node's request has replaced the own one, whose message was late. */
 		vote_send(cfg, CFG_VOTE_NO, "another request came first");
@@ -432,8 +473,9 @@ apply(struct cfg *cfg)
 		    "the other nodes have it");
 	cfg_versions_equal(cfg);
 	cfg->ops->log(cfg->host, LOG_NOTICE, "The new configuration is in use on all nodes.");
+	cfg_paths_warn(cfg);
 	if (!cfg->reload.key_is_new) {
-		request_end(cfg, CS_OK, "");
+		request_end(cfg, CS_OK, cfg->paths.warnings);
 		return;
 	}
 	state_enter(cfg, CFG_RELOAD_SWITCHED);
@@ -490,9 +532,13 @@ cfg_vote_take(struct cfg *cfg, uint32_t from, struct buf_reader *in)
 	case CFG_APPLY:
 		cfg_remarks_take(cfg, from, in);
 		apply(cfg);
+		cfg_paths_end(cfg, CS_PATHS_END);
 		return;
 	case CFG_REFUSE:
+		cfg_paths_end(cfg, CS_PATHS_END);
 		refuse(cfg, from, vote == CFG_VOTE_NEWER, in);
+		if (vote == CFG_VOTE_UNREACHED)
+			cfg_paths_fail(cfg, cfg->reload.late.why);
 		return;
 	}
 }
@@ -501,6 +547,7 @@ void
 cfg_switched_take(struct cfg *cfg)
 {
 	struct text absent = TEXT_NEW(CFG_TEXT_MAX);
+	struct text remarks = text_resume(cfg->paths.warnings, sizeof cfg->paths.warnings);
 	struct cs_node_info info;
 
 	if (cfg->reload.state != CFG_RELOAD_SWITCHED
@@ -512,17 +559,24 @@ cfg_switched_take(struct cfg *cfg)
 			    : "Absent nodes can join only with the new key:", info.node_id);
 	cfg->ops->log(cfg->host, LOG_NOTICE, "All members use the new key, and the old one is no "
 	    "longer accepted.%s%s", absent.len > 0 ? " " : "", absent.str);
-	request_end(cfg, CS_OK, absent.str);
+	if (absent.len > 0)
+		text_add(&remarks, "%s%s", remarks.len > 0 ? "\n" : "", absent.str);
+	request_end(cfg, CS_OK, remarks.str);
 }
 
 void
 cfg_reload_abort(struct cfg *cfg)
 {
+	const bool has_voted = cfg->reload.state == CFG_RELOAD_VOTED;
+
+	cfg_paths_end(cfg, CS_PATHS_ABORT);
 	if (cfg_round_end(&cfg->reload.round))
-		cfg->ops->log(cfg->host, LOG_NOTICE, "The configuration stays as it is on all "
-		    "nodes, because the membership changed during the reload.");
+		cfg->ops->log(cfg->host, LOG_NOTICE, "The configuration stays as it is on %s, "
+		    "because the membership changed during the reload.%s",
+		    has_voted ? "this node" : "all nodes",
+		    has_voted ? " Nodes that have left may have applied the file." : "");
 	if (cfg->reload.state == CFG_RELOAD_SWITCHED)
-		request_end(cfg, CS_OK, "");
+		request_end(cfg, CS_OK, cfg->paths.warnings);
 	else if (cfg->reload.state != CFG_RELOAD_IDLE)
 		request_end(cfg, CS_ERR_TRY_AGAIN, "the membership changed during the reload");
 }

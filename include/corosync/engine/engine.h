@@ -132,6 +132,7 @@ enum cs_command {
 	CS_COMMAND_SHUTDOWN = 2,	/* leave the ring and end, soon; data: by whom or why, as
 					 * text for the log, without the zero byte */
 	CS_COMMAND_PATIENCE = 3,	/* data: one byte, enum cs_patience */
+	CS_COMMAND_PATHS = 4,		/* data: struct cs_paths */
 	CS_COMMAND_LOAD = 16,		/* an engine; data: its name, without the zero byte */
 	CS_COMMAND_UNLOAD = 17,		/* the same */
 };
@@ -198,6 +199,27 @@ enum cs_key_step {
 	CS_KEY_ACCEPT,	/* also accept the new key of the file; config_use() then sends with it */
 	CS_KEY_GREET,	/* all members accept it, so the sessions of that key can be proven */
 	CS_KEY_FORGET,	/* accept only the key in use */
+};
+
+enum cs_paths_step {
+	CS_PATHS_BEGIN,	/* also listen on the paths of the file that was read last, and probe them */
+	CS_PATHS_LOOK,
+	CS_PATHS_END,	/* the file was applied or refused */
+	CS_PATHS_ABORT,	/* nodes outside the ring may have applied it, so go on listening */
+};
+
+enum cs_paths_state {	/* of the paths from the members to this node that the file moves */
+	CS_PATHS_WORK,
+	CS_PATHS_SUFFICE,	/* some are silent, but each member keeps a working path */
+	CS_PATHS_MISSING,
+};
+
+struct cs_paths {
+	enum cs_paths_step step;
+	uint64_t round;		/* to begin: equal on all members; 0: send no probes */
+	enum cs_paths_state *ret_state;
+	char *ret_text;		/* to begin: warnings, one on each line; else the silent paths */
+	size_t text_size;
 };
 
 #define CS_BLOCK_BYTES		4096u

@@ -31,6 +31,7 @@ enum cfg_wire_call {
 				 * config.reload_error_message has the reason of a refusal */
 	CFG_CALL_LINKS = 12,	/* cfg_wire_range -> cfg_wire_links, then cfg_wire_link each */
 	CFG_CALL_PATIENCE = 13,	/* cfg_wire_flags: seconds -> cfg_wire_patience, when decided */
+	CFG_CALL_RELOAD_FORCED = 14,	/* as CFG_CALL_RELOAD, without the probes */
 };
 
 enum cfg_wire_event {		/* only to clients that track */
