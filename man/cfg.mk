@@ -6,7 +6,7 @@ dist_man_MANS += \
 	man/corosync_cfg_kill_node.3 man/corosync_cfg_links_get.3 \
 	man/corosync_cfg_local_get.3 man/corosync_cfg_node_status_get.3 \
 	man/corosync_cfg_nodes_get.3 man/corosync_cfg_overview.3 man/corosync_cfg_reload_config.3 \
-	man/corosync_cfg_patience.3 \
+	man/corosync_cfg_patience.3 man/corosync_cfg_reload_config_force.3 \
 	man/corosync_cfg_reopen_log_files.3 man/corosync_cfg_replyto_shutdown.3 \
 	man/corosync_cfg_ring_status_get.3 man/corosync_cfg_service_load.3 \
 	man/corosync_cfg_service_unload.3 man/corosync_cfg_trackstart.3 man/corosync_cfg_trackstop.3 \

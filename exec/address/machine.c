@@ -99,7 +99,8 @@ machine_is_floating(const struct machine *machine, const struct machine_address 
 		    && other->stay <= ours->stay && !machine_is_link_local(&other->address)
 		    && !machine_is_loopback(&other->address);
 
-		if (!is_older || !could_be_primary || strcmp(other->interface, ours->interface) != 0)
+		if (!is_older || !could_be_primary
+		    || strcmp(other->interface, ours->interface) != 0)
 			continue;
 		if (is_single
 		    || machine_same_network(&ours->address, &other->address, other->prefix_bits))

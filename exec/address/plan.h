@@ -21,15 +21,15 @@ struct plan_link {
 	struct local_found local[NET_LOCALS_MAX];	/* the link's address, then its fallbacks */
 	size_t count;			/* 0: the link cannot be used now */
 	bool is_provisional;		/* A5 */
-	char why[LOCAL_WHY_MAX];	/* it cannot be used, or what to correct all the same; or "" */
+	char why[LOCAL_WHY_MAX];	/* it cannot be used, or what to correct; or "" */
 };
 
 struct plan {
 	uint32_t ids[CONFIG_NODES_MAX];	/* in the order of the file's nodes */
 	uint32_t node_id;
 	size_t index;			/* of this node, or of the one that an error is about */
-	bool is_removed;		/* the file lacks the running node, and the links are empty */
-	/* At a start: what has shown which node this is.  Without an address it is only presumed. */
+	bool is_removed;		/* the file lacks the running node, so no link is set */
+	/* At a start: what has shown which node this is.  Without an address it is presumed. */
 	struct local_found proof;
 	struct plan_link link[CONFIG_LINKS_MAX];
 };

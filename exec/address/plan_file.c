@@ -19,8 +19,8 @@ entry_print(FILE *to, const struct plan_view *view, size_t index, uint32_t link)
 	const struct resolve_answer *answer = &view->answers[link][index];
 	char text[INET6_ADDRSTRLEN];
 
-	(void) fprintf(to, "entry %" PRIu32 " %u %s", link, config_node_port(view->config, node, link),
-	    node->address[link]);
+	(void) fprintf(to, "entry %" PRIu32 " %u %s", link,
+	    config_node_port(view->config, node, link), node->address[link]);
 	for (size_t i = 0; i < answer->count; i++)
 		(void) fprintf(to, " %s", net_address_text(&answer->address[i], text, sizeof text));
 	(void) fputc('\n', to);

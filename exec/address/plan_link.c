@@ -56,7 +56,8 @@ local_add(const struct choosing *c, struct local_found local)
 	const uint32_t number = c->released.link;
 	const uint16_t ports[] = { config_node_port(c->in->config, c->node, number),
 	    config_node_fallback_port(c->in->config, c->node, number) };
-	const size_t first = c->used != NULL && resolve_port(&c->used->local[0].address) == ports[1];
+	const size_t first = c->used != NULL
+	    && resolve_port(&c->used->local[0].address) == ports[1];
 	const size_t port_count = ports[0] == ports[1] ? 1 : 2;
 	struct plan_link *link = c->result;
 

@@ -164,9 +164,9 @@ start_link_prefer(struct start *s, uint32_t number, const struct net_address *lo
 	for (size_t i = 1; s->begun && i < link->count; i++) {
 		if (!net_address_equal(&link->local[i].address, local))
 			continue;
-		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The other nodes know this one at %s, port %u, "
-		    "so link %" PRIu32 " uses that.", net_address_text(local, text, sizeof text),
-		    resolve_port(local), number);
+		log_line(LOG_SUBSYS_NET, LOG_NOTICE, "The other nodes know this one at %s, port "
+		    "%u, so link %" PRIu32 " uses that.",
+		    net_address_text(local, text, sizeof text), resolve_port(local), number);
 		link->local[0] = link->local[i];
 		plan_renew(s, /* has_changed= */ true);
 		return;

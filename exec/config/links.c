@@ -317,9 +317,9 @@ first_port_choose(const struct checking *c)
 
 	if (!inherits)
 		return;
-	config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface: link 0 has no "
-	    "section, so it uses port %" PRIu64 " too; a section with linknumber: 0 gives it its own "
-	    "port", link->port);
+	config_report(c->reports, CONFIG_NOTE, c->file, link->line, "totem.interface: link 0 has "
+	    "no section, so it uses port %" PRIu64 " too; a section with linknumber: 0 gives it "
+	    "its own port", link->port);
 	if (!has_two_ports || !config_has_link(config, (uint32_t) link->number))
 		return;
 	config->inherited_port = (uint16_t) link->port;

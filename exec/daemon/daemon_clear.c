@@ -31,14 +31,16 @@ link_leaves_machine(const struct daemon *d, uint32_t link)
 	const struct net_address *own = start_link(d->start, link);
 	const struct plan_view view = start_view(d->start);
 	struct net_path paths[NET_PATHS_MAX];
+	size_t count;
 
 	if (own->len == 0 || machine_is_loopback(own))
 		return false;
 	for (size_t i = 0; i < d->config.node_count; i++) {
 		if (i == view.plan->index)
 			continue;
-		if (plan_paths(view.config, view.answers[link], &view.plan->link[link], i, paths) == 0
-		    || !net_address_same_host(own, &paths[0].remote))
+		count = plan_paths(view.config, view.answers[link], &view.plan->link[link], i,
+		    paths);
+		if (count == 0 || !net_address_same_host(own, &paths[0].remote))
 			return true;
 	}
 	return d->config.node_count == 0;

@@ -56,7 +56,8 @@ daemon_links_fill(struct daemon *d, struct shell_config *config)
 }
 
 static size_t
-paths_list(const void *source, uint32_t node_id, uint32_t link, struct net_path paths[NET_PATHS_MAX])
+paths_list(const void *source, uint32_t node_id, uint32_t link,
+    struct net_path paths[NET_PATHS_MAX])
 {
 	const struct plan_view *view = source;
 
@@ -81,7 +82,8 @@ daemon_links_plan(const struct daemon *d, const struct plan_view *view, struct s
 
 		for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++)
 			node.links |= (uint8_t) (local_has_link(config, i, link) << link);
-		node.moved = node.links & (own_moves | plan_moves(&d->config, config, node.node_id));
+		node.moved = node.links
+		    & (own_moves | plan_moves(&d->config, config, node.node_id));
 		if (i != view->plan->index)
 			plan->node[plan->node_count++] = node;
 	}
@@ -137,8 +139,8 @@ daemon_on_found(void *host)
 	daemon_links_plan(d, &view, &plan);
 	r = shell_nodes_set(d->shell, &plan);
 	if (r < 0)
-		log_line(LOG_SUBSYS_NET, LOG_ERR, "The addresses of the other nodes cannot be used: "
-		    "%s", strerror(-r));
+		log_line(LOG_SUBSYS_NET, LOG_ERR, "The addresses of the other nodes cannot be "
+		    "used: %s", strerror(-r));
 	reload_plan_write(d);
 	if (!has_other_links)
 		return;

@@ -92,16 +92,16 @@ member_check(const struct daemon *d, const struct plan_view *next, size_t at, ui
 	if (address_fails(d, next, (uint32_t) needed, why))
 		return -EINVAL;
 	if (changes_family(d, next, (uint32_t) needed))
-		why_add(why, "link %d cannot change its address family with this transport; add the "
-		    "addresses as a further link first, or stop all daemons and start them with the "
-		    "new file", needed);
+		why_add(why, "link %d cannot change its address family with this transport; add "
+		    "the addresses as a further link first, or stop all daemons and start them "
+		    "with the new file", needed);
 	else if (has_one_link)
 		why_add(why, "link 0 cannot be removed, because node %" PRIu32 " runs an older "
 		    "version, which has no other link; update it first", node_id);
 	else
-		why_add(why, "link %d cannot be removed, because no other working path between node "
-		    "%" PRIu32 " and node %" PRIu32 " would remain; add or repair another link first",
-		    needed, next->plan->node_id, node_id);
+		why_add(why, "link %d cannot be removed, because no other working path between "
+		    "node %" PRIu32 " and node %" PRIu32 " would remain; add or repair another "
+		    "link first", needed, next->plan->node_id, node_id);
 	return -EINVAL;
 }
 
@@ -199,8 +199,8 @@ probes_begin(const struct daemon *d, const struct config *next, const struct cs_
 			text_add(&absent, " %" PRIu32, plan.node[i].node_id);
 	}
 	if (absent.len > 0)
-		text_add(warnings, "these nodes are absent, so their new paths were not probed:%s\n",
-		    absent.str);
+		text_add(warnings,
+		    "these nodes are absent, so their new paths were not probed:%s\n", absent.str);
 	links_warn(d, &view, moved, warnings);
 	if (moved != 0)
 		*request->ret_state = CS_PATHS_MISSING;

@@ -101,7 +101,8 @@ name_resolve(struct reload_file *file, uint32_t link, const char *text)
 	if (answers == NULL)
 		return -ENOMEM;
 	lookups->answers = answers;
-	resolve_wait(text, local_ip_version(&file->config, link), &answers[lookups->answer_count++]);
+	resolve_wait(text, local_ip_version(&file->config, link),
+	    &answers[lookups->answer_count++]);
 	return 0;
 }
 
@@ -200,8 +201,10 @@ reading_begin(struct reload *reload)
 	/* The thread may outlive the daemon's parts. */
 	const struct config *config = &reload->daemon->config;
 	size_t count;
-	const struct totem_member *member = totem_members(shell_totem(reload->daemon->shell), &count);
-	struct reading *reading = calloc(1, sizeof *reading + (count + 1) * sizeof config->nodes[0]);
+	const struct totem_member *member = totem_members(shell_totem(reload->daemon->shell),
+	    &count);
+	struct reading *reading = calloc(1,
+	    sizeof *reading + (count + 1) * sizeof config->nodes[0]);
 	int r;
 
 	reading_end(reload);

@@ -171,7 +171,8 @@ is_reassigned(const struct shell *shell, const struct shell_listed *node, uint32
 
 		if (&shell->listed[i] == node || set == NULL)
 			continue;
-		if (pathset_is_planned(set) && net_address_equal(&set->entry[0].path.remote, address))
+		if (pathset_is_planned(set)
+		    && net_address_equal(&set->entry[0].path.remote, address))
 			return true;
 	}
 	return shell_locals_have(shell->local[link], address);
@@ -269,8 +270,8 @@ shell_nodes_settle(struct shell *shell)
 		}
 		if (!has_dropped)
 			continue;
-		shell_log(shell, "TOTEM", LOG_NOTICE, "All nodes have been heard on the new paths of"
-		    " link %" PRIu32 ", so this node no longer uses the old ones.", link);
+		shell_log(shell, "TOTEM", LOG_NOTICE, "All nodes have been heard on the new paths "
+		    "of link %" PRIu32 ", so this node no longer uses the old ones.", link);
 		shell_links_soon(shell);
 	}
 }

@@ -146,8 +146,8 @@ missing_describe(const struct shell *shell, const struct shell_listed *node, str
 	for (size_t i = set == NULL ? 0 : set->count; i-- > 0;)
 		if (set->entry[i].is_next)
 			(void) net_address_text(&set->entry[i].path.remote, from, sizeof from);
-	text_add(text, "%snode %" PRIu32 " (%s) does not reach node %" PRIu32 " at %s, UDP port %u, "
-	    "on link %" PRIu32, text->len > 0 ? "; " : "", node->node_id, from,
+	text_add(text, "%snode %" PRIu32 " (%s) does not reach node %" PRIu32 " at %s, UDP port "
+	    "%u, on link %" PRIu32, text->len > 0 ? "; " : "", node->node_id, from,
 	    shell->config.totem.node_id, net_address_text(local, to, sizeof to),
 	    (unsigned int) ntohs(local->sa.v4.sin_port), link);
 }

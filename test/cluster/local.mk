@@ -40,6 +40,7 @@ cluster_tests += test/cluster/slow_line.test test/cluster/lines.test
 cluster_tests += test/cluster/trains.test test/cluster/backup.test
 cluster_tests += test/cluster/interfaces.test
 cluster_tests += test/cluster/links.test test/cluster/links_reload.test test/cluster/mtu.test
+cluster_tests += test/cluster/moves.test
 cluster_tests += test/cluster/rekey.test
 TESTS += test/cluster/deliveries.test
 EXTRA_DIST += test/cluster/deliveries.bash test/cluster/deliveries.test

@@ -38,6 +38,7 @@ unit_tests = test/unit/test_base test/unit/test_confdb_names test/unit/test_conf
 	test/unit/test_votequorum_cases
 unit_tests += test/unit/test_votequorum_forecast
 unit_tests += test/unit/test_work
+unit_tests += test/unit/test_plan test/unit/test_pathset
 unit_tests += test/unit/test_silences
 unit_tests += test/unit/test_quorumtool_witness
 if HAVE_VERBS
@@ -103,6 +104,8 @@ test_unit_test_log_SOURCES = test/unit/test_log.c exec/log/log.c exec/log/log_ta
 test_unit_test_log_LDADD = libcore.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_nodes_SOURCES = test/unit/test_nodes.c exec/address/start_nodes.c
 test_unit_test_nodes_LDADD = $(core_test_libs)
+test_unit_test_pathset_LDADD = $(core_test_libs)
+test_unit_test_plan_LDADD = $(core_test_libs)
 test_unit_test_process_SOURCES = test/unit/test_process.c exec/lastword/last_words.c \
 	exec/daemon/process.c exec/log/recorder_crash.c exec/os/memory.c
 test_unit_test_process_LDADD = libcore.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
@@ -119,6 +122,7 @@ test_unit_test_shell_log_SOURCES = test/unit/test_shell_log.c exec/ring/shell_lo
 test_unit_test_shell_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=totem_peer
 test_unit_test_shell_log_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)
 test_unit_test_shell_nodes_SOURCES = test/unit/test_shell_nodes.c exec/ring/shell_nodes.c \
+	exec/ring/shell_follow.c exec/ring/shell_standby.c \
 	exec/ring/shell_links.c exec/ring/shell_lists.c exec/ring/shell_port.c \
 	exec/ring/shell_sealing.c exec/ring/shell_names.c exec/ring/shell_history.c
 test_unit_test_shell_nodes_LDADD = libcore.la libtotem.la libnet.la libbase.la $(QB_LIBS) $(CHECK_LIBS)

@@ -82,9 +82,12 @@ END_TEST
 START_TEST(link_0_takes_the_lowest_section)
 {
 	read_sound(SECTION("linknumber: 1\nmcastport: 6000\nknet_link_priority: 5"), TWO_LINKS);
-	ck_assert_uint_eq(port_of(0, 0), 6000);
+	ck_assert_uint_eq(port_of(0, 0), 5405);
+	ck_assert_uint_eq(config_node_fallback_port(&config, &config.nodes[0], 0), 6000);
 	ck_assert_uint_eq(port_of(0, 1), 6000);
 	ck_assert_uint_eq(config.link[0].priority, 1);
+	read_sound(SECTION("linknumber: 1\nmcastport: 6000"), NODE(1, "ring0_addr: a"));
+	ck_assert_uint_eq(port_of(0, 0), 6000);
 	read_sound(SECTION("linknumber: 1"), TWO_LINKS);
 	ck_assert_uint_eq(port_of(0, 0), 5405);
 	ck_assert_uint_eq(port_of(0, 1), 5406);

@@ -13,10 +13,9 @@
 
 static struct config now, next;
 static struct start start;
-static struct resolve_answer own[CONFIG_LINKS_MAX];
+static struct resolve_answer own[1];
 static struct net_peer peers[CONFIG_NODES_MAX];
 static char why[LOCAL_WHY_MAX];
-static uint8_t kept;
 static unsigned int line;
 
 static unsigned int
@@ -50,10 +49,29 @@ answer_set(size_t index, const char *address)
 	    &start.link[0].now->answer[index].address[0]));
 }
 
+static bool
+is_alone(void *host)
+{
+	(void) host;
+	return false;
+}
+
+static void
+ours_add(const char *address, unsigned int bits)
+{
+	struct machine_address *ours = &start.machine.address[start.machine.count++];
+
+	ck_assert(resolve_numeric(address, CONFIG_IP_64, &ours->address));
+	ours->prefix_bits = bits;
+	ours->loopback = machine_is_loopback(&ours->address);
+}
+
 /* This is node 2 of three.  The name of node 3 is known, and no id is given for it. */
 static void
 setup(void)
 {
+	static const struct start_handlers handlers = { .is_alone = is_alone };
+
 	memset(&now, 0, sizeof now);
 	memset(&next, 0, sizeof next);
 	memset(&start, 0, sizeof start);
@@ -62,8 +80,13 @@ setup(void)
 	node_add(&now, 0xcb007103u, "gamma", 5405);
 	start.config = &now;
 	start.begun = true;
-	start.node_id = 2;
-	start.index = 1;
+	start.handlers = &handlers;
+	ours_add("127.0.0.1", 8);
+	ours_add("203.0.113.2", 24);
+	ours_add("192.0.2.2", 24);
+	start.plan.link[0].count = 1;
+	start.plan.node_id = 2;
+	start.plan.index = 1;
 	now.links = next.links = 1;
 	ck_assert_int_eq(start_room(&start, &now), 0);
 	for (size_t i = 0; i < 2; i++) {
@@ -71,23 +94,34 @@ setup(void)
 		start.link[0].now->name[i].fixed = true;
 	}
 	answer_set(2, "203.0.113.3");
-	start.link[0].local = (struct local_found) { .node_id = 2, .index = 1,
+	start.plan.link[0].local[0] = (struct local_found) { .node_id = 2, .index = 1,
 	    .address = start.link[0].now->answer[1].address[0], .prefix_bits = 24 };
-	resolve_port_set(&start.link[0].local.address, 5405);
+	resolve_port_set(&start.plan.link[0].local[0].address, 5405);
 }
 
 static int
 check(void)
 {
-	return start_nodes_check(&start, &next, own, &kept, &line, why);
+	const struct start_lookups lookups = { NULL, own, own[0].count > 0 };
+
+	return start_nodes_check(&start, &next, &lookups, &line, why);
 }
 
 /* Returns the number of the other nodes. */
 static size_t
 change(void)
 {
+	size_t count = 0;
+
 	start_nodes_change(&start, &next);
-	return start_peers(&start, 0, peers);
+	for (size_t i = 0; i < now.node_count; i++) {
+		struct net_path paths[NET_PATHS_MAX] = { { .remote.len = 0 } };
+
+		(void) plan_paths(&now, start.link[0].now->answer, &start.plan.link[0], i, paths);
+		if (i != start.plan.index)
+			peers[count++] = (struct net_peer) { start.plan.ids[i], paths[0].remote };
+	}
+	return count;
 }
 
 /* A new node comes before the others, and a name without an id gets the id that it had. */
@@ -111,7 +145,7 @@ START_TEST(nodes_come_and_go)
 	ck_assert_uint_eq(peers[2].node_id, 0xcb007103u);
 	ck_assert_uint_gt(peers[2].address.len, 0);
 	ck_assert_uint_eq(unanswered_count(&start), 1);	/* only the new name */
-	ck_assert_uint_eq(start.index, 1);
+	ck_assert_uint_eq(start.plan.index, 1);
 	ck_assert_uint_eq(now.node_count, 4);
 }
 END_TEST
@@ -133,19 +167,26 @@ refused(unsigned int at, const char *reason)
 	ck_assert_msg(strstr(why, reason) != NULL, "%s", why);
 }
 
+/* Whether that refuses the reload depends on the members; see test/cluster/moves.test. */
+static void
+is_down(uint32_t link, const char *reason)
+{
+	const struct plan_link *planned = &start.next_plan.link[link];
+
+	ck_assert_int_eq(check(), 0);
+	ck_assert_uint_eq(planned->count, 0);
+	ck_assert_msg(strstr(planned->why, reason) != NULL, "%s", planned->why);
+}
+
 START_TEST(impossible_changes)
 {
 	refused(0, "cannot get rid of it while it runs");
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "203.0.113.5", 5405);
-	refused(2, "the new address '203.0.113.5' of node 2 cannot be used there yet: ");
-	next.node_count = 1;
-	node_add(&next, 2, "203.0.113.2", 5406);
-	refused(2, "the new address '203.0.113.2' of node 2 cannot be used there yet: ");
+	is_down(0, "no interface that is up has our address '203.0.113.5'");
 	next.node_count = 1;
 	node_add(&next, 2, "fd00::2", 5405);
-	refused(2, "the new address 'fd00::2' of node 2 cannot be used there yet: it is of another "
-	    "family");
+	is_down(0, "no interface that is up has our address 'fd00::2'");
 	next.node_count = 1;
 	node_add(&next, 5, "203.0.113.2", 5405);
 	refused(2, "the id of node 2 cannot change");
@@ -159,14 +200,14 @@ START_TEST(impossible_changes)
 }
 END_TEST
 
-/* This node gets an address that its machine has: 127.0.0.1 stands for one. */
+/* This node gets an address that its machine has. */
 START_TEST(own_address_changes)
 {
 	node_add(&next, 1, "203.0.113.1", 5405);
-	node_add(&next, 2, "127.0.0.1", 0);
+	node_add(&next, 2, "192.0.2.2", 5405);
 	ck_assert_int_eq(check(), 0);
 	ck_assert_uint_eq(change(), 1);
-	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), INADDR_LOOPBACK);
+	ck_assert_uint_eq(ntohl(start_link(&start, 0)->sa.v4.sin_addr.s_addr), 0xc0000202u);
 }
 END_TEST
 
@@ -176,7 +217,7 @@ START_TEST(own_address_becomes_name)
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "beta", 5405);
 	own[0].count = 0;
-	refused(2, "'beta' of node 2 cannot be used there yet: the name does not resolve");
+	is_down(0, "'beta' (node 2) does not resolve");
 	(void) snprintf(own[0].name, sizeof own[0].name, "beta");
 	own[0].count = 1;
 	ck_assert(resolve_numeric("203.0.113.2", CONFIG_IP_64, &own[0].address[0]));
@@ -194,13 +235,13 @@ END_TEST
  * address, at first beside one that this machine lacks. */
 START_TEST(grown_cluster_avoids_loopback)
 {
-	start.link[0].local.one_machine = true;
+	start.plan.link[0].local[0].one_machine = true;
 	node_add(&next, 1, "203.0.113.1", 5405);
 	node_add(&next, 2, "beta", 5405);
 	own[0] = (struct resolve_answer) { .name = "beta", .count = 2 };
 	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
 	ck_assert(resolve_numeric("203.0.113.7", CONFIG_IP_64, &own[0].address[1]));
-	refused(2, "this machine does not have it");
+	is_down(0, "no interface that is up has our address 'beta'");
 	own[0].count = 1;
 	ck_assert_int_eq(check(), 0);
 	ck_assert_uint_eq(change(), 1);
@@ -212,8 +253,9 @@ END_TEST
 /* A daemon on the loopback interface follows a new name there. */
 START_TEST(loopback_node_follows_name)
 {
-	ck_assert(resolve_numeric("127.0.0.1", CONFIG_IP_64, &start.link[0].local.address));
-	start.link[0].local.one_machine = true;
+	ck_assert(resolve_numeric("127.0.0.1", CONFIG_IP_64,
+	    &start.plan.link[0].local[0].address));
+	start.plan.link[0].local[0].one_machine = true;
 	node_add(&next, 2, "beta", 0);
 	own[0] = (struct resolve_answer) { .name = "beta", .count = 1 };
 	ck_assert(resolve_numeric("127.0.1.1", CONFIG_IP_64, &own[0].address[0]));
@@ -232,20 +274,19 @@ further_add(const char *address)
 	(void) snprintf(next.nodes[next.node_count - 1].address[1], CONFIG_TEXT_MAX, "%s", address);
 }
 
-/* A new link must have its address, and opens after the change.  Until then it does not count. */
+/* A new link opens with the change if it has its address. */
 START_TEST(link_is_added)
 {
 	node_add(&next, 2, "203.0.113.2", 5405);
 	further_add("198.51.100.2");
-	refused(1, "'198.51.100.2' of node 2 cannot be used there yet: this machine does not have "
-	    "it (link 1)");
+	is_down(1, "'198.51.100.2'");
 	further_add("127.0.0.1");
 	ck_assert_int_eq(check(), 0);
-	ck_assert_uint_eq(kept, 1);
+	ck_assert_uint_eq(start.next_plan.link[0].count, 1);
 	(void) change();
 	ck_assert_uint_eq(now.links, 3);
 	ck_assert_uint_gt(start_link(&start, 0)->len, 0);
-	ck_assert_uint_eq(start_link(&start, 1)->len, 0);
+	ck_assert_uint_gt(start_link(&start, 1)->len, 0);
 }
 END_TEST
 
@@ -257,7 +298,7 @@ START_TEST(missing_link_stays)
 	node_add(&next, 2, "203.0.113.2", 5405);
 	further_add("198.51.100.2");
 	ck_assert_int_eq(check(), 0);
-	ck_assert_uint_eq(kept, 1);
+	ck_assert_uint_eq(start.next_plan.link[0].count, 1);
 }
 END_TEST
 
@@ -267,7 +308,7 @@ START_TEST(first_link_is_removed)
 	further_add("127.0.0.1");
 	next.links = 2;
 	ck_assert_int_eq(check(), 0);
-	ck_assert_uint_eq(kept, 0);
+	ck_assert_uint_eq(start.next_plan.link[0].count, 0);
 	(void) change();
 	ck_assert_uint_eq(start_link(&start, 0)->len, 0);
 }

@@ -34,6 +34,12 @@ shell_poll(struct shell_socket *socket, int fd)
 	return qb_loop_poll_add(shell.config.loop, QB_LOOP_HIGH, fd, POLLIN, socket, NULL);
 }
 
+int
+shell_poll_standby(struct shell *of, int fd)
+{
+	return shell_poll(&of->socket[0], fd);
+}
+
 void
 shell_links_soon(struct shell *of)
 {
@@ -107,7 +113,29 @@ end(void)
 {
 	shell.totem = totem_free(shell.totem);
 	shell_links_close(&shell);
+	shell_nodes_end(&shell);
 	qb_loop_destroy(shell.config.loop);
+}
+
+static size_t
+paths_list(const void *source, uint32_t node_id, uint32_t link, struct net_path ret[NET_PATHS_MAX])
+{
+	(void) source;
+	ret[0] = (struct net_path) { *net_local(links_net(shell.links, 0)),
+	    peer_of(node_id).address };
+	return link == 0;
+}
+
+/* The nodes have addresses only on link 0. */
+static int
+change(const struct totem_timing *timing, const struct shell_node *nodes, size_t count)
+{
+	struct shell_plan plan = { .node_count = count, .paths = paths_list };
+
+	memcpy(plan.node, nodes, count * sizeof nodes[0]);
+	for (uint32_t link = 0; links_net(shell.links, link) != NULL; link++)
+		plan.local[link][0] = *net_local(links_net(shell.links, link));
+	return shell_nodes_change(&shell, timing, &plan);
 }
 
 /* Each list has two nodes, and one of them is always a new one. */
@@ -118,10 +146,9 @@ START_TEST(thousand_nodes_in_turn)
 
 	begin(false);
 	for (uint32_t id = 1000; id < 2000; id++) {
-		const struct shell_node peers[] = { { 2, 1, 0, { peer_of(2).address } },
-		    { id, 1, 0, { peer_of(id).address } } };
+		const struct shell_node peers[] = { { 2, 1, 0 }, { id, 1, 0 } };
 
-		ck_assert_int_eq(shell_nodes_change(&shell, &timing, peers, 2), 0);
+		ck_assert_int_eq(change(&timing, peers, 2), 0);
 		run_for(SEC_NS / 1000);
 		ck_assert(shell.sweeps);
 		shell_nodes_sweep(&shell);
@@ -143,9 +170,9 @@ START_TEST(learned_addresses_make_room)
 
 	begin(true);
 	for (uint32_t id = 1000; id < 2000; id++) {
-		const struct net_peer peer = peer_of(id);
+		const struct net_path path = { .remote = peer_of(id).address };
 
-		ck_assert_int_eq(shell_peer_set(&shell, 0, &peer), 0);
+		ck_assert_int_eq(shell_nodes_route(&shell, id, 0, path), 0);
 		ck_assert(links_peer_address_on(shell.links, 0, id, &address));
 	}
 	end();
@@ -161,7 +188,7 @@ heard_from(uint32_t link, uint32_t as)
 	log_text[0] = '\0';
 	shell.source = &peer.address;
 	shell.source_link = link;
-	shell_nodes_learn(&shell, 2);
+	shell_follow_heard(&shell, 2, clock_ns);
 	shell.source = NULL;
 	return log_text;
 }
@@ -170,14 +197,17 @@ heard_from(uint32_t link, uint32_t as)
 START_TEST(lists_are_compared_for_each_link)
 {
 	const struct totem_timing timing = totem_timing_default(2);
-	struct shell_node node = { 2, 3, 0, { peer_of(2).address } };
+	struct shell_node node = { 2, 3, 0 };
 	const struct net_peer learned = peer_of(12);
 	struct net_address address;
 
 	begin(false);
-	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	shell_link_set(&shell, 1, &shell.config.link[0]);
+	shell_link_set(&shell, 2, &shell.config.link[0]);
+	shell_links_apply(&shell);
+	ck_assert_int_eq(change(&timing, &node, 1), 0);
 	ck_assert_str_eq(heard_from(1, 12), "");
-	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	ck_assert_int_eq(change(&timing, &node, 1), 0);
 	ck_assert(links_peer_address_on(shell.links, 1, 2, &address));
 	ck_assert(net_address_equal(&address, &learned.address));
 	ck_assert_ptr_eq(strstr(heard_from(2, 22), "Node 2 sends on link 2 from 127.0.0.22, but "
@@ -188,7 +218,7 @@ START_TEST(lists_are_compared_for_each_link)
 
 	/* Frames on a link that was just removed are no mistake. */
 	node.links = 1;
-	ck_assert_int_eq(shell_nodes_change(&shell, &timing, &node, 1), 0);
+	ck_assert_int_eq(change(&timing, &node, 1), 0);
 	ck_assert_str_eq(heard_from(1, 12), "");
 	ck_assert(!links_peer_address_on(shell.links, 1, 2, &address));
 	end();

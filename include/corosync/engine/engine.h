@@ -202,7 +202,7 @@ enum cs_key_step {
 };
 
 enum cs_paths_step {
-	CS_PATHS_BEGIN,	/* also listen on the paths of the file that was read last, and probe them */
+	CS_PATHS_BEGIN,	/* open and probe the paths of the file that was read last */
 	CS_PATHS_LOOK,
 	CS_PATHS_END,	/* the file was applied or refused */
 	CS_PATHS_ABORT,	/* nodes outside the ring may have applied it, so go on listening */
