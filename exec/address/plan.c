@@ -97,8 +97,8 @@ is_running_here(const struct plan_input *in, size_t index, uint32_t link)
 
 	if (!local_has_link(in->config, index, link))
 		return false;
-	if (config_node_port(in->config, node, link) != config_node_port(in->used_config, ours,
-	    link))
+	if (config_node_port(in->config, node, link)
+	    != config_node_port(in->used_config, ours, link))
 		return false;
 	for (size_t i = 0; i < in->answers[link][index].count; i++)
 		if (net_address_same_host(&in->answers[link][index].address[i], bound))

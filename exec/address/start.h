@@ -33,7 +33,7 @@ struct start_handlers {
 	void (*found)(void *host);
 	/* After begin: is no other node a member? */
 	bool (*is_alone)(void *host);
-	/* After begin: is there no direct path to it?  Then its name may have a new address. */
+	/* After begin: does a direction lack a direct path?  Then a name may have a new address. */
 	bool (*unreached)(void *host, uint32_t link, uint32_t node_id);
 	/* Something must be waited for; called once. */
 	void (*waiting)(void *host, const char *why);

@@ -165,8 +165,9 @@ static bool
 on_unreached(void *host, uint32_t link, uint32_t node_id)
 {
 	const struct daemon *d = host;
+	const int links = shell_links_to(d->shell, node_id) & shell_links_from(d->shell, node_id);
 
-	return totem_path(shell_totem(d->shell), node_id, link).state != TOTEM_PATH_UP;
+	return (links >> link & 1) == 0;
 }
 
 /* A person who started us need not wait for a cable: we listen to signals and go on by ourselves.

@@ -211,7 +211,8 @@ int
 nodes_probe(const struct daemon *d, const struct config *next, const struct cs_paths *request)
 {
 	static const enum cs_paths_state states[] = { [SHELL_PROBES_ARRIVED] = CS_PATHS_WORK,
-	    [SHELL_PROBES_SUFFICE] = CS_PATHS_SUFFICE, [SHELL_PROBES_MISSING] = CS_PATHS_MISSING };
+	    [SHELL_PROBES_SUFFICE] = CS_PATHS_SUFFICE, [SHELL_PROBES_MISSING] = CS_PATHS_MISSING,
+	    [SHELL_PROBES_UNDECIDED] = CS_PATHS_UNDECIDED };
 	struct text text = text_begin(request->ret_text, request->text_size);
 
 	*request->ret_state = CS_PATHS_WORK;

@@ -57,6 +57,7 @@ struct shell_plan {
 enum shell_probes {
 	SHELL_PROBES_ARRIVED,
 	SHELL_PROBES_SUFFICE,	/* some are missing, but each member keeps a working path */
+	SHELL_PROBES_UNDECIDED,	/* their senders are silent on the old paths too */
 	SHELL_PROBES_MISSING,
 };
 

@@ -99,6 +99,8 @@ shell_follow_heard(struct shell *shell, uint32_t sender, uint64_t now_ns)
 	const struct net_path path = shell_follow_source(shell);
 	const bool is_known = node != NULL && path_hear(shell, node, &path, now_ns);
 
+	if (node != NULL)
+		node->heard_ns = now_ns;
 	if (node == NULL || !is_unicast(shell))
 		source_learn(shell, sender);
 	else if (!is_known)

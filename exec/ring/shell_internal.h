@@ -39,6 +39,7 @@ struct shell_listed {
 	uint8_t links;		/* as in struct shell_node */
 	uint8_t links_said;	/* the log says that it sends on these other links */
 	bool member;		/* of the last ring */
+	uint64_t heard_ns;	/* its last control frame or probe that no node has relayed */
 	struct pathset *paths[NET_LINKS_MAX];	/* NULL: there are none */
 	struct shell_probed {	/* sets of links, for the file that is not applied yet */
 		uint8_t working;	/* from that node to this one, when the probes began */

@@ -8,7 +8,7 @@
  *
  * A probe is encrypted like a frame of the ring:
  *
- *	u32 magic, u8 version, u8 link, u8 is_answer, u32 sender, u32 recipient, u64 round
+ *	u32 magic, u8 version, u8 link, u8 kind, u32 sender, u32 recipient, u64 round
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -22,6 +22,14 @@
 #define PROBE_VERSION	1u
 #define PAUSE_NS	(20 * MS_NS)	/* between two probes, and 1 ms more for each node */
 #define NAMED_MAX	2u		/* paths in the description of a result */
+#define SILENT_NS	(1500 * MS_NS)	/* then a member may have crashed or be paused */
+#define RELAYED_NS	(10 * SEC_NS)	/* if it is a member even then, another one may relay */
+
+enum probe_kind {
+	PROBE_NEW = 0,		/* over a path of the new file */
+	PROBE_ANSWER = 1,	/* to such a probe, over a path that stays */
+	PROBE_KEEPALIVE = 2,	/* over the path in use: the sender runs */
+};
 
 _Static_assert(SHELL_PROBE_BYTES < TOTEM_HEADER_BYTES, "totem takes no probe for a frame");
 
@@ -37,23 +45,24 @@ has_next(const struct pathset *set)
 }
 
 static void
-probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link, bool is_answer)
+probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
+    enum probe_kind kind)
 {
 	const struct pathset *set = node->paths[link];
 	/* A name that does not resolve leaves the node where it is. */
-	const bool stays = is_answer || !has_next(set);
+	const bool stays = kind != PROBE_NEW || !has_next(set);
 	uint8_t frame[SHELL_PROBE_BYTES];
 	struct buf_writer out = buf_writer(frame, sizeof frame);
 
 	buf_put_u32(&out, PROBE_MAGIC);
 	buf_put_u8(&out, PROBE_VERSION);
 	buf_put_u8(&out, (uint8_t) link);
-	buf_put_u8(&out, is_answer);
+	buf_put_u8(&out, (uint8_t) kind);
 	buf_put_u32(&out, shell->config.totem.node_id);
 	buf_put_u32(&out, node->node_id);
 	buf_put_u64(&out, shell->probing.round);
 	for (size_t i = 0; i < set->count; i++)
-		if (set->entry[i].is_next || (stays && i == set->used))
+		if (stays ? i == set->used : set->entry[i].is_next)
 			links_path_send(shell->links, &set->entry[i].path, frame, sizeof frame);
 }
 
@@ -65,9 +74,12 @@ shell_probes_send(struct shell *shell)
 	for (size_t i = 0; i < shell->listed_count; i++) {
 		const struct shell_listed *node = &shell->listed[i];
 
-		for (uint32_t link = 0; link < NET_LINKS_MAX; link++)
-			if ((node->probed.moved >> link & 1) != 0 && node->paths[link] != NULL)
-				probe_send(shell, node, link, /* is_answer= */ false);
+		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+			if ((node->probed.moved >> link & 1) == 0 || node->paths[link] == NULL)
+				continue;
+			probe_send(shell, node, link, PROBE_NEW);
+			probe_send(shell, node, link, PROBE_KEEPALIVE);
+		}
 	}
 }
 
@@ -98,7 +110,7 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	const uint32_t magic = buf_get_u32(&in);
 	const uint8_t version = buf_get_u8(&in);
 	const uint8_t link = buf_get_u8(&in);
-	const bool is_answer = buf_get_u8(&in) != 0;
+	const uint8_t kind = buf_get_u8(&in);
 	struct shell_listed *node = shell_lists_find(shell, buf_get_u32(&in));
 	const uint32_t recipient = buf_get_u32(&in);
 	const uint64_t round = buf_get_u64(&in);
@@ -110,10 +122,13 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 		return false;
 	if (!is_expected || !has_paths)
 		return true;
+	node->heard_ns = shell_now_ns();
+	if (kind >= PROBE_KEEPALIVE)
+		return true;
 	if ((node->probed.moved >> link & 1) != 0)
 		probe_count(shell, node, link);
-	else if (!is_answer)
-		probe_send(shell, node, link, /* is_answer= */ true);
+	else if (kind == PROBE_NEW)
+		probe_send(shell, node, link, PROBE_ANSWER);
 	return true;
 }
 
@@ -123,6 +138,7 @@ static enum shell_probes
 node_result(const struct shell *shell, const struct shell_listed *node)
 {
 	const struct shell_probed *probed = &node->probed;
+	const uint64_t silent_ns = shell_now_ns() - node->heard_ns;
 	const bool keeps_path = probed->arrived != 0
 	    || (shell_links_from(shell, node->node_id) & probed->kept) != 0;
 
@@ -132,7 +148,12 @@ node_result(const struct shell *shell, const struct shell_listed *node)
 	/* Where nothing works now, nothing is lost, and the file may be a step of the repair. */
 	if (probed->working == 0)
 		return SHELL_PROBES_SUFFICE;
-	return keeps_path ? SHELL_PROBES_SUFFICE : SHELL_PROBES_MISSING;
+	if (keeps_path)
+		return SHELL_PROBES_SUFFICE;
+	/* A refusal would shut out a member that has crashed, and restarts with the new file. */
+	if (silent_ns > SILENT_NS && silent_ns < RELAYED_NS)
+		return SHELL_PROBES_UNDECIDED;
+	return SHELL_PROBES_MISSING;
 }
 
 static void

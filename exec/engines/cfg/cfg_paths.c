@@ -135,6 +135,8 @@ cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX])
 	(void) daemon_ask(cfg, CS_PATHS_LOOK, 0, &state, silent);
 	if (state == CS_PATHS_WORK)
 		return agree(cfg);
+	if (state == CS_PATHS_UNDECIDED)
+		return CFG_WAIT;
 	paths->look_count += all_have_files(cfg);
 	if (paths->look_count < (state == CS_PATHS_SUFFICE ? WARN_LOOKS : REFUSE_LOOKS))
 		return CFG_WAIT;

@@ -211,6 +211,7 @@ enum cs_paths_step {
 enum cs_paths_state {	/* of the paths from the members to this node that the file moves */
 	CS_PATHS_WORK,
 	CS_PATHS_SUFFICE,	/* some are silent, but each member keeps a working path */
+	CS_PATHS_UNDECIDED,	/* a member is silent on its old paths too */
 	CS_PATHS_MISSING,
 };
 
