@@ -18,7 +18,7 @@ from proton.handlers import MessagingHandler
 from proton.reactor import AtMostOnce, Container, Copy
 from proton.utils import BlockingConnection, BlockingReceiver, LinkDetached
 
-PATIENCE = 20
+PATIENCE = 20 + os.getloadavg()[0]
 QUEUE_LIMIT = 3000      # as broker.test starts the brokers
 DURABLE = os.environ.get("DURABLE") == "yes"
 
