@@ -165,17 +165,20 @@ def differences(history, theirs, ours):
     return sorted(found)
 
 
-def overlaps(history, side):
-    """Finds nodes that say "quorate" while another one does so in a ring that has left them out.
-
-    Of the exceptions in quorum_overview(3), histories only have two_node.
-    """
+def all_overlaps(side: dict[int, Record]) -> list[Finding]:
+    """Finds nodes that say "quorate" while another one does so in a ring that has left them out."""
     found = []
     for node, other in itertools.permutations(side, 2):
         for old, new in itertools.product(side[node].claims, side[other].claims):
             begin, end = max(old.begin, new.begin), min(old.end, new.end)
             if begin < end and node not in new.members and old.ring <= new.ring:
                 found.append(Finding(begin, end, node, f"node {other}"))
+    return found
+
+
+def overlaps(history, side):
+    """Of the exceptions in quorum_overview(3), histories only have two_node."""
+    found = all_overlaps(side)
     if history.kind != "two_node":
         tally.checked("two sides")
     elif found:

@@ -46,3 +46,12 @@ EXEMPTIONS = (
     "the repeats do not confirm a higher cost")
 
 tally = Tally(CHECKS, EXEMPTIONS)
+
+# outcomes.py
+edits_tally = Tally(
+    ("members", "quorum", "an accepted reload excludes no listed member",
+     "nodes with the same correct file are together", "one quorum in a partition"),
+    ("a node has started without an edit that only we accept",
+     "the members have no majority by the votes of an absent node",
+     "two_node allows two quorums in a partition",
+     "the machine has stalled for a token time"))

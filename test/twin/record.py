@@ -26,10 +26,14 @@ class Record:
         self.messages = []      # when each was sent, and when it came back
         self.answers = [(-math.inf, False)]
         self.stops = {"ask": [(-math.inf, True)], "send": [(-math.inf, True)]}
-        asked, claim, claims = 0, None, []
+        self.zero, self.unfinished = zero, (0, None, [])
+        self.extend(lines)
+
+    def extend(self, lines: list[str]) -> None:
+        asked, claim, claims = self.unfinished
         for line in lines:
             at, word, *numbers = line.split()
-            at, numbers = float(at) - zero, [int(number) for number in numbers]
+            at, numbers = float(at) - self.zero, [int(number) for number in numbers]
             if word == "view":
                 self.views.append(View(at, numbers[0], bool(numbers[1]), frozenset(numbers[2:])))
             elif word == "end":
@@ -53,6 +57,7 @@ class Record:
                 else:
                     claim = [at, asked, numbers[1]]
                     claims.append(claim)
+        self.unfinished = asked, claim, claims
         members = {view.ring: view.members for view in self.views}
         self.claims = [Claim(*claim, members[claim[2]]) for claim in claims if claim[2] in members]
 
@@ -72,6 +77,9 @@ class Record:
 
     def delivers(self, at):
         return not latest(self.stops["send"], at)[1]
+
+    def has_delivered_since(self, at: float) -> bool:
+        return any(sent > at and back < math.inf for sent, back in self.messages[-2:])
 
     def hesitates(self, at):
         return latest(self.stops["ask"], at)[1]
