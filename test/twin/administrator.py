@@ -212,9 +212,8 @@ class Administrator:
     def state(self, node: int, since: float, running: set[int]) -> State:
         if node not in self.loaded:
             return State()
-        # A node that was deleted from the list is declared to be off, so its votes excuse nothing.
-        state = State(votes=[(n, votes) for n, votes in self.loaded[node].votes.items()
-                             if n in self.file.votes],
+        state = State(votes=sorted(self.loaded[node].votes.items()),
+                      votes_on_disk=sorted(self.on_disk[node].votes.items()),
                       is_outdated=node in self.outdated, has_exited=node in self.started - running)
         if node not in running or not self.ring_works(node, since):
             return state
@@ -231,7 +230,8 @@ class Administrator:
         self.records_read()
         return Check(self.step, self.checks[-1].end if self.checks else 0, now,
                      {n: self.state(n, since, running) for n in self.history.machines},
-                     self.reloaded, self.alike(), bool(self.isolated))
+                     self.reloaded, self.alike(), bool(self.isolated),
+                     sorted(self.loaded.keys() - self.file.votes.keys()))
 
     def is_whole(self, check: Check) -> bool:
         return all(set(check.nodes[n].members) == self.neighbours(n) for n in self.started)

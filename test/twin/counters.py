@@ -53,5 +53,6 @@ edits_tally = Tally(
      "nodes with the same correct file are together", "one quorum in a partition"),
     ("a node has started without an edit that only we accept",
      "the members have no majority by the votes of an absent node",
+     "a ring without quorum has files with different votes",
      "two_node allows two quorums in a partition",
      "the machine has stalled for a token time"))

@@ -21,6 +21,7 @@ class State(NamedTuple):
     has_exited: bool = False            # without being stopped
     votes: Sequence[Sequence[int]] = ()     # the nodes and votes of the file that it last loaded
     is_outdated: bool = False           # It started with a lower config_version than others use.
+    votes_on_disk: Sequence[Sequence[int]] = ()
 
 
 class Check(NamedTuple):
@@ -31,6 +32,7 @@ class Check(NamedTuple):
     reloaded: Sequence[int] = ()    # the listed members of a ring that has accepted a reload
     alike: Sequence[int] = ()       # nodes that have loaded the same file, whose paths work
     is_split: bool = False          # A node is isolated.
+    deleted: Sequence[int] = ()     # from the node list, and so declared to be off
 
     @classmethod
     def from_json(cls, fields: list[Any]) -> Check:
@@ -49,22 +51,40 @@ def is_outdated_only_here(node: int, theirs: Check, ours: Check) -> bool:
     return ours.nodes[node].is_outdated and not theirs.nodes[node].is_outdated
 
 
+def lead(members: Sequence[int], votes: dict[int, int]) -> int:
+    """Returns how many more votes the members have than all other nodes."""
+    return 2 * sum(votes.get(n, 0) for n in members) - sum(votes.values())
+
+
 def lacks_old_majority(node: int, ours: Check) -> bool:
     """Whether absent nodes with other votes in their files could have a second quorum."""
-    members, own = ours.nodes[node].members, dict(ours.nodes[node].votes)
+    def votes_of(owner: int) -> dict[int, int]:
+        return {n: votes for n, votes in ours.nodes[owner].votes if n not in ours.deleted}
+
+    members, own = ours.nodes[node].members, votes_of(node)
     if not members:
         return False
     for absent in own.keys() - members:
-        old = dict(ours.nodes[absent].votes)
+        old = votes_of(absent)
         if not old or old == own:
             continue
-        surplus = 2 * sum(old.get(n, 0) for n in members) - sum(old.values())
-        if surplus < 0:
+        if lead(members, old) < 0:
             return True
         # The other half could have added a node, too.
-        if surplus == 0 and own.keys() - old.keys():
+        if lead(members, old) == 0 and own.keys() - old.keys():
             return True
     return False
+
+
+def waits_for_equal_votes(node: int, ours: Check) -> bool:
+    """Each of their nodes loads and counts for itself, while our ring does both as a whole."""
+    if ours.nodes[node].has_lost_quorum:
+        return False
+    members = ours.nodes[node].members
+    states = [ours.nodes[n] for n in members]
+    files_differ = any(state.votes != states[0].votes
+                       or state.votes_on_disk != states[0].votes_on_disk for state in states)
+    return files_differ and any(lead(members, dict(state.votes)) <= 0 for state in states)
 
 
 def member_exemption(node: int, member: int, theirs: Check, ours: Check) -> str:
@@ -78,6 +98,8 @@ def quorum_exemption(node: int, theirs: Check, ours: Check) -> str:
         return "a node has started without an edit that only we accept"
     if lacks_old_majority(node, ours):
         return "the members have no majority by the votes of an absent node"
+    if waits_for_equal_votes(node, ours):
+        return "a ring without quorum has files with different votes"
     return ""
 
 
