@@ -4,6 +4,7 @@
  * Finds the incidents in the records of a cluster, for --explain and for the timeline:
  *
  *	story_read.c	turns the events of each file into facts, with story_old.c
+ *	story_lasting.c	begins and ends the facts that last
  *	story_clock.c	puts the facts of all nodes on one time axis
  *	story_runs.c	finds how each run ended, and the gaps between the records
  *	story_evidence.c	begins incidents with what a daemon knows itself

@@ -7,27 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/fplay/story_internal.h"
-
-#define TIME_MAX	(UINT64_C(1) << 60)	/* sums of damaged times must not overflow */
-#define LASTING_MAX	1024u
-#define LINKS_MAX	8u
-
-struct reader {
-	struct story *story;
-	struct life *life;
-	const struct fplay_event *event;
-	int64_t now, token_at, change_at, bypass_at;
-	int64_t quiet_at, quiet_until;	/* from the silence of `quiet` until their exclusion */
-	bool dying;
-	bool is_typed;			/* its version has a record for each fact */
-	unsigned int peer;
-	struct change change;		/* since the last delivery */
-	struct nodes members, moved, quiet;
-	size_t lasting[LASTING_MAX], lasting_count;	/* facts that have not ended */
-	int64_t avoided_at[STORY_NODES_MAX][LINKS_MAX];
-	struct fact spare;		/* takes the place of a fact without memory */
-};
+#include "tools/fplay/story_reader.h"
 
 static unsigned int
 node_of(struct story *story, uint64_t id)
@@ -43,12 +23,6 @@ node_of(struct story *story, uint64_t id)
 	return node;
 }
 
-static int64_t
-value(const struct reader *r, unsigned int index)
-{
-	return (int64_t) (r->event->value[index] % TIME_MAX);
-}
-
 static bool
 is_named(const struct reader *r, const char *list, unsigned int index, const char *name)
 {
@@ -59,8 +33,7 @@ is_named(const struct reader *r, const char *list, unsigned int index, const cha
 	return text != NULL && len == strlen(name) && memcmp(text, name, len) == 0;
 }
 
-/* The fact ends now.  The pointer is valid until the next call. */
-static struct fact *
+struct fact *
 fact_add(struct reader *r, enum fact_kind kind, int64_t length)
 {
 	struct story *s = r->story;
@@ -89,68 +62,6 @@ change_add(struct reader *r, enum fact_kind kind, int64_t length, const struct c
 	if (fact->change != NULL)
 		*fact->change = *change;
 	return fact;
-}
-
-/* --- facts that last ------------------------------------------------------------------------- */
-
-static struct fact *
-lasting_find(struct reader *r, enum fact_kind kind, unsigned int link)
-{
-	for (size_t i = 0; i < r->lasting_count; i++) {
-		struct fact *fact = &r->story->fact[r->lasting[i]];
-
-		if (fact->open && fact->kind == kind && fact->peer == r->peer && fact->link == link)
-			return fact;
-	}
-	return NULL;
-}
-
-static struct fact *
-lasting_begin(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
-{
-	struct fact *fact = lasting_find(r, kind, link);
-	size_t kept = 0;
-
-	if (fact != NULL)
-		return fact;
-	for (size_t i = 0; i < r->lasting_count; i++)
-		if (r->story->fact[r->lasting[i]].open)
-			r->lasting[kept++] = r->lasting[i];
-	r->lasting_count = kept;
-	fact = fact_add(r, kind, ago);
-	fact->link = link;
-	fact->open = fact != &r->spare && kept < LASTING_MAX;
-	if (fact->open)
-		r->lasting[r->lasting_count++] = r->story->fact_count - 1;
-	return fact;
-}
-
-static void
-lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
-{
-	struct fact *fact = lasting_find(r, kind, link);
-
-	if (fact == NULL)
-		return;
-	fact->to = later(fact->from, r->now - ago);
-	fact->open = false;
-}
-
-/* A member has the right key.  Losses are measured only while it is one, but the daemon remembers
- * failed links and sizes for its return. */
-static void
-lasting_members(struct reader *r)
-{
-	for (size_t i = 0; i < r->lasting_count; i++) {
-		struct fact *fact = &r->story->fact[r->lasting[i]];
-
-		if (!fact->open || fact->peer == STORY_NOBODY || fact->kind == FACT_LINK
-		    || fact->kind == FACT_SIZE
-		    || nodes_has(&r->members, fact->peer) != (fact->kind == FACT_KEY))
-			continue;
-		fact->to = r->now;
-		fact->open = false;
-	}
 }
 
 /* --- the ring -------------------------------------------------------------------------------- */
@@ -349,56 +260,11 @@ on_node_name(struct reader *r)
 
 /* --- paths and clients ----------------------------------------------------------------------- */
 
-static unsigned int
-link_of(const struct reader *r)
-{
-	return (unsigned int) (r->event->value[0] % LINKS_MAX);
-}
-
-/* A link is avoided at once, and reported as down only when it stays so. */
-static void
-on_paths(struct reader *r)
-{
-	for (unsigned int link = 0; link < LINKS_MAX && r->peer != STORY_NOBODY; link++) {
-		int64_t *at = &r->avoided_at[r->peer][link];
-
-		*at = ((value(r, 1) & ~value(r, 0)) >> link & 1) == 0 ? 0 : *at != 0 ? *at : r->now;
-	}
-}
-
-static void
-on_path_down(struct reader *r)
-{
-	const int64_t at = r->peer == STORY_NOBODY ? 0 : r->avoided_at[r->peer][link_of(r)];
-
-	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
-}
-
 static void
 on_bridged(struct reader *r)
 {
 	lasting_begin(r, FACT_BRIDGED, 0, value(r, 0))->value = node_of(r->story,
 	    r->event->value[1]);
-}
-
-/* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
-static void
-on_path_size(struct reader *r)
-{
-	const bool blocked = strcmp(r->event->site->name, "path_blocked") == 0;
-	struct fact *fact = lasting_find(r, FACT_SIZE, link_of(r));
-	const int64_t bytes = value(r, 1);
-
-	if (!blocked && (value(r, 2) != 0 ? bytes >= value(r, 2)
-	    : fact != NULL && (uint64_t) bytes > fact->value)) {
-		lasting_end(r, FACT_SIZE, link_of(r), 0);
-		return;
-	}
-	fact = lasting_begin(r, FACT_SIZE, link_of(r), 0);
-	if (fact->value == 0 || (uint64_t) bytes <= fact->value) {
-		fact->value = (uint64_t) bytes;
-		fact->detail |= blocked;
-	}
 }
 
 static void

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Begins and ends the facts that last, most of which are faults of the path to a member.
+ */
+#include <string.h>
+
+#include "tools/fplay/story_reader.h"
+
+struct fact *
+lasting_find(struct reader *r, enum fact_kind kind, unsigned int link)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+
+		if (fact->open && fact->kind == kind && fact->peer == r->peer && fact->link == link)
+			return fact;
+	}
+	return NULL;
+}
+
+struct fact *
+lasting_begin(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
+{
+	struct fact *fact = lasting_find(r, kind, link);
+	size_t kept = 0;
+
+	if (fact != NULL)
+		return fact;
+	for (size_t i = 0; i < r->lasting_count; i++)
+		if (r->story->fact[r->lasting[i]].open)
+			r->lasting[kept++] = r->lasting[i];
+	r->lasting_count = kept;
+	fact = fact_add(r, kind, ago);
+	fact->link = link;
+	fact->open = fact != &r->spare && kept < LASTING_MAX;
+	if (fact->open)
+		r->lasting[r->lasting_count++] = r->story->fact_count - 1;
+	return fact;
+}
+
+void
+lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ago)
+{
+	struct fact *fact = lasting_find(r, kind, link);
+
+	if (fact == NULL)
+		return;
+	fact->to = later(fact->from, r->now - ago);
+	fact->open = false;
+}
+
+/* A member has the right key.  Losses are measured only while it is one, but the daemon remembers
+ * failed links and sizes for its return. */
+void
+lasting_members(struct reader *r)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+
+		if (!fact->open || fact->peer == STORY_NOBODY || fact->kind == FACT_LINK
+		    || fact->kind == FACT_SIZE
+		    || nodes_has(&r->members, fact->peer) != (fact->kind == FACT_KEY))
+			continue;
+		fact->to = r->now;
+		fact->open = false;
+	}
+}
+
+/* A link is avoided at once, and reported as down only when it stays so. */
+void
+on_paths(struct reader *r)
+{
+	for (unsigned int link = 0; link < LINKS_MAX && r->peer != STORY_NOBODY; link++) {
+		int64_t *at = &r->avoided_at[r->peer][link];
+
+		*at = ((value(r, 1) & ~value(r, 0)) >> link & 1) == 0 ? 0 : *at != 0 ? *at : r->now;
+	}
+}
+
+void
+on_path_down(struct reader *r)
+{
+	const int64_t at = r->peer == STORY_NOBODY ? 0 : r->avoided_at[r->peer][link_of(r)];
+
+	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
+}
+
+/* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
+void
+on_path_size(struct reader *r)
+{
+	const bool blocked = strcmp(r->event->site->name, "path_blocked") == 0;
+	struct fact *fact = lasting_find(r, FACT_SIZE, link_of(r));
+	const int64_t bytes = value(r, 1);
+
+	if (!blocked && (value(r, 2) != 0 ? bytes >= value(r, 2)
+	    : fact != NULL && (uint64_t) bytes > fact->value)) {
+		lasting_end(r, FACT_SIZE, link_of(r), 0);
+		return;
+	}
+	fact = lasting_begin(r, FACT_SIZE, link_of(r), 0);
+	if (fact->value == 0 || (uint64_t) bytes <= fact->value) {
+		fact->value = (uint64_t) bytes;
+		fact->detail |= blocked;
+	}
+}
