@@ -164,10 +164,13 @@ config_timing_text(const struct config *config, char text[CONFIG_TEXT_MAX])
 	    : token_silence_ns(config) < t->token_ns * 3 / 2
 	    ? "1.5 times totem.token, and 20 s for the size of the cluster"
 	    : "1.5 times totem.token with token_coefficient";
+	const char *advice = config->silence_ms != CONFIG_UNSET ? ""
+	    : " A shorter totem.silence_timeout speeds up failover, but Pacemaker fences a node "
+	    "that pauses for longer.";
 
 	(void) snprintf(text, CONFIG_TEXT_MAX, "A node may be silent for %" PRIu64 " ms (%s), and "
-	    "is excluded after %" PRIu64 " ms. A shorter totem.silence_timeout, such as 200, suits "
-	    "dedicated machines.", config->survived_ms, source, totem_verdict_ns(t) / MS_NS);
+	    "is excluded after %" PRIu64 " ms.%s", config->survived_ms, source,
+	    totem_verdict_ns(t) / MS_NS, advice);
 }
 
 static void

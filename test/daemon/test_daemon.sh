@@ -111,6 +111,11 @@ for sample in "$top"/conf/corosync.conf.example*; do
 		>"$dir/reports"
 	check "no other messages about $sample" test ! -s "$dir/reports"
 done
+check "the default failure timeout" status 0 -t -c "$dir/conf"
+check "the advice on it warns of fencing" said 'shorter .* Pacemaker fences .* for longer[.]$'
+sed 's/version: 2/&\n\tsilence_timeout: 200/' "$dir/conf" >"$dir/sample"
+check "a chosen failure timeout" status 0 -t -c "$dir/sample"
+check "it gets no advice" said 'silent for 200 ms .* excluded after [0-9]* ms[.]$'
 # These files were written for other versions.  Each names its expected messages, and each message
 # must name a line.
 stock_says() {
