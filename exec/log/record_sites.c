@@ -185,4 +185,5 @@ const struct cs_record_site record_sites[SITE_COUNT] = {
 	    "a member has an earlier version|it has restarted|it returns from an exclusion"),
 	[SITE_STANDING] = EVENT("standing", "TOTEM", LOG_DEBUG, "The standing of node {node} is "
 	    "{standing:standing_name} with the grade {grade:grade}: {reason:standing_reason}"),
+	[SITE_LINK_CLOSED] = EVENT("link_closed", "TOTEM", LOG_NOTICE, "Link {link:u} is closed"),
 };

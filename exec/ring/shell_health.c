@@ -110,5 +110,6 @@ shell_health_turn(struct shell *shell, uint64_t now_ns)
 			continue;
 		verdict_look(shell, &heard[i], now_ns);
 		bridge_look(shell, &heard[i], now_ns);
+		shell_paths_look(shell, &heard[i], now_ns);
 	}
 }

@@ -177,6 +177,7 @@ void
 shell_history_return(struct shell_heard *heard, uint64_t now_ns)
 {
 	heard->missed = false;
+	heard->outage_ns = now_ns;
 	note(SITE_HEARD_AGAIN, heard->node_id, now_ns - MIN(heard->alive_ns, now_ns), 0);
 }
 
@@ -187,7 +188,10 @@ shell_history_silence(struct shell_history *h, struct shell_heard *heard, uint64
 {
 	const uint64_t since_ns = heard->at_ns > h->token_ns ? heard->at_ns : h->token_ns;
 	const uint64_t out_ns = heard->at_ns > h->bypass_ns ? heard->at_ns : h->bypass_ns;
+	const uint64_t missed_ns = heard->node_id == h->bypassed ? out_ns : since_ns;
 
+	if (now_ns > missed_ns + PAUSE_NS)
+		heard->outage_ns = now_ns;
 	quiet_find(h, heard, now_ns);
 	if (heard->node_id == h->bypassed && now_ns > out_ns + h->bypass_silent_ns)
 		h->bypass_silent_ns = now_ns - out_ns;

@@ -39,6 +39,11 @@ struct shell_heard {
 	uint64_t quiet_after_ns;	/* the alive_ns of the last such silence */
 	struct shell_series quiets;
 	bool missed;			/* it was silent when it left, and still is */
+	uint64_t outage_ns;		/* when it was last missed on all links; 0: never */
+	struct shell_loss {		/* a measurement that may only show that outage */
+		uint32_t permille;	/* 0: none waits to be logged */
+		uint64_t at_ns;
+	} unconfirmed[TOTEM_LINKS_MAX];
 	struct shell_told verdict, bridge;
 	uint64_t bridge_ns;		/* when the bridge last was the one that is told */
 };

@@ -129,6 +129,7 @@ struct shell {
 	size_t previous_count;
 	struct totem_member moved[TOTEM_NODES_MAX];	/* of the transitional configuration */
 	size_t moved_count;
+	bool failure_logged;		/* since the last regular configuration */
 	struct limiter anew;		/* rings of this node alone */
 	struct limiter pauses;		/* in a long series */
 	struct limiter notices[SHELL_NOTICES_MAX];
@@ -258,6 +259,8 @@ void shell_lines_look(struct shell *shell);
 void shell_links_close(struct shell *shell);
 /* shell_paths.c: logs a notice about a path.  False: it is another notice. */
 bool shell_paths_notice(struct shell *shell, const struct totem_output *output);
+/* Logs the packet loss to this node that has been confirmed meanwhile. */
+void shell_paths_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns);
 /* shell_health.c */
 void shell_health_turn(struct shell *shell, uint64_t now_ns);
 /* shell_leave.c: prepares the frame that another process sends when this daemon dies. */

@@ -9,6 +9,7 @@
 #include <syslog.h>
 
 #include "exec/base/assert.h"
+#include "exec/log/recorder.h"
 #include "exec/ring/shell_internal.h"
 
 #define LINE_LOOK_NS		UINT64_C(5000000)
@@ -173,6 +174,8 @@ shell_links_apply(struct shell *shell)
 		socket->changed = false;
 		link_say(shell, i, &before, link_apply(shell, i));
 		shell->has_moved |= shell->socket[i].error == 0;
+		if (before.len != 0 && links_net(shell->links, i) == NULL)
+			record_event(&recorder_history, SITE_LINK_CLOSED, shell_now_ns(), 0, i);
 	}
 	shell_standby_apply(shell);
 	shell->links_due_ns = UINT64_MAX;

@@ -103,6 +103,30 @@ is_silent_but_heard(const struct shell *shell, uint32_t node_id, enum totem_caus
 	return shell_now_ns() < heard->at_ns + ago_ns + shell->config.totem.timing.silence_ns / 2;
 }
 
+static void
+condemned_text(const struct shell *shell, uint32_t node_id, enum totem_cause cause,
+    struct text *line)
+{
+	text_add(line, "A processor failed, forming new configuration: node %" PRIu32 " (%s).",
+	    node_id, is_silent_but_heard(shell, node_id, cause, 0) ? NOT_ANSWERING
+	    : totem_cause_name(cause));
+}
+
+/* Alerts search for this line, so a node that has only learned of a failure writes it too. */
+static void
+say_failure(struct shell *shell, const struct totem_configuration *config)
+{
+	struct text line = TEXT_NEW(LINE_BYTES);
+
+	for (size_t i = 0; i < config->left_count; i++) {
+		if (config->left[i].how == TOTEM_CAUSE_LEFT)
+			continue;
+		condemned_text(shell, config->left[i].node_id, config->left[i].how, &line);
+		shell_log_named(shell, LOG_WARNING, "%s", line.str);
+		return;
+	}
+}
+
 /* Which nodes left, how that was noticed, and how long the change took. */
 static void
 say_departures(struct shell *shell, const struct totem_configuration *config)
@@ -160,6 +184,9 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 	if (is_alone_anew(shell, config)
 	    && !limiter_due(&shell->anew, shell_now_ns(), ANEW_PAUSE_NS))
 		return false;
+	if (!shell->failure_logged)
+		say_failure(shell, config);
+	shell->failure_logged = false;
 	say_membership(shell, config);
 	say_departures(shell, config);
 	say_arrivals(shell, config, /* returned= */ true);
@@ -167,6 +194,8 @@ shell_log_configuration(struct shell *shell, const struct totem_configuration *c
 	text_add(&line, "Members[%zu]:", config->member_count);
 	for (size_t i = 0; i < config->member_count; i++)
 		text_add(&line, " %" PRIu32, config->members[i].node_id);
+	/* Alerts for Corosync 3 expect this subsystem, and nothing after the ids. */
+	shell_log(shell, "QUORUM", LOG_NOTICE, "%s", line.str);
 	if (config->left_count == 0)
 		text_add(&line, ". The change (%s) took %.1f ms.",
 		    config->cause == TOTEM_CAUSE_FRAME_SIZE ? "frames too large for a path"
@@ -426,15 +455,6 @@ slow_text(const struct totem_output *output, struct text *line)
 }
 
 static void
-condemned_text(const struct shell *shell, uint32_t node_id, enum totem_cause cause,
-    struct text *line)
-{
-	text_add(line, "A processor failed, forming new configuration: node %" PRIu32 " (%s).",
-	    node_id, is_silent_but_heard(shell, node_id, cause, 0) ? NOT_ANSWERING
-	    : totem_cause_name(cause));
-}
-
-static void
 notice_text(const struct shell *shell, const struct totem_output *output, const char *source,
     struct text *line)
 {
@@ -539,6 +559,8 @@ shell_log_notice(struct shell *shell, const struct totem_output *output)
 	if (shell->source != NULL)
 		(void) net_address_text(shell->source, address, sizeof address);
 	notice_text(shell, output, address, &line);
+	if (output->notice == TOTEM_NOTICE_CONDEMNED || output->notice == TOTEM_NOTICE_TOKEN_LOST)
+		shell->failure_logged = true;
 	if (limiter->left_out_count > 0)
 		text_add(&line, " (%" PRIu32 " more such lines were left out.)",
 		    limiter->left_out_count);

@@ -2,7 +2,10 @@
  * Copyright (c) 2026 The cluster executive authors
  *
  * Log lines about the path to a member over one link.  Totem reports only changes, and a later line
- * ends what an earlier one began, so none is left out.
+ * ends what an earlier one began, so they are not rate-limited.
+ *
+ * An outage of all links also loses probes, which totem reports as packet loss some seconds later.
+ * After an outage, the log therefore waits for a second measurement.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,6 +14,18 @@
 #include "exec/ring/shell_internal.h"
 
 #define WAY_BYTES	(64u + 2u * INET6_ADDRSTRLEN)
+#define RETURN_NS	(3 * SEC_NS)	/* after an outage, until a dead link is reported */
+#define MEASURE_NS	(30 * SEC_NS)	/* a measurement of loss ends within this time */
+
+static bool
+had_outage(const struct shell *shell, uint32_t node_id, uint64_t within_ns)
+{
+	const struct shell_heard *heard = &shell->tally.history.heard[node_id % SHELL_HEARD_MAX];
+
+	if (heard->node_id != node_id || heard->outage_ns == 0)
+		return false;
+	return shell_now_ns() < heard->outage_ns + within_ns;
+}
 
 /* "(192.0.2.1 to 192.0.2.3)" */
 static void
@@ -25,9 +40,9 @@ addresses_text(const struct shell *shell, const struct totem_output *output, cha
 	    net_address_text(&address, to, sizeof to));
 }
 
-/* "Link 1 still works." or "Links 1, 2 still work." */
+/* "Link 1 still works." or "Links 1, 2 work again." */
 static const char *
-remaining_text(uint64_t links, char text[WAY_BYTES])
+remaining_text(uint64_t links, bool were_down, char text[WAY_BYTES])
 {
 	bool several = (links & (links - 1)) != 0;
 	struct text numbers = TEXT_NEW(3 * NET_LINKS_MAX + 1);
@@ -35,25 +50,24 @@ remaining_text(uint64_t links, char text[WAY_BYTES])
 	for (uint32_t i = 0; i < NET_LINKS_MAX; i++)
 		if ((links >> i & 1) != 0)
 			text_add(&numbers, "%s %" PRIu32, numbers.len > 0 ? "," : "", i);
-	(void) snprintf(text, WAY_BYTES, several ? "Links%s still work." : "Link%s still works.",
-	    numbers.str);
+	(void) snprintf(text, WAY_BYTES, were_down ? "%s%s %s again." : "%s%s still %s.",
+	    several ? "Links" : "Link", numbers.str, several ? "work" : "works");
 	return numbers.len > 0 ? text : "No other link works.";
 }
 
-bool
-shell_paths_notice(struct shell *shell, const struct totem_output *output)
+static void
+path_say(struct shell *shell, const struct totem_output *output)
 {
 	char way[WAY_BYTES], addresses[WAY_BYTES], remaining[WAY_BYTES];
 	const uint32_t link = output->link;
+	const bool all_were_down = had_outage(shell, output->node, RETURN_NS);
 
-	if (output->notice < TOTEM_NOTICE_PATH_DOWN || output->notice > TOTEM_NOTICE_PATH_MTU)
-		return false;
 	(void) snprintf(way, sizeof way, "from node %" PRIu32 " to node %" PRIu32,
 	    shell->config.totem.node_id, output->node);
 	addresses_text(shell, output, addresses);
 	if (output->notice == TOTEM_NOTICE_PATH_DOWN)
 		shell_log_named(shell, LOG_WARNING, "Link %" PRIu32 " %s is down %s. %s", link, way,
-		    addresses, remaining_text(output->value, remaining));
+		    addresses, remaining_text(output->value, all_were_down, remaining));
 	else if (output->notice == TOTEM_NOTICE_PATH_UP)
 		shell_log_named(shell, LOG_NOTICE, "Link %" PRIu32 " %s is up again %s.", link, way,
 		    addresses);
@@ -71,5 +85,58 @@ shell_paths_notice(struct shell *shell, const struct totem_output *output)
 	else
 		shell_log_named(shell, LOG_NOTICE, "Link %" PRIu32 " %s carries packets of up to %"
 		    PRIu64 " bytes %s.", link, way, output->value, addresses);
+}
+
+/* Returns true if the notice begins or ends an unconfirmed loss. */
+static bool
+loss_defer(struct shell *shell, const struct totem_output *output)
+{
+	struct shell_heard *heard = &shell->tally.history.heard[output->node % SHELL_HEARD_MAX];
+	struct shell_loss *loss = &heard->unconfirmed[output->link];
+
+	if (heard->node_id != output->node)
+		return false;
+	if (output->notice == TOTEM_NOTICE_PATH_SOUND && loss->permille != 0) {
+		loss->permille = 0;
+		return true;
+	}
+	if (output->notice != TOTEM_NOTICE_PATH_LOSSY)
+		return false;
+	loss->permille = had_outage(shell, output->node, MEASURE_NS) ? (uint32_t) output->value : 0;
+	loss->at_ns = shell_now_ns();
+	return loss->permille != 0;
+}
+
+bool
+shell_paths_notice(struct shell *shell, const struct totem_output *output)
+{
+	if (output->notice < TOTEM_NOTICE_PATH_DOWN || output->notice > TOTEM_NOTICE_PATH_MTU)
+		return false;
+	if (!loss_defer(shell, output))
+		path_say(shell, output);
 	return true;
+}
+
+void
+shell_paths_look(struct shell *shell, struct shell_heard *heard, uint64_t now_ns)
+{
+	for (uint8_t link = 0; link < TOTEM_LINKS_MAX; link++) {
+		struct shell_loss *loss = &heard->unconfirmed[link];
+		struct totem_path path;
+		bool is_measured_again;
+
+		if (loss->permille == 0)
+			continue;
+		path = totem_path(shell->totem, heard->node_id, link);
+		/* Only a working path is measured. */
+		if (path.state != TOTEM_PATH_UP)
+			loss->at_ns = now_ns;
+		is_measured_again = path.loss_permille != loss->permille
+		    || now_ns >= loss->at_ns + MEASURE_NS;
+		if (!is_measured_again || path.loss_permille == 0)
+			continue;
+		loss->permille = 0;
+		path_say(shell, &(struct totem_output) { .notice = TOTEM_NOTICE_PATH_LOSSY,
+		    .node = heard->node_id, .link = link, .value = path.loss_permille });
+	}
 }

@@ -86,7 +86,7 @@ START_TEST(names_stand_beside_ids)
 	change("1", "1");
 	change("1", "123");
 	ck_assert_ptr_nonnull(strstr(log_text, " was formed. Members joined: 2 3\n"
-	    "These nodes have joined: 2 (100%s node 1).\nMembers[3]: 1 2 3."));
+	    "These nodes have joined: 2 (100%s node 1).\nMembers[3]: 1 2 3\n"));
 	log_text[0] = '\0';
 	shell_log_named(&shell, 0, "Node 2 and node 3 have node id 1 (its node 1): node 1 (left)");
 	ck_assert_str_eq(log_text, "Node 2 (100%s node 1) and node 3 have node id 1 (its node 1): "
@@ -99,12 +99,12 @@ START_TEST(memberships_are_logged)
 #define FORMED	"A new membership (1.2a) was formed. "
 	change("", "1");
 	ck_assert_str_eq(log_text, FORMED "Members joined: 1\n"
-	    "Members[1]: 1. The change (token lost) took 0.0 ms.\n");
+	    "Members[1]: 1\nMembers[1]: 1. The change (token lost) took 0.0 ms.\n");
 	change("1", "123");
 	ck_assert_ptr_eq(strstr(log_text, FORMED "Members joined: 2 3\n"), log_text);
 	change("123", "123");
 	ck_assert_str_eq(log_text, FORMED "Members unchanged.\n"
-	    "Members[3]: 1 2 3. The change (token lost) took 0.0 ms.\n");
+	    "Members[3]: 1 2 3\nMembers[3]: 1 2 3. The change (token lost) took 0.0 ms.\n");
 	change("12", "124");
 	ck_assert_ptr_eq(strstr(log_text, FORMED "Members joined: 4 left: 3\n"), log_text);
 	change("1", "1");
@@ -147,6 +147,18 @@ START_TEST(a_node_that_is_not_heard_is_called_silent)
 	ck_assert_ptr_nonnull(strstr(log_text, "new configuration: node 3 (silent).\n"));
 	ck_assert_ptr_nonnull(strstr(log_text, "Node 3 is gone (silent, "));
 	ck_assert_ptr_null(strstr(log_text, "answer"));
+}
+END_TEST
+
+/* The second failure comes so soon that its notice is rate-limited. */
+START_TEST(each_failure_is_logged_once)
+{
+	for (int i = 0; i < 2; i++) {
+		log_text[0] = '\0';
+		silent_node_leaves(4 * SEC_NS, 4 * SEC_NS);
+		ck_assert_ptr_eq(strstr(log_text, "A processor failed"), log_text);
+		ck_assert_ptr_null(strstr(log_text + 1, "A processor failed"));
+	}
 }
 END_TEST
 
@@ -376,7 +388,7 @@ path_line(enum totem_notice notice, uint64_t value)
 	shell.config.totem.node_id = 1;
 	shell.config.link[1].net.local = source_of(11);
 	ck_assert_int_eq(links_peer_set(shell.links, 1, &peer), 0);
-	ck_assert_int_eq(shell_paths_notice(&shell, &output), log_text[0] != '\0');
+	ck_assert_int_eq(shell_paths_notice(&shell, &output), notice != TOTEM_NOTICE_PACE);
 	return log_text;
 }
 
@@ -401,6 +413,40 @@ START_TEST(every_change_of_a_path_is_logged)
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_BLOCKED, 1012), "Link 1 " WAY
 	    " does not carry packets of 1012 bytes" ADDRESSES " Raise the MTU of that path.\n");
 	ck_assert_str_eq(path_line(TOTEM_NOTICE_PACE, 0), "");
+}
+END_TEST
+
+static uint32_t measured_permille;
+struct totem_path __wrap_totem_path(const struct totem *totem, uint32_t node_id, uint32_t link);
+
+struct totem_path
+__wrap_totem_path(const struct totem *totem, uint32_t node_id, uint32_t link)
+{
+	(void) totem;
+	(void) node_id;
+	(void) link;
+	return (struct totem_path) { .state = TOTEM_PATH_UP, .loss_permille = measured_permille };
+}
+
+START_TEST(loss_after_an_outage_needs_a_second_measurement)
+{
+	static const struct { uint32_t permille, after_s; const char *line; } second[] = {
+		{ 200, 4, "" }, { 0, 4, "" },
+		{ 100, 4, "Link 1 loses 10 % of the packets " WAY ADDRESSES "\n" },
+		{ 200, 30, "Link 1 loses 20 % of the packets " WAY ADDRESSES "\n" },
+	};
+	struct shell_heard *heard = &shell.tally.history.heard[3];
+
+	*heard = (struct shell_heard) { .node_id = 3, .outage_ns = clock_ns };
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_DOWN, 1),
+	    "Link 1 " WAY " is down" ADDRESSES " Link 0 works again.\n");
+	ck_assert_str_eq(path_line(TOTEM_NOTICE_PATH_LOSSY, 200), "");
+	measured_permille = second[_i].permille;
+	clock_ns += second[_i].after_s * SEC_NS;
+	shell_paths_look(&shell, heard, clock_ns);
+	shell_paths_look(&shell, heard, clock_ns);
+	ck_assert_str_eq(log_text, second[_i].line);
+	ck_assert_int_eq(*path_line(TOTEM_NOTICE_PATH_SOUND, 0) != '\0', *second[_i].line != '\0');
 }
 END_TEST
 
@@ -477,6 +523,8 @@ main(void)
 	tcase_add_test(tc, every_change_of_a_path_is_logged);
 	tcase_add_test(tc, a_fault_that_comes_and_goes_is_logged_seldom);
 	tcase_add_test(tc, a_change_of_the_ring_cures_no_member);
+	tcase_add_test(tc, each_failure_is_logged_once);
+	tcase_add_loop_test(tc, loss_after_an_outage_needs_a_second_measurement, 0, 4);
 	tcase_add_test(tc, own_address_is_logged_once);
 	tcase_add_loop_test(tc, versions_are_reported_after_several_frames, 0, 2);
 	srunner_run_all(runner, CK_NORMAL);
