@@ -89,6 +89,21 @@ tests:
               summary: "b cannot use the witness"
               description: "corosync-quorumtool on that node names the fault."
 
+  - name: the quorum device stops voting for one node; a short interruption raises no alert
+    interval: 15s
+    input_series:
+      - {series: 'corosync_quorum_device_voting{instance="a"}', values: "1x40"}
+      - {series: 'corosync_quorum_device_voting{instance="b"}', values: "1 0x4 1x4 0x29"}
+    alert_rule_test:
+      - {alertname: CorosyncQuorumDeviceNotVoting, eval_time: 1m15s, exp_alerts: []}
+      - alertname: CorosyncQuorumDeviceNotVoting
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: "The quorum device does not vote for b"
+              description: "Check that corosync-qdevice runs there and reaches corosync-qnetd: corosync-qdevice-tool -s"
+
   - name: a link is down and one loses packets, but an absent or older node raises no such alert
     interval: 15s
     input_series:

@@ -46,6 +46,14 @@ groups:
           summary: "{{ $labels.instance }} cannot use the witness"
           description: "corosync-quorumtool on that node names the fault."
 
+      - alert: CorosyncQuorumDeviceNotVoting
+        expr: corosync_quorum_device_voting == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The quorum device does not vote for {{ $labels.instance }}"
+          description: "Check that corosync-qdevice runs there and reaches corosync-qnetd: corosync-qdevice-tool -s"
+
       - alert: CorosyncNodeAbsent
         expr: >-
           min by (cluster, node, name) (corosync_node_member

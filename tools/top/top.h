@@ -7,6 +7,7 @@
  *	top_read.c	asks the daemon; the result is a struct view
  *	top_counts.c	the table of counters
  *	top_text.c	names of users as text
+ *	top_trouble.c	which nodes and links a small page must show
  *	top_page.c	a view as lines, for the terminal and for --once
  *	top_screen.c	the terminal (ncurses)
  *	top_json.c	a view as JSON
@@ -23,6 +24,7 @@
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
+#include <corosync/votequorum.h>
 
 #include "tools/common/health.h"
 #include "tools/common/witness_keys.h"
@@ -85,6 +87,7 @@ struct view {
 	uint32_t own_id;
 	bool has_quorum, quorate;	/* has_quorum: the engine answers */
 	bool has_provider;		/* without one, each part of the cluster has quorum */
+	bool has_device, device_votes;	/* a quorum device; it votes for this node */
 	struct quorum_ring_id ring;
 	corosync_cfg_node_t node[VIEW_NODES_MAX];
 	size_t node_count;
@@ -113,6 +116,7 @@ struct source {			/* the connections to the daemon */
 	corosync_cfg_handle_t cfg;
 	cpg_handle_t cpg;
 	quorum_handle_t quorum;		/* 0: there is no such engine */
+	votequorum_handle_t votes;	/* 0: there is no such engine */
 	uint32_t quorum_type;
 	bool quorate;
 	struct quorum_ring_id ring;
@@ -136,6 +140,15 @@ int client_order(const void *a, const void *b);		/* of the clients in a view */
 void text_plain(const void *text, size_t len, bool utf8, char *to, size_t size);
 /* Columns of a text that text_plain() wrote.  `*ret_bytes`: how many bytes fit into `most`. */
 int text_columns(const char *text, int most, size_t *ret_bytes);
+
+/* top_trouble.c */
+bool link_is_bad(const struct view *view, const corosync_cfg_link_t *link);
+size_t links_bad_count(const struct view *view);
+/* With one link that works, the table of nodes says everything, and this is 0. */
+size_t links_shown_count(const struct view *view);
+/* Sorts the indexes of the nodes: first those outside the ring, then degraded ones. */
+void nodes_rank(const struct view *view, size_t ret_order[VIEW_NODES_MAX]);
+size_t nodes_absent_count(const struct view *view);
 
 /* top_page.c */
 enum style { STYLE_PLAIN, STYLE_TITLE, STYLE_HEAD, STYLE_GOOD, STYLE_BAD };

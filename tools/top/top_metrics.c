@@ -285,6 +285,11 @@ metrics_write(FILE *to, const struct view *view)
 		head(to, "quorate", "gauge", "1: this node has quorum.");
 		(void) fprintf(to, "corosync_quorate %d\n", view->quorate);
 	}
+	if (view->has_device) {
+		head(to, "quorum_device_voting", "gauge",
+		    "1: the quorum device votes for this node.");
+		(void) fprintf(to, "corosync_quorum_device_voting %d\n", view->device_votes);
+	}
 	witness(to, &view->witness);
 	counts(to, view);
 	latency(to, view);

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <corosync/util/text.h>
 #include "tools/top/top.h"
@@ -12,6 +13,7 @@
 #define ROW_BYTES	2048
 #define HEAD_ROWS	8		/* of the ring, with an empty one */
 #define TABLE_ROWS_MIN	3		/* head, one row, and how many others there are */
+#define NODES_MIN	3u
 #define CELL_MAX	40
 
 struct row {
@@ -300,6 +302,11 @@ head(const struct page *page, const struct span *span)
 		row_add(&row, "Fault     %s", line);
 		row_end(page, &row, STYLE_BAD);
 	}
+	if (span->now->has_device && !span->now->device_votes) {
+		row_add(&row, "Fault     The quorum device does not vote for this node.");
+		row_end(page, &row, STYLE_BAD);
+		rows++;
+	}
 	row_add(&row, "Messages  ");
 	add_count(&row, span, COUNT_SENT, "sent");
 	add_count(&row, span, COUNT_DELIVERED, "delivered");
@@ -342,13 +349,16 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 	int width = name_columns(page) - (page->columns == 0 ? 0 : 6);
 	struct row row = { .len = 0 };
 	char text[256], limit[16];
+	size_t order[VIEW_NODES_MAX];
 
+	nodes_rank(view, order);
 	duration(view->silence_limit_ms * 1000, limit);
 	row_add(&row, "      NODE ");
 	row_cell(&row, "NAME", width);
-	row_add(&row, "STATE       ROUND TRIP  PACKET ADDRESS         SILENCE/LIMIT");
+	row_add(&row, "STATE     ROUND TRIP  PACKET ADDRESS         SILENCE/LIMIT");
 	row_end(page, &row, STYLE_HEAD);
-	for (size_t i = 0; i < shown; i++) {
+	for (size_t k = 0; k < shown; k++) {
+		const size_t i = order[k];
 		const corosync_cfg_node_t *node = &view->node[i];
 		bool member = node->member || node->local;
 
@@ -356,7 +366,7 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 		text_plain(node->name, strlen(node->name), false, text, sizeof text);
 		row_cell(&row, text, width);
 		row_cell(&row, node->local ? "this node" : node->ignored ? "ignored" : member
-		    ? "member" : node->connected ? "outside" : "not heard", 11);
+		    ? "member" : node->connected ? "outside" : "not heard", 9);
 		if (node->round_trip_ns == 0 || node->local)
 			(void) snprintf(text, sizeof text, "-");
 		else
@@ -371,24 +381,6 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 		row_end(page, &row, member ? STYLE_PLAIN : STYLE_BAD);
 	}
 	others(page, shown, view->node_count);
-}
-
-/* A node that is no member has its red row among the nodes already. */
-static bool
-link_is_bad(const struct view *view, const corosync_cfg_link_t *link)
-{
-	return view_node(view, link->nodeid)->member
-	    && (link->loss_permille > 0 || (!link->connected && !link->unused));
-}
-
-/* With one link that works, the table of nodes says everything. */
-static size_t
-link_count(const struct view *view)
-{
-	for (size_t i = 0; i < view->link_count; i++)
-		if (view->link[i].link != view->link[0].link || link_is_bad(view, &view->link[i]))
-			return view->link_count;
-	return 0;
 }
 
 static void
@@ -560,9 +552,10 @@ page_write(const struct page *page, const struct view *view, const struct view *
 {
 	struct {
 		void (*write)(const struct page *, const struct span *, size_t);
-		size_t count;
-	} table[] = { { nodes, view->node_count }, { links, link_count(view) },
-		{ groups, group_count(view) }, { clients, view->client_count } };
+		size_t count, wanted;	/* so many are shown if there is any room */
+	} table[] = { { nodes, view->node_count, MAX(nodes_absent_count(view), NODES_MIN) },
+		{ links, links_shown_count(view), MAX(links_bad_count(view), 1) },
+		{ groups, group_count(view), 1 }, { clients, view->client_count, 1 } };
 	const struct span span = { view, before,
 	    before == NULL ? 0 : view->time_ns - before->time_ns };
 	struct row row = { .len = 0 };
@@ -579,6 +572,8 @@ page_write(const struct page *page, const struct view *view, const struct view *
 			later += (int) (table[k].count < 1000 ? table[k].count : 1000) + 2;
 		rows = left - later > part ? left - later : part;
 		rows = rows - (i < 3 ? 2 : 1);		/* its head, and an empty row */
+		/* Rows in trouble, and the count of the others, displace the later tables. */
+		rows = MAX(rows, MIN((int) table[i].wanted + 1, left - 1));
 		if (page->rows > 0 && left < TABLE_ROWS_MIN)
 			break;
 		if (page->rows == 0 || count < (size_t) (rows > 0 ? rows : 0))

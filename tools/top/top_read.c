@@ -68,6 +68,10 @@ source_open(struct source *source)
 	if (error != CS_OK)
 		source->cpg = 0;	/* the engine may be unloaded */
 	quorum_open(source);
+	if (source->quorum_type == QUORUM_FREE)
+		return CS_OK;
+	if (votequorum_initialize(&source->votes, NULL) != CS_OK)
+		source->votes = 0;	/* the provider may be another one */
 	return CS_OK;
 }
 
@@ -80,6 +84,7 @@ source_close(struct source *source)
 	(void) corosync_cfg_finalize(source->cfg);
 	(void) cpg_finalize(source->cpg);
 	(void) quorum_finalize(source->quorum);
+	(void) votequorum_finalize(source->votes);
 	memset(source, 0, sizeof *source);
 }
 
@@ -290,6 +295,18 @@ silences_get(const struct source *source, struct view *view)
 	}
 }
 
+/* A device that is configured has votes, even if its program does not run. */
+static void
+device_get(const struct source *source, struct view *view)
+{
+	struct votequorum_info info;
+
+	if (votequorum_getinfo(source->votes, view->own_id, &info) != CS_OK)
+		return;
+	view->has_device = info.qdevice_votes > 0;
+	view->device_votes = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
+}
+
 /* --- all --- */
 
 static cs_error_t
@@ -332,6 +349,7 @@ view_fill(struct source *source, struct view *view)
 	if (error == CS_OK)
 		error = links_get(source, view);
 	silences_get(source, view);
+	device_get(source, view);
 	health_read(source->stats, view->node, view->node_count, view->link[0].link, &view->health);
 	if (error == CS_OK && source->quorum != 0
 	    && quorum_dispatch(source->quorum, CS_DISPATCH_ALL) == CS_OK) {
