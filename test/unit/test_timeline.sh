@@ -24,7 +24,7 @@ check "there are not a million records" \
 check "there is no explanation" ./corosync-fplay --explain --json "$dir"/*.record \
     > "$dir/explained"
 check "the causes are wrong" test "$(cut -d '"' -f 4 "$dir/explained" | xargs)" = \
-    "start link partition pause crash"
+    "start loss link partition pause crash"
 ./corosync-fplay --explain --node 2 "$dir"/*.record > "$dir/out"
 check "a name does not stay text" \
     grep -q '^1 pause of </script><i>two\\x1b harmed nothing: 0.5 s' "$dir/out"

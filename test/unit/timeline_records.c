@@ -141,11 +141,14 @@ story(struct world *world, unsigned long count)
 			record_text(&recorder_events, SITE_PATHS, world->now_ns, node,
 			    (const uint64_t [CS_RECORD_VALUES]) { 3, 3 }, "0 works, 1 works", 16);
 	}
+	path_change(world, SITE_PATH_LOSSY, 3, "0 works, 1 works");
+	rotations(world, count / 12);
+	path_change(world, SITE_PATH_SOUND, 3, "0 works, 1 works");
 	rotations(world, count / 12);
 	path_change(world, SITE_PATH_DOWN, 2, "0 is avoided, 1 works");
 	rotations(world, count / 12);
 	path_change(world, SITE_PATH_UP, 3, "0 works, 1 works");
-	rotations(world, count / 12);
+	/* This loss is only the result of the outage. */
 	path_change(world, SITE_PATH_LOSSY, 3, "0 works, 1 works");
 	rotations(world, count / 3 - count / 12 * 3);
 	path_change(world, SITE_PATH_SOUND, 3, "0 works, 1 works");

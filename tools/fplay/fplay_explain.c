@@ -22,7 +22,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 {
 	static char buffer[8 * STORY_TEXT_BYTES];
 	struct fplay_out out = { buffer, buffer + sizeof buffer };
-	struct story_pauses pauses = { .count = 0 };
+	struct story_pauses pauses = { .count = 0 }, stalls = { .count = 0 };
 	size_t count = 0;
 
 	for (const struct incident *one = story->incidents; one != NULL; one = one->next) {
@@ -32,7 +32,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 		if (json) {
 			story_json(story, one, &out);
 		} else if (story_is_harmless(story, one)) {
-			story_pauses_add(story, one, &pauses);
+			story_pauses_add(story, one, one->cause == CAUSE_PAUSE ? &pauses : &stalls);
 			continue;
 		} else {
 			fplay_put_time(&out, (uint64_t) one->from);
@@ -48,6 +48,7 @@ fplay_explain(const struct story *story, const struct fplay_select *select, bool
 	if (count == 0 && !json)
 		(void) printf("The records show no incident.\n");
 	story_pauses_text(story, &pauses, &out);
+	story_pauses_text(story, &stalls, &out);
 	story_remarks(story, &out);
 	(void) fprintf(json ? stderr : stdout, "%.*s", (int) (out.at - buffer), buffer);
 	return fflush(stdout) == 0 && ferror(stdout) == 0;

@@ -84,6 +84,9 @@ struct fact {
 	int64_t from, to;
 	int64_t own;			/* when it was recorded, by the clock of its life */
 	bool open;			/* it lasts until the end of the record */
+	bool cut_short;			/* its link was closed, or its peer left for good */
+	bool recovered;			/* a measurement has found the end of this loss */
+	bool resumed;			/* it was measured before its peer rejoined */
 	bool detail;
 	unsigned int peer, link;
 	unsigned int reason;		/* of a pause, as in the list pause_reason; 0: unknown */
@@ -141,6 +144,7 @@ struct incident {
 	struct nodes observers, gone;	/* the first went on without the second */
 	struct nodes suspects;		/* silent or gone, and no record explains that */
 	struct nodes unheard;		/* silent during the stops of another incident */
+	bool unreachable;		/* all `nodes` are silent and gone, and have no record */
 	bool inferred;			/* its cause has no record of its own */
 	bool silence;			/* a suspect was not heard */
 	bool parted;			/* a sick member has left in another incident meanwhile */
@@ -189,9 +193,18 @@ uint64_t story_time(const struct story *story, size_t file, uint64_t monotonic_n
 /* The name that the node had at that time, or "". */
 const char *story_name(const struct story *story, unsigned int node, int64_t at);
 unsigned int story_node_named(const struct story *story, const char *name, int64_t at);
-/* Is it a pause that excluded nobody, and hardly stopped delivery? */
+/* What became of a node between the end of a run and its next record. */
+struct story_downtime {
+	enum cause cause;		/* CAUSE_STOP, CAUSE_CRASH, CAUSE_SILENCE, or CAUSE_GAP */
+	bool fenced;
+	int64_t from, to;
+};
+/* False: the daemon still runs. */
+bool story_downtime(const struct story *story, const struct life *life,
+    struct story_downtime *ret_downtime);
+/* Is it a pause or an unexplained stall that excluded nobody, and hardly stopped delivery? */
 bool story_is_harmless(const struct story *story, const struct incident *one);
-/* Sums up such pauses, and makes one line of them. */
+/* Sums up such incidents of one cause, and makes one line of them. */
 struct story_pauses {		/* begins with zeros */
 	uint64_t count;
 	struct nodes nodes;

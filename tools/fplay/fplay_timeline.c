@@ -262,6 +262,28 @@ doing_put(struct fplay_out *out, const struct fplay_file *file)
 	fplay_json_text(out, &event);
 }
 
+/* The losses of paths, without those that are only the result of an outage. */
+static void
+losses_write(struct timeline *t)
+{
+	const struct story *s = t->story;
+	const int64_t start = (int64_t) t->start_ns;
+	const char *mark = "";
+
+	(void) fputs("],\"losses\":[", t->to);
+	for (size_t i = 0; i < s->fact_count; i++) {
+		const struct fact *f = &s->fact[i];
+
+		if (f->kind != FACT_LOSSY || f->incident == NULL || f->peer == STORY_NOBODY)
+			continue;
+		(void) fprintf(t->to, "%s{\"file\":%td,\"node\":%u,\"link\":%u,\"from\":%lld,"
+		    "\"to\":%lld}", mark, f->life - s->life, s->node[f->peer].id, f->link,
+		    (long long) (later(f->from, f->life->from) - start),
+		    (long long) ((f->open ? s->end : earlier(f->to, f->life->end)) - start));
+		mark = ",";
+	}
+}
+
 /* The incidents, and what the lanes show of them.  Times are in ns since the first record. */
 static void
 story_write(struct timeline *t)
@@ -278,11 +300,15 @@ story_write(struct timeline *t)
 	for (size_t i = 0; i < s->fact_count + s->life_count; i++) {
 		const struct fact *f = i < s->fact_count ? &s->fact[i]
 		    : &s->life[i - s->fact_count].hang;
+		/* Delivery goes on while the token bypasses a member. */
+		const int64_t spared = f->kind == FACT_STALL ? f->change->spared : 0;
 
 		if (kinds[f->kind] == NULL)
 			continue;
+		if (spared > 0 && f->to - f->from - spared < MS)
+			continue;
 		(void) fprintf(t->to, "%s{\"kind\":\"%s\",\"file\":%td,\"from\":%lld,\"to\":%lld}",
-		    mark, kinds[f->kind], f->life - s->life, (long long) (f->from - start),
+		    mark, kinds[f->kind], f->life - s->life, (long long) (f->from + spared - start),
 		    (long long) ((f->open ? s->end : f->to) - start));
 		mark = ",";
 	}
@@ -304,10 +330,18 @@ story_write(struct timeline *t)
 }
 
 static void
-life_put(struct fplay_out *out, const struct story *story, const struct life *life)
+downtime_write(struct timeline *t, const struct life *life)
 {
-	fplay_put_named(out, "name", story_name(story, life->node, life->to));
-	fplay_put_text(out, life->ending == ENDING_KILL ? ",\"killed\":true}" : "}");
+	static const char *const causes[] = { [CAUSE_STOP] = "stop", [CAUSE_CRASH] = "crash",
+	    [CAUSE_SILENCE] = "silence", [CAUSE_GAP] = "gap" };
+	const int64_t start = (int64_t) t->start_ns;
+	struct story_downtime down;
+
+	if (!story_downtime(t->story, life, &down))
+		return;
+	(void) fprintf(t->to, ",\"downtime\":{\"cause\":\"%s\",\"fenced\":%d,\"skipsRuns\":%d,"
+	    "\"from\":%lld,\"to\":%lld}", causes[down.cause], down.fenced, life->skips,
+	    (long long) (down.from - start), (long long) (down.to - start));
 }
 
 static void
@@ -318,6 +352,7 @@ description_write(struct timeline *t)
 	    (unsigned long long) t->start_ns);
 	for (size_t i = 0; i < t->merge->count; i++) {
 		const struct fplay_file *file = t->merge->source[i].file;
+		const struct life *life = &t->story->life[i];
 		char buffer[JSON_BYTES];
 		struct fplay_out out = { buffer, buffer + sizeof buffer };
 
@@ -325,9 +360,12 @@ description_write(struct timeline *t)
 		fplay_json_file(&out, file);
 		out.at -= 2;			/* without "}\n" */
 		doing_put(&out, file);
-		life_put(&out, t->story, &t->story->life[i]);
+		fplay_put_named(&out, "name", story_name(t->story, life->node, life->to));
 		json_write(t, buffer, out.at);
+		downtime_write(t, life);
+		(void) fputc('}', t->to);
 	}
+	losses_write(t);
 	story_write(t);
 	(void) fputs("],\"sites\":[", t->to);
 	for (const struct site *site = t->first; site != NULL; site = site->next)

@@ -49,13 +49,20 @@ measured(const struct story *story, const struct incident *one, enum cause cause
 {
 	const struct nodes involved = nodes_count(one->gone) > 0 ? minority(story, one)
 	    : nodes_or(one->suspects, one->observers);
+	struct incident *best = NULL;
 
-	INCIDENTS_EACH(other, story)
-		if (other->cause == cause && other->fact != NULL
-		    && is_near(other, one->from, one->to, slack) && (nodes_count(involved) == 0
-		    || nodes_meet(involved, nodes_or(other->senders, other->receivers))))
-			return other;
-	return NULL;
+	INCIDENTS_EACH(other, story) {
+		const bool is_involved = nodes_count(involved) == 0
+		    || nodes_meet(involved, nodes_or(other->senders, other->receivers));
+
+		if (other->cause != cause || other->fact == NULL)
+			continue;
+		if (!is_involved || !is_near(other, one->from, one->to, slack))
+			continue;
+		if (best == NULL || is_lower_limit(other, best))
+			best = other;
+	}
+	return best;
 }
 
 /* A reload waits for a failing member, so the key may change just after its exclusion. */
@@ -269,6 +276,17 @@ sides_find(struct hearing *h)
 	h->receivers = two ? rest : h->both;
 }
 
+/* The excluded nodes that were silent and have no record.  They may be dead. */
+static struct nodes
+unreachable_find(const struct incident *one, const struct hearing *h)
+{
+	struct nodes silent = { { 0 } };
+
+	NODES_EACH(node, &one->observers)
+		silent = nodes_or(silent, h->deaf[node]);
+	return nodes_without(nodes_and(silent, one->gone), h->recorded);
+}
+
 /* The first row that holds gives the cause.  A row with a slack also needs an incident of that
  * cause which a node has measured so near in time.  That one is returned, or else NULL. */
 static struct incident *
@@ -276,12 +294,13 @@ cause_find(const struct story *story, struct incident *one, const struct hearing
 {
 	const bool suspects = nodes_count(one->suspects) > 0;
 	const bool cut = nodes_count(h->both) > 0, one_way = nodes_count(h->senders) > 0;
+	const bool may_be_dead = nodes_count(unreachable_find(one, h)) > 0;
 	const struct { enum cause cause; int64_t slack; bool holds; } rows[] = {
 		{ CAUSE_KEY,       FOUND_NS / 6, suspects && !is_key_late(story, one) },
 		{ CAUSE_SIZE,      FOUND_NS,     h->oversized || nodes_count(h->unreceived) > 0 },
 		{ CAUSE_SICK,      UNMEASURED,   !nodes_within(h->condemned, h->as_lossy) },
 		{ CAUSE_LOSS,      UNMEASURED,   nodes_count(h->condemned) > 0 },
-		{ CAUSE_ONE_WAY,   0,            one_way || !cut },
+		{ CAUSE_ONE_WAY,   0,            one_way || (!cut && !may_be_dead) },
 		{ CAUSE_LOSS,      FOUND_NS / 6, !one->silence },
 		{ CAUSE_PARTITION, UNMEASURED,   cut },
 		{ CAUSE_ONE_WAY,   UNMEASURED,   one_way && !one->unaware },
@@ -329,6 +348,8 @@ subjects_find(const struct story *story, struct incident *one, struct hearing *h
 	else
 		one->nodes = nodes_count(one->senders) < nodes_count(one->receivers) ? one->senders
 		    : one->receivers;
+	one->unreachable = nodes_count(one->nodes) > 0
+	    && nodes_within(one->nodes, unreachable_find(one, h));
 }
 
 /* A loss without a measurement is judged again, because measured losses are found late. */
@@ -379,7 +400,7 @@ story_unrecorded(struct story *story, struct incident *cut)
 	one->excluded_at = cut->excluded_at;
 	one->settled_at = cut->settled_at;
 	one->stopped = cut->stopped;
-	one->silence = true;
+	one->silence = one->unreachable = true;
 	cut->gone = nodes_without(cut->gone, lost);
 	cut->suspects = nodes_without(cut->suspects, lost);
 }

@@ -217,6 +217,17 @@ silence_judge(const struct story_fence *fence, struct incident *one)
 		one->maybe_fence = true;
 }
 
+struct nodes
+story_fenced(const struct story *story, const struct incident *one)
+{
+	struct nodes fenced = { { 0 } };
+
+	FENCES_EACH(fence, story)
+		if (fence->incident == one && !fence->told->failed)
+			nodes_add(&fenced, fence->node);
+	return fenced;
+}
+
 static int
 fence_compare(const void *a, const void *b)
 {

@@ -81,6 +81,8 @@ is_same_fault(const struct incident *one, const struct fact *fact, enum cause ca
 		    && is_near(one, fact->from, fact->to, STARTS_NS);
 	if (cause == CAUSE_LOSS)
 		return is_near(one, fact->from, fact->to, fact->kind == FACT_LOSSY ? STARTS_NS : 0);
+	if (cause == CAUSE_SIZE && one->fact->value != fact->value)
+		return false;
 	return one->fact->link == fact->link && is_near(one, fact->from, fact->to,
 	    cause == CAUSE_LINK ? SLACK_NS : NEAR_NS);
 }
@@ -112,6 +114,9 @@ loss_trim(const struct story *story, struct fact *loss)
 {
 	const int64_t from = loss->from;
 
+	/* The old result stands until a whole new measurement has found no loss. */
+	if (loss->resumed && loss->to - loss->from < 2 * MEASURE_NS)
+		return false;
 	for (bool again = true; again && loss->from <= loss->to;) {
 		again = false;
 		INCIDENTS_EACH(one, story) {
@@ -122,8 +127,9 @@ loss_trim(const struct story *story, struct fact *loss)
 	if (loss->from != from && loss->to - loss->from < 3 * SLACK_NS)
 		return false;
 	if (loss->kind == FACT_LOSSY) {
-		loss->from -= LOSSY_LATE_NS;
-		loss->to = loss->open ? loss->to : later(loss->to - 2 * LOSSY_LATE_NS,
+		if (!loss->resumed)
+			loss->from = later(loss->from - LOSSY_LATE_NS, loss->life->start + MS);
+		loss->to = !loss->recovered ? loss->to : later(loss->to - 2 * LOSSY_LATE_NS,
 		    loss->from + LOSSY_LATE_NS / 3);
 	}
 	return true;
@@ -142,6 +148,8 @@ fault_judge(struct story *story, struct fact *fact, enum cause cause)
 		one = incident_add(story, cause, fact->from, fact->to, STORY_NOBODY);
 	/* Missing frames show the time of a loss better than probes do. */
 	if (fact->kind != FACT_LOSSY || one->fact == NULL || one->fact->kind == FACT_LOSSY) {
+		if (fact->to >= one->to)
+			one->cut_short = fact->cut_short;
 		incident_widen(one, fact->from, fact->to);
 		one->open |= fact->open;
 	}

@@ -29,13 +29,14 @@
 	for (struct incident *one = (story)->incidents; one != NULL; one = one->next)
 
 struct old_line {
-	enum { OLD_NOTHING, OLD_LAGGARD, OLD_LEAVING, OLD_PAUSED, OLD_QUORUM, OLD_STRANGER } kind;
-	uint64_t value;			/* the process, or the milliseconds of the pause */
+	enum { OLD_NOTHING, OLD_LAGGARD, OLD_LEAVING, OLD_PAUSED, OLD_QUORUM, OLD_STRANGER,
+	    OLD_LINK_CLOSED } kind;
+	uint64_t value;			/* the process, the link, or the ms of the pause */
 	bool detail;			/* it was disconnected; the node has quorum */
 	char by[96];
 };
 
-/* `sums`: the version has records for the last three kinds. */
+/* `sums`: the version has records for pauses, quorum and other keys. */
 struct old_line story_old_line(const struct fplay_event *event, bool sums);
 enum ending story_ending(const struct fplay_file *file);	/* as the file alone shows it */
 void story_read(struct story *story, struct life *life, struct fplay_file *file);
@@ -63,6 +64,8 @@ void story_quorum_losses(struct story *story);
 /* Did this loss of quorum come from the end of the vote of a quorum device? */
 bool story_device_lapsed(const struct story *story, const struct fact *loss);
 void story_fences(struct story *story);
+/* The nodes that were fenced successfully in this incident. */
+struct nodes story_fenced(const struct story *story, const struct incident *one);
 enum witness_event story_witness_event(const struct fplay_event *event);
 void story_witness(struct story *story);
 /* From when on this stop of delivery only waited for the witness; otherwise its end. */
@@ -86,6 +89,15 @@ static inline bool
 is_near(const struct incident *one, int64_t from, int64_t to, int64_t slack)
 {
 	return one->from <= to + slack && from <= one->to + slack;
+}
+
+/* Of two packet size limits, the lower one explains more. */
+static inline bool
+is_lower_limit(const struct incident *one, const struct incident *other)
+{
+	if (one->cause != CAUSE_SIZE || other->cause != CAUSE_SIZE)
+		return false;
+	return one->fact != NULL && other->fact != NULL && one->fact->value < other->fact->value;
 }
 
 /* Nodes gave each other up. */

@@ -384,9 +384,15 @@ rest_judge(struct story *story, struct fact *stall)
 	struct incident *best = pause_find(story, stall, STORY_NOBODY);
 	size_t row = best != NULL ? 0 : NO_ROW;
 
-	INCIDENTS_EACH(one, story)
-		if (row_find(one, stall) < row)
-			row = row_find(best = one, stall);
+	INCIDENTS_EACH(one, story) {
+		const size_t its_row = row_find(one, stall);
+		const bool wins_tie = best != NULL && its_row == row && is_lower_limit(one, best);
+
+		if (its_row < row || wins_tie) {
+			best = one;
+			row = its_row;
+		}
+	}
 	if (best == NULL && nodes_count(stall->change->joined) > 0) {
 		best = incident_add(story, CAUSE_START, stall->from, stall->to, STORY_NOBODY);
 		best->inferred = true;

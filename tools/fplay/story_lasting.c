@@ -50,11 +50,36 @@ lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64_t ag
 	fact->open = false;
 }
 
+/* The daemon remembers the loss to a node that rejoins, and does not record it again. */
+static void
+losses_resume(struct reader *r, unsigned int node)
+{
+	r->peer = node;
+	for (unsigned int link = 0; link < LINKS_MAX; link++) {
+		struct fact *loss;
+
+		if (r->loss_permille[node][link] == 0 || lasting_find(r, FACT_LOSSY, link) != NULL)
+			continue;
+		loss = lasting_begin(r, FACT_LOSSY, link, 0);
+		loss->value = r->loss_permille[node][link];
+		loss->resumed = true;
+	}
+}
+
 /* A member has the right key.  Losses are measured only while it is one, but the daemon remembers
  * failed links and sizes for its return. */
 void
-lasting_members(struct reader *r)
+lasting_members(struct reader *r, struct nodes before)
 {
+	const struct nodes left = nodes_without(before, r->members);
+	const struct nodes joined = nodes_without(r->members, before);
+
+	NODES_EACH(node, &left)
+		r->left_at[node] = r->now;
+	NODES_EACH(node, &joined) {
+		r->left_at[node] = 0;
+		losses_resume(r, node);
+	}
 	for (size_t i = 0; i < r->lasting_count; i++) {
 		struct fact *fact = &r->story->fact[r->lasting[i]];
 
@@ -67,6 +92,52 @@ lasting_members(struct reader *r)
 	}
 }
 
+/* The fault was not repaired, but the daemon has stopped measuring it. */
+static void
+fact_abandon(struct fact *fact, int64_t at)
+{
+	fact->to = later(fact->from, at);
+	fact->open = false;
+	fact->cut_short = true;
+}
+
+static bool
+is_link_fault(const struct fact *fact)
+{
+	return fact->kind == FACT_LINK || fact->kind == FACT_SIZE || fact->kind == FACT_LOSSY;
+}
+
+void
+lasting_link_close(struct reader *r, unsigned int link)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+
+		if (fact->open && is_link_fault(fact) && fact->link == link)
+			fact_abandon(fact, r->now);
+	}
+	for (unsigned int node = 0; node < STORY_NODES_MAX; node++) {
+		r->avoided_at[node][link] = 0;
+		r->loss_permille[node][link] = 0;
+	}
+}
+
+void
+lasting_finish(struct reader *r)
+{
+	for (size_t i = 0; i < r->lasting_count; i++) {
+		struct fact *fact = &r->story->fact[r->lasting[i]];
+		const bool peer_is_gone = fact->peer != STORY_NOBODY && r->left_at[fact->peer] != 0;
+
+		if (!fact->open)
+			continue;
+		if (is_link_fault(fact) && peer_is_gone)
+			fact_abandon(fact, r->left_at[fact->peer]);
+		else
+			fact->to = r->now;
+	}
+}
+
 /* A link is avoided at once, and reported as down only when it stays so. */
 void
 on_paths(struct reader *r)
@@ -75,6 +146,9 @@ on_paths(struct reader *r)
 		int64_t *at = &r->avoided_at[r->peer][link];
 
 		*at = ((value(r, 1) & ~value(r, 0)) >> link & 1) == 0 ? 0 : *at != 0 ? *at : r->now;
+		/* A node that was removed and added again has new paths, and gets no "path_up". */
+		if ((value(r, 0) >> link & 1) != 0)
+			lasting_end(r, FACT_LINK, link, 0);
 	}
 }
 
@@ -84,6 +158,23 @@ on_path_down(struct reader *r)
 	const int64_t at = r->peer == STORY_NOBODY ? 0 : r->avoided_at[r->peer][link_of(r)];
 
 	(void) lasting_begin(r, FACT_LINK, link_of(r), r->now - at < 2000 * MS ? r->now - at : 0);
+}
+
+void
+on_path_loss(struct reader *r)
+{
+	const bool is_lossy = strcmp(r->event->site->name, "path_lossy") == 0;
+	const uint16_t permille = is_lossy ? (uint16_t) earlier(value(r, 1), 1000) : 0;
+	struct fact *loss = lasting_find(r, FACT_LOSSY, link_of(r));
+
+	if (loss != NULL)
+		loss->recovered = !is_lossy;
+	if (is_lossy)
+		lasting_begin(r, FACT_LOSSY, link_of(r), 0)->value = permille;
+	else
+		lasting_end(r, FACT_LOSSY, link_of(r), 0);
+	if (r->peer != STORY_NOBODY)
+		r->loss_permille[r->peer][link_of(r)] = permille;
 }
 
 /* The third value is the MTU of the link.  Without it, a size that grows ends the limit. */
@@ -99,9 +190,9 @@ on_path_size(struct reader *r)
 		lasting_end(r, FACT_SIZE, link_of(r), 0);
 		return;
 	}
+	if (fact != NULL && fact->value != (uint64_t) bytes)
+		lasting_end(r, FACT_SIZE, link_of(r), 0);
 	fact = lasting_begin(r, FACT_SIZE, link_of(r), 0);
-	if (fact->value == 0 || (uint64_t) bytes <= fact->value) {
-		fact->value = (uint64_t) bytes;
-		fact->detail |= blocked;
-	}
+	fact->value = (uint64_t) bytes;
+	fact->detail |= blocked;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * Reads the log lines of 0.2.0 and earlier versions, which lack some kinds of records.
+ * Reads the log lines of earlier versions, which lack some kinds of records.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -39,6 +39,9 @@ story_old_line(const struct fplay_event *event, bool sums)
 		old.detail = behind(at, "primary") != NULL;
 	} else if (!sums && strstr(line, " encrypts its frames with another key") != NULL) {
 		old.kind = OLD_STRANGER;
+	} else if ((at = behind(line, "Link ")) != NULL && strstr(at, " is closed.") == at + 1) {
+		old.kind = OLD_LINK_CLOSED;
+		old.value = strtoul(at, NULL, 10);
 	}
 	return old;
 }

@@ -183,7 +183,7 @@ static void
 on_configuration(struct reader *r)
 {
 	struct change *c = &r->change;
-	struct nodes ids = { { 0 } };
+	struct nodes ids = { { 0 } }, before;
 	char *end;
 
 	for (const char *at = r->event->text; *at >= '0' && *at <= '9'; at = end + (*end == ' '))
@@ -204,9 +204,10 @@ on_configuration(struct reader *r)
 		c->ring_at = r->now;
 	change_add(r, FACT_RING, 0, &(struct change) { .after = ids,
 	    .joined = nodes_without(ids, r->moved) })->value = r->event->value[1];
+	before = r->members;
 	r->members = ids;
 	r->moved = (struct nodes) { { 0 } };
-	lasting_members(r);
+	lasting_members(r, before);
 }
 
 /* The pause began between the last turn and the time of the next one. */
@@ -268,6 +269,12 @@ on_bridged(struct reader *r)
 }
 
 static void
+on_link_closed(struct reader *r)
+{
+	lasting_link_close(r, link_of(r));
+}
+
+static void
 slow_add(struct reader *r, uint64_t pid, bool disconnected)
 {
 	struct fact *fact = fact_add(r, FACT_SLOW, 0);
@@ -300,6 +307,8 @@ on_log(struct reader *r)
 {
 	const struct old_line old = story_old_line(r->event, r->life->sums);
 
+	if (old.kind == OLD_LINK_CLOSED)
+		lasting_link_close(r, (unsigned int) (old.value % LINKS_MAX));
 	if (r->is_typed)
 		return;
 	if (old.kind == OLD_LAGGARD)
@@ -336,12 +345,11 @@ static const struct handler {
 	{ "paused", .take = on_paused }, { "quorum", .take = on_quorum },
 	{ "node_name", .take = on_node_name }, { "paths", .take = on_paths },
 	{ "path_mtu", .take = on_path_size }, { "path_blocked", .take = on_path_size },
-	{ "path_down", .take = on_path_down },
+	{ "path_down", .take = on_path_down }, { "link_closed", .take = on_link_closed },
 	{ "path_up", MARK_END, FACT_LINK, .link = 1 },
 	/* A link that is down gets one probe in a second. */
 	{ "path_answers", MARK_END, FACT_LINK, .link = 1, .late = 600 * MS },
-	{ "path_lossy", MARK_BEGIN, FACT_LOSSY, .link = 1, .value = 2 },
-	{ "path_sound", MARK_END, FACT_LOSSY, .link = 1 },
+	{ "path_lossy", .take = on_path_loss }, { "path_sound", .take = on_path_loss },
 	/* The last frame came up to a second before the cut. */
 	{ "unheard", MARK_BEGIN, FACT_UNHEARD, .ago = 1, .late = -300 * MS },
 	{ "heard", MARK_END, FACT_UNHEARD, .late = 0 },
@@ -459,8 +467,6 @@ story_read(struct story *story, struct life *life, struct fplay_file *file)
 	life->to = r->now;
 	life->end = later(life->end, life->to);
 	life->count = story->fact_count - life->first;
-	for (size_t i = life->first; i < story->fact_count; i++)
-		if (story->fact[i].open)
-			story->fact[i].to = r->now;
+	lasting_finish(r);
 	free(r);
 }

@@ -24,6 +24,8 @@ struct reader {
 	struct nodes members, moved, quiet;
 	size_t lasting[LASTING_MAX], lasting_count;	/* facts that have not ended */
 	int64_t avoided_at[STORY_NODES_MAX][LINKS_MAX];
+	uint16_t loss_permille[STORY_NODES_MAX][LINKS_MAX];	/* as last recorded */
+	int64_t left_at[STORY_NODES_MAX];
 	struct fact spare;		/* takes the place of a fact without memory */
 };
 
@@ -37,8 +39,13 @@ void lasting_end(struct reader *r, enum fact_kind kind, unsigned int link, int64
 void on_paths(struct reader *r);
 void on_path_down(struct reader *r);
 void on_path_size(struct reader *r);
+void on_path_loss(struct reader *r);
 
-void lasting_members(struct reader *r);
+/* Follows a change from these members to r->members. */
+void lasting_members(struct reader *r, struct nodes before);
+void lasting_link_close(struct reader *r, unsigned int link);
+/* The file has no more events. */
+void lasting_finish(struct reader *r);
 
 static inline int64_t
 value(const struct reader *r, unsigned int index)

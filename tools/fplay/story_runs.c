@@ -291,6 +291,43 @@ story_runs(struct story *story)
 	}
 }
 
+static bool
+is_fenced_during(const struct story *story, unsigned int node, int64_t from, int64_t to)
+{
+	FENCES_EACH(fence, story) {
+		const int64_t begin = fence->ordered_at != 0 ? fence->ordered_at : fence->at;
+
+		if (fence->incident == NULL || fence->told->failed || fence->node != node)
+			continue;
+		if (begin <= to && fence->at + fence->told->blur_ns + SLACK_NS >= from)
+			return true;
+	}
+	return false;
+}
+
+bool
+story_downtime(const struct story *story, const struct life *life,
+    struct story_downtime *ret_downtime)
+{
+	const int64_t restart = life->next != NULL ? life->next->start : INT64_MAX;
+	enum cause cause = CAUSE_GAP;
+
+	if (life->ending == ENDING_NONE && life->next == NULL)
+		return false;
+	/* A daemon that failed before it had a node id is in no incident. */
+	if (life->ending == ENDING_STOP)
+		cause = CAUSE_STOP;
+	else if (life->ending == ENDING_CRASH || life->ending == ENDING_KILL)
+		cause = CAUSE_CRASH;
+	INCIDENTS_EACH(one, story)
+		if (one->life == life && one->cause != CAUSE_GAP)
+			cause = is_ending(one) ? one->cause : CAUSE_CRASH;
+	*ret_downtime = (struct story_downtime) { .cause = cause, .from = life->end,
+	    .to = later(life->end, earlier(restart, story->end)),
+	    .fenced = is_fenced_during(story, life->node, life->end, restart) };
+	return true;
+}
+
 void
 story_gaps(struct story *story)
 {

@@ -60,7 +60,11 @@ static bool
 is_symptom(const struct incident *one, const struct fact *verdict)
 {
 	const enum cause cause = one->cause;
+	const bool may_be_dead = is_ending(verdict->incident) || verdict->incident->unreachable;
 
+	/* A dead node is found sick too, but that explains no earlier fault. */
+	if (may_be_dead && one->from < verdict->incident->from - SETTLE_NS)
+		return false;
 	if (one == verdict->incident || nodes_count(one->gone) > 0 || one->inferred
 	    || !is_near(one, verdict->from, verdict->to, 2 * SLACK_NS))
 		return false;

@@ -64,8 +64,9 @@ say_reasons(struct words *w)
 bool
 story_is_harmless(const struct story *story, const struct incident *one)
 {
-	if (one->cause != CAUSE_PAUSE || one->open || one->inferred || one->life != NULL
-	    || nodes_count(one->gone) > 0)
+	if (one->cause != CAUSE_PAUSE && one->cause != CAUSE_UNDECIDED)
+		return false;
+	if (one->open || one->inferred || one->life != NULL || nodes_count(one->gone) > 0)
 		return false;
 	FENCES_EACH(fence, story)
 		if (fence->incident == one)
@@ -74,6 +75,8 @@ story_is_harmless(const struct story *story, const struct incident *one)
 	FACTS_EACH(fact, story)
 		if (fact->kind == FACT_NO_QUORUM && fact->incident == one)
 			return false;
+	if (one->cause == CAUSE_UNDECIDED)
+		return !one->at_least && one->to - one->from < HARM_NS;
 	if (one->fact->life->partial && one->fact->life->end < one->to + SLACK_NS
 	    && one->to - one->from >= SETTLE_NS)
 		return false;
@@ -90,6 +93,17 @@ story_pauses_add(const struct story *story, const struct incident *one, struct s
 	pauses->reasons |= reasons_find(story, one);
 }
 
+static void
+say_stalls(struct words *w, const struct story_pauses *stalls)
+{
+	say(w, stalls->count == 1 ? "$u short stall of unknown cause excluded no node: $T at $d."
+	    : "$u short stalls of unknown cause excluded no node. The longest was $T at $d.",
+	    stalls->count, w->one->from);
+	if (nodes_count(stalls->nodes) > 0)
+		say(w, " $n $(was|were) not heard for a moment.", stalls->nodes);
+	say(w, "\n");
+}
+
 void
 story_pauses_text(const struct story *story, const struct story_pauses *pauses,
     struct fplay_out *out)
@@ -99,6 +113,10 @@ story_pauses_text(const struct story *story, const struct story_pauses *pauses,
 
 	if (pauses->count == 0)
 		return;
+	if (w.one->cause == CAUSE_UNDECIDED) {
+		say_stalls(&w, pauses);
+		return;
+	}
 	say(&w, pauses->count == 1 ? "$u pause of $n harmed nothing: $T at $d."
 	    : "$u pauses of $n harmed nothing. The longest was $T on $N at $d.", pauses->count,
 	    pauses->nodes, w.one->from);

@@ -514,12 +514,22 @@ cause_shown(const struct incident *one)
 	return one->by_fence ? CAUSE_FENCE : one->cause;
 }
 
+/* Without a cause, the heading says what is known. */
+static const char *
+title_find(const struct story *story, const struct incident *one)
+{
+	if (cause_shown(one) != CAUSE_UNDECIDED || !one->unreachable)
+		return causes[cause_shown(one)].title;
+	return nodes_within(one->nodes, story_fenced(story, one)) ? "Unreachable and fenced"
+	    : "Unreachable";
+}
+
 void
 story_title(const struct story *story, const struct incident *one, struct fplay_out *out)
 {
 	struct words w = { story, one, out, out->at };
 
-	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", causes[cause_shown(one)].title);
+	say(&w, nodes_count(one->nodes) > 0 ? "$s: $N" : "$s", title_find(story, one));
 }
 
 const char *

@@ -20,7 +20,8 @@ function coloursRead() {
 	const style = getComputedStyle(document.documentElement);
 	for (const name of ["text", "muted", "faint", "line", "panel", "hatch", "accent", "error",
 		"warning", "sync", "link", "token", "token-soft", "operational", "operational-text", "partial", "partial-text", "GATHER",
-		"minority", "minority-text", "paused", "paused-text", "COMMIT", "RECOVERY", "IDLE", "IDLE-text", "state-text"])
+		"minority", "minority-text", "paused", "paused-text", "COMMIT", "RECOVERY", "IDLE", "IDLE-text", "state-text",
+		"offline", "offline-text"])
 		colours[name] = style.getPropertyValue(`--${name}`).trim();
 	colours.font = style.getPropertyValue("--font").trim();
 }
@@ -138,7 +139,7 @@ function bandPieces(lane) {
 			texts: [`no quorum, ${part.texts[0]}`, "no quorum", ...part.texts] });
 	return [...piecesCut(pieces, lane.pause, () => null), ...lane.pause.map(({ from, to }) => ({
 		from, to, name: "paused", label: "The daemon did not run", colour: "paused", index: -1,
-		texts: [`did not run for ${seconds(to - from)}`, "paused"] }))];
+		texts: [`did not run for ${seconds(to - from)}`, "paused"] })), ...lane.downtimes];
 }
 
 function ringDraw(c, lane, top, x) {

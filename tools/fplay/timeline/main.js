@@ -80,7 +80,7 @@ function changeButton(change, i) {
 	button.append(cell("time", clock(change.from, 3)), cell("took", change.delivery_stopped > 0
 		? `delivery stopped ${seconds(change.delivery_stopped * 1e9)}` : "no stop recorded"),
 	cell("title", change.title), cell("story", change.text), rings);
-	button.className = ["start", "stop", "command"].includes(change.cause) ? "" : "failure";
+	button.className = change.minor || change.cause === "stop" ? "" : "failure";
 	button.addEventListener("click", () => changeShow(i));
 	const item = document.createElement("li");
 	item.append(button);

@@ -3,7 +3,8 @@
  *
  * Finds in the records what the timeline draws: one lane for each node, with its ring states,
  * memberships, synchronisations, links, failures and tokens.  The incidents, and the times of
- * pauses, of stops of delivery and without quorum, come from the analysis of corosync-fplay.
+ * pauses, downtimes, packet loss, stops of delivery and lost quorum, come from the analysis of
+ * corosync-fplay.
  */
 "use strict";
 
@@ -16,7 +17,8 @@ function lanesMake() {
 		const key = file.node || file.file;
 		if (!lanes.has(key))
 			lanes.set(key, { node: file.node, host: file.host, name: "", files: [], states: [],
-				members: [], syncs: [], marks: [], links: new Map(), tokenCount: 0 });
+				members: [], syncs: [], marks: [], downtimes: [], links: new Map(),
+				tokenCount: 0 });
 		file.lane = lanes.get(key);
 		file.lane.files.push(file);
 		file.lane.name = file.name || file.lane.name;
@@ -81,13 +83,40 @@ function linksUpdate(file, index, time) {
 	}
 }
 
+function pathOf(file, node) {
+	if (!file.paths.has(node))
+		file.paths.set(node, { down: 0, lossy: 0, avoided: 0, working: 0 });
+	return file.paths.get(node);
+}
+
+function linkClose(file, index, time) {
+	const { link } = valuesOf(index);
+	for (const path of file.paths.values())
+		for (const state of Object.keys(LINK_STATES))
+			path[state] &= ~(1 << link);
+	linksUpdate(file, index, time);
+}
+
+/* The beginnings and ends of packet loss, the latest first. */
+function lossEdges() {
+	return meta.losses.filter((loss) => loss.from < loss.to)
+		.flatMap((loss) => [{ loss, time: loss.from, begins: true }, { loss, time: loss.to }])
+		.sort((a, b) => b.time - a.time);
+}
+
+function lossEdgeApply({ loss, time, begins }) {
+	const file = meta.files[loss.file], path = pathOf(file, loss.node), bit = 1 << loss.link;
+	if (file.downtime && time >= file.downtime.from)
+		return;
+	path.lossy = begins ? path.lossy | bit : path.lossy & ~bit;
+	linksUpdate(file, file.last, time);
+}
+
 /* Returns a handler that lets `change` alter the path to the node that the record is about. */
 function pathHandler(change) {
 	return (file, index, time) => {
 		const values = valuesOf(index);
-		if (!file.paths.has(values.about))
-			file.paths.set(values.about, { down: 0, lossy: 0, avoided: 0, working: 0 });
-		change(file.paths.get(values.about), values);
+		change(pathOf(file, values.about), values);
 		linksUpdate(file, index, time);
 	};
 }
@@ -119,17 +148,17 @@ const handlers = {
 	state: stateChange,
 	configuration: membership,
 	paths: pathHandler((path, { working, links }) => Object.assign(path,
-		{ working, avoided: links & ~working, down: path.down & links, lossy: path.lossy & links })),
+		{ working, avoided: links & ~working, down: path.down & links & ~working })),
 	path_down: pathHandler((path, { link }) => { path.down |= 1 << link; }),
 	path_up: pathHandler((path, { link }) => { path.down &= ~(1 << link); }),
 	path_answers: pathHandler((path, { link }) => { path.down &= ~(1 << link); }),
-	path_lossy: pathHandler((path, { link }) => { path.lossy |= 1 << link; }),
-	path_sound: pathHandler((path, { link }) => { path.lossy &= ~(1 << link); }),
+	link_closed: linkClose,
 	sync_begun: (file, index, time) => syncStep(file, index, time, false),
 	sync_completed: (file, index, time) => syncStep(file, index, time, true),
 	sync_aborted: (file, index, time) => syncStep(file, index, time, true),
 	suspected: (file, index, time) => file.lane.marks.push({ kind: "suspected", time, index }),
-	condemned: (file, index, time) => file.lane.marks.push({ kind: "failed", time, index }),
+	condemned: (file, index, time) => file.lane.marks.push({ time, index,
+		kind: nameOf(index, "cause") === "left" ? "stopped" : "failed" }),
 	crash: (file, index, time) => file.lane.marks.push({ kind: "failed", time, index }),
 	log: (file, index, time) => file.lane.marks.push({ kind: "warning", time, index }),
 };
@@ -138,30 +167,55 @@ function handlerOf(site) {
 	return site.event === "log" && site.level > WARNING ? undefined : handlers[site.event];
 }
 
-/* How the daemon of a file ended, in words; "": it runs. */
+const ENDS = { stop: "stopped", crash: "ended without notice", silence: "fell silent",
+	gap: "no record" };
+
+/* How the daemon of a file ended, in words. */
 function endText(file) {
 	if (file.end === "crashed")
 		return `crashed with signal ${file.end_value}`;
-	if (file.end === "stopped")
-		return file.end_value ? `ended with status ${file.end_value}` : "stopped";
-	return file.killed ? "ended without notice" : "";
+	if (file.end === "stopped" && file.end_value)
+		return `ended with status ${file.end_value}`;
+	return ENDS[file.downtime.cause];
+}
+
+/* The time until the next run.  Where records are missing, the daemon may have run. */
+function downtimeAdd(file, pageEnd) {
+	const { cause, fenced, skipsRuns } = file.downtime;
+	const from = Math.max(file.downtime.from, records.time[0]);
+	const to = Math.min(file.downtime.to, pageEnd);
+	const isUnknown = cause === "gap" || skipsRuns;
+	const text = (isUnknown ? ENDS.gap : endText(file)) + (fenced ? ", fenced" : "");
+	if (from < to)
+		file.lane.downtimes.push({ from, to, name: "offline", index: file.last,
+			colour: isUnknown ? "IDLE" : "offline", texts: fenced ? [text, "fenced"] : [text],
+			label: isUnknown ? "There is no record" : `The daemon was down (${text})` });
+}
+
+function endMarkAdd(file) {
+	const { cause, from } = file.downtime;
+	if (cause !== "gap")
+		file.lane.marks.push({ kind: cause === "stop" ? "stopped" : "ended", time: from,
+			index: file.last, text: `Node ${file.node} ${endText(file)}`
+				+ (file.doing ? ` in ${file.doing}` : "") });
 }
 
 function fileEnd(file) {
-	if (file.first < 0)
-		return;
-	/* The state of a living daemon goes on after its last record. */
-	const last = endText(file) === "" ? records.count - 1 : file.last, time = records.time[last];
+	const pageEnd = records.time[records.count - 1];
+	/* Only the state of a daemon that is known to run goes on after its last record. */
+	const time = file.downtime ? Math.min(file.downtime.from, pageEnd) : pageEnd;
 	for (const open of [file.state, file.sync, ...file.links.values()])
 		if (open !== null)
-			open.to = time;
+			open.to = Math.max(open.from, time);
+	if (file.downtime)
+		downtimeAdd(file, pageEnd);
+	if (file.first < 0)
+		return;
 	if (file.state === null)
 		file.lane.states.push({ from: records.time[file.first], to: time, name: "",
 			index: file.first });
-	if (endText(file) !== "")
-		file.lane.marks.push({ kind: file.end === "stopped" ? "stopped" : "ended", time,
-			index: file.last, text: `Node ${file.node} ${endText(file)}`
-				+ (file.doing ? ` in ${file.doing}` : "") });
+	if (file.downtime)
+		endMarkAdd(file);
 }
 
 /* Tokens are the most frequent records, so they have a pass of their own over plain columns. */
@@ -193,7 +247,10 @@ function tokensFind() {
 
 function marksFind() {
 	const found = sites.map(handlerOf), isTraffic = sites.map((site) => site.level === 8);
+	const edges = lossEdges();
 	for (let i = 0; i < records.count; i++) {
+		while (edges.length > 0 && edges.at(-1).time < records.time[i])
+			lossEdgeApply(edges.pop());
 		const file = meta.files[records.file[i]];
 		if (file.first < 0)
 			file.first = i;
