@@ -25,6 +25,15 @@ record_store()		# I RESULT
 	    -i "$(instance "$1")" --run-dir "$work/n$1/run" -c "$work/n$1/corosync.conf"
 }
 
+# Prints the records that the node finds on its own, as for corosync-fplay --cluster.
+records_export()	# I
+{
+	sed "s,state_dir: .*,&\nrun_dir: $work/n$1/run," "$work/n$1/corosync.conf" > "$work/view"
+	ln -s -f -n run "$work/n$1/run-$(instance "$1")"
+	COROSYNC_MAIN_CONFIG_FILE=$work/view in_node "$1" "$(program corosync-fplay)" \
+	    -i "$(instance "$1")" --export
+}
+
 # Prints the lines "INODE NAME" of the state directory.
 synced_names() { cat "$work/n$1/synced/$(stat -c %i "$(state_of "$1")")"; } 2> /dev/null
 
