@@ -96,6 +96,12 @@ until_group_takes(size_t len)
 	free(data);
 }
 
+static bool
+uses_fabric(const struct test_node *node)
+{
+	return net_stats(node->net)->iba_nodes > 0 || net_stats(node->net)->iba_group_nodes > 0;
+}
+
 static void
 until_group(void)
 {
@@ -283,8 +289,9 @@ START_TEST(a_broken_path_is_left)
 	test_flush(nodes[0]);
 	all_receive();
 	ck_assert_uint_eq(nodes[1]->count, 0);
-	end_ns = test_now_ns() + UINT64_C(300000000);
-	while (test_now_ns() < end_ns) {
+	end_ns = test_now_ns() + PATIENCE_NS;
+	while (uses_fabric(nodes[0])) {
+		ck_assert_uint_lt(test_now_ns(), end_ns);
 		nodes[1]->count = nodes[2]->count = 0;
 		net_send_again(nodes[0]->net, (const uint32_t []) { 2, 3 }, 2, data, LEN);
 		test_flush(nodes[0]);
