@@ -31,6 +31,7 @@
 
 #define READ_BYTES	16384u
 #define SETTLE_MS	100	/* one change makes several messages; then the log gets one line */
+#define REJOIN_NS	SEC_NS	/* by then each member has the last vote of a reload */
 
 struct address_watch {
 	struct address_watch_config config;
@@ -57,6 +58,8 @@ struct followed {
 	char name[IF_NAMESIZE];		/* its name */
 	enum reach reach;
 	bool disturbed;			/* the group must be joined again */
+	unsigned int joined;		/* the interface of the group at the beginning, or 0 */
+	uint64_t rejoin_ns;		/* the group follows a new address then; 0: never */
 	bool said;			/* the log has the present state */
 	enum reach said_reach;
 	unsigned int said_interface;
@@ -227,8 +230,8 @@ look(struct follower *follower)
 		    (uint32_t) follower->machine.count });
 }
 
-/* The network layer has joined the groups on the right interfaces.  So this first look only stores
- * where the addresses are. */
+/* The network layer has joined the groups on the right interfaces, unless a reload has moved a
+ * link.  A member that lacks the last vote of that reload still needs the group where it was. */
 static void
 look_first(struct follower *follower)
 {
@@ -239,6 +242,8 @@ look_first(struct follower *follower)
 		(void) holder_find(&follower->machine, f, &f->interface);
 		f->said_interface = f->interface;
 		f->said = true;
+		if (f->joined != 0 && f->joined != f->interface)
+			f->rejoin_ns = clock_now_ns() + REJOIN_NS;
 	}
 	look(follower);
 }
@@ -373,6 +378,25 @@ settled_say(struct follower *follower)
 	return said;
 }
 
+/* Returns whether no group waits any more. */
+static bool
+groups_rejoin(struct follower *follower)
+{
+	bool is_done = true;
+
+	for (size_t i = 0; i < follower->count; i++) {
+		struct followed *f = &follower->address[i];
+
+		if (f->rejoin_ns != 0 && clock_now_ns() >= f->rejoin_ns) {
+			f->rejoin_ns = 0;
+			f->disturbed = true;
+			address_look(follower, f);
+		}
+		is_done &= f->rejoin_ns == 0;
+	}
+	return is_done;
+}
+
 static void *
 follower_thread(void *argument)
 {
@@ -385,8 +409,9 @@ follower_thread(void *argument)
 			{ .fd = f->fd, .events = POLLIN },
 			{ .fd = f->netlink_fd, .events = POLLIN },
 		};
+		const bool has_groups = groups_rejoin(f);
 
-		(void) poll(fds, 2, settled_say(f) && !f->unread ? -1 : SETTLE_MS);
+		(void) poll(fds, 2, settled_say(f) && has_groups && !f->unread ? -1 : SETTLE_MS);
 		if (fds[0].revents != 0)
 			open = join_take(f);
 		if ((fds[1].revents != 0 && messages_take(f)) || f->unread)
@@ -418,6 +443,8 @@ follower_start(const struct address_watch_config *config, int fd)
 		if (config->local[link].len == 0)
 			continue;
 		*one = (struct followed) { .link = link, .local = config->local[link] };
+		if (links_net(config->links, link) != NULL)
+			one->joined = net_interface(links_net(config->links, link));
 		if (config->names_links)
 			(void) snprintf(one->over, sizeof one->over, " over link %u", link);
 		f->count++;

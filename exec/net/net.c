@@ -366,6 +366,12 @@ net_interface_set(struct net *net, unsigned int interface, struct net_join *ret_
 	return net->transport->interface_set(net, interface, ret_join);
 }
 
+unsigned int
+net_interface(const struct net *net)
+{
+	return net->interface;
+}
+
 const struct net_stats *
 net_stats(const struct net *net)
 {

@@ -230,6 +230,7 @@ struct net_join {
 	unsigned int from, to;		/* interfaces */
 };
 int net_interface_set(struct net *net, unsigned int interface, struct net_join *ret_join);
+unsigned int net_interface(const struct net *net);	/* of the group; 0: there is none */
 int net_join(const struct net_join *join);
 
 const struct net_stats *net_stats(const struct net *net);

@@ -263,18 +263,18 @@ START_TEST(own_address_is_steady)
 		struct host *host = &hosts[0];
 		const struct plan_input input = input_of(host, 1);
 		const struct net_address *own = chosen(&host->plan);
+		const struct plan_link *link = &host->plan.link[0];
 		struct net_address written;
+		const bool is_literal = resolve_numeric(files[1].nodes[0].address[0], CONFIG_IP_64,
+		    &written);
 
 		REQUIRE(plan_make(&input, &again, why) == 0);
 		all_start();
 		REQUIRE(net_address_equal(own, chosen(&again)) && resolve_port(own) == 5405);
-		for (size_t i = 0; i < host->plan.link[0].count; i++)
-			REQUIRE(!resolve_numeric(files[1].nodes[0].address[0], CONFIG_IP_64,
-			    &written)
-			    || net_address_same_host(&host->plan.link[0].local[i].address,
-			    &written));
+		for (size_t i = 0; is_literal && i < link->count; i++)
+			REQUIRE(net_address_same_host(&link->local[i].address, &written));
 		/* The guess for a loopback name stays that of 0.4.0, the lowest in IPv6. */
-		for (int v6 = 0; v6 <= (host->own_name != OWN_LOOPBACK); v6++) {
+		for (int v6 = 0; v6 < (host->own_name == OWN_LOOPBACK ? 1 : 2); v6++) {
 			const struct net_address floating = address_in(v6, 1, host->floating);
 
 			REQUIRE(host->publishes == PUBLISH_FLOATING
