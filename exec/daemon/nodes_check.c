@@ -180,6 +180,24 @@ links_warn(const struct daemon *d, const struct plan_view *next, uint8_t moved, 
 	}
 }
 
+/* This node learns such a member's address from its frames, but cannot look for it. */
+static void
+names_warn(const struct plan_view *next, const struct shell_node *member, struct text *text)
+{
+	const size_t at = (size_t) config_node_index(next->config, member->node_id);
+	struct net_path paths[NET_PATHS_MAX];
+
+	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {
+		const struct plan_link *own = &next->plan->link[link];
+
+		if ((member->moved >> link & 1) == 0 || own->count == 0)
+			continue;
+		if (plan_paths(next->config, next->answers[link], own, at, paths) == 0)
+			text_add(text, "node %" PRIu32 " has no usable address for the name '%s'\n",
+			    next->plan->node_id, next->config->nodes[at].address[link]);
+	}
+}
+
 static int
 probes_begin(const struct daemon *d, const struct config *next, const struct cs_paths *request,
     struct text *warnings)
@@ -193,10 +211,12 @@ probes_begin(const struct daemon *d, const struct config *next, const struct cs_
 		return 0;
 	daemon_links_plan(d, &view, &plan);
 	for (size_t i = 0; i < plan.node_count; i++) {
-		if (is_member(d, plan.node[i].node_id))
+		if (is_member(d, plan.node[i].node_id)) {
 			moved |= plan.node[i].moved;
-		else if (plan.node[i].moved != 0)
+			names_warn(&view, &plan.node[i], warnings);
+		} else if (plan.node[i].moved != 0) {
 			text_add(&absent, " %" PRIu32, plan.node[i].node_id);
+		}
 	}
 	if (absent.len > 0)
 		text_add(warnings,

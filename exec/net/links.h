@@ -73,6 +73,9 @@ size_t links_peer_ids(const struct links *links, uint32_t ret_ids[NET_PEERS_MAX]
 /* Its address on this link, which need not be open. */
 bool links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id,
     struct net_address *ret_address);
+/* Where frames for it come from, if that is a standby socket; otherwise NULL. */
+const struct net_address *links_peer_standby(const struct links *links, uint32_t link,
+    uint32_t node_id);
 
 /* As net_ignore(), on all links, also those that open later. */
 void links_ignore(struct links *links, const uint32_t *node_ids, size_t count);

@@ -153,3 +153,14 @@ links_path_send(struct links *links, const struct net_path *path, const uint8_t 
 	if (net != NULL)
 		net_reply_via(net, via, &path->remote, data, len);
 }
+
+const struct net_address *
+links_peer_standby(const struct links *links, uint32_t link, uint32_t node_id)
+{
+	const struct net *net = links_net(links, link);
+	const uint16_t slot = net == NULL ? NET_SLOT_NONE : peers_find(&net->peers, node_id);
+
+	if (slot == NET_SLOT_NONE || net->peers.slot[slot].via == NULL)
+		return NULL;
+	return &net->peers.slot[slot].via->local;
+}

@@ -265,21 +265,22 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	const struct totem_stats *stats = totem_stats(shell->totem);
 	const uint64_t data_before = stats->data_rx;
 	const uint64_t now_ns = net_received_ns(links_net(shell->links, socket->link));
+	const bool may_be_probe = len == SHELL_PROBE_BYTES || len == TOTEM_FRAME_BYTES_MIN;
 	uint32_t sender = 0;
 	enum totem_drop drop;
 
 	shell->source = source;
 	shell->source_link = socket->link;
-	if (len == SHELL_PROBE_BYTES && shell_probes_take(shell, data, len)) {
+	if (may_be_probe && shell_probes_take(shell, data, len)) {
 		shell->source = NULL;
 		return;
 	}
 	drop = totem_datagram(shell->totem, now_ns, data, len, &sender);
-	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED) {
-		if (sender != 0)
-			shell_follow_heard(shell, sender, now_ns);
+	/* A frame that totem drops as a copy shows a working path too. */
+	if (stats->data_rx == data_before && sender != 0 && drop != TOTEM_DROP_UNKNOWN_NODE)
+		shell_follow_heard(shell, sender, now_ns);
+	if (stats->data_rx == data_before && drop == TOTEM_ACCEPTED)
 		shell_history_heard(&shell->tally.history, sender, now_ns);
-	}
 	if (stats->data_rx == data_before || ++shell->undrained == DRAIN_FRAMES)
 		shell_drain(shell);
 	shell_log_heard(shell, drop);

@@ -18,7 +18,7 @@
 #define SHELL_STRANGER_COUNT	5u	/* frames after which a source is believed */
 #define SHELL_UNLISTED_MAX	16u
 #define SHELL_SEALING_MAX	16u
-#define SHELL_PROBE_BYTES	23u	/* less than any frame of totem */
+#define SHELL_PROBE_BYTES	23u	/* without padding */
 /* Between two looks at the node list.  totem_hears() covers a longer time, so no frame is
  * missed. */
 #define SHELL_LOOK_NS		(2 * SEC_NS)

@@ -251,6 +251,26 @@ shell_links(struct shell *shell)
 	return shell->links;
 }
 
+/* A link that works only on its old path fails at the next restart.  So it counts only if no other
+ * one works. */
+static uint8_t
+lasting_choose(const struct shell *shell, uint32_t node_id, uint8_t working)
+{
+	uint8_t lasting = working;
+
+	for (size_t i = 0; i < shell->listed_count; i++) {
+		if (shell->listed[i].node_id != node_id)
+			continue;
+		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
+			const struct pathset *set = shell->listed[i].paths[link];
+
+			if (set != NULL && set->entry[set->used].role == PATHSET_OLD)
+				lasting &= (uint8_t) ~(1u << link);
+		}
+	}
+	return lasting != 0 ? lasting : working;
+}
+
 uint8_t
 shell_links_to(const struct shell *shell, uint32_t node_id)
 {
@@ -262,7 +282,7 @@ shell_links_to(const struct shell *shell, uint32_t node_id)
 		if (path.state == TOTEM_PATH_UP && path.answers)
 			links |= (uint8_t) (1u << link);
 	}
-	return links;
+	return lasting_choose(shell, node_id, links);
 }
 
 /* Totem only compares the links with each other.  All may be dead if a third node relays. */
@@ -287,5 +307,5 @@ shell_links_from(const struct shell *shell, uint32_t node_id)
 		if (path.state >= TOTEM_PATH_DOWN && path.incoming && !is_silent)
 			links |= (uint8_t) (1u << link);
 	}
-	return links;
+	return lasting_choose(shell, node_id, links);
 }

@@ -4,11 +4,13 @@
  * Probes the paths of a file before the members agree to it.  Each member sends probes over the
  * paths that the file moves, and judges only those that it receives.  So each direction counts by
  * itself, and no answer needs a way back.  If only one of two files moves their path, as behind
- * NAT, the other member answers each probe with one over its unchanged path.
+ * NAT, the other member answers each probe over its unchanged paths.
  *
  * A probe is encrypted like a frame of the ring:
  *
  *	u32 magic, u8 version, u8 link, u8 kind, u32 sender, u32 recipient, u64 round
+ *
+ * All but keepalives are padded with zeros to the size that the ring needs on every path.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -27,11 +29,9 @@
 
 enum probe_kind {
 	PROBE_NEW = 0,		/* over a path of the new file */
-	PROBE_ANSWER = 1,	/* to such a probe, over a path that stays */
+	PROBE_ANSWER = 1,	/* to such a probe, over the paths that stay */
 	PROBE_KEEPALIVE = 2,	/* over the path in use: the sender runs */
 };
-
-_Static_assert(SHELL_PROBE_BYTES < TOTEM_HEADER_BYTES, "totem takes no probe for a frame");
 
 /* --- sending --------------------------------------------------------------------------------- */
 
@@ -51,7 +51,8 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	const struct pathset *set = node->paths[link];
 	/* A name that does not resolve leaves the node where it is. */
 	const bool stays = kind != PROBE_NEW || !has_next(set);
-	uint8_t frame[SHELL_PROBE_BYTES];
+	const bool tests = kind != PROBE_KEEPALIVE;
+	uint8_t frame[TOTEM_FRAME_BYTES_MIN] = { 0 };
 	struct buf_writer out = buf_writer(frame, sizeof frame);
 
 	buf_put_u32(&out, PROBE_MAGIC);
@@ -62,8 +63,9 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	buf_put_u32(&out, node->node_id);
 	buf_put_u64(&out, shell->probing.round);
 	for (size_t i = 0; i < set->count; i++)
-		if (stays ? i == set->used : set->entry[i].is_next)
-			links_path_send(shell->links, &set->entry[i].path, frame, sizeof frame);
+		if ((tests && set->entry[i].is_next) || (stays && i == set->used))
+			links_path_send(shell->links, &set->entry[i].path, frame,
+			    tests ? sizeof frame : SHELL_PROBE_BYTES);
 }
 
 void
@@ -118,7 +120,7 @@ shell_probes_take(struct shell *shell, const uint8_t *data, size_t len)
 	    && round == shell->probing.round && recipient == shell->config.totem.node_id;
 	const bool has_paths = node != NULL && link < NET_LINKS_MAX && node->paths[link] != NULL;
 
-	if (!buf_done(&in) || magic != PROBE_MAGIC)
+	if (!buf_reader_ok(&in) || magic != PROBE_MAGIC)
 		return false;
 	if (!is_expected || !has_paths)
 		return true;

@@ -190,12 +190,16 @@ link_info(const struct engines *set, const struct config_node *node, uint32_t no
 	const uint32_t own_id = id_of(set->config.config->node_id);
 	struct cs_link_info info = { .node_id = node_id,
 	    .enabled = node == NULL || node->address[link][0] != '\0' };
+	const struct net_address *standby;
 
 	info.port = address_fill(set, node, node_id, link, info.address);
 	if (engines_have_no_ring(set))
 		return info;
 	(void) address_fill(set, listed(set->config.config, own_id), own_id, link,
 	    info.local_address);
+	standby = links_peer_standby(set->config.links, link, node_id);
+	if (standby != NULL)
+		(void) net_address_text(standby, info.local_address, sizeof info.local_address);
 	info.enabled = (info.enabled || info.address[0] != '\0')
 	    && !links_ignores(set->config.links, node_id);
 	state_fill(set, link, &info);
