@@ -68,7 +68,9 @@ void start_machine_set(struct start *start, const struct machine *machine);
  * say what is wrong. */
 int start_nodes_check(struct start *start, struct config *next,
     const struct start_lookups *lookups, unsigned int *ret_line, char why[LOCAL_WHY_MAX]);
-/* The next two are for the file that was checked last. */
+/* The next three are for the file that was checked last.  This one: would a daemon that
+ * starts with it be this node? */
+bool start_nodes_identify(const struct start *start, const struct config *next);
 struct plan_view start_view_next(const struct start *start, const struct config *next);
 /* `config`, which start_new() got, changes to the nodes and links of `next`. */
 void start_nodes_change(struct start *start, const struct config *next);

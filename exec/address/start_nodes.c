@@ -239,6 +239,18 @@ start_nodes_check(struct start *s, struct config *next, const struct start_looku
 	return 0;
 }
 
+bool
+start_nodes_identify(const struct start *s, const struct config *next)
+{
+	const struct plan_view view = start_view_next(s, next);
+	struct plan_input input = start_input(s, &view);
+	char why[LOCAL_WHY_MAX];
+	struct plan plan;
+
+	input.used = NULL;
+	return plan_make(&input, &plan, why) == 0 && plan.node_id == s->plan.node_id;
+}
+
 void
 start_nodes_change(struct start *s, const struct config *next)
 {

@@ -163,8 +163,13 @@ is_member(const struct daemon *d, uint32_t node_id)
 static void
 links_warn(const struct daemon *d, const struct plan_view *next, uint8_t moved, struct text *text)
 {
+	const bool must_identify = d->options->node_id == CONFIG_UNSET
+	    && plan_moves(&d->config, next->config, next->plan->node_id) != 0;
 	char why[LOCAL_WHY_MAX];
 
+	if (must_identify && !start_nodes_identify(d->start, next->config))
+		text_add(text, "node %" PRIu32 " would not find itself in the node list after a "
+		    "restart; 'corosync -t' there shows why\n", next->plan->node_id);
 	if (moved != 0 && d->config.verbs)
 		text_add(text, "paths over InfiniBand cannot be probed\n");
 	for (uint32_t link = 0; link < CONFIG_LINKS_MAX; link++) {

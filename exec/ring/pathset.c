@@ -206,12 +206,10 @@ takes_over(const struct pathset *set, const struct pathset_entry *entry, bool is
 {
 	const struct pathset_entry *used = &set->entry[set->used];
 	const bool is_preferred = begins_at_link(set, entry) && !begins_at_link(set, used);
-	const bool is_fallback = !begins_at_link(set, entry) && begins_at_link(set, used);
+	const bool is_fallback = entry->role != PATHSET_NEXT
+	    && !begins_at_link(set, entry) && begins_at_link(set, used);
 
-	/* The peer has applied the file that this node has prepared. */
-	if (entry->role == PATHSET_NEXT && used->role != PATHSET_NEXT)
-		return true;
-	/* It has applied the file in use. */
+	/* The peer has applied the file in use. */
 	if (entry->role == PATHSET_PLANNED && used->role == PATHSET_OLD)
 		return true;
 	/* Outside the ring no data is at stake, and the first JOIN should be answered. */

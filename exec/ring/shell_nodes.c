@@ -252,7 +252,7 @@ is_settled(const struct shell *shell, uint32_t link)
 void
 shell_nodes_settle(struct shell *shell)
 {
-	if (!shell->has_choices)
+	if (!shell->has_choices || shell->probing.round != 0)
 		return;
 	shell->has_choices = false;
 	for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {

@@ -81,6 +81,15 @@ links_peer_address_on(const struct links *links, uint32_t link, uint32_t node_id
 	return false;
 }
 
+const struct net_address *
+links_peer_standby(const struct links *links, uint32_t link, uint32_t node_id)
+{
+	(void) links;
+	(void) link;
+	(void) node_id;
+	return NULL;
+}
+
 struct net *
 links_net(const struct links *links, uint32_t link)
 {
