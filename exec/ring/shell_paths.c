@@ -32,11 +32,15 @@ static void
 addresses_text(const struct shell *shell, const struct totem_output *output, char text[WAY_BYTES])
 {
 	char from[INET6_ADDRSTRLEN], to[INET6_ADDRSTRLEN];
+	const struct net_address *local = links_peer_standby(shell->links, output->link,
+	    output->node);
 	struct net_address address = { .len = 0 };
 
+	if (local == NULL)
+		local = &shell->config.link[output->link].net.local;
 	(void) links_peer_address_on(shell->links, output->link, output->node, &address);
 	(void) snprintf(text, WAY_BYTES, "(%s to %s)",
-	    net_address_text(&shell->config.link[output->link].net.local, from, sizeof from),
+	    net_address_text(local, from, sizeof from),
 	    net_address_text(&address, to, sizeof to));
 }
 

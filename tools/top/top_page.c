@@ -367,7 +367,7 @@ nodes(const struct page *page, const struct span *span, size_t shown)
 		row_cell(&row, text, width);
 		row_cell(&row, node->local ? "this node" : node->ignored ? "ignored" : member
 		    ? "member" : node->connected ? "outside" : "not heard", 9);
-		if (node->round_trip_ns == 0 || node->local)
+		if (node->round_trip_ns == 0 || node->local || !node->connected)
 			(void) snprintf(text, sizeof text, "-");
 		else
 			duration(node->round_trip_ns / 1000, text);
