@@ -295,6 +295,7 @@ engines_configuration(struct engines *set, const struct totem_configuration *con
 	engines_departures(set, config);
 	stats_departures(set->stats, config);
 	stats_members(set->stats, &set->regular_config);
+	engines_standing(set);
 	tell(set, &set->regular_config);
 	sync_regular(&set->sync, &config->ring, config->members, config->member_count);
 	drive(set);

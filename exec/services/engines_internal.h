@@ -87,6 +87,7 @@ struct engines {
 	struct cs_quorum quorum_unsure;	/* the same without quorum */
 	bool quorum_ended;		/* during this synchronisation; engines must be told */
 	uint64_t newer_version;		/* as CS_KEY_OUTDATED has it */
+	uint64_t refused_version;	/* as CS_KEY_REFUSED has it */
 	char quorum_provider[64];
 	bool quorum_is_new;		/* engines have not heard of it yet */
 	bool no_quorum_told;		/* the log says that there is no provider */
@@ -164,6 +165,7 @@ uint64_t host_promised_ns(const struct cs_host *host);
 uint64_t host_flowed_ns(const struct cs_host *host);
 bool host_has_ended(const struct cs_host *host, uint32_t node_id);
 bool host_peer_is_done(const struct cs_host *host, uint32_t node_id);
+void host_outdated_override(struct cs_host *host);
 /* Tell the ring how this node stands, and the engines whether it is outdated. */
 void engines_standing(struct engines *set);
 /* Call expire() where a timer has ended.  True: there was one. */

@@ -236,6 +236,7 @@ const struct cs_host_ops host_ops = {
 	.lease_ns = host_lease_ns,
 	.promised_ns = host_promised_ns,
 	.flowed_ns = host_flowed_ns,
+	.outdated_override = host_outdated_override,
 	.has_ended = host_has_ended,
 	.peer_is_done = host_peer_is_done,
 	.node_link = host_node_link,

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "exec/base/buf.h"
@@ -119,11 +120,41 @@ host_has_ended(const struct cs_host *host, uint32_t node_id)
 	    && totem_peer(host->set->config.totem, node_id).has_ended;
 }
 
+/* Without memory the next turn tries again. */
+static void
+version_show(struct engines *set, const char *key, uint64_t version, uint64_t *shown)
+{
+	if (version == *shown)
+		return;
+	if (version == 0)
+		(void) kv_remove(set->config.store, KV_DAEMON, key);
+	if (version == 0 || kv_set_u64(set->config.store, key, version) == 0)
+		*shown = version;
+}
+
+static void
+outdated_show(struct engines *set)
+{
+	const uint64_t refused = totem_newer_version(set->config.totem);
+	const uint64_t missed = totem_missed_version(set->config.totem);
+
+	version_show(set, CS_KEY_OUTDATED, MAX(refused, missed), &set->newer_version);
+	version_show(set, CS_KEY_REFUSED, refused, &set->refused_version);
+}
+
+void
+host_outdated_override(struct cs_host *host)
+{
+	if (engines_have_no_ring(host->set))
+		return;
+	totem_outdated_override(host->set->config.totem);
+	outdated_show(host->set);
+}
+
 void
 engines_standing(struct engines *set)
 {
 	enum totem_quorum quorum = TOTEM_INQUORATE;
-	uint64_t version;
 
 	if (set->quorum.provider != NULL && set->quorum.quorate)
 		quorum = TOTEM_QUORATE;
@@ -132,13 +163,7 @@ engines_standing(struct engines *set)
 	totem_standing(set->config.totem, set->config.config->config_version, quorum);
 	if (set->bypass != set->config.config->bypass)
 		engines_spare_tell(set);
-	version = totem_newer_version(set->config.totem);
-	if (version == set->newer_version)
-		return;
-	if (version == 0)
-		(void) kv_remove(set->config.store, KV_DAEMON, CS_KEY_OUTDATED);
-	if (version == 0 || kv_set_u64(set->config.store, CS_KEY_OUTDATED, version) == 0)
-		set->newer_version = version;
+	outdated_show(set);
 }
 
 static bool

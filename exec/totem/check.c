@@ -35,6 +35,8 @@ totem_check(const struct totem *t)
 	cs_assert(t->state < TOTEM_STATE_COUNT);
 	cs_assert(t->out_head + t->out_count <= TOTEM_OUTPUT_MAX);
 	cs_assert(t->pool.free_count <= t->pool.frame_count);
+	cs_assert(t->missed_version == 0				/* I7 */
+	    || t->missed_version > t->peer[SELF].version);
 	if (t->state == TOTEM_IDLE)
 		return;
 	check_store(&t->ours->store);

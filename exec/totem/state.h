@@ -11,13 +11,14 @@
  *                                                                             ^
  *                                  RECOVERY --all have all frames of old rings+
  *
- * Invariants.  totem_check() asserts I1 to I5 after each input:
+ * Invariants.  totem_check() asserts I1 to I5 and I7 after each input:
  *   I1  In each store base <= aru <= high, and high - base <= limit (store.h).
  *   I2  Each ring sequence that we drew or accepted was reserved on stable storage before.
  *   I3  We are a member of our installed ring and of the one that is being formed.
  *   I4  A frame is released only when we have delivered it and all members are known to have it.
  *   I5  Messages are delivered only in OPERATIONAL and during the installation of a ring.
  *   I6  Every change of state goes through totem_enter() and has a cause.
+ *   I7  A version that we have missed is higher than our own.
  */
 #ifndef TOTEM_STATE_H
 #define TOTEM_STATE_H
@@ -94,7 +95,8 @@ struct row {	/* what a peer's latest JOIN or BEACON said, with nodes as our slot
 		};
 		struct nodebits sets[ROW_SETS];
 	};
-	bool proposes_unknown, ring_unknown;	/* names a node that is not in our node list */
+	/* These sets name a node that is not in our node list. */
+	bool proposes_unknown, ring_unknown, hears_unknown;
 	bool unready;		/* it starts, and can't be a member yet */
 	bool collects;		/* it sends its JOINs to a collector */
 	uint16_t mutual_count;
@@ -185,6 +187,8 @@ struct peer {
 	uint64_t version, version_ns, list_hash;
 	uint16_t weight;
 	bool had_company;
+	bool knows_our_peers;	/* its list has our members, and the nodes that we hear */
+	uint64_t refused_version;	/* as `missed_version`, but only by this node */
 	uint64_t mate_version;	/* its version in the last ring with us, since our last reload */
 	enum totem_cause given_up;	/* TOTEM_CAUSE_NONE: it was not given up */
 	enum totem_cause left_how;	/* why it was last given up; kept when it returns */
@@ -442,6 +446,7 @@ struct totem {
 	bool had_company;
 	uint64_t newer_version, newer_until_ns;	/* this node is outdated until then */
 	uint32_t newer_node;		/* which has said so last */
+	uint64_t missed_version;	/* the highest with which a quorate ring has refused us */
 	uint64_t ring_seq_max;		/* highest ring sequence that we heard of */
 	uint64_t ring_seq_reserved;	/* ring sequences up to this one may be used */
 	uint64_t ring_seq_asked;

@@ -553,6 +553,11 @@ void totem_votes_set(struct totem *totem, uint32_t expected_votes, const uint32_
 void totem_tie_set(struct totem *totem, uint32_t node_id);
 /* Returns the version that this node needs before the others take it in, or 0. */
 uint64_t totem_newer_version(const struct totem *totem);
+/* Returns the version with which a ring with quorum has refused this node, until this node has that
+ * version or has shared a ring with a node that had it.  Otherwise returns 0. */
+uint64_t totem_missed_version(const struct totem *totem);
+/* Forgets that version, unless this node is still refused.  May be called at any time. */
+void totem_outdated_override(struct totem *totem);
 
 /* Returns until when that node takes part in no quorum without this one. */
 uint64_t totem_lease_ns(const struct totem *totem, uint32_t node_id);

@@ -33,6 +33,7 @@ struct world {
 	struct cs_conn conn[CLIENTS];
 	struct input in;
 	uint32_t mode, settings;
+	uint64_t newer_version;		/* If it is odd, the node is also refused. */
 	struct cs_member member[NODES];
 	struct cs_configuration ring;
 	struct { char *data; size_t len; } sent[SENT_MAX];
@@ -108,6 +109,11 @@ key_get(struct cs_host *host, const char *key, struct cs_value *ret_value)
 	static const uint32_t numbers[] = { 1, 2, 3 };
 	static const char provider[] = "corosync_votequorum";
 
+	*ret_value = (struct cs_value) { CS_VALUE_UINT64, &world.newer_version, sizeof(uint64_t) };
+	if (strcmp(key, CS_KEY_OUTDATED) == 0)
+		return world.newer_version != 0 ? 0 : -ENOENT;
+	if (strcmp(key, CS_KEY_REFUSED) == 0)
+		return world.newer_version % 2 != 0 ? 0 : -ENOENT;
 	*ret_value = (struct cs_value) { CS_VALUE_UINT32, numbers, sizeof numbers[0] };
 	if (is_listed(key) && strcmp(key + 15, ".nodeid") == 0) {
 		ret_value->data = &numbers[key[14] - '0'];
@@ -233,6 +239,8 @@ key_change(uint32_t what)
 		what / 8 == 3 ? CS_STORE_DELETE : CS_STORE_MODIFY, keys[at], values[0],
 		values[what / 8] };
 
+	if (at == 1)
+		world.newer_version = change.event == CS_STORE_DELETE ? 0 : number;
 	engine->changed(mock.engine, &change);
 	if (at != 2 || number != 1)
 		return;

@@ -58,7 +58,7 @@ view_new(const char *nodes, const char *text)
 
 /* Digits are the members, which all have the node's file.  Before one of them stands
  *	.  it has not waited for all	?  it has lost its disk		!  it is bound by a lease
- *	d  its device votes		m  its device may decide alone
+ *	d  its device votes		m  its device may decide alone	o  it is outdated
  *	x  it is no member: it died	l  it is no member: it left in good order */
 static const struct vq_ring *
 ring_of(struct view *v, const char *text)
@@ -74,6 +74,8 @@ ring_of(struct view *v, const char *text)
 		if (*text == 'x' || *text == 'l') {
 			vq_voter_set(&ring->ended, (uint32_t) (text[1] - '0'), *text == 'l');
 			text++;
+		} else if (*text == 'o') {
+			flags |= VQ_INFO_BOUND | VQ_INFO_OUTDATED;
 		} else if (*text < '1' || *text > '9') {
 			flags ^= *text == '.' ? VQ_INFO_WAITED : *text == '?' ? VQ_INFO_REMEMBERS
 			    : *text == '!' ? VQ_INFO_BOUND : *text == 'd' ? VQ_INFO_DEVICE_VOTES
@@ -386,6 +388,32 @@ START_TEST(forced)
 }
 END_TEST
 
+/* With and without the votes of the device. */
+START_TEST(outdated_member_is_forced)
+{
+	struct view v = view_new("12", "device.votes=1");
+
+	ck_assert(quorate(&v, "d2") && !quorate(&v, "od2"));
+	ck_assert_int_eq(expect(&v, "od2", (uint32_t) _i), 0);
+	ck_assert_uint_eq(v.next.flags & VQ_FORCED, VQ_FORCED);
+	v.ring.record.current = v.next;
+	ck_assert(quorate(&v, "d2"));
+}
+END_TEST
+
+START_TEST(outdated_member_costs_no_quorum)
+{
+	struct view v = view_new("123", "");
+
+	ck_assert(quorate(&v, "12o3") && !quorate(&v, "1o3"));
+	ck_assert_int_eq(votes_set(&v, "12o3", 3, 2), -EINVAL);
+	force(&v, "1", 1);
+	ck_assert(quorate(&v, "1o3"));
+	ck_assert(!proposes(&v, "1o3", false));
+	ck_assert(proposes(&v, "13", false));
+}
+END_TEST
+
 START_TEST(quorum_is_not_forced_by_accident)
 {
 	struct view v = view_new("123", "tie=lowest");
@@ -598,6 +626,10 @@ main(void)
 	tcase_add_test(tcase, forced_without_device);
 	tcase_add_test(tcase, longer_node_list);
 	tcase_add_test(tcase, tie_breaker_changes);
+	suite_add_tcase(suite, tcase);
+	tcase = tcase_create("outdated");
+	tcase_add_loop_test(tcase, outdated_member_is_forced, 1, 4);
+	tcase_add_test(tcase, outdated_member_costs_no_quorum);
 	suite_add_tcase(suite, tcase);
 	tcase = tcase_create("model");
 	tcase_set_timeout(tcase, 60);

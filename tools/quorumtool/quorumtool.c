@@ -7,6 +7,7 @@
 #include "config.h"
 #include <errno.h>
 #include <getopt.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,6 +100,16 @@ witness_blame(const struct daemon *daemon)
 		    "'corosync-setup witness remove'.\n");
 }
 
+static void
+refusal_blame(const struct daemon *daemon)
+{
+	uint64_t version;
+
+	if (cmap_get_uint64(daemon->keys, "runtime.config.refused_by_version", &version) == CS_OK)
+		(void) fprintf(stderr, PROGRAM ": Nodes with the newer config_version %" PRIu64
+		    " are running. Copy their corosync.conf to this node.\n", version);
+}
+
 static int
 do_change(const struct daemon *daemon, const struct options *options)
 {
@@ -123,6 +134,7 @@ do_change(const struct daemon *daemon, const struct options *options)
 	if (error == CS_ERR_INVALID_PARAM) {
 		patience_begin(PROGRAM);
 		witness_blame(daemon);
+		refusal_blame(daemon);
 		patience_end();
 	}
 	trouble_denied(PROGRAM, error);

@@ -10,7 +10,7 @@ votequorum_la_SOURCES = exec/engines/votequorum/votequorum.c exec/engines/votequ
 	exec/engines/votequorum/votequorum_settings.c exec/engines/votequorum/votequorum_store.c \
 	exec/engines/votequorum/votequorum_sync.c exec/engines/votequorum/votequorum_check.c \
 	exec/engines/votequorum/votequorum_tie.c exec/engines/votequorum/votequorum_wait.c \
-	exec/engines/votequorum/votequorum_forecast.c \
+	exec/engines/votequorum/votequorum_forecast.c exec/engines/votequorum/votequorum_outdated.c \
 	exec/engines/votequorum/votequorum_claim.c exec/engines/votequorum/votequorum_witness.c \
 	exec/engines/votequorum/votequorum_witness.h exec/engines/votequorum/votequorum_witness_report.c
 votequorum_la_LDFLAGS = -module -avoid-version -shared -no-undefined

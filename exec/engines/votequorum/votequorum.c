@@ -37,7 +37,8 @@ vq_own_flags(const struct vq *vq)
 	return VQ_INFO_SETS | VQ_INFO_RULES_3 | VQ_INFO_RUNS | VQ_INFO_RULES_4 | VQ_INFO_WITNESS
 	    | vq_name_flags(vq) | (vq->waited ? VQ_INFO_WAITED : 0)
 	    | (vq->remembers ? VQ_INFO_REMEMBERS : 0)
-	    | (vq->outdated || vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
+	    | (vq->outdated ? VQ_INFO_BOUND | VQ_INFO_OUTDATED : 0)
+	    | (vq_bound_ns(vq) > vq_now_ns(vq) ? VQ_INFO_BOUND : 0)
 	    | (device->client != NULL ? VQ_INFO_DEVICE : 0)
 	    | (device->alive ? VQ_INFO_DEVICE_ALIVE : 0)
 	    | (vq_device_votes(vq) ? VQ_INFO_DEVICE_VOTES : 0)
@@ -357,7 +358,7 @@ vq_init(struct cs_host *host, void **ret_instance)
 extern const struct cs_engine cs_engine_descriptor;
 
 __attribute__((visibility("default"))) const struct cs_engine cs_engine_descriptor = {
-	.abi = CS_ENGINE_ABI_5,
+	.abi = CS_ENGINE_ABI_6,
 	.service_id = 5,
 	.version = 2,
 	.name = "votequorum",

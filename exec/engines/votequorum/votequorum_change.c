@@ -131,6 +131,13 @@ key_expected_follow(struct vq *vq, struct vq_voters *ret_next)
 	    wanted > total ? wanted : total, ret_next);
 }
 
+/* A refused node could change votes only by declaring nodes to be off that it still hears. */
+static int
+unless_refused(const struct vq *vq, int r)
+{
+	return vq->refused ? -EINVAL : r;
+}
+
 /* Does one step towards what the keys say.  False: all of them are done with. */
 static bool
 keys_follow(struct vq *vq)
@@ -139,9 +146,10 @@ keys_follow(struct vq *vq)
 		const struct vq_voter voter = vq->key_votes.voter[0];
 		const bool expected = vq->key_votes.count == 0;
 		struct vq_voters next;
-		const int r = expected ? key_expected_follow(vq, &next)
+		int r = expected ? key_expected_follow(vq, &next)
 		    : vq_propose_votes(&vq->settings, &vq->ring, voter.node_id, voter.votes, &next);
 
+		r = unless_refused(vq, r);
 		if (r == 0 && !vq_voters_equal(&next, &vq->ring.record.current)) {
 			propose(vq, &next);
 			return true;
@@ -203,6 +211,7 @@ requester_begin(struct vq *vq, struct vq_client *client, int r)
 {
 	if (!vq->active || vq->requester != NULL || vq->proposing)
 		r = -EAGAIN;
+	r = unless_refused(vq, r);
 	if (r < 0) {
 		vq_reply(vq, client, r == -EAGAIN ? CS_ERR_TRY_AGAIN : r == -ENOENT
 		    ? CS_ERR_NAME_NOT_FOUND : CS_ERR_INVALID_PARAM);
@@ -344,6 +353,8 @@ vq_deliver_proposal(struct vq *vq, uint32_t node_id, const struct vq_voters *nex
 		if ((next->flags & VQ_WITNESSED) != 0)
 			vq->ops->log(vq->host, LOG_WARNING, "Until these members have written to "
 			    "the witness, absent nodes can start without them.");
+		if (vq->outdated)
+			vq->ops->outdated_override(vq->host);
 		vq_flag_all(vq, VQ_INFO_WAITED);
 		voters_replace(vq, *next);
 	} else if (vq_may_change(&vq->ring) && vq_next_set(record, next)) {

@@ -112,7 +112,8 @@ struct vq {
 	bool reloading;			/* the keys of the configuration change */
 	bool waited;			/* this node has been in a ring with quorum */
 	bool remembers;			/* it stores the voters */
-	bool outdated;			/* the others keep it out because of its file */
+	bool outdated;			/* it does not count because of its file, */
+	bool refused;			/* and the others still keep it out */
 	uint64_t stale_file;		/* this file is older than the voters; 0: none is */
 	struct vq_disk disk;
 
@@ -235,7 +236,7 @@ void vq_deliver_info(struct vq *vq, struct vq_node *node, struct vq_message *mes
 void vq_deliver_sets(struct vq *vq, struct vq_node *node, const struct vq_message *message);
 
 /* votequorum_wait.c: the reasons to wait */
-/* The newest ring at its best: no member is bound, and this node's device or the witness votes. */
+/* The newest ring at its best: all promises have ended, and our device or the witness votes. */
 void vq_ring_hoped(const struct vq *vq, bool device, bool witness, struct vq_ring *ret_ring);
 /* These add the reasons that keep this node in doubt, and those that hold up the new ring. */
 void vq_waits_of_doubt(const struct vq *vq, uint64_t now_ns, struct vq_waits *waits);
@@ -251,6 +252,10 @@ void vq_lease_look(struct vq *vq);
 void vq_lease_part(struct vq *vq, const struct cs_configuration *transitional);
 /* Has this node quorum at this moment? */
 bool vq_is_sure(const struct vq *vq);
+
+/* votequorum_outdated.c: a node that was refused for its file */
+void vq_outdated_read(struct vq *vq);		/* sets `outdated` and `refused` */
+void vq_outdated_changed(struct vq *vq);	/* also acts on them */
 
 /* votequorum_tie.c: which half could get quorum */
 /* Tell the daemon which part of the nodes could get quorum, if that has changed. */

@@ -165,11 +165,24 @@ polls(const struct vq *vq)
 	return is_bound || vq->doubt_ns != 0 || vq->holds_up;
 }
 
+/* An outdated member shares the quorum that the others have without it.  Until its announcement has
+ * been delivered, the result still counts its votes. */
+static bool
+is_barred(const struct vq *vq)
+{
+	const struct vq_member *own;
+
+	if (!vq->outdated)
+		return false;
+	own = vq_member_find(&vq->ring, vq->own_id);
+	return vq->refused || (own->flags & VQ_INFO_BOUND) == 0;
+}
+
 void
 vq_lease_look(struct vq *vq)
 {
 	const uint64_t now_ns = vq_now_ns(vq);
-	const bool granted = vq->result.lack == VQ_LACK_NOTHING && !vq->outdated;
+	const bool granted = vq->result.lack == VQ_LACK_NOTHING && !is_barred(vq);
 	uint64_t look_ns, until_ns;
 
 	vq_pause_look(vq, now_ns);

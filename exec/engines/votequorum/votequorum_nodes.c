@@ -99,6 +99,7 @@ vq_nodes_ring(struct vq *vq, const struct cs_configuration *configuration)
 		if (node->present && !node_stays(node, configuration))
 			node_depart(vq, node);
 		node->heard = node->pleads = node->confirmed = node->present = false;
+		node->flags &= ~VQ_INFO_OUTDATED;	/* The new ring may end that. */
 	}
 	for (size_t i = 0; i < configuration->member_count; i++) {
 		struct vq_node *node = vq_node_obtain(vq, configuration->members[i].node_id);

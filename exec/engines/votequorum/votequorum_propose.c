@@ -62,6 +62,29 @@ next_finish(const struct vq_settings *settings, const struct vq_ring *ring,
 	next->tie_node = (next->flags & VQ_TIE_MOVES) != 0 ? vq_tie_node(settings, &present) : 0;
 }
 
+static bool
+is_forcing(const struct vq_ring *ring, const struct vq_voters *next)
+{
+	return next->epoch != ring->record.current.epoch + 1;
+}
+
+/* Outdated members count in the next voters only if these are being forced. */
+static bool
+gives_quorum(const struct vq_ring *ring, const struct vq_voters *next)
+{
+	struct vq_ring counted;
+
+	if (!vq_any_has(ring, VQ_INFO_OUTDATED) || is_forcing(ring, next))
+		return vq_has_quorum(ring, next);
+	counted = *ring;
+	counted.count = 0;
+	for (size_t i = 0; i < ring->count; i++) {
+		if ((ring->member[i].flags & VQ_INFO_OUTDATED) == 0)
+			counted.member[counted.count++] = ring->member[i];
+	}
+	return vq_has_quorum(&counted, next);
+}
+
 /* --- by itself --- */
 
 /* While a voter is absent, its device may decide alone.  So many votes must be expected that the
@@ -149,7 +172,7 @@ vq_propose(const struct vq_settings *settings, const struct vq_ring *ring, bool 
 	shrinks = shrinks && vq_decide(ring).lack == VQ_LACK_NOTHING;
 	*ret_next = file != NULL ? next_of_file(settings, ring, file)
 	    : next_of_members(settings, ring, shrinks);
-	return !vq_voters_equal(ret_next, &ring->record.current) && vq_has_quorum(ring, ret_next);
+	return !vq_voters_equal(ret_next, &ring->record.current) && gives_quorum(ring, ret_next);
 }
 
 /* --- commands --- */
@@ -170,7 +193,7 @@ has_quorum_unbound(const struct vq_ring *ring)
 	struct vq_ring unbound = *ring;
 
 	for (size_t i = 0; i < unbound.count; i++)
-		unbound.member[i].flags &= ~VQ_INFO_BOUND;
+		unbound.member[i].flags = vq_flags_unbound(ring->member[i].flags);
 	return vq_has_plain_quorum(&unbound);
 }
 
@@ -204,7 +227,7 @@ command_begin(const struct vq_settings *settings, const struct vq_ring *ring,
 static int
 command_check(const struct vq_ring *ring, const struct vq_voters *next)
 {
-	return next->expected_votes <= VQ_EXPECTED_MAX && vq_has_quorum(ring, next) ? 0 : -EINVAL;
+	return next->expected_votes <= VQ_EXPECTED_MAX && gives_quorum(ring, next) ? 0 : -EINVAL;
 }
 
 int
@@ -212,11 +235,15 @@ vq_propose_expected(const struct vq_settings *settings, const struct vq_ring *ri
     uint32_t expected_votes, struct vq_voters *ret_next)
 {
 	int r = command_begin(settings, ring, ret_next);
+	const bool overrides = is_forcing(ring, ret_next) && vq_any_has(ring, VQ_INFO_OUTDATED);
 
 	if (r < 0)
 		return r;
 	if (vq_votes_sum(ret_next) + ret_next->device_votes > expected_votes)
 		absent_remove(ring, ret_next);
+	/* The device of an outdated node votes in vain, so the number need not include it. */
+	if (overrides && vq_votes_sum(ret_next) + ret_next->device_votes > expected_votes)
+		ret_next->device_votes = 0;
 	next_finish(settings, ring, expected_votes, ret_next);
 	/* The votes of a device that does not vote now are expected in addition. */
 	if (!vq_any_has(ring, VQ_INFO_DEVICE_VOTES))
@@ -229,7 +256,7 @@ vq_propose_votes(const struct vq_settings *settings, const struct vq_ring *ring,
     uint32_t votes, struct vq_voters *ret_next)
 {
 	int r = command_begin(settings, ring, ret_next);
-	const bool forced = ret_next->epoch != ring->record.current.epoch + 1;
+	const bool forced = is_forcing(ring, ret_next);
 	const struct vq_voter *voter = vq_voter_find(ret_next, node_id);
 	uint32_t expected_votes = ret_next->expected_votes;
 

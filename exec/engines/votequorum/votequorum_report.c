@@ -164,6 +164,8 @@ reason_find(const struct vq *vq, uint32_t absent_votes)
 	if (lack == VQ_LACK_NOTHING)
 		return " Too few members have answered lately, so they may have gone on without "
 		    "this node.";
+	if (lack == VQ_LACK_FREEDOM && vq_any_has(&vq->ring, VQ_INFO_OUTDATED))
+		return " A member does not count, because its configuration is outdated.";
 	if (lack == VQ_LACK_FREEDOM)
 		return " Quorum waits until absent nodes can no longer count on these members. "
 		    "That ends when they join, or after the silence that the ring tolerates.";

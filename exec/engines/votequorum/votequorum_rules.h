@@ -23,6 +23,7 @@
 #define VQ_INFO_RULES_4		4096u	/* it has the rules that all members must have */
 #define VQ_INFO_WITNESS		8192u	/* it has the rules of witnesses, and the message STAND */
 #define VQ_INFO_LOWERED		16384u	/* STATE: raised votes have fallen in that earlier ring */
+#define VQ_INFO_OUTDATED	32768u	/* it is bound because of its file, which no time ends */
 #define VQ_INFO_NAME		0xffff0000u	/* stands for its cluster_name; 0: not told */
 
 #define VQ_FILES_MAX		8u	/* different ones in a ring that can have quorum */
@@ -81,6 +82,13 @@ static inline bool
 vq_is_witnessed(const struct vq_voters *voters)
 {
 	return (voters->flags & (VQ_WITNESSED | VQ_FORCED)) == VQ_WITNESSED;
+}
+
+/* The flags of a member when its promises have ended. */
+static inline uint32_t
+vq_flags_unbound(uint32_t flags)
+{
+	return (flags & VQ_INFO_OUTDATED) != 0 ? flags : flags & ~VQ_INFO_BOUND;
 }
 
 /* --- votequorum_rules.c --- */

@@ -154,7 +154,7 @@ int
 vq_settings_begin(struct vq *vq)
 {
 	static const char *const prefixes[] = { "quorum.", NODE_PREFIX, RELOAD_KEY,
-	    CS_KEY_OUTDATED, TIMES_PREFIX };
+	    CS_KEY_OUTDATED, CS_KEY_REFUSED, TIMES_PREFIX };
 	uint64_t track_id;
 	int r = settings_read(vq);
 
@@ -162,6 +162,7 @@ vq_settings_begin(struct vq *vq)
 		r = vq->store->track(vq->host, prefixes[i], CS_STORE_ALL_EVENTS | CS_STORE_PREFIX,
 		    &track_id);
 	times_read(vq);
+	vq_outdated_read(vq);
 	vq->ring.record.current = vq->settings.file;
 	return r;
 }
@@ -279,10 +280,8 @@ vq_changed(void *instance, const struct cs_store_change *change)
 	struct vq *vq = instance;
 	const struct vq_number number = number_of(&change->new_value);
 
-	if (strcmp(change->key, CS_KEY_OUTDATED) == 0) {
-		vq->outdated = change->event != CS_STORE_DELETE;
-		vq_state_look(vq);
-		vq_lease_look(vq);
+	if (strcmp(change->key, CS_KEY_OUTDATED) == 0 || strcmp(change->key, CS_KEY_REFUSED) == 0) {
+		vq_outdated_changed(vq);
 	} else if (strncmp(change->key, TIMES_PREFIX, strlen(TIMES_PREFIX)) == 0) {
 		times_read(vq);
 	} else if (strcmp(change->key, RELOAD_KEY) == 0) {

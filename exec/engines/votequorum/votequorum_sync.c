@@ -35,6 +35,7 @@ vq_confchg(void *instance, const struct cs_configuration *configuration)
 	vq->formed_ns = vq->begin_ns = vq_now_ns(vq);
 	vq->proposing = vq->shrink_due = vq->confirm_due = false;
 	vq->unsent &= ~(VQ_UNSENT_PROPOSAL | VQ_UNSENT_CONFIRM | VQ_UNSENT_STATE);
+	vq_outdated_read(vq);	/* The report of the keys would follow our announcement. */
 	vq_nodes_ring(vq, configuration);
 	vq_device_ring(vq);
 	vq_event_nodes(vq, NULL);

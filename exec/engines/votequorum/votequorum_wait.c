@@ -43,7 +43,7 @@ vq_ring_hoped(const struct vq *vq, bool device, bool witness, struct vq_ring *re
 	for (size_t i = 0; i < ret_ring->count; i++) {
 		struct vq_member *member = &ret_ring->member[i];
 
-		member->flags &= ~VQ_INFO_BOUND;
+		member->flags = vq_flags_unbound(member->flags);
 		if (member->node_id == vq->own_id && device)
 			member->flags |= VQ_INFO_DEVICE_VOTES;
 	}

@@ -11,6 +11,9 @@
  *
  * A node that is refused hears no other node, so it stays alone.  That ends when its version
  * changes, or when the refusals stop.  Version 0 means none: it neither refuses nor is refused.
+ *
+ * A ring with quorum may have changed data that the refused node lacks.  So the node remembers the
+ * version of such a ring after the refusals have stopped, and votequorum does not count it.
  */
 #include "exec/base/hash.h"
 #include "exec/totem/internal.h"
@@ -71,13 +74,22 @@ was_mate(const struct peer *peer)
 	return peer->version != 0 && peer->mate_version == peer->version;
 }
 
-/* A fault of the network must not end a membership for good, and a ring without quorum needs each
- * node of its list. */
+/* A fault of the network must not end a membership for good. */
 static bool
 belongs(const struct totem *t, const struct peer *peer)
 {
-	return was_mate(peer) || (peer->list_hash == list_hash(t)
-	    && (peer->had_company || t->quorum == TOTEM_INQUORATE));
+	if (was_mate(peer))
+		return true;
+	/* A ring without quorum also needs the nodes of its list that have just started. */
+	if (peer->list_hash == list_hash(t))
+		return peer->had_company || t->quorum == TOTEM_INQUORATE;
+	/* It would ignore a node that we have added, and could take its place. */
+	if (!peer->knows_our_peers)
+		return false;
+	/* The refusal parts it from a node that we have deleted. */
+	if (peer->row.ring_unknown)
+		return false;
+	return peer->had_company;
 }
 
 static bool
@@ -97,14 +109,81 @@ obeys(const struct totem *t, const struct peer *peer)
 	return peer->weight >= weight(t) && (peer->weight >= WEIGHT_QUORATE || !was_mate(peer));
 }
 
+/* We could join that ring only in the place of a member that our list lacks.  A refusal needs
+ * versions, and may come too late for a change of members that is under way. */
+static bool
+would_displace(const struct totem *t, const struct peer *peer)
+{
+	if (!peer->row.ring_unknown || peer->weight < weight(t))
+		return false;
+	return peer->weight >= WEIGHT_QUORATE || peer->version > t->peer[SELF].version;
+}
+
 bool
 outdated_keeps_apart(const struct totem *t, uint32_t slot)
 {
-	if (t->peer[SELF].version == 0)
+	const struct peer *peer = &t->peer[slot];
+
+	if (totem_newer_version(t) != 0)
+		return true;
+	if (peer_is_member(t, slot))
 		return false;
-	return totem_newer_version(t) != 0 || (!peer_is_member(t, slot)
-	    && (!is_known(t, &t->peer[slot], KNOWN_NS) || refuses(t, slot)));
+	if (would_displace(t, peer))
+		return true;
+	return t->peer[SELF].version != 0 && (!is_known(t, peer, KNOWN_NS) || refuses(t, slot));
 }
+
+/* --- the memory of refusals --- */
+
+static void
+refusal_remember(struct totem *t, struct peer *peer, uint64_t version)
+{
+	if (version > peer->refused_version)
+		peer->refused_version = version;
+	if (version > t->missed_version)
+		t->missed_version = version;
+}
+
+static void
+refusals_forget(struct totem *t)
+{
+	t->missed_version = 0;
+	for (size_t i = 0; i < t->peer_count; i++)
+		t->peer[i].refused_version = 0;
+}
+
+/* This member has what we have missed, even if it has returned to an older file since. */
+static void
+member_meet(struct totem *t, const struct peer *member)
+{
+	if (t->missed_version == 0)
+		return;
+	if (member->version >= t->missed_version || member->refused_version == t->missed_version)
+		refusals_forget(t);
+}
+
+/* The version of a member is unknown at the installation if it has just restarted. */
+static bool
+comes_from_our_ring(const struct totem *t, uint32_t slot, const struct wire_probe *probe)
+{
+	return t->state == TOTEM_OPERATIONAL && nodebits_has(&t->ours->set, slot)
+	    && probe->ring_seq <= t->ours->id.seq;
+}
+
+uint64_t
+totem_missed_version(const struct totem *t)
+{
+	return t->missed_version;
+}
+
+void
+totem_outdated_override(struct totem *t)
+{
+	if (totem_newer_version(t) == 0)
+		refusals_forget(t);
+}
+
+/* --- probes and rings --- */
 
 /* A node outside our ring has sent its status. */
 bool
@@ -119,10 +198,13 @@ outdated_needs_probe(const struct totem *t, uint32_t slot)
 void
 outdated_tell(const struct totem *t, uint32_t slot, struct wire_probe *probe)
 {
+	const struct row *row = &t->peer[slot].row;
+
 	probe->version = t->peer[SELF].version;
 	probe->weight = weight(t);
 	probe->list_hash = probe->version != 0 ? list_hash(t) : 0;
 	probe->had_company = t->had_company;
+	probe->knows_peers = probe->version != 0 && !row->ring_unknown && !row->hears_unknown;
 	probe->newer_version = refuses(t, slot) ? ring_version(t) : 0;
 }
 
@@ -136,13 +218,18 @@ outdated_on_probe(struct totem *t, uint32_t slot, const struct wire_probe *probe
 	peer->weight = probe->weight;
 	peer->list_hash = probe->list_hash;
 	peer->had_company = probe->had_company;
+	peer->knows_our_peers = probe->knows_peers;
 	peer->version_ns = t->now_ns;
+	if (comes_from_our_ring(t, slot, probe))
+		member_meet(t, peer);
 	if (refuses(t, slot))
 		totem_notify(t, TOTEM_NOTICE_OUTDATED, peer->node_id, peer->version);
 	if (own != 0 && probe->newer_version > own && !peer_is_member(t, slot) && obeys(t, peer)) {
 		t->newer_version = probe->newer_version;
 		t->newer_node = peer->node_id;
 		t->newer_until_ns = t->now_ns + paced_ns(t, 2 * KNOWN_NS);
+		if (peer->weight >= WEIGHT_QUORATE)
+			refusal_remember(t, peer, probe->newer_version);
 		totem_notify(t, TOTEM_NOTICE_REFUSED_OUTDATED, peer->node_id, t->newer_version);
 		return true;
 	}
@@ -158,8 +245,12 @@ void
 outdated_installed(struct totem *t)
 {
 	t->had_company |= t->ours->member_count > 1;
-	for (size_t i = 0; i < t->ours->member_count; i++)
-		t->peer[t->ours->slot[i]].mate_version = t->peer[t->ours->slot[i]].version;
+	for (size_t i = 0; i < t->ours->member_count; i++) {
+		struct peer *member = &t->peer[t->ours->slot[i]];
+
+		member->mate_version = member->version;
+		member_meet(t, member);
+	}
 }
 
 void
@@ -174,6 +265,8 @@ totem_standing(struct totem *t, uint64_t version, enum totem_quorum quorum)
 		t->peer[i].version = t->peer[i].version_ns = t->peer[i].mate_version = 0;
 	t->peer[SELF].version = version;
 	t->newer_until_ns = 0;
+	if (version >= t->missed_version)
+		refusals_forget(t);
 }
 
 uint64_t

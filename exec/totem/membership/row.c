@@ -52,6 +52,7 @@ row_fill(struct totem *t, struct row *row, const struct wire_header *header,
 		if (slot == NO_SLOT) {
 			row->proposes_unknown |= (flags & WIRE_PROPOSED) != 0;
 			row->ring_unknown |= (flags & WIRE_RING) != 0;
+			row->hears_unknown |= (flags & WIRE_HEARS) != 0;
 			continue;
 		}
 		for (size_t bit = 0; 1u << bit <= WIRE_EXPECTED; bit++)

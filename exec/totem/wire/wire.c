@@ -469,7 +469,7 @@ static void
 probe_pass(struct pass p, struct wire_probe *probe, size_t len)
 {
 	uint8_t flags = (uint8_t) (probe->released | probe->blames << 1 | probe->patient << 2
-	    | probe->settled << 3 | probe->had_company << 7);
+	    | probe->settled << 3 | probe->knows_peers << 4 | probe->had_company << 7);
 
 	FIELD(p, u64, probe->stamp);
 	FIELD(p, u64, probe->sent_ns);
@@ -485,6 +485,7 @@ probe_pass(struct pass p, struct wire_probe *probe, size_t len)
 	probe->blames = (flags & 2) != 0;
 	probe->patient = (flags & 4) != 0;
 	probe->settled = (flags & 8) != 0;
+	probe->knows_peers = (flags & 0x10) != 0;
 	probe->had_company = (flags & 0x80) != 0;
 	if (len < WIRE_PROBE_WISH_BYTES)
 		return;

@@ -266,6 +266,7 @@ struct wire_probe {		/* PROBE and PROBE_ACK */
 	uint64_t wish_ns;		/* the sender's own length; 0: it takes no shorter lease */
 	uint16_t weight;		/* of the sender's ring */
 	bool had_company;		/* the sender has had a fellow member or quorum */
+	bool knows_peers;		/* it lists the receiver's members, and whom that hears */
 	uint64_t list_hash;		/* of the sender's node list; 0: not told */
 	uint32_t sick_node, sick_ms;	/* the sender's deadline for that node comes then */
 };

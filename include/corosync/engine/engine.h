@@ -33,7 +33,7 @@
  * Editions.  Engines of edition 1 set `.abi = CS_ENGINE_ABI`, and end with the member `room`.  An
  * engine that uses a later member sets `.abi = CS_ENGINE_ABI_2, .size = sizeof (struct cs_engine)`.
  * The members of struct cs_host_ops behind conn_is_closing exist in daemons of edition 2 only; an
- * older daemon does not load an engine of edition 2.  Editions 3 to 5 have the same descriptor,
+ * older daemon does not load an engine of edition 2.  Editions 3 to 6 have the same descriptor,
  * and more members in struct cs_host_ops.
  */
 #ifndef COROSYNC_ENGINE_ENGINE_H
@@ -55,6 +55,7 @@ extern "C" {
 #define CS_ENGINE_ABI_3		3u
 #define CS_ENGINE_ABI_4		4u
 #define CS_ENGINE_ABI_5		5u
+#define CS_ENGINE_ABI_6		6u
 #define CS_ENGINE_SYMBOL	"cs_engine_descriptor"
 #define CS_ENGINE_MEMBERS_MAX	128u
 
@@ -172,9 +173,10 @@ struct cs_quorum {
 	uint32_t tie_node;
 };
 
-/* While the other nodes keep this one out because of its file: the config_version that they
- * have. */
+/* While this node knows that its file is outdated: the config_version that the others have. */
 #define CS_KEY_OUTDATED		"runtime.config.newer_version"
+/* The same, but only while they keep it out of their ring. */
+#define CS_KEY_REFUSED		"runtime.config.refused_by_version"
 
 /* A key that changes, each second at most, while frames with another secret key arrive. */
 #define CS_KEY_STRANGER		"runtime.config.other_key_heard"
@@ -380,6 +382,11 @@ struct cs_host_ops {
 	int (*blocks)(struct cs_host *host, const struct cs_blocks *request);
 	/* Has the interface of any link a carrier? */
 	bool (*has_carrier)(const struct cs_host *host);
+
+	/* ---- edition 6 ---- */
+
+	/* Quorum has been forced.  Ends CS_KEY_OUTDATED, unless CS_KEY_REFUSED is set. */
+	void (*outdated_override)(struct cs_host *host);
 };
 
 /* The first member of every struct cs_host. */

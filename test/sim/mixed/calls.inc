@@ -52,6 +52,8 @@ CALL(void, totem_votes_set, (struct totem *t, uint32_t expected_votes, const uin
     const uint32_t *votes, size_t count), (t, expected_votes, node_ids, votes, count))
 CALL(void, totem_tie_set, (struct totem *t, uint32_t node_id), (t, node_id))
 CALL(uint64_t, totem_newer_version, (const struct totem *t), (t))
+CALL(uint64_t, totem_missed_version, (const struct totem *t), (t))
+CALL(void, totem_outdated_override, (struct totem *t), (t))
 CALL(uint64_t, totem_lease_ns, (const struct totem *t, uint32_t node_id), (t, node_id))
 CALL(uint64_t, totem_promised_ns, (const struct totem *t), (t))
 CALL(enum totem_state, totem_state, (const struct totem *t), (t))

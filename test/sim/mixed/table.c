@@ -44,7 +44,22 @@ totem_peer(const struct totem *totem, uint32_t node_id)
 #define LATER_CAUSES	0u
 #endif
 
-#include "test/sim/mixed/table.h"
+/* No release remembers a refusal. */
+static uint64_t
+totem_missed_version(const struct totem *totem)
+{
+	(void) totem;
+	return 0;
+}
+
+static void
+totem_outdated_override(struct totem *totem)
+{
+	(void) totem;
+}
+
+/* A full path would find the release's own copy. */
+#include "table.h"
 
 /* Each later cause has a counter in the middle.  The result is valid until the next call. */
 static const struct totem_stats *
@@ -63,6 +78,6 @@ stats_translate(const struct totem *totem)
 __attribute__((visibility("default"))) const struct core_table core_table = {
 	.shape = CORE_SHAPE(LATER_CAUSES), .totem_new = totem_new, .totem_free = totem_free,
 #define CALL(type, name, parameters, arguments)	.name = name,
-#include "test/sim/mixed/calls.inc"
+#include "calls.inc"
 	.totem_stats = stats_translate,		/* This replaces the entry from the list. */
 };

@@ -23,7 +23,7 @@ struct core_table {
 	__typeof__(totem_new) *totem_new;
 	__typeof__(totem_free) *totem_free;
 #define CALL(type, name, parameters, arguments)	__typeof__(name) *name;
-#include "test/sim/mixed/calls.inc"
+#include "calls.inc"
 #undef CALL
 };
 #endif
