@@ -90,6 +90,8 @@ static const struct {
 	[ACT_DAY_COPY] = { "copy-file", "m" },
 	[ACT_DAY_RELOAD] = { "reload", "h" },
 	[ACT_DAY_PATIENCE] = { "patience", "hv" },
+	[ACT_DAY_VOTES] = { "votes", "hv" },
+	[ACT_DAY_FORCE] = { "force", "h" },
 	[ACT_DAY_DELETE] = { "delete-node", "h" },
 	[ACT_DAY_ADD] = { "add-node", "h" },
 	[ACT_DAY_LIST_DONE] = { "list-done", "" },
@@ -492,7 +494,7 @@ act_apply(struct sim *sim, const struct act *act)
 	case ACT_DAY_REACH_WITNESS: case ACT_DAY_TURN: case ACT_DAY_LOOK: case ACT_DAY_SLEW:
 	case ACT_DAY_EDIT: case ACT_DAY_COPY: case ACT_DAY_RELOAD: case ACT_DAY_PATIENCE:
 	case ACT_DAY_DELETE: case ACT_DAY_ADD: case ACT_DAY_LIST_DONE: case ACT_DAY_END:
-	case ACT_DAY_SLOW_WITNESS:
+	case ACT_DAY_SLOW_WITNESS: case ACT_DAY_VOTES: case ACT_DAY_FORCE:
 		sim->options.app->act(sim, act);
 		break;
 	case ACT_JOIN:

@@ -17,6 +17,8 @@ SIM_WITNESS=yes SIM_QUORUM=only sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEED
 	--nodes-min 2 --nodes-max 6 --seconds 15 --jobs 2 --quiet
 SIM_WITNESS=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
 	--nodes-min 2 --nodes-max 4 --jobs 2 --quiet
+SIM_MISSED=yes SIM_QUORUM=progress sweep "$vc" "${SIM_FIRST:-1}" "${SIM_QUORUM_SEEDS:-60}" \
+	--nodes-min 2 --nodes-max 5 --seconds 20 --jobs 2 --quiet
 [ "${SIM_HALF-}" != second ] || exit 0
 
 export SIM_MODES=plain

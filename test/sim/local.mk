@@ -60,13 +60,14 @@ test_sim_vc_SOURCES += test/sim/cpg/everyday.c test/sim/cpg/everyday.h test/sim/
 	test/sim/cpg/everyday_files.c test/sim/cpg/observer.c test/sim/cpg/progress.c \
 	test/sim/cpg/qdevice.c test/sim/cpg/spare.c test/sim/cpg/times.c
 test_sim_vc_SOURCES += test/sim/cpg/device.c test/sim/cpg/guard.c test/sim/cpg/blocks.c \
-	test/sim/cpg/patience.c test/sim/cpg/forecast.c
+	test/sim/cpg/patience.c test/sim/cpg/forecast.c test/sim/cpg/everyday_missed.c \
+	test/sim/cpg/outdated.c test/sim/cpg/refusal_tap.c test/sim/cpg/refusal_tap.h
 # With SIM_MIXED, mixed.c passes the calls of some daemons to the core of a release.
 test_sim_vc_SOURCES += test/sim/mixed/calls.inc test/sim/mixed/mixed.c test/sim/mixed/mixed.h \
 	test/sim/mixed/table.h
 mixed_calls = totem_new totem_free \
 	$(shell awk -F ', ' '/^CALL/ { print $$2 }' $(srcdir)/test/sim/mixed/calls.inc)
-test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info
+test_sim_vc_LDFLAGS += -Wl,--wrap=host_node_info,--wrap=outdated_on_probe
 test_sim_vc_LDFLAGS += $(foreach name,$(mixed_calls),-Wl,--wrap=$(name))
 TESTS += test/sim/mixed.sh
 EXTRA_DIST += test/sim/mixed.sh test/sim/mixed/table.c
@@ -82,7 +83,7 @@ check_PROGRAMS += test/sim/scenario
 test_sim_scenario_SOURCES = test/sim/scenario.c test/sim/scenario.h test/sim/scenario_receive.c \
 	test/sim/scenario_slow.c test/sim/scenario_wait.c test/sim/scenario_nodes.c \
 	test/sim/scenario_quick.c test/sim/scenario_bypass.c test/sim/scenario_behind.c \
-	test/sim/scenario_large.c
+	test/sim/scenario_large.c test/sim/scenario_outdated.c
 test_sim_scenario_CFLAGS = $(AM_CFLAGS) $(CHECK_CFLAGS)
 test_sim_scenario_LDADD = libsim.la $(CHECK_LIBS)
 test_sim_scenario_SOURCES += test/sim/scenario_rare.c test/sim/scenario_bridge.c

@@ -51,3 +51,6 @@ export SIM_QUORUM=only
 sweep 10 --nodes-max 5 --seconds 15
 export SIM_QUORUM=progress SIM_WITNESS=yes
 sweep 6 --nodes-max 4
+unset SIM_WITNESS
+export SIM_MISSED=yes
+sweep 10 --nodes-max 5 --seconds 20

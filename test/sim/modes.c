@@ -32,6 +32,7 @@ static const struct mode {
 	MODE("SIM_ONE_WAY", "yes", 25, 0),
 	MODE("SIM_TIE", "yes", 25, 0),
 	MODE("SIM_PATIENCE", "yes", 25, 0),
+	MODE("SIM_MISSED", "yes", 0, MODE_HICCUPS | MODE_ONE_WAY | MODE_PATIENCE),
 #undef MODE
 };
 

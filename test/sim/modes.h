@@ -24,9 +24,10 @@ enum sim_mode {
 	MODE_ONE_WAY = 2048,
 	MODE_TIE = 4096,
 	MODE_PATIENCE = 8192,	/* Programs ask for patience (cpg/patience.c). */
+	MODE_MISSED = 16384,	/* Nodes miss changes of the file (cpg/everyday_missed.c). */
 };
 
-#define MODE_COUNT	14u
+#define MODE_COUNT	15u
 #define MODES_ANY_RUN	(MODE_NAMES | MODE_LARGE | MODE_HEALTH)
 #define MODES_OWN_RUN	(MODE_LINKS_ONLY | MODE_LASTING | MODE_STORM)
 #define MODES_EVERYDAY	(MODE_HICCUPS | MODE_LOSS | MODE_ONE_WAY | MODE_TIE | MODE_PATIENCE)

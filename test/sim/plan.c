@@ -343,6 +343,8 @@ act_problem(const struct plan *plan, const struct act *act)
 		return "this act cannot wait for a state";
 	if (act->kind == ACT_DAY_EDIT && !is_token_time(act->value))
 		return "the token time must be 0, or from 1000 to 60000";
+	if (act->kind == ACT_DAY_VOTES && (act->value == 0 || act->value > 100))
+		return "a node has 1 to 100 votes";
 	if (act->kind == ACT_FILE_WRITE && act->hosts == 0)
 		return "a file must list a host";
 	if (ppm < -SLEW_PPM_MAX || ppm > SLEW_PPM_MAX)

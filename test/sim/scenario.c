@@ -686,6 +686,7 @@ scenario_suite(void)
 	suite_add_tcase(suite, bugs);
 	suite_add_tcase(suite, parts);
 	suite_add_tcase(suite, scenario_rare());
+	suite_add_tcase(suite, scenario_outdated());
 	suite_add_tcase(suite, scenario_receive());
 	suite_add_tcase(suite, scenario_wait());
 	suite_add_tcase(suite, scenario_slow());

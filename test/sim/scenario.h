@@ -62,6 +62,8 @@ TCase *scenario_wait(void);
 TCase *scenario_slow(void);
 /* scenario_nodes.c: changes of the node list */
 TCase *scenario_nodes(void);
+/* scenario_outdated.c: nodes with an older file */
+TCase *scenario_outdated(void);
 /* scenario_large.c: rings that are large enough for a collector */
 TCase *scenario_large(void);
 #endif

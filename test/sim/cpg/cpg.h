@@ -124,6 +124,12 @@ struct files {				/* the versions of the configuration */
 
 enum excuse { EXCUSE_FORCED, EXCUSE_NEWBORN, EXCUSE_DELETED, EXCUSE_COUNT };
 
+struct refusals {			/* that a daemon has obeyed (outdated.c) */
+	uint64_t version;		/* It must not count without this one; 0: it may count. */
+	uint32_t by;			/* the hosts whose rings had that version and quorum */
+	uint64_t last_ns;		/* of any ring; 0: there was none */
+};
+
 struct cpg_node {
 	struct sim *sim;
 	struct host *host;
@@ -147,6 +153,7 @@ struct cpg_node {
 	uint32_t file_on_disk, file_read, file_used;	/* numbers of files */
 	uint64_t formed_ns;		/* when it installed its ring */
 	uint32_t unmet[EXCUSE_COUNT];	/* the hosts that may have quorum beside it (excuse.c) */
+	struct refusals refusals;
 	bool commands;			/* A program waits for a change of votes. */
 	uint64_t read_ns;		/* when the file is read; 0: it is not being read */
 	char common[FILES_TEXT_BYTES];	/* what must be equal in the files of all nodes */
@@ -221,6 +228,11 @@ bool quorum_may_change(const struct sim *sim);
 void quorum_check(struct cpg_node *node);
 /* Notes which files the members of the node's ring use; `begins`: the ring is new. */
 void quorum_files_note(struct cpg_node *node, bool begins);
+/* outdated.c */
+void refusals_file_note(struct cpg_node *node);		/* after a reload */
+void refusals_ring_note(struct cpg_node *node);		/* after a regular configuration */
+void refusals_force_note(struct cpg_node *node);
+void refusals_check(const struct cpg_node *node);	/* while it answers "quorate" */
 /* excuse.c */
 void excuse_look(struct cpg_node *node, bool quorate);	/* in each turn of a synchronised ring */
 bool excuse_applies(const struct cpg_node *a, const struct cpg_node *b);

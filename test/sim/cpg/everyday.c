@@ -13,6 +13,7 @@
  *   SIM_LISTS     A node is deleted from the list, and added again.
  *   SIM_PATIENCE  The files have a short silence_timeout, and most events follow a request for
  *                 patience.
+ *   SIM_MISSED    The events of everyday_missed.c replace those of this file.
  */
 #include <stdlib.h>
 
@@ -26,7 +27,7 @@
 /* --- time --- */
 
 /* A turn with a host begins a hiccup of that host. */
-static void
+void
 later(struct sim *sim, uint64_t span_ns, enum act_kind kind, uint32_t hosts, uint32_t value)
 {
 	struct day *day = day_of(sim);
@@ -96,7 +97,7 @@ hiccup_aim(struct sim *sim, uint64_t until_ns)
 	return false;
 }
 
-static void
+void
 play_for(struct sim *sim, uint64_t span_ns)
 {
 	struct day *day = day_of(sim);
@@ -122,7 +123,7 @@ play_for(struct sim *sim, uint64_t span_ns)
 }
 
 /* Plays the remaining steps, and goes on until no reason to wait is left. */
-static void
+void
 play_out(struct sim *sim)
 {
 	uint32_t looks = 0;
@@ -176,7 +177,7 @@ some_hosts(struct sim *sim)
 	return hosts;
 }
 
-static void
+void
 end_later(struct sim *sim, uint64_t span_ns, uint32_t hosts)
 {
 	const uint32_t how = (uint32_t) prng_below(&sim->chance, DAY_END_COUNT);
@@ -522,6 +523,10 @@ day_run(struct sim *sim)
 	EACH_HOST(i, day->all)
 		later(sim, dice(prng, 1, 500 * MS_NS), ACT_DAY_START, 1u << i, HOST_MISSING);
 	play_out(sim);
+	if ((sim->modes & MODE_MISSED) != 0) {
+		missed_run(sim);
+		return;
+	}
 	for (uint64_t s = 0; s < sim->options.seconds && sim->check.failed == 0;) {
 		const uint64_t kind = prng_below(prng, EVENT_KINDS);
 

@@ -6,6 +6,8 @@
  *     everyday.c         chooses and plays the events
  *     everyday_acts.c    does, records and replays the acts of which they consist
  *     everyday_files.c   writes the configuration files
+ *     everyday_missed.c  chooses the events in which nodes miss a change of these files
+ *     outdated.c         follows which nodes have been refused for their files
  *     qdevice.c          plays corosync-qdevice and its witness
  *     observer.c         plays programs that ask for quorum and send messages
  *     patience.c         finds out what requests for patience have promised
@@ -33,6 +35,7 @@ enum day_word { WORD_NONE, WORD_YES, WORD_NO };
 
 struct day_file {
 	uint32_t listed;		/* the hosts in its node list */
+	uint32_t votes[DAY_NODES_MAX];
 	uint32_t version, token_ms, silence_ms;	/* 0: the file has no such line */
 	uint64_t tolerance_ns, long_ns;	/* the silences that are survived, by the manual */
 	struct totem_timing timing, long_timing;	/* what the daemon makes of the file */
@@ -41,6 +44,7 @@ struct day_file {
 struct day_seen {			/* by the programs of the daemon that runs */
 	bool quorate, was_quorate;	/* in the last event, and in any */
 	bool had_company;		/* An event has named another member. */
+	uint32_t newest_file;		/* that such a member has used then */
 	uint32_t members;		/* of the last event */
 	uint64_t ring_seq;		/* of the last event */
 	uint64_t asked_ns, info_ns;	/* since when these two calls wait; 0: they do not */
@@ -57,9 +61,9 @@ struct day_seat {			/* what the witness knows of a device */
 };
 
 struct day_node {
-	uint32_t votes;
+	uint32_t votes;			/* in the newest file */
 	bool frozen;			/* Its programs are paused with the daemon. */
-	bool witness_cut, wants_reload, wants_patience;
+	bool witness_cut, wants_reload, wants_patience, wants_force;
 	uint32_t patience_s;
 	uint32_t witness_ms;		/* With witness_cut, requests succeed after this time. */
 	bool device_known;		/* The device of this daemon has reached the witness. */
@@ -125,6 +129,19 @@ void day_finish(struct sim *sim);	/* goes on until no reason to wait is left */
 void day_done(struct sim *sim);
 uint32_t day_hosts_behind(struct sim *sim);	/* those that do not use the newest file */
 void day_reload_complete(struct sim *sim);
+/* These plan a step, and the end of daemons in any way. */
+void later(struct sim *sim, uint64_t span_ns, enum act_kind kind, uint32_t hosts, uint32_t value);
+void end_later(struct sim *sim, uint64_t span_ns, uint32_t hosts);
+void play_for(struct sim *sim, uint64_t span_ns);
+void play_out(struct sim *sim);
+
+/* everyday_missed.c */
+void missed_run(struct sim *sim);
+
+/* outdated.c */
+/* Whether unlike files excuse this host, which reaches those, from joining a quorum. */
+bool refusals_excuse(struct sim *sim, uint32_t host, uint32_t reach);
+void refusals_force(struct client *client);	/* in a program */
 
 /* everyday_acts.c */
 void day_act(struct sim *sim, const struct act *act);

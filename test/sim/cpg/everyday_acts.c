@@ -177,6 +177,12 @@ order_take(struct sim *sim, const struct act *act)
 		node->wants_patience = sim->host[act->host].totem != NULL;
 		node->patience_s = (uint32_t) act->value;
 		programs_wake(sim, act->host);
+	} else if (act->kind == ACT_DAY_VOTES) {
+		node->votes = (uint32_t) act->value;
+		progress_sides_find(day->progress, day);
+	} else if (act->kind == ACT_DAY_FORCE) {
+		node->wants_force = sim->host[act->host].totem != NULL;
+		programs_wake(sim, act->host);
 	} else if (act->kind == ACT_DAY_LIST_DONE) {
 		day->listed_before = day->listed;
 		progress_sides_find(day->progress, day);
@@ -256,6 +262,7 @@ void
 day_play(struct sim *sim)
 {
 	const struct plan *plan = sim->options.plan;
+	const bool repeats_reloads = (sim->modes & MODE_MISSED) == 0;
 	uint64_t late_ns = 0;	/* A repeated reload delays all later acts. */
 
 	play_start(sim);
@@ -269,7 +276,7 @@ day_play(struct sim *sim)
 			advance(sim, at_ns);
 			day_act(sim, &(struct act) { .kind = ACT_DAY_TURN });
 		}
-		if (act->kind == ACT_DAY_LIST_DONE && day_hosts_behind(sim) != 0)
+		if (act->kind == ACT_DAY_LIST_DONE && repeats_reloads && day_hosts_behind(sim) != 0)
 			day_reload_complete(sim);
 		late_ns = sim->now_ns - act->at_ns;
 		if (sim->check.failed == 0)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause
  * Copyright (c) 2026 The cluster executive authors
  *
- * The files of everyday histories.  A node has the same votes in all.  The daemon's own parser
- * makes the ring's timing from them, and the checker gets the time that the manual promises.
+ * The files of everyday histories.  The daemon's own parser makes the ring's timing from them,
+ * and the checker gets the time that the manual promises.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -95,6 +95,8 @@ file_add(struct sim *sim, uint32_t version, uint32_t token_ms)
 		file->silence_ms = token_ms >= 10000 ? 3000 : 1500;
 	file->tolerance_ns = file->silence_ms != 0 ? file->silence_ms * MS_NS : file->long_ns;
 	timing_read(sim, file);
+	EACH_HOST(i, day->all)
+		file->votes[i] = day->node[i].votes;
 	/* A deleted node that has most votes has quorum as soon as it runs again (excuse.c). */
 	EACH_HOST(i, day->all) {
 		if ((day->listed >> i & 1) != 0 || lead_of(day, day->all, 1u << i, false) < 0)
@@ -112,6 +114,8 @@ token_choose(struct sim *sim)
 {
 	const uint64_t lot = prng_below(&sim->chance, 40);
 
+	if ((sim->modes & MODE_MISSED) != 0)
+		return lot < 4 ? 0 : 1000;
 	return lot == 0 ? 30000 : lot < 4 ? 10000
 	    : lot < ((sim->modes & MODE_PATIENCE) != 0 ? 36 : 20) ? 0 : 1000;
 }
@@ -146,7 +150,7 @@ settings_choose(struct sim *sim, struct plan *plan)
 	    : 250000);
 	const bool unequal = !blocks && !device && dice_ppm(prng, 200000);
 
-	w->config_version = dice_ppm(prng, 500000);
+	w->config_version = dice_ppm(prng, (sim->modes & MODE_MISSED) != 0 ? 800000 : 500000);
 	if (device) {
 		w->device_ms = timeouts_s[prng_below(prng, 8)] * 1000;
 		w->heuristics_ms = dice_ppm(prng, 250000) ? w->device_ms * 7 / 10 : 0;
@@ -224,7 +228,7 @@ day_file_take(struct cpg_node *node)
 		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".nodeid", place);
 		(void) kv_set_u32(store, key, sim->host[i].node_id);
 		(void) snprintf(key, sizeof key, "nodelist.node.%" PRIu32 ".quorum_votes", place++);
-		(void) kv_set_u32(store, key, day->node[i].votes);
+		(void) kv_set_u32(store, key, file->votes[i]);
 	}
 	if (day->has_blocks)
 		blocks_configure(sim, day->all, 0, store);

@@ -140,6 +140,7 @@ files_use(void *argument)
 	cpg_counted(node->sim, CPG_COUNT_RELOADS);
 	(void) kv_set_u8(node->store, "config.reload_in_progress", 1);
 	files_take(node, node->file_read);
+	refusals_file_note(node);
 	return kv_set_u8(node->store, "config.reload_in_progress", 0);
 }
 

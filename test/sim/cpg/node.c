@@ -143,6 +143,8 @@ node_log(void *argument, const char *subsystem, int priority, const char *text)
 	struct cpg_node *node = argument;
 
 	excuse_log_check(node, text);
+	if (strstr(text, "By command of an administrator") != NULL)
+		refusals_force_note(node);
 	if (strstr(text, "has won the vote") != NULL)
 		cpg_counted(node->sim, CPG_COUNT_HALVES);
 	if (priority < LOG_INFO)
@@ -297,6 +299,7 @@ node_configuration(struct sim *sim, struct host *host, const struct totem_config
 		for (size_t i = 0; i < config->member_count && quorum_alone(); i++)
 			node->members |= 1u << network_find(sim, config->members[i].node_id)->index;
 		quorum_files_note(node, /* begins= */ true);
+		refusals_ring_note(node);
 		node_crowd(sim, node);
 	}
 	engines_configuration(node->engines, config);
@@ -366,6 +369,7 @@ node_end(struct sim *sim, struct host *host)
 
 	cpg_now_acting = node;
 	node->engines = engines_free(node->engines);
+	node->refusals = (struct refusals) { .version = 0 };
 	keep_end(node);
 	blocks_end(node);
 	node->store = kv_free(node->store);

@@ -6,6 +6,7 @@
  * may wait.  The administrator asks for reloads and patience.  Each runs as long as its daemon.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include <corosync/cfg.h>
 #include <corosync/quorum.h>
@@ -67,6 +68,8 @@ on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t 
 	seen->was_quorate |= seen->quorate;
 	seen->had_company |= count > 1;
 	seen->members = day_hosts(client->sim, members, count);
+	EACH_HOST(i, seen->members)
+		seen->newest_file = MAX(seen->newest_file, cpg_node_of(client->sim, i)->file_used);
 	record_note(client->sim, "%u is told: %s with the hosts %x", client->host + 1,
 	    seen->quorate ? "quorum" : "no quorum", seen->members);
 	if (!seen->quorate && is_new && ring != NULL && ring->id.seq != ring_seq)
@@ -187,6 +190,10 @@ admin_life(struct client *client)
 		if (node->wants_patience) {
 			node->wants_patience = false;
 			patience_day_ask(client->sim, client->host, node->patience_s);
+		}
+		if (node->wants_force) {
+			node->wants_force = false;
+			refusals_force(client);
 		}
 		if (!node->wants_reload || corosync_cfg_initialize(&handle, NULL) != CS_OK)
 			continue;

@@ -304,6 +304,8 @@ counts_twice(struct sim *sim, const struct cpg_node *a, const struct cpg_node *b
 static void
 two_node_check(const struct cpg_node *node)
 {
+	if (node->unmet[EXCUSE_FORCED] != 0 && EXCUSED("two quorums: forced quorum"))
+		return;
 	CHECKED("two_node gives quorum only after a meeting");
 	if (!node->has_met)
 		judge_fail(node->sim, C15_QUORUM, "node %" PRIu32 " has quorum and has not met the "
@@ -360,6 +362,7 @@ moment_check(struct sim *sim, struct cpg_node *node)
 {
 	if (!answers_quorate(node))
 		return;
+	refusals_check(node);
 	if (has_two_node(sim) && EXCUSED("two_node lets both sides have quorum"))
 		return;
 	for (uint32_t i = 0; i < sim->node_count; i++) {

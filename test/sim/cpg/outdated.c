@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: BSD-3-Clause
+ * Copyright (c) 2026 The cluster executive authors
+ *
+ * Checks that a node which a ring with quorum has refused does not count towards quorum.  This file
+ * sees the refusals that a daemon obeys, and derives from files, rings and commands how long they
+ * must last.  It also tells progress.c whom unlike files may keep out.  Every other node must join,
+ * and must count again.
+ */
+#include <inttypes.h>
+
+#include "exec/config/config.h"
+#include "exec/services/engines_internal.h"
+#include "test/sim/cpg/everyday.h"
+#include "test/sim/cpg/refusal_tap.h"
+#include "test/sim/mixed/mixed.h"
+
+#define WEIGHT_QUORATE	0x8000u
+#define REFUSAL_NS	(2500 * MS_NS)	/* No refusal lasts so long. */
+
+/* --- how long a refusal lasts --- */
+
+void
+refusal_note(const struct host *host, uint32_t node_id, const struct wire_probe *probe)
+{
+	struct cpg_node *node = cpg_node_of(host->sim, host->index);
+	struct refusals *refusals = &node->refusals;
+
+	refusals->last_ns = node->sim->now_ns;
+	if (probe->weight < WEIGHT_QUORATE || probe->newer_version < refusals->version)
+		return;
+	if (probe->newer_version > refusals->version)
+		refusals->by = 0;
+	REACHED("outdated: a ring with quorum refuses a node");
+	refusals->version = probe->newer_version;
+	refusals->by |= 1u << network_find(node->sim, node_id)->index;
+}
+
+/* Whether a common ring with these hosts lets the node count again. */
+static bool
+has_newer(const struct cpg_node *node, uint32_t hosts)
+{
+	EACH_HOST(i, hosts) {
+		if (cpg_node_of(node->sim, i)->config->config_version >= node->refusals.version)
+			return true;
+	}
+	return (hosts & node->refusals.by) != 0;
+}
+
+void
+refusals_file_note(struct cpg_node *node)
+{
+	if (node->refusals.version == 0 || node->config->config_version < node->refusals.version)
+		return;
+	REACHED("outdated: a node loads the missed version");
+	node->refusals.version = 0;
+}
+
+void
+refusals_ring_note(struct cpg_node *node)
+{
+	if (node->refusals.version == 0 || !has_newer(node, node->members))
+		return;
+	REACHED("outdated: a node joins one with the missed version");
+	node->refusals.version = 0;
+}
+
+void
+refusals_force_note(struct cpg_node *node)
+{
+	if (node->refusals.version == 0 || totem_newer_version(node->host->totem) != 0)
+		return;
+	REACHED("outdated: forced quorum overrides a refusal");
+	node->refusals.version = 0;
+}
+
+/* --- safety --- */
+
+/* A half may win a tie, and with master_wins the device of any member may be enough. */
+static bool
+may_suffice(const struct cpg_node *node, uint32_t hosts)
+{
+	const struct cs_quorum *quorum = &node->engines->quorum;
+	uint32_t votes = quorum->total_votes;
+
+	if (hosts == 0)
+		return false;
+	for (uint32_t k = 0; k < quorum->voter_count; k++) {
+		const uint32_t host = network_find(node->sim, quorum->voter_id[k])->index;
+
+		if (((node->told_members & ~hosts) >> host & 1) != 0)
+			votes -= quorum->voter_votes[k];
+	}
+	return votes >= quorum->quorum_votes || 2 * votes == quorum->expected_votes
+	    || quorum_master_wins(node->sim);
+}
+
+/* The members cannot know of a refusal until their next ring. */
+void
+refusals_check(const struct cpg_node *node)
+{
+	const uint64_t ring_seq = node->engines->quorum.ring.seq;
+	uint32_t outdated = 0;
+
+	EACH_HOST(i, node->told_members) {
+		const struct cpg_node *member = cpg_node_of(node->sim, i);
+		const bool has_told = member == node || (member->ring.seq == ring_seq
+		    && member->refusals.last_ns < member->formed_ns);
+
+		outdated |= (uint32_t) (member->refusals.version != 0 && has_told) << i;
+	}
+	CHECKED("no quorum depends on an outdated node");
+	if (outdated != 0 && !may_suffice(node, node->told_members & ~outdated))
+		judge_fail(node->sim, C15_QUORUM, "node %" PRIu32 " has quorum by the votes of the "
+		    "outdated hosts %" PRIx32, node->host->node_id, outdated);
+}
+
+/* --- progress --- */
+
+static const struct day_file *
+file_of(struct sim *sim, uint32_t host)
+{
+	return &day_of(sim)->file[cpg_node_of(sim, host)->file_used];
+}
+
+/* Whether the host ignores some of those that it reaches, and nothing keeps it from the others. */
+static bool
+divides(struct sim *sim, uint32_t host, uint32_t reach)
+{
+	const bool has_joined
+	    = day_of(sim)->node[host].seen.newest_file > cpg_node_of(sim, host)->file_used;
+
+	if ((reach & ~file_of(sim, host)->listed) == 0)
+		return false;
+	return has_joined || file_of(sim, host)->version == 0;
+}
+
+static bool
+lists_excuse(struct sim *sim, uint32_t host, uint32_t reach)
+{
+	const struct day_file *own = file_of(sim, host);
+	bool has_old_list = false, has_release = false;
+
+	if ((reach & ~own->listed) != 0)
+		return EXCUSED("progress: the list of a node lacks a running node");
+	EACH_HOST(i, reach) {
+		const struct day_file *other = file_of(sim, i);
+
+		if (divides(sim, i, reach))
+			return EXCUSED("progress: the list of a member lacks a running node");
+		has_old_list |= other->version > own->version && other->listed != own->listed;
+		has_release |= mixed_is_released(sim->host[i].totem);
+	}
+	if (has_old_list && !day_of(sim)->node[host].seen.had_company)
+		return EXCUSED("progress: a node starts with an older list");
+	if (has_old_list && has_release)
+		return EXCUSED("progress: a release refuses every older list");
+	if (has_old_list)
+		REACHED("outdated: a running node with an older list must join");
+	return false;
+}
+
+bool
+refusals_excuse(struct sim *sim, uint32_t host, uint32_t reach)
+{
+	const struct cpg_node *node = cpg_node_of(sim, host);
+
+	if (node->refusals.version != 0 && !has_newer(node, reach))
+		return EXCUSED("progress: an outdated node does not count");
+	return (sim->modes & MODE_MISSED) != 0 && lists_excuse(sim, host, reach);
+}
+
+/* The command gives quorum, or fails because of refusals.  No fault may follow it at once. */
+void
+refusals_force(struct client *client)
+{
+	struct sim *sim = client->sim;
+	struct cpg_node *node = cpg_node_of(sim, client->host);
+	const struct day_seen *seen = &day_of(sim)->node[client->host].seen;
+	votequorum_handle_t handle;
+	uint32_t votes = 0;
+	cs_error_t error;
+
+	if (node->refusals.version == 0 || seen->quorate)
+		return;
+	if (votequorum_initialize(&handle, NULL) != CS_OK)
+		return;
+	EACH_HOST(i, seen->members)
+		votes += file_of(sim, i)->votes[i];
+	node->commands = true;
+	excuse_look(node, /* quorate= */ false);
+	error = votequorum_setexpected(handle, votes);
+	node->commands = false;
+	(void) votequorum_finalize(handle);
+	if (error == CS_ERR_INVALID_PARAM && sim->now_ns < node->refusals.last_ns + REFUSAL_NS) {
+		REACHED("outdated: a refused node cannot be forced");
+		return;
+	}
+	for (const uint64_t end_ns = sim->now_ns + DAY_REPAIR_NS; sim->now_ns < end_ns;) {
+		if (!day_wait(client, end_ns - sim->now_ns))
+			return;
+	}
+	CHECKED("progress: a command gives an outdated node quorum");
+	if (!seen->quorate)
+		judge_fail(sim, C17_PROGRESS, "node %" PRIu32 " has no quorum after a command with "
+		    "the result %d", node->host->node_id, (int) error);
+}
