@@ -393,7 +393,10 @@ member_look(struct sim *sim, uint32_t host)
 		m->outdated_ns = larger(m->outdated_ns, sim->now_ns + REFUSAL_NS);
 	/* Safety: a silent node that returns and is kept out may still have its lease. */
 	EACH_HOST(k, (sim->modes & MODE_MISSED) != 0 ? holders_of(sim, host) & m->reach : 0) {
-		if (refusals_excuse(sim, k, m->reach)
+		const bool starts_outdated = !day->node[k].seen.had_company
+		    && file_of(sim, k)->version < file_of(sim, host)->version;
+
+		if ((starts_outdated || refusals_excuse(sim, k, m->reach))
 		    && EXCUSED("progress: a node that is kept out may have a lease"))
 			m->outdated_ns = larger(m->outdated_ns, m->lease_ns[k]);
 	}
