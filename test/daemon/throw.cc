@@ -7,6 +7,7 @@
  *	usage: throw apply|snapshot|restore|done|changed|close [DIRECTORY]
  */
 #include <dirent.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include <cassert>
@@ -60,18 +61,22 @@ dispatch_throws()
 	assert(replica_close(handle, 2000, nullptr) == CS_OK);
 }
 
-/* The last replica waits for a successor, and applies its open command meanwhile. */
+/* A replica that closes applies the commands that are committed already. */
 static void
 close_throws()
 {
 	struct replica_status status = {};
+	struct pollfd pending = { -1, POLLIN, 0 };
 
-	while (status.state != REPLICA_READY) {
-		replica_dispatch(handle, CS_DISPATCH_ONE);
+	replica_fd_get(handle, &pending.fd);
+	while (status.applied == 0 || status.leader_until_ns == 0 || poll(&pending, 1, 0) != 0) {
+		poll(&pending, 1, 10);
+		replica_dispatch(handle, CS_DISPATCH_ALL);
 		replica_status_get(handle, &status);
 	}
 	thrower = "apply";
 	replica_submit(handle, "x", 1, -1, nullptr);
+	poll(&pending, 1, -1);
 	try {
 		replica_close(handle, 30000, nullptr);
 	} catch (int) {

@@ -145,7 +145,8 @@ cfg_paths_look(struct cfg *cfg, char why[CFG_TEXT_MAX])
 		return agree(cfg);
 	}
 	(void) snprintf(why, CFG_TEXT_MAX, "with the new file, %.600s. Check the addresses, the "
-	    "host names, the network and the firewalls. Restart no node with that file", silent);
+	    "host names, the network, its MTU and the firewalls. Restart no node with that file",
+	    silent);
 	return CFG_REFUSE;
 }
 
