@@ -41,6 +41,12 @@ pathset_is_planned(const struct pathset *set)
 	return set->count > 0 && set->entry[0].role == PATHSET_PLANNED;
 }
 
+bool
+pathset_is_old(const struct pathset *set)
+{
+	return set->count > 0 && set->entry[set->used].role == PATHSET_OLD;
+}
+
 struct pathset_entry *
 pathset_find(struct pathset *set, const struct net_path *path)
 {
@@ -240,7 +246,7 @@ pathset_hear(struct pathset *set, struct pathset_entry *entry, bool is_member, u
 bool
 pathset_copies(struct pathset *set, bool is_member, bool is_reached, uint64_t now_ns)
 {
-	const bool is_content = is_reached && set->entry[set->used].role != PATHSET_OLD;
+	const bool is_content = is_reached && !pathset_is_old(set);
 
 	if (!is_member)
 		return true;
@@ -273,7 +279,7 @@ pathset_is_settled(const struct pathset *set, uint64_t now_ns)
 {
 	const struct pathset_entry *used = &set->entry[set->used];
 
-	if (set->count > 0 && used->role == PATHSET_OLD)
+	if (pathset_is_old(set))
 		return false;
 	for (size_t i = 0; i < set->count; i++) {
 		const struct pathset_entry *one = &set->entry[i];

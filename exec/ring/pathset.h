@@ -50,6 +50,7 @@ struct pathset_entry *pathset_add(struct pathset *set, const struct net_path *pa
     enum pathset_role role);
 void pathset_remove(struct pathset *set, size_t index);
 bool pathset_is_planned(const struct pathset *set);	/* the file gives the peer an address */
+bool pathset_is_old(const struct pathset *set);		/* an old path is in use */
 
 /* Sets the planned paths after a change of the resolver's answers, or of other nodes. */
 void pathset_plan(struct pathset *set, const struct net_path *paths, size_t count);

@@ -265,7 +265,7 @@ on_datagram(void *argument, const uint8_t *data, size_t len, const struct net_ad
 	const struct totem_stats *stats = totem_stats(shell->totem);
 	const uint64_t data_before = stats->data_rx;
 	const uint64_t now_ns = net_received_ns(links_net(shell->links, socket->link));
-	const bool may_be_probe = len == SHELL_PROBE_BYTES || len == TOTEM_FRAME_BYTES_MIN;
+	const bool may_be_probe = len == SHELL_PROBE_BYTES || len == TOTEM_FRAME_BYTES_NARROW;
 	uint32_t sender = 0;
 	enum totem_drop drop;
 

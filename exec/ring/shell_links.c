@@ -251,8 +251,8 @@ shell_links(struct shell *shell)
 	return shell->links;
 }
 
-/* A link that works only on its old path fails at the next restart.  So it counts only if no other
- * one works. */
+/* A link that works only on its old path fails at the next restart, and so does one that carries
+ * only the smallest probes.  So these count only if no other one works. */
 static uint8_t
 lasting_choose(const struct shell *shell, uint32_t node_id, uint8_t working)
 {
@@ -263,8 +263,10 @@ lasting_choose(const struct shell *shell, uint32_t node_id, uint8_t working)
 			continue;
 		for (uint32_t link = 0; link < NET_LINKS_MAX; link++) {
 			const struct pathset *set = shell->listed[i].paths[link];
+			const struct totem_path path = totem_path(shell->totem, node_id, link);
+			const bool is_blocked = path.answers && path.mtu == 0;
 
-			if (set != NULL && set->entry[set->used].role == PATHSET_OLD)
+			if (is_blocked || (set != NULL && pathset_is_old(set)))
 				lasting &= (uint8_t) ~(1u << link);
 		}
 	}

@@ -52,7 +52,7 @@ probe_send(struct shell *shell, const struct shell_listed *node, uint32_t link,
 	/* A name that does not resolve leaves the node where it is. */
 	const bool stays = kind != PROBE_NEW || !has_next(set);
 	const bool tests = kind != PROBE_KEEPALIVE;
-	uint8_t frame[TOTEM_FRAME_BYTES_MIN] = { 0 };
+	uint8_t frame[TOTEM_FRAME_BYTES_NARROW] = { 0 };
 	struct buf_writer out = buf_writer(frame, sizeof frame);
 
 	buf_put_u32(&out, PROBE_MAGIC);

@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -183,6 +184,28 @@ daemon_descriptors(unsigned int node)
 
 	(void) snprintf(path, sizeof path, "/proc/%d/fd", (int) daemons[node].pid);
 	return fault_entries(path);
+}
+
+bool
+daemon_is_busy(unsigned int node)
+{
+	char text[512];
+	bool is_busy = false;
+	glob_t threads;
+
+	(void) snprintf(text, sizeof text, "/proc/%d/task/*/stat", (int) daemons[node].pid);
+	if (glob(text, 0, NULL, &threads) != 0)
+		return false;
+	for (size_t i = 0; i < threads.gl_pathc; i++) {
+		FILE *file = fopen(threads.gl_pathv[i], "re");
+
+		if (file == NULL)
+			continue;
+		is_busy |= fgets(text, sizeof text, file) != NULL && strstr(text, ") S ") == NULL;
+		(void) fclose(file);
+	}
+	globfree(&threads);
+	return is_busy;
 }
 
 /* --- output of the daemons --- */

@@ -84,6 +84,7 @@ void daemon_stop(unsigned int node);
  * ports. */
 void daemons_end(void);
 unsigned int daemon_descriptors(unsigned int node);
+bool daemon_is_busy(unsigned int node);	/* a thread runs, or waits for a processor or a disk */
 /* Whether the daemon has printed or logged this text since the last daemon_log_mark(). */
 bool daemon_said(unsigned int node, const char *text);
 /* The same, but waits a moment, because a thread of the daemon writes the log. */

@@ -44,6 +44,8 @@ begin(void)
 {
 	daemons_configure(1);
 	settle();
+	for (unsigned int i = 0; i < 5000 && daemon_is_busy(1); i++)
+		fault_sleep_ms(2);
 	/* Threads of the starting daemon may still have files open, so take the smallest number. */
 	descriptors = daemon_descriptors(1);
 	for (unsigned int i = 0, now; i < 100; i++) {

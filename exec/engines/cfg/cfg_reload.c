@@ -465,7 +465,7 @@ apply(struct cfg *cfg)
 		cfg->ops->log(cfg->host, LOG_ERR, "Node %" PRIu32 " has removed this node from the "
 		    "cluster.  The daemon ends.", cfg->reload.round.asker);
 		cfg_timer_set(cfg, CFG_TIMER_LEAVE, LEAVE_NS);
-		request_end(cfg, CS_OK, "");
+		request_end(cfg, CS_OK, cfg->paths.warnings);
 		return;
 	}
 	if (cfg->ops->config_use(cfg->host) < 0)
