@@ -65,6 +65,8 @@ struct path {
 	uint32_t lost;		/* rounds whose probe did not arrive, from any beginning */
 	uint32_t batch_from;	/* the round with which the present measurement began; 0: none */
 	int32_t batch_lost;
+	int32_t batch_outage;		/* the most probes that all links lost in a row */
+	bool is_loss_outage;		/* an outage explains shown.loss_permille */
 	bool told_down;
 	bool counted_down;	/* in `shown`, also for a bridge */
 	struct path_size size;

@@ -115,13 +115,18 @@ path_is_copy(const struct routing *r, struct paths *paths, uint64_t counter)
 
 /* --- what the answers show --- */
 
-/* A measurement begins with a loss, and is repeated until one has none. */
+/* A measurement begins with a loss, and is repeated until one has none.  Routing counts an
+ * outage of all links as loss, but path_show() omits a figure that one outage explains. */
 static void
-loss_count(struct paths *paths, uint32_t link, int32_t lost, struct path_news *news)
+loss_count(struct paths *paths, uint32_t link, int32_t lost, bool all_were_silent,
+    struct path_news *news)
 {
 	struct path *path = &paths->link[link];
 	const uint32_t rounds = path->answered - path->batch_from;
+	const bool is_outage = all_were_silent && lost >= (int32_t) MISSES;
 
+	if (is_outage && lost > path->batch_outage)
+		path->batch_outage = lost;
 	if (path->batch_from == 0) {
 		path->batch_from = lost > 0 ? path->answered - (uint32_t) lost : 0;
 		path->batch_lost = lost;
@@ -134,7 +139,10 @@ loss_count(struct paths *paths, uint32_t link, int32_t lost, struct path_news *n
 		return;
 	if (path->batch_lost >= LOSSY_COUNT) {
 		const uint32_t permille = 1000 * (uint32_t) path->batch_lost / rounds;
+		const bool was_shown = path->shown.loss_permille != 0 && !path->is_loss_outage;
 
+		path->is_loss_outage = !was_shown
+		    && path->batch_lost - path->batch_outage < LOSSY_COUNT;
 		if (path->shown.loss_permille == 0)
 			news_add(news, PATH_LOSSY, link, permille);
 		path->shown.loss_permille = permille;
@@ -145,7 +153,7 @@ loss_count(struct paths *paths, uint32_t link, int32_t lost, struct path_news *n
 		paths->lossy &= (uint8_t) ~(1u << link);
 	}
 	path->batch_from = links_has(paths->lossy, link) ? path->answered : 0;
-	path->batch_lost = 0;
+	path->batch_lost = path->batch_outage = 0;
 }
 
 /* Version 0.1.0 does not count, so its lost answers look like lost probes. */
@@ -162,6 +170,7 @@ path_hear(const struct routing *r, struct paths *paths, const struct wire_path *
 	/* A single outage is no measure of loss.  The time to return deals with it. */
 	const bool outage = path->hold_ns == HOLD_NS && path->sound_ns < path->failed_ns
 	    && path->misses >= MISSES;
+	const bool all_were_silent = path->misses < MISSES;
 	const bool was_late = path->is_late, is_owed = answer->round == path->owed;
 	const bool lags = is_owed ? r->now_ns - path->owed_ns > paced_ns(r, LATE_NS)
 	    : was_late && seq_le(answer->round, paths->answered);
@@ -181,7 +190,7 @@ path_hear(const struct routing *r, struct paths *paths, const struct wire_path *
 	news->paths_changed = path->is_late != was_late;
 	paths->closed &= (uint8_t) ~(1u << answer->link);
 	if (counts && !outage && !path->told_down && !paths->is_old)
-		loss_count(paths, answer->link, more, news);
+		loss_count(paths, answer->link, more, all_were_silent, news);
 }
 
 /* Another path has answered a round that this one has not. */
@@ -282,6 +291,8 @@ path_show(const struct routing *r, const struct paths *paths, uint32_t link)
 	struct totem_path shown = paths->link[link].shown;
 	uint32_t newest = 0;
 
+	if (paths->link[link].is_loss_outage)
+		shown.loss_permille = 0;
 	shown.state = TOTEM_PATH_UNUSED;
 	if (!links_has(route_links(r, paths), link))
 		return shown;
