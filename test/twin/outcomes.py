@@ -47,7 +47,10 @@ class Finding(NamedTuple):
 
 
 def is_outdated_only_here(node: int, theirs: Check, ours: Check) -> bool:
-    """They have refused the edit, so their node could not miss it."""
+    """They have refused the edit, so their node could not miss it.
+
+    This is a known bug in TESTED.md.  Admitting the node would not allow two quorums.
+    """
     return ours.nodes[node].is_outdated and not theirs.nodes[node].is_outdated
 
 
@@ -77,7 +80,17 @@ def lacks_old_majority(node: int, ours: Check) -> bool:
 
 
 def waits_for_equal_votes(node: int, ours: Check) -> bool:
-    """Each of their nodes loads and counts for itself, while our ring does both as a whole."""
+    """Each of their nodes loads and counts for itself, while our ring does both as a whole.
+
+    Both of their rules allow two quorums where ours allow one:
+
+    - Counting: node 1 of three restarts with a file that adds node 4 with four votes.  Node 4
+      starts with that file in another partition.  Both partitions are quorate.
+    - Loading: five nodes split into 1 2 and 3 4 5.  Only the file of node 2 lacks nodes 3 and 4,
+      and node 1 requests a reload.  Both partitions are quorate.
+
+    The exemption covers the rules, also in a history where no second quorum arises.
+    """
     if ours.nodes[node].has_lost_quorum:
         return False
     members = ours.nodes[node].members
