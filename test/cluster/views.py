@@ -65,8 +65,9 @@ def explain(text: str) -> Iterator[str]:
         if each["minor"] or "stayed in the ring" in each["text"]:
             continue
         size = "".join(re.findall(r"up to( \d+) bytes", each["text"]))
+        links = "".join(re.findall(r"measured on( links? [^.]+)", each["text"]))
         lasts = not each["ended"] and " or more" not in each["text"]
-        yield each["title"] + size + ("..." if lasts else "")
+        yield each["title"] + size + links + ("..." if lasts else "")
 
 
 def top(text: str) -> Iterator[str]:

@@ -46,6 +46,7 @@ enum fact_kind {
 	FACT_QUORUM,
 	FACT_NO_QUORUM,		/* detail: it was lost; value: votes << 32 | needed votes */
 	FACT_WITNESS,		/* value and detail: the numbers of its event; change: `after` */
+	FACT_ADDRESS,		/* the node lost `address`; detail: it has no other link */
 	/* These may last, and are about the path between the node and `peer`. */
 	FACT_KEY,		/* value: 0 another key, 1 another cipher, 2 no encryption */
 	FACT_LINK, FACT_UNHEARD,
@@ -92,6 +93,7 @@ struct fact {
 	unsigned int reason;		/* of a pause, as in the list pause_reason; 0: unknown */
 	enum witness_event witness;
 	uint64_t value;
+	char address[48];
 	struct change *change;		/* FACT_STALL; FACT_RING: `after` and `joined` */
 	struct incident *incident;	/* the first one that explains it */
 };

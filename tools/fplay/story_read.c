@@ -302,11 +302,27 @@ on_leaving(struct reader *r)
 	leaving_set(r, r->event->text);
 }
 
+/* Only a log line records this.  It names a link if the node has several. */
+static void
+address_loss_read(struct reader *r)
+{
+	const char *line = fplay_log_line(r->event);
+	char address[sizeof r->spare.address] = "";
+	struct fact *fact;
+
+	if (sscanf(line, "No interface that is up has the address %47s", address) != 1)
+		return;
+	fact = fact_add(r, FACT_ADDRESS, 0);
+	memcpy(fact->address, address, sizeof address);
+	fact->detail = strstr(line, "cannot reach it until") != NULL;
+}
+
 static void
 on_log(struct reader *r)
 {
 	const struct old_line old = story_old_line(r->event, r->life->sums);
 
+	address_loss_read(r);
 	if (old.kind == OLD_LINK_CLOSED)
 		lasting_link_close(r, (unsigned int) (old.value % LINKS_MAX));
 	if (r->is_typed)

@@ -59,11 +59,36 @@ say_pairs(struct words *w)
 	say(w, ".");
 }
 
+/* Did one of its nodes lose an address when this partition began? */
+static bool
+is_address_loss(const struct fact *fact, const struct incident *one)
+{
+	return fact->kind == FACT_ADDRESS && one->cause == CAUSE_PARTITION
+	    && nodes_has(&one->nodes, fact->life->node) && llabs(fact->from - one->from) < NEAR_NS;
+}
+
+/* Lost addresses explain a partition if they leave one of its sides without a link. */
+static bool
+is_cut_by_address(const struct story *story, const struct incident *one)
+{
+	struct nodes isolated = { { 0 } };
+
+	FACTS_EACH(fact, story)
+		if (is_address_loss(fact, one) && fact->detail)
+			nodes_add(&isolated, fact->life->node);
+	return nodes_count(isolated) > 0 && (nodes_within(one->senders, isolated)
+	    || nodes_within(one->receivers, isolated));
+}
+
 static void
 say_cut(struct words *w)
 {
 	const struct incident *one = w->one;
 
+	FACTS_EACH(fact, w->story)
+		if (is_address_loss(fact, one))
+			say(w, "$n lost its address $s: it was removed, or its interface went "
+			    "down. ", nodes_of(fact->life->node), fact->address);
 	if (one->fact != NULL && nodes_count(one->senders) > 1 && nodes_count(one->receivers) > 1
 	    && nodes_count(nodes_or(one->senders, one->receivers)) > 2) {
 		say_pairs(w);
@@ -72,7 +97,8 @@ say_cut(struct words *w)
 	if (one->cause == CAUSE_ONE_WAY)
 		say(w, "Packets from $n did not reach $n", one->senders, one->receivers);
 	else if (!nodes_meet(one->senders, one->receivers))
-		say(w, "The network separated $n from $n", one->senders, one->receivers);
+		say(w, "$s separated $n from $n", is_cut_by_address(w->story, one) ? "This"
+		    : "The network", one->senders, one->receivers);
 	else
 		say(w, "The network between $n was cut", one->senders);
 	say(w, one->fact != NULL ? " for about $T." : " for $T.");
@@ -149,6 +175,22 @@ say_held_up(struct words *w)
 	say(w, ": answers were lost or late.");
 }
 
+static void
+say_lossy_links(struct words *w)
+{
+	unsigned int links = 0;
+
+	FACTS_EACH(fact, w->story)
+		if (fact->incident == w->one && fact->kind == FACT_LOSSY)
+			links |= 1u << fact->link;
+	for (int count = __builtin_popcount(links), i = 0; i < count; i++, links &= links - 1) {
+		if (i == 0)
+			say(w, " The loss was measured on $s ", count > 1 ? "links" : "link");
+		say(w, "$u$s", (uint64_t) __builtin_ctz(links),
+		    i + 1 == count ? "." : i + 2 == count ? " and " : ", ");
+	}
+}
+
 /* This is also for a sick member. */
 static void
 say_loss(struct words *w)
@@ -177,6 +219,7 @@ say_loss(struct words *w)
 		say(w, " $n did not run for up to $t at a time.", paused, pause);
 	if (permille > 0)
 		say(w, " Up to $u % of the probes of a path were lost.", (permille + 5) / 10);
+	say_lossy_links(w);
 }
 
 static void
@@ -518,6 +561,8 @@ cause_shown(const struct incident *one)
 static const char *
 title_find(const struct story *story, const struct incident *one)
 {
+	if (is_cut_by_address(story, one))
+		return "Lost address";
 	if (cause_shown(one) != CAUSE_UNDECIDED || !one->unreachable)
 		return causes[cause_shown(one)].title;
 	return nodes_within(one->nodes, story_fenced(story, one)) ? "Unreachable and fenced"
